@@ -81,7 +81,7 @@ func (g *group) attach(p *peer, a Attach) {
 		if m := g.member(c.DB); m != nil {
 			// whether a copy is suspended is what it says itself: its RESUME may have been lost with the link
 			p.copyOf(m).suspended = false
-			if !c.Suspended && forcedBetween(m, c.Forks) {
+			if !c.Suspended && g.forcedBetween(m, c.Forks) {
 				c.Suspended, c.Reason = true, suspendPartner
 				pl := g.plan(p, m, c)
 				pl.Suspend, pl.Held = true, g.in.cfg.Readings.HeldAfterForce
@@ -102,11 +102,15 @@ func (g *group) attach(p *peer, a Attach) {
 }
 
 // forcedBetween tells whether the primary's log has a forced failover that the copy has not seen.
-func forcedBetween(m *member, forks []Fork) bool {
+func (g *group) forcedBetween(m *member, forks []Fork) bool {
 	if m.db == nil || m.db.content == nil {
 		return false
 	}
-	for i, f := range m.db.forks() {
+	own := m.db.forks()
+	for i, f := range own {
+		if g.in.cfg.Readings.OnlyForceSuspends && i < len(own)-1 {
+			continue
+		}
 		if i > 0 && f.Forced && !slices.ContainsFunc(forks, func(x Fork) bool { return x.ID == f.ID }) {
 			return true
 		}

@@ -118,6 +118,9 @@ type Readings struct {
 	// HeldAfterForce: after FORCE the new primary holds other copies back, and they do not call themselves
 	// suspended: RESUME there does nothing before SUSPEND. Seen with CLUSTER_TYPE = NONE.
 	HeldAfterForce bool
+	// OnlyForceSuspends: a copy is suspended only by a primary whose own promotion was a FORCE. After a
+	// later FAILOVER it follows, and is undone. Else any FORCE that it has missed suspends it.
+	OnlyForceSuspends bool
 	// OfflineWrites: OFFLINE writes log on a primary that no secondary gets any more, so that a target which
 	// lacks nothing that was acknowledged reads as behind it.
 	OfflineWrites bool

@@ -252,6 +252,29 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 					return in.AddDatabase(now, id, "ag", []string{"new"})
 				})) == 988
 			}},
+		{"a FORCE is remembered after the next FAILOVER", func(r *engine.Readings) { r.OnlyForceSuspends = true },
+			func(t *testing.T, set func(*engine.Config)) bool {
+				c, a, b, _ := trio(t, external(), set)
+				a.kill()
+				c.run(12 * time.Second)
+				for _, force := range []bool{true, false} {
+					if err := b.offline(); err != nil {
+						t.Fatal(err)
+					}
+					if err := b.failover(force); err != nil {
+						t.Fatal(err)
+					}
+					c.until("b PRIMARY", 20*time.Second, func() bool { return b.role("ag") == 1 })
+					c.run(20 * time.Second)
+				}
+				a.start()
+				c.run(5 * time.Second)
+				if err := a.setSecondary(); err != nil {
+					t.Fatal(err)
+				}
+				c.run(20 * time.Second)
+				return !a.copyOn(a).IsSuspended
+			}},
 		{"what FORCE suspends says so itself", func(r *engine.Readings) { r.HeldAfterForce = true },
 			func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, d := trio(t, external(), set)
