@@ -204,7 +204,7 @@ func (m *manager) stepAside(ctx context.Context) error {
 func (m *manager) suspendOwn(ctx context.Context, s *localSession, databases []string) error {
 	err := m.objects.update(func(o *remembered) {
 		for _, name := range databases {
-			if !slices.Contains(o.Suspended, name) {
+			if !slices.Contains(o.Suspended, name) && !m.omit.Has("names") {
 				o.Suspended = append(o.Suspended, name)
 			}
 		}
@@ -250,7 +250,7 @@ func (m *manager) resumeOwn(ctx context.Context, s *localSession) error {
 		return err
 	}
 	record, _ := state.Decode(l, m.cfg.UID)
-	if !record.Exists || slices.Contains(record.Stale, m.id.Pod) || record.Notes != nil && slices.Contains(record.Notes.MayHoldMore, m.id.Pod) {
+	if !record.Exists || slices.Contains(record.Stale, m.id.Pod) || record.Notes.Names(m.id.Pod) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, asidePatience)

@@ -9,6 +9,9 @@ type Notes struct {
 	// Nothing that discards a copy's own end is done there without a person: no RESUME, no
 	// rejoin, no new copy.
 	MayHoldMore []string `json:"mayHoldMore,omitempty"`
+	// Unchecked are the replicas that have not followed a primary since notes were lost, or not kept.
+	// A copy there that shows the marks of a forced failover puts its replica into MayHoldMore.
+	Unchecked []string `json:"unchecked,omitempty"`
 	// Term tells under which grant the notes were last kept. Another one than the present shows
 	// that a process that does not know them has granted since.
 	Term Term `json:"term"`
@@ -24,12 +27,17 @@ type Term struct {
 // Noted tells whether the process that made the present grant kept the notes.
 func (a Authority) Noted() bool { return a.Notes != nil && a.Notes.Term.Epoch == a.Epoch }
 
+// Names tells whether the replica is on one of the lists.
+func (n *Notes) Names(replica string) bool {
+	return n != nil && (slices.Contains(n.MayHoldMore, replica) || slices.Contains(n.Unchecked, replica))
+}
+
 // Clone is a deep copy.
 func (n *Notes) Clone() *Notes {
 	if n == nil {
 		return nil
 	}
 	c := *n
-	c.MayHoldMore = slices.Clone(n.MayHoldMore)
+	c.MayHoldMore, c.Unchecked = slices.Clone(n.MayHoldMore), slices.Clone(n.Unchecked)
 	return &c
 }

@@ -256,6 +256,12 @@ func adopted(p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary *ag.Repli
 	next := ag.Authority{
 		Exists: true, AGUID: p.UID, Holder: run, Epoch: epoch, Rule: ag.CommitRule{Number: rule},
 		LastPrimary: primary.Name, GroupID: primary.Local.GroupID, NoWriteLease: !primary.Local.LeaseEnabled,
+		Notes: &ag.Notes{Term: ag.Term{Epoch: epoch}}, // in place of those of an earlier resource, whose epoch may be the same
+	}
+	for _, r := range p.Replicas {
+		if r.Name != primary.Name && r.Mode != ag.ModeConfigurationOnly {
+			next.Notes.Unchecked = append(next.Notes.Unchecked, r.Name)
+		}
 	}
 	for _, c := range primary.Local.Configured {
 		if c.Mode != ag.ModeSynchronous {

@@ -3,7 +3,7 @@ package decide
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 
 // onlyAgain tells whether the operation may promote no other replica than the last primary, which
-// restarted while automatic failover is off.
+// restarted or was taken offline while automatic failover is off.
 func (v *view) onlyAgain(op *ag.Operation) bool {
 	return !v.pol.AutoFailover && op.Kind == ag.OperationFailover && op.RequestID == "" && renewing(op)
 }

@@ -27,7 +27,7 @@ func (v *view) answers(r *ag.Replica) refusal {
 		return x
 	}
 	if contains(v.auth.Stale, r.Name) && !v.without("stale") {
-		return refuse("R12", "stale: it may be a former primary and has not resynchronized with the current one")
+		return refuse("R12", "stale: it may have log of a former primary and has not resynchronized with the current one")
 	}
 	return refusal{}
 }

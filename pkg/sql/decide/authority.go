@@ -118,6 +118,7 @@ func (v *view) recreated(holder *ag.Replica) ag.Authority {
 	next.Notes = v.list(next.Epoch, func(r *ag.Replica) bool { return v.hasLost() && (holder == nil || r.Name != holder.Name) })
 	if holder != nil {
 		next.Holder, next.LastPrimary, next.GroupID = runOf(holder), holder.Name, holder.Local.GroupID
+		next.Notes.Unchecked = less(next.Notes.Unchecked, holder.Name)
 		return next
 	}
 	// The holder of the lost Lease may still have proof of it.

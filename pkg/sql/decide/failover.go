@@ -14,6 +14,9 @@ const recoverySlack = 60
 // to seal and to nominate (R10).
 func (v *view) startFailover(d *draft, b ballot, kind ag.OperationKind, cause string, req *ag.Request) bool {
 	to := v.snap.Find(b.winner)
+	if v.forceUnfinished(to.Name) {
+		return v.finishForced(d, to, req)
+	}
 	st := v.standing()
 	// Without a person's word, the reason of a grant away from a silent holder is that its
 	// renewals are missing: one more of them makes the swap fail.
@@ -292,6 +295,7 @@ func (v *view) promote(d *draft, op *ag.Operation, to *ag.Replica, lastPrimary b
 		// them counts until it has caught up.
 		v.staleButFor(&next, to)
 	}
+	v.staleAbsent(&next, to)
 	f := v.statement(op, &next, to)
 	next.Sequences = v.sequences()
 	if to.Name != next.LastPrimary || len(next.MaybePrimary) > 0 {

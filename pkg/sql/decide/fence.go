@@ -209,7 +209,8 @@ func (v *view) lookAtSeals() {
 // with managers that still tell it to go on (safety.md §6). A person's FORCE is exempt: its
 // plan says so.
 func (v *view) mayGoOn(g ag.Grant) string {
-	if op := v.auth.Operation; op != nil && op.Kind == ag.OperationForced && op.RequestID != "" || !v.wasPrimary(g) || g.Run.Same(v.auth.Holder) || v.without("R22") {
+	if op := v.auth.Operation; op != nil && op.Kind == ag.OperationForced && (op.RequestID != "" || v.without("R22 force")) ||
+		!v.wasPrimary(g) || g.Run.Same(v.auth.Holder) || v.without("R22") {
 		return ""
 	}
 	var open []string

@@ -65,6 +65,20 @@ func (v *view) startForced(d *draft, t *ag.Replica, cause string, req *ag.Reques
 	return true
 }
 
+// finishForced promotes the target of an unfinished FORCE that has won an election since. FAILOVER
+// would lose the same commits, but suspend no copy and record no loss.
+func (v *view) finishForced(d *draft, t *ag.Replica, req *ag.Request) bool {
+	cause := "the forced failover to " + t.Name + " was interrupted"
+	if req != nil { // one that accepts no loss
+		return d.answer(req, ResultRefused, ag.ReasonNoSafeCandidate, "%s, and cannot be finished without data loss%s", cause, v.force(t.Name))
+	}
+	if x := v.forcible(t); !x.none() {
+		d.block(ag.ReasonNoSafeCandidate, x.rule, t.Name, "%s, and cannot be finished: %s", cause, x.why)
+		return true
+	}
+	return v.startForced(d, t, cause, nil)
+}
+
 // fencingForced waits for the fence, without an election.
 func (v *view) fencingForced(d *draft, op *ag.Operation) bool {
 	t := v.snap.Find(op.Target)
@@ -183,7 +197,7 @@ func latest(a, b time.Time) time.Time {
 // livesOn is why the end of the present holder could not be proven, or nothing: it is not dead, and
 // too few managers answer that could refuse it.
 func (v *view) livesOn() string {
-	if v.auth.Holder.Zero() || v.standing() != holderSilent {
+	if v.auth.Holder.Zero() || v.standing() != holderSilent || v.without("R22 force") {
 		return ""
 	}
 	var open []string

@@ -41,3 +41,44 @@ func TestCopiesOfTwoRecoveryForksAreForAPersonToChooseFrom(t *testing.T) {
 		})
 	}
 }
+
+// No note tells of a FORCE that the operator has not seen, or whose notes are lost: the copies do.
+func TestCopiesTellOfAForceThatNoNoteKnows(t *testing.T) {
+	t.Parallel()
+	const partner, user = ag.SuspendedByPartner, ag.SuspendedByUser
+	for name, tt := range map[string]struct {
+		suspended, fork                    string
+		unchecked, forced, onPrimary, none bool
+		kept                               bool
+	}{
+		"suspended on another fork":             {suspended: partner, fork: "old", kept: true},
+		"suspended, and no fork is shown":       {suspended: partner, kept: true},
+		"suspended on the primary's fork":       {suspended: partner, fork: "fork"},
+		"suspended by a person":                 {suspended: user},
+		"suspended with the primary's own copy": {suspended: partner, onPrimary: true},
+		"suspended by a FORCE that lost none":   {suspended: partner, fork: "old", forced: true},
+		"suspended by a switchover under NONE":  {suspended: partner, fork: "old", none: true},
+		"another fork alone":                    {fork: "old"},
+		"lost notes, and no mark":               {unchecked: true, fork: "fork"},
+		"lost notes, another fork":              {unchecked: true, fork: "old", kept: true},
+		"lost notes, and a later FORCE":         {unchecked: true, suspended: partner, forced: true, kept: true},
+		"lost notes under NONE":                 {unchecked: true, suspended: partner, none: true, kept: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			in := settledInput(t)
+			r := &in.Snapshot.Replicas[1]
+			db := &r.Local.Databases[0]
+			db.Suspended, db.SuspendReason, db.RecoveryFork = tt.suspended != "", tt.suspended, tt.fork
+			in.Snapshot.Replicas[0].Local.Databases[0].Suspended = tt.onPrimary
+			in.Policy.External = !tt.none
+			in.Authority.Notes = &ag.Notes{Term: ag.Term{Epoch: in.Authority.Epoch, Forced: tt.forced}}
+			if tt.unchecked {
+				in.Authority.Notes.Unchecked = []string{r.Name}
+			}
+			if got := newView(in).mayHoldMore(r); got != tt.kept {
+				t.Errorf("kept for a person: %t, want %t", got, tt.kept)
+			}
+		})
+	}
+}

@@ -84,6 +84,9 @@ func ruleRecord(v *view, d *draft) bool {
 	case len(n.MayHoldMore) < len(v.auth.Notes.MayHoldMore):
 		next.Notes = n
 		note("copies that hold no more lost commits")
+	case !slices.Equal(n.MayHoldMore, v.auth.Notes.MayHoldMore), len(n.Unchecked) < len(v.auth.Notes.Unchecked):
+		next.Notes = n
+		note("which copies may hold lost commits")
 	}
 	if why != "" {
 		d.do(ag.Swap{Next: next, Why: why})

@@ -3,8 +3,8 @@ package decide
 import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 
 // Of each member the record keeps the volume on which it counts as an answer (Rule.Set), the highest
-// number that it has had (Sequences), and whether it is stale: it was, or may have been, primary, or was
-// left behind by a FORCE, and has not caught up since.
+// number that it has had (Sequences), and whether it is stale: it was, or may have been, primary, was absent
+// from an election, or was left behind by a FORCE, and has not caught up since.
 
 func (v *view) recordedPVC(name string) (string, bool) {
 	for _, m := range v.auth.Rule.Set {
@@ -73,7 +73,32 @@ func (v *view) caughtUp(r *ag.Replica) bool {
 // staleButFor: after FORCE none of the others counts until it has caught up.
 func (v *view) staleButFor(next *ag.Authority, p *ag.Replica) {
 	for _, name := range v.auth.Rule.Names() {
-		if name != p.Name {
+		if name != p.Name && !v.without("all stale") {
+			next.Stale = with(next.Stale, name)
+		}
+	}
+}
+
+// staleAbsent: a member that has no part in the election may have followed an earlier primary further than
+// the winner. Its number and its log would win the next election, without the winner's commits. No replica is
+// ahead of a primary that succeeds itself.
+func (v *view) staleAbsent(next *ag.Authority, to *ag.Replica) {
+	if to.Name == v.auth.LastPrimary && len(v.auth.MaybePrimary) == 0 || v.without("absent") {
+		return
+	}
+	for _, name := range v.auth.Rule.Names() {
+		if name != to.Name && !v.answersOwnVolume(v.snap.Find(name)).none() {
+			next.Stale = with(next.Stale, name)
+		}
+	}
+}
+
+// staleRivals: a person's promotion had no election. A member whose number is not seen to be of an earlier
+// promotion may have it from another manual one, and would win without the commits of this primary.
+func (v *view) staleRivals(next *ag.Authority, p *ag.Replica) {
+	for _, name := range v.auth.Rule.Names() {
+		r := v.snap.Find(name)
+		if v.pol.External && name != p.Name && (!v.answersOwnVolume(r).none() || r.Local.Sequence>>32 >= p.Local.Sequence>>32) {
 			next.Stale = with(next.Stale, name)
 		}
 	}

@@ -24,14 +24,71 @@ func (v *view) mayHoldMore(r *ag.Replica) bool {
 	switch {
 	case v.without("I4"):
 		return false
+	case v.unchecked(r) && v.leftByForce(r), v.forcedUnseen(r):
+		return true
 	case v.kept():
 		return contains(v.auth.Notes.MayHoldMore, r.Name)
 	case v.auth.Notes != nil && contains(v.auth.Notes.MayHoldMore, r.Name):
 		return true
 	}
 	// Who has granted last did not know the notes, but has recorded who caught up since.
-	return (v.hasLost() || len(v.in.Memory.History) >= maxHistory) && (contains(v.auth.Stale, r.Name) || r.Mode == ag.ModeAsynchronous)
+	return (v.hasLost() || len(v.in.Memory.History) >= maxHistory) && v.notSeenFollowing(r)
 }
+
+// notSeenFollowing: the record does not say that this replica has caught up with the last primary.
+func (v *view) notSeenFollowing(r *ag.Replica) bool {
+	return contains(v.auth.Stale, r.Name) || r.Mode == ag.ModeAsynchronous
+}
+
+// unchecked: there may have been a FORCE of which no note tells, and this replica has not followed since.
+func (v *view) unchecked(r *ag.Replica) bool {
+	if v.without("unchecked") {
+		return false
+	}
+	return v.lost() != "" || v.auth.Notes != nil && contains(v.auth.Notes.Unchecked, r.Name) || !v.kept() && v.notSeenFollowing(r)
+}
+
+// leftByForce: a copy of this replica is suspended by a FORCE, or is of another recovery fork than the primary's
+// (FG 4.9). A copy that is not started shows no fork, and one that has not met the primary yet is not suspended.
+func (v *view) leftByForce(r *ag.Replica) bool {
+	return slices.ContainsFunc(r.Local.Databases, func(db ag.Database) bool {
+		own := v.onPrimary(db.Name)
+		return suspendedByForce(r, db) || own != nil && own.RecoveryFork != "" && db.RecoveryFork != "" && own.RecoveryFork != db.RecoveryFork
+	})
+}
+
+// forcedUnseen: a copy of this replica is suspended by a FORCE, and the present term began with none. A person has
+// sent it before the operator promoted this primary.
+func (v *view) forcedUnseen(r *ag.Replica) bool {
+	if !v.pol.External || v.forcedTerm() || v.without("unchecked") {
+		return false
+	}
+	return slices.ContainsFunc(r.Local.Databases, func(db ag.Database) bool {
+		own := v.onPrimary(db.Name)
+		return own != nil && !own.Suspended && suspendedByForce(r, db) && (own.RecoveryFork == "" || own.RecoveryFork != db.RecoveryFork)
+	})
+}
+
+// suspendedByForce: the copy says so itself, or the primary says so of it.
+func suspendedByForce(r *ag.Replica, db ag.Database) bool {
+	if db.Suspended {
+		return db.SuspendReason == ag.SuspendedByPartner || db.SuspendReason == ""
+	}
+	return r.Remote != nil && slices.ContainsFunc(r.Remote.Databases, func(there ag.Database) bool {
+		return there.Name == db.Name && there.Suspended && there.SuspendReason == ag.SuspendedByPartner
+	})
+}
+
+// onPrimary is the primary's own copy of a database, or nil.
+func (v *view) onPrimary(name string) *ag.Database {
+	if p := v.primary(); p != nil {
+		return database(p.Local.Databases, name)
+	}
+	return nil
+}
+
+// forcedTerm: FORCE was sent in the present grant.
+func (v *view) forcedTerm() bool { return v.auth.Noted() && v.auth.Notes.Term.Forced }
 
 // hasLost: the history tells of a FORCE onto another replica.
 func (v *view) hasLost() bool {
@@ -41,12 +98,18 @@ func (v *view) hasLost() bool {
 // keepsMore: some replica other than this one is on the list. Then the last primary, whichever it was, is
 // promoted with FORCE, because that suspends all other copies before they follow it (FG 4.9).
 func (v *view) keepsMore(but string) bool {
-	return v.auth.Notes != nil && len(less(v.auth.Notes.MayHoldMore, but)) > 0 && !v.without("I4")
+	return v.auth.Notes != nil && len(less(v.auth.Notes.MayHoldMore, but)) > 0 && !v.without("I4") && !v.without("only forced")
 }
 
 // mustForce: this promotion is sent as FORCE.
 func (v *view) mustForce(op *ag.Operation, to *ag.Replica) bool {
 	return op.Kind == ag.OperationForced || v.pol.External && to.Name == v.auth.LastPrimary && v.keepsMore(to.Name)
+}
+
+// forceUnfinished: FORCE was sent to this replica in the present grant, and it has not been seen PRIMARY.
+// It counts as the newest that may have been primary, and lacks commits all the same.
+func (v *view) forceUnfinished(name string) bool {
+	return v.forcedTerm() && v.auth.Holder.Replica == name && v.auth.LastPrimary != name && !v.without("stays forced")
 }
 
 // statement is what promotes this replica under the next record, which notes a FORCE.
@@ -61,7 +124,7 @@ func (v *view) statement(op *ag.Operation, next *ag.Authority, to *ag.Replica) a
 // overwrites: if this replica followed the primary now, nothing would suspend its copies first, and
 // their end would be undone.
 func (v *view) overwrites(r *ag.Replica) bool {
-	return v.pol.External && v.mayHoldMore(r) && !(v.auth.Noted() && v.auth.Notes.Term.Forced)
+	return v.pol.External && v.mayHoldMore(r) && !v.forcedTerm() && !v.without("only forced")
 }
 
 // noted carries the notes into the next record: their term is that of the grant.
@@ -75,22 +138,27 @@ func (v *view) noted(next *ag.Authority) {
 }
 
 // forces notes a promotion that is sent as FORCE. It may lose what the others hold, unless the target
-// is the last primary itself: then only a person's other choice may hold more.
+// is the last primary itself: then only a person's other choice may hold more, or a replica that has never
+// followed it: this FORCE would hide the marks of an earlier one that was not seen.
 func (v *view) forces(next *ag.Authority, to *ag.Replica) {
 	last := to.Name == v.auth.LastPrimary && len(v.auth.MaybePrimary) <= len(v.auth.ByHand)
 	next.Notes = v.list(next.Epoch, func(r *ag.Replica) bool {
 		_, chosen := v.byHand(r.Name)
-		return r.Name != to.Name && (!last || chosen || v.mayHoldMore(r))
+		return r.Name != to.Name && (!last || chosen || v.mayHoldMore(r) || v.pol.External && contains(v.auth.Stale, r.Name))
 	})
 	next.Notes.Term.Forced = true
 }
 
-// list are notes with those replicas that may hold more.
+// list are notes with those replicas that may hold more. Of the others, the unchecked ones stay so.
 func (v *view) list(epoch int64, more func(*ag.Replica) bool) *ag.Notes {
 	n := &ag.Notes{Term: ag.Term{Epoch: epoch}}
 	for i := range v.snap.Replicas {
-		if r := &v.snap.Replicas[i]; r.Mode != ag.ModeConfigurationOnly && more(r) {
+		switch r := &v.snap.Replicas[i]; {
+		case r.Mode == ag.ModeConfigurationOnly:
+		case more(r):
 			n.MayHoldMore = append(n.MayHoldMore, r.Name)
+		case v.unchecked(r):
+			n.Unchecked = append(n.Unchecked, r.Name)
 		}
 	}
 	return n
@@ -100,7 +168,8 @@ func (v *view) list(epoch int64, more func(*ag.Replica) bool) *ag.Notes {
 // that anybody misses.
 func (v *view) stillMore(p *ag.Replica) *ag.Notes {
 	n := v.list(v.auth.Epoch, func(r *ag.Replica) bool { return r.Name != p.Name && v.mayHoldMore(r) && !v.follows(r) })
-	n.Term.Forced = v.auth.Noted() && v.auth.Notes.Term.Forced
+	n.Unchecked = slices.DeleteFunc(n.Unchecked, func(name string) bool { return name == p.Name || v.follows(v.snap.Find(name)) })
+	n.Term.Forced = v.forcedTerm()
 	return n
 }
 

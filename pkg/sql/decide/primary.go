@@ -36,9 +36,9 @@ func rulePrimary(v *view, d *draft) bool {
 	if !act {
 		return false
 	}
-	// With automatic failover off a primary that has restarted becomes primary again: that moves nothing.
+	// With automatic failover off a primary that has restarted, or was taken offline (R7), becomes primary again: that moves nothing.
 	again := !v.pol.AutoFailover
-	if !v.pol.External || again && (st != holderDead || v.elect(question{again: true}).winner == "") {
+	if !v.pol.External || again && (st == holderSilent || v.without("again") || v.elect(question{again: true}).winner == "") {
 		d.block(ag.ReasonAutomaticFailoverOff, "", v.auth.Holder.Replica, "there is no primary (%s) and automatic failover is off: bring %s back, or promote another replica%s", cause, orText(v.auth.Holder.Replica, "the last primary"), v.other())
 		return false
 	}

@@ -125,6 +125,7 @@ func (v *view) follow(d *draft, x *ag.Replica) bool {
 	next.Operation = nil
 	next.LastPrimary, next.MaybePrimary, next.Stale = x.Name, nil, less(next.Stale, x.Name)
 	next.ByHand = nil
+	v.staleRivals(&next, x)
 	cause := "manual FAILOVER"
 	if x.Name == v.auth.LastPrimary {
 		cause = "it restarted and came back PRIMARY" // CLUSTER_TYPE = NONE (FG 4.1)

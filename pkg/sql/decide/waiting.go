@@ -24,7 +24,7 @@ func ruleCommitsWait(v *view, d *draft) bool {
 	w := &d.d.Watch
 	p, why := v.primary(), ""
 	if p != nil && v.auth.Operation == nil {
-		why = v.tooFew(p)
+		why = orText(v.withoutCopy(p), v.tooFew(p))
 	}
 	switch op := v.auth.Operation; {
 	case op != nil && op.Target == v.auth.LastPrimary:
@@ -54,6 +54,22 @@ func (v *view) commitsPatience() time.Duration {
 
 // neverLowered: the number is the user's, and stays.
 func (v *view) neverLowered() bool { return v.pol.Required || v.pol.K >= 0 }
+
+// withoutCopy is why a database never opens on this primary, or nothing: a person has forced a replica whose copy
+// had not joined the group. No secondary is helped under such a primary.
+func (v *view) withoutCopy(p *ag.Replica) string {
+	for _, db := range p.Local.Databases {
+		if db.State != ag.DatabaseRestoring || grouped(p, db.Name) {
+			continue
+		}
+		way := "bring back a replica that has it, and force a failover to that one"
+		if r := v.fullest(); r != nil {
+			way = "force a failover to a replica that has it" + v.force(r.Name)
+		}
+		return fmt.Sprintf("commits are blocked: database %s is RESTORING outside the group on the primary; %s", db.Name, way)
+	}
+	return ""
+}
 
 // tooFew is why commits wait on this primary, or nothing.
 func (v *view) tooFew(p *ag.Replica) string {

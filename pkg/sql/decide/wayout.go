@@ -28,6 +28,13 @@ func (v *view) wayOut(q question) string {
 			forced = forced || r.Mode == ag.ModeAsynchronous
 		}
 	}
+	if t := v.auth.Holder.Replica; len(away) > 0 && !forced && v.forceUnfinished(t) {
+		way := fmt.Sprintf("; the forced failover to %s was interrupted, and continues with data loss when you bring back %s", t, strings.Join(away, " and "))
+		if v.forcible(v.snap.Find(t)).none() {
+			way += "; to continue now" + v.force(t)
+		}
+		return way
+	}
 	if len(away) > 0 && !forced {
 		return "; bring back " + strings.Join(away, " and ") + ": that unblocks this without data loss"
 	}

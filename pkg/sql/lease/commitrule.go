@@ -175,7 +175,7 @@ func (k Keeper) leave(left []string, now time.Duration) Keeper {
 
 // relaxed tells whether a shortage has lasted long enough to lower k.
 func (k Keeper) relaxed(want RuleWant, seen RuleSeen, now time.Duration) bool {
-	if seen.PromotedKnown && !k.Met {
+	if seen.PromotedKnown && !k.Met && !want.Omit.Has("at once") {
 		return now-seen.PromotedAt >= followTime
 	}
 	return k.Counting && now-k.Short >= want.RelaxAfter
