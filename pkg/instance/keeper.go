@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -21,9 +20,6 @@ const briskKeeping = 250 * time.Millisecond
 
 // briskFor bounds that: followers that take longer are not awaited so closely.
 const briskFor = 30 * time.Second
-
-// checkpointTimeout bounds CHECKPOINT in all idle databases: what it has begun it goes on with.
-const checkpointTimeout = 2 * time.Second
 
 // ruleKeeper keeps the commit rule while this run holds the Lease and its server is PRIMARY
 // (safety rules R14 to R19), so that it works without the controller.
@@ -230,29 +226,6 @@ func (k *ruleKeeper) answered() (bool, error) {
 	default:
 		return false, nil
 	}
-}
-
-// wakeIdle writes log in databases whose copies have all of it and are still SYNCHRONIZING:
-// without new log that state does not end, and such a replica can neither be waited for nor
-// promoted. It is done as sysadmin, because the other login may not belong to the database.
-func (m *manager) wakeIdle(ctx context.Context, databases []string) error {
-	if len(databases) == 0 {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, checkpointTimeout)
-	defer cancel()
-	c, err := m.dialSysadmin(ctx)
-	if err != nil {
-		return fmt.Errorf("send CHECKPOINT to %s: %w", strings.Join(databases, ", "), err)
-	}
-	defer func() { _ = c.Close() }()
-	var errs []error
-	for _, name := range databases {
-		if err := c.Exec(ctx, tsql.Checkpoint(name)); err != nil {
-			errs = append(errs, fmt.Errorf("send CHECKPOINT to %s: %w", name, err))
-		}
-	}
-	return errors.Join(errs...)
 }
 
 // recordRule is R18: it counts only when this very swap is answered with success.

@@ -135,6 +135,8 @@ func (l *Loops) Rounds() []func(context.Context) {
 	rounds = append(rounds, l.m.healthLoop, l.m.taskRounds)
 	if l.m.hasAuthority() {
 		rounds = append(rounds, l.m.resumeRounds)
+	} else {
+		rounds = append(rounds, l.m.wakeRounds)
 	}
 	return append(rounds, l.m.databaseRounds)
 }

@@ -210,6 +210,8 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 		wg.Go(func() { m.leaseLoop(loops) })
 		wg.Go(func() { m.keeperLoop(loops) })
 		wg.Go(func() { m.resumeRounds(loops) })
+	} else {
+		wg.Go(func() { m.wakeRounds(loops) })
 	}
 	if m.api != nil {
 		wg.Go(func() { m.fenceLoop(loops) })

@@ -1,0 +1,49 @@
+//go:build linux
+
+package instance
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+)
+
+// checkpointTimeout bounds CHECKPOINT in all idle databases: what it has begun it goes on with.
+const checkpointTimeout = 2 * time.Second
+
+// wakeRounds wakes idle databases in a group without a Lease, which has no keeper to do it.
+func (m *manager) wakeRounds(ctx context.Context) {
+	for m.cfg.Group != "" && pause(ctx, m.timing().Renew) {
+		if v := m.view.snapshot(); v.serving() && v.localKnown && v.local.role == ag.RolePrimary {
+			m.logOnce("idle databases", m.wakeIdle(ctx, v.local.idle))
+		}
+	}
+}
+
+// wakeIdle writes log in databases whose copies have all of it and are still SYNCHRONIZING:
+// without new log that state does not end, and such a replica can neither be waited for nor
+// promoted. It is done as sysadmin, because the other login may not belong to the database.
+func (m *manager) wakeIdle(ctx context.Context, databases []string) error {
+	if len(databases) == 0 {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, checkpointTimeout)
+	defer cancel()
+	c, err := m.dialSysadmin(ctx)
+	if err != nil {
+		return fmt.Errorf("send CHECKPOINT to %s: %w", strings.Join(databases, ", "), err)
+	}
+	defer func() { _ = c.Close() }()
+	var errs []error
+	for _, name := range databases {
+		if err := c.Exec(ctx, tsql.Checkpoint(name)); err != nil {
+			errs = append(errs, fmt.Errorf("send CHECKPOINT to %s: %w", name, err))
+		}
+	}
+	return errors.Join(errs...)
+}
