@@ -182,7 +182,7 @@ func (b *ballot) candidates(v *view, q question, pool []*ag.Replica, highest int
 			b.add(r.Name, refuse("R12", "its sequence number %d is below %d: it lacks a change of the group", r.Local.Sequence, highest))
 			continue
 		}
-		if db := unmarked(r); db != "" && b.enough && len(pool) < v.auth.Rule.AnswersNeeded() {
+		if db := unmarked(r); db != "" && b.enough && (len(pool) < v.auth.Rule.AnswersNeeded() || !q.live && outrun(r, pool)) {
 			b.add(r.Name, refuse("R13", "by its own configuration database %s is not synchronized here: the last primary continued without it", db))
 			continue
 		}
@@ -212,7 +212,8 @@ func (v *view) aheadAlone(q question, r *ag.Replica, pool []*ag.Replica) *ag.Rep
 
 // unmarked names a copy that the replica's own configuration does not mark as synchronized, or nothing. A
 // secondary that was suspended or stopped by order learns that it has been left out. Where only the witness
-// speaks beside it, their numbers are equal then, and no other replica is there to tell what it lacks.
+// speaks beside it, their numbers are equal then, and no other replica is there to tell what it lacks. Nor does
+// the comparison among candidates tell it where those that have more may not win.
 func unmarked(r *ag.Replica) string {
 	for _, db := range r.Local.Databases {
 		if !db.FailoverReady {
@@ -260,6 +261,11 @@ func (v *view) best(q question, candidates []*ag.Replica, last *ag.Replica) stri
 func (v *view) overlapping() bool {
 	ns, k := len(v.auth.Rule.Set), int(v.auth.Rule.K)
 	return k <= ns/2 || k >= ns-1
+}
+
+// outrun: another replica has hardened more than r, and less in no database.
+func outrun(r *ag.Replica, others []*ag.Replica) bool {
+	return slices.ContainsFunc(others, func(o *ag.Replica) bool { return behind(r, o) && !behind(o, r) })
 }
 
 func behindAny(r *ag.Replica, others []*ag.Replica) bool {
