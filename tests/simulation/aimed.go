@@ -84,6 +84,11 @@ func (i *injector) aimedAt(f fault, n *node) bool {
 		}
 		g.ResourceVersion = c.api.next()
 		c.api.group = g
+	case "status-delete": // as a restore of the custom resource does
+		g := c.api.group.DeepCopy()
+		g.Status, g.Annotations = v1alpha1.SQLServerAvailabilityGroupStatus{}, nil
+		g.ResourceVersion = c.api.next()
+		c.api.group = g
 	case "force": // a person accepts the loss
 		c.check.accept(n)
 		i.moves++

@@ -20,6 +20,7 @@ type checker struct {
 	tableMade  bool
 	acked      map[int64]int // value → order of the promotion that acknowledged it
 	promotions int
+	promotedAt time.Duration
 	violations []string
 	finished   bool
 	commits    int
@@ -29,12 +30,14 @@ type checker struct {
 	gapAt      time.Duration
 	watched    bool
 	forcing    map[string]bool // replicas that a person forces now: losses are asked for
+	lastForced string          // target of the newest operation, if that was a FORCE
 	excused    int
 	byHand     bool           // a person has sent FORCE
 	recordLost bool           // the Lease or the resource was deleted
 	obeyed     int            // orders that a block has named, and a person has given
 	discards   map[int64]bool // acknowledged values of which a fault has destroyed the only copy
 	closely    closely
+	salvage    salvage
 }
 
 func (k *checker) violation(format string, args ...any) {
@@ -94,13 +97,14 @@ func (k *checker) promoted(s *server) {
 	}
 	// What a person has forced by hand is promoted again: what its copy lacks was the person's loss.
 	chosen := k.c.faults.plan.people.drawn && s.node.forcedRun != "" && s.node.forcedRun == s.node.nonce()
-	k.enter(s, k.lossAccepted(s.node) || chosen)
+	k.enter(s, k.lossAccepted(s.node) && k.lossRecorded() || chosen)
 }
 
 // enter makes the server the newest primary, with what it has; mu is held.
 func (k *checker) enter(s *server, accepted bool) {
 	s.node.outlaw = false
 	k.promotions++
+	k.promotedAt = k.c.w.now()
 	s.node.promoted = k.promotions
 	if len(k.acked) == 0 {
 		return
@@ -109,7 +113,11 @@ func (k *checker) enter(s *server, accepted bool) {
 	missing := 0
 	example := int64(0)
 	for v := range k.acked {
-		if !have[v] {
+		switch {
+		case have[v]:
+		case k.discards[v] && s.node.forcedRun != "": // faults have destroyed every copy of it, and a person has forced what is left
+			delete(k.acked, v)
+		default:
 			missing++
 			example = max(example, v)
 			if accepted {
@@ -130,6 +138,7 @@ func (k *checker) enter(s *server, accepted bool) {
 
 // discarded hears of a volume that is about to hold no more than left, by no step of ours; mu is held.
 func (k *checker) discarded(n *node, left map[int64]bool) {
+	k.giveUp(n)
 	kept := map[int64]bool{}
 	for _, o := range k.c.nodes {
 		if o != n {
@@ -158,12 +167,8 @@ func (k *checker) lookForCopies() {
 		return
 	}
 	k.c.w.after(copiesEvery, k.lookForCopies)
-	kept := map[int64]bool{}
-	for _, n := range k.c.nodes {
-		for v := range holds(n.disk) {
-			kept[v] = true
-		}
-	}
+	kept := k.onVolumes()
+	k.lookForLost(kept)
 	lost, example := 0, int64(0)
 	for v := range k.acked {
 		if !kept[v] && !k.discards[v] {
@@ -242,7 +247,7 @@ func (k *checker) lookForWritable() {
 func (k *checker) done() {
 	if !k.finished {
 		k.finished = true
-		k.copiesKept()
+		k.lookForLost(k.onVolumes())
 		close(k.c.stopped)
 	}
 }

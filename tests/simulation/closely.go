@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 // closely is what the checker keeps of a run that is looked at closely: what each statement
 // and each label does, not only what comes of it in the end.
 type closely struct {
-	sunk  map[int64]bool             // acknowledged values that a person's FORCE has lost, as far as asked
 	stops map[string][]time.Duration // when the endpoint of a server was stopped
 	// disturbing is a statement of the product, just run, that may cut a seeding off.
 	disturbing string
@@ -108,41 +108,17 @@ func (k *checker) onlyOn(n *node) int {
 	only := 0
 	for v := range have {
 		_, acked := k.acked[v]
-		if (acked || k.closely.sunk[v]) && !elsewhere[v] {
+		if (acked || k.salvage.lost[v]) && !elsewhere[v] {
 			only++
 		}
 	}
 	return only
 }
 
-// forcedAway enters an acknowledged commit that a person's FORCE has lost.
-func (k *checker) forcedAway(v int64) {
-	if k.closely.sunk == nil {
-		k.closely.sunk = map[int64]bool{}
-	}
-	k.closely.sunk[v] = true
-}
-
-// copiesKept: what a FORCE has lost is still on the volume that had it, for a person to look at (I4).
-func (k *checker) copiesKept() {
-	if !k.c.faults.plan.closely || len(k.closely.sunk) == 0 {
-		return
-	}
-	kept := map[int64]bool{}
-	for _, n := range k.c.nodes {
-		for v := range holds(n.disk) {
-			kept[v] = true
-		}
-	}
-	lost := 0
-	for v := range k.closely.sunk {
-		if !kept[v] {
-			lost++
-		}
-	}
-	if lost > 0 {
-		k.violation("I4: %d acknowledged commits that were on the copy of a former primary alone have been discarded", lost)
-	}
+// lossRecorded: a promotion that loses commits is a forced one by the record, and so will be by the history (I2).
+func (k *checker) lossRecorded() bool {
+	op := k.c.operation()
+	return !k.c.faults.plan.recorded || op != nil && op.Kind == ag.OperationForced
 }
 
 // published looks at who has just got the primary's label; mu is held.

@@ -136,7 +136,7 @@ func (c *cluster) recordChanged(by *proc, before, after ag.Authority) {
 		unfenced[i] = fmt.Sprintf("%s@%d%s", g.Run.Nonce, g.Epoch, map[bool]string{true: "!", false: ""}[g.Proven != ""])
 	}
 	confirmed := before.Operation != nil && c.faults.plan.people.drawn && c.node(after.Holder.Replica) != nil && c.node(after.Holder.Replica).outlawed()
-	if after.Operation == nil && (before.Epoch != after.Epoch || confirmed) {
+	if after.Operation == nil && (before.Epoch != after.Epoch || before.AGUID != after.AGUID || confirmed) {
 		c.check.legalized(after)
 	}
 	c.w.fact("lease", "by %s: holder %s, epoch %d, %s, k %d of %v (rule %d), unfenced %v, stale %v, last %s, maybe %v", by.name, after.Holder.Nonce, after.Epoch,

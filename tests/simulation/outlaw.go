@@ -102,7 +102,7 @@ func (k *checker) obey() {
 // outlawed tells whether this server's role is a FORCE that nobody has confirmed; mu is held.
 func (n *node) outlawed() bool { return n.outlaw && n.server != nil && n.server.role == "PRIMARY" }
 
-// stragglesIn: a FAILOVER that a person has sent takes effect after its answer has timed out, beside the
+// stragglesIn: a FAILOVER that a person has sent takes effect after its answer has timed out, or after another promotion, beside the
 // holder of the Lease; or an old primary restarts with clusterType NONE, where SQL Server makes it PRIMARY again.
 // Until a controller gives this replica the Lease its promotion is nobody's: then it is compared like any other,
 // and no loss is accepted. mu is held.
@@ -111,7 +111,7 @@ func (k *checker) stragglesIn(n *node) bool {
 	n.failedOver = 0
 	a, _ := state.Decode(k.c.api.lease, "")
 	byItself := k.c.topology.none && a.Holder.Replica != ""
-	if a.Holder.Replica == n.name || !byItself && (sent == 0 || k.c.w.now()-sent <= patienceByHand) {
+	if a.Holder.Replica == n.name || !byItself && (sent == 0 || k.c.w.now()-sent <= patienceByHand && k.promotedAt < sent) {
 		return false
 	}
 	n.outlaw, n.late = true, true

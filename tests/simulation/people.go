@@ -23,6 +23,8 @@ type people struct {
 	// lossAfter is the grace period before allowDataLoss forces somebody; 0 is without allowDataLoss.
 	lossAfter time.Duration
 	manual    int // place of a synchronous replica with failoverMode Manual, counted from 1; 0 is none
+	// noAutomatic: automaticFailover.enabled is false.
+	noAutomatic bool
 }
 
 // resource writes it into the custom resource.
@@ -31,6 +33,9 @@ func (s people) resource(g *v1alpha1.SQLServerAvailabilityGroup) {
 		return
 	}
 	g.Spec.AutomaticReseed = s.reseed
+	if s.noAutomatic {
+		g.Spec.AutomaticFailover.Enabled = new(bool)
+	}
 	if s.lossAfter > 0 {
 		g.Spec.AutomaticFailover.AllowDataLoss = true
 		g.Spec.AutomaticFailover.ForceFailoverGracePeriodSeconds = int32(s.lossAfter / time.Second)
@@ -151,8 +156,8 @@ func (k *checker) goesOnBeside(n *node) bool {
 	return l.has(n) && n == l.nodes[0] && l.forced && (l.over == 0 || k.c.w.now()-l.over < proofLasts)
 }
 
-// proofLasts is how long a holder goes on after a proof of its authority before it needs another one: A.
-const proofLasts = 5500 * time.Millisecond
+// proofLasts is how long a server may write after the last proof of its authority (R7): A + q + L.
+const proofLasts = 22500 * time.Millisecond
 
 // lossAccepted tells whether somebody has accepted that this promotion loses commits; where people
 // are drawn, that is good for one promotion. mu is held.
@@ -176,10 +181,15 @@ func (k *checker) accept(n *node) {
 // policy's: allowDataLoss "permits a forced failover when no complete candidate is left after
 // forceFailoverGracePeriodSeconds". What was acknowledged later than that is not accepted to be lost.
 func (k *checker) begun(op *ag.Operation) {
-	if op == nil || op.Kind != ag.OperationForced {
+	finishes := k.lastForced == op.Target && op.From != op.Target
+	if k.lastForced = ""; op.Kind != ag.OperationForced {
 		return
 	}
+	k.lastForced = op.Target
 	if op.RequestID != "" { // a person's order may begin long after it was given, when other promotions have come between
+		if l := k.c.faults.island; l != nil && l.over == 0 && !l.has(k.c.node(op.Target)) {
+			l.forced = true
+		}
 		if op.From != op.Target {
 			k.accept(k.c.node(op.Target))
 		}
@@ -187,6 +197,9 @@ func (k *checker) begun(op *ag.Operation) {
 	}
 	after := k.c.faults.plan.people.lossAfter
 	if after == 0 {
+		if finishes {
+			return // it may lose what was accepted for the interrupted one, and no more
+		}
 		k.violation("I2: %s is forced, and neither a person nor the policy accepts a loss", op.Target)
 	}
 	k.byHand = true // from here on only a person can tell which copies are still needed
@@ -213,6 +226,7 @@ func (k *checker) resume() bool {
 				continue
 			}
 			n.resumed = true
+			k.giveUp(n)
 			if strings.Contains(b.Message, "resume it on "+p.name+" first") {
 				n = p
 			}

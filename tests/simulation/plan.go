@@ -24,6 +24,7 @@ type plan struct {
 	kept      []int    // places of the faults in the seed's whole schedule, when it was shortened
 	without   []string // rules that are switched off
 	closely   bool     // statements and labels are looked at one by one: closely.go
+	recorded  bool     // only the product promotes: a loss counts as accepted only under a forced operation
 	released  []int    // replicas whose managers are of 0.1.0: released.go
 	major     int      // version of SQL Server, 16 when 0
 	people    people   // what people have set: people.go
@@ -103,6 +104,10 @@ func newPlan(seed uint64) plan {
 	if seed > seedsBeforeLogBackups && p.gap == 0 {
 		drawLogBackups(rand.New(rand.NewPCG(seed, 0x1096)), &p) //nolint:gosec // a schedule, no secret
 		drawNone(rand.New(rand.NewPCG(seed, 0x404e)), &p)       //nolint:gosec // a schedule, no secret
+	}
+	if seed > seedsBeforeLapses {
+		drawLapses(rand.New(rand.NewPCG(seed, 0x1a95)), &p)    //nolint:gosec // a schedule, no secret
+		drawAftermath(rand.New(rand.NewPCG(seed, 0xaf7e)), &p) //nolint:gosec // a schedule, no secret
 	}
 	// Managers that measure the unit act the same in each; those of 0.1.0 take it for milliseconds.
 	p.readings.LeaseIn100ns = seed%3 == 0 && len(p.released) == 0
@@ -187,6 +192,18 @@ func drawLogBackups(r *rand.Rand, p *plan) {
 	for at := quiet + span(r, 0, every); at < p.heal; at += every {
 		p.hit(fault{at: at, what: "log-backup", who: "primary"})
 	}
+}
+
+// seedsBeforeLapses is the last seed in which a lapsed write lease and too few secondaries close a database for all its sessions.
+const seedsBeforeLapses = 50_000
+
+// drawLapses draws what happens to clients then, and what the views may leave out.
+func drawLapses(r *rand.Rand, p *plan) {
+	seldom := func() bool { return r.IntN(4) == 0 }
+	x := &p.readings
+	x.LapseResolves, x.LapseSparesSessions = seldom(), seldom()
+	x.UnmetWaits, x.RaiseSparesWaiting, x.AddIs988 = seldom(), seldom(), seldom()
+	x.OwnConnectionUnknown, x.SeedingNamesServer, x.HidesCopies, x.RemovedRestoring = seldom(), seldom(), seldom(), seldom()
 }
 
 // drawWaits lets lost replicas wait for the primary's next call, and seedings hang.

@@ -5,7 +5,6 @@ package simulation
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"math/rand/v2"
 	"net/http"
 	"time"
@@ -284,7 +283,19 @@ func (i *injector) laterRelease() {
 		return
 	}
 	l.Annotations[state.AnnotationAuthority] = string(text)
-	l.Annotations[state.AnnotationNotes] = fmt.Sprintf(`{"later":%d}`, i.facts)
+	// Every writer keeps the notes that it finds. In earlier seeds they are replaced, which stands for their loss.
+	notes := map[string]any{}
+	if record.Notes != nil && i.plan.seed > seedsBeforeLapses {
+		err = json.Unmarshal([]byte(l.Annotations[state.AnnotationNotes]), &notes)
+	}
+	if err == nil {
+		text, err = json.Marshal(withFact(notes, i.facts))
+	}
+	if err != nil {
+		i.c.violation("a later release cannot write the notes: %v", err)
+		return
+	}
+	l.Annotations[state.AnnotationNotes] = string(text)
 	a.setLease(i.c.clients, l)
 }
 

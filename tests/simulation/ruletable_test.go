@@ -23,12 +23,12 @@ lock as the only one left (R9 is the lock of time, R11 the lock of the commit ru
 [simulation](simulation.md) looks for a schedule that breaks a promise without the rule and none with it.
 ` + "`make safety-rules RULES=\"R9;R20\" TRIES=500`" + ` repeats some of them; rules that were not run keep their line.
 
-The schedules are drawn by a generator for each rule (` + "`tests/simulation/ingredients.go`" + `): it brings about what the rule is
+The schedules are drawn by a generator for each rule (` + "`tests/simulation/ingredients.go`, `aftermath.go`" + `): it brings about what the rule is
 there for, and leaves timing, length, order, who and the fitting topology to the seed. The ordinary tests run the seed of
 each line again, without the rule and with it. A line that says *not found* would be no proof that the rule is redundant.
 
 In these runs the checker also looks at single statements and labels: a seeding that SET ROLE cancels, an endpoint that is
-stopped again and again, a label that comes before its time, and the last copy of what a person's FORCE has left behind (I4).
+stopped again and again, and a label that comes before its time.
 The last column names tests that show the rule by a schedule written for it.
 
 | Rule | What it says | Locks left out as well | Found | Violated without it | Also shown by |

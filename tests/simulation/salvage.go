@@ -1,0 +1,51 @@
+//go:build linux
+
+package simulation
+
+import "maps"
+
+// salvage is I4 after a forced failover: an acknowledged commit that it has lost stays on a volume,
+// for a person to read, until a person or a fault gives that volume's copy up.
+type salvage struct {
+	lost    map[int64]bool // acknowledged values that a FORCE has lost, as far as that was accepted
+	givenUp map[int64]bool // values of copies that a person has resumed, or a fault has destroyed
+}
+
+// forcedAway enters an acknowledged commit that a FORCE has lost; mu is held.
+func (k *checker) forcedAway(v int64) {
+	if k.salvage.lost == nil {
+		k.salvage.lost = map[int64]bool{}
+	}
+	k.salvage.lost[v] = true
+}
+
+// giveUp hears of a copy that is about to be undone or destroyed, by no step of the product; mu is held.
+func (k *checker) giveUp(n *node) {
+	if k.salvage.givenUp == nil {
+		k.salvage.givenUp = map[int64]bool{}
+	}
+	maps.Copy(k.salvage.givenUp, holds(n.disk))
+}
+
+// onVolumes are the values that any volume holds; mu is held.
+func (k *checker) onVolumes() map[int64]bool {
+	kept := map[int64]bool{}
+	for _, n := range k.c.nodes {
+		maps.Copy(kept, holds(n.disk))
+	}
+	return kept
+}
+
+// lookForLost compares what was lost with what the volumes hold; mu is held.
+func (k *checker) lookForLost(kept map[int64]bool) {
+	gone, example := 0, int64(0)
+	for v := range k.salvage.lost {
+		if !kept[v] && !k.salvage.givenUp[v] {
+			gone++
+			example = max(example, v)
+		}
+	}
+	if gone > 0 && len(k.violations) == 0 {
+		k.violation("I4: the last copy of %d acknowledged commits that a forced failover lost was discarded (%d)", gone, example)
+	}
+}
