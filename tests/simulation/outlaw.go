@@ -65,7 +65,7 @@ func (k *checker) obey() {
 		return
 	}
 	k.c.w.after(obeyAfter, k.obey)
-	if k.working() || k.c.faults.plan.people.drawn && k.resume() {
+	if k.working() || k.resume() {
 		return
 	}
 	for _, b := range k.blocks() {
