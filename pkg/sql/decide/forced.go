@@ -106,7 +106,8 @@ func (v *view) forcedByPolicy(d *draft) bool {
 	if !v.pol.AllowDataLoss || v.in.Memory.BlockedSince.IsZero() || v.auth.Operation != nil && v.onlyAgain(v.auth.Operation) {
 		return false
 	}
-	if left := v.pol.ForceAfter - v.now.Sub(v.writtenUntil(d)); left > 0 {
+	// The status keeps whole seconds: what it remembers may have been up to one later.
+	if left := v.pol.ForceAfter + second - v.now.Sub(v.writtenUntil(d)); left > 0 {
 		d.wait(left, "the grace period before a forced failover")
 		return false
 	}
