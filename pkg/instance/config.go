@@ -355,7 +355,11 @@ func (c Config) ReplicaNames() []string {
 
 // Address of a replica's manager by its stable name.
 func (c Config) ManagerAddress(replica string) string {
-	return fmt.Sprintf("%s.%s.%s.svc:%d", replica, c.Name, c.Namespace, v1alpha1.PortManager)
+	return c.address(replica, v1alpha1.PortManager)
+}
+
+func (c Config) address(replica string, port int32) string {
+	return fmt.Sprintf("%s.%s.%s.svc:%d", replica, c.Name, c.Namespace, port)
 }
 
 // Identity is what is special about one pod, from the downward API.

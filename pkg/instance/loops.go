@@ -29,6 +29,8 @@ type Ports struct {
 	// Dial opens a session with the server of this container.
 	Dial func(ctx context.Context, user, password string) (mssql.Conn, error)
 	API  client.Client
+	// Reach tries whether host:port takes a connection.
+	Reach func(ctx context.Context, address string) error
 	// Peers asks other managers.
 	Peers interface {
 		Failsafe(ctx context.Context, p managerapi.Peer, r managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error)
@@ -72,7 +74,7 @@ func NewLoops(p Ports) (*Loops, error) {
 		mem.belongTo(p.Config.UID)
 	}
 	m := &manager{
-		o: p.Options, cfg: p.Config, id: p.Identity, log: p.Log, clock: clockFunc(p.Clock), dial: p.Dial, peers: p.Peers,
+		o: p.Options, cfg: p.Config, id: p.Identity, log: p.Log, clock: clockFunc(p.Clock), dial: p.Dial, reach: p.Reach, peers: p.Peers,
 		run:    ag.Run{Replica: p.Identity.Pod, PodUID: p.Identity.UID, Nonce: p.Nonce, Node: p.Identity.Node, BootID: p.BootID},
 		memory: mem, metrics: newMetrics(), api: &kubeControlPlane{client: p.API, cfg: p.Config},
 		kills: make(chan *ExitError, 1), restarts: make(chan struct{}, 1), fences: make(chan *fenceOrder, 1),
@@ -134,7 +136,7 @@ func (l *Loops) Rounds() []func(context.Context) {
 	}
 	rounds = append(rounds, l.m.healthLoop, l.m.taskRounds)
 	if l.m.hasAuthority() {
-		rounds = append(rounds, l.m.resumeRounds)
+		rounds = append(rounds, l.m.resumeRounds, l.m.reachRounds)
 	} else {
 		rounds = append(rounds, l.m.wakeRounds)
 	}

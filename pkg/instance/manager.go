@@ -36,6 +36,7 @@ type manager struct {
 	// api is the API server; nil when the resource has nothing to ask it.
 	api   controlPlane
 	peers peerClient
+	reach reachFunc
 
 	run       ag.Run
 	reaper    *reaper

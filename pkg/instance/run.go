@@ -115,7 +115,7 @@ func newManager(ctx context.Context, o Options, cfg Config, id Identity, log *sl
 		kills: make(chan *ExitError, 1), restarts: make(chan struct{}, 1), fences: make(chan *fenceOrder, 1),
 		copiesAsked: make(chan chan struct{}), roundAsked: make(chan chan struct{}), tasks: newTasks(), loginTasks: newTasks(), asides: newAsides(), objects: known, own: own,
 	}
-	m.dial = loopback(cfg.Port, &m.certificate)
+	m.dial, m.reach = loopback(cfg.Port, &m.certificate), reachTCP
 	if o.AdminPort > 0 && o.AdminPort != cfg.Port { // else SQL Server has to take another port for it
 		m.dialAdmin = loopback(o.AdminPort, &m.certificate)
 	}
@@ -210,6 +210,7 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 		wg.Go(func() { m.leaseLoop(loops) })
 		wg.Go(func() { m.keeperLoop(loops) })
 		wg.Go(func() { m.resumeRounds(loops) })
+		wg.Go(func() { m.reachRounds(loops) })
 	} else {
 		wg.Go(func() { m.wakeRounds(loops) })
 	}

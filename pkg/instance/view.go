@@ -79,6 +79,9 @@ type viewCopy struct {
 	// unsavedLogs fill much of the volume.
 	unsavedLogs []ag.UnsavedLog
 
+	// cutOffFrom is the holder of the Lease whose mirroring endpoint took no connection at the last attempt.
+	cutOffFrom string
+
 	// apiOK is when the API server last answered; apiKnown whether it ever did.
 	apiOK    time.Duration
 	apiKnown bool

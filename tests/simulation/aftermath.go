@@ -145,3 +145,14 @@ func followsFurther(p *plan, r *rand.Rand) {
 		fault{at: at, what: "poweroff", who: "holder", length: span(r, 80*time.Second, 110*time.Second), aim: "role PRIMARY", nth: 1, delay: span(r, 3*time.Second, 20*time.Second)},
 	)
 }
+
+// wakesUp pauses the primary's machine with its clocks until after a failover, whose winner no other replica reaches.
+func wakesUp(p *plan, r *rand.Rand) {
+	one := int32(1)
+	p.topology.k, p.readings.PromotionWithoutQuorum = &one, true
+	at := quiet + span(r, 0, 10*time.Second)
+	p.hit(
+		fault{at: at, what: "stand", who: "primary", length: span(r, 35*time.Second, 60*time.Second)},
+		fault{at: at, what: "cut-endpoints", who: "holder", length: 70 * time.Second, aim: "phase failover/promoting", nth: 1, delay: span(r, 0, 300*time.Millisecond)},
+	)
+}

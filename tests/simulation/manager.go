@@ -50,7 +50,7 @@ func (n *node) startManager() (*manager, error) {
 			}
 			return c, nil
 		},
-		API: api, Peers: peers{m},
+		API: api, Peers: peers{m}, Reach: m.reach,
 		Remembered: n.remembered(), Remember: n.remember,
 		Log: slog.New(teller{w: w, who: m.name}),
 	})
@@ -79,6 +79,27 @@ func (n *node) startManager() (*manager, error) {
 		}
 	})
 	return m, nil
+}
+
+// reach tries a mirroring endpoint. The kernel answers for a frozen server, and a cut swallows the attempt.
+func (m *manager) reach(ctx context.Context, address string) error {
+	if !m.gate() {
+		return errGone
+	}
+	name, _, _ := strings.Cut(address, ".")
+	m.w.mu.Lock()
+	n := m.node.c.node(name)
+	cut := n != nil && (!m.w.reaches(m.host, n.host, kindEndpoint) || !m.w.reaches(n.host, m.host, kindEndpoint))
+	listens := n != nil && n.server != nil && !n.server.dead && n.server.listen
+	m.w.mu.Unlock()
+	switch {
+	case cut:
+		<-ctx.Done()
+		return ctx.Err()
+	case !listens:
+		return errRefused
+	}
+	return nil
 }
 
 // nonce names the present run.

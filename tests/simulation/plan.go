@@ -109,6 +109,9 @@ func newPlan(seed uint64) plan {
 		drawLapses(rand.New(rand.NewPCG(seed, 0x1a95)), &p)    //nolint:gosec // a schedule, no secret
 		drawAftermath(rand.New(rand.NewPCG(seed, 0xaf7e)), &p) //nolint:gosec // a schedule, no secret
 	}
+	if seed > seedsBeforeWaking {
+		drawWaking(rand.New(rand.NewPCG(seed, 0x3a4e)), &p) //nolint:gosec // a schedule, no secret
+	}
 	// Managers that measure the unit act the same in each; those of 0.1.0 take it for milliseconds.
 	p.readings.LeaseIn100ns = seed%3 == 0 && len(p.released) == 0
 	return p
@@ -204,6 +207,19 @@ func drawLapses(r *rand.Rand, p *plan) {
 	x.LapseResolves, x.LapseSparesSessions = seldom(), seldom()
 	x.UnmetWaits, x.RaiseSparesWaiting, x.AddIs988 = seldom(), seldom(), seldom()
 	x.OwnConnectionUnknown, x.SeedingNamesServer, x.HidesCopies, x.RemovedRestoring = seldom(), seldom(), seldom(), seldom()
+}
+
+// seedsBeforeWaking is the last seed that does not aim at a paused primary which wakes up after a failover.
+const seedsBeforeWaking = 60_000
+
+// drawWaking gives one seed in sixty that schedule. Its managers are of this release: the rule rests on their report.
+func drawWaking(r *rand.Rand, p *plan) {
+	if r.IntN(60) > 0 || p.gap > 0 || p.topology.none {
+		return
+	}
+	p.topology, p.released = topologies()[threeSync], nil
+	p.people, p.faults = people{drawn: true, reseed: p.people.reseed}, nil
+	wakesUp(p, r)
 }
 
 // drawWaits lets lost replicas wait for the primary's next call, and seedings hang.

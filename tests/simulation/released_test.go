@@ -76,3 +76,31 @@ func TestManagersOfAnEarlierReleaseAreDrawn(t *testing.T) {
 		t.Errorf("drawn: %v", ways)
 	}
 }
+
+// A manager of 0.1.0 cannot tell whether its replica reaches the new primary. That must not hold up a failover.
+func TestASilentNodeIsReplacedUnderManagersOfEitherRelease(t *testing.T) {
+	t.Parallel()
+	for _, released := range [][]int{nil, {0, 1, 2}} {
+		p := plan{
+			seed: 1, topology: topologies()[threeSyncRequired], timings: engine.DefaultTimings(), hold: 300, threshold: 20, released: released,
+			heal: 300 * time.Second, end: 320 * time.Second, limit: 600 * time.Second, gap: 45 * time.Second,
+			faults: []fault{{at: settledAt, what: "poweroff", who: "primary", length: 150 * time.Second}},
+		}
+		if r := simulate(t, p, passwords(t), false); r.failed() {
+			t.Errorf("%s", r.text())
+		}
+	}
+}
+
+// The schedule of docs/adr/0022-holes-that-are-known.md no. 11, which draws managers of 0.1.0, with those of this release.
+func TestAPausedPrimaryFindsNoFollower(t *testing.T) {
+	t.Parallel()
+	p := newPlan(55456)
+	p.released = nil
+	for _, without := range [][]string{nil, {"R11 reach"}} {
+		p.without = without
+		if r := simulate(t, p, passwords(t), false); r.failed() != (without != nil) {
+			t.Errorf("without %q: %s", without, r.text())
+		}
+	}
+}

@@ -65,6 +65,7 @@ func removals() []removal {
 		{rule: "R10", what: "the election is run again after the fence", elsewhere: "pkg/sql/decide TestRuleRemoval", omit: []string{"R10"}, locks: []string{noPromise}, shape: among(dropsNominee, threeSync, fourSync, fiveSync)},
 		{rule: "R11", what: "followers stop following first", elsewhere: "pkg/sql/decide TestRuleRemoval", omit: []string{noPromise}, locks: []string{noWait}, shape: among(outOfSight, threeSync, fourSync, fiveSync)},
 		{rule: "R11, answers", what: "RESOLVING alone is no promise", elsewhere: "pkg/sql/decide TestRuleRemoval", omit: []string{"R11 answer"}, locks: []string{noWait}, shape: among(goesOn, fourSync, fiveSync)},
+		{rule: "R11, until reached", what: "a promise lasts until the new primary can be reached", omit: []string{"R11 reach"}, shape: among(wakesUp, threeSync)},
 		{rule: "R12, highest number", what: "the highest sequence number wins", elsewhere: "pkg/sql/decide TestRuleRemoval", omit: []string{"max"}, locks: []string{noWait, "absent"}, shape: among(longerTail, fiveSync)},
 		{rule: "R12, stale", what: "an orphaned promotion does not count", elsewhere: "pkg/sql/decide TestRuleRemoval", omit: []string{"stale"}, locks: []string{noWait}, shape: among(orphanReturns, fiveSync)},
 		{rule: "R12, absent", what: "a replica that had no part in an election is stale", omit: []string{"absent"}, shape: among(followsFurther, fiveSync)},

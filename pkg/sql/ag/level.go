@@ -9,7 +9,7 @@ package ag
 //	Level  Comes with  Brings
 //	0      0.1.0       /v1/status, /v1/seal, /v1/failsafe, /v1/seen; says no level
 //	1      0.2.0       version, level, boot ID and timing in /v1/status; /v1/task
-//	2      0.2.0       a login of its own; logins and jobs follow the primary; /v1/objects; the task login
+//	2      0.2.0       a login of its own; logins and jobs follow the primary; /v1/objects; the task login; cutOffFrom
 type Level int32
 
 const (

@@ -121,6 +121,9 @@ type Manager struct {
 	// Problems of the server's settings and its node that a person must solve, each with
 	// what to do. The server runs in spite of them.
 	Problems []string `json:"problems,omitempty"`
+	// CutOffFrom is the holder of the Lease, if this pod cannot connect to its mirroring endpoint. That is
+	// tried only while the server is RESOLVING and the record names a stale replica.
+	CutOffFrom string `json:"cutOffFrom,omitempty"`
 	// Suspended are copies that it has itself suspended for a stop, and not seen resumed yet.
 	Suspended []string `json:"suspended,omitempty"`
 	// Removed are databases on its server that a person took out of the group, at most 50.

@@ -203,7 +203,7 @@ func (v *view) aheadAlone(q question, r *ag.Replica, pool []*ag.Replica) *ag.Rep
 		return nil
 	}
 	for _, o := range pool {
-		if o != r && !v.mayWin(o, q.planned).none() && behind(r, o) && !behind(o, r) {
+		if o != r && !v.mayWin(o, q.planned).none() && onlyBehind(r, o) {
 			return o
 		}
 	}
@@ -265,8 +265,10 @@ func (v *view) overlapping() bool {
 
 // outrun: another replica has hardened more than r, and less in no database.
 func outrun(r *ag.Replica, others []*ag.Replica) bool {
-	return slices.ContainsFunc(others, func(o *ag.Replica) bool { return behind(r, o) && !behind(o, r) })
+	return slices.ContainsFunc(others, func(o *ag.Replica) bool { return onlyBehind(r, o) })
 }
+
+func onlyBehind(r, o *ag.Replica) bool { return behind(r, o) && !behind(o, r) }
 
 func behindAny(r *ag.Replica, others []*ag.Replica) bool {
 	for _, o := range others {

@@ -44,6 +44,9 @@ func (w *world) replica(s, primary *server) ag.Replica {
 		r.Manager = s.mgr.Manager(w.now)
 		r.Manager.StartedAt = epochStart.Add(s.started)
 		r.Manager.HasVolumeLock = true
+		if a := s.mgr.Record; a != nil && len(a.Stale) > 0 && s.role == ag.RoleResolving && w.cuts[link(s.name, a.Holder.Replica)] {
+			r.Manager.CutOffFrom = a.Holder.Replica
+		}
 	case s.gone:
 		r.Manager.Reach = ag.ReachNoPod
 	default:

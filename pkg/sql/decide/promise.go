@@ -140,3 +140,24 @@ func (v *view) witnessFollows() bool {
 	w := v.witness()
 	return mayFollow(w) && !v.promised(w)
 }
+
+// rival is a replica that may still be PRIMARY and that r might follow if its promise ended now, or
+// nothing. SET (ROLE = SECONDARY) names no primary, and r cannot hear of the new one. The wait has
+// not ended the old one's write lease if its machine was paused together with its clocks.
+func (v *view) rival(r, primary *ag.Replica) string {
+	if r.Local.Role != ag.RoleResolving || !cutOff(r, primary) || v.without("R11 reach") {
+		return ""
+	}
+	for _, name := range v.auth.Stale {
+		if old := v.snap.Find(name); old != nil && name != primary.Name && !notPrimary(old) {
+			return name
+		}
+	}
+	return ""
+}
+
+// cutOff: r's manager cannot reach the primary's endpoint, and the servers do not know better. A manager that
+// is silent, or of 0.1.0, holds nothing up: the views show an offline replica like one that is cut off.
+func cutOff(r, primary *ag.Replica) bool {
+	return r.Manager.CutOffFrom == primary.Name && (r.Remote == nil || !r.Remote.Connected)
+}

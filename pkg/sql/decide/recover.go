@@ -41,7 +41,7 @@ func (v *view) toRepair(d *draft) repair.Group {
 			r.Synchronized = v.notSynchronized(r.Replica).none()
 			r.Contested = v.contested(r.Replica)
 			r.MayHoldMore, r.Overwritten = v.mayHoldMore(r.Replica), v.overwrites(r.Replica)
-			r.Needed = v.needed(r.Replica, g.Primary)
+			r.Needed, r.Rival = v.needed(r.Replica, g.Primary), v.rival(r.Replica, g.Primary)
 		}
 		g.Replicas = append(g.Replicas, r)
 	}

@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -25,6 +26,38 @@ func TestAPromotionOntoItselfBeginsNoLadderAnew(t *testing.T) {
 			Since: in.Now.Add(-2 * time.Minute), LastAttemptAt: in.Now.Add(-time.Second)}}
 		if got := Decide(in).Memory.Recoveries[0].Attempts; got != want {
 			t.Errorf("after a change from %s: %d steps are done, want %d", from, got, want)
+		}
+	}
+}
+
+func TestAPromiseLastsWhileTheReplicaMightFollowTheOldPrimary(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		change func(old, p, r *ag.Replica)
+		held   bool
+	}{
+		"cut off":                   {func(_, _, _ *ag.Replica) {}, true},
+		"reached":                   {func(_, p, r *ag.Replica) { r.Manager.CutOffFrom, p.Local.CommitPendingFor = "", time.Second }, false},
+		"cut off from another":      {func(old, _, r *ag.Replica) { r.Manager.CutOffFrom = old.Name }, false},
+		"the servers are connected": {func(_, _, r *ag.Replica) { r.Remote = &ag.Remote{Connected: true} }, false},
+		"the old one is no primary": {func(old, _, _ *ag.Replica) { old.Local = ag.Local{Reach: ag.ReachOK, Role: ag.RoleResolving} }, false},
+	} {
+		w := newWorld(3, func(w *world) { w.promoteAlone = true })
+		w.runQuietly(5 * time.Second)
+		for _, other := range []string{"api", "controller", "mssql-1", "mssql-2"} {
+			w.cuts[link("mssql-0", other)] = true
+		}
+		w.cuts[link("mssql-1", "mssql-2")] = true
+		w.runQuietly(40 * time.Second)
+		in, ok := w.input()
+		if !ok {
+			t.Fatal("the controller cannot read the Lease")
+		}
+		tt.change(in.Snapshot.Find("mssql-0"), in.Snapshot.Find("mssql-1"), in.Snapshot.Find("mssql-2"))
+		d := Decide(in)
+		told := slices.ContainsFunc(d.Actions, func(a ag.Action) bool { return a.String() == "re-seat mssql-2" })
+		if told == tt.held {
+			t.Errorf("%s: want held %t, got\n%s", name, tt.held, Explain(d))
 		}
 	}
 }

@@ -129,6 +129,9 @@ func (p *pass) mayStart(r *Replica, rec *ag.Recovery) time.Duration {
 
 // climb takes the step.
 func (p *pass) climb(r *Replica, rec *ag.Recovery, s step) bool {
+	if r.Rival != "" && s.follows() {
+		return p.holdBack(r, rec)
+	}
 	guard := ag.Guard{Role: r.Local.Role}
 	var a ag.Action
 	switch s.rung {
@@ -161,6 +164,14 @@ func (p *pass) climb(r *Replica, rec *ag.Recovery, s step) bool {
 	rec.Rung, rec.LastAttemptAt = s.rung, p.Now
 	p.wait(s.pause, "%s to rejoin as a secondary", r.Name)
 	return true
+}
+
+// holdBack leaves a replica offline that might follow its rival. It keeps its place on the ladder.
+func (p *pass) holdBack(r *Replica, rec *ag.Recovery) bool {
+	why := fmt.Sprintf("it has no connection to the mirroring endpoint of %s, and stays offline so that it does not follow %s instead. "+
+		"Check the network and DNS between %s and %s; recovery then continues automatically", p.Primary.Name, r.Rival, r.Name, p.Primary.Name)
+	p.wait(time.Second, "%s to reach %s", r.Name, p.Primary.Name)
+	return p.usedUp(rec, why)
 }
 
 // mayInterrupt: the primary's endpoint may be restarted. All its secondaries lose it for

@@ -13,6 +13,11 @@ type step struct {
 	pause time.Duration
 }
 
+// follows: after this step the replica follows whichever primary it finds.
+func (s step) follows() bool {
+	return s.rung == ag.RungReseat || s.rung == ag.RungReseatAgain || s.rung == ag.RungRejoin || s.rung == ag.RungReseed
+}
+
 const (
 	// endpointOneAfter and bothAfter: FG 4.7, the ladder of the field reports.
 	endpointOneAfter = 15 * time.Second

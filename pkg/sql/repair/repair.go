@@ -51,6 +51,8 @@ type Replica struct {
 	MayHoldMore bool
 	// Overwritten: the same, and following the primary now would undo it.
 	Overwritten bool
+	// Rival is an earlier primary that it might follow instead of the present one, if it were told to follow now.
+	Rival string
 	// Needed is why its copies must not be given up (I4); empty when the primary has all that they hold.
 	Needed string
 }

@@ -125,3 +125,20 @@ func TestReplicasAreLookedAtWhenNobodyMayBeHelped(t *testing.T) {
 		t.Error("without a primary nobody can tell who is ill")
 	}
 }
+
+// A replica that might follow an earlier primary takes no step that lets it follow, and loses none of its ladder.
+func TestAReplicaWithARivalIsNotToldToFollow(t *testing.T) {
+	t.Parallel()
+	for attempts, action := range map[int32]string{0: "re-seat", 2: "re-seat", rejoinStep: "rejoin", rejoinStep + 2: "re-seed"} {
+		g := group(func(r *Replica) { r.Local.Role, r.Remote.Connected, r.Rival = ag.RoleResolving, false, "mssql-2" })
+		g.Memory = ill(ag.SymptomResolving, attempts, 0)
+		p := Next(g)
+		if got := text(p); len(p.Actions) > 0 || !strings.Contains(got, "does not follow mssql-2") {
+			t.Errorf("after %d steps: got %q", attempts, got)
+		}
+		g.Replicas[1].Rival, g.Memory.Recoveries = "", p.Recoveries
+		if got := text(Next(g)); !strings.HasPrefix(got, action+" mssql-1") {
+			t.Errorf("after %d steps and without the rival: got %q, want %s", attempts, got, action)
+		}
+	}
+}

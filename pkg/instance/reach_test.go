@@ -1,0 +1,85 @@
+//go:build linux
+
+package instance
+
+import (
+	"context"
+	"io"
+	"net"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+func TestReach_TheStatusNamesANewPrimaryThatThisPodCannotReach(t *testing.T) {
+	t.Parallel()
+	var cut atomic.Bool
+	var tries atomic.Int32
+	inBenchWith(t, func(b *bench) {
+		b.sql.role = ag.RoleResolving
+		b.api.change(func(a *ag.Authority) { a.Holder = ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "nonce-1"} })
+		b.m.reach = func(ctx context.Context, address string) error {
+			tries.Add(1)
+			if want := "ag1-1.ag1." + b.m.cfg.Namespace + ".svc:5022"; address != want {
+				t.Errorf("tried %s, want %s", address, want)
+			}
+			if cut.Load() {
+				<-ctx.Done()
+			}
+			return ctx.Err()
+		}
+	}, func(t *testing.T, b *bench) {
+		ctx, cancel := context.WithCancel(t.Context())
+		var wg sync.WaitGroup
+		wg.Go(func() { b.m.reachRounds(ctx) })
+		defer wg.Wait()
+		defer cancel()
+		for _, step := range []struct {
+			name   string
+			change func()
+			want   string
+			tried  bool
+		}{
+			{"no earlier primary", func() { cut.Store(true) }, "", false},
+			{"after a failover", func() { b.api.change(func(a *ag.Authority) { a.Stale = []string{"ag1-2"} }) }, "ag1-1", true},
+			{"the network is back", func() { cut.Store(false) }, "", true},
+			{"cut again", func() { cut.Store(true) }, "ag1-1", true},
+			{"it follows", func() { b.sql.with(func(s *benchServer) { s.role = ag.RoleSecondary }) }, "", false},
+		} {
+			step.change()
+			b.run(5 * time.Second)
+			tries.Store(0)
+			b.run(5 * time.Second)
+			if got := b.m.status().CutOffFrom; got != step.want || tries.Load() > 0 != step.tried {
+				t.Errorf("%s: cut off from %q after %d attempts, want %q, tried %t", step.name, got, tries.Load(), step.want, step.tried)
+			}
+		}
+	})
+}
+
+func TestReach_SendsNothingAndCloses(t *testing.T) {
+	t.Parallel()
+	l, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = l.Close() }()
+	if err := reachTCP(t.Context(), l.Addr().String()); err != nil {
+		t.Fatal(err)
+	}
+	c, err := l.Accept()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = c.Close() }()
+	_ = c.SetDeadline(time.Now().Add(time.Minute))
+	if got, err := io.ReadAll(c); err != nil || len(got) > 0 {
+		t.Errorf("the endpoint read %q, %v", got, err)
+	}
+	if reachTCP(t.Context(), "127.0.0.1:0") == nil {
+		t.Error("a port without a listener was reached")
+	}
+}
