@@ -78,12 +78,10 @@ func TestADroppedCopyIsReplaced(t *testing.T) {
 }
 
 // After a forced failover the only other copy is suspended, and cannot continue from the primary's log. The person who does what
-// the status says, RESUME and then a new volume, gets a group that accepts writes. Three steps a minute apart, and a primary
-// that dials again after two, take longer than I3 gives a group that heals by itself.
+// the status says, RESUME and then a new volume, gets a group that accepts writes, although its primary dials only every two minutes.
 func TestASuspendedCopyIsRebuiltAsTheStatusSays(t *testing.T) {
 	t.Parallel()
 	p := newPlan(47051)
-	p.limit += 2 * time.Minute
 	r := simulate(t, p, passwords(t), testing.Verbose())
 	if r.failed() || r.commits == 0 {
 		t.Errorf("%d commits\n%s", r.commits, r.text())

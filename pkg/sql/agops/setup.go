@@ -56,6 +56,7 @@ const (
 	stepAdopt       stepKind = "adopt the group on"
 	stepAddReplica  stepKind = "add replica"
 	stepJoin        stepKind = "join"
+	stepRedial      stepKind = "restart the endpoint of"
 	stepMode        stepKind = "change availability mode of"
 	stepLeave       stepKind = "take out of the commit rule"
 	stepReadable    stepKind = "change readability of"
@@ -95,7 +96,7 @@ func (s SetupStep) counted() bool {
 	switch s.kind {
 	case stepGrant, stepConfirm, stepAdopt, stepInitialized, stepLeave:
 		return false
-	case stepEndpoints, stepCreate, stepAddReplica, stepJoin, stepMode, stepReadable, stepDatabase, stepApart, stepMakeWay, stepSeed, stepCommitRule:
+	case stepEndpoints, stepCreate, stepAddReplica, stepJoin, stepRedial, stepMode, stepReadable, stepDatabase, stepApart, stepMakeWay, stepSeed, stepCommitRule:
 	}
 	return true
 }
@@ -204,6 +205,8 @@ func (s *Setup) Run(ctx context.Context, store Store, r *Report, step SetupStep)
 		return SetupResult{}, s.setReadable(ctx, r, step)
 	case stepJoin:
 		return s.join(ctx, store, r, step)
+	case stepRedial:
+		return SetupResult{}, s.redial(ctx, r, step)
 	case stepDatabase:
 		return s.addDatabase(ctx, r, step)
 	case stepApart:

@@ -41,6 +41,8 @@ func remembered(t ag.SetupStep) time.Duration {
 		return keptFor
 	case strings.HasPrefix(t.Step, string(stepSeed)+" "):
 		return 2 * retryAfter // a seeding that was begun may fail once more
+	case strings.HasPrefix(t.Step, string(stepRedial)+" "):
+		return redialEvery
 	case strings.HasPrefix(t.LastError, underWayPrefix):
 		return endedFor // its replica may be busy, and is asked for the end later
 	}
@@ -100,6 +102,9 @@ func lastTold(step SetupStep, t ag.SetupStep) string {
 	if step.kind == stepSeed && t.LastError == "" {
 		return "SQL Server has begun again, and the copy did not arrive"
 	}
+	if step.kind == stepRedial && t.LastError == "" {
+		return "a replica that has to join still has no connection: check the network between the replicas"
+	}
 	return orUnknown(t.LastError)
 }
 
@@ -131,7 +136,7 @@ func (s *Setup) Record(m ag.Memory, step SetupStep, result SetupResult, err erro
 			continue
 		}
 		switch e := asSetupError(err); {
-		case e == nil && step.kind == stepSeed:
+		case e == nil && (step.kind == stepSeed || step.kind == stepRedial):
 			m.Setup[i].LastError = "" // begun is not done: the attempt counts if it is needed again
 		case e == nil:
 			m.Setup = append(m.Setup[:i], m.Setup[i+1:]...)

@@ -299,6 +299,7 @@ func planMembers(d *draftPlan, p ag.Policy, m ag.Memory, snap ag.Snapshot, auth 
 	if c := configuredAs(primary, primary.Name); c != nil && c.Readable != primary.Readable {
 		d.steps = append(d.steps, SetupStep{kind: stepReadable, replica: primary.Name})
 	}
+	planRedial(d, m, snap, primary, now)
 	planDatabases(d, p, m, snap, primary, stalled, now)
 	if !p.External && p.K >= 0 && primary.Local.RequiredToCommit != p.K && synchronized(snap, primary.Name) >= int(p.K) {
 		d.steps = append(d.steps, SetupStep{kind: stepCommitRule, replica: primary.Name, k: p.K})

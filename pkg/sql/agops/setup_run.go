@@ -142,7 +142,7 @@ func (s *Setup) makeMember(ctx context.Context, r *Report, step SetupStep, creat
 		})
 	}
 	patience := taskPatience
-	if slices.ContainsFunc(r.Memory.Setup, func(t ag.SetupStep) bool { return t.Step == step.String() && t.LastError != "" }) {
+	if unfinished(r.Memory.Setup, step) {
 		patience = databasePatience
 	}
 	_, err := s.task(ctx, r, seen, patience, ag.Task{ID: taskID(r, step), Kind: ag.TaskMember, AGUID: r.Policy.UID, Epoch: r.Authority.Epoch, Member: &t})

@@ -1,0 +1,48 @@
+package agops
+
+import (
+	"testing"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+func TestThePrimarysEndpointIsRestartedForAJoinOnlyWhileItCostsNothing(t *testing.T) {
+	t.Parallel()
+	now := time.Date(2026, 8, 22, 8, 0, 0, 0, time.UTC)
+	restarted := func(ago time.Duration) func([]ag.Replica, *ag.Memory) {
+		return func(_ []ag.Replica, m *ag.Memory) {
+			step, at := SetupStep{kind: stepRedial, replica: "a"}, now.Add(-ago)
+			m.Setup = count(m.Setup, step, at)
+			m.Setup = wanted((&Setup{}).Record(*m, step, SetupResult{}, nil, at).Setup, []SetupStep{{kind: stepJoin, replica: "c"}}, now)
+		}
+	}
+	for name, tt := range map[string]struct {
+		change func([]ag.Replica, *ag.Memory)
+		want   int
+	}{
+		"the databases are closed":  {func([]ag.Replica, *ag.Memory) {}, 1},
+		"clients write":             {func(r []ag.Replica, _ *ag.Memory) { r[0].Local.RequiredToCommit = 1 }, 0},
+		"a seeding runs":            {func(r []ag.Replica, _ *ag.Memory) { r[1].Remote.Seeding = true }, 0},
+		"another one is not known":  {func(r []ag.Replica, _ *ag.Memory) { r[1].Remote = nil }, 0},
+		"commits do not need it":    {func(r []ag.Replica, _ *ag.Memory) { r[0].Local.Configured[2].Mode = ag.ModeAsynchronous }, 0},
+		"the join was not tried":    {func(_ []ag.Replica, m *ag.Memory) { m.Setup = nil }, 0},
+		"restarted a minute ago":    {restarted(time.Minute), 0},
+		"restarted two minutes ago": {restarted(2 * time.Minute), 1},
+	} {
+		r := []ag.Replica{
+			{Name: "a", Local: ag.Local{Reach: ag.ReachOK, Role: ag.RolePrimary, RequiredToCommit: 2}},
+			{Name: "b", Local: ag.Local{Reach: ag.ReachOK, Role: ag.RoleSecondary}, Remote: &ag.Remote{Connected: true}},
+			{Name: "c", Local: ag.Local{Reach: ag.ReachOK, Role: ag.RoleNone}, Remote: &ag.Remote{}},
+		}
+		for i := range r {
+			r[0].Local.Configured = append(r[0].Local.Configured, ag.ConfiguredReplica{Server: r[i].Name, Mode: ag.ModeSynchronous})
+		}
+		m := ag.Memory{Setup: []ag.SetupStep{{Step: "join c", LastError: "no connection"}}}
+		tt.change(r, &m)
+		d := &draftPlan{}
+		if planRedial(d, m, ag.Snapshot{Replicas: r}, &r[0], now); len(d.steps) != tt.want {
+			t.Errorf("%s: got %v, want %d steps", name, d.steps, tt.want)
+		}
+	}
+}
