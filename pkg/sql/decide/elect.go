@@ -103,6 +103,8 @@ func (b *ballot) complete(v *view, q question, answered []*ag.Replica, last *ag.
 		switch {
 		case !x.none():
 			b.add(r.Name, x)
+		case !q.live && v.leftOut(r, []*ag.Replica{last}):
+			b.add(r.Name, refuseUnmarked(r))
 		case r.Name == last.Name || r.Local.Sequence == last.Local.Sequence && !behind(r, last):
 			out = append(out, r)
 		}
@@ -182,8 +184,8 @@ func (b *ballot) candidates(v *view, q question, pool []*ag.Replica, highest int
 			b.add(r.Name, refuse("R12", "its sequence number %d is below %d: it lacks a change of the group", r.Local.Sequence, highest))
 			continue
 		}
-		if db := unmarked(r); db != "" && b.enough && (len(pool) < v.auth.Rule.AnswersNeeded() || !q.live && outrun(r, pool)) {
-			b.add(r.Name, refuse("R13", "by its own configuration database %s is not synchronized here: the last primary continued without it", db))
+		if unmarked(r) != "" && b.enough && (len(pool) < v.auth.Rule.AnswersNeeded() || !q.live && v.leftOut(r, pool)) {
+			b.add(r.Name, refuseUnmarked(r))
 			continue
 		}
 		if o := v.aheadAlone(q, r, pool); o != nil {
@@ -208,19 +210,6 @@ func (v *view) aheadAlone(q question, r *ag.Replica, pool []*ag.Replica) *ag.Rep
 		}
 	}
 	return nil
-}
-
-// unmarked names a copy that the replica's own configuration does not mark as synchronized, or nothing. A
-// secondary that was suspended or stopped by order learns that it has been left out. Where only the witness
-// speaks beside it, their numbers are equal then, and no other replica is there to tell what it lacks. Nor does
-// the comparison among candidates tell it where those that have more may not win.
-func unmarked(r *ag.Replica) string {
-	for _, db := range r.Local.Databases {
-		if !db.FailoverReady {
-			return db.Name
-		}
-	}
-	return ""
 }
 
 // best chooses among equals: none that is behind another in any database, then the
@@ -263,11 +252,7 @@ func (v *view) overlapping() bool {
 	return k <= ns/2 || k >= ns-1
 }
 
-// outrun: another replica has hardened more than r, and less in no database.
-func outrun(r *ag.Replica, others []*ag.Replica) bool {
-	return slices.ContainsFunc(others, func(o *ag.Replica) bool { return onlyBehind(r, o) })
-}
-
+// onlyBehind: o has hardened more than r, and less in no database.
 func onlyBehind(r, o *ag.Replica) bool { return behind(r, o) && !behind(o, r) }
 
 func behindAny(r *ag.Replica, others []*ag.Replica) bool {
@@ -289,7 +274,7 @@ func behind(r, o *ag.Replica) bool {
 		if mine == nil {
 			return true
 		}
-		if mine.RecoveryFork != "" && d.RecoveryFork != "" && mine.RecoveryFork != d.RecoveryFork {
+		if otherFork(mine, &d) {
 			continue
 		}
 		if ag.CompareLSN(mine.HardenedLSN, d.HardenedLSN) < 0 {

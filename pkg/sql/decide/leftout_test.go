@@ -1,6 +1,10 @@
 package decide
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
 
 // A secondary that has stepped aside has the newest configuration, and lacks what was acknowledged since. One
 // that was waited for to the end lacks only what no client was told of.
@@ -13,6 +17,36 @@ func TestASecondaryThatWasLeftOutDoesNotWinBesideAManualOne(t *testing.T) {
 		db.HardenedLSN, db.FailoverReady = "1", marked
 		if b := newView(in).elect(question{without: []string{"mssql-0"}}); b.winner != winner {
 			t.Errorf("marked as synchronized: %t; elected %q, want %q: %s", marked, b.winner, winner, b.why)
+		}
+	}
+}
+
+// The last primary has acknowledged alone, and may not win. Positions that cannot be compared with its own prove nothing,
+// neither before the nomination nor after it, when it is stale.
+func TestASecondaryThatWasLeftOutMustBeProvenAsFarAsTheLastPrimary(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		change func(in *Input, last, own *ag.Database)
+		winner string
+	}{
+		"as far":                  {func(*Input, *ag.Database, *ag.Database) {}, "mssql-1"},
+		"another recovery fork":   {func(_ *Input, last, own *ag.Database) { last.RecoveryFork, own.RecoveryFork = "new", "old" }, ""},
+		"no position":             {func(_ *Input, last, _ *ag.Database) { last.HardenedLSN = "" }, ""},
+		"no position, but marked": {func(_ *Input, last, own *ag.Database) { last.HardenedLSN, own.FailoverReady = "", true }, "mssql-1"},
+		"left by a FORCE": {func(in *Input, _, _ *ag.Database) {
+			in.Authority.Notes = &ag.Notes{MayHoldMore: []string{"mssql-1"}, Term: ag.Term{Epoch: in.Authority.Epoch}}
+		}, ""},
+	} {
+		for _, stale := range [][]string{nil, {"mssql-0"}} {
+			in := settledInput(t)
+			r := in.Snapshot.Replicas
+			in.Authority.Rule.K, in.Authority.Stale = 0, stale
+			r[0].Local.Role, r[0].Pod.Terminating, r[2].Pod.Terminating = ag.RoleResolving, true, true
+			r[1].Local.Databases[0].FailoverReady = false
+			tt.change(&in, &r[0].Local.Databases[0], &r[1].Local.Databases[0])
+			if b := newView(in).elect(question{}); b.winner != tt.winner {
+				t.Errorf("%s, stale %v: elected %q, want %q: %s", name, stale, b.winner, tt.winner, b.why)
+			}
 		}
 	}
 }

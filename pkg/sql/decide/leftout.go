@@ -1,0 +1,47 @@
+package decide
+
+import (
+	"slices"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// unmarked names a copy that the replica's own configuration does not mark as synchronized, or nothing. A
+// secondary that was suspended or stopped by order learns that it has been left out. Where only the witness
+// speaks beside it, their numbers are equal then, and no other replica is there to tell what it lacks. Nor does
+// the comparison among candidates tell it where those that have more may not win.
+func unmarked(r *ag.Replica) string {
+	for _, db := range r.Local.Databases {
+		if !db.FailoverReady {
+			return db.Name
+		}
+	}
+	return ""
+}
+
+func refuseUnmarked(r *ag.Replica) refusal {
+	return refuse("R13", "by its own configuration database %s is not synchronized here: the last primary continued without it", unmarked(r))
+}
+
+// leftOut: r is not marked as synchronized, and one of the others has more log. A former primary, or one
+// that is marked, may have more wherever positions cannot be compared.
+func (v *view) leftOut(r *ag.Replica, others []*ag.Replica) bool {
+	wrote := v.mayHaveWritten()
+	newest := len(wrote) > 0 && wrote[len(wrote)-1] == r.Name
+	return unmarked(r) != "" && slices.ContainsFunc(others, func(o *ag.Replica) bool {
+		complete := o.Name != r.Name && (contains(wrote, o.Name) || unmarked(o) == "")
+		return onlyBehind(r, o) || complete && !newest && (incomparable(r, o) || v.mayHoldMore(r))
+	})
+}
+
+// incomparable: a copy of o shows no position, or one of another recovery fork than r's.
+func incomparable(r, o *ag.Replica) bool {
+	return slices.ContainsFunc(o.Local.Databases, func(db ag.Database) bool {
+		return db.HardenedLSN == "" || otherFork(database(r.Local.Databases, db.Name), &db)
+	})
+}
+
+// otherFork: both copies exist and show their recovery fork, and a FORCE lies between them (FG 4.9).
+func otherFork(a, b *ag.Database) bool {
+	return a != nil && b != nil && a.RecoveryFork != "" && b.RecoveryFork != "" && a.RecoveryFork != b.RecoveryFork
+}
