@@ -7,7 +7,7 @@ var (
 	// Roles is role of sys.dm_hadr_availability_replica_states.
 	Roles = []Role{RoleResolving, RolePrimary, RoleSecondary}
 	// OperationalStates is operational_state of the same view.
-	OperationalStates = []string{"PENDING_FAILOVER", "PENDING", "ONLINE", "OFFLINE", "FAILED", "FAILED_NO_QUORUM"}
+	OperationalStates = []string{"PENDING_FAILOVER", "PENDING", "ONLINE", OperationalOffline, "FAILED", "FAILED_NO_QUORUM"}
 	// Healths is synchronization_health of the same view.
 	Healths = []string{"NOT_HEALTHY", "PARTIALLY_HEALTHY", "HEALTHY"}
 	// Modes is availability_mode of sys.availability_replicas; 2 and 3 do not exist.
@@ -30,3 +30,6 @@ const (
 	SuspendedByUser    = "SUSPEND_FROM_USER"
 	SuspendedByPartner = "SUSPEND_FROM_PARTNER"
 )
+
+// OperationalOffline is the operational state of a replica without a role, where no failover is pending.
+const OperationalOffline = "OFFLINE"

@@ -98,6 +98,9 @@ type server struct {
 }
 
 type world struct {
+	// showsOffline: operational_state tells a replica that is offline from one whose failover is pending.
+	showsOffline bool
+
 	now     time.Duration
 	servers []*server
 	lease   ag.Authority

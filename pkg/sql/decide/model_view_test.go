@@ -93,6 +93,9 @@ func (w *world) replica(s, primary *server) ag.Replica {
 func (w *world) local(s *server) ag.Local {
 	l := ag.Local{Reach: ag.ReachOK, ServerName: strings.ToUpper(s.name), Role: s.role, GroupID: groupID, Sequence: s.cfg.seq,
 		RequiredToCommit: s.cfg.k, Configured: w.configured(), LeaseEnabled: !w.noLease, Endpoint: s.endpoint}
+	if s.role == ag.RoleResolving && s.becoming == 0 && w.showsOffline {
+		l.OperationalState = ag.OperationalOffline
+	}
 	if w.named && len(s.cfg.synced) > 0 && s.cfg.synced[0] == s.name {
 		l.PrimaryName = s.name
 	}

@@ -30,6 +30,8 @@ func (v *view) promoting(d *draft, op *ag.Operation) bool {
 		return true
 	case v.late(op):
 		return v.failAway(d, op, "it did not become PRIMARY in time", ag.ProofNone)
+	case answer != nil && answer.Accepted && v.cameAndWent(t):
+		return v.failAway(d, op, "it was promoted and has gone offline again", ag.ProofNone)
 	case answer != nil && (answer.Accepted || v.inDoubt(answer)) || t == nil || !notPrimary(t):
 		text := "FAILOVER was sent and it is not PRIMARY yet: it recovers, or waits for a majority to take its configuration" + v.silentOnes()
 		if v.inPhase() < promotionPatience {
@@ -41,6 +43,13 @@ func (v *view) promoting(d *draft, op *ag.Operation) bool {
 		return true
 	}
 	return v.promoteAgain(d, op, t)
+}
+
+// cameAndWent: the promotion has raised the target's number (FG 5.1), and no failover is pending there. It was
+// PRIMARY between two looks, and does not become so again by itself.
+func (v *view) cameAndWent(t *ag.Replica) bool {
+	before := v.recordedSequence(t.Name)
+	return notPrimary(t) && t.Local.OperationalState == ag.OperationalOffline && before > 0 && t.Local.Sequence > before
 }
 
 // promotionPatience is how long a promotion may take before it is called blocked: slow

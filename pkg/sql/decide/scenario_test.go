@@ -237,7 +237,7 @@ func (w *world) fresh(t *testing.T, d *datadriven.TestData) *world {
 		w.oldQuorum = has(d, "oldquorum")
 		w.resolvesAlone = has(d, "resolves")
 		w.flat = has(d, "flat")
-		w.named = has(d, "named")
+		w.named, w.showsOffline = has(d, "named"), has(d, "showsoffline")
 		w.stays, w.hidden, w.tail, w.held = has(d, "stays"), has(d, "hidden"), has(d, "tail"), has(d, "held")
 		if v, ok := value(d, "auto"); ok {
 			w.policy.AutoFailover = v == "true"
