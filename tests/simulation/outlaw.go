@@ -29,9 +29,16 @@ func (i *injector) forceByHand(n *node) {
 	n.forced = true
 	sent := i.c.w.now()
 	n.forcedAt = sent
-	i.c.w.after(20*time.Second+i.plan.timings.CopyRecovery, func() { // it was refused, unless it was sent again
+	server, patience := n.server, 20*time.Second+i.plan.timings.CopyRecovery
+	var forget func()
+	forget = func() { // it was refused, unless it was sent again, or the server is frozen with it
+		if server.frozen {
+			i.c.w.after(patience, forget)
+			return
+		}
 		n.forced = n.forced && n.forcedAt != sent && i.plan.people.drawn
-	})
+	}
+	i.c.w.after(patience, forget)
 	k.byHand = true
 	i.sql(n, "EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'; ALTER AVAILABILITY GROUP [ag1] FORCE_FAILOVER_ALLOW_DATA_LOSS")
 	i.c.w.after(confirmAfter, func() {

@@ -255,7 +255,10 @@ func (p *proc) gate() bool {
 		thaw := make(chan struct{})
 		p.waiting = append(p.waiting, thaw)
 		p.w.mu.Unlock()
-		<-thaw
+		select {
+		case <-thaw:
+		case <-p.ctx.Done(): // the run may end between a thaw and its turn
+		}
 	}
 }
 
