@@ -303,6 +303,10 @@ func (v *view) withChoice(r, x, p *ag.Replica) bool {
 func (v *view) disputed() refusal {
 	for _, e := range v.auth.ByHand {
 		x, last := v.snap.Find(e.Replica), v.snap.Find(v.auth.LastPrimary)
+		if target := v.besideTarget(x, e); target != "" {
+			return refuse("R12", "%s was promoted manually while %s was being promoted, which may have acknowledged commits that it lacks: %s",
+				e.Replica, target, v.choose(e.Replica, target))
+		}
 		if e.Replica == v.auth.LastPrimary {
 			continue
 		}
@@ -325,6 +329,23 @@ func (v *view) disputed() refusal {
 		}
 	}
 	return refusal{}
+}
+
+// besideTarget names a replica that the operator had told to become PRIMARY before x was promoted manually,
+// and that may have acknowledged what x lacks; or nothing. The record does not call it the last primary yet.
+func (v *view) besideTarget(x *ag.Replica, e ag.ByHand) string {
+	if !reached(x) {
+		return ""
+	}
+	for _, name := range v.auth.MaybePrimary[:max(slices.Index(v.auth.MaybePrimary, x.Name), 0)] {
+		if _, manual := v.byHand(name); manual || v.wroteNothingWithout(x, name, e) {
+			continue
+		}
+		if t := v.snap.Find(name); !v.answersOwnVolume(t).none() || behind(x, t) || incomparable(x, t) {
+			return name
+		}
+	}
+	return ""
 }
 
 // unseen is why no replica is elected after a manual promotion that was not seen, or nothing. Which

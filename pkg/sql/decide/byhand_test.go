@@ -50,3 +50,32 @@ func TestAPromotionThatNoReplicaOwnsUpToIsFollowed(t *testing.T) {
 		})
 	}
 }
+
+// A switchover's target has become PRIMARY unseen, and a person has promoted the old primary beside it.
+func TestAManualPromotionBesideAnUnconfirmedTargetNeedsProof(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		change   func(old, target *ag.Replica)
+		disputed bool
+	}{
+		"it has no more":  {func(_, _ *ag.Replica) {}, false},
+		"it is silent":    {func(_, target *ag.Replica) { target.Local = ag.Local{Reach: ag.ReachTimeout} }, true},
+		"it has more log": {func(old, _ *ag.Replica) { old.Local.Databases[0].HardenedLSN = "1" }, true},
+		"it was a FORCE": {func(old, target *ag.Replica) {
+			old.Local.Databases[0].RecoveryFork, target.Local.Databases[0].RecoveryFork = "new", "old"
+		}, true},
+	} {
+		in := settledInput(t)
+		r := in.Snapshot.Replicas
+		in.Authority.MaybePrimary = []string{"mssql-1", "mssql-0"}
+		in.Authority.ByHand = []ag.ByHand{{Replica: "mssql-0", Before: r[0].Local.Sequence}}
+		for i := range r {
+			r[i].Local.Role = ag.RoleResolving
+			r[i].Local.Sequence += 1 << 32
+		}
+		tt.change(&r[0], &r[1])
+		if b := newView(in).elect(question{}); b.reason == ag.ReasonTwoPrimaries != tt.disputed {
+			t.Errorf("%s: elected %q: %s", name, b.winner, b.why)
+		}
+	}
+}
