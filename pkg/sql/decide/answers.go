@@ -83,6 +83,17 @@ func (v *view) itself(r *ag.Replica) refusal {
 	return refusal{}
 }
 
+// byVolume is r under the name of the replica whose volume its pod has. What a misplaced volume shows may
+// forbid a promotion, though it never counts for one.
+func (v *view) byVolume(r ag.Replica) ag.Replica {
+	for i := range v.snap.Replicas {
+		if o := &v.snap.Replicas[i]; sameServer(r.Local.ServerName, o.Name) {
+			r.Name, r.Mode = o.Name, o.Mode
+		}
+	}
+	return r
+}
+
 // mayWin is the second half of R12: what else a candidate needs. Planned moves by a
 // person's word may go to a replica with failoverMode Manual; and one that was primary last, which
 // a person has chosen, is promoted again: that moves nothing.

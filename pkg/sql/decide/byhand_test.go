@@ -79,3 +79,17 @@ func TestAManualPromotionBesideAnUnconfirmedTargetNeedsProof(t *testing.T) {
 		}
 	}
 }
+
+func TestSwappedVolumesStillTellOfAManualPromotion(t *testing.T) {
+	t.Parallel()
+	for later, winner := range map[int64]string{0: "mssql-0", 1 << 32: ""} {
+		in := settledInput(t)
+		r := in.Snapshot.Replicas
+		r[0].Local.Role = ag.RoleResolving
+		r[1].Local.Sequence += later
+		r[1].Local, r[2].Local = r[2].Local, r[1].Local
+		if b := newView(in).elect(question{}); b.winner != winner {
+			t.Errorf("later by %d: elected %q, want %q: %s", later, b.winner, winner, b.why)
+		}
+	}
+}

@@ -167,6 +167,7 @@ func (v *view) lastOnOwnVolume(q question) *ag.Replica {
 // that was recorded for its replica is known: the last primary was promoted all the same.
 func (v *view) overtaken(highest int64) bool {
 	return !v.without("overtaken") && slices.ContainsFunc(v.snap.Replicas, func(r ag.Replica) bool {
+		r = v.byVolume(r)
 		return r.Mode != ag.ModeAsynchronous && reached(&r) && v.identity(&r).none() && r.Local.Sequence>>32 > highest>>32 &&
 			r.Local.Sequence > v.recordedSequence(r.Name) && !v.explained(&r)
 	})
