@@ -93,3 +93,16 @@ func TestSwappedVolumesStillTellOfAManualPromotion(t *testing.T) {
 		}
 	}
 }
+
+func TestWithoutARecordAPersonChoosesBetweenTwoLastPrimaries(t *testing.T) {
+	t.Parallel()
+	for named, blocked := range map[string]bool{"mssql-1": false, "mssql-2": true} {
+		in := settledInput(t)
+		r := in.Snapshot.Replicas
+		in.Authority.LastPrimary, r[0].Local.Role = "", ag.RoleResolving
+		r[1].Local.PrimaryName, r[2].Local.PrimaryName = "mssql-1", named
+		if b := newView(in).elect(question{}); b.reason == ag.ReasonTwoPrimaries != blocked {
+			t.Errorf("mssql-2 names %s: elected %q: %s", named, b.winner, b.why)
+		}
+	}
+}

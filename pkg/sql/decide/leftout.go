@@ -23,14 +23,14 @@ func refuseUnmarked(r *ag.Replica) refusal {
 	return refuse("R13", "by its own configuration database %s is not synchronized here: the last primary continued without it", unmarked(r))
 }
 
-// leftOut: r is not marked as synchronized, and one of the others has more log. A former primary, or one
-// that is marked, may have more wherever positions cannot be compared.
+// leftOut: r is not marked as synchronized, and one of the others has more log, was primary, or is marked.
+// Positions do not clear it: they may be of two recovery forks, and a former primary may show that of its slowest secondary.
 func (v *view) leftOut(r *ag.Replica, others []*ag.Replica) bool {
 	wrote := v.mayHaveWritten()
 	newest := len(wrote) > 0 && wrote[len(wrote)-1] == r.Name
 	return unmarked(r) != "" && slices.ContainsFunc(others, func(o *ag.Replica) bool {
-		complete := o.Name != r.Name && (contains(wrote, o.Name) || unmarked(o) == "")
-		return onlyBehind(r, o) || complete && !newest && (incomparable(r, o) || v.mayHoldMore(r))
+		complete := o.Name != r.Name && (contains(wrote, o.Name) || unmarked(o) == "" && o.Local.Sequence >= r.Local.Sequence)
+		return onlyBehind(r, o) || complete && !newest
 	})
 }
 

@@ -21,15 +21,15 @@ func TestASecondaryThatWasLeftOutDoesNotWinBesideAManualOne(t *testing.T) {
 	}
 }
 
-// The last primary has acknowledged alone, and may not win. Positions that cannot be compared with its own prove nothing,
+// The last primary has acknowledged alone, and may not win. Positions prove nothing,
 // neither before the nomination nor after it, when it is stale.
-func TestASecondaryThatWasLeftOutMustBeProvenAsFarAsTheLastPrimary(t *testing.T) {
+func TestASecondaryThatWasLeftOutDoesNotWinBesideTheLastPrimary(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		change func(in *Input, last, own *ag.Database)
 		winner string
 	}{
-		"as far":                  {func(*Input, *ag.Database, *ag.Database) {}, "mssql-1"},
+		"the same position":       {func(*Input, *ag.Database, *ag.Database) {}, ""},
 		"another recovery fork":   {func(_ *Input, last, own *ag.Database) { last.RecoveryFork, own.RecoveryFork = "new", "old" }, ""},
 		"no position":             {func(_ *Input, last, _ *ag.Database) { last.HardenedLSN = "" }, ""},
 		"no position, but marked": {func(_ *Input, last, own *ag.Database) { last.HardenedLSN, own.FailoverReady = "", true }, "mssql-1"},

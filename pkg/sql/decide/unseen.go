@@ -1,0 +1,109 @@
+package decide
+
+import (
+	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// Promotions of which the record knows nothing: a person chooses the primary then.
+
+// unseen is why no replica is elected after a manual promotion that was not seen, or nothing. Which
+// one was promoted is not known any more: every replica that follows it has its configuration. If one
+// of them had fallen behind the last primary before, it may be that one, and was forced: it lacks what
+// the last primary has acknowledged since, and its followers have undone that.
+func (v *view) unseen() refusal {
+	if !v.pol.External || len(v.auth.ByHand) > 0 || v.without("unseen") {
+		return refusal{}
+	}
+	if v.auth.LastPrimary == "" {
+		return v.forcedLast()
+	}
+	last := v.snap.Find(v.auth.LastPrimary)
+	ended := v.recordedSequence(v.auth.LastPrimary)
+	highest := ended
+	for _, name := range v.mayHaveWritten() {
+		r := v.snap.Find(name)
+		switch {
+		case reached(r):
+			highest = max(highest, r.Local.Sequence)
+		case name != v.auth.LastPrimary:
+			return refusal{} // the promotion may be its own
+		}
+	}
+	if reached(last) {
+		ended = max(ended, last.Local.Sequence)
+	}
+	for i := range v.snap.Replicas {
+		r := &v.snap.Replicas[i]
+		before := v.recordedSequence(r.Name)
+		if r.Mode == ag.ModeSynchronous && reached(r) && v.identity(r).none() && !v.explained(r) && !contains(v.auth.Stale, r.Name) &&
+			r.Local.Sequence>>32 > highest>>32 && before > 0 && before < ended {
+			return refuse("R12", "a replica was promoted manually, and the operator did not see which one; if it was %s, it lacks what %s has acknowledged: %s",
+				r.Name, v.auth.LastPrimary, v.choose(r.Name, v.closest(last, ended)))
+		}
+	}
+	return refusal{}
+}
+
+// forcedLast: it is not known any more which replica was primary, and one was forced that lacked what others
+// have. What it has acknowledged since they lack in turn, whatever the sequence numbers say. So those must answer
+// that an election can do without: asynchronous replicas, and where a witness votes any.
+func (v *view) forcedLast() refusal {
+	if x := v.forked(); !x.none() {
+		return x
+	}
+	var newest *ag.Replica
+	for i := range v.snap.Replicas {
+		if r := &v.snap.Replicas[i]; r.Mode == ag.ModeSynchronous && reached(r) && (newest == nil || newer(r, newest)) {
+			newest = r
+		}
+	}
+	for i := range v.snap.Replicas {
+		r := &v.snap.Replicas[i]
+		if newest != nil && !reached(r) && (r.Mode == ag.ModeAsynchronous || r.Mode == ag.ModeSynchronous && v.witness() != nil) {
+			return refuse("R12", "%s does not answer, and may have been forced to primary last: its return ends this; without it, %s has the newest configuration%s",
+				r.Name, newest.Name, v.force(newest.Name))
+		}
+		if newest != nil && len(v.auth.MaybePrimary) == 0 && twins(r, newest) {
+			return refuse("R12", "%s and %s each say that they were primary last, and their sequence numbers are equal: %s", newest.Name, r.Name, v.choose(newest.Name, r.Name))
+		}
+		if newest != nil && r.Mode == ag.ModeAsynchronous && v.identity(r).none() && !v.explained(r) && r.Local.Sequence>>32 > newest.Local.Sequence>>32 {
+			return refuse("R12", "%s is asynchronous and was primary last, after a forced failover: %s", r.Name, v.choose(r.Name, newest.Name))
+		}
+	}
+	return refusal{}
+}
+
+// newer: a's number is higher, or the same and only a says that it was primary last.
+func newer(a, b *ag.Replica) bool {
+	return a.Local.Sequence > b.Local.Sequence || a.Local.Sequence == b.Local.Sequence && namesItself(a) && !namesItself(b)
+}
+
+// twins: two primaries have each made a configuration of this number. Their positions do not tell which
+// was committed: a former primary may show that of its slowest secondary.
+func twins(a, b *ag.Replica) bool {
+	return a.Name != b.Name && a.Local.Sequence == b.Local.Sequence && namesItself(a) && namesItself(b)
+}
+
+func namesItself(r *ag.Replica) bool { return sameServer(r.Local.PrimaryName, r.Name) }
+
+// forked: the copies of one database are of two recovery forks.
+func (v *view) forked() refusal {
+	name, sides := v.snap.Forked()
+	if name == "" {
+		return refusal{}
+	}
+	return refuse("R12", "one of %s and %s was forced to primary, and each has commits in database %s that the other lacks: %s",
+		strings.Join(sides[0], ", "), strings.Join(sides[1], ", "), name, v.choose(sides[0][0], sides[1][0]))
+}
+
+// closest is the last primary, or where that is away one with its newest configuration.
+func (v *view) closest(last *ag.Replica, sequence int64) string {
+	for i := range v.snap.Replicas {
+		if r := &v.snap.Replicas[i]; !reached(last) && r.Local.Sequence == sequence && v.answers(r).none() {
+			return r.Name
+		}
+	}
+	return v.auth.LastPrimary
+}
