@@ -104,7 +104,7 @@ func (v *view) acknowledgesNothing(p *ag.Replica) bool {
 // a replica of a later promotion may have told the primary of it, also one that has joined again since.
 func (v *view) deserted(p *ag.Replica) bool {
 	if p.Local.RequiredToCommit < 1 && !slices.ContainsFunc(v.snap.Replicas, func(r ag.Replica) bool {
-		return reached(&r) && (repair.Ahead(&r, p) || v.recordedSequence(r.Name) > p.Local.Sequence)
+		return reached(&r) && (repair.Ahead(&r, p) || v.recordedSequence(r.Name) > p.Local.Sequence || v.turnedAway(&r, p))
 	}) {
 		return false
 	}
@@ -115,6 +115,14 @@ func (v *view) deserted(p *ag.Replica) bool {
 		}
 	}
 	return true
+}
+
+// turnedAway is what remains of that sign when the record was lost: a synchronous replica has the primary's newest
+// configuration and is not known to be cut off, and yet a whole round of the ladder has not let it follow.
+func (v *view) turnedAway(r, p *ag.Replica) bool {
+	rec := v.in.Memory.Recovery(r.Name)
+	return rec != nil && rec.Attempts >= renewAfterSteps && v.unchecked(r) && r.Mode == ag.ModeSynchronous &&
+		r.Local.Role == ag.RoleResolving && r.Local.Sequence == p.Local.Sequence && !cutOff(r, p)
 }
 
 // twoAlone: a promotion of the primary onto itself needs no other replica.

@@ -198,3 +198,25 @@ func TestAPrimaryThatDoesNotTakeBackWhatWasPromotedManuallyIsPromotedOntoItself(
 		})
 	}
 }
+
+// With k = 0 a primary without followers may be writing alone: it is left alone unless it turns them away.
+func TestAPrimaryThatTurnsReplicasAwayIsDesertedAfterTheRecordWasLost(t *testing.T) {
+	t.Parallel()
+	for name, change := range map[string]func(*Input, *ag.Replica){
+		"deserted":                    func(*Input, *ag.Replica) {},
+		"the record was not lost":     func(in *Input, _ *ag.Replica) { in.Authority.Notes.Unchecked = nil },
+		"the ladder has just begun":   func(in *Input, _ *ag.Replica) { in.Memory.Recoveries[0].Attempts = 1 },
+		"it has continued without it": func(_ *Input, r *ag.Replica) { r.Local.Sequence-- },
+		"the network is cut":          func(_ *Input, r *ag.Replica) { r.Manager.CutOffFrom = "mssql-0" },
+	} {
+		in := settledInput(t)
+		r := in.Snapshot.Replicas
+		r[0].Local.RequiredToCommit, r[1].Local.Role, r[1].Remote.Connected, r[2].Remote.Connected = 0, ag.RoleResolving, false, false
+		in.Authority.Notes = &ag.Notes{Unchecked: []string{"mssql-1"}, Term: ag.Term{Epoch: in.Authority.Epoch}}
+		in.Memory.Recoveries = []ag.Recovery{{Replica: "mssql-1", Attempts: renewAfterSteps}}
+		change(&in, &r[1])
+		if got := newView(in).deserted(&r[0]); got != (name == "deserted") {
+			t.Errorf("%s: deserted %t", name, got)
+		}
+	}
+}
