@@ -110,7 +110,7 @@ func (n *node) restoreVolume(s snapshot) {
 	if len(s.disk.Groups) == 0 || len(n.disk.Groups) == 0 || s.disk.Groups[0].Config.Sequence == n.disk.Groups[0].Config.Sequence {
 		return // of the same configuration: nothing tells that it was restored, and the only other copy may have been on it
 	}
-	record, _ := state.Decode(n.c.api.lease, "")
+	record, _ := state.Decode(n.c.api.lease, string(n.c.api.group.UID)) // that of a deleted resource tells nothing
 	known := slices.IndexFunc(record.Sequences, func(q ag.ReplicaSequence) bool { return q.Replica == n.name })
 	if known < 0 || record.Sequences[known].Sequence <= s.disk.Groups[0].Config.Sequence {
 		return // nobody has recorded yet that it had a later one
