@@ -178,16 +178,21 @@ func (p *pass) holdBack(r *Replica, rec *ag.Recovery) bool {
 // seconds, the healthy ones too: where as many are synchronized as commits wait for, that would
 // close the databases. Where fewer are, they are closed as it is. A seeding would begin again.
 func (p *pass) mayInterrupt() bool {
-	inStep := int32(0)
 	for i := range p.Replicas {
-		r := &p.Replicas[i]
-		if p.seeded(r) {
+		if p.seeded(&p.Replicas[i]) {
 			return false
 		}
-		if r.Name != p.Primary.Name && r.Mode == ag.ModeSynchronous && r.Synchronized {
-			inStep++
+	}
+	return p.Primary.Local.RequiredToCommit == 0 || p.closed()
+}
+
+// closed: fewer secondaries are synchronized than commits wait for. Every pause of the ladder is an outage then.
+func (p *pass) closed() bool {
+	synchronized := int32(0)
+	for i := range p.Replicas {
+		if r := &p.Replicas[i]; r.Name != p.Primary.Name && r.Mode == ag.ModeSynchronous && r.Synchronized {
+			synchronized++
 		}
 	}
-	k := p.Primary.Local.RequiredToCommit
-	return k == 0 || inStep < k
+	return synchronized < p.Primary.Local.RequiredToCommit
 }

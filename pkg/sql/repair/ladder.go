@@ -46,6 +46,8 @@ const (
 	// on others not before both endpoints were restarted.
 	latchPause    = 3 * time.Second
 	latchPatience = 90 * time.Second
+	// closedPatience takes its place while the databases are closed: there is no healthy primary to spare.
+	closedPatience = latchPatience / 2
 )
 
 // again is what ends Msg 41104 after the first re-seat: OFFLINE, then the re-seat once more and
@@ -55,6 +57,7 @@ func (p *pass) again(rec *ag.Recovery) (step, bool) {
 	refused := rec.LastMsg == ag.MsgResourcePreviousError
 	switch {
 	case rec.Attempts != 1 || p.since(rec.Since) >= latchPatience || p.Omit.Has("caps"):
+	case p.since(rec.Since) >= closedPatience && p.closed():
 	case rec.Rung == ag.RungReseat && refused:
 		return step{ag.RungOffline, latchPause}, true
 	case rec.Rung == ag.RungOffline, rec.Rung == ag.RungReseatAgain && refused:
@@ -68,7 +71,7 @@ func (p *pass) again(rec *ag.Recovery) (step, bool) {
 //     it may not believe in its own any more. It is rejoined at once, or not touched.
 //   - Ahead in the same promotion, or where numbers do not tell, and not to be rejoined: the usual
 //     ladder, which discards nothing before its last rungs.
-//   - Connected, and not synchronising after two rounds: neither the network nor a latched error
+//   - Connected, and not synchronising after two rounds, or one while commits need it: neither the network nor a latched error
 //     keeps this copy back. Most likely the primary's log does not reach back to its end any more
 //     (Msg 1412, FG 4.9), which the views do not tell.
 //   - Connected, and a copy that had joined was dropped: the server seeds another one only after a rejoin.
@@ -84,7 +87,8 @@ func (p *pass) way(r *Replica, rec *ag.Recovery) (steps []step, next int32) {
 	}
 	steps = ladder()
 	latched := r.Local.Role == ag.RoleResolving && rec.LastMsg == ag.MsgResourcePreviousError && !p.mayInterrupt()
-	if (latched && n >= OneRound || keptBack(r) && n >= twoRounds || dropped(r) && n >= 1) && n < rejoinStep && p.notRejoined(r) == "" {
+	lacksLog := keptBack(r) && (n >= twoRounds || n >= OneRound && r.Mode == ag.ModeSynchronous && p.closed())
+	if (latched && n >= OneRound || lacksLog || dropped(r) && n >= 1) && n < rejoinStep && p.notRejoined(r) == "" {
 		n = rejoinStep
 	}
 	return steps, n

@@ -142,3 +142,21 @@ func TestAReplicaWithARivalIsNotToldToFollow(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLadderIsShorterWhileTheDatabasesAreClosed(t *testing.T) {
+	t.Parallel()
+	for k, want := range map[int32][2]string{1: {"re-seat", "take offline"}, 2: {"restart endpoints", "rejoin"}} {
+		latched := group(func(r *Replica) { r.Local.Role = ag.RoleResolving })
+		latched.Memory = ill(ag.SymptomResolving, 1, 0)
+		rec := &latched.Memory.Recoveries[0]
+		rec.Since, rec.Rung, rec.LastMsg = now.Add(-time.Minute), ag.RungReseatAgain, ag.MsgResourcePreviousError
+		behind := group(func(r *Replica) { r.Remote.Databases[0].Sync = ag.SyncNotSynchronizing })
+		behind.Memory = ill(ag.SymptomNotSynchronizing, OneRound, 0)
+		for i, g := range []Group{latched, behind} {
+			g.Primary.Local.RequiredToCommit, g.Replicas[1].Synchronized = k, false
+			if got := text(Next(g)); !strings.HasPrefix(got, want[i]) {
+				t.Errorf("k = %d: got %q, want %s", k, got, want[i])
+			}
+		}
+	}
+}
