@@ -292,7 +292,7 @@ func planMembers(d *draftPlan, p ag.Policy, m ag.Memory, snap ag.Snapshot, auth 
 	for i := range snap.Replicas {
 		r := &snap.Replicas[i]
 		if r.Name != primary.Name {
-			planMember(d, p, auth, primary, r)
+			planMember(d, p, snap, auth, primary, r)
 		}
 		planLeave(d, snap, auth, primary, r)
 	}
@@ -319,7 +319,7 @@ func undisputed(snap ag.Snapshot, auth ag.Authority) *ag.Replica {
 	return primary
 }
 
-func planMember(d *draftPlan, p ag.Policy, auth ag.Authority, primary, r *ag.Replica) {
+func planMember(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary, r *ag.Replica) {
 	configured := configuredAs(primary, r.Name)
 	switch {
 	case configured == nil && !serverReady(d, r):
@@ -331,7 +331,7 @@ func planMember(d *draftPlan, p ag.Policy, auth ag.Authority, primary, r *ag.Rep
 		d.steps = append(d.steps, SetupStep{kind: stepAddReplica, replica: r.Name, mode: joinsAs(p, primary, r)})
 	case configured.Mode != r.Mode && (configured.Mode == ag.ModeConfigurationOnly || r.Mode == ag.ModeConfigurationOnly):
 		d.block(reasonNotInitialized, r.Name, "%s is %s and cannot become %s in place (Msg 47112)", r.Name, configured.Mode, r.Mode)
-	case configured.Mode == ag.ModeSynchronous && (r.Mode == ag.ModeAsynchronous || lostCopies(p, auth, primary, r)):
+	case configured.Mode == ag.ModeSynchronous && (r.Mode == ag.ModeAsynchronous || lostCopies(p, auth, primary, r) && canSpare(p, snap, primary, r)):
 		d.steps = append(d.steps, SetupStep{kind: stepMode, replica: r.Name, mode: ag.ModeAsynchronous})
 	case r.Local.Reach == ag.ReachOK && r.Local.Role == ag.RoleNone:
 		if !serverReady(d, r) {
@@ -384,6 +384,23 @@ func lostCopies(p ag.Policy, auth ag.Authority, primary, r *ag.Replica) bool {
 	}
 	want := lease.RuleWant{K: p.K}
 	return stay >= 2 && (!p.Required && p.K < 0 || lease.TargetK(want, stay) == lease.TargetK(want, stay+1))
+}
+
+// canSpare: the others are a majority that can commit r's change of mode now, and as many as a fixed k wants.
+// Else r joins as it is: several that have lost their volumes would wait for one another.
+func canSpare(p ag.Policy, snap ag.Snapshot, primary, r *ag.Replica) bool {
+	voters, votes := 0, 0
+	for i := range snap.Replicas {
+		o := &snap.Replicas[i]
+		if c := configuredAs(primary, o.Name); c == nil || c.Mode == ag.ModeAsynchronous {
+			continue
+		}
+		voters++
+		if o.Name == primary.Name || o.Name != r.Name && o.Remote != nil && o.Remote.Connected {
+			votes++
+		}
+	}
+	return votes > voters/2 && (!p.Required && p.K < 0 || synchronized(snap, primary.Name) >= int(primary.Local.RequiredToCommit))
 }
 
 // almostInStep: the replica has a copy of each database, and lacks less than some seconds of each.
