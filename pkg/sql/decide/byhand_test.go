@@ -106,3 +106,19 @@ func TestWithoutARecordAPersonChoosesBetweenTwoLastPrimaries(t *testing.T) {
 		}
 	}
 }
+
+// A replica that has missed one promotion is forced unseen: its number is then of the same promotion as the last primary's.
+func TestAnUnseenForceWithTheLastPrimarysNumberIsNotElected(t *testing.T) {
+	t.Parallel()
+	for named, blocked := range map[string]bool{"mssql-0": false, "mssql-1": true} {
+		in := settledInput(t)
+		r := in.Snapshot.Replicas
+		before := r[1].Local.Sequence
+		in.Authority.Sequences = []ag.ReplicaSequence{{Replica: "mssql-0", Sequence: before + 1<<32}, {Replica: "mssql-1", Sequence: before}}
+		r[0].Local = ag.Local{Reach: ag.ReachTimeout}
+		r[1].Local.Sequence, r[1].Local.PrimaryName = before+1<<32, named
+		if b := newView(in).elect(question{}); b.reason == ag.ReasonTwoPrimaries != blocked {
+			t.Errorf("it names %s: elected %q: %s", named, b.winner, b.why)
+		}
+	}
+}
