@@ -156,3 +156,15 @@ func wakesUp(p *plan, r *rand.Rand) {
 		fault{at: at, what: "cut-endpoints", who: "holder", length: 70 * time.Second, aim: "phase failover/promoting", nth: 1, delay: span(r, 0, 300*time.Millisecond)},
 	)
 }
+
+// sameNumber forces a replica that has missed a switchover, and restarts it before any other has heard of
+// that. Another one may have its sequence number and be marked as synchronized, and lacks its commits.
+func sameNumber(p *plan, r *rand.Rand) {
+	p.readings.ThreeReplicasCommitAlone, p.readings.FlatSequence, p.people.drawn = true, r.IntN(2) == 0, true
+	p.heal, p.end, p.limit = healAt, endAt, limitAt
+	at := settledAt + span(r, 0, 5*time.Second)
+	p.hit(fault{at: at, what: "cast-off", who: "node:2", length: span(r, 150*time.Second, 180*time.Second)},
+		fault{at: at + span(r, 15*time.Second, 20*time.Second), what: "move", who: "node:1"},
+		fault{at: at + span(r, 60*time.Second, 70*time.Second), what: "order-force", who: "node:2"},
+		fault{at: at + span(r, 85*time.Second, 110*time.Second), what: "kill", who: "node:2"})
+}
