@@ -12,6 +12,9 @@ type Notes struct {
 	// Unchecked are the replicas that have not followed a primary since notes were lost, or not kept.
 	// A copy there that shows the marks of a forced failover puts its replica into MayHoldMore.
 	Unchecked []string `json:"unchecked,omitempty"`
+	// LeftOut are the replicas whose recorded sequence number is of a configuration that does not mark them as
+	// synchronized, as after they stepped aside. That number does not prove that they had every commit.
+	LeftOut []string `json:"leftOut,omitempty"`
 	// Term tells under which grant the notes were last kept. Another one than the present shows
 	// that a process that does not know them has granted since.
 	Term Term `json:"term"`
@@ -27,7 +30,7 @@ type Term struct {
 // Noted tells whether the process that made the present grant kept the notes.
 func (a Authority) Noted() bool { return a.Notes != nil && a.Notes.Term.Epoch == a.Epoch }
 
-// Names tells whether the replica is on one of the lists.
+// Names tells whether the replica may hold more, or is unchecked.
 func (n *Notes) Names(replica string) bool {
 	return n != nil && (slices.Contains(n.MayHoldMore, replica) || slices.Contains(n.Unchecked, replica))
 }
@@ -38,6 +41,6 @@ func (n *Notes) Clone() *Notes {
 		return nil
 	}
 	c := *n
-	c.MayHoldMore, c.Unchecked = slices.Clone(n.MayHoldMore), slices.Clone(n.Unchecked)
+	c.MayHoldMore, c.Unchecked, c.LeftOut = slices.Clone(n.MayHoldMore), slices.Clone(n.Unchecked), slices.Clone(n.LeftOut)
 	return &c
 }

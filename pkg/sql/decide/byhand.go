@@ -111,18 +111,33 @@ func (v *view) chosenByHand(d *draft, strays []*ag.Replica) (claimed, known bool
 // stale one has none, unless it is marked: then it has caught up.
 func (v *view) enterByHand(d *draft, x *ag.Replica, why string) {
 	next := v.auth.Clone()
-	e := ag.ByHand{Replica: x.Name, Before: v.recordedSequence(x.Name)}
+	e := v.choice(x)
 	switch {
 	case v.marked(x):
-		e.Before, next.Stale = v.primary().Local.Sequence, less(next.Stale, x.Name)
+		e, next.Stale = choiceAfter(x, v.primary().Local.Sequence), less(next.Stale, x.Name)
 	case contains(v.auth.Stale, x.Name):
-		e.Before = 0
+		e = choiceAfter(x, 0)
 	}
-	e.Unordered = !later(x, e)
 	next.ByHand = append(next.ByHand, e)
 	next.MaybePrimary = append(less(next.MaybePrimary, x.Name), x.Name)
 	d.do(ag.Swap{Next: next, Why: x.Name + " " + why})
 	d.soon("the holder to be taken offline")
+}
+
+// choice is the entry for x by the record alone. The number of one that was left out orders the promotions,
+// and proves no more than none.
+func (v *view) choice(x *ag.Replica) ag.ByHand {
+	e := choiceAfter(x, v.recordedSequence(x.Name))
+	if v.wasLeftOut(x.Name) {
+		e.Before = 0
+	}
+	return e
+}
+
+func choiceAfter(x *ag.Replica, before int64) ag.ByHand {
+	e := ag.ByHand{Replica: x.Name, Before: before}
+	e.Unordered = !later(x, e)
+	return e
 }
 
 // wasByHand is a replica that was promoted manually and is no longer PRIMARY when it is first

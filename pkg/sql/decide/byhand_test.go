@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -121,4 +122,65 @@ func TestAnUnseenForceWithTheLastPrimarysNumberIsNotElected(t *testing.T) {
 			t.Errorf("it names %s: elected %q: %s", named, b.winner, b.why)
 		}
 	}
+}
+
+// A secondary that steps aside has the primary's newest number, and lacks what is committed from then on.
+// A person forces it while the primary is silent: its number of before is no proof that it was complete.
+func TestAForcedReplicaThatHadSteppedAsideIsNotElected(t *testing.T) {
+	t.Parallel()
+	for _, seen := range []bool{true, false} {
+		for _, aside := range []bool{true, false} {
+			in := settledInput(t)
+			r := in.Snapshot.Replicas
+			for i := range r {
+				r[i].Local.Sequence++
+			}
+			r[1].Local.Databases[0].FailoverReady = !aside
+			in.Authority = swapped(t, Decide(in))
+			r[0].Local = ag.Local{Reach: ag.ReachTimeout}
+			r[1].Local.Sequence, r[1].Local.PrimaryName, r[1].Local.Databases[0].FailoverReady = r[1].Local.Sequence+1<<32, "mssql-1", true
+			if seen {
+				r[1].Local.Role = ag.RolePrimary
+				in.Authority = swapped(t, Decide(in))
+			}
+			r[1].Local.Role = ag.RoleResolving
+			if b := newView(in).elect(question{}); b.reason == ag.ReasonTwoPrimaries != aside || b.winner == "mssql-1" == aside {
+				t.Errorf("seen PRIMARY: %t, stepped aside: %t: elected %q: %s", seen, aside, b.winner, b.why)
+			}
+		}
+	}
+}
+
+func TestTheNoteOfALeftOutReplicaLastsUntilItIsSeenSynchronized(t *testing.T) {
+	t.Parallel()
+	in := settledInput(t)
+	r := in.Snapshot.Replicas
+	local := r[1].Local
+	for _, step := range []struct {
+		what   string
+		change func()
+		noted  bool
+	}{
+		{"it steps aside", func() { r[1].Local.Databases[0].FailoverReady = false }, true},
+		{"it stops", func() { r[1].Local = ag.Local{Reach: ag.ReachTimeout}; r[0].Local.Sequence++ }, true},
+		{"it is back", func() { r[1].Local = local; r[1].Local.Databases[0].FailoverReady = true }, false},
+	} {
+		step.change()
+		in.Authority = swapped(t, Decide(in))
+		if got := in.Authority.Notes.LeftOut; slices.Contains(got, "mssql-1") != step.noted || len(got) > 1 {
+			t.Errorf("%s: left out are %v", step.what, got)
+		}
+	}
+}
+
+// swapped is the record that the decision asks for.
+func swapped(t *testing.T, d ag.Decision) ag.Authority {
+	t.Helper()
+	for _, a := range d.Actions {
+		if s, ok := a.(ag.Swap); ok {
+			return s.Next
+		}
+	}
+	t.Fatalf("the record is not changed:\n%s", Explain(d))
+	return ag.Authority{}
 }

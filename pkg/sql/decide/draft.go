@@ -36,6 +36,7 @@ func (d *draft) do(a ag.Action) bool {
 		}
 		d.swapped = true
 		d.v.noted(&s.Next)
+		d.v.noteLeftOut(&s.Next)
 		a = s
 	}
 	if a.Disruptive() {

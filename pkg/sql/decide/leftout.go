@@ -34,6 +34,35 @@ func (v *view) leftOut(r *ag.Replica, others []*ag.Replica) bool {
 	})
 }
 
+// leftOutAt lists the replicas that these recorded numbers do not mark as synchronized. Of one that does not
+// show that configuration now, the notes have told it before.
+func (v *view) leftOutAt(numbers []ag.ReplicaSequence) []string {
+	var names []string
+	for _, s := range numbers {
+		out := v.wasLeftOut(s.Replica)
+		if r := v.snap.Find(s.Replica); reached(r) && v.itself(r).none() && r.Local.Sequence == s.Sequence && len(r.Local.Databases) > 0 {
+			out = unmarked(r) != ""
+		}
+		if out {
+			names = append(names, s.Replica)
+		}
+	}
+	return names
+}
+
+// noteLeftOut keeps that list beside the numbers of the next record.
+func (v *view) noteLeftOut(next *ag.Authority) {
+	if next.Notes = next.Notes.Clone(); next.Notes != nil {
+		next.Notes.LeftOut = v.leftOutAt(next.Sequences)
+	}
+}
+
+// wasLeftOut: the primary went on without this replica, though its recorded number may be the newest. A promotion
+// replaces the configuration that tells so.
+func (v *view) wasLeftOut(name string) bool {
+	return v.auth.Notes != nil && contains(v.auth.Notes.LeftOut, name)
+}
+
 // incomparable: a copy of o shows no position, or one of another recovery fork than r's.
 func incomparable(r, o *ag.Replica) bool {
 	return slices.ContainsFunc(o.Local.Databases, func(db ag.Database) bool {

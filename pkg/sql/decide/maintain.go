@@ -87,6 +87,8 @@ func ruleRecord(v *view, d *draft) bool {
 	case !slices.Equal(n.MayHoldMore, v.auth.Notes.MayHoldMore), len(n.Unchecked) < len(v.auth.Notes.Unchecked):
 		next.Notes = n
 		note("which copies may hold lost commits")
+	case why == "" && !slices.Equal(v.leftOutAt(next.Sequences), v.auth.Notes.LeftOut):
+		note("which replicas are synchronized")
 	}
 	if why != "" {
 		d.do(ag.Swap{Next: next, Why: why})

@@ -39,8 +39,9 @@ func (v *view) unseen() refusal {
 		before := v.recordedSequence(r.Name)
 		// One that had missed the last promotion gets no later number by its own: it names itself, though.
 		promoted := r.Local.Sequence>>32 > highest>>32 || r.Local.Sequence >= ended && namesItself(r) && !contains(v.mayHaveWritten(), r.Name)
+		lacked := before < ended || before == ended && r.Local.Sequence > before && v.wasLeftOut(r.Name)
 		if r.Mode == ag.ModeSynchronous && reached(r) && v.identity(r).none() && !v.explained(r) && !contains(v.auth.Stale, r.Name) &&
-			promoted && before > 0 && before < ended {
+			promoted && before > 0 && lacked {
 			return refuse("R12", "a replica was promoted manually, and the operator did not see which one; if it was %s, it lacks what %s has acknowledged: %s",
 				r.Name, v.auth.LastPrimary, v.choose(r.Name, v.closest(last, ended)))
 		}
