@@ -8,7 +8,7 @@ import (
 
 // Forked finds a database whose copies are of two recovery forks, and who has which: FORCE begins a new one
 // (FG 4.9), and each side has commits that the other lacks. The side with fewer replicas comes first, as
-// no replica has followed the forced one for long; in each the replica with the newest configuration.
+// no replica has followed the forced one for long; in each the replica that is [Newer] than the others.
 func (s Snapshot) Forked() (database string, sides [][]string) {
 	forks := map[string]map[string][]string{}
 	for _, r := range s.Replicas {
@@ -27,9 +27,7 @@ func (s Snapshot) Forked() (database string, sides [][]string) {
 			continue
 		}
 		for _, side := range forks[name] {
-			slices.SortStableFunc(side, func(a, b string) int {
-				return cmp.Compare(s.Find(b).Local.Sequence, s.Find(a).Local.Sequence)
-			})
+			slices.SortStableFunc(side, func(a, b string) int { return Newer(s.Find(b), s.Find(a)) })
 			sides = append(sides, side)
 		}
 		slices.SortFunc(sides, func(a, b []string) int { return cmp.Or(cmp.Compare(len(a), len(b)), slices.Compare(a, b)) })

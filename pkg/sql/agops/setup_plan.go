@@ -1,7 +1,6 @@
 package agops
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -51,7 +50,7 @@ func planGroup(d *draftPlan, p ag.Policy, m ag.Memory, snap ag.Snapshot, auth ag
 		d.wait("%s is coming up as the primary of the new group", auth.Holder.Replica)
 	default:
 		if missing := notAMember(p, snap, members); missing != "" {
-			newest, why := slices.MaxFunc(members, newer), "which has the newest configuration"
+			newest, why := slices.MaxFunc(members, fitter), "which has the newest configuration"
 			if database, sides := snap.Forked(); database != "" {
 				newest, why = snap.Find(sides[0][0]), "which was forced to primary last, or "+sides[1][0]+", which that has left behind"
 			}
@@ -67,15 +66,15 @@ func planGroup(d *draftPlan, p ag.Policy, m ag.Memory, snap ag.Snapshot, auth ag
 	}
 }
 
-// newer compares what is left to tell who was primary last: the configuration, and who calls itself so.
-func newer(a, b *ag.Replica) int {
-	own := func(r *ag.Replica) int {
-		if strings.EqualFold(r.Local.PrimaryName, r.Name) {
-			return 1
-		}
-		return 0
+// fitter compares two members as the next primary. A witness has no databases, whatever its configuration.
+func fitter(a, b *ag.Replica) int {
+	switch wa, wb := a.Mode == ag.ModeConfigurationOnly, b.Mode == ag.ModeConfigurationOnly; {
+	case wa && !wb:
+		return -1
+	case wb && !wa:
+		return 1
 	}
-	return cmp.Or(cmp.Compare(a.Local.Sequence, b.Local.Sequence), cmp.Compare(own(a), own(b)))
+	return ag.Newer(a, b)
 }
 
 // notAMember says which replica of the group does not tell what it is, or is in another group:

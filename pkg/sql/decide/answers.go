@@ -121,7 +121,7 @@ func (v *view) mayWin(r *ag.Replica, planned bool) refusal {
 // own server says so, until it is told to let go of its role: then its nomination does.
 func (v *view) returns(r *ag.Replica) bool {
 	last, op := v.mayHaveWritten(), v.auth.Operation
-	return contains(last, r.Name) || len(last) == 0 && (namesItself(r) || op != nil && op.Target == r.Name)
+	return contains(last, r.Name) || len(last) == 0 && (r.NamesItself() || op != nil && op.Target == r.Name)
 }
 
 // refusalHolds is how long a 41142 keeps a replica from being asked again while its

@@ -45,7 +45,7 @@ func (v *view) laterPromotion(x *ag.Replica) bool {
 	}
 	before := v.recordedSequence(x.Name)
 	return later || x.Local.Sequence>>32 == number>>32 && before > 0 && x.Local.Sequence > before &&
-		(isPrimary(x) || namesItself(x))
+		(isPrimary(x) || x.NamesItself())
 }
 
 // marked: in the configuration of the primary, which writes, every copy of this replica is
@@ -160,7 +160,7 @@ func (v *view) wasByHand() *ag.Replica {
 		x := &v.snap.Replicas[i]
 		if x.Mode == ag.ModeSynchronous && reached(x) && x.Local.Role == ag.RoleResolving && v.beyond(x) &&
 			v.recordedSequence(x.Name) > 0 && v.laterPromotion(x) && !v.explained(x) {
-			if namesItself(x) {
+			if x.NamesItself() {
 				return x
 			}
 			found = append(found, x)
@@ -355,7 +355,7 @@ func (v *view) besideTarget(x *ag.Replica, e ag.ByHand) string {
 		if _, manual := v.byHand(name); manual || v.wroteNothingWithout(x, name, e) {
 			continue
 		}
-		if t := v.snap.Find(name); !v.answersOwnVolume(t).none() || behind(x, t) || incomparable(x, t) {
+		if t := v.snap.Find(name); !v.answersOwnVolume(t).none() || x.Behind(t) || incomparable(x, t) {
 			return name
 		}
 	}

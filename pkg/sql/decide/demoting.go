@@ -157,7 +157,7 @@ func (v *view) incomplete(t, p *ag.Replica) string {
 	if t.Local.Sequence != p.Local.Sequence {
 		return fmt.Sprintf("R20: the sequence number of %s is %d, that of %s is %d", t.Name, t.Local.Sequence, p.Name, p.Local.Sequence)
 	}
-	if behind(t, p) && !(v.readOffline() && v.holdsAcknowledged(t, p)) {
+	if t.Behind(p) && !(v.readOffline() && v.holdsAcknowledged(t, p)) {
 		return fmt.Sprintf("R20: %s is behind %s in some database", t.Name, p.Name)
 	}
 	// What the old primary says of its own log may be no more than the slowest secondary has. With
@@ -178,7 +178,7 @@ func (v *view) holdsAcknowledged(t, p *ag.Replica) bool {
 // aheadOf names a synchronous secondary of the old primary that holds more than the target.
 func (v *view) aheadOf(t, p *ag.Replica) string {
 	for _, r := range v.secondaries(p) {
-		if r.Name != t.Name && behind(t, r) {
+		if r.Name != t.Name && t.Behind(r) {
 			return r.Name
 		}
 	}

@@ -105,7 +105,7 @@ func (b *ballot) complete(v *view, q question, answered []*ag.Replica, last *ag.
 			b.add(r.Name, x)
 		case !q.live && v.leftOut(r, []*ag.Replica{last}):
 			b.add(r.Name, refuseUnmarked(r))
-		case r.Name == last.Name || r.Local.Sequence == last.Local.Sequence && !behind(r, last):
+		case r.Name == last.Name || r.Local.Sequence == last.Local.Sequence && !r.Behind(last):
 			out = append(out, r)
 		}
 	}
@@ -254,31 +254,11 @@ func (v *view) overlapping() bool {
 }
 
 // onlyBehind: o has hardened more than r, and less in no database.
-func onlyBehind(r, o *ag.Replica) bool { return behind(r, o) && !behind(o, r) }
+func onlyBehind(r, o *ag.Replica) bool { return r.Behind(o) && !o.Behind(r) }
 
 func behindAny(r *ag.Replica, others []*ag.Replica) bool {
 	for _, o := range others {
-		if o.Name != r.Name && behind(r, o) {
-			return true
-		}
-	}
-	return false
-}
-
-// behind: in some database of the same recovery fork r has hardened less than o, or lacks it.
-func behind(r, o *ag.Replica) bool {
-	for _, d := range o.Local.Databases {
-		if d.HardenedLSN == "" {
-			continue
-		}
-		mine := database(r.Local.Databases, d.Name)
-		if mine == nil {
-			return true
-		}
-		if otherFork(mine, &d) {
-			continue
-		}
-		if ag.CompareLSN(mine.HardenedLSN, d.HardenedLSN) < 0 {
+		if o.Name != r.Name && r.Behind(o) {
 			return true
 		}
 	}

@@ -223,5 +223,5 @@ func (v *view) lessLoss(a, b *ag.Replica) bool {
 	if a.Mode == ag.ModeSynchronous && a.Local.Sequence != b.Local.Sequence {
 		return a.Local.Sequence > b.Local.Sequence
 	}
-	return behind(b, a) && !behind(a, b)
+	return b.Behind(a) && !a.Behind(b)
 }

@@ -66,11 +66,6 @@ func (v *view) wasLeftOut(name string) bool {
 // incomparable: a copy of o shows no position, or one of another recovery fork than r's.
 func incomparable(r, o *ag.Replica) bool {
 	return slices.ContainsFunc(o.Local.Databases, func(db ag.Database) bool {
-		return db.HardenedLSN == "" || otherFork(database(r.Local.Databases, db.Name), &db)
+		return db.HardenedLSN == "" || ag.OtherFork(database(r.Local.Databases, db.Name), &db)
 	})
-}
-
-// otherFork: both copies exist and show their recovery fork, and a FORCE lies between them (FG 4.9).
-func otherFork(a, b *ag.Database) bool {
-	return a != nil && b != nil && a.RecoveryFork != "" && b.RecoveryFork != "" && a.RecoveryFork != b.RecoveryFork
 }

@@ -53,7 +53,7 @@ func (v *view) unchecked(r *ag.Replica) bool {
 func (v *view) leftByForce(r *ag.Replica) bool {
 	return slices.ContainsFunc(r.Local.Databases, func(db ag.Database) bool {
 		own := v.onPrimary(db.Name)
-		return suspendedByForce(r, db) || otherFork(own, &db)
+		return suspendedByForce(r, db) || ag.OtherFork(own, &db)
 	})
 }
 

@@ -38,7 +38,7 @@ func (v *view) unseen() refusal {
 		r := &v.snap.Replicas[i]
 		before := v.recordedSequence(r.Name)
 		// One that had missed the last promotion gets no later number by its own: it names itself, though.
-		promoted := r.Local.Sequence>>32 > highest>>32 || r.Local.Sequence >= ended && namesItself(r) && !contains(v.mayHaveWritten(), r.Name)
+		promoted := r.Local.Sequence>>32 > highest>>32 || r.Local.Sequence >= ended && r.NamesItself() && !contains(v.mayHaveWritten(), r.Name)
 		lacked := before < ended || before == ended && r.Local.Sequence > before && v.wasLeftOut(r.Name)
 		if r.Mode == ag.ModeSynchronous && reached(r) && v.identity(r).none() && !v.explained(r) && !contains(v.auth.Stale, r.Name) &&
 			promoted && before > 0 && lacked {
@@ -58,7 +58,7 @@ func (v *view) forcedLast() refusal {
 	}
 	var newest *ag.Replica
 	for i := range v.snap.Replicas {
-		if r := &v.snap.Replicas[i]; r.Mode == ag.ModeSynchronous && reached(r) && (newest == nil || newer(r, newest)) {
+		if r := &v.snap.Replicas[i]; r.Mode == ag.ModeSynchronous && reached(r) && (newest == nil || ag.Newer(r, newest) > 0) {
 			newest = r
 		}
 	}
@@ -78,18 +78,11 @@ func (v *view) forcedLast() refusal {
 	return refusal{}
 }
 
-// newer: a's number is higher, or the same and only a says that it was primary last.
-func newer(a, b *ag.Replica) bool {
-	return a.Local.Sequence > b.Local.Sequence || a.Local.Sequence == b.Local.Sequence && namesItself(a) && !namesItself(b)
-}
-
 // twins: two primaries have each made a configuration of this number. Their positions do not tell which
 // was committed: a former primary may show that of its slowest secondary.
 func twins(a, b *ag.Replica) bool {
-	return a.Name != b.Name && a.Local.Sequence == b.Local.Sequence && namesItself(a) && namesItself(b)
+	return a.Name != b.Name && a.Local.Sequence == b.Local.Sequence && a.NamesItself() && b.NamesItself()
 }
-
-func namesItself(r *ag.Replica) bool { return sameServer(r.Local.PrimaryName, r.Name) }
 
 // forked: the copies of one database are of two recovery forks.
 func (v *view) forked() refusal {

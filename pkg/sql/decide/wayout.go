@@ -82,7 +82,7 @@ func (v *view) fullest() *ag.Replica {
 		if best != nil {
 			order = cmp.Or(cmp.Compare(silent(r), silent(best)), cmp.Compare(best.Local.Sequence, r.Local.Sequence), cmp.Compare(suspended(r), suspended(best)))
 		}
-		if order < 0 || order == 0 && behind(best, r) {
+		if order < 0 || order == 0 && best.Behind(r) {
 			best = r
 		}
 	}

@@ -1,0 +1,45 @@
+package agops
+
+import (
+	"testing"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// The record is lost and the last primary is gone. The block promises that only what that one has
+// acknowledged is lost, so it must not name a replica that lacks what another one still has.
+func TestWithoutARecordTheFullestReplicaIsNamed(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		change func(r []ag.Replica)
+		want   string
+	}{
+		"a suspended copy has the newest configuration, too": {func([]ag.Replica) {}, "ag1-1"},
+		"one was primary, and shows its slowest secondary":   {func(r []ag.Replica) { r[0].Local.PrimaryName = "ag1-0" }, "ag1-0"},
+		"two of them were forced away from a third": {func(r []ag.Replica) {
+			r[2].Local.Databases[0].RecoveryFork = "other"
+			r[0].Local.Databases[0].RecoveryFork, r[1].Local.Databases[0].RecoveryFork = "new", "new"
+			r[3].Local = r[2].Local
+		}, "ag1-1"},
+		"the witness has the newest configuration": {func(r []ag.Replica) {
+			r[2].Mode, r[2].Local.Databases, r[2].Local.Sequence = ag.ModeConfigurationOnly, nil, 8
+		}, "ag1-1"},
+	} {
+		var snap ag.Snapshot
+		p := ag.Policy{Group: "ag1", External: true}
+		for i, position := range []string{"100", "300", "200", "", ""} {
+			r := ag.Replica{Name: "ag1-" + string(rune('0'+i)), Mode: ag.ModeSynchronous, Local: ag.Local{Reach: ag.ReachTimeout}}
+			if position != "" {
+				r.Local = ag.Local{Reach: ag.ReachOK, Role: ag.RoleResolving, Sequence: 7, Databases: []ag.Database{{Name: "app", HardenedLSN: position}}}
+			}
+			snap.Replicas, p.Replicas = append(snap.Replicas, r), append(p.Replicas, ag.ReplicaPolicy{Name: r.Name, Mode: r.Mode})
+		}
+		tt.change(snap.Replicas)
+		var d draftPlan
+		planGroup(&d, p, ag.Memory{}, snap, ag.Authority{}, time.Time{})
+		if b := d.report.Blocks; len(b) != 1 || b[0].Replica != tt.want {
+			t.Errorf("%s: got %+v, want a block that names %s", name, b, tt.want)
+		}
+	}
+}
