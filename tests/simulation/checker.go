@@ -50,7 +50,7 @@ func (k *checker) violation(format string, args ...any) {
 // acknowledged enters a commit that a client was told of; mu is held.
 func (k *checker) acknowledged(n *node, v int64) {
 	w := k.c.w
-	if n.outlawed() || n.outlaw && k.c.faults.plan.people.drawn { // the answer may come just after its end
+	if n.outlawed() || (n.outlaw || n.server.endedOutlawed) && k.c.faults.plan.people.drawn { // the answer may come just after its end
 		return
 	}
 	if k.acked == nil {

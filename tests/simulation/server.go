@@ -23,6 +23,8 @@ type server struct {
 	waits  map[engine.WaitID]chan error
 	conns  map[engine.SessionID]*conn
 	links  map[engine.LinkID]*link
+	// endedOutlawed: it was PRIMARY without the Lease when it ended. An answer of it may still be on its way.
+	endedOutlawed bool
 }
 
 // startServer opens the node's volume; mu is held.
@@ -44,7 +46,7 @@ func (s *server) end(polite bool) {
 		return
 	}
 	s.proc.kill()
-	s.listen = false
+	s.listen, s.endedOutlawed = false, s.node.outlaw
 	s.setRole("")
 	for _, c := range s.conns {
 		c.lost()
