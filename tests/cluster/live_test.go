@@ -87,7 +87,7 @@ func TestLive(t *testing.T) {
 		}
 		nothingLeft(t)
 	})
-	l.must(c.Up(ctx, 2))
+	l.must(cluster.Fresh(ctx, c, 2))
 	l.must(c.LoadImage(ctx, buildProbe(ctx, t)))
 	l.apply(ctx, probes)
 	if _, err := l.try(ctx, "wait", "--for=condition=Ready", "pod/web", "pod/peer", "--timeout=120s"); err != nil {

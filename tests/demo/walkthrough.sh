@@ -16,7 +16,7 @@ CGO_ENABLED=0 go build -trimpath -ldflags '-s -w' -o "$bin/cluster" ./tests/clus
 tests/images.sh "$bin"
 work=$(mktemp -d)
 trap 'cluster down >&2 || true; rm -rf "$work"' EXIT
-cluster up >&2
+cluster up --fresh >&2
 cluster load-image "$bin/kubectl-mssql.tar" >&2
 cluster load-image "$bin/mssqlsim.tar" >&2
 KUBECONFIG=$(cluster kubeconfig)

@@ -80,8 +80,11 @@ func run(m *testing.M) (code int, err error) {
 			defer cancel()
 			err = errors.Join(err, c.Down(downCtx))
 		}()
+		err = cluster.Fresh(ctx, c, 3)
+	} else {
+		err = c.Up(ctx, 3)
 	}
-	if err := c.Up(ctx, 3); err != nil {
+	if err != nil {
 		return 1, err
 	}
 	e := &env{cluster: c, bin: bin, image: os.Getenv("SQLSERVER_IMAGE")}

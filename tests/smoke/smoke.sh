@@ -93,7 +93,7 @@ begin() {
 }
 
 make_cluster() {
-  cluster up
+  cluster up --fresh
   tests/images.sh "$bin" ${SQLSERVER_IMAGE:+product}
   cluster load-image "$bin/kubectl-mssql.tar"
   [ -n "${SQLSERVER_IMAGE:-}" ] || cluster load-image "$bin/mssqlsim.tar"

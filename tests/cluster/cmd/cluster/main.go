@@ -56,10 +56,14 @@ func with(o *cluster.Options, use, short string, args cobra.PositionalArgs, f fu
 }
 
 func upCommand(o *cluster.Options) *cobra.Command {
-	nodes := cluster.DefaultNodes
+	nodes, fresh := cluster.DefaultNodes, false
 	cmd := with(o, "up", "Make the cluster, or what is missing of it", cobra.NoArgs, func(cmd *cobra.Command, c cluster.Cluster, _ []string) error {
+		if fresh {
+			return cluster.Fresh(cmd.Context(), c, nodes)
+		}
 		return c.Up(cmd.Context(), nodes)
 	})
+	cmd.Flags().BoolVar(&fresh, "fresh", false, "first remove what an earlier run has left")
 	cmd.Flags().IntVar(&nodes, "nodes", nodes, "number of nodes")
 	return cmd
 }
