@@ -31,7 +31,7 @@ type outcome struct {
 
 // current is the condition as it stands.
 func current(db *v1alpha1.SQLServerDatabase) metav1.Condition {
-	return pass.Current(db, pass.Unknown(v1alpha1.ReasonJoining, "the operator has not looked for the database yet"))
+	return pass.Current(db, pass.Unknown(v1alpha1.ReasonJoining, "the operator has not checked the database yet"))
 }
 
 // needsPerson tells whether a condition stands until a person acts.
