@@ -168,3 +168,15 @@ func sameNumber(p *plan, r *rand.Rand) {
 		fault{at: at + span(r, 60*time.Second, 70*time.Second), what: "order-force", who: "node:2"},
 		fault{at: at + span(r, 85*time.Second, 110*time.Second), what: "kill", who: "node:2"})
 }
+
+// forcedAside cuts the primary off while a secondary that has stepped aside restarts. A person forces that
+// one, and it restarts again before that is confirmed.
+func forcedAside(p *plan, r *rand.Rand) {
+	p.people.drawn = true
+	p.heal, p.end, p.limit = healAt, endAt, limitAt
+	at := settledAt + span(r, 0, 5*time.Second)
+	p.hit(fault{at: at, what: "delete-pod", who: "node:1"},
+		fault{at: at + span(r, 1500*time.Millisecond, 4*time.Second), what: "island", who: "node:0", other: "node:2", length: span(r, 80*time.Second, 120*time.Second)})
+	at += span(r, 10*time.Second, 45*time.Second)
+	p.hit(fault{at: at, what: "hand-force", who: "node:1"}, fault{at: at + span(r, 2*time.Second, 12*time.Second), what: "kill", who: "node:1"})
+}

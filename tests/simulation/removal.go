@@ -90,6 +90,7 @@ func removals() []removal {
 		{rule: "FORCE, lost notes", what: "without notes, the copies tell of a forced failover", omit: []string{"unchecked"}, shape: among(forcedForgotten, twoSync)},
 		{rule: "FORCE, unfinished", what: "an interrupted forced failover stays one", omit: []string{"stays forced"}, shape: among(forcedDies, twoSync)},
 		{rule: "FORCE, stale", what: "after a forced failover all others are stale", omit: []string{"all stale"}, shape: among(sameNumber, threeSync)},
+		{rule: "FORCE, left out", what: "the number of a secondary that has stepped aside does not prove it complete", omit: []string{"left out"}, shape: among(forcedAside, fourSync)},
 		{rule: "FORCE, seals", what: "allowDataLoss forces no replica beside a primary that lives on with a peer", omit: []string{"R22 force"}, shape: among(livesOnWithPeer, threeSync)},
 		{rule: "Failover off", what: "with automatic failover off, the last primary is promoted again", omit: []string{"again"}, shape: among(withoutAutomatic, twoSync, threeSync)},
 		{rule: "k at once", what: "a new primary does not wait for followers", elsewhere: "pkg/sql/lease TestPlan", omit: []string{"at once"}, shape: among(nobodyFollows, twoSync)},

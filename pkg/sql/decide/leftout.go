@@ -60,7 +60,7 @@ func (v *view) noteLeftOut(next *ag.Authority) {
 // wasLeftOut: the primary went on without this replica, though its recorded number may be the newest. A promotion
 // replaces the configuration that tells so.
 func (v *view) wasLeftOut(name string) bool {
-	return v.auth.Notes != nil && contains(v.auth.Notes.LeftOut, name)
+	return v.auth.Notes != nil && contains(v.auth.Notes.LeftOut, name) && !v.without("left out")
 }
 
 // incomparable: a copy of o shows no position, or one of another recovery fork than r's.
