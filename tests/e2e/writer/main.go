@@ -168,6 +168,15 @@ func session(ctx context.Context, db *sql.DB, s settings, l *ledger, next *int64
 		return err
 	}
 	defer conn.Close()
+	// The driver resets a new session with its first request. Where the database has closed since the login, the
+	// simulated server goes on in master: rows that are acknowledged there would count as lost.
+	var database string
+	if err := conn.QueryRowContext(connectCtx, `SELECT DB_NAME()`).Scan(&database); err != nil {
+		return err
+	}
+	if database != s.database {
+		return fmt.Errorf("the session is in database %s, not in %s", database, s.database)
+	}
 	const table = `IF OBJECT_ID(N'dbo.written') IS NULL CREATE TABLE dbo.written (client nvarchar(64) NOT NULL, n bigint NOT NULL, PRIMARY KEY (client, n))`
 	if _, err := conn.ExecContext(connectCtx, table); err != nil && !strings.Contains(err.Error(), "already an object") {
 		return err
