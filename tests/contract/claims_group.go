@@ -42,7 +42,7 @@ func groups() []Claim {
 			ID: "reset-clears-key", Says: "A connection that goes back to its pool loses the session key", Source: "field guide, row 3", Servers: 3,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
-				db := b.pool(1)
+				db := b.pool(1, "master")
 				defer db.Close()
 				_, err := db.ExecContext(b.ctx, key)
 				b.Must("set the key", err)
@@ -50,6 +50,20 @@ func groups() []Claim {
 				var e mssqldb.Error
 				_, _ = db.ExecContext(b.ctx, "SELECT 1") // the driver has read the whole answer before it sends this
 				return either(errors.As(err, &e) && e.Number == 47104, "error %d", e.Number)
+			},
+		},
+		{
+			ID: "reset-needs-database", Says: "A pooled connection whose database cannot be opened any more fails, and does not go on in master", Source: "Microsoft on error 18056",
+			Unsimulated: "the session goes on in master",
+			Try: func(b *Bench) Answer {
+				d := b.NewDatabase(0)
+				db := b.pool(0, d) // left open: see Session.Close
+				_, err := db.ExecContext(b.ctx, "USE master")
+				b.Must("leave the database", err)
+				b.Do(0, "DROP DATABASE "+tsql.Ident(d))
+				var name string
+				err = db.QueryRowContext(b.ctx, "SELECT DB_NAME()").Scan(&name)
+				return either(err != nil, "refused: %t", err != nil)
 			},
 		},
 		{
@@ -350,7 +364,7 @@ func groups() []Claim {
 				for _, i := range []int{1, 2} {
 					b.Must("kill", b.Servers[i].Kill(b.ctx))
 				}
-				db := b.pool(0) // left open: see Session.Close
+				db := b.pool(0, "master") // left open: see Session.Close
 				c, err := db.Conn(b.ctx)
 				b.Must("take a connection", err)
 				short, cancel := context.WithTimeout(b.ctx, 2*time.Second)
@@ -370,8 +384,8 @@ func groups() []Claim {
 const key = "EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'"
 
 // pool is the driver as applications use it, with one connection.
-func (b *Bench) pool(i int) *sql.DB {
-	u := url.URL{Scheme: "sqlserver", User: url.UserPassword("sa", saPassword), Host: b.Servers[i].Address(), RawQuery: "TrustServerCertificate=true"}
+func (b *Bench) pool(i int, database string) *sql.DB {
+	u := url.URL{Scheme: "sqlserver", User: url.UserPassword("sa", saPassword), Host: b.Servers[i].Address(), RawQuery: "TrustServerCertificate=true&database=" + database}
 	db, err := sql.Open("sqlserver", u.String())
 	b.Must("open a pool", err)
 	db.SetMaxOpenConns(1)

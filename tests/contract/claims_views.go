@@ -203,6 +203,64 @@ func views() []Claim {
 			},
 		},
 		{
+			ID: "force-remembered", Says: "Is a copy that has missed a FORCE suspended, if the primary's last promotion was a FAILOVER?", Source: "field guide 4.9", Servers: 3,
+			Readings: []Choice{{"yes", "OnlyForceSuspends=false"}, {"no, it follows", "OnlyForceSuspends=true"}},
+			Try: func(b *Bench) Answer {
+				a := b.Make(Group{Databases: 1})
+				b.Do(2, tsql.StopEndpoint("mirroring"))
+				a.move(0, 1, true)
+				b.Until("the old primary follows", func() bool { a.Seat(0); return a.Seen(1, 0, "connected_state") == "1" })
+				a.move(1, 1, false)
+				b.Do(2, tsql.StartEndpoint("mirroring"))
+				suspended := func() bool { return a.Copy(2, 2, "is_suspended") == "1" || a.Copy(1, 2, "is_suspended") == "1" }
+				b.Until("the copy is suspended or follows", func() bool {
+					if a.Seen(1, 2, "connected_state") != "1" {
+						a.Seat(2)
+						return false
+					}
+					state := a.Copy(1, 2, "synchronization_state")
+					return suspended() || state == "1" || state == "2"
+				})
+				if b.Soon(3*time.Second, suspended) {
+					return reads("yes", "")
+				}
+				return reads("no, it follows", "")
+			},
+		},
+		{
+			ID: "fork-by-force", Says: "FORCE changes a database's recovery_fork_guid, and FAILOVER does not", Source: "field guide 4.9", Servers: 3,
+			Try: func(b *Bench) Answer {
+				a := b.Make(Group{Databases: 1})
+				first := a.fork(0)
+				a.move(0, 1, false)
+				second := a.fork(1)
+				a.move(1, 2, true)
+				third := a.fork(2)
+				return either(len(first) == len(third) && first == second && second != third, "changed by FAILOVER: %t, by FORCE: %t", first != second, second != third)
+			},
+		},
+		{
+			ID: "offline-hears", Says: "Does a secondary that was taken OFFLINE receive the configuration of the next promotion?", Source: "safety fact 2", Servers: 3,
+			Readings: []Choice{{"no", ""}, {"yes", ""}},
+			Try: func(b *Bench) Answer {
+				a := b.Make(Group{Databases: 1})
+				b.Must("kill", b.Servers[0].Kill(b.ctx))
+				if r := a.Offline(2); !r.OK() {
+					b.Stop("OFFLINE: %v", r)
+				}
+				a.Becomes(2, "RESOLVING")
+				before := a.Sequence(2)
+				if r := a.Failover(1, false); !r.OK() {
+					b.Stop("FAILOVER: %v", r)
+				}
+				a.Becomes(1, "PRIMARY")
+				if b.Soon(5*time.Second, func() bool { return a.Sequence(2) > before }) {
+					return reads("yes", "")
+				}
+				return reads("no", "")
+			},
+		},
+		{
 			ID: "idle-copy", Says: "Does the copy of an idle database become SYNCHRONIZED after its server has restarted?", Source: "real servers (a) 6", Servers: 3,
 			Readings: []Choice{{"yes", "IdleStaysSynchronizing=false"}, {"not before something is written", "IdleStaysSynchronizing=true"}},
 			Try: func(b *Bench) Answer {
@@ -297,4 +355,22 @@ func views() []Claim {
 // state of a database as the catalog words it.
 func (b *Bench) state(i int, database string) string {
 	return b.Peek(i, "SELECT state_desc FROM sys.databases WHERE name = "+tsql.Literal(database))
+}
+
+// move takes the primary offline and promotes a replica.
+func (a *AG) move(from, to int, force bool) {
+	if r := a.Offline(from); !r.OK() {
+		a.b.Stop("OFFLINE: %v", r)
+	}
+	a.Becomes(from, "RESOLVING")
+	if r := a.Failover(to, force); !r.OK() {
+		a.b.Stop("the promotion: %v", r)
+	}
+	a.Becomes(to, "PRIMARY")
+}
+
+// fork is the recovery fork of the first database on a primary, once that accepts writes.
+func (a *AG) fork(i int) string {
+	a.Writes(i)
+	return a.b.Peek(i, "SELECT CONVERT(nvarchar(36), recovery_fork_guid) FROM sys.database_recovery_status WHERE database_id = DB_ID("+tsql.Literal(a.Databases[0])+")")
 }
