@@ -53,8 +53,8 @@ func groups() []Claim {
 			},
 		},
 		{
-			ID: "reset-needs-database", Says: "A pooled connection whose database cannot be opened any more fails, and does not go on in master", Source: "Microsoft on error 18056",
-			Unsimulated: "the session goes on in master",
+			ID: "reset-needs-database", Says: "A pooled connection whose database cannot be opened any more fails, and does not continue in master", Source: "Microsoft on error 18056",
+			Unsimulated: "the session continues in master",
 			Try: func(b *Bench) Answer {
 				d := b.NewDatabase(0)
 				db := b.pool(0, d) // left open: see Session.Close

@@ -169,7 +169,7 @@ func session(ctx context.Context, db *sql.DB, s settings, l *ledger, next *int64
 	}
 	defer conn.Close()
 	// The driver resets a new session with its first request. Where the database has closed since the login, the
-	// simulated server goes on in master: rows that are acknowledged there would count as lost.
+	// simulated server continues in master: rows that are acknowledged there would count as lost.
 	var database string
 	if err := conn.QueryRowContext(connectCtx, `SELECT DB_NAME()`).Scan(&database); err != nil {
 		return err
