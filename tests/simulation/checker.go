@@ -15,8 +15,8 @@ import (
 // checker holds the run against I1–I5.
 type checker struct {
 	c          *cluster
-	tableMade  bool
-	acked      map[int64]int // value → order of the promotion that acknowledged it
+	tables     map[string]bool // databases in which the clients have made their table
+	acked      map[int64]int   // value → order of the promotion that acknowledged it
 	promotions int
 	promotedAt time.Duration
 	violations []string
@@ -37,6 +37,7 @@ type checker struct {
 	closely    closely
 	salvage    salvage
 	verdicts   verdicts
+	healing    healing
 }
 
 func (k *checker) violation(format string, args ...any) {
@@ -180,11 +181,11 @@ func (k *checker) lookForCopies() {
 	}
 }
 
-// holds lists the values that a volume holds, hardened.
+// holds lists the values that a volume holds, hardened. No value is written to two databases.
 func holds(d *engine.Disk) map[int64]bool {
 	values := map[int64]bool{}
 	for _, db := range d.Databases {
-		if db.State.Name != database || db.Image == nil {
+		if db.Image == nil {
 			continue
 		}
 		table := engine.ObjectID(0)
@@ -214,14 +215,14 @@ func holds(d *engine.Disk) map[int64]bool {
 
 // healed starts the watch for I3; mu is held.
 func (k *checker) healed() {
+	if k.c.faults.plan.strict {
+		return // it is watched all the time, and no person helps
+	}
 	k.c.w.after(30*time.Second, k.lookForWritable)
 	if k.byHand || k.c.faults.handed || k.recordLost || k.c.faults.plan.people.drawn {
 		k.c.w.after(obeyAfter, k.obey)
 	}
 }
-
-// settled is for how long writes must have worked at the end of a run.
-const settled = 30 * time.Second
 
 func (k *checker) lookForWritable() {
 	w, p := k.c.w, k.c.faults.plan

@@ -10,15 +10,21 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/tsql"
 )
 
-// writer is a client that writes unique values to one replica whenever that says it is the primary:
-// it trusts nobody's label.
+// writer is a client that writes unique values to one database of one replica whenever that says it is the
+// primary: it trusts nobody's label.
 type writer struct {
-	c     *cluster
-	node  *node
-	kick  chan struct{}
-	conn  *conn
-	count int64
-	busy  time.Duration // writes come quickly until then; mu
+	c        *cluster
+	index    int
+	node     *node
+	database string
+	kick     chan struct{}
+	conn     *conn
+	count    int64
+	busy     time.Duration // writes come quickly until then; mu
+	// unanswered is when the first write began that has not succeeded; 0 after one that has. mu
+	unanswered time.Duration
+	// abandoned is when it first gave up on one of those writes; 0 while it has not. mu
+	abandoned time.Duration
 }
 
 // Pace of the writes.
@@ -48,9 +54,9 @@ func (wr *writer) write(ctx context.Context) {
 		if w.now() < wr.busy {
 			pace = busyPace
 		}
-		pace += within(w.draw(counter{p.station, wr.node.index, kindOther}), 0, pace/4)
-		if wr.node.unanswered == 0 {
-			wr.node.unanswered = w.now()
+		pace += within(w.draw(counter{p.station, wr.index, kindOther}), 0, pace/4)
+		if wr.unanswered == 0 {
+			wr.unanswered = w.now()
 		}
 		s := wr.node.server
 		primary := s != nil && !s.dead && s.role == "PRIMARY"
@@ -69,7 +75,7 @@ func (wr *writer) write(ctx context.Context) {
 		case <-timer.C:
 		case <-wr.kick:
 			// Everybody was woken in the same instant; each goes on in one of its own.
-			if !p.sleep(time.Duration(wr.node.index+1) * 50 * time.Microsecond) {
+			if !p.sleep(time.Duration(wr.index+1) * 50 * time.Microsecond) {
 				return
 			}
 		case <-ctx.Done():
@@ -91,13 +97,13 @@ func (wr *writer) one(ctx context.Context) {
 		wr.conn = c
 	}
 	w.mu.Lock()
-	made := wr.c.check.tableMade
+	made := wr.c.check.tables[wr.database]
 	wr.count++
-	v := int64(wr.node.index+1)*1_000_000 + wr.count
+	v := int64(wr.index+1)*1_000_000 + wr.count
 	w.mu.Unlock()
-	r := tsql.Request{SQL: "INSERT INTO app.dbo.t (v) VALUES (@v)", Declaration: "@v bigint", Params: []tsql.Param{{Name: "@v", Value: sqltypes.NewBigInt(v)}}}
+	r := tsql.Request{SQL: "INSERT INTO " + wr.database + ".dbo.t (v) VALUES (@v)", Declaration: "@v bigint", Params: []tsql.Param{{Name: "@v", Value: sqltypes.NewBigInt(v)}}}
 	if !made {
-		r = tsql.Request{SQL: "CREATE TABLE app.dbo.t (v bigint NOT NULL PRIMARY KEY)"}
+		r = tsql.Request{SQL: "CREATE TABLE " + wr.database + ".dbo.t (v bigint NOT NULL PRIMARY KEY)"}
 	}
 	results, err := wr.conn.do(ctx, r)
 	if err == nil && results != nil {
@@ -112,17 +118,18 @@ func (wr *writer) one(ctx context.Context) {
 	defer w.mu.Unlock()
 	switch {
 	case err == nil && results != nil && made:
-		wr.node.unanswered, wr.node.abandoned = 0, 0
+		wr.unanswered, wr.abandoned = 0, 0
+		wr.c.check.healing.wrote(wr.database)
 		wr.c.check.acknowledged(wr.node, v)
 	case err == nil && results != nil:
-		wr.c.check.tableMade = true
+		wr.c.check.tables[wr.database] = true
 	default:
-		if e := results.failure(); e == nil || e.Number == 2714 {
-			wr.c.check.tableMade = wr.c.check.tableMade || e != nil && e.Number == 2714
+		if e := results.failure(); e != nil && e.Number == 2714 {
+			wr.c.check.tables[wr.database] = true
 		}
 		if ctx.Err() != nil {
-			if wr.node.abandoned == 0 {
-				wr.node.abandoned = w.now()
+			if wr.abandoned == 0 {
+				wr.abandoned = w.now()
 			}
 			_ = closeLater(wr)
 		}

@@ -42,7 +42,8 @@ type cluster struct {
 // newCluster makes everything and starts it; mu is not held.
 func newCluster(w *world, p plan, options instance.Options) *cluster {
 	c := &cluster{w: w, topology: p.topology, readings: p.readings, timings: p.timings, options: options, byName: map[string]*node{}, stopped: make(chan struct{})}
-	c.check.c = c
+	c.check.c, c.check.tables = c, map[string]bool{}
+	c.check.healing = healing{k: &c.check, writes: map[string]stretch{}}
 	c.omit = ag.OmitRules(p.without...)
 	c.faults = &injector{c: c, plan: p}
 	g := c.topology.resource()
@@ -75,10 +76,12 @@ func newCluster(w *world, p plan, options instance.Options) *cluster {
 		w.after(time.Duration(i)*time.Second+time.Second, k.start)
 	}
 	c.clients = w.newProc("clients", 70, w.newHost("clients"))
-	for _, n := range c.nodes {
-		wr := &writer{c: c, node: n, kick: make(chan struct{}, 1)}
-		c.writers = append(c.writers, wr)
-		c.clients.spawn(wr.write)
+	for _, name := range c.topology.databases() {
+		for _, n := range c.nodes {
+			wr := &writer{c: c, index: len(c.writers), node: n, database: name, kick: make(chan struct{}, 1)}
+			c.writers = append(c.writers, wr)
+			c.clients.spawn(wr.write)
+		}
 	}
 	c.faults.arm()
 	return c
@@ -118,7 +121,11 @@ func (c *cluster) roleChanged(s *server) {
 	}
 	if s.role == "PRIMARY" {
 		c.check.promoted(s)
-		c.writers[s.node.index].wake()
+		for _, wr := range c.writers {
+			if wr.node == s.node {
+				wr.wake()
+			}
+		}
 	}
 	c.faults.trigger("role " + s.role)
 }
@@ -131,6 +138,7 @@ func (c *cluster) recordChanged(by *proc, before, after ag.Authority) {
 		}
 		return string(a.Operation.Kind) + "/" + string(a.Operation.Phase)
 	}
+	c.check.healing.record = after
 	unfenced := make([]string, len(after.Unfenced))
 	for i, g := range after.Unfenced {
 		unfenced[i] = fmt.Sprintf("%s@%d%s", g.Run.Nonce, g.Epoch, map[bool]string{true: "!", false: ""}[g.Proven != ""])
@@ -172,6 +180,16 @@ func (c *cluster) labelled() {
 	if len(primaries) > 1 {
 		c.violation("labels: %s carry the primary's label at once", strings.Join(primaries, " and "))
 	}
+}
+
+// labelledPrimary is the replica that the write Service routes to, or nil; mu is held.
+func (c *cluster) labelledPrimary() *node {
+	for _, n := range c.nodes {
+		if pod := c.api.pods[n.name]; pod != nil && pod.Labels[v1alpha1.LabelRole] == v1alpha1.RolePrimary {
+			return n
+		}
+	}
+	return nil
 }
 
 func (c *cluster) violation(format string, args ...any) {

@@ -54,6 +54,9 @@ func (i *injector) arm() {
 	i.c.w.after(i.plan.heal, i.heal)
 	i.c.w.after(quiet, func() { i.c.check.watched = true })
 	i.c.w.after(quiet, i.c.check.lookForCopies)
+	if i.plan.strict {
+		i.c.w.after(quiet, i.c.check.healing.watch)
+	}
 	for d := quiet; d < i.plan.heal; d += 90 * time.Second { // what a backup of etcd may hold
 		i.c.w.after(d, i.backUp)
 	}
@@ -176,6 +179,7 @@ func (i *injector) strike(f fault) {
 		return
 	}
 	c.check.struck(f, n)
+	c.check.healing.struck(f)
 	switch f.what {
 	case "kill":
 		n.kill("killed", 137)
@@ -205,6 +209,10 @@ func (i *injector) strike(f fault) {
 		i.cutBoth(f.length, n.host, w.hosts, kindAPI, kindSQL, kindManager)
 	case "cut-endpoints":
 		i.cutBoth(f.length, n.host, w.hosts, kindEndpoint)
+	case "cut-all-endpoints":
+		i.cutReplicas(f.length, kindEndpoint)
+	case "cut-all-replicas":
+		i.cutReplicas(f.length, kindEndpoint, kindManager)
 	case "sever": // at once, and not to be dialled again
 		if o := i.find(f.other); o != nil && o != n {
 			for _, l := range c.allLinks() {
@@ -296,6 +304,9 @@ func (i *injector) strike(f fault) {
 		n.blank()
 	case "delete-pod":
 		n.deletePod()
+	case "evict": // the next pod waits for a node or for its volume
+		n.deletePod()
+		n.nextPodAt = w.now() + f.length
 	case "swap-volumes":
 		if o := i.find(f.other); n != nil && o != nil && o != n && !n.swapped && !o.swapped {
 			i.during(f.length, func() { n.swapVolumes(o) }, func() { n.swapVolumes(o) })
@@ -341,6 +352,15 @@ func (i *injector) cutBoth(d time.Duration, h *host, others []*host, what ...kin
 		}
 	}
 	i.during(d, func() { set(1) }, func() { set(-1); i.release() })
+}
+
+// cutReplicas cuts that traffic between every two replicas.
+func (i *injector) cutReplicas(d time.Duration, what ...kind) {
+	var earlier []*host
+	for _, n := range i.c.nodes {
+		i.cutBoth(d, n.host, slices.Clone(earlier), what...)
+		earlier = append(earlier, n.host)
+	}
 }
 
 // release lets held traffic go where the way is free again.

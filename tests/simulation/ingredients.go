@@ -25,6 +25,7 @@ const (
 	fiveSync
 	witnessAndOne
 	fourSync
+	oneSync
 )
 
 // among draws a topology and then the rest of the schedule, in an otherwise plain world.

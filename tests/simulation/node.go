@@ -43,12 +43,7 @@ type node struct {
 	crashes    int  // in a row, for the kubelet's back-off
 
 	released bool // its manager is of 0.1.0
-	// unanswered is when the first write to it began that has not succeeded; 0 after one that has.
-	unanswered time.Duration
-	// abandoned is when its client first gave up on one of those writes; 0 while it has not.
-	abandoned time.Duration
-
-	of020 bool // its manager is of 0.2.0
+	of020    bool // its manager is of 0.2.0
 	// firstTakes is how much longer the server takes on a blank volume.
 	firstTakes time.Duration
 
@@ -59,6 +54,8 @@ type node struct {
 	pods    int  // that came after the first
 	// terminating: the pod is deleted, and ends with its container.
 	terminating bool
+	// nextPodAt is the earliest start of the pod that replaces an evicted one.
+	nextPodAt time.Duration
 	// forced: a person has sent FORCE; outlaw: it has become PRIMARY by that, and nobody has confirmed it.
 	forced, outlaw bool
 	// resumed: a person has resumed its copies.
@@ -87,6 +84,10 @@ func (n *node) startContainer() {
 		return
 	}
 	w := n.c.w
+	if n.terminating && w.now() < n.nextPodAt {
+		w.at(n.nextPodAt, n.startContainer)
+		return
+	}
 	if n.terminating {
 		n.nextPod()
 	}

@@ -5,6 +5,7 @@ package simulation
 import (
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -13,6 +14,7 @@ import (
 
 // plan is all that a seed decides beforehand. What it decides later follows from the plan and the seed.
 type plan struct {
+	class     string // empty for a schedule that a test has written
 	seed      uint64
 	topology  topology
 	readings  engine.Readings
@@ -33,6 +35,8 @@ type plan struct {
 	firstStart time.Duration
 	// gap is the longest pause of acknowledgements that a single fault may cause (I5); 0 is not looked at.
 	gap time.Duration
+	// strict: the group must heal completely, and the run ends when it has: healing.go.
+	strict bool
 	// heal is when the faults end, end when the run ends, limit when it must be writable (I3).
 	heal, end, limit time.Duration
 }
@@ -74,6 +78,9 @@ const (
 	limitAt = healAt + 300*time.Second
 )
 
+// name tells which schedule this is.
+func (p plan) name() string { return strings.TrimSpace(fmt.Sprintf("%s seed %d", p.class, p.seed)) }
+
 // resource changes the custom resource as the plan says.
 func (p plan) resource(g *v1alpha1.SQLServerAvailabilityGroup) {
 	g.Spec.AutomaticFailover.FailsafeHoldOffSeconds = p.hold
@@ -81,7 +88,7 @@ func (p plan) resource(g *v1alpha1.SQLServerAvailabilityGroup) {
 	p.people.resource(g)
 }
 
-// newPlan draws a plan from a seed.
+// newPlan draws a plan of the class mixed.
 func newPlan(seed uint64) plan {
 	p := drawPlan(seed)
 	if seed > seedsBeforeReleased {
@@ -124,7 +131,7 @@ func newPlan(seed uint64) plan {
 func drawPlan(seed uint64) plan {
 	r := rand.New(rand.NewPCG(seed, 0x5eed)) //nolint:gosec // a schedule, no secret
 	all := topologies()
-	p := plan{seed: seed, topology: all[seed%uint64(len(all))], heal: healAt, end: endAt, limit: limitAt, hold: 300, threshold: 30}
+	p := plan{class: classMixed, seed: seed, topology: all[seed%uint64(len(all))], heal: healAt, end: endAt, limit: limitAt, hold: 300, threshold: 30}
 	if seed%16 == 15 {
 		return singleFault(r, p)
 	}

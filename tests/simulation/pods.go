@@ -24,6 +24,10 @@ import (
 // grace is terminationGracePeriodSeconds of the pods.
 const grace = 60 * time.Second
 
+// stopPoll is how often a stopping manager looks at its plan. The odd nanoseconds keep every poll off the instant of
+// a deadline that the first one has started: Go runs timers of the same instant in random order.
+const stopPoll = 200*time.Millisecond + 7*time.Nanosecond
+
 // deletePod is a deletion with grace: the kubelet sends SIGTERM as soon as it hears of it, and
 // SIGKILL when the grace is over. mu is held.
 func (n *node) deletePod() {
@@ -63,7 +67,7 @@ func (n *node) hearOfDeletion(uid string) {
 			if step != lease.StopWait {
 				break
 			}
-			if !m.sleep(200 * time.Millisecond) {
+			if !m.sleep(stopPoll) {
 				return
 			}
 		}

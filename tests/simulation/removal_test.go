@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"runtime"
-	"runtime/debug"
 	"strconv"
 	"strings"
 	"sync"
@@ -50,7 +49,6 @@ func TestRuleRemoval(t *testing.T) {
 	if which == "" {
 		t.Skip("SIM_RULES is not set: make safety-rules")
 	}
-	defer debug.SetGCPercent(debug.SetGCPercent(800))
 	tries, err := strconv.Atoi(os.Getenv("SIM_TRIES"))
 	if err != nil {
 		tries = 200
@@ -100,7 +98,6 @@ func TestRuleSurvey(t *testing.T) {
 	if which == "" {
 		t.Skip("SIM_SURVEY is not set")
 	}
-	defer debug.SetGCPercent(debug.SetGCPercent(800))
 	tries, err := strconv.ParseUint(os.Getenv("SIM_TRIES"), 10, 64)
 	if err != nil {
 		tries = 10

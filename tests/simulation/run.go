@@ -38,6 +38,11 @@ type result struct {
 
 func (r result) failed() bool { return len(r.violations) > 0 }
 
+// summary is one line that is the same for every run of a schedule.
+func (r result) summary() string {
+	return fmt.Sprintf("%s: digest %016x, %d commits, %d promotions", r.plan.name(), r.digest, r.commits, r.promotions)
+}
+
 // passwords writes the files that managers read.
 func passwords(t testing.TB) instance.Options {
 	t.Helper()
@@ -92,7 +97,7 @@ func (r result) text() string {
 	for _, l := range r.trace {
 		b.WriteString(l + "\n")
 	}
-	fmt.Fprintf(&b, "schedule of seed %d, %s:\n", r.seed, r.plan.topology.name)
+	fmt.Fprintf(&b, "schedule of %s, %s:\n", r.plan.name(), r.plan.topology.name)
 	if len(r.plan.released) > 0 {
 		fmt.Fprintf(&b, "  managers of 0.1.0: %v\n", r.plan.released)
 	}

@@ -56,12 +56,10 @@ func (p plan) keeping() string {
 	return " KEEP=" + strings.Join(s, ",")
 }
 
-// shrink drops faults one by one as long as the run still violates the same promise.
-func shrink(t *testing.T, r result, o instance.Options) result {
+// shrink drops faults of the full plan one by one as long as the run still violates the same promise.
+func shrink(t *testing.T, full plan, r result, o instance.Options) result {
 	t.Helper()
 	kind, _, _ := strings.Cut(r.violations[0], ":")
-	full := newPlan(r.seed)
-	full.without = r.plan.without
 	keep := r.plan.kept
 	if keep == nil {
 		for i := range full.faults {

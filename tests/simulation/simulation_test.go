@@ -4,15 +4,19 @@ package simulation
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
 )
 
 // seedsOf reads SEEDS: numbers and ranges, such as "7", "1..500" or "3,9,100..120".
@@ -37,35 +41,93 @@ func seedsOf(text string) ([]uint64, error) {
 	return seeds, nil
 }
 
-// The seeds of an ordinary test run, some of each kind of schedule, and those that once were dead ends.
-const usualSeeds = "1..250,10001..10040,12001..12040,14001..14060,16001..16100,18001..18060,20001..20060,22001..22040,30001..30041,40001..40030,50001..50040,60001..60020,80001..80020,675,705,800,1040,1213,1225,1229,1367,3386,3778,4026,4684,5534,6398,7403,8250,8514,9072,9227,9289,9486," +
-	"22451,22465,22469,22567,22628,22636,22826,23049,23078,23105,23184,22993,23406,23873,23917,25768,25809,22644,24057,24558,26054,26221,26750,30144,30225,30571,30259,30635,30850,30976,30988,31081,31438,31440,33209,33303,34243,34381,34732,35162,33429,33607,33754,34260,34582,35304,36676,36219,38298,39254,33787,36005,39640,39740,40872,42832,43770,43938,43953,45915,46183,46856,47291,50952,51394,52089,52306,52330,53179,54048,54371,55018,55181,57140,57260,59670,60030,60547,61886,62129,62709,63706,64044,66101,66243,66553,67963,69133,72034,73566,74246"
+// long tells whether the tests that are slow and seldom fail run too.
+func long() bool { return os.Getenv("KUBECTL_MSSQL_LONG") == "1" }
+
+// usualSeeds are, by class, the seeds that the tests run.
+var usualSeeds = map[string]struct {
+	// found once showed a fault; sample has some of each range and topology; rest runs only in the long tests.
+	found, sample, rest string
+}{
+	classMixed: {
+		found: "675,705,800,1040,1213,1225,1229,1367,3386,3778,4026,4684,5534,6398,7403,8250,8514,9072,9227,9289,9486,22451,22465,22469,22567," +
+			"22628,22636,22826,23049,23078,23105,23184,22993,23406,23873,23917,25768,25809,22644,24057,24558,26054,26221,26750,30144,30225," +
+			"30571,30259,30635,30850,30976,30988,31081,31438,31440,33209,33303,34243,34381,34732,35162,33429,33607,33754,34260,34582,35304," +
+			"36676,36219,38298,39254,33787,36005,39640,39740,40872,42832,43770,43938,43953,45915,46183,46856,47291,50952,51394,52089,52306," +
+			"52330,53179,54048,54371,55018,55181,57140,57260,59670,60030,60547,61886,62129,62709,63706,64044,66101,66243,66553,67963,69133," +
+			"72034,73566,74246",
+		sample: "1..250,10001..10040,12001..12040,14001..14060,16001..16100,18001..18060,20001..20060,22001..22040,30001..30041,40001..40030,50001..50040,60001..60020,80001..80020",
+	},
+}
 
 // garbage is how much is left to lie for each schedule that runs.
 const garbage = 128 << 20
 
-// TestSeeds runs the seeds of SIM_SEEDS, one bubble for each, as many at once as there are cores.
+// TestMain collects garbage only when there is much of it: each schedule makes little that lives, and much that does not.
+func TestMain(m *testing.M) {
+	debug.SetMemoryLimit(garbage * int64(1+runtime.GOMAXPROCS(0)))
+	debug.SetGCPercent(-1)
+	m.Run()
+}
+
+// TestSeeds runs the seeds SIM_SEEDS of the class SIM_CLASS, or else the usual seeds of every class.
 func TestSeeds(t *testing.T) {
-	text := os.Getenv("SIM_SEEDS")
-	if text == "" {
-		text = usualSeeds
-	}
-	seeds, err := seedsOf(text)
+	keep, err := keptFaults(os.Getenv("SIM_KEEP"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if testing.Short() {
-		seeds = seeds[:min(len(seeds), 8)]
+	b := batch{
+		keep: keep, tracing: os.Getenv("SIM_TRACE") != "", twice: os.Getenv("SIM_TWICE") != "",
+		shrinking: os.Getenv("SIM_SHRINK") != "0" && keep == nil && os.Getenv("SIM_TRACE") == "" || os.Getenv("SIM_SHRINK") == "1",
 	}
-	// Each schedule makes little that lives, and much that does not: it is collected when there is
-	// much of it.
-	defer debug.SetMemoryLimit(debug.SetMemoryLimit(garbage * int64(1+runtime.GOMAXPROCS(0))))
-	defer debug.SetGCPercent(debug.SetGCPercent(-1))
-	o := passwords(t)
-	tracing := os.Getenv("SIM_TRACE") != ""
-	digests := os.Getenv("SIM_DIGESTS") != ""
-	shrinking := os.Getenv("SIM_SHRINK") != ""
-	keep, err := keptFaults(os.Getenv("SIM_KEEP"))
+	if text := os.Getenv("SIM_SEEDS"); text != "" {
+		if b.class, err = classNamed(os.Getenv("SIM_CLASS")); err != nil {
+			t.Fatal(err)
+		}
+		writeDigests(t, os.Getenv("SIM_DIGESTS"), b.run(t, text))
+		return
+	}
+	for _, b.class = range classes() {
+		usual := usualSeeds[b.class.name]
+		lists := []string{usual.sample, usual.found}
+		if long() {
+			lists = append(lists, usual.rest)
+		}
+		if testing.Short() {
+			lists = []string{"1..8"}
+		}
+		if text := strings.Join(slices.DeleteFunc(lists, func(l string) bool { return l == "" }), ","); text != "" {
+			b.run(t, text)
+		}
+	}
+}
+
+// writeDigests writes a line for each seed, in order, to compare schedules before and after a change that must not alter them.
+func writeDigests(t *testing.T, file string, digests map[uint64]string) {
+	t.Helper()
+	if file == "" {
+		return
+	}
+	var b strings.Builder
+	for _, seed := range slices.Sorted(maps.Keys(digests)) {
+		b.WriteString(digests[seed] + "\n")
+	}
+	if err := os.WriteFile(file, []byte(b.String()), 0o600); err != nil { //nolint:gosec // the caller names the file
+		t.Fatal(err)
+	}
+}
+
+// batch is how the seeds of one class are run.
+type batch struct {
+	class                     class
+	keep                      []int
+	tracing, shrinking, twice bool
+}
+
+// run runs the seeds, one bubble for each, as many at once as there are cores. It returns their digests.
+func (b batch) run(t *testing.T, text string) map[uint64]string {
+	t.Helper()
+	seeds, err := seedsOf(text)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,39 +136,24 @@ func TestSeeds(t *testing.T) {
 	var mu sync.Mutex
 	var simulated time.Duration
 	commits, promotions, failed := 0, 0, 0
-	t.Run("schedules", func(t *testing.T) {
+	digests := map[uint64]string{}
+	t.Run(b.class.name, func(t *testing.T) {
 		for i := range runtime.GOMAXPROCS(0) {
 			t.Run(strconv.Itoa(i), func(t *testing.T) {
 				t.Parallel()
-				for {
-					n := int(next.Add(1)) - 1
-					if n >= len(seeds) {
-						return
-					}
-					p := newPlan(seeds[n]).only(keep)
-					r := simulate(t, p, o, tracing)
-					if r.failed() && shrinking {
-						r = shrink(t, r, o)
-					}
+				o := passwords(t)
+				for n := int(next.Add(1)) - 1; n < len(seeds); n = int(next.Add(1)) - 1 {
+					r, failure := b.one(t, seeds[n], o)
 					mu.Lock()
-					simulated += r.simulated
-					commits += r.commits
-					promotions += r.promotions
-					if tracing {
+					simulated, commits, promotions = simulated+r.simulated, commits+r.commits, promotions+r.promotions
+					digests[r.seed] = r.summary()
+					if b.tracing {
 						fmt.Print(r.text())
 					}
-					if digests { // to compare schedules before and after a change that must not alter them
-						fmt.Printf("seed %d: digest %016x, %d commits, %d promotions\n", r.seed, r.digest, r.commits, r.promotions)
-					}
-					if r.failed() {
+					if failure != "" {
 						failed++
-						fmt.Printf("seed %d: %s\n", r.seed, r.violations[0]) // at once: a long run is watched
-						t.Errorf("seed %d (%s): %s\n\tto see it: make simulate SEEDS=%d%s TRACE=1", r.seed, r.plan.topology.name, strings.Join(r.violations, "; "), r.seed, r.plan.keeping())
-						if shrinking {
-							for _, f := range r.plan.faults {
-								fmt.Println("  ", f)
-							}
-						}
+						fmt.Println(failure) // at once: a long run is watched
+						t.Errorf("%s failed", r.plan.name())
 					}
 					mu.Unlock()
 				}
@@ -114,18 +161,44 @@ func TestSeeds(t *testing.T) {
 		}
 	})
 	took := time.Since(began)
-	fmt.Printf("seeds %s: %d schedules, %d failed, %d promotions, %d acknowledged commits, %s simulated in %s (%.1f schedules a second)\n",
-		text, len(seeds), failed, promotions, commits, simulated.Round(time.Minute), took.Round(100*time.Millisecond), float64(len(seeds))/took.Seconds())
+	fmt.Printf("class %s: %d schedules, %d failed, %d promotions, %d acknowledged commits, %s simulated in %s (%.1f schedules a second)\n",
+		b.class.name, len(seeds), failed, promotions, commits, simulated.Round(time.Minute), took.Round(100*time.Millisecond), float64(len(seeds))/took.Seconds())
+	return digests
 }
 
-// A seed replays exactly: the same trace, to the nanosecond.
+// one runs a seed. If that fails, it also returns the report: what was violated, by which faults, and how to see it.
+func (b batch) one(t *testing.T, seed uint64, o instance.Options) (result, string) {
+	t.Helper()
+	full := b.class.plan(seed)
+	r := simulate(t, full.only(b.keep), o, b.tracing)
+	if b.twice {
+		if again := simulate(t, r.plan, o, false); again.summary() != r.summary() {
+			return r, fmt.Sprintf("two runs differ:\n    %s\n    %s", r.summary(), again.summary())
+		}
+	}
+	if !r.failed() {
+		return r, ""
+	}
+	least := r
+	if b.shrinking {
+		least = shrink(t, full, r, o)
+	}
+	var report strings.Builder
+	fmt.Fprintf(&report, "%s (%s): %s\n", full.name(), full.topology.name, strings.Join(r.violations, "; "))
+	for _, f := range least.plan.faults {
+		fmt.Fprintf(&report, "    %s\n", f)
+	}
+	fmt.Fprintf(&report, "    to see it: make simulate CLASS=%s SEEDS=%d%s TRACE=1", full.class, seed, least.plan.keeping())
+	return r, report.String()
+}
+
+// A seed replays exactly: the same trace, to the nanosecond. In 30162 and 75485 a request to step aside times out.
 func TestASeedReplaysExactly(t *testing.T) {
 	t.Parallel()
 	o := passwords(t)
-	for _, seed := range []uint64{3, 11, 14} {
-		a, b := simulate(t, newPlan(seed), o, false), simulate(t, newPlan(seed), o, false)
-		if a.digest != b.digest || a.commits != b.commits {
-			t.Errorf("seed %d: digests %x and %x, %d and %d commits", seed, a.digest, b.digest, a.commits, b.commits)
+	for _, p := range []plan{newPlan(3), newPlan(11), newPlan(14), newPlan(30162), newPlan(75485), ordinaryPlan(2)} {
+		if a, b := simulate(t, p, o, false), simulate(t, p, o, false); a.summary() != b.summary() {
+			t.Errorf("two runs differ:\n%s\n%s", a.summary(), b.summary())
 		}
 	}
 }

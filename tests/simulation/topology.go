@@ -16,6 +16,8 @@ type topology struct {
 	require bool
 	// none: clusterType NONE, where only a person moves the primary.
 	none bool
+	// secondDatabase: the group has two databases, each with clients of its own.
+	secondDatabase bool
 }
 
 const (
@@ -56,6 +58,14 @@ const (
 	database  = "app"
 )
 
+// databases are those of the group.
+func (t topology) databases() []string {
+	if t.secondDatabase {
+		return []string{database, "audit"}
+	}
+	return []string{database}
+}
+
 // resource is the custom resource of this topology, with the API server's defaults.
 func (t topology) resource() *v1alpha1.SQLServerAvailabilityGroup {
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
@@ -74,7 +84,9 @@ func (t topology) resource() *v1alpha1.SQLServerAvailabilityGroup {
 		}
 		g.Spec.Replicas = append(g.Spec.Replicas, r)
 	}
-	g.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: database}}
+	for _, name := range t.databases() {
+		g.Spec.Databases = append(g.Spec.Databases, v1alpha1.DatabaseSpec{Name: name})
+	}
 	g.Spec.Durability = v1alpha1.DurabilityPreferred
 	if t.require {
 		g.Spec.Durability = v1alpha1.DurabilityRequired

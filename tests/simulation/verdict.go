@@ -5,7 +5,6 @@ package simulation
 import (
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -50,7 +49,7 @@ func (k *checker) struck(f fault, n *node) {
 
 // judged hears the verdict of a pass.
 func (k *checker) judged(by *controller, w ag.Writes) {
-	if !k.watched || !k.tableMade || k.finished {
+	if !k.watched || len(k.tables) < len(k.c.topology.databases()) || k.finished {
 		return // clients have nothing to write to yet
 	}
 	v, now := &k.verdicts, k.c.w.now()
@@ -83,27 +82,34 @@ func (k *checker) judged(by *controller, w ag.Writes) {
 // controller could look, and this controller never saw that commit wait. Later writes wait for its locks, as behind any
 // open transaction.
 func (k *checker) abandonedUnseen(from time.Duration) bool {
-	for _, n := range k.c.nodes {
-		if pod := k.c.api.pods[n.name]; pod != nil && pod.Labels[v1alpha1.LabelRole] == v1alpha1.RolePrimary {
-			return n.abandoned > 0 && n.abandoned <= from && k.verdicts.slowAt < n.unanswered
+	wr := k.longestFailing()
+	return wr != nil && wr.abandoned > 0 && wr.abandoned <= from && k.verdicts.slowAt < wr.unanswered
+}
+
+// longestFailing is the client of the pod with the primary's label that has waited longest for a commit, or nil.
+func (k *checker) longestFailing() *writer {
+	var found *writer
+	n := k.c.labelledPrimary()
+	for _, wr := range k.c.writers {
+		if wr.node == n && wr.unanswered > 0 && (found == nil || wr.unanswered < found.unanswered) {
+			found = wr
 		}
 	}
-	return false
+	return found
 }
 
 // failingSince is when commits through the write Service began to fail; now while they succeed. Without
 // a pod that has the label, they have failed since the newest commit anywhere.
 func (k *checker) failingSince() time.Duration {
-	for _, n := range k.c.nodes {
-		if pod := k.c.api.pods[n.name]; pod != nil && pod.Labels[v1alpha1.LabelRole] == v1alpha1.RolePrimary {
-			if n.unanswered == 0 {
-				return k.c.w.now()
-			}
-			if over := k.verdicts.troubled[n.host]; n.unanswered < over && over < k.c.w.now() {
-				return over + writeWait // nothing repeats a request that a cut has swallowed: its client waits until it gives up
-			}
-			return n.unanswered
-		}
+	if k.c.labelledPrimary() == nil {
+		return k.lastAck + idlePace + idlePace/4
 	}
-	return k.lastAck + idlePace + idlePace/4
+	wr := k.longestFailing()
+	if wr == nil {
+		return k.c.w.now()
+	}
+	if over := k.verdicts.troubled[wr.node.host]; wr.unanswered < over && over < k.c.w.now() {
+		return over + writeWait // nothing repeats a request that a cut has swallowed: its client waits until it gives up
+	}
+	return wr.unanswered
 }

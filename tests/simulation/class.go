@@ -1,0 +1,38 @@
+//go:build linux
+
+package simulation
+
+import (
+	"fmt"
+	"strings"
+)
+
+// class is one way to draw schedules. Each class has seeds of its own: a class and a seed name a schedule.
+type class struct {
+	name string
+	plan func(seed uint64) plan
+}
+
+// The names of the classes.
+const (
+	// classMixed has every kind of fault, setting and release: plan.go.
+	classMixed = "mixed"
+	// classOrdinary has what every user meets with the default settings: ordinary.go.
+	classOrdinary = "ordinary"
+)
+
+func classes() []class {
+	return []class{{classMixed, newPlan}, {classOrdinary, ordinaryPlan}}
+}
+
+// classNamed finds a class; an empty name means mixed.
+func classNamed(name string) (class, error) {
+	var names []string
+	for _, c := range classes() {
+		if c.name == name || name == "" && c.name == classMixed {
+			return c, nil
+		}
+		names = append(names, c.name)
+	}
+	return class{}, fmt.Errorf("there is no class %q: choose one of %s", name, strings.Join(names, ", "))
+}

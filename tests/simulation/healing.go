@@ -1,0 +1,187 @@
+//go:build linux
+
+package simulation
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
+)
+
+// The bounds of strict healing.
+const (
+	// healWithin is how long after the last fault the group must have healed, the time of settled included.
+	healWithin = 5 * time.Minute
+	// settled is for how long every database must have accepted writes, without a pause of writesPause.
+	settled     = 30 * time.Second
+	writesPause = 5 * time.Second
+	// recordWithin is how long the recorded k may stay below its target while every replica is synchronized and no
+	// fault is in force. No failover is possible in that time.
+	recordWithin = 15 * time.Second
+)
+
+// healing is I3 in its strict form. It asks the primary's engine, not the product. Everything here runs with mu held.
+type healing struct {
+	k *checker
+	// record is what the Lease holds.
+	record ag.Authority
+	// calm is when the faults that have struck so far are over.
+	calm time.Duration
+	// unrecorded is since when only the record has been missing; 0 while more is missing, or nothing.
+	unrecorded time.Duration
+	// writes has, by database, the newest stretch of commits without a pause.
+	writes map[string]stretch
+}
+
+type stretch struct{ from, to time.Duration }
+
+// struck hears of a fault.
+func (h *healing) struck(f fault) { h.calm = max(h.calm, h.k.c.w.now()+f.length) }
+
+// wrote hears of a commit.
+func (h *healing) wrote(database string) {
+	s, now := h.writes[database], h.k.c.w.now()
+	if now-s.to >= writesPause {
+		s.from = now
+	}
+	s.to = now
+	h.writes[database] = s
+}
+
+// watch looks at the group every second, and ends the run as soon as it has healed.
+func (h *healing) watch() {
+	k, now, p := h.k, h.k.c.w.now(), h.k.c.faults.plan
+	if k.finished {
+		return
+	}
+	lacks, required := h.replicas()
+	target := h.target()
+	short := lacks == "" && (required != target || int(h.record.Rule.K) != target)
+	if short {
+		lacks = fmt.Sprintf("k is %d on the primary and %d in the Lease, and its target is %d", required, h.record.Rule.K, target)
+	}
+	switch {
+	case !short || int(h.record.Rule.K) >= target || h.record.Operation != nil || now < min(h.calm, p.heal):
+		h.unrecorded = 0
+	case h.unrecorded == 0:
+		h.unrecorded = now
+	case now-h.unrecorded > recordWithin:
+		k.violation("I3, commit rule: every replica has been synchronized for %s, but %s", (now - h.unrecorded).Round(time.Second), lacks)
+		return
+	}
+	if lacks == "" {
+		lacks = h.service()
+	}
+	switch {
+	case now > p.heal && lacks == "":
+		k.lookForCopies()
+		k.done()
+	case now < p.limit:
+		k.c.w.after(time.Second, h.watch)
+	case !k.working() && slices.ContainsFunc(k.c.nodes, func(n *node) bool { return n.gone }):
+		k.lookForWritable() // a machine that never returns may leave a block, which has to be a true one
+	default:
+		k.tell()
+		k.violation("I3, healing: %s after all faults ended, %s", healWithin, lacks)
+	}
+}
+
+// target is k under durability Preferred, as far as the living secondaries can meet it.
+func (h *healing) target() int {
+	c := h.k.c
+	living := 0
+	for _, n := range c.nodes {
+		if !n.gone && c.topology.modes[n.index] == synchronous {
+			living++
+		}
+	}
+	return min(max(1, c.topology.synchronousReplicas()/2), living-1)
+}
+
+// service says what clients still lack, or "".
+func (h *healing) service() string {
+	c, now := h.k.c, h.k.c.w.now()
+	if op := h.record.Operation; op != nil {
+		return fmt.Sprintf("the operation %s is still in phase %s", op.Kind, op.Phase)
+	}
+	if p := c.primary(); p != c.labelledPrimary() {
+		return fmt.Sprintf("the primary %s lacks its label", p.name)
+	}
+	for _, name := range c.topology.databases() {
+		if s := h.writes[name]; now-s.to >= writesPause || s.to-max(s.from, c.faults.plan.heal) < settled {
+			return fmt.Sprintf("database %s has not accepted writes for %s on end", name, settled)
+		}
+	}
+	return ""
+}
+
+// replicas says which living replica does not follow the primary, or "". It also returns the k that is in force there.
+func (h *healing) replicas() (lacks string, required int) {
+	c := h.k.c
+	p := c.primary()
+	if p == nil || p.server.frozen {
+		return "no replica is PRIMARY", 0
+	}
+	v, ok := p.server.groupView()
+	if !ok {
+		return "nobody is connected to the primary " + p.name, 0
+	}
+	for _, n := range c.nodes {
+		if n == p || n.gone {
+			continue
+		}
+		mode := c.topology.modes[n.index]
+		states, connected := v.connected[n.name]
+		if !connected || !n.alive() || n.terminating {
+			return fmt.Sprintf("%s is not connected to the primary %s", n.name, p.name), 0
+		}
+		behind := func(state string) bool {
+			return state != "SYNCHRONIZED" && (mode == synchronous || state != "SYNCHRONIZING")
+		}
+		if mode != witness && (len(states) != len(c.topology.databases()) || slices.ContainsFunc(states, behind)) {
+			return fmt.Sprintf("the copies on %s are [%s]", n.name, strings.Join(states, ", ")), 0
+		}
+	}
+	return "", v.required
+}
+
+// groupView is what a primary's system views say.
+type groupView struct {
+	required int
+	// connected has the synchronization states of the copies of each connected replica.
+	connected map[string][]string
+}
+
+// groupView reads the views through a session that may see them; false means that there is none.
+func (s *server) groupView() (groupView, bool) {
+	defer s.apply()
+	for _, id := range sortedKeys(s.conns) {
+		groups := s.in.AvailabilityGroups(s.local(), id)
+		replicas, err := s.in.ReplicaStates(s.local(), id)
+		if err != nil || len(groups) == 0 {
+			continue
+		}
+		names := map[engine.GUID]string{}
+		for _, r := range s.in.AvailabilityReplicas(s.local(), id) {
+			names[r.ReplicaID] = strings.ToLower(r.ReplicaServerName)
+		}
+		v := groupView{required: groups[0].RequiredSecondariesToCommit, connected: map[string][]string{}}
+		for _, r := range replicas {
+			if r.ConnectedStateDesc.V == "CONNECTED" {
+				v.connected[names[r.ReplicaID]] = nil
+			}
+		}
+		copies, err := s.in.DatabaseReplicaStates(s.local(), id)
+		for _, d := range copies {
+			if states, ok := v.connected[names[d.ReplicaID]]; ok {
+				v.connected[names[d.ReplicaID]] = append(states, d.SynchronizationStateDesc)
+			}
+		}
+		return v, err == nil
+	}
+	return groupView{}, false
+}
