@@ -21,6 +21,12 @@ func (a *alones) enter() {
 	a.n++
 }
 
+func (a *alones) any() bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.n > 0
+}
+
 // leave calls over when the last one has joined.
 func (a *alones) leave(over func()) {
 	a.mu.Lock()

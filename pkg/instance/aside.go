@@ -24,7 +24,7 @@ import (
 const (
 	// asidePatience is how long a stop is held up by that.
 	asidePatience = 5 * time.Second
-	// asideFor is how long a primary goes on without a replica that has asked: it is away or back then.
+	// asideFor is how long at most a primary goes on without a replica that has asked: it is away or back then.
 	asideFor = time.Minute
 	// asideEvery is the distance of two questions.
 	asideEvery = 100 * time.Millisecond
@@ -48,6 +48,8 @@ type asides struct {
 type asideRequest struct {
 	until  time.Duration
 	leaves bool
+	// away: the replica was not synchronized at some time since it last asked.
+	away   bool
 	answer ag.TaskAnswer
 }
 
@@ -72,7 +74,7 @@ func (a *asides) ask(t ag.AsideTask, now time.Duration) ag.TaskAnswer {
 		default:
 		}
 	}
-	r.until = now + asideFor
+	r.until, r.away = now+asideFor, false
 	a.by[replica] = r
 	return r.answer
 }
@@ -108,6 +110,22 @@ func (a *asides) tell(names []string, answer ag.TaskAnswer) {
 	}
 }
 
+// returned ends the requests of replicas that were away and are synchronized again: their stop is over. Until then
+// k may be 0, and no failover is possible.
+func (a *asides) returned(synchronized []string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for name, r := range a.by {
+		switch {
+		case !slices.ContainsFunc(synchronized, func(s string) bool { return strings.EqualFold(s, name) }):
+			r.away = true
+			a.by[name] = r
+		case r.away && !r.leaves:
+			delete(a.by, name)
+		}
+	}
+}
+
 // back: these secondaries count again.
 func (a *asides) back(names []string) {
 	a.mu.Lock()
@@ -138,6 +156,13 @@ func (m *manager) letAside(t ag.AsideTask) ag.TaskAnswer {
 		return refusedTask("a switchover or failover is in progress")
 	}
 	return m.asides.ask(t, m.clock.now().Mono)
+}
+
+// countReturned lets secondaries count again after their stop. A database that is joining keeps them all aside.
+func (m *manager) countReturned(synchronized []string) {
+	if !m.alones.any() {
+		m.asides.returned(synchronized)
+	}
 }
 
 // synchronousSecondary: commits wait for this server.

@@ -197,3 +197,49 @@ func TestObjects_ADamagedFileHoldsNothing(t *testing.T) {
 		t.Errorf("got %v, %v", f.get(), err)
 	}
 }
+
+// A group whose recorded k is 0 cannot fail over, so a replica counts again as soon as it is back from its stop.
+func TestStepAside_EndsWhenTheReplicaIsSynchronizedAgain(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct {
+		name string
+		// meanwhile happens while the replica is away.
+		meanwhile func(b *bench)
+		k         int32
+	}{
+		{"it has restarted", func(*bench) {}, 1},
+		{"it is about to stop again", func(b *bench) { b.m.letAside(ag.AsideTask{Replica: "ag1-1"}) }, 0},
+		{"a database is joining", func(b *bench) { b.m.alones.enter() }, 0},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			inBench(t, func(t *testing.T, b *bench) {
+				synchronized := func(is bool) { b.sql.with(func(s *benchServer) { s.sync = map[string]bool{"ag1-1": is} }) }
+				synchronized(true)
+				b.run(10 * time.Second)
+				if a := askAside(t, b, "ag1-1"); a.State != ag.TaskDone {
+					t.Fatalf("got %s (%v)", a.State, a.Error)
+				}
+				synchronized(false)
+				b.run(11 * time.Second)
+				tt.meanwhile(b)
+				synchronized(true)
+				b.run(10 * time.Second)
+				if k := b.api.record().Rule.K; k != tt.k {
+					t.Errorf("10 s after its return the recorded k is %d, want %d", k, tt.k)
+				}
+			})
+		})
+	}
+}
+
+func TestStepAside_AReplicaThatLeavesDoesNotCountAgain(t *testing.T) {
+	t.Parallel()
+	a := newAsides()
+	a.ask(ag.AsideTask{Replica: "ag1-1", Leaves: true}, 0)
+	a.returned(nil)
+	a.returned([]string{"ag1-1"})
+	if _, leaving, _ := a.names(time.Second); len(leaving) != 1 {
+		t.Errorf("leaving: %v", leaving)
+	}
+}

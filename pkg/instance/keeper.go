@@ -130,6 +130,7 @@ func (k *ruleKeeper) tick(ctx context.Context) error {
 	if !known {
 		return nil // nothing is judged by an older answer
 	}
+	m.countReturned(local.synchronized)
 	m.logOnce("idle databases", m.wakeIdle(ctx, local.idle))
 	if answered, err := k.answered(); !answered || err != nil {
 		return err
