@@ -2,6 +2,10 @@ package reasons
 
 // failover: who may write, who may be promoted, and what requests are refused.
 func failover() []Entry {
+	const (
+		force = "kubectl mssql failover NAME --to REPLICA --allow-data-loss=unlimited"
+		taint = "kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"
+	)
 	dry := []string{"See which rule refuses each replica: kubectl mssql failover NAME --dry-run"}
 	return []Entry{
 		{
@@ -33,16 +37,19 @@ func failover() []Entry {
 			"Too few synchronous replicas respond to prove that the candidate has every acknowledged commit [R13].", dry,
 			[]string{
 				"Bring one of the named replicas back. Its pod may be Pending (no node fits, or the volume is still attached elsewhere), its node NotReady, or the network down.",
-				"If a node is powered off for good: kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute",
+				"If a node is powered off for good: " + taint,
 				nodeGone,
+				"If the replicas cannot come back, accept data loss and force the replica that the message names: " + force,
 			},
 		},
 		{
 			"MSSQL2005", "OldPrimaryNotFenced", "Old primary not confirmed stopped",
 			"The old primary does not respond, and it is not proven yet that it can no longer write [R9].", nil,
 			[]string{
-				"No action needed: the operator promotes a replica when the old primary's write lease has expired. That takes up to 24 s with the timing profile Balanced, 17 s with Fast and 41 s with Tolerant.",
-				"The wait ends at once when the old primary is confirmed stopped.",
+				"Usually the operator waits until the old primary's write lease has expired: up to 24 s with the timing profile Balanced, 17 s with Fast and 41 s with Tolerant. Here waiting proves nothing, because the group has no write lease, or the old primary may be cut off together with the replicas in the message.",
+				"Bring the old primary or those replicas back. The operator then continues by itself.",
+				"If the old primary's node is powered off: " + taint,
+				nodeGone,
 			},
 		},
 		{
@@ -58,6 +65,7 @@ func failover() []Entry {
 			"The operator does not fail over by itself, because spec.automaticFailover.enabled is false or spec.clusterType is NONE.", nil,
 			[]string{
 				"Fail over now: kubectl mssql failover NAME",
+				"If that is refused, or spec.clusterType is NONE, the message names the forced failover that is possible.",
 				"Or set spec.automaticFailover.enabled: true.",
 			},
 		},
@@ -65,7 +73,7 @@ func failover() []Entry {
 			"MSSQL2008", "WriteLeaseUnusable", "Group without a write lease",
 			"The availability group was created without a write lease (Msg 47116). If the primary does not respond, the operator cannot wait until it stops writing; it must confirm that the server stopped.", nil,
 			[]string{
-				"If the primary's node is powered off: kubectl taint node NODE node.kubernetes.io/out-of-service=nodeshutdown:NoExecute",
+				"If the primary's node is powered off: " + taint,
 				nodeGone,
 				"For the long term, create a new group on a newer SQL Server and move the data.",
 			},
@@ -77,7 +85,10 @@ func failover() []Entry {
 		},
 		{
 			"MSSQL2010", "PromotionPending", "Promotion result not known yet", "The operator sent a promotion, and SQL Server has not confirmed it yet.", nil,
-			[]string{"No action needed: the operator checks again when the statement has expired."},
+			[]string{
+				"Wait: the replica recovers its databases. The operator gives the promotion up after about a minute and a half, and then tries again or names the next step.",
+				"If the message names replicas that do not respond, bring them back: SQL Server may need their votes.",
+			},
 		},
 		{
 			"MSSQL2011", "NotFailoverReady", "Not ready for a failover", "Clients can write, but if the primary is lost now, writes stop.", dry,
@@ -90,17 +101,26 @@ func failover() []Entry {
 		},
 		{
 			"MSSQL2013", "AuthorityLost", "Primary Lease lost",
-			"The Lease that records the primary was deleted or restored from a backup, and no server reports that it is the primary.",
+			"The Lease that records the primary was deleted or restored from a backup, and the operator cannot tell which replica is the primary.",
 			[]string{"See which replica does not respond: kubectl mssql status NAME"},
 			[]string{
 				"Bring every synchronous replica back. The operator then recreates the Lease and promotes a replica without data loss.",
-				"Until then the operator refuses failover requests, forced ones too.",
+				"If a replica cannot come back, make sure that its server is stopped. Then accept data loss and force the replica that the message names: " + force,
+				"The operator refuses every other failover request until then, because it cannot tell what the missing replica has.",
+				"If the message names no forced failover, the group has no write lease, as with spec.clusterType NONE. Then the missing replica must respond, if need be with an empty volume.",
+				"If several servers report PRIMARY, run ALTER AVAILABILITY GROUP … OFFLINE on all but the one that you keep.",
 			},
 		},
 		{
 			"MSSQL2014", "TwoPrimaries", "Two primaries",
-			"Two servers report that they are the primary. The operator takes the one without the Lease offline; no data is deleted.", nil,
-			[]string{"No action needed for the group. Then compare the data: clients may have written to the other server after it was promoted with T-SQL."},
+			"Two servers are, or were, the primary, usually after a failover with T-SQL. Each may have commits that the other lacks. The operator deletes no data.",
+			[]string{"See whether the group is blocked, and the message: kubectl mssql status NAME"},
+			[]string{
+				"If the group has a working primary, the operator has taken the other server offline. Compare the data: clients may have written to that server.",
+				"If the message names a replica that does not respond, bring it back. The operator then continues by itself, if it can prove that no commit is lost.",
+				"If the message asks you to choose, the operator promotes no replica until you do. Commits that only the other replica has are lost: " + force,
+				"If the message asks you to take a server offline, run ALTER AVAILABILITY GROUP … OFFLINE on the one that you give up.",
+			},
 		},
 		{
 			"MSSQL2015", "ForcedByHand", "Replica forced with T-SQL", "A failover was forced with T-SQL, so the other replicas may have different data.", nil,
@@ -113,8 +133,8 @@ func failover() []Entry {
 			"MSSQL2016", "PrimaryNotFollowed", "Manual failover not accepted",
 			"The primary was moved with T-SQL to a replica that a safety rule refuses.", dry,
 			[]string{
-				"Move the primary back, or remove the cause that the rule names.",
-				"To keep it all the same, run the command in the message. Commits that it lacks are lost.",
+				"Remove the cause that the message names, for example a replica that does not respond.",
+				"To keep the new primary all the same, or to choose another replica, accept that the commits it lacks are lost: " + force,
 			},
 		},
 		{

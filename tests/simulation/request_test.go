@@ -22,9 +22,9 @@ func TestConsentToALossLapses(t *testing.T) {
 		result, reason string
 	}{
 		"the Lease is lost with the primary": {scripted(threeSync,
-			fault{at: at, what: "poweroff", who: "node:0", length: 2 * time.Minute},
+			fault{at: at, what: "poweroff", who: "node:0", length: 20 * time.Second},
 			fault{at: at + 2*time.Second, what: "lease-delete"},
-			fault{at: at + 15*time.Second, what: "order-force", who: "node:1"}), v1alpha1.RequestRefused, ag.ReasonAuthorityLost},
+			fault{at: at + 15*time.Second, what: "order-force", who: "node:1"}), v1alpha1.RequestFailed, ag.ReasonStaleView},
 		"the primary returns while the operator stands still": {scripted(twoSync, alone,
 			fault{at: at + 40*time.Second, what: "poweroff", who: "node:0", length: 70 * time.Second},
 			fault{at: at + 100*time.Second, what: "api-away", length: time.Minute},

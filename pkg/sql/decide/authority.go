@@ -26,9 +26,9 @@ func ruleAuthority(v *view, d *draft) bool {
 			d.block(ag.ReasonAuthorityLost, "R4", holder.Name, "%s, and the instance manager of the PRIMARY does not respond", why)
 			return true
 		}
-	} else if missing := v.unread(); missing != "" {
+	} else if missing := v.unread(); missing != "" && !v.forcedWithoutRecord() {
 		// No replica is seen as PRIMARY: one that is not seen may be.
-		d.block(ag.ReasonAuthorityLost, "R4", missing, "%s, and no PRIMARY is seen while %s does not respond", why, missing)
+		d.block(ag.ReasonAuthorityLost, "R4", missing, "%s, and no PRIMARY is seen while %s does not respond%s", why, missing, v.wayWithoutRecord(missing))
 		return true
 	}
 	next := v.recreated(holder)
@@ -36,6 +36,30 @@ func ruleAuthority(v *view, d *draft) bool {
 	d.event(ag.EventWarning, ag.ReasonAuthorityLost, "The record of who may write was recreated: %s", why)
 	d.soon("the new record")
 	return true
+}
+
+// forcedWithoutRecord: a person has ordered a FORCE that can be begun under a recreated record. That record
+// lists the unknown holder as unfenced, so that the FORCE takes the full wait.
+func (v *view) forcedWithoutRecord() bool {
+	q := v.orderedForce()
+	return q != nil && q.MaxLossSeconds == 0 && v.waitFences() && v.withoutRecord().forcible(v.snap.Find(q.Target)).none()
+}
+
+// waitFences: time proves the end of a holder. Proof of death does not exist for one that is not known.
+func (v *view) waitFences() bool { return v.pol.External && !v.auth.NoWriteLease }
+
+// withoutRecord is the view under the record that would be recreated now.
+func (v *view) withoutRecord() *view {
+	return v.after(func(a *ag.Authority) { *a = v.recreated(nil) })
+}
+
+// wayWithoutRecord is the way out while the record is lost and this replica does not respond.
+func (v *view) wayWithoutRecord(missing string) string {
+	way := "; bring back " + missing + ": that unblocks this without data loss"
+	if w := v.withoutRecord(); v.waitFences() && w.fullest() != nil {
+		return way + "; if it cannot come back, make sure that it is stopped and force a failover" + w.force(w.fullest().Name)
+	}
+	return way + "; if its volume is lost, start it with an empty one"
 }
 
 // lost says why the Lease is no proof, or nothing.

@@ -238,7 +238,10 @@ func (v *view) settleByHand(d *draft) bool {
 
 // choose is what a person does about two that may each have acknowledged what the other lacks.
 func (v *view) choose(x, other string) string {
-	return fmt.Sprintf("choose which replica to keep; commits that only the other one has are lost: kubectl mssql failover %s --to %s --allow-data-loss=unlimited, or --to %s", v.name(), x, other)
+	if !reached(v.snap.Find(other)) {
+		other += " when it is back"
+	}
+	return fmt.Sprintf("choose which replica to keep; commits that only the other one has are lost: %s, or --to %s", ag.ForceCommand(v.name(), x), other)
 }
 
 // contested: a person's choice whose number does not tell its promotion apart, and that

@@ -83,11 +83,10 @@ func (v *view) elect(q question) ballot {
 		}
 		b.winner = v.best(q, candidates, last)
 	}
-	x := v.disputed()
-	if x.none() {
-		x = v.unseen()
-	}
-	if !x.none() {
+	if x := v.mayBeForced(nil); !x.none() {
+		if len(ag.ForceTargets(x.why)) == 0 && !q.live {
+			x.why += "; bring back the replica that is missing" + v.lastResort()
+		}
 		b.winner, b.reason, b.rule, b.why = "", ag.ReasonTwoPrimaries, x.rule, x.why
 		return b
 	}

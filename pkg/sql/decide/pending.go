@@ -76,9 +76,9 @@ func (v *view) obstacle() (reason, why string) {
 	case !v.pol.Initialized:
 		return ag.ReasonNotInitialized, notCreated
 	case v.lost() != "":
-		why = v.lost() + ", and no replica can be promoted until the operator has recreated it"
+		why = v.lost() + ", and the operator has not recreated it yet"
 		if missing := v.unread(); missing != "" {
-			why += ". For that every synchronous replica must respond: bring " + missing + " back"
+			why += " because " + missing + " does not respond" + v.wayWithoutRecord(missing)
 		}
 		return ag.ReasonAuthorityLost, why
 	case op != nil:

@@ -51,6 +51,15 @@ func ruleRequest(v *view, d *draft) bool {
 	return v.requestNow(d, q)
 }
 
+// orderedForce is a person's order that accepts data loss and has not been begun, or nil.
+func (v *view) orderedForce() *ag.Request {
+	q, m := v.in.Request, v.in.Memory
+	if q == nil || q.Kind != requestFailover || !q.AllowDataLoss || q.ID == m.HandledRequest || m.LastResult != nil && m.LastResult.ID == q.ID {
+		return nil
+	}
+	return q
+}
+
 // settle: the order was begun and no operation runs any more, but its end was not
 // recorded: the process that drove it was interrupted.
 func (v *view) settle(d *draft, q *ag.Request) bool {

@@ -101,17 +101,21 @@ func (v *view) follow(d *draft, x *ag.Replica) bool {
 	confirmed := v.in.Request != nil && v.in.Request.Kind == requestFailover && v.in.Request.AllowDataLoss &&
 		v.in.Request.Target == x.Name && v.in.Request.ID != v.in.Memory.HandledRequest
 	r := v.followRefusal(x)
-	switch {
+	switch q := v.orderedForce(); {
+	case q != nil && q.Target != x.Name && (forced != "" || !r.none()):
+		// The person keeps another replica. This one is stale, so that its copies are kept, and is taken offline first.
+		v.after(func(a *ag.Authority) { a.Stale = with(a.Stale, x.Name) }).requestForced(d, q, nil)
+		return true
 	case runOf(x).Zero():
 		d.block(ag.ReasonPrimaryNotFollowed, "R12", x.Name, "it was promoted manually, and its instance manager does not answer")
 		return true
 	case confirmed:
 	case forced != "":
-		d.block(ag.ReasonForcedByHand, "R12", x.Name, "it was forced to PRIMARY manually (%s): confirm with a failover request to it that accepts data loss", forced)
+		d.block(ag.ReasonForcedByHand, "R12", x.Name, "it was forced to PRIMARY manually (%s); to confirm it%s", forced, v.force(x.Name))
 		return v.staleOthers(d, x)
 	case !r.none():
 		way := ""
-		if !x.Fenced {
+		if !x.Fenced && !contains(ag.ForceTargets(r.why), x.Name) {
 			way = "; to follow it all the same" + v.force(x.Name)
 		}
 		d.block(ag.ReasonPrimaryNotFollowed, r.rule, x.Name, "it was promoted manually and is not followed: %s%s", r.why, way)
@@ -157,7 +161,7 @@ func (v *view) followRefusal(x *ag.Replica) refusal {
 	if r := v.answers(x); !r.none() {
 		return r
 	}
-	if r := v.disputed(); !r.none() {
+	if r := v.mayBeForced(x); !r.none() {
 		return r
 	}
 	if x.Fenced {

@@ -8,11 +8,20 @@ import (
 
 // Promotions of which the record knows nothing: a person chooses the primary then.
 
+// mayBeForced is why a person must choose the primary, or nothing: a manual promotion may have been a FORCE that
+// lost commits. Elections ask it with nil; a replica that is PRIMARY already is asked about before it is followed.
+func (v *view) mayBeForced(seen *ag.Replica) refusal {
+	if x := v.disputed(); !x.none() {
+		return x
+	}
+	return v.unseen(seen)
+}
+
 // unseen is why no replica is elected after a manual promotion that was not seen, or nothing. Which
 // one was promoted is not known any more: every replica that follows it has its configuration. If one
 // of them had fallen behind the last primary before, it may be that one, and was forced: it lacks what
 // the last primary has acknowledged since, and its followers have undone that.
-func (v *view) unseen() refusal {
+func (v *view) unseen(seen *ag.Replica) refusal {
 	if !v.pol.External || len(v.auth.ByHand) > 0 || v.without("unseen") {
 		return refusal{}
 	}
@@ -31,7 +40,7 @@ func (v *view) unseen() refusal {
 			return refusal{} // the promotion may be its own
 		}
 	}
-	if reached(last) {
+	if reached(last) && (seen == nil || last.Local.Sequence < seen.Local.Sequence) { // else it follows that one
 		ended = max(ended, last.Local.Sequence)
 	}
 	for i := range v.snap.Replicas {
@@ -41,9 +50,12 @@ func (v *view) unseen() refusal {
 		promoted := r.Local.Sequence>>32 > highest>>32 || r.Local.Sequence >= ended && r.NamesItself() && !contains(v.mayHaveWritten(), r.Name)
 		lacked := before < ended || before == ended && r.Local.Sequence > before && v.wasLeftOut(r.Name)
 		if r.Mode == ag.ModeSynchronous && reached(r) && v.identity(r).none() && !v.explained(r) && !contains(v.auth.Stale, r.Name) &&
-			promoted && before > 0 && lacked {
-			return refuse("R12", "a replica was promoted manually, and the operator did not see which one; if it was %s, it lacks what %s has acknowledged: %s",
-				r.Name, v.auth.LastPrimary, v.choose(r.Name, v.closest(last, ended)))
+			promoted && before > 0 && lacked && (seen == nil || seen.Name == r.Name) {
+			doubt := "a replica was promoted manually, and the operator did not see which one; if it was " + r.Name
+			if seen != nil {
+				doubt = "it had fallen behind before; if it was forced"
+			}
+			return refuse("R12", "%s, it lacks what %s has acknowledged: %s", doubt, v.auth.LastPrimary, v.choose(r.Name, v.closest(last, ended)))
 		}
 	}
 	return refusal{}

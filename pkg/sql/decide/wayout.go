@@ -36,7 +36,7 @@ func (v *view) wayOut(q question) string {
 		return way
 	}
 	if len(away) > 0 && !forced {
-		return "; bring back " + strings.Join(away, " and ") + ": that unblocks this without data loss"
+		return "; bring back " + strings.Join(away, " and ") + ": that unblocks this without data loss" + v.lastResort()
 	}
 	only := "; only a forced failover can unblock this"
 	if others := v.silentMembers(); len(others) > 0 {
@@ -49,6 +49,14 @@ func (v *view) wayOut(q question) string {
 	}
 	if r := v.fullest(); r != nil {
 		return only + v.force(r.Name)
+	}
+	return ""
+}
+
+// lastResort is the way out when the replicas that a block waits for are gone for good.
+func (v *view) lastResort() string {
+	if r := v.fullest(); r != nil {
+		return "; if that is not possible, force a failover" + v.force(r.Name)
 	}
 	return ""
 }
@@ -109,5 +117,5 @@ func (v *view) force(name string) string {
 	if r := v.snap.Find(name); name == v.auth.LastPrimary && len(v.auth.MaybePrimary) == 0 && !v.overtaken(r.Local.Sequence) {
 		cost = "it is the last primary itself, and lacks nothing"
 	}
-	return fmt.Sprintf(": kubectl mssql failover %s --to %s --allow-data-loss=unlimited (%s)", v.name(), name, cost)
+	return fmt.Sprintf(": %s (%s)", ag.ForceCommand(v.name(), name), cost)
 }

@@ -1,0 +1,25 @@
+package ag
+
+import (
+	"fmt"
+	"regexp"
+)
+
+// ForceCommand is the command that a block names when only a forced failover to this replica ends it.
+func ForceCommand(group, replica string) string {
+	return fmt.Sprintf("kubectl mssql failover %s --to %s --allow-data-loss=unlimited", group, replica)
+}
+
+var forceCommand = regexp.MustCompile(`--to (\S+) --allow-data-loss=unlimited(?:, or --to ([\w.-]+))?`)
+
+// ForceTargets are the replicas to which the message of a block offers a forced failover, in its order.
+func ForceTargets(message string) []string {
+	var names []string
+	for _, m := range forceCommand.FindAllStringSubmatch(message, -1) {
+		names = append(names, m[1])
+		if m[2] != "" {
+			names = append(names, m[2])
+		}
+	}
+	return names
+}
