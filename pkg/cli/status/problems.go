@@ -303,7 +303,10 @@ func (d *Document) advice(in Input) {
 		}
 		return
 	}
-	best := d.leastLoss()
+	best := d.offered()
+	if best == nil && d.BlockedReason != ag.ReasonAuthorityLost { // without a Lease, only the failover that the block names is accepted
+		best = d.leastLoss()
+	}
 	if best == nil {
 		return
 	}
@@ -312,6 +315,18 @@ func (d *Document) advice(in Input) {
 		lag = seconds(*best.Lag)
 	}
 	add("Force failover to "+best.Name+" and accept data loss (last known lag: "+lag+").", nil, in.Self.Command("failover", in.Group.Name, "--to", best.Name, "--allow-data-loss"))
+}
+
+// offered is the replica to which the operator's own message offers a forced failover, or nil.
+func (d *Document) offered() *ReplicaRow {
+	for _, x := range d.Refusals {
+		for _, name := range ag.ForceTargets(x.Message) {
+			if i := slices.IndexFunc(d.Replicas, func(r ReplicaRow) bool { return r.Name == name && r.ForceRefusal == "" }); i >= 0 {
+				return &d.Replicas[i]
+			}
+		}
+	}
+	return nil
 }
 
 // leastLoss is the replica that could be forced and would lose least by what is known:

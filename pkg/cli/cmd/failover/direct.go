@@ -85,6 +85,9 @@ func (o *Options) lookMyself(ctx context.Context) error {
 		return exit.Errorf(exit.Refused, "", "%s is not initialized yet: there is no primary to replace", o.Name)
 	}
 	overlay(o.Group, report)
+	if report.Authority.Operation == nil { // else the look has stopped at the operation of another owner
+		o.offered = offeredBy(report.Decision.Blocks)
+	}
 	return nil
 }
 
@@ -95,14 +98,17 @@ func overlay(g *api.SQLServerAvailabilityGroup, r agops.Report) {
 	if s.Authority == nil {
 		s.Authority = &api.AuthorityStatus{}
 	}
-	s.Authority.Operation = nil
+	s.Authority.Holder, s.Authority.Operation = r.Authority.Holder.Replica, nil
 	if op := r.Authority.Operation; op != nil {
 		s.TargetPrimary = op.Target
 		s.Authority.Operation = &api.OperationStatus{ID: op.ID, Kind: string(op.Kind), Phase: string(op.Phase), From: op.From, Target: op.Target}
 	}
 	s.ReplicaStatuses = nil
 	for _, x := range r.Snapshot.Replicas {
-		out := api.ReplicaStatus{Name: x.Name, Role: string(x.Local.Role), SequenceNumber: x.Local.Sequence, Fenced: x.Fenced}
+		out := api.ReplicaStatus{Name: x.Name, Role: string(x.Local.Role), SequenceNumber: x.Local.Sequence, Fenced: x.Fenced, Reachable: x.Local.Answered()}
+		if x.Mode == ag.ModeSynchronous {
+			out.AvailabilityMode = api.SynchronousCommit
+		}
 		if x.Local.Role == ag.RolePrimary && (x.Name == r.Authority.Holder.Replica || !r.Authority.Exists) {
 			s.PrimaryReplica = x.Name
 		}
@@ -141,7 +147,9 @@ func (o *Options) direct(ctx context.Context, r *change.Result, pending *api.Req
 	}
 	o.trail.Stop()
 	if pending == nil && change.Operation(o.Group) != nil {
-		return o.finishOperation(ctx, r)
+		if blocked, err := o.finishOperation(ctx, r); !blocked {
+			return err
+		}
 	}
 	if pending == nil {
 		var err error
@@ -186,25 +194,31 @@ func (o *Options) direct(ctx context.Context, r *change.Result, pending *api.Req
 }
 
 // finishOperation drives what somebody else began, and can no longer finish, to its end.
-// Its deadline is waited for first, as for every operation of another owner.
-func (o *Options) finishOperation(ctx context.Context, r *change.Result) error {
+// Its deadline is waited for first, as for every operation of another owner. It stops early,
+// and says so, when the operation is blocked until a forced failover such as this call.
+func (o *Options) finishOperation(ctx context.Context, r *change.Result) (blocked bool, err error) {
 	op := change.Operation(o.Group)
 	o.trail.Done("finishing the %s from %s to %s from here", op.Kind, orDash(op.From), orDash(op.Target))
 	drive, cancel := o.limited(ctx)
 	defer cancel()
 	report, err := o.engine.Drive(drive, o.key(), o.Factory.Clock(), func(p agops.Report) bool {
 		o.show(p)
-		return settled(p)
+		o.offered = offeredBy(p.Decision.Blocks)
+		return settled(p) || o.blockedFor()
 	})
+	if err == nil && o.blockedFor() {
+		overlay(o.Group, report)
+		return true, nil
+	}
 	if report.Authority.Operation != nil || err != nil {
-		return o.abandoned(drive, r, err)
+		return false, o.abandoned(drive, r, err)
 	}
 	r.To, r.Result = report.Authority.Holder.Replica, change.ResultDone
 	o.trail.Done("%s is the primary", orDash(r.To))
 	if o.To != "" && r.To != o.To {
-		return exit.Errorf(exit.Unexpected, o.Command("failover", o.Name, "--direct", "--to", o.To), "the primary is %s, not %s", orDash(r.To), o.To)
+		return false, exit.Errorf(exit.Unexpected, o.Command("failover", o.Name, "--direct", "--to", o.To), "the primary is %s, not %s", orDash(r.To), o.To)
 	}
-	return nil
+	return false, nil
 }
 
 // limited by --timeout.

@@ -36,6 +36,8 @@ type Options struct {
 	maxLoss int
 	engine  Engine
 	trail   *change.Trail
+	// offered are the replicas to which a block offers a forced failover.
+	offered []string
 }
 
 // New is the command.
@@ -105,6 +107,7 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	if err := o.Held(); err != nil {
 		return err
 	}
+	o.offered = offeredByStatus(o.Group)
 	if o.Direct {
 		if err := o.lookMyself(ctx); err != nil {
 			return err
@@ -116,9 +119,7 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	if change.DryRun(o.DryRun) != change.DryRunNone {
 		return o.dryRun(ctx, r)
 	}
-	// A primary whose configuration cannot be committed may be promoted onto itself.
-	stuck := o.maxLoss != 0 && meta.IsStatusConditionTrue(g.Status.Conditions, api.ConditionConfigurationCommitPending)
-	if o.To != "" && g.Status.PrimaryReplica == o.To && g.Status.TargetPrimary == "" && !stuck {
+	if o.alreadyPrimary() && g.Status.TargetPrimary == "" {
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is already the primary\n", o.Streams.Mark(iostreams.MarkOK), o.To)
 		r.To, r.Result, r.Message = o.To, change.ResultAlreadySo, "already the primary"
 		return nil
@@ -127,7 +128,7 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	if err != nil {
 		return err
 	}
-	if pending == nil && (!o.Direct || o.otherMove()) {
+	if pending == nil && !o.blockedFor() && (!o.Direct || o.otherMove()) {
 		if err := o.Busy(); err != nil {
 			return err
 		}
@@ -142,6 +143,14 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	}
 	r.RequestID, r.Request = pending.ID, pending
 	return o.follow(ctx, r, pending.ID)
+}
+
+// alreadyPrimary: the target is the primary, and there is nothing to do. A primary whose configuration cannot be
+// committed may be promoted onto itself, and so may one that a block asks the user to choose.
+func (o *Options) alreadyPrimary() bool {
+	s := o.Group.Status
+	stuck := o.maxLoss != 0 && meta.IsStatusConditionTrue(s.Conditions, api.ConditionConfigurationCommitPending)
+	return o.To != "" && s.PrimaryReplica == o.To && !stuck && !o.advised()
 }
 
 // same: the pending order is the one that this call would place.

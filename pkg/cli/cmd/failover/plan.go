@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -63,6 +64,9 @@ func (o *Options) plan() *change.Plan {
 // lossText names what may be lost. What cannot be known is called unknown.
 func (o *Options) lossText(g *api.SQLServerAvailabilityGroup) string {
 	if o.To == g.Status.PrimaryReplica && o.To != "" {
+		if slices.ContainsFunc(o.offered, func(name string) bool { return name != o.To }) {
+			return "the commits that only the replica has that was promoted manually"
+		}
 		return "none: it is the last primary and has every acknowledged commit"
 	}
 	known := "an unknown number of acknowledged commits"
@@ -105,6 +109,10 @@ func (o *Options) secondWriter(g *api.SQLServerAvailabilityGroup) string {
 		case r.AvailabilityMode == api.SynchronousCommit:
 			others = append(others, r.Name)
 		}
+	}
+	if holder == "" && len(others) > 0 {
+		return fmt.Sprintf("the last primary is not known and may be %s: if only the network is down, it may keep accepting writes beside %s, and those are lost too. First make sure that it is stopped",
+			strings.Join(others, " or "), o.To)
 	}
 	if !silent || len(others) == 0 {
 		return ""
@@ -167,7 +175,7 @@ func (o *Options) dryRun(ctx context.Context, r *change.Result) error {
 			fmt.Fprintf(o.Streams.Out, "would send: %s\n", q.String())
 		}
 	}
-	if o.To != "" && o.To == g.Status.PrimaryReplica {
+	if o.alreadyPrimary() {
 		if o.Output.Text() {
 			fmt.Fprintf(o.Streams.Out, "%s is already the primary\n", o.To)
 		}

@@ -1,0 +1,63 @@
+package failover
+
+import (
+	"strings"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
+)
+
+// With --direct, the forced failover that a block names is ordered, whatever else the group is in the middle of.
+func TestDirectOrdersTheForcedFailoverThatABlockNames(t *testing.T) {
+	t.Parallel()
+	blocks := []ag.Block{{Message: "force a failover: " + ag.ForceCommand("sales", "sales-1")}}
+	lost := seen("", ag.RoleUnknown, ag.RoleSecondary, ag.RoleSecondary)
+	lost.Authority, lost.Decision.Blocks = ag.Authority{}, blocks
+	lost.Snapshot.Replicas[0].Mode, lost.Snapshot.Replicas[0].Local.Reach = ag.ModeSynchronous, ag.ReachUnknown
+	foreign := seen("sales-2", ag.RoleUnknown, ag.RoleSecondary, ag.RoleUnknown)
+	foreign.Authority.Operation = &ag.Operation{ID: "o", Kind: ag.OperationFailover, Phase: ag.PhaseFencing, From: "sales-0", Target: "sales-2"}
+	taken := foreign
+	taken.Decision.Blocks = blocks
+	itself := seen("sales-1", ag.RoleResolving, ag.RolePrimary, ag.RoleSecondary)
+	itself.Decision.Blocks = blocks
+	for name, tt := range map[string]struct {
+		look   agops.Report
+		before []agops.Report // the passes until the order is placed
+		says   string
+	}{
+		"the Lease is lost":         {lost, nil, "the last primary is not known and may be sales-0"},
+		"another failover is stuck": {foreign, []agops.Report{foreign, taken}, "finishing the failover from sales-0 to sales-2"},
+		"the primary is to be kept": {itself, nil, "sales-1 -> sales-1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := directOptions(t, nil)
+			g := &api.SQLServerAvailabilityGroup{TypeMeta: metav1.TypeMeta{APIVersion: api.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
+				ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales", UID: "u"}}
+			g.Spec.Replicas = make([]api.AGReplicaSpec, 3)
+			g.Status.Memory = &api.MemoryStatus{Blocks: []api.BlockStatus{{Message: blocks[0].Message}}}
+			c.api.Add(t, g)
+			c.options.DataLoss, c.options.Confirm, c.engine.look = "unlimited", "sales", tt.look
+			var order *api.Request
+			c.engine.request = func() string {
+				order, _ = api.ParseRequest(c.api.Get("sqlserveravailabilitygroups", "prod", "sales").GetAnnotations()[api.AnnotationRequest])
+				return "fo-1"
+			}
+			c.engine.passes = func(id string) []agops.Report {
+				if order == nil {
+					return tt.before
+				}
+				return []agops.Report{answered(seen("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary), id, api.RequestDone, "")}
+			}
+			err := c.options.Run(t.Context())
+			if exit.Of(err) != exit.OK || order == nil || !order.AllowDataLoss || order.Target != "sales-1" || !strings.Contains(c.errOut.String(), tt.says) {
+				t.Errorf("%v, order %+v, want %q in\n%s", err, order, tt.says, c.errOut)
+			}
+		})
+	}
+}

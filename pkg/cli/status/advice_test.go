@@ -1,0 +1,33 @@
+package status
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// The operator knows which replica lacks least, and whether a forced failover would be accepted at all.
+func TestStatus_OffersTheForcedFailoverThatTheBlockNames(t *testing.T) {
+	t.Parallel()
+	for message, want := range map[string][]string{
+		ag.ForceCommand("sales", "sales-2"): {"sales-2"},
+		"bring back sales-0":                nil,
+	} {
+		d := &Document{Phase: string(api.PhaseBlocked), BlockedReason: ag.ReasonAuthorityLost, Refusals: []Refusal{{Message: message}},
+			Replicas: []ReplicaRow{{Name: "sales-1", Ready: true, Refusal: "no quorum"}, {Name: "sales-2", Ready: true, Refusal: "no quorum"}}}
+		d.advice(blockedScreen())
+		var got []string
+		for _, a := range d.Advice {
+			for _, c := range a.Commands {
+				words := strings.Fields(c)
+				got = append(got, words[slices.Index(words, "--to")+1])
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%q: offered %v, want %v", message, got, want)
+		}
+	}
+}
