@@ -4,6 +4,7 @@ package simulation
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -38,6 +39,7 @@ type checker struct {
 	salvage    salvage
 	verdicts   verdicts
 	healing    healing
+	limit      knownLimit
 }
 
 func (k *checker) violation(format string, args ...any) {
@@ -58,6 +60,8 @@ func (k *checker) acknowledged(n *node, v int64) {
 	}
 	k.acked[v] = n.promoted
 	k.commits++
+	k.limit.acknowledged(n, v, k.healing.record.Holder.Replica)
+	k.served(n)
 	if k.watched {
 		if d := w.now() - k.lastAck; d > k.gap {
 			k.gap, k.gapAt = d, k.lastAck
@@ -79,6 +83,7 @@ func (k *checker) acknowledged(n *node, v int64) {
 
 // promoted compares every acknowledged commit with the log of a new primary; mu is held.
 func (k *checker) promoted(s *server) {
+	k.limit.promoted(s.node)
 	if s.node.forced {
 		s.node.forced = false
 		a, _ := state.Decode(k.c.api.lease, "")
@@ -110,30 +115,33 @@ func (k *checker) enter(s *server, accepted bool) {
 		return
 	}
 	have := holds(s.node.disk)
-	missing := 0
-	example := int64(0)
+	var missing []int64
 	for v := range k.acked {
 		switch {
 		case have[v]:
 		case k.discards[v] && s.node.forcedRun != "": // faults have destroyed every copy of it, and a person has forced what is left
 			delete(k.acked, v)
 		default:
-			missing++
-			example = max(example, v)
-			if accepted {
-				delete(k.acked, v)
-				k.forcedAway(v)
-			}
+			missing = append(missing, v)
 		}
 	}
-	if missing == 0 {
+	if len(missing) == 0 {
 		return
 	}
-	if accepted {
-		k.excused += missing
+	loss := fmt.Sprintf("%s became PRIMARY without %d of %d acknowledged commits (%d)", s.node.name, len(missing), len(k.acked), slices.Max(missing))
+	switch {
+	case accepted:
+		k.excused += len(missing)
+	case k.c.faults.plan.tolerant && k.limit.covers(s.node, missing):
+		k.limit.meet(k.c.w, loss)
+	default:
+		k.violation("I2: %s", loss)
 		return
 	}
-	k.violation("I2: %s became PRIMARY without %d of %d acknowledged commits (%d)", s.node.name, missing, len(k.acked), example)
+	for _, v := range missing {
+		delete(k.acked, v)
+		k.forcedAway(v)
+	}
 }
 
 // discarded hears of a volume that is about to hold no more than left, by no step of ours; mu is held.

@@ -43,6 +43,7 @@ type cluster struct {
 func newCluster(w *world, p plan, options instance.Options) *cluster {
 	c := &cluster{w: w, topology: p.topology, readings: p.readings, timings: p.timings, options: options, byName: map[string]*node{}, stopped: make(chan struct{})}
 	c.check.c, c.check.tables = c, map[string]bool{}
+	c.check.limit = knownLimit{atRisk: map[int64]bool{}, byHand: map[*node]bool{}}
 	c.check.healing = healing{k: &c.check, writes: map[string]stretch{}}
 	c.omit = ag.OmitRules(p.without...)
 	c.faults = &injector{c: c, plan: p}

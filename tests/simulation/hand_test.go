@@ -15,13 +15,14 @@ import (
 func TestAFailoverByHandKeepsWhatWasAcknowledged(t *testing.T) {
 	t.Parallel()
 	o := passwords(t)
-	for _, topology := range topologies() {
+	for i, topology := range topologies() {
 		if topology.synchronousReplicas() < 2 {
 			continue
 		}
 		for seed := uint64(1); seed <= 8; seed++ {
 			t.Run(fmt.Sprintf("%s, seed %d", topology.name, seed), func(t *testing.T) {
 				t.Parallel()
+				sample(t, i+int(seed), 8) //nolint:gosec // small
 				n := seed - 1
 				p := plan{
 					seed: seed, topology: topology, timings: engine.DefaultTimings(), hold: 300, threshold: 30,

@@ -86,7 +86,7 @@ func (h *healing) watch() {
 		k.lookForWritable() // a machine that never returns may leave a block, which has to be a true one
 	default:
 		k.tell()
-		k.violation("I3, healing: %s after all faults ended, %s", healWithin, lacks)
+		k.violation("I3, healing: %s after all faults ended, %s", p.limit-p.heal, lacks)
 	}
 }
 

@@ -35,6 +35,8 @@ type plan struct {
 	firstStart time.Duration
 	// gap is the longest pause of acknowledgements that a single fault may cause (I5); 0 is not looked at.
 	gap time.Duration
+	// tolerant: a known limit is counted apart, and is no violation: limits.go.
+	tolerant bool
 	// strict: the group must heal completely, and the run ends when it has: healing.go.
 	strict bool
 	// heal is when the faults end, end when the run ends, limit when it must be writable (I3).

@@ -120,7 +120,9 @@ func (n *node) restoreVolume(s snapshot) {
 		return // nobody has recorded yet that it had a later one
 	}
 	n.kill("its volume is restored", 137)
-	n.c.check.discarded(n, holds(s.disk))
+	left := holds(s.disk)
+	n.c.check.discarded(n, left)
+	n.c.check.limit.restored(n, left)
 	n.disk = s.disk.Clone()
 	n.recall(s.memory)
 	n.volumes++

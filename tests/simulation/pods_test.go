@@ -42,14 +42,15 @@ func TestAPrimaryWhosePodIsDeletedHandsOver(t *testing.T) {
 func TestServersOnSwappedVolumesAreNotPromoted(t *testing.T) {
 	t.Parallel()
 	o := passwords(t)
-	for _, topology := range topologies() {
+	for i, topology := range topologies() {
 		n := len(topology.modes)
 		if n < 2 {
 			continue
 		}
-		for _, who := range []string{"primary", "secondary:1"} {
+		for j, who := range []string{"primary", "secondary:1"} {
 			t.Run(topology.name+", "+who, func(t *testing.T) {
 				t.Parallel()
+				sample(t, i+2*j, 4)
 				p := plan{
 					seed: 11, topology: topology, timings: engine.DefaultTimings(), hold: 300, threshold: 30,
 					heal: 300 * time.Second, end: 320 * time.Second, limit: 600 * time.Second,

@@ -35,7 +35,11 @@ func (m removal) search(t *testing.T, first uint64, tries int) finding {
 		}
 		p.without = m.locks
 		if good := simulate(t, p, o, false); good.failed() {
-			t.Logf("%s: seed %d is violated with the rule too: %s", m.rule, p.seed, good.violations[0])
+			report := t.Logf // one lock alone may not be enough for this schedule
+			if len(m.locks) == 0 {
+				report = t.Errorf // nothing is left out: the product has broken a promise
+			}
+			report("%s: seed %d is violated with the rule too: %s", m.rule, p.seed, good.violations[0])
 			continue
 		}
 		return finding{seed: p.seed, tries: n + 1, violation: bad.violations[0], faults: p.faults}

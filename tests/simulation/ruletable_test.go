@@ -107,9 +107,10 @@ func TestEveryRuleOnThePageIsNeeded(t *testing.T) {
 		t.Skip("half a minute of schedules")
 	}
 	lines := ruleLines()
-	for _, m := range removals() {
+	for i, m := range removals() {
 		t.Run(m.rule, func(t *testing.T) {
 			t.Parallel()
+			sample(t, i, 3)
 			found := foundSeed.FindStringSubmatch(lines[m.rule])
 			if found == nil {
 				t.Fatalf("the page names no schedule that shows %s: run make safety-rules RULES=%q", m.rule, m.rule)

@@ -23,6 +23,7 @@ type result struct {
 	seed       uint64
 	plan       plan
 	violations []string
+	limits     []string // known limits that it has met
 	trace      []string
 	digest     uint64
 	commits    int
@@ -76,7 +77,7 @@ func simulate(t *testing.T, p plan, o instance.Options, tracing bool) result {
 		}
 		w.mu.Lock()
 		r.simulated = w.now()
-		r.violations = c.check.violations
+		r.violations, r.limits = c.check.violations, c.check.limit.met
 		r.commits, r.promotions, r.gap, r.digest = c.check.commits, c.check.promotions, c.check.gap, w.digest
 		r.lease, r.status, r.verdicts = c.api.lease, c.api.group.Status, c.check.verdicts
 		if l := c.faults.leader(); l != nil {
@@ -108,6 +109,9 @@ func (r result) text() string {
 		fmt.Fprintf(&b, "  %s\n", f)
 	}
 	fmt.Fprintf(&b, "%d promotions, %d commits, %s simulated in %s, digest %016x\n", r.promotions, r.commits, r.simulated.Round(time.Second), r.took.Round(time.Millisecond), r.digest)
+	for _, l := range r.limits {
+		b.WriteString(l + "\n")
+	}
 	for _, v := range r.violations {
 		fmt.Fprintf(&b, "VIOLATED %s\n", v)
 	}

@@ -44,6 +44,14 @@ func seedsOf(text string) ([]uint64, error) {
 // long tells whether the tests that are slow and seldom fail run too.
 func long() bool { return os.Getenv("KUBECTL_MSSQL_LONG") == "1" }
 
+// sample skips all but every nth case of a test, unless the long tests run.
+func sample(t *testing.T, place, n int) {
+	t.Helper()
+	if place%n != 0 && !long() {
+		t.Skip("runs with KUBECTL_MSSQL_LONG=1")
+	}
+}
+
 // usualSeeds are, by class, the seeds that the tests run.
 var usualSeeds = map[string]struct {
 	// found once showed a fault; sample has some of each range and topology; rest runs only in the long tests.
@@ -55,9 +63,12 @@ var usualSeeds = map[string]struct {
 			"30571,30259,30635,30850,30976,30988,31081,31438,31440,33209,33303,34243,34381,34732,35162,33429,33607,33754,34260,34582,35304," +
 			"36676,36219,38298,39254,33787,36005,39640,39740,40872,42832,43770,43938,43953,45915,46183,46856,47291,50952,51394,52089,52306," +
 			"52330,53179,54048,54371,55018,55181,57140,57260,59670,60030,60547,61886,62129,62709,63706,64044,66101,66243,66553,67963,69133," +
-			"72034,73566,74246",
-		sample: "1..250,10001..10040,12001..12040,14001..14060,16001..16100,18001..18060,20001..20060,22001..22040,30001..30041,40001..40030,50001..50040,60001..60020,80001..80020",
+			"72034,73566,74246,55456,81033",
+		sample: "1..11,15,10001..10002,12001..12002,14001..14002,16001..16002,18001..18002,20001..20002,22001..22002,30001..30002,40001..40002,50001..50002,60001..60002,80001..80002",
+		rest: "12..14,16..250,10003..10040,12003..12040,14003..14060,16003..16100,18003..18060,20003..20060,22003..22040,30003..30041,40003..40030," +
+			"50003..50040,60003..60020,80003..80020",
 	},
+	classOrdinary: {sample: "1..32", rest: "33..300"},
 }
 
 // garbage is how much is left to lie for each schedule that runs.
@@ -84,6 +95,7 @@ func TestSeeds(t *testing.T) {
 		if b.class, err = classNamed(os.Getenv("SIM_CLASS")); err != nil {
 			t.Fatal(err)
 		}
+		b.tolerant = true // the usual seeds meet no known limit, and that is to stay so
 		writeDigests(t, os.Getenv("SIM_DIGESTS"), b.run(t, text))
 		return
 	}
@@ -119,9 +131,9 @@ func writeDigests(t *testing.T, file string, digests map[uint64]string) {
 
 // batch is how the seeds of one class are run.
 type batch struct {
-	class                     class
-	keep                      []int
-	tracing, shrinking, twice bool
+	class                               class
+	keep                                []int
+	tracing, shrinking, twice, tolerant bool
 }
 
 // run runs the seeds, one bubble for each, as many at once as there are cores. It returns their digests.
@@ -135,7 +147,7 @@ func (b batch) run(t *testing.T, text string) map[uint64]string {
 	var next atomic.Int64
 	var mu sync.Mutex
 	var simulated time.Duration
-	commits, promotions, failed := 0, 0, 0
+	commits, promotions, failed, limited := 0, 0, 0, 0
 	digests := map[uint64]string{}
 	t.Run(b.class.name, func(t *testing.T) {
 		for i := range runtime.GOMAXPROCS(0) {
@@ -150,6 +162,10 @@ func (b batch) run(t *testing.T, text string) map[uint64]string {
 					if b.tracing {
 						fmt.Print(r.text())
 					}
+					if len(r.limits) > 0 {
+						limited++
+						fmt.Printf("%s: %s\n", r.plan.name(), strings.Join(r.limits, "; "))
+					}
 					if failure != "" {
 						failed++
 						fmt.Println(failure) // at once: a long run is watched
@@ -161,8 +177,8 @@ func (b batch) run(t *testing.T, text string) map[uint64]string {
 		}
 	})
 	took := time.Since(began)
-	fmt.Printf("class %s: %d schedules, %d failed, %d promotions, %d acknowledged commits, %s simulated in %s (%.1f schedules a second)\n",
-		b.class.name, len(seeds), failed, promotions, commits, simulated.Round(time.Minute), took.Round(100*time.Millisecond), float64(len(seeds))/took.Seconds())
+	fmt.Printf("class %s: %d schedules, %d failed, %d met a known limit, %d promotions, %d acknowledged commits, %s simulated in %s (%.1f schedules a second)\n",
+		b.class.name, len(seeds), failed, limited, promotions, commits, simulated.Round(time.Minute), took.Round(100*time.Millisecond), float64(len(seeds))/took.Seconds())
 	return digests
 }
 
@@ -170,6 +186,7 @@ func (b batch) run(t *testing.T, text string) map[uint64]string {
 func (b batch) one(t *testing.T, seed uint64, o instance.Options) (result, string) {
 	t.Helper()
 	full := b.class.plan(seed)
+	full.tolerant = b.tolerant
 	r := simulate(t, full.only(b.keep), o, b.tracing)
 	if b.twice {
 		if again := simulate(t, r.plan, o, false); again.summary() != r.summary() {

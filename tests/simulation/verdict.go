@@ -21,6 +21,9 @@ type verdicts struct {
 	slowAt time.Duration
 	// troubled is until when faults strike a machine or its network; nil stands for the control plane.
 	troubled map[*host]time.Duration
+	// servedBy is the replica that last acknowledged a commit while its pod had the primary's label, at servedAt.
+	servedBy *node
+	servedAt time.Duration
 	// states are the verdicts in order, without repetitions, and reasons their texts.
 	states  []ag.WriteState
 	reasons []string
@@ -45,6 +48,13 @@ func (k *checker) struck(f fault, n *node) {
 		v.troubled = map[*host]time.Duration{}
 	}
 	v.troubled[h] = max(v.troubled[h], min(k.c.w.now()+f.length, k.c.faults.plan.heal))
+}
+
+// served hears of a commit.
+func (k *checker) served(n *node) {
+	if n == k.c.labelledPrimary() {
+		k.verdicts.servedBy, k.verdicts.servedAt = n, k.c.w.now()
+	}
 }
 
 // judged hears the verdict of a pass.
@@ -108,8 +118,12 @@ func (k *checker) failingSince() time.Duration {
 	if wr == nil {
 		return k.c.w.now()
 	}
-	if over := k.verdicts.troubled[wr.node.host]; wr.unanswered < over && over < k.c.w.now() {
-		return over + writeWait // nothing repeats a request that a cut has swallowed: its client waits until it gives up
+	since := wr.unanswered
+	if over := k.verdicts.troubled[wr.node.host]; since < over && over < k.c.w.now() {
+		since = over + writeWait // nothing repeats a request that a cut has swallowed: its client waits until it gives up
 	}
-	return wr.unanswered
+	if k.verdicts.servedBy != wr.node { // the label has moved: what this replica refused earlier did not come through the Service
+		since = max(since, k.verdicts.servedAt+idlePace+idlePace/4)
+	}
+	return since
 }

@@ -16,9 +16,10 @@ func TestAGroupOfEachVersionIsMadeMovedAndHealed(t *testing.T) {
 	t.Parallel()
 	o := passwords(t)
 	for major, year := range map[int]int{15: 2019, 16: 2022, 17: 2025} {
-		for _, sysadmin := range []bool{false, true} {
+		for i, sysadmin := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%d, needs sysadmin %v", year, sysadmin), func(t *testing.T) {
 				t.Parallel()
+				sample(t, major+i, 2)
 				const made = 20 * time.Minute
 				p := plan{
 					seed: uint64(major), topology: topologies()[0], timings: engine.DefaultTimings(), hold: 300, threshold: 30, //nolint:gosec // a seed

@@ -1,0 +1,70 @@
+//go:build linux
+
+package simulation
+
+import (
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
+)
+
+// The only copy of some commits is put back to an earlier state, and the Lease that could tell is deleted.
+func TestALossAfterARestoredVolumeIsCountedApart(t *testing.T) {
+	t.Parallel()
+	p := newPlan(731726)
+	if r := simulate(t, p, passwords(t), false); !r.failed() || !strings.HasPrefix(r.violations[0], "I2:") {
+		t.Errorf("a run that tolerates no known limit does not violate I2:\n%s", r.text())
+	}
+	p.tolerant = true
+	if r := simulate(t, p, passwords(t), false); r.failed() || len(r.limits) != 1 || r.simulated < p.end {
+		t.Errorf("want one known limit in a run that goes on to its end:\n%s", r.text())
+	}
+}
+
+func TestTheKnownLimitCoversOnlyWhatAPersonHasPutAtRisk(t *testing.T) {
+	t.Parallel()
+	byHand, other := &node{name: "ag1-0"}, &node{name: "ag1-1", disk: engine.NewDisk()}
+	l := knownLimit{atRisk: map[int64]bool{}, byHand: map[*node]bool{byHand: true}}
+	l.acknowledged(byHand, 1, other.name)
+	l.acknowledged(byHand, 2, byHand.name)
+	l.acknowledged(other, 3, byHand.name)
+	for name, tt := range map[string]struct {
+		missing []int64
+		want    bool
+	}{
+		"acknowledged by a person's primary without the Lease": {[]int64{1}, true},
+		"and another one after it got the Lease":               {[]int64{1, 2}, false},
+		"acknowledged by a primary that the product promoted":  {[]int64{3}, false},
+	} {
+		if got := l.covers(other, tt.missing); got != tt.want {
+			t.Errorf("%s: covered %t, want %t", name, got, tt.want)
+		}
+	}
+}
+
+// An expected failure: the open hole of docs/adr/0022-holes-that-are-known.md. A primary that was paused with its clocks wakes up
+// after a failover, and its secondary's manager is of 0.1.0. Seed 55456 first showed it; this schedule aims at it.
+func TestAPausedPrimaryStillFindsAFollowerUnderManagersOf010(t *testing.T) {
+	t.Parallel()
+	const first = 55456
+	for seed := uint64(first); seed < first+replays; seed++ {
+		p := scripted(threeSync)
+		p.seed, p.released = seed, []int{0, 1, 2}
+		wakesUp(&p, rand.New(rand.NewPCG(seed, 0))) //nolint:gosec // a schedule, no secret
+		r := simulate(t, p, passwords(t), false)
+		if !r.failed() {
+			continue
+		}
+		if !strings.HasPrefix(r.violations[0], "I1:") {
+			t.Fatalf("another promise than I1 is broken:\n%s", r.text())
+		}
+		p.released = nil
+		if r := simulate(t, p, passwords(t), false); r.failed() {
+			t.Errorf("it fails with managers of this release too:\n%s", r.text())
+		}
+		return
+	}
+	t.Error("no schedule violates I1 any more: if the hole is closed, say so in the ADR and in the limitations, and expect success here")
+}
