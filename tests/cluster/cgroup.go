@@ -131,6 +131,21 @@ func (g cgroups) create(path string) ([]string, error) {
 	return g.dirs(path), nil
 }
 
+// prefer gives the cgroup the processor before other work on the machine, such as compilers. A whole
+// cluster that shares equally with each of those misses its own deadlines.
+func (g cgroups) prefer(path string) error {
+	root, file := g.v1["cpu"], "cpu.shares"
+	weight := "32768" // 32 times the default, as below
+	if len(g.v1) == 0 {
+		root, file, weight = g.v2, "cpu.weight", "3200"
+	}
+	err := os.WriteFile(filepath.Join(root, path, file), []byte(weight), 0)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrPermission) { // no such controller here
+		return fmt.Errorf("raise the processor weight of the cgroup %s: %w", path, err)
+	}
+	return nil
+}
+
 func inheritCpuset(parent, dir, file string) error {
 	own, err := os.ReadFile(filepath.Join(dir, file))
 	if err != nil {

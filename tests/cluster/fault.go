@@ -36,6 +36,8 @@ type Cut struct {
 	From string `json:"from"`
 	// Direction is Both when empty.
 	Direction Direction `json:"direction"`
+	// Port limits the cut to the connections to this TCP port, on either side; 0 is all traffic.
+	Port uint16 `json:"port,omitempty"`
 }
 
 func (c Cut) normalise(node string) (Cut, error) {
@@ -85,6 +87,9 @@ func (p plan) faultRules(cuts []Cut) string {
 			set := fmt.Sprintf("{ %s, %s } ", p.network.nodeIP(i), p.network.podCIDR(i))
 			matchIn, matchOut = []string{"ip saddr " + set}, []string{"ip daddr " + set}
 		}
+		if c.Port != 0 {
+			matchIn, matchOut = ofPort(matchIn, c.Port), ofPort(matchOut, c.Port)
+		}
 		if c.Direction != Out {
 			in = append(in, matchIn...)
 		}
@@ -110,9 +115,18 @@ func (p plan) faultRules(cuts []Cut) string {
 	return b.String()
 }
 
+// ofPort narrows nft matches to the packets to and from a TCP port.
+func ofPort(matches []string, port uint16) []string {
+	var out []string
+	for _, m := range matches {
+		out = append(out, fmt.Sprintf("%stcp dport %d ", m, port), fmt.Sprintf("%stcp sport %d ", m, port))
+	}
+	return out
+}
+
 // linkDown tells whether the cuts amount to a pulled cable.
 func linkDown(cuts []Cut) bool {
-	return slices.ContainsFunc(cuts, func(c Cut) bool { return c.From == PeerAll && c.Direction == Both })
+	return slices.ContainsFunc(cuts, func(c Cut) bool { return c.From == PeerAll && c.Direction == Both && c.Port == 0 })
 }
 
 // Kill implements Faults.

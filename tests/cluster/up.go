@@ -118,6 +118,9 @@ func (s *session) prepare(ctx context.Context) error {
 	if _, err := s.cgroups.create(s.plan.cgroup("control")); err != nil {
 		return err
 	}
+	if err := s.cgroups.prefer(s.plan.network.Name); err != nil {
+		return err
+	}
 	if err := s.writeIdentities(); err != nil {
 		return err
 	}

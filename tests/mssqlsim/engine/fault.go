@@ -80,7 +80,7 @@ func (in *Instance) crashPoint(name string) {
 //
 //	freeze @for = '10s'               no byte in or out, and nothing runs, as under SIGSTOP
 //	workers @on                       no worker thread is free but that of the dedicated administrator connection
-//	droplinks @on                     endpoint traffic stops without a reset
+//	droplinks @on                     endpoint traffic stops without a reset, and new connections fail
 //	delaylinks @delay = '50ms'        endpoint traffic is late
 //	crashat @point, @after = '1'      the process ends at the n-th write to the log from now:
 //	                                  before it, torn (half written) or after it, with nothing released

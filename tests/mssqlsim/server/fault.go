@@ -25,6 +25,7 @@ func (s *Server) fault(e engine.HostFault) {
 		s.gates.workers.close(on)
 	case "droplinks":
 		s.gates.links.close(on)
+		s.transport.cutOff(on)
 	case "delaylinks":
 		if d, err := time.ParseDuration(e.Args["delay"]); err == nil {
 			s.gates.links.slow(d)

@@ -45,6 +45,10 @@ type transport struct {
 	gates []*gate
 	log   func(string)
 
+	// wanted is the newest Listen effect; while cut is set the port accepts no connection, whatever it says.
+	wanted engine.Listen
+	cut    bool
+
 	ctx    context.Context
 	cancel context.CancelFunc
 	wait   sync.WaitGroup
@@ -102,8 +106,15 @@ func (q *sendQueue) take() [][]byte {
 	return f
 }
 
+// cutOff closes or reopens the port: where a network drops the endpoint's packets, new connections fail too.
+func (t *transport) cutOff(on bool) {
+	t.cut = on
+	t.listen(t.wanted)
+}
+
 // listen follows a Listen effect.
 func (t *transport) listen(e engine.Listen) {
+	t.wanted = e
 	t.mu.Lock()
 	old := t.listener
 	t.listener = nil
@@ -112,7 +123,7 @@ func (t *transport) listen(e engine.Listen) {
 	if old != nil {
 		_ = old.Close()
 	}
-	if !e.Open || t.ctx.Err() != nil {
+	if !e.Open || t.cut || t.ctx.Err() != nil {
 		return
 	}
 	address := net.JoinHostPort(e.IP, strconv.Itoa(e.Port))

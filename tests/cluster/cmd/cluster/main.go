@@ -174,6 +174,7 @@ func nodeCommand(o *cluster.Options) *cobra.Command {
 func partitionCommand(o *cluster.Options) *cobra.Command {
 	var from, direction string
 	var oneWay bool
+	var port uint16
 	cmd := with(o, "partition NODE", "Cut the node from a peer; cuts add up until heal", cobra.ExactArgs(1), func(cmd *cobra.Command, c cluster.Cluster, args []string) error {
 		f, err := faults(c)
 		if err != nil {
@@ -185,10 +186,11 @@ func partitionCommand(o *cluster.Options) *cobra.Command {
 		if oneWay {
 			direction = string(cluster.Out)
 		}
-		return f.Partition(cmd.Context(), args[0], cluster.Cut{From: from, Direction: cluster.Direction(direction)})
+		return f.Partition(cmd.Context(), args[0], cluster.Cut{From: from, Direction: cluster.Direction(direction), Port: port})
 	})
 	cmd.Flags().StringVar(&from, "from", cluster.PeerAll, "node to cut it from; or api, the API server; or all")
 	cmd.Flags().StringVar(&direction, "direction", string(cluster.Both), "packets that get lost, seen from the node: both, in or out")
+	cmd.Flags().Uint16Var(&port, "port", 0, "lose only the packets of this TCP port, such as 5022 for replication")
 	cmd.Flags().BoolVar(&oneWay, "one-way", false, "the same as --direction=out")
 	return cmd
 }
