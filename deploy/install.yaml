@@ -2675,6 +2675,11 @@ spec:
                     description: Since when there is no primary.
                     format: date-time
                     type: string
+                  isolatedAt:
+                    description: When a primary was last replaced because it was cut
+                      off from its secondaries.
+                    format: date-time
+                    type: string
                   lastRoleChangeAt:
                     description: When the primary last changed.
                     format: date-time

@@ -227,6 +227,8 @@ type MemoryStatus struct {
 	Blocks []BlockStatus `json:"blocks,omitempty"`
 	// When the primary last changed.
 	LastRoleChangeAt *metav1.Time `json:"lastRoleChangeAt,omitempty"`
+	// When a primary was last replaced because it was cut off from its secondaries.
+	IsolatedAt *metav1.Time `json:"isolatedAt,omitempty"`
 	// Identifier of the newest request that was answered.
 	HandledRequest string `json:"handledRequest,omitempty"`
 	// SQL Server's answer to the newest promotion.

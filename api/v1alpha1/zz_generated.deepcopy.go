@@ -415,6 +415,10 @@ func (in *MemoryStatus) DeepCopyInto(out *MemoryStatus) {
 		in, out := &in.LastRoleChangeAt, &out.LastRoleChangeAt
 		*out = (*in).DeepCopy()
 	}
+	if in.IsolatedAt != nil {
+		in, out := &in.IsolatedAt, &out.IsolatedAt
+		*out = (*in).DeepCopy()
+	}
 	if in.Promotion != nil {
 		in, out := &in.Promotion, &out.Promotion
 		*out = new(PromotionStatus)

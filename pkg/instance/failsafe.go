@@ -129,7 +129,7 @@ func (m *manager) status() ag.Manager {
 	s := m.authority.get().Manager(now)
 	s.Version, s.Level = version.Get().Version, ag.ManagerLevel
 	s.HasVolumeLock = m.lock != nil
-	s.Server, s.Problems, s.CutOffFrom = string(v.phase), v.problems, v.cutOffFrom
+	s.Server, s.Problems, s.CutOffFrom, s.Reaches = string(v.phase), v.problems, v.cutOffFrom, v.reaches
 	if v.ownLoginProblem != "" && m.cfg.Group == "" {
 		s.Problems = append(slices.Clip(s.Problems), v.ownLoginProblem)
 	}

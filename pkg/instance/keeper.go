@@ -146,6 +146,7 @@ func (k *ruleKeeper) tick(ctx context.Context) error {
 	seen := lease.RuleSeen{
 		Record: record.Rule, ServerK: local.k, Self: m.id.Pod, Configured: local.configured,
 		Synchronized: local.synchronized, PromotedAt: v.primaryAt, PromotedKnown: v.primaryKnown, Aside: aside, Leaving: leaving,
+		Disconnected: local.disconnected, Stale: record.Stale, Pending: local.pending > 0,
 	}
 	want := lease.RuleWant{Required: m.cfg.Commit.Required, K: m.cfg.Commit.K, RelaxAfter: m.cfg.Commit.RelaxAfter.Duration, Omit: m.omit}
 	var steps []lease.RuleStep

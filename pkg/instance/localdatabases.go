@@ -19,6 +19,8 @@ type databases struct {
 	// askedAt is when it was asked: nothing here is older. 0 before the first answer.
 	askedAt      time.Duration
 	synchronized []string
+	// disconnected are the replicas without a connection to this server, in a primary's view.
+	disconnected []string
 	// sick lists local databases of the group that cannot be used, as "name: STATE".
 	sick []string
 	// starting are those in a state that may pass by itself on a new primary.
@@ -196,6 +198,9 @@ func (s *localState) enterDatabases(replicas, copies mssql.Result) {
 	}
 	for _, c := range s.configured {
 		name := strings.ToLower(c.Server)
+		if !connected[name] {
+			s.disconnected = append(s.disconnected, c.Server)
+		}
 		// A group without databases has nothing to lag behind with: connected is enough.
 		ok := seen[name] && !behind[name] || len(seen) == 0 && connected[name]
 		if c.Mode == ag.ModeSynchronous && ok {

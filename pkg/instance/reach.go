@@ -6,14 +6,18 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 const (
-	// reachEvery is the pause between two attempts: a failed one holds up the replica until the next.
+	// reachEvery is the pause between two attempts after a failover: a failed one holds up the replica until the next.
 	reachEvery = 500 * time.Millisecond
+	// reachRest is added to that pause at other times, because a replica may stay disconnected for days.
+	reachRest = 1500 * time.Millisecond
 	// reachTimeout leaves time for one lost packet.
 	reachTimeout = 2 * time.Second
 )
@@ -29,34 +33,65 @@ func reachTCP(ctx context.Context, address string) error {
 	return c.Close()
 }
 
-// reachRounds finds out whether this server could follow the new primary after a failover. Only
-// its own pod can tell: the controller takes another way through the network.
+// reachRounds tests the network to the other replicas' mirroring endpoints while this server receives no log.
+// Only its own pod can do that, because the controller takes another way through the network.
 func (m *manager) reachRounds(ctx context.Context) {
 	for pause(ctx, reachEvery) {
-		primary := m.toFollow()
+		primary, afterFailover := m.toFollow()
 		err := m.tryEndpoint(ctx, primary)
 		if ctx.Err() != nil {
 			return
 		}
 		m.logOnce("endpoint of the primary", err)
-		if err == nil {
-			primary = ""
+		cutOffFrom := ""
+		if err != nil {
+			cutOffFrom = primary
 		}
-		m.view.with(func(v *view) { v.cutOffFrom = primary })
+		m.view.with(func(v *view) { v.cutOffFrom = cutOffFrom })
+		var reaches []string
+		if primary != "" && !m.omit.Has("reaches") {
+			reaches = m.reachOthers(ctx, primary)
+		}
+		m.view.with(func(v *view) { v.reaches = reaches })
+		if primary != "" && !afterFailover {
+			pause(ctx, reachRest)
+		}
 	}
 }
 
-// toFollow is the holder of the Lease, while this server follows no primary and an earlier one may
-// still be running. Else it is empty.
-func (m *manager) toFollow() string {
-	r := m.authority.get().Record
-	if r == nil || len(r.Stale) == 0 || r.Holder.Replica == m.id.Pod {
-		return ""
+// toFollow returns the holder of the Lease while this server follows no primary, and otherwise "".
+// afterFailover tells that the server is offline and an earlier primary may still be running.
+func (m *manager) toFollow() (primary string, afterFailover bool) {
+	r, v := m.authority.get().Record, m.view.snapshot()
+	if r == nil || r.Holder.Replica == m.id.Pod || !v.serving() {
+		return "", false
 	}
-	if v := m.view.snapshot(); !v.serving() || v.lastRole != ag.RoleResolving {
-		return ""
+	resolving := v.lastRole == ag.RoleResolving
+	afterFailover = resolving && len(r.Stale) > 0
+	disconnected := v.lastRole == ag.RoleSecondary && v.local.count > 0 && len(v.local.following) == 0
+	if afterFailover || (resolving || disconnected) && !m.omit.Has("reaches") {
+		return r.Holder.Replica, afterFailover
 	}
-	return r.Holder.Replica
+	return "", false
+}
+
+// reachOthers lists the replicas, other than the primary, whose mirroring endpoints accept a connection.
+func (m *manager) reachOthers(ctx context.Context, primary string) []string {
+	replicas := m.replicas()
+	names := make([]string, len(replicas))
+	var wg sync.WaitGroup
+	for i, r := range replicas {
+		if r.Name == m.id.Pod || r.Name == primary {
+			continue
+		}
+		wg.Go(func() {
+			if m.tryEndpoint(ctx, r.Name) == nil {
+				names[i] = r.Name
+			}
+		})
+	}
+	wg.Wait()
+	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
 }
 
 func (m *manager) tryEndpoint(ctx context.Context, replica string) error {

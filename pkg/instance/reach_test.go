@@ -6,6 +6,7 @@ import (
 	"context"
 	"io"
 	"net"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -23,10 +24,11 @@ func TestReach_TheStatusNamesANewPrimaryThatThisPodCannotReach(t *testing.T) {
 		b.api.change(func(a *ag.Authority) { a.Holder = ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "nonce-1"} })
 		b.m.reach = func(ctx context.Context, address string) error {
 			tries.Add(1)
-			if want := "ag1-1.ag1." + b.m.cfg.Namespace + ".svc:5022"; address != want {
-				t.Errorf("tried %s, want %s", address, want)
+			primary, other := "ag1-1.ag1."+b.m.cfg.Namespace+".svc:5022", "ag1-2.ag1."+b.m.cfg.Namespace+".svc:5022"
+			if address != primary && address != other {
+				t.Errorf("tried %s, want %s or %s", address, primary, other)
 			}
-			if cut.Load() {
+			if cut.Load() && address == primary {
 				<-ctx.Done()
 			}
 			return ctx.Err()
@@ -43,7 +45,7 @@ func TestReach_TheStatusNamesANewPrimaryThatThisPodCannotReach(t *testing.T) {
 			want   string
 			tried  bool
 		}{
-			{"no earlier primary", func() { cut.Store(true) }, "", false},
+			{"offline", func() { cut.Store(true) }, "ag1-1", true},
 			{"after a failover", func() { b.api.change(func(a *ag.Authority) { a.Stale = []string{"ag1-2"} }) }, "ag1-1", true},
 			{"the network is back", func() { cut.Store(false) }, "", true},
 			{"cut again", func() { cut.Store(true) }, "ag1-1", true},
@@ -55,6 +57,9 @@ func TestReach_TheStatusNamesANewPrimaryThatThisPodCannotReach(t *testing.T) {
 			b.run(5 * time.Second)
 			if got := b.m.status().CutOffFrom; got != step.want || tries.Load() > 0 != step.tried {
 				t.Errorf("%s: cut off from %q after %d attempts, want %q, tried %t", step.name, got, tries.Load(), step.want, step.tried)
+			}
+			if got := b.m.status().Reaches; slices.Equal(got, []string{"ag1-2"}) != step.tried {
+				t.Errorf("%s: reaches %v", step.name, got)
 			}
 		}
 	})

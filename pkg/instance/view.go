@@ -85,6 +85,8 @@ type viewCopy struct {
 
 	// cutOffFrom is the holder of the Lease whose mirroring endpoint took no connection at the last attempt.
 	cutOffFrom string
+	// reaches are the other replicas whose mirroring endpoints took one.
+	reaches []string
 
 	// apiOK is when the API server last answered; apiKnown whether it ever did.
 	apiOK    time.Duration

@@ -57,16 +57,35 @@ func nodeFaults() []faultCase {
 		{name: "the primary's node is heard, and does not hear", topology: three, local: true, told: silenced(), fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
 			return s.oneWay(t, cluster.In)
 		}},
-		{name: "the primary's node is cut off from the other nodes only", topology: three, beside: true, told: []string{"does not respond"}, fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
+		{name: "the primary's node is cut off from the other nodes only", topology: three, apart: true, told: []string{"does not respond"}, fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
 			node := s.node[s.primary]
 			for _, r := range s.secondaries {
 				s.partition(t, node, cluster.Cut{From: s.node[r]})
 			}
-			// Its manager goes on renewing: nobody else may be promoted. It commits nothing either,
-			// as nobody answers it: what it has not acknowledged is not lost.
-			s.watchFor(t, 45*time.Second, "a failover although the primary renews its Lease", func() bool { return s.authority(t).Epoch == s.epoch })
+			// Its manager keeps renewing the Lease, but it cannot commit, and the two others reach each other.
+			s.waitMoved(t)
+			s.client.waitCount(t, 20, 2*time.Minute)
 			s.mend(t, node)
-			return func(g *api.SQLServerAvailabilityGroup) bool { return s.stayed(g) && s.authority(t).Rule.K == 1 }
+			return s.moved
+		}},
+		{name: "the primary's replication traffic is dropped", topology: three, told: []string{"port 5022"}, fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
+			s.dropReplication(t, s.primary)
+			s.waitMoved(t)
+			if gap := s.client.waitCount(t, 20, time.Minute).LongestGap; gap > 30 {
+				t.Errorf("writes were down for %.1f s, want at most 30 s", gap)
+			}
+			s.mend(t, s.node[s.primary])
+			return s.moved
+		}},
+		{name: "the replication traffic of all replicas is dropped", topology: three, told: []string{"network", "port 5022"}, fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
+			s.dropReplication(t, s.primary, s.secondaries[0])
+			s.watchFor(t, 100*time.Second, "a failover although no replica has a majority", func() bool { return s.authority(t).Epoch == s.epoch })
+			s.mend(t, s.node[s.primary])
+			s.mend(t, s.node[s.secondaries[0]])
+			repaired := time.Now()
+			s.client.waitCount(t, 1, 15*time.Second)
+			t.Logf("writes were back %.1f s after the repair", time.Since(repaired).Seconds())
+			return s.stayed
 		}},
 		{name: "the network of the primary's node comes and goes for five minutes", topology: three, local: true, told: []string{"does not respond"}, fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
 			node := s.node[s.primary]
@@ -93,8 +112,8 @@ func nodeFaults() []faultCase {
 				s.breakNode(t, s.node[r], cluster.Faults.Kill, cluster.Faults.Start)
 			}
 			// The server itself does not go on alone: a change of its configuration needs most of
-			// the group. The primary stays what it is, and has recorded what it asks for.
-			s.waitRule(t, 0, 2*time.Minute)
+			// the group. The primary keeps its role, and does not lower the record without a majority.
+			s.watchFor(t, 40*time.Second, "k lowered without a majority", func() bool { return s.authority(t).Rule.K == 1 })
 			for _, r := range s.secondaries {
 				s.refuses(t, r, "R1")
 			}
@@ -103,6 +122,14 @@ func nodeFaults() []faultCase {
 			}
 			return func(g *api.SQLServerAvailabilityGroup) bool { return s.stayed(g) && s.authority(t).Rule.K == 1 }
 		}},
+	}
+}
+
+// dropReplication drops the packets of the mirroring endpoints at the nodes of these replicas.
+func (s *scene) dropReplication(t *testing.T, replicas ...string) {
+	t.Helper()
+	for _, r := range replicas {
+		s.partition(t, s.node[r], cluster.Cut{Port: 5022})
 	}
 }
 

@@ -41,6 +41,7 @@ func outages() []outage {
 			s.e.plugin(t, 9*time.Minute, "restart", s.group, "-n", namespace, "--yes", "--timeout", "8m", "--reason", "a measurement").must(t, 0)
 		}},
 		{"pod of the primary deleted by force", three, 10, func(t *testing.T, s *scene) { s.e.deletePod(t, s.primary, ptr.To(int64(0))) }},
+		{"primary cut off from its secondaries (port 5022 dropped)", three, 30, func(t *testing.T, s *scene) { s.dropReplication(t, s.primary) }},
 		{"node silent", three, 28, func(t *testing.T, s *scene) { s.silence(t, s.node[s.primary]) }},
 		{"node silent, and the acting controller on it", three, 28, func(t *testing.T, s *scene) { s.silence(t, s.node[s.primary]) }},
 		{"node silent, profile Fast", fast, 20, func(t *testing.T, s *scene) { s.silence(t, s.node[s.primary]) }},

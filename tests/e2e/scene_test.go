@@ -140,8 +140,8 @@ func (s *scene) writers() []*writer {
 // runFault plays one case and gives the outage that the clients saw.
 func (e *env) runFault(t *testing.T, c faultCase) string {
 	t.Helper()
-	if c.acting {
-		e.placePrimary(t, c.topology, true)
+	if c.acting || c.apart {
+		e.placePrimary(t, c.topology, c.acting)
 	}
 	s := e.scene(t, c.topology, c.local, c.beside)
 	ep := e.watchEndpoints(t, e.group(t, s.group).ListenerName())

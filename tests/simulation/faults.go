@@ -205,6 +205,8 @@ func (i *injector) strike(f fault) {
 		if o := i.find(f.other); o != nil && o != n {
 			i.cutBoth(f.length, n.host, []*host{o.host}, kindEndpoint)
 		}
+	case "only-api": // nothing but the traffic with the API server gets through
+		i.cutBoth(f.length, n.host, w.hosts, kindEndpoint, kindSQL, kindManager)
 	case "only-endpoints": // nothing but the sessions between the servers gets through
 		i.cutBoth(f.length, n.host, w.hosts, kindAPI, kindSQL, kindManager)
 	case "cut-endpoints":

@@ -38,7 +38,7 @@ func (k *checker) struck(f fault, n *node) {
 		if l := k.c.faults.leader(); l != nil {
 			h = l.host
 		}
-	case "isolate", "cut-control", "freeze", "stand", "island", "one-way", "only-endpoints", "unseen", "cut-api":
+	case "isolate", "cut-control", "freeze", "stand", "island", "one-way", "only-endpoints", "only-api", "unseen", "cut-api":
 		h = n.host // of a controller that shares the machine
 	default:
 		return

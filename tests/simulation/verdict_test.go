@@ -11,11 +11,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// The primary's replication traffic is dropped, and nothing else. The checker sees to it that "writes OK" ends in time.
+// The replication traffic of all replicas is dropped, and nothing else. The checker sees to it that "writes OK" ends in time.
 func TestAPrimaryThatIsCutOffFromItsSecondariesIsNotCalledWritable(t *testing.T) {
 	t.Parallel()
 	for _, waits := range []bool{false, true} {
-		p := scripted(threeSync, fault{at: settledAt, what: "cut-endpoints", who: "primary", length: 100 * time.Second})
+		p := scripted(threeSync, fault{at: settledAt, what: "cut-all-endpoints", length: 100 * time.Second})
 		p.readings.UnmetWaits = waits
 		r := simulate(t, p, passwords(t), testing.Verbose())
 		if r.failed() {

@@ -116,6 +116,8 @@ type Memory struct {
 	HandledRequest   string       `json:"handledRequest,omitempty"`
 	LastResult       *Result      `json:"lastResult,omitempty"`
 	History          []RoleChange `json:"history,omitempty"`
+	// IsolatedAt is when a primary was last replaced because it was cut off from its secondaries.
+	IsolatedAt time.Time `json:"isolatedAt,omitzero"`
 	// Promotion is what the newest FAILOVER was answered; Refusals are those answered 41142.
 	Promotion *Promotion `json:"promotion,omitempty"`
 	Refusals  []Refusal  `json:"refusals,omitempty"`

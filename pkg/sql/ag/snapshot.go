@@ -125,8 +125,11 @@ type Manager struct {
 	// what to do. The server runs in spite of them.
 	Problems []string `json:"problems,omitempty"`
 	// CutOffFrom is the holder of the Lease, if this pod cannot connect to its mirroring endpoint. That is
-	// tried only while the server is RESOLVING and the record names a stale replica.
+	// tried only while the server follows no primary; in 0.2.0 only while it is RESOLVING after a failover.
 	CutOffFrom string `json:"cutOffFrom,omitempty"`
+	// Reaches are the other replicas, without the holder, whose mirroring endpoints accept a connection from this
+	// pod. They are tried at the same times; absent in releases before 0.3.0.
+	Reaches []string `json:"reaches,omitempty"`
 	// Suspended are copies that it has itself suspended for a stop, and not seen resumed yet.
 	Suspended []string `json:"suspended,omitempty"`
 	// Removed are databases on its server that a person took out of the group, at most 50.

@@ -41,6 +41,8 @@ type Watch struct {
 	Died       bool          `json:"died,omitempty"`
 	// CommitsWait is when fewer secondaries were first seen SYNCHRONIZED than commits wait for; 0 while enough are.
 	CommitsWait time.Duration `json:"commitsWait,omitempty"`
+	// Isolated is since when the primary is seen cut off from replicas that can reach each other; 0 while it is not.
+	Isolated time.Duration `json:"isolated,omitempty"`
 	// SlowCommits is for how many passes, this one included, a slow commit on the primary still counts.
 	SlowCommits int `json:"slowCommits,omitempty"`
 	// SlowLog is where the primary's logs ended when a slow commit was last seen.

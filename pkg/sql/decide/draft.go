@@ -25,7 +25,9 @@ type draft struct {
 func newDraft(v *view) *draft {
 	memory := cloneMemory(v.in.Memory)
 	memory.Timings = v.timings
-	return &draft{v: v, d: ag.Decision{Memory: memory, Watch: v.watch}}
+	watch := v.watch
+	watch.Isolated = 0 // kept only by a pass that finds it still so
+	return &draft{v: v, d: ag.Decision{Memory: memory, Watch: watch}}
 }
 
 // do adds an action. A second disruptive one, or a second swap, is refused and told.

@@ -13,14 +13,18 @@ const recoverySlack = 60
 // startFailover is the first election and the grant to its winner: it chooses only whom
 // to seal and to nominate (R10).
 func (v *view) startFailover(d *draft, b ballot, kind ag.OperationKind, cause string, req *ag.Request) bool {
+	// Without a person's word, the reason of a grant away from a silent holder is that its
+	// renewals are missing: one more of them makes the swap fail.
+	return v.nominate(d, b, kind, cause, req, v.standing() == holderSilent && req == nil)
+}
+
+// nominate grants the Lease to the winner. With missed, a renewal by the holder in between cancels that.
+func (v *view) nominate(d *draft, b ballot, kind ag.OperationKind, cause string, req *ag.Request, missed bool) bool {
 	to := v.snap.Find(b.winner)
 	if v.forceUnfinished(to.Name) {
 		return v.finishForced(d, to, req)
 	}
-	st := v.standing()
-	// Without a person's word, the reason of a grant away from a silent holder is that its
-	// renewals are missing: one more of them makes the swap fail.
-	g := grant{to: to, missed: st == holderSilent && req == nil}
+	g := grant{to: to, missed: missed}
 	if v.dead(v.auth.Holder) != "" {
 		g.previous = ag.ProofDeath
 	}

@@ -100,6 +100,10 @@ type server struct {
 type world struct {
 	// showsOffline: operational_state tells a replica that is offline from one whose failover is pending.
 	showsOffline bool
+	// oldManagers are those of 0.2.0: they test the network only after a failover, and lower k without a majority.
+	oldManagers bool
+	// proxied: the primary's port accepts connections although nothing gets through.
+	proxied bool
 
 	now     time.Duration
 	servers []*server
@@ -722,6 +726,12 @@ func (w *world) keep(s *server) {
 	want := lease.RuleWant{Required: w.policy.Required, K: w.policy.K, RelaxAfter: w.policy.RelaxAfter}
 	seen := lease.RuleSeen{Record: w.lease.Rule, ServerK: s.cfg.k, Self: s.name, Configured: w.configured(), Synchronized: synced,
 		PromotedAt: s.mgr.GrantedAt, PromotedKnown: w.lease.Epoch > 1}
+	for _, f := range w.servers {
+		if !w.follows(s, f) && !w.oldManagers {
+			seen.Disconnected = append(seen.Disconnected, f.name)
+		}
+	}
+	seen.Stale, seen.Pending = w.lease.Stale, s.pending > 0
 	var steps []lease.RuleStep
 	s.keeper, steps = s.keeper.Plan(want, seen, w.now)
 	for _, st := range steps {

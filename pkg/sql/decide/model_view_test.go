@@ -44,9 +44,7 @@ func (w *world) replica(s, primary *server) ag.Replica {
 		r.Manager = s.mgr.Manager(w.now)
 		r.Manager.StartedAt = epochStart.Add(s.started)
 		r.Manager.HasVolumeLock = true
-		if a := s.mgr.Record; a != nil && len(a.Stale) > 0 && s.role == ag.RoleResolving && w.cuts[link(s.name, a.Holder.Replica)] {
-			r.Manager.CutOffFrom = a.Holder.Replica
-		}
+		w.probe(s, &r.Manager)
 	case s.gone:
 		r.Manager.Reach = ag.ReachNoPod
 	default:
@@ -88,6 +86,27 @@ func (w *world) replica(s, primary *server) ag.Replica {
 		r.Remote = rem
 	}
 	return r
+}
+
+// probe is what a manager reports of the network while its server follows no primary.
+func (w *world) probe(s *server, m *ag.Manager) {
+	a := s.mgr.Record
+	if a == nil || a.Holder.Replica == s.name {
+		return
+	}
+	resolving := s.role == ag.RoleResolving
+	adrift := resolving || s.role == ag.RoleSecondary && s.primary == ""
+	if !adrift || w.oldManagers && (!resolving || len(a.Stale) == 0) {
+		return
+	}
+	if !w.linked(s.name, a.Holder.Replica) && !w.proxied {
+		m.CutOffFrom = a.Holder.Replica
+	}
+	for _, o := range w.servers {
+		if o != s && o.name != a.Holder.Replica && w.alive(o) && w.linked(s.name, o.name) && !w.oldManagers {
+			m.Reaches = append(m.Reaches, o.name)
+		}
+	}
 }
 
 func (w *world) local(s *server) ag.Local {

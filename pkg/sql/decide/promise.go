@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/repair"
 )
 
 // promised: the replica has stopped following whatever primary it had, and does not follow
@@ -145,7 +146,7 @@ func (v *view) witnessFollows() bool {
 // nothing. SET (ROLE = SECONDARY) names no primary, and r cannot hear of the new one. The wait has
 // not ended the old one's write lease if its machine was paused together with its clocks.
 func (v *view) rival(r, primary *ag.Replica) string {
-	if r.Local.Role != ag.RoleResolving || !cutOff(r, primary) || v.without("R11 reach") {
+	if r.Local.Role != ag.RoleResolving || !repair.CutOff(r, primary) || v.without("R11 reach") {
 		return ""
 	}
 	for _, name := range v.auth.Stale {
@@ -154,10 +155,4 @@ func (v *view) rival(r, primary *ag.Replica) string {
 		}
 	}
 	return ""
-}
-
-// cutOff: r's manager cannot reach the primary's endpoint, and the servers do not know better. A manager that
-// is silent, or of 0.1.0, holds nothing up: the views show an offline replica like one that is cut off.
-func cutOff(r, primary *ag.Replica) bool {
-	return r.Manager.CutOffFrom == primary.Name && (r.Remote == nil || !r.Remote.Connected)
 }

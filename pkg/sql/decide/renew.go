@@ -130,7 +130,7 @@ func (v *view) deserted(p *ag.Replica) bool {
 func (v *view) turnedAway(r, p *ag.Replica) bool {
 	rec := v.in.Memory.Recovery(r.Name)
 	return rec != nil && rec.Attempts >= renewAfterSteps && v.unchecked(r) && r.Mode == ag.ModeSynchronous &&
-		r.Local.Role == ag.RoleResolving && r.Local.Sequence == p.Local.Sequence && !cutOff(r, p)
+		r.Local.Role == ag.RoleResolving && r.Local.Sequence == p.Local.Sequence && !repair.CutOff(r, p)
 }
 
 // twoAlone: a promotion of the primary onto itself needs no other replica.

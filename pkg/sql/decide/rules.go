@@ -18,6 +18,7 @@ func chain() []rule {
 		{"request", ruleRequest},
 		{"handover", ruleHandover},
 		{"primary", rulePrimary},
+		{"isolated", ruleIsolated},
 		{"given up", ruleGivenUp},
 		{"renew", ruleRenew},
 		{"failback", ruleFailback},

@@ -15,7 +15,7 @@ import (
 // The scenario language. Every file tells one story; `go test ./pkg/sql/decide -rewrite`
 // rewrites what was done, and a person reads the difference.
 //
-//	ag replicas=3 [witness] [async] [k=N] [auto=false] [none] [nolease] [alone] [oldquorum] [resolves] [flat] [stays] [hidden] [tail] [held]
+//	ag replicas=3 [witness] [async] [k=N] [auto=false] [none] [nolease] [alone] [oldquorum] [resolves] [flat] [stays] [hidden] [tail] [held] [old] [proxied]
 //	kill R [down=20s|forever]      the container ends and restarts
 //	delete R [forever]             the pod vanishes; a new one comes after its end is proven
 //	terminate R                    the pod gets a deletion timestamp
@@ -237,6 +237,7 @@ func (w *world) fresh(t *testing.T, d *datadriven.TestData) *world {
 		w.oldQuorum = has(d, "oldquorum")
 		w.resolvesAlone = has(d, "resolves")
 		w.flat = has(d, "flat")
+		w.oldManagers, w.proxied = has(d, "old"), has(d, "proxied")
 		w.named, w.showsOffline = has(d, "named"), has(d, "showsoffline")
 		w.stays, w.hidden, w.tail, w.held = has(d, "stays"), has(d, "hidden"), has(d, "tail"), has(d, "held")
 		if v, ok := value(d, "auto"); ok {

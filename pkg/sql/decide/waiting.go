@@ -99,7 +99,7 @@ func (v *view) tooFew(p *ag.Replica) string {
 	}
 	way := "the durability can be lowered in the spec"
 	if !v.neverLowered() {
-		way = "the instance manager has not lowered that number yet"
+		way = "the instance manager has not lowered that number yet, for which a majority of the replicas must be connected"
 	}
 	return fmt.Sprintf(commitsAreBlocked+"%d synchronized secondaries required, %d available; %s; %s%s", k, have, strings.Join(missing, "; "), way, disconnected(v.pol, v.snap, p))
 }

@@ -59,6 +59,10 @@ type RuleSeen struct {
 	Self         string
 	Configured   []ag.ConfiguredReplica
 	Synchronized []string
+	// Disconnected are the replicas without a connection to this server; Stale those that the record excludes from elections.
+	Disconnected, Stale []string
+	// Pending: a change of the group's configuration is waiting for its quorum.
+	Pending bool
 	// Aside are secondaries that are about to stop or to leave: commits are not to need them. Leaving are
 	// those of them that will not be synchronous any more.
 	Aside, Leaving []string
@@ -127,6 +131,8 @@ func (k Keeper) Plan(want RuleWant, seen RuleSeen, now time.Duration) (Keeper, [
 	}
 	// A value above what the group can ever meet is lowered whatever the durability.
 	switch {
+	case seen.ServerK > desired && seen.inMinority() && !want.Omit.Has("majority"):
+		// The ALTER would wait for its quorum, and the lower record would keep the others from being elected.
 	case seen.ServerK > desired && want.Omit.Has("R14"):
 		return k, []RuleStep{{Kind: StepAlter, K: desired, Why: "not recorded first"}}
 	case seen.ServerK > desired: // R14, R18
@@ -193,11 +199,38 @@ func record(old ag.CommitRule, k int32, set []ag.Member, why string) RuleStep {
 	return RuleStep{Kind: StepRecord, Why: why, Rule: next}
 }
 
+// inMinority tells whether the server waits for a quorum with fewer than a majority of the voters connected, while
+// the others are enough to elect a new primary. After a forced failover neither holds, and k is lowered without them.
+func (s RuleSeen) inMinority() bool {
+	voters, connected, electors := 0, 1, 0
+	for _, c := range s.Configured {
+		if c.Mode == ag.ModeAsynchronous {
+			continue
+		}
+		voters++
+		if strings.EqualFold(c.Server, s.Self) {
+			continue
+		}
+		if !named(s.Disconnected, c.Server) {
+			connected++
+		}
+		if !named(s.Stale, c.Server) {
+			electors++
+		}
+	}
+	return s.Pending && connected <= voters/2 && electors > voters/2
+}
+
+// named tells whether the list has this server; SQL Server shows names in either case.
+func named(list []string, server string) bool {
+	return slices.ContainsFunc(list, func(name string) bool { return strings.EqualFold(name, server) })
+}
+
 // staying counts the secondaries that are SYNCHRONIZED and are not about to stop.
 func (s RuleSeen) staying() int32 {
 	n := int32(0)
 	for _, name := range s.syncedOf(s.synchronous()) {
-		if !slices.ContainsFunc(s.Aside, func(a string) bool { return strings.EqualFold(a, name) }) {
+		if !named(s.Aside, name) {
 			n++
 		}
 	}
@@ -206,9 +239,7 @@ func (s RuleSeen) staying() int32 {
 
 // remaining is how many synchronous replicas there are without those that leave.
 func (s RuleSeen) remaining() int {
-	return len(slices.DeleteFunc(s.synchronous(), func(name string) bool {
-		return slices.ContainsFunc(s.Leaving, func(l string) bool { return strings.EqualFold(l, name) })
-	}))
+	return len(slices.DeleteFunc(s.synchronous(), func(name string) bool { return named(s.Leaving, name) }))
 }
 
 // EnoughWithoutAside: the value in force is met by those that stay.
@@ -232,7 +263,7 @@ func (s RuleSeen) syncedOf(names []string) []string {
 		if strings.EqualFold(n, s.Self) {
 			continue
 		}
-		if slices.ContainsFunc(s.Synchronized, func(x string) bool { return strings.EqualFold(x, n) }) {
+		if named(s.Synchronized, n) {
 			out = append(out, n)
 		}
 	}
@@ -249,7 +280,7 @@ func (s RuleSeen) sets() (union []ag.Member, left []string) {
 		}
 	}
 	for _, m := range s.Record.Set {
-		if !slices.ContainsFunc(sync, func(n string) bool { return strings.EqualFold(m.Replica, n) }) {
+		if !named(sync, m.Replica) {
 			left = append(left, m.Replica)
 		}
 	}

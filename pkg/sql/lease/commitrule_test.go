@@ -40,12 +40,21 @@ func TestPlan(t *testing.T) {
 	required := RuleWant{K: -1, Required: true, RelaxAfter: 15 * time.Second}
 	long := Keeper{Counting: true, Short: 0}
 	two := three()[:2]
+	lowered := []string{"record k=0 of [mssql-0 mssql-1 mssql-2]: R14: about to lower", "alter k=0: 0 of 1 SYNCHRONIZED"}
 	tests := map[string]struct {
 		keeper Keeper
 		want   RuleWant
 		seen   RuleSeen
 		plan   []string
 	}{
+		"cut off from both secondaries: the record keeps them electable": {long, preferred,
+			RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three(), Disconnected: all3[1:], Pending: true}, nil},
+		"alone after a forced promotion, which needs no quorum": {long, preferred,
+			RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three(), Disconnected: all3[1:]}, lowered},
+		"cut off, and the others could elect nobody": {long, preferred,
+			RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three(), Disconnected: all3[1:], Stale: all3[2:], Pending: true}, lowered},
+		"a majority is connected, and none of it synchronized": {long, preferred,
+			RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three(), Disconnected: all3[2:], Pending: true}, lowered},
 		"all in order": {Keeper{}, preferred,
 			RuleSeen{Record: rule(1, all3...), ServerK: 1, Configured: three(), Synchronized: []string{"MSSQL-1", "MSSQL-2"}}, nil},
 		"a secondary is lost: not yet": {Keeper{}, preferred,

@@ -43,6 +43,10 @@ func (p *pass) help(rec *ag.Recovery) bool {
 	if rec.Symptom == ag.SymptomRecovering {
 		return false
 	}
+	if rec.Attempts > 0 && r.Rival == "" && CutOff(r.Replica, p.Primary) && !p.Omit.Has("caps") {
+		p.awaitNetwork(r, rec)
+		return false
+	}
 	if left := p.mayStart(r, rec); left > 0 {
 		p.wait(left, "recovery of %s to start", r.Name)
 		return false

@@ -37,7 +37,7 @@ func Memory(s *v1alpha1.SQLServerAvailabilityGroupStatus) ag.Memory {
 	for _, b := range x.Blocks {
 		m.Blocks = append(m.Blocks, ag.Block{Reason: b.Reason, Rule: ag.Rule(b.Rule), Replica: b.Replica, Message: b.Message})
 	}
-	m.HandledRequest, m.Swaps = x.HandledRequest, x.Swaps
+	m.HandledRequest, m.Swaps, m.IsolatedAt = x.HandledRequest, x.Swaps, fromPtr(x.IsolatedAt)
 	if p := x.Promotion; p != nil {
 		m.Promotion = &ag.Promotion{Replica: p.Replica, Epoch: p.Epoch, At: utc(p.At), Accepted: p.Accepted, Kind: ag.ErrorKind(p.Kind), Msg: p.Msg, Message: p.Message}
 	}
@@ -68,7 +68,7 @@ func SetMemory(s *v1alpha1.SQLServerAvailabilityGroupStatus, m ag.Memory) {
 			Message: r.Message, CompletedAt: toPtr(r.CompletedAt)}
 	}
 	x := &v1alpha1.MemoryStatus{
-		HeadlessSince: toPtr(m.HeadlessSince), BlockedSince: toPtr(m.BlockedSince),
+		HeadlessSince: toPtr(m.HeadlessSince), BlockedSince: toPtr(m.BlockedSince), IsolatedAt: toPtr(m.IsolatedAt),
 		LastRoleChangeAt: toPtr(m.LastRoleChangeAt), HandledRequest: m.HandledRequest, Swaps: m.Swaps,
 	}
 	if f := m.PrimaryFailure; f != nil {

@@ -1,0 +1,112 @@
+package decide
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+const (
+	// cutPatience is how long a primary may stay isolated, after SQL Server's session timeout, when no other
+	// replica can connect to its endpoint's port.
+	cutPatience = 4 * second
+	// silentPatience is the same when that port accepts connections, as it does behind a proxy. The replicas may
+	// also just have restarted, and the repair steps get time to reconnect them.
+	silentPatience = 30 * second
+	// isolationPause is the least time between two moves for this reason, so that a network that fails in
+	// changing ways does not pass the role around.
+	isolationPause = 10 * time.Minute
+)
+
+// ruleIsolated replaces a primary that holds the Lease but cannot commit, because it is cut off from a
+// majority of the replicas, while those can reach each other. This is an ordinary failover: the primary is
+// taken offline, or fenced by the full wait if it does not answer here either, and it is no candidate.
+func ruleIsolated(v *view, d *draft) bool {
+	p := v.holder()
+	if p == nil || !v.pol.External || !v.pol.AutoFailover || !v.isolated(p) {
+		return false
+	}
+	b := v.elect(question{without: []string{p.Name}})
+	patience, together := v.othersTogether(p, b.answers)
+	if !together {
+		return false
+	}
+	d.d.Watch.Isolated = cmp.Or(v.watch.Isolated, v.in.Clock.Ended)
+	left := patience - v.since(d.d.Watch.Isolated)
+	if last := v.in.Memory.IsolatedAt; !last.IsZero() {
+		left = max(left, isolationPause-elapsed(last, v.now))
+	}
+	if left > 0 {
+		d.wait(left, "a failover away from %s, which is cut off from its secondaries", p.Name)
+		return false
+	}
+	cause := fmt.Sprintf("%s is cut off from its secondaries (port %s) and cannot commit", p.Name, v.pol.EndpointPort())
+	if b.winner != "" {
+		d.d.Memory.IsolatedAt = v.now
+		return v.nominate(d, b, ag.OperationFailover, cause, nil, false)
+	}
+	// The record says that commits may have waited for no secondary. Only a comparison with the primary
+	// itself (R20) can prove another replica complete, and a switchover repeats it after OFFLINE.
+	for _, t := range v.secondaries(p) {
+		if isPrimary(p) && v.mayWin(t, false).none() && v.disputed().none() && unmarked(t) == "" && v.incomplete(t, p) == "" {
+			d.d.Memory.IsolatedAt = v.now
+			return v.startSwitchover(d, ag.OperationHandover, t.Name, cause, v.pol.SwitchoverMax, nil)
+		}
+	}
+	d.find(p.Name, ag.SymptomNone, "%s, and no other replica is proven to have every commit", cause)
+	return false
+}
+
+// isolated tells whether the holder is cut off from a majority of the voters. A primary that answers says so itself,
+// and that it waits for a quorum. For one that only renews its Lease, the instance managers of the others say so.
+func (v *view) isolated(p *ag.Replica) bool {
+	voters, disconnected, cutOff := v.voters(), 0, 0
+	for _, r := range voters {
+		if r.Name != p.Name && r.Remote != nil && !r.Remote.Connected {
+			disconnected++
+		}
+		if r.Manager.CutOffFrom == p.Name {
+			cutOff++
+		}
+	}
+	if v.standing() == holderSilent {
+		return v.watch.Reads.Counted == 1 && !v.auth.NoWriteLease && v.auth.Rule.K > 0 && cutOff > len(voters)/2
+	}
+	return v.primary() != nil && p.Local.CommitPendingFor > 0 && len(voters)-disconnected <= len(voters)/2
+}
+
+// othersTogether tells whether each of the possible successors can reach a majority of the voters without the
+// primary, by what its instance manager reports, and how long the primary is given to reconnect.
+func (v *view) othersTogether(p *ag.Replica, successors []string) (patience time.Duration, together bool) {
+	voters := v.voters()
+	patience = cutPatience
+	for _, name := range successors {
+		m, votes := v.snap.Find(name).Manager, 1
+		for _, r := range voters {
+			if r.Name != p.Name && notPrimary(r) && slices.Contains(m.Reaches, r.Name) {
+				votes++
+			}
+		}
+		if votes <= len(voters)/2 {
+			return 0, false
+		}
+		if m.CutOffFrom != p.Name {
+			patience = silentPatience
+		}
+	}
+	return patience, len(successors) > 0
+}
+
+// voters are the replicas that vote on changes of the group's configuration: the synchronous ones and the witness.
+func (v *view) voters() []*ag.Replica {
+	var out []*ag.Replica
+	for i := range v.snap.Replicas {
+		if r := &v.snap.Replicas[i]; r.Mode != ag.ModeAsynchronous {
+			out = append(out, r)
+		}
+	}
+	return out
+}

@@ -1,0 +1,35 @@
+package repair
+
+import (
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+const (
+	// networkPatience is how long a replica may be cut off before a person is asked to look at the network.
+	networkPatience = 30 * time.Second
+	// cutReseatPause is the time between two re-seats of a replica that is cut off and offline.
+	cutReseatPause = time.Minute
+)
+
+// CutOff tells whether r's instance manager cannot connect to the primary's endpoint, and the servers have no
+// connection either. Without such a report, as from a manager of 0.1.0, the answer is no: SQL Server's views
+// show an offline replica like one that is cut off.
+func CutOff(r, primary *ag.Replica) bool {
+	return r.Manager.CutOffFrom == primary.Name && (r.Remote == nil || !r.Remote.Connected)
+}
+
+// awaitNetwork keeps a replica that is cut off at its place on the ladder. No step repairs a network, and the
+// growing pauses between steps would delay the replica when the network is back. An offline replica is still
+// re-seated now and then, because the primary may be able to connect in the other direction.
+func (p *pass) awaitNetwork(r *Replica, rec *ag.Recovery) {
+	if r.Local.Role == ag.RoleResolving && p.since(rec.LastAttemptAt) >= cutReseatPause {
+		p.climb(r, rec, step{ag.RungReseat, cutReseatPause})
+	}
+	p.wait(time.Second, "%s to reach %s", r.Name, p.Primary.Name)
+	if p.since(rec.Since) >= networkPatience {
+		p.block(ag.ReasonAttemptsUsedUp, r.Name, "%s: it cannot connect to port %s of %s. Check the network and DNS between "+
+			"the two pods; recovery then continues automatically", symptomText(rec.Symptom), p.Policy.EndpointPort(), p.Primary.Name)
+	}
+}
