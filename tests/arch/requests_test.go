@@ -9,10 +9,10 @@ import (
 	"testing"
 )
 
-// TestRequests_EveryRowNamesATestThatExists reads docs/contributing/plugin-requests.md.
+// TestRequests_EveryRowNamesATestThatExists reads plugin-requests.md.
 func TestRequests_EveryRowNamesATestThatExists(t *testing.T) {
 	t.Parallel()
-	b, err := os.ReadFile("../../docs/contributing/plugin-requests.md")
+	b, err := os.ReadFile("plugin-requests.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -92,7 +92,7 @@ func TestASilentNodeIsReplacedUnderManagersOfEitherRelease(t *testing.T) {
 	}
 }
 
-// A schedule of docs/adr/0022-holes-that-are-known.md no. 11, with managers of this release.
+// The paused virtual machine of docs/adr/0022-holes-that-are-known.md, with managers of this release.
 func TestAPausedPrimaryFindsNoFollower(t *testing.T) {
 	t.Parallel()
 	p := newPlan(60062)
