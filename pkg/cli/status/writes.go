@@ -35,31 +35,27 @@ func (d *Document) writes(in Input) {
 // unconfirmed is the verdict without the operator's: the servers can show that writes are down, but not that they work.
 func (d *Document) unconfirmed(in Input) {
 	p := primaryReport(in.Reports)
-	d.primaryUp = p != nil && p.Problem == "" && len(p.Unusable) == 0 && !refusesCommits(p)
+	d.primaryUp = p != nil && p.Problem == "" && len(p.Unusable) == 0 && commitFacts(p).Refusal() == ""
 	d.Writable, d.WritesKnown = false, in.Reports != nil && !d.primaryUp // in a list no server is asked
 }
 
-// refusesCommits: the primary's write lease has expired, or a database has fewer synchronized secondaries than commits wait for.
-func refusesCommits(p *managerapi.Report) bool {
+// commitFacts reads them from the report of a primary. A copy whose state is not shown counts as synchronized.
+func commitFacts(p *managerapi.Report) ag.CommitFacts {
 	own := p.CopiesOf(p.Replica)
-	if len(own) > 0 && p.LeaseRemainingSeconds != nil && *p.LeaseRemainingSeconds <= 0 {
-		return true
-	}
-	if p.RequiredToCommit == nil {
-		return false
+	f := ag.CommitFacts{Databases: len(own), LeaseExpired: p.LeaseRemainingSeconds != nil && *p.LeaseRemainingSeconds <= 0, Synchronized: len(p.Copies)}
+	if p.RequiredToCommit != nil {
+		f.Required = int(*p.RequiredToCommit)
 	}
 	for _, db := range own {
-		var synchronized int32
+		synchronized := 0
 		for _, c := range p.Copies {
 			if c.Replica != p.Replica && c.Database == db.Database && (c.Sync == ag.SyncSynchronized || c.Sync == ag.SyncUnknown) {
 				synchronized++
 			}
 		}
-		if synchronized < *p.RequiredToCommit {
-			return true
-		}
+		f.Synchronized = min(f.Synchronized, synchronized)
 	}
-	return false
+	return f
 }
 
 // besidePrimary: this reason of the condition Available tells of trouble while a primary runs.

@@ -1,6 +1,7 @@
 package ag
 
 import (
+	"fmt"
 	"strings"
 	"time"
 )
@@ -49,4 +50,26 @@ func (p Policy) EndpointPort() string {
 	}
 	url := p.Replicas[0].URL
 	return url[strings.LastIndex(url, ":")+1:]
+}
+
+// CommitFacts is what a primary says of itself that decides whether it acknowledges commits.
+type CommitFacts struct {
+	// Databases is the number of those in the group.
+	Databases    int
+	LeaseExpired bool
+	// Required synchronized secondaries, and those of the database that has the fewest.
+	Required, Synchronized int
+}
+
+// Refusal is why the primary acknowledges no commits; empty if these facts give no reason.
+func (f CommitFacts) Refusal() string {
+	switch {
+	case f.Databases == 0:
+		return ""
+	case f.LeaseExpired:
+		return "its write lease has expired, because its instance manager has not renewed it"
+	case f.Synchronized < f.Required:
+		return fmt.Sprintf("%d synchronized secondaries required, %d available", f.Required, f.Synchronized)
+	}
+	return ""
 }

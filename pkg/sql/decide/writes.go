@@ -130,12 +130,16 @@ func (p Pass) commitsBlocked(r *ag.Replica) string {
 		}
 	}
 	l := r.Local
-	switch have := p.fewestSynchronized(r); {
+	facts := ag.CommitFacts{Databases: len(l.Databases), LeaseExpired: l.LeaseEnabled && l.LeaseRemaining == 0, Synchronized: p.fewestSynchronized(r)}
+	if r.Mode != ag.ModeAsynchronous {
+		facts.Required = int(l.RequiredToCommit)
+	}
+	switch why := facts.Refusal(); {
 	case len(l.Databases) == 0:
-	case l.LeaseEnabled && l.LeaseRemaining == 0:
-		return "its write lease has expired, because its instance manager has not renewed it"
-	case r.Mode != ag.ModeAsynchronous && have < int(l.RequiredToCommit):
-		return fmt.Sprintf("%d synchronized secondaries required, %d available%s", l.RequiredToCommit, have, disconnected(p.Policy, p.Snapshot, r))
+	case facts.LeaseExpired:
+		return why
+	case why != "":
+		return why + disconnected(p.Policy, p.Snapshot, r)
 	case l.CommitPendingFor >= blockedAfter && p.lacksVoter(r):
 		return "a configuration change is waiting for a quorum of replicas" + disconnected(p.Policy, p.Snapshot, r)
 	case l.CommitWait >= blockedAfter:
