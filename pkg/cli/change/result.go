@@ -35,7 +35,7 @@ type Result struct {
 	Reason   string `json:"reason"`
 	Message  string `json:"message"`
 	ExitCode int    `json:"exitCode"`
-	// WritesDown is how long writes were down, in seconds; 0 without a role change.
+	// WritesDown is how long writes were down, in seconds, from the start of the outage; 0 without a role change.
 	WritesDown float64 `json:"writesDownSeconds"`
 	// Plan as shown, and Order in which replicas are restarted.
 	Plan  []Line   `json:"plan"`

@@ -1,4 +1,4 @@
-// Package imagepull reads from pods that a node cannot pull an image, and why. install, upgrade and create use it to
+// Package imagepull reads from pods that a node cannot pull an image, and why. install, upgrade, create and restart use it to
 // report the registry's answer at once instead of waiting for their timeout.
 package imagepull
 

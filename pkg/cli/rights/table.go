@@ -124,6 +124,7 @@ func table() map[string]Need {
 			readGroup("get"),
 			rule("request the restart", api.Group, groups, InNamespace, "patch"),
 			optional(rule("restart an instance", api.Group, instances, InNamespace, "get", "patch")),
+			optional(rule("tell at once that an image cannot be pulled", "", "pods", InNamespace, "list")),
 		}},
 		"cancel": {Level: Operate, Rules: []Rule{
 			readGroup("get", "list"),

@@ -325,7 +325,7 @@ func (o *options) waitUp(ctx context.Context, c client.Client, obj client.Object
 				last += ": " + m
 			}
 		}
-		switch failure, verdict := images.See(serverPods(ctx, c, obj), clk.Now()); verdict {
+		switch failure, verdict := images.See(imagepull.ServerPods(ctx, c, obj), clk.Now()); verdict {
 		case imagepull.Hopeless:
 			return exit.With(exit.Timeout, failure.ForServer(o.factory.Program(), kindWord(o.instance)+"/"+obj.GetName()), failure)
 		case imagepull.Retrying:

@@ -1,10 +1,6 @@
 package create
 
 import (
-	"context"
-	"slices"
-
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -19,15 +15,6 @@ func statusOf(obj client.Object) (api.Phase, string, []metav1.Condition) {
 		return o.Status.Phase, o.Status.Reason, o.Status.Conditions
 	}
 	return "", "", nil
-}
-
-// serverPods lists the pods of a group or instance. They only explain a wait, so a user who may not list them gets none.
-func serverPods(ctx context.Context, c client.Reader, obj client.Object) []corev1.Pod {
-	var pods corev1.PodList
-	if err := c.List(ctx, &pods, client.InNamespace(obj.GetNamespace()), client.MatchingLabels{api.LabelInstance: obj.GetName()}); err != nil {
-		return nil
-	}
-	return slices.DeleteFunc(pods.Items, func(p corev1.Pod) bool { return !metav1.IsControlledBy(&p, obj) })
 }
 
 // firstProblem is the message of the condition that a person must act on.

@@ -187,7 +187,7 @@ func (o *Options) direct(ctx context.Context, r *change.Result, pending *api.Req
 	for _, h := range report.Memory.History {
 		if h.RequestID == pending.ID {
 			r.From, r.To = h.From, h.To
-			r.WritesDown = h.CompletedAt.Sub(h.StartedAt).Seconds()
+			r.WritesDown = change.WritesDown(g.Status.Outages, h.StartedAt, h.CompletedAt).Seconds()
 		}
 	}
 	return o.finish(g, api.LastRequestStatus{ID: last.ID, Target: last.Target, Result: last.Result, Reason: last.Reason, Message: last.Message}, r, o.trail)

@@ -247,8 +247,8 @@ func (o *Options) finish(g *api.SQLServerAvailabilityGroup, a api.LastRequestSta
 			t.Done("%s", s.What)
 		}
 		if !h.CompletedAt.IsZero() {
-			r.WritesDown = h.CompletedAt.Sub(h.StartedAt.Time).Seconds()
-			took = fmt.Sprintf(" in %.0f s", r.WritesDown)
+			r.WritesDown = change.WritesDown(g.Status.Outages, h.StartedAt.Time, h.CompletedAt.Time).Seconds()
+			took = fmt.Sprintf(" in %.0f s", h.CompletedAt.Sub(h.StartedAt.Time).Seconds())
 		}
 	}
 	switch a.Result {

@@ -52,6 +52,6 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 			return true, nil
 		}
 		t.Step("%s", i.Status.Reason)
-		return false, nil
+		return false, o.pulls(ctx, t, "sqlserverinstance", i)
 	})
 }

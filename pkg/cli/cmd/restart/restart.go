@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/imagepull"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
@@ -23,6 +24,7 @@ type Options struct {
 	// Target replica; empty for all of them.
 	Target string
 	NewID  func() (string, error)
+	images imagepull.Watch
 }
 
 // New is the command.
@@ -232,7 +234,7 @@ func (o *Options) follow(ctx context.Context, r *change.Result, id string) error
 			t.Done("%s restarted", strings.Join(r.Order, ", "))
 			return true, nil
 		}
-		return false, nil
+		return false, o.pulls(ctx, t, "sqlserveravailabilitygroup", g)
 	})
 }
 

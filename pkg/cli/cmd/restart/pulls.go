@@ -1,0 +1,24 @@
+package restart
+
+import (
+	"context"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/imagepull"
+)
+
+// pulls ends the wait when a new pod cannot pull its image until a person changes something. kind is that of the resource, for kubectl.
+func (o *Options) pulls(ctx context.Context, t *change.Trail, kind string, resource client.Object) error {
+	switch failure, verdict := o.images.See(imagepull.ServerPods(ctx, o.Client, resource), o.Factory.Clock().Now()); verdict {
+	case imagepull.Hopeless:
+		remedy := failure.ForServer(o.Factory.Program(), kind+"/"+resource.GetName())
+		return exit.With(exit.Timeout, "the operator continues the restart once the pod runs; "+remedy, failure)
+	case imagepull.Retrying:
+		t.Warn("%s", failure.Retrying())
+	case imagepull.Fine:
+	}
+	return nil
+}
