@@ -18,11 +18,11 @@ func TestLoginTask_ExactRevokesOnlyWhatTheOperatorGranted(t *testing.T) {
 	want := ag.LoginTask{Name: "web", Password: somePassword, Apply: true, Databases: []ag.LoginDatabase{
 		{Name: "orders", Roles: []string{"db_owner"}}, {Name: "billing", Roles: reader}, {Name: "crm", Roles: reader},
 	}}
-	// pass keeps the record as the controller does, and the instance manager restarts.
+	// pass keeps the record as the controller does.
 	pass := func() ag.LoginResult {
 		t.Helper()
 		r := s.done(want)
-		want.SID, want.Granted, s.m.loginGrants.last = r.SID, r.Rights.Granted, nil
+		want.SID, want.Granted = r.SID, r.Rights.Granted
 		return r
 	}
 	pass()

@@ -3,40 +3,38 @@
 package instance
 
 import (
-	"maps"
-	"sync"
-	"time"
+	"fmt"
+	"reflect"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
 )
 
-// recentGrants is what the last answers have said about the operator's grants, for each object and its login. The record is in
-// the status of the login's object. An answer that gets lost on its way there must not turn a grant into a person's.
-type recentGrants struct {
-	mu   sync.Mutex
-	last map[grantee]recentGrant
+// grantRecord is what the operator has granted to one login. The record is in the status of the login's object, and comes with
+// each task. What is not there yet is on the volume: neither a lost answer nor a restart may turn a grant into a person's.
+type grantRecord struct {
+	file *objectsFile
+	task ag.LoginTask
+	sid  string
 }
 
-// grantee is a login, by its SID, under one object.
-type grantee struct{ object, sid string }
-
-type recentGrant struct {
-	granted []ag.LoginGrant
-	at      time.Duration
+func (g grantRecord) all() []ag.LoginGrant {
+	return objects.JoinGrants(g.task.Granted, g.file.get().Grants.Of(g.task.Object, g.sid))
 }
 
-func (g *recentGrants) keep(to grantee, granted []ag.LoginGrant, now time.Duration) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if g.last == nil {
-		g.last = map[grantee]recentGrant{}
+// intend enters a grant before it is made.
+func (g grantRecord) intend(grant ag.LoginGrant) error {
+	return g.keep(objects.JoinGrants(g.all(), []ag.LoginGrant{grant}))
+}
+
+// keep enters all that is granted now. It writes only a change.
+func (g grantRecord) keep(granted []ag.LoginGrant) error {
+	pending := objects.Unreported(granted, g.task.Granted)
+	if reflect.DeepEqual(pending, g.file.get().Grants.Of(g.task.Object, g.sid)) {
+		return nil
 	}
-	g.last[to] = recentGrant{granted, now}
-}
-
-func (g *recentGrants) recall(to grantee, now time.Duration) []ag.LoginGrant {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	maps.DeleteFunc(g.last, func(_ grantee, r recentGrant) bool { return now-r.at > taskForgotten })
-	return g.last[to].granted
+	if err := g.file.update(func(r *remembered) { r.Grants = r.Grants.With(g.task.Object, g.sid, pending) }); err != nil {
+		return fmt.Errorf("record the rights of login %s: %w", g.task.Name, err)
+	}
+	return nil
 }

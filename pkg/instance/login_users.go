@@ -70,7 +70,7 @@ func (a applicationLogin) databases(ctx context.Context, granted []ag.LoginGrant
 
 // users gives the login what is declared in each database, and tells what it has there afterwards.
 func (a applicationLogin) users(ctx context.Context, l ag.Login, r *ag.LoginResult) error {
-	granted := objects.JoinGrants(a.task.Granted, a.m.loginGrants.recall(grantee{a.task.Object, l.SID}, a.m.clock.now().Mono))
+	granted := a.grants(l.SID).all()
 	r.Rights = &ag.LoginRights{Granted: granted}
 	all, missing, err := a.databases(ctx, granted)
 	if err != nil {
@@ -89,8 +89,14 @@ func (a applicationLogin) users(ctx context.Context, l ag.Login, r *ag.LoginResu
 		}
 		r.Rights.Granted = objects.JoinGrants(r.Rights.Granted, []ag.LoginGrant{d.granted})
 	}
-	a.m.loginGrants.keep(grantee{a.task.Object, l.SID}, r.Rights.Granted, a.m.clock.now().Mono)
+	if unkept := a.grants(l.SID).keep(r.Rights.Granted); err == nil {
+		return unkept
+	}
 	return err
+}
+
+func (a applicationLogin) grants(sid string) grantRecord {
+	return grantRecord{file: a.m.objects, task: a.task, sid: sid}
 }
 
 // user does so in one database.
@@ -118,7 +124,10 @@ func (a applicationLogin) user(ctx context.Context, d *loginDatabase, l ag.Login
 	var err error
 	if steps := userSteps(l.Name, f, change, revoked); len(steps) > 0 || drop {
 		d.granted.User, d.granted.Roles = d.granted.User || change.Create, objects.JoinRoles(d.granted.Roles, change.Roles)
-		if err = a.changeUser(ctx, d, steps...); err == nil && drop {
+		if err = a.grants(l.SID).intend(d.granted); err == nil {
+			err = a.changeUser(ctx, d, steps...)
+		}
+		if err == nil && drop {
 			_, err = a.dropUser(ctx, d, f.User)
 		}
 		if f, unread = a.findUser(ctx, d, l); unread != nil {
@@ -173,7 +182,7 @@ func tellUser(d *loginDatabase, login string, f objects.FoundUser, r *ag.LoginRe
 // dropUsers removes the users of a login that was dropped: the next login of its name would get them with all their
 // rights. It names those that stay.
 func (a applicationLogin) dropUsers(ctx context.Context) (left []string, err error) {
-	all, _, err := a.databases(ctx, objects.JoinGrants(a.task.Granted, a.m.loginGrants.recall(grantee{a.task.Object, a.task.SID}, a.m.clock.now().Mono)))
+	all, _, err := a.databases(ctx, a.grants(a.task.SID).all())
 	if err != nil {
 		return nil, err
 	}

@@ -63,8 +63,7 @@ type manager struct {
 	joining agops.Window
 	alones  alones
 	// loginTasks do not wait for a database, which may take hours to join.
-	loginTasks  *tasks
-	loginGrants recentGrants
+	loginTasks *tasks
 
 	asides  *asides
 	objects *objectsFile

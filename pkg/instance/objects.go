@@ -42,6 +42,8 @@ type remembered struct {
 	Messages objects.Record `json:"messages,omitzero"`
 	// Capture are the jobs of change data capture of the last primary that has told them.
 	Capture objects.Capture `json:"capture,omitzero"`
+	// Grants of the operator that have not reached the status of their login yet.
+	Grants objects.PendingGrants `json:"grants,omitempty"`
 	// Checksum is that of the text that was read; sign writes the present one. Members that no field stands for would
 	// make each write look for what a later release has put into the file.
 	Checksum string `json:"checksum,omitempty"`
