@@ -40,7 +40,7 @@ func unsure(reason, message string) verdict {
 }
 
 // groupConditions is the one list of conditions of a group. A condition that is left
-// out keeps what it was: nothing new is known of it.
+// out keeps what it was: nothing new is known of it. An all-clear does so only for a short time.
 func groupConditions(f groupFacts) map[string]verdict {
 	out := map[string]verdict{
 		v1alpha1.ConditionConfigured:      configured(f.Scope, f.Err),
@@ -58,6 +58,8 @@ func groupConditions(f groupFacts) map[string]verdict {
 			if meta.IsStatusConditionTrue(f.Group.Status.Conditions, v1alpha1.ConditionAvailable) {
 				out[v1alpha1.ConditionAvailable] = available(f) // an all-clear that was not checked is none
 			}
+			withdrawUnchecked(out, f.Group.Status.Conditions, f.Now, "the servers could not be checked",
+				append(ofThePrimary(), v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady)...)
 			return out
 		}
 		for _, t := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady} {
@@ -90,9 +92,13 @@ func groupConditions(f groupFacts) map[string]verdict {
 	if v, known := databasesBackedUp(f); known {
 		out[v1alpha1.ConditionDatabasesBackedUp] = v
 	}
-	if v, known := serverObjectsInSync(f); known && f.initialized() {
+	if v, known := usersHaveLogins(f); known {
+		out[v1alpha1.ConditionUsersHaveLogins] = v
+	}
+	if v, known := serverObjectsInSync(f); known && f.initialized() && !differenceStands(f, v, out) {
 		out[v1alpha1.ConditionServerObjectsInSync] = v
 	}
+	withdrawUnchecked(out, f.Group.Status.Conditions, f.Now, notReported(f.holder()), ofThePrimary()...)
 	return out
 }
 

@@ -11,7 +11,7 @@ import (
 )
 
 // databasesBackedUp names the databases on the primary that no replica has a recent full backup of. Without a primary
-// that responds the condition stays as it is.
+// that responds there is no verdict.
 func databasesBackedUp(f groupFacts) (verdict, bool) {
 	primary := f.Report.Snapshot.Find(f.holder())
 	if !f.initialized() || primary == nil || primary.Manager.Reach != ag.ReachOK || primary.Local.Reach != ag.ReachOK {

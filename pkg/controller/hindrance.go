@@ -17,6 +17,10 @@ type managerFunc func(ctx context.Context, key ag.Key, pod string, address ag.Po
 
 // hindered repeats what an instance manager says of its server's settings and node.
 func (s *scope) hindered(replica string, m ag.Manager) {
+	if s.collations == nil {
+		s.collations = map[string]string{}
+	}
+	s.collations[replica] = m.Collation
 	for _, text := range m.Problems {
 		s.problem(Problem{Reason: v1alpha1.ReasonServerHindered, Replica: replica, Message: text})
 	}

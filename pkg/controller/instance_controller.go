@@ -150,6 +150,10 @@ func instanceStatus(f instanceFacts, s *v1alpha1.SQLServerInstanceStatus) {
 	if v, known := instanceBackedUp(f.Instance.ReplicaName(), f.Manager, f.Now); known {
 		conditions[v1alpha1.ConditionDatabasesBackedUp] = v
 	}
+	if f.Manager.Users != nil {
+		conditions[v1alpha1.ConditionUsersHaveLogins] = orphanedUsers(*f.Manager.Users, nil)
+	}
+	withdrawUnchecked(conditions, s.Conditions, f.Now, notReported(f.Instance.ReplicaName()), ofThePrimary()...)
 	if v, told := definitionOutdated(f.Scope, s.Conditions); told {
 		conditions[v1alpha1.ConditionDefinitionOutdated] = v
 	}

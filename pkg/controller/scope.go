@@ -17,6 +17,8 @@ import (
 type scope struct {
 	server desired.Server
 	obj    client.Object
+	// collations are those that the servers have reported, by replica.
+	collations map[string]string
 	// config is the text of the instance manager's file, configDigest what of it needs a restart.
 	config       string
 	configDigest string
@@ -121,7 +123,7 @@ func (s *scope) replaceable() []string {
 
 // running is what the servers run with, for the settings that have no effect on them.
 func (s *scope) running() ignored.Running {
-	return ignored.Running{Server: s.server, Pods: s.pods, Outdated: s.outdated, Issued: s.issued, Services: s.services}
+	return ignored.Running{Server: s.server, Pods: s.pods, Outdated: s.outdated, Issued: s.issued, Services: s.services, Collations: s.collations}
 }
 
 // ready counts the pods that the kubelet calls ready.

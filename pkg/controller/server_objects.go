@@ -2,11 +2,13 @@ package controller
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -17,8 +19,8 @@ const namedDifferences = 5
 // jobs for up to three minutes after each start of a server.
 const lastingProblem = 3 * time.Minute
 
-// serverObjectsInSync repeats what the instance managers say of their logins. Nothing is known as long as none
-// of them answers.
+// serverObjectsInSync repeats what the instance managers say of their logins. There is no all-clear as long as
+// that of the primary does not answer.
 func serverObjectsInSync(f groupFacts) (verdict, bool) {
 	var failed, differ, outdated, lost, idle, jobs []string
 	logins, replicas, count, jobCount, source := 0, 0, 0, 0, false
@@ -74,15 +76,45 @@ func serverObjectsInSync(f groupFacts) (verdict, bool) {
 		if jobCount > 0 {
 			more += ". Also, " + otherDifferences(jobs, jobCount)
 		}
-		return no(v1alpha1.ReasonLoginsDiffer, fmt.Sprintf("%d of %d logins not in sync: %s%s", count, max(logins, count), strings.Join(differ, "; "), more)), true
+		return no(v1alpha1.ReasonLoginsDiffer, fmt.Sprintf("%d of %d logins not in sync: %s%s", count, max(logins, count), strings.Join(differ, "; "), more+bringOver(f))), true
 	case jobCount > 0:
 		return no(v1alpha1.ReasonJobsDiffer, otherDifferences(jobs, jobCount)), true
 	case len(outdated) > 0:
 		return unsure(v1alpha1.ReasonManagerOutdated, fmt.Sprintf("logins are not copied to %s, which runs an older instance manager", strings.Join(outdated, ", "))), true
-	case replicas == 0:
+	case !source:
 		return verdict{}, false
 	}
 	return yes(v1alpha1.ReasonAsExpected, fmt.Sprintf("%d logins are the same on %d replicas", logins, replicas)), true
+}
+
+// comparedWithin is how long the replicas need to compare themselves with a new primary.
+const comparedWithin = 15 * time.Second
+
+// differenceStands tells whether an all-clear has to wait, because it would end a difference before every replica has compared
+// itself with the primary. After a failover only the former primary can tell what the new one lacks.
+func differenceStands(f groupFacts, v verdict, verdicts map[string]verdict) bool {
+	before := f.Group.Status.Conditions
+	was := findCondition(before, v1alpha1.ConditionServerObjectsInSync).Reason
+	if v.reason != v1alpha1.ReasonAsExpected || was != v1alpha1.ReasonLoginsDiffer && was != v1alpha1.ReasonJobsDiffer {
+		return false
+	}
+	return availableChanged(verdicts, before, f.Now, comparedWithin) || slices.ContainsFunc(f.Report.Snapshot.Replicas, func(r ag.Replica) bool {
+		return r.Mode != ag.ModeConfigurationOnly && (r.Manager.Reach != ag.ReachOK || r.Manager.Objects == nil)
+	})
+}
+
+// bringOver says how a login that only a secondary has gets to the other replicas: logins are copied from the primary only.
+func bringOver(f groupFacts) string {
+	if spec := f.Group.Spec.ServerObjects; spec != nil && spec.Logins == v1alpha1.ServerObjectsReport {
+		return ""
+	}
+	for _, r := range f.Report.Snapshot.Replicas {
+		if o := r.Manager.Objects; o != nil && slices.ContainsFunc(o.Differences, func(d ag.LoginDifference) bool { return d.What == objects.OnlyHere }) {
+			return fmt.Sprintf(". A login that is only on %[1]s fails on the primary (Msg 18456). To copy such logins to every replica, make %[1]s the primary: "+
+				"kubectl mssql failover %[2]s --to %[1]s -n %[3]s", r.Name, f.Group.Name, f.Group.Namespace)
+		}
+	}
+	return ""
 }
 
 // otherDifferences names jobs, and what else an application misses after a failover.

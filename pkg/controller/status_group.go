@@ -116,6 +116,9 @@ func groupPhase(f groupFacts, conditions []metav1.Condition) (v1alpha1.Phase, st
 	}
 	if f.Report == nil {
 		// Nothing new is known of the servers.
+		if f.Group.Status.Phase == v1alpha1.PhaseHealthy && condition(v1alpha1.ConditionHealthy).Reason == v1alpha1.ReasonNotChecked {
+			return v1alpha1.PhaseDegraded, notChecked(f.Err)
+		}
 		return cmp.Or(f.Group.Status.Phase, v1alpha1.PhaseDegraded), notChecked(f.Err)
 	}
 	if op := f.operation(); op != nil {

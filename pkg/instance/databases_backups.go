@@ -39,7 +39,7 @@ func (m *manager) readBackups(ctx context.Context, s *localSession) {
 	var history ag.BackupHistory
 	c, err := s.open(ctx)
 	if err == nil {
-		history, err = backupHistory(ctx, c)
+		history, err = backupHistory(ctx, c, m.o.Ephemeral)
 	}
 	m.logOnce("backup history", err)
 	if err != nil {
@@ -49,7 +49,7 @@ func (m *manager) readBackups(ctx context.Context, s *localSession) {
 	m.view.with(func(v *view) { v.backups = &history })
 }
 
-func backupHistory(ctx context.Context, c mssql.Conn) (ag.BackupHistory, error) {
+func backupHistory(ctx context.Context, c mssql.Conn, ephemeral []string) (ag.BackupHistory, error) {
 	var h ag.BackupHistory
 	identity := func(row mssql.Row) ag.DatabaseIdentity {
 		return ag.DatabaseIdentity{Name: row.Text(tsql.DatabaseName), Family: row.Text(tsql.DatabaseFamily)}
@@ -61,7 +61,7 @@ func backupHistory(ctx context.Context, c mssql.Conn) (ag.BackupHistory, error) 
 	for _, row := range results[0].All() {
 		h.Databases = append(h.Databases, identity(row))
 	}
-	if results, err = c.Query(ctx, tsql.FullBackups()); err != nil || len(results) == 0 {
+	if results, err = c.Query(ctx, tsql.FullBackups(ephemeral...)); err != nil || len(results) == 0 {
 		return h, err
 	}
 	for _, row := range results[0].All() {

@@ -137,7 +137,8 @@ func (m *manager) status() ag.Manager {
 		s.Server = ag.ServerStopping
 	}
 	s.Suspended, s.Removed, s.UnsavedLogs = m.objects.get().Suspended, v.removed, v.unsavedLogs
-	s.Backups, s.Missing = v.backups, v.missing
+	s.Backups, s.Missing, s.Users, s.Collation = v.backups, v.missing, v.users, v.collation
+	s.Problems = append(slices.Clip(s.Problems), v.ownersHeld...)
 	if m.cfg.Group != "" {
 		s.Objects = m.loginStatus(m.clock.now(), v.ownLoginProblem)
 	}

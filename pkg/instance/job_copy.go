@@ -34,7 +34,7 @@ type jobCopies struct {
 	known bool
 	at    time.Duration
 	// uncopied is what the primary has and nothing copies.
-	uncopied []string
+	uncopied objects.Uncopied
 	// problem is what that reading has left to do.
 	problem error
 	// rested: the jobs that run on the primary only were disabled since the server has started, or was the primary.
@@ -97,12 +97,14 @@ func (m *manager) watchJobs(ctx context.Context, c mssql.Conn, w objects.Watched
 			return err
 		}
 		k.seen, k.known, k.at, k.problem = seen, true, now, problem
-		if names, known := m.readUncopied(ctx, c); known {
-			k.uncopied = names
+		uncopied, err := readUncopied(ctx, c, seen.master)
+		if m.logOnce("objects that are not copied", err); err == nil {
+			k.uncopied = uncopied
 		}
 	}
 	list.Jobs, list.Messages = objects.Jobs.Tell(jobs, objects.Due(k.seen.jobs, jobs)), objects.Messages.Tell(messages, k.seen.messages)
-	list.Capture, list.Master, list.Uncopied = m.lastCapture(), objects.Used(k.seen.jobs, k.seen.master), k.uncopied
+	list.Capture, list.Master = m.lastCapture(), objects.Used(k.seen.jobs, k.seen.master)
+	list.Uncopied, list.Inventory = k.uncopied.Names, k.uncopied.Inventory
 	return k.problem
 }
 
@@ -211,7 +213,13 @@ func (m *manager) followJobs(ctx context.Context, c mssql.Conn, list objects.Lis
 	if lacks := objects.Lacking(list.Master, seen.master); len(lacks) > 0 && len(seen.master) < tsql.MostInMaster {
 		differ = append(differ, "master lacks "+objects.Some(lacks)+", which jobs use")
 	}
-	return texts, append(differ, m.lacksUncopied(ctx, c, list.Uncopied)...), err
+	if len(list.Uncopied) > 0 || list.Inventory.Known {
+		here, unread := readUncopied(ctx, c, seen.master)
+		if m.logOnce("objects that are not copied", unread); unread == nil {
+			differ = append(differ, here.Differences(objects.Uncopied{Names: list.Uncopied, Inventory: list.Inventory}, list.Master)...)
+		}
+	}
+	return texts, differ, err
 }
 
 func (m *manager) writeMessage(ctx context.Context, c mssql.Conn, x objects.Change[ag.UserMessage]) error {

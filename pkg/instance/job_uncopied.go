@@ -10,10 +10,29 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// readUncopied names what applications may need here, and nothing copies. Logins and jobs do not wait for it.
-func (m *manager) readUncopied(ctx context.Context, c mssql.Conn) (names []string, known bool) {
+// readUncopied names what applications may need here, and nothing copies. master is what people have made there.
+// Logins and jobs do not wait for it.
+func readUncopied(ctx context.Context, c mssql.Conn, master []string) (objects.Uncopied, error) {
 	results, err := c.Query(ctx, tsql.Uncopied())
-	m.logOnce("objects that are not copied", err)
+	if err != nil {
+		return objects.Uncopied{}, err
+	}
+	u := objects.Uncopied{Names: kindsAndNames(results)}
+	if results, err = c.Query(ctx, tsql.Inventory()); err != nil || len(results) == 0 {
+		return u, err
+	}
+	last := len(results) - 1
+	u.Inventory = objects.Inventory{Known: true, Names: kindsAndNames(results[:last])}
+	for _, row := range results[last].All() {
+		u.MaxDOP = row.Text(tsql.InventoryMaxDOP)
+	}
+	for _, o := range master {
+		u.Inventory.Names = append(u.Inventory.Names, objects.InMaster(o))
+	}
+	return u, nil
+}
+
+func kindsAndNames(results []mssql.Result) (names []string) {
 	for _, r := range results {
 		for _, row := range r.All() {
 			if name := row.Text(tsql.UncopiedName); objects.Copied(name) {
@@ -21,18 +40,5 @@ func (m *manager) readUncopied(ctx context.Context, c mssql.Conn) (names []strin
 			}
 		}
 	}
-	return names, err == nil
-}
-
-// lacksUncopied says what a person has to create on this secondary, or nothing.
-func (m *manager) lacksUncopied(ctx context.Context, c mssql.Conn, primary []string) []string {
-	if len(primary) == 0 {
-		return nil
-	}
-	here, known := m.readUncopied(ctx, c)
-	lacks := objects.Lacking(primary, here)
-	if !known || len(lacks) == 0 {
-		return nil
-	}
-	return []string{"lacks " + objects.Some(lacks) + ", which nothing copies: set it up there too"}
+	return names
 }

@@ -17,6 +17,8 @@ type Options struct {
 	ProbeAddress         string
 	ManagerAddress       string
 	Kubeconfig           string
+	// Ephemeral are directories whose files are lost with the pod.
+	Ephemeral []string
 	// AdminPort is that of SQL Server's dedicated administrator connection, on loopback; 0 stands for none.
 	AdminPort int32
 }
@@ -32,6 +34,7 @@ func DefaultOptions() Options {
 		TLSDir:               "/etc/kubectl-mssql/tls",
 		ProbeAddress:         ":8080",
 		ManagerAddress:       ":8443",
+		Ephemeral:            []string{"/tmp", "/var/tmp", "/dev/shm"},
 		AdminPort:            1434,
 	}
 }

@@ -205,6 +205,7 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 		wg.Go(func() { m.logRounds(loops) })
 	}
 	wg.Go(func() { m.backupRounds(loops) })
+	wg.Go(func() { newSurvey(m).rounds(loops) })
 	wg.Go(func() { m.taskRounds(loops) })
 	wg.Go(func() { m.loginTaskRounds(loops) })
 	if m.hasAuthority() {

@@ -82,6 +82,11 @@ type viewCopy struct {
 	missing []ag.MissingDatabase
 	// backups is the newest reading of the backup history; nil before the first.
 	backups *ag.BackupHistory
+	// users and collation are those of the newest survey.
+	users     *ag.Users
+	collation string
+	// ownersHeld names the databases whose owner a person has to set.
+	ownersHeld []string
 
 	// cutOffFrom is the holder of the Lease whose mirroring endpoint took no connection at the last attempt.
 	cutOffFrom string

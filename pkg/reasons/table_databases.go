@@ -5,7 +5,7 @@ func databases() []Entry {
 	return []Entry{
 		{
 			"MSSQL3040", "FullBackupMissing", "No recent full backup",
-			"The backup history of the servers has no full backup of a database from the last 8 days. The backups that the operator takes so that a database can join its group do not count. That of a new database goes to NUL: later log and differential backups succeed, but cannot be restored until you take a full backup.",
+			"The backup history of the servers has no full backup of a database from the last 8 days. Backups to NUL do not count, nor do those below /tmp, /var/tmp or /dev/shm, which are lost with the pod. Neither do the backups that the operator takes so that a database can join its group. That of a new database goes to NUL: later log and differential backups succeed, but cannot be restored until you take a full backup.",
 			[]string{"See the full backups of the primary and where they went: kubectl mssql sql NAME -Q \"SELECT b.database_name, b.backup_finish_date, m.physical_device_name FROM msdb.dbo.backupset b JOIN msdb.dbo.backupmediafamily m ON m.media_set_id = b.media_set_id WHERE b.type = 'D'\""},
 			[]string{"Take a full backup now with BACKUP DATABASE, to a place outside the data volume.", "Schedule full backups and log backups, and try a restore."},
 		},
@@ -29,6 +29,21 @@ func databases() []Entry {
 				"If you do not need it, run DROP DATABASE on each replica in the message.",
 				"If it belongs on that server only, add its name to spec.ignoredDatabases.",
 			},
+		},
+		{
+			"MSSQL3043", "OrphanedUsers", "Database users without a login",
+			"A database user belongs to its login by SID, and the server has no login with that SID. This is usual after a restore from another server, or after a login was dropped. A login of the same name does not get the user's rights and fails with Msg 916. The operator changes nothing, because you must decide which login gets those rights.",
+			[]string{"The condition UsersHaveLogins names each user and the statement that mends it. The server is read once a minute."},
+			[]string{
+				"To give the user's rights to a login: kubectl mssql sql NAME -d DATABASE -Q 'ALTER USER [web] WITH LOGIN = [web]'",
+				"If nobody needs the user: kubectl mssql sql NAME -d DATABASE -Q 'DROP USER [web]'",
+			},
+		},
+		{
+			"MSSQL3044", "NotChecked", "Condition not checked",
+			"The condition was true, and the operator cannot confirm it now: there is no primary, the server does not respond, or a query has failed. The message says which.",
+			[]string{"kubectl mssql status NAME"},
+			[]string{"Solve the problem that status names. The condition is checked again as soon as the server responds."},
 		},
 	}
 }

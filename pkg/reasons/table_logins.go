@@ -8,6 +8,7 @@ func logins() []Entry {
 			"MSSQL3101", "LoginsDiffer", "Logins differ between replicas",
 			"A login is not the same on every replica: after a failover its application may be locked out.", differences,
 			[]string{
+				"If it is only on a secondary and needed, as after the first restart of a group of 0.1.0, make that replica the primary. It then copies its logins to the others: kubectl mssql failover NAME --to REPLICA",
 				"If it is only on a secondary and not needed, drop it there: kubectl mssql sql NAME --replica REPLICA -Q 'DROP LOGIN [web]'",
 				"If it differed before the operator copied logins, and the primary's is the right one: kubectl patch sqlag NAME --type merge -p '{\"spec\":{\"serverObjects\":{\"logins\":\"Overwrite\"}}}'",
 				"If SQL Server refused it, the message says why, such as a Windows login on a server outside the domain.",
@@ -34,7 +35,7 @@ func logins() []Entry {
 		},
 		{
 			"MSSQL3106", "JobsDiffer", "Jobs differ between replicas",
-			"A SQL Server Agent job is not the same on every replica: after a failover it does not run, or does something else. Or a secondary lacks something that nothing copies, such as a linked server.",
+			"A SQL Server Agent job is not the same on every replica: after a failover it does not run, or does something else. Or the replicas differ in something that nothing copies, such as a linked server, a user in master or msdb, a procedure in master, or max degree of parallelism.",
 			[]string{"The condition ServerObjectsInSync of the group names the replica and what differs."},
 			[]string{
 				"To copy jobs from the primary and run them there only: kubectl patch sqlag NAME --type merge -p '{\"spec\":{\"serverObjects\":{\"jobs\":\"Sync\"}}}'",

@@ -76,7 +76,8 @@ func ObjectsBehind(g *api.SQLServerAvailabilityGroup) string {
 		return c.Message
 	case c.Reason == api.ReasonManagerOutdated && g.Status.PrimaryReplica != "":
 		return c.Message + ": a login that exists only on " + g.Status.PrimaryReplica + " fails after the switchover (Msg 18456). " +
-			"First create such logins on the other replicas, with the same SID and password"
+			"First create such logins on the other replicas, with the same SID and password, or switch back to " + g.Status.PrimaryReplica +
+			" after its restart, which copies them"
 	}
 	return ""
 }

@@ -144,12 +144,16 @@ func judgeGroup(s *section, g *api.SQLServerAvailabilityGroup, self factory.Prog
 		s.warn(CodeNotSafe, "failover", text, self.Command("failover", g.Name)+" --dry-run")
 	}
 	judgeLogs(s, g.Status.Conditions, self)
+	judgeUsers(s, g.Status.Conditions, self)
 	if c := meta.FindStatusCondition(g.Status.Conditions, api.ConditionDatabasesJoined); c != nil && c.Status == metav1.ConditionFalse && c.Reason != api.ReasonJoining {
 		when := "missing after a failover: "
 		if slices.Contains([]string{api.ReasonStranded, api.ReasonDropped, api.ReasonHistoryUnknown}, c.Reason) {
 			when = "missing now: "
 		}
 		s.warn(reasons.Code(c.Reason), "databases", when+c.Message, self.Name+" explain "+c.Reason)
+	}
+	if c := meta.FindStatusCondition(g.Status.Conditions, api.ConditionConfigured); c != nil && c.Reason == api.ReasonServerHindered {
+		s.warn(reasons.Code(c.Reason), "servers", c.Message, self.Name+" explain "+c.Reason)
 	}
 	if c := meta.FindStatusCondition(g.Status.Conditions, api.ConditionServerObjectsInSync); c != nil && c.Status == metav1.ConditionFalse {
 		s.warn(reasons.Code(c.Reason), "logins and jobs", c.Message, self.Name+" explain "+c.Reason)
@@ -162,6 +166,13 @@ func judgeGroup(s *section, g *api.SQLServerAvailabilityGroup, self factory.Prog
 func judgeLogs(s *section, conditions []metav1.Condition, self factory.Program) {
 	if c := meta.FindStatusCondition(conditions, api.ConditionLogsBackedUp); c != nil && c.Status == metav1.ConditionFalse {
 		s.warn(reasons.Code(c.Reason), "transaction logs", c.Message, "schedule log backups; "+self.Name+" explain "+c.Reason)
+	}
+}
+
+// judgeUsers names database users without a login.
+func judgeUsers(s *section, conditions []metav1.Condition, self factory.Program) {
+	if c := meta.FindStatusCondition(conditions, api.ConditionUsersHaveLogins); c != nil && c.Status == metav1.ConditionFalse {
+		s.warn(reasons.Code(c.Reason), "database users", c.Message, self.Name+" explain "+c.Reason)
 	}
 }
 
@@ -180,6 +191,7 @@ func judgeInstance(s *section, in *api.SQLServerInstance, self factory.Program) 
 		s.warn(CodeVerdict, "verdict", verdict, status)
 	}
 	judgeLogs(s, in.Status.Conditions, self)
+	judgeUsers(s, in.Status.Conditions, self)
 	s.ok("address", fmt.Sprintf("applications connect to %s.%s.svc, not to %s", in.ServiceName(), in.Namespace, in.Name))
 	deprecatedWriters(s, in.ManagedFields)
 }

@@ -110,9 +110,13 @@ func judgeSingleReplica(s *section, g *api.SQLServerAvailabilityGroup, self fact
 // judgeBackups repeats what the operator has read in the backup history of the servers.
 func judgeBackups(s *section, conditions []metav1.Condition, self factory.Program) {
 	explain := self.Name + " explain "
+	available := meta.FindStatusCondition(conditions, api.ConditionAvailable)
 	switch c := meta.FindStatusCondition(conditions, api.ConditionDatabasesBackedUp); {
 	case c == nil:
 		s.note(reasons.Code(api.ReasonBackupsUnknown), "backups", "unknown: the operator has not reported on backups; it does from 0.3.0 on, once a server runs", explain+api.ReasonBackupsUnknown)
+	case c.Status == metav1.ConditionTrue && available != nil && available.Status != metav1.ConditionTrue:
+		// The condition outlasts a switchover.
+		s.note(reasons.Code(api.ReasonBackupsUnknown), "backups", "unknown: "+available.Message, explain+api.ReasonBackupsUnknown)
 	case c.Status == metav1.ConditionTrue:
 		s.ok("backups", c.Message+"; the files are not checked")
 	case c.Status == metav1.ConditionFalse:

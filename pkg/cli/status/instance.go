@@ -126,7 +126,8 @@ func (d *InstanceDocument) problemsOf(in InstanceInput) {
 		if c.Type == api.ConditionLogsBackedUp && c.Status == metav1.ConditionFalse {
 			d.add(c.Reason, "LogHeld", c.Message, in.Self.Name+" explain "+c.Reason, in.Self.Command("resize", d.Name)+" --storage SIZE")
 		}
-		if c.Type == api.ConditionDefinitionOutdated && c.Status == metav1.ConditionTrue {
+		if c.Type == api.ConditionDefinitionOutdated && c.Status == metav1.ConditionTrue ||
+			c.Type == api.ConditionUsersHaveLogins && c.Status == metav1.ConditionFalse {
 			d.add(c.Reason, "", c.Message, in.Self.Name+" explain "+c.Reason)
 		}
 		if c.Type == api.ConditionSettingsIgnored && c.Status == metav1.ConditionTrue ||

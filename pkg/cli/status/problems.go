@@ -87,7 +87,7 @@ func (d *Document) problems(in Input) {
 			if not {
 				d.add(c.Reason, "LogHeld", c.Message, in.Self.Name+" explain "+c.Reason, in.Self.Command("resize", g.Name, "--storage", "SIZE"))
 			}
-		case api.ConditionServerObjectsInSync:
+		case api.ConditionServerObjectsInSync, api.ConditionUsersHaveLogins:
 			if not {
 				d.add(c.Reason, "LoginsDiffer", c.Message, in.Self.Name+" explain "+c.Reason)
 			}

@@ -21,11 +21,13 @@ type Running struct {
 	Outdated []string
 	// Issued is when each replica's certificate was, and Services when those of the spec were created.
 	Issued, Services map[string]time.Time
+	// Collations of the servers that have reported theirs.
+	Collations map[string]string
 }
 
 // byServers names settings that groups and instances have in common and that have no effect now.
 func byServers(r Running) []string {
-	var out []string
+	out := otherCollation(r)
 	if unknown := instance.UndocumentedSettings(r.Server.Spec.MSSQLConf); len(unknown) > 0 {
 		out = append(out, fmt.Sprintf("mssqlConf has settings that Microsoft does not document: %s. SQL Server ignores names that it does not know: check the spelling",
 			strings.Join(unknown, ", ")))

@@ -140,6 +140,10 @@ type Manager struct {
 	UnsavedLogs []UnsavedLog `json:"unsavedLogs,omitempty"`
 	// Backups is the backup history of its server; absent until it was read, and in releases before 0.3.0.
 	Backups *BackupHistory `json:"backups,omitempty"`
+	// Users of its databases; absent on a secondary, until they were read, and in releases before 0.3.0.
+	Users *Users `json:"users,omitempty"`
+	// Collation of its server; empty until it was read, and in releases before 0.3.0.
+	Collation string `json:"collation,omitempty"`
 	// Objects are the logins of its server; absent below level 2, and in standalone servers.
 	Objects *ServerObjects `json:"objects,omitempty"`
 	// Diagnostics of the newest sp_server_diagnostics, if any.

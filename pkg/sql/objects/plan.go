@@ -40,6 +40,8 @@ type List struct {
 	Master []string `json:"master,omitempty"`
 	// Uncopied is what applications may need on a primary, and nothing copies either.
 	Uncopied []string `json:"uncopied,omitempty"`
+	// Inventory is more of that.
+	Inventory Inventory `json:"inventory,omitzero"`
 	// Left are logins that the others keep as they are, unless they are Changed (see [Record]).
 	Left    []Ref `json:"left,omitempty"`
 	Changed []Ref `json:"changed,omitempty"`
@@ -217,6 +219,9 @@ func subset[T comparable](a, b []T) bool {
 	return !slices.ContainsFunc(a, func(x T) bool { return !slices.Contains(b, x) })
 }
 
+// OnlyHere is the difference of a login that the primary lacks.
+const OnlyHere = "is only here"
+
 // surplus is a login that the primary lacks. It is dropped only if a person has dropped it there, and if it
 // came from a primary: absence deletes nothing.
 func (p *planner) surplus(l ag.Login) {
@@ -225,7 +230,7 @@ func (p *planner) surplus(l ag.Login) {
 		p.out.Actions = append(p.out.Actions, Action{Do: Drop, Local: l})
 		return
 	}
-	p.differs(l, "is only here")
+	p.differs(l, OnlyHere)
 }
 
 // fit is what a login of the primary has to be on this server.

@@ -7,10 +7,15 @@ const JoiningFile = "-joining-"
 // columns are [DatabaseName], [DatabaseFamily] and [BackupFinish]. It leaves out what msdb records as a full backup and
 // no user can rely on:
 //   - a backup to the null device, such as that of [BackupToNull];
+//   - a backup with a file below one of the ephemeral directories;
 //   - the file that the operator leaves on the data volume when a database joins;
 //   - the rows that seeding and RESTORE add, which name another server;
 //   - outside a group, a backup that is older than the database.
-func FullBackups() string {
+func FullBackups(ephemeral ...string) string {
+	lost := ""
+	for _, dir := range ephemeral {
+		lost += "\n      OR CHARINDEX(" + Literal(dir+"/") + ", m.physical_device_name) = 1"
+	}
 	return batch("SET NOCOUNT ON", `SELECT d.name,
   CONVERT(nvarchar(36), b.family_guid) AS family,
   DATEADD(minute, DATEDIFF(minute, GETDATE(), GETUTCDATE()), MAX(b.backup_finish_date)) AS backup_finish_date
@@ -20,7 +25,7 @@ WHERE `+userDatabases+` AND b.type = 'D' AND b.is_damaged = 0
   AND UPPER(b.server_name) = UPPER(CONVERT(nvarchar(128), SERVERPROPERTY('ServerName')))
   AND (d.replica_id IS NOT NULL OR b.backup_finish_date >= d.create_date)
   AND NOT EXISTS (SELECT 1 FROM msdb.dbo.backupmediafamily AS m WHERE m.media_set_id = b.media_set_id
-    AND (LOWER(m.physical_device_name) IN (N'nul', N'nul:', N'/dev/null') OR m.physical_device_name LIKE `+Literal("%"+JoiningFile+"________T______.bak")+`))
+    AND (LOWER(m.physical_device_name) IN (N'nul', N'nul:', N'/dev/null') OR m.physical_device_name LIKE `+Literal("%"+JoiningFile+"________T______.bak")+lost+`))
 GROUP BY d.name, b.family_guid
 ORDER BY d.name`)
 }

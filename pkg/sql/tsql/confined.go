@@ -29,3 +29,12 @@ WHERE d.database_id = DB_ID()`)
 
 // BecomeOwner gives up, for the rest of the session, all rights but those of the owner inside the current database.
 func BecomeOwner() string { return batch("EXECUTE AS USER = N'dbo' WITH NO REVERT") }
+
+// OwnerTrigger reads, as [EnteredTrigger], one of the enabled DDL triggers that [OwnDatabase] would run; NULL if there is none.
+// It runs no code of the database.
+func OwnerTrigger(database string) string {
+	return batch(`SELECT MIN(t.name) AS trigger_name
+FROM ` + Ident(database) + `.sys.triggers AS t
+JOIN ` + Ident(database) + `.sys.trigger_events AS e ON e.object_id = t.object_id
+WHERE t.parent_class = 0 AND t.is_disabled = 0 AND e.type_desc = N'ALTER_AUTHORIZATION_DATABASE'`)
+}

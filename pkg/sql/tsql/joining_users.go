@@ -18,3 +18,20 @@ ORDER BY p.name`)
 func MapUserManually(user, login string) string {
 	return "ALTER USER " + Ident(user) + " WITH LOGIN = " + Ident(login)
 }
+
+// DropUserManually is what a person runs in a database to remove a user.
+func DropUserManually(user string) string { return "DROP USER " + Ident(user) }
+
+// InDatabaseManually lets a person run such a statement from any database.
+func InDatabaseManually(database, statement string) string {
+	return "USE " + Ident(database) + "; " + statement
+}
+
+// ReadableDatabases lists, as [DatabaseName], the user databases whose catalog can be read without harm: reading would open one
+// with AUTO_CLOSE, and take the only connection of one with SINGLE_USER. From here on the session waits for no lock for long.
+func ReadableDatabases() string {
+	return batch("SET NOCOUNT ON", boundedWaits, `SELECT d.name
+FROM sys.databases AS d
+WHERE `+userDatabases+` AND d.state = 0 AND d.user_access = 0 AND `+notAutoClose+`
+ORDER BY d.name`)
+}

@@ -28,3 +28,22 @@ WHERE CONVERT(bigint, value_in_use) = 1
 		known("sys.server_audits", "server audit", "\nWHERE is_state_enabled = 1"),
 	)
 }
+
+// InventoryMaxDOP is the column of the last result set of [Inventory].
+const InventoryMaxDOP = "max_dop"
+
+// Inventory reads the users that people have made in master and in msdb, with the columns of [Uncopied], and then the
+// option "max degree of parallelism". Users that stand for a certificate, or own one, are left out: by design each replica has
+// those of the other ones.
+func Inventory() string {
+	users := func(database string) string {
+		return `SELECT ` + Literal("user in "+database) + ` AS kind,
+  p.name
+FROM ` + database + `.sys.database_principals AS p
+WHERE p.principal_id > 4 AND p.type IN ('S', 'U', 'G', 'E', 'X')
+  AND NOT EXISTS (SELECT 1 FROM ` + database + `.sys.certificates AS c WHERE c.principal_id = p.principal_id)
+ORDER BY p.name`
+	}
+	return batch("SET NOCOUNT ON", users("master"), users("msdb"),
+		"SELECT CONVERT(nvarchar(20), value_in_use) AS max_dop\nFROM sys.configurations\nWHERE name = N'max degree of parallelism'")
+}

@@ -1,0 +1,24 @@
+package status
+
+import (
+	"slices"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+)
+
+func TestOrphanedUsers_AreAProblem(t *testing.T) {
+	t.Parallel()
+	c := []metav1.Condition{{Type: api.ConditionUsersHaveLogins, Status: metav1.ConditionFalse, Reason: api.ReasonOrphanedUsers, Message: "user web"}}
+	g, i := &api.SQLServerAvailabilityGroup{}, &api.SQLServerInstance{}
+	g.Status.Conditions, i.Status.Conditions = c, c
+	ofInstance := &InstanceDocument{}
+	ofInstance.problemsOf(InstanceInput{Instance: i})
+	for _, problems := range [][]Problem{Build(Input{Group: g}).Problems, ofInstance.Problems} {
+		if !slices.ContainsFunc(problems, func(p Problem) bool { return p.Message == "user web" && p.Code == "MSSQL3043" }) {
+			t.Errorf("got %+v", problems)
+		}
+	}
+}

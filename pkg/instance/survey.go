@@ -1,0 +1,122 @@
+//go:build linux
+
+package instance
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+)
+
+const (
+	// surveyEvery is the pause between two surveys.
+	surveyEvery = time.Minute
+	// mostOrphanDatabases bounds the databases that a survey names.
+	mostOrphanDatabases = 50
+)
+
+// survey reads what only people act on: the collation of the server and, unless it is a secondary, the users without a login.
+// It reads catalogs from outside, so that no code of a database runs.
+type survey struct {
+	m *manager
+	// session is that of a sysadmin: other logins do not see all logins.
+	session adminSession
+	next    time.Duration
+}
+
+func newSurvey(m *manager) *survey { return &survey{m: m, session: adminSession{m: m}} }
+
+func (s *survey) rounds(ctx context.Context) {
+	defer s.session.close()
+	for pause(ctx, s.m.timing().Renew) {
+		s.round(ctx)
+	}
+}
+
+func (s *survey) round(ctx context.Context) {
+	v, now := s.m.view.snapshot(), s.m.clock.now().Mono
+	if !v.accepted || !v.serving() {
+		s.session.close()
+		s.next = 0
+		s.m.view.with(func(v *view) { v.users = nil })
+		return
+	}
+	// A new primary is left alone until its databases are open.
+	writable := s.m.cfg.Group == "" || v.lastRole == ag.RolePrimary && (!v.primaryKnown || now-v.primaryAt >= briskFor)
+	if !writable {
+		s.m.view.with(func(v *view) { v.users = nil })
+	}
+	if now >= s.next || writable && v.users == nil {
+		s.next = now + surveyEvery
+		s.read(ctx, writable)
+	}
+}
+
+func (s *survey) read(ctx context.Context, withUsers bool) {
+	var users ag.Users
+	c, err := s.session.open(ctx)
+	if err == nil {
+		err = s.readCollation(ctx, c)
+	}
+	if err == nil && withUsers {
+		users, err = readUsers(ctx, c)
+	}
+	s.m.logOnce("collation, and users without a login", err)
+	if err != nil {
+		s.session.close()
+		users.Problem = "the users of the databases cannot be read: " + err.Error()
+	}
+	if withUsers {
+		s.m.view.with(func(v *view) { v.users = &users })
+	}
+}
+
+func (s *survey) readCollation(ctx context.Context, c mssql.Conn) error {
+	rows, err := firstRows(ctx, c, tsql.ServerCollation())
+	if len(rows) > 0 {
+		s.m.view.with(func(v *view) { v.collation = rows[0].Text(tsql.DatabaseCollation) })
+	}
+	return err
+}
+
+// readUsers goes on after a database that SQL Server refuses to read.
+func readUsers(ctx context.Context, c mssql.Conn) (ag.Users, error) {
+	var users ag.Users
+	databases, err := firstRows(ctx, c, tsql.ReadableDatabases())
+	if err != nil {
+		return users, err
+	}
+	for _, d := range databases {
+		name := d.Text(tsql.DatabaseName)
+		rows, err := firstRows(ctx, c, tsql.OrphanedUsers(name))
+		if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
+			users.Problem = fmt.Sprintf("the users of database %s cannot be read (Msg %d)", name, e.Number)
+			continue
+		}
+		if err != nil {
+			return users, err
+		}
+		var orphans []ag.Orphan
+		for _, row := range rows {
+			orphans = append(orphans, ag.Orphan{User: row.Text(tsql.OrphanUser), Login: row.Text(tsql.LoginColumn)})
+		}
+		if len(orphans) > 0 && len(users.Orphans) < mostOrphanDatabases {
+			users.Orphans = append(users.Orphans, objects.Orphans(name, orphans))
+		}
+	}
+	return users, nil
+}
+
+// firstRows are the rows of the first result set of a batch.
+func firstRows(ctx context.Context, c mssql.Conn, batch string) ([]mssql.Row, error) {
+	results, err := c.Query(ctx, batch)
+	if err != nil || len(results) == 0 {
+		return nil, err
+	}
+	return results[0].All(), nil
+}
