@@ -99,6 +99,7 @@ type databaseKeeper struct {
 	restoreAt time.Duration
 	// ownerless are databases whose last owner has no login here, and since when only that is missing.
 	ownerless map[string]time.Duration
+	held      heldOwners
 	// own is the epoch of a primary without a Lease.
 	own int64
 	// logsAt is when the logs are measured next.
@@ -117,7 +118,7 @@ func (k *databaseKeeper) epoch() int64 {
 }
 
 func (m *manager) databaseRounds(ctx context.Context) {
-	k := &databaseKeeper{m: m, s: &localSession{m: m}, record: databaseRecord{m}}
+	k := &databaseKeeper{m: m, s: &localSession{m: m}, record: databaseRecord{m}, held: heldOwners{}}
 	defer k.s.close()
 	for round := 0; pause(ctx, m.timing().Renew); round++ {
 		err := k.round(ctx, round%askEvery == 0)
@@ -137,7 +138,8 @@ func (k *databaseKeeper) round(ctx context.Context, ask bool) error {
 	}
 	if v.local.role != ag.RolePrimary {
 		k.own, k.logsAt, k.ownerless = 0, 0, nil
-		k.m.view.with(func(v *view) { v.unsavedLogs, v.notJoined = nil, nil })
+		clear(k.held)
+		k.m.view.with(func(v *view) { v.unsavedLogs, v.notJoined, v.ownersHeld = nil, nil, nil })
 	}
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
@@ -186,6 +188,8 @@ func (k *databaseKeeper) look(ctx context.Context) error {
 	removed := objects.Removed(k.record.get(), seen)
 	notJoined := objects.NotJoined(seen, k.m.present().IgnoredDatabases)
 	k.m.view.with(func(v *view) { v.removed, v.notJoined = removed, &notJoined })
+	restore = k.held.due(restore, k.m.clock.now().Mono)
+	defer k.m.view.with(func(v *view) { v.ownersHeld = k.held.problems() })
 	if err != nil || len(restore) == 0 || k.m.clock.now().Mono < k.restoreAt {
 		return err
 	}

@@ -36,7 +36,7 @@ func (k *databaseKeeper) restoreSettings(ctx context.Context, list []objects.Res
 	for _, d := range list {
 		now := k.m.clock.now().Mono
 		since, ownerless := k.ownerless[d.Name]
-		if ownerless && now-since >= ownerPatience {
+		if ownerless && now-since >= ownerPatience || k.held.overruled(d) {
 			errs = append(errs, k.record.Enter(ag.RecordedDatabase{Name: d.Name, Family: d.Family, Joined: true, Epoch: epoch, DatabaseSettings: d.Now}))
 			continue
 		}
@@ -44,10 +44,17 @@ func (k *databaseKeeper) restoreSettings(ctx context.Context, list []objects.Res
 		missing := false
 		if d.Was.Owner != d.Now.Owner && d.Was.Owner != "" {
 			owner, err := principalName(ctx, c, d.Was.Owner)
-			if err != nil {
-				missing = errors.Is(err, errNoLogin)
+			held := false
+			if err == nil {
+				held, err = k.held.check(ctx, c, d, owner, now)
+			}
+			if missing = errors.Is(err, errNoLogin); err != nil {
 				errs = append(errs, fmt.Errorf("give database %s back to its owner: %w", d.Name, err))
-			} else {
+			}
+			if held || err != nil && !missing {
+				// With the owner that it has now, these would give its code more rights than it had.
+				d.Was.Trustworthy, d.Was.Chaining = d.Was.Trustworthy && d.Now.Trustworthy, d.Was.Chaining && d.Now.Chaining
+			} else if err == nil {
 				batches = append(batches, tsql.OwnDatabase(d.Name, owner))
 			}
 		}

@@ -61,6 +61,8 @@ type Module struct {
 	Name   string
 	Type   string // sys.objects.type: V, P, FN, TR
 	Text   string
+	// Events of a DDL trigger.
+	Events []string
 }
 
 // LockMode is the strength of a table lock.

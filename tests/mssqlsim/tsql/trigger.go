@@ -8,8 +8,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/tsql/parse"
 )
 
-// triggerEvents are the events that a DDL trigger of a database can have here.
-var triggerEvents = []string{"CREATE_USER", "ALTER_USER", "DROP_USER", "ADD_ROLE_MEMBER", "DROP_ROLE_MEMBER"}
+// triggerEvents are the events that a DDL trigger of a database can have here. A trigger for ALTER_AUTHORIZATION_DATABASE
+// is listed, but never run: the operator does not send that statement to a database that has one.
+var triggerEvents = []string{"CREATE_USER", "ALTER_USER", "DROP_USER", "ADD_ROLE_MEMBER", "DROP_ROLE_MEMBER", "ALTER_AUTHORIZATION_DATABASE"}
 
 // createTrigger stores a DDL trigger of the current database. It belongs to no schema.
 func (ex *exec) createTrigger(s *parse.CreateTriggerStmt) error {
@@ -23,7 +24,7 @@ func (ex *exec) createTrigger(s *parse.CreateTriggerStmt) error {
 		if !ex.in.DatabasePermitted(ex.s.id, db, 0, "ALTER") {
 			return errs.New(2104, 14, 1, "Cannot create the trigger '%s', because you do not have permission.", s.Name)
 		}
-		_, err := ex.in.PutModule(ex.hst, ex.s.id, db, engine.Module{Name: s.Name, Type: engine.DatabaseTrigger, Text: s.Text})
+		_, err := ex.in.PutModule(ex.hst, ex.s.id, db, engine.Module{Name: s.Name, Type: engine.DatabaseTrigger, Text: s.Text, Events: s.Events})
 		return err
 	})
 }

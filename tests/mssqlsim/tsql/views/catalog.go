@@ -94,6 +94,10 @@ func objectViews() []viewMaker {
 			fixed[objectRow]("is_ms_shipped", sqltypes.NewBit(false)),
 			fixed[objectRow]("is_disabled", sqltypes.NewBit(false)),
 		),
+		view("sys", "trigger_events", (*Reader).triggerEvents,
+			integer("object_id", func(r *objectRow) int { return r.id }),
+			sysname("type_desc", func(r *objectRow) string { return r.typeDesc }),
+		),
 		view("sys", "key_constraints", func(rd *Reader, db engine.DatabaseID) ([]objectRow, error) {
 			pk, err := rd.objectsOf(db, "PK")
 			if err != nil {

@@ -109,6 +109,20 @@ func (rd *Reader) triggers(db engine.DatabaseID) ([]objectRow, error) {
 	return l, err
 }
 
+// triggerEvents has a row for each event of those triggers.
+func (rd *Reader) triggerEvents(db engine.DatabaseID) ([]objectRow, error) {
+	all, err := rd.In.DatabaseTriggers(rd.Now, rd.ID, db)
+	var l []objectRow
+	for _, m := range all {
+		for _, event := range m.Events {
+			if rd.In.DatabasePermitted(rd.ID, db, m.ID, "VIEW DEFINITION") {
+				l = append(l, objectRow{id: int(m.ID), typeDesc: event})
+			}
+		}
+	}
+	return l, err
+}
+
 // visibleTables are the tables whose metadata the login may see; none when the database is not
 // accessible.
 func (rd *Reader) visibleTables(db engine.DatabaseID) ([]*engine.Table, error) {
