@@ -17,6 +17,9 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/certs"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/rsakeys"
 )
 
 // apiServer is one real API server for all tests of the package that need one.
@@ -45,6 +48,7 @@ var startAPIServer = sync.OnceValues(func() (*envtest.Environment, error) {
 func TestMain(m *testing.M) {
 	ctrl.SetLogger(logr.Discard())
 	klog.SetLogger(logr.Discard())
+	certs.NewRSAKey = rsakeys.New
 	code := m.Run()
 	if os.Getenv("KUBEBUILDER_ASSETS") != "" {
 		if env, err := startAPIServer(); err == nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -25,6 +26,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
 const goodPassword = "Very-Str0ng-Passw0rd"
@@ -613,7 +615,9 @@ func TestAPassThatIsCutShortAnywhereIsMadeUpByTheNext(t *testing.T) {
 	if all < 20 {
 		t.Fatalf("only %d writes in a first pass", all)
 	}
-	for n := range all {
+	// A usual run takes every third write, and not always the same ones.
+	step := long.Pick(3, 1)
+	for n := rand.IntN(step); n < all; n += step {
 		ns := a.namespace(t)
 		a.createGroup(t, ns, "shop", goodPassword)
 		done := 0

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 
@@ -113,7 +114,7 @@ func TestDatabases_JoinWhileSAIsDisabledAndRenamed(t *testing.T) {
 // operator is never in the way (3104), and never puts an empty database in its place.
 func TestDatabases_APersonChangesADeclaredOneAtAnyMoment(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(2) {
+	for seed := range long.Pick[uint64](1, 2) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			g := startDatabaseGroup(t, 2, true)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
 // awkward are pieces of text that quoting, indenting or an encoding may change.
@@ -59,7 +60,7 @@ func TestUsersText_IsCopiedByteForByte(t *testing.T) {
 		job, description, step, command, output, schedule := text(100), text(500), text(100), text(2000), text(150), text(100)
 		category, operator, email, message, login, role := text(100), text(100), text(90), text(250), text(100), text(100)
 		if seed == 0 {
-			command = text(100_000)
+			command = text(long.Pick(10_000, 100_000))
 		}
 		login = strings.ReplaceAll(login, `\`, "/") // that would be a login of Windows
 		role = strings.ReplaceAll(role, `\`, "/")

@@ -181,9 +181,12 @@ func (g *loginGroup) restart(i int) {
 func (g *loginGroup) until(what string, ok func() bool) {
 	g.t.Helper()
 	deadline := time.Now().Add(time.Minute)
-	for !ok() {
+	for rounds := 0; !ok(); rounds++ {
 		if time.Now().After(deadline) {
 			g.t.Fatalf("did not happen: %s\n%s", what, g.log.String())
+		}
+		if rounds > 1 { // it waits for the servers, which need the processor too
+			pause(g.t.Context(), 100*time.Millisecond)
 		}
 		g.round()
 	}

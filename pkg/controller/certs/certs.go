@@ -56,6 +56,9 @@ type Leaf struct {
 // authorityBits: the authority outlives 2030, until when 2048 are recommended.
 const authorityBits = 3072
 
+// NewRSAKey makes every RSA key. Only tests that need hundreds of keys replace it, before they start.
+var NewRSAKey = func(bits int) (*rsa.PrivateKey, error) { return rsa.GenerateKey(rand.Reader, bits) }
+
 // CommonName is the first of the names that a certificate may carry there (RFC 5280:
 // at most 64 characters), else the last one, cut.
 func CommonName(names ...string) string {
@@ -72,7 +75,7 @@ func CommonName(names ...string) string {
 // key is RSA: no SQL Server is known to take a certificate that another kind of key has signed.
 // Authorities of 0.1.0 are ECDSA and stay, because clients trust them.
 func NewAuthority(commonName string, now time.Time) (certPEM, keyPEM []byte, err error) {
-	key, err := rsa.GenerateKey(rand.Reader, authorityBits)
+	key, err := NewRSAKey(authorityBits)
 	if err != nil {
 		return nil, nil, fmt.Errorf("create the authority's key: %w", err)
 	}
@@ -137,7 +140,7 @@ func Issued(cert *x509.Certificate) time.Time { return cert.NotBefore.Add(backda
 func (a *Authority) Issue(l Leaf, now time.Time) (certPEM, keyPEM []byte, err error) {
 	var key crypto.Signer
 	if l.RSA {
-		key, err = rsa.GenerateKey(rand.Reader, 2048)
+		key, err = NewRSAKey(2048)
 	} else {
 		key, err = ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	}

@@ -31,6 +31,9 @@ type helm struct {
 func eachHelm(t *testing.T, test func(t *testing.T, h helm)) {
 	t.Helper()
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("installs Helm")
+	}
 	versions := []string{"3.19.0", "4.2.0"}
 	own := os.Getenv(helmEnv)
 	if own != "" {

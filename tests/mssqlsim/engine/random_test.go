@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
 
@@ -16,11 +17,7 @@ import (
 // come together again.
 func TestRandomFaultsLoseNothingUnderACarefulManager(t *testing.T) {
 	t.Parallel()
-	seeds := uint64(60)
-	if testing.Short() {
-		seeds = 10
-	}
-	for seed := range seeds {
+	for seed := range long.Pick[uint64](10, 60) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			m := &manager{t: t, r: rand.New(rand.NewPCG(seed, 7))}

@@ -101,7 +101,7 @@ func (n *Node) Start() error {
 		Dial:    n.cluster.dialer(n.Index),
 		Engine: engine.Config{
 			ServerName: n.Name, Major: major, SAPassword: SAPassword, HADR: true, Seed: uint64(n.Index + 1),
-			Timings: engine.DefaultTimings(), Readings: n.cluster.readings,
+			Timings: engine.DefaultTimings(), Readings: n.cluster.readings, Keys: rsaKeys{quick: true},
 		},
 	}
 	if n.cluster.options.Change != nil {

@@ -204,10 +204,9 @@ func Failover(ctx context.Context, target *sql.DB, group string) error {
 // Poll asks until the answer is yes or ctx ends. Errors of the server count as "not yet"
 // and show in the error at the end.
 func Poll(ctx context.Context, what string, ask func(context.Context) (bool, error)) error {
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
 	var last error
-	for {
+	// Most questions log in anew, which takes the processor from the servers that they wait for.
+	for pause := 10 * time.Millisecond; ; pause = min(2*pause, 100*time.Millisecond) {
 		ok, err := ask(ctx)
 		if err == nil && ok {
 			return nil
@@ -218,7 +217,7 @@ func Poll(ctx context.Context, what string, ask func(context.Context) (bool, err
 		select {
 		case <-ctx.Done():
 			return fmt.Errorf("wait until %s: %w (last error: %w)", what, ctx.Err(), orNone(last))
-		case <-tick.C:
+		case <-time.After(pause):
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/rsakeys"
 )
 
 // rsaBits is the key length of certificates that CREATE CERTIFICATE makes.
@@ -14,11 +15,21 @@ const rsaBits = 2048
 
 // rsaKeys makes RSA keys as the product does, so that CERTENCODED and CERTPRIVATEKEY give
 // what its clients expect.
-type rsaKeys struct{}
+type rsaKeys struct {
+	// quick keys share their primes with others of the process.
+	quick bool
+}
+
+func (k rsaKeys) key() (*rsa.PrivateKey, error) {
+	if k.quick {
+		return rsakeys.New(rsaBits)
+	}
+	return rsa.GenerateKey(rand.Reader, rsaBits)
+}
 
 // Make implements engine.KeyMaker; the seed is not used.
-func (rsaKeys) Make(t engine.CertTemplate, _ [32]byte) (engine.KeyPair, error) {
-	key, err := rsa.GenerateKey(rand.Reader, rsaBits)
+func (k rsaKeys) Make(t engine.CertTemplate, _ [32]byte) (engine.KeyPair, error) {
+	key, err := k.key()
 	if err != nil {
 		return engine.KeyPair{}, fmt.Errorf("make a key for %q: %w", t.Subject, err)
 	}
