@@ -49,8 +49,8 @@ func orphanedUsers(users ag.Users, ignoredDatabases []string) verdict {
 
 func orphanText(database string, u ag.Orphan) string {
 	if u.Login == "" {
-		return fmt.Sprintf("User %s of %s has none; map it to a login, or run: %s", u.User, database, tsql.InDatabaseManually(database, tsql.DropUserManually(u.User)))
+		return fmt.Sprintf("User %s of %s has none; map it to a login, or run in that database: %s", u.User, database, tsql.DropUserManually(u.User))
 	}
-	return fmt.Sprintf("User %s of %s has another SID than login %s, which gets Msg 916; run: %s",
-		u.User, database, u.Login, tsql.InDatabaseManually(database, tsql.MapUserManually(u.User, u.Login)))
+	return fmt.Sprintf("User %s of %s has another SID than login %s, which gets Msg 916; run in that database: %s",
+		u.User, database, u.Login, tsql.MapUserManually(u.User, u.Login))
 }

@@ -27,7 +27,7 @@ func TestUsersHaveLogins_NamesEachUserWithItsStatement(t *testing.T) {
 		"not read": {ag.Users{Problem: "Msg 1222"}, "Unknown", []string{"Msg 1222"}},
 		"ignored":  {ag.Users{Orphans: orphans[1:]}, "True", nil},
 		"some": {ag.Users{Orphans: orphans, Problem: "Msg 1222"}, "False",
-			[]string{"Msg 916", "USE [Alt]; ALTER USER [web] WITH LOGIN = [web]", "USE [Alt]; DROP USER [old]", "1 more"}},
+			[]string{"Msg 916", "web of Alt", "ALTER USER [web] WITH LOGIN = [web]", "old of Alt", "DROP USER [old]", "1 more"}},
 	} {
 		f := groupAtRest()
 		f.Report.Policy.IgnoredDatabases, f.Report.Snapshot.Replicas[0].Manager.Users = []string{"tmp_*"}, &x.users

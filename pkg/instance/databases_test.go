@@ -66,6 +66,8 @@ func (s *databaseServer) answer(batch string) (results []mssql.Result, known boo
 		return []mssql.Result{mssqltest.Table([]string{"login"}, []any{"ann"})}, true
 	case batch == tsql.LoginName([]byte{0xbb}):
 		return []mssql.Result{mssqltest.Table([]string{"login"}, []any{nil})}, true
+	case batch == tsql.OwnerTrigger("orders"):
+		return []mssql.Result{mssqltest.Table([]string{tsql.EnteredTrigger}, []any{nil})}, true
 	case batch == tsql.SetTrustworthy("orders", false):
 		s.trusted = false
 	case batch == tsql.OwnDatabase("orders", "ann"):

@@ -33,7 +33,7 @@ func TestSurvey_NamesUsersWithoutALoginUntilThePrintedStatementsHaveRun(t *testi
 	if got := s.m.status().Collation; got != "SQL_Latin1_General_CP1_CI_AS" {
 		t.Errorf("the collation is %q", got)
 	}
-	s.run(tsql.InDatabaseManually("Alt", tsql.MapUserManually("web", "web")), tsql.InDatabaseManually("Alt", tsql.DropUserManually("old")))
+	s.run("USE [Alt]; "+tsql.MapUserManually("web", "web"), "USE [Alt]; "+tsql.DropUserManually("old"))
 	expect("within the same minute", orphans)
 	survey.next -= surveyEvery
 	expect("a minute later", &ag.Users{})

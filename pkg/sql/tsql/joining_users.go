@@ -22,11 +22,6 @@ func MapUserManually(user, login string) string {
 // DropUserManually is what a person runs in a database to remove a user.
 func DropUserManually(user string) string { return "DROP USER " + Ident(user) }
 
-// InDatabaseManually lets a person run such a statement from any database.
-func InDatabaseManually(database, statement string) string {
-	return "USE " + Ident(database) + "; " + statement
-}
-
 // ReadableDatabases lists, as [DatabaseName], the user databases whose catalog can be read without harm: reading would open one
 // with AUTO_CLOSE, and take the only connection of one with SINGLE_USER. From here on the session waits for no lock for long.
 func ReadableDatabases() string {

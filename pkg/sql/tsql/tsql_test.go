@@ -151,7 +151,7 @@ func TestStatementsAreTheGoldenOnes(t *testing.T) {
 		{"readable databases", tsql.ReadableDatabases()},
 		{"server collation", tsql.ServerCollation()},
 		{"trigger on a change of the owner", tsql.OwnerTrigger("app")},
-		{"drop a user manually", tsql.InDatabaseManually("app", tsql.DropUserManually("web"))},
+		{"drop a user manually", tsql.DropUserManually("web")},
 		{"last log backup", tsql.LastLogBackup("app")},
 		{"drop seeded copy", tsql.DropSeededCopy("ag1", "app")},
 		{"add database", tsql.AddDatabase("ag1", "app")},
