@@ -171,6 +171,7 @@ func failover() []Entry {
 			[]string{"kubectl mssql status NAME", "kubectl mssql events NAME"},
 			[]string{
 				"Bring the named secondaries back: check their pods, their network, and the condition RecoveryBlocked.",
+				"If the primary is cut off from its secondaries, repair the network: port 5022 must be open both ways between the pods. The message says why the operator does not fail over.",
 				"If writes matter more until then, set spec.durability: Preferred, or lower spec.requiredSynchronizedSecondariesToCommit.",
 			},
 		},
@@ -221,7 +222,7 @@ func replicas() []Entry {
 	return []Entry{
 		{
 			"MSSQL3001", "AttemptsUsedUp", "Recovery attempts exhausted",
-			"The operator could not bring the replica back, and has stopped trying.",
+			"The operator could not bring the replica back. It has stopped trying, or it waits until the replica can connect to the primary again.",
 			[]string{"kubectl mssql logs NAME REPLICA"},
 			[]string{
 				"Follow the message first: it names the rule that ended the recovery.",

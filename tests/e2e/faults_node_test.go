@@ -4,6 +4,9 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/cluster"
 )
@@ -59,6 +62,7 @@ func nodeFaults() []faultCase {
 		}},
 		{name: "the primary's node is cut off from the other nodes only", topology: three, apart: true, told: []string{"does not respond"}, fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
 			node := s.node[s.primary]
+			s.forgetIsolation(t)
 			for _, r := range s.secondaries {
 				s.partition(t, node, cluster.Cut{From: s.node[r]})
 			}
@@ -128,8 +132,18 @@ func nodeFaults() []faultCase {
 // dropReplication drops the packets of the mirroring endpoints at the nodes of these replicas.
 func (s *scene) dropReplication(t *testing.T, replicas ...string) {
 	t.Helper()
+	s.forgetIsolation(t)
 	for _, r := range replicas {
 		s.partition(t, s.node[r], cluster.Cut{Port: 5022})
+	}
+}
+
+// forgetIsolation lets the operator replace a cut-off primary although an earlier case had one less than ten minutes ago.
+func (s *scene) forgetIsolation(t *testing.T) {
+	t.Helper()
+	forget := client.RawPatch(types.MergePatchType, []byte(`{"status":{"memory":{"isolatedAt":null}}}`))
+	if err := s.e.client.Status().Patch(t.Context(), s.e.group(t, s.group), forget); err != nil {
+		t.Fatal(err)
 	}
 }
 

@@ -35,13 +35,12 @@ func ruleIsolated(v *view, d *draft) bool {
 		return false
 	}
 	d.d.Watch.Isolated = cmp.Or(v.watch.Isolated, v.in.Clock.Ended)
-	left := patience - v.since(d.d.Watch.Isolated)
-	if last := v.in.Memory.IsolatedAt; !last.IsZero() {
-		left = max(left, isolationPause-elapsed(last, v.now))
-	}
-	if left > 0 {
+	if left := patience - v.since(d.d.Watch.Isolated); left > 0 {
 		d.wait(left, "a failover away from %s, which is cut off from its secondaries", p.Name)
 		return false
+	}
+	if last := v.in.Memory.IsolatedAt; !last.IsZero() && elapsed(last, v.now) < isolationPause {
+		return v.staysIsolated(d, p, "it is not replaced before "+clockTime(last.Add(isolationPause))+" UTC, ten minutes after the last failover for this reason")
 	}
 	cause := fmt.Sprintf("%s is cut off from its secondaries (port %s) and cannot commit", p.Name, v.pol.EndpointPort())
 	if b.winner != "" {
@@ -56,7 +55,12 @@ func ruleIsolated(v *view, d *draft) bool {
 			return v.startSwitchover(d, ag.OperationHandover, t.Name, cause, v.pol.SwitchoverMax, nil)
 		}
 	}
-	d.find(p.Name, ag.SymptomNone, "%s, and no other replica is proven to have every commit", cause)
+	return v.staysIsolated(d, p, "it is not replaced, because no other replica is proven to have every commit")
+}
+
+// staysIsolated tells people why the failover that they expect does not happen.
+func (v *view) staysIsolated(d *draft, p *ag.Replica, why string) bool {
+	d.block(ag.ReasonCommitsWait, "", p.Name, commitsAreBlocked+"it is cut off from its secondaries, and %s. %s", why, checkNetwork(v.pol))
 	return false
 }
 

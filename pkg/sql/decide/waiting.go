@@ -41,7 +41,7 @@ func ruleCommitsWait(v *view, d *draft) bool {
 		d.wait(left, "the secondaries that commits wait for")
 		return false
 	}
-	if !d.blocked(ag.ReasonCommitPending) && !v.commitStuck(p) {
+	if !d.blocked(ag.ReasonCommitPending) && !d.blocked(ag.ReasonCommitsWait) && !v.commitStuck(p) {
 		d.block(ag.ReasonCommitsWait, "", p.Name, "%s", why)
 	}
 	return false
