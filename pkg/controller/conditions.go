@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/ignored"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
 // commitPendingLimit is how long a configuration commit may wait for its quorum before people are told.
@@ -364,7 +364,7 @@ func databasesReady(f groupFacts) verdict {
 	}
 	var missing []string
 	for _, d := range f.Group.Spec.Databases {
-		if objects.HasObject(f.Report.Policy, d.Name) {
+		if objectsync.HasObject(f.Report.Policy, d.Name) {
 			continue // its own condition speaks of it
 		}
 		for i := range f.Report.Snapshot.Replicas {

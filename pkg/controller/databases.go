@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
 // mostOutside is how many databases the status lists, mostNamed how many a condition names.
@@ -25,9 +25,9 @@ func outsideDatabases(f groupFacts) (outside []v1alpha1.OutsideDatabase, total i
 	strays := strayDatabases(f)
 	outside = absentDatabases(f, primary, strays)
 	total = len(outside)
-	undeclared := objects.Undeclared(f.Report.Policy, primary)
+	undeclared := objectsync.Undeclared(f.Report.Policy, primary)
 	for _, d := range primary.Local.UserDatabases {
-		if !d.Grouped && objects.Ignored(f.Report.Policy.IgnoredDatabases, d.Name) {
+		if !d.Grouped && objectsync.Ignored(f.Report.Policy.IgnoredDatabases, d.Name) {
 			continue
 		}
 		total++
@@ -35,7 +35,7 @@ func outsideDatabases(f groupFacts) (outside []v1alpha1.OutsideDatabase, total i
 		switch {
 		case !d.Grouped && slices.Contains(primary.Manager.Removed, d.Name):
 			x.Reason = v1alpha1.ReasonRemoved
-		case slices.Contains(undeclared, d) && !objects.JoinsUndeclared(f.Report.Policy, d):
+		case slices.Contains(undeclared, d) && !objectsync.JoinsUndeclared(f.Report.Policy, d):
 			x.Reason = v1alpha1.ReasonOnPrimaryOnly
 		case !d.Grouped, lacksCopy(f, d.Name):
 			if replica, reason, why := agops.KeptFrom(f.Report.Memory, d.Name); replica != "" {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
 // stray is a database outside the group on a replica that is not the primary.
@@ -19,7 +19,7 @@ type strays []stray
 func strayDatabases(f groupFacts) strays {
 	var out strays
 	add := func(database, replica string) {
-		if !objects.Ignored(f.Report.Policy.IgnoredDatabases, database) {
+		if !objectsync.Ignored(f.Report.Policy.IgnoredDatabases, database) {
 			out = append(out, stray{database, replica})
 		}
 	}
@@ -78,7 +78,7 @@ func absentDatabases(f groupFacts, primary *ag.Replica, elsewhere strays) []v1al
 		}
 	}
 	for _, d := range missing {
-		if objects.HasObject(f.Report.Policy, d.Name) {
+		if objectsync.HasObject(f.Report.Policy, d.Name) {
 			add(v1alpha1.OutsideDatabase{Name: d.Name, Reason: d.Reason})
 		}
 	}

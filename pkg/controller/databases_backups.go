@@ -7,7 +7,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
 // databasesBackedUp names the databases on the primary that no replica has a recent full backup of. Without a primary
@@ -22,7 +22,7 @@ func databasesBackedUp(f groupFacts) (verdict, bool) {
 	}
 	b := backupFacts{primary: *primary.Manager.Backups}
 	for _, d := range primary.Local.UserDatabases {
-		if d.Grouped || !objects.Ignored(f.Report.Policy.IgnoredDatabases, d.Name) {
+		if d.Grouped || !objectsync.Ignored(f.Report.Policy.IgnoredDatabases, d.Name) {
 			b.databases = append(b.databases, d.Name)
 		}
 	}
@@ -82,14 +82,14 @@ func (b backupFacts) verdict(now time.Time) verdict {
 	}
 	var missing []string
 	for _, name := range b.databases {
-		switch last := objects.LastFullBackup(name, b.primary, b.others); {
+		switch last := objectsync.LastFullBackup(name, b.primary, b.others); {
 		case last.IsZero():
 			missing = append(missing, name+" (none recorded)")
-		case now.Sub(last) > objects.RecentBackup:
+		case now.Sub(last) > objectsync.RecentBackup:
 			missing = append(missing, name+" (last on "+last.Format(time.DateOnly)+")")
 		}
 	}
-	recent := fmt.Sprintf("full backup from the last %d days", objects.RecentBackup/(24*time.Hour))
+	recent := fmt.Sprintf("full backup from the last %d days", objectsync.RecentBackup/(24*time.Hour))
 	switch {
 	case len(missing) == 0:
 		return yes(v1alpha1.ReasonAsExpected, "msdb records a "+recent+" of every database")

@@ -11,8 +11,8 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/live"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/wiring"
 )
 
 // versionLimit is the deadline of asking a standalone server for its version.
@@ -22,9 +22,9 @@ const versionLimit = 10 * time.Second
 type versionFunc func(ctx context.Context, key ag.Key, pod string, address ag.Pod) (string, error)
 
 // newSystem wires the engine to the manager's clients.
-func newSystem(mgr ctrl.Manager, o Options, clk clock.Clock) *live.System {
+func newSystem(mgr ctrl.Manager, o Options, clk clock.Clock) *wiring.System {
 	log := mgr.GetLogger().WithName("engine")
-	return live.New(live.Options{
+	return wiring.New(wiring.Options{
 		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(), Clock: clk,
 		Identity: "controller/" + o.Identity,
 		Progress: func(d agops.Done) { logDone(log, d) },

@@ -8,7 +8,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -109,7 +109,7 @@ func bringOver(f groupFacts) string {
 		return ""
 	}
 	for _, r := range f.Report.Snapshot.Replicas {
-		if o := r.Manager.Objects; o != nil && slices.ContainsFunc(o.Differences, func(d ag.LoginDifference) bool { return d.What == objects.OnlyHere }) {
+		if o := r.Manager.Objects; o != nil && slices.ContainsFunc(o.Differences, func(d ag.LoginDifference) bool { return d.What == objectsync.OnlyHere }) {
 			return fmt.Sprintf(". A login that is only on %[1]s fails on the primary (Msg 18456). To copy such logins to every replica, make %[1]s the primary: "+
 				"kubectl mssql failover %[2]s --to %[1]s -n %[3]s", r.Name, f.Group.Name, f.Group.Namespace)
 		}

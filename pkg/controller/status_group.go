@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
 // groupStatus writes what was seen into the status. It is pure, and leaves alone
@@ -39,7 +39,7 @@ func fillAuthority(f groupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	a := f.Report.Authority
 	if outside, _, known := outsideDatabases(f); known {
 		s.OutsideDatabases = outside[:min(len(outside), mostOutside)]
-		undeclared := objects.NotDeclared(f.Report.Policy, f.Report.Snapshot.Find(f.holder()))
+		undeclared := objectsync.NotDeclared(f.Report.Policy, f.Report.Snapshot.Find(f.holder()))
 		s.UndeclaredDatabases = undeclared[:min(len(undeclared), mostOutside)]
 	}
 	s.LoginNotices = events.LoginNotices(s.LoginNotices, f.Report.Snapshot, f.Now)

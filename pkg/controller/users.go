@@ -6,7 +6,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -27,7 +27,7 @@ func orphanedUsers(users ag.Users, ignoredDatabases []string) verdict {
 	var texts []string
 	count := 0
 	for _, d := range users.Orphans {
-		if objects.Ignored(ignoredDatabases, d.Database) {
+		if objectsync.Ignored(ignoredDatabases, d.Database) {
 			continue
 		}
 		count += d.Count

@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -60,26 +60,26 @@ func (r databaseRecord) change(next func(ag.DatabaseRecord) ag.DatabaseRecord) e
 }
 
 // Lookup implements agops.DatabaseRecord. A standalone server has no others to ask: it knows all.
-func (r databaseRecord) Lookup(name, family string) objects.Found {
-	f := objects.Lookup(r.get(), name, family)
+func (r databaseRecord) Lookup(name, family string) objectsync.Found {
+	f := objectsync.Lookup(r.get(), name, family)
 	f.Complete = f.Complete || r.m.cfg.Group == ""
 	return f
 }
 
 // Enter implements agops.DatabaseRecord.
 func (r databaseRecord) Enter(d ag.RecordedDatabase) error {
-	return r.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objects.Enter(x, d) })
+	return r.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Enter(x, d) })
 }
 
 // Leave implements agops.DatabaseRecord.
 func (r databaseRecord) Leave(name, family string) error {
-	return r.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objects.Leave(x, name, family) })
+	return r.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Leave(x, name, family) })
 }
 
 // Delete implements agops.DatabaseRecord.
 func (r databaseRecord) Delete(name, family string) error {
 	now := r.m.clock.now().Wall
-	return r.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objects.Delete(x, name, family, now) })
+	return r.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Delete(x, name, family, now) })
 }
 
 // beginRecord: a group that was just made has no history.
@@ -180,13 +180,13 @@ func (k *databaseKeeper) look(ctx context.Context) error {
 	}
 	busy = append(busy, k.m.tasks.databases()...)
 	epoch := k.epoch()
-	var restore []objects.Restore
+	var restore []objectsync.Restore
 	err = k.record.change(func(r ag.DatabaseRecord) ag.DatabaseRecord {
-		r, restore = objects.Look(r, epoch, seen, busy)
+		r, restore = objectsync.Look(r, epoch, seen, busy)
 		return r
 	})
-	removed := objects.Removed(k.record.get(), seen)
-	notJoined := objects.NotJoined(seen, k.m.present().IgnoredDatabases)
+	removed := objectsync.Removed(k.record.get(), seen)
+	notJoined := objectsync.NotJoined(seen, k.m.present().IgnoredDatabases)
 	k.m.view.with(func(v *view) { v.removed, v.notJoined = removed, &notJoined })
 	restore = k.held.due(restore, k.m.clock.now().Mono)
 	defer k.m.view.with(func(v *view) { v.ownersHeld = k.held.problems() })
@@ -232,7 +232,7 @@ func (k *databaseKeeper) collect(ctx context.Context) error {
 			silent = append(silent, r.Name)
 			continue
 		}
-		if err = k.record.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objects.Merge(x, other) }); err != nil {
+		if err = k.record.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Merge(x, other) }); err != nil {
 			return err
 		}
 	}
@@ -256,7 +256,7 @@ func (k *databaseKeeper) follow(ctx context.Context, primary string) error {
 		if !k.m.hasAuthority() { // the primary is whom the server follows, whatever numbers another one has counted up
 			x.Epoch = min(x.Epoch, theirs.Epoch)
 		}
-		return objects.Follow(x, theirs)
+		return objectsync.Follow(x, theirs)
 	})
 	if err != nil {
 		return err

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -32,7 +32,7 @@ func TestBackups_OnlyThoseCountThatUsersCanRestore(t *testing.T) {
 		}
 		var got []string
 		for _, d := range histories[0].Databases {
-			if at := objects.LastFullBackup(d.Name, histories[0], histories[1:]); !at.IsZero() {
+			if at := objectsync.LastFullBackup(d.Name, histories[0], histories[1:]); !at.IsZero() {
 				got = append(got, d.Name)
 				if time.Since(at).Abs() > time.Hour {
 					t.Errorf("%s: %s was backed up at %s", when, d.Name, at)

@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -19,17 +19,17 @@ const peerTimeout = 3 * time.Second
 
 // others asks the managers of the other replicas what their servers have under a name. One that has never been in the
 // group has nothing that could be missed.
-func (m *manager) others(ctx context.Context, name string) []objects.Elsewhere {
-	var out []objects.Elsewhere
+func (m *manager) others(ctx context.Context, name string) []objectsync.Elsewhere {
+	var out []objectsync.Elsewhere
 	members := m.view.snapshot().local.configured
 	for _, r := range m.replicas() {
 		if r.Name == m.id.Pod || r.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
 		d, err := m.askPeer(ctx, r.Name, name)
-		x := objects.Elsewhere{Replica: r.Name, PeerDatabase: d}
+		x := objectsync.Elsewhere{Replica: r.Name, PeerDatabase: d}
 		switch {
-		case err == nil && objects.WasDeleted(databaseRecord{m}.get(), d):
+		case err == nil && objectsync.WasDeleted(databaseRecord{m}.get(), d):
 			x.Name = ""
 		case unknownPath(err):
 			x.Silent = "runs an older instance manager (to update it: kubectl mssql restart " + m.cfg.Name + " " + r.Name + ")"

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -62,7 +62,7 @@ func (m *manager) measureLogs(ctx context.Context, c mssql.Conn) error {
 	for _, row := range results[0].All() {
 		names, sizes = append(names, row.Text(tsql.DatabaseName)), append(sizes, row.Int(tsql.UnsavedColumn)<<20)
 	}
-	logs := objects.UnsavedLogs(names, sizes, int64(volume.Blocks)*volume.Bsize) //nolint:gosec // below 8 EiB
+	logs := objectsync.UnsavedLogs(names, sizes, int64(volume.Blocks)*volume.Bsize) //nolint:gosec // below 8 EiB
 	m.view.with(func(v *view) { v.unsavedLogs = logs })
 	return nil
 }

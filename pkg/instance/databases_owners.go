@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -26,7 +26,7 @@ type heldOwner struct {
 }
 
 // check holds the owner of a database back if that would run a trigger, and tells whether it does.
-func (h heldOwners) check(ctx context.Context, c mssql.Conn, d objects.Restore, login string, now time.Duration) (held bool, err error) {
+func (h heldOwners) check(ctx context.Context, c mssql.Conn, d objectsync.Restore, login string, now time.Duration) (held bool, err error) {
 	rows, err := firstRows(ctx, c, tsql.OwnerTrigger(d.Name))
 	if err != nil {
 		return false, err
@@ -42,18 +42,18 @@ func (h heldOwners) check(ctx context.Context, c mssql.Conn, d objects.Restore, 
 }
 
 // due forgets the databases that are mended, and leaves out those that were checked a short time ago.
-func (h heldOwners) due(list []objects.Restore, now time.Duration) []objects.Restore {
+func (h heldOwners) due(list []objectsync.Restore, now time.Duration) []objectsync.Restore {
 	maps.DeleteFunc(h, func(name string, _ heldOwner) bool {
-		return !slices.ContainsFunc(list, func(d objects.Restore) bool { return d.Name == name && d.Now.Owner != d.Was.Owner })
+		return !slices.ContainsFunc(list, func(d objectsync.Restore) bool { return d.Name == name && d.Now.Owner != d.Was.Owner })
 	})
-	return slices.DeleteFunc(list, func(d objects.Restore) bool {
+	return slices.DeleteFunc(list, func(d objectsync.Restore) bool {
 		x, held := h[d.Name]
 		return held && x.owner == d.Now.Owner && now-x.at < restoreAgain
 	})
 }
 
 // overruled tells whether a person has given the database yet another owner.
-func (h heldOwners) overruled(d objects.Restore) bool {
+func (h heldOwners) overruled(d objectsync.Restore) bool {
 	x, held := h[d.Name]
 	return held && x.owner != d.Now.Owner
 }

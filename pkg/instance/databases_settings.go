@@ -12,7 +12,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -26,7 +26,7 @@ var errNoLogin = errors.New("this server has no login with the SID")
 // restoreSettings puts in force what databases had on the last primary: a copy belongs to whoever it was made by, and
 // TRUSTWORTHY and DB_CHAINING are off on it. While only the owner's login is missing the rest is not repeated, as people may
 // have changed it since; after a while the database keeps the owner that it has.
-func (k *databaseKeeper) restoreSettings(ctx context.Context, list []objects.Restore, epoch int64) error {
+func (k *databaseKeeper) restoreSettings(ctx context.Context, list []objectsync.Restore, epoch int64) error {
 	c, _, err := k.m.dialStrongest(ctx)
 	if err != nil {
 		return err

@@ -17,7 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/mssqltest"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -230,14 +230,14 @@ func TestDatabases_TheRecordIsCompleteOnceAllHaveAnswered(t *testing.T) {
 	s := &databaseServer{}
 	inDatabases(t, s, func(b *bench) { b.peers.databasesErr = errors.New("no route to host") }, func(b *bench) {
 		b.run(time.Minute)
-		if f := (databaseRecord{b.m}).Lookup("crm", ""); objects.Declared(objects.Wish{}, f) != objects.StepWait {
+		if f := (databaseRecord{b.m}).Lookup("crm", ""); objectsync.Declared(objectsync.Wish{}, f) != objectsync.StepWait {
 			b.t.Errorf("nobody has answered: %+v", f)
 		}
 		b.peers.mu.Lock()
 		b.peers.databasesErr = &managerapi.StatusError{Status: 404} // release 0.1.0
 		b.peers.mu.Unlock()
 		b.run(time.Minute)
-		if f := (databaseRecord{b.m}).Lookup("crm", ""); objects.Declared(objects.Wish{}, f) != objects.StepCreate {
+		if f := (databaseRecord{b.m}).Lookup("crm", ""); objectsync.Declared(objectsync.Wish{}, f) != objectsync.StepCreate {
 			b.t.Errorf("all have answered: %+v", f)
 		}
 	})

@@ -13,7 +13,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -21,14 +21,14 @@ import (
 // without a capture changes are missed, and a cleanup with a shorter retention deletes what readers still need.
 
 // lastCapture is what the last primary had of these jobs.
-func (m *manager) lastCapture() objects.Capture {
+func (m *manager) lastCapture() objectsync.Capture {
 	if o := m.objects.get(); o.Group == m.cfg.UID {
 		return o.Capture
 	}
-	return objects.Capture{}
+	return objectsync.Capture{}
 }
 
-func (m *manager) rememberCapture(c objects.Capture) error {
+func (m *manager) rememberCapture(c objectsync.Capture) error {
 	if !c.Known || reflect.DeepEqual(c, m.lastCapture()) {
 		return nil
 	}
@@ -42,7 +42,7 @@ func (m *manager) rememberCapture(c objects.Capture) error {
 func (m *manager) captureChanges(ctx context.Context, c mssql.Conn, seen serverJobs) error {
 	var errs []error
 	if len(seen.closed) > 0 {
-		errs = append(errs, fmt.Errorf("change data capture waits for databases that cannot be used yet: %s", objects.Some(seen.closed)))
+		errs = append(errs, fmt.Errorf("change data capture waits for databases that cannot be used yet: %s", objectsync.Some(seen.closed)))
 	}
 	for _, database := range seen.captured {
 		if err := m.captureIn(ctx, c, seen, database); err != nil {
@@ -57,7 +57,7 @@ func (m *manager) captureIn(ctx context.Context, c mssql.Conn, seen serverJobs, 
 	if err := c.Exec(ctx, tsql.Open(database)); err != nil {
 		return err
 	}
-	capture, cleanup := objects.CaptureJobs(slices.Collect(maps.Keys(seen.enabled)), database)
+	capture, cleanup := objectsync.CaptureJobs(slices.Collect(maps.Keys(seen.enabled)), database)
 	err := m.runCapture(ctx, c, seen, database, capture)
 	err = errors.Join(err, m.runCleanup(ctx, c, seen, database, cleanup))
 	return errors.Join(err, c.Exec(ctx, tsql.Open("master")))
@@ -84,20 +84,20 @@ func (m *manager) runCapture(ctx context.Context, c mssql.Conn, seen serverJobs,
 func (m *manager) runCleanup(ctx context.Context, c mssql.Conn, seen serverJobs, database, job string) error {
 	runs := false
 	switch step, want := m.lastCapture().Cleanup(database, job != ""); step {
-	case objects.CleanupStays:
+	case objectsync.CleanupStays:
 		return nil
-	case objects.CleanupUnknown:
+	case objectsync.CleanupUnknown:
 		want.Retention = 4320
 		return fmt.Errorf("old changes are not deleted, because it is not known for how long the last primary kept them. Run this on the new one, with your number of minutes: %s",
 			strings.ReplaceAll(tsql.AddCaptureJob(want), "\n", " "))
-	case objects.CleanupAdd:
+	case objectsync.CleanupAdd:
 		return c.Exec(ctx, tsql.AddCaptureJob(want))
-	case objects.CleanupRuns:
+	case objectsync.CleanupRuns:
 		runs = true
 		if err := changeCapture(ctx, c, seen, want); err != nil {
 			return err
 		}
-	case objects.CleanupRests:
+	case objectsync.CleanupRests:
 	}
 	if seen.enabled[job] == runs {
 		return nil
@@ -108,7 +108,7 @@ func (m *manager) runCleanup(ctx context.Context, c mssql.Conn, seen serverJobs,
 
 // changeCapture gives a job that is here the settings that it had on the last primary.
 func changeCapture(ctx context.Context, c mssql.Conn, seen serverJobs, want ag.CaptureJob) error {
-	here, _ := objects.Capture{Jobs: seen.capture}.Job(want.Database, want.Kind)
+	here, _ := objectsync.Capture{Jobs: seen.capture}.Job(want.Database, want.Kind)
 	here.Database, here.Disabled = want.Database, want.Disabled
 	if here == want {
 		return nil

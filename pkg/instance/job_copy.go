@@ -14,7 +14,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -34,7 +34,7 @@ type jobCopies struct {
 	known bool
 	at    time.Duration
 	// uncopied is what the primary has and nothing copies.
-	uncopied objects.Uncopied
+	uncopied objectsync.Uncopied
 	// problem is what that reading has left to do.
 	problem error
 	// rested: the jobs that run on the primary only were disabled since the server has started, or was the primary.
@@ -44,11 +44,11 @@ type jobCopies struct {
 }
 
 // jobMode says what is done about jobs that differ from the primary's.
-func (m *manager) jobMode() objects.Mode {
-	return cmp.Or(objects.Mode(m.present().ServerObjects.Jobs), objects.Report)
+func (m *manager) jobMode() objectsync.Mode {
+	return cmp.Or(objectsync.Mode(m.present().ServerObjects.Jobs), objectsync.Report)
 }
 
-func (m *manager) jobRecords() (jobs, messages objects.Record) {
+func (m *manager) jobRecords() (jobs, messages objectsync.Record) {
 	o := m.objects.get()
 	if o.Group != m.cfg.UID {
 		return jobs, messages
@@ -56,7 +56,7 @@ func (m *manager) jobRecords() (jobs, messages objects.Record) {
 	return o.Jobs, o.Messages
 }
 
-func (m *manager) rememberJobs(jobs, messages objects.Record) error {
+func (m *manager) rememberJobs(jobs, messages objectsync.Record) error {
 	if o := m.objects.get(); o.Group == m.cfg.UID && reflect.DeepEqual(o.Jobs, jobs) && reflect.DeepEqual(o.Messages, messages) {
 		return nil
 	}
@@ -67,7 +67,7 @@ func (m *manager) rememberJobs(jobs, messages objects.Record) error {
 }
 
 // watchJobs reads the jobs and messages of the primary, and enters them into the list for the others.
-func (m *manager) watchJobs(ctx context.Context, c mssql.Conn, w objects.Watched, list *objects.List, fresh bool) error {
+func (m *manager) watchJobs(ctx context.Context, c mssql.Conn, w objectsync.Watched, list *objectsync.List, fresh bool) error {
 	k := &m.logins.jobs
 	k.rested, k.theirs = false, nil
 	ctx, cancel := context.WithTimeout(ctx, jobsWork)
@@ -80,8 +80,8 @@ func (m *manager) watchJobs(ctx context.Context, c mssql.Conn, w objects.Watched
 		}
 		var problem error
 		w.FirstSinceStart = !k.known
-		jobs = watchNamed(m, objects.Jobs, m.jobMode(), jobs, w, k.seen.jobs, seen.jobs)
-		messages = watchNamed(m, objects.Messages, m.loginMode(), messages, w, k.seen.messages, seen.messages)
+		jobs = watchNamed(m, objectsync.Jobs, m.jobMode(), jobs, w, k.seen.jobs, seen.jobs)
+		messages = watchNamed(m, objectsync.Messages, m.loginMode(), messages, w, k.seen.messages, seen.messages)
 		if jobs.Begun && !jobs.Complete || messages.Begun && !messages.Complete {
 			seen, jobs, messages, problem = m.recoverJobs(ctx, c, seen, jobs, messages)
 		}
@@ -90,7 +90,7 @@ func (m *manager) watchJobs(ctx context.Context, c mssql.Conn, w objects.Watched
 			err = errors.Join(err, m.captureChanges(ctx, c, seen))
 			jobs.Follows = err != nil
 			problem = errors.Join(problem, err)
-		} else if err := m.rememberCapture(objects.Capture{Known: true, Jobs: seen.capture}); err != nil {
+		} else if err := m.rememberCapture(objectsync.Capture{Known: true, Jobs: seen.capture}); err != nil {
 			return err
 		}
 		if err := m.rememberJobs(jobs, messages); err != nil {
@@ -102,16 +102,16 @@ func (m *manager) watchJobs(ctx context.Context, c mssql.Conn, w objects.Watched
 			k.uncopied = uncopied
 		}
 	}
-	list.Jobs, list.Messages = objects.Jobs.Tell(jobs, objects.Due(k.seen.jobs, jobs)), objects.Messages.Tell(messages, k.seen.messages)
-	list.Capture, list.Master = m.lastCapture(), objects.Used(k.seen.jobs, k.seen.master)
+	list.Jobs, list.Messages = objectsync.Jobs.Tell(jobs, objectsync.Due(k.seen.jobs, jobs)), objectsync.Messages.Tell(messages, k.seen.messages)
+	list.Capture, list.Master = m.lastCapture(), objectsync.Used(k.seen.jobs, k.seen.master)
 	list.Uncopied, list.Inventory = k.uncopied.Names, k.uncopied.Inventory
 	return k.problem
 }
 
 // watchNamed enters a reading into the record of a sort, which begins when that sort is copied.
-func watchNamed[T any](m *manager, sort objects.Sort[T], mode objects.Mode, r objects.Record, w objects.Watched, before, now []T) objects.Record {
-	if mode == objects.Report {
-		return objects.Record{Waiting: r.Waiting, Follows: r.Follows}
+func watchNamed[T any](m *manager, sort objectsync.Sort[T], mode objectsync.Mode, r objectsync.Record, w objectsync.Watched, before, now []T) objectsync.Record {
+	if mode == objectsync.Report {
+		return objectsync.Record{Waiting: r.Waiting, Follows: r.Follows}
 	}
 	r, held := sort.Watch(r, w, before, now)
 	if len(held) > 0 {
@@ -121,23 +121,23 @@ func watchNamed[T any](m *manager, sort objects.Sort[T], mode objects.Mode, r ob
 }
 
 // recoverJobs gets back what this primary lacks after a start, from the replicas that have it.
-func (m *manager) recoverJobs(ctx context.Context, c mssql.Conn, seen serverJobs, jobs, messages objects.Record) (serverJobs, objects.Record, objects.Record, error) {
+func (m *manager) recoverJobs(ctx context.Context, c mssql.Conn, seen serverJobs, jobs, messages objectsync.Record) (serverJobs, objectsync.Record, objectsync.Record, error) {
 	others, silent := m.askOthers(ctx, jobs.Epoch)
-	if len(silent) > 0 && !slices.ContainsFunc(others, func(l objects.List) bool { return l.Jobs.Complete || l.Messages.Complete }) {
+	if len(silent) > 0 && !slices.ContainsFunc(others, func(l objectsync.List) bool { return l.Jobs.Complete || l.Messages.Complete }) {
 		return seen, jobs, messages, fmt.Errorf("the primary may lack jobs or messages that a replica has which does not respond: %s", strings.Join(silent, ", "))
 	}
-	var theirJobs []objects.Named[ag.Job]
-	var theirMessages []objects.Named[ag.UserMessage]
+	var theirJobs []objectsync.Named[ag.Job]
+	var theirMessages []objectsync.Named[ag.UserMessage]
 	for _, o := range others {
 		theirJobs, theirMessages = append(theirJobs, o.Jobs), append(theirMessages, o.Messages)
 	}
 	var lostJobs []ag.Job
 	var lostMessages []ag.UserMessage
 	if jobs.Begun {
-		lostJobs, jobs = objects.Jobs.Recover(jobs, seen.jobs, theirJobs)
+		lostJobs, jobs = objectsync.Jobs.Recover(jobs, seen.jobs, theirJobs)
 	}
 	if messages.Begun {
-		lostMessages, messages = objects.Messages.Recover(messages, seen.messages, theirMessages)
+		lostMessages, messages = objectsync.Messages.Recover(messages, seen.messages, theirMessages)
 	}
 	if len(lostJobs)+len(lostMessages) == 0 {
 		return seen, jobs, messages, nil
@@ -152,7 +152,7 @@ func (m *manager) recoverJobs(ctx context.Context, c mssql.Conn, seen serverJobs
 		}
 	}
 	for _, j := range lostJobs {
-		err := m.writeJob(ctx, c, objects.Change[ag.Job]{New: &j}, here.Logins)
+		err := m.writeJob(ctx, c, objectsync.Change[ag.Job]{New: &j}, here.Logins)
 		if err == nil && j.Enabled {
 			err = runJob(ctx, c, j)
 		}
@@ -167,7 +167,7 @@ func (m *manager) recoverJobs(ctx context.Context, c mssql.Conn, seen serverJobs
 }
 
 // followJobs makes messages and jobs like the primary's, and tells what differs. told gets what this server has.
-func (m *manager) followJobs(ctx context.Context, c mssql.Conn, list objects.List, own []ag.Login, told *objects.List) (texts []ag.LoginDifference, differ []string, err error) {
+func (m *manager) followJobs(ctx context.Context, c mssql.Conn, list objectsync.List, own []ag.Login, told *objectsync.List) (texts []ag.LoginDifference, differ []string, err error) {
 	if err := m.rememberCapture(list.Capture); err != nil {
 		return nil, nil, err
 	}
@@ -176,15 +176,15 @@ func (m *manager) followJobs(ctx context.Context, c mssql.Conn, list objects.Lis
 		return nil, nil, err
 	}
 	jobs, messages := m.jobRecords()
-	newTexts, texts, messages := objects.Messages.Plan(list.Messages, list.Epoch, seen.messages, messages, m.loginMode())
-	newJobs, others, jobs := objects.Jobs.Plan(list.Jobs, list.Epoch, seen.jobs, jobs, m.jobMode())
+	newTexts, texts, messages := objectsync.Messages.Plan(list.Messages, list.Epoch, seen.messages, messages, m.loginMode())
+	newJobs, others, jobs := objectsync.Jobs.Plan(list.Jobs, list.Epoch, seen.jobs, jobs, m.jobMode())
 	jobs.Follows = true
 	if err := m.rememberJobs(jobs, messages); err != nil {
 		return nil, nil, err
 	}
 	for _, x := range newTexts {
 		if err := m.writeMessage(ctx, c, x); err != nil {
-			texts = append(texts, ag.LoginDifference{Login: objects.Messages.Name(*cmp.Or(x.New, x.Old)), What: "cannot be copied: " + err.Error()})
+			texts = append(texts, ag.LoginDifference{Login: objectsync.Messages.Name(*cmp.Or(x.New, x.Old)), What: "cannot be copied: " + err.Error()})
 		}
 	}
 	for _, x := range newJobs {
@@ -198,7 +198,7 @@ func (m *manager) followJobs(ctx context.Context, c mssql.Conn, list objects.Lis
 		}
 	}
 	jobs.Complete, messages.Complete = jobs.Begun && list.Jobs.Complete, messages.Begun && list.Messages.Complete
-	if m.jobMode() == objects.Report {
+	if m.jobMode() == objectsync.Report {
 		err = m.rememberJobs(jobs, messages)
 	} else { // what is refused is tried in each round, and told there (restJobs)
 		k := &m.logins.jobs
@@ -206,23 +206,23 @@ func (m *manager) followJobs(ctx context.Context, c mssql.Conn, list objects.Lis
 		k.rested = m.disableJobs(ctx, c, seen, jobs, messages, k.theirs) == nil
 	}
 	jobs, _ = m.jobRecords()
-	told.Jobs, told.Messages = objects.Jobs.Tell(jobs, objects.Running(seen.jobs, jobs)), objects.Messages.Tell(messages, seen.messages)
+	told.Jobs, told.Messages = objectsync.Jobs.Tell(jobs, objectsync.Running(seen.jobs, jobs)), objectsync.Messages.Tell(messages, seen.messages)
 	for _, d := range others {
 		differ = append(differ, d.Login+" "+d.What)
 	}
-	if lacks := objects.Lacking(list.Master, seen.master); len(lacks) > 0 && len(seen.master) < tsql.MostInMaster {
-		differ = append(differ, "master lacks "+objects.Some(lacks)+", which jobs use")
+	if lacks := objectsync.Lacking(list.Master, seen.master); len(lacks) > 0 && len(seen.master) < tsql.MostInMaster {
+		differ = append(differ, "master lacks "+objectsync.Some(lacks)+", which jobs use")
 	}
 	if len(list.Uncopied) > 0 || list.Inventory.Known {
 		here, unread := readUncopied(ctx, c, seen.master)
 		if m.logOnce("objects that are not copied", unread); unread == nil {
-			differ = append(differ, here.Differences(objects.Uncopied{Names: list.Uncopied, Inventory: list.Inventory}, list.Master)...)
+			differ = append(differ, here.Differences(objectsync.Uncopied{Names: list.Uncopied, Inventory: list.Inventory}, list.Master)...)
 		}
 	}
 	return texts, differ, err
 }
 
-func (m *manager) writeMessage(ctx context.Context, c mssql.Conn, x objects.Change[ag.UserMessage]) error {
+func (m *manager) writeMessage(ctx context.Context, c mssql.Conn, x objectsync.Change[ag.UserMessage]) error {
 	if x.New == nil {
 		return c.Exec(ctx, tsql.DropMessage(*x.Old))
 	}
@@ -230,7 +230,7 @@ func (m *manager) writeMessage(ctx context.Context, c mssql.Conn, x objects.Chan
 }
 
 // writeJob carries out one step. A job without its owner is not copied: as somebody else's it might do more than it may.
-func (m *manager) writeJob(ctx context.Context, c mssql.Conn, x objects.Change[ag.Job], logins []ag.Login) error {
+func (m *manager) writeJob(ctx context.Context, c mssql.Conn, x objectsync.Change[ag.Job], logins []ag.Login) error {
 	if x.New == nil {
 		return c.Exec(ctx, tsql.DropJob(x.Old.Name))
 	}

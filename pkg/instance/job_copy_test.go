@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
@@ -19,7 +19,7 @@ func startJobGroup(t *testing.T) *loginGroup {
 	t.Helper()
 	g := startLoginGroup(t, func(c *simserver.Config) { c.Engine.Agent = true })
 	for _, m := range g.managers {
-		m.cfg.ServerObjects.Jobs = string(objects.Sync)
+		m.cfg.ServerObjects.Jobs = string(objectsync.Sync)
 	}
 	return g
 }
@@ -141,7 +141,7 @@ func TestJobs_OfAMissingOwnerAreNotCopied(t *testing.T) {
 	g.run(0, "CREATE LOGIN [etl] WITH PASSWORD = N'First;Passw0rd'", "EXEC msdb.dbo.sp_add_job @job_name = N'load', @owner_login_name = N'etl'",
 		"EXEC sp_addmessage @msgnum = 50001, @severity = 16, @msgtext = N'no stock for %s'")
 	for _, m := range g.managers {
-		m.cfg.ServerObjects.Logins = string(objects.Report)
+		m.cfg.ServerObjects.Logins = string(objectsync.Report)
 	}
 	differ := func() string {
 		if s := g.managers[1].status().Objects; s != nil {
@@ -205,7 +205,7 @@ EXEC msdb.dbo.sp_add_jobserver @job_name = N'it''s'`)
 			}
 			jobs = append(jobs, s.jobs[0])
 		}
-		return len(objects.Jobs.Differences(jobs[0], jobs[1])) == 0 && len(objects.Jobs.Differences(jobs[0], jobs[2])) == 0
+		return len(objectsync.Jobs.Differences(jobs[0], jobs[1])) == 0 && len(objectsync.Jobs.Differences(jobs[0], jobs[2])) == 0
 	}
 	g.jobsUntil("it is copied", same)
 	g.run(0, "EXEC msdb.dbo.sp_update_job @job_name = N'it''s', @notify_level_email = 0, @notify_email_operator_name = N'', @description = N'less'",

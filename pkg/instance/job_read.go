@@ -10,7 +10,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -50,7 +50,7 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 	for _, row := range results[0].All() {
 		name := row.Text("name")
 		s.enabled[name] = row.Bool("enabled")
-		if !objects.CopiedJob(name) {
+		if !objectsync.CopiedJob(name) {
 			continue
 		}
 		index[row.Text("job_id")] = len(s.jobs)
@@ -73,7 +73,7 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 	}
 	for _, row := range results[3].All() {
 		s.running = append(s.running, row.Text("name"))
-		if row.Int("seconds") >= longRunning && objects.CopiedJob(row.Text("name")) {
+		if row.Int("seconds") >= longRunning && objectsync.CopiedJob(row.Text("name")) {
 			s.long = append(s.long, row.Text("name"))
 		}
 	}
@@ -83,7 +83,7 @@ func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
 		})
 	}
 	if len(results[6].Rows) > 0 {
-		s.idle = objects.AskForBackups(s.jobs)
+		s.idle = objectsync.AskForBackups(s.jobs)
 	}
 	for _, row := range results[5].All() {
 		switch {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -28,7 +28,7 @@ func (m *manager) enableJobs(ctx context.Context, c mssql.Conn, seen *serverJobs
 		j.Enabled = true
 	}
 	if err != nil {
-		err = fmt.Errorf("enable jobs that ran on the last primary (%s): %w", objects.Some(rest), err)
+		err = fmt.Errorf("enable jobs that ran on the last primary (%s): %w", objectsync.Some(rest), err)
 	}
 	return rest, err
 }
@@ -36,7 +36,7 @@ func (m *manager) enableJobs(ctx context.Context, c mssql.Conn, seen *serverJobs
 // runJob enables a job. One that starts whenever SQL Server Agent does has missed that, and starts now.
 func runJob(ctx context.Context, c mssql.Conn, j ag.Job) error {
 	err := c.Exec(ctx, tsql.EnableJob(j.Name, true))
-	if err == nil && objects.StartsWithAgent(j) {
+	if err == nil && objectsync.StartsWithAgent(j) {
 		err = startJob(ctx, c, j.Name)
 	}
 	return err
@@ -54,7 +54,7 @@ func startJob(ctx context.Context, c mssql.Conn, name string) error {
 // restJobs disables the jobs that run on the primary only, once this server is none: it does not wait for the new one.
 func (m *manager) restJobs(ctx context.Context, s *adminSession) error {
 	jobs, messages := m.jobRecords()
-	if !jobs.Begun || m.jobMode() == objects.Report {
+	if !jobs.Begun || m.jobMode() == objectsync.Report {
 		jobs.Follows, m.logins.jobs.rested = true, true
 		return m.rememberJobs(jobs, messages)
 	}
@@ -71,8 +71,8 @@ func (m *manager) restJobs(ctx context.Context, s *adminSession) error {
 }
 
 // disableJobs remembers first which jobs run on the primary.
-func (m *manager) disableJobs(ctx context.Context, c mssql.Conn, seen serverJobs, jobs, messages objects.Record, primary []ag.Job) error {
-	jobs, disable := objects.Rest(seen.jobs, jobs, primary)
+func (m *manager) disableJobs(ctx context.Context, c mssql.Conn, seen serverJobs, jobs, messages objectsync.Record, primary []ag.Job) error {
+	jobs, disable := objectsync.Rest(seen.jobs, jobs, primary)
 	jobs.Follows = true
 	if err := m.rememberJobs(jobs, messages); err != nil {
 		return err
@@ -85,7 +85,7 @@ func (m *manager) disableJobs(ctx context.Context, c mssql.Conn, seen serverJobs
 		}
 	}
 	if why != nil {
-		return fmt.Errorf("disable jobs that run on the primary only (%s): %w", objects.Some(refused), why)
+		return fmt.Errorf("disable jobs that run on the primary only (%s): %w", objectsync.Some(refused), why)
 	}
 	return nil
 }

@@ -23,7 +23,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
@@ -174,7 +174,7 @@ func (g *loginGroup) restart(i int) {
 	m.logins.with(func(l *loginCopies) {
 		l.list, l.revision, l.primary, l.carried, l.seen, l.passed = nil, "", false, nil, ag.ServerObjects{}, false
 	})
-	m.logins.source, m.logins.before = objects.List{}, nil
+	m.logins.source, m.logins.before = objectsync.List{}, nil
 	m.starts.Add(1)
 }
 

@@ -7,7 +7,7 @@ import (
 	"reflect"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
 // grantRecord is what the operator has granted to one login. The record is in the status of the login's object, and comes with
@@ -19,17 +19,17 @@ type grantRecord struct {
 }
 
 func (g grantRecord) all() []ag.LoginGrant {
-	return objects.JoinGrants(g.task.Granted, g.file.get().Grants.Of(g.task.Object, g.sid))
+	return objectsync.JoinGrants(g.task.Granted, g.file.get().Grants.Of(g.task.Object, g.sid))
 }
 
 // intend enters a grant before it is made.
 func (g grantRecord) intend(grant ag.LoginGrant) error {
-	return g.keep(objects.JoinGrants(g.all(), []ag.LoginGrant{grant}))
+	return g.keep(objectsync.JoinGrants(g.all(), []ag.LoginGrant{grant}))
 }
 
 // keep enters all that is granted now. It writes only a change.
 func (g grantRecord) keep(granted []ag.LoginGrant) error {
-	pending := objects.Unreported(granted, g.task.Granted)
+	pending := objectsync.Unreported(granted, g.task.Granted)
 	if reflect.DeepEqual(pending, g.file.get().Grants.Of(g.task.Object, g.sid)) {
 		return nil
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -75,8 +75,8 @@ type serverLogin struct {
 	powerful bool
 }
 
-func (l serverLogin) found() objects.FoundLogin {
-	return objects.FoundLogin{Exists: l.Name != "", Name: l.Name, SID: l.SID, SQL: l.Kind == ag.LoginSQL, Powerful: l.powerful}
+func (l serverLogin) found() objectsync.FoundLogin {
+	return objectsync.FoundLogin{Exists: l.Name != "", Name: l.Name, SID: l.SID, SQL: l.Kind == ag.LoginSQL, Powerful: l.powerful}
 }
 
 // find reads the login; the zero value when there is none.
@@ -100,26 +100,26 @@ func (a applicationLogin) keep(ctx context.Context, l serverLogin) (serverLogin,
 	}
 	name, password := a.task.Name, string(a.task.Password)
 	var statement tsql.Secret
-	switch objects.ApplicationLogin(a.task, found) {
-	case objects.LoginNothing:
+	switch objectsync.ApplicationLogin(a.task, found) {
+	case objectsync.LoginNothing:
 		return l, nil
-	case objects.LoginDropped:
+	case objectsync.LoginDropped:
 		return l, ag.NeedPerson(ag.ReasonDropped, "login %s existed and was dropped on the server: the operator does not create it again until a person asks for it", name)
-	case objects.LoginNoLogin:
+	case objectsync.LoginNoLogin:
 		return l, ag.NeedPerson(ag.ReasonNameTaken, "the server has a role, or a login without a password, that is called %s", name)
-	case objects.LoginReserved:
+	case objectsync.LoginReserved:
 		return l, ag.NeedPerson(ag.ReasonLoginRefused, "login %s is sa, or another login of SQL Server or of the operator: no object can have it. Choose another name", name)
-	case objects.LoginPowerful:
+	case objectsync.LoginPowerful:
 		return l, ag.NeedPerson(ag.ReasonLoginRefused, "login %s exists and has a server role or a permission on the server, so the operator does not take it over. "+
 			"Choose another name, or take these rights away until the object is ready", name)
-	case objects.LoginOtherName:
+	case objectsync.LoginOtherName:
 		return l, ag.NeedPerson(ag.ReasonNameTaken, "the server takes the name %s for its login %s. Write it as the server does, or choose another name", name, l.Name)
-	case objects.LoginForeign:
+	case objectsync.LoginForeign:
 		return l, ag.NeedPerson(ag.ReasonPasswordDiffers, "login %s exists with another password than the one in its Secret, so the operator does not change it", name)
-	case objects.LoginCreate:
+	case objectsync.LoginCreate:
 		statement = tsql.CreateApplicationLogin(name, password, a.task.SID)
 		a.m.log.Info("Login of an application is created", "login", name)
-	case objects.LoginPassword:
+	case objectsync.LoginPassword:
 		statement = tsql.SetLoginPassword(l.Name, password)
 		a.m.log.Info("Login of an application gets a new password", "login", name)
 	}
@@ -130,7 +130,7 @@ func (a applicationLogin) keep(ctx context.Context, l serverLogin) (serverLogin,
 }
 
 // compare finds out whose login it is.
-func (a applicationLogin) compare(ctx context.Context, l serverLogin) (f objects.FoundLogin, err error) {
+func (a applicationLogin) compare(ctx context.Context, l serverLogin) (f objectsync.FoundLogin, err error) {
 	if f = l.found(); f.Refusal(a.task) != "" {
 		return f, nil // no password is tried: the answer would tell whether it is right
 	}
@@ -176,7 +176,7 @@ func (m *manager) droppedByPerson(sid string) (bool, error) {
 	if !primary || slices.ContainsFunc(logins, func(l ag.Login) bool { return l.SID == sid }) {
 		return false, &ag.Error{Kind: ag.ErrUnreachable, Message: "a login is gone, and the instance manager does not know yet whether a person has dropped it"}
 	}
-	return slices.ContainsFunc(m.loginRecord().Dropped, func(r objects.Ref) bool { return r.SID == sid }), nil
+	return slices.ContainsFunc(m.loginRecord().Dropped, func(r objectsync.Ref) bool { return r.SID == sid }), nil
 }
 
 // Messages of SQL Server about passwords that it does not accept, and about logins that it does not drop.

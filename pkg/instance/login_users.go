@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/confined"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -53,7 +53,7 @@ func (a applicationLogin) databases(ctx context.Context, granted []ag.LoginGrant
 		case d.declared == nil:
 			d.declared = &want
 		default:
-			d.declared.Roles = objects.JoinRoles(d.declared.Roles, want.Roles)
+			d.declared.Roles = objectsync.JoinRoles(d.declared.Roles, want.Roles)
 		}
 	}
 	for _, g := range granted {
@@ -62,7 +62,7 @@ func (a applicationLogin) databases(ctx context.Context, granted []ag.LoginGrant
 			return nil, nil, err
 		}
 		if d != nil {
-			d.granted.User, d.granted.Roles = d.granted.User || g.User, objects.JoinRoles(d.granted.Roles, g.Roles)
+			d.granted.User, d.granted.Roles = d.granted.User || g.User, objectsync.JoinRoles(d.granted.Roles, g.Roles)
 		}
 	}
 	return all, missing, nil
@@ -87,7 +87,7 @@ func (a applicationLogin) users(ctx context.Context, l ag.Login, r *ag.LoginResu
 		default:
 			r.Rights.Complete = false
 		}
-		r.Rights.Granted = objects.JoinGrants(r.Rights.Granted, []ag.LoginGrant{d.granted})
+		r.Rights.Granted = objectsync.JoinGrants(r.Rights.Granted, []ag.LoginGrant{d.granted})
 	}
 	if unkept := a.grants(l.SID).keep(r.Rights.Granted); err == nil {
 		return unkept
@@ -112,18 +112,18 @@ func (a applicationLogin) user(ctx context.Context, d *loginDatabase, l ag.Login
 	if f.Taken && d.declared != nil {
 		return ag.NeedPerson(ag.ReasonNameTaken, "database %s has a user or role %s that does not belong to the login", d.name, l.Name)
 	}
-	var change objects.UserChange
+	var change objectsync.UserChange
 	if d.declared != nil {
-		change = objects.ApplicationUser(*d.declared, a.task.Apply, l.Name, f)
+		change = objectsync.ApplicationUser(*d.declared, a.task.Apply, l.Name, f)
 	}
 	var revoked []string
 	var drop bool
 	if a.task.Exact {
-		revoked, drop = objects.Revoked(d.declared, d.granted, f)
+		revoked, drop = objectsync.Revoked(d.declared, d.granted, f)
 	}
 	var err error
 	if steps := userSteps(l.Name, f, change, revoked); len(steps) > 0 || drop {
-		d.granted.User, d.granted.Roles = d.granted.User || change.Create, objects.JoinRoles(d.granted.Roles, change.Roles)
+		d.granted.User, d.granted.Roles = d.granted.User || change.Create, objectsync.JoinRoles(d.granted.Roles, change.Roles)
 		if err = a.grants(l.SID).intend(d.granted); err == nil {
 			err = a.changeUser(ctx, d, steps...)
 		}
@@ -135,7 +135,7 @@ func (a applicationLogin) user(ctx context.Context, d *loginDatabase, l ag.Login
 			return errors.Join(err, unread)
 		}
 	}
-	d.granted = objects.StillGranted(d.granted, f)
+	d.granted = objectsync.StillGranted(d.granted, f)
 	tellUser(d, l.Name, f, r)
 	if err == nil && change.Refused != "" {
 		return ag.NeedPerson(ag.ReasonRoleRefused, "with role %s in database %s login %s could take over the whole server, because the database is TRUSTWORTHY and belongs to a member of sysadmin. "+
@@ -144,7 +144,7 @@ func (a applicationLogin) user(ctx context.Context, d *loginDatabase, l ag.Login
 	return err
 }
 
-func userSteps(login string, f objects.FoundUser, change objects.UserChange, revoked []string) (steps []tsql.UserStep) {
+func userSteps(login string, f objectsync.FoundUser, change objectsync.UserChange, revoked []string) (steps []tsql.UserStep) {
 	user := f.User
 	switch {
 	case change.Create:
@@ -162,7 +162,7 @@ func userSteps(login string, f objects.FoundUser, change objects.UserChange, rev
 }
 
 // tellUser writes into the result what the login has in a database, and how that differs from the spec.
-func tellUser(d *loginDatabase, login string, f objects.FoundUser, r *ag.LoginResult) {
+func tellUser(d *loginDatabase, login string, f objectsync.FoundUser, r *ag.LoginResult) {
 	has := ag.LoginDatabase{Name: d.name, Roles: f.RolesOf(f.User)}
 	switch {
 	case f.Owner:
@@ -170,7 +170,7 @@ func tellUser(d *loginDatabase, login string, f objects.FoundUser, r *ag.LoginRe
 	case f.User == "":
 		return
 	case d.declared != nil:
-		r.Differences = append(r.Differences, objects.ApplicationUser(*d.declared, false, login, f).Differences...)
+		r.Differences = append(r.Differences, objectsync.ApplicationUser(*d.declared, false, login, f).Differences...)
 	case len(has.Roles) > 0:
 		r.Differences = append(r.Differences, "user "+f.User+" is still in role "+strings.Join(has.Roles, ", ")+" of database "+d.name+", which is no longer declared")
 	default:
@@ -198,7 +198,7 @@ func (a applicationLogin) dropUsers(ctx context.Context) (left []string, err err
 		if f.User == "" {
 			continue
 		}
-		if err := a.changeUser(ctx, d, userSteps(a.task.Name, f, objects.UserChange{}, f.RolesOf(f.User))...); err != nil {
+		if err := a.changeUser(ctx, d, userSteps(a.task.Name, f, objectsync.UserChange{}, f.RolesOf(f.User))...); err != nil {
 			return nil, err
 		}
 		why, err := a.dropUser(ctx, d, f.User)
@@ -258,11 +258,11 @@ func (a applicationLogin) spellRoles(ctx context.Context, d *loginDatabase) erro
 			roles[i] = r.Row(0).Text(tsql.RoleColumn)
 		}
 	}
-	d.declared.Roles = objects.JoinRoles(roles)
+	d.declared.Roles = objectsync.JoinRoles(roles)
 	return nil
 }
 
-func (a applicationLogin) findUser(ctx context.Context, d *loginDatabase, l ag.Login) (f objects.FoundUser, err error) {
+func (a applicationLogin) findUser(ctx context.Context, d *loginDatabase, l ag.Login) (f objectsync.FoundUser, err error) {
 	sid, err := hex.DecodeString(l.SID)
 	if err != nil {
 		return f, err
@@ -289,7 +289,7 @@ func (a applicationLogin) findUser(ctx context.Context, d *loginDatabase, l ag.L
 	}
 	f.Taken = f.Taken && f.User == "" && !f.Owner
 	for _, row := range results[1].All() {
-		f.Members = append(f.Members, objects.RoleMember{Role: row.Text(tsql.RoleColumn), Member: row.Text(tsql.RoleMember)})
+		f.Members = append(f.Members, objectsync.RoleMember{Role: row.Text(tsql.RoleColumn), Member: row.Text(tsql.RoleMember)})
 	}
 	return f, nil
 }

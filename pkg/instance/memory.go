@@ -19,7 +19,7 @@ import (
 const memoryName = "memory.json"
 
 // persisted is what a manager must not forget: it is on the disk before anybody is told.
-// Members that only a later release knows are kept (package keep): here they are about the
+// Members that only a later release knows are kept (package jsonmerge): here they are about the
 // volume, in Authority about the custom resource, with which they go.
 type persisted struct {
 	// Authority holds the highest epoch and rule number ever seen, and the seal (R4, R22).

@@ -15,9 +15,9 @@ import (
 	"strconv"
 	"sync"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/keep"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/jsonmerge"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
 // objectsName is the file in the state directory about the group's objects. Release 0.1.0 does not
@@ -35,15 +35,15 @@ type remembered struct {
 	// Databases that were ever in the group.
 	Databases ag.DatabaseRecord `json:"databases,omitzero"`
 	// Group is the UID of the resource that Logins, Jobs, Messages and Capture are of.
-	Group  string         `json:"group,omitempty"`
-	Logins objects.Record `json:"logins,omitzero"`
+	Group  string            `json:"group,omitempty"`
+	Logins objectsync.Record `json:"logins,omitzero"`
 	// Jobs of SQL Server Agent, and Messages of sp_addmessage.
-	Jobs     objects.Record `json:"jobs,omitzero"`
-	Messages objects.Record `json:"messages,omitzero"`
+	Jobs     objectsync.Record `json:"jobs,omitzero"`
+	Messages objectsync.Record `json:"messages,omitzero"`
 	// Capture are the jobs of change data capture of the last primary that has told them.
-	Capture objects.Capture `json:"capture,omitzero"`
+	Capture objectsync.Capture `json:"capture,omitzero"`
 	// Grants of the operator that have not reached the status of their login yet.
-	Grants objects.PendingGrants `json:"grants,omitempty"`
+	Grants objectsync.PendingGrants `json:"grants,omitempty"`
 	// Checksum is that of the text that was read; sign writes the present one. Members that no field stands for would
 	// make each write look for what a later release has put into the file.
 	Checksum string `json:"checksum,omitempty"`
@@ -52,7 +52,7 @@ type remembered struct {
 // belongTo forgets what another resource had in common.
 func (r *remembered) belongTo(uid string) {
 	if r.Group != uid {
-		r.Group, r.Logins, r.Jobs, r.Messages, r.Capture = uid, objects.Record{}, objects.Record{}, objects.Record{}, objects.Capture{}
+		r.Group, r.Logins, r.Jobs, r.Messages, r.Capture = uid, objectsync.Record{}, objectsync.Record{}, objectsync.Record{}, objectsync.Capture{}
 	}
 }
 
@@ -105,7 +105,7 @@ type document struct {
 }
 
 func (d *document) save(v any) error {
-	b, err := keep.Marshal(d.text, v)
+	b, err := jsonmerge.Marshal(d.text, v)
 	if err == nil && d.sign != nil {
 		b, err = d.sign(b)
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -106,7 +106,7 @@ func readUsers(ctx context.Context, c mssql.Conn) (ag.Users, error) {
 			orphans = append(orphans, ag.Orphan{User: row.Text(tsql.OrphanUser), Login: row.Text(tsql.LoginColumn)})
 		}
 		if len(orphans) > 0 && len(users.Orphans) < mostOrphanDatabases {
-			users.Orphans = append(users.Orphans, objects.Orphans(name, orphans))
+			users.Orphans = append(users.Orphans, objectsync.Orphans(name, orphans))
 		}
 	}
 	return users, nil

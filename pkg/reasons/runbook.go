@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/contents"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/toc"
 )
 
 // Runbook is docs/runbooks/README.md.
@@ -47,7 +47,7 @@ This page is generated from pkg/reasons; ` + "`make golden`" + ` writes it.
 			bullets(&b, "Do", e.Do)
 		}
 	}
-	return contents.Add(b.String())
+	return toc.Add(b.String())
 }
 
 func bullets(b *strings.Builder, title string, lines []string) {

@@ -9,8 +9,8 @@ import (
 // floors are the product's packages, the lowest first; a folder stands for all below it that have
 // no floor of their own. A package imports what lies on its own floor and below.
 var floors = [][]string{
-	{"api", "pkg/keep", "pkg/operatorimage", "pkg/reasons", "pkg/version", "pkg/sql/ag"},
-	{"pkg/sql/decide", "pkg/sql/lease", "pkg/sql/objects", "pkg/sql/repair", "pkg/sql/tsql", "pkg/backup", "pkg/managerapi", "pkg/manifests"},
+	{"api", "pkg/jsonmerge", "pkg/operatorimage", "pkg/reasons", "pkg/version", "pkg/sql/ag"},
+	{"pkg/sql/decide", "pkg/sql/lease", "pkg/sql/objectsync", "pkg/sql/repair", "pkg/sql/tsql", "pkg/backup", "pkg/managerapi", "pkg/manifests"},
 	{"pkg/sql"},
 	{"pkg/instance"},
 	{"pkg/controller"},
@@ -89,8 +89,8 @@ func TestForbidden_TellsUpFromDown(t *testing.T) {
 		name, imported string
 		forbidden      bool
 	}{
-		{"pkg/sql/live", "pkg/instance", true},
-		{"pkg/sql/live", "pkg/managerapi", false},
+		{"pkg/sql/wiring", "pkg/instance", true},
+		{"pkg/sql/wiring", "pkg/managerapi", false},
 		{"pkg/sql/decide", "pkg/sql/agops", true},
 		{"pkg/sql/decide", "pkg/sql/repair", false},
 		{"pkg/cli/status", "pkg/cli/cmd/status", true},

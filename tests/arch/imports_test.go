@@ -47,7 +47,7 @@ func packages(t *testing.T) []pkg {
 }
 
 // pureCore decides, and does nothing.
-var pureCore = []string{"pkg/sql/decide", "pkg/sql/repair", "pkg/sql/lease", "pkg/sql/tsql", "pkg/sql/objects"}
+var pureCore = []string{"pkg/sql/decide", "pkg/sql/repair", "pkg/sql/lease", "pkg/sql/tsql", "pkg/sql/objectsync"}
 
 // choices of the operator rest on plain values and on objects that its reconcilers have read; the reconcilers
 // carry them out. Besides the API each imports the packages that are named here.
@@ -55,7 +55,7 @@ var choices = map[string][]string{
 	"pkg/controller/events":   {"pkg/sql/ag"},
 	"pkg/controller/ignored":  {"pkg/controller/desired", "pkg/instance"},
 	"pkg/controller/readers":  {"pkg/controller/workload", "pkg/sql/ag"},
-	"pkg/controller/workload": {"pkg/keep"},
+	"pkg/controller/workload": {"pkg/jsonmerge"},
 }
 
 // mayChoose tells whether a choice may import a package: it has no client.
@@ -78,7 +78,7 @@ func TestImports_FollowTheLayers(t *testing.T) {
 		for _, imp := range p.Imports {
 			own, isOwn := strings.CutPrefix(imp, module)
 			switch {
-			case (name == "pkg/sql/ag" || name == "pkg/keep") && !isStd(imp):
+			case (name == "pkg/sql/ag" || name == "pkg/jsonmerge") && !isStd(imp):
 				t.Errorf("%s imports %s: it needs the standard library only", name, imp)
 			case name == "pkg/sql/decide" && own == "pkg/sql/repair":
 			case slices.Contains(pureCore, name) && !isStd(imp) && own != "pkg/sql/ag":

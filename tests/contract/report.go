@@ -12,7 +12,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/contents"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/toc"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/readings"
 )
 
@@ -135,7 +135,7 @@ func Document(topics []Topic, results []*Result) string {
 			}
 		}
 	}
-	return contents.Add(b.String())
+	return toc.Add(b.String())
 }
 
 // row is an answer and the servers that gave it.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/contents"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/toc"
 )
 
 // screens is how many lines a page may have without a list of contents: two screens.
@@ -25,7 +25,7 @@ func TestLongPages_HaveContents(t *testing.T) {
 		}
 		text := strings.Join(p.Lines, "\n")
 		for _, l := range p.Lines {
-			if m := section.FindStringSubmatch(l); m != nil && !strings.Contains(text, "](#"+contents.Anchor(m[1])) {
+			if m := section.FindStringSubmatch(l); m != nil && !strings.Contains(text, "](#"+toc.Anchor(m[1])) {
 				t.Errorf("%s has %d lines and no link to its section %q", p.Name, len(p.Lines), m[1])
 			}
 		}

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/contents"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/toc"
 )
 
 // Root of the repository, from this package.
@@ -96,7 +96,7 @@ func anchors(lines []string) map[string]bool {
 		if m == nil {
 			continue
 		}
-		name := contents.Anchor(m[1])
+		name := toc.Anchor(m[1])
 		for n, first := 1, name; out[name]; n++ {
 			name = fmt.Sprintf("%s-%d", first, n)
 		}

@@ -56,7 +56,7 @@ func (p published) Unpublish(ctx context.Context, key ag.Key, replica string) er
 	return p.Kube.Unpublish(ctx, key, replica)
 }
 
-// drivers makes the engine of a process, wired as pkg/sql/live does.
+// drivers makes the engine of a process, wired as pkg/sql/wiring does.
 func (c *cluster) engine(p *proc, identity string) *agops.Engine {
 	cached := &kube{p: p, a: c.api, cached: true}
 	link := &links{c: c, p: p, idle: map[string]*conn{}}
@@ -248,7 +248,7 @@ func (l *links) Task(ctx context.Context, _ ag.Key, replica string, _ ag.Pod, t 
 	return askManager(ctx, l.p, l.c.node(replica), func(h managerapi.Handler) (ag.TaskAnswer, error) { return h.Task(ctx, t) })
 }
 
-// pooled keeps one idle session a server between passes, as pkg/sql/live does.
+// pooled keeps one idle session a server between passes, as pkg/sql/wiring does.
 type pooled struct{ *links }
 
 // Connect implements observe.Servers.

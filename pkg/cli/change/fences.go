@@ -7,7 +7,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/keep"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/jsonmerge"
 )
 
 // FindFence returns the fence of a replica, or nil.
@@ -29,7 +29,7 @@ func WriteFences(x client.Object, list []api.FencedReplica) error {
 	before := m[api.AnnotationFenced]
 	delete(m, api.AnnotationFenced)
 	if len(list) > 0 {
-		text, err := keep.Marshal(before, list)
+		text, err := jsonmerge.Marshal(before, list)
 		if err != nil {
 			return fmt.Errorf("write the list of fenced replicas: %w", err)
 		}

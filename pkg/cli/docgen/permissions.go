@@ -10,8 +10,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/rights"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/contents"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/toc"
 )
 
 // Permissions is docs/reference/permissions.md.
@@ -62,7 +62,7 @@ No verb of the plugin needs ` + "`pods/exec`" + `.
 			fmt.Fprintf(&b, "| %s | %s | %s |\n", strings.Join(r.Verbs, ", "), strings.Join(names, ", "), cell(r.Why))
 		}
 	}
-	return contents.Add(b.String())
+	return toc.Add(b.String())
 }
 
 // Roles are the files of deploy/rbac. Each level has a ClusterRole for each scope: the namespace of the groups, the

@@ -15,7 +15,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
 // killable is an operator that can be killed before and after each thing that it does.
@@ -83,13 +83,13 @@ type server struct {
 
 func (s *server) Task(_ context.Context, _ ag.Key, _ string, _ ag.Pod, t ag.Task) (ag.TaskAnswer, error) {
 	l := t.Login
-	f := objects.FoundLogin{Exists: s.password != "", SQL: true, Name: l.Name, SID: sid, Works: s.password == l.Password, Earlier: slices.Contains(l.Earlier, s.password)}
+	f := objectsync.FoundLogin{Exists: s.password != "", SQL: true, Name: l.Name, SID: sid, Works: s.password == l.Password, Earlier: slices.Contains(l.Earlier, s.password)}
 	what, r := "", ag.LoginResult{Missing: s.missing}
-	step := objects.ApplicationLogin(*l, f)
+	step := objectsync.ApplicationLogin(*l, f)
 	switch {
-	case step == objects.LoginCreate, step == objects.LoginPassword:
+	case step == objectsync.LoginCreate, step == objectsync.LoginPassword:
 		what = "ALTER LOGIN"
-	case step != objects.LoginNothing:
+	case step != objectsync.LoginNothing:
 		return ag.TaskAnswer{}, fmt.Errorf("the login is %s", step)
 	case s.behind && !s.lags():
 		what = "copies"

@@ -9,7 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
 // The author of a login's object may have no right on Secrets, and none on the server. The controller refuses all that it
@@ -20,7 +20,7 @@ func reserved(l *v1alpha1.SQLServerLogin) string {
 	switch {
 	case l.Status.SID == ag.SIDOfSA:
 		return isSA(l)
-	case objects.ReservedLogin(l.LoginName()):
+	case objectsync.ReservedLogin(l.LoginName()):
 		return fmt.Sprintf("SQL Server takes the name %s for sa, or for another login of its own or of the operator. Choose another name", l.LoginName())
 	}
 	return ""

@@ -3,7 +3,7 @@ package login
 import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
 // databases are those of the spec, for a task.
@@ -12,7 +12,7 @@ func databases(l *v1alpha1.SQLServerLogin) []ag.LoginDatabase {
 	for _, d := range l.Spec.Databases {
 		x := ag.LoginDatabase{Name: d.Name}
 		for _, role := range d.Roles {
-			x.Roles = append(x.Roles, objects.PlainRole(role))
+			x.Roles = append(x.Roles, objectsync.PlainRole(role))
 		}
 		out = append(out, x)
 	}
@@ -47,7 +47,7 @@ func declared(l *v1alpha1.SQLServerLogin) []ag.LoginGrant {
 // declared.
 func rightsStatus(l *v1alpha1.SQLServerLogin, told *ag.LoginRights) *v1alpha1.LoginRightsStatus {
 	if told == nil {
-		told = &ag.LoginRights{Granted: objects.JoinGrants(granted(l), declared(l))}
+		told = &ag.LoginRights{Granted: objectsync.JoinGrants(granted(l), declared(l))}
 	}
 	s := &v1alpha1.LoginRightsStatus{Known: told.Complete}
 	for _, d := range told.Databases {
@@ -61,5 +61,5 @@ func rightsStatus(l *v1alpha1.SQLServerLogin, told *ag.LoginRights) *v1alpha1.Lo
 
 // unrevoked tells whether the record has a grant that an exact spec no longer names.
 func unrevoked(l *v1alpha1.SQLServerLogin) bool {
-	return l.Spec.Rights == v1alpha1.RightsExact && objects.AnyUndeclared(granted(l), databases(l))
+	return l.Spec.Rights == v1alpha1.RightsExact && objectsync.AnyUndeclared(granted(l), databases(l))
 }

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/keep"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/jsonmerge"
 )
 
 // reasonStatusUnknown is what the kubelet reports of a container about which it
@@ -48,7 +48,7 @@ func ParseLastPod(claim *corev1.PersistentVolumeClaim) (LastPod, error) {
 
 // SetLastPod replaces what the claim remembers.
 func SetLastPod(claim *corev1.PersistentVolumeClaim, l LastPod) error {
-	text, err := keep.Marshal(claim.Annotations[v1alpha1.AnnotationLastPod], l)
+	text, err := jsonmerge.Marshal(claim.Annotations[v1alpha1.AnnotationLastPod], l)
 	if err != nil {
 		return err
 	}

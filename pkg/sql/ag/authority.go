@@ -5,7 +5,7 @@ import "time"
 // Authority is the record in the Lease <name>-primary: lock, epoch and memory of
 // who may have written (safety.md §2). It changes by compare-and-swap only (R1).
 //
-// A process that replaces it keeps members of later releases (package keep): the tag keep:"id" marks
+// A process that replaces it keeps members of later releases (package jsonmerge): the tag keep:"id" marks
 // the fields by which an object is found again.
 type Authority struct {
 	// Exists is false when there is no Lease, or one that is no proof (R4).

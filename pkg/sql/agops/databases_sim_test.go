@@ -10,7 +10,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
@@ -21,30 +21,30 @@ type record struct {
 	now ag.DatabaseRecord
 }
 
-func (r *record) Lookup(name, family string) objects.Found {
+func (r *record) Lookup(name, family string) objectsync.Found {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return objects.Lookup(r.now, name, family)
+	return objectsync.Lookup(r.now, name, family)
 }
 
 func (r *record) Enter(d ag.RecordedDatabase) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.now = objects.Enter(r.now, d)
+	r.now = objectsync.Enter(r.now, d)
 	return nil
 }
 
 func (r *record) Leave(name, family string) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.now = objects.Leave(r.now, name, family)
+	r.now = objectsync.Leave(r.now, name, family)
 	return nil
 }
 
 func (r *record) Delete(name, family string) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.now = objects.Delete(r.now, name, family, time.Now())
+	r.now = objectsync.Delete(r.now, name, family, time.Now())
 	return nil
 }
 
@@ -108,7 +108,7 @@ func TestOnServersAnUndeclaredDatabaseJoinsOnlyWhereTheGroupSaysSo(t *testing.T)
 	b.until("the group", e, 90*time.Second, made)
 	b.asSA(0, "CREATE DATABASE [crm]", "CREATE DATABASE [tmp_1]")
 	r := b.until("it to be seen", e, 10*time.Second, func(r agops.Report) bool { return len(r.Snapshot.Find("ag1-0").Local.UserDatabases) == 2 })
-	for _, d := range objects.Undeclared(ag.Policy{IgnoredDatabases: []string{"tmp_*"}}, r.Snapshot.Find("ag1-0")) {
+	for _, d := range objectsync.Undeclared(ag.Policy{IgnoredDatabases: []string{"tmp_*"}}, r.Snapshot.Find("ag1-0")) {
 		if d.Name != "crm" || !d.MultiUser || !d.Full || d.State != ag.DatabaseOnline || d.AgeMinutes > 1 {
 			t.Errorf("got %+v", d)
 		}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -61,7 +61,7 @@ type Joining struct {
 	// Record is what is remembered of the group's databases; nil knows that there were none.
 	Record DatabaseRecord
 	// Others asks the other replicas what they have under a name; nil where there are none to ask.
-	Others func(ctx context.Context, name string) []objects.Elsewhere
+	Others func(ctx context.Context, name string) []objectsync.Elsewhere
 	// Alone lets commits go on without the secondaries until done is called: a database without enough copies is
 	// closed where they have to wait (988). nil: none waits.
 	Alone func(context.Context) (done func(), err error)
@@ -78,7 +78,7 @@ type Joining struct {
 // DatabaseRecord remembers databases, so that an empty one never takes the place of one that a person has dropped.
 type DatabaseRecord interface {
 	// Lookup says what is known of a name, or of the database that the server has under it.
-	Lookup(name, family string) objects.Found
+	Lookup(name, family string) objectsync.Found
 	// The others return only when that is on the disk. Leave: the operator takes a database out of the group, and adds it
 	// again later.
 	Enter(ag.RecordedDatabase) error
@@ -134,27 +134,27 @@ func (j *Joining) add(ctx context.Context, careful bool) (backup string, err err
 	}
 	outside := j.Task.Outside || j.Task.Group == ""
 	found := j.found(d)
-	switch objects.Declared(objects.Wish{Outside: outside, Agreed: j.Task.Agreed}, found) {
-	case objects.StepNothing:
+	switch objectsync.Declared(objectsync.Wish{Outside: outside, Agreed: j.Task.Agreed}, found) {
+	case objectsync.StepNothing:
 		return "", j.remember(d, found)
-	case objects.StepRemoved:
+	case objectsync.StepRemoved:
 		return "", j.removed(d.name)
-	case objects.StepSettle:
+	case objectsync.StepSettle:
 		return "", ag.NeedPerson(ag.ReasonJoinNeedsConsent, "database %s was restored or created in the place of one that was in the group: it joins when it is ten minutes old, "+
 			"and cannot be restored over after that. To add it now: %s", d.name, j.command())
-	case objects.StepLost:
+	case objectsync.StepLost:
 		// The reason is one for which the plugin of 0.2.0 asks for consent, too.
 		j.Missing = ag.ReasonHistoryUnknown
 		return "", ag.NeedPerson(j.Missing, "database %s existed before, but this server has neither the database nor a record of it: the server is probably new, "+
 			"for example recreated on empty volumes. Restore it from a backup, or create an empty one: %s", j.Task.Name, j.command())
-	case objects.StepDropped:
+	case objectsync.StepDropped:
 		j.Missing = ag.ReasonDropped
 		return "", ag.NeedPerson(ag.ReasonDropped, "database %s existed and is not on this server: it was dropped, or was outside the group when the primary moved. "+
 			"No empty one takes its place until a person asks for it: %s", j.Task.Name, j.command())
-	case objects.StepWait:
+	case objectsync.StepWait:
 		return "", ag.NeedPerson(ag.ReasonHistoryUnknown, "whether a person has dropped database %s is not known until every replica has answered. "+
 			"To create it now: %s", j.Task.Name, j.command())
-	case objects.StepCreate:
+	case objectsync.StepCreate:
 		if err = j.elsewhere(ctx); err != nil {
 			return "", err
 		}
@@ -162,10 +162,10 @@ func (j *Joining) add(ctx context.Context, careful bool) (backup string, err err
 		if d, err = j.create(ctx, joins); err != nil {
 			return "", err
 		}
-		if err = j.remember(d, objects.Found{}); err != nil || !joins {
+		if err = j.remember(d, objectsync.Found{}); err != nil || !joins {
 			return "", err
 		}
-	case objects.StepJoin:
+	case objectsync.StepJoin:
 		if err = j.opens(ctx, d.name); err != nil {
 			return "", err
 		}
@@ -221,8 +221,8 @@ func (j *Joining) removed(name string) error {
 }
 
 // found is what the server and the record say of the database.
-func (j *Joining) found(d *database) objects.Found {
-	f := objects.Found{Complete: true}
+func (j *Joining) found(d *database) objectsync.Found {
+	f := objectsync.Found{Complete: true}
 	if j.Record != nil {
 		name, family := j.Task.Name, ""
 		if d != nil {
@@ -240,7 +240,7 @@ func (j *Joining) found(d *database) objects.Found {
 
 // remember enters a database that is there. Where the primary moves before it is in the group, nobody takes it for one
 // that was never made.
-func (j *Joining) remember(d *database, f objects.Found) error {
+func (j *Joining) remember(d *database, f objectsync.Found) error {
 	if j.Record == nil || f.Known && (f.Joined || !d.grouped) || d.family == "" {
 		return nil
 	}
@@ -277,7 +277,7 @@ func (j *Joining) join(ctx context.Context, d *database, careful bool) (backup s
 		}
 	}
 	d.grouped = true
-	err = j.remember(d, objects.Found{}) // at once: a person may take it out again while it is copied
+	err = j.remember(d, objectsync.Found{}) // at once: a person may take it out again while it is copied
 	if careful {
 		err = errors.Join(j.firstCopy(ctx, d, began), err)
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -17,7 +17,7 @@ func (j *Joining) elsewhere(ctx context.Context) error {
 	if j.Others == nil {
 		return nil
 	}
-	taken, silent := objects.Taken(j.Others(ctx, j.Task.Name))
+	taken, silent := objectsync.Taken(j.Others(ctx, j.Task.Name))
 	switch {
 	case taken != nil:
 		return ag.NeedPerson(ag.ReasonOnAnotherReplica, "%s has a database %s outside the group, and the primary has none, so no empty one is created. "+
@@ -96,7 +96,7 @@ func (j *Joining) logTaken(ctx context.Context) string {
 	if j.Others == nil {
 		return ""
 	}
-	replica, b := objects.LastLogBackup(j.Others(ctx, j.Task.Name))
+	replica, b := objectsync.LastLogBackup(j.Others(ctx, j.Task.Name))
 	if replica == "" {
 		return ""
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -17,8 +17,8 @@ import (
 // the others. Names are those that the server uses: see spell.
 func planDatabases(d *draftPlan, p ag.Policy, m ag.Memory, snap ag.Snapshot, primary *ag.Replica, stalled []string, now time.Time) {
 	names := slices.Clone(p.Databases)
-	for _, x := range objects.Undeclared(p, primary) {
-		if objects.JoinsUndeclared(p, x) && !slices.Contains(primary.Manager.Removed, x.Name) {
+	for _, x := range objectsync.Undeclared(p, primary) {
+		if objectsync.JoinsUndeclared(p, x) && !slices.Contains(primary.Manager.Removed, x.Name) {
 			names = append(names, x.Name)
 		}
 	}
@@ -88,7 +88,7 @@ func (s *Setup) leaveToObjects(ctx context.Context, key ag.Key, p ag.Policy) ag.
 		p.JoinUndeclared = false
 		names = p.Databases
 	}
-	return objects.LeaveToObjects(p, names)
+	return objectsync.LeaveToObjects(p, names)
 }
 
 func planCopies(d *draftPlan, snap ag.Snapshot, primary *ag.Replica, name string, stalled []string) {

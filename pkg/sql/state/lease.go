@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/keep"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/jsonmerge"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -131,7 +131,7 @@ func (r *Records) decode(key ag.Key, l *coordinationv1.Lease, agUID string) (ag.
 func Encode(l *coordinationv1.Lease, a ag.Authority, duration time.Duration) error {
 	record := a.Clone()
 	record.Exists, record.Version, record.Renewals, record.Notes = false, "", "", nil
-	text, err := keep.Marshal(l.Annotations[AnnotationAuthority], record)
+	text, err := jsonmerge.Marshal(l.Annotations[AnnotationAuthority], record)
 	if err != nil {
 		return fmt.Errorf("encode the authority: %w", err)
 	}
@@ -141,7 +141,7 @@ func Encode(l *coordinationv1.Lease, a ag.Authority, duration time.Duration) err
 	}
 	l.Annotations[AnnotationAuthority] = string(text)
 	if a.Notes != nil {
-		notes, err := keep.Marshal(l.Annotations[AnnotationNotes], a.Notes)
+		notes, err := jsonmerge.Marshal(l.Annotations[AnnotationNotes], a.Notes)
 		if err != nil {
 			return fmt.Errorf("encode the notes: %w", err)
 		}

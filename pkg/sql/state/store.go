@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/keep"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/jsonmerge"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
@@ -128,7 +128,7 @@ func groupObject(key ag.Key) *unstructured.Unstructured {
 
 // setStatus gives the object the status that replaces the stored one.
 func setStatus(o *unstructured.Unstructured, stored []byte, s v1alpha1.SQLServerAvailabilityGroupStatus) error {
-	text, err := keep.Marshal(stored, s)
+	text, err := jsonmerge.Marshal(stored, s)
 	if err != nil {
 		return fmt.Errorf("save the memory: %w", err)
 	}

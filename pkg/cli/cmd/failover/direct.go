@@ -20,7 +20,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/live"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/wiring"
 )
 
 // Engine runs passes over one group; *live.System is the real one.
@@ -37,7 +37,7 @@ type EngineFunc func(config *rest.Config, c client.Client, clk clock.Clock, iden
 
 // liveEngine reaches servers and instance managers through the API server.
 func liveEngine(config *rest.Config, c client.Client, clk clock.Clock, identity string, progress func(agops.Done)) Engine {
-	return live.New(live.Options{
+	return wiring.New(wiring.Options{
 		Client: c, Reader: c, Clock: clk, Identity: identity, Progress: progress,
 		Dial: tunnel.Dialer(config),
 	})

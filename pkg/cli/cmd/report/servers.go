@@ -17,9 +17,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/decide"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/live"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/wiring"
 )
 
 // patience with one server: login, and a batch on one that is busy.
@@ -50,7 +50,7 @@ func (g *gatherer) servers(ctx context.Context) {
 	if g.facts.group == nil {
 		return
 	}
-	system := live.New(live.Options{Client: g.client, Reader: g.client, Clock: g.o.Factory.Clock(), Identity: "report", Dial: tunnel.Dialer(g.config)})
+	system := wiring.New(wiring.Options{Client: g.client, Reader: g.client, Clock: g.o.Factory.Clock(), Identity: "report", Dial: tunnel.Dialer(g.config)})
 	defer system.Close()
 	system.Observer.Timeout = patience
 	key := ag.Key{Namespace: g.namespace, Name: g.o.Name}
@@ -113,7 +113,7 @@ func (g *gatherer) decision(r agops.Report) {
 }
 
 // queries are the server's own answers to what the operator asks at each pass.
-func (g *gatherer) queries(ctx context.Context, s *live.System, key ag.Key, group string, replica ag.Replica) {
+func (g *gatherer) queries(ctx context.Context, s *wiring.System, key ag.Key, group string, replica ag.Replica) {
 	conn, err := s.Servers.Connect(ctx, key, replica.Name, replica.Pod)
 	if err != nil {
 		g.archive.Fail("queries to "+replica.Name, err)

@@ -1,0 +1,121 @@
+package objectsync_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+)
+
+func job(name, command string, enabled bool) ag.Job {
+	return ag.Job{Name: name, Enabled: enabled, Steps: []ag.JobStep{{Name: "run", Command: command}}}
+}
+
+func TestJobs_Plan(t *testing.T) {
+	t.Parallel()
+	source := objectsync.Named[ag.Job]{Complete: true, Objects: []ag.Job{job("nightly", "a", true), job("hourly", "b", true), job("weekly", "c", false)}, Dropped: []objectsync.Ref{{Name: "old", Role: "old"}}}
+	here := []ag.Job{job("Nightly", "a", false), job("hourly", "other", false), job("own", "x", true), job("old", "y", false)}
+	begun := objectsync.Record{Begun: true, Known: []objectsync.Ref{{Name: "hourly", Role: "hourly"}, {Name: "old", Role: "old"}}}
+	incomplete := source
+	incomplete.Complete = false
+	for name, x := range map[string]struct {
+		source objectsync.Named[ag.Job]
+		record objectsync.Record
+		mode   objectsync.Mode
+		want   []string
+	}{
+		"only shown":                    {source, begun, objectsync.Report, []string{"hourly has other steps", "weekly is missing", "own is only here", "old is only here"}},
+		"the first comparison":          {source, objectsync.Record{}, objectsync.Sync, []string{"create weekly", "hourly has other steps", "own is only here", "old is only here"}},
+		"to be overwritten":             {source, objectsync.Record{}, objectsync.Overwrite, []string{"change hourly", "create weekly", "own is only here", "old is only here"}},
+		"followed":                      {source, begun, objectsync.Sync, []string{"change hourly", "create weekly", "drop old", "own is only here"}},
+		"the primary may lack what was": {incomplete, begun, objectsync.Sync, []string{"change hourly", "create weekly", "own is only here", "old is only here"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			changes, differences, _ := objectsync.Jobs.Plan(x.source, 3, here, x.record, x.mode)
+			var got []string
+			for _, c := range changes {
+				switch {
+				case c.Old == nil:
+					got = append(got, "create "+c.New.Name)
+				case c.New == nil:
+					got = append(got, "drop "+c.Old.Name)
+				default:
+					got = append(got, "change "+c.New.Name)
+				}
+			}
+			for _, d := range differences {
+				got = append(got, d.Login+" "+d.What)
+			}
+			if d := cmp.Diff(x.want, got); d != "" {
+				t.Error(d)
+			}
+		})
+	}
+}
+
+// Two servers take turns. Each time, what a person has enabled or disabled on the primary is so on the next one.
+func TestRest_JobsStayAsTheUserLeftThem(t *testing.T) {
+	t.Parallel()
+	servers := [][]ag.Job{{job("nightly", "a", true), job("paused", "b", false)}, {job("nightly", "a", false), job("paused", "b", false), job("own", "c", true)}}
+	known := []objectsync.Ref{{Name: "nightly", Role: "nightly"}, {Name: "paused", Role: "paused"}}
+	records := []objectsync.Record{{Begun: true, Known: known}, {Begun: true, Known: known}}
+	set := func(i int, names []string, enabled bool) {
+		for j := range servers[i] {
+			if slices.Contains(names, servers[i][j].Name) {
+				servers[i][j].Enabled = enabled
+			}
+		}
+	}
+	primary := 0
+	for turn := range 10 {
+		other := 1 - primary
+		var off []string
+		records[other], off = objectsync.Rest(servers[other], records[other], servers[primary])
+		set(other, off, false)
+		if turn == 4 { // a person, just before a crash: the secondary has seen it
+			set(primary, []string{"nightly"}, false)
+			set(primary, []string{"paused"}, true)
+			records[other], _ = objectsync.Rest(servers[other], records[other], servers[primary])
+		}
+		want := []string{"nightly"}
+		if turn >= 4 {
+			want = []string{"paused"}
+		}
+		// The old primary does not know yet who is the next one.
+		records[primary], off = objectsync.Rest(servers[primary], records[primary], nil)
+		set(primary, off, false)
+		set(other, records[other].Waiting, true)
+		records[other].Waiting = nil
+		for i, l := range servers {
+			var runs []string
+			for _, j := range l {
+				if j.Enabled && j.Name != "own" {
+					runs = append(runs, j.Name)
+				}
+			}
+			if i == other && !slices.Equal(runs, want) || i != other && len(runs) > 0 {
+				t.Fatalf("turn %d: on server %d, with the primary %d, these run: %q", turn, i, other, runs)
+			}
+		}
+		if i := slices.IndexFunc(servers[1], func(j ag.Job) bool { return j.Name == "own" }); !servers[1][i].Enabled {
+			t.Fatal("a job of the server itself was disabled")
+		}
+		primary = other
+	}
+}
+
+// A primary whose agent is starting cannot enable them yet: the next one takes them over as they ran before.
+func TestDue_AJobThatWaitsIsNotDisabled(t *testing.T) {
+	t.Parallel()
+	here := []ag.Job{job("nightly", "a", false), job("hourly", "b", true), job("paused", "c", false)}
+	known := []objectsync.Ref{{Name: "nightly", Role: "nightly"}, {Name: "hourly", Role: "hourly"}, {Name: "paused", Role: "paused"}}
+	primary := objectsync.Due(here, objectsync.Record{Waiting: []string{"nightly"}})
+	next, _ := objectsync.Rest(here, objectsync.Record{Known: known, Waiting: []string{"nightly", "hourly"}}, primary)
+	if !slices.Equal(next.Waiting, []string{"nightly", "hourly"}) {
+		t.Errorf("the next primary runs %q", next.Waiting)
+	}
+}

@@ -1,0 +1,52 @@
+package objectsync
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+const (
+	// toldFor is how long a notice is repeated: the operator may be away for a while.
+	toldFor = 10 * time.Minute
+	// mostNotices and mostNamed bound what a record holds of them.
+	mostNotices = 20
+	mostNamed   = 20
+)
+
+// Some lists names for people: the first ones, and how many there are beside them.
+func Some(names []string) string {
+	const most = 5
+	if more := len(names) - most; more > 1 {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), more)
+	}
+	return strings.Join(names, ", ")
+}
+
+// Tell enters what has happened to some logins, and forgets what is old.
+func (r Record) Tell(now time.Time, reason string, names []string) Record {
+	r.Notices = r.Told(now)
+	if len(names) == 0 {
+		return r
+	}
+	if more := len(names) - mostNamed; more > 0 {
+		names = append(slices.Clone(names[:mostNamed]), fmt.Sprintf("and %d more", more))
+	}
+	r.Notices = append(r.Notices, ag.LoginNotice{Reason: reason, Names: names, At: now.UTC().Truncate(time.Second)})
+	r.Notices = r.Notices[max(0, len(r.Notices)-mostNotices):]
+	return r
+}
+
+// Told are the notices that people have to hear of. One from the future is of a clock that was set back.
+func (r Record) Told(now time.Time) []ag.LoginNotice {
+	var l []ag.LoginNotice
+	for _, n := range r.Notices {
+		if now.Sub(n.At).Abs() < toldFor {
+			l = append(l, n)
+		}
+	}
+	return l
+}

@@ -1,0 +1,282 @@
+package objectsync
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// Mode says what is done about differences.
+type Mode string
+
+const (
+	// Report only shows them.
+	Report Mode = "Report"
+	// Sync makes the logins like the primary's, but for those that differed before there was a record.
+	Sync Mode = "Sync"
+	// Overwrite makes those like the primary's as well.
+	Overwrite Mode = "Overwrite"
+)
+
+// List is what a manager tells the others of its server's logins.
+type List struct {
+	AGUID string `json:"agUID"`
+	// Epoch of the Lease's record under which the server is, or was last seen to follow, a primary.
+	Epoch int64 `json:"epoch"`
+	// Primary: the server says that it is PRIMARY, and its manager holds the Lease.
+	Primary bool `json:"primary,omitempty"`
+	// Complete is false while the server may lack what others have: no server drops anything then.
+	Complete bool       `json:"complete,omitempty"`
+	Logins   []ag.Login `json:"logins,omitempty"`
+	Dropped  []Ref      `json:"dropped,omitempty"`
+	// Jobs and Messages have dropped ones of their own.
+	Jobs     Named[ag.Job]         `json:"jobs,omitzero"`
+	Messages Named[ag.UserMessage] `json:"messages,omitzero"`
+	// Capture are the jobs of change data capture of a primary, which no other server runs.
+	Capture Capture `json:"capture,omitzero"`
+	// Master are objects in a primary's master that its jobs use. Nothing copies them.
+	Master []string `json:"master,omitempty"`
+	// Uncopied is what applications may need on a primary, and nothing copies either.
+	Uncopied []string `json:"uncopied,omitempty"`
+	// Inventory is more of that.
+	Inventory Inventory `json:"inventory,omitzero"`
+	// Left are logins that the others keep as they are, unless they are Changed (see [Record]).
+	Left    []Ref `json:"left,omitempty"`
+	Changed []Ref `json:"changed,omitempty"`
+	// Revision changes with the rest.
+	Revision string `json:"revision,omitempty"`
+}
+
+// Server is what a replica has itself.
+type Server struct {
+	Logins    []ag.Login
+	Databases []string
+	// CaseSensitive: the server takes names in capitals for other ones.
+	CaseSensitive bool
+}
+
+func (s Server) fold(name string) string {
+	if s.CaseSensitive {
+		return name
+	}
+	return strings.ToLower(name)
+}
+
+// Verb is what to do with a login.
+type Verb string
+
+const (
+	Create Verb = "create"
+	Alter  Verb = "alter"
+	// Drop a login that a person has dropped on the primary; disable it as long as that is refused.
+	Drop Verb = "drop"
+	// Aside frees the name of a login that has another SID than the primary's.
+	Aside Verb = "aside"
+)
+
+// Action is one step. They are carried out in their order; one that fails keeps none of the others back.
+type Action struct {
+	Do Verb
+	// Login as it is to be; Local as it is here.
+	Login, Local ag.Login
+	// MayDrop: the login that is in the way owns no right that the primary's lacks. Disable it where it stays:
+	// no client may log in with it any more.
+	MayDrop, Disable bool
+}
+
+// Result of [Plan].
+type Result struct {
+	Actions     []Action
+	Differences []ag.LoginDifference
+	// Record is to be written before the actions are carried out: a login that is made and not known would
+	// be taken for one of other origin.
+	Record Record
+	// Lost are logins that were changed here, as the last primary, too late for the others.
+	Lost []string
+}
+
+// Plan makes the logins of a server like those of the primary.
+func Plan(source List, here Server, r Record, mode Mode) Result {
+	p := planner{source: source, here: here, old: r, mode: mode, names: map[string]ag.Login{}, local: byID(here.Logins), wanted: byID(source.Logins)}
+	for _, l := range here.Logins {
+		p.names[here.fold(l.Name)] = l
+	}
+	p.coming = here.Coming(source.Logins)
+	logins := slices.Clone(source.Logins)
+	// Roles first: others become their members.
+	slices.SortStableFunc(logins, func(a, b ag.Login) int {
+		return cmp.Or(-cmp.Compare(boolean(a.Kind == ag.LoginRole), boolean(b.Kind == ag.LoginRole)), strings.Compare(a.Name, b.Name))
+	})
+	for _, l := range logins {
+		p.plan(l)
+	}
+	for _, l := range here.Logins {
+		if _, ok := p.wanted[idOf(l)]; !ok && !p.moved[idOf(l)] {
+			p.surplus(l)
+		}
+	}
+	p.out.Record = p.record()
+	return p.out
+}
+
+func boolean(b bool) int {
+	if b {
+		return 1
+	}
+	return 0
+}
+
+type planner struct {
+	source List
+	here   Server
+	old    Record
+	mode   Mode
+	// names and local find the logins that are here.
+	names, local, wanted map[string]ag.Login
+	moved, coming        map[string]bool
+	left                 []Ref
+	homes                []Home
+	out                  Result
+}
+
+func (p *planner) differs(l ag.Login, what string) {
+	p.out.Differences = append(p.out.Differences, ag.LoginDifference{Login: l.Name, What: what})
+}
+
+// leave tells whether a login that is here and differs stays as it is.
+func (p *planner) leave(l ag.Login) bool {
+	if p.mode == Report {
+		return true
+	}
+	if p.mode == Sync && !has(p.source.Changed, idOf(l)) && (!p.old.Begun || has(p.old.Left, idOf(l)) || has(p.source.Left, idOf(l))) {
+		p.left = append(p.left, newRef(l, 0))
+		return true
+	}
+	return false
+}
+
+func (p *planner) plan(want ag.Login) {
+	id := idOf(want)
+	local, same := p.local[id]
+	other, taken := p.names[p.here.fold(want.Name)]
+	taken = taken && idOf(other) != id
+	fitting := p.fit(want, local)
+	if fitting.Database != want.Database && want.SID != ag.SIDOfSA {
+		p.homes = append(p.homes, Home{SID: want.SID, Database: want.Database})
+	}
+	want = fitting
+	changes := Differences(local, want)
+	switch {
+	case same && len(changes) == 0:
+		return
+	case same && p.leave(local):
+		p.lost(id, want.Name)
+		p.differs(want, "differs in "+strings.Join(changes, ", "))
+		return
+	case taken && p.leave(other):
+		p.differs(want, "has another SID, so that databases do not know it")
+		return
+	case !same && p.mode == Report:
+		p.differs(want, "is missing")
+		return
+	}
+	p.lost(id, want.Name)
+	if taken {
+		p.aside(other, want)
+	}
+	if same {
+		p.out.Actions = append(p.out.Actions, Action{Do: Alter, Login: want, Local: local})
+		return
+	}
+	p.out.Actions = append(p.out.Actions, Action{Do: Create, Login: want})
+}
+
+func (p *planner) lost(id, name string) {
+	if p.source.Epoch > p.old.Epoch && has(p.old.Unsent, id) {
+		p.out.Lost = append(p.out.Lost, name)
+	}
+}
+
+// aside frees the name of want. The login that has it may itself be one of the primary's, under another name
+// there: it gets that one in the next pass.
+func (p *planner) aside(other, want ag.Login) {
+	id := idOf(other)
+	_, stays := p.wanted[id]
+	if p.moved == nil {
+		p.moved = map[string]bool{}
+	}
+	p.moved[id] = true
+	known := has(p.old.Known, id)
+	dropped := known && p.source.Complete && has(p.source.Dropped, id)
+	// One that came from a primary may be what a restored master has forgotten.
+	less := !known && subset(other.Roles, want.Roles) && subset(other.Permissions, want.Permissions)
+	p.out.Actions = append(p.out.Actions, Action{Do: Aside, Local: other, MayDrop: !stays && (dropped || less), Disable: !stays})
+}
+
+func subset[T comparable](a, b []T) bool {
+	return !slices.ContainsFunc(a, func(x T) bool { return !slices.Contains(b, x) })
+}
+
+// OnlyHere is the difference of a login that the primary lacks.
+const OnlyHere = "is only here"
+
+// surplus is a login that the primary lacks. It is dropped only if a person has dropped it there, and if it
+// came from a primary: absence deletes nothing.
+func (p *planner) surplus(l ag.Login) {
+	id := idOf(l)
+	if p.mode != Report && p.source.Complete && l.SID != ag.SIDOfSA && has(p.source.Dropped, id) && has(p.old.Known, id) {
+		p.out.Actions = append(p.out.Actions, Action{Do: Drop, Local: l})
+		return
+	}
+	p.differs(l, OnlyHere)
+}
+
+// fit is what a login of the primary has to be on this server.
+func (p *planner) fit(want, local ag.Login) ag.Login {
+	if want.SID == ag.SIDOfSA {
+		// What sa may do is the same everywhere.
+		local.Name, local.Disabled, local.Hash = want.Name, want.Disabled, want.Hash
+		return local
+	}
+	return p.here.Fit(want, p.coming)
+}
+
+func (p *planner) record() Record {
+	r := p.old
+	r.Epoch = max(r.Epoch, p.source.Epoch)
+	r.Unsent = nil
+	if p.mode == Report {
+		return r // it begins when something is copied
+	}
+	r.Begun, r.Left = true, p.left
+	left := func(l ag.Login) bool { return has(p.left, idOf(l)) }
+	r.Known = slices.DeleteFunc(slices.Clone(r.Known), func(k Ref) bool {
+		_, here := p.local[k.id()]
+		_, wanted := p.wanted[k.id()]
+		return !here && !wanted
+	})
+	r.Known = know(r.Known, slices.DeleteFunc(slices.Clone(p.source.Logins), left), p.source.Epoch, newRef)
+	r.Dropped, r.Changed, r.Homes = slices.Clone(p.source.Dropped), slices.Clone(p.source.Changed), p.homes
+	return r
+}
+
+// Differences names what tells two logins apart; none: they are equal.
+func Differences(a, b ag.Login) []string {
+	var l []string
+	add := func(differs bool, what string) {
+		if differs {
+			l = append(l, what)
+		}
+	}
+	add(a.Name != b.Name, "name")
+	add(!slices.Equal(a.Hash, b.Hash), "password")
+	add(a.Disabled != b.Disabled, "enabled or disabled")
+	add(a.CheckPolicy != b.CheckPolicy || a.CheckExpiration != b.CheckExpiration, "password policy")
+	add(a.Database != b.Database, "default database")
+	add(a.Language != b.Language, "default language")
+	add(!slices.Equal(a.Roles, b.Roles), "server roles")
+	add(!slices.Equal(a.Permissions, b.Permissions), "permissions")
+	return l
+}
