@@ -12,7 +12,7 @@ const (
 	PhaseStarting      Phase = "Starting"      // servers are starting for the first time
 	PhaseBootstrapping Phase = "Bootstrapping" // the group is being made
 	PhaseRunning       Phase = "Running"       // an instance is up
-	PhaseHealthy       Phase = "Healthy"       // writable, every replica in step
+	PhaseHealthy       Phase = "Healthy"       // writable, every replica synchronized
 	PhaseDegraded      Phase = "Degraded"      // writable, something is missing
 	PhaseSwitchingOver Phase = "SwitchingOver" // a planned move is under way
 	PhaseFailingOver   Phase = "FailingOver"   // not writable, an automatic move is under way

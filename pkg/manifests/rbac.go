@@ -71,7 +71,7 @@ func userRoles(o Options) []runtime.Object {
 		}
 	}
 	return []runtime.Object{
-		// Whoever may edit a namespace may have databases and logins on its servers.
+		// A user who may edit a namespace may declare databases and logins on its servers.
 		role(api.ManagedBy+"-databases", map[string]string{"rbac.authorization.k8s.io/aggregate-to-admin": "true", "rbac.authorization.k8s.io/aggregate-to-edit": "true"},
 			rbacv1.PolicyRule{
 				APIGroups: []string{api.Group}, Resources: []string{"sqlserverdatabases", "sqlserverlogins"},

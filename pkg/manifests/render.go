@@ -311,8 +311,8 @@ func podDisruptionBudget(o Options) *policyv1.PodDisruptionBudget {
 	}
 }
 
-// networkPolicy lets the kubelet's checks and whoever gathers metrics in, and nobody
-// else. What the controllers call (API server, servers, instance managers) stays open.
+// networkPolicy admits only the kubelet's probes and metrics scrapers. The controllers' own
+// connections (API server, servers, instance managers) stay open.
 func networkPolicy(o Options) *networkingv1.NetworkPolicy {
 	tcp := corev1.ProtocolTCP
 	port := func(name string) networkingv1.NetworkPolicyPort {

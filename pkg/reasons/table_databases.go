@@ -36,7 +36,7 @@ func databases() []Entry {
 			[]string{"The condition UsersHaveLogins names each user and the statement that mends it. The server is read once a minute."},
 			[]string{
 				"To give the user's rights to a login: kubectl mssql sql NAME -d DATABASE -Q 'ALTER USER [web] WITH LOGIN = [web]'",
-				"If nobody needs the user: kubectl mssql sql NAME -d DATABASE -Q 'DROP USER [web]'",
+				"If the user is not needed: kubectl mssql sql NAME -d DATABASE -Q 'DROP USER [web]'",
 			},
 		},
 		{

@@ -28,7 +28,7 @@ func TestBroken(t *testing.T) {
 		"docs/other.md": Parse("docs/other.md", "## Two `words`\n## Two words!\n"),
 	}
 	got := strings.Join(slices.Sorted(slices.Values(Broken(pages))), "\n")
-	// docs/other.md is not on the disk: its links say so, and the heading is not looked for.
+	// The other page is not on the disk: its links say so, and the heading is not looked for.
 	want := strings.Join([]string{
 		"docs/README.md:3: #nothing: the page has no such heading",
 		"docs/README.md:3: none.md: there is no such file",

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -76,7 +77,7 @@ func InPage(p *Page) []Finding {
 	return find(p.Name, 1, strings.Join(lines, "\n"))
 }
 
-// InCode looks at the string literals and exported comments of a Go file: what users and
+// InCode looks at the string literals and comments of a Go file: what users and
 // other developers read.
 func InCode(name string) ([]Finding, error) {
 	src, err := os.ReadFile(filepath.Join(Root, name))
@@ -96,50 +97,18 @@ func inSource(name, src string) ([]Finding, error) {
 	look := func(n ast.Node, text string) {
 		out = append(out, find(name, set.Position(n.Pos()).Line, text)...)
 	}
-	comment := func(exported bool, doc *ast.CommentGroup) {
-		if exported && doc != nil {
-			look(doc, doc.Text())
-		}
+	for _, c := range file.Comments {
+		look(c, c.Text())
 	}
-	comment(true, file.Doc)
 	ast.Inspect(file, func(n ast.Node) bool {
-		switch n := n.(type) {
-		case *ast.ImportSpec:
-			return false
-		case *ast.BasicLit:
-			if n.Kind == token.STRING {
-				look(n, n.Value)
-			}
-		case *ast.FuncDecl:
-			comment(n.Name.IsExported(), n.Doc)
-		case *ast.GenDecl:
-			comment(exports(n), n.Doc)
-		case *ast.TypeSpec:
-			comment(n.Name.IsExported(), n.Doc)
-		case *ast.ValueSpec:
-			comment(n.Names[0].IsExported(), n.Doc)
-		case *ast.Field:
-			comment(len(n.Names) > 0 && n.Names[0].IsExported(), n.Doc)
+		if lit, ok := n.(*ast.BasicLit); ok && lit.Kind == token.STRING {
+			look(lit, lit.Value)
 		}
-		return true
+		_, isImport := n.(*ast.ImportSpec)
+		return !isImport
 	})
+	slices.SortStableFunc(out, func(a, b Finding) int { return a.Line - b.Line })
 	return out, nil
-}
-
-func exports(d *ast.GenDecl) bool {
-	for _, s := range d.Specs {
-		switch s := s.(type) {
-		case *ast.TypeSpec:
-			if s.Name.IsExported() {
-				return true
-			}
-		case *ast.ValueSpec:
-			if s.Names[0].IsExported() {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // Findings of all pages, and of the code that users meet.

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// TestWords_ArePlain: no page, string or exported comment has a phrase of the list.
+// TestWords_ArePlain: no page, string or comment has a phrase of the list.
 func TestWords_ArePlain(t *testing.T) {
 	t.Parallel()
 	found, err := Findings()
@@ -57,9 +57,12 @@ type T struct {
 		`x.go:1: "anew"; write: again; recreate, reseed`,
 		`x.go:6: "goes on"; write: continues, keeps running`,
 		`x.go:8: "nobody"; write: name the component`,
+		`x.go:10: "goes on"; write: continues, keeps running`,
+		`x.go:12: "goes on"; write: continues, keeps running`,
 		`x.go:14: "in step"; write: synchronized`,
 		`x.go:19: "ordered by"; write: requested by`,
 		`x.go:19: "somebody"; write: name the component`,
+		`x.go:21: "anew"; write: again; recreate, reseed`,
 		`x.md:1: "nobody"; write: name the component`,
 		`x.md:2: "by hand"; write: manually`,
 		`CHANGELOG.md:2: "in step"; write: synchronized`,

@@ -397,7 +397,7 @@ func TestManager_WithoutProofItsServerStopsWriting(t *testing.T) {
 	c.start()
 	conn := c.primary()
 	c.eventually("the Lease is renewed", func() bool { return c.api.renewed() > 3 })
-	// A single replica has nobody to ask, and nobody to lose to: it stays (safety.md §6).
+	// A single replica has nobody to ask, and nobody to lose to: it stays.
 	c.api.setDown(true)
 	for end := time.Now().Add(25 * time.Second); time.Now().Before(end); {
 		if role, left := c.role(conn); role != ag.RolePrimary {

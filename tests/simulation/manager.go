@@ -173,7 +173,7 @@ func askManager[T any](ctx context.Context, from *proc, n *node, do func(manager
 	return t, nil
 }
 
-// Failsafe asks for an answer of safety.md §6.
+// Failsafe asks another manager whether the holder may keep writing without the API server.
 func (p peers) Failsafe(ctx context.Context, to managerapi.Peer, r managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error) {
 	return askManager(ctx, p.m.proc, p.m.node.c.node(to.Name), func(h managerapi.Handler) (managerapi.FailsafeAnswer, error) {
 		return h.Failsafe(ctx, r)

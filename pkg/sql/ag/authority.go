@@ -3,7 +3,7 @@ package ag
 import "time"
 
 // Authority is the record in the Lease <name>-primary: lock, epoch and memory of
-// who may have written (safety.md §2). It changes by compare-and-swap only (R1).
+// who may have written. It changes by compare-and-swap only (R1).
 //
 // A process that replaces it keeps members of later releases (package jsonmerge): the tag keep:"id" marks
 // the fields by which an object is found again.

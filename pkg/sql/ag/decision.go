@@ -13,7 +13,7 @@ type Decision struct {
 	Blocks   []Block
 	Findings []Finding
 	Events   []Event
-	// Readiness says for every replica whether it would be promoted now, from the same code (safety.md §3).
+	// Readiness says for every replica whether it would be promoted now, from the same code.
 	Readiness []Readiness
 	// Elected is the replica that would be promoted now; empty when none.
 	Elected string

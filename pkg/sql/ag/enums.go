@@ -119,7 +119,7 @@ const (
 	SymptomAhead Symptom = "Ahead"
 )
 
-// Rung of the recovery ladder (safety.md §7), in order.
+// Rung is one of the steps that repair a replica, in their order.
 type Rung string
 
 const (
@@ -162,5 +162,5 @@ func (r Rung) Text() string {
 	return string(r)
 }
 
-// Rule is the number of a rule of safety.md, for refusals: "R12".
+// Rule is the number of a rule of docs/reference/failover.md, for refusals: "R12".
 type Rule string

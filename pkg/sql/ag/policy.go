@@ -64,7 +64,7 @@ type ReplicaPolicy struct {
 	URL string `json:"url,omitempty"`
 }
 
-// Timing of the write lease (safety.md §2): renew interval, call time-out, A, q, L, m.
+// Timing of the write lease (docs/reference/failover.md): renew interval, call time-out, A, q, L, m.
 type Timing struct {
 	Renew time.Duration `json:"renew"`
 	Call  time.Duration `json:"call"`

@@ -12,8 +12,8 @@ import (
 // bringPatience is how long a switchover waits for logins and jobs.
 const bringPatience = 5 * time.Second
 
-// bringObjects has the next primary take over what no group copies, its logins above all, while the present one can
-// still be asked. Whatever comes of it, the switchover goes on.
+// bringObjects asks the next primary to copy logins and jobs while the present one can still be
+// asked. The switchover continues whatever the result is.
 func (e *Engine) bringObjects(ctx context.Context, r *Report) {
 	target := r.Snapshot.Find(switchoverTarget(*r))
 	if target == nil || target.Manager.Objects == nil || e.setup == nil || e.setup.Tasks == nil {

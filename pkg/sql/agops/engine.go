@@ -101,7 +101,7 @@ const (
 	idleInterval = 2 * time.Second
 	// soon after an action: its effect is about to be seen.
 	soon = time.Second
-	// brisk is the pause while an operation makes progress: nobody can write meanwhile.
+	// brisk is the pause between passes while an operation makes progress. Clients cannot write meanwhile.
 	brisk = 200 * time.Millisecond
 	// afterConflict is short: the object that won is already there.
 	afterConflict = 200 * time.Millisecond
@@ -206,8 +206,8 @@ func pace(w *ag.Wait, took time.Duration) time.Duration {
 	return brisk
 }
 
-// quiet: the pass has neither cut a connection nor failed, and nobody suspects the
-// primary. Then there is time for a step of the setup, which may take seconds.
+// quiet tells whether the pass has neither cut a connection nor failed, and the primary is not
+// suspected. Then there is time for a step of the setup, which may take seconds.
 func quiet(r Report) bool {
 	for _, o := range r.Outcomes {
 		if o.Err != nil || o.Action.Disruptive() {
@@ -415,7 +415,7 @@ func (e *Engine) keepWatch(uid string, before ag.Watch, read ag.Authority, w ag.
 	e.watches[uid] = w
 }
 
-// seededAgain lets a seeding that was begun anew count from now on.
+// seededAgain resets the time since which a restarted seeding has made no progress.
 func (e *Engine) seededAgain(uid, replica string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// Pass is what an action rests on.
+// Pass is the observed state that guards an action.
 type Pass struct {
 	Key       ag.Key
 	Policy    ag.Policy

@@ -197,7 +197,7 @@ func (j *Joining) add(ctx context.Context, careful bool) (backup string, err err
 	return backup + logged, err
 }
 
-// opens keeps out what nobody can use: in a group it would make the whole primary unusable.
+// opens refuses a database that cannot be opened. In a group it would make the whole primary unusable.
 func (j *Joining) opens(ctx context.Context, name string) error {
 	if err := j.exec(ctx, statementTimeout, tsql.Open(name)); !has(err, msgNotInRole) && !has(err, msgRestoring) {
 		return nil // what else is wrong, the next statements tell
@@ -238,8 +238,8 @@ func (j *Joining) found(d *database) objectsync.Found {
 	return f
 }
 
-// remember enters a database that is there. Where the primary moves before it is in the group, nobody takes it for one
-// that was never made.
+// remember records that the database exists. If the primary moves before the database is in the group,
+// the next primary then does not create an empty one.
 func (j *Joining) remember(d *database, f objectsync.Found) error {
 	if j.Record == nil || f.Known && (f.Joined || !d.grouped) || d.family == "" {
 		return nil
@@ -284,8 +284,8 @@ func (j *Joining) join(ctx context.Context, d *database, careful bool) (backup s
 	return backup, err
 }
 
-// create makes the database, and prepares one that joins a group. Only here is a backup to NUL right: that
-// nobody got 1801 proves that there is no history which it could spoil.
+// create creates the database, and prepares it if it joins a group. Only here is a backup to NUL safe:
+// CREATE DATABASE succeeded (no Msg 1801), so the database has no backup history to break.
 func (j *Joining) create(ctx context.Context, joins bool) (*database, error) {
 	name := j.Task.Name
 	j.Say("creating database "+name, 0)

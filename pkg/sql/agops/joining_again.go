@@ -28,9 +28,9 @@ func pauseAfter(attempts int32) time.Duration {
 	return firstDelay << max(attempts-1, 0)
 }
 
-// again gives the reason of the last failure while it is too early for another try; nil when that may begin. Whoever has
-// declared the database goes on asking, and each try takes failover away from the whole group for a while, or leaves a backup on
-// the volume. One that has found no room waits until there is some: it would fill the volume first.
+// again returns the last failure while it is too early for another attempt, and otherwise nil. The controller
+// keeps asking, and each attempt suspends failover for the whole group for a while, or leaves a backup on the
+// volume. After a failure for lack of space, the next attempt waits until there is space.
 func (j *Joining) again(d *database) error {
 	if j.Window == nil {
 		return nil

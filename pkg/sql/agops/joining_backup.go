@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// prepare begins the log chain of a database that was there before. Where somebody has a full
-// backup of it, a differential one does that, and his backups stay of use.
+// prepare starts the log chain of an existing database. If the database has a full backup, a
+// differential backup does that, so that the existing backups stay usable.
 func (j *Joining) prepare(ctx context.Context, d *database) (backup string, err error) {
 	if err := j.settings(ctx, d); err != nil {
 		return "", err

@@ -42,8 +42,8 @@ func (w *Window) leave() {
 	w.open--
 }
 
-// enter waits until the database may be added, and tells since when the group may be without failover. What a person has
-// agreed to waits for nobody.
+// enter waits until the database may be added, and returns since when the group may be without failover.
+// A join that a person has agreed to does not wait.
 func (j *Joining) enter(ctx context.Context) (began time.Time, leave func(), err error) {
 	if j.Window == nil || j.Task.Agreed {
 		return j.Clock.Now(), func() {}, nil
@@ -105,7 +105,7 @@ func (j *Joining) firstCopy(ctx context.Context, d *database, began time.Time) e
 			break
 		}
 	}
-	// Also when nobody asks for the task any more: the group must be able to fail over.
+	// This runs even if the task was canceled: the group must be able to fail over.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), statementTimeout)
 	defer cancel()
 	var forgotten error
@@ -121,7 +121,7 @@ func (j *Joining) firstCopy(ctx context.Context, d *database, began time.Time) e
 	return &ag.Error{Kind: ag.ErrTimeout, Message: fmt.Sprintf("no replica had a copy of database %s %s after it was added: it was taken out again, so that the group can fail over", d.name, firstCopyWithin)}
 }
 
-// seedingProgress tells a seeding that goes on from one that has stalled.
+// seedingProgress tells a seeding that makes progress from one that has stalled.
 type seedingProgress struct {
 	copied, total int64
 	percent       int

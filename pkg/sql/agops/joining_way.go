@@ -59,8 +59,8 @@ func (j *Joining) makeWay(ctx context.Context) error {
 		return e
 	}
 	if has(err, msgNotInRole) {
-		// Outside of a group only REMOVE DATABASE leaves such a copy: nobody can read it, and nothing tells
-		// whether the primary's database is still the one that it was made from.
+		// Outside of a group only REMOVE DATABASE leaves such a copy. It cannot be read, and nothing tells
+		// whether the primary's database is still the one that it was copied from.
 		return ag.NeedPerson(ag.ReasonCopyInTheWay, "the copy that was left when database %s was taken out of a group keeps the new one from coming. "+
 			"When the primary has the data that you want, run there: DROP DATABASE %s", d.name, tsql.Ident(d.name))
 	}

@@ -59,7 +59,7 @@ func MakeMember(ctx context.Context, c mssql.Conn, clk clock.Clock, t ag.MemberT
 		if !errors.As(err, &e) || e.Kind != ag.ErrMsg {
 			return err
 		}
-		// Nobody may act as sa here: better copies with another owner than none.
+		// The login may not act as sa here. Copies with another owner are better than none.
 	}
 	return visible(ctx, clk, func() error { return mssql.ExecGuarded(ctx, c, tsql.GrantCreateAnyDatabase(t.Group)) })
 }

@@ -12,10 +12,9 @@ import (
 // rejoinPause between two looks, or two tries, of a replica that is rejoined.
 const rejoinPause = 2 * time.Second
 
-// rejoin takes a replica out of the group, in steps of their own: DROP takes effect after its
-// answer, and until then JOIN is refused and a copy cannot be dropped. Drop are the databases
-// that are to be seeded anew. Then it is a replica that has not joined yet, and the setup lets
-// its instance manager do that; only for one that is older than tasks it is done here.
+// rejoin takes a replica out of the group, in separate steps: DROP takes effect after its answer, and
+// until then JOIN is refused and a copy cannot be dropped. drop names the databases to reseed. The setup
+// then lets the replica's instance manager join again; only for a manager without tasks is that done here.
 func (x SQLExecutor) rejoin(ctx context.Context, pass Pass, replica string, g ag.Guard, drop []string) *ag.Error {
 	group, roles := pass.Policy.Group, notPrimary()
 	if g.Role != ag.RoleUnknown {

@@ -64,8 +64,8 @@ func (t *trusted) has(pairs map[[2]string][2]string) bool {
 	return true
 }
 
-// trustPairs are the servers that answer, two by two. A group whose endpoints use a
-// certificate of somebody else's making is left to whoever has made it.
+// trustPairs lists the servers that answer, in pairs. Endpoints whose certificates the
+// operator has not created are left alone.
 func trustPairs(snap ag.Snapshot) map[[2]string][2]string {
 	var names, what []string
 	for i := range snap.Replicas {

@@ -240,7 +240,7 @@ func (s *Setup) databaseTask(ctx context.Context, r *Report, step SetupStep, t a
 	}
 	answer, err := s.task(ctx, r, seen, databasePatience,
 		ag.Task{ID: taskID(r, step), Kind: ag.TaskDatabase, AGUID: r.Policy.UID, Epoch: r.Authority.Epoch, Database: &t})
-	// A manager that has not answered at all in this pass goes on with what it had begun before.
+	// A manager that has not answered in this pass is assumed to continue the task that it had started.
 	if err != nil && (answer.State == ag.TaskRunning || answer.State == "" && underWay(r.Memory, step)) {
 		err = &ag.Error{Kind: ag.ErrUnreachable, Message: underWayPrefix + err.Error()}
 	}
@@ -296,8 +296,8 @@ func (s *Setup) seedAgain(ctx context.Context, r *Report, step SetupStep) error 
 	return err
 }
 
-// A backup that a task had to leave on a data volume is remembered for people, as a step that
-// nobody takes: whoever restores the database needs it until there is a newer full backup.
+// A backup that a task had to leave on a data volume is recorded as a setup step that is never run, so
+// that people see it. A restore of the database needs that file until there is a newer full backup.
 const (
 	keptPrefix = "keep "
 	keptFor    = 7 * 24 * time.Hour

@@ -60,8 +60,8 @@ func planGroup(d *draftPlan, p ag.Policy, m ag.Memory, snap ag.Snapshot, auth ag
 				p.Group, names(members), missing, newest.Name, why, tsql.FailoverByHand(p.Group))
 			return
 		}
-		// Nobody is PRIMARY, and all who may have been say so: the record is made anew for
-		// nobody, and an election among all of them follows (R4).
+		// No replica is PRIMARY, and all that may have been say so. The record is recreated
+		// without a holder, and an election among all of them follows (R4).
 		d.steps = append(d.steps, SetupStep{kind: stepInitialized, replica: members[0].Name})
 	}
 }
@@ -365,8 +365,8 @@ func joinsAs(p ag.Policy, primary, r *ag.Replica) ag.Mode {
 	return r.Mode
 }
 
-// lostCopies: the replica comes with another volume than the recorded one, and the others can go on as
-// the policy wants without it. Of two, the one that stays has nobody to agree with.
+// lostCopies tells whether the replica has another volume than the recorded one, and the others can meet
+// the policy without it. In a group of two, the remaining replica has no quorum.
 func lostCopies(p ag.Policy, auth ag.Authority, primary, r *ag.Replica) bool {
 	if !p.External || r.Local.Reach != ag.ReachOK || r.Local.Role != ag.RoleNone || len(primary.Local.Databases) == 0 || primary.Manager.Level < ag.LevelTasks {
 		return false

@@ -17,7 +17,7 @@ const (
 	createTimeout = 30 * time.Second
 	// databaseTimeout covers CREATE DATABASE and the first backup of an empty one.
 	databaseTimeout = 60 * time.Second
-	// creationDeadline of the operation in the record; whoever comes goes on with it.
+	// creationDeadline is the deadline of the operation that creates the group. Any later controller continues it.
 	creationDeadline = 10 * time.Minute
 )
 
@@ -116,8 +116,8 @@ func (s *Setup) createGroup(ctx context.Context, r *Report, step SetupStep) (Set
 }
 
 const (
-	// taskLook is the pause between two questions for a task, taskPatience how long one pass
-	// asks: the next one goes on.
+	// taskLook is the pause between two polls of a task, and taskPatience is how long one pass
+	// polls. The next pass continues.
 	taskLook     = 500 * time.Millisecond
 	taskPatience = 10 * time.Second
 	// databasePatience is short: a database may take hours, and failures are seen by passes. So may a
@@ -257,8 +257,8 @@ func (s *Setup) enter(ctx context.Context, store Store, r *Report, step SetupSte
 	return made, err
 }
 
-// join makes a server a member. One that comes with another data volume than the
-// record's has lost its copy: it enters the record anew, as stale.
+// join adds a server to the group. A server with another data volume than the recorded
+// one has lost its copies, and is recorded again as stale.
 func (s *Setup) join(ctx context.Context, store Store, r *Report, step SetupStep) (SetupResult, error) {
 	if err := s.exchangeTrust(ctx, r); err != nil {
 		return SetupResult{}, err

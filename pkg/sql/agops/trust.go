@@ -130,7 +130,7 @@ func portOf(endpointURL string) (int32, error) {
 	return int32(n), err
 }
 
-// password makes one that satisfies every policy and that nobody needs to know.
+// password generates a throwaway password that satisfies every password policy.
 func (s *Setup) password() (string, error) {
 	b := make([]byte, 24)
 	if err := s.Random(b); err != nil {

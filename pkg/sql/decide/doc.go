@@ -18,9 +18,9 @@
 //	operation                               a role change, in phases: demoting, failover, forced, promoting, renew
 //	primary, isolated, request, handover, failback    what starts one
 //	authority, splitbrain, byhand, givenup  a lost record, people with T-SQL, promotions that take effect late
-//	notes, needed                           copies that may hold what no other has
+//	notes, discard                          copies that may hold what no other has
 //	recover                                 the way back of replicas, which is package repair
-//	maintain, labels, readiness, lag, waiting, wayout, explain    upkeep, and words for people
+//	maintain, labels, readiness, lag, waiting, advice, explain    upkeep, and words for people
 //
 // The rules R1 to R22 are those of docs/reference/failover.md. An operation in the Lease moves forward only:
 //

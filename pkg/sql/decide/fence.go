@@ -206,7 +206,7 @@ func (v *view) lookAtSeals() {
 }
 
 // mayGoOn is why no wait proves the end of this holder, or nothing: it may be cut off together
-// with managers that still tell it to go on (safety.md §6). A person's FORCE is exempt: its
+// with managers that still tell it to go on. A person's FORCE is exempt: its
 // plan says so.
 func (v *view) mayGoOn(g ag.Grant) string {
 	if op := v.auth.Operation; op != nil && op.Kind == ag.OperationForced && (op.RequestID != "" || v.without("R22 force")) ||

@@ -6,9 +6,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ruleHandover: the primary is about to stop, because its pod was told to or because a
-// person fenced it. The primary moves first, if another replica can take over without
-// loss; else it stops cleanly, and its end is the proof.
+// ruleHandover switches over before the primary stops, because its pod is terminating or a
+// person fenced it. If no replica can take over without data loss, the primary stops cleanly,
+// and its exit is the proof for a failover.
 func ruleHandover(v *view, d *draft) bool {
 	p := v.primary()
 	if p == nil {

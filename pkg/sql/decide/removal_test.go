@@ -10,7 +10,7 @@ import (
 
 // A removal is one schedule of the safety review, run with a rule switched off: the
 // violation that the rule prevents must appear, and must not when the rule is on. The
-// other lock is off in both runs where it would hide the rule (safety.md §4, §8).
+// other lock is off in both runs where it would hide the rule.
 type removal struct {
 	// off in both runs; rule is off in the second only.
 	off  []string

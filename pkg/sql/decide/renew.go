@@ -30,7 +30,7 @@ const (
 
 // ruleRenew: the primary waits for a commit of the group's configuration that does not
 // come, or for followers that do not follow. It acknowledges nothing then, and a failover
-// onto the primary itself loses nothing (safety.md §4): with two replicas and k = 0
+// onto the primary itself loses nothing: with two replicas and k = 0
 // recorded, the new promotion needs no other replica (FG 11 no. 34); with more, where a majority
 // answers and yet does not follow it: the server may have been told of a later promotion,
 // and not believe in its own any more. Where it would not help, the way out is named.

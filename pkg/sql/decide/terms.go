@@ -71,10 +71,9 @@ func (v *view) givenUp(name string) bool {
 	return false
 }
 
-// explained: its number comes from a promotion that was sent under the Lease and given
-// up. Every earlier holder was fenced before the present one was promoted, so that what
-// this configuration belongs to was never acknowledged. Any other origin, a FAILOVER by
-// hand for example, is for a person to judge.
+// explained tells whether the replica's sequence number comes from a promotion that the operator sent
+// and abandoned. Every earlier holder was fenced before the present one was promoted, so no commit of
+// that configuration was acknowledged. A person must judge any other origin, such as a manual FAILOVER.
 func (v *view) explained(r *ag.Replica) bool {
 	for _, g := range v.auth.GivenUp {
 		switch {

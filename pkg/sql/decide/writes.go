@@ -92,7 +92,7 @@ func (p Pass) noPrimary(why string) ag.Writes {
 	return ag.Writes{State: ag.WritesNoPrimary, Why: why, Since: since}
 }
 
-// unreached: one failed look at a holder that nobody suspects yet, and that is not known to have ended, is no outage.
+// unreached is the verdict when the holder does not respond. One failed check is no outage, unless the holder is suspected or has exited.
 func (p Pass) unreached(r *ag.Replica) ag.Writes {
 	renewed := p.Decision.Watch.Reads.Counted == 1 // a moment ago: it may be only the operator that cannot reach it
 	if p.Authority.Operation != nil || p.Memory.PrimaryFailure != nil && !renewed || !p.Memory.HeadlessSince.IsZero() {

@@ -128,7 +128,7 @@ func (s State) JumpChecked(remaining, now time.Duration) State {
 const CommitPendingMax = 60 * time.Second
 
 // PendingCommit says what a configuration commit that has been pending that long means:
-// a condition while authority is proven, OFFLINE when it is not (safety.md §4).
+// a condition while authority is proven, OFFLINE when it is not.
 func (s State) PendingCommit(pending, now time.Duration) Pending {
 	switch {
 	case pending <= CommitPendingMax:

@@ -44,7 +44,7 @@ const (
 	StopExit StopStep = "Exit"
 )
 
-// apiPatience is how long an API server that does not answer holds up a stop: nobody
+// apiPatience is how long a stop waits for an API server that does not answer. No replica
 // can be promoted without it.
 const apiPatience = 5 * time.Second
 

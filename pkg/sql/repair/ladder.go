@@ -39,8 +39,8 @@ const (
 	// formerPrimaryWait: a former primary that is told SET (ROLE = SECONDARY) while the new
 	// primary is only seconds old latches Msg 41104 (FG 4.7).
 	formerPrimaryWait = 10 * time.Second
-	// bystanderTime: a secondary that is not connected so soon after a change of the primary goes
-	// on calling the old one, until it is told; later it is the network that it waits for.
+	// bystanderTime is how long after a role change a disconnected secondary is assumed to still call
+	// the old primary, which a re-seat ends. Later the network is the likely cause.
 	bystanderTime = time.Minute
 	// latchPause and latchPatience: Msg 41104 ends by OFFLINE and mere repetition on most servers,
 	// on others not before both endpoints were restarted.
@@ -118,7 +118,7 @@ func keptBack(r *Replica) bool {
 	return false
 }
 
-// ladder is the way back of one replica, step by step (safety.md §7, FG 4.7): re-seat,
+// ladder is the way back of one replica, step by step (FG 4.7): re-seat,
 // its endpoint, then OFFLINE and both endpoints at most five times, then rejoin, and
 // where the policy allows it and nothing is lost by it, reseeding.
 func ladder() []step {

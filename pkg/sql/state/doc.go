@@ -1,4 +1,4 @@
 // Package state maps between the API objects and the vocabulary of pkg/sql/ag: the
-// Lease is the authority (safety.md §2), the custom resource's spec is the policy,
+// Lease is the authority, the custom resource's spec is the policy,
 // its status holds the memory.
 package state

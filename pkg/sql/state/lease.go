@@ -158,8 +158,8 @@ func Encode(l *coordinationv1.Lease, a ag.Authority, duration time.Duration) err
 	return nil
 }
 
-// Renew marks the Lease as renewed now by run, which must be its holder (safety.md
-// §2). The caller updates the object with the resourceVersion of its last read; a
+// Renew marks the Lease as renewed now by run, which must be its holder.
+// The caller updates the object with the resourceVersion of its last read; a
 // conflict means that the record has changed, and is no renewal.
 func Renew(l *coordinationv1.Lease, run ag.Run, now time.Time) error {
 	if got := deref(l.Spec.HolderIdentity); got != run.Identity() || run.Zero() {

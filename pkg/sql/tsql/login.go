@@ -34,9 +34,9 @@ func OperatorLogin(login, password, masterKeyPassword string) []string {
 	}
 }
 
-// connectEverywhere lets the login connect to a mirroring endpoint that somebody else has made:
-// SQL Server looks for the right of whoever owns a peer's certificate, and the login owns
-// all that it has imported.
+// connectEverywhere lets the login connect to a mirroring endpoint that the operator has not created.
+// SQL Server checks the rights of the owner of a peer's certificate, and the login owns all
+// certificates that it has imported.
 func connectEverywhere(login string) string {
 	return batch("DECLARE @endpoint nvarchar(300) = (SELECT QUOTENAME(name) FROM sys.database_mirroring_endpoints WHERE principal_id <> SUSER_ID("+Literal(login)+"))",
 		"IF @endpoint IS NOT NULL EXEC (N'GRANT CONNECT ON ENDPOINT::' + @endpoint + "+Literal(" TO "+Ident(login))+")")

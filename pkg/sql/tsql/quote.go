@@ -17,8 +17,8 @@ func Literal(text string) string { return "N'" + inLiteral.Replace(text) + "'" }
 
 var inLiteral = strings.NewReplacer("'", "''", "\\\n", "\\\\\n\n", "\\\r\n", "\\\\\r\n\r\n")
 
-// ofServer gives a column of text the server's collation. Names have that one, words of the catalog such as type and state
-// another, and nobody tells which the views of groups have: without it two of them cannot be put together or compared (468).
+// ofServer gives a text column the server's collation. Names have that collation, and catalog words such as type and state have
+// another. That of the groups' views is not documented. Columns of different collations cannot be joined or compared (Msg 468).
 func ofServer(column string) string { return column + " COLLATE DATABASE_DEFAULT" }
 
 // userDatabases are those of people. A database snapshot has a row of its own, and can neither join a group nor be backed up.

@@ -140,7 +140,7 @@ func (p *pool) Connect(ctx context.Context, key ag.Key, replica string, pod ag.P
 	return &pooled{Conn: c, pool: p, name: name}, nil
 }
 
-// take hands out the idle session of a pod, and ends those that nobody has asked for.
+// take returns the idle session of a pod, and closes sessions that have been idle for too long.
 func (p *pool) take(name string) mssql.Conn {
 	p.mu.Lock()
 	defer p.mu.Unlock()
