@@ -13,7 +13,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
@@ -154,15 +154,15 @@ func (x texts) objects(t *testing.T, sc *scope, live bool) {
 	s := sc.server
 	x.add(t, "services", s.Services())
 	x.add(t, "rights", []any{s.Role(), s.RoleBinding(), s.ServiceAccount(), s.PodDisruptionBudget()})
-	config, err := instance.Parse([]byte(sc.config))
+	settings, err := config.Parse([]byte(sc.config))
 	if err != nil {
 		t.Fatal(err)
 	}
-	x.add(t, "settings that managers read again", config.ServerObjects)
+	x.add(t, "settings that managers read again", settings.ServerObjects)
 	if live {
 		return
 	}
-	x.add(t, "settings", config)
+	x.add(t, "settings", settings)
 	for _, name := range s.Replicas {
 		x.add(t, name, []any{s.Pod(name, desired.PodOptions{ConfigDigest: sc.configDigest}), s.DataClaim(name)})
 	}

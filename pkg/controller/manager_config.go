@@ -8,29 +8,29 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
 // restartSettings are what an instance manager reads once, when it starts, and what
 // is not already part of a pod's digest.
 type restartSettings struct {
-	Health  instance.HealthConfig  `json:"health"`
-	PreStop instance.PreStopConfig `json:"preStop"`
-	Commit  instance.CommitConfig  `json:"commit"`
+	Health  config.Health  `json:"health"`
+	PreStop config.PreStop `json:"preStop"`
+	Commit  config.Commit  `json:"commit"`
 }
 
 // groupConfig puts the instance managers' file of a group into the scope.
 func groupConfig(g *v1alpha1.SQLServerAvailabilityGroup, sc *scope) error {
-	return useConfig(instance.ConfigForGroup(g, sc.server.MemoryLimitMB()), sc)
+	return useConfig(config.ForGroup(g, sc.server.MemoryLimitMB()), sc)
 }
 
 // instanceConfig puts that of a standalone instance into the scope.
 func instanceConfig(i *v1alpha1.SQLServerInstance, sc *scope) error {
-	return useConfig(instance.ConfigForInstance(i, sc.server.MemoryLimitMB()), sc)
+	return useConfig(config.ForInstance(i, sc.server.MemoryLimitMB()), sc)
 }
 
-func useConfig(c instance.Config, sc *scope) error {
-	if _, leftOut := instance.UsableSettings(sc.server.Spec.MSSQLConf); len(leftOut) > 0 {
+func useConfig(c config.Config, sc *scope) error {
+	if _, leftOut := config.UsableSettings(sc.server.Spec.MSSQLConf); len(leftOut) > 0 {
 		sc.problem(Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: "settings that have no effect: " + strings.Join(leftOut, "; ")})
 	}
 	if own := variables(sc.server.Spec.AdditionalEnvVars, desired.IsIdentity); len(own) > 0 {

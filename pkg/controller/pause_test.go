@@ -11,7 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
 func TestManagersAreToldThatTheirGroupIsPausedAndNothingElse(t *testing.T) {
@@ -52,7 +52,7 @@ func TestManagersAreToldThatTheirGroupIsPausedAndNothingElse(t *testing.T) {
 	g.Spec.MSSQLConf = map[string]string{"sqlagent.enabled": "true"}
 	for range 2 { // the second pass finds what the first has written
 		text := pass()
-		if now, err := instance.Parse([]byte(text)); err != nil || !strings.Contains(text, `"paused": true`) || len(now.MSSQLConf) > 0 {
+		if now, err := config.Parse([]byte(text)); err != nil || !strings.Contains(text, `"paused": true`) || len(now.MSSQLConf) > 0 {
 			t.Errorf("while paused: %v\n%s", err, text)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
 // configKey is the instance manager's file in the ConfigMap.
@@ -33,7 +33,7 @@ func (s *shared) phasePause(ctx context.Context, sc *scope) error {
 	if err := s.Get(ctx, key, &live); err != nil {
 		return client.IgnoreNotFound(err)
 	}
-	text, err := instance.PausedConfig(live.Data[configKey])
+	text, err := config.WithPaused(live.Data[configKey])
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -45,7 +46,7 @@ func shutOut(err error) bool {
 // adminCommand opens the administrator connection in Microsoft's image, and asks for the password. It names the port,
 // because sqlcmd has the option -A on Windows only (FG 10.6).
 func adminCommand() string {
-	return fmt.Sprintf("/opt/mssql-tools18/bin/sqlcmd -S 127.0.0.1,%d -C -U sa", DefaultOptions().AdminPort)
+	return fmt.Sprintf("/opt/mssql-tools18/bin/sqlcmd -S 127.0.0.1,%d -C -U sa", config.DefaultOptions().AdminPort)
 }
 
 // explainTrigger adds what helps: after a restart nothing else can log in either.

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
@@ -168,7 +169,7 @@ func (m *manager) countReturned(synchronized []string) {
 // synchronousSecondary: commits wait for this server.
 func (m *manager) synchronousSecondary(v viewCopy) bool {
 	return m.hasAuthority() && v.alive && v.localKnown && v.local.role == ag.RoleSecondary && len(v.local.following) > 0 &&
-		slices.ContainsFunc(m.replicas(), func(r ReplicaConfig) bool { return r.Name == m.id.Pod && r.Mode == ag.ModeSynchronous })
+		slices.ContainsFunc(m.replicas(), func(r config.Replica) bool { return r.Name == m.id.Pod && r.Mode == ag.ModeSynchronous })
 }
 
 // beginAside steps aside once in a run of the server; the stop goes on when that is over.

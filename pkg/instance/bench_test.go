@@ -23,6 +23,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
@@ -79,11 +81,14 @@ func newBench(t *testing.T, dir string) *bench {
 
 func newBenchOf(t testing.TB, dir string) *bench {
 	t.Helper()
-	g := sampleGroup()
-	for i := range g.Spec.Replicas {
-		g.Spec.Replicas[i].AvailabilityMode = "SynchronousCommit"
-	}
-	cfg := ConfigForGroup(g, 0)
+	g := &v1alpha1.SQLServerAvailabilityGroup{}
+	g.Namespace, g.Name, g.UID = "prod", "ag1", "uid-1"
+	g.Spec.AcceptEula, g.Spec.Edition = "Y", "Developer"
+	g.Spec.Port, g.Spec.EndpointPort = 1433, 5022
+	g.Spec.TerminationGracePeriodSeconds = 45
+	g.Spec.Replicas = slices.Repeat([]v1alpha1.AGReplicaSpec{{AvailabilityMode: v1alpha1.SynchronousCommit}}, 3)
+	g.Spec.MSSQLConf = map[string]string{"sqlagent.enabled": "true"}
+	cfg := config.ForGroup(g, 0)
 	cfg.Health.Failures = 2
 	mem, err := openMemory(dir, cfg.UID)
 	if err != nil {
@@ -108,8 +113,8 @@ func newBenchOf(t testing.TB, dir string) *bench {
 		Rule: ag.CommitRule{Number: 3, K: 1, Set: []ag.Member{{Replica: "ag1-0"}, {Replica: "ag1-1"}, {Replica: "ag1-2"}}},
 	})
 	b.m = &manager{
-		o: Options{DataDir: dir, OperatorPasswordFile: dir + "/operator", SAPasswordFile: dir + "/sa"}, cfg: cfg,
-		id: Identity{Pod: "ag1-0", UID: "pod-0"}, log: slog.New(slog.DiscardHandler),
+		o: config.Options{DataDir: dir, OperatorPasswordFile: dir + "/operator", SAPasswordFile: dir + "/sa"}, cfg: cfg,
+		id: config.Identity{Pod: "ag1-0", UID: "pod-0"}, log: slog.New(slog.DiscardHandler),
 		clock: b.clock, api: b.api, peers: b.peers, run: run, memory: mem, metrics: newMetrics(),
 		kills: make(chan *ExitError, 1), restarts: make(chan struct{}, 1), fences: make(chan *fenceOrder, 1),
 		copiesAsked: make(chan chan struct{}), roundAsked: make(chan chan struct{}), tasks: newTasks(), loginTasks: newTasks(), asides: newAsides(), objects: known, own: own,
@@ -469,7 +474,7 @@ func diagnosticsResult(bad bool) mssql.Result {
 
 // benchAPI is an API server with one Lease.
 type benchAPI struct {
-	cfg Config
+	cfg config.Config
 
 	mu      sync.Mutex
 	version int
@@ -486,7 +491,7 @@ type benchAPI struct {
 
 var errDown = errors.New("connection refused")
 
-func newBenchAPI(cfg Config, a ag.Authority) *benchAPI {
+func newBenchAPI(cfg config.Config, a ag.Authority) *benchAPI {
 	api := &benchAPI{cfg: cfg, version: 100}
 	api.put(a)
 	return api

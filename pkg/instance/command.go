@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
 )
 
@@ -26,7 +27,7 @@ func NewCommand(streams genericiooptions.IOStreams) *cobra.Command {
 }
 
 func newRunCommand(streams genericiooptions.IOStreams) *cobra.Command {
-	o := DefaultOptions()
+	o := config.DefaultOptions()
 	cmd := &cobra.Command{
 		Use:   "run",
 		Short: "Start, monitor and stop SQL Server, hold its leases, serve its probes",

@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
 )
@@ -38,7 +39,7 @@ type controlPlane interface {
 
 type kubeControlPlane struct {
 	client client.Client
-	cfg    Config
+	cfg    config.Config
 }
 
 // apiServer says how the API server is reached.
@@ -65,7 +66,7 @@ func apiServer(kubeconfig string) (*rest.Config, error) {
 
 // newControlPlane connects lazily: no request is made before the first call, so that a
 // manager starts without an API server.
-func newControlPlane(kubeconfig string, cfg Config) (*kubeControlPlane, error) {
+func newControlPlane(kubeconfig string, cfg config.Config) (*kubeControlPlane, error) {
 	rc, err := apiServer(kubeconfig)
 	if err != nil {
 		return nil, err
@@ -77,8 +78,8 @@ func newControlPlane(kubeconfig string, cfg Config) (*kubeControlPlane, error) {
 	// The kinds are known: no discovery, which could fail at the wrong moment.
 	mapper := meta.NewDefaultRESTMapper(nil)
 	mapper.Add(coordinationv1.SchemeGroupVersion.WithKind("Lease"), meta.RESTScopeNamespace)
-	mapper.Add(v1alpha1.GroupVersion.WithKind(KindAvailabilityGroup), meta.RESTScopeNamespace)
-	mapper.Add(v1alpha1.GroupVersion.WithKind(KindInstance), meta.RESTScopeNamespace)
+	mapper.Add(v1alpha1.GroupVersion.WithKind(config.KindAvailabilityGroup), meta.RESTScopeNamespace)
+	mapper.Add(v1alpha1.GroupVersion.WithKind(config.KindInstance), meta.RESTScopeNamespace)
 	c, err := client.New(rc, client.Options{Scheme: scheme, Mapper: mapper})
 	if err != nil {
 		return nil, fmt.Errorf("reach the API server: %w", err)

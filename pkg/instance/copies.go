@@ -140,7 +140,7 @@ func (m *manager) readCopies(ctx context.Context, s *localSession, limit time.Du
 func newCopy(row mssql.Row) managerapi.Copy {
 	const kilobyte = 1024
 	c := managerapi.Copy{
-		Replica: lower(row.Text("replica_server_name")), Database: row.Text("database_name"),
+		Replica: strings.ToLower(row.Text("replica_server_name")), Database: row.Text("database_name"),
 		State: string(mssql.Word(row, "database_state", ag.DatabaseStates)), Sync: mssql.Word(row, "synchronization_state", ag.SyncStates),
 		Suspended: row.Bool("is_suspended"), SuspendReason: mssql.Word(row, "suspend_reason", ag.SuspendReasons),
 		SendQueue:  integer(row, "log_send_queue_size", kilobyte),
@@ -179,7 +179,7 @@ func newSeedings(history, streams mssql.Result) []managerapi.Seeding {
 	known := map[string]bool{}
 	for _, row := range history.All() {
 		s := managerapi.Seeding{
-			Replica: lower(row.Text("replica_server_name")), Database: row.Text("database_name"), Source: row.Bool("is_source"),
+			Replica: strings.ToLower(row.Text("replica_server_name")), Database: row.Text("database_name"), Source: row.Bool("is_source"),
 			State: row.Text("current_state"), Failure: row.Text("failure_state_desc"), Attempts: row.Int("number_of_attempts"),
 			StartedAt: instant(row, "start_time"), CompletedAt: instant(row, "completion_time"),
 		}
@@ -217,7 +217,7 @@ func names(machine, replica, url string) bool {
 	if strings.EqualFold(machine, url) {
 		return true
 	}
-	host := lower(machine)
+	host := strings.ToLower(machine)
 	if _, after, ok := strings.Cut(host, "://"); ok {
 		host = after
 	}

@@ -8,12 +8,13 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
 func TestBackups_AFileThatIsLostWithThePodIsNone(t *testing.T) {
 	t.Parallel()
-	if !slices.Contains(DefaultOptions().Ephemeral, "/tmp") {
+	if !slices.Contains(config.DefaultOptions().Ephemeral, "/tmp") {
 		t.Error("a backup in /tmp counts")
 	}
 	g := startDatabaseGroup(t, 2, true)

@@ -5,6 +5,7 @@ package instance
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -33,7 +34,7 @@ func (m *manager) others(ctx context.Context, name string) []objectsync.Elsewher
 			x.Name = ""
 		case unknownPath(err):
 			x.Silent = "runs an older instance manager (to update it: kubectl mssql restart " + m.cfg.Name + " " + r.Name + ")"
-		case err != nil && (len(members) == 0 || slices.ContainsFunc(members, func(c ag.ConfiguredReplica) bool { return equalName(c.Server, r.Name) })):
+		case err != nil && (len(members) == 0 || slices.ContainsFunc(members, func(c ag.ConfiguredReplica) bool { return strings.EqualFold(c.Server, r.Name) })):
 			m.log.Info("Another replica does not tell which databases it has", "replica", r.Name, "err", err.Error())
 			x.Silent = "does not respond"
 		}

@@ -9,6 +9,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
 // firstStartName marks a first start that has not been seen to succeed: when it is
@@ -28,8 +30,8 @@ const (
 )
 
 // kindOfStart looks at the volume, and leaves the mark before a first start.
-func kindOfStart(o Options, c Config) (startKind, error) {
-	mark := filepath.Join(o.stateDir(), firstStartName)
+func kindOfStart(o config.Options, c config.Config) (startKind, error) {
+	mark := filepath.Join(o.StateDir(), firstStartName)
 	_, err := os.Stat(masterPath(o, c))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -44,14 +46,14 @@ func kindOfStart(o Options, c Config) (startKind, error) {
 }
 
 // firstStartPending: sa has not logged in since the volume was new.
-func firstStartPending(o Options) bool {
-	_, err := os.Stat(filepath.Join(o.stateDir(), firstStartName))
+func firstStartPending(o config.Options) bool {
+	_, err := os.Stat(filepath.Join(o.StateDir(), firstStartName))
 	return err == nil
 }
 
 // firstStartDone takes the mark away: sa has logged in.
-func firstStartDone(o Options) error {
-	err := os.Remove(filepath.Join(o.stateDir(), firstStartName))
+func firstStartDone(o config.Options) error {
+	err := os.Remove(filepath.Join(o.StateDir(), firstStartName))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -66,7 +68,7 @@ func masterVariables() map[string]string {
 // masterFromVariables makes settings of them, so that keepMaster sees where the server would look for the files of
 // master. inForce is the mssql.conf of the last start. It lacks the setting where release 0.1.0 has written it: then a
 // file that lies where the variable says is the one in use.
-func masterFromVariables(environ []string, c Config, inForce map[string]string) (Config, map[string]string) {
+func masterFromVariables(environ []string, c config.Config, inForce map[string]string) (config.Config, map[string]string) {
 	wanted, is := maps.Clone(c.MSSQLConf), maps.Clone(inForce)
 	for _, e := range environ {
 		name, path, _ := strings.Cut(e, "=")
@@ -107,7 +109,7 @@ func productID(edition string) string {
 // serverEnvironment is what sqlservr is started with: the container's own
 // environment, under the variables that the manager owns. saPassword is
 // empty but for the first start.
-func serverEnvironment(inherited []string, c Config, saPassword string) []string {
+func serverEnvironment(inherited []string, c config.Config, saPassword string) []string {
 	owned := map[string]bool{
 		"ACCEPT_EULA": true, "MSSQL_PID": true, "MSSQL_SA_PASSWORD": true, "SA_PASSWORD": true,
 		"MSSQL_TCP_PORT": true, "MSSQL_ENABLE_HADR": true, "MSSQL_IP_ADDRESS": true,

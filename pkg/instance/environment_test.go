@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
 // Where SQL Server finds no master it makes a new one, without databases and logins.
@@ -28,7 +30,7 @@ func TestEnvironment_AVariableDoesNotMoveMaster(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			o := Options{DataDir: t.TempDir()}
+			o := config.Options{DataDir: t.TempDir()}
 			for _, f := range tt.files {
 				path := filepath.Join(o.DataDir, f)
 				if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
@@ -41,7 +43,7 @@ func TestEnvironment_AVariableDoesNotMoveMaster(t *testing.T) {
 				inForce = map[string]string{"filelocation.masterdatafile": filepath.Join(o.DataDir, tt.inForce)}
 			}
 			environ := []string{"TZ=UTC", "MSSQL_MASTER_DATA_FILE=" + filepath.Join(o.DataDir, other), "MSSQL_MASTER_LOG_FILE="}
-			c, is := masterFromVariables(environ, Config{Edition: "Developer"}, inForce)
+			c, is := masterFromVariables(environ, config.Config{Edition: "Developer"}, inForce)
 			c, ignored, err := keepMaster(o, c, is)
 			if err != nil {
 				t.Fatal(err)

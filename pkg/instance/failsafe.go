@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -88,7 +89,7 @@ func (m *manager) askAll(ctx context.Context, q lease.Question, ask []string) []
 // peer is a replica by the name that its server goes by.
 func (m *manager) peer(server string) managerapi.Peer {
 	for _, r := range m.replicas() {
-		if equalName(r.Name, server) {
+		if strings.EqualFold(r.Name, server) {
 			server = r.Name
 		}
 	}

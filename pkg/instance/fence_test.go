@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
 // fenceAPI serves one resource with one annotation, as an API server would.
@@ -54,7 +55,7 @@ func (f *fenceAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // withAPI points the manager at the API server.
-func withAPI(t *testing.T, dir string, o *Options, h http.Handler) {
+func withAPI(t *testing.T, dir string, o *config.Options, h http.Handler) {
 	t.Helper()
 	srv := httptest.NewServer(h)
 	t.Cleanup(srv.Close)

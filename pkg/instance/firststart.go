@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
 const (
@@ -36,11 +38,11 @@ func placesOfDatabases() []string {
 // system databases only while there is no master, and never starts with a part of them. It renames the folder of
 // the data files, and returns its new path. Where anything could be a person's, it moves nothing and returns "".
 // The configurations are those of the last start and of this one.
-func beginAgain(o Options, confs ...map[string]string) (string, error) {
+func beginAgain(o config.Options, confs ...map[string]string) (string, error) {
 	if !firstStartPending(o) {
 		return "", nil
 	}
-	if _, err := os.Lstat(filepath.Join(o.stateDir(), loginName)); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Lstat(filepath.Join(o.StateDir(), loginName)); !errors.Is(err, fs.ErrNotExist) {
 		return "", err // the manager has logged in to a server on this volume
 	}
 	for _, conf := range confs {

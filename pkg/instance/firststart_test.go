@@ -7,12 +7,14 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
 // interrupt leaves a volume as a first start does in which sa has not logged in yet, with these files.
-func interrupt(t *testing.T, o Options, files ...string) {
+func interrupt(t *testing.T, o config.Options, files ...string) {
 	t.Helper()
-	for _, f := range append(files, filepath.Join(filepath.Base(o.stateDir()), firstStartName)) {
+	for _, f := range append(files, filepath.Join(filepath.Base(o.StateDir()), firstStartName)) {
 		path := filepath.Join(o.DataDir, f)
 		if err := os.MkdirAll(filepath.Dir(path), 0o770); err != nil {
 			t.Fatal(err)
@@ -35,7 +37,7 @@ func TestBeginAgain_MovesOnlyWhatAnInterruptedFirstStartHasCopied(t *testing.T) 
 	for name, c := range map[string]struct {
 		files  []string
 		conf   map[string]string
-		change func(Options) error
+		change func(config.Options) error
 		moves  bool
 	}{
 		"master alone":                       {files: inData("master.mdf"), moves: true},
@@ -55,13 +57,13 @@ func TestBeginAgain_MovesOnlyWhatAnInterruptedFirstStartHasCopied(t *testing.T) 
 		"master lies elsewhere":              {files: half, conf: map[string]string{"filelocation.masterDataFile": "/m/master.mdf"}},
 		"databases lie elsewhere":            {files: half, conf: map[string]string{"filelocation.defaultdatadir": "/d"}},
 		"sa has logged in":                   {files: half, change: firstStartDone},
-		"the folder is a link": {files: []string{"real/master.mdf"}, change: func(o Options) error {
+		"the folder is a link": {files: []string{"real/master.mdf"}, change: func(o config.Options) error {
 			return os.Symlink(filepath.Join(o.DataDir, "real"), filepath.Join(o.DataDir, "data"))
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			o := Options{DataDir: t.TempDir()}
+			o := config.Options{DataDir: t.TempDir()}
 			interrupt(t, o, c.files...)
 			if c.change != nil {
 				if err := c.change(o); err != nil {
@@ -87,7 +89,7 @@ func TestBeginAgain_MovesOnlyWhatAnInterruptedFirstStartHasCopied(t *testing.T) 
 
 func TestBeginAgain_DoesNotFillTheVolume(t *testing.T) {
 	t.Parallel()
-	o := Options{DataDir: t.TempDir()}
+	o := config.Options{DataDir: t.TempDir()}
 	var got []string
 	for range mostInterrupted + 2 {
 		interrupt(t, o, inData("master.mdf")...)

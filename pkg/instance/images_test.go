@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
 func TestRun_TheServerMayOpenAsManyFilesAsTheContainer(t *testing.T) {
@@ -104,10 +106,10 @@ func TestLogin_OfAFirstStartGivesNoWrongAdvice(t *testing.T) {
 	s := firstStart()
 	s.passwords = map[string]string{}
 	m := newLoginBench(t, s)
-	if err := os.MkdirAll(m.o.stateDir(), 0o770); err != nil {
+	if err := os.MkdirAll(m.o.StateDir(), 0o770); err != nil {
 		t.Fatal(err)
 	}
-	write(t, filepath.Join(m.o.stateDir(), firstStartName), "")
+	write(t, filepath.Join(m.o.StateDir(), firstStartName), "")
 	err := m.checkLogin(context.Background(), "t")
 	if err == nil || !strings.Contains(err.Error(), "first start of the server is not complete") || strings.Contains(err.Error(), "ALTER LOGIN") {
 		t.Errorf("got %v", err)
@@ -135,7 +137,7 @@ func TestKeepMaster_StaysWhereItLies(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			o := Options{DataDir: t.TempDir()}
+			o := config.Options{DataDir: t.TempDir()}
 			for _, f := range tt.there {
 				if err := os.MkdirAll(filepath.Dir(filepath.Join(o.DataDir, f)), 0o770); err != nil {
 					t.Fatal(err)
@@ -145,7 +147,7 @@ func TestKeepMaster_StaysWhereItLies(t *testing.T) {
 			if tt.inForce != "" {
 				write(t, filepath.Join(o.DataDir, confName), "# comment\n[filelocation]\nmasterdatafile = "+filepath.Join(o.DataDir, tt.inForce)+"\n")
 			}
-			c := Config{MSSQLConf: map[string]string{"sqlagent.enabled": "true"}}
+			c := config.Config{MSSQLConf: map[string]string{"sqlagent.enabled": "true"}}
 			if tt.wanted != "" {
 				c.MSSQLConf[data] = filepath.Join(o.DataDir, tt.wanted)
 			}
@@ -192,7 +194,7 @@ func TestUsableSettings_LeaveOutWhatLocksTheOperatorOut(t *testing.T) {
 		{"memory.MemoryLimitMB", "4096", true},
 		{"memory.memory_optimized", "1", true},
 	} {
-		usable, leftOut := UsableSettings(map[string]string{c.key: c.value})
+		usable, leftOut := config.UsableSettings(map[string]string{c.key: c.value})
 		want := map[string]string{strings.ToLower(c.key): c.value}
 		if !c.kept {
 			want = nil
@@ -201,7 +203,7 @@ func TestUsableSettings_LeaveOutWhatLocksTheOperatorOut(t *testing.T) {
 			t.Errorf("%s = %s: left out %q, usable (-want +got):\n%s", c.key, c.value, leftOut, diff)
 		}
 	}
-	usable, leftOut := UsableSettings(map[string]string{"memory.MemoryLimitMB": "1", "memory.memorylimitmb": "2"})
+	usable, leftOut := config.UsableSettings(map[string]string{"memory.MemoryLimitMB": "1", "memory.memorylimitmb": "2"})
 	if usable["memory.memorylimitmb"] != "2" || len(leftOut) != 1 {
 		t.Errorf("the same setting twice: %v, left out %q", usable, leftOut)
 	}

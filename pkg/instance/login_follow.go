@@ -28,7 +28,7 @@ func (m *manager) followLogins(ctx context.Context, s *adminSession, primary str
 		}
 		primary = a.Record.Holder.Replica
 	}
-	if primary == "" || equalName(primary, m.id.Pod) {
+	if primary == "" || strings.EqualFold(primary, m.id.Pod) {
 		return nil
 	}
 	now := m.clock.now().Mono

@@ -10,6 +10,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
@@ -20,9 +21,9 @@ import (
 // managers and disk. [Run] gives them the machine; the simulation gives them a machine
 // in virtual time, so that there the very same loops run.
 type Ports struct {
-	Options  Options
-	Config   Config
-	Identity Identity
+	Options  config.Options
+	Config   config.Config
+	Identity config.Identity
 	// Nonce names the run; BootID is the node's.
 	Nonce, BootID string
 	Clock         func() lease.Instant

@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -16,6 +17,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
@@ -25,9 +27,9 @@ import (
 
 // manager is one run of one container.
 type manager struct {
-	o     Options
-	cfg   Config
-	id    Identity
+	o     config.Options
+	cfg   config.Config
+	id    config.Identity
 	log   *slog.Logger
 	clock clocks
 	dial  dialFunc
@@ -165,16 +167,16 @@ func (m *manager) askRestart() {
 
 // present is the configuration as the file has it now, for the few settings that are read again; while the
 // file cannot be read, it is the one of the start.
-func (m *manager) present() Config {
-	if now, err := Load(m.o.ConfigFile); err == nil {
+func (m *manager) present() config.Config {
+	if now, err := config.Load(m.o.ConfigFile); err == nil {
 		return now
 	}
 	return m.cfg
 }
 
 // replicas of the group as they are now: it grows and shrinks while this process runs.
-func (m *manager) replicas() []ReplicaConfig {
-	if now, err := Load(m.o.ConfigFile); err == nil {
+func (m *manager) replicas() []config.Replica {
+	if now, err := config.Load(m.o.ConfigFile); err == nil {
 		return now.Replicas
 	}
 	return m.cfg.Replicas
@@ -450,7 +452,7 @@ func (m *manager) stopInput(began, stopping time.Duration, handover bool) lease.
 // the target is PRIMARY it is the complete copy that is promoted again when the target fails.
 func (m *manager) needed(op *ag.Operation) bool {
 	return op != nil && op.Phase != ag.PhasePublishing &&
-		(equalName(op.From, m.id.Pod) || equalName(op.Target, m.id.Pod))
+		(strings.EqualFold(op.From, m.id.Pod) || strings.EqualFold(op.Target, m.id.Pod))
 }
 
 // killPatience is how long a killed process may take to go. One that hangs in the

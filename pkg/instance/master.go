@@ -10,6 +10,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
 // masterFile is a file of the database master: its setting and its usual name.
@@ -20,7 +22,7 @@ func masterFiles() []masterFile {
 }
 
 // path is where a configuration says that the file lies.
-func (f masterFile) path(o Options, conf map[string]string) string {
+func (f masterFile) path(o config.Options, conf map[string]string) string {
 	if p := conf[f.setting]; p != "" {
 		return p
 	}
@@ -28,13 +30,15 @@ func (f masterFile) path(o Options, conf map[string]string) string {
 }
 
 // masterPath is where sqlservr keeps master: without it the next start is its first.
-func masterPath(o Options, c Config) string { return masterFiles()[0].path(o, c.MSSQLConf) }
+func masterPath(o config.Options, c config.Config) string {
+	return masterFiles()[0].path(o, c.MSSQLConf)
+}
 
 // keepMaster leaves the files of master where they lie: at a path where it finds none,
 // sqlservr makes a new master, and every database, login and certificate is gone. inForce
 // is the mssql.conf of the last start. It returns the configuration to start with, and
 // what of the wanted one it ignores.
-func keepMaster(o Options, c Config, inForce map[string]string) (Config, []string, error) {
+func keepMaster(o config.Options, c config.Config, inForce map[string]string) (config.Config, []string, error) {
 	var ignored []string
 	for _, f := range masterFiles() {
 		wanted, is := f.path(o, c.MSSQLConf), f.path(o, inForce)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
 // noMemoryLimit is above what any machine has: cgroup v1 writes "none" as a huge number.
@@ -32,7 +33,7 @@ const limitSetting = "memory.memorylimitmb"
 
 // withinContainer drops a limit of a person's that is more than the whole container has, and says so: the kernel would
 // kill the server each time it has filled its cache, and the next primary after it.
-func withinContainer(c Config, read func(string) ([]byte, error)) (Config, []string) {
+func withinContainer(c config.Config, read func(string) ([]byte, error)) (config.Config, []string) {
 	text, set := c.MSSQLConf[limitSetting]
 	limit, limited := containerMemory(read)
 	wanted, err := strconv.ParseInt(strings.TrimSpace(text), 10, 64)

@@ -3,6 +3,8 @@ package instance
 import (
 	"os"
 	"testing"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
 func TestMemoryLimit_StaysWithinWhatTheContainerHas(t *testing.T) {
@@ -77,7 +79,7 @@ func TestMemoryLimit_APersonsIsWithinTheContainerToo(t *testing.T) {
 		"a container without a limit":          {none, "16384", 16384, false},
 		"a value that SQL Server has to judge": {read, "16g", 0, false},
 	} {
-		c := Config{MSSQLConf: map[string]string{limitSetting: tt.value, "sqlagent.enabled": "true"}}
+		c := config.Config{MSSQLConf: map[string]string{limitSetting: tt.value, "sqlagent.enabled": "true"}}
 		kept, problems := withinContainer(c, tt.read)
 		if told := len(problems) > 0; told != tt.told {
 			t.Errorf("%s: problems %q", name, problems)

@@ -5,6 +5,7 @@ package instance
 import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
+	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -99,7 +100,7 @@ func newViewCollector(m *manager) *viewCollector {
 			{desc("mssql_synchronized_secondaries", "Synchronous secondaries that this primary reports as SYNCHRONIZED in every database."), func(v viewCopy, m *manager) (float64, bool) {
 				n := 0
 				for _, name := range v.local.synchronized {
-					if !equalName(name, m.id.Pod) {
+					if !strings.EqualFold(name, m.id.Pod) {
 						n++
 					}
 				}
@@ -165,7 +166,7 @@ func (c *viewCollector) Collect(ch chan<- prometheus.Metric) {
 		role = v.local.role
 	}
 	for _, r := range []ag.Role{ag.RoleUnknown, ag.RolePrimary, ag.RoleSecondary, ag.RoleResolving, ag.RoleNone} {
-		name := lower(string(r))
+		name := strings.ToLower(string(r))
 		if r == ag.RoleUnknown {
 			name = "unknown"
 		}

@@ -26,6 +26,7 @@ import (
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
 // The test binary plays three parts, so that signals, process groups and inherited
@@ -114,7 +115,7 @@ func fakeServer(mode string) int {
 type managerRun struct {
 	t    *testing.T
 	dir  string
-	o    Options
+	o    config.Options
 	cmd  *exec.Cmd
 	logs *lineBuffer
 	out  *lineBuffer
@@ -154,11 +155,11 @@ const (
 )
 
 // prepareRun makes a data directory, secrets and a configuration.
-func prepareRun(t *testing.T, cfg Config) (string, Options) {
+func prepareRun(t *testing.T, cfg config.Config) (string, config.Options) {
 	t.Helper()
 	dir := t.TempDir()
-	o := DefaultOptions()
-	o.ConfigFile = filepath.Join(dir, ConfigKey)
+	o := config.DefaultOptions()
+	o.ConfigFile = filepath.Join(dir, config.Key)
 	o.DataDir = filepath.Join(dir, "mssql")
 	o.Program = filepath.Join(dir, "sqlservr")
 	o.SAPasswordFile = filepath.Join(dir, "sa")
@@ -186,13 +187,13 @@ func prepareRun(t *testing.T, cfg Config) (string, Options) {
 	return dir, o
 }
 
-func standalone(t *testing.T) Config {
+func standalone(t *testing.T) config.Config {
 	t.Helper()
 	i := &v1alpha1.SQLServerInstance{}
 	i.Namespace, i.Name, i.UID = "prod", "db", "uid-db"
 	i.Spec.AcceptEula, i.Spec.Edition, i.Spec.Port = "Y", "Developer", freePort(t)
 	i.Spec.TerminationGracePeriodSeconds = 30
-	return ConfigForInstance(i, 0)
+	return config.ForInstance(i, 0)
 }
 
 func freePort(t *testing.T) int32 {
@@ -205,7 +206,7 @@ func freePort(t *testing.T) int32 {
 	return int32(l.Addr().(*net.TCPAddr).Port)
 }
 
-func startRun(t *testing.T, dir string, o Options, mode string, pod string) *managerRun {
+func startRun(t *testing.T, dir string, o config.Options, mode string, pod string) *managerRun {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
@@ -458,7 +459,7 @@ func TestRun_TheVolumeIsLockedAsLongAsTheServerLives(t *testing.T) {
 	r := startRun(t, dir, o, "run", "db-0")
 	server := r.started()
 	locked := func() bool {
-		f, err := os.OpenFile(filepath.Join(o.stateDir(), lockName), os.O_RDWR, 0)
+		f, err := os.OpenFile(filepath.Join(o.StateDir(), lockName), os.O_RDWR, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -592,17 +593,17 @@ func TestRun_SaysWhyItCannotStart(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
 		name  string
-		spoil func(t *testing.T, o Options)
+		spoil func(t *testing.T, o config.Options)
 		code  int
 		want  string
 	}{
-		{"no configuration", func(t *testing.T, o Options) { remove(t, o.ConfigFile) }, ExitConfig, "read the configuration"},
-		{"no volume", func(t *testing.T, o Options) { remove(t, o.DataDir) }, ExitVolume, "is the volume mounted?"},
-		{"a password that breaks the policy", func(t *testing.T, o Options) { write(t, o.SAPasswordFile, "short") }, ExitConfig, "8 to 128"},
-		{"no password", func(t *testing.T, o Options) { write(t, o.SAPasswordFile, "") }, ExitConfig, "read the password"},
-		{"no server", func(t *testing.T, o Options) { remove(t, o.Program) }, ExitStart, "no such file"},
-		{"a memory that cannot be read", func(t *testing.T, o Options) {
-			if err := os.MkdirAll(filepath.Join(o.stateDir(), memoryName), 0o770); err != nil {
+		{"no configuration", func(t *testing.T, o config.Options) { remove(t, o.ConfigFile) }, ExitConfig, "read the configuration"},
+		{"no volume", func(t *testing.T, o config.Options) { remove(t, o.DataDir) }, ExitVolume, "is the volume mounted?"},
+		{"a password that breaks the policy", func(t *testing.T, o config.Options) { write(t, o.SAPasswordFile, "short") }, ExitConfig, "8 to 128"},
+		{"no password", func(t *testing.T, o config.Options) { write(t, o.SAPasswordFile, "") }, ExitConfig, "read the password"},
+		{"no server", func(t *testing.T, o config.Options) { remove(t, o.Program) }, ExitStart, "no such file"},
+		{"a memory that cannot be read", func(t *testing.T, o config.Options) {
+			if err := os.MkdirAll(filepath.Join(o.StateDir(), memoryName), 0o770); err != nil {
 				t.Fatal(err)
 			}
 		}, ExitVolume, memoryName},

@@ -100,7 +100,7 @@ func (m *manager) tryEndpoint(ctx context.Context, replica string) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
 	defer cancel()
-	if err := m.reach(ctx, m.cfg.address(replica, m.cfg.EndpointPort)); err != nil {
+	if err := m.reach(ctx, m.cfg.Address(replica, m.cfg.EndpointPort)); err != nil {
 		return fmt.Errorf("connect to the mirroring endpoint of %s: %w", replica, err)
 	}
 	return nil

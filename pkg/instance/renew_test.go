@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
@@ -623,7 +624,7 @@ func TestKill_BadDiagnosticsNotInAPausedGroup(t *testing.T) {
 		}
 	}
 	inBenchWith(t, func(b *bench) {
-		b.m.o.ConfigFile = filepath.Join(b.m.o.DataDir, ConfigKey)
+		b.m.o.ConfigFile = filepath.Join(b.m.o.DataDir, config.Key)
 		write(t, b, false)
 	}, func(t *testing.T, b *bench) {
 		write(t, b, true) // while the manager runs

@@ -20,6 +20,7 @@ import (
 
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
@@ -34,7 +35,7 @@ const (
 
 // Run is the instance manager. It returns when the server has ended; the error's
 // exit code (CodeOf) is the container's.
-func Run(ctx context.Context, o Options, streams genericiooptions.IOStreams) error {
+func Run(ctx context.Context, o config.Options, streams genericiooptions.IOStreams) error {
 	// The renewals share the container's CPU with sqlservr and must not wait for each other.
 	if runtime.GOMAXPROCS(0) < 2 {
 		runtime.GOMAXPROCS(2)
@@ -42,14 +43,14 @@ func Run(ctx context.Context, o Options, streams genericiooptions.IOStreams) err
 	// A caller's context that ends on SIGTERM must not cut the hand-over short.
 	ctx = context.WithoutCancel(ctx)
 	log := slog.New(slog.NewJSONHandler(streams.ErrOut, &slog.HandlerOptions{ReplaceAttr: inUTC})).With("component", "instance-manager")
-	cfg, err := Load(o.ConfigFile)
+	cfg, err := config.Load(o.ConfigFile)
 	if err != nil {
 		return &ExitError{Code: ExitConfig, Err: err}
 	}
 	if err := leaveNoCoreFiles(); err != nil {
 		log.Warn("A crash may leave a core file", "err", err.Error())
 	}
-	id, err := IdentityFromEnv(os.Getenv)
+	id, err := config.IdentityFromEnv(os.Getenv)
 	if err != nil {
 		return &ExitError{Code: ExitConfig, Err: err}
 	}
@@ -81,7 +82,7 @@ func asFile(w io.Writer, otherwise *os.File) *os.File {
 }
 
 // newManager prepares the volume and takes its lock.
-func newManager(ctx context.Context, o Options, cfg Config, id Identity, log *slog.Logger) (*manager, error) {
+func newManager(ctx context.Context, o config.Options, cfg config.Config, id config.Identity, log *slog.Logger) (*manager, error) {
 	if err := checkVolume(o); err != nil {
 		return nil, err
 	}
@@ -89,15 +90,15 @@ func newManager(ctx context.Context, o Options, cfg Config, id Identity, log *sl
 	if err != nil {
 		return nil, err
 	}
-	mem, err := openMemory(o.stateDir(), cfg.UID)
+	mem, err := openMemory(o.StateDir(), cfg.UID)
 	if err != nil {
 		return nil, &ExitError{Code: ExitVolume, Err: err}
 	}
-	known, err := openObjects(o.stateDir())
+	known, err := openObjects(o.StateDir())
 	if err != nil {
 		log.Warn("Databases that an earlier run suspended are no longer known", "err", err.Error())
 	}
-	own, err := openLogin(o.stateDir())
+	own, err := openLogin(o.StateDir())
 	if err != nil {
 		log.Warn("Password of the manager's own login could not be read: sa creates the login again", "err", err.Error())
 	}
@@ -123,7 +124,7 @@ func newManager(ctx context.Context, o Options, cfg Config, id Identity, log *sl
 	m.authority = newAuthority(lease.NewState(m.run, cfg.UID, cfg.Timing.AG(), m.clock.now(), mem.get().Authority), mem)
 	m.metrics.registry.MustRegister(newViewCollector(m))
 	remembering := &rememberingDialer{}
-	client := &managerapi.Client{Credentials: o.credentials(), Dial: remembering.dial}
+	client := &managerapi.Client{Credentials: o.Credentials(), Dial: remembering.dial}
 	m.peers, m.lists = client, &managerapi.Follower{Client: client}
 	if api, err := newControlPlane(o.Kubeconfig, cfg); err == nil {
 		m.api = api
@@ -188,7 +189,7 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 	})
 	wg.Go(func() {
 		s := &managerapi.Server{
-			Handler: handler{m}, Credentials: m.o.credentials(), Replicas: m.cfg.ReplicaNames(), Log: m.log,
+			Handler: handler{m}, Credentials: m.o.Credentials(), Replicas: m.cfg.ReplicaNames(), Log: m.log,
 		}
 		if err := s.Serve(loops, managers); err != nil {
 			m.log.Error("The operator and other instance managers are no longer served", "err", err.Error())

@@ -7,9 +7,11 @@ import (
 	"errors"
 
 	"k8s.io/cli-runtime/pkg/genericiooptions"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
 // Run is for Linux containers only.
-func Run(context.Context, Options, genericiooptions.IOStreams) error {
+func Run(context.Context, config.Options, genericiooptions.IOStreams) error {
 	return errors.New("instance run works only in a Linux container")
 }

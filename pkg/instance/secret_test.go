@@ -34,7 +34,7 @@ func TestWithoutItsSecretAServerStartsOnAnEmptyVolume(t *testing.T) {
 	s := firstStart()
 	m := newLoginBench(t, s)
 	remove(t, m.o.SAPasswordFile)
-	if err := os.MkdirAll(m.o.stateDir(), 0o700); err != nil {
+	if err := os.MkdirAll(m.o.StateDir(), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	if kind, err := kindOfStart(m.o, m.cfg); kind != startFirst || err != nil {

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
@@ -33,7 +34,7 @@ func (m *manager) limitMemory(ctx context.Context, c mssql.Conn) error {
 	if len(results) != 1 || len(results[0].Rows) != 1 {
 		return fmt.Errorf("read max server memory: the server returned %d result sets", len(results))
 	}
-	file := filepath.Join(m.o.stateDir(), maxMemoryName)
+	file := filepath.Join(m.o.StateDir(), maxMemoryName)
 	text, _ := os.ReadFile(file) // none, or one that cannot be read: nothing is known to be ours
 	ours, _ := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64)
 	now := results[0].Row(0).Int(tsql.MaxServerMemoryColumn)
@@ -49,7 +50,7 @@ func (m *manager) limitMemory(ctx context.Context, c mssql.Conn) error {
 }
 
 // processLimit is memory.memorylimitmb, in megabytes; 0 without one.
-func processLimit(c Config, read func(string) ([]byte, error)) int64 {
+func processLimit(c config.Config, read func(string) ([]byte, error)) int64 {
 	c, _ = withinContainer(c, read)
 	if text, set := c.MSSQLConf[limitSetting]; set {
 		n, _ := strconv.ParseInt(strings.TrimSpace(text), 10, 64)

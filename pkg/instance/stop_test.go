@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
@@ -144,7 +145,7 @@ func TestStop_HandsOverToAReplicaThatWasAddedLater(t *testing.T) {
 	t.Parallel()
 	inBenchWith(t, func(b *bench) {
 		text, err := b.m.cfg.Encode()
-		b.m.o.ConfigFile = filepath.Join(b.m.o.DataDir, ConfigKey)
+		b.m.o.ConfigFile = filepath.Join(b.m.o.DataDir, config.Key)
 		if err = errors.Join(err, os.WriteFile(b.m.o.ConfigFile, []byte(text), 0o600)); err != nil {
 			t.Fatal(err)
 		}

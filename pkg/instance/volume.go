@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
 // lockName is the file in the state directory whose lock says: a run of this volume's server is alive.
@@ -21,7 +23,7 @@ const lockName = "lock"
 // checkVolume makes the state directory and says in words what is wrong with the
 // volume when it cannot. A full disk is no reason not to start: the server must come
 // up so that somebody can make room.
-func checkVolume(o Options) error {
+func checkVolume(o config.Options) error {
 	info, err := os.Stat(o.DataDir)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -31,19 +33,19 @@ func checkVolume(o Options) error {
 	case !info.IsDir():
 		return exitf(ExitVolume, "the data directory %s is a file", o.DataDir)
 	}
-	if err := os.MkdirAll(o.stateDir(), 0o770); err != nil {
+	if err := os.MkdirAll(o.StateDir(), 0o770); err != nil {
 		return exitf(ExitVolume, "the data directory %s: %w", o.DataDir, explainAccess(o.DataDir, err))
 	}
-	probe, err := os.CreateTemp(o.stateDir(), "probe-*")
+	probe, err := os.CreateTemp(o.StateDir(), "probe-*")
 	if err != nil {
 		if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
 			return nil
 		}
-		return exitf(ExitVolume, "the data directory %s: %w", o.DataDir, explainAccess(o.stateDir(), err))
+		return exitf(ExitVolume, "the data directory %s: %w", o.DataDir, explainAccess(o.StateDir(), err))
 	}
 	_ = probe.Close()
 	if err := os.Remove(probe.Name()); err != nil {
-		return exitf(ExitVolume, "the data directory %s: %w", o.DataDir, explainAccess(o.stateDir(), err))
+		return exitf(ExitVolume, "the data directory %s: %w", o.DataDir, explainAccess(o.StateDir(), err))
 	}
 	// Files of another user are what a volume without fsGroup, or one that was used
 	// as root (images of 2017), looks like: sqlservr would end with a bare error code.
@@ -81,8 +83,8 @@ func explainAccess(path string, err error) error {
 // open, and sqlservr inherits it: as long as one of the two lives, no other run of this
 // volume starts a server, on whatever node it is. The lock of a run that has just been
 // killed goes when its last process is gone, so it is tried for a while.
-func lockVolume(ctx context.Context, o Options, patience, every time.Duration) (*os.File, error) {
-	path := filepath.Join(o.stateDir(), lockName)
+func lockVolume(ctx context.Context, o config.Options, patience, every time.Duration) (*os.File, error) {
+	path := filepath.Join(o.StateDir(), lockName)
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o660)
 	if err != nil {
 		return nil, exitf(ExitVolume, "open the lock %s: %w", path, explainAccess(path, err))
@@ -115,26 +117,26 @@ func lockVolume(ctx context.Context, o Options, patience, every time.Duration) (
 
 // installTLS copies the TDS certificate and key onto the volume, where sqlservr may
 // read them (mode 400, owned by its user). Without a certificate sqlservr makes one itself.
-func installTLS(o Options) (tlsPaths, error) {
+func installTLS(o config.Options) (config.TLSPaths, error) {
 	cert, err := os.ReadFile(filepath.Join(o.TLSDir, "tls.crt"))
 	if errors.Is(err, fs.ErrNotExist) {
-		return tlsPaths{}, nil
+		return config.TLSPaths{}, nil
 	}
 	if err != nil {
-		return tlsPaths{}, exitf(ExitConfig, "read the TDS certificate: %w", err)
+		return config.TLSPaths{}, exitf(ExitConfig, "read the TDS certificate: %w", err)
 	}
 	key, err := os.ReadFile(filepath.Join(o.TLSDir, "tls.key"))
 	if err != nil {
-		return tlsPaths{}, exitf(ExitConfig, "read the TDS key: %w", err)
+		return config.TLSPaths{}, exitf(ExitConfig, "read the TDS key: %w", err)
 	}
 	dir := filepath.Join(o.DataDir, "tls")
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return tlsPaths{}, exitf(ExitVolume, "create %s: %w", dir, explainAccess(o.DataDir, err))
+		return config.TLSPaths{}, exitf(ExitVolume, "create %s: %w", dir, explainAccess(o.DataDir, err))
 	}
-	paths := tlsPaths{Cert: filepath.Join(dir, "tls.crt"), Key: filepath.Join(dir, "tls.key")}
+	paths := config.TLSPaths{Cert: filepath.Join(dir, "tls.crt"), Key: filepath.Join(dir, "tls.key")}
 	for path, content := range map[string][]byte{paths.Cert: cert, paths.Key: key} {
 		if err := replaceFile(path, content, 0o400); err != nil {
-			return tlsPaths{}, exitf(ExitVolume, "install the TDS certificate: %w", err)
+			return config.TLSPaths{}, exitf(ExitVolume, "install the TDS certificate: %w", err)
 		}
 	}
 	return paths, nil
@@ -143,10 +145,10 @@ func installTLS(o Options) (tlsPaths, error) {
 const confName = "mssql.conf"
 
 // installConf writes it.
-func installConf(o Options, c Config, paths tlsPaths) error {
+func installConf(o config.Options, c config.Config, paths config.TLSPaths) error {
 	c.MemoryLimitMB = ownMemoryLimit(c.MemoryLimitMB, os.ReadFile)
 	path := filepath.Join(o.DataDir, confName)
-	if err := replaceFile(path, []byte(renderConf(c, paths)), 0o640); err != nil {
+	if err := replaceFile(path, []byte(config.RenderMSSQLConf(c, paths)), 0o640); err != nil {
 		return exitf(ExitVolume, "write %s: %w", path, explainAccess(path, err))
 	}
 	return nil

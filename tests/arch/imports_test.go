@@ -53,7 +53,7 @@ var pureCore = []string{"pkg/sql/decide", "pkg/sql/repair", "pkg/sql/lease", "pk
 // carry them out. Besides the API each imports the packages that are named here.
 var choices = map[string][]string{
 	"pkg/controller/events":   {"pkg/sql/ag"},
-	"pkg/controller/ignored":  {"pkg/controller/desired", "pkg/instance"},
+	"pkg/controller/ignored":  {"pkg/controller/desired", "pkg/instance/config"},
 	"pkg/controller/readers":  {"pkg/controller/workload", "pkg/sql/ag"},
 	"pkg/controller/workload": {"pkg/jsonmerge"},
 }

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/certs"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
 // A password that works is not set again, which a history or a minimum age may refuse.
@@ -22,7 +22,7 @@ func TestManager_StartsAgainUnderAPasswordPolicy(t *testing.T) {
 			t.Parallel()
 			c := newContainer(t, 1)
 			path := filepath.Join(c.dir, "instance.json")
-			cfg, err := instance.Load(path)
+			cfg, err := config.Load(path)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
 // The way to another edition: the resource is deleted and applied again, and its server finds the volume.
@@ -65,7 +65,7 @@ func startEdition(t *testing.T, c *container, edition v1alpha1.Edition, uid type
 	i.Namespace, i.Name, i.UID = namespace, "demo", uid
 	i.Spec.AcceptEula, i.Spec.Edition, i.Spec.Port = "Y", edition, c.port
 	i.Spec.MSSQLConf = map[string]string{"memory.memorylimitmb": "2000"}
-	text, err := instance.ConfigForInstance(i, 0).Encode()
+	text, err := config.ForInstance(i, 0).Encode()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -24,6 +24,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
@@ -97,7 +98,7 @@ func newContainer(t *testing.T, replicas int) *container {
 	g.Spec.AutomaticFailover.HealthCheckFailures = 2
 	g.Spec.TerminationGracePeriodSeconds = 20
 	g.Spec.MSSQLConf = map[string]string{"memory.memorylimitmb": "2000"}
-	text, err := instance.ConfigForGroup(g, 0).Encode()
+	text, err := config.ForGroup(g, 0).Encode()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -30,6 +30,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/versions"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
@@ -73,7 +74,7 @@ func managers() Facts {
 	for name, d := range map[string]any{
 		"GET /v1/status": ag.Manager{}, "POST /v1/seal": managerapi.SealRequest{}, "answer of /v1/seal": managerapi.SealAnswer{},
 		"POST /v1/failsafe": managerapi.FailsafeRequest{}, "answer of /v1/failsafe": managerapi.FailsafeAnswer{},
-		"POST /v1/seen": managerapi.Seen{}, "GET /status": managerapi.Report{}, "instance.json": instance.Config{},
+		"POST /v1/seen": managerapi.Seen{}, "GET /status": managerapi.Report{}, "instance.json": config.Config{},
 		"POST /v1/task": ag.Task{}, "answer of /v1/task": ag.TaskAnswer{}, "GET /v1/databases": ag.DatabaseRecord{},
 		"POST /v1/database": managerapi.DatabaseRequest{}, "answer of /v1/database": ag.PeerDatabase{},
 	} {

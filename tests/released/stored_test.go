@@ -19,7 +19,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/report/scenario"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/certs"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
 )
 
@@ -162,12 +162,12 @@ func keepAnnotations(t *testing.T, r *Release, all map[string]string) {
 
 func keepConfig(t *testing.T, r *Release, u *unstructured.Unstructured) {
 	text := fmt.Sprint(object(u.Object["data"])["instance.json"])
-	config, err := instance.Parse([]byte(text))
+	parsed, err := config.Parse([]byte(text))
 	if err != nil {
 		r.Broken("instance.json", err.Error())
 		return
 	}
-	now, err := config.Encode()
+	now, err := parsed.Encode()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,7 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
@@ -23,8 +23,8 @@ type cluster struct {
 	topology    topology
 	readings    engine.Readings
 	timings     engine.Timings
-	options     instance.Options
-	config      instance.Config
+	options     config.Options
+	config      config.Config
 	api         *apiServer
 	nodes       []*node
 	byName      map[string]*node
@@ -40,7 +40,7 @@ type cluster struct {
 }
 
 // newCluster makes everything and starts it; mu is not held.
-func newCluster(w *world, p plan, options instance.Options) *cluster {
+func newCluster(w *world, p plan, options config.Options) *cluster {
 	c := &cluster{w: w, topology: p.topology, readings: p.readings, timings: p.timings, options: options, byName: map[string]*node{}, stopped: make(chan struct{})}
 	c.check.c, c.check.tables = c, map[string]bool{}
 	c.check.limit = knownLimit{atRisk: map[int64]bool{}, byHand: map[*node]bool{}}
@@ -49,7 +49,7 @@ func newCluster(w *world, p plan, options instance.Options) *cluster {
 	c.faults = &injector{c: c, plan: p}
 	g := c.topology.resource()
 	p.resource(g)
-	c.config = instance.ConfigForGroup(g, 0)
+	c.config = config.ForGroup(g, 0)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	a := &apiServer{c: c, group: g, version: 1, pods: map[string]*corev1.Pod{}, claims: map[string]*corev1.PersistentVolumeClaim{}, nodes: map[string]*corev1.Node{}}

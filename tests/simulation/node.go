@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 	simtsql "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/tsql"
@@ -278,6 +278,6 @@ func (n *node) claimObject() *corev1.PersistentVolumeClaim {
 }
 
 // identity of the node's pod.
-func (n *node) identity() instance.Identity {
-	return instance.Identity{Pod: n.name, Namespace: namespace, UID: n.podUID, Node: n.name}
+func (n *node) identity() config.Identity {
+	return config.Identity{Pod: n.name, Namespace: namespace, UID: n.podUID, Node: n.name}
 }

@@ -12,7 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
@@ -162,10 +162,10 @@ func (c *cluster) recreate() {
 	g.UID = types.UID(fmt.Sprintf("%s-%d", groupUID, c.generation))
 	g.ResourceVersion = a.next()
 	a.group = g
-	c.config = instance.ConfigForGroup(g, 0)
+	c.config = config.ForGroup(g, 0)
 	for _, n := range c.nodes {
 		n.terminating = true
 		n.kill("its pod is deleted", 137)
 	}
-	c.w.fact("person", "%s is deleted and made anew", instance.KindAvailabilityGroup)
+	c.w.fact("person", "%s is deleted and made anew", config.KindAvailabilityGroup)
 }

@@ -14,7 +14,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -45,9 +45,9 @@ func (r result) summary() string {
 }
 
 // passwords writes the files that managers read.
-func passwords(t testing.TB) instance.Options {
+func passwords(t testing.TB) config.Options {
 	t.Helper()
-	o := instance.DefaultOptions()
+	o := config.DefaultOptions()
 	dir := t.TempDir()
 	o.OperatorPasswordFile, o.SAPasswordFile = filepath.Join(dir, "password"), filepath.Join(dir, "sa")
 	for name, text := range map[string]string{o.OperatorPasswordFile: operatorPassword, o.SAPasswordFile: saPassword} {
@@ -59,7 +59,7 @@ func passwords(t testing.TB) instance.Options {
 }
 
 // simulate runs a plan in a bubble of its own.
-func simulate(t *testing.T, p plan, o instance.Options, tracing bool) result {
+func simulate(t *testing.T, p plan, o config.Options, tracing bool) result {
 	t.Helper()
 	r := result{seed: p.seed, plan: p}
 	began := time.Now()

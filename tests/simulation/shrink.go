@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
 // keptFaults reads a list of faults by their place in the seed's schedule; empty keeps all.
@@ -57,7 +57,7 @@ func (p plan) keeping() string {
 }
 
 // shrink drops faults of the full plan one by one as long as the run still violates the same promise.
-func shrink(t *testing.T, full plan, r result, o instance.Options) result {
+func shrink(t *testing.T, full plan, r result, o config.Options) result {
 	t.Helper()
 	kind, _, _ := strings.Cut(r.violations[0], ":")
 	keep := r.plan.kept

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
 // seedsOf reads SEEDS: numbers and ranges, such as "7", "1..500" or "3,9,100..120".
@@ -183,7 +183,7 @@ func (b batch) run(t *testing.T, text string) map[uint64]string {
 }
 
 // one runs a seed. If that fails, it also returns the report: what was violated, by which faults, and how to see it.
-func (b batch) one(t *testing.T, seed uint64, o instance.Options) (result, string) {
+func (b batch) one(t *testing.T, seed uint64, o config.Options) (result, string) {
 	t.Helper()
 	full := b.class.plan(seed)
 	full.tolerant = b.tolerant

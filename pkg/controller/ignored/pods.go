@@ -10,7 +10,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
 // Running is what is known of servers that run with earlier settings.
@@ -28,7 +28,7 @@ type Running struct {
 // byServers names settings that groups and instances have in common and that have no effect now.
 func byServers(r Running) []string {
 	out := otherCollation(r)
-	if unknown := instance.UndocumentedSettings(r.Server.Spec.MSSQLConf); len(unknown) > 0 {
+	if unknown := config.UndocumentedSettings(r.Server.Spec.MSSQLConf); len(unknown) > 0 {
 		out = append(out, fmt.Sprintf("mssqlConf has settings that Microsoft does not document: %s. SQL Server ignores names that it does not know: check the spelling",
 			strings.Join(unknown, ", ")))
 	}

@@ -1,4 +1,4 @@
-package instance
+package config
 
 import (
 	"path/filepath"
@@ -26,7 +26,7 @@ type Options struct {
 // DefaultOptions are the paths in the pod.
 func DefaultOptions() Options {
 	return Options{
-		ConfigFile:           "/etc/kubectl-mssql/config/" + ConfigKey,
+		ConfigFile:           "/etc/kubectl-mssql/config/" + Key,
 		DataDir:              "/var/opt/mssql",
 		Program:              "/opt/mssql/bin/sqlservr",
 		SAPasswordFile:       "/etc/kubectl-mssql/sa/password",
@@ -39,9 +39,9 @@ func DefaultOptions() Options {
 	}
 }
 
-func (o Options) stateDir() string { return filepath.Join(o.DataDir, ".kubectl-mssql") }
+func (o Options) StateDir() string { return filepath.Join(o.DataDir, ".kubectl-mssql") }
 
-func (o Options) credentials() managerapi.Files {
+func (o Options) Credentials() managerapi.Files {
 	return managerapi.Files{
 		Cert: filepath.Join(o.TLSDir, "manager.crt"),
 		Key:  filepath.Join(o.TLSDir, "manager.key"),

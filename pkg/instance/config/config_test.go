@@ -1,4 +1,4 @@
-package instance
+package config
 
 import (
 	"os"
@@ -30,12 +30,12 @@ func sampleGroup() *v1alpha1.SQLServerAvailabilityGroup {
 
 func TestConfigForGroup_SurvivesTheFile(t *testing.T) {
 	t.Parallel()
-	c := ConfigForGroup(sampleGroup(), 3200)
+	c := ForGroup(sampleGroup(), 3200)
 	text, err := c.Encode()
 	if err != nil {
 		t.Fatal(err)
 	}
-	path := filepath.Join(t.TempDir(), ConfigKey)
+	path := filepath.Join(t.TempDir(), Key)
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -81,7 +81,7 @@ func TestParse_SaysWhatIsWrong(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			c := ConfigForGroup(sampleGroup(), 0)
+			c := ForGroup(sampleGroup(), 0)
 			tt.change(&c)
 			text, err := c.Encode()
 			if err != nil {
@@ -100,9 +100,9 @@ func TestParse_SaysWhatIsWrong(t *testing.T) {
 
 func TestRenderConf_KeepsTheUsersSettingsUnderTheOperators(t *testing.T) {
 	t.Parallel()
-	c := ConfigForGroup(sampleGroup(), 3200)
+	c := ForGroup(sampleGroup(), 3200)
 	c.MSSQLConf = map[string]string{"sqlagent.enabled": "true", "traceflag.traceflag0": "3979", "network.tlsprotocols": "1.2"}
-	got := renderConf(c, tlsPaths{Cert: "/var/opt/mssql/tls/tls.crt", Key: "/var/opt/mssql/tls/tls.key"})
+	got := RenderMSSQLConf(c, TLSPaths{Cert: "/var/opt/mssql/tls/tls.crt", Key: "/var/opt/mssql/tls/tls.key"})
 	want := `# Written by kubectl-mssql at every start. Change spec.mssqlConf of the resource instead.
 [EULA]
 accepteula = Y
@@ -131,9 +131,9 @@ traceflag0 = 3979
 
 func TestRenderConf_TheUsersOwnMemoryLimitWins(t *testing.T) {
 	t.Parallel()
-	c := ConfigForInstance(&v1alpha1.SQLServerInstance{}, 3200)
+	c := ForInstance(&v1alpha1.SQLServerInstance{}, 3200)
 	c.MSSQLConf = map[string]string{"memory.memorylimitmb": "2048"}
-	got := renderConf(c, tlsPaths{})
+	got := RenderMSSQLConf(c, TLSPaths{})
 	if !strings.Contains(got, "memorylimitmb = 2048\n") || strings.Contains(got, "3200") {
 		t.Errorf("got %s", got)
 	}
@@ -150,9 +150,9 @@ func FuzzRenderConf_NeverWritesASettingTwice(f *testing.F) {
 		if validateSetting(key, value) != nil {
 			t.Skip()
 		}
-		c := ConfigForGroup(sampleGroup(), 3000)
+		c := ForGroup(sampleGroup(), 3000)
 		c.MSSQLConf = map[string]string{key: value}
-		got := renderConf(c, tlsPaths{Cert: "c", Key: "k"})
+		got := RenderMSSQLConf(c, TLSPaths{Cert: "c", Key: "k"})
 		seen := map[string]bool{}
 		section := ""
 		for line := range strings.Lines(got) {
@@ -188,35 +188,5 @@ func TestIdentityFromEnv_NamesWhatIsMissing(t *testing.T) {
 	id, err := IdentityFromEnv(func(k string) string { return env[k] })
 	if err != nil || id.Pod != "ag1-0" || id.UID != "u" {
 		t.Errorf("got %+v, %v", id, err)
-	}
-}
-
-func TestCopyProgram_ReplacesAWholeFile(t *testing.T) {
-	t.Parallel()
-	dir := t.TempDir()
-	source, dest := filepath.Join(dir, "source"), filepath.Join(dir, "dest")
-	if err := os.WriteFile(source, []byte("new program"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(dest, []byte("an old and longer program"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if err := copyProgram(source, dest); err != nil {
-		t.Fatal(err)
-	}
-	got, err := os.ReadFile(dest)
-	if err != nil || string(got) != "new program" {
-		t.Errorf("got %q, %v", got, err)
-	}
-	info, err := os.Stat(dest)
-	if err != nil || info.Mode().Perm() != 0o755 {
-		t.Errorf("mode %v, %v", info.Mode(), err)
-	}
-	left, err := filepath.Glob(filepath.Join(dir, ".install-*"))
-	if err != nil || len(left) != 0 {
-		t.Errorf("left behind: %v, %v", left, err)
-	}
-	if err := copyProgram(source, filepath.Join(dir, "no", "such")); err == nil {
-		t.Error("a missing directory was accepted")
 	}
 }

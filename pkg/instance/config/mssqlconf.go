@@ -1,4 +1,4 @@
-package instance
+package config
 
 import (
 	"fmt"
@@ -31,10 +31,10 @@ func validateSetting(key, value string) error {
 	return nil
 }
 
-// renderConf is the whole of mssql.conf: the user's settings, and over them the
+// RenderMSSQLConf is the whole of mssql.conf: the user's settings, and over them the
 // manager's own. Sections and keys are sorted, so that equal input gives equal text.
 // Microsoft's file has its licence section in capitals, [EULA]; all others are lower case.
-func renderConf(c Config, tls tlsPaths) string {
+func RenderMSSQLConf(c Config, tls TLSPaths) string {
 	settings := map[string]string{}
 	for key, value := range c.MSSQLConf {
 		settings[key] = value
@@ -77,5 +77,5 @@ func renderConf(c Config, tls tlsPaths) string {
 	return b.String()
 }
 
-// tlsPaths are the TDS certificate and key as sqlservr sees them; empty when there are none.
-type tlsPaths struct{ Cert, Key string }
+// TLSPaths are the TDS certificate and key as sqlservr sees them; empty when there are none.
+type TLSPaths struct{ Cert, Key string }

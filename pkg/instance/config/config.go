@@ -1,4 +1,4 @@
-package instance
+package config
 
 import (
 	"bytes"
@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ConfigKey is the key of the ConfigMap v1alpha1.ConfigMapName(name), and the file's name in the pod.
-const ConfigKey = "instance.json"
+// Key is the key of the ConfigMap v1alpha1.ConfigMapName(name), and the file's name in the pod.
+const Key = "instance.json"
 
 // Kinds of Config.
 const (
@@ -42,7 +42,7 @@ type Config struct {
 	// Lease is the name of the authority's Lease; empty when there is none.
 	Lease string `json:"lease,omitempty"`
 	// Replicas of the group by ordinal.
-	Replicas []ReplicaConfig `json:"replicas,omitempty"`
+	Replicas []Replica `json:"replicas,omitempty"`
 
 	Port         int32 `json:"port"`
 	EndpointPort int32 `json:"endpointPort,omitempty"`
@@ -56,12 +56,12 @@ type Config struct {
 	// MSSQLConf are the user's settings, "section.key": "value"; see UsableSettings.
 	MSSQLConf map[string]string `json:"mssqlConf,omitempty"`
 
-	Timing  TimingConfig  `json:"timing"`
-	Health  HealthConfig  `json:"health"`
-	PreStop PreStopConfig `json:"preStop"`
-	Commit  CommitConfig  `json:"commit"`
+	Timing  Timing  `json:"timing"`
+	Health  Health  `json:"health"`
+	PreStop PreStop `json:"preStop"`
+	Commit  Commit  `json:"commit"`
 	// ServerObjects is read again when the file changes.
-	ServerObjects ServerObjectsConfig `json:"serverObjects,omitzero"`
+	ServerObjects ServerObjects `json:"serverObjects,omitzero"`
 	// IgnoredDatabases belong on one server; read again when the file changes.
 	IgnoredDatabases []string `json:"ignoredDatabases,omitempty"`
 	// Paused is read again when the file changes: a server that is killed now would not be promoted again.
@@ -70,14 +70,14 @@ type Config struct {
 	StopTimeout metav1.Duration `json:"stopTimeout"`
 }
 
-// ReplicaConfig is one replica.
-type ReplicaConfig struct {
+// Replica is one replica.
+type Replica struct {
 	Name string  `json:"name"`
 	Mode ag.Mode `json:"mode"`
 }
 
-// TimingConfig are the numbers of the write lease.
-type TimingConfig struct {
+// Timing are the numbers of the write lease.
+type Timing struct {
 	Renew metav1.Duration `json:"renew"`
 	Call  metav1.Duration `json:"call"`
 	A     metav1.Duration `json:"authority"`
@@ -86,8 +86,8 @@ type TimingConfig struct {
 	M     metav1.Duration `json:"margin"`
 }
 
-// HealthConfig says when a server is beyond saving.
-type HealthConfig struct {
+// Health says when a server is beyond saving.
+type Health struct {
 	// Threshold is system, resource or query_processing.
 	Threshold string `json:"threshold"`
 	// Interval between two diagnostics, Timeout of one: at least 10 s, because it takes 5 s on a healthy server.
@@ -97,42 +97,42 @@ type HealthConfig struct {
 	Failures int32 `json:"failures"`
 }
 
-// PreStopConfig is the hand-over when a primary's pod is told to stop.
-type PreStopConfig struct {
+// PreStop is the hand-over when a primary's pod is told to stop.
+type PreStop struct {
 	Enabled bool            `json:"enabled"`
 	Timeout metav1.Duration `json:"timeout"`
 }
 
-// CommitConfig is the policy of the commit rule: how many secondaries each commit waits for.
-type CommitConfig struct {
+// Commit is the policy of the commit rule: how many secondaries each commit waits for.
+type Commit struct {
 	// Required never lowers k; K is the explicit value, or −1.
 	Required   bool            `json:"required,omitempty"`
 	K          int32           `json:"k"`
 	RelaxAfter metav1.Duration `json:"relaxAfter"`
 }
 
-// ServerObjectsConfig says what is done about logins and jobs that are not like the primary's; empty is the default.
-type ServerObjectsConfig struct {
+// ServerObjects says what is done about logins and jobs that are not like the primary's; empty is the default.
+type ServerObjects struct {
 	Logins string `json:"logins,omitempty"`
 	Jobs   string `json:"jobs,omitempty"`
 }
 
 // NewTiming converts the effective timing of the resource.
-func NewTiming(t v1alpha1.Timing) TimingConfig {
+func NewTiming(t v1alpha1.Timing) Timing {
 	d := func(d time.Duration) metav1.Duration { return metav1.Duration{Duration: d} }
-	return TimingConfig{Renew: d(t.Renew), Call: d(t.Call), A: d(t.A), Q: d(t.Q), L: d(t.L), M: d(t.M)}
+	return Timing{Renew: d(t.Renew), Call: d(t.Call), A: d(t.A), Q: d(t.Q), L: d(t.L), M: d(t.M)}
 }
 
 // AG is the timing in the vocabulary of the pure packages.
-func (t TimingConfig) AG() ag.Timing {
+func (t Timing) AG() ag.Timing {
 	return ag.Timing{
 		Renew: t.Renew.Duration, Call: t.Call.Duration,
 		A: t.A.Duration, Q: t.Q.Duration, L: t.L.Duration, M: t.M.Duration,
 	}
 }
 
-// ConfigForGroup is the file for the replicas of a group. memoryLimitMB comes from the pod's limit.
-func ConfigForGroup(g *v1alpha1.SQLServerAvailabilityGroup, memoryLimitMB int64) Config {
+// ForGroup is the file for the replicas of a group. memoryLimitMB comes from the pod's limit.
+func ForGroup(g *v1alpha1.SQLServerAvailabilityGroup, memoryLimitMB int64) Config {
 	c := configForServer(&g.Spec.ServerSpec, memoryLimitMB)
 	c.Kind, c.Namespace, c.Name, c.UID = KindAvailabilityGroup, g.Namespace, g.Name, string(g.UID)
 	c.Group = g.TSQLName()
@@ -142,19 +142,19 @@ func ConfigForGroup(g *v1alpha1.SQLServerAvailabilityGroup, memoryLimitMB int64)
 	}
 	c.EndpointPort = g.Spec.EndpointPort
 	for i, r := range g.Spec.Replicas {
-		c.Replicas = append(c.Replicas, ReplicaConfig{Name: g.ReplicaName(i), Mode: modeOf(r.AvailabilityMode)})
+		c.Replicas = append(c.Replicas, Replica{Name: g.ReplicaName(i), Mode: modeOf(r.AvailabilityMode)})
 	}
 	f := g.Spec.AutomaticFailover
 	c.Timing = NewTiming(f.Timing.Effective())
-	c.Health = HealthConfig{
+	c.Health = Health{
 		Threshold: f.HealthThreshold,
 		Interval:  seconds(f.HealthCheckIntervalSeconds),
 		Timeout:   seconds(f.HealthCheckTimeoutSeconds),
 		Failures:  f.HealthCheckFailures,
 	}
 	p := g.Spec.PreStopFailover
-	c.PreStop = PreStopConfig{Enabled: p.Enabled == nil || *p.Enabled, Timeout: seconds(p.TimeoutSeconds)}
-	c.Commit = CommitConfig{
+	c.PreStop = PreStop{Enabled: p.Enabled == nil || *p.Enabled, Timeout: seconds(p.TimeoutSeconds)}
+	c.Commit = Commit{
 		Required:   g.Spec.Durability == v1alpha1.DurabilityRequired,
 		K:          -1,
 		RelaxAfter: seconds(g.Spec.RelaxAfterSeconds),
@@ -164,14 +164,14 @@ func ConfigForGroup(g *v1alpha1.SQLServerAvailabilityGroup, memoryLimitMB int64)
 	}
 	c.IgnoredDatabases = g.Spec.IgnoredDatabases
 	if o := g.Spec.ServerObjects; o != nil {
-		c.ServerObjects = ServerObjectsConfig{Logins: string(o.Logins), Jobs: string(o.Jobs)}
+		c.ServerObjects = ServerObjects{Logins: string(o.Logins), Jobs: string(o.Jobs)}
 	}
 	c.fill()
 	return c
 }
 
-// ConfigForInstance is the file for a standalone instance.
-func ConfigForInstance(i *v1alpha1.SQLServerInstance, memoryLimitMB int64) Config {
+// ForInstance is the file for a standalone instance.
+func ForInstance(i *v1alpha1.SQLServerInstance, memoryLimitMB int64) Config {
 	c := configForServer(&i.Spec.ServerSpec, memoryLimitMB)
 	c.Kind, c.Namespace, c.Name, c.UID = KindInstance, i.Namespace, i.Name, string(i.UID)
 	c.Commit.K = -1
@@ -211,24 +211,24 @@ func modeOf(m v1alpha1.AvailabilityMode) ag.Mode {
 func (c Config) Encode() (string, error) {
 	b, err := json.MarshalIndent(c, "", "  ")
 	if err != nil {
-		return "", fmt.Errorf("encode %s: %w", ConfigKey, err)
+		return "", fmt.Errorf("encode %s: %w", Key, err)
 	}
 	return string(b) + "\n", nil
 }
 
-// PausedConfig is the text of the file for a group that is paused: everything else in it stays as it is.
-func PausedConfig(text string) (string, error) {
+// WithPaused is the text of the file for a group that is paused: everything else in it stays as it is.
+func WithPaused(text string) (string, error) {
 	file := map[string]json.RawMessage{}
 	if err := json.Unmarshal([]byte(text), &file); err != nil {
-		return "", fmt.Errorf("read %s: %w", ConfigKey, err)
+		return "", fmt.Errorf("read %s: %w", Key, err)
 	}
 	if file == nil {
-		return "", fmt.Errorf("read %s: it is empty", ConfigKey)
+		return "", fmt.Errorf("read %s: it is empty", Key)
 	}
 	file["paused"] = json.RawMessage("true")
 	b, err := json.MarshalIndent(file, "", "  ")
 	if err != nil {
-		return "", fmt.Errorf("encode %s: %w", ConfigKey, err)
+		return "", fmt.Errorf("encode %s: %w", Key, err)
 	}
 	return string(b) + "\n", nil
 }
@@ -263,7 +263,7 @@ func Parse(b []byte) (Config, error) {
 
 // fill sets what was left out to the defaults of the resource.
 func (c *Config) fill() {
-	if c.Timing == (TimingConfig{}) {
+	if c.Timing == (Timing{}) {
 		c.Timing = NewTiming(v1alpha1.TimingSpec{}.Effective())
 	}
 	def := func(d *metav1.Duration, v time.Duration) {
@@ -355,10 +355,10 @@ func (c Config) ReplicaNames() []string {
 
 // Address of a replica's manager by its stable name.
 func (c Config) ManagerAddress(replica string) string {
-	return c.address(replica, v1alpha1.PortManager)
+	return c.Address(replica, v1alpha1.PortManager)
 }
 
-func (c Config) address(replica string, port int32) string {
+func (c Config) Address(replica string, port int32) string {
 	return fmt.Sprintf("%s.%s.%s.svc:%d", replica, c.Name, c.Namespace, port)
 }
 
