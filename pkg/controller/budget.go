@@ -15,6 +15,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
 // catchUpLimit is how long evictions wait for a replica that is catching up. It is shorter than managed clusters
@@ -54,7 +55,7 @@ func (b *budgets) forget(group types.UID) {
 // keepBudget lets evictions take one replica at a time, and none while a synchronous one is catching up. A pod is
 // ready as soon as SQL Server accepts logins: an upgrade of the nodes would go on to the primary then, and no
 // replica could take over from it.
-func (r *GroupReconciler) keepBudget(ctx context.Context, sc *scope, group *v1alpha1.SQLServerAvailabilityGroup, report *Report) error {
+func (r *GroupReconciler) keepBudget(ctx context.Context, sc *scope, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) error {
 	budget := sc.server.PodDisruptionBudget()
 	if budget == nil || sc.paused {
 		return nil

@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
 func TestEvictionsWaitForAReplicaThatIsCatchingUp(t *testing.T) {
@@ -20,7 +21,7 @@ func TestEvictionsWaitForAReplicaThatIsCatchingUp(t *testing.T) {
 	ns := a.namespace(t)
 	a.createGroup(t, ns, "shop", goodPassword)
 	report := healthyReport("shop-0")
-	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{answer: func(ag.Key) (Report, error) { return report, nil }})
+	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{answer: func(ag.Key) (agops.Report, error) { return report, nil }})
 	clock := testclock.NewFakeClock(time.Now())
 	r.Clock = clock
 	must := func(stay int, when string) {

@@ -18,7 +18,7 @@ func TestSettingsIgnored_NamesACollationThatTheServerDoesNotHave(t *testing.T) {
 		i.Name, i.Spec.AdditionalEnvVars = "one", []corev1.EnvVar{{Name: "MSSQL_COLLATION", Value: "latin1_general_bin2"}}
 		sc := newScope(desired.ForInstance(i), i)
 		sc.hindered("one-0", ag.Manager{Reach: ag.ReachOK, Collation: has})
-		instanceStatus(instanceFacts{Instance: i, Scope: sc}, &i.Status)
+		instanceFacts{Instance: i, Scope: sc}.fill(&i.Status)
 		c := findCondition(i.Status.Conditions, v1alpha1.ConditionSettingsIgnored)
 		if (c.Status == "True") != named || named && !strings.Contains(c.Message, "one-0 has "+has) {
 			t.Errorf("%q: got %+v", has, c)

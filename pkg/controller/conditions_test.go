@@ -37,7 +37,7 @@ func TestReadyIsTheSameAsAvailable(t *testing.T) {
 	// Of an operator that did not know Ready yet, and nothing new is known of the servers.
 	f = threeInStep()
 	f.Group.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue,
-		Reason: v1alpha1.ReasonAsExpected, Message: "as it was", LastTransitionTime: metav1.NewTime(testNow)}}
+		Reason: v1alpha1.ReasonAsExpected, Message: "as it was", LastTransitionTime: metav1.NewTime(fixtureNow)}}
 	f.Report = nil
 	sameButForTheType(t, "group that could not be checked", statusOf(f).Conditions)
 
@@ -47,7 +47,7 @@ func TestReadyIsTheSameAsAvailable(t *testing.T) {
 		sc.pods[i.ReplicaName()] = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: i.ReplicaName()}, Spec: corev1.PodSpec{NodeName: "node"},
 			Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: ready}}}}
 		var s v1alpha1.SQLServerInstanceStatus
-		instanceStatus(instanceFacts{Instance: i, Scope: sc, Now: testNow}, &s)
+		instanceFacts{Instance: i, Scope: sc, Now: fixtureNow}.fill(&s)
 		sameButForTheType(t, "instance", s.Conditions)
 	}
 }

@@ -64,7 +64,7 @@ func TestDatabasesBackedUp_IsInTheStatus(t *testing.T) {
 		t.Errorf("of a group: %+v", v)
 	}
 	i := &v1alpha1.SQLServerInstance{}
-	instanceStatus(instanceFacts{Instance: i, Scope: newScope(desired.ForInstance(i), i), Manager: ag.Manager{Reach: ag.ReachOK}}, &i.Status)
+	instanceFacts{Instance: i, Scope: newScope(desired.ForInstance(i), i), Manager: ag.Manager{Reach: ag.ReachOK}}.fill(&i.Status)
 	if c := findCondition(i.Status.Conditions, v1alpha1.ConditionDatabasesBackedUp); c.Reason != v1alpha1.ReasonBackupsUnknown {
 		t.Errorf("of an instance: %+v", c)
 	}

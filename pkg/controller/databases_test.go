@@ -104,7 +104,7 @@ func TestLogsBackedUp_OfAnInstance(t *testing.T) {
 	i := &v1alpha1.SQLServerInstance{}
 	i.Name = "one"
 	f := instanceFacts{Instance: i, Scope: newScope(desired.ForInstance(i), i), Manager: ag.Manager{Reach: ag.ReachOK, UnsavedLogs: []ag.UnsavedLog{{Database: "orders", Percent: 30}}}}
-	instanceStatus(f, &i.Status)
+	f.fill(&i.Status)
 	if c := findCondition(i.Status.Conditions, v1alpha1.ConditionLogsBackedUp); c.Reason != v1alpha1.ReasonLogBackupMissing || !strings.Contains(c.Message, "volume of one-0") {
 		t.Errorf("got %+v", c)
 	}

@@ -25,8 +25,6 @@ const (
 	definitionsAgain = time.Hour
 	// definitionsPatience bounds one reading, and with it how long the first passes wait.
 	definitionsPatience = 2 * time.Second
-	// mostFields are named in a condition.
-	mostFields = 5
 )
 
 // definitions compares the schema that the API server serves with the one that this build
@@ -146,3 +144,6 @@ func definitionOutdated(sc *scope, before []metav1.Condition) (verdict, bool) {
 	return no(v1alpha1.ReasonAsExpected, "the CRD has every field that the operator uses"),
 		findCondition(before, v1alpha1.ConditionDefinitionOutdated).Status != metav1.ConditionUnknown
 }
+
+// mostFields is the number of missing fields that the condition DefinitionOutdated names.
+const mostFields = 5

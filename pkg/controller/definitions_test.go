@@ -45,12 +45,15 @@ func TestDefinitions_AnOlderOneIsSaidOnTheResourceAndTakenBack(t *testing.T) {
 	var text []byte
 	var failure error
 	d := newDefinitions(func(context.Context) ([]byte, error) { return text, failure })
-	f := threeInStep()
+	g, sc, report := healthyGroup()
+	f := groupFacts{Group: g, Scope: sc, Report: report, Now: fixtureNow}
 	now := func() *metav1.Condition {
 		t.Helper()
 		d.look(t.Context())
 		f.Scope.missingFields, f.Scope.definitionKnown = d.missingFields(t.Context(), groupKind)
-		f.Group.Status = statusOf(f)
+		next := g.Status.DeepCopy()
+		f.fill(next)
+		g.Status = *next
 		for i, c := range f.Group.Status.Conditions {
 			if c.Type == v1alpha1.ConditionDefinitionOutdated {
 				return &f.Group.Status.Conditions[i]
@@ -92,10 +95,16 @@ func TestDefinitions_TheAPIServerPublishesEveryField(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := newDefinitions(read)
 	eventually(t, "the published schema", func(ctx context.Context) (bool, string) {
-		d.look(ctx)
-		fields, known := d.missingFields(ctx, groupKind)
+		text, err := read(ctx)
+		if err != nil {
+			return false, err.Error()
+		}
+		missing, err := missingByKind(text)
+		if err != nil {
+			return false, err.Error()
+		}
+		fields, known := missing["SQLServerAvailabilityGroup"]
 		return known && len(fields) == 0, strings.Join(fields, ", ")
 	})
 }

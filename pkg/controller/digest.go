@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
@@ -13,7 +12,7 @@ import (
 
 // PodDigest is the digest that the pod of a replica must carry: a pod with another one is
 // replaced. The resource is an availability group or an instance; certificate is the replica's TLS Secret.
-func PodDigest(resource client.Object, replica string, certificate *corev1.Secret) (string, error) {
+func PodDigest(resource Resource, replica string, certificate *corev1.Secret) (string, error) {
 	var sc *scope
 	var err error
 	switch r := resource.(type) {
@@ -40,13 +39,13 @@ func (s *scope) podDigest(replica string) string {
 
 // pullDigest names how a new pod pulls its images. Pods have it beside their digest, because a change of it
 // restarts no server.
-func (s *shared) pullDigest(sc *scope) string {
+func (s *phaseRunner) pullDigest(sc *scope) string {
 	return desired.DigestOf([]any{sc.server.Spec.ImagePullSecrets, sc.server.Spec.ImagePullPolicy, s.Settings.OperatorImage, s.Settings.OperatorPullPolicy})
 }
 
 // pullsDifferently tells whether a pod runs nothing because an image cannot be pulled, and a new pod would pull it
 // with other settings. It compares what pods were created from: admission may have changed the pod itself.
-func (s *shared) pullsDifferently(sc *scope, pod *corev1.Pod, trouble *workload.Trouble) bool {
+func (s *phaseRunner) pullsDifferently(sc *scope, pod *corev1.Pod, trouble *workload.Trouble) bool {
 	return trouble != nil && trouble.Reason == v1alpha1.ReasonImagePullFailed && !workload.Runs(pod) &&
 		pod.Annotations[v1alpha1.AnnotationPullDigest] != s.pullDigest(sc)
 }

@@ -11,26 +11,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
 )
 
-func TestTheReferenceNamesEveryConditionFlagAndMetric(t *testing.T) {
+func TestTheReferenceNamesEveryConditionAndMetric(t *testing.T) {
 	t.Parallel()
 	b, err := os.ReadFile("../../docs/reference/controller.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	text := string(b)
-	f := threeInStep()
-	for _, c := range statusOf(f).Conditions {
+	f := groupThreeInStep()
+	for _, c := range groupStatusOf(f).Conditions {
 		if !strings.Contains(text, "| `"+c.Type+"`") {
 			t.Errorf("condition %s is missing", c.Type)
 		}
 	}
-	o, flags := Options{}, pflag.NewFlagSet("", pflag.ContinueOnError)
-	o.AddFlags(flags)
-	flags.VisitAll(func(f *pflag.Flag) {
-		if !strings.Contains(text, "`--"+f.Name+"`") {
-			t.Errorf("flag --%s is missing", f.Name)
-		}
-	})
 	registry := prometheus.NewRegistry()
 	m, err := metrics.New(registry)
 	if err != nil {
@@ -46,6 +39,22 @@ func TestTheReferenceNamesEveryConditionFlagAndMetric(t *testing.T) {
 			t.Errorf("metric %s is missing", name)
 		}
 	}
+}
+
+func TestTheReferenceNamesEveryFlag(t *testing.T) {
+	t.Parallel()
+	b, err := os.ReadFile("../../docs/reference/controller.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := string(b)
+	o, flags := Options{}, pflag.NewFlagSet("", pflag.ContinueOnError)
+	o.AddFlags(flags)
+	flags.VisitAll(func(f *pflag.Flag) {
+		if !strings.Contains(text, "`--"+f.Name+"`") {
+			t.Errorf("flag --%s is missing", f.Name)
+		}
+	})
 }
 
 func TestOptionsThatCannotWorkAreRefusedTogether(t *testing.T) {

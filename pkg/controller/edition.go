@@ -36,7 +36,7 @@ func impossible(g *v1alpha1.SQLServerAvailabilityGroup) string {
 
 // checkPossible refuses a new group that SQL Server cannot have. One that has a volume
 // already, perhaps of an earlier resource of the same name, goes on as it did.
-func (s *shared) checkPossible(ctx context.Context, g *v1alpha1.SQLServerAvailabilityGroup, sc *scope) error {
+func (s *phaseRunner) checkPossible(ctx context.Context, g *v1alpha1.SQLServerAvailabilityGroup, sc *scope) error {
 	why := impossible(g)
 	if why == "" || g.Status.InitializationComplete {
 		return nil

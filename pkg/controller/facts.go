@@ -5,6 +5,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
 // bootstrapLimit is how often a step of the bootstrap is tried before its breaker opens.
@@ -15,7 +16,7 @@ type groupFacts struct {
 	Group *v1alpha1.SQLServerAvailabilityGroup
 	Scope *scope
 	// Report of this pass, or nil when the servers were not looked at or the look failed.
-	Report *Report
+	Report *agops.Report
 	Now    time.Time
 	// Err of this pass, all of it; nil when everything was done.
 	Err error
@@ -83,4 +84,12 @@ func (f groupFacts) bootstrapFailure() *ag.SetupStep {
 // overtaken reports whether the record changed while the pass looked at the servers.
 func (f groupFacts) overtaken() bool {
 	return f.Report != nil && f.Report.Overtaken()
+}
+
+// unhealthy returns why the group is not healthy, or "" if it is. It requires a Report.
+func (f groupFacts) unhealthy() string {
+	if v := healthy(f); v.reason != v1alpha1.ReasonAllGood {
+		return v.message
+	}
+	return ""
 }

@@ -22,16 +22,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
 // fakeEngine answers with what the test says and counts its passes.
 type fakeEngine struct {
 	mu     sync.Mutex
 	steps  map[ag.Key]int
-	answer func(ag.Key) (Report, error)
+	answer func(ag.Key) (agops.Report, error)
 }
 
-func (e *fakeEngine) Step(_ context.Context, key ag.Key) (Report, error) {
+func (e *fakeEngine) Step(_ context.Context, key ag.Key) (agops.Report, error) {
 	e.mu.Lock()
 	if e.steps == nil {
 		e.steps = map[ag.Key]int{}
@@ -42,7 +43,7 @@ func (e *fakeEngine) Step(_ context.Context, key ag.Key) (Report, error) {
 	if answer != nil {
 		return answer(key)
 	}
-	return Report{Next: 100 * time.Millisecond}, nil
+	return agops.Report{Next: 100 * time.Millisecond}, nil
 }
 
 func (e *fakeEngine) Forget(string) {}
@@ -75,10 +76,9 @@ func (r *recorder) all() []string {
 // is there.
 func groupReconciler(cli client.Client, live client.Reader, engine Engine) (*GroupReconciler, *recorder) {
 	rec := &recorder{}
-	return &GroupReconciler{Engine: engine, shared: &shared{
-		Client: cli, Live: live, Scheme: cli.Scheme(), Recorder: rec, Clock: clock.RealClock{}, Ends: workload.NewEnds(),
-		Settings: Settings{OperatorImage: "example.com/operator:1", OperatorPullPolicy: corev1.PullIfNotPresent, ClusterDomain: desired.DefaultDomain},
-	}}, rec
+	c := &shared{Client: cli, Live: live, Scheme: cli.Scheme(), Recorder: rec, Clock: clock.RealClock{}, Ends: workload.NewEnds()}
+	settings := Settings{OperatorImage: "example.com/operator:1", OperatorPullPolicy: corev1.PullIfNotPresent, ClusterDomain: desired.DefaultDomain}
+	return &GroupReconciler{shared: c, Phases: newPhaseRunner(c, settings), Engine: engine}, rec
 }
 
 // cached is a client that reads as the controller's own does: through a cache that holds
@@ -112,7 +112,7 @@ func (a apiServer) cached(t *testing.T, ns string) client.Client {
 
 func instanceReconciler(cli client.Client, live client.Reader) (*InstanceReconciler, *recorder) {
 	g, rec := groupReconciler(cli, live, nil)
-	return &InstanceReconciler{shared: g.shared}, rec
+	return &InstanceReconciler{shared: g.shared, Phases: g.Phases}, rec
 }
 
 func requestFor(namespace, name string) ctrl.Request {
@@ -281,4 +281,17 @@ func (a apiServer) leadWrites(t *testing.T, ns string, pods ...string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+// rootThreeInStep returns the facts of a healthy group of three.
+func rootThreeInStep() groupFacts {
+	g, sc, report := healthyGroup()
+	return groupFacts{Group: g, Scope: sc, Report: report, Now: fixtureNow}
+}
+
+// rootStatusOf returns the status that the facts produce.
+func rootStatusOf(f groupFacts) v1alpha1.SQLServerAvailabilityGroupStatus {
+	s := *f.Group.Status.DeepCopy()
+	f.fill(&s)
+	return s
 }

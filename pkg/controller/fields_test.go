@@ -183,7 +183,7 @@ func madeOfInstance(t *testing.T, spec, before map[string]any, live bool) map[st
 	_, old := scopeOf(before)
 	startedWith(sc, old)
 	out := texts{}
-	instanceStatus(instanceFacts{Instance: i, Scope: sc, Now: testNow}, &i.Status)
+	instanceFacts{Instance: i, Scope: sc, Now: fixtureNow}.fill(&i.Status)
 	out.add(t, "status", i.Status)
 	out.objects(t, sc, live)
 	return out
@@ -205,7 +205,7 @@ func madeOfGroup(t *testing.T, spec, before map[string]any, live bool) map[strin
 		}
 		return g, sc, p
 	}
-	f := threeInStep()
+	f := rootThreeInStep()
 	f.Group, f.Scope, f.Report.Policy = scopeOf(spec)
 	_, old, was := scopeOf(before)
 	startedWith(f.Scope, old)
@@ -222,7 +222,7 @@ func madeOfGroup(t *testing.T, spec, before map[string]any, live bool) map[strin
 		primary.Local.Configured = append(primary.Local.Configured, ag.ConfiguredReplica{Server: r.Name, Mode: r.Mode, Readable: r.Readable})
 	}
 	out := texts{}
-	out.add(t, "status", statusOf(f))
+	out.add(t, "status", rootStatusOf(f))
 	out.add(t, "statements", (&agops.Setup{}).Plan(f.Report.Policy, f.Report.Memory, f.Report.Snapshot, f.Report.Authority, nil, f.Now).Report)
 	out.objects(t, f.Scope, live)
 	return out

@@ -18,11 +18,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/readers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
 // GroupReconciler reconciles availability groups.
 type GroupReconciler struct {
 	*shared
+	Phases  *phaseRunner
 	Engine  Engine
 	Metrics *metrics.Metrics
 	paths   writePaths
@@ -42,11 +44,11 @@ type phase struct {
 	podsDoWithout bool
 }
 
-func (s *shared) phases() []phase {
+func (s *phaseRunner) phases() []phase {
 	return []phase{
 		{name: "inputs", run: s.phaseInputs, always: true},
-		{name: "secrets", run: s.phaseSecrets},
-		{name: "certificates", run: s.phaseCertificates},
+		{name: "secrets", run: s.Secrets.phaseSecrets},
+		{name: "certificates", run: s.Secrets.phaseCertificates},
 		{name: "configuration", run: s.phaseConfiguration},
 		{name: "pause", run: s.phasePause, always: true},
 		{name: "network", run: s.phaseNetwork, podsDoWithout: true},
@@ -55,7 +57,7 @@ func (s *shared) phases() []phase {
 	}
 }
 
-func (s *shared) runPhases(ctx context.Context, sc *scope) error {
+func (s *phaseRunner) runPhases(ctx context.Context, sc *scope) error {
 	var errs []error
 	for _, p := range s.phases() {
 		if sc.paused && !p.always {
@@ -111,13 +113,13 @@ func (r *GroupReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl
 }
 
 // keep is the upkeep of a group's objects.
-func (r *GroupReconciler) keep(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, newest func() *Report) (*scope, error) {
+func (r *GroupReconciler) keep(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, newest func() *agops.Report) (*scope, error) {
 	sc := newScope(desired.ForGroup(group), group)
 	sc.restart = restartOrder(group)
 	sc.readersLabeled = r.reads.Settled(group.UID, r.Clock.Now())
-	sc.missingFields, sc.definitionKnown = r.Definitions.missingFields(ctx, "SQLServerAvailabilityGroup")
+	sc.missingFields, sc.definitionKnown = r.missingFields(ctx, "SQLServerAvailabilityGroup")
 	sc.restartRefused = refuseRestart(sc.restart, group)
-	err := errors.Join(groupConfig(group, sc), r.runPhases(ctx, sc))
+	err := errors.Join(groupConfig(group, sc), r.Phases.runPhases(ctx, sc))
 	if report := newest(); report != nil {
 		err = errors.Join(err, r.followReadable(ctx, sc, report), r.leadReaders(ctx, sc, group, report))
 	}
@@ -132,7 +134,7 @@ func (r *GroupReconciler) keep(ctx context.Context, group *v1alpha1.SQLServerAva
 // forget drops what is kept of a group that is gone.
 func (r *GroupReconciler) forget(key types.NamespacedName) {
 	r.Metrics.Forget(key)
-	r.operatorPasswords.Delete(resourceKey{desired.KindGroup, key})
+	r.Phases.Secrets.forget(desired.KindGroup, key)
 	if uid := r.upkeeps.forget(key); uid != "" {
 		r.Engine.Forget(string(uid))
 		r.paths.forget(uid)
@@ -147,15 +149,15 @@ func (r *GroupReconciler) observe(f groupFacts, took time.Duration) {
 	if r.Metrics == nil {
 		return
 	}
-	status := f.Group.Status.DeepCopy()
-	f.fill(status)
+	next := f.Group.Status.DeepCopy()
+	f.fill(next)
 	r.Metrics.Observe(metrics.Pass{
-		Group: client.ObjectKeyFromObject(f.Group), Status: status, Ready: f.Scope.ready(), SafeTargets: f.safeTargets(), Report: f.Report, Took: took,
+		Group: client.ObjectKeyFromObject(f.Group), Status: next, Ready: f.Scope.ready(), SafeTargets: f.safeTargets(), Report: f.Report, Took: took,
 	})
 }
 
 // availability runs the engine where there is something to look at.
-func (r *GroupReconciler) availability(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup) (*Report, error) {
+func (r *GroupReconciler) availability(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup) (*agops.Report, error) {
 	if !group.Status.InitializationComplete && len(r.cachedPods(ctx, group)) == 0 {
 		return nil, nil
 	}

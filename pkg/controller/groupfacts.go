@@ -12,11 +12,12 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
 // facts joins the step of this pass with the newest upkeep. Where that is an earlier one, the status speaks of the
 // generation that it worked from, with the pods as they are now.
-func (r *GroupReconciler) facts(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, report *Report, stepErr error, last *kept, fresh bool) groupFacts {
+func (r *GroupReconciler) facts(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report, stepErr error, last *kept, fresh bool) groupFacts {
 	f := groupFacts{Report: report, Err: stepErr, Now: r.Clock.Now(), Unchecked: last == nil}
 	if last == nil {
 		f.Group = group.DeepCopy()
@@ -31,7 +32,7 @@ func (r *GroupReconciler) facts(ctx context.Context, group *v1alpha1.SQLServerAv
 		f.Scope.pods = r.cachedPods(ctx, group)
 	}
 	if report != nil {
-		noteManagers(f.Scope, report)
+		f.Scope.noteManagers(report.Snapshot)
 	}
 	f.CutOff = r.checkReach(ctx, f)
 	return f

@@ -24,7 +24,7 @@ func TestAVolumeIsMountedAnewOnceForEachSizeAndOnlyWhenItsNodeHadTime(t *testing
 	t.Parallel()
 	pending := func(ago time.Duration) corev1.PersistentVolumeClaimCondition {
 		return corev1.PersistentVolumeClaimCondition{Type: corev1.PersistentVolumeClaimFileSystemResizePending, Status: corev1.ConditionTrue,
-			LastTransitionTime: metav1.NewTime(testNow.Add(-ago))}
+			LastTransitionTime: metav1.NewTime(fixtureNow.Add(-ago))}
 	}
 	pod := func(size string) *corev1.Pod {
 		return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{v1alpha1.AnnotationVolumeSize: size}}}
@@ -44,7 +44,7 @@ func TestAVolumeIsMountedAnewOnceForEachSizeAndOnlyWhenItsNodeHadTime(t *testing
 		"the pod was made for that size":   {growingClaim("10Gi", "20Gi", pending(time.Hour)), pod("20Gi"), false, 0},
 		"a pod of an operator before this": {growingClaim("10Gi", "20Gi", pending(time.Hour)), &corev1.Pod{}, true, 0},
 	} {
-		if got, again := needsRemount(c.claim, c.pod, testNow); got != c.want || again != c.again {
+		if got, again := needsRemount(c.claim, c.pod, fixtureNow); got != c.want || again != c.again {
 			t.Errorf("%s: %v, again in %s", name, got, again)
 		}
 	}

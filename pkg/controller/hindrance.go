@@ -27,9 +27,9 @@ func (s *scope) hindered(replica string, m ag.Manager) {
 }
 
 // noteManagers does so for all replicas of a group.
-func noteManagers(sc *scope, report *Report) {
-	for i := range report.Snapshot.Replicas {
-		sc.hindered(report.Snapshot.Replicas[i].Name, report.Snapshot.Replicas[i].Manager)
+func (s *scope) noteManagers(snapshot ag.Snapshot) {
+	for i := range snapshot.Replicas {
+		s.hindered(snapshot.Replicas[i].Name, snapshot.Replicas[i].Manager)
 	}
 }
 

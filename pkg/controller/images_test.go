@@ -35,13 +35,13 @@ func TestANewGroupThatSQLServerCannotHaveIsNotMade(t *testing.T) {
 		g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: "shop", Namespace: "sales"}}
 		g.Spec.Edition, g.Spec.AGName, g.Spec.Replicas, g.Status.InitializationComplete = c.edition, c.agName, make([]v1alpha1.AGReplicaSpec, 2), c.made
 		sc := newScope(desired.ForGroup(g), g)
-		s := &shared{Live: fake.NewClientBuilder().WithObjects(c.there...).Build()}
+		s := newPhaseRunner(&shared{Live: fake.NewClientBuilder().WithObjects(c.there...).Build()}, Settings{})
 		if err := s.checkPossible(t.Context(), g, sc); err != nil {
 			t.Fatal(err)
 		}
-		v := configured(sc, nil)
-		if sc.fatal != (c.want != "") || c.want != "" && !strings.HasPrefix(v.message, c.want) && !strings.Contains(v.message, c.want) {
-			t.Errorf("%s: refused %v, %s", name, sc.fatal, v.message)
+		message := problemText(sc.problems)
+		if sc.fatal != (c.want != "") || c.want != "" && !strings.HasPrefix(message, c.want) && !strings.Contains(message, c.want) {
+			t.Errorf("%s: refused %v, %s", name, sc.fatal, message)
 		}
 	}
 }
@@ -87,7 +87,7 @@ func TestWhatAnInstanceManagerSaysOfItsNodeIsACondition(t *testing.T) {
 	t.Parallel()
 	f := threeInStep()
 	f.Report.Snapshot.Replicas[1].Manager.Problems = []string{"the node's kernel has no IPv6"}
-	noteManagers(f.Scope, f.Report)
+	f.Scope.noteManagers(f.Report.Snapshot)
 	c := findCondition(statusOf(f).Conditions, v1alpha1.ConditionConfigured)
 	if c.Reason != v1alpha1.ReasonServerHindered || c.Message != "shop-1: the node's kernel has no IPv6" {
 		t.Errorf("%+v", c)

@@ -23,6 +23,7 @@ import (
 // InstanceReconciler reconciles standalone instances.
 type InstanceReconciler struct {
 	*shared
+	Phases *phaseRunner
 	// Version asks the server in a pod for its product version, Manager its instance manager.
 	Version versionFunc
 	Manager managerFunc
@@ -37,7 +38,7 @@ func (r *InstanceReconciler) Reconcile(ctx context.Context, req ctrl.Request) (c
 	instance := &v1alpha1.SQLServerInstance{}
 	switch err := r.Get(ctx, req.NamespacedName, instance); {
 	case apierrors.IsNotFound(err), err == nil && instance.DeletionTimestamp != nil:
-		r.operatorPasswords.Delete(resourceKey{desired.KindInstance, req.NamespacedName})
+		r.Phases.Secrets.forget(desired.KindInstance, req.NamespacedName)
 		r.Metrics.ObserveInstance(req.NamespacedName, nil)
 		return ctrl.Result{}, nil
 	case err != nil:
@@ -46,8 +47,8 @@ func (r *InstanceReconciler) Reconcile(ctx context.Context, req ctrl.Request) (c
 	sc := newScope(desired.ForInstance(instance), instance)
 	sc.requeue(instanceAgain)
 	sc.restart = instanceRestart(instance)
-	sc.missingFields, sc.definitionKnown = r.Definitions.missingFields(ctx, "SQLServerInstance")
-	err := errors.Join(instanceConfig(instance, sc), r.runPhases(ctx, sc))
+	sc.missingFields, sc.definitionKnown = r.missingFields(ctx, "SQLServerInstance")
+	err := errors.Join(instanceConfig(instance, sc), r.Phases.runPhases(ctx, sc))
 	if err == nil {
 		err = r.replaceOutdated(ctx, sc)
 	}
@@ -55,15 +56,16 @@ func (r *InstanceReconciler) Reconcile(ctx context.Context, req ctrl.Request) (c
 	facts := instanceFacts{Instance: instance, Scope: sc, Manager: manager, Err: err, Now: r.Clock.Now()}
 	facts.Version = r.version(ctx, sc, instance)
 	if pod := sc.pods[instance.ReplicaName()]; workload.Ready(pod) {
-		_, facts.CutOff = r.selects(ctx, instance.ServiceName(), pod)
+		service, err := r.service(ctx, pod.Namespace, instance.ServiceName())
+		facts.CutOff = checkSelector(instance.ServiceName(), service, err, pod)
 	}
 	if facts.CutOff != nil {
 		sc.requeue(inputAgain)
 	}
 	writeErr := r.writeStatus(ctx, facts)
-	status := instance.Status.DeepCopy()
-	instanceStatus(facts, status)
-	r.Metrics.ObserveInstance(req.NamespacedName, status.Conditions)
+	next := instance.Status.DeepCopy()
+	facts.fill(next)
+	r.Metrics.ObserveInstance(req.NamespacedName, next.Conditions)
 	if err = ignoreCanceled(ctx, errors.Join(err, writeErr)); err != nil {
 		return ctrl.Result{}, err
 	}
@@ -78,11 +80,11 @@ func (r *InstanceReconciler) replaceOutdated(ctx context.Context, sc *scope) err
 	}
 	for _, name := range sc.replaceable() {
 		if pod := sc.pods[name]; pod != nil && pod.DeletionTimestamp == nil {
-			if sc.server.Instance.Status.Version == "" && r.firstStart(sc, pod) {
+			if sc.server.Instance.Status.Version == "" && r.Phases.firstStart(sc, pod) {
 				continue
 			}
 			sc.next = name
-			return r.removePod(ctx, sc, pod, replaceReason(sc, name))
+			return r.Phases.removePod(ctx, sc, pod, sc.replaceReason(name))
 		}
 	}
 	return nil
@@ -118,8 +120,8 @@ type instanceFacts struct {
 	CutOff *verdict
 }
 
-// instanceStatus writes what was seen into the status; it is pure.
-func instanceStatus(f instanceFacts, s *v1alpha1.SQLServerInstanceStatus) {
+// fill writes what was seen into the status; it is pure.
+func (f instanceFacts) fill(s *v1alpha1.SQLServerInstanceStatus) {
 	s.ObservedGeneration = f.Instance.Generation
 	s.Version = f.Version
 	port := f.Instance.Spec.Service.Port
@@ -195,7 +197,7 @@ func notReadyText(f instanceFacts) string {
 
 func (r *InstanceReconciler) writeStatus(ctx context.Context, f instanceFacts) error {
 	next := f.Instance.DeepCopy()
-	instanceStatus(f, &next.Status)
+	f.fill(&next.Status)
 	if equality.Semantic.DeepEqual(f.Instance.Status, next.Status) {
 		return nil
 	}
@@ -207,7 +209,7 @@ func (r *InstanceReconciler) writeStatus(ctx context.Context, f instanceFacts) e
 		return nil
 	}
 	next = fresh.DeepCopy()
-	instanceStatus(f, &next.Status)
+	f.fill(&next.Status)
 	if equality.Semantic.DeepEqual(fresh.Status, next.Status) {
 		return nil
 	}

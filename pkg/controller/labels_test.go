@@ -123,7 +123,7 @@ func TestAnInstanceIsNotAvailableWhileItsServiceDoesNotSelectItsPod(t *testing.T
 func TestTheMomentThatAServiceNeedsToFollowIsNoFaultOfItsOwn(t *testing.T) {
 	t.Parallel()
 	for recent, want := range map[bool]string{true: "FailingOver NoPrimary", false: "Degraded ServiceLeadsElsewhere"} {
-		f := threeInStep()
+		f := rootThreeInStep()
 		f.CutOff = &cutOff{verdict: *notReached("shop-rw", "shop-0", "not yet"), recent: recent}
 		s := &v1alpha1.SQLServerAvailabilityGroupStatus{Phase: v1alpha1.PhaseFailingOver, Conditions: []metav1.Condition{
 			{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonNoPrimary},

@@ -14,6 +14,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
 // running is a group "shop" of three that has worked, with shop-0 as its primary. spec has further fields.
@@ -23,7 +24,7 @@ func (a apiServer) running(t *testing.T, ns, spec string) (*GroupReconciler, *re
 	if err := a.cli.Create(t.Context(), object(t, text, ns)); err != nil {
 		t.Fatal(err)
 	}
-	r, rec := groupReconciler(a.cli, a.cli, &fakeEngine{answer: func(ag.Key) (Report, error) { return healthyReport("shop-0"), nil }})
+	r, rec := groupReconciler(a.cli, a.cli, &fakeEngine{answer: func(ag.Key) (agops.Report, error) { return healthyReport("shop-0"), nil }})
 	pass(t, r, ns, "shop", 1)
 	node := a.node(t, "boot-1", true)
 	for i := range 3 {

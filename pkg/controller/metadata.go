@@ -15,7 +15,7 @@ import (
 )
 
 // markSASecret protects a Secret of sa that an earlier release has generated. One that a user has created is theirs.
-func (s *shared) markSASecret(ctx context.Context, sc *scope, secret *corev1.Secret) {
+func (s *secretKeeper) markSASecret(ctx context.Context, sc *scope, secret *corev1.Secret) {
 	if sc.server.Spec.SAPasswordSecretRef != nil || secret.Labels[v1alpha1.LabelManagedBy] != v1alpha1.ManagedBy {
 		return
 	}
@@ -26,7 +26,7 @@ func (s *shared) markSASecret(ctx context.Context, sc *scope, secret *corev1.Sec
 
 // markClaim protects a claim that a user or an earlier release has created, and labels it: only a claim in the cache has
 // its UID recorded, by which a replaced volume is noticed. Labels by which other tools track the claim keep their values.
-func (s *shared) markClaim(ctx context.Context, sc *scope, replica string, claim *corev1.PersistentVolumeClaim) {
+func (s *phaseRunner) markClaim(ctx context.Context, sc *scope, replica string, claim *corev1.PersistentVolumeClaim) {
 	if sc.fatal {
 		return // the claim may be that of another resource of the same name
 	}
@@ -41,7 +41,7 @@ func (s *shared) markClaim(ctx context.Context, sc *scope, replica string, claim
 }
 
 // labelPod gives a pod of the resource back the labels by which Services, the cache and the plugin find it.
-func (s *shared) labelPod(ctx context.Context, sc *scope, pod *corev1.Pod) {
+func (s *phaseRunner) labelPod(ctx context.Context, sc *scope, pod *corev1.Pod) {
 	before := pod.DeepCopy()
 	for key, value := range sc.server.ReplicaLabels(pod.Name) {
 		if !metav1.HasLabel(pod.ObjectMeta, key) || key != v1alpha1.LabelApp && key != v1alpha1.LabelName {

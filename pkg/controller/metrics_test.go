@@ -6,6 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -17,8 +18,8 @@ func TestMetricsShowWhatThisPassHasFound(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := threeInStep()
-	f.Group.Status = statusOf(f)
+	f := groupThreeInStep()
+	f.Group.Status = groupStatusOf(f)
 	f.Report.Authority.Operation = &ag.Operation{Kind: ag.OperationFailover, Target: "shop-1"}
 	(&GroupReconciler{Metrics: m}).observe(f, time.Second)
 	families, err := registry.Gather()
@@ -42,4 +43,17 @@ func TestMetricsShowWhatThisPassHasFound(t *testing.T) {
 			t.Errorf("%s: %v, want %v", name, v, want)
 		}
 	}
+}
+
+// groupThreeInStep returns the facts of a healthy group of three.
+func groupThreeInStep() groupFacts {
+	g, sc, report := healthyGroup()
+	return groupFacts{Group: g, Scope: sc, Report: report, Now: fixtureNow}
+}
+
+// groupStatusOf returns the status that the facts produce.
+func groupStatusOf(f groupFacts) v1alpha1.SQLServerAvailabilityGroupStatus {
+	s := *f.Group.Status.DeepCopy()
+	f.fill(&s)
+	return s
 }

@@ -18,7 +18,7 @@ import (
 
 // ownCertificate reads the certificate that the spec names; nil when it names none, or none that can be used.
 // Then the servers keep what they have.
-func (s *shared) ownCertificate(ctx context.Context, sc *scope) (*certs.Own, error) {
+func (s *secretKeeper) ownCertificate(ctx context.Context, sc *scope) (*certs.Own, error) {
 	if !sc.server.HasOwnCertificate() {
 		return nil, nil
 	}
@@ -49,7 +49,7 @@ func (s *shared) ownCertificate(ctx context.Context, sc *scope) (*certs.Own, err
 
 // trustOwn keeps what is above a user's certificate, and a lost authority, in the Secret of the authority, where the
 // operator and the plugin find it. It stays there as long as a server may show a certificate that needs it.
-func (s *shared) trustOwn(ctx context.Context, sc *scope, own *certs.Own, authority *certs.Authority) ([]byte, error) {
+func (s *secretKeeper) trustOwn(ctx context.Context, sc *scope, own *certs.Own, authority *certs.Authority) ([]byte, error) {
 	name := v1alpha1.CASecretName(sc.server.Name)
 	secret, err := s.secret(ctx, sc.server.Namespace, name)
 	if err != nil || secret == nil {
@@ -84,7 +84,7 @@ func (s *shared) trustOwn(ctx context.Context, sc *scope, own *certs.Own, author
 }
 
 // olderServers tells whether a pod was made before the present certificates, or before the authority.
-func (s *shared) olderServers(ctx context.Context, sc *scope, since time.Time) (bool, error) {
+func (s *secretKeeper) olderServers(ctx context.Context, sc *scope, since time.Time) (bool, error) {
 	var pods corev1.PodList
 	if err := s.List(ctx, &pods, client.InNamespace(sc.server.Namespace), client.MatchingLabels(sc.server.Selector())); err != nil {
 		return false, fmt.Errorf("list pods: %w", err)
@@ -96,7 +96,7 @@ func (s *shared) olderServers(ctx context.Context, sc *scope, since time.Time) (
 
 // noteCertificate puts into the scope what of a replica's certificate needs a restart. phaseCertificates does
 // so with what it has just written; a paused pass reads it.
-func (s *shared) noteCertificate(ctx context.Context, sc *scope, replica string) error {
+func (s *secretKeeper) noteCertificate(ctx context.Context, sc *scope, replica string) error {
 	if _, known := sc.certificates[replica]; known {
 		return nil
 	}

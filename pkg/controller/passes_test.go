@@ -26,6 +26,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
@@ -469,8 +470,8 @@ func TestReadersFollowAChangeOfReadableSecondary(t *testing.T) {
 	ns := a.namespace(t)
 	a.createGroup(t, ns, "shop", goodPassword)
 	var wanted, open bool // what the spec says, and what the primary has
-	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{answer: func(ag.Key) (Report, error) {
-		rep := Report{Next: time.Second}
+	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{answer: func(ag.Key) (agops.Report, error) {
+		rep := agops.Report{Next: time.Second}
 		for i := range 3 {
 			name := fmt.Sprintf("shop-%d", i)
 			rep.Snapshot.Replicas = append(rep.Snapshot.Replicas, ag.Replica{Name: name, Readable: wanted})
@@ -784,9 +785,9 @@ func TestAPassThatWasOvertakenLeavesTheStatusAsItIs(t *testing.T) {
 	a := needAPIServer(t)
 	ns := a.namespace(t)
 	a.createGroup(t, ns, "shop", goodPassword)
-	report := *threeInStep().Report
+	report := *rootThreeInStep().Report
 	report.Decision.Readiness[1] = ag.Readiness{Replica: "shop-2", Rule: "R13", Message: "it does not respond"}
-	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{answer: func(ag.Key) (Report, error) { return report, nil }})
+	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{answer: func(ag.Key) (agops.Report, error) { return report, nil }})
 	pass(t, r, ns, "shop", 2)
 	before := a.group(t, ns, "shop").Status
 	if got := before.ReplicaStatuses[2].FailoverRefusal; !strings.Contains(got, "it does not respond") {

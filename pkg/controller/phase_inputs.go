@@ -4,17 +4,13 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// inputAgain is how soon a missing Secret is looked for again: Secrets of users are not watched.
-const inputAgain = 5 * time.Second
-
 // phaseInputs checks what the spec names and admission cannot see. What is refused
 // here would otherwise show as a pod that hangs or ends again and again.
-func (s *shared) phaseInputs(ctx context.Context, sc *scope) error {
+func (s *phaseRunner) phaseInputs(ctx context.Context, sc *scope) error {
 	if g := sc.server.Group; g != nil {
 		checkGroup(g, sc)
 		if err := s.checkPossible(ctx, g, sc); err != nil {
@@ -23,7 +19,7 @@ func (s *shared) phaseInputs(ctx context.Context, sc *scope) error {
 	} else if _, err := v1alpha1.ParseRequest(sc.obj.GetAnnotations()[v1alpha1.AnnotationRequest]); err != nil {
 		sc.problem(Problem{Reason: v1alpha1.ReasonInvalidAnnotation, Message: err.Error() + ". The request is ignored"})
 	}
-	return s.checkSASecret(ctx, sc)
+	return s.Secrets.checkSASecret(ctx, sc)
 }
 
 // checkGroup checks what CEL cannot see across defaults.

@@ -18,7 +18,7 @@ import (
 )
 
 // phaseNetwork keeps the Services.
-func (s *shared) phaseNetwork(ctx context.Context, sc *scope) error {
+func (s *phaseRunner) phaseNetwork(ctx context.Context, sc *scope) error {
 	var errs []error
 	for _, svc := range sc.server.Services() {
 		if err := s.keepReaders(ctx, sc, svc); err != nil {
@@ -35,7 +35,7 @@ func (s *shared) phaseNetwork(ctx context.Context, sc *scope) error {
 
 // applyService applies a Service. Settings that the API server rejects, such as a node port in use or one load
 // balancer more than the quota, are a problem for a person: they must not keep the pods from being created.
-func (s *shared) applyService(ctx context.Context, sc *scope, svc *corev1.Service) error {
+func (s *phaseRunner) applyService(ctx context.Context, sc *scope, svc *corev1.Service) error {
 	err := s.applyOrTell(ctx, sc, svc, !sc.server.IsAdditional(svc.Name))
 	if !rejected(err) {
 		return err
@@ -64,7 +64,7 @@ func causes(err error) string {
 
 // removeOldServices deletes the Services of names that the spec no longer gives, as soon as clients have
 // another one. It comes after the new ones were made, and touches only what the resource itself owns.
-func (s *shared) removeOldServices(ctx context.Context, sc *scope) error {
+func (s *phaseRunner) removeOldServices(ctx context.Context, sc *scope) error {
 	var list corev1.ServiceList
 	err := s.List(ctx, &list, client.InNamespace(sc.server.Namespace),
 		client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy, v1alpha1.LabelInstance: sc.server.Name})
@@ -97,7 +97,7 @@ func (s *shared) removeOldServices(ctx context.Context, sc *scope) error {
 
 // stillNeeded tells whether a Service has clients and one that replaces it leads nowhere yet. An installation
 // that may not read where Services lead deletes at once.
-func (s *shared) stillNeeded(ctx context.Context, old *corev1.Service, wanted []*corev1.Service) (bool, error) {
+func (s *phaseRunner) stillNeeded(ctx context.Context, old *corev1.Service, wanted []*corev1.Service) (bool, error) {
 	pods, err := s.leadsTo(ctx, old.Namespace, old.Name)
 	if apierrors.IsForbidden(err) || err == nil && len(pods) == 0 {
 		return false, nil

@@ -15,7 +15,7 @@ import (
 const configKey = "instance.json"
 
 // phaseConfiguration keeps the pods' account, its rights, and the instance manager's file.
-func (s *shared) phaseConfiguration(ctx context.Context, sc *scope) error {
+func (s *phaseRunner) phaseConfiguration(ctx context.Context, sc *scope) error {
 	return s.applyAll(ctx, sc, []client.Object{
 		sc.server.ServiceAccount(), sc.server.Role(), sc.server.RoleBinding(),
 		sc.server.ConfigMap(configKey, sc.config),
@@ -24,7 +24,7 @@ func (s *shared) phaseConfiguration(ctx context.Context, sc *scope) error {
 
 // phasePause tells the instance managers of a group that it is paused. Their other settings stay as they
 // are until the pause ends: then phaseConfiguration writes the whole file.
-func (s *shared) phasePause(ctx context.Context, sc *scope) error {
+func (s *phaseRunner) phasePause(ctx context.Context, sc *scope) error {
 	if !sc.paused || !sc.server.External() {
 		return nil
 	}
@@ -41,7 +41,7 @@ func (s *shared) phasePause(ctx context.Context, sc *scope) error {
 }
 
 // applyAll goes on after a failure: a Service that cannot be made must not keep the others from being made.
-func (s *shared) applyAll(ctx context.Context, sc *scope, objects []client.Object) error {
+func (s *phaseRunner) applyAll(ctx context.Context, sc *scope, objects []client.Object) error {
 	var errs []error
 	for _, o := range objects {
 		if err := s.applyOrRefuse(ctx, sc, o); err != nil {

@@ -19,7 +19,7 @@ import (
 const certificatesAgain = 24 * time.Hour
 
 // phaseSecrets generates passwords. One that is there is never changed here: the servers know it.
-func (s *shared) phaseSecrets(ctx context.Context, sc *scope) error {
+func (s *secretKeeper) phaseSecrets(ctx context.Context, sc *scope) error {
 	if sc.generateSA {
 		password, err := newPassword()
 		if err != nil {
@@ -40,7 +40,7 @@ type seenPassword struct {
 
 // operatorSecret keeps the password of the operator's own login. A Secret that was deleted comes back with the password
 // that this process last saw in it. Otherwise it gets a new one, because there is no failover without a login.
-func (s *shared) operatorSecret(ctx context.Context, sc *scope) error {
+func (s *secretKeeper) operatorSecret(ctx context.Context, sc *scope) error {
 	name := v1alpha1.OperatorSecretName(sc.server.Name)
 	secret, err := s.secret(ctx, sc.server.Namespace, name)
 	if err != nil {
@@ -78,7 +78,7 @@ func (s *shared) operatorSecret(ctx context.Context, sc *scope) error {
 }
 
 // createSecret creates and does not apply: a Secret that the cache does not show yet must not be overwritten.
-func (s *shared) createSecret(ctx context.Context, secret *corev1.Secret) (created bool, err error) {
+func (s *secretKeeper) createSecret(ctx context.Context, secret *corev1.Secret) (created bool, err error) {
 	err = s.Create(ctx, secret, client.FieldOwner(fieldManager))
 	if client.IgnoreAlreadyExists(err) != nil {
 		return false, fmt.Errorf("create Secret %s: %w", secret.Name, err)
@@ -87,7 +87,7 @@ func (s *shared) createSecret(ctx context.Context, secret *corev1.Secret) (creat
 }
 
 // secret reads a Secret; nil when it is not there.
-func (s *shared) secret(ctx context.Context, namespace, name string) (*corev1.Secret, error) {
+func (s *secretKeeper) secret(ctx context.Context, namespace, name string) (*corev1.Secret, error) {
 	secret := &corev1.Secret{}
 	err := s.read(ctx, client.ObjectKey{Namespace: namespace, Name: name}, secret)
 	if apierrors.IsNotFound(err) {
@@ -100,7 +100,7 @@ func (s *shared) secret(ctx context.Context, namespace, name string) (*corev1.Se
 }
 
 // phaseCertificates keeps the authority and every replica's certificates.
-func (s *shared) phaseCertificates(ctx context.Context, sc *scope) error {
+func (s *secretKeeper) phaseCertificates(ctx context.Context, sc *scope) error {
 	sc.requeue(certificatesAgain)
 	authority, err := s.authority(ctx, sc)
 	if err != nil || authority == nil {
@@ -127,7 +127,7 @@ func (s *shared) phaseCertificates(ctx context.Context, sc *scope) error {
 	return s.publishAuthority(ctx, sc, authority, trusted)
 }
 
-func (s *shared) authority(ctx context.Context, sc *scope) (*certs.Authority, error) {
+func (s *secretKeeper) authority(ctx context.Context, sc *scope) (*certs.Authority, error) {
 	name := v1alpha1.CASecretName(sc.server.Name)
 	secret, err := s.secret(ctx, sc.server.Namespace, name)
 	if err != nil {
@@ -167,7 +167,7 @@ func (s *shared) authority(ctx context.Context, sc *scope) (*certs.Authority, er
 	return a, nil
 }
 
-func (s *shared) replicaCertificates(ctx context.Context, sc *scope, authority *certs.Authority, own *certs.Own, replica string) error {
+func (s *secretKeeper) replicaCertificates(ctx context.Context, sc *scope, authority *certs.Authority, own *certs.Own, replica string) error {
 	name := v1alpha1.ReplicaTLSSecretName(replica)
 	secret, err := s.secret(ctx, sc.server.Namespace, name)
 	if err != nil {
@@ -178,7 +178,7 @@ func (s *shared) replicaCertificates(ctx context.Context, sc *scope, authority *
 		data = secret.Data
 	}
 	now := s.Clock.Now()
-	dns := sc.server.DNSNames(replica, s.Settings.ClusterDomain)
+	dns := sc.server.DNSNames(replica, s.ClusterDomain)
 	server := certs.Leaf{CommonName: certs.CommonName(sc.server.HostName(replica), replica), DNSNames: dns, Server: true, RSA: true, Validity: certs.ServerValidity}
 	manager := certs.Leaf{CommonName: replica, DNSNames: dns, Server: true, Client: true, Validity: certs.ManagerValidity}
 	tls := desired.ReplicaTLS{

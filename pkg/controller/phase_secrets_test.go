@@ -19,7 +19,7 @@ func TestTheSecretOfALoginDoesNotBecomeTheOperatorsOwn(t *testing.T) {
 		ObjectMeta: metav1.ObjectMeta{Namespace: "sales", Name: v1alpha1.OperatorSecretName("shop"), Annotations: map[string]string{v1alpha1.AnnotationLogin: "web"}},
 		Data:       map[string][]byte{desired.KeyPassword: []byte("Known-to-the-author-1")},
 	}).Build()
-	s, sc := &shared{Client: c, Live: c}, newScope(desired.ForGroup(group), group)
+	s, sc := &secretKeeper{shared: &shared{Client: c, Live: c}}, newScope(desired.ForGroup(group), group)
 	if err := s.operatorSecret(t.Context(), sc); err != nil || !sc.fatal || len(sc.problems) != 1 || sc.problems[0].Reason != v1alpha1.ReasonNameTaken {
 		t.Errorf("%v, pods are held back: %v, %+v", err, sc.fatal, sc.problems)
 	}

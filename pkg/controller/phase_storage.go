@@ -24,7 +24,7 @@ const resizeAgain = 15 * time.Second
 
 // phaseStorage keeps the claims of the data volumes. It comes before everything that
 // needs a server: a full disk must be able to grow while nothing else works.
-func (s *shared) phaseStorage(ctx context.Context, sc *scope) error {
+func (s *phaseRunner) phaseStorage(ctx context.Context, sc *scope) error {
 	var errs []error
 	for _, replica := range sc.server.Replicas {
 		err := s.claim(ctx, sc, replica)
@@ -42,7 +42,7 @@ func (s *shared) phaseStorage(ctx context.Context, sc *scope) error {
 	return errors.Join(errs...)
 }
 
-func (s *shared) claim(ctx context.Context, sc *scope, replica string) error {
+func (s *phaseRunner) claim(ctx context.Context, sc *scope, replica string) error {
 	want := sc.server.DataClaim(replica)
 	live := &corev1.PersistentVolumeClaim{}
 	err := s.read(ctx, client.ObjectKeyFromObject(want), live)
@@ -75,7 +75,7 @@ func (s *shared) claim(ctx context.Context, sc *scope, replica string) error {
 
 // storageClass compares a claim that has no volume yet, perhaps of an earlier resource of the same name, with the
 // spec. Kubernetes lets a class be added to a claim and never replaced, and only people delete claims.
-func (s *shared) storageClass(ctx context.Context, sc *scope, replica string, want, live *corev1.PersistentVolumeClaim) error {
+func (s *phaseRunner) storageClass(ctx context.Context, sc *scope, replica string, want, live *corev1.PersistentVolumeClaim) error {
 	class := want.Spec.StorageClassName
 	if class == nil || !unbound(live) || ptr.Equal(live.Spec.StorageClassName, class) {
 		return nil
@@ -110,7 +110,7 @@ func unbound(claim *corev1.PersistentVolumeClaim) bool {
 }
 
 // grow raises the request of a claim that is smaller than the spec asks, where its class allows it.
-func (s *shared) grow(ctx context.Context, sc *scope, replica string, want, live *corev1.PersistentVolumeClaim) error {
+func (s *phaseRunner) grow(ctx context.Context, sc *scope, replica string, want, live *corev1.PersistentVolumeClaim) error {
 	size := want.Spec.Resources.Requests[corev1.ResourceStorage]
 	requested := live.Spec.Resources.Requests[corev1.ResourceStorage]
 	capacity, bound := live.Status.Capacity[corev1.ResourceStorage]
@@ -171,7 +171,7 @@ func (s *shared) grow(ctx context.Context, sc *scope, replica string, want, live
 }
 
 // resize asks for another size of a claim, which stays as it was when that fails.
-func (s *shared) resize(ctx context.Context, claim *corev1.PersistentVolumeClaim, size resource.Quantity) error {
+func (s *phaseRunner) resize(ctx context.Context, claim *corev1.PersistentVolumeClaim, size resource.Quantity) error {
 	next := claim.DeepCopy()
 	next.Spec.Resources.Requests[corev1.ResourceStorage] = size
 	if err := s.Patch(ctx, next, client.MergeFrom(claim), client.FieldOwner(fieldManager)); err != nil {
@@ -182,7 +182,7 @@ func (s *shared) resize(ctx context.Context, claim *corev1.PersistentVolumeClaim
 }
 
 // expandable asks the claim's StorageClass.
-func (s *shared) expandable(ctx context.Context, claim *corev1.PersistentVolumeClaim) (bool, string, error) {
+func (s *phaseRunner) expandable(ctx context.Context, claim *corev1.PersistentVolumeClaim) (bool, string, error) {
 	if claim.Spec.StorageClassName == nil || *claim.Spec.StorageClassName == "" {
 		return false, "it has no StorageClass that can expand it", nil
 	}
@@ -202,7 +202,7 @@ func (s *shared) expandable(ctx context.Context, claim *corev1.PersistentVolumeC
 
 // reclaimPolicy is patched onto the bound volume, so that the class's default does
 // not decide about data. A volume is looked at once in the life of this process.
-func (s *shared) reclaimPolicy(ctx context.Context, sc *scope, claim *corev1.PersistentVolumeClaim) error {
+func (s *phaseRunner) reclaimPolicy(ctx context.Context, sc *scope, claim *corev1.PersistentVolumeClaim) error {
 	want := sc.server.Spec.Storage.ReclaimPolicy
 	if want == "" {
 		want = corev1.PersistentVolumeReclaimRetain
@@ -236,7 +236,7 @@ func (s *shared) reclaimPolicy(ctx context.Context, sc *scope, claim *corev1.Per
 }
 
 // claimOf is what the workload needs to know of a replica's claim, read from the API server.
-func (s *shared) claimOf(ctx context.Context, namespace, replica string) (*corev1.PersistentVolumeClaim, error) {
+func (s *phaseRunner) claimOf(ctx context.Context, namespace, replica string) (*corev1.PersistentVolumeClaim, error) {
 	claim := &corev1.PersistentVolumeClaim{}
 	err := s.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: desired.DataClaimName(replica)}, claim)
 	if apierrors.IsNotFound(err) {

@@ -21,12 +21,10 @@ import (
 const (
 	// unprovenAgain is how often a missing proof of death is looked for, beside the node's events.
 	unprovenAgain = 5 * time.Second
-	// soon is after a write whose effect the cache does not show yet.
-	soon = time.Second
 )
 
 // phaseWorkload keeps one pod a replica.
-func (s *shared) phaseWorkload(ctx context.Context, sc *scope) error {
+func (s *phaseRunner) phaseWorkload(ctx context.Context, sc *scope) error {
 	var errs []error
 	for _, replica := range sc.server.Replicas {
 		if err := s.replicaPod(ctx, sc, replica); err != nil {
@@ -36,8 +34,8 @@ func (s *shared) phaseWorkload(ctx context.Context, sc *scope) error {
 	return errors.Join(errs...)
 }
 
-func (s *shared) replicaPod(ctx context.Context, sc *scope, replica string) error {
-	if err := s.noteCertificate(ctx, sc, replica); err != nil {
+func (s *phaseRunner) replicaPod(ctx context.Context, sc *scope, replica string) error {
+	if err := s.Secrets.noteCertificate(ctx, sc, replica); err != nil {
 		return err
 	}
 	facts, err := s.podFacts(ctx, sc, replica)
@@ -97,7 +95,7 @@ func (s *shared) replicaPod(ctx context.Context, sc *scope, replica string) erro
 	return nil
 }
 
-func (s *shared) podFacts(ctx context.Context, sc *scope, replica string) (workload.PodFacts, error) {
+func (s *phaseRunner) podFacts(ctx context.Context, sc *scope, replica string) (workload.PodFacts, error) {
 	f := workload.PodFacts{Claim: sc.claims[replica], Hold: sc.paused || sc.fatal}
 	if f.Claim != nil {
 		last, err := workload.ParseLastPod(f.Claim)
@@ -124,7 +122,7 @@ func (s *shared) podFacts(ctx context.Context, sc *scope, replica string) (workl
 // node is what counts about the node of the pod that is there, or of the one that vanished. What
 // could prove the end of a pod, now or later, comes from the API server: a cache that fills anew may
 // show an older boot, or a taint that was taken away.
-func (s *shared) node(ctx context.Context, f workload.PodFacts) (workload.NodeView, error) {
+func (s *phaseRunner) node(ctx context.Context, f workload.PodFacts) (workload.NodeView, error) {
 	name := f.Last.Node
 	if f.Pod != nil {
 		name = f.Pod.Spec.NodeName
@@ -153,7 +151,7 @@ func readNode(ctx context.Context, from client.Reader, name string) (workload.No
 
 // foreignPod: a pod of the replica's name that is not this resource's. One of an
 // earlier resource of the same name goes by itself, through garbage collection.
-func (s *shared) foreignPod(sc *scope, pod *corev1.Pod, owner *metav1.OwnerReference) error {
+func (s *phaseRunner) foreignPod(sc *scope, pod *corev1.Pod, owner *metav1.OwnerReference) error {
 	if owner != nil && owner.Kind == sc.server.Kind && owner.Name == sc.server.Name {
 		sc.requeue(unprovenAgain)
 		return nil
@@ -165,7 +163,7 @@ func (s *shared) foreignPod(sc *scope, pod *corev1.Pod, owner *metav1.OwnerRefer
 }
 
 // record writes down on the claim what is known of the pod that uses it.
-func (s *shared) record(ctx context.Context, claim *corev1.PersistentVolumeClaim, l workload.LastPod) error {
+func (s *phaseRunner) record(ctx context.Context, claim *corev1.PersistentVolumeClaim, l workload.LastPod) error {
 	before := claim.DeepCopy()
 	if err := workload.SetLastPod(claim, l); err != nil {
 		return fmt.Errorf("record the pod of PVC %s: %w", claim.Name, err)
@@ -181,7 +179,7 @@ func (s *shared) record(ctx context.Context, claim *corev1.PersistentVolumeClaim
 // createPod makes the pod, after the decision was made again on what the API server
 // itself says of the claim: a cache may be behind, and two servers on one volume
 // would destroy it. Create fails when a pod of that name is there.
-func (s *shared) createPod(ctx context.Context, sc *scope, replica string, planned workload.PodPlan) error {
+func (s *phaseRunner) createPod(ctx context.Context, sc *scope, replica string, planned workload.PodPlan) error {
 	claim, err := s.claimOf(ctx, sc.server.Namespace, replica)
 	if err != nil {
 		return err
@@ -251,7 +249,7 @@ func quotaRemedy(err error) string {
 }
 
 // release lets the scheduler have the pod.
-func (s *shared) release(ctx context.Context, pod *corev1.Pod) error {
+func (s *phaseRunner) release(ctx context.Context, pod *corev1.Pod) error {
 	before := pod.DeepCopy()
 	pod.Spec.SchedulingGates = slices.DeleteFunc(pod.Spec.SchedulingGates, func(g corev1.PodSchedulingGate) bool { return g.Name == workload.Gate })
 	err := s.Patch(ctx, pod, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), client.FieldOwner(fieldManager))
@@ -262,7 +260,7 @@ func (s *shared) release(ctx context.Context, pod *corev1.Pod) error {
 }
 
 // removePod deletes exactly this pod.
-func (s *shared) removePod(ctx context.Context, sc *scope, pod *corev1.Pod, why string) error {
+func (s *phaseRunner) removePod(ctx context.Context, sc *scope, pod *corev1.Pod, why string) error {
 	uid := pod.UID
 	err := s.Delete(ctx, pod, client.Preconditions{UID: &uid})
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {

@@ -17,7 +17,7 @@ import (
 // above a certificate of the user's own. When the authority was
 // replaced, the previous one stays there until every pod is newer: an older server still shows a certificate
 // that the previous one has signed.
-func (s *shared) publishAuthority(ctx context.Context, sc *scope, authority *certs.Authority, trusted []byte) error {
+func (s *secretKeeper) publishAuthority(ctx context.Context, sc *scope, authority *certs.Authority, trusted []byte) error {
 	published, err := s.publishedAuthorities(ctx, sc)
 	if err != nil {
 		return err
@@ -40,7 +40,7 @@ func (s *shared) publishAuthority(ctx context.Context, sc *scope, authority *cer
 }
 
 // publishedAuthorities are the certificates in the ConfigMap for clients; empty when it is not there.
-func (s *shared) publishedAuthorities(ctx context.Context, sc *scope) (string, error) {
+func (s *secretKeeper) publishedAuthorities(ctx context.Context, sc *scope) (string, error) {
 	var live corev1.ConfigMap
 	key := client.ObjectKey{Namespace: sc.server.Namespace, Name: v1alpha1.CAConfigMapName(sc.server.Name)}
 	if err := s.Get(ctx, key, &live); client.IgnoreNotFound(err) != nil {

@@ -18,12 +18,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-const (
-	// followTime is how long labels and EndpointSlices may take to follow a primary before that is a fault of its own.
-	followTime = 2 * time.Second
-	// followAgain is how often they are looked at meanwhile.
-	followAgain = 250 * time.Millisecond
-)
+// followTime is how long labels and EndpointSlices may take to route to a new primary before that counts as an outage.
+const followTime = 2 * time.Second
+
+// followAgain is the delay between checks of the route while Kubernetes may still be updating it.
+const followAgain = 250 * time.Millisecond
 
 // cutOff says why the write Service does not lead to a primary that accepts writes, or why that is not known.
 type cutOff struct {
@@ -73,8 +72,8 @@ func (r *GroupReconciler) followService(ctx context.Context, f groupFacts, known
 	if pod == nil {
 		return "", notReached(name, f.holder(), "the replica has no pod")
 	}
-	service, cut := r.selects(ctx, name, pod)
-	if cut != nil {
+	service, err := r.service(ctx, pod.Namespace, name)
+	if cut := checkSelector(name, service, err, pod); cut != nil {
 		return "", cut
 	}
 	if versions = service.ResourceVersion + "/" + pod.ResourceVersion; versions == known {
@@ -90,21 +89,28 @@ func (r *GroupReconciler) followService(ctx context.Context, f groupFacts, known
 	return versions, nil
 }
 
-// selects gives the Service, or says why it does not select the pod.
-func (s *shared) selects(ctx context.Context, name string, pod *corev1.Pod) (*corev1.Service, *verdict) {
+// service reads a Service, from the cache if it is there.
+func (s *shared) service(ctx context.Context, namespace, name string) (*corev1.Service, error) {
 	service := &corev1.Service{}
-	switch err := s.read(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: name}, service); {
+	err := s.read(ctx, client.ObjectKey{Namespace: namespace, Name: name}, service)
+	return service, err
+}
+
+// checkSelector returns nil if the Service of that name selects the pod, and otherwise why it does not. The caller passes
+// the result of reading the Service: service and err.
+func checkSelector(name string, service *corev1.Service, err error, pod *corev1.Pod) *verdict {
+	switch {
 	case apierrors.IsNotFound(err):
-		return nil, notReached(name, pod.Name, "the Service does not exist")
+		return notReached(name, pod.Name, "the Service does not exist")
 	case err != nil:
-		return nil, reachUnknown(name, err)
+		return reachUnknown(name, err)
 	}
 	for _, key := range slices.Sorted(maps.Keys(service.Spec.Selector)) {
 		if value, has := pod.Labels[key]; !has || value != service.Spec.Selector[key] {
-			return nil, notReached(name, pod.Name, fmt.Sprintf("the Service selects the label %s=%s, which the pod does not have", key, service.Spec.Selector[key]))
+			return notReached(name, pod.Name, fmt.Sprintf("the Service selects the label %s=%s, which the pod does not have", key, service.Spec.Selector[key]))
 		}
 	}
-	return service, nil
+	return nil
 }
 
 func notReached(service, pod, why string) *verdict {

@@ -12,10 +12,11 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/readers"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
 // followReadable makes the label readable follow a change of readableSecondary.
-func (r *GroupReconciler) followReadable(ctx context.Context, sc *scope, report *Report) error {
+func (r *GroupReconciler) followReadable(ctx context.Context, sc *scope, report *agops.Report) error {
 	if sc.paused {
 		return nil
 	}
@@ -28,7 +29,7 @@ func (r *GroupReconciler) followReadable(ctx context.Context, sc *scope, report 
 }
 
 // leadReaders gives the label serves-reads to the pods that are to serve readers.
-func (r *GroupReconciler) leadReaders(ctx context.Context, sc *scope, group *v1alpha1.SQLServerAvailabilityGroup, report *Report) error {
+func (r *GroupReconciler) leadReaders(ctx context.Context, sc *scope, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) error {
 	if sc.paused {
 		return nil
 	}
@@ -65,7 +66,7 @@ func (r *GroupReconciler) markPod(ctx context.Context, sc *scope, label string, 
 
 // keepReaders lets the Service of an earlier release select as before until the pods have the label by
 // which it is to select from now on.
-func (s *shared) keepReaders(ctx context.Context, sc *scope, svc *corev1.Service) error {
+func (s *phaseRunner) keepReaders(ctx context.Context, sc *scope, svc *corev1.Service) error {
 	if sc.readersLabeled || svc.Spec.Selector[v1alpha1.LabelServesReads] == "" {
 		return nil
 	}

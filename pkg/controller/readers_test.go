@@ -19,6 +19,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/readers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
 // readingGroup has shop-0 as primary and two readable secondaries, all of them running.
@@ -36,9 +37,9 @@ type readingGroup struct {
 func startReading(t *testing.T) *readingGroup {
 	t.Helper()
 	a := needAPIServer(t)
-	g := &readingGroup{apiServer: a, ns: a.namespace(t), clock: testclock.NewFakeClock(testNow), stale: map[string]bool{}, served: func() {}}
+	g := &readingGroup{apiServer: a, ns: a.namespace(t), clock: testclock.NewFakeClock(fixtureNow), stale: map[string]bool{}, served: func() {}}
 	a.createGroup(t, g.ns, "shop", goodPassword)
-	engine := &fakeEngine{answer: func(ag.Key) (Report, error) { return g.report(), nil }}
+	engine := &fakeEngine{answer: func(ag.Key) (agops.Report, error) { return g.report(), nil }}
 	watched := interceptor.NewClient(mustWatch(t, a), interceptor.Funcs{
 		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, p client.Patch, opts ...client.PatchOption) error {
 			defer g.served()
@@ -66,8 +67,8 @@ func startReading(t *testing.T) *readingGroup {
 	return g
 }
 
-func (g *readingGroup) report() Report {
-	rep := Report{Next: time.Second}
+func (g *readingGroup) report() agops.Report {
+	rep := agops.Report{Next: time.Second}
 	primary := ag.Replica{Name: "shop-0", Readable: true, Local: ag.Local{Reach: ag.ReachOK, Role: ag.RolePrimary}}
 	rep.Snapshot.Replicas = []ag.Replica{primary}
 	for _, name := range []string{"shop-1", "shop-2"} {
@@ -134,7 +135,7 @@ func TestTheReadOnlyServiceLeavesOutWhoDoesNotFollowAndIsNeverEmpty(t *testing.T
 func TestAnUpgradedOperatorKeepsTheReaders(t *testing.T) {
 	t.Parallel()
 	g := startReading(t)
-	g.r.reads.Forget(g.group(t, g.ns, "shop").UID) // a new process
+	g.restartOperator()
 	// As release 0.1.0 left it: the Service selects by role and readable, and no pod has the new label.
 	svc := g.service(t, g.ns, "shop-ro")
 	released := desired.ForGroup(g.group(t, g.ns, "shop")).ReleasedReaders()
@@ -172,7 +173,7 @@ func TestANewOperatorLetsASecondaryWaitBeforeItReturns(t *testing.T) {
 	g.stale["shop-1"] = true
 	pass(t, g.r, g.ns, "shop", 1)
 	clear(g.stale)
-	g.r.reads.Forget(g.group(t, g.ns, "shop").UID) // a new process
+	g.restartOperator()
 	for _, c := range []struct {
 		after time.Duration
 		want  string
@@ -198,4 +199,9 @@ func TestTheReadOnlyServiceCanBeTurnedOff(t *testing.T) {
 	if g.service(t, g.ns, "shop-ro") == nil {
 		t.Error("the Service does not return")
 	}
+}
+
+// restartOperator replaces the reconciler with one that remembers nothing, as in a new process.
+func (g *readingGroup) restartOperator() {
+	g.r = &GroupReconciler{shared: g.r.shared, Phases: g.r.Phases, Engine: g.r.Engine}
 }

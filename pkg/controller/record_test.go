@@ -35,7 +35,7 @@ func (s eventSink) Patch(_ context.Context, e *eventsv1.Event, _ []byte) (*event
 // their texts are.
 func TestEventsOfOnePassKeepTheirTexts(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	g, _, _ := healthyGroup()
 	sink := eventSink{make(chan string, 20)}
 	broadcaster := recording.NewBroadcaster(sink)
 	defer broadcaster.Shutdown()
@@ -54,10 +54,10 @@ func TestEventsOfOnePassKeepTheirTexts(t *testing.T) {
 		}
 		return out
 	}
-	s.tell(f.Group, events.Transitions(condition(metav1.ConditionFalse), condition(metav1.ConditionTrue), "", "", ""))
+	s.tell(g, events.Transitions(condition(metav1.ConditionFalse), condition(metav1.ConditionTrue), "", "", ""))
 	want := []string{"Available is True: ", "FailoverReady is True: "}
-	for _, replica := range f.Group.ReplicaNames() {
-		s.event(f.Group, "Normal", v1alpha1.EventPodCreated, "Create", "created pod %s", replica)
+	for _, replica := range g.ReplicaNames() {
+		s.event(g, "Normal", v1alpha1.EventPodCreated, "Create", "created pod %s", replica)
 		want = append(want, "created pod "+replica)
 	}
 

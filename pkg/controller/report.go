@@ -15,6 +15,3 @@ type Engine interface {
 	// Forget drops what is kept of the resource with this UID, which is gone.
 	Forget(uid string)
 }
-
-// Report is what one pass saw, decided and did.
-type Report = agops.Report

@@ -29,6 +29,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/database"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/login"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
 // writeLog lists the requests of a client that write, whether they change something or not.
@@ -91,7 +92,7 @@ func TestAtRestNoRequestWrites(t *testing.T) {
 	round := func() []string {
 		groups, rec := groupReconciler(cli, cli, first.Engine)
 		pass(t, groups, ns, "shop", 3)
-		pass(t, &InstanceReconciler{shared: groups.shared}, ns, "db", 3)
+		pass(t, &InstanceReconciler{shared: groups.shared, Phases: groups.Phases}, ns, "db", 3)
 		pass(t, &database.Reconciler{Client: cli, Tasks: loginTasks{}, Clock: clock.RealClock{}, Recorder: rec}, ns, "orders", 3)
 		pass(t, &login.Reconciler{Client: cli, Live: cli, Tasks: loginTasks{}, Clock: clock.RealClock{}, Recorder: rec, NewPassword: newPassword}, ns, "web", 3)
 		return append(writes.take(), rec.all()...)
@@ -213,14 +214,14 @@ type failingOver struct {
 	steps  atomic.Int32
 }
 
-func (f *failingOver) step(ag.Key) (Report, error) {
+func (f *failingOver) step(ag.Key) (agops.Report, error) {
 	switch {
 	case !f.killed.Load():
 		return healthyReport("shop-0"), nil
 	case f.steps.Add(1) < failoverSteps:
 		r := healthyReport("shop-0")
 		r.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
-		r.Authority.Operation = &ag.Operation{ID: "1", Kind: ag.OperationFailover, Target: "shop-1", StartedAt: testNow, Deadline: testNow.Add(time.Minute)}
+		r.Authority.Operation = &ag.Operation{ID: "1", Kind: ag.OperationFailover, Target: "shop-1", StartedAt: fixtureNow, Deadline: fixtureNow.Add(time.Minute)}
 		return r, nil
 	}
 	return healthyReport("shop-1"), nil

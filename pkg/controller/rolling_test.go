@@ -10,11 +10,12 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
 // healthyReport is what the engine says of a group of three whose primary is holder.
-func healthyReport(holder string) Report {
-	f := threeInStep()
+func healthyReport(holder string) agops.Report {
+	f := rootThreeInStep()
 	r := *f.Report
 	r.Authority.Holder.Replica = holder
 	r.Decision.Readiness = nil
@@ -40,7 +41,7 @@ func TestANewImageIsRolledOutSecondariesFirstAndTheOldPrimaryLast(t *testing.T) 
 	ns := a.namespace(t)
 	a.createGroup(t, ns, "shop", goodPassword)
 	holder := "shop-1"
-	engine := &fakeEngine{answer: func(ag.Key) (Report, error) { return healthyReport(holder), nil }}
+	engine := &fakeEngine{answer: func(ag.Key) (agops.Report, error) { return healthyReport(holder), nil }}
 	r, _ := groupReconciler(a.cli, a.cli, engine)
 	pass(t, r, ns, "shop", 1)
 	node := a.node(t, "boot-1", true)

@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
 // inPlace says why the pod of the primary waits for a person, and names the commands.
@@ -27,7 +29,7 @@ func inPlace(g *v1alpha1.SQLServerAvailabilityGroup, primary string) string {
 }
 
 // rollout replaces at most one outdated pod.
-func (r *GroupReconciler) rollout(ctx context.Context, sc *scope, group *v1alpha1.SQLServerAvailabilityGroup, report *Report) error {
+func (r *GroupReconciler) rollout(ctx context.Context, sc *scope, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) error {
 	outdated := sc.replaceable()
 	if len(outdated) == 0 || sc.paused || sc.fatal {
 		return nil
@@ -36,8 +38,8 @@ func (r *GroupReconciler) rollout(ctx context.Context, sc *scope, group *v1alpha
 	if !f.initialized() {
 		// Before there is a group, a pod that does not work is simply made anew.
 		for _, name := range outdated {
-			if pod := sc.pods[name]; pod != nil && pod.DeletionTimestamp == nil && !workload.Ready(pod) && !r.firstStart(sc, pod) {
-				return r.removePod(ctx, sc, pod, replaceReason(sc, name))
+			if pod := sc.pods[name]; pod != nil && pod.DeletionTimestamp == nil && !workload.Ready(pod) && !r.Phases.firstStart(sc, pod) {
+				return r.Phases.removePod(ctx, sc, pod, sc.replaceReason(name))
 			}
 		}
 		return nil
@@ -48,9 +50,7 @@ func (r *GroupReconciler) rollout(ctx context.Context, sc *scope, group *v1alpha
 		Holder:     f.holder(), Successor: report.Decision.Successor, Alone: dataReplicas(report.Snapshot) == 1,
 		InPlace: inPlace(group, f.holder()), Allowed: slices.Contains(sc.restarts, f.holder()),
 	}
-	if v := healthy(f); v.reason != v1alpha1.ReasonAllGood {
-		facts.Unhealthy = v.message
-	}
+	facts.Unhealthy = f.unhealthy()
 	if sc.restart != nil {
 		facts.Ordered = sc.restart.Target
 	}
@@ -64,11 +64,11 @@ func (r *GroupReconciler) rollout(ctx context.Context, sc *scope, group *v1alpha
 	if pod == nil {
 		return nil
 	}
-	return r.removePod(ctx, sc, pod, replaceReason(sc, sc.next))
+	return r.Phases.removePod(ctx, sc, pod, sc.replaceReason(sc.next))
 }
 
 // firstStart tells whether a new server is left alone for now, although its pod is outdated.
-func (s *shared) firstStart(sc *scope, pod *corev1.Pod) bool {
+func (s *phaseRunner) firstStart(sc *scope, pod *corev1.Pod) bool {
 	left := workload.FirstStart(pod, s.Clock.Now())
 	if left > 0 {
 		sc.waits = pod.Name + " is starting for the first time"
@@ -77,12 +77,13 @@ func (s *shared) firstStart(sc *scope, pod *corev1.Pod) bool {
 	return left > 0
 }
 
-func replaceReason(sc *scope, replica string) string {
-	if slices.Contains(sc.remount, replica) {
+// replaceReason returns why the pod of an outdated replica is replaced, for the event that reports it.
+func (s *scope) replaceReason(replica string) string {
+	if slices.Contains(s.remount, replica) {
 		return "its volume grows only when it is mounted again"
 	}
-	if slices.Contains(sc.restarts, replica) {
-		return "a restart was requested by " + orUnknown(sc.restart.By)
+	if slices.Contains(s.restarts, replica) {
+		return "a restart was requested by " + cmp.Or(s.restart.By, "unknown")
 	}
 	return "its settings changed"
 }
@@ -91,7 +92,7 @@ func replaceReason(sc *scope, replica string) string {
 // this very pass, or a pod that is missing or about to end.
 func busy(f groupFacts) string {
 	if op := f.operation(); op != nil {
-		return fmt.Sprintf("a %s to %s is in progress", operationName(op.Kind), orUnknown(op.Target))
+		return fmt.Sprintf("a %s to %s is in progress", operationName(op.Kind), cmp.Or(op.Target, "unknown"))
 	}
 	for _, name := range f.Scope.server.Replicas {
 		switch p := f.Scope.pods[name]; {

@@ -44,12 +44,12 @@ func TestARollingChangeIsToldUntilTheLastNewPodIsInStep(t *testing.T) {
 
 func TestARolloutWaitsForTheOperatorsOwnLastChange(t *testing.T) {
 	t.Parallel()
-	f := threeInStep()
+	f := groupThreeInStep()
 	f.Scope.outdated = []string{"shop-0"}
 	f.Report.Outcomes = []ag.Outcome{{}}
 	f.Scope.next, f.Scope.waits = workload.NextRollout(workload.RolloutFacts{Replicas: f.Scope.server.Replicas, Outdated: f.Scope.outdated, Busy: busy(f), Holder: "shop-0", Successor: "shop-1"})
 	const want = "2 of 3 pods updated; remaining: shop-0; waiting because the last change has not taken effect yet"
-	if c := findCondition(statusOf(f).Conditions, v1alpha1.ConditionRollingChange); c.Message != want {
+	if c := findCondition(groupStatusOf(f).Conditions, v1alpha1.ConditionRollingChange); c.Message != want {
 		t.Errorf("%q, want %q", c.Message, want)
 	}
 }

@@ -150,27 +150,19 @@ func Setup(mgr ctrl.Manager, o Options, clk clock.Clock) error {
 }
 
 func setup(mgr ctrl.Manager, o Options, clk clock.PassiveClock, m *metrics.Metrics, engine Engine, versions versionFunc, managers managerFunc) error {
-	s := newShared(mgr, o, clk)
-	if err := mgr.Add(endsWatcher{cache: mgr.GetCache(), ends: s.Ends}); err != nil {
+	c := &shared{
+		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Scheme: mgr.GetScheme(),
+		Recorder: mgr.GetEventRecorder(eventsFrom), Clock: clk, Ends: workload.NewEnds(),
+	}
+	if err := c.register(mgr); err != nil {
 		return err
 	}
-	read, err := publishedSchema(mgr.GetConfig(), mgr.GetHTTPClient())
-	if err != nil {
-		return err
-	}
-	s.Definitions = newDefinitions(read)
-	if err := mgr.Add(s.Definitions); err != nil {
-		return err
-	}
-	groups := &GroupReconciler{shared: s, Engine: engine, Metrics: m}
-	groups.upkeeps.patience = upkeepPatience
-	if err := mgr.Add(&groups.upkeeps); err != nil {
-		return err
-	}
+	runner := newPhaseRunner(c, podSettings(o))
+	groups := &GroupReconciler{shared: c, Phases: runner, Engine: engine, Metrics: m}
 	if err := groups.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the controller of availability groups: %w", err)
 	}
-	instances := &InstanceReconciler{shared: s, Version: versions, Manager: managers, Metrics: m}
+	instances := &InstanceReconciler{shared: c, Phases: runner, Version: versions, Manager: managers, Metrics: m}
 	if err := instances.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the controller of instances: %w", err)
 	}
@@ -180,15 +172,12 @@ func setup(mgr ctrl.Manager, o Options, clk clock.PassiveClock, m *metrics.Metri
 	return mgr.AddReadyzCheck("ping", healthz.Ping)
 }
 
-func newShared(mgr ctrl.Manager, o Options, clk clock.PassiveClock) *shared {
-	resolv, _ := os.ReadFile(resolvConf) // without it the usual domain applies
-	return &shared{
-		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Scheme: mgr.GetScheme(),
-		Recorder: mgr.GetEventRecorder(eventsFrom), Clock: clk, Ends: workload.NewEnds(),
-		Settings: Settings{
-			OperatorImage: o.OperatorImage, OperatorPullPolicy: corev1.PullPolicy(o.OperatorPullPolicy),
-			ClusterDomain: clusterDomain(string(resolv)),
-		},
+// podSettings returns the settings of this process that pods and certificates depend on.
+func podSettings(o Options) Settings {
+	resolv, _ := os.ReadFile(resolvConf) // without the file, the default domain applies
+	return Settings{
+		OperatorImage: o.OperatorImage, OperatorPullPolicy: corev1.PullPolicy(o.OperatorPullPolicy),
+		ClusterDomain: clusterDomain(string(resolv)),
 	}
 }
 

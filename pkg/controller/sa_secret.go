@@ -14,7 +14,7 @@ import (
 
 // checkSASecret looks at the Secret with the password of sa. Instance managers of every release give sa the password
 // that they find in it, so the operator generates one only while no server has a password yet.
-func (s *shared) checkSASecret(ctx context.Context, sc *scope) error {
+func (s *secretKeeper) checkSASecret(ctx context.Context, sc *scope) error {
 	name, key := sc.server.Spec.SAPasswordSecret(sc.server.Name)
 	secret, err := s.secret(ctx, sc.server.Namespace, name)
 	if apierrors.IsForbidden(err) {
@@ -77,7 +77,7 @@ func (s *scope) lostSA(reason, secret, what, remedy string) {
 
 // hasPassword tells whether a server may have a password of sa: the resource has worked, or a pod was created on one of
 // its volumes, perhaps by an earlier resource of the same name.
-func (s *shared) hasPassword(ctx context.Context, sc *scope) (bool, error) {
+func (s *secretKeeper) hasPassword(ctx context.Context, sc *scope) (bool, error) {
 	if started(sc.server) {
 		return true, nil
 	}

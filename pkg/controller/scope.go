@@ -5,7 +5,8 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
@@ -16,7 +17,7 @@ import (
 // scope is one pass over one resource: what it found, and when to look again.
 type scope struct {
 	server desired.Server
-	obj    client.Object
+	obj    Resource
 	// collations are those that the servers have reported, by replica.
 	collations map[string]string
 	// config is the text of the instance manager's file, configDigest what of it needs a restart.
@@ -68,7 +69,7 @@ type scope struct {
 	again time.Duration
 }
 
-func newScope(server desired.Server, obj client.Object) *scope {
+func newScope(server desired.Server, obj Resource) *scope {
 	return &scope{
 		server: server, obj: obj,
 		paused:       obj.GetAnnotations()[v1alpha1.AnnotationPaused] == "true",
@@ -135,4 +136,20 @@ func (s *scope) ready() int {
 		}
 	}
 	return n
+}
+
+// Delays for Requeue that several packages use.
+const (
+	// soon is the delay after a write that the cache does not show yet.
+	soon = time.Second
+	// lookAtPath is the delay between checks of a Service's EndpointSlices that do not route to the right pod yet.
+	lookAtPath = 2 * time.Second
+	// inputAgain is the delay between checks of an input that is not watched, such as a user's Secret or a quota.
+	inputAgain = 5 * time.Second
+)
+
+// Resource is an availability group or a standalone instance.
+type Resource interface {
+	metav1.Object
+	runtime.Object
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
 func TestServerObjectsInSync_RepeatsWhatTheManagersSay(t *testing.T) {
@@ -34,7 +35,7 @@ func TestServerObjectsInSync_RepeatsWhatTheManagersSay(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			f := groupFacts{Group: &v1alpha1.SQLServerAvailabilityGroup{}, Report: &Report{}}
+			f := groupFacts{Group: &v1alpha1.SQLServerAvailabilityGroup{}, Report: &agops.Report{}}
 			f.Report.Authority = ag.Authority{Exists: true, Holder: ag.Run{Replica: "ag1-0"}}
 			f.Report.Snapshot.Replicas = []ag.Replica{
 				{Name: "ag1-0", Manager: ag.Manager{Reach: ag.ReachOK, Level: ag.LevelLogins, Objects: equal}},
@@ -47,7 +48,7 @@ func TestServerObjectsInSync_RepeatsWhatTheManagersSay(t *testing.T) {
 			}
 		})
 	}
-	f := groupFacts{Group: &v1alpha1.SQLServerAvailabilityGroup{}, Report: &Report{}}
+	f := groupFacts{Group: &v1alpha1.SQLServerAvailabilityGroup{}, Report: &agops.Report{}}
 	f.Group.Name = "sales"
 	f.Report.Authority = ag.Authority{Exists: true, Holder: ag.Run{Replica: "ag1-0"}}
 	f.Report.Snapshot.Replicas = []ag.Replica{{Name: "ag1-0", Manager: ag.Manager{Reach: ag.ReachOK, Level: ag.LevelLogins, Objects: &ag.ServerObjects{Complete: true, Idle: []string{"nightly"}}}}}
@@ -55,7 +56,7 @@ func TestServerObjectsInSync_RepeatsWhatTheManagersSay(t *testing.T) {
 	if v.reason != v1alpha1.ReasonBackupJobsIdle || !strings.Contains(v.message, "nightly") || !strings.HasSuffix(v.message, "ALTER AVAILABILITY GROUP [sales] SET (AUTOMATED_BACKUP_PREFERENCE = PRIMARY)") {
 		t.Errorf("backup jobs that make none: %+v", v)
 	}
-	if _, known := serverObjectsInSync(groupFacts{Group: &v1alpha1.SQLServerAvailabilityGroup{}, Report: &Report{}}); known {
+	if _, known := serverObjectsInSync(groupFacts{Group: &v1alpha1.SQLServerAvailabilityGroup{}, Report: &agops.Report{}}); known {
 		t.Error("something is known although no manager answers")
 	}
 }

@@ -21,7 +21,8 @@ type growingAPI struct {
 }
 
 func (g *growingAPI) GetRESTMapper() meta.RESTMapper { return g }
-func (*growingAPI) GetLogger() logr.Logger           { return logr.Discard() }
+
+func (*growingAPI) GetLogger() logr.Logger { return logr.Discard() }
 
 func (g *growingAPI) RESTMapping(gk schema.GroupKind, _ ...string) (*meta.RESTMapping, error) {
 	if g.asked++; g.asked < 3 {

@@ -13,6 +13,7 @@ import (
 	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/utils/clock"
+	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -39,15 +40,11 @@ type shared struct {
 	Scheme   *runtime.Scheme
 	Recorder events.EventRecorder
 	Clock    clock.PassiveClock
-	Settings Settings
 	// Ends are pods whose end was seen in the moment in which they vanished.
 	Ends *workload.Ends
-	// Definitions knows whether the CRDs are older than this build; nil does not.
-	Definitions *definitions
-	// reclaimed remembers the volumes whose reclaim policy is as it should be.
-	reclaimed sync.Map
-	// operatorPasswords has the seenPassword of each resourceKey.
-	operatorPasswords sync.Map
+
+	// definitions is nil until register has run.
+	definitions *definitions
 	// settled has the resourceVersion of objects, by their UID, that differ from what was applied to them right after it.
 	settled sync.Map
 }
@@ -104,4 +101,54 @@ func ignoreCanceled(ctx context.Context, err error) error {
 		return nil
 	}
 	return err
+}
+
+// register adds the background work of the client to the manager: it records how pods ended, and compares the CRDs with
+// this build. Call it once, before the reconcilers are set up.
+func (s *shared) register(mgr ctrl.Manager) error {
+	if err := mgr.Add(endsWatcher{cache: mgr.GetCache(), ends: s.Ends}); err != nil {
+		return err
+	}
+	read, err := publishedSchema(mgr.GetConfig(), mgr.GetHTTPClient())
+	if err != nil {
+		return err
+	}
+	s.definitions = newDefinitions(read)
+	return mgr.Add(s.definitions)
+}
+
+// missingFields returns the fields of a kind that the installed CRD lacks. It waits for the first comparison; known is
+// false if no comparison has succeeded.
+func (s *shared) missingFields(ctx context.Context, kind string) (fields []string, known bool) {
+	return s.definitions.missingFields(ctx, kind)
+}
+
+// secretKeeper creates and renews the Secrets of groups and instances. It is safe for concurrent use on different resources.
+type secretKeeper struct {
+	*shared
+	// ClusterDomain is the cluster's DNS domain, for the names in certificates.
+	ClusterDomain string
+
+	// operatorPasswords maps a resourceKey to its seenPassword.
+	operatorPasswords sync.Map
+}
+
+// forget drops the remembered operator password of a resource that was deleted.
+func (s *secretKeeper) forget(kind string, name types.NamespacedName) {
+	s.operatorPasswords.Delete(resourceKey{kind, name})
+}
+
+// phaseRunner runs the phases. It is safe for concurrent use on different resources.
+type phaseRunner struct {
+	*shared
+	Settings Settings
+	Secrets  *secretKeeper
+
+	// reclaimed maps the name of a volume to the reclaim policy that this process has already applied to it.
+	reclaimed sync.Map
+}
+
+// newPhaseRunner returns a Runner that works through the client.
+func newPhaseRunner(c *shared, settings Settings) *phaseRunner {
+	return &phaseRunner{shared: c, Settings: settings, Secrets: &secretKeeper{shared: c, ClusterDomain: settings.ClusterDomain}}
 }

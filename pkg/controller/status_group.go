@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
@@ -78,7 +79,7 @@ func fillAuthority(f groupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	}
 }
 
-func groupID(r *Report) string {
+func groupID(r *agops.Report) string {
 	if r.Authority.GroupID != "" {
 		return r.Authority.GroupID
 	}

@@ -14,19 +14,19 @@ import (
 // suspected: shop-0 is silent, and the engine waits for the suspicion against it.
 func suspected(left time.Duration) groupFacts {
 	f := threeInStep()
-	f.Report.Now = testNow
+	f.Report.Now = fixtureNow
 	f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
 	f.Report.Memory.PrimaryFailure = &ag.Failure{Strikes: 1}
 	f.Report.Decision.Elected = "shop-1"
 	f.Report.Decision.Findings = []ag.Finding{{Replica: "shop-0", Message: "it does not respond and its Lease is not renewed"}}
-	f.Report.Decision.Wait = &ag.Wait{Until: testNow.Add(left), For: "the suspicion against shop-0"}
+	f.Report.Decision.Wait = &ag.Wait{Until: fixtureNow.Add(left), For: "the suspicion against shop-0"}
 	return f
 }
 
 func TestWhatGoesOnIsInTheStatus(t *testing.T) {
 	t.Parallel()
 	got := statusOf(suspected(12 * time.Second))
-	until := metav1.NewTime(testNow.Add(12 * time.Second))
+	until := metav1.NewTime(fixtureNow.Add(12 * time.Second))
 	if diff := cmp.Diff(&v1alpha1.WaitStatus{For: "the suspicion against shop-0", Until: &until}, got.Waiting); diff != "" {
 		t.Errorf("the wait:\n%s", diff)
 	}
@@ -44,14 +44,14 @@ func TestAWaitThatOnlyPassesWritesNothing(t *testing.T) {
 	f := suspected(12 * time.Second)
 	first := statusOf(f)
 	f.Group.Status = first
-	f.Report.Now = testNow.Add(2 * time.Second)
+	f.Report.Now = fixtureNow.Add(2 * time.Second)
 	// The same end, computed two seconds later and rounded the other way.
-	f.Report.Decision.Wait.Until = testNow.Add(13 * time.Second)
+	f.Report.Decision.Wait.Until = fixtureNow.Add(13 * time.Second)
 	if diff := cmp.Diff(first.Waiting, statusOf(f).Waiting); diff != "" {
 		t.Errorf("the same wait is written anew:\n%s", diff)
 	}
-	f.Report.Decision.Wait.Until = testNow.Add(30 * time.Second)
-	if got := statusOf(f).Waiting; got.Until.Time != testNow.Add(30*time.Second) {
+	f.Report.Decision.Wait.Until = fixtureNow.Add(30 * time.Second)
+	if got := statusOf(f).Waiting; got.Until.Time != fixtureNow.Add(30*time.Second) {
 		t.Errorf("a longer wait is not written: %+v", got)
 	}
 }
@@ -59,9 +59,9 @@ func TestAWaitThatOnlyPassesWritesNothing(t *testing.T) {
 func TestAHealthyGroupWaitsForNothing(t *testing.T) {
 	t.Parallel()
 	f := threeInStep()
-	f.Report.Now = testNow
+	f.Report.Now = fixtureNow
 	f.Report.Decision.Elected = "shop-1"
-	f.Report.Decision.Wait = &ag.Wait{Until: testNow.Add(time.Hour), For: "primaryStabilityWindow"}
+	f.Report.Decision.Wait = &ag.Wait{Until: fixtureNow.Add(time.Hour), For: "primaryStabilityWindow"}
 	f.Report.Decision.Findings = []ag.Finding{{Message: "all is well"}}
 	got := statusOf(f)
 	if got.Waiting != nil || got.Findings != nil || got.Elected != "shop-1" {

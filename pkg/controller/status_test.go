@@ -13,41 +13,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-var testNow = time.Date(2026, 4, 5, 6, 7, 8, 0, time.UTC)
-
-// threeInStep is a healthy group of three, shop-0 primary.
+// threeInStep returns the facts of a healthy group of three.
 func threeInStep() groupFacts {
-	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: "shop", Namespace: "sales", UID: "u", Generation: 3}}
-	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
-	g.Status.InitializationComplete = true
-	sc := newScope(desired.ForGroup(g), g)
-	report := &Report{
-		Authority: ag.Authority{Exists: true, Epoch: 4, Holder: ag.Run{Replica: "shop-0", PodUID: "p0", Nonce: "n"}, GroupID: "gid", Rule: ag.CommitRule{K: 1, Number: 2,
-			Set: []ag.Member{{Replica: "shop-0"}, {Replica: "shop-1"}, {Replica: "shop-2"}}}},
-		Memory: ag.Memory{Initialized: true},
-	}
-	for i := range 3 {
-		name := g.ReplicaName(i)
-		sc.pods[name] = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: sc.server.Selector()}, Spec: corev1.PodSpec{NodeName: "node-" + name},
-			Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}}}
-		r := ag.Replica{Name: name, Ordinal: i, Mode: ag.ModeSynchronous, Auto: true}
-		r.Local = ag.Local{Reach: ag.ReachOK, Role: ag.RoleSecondary, Version: "16.0.1", GroupID: "gid", Sequence: 7}
-		db := ag.Database{Name: "orders", State: ag.DatabaseOnline, Sync: ag.SyncSynchronized, Joined: true}
-		if i == 0 {
-			r.Local.Role, r.Pod.RoleLabel = ag.RolePrimary, ag.RolePrimary
-			r.Local.Databases = []ag.Database{db}
-		} else {
-			r.Remote = &ag.Remote{Connected: true, Role: ag.RoleSecondary, Databases: []ag.Database{db}}
-			report.Decision.Readiness = append(report.Decision.Readiness, ag.Readiness{Replica: name, Ready: true})
-		}
-		report.Snapshot.Replicas = append(report.Snapshot.Replicas, r)
-	}
-	return groupFacts{Group: g, Scope: sc, Report: report, Now: testNow}
+	g, sc, report := healthyGroup()
+	return groupFacts{Group: g, Scope: sc, Report: report, Now: fixtureNow}
 }
 
 func statusOf(f groupFacts) v1alpha1.SQLServerAvailabilityGroupStatus {
@@ -94,7 +67,7 @@ func TestThePhaseIsOneWordForWhatIsSeen(t *testing.T) {
 		}, v1alpha1.PhaseDegraded, "did not respond"},
 		"the primary has ended and nobody may be promoted": {func(f *groupFacts) {
 			f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachRefused}
-			f.Report.Memory.HeadlessSince = testNow
+			f.Report.Memory.HeadlessSince = fixtureNow
 			f.Report.Decision.Blocks = []ag.Block{{Reason: v1alpha1.ReasonNotEnoughAnswers, Rule: "R13", Message: "1 of 2 answers"}}
 		}, v1alpha1.PhaseBlocked, "1 of 2 answers (R13)"},
 		"nobody may be promoted": {func(f *groupFacts) {

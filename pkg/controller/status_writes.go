@@ -13,12 +13,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-const (
-	// mostOutages is how many outages the resource has room for.
-	mostOutages = 10
-	// withdrawLimit is the deadline of withdrawAvailable.
-	withdrawLimit = 5 * time.Second
-)
+// mostOutages is the maximum length of status.outages.
+const mostOutages = 10
+
+// withdrawLimit is the deadline of WithdrawAvailable.
+const withdrawLimit = 5 * time.Second
 
 // writes tells whether an application can commit through the write Service now.
 func (f groupFacts) writes() ag.Writes {
@@ -87,13 +86,18 @@ func withdrawAvailable(ctx context.Context, live client.Reader, c client.StatusC
 		return nil
 	}
 	next := g.DeepCopy()
+	markDoubtful(&next.Status, w, now)
+	return c.Status().Patch(ctx, next, client.MergeFromWithOptions(g, client.MergeFromWithOptimisticLock{}), client.FieldOwner(fieldManager))
+}
+
+// markDoubtful sets Available to Unknown and Healthy to False, because writes may be failing. Other conditions stay as they are.
+func markDoubtful(s *v1alpha1.SQLServerAvailabilityGroupStatus, w ag.Writes, now time.Time) {
 	verdicts := map[string]verdict{v1alpha1.ConditionAvailable: unsure(writesReason(w), w.Why), v1alpha1.ConditionHealthy: no(writesReason(w), w.Why)}
-	if was := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionSettingsIgnored); was != nil {
+	if was := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionSettingsIgnored); was != nil {
 		verdicts[was.Type] = verdict{was.Status, was.Reason, was.Message} // setConditions removes it unless it is named
 	}
-	setConditions(&next.Status.Conditions, g.Status.ObservedGeneration, now, verdicts)
-	if p := g.Status.Phase; p == v1alpha1.PhaseHealthy || p == v1alpha1.PhaseDegraded {
-		next.Status.Phase, next.Status.Reason = v1alpha1.PhaseDegraded, w.Why
+	setConditions(&s.Conditions, s.ObservedGeneration, now, verdicts)
+	if p := s.Phase; p == v1alpha1.PhaseHealthy || p == v1alpha1.PhaseDegraded {
+		s.Phase, s.Reason = v1alpha1.PhaseDegraded, w.Why
 	}
-	return c.Status().Patch(ctx, next, client.MergeFromWithOptions(g, client.MergeFromWithOptimisticLock{}), client.FieldOwner(fieldManager))
 }

@@ -62,7 +62,7 @@ func TestAnOutageIsCountedFromItsStart(t *testing.T) {
 	s := statusOf(threeInStep())
 	pass := func(after time.Duration, change func(*groupFacts)) {
 		f := threeInStep()
-		f.Group.Status, f.Now = s, testNow.Add(after)
+		f.Group.Status, f.Now = s, fixtureNow.Add(after)
 		f.Report.Now = f.Now
 		change(&f)
 		s = statusOf(f)
@@ -76,7 +76,7 @@ func TestAnOutageIsCountedFromItsStart(t *testing.T) {
 	pass(40*time.Second, cutOffFromSecondaries)
 	pass(65*time.Second, func(*groupFacts) {})
 	pass(70*time.Second, func(*groupFacts) {})
-	if len(s.Outages) != 1 || s.OngoingOutage() != nil || s.Outages[0].StartedAt.Sub(testNow) != 2*time.Second || s.Outages[0].EndedAt.Sub(testNow) != 65*time.Second {
+	if len(s.Outages) != 1 || s.OngoingOutage() != nil || s.Outages[0].StartedAt.Sub(fixtureNow) != 2*time.Second || s.Outages[0].EndedAt.Sub(fixtureNow) != 65*time.Second {
 		t.Errorf("outages %+v, want one from 2 s to 65 s", s.Outages)
 	}
 }
@@ -97,7 +97,7 @@ func TestAnOutageIncludesTheTimeWithoutARoute(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s, now := statusOf(threeInStep()), testNow
+			s, now := statusOf(threeInStep()), fixtureNow
 			pass := func(change func(*groupFacts)) {
 				f := threeInStep()
 				now = now.Add(followTime)
@@ -137,12 +137,12 @@ func TestAvailableIsWithdrawnDuringAPass(t *testing.T) {
 	a := needAPIServer(t)
 	ns := a.namespace(t)
 	g := a.createGroup(t, ns, "shop", "")
-	g.Status = statusOf(threeInStep())
+	g.Status = rootStatusOf(rootThreeInStep())
 	if err := a.cli.Status().Update(t.Context(), g); err != nil {
 		t.Fatal(err)
 	}
 	doubt := ag.Writes{State: ag.WritesSlow, Why: "commits are waiting"}
-	if err := withdrawAvailable(t.Context(), a.cli, a.cli, ag.Key{Namespace: ns, Name: "shop"}, doubt, testNow); err != nil {
+	if err := withdrawAvailable(t.Context(), a.cli, a.cli, ag.Key{Namespace: ns, Name: "shop"}, doubt, fixtureNow); err != nil {
 		t.Fatal(err)
 	}
 	s := a.group(t, ns, "shop").Status

@@ -93,9 +93,9 @@ func TestConditions_AnInstanceThatDoesNotRespondHasNoAllClear(t *testing.T) {
 	i := &v1alpha1.SQLServerInstance{}
 	i.Name = "one"
 	f := instanceFacts{Instance: i, Scope: newScope(desired.ForInstance(i), i), Manager: managerAtRest(), Now: checkedAt}
-	instanceStatus(f, &i.Status)
+	f.fill(&i.Status)
 	f.Manager, f.Now = ag.Manager{Reach: ag.ReachTimeout}, checkedAt.Add(time.Hour)
-	instanceStatus(f, &i.Status)
+	f.fill(&i.Status)
 	for _, kind := range []string{v1alpha1.ConditionDatabasesBackedUp, v1alpha1.ConditionLogsBackedUp} {
 		if c := findCondition(i.Status.Conditions, kind); c.Status != metav1.ConditionUnknown || !strings.Contains(c.Message, "one-0") {
 			t.Errorf("got %+v", c)

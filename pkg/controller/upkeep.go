@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
 // upkeepPatience is how long a pass waits for the upkeep that it has begun: the pause between two steps of a failover.
@@ -35,7 +36,7 @@ type upkeeps struct {
 // upkeep is what is kept of one group.
 type upkeep struct {
 	// report is that of the newest step; nil when that failed.
-	report *Report
+	report *agops.Report
 	// group is what the newest run works from, and cancel ends that run; nil when it has ended.
 	group  *v1alpha1.SQLServerAvailabilityGroup
 	cancel context.CancelFunc
@@ -51,10 +52,10 @@ type kept struct {
 }
 
 // keepFunc is one run. What it does with the servers' state it takes from newest, as late as it can.
-type keepFunc func(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, newest func() *Report) (*scope, error)
+type keepFunc func(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, newest func() *agops.Report) (*scope, error)
 
 // run begins a run unless one is in progress. It returns the newest result, and whether that is of this very call.
-func (u *upkeeps) run(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, report *Report, keep keepFunc) (last *kept, fresh bool) {
+func (u *upkeeps) run(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report, keep keepFunc) (last *kept, fresh bool) {
 	k, done := u.begin(ctx, group, report, keep)
 	if done != nil {
 		if u.patience > 0 {
@@ -76,7 +77,7 @@ func (u *upkeeps) run(ctx context.Context, group *v1alpha1.SQLServerAvailability
 }
 
 // begin gives a channel that is closed at the end of the run; nil when it has begun none.
-func (u *upkeeps) begin(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, report *Report, keep keepFunc) (*upkeep, <-chan struct{}) {
+func (u *upkeeps) begin(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report, keep keepFunc) (*upkeep, <-chan struct{}) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	key := client.ObjectKeyFromObject(group)
@@ -100,7 +101,7 @@ func (u *upkeeps) begin(ctx context.Context, group *v1alpha1.SQLServerAvailabili
 	u.running.Go(func() {
 		defer close(done)
 		defer cancel()
-		result := keepSafely(ctx, group, keep, func() *Report {
+		result := keepSafely(ctx, group, keep, func() *agops.Report {
 			u.mu.Lock()
 			defer u.mu.Unlock()
 			return k.report
@@ -117,7 +118,7 @@ func (u *upkeeps) begin(ctx context.Context, group *v1alpha1.SQLServerAvailabili
 
 // keepSafely logs what failed. A run that was canceled has no result, nor one that panicked: as in a pass, a fault
 // with one group must not end the process.
-func keepSafely(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, keep keepFunc, newest func() *Report) *kept {
+func keepSafely(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, keep keepFunc, newest func() *agops.Report) *kept {
 	log := ctrl.LoggerFrom(ctx)
 	defer func() {
 		if p := recover(); p != nil {

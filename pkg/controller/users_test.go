@@ -42,7 +42,7 @@ func TestUsersHaveLogins_NamesEachUserWithItsStatement(t *testing.T) {
 		}
 	}
 	i := &v1alpha1.SQLServerInstance{}
-	instanceStatus(instanceFacts{Instance: i, Scope: newScope(desired.ForInstance(i), i), Manager: ag.Manager{Reach: ag.ReachOK, Users: &ag.Users{Orphans: orphans}}}, &i.Status)
+	instanceFacts{Instance: i, Scope: newScope(desired.ForInstance(i), i), Manager: ag.Manager{Reach: ag.ReachOK, Users: &ag.Users{Orphans: orphans}}}.fill(&i.Status)
 	if c := findCondition(i.Status.Conditions, v1alpha1.ConditionUsersHaveLogins); c.Reason != v1alpha1.ReasonOrphanedUsers {
 		t.Errorf("of an instance: %+v", c)
 	}

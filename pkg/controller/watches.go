@@ -26,7 +26,7 @@ const (
 	// workers is how many groups are looked at at the same time; a pass waits for
 	// servers most of the time.
 	workers = 16
-	// passLimit ends a pass that hangs; every call in it has a shorter deadline of its own.
+	// passLimit is the deadline of a whole pass. Every call in a pass has a shorter deadline of its own.
 	passLimit = 2 * time.Minute
 	// A failed pass is tried again after a second at first, and every five at least: a
 	// longer pause would delay the next failover.
@@ -77,6 +77,10 @@ func (s *shared) watch(mgr ctrl.Manager, name string, kind client.Object, compon
 
 // SetupWithManager registers the reconciler.
 func (r *GroupReconciler) SetupWithManager(mgr ctrl.Manager) error {
+	r.upkeeps.patience = upkeepPatience
+	if err := mgr.Add(&r.upkeeps); err != nil {
+		return err
+	}
 	return r.watch(mgr, "availabilitygroup", &v1alpha1.SQLServerAvailabilityGroup{}, v1alpha1.ComponentAG).
 		Owns(&policyv1.PodDisruptionBudget{}).
 		Owns(&coordinationv1.Lease{}, builder.WithPredicates(leaseRecord())).

@@ -18,8 +18,6 @@ import (
 )
 
 const (
-	// lookAtPath is how often the write Service's slices are looked at until they follow.
-	lookAtPath = 2 * time.Second
 	// pathPatience is how long they may take by themselves, and between two nudges.
 	pathPatience = 5 * time.Second
 )

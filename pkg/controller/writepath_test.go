@@ -30,14 +30,10 @@ type path struct {
 
 func newPath(t *testing.T, leads ...string) *path {
 	t.Helper()
-	p := &path{t: t, facts: threeInStep()}
+	p := &path{t: t, facts: groupThreeInStep()}
 	g := p.facts.Group
 	pod := p.facts.Scope.pods["shop-0"]
 	pod.UID, pod.Labels = "p0", map[string]string{v1alpha1.LabelRole: v1alpha1.RolePrimary}
-	scheme, err := NewScheme()
-	if err != nil {
-		t.Fatal(err)
-	}
 	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: g.Namespace, Name: g.ListenerName(),
 		OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(g, v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup"))}}}
 	slice := &discoveryv1.EndpointSlice{ObjectMeta: metav1.ObjectMeta{Namespace: g.Namespace, Name: "s", Labels: map[string]string{discoveryv1.LabelServiceName: g.ListenerName()}}}
@@ -45,7 +41,7 @@ func newPath(t *testing.T, leads ...string) *path {
 	for _, name := range leads {
 		slice.Endpoints = append(slice.Endpoints, discoveryv1.Endpoint{Addresses: []string{"10.0.0.1"}, TargetRef: &corev1.ObjectReference{Kind: "Pod", Name: name}})
 	}
-	p.cli = fake.NewClientBuilder().WithScheme(scheme).WithObjects(service, slice).WithInterceptorFuncs(interceptor.Funcs{
+	p.cli = fake.NewClientBuilder().WithObjects(service, slice).WithInterceptorFuncs(interceptor.Funcs{
 		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, o ...client.ListOption) error {
 			p.lists++
 			if p.refuse != nil {
@@ -58,7 +54,7 @@ func newPath(t *testing.T, leads ...string) *path {
 			return c.Patch(ctx, obj, patch, o...)
 		},
 	}).Build()
-	p.r, _ = groupReconciler(p.cli, p.cli, nil)
+	p.r = &GroupReconciler{shared: &shared{Client: p.cli, Live: p.cli}}
 	return p
 }
 
