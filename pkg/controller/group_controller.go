@@ -166,7 +166,7 @@ func (r *GroupReconciler) availability(ctx context.Context, group *v1alpha1.SQLS
 		return nil, fmt.Errorf("availability: %w", err)
 	}
 	for _, e := range report.Events {
-		r.event(group, e.Type, e.Reason, "Reconcile", "%s", shorten(e.Message))
+		r.event(group, e.Type, e.Reason, "Reconcile", "%s", events.Shorten(e.Message))
 	}
 	return &report, nil
 }

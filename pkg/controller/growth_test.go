@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 )
 
 func growingClaim(capacity, requested string, conditions ...corev1.PersistentVolumeClaimCondition) *corev1.PersistentVolumeClaim {
@@ -44,7 +45,7 @@ func TestAVolumeIsMountedAnewOnceForEachSizeAndOnlyWhenItsNodeHadTime(t *testing
 		"the pod was made for that size":   {growingClaim("10Gi", "20Gi", pending(time.Hour)), pod("20Gi"), false, 0},
 		"a pod of an operator before this": {growingClaim("10Gi", "20Gi", pending(time.Hour)), &corev1.Pod{}, true, 0},
 	} {
-		if got, again := needsRemount(c.claim, c.pod, fixtureNow); got != c.want || again != c.again {
+		if got, again := workload.NeedsRemount(c.claim, c.pod, fixtureNow); got != c.want || again != c.again {
 			t.Errorf("%s: %v, again in %s", name, got, again)
 		}
 	}
@@ -64,13 +65,13 @@ func TestTheStatusTellsForWhatAGrowingVolumeWaits(t *testing.T) {
 		"the node has to grow it": {growingClaim("10Gi", "20Gi", condition(corev1.PersistentVolumeClaimFileSystemResizePending, "")), "from 10Gi to 20Gi: volume expanded; waiting for the node to resize the file system"},
 		"it failed":               {growingClaim("10Gi", "20Gi", condition(corev1.PersistentVolumeClaimControllerResizeError, "quota")), "from 10Gi to 20Gi: the last attempt failed"},
 	} {
-		if got := growth(c.claim); got != c.want {
+		if got := workload.GrowthText(c.claim); got != c.want {
 			t.Errorf("%s: %q", name, got)
 		}
 	}
 	f := threeInStep()
 	f.Scope.claims["shop-1"] = growingClaim("10Gi", "20Gi", condition(corev1.PersistentVolumeClaimNodeResizeError, "no space"))
-	f.Scope.grows("shop-1", growth(f.Scope.claims["shop-1"]))
+	f.Scope.grows("shop-1", workload.GrowthText(f.Scope.claims["shop-1"]))
 	s := statusOf(f)
 	if v := s.ReplicaStatuses[1].Volume; v == nil || v.Requested != "20Gi" || v.Capacity != "10Gi" || !strings.HasSuffix(v.Message, "no space") {
 		t.Errorf("%+v", v)

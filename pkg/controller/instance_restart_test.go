@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 )
 
 func (a apiServer) instance(t *testing.T, ns, name string) *v1alpha1.SQLServerInstance {
@@ -138,7 +139,7 @@ func TestAVolumeWhoseFileSystemGrowsOnlyAtMountHasItsPodReplacedOnce(t *testing.
 	if v := a.instance(t, ns, "db").Status.Volume; v == nil || v.Requested != "20Gi" || v.Capacity != "10Gi" || v.Message == "" {
 		t.Errorf("%+v", v)
 	}
-	pending(2 * remountAfter)
+	pending(2 * workload.RemountAfter)
 	a.replaced(t, r, ns, "db-0", node)
 	pass(t, r, ns, "db", 3)
 	if p := a.pod(t, ns, "db-0"); p.DeletionTimestamp != nil {

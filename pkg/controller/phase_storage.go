@@ -17,6 +17,8 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 )
 
 // resizeAgain is how often a growing volume is looked at, beside the events of its claim.
@@ -77,7 +79,7 @@ func (s *phaseRunner) claim(ctx context.Context, sc *scope, replica string) erro
 // spec. Kubernetes lets a class be added to a claim and never replaced, and only people delete claims.
 func (s *phaseRunner) storageClass(ctx context.Context, sc *scope, replica string, want, live *corev1.PersistentVolumeClaim) error {
 	class := want.Spec.StorageClassName
-	if class == nil || !unbound(live) || ptr.Equal(live.Spec.StorageClassName, class) {
+	if class == nil || !workload.Unbound(live) || ptr.Equal(live.Spec.StorageClassName, class) {
 		return nil
 	}
 	if live.Spec.StorageClassName == nil {
@@ -95,18 +97,13 @@ func (s *phaseRunner) storageClass(ctx context.Context, sc *scope, replica strin
 	}
 	// The cache may be behind, and a claim with a volume must not be deleted.
 	now, err := s.claimOf(ctx, live.Namespace, replica)
-	if err != nil || now == nil || !unbound(now) {
+	if err != nil || now == nil || !workload.Unbound(now) {
 		return err
 	}
 	sc.problem(Problem{Reason: v1alpha1.ReasonVolumePending, Replica: replica, Message: fmt.Sprintf(
 		"PVC %s has StorageClass %q, but the spec says %q. It has no volume and holds no data. To replace it: kubectl delete pvc %s -n %s",
 		live.Name, *live.Spec.StorageClassName, *class, live.Name, live.Namespace)})
 	return nil
-}
-
-// unbound tells whether a claim has never had a volume.
-func unbound(claim *corev1.PersistentVolumeClaim) bool {
-	return claim.Spec.VolumeName == "" && (claim.Status.Phase == "" || claim.Status.Phase == corev1.ClaimPending)
 }
 
 // grow raises the request of a claim that is smaller than the spec asks, where its class allows it.
@@ -132,9 +129,9 @@ func (s *phaseRunner) grow(ctx context.Context, sc *scope, replica string, want,
 	}
 	if requested.Cmp(size) >= 0 {
 		if bound && capacity.Cmp(requested) < 0 {
-			sc.grows(replica, growth(live))
+			sc.grows(replica, workload.GrowthText(live))
 			sc.requeue(resizeAgain)
-			if why := resizeError(live); why != "" {
+			if why := workload.ResizeError(live); why != "" {
 				sc.cannotGrow = append(sc.cannotGrow, Problem{Reason: v1alpha1.ReasonResizeInProgress, Message: fmt.Sprintf("PVC %s: %s", live.Name, strings.TrimSuffix(why, ".")+askForLess)})
 			}
 		}
@@ -159,12 +156,12 @@ func (s *phaseRunner) grow(ctx context.Context, sc *scope, replica string, want,
 		return fmt.Errorf("grow PVC %s to %s: %w", live.Name, size.String(), err)
 	}
 	if !allowed {
-		sc.volumeNotes[replica] = shorten(why)
+		sc.volumeNotes[replica] = events.Shorten(why)
 		sc.cannotGrow = append(sc.cannotGrow, Problem{Reason: v1alpha1.ReasonExpansionUnsupported, Message: fmt.Sprintf(
 			"PVC %s cannot grow from %s to %s: %s", live.Name, requested.String(), size.String(), why)})
 		return nil
 	}
-	sc.grows(replica, growth(live))
+	sc.grows(replica, workload.GrowthText(live))
 	sc.requeue(resizeAgain)
 	s.event(sc.obj, corev1.EventTypeNormal, v1alpha1.EventVolumeExpanding, "Expand", "PVC %s is growing from %s to %s", live.Name, requested.String(), size.String())
 	return nil

@@ -59,7 +59,7 @@ func (s *phaseRunner) replicaPod(ctx context.Context, sc *scope, replica string)
 		if due {
 			sc.restarts = append(sc.restarts, replica)
 		}
-		remount, again := needsRemount(sc.claims[replica], pod, s.Clock.Now())
+		remount, again := workload.NeedsRemount(sc.claims[replica], pod, s.Clock.Now())
 		sc.requeue(again)
 		if remount {
 			sc.remount = append(sc.remount, replica)

@@ -3,7 +3,6 @@ package controller
 import (
 	"fmt"
 	"hash/fnv"
-	"strings"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -26,15 +25,6 @@ func distinct(action, note string) string {
 
 func (s *shared) tell(obj client.Object, list []events.Event) {
 	for _, e := range list {
-		s.event(obj, e.Kind, e.Reason, "Reconcile", "%s", shorten(e.Note))
+		s.event(obj, e.Kind, e.Reason, "Reconcile", "%s", events.Shorten(e.Note))
 	}
-}
-
-// shorten keeps a note below the API server's limit of 1024 bytes.
-func shorten(s string) string {
-	const most = 1000
-	if len(s) <= most {
-		return s
-	}
-	return strings.ToValidUTF8(s[:most], "") + " …"
 }

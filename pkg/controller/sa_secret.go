@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 )
 
 // checkSASecret looks at the Secret with the password of sa. Instance managers of every release give sa the password
@@ -87,7 +88,7 @@ func (s *secretKeeper) hasPassword(ctx context.Context, sc *scope) (bool, error)
 		if err := s.Get(ctx, key, claim); client.IgnoreNotFound(err) != nil {
 			return false, fmt.Errorf("read PVC %s: %w", key.Name, err)
 		}
-		if !unbound(claim) && claim.Annotations[v1alpha1.AnnotationLastPod] != "" {
+		if !workload.Unbound(claim) && claim.Annotations[v1alpha1.AnnotationLastPod] != "" {
 			return true, nil
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -69,7 +70,7 @@ func fillOutages(f groupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 		if len(s.Outages) > 0 && s.Outages[0].EndedAt != nil && since.Before(s.Outages[0].EndedAt.Time) {
 			since = s.Outages[0].EndedAt.Time
 		}
-		outage := v1alpha1.Outage{StartedAt: metav1.NewTime(since), Cause: shorten(w.Why)}
+		outage := v1alpha1.Outage{StartedAt: metav1.NewTime(since), Cause: events.Shorten(w.Why)}
 		s.Outages = append([]v1alpha1.Outage{outage}, s.Outages[:min(len(s.Outages), mostOutages-1)]...)
 	}
 }

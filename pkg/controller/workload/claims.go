@@ -1,0 +1,75 @@
+package workload
+
+import (
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+)
+
+// RemountAfter is how long a node may take to grow the file system of a mounted volume.
+// After it the driver is taken for one that grows a volume only while it is mounted
+// anew. Kubelets look at their volumes about once a minute.
+const RemountAfter = 3 * time.Minute
+
+// GrowthText says for what a claim whose capacity is below its request waits.
+func GrowthText(claim *corev1.PersistentVolumeClaim) string {
+	capacity, requested := claim.Status.Capacity[corev1.ResourceStorage], claim.Spec.Resources.Requests[corev1.ResourceStorage]
+	text := fmt.Sprintf("from %s to %s", capacity.String(), requested.String())
+	switch {
+	case ResizeError(claim) != "":
+		return text + ": the last attempt failed"
+	case claimCondition(claim, corev1.PersistentVolumeClaimFileSystemResizePending) != nil:
+		return text + ": volume expanded; waiting for the node to resize the file system"
+	case claimCondition(claim, corev1.PersistentVolumeClaimResizing) != nil:
+		return text + ": the CSI driver is expanding the volume"
+	}
+	return text + ": waiting for the CSI driver"
+}
+
+// ResizeError is what driver or kubelet say of the last try, or nothing.
+func ResizeError(claim *corev1.PersistentVolumeClaim) string {
+	for _, t := range []corev1.PersistentVolumeClaimConditionType{
+		corev1.PersistentVolumeClaimControllerResizeError, corev1.PersistentVolumeClaimNodeResizeError,
+	} {
+		if c := claimCondition(claim, t); c != nil {
+			return c.Message
+		}
+	}
+	return ""
+}
+
+func claimCondition(claim *corev1.PersistentVolumeClaim, t corev1.PersistentVolumeClaimConditionType) *corev1.PersistentVolumeClaimCondition {
+	for i := range claim.Status.Conditions {
+		if c := &claim.Status.Conditions[i]; c.Type == t && c.Status == corev1.ConditionTrue {
+			return c
+		}
+	}
+	return nil
+}
+
+// NeedsRemount: the volume has grown and its file system has not, although its node had
+// the time: the driver does it only when the volume is mounted. The pod is then made
+// anew in the rolling order, once for each size. When the wait is not over, it is said
+// for how long it lasts.
+func NeedsRemount(claim *corev1.PersistentVolumeClaim, pod *corev1.Pod, now time.Time) (remount bool, again time.Duration) {
+	if claim == nil || pod == nil {
+		return false, 0
+	}
+	pending := claimCondition(claim, corev1.PersistentVolumeClaimFileSystemResizePending)
+	requested, capacity := claim.Spec.Resources.Requests[corev1.ResourceStorage], claim.Status.Capacity[corev1.ResourceStorage]
+	if pending == nil || capacity.Cmp(requested) >= 0 || pod.Annotations[v1alpha1.AnnotationVolumeSize] == requested.String() {
+		return false, 0
+	}
+	if left := RemountAfter - now.Sub(pending.LastTransitionTime.Time); left > 0 {
+		return false, left
+	}
+	return true, 0
+}
+
+// Unbound tells whether a claim has never had a volume.
+func Unbound(claim *corev1.PersistentVolumeClaim) bool {
+	return claim.Spec.VolumeName == "" && (claim.Status.Phase == "" || claim.Status.Phase == corev1.ClaimPending)
+}
