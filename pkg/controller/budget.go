@@ -14,6 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
@@ -55,9 +56,9 @@ func (b *budgets) forget(group types.UID) {
 // keepBudget lets evictions take one replica at a time, and none while a synchronous one is catching up. A pod is
 // ready as soon as SQL Server accepts logins: an upgrade of the nodes would go on to the primary then, and no
 // replica could take over from it.
-func (r *GroupReconciler) keepBudget(ctx context.Context, sc *scope, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) error {
-	budget := sc.server.PodDisruptionBudget()
-	if budget == nil || sc.paused {
+func (r *GroupReconciler) keepBudget(ctx context.Context, sc *scope.Scope, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) error {
+	budget := sc.Server.PodDisruptionBudget()
+	if budget == nil || sc.Paused {
 		return nil
 	}
 	if (groupFacts{Group: group, Report: report}).initialized() {
@@ -70,8 +71,8 @@ func (r *GroupReconciler) keepBudget(ctx context.Context, sc *scope, group *v1al
 				behind = append(behind, x.Name)
 			}
 		}
-		if r.budgets.hold(group.UID, len(behind) > 0, sc.ready() == len(sc.server.Replicas), r.Clock.Now()) {
-			budget.Spec.MinAvailable = ptr.To(intstr.FromInt(len(sc.server.Replicas)))
+		if r.budgets.hold(group.UID, len(behind) > 0, sc.ReadyPods() == len(sc.Server.Replicas), r.Clock.Now()) {
+			budget.Spec.MinAvailable = ptr.To(intstr.FromInt(len(sc.Server.Replicas)))
 			metav1.SetMetaDataAnnotation(&budget.ObjectMeta, v1alpha1.AnnotationEvictionsHeld, fmt.Sprintf(
 				"the operator holds evictions until %s can take over, for at most %.0f minutes after all pods are ready", strings.Join(behind, " and "), catchUpLimit.Minutes()))
 		}

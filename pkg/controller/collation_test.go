@@ -8,6 +8,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -16,8 +17,8 @@ func TestSettingsIgnored_NamesACollationThatTheServerDoesNotHave(t *testing.T) {
 	for has, named := range map[string]bool{"SQL_Latin1_General_CP1_CI_AS": true, "Latin1_General_BIN2": false, "": false} {
 		i := &v1alpha1.SQLServerInstance{}
 		i.Name, i.Spec.AdditionalEnvVars = "one", []corev1.EnvVar{{Name: "MSSQL_COLLATION", Value: "latin1_general_bin2"}}
-		sc := newScope(desired.ForInstance(i), i)
-		sc.hindered("one-0", ag.Manager{Reach: ag.ReachOK, Collation: has})
+		sc := scope.New(desired.ForInstance(i), i)
+		sc.NoteManager("one-0", ag.Manager{Reach: ag.ReachOK, Collation: has})
 		instanceFacts{Instance: i, Scope: sc}.fill(&i.Status)
 		c := findCondition(i.Status.Conditions, v1alpha1.ConditionSettingsIgnored)
 		if (c.Status == "True") != named || named && !strings.Contains(c.Message, "one-0 has "+has) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/ignored"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
@@ -50,7 +51,7 @@ func groupConditions(f groupFacts) map[string]verdict {
 	if v, told := definitionOutdated(f.Scope, f.Group.Status.Conditions); told {
 		out[v1alpha1.ConditionDefinitionOutdated] = v
 	}
-	if v, told := settingsIgnored(ignored.OfGroup(f.Group, f.Scope.running())); told {
+	if v, told := settingsIgnored(ignored.OfGroup(f.Group, f.Scope.Running())); told {
 		out[v1alpha1.ConditionSettingsIgnored] = v
 	}
 	if f.Report == nil {
@@ -124,28 +125,28 @@ func settingsIgnored(settings []string) (verdict, bool) {
 	return yes(v1alpha1.ReasonSettingsIgnored, strings.Join(settings, "; ")), len(settings) > 0
 }
 
-func configured(sc *scope, err error) verdict {
-	if len(sc.problems) > 0 {
-		problems := sc.problems
+func configured(sc *scope.Scope, err error) verdict {
+	if len(sc.Problems) > 0 {
+		problems := sc.Problems
 		if err != nil {
-			problems = append(slices.Clone(problems), Problem{Message: err.Error()})
+			problems = append(slices.Clone(problems), scope.Problem{Message: err.Error()})
 		}
-		return no(problems[0].Reason, problemText(problems))
+		return no(problems[0].Reason, scope.ProblemText(problems))
 	}
 	if err != nil {
-		return no(v1alpha1.ReasonControllerError, problemText([]Problem{{Message: err.Error()}}))
+		return no(v1alpha1.ReasonControllerError, scope.ProblemText([]scope.Problem{{Message: err.Error()}}))
 	}
 	return yes(v1alpha1.ReasonAsExpected, "all objects and settings in the spec are available")
 }
 
-func resizing(sc *scope) verdict {
+func resizing(sc *scope.Scope) verdict {
 	switch {
-	case len(sc.cannotGrow) > 0 && sc.cannotGrow[0].Reason == v1alpha1.ReasonExpansionUnsupported:
-		return no(v1alpha1.ReasonExpansionUnsupported, problemText(sc.cannotGrow))
-	case len(sc.growing) > 0:
-		message := "volumes are growing: " + strings.Join(sc.growing, ", ")
-		if len(sc.cannotGrow) > 0 {
-			message += "; " + problemText(sc.cannotGrow)
+	case len(sc.CannotGrow) > 0 && sc.CannotGrow[0].Reason == v1alpha1.ReasonExpansionUnsupported:
+		return no(v1alpha1.ReasonExpansionUnsupported, scope.ProblemText(sc.CannotGrow))
+	case len(sc.Growing) > 0:
+		message := "volumes are growing: " + strings.Join(sc.Growing, ", ")
+		if len(sc.CannotGrow) > 0 {
+			message += "; " + scope.ProblemText(sc.CannotGrow)
 		}
 		return yes(v1alpha1.ReasonResizeInProgress, message)
 	}
@@ -155,7 +156,7 @@ func resizing(sc *scope) verdict {
 // rolling tells how far a change that replaces pods has come. It lasts until the last new
 // pod is in step.
 func rolling(f groupFacts) verdict {
-	if len(f.Scope.outdated) == 0 {
+	if len(f.Scope.Outdated) == 0 {
 		if findCondition(f.Group.Status.Conditions, v1alpha1.ConditionRollingChange).Status == metav1.ConditionTrue && f.Report != nil {
 			if v := healthy(f); v.reason != v1alpha1.ReasonAllGood {
 				return yes(v1alpha1.ReasonRolloutInProgress, "all pods are updated; waiting because "+v.message)
@@ -163,15 +164,15 @@ func rolling(f groupFacts) verdict {
 		}
 		return no(v1alpha1.ReasonRolloutComplete, "every pod is up to date with the spec")
 	}
-	message := fmt.Sprintf("%d of %d pods updated; remaining: %s", len(f.Scope.server.Replicas)-len(f.Scope.outdated),
-		len(f.Scope.server.Replicas), strings.Join(f.Scope.outdated, ", "))
+	message := fmt.Sprintf("%d of %d pods updated; remaining: %s", len(f.Scope.Server.Replicas)-len(f.Scope.Outdated),
+		len(f.Scope.Server.Replicas), strings.Join(f.Scope.Outdated, ", "))
 	switch {
-	case f.Scope.paused:
+	case f.Scope.Paused:
 		return yes(v1alpha1.ReasonRolloutWaits, message+"; the group is paused")
-	case f.Scope.next != "":
-		return yes(v1alpha1.ReasonRolloutInProgress, message+"; "+f.Scope.next+" is being replaced")
-	case f.Scope.waits != "":
-		return yes(v1alpha1.ReasonRolloutWaits, message+"; waiting because "+f.Scope.waits)
+	case f.Scope.Next != "":
+		return yes(v1alpha1.ReasonRolloutInProgress, message+"; "+f.Scope.Next+" is being replaced")
+	case f.Scope.Waits != "":
+		return yes(v1alpha1.ReasonRolloutWaits, message+"; waiting because "+f.Scope.Waits)
 	}
 	return yes(v1alpha1.ReasonRolloutInProgress, message)
 }
@@ -223,7 +224,7 @@ func healthy(f groupFacts) verdict {
 		ok, why := replicaInStep(f, r)
 		switch {
 		case ok:
-		case f.Scope.pods[r.Name] == nil || r.Local.Reach != ag.ReachOK:
+		case f.Scope.Pods[r.Name] == nil || r.Local.Reach != ag.ReachOK:
 			missing = append(missing, r.Name+" "+why)
 		default:
 			behind = append(behind, r.Name+" "+why)
@@ -300,15 +301,15 @@ func orReasonNoSafe(reason string) string {
 }
 
 func blocksText(blocks []ag.Block) string {
-	var problems []Problem
+	var problems []scope.Problem
 	for _, b := range blocks {
 		m := b.Message
 		if b.Rule != "" {
 			m += " (" + string(b.Rule) + ")"
 		}
-		problems = append(problems, Problem{Replica: b.Replica, Message: m})
+		problems = append(problems, scope.Problem{Replica: b.Replica, Message: m})
 	}
-	return problemText(problems)
+	return scope.ProblemText(problems)
 }
 
 func recoveryBlocked(f groupFacts) verdict {
@@ -402,7 +403,7 @@ func databasesReady(f groupFacts) verdict {
 		}
 		message += "; " + s.Step + ": " + text
 	}
-	return no(reason, problemText([]Problem{{Message: message}}))
+	return no(reason, scope.ProblemText([]scope.Problem{{Message: message}}))
 }
 
 // setConditions merges verdicts into the list: times change only with the status. Ready repeats

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -42,9 +43,9 @@ func TestReadyIsTheSameAsAvailable(t *testing.T) {
 	sameButForTheType(t, "group that could not be checked", statusOf(f).Conditions)
 
 	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "tools", Namespace: "sales", Generation: 2}}
-	sc := newScope(desired.ForInstance(i), i)
+	sc := scope.New(desired.ForInstance(i), i)
 	for _, ready := range []corev1.ConditionStatus{corev1.ConditionFalse, corev1.ConditionTrue} {
-		sc.pods[i.ReplicaName()] = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: i.ReplicaName()}, Spec: corev1.PodSpec{NodeName: "node"},
+		sc.Pods[i.ReplicaName()] = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: i.ReplicaName()}, Spec: corev1.PodSpec{NodeName: "node"},
 			Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: ready}}}}
 		var s v1alpha1.SQLServerInstanceStatus
 		instanceFacts{Instance: i, Scope: sc, Now: fixtureNow}.fill(&s)

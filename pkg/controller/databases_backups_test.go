@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -64,7 +65,7 @@ func TestDatabasesBackedUp_IsInTheStatus(t *testing.T) {
 		t.Errorf("of a group: %+v", v)
 	}
 	i := &v1alpha1.SQLServerInstance{}
-	instanceFacts{Instance: i, Scope: newScope(desired.ForInstance(i), i), Manager: ag.Manager{Reach: ag.ReachOK}}.fill(&i.Status)
+	instanceFacts{Instance: i, Scope: scope.New(desired.ForInstance(i), i), Manager: ag.Manager{Reach: ag.ReachOK}}.fill(&i.Status)
 	if c := findCondition(i.Status.Conditions, v1alpha1.ConditionDatabasesBackedUp); c.Reason != v1alpha1.ReasonBackupsUnknown {
 		t.Errorf("of an instance: %+v", c)
 	}

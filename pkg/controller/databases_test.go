@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -103,7 +104,7 @@ func TestLogsBackedUp_OfAnInstance(t *testing.T) {
 	t.Parallel()
 	i := &v1alpha1.SQLServerInstance{}
 	i.Name = "one"
-	f := instanceFacts{Instance: i, Scope: newScope(desired.ForInstance(i), i), Manager: ag.Manager{Reach: ag.ReachOK, UnsavedLogs: []ag.UnsavedLog{{Database: "orders", Percent: 30}}}}
+	f := instanceFacts{Instance: i, Scope: scope.New(desired.ForInstance(i), i), Manager: ag.Manager{Reach: ag.ReachOK, UnsavedLogs: []ag.UnsavedLog{{Database: "orders", Percent: 30}}}}
 	f.fill(&i.Status)
 	if c := findCondition(i.Status.Conditions, v1alpha1.ConditionLogsBackedUp); c.Reason != v1alpha1.ReasonLogBackupMissing || !strings.Contains(c.Message, "volume of one-0") {
 		t.Errorf("got %+v", c)

@@ -17,6 +17,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
@@ -128,12 +129,12 @@ func (d *definitions) missingFields(ctx context.Context, kind string) (fields []
 
 // definitionOutdated says so on a resource, and takes it back. A resource whose definition was
 // never outdated does not have the condition, so that nothing is written for it.
-func definitionOutdated(sc *scope, before []metav1.Condition) (verdict, bool) {
+func definitionOutdated(sc *scope.Scope, before []metav1.Condition) (verdict, bool) {
 	switch {
-	case !sc.definitionKnown:
+	case !sc.DefinitionKnown:
 		return verdict{}, false
-	case len(sc.missingFields) > 0:
-		fields := sc.missingFields
+	case len(sc.MissingFields) > 0:
+		fields := sc.MissingFields
 		more := ""
 		if len(fields) > mostFields {
 			more = fmt.Sprintf(" and %d more", len(fields)-mostFields)

@@ -50,7 +50,7 @@ func TestDefinitions_AnOlderOneIsSaidOnTheResourceAndTakenBack(t *testing.T) {
 	now := func() *metav1.Condition {
 		t.Helper()
 		d.look(t.Context())
-		f.Scope.missingFields, f.Scope.definitionKnown = d.missingFields(t.Context(), groupKind)
+		f.Scope.MissingFields, f.Scope.DefinitionKnown = d.missingFields(t.Context(), groupKind)
 		next := g.Status.DeepCopy()
 		f.fill(next)
 		g.Status = *next

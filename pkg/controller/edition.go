@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
 // editionLacks is what keeps an edition from having a group such as this operator makes;
@@ -36,17 +37,17 @@ func impossible(g *v1alpha1.SQLServerAvailabilityGroup) string {
 
 // checkPossible refuses a new group that SQL Server cannot have. One that has a volume
 // already, perhaps of an earlier resource of the same name, goes on as it did.
-func (s *phaseRunner) checkPossible(ctx context.Context, g *v1alpha1.SQLServerAvailabilityGroup, sc *scope) error {
+func (s *phaseRunner) checkPossible(ctx context.Context, g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) error {
 	why := impossible(g)
 	if why == "" || g.Status.InitializationComplete {
 		return nil
 	}
-	for _, replica := range sc.server.Replicas {
+	for _, replica := range sc.Server.Replicas {
 		claim, err := s.claimOf(ctx, g.Namespace, replica)
 		if err != nil || claim != nil {
 			return err
 		}
 	}
-	sc.refuse(v1alpha1.ReasonInvalidSpec, why)
+	sc.Refuse(v1alpha1.ReasonInvalidSpec, why)
 	return nil
 }

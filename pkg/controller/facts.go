@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
@@ -14,7 +15,7 @@ const bootstrapLimit = 3
 // groupFacts is all that the status of a group is made from.
 type groupFacts struct {
 	Group *v1alpha1.SQLServerAvailabilityGroup
-	Scope *scope
+	Scope *scope.Scope
 	// Report of this pass, or nil when the servers were not looked at or the look failed.
 	Report *agops.Report
 	Now    time.Time

@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
@@ -137,24 +138,24 @@ func (x texts) add(t *testing.T, name string, v any) {
 }
 
 // startedWith gives the scope the pods that were made from an earlier one.
-func startedWith(sc, before *scope) {
-	for _, name := range sc.server.Replicas {
-		pod := before.server.Pod(name, desired.PodOptions{ConfigDigest: before.configDigest})
+func startedWith(sc, before *scope.Scope) {
+	for _, name := range sc.Server.Replicas {
+		pod := before.Server.Pod(name, desired.PodOptions{ConfigDigest: before.ConfigDigest})
 		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
-		sc.pods[name] = pod
-		if pod.Annotations[v1alpha1.AnnotationDigest] != sc.podDigest(name) {
-			sc.outdated = append(sc.outdated, name)
+		sc.Pods[name] = pod
+		if pod.Annotations[v1alpha1.AnnotationDigest] != sc.PodDigest(name) {
+			sc.Outdated = append(sc.Outdated, name)
 		}
 	}
 }
 
 // objects that the operator applies in each pass, and those that it creates once.
-func (x texts) objects(t *testing.T, sc *scope, live bool) {
+func (x texts) objects(t *testing.T, sc *scope.Scope, live bool) {
 	t.Helper()
-	s := sc.server
+	s := sc.Server
 	x.add(t, "services", s.Services())
 	x.add(t, "rights", []any{s.Role(), s.RoleBinding(), s.ServiceAccount(), s.PodDisruptionBudget()})
-	settings, err := config.Parse([]byte(sc.config))
+	settings, err := config.Parse([]byte(sc.Config))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -164,18 +165,18 @@ func (x texts) objects(t *testing.T, sc *scope, live bool) {
 	}
 	x.add(t, "settings", settings)
 	for _, name := range s.Replicas {
-		x.add(t, name, []any{s.Pod(name, desired.PodOptions{ConfigDigest: sc.configDigest}), s.DataClaim(name)})
+		x.add(t, name, []any{s.Pod(name, desired.PodOptions{ConfigDigest: sc.ConfigDigest}), s.DataClaim(name)})
 	}
 }
 
 func madeOfInstance(t *testing.T, spec, before map[string]any, live bool) map[string]string {
 	t.Helper()
-	scopeOf := func(spec map[string]any) (*v1alpha1.SQLServerInstance, *scope) {
+	scopeOf := func(spec map[string]any) (*v1alpha1.SQLServerInstance, *scope.Scope) {
 		i := &v1alpha1.SQLServerInstance{}
 		fill(t, i, spec)
-		sc := newScope(desired.ForInstance(i), i)
-		if err := instanceConfig(i, sc); err != nil || len(sc.problems) > 0 {
-			t.Fatalf("the samples are wrong: %v, %v", err, sc.problems)
+		sc := scope.New(desired.ForInstance(i), i)
+		if err := scope.LoadInstanceConfig(i, sc); err != nil || len(sc.Problems) > 0 {
+			t.Fatalf("the samples are wrong: %v, %v", err, sc.Problems)
 		}
 		return i, sc
 	}
@@ -191,13 +192,13 @@ func madeOfInstance(t *testing.T, spec, before map[string]any, live bool) map[st
 
 func madeOfGroup(t *testing.T, spec, before map[string]any, live bool) map[string]string {
 	t.Helper()
-	scopeOf := func(spec map[string]any) (*v1alpha1.SQLServerAvailabilityGroup, *scope, ag.Policy) {
+	scopeOf := func(spec map[string]any) (*v1alpha1.SQLServerAvailabilityGroup, *scope.Scope, ag.Policy) {
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
 		fill(t, g, spec)
 		g.Status.InitializationComplete = true
-		sc := newScope(desired.ForGroup(g), g)
-		if err := groupConfig(g, sc); err != nil || len(sc.problems) > 0 {
-			t.Fatalf("the samples are wrong: %v, %v", err, sc.problems)
+		sc := scope.New(desired.ForGroup(g), g)
+		if err := scope.LoadGroupConfig(g, sc); err != nil || len(sc.Problems) > 0 {
+			t.Fatalf("the samples are wrong: %v, %v", err, sc.Problems)
 		}
 		p, err := state.Policy(g)
 		if err != nil {

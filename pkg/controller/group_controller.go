@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/readers"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
@@ -37,7 +38,7 @@ type GroupReconciler struct {
 // phase is one part of a pass. An error does not keep the later ones from running.
 type phase struct {
 	name string
-	run  func(context.Context, *scope) error
+	run  func(context.Context, *scope.Scope) error
 	// always: runs while the resource is paused too.
 	always bool
 	// podsDoWithout: pods are created also when it fails.
@@ -57,16 +58,16 @@ func (s *phaseRunner) phases() []phase {
 	}
 }
 
-func (s *phaseRunner) runPhases(ctx context.Context, sc *scope) error {
+func (s *phaseRunner) runPhases(ctx context.Context, sc *scope.Scope) error {
 	var errs []error
 	for _, p := range s.phases() {
-		if sc.paused && !p.always {
+		if sc.Paused && !p.always {
 			continue
 		}
 		if err := p.run(ctx, sc); err != nil {
 			errs = append(errs, fmt.Errorf("%s: %w", p.name, err))
 			// A pod must not be made from half of what it needs.
-			sc.fatal = sc.fatal || !p.podsDoWithout
+			sc.Fatal = sc.Fatal || !p.podsDoWithout
 		}
 	}
 	return errors.Join(errs...)
@@ -91,7 +92,7 @@ func (r *GroupReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl
 	last, fresh := r.upkeeps.run(ctx, group, report, r.keep)
 	facts := r.facts(ctx, group, report, err, last, fresh)
 	if !fresh {
-		facts.Scope.requeue(soon)
+		facts.Scope.Requeue(scope.AfterWrite)
 	}
 	var writeErr error
 	if !facts.Unchecked || report != nil && facts.initialized() {
@@ -102,24 +103,24 @@ func (r *GroupReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl
 		if err = ignoreCanceled(ctx, errors.Join(facts.Err, writeErr)); err != nil {
 			return ctrl.Result{}, err
 		}
-		return ctrl.Result{RequeueAfter: facts.Scope.again}, nil
+		return ctrl.Result{RequeueAfter: facts.Scope.RequeueAfter}, nil
 	}
 	// No error is returned: the queue would answer it with a pause that is longer than the one before the next step.
 	if err = ignoreCanceled(ctx, writeErr); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "cannot write the status of the group")
 	}
-	facts.Scope.requeue(max(report.Next-r.Clock.Since(stepped), minPass))
-	return ctrl.Result{RequeueAfter: facts.Scope.again}, nil
+	facts.Scope.Requeue(max(report.Next-r.Clock.Since(stepped), minPass))
+	return ctrl.Result{RequeueAfter: facts.Scope.RequeueAfter}, nil
 }
 
 // keep is the upkeep of a group's objects.
-func (r *GroupReconciler) keep(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, newest func() *agops.Report) (*scope, error) {
-	sc := newScope(desired.ForGroup(group), group)
-	sc.restart = restartOrder(group)
-	sc.readersLabeled = r.reads.Settled(group.UID, r.Clock.Now())
-	sc.missingFields, sc.definitionKnown = r.missingFields(ctx, "SQLServerAvailabilityGroup")
-	sc.restartRefused = refuseRestart(sc.restart, group)
-	err := errors.Join(groupConfig(group, sc), r.Phases.runPhases(ctx, sc))
+func (r *GroupReconciler) keep(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, newest func() *agops.Report) (*scope.Scope, error) {
+	sc := scope.New(desired.ForGroup(group), group)
+	sc.Restart = scope.GroupRestart(group)
+	sc.ReadersLabeled = r.reads.Settled(group.UID, r.Clock.Now())
+	sc.MissingFields, sc.DefinitionKnown = r.missingFields(ctx, "SQLServerAvailabilityGroup")
+	sc.RestartRefused = scope.RestartRefusal(sc.Restart, group)
+	err := errors.Join(scope.LoadGroupConfig(group, sc), r.Phases.runPhases(ctx, sc))
 	if report := newest(); report != nil {
 		err = errors.Join(err, r.followReadable(ctx, sc, report), r.leadReaders(ctx, sc, group, report))
 	}
@@ -152,7 +153,7 @@ func (r *GroupReconciler) observe(f groupFacts, took time.Duration) {
 	next := f.Group.Status.DeepCopy()
 	f.fill(next)
 	r.Metrics.Observe(metrics.Pass{
-		Group: client.ObjectKeyFromObject(f.Group), Status: next, Ready: f.Scope.ready(), SafeTargets: f.safeTargets(), Report: f.Report, Took: took,
+		Group: client.ObjectKeyFromObject(f.Group), Status: next, Ready: f.Scope.ReadyPods(), SafeTargets: f.safeTargets(), Report: f.Report, Took: took,
 	})
 }
 
@@ -205,7 +206,7 @@ func (r *GroupReconciler) writeStatus(ctx context.Context, f groupFacts) error {
 		}
 		return fmt.Errorf("write the status: %w", err)
 	}
-	r.tell(next, events.OfGroup(fresh.Status, next.Status, f.Scope.restart))
+	r.tell(next, events.OfGroup(fresh.Status, next.Status, f.Scope.Restart))
 	return nil
 }
 

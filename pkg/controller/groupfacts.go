@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
@@ -22,17 +23,17 @@ func (r *GroupReconciler) facts(ctx context.Context, group *v1alpha1.SQLServerAv
 	if last == nil {
 		f.Group = group.DeepCopy()
 		f.Group.Generation = group.Status.ObservedGeneration
-		f.Scope = newScope(desired.ForGroup(f.Group), f.Group)
+		f.Scope = scope.New(desired.ForGroup(f.Group), f.Group)
 	} else {
 		sc := *last.scope
-		sc.problems = slices.Clone(sc.problems)
+		sc.Problems = slices.Clone(sc.Problems)
 		f.Group, f.Scope, f.Err = withStatus(last.group, group.Status), &sc, errors.Join(last.err, stepErr)
 	}
 	if !fresh {
-		f.Scope.pods = r.cachedPods(ctx, group)
+		f.Scope.Pods = r.cachedPods(ctx, group)
 	}
 	if report != nil {
-		f.Scope.noteManagers(report.Snapshot)
+		f.Scope.NoteManagers(report.Snapshot)
 	}
 	f.CutOff = r.checkReach(ctx, f)
 	return f

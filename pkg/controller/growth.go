@@ -5,16 +5,17 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 )
 
 // volumeStatus is a replica's data volume for people; nil while it has no claim.
-func volumeStatus(sc *scope, replica string) *v1alpha1.VolumeStatus {
-	claim := sc.claims[replica]
+func volumeStatus(sc *scope.Scope, replica string) *v1alpha1.VolumeStatus {
+	claim := sc.Claims[replica]
 	if claim == nil {
 		return nil
 	}
-	s := &v1alpha1.VolumeStatus{Message: sc.volumeNotes[replica]}
+	s := &v1alpha1.VolumeStatus{Message: sc.VolumeNotes[replica]}
 	if q, ok := claim.Spec.Resources.Requests[corev1.ResourceStorage]; ok {
 		s.Requested = q.String()
 	}

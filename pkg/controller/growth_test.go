@@ -70,8 +70,8 @@ func TestTheStatusTellsForWhatAGrowingVolumeWaits(t *testing.T) {
 		}
 	}
 	f := threeInStep()
-	f.Scope.claims["shop-1"] = growingClaim("10Gi", "20Gi", condition(corev1.PersistentVolumeClaimNodeResizeError, "no space"))
-	f.Scope.grows("shop-1", workload.GrowthText(f.Scope.claims["shop-1"]))
+	f.Scope.Claims["shop-1"] = growingClaim("10Gi", "20Gi", condition(corev1.PersistentVolumeClaimNodeResizeError, "no space"))
+	f.Scope.AddGrowing("shop-1", workload.GrowthText(f.Scope.Claims["shop-1"]))
 	s := statusOf(f)
 	if v := s.ReplicaStatuses[1].Volume; v == nil || v.Requested != "20Gi" || v.Capacity != "10Gi" || !strings.HasSuffix(v.Message, "no space") {
 		t.Errorf("%+v", v)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
 func TestANewGroupThatSQLServerCannotHaveIsNotMade(t *testing.T) {
@@ -34,14 +35,14 @@ func TestANewGroupThatSQLServerCannotHaveIsNotMade(t *testing.T) {
 	} {
 		g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: "shop", Namespace: "sales"}}
 		g.Spec.Edition, g.Spec.AGName, g.Spec.Replicas, g.Status.InitializationComplete = c.edition, c.agName, make([]v1alpha1.AGReplicaSpec, 2), c.made
-		sc := newScope(desired.ForGroup(g), g)
+		sc := scope.New(desired.ForGroup(g), g)
 		s := newPhaseRunner(&shared{Live: fake.NewClientBuilder().WithObjects(c.there...).Build()}, Settings{})
 		if err := s.checkPossible(t.Context(), g, sc); err != nil {
 			t.Fatal(err)
 		}
-		message := problemText(sc.problems)
-		if sc.fatal != (c.want != "") || c.want != "" && !strings.HasPrefix(message, c.want) && !strings.Contains(message, c.want) {
-			t.Errorf("%s: refused %v, %s", name, sc.fatal, message)
+		message := scope.ProblemText(sc.Problems)
+		if sc.Fatal != (c.want != "") || c.want != "" && !strings.HasPrefix(message, c.want) && !strings.Contains(message, c.want) {
+			t.Errorf("%s: refused %v, %s", name, sc.Fatal, message)
 		}
 	}
 }
@@ -51,16 +52,16 @@ func TestASettingThatLocksTheOperatorOutIsLeftOutAndSaid(t *testing.T) {
 	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "db", Namespace: "sales", UID: "u"}}
 	i.Spec.AcceptEula, i.Spec.Edition, i.Spec.TerminationGracePeriodSeconds = "Y", "Developer", 60
 	i.Spec.MSSQLConf = map[string]string{"network.tlsciphers": "AES256-GCM-SHA384", "sqlagent.enabled": "true"}
-	sc := newScope(desired.ForInstance(i), i)
-	if err := instanceConfig(i, sc); err != nil {
+	sc := scope.New(desired.ForInstance(i), i)
+	if err := scope.LoadInstanceConfig(i, sc); err != nil {
 		t.Fatal(err)
 	}
 	v := configured(sc, nil)
-	if sc.fatal || v.reason != v1alpha1.ReasonInvalidSpec || !strings.Contains(v.message, "network.tlsciphers") {
-		t.Errorf("fatal %v, %+v", sc.fatal, v)
+	if sc.Fatal || v.reason != v1alpha1.ReasonInvalidSpec || !strings.Contains(v.message, "network.tlsciphers") {
+		t.Errorf("fatal %v, %+v", sc.Fatal, v)
 	}
-	if strings.Contains(sc.config, "tlsciphers") || !strings.Contains(sc.config, "sqlagent.enabled") {
-		t.Errorf("the servers get %s", sc.config)
+	if strings.Contains(sc.Config, "tlsciphers") || !strings.Contains(sc.Config, "sqlagent.enabled") {
+		t.Errorf("the servers get %s", sc.Config)
 	}
 }
 
@@ -73,12 +74,12 @@ func TestVariablesWithoutEffectAreNamed(t *testing.T) {
 		i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "db", Namespace: "sales", UID: "u"}}
 		i.Spec.AcceptEula, i.Spec.Edition, i.Spec.TerminationGracePeriodSeconds = "Y", "Developer", 60
 		i.Spec.AdditionalEnvVars = []corev1.EnvVar{{Name: "TZ", Value: "UTC"}, {Name: variable, Value: "shop"}}
-		sc := newScope(desired.ForInstance(i), i)
-		if err := instanceConfig(i, sc); err != nil {
+		sc := scope.New(desired.ForInstance(i), i)
+		if err := scope.LoadInstanceConfig(i, sc); err != nil {
 			t.Fatal(err)
 		}
-		if v := configured(sc, nil); sc.fatal || v.reason != v1alpha1.ReasonInvalidSpec || !strings.Contains(v.message, want) {
-			t.Errorf("%s: fatal %v, %+v", variable, sc.fatal, v)
+		if v := configured(sc, nil); sc.Fatal || v.reason != v1alpha1.ReasonInvalidSpec || !strings.Contains(v.message, want) {
+			t.Errorf("%s: fatal %v, %+v", variable, sc.Fatal, v)
 		}
 	}
 }
@@ -87,7 +88,7 @@ func TestWhatAnInstanceManagerSaysOfItsNodeIsACondition(t *testing.T) {
 	t.Parallel()
 	f := threeInStep()
 	f.Report.Snapshot.Replicas[1].Manager.Problems = []string{"the node's kernel has no IPv6"}
-	f.Scope.noteManagers(f.Report.Snapshot)
+	f.Scope.NoteManagers(f.Report.Snapshot)
 	c := findCondition(statusOf(f).Conditions, v1alpha1.ConditionConfigured)
 	if c.Reason != v1alpha1.ReasonServerHindered || c.Message != "shop-1: the node's kernel has no IPv6" {
 		t.Errorf("%+v", c)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
 func TestPasswordsAreMeasuredAgainstTheServersPolicy(t *testing.T) {
@@ -62,19 +63,19 @@ func TestGeneratedPasswordsAreAcceptedAndDiffer(t *testing.T) {
 func TestAWeakPasswordIsRefusedWithCauseAndRemedyAndWithoutBeingTold(t *testing.T) {
 	t.Parallel()
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "shop-secret"}, Data: map[string][]byte{"SA_PASSWORD": []byte("geheim")}}
-	sc := &scope{}
+	sc := &scope.Scope{}
 	checkPasswordSecret(secret, "SA_PASSWORD", sc)
-	if !sc.fatal || len(sc.problems) != 1 || sc.problems[0].Reason != v1alpha1.ReasonWeakPassword {
-		t.Fatalf("%+v", sc.problems)
+	if !sc.Fatal || len(sc.Problems) != 1 || sc.Problems[0].Reason != v1alpha1.ReasonWeakPassword {
+		t.Fatalf("%+v", sc.Problems)
 	}
-	m := sc.problems[0].Message
+	m := sc.Problems[0].Message
 	if strings.Contains(m, "geheim") || !strings.Contains(m, "shop-secret") || !strings.Contains(m, "8 to 128") {
 		t.Error(m)
 	}
-	sc = &scope{}
+	sc = &scope.Scope{}
 	checkPasswordSecret(secret, "password", sc)
-	if !sc.fatal || sc.problems[0].Reason != v1alpha1.ReasonSecretKeyMissing {
-		t.Errorf("%+v", sc.problems)
+	if !sc.Fatal || sc.Problems[0].Reason != v1alpha1.ReasonSecretKeyMissing {
+		t.Errorf("%+v", sc.Problems)
 	}
 }
 
@@ -87,10 +88,10 @@ func TestAPasswordThatBecomesWeakKeepsNoServerAway(t *testing.T) {
 		if group.Status.InitializationComplete = worked; worked {
 			instance.Status.Version = "16.0.1"
 		}
-		for _, sc := range []*scope{newScope(desired.ForGroup(group), group), newScope(desired.ForInstance(instance), instance)} {
+		for _, sc := range []*scope.Scope{scope.New(desired.ForGroup(group), group), scope.New(desired.ForInstance(instance), instance)} {
 			checkPasswordSecret(secret, "password", sc)
-			if sc.fatal == worked || len(sc.problems) != 1 || sc.problems[0].Reason != v1alpha1.ReasonWeakPassword {
-				t.Errorf("%s that has worked: %v; no pods: %v, %+v", sc.server.Kind, worked, sc.fatal, sc.problems)
+			if sc.Fatal == worked || len(sc.Problems) != 1 || sc.Problems[0].Reason != v1alpha1.ReasonWeakPassword {
+				t.Errorf("%s that has worked: %v; no pods: %v, %+v", sc.Server.Kind, worked, sc.Fatal, sc.Problems)
 			}
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/ignored"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -44,23 +45,23 @@ func (r *InstanceReconciler) Reconcile(ctx context.Context, req ctrl.Request) (c
 	case err != nil:
 		return ctrl.Result{}, err
 	}
-	sc := newScope(desired.ForInstance(instance), instance)
-	sc.requeue(instanceAgain)
-	sc.restart = instanceRestart(instance)
-	sc.missingFields, sc.definitionKnown = r.missingFields(ctx, "SQLServerInstance")
-	err := errors.Join(instanceConfig(instance, sc), r.Phases.runPhases(ctx, sc))
+	sc := scope.New(desired.ForInstance(instance), instance)
+	sc.Requeue(instanceAgain)
+	sc.Restart = scope.InstanceRestart(instance)
+	sc.MissingFields, sc.DefinitionKnown = r.missingFields(ctx, "SQLServerInstance")
+	err := errors.Join(scope.LoadInstanceConfig(instance, sc), r.Phases.runPhases(ctx, sc))
 	if err == nil {
 		err = r.replaceOutdated(ctx, sc)
 	}
 	manager := r.askManager(ctx, sc, instance)
 	facts := instanceFacts{Instance: instance, Scope: sc, Manager: manager, Err: err, Now: r.Clock.Now()}
 	facts.Version = r.version(ctx, sc, instance)
-	if pod := sc.pods[instance.ReplicaName()]; workload.Ready(pod) {
+	if pod := sc.Pods[instance.ReplicaName()]; workload.Ready(pod) {
 		service, err := r.service(ctx, pod.Namespace, instance.ServiceName())
 		facts.CutOff = checkSelector(instance.ServiceName(), service, err, pod)
 	}
 	if facts.CutOff != nil {
-		sc.requeue(inputAgain)
+		sc.Requeue(scope.InputRecheck)
 	}
 	writeErr := r.writeStatus(ctx, facts)
 	next := instance.Status.DeepCopy()
@@ -69,37 +70,37 @@ func (r *InstanceReconciler) Reconcile(ctx context.Context, req ctrl.Request) (c
 	if err = ignoreCanceled(ctx, errors.Join(err, writeErr)); err != nil {
 		return ctrl.Result{}, err
 	}
-	return ctrl.Result{RequeueAfter: sc.again}, nil
+	return ctrl.Result{RequeueAfter: sc.RequeueAfter}, nil
 }
 
 // replaceOutdated ends the pod of an instance whose settings changed: there is
 // nobody to hand over to.
-func (r *InstanceReconciler) replaceOutdated(ctx context.Context, sc *scope) error {
-	if sc.paused || sc.fatal {
+func (r *InstanceReconciler) replaceOutdated(ctx context.Context, sc *scope.Scope) error {
+	if sc.Paused || sc.Fatal {
 		return nil
 	}
-	for _, name := range sc.replaceable() {
-		if pod := sc.pods[name]; pod != nil && pod.DeletionTimestamp == nil {
-			if sc.server.Instance.Status.Version == "" && r.Phases.firstStart(sc, pod) {
+	for _, name := range sc.Replaceable() {
+		if pod := sc.Pods[name]; pod != nil && pod.DeletionTimestamp == nil {
+			if sc.Server.Instance.Status.Version == "" && r.Phases.firstStart(sc, pod) {
 				continue
 			}
-			sc.next = name
-			return r.Phases.removePod(ctx, sc, pod, sc.replaceReason(name))
+			sc.Next = name
+			return r.Phases.removePod(ctx, sc, pod, sc.ReplaceReason(name))
 		}
 	}
 	return nil
 }
 
 // version is asked for once the pod is ready and when it is not known for this image.
-func (r *InstanceReconciler) version(ctx context.Context, sc *scope, i *v1alpha1.SQLServerInstance) string {
-	pod := sc.pods[i.ReplicaName()]
+func (r *InstanceReconciler) version(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) string {
+	pod := sc.Pods[i.ReplicaName()]
 	if r.Version == nil || !workload.Ready(pod) || pod.Status.PodIP == "" {
 		return i.Status.Version
 	}
 	if i.Status.Version != "" && i.Status.Phase == v1alpha1.PhaseRunning && i.Status.ObservedGeneration == i.Generation {
 		return i.Status.Version
 	}
-	address := ag.Pod{Exists: true, UID: string(pod.UID), IP: pod.Status.PodIP, Port: sc.server.Port()}
+	address := ag.Pod{Exists: true, UID: string(pod.UID), IP: pod.Status.PodIP, Port: sc.Server.Port()}
 	v, err := r.Version(ctx, ag.Key{Namespace: i.Namespace, Name: i.Name}, pod.Name, address)
 	if err != nil {
 		ctrl.LoggerFrom(ctx).V(1).Info("the server did not report its version", "error", err.Error())
@@ -111,7 +112,7 @@ func (r *InstanceReconciler) version(ctx context.Context, sc *scope, i *v1alpha1
 // instanceFacts is all that the status of an instance is made from.
 type instanceFacts struct {
 	Instance *v1alpha1.SQLServerInstance
-	Scope    *scope
+	Scope    *scope.Scope
 	Manager  ag.Manager
 	Version  string
 	Err      error
@@ -130,7 +131,7 @@ func (f instanceFacts) fill(s *v1alpha1.SQLServerInstanceStatus) {
 	}
 	s.Endpoint = fmt.Sprintf("%s.%s.svc:%d", f.Instance.ServiceName(), f.Instance.Namespace, port)
 	configured := configured(f.Scope, f.Err)
-	up := f.Scope.ready() > 0
+	up := f.Scope.ReadyPods() > 0
 	available := no(v1alpha1.ReasonStarting, notReadyText(f))
 	if up {
 		available = yes(v1alpha1.ReasonAsExpected, "the server accepts logins; clients connect to "+s.Endpoint)
@@ -159,14 +160,14 @@ func (f instanceFacts) fill(s *v1alpha1.SQLServerInstanceStatus) {
 	if v, told := definitionOutdated(f.Scope, s.Conditions); told {
 		conditions[v1alpha1.ConditionDefinitionOutdated] = v
 	}
-	if v, told := settingsIgnored(ignored.OfInstance(f.Instance, f.Scope.running())); told {
+	if v, told := settingsIgnored(ignored.OfInstance(f.Instance, f.Scope.Running())); told {
 		conditions[v1alpha1.ConditionSettingsIgnored] = v
 	}
 	setConditions(&s.Conditions, f.Instance.Generation, f.Now, conditions)
 	s.Volume = volumeStatus(f.Scope, f.Instance.ReplicaName())
 	answerInstanceRestart(f, s)
 	switch {
-	case f.Scope.paused:
+	case f.Scope.Paused:
 		s.Phase, s.Reason = v1alpha1.PhasePaused, "the annotation "+v1alpha1.AnnotationPaused+" stops all changes; the server keeps running"
 	case up:
 		s.Phase, s.Reason = v1alpha1.PhaseRunning, available.message
@@ -181,7 +182,7 @@ func (f instanceFacts) fill(s *v1alpha1.SQLServerInstanceStatus) {
 
 // notReadyText says why the server is not up, as far as its pod tells.
 func notReadyText(f instanceFacts) string {
-	pod := f.Scope.pods[f.Instance.ReplicaName()]
+	pod := f.Scope.Pods[f.Instance.ReplicaName()]
 	switch {
 	case pod == nil:
 		return "the server has no pod yet"

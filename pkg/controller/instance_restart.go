@@ -4,20 +4,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
-
-// instanceRestart is the order to restart in the instance's annotation. It stands there
-// for good: the pod that was made for it, or after it, carries its id. An unreadable
-// order is shown by phaseInputs.
-func instanceRestart(i *v1alpha1.SQLServerInstance) *v1alpha1.Request {
-	r, err := v1alpha1.ParseRequest(i.Annotations[v1alpha1.AnnotationRequest])
-	if err != nil || r == nil || r.Kind != v1alpha1.RequestRestart || r.Target != "" && r.Target != i.ReplicaName() {
-		return nil
-	}
-	return r
-}
 
 // answerInstanceRestart writes how the order in the annotation stands into the status.
 func answerInstanceRestart(f instanceFacts, s *v1alpha1.SQLServerInstanceStatus) {
@@ -26,20 +16,20 @@ func answerInstanceRestart(f instanceFacts, s *v1alpha1.SQLServerInstanceStatus)
 		return
 	}
 	if order == nil {
-		cancelRestart("", f.Now, s.LastRequest)
+		scope.CancelRestart("", f.Now, s.LastRequest)
 		return
 	}
 	if last := s.LastRequest; last != nil && last.ID == order.ID && last.Result != v1alpha1.RequestRunning {
 		return
 	}
 	answer := v1alpha1.LastRequestStatus{ID: order.ID, Kind: string(order.Kind), Target: order.Target}
-	pod := f.Scope.pods[f.Instance.ReplicaName()]
+	pod := f.Scope.Pods[f.Instance.ReplicaName()]
 	switch {
 	case order.Kind != v1alpha1.RequestRestart:
 		answer.Result, answer.Reason, answer.Message = v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation, "an instance supports only requests of the kind restart"
-	case f.Scope.restart == nil:
+	case f.Scope.Restart == nil:
 		answer.Result, answer.Reason, answer.Message = v1alpha1.RequestRefused, ag.ReasonUnknownReplica, "the only server is "+f.Instance.ReplicaName()
-	case pod == nil || restartDue(order, pod) || !workload.Ready(pod):
+	case pod == nil || scope.RestartDue(order, pod) || !workload.Ready(pod):
 		answer.Result, answer.Message = v1alpha1.RequestRunning, "waiting to restart: "+f.Instance.ReplicaName()
 	default:
 		answer.Result, answer.Message = v1alpha1.RequestDone, "restarted"
@@ -55,13 +45,13 @@ func answerInstanceRestart(f instanceFacts, s *v1alpha1.SQLServerInstanceStatus)
 func instanceRolling(f instanceFacts) verdict {
 	name := f.Instance.ReplicaName()
 	switch {
-	case len(f.Scope.outdated) > 0 && f.Scope.paused:
+	case len(f.Scope.Outdated) > 0 && f.Scope.Paused:
 		return yes(v1alpha1.ReasonRolloutWaits, name+" must be replaced; the instance is paused")
-	case len(f.Scope.outdated) > 0 && f.Scope.waits != "":
-		return yes(v1alpha1.ReasonRolloutWaits, name+" must be replaced; waiting because "+f.Scope.waits)
-	case len(f.Scope.outdated) > 0:
+	case len(f.Scope.Outdated) > 0 && f.Scope.Waits != "":
+		return yes(v1alpha1.ReasonRolloutWaits, name+" must be replaced; waiting because "+f.Scope.Waits)
+	case len(f.Scope.Outdated) > 0:
 		return yes(v1alpha1.ReasonRolloutInProgress, name+" is being replaced")
-	case f.Scope.ready() == 0 && findCondition(f.Instance.Status.Conditions, v1alpha1.ConditionRollingChange).Status == metav1.ConditionTrue:
+	case f.Scope.ReadyPods() == 0 && findCondition(f.Instance.Status.Conditions, v1alpha1.ConditionRollingChange).Status == metav1.ConditionTrue:
 		return yes(v1alpha1.ReasonRolloutInProgress, "the new pod of "+name+" is not ready yet")
 	}
 	return no(v1alpha1.ReasonRolloutComplete, "the pod is up to date with the spec")

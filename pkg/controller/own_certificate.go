@@ -14,21 +14,22 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/certs"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
 // ownCertificate reads the certificate that the spec names; nil when it names none, or none that can be used.
 // Then the servers keep what they have.
-func (s *secretKeeper) ownCertificate(ctx context.Context, sc *scope) (*certs.Own, error) {
-	if !sc.server.HasOwnCertificate() {
+func (s *secretKeeper) ownCertificate(ctx context.Context, sc *scope.Scope) (*certs.Own, error) {
+	if !sc.Server.HasOwnCertificate() {
 		return nil, nil
 	}
-	name := sc.server.Spec.TLS.SecretName
+	name := sc.Server.Spec.TLS.SecretName
 	refuse := func(reason, why string) {
-		sc.requeue(inputAgain)
-		sc.problem(Problem{Reason: reason, Message: fmt.Sprintf("Secret %s in spec.tls.secretName %s. The servers keep their present certificates", name, why)})
+		sc.Requeue(scope.InputRecheck)
+		sc.AddProblem(scope.Problem{Reason: reason, Message: fmt.Sprintf("Secret %s in spec.tls.secretName %s. The servers keep their present certificates", name, why)})
 	}
 	var secret corev1.Secret
-	err := s.Live.Get(ctx, client.ObjectKey{Namespace: sc.server.Namespace, Name: name}, &secret)
+	err := s.Live.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, &secret)
 	switch {
 	case apierrors.IsNotFound(err):
 		refuse(v1alpha1.ReasonSecretMissing, "does not exist")
@@ -39,7 +40,7 @@ func (s *secretKeeper) ownCertificate(ctx context.Context, sc *scope) (*certs.Ow
 	case err != nil:
 		return nil, fmt.Errorf("read Secret %s: %w", name, err)
 	}
-	own, err := certs.ReadOwn(secret.Data[desired.KeyTLSCert], secret.Data[desired.KeyTLSKey], secret.Data[desired.KeyCA], sc.server.OwnNames(), s.Clock.Now())
+	own, err := certs.ReadOwn(secret.Data[desired.KeyTLSCert], secret.Data[desired.KeyTLSKey], secret.Data[desired.KeyCA], sc.Server.OwnNames(), s.Clock.Now())
 	if err != nil {
 		refuse(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("cannot be used: %v", err))
 		return nil, nil
@@ -49,9 +50,9 @@ func (s *secretKeeper) ownCertificate(ctx context.Context, sc *scope) (*certs.Ow
 
 // trustOwn keeps what is above a user's certificate, and a lost authority, in the Secret of the authority, where the
 // operator and the plugin find it. It stays there as long as a server may show a certificate that needs it.
-func (s *secretKeeper) trustOwn(ctx context.Context, sc *scope, own *certs.Own, authority *certs.Authority) ([]byte, error) {
-	name := v1alpha1.CASecretName(sc.server.Name)
-	secret, err := s.secret(ctx, sc.server.Namespace, name)
+func (s *secretKeeper) trustOwn(ctx context.Context, sc *scope.Scope, own *certs.Own, authority *certs.Authority) ([]byte, error) {
+	name := v1alpha1.CASecretName(sc.Server.Name)
+	secret, err := s.secret(ctx, sc.Server.Namespace, name)
 	if err != nil || secret == nil {
 		return nil, err
 	}
@@ -65,7 +66,7 @@ func (s *secretKeeper) trustOwn(ctx context.Context, sc *scope, own *certs.Own, 
 		if err != nil {
 			return nil, err
 		}
-		if older || own == nil && sc.server.HasOwnCertificate() {
+		if older || own == nil && sc.Server.HasOwnCertificate() {
 			want = slices.Concat(want, rest)
 		}
 	}
@@ -84,60 +85,28 @@ func (s *secretKeeper) trustOwn(ctx context.Context, sc *scope, own *certs.Own, 
 }
 
 // olderServers tells whether a pod was made before the present certificates, or before the authority.
-func (s *secretKeeper) olderServers(ctx context.Context, sc *scope, since time.Time) (bool, error) {
+func (s *secretKeeper) olderServers(ctx context.Context, sc *scope.Scope, since time.Time) (bool, error) {
 	var pods corev1.PodList
-	if err := s.List(ctx, &pods, client.InNamespace(sc.server.Namespace), client.MatchingLabels(sc.server.Selector())); err != nil {
+	if err := s.List(ctx, &pods, client.InNamespace(sc.Server.Namespace), client.MatchingLabels(sc.Server.Selector())); err != nil {
 		return false, fmt.Errorf("list pods: %w", err)
 	}
 	return slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool {
-		return p.Annotations[v1alpha1.AnnotationDigest] != sc.podDigest(p.Name) || p.CreationTimestamp.Time.Before(since)
+		return p.Annotations[v1alpha1.AnnotationDigest] != sc.PodDigest(p.Name) || p.CreationTimestamp.Time.Before(since)
 	}), nil
 }
 
 // noteCertificate puts into the scope what of a replica's certificate needs a restart. phaseCertificates does
 // so with what it has just written; a paused pass reads it.
-func (s *secretKeeper) noteCertificate(ctx context.Context, sc *scope, replica string) error {
-	if _, known := sc.certificates[replica]; known {
+func (s *secretKeeper) noteCertificate(ctx context.Context, sc *scope.Scope, replica string) error {
+	if _, known := sc.Certificates[replica]; known {
 		return nil
 	}
-	secret, err := s.secret(ctx, sc.server.Namespace, v1alpha1.ReplicaTLSSecretName(replica))
+	secret, err := s.secret(ctx, sc.Server.Namespace, v1alpha1.ReplicaTLSSecretName(replica))
 	if err != nil {
 		return err
 	}
 	if secret != nil {
-		sc.sawCertificate(replica, secret.Data[desired.KeyTLSCert], secret.Data[desired.KeyCA])
+		sc.NoteCertificate(replica, secret.Data[desired.KeyTLSCert], secret.Data[desired.KeyCA])
 	}
 	return nil
-}
-
-func (s *scope) sawCertificate(replica string, server, authority []byte) {
-	s.certificates[replica] = certificateDigest(s.server.Spec.TLS, server, authority)
-	if cert, err := certs.ParseCertificate(server); err == nil {
-		s.issued[replica] = certs.Issued(cert)
-	}
-}
-
-// certificateDigest changes when SQL Server must restart for its certificate. The operator's own live for years
-// and are renewed long before they end, so any restart is soon enough, but for names that the user has asked for. A
-// user's certificate lives shorter. It is empty for a server that needs neither, as those of earlier releases.
-func certificateDigest(spec *v1alpha1.TLSSpec, server, authority []byte) string {
-	cert, err := certs.ParseCertificate(server)
-	if err != nil {
-		return ""
-	}
-	ca, err := certs.ParseCertificate(authority)
-	if err != nil {
-		return ""
-	}
-	if cert.CheckSignatureFrom(ca) != nil {
-		return desired.DigestOf(server)
-	}
-	var names []string
-	if spec != nil {
-		names = slices.DeleteFunc(slices.Sorted(slices.Values(spec.DNSNames)), func(n string) bool { return !slices.Contains(cert.DNSNames, n) })
-	}
-	if len(names) == 0 {
-		return ""
-	}
-	return desired.DigestOf(names)
 }

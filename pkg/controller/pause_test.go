@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
@@ -23,12 +24,12 @@ func TestManagersAreToldThatTheirGroupIsPausedAndNothingElse(t *testing.T) {
 	// pass runs those of the two phases that may run, and returns the managers' file.
 	pass := func() string {
 		t.Helper()
-		sc := newScope(desired.ForGroup(g), g)
-		if err := groupConfig(g, sc); err != nil {
+		sc := scope.New(desired.ForGroup(g), g)
+		if err := scope.LoadGroupConfig(g, sc); err != nil {
 			t.Fatal(err)
 		}
 		for _, p := range s.phases() {
-			if (p.name == "configuration" || p.name == "pause") && (p.always || !sc.paused) {
+			if (p.name == "configuration" || p.name == "pause") && (p.always || !sc.Paused) {
 				if err := p.run(t.Context(), sc); err != nil {
 					t.Fatal(err)
 				}

@@ -6,44 +6,45 @@ import (
 	"slices"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
 // phaseInputs checks what the spec names and admission cannot see. What is refused
 // here would otherwise show as a pod that hangs or ends again and again.
-func (s *phaseRunner) phaseInputs(ctx context.Context, sc *scope) error {
-	if g := sc.server.Group; g != nil {
+func (s *phaseRunner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
+	if g := sc.Server.Group; g != nil {
 		checkGroup(g, sc)
 		if err := s.checkPossible(ctx, g, sc); err != nil {
 			return err
 		}
-	} else if _, err := v1alpha1.ParseRequest(sc.obj.GetAnnotations()[v1alpha1.AnnotationRequest]); err != nil {
-		sc.problem(Problem{Reason: v1alpha1.ReasonInvalidAnnotation, Message: err.Error() + ". The request is ignored"})
+	} else if _, err := v1alpha1.ParseRequest(sc.Resource.GetAnnotations()[v1alpha1.AnnotationRequest]); err != nil {
+		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidAnnotation, Message: err.Error() + ". The request is ignored"})
 	}
 	return s.Secrets.checkSASecret(ctx, sc)
 }
 
 // checkGroup checks what CEL cannot see across defaults.
-func checkGroup(g *v1alpha1.SQLServerAvailabilityGroup, sc *scope) {
+func checkGroup(g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 	if err := g.Spec.AutomaticFailover.Timing.Effective().Validate(); err != nil {
-		sc.refuse(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("the values in spec.automaticFailover.timing contradict each other: %v", err))
+		sc.Refuse(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("the values in spec.automaticFailover.timing contradict each other: %v", err))
 	}
 	if p := g.Spec.PreferredPrimary; p != "" && !slices.Contains(g.ReplicaNames(), p) {
-		sc.problem(Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: fmt.Sprintf(
+		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: fmt.Sprintf(
 			"spec.preferredPrimary is %q, which is not a replica. The replicas are %v", p, g.ReplicaNames())})
 	}
 	if _, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced]); err != nil {
-		sc.problem(Problem{Reason: v1alpha1.ReasonInvalidAnnotation, Message: err.Error() +
+		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidAnnotation, Message: err.Error() +
 			". No replica is promoted until the annotation is readable"})
 	}
 	order, err := v1alpha1.ParseRequest(g.Annotations[v1alpha1.AnnotationRequest])
 	if err != nil {
-		sc.problem(Problem{Reason: v1alpha1.ReasonInvalidAnnotation, Message: err.Error() + ". The request is ignored"})
+		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidAnnotation, Message: err.Error() + ". The request is ignored"})
 	}
 	if order != nil {
 		switch order.Kind {
 		case v1alpha1.RequestFailover, v1alpha1.RequestRestart, v1alpha1.RequestRebootstrap:
 		default:
-			sc.problem(Problem{Reason: v1alpha1.ReasonInvalidAnnotation, Message: fmt.Sprintf(
+			sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidAnnotation, Message: fmt.Sprintf(
 				"annotation %s has a request of the kind %q, which this operator does not support. The request is ignored", v1alpha1.AnnotationRequest, order.Kind)})
 		}
 	}

@@ -15,19 +15,20 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
 // phaseNetwork keeps the Services.
-func (s *phaseRunner) phaseNetwork(ctx context.Context, sc *scope) error {
+func (s *phaseRunner) phaseNetwork(ctx context.Context, sc *scope.Scope) error {
 	var errs []error
-	for _, svc := range sc.server.Services() {
+	for _, svc := range sc.Server.Services() {
 		if err := s.keepReaders(ctx, sc, svc); err != nil {
 			errs = append(errs, fmt.Errorf("read Service %s: %w", svc.Name, err))
 			continue
 		}
 		errs = append(errs, s.applyService(ctx, sc, svc))
 	}
-	if err := errors.Join(errs...); err != nil || sc.fatal {
+	if err := errors.Join(errs...); err != nil || sc.Fatal {
 		return err
 	}
 	return s.removeOldServices(ctx, sc)
@@ -35,14 +36,14 @@ func (s *phaseRunner) phaseNetwork(ctx context.Context, sc *scope) error {
 
 // applyService applies a Service. Settings that the API server rejects, such as a node port in use or one load
 // balancer more than the quota, are a problem for a person: they must not keep the pods from being created.
-func (s *phaseRunner) applyService(ctx context.Context, sc *scope, svc *corev1.Service) error {
-	err := s.applyOrTell(ctx, sc, svc, !sc.server.IsAdditional(svc.Name))
+func (s *phaseRunner) applyService(ctx context.Context, sc *scope.Scope, svc *corev1.Service) error {
+	err := s.applyOrTell(ctx, sc, svc, !sc.Server.IsAdditional(svc.Name))
 	if !rejected(err) {
 		return err
 	}
-	sc.problem(Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: fmt.Sprintf(
+	sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: fmt.Sprintf(
 		"Kubernetes rejects the settings of Service %s, which stays as it is: %s. Correct them in the spec", svc.Name, causes(err))})
-	sc.requeue(inputAgain)
+	sc.Requeue(scope.InputRecheck)
 	return nil
 }
 
@@ -64,18 +65,18 @@ func causes(err error) string {
 
 // removeOldServices deletes the Services of names that the spec no longer gives, as soon as clients have
 // another one. It comes after the new ones were made, and touches only what the resource itself owns.
-func (s *phaseRunner) removeOldServices(ctx context.Context, sc *scope) error {
+func (s *phaseRunner) removeOldServices(ctx context.Context, sc *scope.Scope) error {
 	var list corev1.ServiceList
-	err := s.List(ctx, &list, client.InNamespace(sc.server.Namespace),
-		client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy, v1alpha1.LabelInstance: sc.server.Name})
+	err := s.List(ctx, &list, client.InNamespace(sc.Server.Namespace),
+		client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy, v1alpha1.LabelInstance: sc.Server.Name})
 	if err != nil {
 		return fmt.Errorf("list Services: %w", err)
 	}
-	wanted := sc.server.Services()
+	wanted := sc.Server.Services()
 	for i := range list.Items {
 		old := &list.Items[i]
-		sc.services[old.Name] = old.CreationTimestamp.Time
-		if !metav1.IsControlledBy(old, sc.obj) || old.DeletionTimestamp != nil ||
+		sc.Services[old.Name] = old.CreationTimestamp.Time
+		if !metav1.IsControlledBy(old, sc.Resource) || old.DeletionTimestamp != nil ||
 			slices.ContainsFunc(wanted, func(w *corev1.Service) bool { return w.Name == old.Name }) {
 			continue
 		}
@@ -84,7 +85,7 @@ func (s *phaseRunner) removeOldServices(ctx context.Context, sc *scope) error {
 			return err
 		}
 		if needed {
-			sc.requeue(lookAtPath)
+			sc.Requeue(scope.RouteRecheck)
 			continue
 		}
 		if err := s.Delete(ctx, old, client.Preconditions{UID: &old.UID}); client.IgnoreNotFound(err) != nil {

@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
@@ -15,21 +16,21 @@ import (
 const configKey = "instance.json"
 
 // phaseConfiguration keeps the pods' account, its rights, and the instance manager's file.
-func (s *phaseRunner) phaseConfiguration(ctx context.Context, sc *scope) error {
+func (s *phaseRunner) phaseConfiguration(ctx context.Context, sc *scope.Scope) error {
 	return s.applyAll(ctx, sc, []client.Object{
-		sc.server.ServiceAccount(), sc.server.Role(), sc.server.RoleBinding(),
-		sc.server.ConfigMap(configKey, sc.config),
+		sc.Server.ServiceAccount(), sc.Server.Role(), sc.Server.RoleBinding(),
+		sc.Server.ConfigMap(configKey, sc.Config),
 	})
 }
 
 // phasePause tells the instance managers of a group that it is paused. Their other settings stay as they
 // are until the pause ends: then phaseConfiguration writes the whole file.
-func (s *phaseRunner) phasePause(ctx context.Context, sc *scope) error {
-	if !sc.paused || !sc.server.External() {
+func (s *phaseRunner) phasePause(ctx context.Context, sc *scope.Scope) error {
+	if !sc.Paused || !sc.Server.External() {
 		return nil
 	}
 	var live corev1.ConfigMap
-	key := client.ObjectKey{Namespace: sc.server.Namespace, Name: v1alpha1.ConfigMapName(sc.server.Name)}
+	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: v1alpha1.ConfigMapName(sc.Server.Name)}
 	if err := s.Get(ctx, key, &live); err != nil {
 		return client.IgnoreNotFound(err)
 	}
@@ -37,11 +38,11 @@ func (s *phaseRunner) phasePause(ctx context.Context, sc *scope) error {
 	if err != nil {
 		return err
 	}
-	return s.applyAll(ctx, sc, []client.Object{sc.server.ConfigMap(configKey, text)})
+	return s.applyAll(ctx, sc, []client.Object{sc.Server.ConfigMap(configKey, text)})
 }
 
 // applyAll goes on after a failure: a Service that cannot be made must not keep the others from being made.
-func (s *phaseRunner) applyAll(ctx context.Context, sc *scope, objects []client.Object) error {
+func (s *phaseRunner) applyAll(ctx context.Context, sc *scope.Scope, objects []client.Object) error {
 	var errs []error
 	for _, o := range objects {
 		if err := s.applyOrRefuse(ctx, sc, o); err != nil {
@@ -52,19 +53,19 @@ func (s *phaseRunner) applyAll(ctx context.Context, sc *scope, objects []client.
 }
 
 // applyOrRefuse applies an object; a name that somebody else uses is a problem for a person, and no error.
-func (s *shared) applyOrRefuse(ctx context.Context, sc *scope, obj client.Object) error {
+func (s *shared) applyOrRefuse(ctx context.Context, sc *scope.Scope, obj client.Object) error {
 	return s.applyOrTell(ctx, sc, obj, true)
 }
 
 // applyOrTell is the same for an object that pods may do without: when its name is taken they are created
 // all the same.
-func (s *shared) applyOrTell(ctx context.Context, sc *scope, obj client.Object, needed bool) error {
+func (s *shared) applyOrTell(ctx context.Context, sc *scope.Scope, obj client.Object, needed bool) error {
 	_, err := s.apply(ctx, obj)
 	if !errors.Is(err, errNameTaken) {
 		return err
 	}
-	sc.fatal = sc.fatal || needed
-	sc.problem(Problem{Reason: v1alpha1.ReasonNameTaken, Message: err.Error() + ". Delete that object, or choose another name"})
-	sc.requeue(inputAgain)
+	sc.Fatal = sc.Fatal || needed
+	sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonNameTaken, Message: err.Error() + ". Delete that object, or choose another name"})
+	sc.Requeue(scope.InputRecheck)
 	return nil
 }

@@ -13,19 +13,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/certs"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
 // certificatesAgain: certificates are looked at once a day at least, by the resync of the cache or by this.
 const certificatesAgain = 24 * time.Hour
 
 // phaseSecrets generates passwords. One that is there is never changed here: the servers know it.
-func (s *secretKeeper) phaseSecrets(ctx context.Context, sc *scope) error {
-	if sc.generateSA {
+func (s *secretKeeper) phaseSecrets(ctx context.Context, sc *scope.Scope) error {
+	if sc.GenerateSA {
 		password, err := newPassword()
 		if err != nil {
 			return err
 		}
-		if _, err := s.createSecret(ctx, sc.server.SASecret(password)); err != nil {
+		if _, err := s.createSecret(ctx, sc.Server.SASecret(password)); err != nil {
 			return err
 		}
 	}
@@ -40,39 +41,39 @@ type seenPassword struct {
 
 // operatorSecret keeps the password of the operator's own login. A Secret that was deleted comes back with the password
 // that this process last saw in it. Otherwise it gets a new one, because there is no failover without a login.
-func (s *secretKeeper) operatorSecret(ctx context.Context, sc *scope) error {
-	name := v1alpha1.OperatorSecretName(sc.server.Name)
-	secret, err := s.secret(ctx, sc.server.Namespace, name)
+func (s *secretKeeper) operatorSecret(ctx context.Context, sc *scope.Scope) error {
+	name := v1alpha1.OperatorSecretName(sc.Server.Name)
+	secret, err := s.secret(ctx, sc.Server.Namespace, name)
 	if err != nil {
 		return err
 	}
-	key := resourceKey{sc.server.Kind, client.ObjectKeyFromObject(sc.obj)}
+	key := resourceKey{sc.Server.Kind, client.ObjectKeyFromObject(sc.Resource)}
 	if secret != nil && secret.Annotations[v1alpha1.AnnotationLogin] != "" {
 		// The author of that login knows the password, and would get the rights of the operator's login.
-		sc.refuse(v1alpha1.ReasonNameTaken, fmt.Sprintf("Secret %s belongs to the SQLServerLogin %s, and the operator needs that name for its own password: delete that object and the Secret",
+		sc.Refuse(v1alpha1.ReasonNameTaken, fmt.Sprintf("Secret %s belongs to the SQLServerLogin %s, and the operator needs that name for its own password: delete that object and the Secret",
 			name, secret.Annotations[v1alpha1.AnnotationLogin]))
 		return nil
 	}
 	if secret != nil {
 		if password := secret.Data[desired.KeyPassword]; len(password) > 0 {
-			s.operatorPasswords.Store(key, seenPassword{sc.server.UID, string(password)})
+			s.operatorPasswords.Store(key, seenPassword{sc.Server.UID, string(password)})
 		} else {
-			sc.refuse(v1alpha1.ReasonSecretKeyMissing, fmt.Sprintf("Secret %s has no key %s: restore it, or delete the Secret so that the operator creates it again", name, desired.KeyPassword))
+			sc.Refuse(v1alpha1.ReasonSecretKeyMissing, fmt.Sprintf("Secret %s has no key %s: restore it, or delete the Secret so that the operator creates it again", name, desired.KeyPassword))
 		}
 		return nil
 	}
 	stored, _ := s.operatorPasswords.Load(key)
 	seen, _ := stored.(seenPassword)
 	password, how := seen.password, "its previous password. To change the password, edit the Secret"
-	if seen.resource != sc.server.UID {
+	if seen.resource != sc.Server.UID {
 		if password, err = newPassword(); err != nil {
 			return err
 		}
 		how = "a new password. The operator cannot log in to a server until the kubelet has updated the Secret in its pod, which takes a minute or two"
 	}
-	created, err := s.createSecret(ctx, sc.server.OperatorSecret(password))
-	if created && started(sc.server) {
-		s.event(sc.obj, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create", "Secret %s was missing, and was created again with %s", name, how)
+	created, err := s.createSecret(ctx, sc.Server.OperatorSecret(password))
+	if created && scope.Started(sc.Server) {
+		s.event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create", "Secret %s was missing, and was created again with %s", name, how)
 	}
 	return err
 }
@@ -100,8 +101,8 @@ func (s *secretKeeper) secret(ctx context.Context, namespace, name string) (*cor
 }
 
 // phaseCertificates keeps the authority and every replica's certificates.
-func (s *secretKeeper) phaseCertificates(ctx context.Context, sc *scope) error {
-	sc.requeue(certificatesAgain)
+func (s *secretKeeper) phaseCertificates(ctx context.Context, sc *scope.Scope) error {
+	sc.Requeue(certificatesAgain)
 	authority, err := s.authority(ctx, sc)
 	if err != nil || authority == nil {
 		return err
@@ -115,7 +116,7 @@ func (s *secretKeeper) phaseCertificates(ctx context.Context, sc *scope) error {
 			return err
 		}
 	}
-	for _, replica := range sc.server.Replicas {
+	for _, replica := range sc.Server.Replicas {
 		if err := s.replicaCertificates(ctx, sc, authority, own, replica); err != nil {
 			return err
 		}
@@ -127,19 +128,19 @@ func (s *secretKeeper) phaseCertificates(ctx context.Context, sc *scope) error {
 	return s.publishAuthority(ctx, sc, authority, trusted)
 }
 
-func (s *secretKeeper) authority(ctx context.Context, sc *scope) (*certs.Authority, error) {
-	name := v1alpha1.CASecretName(sc.server.Name)
-	secret, err := s.secret(ctx, sc.server.Namespace, name)
+func (s *secretKeeper) authority(ctx context.Context, sc *scope.Scope) (*certs.Authority, error) {
+	name := v1alpha1.CASecretName(sc.Server.Name)
+	secret, err := s.secret(ctx, sc.Server.Namespace, name)
 	if err != nil {
 		return nil, err
 	}
 	if secret == nil {
 		cert, key, err := certs.NewAuthority(certs.CommonName(
-			fmt.Sprintf("kubectl-mssql %s/%s", sc.server.Namespace, sc.server.Name), "kubectl-mssql "+sc.server.Name), s.Clock.Now())
+			fmt.Sprintf("kubectl-mssql %s/%s", sc.Server.Namespace, sc.Server.Name), "kubectl-mssql "+sc.Server.Name), s.Clock.Now())
 		if err != nil {
 			return nil, err
 		}
-		secret = sc.server.CASecret(cert, key)
+		secret = sc.Server.CASecret(cert, key)
 		// Servers that run show what a lost authority has signed. Without it the operator could connect to none.
 		published, err := s.publishedAuthorities(ctx, sc)
 		if err != nil {
@@ -149,27 +150,27 @@ func (s *secretKeeper) authority(ctx context.Context, sc *scope) (*certs.Authori
 			secret.Data[v1alpha1.TrustedKey] = []byte(published)
 		}
 		if created, err := s.createSecret(ctx, secret); !created {
-			sc.requeue(time.Second)
+			sc.Requeue(time.Second)
 			return nil, err
 		}
-		if started(sc.server) {
-			s.event(sc.obj, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create",
+		if scope.Started(sc.Server) {
+			s.event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create",
 				"Secret %s was missing, and was created again with a new certificate authority, which each server uses after its next restart. "+
-					"Restore the Secret before then, or let applications trust the new authority in ConfigMap %s", name, v1alpha1.CAConfigMapName(sc.server.Name))
+					"Restore the Secret before then, or let applications trust the new authority in ConfigMap %s", name, v1alpha1.CAConfigMapName(sc.Server.Name))
 		}
 	}
 	a, err := certs.ParseAuthority(secret.Data[desired.KeyTLSCert], secret.Data[desired.KeyTLSKey])
 	if err != nil {
-		sc.refuse(v1alpha1.ReasonCertificateFailed, fmt.Sprintf(
+		sc.Refuse(v1alpha1.ReasonCertificateFailed, fmt.Sprintf(
 			"Secret %s does not hold a usable certificate authority: %v. Restore the Secret. If you delete it, the operator creates a new authority, which each server uses after its next restart", name, err))
 		return nil, nil
 	}
 	return a, nil
 }
 
-func (s *secretKeeper) replicaCertificates(ctx context.Context, sc *scope, authority *certs.Authority, own *certs.Own, replica string) error {
+func (s *secretKeeper) replicaCertificates(ctx context.Context, sc *scope.Scope, authority *certs.Authority, own *certs.Own, replica string) error {
 	name := v1alpha1.ReplicaTLSSecretName(replica)
-	secret, err := s.secret(ctx, sc.server.Namespace, name)
+	secret, err := s.secret(ctx, sc.Server.Namespace, name)
 	if err != nil {
 		return err
 	}
@@ -178,8 +179,8 @@ func (s *secretKeeper) replicaCertificates(ctx context.Context, sc *scope, autho
 		data = secret.Data
 	}
 	now := s.Clock.Now()
-	dns := sc.server.DNSNames(replica, s.ClusterDomain)
-	server := certs.Leaf{CommonName: certs.CommonName(sc.server.HostName(replica), replica), DNSNames: dns, Server: true, RSA: true, Validity: certs.ServerValidity}
+	dns := sc.Server.DNSNames(replica, s.ClusterDomain)
+	server := certs.Leaf{CommonName: certs.CommonName(sc.Server.HostName(replica), replica), DNSNames: dns, Server: true, RSA: true, Validity: certs.ServerValidity}
 	manager := certs.Leaf{CommonName: replica, DNSNames: dns, Server: true, Client: true, Validity: certs.ManagerValidity}
 	tls := desired.ReplicaTLS{
 		ServerCert: data[desired.KeyTLSCert], ServerKey: data[desired.KeyTLSKey],
@@ -191,13 +192,13 @@ func (s *secretKeeper) replicaCertificates(ctx context.Context, sc *scope, autho
 	case own != nil && string(own.Cert) == string(tls.ServerCert) && string(own.Key) == string(tls.ServerKey):
 		whyServer = ""
 	case own != nil:
-		whyServer = "Secret " + sc.server.Spec.TLS.SecretName + " has another one"
-	case sc.server.HasOwnCertificate() && len(tls.ServerCert) > 0:
+		whyServer = "Secret " + sc.Server.Spec.TLS.SecretName + " has another one"
+	case sc.Server.HasOwnCertificate() && len(tls.ServerCert) > 0:
 		whyServer = "" // the one in the Secret cannot be used: nothing changes
 	}
 	whyManager := authority.WhyRenew(tls.ManagerCert, tls.ManagerKey, manager, now)
 	if whyServer == "" && whyManager == "" && string(data[desired.KeyCA]) == string(tls.CA) {
-		sc.sawCertificate(replica, tls.ServerCert, tls.CA)
+		sc.NoteCertificate(replica, tls.ServerCert, tls.CA)
 		return nil
 	}
 	switch {
@@ -213,13 +214,13 @@ func (s *secretKeeper) replicaCertificates(ctx context.Context, sc *scope, autho
 			return err
 		}
 	}
-	refused := len(sc.problems)
-	if err := s.applyOrRefuse(ctx, sc, sc.server.ReplicaTLSSecret(replica, tls)); err != nil {
+	refused := len(sc.Problems)
+	if err := s.applyOrRefuse(ctx, sc, sc.Server.ReplicaTLSSecret(replica, tls)); err != nil {
 		return err
 	}
-	sc.sawCertificate(replica, tls.ServerCert, tls.CA)
-	if secret != nil && len(sc.problems) == refused {
-		s.event(sc.obj, corev1.EventTypeNormal, v1alpha1.EventCertificateIssued, "Renew", "certificates of %s were renewed: %s", replica, firstNonEmpty(whyServer, whyManager, "the authority has changed"))
+	sc.NoteCertificate(replica, tls.ServerCert, tls.CA)
+	if secret != nil && len(sc.Problems) == refused {
+		s.event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventCertificateIssued, "Renew", "certificates of %s were renewed: %s", replica, firstNonEmpty(whyServer, whyManager, "the authority has changed"))
 	}
 	return nil
 }

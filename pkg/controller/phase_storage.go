@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 )
 
@@ -26,43 +27,43 @@ const resizeAgain = 15 * time.Second
 
 // phaseStorage keeps the claims of the data volumes. It comes before everything that
 // needs a server: a full disk must be able to grow while nothing else works.
-func (s *phaseRunner) phaseStorage(ctx context.Context, sc *scope) error {
+func (s *phaseRunner) phaseStorage(ctx context.Context, sc *scope.Scope) error {
 	var errs []error
-	for _, replica := range sc.server.Replicas {
+	for _, replica := range sc.Server.Replicas {
 		err := s.claim(ctx, sc, replica)
 		if rejected(err) {
 			// It concerns this volume alone: an error would keep the pods of all replicas from being created.
-			sc.problem(Problem{Reason: v1alpha1.ReasonInvalidSpec, Replica: replica, Message: "the API server rejects a change: " + err.Error()})
-			sc.requeue(inputAgain)
+			sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidSpec, Replica: replica, Message: "the API server rejects a change: " + err.Error()})
+			sc.Requeue(scope.InputRecheck)
 			continue
 		}
 		errs = append(errs, err)
 	}
-	if len(sc.growing) == 0 && len(sc.cannotGrow) == 0 {
-		sc.cannotGrow = sc.cannotShrink
+	if len(sc.Growing) == 0 && len(sc.CannotGrow) == 0 {
+		sc.CannotGrow = sc.CannotShrink
 	}
 	return errors.Join(errs...)
 }
 
-func (s *phaseRunner) claim(ctx context.Context, sc *scope, replica string) error {
-	want := sc.server.DataClaim(replica)
+func (s *phaseRunner) claim(ctx context.Context, sc *scope.Scope, replica string) error {
+	want := sc.Server.DataClaim(replica)
 	live := &corev1.PersistentVolumeClaim{}
 	err := s.read(ctx, client.ObjectKeyFromObject(want), live)
 	if apierrors.IsNotFound(err) {
-		if sc.fatal || sc.paused {
+		if sc.Fatal || sc.Paused {
 			return nil
 		}
 		if err := s.Create(ctx, want, client.FieldOwner(fieldManager)); err != nil && !apierrors.IsAlreadyExists(err) {
 			return fmt.Errorf("create PVC %s: %w", want.Name, err)
 		}
-		sc.claims[replica] = want
+		sc.Claims[replica] = want
 		return nil
 	}
 	if err != nil {
 		return fmt.Errorf("read PVC %s: %w", want.Name, err)
 	}
-	sc.claims[replica] = live
-	if live.DeletionTimestamp != nil || sc.paused {
+	sc.Claims[replica] = live
+	if live.DeletionTimestamp != nil || sc.Paused {
 		return nil
 	}
 	s.markClaim(ctx, sc, replica, live)
@@ -77,7 +78,7 @@ func (s *phaseRunner) claim(ctx context.Context, sc *scope, replica string) erro
 
 // storageClass compares a claim that has no volume yet, perhaps of an earlier resource of the same name, with the
 // spec. Kubernetes lets a class be added to a claim and never replaced, and only people delete claims.
-func (s *phaseRunner) storageClass(ctx context.Context, sc *scope, replica string, want, live *corev1.PersistentVolumeClaim) error {
+func (s *phaseRunner) storageClass(ctx context.Context, sc *scope.Scope, replica string, want, live *corev1.PersistentVolumeClaim) error {
 	class := want.Spec.StorageClassName
 	if class == nil || !workload.Unbound(live) || ptr.Equal(live.Spec.StorageClassName, class) {
 		return nil
@@ -89,7 +90,7 @@ func (s *phaseRunner) storageClass(ctx context.Context, sc *scope, replica strin
 		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
 		switch err := s.Patch(ctx, live, patch, client.FieldOwner(fieldManager)); {
 		case apierrors.IsConflict(err):
-			sc.requeue(soon)
+			sc.Requeue(scope.AfterWrite)
 		case err != nil:
 			return fmt.Errorf("set StorageClass %s on PVC %s: %w", *class, live.Name, err)
 		}
@@ -100,14 +101,14 @@ func (s *phaseRunner) storageClass(ctx context.Context, sc *scope, replica strin
 	if err != nil || now == nil || !workload.Unbound(now) {
 		return err
 	}
-	sc.problem(Problem{Reason: v1alpha1.ReasonVolumePending, Replica: replica, Message: fmt.Sprintf(
+	sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonVolumePending, Replica: replica, Message: fmt.Sprintf(
 		"PVC %s has StorageClass %q, but the spec says %q. It has no volume and holds no data. To replace it: kubectl delete pvc %s -n %s",
 		live.Name, *live.Spec.StorageClassName, *class, live.Name, live.Namespace)})
 	return nil
 }
 
 // grow raises the request of a claim that is smaller than the spec asks, where its class allows it.
-func (s *phaseRunner) grow(ctx context.Context, sc *scope, replica string, want, live *corev1.PersistentVolumeClaim) error {
+func (s *phaseRunner) grow(ctx context.Context, sc *scope.Scope, replica string, want, live *corev1.PersistentVolumeClaim) error {
 	size := want.Spec.Resources.Requests[corev1.ResourceStorage]
 	requested := live.Spec.Resources.Requests[corev1.ResourceStorage]
 	capacity, bound := live.Status.Capacity[corev1.ResourceStorage]
@@ -124,15 +125,15 @@ func (s *phaseRunner) grow(ctx context.Context, sc *scope, replica string, want,
 		}
 	}
 	if requested.Cmp(size) > 0 {
-		sc.cannotShrink = append(sc.cannotShrink, Problem{Reason: v1alpha1.ReasonExpansionUnsupported, Message: fmt.Sprintf(
+		sc.CannotShrink = append(sc.CannotShrink, scope.Problem{Reason: v1alpha1.ReasonExpansionUnsupported, Message: fmt.Sprintf(
 			"PVC %s keeps its size of %s: Kubernetes cannot shrink it to the %s in spec.storage.dataVolumeSize", live.Name, requested.String(), size.String())})
 	}
 	if requested.Cmp(size) >= 0 {
 		if bound && capacity.Cmp(requested) < 0 {
-			sc.grows(replica, workload.GrowthText(live))
-			sc.requeue(resizeAgain)
+			sc.AddGrowing(replica, workload.GrowthText(live))
+			sc.Requeue(resizeAgain)
 			if why := workload.ResizeError(live); why != "" {
-				sc.cannotGrow = append(sc.cannotGrow, Problem{Reason: v1alpha1.ReasonResizeInProgress, Message: fmt.Sprintf("PVC %s: %s", live.Name, strings.TrimSuffix(why, ".")+askForLess)})
+				sc.CannotGrow = append(sc.CannotGrow, scope.Problem{Reason: v1alpha1.ReasonResizeInProgress, Message: fmt.Sprintf("PVC %s: %s", live.Name, strings.TrimSuffix(why, ".")+askForLess)})
 			}
 		}
 		return nil
@@ -149,21 +150,21 @@ func (s *phaseRunner) grow(ctx context.Context, sc *scope, replica string, want,
 		err = s.resize(ctx, live, size)
 		if rejected(err) { // by a quota, for example
 			allowed, why, err = false, err.Error(), nil
-			sc.requeue(inputAgain)
+			sc.Requeue(scope.InputRecheck)
 		}
 	}
 	if err != nil {
 		return fmt.Errorf("grow PVC %s to %s: %w", live.Name, size.String(), err)
 	}
 	if !allowed {
-		sc.volumeNotes[replica] = events.Shorten(why)
-		sc.cannotGrow = append(sc.cannotGrow, Problem{Reason: v1alpha1.ReasonExpansionUnsupported, Message: fmt.Sprintf(
+		sc.VolumeNotes[replica] = events.Shorten(why)
+		sc.CannotGrow = append(sc.CannotGrow, scope.Problem{Reason: v1alpha1.ReasonExpansionUnsupported, Message: fmt.Sprintf(
 			"PVC %s cannot grow from %s to %s: %s", live.Name, requested.String(), size.String(), why)})
 		return nil
 	}
-	sc.grows(replica, workload.GrowthText(live))
-	sc.requeue(resizeAgain)
-	s.event(sc.obj, corev1.EventTypeNormal, v1alpha1.EventVolumeExpanding, "Expand", "PVC %s is growing from %s to %s", live.Name, requested.String(), size.String())
+	sc.AddGrowing(replica, workload.GrowthText(live))
+	sc.Requeue(resizeAgain)
+	s.event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventVolumeExpanding, "Expand", "PVC %s is growing from %s to %s", live.Name, requested.String(), size.String())
 	return nil
 }
 
@@ -199,8 +200,8 @@ func (s *phaseRunner) expandable(ctx context.Context, claim *corev1.PersistentVo
 
 // reclaimPolicy is patched onto the bound volume, so that the class's default does
 // not decide about data. A volume is looked at once in the life of this process.
-func (s *phaseRunner) reclaimPolicy(ctx context.Context, sc *scope, claim *corev1.PersistentVolumeClaim) error {
-	want := sc.server.Spec.Storage.ReclaimPolicy
+func (s *phaseRunner) reclaimPolicy(ctx context.Context, sc *scope.Scope, claim *corev1.PersistentVolumeClaim) error {
+	want := sc.Server.Spec.Storage.ReclaimPolicy
 	if want == "" {
 		want = corev1.PersistentVolumeReclaimRetain
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 )
 
@@ -24,9 +25,9 @@ const (
 )
 
 // phaseWorkload keeps one pod a replica.
-func (s *phaseRunner) phaseWorkload(ctx context.Context, sc *scope) error {
+func (s *phaseRunner) phaseWorkload(ctx context.Context, sc *scope.Scope) error {
 	var errs []error
-	for _, replica := range sc.server.Replicas {
+	for _, replica := range sc.Server.Replicas {
 		if err := s.replicaPod(ctx, sc, replica); err != nil {
 			errs = append(errs, err)
 		}
@@ -34,7 +35,7 @@ func (s *phaseRunner) phaseWorkload(ctx context.Context, sc *scope) error {
 	return errors.Join(errs...)
 }
 
-func (s *phaseRunner) replicaPod(ctx context.Context, sc *scope, replica string) error {
+func (s *phaseRunner) replicaPod(ctx context.Context, sc *scope.Scope, replica string) error {
 	if err := s.Secrets.noteCertificate(ctx, sc, replica); err != nil {
 		return err
 	}
@@ -45,58 +46,58 @@ func (s *phaseRunner) replicaPod(ctx context.Context, sc *scope, replica string)
 	pod := facts.Pod
 	if pod != nil {
 		if pod.DeletionTimestamp != nil {
-			sc.trouble(replica, workload.CannotStop(pod, facts.Node, s.Clock.Now()))
-			sc.requeue(unprovenAgain)
+			sc.AddTrouble(replica, workload.CannotStop(pod, facts.Node, s.Clock.Now()))
+			sc.Requeue(unprovenAgain)
 		}
-		if owner := metav1.GetControllerOf(pod); owner == nil || owner.UID != sc.server.UID {
+		if owner := metav1.GetControllerOf(pod); owner == nil || owner.UID != sc.Server.UID {
 			return s.foreignPod(sc, pod, owner)
 		}
 		s.labelPod(ctx, sc, pod)
-		sc.pods[replica] = pod
+		sc.Pods[replica] = pod
 		trouble := workload.Diagnose(pod)
-		sc.trouble(replica, trouble)
-		due := sc.restartRefused == nil && restartDue(sc.restart, pod)
+		sc.AddTrouble(replica, trouble)
+		due := sc.RestartRefused == nil && scope.RestartDue(sc.Restart, pod)
 		if due {
-			sc.restarts = append(sc.restarts, replica)
+			sc.Restarts = append(sc.Restarts, replica)
 		}
-		remount, again := workload.NeedsRemount(sc.claims[replica], pod, s.Clock.Now())
-		sc.requeue(again)
+		remount, again := workload.NeedsRemount(sc.Claims[replica], pod, s.Clock.Now())
+		sc.Requeue(again)
 		if remount {
-			sc.remount = append(sc.remount, replica)
+			sc.Remount = append(sc.Remount, replica)
 		}
-		if due || remount || pod.Annotations[v1alpha1.AnnotationDigest] != sc.podDigest(replica) || s.pullsDifferently(sc, pod, trouble) {
-			sc.outdated = append(sc.outdated, replica)
+		if due || remount || pod.Annotations[v1alpha1.AnnotationDigest] != sc.PodDigest(replica) || s.pullsDifferently(sc, pod, trouble) {
+			sc.Outdated = append(sc.Outdated, replica)
 		}
 	}
 	plan := workload.PlanPod(facts)
-	if plan.Record != nil && !sc.paused {
+	if plan.Record != nil && !sc.Paused {
 		switch err := s.record(ctx, facts.Claim, *plan.Record); {
 		case apierrors.IsConflict(err):
-			sc.requeue(soon)
+			sc.Requeue(scope.AfterWrite)
 			return nil
 		case err != nil:
 			return err
 		}
 	}
 	if plan.Trouble != nil {
-		sc.trouble(replica, plan.Trouble)
-		sc.requeue(unprovenAgain)
+		sc.AddTrouble(replica, plan.Trouble)
+		sc.Requeue(unprovenAgain)
 	}
 	switch {
 	case plan.Remove:
 		return s.removePod(ctx, sc, pod, "it has terminated ("+string(pod.Status.Phase)+")")
-	case sc.lostSecret != "" && !facts.Hold && workload.CannotMount(pod, sc.lostSecret, s.Clock.Now()):
-		return s.removePod(ctx, sc, pod, "it cannot start without Secret "+sc.lostSecret)
+	case sc.LostSecret != "" && !facts.Hold && workload.CannotMount(pod, sc.LostSecret, s.Clock.Now()):
+		return s.removePod(ctx, sc, pod, "it cannot start without Secret "+sc.LostSecret)
 	case plan.Create:
 		return s.createPod(ctx, sc, replica, plan)
-	case plan.Release && !sc.paused:
+	case plan.Release && !sc.Paused:
 		return s.release(ctx, pod)
 	}
 	return nil
 }
 
-func (s *phaseRunner) podFacts(ctx context.Context, sc *scope, replica string) (workload.PodFacts, error) {
-	f := workload.PodFacts{Claim: sc.claims[replica], Hold: sc.paused || sc.fatal}
+func (s *phaseRunner) podFacts(ctx context.Context, sc *scope.Scope, replica string) (workload.PodFacts, error) {
+	f := workload.PodFacts{Claim: sc.Claims[replica], Hold: sc.Paused || sc.Fatal}
 	if f.Claim != nil {
 		last, err := workload.ParseLastPod(f.Claim)
 		if err != nil {
@@ -105,7 +106,7 @@ func (s *phaseRunner) podFacts(ctx context.Context, sc *scope, replica string) (
 		f.Last = last
 	}
 	pod := &corev1.Pod{}
-	err := s.read(ctx, client.ObjectKey{Namespace: sc.server.Namespace, Name: replica}, pod)
+	err := s.read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: replica}, pod)
 	switch {
 	case err == nil:
 		f.Pod = pod
@@ -151,14 +152,14 @@ func readNode(ctx context.Context, from client.Reader, name string) (workload.No
 
 // foreignPod: a pod of the replica's name that is not this resource's. One of an
 // earlier resource of the same name goes by itself, through garbage collection.
-func (s *phaseRunner) foreignPod(sc *scope, pod *corev1.Pod, owner *metav1.OwnerReference) error {
-	if owner != nil && owner.Kind == sc.server.Kind && owner.Name == sc.server.Name {
-		sc.requeue(unprovenAgain)
+func (s *phaseRunner) foreignPod(sc *scope.Scope, pod *corev1.Pod, owner *metav1.OwnerReference) error {
+	if owner != nil && owner.Kind == sc.Server.Kind && owner.Name == sc.Server.Name {
+		sc.Requeue(unprovenAgain)
 		return nil
 	}
-	sc.problem(Problem{Reason: v1alpha1.ReasonNameTaken, Replica: pod.Name,
+	sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonNameTaken, Replica: pod.Name,
 		Message: "a pod of that name exists and belongs to another owner. Delete it, or create the resource with another name"})
-	sc.requeue(inputAgain)
+	sc.Requeue(scope.InputRecheck)
 	return nil
 }
 
@@ -179,8 +180,8 @@ func (s *phaseRunner) record(ctx context.Context, claim *corev1.PersistentVolume
 // createPod makes the pod, after the decision was made again on what the API server
 // itself says of the claim: a cache may be behind, and two servers on one volume
 // would destroy it. Create fails when a pod of that name is there.
-func (s *phaseRunner) createPod(ctx context.Context, sc *scope, replica string, planned workload.PodPlan) error {
-	claim, err := s.claimOf(ctx, sc.server.Namespace, replica)
+func (s *phaseRunner) createPod(ctx context.Context, sc *scope.Scope, replica string, planned workload.PodPlan) error {
+	claim, err := s.claimOf(ctx, sc.Server.Namespace, replica)
 	if err != nil {
 		return err
 	}
@@ -196,14 +197,14 @@ func (s *phaseRunner) createPod(ctx context.Context, sc *scope, replica string, 
 	facts.End = s.Ends.Of(facts.Last.UID)
 	again := workload.PlanPod(facts)
 	if !again.Create || again.Node != planned.Node {
-		sc.requeue(soon)
+		sc.Requeue(scope.AfterWrite)
 		return nil
 	}
 	size := claim.Spec.Resources.Requests[corev1.ResourceStorage]
-	pod := sc.server.Pod(replica, desired.PodOptions{
+	pod := sc.Server.Pod(replica, desired.PodOptions{
 		OperatorImage: s.Settings.OperatorImage, OperatorPullPolicy: s.Settings.OperatorPullPolicy,
-		ConfigKey: configKey, ConfigDigest: sc.restartDigest(replica), Node: again.Node, Restart: restartID(sc.restart),
-		WithoutSASecret: sc.lostSecret != "",
+		ConfigKey: configKey, ConfigDigest: sc.RestartDigest(replica), Node: again.Node, Restart: scope.RestartID(sc.Restart),
+		WithoutSASecret: sc.LostSecret != "",
 	})
 	pod.Annotations[v1alpha1.AnnotationVolumeSize] = size.String()
 	pod.Annotations[v1alpha1.AnnotationPullDigest] = s.pullDigest(sc)
@@ -211,20 +212,20 @@ func (s *phaseRunner) createPod(ctx context.Context, sc *scope, replica string, 
 	err = s.Create(ctx, pod, client.FieldOwner(fieldManager))
 	switch {
 	case apierrors.IsAlreadyExists(err):
-		sc.requeue(soon)
+		sc.Requeue(scope.AfterWrite)
 		return nil
 	case rejected(err): // by the namespace's policy, a quota, or for a wrong field
-		sc.problem(Problem{Reason: v1alpha1.ReasonInvalidSpec, Replica: replica, Message: "the API server rejects the pod: " + err.Error() + quotaRemedy(err)})
-		sc.requeue(inputAgain)
+		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidSpec, Replica: replica, Message: "the API server rejects the pod: " + err.Error() + quotaRemedy(err)})
+		sc.Requeue(scope.InputRecheck)
 		return nil
 	case err != nil:
 		return fmt.Errorf("create pod %s: %w", replica, err)
 	}
-	sc.pods[replica] = pod
+	sc.Pods[replica] = pod
 	// When one of these writes is lost, the next pass makes it up from the pod that is there.
 	switch err := s.record(ctx, claim, workload.LastPod{UID: pod.UID}); {
 	case apierrors.IsConflict(err):
-		sc.requeue(soon)
+		sc.Requeue(scope.AfterWrite)
 	case err != nil:
 		return err
 	default:
@@ -236,7 +237,7 @@ func (s *phaseRunner) createPod(ctx context.Context, sc *scope, replica string, 
 	if again.Node != "" {
 		where = fmt.Sprintf(" on node %s, where the previous pod may still be running", again.Node)
 	}
-	s.event(sc.obj, corev1.EventTypeNormal, v1alpha1.EventPodCreated, "Create", "created pod %s%s", replica, where)
+	s.event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodCreated, "Create", "created pod %s%s", replica, where)
 	return nil
 }
 
@@ -260,13 +261,13 @@ func (s *phaseRunner) release(ctx context.Context, pod *corev1.Pod) error {
 }
 
 // removePod deletes exactly this pod.
-func (s *phaseRunner) removePod(ctx context.Context, sc *scope, pod *corev1.Pod, why string) error {
+func (s *phaseRunner) removePod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, why string) error {
 	uid := pod.UID
 	err := s.Delete(ctx, pod, client.Preconditions{UID: &uid})
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
 		return fmt.Errorf("delete pod %s: %w", pod.Name, err)
 	}
-	s.event(sc.obj, corev1.EventTypeNormal, v1alpha1.EventPodReplaced, "Delete", "deleted pod %s to replace it: %s", pod.Name, why)
-	sc.requeue(soon)
+	s.event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodReplaced, "Delete", "deleted pod %s to replace it: %s", pod.Name, why)
+	sc.Requeue(scope.AfterWrite)
 	return nil
 }

@@ -11,13 +11,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/certs"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
 // publishAuthority writes what clients need to verify the servers into a ConfigMap: the authority, and what is
 // above a certificate of the user's own. When the authority was
 // replaced, the previous one stays there until every pod is newer: an older server still shows a certificate
 // that the previous one has signed.
-func (s *secretKeeper) publishAuthority(ctx context.Context, sc *scope, authority *certs.Authority, trusted []byte) error {
+func (s *secretKeeper) publishAuthority(ctx context.Context, sc *scope.Scope, authority *certs.Authority, trusted []byte) error {
 	published, err := s.publishedAuthorities(ctx, sc)
 	if err != nil {
 		return err
@@ -25,7 +26,7 @@ func (s *secretKeeper) publishAuthority(ctx context.Context, sc *scope, authorit
 	bundle := slices.Concat(authority.PEM(), trusted)
 	if previous := certs.Without([]byte(published), bundle); len(previous) > 0 {
 		var pods corev1.PodList
-		if err := s.List(ctx, &pods, client.InNamespace(sc.server.Namespace), client.MatchingLabels(sc.server.Selector())); err != nil {
+		if err := s.List(ctx, &pods, client.InNamespace(sc.Server.Namespace), client.MatchingLabels(sc.Server.Selector())); err != nil {
 			return fmt.Errorf("list pods: %w", err)
 		}
 		if slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool { return p.CreationTimestamp.Time.Before(authority.Since()) }) {
@@ -36,13 +37,13 @@ func (s *secretKeeper) publishAuthority(ctx context.Context, sc *scope, authorit
 	if err != nil {
 		return err
 	}
-	return s.applyOrTell(ctx, sc, sc.server.CAConfigMap(bundle, store), false)
+	return s.applyOrTell(ctx, sc, sc.Server.CAConfigMap(bundle, store), false)
 }
 
 // publishedAuthorities are the certificates in the ConfigMap for clients; empty when it is not there.
-func (s *secretKeeper) publishedAuthorities(ctx context.Context, sc *scope) (string, error) {
+func (s *secretKeeper) publishedAuthorities(ctx context.Context, sc *scope.Scope) (string, error) {
 	var live corev1.ConfigMap
-	key := client.ObjectKey{Namespace: sc.server.Namespace, Name: v1alpha1.CAConfigMapName(sc.server.Name)}
+	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: v1alpha1.CAConfigMapName(sc.Server.Name)}
 	if err := s.Get(ctx, key, &live); client.IgnoreNotFound(err) != nil {
 		return "", fmt.Errorf("read ConfigMap %s: %w", key.Name, err)
 	}

@@ -62,13 +62,13 @@ func (r *GroupReconciler) checkReach(ctx context.Context, f groupFacts) *cutOff 
 	}
 	recent := f.Now.Sub(seen.cutSince) < followTime
 	if recent {
-		f.Scope.requeue(followAgain)
+		f.Scope.Requeue(followAgain)
 	}
 	return &cutOff{verdict: *v, recent: recent}
 }
 
 func (r *GroupReconciler) followService(ctx context.Context, f groupFacts, known string) (versions string, cut *verdict) {
-	name, pod := f.Group.ListenerName(), f.Scope.pods[f.holder()]
+	name, pod := f.Group.ListenerName(), f.Scope.Pods[f.holder()]
 	if pod == nil {
 		return "", notReached(name, f.holder(), "the replica has no pod")
 	}

@@ -12,16 +12,17 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/readers"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
 // followReadable makes the label readable follow a change of readableSecondary.
-func (r *GroupReconciler) followReadable(ctx context.Context, sc *scope, report *agops.Report) error {
-	if sc.paused {
+func (r *GroupReconciler) followReadable(ctx context.Context, sc *scope.Scope, report *agops.Report) error {
+	if sc.Paused {
 		return nil
 	}
 	var errs []error
-	for _, m := range readers.Readable(sc.pods, report.Snapshot) {
+	for _, m := range readers.Readable(sc.Pods, report.Snapshot) {
 		_, err := r.markPod(ctx, sc, v1alpha1.LabelReadable, m)
 		errs = append(errs, err)
 	}
@@ -29,12 +30,12 @@ func (r *GroupReconciler) followReadable(ctx context.Context, sc *scope, report 
 }
 
 // leadReaders gives the label serves-reads to the pods that are to serve readers.
-func (r *GroupReconciler) leadReaders(ctx context.Context, sc *scope, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) error {
-	if sc.paused {
+func (r *GroupReconciler) leadReaders(ctx context.Context, sc *scope.Scope, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) error {
+	if sc.Paused {
 		return nil
 	}
 	now := r.Clock.Now()
-	for _, m := range r.reads.Lead(group, sc.pods, report.Snapshot, now) {
+	for _, m := range r.reads.Lead(group, sc.Pods, report.Snapshot, now) {
 		if done, err := r.markPod(ctx, sc, v1alpha1.LabelServesReads, m); err != nil || !done {
 			return err
 		}
@@ -45,8 +46,8 @@ func (r *GroupReconciler) leadReaders(ctx context.Context, sc *scope, group *v1a
 
 // markPod sets a label of a replica's pod to "true", or removes it, and tells whether it did. The version
 // that was read goes along: the pod's role may have changed since, and then the next pass decides.
-func (r *GroupReconciler) markPod(ctx context.Context, sc *scope, label string, m readers.Mark) (bool, error) {
-	pod := sc.pods[m.Replica]
+func (r *GroupReconciler) markPod(ctx context.Context, sc *scope.Scope, label string, m readers.Mark) (bool, error) {
+	pod := sc.Pods[m.Replica]
 	next := pod.DeepCopy()
 	delete(next.Labels, label)
 	if m.On {
@@ -55,26 +56,26 @@ func (r *GroupReconciler) markPod(ctx context.Context, sc *scope, label string, 
 	patch := client.MergeFromWithOptions(pod, client.MergeFromWithOptimisticLock{})
 	switch err := r.Patch(ctx, next, patch, client.FieldOwner(fieldManager)); {
 	case apierrors.IsConflict(err), apierrors.IsNotFound(err):
-		sc.requeue(soon)
+		sc.Requeue(scope.AfterWrite)
 		return false, nil
 	case err != nil:
 		return false, fmt.Errorf("label pod %s for readers: %w", m.Replica, err)
 	}
-	sc.pods[m.Replica] = next
+	sc.Pods[m.Replica] = next
 	return true, nil
 }
 
 // keepReaders lets the Service of an earlier release select as before until the pods have the label by
 // which it is to select from now on.
-func (s *phaseRunner) keepReaders(ctx context.Context, sc *scope, svc *corev1.Service) error {
-	if sc.readersLabeled || svc.Spec.Selector[v1alpha1.LabelServesReads] == "" {
+func (s *phaseRunner) keepReaders(ctx context.Context, sc *scope.Scope, svc *corev1.Service) error {
+	if sc.ReadersLabeled || svc.Spec.Selector[v1alpha1.LabelServesReads] == "" {
 		return nil
 	}
 	live := &corev1.Service{}
 	if err := s.Get(ctx, client.ObjectKeyFromObject(svc), live); err != nil {
 		return client.IgnoreNotFound(err)
 	}
-	if released := sc.server.ReleasedReaders(); maps.Equal(live.Spec.Selector, released) {
+	if released := sc.Server.ReleasedReaders(); maps.Equal(live.Spec.Selector, released) {
 		svc.Spec.Selector = released
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -43,11 +44,11 @@ func TestARestartIsAnsweredWhenEveryPodThatItNamesWasMadeForItAndIsReady(t *test
 		f := threeInStep()
 		f.Group.Annotations = map[string]string{v1alpha1.AnnotationRequest: order(target)}
 		change(&f)
-		f.Scope.restart = restartOrder(f.Group)
-		f.Scope.restartRefused = refuseRestart(f.Scope.restart, f.Group)
-		for _, name := range f.Scope.server.Replicas {
-			if p := f.Scope.pods[name]; p != nil && restartDue(f.Scope.restart, p) {
-				f.Scope.restarts = append(f.Scope.restarts, name)
+		f.Scope.Restart = scope.GroupRestart(f.Group)
+		f.Scope.RestartRefused = scope.RestartRefusal(f.Scope.Restart, f.Group)
+		for _, name := range f.Scope.Server.Replicas {
+			if p := f.Scope.Pods[name]; p != nil && scope.RestartDue(f.Scope.Restart, p) {
+				f.Scope.Restarts = append(f.Scope.Restarts, name)
 			}
 		}
 		s := statusOf(f)
@@ -63,7 +64,7 @@ func TestARestartIsAnsweredWhenEveryPodThatItNamesWasMadeForItAndIsReady(t *test
 	restarted := func(names ...int) func(*groupFacts) {
 		return func(f *groupFacts) {
 			for _, i := range names {
-				f.Scope.pods[fmt.Sprintf("shop-%d", i)].Annotations = map[string]string{v1alpha1.AnnotationRestart: "r1"}
+				f.Scope.Pods[fmt.Sprintf("shop-%d", i)].Annotations = map[string]string{v1alpha1.AnnotationRestart: "r1"}
 			}
 		}
 	}
@@ -78,9 +79,9 @@ func TestARestartIsAnsweredWhenEveryPodThatItNamesWasMadeForItAndIsReady(t *test
 		"the named one":             {"shop-1", restarted(1), v1alpha1.RequestDone},
 		"another than the named":    {"shop-1", restarted(2), v1alpha1.RequestRunning},
 		"no such replica":           {"shop-9", restarted(), v1alpha1.RequestRefused},
-		"made anew, not ready yet":  {"shop-1", func(f *groupFacts) { restarted(1)(f); f.Scope.pods["shop-1"].Status = corev1.PodStatus{} }, v1alpha1.RequestRunning},
-		"gone, not yet made anew":   {"shop-1", func(f *groupFacts) { delete(f.Scope.pods, "shop-1") }, v1alpha1.RequestRunning},
-		"an order without a target": {"", func(f *groupFacts) { delete(f.Scope.pods, "shop-0"); restarted(1, 2)(f) }, v1alpha1.RequestRunning},
+		"made anew, not ready yet":  {"shop-1", func(f *groupFacts) { restarted(1)(f); f.Scope.Pods["shop-1"].Status = corev1.PodStatus{} }, v1alpha1.RequestRunning},
+		"gone, not yet made anew":   {"shop-1", func(f *groupFacts) { delete(f.Scope.Pods, "shop-1") }, v1alpha1.RequestRunning},
+		"an order without a target": {"", func(f *groupFacts) { delete(f.Scope.Pods, "shop-0"); restarted(1, 2)(f) }, v1alpha1.RequestRunning},
 	} {
 		if got := run(c.target, c.change); got.Result != c.want || got.Kind != "restart" {
 			t.Errorf("%s: %+v, want %s", name, got, c.want)
@@ -112,7 +113,7 @@ func TestARestartIsRefusedWhenItCannotWorkOrItsAuthorSawAnotherPrimary(t *testin
 		c.change(g)
 		c.order.ID, c.order.Kind = "r1", v1alpha1.RequestRestart
 		got := ""
-		if p := refuseRestart(&c.order, g); p != nil {
+		if p := scope.RestartRefusal(&c.order, g); p != nil {
 			got = p.Reason
 		}
 		if got != c.want {
@@ -147,19 +148,19 @@ func TestAnAnsweredRestartIsNotCarriedOutAgain(t *testing.T) {
 	t.Parallel()
 	f := threeInStep()
 	f.Group.Annotations = map[string]string{v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestRestart}.String()}
-	if restartOrder(f.Group) == nil {
+	if scope.GroupRestart(f.Group) == nil {
 		t.Fatal("a new order is not seen")
 	}
 	f.Group.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: "r1", Result: v1alpha1.RequestRunning}
-	if restartOrder(f.Group) == nil {
+	if scope.GroupRestart(f.Group) == nil {
 		t.Error("an order under way is forgotten")
 	}
 	f.Group.Status.Memory = &v1alpha1.MemoryStatus{HandledRequest: "r1"}
-	if restartOrder(f.Group) != nil {
+	if scope.GroupRestart(f.Group) != nil {
 		t.Error("an answered order is carried out again")
 	}
 	f.Group.Annotations[v1alpha1.AnnotationRequest] = v1alpha1.Request{ID: "r2", Kind: v1alpha1.RequestFailover}.String()
-	if restartOrder(f.Group) != nil {
+	if scope.GroupRestart(f.Group) != nil {
 		t.Error("another kind of order is taken for a restart")
 	}
 }

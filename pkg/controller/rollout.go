@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
@@ -29,63 +30,52 @@ func inPlace(g *v1alpha1.SQLServerAvailabilityGroup, primary string) string {
 }
 
 // rollout replaces at most one outdated pod.
-func (r *GroupReconciler) rollout(ctx context.Context, sc *scope, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) error {
-	outdated := sc.replaceable()
-	if len(outdated) == 0 || sc.paused || sc.fatal {
+func (r *GroupReconciler) rollout(ctx context.Context, sc *scope.Scope, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) error {
+	outdated := sc.Replaceable()
+	if len(outdated) == 0 || sc.Paused || sc.Fatal {
 		return nil
 	}
 	f := groupFacts{Group: group, Scope: sc, Report: report}
 	if !f.initialized() {
 		// Before there is a group, a pod that does not work is simply made anew.
 		for _, name := range outdated {
-			if pod := sc.pods[name]; pod != nil && pod.DeletionTimestamp == nil && !workload.Ready(pod) && !r.Phases.firstStart(sc, pod) {
-				return r.Phases.removePod(ctx, sc, pod, sc.replaceReason(name))
+			if pod := sc.Pods[name]; pod != nil && pod.DeletionTimestamp == nil && !workload.Ready(pod) && !r.Phases.firstStart(sc, pod) {
+				return r.Phases.removePod(ctx, sc, pod, sc.ReplaceReason(name))
 			}
 		}
 		return nil
 	}
 	facts := workload.RolloutFacts{
-		Replicas: sc.server.Replicas, Outdated: outdated, Busy: busy(f),
+		Replicas: sc.Server.Replicas, Outdated: outdated, Busy: busy(f),
 		Recovering: len(report.Memory.Recoveries) > 0,
 		Holder:     f.holder(), Successor: report.Decision.Successor, Alone: dataReplicas(report.Snapshot) == 1,
-		InPlace: inPlace(group, f.holder()), Allowed: slices.Contains(sc.restarts, f.holder()),
+		InPlace: inPlace(group, f.holder()), Allowed: slices.Contains(sc.Restarts, f.holder()),
 	}
 	facts.Unhealthy = f.unhealthy()
-	if sc.restart != nil {
-		facts.Ordered = sc.restart.Target
+	if sc.Restart != nil {
+		facts.Ordered = sc.Restart.Target
 	}
-	for _, name := range sc.server.Replicas {
-		if pod := sc.pods[name]; pod != nil && !workload.Ready(pod) {
+	for _, name := range sc.Server.Replicas {
+		if pod := sc.Pods[name]; pod != nil && !workload.Ready(pod) {
 			facts.Broken = append(facts.Broken, name)
 		}
 	}
-	sc.next, sc.waits = workload.NextRollout(facts)
-	pod := sc.pods[sc.next]
+	sc.Next, sc.Waits = workload.NextRollout(facts)
+	pod := sc.Pods[sc.Next]
 	if pod == nil {
 		return nil
 	}
-	return r.Phases.removePod(ctx, sc, pod, sc.replaceReason(sc.next))
+	return r.Phases.removePod(ctx, sc, pod, sc.ReplaceReason(sc.Next))
 }
 
 // firstStart tells whether a new server is left alone for now, although its pod is outdated.
-func (s *phaseRunner) firstStart(sc *scope, pod *corev1.Pod) bool {
+func (s *phaseRunner) firstStart(sc *scope.Scope, pod *corev1.Pod) bool {
 	left := workload.FirstStart(pod, s.Clock.Now())
 	if left > 0 {
-		sc.waits = pod.Name + " is starting for the first time"
-		sc.requeue(left)
+		sc.Waits = pod.Name + " is starting for the first time"
+		sc.Requeue(left)
 	}
 	return left > 0
-}
-
-// replaceReason returns why the pod of an outdated replica is replaced, for the event that reports it.
-func (s *scope) replaceReason(replica string) string {
-	if slices.Contains(s.remount, replica) {
-		return "its volume grows only when it is mounted again"
-	}
-	if slices.Contains(s.restarts, replica) {
-		return "a restart was requested by " + cmp.Or(s.restart.By, "unknown")
-	}
-	return "its settings changed"
 }
 
 // busy is what must end before another pod may be replaced: an operation, an action of
@@ -94,14 +84,14 @@ func busy(f groupFacts) string {
 	if op := f.operation(); op != nil {
 		return fmt.Sprintf("a %s to %s is in progress", operationName(op.Kind), cmp.Or(op.Target, "unknown"))
 	}
-	for _, name := range f.Scope.server.Replicas {
-		switch p := f.Scope.pods[name]; {
+	for _, name := range f.Scope.Server.Replicas {
+		switch p := f.Scope.Pods[name]; {
 		case p == nil:
 			return name + " has no pod"
 		case p.DeletionTimestamp != nil:
 			return name + " is stopping"
 		}
-		if r := f.Report.Snapshot.Find(name); r != nil && r.Pod.Exists && r.Pod.UID != string(f.Scope.pods[name].UID) {
+		if r := f.Report.Snapshot.Find(name); r != nil && r.Pod.Exists && r.Pod.UID != string(f.Scope.Pods[name].UID) {
 			return "the new pod of " + name + " was not checked yet"
 		}
 	}

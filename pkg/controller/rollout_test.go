@@ -16,17 +16,17 @@ func TestARollingChangeIsToldUntilTheLastNewPodIsInStep(t *testing.T) {
 		return string(c.Status), c.Reason, c.Message
 	}
 	f := threeInStep()
-	f.Scope.outdated, f.Scope.next = []string{"shop-0", "shop-1"}, "shop-1"
+	f.Scope.Outdated, f.Scope.Next = []string{"shop-0", "shop-1"}, "shop-1"
 	if status, reason, message := of(f); status != "True" || reason != v1alpha1.ReasonRolloutInProgress ||
 		message != "1 of 3 pods updated; remaining: shop-0, shop-1; shop-1 is being replaced" {
 		t.Errorf("under way: %s, %s, %s", status, reason, message)
 	}
-	f.Scope.next, f.Scope.waits = "", "shop-2 is not ready"
+	f.Scope.Next, f.Scope.Waits = "", "shop-2 is not ready"
 	if _, reason, message := of(f); reason != v1alpha1.ReasonRolloutWaits || !strings.Contains(message, "waiting because shop-2 is not ready") {
 		t.Errorf("waiting: %s, %s", reason, message)
 	}
 	f.Group.Status = statusOf(f)
-	f.Scope.outdated = nil
+	f.Scope.Outdated = nil
 	f.Report.Snapshot.Replicas[2].Local.Role = ag.RoleResolving
 	if status, _, message := of(f); status != "True" || !strings.Contains(message, "all pods are updated") {
 		t.Errorf("the last new pod is not in step: %s, %s", status, message)
@@ -45,9 +45,9 @@ func TestARollingChangeIsToldUntilTheLastNewPodIsInStep(t *testing.T) {
 func TestARolloutWaitsForTheOperatorsOwnLastChange(t *testing.T) {
 	t.Parallel()
 	f := groupThreeInStep()
-	f.Scope.outdated = []string{"shop-0"}
+	f.Scope.Outdated = []string{"shop-0"}
 	f.Report.Outcomes = []ag.Outcome{{}}
-	f.Scope.next, f.Scope.waits = workload.NextRollout(workload.RolloutFacts{Replicas: f.Scope.server.Replicas, Outdated: f.Scope.outdated, Busy: busy(f), Holder: "shop-0", Successor: "shop-1"})
+	f.Scope.Next, f.Scope.Waits = workload.NextRollout(workload.RolloutFacts{Replicas: f.Scope.Server.Replicas, Outdated: f.Scope.Outdated, Busy: busy(f), Holder: "shop-0", Successor: "shop-1"})
 	const want = "2 of 3 pods updated; remaining: shop-0; waiting because the last change has not taken effect yet"
 	if c := findCondition(groupStatusOf(f).Conditions, v1alpha1.ConditionRollingChange); c.Message != want {
 		t.Errorf("%q, want %q", c.Message, want)

@@ -10,81 +10,74 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 )
 
 // checkSASecret looks at the Secret with the password of sa. Instance managers of every release give sa the password
 // that they find in it, so the operator generates one only while no server has a password yet.
-func (s *secretKeeper) checkSASecret(ctx context.Context, sc *scope) error {
-	name, key := sc.server.Spec.SAPasswordSecret(sc.server.Name)
-	secret, err := s.secret(ctx, sc.server.Namespace, name)
+func (s *secretKeeper) checkSASecret(ctx context.Context, sc *scope.Scope) error {
+	name, key := sc.Server.Spec.SAPasswordSecret(sc.Server.Name)
+	secret, err := s.secret(ctx, sc.Server.Namespace, name)
 	if apierrors.IsForbidden(err) {
-		sc.refuse(v1alpha1.ReasonSecretMissing, fmt.Sprintf("the operator is not allowed to %v", err))
-		sc.requeue(inputAgain)
+		sc.Refuse(v1alpha1.ReasonSecretMissing, fmt.Sprintf("the operator is not allowed to %v", err))
+		sc.Requeue(scope.InputRecheck)
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	if sc.hasPassword, err = s.hasPassword(ctx, sc); err != nil {
+	if sc.HasPassword, err = s.hasPassword(ctx, sc); err != nil {
 		return err
 	}
-	create := fmt.Sprintf("kubectl create secret generic %s -n %s --from-literal=%s='…'", name, sc.server.Namespace, key)
+	create := fmt.Sprintf("kubectl create secret generic %s -n %s --from-literal=%s='…'", name, sc.Server.Namespace, key)
 	switch {
 	case secret != nil:
 		checkPasswordSecret(secret, key, sc)
 		s.markSASecret(ctx, sc, secret)
-	case sc.hasPassword:
-		sc.lostSA(v1alpha1.ReasonSecretMissing, name, "does not exist",
+	case sc.HasPassword:
+		sc.NoteLostPassword(v1alpha1.ReasonSecretMissing, name, "does not exist",
 			"Restore the Secret, or create it again; sa then gets the password that you put into it: "+create)
-	case sc.server.Spec.SAPasswordSecretRef == nil:
-		sc.generateSA = true
+	case sc.Server.Spec.SAPasswordSecretRef == nil:
+		sc.GenerateSA = true
 	default:
-		sc.refuse(v1alpha1.ReasonSecretMissing, fmt.Sprintf("Secret %s in spec.saPasswordSecretRef does not exist. Create it: %s", name, create))
-		sc.requeue(inputAgain)
+		sc.Refuse(v1alpha1.ReasonSecretMissing, fmt.Sprintf("Secret %s in spec.saPasswordSecretRef does not exist. Create it: %s", name, create))
+		sc.Requeue(scope.InputRecheck)
 	}
 	return nil
 }
 
-func checkPasswordSecret(secret *corev1.Secret, key string, sc *scope) {
+func checkPasswordSecret(secret *corev1.Secret, key string, sc *scope.Scope) {
 	value, ok := secret.Data[key]
 	why := passwordWeakness(trimPassword(value))
 	if why == "" {
 		return
 	}
-	sc.requeue(inputAgain)
+	sc.Requeue(scope.InputRecheck)
 	switch {
-	case !ok && sc.hasPassword:
-		sc.lostSA(v1alpha1.ReasonSecretKeyMissing, secret.Name, "does not have the key "+key,
+	case !ok && sc.HasPassword:
+		sc.NoteLostPassword(v1alpha1.ReasonSecretKeyMissing, secret.Name, "does not have the key "+key,
 			"Add the key to the Secret; sa then gets the password that you put into it")
 	case !ok:
-		sc.refuse(v1alpha1.ReasonSecretKeyMissing, fmt.Sprintf(
+		sc.Refuse(v1alpha1.ReasonSecretKeyMissing, fmt.Sprintf(
 			"Secret %s does not have the key %s with the password of sa. Add the key to the Secret, or name another key in spec.saPasswordSecretRef", secret.Name, key))
 	default:
-		sc.problem(Problem{Reason: v1alpha1.ReasonWeakPassword, Message: fmt.Sprintf(
+		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonWeakPassword, Message: fmt.Sprintf(
 			"the password in Secret %s, key %s, does not meet SQL Server's policy: %s. It needs 8 to 128 characters from at least three of these classes: uppercase letters, lowercase letters, digits, symbols", secret.Name, key, why)})
 		// Only a first start needs it. Later, a server whose pod was evicted must return.
-		sc.fatal = sc.fatal || !started(sc.server)
+		sc.Fatal = sc.Fatal || !scope.Started(sc.Server)
 	}
-}
-
-// lostSA notes that the servers have a password of sa and that its Secret does not.
-func (s *scope) lostSA(reason, secret, what, remedy string) {
-	s.lostSecret = secret
-	s.requeue(inputAgain)
-	s.problem(Problem{Reason: reason, Message: fmt.Sprintf(
-		"Secret %s with the password of sa %s. SQL Server keeps its password and pods still start, but rollouts wait. %s", secret, what, remedy)})
 }
 
 // hasPassword tells whether a server may have a password of sa: the resource has worked, or a pod was created on one of
 // its volumes, perhaps by an earlier resource of the same name.
-func (s *secretKeeper) hasPassword(ctx context.Context, sc *scope) (bool, error) {
-	if started(sc.server) {
+func (s *secretKeeper) hasPassword(ctx context.Context, sc *scope.Scope) (bool, error) {
+	if scope.Started(sc.Server) {
 		return true, nil
 	}
-	for _, replica := range sc.server.Replicas {
+	for _, replica := range sc.Server.Replicas {
 		claim := &corev1.PersistentVolumeClaim{}
-		key := client.ObjectKey{Namespace: sc.server.Namespace, Name: desired.DataClaimName(replica)}
+		key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: desired.DataClaimName(replica)}
 		if err := s.Get(ctx, key, claim); client.IgnoreNotFound(err) != nil {
 			return false, fmt.Errorf("read PVC %s: %w", key.Name, err)
 		}
@@ -93,9 +86,4 @@ func (s *secretKeeper) hasPassword(ctx context.Context, sc *scope) (bool, error)
 		}
 	}
 	return false, nil
-}
-
-// started tells whether the resource has had a server that worked.
-func started(s desired.Server) bool {
-	return s.Group != nil && s.Group.Status.InitializationComplete || s.Instance != nil && s.Instance.Status.Version != ""
 }

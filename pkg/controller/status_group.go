@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
@@ -22,13 +23,13 @@ import (
 func groupStatus(f groupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	s.ObservedGeneration = f.Group.Generation
 	s.ReplicaStatuses = replicaStatuses(f)
-	s.ReadyReplicas = fmt.Sprintf("%d/%d", f.Scope.ready(), len(f.Group.Spec.Replicas))
+	s.ReadyReplicas = fmt.Sprintf("%d/%d", f.Scope.ReadyPods(), len(f.Group.Spec.Replicas))
 	fillOutages(f, s)
 	if f.Report != nil {
 		fillAuthority(f, s)
 	}
-	cancelRestart(f.Group.Annotations[v1alpha1.AnnotationRequest], f.Now, s.LastRequest)
-	answerRestart(f.Scope, f.Now, s)
+	scope.CancelRestart(f.Group.Annotations[v1alpha1.AnnotationRequest], f.Now, s.LastRequest)
+	scope.AnswerRestart(f.Scope, f.Now, s)
 	setConditions(&s.Conditions, f.Group.Generation, f.Now, groupConditions(f))
 	s.Phase, s.Reason = groupPhase(f, s.Conditions)
 	if f.Report != nil {
@@ -109,7 +110,7 @@ func operationStatus(op *ag.Operation) *v1alpha1.OperationStatus {
 func groupPhase(f groupFacts, conditions []metav1.Condition) (v1alpha1.Phase, string) {
 	condition := func(t string) metav1.Condition { return findCondition(conditions, t) }
 	configured := condition(v1alpha1.ConditionConfigured)
-	if f.Scope.paused {
+	if f.Scope.Paused {
 		return v1alpha1.PhasePaused, "the annotation " + v1alpha1.AnnotationPaused + " stops all changes; the servers keep running"
 	}
 	if !f.initialized() {
@@ -159,8 +160,8 @@ func startingPhase(f groupFacts, failed, configured metav1.Condition) (v1alpha1.
 		return v1alpha1.PhaseFailed, configured.Message
 	case configured.Status == metav1.ConditionFalse:
 		return v1alpha1.PhasePending, configured.Message
-	case f.Scope.ready() < total:
-		return v1alpha1.PhaseStarting, fmt.Sprintf("%d of %d servers accept logins", f.Scope.ready(), total) + awaited(f)
+	case f.Scope.ReadyPods() < total:
+		return v1alpha1.PhaseStarting, fmt.Sprintf("%d of %d servers accept logins", f.Scope.ReadyPods(), total) + awaited(f)
 	case len(f.setupBlocks()) > 0:
 		return v1alpha1.PhasePending, cannotCreate + strings.Join(f.setupBlocks(), "; ")
 	}

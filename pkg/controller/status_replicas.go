@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/repair"
@@ -30,11 +31,11 @@ func replicaStatuses(f groupFacts) []v1alpha1.ReplicaStatus {
 	for i, spec := range f.Group.Spec.Replicas {
 		name := f.Group.ReplicaName(i)
 		s := v1alpha1.ReplicaStatus{Name: name, DisplayName: spec.Name, AvailabilityMode: spec.AvailabilityMode}
-		if pod := f.Scope.pods[name]; pod != nil {
+		if pod := f.Scope.Pods[name]; pod != nil {
 			s.Ready, s.Node = workload.Ready(pod), pod.Spec.NodeName
 		}
-		s.Message = problemOf(f.Scope.problems, name)
-		s.Outdated = slices.Contains(f.Scope.outdated, name)
+		s.Message = problemOf(f.Scope.Problems, name)
+		s.Outdated = slices.Contains(f.Scope.Outdated, name)
 		s.Volume = volumeStatus(f.Scope, name)
 		s.Fence = fenceOf(fenced, name)
 		s.Fenced = s.Fence != nil
@@ -102,7 +103,7 @@ func fenceOf(fenced []v1alpha1.FencedReplica, replica string) *v1alpha1.FenceSta
 	return nil
 }
 
-func problemOf(problems []Problem, replica string) string {
+func problemOf(problems []scope.Problem, replica string) string {
 	for _, p := range problems {
 		if p.Replica == replica {
 			return p.Message
@@ -217,7 +218,7 @@ func replicaState(f groupFacts, r *ag.Replica) string {
 
 // podState says what is known of a replica whose server was not reached.
 func podState(f groupFacts, name string) string {
-	pod := f.Scope.pods[name]
+	pod := f.Scope.Pods[name]
 	switch {
 	case pod == nil:
 		return "missing"
@@ -253,7 +254,7 @@ func replicaMessage(f groupFacts, r *ag.Replica) string {
 
 // replicaInStep tells whether a replica is where it should be, and if not why.
 func replicaInStep(f groupFacts, r *ag.Replica) (bool, string) {
-	pod := f.Scope.pods[r.Name]
+	pod := f.Scope.Pods[r.Name]
 	switch {
 	case r.Fenced:
 		return false, "is fenced"

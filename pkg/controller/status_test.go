@@ -14,6 +14,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -50,7 +51,7 @@ func TestThePhaseIsOneWordForWhatIsSeen(t *testing.T) {
 			f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "orders"}, {Name: "invoices"}}
 		}, v1alpha1.PhaseDegraded, "invoices on shop-0"},
 		"a secondary's pod is gone": {func(f *groupFacts) {
-			delete(f.Scope.pods, "shop-1")
+			delete(f.Scope.Pods, "shop-1")
 			f.Report.Snapshot.Replicas[1].Local = ag.Local{Reach: ag.ReachNoPod}
 		}, v1alpha1.PhaseDegraded, "shop-1 has no pod"},
 		"one look at the primary failed": {func(f *groupFacts) {
@@ -86,24 +87,24 @@ func TestThePhaseIsOneWordForWhatIsSeen(t *testing.T) {
 		"a database of the primary is lost": {func(f *groupFacts) {
 			f.Report.Snapshot.Replicas[0].Local.Databases[0].State = ag.DatabaseSuspect
 		}, v1alpha1.PhaseFailingOver, "orders on primary shop-0 is SUSPECT"},
-		"paused": {func(f *groupFacts) { f.Scope.paused = true }, v1alpha1.PhasePaused, "stops all changes"},
+		"paused": {func(f *groupFacts) { f.Scope.Paused = true }, v1alpha1.PhasePaused, "stops all changes"},
 		"no input": {func(f *groupFacts) {
-			f.Group.Status.InitializationComplete, f.Report, f.Scope.pods = false, nil, nil
-			f.Scope.refuse(v1alpha1.ReasonSecretMissing, "Secret x is not there")
+			f.Group.Status.InitializationComplete, f.Report, f.Scope.Pods = false, nil, nil
+			f.Scope.Refuse(v1alpha1.ReasonSecretMissing, "Secret x is not there")
 		}, v1alpha1.PhasePending, "Secret x is not there"},
 		"the server does not start": {func(f *groupFacts) {
 			f.Group.Status.InitializationComplete, f.Report = false, nil
-			f.Scope.problem(Problem{Reason: v1alpha1.ReasonServerDoesNotStart, Replica: "shop-0", Message: "it ends"})
+			f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonServerDoesNotStart, Replica: "shop-0", Message: "it ends"})
 		}, v1alpha1.PhaseFailed, "shop-0: it ends"},
 		"servers are starting": {func(f *groupFacts) {
 			f.Group.Status.InitializationComplete, f.Report = false, nil
-			delete(f.Scope.pods, "shop-2")
+			delete(f.Scope.Pods, "shop-2")
 		}, v1alpha1.PhaseStarting, "2 of 3 servers accept logins"},
 		"one server has not come for long": {func(f *groupFacts) {
 			f.Group.Status.InitializationComplete, f.Report.Memory.Initialized = false, false
 			f.Group.CreationTimestamp = metav1.NewTime(f.Now.Add(-longStart))
 			f.Report.Setup.Waiting = []string{"shop-2 does not answer yet (Timeout)"}
-			delete(f.Scope.pods, "shop-2")
+			delete(f.Scope.Pods, "shop-2")
 		}, v1alpha1.PhaseStarting, "2 of 3 servers accept logins; waiting because shop-2 does not answer yet"},
 		"the group is being made": {func(f *groupFacts) {
 			f.Group.Status.InitializationComplete, f.Report.Memory.Initialized = false, false
@@ -177,8 +178,8 @@ func TestEveryConditionHasAWayBack(t *testing.T) {
 		f.Report.Decision.Blocks = []ag.Block{{Reason: v1alpha1.ConditionPrimaryCutOff, Message: "alive"}}
 		f.Report.Decision.Readiness = nil
 		f.Report.Memory.Recoveries = []ag.Recovery{{Replica: "shop-1", Rung: ag.RungBlocked}}
-		f.Scope.problem(Problem{Reason: v1alpha1.ReasonUnschedulable, Message: "x"})
-		f.Scope.growing = []string{"data-shop-0"}
+		f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonUnschedulable, Message: "x"})
+		f.Scope.Growing = []string{"data-shop-0"}
 		f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "missing"}}
 	}
 	want := statusOf(f)
@@ -232,7 +233,7 @@ func TestWhatCouldNotBeCheckedStaysAndSaysWhy(t *testing.T) {
 	f.Group.Status = statusOf(f)
 	seen := f.Group.Status.ReplicaStatuses
 	f.Report, f.Err = nil, errors.New("availability: read Lease shop-primary: timeout")
-	f.Scope.pods["shop-2"].Status.Conditions = nil
+	f.Scope.Pods["shop-2"].Status.Conditions = nil
 	for _, look := range []string{"first", "second"} {
 		f.Group.Status = statusOf(f)
 		for i, r := range f.Group.Status.ReplicaStatuses {
@@ -249,7 +250,7 @@ func TestWhatCouldNotBeCheckedStaysAndSaysWhy(t *testing.T) {
 			}
 		}
 	}
-	f.Scope.pods["shop-2"].Status.Conditions = f.Scope.pods["shop-1"].Status.Conditions
+	f.Scope.Pods["shop-2"].Status.Conditions = f.Scope.Pods["shop-1"].Status.Conditions
 	if r := statusOf(f).ReplicaStatuses[2]; r.Role != "" || r.State != "unknown" {
 		t.Errorf("nobody has seen this server since it started: %+v", r)
 	}
@@ -260,7 +261,7 @@ func TestEachTransitionIsToldOnce(t *testing.T) {
 	f := threeInStep()
 	healthy := statusOf(f)
 	f.Group.Status = healthy
-	f.Scope.problem(Problem{Reason: v1alpha1.ReasonImagePullFailed, Replica: "shop-2", Message: "cannot be pulled"})
+	f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonImagePullFailed, Replica: "shop-2", Message: "cannot be pulled"})
 	sick := statusOf(f)
 	turned := events.Transitions(healthy.Conditions, sick.Conditions, healthy.Phase, sick.Phase, sick.Reason)
 	if len(turned) != 1 || turned[0].Kind != corev1.EventTypeWarning || turned[0].Reason != v1alpha1.ReasonImagePullFailed {

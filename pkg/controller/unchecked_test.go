@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -92,7 +93,7 @@ func TestConditions_AnInstanceThatDoesNotRespondHasNoAllClear(t *testing.T) {
 	t.Parallel()
 	i := &v1alpha1.SQLServerInstance{}
 	i.Name = "one"
-	f := instanceFacts{Instance: i, Scope: newScope(desired.ForInstance(i), i), Manager: managerAtRest(), Now: checkedAt}
+	f := instanceFacts{Instance: i, Scope: scope.New(desired.ForInstance(i), i), Manager: managerAtRest(), Now: checkedAt}
 	f.fill(&i.Status)
 	f.Manager, f.Now = ag.Manager{Reach: ag.ReachTimeout}, checkedAt.Add(time.Hour)
 	f.fill(&i.Status)

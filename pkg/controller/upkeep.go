@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
@@ -47,12 +48,12 @@ type upkeep struct {
 // kept is the result of one run.
 type kept struct {
 	group *v1alpha1.SQLServerAvailabilityGroup
-	scope *scope
+	scope *scope.Scope
 	err   error
 }
 
 // keepFunc is one run. What it does with the servers' state it takes from newest, as late as it can.
-type keepFunc func(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, newest func() *agops.Report) (*scope, error)
+type keepFunc func(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, newest func() *agops.Report) (*scope.Scope, error)
 
 // run begins a run unless one is in progress. It returns the newest result, and whether that is of this very call.
 func (u *upkeeps) run(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report, keep keepFunc) (last *kept, fresh bool) {

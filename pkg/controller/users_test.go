@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -42,7 +43,7 @@ func TestUsersHaveLogins_NamesEachUserWithItsStatement(t *testing.T) {
 		}
 	}
 	i := &v1alpha1.SQLServerInstance{}
-	instanceFacts{Instance: i, Scope: newScope(desired.ForInstance(i), i), Manager: ag.Manager{Reach: ag.ReachOK, Users: &ag.Users{Orphans: orphans}}}.fill(&i.Status)
+	instanceFacts{Instance: i, Scope: scope.New(desired.ForInstance(i), i), Manager: ag.Manager{Reach: ag.ReachOK, Users: &ag.Users{Orphans: orphans}}}.fill(&i.Status)
 	if c := findCondition(i.Status.Conditions, v1alpha1.ConditionUsersHaveLogins); c.Reason != v1alpha1.ReasonOrphanedUsers {
 		t.Errorf("of an instance: %+v", c)
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
 const (
@@ -54,7 +55,7 @@ func (p writePath) nudge(now time.Time) bool {
 // followPrimary is one look. A failure is no error of the pass: the next look comes soon.
 func (r *GroupReconciler) followPrimary(ctx context.Context, f groupFacts) {
 	pod := labelledPrimary(f)
-	if pod == nil || f.Scope.paused {
+	if pod == nil || f.Scope.Paused {
 		return
 	}
 	p := r.paths.of(f.Group.UID, pod.UID, f.Now)
@@ -64,12 +65,12 @@ func (r *GroupReconciler) followPrimary(ctx context.Context, f groupFacts) {
 	defer func() {
 		r.paths.keep(f.Group.UID, p)
 		if !p.followed {
-			f.Scope.requeue(lookAtPath)
+			f.Scope.Requeue(scope.RouteRecheck)
 		}
 	}()
 	p.followed = true
 	due := p.nudge(f.Now)
-	for _, service := range f.Scope.server.Services() {
+	for _, service := range f.Scope.Server.Services() {
 		if desired.LeadsTo(service) != v1alpha1.ServiceRolePrimary {
 			continue
 		}
@@ -105,7 +106,7 @@ func labelledPrimary(f groupFacts) *corev1.Pod {
 	if !f.writes().PrimaryUp() {
 		return nil
 	}
-	pod := f.Scope.pods[f.holder()]
+	pod := f.Scope.Pods[f.holder()]
 	if pod == nil || pod.Labels[v1alpha1.LabelRole] != v1alpha1.RolePrimary {
 		return nil
 	}

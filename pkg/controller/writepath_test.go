@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
 // path is a group in step whose primary has the label, and a cluster whose slice leads where the test says.
@@ -32,7 +33,7 @@ func newPath(t *testing.T, leads ...string) *path {
 	t.Helper()
 	p := &path{t: t, facts: groupThreeInStep()}
 	g := p.facts.Group
-	pod := p.facts.Scope.pods["shop-0"]
+	pod := p.facts.Scope.Pods["shop-0"]
 	pod.UID, pod.Labels = "p0", map[string]string{v1alpha1.LabelRole: v1alpha1.RolePrimary}
 	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: g.Namespace, Name: g.ListenerName(),
 		OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(g, v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup"))}}}
@@ -62,9 +63,9 @@ func newPath(t *testing.T, leads ...string) *path {
 func (p *path) look(d time.Duration) (again time.Duration) {
 	p.t.Helper()
 	p.facts.Now = p.facts.Now.Add(d)
-	p.facts.Scope.again = 0
+	p.facts.Scope.RequeueAfter = 0
 	p.r.followPrimary(p.t.Context(), p.facts)
-	return p.facts.Scope.again
+	return p.facts.Scope.RequeueAfter
 }
 
 func (p *path) nudgedAt() string {
@@ -96,24 +97,24 @@ func TestAServiceThatDoesNotFollowIsNudgedUntilItDoes(t *testing.T) {
 			t.Parallel()
 			p := newPath(t, leads...)
 			for range 3 { // 0, 2 and 4 s after the label
-				if again := p.look(lookAtPath); again != lookAtPath {
-					t.Fatalf("looked at again after %s, want %s", again, lookAtPath)
+				if again := p.look(scope.RouteRecheck); again != scope.RouteRecheck {
+					t.Fatalf("looked at again after %s, want %s", again, scope.RouteRecheck)
 				}
 			}
 			if p.patches != 0 {
 				t.Fatalf("nudged before %s", pathPatience)
 			}
-			p.look(lookAtPath)
+			p.look(scope.RouteRecheck)
 			first := p.nudgedAt()
 			if p.patches != 1 || first == "" {
 				t.Fatalf("%d nudges after 6 s, annotation %q", p.patches, first)
 			}
-			p.look(lookAtPath)
-			p.look(lookAtPath)
+			p.look(scope.RouteRecheck)
+			p.look(scope.RouteRecheck)
 			if p.patches != 1 {
 				t.Errorf("nudged again within %s", pathPatience)
 			}
-			p.look(lookAtPath)
+			p.look(scope.RouteRecheck)
 			if p.patches != 2 || p.nudgedAt() == first {
 				t.Errorf("%d nudges, the annotation is %q as before", p.patches, p.nudgedAt())
 			}
@@ -125,7 +126,7 @@ func TestANewPrimaryIsFollowedAnew(t *testing.T) {
 	t.Parallel()
 	p := newPath(t, "shop-0")
 	p.look(0)
-	p.facts.Scope.pods["shop-0"].UID = "another"
+	p.facts.Scope.Pods["shop-0"].UID = "another"
 	p.look(time.Second)
 	if p.lists != 2 {
 		t.Errorf("%d reads, want one for each pod that was primary", p.lists)
@@ -135,9 +136,9 @@ func TestANewPrimaryIsFollowedAnew(t *testing.T) {
 func TestNobodyIsFollowedWhoIsNotLabelledOrDoesNotWrite(t *testing.T) {
 	t.Parallel()
 	for name, change := range map[string]func(f *groupFacts){
-		"not labelled yet": func(f *groupFacts) { f.Scope.pods["shop-0"].Labels = nil },
+		"not labelled yet": func(f *groupFacts) { f.Scope.Pods["shop-0"].Labels = nil },
 		"not PRIMARY":      func(f *groupFacts) { f.Report.Snapshot.Replicas[0].Local.Role = "RESOLVING" },
-		"paused":           func(f *groupFacts) { f.Scope.paused = true },
+		"paused":           func(f *groupFacts) { f.Scope.Paused = true },
 		"not looked at":    func(f *groupFacts) { f.Report = nil },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -182,8 +183,8 @@ func TestWhatMayNotBeSeenOrTouchedIsLeftAloneUntilTheNextPrimary(t *testing.T) {
 		t.Parallel()
 		p := newPath(t)
 		p.refuse = apierrors.NewServiceUnavailable("starting")
-		if again := p.look(0); again != lookAtPath {
-			t.Errorf("looked at again after %s, want %s", again, lookAtPath)
+		if again := p.look(0); again != scope.RouteRecheck {
+			t.Errorf("looked at again after %s, want %s", again, scope.RouteRecheck)
 		}
 	})
 }

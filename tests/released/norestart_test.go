@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
 // An upgrade of the operator restarts no server: it finds each pod of a release to be made
@@ -45,13 +45,13 @@ func TestNoRestart(t *testing.T) {
 			if !ok {
 				t.Fatalf("%s is no resource", u.GetName())
 			}
-			now, err := controller.PodDigest(resource, pod.GetName(), secrets[v1alpha1.ReplicaTLSSecretName(pod.GetName())])
+			now, err := scope.PodDigest(resource, pod.GetName(), secrets[v1alpha1.ReplicaTLSSecretName(pod.GetName())])
 			if err != nil {
 				t.Fatal(err)
 			}
 			if then := pod.GetAnnotations()[v1alpha1.Group+"/pod-digest"]; now != then {
 				r.Broken("pod "+pod.GetName(), fmt.Sprintf("its digest was %s and is %s, so an upgrade of the operator restarts every server like it. "+
-					"Look for a changed JSON name, a new field without omitempty or a new default in the spec, in the inputs of pkg/controller/desired/pod.go or in the restartSettings of pkg/controller/manager_config.go", then, now))
+					"Look for a changed JSON name, a new field without omitempty or a new default in the spec, in the inputs of pkg/controller/desired/pod.go or in the restartSettings of pkg/controller/scope/managerconfig.go", then, now))
 			}
 		}
 		if pods == 0 {

@@ -1,4 +1,4 @@
-package controller
+package scope
 
 import (
 	"fmt"
@@ -14,9 +14,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// restartOrder is the order to restart in the resource's annotation, while it is not
+// GroupRestart is the order to restart in the resource's annotation, while it is not
 // answered. An unreadable one is shown by phaseInputs.
-func restartOrder(g *v1alpha1.SQLServerAvailabilityGroup) *v1alpha1.Request {
+func GroupRestart(g *v1alpha1.SQLServerAvailabilityGroup) *v1alpha1.Request {
 	r, err := v1alpha1.ParseRequest(g.Annotations[v1alpha1.AnnotationRequest])
 	if err != nil || r == nil || r.Kind != v1alpha1.RequestRestart || answered(g, r.ID) {
 		return nil
@@ -32,9 +32,9 @@ func answered(g *v1alpha1.SQLServerAvailabilityGroup, id string) bool {
 	return last != nil && last.ID == id && last.Result != v1alpha1.RequestRunning
 }
 
-// refuseRestart is why the order is not carried out, or nil. What its author saw counts
+// RestartRefusal is why the order is not carried out, or nil. What its author saw counts
 // until it has begun: a primary that moved meanwhile would make it another order.
-func refuseRestart(order *v1alpha1.Request, g *v1alpha1.SQLServerAvailabilityGroup) *Problem {
+func RestartRefusal(order *v1alpha1.Request, g *v1alpha1.SQLServerAvailabilityGroup) *Problem {
 	if order == nil {
 		return nil
 	}
@@ -62,24 +62,24 @@ func refuseRestart(order *v1alpha1.Request, g *v1alpha1.SQLServerAvailabilityGro
 	return nil
 }
 
-// restartDue tells whether the order still waits for this pod to be made anew.
-func restartDue(order *v1alpha1.Request, pod *corev1.Pod) bool {
+// RestartDue tells whether the order still waits for this pod to be made anew.
+func RestartDue(order *v1alpha1.Request, pod *corev1.Pod) bool {
 	if order == nil || order.Target != "" && order.Target != pod.Name {
 		return false
 	}
 	return pod.Annotations[v1alpha1.AnnotationRestart] != order.ID
 }
 
-func restartID(order *v1alpha1.Request) string {
+func RestartID(order *v1alpha1.Request) string {
 	if order == nil {
 		return ""
 	}
 	return order.ID
 }
 
-// cancelRestart ends the answer to a restart whose order is not in the annotation any more:
+// CancelRestart ends the answer to a restart whose order is not in the annotation any more:
 // its author took it back, or gave another one.
-func cancelRestart(annotation string, now time.Time, last *v1alpha1.LastRequestStatus) {
+func CancelRestart(annotation string, now time.Time, last *v1alpha1.LastRequestStatus) {
 	if last == nil || last.Kind != string(v1alpha1.RequestRestart) || last.Result != v1alpha1.RequestRunning {
 		return
 	}
@@ -91,24 +91,24 @@ func cancelRestart(annotation string, now time.Time, last *v1alpha1.LastRequestS
 	last.Message = "canceled; " + last.Message
 }
 
-// answerRestart writes how the order stands into the status. It is done when every
+// AnswerRestart writes how the order stands into the status. It is done when every
 // pod that it names was made for it and is ready.
-func answerRestart(sc *scope, now time.Time, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
-	order := sc.restart
+func AnswerRestart(sc *Scope, now time.Time, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
+	order := sc.Restart
 	if order == nil {
 		return
 	}
 	answer := v1alpha1.LastRequestStatus{ID: order.ID, Kind: string(order.Kind), Target: order.Target}
-	waits := slices.Clone(sc.restarts)
-	for _, name := range sc.server.Replicas {
-		pod := sc.pods[name]
+	waits := slices.Clone(sc.Restarts)
+	for _, name := range sc.Server.Replicas {
+		pod := sc.Pods[name]
 		if (order.Target == "" || order.Target == name) && !slices.Contains(waits, name) && !workload.Ready(pod) {
 			waits = append(waits, name)
 		}
 	}
 	switch {
-	case sc.restartRefused != nil:
-		answer.Result, answer.Reason, answer.Message = v1alpha1.RequestRefused, sc.restartRefused.Reason, sc.restartRefused.Message
+	case sc.RestartRefused != nil:
+		answer.Result, answer.Reason, answer.Message = v1alpha1.RequestRefused, sc.RestartRefused.Reason, sc.RestartRefused.Message
 	case len(waits) > 0:
 		answer.Result = v1alpha1.RequestRunning
 		answer.Message = "waiting to restart: " + strings.Join(waits, ", ")
@@ -124,4 +124,15 @@ func answerRestart(sc *scope, now time.Time, s *v1alpha1.SQLServerAvailabilityGr
 		s.Memory.HandledRequest = order.ID
 	}
 	s.LastRequest = &answer
+}
+
+// InstanceRestart is the order to restart in the instance's annotation. It stands there
+// for good: the pod that was made for it, or after it, carries its id. An unreadable
+// order is shown by phaseInputs.
+func InstanceRestart(i *v1alpha1.SQLServerInstance) *v1alpha1.Request {
+	r, err := v1alpha1.ParseRequest(i.Annotations[v1alpha1.AnnotationRequest])
+	if err != nil || r == nil || r.Kind != v1alpha1.RequestRestart || r.Target != "" && r.Target != i.ReplicaName() {
+		return nil
+	}
+	return r
 }

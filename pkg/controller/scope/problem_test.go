@@ -1,10 +1,10 @@
-package controller
+package scope
 
 import "testing"
 
 func TestProblemText_TellsACauseOnceForAllWhoHaveIt(t *testing.T) {
 	t.Parallel()
-	got := problemText([]Problem{
+	got := ProblemText([]Problem{
 		{Replica: "demo-0", Message: "no node fits"}, {Message: "Secret x is not there"},
 		{Replica: "demo-1", Message: "no node fits"}, {Replica: "demo-2", Message: "it ends"}, {Replica: "demo-1", Message: "no node fits"},
 	})

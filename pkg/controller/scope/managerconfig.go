@@ -1,4 +1,4 @@
-package controller
+package scope
 
 import (
 	"slices"
@@ -19,39 +19,39 @@ type restartSettings struct {
 	Commit  config.Commit  `json:"commit"`
 }
 
-// groupConfig puts the instance managers' file of a group into the scope.
-func groupConfig(g *v1alpha1.SQLServerAvailabilityGroup, sc *scope) error {
-	return useConfig(config.ForGroup(g, sc.server.MemoryLimitMB()), sc)
+// LoadGroupConfig puts the instance managers' file of a group into the scope.
+func LoadGroupConfig(g *v1alpha1.SQLServerAvailabilityGroup, sc *Scope) error {
+	return useConfig(config.ForGroup(g, sc.Server.MemoryLimitMB()), sc)
 }
 
-// instanceConfig puts that of a standalone instance into the scope.
-func instanceConfig(i *v1alpha1.SQLServerInstance, sc *scope) error {
-	return useConfig(config.ForInstance(i, sc.server.MemoryLimitMB()), sc)
+// LoadInstanceConfig puts that of a standalone instance into the scope.
+func LoadInstanceConfig(i *v1alpha1.SQLServerInstance, sc *Scope) error {
+	return useConfig(config.ForInstance(i, sc.Server.MemoryLimitMB()), sc)
 }
 
-func useConfig(c config.Config, sc *scope) error {
-	if _, leftOut := config.UsableSettings(sc.server.Spec.MSSQLConf); len(leftOut) > 0 {
-		sc.problem(Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: "settings that have no effect: " + strings.Join(leftOut, "; ")})
+func useConfig(c config.Config, sc *Scope) error {
+	if _, leftOut := config.UsableSettings(sc.Server.Spec.MSSQLConf); len(leftOut) > 0 {
+		sc.AddProblem(Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: "settings that have no effect: " + strings.Join(leftOut, "; ")})
 	}
-	if own := variables(sc.server.Spec.AdditionalEnvVars, desired.IsIdentity); len(own) > 0 {
-		sc.problem(Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: "additionalEnvVars cannot set " + strings.Join(own, ", ") +
+	if own := variables(sc.Server.Spec.AdditionalEnvVars, desired.IsIdentity); len(own) > 0 {
+		sc.AddProblem(Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: "additionalEnvVars cannot set " + strings.Join(own, ", ") +
 			": the operator sets the variables that identify a pod. Remove them, or choose other names"})
 	}
-	if unread := variables(sc.server.Spec.AdditionalEnvVars, ofEntryPoint); len(unread) > 0 {
-		sc.problem(Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: "additionalEnvVars: " + strings.Join(unread, ", ") +
+	if unread := variables(sc.Server.Spec.AdditionalEnvVars, ofEntryPoint); len(unread) > 0 {
+		sc.AddProblem(Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: "additionalEnvVars: " + strings.Join(unread, ", ") +
 			" have no effect, because the instance manager replaces the image's entry point, which reads them. List databases in spec.databases, and create logins with T-SQL"})
 	}
 	text, err := c.Encode()
 	if err != nil {
-		sc.fatal = true
+		sc.Fatal = true
 		return err
 	}
 	if err := c.Validate(); err != nil {
 		// Said here, with the resource, and not by a container that ends again and again.
-		sc.refuse(v1alpha1.ReasonInvalidSpec, "the settings of the servers contradict each other: "+err.Error())
+		sc.Refuse(v1alpha1.ReasonInvalidSpec, "the settings of the servers contradict each other: "+err.Error())
 	}
-	sc.config = text
-	sc.configDigest = desired.DigestOf(restartSettings{Health: c.Health, PreStop: c.PreStop, Commit: c.Commit})
+	sc.Config = text
+	sc.ConfigDigest = desired.DigestOf(restartSettings{Health: c.Health, PreStop: c.PreStop, Commit: c.Commit})
 	return nil
 }
 

@@ -1,0 +1,24 @@
+package scope
+
+import (
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// NoteManager repeats what an instance manager says of its server's settings and node.
+func (s *Scope) NoteManager(replica string, m ag.Manager) {
+	if s.collations == nil {
+		s.collations = map[string]string{}
+	}
+	s.collations[replica] = m.Collation
+	for _, text := range m.Problems {
+		s.AddProblem(Problem{Reason: v1alpha1.ReasonServerHindered, Replica: replica, Message: text})
+	}
+}
+
+// NoteManagers does so for all replicas of a group.
+func (s *Scope) NoteManagers(snapshot ag.Snapshot) {
+	for i := range snapshot.Replicas {
+		s.NoteManager(snapshot.Replicas[i].Name, snapshot.Replicas[i].Manager)
+	}
+}
