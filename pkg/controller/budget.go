@@ -15,6 +15,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
@@ -61,7 +62,7 @@ func (r *GroupReconciler) keepBudget(ctx context.Context, sc *scope.Scope, group
 	if budget == nil || sc.Paused {
 		return nil
 	}
-	if (groupFacts{Group: group, Report: report}).initialized() {
+	if (status.GroupFacts{Group: group, Report: report}).Initialized() {
 		if report == nil || !slices.ContainsFunc(report.Snapshot.Replicas, func(x ag.Replica) bool { return x.Remote != nil }) {
 			return nil // no primary tells how far the others are: the budget stays as it is
 		}
@@ -85,5 +86,5 @@ func catchesUp(r ag.Replica) bool {
 	if r.Mode != ag.ModeSynchronous || r.Fenced || r.Remote == nil {
 		return false
 	}
-	return !r.Remote.Connected || slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool { return !databaseInStep(&r, d) })
+	return !r.Remote.Connected || slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool { return !status.DatabaseCaughtUp(&r, d) })
 }

@@ -1,12 +1,14 @@
 package controller
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 )
@@ -226,4 +228,29 @@ spec:
 			t.Errorf("%s: %v\nwant %q", name, err, c.want)
 		}
 	}
+}
+
+func TestDefinitions_TheAPIServerPublishesEveryField(t *testing.T) {
+	t.Parallel()
+	a := needAPIServer(t)
+	h, err := rest.HTTPClientFor(a.cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	read, err := publishedSchema(a.cfg, h)
+	if err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "the published schema", func(ctx context.Context) (bool, string) {
+		text, err := read(ctx)
+		if err != nil {
+			return false, err.Error()
+		}
+		missing, err := missingByKind(text)
+		if err != nil {
+			return false, err.Error()
+		}
+		fields, known := missing["SQLServerAvailabilityGroup"]
+		return known && len(fields) == 0, strings.Join(fields, ", ")
+	})
 }

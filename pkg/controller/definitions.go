@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/discovery"
@@ -17,7 +16,6 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
@@ -126,25 +124,3 @@ func (d *definitions) missingFields(ctx context.Context, kind string) (fields []
 	fields, known = d.missing[kind]
 	return fields, known
 }
-
-// definitionOutdated says so on a resource, and takes it back. A resource whose definition was
-// never outdated does not have the condition, so that nothing is written for it.
-func definitionOutdated(sc *scope.Scope, before []metav1.Condition) (verdict, bool) {
-	switch {
-	case !sc.DefinitionKnown:
-		return verdict{}, false
-	case len(sc.MissingFields) > 0:
-		fields := sc.MissingFields
-		more := ""
-		if len(fields) > mostFields {
-			more = fmt.Sprintf(" and %d more", len(fields)-mostFields)
-			fields = fields[:mostFields]
-		}
-		return yes(v1alpha1.ReasonDefinitionOutdated, "the CRD is older than the operator; the API server drops these fields: "+strings.Join(fields, ", ")+more), true
-	}
-	return no(v1alpha1.ReasonAsExpected, "the CRD has every field that the operator uses"),
-		findCondition(before, v1alpha1.ConditionDefinitionOutdated).Status != metav1.ConditionUnknown
-}
-
-// mostFields is the number of missing fields that the condition DefinitionOutdated names.
-const mostFields = 5

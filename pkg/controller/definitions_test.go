@@ -9,9 +9,10 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/client-go/rest"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
@@ -45,14 +46,14 @@ func TestDefinitions_AnOlderOneIsSaidOnTheResourceAndTakenBack(t *testing.T) {
 	var text []byte
 	var failure error
 	d := newDefinitions(func(context.Context) ([]byte, error) { return text, failure })
-	g, sc, report := healthyGroup()
-	f := groupFacts{Group: g, Scope: sc, Report: report, Now: fixtureNow}
+	g, sc, report := statustest.HealthyGroup()
+	f := status.GroupFacts{Group: g, Scope: sc, Report: report, Now: statustest.Now}
 	now := func() *metav1.Condition {
 		t.Helper()
 		d.look(t.Context())
 		f.Scope.MissingFields, f.Scope.DefinitionKnown = d.missingFields(t.Context(), groupKind)
 		next := g.Status.DeepCopy()
-		f.fill(next)
+		f.Fill(next)
 		g.Status = *next
 		for i, c := range f.Group.Status.Conditions {
 			if c.Type == v1alpha1.ConditionDefinitionOutdated {
@@ -82,29 +83,4 @@ func TestDefinitions_AnOlderOneIsSaidOnTheResourceAndTakenBack(t *testing.T) {
 	if c := now(); c == nil || c.Status != metav1.ConditionFalse {
 		t.Errorf("the new definition is not told: %+v", c)
 	}
-}
-
-func TestDefinitions_TheAPIServerPublishesEveryField(t *testing.T) {
-	t.Parallel()
-	a := needAPIServer(t)
-	h, err := rest.HTTPClientFor(a.cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
-	read, err := publishedSchema(a.cfg, h)
-	if err != nil {
-		t.Fatal(err)
-	}
-	eventually(t, "the published schema", func(ctx context.Context) (bool, string) {
-		text, err := read(ctx)
-		if err != nil {
-			return false, err.Error()
-		}
-		missing, err := missingByKind(text)
-		if err != nil {
-			return false, err.Error()
-		}
-		fields, known := missing["SQLServerAvailabilityGroup"]
-		return known && len(fields) == 0, strings.Join(fields, ", ")
-	})
 }

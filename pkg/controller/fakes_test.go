@@ -20,6 +20,8 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
@@ -283,15 +285,15 @@ func (a apiServer) leadWrites(t *testing.T, ns string, pods ...string) {
 	}
 }
 
-// rootThreeInStep returns the facts of a healthy group of three.
-func rootThreeInStep() groupFacts {
-	g, sc, report := healthyGroup()
-	return groupFacts{Group: g, Scope: sc, Report: report, Now: fixtureNow}
+// threeInStep returns the facts of a healthy group of three.
+func threeInStep() status.GroupFacts {
+	g, sc, report := statustest.HealthyGroup()
+	return status.GroupFacts{Group: g, Scope: sc, Report: report, Now: statustest.Now}
 }
 
-// rootStatusOf returns the status that the facts produce.
-func rootStatusOf(f groupFacts) v1alpha1.SQLServerAvailabilityGroupStatus {
+// statusOf returns the status that the facts produce.
+func statusOf(f status.GroupFacts) v1alpha1.SQLServerAvailabilityGroupStatus {
 	s := *f.Group.Status.DeepCopy()
-	f.fill(&s)
+	f.Fill(&s)
 	return s
 }

@@ -14,6 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
@@ -184,7 +186,7 @@ func madeOfInstance(t *testing.T, spec, before map[string]any, live bool) map[st
 	_, old := scopeOf(before)
 	startedWith(sc, old)
 	out := texts{}
-	instanceFacts{Instance: i, Scope: sc, Now: fixtureNow}.fill(&i.Status)
+	status.InstanceFacts{Instance: i, Scope: sc, Now: statustest.Now}.Fill(&i.Status)
 	out.add(t, "status", i.Status)
 	out.objects(t, sc, live)
 	return out
@@ -206,7 +208,7 @@ func madeOfGroup(t *testing.T, spec, before map[string]any, live bool) map[strin
 		}
 		return g, sc, p
 	}
-	f := rootThreeInStep()
+	f := threeInStep()
 	f.Group, f.Scope, f.Report.Policy = scopeOf(spec)
 	_, old, was := scopeOf(before)
 	startedWith(f.Scope, old)
@@ -223,7 +225,7 @@ func madeOfGroup(t *testing.T, spec, before map[string]any, live bool) map[strin
 		primary.Local.Configured = append(primary.Local.Configured, ag.ConfiguredReplica{Server: r.Name, Mode: r.Mode, Readable: r.Readable})
 	}
 	out := texts{}
-	out.add(t, "status", rootStatusOf(f))
+	out.add(t, "status", statusOf(f))
 	out.add(t, "statements", (&agops.Setup{}).Plan(f.Report.Policy, f.Report.Memory, f.Report.Snapshot, f.Report.Authority, nil, f.Now).Report)
 	out.objects(t, f.Scope, live)
 	return out

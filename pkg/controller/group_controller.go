@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/readers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
@@ -95,7 +96,7 @@ func (r *GroupReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl
 		facts.Scope.Requeue(scope.AfterWrite)
 	}
 	var writeErr error
-	if !facts.Unchecked || report != nil && facts.initialized() {
+	if !facts.Unchecked || report != nil && facts.Initialized() {
 		writeErr = r.writeStatus(ctx, facts)
 		r.observe(facts, r.Clock.Since(began))
 	}
@@ -124,7 +125,7 @@ func (r *GroupReconciler) keep(ctx context.Context, group *v1alpha1.SQLServerAva
 	if report := newest(); report != nil {
 		err = errors.Join(err, r.followReadable(ctx, sc, report), r.leadReaders(ctx, sc, group, report))
 	}
-	r.followPrimary(ctx, groupFacts{Group: group, Scope: sc, Report: newest(), Now: r.Clock.Now()})
+	r.followPrimary(ctx, status.GroupFacts{Group: group, Scope: sc, Report: newest(), Now: r.Clock.Now()})
 	err = errors.Join(err, r.keepBudget(ctx, sc, group, newest()))
 	if report := newest(); err == nil && report != nil {
 		err = r.rollout(ctx, sc, group, report)
@@ -146,14 +147,14 @@ func (r *GroupReconciler) forget(key types.NamespacedName) {
 }
 
 // observe tells the metrics of a pass.
-func (r *GroupReconciler) observe(f groupFacts, took time.Duration) {
+func (r *GroupReconciler) observe(f status.GroupFacts, took time.Duration) {
 	if r.Metrics == nil {
 		return
 	}
 	next := f.Group.Status.DeepCopy()
-	f.fill(next)
+	f.Fill(next)
 	r.Metrics.Observe(metrics.Pass{
-		Group: client.ObjectKeyFromObject(f.Group), Status: next, Ready: f.Scope.ReadyPods(), SafeTargets: f.safeTargets(), Report: f.Report, Took: took,
+		Group: client.ObjectKeyFromObject(f.Group), Status: next, Ready: f.Scope.ReadyPods(), SafeTargets: f.SafeTargets(), Report: f.Report, Took: took,
 	})
 }
 
@@ -178,12 +179,12 @@ const minPass = 100 * time.Millisecond
 // writeStatus writes the status when it says something new, and then tells of it. It
 // compares with what the API server has, not with the cache: so that nothing is
 // written or told twice.
-func (r *GroupReconciler) writeStatus(ctx context.Context, f groupFacts) error {
-	if f.overtaken() {
+func (r *GroupReconciler) writeStatus(ctx context.Context, f status.GroupFacts) error {
+	if f.Overtaken() {
 		return nil
 	}
 	next := f.Group.DeepCopy()
-	f.fill(&next.Status)
+	f.Fill(&next.Status)
 	if equality.Semantic.DeepEqual(f.Group.Status, next.Status) {
 		return nil
 	}
@@ -196,7 +197,7 @@ func (r *GroupReconciler) writeStatus(ctx context.Context, f groupFacts) error {
 	}
 	next = fresh.DeepCopy()
 	f.Group = withStatus(f.Group, fresh.Status)
-	f.fill(&next.Status)
+	f.Fill(&next.Status)
 	if equality.Semantic.DeepEqual(fresh.Status, next.Status) {
 		return nil
 	}

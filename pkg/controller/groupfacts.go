@@ -6,20 +6,20 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
 // facts joins the step of this pass with the newest upkeep. Where that is an earlier one, the status speaks of the
 // generation that it worked from, with the pods as they are now.
-func (r *GroupReconciler) facts(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report, stepErr error, last *kept, fresh bool) groupFacts {
-	f := groupFacts{Report: report, Err: stepErr, Now: r.Clock.Now(), Unchecked: last == nil}
+func (r *GroupReconciler) facts(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report, stepErr error, last *kept, fresh bool) status.GroupFacts {
+	f := status.GroupFacts{Report: report, Err: stepErr, Now: r.Clock.Now(), Unchecked: last == nil}
 	if last == nil {
 		f.Group = group.DeepCopy()
 		f.Group.Generation = group.Status.ObservedGeneration
@@ -49,38 +49,4 @@ func (r *GroupReconciler) cachedPods(ctx context.Context, group *v1alpha1.SQLSer
 		}
 	}
 	return pods
-}
-
-// fill writes the facts into a status.
-func (f groupFacts) fill(s *v1alpha1.SQLServerAvailabilityGroupStatus) {
-	before := s.DeepCopy()
-	groupStatus(f, s)
-	if f.Unchecked {
-		keepUnchecked(before, s)
-	}
-	if f.CutOff != nil {
-		f.CutOff.overrule(f, before, s)
-	}
-}
-
-// keepUnchecked puts back what only the upkeep can tell.
-func keepUnchecked(before, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
-	for _, kind := range []string{v1alpha1.ConditionConfigured, v1alpha1.ConditionStorageResizing, v1alpha1.ConditionRollingChange, v1alpha1.ConditionSettingsIgnored} {
-		restoreCondition(before.Conditions, &s.Conditions, kind)
-	}
-	for i := range min(len(before.ReplicaStatuses), len(s.ReplicaStatuses)) {
-		s.ReplicaStatuses[i].Outdated, s.ReplicaStatuses[i].Volume = before.ReplicaStatuses[i].Outdated, before.ReplicaStatuses[i].Volume
-	}
-}
-
-// restoreCondition makes a condition what it was before, with its time.
-func restoreCondition(before []metav1.Condition, list *[]metav1.Condition, kind string) {
-	switch was, is := meta.FindStatusCondition(before, kind), meta.FindStatusCondition(*list, kind); {
-	case was == nil:
-		meta.RemoveStatusCondition(list, kind)
-	case is == nil:
-		*list = append(*list, *was)
-	default:
-		*is = *was
-	}
 }

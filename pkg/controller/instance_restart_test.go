@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 )
 
@@ -74,14 +75,14 @@ func TestAnInstanceIsRestartedOnceForEachOrder(t *testing.T) {
 	if got := answer(); got.ID != "r1" || got.Result != v1alpha1.RequestRunning {
 		t.Errorf("%+v", got)
 	}
-	if c := findCondition(a.instance(t, ns, "db").Status.Conditions, v1alpha1.ConditionRollingChange); c.Status != metav1.ConditionTrue {
+	if c := status.FindCondition(a.instance(t, ns, "db").Status.Conditions, v1alpha1.ConditionRollingChange); c.Status != metav1.ConditionTrue {
 		t.Errorf("%+v", c)
 	}
 	a.replaced(t, r, ns, "db-0", node)
 	if got := answer(); got.ID != "r1" || got.Result != v1alpha1.RequestDone || got.CompletedAt == nil {
 		t.Errorf("%+v", got)
 	}
-	if c := findCondition(a.instance(t, ns, "db").Status.Conditions, v1alpha1.ConditionRollingChange); c.Status != metav1.ConditionFalse {
+	if c := status.FindCondition(a.instance(t, ns, "db").Status.Conditions, v1alpha1.ConditionRollingChange); c.Status != metav1.ConditionFalse {
 		t.Errorf("%+v", c)
 	}
 	pass(t, r, ns, "db", 3)
@@ -155,7 +156,7 @@ func TestAVolumeWhoseFileSystemGrowsOnlyAtMountHasItsPodReplacedOnce(t *testing.
 		t.Fatal(err)
 	}
 	pass(t, r, ns, "db", 2)
-	if c := findCondition(a.instance(t, ns, "db").Status.Conditions, v1alpha1.ConditionStorageResizing); c.Reason != v1alpha1.ReasonResizeComplete {
+	if c := status.FindCondition(a.instance(t, ns, "db").Status.Conditions, v1alpha1.ConditionStorageResizing); c.Reason != v1alpha1.ReasonResizeComplete {
 		t.Errorf("%+v", c)
 	}
 }

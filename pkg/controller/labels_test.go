@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 )
 
 func TestAClaimThatAUserCreatedIsLabeledAndAForeignPodIsNamed(t *testing.T) {
@@ -71,7 +72,7 @@ func TestAGroupIsNotAvailableWhileItsWriteServiceCannotReachThePrimary(t *testin
 		pass(t, r, ns, "shop", 1)
 		s := a.group(t, ns, "shop").Status
 		for _, kind := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionReady, v1alpha1.ConditionHealthy} {
-			if c := findCondition(s.Conditions, kind); c.Status != want || !strings.Contains(c.Message, words) {
+			if c := status.FindCondition(s.Conditions, kind); c.Status != want || !strings.Contains(c.Message, words) {
 				t.Errorf("%s: %+v", when, c)
 			}
 		}
@@ -114,7 +115,7 @@ func TestAnInstanceIsNotAvailableWhileItsServiceDoesNotSelectItsPod(t *testing.T
 		if err := a.cli.Get(t.Context(), client.ObjectKeyFromObject(i), got); err != nil {
 			t.Fatal(err)
 		}
-		if available := findCondition(got.Status.Conditions, v1alpha1.ConditionAvailable); available.Reason != c.reason {
+		if available := status.FindCondition(got.Status.Conditions, v1alpha1.ConditionAvailable); available.Reason != c.reason {
 			t.Errorf("paused %s: %+v", c.paused, available)
 		}
 	}
@@ -123,13 +124,13 @@ func TestAnInstanceIsNotAvailableWhileItsServiceDoesNotSelectItsPod(t *testing.T
 func TestTheMomentThatAServiceNeedsToFollowIsNoFaultOfItsOwn(t *testing.T) {
 	t.Parallel()
 	for recent, want := range map[bool]string{true: "FailingOver NoPrimary", false: "Degraded ServiceLeadsElsewhere"} {
-		f := rootThreeInStep()
-		f.CutOff = &cutOff{verdict: *notReached("shop-rw", "shop-0", "not yet"), recent: recent}
+		f := threeInStep()
+		f.CutOff = &status.CutOff{Verdict: *status.NotRouted("shop-rw", "shop-0", "not yet"), Recent: recent}
 		s := &v1alpha1.SQLServerAvailabilityGroupStatus{Phase: v1alpha1.PhaseFailingOver, Conditions: []metav1.Condition{
 			{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonNoPrimary},
 		}}
-		f.fill(s)
-		c := findCondition(s.Conditions, v1alpha1.ConditionAvailable)
+		f.Fill(s)
+		c := status.FindCondition(s.Conditions, v1alpha1.ConditionAvailable)
 		if got := string(s.Phase) + " " + c.Reason; got != want || c.Status != metav1.ConditionFalse {
 			t.Errorf("recent %t: %s, Available is %s", recent, got, c.Status)
 		}

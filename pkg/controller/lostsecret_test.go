@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
@@ -67,7 +68,7 @@ func (a apiServer) patch(t *testing.T, o client.Object, text string) {
 
 func (a apiServer) condition(t *testing.T, ns, kind string) metav1.Condition {
 	t.Helper()
-	return findCondition(a.group(t, ns, "shop").Status.Conditions, kind)
+	return status.FindCondition(a.group(t, ns, "shop").Status.Conditions, kind)
 }
 
 func startsWithout(pod *corev1.Pod, secret string) bool {

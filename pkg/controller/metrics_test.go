@@ -8,6 +8,8 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -46,14 +48,14 @@ func TestMetricsShowWhatThisPassHasFound(t *testing.T) {
 }
 
 // groupThreeInStep returns the facts of a healthy group of three.
-func groupThreeInStep() groupFacts {
-	g, sc, report := healthyGroup()
-	return groupFacts{Group: g, Scope: sc, Report: report, Now: fixtureNow}
+func groupThreeInStep() status.GroupFacts {
+	g, sc, report := statustest.HealthyGroup()
+	return status.GroupFacts{Group: g, Scope: sc, Report: report, Now: statustest.Now}
 }
 
 // groupStatusOf returns the status that the facts produce.
-func groupStatusOf(f groupFacts) v1alpha1.SQLServerAvailabilityGroupStatus {
+func groupStatusOf(f status.GroupFacts) v1alpha1.SQLServerAvailabilityGroupStatus {
 	s := *f.Group.Status.DeepCopy()
-	f.fill(&s)
+	f.Fill(&s)
 	return s
 }

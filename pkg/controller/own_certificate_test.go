@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/certs"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 )
 
 func (a apiServer) secretData(t *testing.T, ns, name string) map[string][]byte {
@@ -50,7 +51,7 @@ func TestFurtherNamesComeIntoTheCertificateWithARollout(t *testing.T) {
 		pass(t, r, ns, "shop", 1)
 		a.change(t, ns, "shop", `{"additionalServices":[{"name":"sql"}]}`)
 		pass(t, r, ns, "shop", 1)
-		if c := findCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionSettingsIgnored); strings.Contains(c.Message, "Service sql yet") {
+		if c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionSettingsIgnored); strings.Contains(c.Message, "Service sql yet") {
 			break
 		} else if time.Now().After(end) {
 			t.Fatalf("nobody says that the certificates lack the name: %+v", c)
@@ -70,7 +71,7 @@ func TestFurtherNamesComeIntoTheCertificateWithARollout(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	c := findCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionRollingChange)
+	c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionRollingChange)
 	if a.outdated(t, ns) != 3 || c.Status != metav1.ConditionTrue {
 		t.Errorf("%d servers wait for a restart, %+v", a.outdated(t, ns), c)
 	}
@@ -87,7 +88,7 @@ func TestAUsersCertificateReachesServersAndClients(t *testing.T) {
 	configured := func(reason, word string) {
 		t.Helper()
 		pass(t, r, ns, "shop", 1)
-		c := findCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured)
+		c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured)
 		if c.Reason != reason || !strings.Contains(c.Message, word) {
 			t.Errorf("want %s with %q: %+v", reason, word, c)
 		}

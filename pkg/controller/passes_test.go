@@ -24,6 +24,8 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
@@ -164,7 +166,7 @@ func TestAnObjectOfSomebodyElseIsNotTakenOver(t *testing.T) {
 			r, _ := groupReconciler(cli, a.cli, &fakeEngine{})
 			eventually(t, "the name is reported as taken", func(context.Context) (bool, string) {
 				pass(t, r, ns, "shop", 1)
-				c := findCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured)
+				c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured)
 				return c.Reason == v1alpha1.ReasonNameTaken && strings.Contains(c.Message, name), fmt.Sprintf("%+v", c)
 			})
 			if pods := a.pods(t, ns); len(pods) > 0 {
@@ -206,7 +208,7 @@ func TestBadInputStartsNoPodAndSaysWhyOnce(t *testing.T) {
 			r, rec := groupReconciler(a.cli, a.cli, &fakeEngine{})
 			pass(t, r, ns, "shop", 3)
 			g := a.group(t, ns, "shop")
-			cond := findCondition(g.Status.Conditions, v1alpha1.ConditionConfigured)
+			cond := status.FindCondition(g.Status.Conditions, v1alpha1.ConditionConfigured)
 			if cond.Status != metav1.ConditionFalse || cond.Reason != c.reason || g.Status.Phase != v1alpha1.PhasePending {
 				t.Errorf("%+v, phase %s", cond, g.Status.Phase)
 			}
@@ -231,7 +233,7 @@ func TestBadInputStartsNoPodAndSaysWhyOnce(t *testing.T) {
 			if pods := a.pods(t, ns); len(pods) != 3 {
 				t.Errorf("%d pods after the remedy", len(pods))
 			}
-			if cond := findCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured); cond.Status != metav1.ConditionTrue {
+			if cond := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured); cond.Status != metav1.ConditionTrue {
 				t.Errorf("%+v", cond)
 			}
 		})
@@ -316,7 +318,7 @@ func TestAVanishedPodIsMadeAnewOnlyWhenItsEndIsProven(t *testing.T) {
 		if p := a.pod(t, ns, "shop-1"); p != nil {
 			t.Fatal("a second pod on a volume that may be in use")
 		}
-		c := findCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured)
+		c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured)
 		if c.Reason != v1alpha1.ReasonEndNotProven || !strings.Contains(c.Message, node) {
 			t.Errorf("%+v", c)
 		}
@@ -537,7 +539,7 @@ func TestASizeBelowTheVolumesIsReportedAndChangesNothing(t *testing.T) {
 		if err := a.cli.Get(t.Context(), client.ObjectKeyFromObject(i), i); err != nil {
 			t.Fatal(err)
 		}
-		cond := findCondition(i.Status.Conditions, v1alpha1.ConditionStorageResizing)
+		cond := status.FindCondition(i.Status.Conditions, v1alpha1.ConditionStorageResizing)
 		if cond.Status != metav1.ConditionFalse || cond.Reason != c.reason || !strings.Contains(cond.Message, c.text) {
 			t.Errorf("%s: %+v", c.size, cond)
 		}
@@ -683,7 +685,7 @@ func TestAnInstanceComesUp(t *testing.T) {
 	if i.Status.Phase != v1alpha1.PhaseRunning || i.Status.Version != "16.0.4195.2" || i.Status.Endpoint != "mssql-standalone-client."+ns+".svc:1433" {
 		t.Errorf("%+v", i.Status)
 	}
-	if c := findCondition(i.Status.Conditions, v1alpha1.ConditionAvailable); c.Status != metav1.ConditionTrue {
+	if c := status.FindCondition(i.Status.Conditions, v1alpha1.ConditionAvailable); c.Status != metav1.ConditionTrue {
 		t.Errorf("%+v", c)
 	}
 	measured(1)
@@ -744,7 +746,7 @@ func TestVolumesGrowOnlyWhereTheirClassAllowsIt(t *testing.T) {
 			if err := a.cli.Get(t.Context(), client.ObjectKeyFromObject(i), i); err != nil {
 				t.Fatal(err)
 			}
-			cond := findCondition(i.Status.Conditions, v1alpha1.ConditionStorageResizing)
+			cond := status.FindCondition(i.Status.Conditions, v1alpha1.ConditionStorageResizing)
 			if cond.Status != c.status || cond.Reason != c.reason {
 				t.Errorf("%+v", cond)
 			}
@@ -785,7 +787,7 @@ func TestAPassThatWasOvertakenLeavesTheStatusAsItIs(t *testing.T) {
 	a := needAPIServer(t)
 	ns := a.namespace(t)
 	a.createGroup(t, ns, "shop", goodPassword)
-	report := *rootThreeInStep().Report
+	report := *threeInStep().Report
 	report.Decision.Readiness[1] = ag.Readiness{Replica: "shop-2", Rule: "R13", Message: "it does not respond"}
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{answer: func(ag.Key) (agops.Report, error) { return report, nil }})
 	pass(t, r, ns, "shop", 2)
@@ -797,5 +799,26 @@ func TestAPassThatWasOvertakenLeavesTheStatusAsItIs(t *testing.T) {
 	pass(t, r, ns, "shop", 1)
 	if diff := cmp.Diff(before, a.group(t, ns, "shop").Status); diff != "" {
 		t.Error(diff)
+	}
+}
+
+func TestAvailableIsWithdrawnDuringAPass(t *testing.T) {
+	t.Parallel()
+	a := needAPIServer(t)
+	ns := a.namespace(t)
+	g := a.createGroup(t, ns, "shop", "")
+	g.Status = statusOf(threeInStep())
+	if err := a.cli.Status().Update(t.Context(), g); err != nil {
+		t.Fatal(err)
+	}
+	doubt := ag.Writes{State: ag.WritesSlow, Why: "commits are waiting"}
+	if err := withdrawAvailable(t.Context(), a.cli, a.cli, ag.Key{Namespace: ns, Name: "shop"}, doubt, statustest.Now); err != nil {
+		t.Fatal(err)
+	}
+	s := a.group(t, ns, "shop").Status
+	for _, kind := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionReady} {
+		if c := status.FindCondition(s.Conditions, kind); c.Status != metav1.ConditionUnknown || c.Reason != v1alpha1.ReasonCommitsSlow || s.Phase != v1alpha1.PhaseDegraded {
+			t.Errorf("%s is %s, %s; phase %s", kind, c.Status, c.Reason, s.Phase)
+		}
 	}
 }

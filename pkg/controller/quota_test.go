@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 )
 
 // quota makes a quota, and waits until the API server refuses probe for it.
@@ -55,14 +56,14 @@ func TestAQuotaOnLimitsSaysWhatToSetAndThenTakesThePods(t *testing.T) {
 	a.change(t, ns, "shop", `{"resources":{"requests":{"cpu":"250m"},"limits":{"memory":"2Gi"}}}`)
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
 	pass(t, r, ns, "shop", 1)
-	c := findCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured)
+	c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured)
 	if !strings.Contains(c.Message, "must specify limits.cpu for: ") || !strings.Contains(c.Message, "mssql") || !strings.HasSuffix(c.Message, "Set it in spec.resources, for example spec.resources.limits.cpu") {
 		t.Errorf("people read %q", c.Message)
 	}
 	a.change(t, ns, "shop", `{"resources":{"limits":{"cpu":"2"}}}`)
 	pass(t, r, ns, "shop", 1)
 	if pods := a.pods(t, ns); len(pods) != 3 {
-		t.Errorf("%d pods: %+v", len(pods), findCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured))
+		t.Errorf("%d pods: %+v", len(pods), status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured))
 	}
 }
 
@@ -97,7 +98,7 @@ func TestWhatAQuotaRefusesKeepsNoPodFromReturning(t *testing.T) {
 		v1alpha1.ConditionStorageResizing: "PVC data-db-0 cannot grow from 10Gi to 20Gi: ",
 		v1alpha1.ConditionConfigured:      "Kubernetes rejects the settings of Service db-client",
 	} {
-		if c := findCondition(i.Status.Conditions, condition); !strings.Contains(c.Message, want) || !strings.Contains(c.Message, "exceeded quota") {
+		if c := status.FindCondition(i.Status.Conditions, condition); !strings.Contains(c.Message, want) || !strings.Contains(c.Message, "exceeded quota") {
 			t.Errorf("%s: %q", condition, c.Message)
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/readers"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
@@ -37,7 +38,7 @@ type readingGroup struct {
 func startReading(t *testing.T) *readingGroup {
 	t.Helper()
 	a := needAPIServer(t)
-	g := &readingGroup{apiServer: a, ns: a.namespace(t), clock: testclock.NewFakeClock(fixtureNow), stale: map[string]bool{}, served: func() {}}
+	g := &readingGroup{apiServer: a, ns: a.namespace(t), clock: testclock.NewFakeClock(statustest.Now), stale: map[string]bool{}, served: func() {}}
 	a.createGroup(t, g.ns, "shop", goodPassword)
 	engine := &fakeEngine{answer: func(ag.Key) (agops.Report, error) { return g.report(), nil }}
 	watched := interceptor.NewClient(mustWatch(t, a), interceptor.Funcs{

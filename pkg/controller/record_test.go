@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
 )
 
 // eventSink takes what the broadcaster sends to the API server.
@@ -35,7 +36,7 @@ func (s eventSink) Patch(_ context.Context, e *eventsv1.Event, _ []byte) (*event
 // their texts are.
 func TestEventsOfOnePassKeepTheirTexts(t *testing.T) {
 	t.Parallel()
-	g, _, _ := healthyGroup()
+	g, _, _ := statustest.HealthyGroup()
 	sink := eventSink{make(chan string, 20)}
 	broadcaster := recording.NewBroadcaster(sink)
 	defer broadcaster.Shutdown()

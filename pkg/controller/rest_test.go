@@ -28,6 +28,8 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/database"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/login"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
@@ -221,7 +223,7 @@ func (f *failingOver) step(ag.Key) (agops.Report, error) {
 	case f.steps.Add(1) < failoverSteps:
 		r := healthyReport("shop-0")
 		r.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
-		r.Authority.Operation = &ag.Operation{ID: "1", Kind: ag.OperationFailover, Target: "shop-1", StartedAt: fixtureNow, Deadline: fixtureNow.Add(time.Minute)}
+		r.Authority.Operation = &ag.Operation{ID: "1", Kind: ag.OperationFailover, Target: "shop-1", StartedAt: statustest.Now, Deadline: statustest.Now.Add(time.Minute)}
 		return r, nil
 	}
 	return healthyReport("shop-1"), nil
@@ -261,7 +263,7 @@ func TestAKilledPrimaryIsReplacedWhileAWebhookHangs(t *testing.T) {
 				t.Errorf("the primary was replaced in %d steps, after %d applies had begun and %d had ended", failoverSteps, asked, ended)
 			}
 			g := a.group(t, ns, "shop")
-			if configured := findCondition(g.Status.Conditions, "Configured"); c.applies > 0 && configured.ObservedGeneration == g.Generation && configured.Status == metav1.ConditionTrue {
+			if configured := status.FindCondition(g.Status.Conditions, "Configured"); c.applies > 0 && configured.ObservedGeneration == g.Generation && configured.Status == metav1.ConditionTrue {
 				t.Error("the status says Configured of a generation whose Service is not applied")
 			}
 		})

@@ -15,7 +15,7 @@ import (
 
 // healthyReport is what the engine says of a group of three whose primary is holder.
 func healthyReport(holder string) agops.Report {
-	f := rootThreeInStep()
+	f := threeInStep()
 	r := *f.Report
 	r.Authority.Holder.Replica = holder
 	r.Decision.Readiness = nil

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
@@ -35,8 +36,8 @@ func (r *GroupReconciler) rollout(ctx context.Context, sc *scope.Scope, group *v
 	if len(outdated) == 0 || sc.Paused || sc.Fatal {
 		return nil
 	}
-	f := groupFacts{Group: group, Scope: sc, Report: report}
-	if !f.initialized() {
+	f := status.GroupFacts{Group: group, Scope: sc, Report: report}
+	if !f.Initialized() {
 		// Before there is a group, a pod that does not work is simply made anew.
 		for _, name := range outdated {
 			if pod := sc.Pods[name]; pod != nil && pod.DeletionTimestamp == nil && !workload.Ready(pod) && !r.Phases.firstStart(sc, pod) {
@@ -48,10 +49,10 @@ func (r *GroupReconciler) rollout(ctx context.Context, sc *scope.Scope, group *v
 	facts := workload.RolloutFacts{
 		Replicas: sc.Server.Replicas, Outdated: outdated, Busy: busy(f),
 		Recovering: len(report.Memory.Recoveries) > 0,
-		Holder:     f.holder(), Successor: report.Decision.Successor, Alone: dataReplicas(report.Snapshot) == 1,
-		InPlace: inPlace(group, f.holder()), Allowed: slices.Contains(sc.Restarts, f.holder()),
+		Holder:     f.Holder(), Successor: report.Decision.Successor, Alone: dataReplicas(report.Snapshot) == 1,
+		InPlace: inPlace(group, f.Holder()), Allowed: slices.Contains(sc.Restarts, f.Holder()),
 	}
-	facts.Unhealthy = f.unhealthy()
+	facts.Unhealthy = f.Unhealthy()
 	if sc.Restart != nil {
 		facts.Ordered = sc.Restart.Target
 	}
@@ -80,9 +81,9 @@ func (s *phaseRunner) firstStart(sc *scope.Scope, pod *corev1.Pod) bool {
 
 // busy is what must end before another pod may be replaced: an operation, an action of
 // this very pass, or a pod that is missing or about to end.
-func busy(f groupFacts) string {
-	if op := f.operation(); op != nil {
-		return fmt.Sprintf("a %s to %s is in progress", operationName(op.Kind), cmp.Or(op.Target, "unknown"))
+func busy(f status.GroupFacts) string {
+	if op := f.Operation(); op != nil {
+		return fmt.Sprintf("a %s to %s is in progress", status.OperationName(op.Kind), cmp.Or(op.Target, "unknown"))
 	}
 	for _, name := range f.Scope.Server.Replicas {
 		switch p := f.Scope.Pods[name]; {
@@ -99,18 +100,6 @@ func busy(f groupFacts) string {
 		return "the last change has not taken effect yet"
 	}
 	return ""
-}
-
-// operationName is what people call such an operation.
-func operationName(k ag.OperationKind) string {
-	switch k {
-	case ag.OperationHandover:
-		return string(ag.OperationSwitchover)
-	case ag.OperationForced:
-		return "forced failover"
-	case ag.OperationBootstrap, ag.OperationSwitchover, ag.OperationFailover:
-	}
-	return string(k)
 }
 
 func dataReplicas(s ag.Snapshot) int {

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 )
 
 // service reads a Service; nil when there is none.
@@ -59,7 +60,7 @@ func TestAServiceHasTheFieldsOfTheSpec(t *testing.T) {
 	if s.Type != corev1.ServiceTypeClusterIP || s.Ports[0].NodePort != 0 || s.ExternalTrafficPolicy != "" || len(s.LoadBalancerSourceRanges) != 0 {
 		t.Errorf("%+v", s)
 	}
-	c := findCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionSettingsIgnored)
+	c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionSettingsIgnored)
 	if !strings.Contains(c.Message, "externalTrafficPolicy, loadBalancerSourceRanges, loadBalancerClass") {
 		t.Errorf("%+v", c)
 	}
@@ -100,7 +101,7 @@ func TestSettingsThatKubernetesRejectsKeepNoPodFromBeingCreated(t *testing.T) {
 	a.change(t, ns, "shop", `{"listener":{"serviceType":"LoadBalancer","loadBalancerSourceRanges":["10.0.0.0/99"]}}`)
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
 	pass(t, r, ns, "shop", 1)
-	c := findCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured)
+	c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured)
 	if c.Reason != v1alpha1.ReasonInvalidSpec || !strings.Contains(c.Message, "shop-rw") || !strings.Contains(c.Message, "10.0.0.0/99") {
 		t.Errorf("%+v", c)
 	}
@@ -162,7 +163,7 @@ func TestAdditionalServicesComeAndGoWithTheirEntries(t *testing.T) {
 	if n := len(a.pods(t, ns)); n != 3 {
 		t.Errorf("%d pods: a name that is taken must not keep them from being created", n)
 	}
-	c := findCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured)
+	c := status.FindCondition(a.group(t, ns, "shop").Status.Conditions, v1alpha1.ConditionConfigured)
 	if c.Reason != v1alpha1.ReasonNameTaken || !strings.Contains(c.Message, "theirs") {
 		t.Errorf("%+v", c)
 	}

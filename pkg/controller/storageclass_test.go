@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 )
 
 // Claims outlive their resource, also those that never had a volume.
@@ -55,7 +56,7 @@ func TestAClaimOfAnEarlierResourceGetsTheStorageClassOfTheSpec(t *testing.T) {
 			if err := a.cli.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: "db"}, i); err != nil {
 				t.Fatal(err)
 			}
-			told := findCondition(i.Status.Conditions, v1alpha1.ConditionConfigured)
+			told := status.FindCondition(i.Status.Conditions, v1alpha1.ConditionConfigured)
 			if (told.Reason == v1alpha1.ReasonVolumePending) != (c.told != "") || !strings.Contains(told.Message, c.told) {
 				t.Errorf("%+v, want %q", told, c.told)
 			}

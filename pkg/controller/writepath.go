@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 )
 
 const (
@@ -53,7 +54,7 @@ func (p writePath) nudge(now time.Time) bool {
 }
 
 // followPrimary is one look. A failure is no error of the pass: the next look comes soon.
-func (r *GroupReconciler) followPrimary(ctx context.Context, f groupFacts) {
+func (r *GroupReconciler) followPrimary(ctx context.Context, f status.GroupFacts) {
 	pod := labelledPrimary(f)
 	if pod == nil || f.Scope.Paused {
 		return
@@ -102,11 +103,11 @@ func (r *GroupReconciler) follows(ctx context.Context, group *v1alpha1.SQLServer
 }
 
 // labelledPrimary is the pod of the holder, if it carries the label that the Service follows.
-func labelledPrimary(f groupFacts) *corev1.Pod {
-	if !f.writes().PrimaryUp() {
+func labelledPrimary(f status.GroupFacts) *corev1.Pod {
+	if !f.Writes().PrimaryUp() {
 		return nil
 	}
-	pod := f.Scope.Pods[f.holder()]
+	pod := f.Scope.Pods[f.Holder()]
 	if pod == nil || pod.Labels[v1alpha1.LabelRole] != v1alpha1.RolePrimary {
 		return nil
 	}

@@ -16,12 +16,13 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 )
 
 // path is a group in step whose primary has the label, and a cluster whose slice leads where the test says.
 type path struct {
 	t       *testing.T
-	facts   groupFacts
+	facts   status.GroupFacts
 	r       *GroupReconciler
 	cli     client.Client
 	refuse  error // what a list of slices answers
@@ -135,11 +136,11 @@ func TestANewPrimaryIsFollowedAnew(t *testing.T) {
 
 func TestNobodyIsFollowedWhoIsNotLabelledOrDoesNotWrite(t *testing.T) {
 	t.Parallel()
-	for name, change := range map[string]func(f *groupFacts){
-		"not labelled yet": func(f *groupFacts) { f.Scope.Pods["shop-0"].Labels = nil },
-		"not PRIMARY":      func(f *groupFacts) { f.Report.Snapshot.Replicas[0].Local.Role = "RESOLVING" },
-		"paused":           func(f *groupFacts) { f.Scope.Paused = true },
-		"not looked at":    func(f *groupFacts) { f.Report = nil },
+	for name, change := range map[string]func(f *status.GroupFacts){
+		"not labelled yet": func(f *status.GroupFacts) { f.Scope.Pods["shop-0"].Labels = nil },
+		"not PRIMARY":      func(f *status.GroupFacts) { f.Report.Snapshot.Replicas[0].Local.Role = "RESOLVING" },
+		"paused":           func(f *status.GroupFacts) { f.Scope.Paused = true },
+		"not looked at":    func(f *status.GroupFacts) { f.Report = nil },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -1,0 +1,471 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/ignored"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+)
+
+// commitPendingLimit is how long a configuration commit may wait for its quorum before people are told.
+const commitPendingLimit = time.Minute
+
+// Verdict is one condition before it has times and generations.
+type Verdict struct {
+	status  metav1.ConditionStatus
+	reason  string
+	message string
+}
+
+func yes(reason, message string) Verdict {
+	return Verdict{metav1.ConditionTrue, reason, message}
+}
+
+func no(reason, message string) Verdict {
+	return Verdict{metav1.ConditionFalse, reason, message}
+}
+
+func unsure(reason, message string) Verdict {
+	return Verdict{metav1.ConditionUnknown, reason, message}
+}
+
+// groupConditions is the one list of conditions of a group. A condition that is left
+// out keeps what it was: nothing new is known of it. An all-clear does so only for a short time.
+func groupConditions(f GroupFacts) map[string]Verdict {
+	out := map[string]Verdict{
+		v1alpha1.ConditionConfigured:      configured(f.Scope, f.Err),
+		v1alpha1.ConditionStorageResizing: resizing(f.Scope),
+		v1alpha1.ConditionRollingChange:   rolling(f),
+	}
+	if v, told := definitionOutdated(f.Scope, f.Group.Status.Conditions); told {
+		out[v1alpha1.ConditionDefinitionOutdated] = v
+	}
+	if v, told := settingsIgnored(ignored.OfGroup(f.Group, f.Scope.Running())); told {
+		out[v1alpha1.ConditionSettingsIgnored] = v
+	}
+	if f.Report == nil {
+		if f.Initialized() {
+			if meta.IsStatusConditionTrue(f.Group.Status.Conditions, v1alpha1.ConditionAvailable) {
+				out[v1alpha1.ConditionAvailable] = available(f) // an all-clear that was not checked is none
+			}
+			withdrawUnchecked(out, f.Group.Status.Conditions, f.Now, "the servers could not be checked",
+				append(primaryConditions(), v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady)...)
+			return out
+		}
+		for _, t := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady} {
+			out[t] = no(v1alpha1.ReasonNotInitialized, "the availability group does not exist yet")
+		}
+		for _, t := range []string{v1alpha1.ConditionFailoverBlocked, v1alpha1.ConditionRecoveryBlocked, v1alpha1.ConditionBootstrapFailed,
+			v1alpha1.ConditionPrimaryCutOff, v1alpha1.ConditionConfigurationCommitPending} {
+			out[t] = no(v1alpha1.ReasonNotInitialized, "the availability group does not exist yet")
+		}
+		out[v1alpha1.ConditionDatabasesReady] = databasesReady(f)
+		return out
+	}
+	out[v1alpha1.ConditionBootstrapFailed] = bootstrapFailed(f)
+	out[v1alpha1.ConditionAvailable] = available(f)
+	out[v1alpha1.ConditionHealthy] = healthy(f)
+	out[v1alpha1.ConditionFailoverReady] = failoverReady(f)
+	out[v1alpha1.ConditionFailoverBlocked] = failoverBlocked(f)
+	out[v1alpha1.ConditionRecoveryBlocked] = recoveryBlocked(f)
+	out[v1alpha1.ConditionPrimaryCutOff] = primaryCutOff(f)
+	out[v1alpha1.ConditionConfigurationCommitPending] = commitPending(f)
+	if v, known := databasesReadyNow(f); known {
+		out[v1alpha1.ConditionDatabasesReady] = v
+	}
+	if v, known := databasesJoined(f); known {
+		out[v1alpha1.ConditionDatabasesJoined] = v
+	}
+	if v, known := logsBackedUp(f); known {
+		out[v1alpha1.ConditionLogsBackedUp] = v
+	}
+	if v, known := databasesBackedUp(f); known {
+		out[v1alpha1.ConditionDatabasesBackedUp] = v
+	}
+	if v, known := usersHaveLogins(f); known {
+		out[v1alpha1.ConditionUsersHaveLogins] = v
+	}
+	if v, known := serverObjectsInSync(f); known && f.Initialized() && !differenceStands(f, v, out) {
+		out[v1alpha1.ConditionServerObjectsInSync] = v
+	}
+	withdrawUnchecked(out, f.Group.Status.Conditions, f.Now, notReported(f.Holder()), primaryConditions()...)
+	return out
+}
+
+// databasesReadyNow says whether anything is known at all: a database that was
+// everywhere is not missed because a replica could not be looked at.
+func databasesReadyNow(f GroupFacts) (Verdict, bool) {
+	v := databasesReady(f)
+	was := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionDatabasesReady).Status
+	if v.status == metav1.ConditionTrue || was != metav1.ConditionTrue {
+		return v, true
+	}
+	for _, r := range f.Report.Snapshot.Replicas {
+		if r.Local.Reach != ag.ReachOK {
+			return v, false
+		}
+	}
+	return v, true
+}
+
+// settingsIgnored names what the spec sets and what has no effect. A resource of which nothing is ignored does
+// not have the condition.
+func settingsIgnored(settings []string) (Verdict, bool) {
+	return yes(v1alpha1.ReasonSettingsIgnored, strings.Join(settings, "; ")), len(settings) > 0
+}
+
+func configured(sc *scope.Scope, err error) Verdict {
+	if len(sc.Problems) > 0 {
+		problems := sc.Problems
+		if err != nil {
+			problems = append(slices.Clone(problems), scope.Problem{Message: err.Error()})
+		}
+		return no(problems[0].Reason, scope.ProblemText(problems))
+	}
+	if err != nil {
+		return no(v1alpha1.ReasonControllerError, scope.ProblemText([]scope.Problem{{Message: err.Error()}}))
+	}
+	return yes(v1alpha1.ReasonAsExpected, "all objects and settings in the spec are available")
+}
+
+func resizing(sc *scope.Scope) Verdict {
+	switch {
+	case len(sc.CannotGrow) > 0 && sc.CannotGrow[0].Reason == v1alpha1.ReasonExpansionUnsupported:
+		return no(v1alpha1.ReasonExpansionUnsupported, scope.ProblemText(sc.CannotGrow))
+	case len(sc.Growing) > 0:
+		message := "volumes are growing: " + strings.Join(sc.Growing, ", ")
+		if len(sc.CannotGrow) > 0 {
+			message += "; " + scope.ProblemText(sc.CannotGrow)
+		}
+		return yes(v1alpha1.ReasonResizeInProgress, message)
+	}
+	return no(v1alpha1.ReasonResizeComplete, "every data volume has the size in the spec")
+}
+
+// rolling tells how far a change that replaces pods has come. It lasts until the last new
+// pod is in step.
+func rolling(f GroupFacts) Verdict {
+	if len(f.Scope.Outdated) == 0 {
+		if FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRollingChange).Status == metav1.ConditionTrue && f.Report != nil {
+			if v := healthy(f); v.reason != v1alpha1.ReasonAllGood {
+				return yes(v1alpha1.ReasonRolloutInProgress, "all pods are updated; waiting because "+v.message)
+			}
+		}
+		return no(v1alpha1.ReasonRolloutComplete, "every pod is up to date with the spec")
+	}
+	message := fmt.Sprintf("%d of %d pods updated; remaining: %s", len(f.Scope.Server.Replicas)-len(f.Scope.Outdated),
+		len(f.Scope.Server.Replicas), strings.Join(f.Scope.Outdated, ", "))
+	switch {
+	case f.Scope.Paused:
+		return yes(v1alpha1.ReasonRolloutWaits, message+"; the group is paused")
+	case f.Scope.Next != "":
+		return yes(v1alpha1.ReasonRolloutInProgress, message+"; "+f.Scope.Next+" is being replaced")
+	case f.Scope.Waits != "":
+		return yes(v1alpha1.ReasonRolloutWaits, message+"; waiting because "+f.Scope.Waits)
+	}
+	return yes(v1alpha1.ReasonRolloutInProgress, message)
+}
+
+func bootstrapFailed(f GroupFacts) Verdict {
+	if s := f.bootstrapFailure(); s != nil {
+		return yes(v1alpha1.ReasonBootstrapAttemptsUsedUp, fmt.Sprintf(
+			"%s failed %d times, the last time with: %s. Remove the cause, then start again: kubectl annotate sqlag %s %s='{\"id\":\"%s\",\"kind\":\"%s\"}' --overwrite -n %s",
+			s.Step, s.Attempts, s.LastError, f.Group.Name, v1alpha1.AnnotationRequest, "again-1", v1alpha1.RequestRebootstrap, f.Group.Namespace))
+	}
+	return no(v1alpha1.ReasonAsExpected, "creating the availability group has not failed")
+}
+
+// creating is what a group says of itself that does not exist yet: also when it never will, unless a person acts.
+func creating(f GroupFacts) Verdict {
+	if blocks := f.setupBlocks(); len(blocks) > 0 && f.bootstrapFailure() == nil {
+		return no(cmp.Or(f.Report.Setup.Blocks[0].Reason, v1alpha1.ReasonInitializing), cannotCreate+strings.Join(blocks, "; "))
+	}
+	return no(v1alpha1.ReasonInitializing, "creating the availability group")
+}
+
+// cannotCreate begins what only a person can solve.
+const cannotCreate = "the availability group cannot be created: "
+
+func available(f GroupFacts) Verdict {
+	if !f.Initialized() {
+		return creating(f)
+	}
+	switch w := f.Writes(); {
+	case w.State == ag.WritesOK:
+		return yes(v1alpha1.ReasonAsExpected, w.Why+"; clients connect through Service "+f.Group.ListenerName())
+	case w.Down():
+		return no(writesReason(w), w.Why)
+	default:
+		return unsure(writesReason(w), w.Why)
+	}
+}
+
+func healthy(f GroupFacts) Verdict {
+	if !f.Initialized() {
+		return creating(f)
+	}
+	if w := f.Writes(); w.State != ag.WritesOK {
+		return no(writesReason(w), w.Why)
+	}
+	var missing, behind []string
+	for i := range f.Report.Snapshot.Replicas {
+		r := &f.Report.Snapshot.Replicas[i]
+		ok, why := replicaInStep(f, r)
+		switch {
+		case ok:
+		case f.Scope.Pods[r.Name] == nil || r.Local.Reach != ag.ReachOK:
+			missing = append(missing, r.Name+" "+why)
+		default:
+			behind = append(behind, r.Name+" "+why)
+		}
+	}
+	switch {
+	case len(missing) > 0:
+		return no(v1alpha1.ReasonReplicasMissing, strings.Join(slices.Concat(missing, behind, f.setupBlocks()), "; "))
+	case len(behind) > 0:
+		return no(v1alpha1.ReasonReplicasBehind, strings.Join(append(behind, f.setupBlocks()...), "; "))
+	}
+	if v, known := databasesReadyNow(f); known && v.status != metav1.ConditionTrue {
+		return no(v.reason, v.message)
+	}
+	if fr := failoverReady(f); wantsFailoverReady(f.Group) && fr.status != metav1.ConditionTrue {
+		return no(fr.reason, "all replicas are synchronized, but "+fr.message)
+	}
+	return yes(v1alpha1.ReasonAllGood, fmt.Sprintf("%s is the primary, all %d replicas are synchronized", f.Holder(), len(f.Group.Spec.Replicas)))
+}
+
+// wantsFailoverReady: a group that is meant to survive its primary is not healthy while
+// it could not, for example because commits do not wait for a secondary yet. A group of
+// one, one that is moved by hand, and one whose owner wants k = 0 are not measured by it.
+func wantsFailoverReady(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+	if k := g.Spec.RequiredSynchronizedSecondariesToCommit; k != nil && *k == 0 {
+		return false
+	}
+	candidates := 0
+	for _, r := range g.Spec.Replicas {
+		if r.AvailabilityMode == v1alpha1.SynchronousCommit && r.FailoverMode != v1alpha1.FailoverManual {
+			candidates++
+		}
+	}
+	return g.AutomaticFailoverEnabled() && candidates > 1
+}
+
+func failoverReady(f GroupFacts) Verdict {
+	if !f.Initialized() {
+		return creating(f)
+	}
+	var ready []string
+	var refused refusals
+	for _, r := range f.Report.Decision.Readiness {
+		if r.Ready {
+			ready = append(ready, r.Replica)
+		} else if r.Replica != f.Holder() {
+			refused.add(r.Replica, r.Rule, r.Message)
+		}
+	}
+	switch {
+	case len(ready) > 0 && !f.Group.AutomaticFailoverEnabled():
+		return no(v1alpha1.ReasonAutomaticFailoverOff, ag.RefusalAutomaticFailoverOff+"; on request, these replicas can be promoted without data loss: "+strings.Join(ready, ", "))
+	case len(ready) > 0:
+		return yes(v1alpha1.ReasonAsExpected, "can be promoted now without data loss: "+strings.Join(ready, ", "))
+	case len(refused) == 0:
+		return no(v1alpha1.ReasonNoSafeCandidate, "there is no other replica that can be promoted")
+	}
+	return no(v1alpha1.ReasonNoSafeCandidate, "no replica can be promoted without data loss: "+refused.String())
+}
+
+func failoverBlocked(f GroupFacts) Verdict {
+	if !f.Initialized() || f.Writes().State != ag.WritesNoPrimary && !f.commitsBlocked() || len(f.Report.Decision.Blocks) == 0 {
+		return no(v1alpha1.ReasonNotBlocked, "no failover is blocked")
+	}
+	b := f.Report.Decision.Blocks
+	return yes(orReasonNoSafe(b[0].Reason), blocksText(b))
+}
+
+func orReasonNoSafe(reason string) string {
+	if reason == "" {
+		return v1alpha1.ReasonNoSafeCandidate
+	}
+	return reason
+}
+
+func blocksText(blocks []ag.Block) string {
+	var problems []scope.Problem
+	for _, b := range blocks {
+		m := b.Message
+		if b.Rule != "" {
+			m += " (" + string(b.Rule) + ")"
+		}
+		problems = append(problems, scope.Problem{Replica: b.Replica, Message: m})
+	}
+	return scope.ProblemText(problems)
+}
+
+func recoveryBlocked(f GroupFacts) Verdict {
+	var stuck []string
+	for _, r := range f.Report.Memory.Recoveries {
+		if r.Rung == ag.RungBlocked {
+			why := fmt.Sprintf("%s after %d attempts", r.Symptom, r.Attempts)
+			for _, b := range f.Report.Decision.Blocks {
+				if b.Replica == r.Replica && b.Reason == ag.ReasonAttemptsUsedUp {
+					why = b.Message
+				}
+			}
+			stuck = append(stuck, fmt.Sprintf("the operator cannot bring %s back (%s)", r.Replica, why))
+		}
+	}
+	if len(stuck) > 0 {
+		return yes(v1alpha1.ReasonAttemptsUsedUp, strings.Join(stuck, "; "))
+	}
+	return no(v1alpha1.ReasonNotBlocked, "no replica needs to be repaired")
+}
+
+// primaryCutOff repeats what the decision found under that name.
+func primaryCutOff(f GroupFacts) Verdict {
+	for _, b := range f.Report.Decision.Blocks {
+		if b.Reason == v1alpha1.ConditionPrimaryCutOff {
+			return yes(v1alpha1.ConditionPrimaryCutOff, b.Message)
+		}
+	}
+	return no(v1alpha1.ReasonAsExpected, "no primary is known to be cut off from the API server")
+}
+
+func commitPending(f GroupFacts) Verdict {
+	for _, b := range f.Report.Decision.Blocks {
+		if b.Reason == v1alpha1.ConditionConfigurationCommitPending {
+			return yes(b.Reason, b.Replica+": "+b.Message)
+		}
+	}
+	for _, r := range f.Report.Snapshot.Replicas {
+		if r.Local.Role == ag.RolePrimary && r.Local.CommitPendingFor > commitPendingLimit {
+			return yes(v1alpha1.ConditionConfigurationCommitPending, fmt.Sprintf(
+				"commits on primary %s are blocked: a configuration change is waiting for enough synchronous secondaries", r.Name))
+		}
+	}
+	return no(v1alpha1.ReasonAsExpected, "no configuration change is waiting for a quorum")
+}
+
+func databasesReady(f GroupFacts) Verdict {
+	if len(f.Group.Spec.Databases) == 0 {
+		return yes(v1alpha1.ReasonAsExpected, "the spec lists no databases")
+	}
+	if f.Report == nil || !f.Initialized() {
+		return creating(f)
+	}
+	var missing []string
+	for _, d := range f.Group.Spec.Databases {
+		if objectsync.HasObject(f.Report.Policy, d.Name) {
+			continue // its own condition speaks of it
+		}
+		for i := range f.Report.Snapshot.Replicas {
+			r := &f.Report.Snapshot.Replicas[i]
+			if r.Mode == ag.ModeConfigurationOnly {
+				continue
+			}
+			has := slices.ContainsFunc(databaseViews(r), func(x ag.Database) bool {
+				return strings.EqualFold(x.Name, d.Name) && x.Sync != ag.SyncUnknown && x.Sync != ag.SyncInitializing
+			})
+			if !has {
+				missing = append(missing, fmt.Sprintf("%s on %s", d.Name, r.Name))
+			}
+		}
+	}
+	if len(missing) == 0 {
+		there := []string{"every database in the spec is in the group on every replica"}
+		return yes(v1alpha1.ReasonAsExpected, strings.Join(append(there, agops.KeptBackups(f.Report.Memory)...), "; "))
+	}
+	message := "databases not yet in the group: " + strings.Join(missing, ", ")
+	reason := v1alpha1.ReasonDatabasesMissing
+	for _, r := range f.Report.Snapshot.Replicas {
+		if r.Remote != nil && len(r.Remote.SeedingFailed) > 0 {
+			reason = v1alpha1.ReasonSeedingFailed
+			message += fmt.Sprintf("; seeding to %s failed: %s", r.Name, strings.Join(r.Remote.SeedingFailed, ", "))
+		}
+	}
+	for _, s := range f.Report.Memory.Setup {
+		if s.LastError == "" {
+			continue
+		}
+		person, text := ag.PersonNeeded(s.LastError)
+		if person != "" { // nothing else helps
+			reason = person
+		}
+		message += "; " + s.Step + ": " + text
+	}
+	return no(reason, scope.ProblemText([]scope.Problem{{Message: message}}))
+}
+
+// setConditions merges verdicts into the list: times change only with the status. Ready repeats
+// Available, because kubectl wait and GitOps tools ask for that name.
+func setConditions(list *[]metav1.Condition, generation int64, now time.Time, verdicts map[string]Verdict) {
+	types := make([]string, 0, len(verdicts))
+	for t := range verdicts {
+		types = append(types, t)
+	}
+	slices.Sort(types)
+	for _, t := range types {
+		v := verdicts[t]
+		meta.SetStatusCondition(list, metav1.Condition{
+			Type: t, Status: v.status, Reason: v.reason, Message: withinCondition(v.message), ObservedGeneration: generation,
+			LastTransitionTime: metav1.NewTime(now),
+		})
+	}
+	if _, ignored := verdicts[v1alpha1.ConditionSettingsIgnored]; !ignored {
+		meta.RemoveStatusCondition(list, v1alpha1.ConditionSettingsIgnored)
+	}
+	if available := meta.FindStatusCondition(*list, v1alpha1.ConditionAvailable); available != nil {
+		ready := *available
+		ready.Type = v1alpha1.ConditionReady
+		meta.SetStatusCondition(list, ready)
+	}
+}
+
+// withinCondition keeps a message below the API server's limit of 32768 bytes. One that is longer, such as a list of hundreds of
+// databases, would keep the whole status from being written.
+func withinCondition(message string) string {
+	const most = 30000
+	if len(message) <= most {
+		return message
+	}
+	return strings.ToValidUTF8(message[:most], "") + " …"
+}
+
+func FindCondition(list []metav1.Condition, t string) metav1.Condition {
+	if c := meta.FindStatusCondition(list, t); c != nil {
+		return *c
+	}
+	return metav1.Condition{Type: t, Status: metav1.ConditionUnknown}
+}
+
+// definitionOutdated says so on a resource, and takes it back. A resource whose definition was
+// never outdated does not have the condition, so that nothing is written for it.
+func definitionOutdated(sc *scope.Scope, before []metav1.Condition) (Verdict, bool) {
+	switch {
+	case !sc.DefinitionKnown:
+		return Verdict{}, false
+	case len(sc.MissingFields) > 0:
+		fields := sc.MissingFields
+		more := ""
+		if len(fields) > mostFields {
+			more = fmt.Sprintf(" and %d more", len(fields)-mostFields)
+			fields = fields[:mostFields]
+		}
+		return yes(v1alpha1.ReasonDefinitionOutdated, "the CRD is older than the operator; the API server drops these fields: "+strings.Join(fields, ", ")+more), true
+	}
+	return no(v1alpha1.ReasonAsExpected, "the CRD has every field that the operator uses"),
+		FindCondition(before, v1alpha1.ConditionDefinitionOutdated).Status != metav1.ConditionUnknown
+}
+
+// mostFields is the number of missing fields that the condition DefinitionOutdated names.
+const mostFields = 5

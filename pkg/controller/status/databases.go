@@ -1,0 +1,150 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+)
+
+// mostOutside is how many databases the status lists, mostNamed how many a condition names.
+const mostOutside, mostNamed = 50, 20
+
+// outsideDatabases are the databases that the primary lacks, then those that would be missing after a failover; total
+// counts all that belong in the group. Nothing is known without a primary.
+func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total int, known bool) {
+	primary := f.Report.Snapshot.Find(f.Holder())
+	if !f.Initialized() || primary == nil || primary.Local.Reach != ag.ReachOK || primary.Local.Role != ag.RolePrimary {
+		return nil, 0, false
+	}
+	strays := strayDatabases(f)
+	outside = absentDatabases(f, primary, strays)
+	total = len(outside)
+	undeclared := objectsync.Undeclared(f.Report.Policy, primary)
+	for _, d := range primary.Local.UserDatabases {
+		if !d.Grouped && objectsync.Ignored(f.Report.Policy.IgnoredDatabases, d.Name) {
+			continue
+		}
+		total++
+		x := v1alpha1.OutsideDatabase{Name: d.Name, Reason: v1alpha1.ReasonJoining}
+		switch {
+		case !d.Grouped && slices.Contains(primary.Manager.Removed, d.Name):
+			x.Reason = v1alpha1.ReasonRemoved
+		case slices.Contains(undeclared, d) && !objectsync.JoinsUndeclared(f.Report.Policy, d):
+			x.Reason = v1alpha1.ReasonOnPrimaryOnly
+		case !d.Grouped, lacksCopy(f, d.Name):
+			if replica, reason, why := agops.KeptFrom(f.Report.Memory, d.Name); replica != "" {
+				x.Reason, x.Message = cmp.Or(reason, x.Reason), "on "+replica+", "+why
+			}
+		default:
+			continue
+		}
+		if !d.Grouped {
+			others := strays.replicas(d.Name)
+			x.Replicas = append([]string{primary.Name}, others...)
+			if x.Message == "" && len(others) > 0 {
+				x.Message = "a database of that name is also outside the group on " + strings.Join(others, ", ")
+			}
+		}
+		outside = append(outside, x)
+	}
+	return outside, total, true
+}
+
+// databasesJoined tells which databases are missing on the primary, or would be after a failover. The reason is that of
+// the most urgent ones; those that the primary lacks hide no others.
+func databasesJoined(f GroupFacts) (Verdict, bool) {
+	outside, total, known := outsideDatabases(f)
+	if !known {
+		return Verdict{}, false
+	}
+	var reason string
+	var parts []string
+	for _, x := range []struct {
+		reason, text string
+		absent       bool
+	}{
+		{v1alpha1.ReasonStranded, " not on the primary " + f.Holder() + ": ", true},
+		{v1alpha1.ReasonDropped, " declared, but dropped or left behind: ", true},
+		{v1alpha1.ReasonHistoryUnknown, " declared, but missing on " + f.Holder() + ", which is probably new: ", true},
+		{v1alpha1.ReasonOnPrimaryOnly, " on " + f.Holder() + " only: ", false},
+		{v1alpha1.ReasonRemoved, " on " + f.Holder() + " only, taken out of the group by a person: ", false},
+		{v1alpha1.ReasonCopyInTheWay, " kept off a replica by another database of that name: ", false},
+		{v1alpha1.ReasonJoining, " joining the group: ", false},
+	} {
+		var names []string
+		for _, d := range outside {
+			switch {
+			case d.Reason != x.reason:
+			case d.Message != "":
+				names = append(names, d.Name+" ("+d.Message+")")
+			default:
+				names = append(names, d.Name)
+			}
+		}
+		if len(names) == 0 {
+			continue
+		}
+		reason, parts = cmp.Or(reason, x.reason), append(parts, ofDatabases(len(names), total)+x.text+named(names))
+		if !x.absent {
+			break
+		}
+	}
+	if reason != "" {
+		return no(reason, strings.Join(parts, "; ")), true
+	}
+	return yes(v1alpha1.ReasonAsExpected, "every database on "+f.Holder()+" is in the group and on every replica"), true
+}
+
+// logsBackedUp names transaction logs that grow because nobody backs them up, before they fill the volume.
+func logsBackedUp(f GroupFacts) (Verdict, bool) {
+	primary := f.Report.Snapshot.Find(f.Holder())
+	if !f.Initialized() || primary == nil {
+		return Verdict{}, false
+	}
+	return unsavedLogs(primary.Name, primary.Manager)
+}
+
+// unsavedLogs is the same for one server.
+func unsavedLogs(server string, m ag.Manager) (Verdict, bool) {
+	if m.Reach != ag.ReachOK {
+		return Verdict{}, false
+	}
+	var logs []string
+	for _, l := range m.UnsavedLogs {
+		logs = append(logs, fmt.Sprintf("%s (%d %%)", l.Database, l.Percent))
+	}
+	if len(logs) == 0 {
+		return yes(v1alpha1.ReasonAsExpected, "no transaction log fills much of the volume for want of a log backup"), true
+	}
+	return no(v1alpha1.ReasonLogBackupMissing, "transaction logs fill the volume of "+server+", because only a log backup truncates them: "+named(logs)), true
+}
+
+// lacksCopy: a replica that is connected has no copy of a database of the group yet.
+func lacksCopy(f GroupFacts, name string) bool {
+	return slices.ContainsFunc(f.Report.Snapshot.Replicas, func(r ag.Replica) bool {
+		return r.Mode != ag.ModeConfigurationOnly && r.Remote != nil && r.Remote.Connected &&
+			!slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool {
+				return x.Name == name && x.Joined && x.Sync != ag.SyncInitializing
+			})
+	})
+}
+
+func ofDatabases(n, total int) string {
+	if n == 1 {
+		return fmt.Sprintf("1 of %d databases is", total)
+	}
+	return fmt.Sprintf("%d of %d databases are", n, total)
+}
+
+func named(names []string) string {
+	if more := len(names) - mostNamed; more > 0 {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:mostNamed], ", "), more)
+	}
+	return strings.Join(names, ", ")
+}

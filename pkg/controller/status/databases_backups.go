@@ -1,0 +1,100 @@
+package status
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+)
+
+// databasesBackedUp names the databases on the primary that no replica has a recent full backup of. Without a primary
+// that responds there is no verdict.
+func databasesBackedUp(f GroupFacts) (Verdict, bool) {
+	primary := f.Report.Snapshot.Find(f.Holder())
+	if !f.Initialized() || primary == nil || primary.Manager.Reach != ag.ReachOK || primary.Local.Reach != ag.ReachOK {
+		return Verdict{}, false
+	}
+	if why := historyUnknown(primary.Name, primary.Manager); why != "" {
+		return unsure(v1alpha1.ReasonBackupsUnknown, why), true
+	}
+	b := backupFacts{primary: *primary.Manager.Backups}
+	for _, d := range primary.Local.UserDatabases {
+		if d.Grouped || !objectsync.Ignored(f.Report.Policy.IgnoredDatabases, d.Name) {
+			b.databases = append(b.databases, d.Name)
+		}
+	}
+	for _, r := range f.Report.Snapshot.Replicas {
+		switch why := historyUnknown(r.Name, r.Manager); {
+		case r.Name == primary.Name, r.Mode == ag.ModeConfigurationOnly:
+		case why != "":
+			b.unknown = append(b.unknown, why)
+		default:
+			b.others = append(b.others, *r.Manager.Backups)
+		}
+	}
+	return b.verdict(f.Now), true
+}
+
+// instanceBackedUp is the same for a standalone server.
+func instanceBackedUp(server string, m ag.Manager, now time.Time) (Verdict, bool) {
+	if m.Reach != ag.ReachOK {
+		return Verdict{}, false
+	}
+	if why := historyUnknown(server, m); why != "" {
+		return unsure(v1alpha1.ReasonBackupsUnknown, why), true
+	}
+	b := backupFacts{primary: *m.Backups}
+	for _, d := range m.Backups.Databases {
+		b.databases = append(b.databases, d.Name)
+	}
+	return b.verdict(now), true
+}
+
+// historyUnknown says why the backup history of a server is not known; empty when it is.
+func historyUnknown(server string, m ag.Manager) string {
+	switch {
+	case m.Reach != ag.ReachOK:
+		return server + " does not respond"
+	case m.Backups == nil:
+		return server + " has not reported its backup history, because it is starting or its instance manager is older than 0.3.0"
+	case m.Backups.Problem != "":
+		return "the backup history of " + server + " cannot be read: " + m.Backups.Problem
+	}
+	return ""
+}
+
+// backupFacts are the databases that need backups, and what the servers record of them.
+type backupFacts struct {
+	databases []string
+	primary   ag.BackupHistory
+	others    []ag.BackupHistory
+	// unknown says for each replica whose history is missing why it is.
+	unknown []string
+}
+
+// verdict has no ages in its message, so that the status is not written at rest.
+func (b backupFacts) verdict(now time.Time) Verdict {
+	if len(b.databases) == 0 {
+		return unsure(v1alpha1.ReasonBackupsUnknown, "there is no user database yet")
+	}
+	var missing []string
+	for _, name := range b.databases {
+		switch last := objectsync.LastFullBackup(name, b.primary, b.others); {
+		case last.IsZero():
+			missing = append(missing, name+" (none recorded)")
+		case now.Sub(last) > objectsync.RecentBackup:
+			missing = append(missing, name+" (last on "+last.Format(time.DateOnly)+")")
+		}
+	}
+	recent := fmt.Sprintf("full backup from the last %d days", objectsync.RecentBackup/(24*time.Hour))
+	switch {
+	case len(missing) == 0:
+		return yes(v1alpha1.ReasonAsExpected, "msdb records a "+recent+" of every database")
+	case len(b.unknown) > 0:
+		return unsure(v1alpha1.ReasonBackupsUnknown, strings.Join(b.unknown, "; ")+"; the other replicas record no "+recent+" of "+named(missing))
+	}
+	return no(v1alpha1.ReasonFullBackupMissing, ofDatabases(len(missing), len(b.databases))+" without a "+recent+": "+named(missing))
+}

@@ -1,0 +1,88 @@
+package status
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+func TestDatabasesBackedUp_RestsOnTheHistoryOfEveryReplica(t *testing.T) {
+	t.Parallel()
+	now := time.Date(2026, 8, 22, 8, 0, 0, 0, time.UTC)
+	orders := ag.DatabaseIdentity{Name: "orders", Family: "F1"}
+	backup := func(replica int, d ag.DatabaseIdentity, days int) func([]ag.Replica) {
+		return func(r []ag.Replica) {
+			r[replica].Manager.Backups.Full = []ag.FullBackup{{DatabaseIdentity: d, At: now.AddDate(0, 0, -days)}}
+		}
+	}
+	for name, tc := range map[string]struct {
+		change func([]ag.Replica)
+		status metav1.ConditionStatus
+		says   string
+	}{
+		"never":                  {func([]ag.Replica) {}, "False", "1 of 1 databases is without a full backup from the last 8 days: orders (none recorded)"},
+		"on the primary":         {backup(0, orders, 7), "True", "of every database"},
+		"on a secondary":         {backup(2, orders, 1), "True", "of every database"},
+		"long ago":               {backup(0, orders, 9), "False", "orders (last on 2026-08-13)"},
+		"of an earlier database": {backup(0, ag.DatabaseIdentity{Name: "orders", Family: "F0"}, 1), "False", "none recorded"},
+		"of its restored twin":   {backup(0, ag.DatabaseIdentity{Name: "orders_copy", Family: "F1"}, 1), "False", "none recorded"},
+		"an old primary manager": {func(r []ag.Replica) { r[0].Manager.Backups = nil }, "Unknown", "shop-0 has not reported"},
+		"msdb cannot be read":    {func(r []ag.Replica) { r[0].Manager.Backups.Problem = "Msg 229" }, "Unknown", "Msg 229"},
+		"a silent secondary":     {func(r []ag.Replica) { r[1].Manager.Reach = ag.ReachTimeout }, "Unknown", "shop-1 does not respond; the other replicas record no"},
+		"one that is not needed": {func(r []ag.Replica) { backup(0, orders, 1)(r); r[1].Manager.Backups = nil }, "True", "of every database"},
+		"no database":            {func(r []ag.Replica) { r[0].Local.UserDatabases = nil }, "Unknown", "no user database"},
+		"newer than the history": {func(r []ag.Replica) {
+			backup(0, orders, 1)(r)
+			r[0].Local.UserDatabases = append(r[0].Local.UserDatabases, ag.UserDatabase{Name: "crm"})
+		}, "False", "1 of 2 databases is without a full backup from the last 8 days: crm"},
+	} {
+		f := threeInStep()
+		f.Now, f.Report.Policy.IgnoredDatabases = now, []string{"tmp_*"}
+		replicas := f.Report.Snapshot.Replicas
+		for i := range replicas {
+			replicas[i].Manager.Reach, replicas[i].Manager.Backups = ag.ReachOK, &ag.BackupHistory{Databases: []ag.DatabaseIdentity{orders}}
+		}
+		replicas[0].Local.UserDatabases = []ag.UserDatabase{{Name: "orders", Grouped: true}, {Name: "tmp_1"}}
+		tc.change(replicas)
+		if v, known := databasesBackedUp(f); !known || v.status != tc.status || !strings.Contains(v.message, tc.says) {
+			t.Errorf("%s: got %+v, %t", name, v, known)
+		}
+	}
+}
+
+func TestDatabasesBackedUp_IsInTheStatus(t *testing.T) {
+	t.Parallel()
+	f := threeInStep()
+	f.Report.Snapshot.Replicas[0].Manager.Reach = ag.ReachOK
+	if v := groupConditions(f)[v1alpha1.ConditionDatabasesBackedUp]; v.reason != v1alpha1.ReasonBackupsUnknown {
+		t.Errorf("of a group: %+v", v)
+	}
+	i := &v1alpha1.SQLServerInstance{}
+	InstanceFacts{Instance: i, Scope: scope.New(desired.ForInstance(i), i), Manager: ag.Manager{Reach: ag.ReachOK}}.Fill(&i.Status)
+	if c := FindCondition(i.Status.Conditions, v1alpha1.ConditionDatabasesBackedUp); c.Reason != v1alpha1.ReasonBackupsUnknown {
+		t.Errorf("of an instance: %+v", c)
+	}
+}
+
+// A server does not tell the family of a database with AUTO_CLOSE.
+func TestDatabasesBackedUp_OfAnInstance(t *testing.T) {
+	t.Parallel()
+	now := time.Date(2026, 8, 22, 8, 0, 0, 0, time.UTC)
+	m := ag.Manager{Reach: ag.ReachOK, Backups: &ag.BackupHistory{
+		Databases: []ag.DatabaseIdentity{{Name: "closed"}, {Name: "crm", Family: "F2"}},
+		Full:      []ag.FullBackup{{DatabaseIdentity: ag.DatabaseIdentity{Name: "closed", Family: "F1"}, At: now}},
+	}}
+	if v, known := instanceBackedUp("one-0", m, now); !known || v.status != metav1.ConditionFalse || !strings.HasSuffix(v.message, "days: crm (none recorded)") {
+		t.Errorf("got %+v, %t", v, known)
+	}
+	if v, known := instanceBackedUp("one-0", ag.Manager{Reach: ag.ReachOK}, now); !known || v.status != metav1.ConditionUnknown {
+		t.Errorf("an old instance manager: got %+v, %t", v, known)
+	}
+}

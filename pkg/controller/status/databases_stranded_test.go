@@ -1,0 +1,80 @@
+package status
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// wantJoined makes one pass, whose list of databases the next one finds in the status.
+func wantJoined(t *testing.T, f GroupFacts, when, reason, says string) {
+	t.Helper()
+	if v, known := databasesJoined(f); !known || v.reason != reason || !strings.Contains(v.message, says) {
+		t.Errorf("%s: got %+v, want %s and %q", when, v, reason, says)
+	}
+	f.Group.Status.OutsideDatabases = statusOf(f).OutsideDatabases
+}
+
+func TestDatabasesJoined_AStrandedDatabaseStaysAProblemUntilItIsGone(t *testing.T) {
+	t.Parallel()
+	f := threeInStep()
+	f.Report.Policy.IgnoredDatabases = []string{"tmp_*"}
+	old, next := &f.Report.Snapshot.Replicas[0], &f.Report.Snapshot.Replicas[1]
+	old.Local.UserDatabases = []ag.UserDatabase{{Name: "crm", State: ag.DatabaseOnline}, {Name: "tmp_1"}}
+	wantJoined(t, f, "before the failover", v1alpha1.ReasonOnPrimaryOnly, "crm")
+
+	was := old.Local
+	old.Local = ag.Local{Reach: ag.ReachTimeout}
+	f.Report.Authority.Holder.Replica, next.Local.Role, next.Remote = next.Name, ag.RolePrimary, nil
+	const stranded = "1 of 1 databases is not on the primary shop-1: crm (outside the group on shop-0)"
+	wantJoined(t, f, "after the old primary died", v1alpha1.ReasonStranded, stranded)
+	wantJoined(t, f, "while it stays down", v1alpha1.ReasonStranded, stranded)
+
+	old.Local, old.Local.Role = was, ag.RoleSecondary
+	f.Group.Status.OutsideDatabases = nil
+	wantJoined(t, f, "when it is back", v1alpha1.ReasonStranded, stranded)
+	if got := f.Group.Status.OutsideDatabases; len(got) != 1 || !slices.Equal(got[0].Replicas, []string{"shop-0"}) {
+		t.Errorf("the status lists %+v", got)
+	}
+
+	next.Local.UserDatabases = []ag.UserDatabase{{Name: "web"}}
+	wantJoined(t, f, "beside another problem", v1alpha1.ReasonStranded, "; 1 of 2 databases is on shop-1 only: web")
+
+	old.Local.UserDatabases, next.Local.UserDatabases = nil, nil
+	wantJoined(t, f, "after it was dropped", v1alpha1.ReasonAsExpected, "")
+}
+
+func TestDatabasesJoined_NamesTheCopiesThatADroppedDatabaseLeaves(t *testing.T) {
+	t.Parallel()
+	f := threeInStep()
+	r := f.Report.Snapshot.Replicas
+	for i := range r[1:] {
+		r[i+1].Local.UserDatabases = []ag.UserDatabase{{Name: "orders", State: ag.DatabaseRestoring}}
+	}
+	r[0].Local.UserDatabases = []ag.UserDatabase{{Name: "orders", Grouped: true}}
+	wantJoined(t, f, "while it is seeded", v1alpha1.ReasonAsExpected, "")
+	r[0].Local.UserDatabases = nil
+	wantJoined(t, f, "after it was dropped", v1alpha1.ReasonStranded, "orders (outside the group on shop-1, shop-2)")
+	r[0].Local.UserDatabases = []ag.UserDatabase{{Name: "Orders"}}
+	wantJoined(t, f, "after it was created again", v1alpha1.ReasonOnPrimaryOnly, "Orders (a database of that name is also outside the group on shop-1, shop-2)")
+}
+
+func TestDatabasesJoined_NamesADeclaredDatabaseThatIsGone(t *testing.T) {
+	t.Parallel()
+	f := threeInStep()
+	primary := &f.Report.Snapshot.Replicas[0]
+	f.Report.Policy.OwnObjects = []string{"orders"}
+	wantJoined(t, f, "before it is created", v1alpha1.ReasonAsExpected, "")
+	missing := []ag.MissingDatabase{{Name: "orders", Reason: ag.ReasonHistoryUnknown}}
+	primary.Manager.Missing = missing
+	wantJoined(t, f, "on a new server", v1alpha1.ReasonHistoryUnknown, "probably new: orders")
+	primary.Manager.Missing = nil
+	wantJoined(t, f, "after a restart of the manager", v1alpha1.ReasonHistoryUnknown, "orders")
+	primary.Manager.Missing, primary.Local.UserDatabases = missing, []ag.UserDatabase{{Name: "orders", Grouped: true}}
+	wantJoined(t, f, "after it was restored", v1alpha1.ReasonAsExpected, "")
+	f.Report.Policy.OwnObjects, primary.Local.UserDatabases = nil, nil
+	wantJoined(t, f, "after its object was deleted", v1alpha1.ReasonAsExpected, "")
+}

@@ -1,0 +1,131 @@
+package status
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+func TestDatabasesReady_NamesWhatAPersonHasToDo(t *testing.T) {
+	t.Parallel()
+	f := threeInStep()
+	f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "Orders"}}
+	const kept = "keep /var/opt/mssql/data/orders.bak on shop-0 until there is a newer full backup of database orders"
+	f.Report.Memory.Setup = []ag.SetupStep{{Step: kept}}
+	if v := databasesReady(f); v.reason != v1alpha1.ReasonAsExpected || !strings.Contains(v.message, kept) {
+		t.Errorf("all there: %+v", v)
+	}
+	f.Group.Spec.Databases = append(f.Group.Spec.Databases, v1alpha1.DatabaseSpec{Name: "archive"})
+	f.Report.Snapshot.Replicas[1].Remote.SeedingFailed = []string{"other"}
+	f.Report.Memory.Setup = []ag.SetupStep{{Step: "add database archive", LastError: ag.NeedPerson(ag.ReasonJoinNeedsConsent, "run %s", "ALTER").Error()}}
+	if v := databasesReady(f); v.reason != v1alpha1.ReasonJoinNeedsConsent || !strings.Contains(v.message, "add database archive: run ALTER") {
+		t.Errorf("a large one waits: %+v", v)
+	}
+}
+
+func TestDatabasesJoined_NamesWhatAFailoverWouldLeaveBehind(t *testing.T) {
+	t.Parallel()
+	f := threeInStep()
+	primary := &f.Report.Snapshot.Replicas[0]
+	add := func(d ag.UserDatabase) { primary.Local.UserDatabases = append(primary.Local.UserDatabases, d) }
+	add(ag.UserDatabase{Name: "orders", Grouped: true})
+	check := func(reason, message string) {
+		t.Helper()
+		if v, known := databasesJoined(f); !known || v.reason != reason || v.message != message {
+			t.Errorf("got %+v, want %s %q", v, reason, message)
+		}
+	}
+	check(v1alpha1.ReasonAsExpected, "every database on shop-0 is in the group and on every replica")
+	add(ag.UserDatabase{Name: "declared"})
+	f.Report.Policy = ag.Policy{Databases: []string{"declared"}, IgnoredDatabases: []string{"tmp_*"}}
+	check(v1alpha1.ReasonJoining, "1 of 2 databases is joining the group: declared")
+	add(ag.UserDatabase{Name: "old"})
+	primary.Manager.Removed = []string{"old"}
+	check(v1alpha1.ReasonRemoved, "1 of 3 databases is on shop-0 only, taken out of the group by a person: old")
+	add(ag.UserDatabase{Name: "crm"})
+	add(ag.UserDatabase{Name: "tmp_1"})
+	check(v1alpha1.ReasonOnPrimaryOnly, "1 of 4 databases is on shop-0 only: crm")
+	if s := statusOf(f); s.Phase != v1alpha1.PhaseHealthy || len(s.OutsideDatabases) != 3 {
+		t.Errorf("phase %s, outside %+v", s.Phase, s.OutsideDatabases)
+	}
+	primary.Local.Reach = ag.ReachTimeout
+	if v, known := databasesJoined(f); known {
+		t.Errorf("without an answer of the primary: %+v", v)
+	}
+}
+
+func TestDatabasesReady_AnObjectSpeaksForItself(t *testing.T) {
+	t.Parallel()
+	f := threeInStep()
+	f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "orders"}, {Name: "Apart"}}
+	f.Report.Policy.OwnObjects = []string{"apart"}
+	if v := databasesReady(f); v.reason != v1alpha1.ReasonAsExpected {
+		t.Errorf("joinMode Manual keeps it outside: %+v", v)
+	}
+}
+
+func TestStatus_NamesDatabasesOfTheGroupThatNobodyDeclares(t *testing.T) {
+	t.Parallel()
+	f := threeInStep()
+	f.Report.Policy.Databases, f.Report.Policy.OwnObjects = []string{"orders"}, []string{"crm"}
+	primary := &f.Report.Snapshot.Replicas[0]
+	for _, name := range []string{"orders", "crm", "old"} {
+		primary.Local.UserDatabases = append(primary.Local.UserDatabases, ag.UserDatabase{Name: name, Grouped: true})
+	}
+	if got := statusOf(f).UndeclaredDatabases; !slices.Equal(got, []string{"old"}) {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestLogsBackedUp_WarnsBeforeTheVolumeIsFull(t *testing.T) {
+	t.Parallel()
+	f := threeInStep()
+	primary := &f.Report.Snapshot.Replicas[0]
+	primary.Manager.Reach = ag.ReachOK
+	if v, known := logsBackedUp(f); !known || v.reason != v1alpha1.ReasonAsExpected {
+		t.Errorf("got %+v, %t", v, known)
+	}
+	primary.Manager.UnsavedLogs = []ag.UnsavedLog{{Database: "orders", Percent: 30}}
+	if v, known := logsBackedUp(f); !known || v.reason != v1alpha1.ReasonLogBackupMissing || !strings.Contains(v.message, "volume of shop-0") || !strings.Contains(v.message, "orders (30 %)") {
+		t.Errorf("got %+v, %t", v, known)
+	}
+	primary.Manager.Reach = ag.ReachTimeout
+	if v, known := logsBackedUp(f); known {
+		t.Errorf("a manager that does not answer tells nothing: %+v", v)
+	}
+}
+
+func TestLogsBackedUp_OfAnInstance(t *testing.T) {
+	t.Parallel()
+	i := &v1alpha1.SQLServerInstance{}
+	i.Name = "one"
+	f := InstanceFacts{Instance: i, Scope: scope.New(desired.ForInstance(i), i), Manager: ag.Manager{Reach: ag.ReachOK, UnsavedLogs: []ag.UnsavedLog{{Database: "orders", Percent: 30}}}}
+	f.Fill(&i.Status)
+	if c := FindCondition(i.Status.Conditions, v1alpha1.ConditionLogsBackedUp); c.Reason != v1alpha1.ReasonLogBackupMissing || !strings.Contains(c.Message, "volume of one-0") {
+		t.Errorf("got %+v", c)
+	}
+}
+
+// Another database of that name keeps a copy from its replica: the status says so, and what to do.
+func TestDatabasesJoined_NamesWhatIsInTheWay(t *testing.T) {
+	t.Parallel()
+	f := threeInStep()
+	primary := &f.Report.Snapshot.Replicas[0]
+	primary.Local.UserDatabases = append(primary.Local.UserDatabases, ag.UserDatabase{Name: "my crm", Grouped: true})
+	f.Report.Snapshot.Replicas[1].Remote.Connected = true
+	f.Report.Memory.Setup = []ag.SetupStep{{Step: "make way for my crm shop-1", LastError: ag.NeedPerson(ag.ReasonCopyInTheWay, "drop it or rename it").Message}}
+	want := v1alpha1.OutsideDatabase{Name: "my crm", Reason: v1alpha1.ReasonCopyInTheWay, Message: "on shop-1, drop it or rename it"}
+	if got := statusOf(f).OutsideDatabases; !slices.ContainsFunc(got, func(x v1alpha1.OutsideDatabase) bool {
+		return x.Name == want.Name && x.Reason == want.Reason && x.Message == want.Message
+	}) {
+		t.Errorf("got %+v", got)
+	}
+	if v, _ := databasesJoined(f); v.reason != v1alpha1.ReasonCopyInTheWay || !strings.Contains(v.message, "my crm (on shop-1, drop it or rename it)") {
+		t.Errorf("got %+v", v)
+	}
+}

@@ -1,0 +1,36 @@
+package status
+
+import (
+	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// refusals are why replicas cannot take over; those with one reason share a sentence.
+type refusals []refusal
+
+type refusal struct {
+	why      string
+	replicas []string
+}
+
+func (rs *refusals) add(replica string, rule ag.Rule, why string) {
+	if rule != "" {
+		why += " [" + string(rule) + "]"
+	}
+	for i := range *rs {
+		if (*rs)[i].why == why {
+			(*rs)[i].replicas = append((*rs)[i].replicas, replica)
+			return
+		}
+	}
+	*rs = append(*rs, refusal{why, []string{replica}})
+}
+
+func (rs refusals) String() string {
+	text := make([]string, len(rs))
+	for i, r := range rs {
+		text[i] = strings.Join(r.replicas, ", ") + ": " + r.why
+	}
+	return strings.Join(text, "; ")
+}

@@ -1,0 +1,74 @@
+package status
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+)
+
+// RouteGrace is how long labels and EndpointSlices may take to route to a new primary before that counts as an outage.
+const RouteGrace = 2 * time.Second
+
+// CutOff says why the write Service does not lead to a primary that accepts writes, or why that is not known.
+type CutOff struct {
+	Verdict
+	// Recent: Kubernetes may still be following a change.
+	Recent bool
+}
+
+// CheckSelector returns nil if the Service of that name selects the pod, and otherwise why it does not. The caller passes
+// the result of reading the Service: service and err.
+func CheckSelector(name string, service *corev1.Service, err error, pod *corev1.Pod) *Verdict {
+	switch {
+	case apierrors.IsNotFound(err):
+		return NotRouted(name, pod.Name, "the Service does not exist")
+	case err != nil:
+		return RouteUnknown(name, err)
+	}
+	for _, key := range slices.Sorted(maps.Keys(service.Spec.Selector)) {
+		if value, has := pod.Labels[key]; !has || value != service.Spec.Selector[key] {
+			return NotRouted(name, pod.Name, fmt.Sprintf("the Service selects the label %s=%s, which the pod does not have", key, service.Spec.Selector[key]))
+		}
+	}
+	return nil
+}
+
+func NotRouted(service, pod, why string) *Verdict {
+	v := no(v1alpha1.ReasonServiceLeadsElsewhere, fmt.Sprintf("clients cannot reach %s through Service %s: %s", pod, service, why))
+	return &v
+}
+
+func RouteUnknown(service string, err error) *Verdict {
+	v := unsure(v1alpha1.ReasonServiceLeadsElsewhere, fmt.Sprintf("cannot tell where Service %s leads: %v", service, err))
+	return &v
+}
+
+// overrule takes back what a status says of a primary that clients cannot reach. At the end of a failover, and of a
+// group's creation, the Service needs a moment: the reason and the phase then stay what they were.
+func (c CutOff) overrule(f GroupFacts, before, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
+	reason, phase := c.reason, v1alpha1.PhaseDegraded
+	if was := FindCondition(before.Conditions, v1alpha1.ConditionAvailable); c.Recent && was.Status == metav1.ConditionFalse {
+		reason, phase = was.Reason, before.Phase
+	}
+	for _, kind := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionReady, v1alpha1.ConditionHealthy} {
+		restoreCondition(before.Conditions, &s.Conditions, kind)
+		meta.SetStatusCondition(&s.Conditions, metav1.Condition{
+			Type: kind, Status: c.status, Reason: reason, Message: withinCondition(c.message),
+			ObservedGeneration: f.Group.Generation, LastTransitionTime: metav1.NewTime(f.Now),
+		})
+	}
+	if s.Phase == v1alpha1.PhaseHealthy || s.Phase == v1alpha1.PhaseDegraded {
+		if phase == v1alpha1.PhasePaused {
+			phase = v1alpha1.PhaseDegraded
+		}
+		s.Phase, s.Reason = phase, c.message
+	}
+}

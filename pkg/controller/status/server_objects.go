@@ -1,0 +1,137 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+)
+
+// namedDifferences is how many a condition names.
+const namedDifferences = 5
+
+// lastingProblem is for how long a manager has to fail before the condition says so. SQL Server Agent alone refuses changes of
+// jobs for up to three minutes after each start of a server.
+const lastingProblem = 3 * time.Minute
+
+// serverObjectsInSync repeats what the instance managers say of their logins. There is no all-clear as long as
+// that of the primary does not answer.
+func serverObjectsInSync(f GroupFacts) (Verdict, bool) {
+	var failed, differ, outdated, lost, idle, jobs []string
+	logins, replicas, count, jobCount, source := 0, 0, 0, 0, false
+	for i := range f.Report.Snapshot.Replicas {
+		r := &f.Report.Snapshot.Replicas[i]
+		if r.Mode == ag.ModeConfigurationOnly || r.Manager.Reach != ag.ReachOK {
+			continue
+		}
+		o := r.Manager.Objects
+		switch {
+		case r.Manager.Level < ag.LevelLogins:
+			outdated = append(outdated, r.Name)
+			continue
+		case o == nil:
+			continue
+		case strings.HasPrefix(o.Problem, v1alpha1.ReasonManagerLoginFailed):
+			return no(v1alpha1.ReasonManagerLoginFailed, r.Name+": "+strings.TrimPrefix(o.Problem, v1alpha1.ReasonManagerLoginFailed+": ")), true
+		case r.Name == f.Holder() && !o.Complete && o.Problem != "":
+			return no(v1alpha1.ReasonSourceIncomplete, r.Name+": "+o.Problem), true
+		case o.Problem != "" && o.ProblemFor >= lastingProblem:
+			failed = append(failed, r.Name+": "+inShort(o.Problem))
+		}
+		for _, name := range o.Lost {
+			lost = append(lost, name+" on "+r.Name)
+		}
+		if r.Name == f.Holder() {
+			source, idle = true, o.Idle
+		}
+		replicas++
+		logins = max(logins, o.Logins)
+		count += o.Count
+		jobCount += o.JobCount
+		for _, j := range o.Jobs {
+			jobs = append(jobs, r.Name+": "+j)
+		}
+		for _, d := range o.Differences {
+			differ = append(differ, fmt.Sprintf("%s on %s %s", d.Login, r.Name, d.What))
+		}
+	}
+	switch {
+	case len(failed) > 0 && source && len(outdated) == 0: // from a primary that is away, or too old, nothing can be copied
+		return no(v1alpha1.ReasonCopyingFailed, "logins or jobs are not copied. "+strings.Join(failed, "; ")), true
+	case len(lost) > 0:
+		return no(v1alpha1.ReasonLoginChangeLost, "changed too late before the failover, so that the new primary lacks the change: "+strings.Join(lost, ", ")), true
+	case len(idle) > 0:
+		return no(v1alpha1.ReasonBackupJobsIdle, fmt.Sprintf("these jobs make no backup: %s. They are enabled on the primary only, and the group prefers another replica for backups. Run on the primary: %s",
+			strings.Join(idle[:min(len(idle), namedDifferences)], ", "), tsql.PreferPrimaryForBackups(f.Group.TSQLName()))), true
+	case count > 0:
+		more := ""
+		if len(differ) > namedDifferences {
+			differ, more = differ[:namedDifferences], fmt.Sprintf(" and %d more", count-namedDifferences)
+		}
+		if jobCount > 0 {
+			more += ". Also, " + otherDifferences(jobs, jobCount)
+		}
+		return no(v1alpha1.ReasonLoginsDiffer, fmt.Sprintf("%d of %d logins not in sync: %s%s", count, max(logins, count), strings.Join(differ, "; "), more+copyHint(f))), true
+	case jobCount > 0:
+		return no(v1alpha1.ReasonJobsDiffer, otherDifferences(jobs, jobCount)), true
+	case len(outdated) > 0:
+		return unsure(v1alpha1.ReasonManagerOutdated, fmt.Sprintf("logins are not copied to %s, which runs an older instance manager", strings.Join(outdated, ", "))), true
+	case !source:
+		return Verdict{}, false
+	}
+	return yes(v1alpha1.ReasonAsExpected, fmt.Sprintf("%d logins are the same on %d replicas", logins, replicas)), true
+}
+
+// comparedWithin is how long the replicas need to compare themselves with a new primary.
+const comparedWithin = 15 * time.Second
+
+// differenceStands tells whether an all-clear has to wait, because it would end a difference before every replica has compared
+// itself with the primary. After a failover only the former primary can tell what the new one lacks.
+func differenceStands(f GroupFacts, v Verdict, verdicts map[string]Verdict) bool {
+	before := f.Group.Status.Conditions
+	was := FindCondition(before, v1alpha1.ConditionServerObjectsInSync).Reason
+	if v.reason != v1alpha1.ReasonAsExpected || was != v1alpha1.ReasonLoginsDiffer && was != v1alpha1.ReasonJobsDiffer {
+		return false
+	}
+	return availableChanged(verdicts, before, f.Now, comparedWithin) || slices.ContainsFunc(f.Report.Snapshot.Replicas, func(r ag.Replica) bool {
+		return r.Mode != ag.ModeConfigurationOnly && (r.Manager.Reach != ag.ReachOK || r.Manager.Objects == nil)
+	})
+}
+
+// copyHint says how a login that only a secondary has gets to the other replicas: logins are copied from the primary only.
+func copyHint(f GroupFacts) string {
+	if spec := f.Group.Spec.ServerObjects; spec != nil && spec.Logins == v1alpha1.ServerObjectsReport {
+		return ""
+	}
+	for _, r := range f.Report.Snapshot.Replicas {
+		if o := r.Manager.Objects; o != nil && slices.ContainsFunc(o.Differences, func(d ag.LoginDifference) bool { return d.What == objectsync.OnlyHere }) {
+			return fmt.Sprintf(". A login that is only on %[1]s fails on the primary (Msg 18456). To copy such logins to every replica, make %[1]s the primary: "+
+				"kubectl mssql failover %[2]s --to %[1]s -n %[3]s", r.Name, f.Group.Name, f.Group.Namespace)
+		}
+	}
+	return ""
+}
+
+// otherDifferences names jobs, and what else an application misses after a failover.
+func otherDifferences(names []string, count int) string {
+	more := ""
+	if len(names) > namedDifferences {
+		names, more = names[:namedDifferences], fmt.Sprintf(" and %d more", count-namedDifferences)
+	}
+	return "jobs or other objects differ: " + strings.Join(names, "; ") + more
+}
+
+// inShort makes one line of an error that may be about each of many jobs or databases.
+func inShort(problem string) string {
+	const most = 1000
+	problem = strings.ReplaceAll(problem, "\n", "; ")
+	if len(problem) > most {
+		problem = strings.ToValidUTF8(problem[:most], "") + "…"
+	}
+	return problem
+}

@@ -1,0 +1,62 @@
+package status
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
+)
+
+func TestServerObjectsInSync_RepeatsWhatTheManagersSay(t *testing.T) {
+	t.Parallel()
+	equal := &ag.ServerObjects{Logins: 214, Complete: true}
+	differs := &ag.ServerObjects{Logins: 213, Complete: true, Count: 1, Differences: []ag.LoginDifference{{Login: `DOM\svc`, What: "cannot create: not in the domain"}}}
+	for name, x := range map[string]struct {
+		second *ag.ServerObjects
+		level  ag.Level
+		status metav1.ConditionStatus
+		reason string
+		says   string
+	}{
+		"equal":                           {equal, ag.LevelLogins, metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "214 logins are the same on 2 replicas"},
+		"one differs":                     {differs, ag.LevelLogins, metav1.ConditionFalse, v1alpha1.ReasonLoginsDiffer, `1 of 214 logins not in sync: DOM\svc on ag1-1 cannot create`},
+		"a change was too late":           {&ag.ServerObjects{Complete: true, Lost: []string{"web"}}, ag.LevelLogins, metav1.ConditionFalse, v1alpha1.ReasonLoginChangeLost, "web on ag1-1"},
+		"a job":                           {&ag.ServerObjects{Complete: true, Jobs: []string{"nightly is missing"}, JobCount: 1}, ag.LevelLogins, metav1.ConditionFalse, v1alpha1.ReasonJobsDiffer, "ag1-1: nightly is missing"},
+		"a login, and a job behind it":    {&ag.ServerObjects{Complete: true, Count: 1, Differences: differs.Differences, Jobs: []string{"nightly is missing"}, JobCount: 1}, ag.LevelLogins, metav1.ConditionFalse, v1alpha1.ReasonLoginsDiffer, "not in the domain. Also, jobs or other objects differ: ag1-1: nightly is missing"},
+		"no own login":                    {&ag.ServerObjects{Problem: "ManagerLoginFailed: enable sa"}, ag.LevelLogins, metav1.ConditionFalse, v1alpha1.ReasonManagerLoginFailed, "ag1-1: enable sa"},
+		"it has failed for minutes":       {&ag.ServerObjects{Logins: 214, Complete: true, Problem: "read the jobs: permission denied", ProblemFor: 3 * time.Minute}, ag.LevelLogins, metav1.ConditionFalse, v1alpha1.ReasonCopyingFailed, "ag1-1: read the jobs: permission denied"},
+		"it fails after a restart":        {&ag.ServerObjects{Logins: 214, Complete: true, Problem: "SQLServerAgent is starting", ProblemFor: 2 * time.Minute}, ag.LevelLogins, metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "214 logins"},
+		"a manager of an earlier release": {nil, ag.LevelTasks, metav1.ConditionUnknown, v1alpha1.ReasonManagerOutdated, "ag1-1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := GroupFacts{Group: &v1alpha1.SQLServerAvailabilityGroup{}, Report: &agops.Report{}}
+			f.Report.Authority = ag.Authority{Exists: true, Holder: ag.Run{Replica: "ag1-0"}}
+			f.Report.Snapshot.Replicas = []ag.Replica{
+				{Name: "ag1-0", Manager: ag.Manager{Reach: ag.ReachOK, Level: ag.LevelLogins, Objects: equal}},
+				{Name: "ag1-1", Manager: ag.Manager{Reach: ag.ReachOK, Level: x.level, Objects: x.second}},
+				{Name: "ag1-2", Manager: ag.Manager{Reach: ag.ReachTimeout}},
+			}
+			v, known := serverObjectsInSync(f)
+			if !known || v.status != x.status || v.reason != x.reason || !strings.Contains(v.message, x.says) {
+				t.Errorf("got %+v, %t", v, known)
+			}
+		})
+	}
+	f := GroupFacts{Group: &v1alpha1.SQLServerAvailabilityGroup{}, Report: &agops.Report{}}
+	f.Group.Name = "sales"
+	f.Report.Authority = ag.Authority{Exists: true, Holder: ag.Run{Replica: "ag1-0"}}
+	f.Report.Snapshot.Replicas = []ag.Replica{{Name: "ag1-0", Manager: ag.Manager{Reach: ag.ReachOK, Level: ag.LevelLogins, Objects: &ag.ServerObjects{Complete: true, Idle: []string{"nightly"}}}}}
+	v, _ := serverObjectsInSync(f)
+	if v.reason != v1alpha1.ReasonBackupJobsIdle || !strings.Contains(v.message, "nightly") || !strings.HasSuffix(v.message, "ALTER AVAILABILITY GROUP [sales] SET (AUTOMATED_BACKUP_PREFERENCE = PRIMARY)") {
+		t.Errorf("backup jobs that make none: %+v", v)
+	}
+	if _, known := serverObjectsInSync(GroupFacts{Group: &v1alpha1.SQLServerAvailabilityGroup{}, Report: &agops.Report{}}); known {
+		t.Error("something is known although no manager answers")
+	}
+}

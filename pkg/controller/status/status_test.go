@@ -1,0 +1,298 @@
+package status
+
+import (
+	"encoding/json"
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// threeInStep returns the facts of a healthy group of three.
+func threeInStep() GroupFacts {
+	g, sc, report := statustest.HealthyGroup()
+	return GroupFacts{Group: g, Scope: sc, Report: report, Now: statustest.Now}
+}
+
+func statusOf(f GroupFacts) v1alpha1.SQLServerAvailabilityGroupStatus {
+	s := *f.Group.Status.DeepCopy()
+	f.Fill(&s)
+	return s
+}
+
+func TestThePhaseIsOneWordForWhatIsSeen(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		change func(*GroupFacts)
+		phase  v1alpha1.Phase
+		reason string
+	}{
+		"all is well": {func(*GroupFacts) {}, v1alpha1.PhaseHealthy, "shop-0 is the primary, all 3 replicas are synchronized"},
+		"all are in step and nobody could take over": {func(f *GroupFacts) {
+			for i := range f.Group.Spec.Replicas {
+				f.Group.Spec.Replicas[i].AvailabilityMode = v1alpha1.SynchronousCommit
+			}
+			f.Report.Decision.Readiness = nil
+		}, v1alpha1.PhaseDegraded, "all replicas are synchronized, but there is no other replica that can be promoted"},
+		"a secondary is behind": {func(f *GroupFacts) {
+			f.Report.Snapshot.Replicas[2].Remote.Databases[0].Sync = ag.SyncNotSynchronizing
+		}, v1alpha1.PhaseDegraded, "shop-2 database orders is NOT SYNCHRONIZING"},
+		"a declared database is not there yet": {func(f *GroupFacts) {
+			f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "orders"}, {Name: "invoices"}}
+		}, v1alpha1.PhaseDegraded, "invoices on shop-0"},
+		"a secondary's pod is gone": {func(f *GroupFacts) {
+			delete(f.Scope.Pods, "shop-1")
+			f.Report.Snapshot.Replicas[1].Local = ag.Local{Reach: ag.ReachNoPod}
+		}, v1alpha1.PhaseDegraded, "shop-1 has no pod"},
+		"one look at the primary failed": {func(f *GroupFacts) {
+			f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
+		}, v1alpha1.PhaseDegraded, "did not respond"},
+		"the primary is suspected": {func(f *GroupFacts) {
+			f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
+			f.Report.Memory.PrimaryFailure = &ag.Failure{Strikes: 1}
+		}, v1alpha1.PhaseFailingOver, "does not respond"},
+		"only the operator cannot reach the primary": {func(f *GroupFacts) {
+			f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
+			f.Report.Memory.PrimaryFailure = &ag.Failure{Strikes: 1}
+			f.Report.Decision.Watch.Reads.Counted = 1 // its Lease has just been renewed
+		}, v1alpha1.PhaseDegraded, "did not respond"},
+		"the primary has ended and nobody may be promoted": {func(f *GroupFacts) {
+			f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachRefused}
+			f.Report.Memory.HeadlessSince = statustest.Now
+			f.Report.Decision.Blocks = []ag.Block{{Reason: v1alpha1.ReasonNotEnoughAnswers, Rule: "R13", Message: "1 of 2 answers"}}
+		}, v1alpha1.PhaseBlocked, "1 of 2 answers (R13)"},
+		"nobody may be promoted": {func(f *GroupFacts) {
+			f.Report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving
+			f.Report.Decision.Blocks = []ag.Block{{Reason: v1alpha1.ReasonNotEnoughAnswers, Rule: "R13", Message: "1 of 2 answers"}}
+		}, v1alpha1.PhaseBlocked, "1 of 2 answers (R13)"},
+		"the primary is up and its commits wait for ever": {func(f *GroupFacts) {
+			f.Report.Decision.Blocks = []ag.Block{{Reason: ag.ReasonCommitPending, Replica: "shop-0", Message: "nothing is acknowledged until enough of shop-1 follow it again"}}
+		}, v1alpha1.PhaseBlocked, "nothing is acknowledged until"},
+		"a planned move": {func(f *GroupFacts) {
+			f.Report.Authority.Operation = &ag.Operation{Kind: ag.OperationSwitchover, Phase: ag.PhaseDemoting, Target: "shop-1"}
+		}, v1alpha1.PhaseSwitchingOver, "switchover to shop-1: demoting"},
+		"an automatic move": {func(f *GroupFacts) {
+			f.Report.Authority.Operation = &ag.Operation{Kind: ag.OperationFailover, Phase: ag.PhaseFencing, Target: "shop-1"}
+		}, v1alpha1.PhaseFailingOver, "failover to shop-1: fencing"},
+		"a database of the primary is lost": {func(f *GroupFacts) {
+			f.Report.Snapshot.Replicas[0].Local.Databases[0].State = ag.DatabaseSuspect
+		}, v1alpha1.PhaseFailingOver, "orders on primary shop-0 is SUSPECT"},
+		"paused": {func(f *GroupFacts) { f.Scope.Paused = true }, v1alpha1.PhasePaused, "stops all changes"},
+		"no input": {func(f *GroupFacts) {
+			f.Group.Status.InitializationComplete, f.Report, f.Scope.Pods = false, nil, nil
+			f.Scope.Refuse(v1alpha1.ReasonSecretMissing, "Secret x is not there")
+		}, v1alpha1.PhasePending, "Secret x is not there"},
+		"the server does not start": {func(f *GroupFacts) {
+			f.Group.Status.InitializationComplete, f.Report = false, nil
+			f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonServerDoesNotStart, Replica: "shop-0", Message: "it ends"})
+		}, v1alpha1.PhaseFailed, "shop-0: it ends"},
+		"servers are starting": {func(f *GroupFacts) {
+			f.Group.Status.InitializationComplete, f.Report = false, nil
+			delete(f.Scope.Pods, "shop-2")
+		}, v1alpha1.PhaseStarting, "2 of 3 servers accept logins"},
+		"one server has not come for long": {func(f *GroupFacts) {
+			f.Group.Status.InitializationComplete, f.Report.Memory.Initialized = false, false
+			f.Group.CreationTimestamp = metav1.NewTime(f.Now.Add(-longStart))
+			f.Report.Setup.Waiting = []string{"shop-2 does not answer yet (Timeout)"}
+			delete(f.Scope.Pods, "shop-2")
+		}, v1alpha1.PhaseStarting, "2 of 3 servers accept logins; waiting because shop-2 does not answer yet"},
+		"the group is being made": {func(f *GroupFacts) {
+			f.Group.Status.InitializationComplete, f.Report.Memory.Initialized = false, false
+		}, v1alpha1.PhaseBootstrapping, "creating the availability group"},
+		"a step of making it waits for a server": {func(f *GroupFacts) {
+			f.Group.Status.InitializationComplete, f.Report.Memory.Initialized = false, false
+			f.Report.Memory.Setup = []ag.SetupStep{{Step: "create group on shop-0", LastError: "it is starting"}}
+		}, v1alpha1.PhaseBootstrapping, "creating the availability group: create group on shop-0: it is starting"},
+		"the group cannot be made without a person": {func(f *GroupFacts) {
+			f.Group.Status.InitializationComplete, f.Report.Memory.Initialized = false, false
+			f.Report.Setup.Blocks = []ag.Block{{Replica: "shop-0", Message: "group shop exists on shop-0 with another cluster type"}}
+		}, v1alpha1.PhasePending, "exists on shop-0 with another cluster type"},
+		"a member cannot be made without a person": {func(f *GroupFacts) {
+			f.Report.Snapshot.Replicas[2].Local.Role = ag.RoleNone
+			f.Report.Setup.Blocks = []ag.Block{{Replica: "shop-2", Message: "shop-2 holds a replica of another group"}}
+		}, v1alpha1.PhaseDegraded, "shop-2 holds a replica of another group"},
+		"the bootstrap has failed": {func(f *GroupFacts) {
+			f.Group.Status.InitializationComplete, f.Report.Memory.Initialized = false, false
+			f.Report.Memory.Setup = []ag.SetupStep{{Step: "create group", Attempts: bootstrapLimit, LastError: "Msg 35237"}}
+		}, v1alpha1.PhaseFailed, "Msg 35237"},
+	} {
+		f := threeInStep()
+		c.change(&f)
+		s := statusOf(f)
+		if s.Phase != c.phase || !strings.Contains(s.Reason, c.reason) {
+			t.Errorf("%s: %s (%s)", name, s.Phase, s.Reason)
+		}
+	}
+}
+
+func TestWhatKeepsAGroupFromBeingCreatedIsACondition(t *testing.T) {
+	t.Parallel()
+	f := threeInStep()
+	f.Group.Status.InitializationComplete, f.Report.Memory.Initialized = false, false
+	f.Report.Setup.Blocks = []ag.Block{{Reason: "NoPrimary", Replica: "shop-1", Message: "shop-0 does not answer"}}
+	s := statusOf(f)
+	for _, name := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionReady} {
+		if c := FindCondition(s.Conditions, name); c.Status != metav1.ConditionFalse || c.Reason != "NoPrimary" || !strings.Contains(c.Message, "shop-0 does not answer") {
+			t.Errorf("%s: %+v", name, c)
+		}
+	}
+}
+
+func TestAStatusWithoutNewsIsTheSameStatus(t *testing.T) {
+	t.Parallel()
+	f := threeInStep()
+	first := statusOf(f)
+	f.Group.Status = first
+	f.Now = f.Now.Add(time.Hour)
+	// What changes all the time on a busy server must not show.
+	for i := range f.Report.Snapshot.Replicas {
+		r := &f.Report.Snapshot.Replicas[i]
+		r.Local.LeaseRemaining, r.Manager.StartedAgo = time.Duration(i)*time.Second, time.Minute
+		if r.Remote != nil {
+			r.Remote.Databases[0].HardenedLSN, r.Remote.Databases[0].SendQueueKB = "123", 42
+		}
+	}
+	f.Report.Authority.Renewals, f.Report.Authority.Version = "later", "99"
+	second := statusOf(f)
+	if !equality.Semantic.DeepEqual(first, second) {
+		t.Error(cmp.Diff(first, second))
+	}
+}
+
+func TestEveryConditionHasAWayBack(t *testing.T) {
+	t.Parallel()
+	f := threeInStep()
+	sick := func(f *GroupFacts) {
+		f.Report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving
+		f.Report.Snapshot.Replicas[2].Local.Role, f.Report.Snapshot.Replicas[2].Local.CommitPendingFor = ag.RolePrimary, 2*time.Minute
+		f.Report.Decision.Blocks = []ag.Block{{Reason: v1alpha1.ConditionPrimaryCutOff, Message: "alive"}}
+		f.Report.Decision.Readiness = nil
+		f.Report.Memory.Recoveries = []ag.Recovery{{Replica: "shop-1", Rung: ag.RungBlocked}}
+		f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonUnschedulable, Message: "x"})
+		f.Scope.Growing = []string{"data-shop-0"}
+		f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "missing"}}
+	}
+	want := statusOf(f)
+	sickF := threeInStep()
+	sick(&sickF)
+	sickF.Group.Status = want
+	turned := statusOf(sickF)
+	changed := 0
+	for _, c := range turned.Conditions {
+		if FindCondition(want.Conditions, c.Type).Status != c.Status {
+			changed++
+		}
+	}
+	if changed < 8 {
+		t.Errorf("only %d conditions turned", changed)
+	}
+	back := threeInStep()
+	back.Group.Status = turned
+	healed := statusOf(back)
+	for _, c := range healed.Conditions {
+		w := FindCondition(want.Conditions, c.Type)
+		if c.Status != w.Status || c.Reason != w.Reason || c.Message != w.Message {
+			t.Errorf("%s stayed %s/%s", c.Type, c.Status, c.Reason)
+		}
+		if c.ObservedGeneration != 3 {
+			t.Errorf("%s: observedGeneration %d", c.Type, c.ObservedGeneration)
+		}
+	}
+}
+
+func TestWhatWasNotSeenIsEmptyAndNotOld(t *testing.T) {
+	t.Parallel()
+	f := threeInStep()
+	f.Group.Status = statusOf(f)
+	f.Report.Snapshot.Replicas[1].Local = ag.Local{Reach: ag.ReachTimeout}
+	f.Report.Snapshot.Replicas[1].Remote = nil
+	s := statusOf(f)
+	r := s.ReplicaStatuses[1]
+	if r.Role != "" || r.SynchronizationState != "" || r.Connected || r.Reachable || r.State != "unreachable" {
+		t.Errorf("%+v", r)
+	}
+	if s.PrimaryReplica != "shop-0" || s.ReadyReplicas != "3/3" || s.SafeTargets != "2" || s.AGID != "gid" {
+		t.Errorf("%+v", s)
+	}
+}
+
+// The API server did not answer the operator: it has not looked at the servers at all.
+func TestWhatCouldNotBeCheckedStaysAndSaysWhy(t *testing.T) {
+	t.Parallel()
+	f := threeInStep()
+	f.Group.Status = statusOf(f)
+	seen := f.Group.Status.ReplicaStatuses
+	f.Report, f.Err = nil, errors.New("availability: read Lease shop-primary: timeout")
+	f.Scope.Pods["shop-2"].Status.Conditions = nil
+	for _, look := range []string{"first", "second"} {
+		f.Group.Status = statusOf(f)
+		for i, r := range f.Group.Status.ReplicaStatuses {
+			if !strings.Contains(r.Message, "the servers could not be checked: availability: read Lease shop-primary: timeout") {
+				t.Errorf("%s pass: %s does not say why it is not known: %q", look, r.Name, r.Message)
+			}
+			if r.Ready {
+				r.Message = ""
+				if diff := cmp.Diff(seen[i], r); diff != "" {
+					t.Errorf("%s pass: %s\n%s", look, r.Name, diff)
+				}
+			} else if r.Role != "" || r.FailoverReady || r.State != "starting" {
+				t.Errorf("%s pass: its pod has changed since: %+v", look, r)
+			}
+		}
+	}
+	f.Scope.Pods["shop-2"].Status.Conditions = f.Scope.Pods["shop-1"].Status.Conditions
+	if r := statusOf(f).ReplicaStatuses[2]; r.Role != "" || r.State != "unknown" {
+		t.Errorf("nobody has seen this server since it started: %+v", r)
+	}
+}
+
+func TestEachTransitionIsToldOnce(t *testing.T) {
+	t.Parallel()
+	f := threeInStep()
+	healthy := statusOf(f)
+	f.Group.Status = healthy
+	f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonImagePullFailed, Replica: "shop-2", Message: "cannot be pulled"})
+	sick := statusOf(f)
+	turned := events.Transitions(healthy.Conditions, sick.Conditions, healthy.Phase, sick.Phase, sick.Reason)
+	if len(turned) != 1 || turned[0].Kind != corev1.EventTypeWarning || turned[0].Reason != v1alpha1.ReasonImagePullFailed {
+		t.Errorf("%+v", turned)
+	}
+	if again := events.Transitions(sick.Conditions, sick.Conditions, sick.Phase, sick.Phase, sick.Reason); len(again) != 0 {
+		t.Errorf("told again: %+v", again)
+	}
+	back := events.Transitions(sick.Conditions, healthy.Conditions, sick.Phase, healthy.Phase, healthy.Reason)
+	if len(back) != 1 || back[0].Kind != corev1.EventTypeNormal {
+		t.Errorf("%+v", back)
+	}
+}
+
+func TestTheStatusLeavesTheEnginesFieldsAlone(t *testing.T) {
+	t.Parallel()
+	f := threeInStep()
+	f.Group.Status.History = []v1alpha1.RoleChange{{Kind: "planned", To: "shop-0"}}
+	f.Group.Status.Memory = &v1alpha1.MemoryStatus{HandledRequest: "r1"}
+	f.Group.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: "r1"}
+	f.Group.Status.BootstrapAttempts = 2
+	s := statusOf(f)
+	text := func(x v1alpha1.SQLServerAvailabilityGroupStatus) string {
+		b, err := json.Marshal([]any{x.History, x.Memory, x.LastRequest, x.BootstrapAttempts, x.InitializationComplete})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(b)
+	}
+	if text(s) != text(f.Group.Status) {
+		t.Errorf("%s became %s", text(f.Group.Status), text(s))
+	}
+}

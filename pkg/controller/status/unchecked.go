@@ -1,0 +1,54 @@
+package status
+
+import (
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+)
+
+// uncheckedFor is how long an all-clear stands without being checked after the condition Available has changed. A switchover
+// or a restart takes less, so that it changes no other condition.
+const uncheckedFor = time.Minute
+
+// withdrawUnchecked makes those of the given conditions Unknown that are true, and of which this pass has no verdict.
+// One that is false stays: a problem does not end because nobody looks at it.
+func withdrawUnchecked(verdicts map[string]Verdict, before []metav1.Condition, now time.Time, why string, types ...string) {
+	if availableChanged(verdicts, before, now, uncheckedFor) {
+		return
+	}
+	for _, t := range types {
+		if _, checked := verdicts[t]; checked || FindCondition(before, t).Status != metav1.ConditionTrue {
+			continue
+		}
+		reason := v1alpha1.ReasonNotChecked
+		if t == v1alpha1.ConditionDatabasesBackedUp {
+			reason = v1alpha1.ReasonBackupsUnknown
+		}
+		verdicts[t] = unsure(reason, why)
+	}
+}
+
+// availableChanged tells whether the condition Available changes in this pass, or has changed within the given time.
+func availableChanged(verdicts map[string]Verdict, before []metav1.Condition, now time.Time, within time.Duration) bool {
+	was := FindCondition(before, v1alpha1.ConditionAvailable)
+	is, judged := verdicts[v1alpha1.ConditionAvailable]
+	return judged && is.status != was.Status || now.Sub(was.LastTransitionTime.Time) < within
+}
+
+// primaryConditions are the conditions that only a primary that responds, or a standalone server, can confirm.
+func primaryConditions() []string {
+	return []string{
+		v1alpha1.ConditionDatabasesJoined, v1alpha1.ConditionLogsBackedUp, v1alpha1.ConditionDatabasesBackedUp,
+		v1alpha1.ConditionServerObjectsInSync, v1alpha1.ConditionUsersHaveLogins,
+	}
+}
+
+// notReported says why nothing is known of a server.
+func notReported(server string) string {
+	if server == "" {
+		return "this cannot be checked, because there is no primary"
+	}
+	return "this cannot be checked, because " + server + " does not respond or has not reported it yet"
+}

@@ -1,0 +1,105 @@
+package status
+
+import (
+	"errors"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+var checkedAt = time.Date(2026, 8, 22, 8, 0, 0, 0, time.UTC)
+
+// managerAtRest reports that nothing is wrong on its server.
+func managerAtRest() ag.Manager {
+	orders := ag.DatabaseIdentity{Name: "orders", Family: "F1"}
+	return ag.Manager{
+		Reach: ag.ReachOK, Level: ag.ManagerLevel, Objects: &ag.ServerObjects{Complete: true},
+		Backups: &ag.BackupHistory{Databases: []ag.DatabaseIdentity{orders}, Full: []ag.FullBackup{{DatabaseIdentity: orders, At: checkedAt}}},
+	}
+}
+
+// groupAtRest has had all of its conditions for an hour.
+func groupAtRest() GroupFacts {
+	f := threeInStep()
+	for i := range f.Report.Snapshot.Replicas {
+		f.Report.Snapshot.Replicas[i].Manager = managerAtRest()
+	}
+	f.Report.Snapshot.Replicas[0].Local.UserDatabases = []ag.UserDatabase{{Name: "orders"}}
+	f.Report.Policy.IgnoredDatabases = []string{"orders"}
+	f.Report.Snapshot.Replicas[0].Local.UserDatabases[0].Grouped = true
+	for i := range f.Report.Snapshot.Replicas {
+		if r := f.Report.Snapshot.Replicas[i].Remote; r != nil {
+			r.Databases = []ag.Database{{Name: "orders", Joined: true, Sync: ag.SyncSynchronized}}
+		}
+	}
+	f.Now = checkedAt
+	f.passAfter(0)
+	f.passAfter(time.Hour)
+	return f
+}
+
+// passAfter lets time go by, and stores the conditions of the next pass.
+func (f *GroupFacts) passAfter(d time.Duration) {
+	f.Now = f.Now.Add(d)
+	setConditions(&f.Group.Status.Conditions, 1, f.Now, groupConditions(*f))
+}
+
+func TestConditions_AnAllClearThatIsNotCheckedBecomesUnknown(t *testing.T) {
+	t.Parallel()
+	types := []string{v1alpha1.ConditionDatabasesBackedUp, v1alpha1.ConditionLogsBackedUp, v1alpha1.ConditionDatabasesJoined, v1alpha1.ConditionServerObjectsInSync}
+	for name, x := range map[string]struct {
+		fail func(*GroupFacts)
+		also []string
+	}{
+		"the primary does not respond": {fail: func(f *GroupFacts) {
+			p := &f.Report.Snapshot.Replicas[0]
+			p.Local, p.Manager = ag.Local{Reach: ag.ReachTimeout}, ag.Manager{Reach: ag.ReachTimeout}
+		}},
+		"the pass fails": {func(f *GroupFacts) { f.Report, f.Err = nil, errors.New("no Lease") }, []string{v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady}},
+	} {
+		f := groupAtRest()
+		expect := func(when string, want metav1.ConditionStatus) {
+			t.Helper()
+			for _, kind := range slices.Concat(types, x.also) {
+				if c := FindCondition(f.Group.Status.Conditions, kind); c.Status != want || c.Reason == "" {
+					t.Errorf("%s, %s: %+v", name, when, c)
+				}
+			}
+		}
+		expect("at rest", metav1.ConditionTrue)
+		x.fail(&f)
+		f.passAfter(time.Second)
+		f.passAfter(30 * time.Second)
+		expect("for as long as a switchover takes", metav1.ConditionTrue)
+		f.passAfter(31 * time.Second)
+		expect("after a minute", metav1.ConditionUnknown)
+		stored := slices.Clone(f.Group.Status.Conditions)
+		if f.passAfter(time.Hour); !reflect.DeepEqual(stored, f.Group.Status.Conditions) {
+			t.Errorf("%s: the status changes although nothing happens: %+v", name, f.Group.Status.Conditions)
+		}
+	}
+}
+
+func TestConditions_AnInstanceThatDoesNotRespondHasNoAllClear(t *testing.T) {
+	t.Parallel()
+	i := &v1alpha1.SQLServerInstance{}
+	i.Name = "one"
+	f := InstanceFacts{Instance: i, Scope: scope.New(desired.ForInstance(i), i), Manager: managerAtRest(), Now: checkedAt}
+	f.Fill(&i.Status)
+	f.Manager, f.Now = ag.Manager{Reach: ag.ReachTimeout}, checkedAt.Add(time.Hour)
+	f.Fill(&i.Status)
+	for _, kind := range []string{v1alpha1.ConditionDatabasesBackedUp, v1alpha1.ConditionLogsBackedUp} {
+		if c := FindCondition(i.Status.Conditions, kind); c.Status != metav1.ConditionUnknown || !strings.Contains(c.Message, "one-0") {
+			t.Errorf("got %+v", c)
+		}
+	}
+}

@@ -1,0 +1,83 @@
+package status
+
+import (
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// mostOutages is the maximum length of status.outages.
+const mostOutages = 10
+
+// Writes tells whether an application can commit through the write Service now.
+func (f GroupFacts) Writes() ag.Writes {
+	if f.Report == nil {
+		return ag.Writes{State: ag.WritesUnknown, Why: notChecked(f.Err)}
+	}
+	w := f.Report.Writes()
+	if c := f.CutOff; c != nil && c.status == metav1.ConditionFalse && !c.Recent {
+		return ag.Writes{State: ag.WritesNotRouted, Since: f.Now.Add(-RouteGrace), Why: c.message}
+	}
+	return w
+}
+
+// commitsBlocked: the decision has found that the primary acknowledges nothing, and that waiting does not help.
+func (f GroupFacts) commitsBlocked() bool {
+	return slices.ContainsFunc(f.Report.Decision.Blocks, func(b ag.Block) bool { return b.BlocksCommits() && b.Replica == f.Holder() })
+}
+
+// writesReason is the reason of conditions that are not true because of this verdict.
+func writesReason(w ag.Writes) string {
+	switch w.State {
+	case ag.WritesBlocked:
+		return v1alpha1.ReasonCommitsBlocked
+	case ag.WritesSlow:
+		return v1alpha1.ReasonCommitsSlow
+	case ag.WritesNotRouted:
+		return v1alpha1.ReasonServiceLeadsElsewhere
+	default:
+		return v1alpha1.ReasonNoPrimary
+	}
+}
+
+// fillOutages begins an outage when commits are known to fail, and ends it only when they are known to work.
+// The conditions in s are still those of the pass before.
+func fillOutages(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
+	w, ongoing := f.Writes(), s.OngoingOutage()
+	before := FindCondition(s.Conditions, v1alpha1.ConditionAvailable)
+	// Available is false as soon as the route is lost, but writes count as down only after followTime.
+	wasUp := before.Reason != "" && before.Status != metav1.ConditionFalse || before.Reason == v1alpha1.ReasonServiceLeadsElsewhere
+	begins := w.Down() && wasUp && f.Initialized()
+	switch {
+	case ongoing != nil && w.State == ag.WritesOK && f.CutOff == nil:
+		ongoing.EndedAt = &metav1.Time{Time: f.Now}
+	case ongoing == nil && begins:
+		since := w.Since
+		if before.Reason == v1alpha1.ReasonCommitsSlow && before.LastTransitionTime.Time.Before(since) {
+			since = before.LastTransitionTime.Time
+		}
+		if len(s.Outages) > 0 && s.Outages[0].EndedAt != nil && since.Before(s.Outages[0].EndedAt.Time) {
+			since = s.Outages[0].EndedAt.Time
+		}
+		outage := v1alpha1.Outage{StartedAt: metav1.NewTime(since), Cause: events.Shorten(w.Why)}
+		s.Outages = append([]v1alpha1.Outage{outage}, s.Outages[:min(len(s.Outages), mostOutages-1)]...)
+	}
+}
+
+// MarkDoubtful sets Available to Unknown and Healthy to False, because writes may be failing. Other conditions stay as they are.
+func MarkDoubtful(s *v1alpha1.SQLServerAvailabilityGroupStatus, w ag.Writes, now time.Time) {
+	verdicts := map[string]Verdict{v1alpha1.ConditionAvailable: unsure(writesReason(w), w.Why), v1alpha1.ConditionHealthy: no(writesReason(w), w.Why)}
+	if was := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionSettingsIgnored); was != nil {
+		verdicts[was.Type] = Verdict{was.Status, was.Reason, was.Message} // setConditions removes it unless it is named
+	}
+	setConditions(&s.Conditions, s.ObservedGeneration, now, verdicts)
+	if p := s.Phase; p == v1alpha1.PhaseHealthy || p == v1alpha1.PhaseDegraded {
+		s.Phase, s.Reason = v1alpha1.PhaseDegraded, w.Why
+	}
+}

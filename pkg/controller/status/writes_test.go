@@ -1,0 +1,134 @@
+package status
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+func cutOffFromSecondaries(f *GroupFacts) {
+	f.Report.Snapshot.Replicas[0].Local.RequiredToCommit = 1
+	for _, r := range f.Report.Snapshot.Replicas[1:] {
+		r.Remote.Connected = false
+	}
+}
+
+func TestAvailableMeansThatAnApplicationCanCommit(t *testing.T) {
+	t.Parallel()
+	primary := func(f *GroupFacts) *ag.Replica { return &f.Report.Snapshot.Replicas[0] }
+	for name, c := range map[string]struct {
+		change          func(*GroupFacts)
+		status          metav1.ConditionStatus
+		reason, message string
+	}{
+		"a short wait":     {func(f *GroupFacts) { primary(f).Local.CommitWait = 300 * time.Millisecond }, "True", v1alpha1.ReasonAsExpected, "is the primary"},
+		"a long wait":      {func(f *GroupFacts) { primary(f).Local.CommitWait = 2 * time.Second }, "Unknown", v1alpha1.ReasonCommitsSlow, "port 5022"},
+		"a very long wait": {func(f *GroupFacts) { primary(f).Local.CommitWait = 8 * time.Second }, "False", v1alpha1.ReasonCommitsBlocked, "port 5022"},
+		"no secondary":     {cutOffFromSecondaries, "False", v1alpha1.ReasonCommitsBlocked, "shop-1 and shop-2, but has no connection"},
+		"no write lease":   {func(f *GroupFacts) { primary(f).Local.LeaseEnabled = true }, "False", v1alpha1.ReasonCommitsBlocked, "write lease has expired"},
+		"no role label":    {func(f *GroupFacts) { primary(f).Pod.RoleLabel = "" }, "False", v1alpha1.ReasonServiceLeadsElsewhere, "role label"},
+		"no selector label": {func(f *GroupFacts) {
+			f.CutOff = &CutOff{Verdict: *NotRouted("shop-rw", "shop-0", "a label is missing")}
+		},
+			"False", v1alpha1.ReasonServiceLeadsElsewhere, "a label is missing"},
+		"a doubt during the pass": {func(f *GroupFacts) { f.Report.Doubt = &ag.Writes{State: ag.WritesSlow, Why: "later"} }, "Unknown", v1alpha1.ReasonCommitsSlow, "later"},
+		"a pass that failed":      {func(f *GroupFacts) { f.Report, f.Err = nil, errors.New("broken") }, "Unknown", v1alpha1.ReasonNoPrimary, "broken"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := threeInStep()
+			f.Group.Status = statusOf(f)
+			c.change(&f)
+			s := statusOf(f)
+			if got := FindCondition(s.Conditions, v1alpha1.ConditionAvailable); got.Status != c.status || got.Reason != c.reason || !strings.Contains(got.Message, c.message) {
+				t.Errorf("Available is %s, %s: %s", got.Status, got.Reason, got.Message)
+			}
+			if s.PrimaryReplica != "shop-0" || f.Report != nil && c.status != "True" && s.Phase != v1alpha1.PhaseDegraded {
+				t.Errorf("primary %q, phase %s", s.PrimaryReplica, s.Phase)
+			}
+		})
+	}
+}
+
+// One outage lasts from the first waiting commit until commits work again, whatever is unknown in between.
+func TestAnOutageIsCountedFromItsStart(t *testing.T) {
+	t.Parallel()
+	s := statusOf(threeInStep())
+	pass := func(after time.Duration, change func(*GroupFacts)) {
+		f := threeInStep()
+		f.Group.Status, f.Now = s, statustest.Now.Add(after)
+		f.Report.Now = f.Now
+		change(&f)
+		s = statusOf(f)
+	}
+	pass(2*time.Second, func(f *GroupFacts) { f.Report.Snapshot.Replicas[0].Local.CommitWait = time.Second })
+	if len(s.Outages) != 0 {
+		t.Fatalf("a slow commit is an outage: %+v", s.Outages)
+	}
+	pass(10*time.Second, cutOffFromSecondaries)
+	pass(30*time.Second, func(f *GroupFacts) { f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout} })
+	pass(40*time.Second, cutOffFromSecondaries)
+	pass(65*time.Second, func(*GroupFacts) {})
+	pass(70*time.Second, func(*GroupFacts) {})
+	if len(s.Outages) != 1 || s.OngoingOutage() != nil || s.Outages[0].StartedAt.Sub(statustest.Now) != 2*time.Second || s.Outages[0].EndedAt.Sub(statustest.Now) != 65*time.Second {
+		t.Errorf("outages %+v, want one from 2 s to 65 s", s.Outages)
+	}
+}
+
+// An outage lasts as long as the write Service does not route to the primary, also when the primary accepts commits.
+func TestAnOutageIncludesTheTimeWithoutARoute(t *testing.T) {
+	t.Parallel()
+	noRoute := func(recent bool) func(*GroupFacts) {
+		return func(f *GroupFacts) {
+			f.CutOff = &CutOff{Verdict: *NotRouted("shop-rw", "shop-0", "a label is missing"), Recent: recent}
+		}
+	}
+	routeUnknown := func(f *GroupFacts) { f.CutOff = &CutOff{Verdict: *RouteUnknown("shop-rw", errors.New("timeout"))} }
+	for name, passes := range map[string][]func(*GroupFacts){
+		"the route is lost":             {noRoute(true), noRoute(false)},
+		"the route does not come back":  {cutOffFromSecondaries, noRoute(true), noRoute(false)},
+		"the route cannot be looked up": {cutOffFromSecondaries, routeUnknown},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s, now := statusOf(threeInStep()), statustest.Now
+			pass := func(change func(*GroupFacts)) {
+				f := threeInStep()
+				now = now.Add(RouteGrace)
+				f.Group.Status, f.Now, f.Report.Now = s, now, now
+				change(&f)
+				s = statusOf(f)
+			}
+			for _, change := range passes {
+				pass(change)
+			}
+			if len(s.Outages) != 1 || s.OngoingOutage() == nil {
+				t.Fatalf("outages %+v, want one that goes on", s.Outages)
+			}
+			pass(func(*GroupFacts) {})
+			if len(s.Outages) != 1 || s.OngoingOutage() != nil {
+				t.Errorf("outages %+v, want one that has ended", s.Outages)
+			}
+		})
+	}
+}
+
+func TestAGroupThatIsBeingCreatedHasNoOutage(t *testing.T) {
+	t.Parallel()
+	f := threeInStep()
+	f.Report.Memory.Initialized = false
+	f.Group.Status = v1alpha1.SQLServerAvailabilityGroupStatus{Conditions: []metav1.Condition{
+		{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionUnknown, Reason: v1alpha1.ReasonNoPrimary},
+	}}
+	cutOffFromSecondaries(&f)
+	if s := statusOf(f); len(s.Outages) != 0 {
+		t.Errorf("outages %+v, want none", s.Outages)
+	}
+}
