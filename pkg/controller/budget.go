@@ -78,7 +78,7 @@ func (r *GroupReconciler) keepBudget(ctx context.Context, sc *scope.Scope, group
 				"the operator holds evictions until %s can take over, for at most %.0f minutes after all pods are ready", strings.Join(behind, " and "), catchUpLimit.Minutes()))
 		}
 	}
-	return r.applyOrTell(ctx, sc, budget, false)
+	return r.ApplyOrReport(ctx, sc, budget, false)
 }
 
 // catchesUp tells whether a replica that is meant to be able to take over lacks commits of the primary.

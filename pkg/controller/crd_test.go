@@ -11,6 +11,8 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 )
 
 func object(t *testing.T, text, namespace string) *unstructured.Unstructured {
@@ -237,7 +239,7 @@ func TestDefinitions_TheAPIServerPublishesEveryField(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	read, err := publishedSchema(a.cfg, h)
+	read, err := kube.PublishedSchema(a.cfg, h)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -246,7 +248,7 @@ func TestDefinitions_TheAPIServerPublishesEveryField(t *testing.T) {
 		if err != nil {
 			return false, err.Error()
 		}
-		missing, err := missingByKind(text)
+		missing, err := kube.MissingByKind(text)
 		if err != nil {
 			return false, err.Error()
 		}

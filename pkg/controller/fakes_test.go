@@ -20,6 +20,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
@@ -78,9 +79,9 @@ func (r *recorder) all() []string {
 // is there.
 func groupReconciler(cli client.Client, live client.Reader, engine Engine) (*GroupReconciler, *recorder) {
 	rec := &recorder{}
-	c := &shared{Client: cli, Live: live, Scheme: cli.Scheme(), Recorder: rec, Clock: clock.RealClock{}, Ends: workload.NewEnds()}
+	c := &kube.Client{Client: cli, Live: live, Scheme: cli.Scheme(), Recorder: rec, Clock: clock.RealClock{}, Ends: workload.NewEnds()}
 	settings := Settings{OperatorImage: "example.com/operator:1", OperatorPullPolicy: corev1.PullIfNotPresent, ClusterDomain: desired.DefaultDomain}
-	return &GroupReconciler{shared: c, Phases: newPhaseRunner(c, settings), Engine: engine}, rec
+	return &GroupReconciler{Client: c, Phases: newPhaseRunner(c, settings), Engine: engine}, rec
 }
 
 // cached is a client that reads as the controller's own does: through a cache that holds
@@ -114,7 +115,7 @@ func (a apiServer) cached(t *testing.T, ns string) client.Client {
 
 func instanceReconciler(cli client.Client, live client.Reader) (*InstanceReconciler, *recorder) {
 	g, rec := groupReconciler(cli, live, nil)
-	return &InstanceReconciler{shared: g.shared, Phases: g.Phases}, rec
+	return &InstanceReconciler{Client: g.Client, Phases: g.Phases}, rec
 }
 
 func requestFor(namespace, name string) ctrl.Request {

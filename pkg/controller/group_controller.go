@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/readers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
@@ -25,7 +26,7 @@ import (
 
 // GroupReconciler reconciles availability groups.
 type GroupReconciler struct {
-	*shared
+	*kube.Client
 	Phases  *phaseRunner
 	Engine  Engine
 	Metrics *metrics.Metrics
@@ -101,13 +102,13 @@ func (r *GroupReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl
 		r.observe(facts, r.Clock.Since(began))
 	}
 	if report == nil {
-		if err = ignoreCanceled(ctx, errors.Join(facts.Err, writeErr)); err != nil {
+		if err = kube.IgnoreCanceled(ctx, errors.Join(facts.Err, writeErr)); err != nil {
 			return ctrl.Result{}, err
 		}
 		return ctrl.Result{RequeueAfter: facts.Scope.RequeueAfter}, nil
 	}
 	// No error is returned: the queue would answer it with a pause that is longer than the one before the next step.
-	if err = ignoreCanceled(ctx, writeErr); err != nil {
+	if err = kube.IgnoreCanceled(ctx, writeErr); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "cannot write the status of the group")
 	}
 	facts.Scope.Requeue(max(report.Next-r.Clock.Since(stepped), minPass))
@@ -119,7 +120,7 @@ func (r *GroupReconciler) keep(ctx context.Context, group *v1alpha1.SQLServerAva
 	sc := scope.New(desired.ForGroup(group), group)
 	sc.Restart = scope.GroupRestart(group)
 	sc.ReadersLabeled = r.reads.Settled(group.UID, r.Clock.Now())
-	sc.MissingFields, sc.DefinitionKnown = r.missingFields(ctx, "SQLServerAvailabilityGroup")
+	sc.MissingFields, sc.DefinitionKnown = r.MissingFields(ctx, "SQLServerAvailabilityGroup")
 	sc.RestartRefused = scope.RestartRefusal(sc.Restart, group)
 	err := errors.Join(scope.LoadGroupConfig(group, sc), r.Phases.runPhases(ctx, sc))
 	if report := newest(); report != nil {
@@ -168,7 +169,7 @@ func (r *GroupReconciler) availability(ctx context.Context, group *v1alpha1.SQLS
 		return nil, fmt.Errorf("availability: %w", err)
 	}
 	for _, e := range report.Events {
-		r.event(group, e.Type, e.Reason, "Reconcile", "%s", events.Shorten(e.Message))
+		r.Event(group, e.Type, e.Reason, "Reconcile", "%s", events.Shorten(e.Message))
 	}
 	return &report, nil
 }
@@ -201,13 +202,13 @@ func (r *GroupReconciler) writeStatus(ctx context.Context, f status.GroupFacts) 
 	if equality.Semantic.DeepEqual(fresh.Status, next.Status) {
 		return nil
 	}
-	if err := r.Status().Patch(ctx, next, client.MergeFrom(fresh), client.FieldOwner(fieldManager)); err != nil {
+	if err := r.Status().Patch(ctx, next, client.MergeFrom(fresh), client.FieldOwner(kube.FieldManager)); err != nil {
 		if apierrors.IsNotFound(err) {
 			return nil
 		}
 		return fmt.Errorf("write the status: %w", err)
 	}
-	r.tell(next, events.OfGroup(fresh.Status, next.Status, f.Scope.Restart))
+	r.Events(next, events.OfGroup(fresh.Status, next.Status, f.Scope.Restart))
 	return nil
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
@@ -36,7 +37,7 @@ func TestANewGroupThatSQLServerCannotHaveIsNotMade(t *testing.T) {
 		g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: "shop", Namespace: "sales"}}
 		g.Spec.Edition, g.Spec.AGName, g.Spec.Replicas, g.Status.InitializationComplete = c.edition, c.agName, make([]v1alpha1.AGReplicaSpec, 2), c.made
 		sc := scope.New(desired.ForGroup(g), g)
-		s := newPhaseRunner(&shared{Live: fake.NewClientBuilder().WithObjects(c.there...).Build()}, Settings{})
+		s := newPhaseRunner(&kube.Client{Live: fake.NewClientBuilder().WithObjects(c.there...).Build()}, Settings{})
 		if err := s.checkPossible(t.Context(), g, sc); err != nil {
 			t.Fatal(err)
 		}

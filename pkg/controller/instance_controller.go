@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
@@ -23,7 +24,7 @@ import (
 
 // InstanceReconciler reconciles standalone instances.
 type InstanceReconciler struct {
-	*shared
+	*kube.Client
 	Phases *phaseRunner
 	// Version asks the server in a pod for its product version, Manager its instance manager.
 	Version versionFunc
@@ -48,7 +49,7 @@ func (r *InstanceReconciler) Reconcile(ctx context.Context, req ctrl.Request) (c
 	sc := scope.New(desired.ForInstance(instance), instance)
 	sc.Requeue(instanceAgain)
 	sc.Restart = scope.InstanceRestart(instance)
-	sc.MissingFields, sc.DefinitionKnown = r.missingFields(ctx, "SQLServerInstance")
+	sc.MissingFields, sc.DefinitionKnown = r.MissingFields(ctx, "SQLServerInstance")
 	err := errors.Join(scope.LoadInstanceConfig(instance, sc), r.Phases.runPhases(ctx, sc))
 	if err == nil {
 		err = r.replaceOutdated(ctx, sc)
@@ -57,7 +58,7 @@ func (r *InstanceReconciler) Reconcile(ctx context.Context, req ctrl.Request) (c
 	facts := status.InstanceFacts{Instance: instance, Scope: sc, Manager: manager, Err: err, Now: r.Clock.Now()}
 	facts.Version = r.version(ctx, sc, instance)
 	if pod := sc.Pods[instance.ReplicaName()]; workload.Ready(pod) {
-		service, err := r.service(ctx, pod.Namespace, instance.ServiceName())
+		service, err := r.ReadService(ctx, pod.Namespace, instance.ServiceName())
 		facts.CutOff = status.CheckSelector(instance.ServiceName(), service, err, pod)
 	}
 	if facts.CutOff != nil {
@@ -67,7 +68,7 @@ func (r *InstanceReconciler) Reconcile(ctx context.Context, req ctrl.Request) (c
 	next := instance.Status.DeepCopy()
 	facts.Fill(next)
 	r.Metrics.ObserveInstance(req.NamespacedName, next.Conditions)
-	if err = ignoreCanceled(ctx, errors.Join(err, writeErr)); err != nil {
+	if err = kube.IgnoreCanceled(ctx, errors.Join(err, writeErr)); err != nil {
 		return ctrl.Result{}, err
 	}
 	return ctrl.Result{RequeueAfter: sc.RequeueAfter}, nil
@@ -127,12 +128,12 @@ func (r *InstanceReconciler) writeStatus(ctx context.Context, f status.InstanceF
 	if equality.Semantic.DeepEqual(fresh.Status, next.Status) {
 		return nil
 	}
-	if err := r.Status().Patch(ctx, next, client.MergeFrom(fresh), client.FieldOwner(fieldManager)); err != nil {
+	if err := r.Status().Patch(ctx, next, client.MergeFrom(fresh), client.FieldOwner(kube.FieldManager)); err != nil {
 		if apierrors.IsNotFound(err) {
 			return nil
 		}
 		return fmt.Errorf("write the status: %w", err)
 	}
-	r.tell(next, events.Transitions(fresh.Status.Conditions, next.Status.Conditions, fresh.Status.Phase, next.Status.Phase, next.Status.Reason))
+	r.Events(next, events.Transitions(fresh.Status.Conditions, next.Status.Conditions, fresh.Status.Phase, next.Status.Phase, next.Status.Reason))
 	return nil
 }

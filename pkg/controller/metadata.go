@@ -2,13 +2,9 @@ package controller
 
 import (
 	"context"
-	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
@@ -22,7 +18,7 @@ func (s *secretKeeper) markSASecret(ctx context.Context, sc *scope.Scope, secret
 	}
 	before := secret.DeepCopy()
 	desired.KeepFromPruning(&secret.ObjectMeta)
-	s.writeMetadata(ctx, sc, "Secret", before, secret)
+	s.WriteMetadata(ctx, sc, "Secret", before, secret)
 }
 
 // markClaim protects a claim that a user or an earlier release has created, and labels it: only a claim in the cache has
@@ -38,7 +34,7 @@ func (s *phaseRunner) markClaim(ctx context.Context, sc *scope.Scope, replica st
 			metav1.SetMetaDataLabel(&claim.ObjectMeta, key, value)
 		}
 	}
-	s.writeMetadata(ctx, sc, "PVC", before, claim)
+	s.WriteMetadata(ctx, sc, "PVC", before, claim)
 }
 
 // labelPod gives a pod of the resource back the labels by which Services, the cache and the plugin find it.
@@ -49,25 +45,5 @@ func (s *phaseRunner) labelPod(ctx context.Context, sc *scope.Scope, pod *corev1
 			metav1.SetMetaDataLabel(&pod.ObjectMeta, key, value)
 		}
 	}
-	s.writeMetadata(ctx, sc, "pod", before, pod)
-}
-
-// writeMetadata writes labels and annotations that have changed, onto the version that was read. A failure is told, and
-// keeps no pod from being created.
-func (s *shared) writeMetadata(ctx context.Context, sc *scope.Scope, kind string, before, after client.Object) {
-	if equality.Semantic.DeepEqual(before.GetLabels(), after.GetLabels()) && equality.Semantic.DeepEqual(before.GetAnnotations(), after.GetAnnotations()) {
-		return
-	}
-	var err error
-	if !sc.Paused {
-		if err = s.Patch(ctx, after, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), client.FieldOwner(fieldManager)); err == nil {
-			return
-		}
-		sc.Requeue(scope.AfterWrite)
-	}
-	after.SetLabels(before.GetLabels())
-	after.SetAnnotations(before.GetAnnotations())
-	if err != nil && !apierrors.IsConflict(err) && !apierrors.IsNotFound(err) {
-		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonControllerError, Message: fmt.Sprintf("cannot set the labels and annotations of %s %s: %v", kind, after.GetName(), err)})
-	}
+	s.WriteMetadata(ctx, sc, "pod", before, pod)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/certs"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
@@ -78,7 +79,7 @@ func (s *secretKeeper) trustOwn(ctx context.Context, sc *scope.Scope, own *certs
 	if len(want) == 0 {
 		delete(next.Data, v1alpha1.TrustedKey)
 	}
-	if err := s.Patch(ctx, next, client.MergeFrom(secret), client.FieldOwner(fieldManager)); err != nil {
+	if err := s.Patch(ctx, next, client.MergeFrom(secret), client.FieldOwner(kube.FieldManager)); err != nil {
 		return nil, fmt.Errorf("write the trusted certificates to Secret %s: %w", name, err)
 	}
 	return want, nil

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
@@ -20,7 +21,7 @@ func TestManagersAreToldThatTheirGroupIsPausedAndNothingElse(t *testing.T) {
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: "shop", Namespace: "sales", UID: "u"}}
 	g.Spec.AcceptEula, g.Spec.Edition, g.Spec.Replicas = "Y", "Developer", make([]v1alpha1.AGReplicaSpec, 3)
 	c := fake.NewClientBuilder().Build()
-	s := newPhaseRunner(&shared{Client: c, Live: c, Scheme: c.Scheme()}, Settings{})
+	s := newPhaseRunner(&kube.Client{Client: c, Live: c, Scheme: c.Scheme()}, Settings{})
 	// pass runs those of the two phases that may run, and returns the managers' file.
 	pass := func() string {
 		t.Helper()

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	discoveryv1 "k8s.io/api/discovery/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
@@ -37,8 +37,8 @@ func (s *phaseRunner) phaseNetwork(ctx context.Context, sc *scope.Scope) error {
 // applyService applies a Service. Settings that the API server rejects, such as a node port in use or one load
 // balancer more than the quota, are a problem for a person: they must not keep the pods from being created.
 func (s *phaseRunner) applyService(ctx context.Context, sc *scope.Scope, svc *corev1.Service) error {
-	err := s.applyOrTell(ctx, sc, svc, !sc.Server.IsAdditional(svc.Name))
-	if !rejected(err) {
+	err := s.ApplyOrReport(ctx, sc, svc, !sc.Server.IsAdditional(svc.Name))
+	if !kube.Rejected(err) {
 		return err
 	}
 	sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: fmt.Sprintf(
@@ -99,7 +99,7 @@ func (s *phaseRunner) removeOldServices(ctx context.Context, sc *scope.Scope) er
 // stillNeeded tells whether a Service has clients and one that replaces it leads nowhere yet. An installation
 // that may not read where Services lead deletes at once.
 func (s *phaseRunner) stillNeeded(ctx context.Context, old *corev1.Service, wanted []*corev1.Service) (bool, error) {
-	pods, err := s.leadsTo(ctx, old.Namespace, old.Name)
+	pods, err := s.PodsBehind(ctx, old.Namespace, old.Name)
 	if apierrors.IsForbidden(err) || err == nil && len(pods) == 0 {
 		return false, nil
 	}
@@ -110,7 +110,7 @@ func (s *phaseRunner) stillNeeded(ctx context.Context, old *corev1.Service, want
 		if w.Spec.ClusterIP == corev1.ClusterIPNone || desired.LeadsTo(w) != desired.LeadsTo(old) {
 			continue
 		}
-		pods, err := s.leadsTo(ctx, w.Namespace, w.Name)
+		pods, err := s.PodsBehind(ctx, w.Namespace, w.Name)
 		if err != nil {
 			return false, fmt.Errorf("read where Service %s leads: %w", w.Name, err)
 		}
@@ -119,21 +119,4 @@ func (s *phaseRunner) stillNeeded(ctx context.Context, old *corev1.Service, want
 		}
 	}
 	return false, nil
-}
-
-// leadsTo are the pods behind a Service, as they are now.
-func (s *shared) leadsTo(ctx context.Context, namespace, service string) ([]string, error) {
-	var list discoveryv1.EndpointSliceList
-	if err := s.Live.List(ctx, &list, client.InNamespace(namespace), client.MatchingLabels{discoveryv1.LabelServiceName: service}); err != nil {
-		return nil, err
-	}
-	var pods []string
-	for _, slice := range list.Items {
-		for _, e := range slice.Endpoints {
-			if e.TargetRef != nil && !slices.Contains(pods, e.TargetRef.Name) {
-				pods = append(pods, e.TargetRef.Name)
-			}
-		}
-	}
-	return pods, nil
 }

@@ -45,27 +45,9 @@ func (s *phaseRunner) phasePause(ctx context.Context, sc *scope.Scope) error {
 func (s *phaseRunner) applyAll(ctx context.Context, sc *scope.Scope, objects []client.Object) error {
 	var errs []error
 	for _, o := range objects {
-		if err := s.applyOrRefuse(ctx, sc, o); err != nil {
+		if err := s.ApplyOrRefuse(ctx, sc, o); err != nil {
 			errs = append(errs, err)
 		}
 	}
 	return errors.Join(errs...)
-}
-
-// applyOrRefuse applies an object; a name that somebody else uses is a problem for a person, and no error.
-func (s *shared) applyOrRefuse(ctx context.Context, sc *scope.Scope, obj client.Object) error {
-	return s.applyOrTell(ctx, sc, obj, true)
-}
-
-// applyOrTell is the same for an object that pods may do without: when its name is taken they are created
-// all the same.
-func (s *shared) applyOrTell(ctx context.Context, sc *scope.Scope, obj client.Object, needed bool) error {
-	_, err := s.apply(ctx, obj)
-	if !errors.Is(err, errNameTaken) {
-		return err
-	}
-	sc.Fatal = sc.Fatal || needed
-	sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonNameTaken, Message: err.Error() + ". Delete that object, or choose another name"})
-	sc.Requeue(scope.InputRecheck)
-	return nil
 }

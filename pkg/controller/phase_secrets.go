@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/certs"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
@@ -73,14 +74,14 @@ func (s *secretKeeper) operatorSecret(ctx context.Context, sc *scope.Scope) erro
 	}
 	created, err := s.createSecret(ctx, sc.Server.OperatorSecret(password))
 	if created && scope.Started(sc.Server) {
-		s.event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create", "Secret %s was missing, and was created again with %s", name, how)
+		s.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create", "Secret %s was missing, and was created again with %s", name, how)
 	}
 	return err
 }
 
 // createSecret creates and does not apply: a Secret that the cache does not show yet must not be overwritten.
 func (s *secretKeeper) createSecret(ctx context.Context, secret *corev1.Secret) (created bool, err error) {
-	err = s.Create(ctx, secret, client.FieldOwner(fieldManager))
+	err = s.Create(ctx, secret, client.FieldOwner(kube.FieldManager))
 	if client.IgnoreAlreadyExists(err) != nil {
 		return false, fmt.Errorf("create Secret %s: %w", secret.Name, err)
 	}
@@ -90,7 +91,7 @@ func (s *secretKeeper) createSecret(ctx context.Context, secret *corev1.Secret) 
 // secret reads a Secret; nil when it is not there.
 func (s *secretKeeper) secret(ctx context.Context, namespace, name string) (*corev1.Secret, error) {
 	secret := &corev1.Secret{}
-	err := s.read(ctx, client.ObjectKey{Namespace: namespace, Name: name}, secret)
+	err := s.Read(ctx, client.ObjectKey{Namespace: namespace, Name: name}, secret)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
@@ -154,7 +155,7 @@ func (s *secretKeeper) authority(ctx context.Context, sc *scope.Scope) (*certs.A
 			return nil, err
 		}
 		if scope.Started(sc.Server) {
-			s.event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create",
+			s.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create",
 				"Secret %s was missing, and was created again with a new certificate authority, which each server uses after its next restart. "+
 					"Restore the Secret before then, or let applications trust the new authority in ConfigMap %s", name, v1alpha1.CAConfigMapName(sc.Server.Name))
 		}
@@ -215,12 +216,12 @@ func (s *secretKeeper) replicaCertificates(ctx context.Context, sc *scope.Scope,
 		}
 	}
 	refused := len(sc.Problems)
-	if err := s.applyOrRefuse(ctx, sc, sc.Server.ReplicaTLSSecret(replica, tls)); err != nil {
+	if err := s.ApplyOrRefuse(ctx, sc, sc.Server.ReplicaTLSSecret(replica, tls)); err != nil {
 		return err
 	}
 	sc.NoteCertificate(replica, tls.ServerCert, tls.CA)
 	if secret != nil && len(sc.Problems) == refused {
-		s.event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventCertificateIssued, "Renew", "certificates of %s were renewed: %s", replica, firstNonEmpty(whyServer, whyManager, "the authority has changed"))
+		s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventCertificateIssued, "Renew", "certificates of %s were renewed: %s", replica, firstNonEmpty(whyServer, whyManager, "the authority has changed"))
 	}
 	return nil
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 )
@@ -31,7 +32,7 @@ func (s *phaseRunner) phaseStorage(ctx context.Context, sc *scope.Scope) error {
 	var errs []error
 	for _, replica := range sc.Server.Replicas {
 		err := s.claim(ctx, sc, replica)
-		if rejected(err) {
+		if kube.Rejected(err) {
 			// It concerns this volume alone: an error would keep the pods of all replicas from being created.
 			sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidSpec, Replica: replica, Message: "the API server rejects a change: " + err.Error()})
 			sc.Requeue(scope.InputRecheck)
@@ -48,12 +49,12 @@ func (s *phaseRunner) phaseStorage(ctx context.Context, sc *scope.Scope) error {
 func (s *phaseRunner) claim(ctx context.Context, sc *scope.Scope, replica string) error {
 	want := sc.Server.DataClaim(replica)
 	live := &corev1.PersistentVolumeClaim{}
-	err := s.read(ctx, client.ObjectKeyFromObject(want), live)
+	err := s.Read(ctx, client.ObjectKeyFromObject(want), live)
 	if apierrors.IsNotFound(err) {
 		if sc.Fatal || sc.Paused {
 			return nil
 		}
-		if err := s.Create(ctx, want, client.FieldOwner(fieldManager)); err != nil && !apierrors.IsAlreadyExists(err) {
+		if err := s.Create(ctx, want, client.FieldOwner(kube.FieldManager)); err != nil && !apierrors.IsAlreadyExists(err) {
 			return fmt.Errorf("create PVC %s: %w", want.Name, err)
 		}
 		sc.Claims[replica] = want
@@ -88,7 +89,7 @@ func (s *phaseRunner) storageClass(ctx context.Context, sc *scope.Scope, replica
 		live.Spec.StorageClassName = class
 		// With the version that was read: the claim may be given a volume at this moment.
 		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-		switch err := s.Patch(ctx, live, patch, client.FieldOwner(fieldManager)); {
+		switch err := s.Patch(ctx, live, patch, client.FieldOwner(kube.FieldManager)); {
 		case apierrors.IsConflict(err):
 			sc.Requeue(scope.AfterWrite)
 		case err != nil:
@@ -118,7 +119,7 @@ func (s *phaseRunner) grow(ctx context.Context, sc *scope.Scope, replica string,
 		switch err := s.resize(ctx, live, size); {
 		case err == nil:
 			requested = size
-		case rejected(err):
+		case kube.Rejected(err):
 			askForLess = "" // Kubernetes takes it from 1.34 on
 		default:
 			return fmt.Errorf("ask for %s in PVC %s: %w", size.String(), live.Name, err)
@@ -148,7 +149,7 @@ func (s *phaseRunner) grow(ctx context.Context, sc *scope.Scope, replica string,
 	}
 	if allowed {
 		err = s.resize(ctx, live, size)
-		if rejected(err) { // by a quota, for example
+		if kube.Rejected(err) { // by a quota, for example
 			allowed, why, err = false, err.Error(), nil
 			sc.Requeue(scope.InputRecheck)
 		}
@@ -164,7 +165,7 @@ func (s *phaseRunner) grow(ctx context.Context, sc *scope.Scope, replica string,
 	}
 	sc.AddGrowing(replica, workload.GrowthText(live))
 	sc.Requeue(resizeAgain)
-	s.event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventVolumeExpanding, "Expand", "PVC %s is growing from %s to %s", live.Name, requested.String(), size.String())
+	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventVolumeExpanding, "Expand", "PVC %s is growing from %s to %s", live.Name, requested.String(), size.String())
 	return nil
 }
 
@@ -172,7 +173,7 @@ func (s *phaseRunner) grow(ctx context.Context, sc *scope.Scope, replica string,
 func (s *phaseRunner) resize(ctx context.Context, claim *corev1.PersistentVolumeClaim, size resource.Quantity) error {
 	next := claim.DeepCopy()
 	next.Spec.Resources.Requests[corev1.ResourceStorage] = size
-	if err := s.Patch(ctx, next, client.MergeFrom(claim), client.FieldOwner(fieldManager)); err != nil {
+	if err := s.Patch(ctx, next, client.MergeFrom(claim), client.FieldOwner(kube.FieldManager)); err != nil {
 		return err
 	}
 	next.DeepCopyInto(claim)
@@ -225,7 +226,7 @@ func (s *phaseRunner) reclaimPolicy(ctx context.Context, sc *scope.Scope, claim 
 	}
 	if volume.Spec.PersistentVolumeReclaimPolicy != want {
 		patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec":{"persistentVolumeReclaimPolicy":%q}}`, want))
-		if err := s.Patch(ctx, &volume, patch, client.FieldOwner(fieldManager)); err != nil {
+		if err := s.Patch(ctx, &volume, patch, client.FieldOwner(kube.FieldManager)); err != nil {
 			return fmt.Errorf("set the reclaim policy of volume %s to %s: %w", name, want, err)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 )
@@ -106,7 +107,7 @@ func (s *phaseRunner) podFacts(ctx context.Context, sc *scope.Scope, replica str
 		f.Last = last
 	}
 	pod := &corev1.Pod{}
-	err := s.read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: replica}, pod)
+	err := s.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: replica}, pod)
 	switch {
 	case err == nil:
 		f.Pod = pod
@@ -171,7 +172,7 @@ func (s *phaseRunner) record(ctx context.Context, claim *corev1.PersistentVolume
 	}
 	// With the version that was read: an old view must never overwrite a newer record.
 	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-	if err := s.Patch(ctx, claim, patch, client.FieldOwner(fieldManager)); err != nil {
+	if err := s.Patch(ctx, claim, patch, client.FieldOwner(kube.FieldManager)); err != nil {
 		return fmt.Errorf("record the pod of PVC %s: %w", claim.Name, err)
 	}
 	return nil
@@ -209,12 +210,12 @@ func (s *phaseRunner) createPod(ctx context.Context, sc *scope.Scope, replica st
 	pod.Annotations[v1alpha1.AnnotationVolumeSize] = size.String()
 	pod.Annotations[v1alpha1.AnnotationPullDigest] = s.pullDigest(sc)
 	pod.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: workload.Gate}}
-	err = s.Create(ctx, pod, client.FieldOwner(fieldManager))
+	err = s.Create(ctx, pod, client.FieldOwner(kube.FieldManager))
 	switch {
 	case apierrors.IsAlreadyExists(err):
 		sc.Requeue(scope.AfterWrite)
 		return nil
-	case rejected(err): // by the namespace's policy, a quota, or for a wrong field
+	case kube.Rejected(err): // by the namespace's policy, a quota, or for a wrong field
 		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidSpec, Replica: replica, Message: "the API server rejects the pod: " + err.Error() + quotaRemedy(err)})
 		sc.Requeue(scope.InputRecheck)
 		return nil
@@ -237,7 +238,7 @@ func (s *phaseRunner) createPod(ctx context.Context, sc *scope.Scope, replica st
 	if again.Node != "" {
 		where = fmt.Sprintf(" on node %s, where the previous pod may still be running", again.Node)
 	}
-	s.event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodCreated, "Create", "created pod %s%s", replica, where)
+	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodCreated, "Create", "created pod %s%s", replica, where)
 	return nil
 }
 
@@ -253,7 +254,7 @@ func quotaRemedy(err error) string {
 func (s *phaseRunner) release(ctx context.Context, pod *corev1.Pod) error {
 	before := pod.DeepCopy()
 	pod.Spec.SchedulingGates = slices.DeleteFunc(pod.Spec.SchedulingGates, func(g corev1.PodSchedulingGate) bool { return g.Name == workload.Gate })
-	err := s.Patch(ctx, pod, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), client.FieldOwner(fieldManager))
+	err := s.Patch(ctx, pod, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), client.FieldOwner(kube.FieldManager))
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
 		return fmt.Errorf("release pod %s to the scheduler: %w", pod.Name, err)
 	}
@@ -267,7 +268,7 @@ func (s *phaseRunner) removePod(ctx context.Context, sc *scope.Scope, pod *corev
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
 		return fmt.Errorf("delete pod %s: %w", pod.Name, err)
 	}
-	s.event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodReplaced, "Delete", "deleted pod %s to replace it: %s", pod.Name, why)
+	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodReplaced, "Delete", "deleted pod %s to replace it: %s", pod.Name, why)
 	sc.Requeue(scope.AfterWrite)
 	return nil
 }

@@ -37,7 +37,7 @@ func (s *secretKeeper) publishAuthority(ctx context.Context, sc *scope.Scope, au
 	if err != nil {
 		return err
 	}
-	return s.applyOrTell(ctx, sc, sc.Server.CAConfigMap(bundle, store), false)
+	return s.ApplyOrReport(ctx, sc, sc.Server.CAConfigMap(bundle, store), false)
 }
 
 // publishedAuthorities are the certificates in the ConfigMap for clients; empty when it is not there.

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 )
 
@@ -121,7 +122,7 @@ func TestThePolicyOfANamespaceIsAProblemForAPerson(t *testing.T) {
 		"a busy API server":  {apierrors.NewTooManyRequests("later", 1), false},
 		"a policy that died": {apierrors.NewInternalError(errors.New(`failed calling webhook "validate.kyverno.svc-fail": connection refused`)), false},
 	} {
-		if got := rejected(c.err); got != c.want {
+		if got := kube.Rejected(c.err); got != c.want {
 			t.Errorf("%s: %v", name, got)
 		}
 	}

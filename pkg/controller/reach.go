@@ -6,10 +6,8 @@ import (
 	"sync"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 )
@@ -58,14 +56,14 @@ func (r *GroupReconciler) followService(ctx context.Context, f status.GroupFacts
 	if pod == nil {
 		return "", status.NotRouted(name, f.Holder(), "the replica has no pod")
 	}
-	service, err := r.service(ctx, pod.Namespace, name)
+	service, err := r.ReadService(ctx, pod.Namespace, name)
 	if cut := status.CheckSelector(name, service, err, pod); cut != nil {
 		return "", cut
 	}
 	if versions = service.ResourceVersion + "/" + pod.ResourceVersion; versions == known {
 		return versions, nil
 	}
-	switch pods, err := r.leadsTo(ctx, pod.Namespace, name); {
+	switch pods, err := r.PodsBehind(ctx, pod.Namespace, name); {
 	case apierrors.IsForbidden(err): // an installation without this right goes by the labels
 	case err != nil:
 		return "", status.RouteUnknown(name, err)
@@ -73,11 +71,4 @@ func (r *GroupReconciler) followService(ctx context.Context, f status.GroupFacts
 		return "", status.NotRouted(name, pod.Name, "Kubernetes has not added the pod to the Service's EndpointSlices")
 	}
 	return versions, nil
-}
-
-// service reads a Service, from the cache if it is there.
-func (s *shared) service(ctx context.Context, namespace, name string) (*corev1.Service, error) {
-	service := &corev1.Service{}
-	err := s.read(ctx, client.ObjectKey{Namespace: namespace, Name: name}, service)
-	return service, err
 }

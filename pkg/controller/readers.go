@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/readers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
@@ -54,7 +55,7 @@ func (r *GroupReconciler) markPod(ctx context.Context, sc *scope.Scope, label st
 		next.Labels[label] = "true"
 	}
 	patch := client.MergeFromWithOptions(pod, client.MergeFromWithOptimisticLock{})
-	switch err := r.Patch(ctx, next, patch, client.FieldOwner(fieldManager)); {
+	switch err := r.Patch(ctx, next, patch, client.FieldOwner(kube.FieldManager)); {
 	case apierrors.IsConflict(err), apierrors.IsNotFound(err):
 		sc.Requeue(scope.AfterWrite)
 		return false, nil

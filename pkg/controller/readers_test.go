@@ -204,5 +204,5 @@ func TestTheReadOnlyServiceCanBeTurnedOff(t *testing.T) {
 
 // restartOperator replaces the reconciler with one that remembers nothing, as in a new process.
 func (g *readingGroup) restartOperator() {
-	g.r = &GroupReconciler{shared: g.r.shared, Phases: g.r.Phases, Engine: g.r.Engine}
+	g.r = &GroupReconciler{Client: g.r.Client, Phases: g.r.Phases, Engine: g.r.Engine}
 }

@@ -94,7 +94,7 @@ func TestAtRestNoRequestWrites(t *testing.T) {
 	round := func() []string {
 		groups, rec := groupReconciler(cli, cli, first.Engine)
 		pass(t, groups, ns, "shop", 3)
-		pass(t, &InstanceReconciler{shared: groups.shared, Phases: groups.Phases}, ns, "db", 3)
+		pass(t, &InstanceReconciler{Client: groups.Client, Phases: groups.Phases}, ns, "db", 3)
 		pass(t, &database.Reconciler{Client: cli, Tasks: loginTasks{}, Clock: clock.RealClock{}, Recorder: rec}, ns, "orders", 3)
 		pass(t, &login.Reconciler{Client: cli, Live: cli, Tasks: loginTasks{}, Clock: clock.RealClock{}, Recorder: rec, NewPassword: newPassword}, ns, "web", 3)
 		return append(writes.take(), rec.all()...)

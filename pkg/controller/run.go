@@ -22,6 +22,7 @@ import (
 	ctrlmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/leasewatch"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
@@ -57,7 +58,7 @@ func Run(ctx context.Context, cfg *rest.Config, o Options, errOut io.Writer) err
 	ctrl.SetLogger(log)
 	klog.SetLogger(log)
 	if err := awaitAPI(ctx, cfg, o.HealthAddress, log); err != nil {
-		return ignoreCanceled(ctx, err)
+		return kube.IgnoreCanceled(ctx, err)
 	}
 	return whileServed(ctx, cfg, o, log, namespacesAgain, func(ctx context.Context, o Options) error { return runManager(ctx, cfg, o, log) })
 }
@@ -150,19 +151,19 @@ func Setup(mgr ctrl.Manager, o Options, clk clock.Clock) error {
 }
 
 func setup(mgr ctrl.Manager, o Options, clk clock.PassiveClock, m *metrics.Metrics, engine Engine, versions versionFunc, managers managerFunc) error {
-	c := &shared{
+	c := &kube.Client{
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Scheme: mgr.GetScheme(),
 		Recorder: mgr.GetEventRecorder(eventsFrom), Clock: clk, Ends: workload.NewEnds(),
 	}
-	if err := c.register(mgr); err != nil {
+	if err := c.Register(mgr); err != nil {
 		return err
 	}
 	runner := newPhaseRunner(c, podSettings(o))
-	groups := &GroupReconciler{shared: c, Phases: runner, Engine: engine, Metrics: m}
+	groups := &GroupReconciler{Client: c, Phases: runner, Engine: engine, Metrics: m}
 	if err := groups.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the controller of availability groups: %w", err)
 	}
-	instances := &InstanceReconciler{shared: c, Phases: runner, Version: versions, Manager: managers, Metrics: m}
+	instances := &InstanceReconciler{Client: c, Phases: runner, Version: versions, Manager: managers, Metrics: m}
 	if err := instances.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the controller of instances: %w", err)
 	}

@@ -1,27 +1,13 @@
 package controller
 
 import (
-	"context"
-	"errors"
-	"fmt"
 	"sync"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
-	toolscache "k8s.io/client-go/tools/cache"
-	"k8s.io/client-go/tools/events"
-	"k8s.io/utils/clock"
-	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/cache"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 )
-
-// fieldManager owns the fields that the controller applies.
-const fieldManager = "kubectl-mssql-controller"
 
 // Settings of the controller that pods depend on.
 type Settings struct {
@@ -31,101 +17,15 @@ type Settings struct {
 	ClusterDomain string
 }
 
-// shared is what both reconcilers have.
-type shared struct {
-	client.Client
-	// Live reads past the cache: for what is not cached (Secrets of users, volumes,
-	// storage classes) and where a stale answer would do harm.
-	Live     client.Reader
-	Scheme   *runtime.Scheme
-	Recorder events.EventRecorder
-	Clock    clock.PassiveClock
-	// Ends are pods whose end was seen in the moment in which they vanished.
-	Ends *workload.Ends
-
-	// definitions is nil until register has run.
-	definitions *definitions
-	// settled has the resourceVersion of objects, by their UID, that differ from what was applied to them right after it.
-	settled sync.Map
-}
-
-// read asks the cache, and after a miss the API server: the cache holds only what carries the operator's label.
-func (s *shared) read(ctx context.Context, key client.ObjectKey, obj client.Object) error {
-	err := s.Get(ctx, key, obj)
-	if apierrors.IsNotFound(err) {
-		return s.Live.Get(ctx, key, obj)
-	}
-	return err
-}
-
 // resourceKey names a group or an instance.
 type resourceKey struct {
 	kind string
 	name types.NamespacedName
 }
 
-// Start listens until ctx ends. It implements manager.Runnable.
-func (w endsWatcher) Start(ctx context.Context) error {
-	informer, err := w.cache.GetInformer(ctx, &corev1.Pod{})
-	if err != nil {
-		return fmt.Errorf("watch pods: %w", err)
-	}
-	registration, err := informer.AddEventHandler(toolscache.ResourceEventHandlerFuncs{DeleteFunc: func(o any) {
-		if gone, ok := o.(toolscache.DeletedFinalStateUnknown); ok {
-			o = gone.Obj
-		}
-		if pod, ok := o.(*corev1.Pod); ok {
-			w.ends.Vanished(pod)
-		}
-	}})
-	if err != nil {
-		return fmt.Errorf("watch pods: %w", err)
-	}
-	<-ctx.Done()
-	return informer.RemoveEventHandler(registration)
-}
-
-// NeedLeaderElection implements manager.LeaderElectionRunnable.
-func (endsWatcher) NeedLeaderElection() bool { return false }
-
-// endsWatcher feeds workload.Ends in every controller, the one that only waits for the leadership too: a
-// pod that ends while the leadership changes hands has ended all the same.
-type endsWatcher struct {
-	cache cache.Cache
-	ends  *workload.Ends
-}
-
-// ignoreCanceled turns the end of the process into no error.
-func ignoreCanceled(ctx context.Context, err error) error {
-	if err != nil && ctx.Err() != nil && errors.Is(context.Cause(ctx), context.Canceled) {
-		return nil
-	}
-	return err
-}
-
-// register adds the background work of the client to the manager: it records how pods ended, and compares the CRDs with
-// this build. Call it once, before the reconcilers are set up.
-func (s *shared) register(mgr ctrl.Manager) error {
-	if err := mgr.Add(endsWatcher{cache: mgr.GetCache(), ends: s.Ends}); err != nil {
-		return err
-	}
-	read, err := publishedSchema(mgr.GetConfig(), mgr.GetHTTPClient())
-	if err != nil {
-		return err
-	}
-	s.definitions = newDefinitions(read)
-	return mgr.Add(s.definitions)
-}
-
-// missingFields returns the fields of a kind that the installed CRD lacks. It waits for the first comparison; known is
-// false if no comparison has succeeded.
-func (s *shared) missingFields(ctx context.Context, kind string) (fields []string, known bool) {
-	return s.definitions.missingFields(ctx, kind)
-}
-
 // secretKeeper creates and renews the Secrets of groups and instances. It is safe for concurrent use on different resources.
 type secretKeeper struct {
-	*shared
+	*kube.Client
 	// ClusterDomain is the cluster's DNS domain, for the names in certificates.
 	ClusterDomain string
 
@@ -140,7 +40,7 @@ func (s *secretKeeper) forget(kind string, name types.NamespacedName) {
 
 // phaseRunner runs the phases. It is safe for concurrent use on different resources.
 type phaseRunner struct {
-	*shared
+	*kube.Client
 	Settings Settings
 	Secrets  *secretKeeper
 
@@ -149,6 +49,6 @@ type phaseRunner struct {
 }
 
 // newPhaseRunner returns a Runner that works through the client.
-func newPhaseRunner(c *shared, settings Settings) *phaseRunner {
-	return &phaseRunner{shared: c, Settings: settings, Secrets: &secretKeeper{shared: c, ClusterDomain: settings.ClusterDomain}}
+func newPhaseRunner(c *kube.Client, settings Settings) *phaseRunner {
+	return &phaseRunner{Client: c, Settings: settings, Secrets: &secretKeeper{Client: c, ClusterDomain: settings.ClusterDomain}}
 }

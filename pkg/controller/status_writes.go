@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -28,5 +29,5 @@ func withdrawAvailable(ctx context.Context, live client.Reader, c client.StatusC
 	}
 	next := g.DeepCopy()
 	status.MarkDoubtful(&next.Status, w, now)
-	return c.Status().Patch(ctx, next, client.MergeFromWithOptions(g, client.MergeFromWithOptimisticLock{}), client.FieldOwner(fieldManager))
+	return c.Status().Patch(ctx, next, client.MergeFromWithOptions(g, client.MergeFromWithOptimisticLock{}), client.FieldOwner(kube.FieldManager))
 }

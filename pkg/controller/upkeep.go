@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
@@ -96,7 +97,7 @@ func (u *upkeeps) begin(ctx context.Context, group *v1alpha1.SQLServerAvailabili
 	if k.cancel != nil || u.stopped {
 		return k, nil
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), passLimit)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), kube.PassLimit)
 	k.group, k.cancel = group, cancel
 	done := make(chan struct{})
 	u.running.Go(func() {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 )
@@ -81,7 +82,7 @@ func (r *GroupReconciler) followPrimary(ctx context.Context, f status.GroupFacts
 			continue
 		}
 		patch := fmt.Sprintf(`{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.AnnotationNudged, f.Now.UTC().Format(time.RFC3339))
-		if err := r.Patch(ctx, service, client.RawPatch(types.MergePatchType, []byte(patch)), client.FieldOwner(fieldManager)); err == nil {
+		if err := r.Patch(ctx, service, client.RawPatch(types.MergePatchType, []byte(patch)), client.FieldOwner(kube.FieldManager)); err == nil {
 			p.nudged = f.Now
 		}
 	}
@@ -95,7 +96,7 @@ func (r *GroupReconciler) follows(ctx context.Context, group *v1alpha1.SQLServer
 	if !metav1.IsControlledBy(service, group) {
 		return true, nil // somebody else's, which phase network reports
 	}
-	leads, err := r.leadsTo(ctx, group.Namespace, service.Name)
+	leads, err := r.PodsBehind(ctx, group.Namespace, service.Name)
 	if apierrors.IsForbidden(err) {
 		return true, nil // an installation without this right is not asked every two seconds
 	}

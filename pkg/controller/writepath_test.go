@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 )
@@ -56,7 +57,7 @@ func newPath(t *testing.T, leads ...string) *path {
 			return c.Patch(ctx, obj, patch, o...)
 		},
 	}).Build()
-	p.r = &GroupReconciler{shared: &shared{Client: p.cli, Live: p.cli}}
+	p.r = &GroupReconciler{Client: &kube.Client{Client: p.cli, Live: p.cli}}
 	return p
 }
 

@@ -1,4 +1,4 @@
-package controller
+package kube
 
 import (
 	"fmt"
@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
 )
 
-// event tells people, once: the caller has just written what makes it true.
-func (s *shared) event(obj client.Object, kind, reason, action, format string, args ...any) {
+// Event tells people, once: the caller has just written what makes it true.
+func (s *Client) Event(obj client.Object, kind, reason, action, format string, args ...any) {
 	note := fmt.Sprintf(format, args...)
 	s.Recorder.Eventf(obj, nil, kind, reason, distinct(action, note), "%s", note)
 }
@@ -23,8 +23,8 @@ func distinct(action, note string) string {
 	return fmt.Sprintf("%s-%08x", action, h.Sum32())
 }
 
-func (s *shared) tell(obj client.Object, list []events.Event) {
+func (s *Client) Events(obj client.Object, list []events.Event) {
 	for _, e := range list {
-		s.event(obj, e.Kind, e.Reason, "Reconcile", "%s", events.Shorten(e.Note))
+		s.Event(obj, e.Kind, e.Reason, "Reconcile", "%s", events.Shorten(e.Note))
 	}
 }

@@ -1,4 +1,4 @@
-package controller
+package kube
 
 import (
 	"context"
@@ -47,7 +47,7 @@ func TestEventsOfOnePassKeepTheirTexts(t *testing.T) {
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
 		t.Fatal(err)
 	}
-	s := &shared{Recorder: broadcaster.NewRecorder(scheme, "test")}
+	s := &Client{Recorder: broadcaster.NewRecorder(scheme, "test")}
 
 	condition := func(status metav1.ConditionStatus) (out []metav1.Condition) {
 		for _, c := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionFailoverReady} {
@@ -55,10 +55,10 @@ func TestEventsOfOnePassKeepTheirTexts(t *testing.T) {
 		}
 		return out
 	}
-	s.tell(g, events.Transitions(condition(metav1.ConditionFalse), condition(metav1.ConditionTrue), "", "", ""))
+	s.Events(g, events.Transitions(condition(metav1.ConditionFalse), condition(metav1.ConditionTrue), "", "", ""))
 	want := []string{"Available is True: ", "FailoverReady is True: "}
 	for _, replica := range g.ReplicaNames() {
-		s.event(g, "Normal", v1alpha1.EventPodCreated, "Create", "created pod %s", replica)
+		s.Event(g, "Normal", v1alpha1.EventPodCreated, "Create", "created pod %s", replica)
 		want = append(want, "created pod "+replica)
 	}
 

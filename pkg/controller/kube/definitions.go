@@ -1,4 +1,4 @@
-package controller
+package kube
 
 import (
 	"context"
@@ -44,8 +44,8 @@ func newDefinitions(read func(ctx context.Context) ([]byte, error)) *definitions
 	return &definitions{read: read, looked: make(chan struct{})}
 }
 
-// publishedSchema reads the schema of our kinds from the API server.
-func publishedSchema(cfg *rest.Config, h *http.Client) (func(ctx context.Context) ([]byte, error), error) {
+// PublishedSchema reads the schema of our kinds from the API server.
+func PublishedSchema(cfg *rest.Config, h *http.Client) (func(ctx context.Context) ([]byte, error), error) {
 	d, err := discovery.NewDiscoveryClientForConfigAndClient(cfg, h)
 	if err != nil {
 		return nil, fmt.Errorf("create a client for the published schema: %w", err)
@@ -72,7 +72,7 @@ func (d *definitions) look(ctx context.Context) {
 	text, err := d.read(ctx)
 	var missing map[string][]string
 	if err == nil {
-		missing, err = missingByKind(text)
+		missing, err = MissingByKind(text)
 	}
 	if err != nil {
 		ctrl.LoggerFrom(ctx).V(1).Info("cannot compare the CRDs with this version", "error", err.Error())
@@ -83,8 +83,8 @@ func (d *definitions) look(ctx context.Context) {
 	d.missing = missing
 }
 
-// missingByKind reads a document of OpenAPI v3.
-func missingByKind(text []byte) (map[string][]string, error) {
+// MissingByKind reads a document of OpenAPI v3.
+func MissingByKind(text []byte) (map[string][]string, error) {
 	var doc struct {
 		Components struct {
 			Schemas map[string]map[string]any `json:"schemas"`

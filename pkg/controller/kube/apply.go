@@ -1,11 +1,13 @@
-package controller
+package kube
 
 import (
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
+	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -14,15 +16,16 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
 // errNameTaken: an object of that name is there and belongs to somebody else.
 var errNameTaken = errors.New("the name is already in use")
 
-// apply makes the object as desired and says whether it had to write. An object at
+// applyChanges makes the object as desired and says whether it had to write. An object at
 // rest costs a look into the cache and no call. What somebody else changed in the
 // fields that we set is set back; their other fields stay.
-func (s *shared) apply(ctx context.Context, obj client.Object) (bool, error) {
+func (s *Client) applyChanges(ctx context.Context, obj client.Object) (bool, error) {
 	want, _, err := desired.Applicable(obj)
 	if err != nil {
 		return false, err
@@ -32,7 +35,7 @@ func (s *shared) apply(ctx context.Context, obj client.Object) (bool, error) {
 	if err != nil {
 		return false, fmt.Errorf("%s: %w", what, err)
 	}
-	err = s.read(ctx, client.ObjectKeyFromObject(obj), live)
+	err = s.Read(ctx, client.ObjectKeyFromObject(obj), live)
 	switch {
 	case apierrors.IsNotFound(err):
 	case err != nil:
@@ -46,7 +49,7 @@ func (s *shared) apply(ctx context.Context, obj client.Object) (bool, error) {
 		}
 	}
 	result := want.DeepCopy()
-	err = s.Apply(ctx, client.ApplyConfigurationFromUnstructured(result), client.FieldOwner(fieldManager), client.ForceOwnership)
+	err = s.Apply(ctx, client.ApplyConfigurationFromUnstructured(result), client.FieldOwner(FieldManager), client.ForceOwnership)
 	if err != nil {
 		return false, fmt.Errorf("apply %s: %w", what, err)
 	}
@@ -58,7 +61,7 @@ func (s *shared) apply(ctx context.Context, obj client.Object) (bool, error) {
 	return true, nil
 }
 
-func (s *shared) live(obj client.Object) (client.Object, error) {
+func (s *Client) live(obj client.Object) (client.Object, error) {
 	o, err := s.Scheme.New(obj.GetObjectKind().GroupVersionKind())
 	if err != nil {
 		return nil, err
@@ -94,7 +97,7 @@ func sameOwner(want, live client.Object) error {
 
 // atRest tells whether an apply would change nothing. An object can differ from what was applied for good: admission
 // has changed it, or a user has added to one of its lists. It is applied once after each of its changes.
-func (s *shared) atRest(want *unstructured.Unstructured, live client.Object) bool {
+func (s *Client) atRest(want *unstructured.Unstructured, live client.Object) bool {
 	// The digest tells of fields that the spec no longer has.
 	if live.GetAnnotations()[v1alpha1.AnnotationApplied] != want.GetAnnotations()[v1alpha1.AnnotationApplied] {
 		return false
@@ -139,4 +142,49 @@ func subset(want, have any) bool {
 		return slices.EqualFunc(w, h, subset)
 	}
 	return want == have
+}
+
+// WriteMetadata writes labels and annotations that have changed, onto the version that was read. A failure is told, and
+// keeps no pod from being created.
+func (s *Client) WriteMetadata(ctx context.Context, sc *scope.Scope, kind string, before, after client.Object) {
+	if equality.Semantic.DeepEqual(before.GetLabels(), after.GetLabels()) && equality.Semantic.DeepEqual(before.GetAnnotations(), after.GetAnnotations()) {
+		return
+	}
+	var err error
+	if !sc.Paused {
+		if err = s.Patch(ctx, after, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), client.FieldOwner(FieldManager)); err == nil {
+			return
+		}
+		sc.Requeue(scope.AfterWrite)
+	}
+	after.SetLabels(before.GetLabels())
+	after.SetAnnotations(before.GetAnnotations())
+	if err != nil && !apierrors.IsConflict(err) && !apierrors.IsNotFound(err) {
+		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonControllerError, Message: fmt.Sprintf("cannot set the labels and annotations of %s %s: %v", kind, after.GetName(), err)})
+	}
+}
+
+// ApplyOrRefuse applies an object; a name that somebody else uses is a problem for a person, and no error.
+func (s *Client) ApplyOrRefuse(ctx context.Context, sc *scope.Scope, obj client.Object) error {
+	return s.ApplyOrReport(ctx, sc, obj, true)
+}
+
+// ApplyOrReport is the same for an object that pods may do without: when its name is taken they are created
+// all the same.
+func (s *Client) ApplyOrReport(ctx context.Context, sc *scope.Scope, obj client.Object, needed bool) error {
+	_, err := s.applyChanges(ctx, obj)
+	if !errors.Is(err, errNameTaken) {
+		return err
+	}
+	sc.Fatal = sc.Fatal || needed
+	sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonNameTaken, Message: err.Error() + ". Delete that object, or choose another name"})
+	sc.Requeue(scope.InputRecheck)
+	return nil
+}
+
+// Rejected tells whether the API server, a quota or a policy refuses what was sent: a problem for a person, because
+// sending it again does not help. Policies answer with several codes.
+func Rejected(err error) bool {
+	return apierrors.IsInvalid(err) || apierrors.IsForbidden(err) ||
+		err != nil && strings.Contains(err.Error(), "admission webhook") && strings.Contains(err.Error(), "denied the request")
 }

@@ -1,0 +1,109 @@
+package kube
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime"
+	toolscache "k8s.io/client-go/tools/cache"
+	"k8s.io/client-go/tools/events"
+	"k8s.io/utils/clock"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
+)
+
+// FieldManager owns the fields that the controller applies.
+const FieldManager = "kubectl-mssql-controller"
+
+// Client is what both reconcilers have.
+type Client struct {
+	client.Client
+	// Live reads past the cache: for what is not cached (Secrets of users, volumes,
+	// storage classes) and where a stale answer would do harm.
+	Live     client.Reader
+	Scheme   *runtime.Scheme
+	Recorder events.EventRecorder
+	Clock    clock.PassiveClock
+	// Ends are pods whose end was seen in the moment in which they vanished.
+	Ends *workload.Ends
+
+	// definitions is nil until register has run.
+	definitions *definitions
+	// settled has the resourceVersion of objects, by their UID, that differ from what was applied to them right after it.
+	settled sync.Map
+}
+
+// Read asks the cache, and after a miss the API server: the cache holds only what carries the operator's label.
+func (s *Client) Read(ctx context.Context, key client.ObjectKey, obj client.Object) error {
+	err := s.Get(ctx, key, obj)
+	if apierrors.IsNotFound(err) {
+		return s.Live.Get(ctx, key, obj)
+	}
+	return err
+}
+
+// Start listens until ctx ends. It implements manager.Runnable.
+func (w endsWatcher) Start(ctx context.Context) error {
+	informer, err := w.cache.GetInformer(ctx, &corev1.Pod{})
+	if err != nil {
+		return fmt.Errorf("watch pods: %w", err)
+	}
+	registration, err := informer.AddEventHandler(toolscache.ResourceEventHandlerFuncs{DeleteFunc: func(o any) {
+		if gone, ok := o.(toolscache.DeletedFinalStateUnknown); ok {
+			o = gone.Obj
+		}
+		if pod, ok := o.(*corev1.Pod); ok {
+			w.ends.Vanished(pod)
+		}
+	}})
+	if err != nil {
+		return fmt.Errorf("watch pods: %w", err)
+	}
+	<-ctx.Done()
+	return informer.RemoveEventHandler(registration)
+}
+
+// NeedLeaderElection implements manager.LeaderElectionRunnable.
+func (endsWatcher) NeedLeaderElection() bool { return false }
+
+// endsWatcher feeds workload.Ends in every controller, the one that only waits for the leadership too: a
+// pod that ends while the leadership changes hands has ended all the same.
+type endsWatcher struct {
+	cache cache.Cache
+	ends  *workload.Ends
+}
+
+// IgnoreCanceled turns the end of the process into no error.
+func IgnoreCanceled(ctx context.Context, err error) error {
+	if err != nil && ctx.Err() != nil && errors.Is(context.Cause(ctx), context.Canceled) {
+		return nil
+	}
+	return err
+}
+
+// Register adds the background work of the client to the manager: it records how pods ended, and compares the CRDs with
+// this build. Call it once, before the reconcilers are set up.
+func (s *Client) Register(mgr ctrl.Manager) error {
+	if err := mgr.Add(endsWatcher{cache: mgr.GetCache(), ends: s.Ends}); err != nil {
+		return err
+	}
+	read, err := PublishedSchema(mgr.GetConfig(), mgr.GetHTTPClient())
+	if err != nil {
+		return err
+	}
+	s.definitions = newDefinitions(read)
+	return mgr.Add(s.definitions)
+}
+
+// MissingFields returns the fields of a kind that the installed CRD lacks. It waits for the first comparison; known is
+// false if no comparison has succeeded.
+func (s *Client) MissingFields(ctx context.Context, kind string) (fields []string, known bool) {
+	return s.definitions.missingFields(ctx, kind)
+}
