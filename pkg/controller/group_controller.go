@@ -50,8 +50,8 @@ type phase struct {
 func (s *phaseRunner) phases() []phase {
 	return []phase{
 		{name: "inputs", run: s.phaseInputs, always: true},
-		{name: "secrets", run: s.Secrets.phaseSecrets},
-		{name: "certificates", run: s.Secrets.phaseCertificates},
+		{name: "secrets", run: s.Secrets.EnsurePasswords},
+		{name: "certificates", run: s.Secrets.EnsureCertificates},
 		{name: "configuration", run: s.phaseConfiguration},
 		{name: "pause", run: s.phasePause, always: true},
 		{name: "network", run: s.phaseNetwork, podsDoWithout: true},
@@ -137,7 +137,7 @@ func (r *GroupReconciler) keep(ctx context.Context, group *v1alpha1.SQLServerAva
 // forget drops what is kept of a group that is gone.
 func (r *GroupReconciler) forget(key types.NamespacedName) {
 	r.Metrics.Forget(key)
-	r.Phases.Secrets.forget(desired.KindGroup, key)
+	r.Phases.Secrets.Forget(desired.KindGroup, key)
 	if uid := r.upkeeps.forget(key); uid != "" {
 		r.Engine.Forget(string(uid))
 		r.paths.forget(uid)

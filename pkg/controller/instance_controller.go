@@ -40,7 +40,7 @@ func (r *InstanceReconciler) Reconcile(ctx context.Context, req ctrl.Request) (c
 	instance := &v1alpha1.SQLServerInstance{}
 	switch err := r.Get(ctx, req.NamespacedName, instance); {
 	case apierrors.IsNotFound(err), err == nil && instance.DeletionTimestamp != nil:
-		r.Phases.Secrets.forget(desired.KindInstance, req.NamespacedName)
+		r.Phases.Secrets.Forget(desired.KindInstance, req.NamespacedName)
 		r.Metrics.ObserveInstance(req.NamespacedName, nil)
 		return ctrl.Result{}, nil
 	case err != nil:

@@ -18,6 +18,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/login"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/secrets"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -81,7 +82,7 @@ func TestLogins_TheOperatorsRightsAreEnough(t *testing.T) {
 	operator := a.asOperator(t)
 	r := &login.Reconciler{
 		Client: operator, Live: operator, Tasks: loginTasks{}, Clock: clocktesting.NewFakePassiveClock(time.Unix(1800000000, 0)),
-		Recorder: events.NewFakeRecorder(10), NewPassword: newPassword,
+		Recorder: events.NewFakeRecorder(10), NewPassword: secrets.NewPassword,
 	}
 	key := client.ObjectKey{Namespace: ns, Name: "web"}
 	pass := func() {

@@ -11,16 +11,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// markSASecret protects a Secret of sa that an earlier release has generated. One that a user has created is theirs.
-func (s *secretKeeper) markSASecret(ctx context.Context, sc *scope.Scope, secret *corev1.Secret) {
-	if sc.Server.Spec.SAPasswordSecretRef != nil || secret.Labels[v1alpha1.LabelManagedBy] != v1alpha1.ManagedBy {
-		return
-	}
-	before := secret.DeepCopy()
-	desired.KeepFromPruning(&secret.ObjectMeta)
-	s.WriteMetadata(ctx, sc, "Secret", before, secret)
-}
-
 // markClaim protects a claim that a user or an earlier release has created, and labels it: only a claim in the cache has
 // its UID recorded, by which a replaced volume is noticed. Labels by which other tools track the claim keep their values.
 func (s *phaseRunner) markClaim(ctx context.Context, sc *scope.Scope, replica string, claim *corev1.PersistentVolumeClaim) {

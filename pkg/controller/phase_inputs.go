@@ -20,7 +20,7 @@ func (s *phaseRunner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
 	} else if _, err := v1alpha1.ParseRequest(sc.Resource.GetAnnotations()[v1alpha1.AnnotationRequest]); err != nil {
 		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidAnnotation, Message: err.Error() + ". The request is ignored"})
 	}
-	return s.Secrets.checkSASecret(ctx, sc)
+	return s.Secrets.CheckSASecret(ctx, sc)
 }
 
 // checkGroup checks what CEL cannot see across defaults.

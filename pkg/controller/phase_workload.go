@@ -37,7 +37,7 @@ func (s *phaseRunner) phaseWorkload(ctx context.Context, sc *scope.Scope) error 
 }
 
 func (s *phaseRunner) replicaPod(ctx context.Context, sc *scope.Scope, replica string) error {
-	if err := s.Secrets.noteCertificate(ctx, sc, replica); err != nil {
+	if err := s.Secrets.NoteCertificate(ctx, sc, replica); err != nil {
 		return err
 	}
 	facts, err := s.podFacts(ctx, sc, replica)

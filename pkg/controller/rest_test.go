@@ -28,6 +28,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/database"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/login"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/secrets"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -96,7 +97,7 @@ func TestAtRestNoRequestWrites(t *testing.T) {
 		pass(t, groups, ns, "shop", 3)
 		pass(t, &InstanceReconciler{Client: groups.Client, Phases: groups.Phases}, ns, "db", 3)
 		pass(t, &database.Reconciler{Client: cli, Tasks: loginTasks{}, Clock: clock.RealClock{}, Recorder: rec}, ns, "orders", 3)
-		pass(t, &login.Reconciler{Client: cli, Live: cli, Tasks: loginTasks{}, Clock: clock.RealClock{}, Recorder: rec, NewPassword: newPassword}, ns, "web", 3)
+		pass(t, &login.Reconciler{Client: cli, Live: cli, Tasks: loginTasks{}, Clock: clock.RealClock{}, Recorder: rec, NewPassword: secrets.NewPassword}, ns, "web", 3)
 		return append(writes.take(), rec.all()...)
 	}
 	work := strings.Join(round(), "\n")

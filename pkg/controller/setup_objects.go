@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/database"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/login"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/secrets"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
@@ -23,7 +24,7 @@ func setupObjects(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Clock) error {
 	recorder := mgr.GetEventRecorder(eventsFrom)
 	for kind, r := range map[string]interface{ SetupWithManager(ctrl.Manager) error }{
 		"SQLServerDatabase": &database.Reconciler{Client: mgr.GetClient(), Tasks: tasks, Clock: clk, Recorder: recorder},
-		"SQLServerLogin":    &login.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Tasks: tasks, Clock: clk, Recorder: recorder, NewPassword: newPassword},
+		"SQLServerLogin":    &login.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Tasks: tasks, Clock: clk, Recorder: recorder, NewPassword: secrets.NewPassword},
 	} {
 		err := setupKind(mgr, kind, r.SetupWithManager)
 		if meta.IsNoMatchError(err) {

@@ -1,4 +1,4 @@
-package controller
+package secrets
 
 import (
 	"context"
@@ -18,7 +18,7 @@ import (
 // above a certificate of the user's own. When the authority was
 // replaced, the previous one stays there until every pod is newer: an older server still shows a certificate
 // that the previous one has signed.
-func (s *secretKeeper) publishAuthority(ctx context.Context, sc *scope.Scope, authority *certs.Authority, trusted []byte) error {
+func (s *Keeper) publishAuthority(ctx context.Context, sc *scope.Scope, authority *certs.Authority, trusted []byte) error {
 	published, err := s.publishedAuthorities(ctx, sc)
 	if err != nil {
 		return err
@@ -41,7 +41,7 @@ func (s *secretKeeper) publishAuthority(ctx context.Context, sc *scope.Scope, au
 }
 
 // publishedAuthorities are the certificates in the ConfigMap for clients; empty when it is not there.
-func (s *secretKeeper) publishedAuthorities(ctx context.Context, sc *scope.Scope) (string, error) {
+func (s *Keeper) publishedAuthorities(ctx context.Context, sc *scope.Scope) (string, error) {
 	var live corev1.ConfigMap
 	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: v1alpha1.CAConfigMapName(sc.Server.Name)}
 	if err := s.Get(ctx, key, &live); client.IgnoreNotFound(err) != nil {

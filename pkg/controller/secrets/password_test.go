@@ -1,4 +1,4 @@
-package controller
+package secrets
 
 import (
 	"strings"
@@ -49,7 +49,7 @@ func TestGeneratedPasswordsAreAcceptedAndDiffer(t *testing.T) {
 	t.Parallel()
 	seen := map[string]bool{}
 	for range 20 {
-		p, err := newPassword()
+		p, err := NewPassword()
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,4 +1,4 @@
-package controller
+package secrets
 
 import (
 	"context"
@@ -14,9 +14,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 )
 
-// checkSASecret looks at the Secret with the password of sa. Instance managers of every release give sa the password
+// CheckSASecret looks at the Secret with the password of sa. Instance managers of every release give sa the password
 // that they find in it, so the operator generates one only while no server has a password yet.
-func (s *secretKeeper) checkSASecret(ctx context.Context, sc *scope.Scope) error {
+func (s *Keeper) CheckSASecret(ctx context.Context, sc *scope.Scope) error {
 	name, key := sc.Server.Spec.SAPasswordSecret(sc.Server.Name)
 	secret, err := s.secret(ctx, sc.Server.Namespace, name)
 	if apierrors.IsForbidden(err) {
@@ -71,7 +71,7 @@ func checkPasswordSecret(secret *corev1.Secret, key string, sc *scope.Scope) {
 
 // hasPassword tells whether a server may have a password of sa: the resource has worked, or a pod was created on one of
 // its volumes, perhaps by an earlier resource of the same name.
-func (s *secretKeeper) hasPassword(ctx context.Context, sc *scope.Scope) (bool, error) {
+func (s *Keeper) hasPassword(ctx context.Context, sc *scope.Scope) (bool, error) {
 	if scope.Started(sc.Server) {
 		return true, nil
 	}
@@ -86,4 +86,14 @@ func (s *secretKeeper) hasPassword(ctx context.Context, sc *scope.Scope) (bool, 
 		}
 	}
 	return false, nil
+}
+
+// markSASecret protects a Secret of sa that an earlier release has generated. One that a user has created is theirs.
+func (s *Keeper) markSASecret(ctx context.Context, sc *scope.Scope, secret *corev1.Secret) {
+	if sc.Server.Spec.SAPasswordSecretRef != nil || secret.Labels[v1alpha1.LabelManagedBy] != v1alpha1.ManagedBy {
+		return
+	}
+	before := secret.DeepCopy()
+	desired.KeepFromPruning(&secret.ObjectMeta)
+	s.WriteMetadata(ctx, sc, "Secret", before, secret)
 }

@@ -1,4 +1,4 @@
-package controller
+package secrets
 
 import (
 	"bytes"
@@ -20,7 +20,7 @@ import (
 
 // ownCertificate reads the certificate that the spec names; nil when it names none, or none that can be used.
 // Then the servers keep what they have.
-func (s *secretKeeper) ownCertificate(ctx context.Context, sc *scope.Scope) (*certs.Own, error) {
+func (s *Keeper) ownCertificate(ctx context.Context, sc *scope.Scope) (*certs.Own, error) {
 	if !sc.Server.HasOwnCertificate() {
 		return nil, nil
 	}
@@ -51,7 +51,7 @@ func (s *secretKeeper) ownCertificate(ctx context.Context, sc *scope.Scope) (*ce
 
 // trustOwn keeps what is above a user's certificate, and a lost authority, in the Secret of the authority, where the
 // operator and the plugin find it. It stays there as long as a server may show a certificate that needs it.
-func (s *secretKeeper) trustOwn(ctx context.Context, sc *scope.Scope, own *certs.Own, authority *certs.Authority) ([]byte, error) {
+func (s *Keeper) trustOwn(ctx context.Context, sc *scope.Scope, own *certs.Own, authority *certs.Authority) ([]byte, error) {
 	name := v1alpha1.CASecretName(sc.Server.Name)
 	secret, err := s.secret(ctx, sc.Server.Namespace, name)
 	if err != nil || secret == nil {
@@ -86,7 +86,7 @@ func (s *secretKeeper) trustOwn(ctx context.Context, sc *scope.Scope, own *certs
 }
 
 // olderServers tells whether a pod was made before the present certificates, or before the authority.
-func (s *secretKeeper) olderServers(ctx context.Context, sc *scope.Scope, since time.Time) (bool, error) {
+func (s *Keeper) olderServers(ctx context.Context, sc *scope.Scope, since time.Time) (bool, error) {
 	var pods corev1.PodList
 	if err := s.List(ctx, &pods, client.InNamespace(sc.Server.Namespace), client.MatchingLabels(sc.Server.Selector())); err != nil {
 		return false, fmt.Errorf("list pods: %w", err)
@@ -96,9 +96,9 @@ func (s *secretKeeper) olderServers(ctx context.Context, sc *scope.Scope, since 
 	}), nil
 }
 
-// noteCertificate puts into the scope what of a replica's certificate needs a restart. phaseCertificates does
+// NoteCertificate puts into the scope what of a replica's certificate needs a restart. phaseCertificates does
 // so with what it has just written; a paused pass reads it.
-func (s *secretKeeper) noteCertificate(ctx context.Context, sc *scope.Scope, replica string) error {
+func (s *Keeper) NoteCertificate(ctx context.Context, sc *scope.Scope, replica string) error {
 	if _, known := sc.Certificates[replica]; known {
 		return nil
 	}

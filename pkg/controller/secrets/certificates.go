@@ -1,4 +1,4 @@
-package controller
+package secrets
 
 import (
 	"context"
@@ -6,103 +6,18 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/certs"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
 // certificatesAgain: certificates are looked at once a day at least, by the resync of the cache or by this.
 const certificatesAgain = 24 * time.Hour
 
-// phaseSecrets generates passwords. One that is there is never changed here: the servers know it.
-func (s *secretKeeper) phaseSecrets(ctx context.Context, sc *scope.Scope) error {
-	if sc.GenerateSA {
-		password, err := newPassword()
-		if err != nil {
-			return err
-		}
-		if _, err := s.createSecret(ctx, sc.Server.SASecret(password)); err != nil {
-			return err
-		}
-	}
-	return s.operatorSecret(ctx, sc)
-}
-
-// seenPassword is what the operator's Secret of a resource held last.
-type seenPassword struct {
-	resource types.UID
-	password string
-}
-
-// operatorSecret keeps the password of the operator's own login. A Secret that was deleted comes back with the password
-// that this process last saw in it. Otherwise it gets a new one, because there is no failover without a login.
-func (s *secretKeeper) operatorSecret(ctx context.Context, sc *scope.Scope) error {
-	name := v1alpha1.OperatorSecretName(sc.Server.Name)
-	secret, err := s.secret(ctx, sc.Server.Namespace, name)
-	if err != nil {
-		return err
-	}
-	key := resourceKey{sc.Server.Kind, client.ObjectKeyFromObject(sc.Resource)}
-	if secret != nil && secret.Annotations[v1alpha1.AnnotationLogin] != "" {
-		// The author of that login knows the password, and would get the rights of the operator's login.
-		sc.Refuse(v1alpha1.ReasonNameTaken, fmt.Sprintf("Secret %s belongs to the SQLServerLogin %s, and the operator needs that name for its own password: delete that object and the Secret",
-			name, secret.Annotations[v1alpha1.AnnotationLogin]))
-		return nil
-	}
-	if secret != nil {
-		if password := secret.Data[desired.KeyPassword]; len(password) > 0 {
-			s.operatorPasswords.Store(key, seenPassword{sc.Server.UID, string(password)})
-		} else {
-			sc.Refuse(v1alpha1.ReasonSecretKeyMissing, fmt.Sprintf("Secret %s has no key %s: restore it, or delete the Secret so that the operator creates it again", name, desired.KeyPassword))
-		}
-		return nil
-	}
-	stored, _ := s.operatorPasswords.Load(key)
-	seen, _ := stored.(seenPassword)
-	password, how := seen.password, "its previous password. To change the password, edit the Secret"
-	if seen.resource != sc.Server.UID {
-		if password, err = newPassword(); err != nil {
-			return err
-		}
-		how = "a new password. The operator cannot log in to a server until the kubelet has updated the Secret in its pod, which takes a minute or two"
-	}
-	created, err := s.createSecret(ctx, sc.Server.OperatorSecret(password))
-	if created && scope.Started(sc.Server) {
-		s.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create", "Secret %s was missing, and was created again with %s", name, how)
-	}
-	return err
-}
-
-// createSecret creates and does not apply: a Secret that the cache does not show yet must not be overwritten.
-func (s *secretKeeper) createSecret(ctx context.Context, secret *corev1.Secret) (created bool, err error) {
-	err = s.Create(ctx, secret, client.FieldOwner(kube.FieldManager))
-	if client.IgnoreAlreadyExists(err) != nil {
-		return false, fmt.Errorf("create Secret %s: %w", secret.Name, err)
-	}
-	return err == nil, nil
-}
-
-// secret reads a Secret; nil when it is not there.
-func (s *secretKeeper) secret(ctx context.Context, namespace, name string) (*corev1.Secret, error) {
-	secret := &corev1.Secret{}
-	err := s.Read(ctx, client.ObjectKey{Namespace: namespace, Name: name}, secret)
-	if apierrors.IsNotFound(err) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read Secret %s: %w", name, err)
-	}
-	return secret, nil
-}
-
-// phaseCertificates keeps the authority and every replica's certificates.
-func (s *secretKeeper) phaseCertificates(ctx context.Context, sc *scope.Scope) error {
+// EnsureCertificates keeps the authority and every replica's certificates.
+func (s *Keeper) EnsureCertificates(ctx context.Context, sc *scope.Scope) error {
 	sc.Requeue(certificatesAgain)
 	authority, err := s.authority(ctx, sc)
 	if err != nil || authority == nil {
@@ -129,7 +44,7 @@ func (s *secretKeeper) phaseCertificates(ctx context.Context, sc *scope.Scope) e
 	return s.publishAuthority(ctx, sc, authority, trusted)
 }
 
-func (s *secretKeeper) authority(ctx context.Context, sc *scope.Scope) (*certs.Authority, error) {
+func (s *Keeper) authority(ctx context.Context, sc *scope.Scope) (*certs.Authority, error) {
 	name := v1alpha1.CASecretName(sc.Server.Name)
 	secret, err := s.secret(ctx, sc.Server.Namespace, name)
 	if err != nil {
@@ -169,7 +84,7 @@ func (s *secretKeeper) authority(ctx context.Context, sc *scope.Scope) (*certs.A
 	return a, nil
 }
 
-func (s *secretKeeper) replicaCertificates(ctx context.Context, sc *scope.Scope, authority *certs.Authority, own *certs.Own, replica string) error {
+func (s *Keeper) replicaCertificates(ctx context.Context, sc *scope.Scope, authority *certs.Authority, own *certs.Own, replica string) error {
 	name := v1alpha1.ReplicaTLSSecretName(replica)
 	secret, err := s.secret(ctx, sc.Server.Namespace, name)
 	if err != nil {

@@ -1,0 +1,73 @@
+package secrets
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+)
+
+// EnsurePasswords generates passwords. One that is there is never changed here: the servers know it.
+func (s *Keeper) EnsurePasswords(ctx context.Context, sc *scope.Scope) error {
+	if sc.GenerateSA {
+		password, err := NewPassword()
+		if err != nil {
+			return err
+		}
+		if _, err := s.createSecret(ctx, sc.Server.SASecret(password)); err != nil {
+			return err
+		}
+	}
+	return s.operatorSecret(ctx, sc)
+}
+
+// seenPassword is what the operator's Secret of a resource held last.
+type seenPassword struct {
+	resource types.UID
+	password string
+}
+
+// operatorSecret keeps the password of the operator's own login. A Secret that was deleted comes back with the password
+// that this process last saw in it. Otherwise it gets a new one, because there is no failover without a login.
+func (s *Keeper) operatorSecret(ctx context.Context, sc *scope.Scope) error {
+	name := v1alpha1.OperatorSecretName(sc.Server.Name)
+	secret, err := s.secret(ctx, sc.Server.Namespace, name)
+	if err != nil {
+		return err
+	}
+	key := resourceKey{sc.Server.Kind, client.ObjectKeyFromObject(sc.Resource)}
+	if secret != nil && secret.Annotations[v1alpha1.AnnotationLogin] != "" {
+		// The author of that login knows the password, and would get the rights of the operator's login.
+		sc.Refuse(v1alpha1.ReasonNameTaken, fmt.Sprintf("Secret %s belongs to the SQLServerLogin %s, and the operator needs that name for its own password: delete that object and the Secret",
+			name, secret.Annotations[v1alpha1.AnnotationLogin]))
+		return nil
+	}
+	if secret != nil {
+		if password := secret.Data[desired.KeyPassword]; len(password) > 0 {
+			s.operatorPasswords.Store(key, seenPassword{sc.Server.UID, string(password)})
+		} else {
+			sc.Refuse(v1alpha1.ReasonSecretKeyMissing, fmt.Sprintf("Secret %s has no key %s: restore it, or delete the Secret so that the operator creates it again", name, desired.KeyPassword))
+		}
+		return nil
+	}
+	stored, _ := s.operatorPasswords.Load(key)
+	seen, _ := stored.(seenPassword)
+	password, how := seen.password, "its previous password. To change the password, edit the Secret"
+	if seen.resource != sc.Server.UID {
+		if password, err = NewPassword(); err != nil {
+			return err
+		}
+		how = "a new password. The operator cannot log in to a server until the kubelet has updated the Secret in its pod, which takes a minute or two"
+	}
+	created, err := s.createSecret(ctx, sc.Server.OperatorSecret(password))
+	if created && scope.Started(sc.Server) {
+		s.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventSecretRecreated, "Create", "Secret %s was missing, and was created again with %s", name, how)
+	}
+	return err
+}
