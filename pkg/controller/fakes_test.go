@@ -21,6 +21,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
@@ -80,8 +81,8 @@ func (r *recorder) all() []string {
 func groupReconciler(cli client.Client, live client.Reader, engine Engine) (*GroupReconciler, *recorder) {
 	rec := &recorder{}
 	c := &kube.Client{Client: cli, Live: live, Scheme: cli.Scheme(), Recorder: rec, Clock: clock.RealClock{}, Ends: workload.NewEnds()}
-	settings := Settings{OperatorImage: "example.com/operator:1", OperatorPullPolicy: corev1.PullIfNotPresent, ClusterDomain: desired.DefaultDomain}
-	return &GroupReconciler{Client: c, Phases: newPhaseRunner(c, settings), Engine: engine}, rec
+	settings := phases.Settings{OperatorImage: "example.com/operator:1", OperatorPullPolicy: corev1.PullIfNotPresent, ClusterDomain: desired.DefaultDomain}
+	return &GroupReconciler{Client: c, Phases: phases.New(c, settings), Engine: engine}, rec
 }
 
 // cached is a client that reads as the controller's own does: through a cache that holds

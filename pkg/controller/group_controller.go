@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/readers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
@@ -27,7 +28,7 @@ import (
 // GroupReconciler reconciles availability groups.
 type GroupReconciler struct {
 	*kube.Client
-	Phases  *phaseRunner
+	Phases  *phases.Runner
 	Engine  Engine
 	Metrics *metrics.Metrics
 	paths   writePaths
@@ -35,44 +36,6 @@ type GroupReconciler struct {
 	budgets budgets
 	upkeeps upkeeps
 	reaches reaches
-}
-
-// phase is one part of a pass. An error does not keep the later ones from running.
-type phase struct {
-	name string
-	run  func(context.Context, *scope.Scope) error
-	// always: runs while the resource is paused too.
-	always bool
-	// podsDoWithout: pods are created also when it fails.
-	podsDoWithout bool
-}
-
-func (s *phaseRunner) phases() []phase {
-	return []phase{
-		{name: "inputs", run: s.phaseInputs, always: true},
-		{name: "secrets", run: s.Secrets.EnsurePasswords},
-		{name: "certificates", run: s.Secrets.EnsureCertificates},
-		{name: "configuration", run: s.phaseConfiguration},
-		{name: "pause", run: s.phasePause, always: true},
-		{name: "network", run: s.phaseNetwork, podsDoWithout: true},
-		{name: "storage", run: s.phaseStorage, always: true},
-		{name: "workload", run: s.phaseWorkload, always: true},
-	}
-}
-
-func (s *phaseRunner) runPhases(ctx context.Context, sc *scope.Scope) error {
-	var errs []error
-	for _, p := range s.phases() {
-		if sc.Paused && !p.always {
-			continue
-		}
-		if err := p.run(ctx, sc); err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", p.name, err))
-			// A pod must not be made from half of what it needs.
-			sc.Fatal = sc.Fatal || !p.podsDoWithout
-		}
-	}
-	return errors.Join(errs...)
 }
 
 // Reconcile makes one pass over one group. The step that decides on a failover comes first, and does not depend on the
@@ -122,7 +85,7 @@ func (r *GroupReconciler) keep(ctx context.Context, group *v1alpha1.SQLServerAva
 	sc.ReadersLabeled = r.reads.Settled(group.UID, r.Clock.Now())
 	sc.MissingFields, sc.DefinitionKnown = r.MissingFields(ctx, "SQLServerAvailabilityGroup")
 	sc.RestartRefused = scope.RestartRefusal(sc.Restart, group)
-	err := errors.Join(scope.LoadGroupConfig(group, sc), r.Phases.runPhases(ctx, sc))
+	err := errors.Join(scope.LoadGroupConfig(group, sc), r.Phases.Run(ctx, sc))
 	if report := newest(); report != nil {
 		err = errors.Join(err, r.followReadable(ctx, sc, report), r.leadReaders(ctx, sc, group, report))
 	}

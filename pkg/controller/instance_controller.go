@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
@@ -25,7 +26,7 @@ import (
 // InstanceReconciler reconciles standalone instances.
 type InstanceReconciler struct {
 	*kube.Client
-	Phases *phaseRunner
+	Phases *phases.Runner
 	// Version asks the server in a pod for its product version, Manager its instance manager.
 	Version versionFunc
 	Manager managerFunc
@@ -50,7 +51,7 @@ func (r *InstanceReconciler) Reconcile(ctx context.Context, req ctrl.Request) (c
 	sc.Requeue(instanceAgain)
 	sc.Restart = scope.InstanceRestart(instance)
 	sc.MissingFields, sc.DefinitionKnown = r.MissingFields(ctx, "SQLServerInstance")
-	err := errors.Join(scope.LoadInstanceConfig(instance, sc), r.Phases.runPhases(ctx, sc))
+	err := errors.Join(scope.LoadInstanceConfig(instance, sc), r.Phases.Run(ctx, sc))
 	if err == nil {
 		err = r.replaceOutdated(ctx, sc)
 	}
@@ -82,11 +83,11 @@ func (r *InstanceReconciler) replaceOutdated(ctx context.Context, sc *scope.Scop
 	}
 	for _, name := range sc.Replaceable() {
 		if pod := sc.Pods[name]; pod != nil && pod.DeletionTimestamp == nil {
-			if sc.Server.Instance.Status.Version == "" && r.Phases.firstStart(sc, pod) {
+			if sc.Server.Instance.Status.Version == "" && r.Phases.FirstStart(sc, pod) {
 				continue
 			}
 			sc.Next = name
-			return r.Phases.removePod(ctx, sc, pod, sc.ReplaceReason(name))
+			return r.Phases.RemovePod(ctx, sc, pod, sc.ReplaceReason(name))
 		}
 	}
 	return nil

@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -64,20 +62,4 @@ func (r *GroupReconciler) markPod(ctx context.Context, sc *scope.Scope, label st
 	}
 	sc.Pods[m.Replica] = next
 	return true, nil
-}
-
-// keepReaders lets the Service of an earlier release select as before until the pods have the label by
-// which it is to select from now on.
-func (s *phaseRunner) keepReaders(ctx context.Context, sc *scope.Scope, svc *corev1.Service) error {
-	if sc.ReadersLabeled || svc.Spec.Selector[v1alpha1.LabelServesReads] == "" {
-		return nil
-	}
-	live := &corev1.Service{}
-	if err := s.Get(ctx, client.ObjectKeyFromObject(svc), live); err != nil {
-		return client.IgnoreNotFound(err)
-	}
-	if released := sc.Server.ReleasedReaders(); maps.Equal(live.Spec.Selector, released) {
-		svc.Spec.Selector = released
-	}
-	return nil
 }

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
@@ -40,8 +38,8 @@ func (r *GroupReconciler) rollout(ctx context.Context, sc *scope.Scope, group *v
 	if !f.Initialized() {
 		// Before there is a group, a pod that does not work is simply made anew.
 		for _, name := range outdated {
-			if pod := sc.Pods[name]; pod != nil && pod.DeletionTimestamp == nil && !workload.Ready(pod) && !r.Phases.firstStart(sc, pod) {
-				return r.Phases.removePod(ctx, sc, pod, sc.ReplaceReason(name))
+			if pod := sc.Pods[name]; pod != nil && pod.DeletionTimestamp == nil && !workload.Ready(pod) && !r.Phases.FirstStart(sc, pod) {
+				return r.Phases.RemovePod(ctx, sc, pod, sc.ReplaceReason(name))
 			}
 		}
 		return nil
@@ -66,17 +64,7 @@ func (r *GroupReconciler) rollout(ctx context.Context, sc *scope.Scope, group *v
 	if pod == nil {
 		return nil
 	}
-	return r.Phases.removePod(ctx, sc, pod, sc.ReplaceReason(sc.Next))
-}
-
-// firstStart tells whether a new server is left alone for now, although its pod is outdated.
-func (s *phaseRunner) firstStart(sc *scope.Scope, pod *corev1.Pod) bool {
-	left := workload.FirstStart(pod, s.Clock.Now())
-	if left > 0 {
-		sc.Waits = pod.Name + " is starting for the first time"
-		sc.Requeue(left)
-	}
-	return left > 0
+	return r.Phases.RemovePod(ctx, sc, pod, sc.ReplaceReason(sc.Next))
 }
 
 // busy is what must end before another pod may be replaced: an operation, an action of

@@ -25,6 +25,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/leasewatch"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
@@ -158,7 +159,7 @@ func setup(mgr ctrl.Manager, o Options, clk clock.PassiveClock, m *metrics.Metri
 	if err := c.Register(mgr); err != nil {
 		return err
 	}
-	runner := newPhaseRunner(c, podSettings(o))
+	runner := phases.New(c, podSettings(o))
 	groups := &GroupReconciler{Client: c, Phases: runner, Engine: engine, Metrics: m}
 	if err := groups.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the controller of availability groups: %w", err)
@@ -174,9 +175,9 @@ func setup(mgr ctrl.Manager, o Options, clk clock.PassiveClock, m *metrics.Metri
 }
 
 // podSettings returns the settings of this process that pods and certificates depend on.
-func podSettings(o Options) Settings {
+func podSettings(o Options) phases.Settings {
 	resolv, _ := os.ReadFile(resolvConf) // without the file, the default domain applies
-	return Settings{
+	return phases.Settings{
 		OperatorImage: o.OperatorImage, OperatorPullPolicy: corev1.PullPolicy(o.OperatorPullPolicy),
 		ClusterDomain: clusterDomain(string(resolv)),
 	}

@@ -1,4 +1,4 @@
-package controller
+package phases
 
 import (
 	"context"
@@ -16,7 +16,7 @@ import (
 const configKey = "instance.json"
 
 // phaseConfiguration keeps the pods' account, its rights, and the instance manager's file.
-func (s *phaseRunner) phaseConfiguration(ctx context.Context, sc *scope.Scope) error {
+func (s *Runner) phaseConfiguration(ctx context.Context, sc *scope.Scope) error {
 	return s.applyAll(ctx, sc, []client.Object{
 		sc.Server.ServiceAccount(), sc.Server.Role(), sc.Server.RoleBinding(),
 		sc.Server.ConfigMap(configKey, sc.Config),
@@ -25,7 +25,7 @@ func (s *phaseRunner) phaseConfiguration(ctx context.Context, sc *scope.Scope) e
 
 // phasePause tells the instance managers of a group that it is paused. Their other settings stay as they
 // are until the pause ends: then phaseConfiguration writes the whole file.
-func (s *phaseRunner) phasePause(ctx context.Context, sc *scope.Scope) error {
+func (s *Runner) phasePause(ctx context.Context, sc *scope.Scope) error {
 	if !sc.Paused || !sc.Server.External() {
 		return nil
 	}
@@ -42,7 +42,7 @@ func (s *phaseRunner) phasePause(ctx context.Context, sc *scope.Scope) error {
 }
 
 // applyAll goes on after a failure: a Service that cannot be made must not keep the others from being made.
-func (s *phaseRunner) applyAll(ctx context.Context, sc *scope.Scope, objects []client.Object) error {
+func (s *Runner) applyAll(ctx context.Context, sc *scope.Scope, objects []client.Object) error {
 	var errs []error
 	for _, o := range objects {
 		if err := s.ApplyOrRefuse(ctx, sc, o); err != nil {

@@ -1,4 +1,4 @@
-package controller
+package phases
 
 import (
 	"context"
@@ -13,7 +13,7 @@ import (
 
 // markClaim protects a claim that a user or an earlier release has created, and labels it: only a claim in the cache has
 // its UID recorded, by which a replaced volume is noticed. Labels by which other tools track the claim keep their values.
-func (s *phaseRunner) markClaim(ctx context.Context, sc *scope.Scope, replica string, claim *corev1.PersistentVolumeClaim) {
+func (s *Runner) markClaim(ctx context.Context, sc *scope.Scope, replica string, claim *corev1.PersistentVolumeClaim) {
 	if sc.Fatal {
 		return // the claim may be that of another resource of the same name
 	}
@@ -28,7 +28,7 @@ func (s *phaseRunner) markClaim(ctx context.Context, sc *scope.Scope, replica st
 }
 
 // labelPod gives a pod of the resource back the labels by which Services, the cache and the plugin find it.
-func (s *phaseRunner) labelPod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) {
+func (s *Runner) labelPod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) {
 	before := pod.DeepCopy()
 	for key, value := range sc.Server.ReplicaLabels(pod.Name) {
 		if !metav1.HasLabel(pod.ObjectMeta, key) || key != v1alpha1.LabelApp && key != v1alpha1.LabelName {

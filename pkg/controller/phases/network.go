@@ -1,9 +1,10 @@
-package controller
+package phases
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -19,7 +20,7 @@ import (
 )
 
 // phaseNetwork keeps the Services.
-func (s *phaseRunner) phaseNetwork(ctx context.Context, sc *scope.Scope) error {
+func (s *Runner) phaseNetwork(ctx context.Context, sc *scope.Scope) error {
 	var errs []error
 	for _, svc := range sc.Server.Services() {
 		if err := s.keepReaders(ctx, sc, svc); err != nil {
@@ -36,7 +37,7 @@ func (s *phaseRunner) phaseNetwork(ctx context.Context, sc *scope.Scope) error {
 
 // applyService applies a Service. Settings that the API server rejects, such as a node port in use or one load
 // balancer more than the quota, are a problem for a person: they must not keep the pods from being created.
-func (s *phaseRunner) applyService(ctx context.Context, sc *scope.Scope, svc *corev1.Service) error {
+func (s *Runner) applyService(ctx context.Context, sc *scope.Scope, svc *corev1.Service) error {
 	err := s.ApplyOrReport(ctx, sc, svc, !sc.Server.IsAdditional(svc.Name))
 	if !kube.Rejected(err) {
 		return err
@@ -65,7 +66,7 @@ func causes(err error) string {
 
 // removeOldServices deletes the Services of names that the spec no longer gives, as soon as clients have
 // another one. It comes after the new ones were made, and touches only what the resource itself owns.
-func (s *phaseRunner) removeOldServices(ctx context.Context, sc *scope.Scope) error {
+func (s *Runner) removeOldServices(ctx context.Context, sc *scope.Scope) error {
 	var list corev1.ServiceList
 	err := s.List(ctx, &list, client.InNamespace(sc.Server.Namespace),
 		client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy, v1alpha1.LabelInstance: sc.Server.Name})
@@ -98,7 +99,7 @@ func (s *phaseRunner) removeOldServices(ctx context.Context, sc *scope.Scope) er
 
 // stillNeeded tells whether a Service has clients and one that replaces it leads nowhere yet. An installation
 // that may not read where Services lead deletes at once.
-func (s *phaseRunner) stillNeeded(ctx context.Context, old *corev1.Service, wanted []*corev1.Service) (bool, error) {
+func (s *Runner) stillNeeded(ctx context.Context, old *corev1.Service, wanted []*corev1.Service) (bool, error) {
 	pods, err := s.PodsBehind(ctx, old.Namespace, old.Name)
 	if apierrors.IsForbidden(err) || err == nil && len(pods) == 0 {
 		return false, nil
@@ -119,4 +120,20 @@ func (s *phaseRunner) stillNeeded(ctx context.Context, old *corev1.Service, want
 		}
 	}
 	return false, nil
+}
+
+// keepReaders lets the Service of an earlier release select as before until the pods have the label by
+// which it is to select from now on.
+func (s *Runner) keepReaders(ctx context.Context, sc *scope.Scope, svc *corev1.Service) error {
+	if sc.ReadersLabeled || svc.Spec.Selector[v1alpha1.LabelServesReads] == "" {
+		return nil
+	}
+	live := &corev1.Service{}
+	if err := s.Get(ctx, client.ObjectKeyFromObject(svc), live); err != nil {
+		return client.IgnoreNotFound(err)
+	}
+	if released := sc.Server.ReleasedReaders(); maps.Equal(live.Spec.Selector, released) {
+		svc.Spec.Selector = released
+	}
+	return nil
 }

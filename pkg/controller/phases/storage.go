@@ -1,4 +1,4 @@
-package controller
+package phases
 
 import (
 	"context"
@@ -28,7 +28,7 @@ const resizeAgain = 15 * time.Second
 
 // phaseStorage keeps the claims of the data volumes. It comes before everything that
 // needs a server: a full disk must be able to grow while nothing else works.
-func (s *phaseRunner) phaseStorage(ctx context.Context, sc *scope.Scope) error {
+func (s *Runner) phaseStorage(ctx context.Context, sc *scope.Scope) error {
 	var errs []error
 	for _, replica := range sc.Server.Replicas {
 		err := s.claim(ctx, sc, replica)
@@ -46,7 +46,7 @@ func (s *phaseRunner) phaseStorage(ctx context.Context, sc *scope.Scope) error {
 	return errors.Join(errs...)
 }
 
-func (s *phaseRunner) claim(ctx context.Context, sc *scope.Scope, replica string) error {
+func (s *Runner) claim(ctx context.Context, sc *scope.Scope, replica string) error {
 	want := sc.Server.DataClaim(replica)
 	live := &corev1.PersistentVolumeClaim{}
 	err := s.Read(ctx, client.ObjectKeyFromObject(want), live)
@@ -79,7 +79,7 @@ func (s *phaseRunner) claim(ctx context.Context, sc *scope.Scope, replica string
 
 // storageClass compares a claim that has no volume yet, perhaps of an earlier resource of the same name, with the
 // spec. Kubernetes lets a class be added to a claim and never replaced, and only people delete claims.
-func (s *phaseRunner) storageClass(ctx context.Context, sc *scope.Scope, replica string, want, live *corev1.PersistentVolumeClaim) error {
+func (s *Runner) storageClass(ctx context.Context, sc *scope.Scope, replica string, want, live *corev1.PersistentVolumeClaim) error {
 	class := want.Spec.StorageClassName
 	if class == nil || !workload.Unbound(live) || ptr.Equal(live.Spec.StorageClassName, class) {
 		return nil
@@ -109,7 +109,7 @@ func (s *phaseRunner) storageClass(ctx context.Context, sc *scope.Scope, replica
 }
 
 // grow raises the request of a claim that is smaller than the spec asks, where its class allows it.
-func (s *phaseRunner) grow(ctx context.Context, sc *scope.Scope, replica string, want, live *corev1.PersistentVolumeClaim) error {
+func (s *Runner) grow(ctx context.Context, sc *scope.Scope, replica string, want, live *corev1.PersistentVolumeClaim) error {
 	size := want.Spec.Resources.Requests[corev1.ResourceStorage]
 	requested := live.Spec.Resources.Requests[corev1.ResourceStorage]
 	capacity, bound := live.Status.Capacity[corev1.ResourceStorage]
@@ -170,7 +170,7 @@ func (s *phaseRunner) grow(ctx context.Context, sc *scope.Scope, replica string,
 }
 
 // resize asks for another size of a claim, which stays as it was when that fails.
-func (s *phaseRunner) resize(ctx context.Context, claim *corev1.PersistentVolumeClaim, size resource.Quantity) error {
+func (s *Runner) resize(ctx context.Context, claim *corev1.PersistentVolumeClaim, size resource.Quantity) error {
 	next := claim.DeepCopy()
 	next.Spec.Resources.Requests[corev1.ResourceStorage] = size
 	if err := s.Patch(ctx, next, client.MergeFrom(claim), client.FieldOwner(kube.FieldManager)); err != nil {
@@ -181,7 +181,7 @@ func (s *phaseRunner) resize(ctx context.Context, claim *corev1.PersistentVolume
 }
 
 // expandable asks the claim's StorageClass.
-func (s *phaseRunner) expandable(ctx context.Context, claim *corev1.PersistentVolumeClaim) (bool, string, error) {
+func (s *Runner) expandable(ctx context.Context, claim *corev1.PersistentVolumeClaim) (bool, string, error) {
 	if claim.Spec.StorageClassName == nil || *claim.Spec.StorageClassName == "" {
 		return false, "it has no StorageClass that can expand it", nil
 	}
@@ -201,7 +201,7 @@ func (s *phaseRunner) expandable(ctx context.Context, claim *corev1.PersistentVo
 
 // reclaimPolicy is patched onto the bound volume, so that the class's default does
 // not decide about data. A volume is looked at once in the life of this process.
-func (s *phaseRunner) reclaimPolicy(ctx context.Context, sc *scope.Scope, claim *corev1.PersistentVolumeClaim) error {
+func (s *Runner) reclaimPolicy(ctx context.Context, sc *scope.Scope, claim *corev1.PersistentVolumeClaim) error {
 	want := sc.Server.Spec.Storage.ReclaimPolicy
 	if want == "" {
 		want = corev1.PersistentVolumeReclaimRetain
@@ -235,7 +235,7 @@ func (s *phaseRunner) reclaimPolicy(ctx context.Context, sc *scope.Scope, claim 
 }
 
 // claimOf is what the workload needs to know of a replica's claim, read from the API server.
-func (s *phaseRunner) claimOf(ctx context.Context, namespace, replica string) (*corev1.PersistentVolumeClaim, error) {
+func (s *Runner) claimOf(ctx context.Context, namespace, replica string) (*corev1.PersistentVolumeClaim, error) {
 	claim := &corev1.PersistentVolumeClaim{}
 	err := s.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: desired.DataClaimName(replica)}, claim)
 	if apierrors.IsNotFound(err) {

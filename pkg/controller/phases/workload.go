@@ -1,4 +1,4 @@
-package controller
+package phases
 
 import (
 	"context"
@@ -26,7 +26,7 @@ const (
 )
 
 // phaseWorkload keeps one pod a replica.
-func (s *phaseRunner) phaseWorkload(ctx context.Context, sc *scope.Scope) error {
+func (s *Runner) phaseWorkload(ctx context.Context, sc *scope.Scope) error {
 	var errs []error
 	for _, replica := range sc.Server.Replicas {
 		if err := s.replicaPod(ctx, sc, replica); err != nil {
@@ -36,7 +36,7 @@ func (s *phaseRunner) phaseWorkload(ctx context.Context, sc *scope.Scope) error 
 	return errors.Join(errs...)
 }
 
-func (s *phaseRunner) replicaPod(ctx context.Context, sc *scope.Scope, replica string) error {
+func (s *Runner) replicaPod(ctx context.Context, sc *scope.Scope, replica string) error {
 	if err := s.Secrets.NoteCertificate(ctx, sc, replica); err != nil {
 		return err
 	}
@@ -86,9 +86,9 @@ func (s *phaseRunner) replicaPod(ctx context.Context, sc *scope.Scope, replica s
 	}
 	switch {
 	case plan.Remove:
-		return s.removePod(ctx, sc, pod, "it has terminated ("+string(pod.Status.Phase)+")")
+		return s.RemovePod(ctx, sc, pod, "it has terminated ("+string(pod.Status.Phase)+")")
 	case sc.LostSecret != "" && !facts.Hold && workload.CannotMount(pod, sc.LostSecret, s.Clock.Now()):
-		return s.removePod(ctx, sc, pod, "it cannot start without Secret "+sc.LostSecret)
+		return s.RemovePod(ctx, sc, pod, "it cannot start without Secret "+sc.LostSecret)
 	case plan.Create:
 		return s.createPod(ctx, sc, replica, plan)
 	case plan.Release && !sc.Paused:
@@ -97,7 +97,7 @@ func (s *phaseRunner) replicaPod(ctx context.Context, sc *scope.Scope, replica s
 	return nil
 }
 
-func (s *phaseRunner) podFacts(ctx context.Context, sc *scope.Scope, replica string) (workload.PodFacts, error) {
+func (s *Runner) podFacts(ctx context.Context, sc *scope.Scope, replica string) (workload.PodFacts, error) {
 	f := workload.PodFacts{Claim: sc.Claims[replica], Hold: sc.Paused || sc.Fatal}
 	if f.Claim != nil {
 		last, err := workload.ParseLastPod(f.Claim)
@@ -124,7 +124,7 @@ func (s *phaseRunner) podFacts(ctx context.Context, sc *scope.Scope, replica str
 // node is what counts about the node of the pod that is there, or of the one that vanished. What
 // could prove the end of a pod, now or later, comes from the API server: a cache that fills anew may
 // show an older boot, or a taint that was taken away.
-func (s *phaseRunner) node(ctx context.Context, f workload.PodFacts) (workload.NodeView, error) {
+func (s *Runner) node(ctx context.Context, f workload.PodFacts) (workload.NodeView, error) {
 	name := f.Last.Node
 	if f.Pod != nil {
 		name = f.Pod.Spec.NodeName
@@ -153,7 +153,7 @@ func readNode(ctx context.Context, from client.Reader, name string) (workload.No
 
 // foreignPod: a pod of the replica's name that is not this resource's. One of an
 // earlier resource of the same name goes by itself, through garbage collection.
-func (s *phaseRunner) foreignPod(sc *scope.Scope, pod *corev1.Pod, owner *metav1.OwnerReference) error {
+func (s *Runner) foreignPod(sc *scope.Scope, pod *corev1.Pod, owner *metav1.OwnerReference) error {
 	if owner != nil && owner.Kind == sc.Server.Kind && owner.Name == sc.Server.Name {
 		sc.Requeue(unprovenAgain)
 		return nil
@@ -165,7 +165,7 @@ func (s *phaseRunner) foreignPod(sc *scope.Scope, pod *corev1.Pod, owner *metav1
 }
 
 // record writes down on the claim what is known of the pod that uses it.
-func (s *phaseRunner) record(ctx context.Context, claim *corev1.PersistentVolumeClaim, l workload.LastPod) error {
+func (s *Runner) record(ctx context.Context, claim *corev1.PersistentVolumeClaim, l workload.LastPod) error {
 	before := claim.DeepCopy()
 	if err := workload.SetLastPod(claim, l); err != nil {
 		return fmt.Errorf("record the pod of PVC %s: %w", claim.Name, err)
@@ -181,7 +181,7 @@ func (s *phaseRunner) record(ctx context.Context, claim *corev1.PersistentVolume
 // createPod makes the pod, after the decision was made again on what the API server
 // itself says of the claim: a cache may be behind, and two servers on one volume
 // would destroy it. Create fails when a pod of that name is there.
-func (s *phaseRunner) createPod(ctx context.Context, sc *scope.Scope, replica string, planned workload.PodPlan) error {
+func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string, planned workload.PodPlan) error {
 	claim, err := s.claimOf(ctx, sc.Server.Namespace, replica)
 	if err != nil {
 		return err
@@ -251,7 +251,7 @@ func quotaRemedy(err error) string {
 }
 
 // release lets the scheduler have the pod.
-func (s *phaseRunner) release(ctx context.Context, pod *corev1.Pod) error {
+func (s *Runner) release(ctx context.Context, pod *corev1.Pod) error {
 	before := pod.DeepCopy()
 	pod.Spec.SchedulingGates = slices.DeleteFunc(pod.Spec.SchedulingGates, func(g corev1.PodSchedulingGate) bool { return g.Name == workload.Gate })
 	err := s.Patch(ctx, pod, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), client.FieldOwner(kube.FieldManager))
@@ -261,8 +261,8 @@ func (s *phaseRunner) release(ctx context.Context, pod *corev1.Pod) error {
 	return nil
 }
 
-// removePod deletes exactly this pod.
-func (s *phaseRunner) removePod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, why string) error {
+// RemovePod deletes exactly this pod.
+func (s *Runner) RemovePod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, why string) error {
 	uid := pod.UID
 	err := s.Delete(ctx, pod, client.Preconditions{UID: &uid})
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
@@ -271,4 +271,27 @@ func (s *phaseRunner) removePod(ctx context.Context, sc *scope.Scope, pod *corev
 	s.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodReplaced, "Delete", "deleted pod %s to replace it: %s", pod.Name, why)
 	sc.Requeue(scope.AfterWrite)
 	return nil
+}
+
+// pullDigest names how a new pod pulls its images. Pods have it beside their digest, because a change of it
+// restarts no server.
+func (s *Runner) pullDigest(sc *scope.Scope) string {
+	return desired.DigestOf([]any{sc.Server.Spec.ImagePullSecrets, sc.Server.Spec.ImagePullPolicy, s.Settings.OperatorImage, s.Settings.OperatorPullPolicy})
+}
+
+// pullsDifferently tells whether a pod runs nothing because an image cannot be pulled, and a new pod would pull it
+// with other settings. It compares what pods were created from: admission may have changed the pod itself.
+func (s *Runner) pullsDifferently(sc *scope.Scope, pod *corev1.Pod, trouble *workload.Trouble) bool {
+	return trouble != nil && trouble.Reason == v1alpha1.ReasonImagePullFailed && !workload.Runs(pod) &&
+		pod.Annotations[v1alpha1.AnnotationPullDigest] != s.pullDigest(sc)
+}
+
+// FirstStart tells whether a new server is left alone for now, although its pod is outdated.
+func (s *Runner) FirstStart(sc *scope.Scope, pod *corev1.Pod) bool {
+	left := workload.FirstStart(pod, s.Clock.Now())
+	if left > 0 {
+		sc.Waits = pod.Name + " is starting for the first time"
+		sc.Requeue(left)
+	}
+	return left > 0
 }

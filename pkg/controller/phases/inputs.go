@@ -1,4 +1,4 @@
-package controller
+package phases
 
 import (
 	"context"
@@ -11,7 +11,7 @@ import (
 
 // phaseInputs checks what the spec names and admission cannot see. What is refused
 // here would otherwise show as a pod that hangs or ends again and again.
-func (s *phaseRunner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
+func (s *Runner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
 	if g := sc.Server.Group; g != nil {
 		checkGroup(g, sc)
 		if err := s.checkPossible(ctx, g, sc); err != nil {

@@ -1,4 +1,4 @@
-package controller
+package phases
 
 import (
 	"context"
@@ -37,7 +37,7 @@ func impossible(g *v1alpha1.SQLServerAvailabilityGroup) string {
 
 // checkPossible refuses a new group that SQL Server cannot have. One that has a volume
 // already, perhaps of an earlier resource of the same name, goes on as it did.
-func (s *phaseRunner) checkPossible(ctx context.Context, g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) error {
+func (s *Runner) checkPossible(ctx context.Context, g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) error {
 	why := impossible(g)
 	if why == "" || g.Status.InitializationComplete {
 		return nil

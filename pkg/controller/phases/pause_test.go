@@ -1,4 +1,4 @@
-package controller
+package phases
 
 import (
 	"strings"
@@ -21,7 +21,7 @@ func TestManagersAreToldThatTheirGroupIsPausedAndNothingElse(t *testing.T) {
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: "shop", Namespace: "sales", UID: "u"}}
 	g.Spec.AcceptEula, g.Spec.Edition, g.Spec.Replicas = "Y", "Developer", make([]v1alpha1.AGReplicaSpec, 3)
 	c := fake.NewClientBuilder().Build()
-	s := newPhaseRunner(&kube.Client{Client: c, Live: c, Scheme: c.Scheme()}, Settings{})
+	s := New(&kube.Client{Client: c, Live: c, Scheme: c.Scheme()}, Settings{})
 	// pass runs those of the two phases that may run, and returns the managers' file.
 	pass := func() string {
 		t.Helper()

@@ -1,0 +1,6 @@
+// Package phases creates and updates the Kubernetes objects of an availability group or an instance, in a fixed order:
+// inputs, secrets, certificates, configuration, pause, network, storage and workload.
+//
+// Each phase compares what package desired builds with what exists, and records its findings in the scope. No phase relies
+// on an earlier pass: the next pass finds any unfinished work by reading the cluster.
+package phases

@@ -1,0 +1,75 @@
+package phases
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/secrets"
+)
+
+// phase is one part of a pass. An error does not keep the later ones from running.
+type phase struct {
+	name string
+	run  func(context.Context, *scope.Scope) error
+	// always: runs while the resource is paused too.
+	always bool
+	// podsDoWithout: pods are created also when it fails.
+	podsDoWithout bool
+}
+
+func (s *Runner) phases() []phase {
+	return []phase{
+		{name: "inputs", run: s.phaseInputs, always: true},
+		{name: "secrets", run: s.Secrets.EnsurePasswords},
+		{name: "certificates", run: s.Secrets.EnsureCertificates},
+		{name: "configuration", run: s.phaseConfiguration},
+		{name: "pause", run: s.phasePause, always: true},
+		{name: "network", run: s.phaseNetwork, podsDoWithout: true},
+		{name: "storage", run: s.phaseStorage, always: true},
+		{name: "workload", run: s.phaseWorkload, always: true},
+	}
+}
+
+func (s *Runner) Run(ctx context.Context, sc *scope.Scope) error {
+	var errs []error
+	for _, p := range s.phases() {
+		if sc.Paused && !p.always {
+			continue
+		}
+		if err := p.run(ctx, sc); err != nil {
+			errs = append(errs, fmt.Errorf("%s: %w", p.name, err))
+			// A pod must not be made from half of what it needs.
+			sc.Fatal = sc.Fatal || !p.podsDoWithout
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// Settings of the controller that pods depend on.
+type Settings struct {
+	OperatorImage      string
+	OperatorPullPolicy corev1.PullPolicy
+	// ClusterDomain is the cluster's DNS domain, for the names in certificates.
+	ClusterDomain string
+}
+
+// Runner runs the phases. It is safe for concurrent use on different resources.
+type Runner struct {
+	*kube.Client
+	Settings Settings
+	Secrets  *secrets.Keeper
+
+	// reclaimed maps the name of a volume to the reclaim policy that this process has already applied to it.
+	reclaimed sync.Map
+}
+
+// New returns a Runner that works through the client.
+func New(c *kube.Client, settings Settings) *Runner {
+	return &Runner{Client: c, Settings: settings, Secrets: &secrets.Keeper{Client: c, ClusterDomain: settings.ClusterDomain}}
+}
