@@ -5,41 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/prometheus/client_golang/prometheus"
 	"github.com/spf13/pflag"
-
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
 )
-
-func TestTheReferenceNamesEveryConditionAndMetric(t *testing.T) {
-	t.Parallel()
-	b, err := os.ReadFile("../../docs/reference/controller.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	text := string(b)
-	f := groupThreeInStep()
-	for _, c := range groupStatusOf(f).Conditions {
-		if !strings.Contains(text, "| `"+c.Type+"`") {
-			t.Errorf("condition %s is missing", c.Type)
-		}
-	}
-	registry := prometheus.NewRegistry()
-	m, err := metrics.New(registry)
-	if err != nil {
-		t.Fatal(err)
-	}
-	(&GroupReconciler{Metrics: m}).observe(f, 0)
-	families, err := registry.Gather()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, family := range families {
-		if name := strings.TrimPrefix(family.GetName(), "kubectl_mssql_controller_"); !strings.Contains(text, "`"+name+"`") {
-			t.Errorf("metric %s is missing", name)
-		}
-	}
-}
 
 func TestTheReferenceNamesEveryFlag(t *testing.T) {
 	t.Parallel()

@@ -9,6 +9,7 @@ import (
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/group"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
@@ -29,7 +30,7 @@ func newSystem(mgr ctrl.Manager, o Options, clk clock.Clock) *wiring.System {
 		Identity: "controller/" + o.Identity,
 		Progress: func(d agops.Done) { logDone(log, d) },
 		Doubt: func(ctx context.Context, key ag.Key, w ag.Writes) {
-			if err := withdrawAvailable(ctx, mgr.GetAPIReader(), mgr.GetClient(), key, w, clk.Now()); err != nil && ctx.Err() == nil {
+			if err := group.WithdrawAvailable(ctx, mgr.GetAPIReader(), mgr.GetClient(), key, w, clk.Now()); err != nil && ctx.Err() == nil {
 				log.Info("failed: update the condition Available", "namespace", key.Namespace, "group", key.Name, "error", err.Error())
 			}
 		},

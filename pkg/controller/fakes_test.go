@@ -20,6 +20,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/group"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
@@ -78,11 +79,11 @@ func (r *recorder) all() []string {
 
 // groupReconciler works on the API server itself, without a cache: a pass sees what
 // is there.
-func groupReconciler(cli client.Client, live client.Reader, engine Engine) (*GroupReconciler, *recorder) {
+func groupReconciler(cli client.Client, live client.Reader, engine group.Engine) (*group.Reconciler, *recorder) {
 	rec := &recorder{}
 	c := &kube.Client{Client: cli, Live: live, Scheme: cli.Scheme(), Recorder: rec, Clock: clock.RealClock{}, Ends: workload.NewEnds()}
 	settings := phases.Settings{OperatorImage: "example.com/operator:1", OperatorPullPolicy: corev1.PullIfNotPresent, ClusterDomain: desired.DefaultDomain}
-	return &GroupReconciler{Client: c, Phases: phases.New(c, settings), Engine: engine}, rec
+	return &group.Reconciler{Client: c, Phases: phases.New(c, settings), Engine: engine}, rec
 }
 
 // cached is a client that reads as the controller's own does: through a cache that holds

@@ -13,13 +13,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/group"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
 // running is a group "shop" of three that has worked, with shop-0 as its primary. spec has further fields.
-func (a apiServer) running(t *testing.T, ns, spec string) (*GroupReconciler, *recorder) {
+func (a apiServer) running(t *testing.T, ns, spec string) (*group.Reconciler, *recorder) {
 	t.Helper()
 	text := "kind: SQLServerAvailabilityGroup\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", replicas: [{}, {}, {}], " + spec + "}"
 	if err := a.cli.Create(t.Context(), object(t, text, ns)); err != nil {

@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/group"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
@@ -28,13 +29,13 @@ import (
 
 // startController runs a whole controller, with caches and watches, until the test
 // ends or stop is called.
-func startController(t *testing.T, cfg *rest.Config, o Options, engine Engine) (stop func()) {
+func startController(t *testing.T, cfg *rest.Config, o Options, engine group.Engine) (stop func()) {
 	t.Helper()
 	return startControllerThen(t, cfg, o, engine, nil)
 }
 
 // startControllerThen closes synced when the caches are filled.
-func startControllerThen(t *testing.T, cfg *rest.Config, o Options, engine Engine, synced chan struct{}) (stop func()) {
+func startControllerThen(t *testing.T, cfg *rest.Config, o Options, engine group.Engine, synced chan struct{}) (stop func()) {
 	t.Helper()
 	o.MetricsAddress, o.HealthAddress, o.severalInProcess = "0", "0", true
 	o.OperatorImage, o.OperatorPullPolicy = "example.com/operator:1", "IfNotPresent"

@@ -23,6 +23,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/group"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
@@ -266,7 +267,7 @@ func TestALostSecretDoesNotTouchRunningPods(t *testing.T) {
 func TestAVanishedPodIsMadeAnewOnlyWhenItsEndIsProven(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
-	start := func(t *testing.T) (ns, node string, r *GroupReconciler, old types.UID) {
+	start := func(t *testing.T) (ns, node string, r *group.Reconciler, old types.UID) {
 		t.Helper()
 		ns = a.namespace(t)
 		a.createGroup(t, ns, "shop", goodPassword)
@@ -812,7 +813,7 @@ func TestAvailableIsWithdrawnDuringAPass(t *testing.T) {
 		t.Fatal(err)
 	}
 	doubt := ag.Writes{State: ag.WritesSlow, Why: "commits are waiting"}
-	if err := withdrawAvailable(t.Context(), a.cli, a.cli, ag.Key{Namespace: ns, Name: "shop"}, doubt, statustest.Now); err != nil {
+	if err := group.WithdrawAvailable(t.Context(), a.cli, a.cli, ag.Key{Namespace: ns, Name: "shop"}, doubt, statustest.Now); err != nil {
 		t.Fatal(err)
 	}
 	s := a.group(t, ns, "shop").Status

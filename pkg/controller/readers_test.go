@@ -17,6 +17,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/group"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/readers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -28,7 +29,7 @@ type readingGroup struct {
 	apiServer
 	ns    string
 	clock *testclock.FakeClock
-	r     *GroupReconciler
+	r     *group.Reconciler
 	// stale secondaries are those whose databases do not move.
 	stale map[string]bool
 	// served is checked after each write.
@@ -204,5 +205,5 @@ func TestTheReadOnlyServiceCanBeTurnedOff(t *testing.T) {
 
 // restartOperator replaces the reconciler with one that remembers nothing, as in a new process.
 func (g *readingGroup) restartOperator() {
-	g.r = &GroupReconciler{Client: g.r.Client, Phases: g.r.Phases, Engine: g.r.Engine}
+	g.r = &group.Reconciler{Client: g.r.Client, Phases: g.r.Phases, Engine: g.r.Engine}
 }

@@ -22,6 +22,7 @@ import (
 	ctrlmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/group"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/leasewatch"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
@@ -151,7 +152,7 @@ func Setup(mgr ctrl.Manager, o Options, clk clock.Clock) error {
 	return setup(mgr, o, clk, m, system.Engine, versions(system.Servers), system.Observer.Managers.Status)
 }
 
-func setup(mgr ctrl.Manager, o Options, clk clock.PassiveClock, m *metrics.Metrics, engine Engine, versions versionFunc, managers managerFunc) error {
+func setup(mgr ctrl.Manager, o Options, clk clock.PassiveClock, m *metrics.Metrics, engine group.Engine, versions versionFunc, managers managerFunc) error {
 	c := &kube.Client{
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Scheme: mgr.GetScheme(),
 		Recorder: mgr.GetEventRecorder(eventsFrom), Clock: clk, Ends: workload.NewEnds(),
@@ -160,7 +161,7 @@ func setup(mgr ctrl.Manager, o Options, clk clock.PassiveClock, m *metrics.Metri
 		return err
 	}
 	runner := phases.New(c, podSettings(o))
-	groups := &GroupReconciler{Client: c, Phases: runner, Engine: engine, Metrics: m}
+	groups := &group.Reconciler{Client: c, Phases: runner, Engine: engine, Metrics: m}
 	if err := groups.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the controller of availability groups: %w", err)
 	}

@@ -1,4 +1,4 @@
-package controller
+package group
 
 import (
 	"context"
@@ -16,8 +16,8 @@ import (
 // withdrawLimit is the deadline of WithdrawAvailable.
 const withdrawLimit = 5 * time.Second
 
-// withdrawAvailable takes the all-clear out of the status while a pass is still under way. The pass writes the rest when it ends.
-func withdrawAvailable(ctx context.Context, live client.Reader, c client.StatusClient, key ag.Key, w ag.Writes, now time.Time) error {
+// WithdrawAvailable takes the all-clear out of the status while a pass is still under way. The pass writes the rest when it ends.
+func WithdrawAvailable(ctx context.Context, live client.Reader, c client.StatusClient, key ag.Key, w ag.Writes, now time.Time) error {
 	ctx, cancel := context.WithTimeout(ctx, withdrawLimit)
 	defer cancel()
 	g := &v1alpha1.SQLServerAvailabilityGroup{}

@@ -1,16 +1,22 @@
-package controller
+package group
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
@@ -25,8 +31,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// GroupReconciler reconciles availability groups.
-type GroupReconciler struct {
+// Reconciler reconciles availability groups.
+type Reconciler struct {
 	*kube.Client
 	Phases  *phases.Runner
 	Engine  Engine
@@ -35,12 +41,12 @@ type GroupReconciler struct {
 	reads   readers.Memory
 	budgets budgets
 	upkeeps upkeeps
-	reaches reaches
+	routes  routes
 }
 
 // Reconcile makes one pass over one group. The step that decides on a failover comes first, and does not depend on the
 // upkeep of the group's objects: a broken Service must not stop a failover, nor a slow write delay it.
-func (r *GroupReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	began := r.Clock.Now()
 	group := &v1alpha1.SQLServerAvailabilityGroup{}
 	err := r.Get(ctx, req.NamespacedName, group)
@@ -79,7 +85,7 @@ func (r *GroupReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl
 }
 
 // keep is the upkeep of a group's objects.
-func (r *GroupReconciler) keep(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, newest func() *agops.Report) (*scope.Scope, error) {
+func (r *Reconciler) keep(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, newest func() *agops.Report) (*scope.Scope, error) {
 	sc := scope.New(desired.ForGroup(group), group)
 	sc.Restart = scope.GroupRestart(group)
 	sc.ReadersLabeled = r.reads.Settled(group.UID, r.Clock.Now())
@@ -98,20 +104,20 @@ func (r *GroupReconciler) keep(ctx context.Context, group *v1alpha1.SQLServerAva
 }
 
 // forget drops what is kept of a group that is gone.
-func (r *GroupReconciler) forget(key types.NamespacedName) {
+func (r *Reconciler) forget(key types.NamespacedName) {
 	r.Metrics.Forget(key)
 	r.Phases.Secrets.Forget(desired.KindGroup, key)
 	if uid := r.upkeeps.forget(key); uid != "" {
 		r.Engine.Forget(string(uid))
 		r.paths.forget(uid)
-		r.reaches.forget(uid)
+		r.routes.forget(uid)
 		r.reads.Forget(uid)
 		r.budgets.forget(uid)
 	}
 }
 
 // observe tells the metrics of a pass.
-func (r *GroupReconciler) observe(f status.GroupFacts, took time.Duration) {
+func (r *Reconciler) observe(f status.GroupFacts, took time.Duration) {
 	if r.Metrics == nil {
 		return
 	}
@@ -123,7 +129,7 @@ func (r *GroupReconciler) observe(f status.GroupFacts, took time.Duration) {
 }
 
 // availability runs the engine where there is something to look at.
-func (r *GroupReconciler) availability(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup) (*agops.Report, error) {
+func (r *Reconciler) availability(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup) (*agops.Report, error) {
 	if !group.Status.InitializationComplete && len(r.cachedPods(ctx, group)) == 0 {
 		return nil, nil
 	}
@@ -143,7 +149,7 @@ const minPass = 100 * time.Millisecond
 // writeStatus writes the status when it says something new, and then tells of it. It
 // compares with what the API server has, not with the cache: so that nothing is
 // written or told twice.
-func (r *GroupReconciler) writeStatus(ctx context.Context, f status.GroupFacts) error {
+func (r *Reconciler) writeStatus(ctx context.Context, f status.GroupFacts) error {
 	if f.Overtaken() {
 		return nil
 	}
@@ -179,4 +185,32 @@ func withStatus(g *v1alpha1.SQLServerAvailabilityGroup, s v1alpha1.SQLServerAvai
 	c := g.DeepCopy()
 	s.DeepCopyInto(&c.Status)
 	return c
+}
+
+// leaseRecord lets everything of a Lease through but renewals: holders renew every
+// two seconds.
+func leaseRecord() predicate.Predicate {
+	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
+		before, ok1 := e.ObjectOld.(*coordinationv1.Lease)
+		after, ok2 := e.ObjectNew.(*coordinationv1.Lease)
+		if !ok1 || !ok2 {
+			return true
+		}
+		b, a := before.Spec.DeepCopy(), after.Spec.DeepCopy()
+		b.RenewTime, a.RenewTime = nil, nil
+		b.AcquireTime, a.AcquireTime = nil, nil
+		return !equality.Semantic.DeepEqual(b, a) || !maps.Equal(before.Annotations, after.Annotations)
+	}}
+}
+
+// SetupWithManager registers the reconciler.
+func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
+	r.upkeeps.patience = upkeepPatience
+	if err := mgr.Add(&r.upkeeps); err != nil {
+		return err
+	}
+	return r.Watch(mgr, "availabilitygroup", &v1alpha1.SQLServerAvailabilityGroup{}, v1alpha1.ComponentAG).
+		Owns(&policyv1.PodDisruptionBudget{}).
+		Owns(&coordinationv1.Lease{}, builder.WithPredicates(leaseRecord())).
+		Complete(r)
 }

@@ -1,4 +1,4 @@
-package controller
+package group
 
 import (
 	"testing"
@@ -6,10 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -20,10 +17,10 @@ func TestMetricsShowWhatThisPassHasFound(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := groupThreeInStep()
-	f.Group.Status = groupStatusOf(f)
+	f := threeInStep()
+	f.Group.Status = statusOf(f)
 	f.Report.Authority.Operation = &ag.Operation{Kind: ag.OperationFailover, Target: "shop-1"}
-	(&GroupReconciler{Metrics: m}).observe(f, time.Second)
+	(&Reconciler{Metrics: m}).observe(f, time.Second)
 	families, err := registry.Gather()
 	if err != nil {
 		t.Fatal(err)
@@ -45,17 +42,4 @@ func TestMetricsShowWhatThisPassHasFound(t *testing.T) {
 			t.Errorf("%s: %v, want %v", name, v, want)
 		}
 	}
-}
-
-// groupThreeInStep returns the facts of a healthy group of three.
-func groupThreeInStep() status.GroupFacts {
-	g, sc, report := statustest.HealthyGroup()
-	return status.GroupFacts{Group: g, Scope: sc, Report: report, Now: statustest.Now}
-}
-
-// groupStatusOf returns the status that the facts produce.
-func groupStatusOf(f status.GroupFacts) v1alpha1.SQLServerAvailabilityGroupStatus {
-	s := *f.Group.Status.DeepCopy()
-	f.Fill(&s)
-	return s
 }

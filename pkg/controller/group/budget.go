@@ -1,4 +1,4 @@
-package controller
+package group
 
 import (
 	"context"
@@ -20,9 +20,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// catchUpLimit is how long evictions wait for a replica that is catching up. It is shorter than managed clusters
+// CatchUpLimit is how long evictions wait for a replica that is catching up. It is shorter than managed clusters
 // wait for the pods of a node before they give up its upgrade: EKS 15 minutes, AKS 30.
-const catchUpLimit = 10 * time.Minute
+const CatchUpLimit = 10 * time.Minute
 
 // budgets remembers since when each group holds back evictions.
 type budgets struct {
@@ -45,7 +45,7 @@ func (b *budgets) hold(group types.UID, behind, ready bool, now time.Time) bool 
 	if !ready || b.since[group].IsZero() {
 		b.since[group] = now
 	}
-	return now.Sub(b.since[group]) < catchUpLimit
+	return now.Sub(b.since[group]) < CatchUpLimit
 }
 
 func (b *budgets) forget(group types.UID) {
@@ -57,7 +57,7 @@ func (b *budgets) forget(group types.UID) {
 // keepBudget lets evictions take one replica at a time, and none while a synchronous one is catching up. A pod is
 // ready as soon as SQL Server accepts logins: an upgrade of the nodes would go on to the primary then, and no
 // replica could take over from it.
-func (r *GroupReconciler) keepBudget(ctx context.Context, sc *scope.Scope, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) error {
+func (r *Reconciler) keepBudget(ctx context.Context, sc *scope.Scope, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) error {
 	budget := sc.Server.PodDisruptionBudget()
 	if budget == nil || sc.Paused {
 		return nil
@@ -75,7 +75,7 @@ func (r *GroupReconciler) keepBudget(ctx context.Context, sc *scope.Scope, group
 		if r.budgets.hold(group.UID, len(behind) > 0, sc.ReadyPods() == len(sc.Server.Replicas), r.Clock.Now()) {
 			budget.Spec.MinAvailable = ptr.To(intstr.FromInt(len(sc.Server.Replicas)))
 			metav1.SetMetaDataAnnotation(&budget.ObjectMeta, v1alpha1.AnnotationEvictionsHeld, fmt.Sprintf(
-				"the operator holds evictions until %s can take over, for at most %.0f minutes after all pods are ready", strings.Join(behind, " and "), catchUpLimit.Minutes()))
+				"the operator holds evictions until %s can take over, for at most %.0f minutes after all pods are ready", strings.Join(behind, " and "), CatchUpLimit.Minutes()))
 		}
 	}
 	return r.ApplyOrReport(ctx, sc, budget, false)

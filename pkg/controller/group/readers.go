@@ -1,4 +1,4 @@
-package controller
+package group
 
 import (
 	"context"
@@ -16,7 +16,7 @@ import (
 )
 
 // followReadable makes the label readable follow a change of readableSecondary.
-func (r *GroupReconciler) followReadable(ctx context.Context, sc *scope.Scope, report *agops.Report) error {
+func (r *Reconciler) followReadable(ctx context.Context, sc *scope.Scope, report *agops.Report) error {
 	if sc.Paused {
 		return nil
 	}
@@ -29,7 +29,7 @@ func (r *GroupReconciler) followReadable(ctx context.Context, sc *scope.Scope, r
 }
 
 // leadReaders gives the label serves-reads to the pods that are to serve readers.
-func (r *GroupReconciler) leadReaders(ctx context.Context, sc *scope.Scope, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) error {
+func (r *Reconciler) leadReaders(ctx context.Context, sc *scope.Scope, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) error {
 	if sc.Paused {
 		return nil
 	}
@@ -45,7 +45,7 @@ func (r *GroupReconciler) leadReaders(ctx context.Context, sc *scope.Scope, grou
 
 // markPod sets a label of a replica's pod to "true", or removes it, and tells whether it did. The version
 // that was read goes along: the pod's role may have changed since, and then the next pass decides.
-func (r *GroupReconciler) markPod(ctx context.Context, sc *scope.Scope, label string, m readers.Mark) (bool, error) {
+func (r *Reconciler) markPod(ctx context.Context, sc *scope.Scope, label string, m readers.Mark) (bool, error) {
 	pod := sc.Pods[m.Replica]
 	next := pod.DeepCopy()
 	delete(next.Labels, label)

@@ -1,4 +1,4 @@
-package controller
+package group
 
 import (
 	"context"
@@ -18,7 +18,7 @@ import (
 
 // facts joins the step of this pass with the newest upkeep. Where that is an earlier one, the status speaks of the
 // generation that it worked from, with the pods as they are now.
-func (r *GroupReconciler) facts(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report, stepErr error, last *kept, fresh bool) status.GroupFacts {
+func (r *Reconciler) facts(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report, stepErr error, last *kept, fresh bool) status.GroupFacts {
 	f := status.GroupFacts{Report: report, Err: stepErr, Now: r.Clock.Now(), Unchecked: last == nil}
 	if last == nil {
 		f.Group = group.DeepCopy()
@@ -35,12 +35,12 @@ func (r *GroupReconciler) facts(ctx context.Context, group *v1alpha1.SQLServerAv
 	if report != nil {
 		f.Scope.NoteManagers(report.Snapshot)
 	}
-	f.CutOff = r.checkReach(ctx, f)
+	f.CutOff = r.checkRoute(ctx, f)
 	return f
 }
 
 // cachedPods are the group's pods by replica, without a call to the API server.
-func (r *GroupReconciler) cachedPods(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup) map[string]*corev1.Pod {
+func (r *Reconciler) cachedPods(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup) map[string]*corev1.Pod {
 	pods := map[string]*corev1.Pod{}
 	for _, name := range group.ReplicaNames() {
 		pod := &corev1.Pod{}

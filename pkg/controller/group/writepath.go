@@ -1,4 +1,4 @@
-package controller
+package group
 
 import (
 	"context"
@@ -55,7 +55,7 @@ func (p writePath) nudge(now time.Time) bool {
 }
 
 // followPrimary is one look. A failure is no error of the pass: the next look comes soon.
-func (r *GroupReconciler) followPrimary(ctx context.Context, f status.GroupFacts) {
+func (r *Reconciler) followPrimary(ctx context.Context, f status.GroupFacts) {
 	pod := labelledPrimary(f)
 	if pod == nil || f.Scope.Paused {
 		return
@@ -89,7 +89,7 @@ func (r *GroupReconciler) followPrimary(ctx context.Context, f status.GroupFacts
 }
 
 // follows tells whether a write Service leads to the primary and nowhere else, or is none of ours to touch.
-func (r *GroupReconciler) follows(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, service *corev1.Service, primary string) (bool, error) {
+func (r *Reconciler) follows(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, service *corev1.Service, primary string) (bool, error) {
 	if err := r.Get(ctx, client.ObjectKeyFromObject(service), service); err != nil {
 		return false, err
 	}

@@ -1,4 +1,4 @@
-package controller
+package group
 
 import (
 	"context"
@@ -15,34 +15,34 @@ import (
 // followAgain is the delay between checks of the route while Kubernetes may still be updating it.
 const followAgain = 250 * time.Millisecond
 
-// reaches remembers, by group, what was seen of the way from the write Service to the primary.
-type reaches struct{ seen sync.Map }
+// routes remembers, by group, what was seen of the way from the write Service to the primary.
+type routes struct{ seen sync.Map }
 
-type reach struct {
+type route struct {
 	// versions of Service and pod at which the EndpointSlices led to the pod. At rest they are not read again.
 	versions string
 	// cutSince is since when they do not.
 	cutSince time.Time
 }
 
-func (r *reaches) forget(group types.UID) { r.seen.Delete(group) }
+func (r *routes) forget(group types.UID) { r.seen.Delete(group) }
 
-// checkReach is nil while the write Service leads to the primary, and while there is no primary to lead to.
-func (r *GroupReconciler) checkReach(ctx context.Context, f status.GroupFacts) *status.CutOff {
+// checkRoute is nil while the write Service leads to the primary, and while there is no primary to lead to.
+func (r *Reconciler) checkRoute(ctx context.Context, f status.GroupFacts) *status.CutOff {
 	if w := f.Writes(); w.Down() || !w.PrimaryUp() || !f.Initialized() {
-		r.reaches.forget(f.Group.UID)
+		r.routes.forget(f.Group.UID)
 		return nil
 	}
-	stored, _ := r.reaches.seen.Load(f.Group.UID)
-	seen, _ := stored.(reach)
+	stored, _ := r.routes.seen.Load(f.Group.UID)
+	seen, _ := stored.(route)
 	versions, v := r.followService(ctx, f, seen.versions)
 	if v == nil {
-		r.reaches.seen.Store(f.Group.UID, reach{versions: versions})
+		r.routes.seen.Store(f.Group.UID, route{versions: versions})
 		return nil
 	}
 	if seen.cutSince.IsZero() {
-		seen = reach{cutSince: f.Now}
-		r.reaches.seen.Store(f.Group.UID, seen)
+		seen = route{cutSince: f.Now}
+		r.routes.seen.Store(f.Group.UID, seen)
 	}
 	recent := f.Now.Sub(seen.cutSince) < status.RouteGrace
 	if recent {
@@ -51,7 +51,7 @@ func (r *GroupReconciler) checkReach(ctx context.Context, f status.GroupFacts) *
 	return &status.CutOff{Verdict: *v, Recent: recent}
 }
 
-func (r *GroupReconciler) followService(ctx context.Context, f status.GroupFacts, known string) (versions string, cut *status.Verdict) {
+func (r *Reconciler) followService(ctx context.Context, f status.GroupFacts, known string) (versions string, cut *status.Verdict) {
 	name, pod := f.Group.ListenerName(), f.Scope.Pods[f.Holder()]
 	if pod == nil {
 		return "", status.NotRouted(name, f.Holder(), "the replica has no pod")

@@ -1,4 +1,4 @@
-package controller
+package group
 
 import (
 	"cmp"
@@ -29,7 +29,7 @@ func inPlace(g *v1alpha1.SQLServerAvailabilityGroup, primary string) string {
 }
 
 // rollout replaces at most one outdated pod.
-func (r *GroupReconciler) rollout(ctx context.Context, sc *scope.Scope, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) error {
+func (r *Reconciler) rollout(ctx context.Context, sc *scope.Scope, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) error {
 	outdated := sc.Replaceable()
 	if len(outdated) == 0 || sc.Paused || sc.Fatal {
 		return nil

@@ -1,4 +1,4 @@
-package controller
+package group
 
 import (
 	"context"
@@ -24,7 +24,7 @@ import (
 type path struct {
 	t       *testing.T
 	facts   status.GroupFacts
-	r       *GroupReconciler
+	r       *Reconciler
 	cli     client.Client
 	refuse  error // what a list of slices answers
 	lists   int
@@ -33,7 +33,7 @@ type path struct {
 
 func newPath(t *testing.T, leads ...string) *path {
 	t.Helper()
-	p := &path{t: t, facts: groupThreeInStep()}
+	p := &path{t: t, facts: threeInStep()}
 	g := p.facts.Group
 	pod := p.facts.Scope.Pods["shop-0"]
 	pod.UID, pod.Labels = "p0", map[string]string{v1alpha1.LabelRole: v1alpha1.RolePrimary}
@@ -57,7 +57,7 @@ func newPath(t *testing.T, leads ...string) *path {
 			return c.Patch(ctx, obj, patch, o...)
 		},
 	}).Build()
-	p.r = &GroupReconciler{Client: &kube.Client{Client: p.cli, Live: p.cli}}
+	p.r = &Reconciler{Client: &kube.Client{Client: p.cli, Live: p.cli}}
 	return p
 }
 
