@@ -10,6 +10,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/group"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/standalone"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
@@ -18,9 +19,6 @@ import (
 
 // versionLimit is the deadline of asking a standalone server for its version.
 const versionLimit = 10 * time.Second
-
-// versionFunc asks the server in a pod of a standalone instance for its product version.
-type versionFunc func(ctx context.Context, key ag.Key, pod string, address ag.Pod) (string, error)
 
 // newSystem wires the engine to the manager's clients.
 func newSystem(mgr ctrl.Manager, o Options, clk clock.Clock) *wiring.System {
@@ -48,7 +46,7 @@ func logDone(log logr.Logger, d agops.Done) {
 }
 
 // versions asks by the operator's own login.
-func versions(s agops.Servers) versionFunc {
+func versions(s agops.Servers) standalone.VersionFunc {
 	return func(ctx context.Context, key ag.Key, pod string, address ag.Pod) (string, error) {
 		ctx, cancel := context.WithTimeout(ctx, versionLimit)
 		defer cancel()

@@ -23,6 +23,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/group"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/standalone"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
@@ -115,9 +116,9 @@ func (a apiServer) cached(t *testing.T, ns string) client.Client {
 	return cli
 }
 
-func instanceReconciler(cli client.Client, live client.Reader) (*InstanceReconciler, *recorder) {
+func instanceReconciler(cli client.Client, live client.Reader) (*standalone.Reconciler, *recorder) {
 	g, rec := groupReconciler(cli, live, nil)
-	return &InstanceReconciler{Client: g.Client, Phases: g.Phases}, rec
+	return &standalone.Reconciler{Client: g.Client, Phases: g.Phases}, rec
 }
 
 func requestFor(namespace, name string) ctrl.Request {

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/standalone"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 )
@@ -25,7 +26,7 @@ func (a apiServer) instance(t *testing.T, ns, name string) *v1alpha1.SQLServerIn
 }
 
 // replaced ends the pod that is told to stop, and runs the one that is made after it.
-func (a apiServer) replaced(t *testing.T, r *InstanceReconciler, ns, name, node string) {
+func (a apiServer) replaced(t *testing.T, r *standalone.Reconciler, ns, name, node string) {
 	t.Helper()
 	old := a.pod(t, ns, name)
 	if old == nil || old.DeletionTimestamp == nil {

@@ -29,6 +29,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/database"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/login"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/secrets"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/standalone"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -95,7 +96,7 @@ func TestAtRestNoRequestWrites(t *testing.T) {
 	round := func() []string {
 		groups, rec := groupReconciler(cli, cli, first.Engine)
 		pass(t, groups, ns, "shop", 3)
-		pass(t, &InstanceReconciler{Client: groups.Client, Phases: groups.Phases}, ns, "db", 3)
+		pass(t, &standalone.Reconciler{Client: groups.Client, Phases: groups.Phases}, ns, "db", 3)
 		pass(t, &database.Reconciler{Client: cli, Tasks: loginTasks{}, Clock: clock.RealClock{}, Recorder: rec}, ns, "orders", 3)
 		pass(t, &login.Reconciler{Client: cli, Live: cli, Tasks: loginTasks{}, Clock: clock.RealClock{}, Recorder: rec, NewPassword: secrets.NewPassword}, ns, "web", 3)
 		return append(writes.take(), rec.all()...)

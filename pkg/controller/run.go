@@ -27,6 +27,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/leasewatch"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/standalone"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
@@ -152,7 +153,7 @@ func Setup(mgr ctrl.Manager, o Options, clk clock.Clock) error {
 	return setup(mgr, o, clk, m, system.Engine, versions(system.Servers), system.Observer.Managers.Status)
 }
 
-func setup(mgr ctrl.Manager, o Options, clk clock.PassiveClock, m *metrics.Metrics, engine group.Engine, versions versionFunc, managers managerFunc) error {
+func setup(mgr ctrl.Manager, o Options, clk clock.PassiveClock, m *metrics.Metrics, engine group.Engine, versions standalone.VersionFunc, managers standalone.ManagerFunc) error {
 	c := &kube.Client{
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Scheme: mgr.GetScheme(),
 		Recorder: mgr.GetEventRecorder(eventsFrom), Clock: clk, Ends: workload.NewEnds(),
@@ -165,7 +166,7 @@ func setup(mgr ctrl.Manager, o Options, clk clock.PassiveClock, m *metrics.Metri
 	if err := groups.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the controller of availability groups: %w", err)
 	}
-	instances := &InstanceReconciler{Client: c, Phases: runner, Version: versions, Manager: managers, Metrics: m}
+	instances := &standalone.Reconciler{Client: c, Phases: runner, Version: versions, Manager: managers, Metrics: m}
 	if err := instances.SetupWithManager(mgr); err != nil {
 		return fmt.Errorf("set up the controller of instances: %w", err)
 	}

@@ -1,4 +1,4 @@
-package controller
+package standalone
 
 import (
 	"context"
@@ -23,13 +23,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// InstanceReconciler reconciles standalone instances.
-type InstanceReconciler struct {
+// Reconciler reconciles standalone instances.
+type Reconciler struct {
 	*kube.Client
 	Phases *phases.Runner
 	// Version asks the server in a pod for its product version, Manager its instance manager.
-	Version versionFunc
-	Manager managerFunc
+	Version VersionFunc
+	Manager ManagerFunc
 	Metrics *metrics.Metrics
 }
 
@@ -37,7 +37,7 @@ type InstanceReconciler struct {
 const instanceAgain = 5 * time.Minute
 
 // Reconcile makes one pass over one instance.
-func (r *InstanceReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	instance := &v1alpha1.SQLServerInstance{}
 	switch err := r.Get(ctx, req.NamespacedName, instance); {
 	case apierrors.IsNotFound(err), err == nil && instance.DeletionTimestamp != nil:
@@ -77,7 +77,7 @@ func (r *InstanceReconciler) Reconcile(ctx context.Context, req ctrl.Request) (c
 
 // replaceOutdated ends the pod of an instance whose settings changed: there is
 // nobody to hand over to.
-func (r *InstanceReconciler) replaceOutdated(ctx context.Context, sc *scope.Scope) error {
+func (r *Reconciler) replaceOutdated(ctx context.Context, sc *scope.Scope) error {
 	if sc.Paused || sc.Fatal {
 		return nil
 	}
@@ -94,7 +94,7 @@ func (r *InstanceReconciler) replaceOutdated(ctx context.Context, sc *scope.Scop
 }
 
 // version is asked for once the pod is ready and when it is not known for this image.
-func (r *InstanceReconciler) version(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) string {
+func (r *Reconciler) version(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) string {
 	pod := sc.Pods[i.ReplicaName()]
 	if r.Version == nil || !workload.Ready(pod) || pod.Status.PodIP == "" {
 		return i.Status.Version
@@ -111,7 +111,7 @@ func (r *InstanceReconciler) version(ctx context.Context, sc *scope.Scope, i *v1
 	return v
 }
 
-func (r *InstanceReconciler) writeStatus(ctx context.Context, f status.InstanceFacts) error {
+func (r *Reconciler) writeStatus(ctx context.Context, f status.InstanceFacts) error {
 	next := f.Instance.DeepCopy()
 	f.Fill(&next.Status)
 	if equality.Semantic.DeepEqual(f.Instance.Status, next.Status) {
@@ -137,4 +137,12 @@ func (r *InstanceReconciler) writeStatus(ctx context.Context, f status.InstanceF
 	}
 	r.Events(next, events.Transitions(fresh.Status.Conditions, next.Status.Conditions, fresh.Status.Phase, next.Status.Phase, next.Status.Reason))
 	return nil
+}
+
+// VersionFunc asks the server in a pod of a standalone instance for its product version.
+type VersionFunc func(ctx context.Context, key ag.Key, pod string, address ag.Pod) (string, error)
+
+// SetupWithManager registers the reconciler.
+func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
+	return r.Watch(mgr, "instance", &v1alpha1.SQLServerInstance{}, v1alpha1.ComponentInstance).Complete(r)
 }

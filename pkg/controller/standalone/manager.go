@@ -1,4 +1,4 @@
-package controller
+package standalone
 
 import (
 	"context"
@@ -13,12 +13,12 @@ import (
 // managerLimit is the deadline of asking one instance manager for its status.
 const managerLimit = 3 * time.Second
 
-// managerFunc asks the instance manager in a pod for its status.
-type managerFunc func(ctx context.Context, key ag.Key, pod string, address ag.Pod) (ag.Manager, error)
+// ManagerFunc asks the instance manager in a pod for its status.
+type ManagerFunc func(ctx context.Context, key ag.Key, pod string, address ag.Pod) (ag.Manager, error)
 
 // askManager is hindered for a standalone instance, at which no engine looks. A manager
 // that does not answer says nothing.
-func (r *InstanceReconciler) askManager(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) ag.Manager {
+func (r *Reconciler) askManager(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) ag.Manager {
 	pod := sc.Pods[i.ReplicaName()]
 	if r.Manager == nil || pod == nil || !workload.Runs(pod) || pod.Status.PodIP == "" {
 		return ag.Manager{}
