@@ -52,10 +52,10 @@ var pureCore = []string{"pkg/sql/decide", "pkg/sql/repair", "pkg/sql/lease", "pk
 // choices of the operator rest on plain values and on objects that its reconcilers have read; the reconcilers
 // carry them out. Besides the API each imports the packages that are named here.
 var choices = map[string][]string{
-	"pkg/controller/events":   {"pkg/sql/ag"},
-	"pkg/controller/ignored":  {"pkg/controller/desired", "pkg/instance/config"},
-	"pkg/controller/readers":  {"pkg/controller/workload", "pkg/sql/ag"},
-	"pkg/controller/workload": {"pkg/jsonmerge"},
+	"pkg/controller/events":          {"pkg/sql/ag"},
+	"pkg/controller/ignoredsettings": {"pkg/controller/desired", "pkg/instance/config"},
+	"pkg/controller/readers":         {"pkg/controller/workload", "pkg/sql/ag"},
+	"pkg/controller/workload":        {"pkg/jsonmerge"},
 }
 
 // mayChoose tells whether a choice may import a package: it has no client.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/ignored"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/ignoredsettings"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 )
 
@@ -125,8 +125,8 @@ func (s *Scope) Replaceable() []string {
 }
 
 // Running is what the servers run with, for the settings that have no effect on them.
-func (s *Scope) Running() ignored.Running {
-	return ignored.Running{Server: s.Server, Pods: s.Pods, Outdated: s.Outdated, Issued: s.issued, Services: s.Services, Collations: s.collations}
+func (s *Scope) Running() ignoredsettings.Running {
+	return ignoredsettings.Running{Server: s.Server, Pods: s.Pods, Outdated: s.Outdated, Issued: s.issued, Services: s.Services, Collations: s.collations}
 }
 
 // ReadyPods counts the pods that the kubelet calls ready.

@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/ignored"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/ignoredsettings"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
@@ -51,7 +51,7 @@ func groupConditions(f GroupFacts) map[string]Verdict {
 	if v, told := definitionOutdated(f.Scope, f.Group.Status.Conditions); told {
 		out[v1alpha1.ConditionDefinitionOutdated] = v
 	}
-	if v, told := settingsIgnored(ignored.OfGroup(f.Group, f.Scope.Running())); told {
+	if v, told := settingsIgnored(ignoredsettings.OfGroup(f.Group, f.Scope.Running())); told {
 		out[v1alpha1.ConditionSettingsIgnored] = v
 	}
 	if f.Report == nil {

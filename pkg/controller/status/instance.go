@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/ignored"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/ignoredsettings"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -62,7 +62,7 @@ func (f InstanceFacts) Fill(s *v1alpha1.SQLServerInstanceStatus) {
 	if v, told := definitionOutdated(f.Scope, s.Conditions); told {
 		conditions[v1alpha1.ConditionDefinitionOutdated] = v
 	}
-	if v, told := settingsIgnored(ignored.OfInstance(f.Instance, f.Scope.Running())); told {
+	if v, told := settingsIgnored(ignoredsettings.OfInstance(f.Instance, f.Scope.Running())); told {
 		conditions[v1alpha1.ConditionSettingsIgnored] = v
 	}
 	setConditions(&s.Conditions, f.Instance.Generation, f.Now, conditions)

@@ -1,5 +1,5 @@
-// Package ignored names what a spec sets and what has no effect, now or at all.
-package ignored
+// Package ignoredsettings names what a spec sets and what has no effect, now or at all.
+package ignoredsettings
 
 import (
 	"fmt"
