@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/pass"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -32,7 +32,7 @@ type outcome struct {
 
 // current is the condition as it stands.
 func current(db *v1alpha1.SQLServerDatabase) metav1.Condition {
-	return pass.Current(db, pass.Unknown(v1alpha1.ReasonJoining, "the operator has not checked the database yet"))
+	return declared.Current(db, declared.Unknown(v1alpha1.ReasonJoining, "the operator has not checked the database yet"))
 }
 
 // needsPerson tells whether a condition stands until a person acts.
@@ -42,42 +42,42 @@ func needsPerson(c metav1.Condition) bool {
 }
 
 // told turns a manager's answer into an outcome.
-func told(a ag.TaskAnswer, err error, s pass.Server, t ag.DatabaseTask) outcome {
+func told(a ag.TaskAnswer, err error, s declared.Server, t ag.DatabaseTask) outcome {
 	var status *managerapi.StatusError
 	switch {
 	case errors.As(err, &status) && status.Status == http.StatusNotFound:
-		return outcome{ready: pass.Unknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf(
-			"%s runs an older instance manager, which does not know databases: kubectl mssql restart %s %s", s.Primary, s.Key.Name, s.Primary)), again: pass.ForPerson}
+		return outcome{ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf(
+			"%s runs an older instance manager, which does not know databases: kubectl mssql restart %s %s", s.Primary, s.Key.Name, s.Primary)), again: declared.ForPerson}
 	case err != nil:
-		return outcome{ready: pass.Unknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf("the instance manager of %s does not respond: %v", s.Primary, err)), again: pass.AfterFailure}
+		return outcome{ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf("the instance manager of %s does not respond: %v", s.Primary, err)), again: declared.AfterFailure}
 	case a.State == ag.TaskRunning:
-		return outcome{ready: pass.No(v1alpha1.ReasonJoining, "in progress on "+s.Primary), step: a.Step, percent: a.Percent, again: whileWorking}
+		return outcome{ready: declared.No(v1alpha1.ReasonJoining, "in progress on "+s.Primary), step: a.Step, percent: a.Percent, again: whileWorking}
 	case a.State == ag.TaskDone:
 		return done(s, t)
 	case a.Error == nil:
-		return outcome{ready: pass.No(v1alpha1.ReasonDatabasesMissing, s.Primary+" gave no reason"), again: pass.AfterFailure}
+		return outcome{ready: declared.No(v1alpha1.ReasonDatabasesMissing, s.Primary+" gave no reason"), again: declared.AfterFailure}
 	}
 	reason, message := ag.PersonNeeded(a.Error.Message)
 	switch {
 	case reason != "":
-		o := outcome{ready: pass.No(reason, message), again: pass.ForPerson}
+		o := outcome{ready: declared.No(reason, message), again: declared.ForPerson}
 		switch reason {
 		case v1alpha1.ReasonHistoryUnknown, v1alpha1.ReasonOnAnotherReplica:
-			o.again = pass.AfterFailure // what another replica says may change soon
+			o.again = declared.AfterFailure // what another replica says may change soon
 		default:
 			o.found = reason != v1alpha1.ReasonDropped
 		}
 		return o
 	case a.State == ag.TaskRefused || a.Error.Kind == ag.ErrUnreachable:
-		return outcome{ready: pass.No(v1alpha1.ReasonJoining, a.Error.Message), again: pass.AfterFailure}
+		return outcome{ready: declared.No(v1alpha1.ReasonJoining, a.Error.Message), again: declared.AfterFailure}
 	}
-	return outcome{ready: pass.No(v1alpha1.ReasonDatabasesMissing, a.Error.Error()), again: pass.AfterFailure}
+	return outcome{ready: declared.No(v1alpha1.ReasonDatabasesMissing, a.Error.Error()), again: declared.AfterFailure}
 }
 
 // done is the outcome when the primary has the database where it belongs.
-func done(s pass.Server, t ag.DatabaseTask) outcome {
-	o := outcome{found: true, again: pass.AtRest}
-	o.ready = pass.Yes(fmt.Sprintf("database %s is in availability group %s", t.Name, s.Key.Name))
+func done(s declared.Server, t ag.DatabaseTask) outcome {
+	o := outcome{found: true, again: declared.AtRest}
+	o.ready = declared.Yes(fmt.Sprintf("database %s is in availability group %s", t.Name, s.Key.Name))
 	if t.Group == "" {
 		o.ready.Message = fmt.Sprintf("database %s is on %s", t.Name, s.Primary)
 	}
@@ -87,11 +87,11 @@ func done(s pass.Server, t ag.DatabaseTask) outcome {
 		case t.Outside:
 			o.ready.Message = fmt.Sprintf("database %s is on %s only, as joinMode Manual says", t.Name, s.Primary)
 		case x.Reason == v1alpha1.ReasonCopyInTheWay:
-			o.ready, o.again = pass.No(x.Reason, x.Message), pass.ForPerson
+			o.ready, o.again = declared.No(x.Reason, x.Message), declared.ForPerson
 		case x.Message != "":
-			o.ready, o.again = pass.No(v1alpha1.ReasonJoining, "not on every replica yet: "+x.Message), whileWorking
+			o.ready, o.again = declared.No(v1alpha1.ReasonJoining, "not on every replica yet: "+x.Message), whileWorking
 		default:
-			o.ready, o.again = pass.No(v1alpha1.ReasonJoining, "not on every replica yet"), whileWorking
+			o.ready, o.again = declared.No(v1alpha1.ReasonJoining, "not on every replica yet"), whileWorking
 		}
 	}
 	return o
@@ -101,15 +101,15 @@ func done(s pass.Server, t ag.DatabaseTask) outcome {
 func requestAnswer(q *v1alpha1.Request, o outcome) *v1alpha1.LastRequestStatus {
 	switch {
 	case o.found && (o.ready.Status == metav1.ConditionTrue || o.ready.Reason == v1alpha1.ReasonJoining):
-		return pass.Answer(q, v1alpha1.RequestDone, "", "the database is in the group")
+		return declared.Answer(q, v1alpha1.RequestDone, "", "the database is in the group")
 	case o.ready.Reason == v1alpha1.ReasonCopyInTheWay, o.ready.Reason == v1alpha1.ReasonOnAnotherReplica:
-		return pass.Answer(q, v1alpha1.RequestFailed, o.ready.Reason, o.ready.Message)
+		return declared.Answer(q, v1alpha1.RequestFailed, o.ready.Reason, o.ready.Message)
 	}
 	message := o.ready.Message
 	if o.step != "" {
 		message = o.step
 	}
-	return pass.Answer(q, v1alpha1.RequestRunning, "", message)
+	return declared.Answer(q, v1alpha1.RequestRunning, "", message)
 }
 
 // fill writes the outcome into the status.
@@ -121,5 +121,5 @@ func (o outcome) fill(db *v1alpha1.SQLServerDatabase, now time.Time) {
 	if o.ended {
 		s.Differences = o.differences
 	}
-	pass.Fill(db, o.ready, o.request, now)
+	declared.Fill(db, o.ready, o.request, now)
 }

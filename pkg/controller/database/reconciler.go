@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/pass"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -25,7 +25,7 @@ const whileWorking = 2 * time.Second
 // Reconciler reconciles databases.
 type Reconciler struct {
 	client.Client
-	Tasks    pass.Tasks
+	Tasks    declared.Tasks
 	Clock    clock.PassiveClock
 	Recorder events.EventRecorder
 }
@@ -34,31 +34,31 @@ func list() client.ObjectList { return &v1alpha1.SQLServerDatabaseList{} }
 
 // SetupWithManager registers the reconciler.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	return pass.Queue(mgr, &v1alpha1.SQLServerDatabase{}, list).Complete(r)
+	return declared.Queue(mgr, &v1alpha1.SQLServerDatabase{}, list).Complete(r)
 }
 
 // Reconcile makes one pass over one database.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	return pass.Over(ctx, r.Client, req, &v1alpha1.SQLServerDatabase{}, list(), r.look, r.drop)
+	return declared.Over(ctx, r.Client, req, &v1alpha1.SQLServerDatabase{}, list(), r.look, r.drop)
 }
 
-func (r *Reconciler) look(ctx context.Context, db *v1alpha1.SQLServerDatabase, s pass.Server) (time.Duration, error) {
+func (r *Reconciler) look(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server) (time.Duration, error) {
 	return r.write(ctx, db, s, r.outcome(ctx, db, s))
 }
 
 // outcome decides what the status says.
-func (r *Reconciler) outcome(ctx context.Context, db *v1alpha1.SQLServerDatabase, s pass.Server) outcome {
-	request, err := pass.Request(db)
+func (r *Reconciler) outcome(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server) outcome {
+	request, err := declared.Request(db)
 	switch {
 	case err != nil:
-		return outcome{ready: pass.No(v1alpha1.ReasonInvalidAnnotation, err.Error()), again: pass.AtRest}
+		return outcome{ready: declared.No(v1alpha1.ReasonInvalidAnnotation, err.Error()), again: declared.AtRest}
 	case request != nil && request.Kind != v1alpha1.RequestJoin:
-		return outcome{ready: current(db), again: whileWorking, request: pass.Answer(request, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation,
+		return outcome{ready: current(db), again: whileWorking, request: declared.Answer(request, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation,
 			fmt.Sprintf("a database has no request %q; it has %q", request.Kind, v1alpha1.RequestJoin))}
 	case s.Older != "":
-		return outcome{ready: pass.No(v1alpha1.ReasonConflict, fmt.Sprintf("the object %s is older and declares database %s too", s.Older, db.DatabaseName())), again: pass.AtRest}
+		return outcome{ready: declared.No(v1alpha1.ReasonConflict, fmt.Sprintf("the object %s is older and declares database %s too", s.Older, db.DatabaseName())), again: declared.AtRest}
 	case s.Why != "":
-		return outcome{ready: pass.Unknown(v1alpha1.ReasonServerUnavailable, s.Why), again: pass.AfterFailure}
+		return outcome{ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why), again: declared.AfterFailure}
 	}
 	t, suffix := task(db, s), ""
 	t.Collation, t.Seen, t.Outside = db.Spec.Collation, db.Status.Found, db.Spec.JoinMode == v1alpha1.JoinManual
@@ -80,12 +80,12 @@ func (r *Reconciler) outcome(ctx context.Context, db *v1alpha1.SQLServerDatabase
 }
 
 // drop drops the database where there is still a server that does not declare it, if it was ever this object's.
-func (r *Reconciler) drop(ctx context.Context, db *v1alpha1.SQLServerDatabase, s pass.Server) (time.Duration, error) {
+func (r *Reconciler) drop(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server) (time.Duration, error) {
 	switch {
 	case s.Gone, declares(s, db.DatabaseName()), !had(db):
 		return 0, nil
 	case s.Why != "":
-		return r.write(ctx, db, s, outcome{ready: pass.No(v1alpha1.ReasonServerUnavailable, s.Why), again: pass.AfterFailure})
+		return r.write(ctx, db, s, outcome{ready: declared.No(v1alpha1.ReasonServerUnavailable, s.Why), again: declared.AfterFailure})
 	}
 	t := task(db, s)
 	t.Delete = true
@@ -110,10 +110,10 @@ func had(db *v1alpha1.SQLServerDatabase) bool {
 	return db.Status.Found || c.Status == metav1.ConditionFalse && c.Reason != v1alpha1.ReasonConflict && c.Reason != v1alpha1.ReasonInvalidAnnotation
 }
 
-func (r *Reconciler) write(ctx context.Context, db *v1alpha1.SQLServerDatabase, s pass.Server, o outcome) (time.Duration, error) {
+func (r *Reconciler) write(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server, o outcome) (time.Duration, error) {
 	was := db.DeepCopy()
 	o.fill(db, r.Clock.Now())
-	written, err := pass.Write(ctx, r.Client, was, db)
+	written, err := declared.Write(ctx, r.Client, was, db)
 	if written && o.backup != "" {
 		const keep = "keep %s on %s until there is a newer full backup of database %s"
 		r.Recorder.Eventf(db, nil, corev1.EventTypeNormal, v1alpha1.EventBackupKept, "Reconcile", keep, o.backup, s.Primary, db.DatabaseName())

@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/pass/passtest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared/declaredtest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -24,15 +24,15 @@ import (
 type world struct {
 	*Reconciler
 	t *testing.T
-	m *passtest.Manager
+	m *declaredtest.Manager
 }
 
 func (w *world) last() ag.DatabaseTask { return *w.m.Last().Database }
 
 func newWorld(t *testing.T, objects ...client.Object) *world {
 	t.Helper()
-	m := &passtest.Manager{Answer: ag.TaskAnswer{State: ag.TaskDone}}
-	return &world{t: t, m: m, Reconciler: &Reconciler{Client: passtest.Client(t, objects...), Tasks: m, Clock: clocktesting.NewFakePassiveClock(time.Unix(1800000000, 0)), Recorder: events.NewFakeRecorder(100)}}
+	m := &declaredtest.Manager{Answer: ag.TaskAnswer{State: ag.TaskDone}}
+	return &world{t: t, m: m, Reconciler: &Reconciler{Client: declaredtest.Client(t, objects...), Tasks: m, Clock: clocktesting.NewFakePassiveClock(time.Unix(1800000000, 0)), Recorder: events.NewFakeRecorder(100)}}
 }
 
 func database(name string, change ...func(*v1alpha1.SQLServerDatabase)) *v1alpha1.SQLServerDatabase {
@@ -46,12 +46,12 @@ func database(name string, change ...func(*v1alpha1.SQLServerDatabase)) *v1alpha
 
 func (w *world) pass(name string) *v1alpha1.SQLServerDatabase {
 	w.t.Helper()
-	return passtest.Pass(w.t, w, name, &v1alpha1.SQLServerDatabase{})
+	return declaredtest.Pass(w.t, w, name, &v1alpha1.SQLServerDatabase{})
 }
 
 func (w *world) wants(d *v1alpha1.SQLServerDatabase, status metav1.ConditionStatus, reason, text string) {
 	w.t.Helper()
-	passtest.Wants(w.t, d, status, reason, text)
+	declaredtest.Wants(w.t, d, status, reason, text)
 }
 
 func TestReconcile_TellsWhatTheManagerSays(t *testing.T) {

@@ -6,14 +6,14 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/connstr"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/pass"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
 )
 
 // bindings is where applications mount connection Secrets: the usual place in the Service Binding specification.
 const bindings = "/bindings/"
 
 // binding is what the connection Secret holds. All of it is text, so that it can be environment variables too.
-func binding(l *v1alpha1.SQLServerLogin, s pass.Server, password string, ca []byte) (map[string][]byte, error) {
+func binding(l *v1alpha1.SQLServerLogin, s declared.Server, password string, ca []byte) (map[string][]byte, error) {
 	target := connstr.Target{
 		Database: l.Spec.Connection.Database, Login: l.LoginName(), Password: password, Dir: bindings + l.ConnectionSecretName(),
 	}

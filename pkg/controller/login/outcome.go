@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/pass"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -33,44 +33,44 @@ type outcome struct {
 
 // current is the condition as it stands.
 func current(l *v1alpha1.SQLServerLogin) metav1.Condition {
-	return pass.Current(l, pass.Unknown(v1alpha1.ReasonLoginInProgress, "the operator has not checked the login yet"))
+	return declared.Current(l, declared.Unknown(v1alpha1.ReasonLoginInProgress, "the operator has not checked the login yet"))
 }
 
 // told turns a manager's answer into an outcome.
-func told(a ag.TaskAnswer, err error, l *v1alpha1.SQLServerLogin, s pass.Server, p passwords) outcome {
+func told(a ag.TaskAnswer, err error, l *v1alpha1.SQLServerLogin, s declared.Server, p passwords) outcome {
 	var status *managerapi.StatusError
 	switch {
 	case errors.As(err, &status) && status.Status == http.StatusNotFound:
-		return outcome{ready: pass.Unknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf(
-			"%s runs an older instance manager, which does not know logins: kubectl mssql restart %s %s -n %s", s.Primary, s.Key.Name, s.Primary, l.Namespace)), again: pass.ForPerson}
+		return outcome{ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf(
+			"%s runs an older instance manager, which does not know logins: kubectl mssql restart %s %s -n %s", s.Primary, s.Key.Name, s.Primary, l.Namespace)), again: declared.ForPerson}
 	case err != nil:
-		return outcome{ready: pass.Unknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf("the instance manager of %s does not respond: %v", s.Primary, err)), again: pass.AfterFailure}
+		return outcome{ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf("the instance manager of %s does not respond: %v", s.Primary, err)), again: declared.AfterFailure}
 	case a.State == ag.TaskRunning:
 		// Each look begins like this, also when nothing has changed: what is known stays until the answer.
 		if c := current(l); c.ObservedGeneration == l.Generation && (c.Status != metav1.ConditionTrue || p.published()) {
 			return outcome{ready: c, step: l.Status.Step, again: whileWorking}
 		}
-		return outcome{ready: pass.No(v1alpha1.ReasonLoginInProgress, "in progress on "+s.Primary), step: a.Step, again: whileWorking}
+		return outcome{ready: declared.No(v1alpha1.ReasonLoginInProgress, "in progress on "+s.Primary), step: a.Step, again: whileWorking}
 	case a.State == ag.TaskDone && a.Login != nil:
 		return done(*a.Login, l, s, p)
 	case a.Error == nil:
-		return outcome{ready: pass.No(v1alpha1.ReasonStatementFailed, s.Primary+" gave no reason"), again: pass.AfterFailure}
+		return outcome{ready: declared.No(v1alpha1.ReasonStatementFailed, s.Primary+" gave no reason"), again: declared.AfterFailure}
 	}
-	o := outcome{result: a.Login, again: pass.AfterFailure}
+	o := outcome{result: a.Login, again: declared.AfterFailure}
 	reason, message := ag.PersonNeeded(a.Error.Message)
 	switch {
 	case reason != "":
-		o.ready, o.refused, o.again = pass.No(reason, message+remedy(reason, l, s)), a.Login == nil, pass.ForPerson
+		o.ready, o.refused, o.again = declared.No(reason, message+remedy(reason, l, s)), a.Login == nil, declared.ForPerson
 	case a.Error.Kind == ag.ErrMsg:
-		o.ready = pass.No(v1alpha1.ReasonStatementFailed, a.Error.Error())
+		o.ready = declared.No(v1alpha1.ReasonStatementFailed, a.Error.Error())
 	default:
-		o.ready = pass.Unknown(v1alpha1.ReasonServerUnavailable, a.Error.Message)
+		o.ready = declared.Unknown(v1alpha1.ReasonServerUnavailable, a.Error.Message)
 	}
 	return o
 }
 
 // remedy says what a person can do about a login that only a person can help.
-func remedy(reason string, l *v1alpha1.SQLServerLogin, s pass.Server) string {
+func remedy(reason string, l *v1alpha1.SQLServerLogin, s declared.Server) string {
 	secret, key, ours := l.PasswordSecret()
 	rotate := fmt.Sprintf("kubectl mssql rotate password %s %s -n %s", s.Key.Name, argument(l.LoginName()), l.Namespace)
 	switch {
@@ -99,22 +99,22 @@ func argument(name string) string {
 }
 
 // done is the outcome when the primary has the login.
-func done(r ag.LoginResult, l *v1alpha1.SQLServerLogin, s pass.Server, p passwords) outcome {
-	o := outcome{result: &r, applied: true, again: pass.AtRest}
+func done(r ag.LoginResult, l *v1alpha1.SQLServerLogin, s declared.Server, p passwords) outcome {
+	o := outcome{result: &r, applied: true, again: declared.AtRest}
 	switch _, _, ours := l.PasswordSecret(); {
 	case len(r.Missing) > 0:
-		o.ready, o.again = pass.No(v1alpha1.ReasonWaitingForDatabase, fmt.Sprintf("waiting for database %s on %s", strings.Join(r.Missing, ", "), s.Key.Name)), forDatabase
+		o.ready, o.again = declared.No(v1alpha1.ReasonWaitingForDatabase, fmt.Sprintf("waiting for database %s on %s", strings.Join(r.Missing, ", "), s.Key.Name)), forDatabase
 		return o
 	case p.waitFor(r.Behind):
-		o.ready, o.again = pass.No(v1alpha1.ReasonLoginInProgress, "waiting for "+strings.Join(r.Behind, ", ")+" to copy the login"), whileWorking
+		o.ready, o.again = declared.No(v1alpha1.ReasonLoginInProgress, "waiting for "+strings.Join(r.Behind, ", ")+" to copy the login"), whileWorking
 		return o
 	case len(r.Silent) > 0, !ours:
-		o.again = pass.ForPerson
+		o.again = declared.ForPerson
 	}
 	o.usable = true
 	if r.Rights == nil && unrevoked(l) {
-		o.ready, o.again = pass.No(v1alpha1.ReasonManagerOutdated, fmt.Sprintf("login %s keeps roles that are no longer declared, because %s runs an older instance manager, "+
-			"which revokes nothing: kubectl mssql restart %s %s -n %s", l.LoginName(), s.Primary, s.Key.Name, s.Primary, l.Namespace)), pass.ForPerson
+		o.ready, o.again = declared.No(v1alpha1.ReasonManagerOutdated, fmt.Sprintf("login %s keeps roles that are no longer declared, because %s runs an older instance manager, "+
+			"which revokes nothing: kubectl mssql restart %s %s -n %s", l.LoginName(), s.Primary, s.Key.Name, s.Primary, l.Namespace)), declared.ForPerson
 		return o
 	}
 	message := fmt.Sprintf("login %s can be used on %s", l.LoginName(), s.Key.Name)
@@ -130,7 +130,7 @@ func done(r ag.LoginResult, l *v1alpha1.SQLServerLogin, s pass.Server, p passwor
 	if g := s.Group; g != nil && g.Spec.ServerObjects != nil && g.Spec.ServerObjects.Logins == v1alpha1.ServerObjectsReport {
 		message = fmt.Sprintf("login %s is on %s only, because serverObjects.logins of %s is Report", l.LoginName(), s.Primary, s.Key.Name)
 	}
-	o.ready = pass.Yes(message)
+	o.ready = declared.Yes(message)
 	return o
 }
 
@@ -152,11 +152,11 @@ func (o outcome) answers(q *v1alpha1.Request, p passwords) outcome {
 	switch {
 	case q == nil:
 	case o.published && rotated(p.own, q):
-		o.request = pass.Answer(q, v1alpha1.RequestDone, "", "the login and its Secrets have the new password")
+		o.request = declared.Answer(q, v1alpha1.RequestDone, "", "the login and its Secrets have the new password")
 	case o.refused:
-		o.request = pass.Answer(q, v1alpha1.RequestFailed, o.ready.Reason, o.ready.Message)
+		o.request = declared.Answer(q, v1alpha1.RequestFailed, o.ready.Reason, o.ready.Message)
 	default:
-		o.request = pass.Answer(q, v1alpha1.RequestRunning, "", o.ready.Message)
+		o.request = declared.Answer(q, v1alpha1.RequestRunning, "", o.ready.Message)
 		if o.published {
 			o.again = whileWorking // the login was taken over just now: its new password comes next
 		}
@@ -178,7 +178,7 @@ func (o outcome) fill(l *v1alpha1.SQLServerLogin, now time.Time) {
 	if o.published {
 		s.Binding = &v1alpha1.LoginBinding{Name: l.ConnectionSecretName()}
 	}
-	pass.Fill(l, o.ready, o.request, now)
+	declared.Fill(l, o.ready, o.request, now)
 }
 
 // mostDifferences is the limit of the schema.

@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/pass"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -44,7 +44,7 @@ type Reconciler struct {
 	client.Client
 	// Live reads past the cache, which has only Secrets of the operator, and those perhaps late.
 	Live     client.Reader
-	Tasks    pass.Tasks
+	Tasks    declared.Tasks
 	Clock    clock.PassiveClock
 	Recorder events.EventRecorder
 	// NewPassword makes a random one that SQL Server accepts.
@@ -55,7 +55,7 @@ func list() client.ObjectList { return &v1alpha1.SQLServerLoginList{} }
 
 // SetupWithManager registers the reconciler.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	return pass.Queue(mgr, &v1alpha1.SQLServerLogin{}, list).Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(ofSecret)).Complete(r)
+	return declared.Queue(mgr, &v1alpha1.SQLServerLogin{}, list).Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(ofSecret)).Complete(r)
 }
 
 // ofSecret finds the login for which the operator made a Secret.
@@ -69,10 +69,10 @@ func ofSecret(_ context.Context, o client.Object) []reconcile.Request {
 
 // Reconcile makes one pass over one login.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	return pass.Over(ctx, r.Client, req, &v1alpha1.SQLServerLogin{}, list(), r.look, r.drop)
+	return declared.Over(ctx, r.Client, req, &v1alpha1.SQLServerLogin{}, list(), r.look, r.drop)
 }
 
-func (r *Reconciler) look(ctx context.Context, l *v1alpha1.SQLServerLogin, s pass.Server) (time.Duration, error) {
+func (r *Reconciler) look(ctx context.Context, l *v1alpha1.SQLServerLogin, s declared.Server) (time.Duration, error) {
 	o, err := r.outcome(ctx, l, s)
 	if err != nil {
 		return 0, err
@@ -81,30 +81,30 @@ func (r *Reconciler) look(ctx context.Context, l *v1alpha1.SQLServerLogin, s pas
 }
 
 // outcome does what is to be done, and decides what the status says.
-func (r *Reconciler) outcome(ctx context.Context, l *v1alpha1.SQLServerLogin, s pass.Server) (outcome, error) {
-	request, err := pass.Request(l)
+func (r *Reconciler) outcome(ctx context.Context, l *v1alpha1.SQLServerLogin, s declared.Server) (outcome, error) {
+	request, err := declared.Request(l)
 	if err != nil {
-		return outcome{ready: pass.No(v1alpha1.ReasonInvalidAnnotation, err.Error()), again: pass.AtRest}, nil
+		return outcome{ready: declared.No(v1alpha1.ReasonInvalidAnnotation, err.Error()), again: declared.AtRest}, nil
 	}
 	if why := refuses(l, request); why != "" {
-		return outcome{ready: current(l), again: whileWorking, request: pass.Answer(request, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation, why)}, nil
+		return outcome{ready: current(l), again: whileWorking, request: declared.Answer(request, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation, why)}, nil
 	}
 	if why := reserved(l); why != "" {
-		return outcome{ready: pass.No(v1alpha1.ReasonLoginRefused, why), refused: true, again: pass.AtRest}.answers(request, passwords{}), nil
+		return outcome{ready: declared.No(v1alpha1.ReasonLoginRefused, why), refused: true, again: declared.AtRest}.answers(request, passwords{}), nil
 	}
 	if s.Older != "" {
-		conflict := pass.No(v1alpha1.ReasonConflict, fmt.Sprintf("the object %s is older and declares login %s too", s.Older, l.LoginName()))
-		return outcome{ready: conflict, refused: true, again: pass.AtRest}.answers(request, passwords{}), nil
+		conflict := declared.No(v1alpha1.ReasonConflict, fmt.Sprintf("the object %s is older and declares login %s too", s.Older, l.LoginName()))
+		return outcome{ready: conflict, refused: true, again: declared.AtRest}.answers(request, passwords{}), nil
 	}
 	if s.Why != "" {
-		return outcome{ready: pass.Unknown(v1alpha1.ReasonServerUnavailable, s.Why), again: pass.AfterFailure}, nil
+		return outcome{ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why), again: declared.AfterFailure}, nil
 	}
 	p, problem, err := r.passwords(ctx, l, request)
 	if err != nil {
 		return outcome{}, err
 	}
 	if problem != nil {
-		return outcome{ready: *problem, refused: true, again: pass.ForPerson}.answers(request, p), nil
+		return outcome{ready: *problem, refused: true, again: declared.ForPerson}.answers(request, p), nil
 	}
 	c := current(l)
 	p.late = c.Status == metav1.ConditionFalse && c.Reason == v1alpha1.ReasonLoginInProgress && r.Clock.Since(c.LastTransitionTime.Time) >= copying
@@ -116,7 +116,7 @@ func (r *Reconciler) outcome(ctx context.Context, l *v1alpha1.SQLServerLogin, s 
 	})
 	if a.Login != nil && a.Login.SID == ag.SIDOfSA {
 		// An older instance manager has adopted it. With the SID in the status, the next pass sends nothing.
-		return outcome{ready: pass.No(v1alpha1.ReasonLoginRefused, isSA(l)), result: a.Login, refused: true, again: pass.AtRest}.answers(request, p), nil
+		return outcome{ready: declared.No(v1alpha1.ReasonLoginRefused, isSA(l)), result: a.Login, refused: true, again: declared.AtRest}.answers(request, p), nil
 	}
 	o := told(a, err, l, s, p)
 	switch {
@@ -145,13 +145,13 @@ func refuses(l *v1alpha1.SQLServerLogin, q *v1alpha1.Request) string {
 }
 
 // ask asks for a task. version tells two passwords apart: the answer about one is none about the other.
-func (r *Reconciler) ask(ctx context.Context, l *v1alpha1.SQLServerLogin, s pass.Server, version string, t ag.LoginTask) (ag.TaskAnswer, error) {
+func (r *Reconciler) ask(ctx context.Context, l *v1alpha1.SQLServerLogin, s declared.Server, version string, t ag.LoginTask) (ag.TaskAnswer, error) {
 	t.Object = string(l.UID)
 	return s.Ask(ctx, r.Tasks, l, "/"+version, ag.Task{Kind: ag.TaskLogin, Login: &t})
 }
 
 // drop drops the login where there is still a server, and then its Secrets. They stay with a login that stays.
-func (r *Reconciler) drop(ctx context.Context, l *v1alpha1.SQLServerLogin, s pass.Server) (time.Duration, error) {
+func (r *Reconciler) drop(ctx context.Context, l *v1alpha1.SQLServerLogin, s declared.Server) (time.Duration, error) {
 	switch {
 	case reserved(l) != "":
 		return 0, r.forget(ctx, l)
@@ -165,7 +165,7 @@ func (r *Reconciler) drop(ctx context.Context, l *v1alpha1.SQLServerLogin, s pas
 		r.kept(l, s.Why+", and the login stays on its volumes")
 		return 0, nil
 	case s.Why != "":
-		return r.write(ctx, l, outcome{ready: pass.Unknown(v1alpha1.ReasonServerUnavailable, s.Why), again: pass.AfterFailure})
+		return r.write(ctx, l, outcome{ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, s.Why), again: declared.AfterFailure})
 	}
 	a, err := r.ask(ctx, l, s, "delete", ag.LoginTask{Name: l.LoginName(), SID: l.Status.SID, Delete: true, Databases: databases(l), Granted: granted(l)})
 	if err != nil || a.State != ag.TaskDone {
@@ -198,6 +198,6 @@ func (r *Reconciler) kept(l *v1alpha1.SQLServerLogin, why string) {
 func (r *Reconciler) write(ctx context.Context, l *v1alpha1.SQLServerLogin, o outcome) (time.Duration, error) {
 	was := l.DeepCopy()
 	o.fill(l, r.Clock.Now())
-	_, err := pass.Write(ctx, r.Client, was, l)
+	_, err := declared.Write(ctx, r.Client, was, l)
 	return o.again, err
 }

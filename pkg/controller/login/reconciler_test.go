@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/pass/passtest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared/declaredtest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -35,15 +35,15 @@ func person(reason string) ag.TaskAnswer {
 type world struct {
 	*Reconciler
 	t *testing.T
-	m *passtest.Manager
+	m *declaredtest.Manager
 }
 
 func (w *world) last() ag.LoginTask { return *w.m.Last().Login }
 
 func newWorld(t *testing.T, objects ...client.Object) *world {
 	t.Helper()
-	c := passtest.Client(t, objects...)
-	m := &passtest.Manager{Answer: has(ag.LoginResult{})}
+	c := declaredtest.Client(t, objects...)
+	m := &declaredtest.Manager{Answer: has(ag.LoginResult{})}
 	n := 0
 	return &world{t: t, m: m, Reconciler: &Reconciler{
 		Client: c, Live: c, Tasks: m, Clock: clocktesting.NewFakePassiveClock(time.Unix(1800000000, 0)), Recorder: events.NewFakeRecorder(100),
@@ -71,12 +71,12 @@ func login(name string, change ...func(*v1alpha1.SQLServerLogin)) *v1alpha1.SQLS
 
 func (w *world) pass(name string) *v1alpha1.SQLServerLogin {
 	w.t.Helper()
-	return passtest.Pass(w.t, w, name, &v1alpha1.SQLServerLogin{})
+	return declaredtest.Pass(w.t, w, name, &v1alpha1.SQLServerLogin{})
 }
 
 func (w *world) wants(l *v1alpha1.SQLServerLogin, status metav1.ConditionStatus, reason, text string) {
 	w.t.Helper()
-	passtest.Wants(w.t, l, status, reason, text)
+	declaredtest.Wants(w.t, l, status, reason, text)
 }
 
 // read gives the Secret's values; nil when there is none.

@@ -24,7 +24,7 @@ func databases(l *v1alpha1.SQLServerLogin) []ag.LoginDatabase {
 func granted(l *v1alpha1.SQLServerLogin) []ag.LoginGrant {
 	if l.Status.Rights == nil {
 		if l.Status.SID != "" && l.Status.AppliedGeneration == l.Generation {
-			return declared(l)
+			return declaredGrants(l)
 		}
 		return nil
 	}
@@ -35,7 +35,7 @@ func granted(l *v1alpha1.SQLServerLogin) []ag.LoginGrant {
 	return out
 }
 
-func declared(l *v1alpha1.SQLServerLogin) []ag.LoginGrant {
+func declaredGrants(l *v1alpha1.SQLServerLogin) []ag.LoginGrant {
 	var out []ag.LoginGrant
 	for _, d := range databases(l) {
 		out = append(out, ag.LoginGrant{Database: d.Name, Roles: d.Roles})
@@ -47,7 +47,7 @@ func declared(l *v1alpha1.SQLServerLogin) []ag.LoginGrant {
 // declared.
 func rightsStatus(l *v1alpha1.SQLServerLogin, told *ag.LoginRights) *v1alpha1.LoginRightsStatus {
 	if told == nil {
-		told = &ag.LoginRights{Granted: objectsync.JoinGrants(granted(l), declared(l))}
+		told = &ag.LoginRights{Granted: objectsync.JoinGrants(granted(l), declaredGrants(l))}
 	}
 	s := &v1alpha1.LoginRightsStatus{Known: told.Complete}
 	for _, d := range told.Databases {

@@ -16,8 +16,8 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/connstr"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/pass"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -67,7 +67,7 @@ func (p passwords) waitFor(replicas []string) bool {
 // passwords reads the Secrets, and creates the one with the password. A problem is for a person.
 func (r *Reconciler) passwords(ctx context.Context, l *v1alpha1.SQLServerLogin, request *v1alpha1.Request) (p passwords, problem *metav1.Condition, err error) {
 	refuse := func(reason, format string, args ...any) (passwords, *metav1.Condition, error) {
-		c := pass.No(reason, fmt.Sprintf(format, args...))
+		c := declared.No(reason, fmt.Sprintf(format, args...))
 		return p, &c, nil
 	}
 	why, err := r.namesServerSecret(ctx, l)
@@ -163,14 +163,14 @@ func rotated(secret *corev1.Secret, request *v1alpha1.Request) bool {
 }
 
 // publish tells applications the password that every replica has, and how to connect. Then it is the present one.
-func (r *Reconciler) publish(ctx context.Context, l *v1alpha1.SQLServerLogin, s pass.Server, p passwords, o *outcome) error {
+func (r *Reconciler) publish(ctx context.Context, l *v1alpha1.SQLServerLogin, s declared.Server, p passwords, o *outcome) error {
 	ca := &corev1.ConfigMap{}
 	name := v1alpha1.CAConfigMapName(s.Key.Name)
 	if err := r.Live.Get(ctx, client.ObjectKey{Namespace: l.Namespace, Name: name}, ca); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("read ConfigMap %s: %w", name, err)
 	}
 	if ca.Data[connstr.FileCA] == "" {
-		o.ready, o.again = pass.Unknown(v1alpha1.ReasonServerUnavailable, "the certificate authority of "+s.Key.Name+" does not exist yet"), pass.AfterFailure
+		o.ready, o.again = declared.Unknown(v1alpha1.ReasonServerUnavailable, "the certificate authority of "+s.Key.Name+" does not exist yet"), declared.AfterFailure
 		return nil
 	}
 	data, err := binding(l, s, string(p.wanted), []byte(ca.Data[connstr.FileCA]))
@@ -235,7 +235,7 @@ func (r *Reconciler) keep(ctx context.Context, l *v1alpha1.SQLServerLogin, have 
 		return r.change(ctx, have, secret, data)
 	}
 	desired.KeepFromPruning(&secret.ObjectMeta)
-	if err := r.Create(ctx, secret, client.FieldOwner(pass.FieldOwner)); err != nil {
+	if err := r.Create(ctx, secret, client.FieldOwner(declared.FieldOwner)); err != nil {
 		return nil, fmt.Errorf("create Secret %s: %w", name, err)
 	}
 	return secret, nil
@@ -248,7 +248,7 @@ func (r *Reconciler) change(ctx context.Context, have, next *corev1.Secret, data
 	if equality.Semantic.DeepEqual(have, next) {
 		return have, nil
 	}
-	err := r.Patch(ctx, next, client.MergeFromWithOptions(have, client.MergeFromWithOptimisticLock{}), client.FieldOwner(pass.FieldOwner))
+	err := r.Patch(ctx, next, client.MergeFromWithOptions(have, client.MergeFromWithOptimisticLock{}), client.FieldOwner(declared.FieldOwner))
 	if err != nil {
 		return nil, fmt.Errorf("change Secret %s: %w", have.Name, err)
 	}

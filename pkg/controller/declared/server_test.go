@@ -1,4 +1,4 @@
-package primary
+package declared
 
 import (
 	"testing"
@@ -33,7 +33,7 @@ func TestConcerns_ADatabaseThatLeavesTheGroup(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if got := Concerns(event.UpdateEvent{ObjectOld: group(func(*v1alpha1.SQLServerAvailabilityGroupStatus) {}), ObjectNew: group(tt.change)}); got != tt.want {
+			if got := concerns(event.UpdateEvent{ObjectOld: group(func(*v1alpha1.SQLServerAvailabilityGroupStatus) {}), ObjectNew: group(tt.change)}); got != tt.want {
 				t.Errorf("databases are looked at: %v, want %v", got, tt.want)
 			}
 		})

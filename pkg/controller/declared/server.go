@@ -1,6 +1,4 @@
-// Package primary finds the server that a database or a login belongs to, and the replica whose instance manager works
-// on it.
-package primary
+package declared
 
 import (
 	"context"
@@ -31,10 +29,12 @@ type Server struct {
 	Gone bool
 	// Why says what keeps the primary from being asked; empty when it can be.
 	Why string
+	// Older is the object that declares the same and counts instead of this one, or empty.
+	Older string
 }
 
-// Find reads the group of that name, or the instance.
-func Find(ctx context.Context, c client.Reader, key client.ObjectKey) (Server, error) {
+// findServer reads the group of that name, or the instance.
+func findServer(ctx context.Context, c client.Reader, key client.ObjectKey) (Server, error) {
 	s := Server{Key: ag.Key{Namespace: key.Namespace, Name: key.Name}}
 	g, i := &v1alpha1.SQLServerAvailabilityGroup{}, &v1alpha1.SQLServerInstance{}
 	var annotations map[string]string
@@ -88,8 +88,8 @@ func (s Server) hindrance(annotations map[string]string) string {
 	return ""
 }
 
-// Concerns tells whether a change of a group may concern its databases and logins.
-func Concerns(e event.UpdateEvent) bool {
+// concerns tells whether a change of a group may concern its databases and logins.
+func concerns(e event.UpdateEvent) bool {
 	was, ok := e.ObjectOld.(*v1alpha1.SQLServerAvailabilityGroup)
 	now, also := e.ObjectNew.(*v1alpha1.SQLServerAvailabilityGroup)
 	return !ok || !also || was.Generation != now.Generation || was.Status.PrimaryReplica != now.Status.PrimaryReplica ||

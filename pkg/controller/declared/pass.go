@@ -1,6 +1,6 @@
-// Package pass is what the queues of databases and logins share: the frame of a pass over one object, which declares
+// Package declared is what the queues of databases and logins share: the frame of a pass over one object, which declares
 // something on a server, and what its status says of it.
-package pass
+package declared
 
 import (
 	"context"
@@ -16,7 +16,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/primary"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -46,13 +45,6 @@ type Object interface {
 	Declaration() v1alpha1.Declaration
 }
 
-// Server is where it is declared.
-type Server struct {
-	primary.Server
-	// Older is the object that declares the same and counts instead of this one, or empty.
-	Older string
-}
-
 // Step does a queue's own work on an object and writes its status. It tells when to look again.
 type Step[T Object] func(ctx context.Context, o T, s Server) (again time.Duration, err error)
 
@@ -69,11 +61,11 @@ func Over[T interface {
 	if err := c.List(ctx, all, client.InNamespace(req.Namespace)); err != nil {
 		return ctrl.Result{}, fmt.Errorf("list the %ss of namespace %s: %w", d.What, req.Namespace, err)
 	}
-	found, err := primary.Find(ctx, c, client.ObjectKey{Namespace: req.Namespace, Name: d.Server})
+	s, err := findServer(ctx, c, client.ObjectKey{Namespace: req.Namespace, Name: d.Server})
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	s, others := Server{Server: found}, same(o, all)
+	others := same(o, all)
 	for _, x := range others {
 		if c := x.GetCreationTimestamp().Compare(o.GetCreationTimestamp().Time); s.Older == "" && (c < 0 || c == 0 && x.GetName() < o.GetName()) {
 			s.Older = x.GetName()

@@ -1,4 +1,4 @@
-package pass
+package declared
 
 import (
 	"context"
@@ -14,7 +14,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/primary"
 )
 
 const (
@@ -43,7 +42,7 @@ func Queue(mgr ctrl.Manager, o Object, list func() client.ObjectList) *builder.B
 	return ctrl.NewControllerManagedBy(mgr).
 		Named(what).
 		For(o, builder.WithPredicates(predicate.Or[client.Object](predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}))).
-		Watches(&v1alpha1.SQLServerAvailabilityGroup{}, ofServer, builder.WithPredicates(predicate.Funcs{UpdateFunc: primary.Concerns})).
+		Watches(&v1alpha1.SQLServerAvailabilityGroup{}, ofServer, builder.WithPredicates(predicate.Funcs{UpdateFunc: concerns})).
 		Watches(&v1alpha1.SQLServerInstance{}, ofServer, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		WithOptions(controller.Options{
 			MaxConcurrentReconciles: workers,

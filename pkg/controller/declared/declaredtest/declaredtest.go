@@ -1,5 +1,5 @@
-// Package passtest is what the tests of the queues of databases and logins share.
-package passtest
+// Package declaredtest is what the tests of the queues of databases and logins share.
+package declaredtest
 
 import (
 	"context"
@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/pass"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -90,7 +90,7 @@ func Pass[T client.Object](t *testing.T, r interface {
 }
 
 // Wants compares the object's condition Ready.
-func Wants(t *testing.T, o pass.Object, status metav1.ConditionStatus, reason, text string) {
+func Wants(t *testing.T, o declared.Object, status metav1.ConditionStatus, reason, text string) {
 	t.Helper()
 	c := meta.FindStatusCondition(*o.Declaration().Conditions, v1alpha1.ConditionReady)
 	if c == nil || c.Status != status || c.Reason != reason || !strings.Contains(c.Message, text) || c.ObservedGeneration != o.GetGeneration() {

@@ -1,4 +1,4 @@
-package pass_test
+package declared_test
 
 import (
 	"context"
@@ -19,9 +19,9 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/database"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared/declaredtest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/login"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/pass"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/pass/passtest"
 )
 
 // What is declared on a server is looked at when the server appears, long before the next look.
@@ -34,7 +34,7 @@ func TestQueue_AServerWakesItsObjects(t *testing.T) {
 		t.Skip("KUBEBUILDER_ASSETS is not set: no API server. Get one with: export KUBEBUILDER_ASSETS=$(go run ./tests/cluster/cmd/cluster assets)")
 	}
 	ctrl.SetLogger(logr.Discard())
-	scheme := passtest.Scheme(t)
+	scheme := declaredtest.Scheme(t)
 	env := &envtest.Environment{CRDDirectoryPaths: []string{"../../manifests/crd"}, ErrorIfCRDPathMissing: true, Scheme: scheme, ControlPlaneStopTimeout: 30 * time.Second}
 	t.Cleanup(func() {
 		if err := env.Stop(); err != nil {
@@ -49,7 +49,7 @@ func TestQueue_AServerWakesItsObjects(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	m, recorder := &passtest.Manager{}, events.NewFakeRecorder(100)
+	m, recorder := &declaredtest.Manager{}, events.NewFakeRecorder(100)
 	for _, r := range []interface{ SetupWithManager(ctrl.Manager) error }{
 		&database.Reconciler{Client: mgr.GetClient(), Tasks: m, Clock: clock.RealClock{}, Recorder: recorder},
 		&login.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Tasks: m, Clock: clock.RealClock{}, Recorder: recorder},
@@ -84,10 +84,10 @@ func TestQueue_AServerWakesItsObjects(t *testing.T) {
 	}
 	says := func(text string) {
 		t.Helper()
-		for _, o := range []pass.Object{db, l} {
-			err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, pass.AfterFailure/2, true, func(ctx context.Context) (bool, error) {
+		for _, o := range []declared.Object{db, l} {
+			err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, declared.AfterFailure/2, true, func(ctx context.Context) (bool, error) {
 				err := api.Get(ctx, client.ObjectKeyFromObject(o), o)
-				return strings.Contains(pass.Current(o, pass.Unknown("", "")).Message, text), err
+				return strings.Contains(declared.Current(o, declared.Unknown("", "")).Message, text), err
 			})
 			if err != nil {
 				t.Fatalf("%s does not say %q: %v, %+v", o.GetName(), text, err, o.Declaration().Conditions)
