@@ -15,8 +15,8 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/progress"
@@ -128,7 +128,7 @@ func (o *Options) command(ctx context.Context, c cluster) ([]string, error) {
 	}
 	onlyOfInstall := func(arg string) bool { return strings.HasPrefix(arg, "--preflight") }
 	return append([]string{"upgrade"}, slices.DeleteFunc(slices.Clone(o.Args), onlyOfInstall)...),
-		installation.RefuseStepBack(&operators[i], o.Version, factory.Program{Name: "kubectl mssql"})
+		installation.RefuseStepBack(&operators[i], o.Version, cmdline.Program{Name: "kubectl mssql"})
 }
 
 // rehearse has the plugin try its verb as a dry run, which finds wrong flags, missing rights and operators that are in the way.

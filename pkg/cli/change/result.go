@@ -3,8 +3,8 @@ package change
 import (
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/output"
 )
 
 // Results in documents, beside those of a request (Done, Refused, Failed, Running).
@@ -81,7 +81,7 @@ type UnderWay struct {
 }
 
 func (r *Result) fill(c *Call) {
-	r.APIVersion, r.Kind, r.Verb, r.Name, r.Namespace = output.APIVersion, "OperationResult", c.Verb, c.Name, c.Namespace
+	r.APIVersion, r.Kind, r.Verb, r.Name, r.Namespace = cmdline.APIVersion, "OperationResult", c.Verb, c.Name, c.Namespace
 	if r.Plan == nil {
 		r.Plan = []Line{}
 	}

@@ -19,7 +19,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -28,7 +28,7 @@ import (
 
 var now = time.Date(2026, 8, 22, 8, 15, 17, 0, time.UTC)
 
-var program = factory.Program{Name: "kubectl mssql"}
+var program = cmdline.Program{Name: "kubectl mssql"}
 
 // say gives the rows in one line each, to be compared.
 func say(s *section) []string {

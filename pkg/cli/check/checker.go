@@ -10,7 +10,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
@@ -22,7 +22,7 @@ type Checker struct {
 	// Namespace that groups are to be made in, or are checked in.
 	Namespace string
 	// Self writes the commands of hints.
-	Self factory.Program
+	Self cmdline.Program
 	// Render are the options of the installation that is checked for.
 	Render manifests.Options
 }
@@ -60,7 +60,7 @@ func (ch *Checker) Installed(ctx context.Context, namespace, name string) []Row 
 }
 
 // of is Self for a group or an instance.
-func (ch *Checker) of(o client.Object) factory.Program {
+func (ch *Checker) of(o client.Object) cmdline.Program {
 	if o.GetNamespace() == ch.Namespace {
 		return ch.Self
 	}

@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/renewal"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
@@ -102,7 +102,7 @@ func (ch *Checker) watched(s *section, namespace string, operators []installatio
 	s.fail(CodeUnwatched, "operator", "no operator watches namespace "+namespace, "add it to --watch-namespaces of an operator")
 }
 
-func judgeGroup(s *section, g *api.SQLServerAvailabilityGroup, self factory.Program) {
+func judgeGroup(s *section, g *api.SQLServerAvailabilityGroup, self cmdline.Program) {
 	self = self.In(g.Namespace)
 	status := self.Command("status", g.Name)
 	verdict := string(g.Status.Phase)
@@ -163,20 +163,20 @@ func judgeGroup(s *section, g *api.SQLServerAvailabilityGroup, self factory.Prog
 }
 
 // judgeLogs names transaction logs that nobody backs up.
-func judgeLogs(s *section, conditions []metav1.Condition, self factory.Program) {
+func judgeLogs(s *section, conditions []metav1.Condition, self cmdline.Program) {
 	if c := meta.FindStatusCondition(conditions, api.ConditionLogsBackedUp); c != nil && c.Status == metav1.ConditionFalse {
 		s.warn(reasons.Code(c.Reason), "transaction logs", c.Message, "schedule log backups; "+self.Name+" explain "+c.Reason)
 	}
 }
 
 // judgeUsers names database users without a login.
-func judgeUsers(s *section, conditions []metav1.Condition, self factory.Program) {
+func judgeUsers(s *section, conditions []metav1.Condition, self cmdline.Program) {
 	if c := meta.FindStatusCondition(conditions, api.ConditionUsersHaveLogins); c != nil && c.Status == metav1.ConditionFalse {
 		s.warn(reasons.Code(c.Reason), "database users", c.Message, self.Name+" explain "+c.Reason)
 	}
 }
 
-func judgeInstance(s *section, in *api.SQLServerInstance, self factory.Program) {
+func judgeInstance(s *section, in *api.SQLServerInstance, self cmdline.Program) {
 	verdict := string(in.Status.Phase)
 	if in.Status.Reason != "" {
 		verdict += ": " + in.Status.Reason
@@ -230,7 +230,7 @@ func (ch *Checker) authority(ctx context.Context, s *section, server Server, g *
 }
 
 // judgeLease compares two times of the API server's own clock: now, and the write of the newest renewal.
-func judgeLease(s *section, l *coordinationv1.Lease, g *api.SQLServerAvailabilityGroup, now time.Time, self factory.Program) {
+func judgeLease(s *section, l *coordinationv1.Lease, g *api.SQLServerAvailabilityGroup, now time.Time, self cmdline.Program) {
 	a, why := state.Decode(l, string(g.UID))
 	if !a.Exists {
 		s.fail(CodeNoLease, "Lease", why, "the operator recreates it; see "+self.Command("logs", g.Name))
@@ -324,7 +324,7 @@ func (ch *Checker) pods(ctx context.Context, s *section, owner client.Object, re
 	return pods.Items
 }
 
-func judgePods(s *section, pods []corev1.Pod, replicas []string, self factory.Program) {
+func judgePods(s *section, pods []corev1.Pod, replicas []string, self cmdline.Program) {
 	ready := 0
 	onNode := map[string][]string{}
 	for i := range pods {

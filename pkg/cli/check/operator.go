@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/renewal"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/skew"
@@ -76,7 +76,7 @@ func missingFields(own *unstructured.Unstructured, crd *apiextensionsv1.CustomRe
 	return manifests.MissingFields(manifests.SchemaOf(own, v), schema)
 }
 
-func judgeDefinition(s *section, plural string, crd *apiextensionsv1.CustomResourceDefinition, self factory.Program) {
+func judgeDefinition(s *section, plural string, crd *apiextensionsv1.CustomResourceDefinition, self cmdline.Program) {
 	if !manifests.Established(crd) {
 		why := "the API server does not serve it"
 		for _, c := range crd.Status.Conditions {

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
@@ -41,7 +41,7 @@ func ForProduction(rows []Row) []Row {
 }
 
 // judgeEdition names editions that must not, or cannot, run a production workload.
-func judgeEdition(s *section, edition api.Edition, group bool, self factory.Program) {
+func judgeEdition(s *section, edition api.Edition, group bool, self cmdline.Program) {
 	hint := "choose a licensed edition; " + self.Name + " explain " + CodeEdition + " says how to change it"
 	if edition == "" {
 		edition = "Developer" // the default of the CRD
@@ -67,7 +67,7 @@ func judgeEdition(s *section, edition api.Edition, group bool, self factory.Prog
 }
 
 // judgePullSecret is a note, because the nodes may have a login of their own for the registry.
-func judgePullSecret(s *section, resource client.Object, operators []installation.Installation, self factory.Program) {
+func judgePullSecret(s *section, resource client.Object, operators []installation.Installation, self cmdline.Program) {
 	for _, operator := range operators {
 		if operator.Settings == nil || !operator.Watches(resource.GetNamespace()) {
 			continue
@@ -101,14 +101,14 @@ func lacksMemoryLimit(p corev1.Pod) bool {
 }
 
 // judgeSingleReplica names a group that has nothing to fail over to.
-func judgeSingleReplica(s *section, g *api.SQLServerAvailabilityGroup, self factory.Program) {
+func judgeSingleReplica(s *section, g *api.SQLServerAvailabilityGroup, self cmdline.Program) {
 	if len(g.Spec.Replicas) == 1 {
 		s.note(CodeSingleReplica, "spread", "the group has one replica: the loss of its node stops the group", self.Command("scale", g.Name)+" --replicas 3")
 	}
 }
 
 // judgeBackups repeats what the operator has read in the backup history of the servers.
-func judgeBackups(s *section, conditions []metav1.Condition, self factory.Program) {
+func judgeBackups(s *section, conditions []metav1.Condition, self cmdline.Program) {
 	explain := self.Name + " explain "
 	available := meta.FindStatusCondition(conditions, api.ConditionAvailable)
 	switch c := meta.FindStatusCondition(conditions, api.ConditionDatabasesBackedUp); {
@@ -130,7 +130,7 @@ func judgeBackups(s *section, conditions []metav1.Condition, self factory.Progra
 // alertRules looks for the PrometheusRule of each operator, once for all of its groups.
 type alertRules struct {
 	client    client.Reader
-	self      factory.Program
+	self      cmdline.Program
 	operators []installation.Installation
 	// operatorsErr is why the operators are not known.
 	operatorsErr error

@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 )
 
 func TestOrphanedUsers_AreAWarning(t *testing.T) {
@@ -16,8 +16,8 @@ func TestOrphanedUsers_AreAWarning(t *testing.T) {
 	g, i := &api.SQLServerAvailabilityGroup{}, &api.SQLServerInstance{}
 	g.Status.Conditions, i.Status.Conditions = c, c
 	ofGroup, ofInstance := &section{}, &section{}
-	judgeGroup(ofGroup, g, factory.Program{Name: "m"})
-	judgeInstance(ofInstance, i, factory.Program{Name: "m"})
+	judgeGroup(ofGroup, g, cmdline.Program{Name: "m"})
+	judgeInstance(ofInstance, i, cmdline.Program{Name: "m"})
 	for _, s := range []*section{ofGroup, ofInstance} {
 		if !slices.ContainsFunc(s.rows, func(r Row) bool { return r.Status == Warn && r.Message == "user web" && r.Code == "MSSQL3043" }) {
 			t.Errorf("got %+v", s.rows)

@@ -14,8 +14,8 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 )
 
 // Route leads to the same pods as a Service, from outside the cluster.
@@ -26,7 +26,7 @@ type Route struct {
 	Port int32
 	// forward is the command that opens a local port instead.
 	forward string
-	program factory.Program
+	program cmdline.Program
 }
 
 // RouteOf is the way to the server that takes writes, or to those that applications read from.

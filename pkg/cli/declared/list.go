@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/output"
@@ -76,7 +77,7 @@ func (l List[T]) run(ctx context.Context, o *change.Call, out *output.Flags) err
 	}
 	switch {
 	case !out.Text():
-		return out.Write(o.Streams.Out, document[T]{output.APIVersion, l.Kind, items}, false, names...)
+		return out.Write(o.Streams.Out, document[T]{cmdline.APIVersion, l.Kind, items}, false, names...)
 	case len(rows) == 0:
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s\n", o.Name, l.None)
 		return nil

@@ -24,6 +24,7 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
@@ -41,7 +42,7 @@ type Factory interface {
 	// Name is how the user calls us: "kubectl mssql", or the file's name.
 	Name() string
 	// Program writes the commands of hints.
-	Program() Program
+	Program() cmdline.Program
 }
 
 // Kube is the Factory of the real command line.

@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
@@ -103,7 +103,7 @@ func TestWatch_GivesUpOnlyOnWhatLasts(t *testing.T) {
 
 func TestRemedies_NameWhatHelps(t *testing.T) {
 	t.Parallel()
-	p := factory.Program{Name: "kubectl mssql", Cluster: " --context prod"}
+	p := cmdline.Program{Name: "kubectl mssql", Cluster: " --context prod"}
 	for _, c := range []struct {
 		f                Failure
 		operator, server string

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
@@ -13,7 +13,7 @@ const deploy = "build and push the image from a checkout with make deploy REGIST
 const loadAgain = "the image was not loaded into this node; run make deploy again, and read what kind, k3d or minikube prints"
 
 // ForOperator is the remedy when the controllers' image cannot be pulled.
-func (f Failure) ForOperator(p factory.Program) string {
+func (f Failure) ForOperator(p cmdline.Program) string {
 	switch {
 	case strings.HasPrefix(f.Image, manifests.LoadedRepository+":"):
 		return loadAgain
@@ -32,7 +32,7 @@ func (f Failure) ForOperator(p factory.Program) string {
 
 // ForServer is the remedy when a pod of a group or instance cannot pull one of its images. The resource exists by then, so the
 // remedy changes it. resource is its name for kubectl, such as sqlag/demo.
-func (f Failure) ForServer(p factory.Program, resource string) string {
+func (f Failure) ForServer(p cmdline.Program, resource string) string {
 	setImage := patch(p, f.Namespace, resource, `"image":"IMAGE"`)
 	switch {
 	case strings.HasPrefix(f.Image, manifests.LoadedRepository+":"):
@@ -53,20 +53,20 @@ func (f Failure) ForServer(p factory.Program, resource string) string {
 }
 
 // NameSecret is the command that gives a group or instance a pull Secret.
-func NameSecret(p factory.Program, namespace, resource, secret string) string {
+func NameSecret(p cmdline.Program, namespace, resource, secret string) string {
 	return patch(p, namespace, resource, fmt.Sprintf(`"imagePullSecrets":[{"name":%q}]`, secret))
 }
 
-func patch(p factory.Program, namespace, resource, spec string) string {
+func patch(p cmdline.Program, namespace, resource, spec string) string {
 	return p.Kubectl(`-n %s patch %s --type merge -p '{"spec":{%s}}'`, namespace, resource, spec)
 }
 
-func (f Failure) wrongSecret(p factory.Program) string {
+func (f Failure) wrongSecret(p cmdline.Program) string {
 	return fmt.Sprintf("the Secret %s in namespace %s is missing or has no valid login for %s; delete it if it exists, then run: %s",
 		strings.Join(f.Secrets, " or "), f.Namespace, f.Registry(), f.createSecret(p, f.Secrets[0]))
 }
 
-func (f Failure) createSecret(p factory.Program, name string) string {
+func (f Failure) createSecret(p cmdline.Program, name string) string {
 	return p.Kubectl("-n %s create secret docker-registry %s --docker-server=%s --docker-username=USER --docker-password=PASSWORD", f.Namespace, name, f.Registry())
 }
 

@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
@@ -78,7 +78,7 @@ func RefuseForeign(i *Installation) error {
 // later version reads what an earlier one has stored, so any step forward is fine. Versions
 // that cannot be read, such as a tag of one's own, are let pass. Nothing is in the way after
 // an uninstall, which is how to go back on purpose.
-func RefuseStepBack(present *Installation, to string, program factory.Program) error {
+func RefuseStepBack(present *Installation, to string, program cmdline.Program) error {
 	if present == nil || !isOlder(to, present.Version) {
 		return nil
 	}

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
@@ -295,7 +296,7 @@ func TestRefuseStepBack(t *testing.T) {
 		"from a tag that is no version": {"dev", "3.0.0", true},
 		"to a tag that is no version":   {"1.3.0", "dev", true},
 	} {
-		err := RefuseStepBack(&Installation{Version: tc.from}, tc.to, factory.Program{Name: "kubectl mssql"})
+		err := RefuseStepBack(&Installation{Version: tc.from}, tc.to, cmdline.Program{Name: "kubectl mssql"})
 		if (err == nil) != tc.good {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -304,7 +305,7 @@ func TestRefuseStepBack(t *testing.T) {
 			t.Errorf("%s: the way back is not named: %+v", name, err)
 		}
 	}
-	if err := RefuseStepBack(nil, "0.1.0", factory.Program{Name: "kubectl mssql"}); err != nil {
+	if err := RefuseStepBack(nil, "0.1.0", cmdline.Program{Name: "kubectl mssql"}); err != nil {
 		t.Errorf("nothing is installed: %v", err)
 	}
 }

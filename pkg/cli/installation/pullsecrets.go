@@ -7,7 +7,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/imagepull"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/progress"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
@@ -15,7 +15,7 @@ import (
 
 // LacksPullSecret says why the next pod of a group or instance may not start, and what helps: the operator's image needs a pull
 // Secret, the pods of SQL Server pull that image too, and the resource names none. Both texts are empty when all is well.
-func LacksPullSecret(o manifests.Options, resource client.Object, p factory.Program) (problem, remedy string) {
+func LacksPullSecret(o manifests.Options, resource client.Object, p cmdline.Program) (problem, remedy string) {
 	var name string
 	switch r := resource.(type) {
 	case *api.SQLServerAvailabilityGroup:
@@ -36,7 +36,7 @@ func LacksPullSecret(o manifests.Options, resource client.Object, p factory.Prog
 }
 
 // WarnOfPullSecrets names the groups and instances of an operator that lack a pull Secret. Their running pods show no sign of it.
-func WarnOfPullSecrets(ctx context.Context, c client.Reader, o manifests.Options, p factory.Program, report *progress.Reporter) {
+func WarnOfPullSecrets(ctx context.Context, c client.Reader, o manifests.Options, p cmdline.Program, report *progress.Reporter) {
 	if len(o.ImagePullSecrets) == 0 {
 		return
 	}

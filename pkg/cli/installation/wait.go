@@ -12,6 +12,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/imagepull"
@@ -69,7 +70,7 @@ func Wait(ctx context.Context, c client.Client, f factory.Factory, namespace str
 	}
 }
 
-func timedOut(ctx context.Context, c client.Client, program factory.Program, namespace string, timeout time.Duration, last string) error {
+func timedOut(ctx context.Context, c client.Client, program cmdline.Program, namespace string, timeout time.Duration, last string) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), asking)
 	defer cancel()
 	text := last

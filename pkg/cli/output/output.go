@@ -19,9 +19,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// APIVersion of the plugin's documents; within it there are only additions.
-const APIVersion = "cli.kubectl-mssql.io/v1"
-
 // Flags are -o and what belongs to it.
 type Flags struct {
 	print *genericclioptions.PrintFlags

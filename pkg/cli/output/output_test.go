@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
@@ -19,7 +20,7 @@ type doc struct {
 
 func TestFormats_AreThoseOfKubectl(t *testing.T) {
 	t.Parallel()
-	d := doc{APIVersion, "Test", "a<b", []string{}}
+	d := doc{cmdline.APIVersion, "Test", "a<b", []string{}}
 	for format, want := range map[string]string{
 		"json":                      "{\"apiVersion\":\"cli.kubectl-mssql.io/v1\",\"kind\":\"Test\",\"name\":\"a<b\",\"errors\":[]}\n",
 		"yaml":                      "---\napiVersion: cli.kubectl-mssql.io/v1\nerrors: []\nkind: Test\nname: a<b\n",

@@ -9,6 +9,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
@@ -72,7 +73,7 @@ func Compare(plugin, operator string, requestAPI int, upgrade string) Verdict {
 }
 
 // Of compares this plugin with one operator.
-func Of(i installation.Installation, program factory.Program) Verdict {
+func Of(i installation.Installation, program cmdline.Program) Verdict {
 	api := 0
 	if i.Settings != nil {
 		api = i.Settings.RequestAPI
@@ -100,7 +101,7 @@ func Gate(ctx context.Context, f factory.Factory, s *iostreams.IOStreams) error 
 	return gate(ctx, c, ns, f.Program(), s)
 }
 
-func gate(ctx context.Context, c client.Reader, namespace string, program factory.Program, s *iostreams.IOStreams) error {
+func gate(ctx context.Context, c client.Reader, namespace string, program cmdline.Program, s *iostreams.IOStreams) error {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	found, err := installation.Find(ctx, c)

@@ -7,6 +7,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
@@ -85,7 +86,7 @@ func TestGate_LooksAtTheOperatorOfTheNamespaceOnly(t *testing.T) {
 			t.Fatal(err)
 		}
 		s, _, _, errOut := iostreams.Test()
-		if got := exit.Of(gate(t.Context(), c, tc.namespace, factory.Program{Name: "kubectl mssql"}, s)); got != tc.code {
+		if got := exit.Of(gate(t.Context(), c, tc.namespace, cmdline.Program{Name: "kubectl mssql"}, s)); got != tc.code {
 			t.Errorf("%s: exit code %d, want %d", name, got, tc.code)
 		}
 		if text := errOut.String(); (tc.warning == "") != (text == "") || !strings.Contains(text, tc.warning) {

@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/events"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
@@ -42,7 +43,7 @@ type Collector struct {
 	Factory   factory.Factory
 	Namespace string
 	// Self writes the commands that solve problems.
-	Self factory.Program
+	Self cmdline.Program
 	// Verbose as -v counts it: from 1 the disruption budget is read, from 2 the events.
 	Verbose int
 }

@@ -3,8 +3,8 @@ package status
 import (
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/events"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/output"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/renewal"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 )
@@ -351,7 +351,7 @@ const (
 // newDocument has every list.
 func newDocument() Document {
 	return Document{
-		APIVersion: output.APIVersion, Kind: KindGroup,
+		APIVersion: cmdline.APIVersion, Kind: KindGroup,
 		Replicas: []ReplicaRow{}, Seeding: []Seeding{}, Databases: []Database{}, UndeclaredDatabases: []string{}, Refusals: []Refusal{}, Advice: []Advice{},
 		Findings: []Finding{}, Problems: []Problem{}, Conditions: []Condition{}, Errors: []Unseen{},
 		Settings: map[string]string{}, Events: []events.Event{},

@@ -10,10 +10,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/events"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/output"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
 )
@@ -27,7 +26,7 @@ type InstanceInput struct {
 	Operator *Operator
 	Now      time.Time
 	Plugin   string
-	Self     factory.Program
+	Self     cmdline.Program
 	Events   []events.Event // with -vv
 	Errors   []Unseen
 	Taints   *Taints
@@ -37,7 +36,7 @@ type InstanceInput struct {
 func BuildInstance(in InstanceInput) InstanceDocument {
 	i := in.Instance
 	d := InstanceDocument{
-		APIVersion: output.APIVersion, Kind: KindInstance, Namespace: i.Namespace, Name: i.Name,
+		APIVersion: cmdline.APIVersion, Kind: KindInstance, Namespace: i.Namespace, Name: i.Name,
 		Phase: string(i.Status.Phase), Reason: i.Status.Reason, Endpoint: i.Status.Endpoint, State: "?",
 		ServerVersion: i.Status.Version, PluginVersion: in.Plugin, Operator: in.Operator,
 		Problems: []Problem{}, Conditions: conditions(i.Status.Conditions), Errors: append([]Unseen{}, in.Errors...),

@@ -13,8 +13,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/output"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/table"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
 )
@@ -71,7 +71,7 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 	if !all {
 		opts = append(opts, client.InNamespace(c.Namespace))
 	}
-	doc := ListDocument{APIVersion: output.APIVersion, Kind: KindList, Items: []ListRow{}, Errors: []Unseen{}}
+	doc := ListDocument{APIVersion: cmdline.APIVersion, Kind: KindList, Items: []ListRow{}, Errors: []Unseen{}}
 	var beside around
 	var wg sync.WaitGroup
 	wg.Go(func() { c.readOperator(ctx, &beside) })

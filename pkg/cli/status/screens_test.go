@@ -17,8 +17,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/events"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/renewal"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -29,7 +29,7 @@ var update = flag.Bool("update", false, "rewrite golden files")
 
 var now = time.Date(2026, 8, 22, 8, 15, 35, 0, time.UTC)
 
-var program = factory.Program{Name: "kubectl mssql"}
+var program = cmdline.Program{Name: "kubectl mssql"}
 
 func before(d time.Duration) time.Time { return now.Add(-d) }
 
@@ -498,7 +498,7 @@ func instances() map[string]InstanceInput {
 		i.Namespace, i.Name = "prod", "one"
 		i.Status.Phase, i.Status.Reason, i.Status.Version, i.Status.Endpoint = phase, reason, "16.0.4195.2", "one-client:1433"
 		return InstanceInput{
-			Instance: i, PodsRead: true, Now: now, Plugin: "1.4.0", Self: factory.Program{Name: "kubectl mssql", Namespace: "prod"},
+			Instance: i, PodsRead: true, Now: now, Plugin: "1.4.0", Self: cmdline.Program{Name: "kubectl mssql", Namespace: "prod"},
 			Operator: &Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Ready: 1, Replicas: 1},
 			Pods:     map[string]PodFacts{"one-0": {Created: before(41 * day), Node: "node-a", Ready: true}},
 			Reports:  map[string]managerapi.Report{"one-0": {Replica: "one-0", Server: "running"}},

@@ -8,7 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
 )
 
@@ -84,7 +84,7 @@ func tolerates(t corev1.Toleration, x corev1.Taint) bool {
 }
 
 // say adds what is known of the taints to a problem that speaks of them.
-func (x *Taints) say(self factory.Program, text string, fix []string) (string, []string) {
+func (x *Taints) say(self cmdline.Program, text string, fix []string) (string, []string) {
 	switch {
 	case x == nil || !namesNoTaint(text):
 	case !x.Read:

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -20,7 +20,7 @@ type TextOptions struct {
 	Color   bool
 	Verbose int
 	Now     time.Time
-	Self    factory.Program
+	Self    cmdline.Program
 }
 
 // wide tells whether the 100-column form is used.

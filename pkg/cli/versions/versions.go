@@ -17,7 +17,7 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/check"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/measure"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/skew"
@@ -126,7 +126,7 @@ func operators(ctx context.Context, c client.Client) ([]Operator, error) {
 		if i.Owner != nil {
 			op.ManagedBy = i.Owner.Tool
 		}
-		if v := skew.Of(i, factory.Program{}); v.Level != skew.Fits {
+		if v := skew.Of(i, cmdline.Program{}); v.Level != skew.Fits {
 			op.Skew = v.Message
 		}
 		out = append(out, op)

@@ -18,6 +18,7 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/imagepull"
@@ -267,7 +268,7 @@ func kindWord(instance bool) string {
 	return "sqlserveravailabilitygroup"
 }
 
-func explain(err error, program factory.Program, name string) error {
+func explain(err error, program cmdline.Program, name string) error {
 	switch {
 	case meta.IsNoMatchError(err) || (apierrors.IsNotFound(err) && !apierrors.IsAlreadyExists(err) && strings.Contains(err.Error(), "the server could not find the requested resource")):
 		return exit.With(exit.NotFound, "install it first: "+program.Elsewhere("install"), errors.New("the operator is not installed in this cluster"))

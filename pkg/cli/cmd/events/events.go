@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/events"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
@@ -161,7 +162,7 @@ func (o *Options) follow(ctx context.Context, c client.Client, ns string, last D
 func (o *Options) look(ctx context.Context, c client.Client, ns string) (Document, error) {
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
 	defer cancel()
-	d := Document{APIVersion: output.APIVersion, Kind: "Events", Namespace: ns, Name: o.Name, Items: []events.Event{}, Errors: []string{}}
+	d := Document{APIVersion: cmdline.APIVersion, Kind: "Events", Namespace: ns, Name: o.Name, Items: []events.Event{}, Errors: []string{}}
 	about, err := events.About(ctx, c, ns, o.Name)
 	switch {
 	case meta.IsNoMatchError(err):

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/output"
@@ -84,7 +85,7 @@ func run(name string, s *iostreams.IOStreams, out *output.Flags, entries []reaso
 		for _, e := range entries {
 			names = append(names, e.Code)
 		}
-		return out.Write(s.Out, Document{output.APIVersion, "Explanation", entries}, false, names...)
+		return out.Write(s.Out, Document{cmdline.APIVersion, "Explanation", entries}, false, names...)
 	}
 	var b strings.Builder
 	if list {

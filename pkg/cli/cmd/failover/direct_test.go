@@ -18,6 +18,7 @@ import (
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
@@ -63,8 +64,8 @@ func (f testFactory) RESTConfig() (*rest.Config, error) { return f.a.Config(), n
 func (f testFactory) Clock() clock.WithTicker           { return f.clk }
 func (f testFactory) ServerTime() (time.Time, bool)     { return f.clk.Now(), true }
 func (f testFactory) Name() string                      { return "kubectl mssql" }
-func (f testFactory) Program() factory.Program {
-	return factory.Program{Name: f.Name(), Namespace: "prod"}
+func (f testFactory) Program() cmdline.Program {
+	return cmdline.Program{Name: f.Name(), Namespace: "prod"}
 }
 func (f testFactory) Client() (client.Client, error) {
 	s, err := factory.Scheme()

@@ -14,6 +14,7 @@ import (
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
@@ -74,7 +75,7 @@ func (o *listOptions) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	doc := List{APIVersion: output.APIVersion, Kind: "FenceList", Items: []Item{}}
+	doc := List{APIVersion: cmdline.APIVersion, Kind: "FenceList", Items: []Item{}}
 	var names []string
 	for _, x := range objects {
 		fenced, err := api.ParseFenced(x.GetAnnotations()[api.AnnotationFenced])

@@ -17,6 +17,7 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
@@ -157,7 +158,7 @@ func (o *Options) Run(ctx context.Context) error {
 // Build derives the document. It is pure.
 func Build(g *api.SQLServerAvailabilityGroup) Document {
 	d := Document{
-		APIVersion: output.APIVersion, Kind: "AvailabilityGroupHistory", Namespace: g.Namespace, Name: g.Name,
+		APIVersion: cmdline.APIVersion, Kind: "AvailabilityGroupHistory", Namespace: g.Namespace, Name: g.Name,
 		Primary: g.Status.PrimaryReplica, Items: []Change{}, Outages: []Outage{},
 	}
 	for _, o := range g.Status.Outages {

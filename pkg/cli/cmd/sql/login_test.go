@@ -4,13 +4,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 type named struct{ factory.Factory }
 
-func (named) Program() factory.Program { return factory.Program{Name: "kubectl mssql"} }
+func (named) Program() cmdline.Program { return cmdline.Program{Name: "kubectl mssql"} }
 
 func TestOtherLogin_NamesTheWayInWithoutSA(t *testing.T) {
 	t.Parallel()
