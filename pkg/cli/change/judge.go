@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 )
 
 // Without describes the group without one replica, as far as the status shows it.
@@ -48,10 +48,10 @@ func Judge(g *api.SQLServerAvailabilityGroup, replica string) Without {
 		}
 		switch {
 		case r.Name == replica:
-			candidate = candidate || CouldTakeOver(r)
+			candidate = candidate || cluster.CouldTakeOver(r)
 		case r.Name == g.Status.PrimaryReplica:
 		default:
-			if CouldTakeOver(r) {
+			if cluster.CouldTakeOver(r) {
 				w.Successors = append(w.Successors, r.Name)
 			}
 			if InStep(r) && (r.AvailabilityMode == api.SynchronousCommit || r.AvailabilityMode == "") {
@@ -66,12 +66,6 @@ func Judge(g *api.SQLServerAvailabilityGroup, replica string) Without {
 	}
 	w.LastCandidate = candidate && left <= 0
 	return w
-}
-
-// CouldTakeOver reports whether a switchover to the replica is possible now without data loss.
-// Automatic failover being off does not prevent a requested switchover.
-func CouldTakeOver(r *api.ReplicaStatus) bool {
-	return r.FailoverReady || r.FailoverRefusal == ag.RefusalAutomaticFailoverOff
 }
 
 // InStep reports whether the replica has caught up as far as its mode requires. SynchronizationState alone does not tell:

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/renewal"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 )
 
 const (
@@ -79,7 +79,7 @@ func judgeClocks(s *section, leases []coordinationv1.Lease) {
 	seen := 0
 	for i := range leases {
 		l := &leases[i]
-		written, ok := renewal.Written(l.ManagedFields)
+		written, ok := cluster.LastWritten(l.ManagedFields)
 		if !ok || l.Spec.RenewTime == nil {
 			continue
 		}

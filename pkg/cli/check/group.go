@@ -17,9 +17,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/renewal"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
@@ -237,7 +237,7 @@ func judgeLease(s *section, l *coordinationv1.Lease, g *api.SQLServerAvailabilit
 		return
 	}
 	limit := g.Spec.AutomaticFailover.Timing.Effective().D()
-	written, ok := renewal.Written(l.ManagedFields)
+	written, ok := cluster.LastWritten(l.ManagedFields)
 	age := now.Sub(written).Round(time.Second)
 	switch {
 	case a.Holder.Zero():

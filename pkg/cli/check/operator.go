@@ -17,9 +17,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/renewal"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/skew"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
@@ -196,7 +196,7 @@ func (ch *Checker) leader(ctx context.Context, s *section, server Server, namesp
 		s.fail(CodeLeaderLock, "leader", "there is no leader: the leader Lease has no holder", "see the logs of the controllers")
 		return
 	}
-	if written, ok := renewal.Written(l.ManagedFields); ok && !server.Date.IsZero() {
+	if written, ok := cluster.LastWritten(l.ManagedFields); ok && !server.Date.IsZero() {
 		if age := server.Date.Sub(written); age > leaderFresh {
 			s.fail(CodeLeaderLock, "leader", fmt.Sprintf("%s has not renewed the leader Lease for %s", *l.Spec.HolderIdentity, age.Round(time.Second)), "see the logs of the controllers")
 			return

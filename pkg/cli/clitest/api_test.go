@@ -15,8 +15,8 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/tunnel"
 )
 
 func newClient(t *testing.T, a *clitest.API) client.Client {
@@ -167,7 +167,7 @@ func TestAPI_ForwardsAPort(t *testing.T) {
 	}()
 	a := clitest.Start(t)
 	a.Forward("p-0", l.Addr().String())
-	tun, err := tunnel.Open(t.Context(), a.Config(), "n", "p-0", 1433)
+	tun, err := cluster.OpenTunnel(t.Context(), a.Config(), "n", "p-0", 1433)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,8 +13,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/measure"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -98,7 +98,7 @@ func ask(ctx context.Context, f factory.Factory, g *api.SQLServerAvailabilityGro
 	if err != nil || primary == "" {
 		return nil
 	}
-	asker, err := measure.New(config)
+	asker, err := cluster.NewManagers(config)
 	if err != nil {
 		return nil
 	}

@@ -15,10 +15,10 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/logins"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/tunnel"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/connstr"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
@@ -94,7 +94,7 @@ func (c *Connection) Try(ctx context.Context, config *rest.Config, pod string, p
 	}
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
-	t, err := tunnel.Open(ctx, config, c.Namespace, pod, port)
+	t, err := cluster.OpenTunnel(ctx, config, c.Namespace, pod, port)
 	if err != nil {
 		return err
 	}

@@ -9,8 +9,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/events"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -58,7 +58,7 @@ type Input struct {
 	Self     cmdline.Program
 	// Budget with -v, Events with -vv.
 	Budget *Budget
-	Events []events.Event
+	Events []cluster.Event
 	Errors []Unseen
 	// Taints that keep pods away; nil while no pod waits because of one.
 	Taints *Taints

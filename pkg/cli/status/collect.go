@@ -19,12 +19,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/events"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/measure"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/renewal"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
@@ -39,7 +37,7 @@ const collectTimeout = 15 * time.Second
 // whatever else may not be read, or does not answer, costs one line.
 type Collector struct {
 	Client    client.Client
-	Asker     measure.Asker
+	Asker     cluster.Asker
 	Factory   factory.Factory
 	Namespace string
 	// Self writes the commands that solve problems.
@@ -58,7 +56,7 @@ func NewCollector(f factory.Factory) (*Collector, error) {
 	if err != nil {
 		return nil, err
 	}
-	asker, err := measure.New(config)
+	asker, err := cluster.NewManagers(config)
 	if err != nil {
 		return nil, err
 	}
@@ -111,7 +109,7 @@ type around struct {
 	operator    *Operator
 	slices      []discoveryv1.EndpointSlice
 	budget      *Budget
-	events      []events.Event
+	events      []cluster.Event
 	unseen      []Unseen
 }
 
@@ -166,7 +164,7 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 	} else {
 		pods = []string{instance.Name + "-0"}
 	}
-	answers := measure.All(ctx, c.Asker, c.Namespace, pods)
+	answers := cluster.AskManagers(ctx, c.Asker, c.Namespace, pods)
 	wg.Wait()
 	reports := c.reports(pods, answers, &a)
 	taints := c.readTaints(ctx, a.pods)
@@ -239,7 +237,7 @@ func (c *Collector) readLease(ctx context.Context, name string, a *around) {
 	switch {
 	case err == nil:
 		a.lease = &l
-		a.silent, a.silentKnown = renewal.Age(&l, c.Factory)
+		a.silent, a.silentKnown = cluster.LeaseAge(&l, c.Factory)
 	case !apierrors.IsNotFound(err):
 		a.miss("lease", "get", "leases.coordination.k8s.io", c.Namespace, err)
 	}
@@ -258,7 +256,7 @@ func (c *Collector) readBudget(ctx context.Context, name string, a *around) {
 }
 
 func (c *Collector) readEvents(ctx context.Context, name string, a *around) {
-	list, err := events.About(ctx, c.Client, c.Namespace, name)
+	list, err := cluster.EventsOf(ctx, c.Client, c.Namespace, name)
 	if err != nil {
 		a.miss("events", "list", "events", c.Namespace, err)
 		return
@@ -314,7 +312,7 @@ func (c *Collector) readOperator(ctx context.Context, a *around) {
 	if a.operator == nil || len(list.Items) > 1 {
 		return // of several, it is not known which one looks after this namespace
 	}
-	lock, err := renewal.ReadLock(ctx, c.Client, a.operator.Namespace, c.Factory)
+	lock, err := cluster.ReadLeaderLease(ctx, c.Client, a.operator.Namespace, c.Factory)
 	if err != nil {
 		return
 	}
@@ -325,13 +323,13 @@ func (c *Collector) readOperator(ctx context.Context, a *around) {
 
 // reports are the answers; what is missing is said once, not once a replica, when a
 // permission is the cause.
-func (c *Collector) reports(pods []string, answers map[string]measure.Answer, a *around) map[string]managerapi.Report {
+func (c *Collector) reports(pods []string, answers map[string]cluster.Answer, a *around) map[string]managerapi.Report {
 	out := map[string]managerapi.Report{}
 	forbidden := false
 	for _, pod := range pods {
 		x := answers[pod]
 		switch {
-		case errors.Is(x.Err, measure.ErrForbidden):
+		case errors.Is(x.Err, cluster.ErrManagersForbidden):
 			forbidden = true
 		case x.Err != nil:
 			a.unseen = append(a.unseen, Unseen{reasons.Code("NotMeasured"), pod + ": " + firstLine(x.Err), "manager/" + pod})
@@ -344,7 +342,7 @@ func (c *Collector) reports(pods []string, answers map[string]measure.Answer, a 
 	}
 	if forbidden {
 		a.unseen = append(a.unseen, Unseen{
-			reasons.Code("Forbidden"), fmt.Sprintf("queues, lag and seeding: %s in namespace %s", measure.ErrForbidden, c.Namespace), "managers",
+			reasons.Code("Forbidden"), fmt.Sprintf("queues, lag and seeding: %s in namespace %s", cluster.ErrManagersForbidden, c.Namespace), "managers",
 		})
 	}
 	return out

@@ -3,9 +3,8 @@ package status
 import (
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/events"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/renewal"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 )
 
@@ -92,7 +91,7 @@ type Document struct {
 	// Budget of disruptions; null without -v, or when there is none.
 	Budget *Budget `json:"budget"`
 	// Events, oldest first; empty without -vv.
-	Events []events.Event `json:"events"`
+	Events []cluster.Event `json:"events"`
 
 	ObservedGeneration int64 `json:"observedGeneration"`
 	behind             bool  // the operator has not seen the present spec
@@ -168,7 +167,7 @@ type Operator struct {
 	// server's clock; null when that may not be read.
 	Silent *float64 `json:"silentSeconds"`
 
-	lock renewal.Lock
+	lock cluster.LeaderLease
 }
 
 // Operation under way.
@@ -335,7 +334,7 @@ type InstanceDocument struct {
 	Errors     []Unseen    `json:"errors"`
 	ExitCode   int         `json:"exitCode"`
 	// Events, oldest first; empty without -vv.
-	Events []events.Event `json:"events"`
+	Events []cluster.Event `json:"events"`
 
 	ObservedGeneration int64 `json:"observedGeneration"`
 	behind             bool  // the operator has not seen the present spec
@@ -354,7 +353,7 @@ func newDocument() Document {
 		APIVersion: cmdline.APIVersion, Kind: KindGroup,
 		Replicas: []ReplicaRow{}, Seeding: []Seeding{}, Databases: []Database{}, UndeclaredDatabases: []string{}, Refusals: []Refusal{}, Advice: []Advice{},
 		Findings: []Finding{}, Problems: []Problem{}, Conditions: []Condition{}, Errors: []Unseen{},
-		Settings: map[string]string{}, Events: []events.Event{},
+		Settings: map[string]string{}, Events: []cluster.Event{},
 	}
 }
 

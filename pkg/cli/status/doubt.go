@@ -5,7 +5,7 @@ import (
 	"time"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/renewal"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -62,7 +62,7 @@ func (in Input) silentOperator() *Doubt {
 	return silentFor(in.Operator.lock)
 }
 
-func silentFor(l renewal.Lock) *Doubt {
+func silentFor(l cluster.LeaderLease) *Doubt {
 	if !l.Silent() {
 		return nil
 	}

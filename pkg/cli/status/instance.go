@@ -10,8 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/events"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
@@ -27,7 +27,7 @@ type InstanceInput struct {
 	Now      time.Time
 	Plugin   string
 	Self     cmdline.Program
-	Events   []events.Event // with -vv
+	Events   []cluster.Event // with -vv
 	Errors   []Unseen
 	Taints   *Taints
 }
@@ -40,7 +40,7 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 		Phase: string(i.Status.Phase), Reason: i.Status.Reason, Endpoint: i.Status.Endpoint, State: "?",
 		ServerVersion: i.Status.Version, PluginVersion: in.Plugin, Operator: in.Operator,
 		Problems: []Problem{}, Conditions: conditions(i.Status.Conditions), Errors: append([]Unseen{}, in.Errors...),
-		ObservedGeneration: i.Status.ObservedGeneration, behind: behind(i.Status.ObservedGeneration, i.Generation), Paused: pause(i.Annotations), Events: append([]events.Event{}, in.Events...),
+		ObservedGeneration: i.Status.ObservedGeneration, behind: behind(i.Status.ObservedGeneration, i.Generation), Paused: pause(i.Annotations), Events: append([]cluster.Event{}, in.Events...),
 	}
 	if d.Phase == "" {
 		d.Phase, d.Reason = string(api.PhasePending), "the operator has not processed it yet"

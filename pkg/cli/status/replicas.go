@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -205,7 +205,7 @@ func (d *Document) promoted(row ReplicaRow, r api.ReplicaStatus, spec api.AGRepl
 		return "fenced"
 	case row.Fenced:
 		return ag.IfPromotedNever
-	case change.CouldTakeOver(&r):
+	case cluster.CouldTakeOver(&r):
 		return ag.IfPromotedNoLoss
 	case r.FailoverRefusal == "":
 		return "?"

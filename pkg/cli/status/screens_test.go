@@ -17,10 +17,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/events"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/renewal"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -148,9 +147,9 @@ func healthyScreen() Input {
 	_, in := group()
 	in.Budget = &Budget{Name: "sales", Allowed: 1, Healthy: 3, Wanted: 2}
 	for i := range shownEvents + 2 {
-		in.Events = append(in.Events, events.Event{Time: before(time.Duration(30-i) * time.Minute), Count: 1, Type: "Normal", Object: "pod/sales-0", Reason: "Pulled", Message: fmt.Sprintf("image %d", i)})
+		in.Events = append(in.Events, cluster.Event{Time: before(time.Duration(30-i) * time.Minute), Count: 1, Type: "Normal", Object: "pod/sales-0", Reason: "Pulled", Message: fmt.Sprintf("image %d", i)})
 	}
-	in.Events = append(in.Events, events.Event{Time: before(time.Minute), Count: 3, Type: "Warning", Object: "sqlag/sales", Reason: "ReplicaInTrouble", Message: "sales-1 did not\nanswer"})
+	in.Events = append(in.Events, cluster.Event{Time: before(time.Minute), Count: 3, Type: "Warning", Object: "sqlag/sales", Reason: "ReplicaInTrouble", Message: "sales-1 did not\nanswer"})
 	return in
 }
 
@@ -381,7 +380,7 @@ func oneUnreachableScreen() Input {
 
 // silentLock is that of an operator that was not heard of for so long.
 func silentLock(in Input, d time.Duration) {
-	in.Operator.lock = renewal.Lock{Age: d, Known: true, Limit: 12 * time.Second}
+	in.Operator.lock = cluster.LeaderLease{Age: d, Known: true, Limit: 12 * time.Second}
 	in.Operator.Silent = inSeconds(d)
 }
 
@@ -520,7 +519,7 @@ func instances() map[string]InstanceInput {
 	paused := one(api.PhasePaused, "the annotation stops every change; the server keeps running")
 	paused.Instance.Annotations = map[string]string{api.AnnotationPaused: "true"}
 	unknown := one(api.PhaseRunning, "the server accepts logins")
-	unknown.Operator.lock = renewal.Lock{Age: 41 * time.Second, Known: true, Limit: 12 * time.Second}
+	unknown.Operator.lock = cluster.LeaderLease{Age: 41 * time.Second, Known: true, Limit: 12 * time.Second}
 	unknown.Reports = map[string]managerapi.Report{"one-0": {Replica: "one-0", Server: "starting", Problem: "the server does not accept logins yet"}}
 	return map[string]InstanceInput{"instance-unknown": unknown, "instance-paused": paused, "instance-running": running, "instance-failed": failed, "instance-operator-down": alone, "instance-fenced": fenced}
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/events"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/table"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -395,7 +395,7 @@ func manyPods(n int32) string {
 const shownEvents = 20
 
 // events are the newest, the latest last.
-func (t *text) events(list []events.Event, name string) {
+func (t *text) events(list []cluster.Event, name string) {
 	all := ""
 	if n := len(list); n > shownEvents {
 		list, all = list[n-shownEvents:], fmt.Sprintf("the newest %d of %d  ", shownEvents, n)

@@ -17,9 +17,9 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/check"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/measure"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/skew"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
@@ -92,7 +92,7 @@ func New() *Document {
 }
 
 // Read adds the versions of the cluster; what cannot be read is an error in the document.
-func (d *Document) Read(ctx context.Context, c client.Client, ask func(context.Context) (check.Server, error), managers measure.Asker, namespace string) {
+func (d *Document) Read(ctx context.Context, c client.Client, ask func(context.Context) (check.Server, error), managers cluster.Asker, namespace string) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	server, err := ask(ctx)
@@ -161,7 +161,7 @@ func definitions(ctx context.Context, c client.Client) ([]Definition, error) {
 }
 
 // servers lists those of all namespaces, or of the present one where that is all one may see.
-func servers(ctx context.Context, c client.Client, asker measure.Asker, namespace string) ([]Server, error) {
+func servers(ctx context.Context, c client.Client, asker cluster.Asker, namespace string) ([]Server, error) {
 	out := []Server{}
 	var groups api.SQLServerAvailabilityGroupList
 	var instances api.SQLServerInstanceList
@@ -215,7 +215,7 @@ func listAnywhere(ctx context.Context, c client.Client, list client.ObjectList, 
 }
 
 // managerVersions is what the managers of these pods say that they are of, all asked at once.
-func managerVersions(ctx context.Context, asker measure.Asker, pods []corev1.Pod) map[client.ObjectKey]string {
+func managerVersions(ctx context.Context, asker cluster.Asker, pods []corev1.Pod) map[client.ObjectKey]string {
 	names := map[string][]string{}
 	for i := range pods {
 		if pods[i].Status.Phase == corev1.PodRunning {
@@ -227,7 +227,7 @@ func managerVersions(ctx context.Context, asker measure.Asker, pods []corev1.Pod
 	var wg sync.WaitGroup
 	for namespace, list := range names {
 		wg.Go(func() {
-			answers := measure.All(ctx, asker, namespace, list)
+			answers := cluster.AskManagers(ctx, asker, namespace, list)
 			mu.Lock()
 			defer mu.Unlock()
 			for pod, a := range answers {

@@ -10,9 +10,9 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/measure"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 )
 
@@ -70,12 +70,12 @@ func copies(ctx context.Context, c *change.Call) ([]managerapi.Copy, error) {
 	if err != nil {
 		return nil, err
 	}
-	asker, err := measure.New(config)
+	asker, err := cluster.NewManagers(config)
 	if err != nil {
 		return nil, err
 	}
 	primary := c.Group.Status.PrimaryReplica
-	a := measure.All(ctx, asker, c.Namespace, []string{primary})[primary]
+	a := cluster.AskManagers(ctx, asker, c.Namespace, []string{primary})[primary]
 	return a.Report.Copies, a.Err
 }
 

@@ -16,8 +16,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/events"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
@@ -26,12 +26,12 @@ import (
 
 // Document is the machine-readable list, oldest first.
 type Document struct {
-	APIVersion string         `json:"apiVersion"`
-	Kind       string         `json:"kind"`
-	Namespace  string         `json:"namespace"`
-	Name       string         `json:"name"`
-	Items      []events.Event `json:"items"`
-	Errors     []string       `json:"errors"`
+	APIVersion string          `json:"apiVersion"`
+	Kind       string          `json:"kind"`
+	Namespace  string          `json:"namespace"`
+	Name       string          `json:"name"`
+	Items      []cluster.Event `json:"items"`
+	Errors     []string        `json:"errors"`
 }
 
 // Options of one call.
@@ -122,7 +122,7 @@ func (o *Options) follow(ctx context.Context, c client.Client, ns string, last D
 	ticker := o.Factory.Clock().NewTicker(o.Interval)
 	defer ticker.Stop()
 	seen := map[string]int32{}
-	remember := func(d Document) (fresh []events.Event) {
+	remember := func(d Document) (fresh []cluster.Event) {
 		for _, e := range d.Items {
 			if n, ok := seen[e.UID]; !ok || n != e.Count {
 				fresh = append(fresh, e)
@@ -162,8 +162,8 @@ func (o *Options) follow(ctx context.Context, c client.Client, ns string, last D
 func (o *Options) look(ctx context.Context, c client.Client, ns string) (Document, error) {
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
 	defer cancel()
-	d := Document{APIVersion: cmdline.APIVersion, Kind: "Events", Namespace: ns, Name: o.Name, Items: []events.Event{}, Errors: []string{}}
-	about, err := events.About(ctx, c, ns, o.Name)
+	d := Document{APIVersion: cmdline.APIVersion, Kind: "Events", Namespace: ns, Name: o.Name, Items: []cluster.Event{}, Errors: []string{}}
+	about, err := cluster.EventsOf(ctx, c, ns, o.Name)
 	switch {
 	case meta.IsNoMatchError(err):
 		return d, exit.Errorf(exit.NotFound, o.Factory.Program().Elsewhere("install"), "the operator is not installed in this cluster")
@@ -172,14 +172,14 @@ func (o *Options) look(ctx context.Context, c client.Client, ns string) (Documen
 	}
 	d.Items = append(d.Items, about...)
 	if !o.NoOperator {
-		own, unseen := events.OfOperator(ctx, c, ns)
+		own, unseen := cluster.OperatorEvents(ctx, c, ns)
 		d.Items, d.Errors = append(d.Items, own...), append(d.Errors, unseen...)
 	}
 	now := o.Factory.Clock().Now()
-	d.Items = slices.DeleteFunc(d.Items, func(e events.Event) bool {
+	d.Items = slices.DeleteFunc(d.Items, func(e cluster.Event) bool {
 		return o.Warnings && e.Type != corev1.EventTypeWarning || o.Since > 0 && now.Sub(e.Time) > o.Since
 	})
-	events.Sort(d.Items)
+	cluster.SortEvents(d.Items)
 	return d, nil
 }
 
@@ -211,7 +211,7 @@ func (o *Options) write(d Document) error {
 	return err
 }
 
-func (o *Options) line(e events.Event, width int) string {
+func (o *Options) line(e cluster.Event, width int) string {
 	on := o.Streams.ColorOut()
 	kind := fmt.Sprintf("%-7s", e.Type)
 	if e.Type == corev1.EventTypeWarning {

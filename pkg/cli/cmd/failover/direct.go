@@ -15,8 +15,8 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/tunnel"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
@@ -39,7 +39,7 @@ type EngineFunc func(config *rest.Config, c client.Client, clk clock.Clock, iden
 func liveEngine(config *rest.Config, c client.Client, clk clock.Clock, identity string, progress func(agops.Done)) Engine {
 	return wiring.New(wiring.Options{
 		Client: c, Reader: c, Clock: clk, Identity: identity, Progress: progress,
-		Dial: tunnel.Dialer(config),
+		Dial: cluster.PodDialer(config),
 	})
 }
 

@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/renewal"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 )
 
 // lookAround is the most that a dry run spends on how old the operator's word is.
@@ -20,7 +20,7 @@ const lookAround = 3 * time.Second
 func (o *Options) outdated(ctx context.Context) string {
 	ctx, cancel := context.WithTimeout(ctx, lookAround)
 	defer cancel()
-	if lock, err := renewal.ReadLock(ctx, o.Client, o.OperatorNamespace, o.Factory); err == nil && lock.Silent() {
+	if lock, err := cluster.ReadLeaderLease(ctx, o.Client, o.OperatorNamespace, o.Factory); err == nil && lock.Silent() {
 		return fmt.Sprintf("no heartbeat from the operator for %s", lock.Age.Round(time.Second))
 	}
 	g := o.Group
@@ -32,7 +32,7 @@ func (o *Options) outdated(ctx context.Context) string {
 		return ""
 	}
 	limit := 2 * g.Spec.AutomaticFailover.Timing.Effective().A
-	if silent, known := renewal.Age(&l, o.Factory); known && silent > limit {
+	if silent, known := cluster.LeaseAge(&l, o.Factory); known && silent > limit {
 		return fmt.Sprintf("primary %s has not renewed its Lease for %s", g.Status.PrimaryReplica, silent.Round(time.Second))
 	}
 	return ""

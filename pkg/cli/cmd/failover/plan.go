@@ -13,6 +13,7 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -127,7 +128,7 @@ func candidates(g *api.SQLServerAvailabilityGroup, to string) []change.Candidate
 	var rows []change.Candidate
 	for _, r := range g.Status.ReplicaStatuses {
 		_, why := ag.SplitRefusal(r.FailoverRefusal)
-		row := change.Candidate{Name: r.Name, Role: r.Role, Ready: change.CouldTakeOver(&r) || r.Name == to && why == ag.RefusalManual}
+		row := change.Candidate{Name: r.Name, Role: r.Role, Ready: cluster.CouldTakeOver(&r) || r.Name == to && why == ag.RefusalManual}
 		if !row.Ready {
 			row.Refusal = r.FailoverRefusal
 		}

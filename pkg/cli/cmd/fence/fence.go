@@ -12,9 +12,9 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/renewal"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -149,7 +149,7 @@ func (o *Options) refuse(ctx context.Context, w change.Without) error {
 // operatorActs refuses a fence of the primary while no operator is there to switch over first.
 // Without the right to read the Lease nothing is refused.
 func (o *Options) operatorActs(ctx context.Context) error {
-	lock, err := renewal.ReadLock(ctx, o.Client, o.OperatorNamespace, o.Factory)
+	lock, err := cluster.ReadLeaderLease(ctx, o.Client, o.OperatorNamespace, o.Factory)
 	if err != nil || !lock.Silent() {
 		return nil //nolint:nilerr // a courtesy: without the right to read it nothing is known
 	}

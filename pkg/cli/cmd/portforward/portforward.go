@@ -11,11 +11,11 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/connection"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/tunnel"
 )
 
 // options of one call.
@@ -90,7 +90,7 @@ func (o *options) run(ctx context.Context) error {
 			return err
 		}
 	}
-	dial := tunnel.Dialer(config)
+	dial := cluster.PodDialer(config)
 	r := &relay{
 		pods: route.Pods, clk: o.Factory.Clock(), streams: o.Streams,
 		dial: func(ctx context.Context, pod string) (net.Conn, error) {

@@ -19,26 +19,26 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// cluster has pods that say their name to whoever connects, and then what they hear.
-type cluster struct {
+// fakeCluster has pods that say their name to whoever connects, and then what they hear.
+type fakeCluster struct {
 	mu   sync.Mutex
 	pods []string
 	err  error
 }
 
-func (c *cluster) lead(err error, pods ...string) {
+func (c *fakeCluster) lead(err error, pods ...string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.pods, c.err = pods, err
 }
 
-func (c *cluster) now(context.Context) ([]string, error) {
+func (c *fakeCluster) now(context.Context) ([]string, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.pods, c.err
 }
 
-func (c *cluster) dial(_ context.Context, pod string) (net.Conn, error) {
+func (c *fakeCluster) dial(_ context.Context, pod string) (net.Conn, error) {
 	near, far := net.Pipe()
 	go func() {
 		fmt.Fprintln(far, pod)
@@ -58,7 +58,7 @@ func (s session) Read(b []byte) (int, error) { return s.Reader.Read(b) }
 
 func TestRelay(t *testing.T) {
 	t.Parallel()
-	c, clk := &cluster{pods: []string{"demo-0"}}, clocktesting.NewFakeClock(time.Unix(0, 0))
+	c, clk := &fakeCluster{pods: []string{"demo-0"}}, clocktesting.NewFakeClock(time.Unix(0, 0))
 	s, _, _, _ := iostreams.Test()
 	var said clitest.Buffer
 	s.ErrOut, s.ASCII = &said, true

@@ -17,7 +17,7 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/check"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/measure"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/versions"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
@@ -241,7 +241,7 @@ func (g *gatherer) overview(ctx context.Context) {
 		g.archive.Fail("status", err)
 	}
 	ask := check.AskServer(g.config, g.o.Factory.Clock())
-	if managers, err := measure.New(g.config); err != nil {
+	if managers, err := cluster.NewManagers(g.config); err != nil {
 		g.archive.Fail("versions", err)
 	} else {
 		v := versions.New()

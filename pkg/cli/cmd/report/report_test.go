@@ -48,8 +48,8 @@ func labels() map[string]string {
 	return map[string]string{api.LabelInstance: "sales", api.LabelManagedBy: api.ManagedBy, api.LabelName: api.AppName}
 }
 
-// cluster has a group whose objects, logs and events are full of secrets.
-func cluster(t *testing.T) *clitest.API {
+// fakeCluster has a group whose objects, logs and events are full of secrets.
+func fakeCluster(t *testing.T) *clitest.API {
 	t.Helper()
 	a := clitest.Start(t)
 	objects, err := manifests.Render(manifests.Default())
@@ -175,7 +175,7 @@ func TestReport_HoldsNoPlantedSecretInAnyForm(t *testing.T) {
 		"with the right to read Secrets": {func(*clitest.API) {}, forbiddenForms()},
 		"without it":                     {func(a *clitest.API) { a.Forbid("list", "secrets"); a.Forbid("get", "secrets") }, looks},
 	} {
-		a := cluster(t)
+		a := fakeCluster(t)
 		tc.prepare(a)
 		path, err := call(t, a, "sales", "-f", filepath.Join(t.TempDir(), "r.tar.gz"), "--errorlog", "--timeout", "30s")
 		if err != nil {
@@ -215,7 +215,7 @@ func TestReport_HoldsNoPlantedSecretInAnyForm(t *testing.T) {
 
 func TestReport_TellsKeysAndSizesOfSecretsButNotTheirContents(t *testing.T) {
 	t.Parallel()
-	path, err := call(t, cluster(t), "sales", "-f", filepath.Join(t.TempDir(), "r.tar.gz"))
+	path, err := call(t, fakeCluster(t), "sales", "-f", filepath.Join(t.TempDir(), "r.tar.gz"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -227,7 +227,7 @@ func TestReport_TellsKeysAndSizesOfSecretsButNotTheirContents(t *testing.T) {
 
 func TestReport_WhatCannotBeGatheredIsALineAndNeverAnAbort(t *testing.T) {
 	t.Parallel()
-	a := cluster(t)
+	a := fakeCluster(t)
 	for _, r := range []string{"pods/log", "events", "nodes", "storageclasses", "secrets", "configmaps", "leases", "persistentvolumeclaims"} {
 		a.Forbid("list", r)
 		a.Forbid("get", r)
@@ -245,7 +245,7 @@ func TestReport_WhatCannotBeGatheredIsALineAndNeverAnAbort(t *testing.T) {
 	if !strings.Contains(all["README.txt"], "errors.txt lists them with the reason") {
 		t.Error("the README does not name errors.txt")
 	}
-	a = cluster(t)
+	a = fakeCluster(t)
 	a.Forbid("get", "sqlserveravailabilitygroups")
 	a.Forbid("get", "sqlserverinstances")
 	if _, err := call(t, a, "sales", "-f", filepath.Join(t.TempDir(), "r.tar.gz")); err != nil {
@@ -256,7 +256,7 @@ func TestReport_WhatCannotBeGatheredIsALineAndNeverAnAbort(t *testing.T) {
 func TestReport_CanBeReadWithoutUs(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	path, err := call(t, cluster(t), "sales", "-o", dir)
+	path, err := call(t, fakeCluster(t), "sales", "-o", dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -282,7 +282,7 @@ func TestReport_CanBeReadWithoutUs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := call(t, cluster(t), "sales", "-o", dir, "-f", "x"); exit.Of(err) != exit.Usage {
+	if _, err := call(t, fakeCluster(t), "sales", "-o", dir, "-f", "x"); exit.Of(err) != exit.Usage {
 		t.Errorf("-o and -f: %v", err)
 	}
 }
@@ -290,7 +290,7 @@ func TestReport_CanBeReadWithoutUs(t *testing.T) {
 func TestReport_OfNothingIsNotFound(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	if _, err := call(t, cluster(t), "other", "-f", filepath.Join(dir, "r.tar.gz")); exit.Of(err) != exit.NotFound {
+	if _, err := call(t, fakeCluster(t), "other", "-f", filepath.Join(dir, "r.tar.gz")); exit.Of(err) != exit.NotFound {
 		t.Errorf("%v", err)
 	}
 	if left, _ := os.ReadDir(dir); len(left) > 0 {

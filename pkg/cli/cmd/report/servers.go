@@ -11,9 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/measure"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/report/scenario"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/tunnel"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/decide"
@@ -27,12 +26,12 @@ const patience = 20 * time.Second
 
 // managers: what each instance manager tells people.
 func (g *gatherer) managers(ctx context.Context) {
-	asker, err := measure.New(g.config)
+	asker, err := cluster.NewManagers(g.config)
 	if err != nil {
 		g.archive.Fail("instance managers", err)
 		return
 	}
-	for replica, a := range measure.All(ctx, asker, g.namespace, g.facts.replicas()) {
+	for replica, a := range cluster.AskManagers(ctx, asker, g.namespace, g.facts.replicas()) {
 		if a.Err != nil {
 			g.archive.Fail("instance manager of "+replica, a.Err)
 			continue
@@ -50,7 +49,7 @@ func (g *gatherer) servers(ctx context.Context) {
 	if g.facts.group == nil {
 		return
 	}
-	system := wiring.New(wiring.Options{Client: g.client, Reader: g.client, Clock: g.o.Factory.Clock(), Identity: "report", Dial: tunnel.Dialer(g.config)})
+	system := wiring.New(wiring.Options{Client: g.client, Reader: g.client, Clock: g.o.Factory.Clock(), Identity: "report", Dial: cluster.PodDialer(g.config)})
 	defer system.Close()
 	system.Observer.Timeout = patience
 	key := ag.Key{Namespace: g.namespace, Name: g.o.Name}
@@ -197,7 +196,7 @@ func (g *gatherer) errorLogs(ctx context.Context) {
 }
 
 func (g *gatherer) errorLog(ctx context.Context, replica string, port int32, password string) error {
-	t, err := tunnel.Open(ctx, g.config, g.namespace, replica, port)
+	t, err := cluster.OpenTunnel(ctx, g.config, g.namespace, replica, port)
 	if err != nil {
 		return err
 	}

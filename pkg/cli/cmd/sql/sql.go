@@ -17,12 +17,12 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/sqlcmd"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/textfile"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/tunnel"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
@@ -308,7 +308,7 @@ func (o *Options) connect(ctx context.Context) (mssql.Conn, string, func(), erro
 	}
 	dialCtx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
-	tun, err := tunnel.Open(dialCtx, config, ns, pod, port)
+	tun, err := cluster.OpenTunnel(dialCtx, config, ns, pod, port)
 	if err != nil {
 		return nil, "", nil, err
 	}

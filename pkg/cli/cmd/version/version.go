@@ -10,10 +10,10 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/check"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/measure"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/versions"
 )
 
@@ -76,7 +76,7 @@ func collect(cmd *cobra.Command, f factory.Factory, doc *versions.Document) {
 		doc.Errors = append(doc.Errors, err.Error())
 		return
 	}
-	managers, err := measure.New(config)
+	managers, err := cluster.NewManagers(config)
 	if err != nil {
 		doc.Errors = append(doc.Errors, err.Error())
 		return

@@ -1,6 +1,4 @@
-// Package events reads the events of an availability group or instance, its pods, volumes, Lease
-// and operator.
-package events
+package cluster
 
 import (
 	"context"
@@ -40,19 +38,19 @@ type Event struct {
 	UID string `json:"-"`
 }
 
-// About are the events of a group or an instance and of what belongs to it, oldest first,
+// EventsOf are the events of a group or an instance and of what belongs to it, oldest first,
 // without those of the operator.
-func About(ctx context.Context, c client.Client, ns, name string) ([]Event, error) {
-	concerns, err := objects(ctx, c, ns, name)
+func EventsOf(ctx context.Context, c client.Client, ns, name string) ([]Event, error) {
+	concerns, err := belongsTo(ctx, c, ns, name)
 	if err != nil {
 		return nil, err
 	}
-	list, err := read(ctx, c, ns, concerns)
-	Sort(list)
+	list, err := readEvents(ctx, c, ns, concerns)
+	SortEvents(list)
 	return list, err
 }
 
-func read(ctx context.Context, c client.Client, ns string, concerns func(corev1.ObjectReference) bool) ([]Event, error) {
+func readEvents(ctx context.Context, c client.Client, ns string, concerns func(corev1.ObjectReference) bool) ([]Event, error) {
 	var list corev1.EventList
 	if err := c.List(ctx, &list, client.InNamespace(ns)); err != nil {
 		return []Event{}, fmt.Errorf("list events in namespace %s: %w", ns, err)
@@ -66,8 +64,8 @@ func read(ctx context.Context, c client.Client, ns string, concerns func(corev1.
 	return out, nil
 }
 
-// Sort sorts the events, oldest first.
-func Sort(list []Event) {
+// SortEvents sorts the events, oldest first.
+func SortEvents(list []Event) {
 	slices.SortStableFunc(list, func(a, b Event) int {
 		if c := a.Time.Compare(b.Time); c != 0 {
 			return c
@@ -76,9 +74,9 @@ func Sort(list []Event) {
 	})
 }
 
-// objects tells which objects belong to the name. The resource may be gone: then its
+// belongsTo tells which objects belong to the name. The resource may be gone: then its
 // events and those of one replica's name are still shown.
-func objects(ctx context.Context, c client.Client, ns, name string) (func(corev1.ObjectReference) bool, error) {
+func belongsTo(ctx context.Context, c client.Client, ns, name string) (func(corev1.ObjectReference) bool, error) {
 	own := map[string]bool{kindGroup: true, kindInstance: true}
 	var replicas []string
 	var g api.SQLServerAvailabilityGroup
@@ -112,9 +110,9 @@ func objects(ctx context.Context, c client.Client, ns, name string) (func(corev1
 	}, nil
 }
 
-// OfOperator are the events of the operator's pods and its Lease, for users who are allowed to read
+// OperatorEvents are the events of the operator's pods and its Lease, for users who are allowed to read
 // them. Unseen describes what could not be read.
-func OfOperator(ctx context.Context, c client.Client, ns string) (list []Event, unseen []string) {
+func OperatorEvents(ctx context.Context, c client.Client, ns string) (list []Event, unseen []string) {
 	var deployments appsv1.DeploymentList
 	if err := c.List(ctx, &deployments, client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue}); err != nil {
 		return nil, nil // few users can list all namespaces, and few need to

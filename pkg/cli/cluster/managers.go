@@ -1,7 +1,4 @@
-// Package measure asks the instance managers of a resource how their servers are,
-// through the API server: first its proxy to pods, then a port-forward, whichever the
-// user may use and the network lets through.
-package measure
+package cluster
 
 import (
 	"context"
@@ -20,12 +17,11 @@ import (
 	"k8s.io/client-go/rest"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/tunnel"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 )
 
-// Timeout for one replica, all ways together.
-const Timeout = 3 * time.Second
+// ManagerTimeout for one replica, all ways together.
+const ManagerTimeout = 3 * time.Second
 
 // maxReport bounds an answer: a thousand databases on nine replicas fit.
 const maxReport = 8 << 20
@@ -41,13 +37,13 @@ type Asker interface {
 	Report(ctx context.Context, namespace, pod string) (managerapi.Report, error)
 }
 
-// All asks these pods in parallel, each with its own deadline.
-func All(ctx context.Context, a Asker, namespace string, pods []string) map[string]Answer {
+// AskManagers asks these pods in parallel, each with its own deadline.
+func AskManagers(ctx context.Context, a Asker, namespace string, pods []string) map[string]Answer {
 	answers := make([]Answer, len(pods))
 	var wg sync.WaitGroup
 	for i, pod := range pods {
 		wg.Go(func() {
-			ctx, cancel := context.WithTimeout(ctx, Timeout)
+			ctx, cancel := context.WithTimeout(ctx, ManagerTimeout)
 			defer cancel()
 			answers[i].Report, answers[i].Err = a.Report(ctx, namespace, pod)
 		})
@@ -60,21 +56,21 @@ func All(ctx context.Context, a Asker, namespace string, pods []string) map[stri
 	return out
 }
 
-// ErrForbidden: the user may use neither way.
-var ErrForbidden = errors.New("you are not allowed to get pods/proxy or create pods/portforward")
+// ErrManagersForbidden: the user may use neither way.
+var ErrManagersForbidden = errors.New("you are not allowed to get pods/proxy or create pods/portforward")
 
-// ErrOld: the manager has no such page.
-var ErrOld = errors.New("its instance manager is older than this plugin")
+// ErrOldManager: the manager has no such page.
+var ErrOldManager = errors.New("its instance manager is older than this plugin")
 
-// API asks through the API server.
-type API struct {
+// Managers asks through the API server.
+type Managers struct {
 	config *rest.Config
 	client rest.Interface
 	http   *http.Client
 }
 
-// New creates an Asker; it sends nothing before the first call.
-func New(config *rest.Config) (*API, error) {
+// NewManagers creates an Asker; it sends nothing before the first call.
+func NewManagers(config *rest.Config) (*Managers, error) {
 	c := rest.CopyConfig(config)
 	c.QPS = -1 // a handful of requests, all at once
 	cs, err := kubernetes.NewForConfig(c)
@@ -85,21 +81,21 @@ func New(config *rest.Config) (*API, error) {
 	if err != nil {
 		return nil, fmt.Errorf("create a client: %w", err)
 	}
-	return &API{config: c, client: cs.CoreV1().RESTClient(), http: h}, nil
+	return &Managers{config: c, client: cs.CoreV1().RESTClient(), http: h}, nil
 }
 
 // Report implements Asker.
-func (a *API) Report(ctx context.Context, namespace, pod string) (managerapi.Report, error) {
+func (a *Managers) Report(ctx context.Context, namespace, pod string) (managerapi.Report, error) {
 	// The proxy gets most of the time: when the pod's network is cut, only time ends it.
-	proxied, cancel := context.WithTimeout(ctx, Timeout*2/3)
+	proxied, cancel := context.WithTimeout(ctx, ManagerTimeout*2/3)
 	text, err := a.proxy(proxied, namespace, pod)
 	cancel()
-	if errors.Is(err, ErrForbidden) || errors.Is(err, errUnreachable) {
+	if errors.Is(err, ErrManagersForbidden) || errors.Is(err, errUnreachable) {
 		forwarded, ferr := a.forward(ctx, namespace, pod)
 		switch {
 		case ferr == nil:
 			text, err = forwarded, nil
-		case errors.Is(err, ErrForbidden) && !errors.Is(ferr, ErrForbidden):
+		case errors.Is(err, ErrManagersForbidden) && !errors.Is(ferr, ErrManagersForbidden):
 			err = ferr
 		}
 	}
@@ -119,7 +115,7 @@ func (a *API) Report(ctx context.Context, namespace, pod string) (managerapi.Rep
 // errUnreachable: the API server could not reach the pod, or took too long.
 var errUnreachable = errors.New("the API server cannot reach its instance manager")
 
-func (a *API) proxy(ctx context.Context, namespace, pod string) ([]byte, error) {
+func (a *Managers) proxy(ctx context.Context, namespace, pod string) ([]byte, error) {
 	u := a.client.Get().Namespace(namespace).Resource("pods").Name("http:" + pod + ":" + strconv.Itoa(api.PortProbes)).
 		SubResource("proxy").Suffix(managerapi.PathReport).URL()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
@@ -129,7 +125,7 @@ func (a *API) proxy(ctx context.Context, namespace, pod string) ([]byte, error) 
 	resp, err := a.http.Do(req)
 	if err != nil {
 		if errors.Is(err, context.DeadlineExceeded) {
-			return nil, fmt.Errorf("%w: no response within %s", errUnreachable, Timeout*2/3)
+			return nil, fmt.Errorf("%w: no response within %s", errUnreachable, ManagerTimeout*2/3)
 		}
 		return nil, fmt.Errorf("ask through the API server: %w", err)
 	}
@@ -144,22 +140,22 @@ func (a *API) proxy(ctx context.Context, namespace, pod string) ([]byte, error) 
 	case resp.StatusCode == http.StatusOK:
 		return text, nil
 	case !fromAPI && resp.StatusCode == http.StatusNotFound:
-		return nil, ErrOld
+		return nil, ErrOldManager
 	case !fromAPI:
 		return nil, fmt.Errorf("the instance manager returned %s", resp.Status)
 	case resp.StatusCode == http.StatusForbidden:
-		return nil, ErrForbidden
+		return nil, ErrManagersForbidden
 	case resp.StatusCode == http.StatusNotFound:
 		return nil, errors.New("the pod does not exist")
 	}
 	return nil, fmt.Errorf("%w: %s", errUnreachable, status.Message)
 }
 
-func (a *API) forward(ctx context.Context, namespace, pod string) ([]byte, error) {
-	t, err := tunnel.Open(ctx, a.config, namespace, pod, api.PortProbes)
+func (a *Managers) forward(ctx context.Context, namespace, pod string) ([]byte, error) {
+	t, err := OpenTunnel(ctx, a.config, namespace, pod, api.PortProbes)
 	if err != nil {
 		if strings.Contains(err.Error(), "forbidden") { // the upgrade's error has no type
-			return nil, ErrForbidden
+			return nil, ErrManagersForbidden
 		}
 		return nil, err
 	}
@@ -176,7 +172,7 @@ func (a *API) forward(ctx context.Context, namespace, pod string) ([]byte, error
 	}
 	defer func() { _ = resp.Body.Close() }()
 	if resp.StatusCode == http.StatusNotFound {
-		return nil, ErrOld
+		return nil, ErrOldManager
 	}
 	if resp.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("the instance manager of %s returned %s", pod, resp.Status)

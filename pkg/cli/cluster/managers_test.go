@@ -1,4 +1,4 @@
-package measure_test
+package cluster_test
 
 import (
 	"context"
@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/measure"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 )
 
@@ -42,10 +42,10 @@ func TestReport_ComesByTheWayThatTheUserMayUse(t *testing.T) {
 		{"without either permission both are named", func(_ *testing.T, a *clitest.API) {
 			a.Forbid("get", "pods/proxy")
 			a.Forbid("create", "pods/portforward")
-		}, "get pods/proxy", measure.ErrForbidden},
+		}, "get pods/proxy", cluster.ErrManagersForbidden},
 		{"an older manager is told from one that is gone", func(_ *testing.T, a *clitest.API) {
 			a.Page("demo-0", 8080, "/metrics", "")
-		}, "older than this plugin", measure.ErrOld},
+		}, "older than this plugin", cluster.ErrOldManager},
 		{"another pod's answer is refused", func(t *testing.T, a *clitest.API) {
 			a.Page("demo-0", 8080, "/status", page(t, "demo-1"))
 		}, `the instance manager of "demo-1"`, nil},
@@ -55,11 +55,11 @@ func TestReport_ComesByTheWayThatTheUserMayUse(t *testing.T) {
 			t.Parallel()
 			a := clitest.Start(t)
 			tt.prepare(t, a)
-			asker, err := measure.New(a.Config())
+			asker, err := cluster.NewManagers(a.Config())
 			if err != nil {
 				t.Fatal(err)
 			}
-			ctx, cancel := context.WithTimeout(t.Context(), measure.Timeout)
+			ctx, cancel := context.WithTimeout(t.Context(), cluster.ManagerTimeout)
 			defer cancel()
 			r, err := asker.Report(ctx, "default", "demo-0")
 			switch {

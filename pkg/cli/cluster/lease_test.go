@@ -1,4 +1,4 @@
-package renewal
+package cluster
 
 import (
 	"testing"
@@ -35,7 +35,7 @@ func TestAge_IsByTheAPIServersClockOrNotKnown(t *testing.T) {
 	} {
 		l := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{ManagedFields: c.fields}}
 		l.Spec.RenewTime = &metav1.MicroTime{Time: now.Add(12 * time.Hour)} // by a clock that is wrong
-		if got, known := Age(l, c.clock); got != c.want || known != c.known {
+		if got, known := LeaseAge(l, c.clock); got != c.want || known != c.known {
 			t.Errorf("%s: %s, %v, want %s, %v", name, got, known, c.want, c.known)
 		}
 	}
@@ -44,13 +44,13 @@ func TestAge_IsByTheAPIServersClockOrNotKnown(t *testing.T) {
 func TestLock_IsSilentOnceAnotherControllerWouldHaveTakenOver(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		lock Lock
+		lock LeaderLease
 		want bool
 	}{
-		"renewed":              {Lock{Age: time.Second, Known: true, Limit: 12 * time.Second}, false},
-		"may be taken over":    {Lock{Age: 12 * time.Second, Known: true, Limit: 12 * time.Second}, false},
-		"nobody has":           {Lock{Age: 13 * time.Second, Known: true, Limit: 12 * time.Second}, true},
-		"it could not be read": {Lock{Age: time.Hour}, false},
+		"renewed":              {LeaderLease{Age: time.Second, Known: true, Limit: 12 * time.Second}, false},
+		"may be taken over":    {LeaderLease{Age: 12 * time.Second, Known: true, Limit: 12 * time.Second}, false},
+		"nobody has":           {LeaderLease{Age: 13 * time.Second, Known: true, Limit: 12 * time.Second}, true},
+		"it could not be read": {LeaderLease{Age: time.Hour}, false},
 	} {
 		if got := c.lock.Silent(); got != c.want {
 			t.Errorf("%s: silent %v, want %v", name, got, c.want)

@@ -1,6 +1,4 @@
-// Package tunnel reaches a port of a pod through the API server, inside this
-// process: no kubectl child, no client on the machine.
-package tunnel
+package cluster
 
 import (
 	"context"
@@ -26,8 +24,8 @@ type Tunnel struct {
 	close sync.Once
 }
 
-// Open starts the forwarding and returns when it is ready.
-func Open(ctx context.Context, config *rest.Config, namespace, pod string, port int32) (*Tunnel, error) {
+// OpenTunnel starts the forwarding and returns when it is ready.
+func OpenTunnel(ctx context.Context, config *rest.Config, namespace, pod string, port int32) (*Tunnel, error) {
 	cs, err := kubernetes.NewForConfig(config)
 	if err != nil {
 		return nil, fmt.Errorf("forward to pod %s: %w", pod, err)
@@ -89,11 +87,11 @@ func (t *Tunnel) Addr() string { return t.addr }
 // connection and the driver above it close in their own order.
 func (t *Tunnel) Close() { t.close.Do(func() { close(t.stop) }) }
 
-// Dialer reaches any port of any pod, a tunnel for each connection; it ends with the
+// PodDialer reaches any port of any pod, a tunnel for each connection; it ends with the
 // connection. The pod's address is not needed.
-func Dialer(config *rest.Config) func(ctx context.Context, namespace, pod, ip string, port int32) (net.Conn, error) {
+func PodDialer(config *rest.Config) func(ctx context.Context, namespace, pod, ip string, port int32) (net.Conn, error) {
 	return func(ctx context.Context, namespace, pod, _ string, port int32) (net.Conn, error) {
-		t, err := Open(ctx, config, namespace, pod, port)
+		t, err := OpenTunnel(ctx, config, namespace, pod, port)
 		if err != nil {
 			return nil, err
 		}
@@ -102,18 +100,18 @@ func Dialer(config *rest.Config) func(ctx context.Context, namespace, pod, ip st
 			t.Close()
 			return nil, fmt.Errorf("connect to port %d of pod %s: %w", port, pod, err)
 		}
-		return &conn{Conn: c, tunnel: t}, nil
+		return &tunnelConn{Conn: c, tunnel: t}, nil
 	}
 }
 
-// conn closes its tunnel with it.
-type conn struct {
+// tunnelConn closes its tunnel with it.
+type tunnelConn struct {
 	net.Conn
 	tunnel *Tunnel
 }
 
 // Close implements net.Conn.
-func (c *conn) Close() error {
+func (c *tunnelConn) Close() error {
 	err := c.Conn.Close()
 	c.tunnel.Close()
 	return err

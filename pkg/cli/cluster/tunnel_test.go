@@ -1,4 +1,4 @@
-package tunnel
+package cluster
 
 import (
 	"context"
@@ -80,7 +80,7 @@ func gateway(t *testing.T, host, blocked string) string {
 
 func carriesBytes(t *testing.T, config *rest.Config) {
 	t.Helper()
-	tun, err := Open(t.Context(), config, "prod", "demo-0", 1433)
+	tun, err := OpenTunnel(t.Context(), config, "prod", "demo-0", 1433)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -122,7 +122,7 @@ func TestTunnel_EndsAtItsDeadlineWhenNothingAnswers(t *testing.T) {
 	defer cancel()
 	ended := make(chan error, 1)
 	go func() {
-		_, err := Open(ctx, &rest.Config{Host: srv.URL}, "prod", "demo-0", 1433)
+		_, err := OpenTunnel(ctx, &rest.Config{Host: srv.URL}, "prod", "demo-0", 1433)
 		ended <- err
 	}()
 	select {
