@@ -24,7 +24,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/fence"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/history"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/install"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/list"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/login"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/logs"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/maintenance"
@@ -145,7 +144,7 @@ Every verb works in the namespace of the current context unless you set -n.`,
 		plugin(version.New(f, s), groupOperator),
 		plugin(create.New(f, s), groupCreate),
 		plugin(status.New(f, s), groupSee),
-		plugin(list.New(f, s), groupSee),
+		plugin(status.NewList(f, s), groupSee),
 		plugin(history.New(f, s), groupSee),
 		plugin(events.New(f, s), groupSee),
 		plugin(logs.New(f, s), groupSee),

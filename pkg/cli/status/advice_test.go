@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -18,7 +19,9 @@ func TestStatus_OffersTheForcedFailoverThatTheBlockNames(t *testing.T) {
 	} {
 		d := &Document{Phase: string(api.PhaseBlocked), BlockedReason: ag.ReasonAuthorityLost, Refusals: []Refusal{{Message: message}},
 			Replicas: []ReplicaRow{{Name: "sales-1", Ready: true, Refusal: "no quorum"}, {Name: "sales-2", Ready: true, Refusal: "no quorum"}}}
-		d.advice(blockedScreen())
+		g := &api.SQLServerAvailabilityGroup{}
+		g.Name = "sales"
+		d.advice(Input{Group: g, Self: cmdline.Program{Name: "kubectl mssql"}})
 		var got []string
 		for _, a := range d.Advice {
 			for _, c := range a.Commands {

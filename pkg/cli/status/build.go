@@ -134,7 +134,7 @@ func (p *Pause) who(now time.Time) string {
 		text += " by " + p.By
 	}
 	if p.Since != nil {
-		text += " for " + age(now.Sub(*p.Since))
+		text += " for " + Age(now.Sub(*p.Since))
 	}
 	return text
 }
@@ -279,7 +279,7 @@ func (d *Document) verdict(in Input) {
 		if r.Fenced {
 			text := r.Name + " fenced"
 			if r.FencedSince != nil {
-				text += " for " + age(in.Now.Sub(*r.FencedSince))
+				text += " for " + Age(in.Now.Sub(*r.FencedSince))
 			}
 			fenced = append(fenced, text)
 		}
@@ -292,7 +292,7 @@ func (d *Document) verdict(in Input) {
 			s := d.Seeding[0]
 			d.Reason = "seeding " + s.Replica
 			if s.LeftSeconds != nil {
-				d.Reason += " (~" + age(time.Duration(*s.LeftSeconds*float64(time.Second))) + ")"
+				d.Reason += " (~" + Age(time.Duration(*s.LeftSeconds*float64(time.Second))) + ")"
 			}
 		}
 	}

@@ -16,13 +16,14 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/client-go/rest"
+	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
@@ -33,12 +34,22 @@ import (
 // collectTimeout bounds one look, managers included.
 const collectTimeout = 15 * time.Second
 
+// Source gives a Collector access to a cluster. The plugin's factory implements it.
+type Source interface {
+	cluster.ServerClock
+	Client() (client.Client, error)
+	RESTConfig() (*rest.Config, error)
+	Namespace() (ns string, explicit bool, err error)
+	Clock() clock.WithTicker
+	Program() cmdline.Program
+}
+
 // Collector reads one resource and everything about it. The resource itself is needed;
 // whatever else may not be read, or does not answer, costs one line.
 type Collector struct {
 	Client    client.Client
 	Asker     cluster.Asker
-	Factory   factory.Factory
+	Source    Source
 	Namespace string
 	// Self writes the commands that solve problems.
 	Self cmdline.Program
@@ -47,7 +58,7 @@ type Collector struct {
 }
 
 // NewCollector makes one from the command line.
-func NewCollector(f factory.Factory) (*Collector, error) {
+func NewCollector(f Source) (*Collector, error) {
 	c, err := f.Client()
 	if err != nil {
 		return nil, err
@@ -64,7 +75,7 @@ func NewCollector(f factory.Factory) (*Collector, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Collector{Client: c, Asker: asker, Factory: f, Namespace: ns, Self: f.Program()}, nil
+	return &Collector{Client: c, Asker: asker, Source: f, Namespace: ns, Self: f.Program()}, nil
 }
 
 // Seen is the result of one read: a group or an instance.
@@ -97,6 +108,14 @@ func (s Seen) Phase() string {
 	return s.Instance.Phase
 }
 
+// Behind reports whether the spec has changed since the operator last wrote the status.
+func (s Seen) Behind() bool {
+	if s.Group != nil {
+		return s.Group.behind
+	}
+	return s.Instance.behind
+}
+
 // around is what stands besides the resource.
 type around struct {
 	mu       sync.Mutex
@@ -124,10 +143,10 @@ func notSeen(source, verb, resource, namespace string, err error) Unseen {
 	if apierrors.IsForbidden(err) {
 		return Unseen{reasons.Code("Forbidden"), fmt.Sprintf("%s: you are not allowed to %s %s in namespace %s", source, verb, resource, namespace), source}
 	}
-	return Unseen{reasons.Code("NotMeasured"), fmt.Sprintf("%s: %s", source, firstLine(err)), source}
+	return Unseen{reasons.Code("NotMeasured"), fmt.Sprintf("%s: %s", source, Brief(err)), source}
 }
 
-func firstLine(err error) string {
+func Brief(err error) string {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return "no response in time"
 	}
@@ -168,7 +187,7 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 	wg.Wait()
 	reports := c.reports(pods, answers, &a)
 	taints := c.readTaints(ctx, a.pods)
-	now := c.Factory.Clock().Now()
+	now := c.Source.Clock().Now()
 	if instance != nil {
 		d := BuildInstance(InstanceInput{
 			Instance: instance, Pods: podFacts(a.pods), PodsRead: a.podsRead, Reports: reports, Operator: a.operator, Now: now,
@@ -237,7 +256,7 @@ func (c *Collector) readLease(ctx context.Context, name string, a *around) {
 	switch {
 	case err == nil:
 		a.lease = &l
-		a.silent, a.silentKnown = cluster.LeaseAge(&l, c.Factory)
+		a.silent, a.silentKnown = cluster.LeaseAge(&l, c.Source)
 	case !apierrors.IsNotFound(err):
 		a.miss("lease", "get", "leases.coordination.k8s.io", c.Namespace, err)
 	}
@@ -312,11 +331,11 @@ func (c *Collector) readOperator(ctx context.Context, a *around) {
 	if a.operator == nil || len(list.Items) > 1 {
 		return // of several, it is not known which one looks after this namespace
 	}
-	lock, err := cluster.ReadLeaderLease(ctx, c.Client, a.operator.Namespace, c.Factory)
+	lock, err := cluster.ReadLeaderLease(ctx, c.Client, a.operator.Namespace, c.Source)
 	if err != nil {
 		return
 	}
-	if a.operator.lock = lock; lock.Known {
+	if a.operator.Leader = lock; lock.Known {
 		a.operator.Silent = inSeconds(lock.Age)
 	}
 }
@@ -332,7 +351,7 @@ func (c *Collector) reports(pods []string, answers map[string]cluster.Answer, a 
 		case errors.Is(x.Err, cluster.ErrManagersForbidden):
 			forbidden = true
 		case x.Err != nil:
-			a.unseen = append(a.unseen, Unseen{reasons.Code("NotMeasured"), pod + ": " + firstLine(x.Err), "manager/" + pod})
+			a.unseen = append(a.unseen, Unseen{reasons.Code("NotMeasured"), pod + ": " + Brief(x.Err), "manager/" + pod})
 		default:
 			out[pod] = x.Report
 			if x.Report.MeasureProblem != "" && x.Report.Role != "" {

@@ -167,7 +167,8 @@ type Operator struct {
 	// server's clock; null when that may not be read.
 	Silent *float64 `json:"silentSeconds"`
 
-	lock cluster.LeaderLease
+	// Leader is the leader Lease as it was read. It is not part of the document.
+	Leader cluster.LeaderLease `json:"-"`
 }
 
 // Operation under way.

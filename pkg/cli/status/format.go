@@ -2,19 +2,13 @@ package status
 
 import (
 	"fmt"
-	"strings"
 	"time"
+
+	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-func dash(s string) string {
-	if s == "" {
-		return "-"
-	}
-	return s
-}
-
-// size prints bytes as people say them: 512B, 12KB, 1.2GB.
-func size(v int64) string {
+// Size prints bytes as people say them: 512B, 12KB, 1.2GB.
+func Size(v int64) string {
 	units := []string{"B", "KB", "MB", "GB", "TB"}
 	f, i := float64(v), 0
 	for f >= 1000 && i < len(units)-1 {
@@ -26,28 +20,12 @@ func size(v int64) string {
 	return fmt.Sprintf("%.1f%s", f, units[i])
 }
 
-// ofSize prints a part and a whole in the unit of the whole: "1.1 / 1.8 TB".
-func ofSize(part, whole int64) string {
-	units := []string{"B", "KB", "MB", "GB", "TB"}
-	p, w, i := float64(part), float64(whole), 0
-	for w >= 1000 && i < len(units)-1 {
-		p, w, i = p/1024, w/1024, i+1
-	}
-	one := func(f float64) string {
-		if i == 0 || w >= 10 {
-			return fmt.Sprintf("%.0f", f)
-		}
-		return fmt.Sprintf("%.1f", f)
-	}
-	return one(p) + " / " + one(w) + " " + units[i]
-}
-
 func fraction(a, b int) string { return fmt.Sprintf("%d/%d", a, b) }
 
-func seconds(v int64) string { return age(time.Duration(v) * time.Second) }
+func Seconds(v int64) string { return Age(time.Duration(v) * time.Second) }
 
-// age prints a duration as people say it: 8s, 5m10s, 3h12m, 41d.
-func age(d time.Duration) string {
+// Age prints a duration as people say it: 8s, 5m10s, 3h12m, 41d.
+func Age(d time.Duration) string {
 	d = max(d, 0).Round(time.Second)
 	switch {
 	case d < time.Minute:
@@ -65,18 +43,15 @@ func age(d time.Duration) string {
 	return fmt.Sprintf("%dd", int(d/(24*time.Hour)))
 }
 
-// headline is the first sentence: what follows stands among the problems.
-func headline(text string) string {
-	line, _, _ := strings.Cut(text, "\n")
-	line, _, _ = strings.Cut(line, ". ")
-	return line
-}
-
-// end cuts a text to n runes at its end.
-func end(s string, n int) string {
-	r := []rune(s)
-	if len(r) <= n || n < 3 {
-		return s
+func PhaseWord(phase string) string {
+	switch api.Phase(phase) {
+	case api.PhaseSwitchingOver:
+		return "Switching over"
+	case api.PhaseFailingOver:
+		return "Failing over"
+	case api.PhaseBlocked:
+		return "Failover blocked"
+	default:
+		return phase
 	}
-	return string(r[:n-1]) + "…"
 }

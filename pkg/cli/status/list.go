@@ -3,7 +3,6 @@ package status
 import (
 	"context"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"sync"
@@ -15,7 +14,6 @@ import (
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/table"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
 )
 
@@ -44,19 +42,8 @@ type ListRow struct {
 	ExitCode    int    `json:"exitCode"`
 }
 
-// list shows all groups and instances, worst first. It reads only the resources, and whether an
-// operator is running.
-func (o *Options) list(ctx context.Context, c *Collector) error {
-	return o.show(ctx, func(ctx context.Context) (screen, error) {
-		doc, err := c.List(ctx, o.AllNamespaces)
-		if err != nil {
-			return nil, err
-		}
-		return &listScreen{o: o, doc: doc, where: c.where(o.AllNamespaces)}, nil
-	})
-}
-
-func (c *Collector) where(all bool) string {
+// Where names the namespaces that List reads, for messages: "namespace prod" or "any namespace".
+func (c *Collector) Where(all bool) string {
 	if all {
 		return "any namespace"
 	}
@@ -90,15 +77,15 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 		switch {
 		case x.err == nil:
 		case gerr != nil && ierr != nil:
-			return doc, fmt.Errorf("list %s in %s: %w", x.source, c.where(all), x.err)
+			return doc, fmt.Errorf("list %s in %s: %w", x.source, c.Where(all), x.err)
 		case apierrors.IsForbidden(x.err):
-			doc.Errors = append(doc.Errors, Unseen{reasons.Code("Forbidden"), fmt.Sprintf("%s: you are not allowed to list them in %s", x.source, c.where(all)), x.source})
+			doc.Errors = append(doc.Errors, Unseen{reasons.Code("Forbidden"), fmt.Sprintf("%s: you are not allowed to list them in %s", x.source, c.Where(all)), x.source})
 		default:
-			doc.Errors = append(doc.Errors, Unseen{reasons.Code("NotMeasured"), x.source + ": " + firstLine(x.err), x.source})
+			doc.Errors = append(doc.Errors, Unseen{reasons.Code("NotMeasured"), x.source + ": " + Brief(x.err), x.source})
 		}
 	}
 	wg.Wait()
-	now := c.Factory.Clock().Now()
+	now := c.Source.Clock().Now()
 	for i := range groups.Items {
 		d := Build(Input{Group: &groups.Items[i], Operator: beside.operator, Now: now, Self: c.Self})
 		doc.Items = append(doc.Items, ListRow{
@@ -130,78 +117,4 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 		doc.ExitCode = max(doc.ExitCode, r.ExitCode)
 	}
 	return doc, nil
-}
-
-// listScreen is the table.
-type listScreen struct {
-	o     *Options
-	doc   ListDocument
-	where string
-}
-
-func (x *listScreen) text(w io.Writer) error {
-	s := x.o.Streams
-	for _, e := range x.doc.Errors {
-		fmt.Fprintf(s.ErrOut, "Not available  %s\n", e.Message)
-	}
-	if len(x.doc.Items) == 0 {
-		fmt.Fprintf(s.ErrOut, "No availability group or instance in %s.\n", x.where)
-		return nil
-	}
-	width := s.Width
-	if x.o.Output.Format() == "wide" {
-		width = 0
-	}
-	t := &text{s: s, o: TextOptions{Color: s.ColorOut(), Width: width}}
-	grid := table.Table{
-		Header: []string{" ", "NAME", "TYPE", "PHASE", "PRIMARY", "READY", "SAFE", "REASON"},
-		Whole:  []string{" ", "NAME", "TYPE", "PHASE", "READY", "SAFE"}, Width: width,
-		Paint: func(col, cell string, row int) string {
-			switch col {
-			case " ", "PHASE":
-				_, st := levelStyle(x.doc.Items[row].Level)
-				return t.paint(st, cell)
-			}
-			return cell
-		},
-	}
-	for _, r := range x.doc.Items {
-		mark, _ := levelStyle(r.Level)
-		safe := "-"
-		if r.Type == "AG" {
-			safe = fmt.Sprint(r.SafeTargets)
-		}
-		grid.Rows = append(grid.Rows, []string{s.Plain(mark), r.Namespace + "/" + r.Name, r.Type, r.Phase, dash(r.Primary), r.Ready, safe, dash(headline(r.Reason))})
-	}
-	_, err := io.WriteString(w, s.Plain(grid.String()))
-	return err
-}
-
-func (x *listScreen) document(w io.Writer, compact bool) error {
-	var names []string
-	for _, r := range x.doc.Items {
-		kind := "sqlserveravailabilitygroup"
-		if r.Type != "AG" {
-			kind = "sqlserverinstance"
-		}
-		names = append(names, kind+".kubectl-mssql.io/"+r.Name)
-	}
-	return x.o.Output.Write(w, x.doc, compact, names...)
-}
-
-func (x *listScreen) fingerprint() string { return asJSON(x.doc) }
-
-func (x *listScreen) behind() bool { return false }
-
-func (x *listScreen) verdict() (Level, exit.Code, string) {
-	level := LevelOK
-	if len(x.doc.Items) > 0 {
-		level = x.doc.Items[0].Level
-	}
-	worst := "there are no groups or instances"
-	if len(x.doc.Items) > 0 {
-		r := x.doc.Items[0]
-		worst = fmt.Sprintf("%s/%s is %s", r.Namespace, r.Name, strings.ToLower(phaseWord(r.Phase)))
-	}
-	return level, exit.Code(x.doc.ExitCode), worst
 }

@@ -95,7 +95,7 @@ func recovery(in Input, target string) string {
 	var left []string
 	for _, c := range copies {
 		if c.State != string(ag.DatabaseOnline) && c.RedoQueue != nil && *c.RedoQueue > 0 {
-			left = append(left, fmt.Sprintf("%s: %s of redo", c.Database, size(*c.RedoQueue)))
+			left = append(left, fmt.Sprintf("%s: %s of redo", c.Database, Size(*c.RedoQueue)))
 		}
 	}
 	if len(left) > 0 {

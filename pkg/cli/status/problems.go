@@ -212,7 +212,7 @@ func (d *Document) logHeld(in Input) {
 		}
 		text := fmt.Sprintf("the transaction log of %s cannot be truncated while %s %s", strings.Join(held, ", "), r.Name, why)
 		if r.SendQueue != nil && *r.SendQueue > 0 {
-			text += ": " + size(*r.SendQueue) + " not sent"
+			text += ": " + Size(*r.SendQueue) + " not sent"
 		}
 		d.add("LogHeld", "", text)
 	}
@@ -312,7 +312,7 @@ func (d *Document) advice(in Input) {
 	}
 	lag := "unknown"
 	if best.Lag != nil {
-		lag = seconds(*best.Lag)
+		lag = Seconds(*best.Lag)
 	}
 	add("Force failover to "+best.Name+" and accept data loss (last known lag: "+lag+").", nil, in.Self.Command("failover", in.Group.Name, "--to", best.Name, "--allow-data-loss"))
 }

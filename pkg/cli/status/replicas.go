@@ -212,7 +212,7 @@ func (d *Document) promoted(row ReplicaRow, r api.ReplicaStatus, spec api.AGRepl
 	case r.ForceRefusal != "":
 		return ag.IfPromotedNever
 	case row.Lag != nil && *row.Lag > 0:
-		return ag.IfPromotedLoses + "~" + seconds(*row.Lag)
+		return ag.IfPromotedLoses + "~" + Seconds(*row.Lag)
 	}
 	return ag.IfPromotedMayLose
 }
@@ -269,11 +269,11 @@ func (row *ReplicaRow) age(in Input) {
 	case row.Fenced:
 		row.State = "FENCED"
 		if row.FencedSince != nil {
-			row.State += " " + age(in.Now.Sub(*row.FencedSince))
+			row.State += " " + Age(in.Now.Sub(*row.FencedSince))
 		}
 	case row.State == "lost" || row.State == "unreachable":
 		if pod, ok := in.Pods[row.Name]; ok && !pod.Ready && !pod.ReadySince.IsZero() {
-			row.State += " " + age(in.Now.Sub(pod.ReadySince))
+			row.State += " " + Age(in.Now.Sub(pod.ReadySince))
 		}
 	}
 }

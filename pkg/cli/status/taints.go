@@ -38,11 +38,11 @@ func (c *Collector) readTaints(ctx context.Context, pods []corev1.Pod) *Taints {
 	if err := c.Client.List(ctx, &nodes); err != nil {
 		return &Taints{}
 	}
-	return &Taints{Read: true, Kept: kept(nodes.Items, pods[i].Spec.Tolerations)}
+	return Untolerated(nodes.Items, pods[i].Spec.Tolerations)
 }
 
-// kept groups the nodes by the taints that are not tolerated.
-func kept(nodes []corev1.Node, tolerations []corev1.Toleration) []string {
+// Untolerated groups the nodes by the taints that a pod with these tolerations does not tolerate.
+func Untolerated(nodes []corev1.Node, tolerations []corev1.Toleration) *Taints {
 	var order []string
 	names := map[string][]string{}
 	for _, n := range nodes {
@@ -69,7 +69,7 @@ func kept(nodes []corev1.Node, tolerations []corev1.Toleration) []string {
 		}
 		out = append(out, fmt.Sprintf("%s %s %s", reasons.Names(names[key]), has, key))
 	}
-	return out
+	return &Taints{Read: true, Kept: out}
 }
 
 // tolerates is the scheduler's rule for the two operators that everybody uses.

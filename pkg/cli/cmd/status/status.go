@@ -12,12 +12,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/output"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
 
 // New is the command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	o := &status.Options{Factory: f, Streams: s, Output: output.New("wide")}
+	o := &Options{Factory: f, Streams: s, Output: output.New("wide")}
 	cmd := &cobra.Command{
 		Use:   "status [NAME]",
 		Short: "Show the state of a group or an instance, or of all of them",
@@ -51,6 +50,6 @@ the instance managers through the API server; what cannot be read is listed, not
 			return o.Run(cmd.Context())
 		},
 	}
-	o.AddFlags(cmd)
+	o.addFlags(cmd)
 	return cmd
 }

@@ -28,7 +28,7 @@ type Doubt struct {
 	SilentSeconds *float64 `json:"silentSeconds"`
 }
 
-func (x Doubt) verdict() string { return x.Message + " (last: " + phaseWord(x.LastPhase) + ")" }
+func (x Doubt) verdict() string { return x.Message + " (last: " + PhaseWord(x.LastPhase) + ")" }
 
 // byServers: the rows are what the servers say, as nobody keeps the resource true.
 func (d *Document) byServers(in Input) bool { return in.unattended() || d.Doubt != nil }
@@ -59,14 +59,14 @@ func (in Input) silentOperator() *Doubt {
 	if in.Operator == nil {
 		return nil
 	}
-	return silentFor(in.Operator.lock)
+	return silentFor(in.Operator.Leader)
 }
 
 func silentFor(l cluster.LeaderLease) *Doubt {
 	if !l.Silent() {
 		return nil
 	}
-	return &Doubt{Message: "no heartbeat from the operator for " + age(l.Age), SilentSeconds: inSeconds(l.Age)}
+	return &Doubt{Message: "no heartbeat from the operator for " + Age(l.Age), SilentSeconds: inSeconds(l.Age)}
 }
 
 func inSeconds(d time.Duration) *float64 {
@@ -96,7 +96,7 @@ func (in Input) silentPrimary(primary string) *Doubt {
 	case answered && r.Role != ag.RoleUnknown:
 		return &Doubt{Message: contradiction(primary, r, in.Reports)}
 	case known && (answered || len(in.Reports) > 0 || silent > 2*proof):
-		return &Doubt{Message: fmt.Sprintf("%s has not renewed its Lease for %s", primary, age(silent)), SilentSeconds: inSeconds(silent)}
+		return &Doubt{Message: fmt.Sprintf("%s has not renewed its Lease for %s", primary, Age(silent)), SilentSeconds: inSeconds(silent)}
 	case !known && !answered && len(in.Reports) > 0:
 		return &Doubt{Message: primary + " does not respond, but others do"}
 	}
@@ -138,7 +138,7 @@ func (d *Document) outdated(in Input) {
 	if s := in.silentOperator(); s != nil {
 		fix = append(fix, in.Self.Kubectl("get pods -n %s", in.Operator.Namespace))
 	}
-	d.add(ReasonOutdated, "", x.Message+"; the last reported state ("+phaseWord(x.LastPhase)+") may be out of date", fix...)
+	d.add(ReasonOutdated, "", x.Message+"; the last reported state ("+PhaseWord(x.LastPhase)+") may be out of date", fix...)
 }
 
 // doubt of a standalone instance: what its manager says, or that its pod is not ready.
@@ -150,7 +150,7 @@ func (d *InstanceDocument) doubt(in InstanceInput) {
 	r, answered := in.Reports[pod]
 	var x *Doubt
 	if in.Operator != nil {
-		x = silentFor(in.Operator.lock)
+		x = silentFor(in.Operator.Leader)
 	}
 	if x == nil && api.Phase(d.Phase) == api.PhaseRunning {
 		f, there := in.Pods[pod]

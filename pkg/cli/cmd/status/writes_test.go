@@ -9,12 +9,13 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 // cutOff is a primary whose secondaries run and have not been connected to it for 104 s.
-func cutOff() Input {
+func cutOff() status.Input {
 	g, in := group()
 	st := &g.Status
 	st.Phase = api.PhaseBlocked
@@ -36,26 +37,26 @@ func cutOff() Input {
 
 func TestScreens_SayNothingFalse(t *testing.T) {
 	t.Parallel()
-	changed := func(in Input, change func(*Input)) Input {
+	changed := func(in status.Input, change func(*status.Input)) status.Input {
 		change(&in)
 		return in
 	}
 	for name, c := range map[string]struct {
-		in          Input
+		in          status.Input
 		says, never string
 	}{
 		"the outage counts from its start": {cutOff(), "writes down for 1m44s", "writes OK"},
 		"the network, and no data loss":    {cutOff(), "port 5022", "accept data loss"},
-		"no operator, and no secondary":    {changed(cutOff(), func(in *Input) { in.Operator.Ready = 0 }), "writes down", "writes OK"},
+		"no operator, and no secondary":    {changed(cutOff(), func(in *status.Input) { in.Operator.Ready = 0 }), "writes down", "writes OK"},
 		"no operator":                      {operatorDownScreen(), "writes unknown", "writes OK"},
-		"a Service without endpoints": {changed(healthyScreen(), func(in *Input) { in.LeadsKnown, in.WritesLeadTo = true, nil }),
+		"a Service without endpoints": {changed(healthyScreen(), func(in *status.Input) { in.LeadsKnown, in.WritesLeadTo = true, nil }),
 			"writes down", "writes OK"},
-		"slow commits": {changed(healthyScreen(), func(in *Input) {
+		"slow commits": {changed(healthyScreen(), func(in *status.Input) {
 			in.Group.Status.Phase = api.PhaseDegraded
 			in.Group.Status.Conditions[0].Status, in.Group.Status.Conditions[0].Reason = metav1.ConditionUnknown, api.ReasonCommitsSlow
 		}), "writes unknown", "writes OK"},
-		"an operation past its deadline": {changed(failingOverScreen(), func(in *Input) { in.Now = now.Add(time.Hour) }), "past its limit of", "of at most"},
-		"a pending pod that stepped aside": {changed(healthyScreen(), func(in *Input) {
+		"an operation past its deadline": {changed(failingOverScreen(), func(in *status.Input) { in.Now = now.Add(time.Hour) }), "past its limit of", "of at most"},
+		"a pending pod that stepped aside": {changed(healthyScreen(), func(in *status.Input) {
 			r := &in.Group.Status.ReplicaStatuses[2]
 			r.State, r.Ready = "pending", false
 			lose(*in, r.Name, time.Minute, "")
@@ -66,7 +67,7 @@ func TestScreens_SayNothingFalse(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s, _, out, _ := iostreams.Test()
-			if err := WriteText(out, s, Build(c.in), TextOptions{Now: c.in.Now, Self: program}); err != nil {
+			if err := writeText(out, s, status.Build(c.in), textOptions{Now: c.in.Now, Self: program}); err != nil {
 				t.Fatal(err)
 			}
 			if text := out.String(); !strings.Contains(text, c.says) || strings.Contains(text, c.never) {

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
 
 // The text is written from the document alone: from one that went through JSON the
@@ -19,25 +20,25 @@ import (
 func TestJSON_HoldsAllThatTheTextShows(t *testing.T) {
 	t.Parallel()
 	for name, in := range screens() {
-		d := Build(in)
+		d := status.Build(in)
 		b, err := json.Marshal(d)
 		if err != nil {
 			t.Fatal(err)
 		}
-		var read Document
+		var read status.Document
 		if err := json.Unmarshal(b, &read); err != nil {
 			t.Fatal(err)
 		}
-		primary := slices.ContainsFunc(read.Replicas, func(r ReplicaRow) bool { return r.Role == "PRIMARY" })
+		primary := slices.ContainsFunc(read.Replicas, func(r status.ReplicaRow) bool { return r.Role == "PRIMARY" })
 		for _, r := range d.Replicas {
-			if r.idle && primary {
+			if r.NotApplicable && r.Role != "PRIMARY" && r.Mode != "config" && primary {
 				t.Errorf("%s: %s has nothing to receive although JSON has a primary", name, r.Name)
 			}
 		}
 		var screen [2]strings.Builder
-		for i, x := range []Document{d, read} {
+		for i, x := range []status.Document{d, read} {
 			s, _, _, _ := iostreams.Test()
-			if err := WriteText(&screen[i], s, x, TextOptions{Now: now, Self: program, Width: 100, Verbose: 2}); err != nil {
+			if err := writeText(&screen[i], s, x, textOptions{Now: now, Self: program, Width: 100, Verbose: 2}); err != nil {
 				t.Fatal(err)
 			}
 		}

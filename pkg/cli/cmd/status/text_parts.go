@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/table"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -46,7 +48,7 @@ func (t *text) operation() {
 	case op.Started != nil && t.o.wide():
 		head = append(head, "started "+op.Started.Format("15:04:05Z"))
 	case op.Started != nil && op.Deadline != nil:
-		head = append(head, "limit "+age(op.Deadline.Sub(*op.Started)))
+		head = append(head, "limit "+status.Age(op.Deadline.Sub(*op.Started)))
 	}
 	head = append(head, "id "+op.ID)
 	t.section(operationWord(op.Kind) + "  " + strings.Join(head, " · "))
@@ -91,7 +93,7 @@ func (t *text) seeding() {
 	}
 }
 
-func progress(x SeedingStatus, width int) string {
+func progress(x status.SeedingStatus, width int) string {
 	share := 0.0
 	switch {
 	case x.State == "done" || x.State == "catching up":
@@ -105,25 +107,25 @@ func progress(x SeedingStatus, width int) string {
 	return strings.Repeat("█", full) + strings.Repeat("░", width-full) + fmt.Sprintf(" %3.0f%%", share*100)
 }
 
-func copied(x SeedingStatus) string {
+func copied(x status.SeedingStatus) string {
 	if x.Transferred == nil || x.Size == nil {
 		return "-"
 	}
 	return ofSize(*x.Transferred, *x.Size)
 }
 
-func rate(x SeedingStatus) string {
+func rate(x status.SeedingStatus) string {
 	if x.Rate == nil || *x.Rate == 0 {
 		return "-"
 	}
-	return size(*x.Rate) + "/s"
+	return status.Size(*x.Rate) + "/s"
 }
 
-func left(x SeedingStatus) string {
+func left(x status.SeedingStatus) string {
 	if x.LeftSeconds == nil {
 		return "-"
 	}
-	return age(time.Duration(*x.LeftSeconds * float64(time.Second)))
+	return status.Age(time.Duration(*x.LeftSeconds * float64(time.Second)))
 }
 
 // refusals are why failover is blocked, or which replicas are considered.
@@ -156,7 +158,7 @@ func (t *text) refusals() {
 		if r.Rule != "" && !strings.HasPrefix(message, r.Rule) {
 			message = r.Rule + ": " + message
 		}
-		t.line("  %-*s  %s", width, orWord(r.Replica, "group"), message)
+		t.line("  %-*s  %s", width, cmp.Or(r.Replica, "group"), message)
 	}
 	if k := d.CommitsWaitFor; k != nil && api.Phase(d.Phase) == api.PhaseBlocked {
 		text := fmt.Sprintf("waited for %d secondar%s: every acknowledged commit is on at least that many other replicas", *k, plural(*k))
@@ -175,9 +177,9 @@ func (t *text) replicas() {
 			t.line("    role         %s (%s)", r.Role, r.Mode)
 			t.line("    state        %s", dash(r.State))
 			t.line("    if promoted  %s", r.IfPromoted)
-			t.line("    send queue   %s", number(r.SendQueue, r, size))
-			t.line("    redo queue   %s", number(r.RedoQueue, r, size))
-			t.line("    lag          %s", number(r.Lag, r, seconds))
+			t.line("    send queue   %s", number(r.SendQueue, r, status.Size))
+			t.line("    redo queue   %s", number(r.RedoQueue, r, status.Size))
+			t.line("    lag          %s", number(r.Lag, r, status.Seconds))
 			t.line("    ready        %s", yesNo(r.Ready))
 			t.line("    node         %s", dash(r.Node))
 		}
@@ -191,13 +193,13 @@ func (t *text) replicas() {
 	for _, r := range t.d.Replicas {
 		since, name := "?", r.Name
 		if r.Since != nil {
-			since = age(t.o.Now.Sub(*r.Since))
+			since = status.Age(t.o.Now.Sub(*r.Since))
 		}
 		if r.DisplayName != "" {
 			name += " (" + r.DisplayName + ")"
 		}
 		grid.Rows = append(grid.Rows, []string{
-			name, r.Role, r.Mode, dash(r.State), r.IfPromoted, number(r.SendQueue, r, size), number(r.RedoQueue, r, size), number(r.Lag, r, seconds),
+			name, r.Role, r.Mode, dash(r.State), r.IfPromoted, number(r.SendQueue, r, status.Size), number(r.RedoQueue, r, status.Size), number(r.Lag, r, status.Seconds),
 			yesNo(r.Ready), since, dash(r.Node),
 		})
 	}
@@ -211,7 +213,7 @@ func (t *text) replicas() {
 func (t *text) old() {
 	for _, r := range t.d.Replicas {
 		if r.MeasuredAgo != nil && *r.MeasuredAgo > 10 {
-			t.line("  queues and lag are %s old", age(time.Duration(*r.MeasuredAgo*float64(time.Second))))
+			t.line("  queues and lag are %s old", status.Age(time.Duration(*r.MeasuredAgo*float64(time.Second))))
 			return
 		}
 	}
@@ -242,7 +244,7 @@ func yesNo(b bool) string {
 
 // number prints a value: a dash where there is none to measure, a question mark where it
 // was not measured.
-func number(v *int64, r ReplicaRow, print func(int64) string) string {
+func number(v *int64, r status.ReplicaRow, print func(int64) string) string {
 	if v != nil {
 		return print(*v)
 	}
@@ -251,6 +253,9 @@ func number(v *int64, r ReplicaRow, print func(int64) string) string {
 	}
 	return "?"
 }
+
+// shownUndeclared is the number of undeclared databases that are named without -v.
+const shownUndeclared = 3
 
 func (t *text) databases() {
 	d := t.d
@@ -274,8 +279,8 @@ func (t *text) databases() {
 	t.section(fmt.Sprintf("Databases  %d of %d synchronized%s%s", d.DatabasesInStep, d.DatabasesTotal, where, hint))
 	if list := d.UndeclaredDatabases; len(list) > 0 {
 		more := ""
-		if n := len(list) - mostCommands; n > 0 && t.o.Verbose == 0 {
-			list, more = list[:mostCommands], fmt.Sprintf(" and %d more", n)
+		if n := len(list) - shownUndeclared; n > 0 && t.o.Verbose == 0 {
+			list, more = list[:shownUndeclared], fmt.Sprintf(" and %d more", n)
 		}
 		t.line("  not declared: %s%s", strings.Join(list, ", "), more)
 	}
@@ -318,7 +323,7 @@ func (t *text) behind() {
 		if db.Message != "" {
 			note = ", " + db.Message
 		}
-		t.line("  %s on %s: %s%s", what, db.Replica, orWord(strings.ToLower(orWord(db.Sync, db.State)), "state unknown"), note)
+		t.line("  %s on %s: %s%s", what, db.Replica, cmp.Or(strings.ToLower(cmp.Or(db.Sync, db.State)), "state unknown"), note)
 	}
 	if more > 0 {
 		t.line("  and %d more (-v lists them)", more)
@@ -336,9 +341,9 @@ func (t *text) databaseTable() table.Table {
 			return cell
 		},
 	}
-	primary := ReplicaRow{NotApplicable: true}
+	primary := status.ReplicaRow{NotApplicable: true}
 	for _, db := range t.d.Databases {
-		r := ReplicaRow{}
+		r := status.ReplicaRow{}
 		if db.Replica == t.d.Primary {
 			r = primary
 		}
@@ -347,7 +352,7 @@ func (t *text) databaseTable() table.Table {
 			sync += ", " + db.Message
 		}
 		grid.Rows = append(grid.Rows, []string{
-			db.Name, db.Replica, sync, dash(strings.ToLower(db.State)), number(db.SendQueue, r, size), number(db.RedoQueue, r, size), number(db.Lag, r, seconds),
+			db.Name, db.Replica, sync, dash(strings.ToLower(db.State)), number(db.SendQueue, r, status.Size), number(db.RedoQueue, r, status.Size), number(db.Lag, r, status.Seconds),
 		})
 	}
 	return grid
@@ -364,7 +369,7 @@ func (t *text) details() {
 	for _, c := range d.Conditions {
 		since := "-"
 		if c.Since != nil {
-			since = age(t.o.Now.Sub(*c.Since))
+			since = status.Age(t.o.Now.Sub(*c.Since))
 		}
 		conditions.Rows = append(conditions.Rows, []string{c.Type, c.Status, c.Reason, since, c.Message})
 	}
@@ -418,7 +423,7 @@ func (t *text) events(list []cluster.Event, name string) {
 		if e.Count > 1 {
 			times = fmt.Sprintf(" (%d times)", e.Count)
 		}
-		t.line("  %4s  %s  %-*s  %s: %s%s", age(t.o.Now.Sub(e.Time)), kind, width, e.Object, e.Reason, strings.ReplaceAll(e.Message, "\n", " "), times)
+		t.line("  %4s  %s  %-*s  %s: %s%s", status.Age(t.o.Now.Sub(e.Time)), kind, width, e.Object, e.Reason, strings.ReplaceAll(e.Message, "\n", " "), times)
 	}
 }
 
@@ -444,9 +449,9 @@ func (t *text) certificates() {
 	for _, r := range t.d.Replicas {
 		expires, remains := "?", "?"
 		if r.CertificateExpiry != nil {
-			expires, remains = r.CertificateExpiry.UTC().Format("2006-01-02"), age(r.CertificateExpiry.Sub(t.o.Now))
+			expires, remains = r.CertificateExpiry.UTC().Format("2006-01-02"), status.Age(r.CertificateExpiry.Sub(t.o.Now))
 		}
-		grid.Rows = append(grid.Rows, []string{r.Name, orWord(r.Endpoint, "?"), expires, remains})
+		grid.Rows = append(grid.Rows, []string{r.Name, cmp.Or(r.Endpoint, "?"), expires, remains})
 	}
 	t.section("Endpoints and certificates")
 	t.b.WriteString(grid.String())
@@ -462,9 +467,9 @@ func (t *text) leaseDetails() {
 	t.row("Holder", "%s · epoch %d", dash(l.Holder), l.Epoch)
 	switch {
 	case l.Silent != nil:
-		t.row("Renewed", "%s ago, by the API server's clock", seconds(int64(*l.Silent)))
+		t.row("Renewed", "%s ago, by the API server's clock", status.Seconds(int64(*l.Silent)))
 	case l.Renewed != nil:
-		t.row("Renewed", "%s ago, by two different clocks", age(t.o.Now.Sub(*l.Renewed)))
+		t.row("Renewed", "%s ago, by two different clocks", status.Age(t.o.Now.Sub(*l.Renewed)))
 	}
 	t.row("Commit rule", "%d of %s · record %d", l.K, dash(strings.Join(l.Set, ", ")), l.Rule)
 	t.row("Pending fencing", "%s", dash(strings.Join(l.Unfenced, ", ")))

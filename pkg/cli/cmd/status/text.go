@@ -10,12 +10,13 @@ import (
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// TextOptions of WriteText.
-type TextOptions struct {
+// textOptions of WriteText.
+type textOptions struct {
 	Width   int // columns; 0 in a pipe: nothing is left out or cut
 	Color   bool
 	Verbose int
@@ -24,14 +25,14 @@ type TextOptions struct {
 }
 
 // wide tells whether the 100-column form is used.
-func (o TextOptions) wide() bool { return o.Width == 0 || o.Width >= 100 }
+func (o textOptions) wide() bool { return o.Width == 0 || o.Width >= 100 }
 
 // narrow tells whether the table becomes one record per replica.
-func (o TextOptions) narrow() bool { return o.Width > 0 && o.Width < 72 }
+func (o textOptions) narrow() bool { return o.Width > 0 && o.Width < 72 }
 
-// WriteText writes the screen: verdict, operation, summary, replicas, databases,
+// writeText writes the screen: verdict, operation, summary, replicas, databases,
 // problems; the last lines stand next to the prompt, so advice comes last.
-func WriteText(w io.Writer, s *iostreams.IOStreams, d Document, o TextOptions) error {
+func writeText(w io.Writer, s *iostreams.IOStreams, d status.Document, o textOptions) error {
 	t := &text{d: d, o: o, s: s}
 	t.verdict()
 	t.operation()
@@ -54,8 +55,8 @@ func WriteText(w io.Writer, s *iostreams.IOStreams, d Document, o TextOptions) e
 }
 
 type text struct {
-	d Document
-	o TextOptions
+	d status.Document
+	o textOptions
 	s *iostreams.IOStreams
 	b strings.Builder
 }
@@ -76,28 +77,15 @@ func (t *text) row(label, format string, args ...any) {
 	t.line("  %-18s  %s", label, fmt.Sprintf(format, args...))
 }
 
-func levelStyle(l Level) (string, iostreams.Style) {
+func levelStyle(l status.Level) (string, iostreams.Style) {
 	switch l {
-	case LevelOK:
+	case status.LevelOK:
 		return "✔", iostreams.StyleGreen
-	case LevelBad:
+	case status.LevelBad:
 		return "✖", iostreams.StyleRed
-	case LevelWarn:
+	case status.LevelWarn:
 	}
 	return "!", iostreams.StyleYellow
-}
-
-func phaseWord(phase string) string {
-	switch api.Phase(phase) {
-	case api.PhaseSwitchingOver:
-		return "Switching over"
-	case api.PhaseFailingOver:
-		return "Failing over"
-	case api.PhaseBlocked:
-		return "Failover blocked"
-	default:
-		return phase
-	}
 }
 
 // verdict stands alone in a chat: mark, name, state, the one reason, writes, safe
@@ -137,7 +125,7 @@ func (t *text) verdict() {
 		}
 	}
 	mark, st := levelStyle(d.Level)
-	t.oneLine(mark, st, d.Namespace+"/"+d.Name, phaseWord(d.Phase), reason, parts, api.Phase(d.Phase) == api.PhaseBlocked)
+	t.oneLine(mark, st, d.Namespace+"/"+d.Name, status.PhaseWord(d.Phase), reason, parts, api.Phase(d.Phase) == api.PhaseBlocked)
 }
 
 // oneLine writes a verdict; the reason stands first unless it is told to stand last.
@@ -176,13 +164,13 @@ func (t *text) moving(add func(string, ...any), reason *string) {
 	}
 	add("%s -> %s", dash(op.From), dash(op.Target))
 	if op.Started != nil {
-		run := age(t.o.Now.Sub(*op.Started))
+		run := status.Age(t.o.Now.Sub(*op.Started))
 		if t.o.wide() && op.Deadline != nil {
 			relation := " of at most "
 			if t.o.Now.After(*op.Deadline) {
 				relation = ", past its limit of "
 			}
-			run += relation + age(op.Deadline.Sub(*op.Started))
+			run += relation + status.Age(op.Deadline.Sub(*op.Started))
 		}
 		add("%s", run)
 	}
@@ -190,7 +178,7 @@ func (t *text) moving(add func(string, ...any), reason *string) {
 }
 
 // blockedText is the reason's title, or its name where there is no room.
-func blockedText(d Document, wide bool) string {
+func blockedText(d status.Document, wide bool) string {
 	e, ok := reasons.Find(d.BlockedReason)
 	switch {
 	case !ok:
@@ -206,14 +194,14 @@ func (t *text) writes() string {
 	case t.d.Writable:
 		return "writes OK"
 	case t.d.WritesDownSeconds != nil && t.o.wide():
-		return "writes down for " + age(time.Duration(*t.d.WritesDownSeconds*float64(time.Second)))
+		return "writes down for " + status.Age(time.Duration(*t.d.WritesDownSeconds*float64(time.Second)))
 	case t.d.WritesDownSeconds != nil:
-		return "writes down " + age(time.Duration(*t.d.WritesDownSeconds*float64(time.Second)))
+		return "writes down " + status.Age(time.Duration(*t.d.WritesDownSeconds*float64(time.Second)))
 	case !t.d.WritesKnown:
 		return "writes unknown"
 	case t.d.Phase == string(api.PhaseDegraded) || t.d.Operation != nil && t.d.Operation.From != "":
 		return "writes down"
-	case t.d.Phase != PhaseUnattended && t.d.Phase != PhaseUnknown:
+	case t.d.Phase != status.PhaseUnattended && t.d.Phase != status.PhaseUnknown:
 	case !t.answered():
 		return "no server responds"
 	default:
@@ -224,7 +212,7 @@ func (t *text) writes() string {
 
 // answered tells whether any server said what it is.
 func (t *text) answered() bool {
-	return slices.ContainsFunc(t.d.Replicas, func(r ReplicaRow) bool { return r.Role != "?" })
+	return slices.ContainsFunc(t.d.Replicas, func(r status.ReplicaRow) bool { return r.Role != "?" })
 }
 
 func (t *text) summary() {
@@ -242,9 +230,9 @@ func (t *text) summary() {
 	primary := dash(d.Primary)
 	switch {
 	case d.PrimarySince != nil && t.o.wide():
-		primary += fmt.Sprintf(" for %s (since %s, %s)", age(t.o.Now.Sub(*d.PrimarySince)), d.PrimarySince.Format("2006-01-02 15:04:05Z"), d.PrimaryBy)
+		primary += fmt.Sprintf(" for %s (since %s, %s)", status.Age(t.o.Now.Sub(*d.PrimarySince)), d.PrimarySince.Format("2006-01-02 15:04:05Z"), d.PrimaryBy)
 	case d.PrimarySince != nil:
-		primary += fmt.Sprintf(" for %s (%s)", age(t.o.Now.Sub(*d.PrimarySince)), d.PrimaryBy)
+		primary += fmt.Sprintf(" for %s (%s)", status.Age(t.o.Now.Sub(*d.PrimarySince)), d.PrimaryBy)
 	case d.Primary == "" && d.LastPrimary != "":
 		primary += " (last: " + d.LastPrimary + ")"
 	}
@@ -289,7 +277,7 @@ func (t *text) fences() {
 			text += " by " + r.FencedBy
 		}
 		if r.FencedSince != nil {
-			text += " " + age(t.o.Now.Sub(*r.FencedSince)) + " ago"
+			text += " " + status.Age(t.o.Now.Sub(*r.FencedSince)) + " ago"
 		}
 		switch {
 		case r.FenceReason == "":
@@ -331,7 +319,7 @@ func plural(n int32) string {
 }
 
 func (t *text) problems() {
-	var list []Problem
+	var list []status.Problem
 	for _, p := range t.d.Problems {
 		if len(t.d.Refusals) > 0 && t.d.BlockedReason != "" && p.Reason == t.d.BlockedReason {
 			continue // "Why failover is blocked" has it

@@ -3,16 +3,13 @@ package status
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
 
 // show writes one screen, or with -w one after the other: on a terminal in place,
@@ -44,7 +41,7 @@ func (o *Options) show(ctx context.Context, look func(context.Context) (screen, 
 			if err := w.next(s); err != nil {
 				return err
 			}
-			if level, _, _ := s.verdict(); o.Until == "healthy" && level == LevelOK && !s.behind() {
+			if level, _, _ := s.verdict(); o.Until == "healthy" && level == status.LevelOK && !s.behind() {
 				return o.result(s)
 			}
 		case ctx.Err() != nil:
@@ -52,7 +49,7 @@ func (o *Options) show(ctx context.Context, look func(context.Context) (screen, 
 			return err
 		default:
 			// The API server may come back: a watch does not end because of one failed look.
-			fmt.Fprintf(o.Streams.ErrOut, "Not available  %s\n", firstLine(err))
+			fmt.Fprintf(o.Streams.ErrOut, "Not available  %s\n", status.Brief(err))
 			w.lines = 0
 		}
 		select {
@@ -135,88 +132,4 @@ func (w *watcher) next(s screen) error {
 	w.lines = iostreams.Rows(b.String(), w.o.Streams.Width)
 	_, err := out.Write(b.Bytes())
 	return err
-}
-
-// fingerprint of one look: numbers and ages move all the time and are no news.
-func (x *oneScreen) fingerprint() string {
-	if i := x.seen.Instance; i != nil {
-		i := *i
-		i.Doubt, i.Operator, i.Reason = i.Doubt.still(), i.Operator.still(), withoutNumbers(i.Reason)
-		return asJSON(i)
-	}
-	d := *x.seen.Group
-	d.Doubt, d.Operator = d.Doubt.still(), d.Operator.still()
-	d.WritesDownSeconds = nil
-	d.Reason = withoutNumbers(d.Reason)
-	d.Replicas = slices.Clone(d.Replicas)
-	for i := range d.Replicas {
-		r := &d.Replicas[i]
-		r.SendQueue, r.RedoQueue, r.Lag, r.MeasuredAgo = nil, nil, nil, nil
-		r.State, _, _ = strings.Cut(r.State, " ")
-		if strings.HasPrefix(r.IfPromoted, ag.IfPromotedLoses) {
-			r.IfPromoted = ag.IfPromotedLoses
-		}
-	}
-	d.Databases = slices.Clone(d.Databases)
-	for i := range d.Databases {
-		d.Databases[i].SendQueue, d.Databases[i].RedoQueue, d.Databases[i].Lag = nil, nil, nil
-	}
-	if d.Lease != nil {
-		l := *d.Lease
-		l.Renewed, l.Silent = nil, nil
-		d.Lease = &l
-	}
-	if d.Waiting != nil {
-		w := *d.Waiting
-		w.LeftSeconds = nil
-		d.Waiting = &w
-	}
-	if d.Operation != nil {
-		op := *d.Operation
-		op.Now = withoutNumbers(op.Now)
-		d.Operation = &op
-	}
-	d.Advice, d.Seeding = nil, nil
-	for _, s := range x.seen.Group.Seeding {
-		d.Seeding = append(d.Seeding, Seeding{Replica: s.Replica, Done: s.Done, Total: s.Total})
-	}
-	d.Problems = slices.Clone(d.Problems)
-	for i := range d.Problems {
-		d.Problems[i].Message = withoutNumbers(d.Problems[i].Message)
-	}
-	return asJSON(d)
-}
-
-// still is without what changes with time alone.
-func (x *Doubt) still() *Doubt {
-	if x == nil {
-		return nil
-	}
-	return &Doubt{Message: withoutNumbers(x.Message), LastPhase: x.LastPhase}
-}
-
-func (o *Operator) still() *Operator {
-	if o == nil {
-		return nil
-	}
-	s := *o
-	s.Silent = nil
-	return &s
-}
-
-func withoutNumbers(s string) string {
-	return strings.Map(func(r rune) rune {
-		if r >= '0' && r <= '9' || r == '.' {
-			return -1
-		}
-		return r
-	}, s)
-}
-
-func asJSON(v any) string {
-	b, err := json.Marshal(v)
-	if err != nil {
-		return err.Error()
-	}
-	return string(b)
 }

@@ -8,6 +8,7 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
 
 func TestStatus_NamesUndeclaredDatabasesAndLogsWithoutBackups(t *testing.T) {
@@ -19,7 +20,7 @@ func TestStatus_NamesUndeclaredDatabasesAndLogsWithoutBackups(t *testing.T) {
 	})
 	for verbose, want := range map[int]string{0: "not declared: audit, crm, hr and 1 more", 1: "not declared: audit, crm, hr, web"} {
 		s, _, out, _ := iostreams.Test()
-		if err := WriteText(out, s, Build(in), TextOptions{Now: now, Self: program, Verbose: verbose}); err != nil {
+		if err := writeText(out, s, status.Build(in), textOptions{Now: now, Self: program, Verbose: verbose}); err != nil {
 			t.Fatal(err)
 		}
 		for _, text := range []string{want, "MSSQL3021", "orders (30 %)", "kubectl mssql resize sales --storage SIZE"} {
@@ -36,8 +37,8 @@ func TestStatus_NamesNoAddressForReadersWhereThereIsNone(t *testing.T) {
 	in.Group.Spec.ReadOnlyListener.Enabled = new(bool)
 	for _, width := range []int{80, 200} {
 		s, _, out, _ := iostreams.Test()
-		d := Build(in)
-		if err := WriteText(out, s, d, TextOptions{Now: now, Self: program, Width: width}); err != nil {
+		d := status.Build(in)
+		if err := writeText(out, s, d, textOptions{Now: now, Self: program, Width: width}); err != nil {
 			t.Fatal(err)
 		}
 		if d.ReadEndpoint != "" || strings.Contains(out.String(), "to read") || !strings.Contains(out.String(), "sales-rw") {
@@ -53,7 +54,7 @@ func TestStatus_SaysWhatAPersonMustDoBeforeAGroupCanBeCreated(t *testing.T) {
 	in.Group.Status.Phase, in.Group.Status.Reason = api.PhasePending, "the availability group cannot be created: sales-0 does not answer. Promote sales-1"
 	in.Group.Status.Conditions = []metav1.Condition{{Type: api.ConditionAvailable, Status: metav1.ConditionFalse, Reason: api.ReasonNoPrimary, Message: in.Group.Status.Reason}}
 	s, _, out, _ := iostreams.Test()
-	if err := WriteText(out, s, Build(in), TextOptions{Now: now, Self: program}); err != nil {
+	if err := writeText(out, s, status.Build(in), textOptions{Now: now, Self: program}); err != nil {
 		t.Fatal(err)
 	}
 	if _, problems, found := strings.Cut(out.String(), "Problems"); !found || !strings.Contains(problems, "Promote sales-1") {
@@ -72,7 +73,7 @@ func TestStatus_AsksForTheVolumeOfAReplicaThatIsBlank(t *testing.T) {
 	r := &in.Group.Status.ReplicaStatuses[0]
 	r.Role, r.State, r.FailoverRefusal, r.ForceRefusal = "", "not joined", "R12: its server has no replica of the group", "R12: its server has no replica of the group"
 	var advice []string
-	for _, a := range Build(in).Advice {
+	for _, a := range status.Build(in).Advice {
 		advice = append(advice, a.Text)
 	}
 	if text := strings.Join(advice, "\n"); !strings.Contains(text, "old data volume of sales-0") || strings.Contains(text, "Bring sales-0 back") {
@@ -86,7 +87,7 @@ func TestStatus_CallsAReplicaSynchronizedOnlyWhenItHasEveryDatabase(t *testing.T
 	for _, state := range []string{"connected", "synchronized", "seeding"} {
 		in := seedingScreen()
 		in.Group.Status.ReplicaStatuses[2].State = state
-		if got := Build(in).Replicas[2].State; got != "seeding 2/4" {
+		if got := status.Build(in).Replicas[2].State; got != "seeding 2/4" {
 			t.Errorf("%s: the screen says %q", state, got)
 		}
 	}

@@ -1,5 +1,4 @@
-// Package list is `kubectl mssql list`: all availability groups and instances, worst first.
-package list
+package status
 
 import (
 	"fmt"
@@ -10,12 +9,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/output"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
 
-// New is the command: status without a name.
-func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	o := &status.Options{Factory: f, Streams: s, Output: output.New("wide")}
+// NewList is the command: status without a name.
+func NewList(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+	o := &Options{Factory: f, Streams: s, Output: output.New("wide")}
 	cmd := &cobra.Command{
 		Use:     "list",
 		Aliases: []string{"ls"},
@@ -34,6 +32,6 @@ func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 		},
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.Run(cmd.Context()) },
 	}
-	o.AddListFlags(cmd)
+	o.addListFlags(cmd)
 	return cmd
 }

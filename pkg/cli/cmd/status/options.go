@@ -1,5 +1,3 @@
-// Package status shows what an availability group or an instance is doing, on one screen,
-// and lists all of them.
 package status
 
 import (
@@ -16,6 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/output"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
 
 // Options of one call.
@@ -34,14 +33,14 @@ type Options struct {
 	Streams *iostreams.IOStreams
 }
 
-// AddFlags adds the flags of the status of one group or instance.
-func (o *Options) AddFlags(cmd *cobra.Command) {
-	o.AddListFlags(cmd)
+// addFlags adds the flags of the status of one group or instance.
+func (o *Options) addFlags(cmd *cobra.Command) {
+	o.addListFlags(cmd)
 	cmd.Flags().CountVarP(&o.Verbose, "verbose", "v", "Show more. -v: every database, conditions, certificates, the disruption budget; -vv: also the Lease, mssql.conf and events")
 }
 
-// AddListFlags adds the flags that a list has too.
-func (o *Options) AddListFlags(cmd *cobra.Command) {
+// addListFlags adds the flags that a list has too.
+func (o *Options) addListFlags(cmd *cobra.Command) {
 	o.Output.AddTo(cmd)
 	fl := cmd.Flags()
 	fl.BoolVarP(&o.AllNamespaces, "all-namespaces", "A", false, "Show the groups and instances of all namespaces")
@@ -68,7 +67,7 @@ func (o *Options) Run(ctx context.Context) error {
 	case o.Watch && o.Interval < 500*time.Millisecond:
 		return exit.Errorf(exit.Usage, "use at least 500ms", "--interval %s is too short", o.Interval)
 	}
-	c, err := NewCollector(o.Factory)
+	c, err := status.NewCollector(o.Factory)
 	if err != nil {
 		return err
 	}
@@ -92,7 +91,7 @@ type screen interface {
 	document(w io.Writer, compact bool) error
 	// fingerprint leaves out what changes only with time.
 	fingerprint() string
-	verdict() (Level, exit.Code, string)
+	verdict() (status.Level, exit.Code, string)
 	// behind: a spec changed after the operator last looked at it.
 	behind() bool
 }
@@ -100,25 +99,25 @@ type screen interface {
 // oneScreen is that of a group or an instance.
 type oneScreen struct {
 	o    *Options
-	seen Seen
+	seen status.Seen
 	now  time.Time
 }
 
-func (x *oneScreen) options() TextOptions {
+func (x *oneScreen) options() textOptions {
 	width := x.o.Streams.Width
 	if x.o.Output.Format() == "wide" {
 		width = 0
 	}
-	return TextOptions{
+	return textOptions{
 		Width: width, Color: x.o.Streams.ColorOut(), Verbose: x.o.Verbose, Now: x.now, Self: x.o.Factory.Program(),
 	}
 }
 
 func (x *oneScreen) text(w io.Writer) error {
 	if x.seen.Instance != nil {
-		return WriteInstanceText(w, x.o.Streams, *x.seen.Instance, x.options())
+		return writeInstanceText(w, x.o.Streams, *x.seen.Instance, x.options())
 	}
-	return WriteText(w, x.o.Streams, *x.seen.Group, x.options())
+	return writeText(w, x.o.Streams, *x.seen.Group, x.options())
 }
 
 func (x *oneScreen) document(w io.Writer, compact bool) error {
@@ -128,15 +127,12 @@ func (x *oneScreen) document(w io.Writer, compact bool) error {
 	return x.o.Output.Write(w, x.seen.Group, compact, "sqlserveravailabilitygroup.kubectl-mssql.io/"+x.seen.Group.Name)
 }
 
-func (x *oneScreen) behind() bool {
-	if x.seen.Instance != nil {
-		return x.seen.Instance.behind
-	}
-	return x.seen.Group.behind
-}
+func (x *oneScreen) fingerprint() string { return x.seen.Fingerprint() }
 
-func (x *oneScreen) verdict() (Level, exit.Code, string) {
-	what := fmt.Sprintf("%s is %s", x.o.Name, strings.ToLower(phaseWord(x.seen.Phase())))
+func (x *oneScreen) behind() bool { return x.seen.Behind() }
+
+func (x *oneScreen) verdict() (status.Level, exit.Code, string) {
+	what := fmt.Sprintf("%s is %s", x.o.Name, strings.ToLower(status.PhaseWord(x.seen.Phase())))
 	return x.seen.Level(), exit.Code(x.seen.ExitCode()), what
 }
 

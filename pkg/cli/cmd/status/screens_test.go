@@ -20,6 +20,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -39,7 +40,7 @@ func ptr(v int64) *int64 { return &v }
 const day = 24 * time.Hour
 
 // group is a healthy group of three; the cases change it.
-func group() (*api.SQLServerAvailabilityGroup, Input) {
+func group() (*api.SQLServerAvailabilityGroup, status.Input) {
 	g := &api.SQLServerAvailabilityGroup{}
 	g.Namespace, g.Name = "prod", "sales"
 	for range 3 {
@@ -64,16 +65,16 @@ func group() (*api.SQLServerAvailabilityGroup, Input) {
 	st.CommitRule = &api.CommitRuleStatus{K: 1, Number: 3, Set: g.ReplicaNames()}
 	st.Conditions = []metav1.Condition{{Type: api.ConditionAvailable, Status: metav1.ConditionTrue, Reason: api.ReasonAsExpected, LastTransitionTime: ago(12 * day)}}
 	st.History = []api.RoleChange{{Kind: "planned", From: "sales-1", To: "sales-0", Result: "done", StartedAt: ago(12 * day), CompletedAt: ago(12 * day)}}
-	in := Input{
-		Group: g, Now: now, Plugin: "1.4.0", Self: program, Pods: map[string]PodFacts{}, Reports: map[string]managerapi.Report{},
-		Operator: &Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Ready: 2, Replicas: 2},
-		Lease: &LeaseFacts{Renewed: before(time.Second), Silent: time.Second, SilentKnown: true, Authority: ag.Authority{
+	in := status.Input{
+		Group: g, Now: now, Plugin: "1.4.0", Self: program, Pods: map[string]status.PodFacts{}, Reports: map[string]managerapi.Report{},
+		Operator: &status.Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Ready: 2, Replicas: 2},
+		Lease: &status.LeaseFacts{Renewed: before(time.Second), Silent: time.Second, SilentKnown: true, Authority: ag.Authority{
 			Exists: true, Holder: ag.Run{Replica: "sales-0", PodUID: "u"}, Epoch: 7, LastPrimary: "sales-0",
 			Rule: ag.CommitRule{Number: 3, K: 1, Set: []ag.Member{{Replica: "sales-0"}, {Replica: "sales-1"}, {Replica: "sales-2"}}},
 		}},
 	}
 	for i, name := range g.ReplicaNames() {
-		in.Pods[name] = PodFacts{Created: before(41 * day), Node: st.ReplicaStatuses[i].Node, Ready: true, ReadySince: before(41 * day)}
+		in.Pods[name] = status.PodFacts{Created: before(41 * day), Node: st.ReplicaStatuses[i].Node, Ready: true, ReadySince: before(41 * day)}
 		in.Reports[name] = report(name, i == 0)
 	}
 	return g, in
@@ -113,16 +114,16 @@ func report(name string, primary bool) managerapi.Report {
 }
 
 // lose takes a replica away: no answer, its pod not ready.
-func lose(in Input, name string, since time.Duration, waiting string) {
+func lose(in status.Input, name string, since time.Duration, waiting string) {
 	delete(in.Reports, name)
 	p := in.Pods[name]
 	p.Ready, p.ReadySince, p.Waiting = false, before(since), waiting
 	in.Pods[name] = p
-	in.Errors = append(in.Errors, Unseen{"MSSQL6001", name + ": no response in time", "manager/" + name})
+	in.Errors = append(in.Errors, status.Unseen{"MSSQL6001", name + ": no response in time", "manager/" + name})
 }
 
 // edit changes the copies of one replica in a report.
-func edit(in Input, reporter, replica string, change func(*managerapi.Copy)) {
+func edit(in status.Input, reporter, replica string, change func(*managerapi.Copy)) {
 	r := in.Reports[reporter]
 	for i := range r.Copies {
 		if r.Copies[i].Replica == replica {
@@ -132,8 +133,8 @@ func edit(in Input, reporter, replica string, change func(*managerapi.Copy)) {
 	in.Reports[reporter] = r
 }
 
-func screens() map[string]Input {
-	return map[string]Input{
+func screens() map[string]status.Input {
+	return map[string]status.Input{
 		"healthy": healthyScreen(), "failing-over": failingOverScreen(), "suspecting": suspectingScreen(), "led-elsewhere": ledElsewhereScreen(), "fencing": fencingScreen(), "blocked": blockedScreen(),
 		"seeding": seedingScreen(), "fenced": fencedScreen(), "new": newScreen(), "async": asyncScreen(),
 		"operator-down": operatorDownScreen(), "all-down": allDownScreen(), "few-rights": fewRightsScreen(), "one-unreachable": oneUnreachableScreen(),
@@ -143,9 +144,9 @@ func screens() map[string]Input {
 	}
 }
 
-func healthyScreen() Input {
+func healthyScreen() status.Input {
 	_, in := group()
-	in.Budget = &Budget{Name: "sales", Allowed: 1, Healthy: 3, Wanted: 2}
+	in.Budget = &status.Budget{Name: "sales", Allowed: 1, Healthy: 3, Wanted: 2}
 	for i := range shownEvents + 2 {
 		in.Events = append(in.Events, cluster.Event{Time: before(time.Duration(30-i) * time.Minute), Count: 1, Type: "Normal", Object: "pod/sales-0", Reason: "Pulled", Message: fmt.Sprintf("image %d", i)})
 	}
@@ -153,7 +154,7 @@ func healthyScreen() Input {
 	return in
 }
 
-func failingOverScreen() Input {
+func failingOverScreen() status.Input {
 	g, in := group()
 	st := &g.Status
 	st.Phase, st.TargetPrimary, st.PrimaryReplica = api.PhaseFailingOver, "sales-1", ""
@@ -173,7 +174,7 @@ func failingOverScreen() Input {
 	st.ReplicaStatuses[1].Role, st.ReplicaStatuses[1].State, st.ReplicaStatuses[1].Ready = "RESOLVING", "promoting", false
 	st.ReplicaStatuses[2].State, st.ReplicaStatuses[2].Connected = "disconnected", false
 	lose(in, "sales-0", 31*time.Second, "container ended: Error, exit code 137")
-	in.Errors = append(in.Errors, Unseen{"MSSQL6001", "sales-0: no response in time", "manager/sales-0"})
+	in.Errors = append(in.Errors, status.Unseen{"MSSQL6001", "sales-0: no response in time", "manager/sales-0"})
 	r := in.Reports["sales-1"]
 	r.Role = ag.RoleResolving
 	in.Reports["sales-1"] = r
@@ -186,7 +187,7 @@ func failingOverScreen() Input {
 }
 
 // suspectingScreen: nobody can write and no move has begun.
-func suspectingScreen() Input {
+func suspectingScreen() status.Input {
 	in := failingOverScreen()
 	st := &in.Group.Status
 	st.Reason = "primary sales-0 does not answer (timeout)"
@@ -202,14 +203,14 @@ func suspectingScreen() Input {
 }
 
 // ledElsewhereScreen: all is well but where Kubernetes leads clients.
-func ledElsewhereScreen() Input {
+func ledElsewhereScreen() status.Input {
 	_, in := group()
 	in.WritesLeadTo, in.LeadsKnown = []string{"sales-1"}, true
 	return in
 }
 
 // fencingScreen: the move waits until the old primary can no longer write.
-func fencingScreen() Input {
+func fencingScreen() status.Input {
 	in := failingOverScreen()
 	st := &in.Group.Status
 	in.Lease.Authority.Operation.Phase = ag.PhaseFencing
@@ -220,7 +221,7 @@ func fencingScreen() Input {
 	return in
 }
 
-func blockedScreen() Input {
+func blockedScreen() status.Input {
 	g, in := group()
 	st := &g.Status
 	st.Phase, st.Reason, st.PrimaryReplica = api.PhaseBlocked, "sales-1: the last primary sales-0 does not answer (R13)", ""
@@ -243,7 +244,7 @@ func blockedScreen() Input {
 	return in
 }
 
-func seedingScreen() Input {
+func seedingScreen() status.Input {
 	g, in := group()
 	st := &g.Status
 	st.Phase, st.Reason = api.PhaseDegraded, "sales-2 database audit is NOT SYNCHRONIZING"
@@ -275,7 +276,7 @@ func seedingScreen() Input {
 	return in
 }
 
-func fencedScreen() Input {
+func fencedScreen() status.Input {
 	g, in := group()
 	st := &g.Status
 	st.Phase, st.Reason = api.PhaseDegraded, "sales-2 is not ready"
@@ -303,7 +304,7 @@ func fencedScreen() Input {
 }
 
 // pausedScreen: a person told the operator to leave the group alone.
-func pausedScreen() Input {
+func pausedScreen() status.Input {
 	g, in := group()
 	g.Annotations = map[string]string{
 		api.AnnotationPaused:    "true",
@@ -313,7 +314,7 @@ func pausedScreen() Input {
 	return in
 }
 
-func newScreen() Input {
+func newScreen() status.Input {
 	g, in := group()
 	g.Status = api.SQLServerAvailabilityGroupStatus{}
 	in.Pods, in.Reports, in.Lease = nil, nil, nil
@@ -321,7 +322,7 @@ func newScreen() Input {
 }
 
 // asyncScreen: one replica far away, and a witness.
-func asyncScreen() Input {
+func asyncScreen() status.Input {
 	g, in := group()
 	g.Spec.Replicas[2].AvailabilityMode = api.AsynchronousCommit
 	g.Spec.Replicas = append(g.Spec.Replicas, api.AGReplicaSpec{AvailabilityMode: api.ConfigurationOnly})
@@ -332,7 +333,7 @@ func asyncScreen() Input {
 		Name: "sales-3", Role: "SECONDARY", AvailabilityMode: api.ConfigurationOnly, State: "witness", Ready: true, Reachable: true, Connected: true,
 		Node: "node-with-a-very-long-name.europe-west1-b.internal", SequenceNumber: 25769803779,
 	})
-	in.Pods["sales-3"] = PodFacts{Created: before(day), Ready: true}
+	in.Pods["sales-3"] = status.PodFacts{Created: before(day), Ready: true}
 	in.Reports["sales-3"] = managerapi.Report{Replica: "sales-3", Server: "running", Role: ag.RoleSecondary, Sequence: 25769803779}
 	edit(in, "sales-0", "sales-2", func(c *managerapi.Copy) {
 		c.Sync, c.LagSeconds, c.SendQueue = ag.SyncSynchronizing, ptr(42), ptr(3<<20)
@@ -341,29 +342,29 @@ func asyncScreen() Input {
 }
 
 // operatorDownScreen: the resource is old, the servers moved on by hand.
-func operatorDownScreen() Input {
+func operatorDownScreen() status.Input {
 	_, in := group()
-	in.Operator = &Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Replicas: 2}
+	in.Operator = &status.Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Replicas: 2}
 	in.Reports["sales-0"], in.Reports["sales-1"] = report("sales-0", false), report("sales-1", true)
 	return in
 }
 
 // allDownScreen: neither the operator nor any server answers.
-func allDownScreen() Input {
+func allDownScreen() status.Input {
 	in := operatorDownScreen()
 	in.Reports = map[string]managerapi.Report{}
 	for _, name := range []string{"sales-0", "sales-1", "sales-2"} {
 		lose(in, name, time.Minute, "")
-		in.Errors = append(in.Errors, Unseen{"MSSQL6001", name + ": no response in time", "manager/" + name})
+		in.Errors = append(in.Errors, status.Unseen{"MSSQL6001", name + ": no response in time", "manager/" + name})
 	}
 	return in
 }
 
 // fewRightsScreen: the user may get the resource and nothing else.
-func fewRightsScreen() Input {
+func fewRightsScreen() status.Input {
 	_, in := group()
 	in.Pods, in.Reports, in.Lease, in.Operator = nil, nil, nil, nil
-	in.Errors = []Unseen{
+	in.Errors = []status.Unseen{
 		{"MSSQL6002", "pods: you are not allowed to list pods in namespace prod", "pods"},
 		{"MSSQL6002", "queues, lag and seeding: you are not allowed to get pods/proxy or create pods/portforward in namespace prod", "managers"},
 	}
@@ -371,22 +372,22 @@ func fewRightsScreen() Input {
 }
 
 // oneUnreachableScreen: the primary's manager does not answer though its pod is ready.
-func oneUnreachableScreen() Input {
+func oneUnreachableScreen() status.Input {
 	_, in := group()
 	delete(in.Reports, "sales-0")
-	in.Errors = append(in.Errors, Unseen{"MSSQL6001", "sales-0: the API server cannot reach its instance manager", "manager/sales-0"})
+	in.Errors = append(in.Errors, status.Unseen{"MSSQL6001", "sales-0: the API server cannot reach its instance manager", "manager/sales-0"})
 	return in
 }
 
 // silentLock is that of an operator that was not heard of for so long.
-func silentLock(in Input, d time.Duration) {
-	in.Operator.lock = cluster.LeaderLease{Age: d, Known: true, Limit: 12 * time.Second}
-	in.Operator.Silent = inSeconds(d)
+func silentLock(in status.Input, d time.Duration) {
+	in.Operator.Leader = cluster.LeaderLease{Age: d, Known: true, Limit: 12 * time.Second}
+	in.Operator.Silent = new(d.Seconds())
 }
 
 // operatorSilentScreen: the API server is back, its last word is that all is well, and the
 // primary is dead. The operator has not looked yet.
-func operatorSilentScreen() Input {
+func operatorSilentScreen() status.Input {
 	_, in := group()
 	silentLock(in, 41*time.Second)
 	in.Lease.Silent = 33 * time.Second
@@ -395,7 +396,7 @@ func operatorSilentScreen() Input {
 }
 
 // primarySilentScreen: an operator acts, and has not said yet that the primary is gone.
-func primarySilentScreen() Input {
+func primarySilentScreen() status.Input {
 	_, in := group()
 	silentLock(in, time.Second)
 	in.Lease.Silent = 12 * time.Second
@@ -405,7 +406,7 @@ func primarySilentScreen() Input {
 
 // primaryDeniesScreen: somebody has moved the primary by hand, and the old one's manager
 // has stopped renewing.
-func primaryDeniesScreen() Input {
+func primaryDeniesScreen() status.Input {
 	_, in := group()
 	in.Lease.Silent = 7 * time.Second
 	in.Reports["sales-0"], in.Reports["sales-1"] = report("sales-0", false), report("sales-1", true)
@@ -413,7 +414,7 @@ func primaryDeniesScreen() Input {
 }
 
 // movesAlreadyScreen: a move has begun, and the operator ended before it could say so.
-func movesAlreadyScreen() Input {
+func movesAlreadyScreen() status.Input {
 	_, in := group()
 	in.Lease.Authority.Operation = &ag.Operation{
 		ID: "fo-1a2b", Kind: ag.OperationSwitchover, Phase: ag.PhaseDemoting, From: "sales-0", Target: "sales-1", Owner: "the operator",
@@ -423,7 +424,7 @@ func movesAlreadyScreen() Input {
 }
 
 // unschedulableScreen: a new group whose pods no node takes, all for the same reason.
-func unschedulableScreen(read bool) Input {
+func unschedulableScreen(read bool) status.Input {
 	g, in := group()
 	const scheduler = "0/3 nodes are available: 3 node(s) had untolerated taint(s). no new claims to deallocate, preemption: 0/3 nodes are available: 3 Preemption is not helpful for scheduling."
 	cause := "no node fits: " + strings.TrimSuffix(scheduler, ".") + ". Add nodes, or change resources, nodeSelector, tolerations or affinity"
@@ -431,28 +432,28 @@ func unschedulableScreen(read bool) Input {
 	st.Conditions = []metav1.Condition{{Type: api.ConditionConfigured, Status: metav1.ConditionFalse, Reason: api.ReasonUnschedulable, Message: st.Reason, LastTransitionTime: ago(time.Minute)}}
 	for _, name := range g.ReplicaNames() {
 		st.ReplicaStatuses = append(st.ReplicaStatuses, api.ReplicaStatus{Name: name, AvailabilityMode: api.SynchronousCommit, State: "pending", Message: cause})
-		in.Pods[name] = PodFacts{Created: before(time.Minute), Waiting: pendingPod + scheduler}
-		in.Errors = append(in.Errors, Unseen{"MSSQL6001", name + ": the API server cannot reach its instance manager", "manager/" + name})
+		in.Pods[name] = status.PodFacts{Created: before(time.Minute), Waiting: "pod Pending: " + scheduler}
+		in.Errors = append(in.Errors, status.Unseen{"MSSQL6001", name + ": the API server cannot reach its instance manager", "manager/" + name})
 	}
 	g.Status, in.Reports, in.Lease = st, map[string]managerapi.Report{}, nil
-	in.Taints = &Taints{}
+	in.Taints = &status.Taints{}
 	if read {
 		db := corev1.Taint{Key: "dedicated", Value: "db", Effect: corev1.TaintEffectNoSchedule}
 		node := func(name string, taints ...corev1.Taint) corev1.Node {
 			return corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: corev1.NodeSpec{Taints: taints}}
 		}
-		in.Taints = &Taints{Read: true, Kept: kept([]corev1.Node{
+		in.Taints = status.Untolerated([]corev1.Node{
 			node("node-a", corev1.Taint{Key: "node-role.kubernetes.io/control-plane", Effect: corev1.TaintEffectNoSchedule}), node("node-b", db), node("node-c", db),
 			node("node-d", corev1.Taint{Key: "old", Effect: corev1.TaintEffectNoExecute}, corev1.Taint{Key: "soft", Effect: corev1.TaintEffectPreferNoSchedule}),
-		}, []corev1.Toleration{{Key: "old", Operator: corev1.TolerationOpExists}, {Key: "dedicated", Value: "web"}})}
+		}, []corev1.Toleration{{Key: "old", Operator: corev1.TolerationOpExists}, {Key: "dedicated", Value: "web"}})
 	}
 	return in
 }
 
 // nobodyAskedScreen: the user may see that no operator looks, and may not ask the servers.
-func nobodyAskedScreen() Input {
+func nobodyAskedScreen() status.Input {
 	in := fewRightsScreen()
-	in.Operator = &Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Ready: 2, Replicas: 2}
+	in.Operator = &status.Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Ready: 2, Replicas: 2}
 	silentLock(in, 5*time.Minute)
 	return in
 }
@@ -473,7 +474,7 @@ func TestScreens_Golden(t *testing.T) {
 			t.Run(file, func(t *testing.T) {
 				t.Parallel()
 				s, _, out, _ := iostreams.Test()
-				err := WriteText(out, s, Build(in), TextOptions{Width: form.width, Color: form.color, Now: now, Self: program, Verbose: form.verbose})
+				err := writeText(out, s, status.Build(in), textOptions{Width: form.width, Color: form.color, Now: now, Self: program, Verbose: form.verbose})
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -491,15 +492,15 @@ func TestScreens_Golden(t *testing.T) {
 }
 
 // instances are the screens of a standalone server.
-func instances() map[string]InstanceInput {
-	one := func(phase api.Phase, reason string) InstanceInput {
+func instances() map[string]status.InstanceInput {
+	one := func(phase api.Phase, reason string) status.InstanceInput {
 		i := &api.SQLServerInstance{}
 		i.Namespace, i.Name = "prod", "one"
 		i.Status.Phase, i.Status.Reason, i.Status.Version, i.Status.Endpoint = phase, reason, "16.0.4195.2", "one-client:1433"
-		return InstanceInput{
+		return status.InstanceInput{
 			Instance: i, PodsRead: true, Now: now, Plugin: "1.4.0", Self: cmdline.Program{Name: "kubectl mssql", Namespace: "prod"},
-			Operator: &Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Ready: 1, Replicas: 1},
-			Pods:     map[string]PodFacts{"one-0": {Created: before(41 * day), Node: "node-a", Ready: true}},
+			Operator: &status.Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Ready: 1, Replicas: 1},
+			Pods:     map[string]status.PodFacts{"one-0": {Created: before(41 * day), Node: "node-a", Ready: true}},
 			Reports:  map[string]managerapi.Report{"one-0": {Replica: "one-0", Server: "running"}},
 		}
 	}
@@ -508,20 +509,20 @@ func instances() map[string]InstanceInput {
 	failed.Instance.Status.Conditions = []metav1.Condition{{
 		Type: api.ConditionConfigured, Status: metav1.ConditionFalse, Reason: api.ReasonServerDoesNotStart, Message: "one-0: sqlservr ends by itself: exit code 1",
 	}}
-	failed.Pods["one-0"] = PodFacts{Created: before(time.Hour), Node: "node-a", Waiting: "CrashLoopBackOff: back-off 40s restarting failed container"}
+	failed.Pods["one-0"] = status.PodFacts{Created: before(time.Hour), Node: "node-a", Waiting: "CrashLoopBackOff: back-off 40s restarting failed container"}
 	failed.Reports = nil
 	alone := one(api.PhaseRunning, "the server accepts logins")
-	alone.Operator = &Operator{Namespace: "kubectl-mssql-system", Replicas: 1}
+	alone.Operator = &status.Operator{Namespace: "kubectl-mssql-system", Replicas: 1}
 	fenced := one(api.PhaseStarting, "one-0 is not ready")
 	fenced.Instance.Annotations = map[string]string{api.AnnotationFenced: `[{"replica":"one-0","by":"alice@example.com","reason":"disk"}]`}
-	fenced.Pods["one-0"] = PodFacts{Created: before(time.Hour), Node: "node-a"}
+	fenced.Pods["one-0"] = status.PodFacts{Created: before(time.Hour), Node: "node-a"}
 	fenced.Reports = map[string]managerapi.Report{"one-0": {Replica: "one-0", Server: "fenced"}}
 	paused := one(api.PhasePaused, "the annotation stops every change; the server keeps running")
 	paused.Instance.Annotations = map[string]string{api.AnnotationPaused: "true"}
 	unknown := one(api.PhaseRunning, "the server accepts logins")
-	unknown.Operator.lock = cluster.LeaderLease{Age: 41 * time.Second, Known: true, Limit: 12 * time.Second}
+	unknown.Operator.Leader = cluster.LeaderLease{Age: 41 * time.Second, Known: true, Limit: 12 * time.Second}
 	unknown.Reports = map[string]managerapi.Report{"one-0": {Replica: "one-0", Server: "starting", Problem: "the server does not accept logins yet"}}
-	return map[string]InstanceInput{"instance-unknown": unknown, "instance-paused": paused, "instance-running": running, "instance-failed": failed, "instance-operator-down": alone, "instance-fenced": fenced}
+	return map[string]status.InstanceInput{"instance-unknown": unknown, "instance-paused": paused, "instance-running": running, "instance-failed": failed, "instance-operator-down": alone, "instance-fenced": fenced}
 }
 
 func TestInstanceScreens_Golden(t *testing.T) {
@@ -532,7 +533,7 @@ func TestInstanceScreens_Golden(t *testing.T) {
 			t.Run(file, func(t *testing.T) {
 				t.Parallel()
 				s, _, out, _ := iostreams.Test()
-				if err := WriteInstanceText(out, s, BuildInstance(in), TextOptions{Width: width, Now: now, Self: program}); err != nil {
+				if err := writeInstanceText(out, s, status.BuildInstance(in), textOptions{Width: width, Now: now, Self: program}); err != nil {
 					t.Fatal(err)
 				}
 				golden(t, file+".golden", out.Bytes())
@@ -540,7 +541,7 @@ func TestInstanceScreens_Golden(t *testing.T) {
 		}
 	}
 	for name, want := range map[string]int{"instance-running": 0, "instance-failed": 9, "instance-operator-down": 8, "instance-fenced": 9, "instance-unknown": 9} {
-		if got := BuildInstance(instances()[name]).ExitCode; got != want {
+		if got := status.BuildInstance(instances()[name]).ExitCode; got != want {
 			t.Errorf("%s: exit code %d, want %d", name, got, want)
 		}
 	}
@@ -570,7 +571,7 @@ func TestASCII_HasNothingElse(t *testing.T) {
 		for _, width := range []int{0, 80} {
 			s, _, out, _ := iostreams.Test()
 			s.ASCII = true
-			if err := WriteText(out, s, Build(in), TextOptions{Now: now, Self: program, Width: width, Verbose: 2}); err != nil {
+			if err := writeText(out, s, status.Build(in), textOptions{Now: now, Self: program, Width: width, Verbose: 2}); err != nil {
 				t.Fatal(err)
 			}
 			for _, r := range out.String() {
@@ -588,7 +589,7 @@ func TestColour_IsNeverAloneWithTheNews(t *testing.T) {
 		plain, colored := &bytes.Buffer{}, &bytes.Buffer{}
 		s, _, _, _ := iostreams.Test()
 		for w, on := range map[*bytes.Buffer]bool{plain: false, colored: true} {
-			if err := WriteText(w, s, Build(in), TextOptions{Now: now, Self: program, Width: 100, Color: on}); err != nil {
+			if err := writeText(w, s, status.Build(in), textOptions{Now: now, Self: program, Width: 100, Color: on}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -622,7 +623,7 @@ func TestVerdict_IsOneLineOfTheTerminal(t *testing.T) {
 	for name, in := range screens() {
 		for _, width := range []int{80, 100} {
 			s, _, out, _ := iostreams.Test()
-			if err := WriteText(out, s, Build(in), TextOptions{Now: now, Self: program, Width: width}); err != nil {
+			if err := writeText(out, s, status.Build(in), textOptions{Now: now, Self: program, Width: width}); err != nil {
 				t.Fatal(err)
 			}
 			if lines := strings.SplitN(out.String(), "\n", 3); lines[1] != "" {
@@ -636,7 +637,7 @@ func TestJSON_KeepsEveryKeyAndNeverInventsAValue(t *testing.T) {
 	t.Parallel()
 	keys := map[string]bool{}
 	for name, in := range screens() {
-		b, err := json.Marshal(Build(in))
+		b, err := json.Marshal(status.Build(in))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -660,7 +661,7 @@ func TestJSON_KeepsEveryKeyAndNeverInventsAValue(t *testing.T) {
 			t.Error(line)
 		}
 	}
-	d := Build(failingOverScreen())
+	d := status.Build(failingOverScreen())
 	if d.Replicas[0].Lag != nil || d.Replicas[0].SendQueue != nil {
 		t.Error("a value that was not measured has a number")
 	}
@@ -692,7 +693,7 @@ func TestExitCode_TellsWritesDownFromDegraded(t *testing.T) {
 		"healthy": 0, "failing-over": 9, "suspecting": 9, "fencing": 9, "led-elsewhere": 9, "blocked": 9, "seeding": 8, "fenced": 8, "new": 9, "operator-down": 8, "all-down": 9, "few-rights": 0,
 		"one-unreachable": 0, "operator-silent": 9, "primary-silent": 9, "primary-denies": 8, "nobody-asked": 8, "moves-already": 8, "unschedulable": 9,
 	} {
-		if got := Build(cases[name]).ExitCode; got != want {
+		if got := status.Build(cases[name]).ExitCode; got != want {
 			t.Errorf("%s: exit code %d, want %d", name, got, want)
 		}
 	}
@@ -701,36 +702,36 @@ func TestExitCode_TellsWritesDownFromDegraded(t *testing.T) {
 func TestDoubt_NeedsMoreThanOneSign(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		change func(*Input)
+		change func(*status.Input)
 		want   string
 	}{
-		"it renews, and its last reading is from before its promotion": {func(in *Input) {
+		"it renews, and its last reading is from before its promotion": {func(in *status.Input) {
 			r := in.Reports["sales-0"]
 			r.Role = ag.RoleResolving
 			in.Reports["sales-0"] = r
 		}, ""},
-		"it renews, and no login works": {func(in *Input) {
+		"it renews, and no login works": {func(in *status.Input) {
 			r := in.Reports["sales-0"]
 			r.Role, r.Problem = ag.RoleUnknown, "the login timed out"
 			in.Reports["sales-0"] = r
 		}, "sales-0: the login timed out"},
-		"its Lease may not be read, and it says that it is none": {func(in *Input) {
+		"its Lease may not be read, and it says that it is none": {func(in *status.Input) {
 			in.Lease, in.Reports["sales-0"] = nil, report("sales-0", false)
 		}, "sales-0 reports role SECONDARY, not PRIMARY"},
-		"its Lease may not be read, and nobody answers": {func(in *Input) {
+		"its Lease may not be read, and nobody answers": {func(in *status.Input) {
 			in.Lease, in.Reports = nil, map[string]managerapi.Report{}
 		}, ""},
-		"its Lease may not be read, and only it does not respond": {func(in *Input) {
+		"its Lease may not be read, and only it does not respond": {func(in *status.Input) {
 			in.Lease = nil
 			delete(in.Reports, "sales-0")
 		}, "sales-0 does not respond, but others do"},
-		"it has not renewed, and nobody can be asked": {func(in *Input) {
+		"it has not renewed, and nobody can be asked": {func(in *status.Input) {
 			in.Lease.Silent, in.Reports = 9*time.Second, map[string]managerapi.Report{}
 		}, ""},
-		"it has not renewed for long, and nobody can be asked": {func(in *Input) {
+		"it has not renewed for long, and nobody can be asked": {func(in *status.Input) {
 			in.Lease.Silent, in.Reports = 12*time.Second, map[string]managerapi.Report{}
 		}, "sales-0 has not renewed its Lease for 12s"},
-		"the Lease is on its way to another one": {func(in *Input) {
+		"the Lease is on its way to another one": {func(in *status.Input) {
 			in.Lease.Silent = time.Minute
 			in.Lease.Authority.Operation = &ag.Operation{Kind: ag.OperationFailover, Phase: ag.PhaseFencing, From: "sales-0", Target: "sales-1"}
 		}, ""},
@@ -738,7 +739,7 @@ func TestDoubt_NeedsMoreThanOneSign(t *testing.T) {
 		_, in := group()
 		c.change(&in)
 		got := ""
-		if d := Build(in); d.Doubt != nil {
+		if d := status.Build(in); d.Doubt != nil {
 			got = d.Doubt.Message
 		}
 		if got != c.want {
@@ -749,7 +750,7 @@ func TestDoubt_NeedsMoreThanOneSign(t *testing.T) {
 
 func TestOperatorDown_RowsAreWhatTheServersSay(t *testing.T) {
 	t.Parallel()
-	d := Build(operatorDownScreen())
+	d := status.Build(operatorDownScreen())
 	if d.Primary != "sales-1" || d.WritesKnown || d.Replicas[1].Role != "PRIMARY" || d.Replicas[0].Role != "secondary" {
 		t.Errorf("primary %q, writable %v, rows %+v", d.Primary, d.Writable, d.Replicas)
 	}

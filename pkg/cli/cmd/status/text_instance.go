@@ -1,0 +1,65 @@
+package status
+
+import (
+	"io"
+	"strings"
+
+	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
+)
+
+// instance writes the screen of a standalone instance.
+func (t *text) instance(d status.InstanceDocument) {
+	mark, st := levelStyle(d.Level)
+	writes, reason := "not available", headline(d.Reason)
+	if d.Writable {
+		writes = "writes OK"
+	}
+	if d.Doubt != nil && !t.o.wide() {
+		reason = d.Doubt.Message
+	}
+	parts := []string{writes}
+	if api.Phase(d.Phase) == api.PhaseRunning {
+		reason = ""
+		parts = []string{"ready", "endpoint " + dash(d.Endpoint)}
+		if !d.Ready {
+			parts[0] = "not ready"
+		}
+	}
+	t.oneLine(mark, st, d.Namespace+"/"+d.Name, d.Phase, reason, parts, false)
+	t.section("Summary")
+	t.row("Server", "%s", dash(d.State))
+	t.row("Applications use", "%s", dash(d.Endpoint))
+	pod := d.Name + "-0"
+	if d.Since != nil {
+		pod += " for " + status.Age(t.o.Now.Sub(*d.Since))
+	}
+	t.row("Pod", "%s on %s", pod, dash(d.Node))
+	versions := "SQL Server " + dash(d.ServerVersion)
+	if d.Operator != nil && d.Operator.Version != "" {
+		versions += " · operator " + d.Operator.Version
+	}
+	t.row("Versions", "%s · plugin %s", versions, d.PluginVersion)
+	if t.o.Verbose > 0 {
+		t.section("Conditions")
+		for _, c := range d.Conditions {
+			t.line("  %-20s %-8s %s  %s", c.Type, c.Status, c.Reason, c.Message)
+		}
+	}
+	if t.o.Verbose > 1 {
+		t.events(d.Events, d.Name)
+	}
+	t.d = status.Document{Problems: d.Problems, Errors: d.Errors}
+	t.problems()
+	if d.Ready || t.o.Verbose > 0 || !strings.HasPrefix(d.State, "missing") {
+		t.unseen()
+	}
+}
+
+// writeInstanceText writes the screen of an instance.
+func writeInstanceText(w io.Writer, s *iostreams.IOStreams, d status.InstanceDocument, o textOptions) error {
+	t := &text{o: o, s: s}
+	t.instance(d)
+	return t.flush(w)
+}

@@ -1,0 +1,98 @@
+package status
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/table"
+)
+
+// list shows all groups and instances, worst first. It reads only the resources, and whether an
+// operator is running.
+func (o *Options) list(ctx context.Context, c *status.Collector) error {
+	return o.show(ctx, func(ctx context.Context) (screen, error) {
+		doc, err := c.List(ctx, o.AllNamespaces)
+		if err != nil {
+			return nil, err
+		}
+		return &listScreen{o: o, doc: doc, where: c.Where(o.AllNamespaces)}, nil
+	})
+}
+
+// listScreen is the table.
+type listScreen struct {
+	o     *Options
+	doc   status.ListDocument
+	where string
+}
+
+func (x *listScreen) text(w io.Writer) error {
+	s := x.o.Streams
+	for _, e := range x.doc.Errors {
+		fmt.Fprintf(s.ErrOut, "Not available  %s\n", e.Message)
+	}
+	if len(x.doc.Items) == 0 {
+		fmt.Fprintf(s.ErrOut, "No availability group or instance in %s.\n", x.where)
+		return nil
+	}
+	width := s.Width
+	if x.o.Output.Format() == "wide" {
+		width = 0
+	}
+	t := &text{s: s, o: textOptions{Color: s.ColorOut(), Width: width}}
+	grid := table.Table{
+		Header: []string{" ", "NAME", "TYPE", "PHASE", "PRIMARY", "READY", "SAFE", "REASON"},
+		Whole:  []string{" ", "NAME", "TYPE", "PHASE", "READY", "SAFE"}, Width: width,
+		Paint: func(col, cell string, row int) string {
+			switch col {
+			case " ", "PHASE":
+				_, st := levelStyle(x.doc.Items[row].Level)
+				return t.paint(st, cell)
+			}
+			return cell
+		},
+	}
+	for _, r := range x.doc.Items {
+		mark, _ := levelStyle(r.Level)
+		safe := "-"
+		if r.Type == "AG" {
+			safe = fmt.Sprint(r.SafeTargets)
+		}
+		grid.Rows = append(grid.Rows, []string{s.Plain(mark), r.Namespace + "/" + r.Name, r.Type, r.Phase, dash(r.Primary), r.Ready, safe, dash(headline(r.Reason))})
+	}
+	_, err := io.WriteString(w, s.Plain(grid.String()))
+	return err
+}
+
+func (x *listScreen) document(w io.Writer, compact bool) error {
+	var names []string
+	for _, r := range x.doc.Items {
+		kind := "sqlserveravailabilitygroup"
+		if r.Type != "AG" {
+			kind = "sqlserverinstance"
+		}
+		names = append(names, kind+".kubectl-mssql.io/"+r.Name)
+	}
+	return x.o.Output.Write(w, x.doc, compact, names...)
+}
+
+func (x *listScreen) fingerprint() string { return x.doc.Fingerprint() }
+
+func (x *listScreen) behind() bool { return false }
+
+func (x *listScreen) verdict() (status.Level, exit.Code, string) {
+	level := status.LevelOK
+	if len(x.doc.Items) > 0 {
+		level = x.doc.Items[0].Level
+	}
+	worst := "there are no groups or instances"
+	if len(x.doc.Items) > 0 {
+		r := x.doc.Items[0]
+		worst = fmt.Sprintf("%s/%s is %s", r.Namespace, r.Name, strings.ToLower(status.PhaseWord(r.Phase)))
+	}
+	return level, exit.Code(x.doc.ExitCode), worst
+}

@@ -1,0 +1,6 @@
+// Package status collects the state of availability groups and instances, and derives their status documents.
+//
+// A [Collector] reads the cluster. [Build] and [BuildInstance] are pure functions from what it has read to a document.
+// The package imports nothing that prints, so that a program without a terminal can use it. pkg/cli/cmd/status renders
+// the documents as text.
+package status

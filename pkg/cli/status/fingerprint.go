@@ -1,0 +1,96 @@
+package status
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// fingerprint of one look: numbers and ages move all the time and are no news.
+func (s Seen) Fingerprint() string {
+	if i := s.Instance; i != nil {
+		i := *i
+		i.Doubt, i.Operator, i.Reason = i.Doubt.still(), i.Operator.still(), withoutNumbers(i.Reason)
+		return asJSON(i)
+	}
+	d := *s.Group
+	d.Doubt, d.Operator = d.Doubt.still(), d.Operator.still()
+	d.WritesDownSeconds = nil
+	d.Reason = withoutNumbers(d.Reason)
+	d.Replicas = slices.Clone(d.Replicas)
+	for i := range d.Replicas {
+		r := &d.Replicas[i]
+		r.SendQueue, r.RedoQueue, r.Lag, r.MeasuredAgo = nil, nil, nil, nil
+		r.State, _, _ = strings.Cut(r.State, " ")
+		if strings.HasPrefix(r.IfPromoted, ag.IfPromotedLoses) {
+			r.IfPromoted = ag.IfPromotedLoses
+		}
+	}
+	d.Databases = slices.Clone(d.Databases)
+	for i := range d.Databases {
+		d.Databases[i].SendQueue, d.Databases[i].RedoQueue, d.Databases[i].Lag = nil, nil, nil
+	}
+	if d.Lease != nil {
+		l := *d.Lease
+		l.Renewed, l.Silent = nil, nil
+		d.Lease = &l
+	}
+	if d.Waiting != nil {
+		w := *d.Waiting
+		w.LeftSeconds = nil
+		d.Waiting = &w
+	}
+	if d.Operation != nil {
+		op := *d.Operation
+		op.Now = withoutNumbers(op.Now)
+		d.Operation = &op
+	}
+	d.Advice, d.Seeding = nil, nil
+	for _, x := range s.Group.Seeding {
+		d.Seeding = append(d.Seeding, Seeding{Replica: x.Replica, Done: x.Done, Total: x.Total})
+	}
+	d.Problems = slices.Clone(d.Problems)
+	for i := range d.Problems {
+		d.Problems[i].Message = withoutNumbers(d.Problems[i].Message)
+	}
+	return asJSON(d)
+}
+
+// Fingerprint returns a text that changes whenever the list does.
+func (d ListDocument) Fingerprint() string { return asJSON(d) }
+
+// still is without what changes with time alone.
+func (x *Doubt) still() *Doubt {
+	if x == nil {
+		return nil
+	}
+	return &Doubt{Message: withoutNumbers(x.Message), LastPhase: x.LastPhase}
+}
+
+func (o *Operator) still() *Operator {
+	if o == nil {
+		return nil
+	}
+	s := *o
+	s.Silent = nil
+	return &s
+}
+
+func withoutNumbers(s string) string {
+	return strings.Map(func(r rune) rune {
+		if r >= '0' && r <= '9' || r == '.' {
+			return -1
+		}
+		return r
+	}, s)
+}
+
+func asJSON(v any) string {
+	b, err := json.Marshal(v)
+	if err != nil {
+		return err.Error()
+	}
+	return string(b)
+}
