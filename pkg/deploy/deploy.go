@@ -19,7 +19,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/progress"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
 
 // Options of one deployment.
@@ -53,7 +53,7 @@ type destination interface {
 // builder compiles binaries and shows the progress of the work on them.
 type builder struct {
 	*Options
-	report *progress.Reporter
+	report *ui.Progress
 }
 
 func (b builder) compile(ctx context.Context, architecture string) (string, error) {
@@ -64,7 +64,7 @@ func (b builder) compile(ctx context.Context, architecture string) (string, erro
 // Run deploys. It asks the cluster and the registry before it compiles or stores anything, so that a mistake is reported within
 // seconds and leaves nothing behind.
 func Run(ctx context.Context, o Options) error {
-	report := progress.New(o.Streams, clock.RealClock{}, false)
+	report := ui.NewProgress(o.Streams, clock.RealClock{}, false)
 	defer report.Stop()
 	o.Registry, o.PullSecret = strings.TrimSpace(o.Registry), strings.TrimSpace(o.PullSecret)
 	err := o.run(ctx, report)
@@ -74,7 +74,7 @@ func Run(ctx context.Context, o Options) error {
 	return err
 }
 
-func (o *Options) run(ctx context.Context, report *progress.Reporter) error {
+func (o *Options) run(ctx context.Context, report *ui.Progress) error {
 	c, err := connect(o.Args)
 	if err != nil {
 		return err
@@ -132,7 +132,7 @@ func (o *Options) command(ctx context.Context, c cluster) ([]string, error) {
 }
 
 // rehearse has the plugin try its verb as a dry run, which finds wrong flags, missing rights and operators that are in the way.
-func (o *Options) rehearse(ctx context.Context, args []string, report *progress.Reporter) error {
+func (o *Options) rehearse(ctx context.Context, args []string, report *ui.Progress) error {
 	const wouldChange = 1 // the exit code of upgrade --dry-run
 	var said bytes.Buffer
 	err := o.runPlugin(ctx, append(slices.Clone(args), "--dry-run=server", "--record="), io.Discard, &said)
@@ -145,7 +145,7 @@ func (o *Options) rehearse(ctx context.Context, args []string, report *progress.
 }
 
 // destination checks where the image is to go, and prepares the pull Secret if one is named.
-func (o *Options) destination(ctx context.Context, c cluster, report *progress.Reporter) (destination, *pullSecret, error) {
+func (o *Options) destination(ctx context.Context, c cluster, report *ui.Progress) (destination, *pullSecret, error) {
 	if o.Registry == "" {
 		if o.PullSecret != "" {
 			return nil, nil, exit.Errorf(exit.Usage, "add REGISTRY=registry.example.com/team", "PULL_SECRET needs a REGISTRY")

@@ -15,7 +15,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/progress"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
@@ -81,7 +81,7 @@ func planPullSecret(ctx context.Context, c cluster, name string, r *registry) (*
 }
 
 // store writes the Secrets, and creates the operator's namespace for them if install has not yet.
-func (p *pullSecret) store(ctx context.Context, c client.Client, report *progress.Reporter) error {
+func (p *pullSecret) store(ctx context.Context, c client.Client, report *ui.Progress) error {
 	owner := client.FieldOwner(manifests.FieldManager)
 	for _, secret := range p.write {
 		var err error

@@ -17,7 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/output"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
 
 // fieldOwner of changes to what users declare. Flux removes the changes of owners whose names begin with kubectl, unless Git
@@ -45,12 +45,12 @@ type Flags struct {
 	Timeout time.Duration
 	Reason  string
 	Quiet   bool
-	Output  *output.Flags
+	Output  *ui.Output
 }
 
 // AddTo registers them. A timeout of 0 means no limit.
 func (f *Flags) AddTo(cmd *cobra.Command, timeout time.Duration) {
-	f.Output = output.New()
+	f.Output = ui.NewOutput()
 	f.Output.AddTo(cmd)
 	fl := cmd.Flags()
 	fl.BoolVarP(&f.Yes, "yes", "y", false, "Skip the confirmation prompt")

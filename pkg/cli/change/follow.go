@@ -13,7 +13,7 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/progress"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
 
 // pollInterval is how often the group is read while it is followed.
@@ -22,7 +22,7 @@ const pollInterval = 500 * time.Millisecond
 // Trail shows the progress of an operation in the cluster.
 type Trail struct {
 	call   *Call
-	report *progress.Reporter
+	report *ui.Progress
 	result *Result
 	told   map[string]bool
 	last   string
@@ -30,7 +30,7 @@ type Trail struct {
 
 // Trail begins one.
 func (c *Call) Trail(r *Result) *Trail {
-	return &Trail{call: c, report: progress.New(c.Streams, c.Factory.Clock(), c.Quiet), result: r, told: map[string]bool{}}
+	return &Trail{call: c, report: ui.NewProgress(c.Streams, c.Factory.Clock(), c.Quiet), result: r, told: map[string]bool{}}
 }
 
 // Stop removes the spinner.

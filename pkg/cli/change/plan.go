@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/confirm"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -82,14 +82,14 @@ func (c *Call) Ask(p *Plan) error {
 	p.Write(c.Streams.ErrOut, c.Streams, c.Factory.Program().Place())
 	switch p.Level {
 	case Copy:
-		return confirm.Typed(c.Streams, c.Yes && c.Confirm == p.Word, c.Confirm, p.Word,
+		return ui.ConfirmTyped(c.Streams, c.Yes && c.Confirm == p.Word, c.Confirm, p.Word,
 			fmt.Sprintf("Type %s to continue: ", p.Word), fmt.Sprintf("--yes --confirm=%s", p.Word))
 	case Loss:
-		return confirm.Typed(c.Streams, c.Confirm == p.Word, c.Confirm, p.Word,
+		return ui.ConfirmTyped(c.Streams, c.Confirm == p.Word, c.Confirm, p.Word,
 			fmt.Sprintf("Type %s to accept data loss: ", p.Word), fmt.Sprintf("--confirm=%s", p.Word))
 	case Reversible, Outage:
 	}
-	return confirm.YesNo(c.Streams, c.Yes, "--yes")
+	return ui.ConfirmYesNo(c.Streams, c.Yes, "--yes")
 }
 
 // ShowDryRun writes the plan and the request to standard output.

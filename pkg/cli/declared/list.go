@@ -12,8 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/output"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/table"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
 
 // New is a verb with its subcommands.
@@ -44,7 +43,7 @@ type document[T any] struct {
 
 // Command is the subcommand.
 func (l List[T]) Command(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	o, out := &change.Call{Factory: f, Streams: s, Verb: l.What + " list"}, output.New()
+	o, out := &change.Call{Factory: f, Streams: s, Verb: l.What + " list"}, ui.NewOutput()
 	cmd := &cobra.Command{
 		Use:     "list NAME",
 		Short:   l.Short,
@@ -59,7 +58,7 @@ func (l List[T]) Command(f factory.Factory, s *iostreams.IOStreams) *cobra.Comma
 	return cmd
 }
 
-func (l List[T]) run(ctx context.Context, o *change.Call, out *output.Flags) error {
+func (l List[T]) run(ctx context.Context, o *change.Call, out *ui.Output) error {
 	if err := out.Validate(); err != nil {
 		return err
 	}
@@ -82,5 +81,5 @@ func (l List[T]) run(ctx context.Context, o *change.Call, out *output.Flags) err
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s\n", o.Name, l.None)
 		return nil
 	}
-	return table.Write(o.Streams.Out, l.Header, rows)
+	return ui.WriteTable(o.Streams.Out, l.Header, rows)
 }

@@ -9,7 +9,7 @@ import (
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/imagepull"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/progress"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
@@ -36,7 +36,7 @@ func LacksPullSecret(o manifests.Options, resource client.Object, p cmdline.Prog
 }
 
 // WarnOfPullSecrets names the groups and instances of an operator that lack a pull Secret. Their running pods show no sign of it.
-func WarnOfPullSecrets(ctx context.Context, c client.Reader, o manifests.Options, p cmdline.Program, report *progress.Reporter) {
+func WarnOfPullSecrets(ctx context.Context, c client.Reader, o manifests.Options, p cmdline.Program, report *ui.Progress) {
 	if len(o.ImagePullSecrets) == 0 {
 		return
 	}

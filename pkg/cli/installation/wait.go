@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/imagepull"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/progress"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
@@ -26,7 +26,7 @@ const asking = 5 * time.Second
 // Wait until all controllers of the Deployment's current generation are ready. After a timeout the
 // error has the reason and the latest event of the pods; nothing is rolled back, so that the cause
 // stays visible. An image that cannot be pulled ends the wait early, with the same exit code.
-func Wait(ctx context.Context, c client.Client, f factory.Factory, namespace string, timeout time.Duration, report *progress.Reporter) error {
+func Wait(ctx context.Context, c client.Client, f factory.Factory, namespace string, timeout time.Duration, report *ui.Progress) error {
 	waiting, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	ticker := f.Clock().NewTicker(500 * time.Millisecond)

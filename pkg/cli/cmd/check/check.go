@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/progress"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
@@ -180,7 +180,7 @@ func (o *Options) code(r check.Report) exit.Code {
 func (o *Options) wait(ctx context.Context, ch *check.Checker, rows []check.Row) ([]check.Row, error) {
 	waiting, cancel := context.WithTimeout(ctx, o.Timeout)
 	defer cancel()
-	report := progress.New(o.Streams, o.Factory.Clock(), o.Output == formatJSON)
+	report := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Output == formatJSON)
 	defer report.Stop()
 	ticker := o.Factory.Clock().NewTicker(2 * time.Second)
 	defer ticker.Stop()

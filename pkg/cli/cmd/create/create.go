@@ -23,7 +23,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/imagepull"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/progress"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
 
 // options of one call.
@@ -282,7 +282,7 @@ func explain(err error, program cmdline.Program, name string) error {
 
 // waitUp follows the status until the object is up, cannot come up, or time is over.
 func (o *options) waitUp(ctx context.Context, c client.Client, obj client.Object) error {
-	report := progress.New(o.streams, o.factory.Clock(), o.quiet)
+	report := ui.NewProgress(o.streams, o.factory.Clock(), o.quiet)
 	defer report.Stop()
 	clk := o.factory.Clock()
 	begin := clk.Now()

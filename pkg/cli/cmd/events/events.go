@@ -21,7 +21,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/output"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
 
 // Document is the machine-readable list, oldest first.
@@ -43,7 +43,7 @@ type Options struct {
 	Since      time.Duration
 	Warnings   bool
 	NoOperator bool
-	Output     *output.Flags
+	Output     *ui.Output
 
 	Factory factory.Factory
 	Streams *iostreams.IOStreams
@@ -51,7 +51,7 @@ type Options struct {
 
 // New is the command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	o := &Options{Factory: f, Streams: s, Output: output.New()}
+	o := &Options{Factory: f, Streams: s, Output: ui.NewOutput()}
 	cmd := &cobra.Command{
 		Use:   "events NAME",
 		Short: "Show the events of a group or an instance in time order",

@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/output"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
 )
 
@@ -26,7 +26,7 @@ type Document struct {
 
 // New is the command; name is how the user calls us.
 func New(name string, s *iostreams.IOStreams) *cobra.Command {
-	out := output.New()
+	out := ui.NewOutput()
 	cmd := &cobra.Command{
 		Use:   "explain [CODE|REASON|RULE]",
 		Short: "Explain a code, a reason or a safety rule, and what to do; needs no cluster",
@@ -79,7 +79,7 @@ func complete(_ *cobra.Command, args []string, prefix string) ([]cobra.Completio
 	return words, cobra.ShellCompDirectiveNoFileComp
 }
 
-func run(name string, s *iostreams.IOStreams, out *output.Flags, entries []reasons.Entry, list bool) error {
+func run(name string, s *iostreams.IOStreams, out *ui.Output, entries []reasons.Entry, list bool) error {
 	if !out.Text() {
 		names := make([]string, 0, len(entries))
 		for _, e := range entries {

@@ -22,7 +22,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/output"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
@@ -168,7 +168,7 @@ func directOptions(t *testing.T, tick func(a *clitest.API)) directCase {
 		return q.ID
 	}
 	c.options = &Options{
-		Call: change.Call{Flags: change.Flags{Yes: true, Wait: true, Timeout: time.Minute, Output: output.New()},
+		Call: change.Call{Flags: change.Flags{Yes: true, Wait: true, Timeout: time.Minute, Output: ui.NewOutput()},
 			Factory: testFactory{a, clk}, Streams: s, Verb: "failover", Name: "sales"},
 		To: "sales-1", Direct: true, OperatorNamespace: "mssql-system",
 		NewID: func() (string, error) { return "fo-1", nil },

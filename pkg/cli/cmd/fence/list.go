@@ -18,8 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/output"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/table"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
 
 // List is the document of `fence list`.
@@ -43,13 +42,13 @@ type Item struct {
 type listOptions struct {
 	name    string
 	all     bool
-	output  *output.Flags
+	output  *ui.Output
 	factory factory.Factory
 	streams *iostreams.IOStreams
 }
 
 func newList(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	o := &listOptions{output: output.New(), factory: f, streams: s}
+	o := &listOptions{output: ui.NewOutput(), factory: f, streams: s}
 	cmd := &cobra.Command{
 		Use:     "list [NAME]",
 		Short:   "List fenced replicas, who fenced them and why",
@@ -103,7 +102,7 @@ func (o *listOptions) run(ctx context.Context) error {
 	for _, it := range doc.Items {
 		rows = append(rows, []string{it.Namespace + "/" + it.Group, it.Replica, it.State, it.Since, it.By, it.Reason})
 	}
-	return table.Write(o.streams.Out, []string{"GROUP", "REPLICA", "STATE", "SINCE", "BY", "REASON"}, rows)
+	return ui.WriteTable(o.streams.Out, []string{"GROUP", "REPLICA", "STATE", "SINCE", "BY", "REASON"}, rows)
 }
 
 // stateOf a replica as the status tells it.

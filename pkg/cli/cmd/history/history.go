@@ -21,9 +21,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/output"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/table"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -81,7 +80,7 @@ type Step struct {
 type Options struct {
 	Name    string
 	Verbose bool
-	Output  *output.Flags
+	Output  *ui.Output
 
 	Factory factory.Factory
 	Streams *iostreams.IOStreams
@@ -89,7 +88,7 @@ type Options struct {
 
 // New is the command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	o := &Options{Factory: f, Streams: s, Output: output.New("wide")}
+	o := &Options{Factory: f, Streams: s, Output: ui.NewOutput("wide")}
 	cmd := &cobra.Command{
 		Use:   "history NAME",
 		Short: "Show the role changes of an availability group: who, when, why, how long",
@@ -222,7 +221,7 @@ func (o *Options) text(w io.Writer, d Document) error {
 		width = 0
 	}
 	paint := func(st iostreams.Style, text string) string { return iostreams.Paint(s.ColorOut(), st, text) }
-	grid := table.Table{
+	grid := ui.Table{
 		Header: []string{"WHEN", "KIND", "FROM", "TO", "TOOK", "LOSS", "RESULT", "WHY"},
 		Right:  []string{"TOOK"}, Whole: []string{"WHEN", "KIND", "FROM", "TO", "TOOK", "LOSS", "RESULT"}, Width: width,
 		Paint: func(col, cell string, _ int) string {
@@ -259,7 +258,7 @@ func (o *Options) text(w io.Writer, d Document) error {
 
 // outages is their table, newest last.
 func outages(list []Outage, width int) string {
-	grid := table.Table{Header: []string{"WRITES DOWN SINCE", "FOR", "WHY"}, Right: []string{"FOR"}, Whole: []string{"WRITES DOWN SINCE", "FOR"}, Width: width}
+	grid := ui.Table{Header: []string{"WRITES DOWN SINCE", "FOR", "WHY"}, Right: []string{"FOR"}, Whole: []string{"WRITES DOWN SINCE", "FOR"}, Width: width}
 	for _, o := range slices.Backward(list) {
 		length := "ongoing"
 		if o.Ended != nil {

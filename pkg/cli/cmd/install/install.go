@@ -15,8 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/progress"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/skew"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
@@ -126,7 +126,7 @@ func (o *Options) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	report := progress.New(o.Streams, o.Factory.Clock(), o.Quiet)
+	report := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Quiet)
 	defer report.Stop()
 	if err := o.before(ctx, c, report); err != nil {
 		return err
@@ -184,7 +184,7 @@ func (o *Options) apply(ctx context.Context, c client.Client, objects []*unstruc
 }
 
 // before refuses to fight with another tool, and looks at what check --pre looks at.
-func (o *Options) before(ctx context.Context, c client.Client, report *progress.Reporter) error {
+func (o *Options) before(ctx context.Context, c client.Client, report *ui.Progress) error {
 	if err := installation.NeedMonitoring(c, o.Render); err != nil {
 		return err
 	}
@@ -221,7 +221,7 @@ func (o *Options) before(ctx context.Context, c client.Client, report *progress.
 
 // judge prints what the preflight found. A missing right or another operator stops the
 // installation; what only SQL Server itself will need is told, and left to the user.
-func (o *Options) judge(rows []check.Row, report *progress.Reporter) error {
+func (o *Options) judge(rows []check.Row, report *ui.Progress) error {
 	var stopped *check.Row
 	code := exit.Refused
 	for i := range rows {

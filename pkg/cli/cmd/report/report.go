@@ -19,7 +19,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/progress"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
 
 // Options of one call.
@@ -100,7 +100,7 @@ func (o *Options) Run(ctx context.Context) error {
 	now := o.Factory.Clock().Now().UTC()
 	root := o.Name + "-report-" + now.Format("20060102-150405")
 	g.archive = newArchive(root, &Redactor{}, now)
-	report := progress.New(o.Streams, o.Factory.Clock(), o.Quiet)
+	report := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Quiet)
 	defer report.Stop()
 	report.Step("collecting data about %s", o.Name)
 	gathering, cancel := context.WithTimeout(ctx, o.Timeout)

@@ -11,8 +11,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/confirm"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
@@ -62,12 +62,12 @@ func (o *Options) password(ctx context.Context, c client.Client, ns, secret, key
 	if err != nil {
 		return "", fmt.Errorf("read the password: %w", err)
 	}
-	typed, err := confirm.Read(o.Streams, fmt.Sprintf("Password of %s: ", o.Login), func() (string, error) {
+	typed, err := ui.Prompt(o.Streams, fmt.Sprintf("Password of %s: ", o.Login), func() (string, error) {
 		b, err := term.ReadPassword(fd)
 		return string(b), err
 	})
 	fmt.Fprintln(o.Streams.ErrOut)
-	if errors.Is(err, confirm.ErrInterrupted) {
+	if errors.Is(err, ui.ErrInterrupted) {
 		_ = term.Restore(fd, shown) // else the shell would not show what is typed
 		return "", exit.Errorf(exit.Interrupted, "", "interrupted; nothing was sent")
 	}

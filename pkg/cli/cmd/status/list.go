@@ -8,12 +8,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/output"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
 
 // NewList is the command: status without a name.
 func NewList(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	o := &Options{Factory: f, Streams: s, Output: output.New("wide")}
+	o := &Options{Factory: f, Streams: s, Output: ui.NewOutput("wide")}
 	cmd := &cobra.Command{
 		Use:     "list",
 		Aliases: []string{"ls"},

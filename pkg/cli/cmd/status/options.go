@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/output"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
 
 // Options of one call.
@@ -25,7 +25,7 @@ type Options struct {
 	Interval      time.Duration
 	Until         string
 	Timeout       time.Duration
-	Output        *output.Flags
+	Output        *ui.Output
 	Verbose       int
 	ExitCode      bool
 

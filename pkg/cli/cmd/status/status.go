@@ -11,12 +11,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/complete"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/output"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
 
 // New is the command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	o := &Options{Factory: f, Streams: s, Output: output.New("wide")}
+	o := &Options{Factory: f, Streams: s, Output: ui.NewOutput("wide")}
 	cmd := &cobra.Command{
 		Use:   "status [NAME]",
 		Short: "Show the state of a group or an instance, or of all of them",

@@ -8,7 +8,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/table"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
 
 // list shows all groups and instances, worst first. It reads only the resources, and whether an
@@ -44,7 +44,7 @@ func (x *listScreen) text(w io.Writer) error {
 		width = 0
 	}
 	t := &text{s: s, o: textOptions{Color: s.ColorOut(), Width: width}}
-	grid := table.Table{
+	grid := ui.Table{
 		Header: []string{" ", "NAME", "TYPE", "PHASE", "PRIMARY", "READY", "SAFE", "REASON"},
 		Whole:  []string{" ", "NAME", "TYPE", "PHASE", "READY", "SAFE"}, Width: width,
 		Paint: func(col, cell string, row int) string {

@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/table"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -74,7 +74,7 @@ func (t *text) seeding() {
 		if !t.o.wide() {
 			bar = 10
 		}
-		grid := table.Table{
+		grid := ui.Table{
 			Header: []string{"DATABASE", "STATE", "PROGRESS", "COPIED", "RATE", "LEFT", "TRY"},
 			Right:  []string{"COPIED", "RATE", "LEFT", "TRY"}, Whole: []string{"PROGRESS", "COPIED", "RATE", "LEFT", "TRY"}, Width: t.o.Width,
 			Paint: func(column, cell string, row int) string {
@@ -185,7 +185,7 @@ func (t *text) replicas() {
 		}
 		return
 	}
-	grid := table.Table{
+	grid := ui.Table{
 		Header: []string{"NAME", "ROLE", "MODE", "STATE", "IF PROMOTED", "SEND Q", "REDO Q", "LAG", "READY", "AGE", "NODE"},
 		Right:  []string{"SEND Q", "REDO Q", "LAG"}, Whole: []string{"NAME", "ROLE", "MODE", "IF PROMOTED", "SEND Q", "REDO Q", "LAG"}, Width: t.o.Width,
 		Paint: t.replicaStyle,
@@ -330,8 +330,8 @@ func (t *text) behind() {
 	}
 }
 
-func (t *text) databaseTable() table.Table {
-	grid := table.Table{
+func (t *text) databaseTable() ui.Table {
+	grid := ui.Table{
 		Header: []string{"DATABASE", "REPLICA", "SYNCHRONIZATION", "STATE", "SEND Q", "REDO Q", "LAG"},
 		Right:  []string{"SEND Q", "REDO Q", "LAG"}, Whole: []string{"REPLICA"}, Width: t.o.Width,
 		Paint: func(col, cell string, row int) string {
@@ -365,7 +365,7 @@ func (t *text) details() {
 		return
 	}
 	t.section("Conditions")
-	conditions := table.Table{Header: []string{"TYPE", "STATUS", "REASON", "SINCE", "MESSAGE"}, Whole: []string{"TYPE", "STATUS", "REASON", "SINCE"}, Width: t.o.Width}
+	conditions := ui.Table{Header: []string{"TYPE", "STATUS", "REASON", "SINCE", "MESSAGE"}, Whole: []string{"TYPE", "STATUS", "REASON", "SINCE"}, Width: t.o.Width}
 	for _, c := range d.Conditions {
 		since := "-"
 		if c.Since != nil {
@@ -440,7 +440,7 @@ func (t *text) settings() {
 }
 
 func (t *text) certificates() {
-	grid := table.Table{Header: []string{"REPLICA", "ENDPOINT", "CERTIFICATE EXPIRES", "LEFT"}, Width: t.o.Width, Paint: func(col, cell string, row int) string {
+	grid := ui.Table{Header: []string{"REPLICA", "ENDPOINT", "CERTIFICATE EXPIRES", "LEFT"}, Width: t.o.Width, Paint: func(col, cell string, row int) string {
 		if col == "ENDPOINT" && cell == "STOPPED" {
 			return t.paint(iostreams.StyleYellow, cell)
 		}

@@ -15,12 +15,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/confirm"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/progress"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
@@ -96,7 +95,7 @@ func (o *Options) Run(ctx context.Context) error {
 	if err := o.confirm(); err != nil {
 		return err
 	}
-	report := progress.New(o.Streams, o.Factory.Clock(), o.Quiet)
+	report := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Quiet)
 	defer report.Stop()
 	report.Step("removing the operator")
 	if err := installation.Remove(ctx, c, targets, func(u *unstructured.Unstructured, result string) {
@@ -216,11 +215,11 @@ func (o *Options) plan(targets []*unstructured.Unstructured, present users) {
 // confirm asks for y, or for the namespace's name when resource definitions go.
 func (o *Options) confirm() error {
 	if o.DeleteCRDs {
-		return confirm.Typed(o.Streams, o.Yes, o.Confirm, o.Namespace,
+		return ui.ConfirmTyped(o.Streams, o.Yes, o.Confirm, o.Namespace,
 			fmt.Sprintf("Type the namespace %s to remove the CRDs too: ", o.Namespace),
 			fmt.Sprintf("--delete-crds --yes --confirm=%s", o.Namespace))
 	}
-	return confirm.YesNo(o.Streams, o.Yes, "--yes")
+	return ui.ConfirmYesNo(o.Streams, o.Yes, "--yes")
 }
 
 // users are what needs the CRDs, as "sqlag/ns/name".

@@ -17,8 +17,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/progress"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/skew"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
@@ -249,7 +249,7 @@ func (o *Options) paint(text string) string {
 // carryOut applies, waits, and then removes leftovers: the old controllers may still
 // need them while the new ones start.
 func (o *Options) carryOut(ctx context.Context, c client.Client, present *installation.Installation, next manifests.Options, to string, objects, left []*unstructured.Unstructured) error {
-	report := progress.New(o.Streams, o.Factory.Clock(), o.Quiet)
+	report := ui.NewProgress(o.Streams, o.Factory.Clock(), o.Quiet)
 	defer report.Stop()
 	from := present.Version
 	if from == "" {

@@ -1,5 +1,4 @@
-// Package confirm asks before a change that interrupts work or loses data.
-package confirm
+package ui
 
 import (
 	"bufio"
@@ -15,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// YesNo asks y/N. Without a terminal it names the flag to use; a piped "y" is never read.
-func YesNo(s *iostreams.IOStreams, yes bool, repeat string) error {
+// ConfirmYesNo asks y/N. Without a terminal it names the flag to use; a piped "y" is never read.
+func ConfirmYesNo(s *iostreams.IOStreams, yes bool, repeat string) error {
 	if yes {
 		return nil
 	}
@@ -26,8 +25,8 @@ func YesNo(s *iostreams.IOStreams, yes bool, repeat string) error {
 	return ask(s, "Proceed? [y/N] ", "y", "Y", "yes")
 }
 
-// Typed asks for a word. Without a terminal, given must hold the word and yes must be set.
-func Typed(s *iostreams.IOStreams, yes bool, given, word, question, repeat string) error {
+// ConfirmTyped asks for a word. Without a terminal, given must hold the word and yes must be set.
+func ConfirmTyped(s *iostreams.IOStreams, yes bool, given, word, question, repeat string) error {
 	if given != "" && given != word {
 		return exit.Errorf(exit.NotConfirmed, "use "+repeat, "--confirm is %q, it must be %q", given, word)
 	}
@@ -45,7 +44,7 @@ func notAsked(repeat string) error {
 }
 
 func ask(s *iostreams.IOStreams, question string, accepted ...string) error {
-	answer, err := Read(s, question, func() (string, error) { return bufio.NewReader(s.In).ReadString('\n') }) // the end of input is a no
+	answer, err := Prompt(s, question, func() (string, error) { return bufio.NewReader(s.In).ReadString('\n') }) // the end of input is a no
 	if errors.Is(err, ErrInterrupted) {
 		fmt.Fprintln(s.ErrOut)
 	}
@@ -61,8 +60,8 @@ func ask(s *iostreams.IOStreams, question string, accepted ...string) error {
 // ErrInterrupted ends a Read after Ctrl-C.
 var ErrInterrupted = errors.New("interrupted")
 
-// Read shows a question and waits for read. Ctrl-C ends it at once, which a read from a terminal does not notice.
-func Read(s *iostreams.IOStreams, question string, read func() (string, error)) (string, error) {
+// Prompt shows a question and waits for read. Ctrl-C ends it at once, which a read from a terminal does not notice.
+func Prompt(s *iostreams.IOStreams, question string, read func() (string, error)) (string, error) {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	fmt.Fprint(s.ErrOut, question)

@@ -1,4 +1,4 @@
-package confirm
+package ui
 
 import (
 	"io"
@@ -33,7 +33,7 @@ func TestOnlyAYesIsAYes(t *testing.T) {
 	} {
 		s, _, out, errOut := iostreams.Test()
 		s.In, s.StdinTTY, s.StderrTTY = strings.NewReader(c.typed), c.tty, c.tty
-		err := YesNo(s, c.yes, "--yes")
+		err := ConfirmYesNo(s, c.yes, "--yes")
 		if (err == nil) != c.ok || err != nil && exit.Of(err) != exit.NotConfirmed {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -62,7 +62,7 @@ func TestAWordMustBeTypedAsItIs(t *testing.T) {
 	} {
 		s, _, _, _ := iostreams.Test()
 		s.In, s.StdinTTY, s.StderrTTY = strings.NewReader(c.typed), c.tty, c.tty
-		err := Typed(s, c.yes, c.given, "sales", "Type sales: ", "--yes --confirm=sales")
+		err := ConfirmTyped(s, c.yes, c.given, "sales", "Type sales: ", "--yes --confirm=sales")
 		if (err == nil) != c.ok || err != nil && exit.Of(err) != exit.NotConfirmed {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -93,7 +93,7 @@ func TestCtrlCEndsAQuestion(t *testing.T) {
 	defer func() { _ = typed.Close() }()
 	s, _, _, _ := iostreams.Test()
 	s.In, s.ErrOut, s.StdinTTY, s.StderrTTY = in, presses{t}, true, true
-	if err := YesNo(s, false, "--yes"); exit.Of(err) != exit.NotConfirmed {
+	if err := ConfirmYesNo(s, false, "--yes"); exit.Of(err) != exit.NotConfirmed {
 		t.Errorf("exit code %d: %v", exit.Of(err), err)
 	}
 }

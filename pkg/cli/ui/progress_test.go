@@ -1,4 +1,4 @@
-package progress
+package ui
 
 import (
 	"strings"
@@ -15,7 +15,7 @@ func TestInALogEveryChangeIsOneLineWithItsTime(t *testing.T) {
 	s, _, out, errOut := iostreams.Test()
 	s.ASCII = true
 	clk := clocktesting.NewFakePassiveClock(time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC))
-	r := New(s, clk, false)
+	r := NewProgress(s, clk, false)
 	r.Step("waiting for %s", "a")
 	r.Step("waiting for %s", "a")
 	clk.SetTime(clk.Now().Add(2 * time.Second))
@@ -33,7 +33,7 @@ func TestInALogEveryChangeIsOneLineWithItsTime(t *testing.T) {
 func TestQuietTellsOnlyWhatNeedsAttention(t *testing.T) {
 	t.Parallel()
 	s, _, _, errOut := iostreams.Test()
-	r := New(s, clocktesting.NewFakePassiveClock(time.Time{}), true)
+	r := NewProgress(s, clocktesting.NewFakePassiveClock(time.Time{}), true)
 	r.Step("a")
 	r.Done("b")
 	r.Warn("c")
@@ -47,7 +47,7 @@ func TestOnATerminalNothingIsStamped(t *testing.T) {
 	t.Parallel()
 	s, _, _, errOut := iostreams.Test()
 	s.StderrTTY, s.ASCII, s.NoColor = true, true, true
-	r := New(s, clocktesting.NewFakePassiveClock(time.Time{}), false)
+	r := NewProgress(s, clocktesting.NewFakePassiveClock(time.Time{}), false)
 	r.Step("going on")
 	r.Step("going on further")
 	r.Done("done")

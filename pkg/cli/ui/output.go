@@ -1,7 +1,4 @@
-// Package output writes a command's document in the formats of kubectl's own -o: json,
-// yaml, name, jsonpath=…, go-template=… and their -file forms. A document is a struct
-// with apiVersion and kind and with every key always present.
-package output
+package ui
 
 import (
 	"encoding/json"
@@ -19,23 +16,23 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// Flags are -o and what belongs to it.
-type Flags struct {
+// Output are -o and what belongs to it.
+type Output struct {
 	print *genericclioptions.PrintFlags
 	texts []string
 }
 
-// New makes the flags; texts are the command's own text formats besides the default one,
+// NewOutput makes the flags; texts are the command's own text formats besides the default one,
 // for example "wide".
-func New(texts ...string) *Flags {
+func NewOutput(texts ...string) *Output {
 	p := genericclioptions.NewPrintFlags("")
 	p.NamePrintFlags = nil // a document is no Kubernetes object; Write knows the names
 	p.JSONYamlPrintFlags.ShowManagedFields = true
-	return &Flags{print: p, texts: texts}
+	return &Output{print: p, texts: texts}
 }
 
 // AddTo registers the flags and the completion of their values.
-func (f *Flags) AddTo(cmd *cobra.Command) {
+func (f *Output) AddTo(cmd *cobra.Command) {
 	fl := cmd.Flags()
 	fl.StringVarP(f.print.OutputFormat, "output", "o", "", "Output format: "+strings.Join(f.Formats(), ", "))
 	fl.StringVar(f.print.TemplatePrinterFlags.TemplateArgument, "template", "", "Template text or file for -o go-template, go-template-file, jsonpath, jsonpath-file")
@@ -52,24 +49,24 @@ func (f *Flags) AddTo(cmd *cobra.Command) {
 }
 
 // Formats that are accepted, for messages.
-func (f *Flags) Formats() []string {
+func (f *Output) Formats() []string {
 	return append(slices.Clone(f.texts), "json", "yaml", "name", "jsonpath=…", "go-template=…")
 }
 
 // Format is the value of -o.
-func (f *Flags) Format() string { return *f.print.OutputFormat }
+func (f *Output) Format() string { return *f.print.OutputFormat }
 
 // Set is for tests and callers without a command line.
-func (f *Flags) Set(format string) { *f.print.OutputFormat = format }
+func (f *Output) Set(format string) { *f.print.OutputFormat = format }
 
 // Text reports whether the output is for people: no format, or one of the command's own.
-func (f *Flags) Text() bool { return f.Format() == "" || slices.Contains(f.texts, f.Format()) }
+func (f *Output) Text() bool { return f.Format() == "" || slices.Contains(f.texts, f.Format()) }
 
 // JSONOrYAML reports whether whole documents are written.
-func (f *Flags) JSONOrYAML() bool { return f.Format() == "json" || f.Format() == "yaml" }
+func (f *Output) JSONOrYAML() bool { return f.Format() == "json" || f.Format() == "yaml" }
 
 // Validate refuses an unknown format before anything is read or changed.
-func (f *Flags) Validate() error {
+func (f *Output) Validate() error {
 	if f.Text() || f.JSONOrYAML() || f.Format() == "name" {
 		return nil
 	}
@@ -84,7 +81,7 @@ func (f *Flags) Validate() error {
 
 // Write writes the document, JSON on one line when compact. Names are what -o name prints,
 // as TYPE/NAME.
-func (f *Flags) Write(w io.Writer, doc any, compact bool, names ...string) error {
+func (f *Output) Write(w io.Writer, doc any, compact bool, names ...string) error {
 	switch f.Format() {
 	case "name":
 		for _, n := range names {

@@ -1,4 +1,4 @@
-package progress
+package ui
 
 import (
 	"bytes"
@@ -52,7 +52,7 @@ func TestProgressShowsOnTheTerminalWhileTheOutputIsPiped(t *testing.T) {
 	master, screen := openTerminal(t)
 	s, _, _, _ := iostreams.Test()
 	s.ErrOut, s.StderrTTY = screen, true
-	r := New(s, clocktesting.NewFakePassiveClock(time.Time{}), false)
+	r := NewProgress(s, clocktesting.NewFakePassiveClock(time.Time{}), false)
 	r.Step("waiting for demo-1")
 	defer r.Stop()
 

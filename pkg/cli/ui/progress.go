@@ -1,6 +1,4 @@
-// Package progress shows long work on standard error: a spinner on a terminal, one
-// stamped line per change of state elsewhere. Data never goes through it.
-package progress
+package ui
 
 import (
 	"fmt"
@@ -15,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// Reporter shows what a command is doing.
-type Reporter struct {
+// Progress shows what a command is doing.
+type Progress struct {
 	streams *iostreams.IOStreams
 	clock   clock.PassiveClock
 	quiet   bool
@@ -33,13 +31,13 @@ type step struct {
 	since time.Time
 }
 
-// New creates a reporter; a quiet one prints only warnings and failures.
-func New(s *iostreams.IOStreams, c clock.PassiveClock, quiet bool) *Reporter {
-	return &Reporter{streams: s, clock: c, quiet: quiet}
+// NewProgress creates a reporter; a quiet one prints only warnings and failures.
+func NewProgress(s *iostreams.IOStreams, c clock.PassiveClock, quiet bool) *Progress {
+	return &Progress{streams: s, clock: c, quiet: quiet}
 }
 
 // Step shows the current step. The same text again prints nothing.
-func (r *Reporter) Step(format string, args ...any) {
+func (r *Progress) Step(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -71,7 +69,7 @@ func (r *Reporter) Step(format string, args ...any) {
 
 // screen is where the spinner turns. With WithWriter it looks whether standard output is a
 // terminal, and stays hidden when only that one is piped.
-func (r *Reporter) screen() spinner.Option {
+func (r *Progress) screen() spinner.Option {
 	if f, ok := r.streams.ErrOut.(*os.File); ok {
 		return spinner.WithWriterFile(f)
 	}
@@ -87,28 +85,28 @@ func elapsed(d time.Duration) string {
 }
 
 // Done ends the present step with a check mark.
-func (r *Reporter) Done(format string, args ...any) {
+func (r *Progress) Done(format string, args ...any) {
 	r.line(iostreams.MarkOK, iostreams.StyleGreen, format, args...)
 }
 
 // Warn prints a warning without ending anything.
-func (r *Reporter) Warn(format string, args ...any) {
+func (r *Progress) Warn(format string, args ...any) {
 	r.line(iostreams.MarkWarn, iostreams.StyleYellow, format, args...)
 }
 
 // Fail ends the present step with a cross.
-func (r *Reporter) Fail(format string, args ...any) {
+func (r *Progress) Fail(format string, args ...any) {
 	r.line(iostreams.MarkBad, iostreams.StyleRed, format, args...)
 }
 
 // Stop removes the spinner.
-func (r *Reporter) Stop() {
+func (r *Progress) Stop() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.stopLocked()
 }
 
-func (r *Reporter) stopLocked() {
+func (r *Progress) stopLocked() {
 	if r.spin != nil {
 		r.spin.Stop()
 		r.spin = nil
@@ -116,7 +114,7 @@ func (r *Reporter) stopLocked() {
 	r.last = ""
 }
 
-func (r *Reporter) line(m iostreams.Mark, st iostreams.Style, format string, args ...any) {
+func (r *Progress) line(m iostreams.Mark, st iostreams.Style, format string, args ...any) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.stopLocked()
@@ -127,7 +125,7 @@ func (r *Reporter) line(m iostreams.Mark, st iostreams.Style, format string, arg
 }
 
 // print writes one line; where it ends up in a log, the line carries the time.
-func (r *Reporter) print(m iostreams.Mark, st iostreams.Style, text string) {
+func (r *Progress) print(m iostreams.Mark, st iostreams.Style, text string) {
 	stamp := ""
 	if !r.streams.StderrTTY {
 		stamp = r.clock.Now().UTC().Format("15:04:05") + " "

@@ -1,5 +1,4 @@
-// Package table writes aligned columns without lines.
-package table
+package ui
 
 import (
 	"fmt"
@@ -154,8 +153,8 @@ func middle(s string, n int) string {
 	return string(r[:head]) + "…" + string(r[len(r)-(n-head-1):])
 }
 
-// Write writes a plain table that is not indented; an empty cell shows as a dash.
-func Write(w io.Writer, header []string, rows [][]string) error {
+// WriteTable writes a plain table that is not indented; an empty cell shows as a dash.
+func WriteTable(w io.Writer, header []string, rows [][]string) error {
 	t := Table{Header: header}
 	for _, r := range rows {
 		cells := slices.Clone(r)

@@ -1,4 +1,4 @@
-package output
+package ui
 
 import (
 	"bytes"
@@ -32,7 +32,7 @@ func TestFormats_AreThoseOfKubectl(t *testing.T) {
 	} {
 		t.Run(format, func(t *testing.T) {
 			t.Parallel()
-			f := New("wide")
+			f := NewOutput("wide")
 			f.AddTo(&cobra.Command{})
 			f.Set(format)
 			if err := f.Validate(); err != nil {
@@ -52,7 +52,7 @@ func TestFormats_AreThoseOfKubectl(t *testing.T) {
 func TestAnUnknownFormatIsAUsageError(t *testing.T) {
 	t.Parallel()
 	for _, format := range []string{"xml", "Wide", "jsonpath={", "jsonpath="} {
-		f := New("wide")
+		f := NewOutput("wide")
 		f.AddTo(&cobra.Command{})
 		f.Set(format)
 		err := f.Validate()
