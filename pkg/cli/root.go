@@ -44,8 +44,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/complete"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/skew"
 )
 
 // Groups of verbs in the help text.
@@ -120,7 +120,7 @@ Every verb works in the namespace of the current context unless you set -n.`,
 				}
 			}
 			if writes(group, c) {
-				return skew.Gate(c.Context(), f, s)
+				return installation.CheckSkew(c.Context(), f, s)
 			}
 			return nil
 		}

@@ -20,7 +20,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/skew"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
@@ -127,10 +126,10 @@ func (ch *Checker) operators(ctx context.Context, server Server) []Row {
 
 func (ch *Checker) operator(ctx context.Context, server Server, i installation.Installation, all []installation.Installation) []Row {
 	s := &section{group: "Operator in " + i.Namespace}
-	switch v := skew.Of(i, ch.Self); {
-	case v.Level == skew.Incompatible:
+	switch v := installation.SkewOf(i, ch.Self); {
+	case v.Level == installation.Incompatible:
 		s.fail(CodeSkew, "version", v.Message, v.Hint)
-	case v.Level == skew.Apart:
+	case v.Level == installation.Apart:
 		s.warn(CodeSkew, "version", v.Message, v.Hint)
 	case v.Message == "":
 		s.ok("version", "image "+i.Image+": its tag is not a version that can be compared")

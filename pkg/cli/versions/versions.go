@@ -20,7 +20,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/skew"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
@@ -126,7 +125,7 @@ func operators(ctx context.Context, c client.Client) ([]Operator, error) {
 		if i.Owner != nil {
 			op.ManagedBy = i.Owner.Tool
 		}
-		if v := skew.Of(i, cmdline.Program{}); v.Level != skew.Fits {
+		if v := installation.SkewOf(i, cmdline.Program{}); v.Level != installation.Fits {
 			op.Skew = v.Message
 		}
 		out = append(out, op)

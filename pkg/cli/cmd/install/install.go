@@ -15,7 +15,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/skew"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
@@ -200,7 +199,7 @@ func (o *Options) before(ctx context.Context, c client.Client, report *ui.Progre
 	if err := installation.RefuseStepBack(present, manifests.ImageVersion(o.Render.Image), o.Factory.Program()); err != nil {
 		return err
 	}
-	if err := skew.KeepDefinitions(ctx, c, o.Render.Namespace); err != nil {
+	if err := installation.KeepDefinitions(ctx, c, o.Render.Namespace); err != nil {
 		return err
 	}
 	if !o.Preflight {

@@ -17,7 +17,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/skew"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
@@ -134,7 +133,7 @@ func (o *Options) run(ctx context.Context) error {
 	if err := installation.RefuseStepBack(present, to, o.Factory.Program()); err != nil {
 		return err
 	}
-	if err := skew.KeepDefinitions(ctx, c, o.Namespace); err != nil {
+	if err := installation.KeepDefinitions(ctx, c, o.Namespace); err != nil {
 		return err
 	}
 	objects, err := manifests.Render(next)

@@ -1,4 +1,4 @@
-package skew
+package installation
 
 import (
 	"context"
@@ -7,7 +7,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
@@ -15,16 +14,16 @@ import (
 // version ahead: all operators of a cluster share the CRDs, and the older ones drop what that operator has stored in
 // newer fields. Versions that cannot be read are let pass, and so are operators that cannot be seen.
 func KeepDefinitions(ctx context.Context, c client.Reader, namespace string) error {
-	own, err := installation.Parse(version.Get().Version)
+	own, err := Parse(version.Get().Version)
 	if err != nil {
 		return nil //nolint:nilerr // nothing to compare with
 	}
-	found, err := installation.Find(ctx, c)
+	found, err := Find(ctx, c)
 	if err != nil {
 		return nil //nolint:nilerr // who may not look for operators can still manage one
 	}
 	for _, i := range found {
-		other, err := installation.Parse(i.Version)
+		other, err := Parse(i.Version)
 		if err != nil || i.Namespace == namespace {
 			continue
 		}

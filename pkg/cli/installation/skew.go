@@ -1,6 +1,4 @@
-// Package skew compares the versions of the plugin and of the operator that answers
-// for a namespace, before a verb sends a request.
-package skew
+package installation
 
 import (
 	"context"
@@ -12,50 +10,49 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
-// Level of a difference.
-type Level int
+// SkewLevel of a difference.
+type SkewLevel int
 
 const (
 	// Fits: at most one minor version apart, or a version is not known.
-	Fits Level = iota
+	Fits SkewLevel = iota
 	// Apart: more than one minor version.
 	Apart
 	// Incompatible: different major versions, or requests that the operator cannot read.
 	Incompatible
 )
 
-// Verdict is the comparison in one word and one sentence.
-type Verdict struct {
-	Level   Level
+// Skew is the comparison in one word and one sentence.
+type Skew struct {
+	Level   SkewLevel
 	Message string
 	Hint    string
 }
 
-// patience with a look before every write: it must not be what makes the verb slow.
-const patience = 3 * time.Second
+// skewTimeout with a look before every write: it must not be what makes the verb slow.
+const skewTimeout = 3 * time.Second
 
-// Compare a plugin with an operator. Versions that cannot be parsed count as compatible.
+// CompareVersions a plugin with an operator. Versions that cannot be parsed count as compatible.
 // requestAPI is the version of requests that the operator supports; 0 if it does not report one. upgrade is the command
 // that upgrades the operator.
-func Compare(plugin, operator string, requestAPI int, upgrade string) Verdict {
+func CompareVersions(plugin, operator string, requestAPI int, upgrade string) Skew {
 	if requestAPI != 0 && requestAPI < manifests.RequestAPI {
-		return Verdict{Incompatible,
+		return Skew{Incompatible,
 			fmt.Sprintf("the operator supports version %d of the request annotation, and this plugin writes version %d", requestAPI, manifests.RequestAPI),
 			"upgrade the operator, or use the plugin of its version"}
 	}
-	p, err := installation.Parse(plugin)
+	p, err := Parse(plugin)
 	if err != nil {
-		return Verdict{}
+		return Skew{}
 	}
-	o, err := installation.Parse(operator)
+	o, err := Parse(operator)
 	if err != nil {
-		return Verdict{}
+		return Skew{}
 	}
 	text := fmt.Sprintf("plugin %s, operator %s", plugin, operator)
 	older, hint := "plugin", "install the plugin of version "+operator
@@ -65,15 +62,15 @@ func Compare(plugin, operator string, requestAPI int, upgrade string) Verdict {
 	apart := int(p.Minor()) - int(o.Minor())
 	switch {
 	case p.Major() != o.Major():
-		return Verdict{Incompatible, text + ": different major versions", hint}
+		return Skew{Incompatible, text + ": different major versions", hint}
 	case apart > 1 || apart < -1:
-		return Verdict{Apart, fmt.Sprintf("%s: the %s is more than one minor version behind", text, older), hint}
+		return Skew{Apart, fmt.Sprintf("%s: the %s is more than one minor version behind", text, older), hint}
 	}
-	return Verdict{Fits, text, ""}
+	return Skew{Fits, text, ""}
 }
 
-// Of compares this plugin with one operator.
-func Of(i installation.Installation, program cmdline.Program) Verdict {
+// SkewOf compares this plugin with one operator.
+func SkewOf(i Installation, program cmdline.Program) Skew {
 	api := 0
 	if i.Settings != nil {
 		api = i.Settings.RequestAPI
@@ -82,14 +79,14 @@ func Of(i installation.Installation, program cmdline.Program) Verdict {
 	if i.Namespace != manifests.Default().Namespace {
 		program.Namespace = i.Namespace
 	}
-	return Compare(version.Get().Version, i.Version, api, program.Command("upgrade"))
+	return CompareVersions(version.Get().Version, i.Version, api, program.Command("upgrade"))
 }
 
-// Gate finds the operator of the namespace that a writing verb is about. It warns
+// CheckSkew finds the operator of the namespace that a writing verb is about. It warns
 // on standard error when the versions are more than one minor apart, and refuses with
 // exit code 11 if they are incompatible. What it cannot read is no reason to refuse: the
 // verb itself reports what it lacks.
-func Gate(ctx context.Context, f factory.Factory, s *iostreams.IOStreams) error {
+func CheckSkew(ctx context.Context, f factory.Factory, s *iostreams.IOStreams) error {
 	ns, _, err := f.Namespace()
 	if err != nil {
 		return nil //nolint:nilerr // the verb itself tells of it
@@ -98,13 +95,13 @@ func Gate(ctx context.Context, f factory.Factory, s *iostreams.IOStreams) error 
 	if err != nil {
 		return nil //nolint:nilerr // the verb itself tells of it
 	}
-	return gate(ctx, c, ns, f.Program(), s)
+	return checkSkew(ctx, c, ns, f.Program(), s)
 }
 
-func gate(ctx context.Context, c client.Reader, namespace string, program cmdline.Program, s *iostreams.IOStreams) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+func checkSkew(ctx context.Context, c client.Reader, namespace string, program cmdline.Program, s *iostreams.IOStreams) error {
+	ctx, cancel := context.WithTimeout(ctx, skewTimeout)
 	defer cancel()
-	found, err := installation.Find(ctx, c)
+	found, err := Find(ctx, c)
 	if err != nil {
 		return nil // rights or network are the verb's business
 	}
@@ -112,7 +109,7 @@ func gate(ctx context.Context, c client.Reader, namespace string, program cmdlin
 		if !i.Watches(namespace) {
 			continue
 		}
-		switch v := Of(i, program); v.Level {
+		switch v := SkewOf(i, program); v.Level {
 		case Incompatible:
 			return exit.Errorf(exit.Incompatible, v.Hint, "the plugin and operator versions are incompatible: %s (operator in namespace %s)", v.Message, i.Namespace)
 		case Apart:

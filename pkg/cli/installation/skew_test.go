@@ -1,4 +1,4 @@
-package skew
+package installation
 
 import (
 	"strings"
@@ -19,7 +19,7 @@ func TestCompare_OneMinorApartFits(t *testing.T) {
 	for name, tc := range map[string]struct {
 		plugin, operator string
 		api              int
-		want             Level
+		want             SkewLevel
 	}{
 		"the same":                             {"1.4.0", "1.4.2", 1, Fits},
 		"the operator is one behind":           {"1.4.0", "1.3.9", 1, Fits},
@@ -37,7 +37,7 @@ func TestCompare_OneMinorApartFits(t *testing.T) {
 		if tc.api == 0 {
 			want = Fits // nothing is said: nothing is refused
 		}
-		v := Compare(tc.plugin, tc.operator, tc.api, "kubectl mssql upgrade")
+		v := CompareVersions(tc.plugin, tc.operator, tc.api, "kubectl mssql upgrade")
 		if v.Level != want {
 			t.Errorf("%s: %+v", name, v)
 		}
@@ -86,7 +86,7 @@ func TestGate_LooksAtTheOperatorOfTheNamespaceOnly(t *testing.T) {
 			t.Fatal(err)
 		}
 		s, _, _, errOut := iostreams.Test()
-		if got := exit.Of(gate(t.Context(), c, tc.namespace, cmdline.Program{Name: "kubectl mssql"}, s)); got != tc.code {
+		if got := exit.Of(checkSkew(t.Context(), c, tc.namespace, cmdline.Program{Name: "kubectl mssql"}, s)); got != tc.code {
 			t.Errorf("%s: exit code %d, want %d", name, got, tc.code)
 		}
 		if text := errOut.String(); (tc.warning == "") != (text == "") || !strings.Contains(text, tc.warning) {
