@@ -27,7 +27,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/versions"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
@@ -59,7 +58,7 @@ func documents() Facts {
 	for name, d := range map[string]any{
 		"AvailabilityGroupStatus": status.Document{}, "InstanceStatus": status.InstanceDocument{}, "StatusList": status.ListDocument{},
 		"AvailabilityGroupHistory": history.Document{}, "Events": events.Document{}, "Explanation": explain.Document{},
-		"FenceList": fence.List{}, "OperationResult": change.Result{}, "Version": versions.Document{}, "CheckReport": check.Report{},
+		"FenceList": fence.List{}, "OperationResult": change.Result{}, "Version": check.Versions{}, "CheckReport": check.Report{},
 		"DatabaseList.items[]": database.Item{}, "LoginList.items[]": login.Item{},
 	} {
 		maps.Copy(f, keys(name, d))

@@ -19,7 +19,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/check"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/versions"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
@@ -244,7 +243,7 @@ func (g *gatherer) overview(ctx context.Context) {
 	if managers, err := cluster.NewManagers(g.config); err != nil {
 		g.archive.Fail("versions", err)
 	} else {
-		v := versions.New()
+		v := check.NewVersions()
 		v.Read(ctx, g.client, ask, managers, g.namespace)
 		g.addJSON("versions.json", "all versions", v)
 	}

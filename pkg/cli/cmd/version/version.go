@@ -14,7 +14,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/versions"
 )
 
 // New is the command.
@@ -40,7 +39,7 @@ Without a cluster, only the version of the plugin is shown, and why the others a
 			default:
 				return exit.Errorf(exit.Usage, "use -o json or -o yaml", "unknown output format %q", output)
 			}
-			doc := versions.New()
+			doc := check.NewVersions()
 			if !clientOnly {
 				collect(cmd, f, doc)
 			}
@@ -60,7 +59,7 @@ Without a cluster, only the version of the plugin is shown, and why the others a
 }
 
 // collect never fails: what keeps the cluster from being seen is in the document.
-func collect(cmd *cobra.Command, f factory.Factory, doc *versions.Document) {
+func collect(cmd *cobra.Command, f factory.Factory, doc *check.Versions) {
 	config, err := f.RESTConfig()
 	if err != nil {
 		doc.Errors = append(doc.Errors, err.Error())
@@ -85,7 +84,7 @@ func collect(cmd *cobra.Command, f factory.Factory, doc *versions.Document) {
 }
 
 // writeShort writes one line for the plugin and for each operator.
-func writeShort(s *iostreams.IOStreams, doc *versions.Document) error {
+func writeShort(s *iostreams.IOStreams, doc *check.Versions) error {
 	text := "plugin " + doc.Plugin.Version + "\n"
 	for _, op := range doc.Operators {
 		v := op.Version
@@ -100,7 +99,7 @@ func writeShort(s *iostreams.IOStreams, doc *versions.Document) error {
 	return nil
 }
 
-func write(s *iostreams.IOStreams, output string, doc *versions.Document, clientOnly bool) error {
+func write(s *iostreams.IOStreams, output string, doc *check.Versions, clientOnly bool) error {
 	switch output {
 	case "json":
 		enc := json.NewEncoder(s.Out)
@@ -139,7 +138,7 @@ func write(s *iostreams.IOStreams, output string, doc *versions.Document, client
 	return nil
 }
 
-func screen(doc *versions.Document) string {
+func screen(doc *check.Versions) string {
 	var b strings.Builder
 	p := doc.Plugin
 	fmt.Fprintf(&b, "plugin      %s  %s  %s\n", p.Version, p.Platform, p.GoVersion)
@@ -174,7 +173,7 @@ func screen(doc *versions.Document) string {
 }
 
 // managers is one version when all agree, else each replica with its own.
-func managers(list []versions.Manager) string {
+func managers(list []check.ManagerVersion) string {
 	if len(list) == 0 {
 		return "?"
 	}

@@ -11,10 +11,10 @@ import (
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/check"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/versions"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
@@ -45,7 +45,7 @@ func TestVersion_NeverFailsWithoutACluster(t *testing.T) {
 		if !strings.Contains(out, "plugin      "+version.Get().Version) || !strings.Contains(errOut, "unavailable ") {
 			t.Errorf("%s: %s%s", name, out, errOut)
 		}
-		var doc versions.Document
+		var doc check.Versions
 		out, _ = call(t, path, "-o", "json")
 		if err := json.Unmarshal([]byte(out), &doc); err != nil || len(doc.Errors) == 0 || doc.Operators == nil || doc.Servers == nil {
 			t.Errorf("%s: %v\n%s", name, err, out)

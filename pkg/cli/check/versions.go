@@ -1,6 +1,4 @@
-// Package versions collects the versions of the plugin, the operators, the CRDs, the instance
-// managers and the servers.
-package versions
+package check
 
 import (
 	"context"
@@ -16,7 +14,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/check"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
@@ -24,28 +21,28 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
-// patience with a slow cluster.
-const patience = 5 * time.Second
+// versionsTimeout with a slow cluster.
+const versionsTimeout = 5 * time.Second
 
-// Document is the machine-readable output. Within v1 there are only additions.
-type Document struct {
+// Versions is the machine-readable output. Within v1 there are only additions.
+type Versions struct {
 	APIVersion string       `json:"apiVersion"`
 	Kind       string       `json:"kind"`
 	Plugin     version.Info `json:"plugin"`
 	// Kubernetes is the API server's version; empty when it was not asked or did not answer.
 	Kubernetes string `json:"kubernetes"`
 	// Operators found in the cluster, by namespace.
-	Operators []Operator `json:"operators"`
+	Operators []OperatorVersion `json:"operators"`
 	// Definitions of our kinds with the versions in which objects are stored.
-	Definitions []Definition `json:"definitions"`
+	Definitions []DefinitionVersions `json:"definitions"`
 	// Servers of all groups and instances that could be read.
-	Servers []Server `json:"servers"`
+	Servers []ServerVersions `json:"servers"`
 	// Errors that kept something from being seen.
 	Errors []string `json:"errors"`
 }
 
-// Operator is one installation.
-type Operator struct {
+// OperatorVersion is one installation.
+type OperatorVersion struct {
 	Namespace string `json:"namespace"`
 	Image     string `json:"image"`
 	Version   string `json:"version"`
@@ -59,40 +56,40 @@ type Operator struct {
 	Skew string `json:"skew"`
 }
 
-// Definition is one custom resource definition.
-type Definition struct {
+// DefinitionVersions is one custom resource definition.
+type DefinitionVersions struct {
 	Name           string   `json:"name"`
 	Served         []string `json:"served"`
 	StoredVersions []string `json:"storedVersions"`
 }
 
-// Server is one group or instance.
-type Server struct {
+// ServerVersions is one group or instance.
+type ServerVersions struct {
 	Kind      string `json:"kind"`
 	Namespace string `json:"namespace"`
 	Name      string `json:"name"`
 	// SQLServer is the build that the operator saw last, such as 16.0.4195.2.
 	SQLServer string `json:"sqlServer"`
 	// Managers are the versions of the instance managers, by replica.
-	Managers []Manager `json:"managers"`
+	Managers []ManagerVersion `json:"managers"`
 }
 
-// Manager is one replica's instance manager. Version is the one that it reports; if it does not
+// ManagerVersion is one replica's instance manager. Version is the one that it reports; if it does not
 // respond, or is too old to report one, it is the version of the image of its pod.
-type Manager struct {
+type ManagerVersion struct {
 	Replica string `json:"replica"`
 	Version string `json:"version"`
 }
 
-// New is the document of the plugin alone.
-func New() *Document {
-	return &Document{APIVersion: "cli.kubectl-mssql.io/v1", Kind: "Version", Plugin: version.Get(),
-		Operators: []Operator{}, Definitions: []Definition{}, Servers: []Server{}, Errors: []string{}}
+// NewVersions is the document of the plugin alone.
+func NewVersions() *Versions {
+	return &Versions{APIVersion: "cli.kubectl-mssql.io/v1", Kind: "Version", Plugin: version.Get(),
+		Operators: []OperatorVersion{}, Definitions: []DefinitionVersions{}, Servers: []ServerVersions{}, Errors: []string{}}
 }
 
 // Read adds the versions of the cluster; what cannot be read is an error in the document.
-func (d *Document) Read(ctx context.Context, c client.Client, ask func(context.Context) (check.Server, error), managers cluster.Asker, namespace string) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+func (d *Versions) Read(ctx context.Context, c client.Client, ask func(context.Context) (Server, error), managers cluster.Asker, namespace string) {
+	ctx, cancel := context.WithTimeout(ctx, versionsTimeout)
 	defer cancel()
 	server, err := ask(ctx)
 	if err != nil {
@@ -102,9 +99,9 @@ func (d *Document) Read(ctx context.Context, c client.Client, ask func(context.C
 	d.Kubernetes = server.Version
 	var wg sync.WaitGroup
 	var operatorsErr, definitionsErr, serversErr error
-	wg.Go(func() { d.Operators, operatorsErr = operators(ctx, c) })
-	wg.Go(func() { d.Definitions, definitionsErr = definitions(ctx, c) })
-	wg.Go(func() { d.Servers, serversErr = servers(ctx, c, managers, namespace) })
+	wg.Go(func() { d.Operators, operatorsErr = operatorVersions(ctx, c) })
+	wg.Go(func() { d.Definitions, definitionsErr = definitionVersions(ctx, c) })
+	wg.Go(func() { d.Servers, serversErr = serverVersions(ctx, c, managers, namespace) })
 	wg.Wait()
 	for _, err := range []error{operatorsErr, definitionsErr, serversErr} {
 		if err != nil {
@@ -113,11 +110,11 @@ func (d *Document) Read(ctx context.Context, c client.Client, ask func(context.C
 	}
 }
 
-func operators(ctx context.Context, c client.Client) ([]Operator, error) {
+func operatorVersions(ctx context.Context, c client.Client) ([]OperatorVersion, error) {
 	found, err := installation.Find(ctx, c)
-	out := make([]Operator, 0, len(found))
+	out := make([]OperatorVersion, 0, len(found))
 	for _, i := range found {
-		op := Operator{Namespace: i.Namespace, Image: i.Image, Version: i.Version, WatchNamespaces: i.WatchNamespaces()}
+		op := OperatorVersion{Namespace: i.Namespace, Image: i.Image, Version: i.Version, WatchNamespaces: i.WatchNamespaces()}
 		op.Ready, op.Replicas = i.Replicas()
 		if op.WatchNamespaces == nil {
 			op.WatchNamespaces = []string{}
@@ -133,8 +130,8 @@ func operators(ctx context.Context, c client.Client) ([]Operator, error) {
 	return out, err
 }
 
-func definitions(ctx context.Context, c client.Client) ([]Definition, error) {
-	out := []Definition{}
+func definitionVersions(ctx context.Context, c client.Client) ([]DefinitionVersions, error) {
+	out := []DefinitionVersions{}
 	crds, err := manifests.CRDs()
 	if err != nil {
 		return out, err
@@ -148,7 +145,7 @@ func definitions(ctx context.Context, c client.Client) ([]Definition, error) {
 		if err != nil {
 			return out, fmt.Errorf("read the CRDs: %w", err)
 		}
-		def := Definition{Name: crd.Name, Served: []string{}, StoredVersions: append([]string{}, crd.Status.StoredVersions...)}
+		def := DefinitionVersions{Name: crd.Name, Served: []string{}, StoredVersions: append([]string{}, crd.Status.StoredVersions...)}
 		for _, v := range crd.Spec.Versions {
 			if v.Served {
 				def.Served = append(def.Served, v.Name)
@@ -159,9 +156,9 @@ func definitions(ctx context.Context, c client.Client) ([]Definition, error) {
 	return out, nil
 }
 
-// servers lists those of all namespaces, or of the present one where that is all one may see.
-func servers(ctx context.Context, c client.Client, asker cluster.Asker, namespace string) ([]Server, error) {
-	out := []Server{}
+// serverVersions lists those of all namespaces, or of the present one where that is all one may see.
+func serverVersions(ctx context.Context, c client.Client, asker cluster.Asker, namespace string) ([]ServerVersions, error) {
+	out := []ServerVersions{}
 	var groups api.SQLServerAvailabilityGroupList
 	var instances api.SQLServerInstanceList
 	var pods corev1.PodList
@@ -175,7 +172,7 @@ func servers(ctx context.Context, c client.Client, asker cluster.Asker, namespac
 	}
 	podsErr := listAnywhere(ctx, c, &pods, namespace, client.MatchingLabels{api.LabelManagedBy: api.ManagedBy, api.LabelName: api.AppName})
 	said := managerVersions(ctx, asker, pods.Items)
-	managers := map[string][]Manager{}
+	managers := map[string][]ManagerVersion{}
 	for i := range pods.Items {
 		p := &pods.Items[i]
 		owner := p.Namespace + "/" + p.Labels[api.LabelInstance]
@@ -183,15 +180,15 @@ func servers(ctx context.Context, c client.Client, asker cluster.Asker, namespac
 		if v == "" {
 			v = imageVersion(p)
 		}
-		managers[owner] = append(managers[owner], Manager{p.Name, v})
+		managers[owner] = append(managers[owner], ManagerVersion{p.Name, v})
 	}
 	add := func(kind string, o client.Object, build string) {
 		m := managers[o.GetNamespace()+"/"+o.GetName()]
-		slices.SortFunc(m, func(a, b Manager) int { return strings.Compare(a.Replica, b.Replica) })
+		slices.SortFunc(m, func(a, b ManagerVersion) int { return strings.Compare(a.Replica, b.Replica) })
 		if m == nil {
-			m = []Manager{}
+			m = []ManagerVersion{}
 		}
-		out = append(out, Server{Kind: kind, Namespace: o.GetNamespace(), Name: o.GetName(), SQLServer: build, Managers: m})
+		out = append(out, ServerVersions{Kind: kind, Namespace: o.GetNamespace(), Name: o.GetName(), SQLServer: build, Managers: m})
 	}
 	for i := range groups.Items {
 		add("SQLServerAvailabilityGroup", &groups.Items[i], groups.Items[i].Status.Version)
