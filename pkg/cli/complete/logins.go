@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/logins"
 )
 
 // loginsOf are the declared logins of a group or an instance.
@@ -19,7 +19,7 @@ func loginsOf(ctx context.Context, f factory.Factory, name string) ([]cobra.Comp
 	if err != nil {
 		return nil, err
 	}
-	all, err := logins.Of(ctx, c, ns, name)
+	all, err := declared.Logins(ctx, c, ns, name)
 	out := make([]cobra.Completion, 0, len(all))
 	for i := range all {
 		out = append(out, all[i].LoginName())

@@ -17,8 +17,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/logins"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/connstr"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
@@ -71,7 +71,7 @@ func Read(ctx context.Context, c *change.Call, l *api.SQLServerLogin, readOnly b
 
 // Find reads the connection of the login with this name, or of the only one.
 func Find(ctx context.Context, c *change.Call, login string, readOnly bool) (*Connection, error) {
-	l, err := logins.Find(ctx, c, login)
+	l, err := declared.FindLogin(ctx, c, login)
 	if err != nil {
 		return nil, err
 	}

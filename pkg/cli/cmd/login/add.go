@@ -11,7 +11,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/connection"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/logins"
 )
 
 // addOptions of one call.
@@ -31,11 +30,11 @@ func (o *addOptions) Run(ctx context.Context) error {
 
 // object finds the login's object, nil when there is none, and says how it must be.
 func (o *addOptions) object(ctx context.Context) (seen, want *api.SQLServerLogin, err error) {
-	all, err := logins.Of(ctx, o.Client, o.Namespace, o.Name)
+	all, err := declared.Logins(ctx, o.Client, o.Namespace, o.Name)
 	if err != nil {
 		return nil, nil, err
 	}
-	if seen = logins.Named(all, o.login); seen != nil {
+	if seen = declared.LoginNamed(all, o.login); seen != nil {
 		want = seen.DeepCopy()
 	} else {
 		name, own, err := declared.NewName(ctx, &o.Call, &api.SQLServerLoginList{}, o.login)
@@ -99,7 +98,7 @@ func (o *addOptions) follow(ctx context.Context, r *change.Result, l *api.SQLSer
 			}
 			t.Done("applications connect with Secret %s, mounted at %s", now.ConnectionSecretName(), connection.Bindings+now.ConnectionSecretName())
 			return true, nil
-		case logins.Stuck(ready) != "":
+		case declared.LoginStuck(ready) != "":
 			return true, exit.Errorf(exit.Refused, o.Command("login list", o.Name), "login %s is not ready: %s", o.login, ready.Message)
 		default:
 			t.Step("%s", ready.Message)

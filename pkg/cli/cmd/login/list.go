@@ -8,7 +8,6 @@ import (
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/declared"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/logins"
 )
 
 // Item is one login.
@@ -35,7 +34,7 @@ var list = declared.List[Item]{
 	Row:    func(x Item) []string { return []string{x.Name, x.access(), x.Secret, x.Reason} },
 	None:   "has no declared logins. Logins that were created with T-SQL are not listed.",
 	Items: func(ctx context.Context, c *change.Call) ([]Item, error) {
-		all, err := logins.Of(ctx, c.Client, c.Namespace, c.Name)
+		all, err := declared.Logins(ctx, c.Client, c.Namespace, c.Name)
 		out := make([]Item, 0, len(all))
 		for i := range all {
 			out = append(out, item(&all[i]))

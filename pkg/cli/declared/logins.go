@@ -1,5 +1,4 @@
-// Package logins finds the logins that are declared for a group or an instance.
-package logins
+package declared
 
 import (
 	"cmp"
@@ -15,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// Of lists them by name. A cluster with an older operator has none.
-func Of(ctx context.Context, c client.Client, namespace, server string) ([]api.SQLServerLogin, error) {
+// Logins lists them by name. A cluster with an older operator has none.
+func Logins(ctx context.Context, c client.Client, namespace, server string) ([]api.SQLServerLogin, error) {
 	var all api.SQLServerLoginList
 	if err := change.ListObjects(ctx, c, namespace, "logins", &all); err != nil {
 		return nil, err
@@ -26,26 +25,26 @@ func Of(ctx context.Context, c client.Client, namespace, server string) ([]api.S
 	return mine, nil
 }
 
-// Named finds a login by its name in SQL Server; nil when there is none. As for the operator, names that differ only in
+// LoginNamed finds a login by its name in SQL Server; nil when there is none. As for the operator, names that differ only in
 // case are one.
-func Named(all []api.SQLServerLogin, name string) *api.SQLServerLogin {
-	if l := first(all, func(l api.SQLServerLogin) bool { return l.LoginName() == name }); l != nil {
+func LoginNamed(all []api.SQLServerLogin, name string) *api.SQLServerLogin {
+	if l := firstLogin(all, func(l api.SQLServerLogin) bool { return l.LoginName() == name }); l != nil {
 		return l
 	}
-	return first(all, func(l api.SQLServerLogin) bool { return strings.EqualFold(l.LoginName(), name) })
+	return firstLogin(all, func(l api.SQLServerLogin) bool { return strings.EqualFold(l.LoginName(), name) })
 }
 
-func first(all []api.SQLServerLogin, is func(api.SQLServerLogin) bool) *api.SQLServerLogin {
+func firstLogin(all []api.SQLServerLogin, is func(api.SQLServerLogin) bool) *api.SQLServerLogin {
 	if i := slices.IndexFunc(all, is); i >= 0 {
 		return &all[i]
 	}
 	return nil
 }
 
-// Find is Named for the server of a call. It also takes the name of an object that no login has, and finds the only login
+// FindLogin is Named for the server of a call. It also takes the name of an object that no login has, and finds the only login
 // when no name is given.
-func Find(ctx context.Context, c *change.Call, name string) (*api.SQLServerLogin, error) {
-	all, err := Of(ctx, c.Client, c.Namespace, c.Name)
+func FindLogin(ctx context.Context, c *change.Call, name string) (*api.SQLServerLogin, error) {
+	all, err := Logins(ctx, c.Client, c.Namespace, c.Name)
 	if err != nil {
 		return nil, err
 	}
@@ -56,7 +55,7 @@ func Find(ctx context.Context, c *change.Call, name string) (*api.SQLServerLogin
 	if name == "" && len(all) == 1 {
 		return &all[0], nil
 	}
-	if l := cmp.Or(Named(all, name), first(all, func(l api.SQLServerLogin) bool { return l.Name == name })); name != "" && l != nil {
+	if l := cmp.Or(LoginNamed(all, name), firstLogin(all, func(l api.SQLServerLogin) bool { return l.Name == name })); name != "" && l != nil {
 		return l, nil
 	}
 	const access = " --database DATABASE --role ROLE"
@@ -74,8 +73,8 @@ func Find(ctx context.Context, c *change.Call, name string) (*api.SQLServerLogin
 // underWay are the reasons of a login that is not ready and needs no person.
 var underWay = []string{"LoginInProgress", "WaitingForDatabase"}
 
-// Stuck is why a login does not become ready without a person; empty while the operator works on it.
-func Stuck(ready *metav1.Condition) string {
+// LoginStuck is why a login does not become ready without a person; empty while the operator works on it.
+func LoginStuck(ready *metav1.Condition) string {
 	if ready == nil || ready.Status != metav1.ConditionFalse || slices.Contains(underWay, ready.Reason) {
 		return ""
 	}
