@@ -26,14 +26,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/install"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/login"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/logs"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/maintenance"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/pause"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/portforward"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/reinit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/report"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/resize"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/restart"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/resume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/rotate"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/scale"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/sql"
@@ -160,8 +158,8 @@ Every verb works in the namespace of the current context unless you set -n.`,
 		plugin(cancel.New(f, s), groupMove),
 		plugin(fence.New(f, s), groupHold),
 		plugin(pause.New(f, s), groupHold),
-		plugin(resume.New(f, s), groupHold),
-		plugin(maintenance.New(f, s), groupHold), // hidden: the names of 0.1.0
+		plugin(pause.NewResume(f, s), groupHold),
+		plugin(pause.NewMaintenance(f, s), groupHold), // hidden: the names of 0.1.0
 		plugin(resize.New(f, s), groupChange),
 		plugin(scale.New(f, s), groupChange),
 		plugin(reinit.New(f, s), groupChange),

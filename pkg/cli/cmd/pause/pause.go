@@ -1,5 +1,5 @@
-// Package pause is `kubectl mssql pause`: the operator leaves a group or an instance as it is
-// until it is resumed.
+// Package pause is `kubectl mssql pause` and `resume`, which stop and restart the reconciliation of a group or an
+// instance, and `maintenance on` and `off`, their names in release 0.1.0.
 package pause
 
 import (
@@ -9,12 +9,11 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/pause"
 )
 
 // New is the command.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	return pause.Command(&cobra.Command{
+	return command(&cobra.Command{
 		Use:   "pause NAME",
 		Short: "Pause reconciliation of a group or an instance",
 		Long: `Pause reconciliation of an availability group or an instance.

@@ -1,6 +1,4 @@
-// Package maintenance is `kubectl mssql maintenance on` and `off`: what release 0.1.0 called pause
-// and resume. It works as ever, and the help names only the new verbs.
-package maintenance
+package pause
 
 import (
 	"fmt"
@@ -10,11 +8,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/pause"
 )
 
-// New is the command with its sub-commands.
-func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+// NewMaintenance is the command with its sub-commands.
+func NewMaintenance(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:    "maintenance",
 		Hidden: true,
@@ -31,12 +28,12 @@ These are the names that the verbs had in release 0.1.0; use %[1]s pause and %[1
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	cmd.AddCommand(
-		pause.Command(&cobra.Command{
+		command(&cobra.Command{
 			Use:     "on NAME",
 			Short:   "Pause reconciliation of a group or an instance; the same as pause",
 			Example: fmt.Sprintf(`  %[1]s maintenance on demo --reason "storage migration, ticket 4711"`, f.Name()),
 		}, f, s, "maintenance on", true),
-		pause.Command(&cobra.Command{
+		command(&cobra.Command{
 			Use:     "off NAME",
 			Short:   "Resume reconciliation of a paused group or instance; the same as resume",
 			Example: fmt.Sprintf(`  %[1]s maintenance off demo`, f.Name()),

@@ -1,5 +1,4 @@
-// Package resume is `kubectl mssql resume`: the operator reconciles a paused group or instance again.
-package resume
+package pause
 
 import (
 	"fmt"
@@ -8,12 +7,11 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/pause"
 )
 
-// New is the command.
-func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	return pause.Command(&cobra.Command{
+// NewResume is the command.
+func NewResume(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
+	return command(&cobra.Command{
 		Use:   "resume NAME",
 		Short: "Resume reconciliation of a paused group or instance",
 		Long: `Resume reconciliation of a paused availability group or instance.

@@ -1,5 +1,3 @@
-// Package pause makes the operator stop reconciling an availability group or an instance, and
-// resume it: the verbs pause and resume, and maintenance on and off, their names in 0.1.0.
 package pause
 
 import (
@@ -24,9 +22,9 @@ type Options struct {
 	on bool
 }
 
-// Command gives a verb that pauses, or resumes where on is false, its arguments, flags and work.
+// command gives a verb that pauses, or resumes where on is false, its arguments, flags and work.
 // Name is what documents call the verb.
-func Command(cmd *cobra.Command, f factory.Factory, s *iostreams.IOStreams, name string, on bool) *cobra.Command {
+func command(cmd *cobra.Command, f factory.Factory, s *iostreams.IOStreams, name string, on bool) *cobra.Command {
 	o := &Options{Call: change.Call{Factory: f, Streams: s, Verb: name}, on: on}
 	cmd.Args = arguments.OneName("group or instance")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
