@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/sqlcmd"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/sql/sqlcmd"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/connstr"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/applications"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/clients"

@@ -17,7 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/report/scenario"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/report/scenario"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/certs"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"

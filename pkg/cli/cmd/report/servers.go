@@ -12,7 +12,7 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/report/scenario"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/report/scenario"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/decide"

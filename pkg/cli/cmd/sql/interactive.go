@@ -12,9 +12,9 @@ import (
 
 	"github.com/peterh/liner"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/sql/sqlcmd"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/sqlcmd"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/sql/sqlcmd"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/sqlcmd"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/textfile"
 )
 

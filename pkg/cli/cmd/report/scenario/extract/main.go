@@ -1,7 +1,7 @@
 // Command extract takes the captured decision out of a report and writes it as a test of
 // the rules, with what the rules of this tree say now:
 //
-//	go run ./pkg/cli/report/scenario/extract demo-report-….tar.gz > pkg/cli/report/scenario/testdata/incident.txt
+//	go run ./pkg/cli/cmd/report/scenario/extract demo-report-….tar.gz > pkg/cli/cmd/report/scenario/testdata/incident.txt
 package main
 
 import (
@@ -13,7 +13,7 @@ import (
 	"os"
 	"path"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/report/scenario"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/report/scenario"
 )
 
 // largest scenario that is read: nine replicas with a thousand databases fit.
