@@ -95,10 +95,10 @@ func TestForbidden_TellsUpFromDown(t *testing.T) {
 		{"pkg/sql/decide", "pkg/sql/repair", false},
 		{"pkg/cli/status", "pkg/cli/cmd/status", true},
 		{"pkg/cli/cmd/status", "pkg/cli/status", false},
-		{"pkg/cli/cmd/list", "pkg/cli/cmd/status", true},
-		{"pkg/cli/cmd/list", "pkg/cli/cmd/list/rows", false},
-		{"pkg/cli/cmd/list", "pkg/cli", true},
-		{"pkg/cli", "pkg/cli/cmd/list", false},
+		{"pkg/cli/cmd/logs", "pkg/cli/cmd/status", true},
+		{"pkg/cli/cmd/logs", "pkg/cli/cmd/logs/rows", false},
+		{"pkg/cli/cmd/logs", "pkg/cli", true},
+		{"pkg/cli", "pkg/cli/cmd/logs", false},
 		{"pkg/new", "api/v1alpha1", true},
 	} {
 		if got := forbidden(c.name, c.imported); (got != "") != c.forbidden {
