@@ -20,8 +20,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
 
-// fieldOwner of changes to what users declare. Flux removes the changes of owners whose names begin with kubectl, unless Git
-// has them too.
+// fieldOwner is the field manager of the plugin's changes. Its name must not begin with kubectl, because Flux reverts the
+// changes of such managers unless Git has them too.
 const fieldOwner = "mssql-plugin"
 
 // DryRun is the value of --dry-run.
@@ -36,7 +36,7 @@ const (
 	DryRunServer DryRun = "server"
 )
 
-// Flags are the common ones.
+// Flags holds the flags that all changing verbs share.
 type Flags struct {
 	Yes     bool
 	Confirm string
@@ -48,7 +48,7 @@ type Flags struct {
 	Output  *ui.Output
 }
 
-// AddTo registers them. A timeout of 0 means no limit.
+// AddTo registers the flags. timeout is the default of --timeout; 0 means no limit.
 func (f *Flags) AddTo(cmd *cobra.Command, timeout time.Duration) {
 	f.Output = ui.NewOutput()
 	f.Output.AddTo(cmd)
@@ -81,20 +81,20 @@ type Call struct {
 	Flags
 	Factory factory.Factory
 	Streams *iostreams.IOStreams
-	// Verb as it is typed: "fence on".
+	// Verb is the verb as the user types it, such as "fence on". Name is the name of the group or instance.
 	Verb, Name string
-	// Alone is a hint for when no operator runs, of a verb that works without one.
+	// Alone is an extra hint for when the operator does not respond. Only a verb that can work without the operator sets it.
 	Alone string
 
-	// Namespace, Client and Group are there after Load; Group is as its user saw it.
+	// Namespace, Client and Group are set by Load. Group is the state that the user is shown.
 	Namespace string
 	Client    client.Client
 	Group     *api.SQLServerAvailabilityGroup
 
-	// Instance is there after LoadAny when there is no group of that name.
+	// Instance is set by LoadAny if there is no group of that name.
 	Instance *api.SQLServerInstance
 
-	// loaded is the group as the API server gave it, whatever a verb does to its copy.
+	// loaded is the group as the API server returned it. Verbs may modify Group, but not this copy.
 	loaded *api.SQLServerAvailabilityGroup
 }
 
@@ -162,7 +162,7 @@ func (c *Call) get(ctx context.Context, o client.Object) error {
 	return c.explain(err, "read", "get")
 }
 
-// what is changed, and the plural of its kind.
+// what returns the noun for the resource, for messages.
 func (c *Call) what() string {
 	if c.Instance != nil {
 		return "instance"
@@ -177,7 +177,7 @@ func (c *Call) resource() string {
 	return "sqlserveravailabilitygroups"
 }
 
-// explain names the permission that is missing, and what was tried.
+// explain wraps an API error with what was attempted and, if a permission is missing, with the verb to ask for.
 func (c *Call) explain(err error, what, verb string) error {
 	if apierrors.IsForbidden(err) {
 		return exit.With(exit.Forbidden, fmt.Sprintf("ask an administrator for %s on %s.%s in namespace %s; ready-made roles: docs/reference/permissions.md", verb, c.resource(), api.Group, c.Namespace),
@@ -194,9 +194,9 @@ func (c *Call) Replica(name string) error {
 	return exit.Errorf(exit.NotFound, "replicas: "+strings.Join(c.Group.ReplicaNames(), ", "), "%s has no replica %s", c.Name, name)
 }
 
-// Patch sends a change with the version of the group that the user saw. After a conflicting
-// write it is sent again only if nothing that the user was shown has changed; otherwise it
-// is refused. A server-side dry run changes nothing.
+// Patch applies a change to the group with an optimistic lock. After a conflict it retries only if nothing that the user was
+// shown has changed; otherwise it returns a Refused error. what is the action, for error messages. A server-side dry run
+// changes nothing.
 func (c *Call) Patch(ctx context.Context, what string, apply func(*api.SQLServerAvailabilityGroup) error) error {
 	next, err := patch(ctx, c, what, c.loaded, apply, c.read, changed)
 	if err == nil && DryRun(c.DryRun) == DryRunNone {
@@ -251,7 +251,7 @@ func patch[T client.Object](ctx context.Context, c *Call, what string, seen T, a
 	return none, exit.Errorf(exit.Unexpected, "run the command again", "cannot %s %s: it changes too often", what, c.Name)
 }
 
-// maxTries bounds how often a patch is sent again because the status was written meanwhile.
+// maxTries limits the attempts of a patch that conflicts with status updates.
 const maxTries = 10
 
 // changed names the first thing that differs from what the user was shown; empty if nothing does.
@@ -308,7 +308,7 @@ func StatusOf(g *api.SQLServerAvailabilityGroup, replica string) *api.ReplicaSta
 	return nil
 }
 
-// Operation in flight, or nil.
+// Operation returns the role change in progress, or nil.
 func Operation(g *api.SQLServerAvailabilityGroup) *api.OperationStatus {
 	if g.Status.Authority == nil {
 		return nil
@@ -330,8 +330,7 @@ func orNone(s string) string {
 	return s
 }
 
-// Do runs a verb: invalid flags are refused first, and the outcome of the rest, good or bad,
-// is written as one document.
+// Do validates the flags, calls run, and passes the outcome to Finish.
 func (c *Call) Do(ctx context.Context, r *Result, run func(context.Context, *Result) error) error {
 	if err := c.Validate(); err != nil {
 		return err
@@ -339,7 +338,8 @@ func (c *Call) Do(ctx context.Context, r *Result, run func(context.Context, *Res
 	return c.Finish(r, run(ctx, r))
 }
 
-// Finish writes the document of the run, if one was requested, also after an error.
+// Finish completes the result and, if -o selects a document, prints it, also after an error. It returns err, joined with any
+// error from printing.
 func (c *Call) Finish(r *Result, err error) error {
 	r.ExitCode = int(exit.Of(err))
 	if err != nil {

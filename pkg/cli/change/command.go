@@ -1,6 +1,6 @@
 package change
 
-// Command is a call of another verb, as hints print it.
+// Command returns the command line of another verb, for a hint.
 func (c *Call) Command(verb string, args ...string) string {
 	return c.Factory.Program().Command(verb, args...)
 }

@@ -1,9 +1,8 @@
-// Package change is what all verbs that change an availability group have in common: the plan
-// and the confirmation that it needs, a patch that is refused if the group is no longer what the
-// user saw, watching until the change is done, a timeout and Ctrl-C that end the watching but
-// never the operation, and one document for each run.
+// Package change holds what the verbs that change a group or an instance share: the plan and its confirmation, a patch
+// that is refused if the resource differs from what the user was shown, waiting for the result, and one result document
+// for each run. A timeout and Ctrl-C stop the waiting, but never the operation in the cluster.
 //
-// A verb loads the group, judges it, asks, patches and follows:
+// A verb uses a [Call] in this order:
 //
 //	call.Load → (verb's own checks) → call.Ask(plan) → call.Patch → call.Follow → call.Finish
 package change

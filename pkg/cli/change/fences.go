@@ -20,7 +20,8 @@ func FindFence(list []api.FencedReplica, replica string) *api.FencedReplica {
 	return nil
 }
 
-// WriteFences writes a list to the group or instance. Fields of later releases are kept.
+// WriteFences stores the list in the annotation of a group or an instance, in memory only. It preserves fields that later
+// releases have written.
 func WriteFences(x client.Object, list []api.FencedReplica) error {
 	m := x.GetAnnotations()
 	if m == nil {

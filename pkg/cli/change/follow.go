@@ -28,7 +28,7 @@ type Trail struct {
 	last   string
 }
 
-// Trail begins one.
+// Trail starts showing progress, and records the completed steps in r. The caller must call Stop.
 func (c *Call) Trail(r *Result) *Trail {
 	return &Trail{call: c, report: ui.NewProgress(c.Streams, c.Factory.Clock(), c.Quiet), result: r, told: map[string]bool{}}
 }
@@ -75,11 +75,11 @@ func (t *Trail) Operation(g *api.SQLServerAvailabilityGroup) {
 	t.Step("%s: %s -> %s", op.Phase, orNone(op.From), orNone(op.Target))
 }
 
-// Look checks the current group: done, or an error that ends the waiting.
+// Look inspects the current group. It returns true when the change is complete, or an error to stop waiting.
 type Look func(g *api.SQLServerAvailabilityGroup) (done bool, err error)
 
-// Follow reads the group until look reports that it is done. The timeout and Ctrl-C end the
-// watching, never the operation in the cluster.
+// Follow polls the group until look returns true or an error. The timeout and Ctrl-C stop the polling, but never the
+// operation in the cluster.
 func (c *Call) Follow(ctx context.Context, t *Trail, look Look) error {
 	return follow(ctx, c, t, c.Group.UID, c.read, func(g *api.SQLServerAvailabilityGroup) (bool, error) {
 		c.Group = g
@@ -122,7 +122,7 @@ func follow[T client.Object](ctx context.Context, c *Call, t *Trail, uid types.U
 	}
 }
 
-// Limit ends the watching after the time-out.
+// Limit returns a context that expires after --timeout, if that is set.
 func (c *Call) Limit(ctx context.Context) (context.Context, context.CancelFunc) {
 	if c.Timeout > 0 {
 		return context.WithTimeoutCause(ctx, c.Timeout, errTimeout)
@@ -132,8 +132,8 @@ func (c *Call) Limit(ctx context.Context) (context.Context, context.CancelFunc) 
 
 var errTimeout = errors.New("timeout")
 
-// Detached is the error of a watch that ended before the operation did. The operation
-// continues, and its result is unknown.
+// Detached returns the error for a watch that stopped before the operation completed, and marks the result as running. ctx
+// must come from Limit, so that a timeout can be told from Ctrl-C.
 func (c *Call) Detached(ctx context.Context, t *Trail) error {
 	t.result.Result = ResultRunning
 	hint := c.onward(t)
@@ -147,10 +147,10 @@ func (c *Call) Detached(ctx context.Context, t *Trail) error {
 	return exit.Errorf(exit.Interrupted, hint, "stopped watching; last step: %s", last)
 }
 
-// unseen begins each step in which the operator has not taken up what was requested.
+// unseen is the prefix of every step in which the operator has not picked up the request yet.
 const unseen = "waiting for the operator to "
 
-// onward is what happens after the watch, and what to do about it. Without an operator that is nothing.
+// onward returns the hint for a watch that has stopped: whether the operation continues, and how to watch or cancel it.
 func (c *Call) onward(t *Trail) string {
 	hint := "the operator continues in the background"
 	if strings.HasPrefix(t.last, unseen) {

@@ -8,25 +8,25 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 )
 
-// Without describes the group without one replica, as far as the status shows it.
+// Without describes what happens to the group if one replica is taken away, according to the group's status.
 type Without struct {
-	// Primary: the replica is the primary; Headless: there is no primary.
+	// Primary is true if the replica is the primary. Headless is true if the group has no primary.
 	Primary, Headless bool
 	// Successors are the other replicas that can take over without data loss.
 	Successors []string
-	// LastCandidate: without this replica no other one can take over from the primary.
+	// LastCandidate is true if no replica could take over from the primary once this one is gone.
 	LastCandidate bool
-	// Synchronized secondaries that would be left, and K that each commit waits for.
+	// Synchronized is the number of synchronized secondaries that would remain. K is the number that each commit waits for.
 	Synchronized, K int
-	// Voters that take part in changes of the configuration, and those of them that would be left.
+	// Voters is the number of replicas that vote on configuration changes. Left is the number of them that would remain.
 	Voters, Left int
-	// Required: k is never lowered.
+	// Required is true if the operator never lowers K.
 	Required bool
-	// RelaxAfter is how many seconds commits wait before k is lowered.
+	// RelaxAfter is the number of seconds that commits wait before the operator lowers K.
 	RelaxAfter int32
 }
 
-// Judge one replica.
+// Judge computes the effect of taking one replica out of the group.
 func Judge(g *api.SQLServerAvailabilityGroup, replica string) Without {
 	w := Without{
 		Headless:   g.Status.PrimaryReplica == "",
@@ -61,7 +61,7 @@ func Judge(g *api.SQLServerAvailabilityGroup, replica string) Without {
 	}
 	left := len(w.Successors)
 	if w.Primary {
-		left-- // one of them is the primary then
+		left-- // one successor becomes the primary
 		w.Synchronized--
 	}
 	w.LastCandidate = candidate && left <= 0
@@ -96,7 +96,7 @@ func (w Without) Stalls() bool { return !w.Headless && w.Synchronized < w.K }
 // either; a group of two is judged by its last candidate instead.
 func (w Without) NoQuorum() bool { return !w.Headless && w.Voters > 2 && w.Left < w.Voters/2+1 }
 
-// Describe the effect on writes; empty if there is none.
+// Describe returns a sentence about the effect on writes, or "" if there is none.
 func (w Without) Describe() string {
 	if !w.Stalls() {
 		return ""
@@ -115,8 +115,7 @@ func plural(one, many string, n int) string {
 	return many
 }
 
-// Order in which replicas are restarted: secondaries first, the last ordinal first, the
-// primary last.
+// Order returns the replicas in the order of a rolling restart: the secondaries by descending ordinal, then the primary.
 func Order(g *api.SQLServerAvailabilityGroup) []string {
 	names := g.ReplicaNames()
 	var out []string

@@ -23,7 +23,8 @@ type Object interface {
 	Declaration() api.Declaration
 }
 
-// ListObjects reads the objects of a namespace. A cluster with an older operator has no such kind, and so none.
+// ListObjects lists the objects of one kind in a namespace. If the operator is too old to have the kind, the list stays
+// empty and there is no error.
 func ListObjects(ctx context.Context, c client.Client, namespace, what string, all client.ObjectList) error {
 	if err := c.List(ctx, all, client.InNamespace(namespace)); err != nil && !meta.IsNoMatchError(err) {
 		return fmt.Errorf("list the %s of namespace %s: %w", what, namespace, err)
@@ -33,8 +34,9 @@ func ListObjects(ctx context.Context, c client.Client, namespace, what string, a
 
 var notInNames = regexp.MustCompile(`[^a-z0-9]+`)
 
-// ObjectName is a name of SQL Server in lower case, with - for what Kubernetes refuses. A name of which nothing would be
-// left, such as заказы, has a checksum instead. own is what spec.name must have then; empty when both are the same.
+// ObjectName derives a Kubernetes object name from a name in SQL Server: lower case, with - for invalid characters. A name
+// without any valid character, such as заказы, gets a checksum instead. own is the value for spec.name, or empty if both
+// names are equal.
 func ObjectName(name string) (object, own string) {
 	object = strings.Trim(notInNames.ReplaceAllString(strings.ToLower(name), "-"), "-")
 	switch object {
@@ -47,7 +49,7 @@ func ObjectName(name string) (object, own string) {
 	return object, name
 }
 
-// Manifest is the object for Git, without what the API server adds.
+// Manifest returns the object without the fields that the API server adds, for use in Git.
 func Manifest(o Object) any {
 	d := o.Declaration()
 	return map[string]any{
@@ -100,7 +102,7 @@ func (c *Call) explainObject(err error, o Object, verb string) error {
 	return fmt.Errorf("%s the object %s: %w", verb, o.GetName(), err)
 }
 
-// Request writes a request to the object.
+// Request sets the request annotation of the object and patches it.
 func (c *Call) Request(ctx context.Context, o Object, q api.Request) error {
 	seen, ok := o.DeepCopyObject().(client.Object)
 	if !ok {
@@ -128,7 +130,7 @@ func FollowObject[S any, T interface {
 	return follow(ctx, c, t, seen.GetUID(), read, look)
 }
 
-// ReadyOf is the object's condition Ready if it belongs to the present spec, or nil.
+// ReadyOf returns the object's condition Ready, or nil if the operator has not set it for the current generation.
 func ReadyOf(o Object) *metav1.Condition {
 	if r := meta.FindStatusCondition(*o.Declaration().Conditions, api.ConditionReady); r != nil && r.ObservedGeneration == o.GetGeneration() {
 		return r

@@ -9,8 +9,8 @@ import (
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// AddLeftBehind adds to the plan of a change that moves the primary what the next primary does not have, and which jobs
-// are interrupted.
+// AddLeftBehind adds to a plan what a switchover leaves behind: databases, logins and jobs that the next primary lacks, and
+// running jobs that are interrupted.
 func (c *Call) AddLeftBehind(p *Plan) {
 	g := c.Group
 	if left := LeftBehind(g); left != "" {
@@ -69,7 +69,8 @@ func CutOff(g *api.SQLServerAvailabilityGroup) string {
 	return "running on " + g.Status.RunningJobs.Replica + ", and interrupted if they use its databases: " + strings.Join(g.Status.RunningJobs.Names, ", ")
 }
 
-// ObjectsBehind says which logins and jobs are not the same everywhere, so that the next primary may lack them.
+// ObjectsBehind describes the logins and jobs that differ between replicas, which the next primary may lack. It returns ""
+// if none is known.
 func ObjectsBehind(g *api.SQLServerAvailabilityGroup) string {
 	switch c := Condition(g, api.ConditionServerObjectsInSync); {
 	case c.Status == metav1.ConditionFalse:

@@ -19,7 +19,7 @@ func TestThePlanOfAMoveNamesRunningJobsAndWhatDiffers(t *testing.T) {
 			Type: api.ConditionServerObjectsInSync, Status: metav1.ConditionFalse, Reason: api.ReasonLoginsDiffer, Message: "1 of 9 logins not in sync: web on sales-1 is missing",
 		})
 	}))
-	got := quiet(t, a, "failover", "sales") // nobody is there to say yes
+	got := quiet(t, a, "failover", "sales") // there is no terminal to confirm on
 	text := strings.Join(strings.Fields(got.errOut), " ")
 	for _, want := range []string{"running on sales-0, and interrupted if they use its databases: etl, weekly report", "web on sales-1 is missing"} {
 		if !strings.Contains(text, want) {

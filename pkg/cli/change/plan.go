@@ -15,17 +15,17 @@ import (
 type Level int
 
 const (
-	// Reversible, without an outage: no question; the command that undoes it is shown.
+	// Reversible is a change without an outage. It needs no confirmation, and the plan shows the command that undoes it.
 	Reversible Level = 1
-	// Outage is short: y or --yes.
+	// Outage is a change that causes a short outage. The user confirms with y or --yes.
 	Outage Level = 2
-	// Copy: a replica's data, or the last replica that can take over, is lost: type its name.
+	// Copy is a change that loses a replica's data, or the last replica that can take over. The user types the replica's name.
 	Copy Level = 3
-	// Loss of acknowledged commits is possible: type the name of the group; --yes alone is never enough.
+	// Loss is a change that can lose acknowledged commits. The user types the group's name; --yes alone is never enough.
 	Loss Level = 4
 )
 
-// Line of a plan: a short label and a sentence.
+// Line is one line of a plan: a short label and a sentence.
 type Line struct {
 	Label string `json:"label"`
 	Text  string `json:"text"`
@@ -36,21 +36,21 @@ type Plan struct {
 	Title string
 	Lines []Line
 	Level Level
-	// Word to be typed at levels Copy and Loss.
+	// Word is what the user must type at the levels Copy and Loss.
 	Word string
 	// Undo is the command that undoes the change, at level Reversible.
 	Undo string
 }
 
-// Add a line.
+// Add appends a line to the plan.
 func (p *Plan) Add(label, format string, args ...any) {
 	p.Lines = append(p.Lines, Line{label, fmt.Sprintf(format, args...)})
 }
 
-// Raise the level, never lower it.
+// Raise sets the level to l if that is higher.
 func (p *Plan) Raise(l Level) { p.Level = max(p.Level, l) }
 
-// Write the screen. A command with the flags in whole stays in one line.
+// Write prints the plan. A command that ends with the flags in whole is not wrapped.
 func (p *Plan) Write(w io.Writer, s *iostreams.IOStreams, whole string) {
 	fmt.Fprintln(w, p.Title)
 	width := planWidth
@@ -110,7 +110,7 @@ func (c *Call) ShowDryRun(p *Plan, r *Result, request string) {
 	}
 }
 
-// Expected is how long writes will be down, by the latest switchover.
+// Expected estimates how long writes will be down, from the latest switchover, as a phrase that begins with "for".
 func Expected(g *api.SQLServerAvailabilityGroup) string {
 	for _, h := range g.Status.History {
 		if h.Kind == ag.ChangePlanned && h.Result == ag.ChangeDone && !h.CompletedAt.IsZero() {

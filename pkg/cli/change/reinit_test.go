@@ -184,7 +184,7 @@ func TestAFillingThatIsInterruptedSaysThatTheFenceStays(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	a.Add(t, sales(), claim("old"), podOnNode("p"))
-	got := quiet(t, a, "reinit", "sales", "sales-2", "--yes", "--confirm=sales-2", "--timeout=600ms") // nobody answers
+	got := quiet(t, a, "reinit", "sales", "sales-2", "--yes", "--confirm=sales-2", "--timeout=600ms") // no operator responds
 	if got.code != exit.Timeout || !strings.Contains(got.errOut, "sales-2 stays fenced") || !strings.Contains(annotations(a)[api.AnnotationFenced], "reinit of volume old") {
 		t.Errorf("%s\n%v", got, annotations(a))
 	}

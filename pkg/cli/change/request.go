@@ -36,13 +36,13 @@ func (c *Call) WhoAmI(ctx context.Context) string {
 	return review.Status.UserInfo.Username
 }
 
-// Now in whole seconds, as the API writes times.
+// Now returns the current time in whole seconds, the resolution of API timestamps.
 func (c *Call) Now() *metav1.Time {
 	t := metav1.NewTime(c.Factory.Clock().Now().UTC().Truncate(time.Second))
 	return &t
 }
 
-// Seen adds to a request what its author saw.
+// Seen returns the request with the state that the user was shown, and with the reason, the time and the user's name.
 func (c *Call) Seen(ctx context.Context, r api.Request) api.Request {
 	if c.Instance != nil {
 		r.ResourceVersion = c.Instance.ResourceVersion
@@ -72,7 +72,7 @@ func (c *Call) Place(ctx context.Context, r api.Request) error {
 	})
 }
 
-// Pending is the request in the group that has no final answer yet, or nil.
+// Pending returns the group's request if it has no final result yet, or nil.
 func Pending(g *api.SQLServerAvailabilityGroup) *api.Request {
 	r, err := api.ParseRequest(g.Annotations[api.AnnotationRequest])
 	if err != nil || r == nil {
@@ -113,8 +113,8 @@ func (c *Call) Busy() error {
 		"a %s from %s to %s is in progress (%s)", op.Kind, orNone(op.From), orNone(op.Target), op.ID)
 }
 
-// Held refuses changes of a paused resource: a request would wait there and be carried out by
-// surprise after resume.
+// Held returns a Refused error if the resource is paused. A request would otherwise stay pending and run unexpectedly after
+// resume.
 func (c *Call) Held() error {
 	var o client.Object = c.Group
 	if c.Instance != nil {
@@ -150,7 +150,7 @@ func orSomeone(s string) string {
 	return s
 }
 
-// Answer is the operator's answer to a request, or nil while there is none.
+// Answer returns the operator's result for a request, or nil if there is none yet.
 func Answer(g *api.SQLServerAvailabilityGroup, id string) *api.LastRequestStatus {
 	if r := g.Status.LastRequest; r != nil && r.ID == id {
 		return r

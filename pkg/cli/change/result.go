@@ -7,7 +7,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// Results in documents, beside those of a request (Done, Refused, Failed, Running).
+// These are the values of Result.Result. Done, Refused, Failed and Running are also the results of a request.
 const (
 	ResultDone         = "Done"
 	ResultAlreadySo    = "AlreadySo"
@@ -37,28 +37,28 @@ type Result struct {
 	ExitCode int    `json:"exitCode"`
 	// WritesDown is how long writes were down, in seconds, from the start of the outage; 0 without a role change.
 	WritesDown float64 `json:"writesDownSeconds"`
-	// Plan as shown, and Order in which replicas are restarted.
+	// Plan holds the lines that were shown. Order lists the replicas in the order of their restarts.
 	Plan  []Line   `json:"plan"`
 	Order []string `json:"order"`
-	// Steps seen, oldest first.
+	// Steps lists the completed steps, oldest first.
 	Steps []Step `json:"steps"`
-	// Replicas, for a dry run of a failover; UnderWay is the operation in progress, or null.
+	// Replicas and UnderWay are set by a dry run of a failover. UnderWay is the operation in progress, or null.
 	Replicas []Candidate `json:"replicas"`
 	UnderWay *UnderWay   `json:"underWay"`
 	// Outdated is why the reported state of the replicas may be out of date, for a dry run;
 	// empty if nothing suggests that.
 	Outdated string `json:"outdated"`
-	// Request that was sent, or would be; null if there is none.
+	// Request is the request that was sent, or that a dry run would send. It is null if there is none.
 	Request any `json:"request"`
 }
 
-// Step is one thing seen while waiting.
+// Step is a step that completed while the verb was waiting.
 type Step struct {
 	At   time.Time `json:"at"`
 	What string    `json:"what"`
 }
 
-// Candidate is the verdict of the operator's rules on one replica.
+// Candidate says whether the operator's rules allow the promotion of one replica.
 type Candidate struct {
 	Name    string `json:"name"`
 	Role    string `json:"role"`
@@ -76,7 +76,7 @@ type UnderWay struct {
 	// WaitsFor names what the operator is waiting for; Until is the end by its clock, or null.
 	WaitsFor string     `json:"waitsFor"`
 	Until    *time.Time `json:"until"`
-	// Findings explain it.
+	// Findings are the operator's observations that explain the wait.
 	Findings []string `json:"findings"`
 }
 

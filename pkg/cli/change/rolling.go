@@ -7,7 +7,7 @@ import (
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// Condition of the group; Unknown when the operator has not set it.
+// Condition returns a condition of the group. Its status is Unknown if the operator has not set it.
 func Condition(g *api.SQLServerAvailabilityGroup, t string) metav1.Condition {
 	if c := meta.FindStatusCondition(g.Status.Conditions, t); c != nil {
 		return *c

@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// joins answers as an operator does: every replica of the spec is in step.
+// joins responds as an operator does: every replica of the spec is synchronized.
 func joins(t *testing.T, a *clitest.API) {
 	a.React(func(_ string, u *unstructured.Unstructured) {
 		var g api.SQLServerAvailabilityGroup

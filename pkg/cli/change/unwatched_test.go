@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// While no operator runs nothing continues: whoever waits for it waits in vain.
+// Without a running operator nothing continues, and the hint must say so.
 func TestATimeoutSaysThatTheOperatorHasNotResponded(t *testing.T) {
 	t.Parallel()
 	for args, says := range map[string]string{

@@ -535,7 +535,7 @@ func TestWatchingThatEndsSaysThatTheOperatorGoesOn(t *testing.T) {
 			a.Add(t, sales())
 			a.React(func(_ string, u *unstructured.Unstructured) {
 				if u.GetKind() == "SQLServerAvailabilityGroup" {
-					u.SetGeneration(u.GetGeneration() + 1) // nobody observes it
+					u.SetGeneration(u.GetGeneration() + 1) // no operator observes it
 				}
 			})
 			if c.ctx != nil {
@@ -791,7 +791,7 @@ func TestAFenceOfThePrimaryNeedsAnOperatorThatMovesIt(t *testing.T) {
 	}
 }
 
-// The operator answers a moment before the status names the new primary. A script goes on with sql, which needs that name.
+// The operator responds a moment before the status names the new primary. A script continues with sql, which needs that name.
 func TestASwitchoverEndsWhenTheNewPrimaryIsKnown(t *testing.T) {
 	t.Parallel()
 	for primary, code := range map[string]exit.Code{"": exit.Timeout, "sales-1": exit.OK} {

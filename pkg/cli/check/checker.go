@@ -1,5 +1,5 @@
-// Package check tests whether the cluster can run the operator, and whether what is installed
-// is healthy. Nothing is ever written.
+// Package check tests whether the cluster can run the operator and whether what is installed is healthy. It also collects
+// the versions of all components. It changes nothing.
 package check
 
 import (
@@ -19,15 +19,15 @@ type Checker struct {
 	Client client.Client
 	// Server asks the API server for its version and clock.
 	Server func(context.Context) (Server, error)
-	// Namespace that groups are to be made in, or are checked in.
+	// Namespace is where groups will be created, or where they are checked.
 	Namespace string
-	// Self writes the commands of hints.
+	// Self formats the commands in hints.
 	Self cmdline.Program
-	// Render are the options of the installation that is checked for.
+	// Render holds the options of the installation to check for.
 	Render manifests.Options
 }
 
-// patience is how long one section may take.
+// patience is the timeout of one section.
 const patience = 15 * time.Second
 
 // Pre checks whether the operator can be installed and SQL Server can run.
@@ -45,8 +45,8 @@ func (ch *Checker) Pre(ctx context.Context) []Row {
 	)...)
 }
 
-// Installed tells whether the operators and the groups of a namespace (all when it is
-// empty) are in order; a name limits it to one group or instance.
+// Installed checks the operators, and the groups and instances of a namespace. An empty namespace means all namespaces. A
+// name limits the check to one group or instance.
 func (ch *Checker) Installed(ctx context.Context, namespace, name string) []Row {
 	rows, server, ok := ch.kubernetes(ctx)
 	if !ok {
@@ -59,7 +59,7 @@ func (ch *Checker) Installed(ctx context.Context, namespace, name string) []Row 
 	)...)
 }
 
-// of is Self for a group or an instance.
+// of returns Self for the namespace of a group or an instance.
 func (ch *Checker) of(o client.Object) cmdline.Program {
 	if o.GetNamespace() == ch.Namespace {
 		return ch.Self
@@ -67,7 +67,7 @@ func (ch *Checker) of(o client.Object) cmdline.Program {
 	return ch.Self.In(o.GetNamespace())
 }
 
-// together runs sections side by side, each with its own deadline, and keeps their order.
+// together runs the sections in parallel, each with its own deadline, and returns their rows in order.
 func together(ctx context.Context, sections ...func(context.Context) []Row) []Row {
 	results := make([][]Row, len(sections))
 	var wg sync.WaitGroup

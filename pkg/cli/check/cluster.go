@@ -18,9 +18,9 @@ import (
 )
 
 const (
-	// oldestKubernetes is the first version whose validation rules our resource definitions may use.
+	// oldestKubernetes is the first version that supports the validation rules of the CRDs.
 	oldestKubernetes = "1.30.0"
-	// clockTolerance: the Date header has whole seconds, and a call takes time.
+	// clockTolerance allows for the Date header's resolution of one second and for the duration of a request.
 	clockTolerance = 3 * time.Second
 
 	nodeLeases          = "kube-node-lease"
@@ -28,7 +28,7 @@ const (
 	podSecurityEnforces = "pod-security.kubernetes.io/enforce"
 )
 
-// kubernetes is the fatal section: without an answer nothing else is asked.
+// kubernetes checks the API server. If it does not respond, the caller must skip the other sections.
 func (ch *Checker) kubernetes(ctx context.Context) ([]Row, Server, bool) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
@@ -72,8 +72,8 @@ func ahead(off time.Duration) string {
 	return fmt.Sprintf("%s ahead of", off.Round(time.Second))
 }
 
-// judgeClocks compares, in each node's own Lease, the time that its kubelet wrote with
-// the time at which the API server took it in.
+// judgeClocks finds clock skew. In each node's Lease it compares the time that the kubelet wrote with the time at which the
+// API server stored it.
 func judgeClocks(s *section, leases []coordinationv1.Lease) {
 	off := map[string]time.Duration{}
 	seen := 0
@@ -101,7 +101,7 @@ func judgeClocks(s *section, leases []coordinationv1.Lease) {
 	}
 }
 
-// storage: can volumes be made, and can they grow?
+// storage checks that volumes can be provisioned and expanded.
 func (ch *Checker) storage(ctx context.Context) []Row {
 	s := &section{group: "Storage"}
 	var list storagev1.StorageClassList
@@ -140,7 +140,7 @@ func judgeClasses(s *section, classes []storagev1.StorageClass) {
 	}
 }
 
-// namespaces: those of the operator and of the groups.
+// namespaces checks the namespaces of the operator and of the groups.
 func (ch *Checker) namespaces(ctx context.Context) []Row {
 	s := &section{group: "Namespaces"}
 	for _, name := range ch.wantedNamespaces() {
@@ -162,7 +162,7 @@ func (ch *Checker) namespaces(ctx context.Context) []Row {
 	return s.rows
 }
 
-// wantedNamespaces are the operator's own, and those that groups are to be made in.
+// wantedNamespaces returns the operator's namespace and those in which groups will be created.
 func (ch *Checker) wantedNamespaces() []string {
 	wanted := slices.Clone(ch.Render.WatchNamespaces)
 	if len(wanted) == 0 && ch.Namespace != "" {

@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// existing: what is installed already, and by whom?
+// existing checks what is already installed, and which tool manages it.
 func (ch *Checker) existing(ctx context.Context) []Row {
 	s := &section{group: "Existing installation"}
 	found, err := installation.Find(ctx, ch.Client)
@@ -59,7 +59,7 @@ func orUnknown(v string) string {
 	return v
 }
 
-// servedVersions of a rendered definition.
+// servedVersions returns the versions that a rendered CRD serves.
 func servedVersions(o map[string]any) []string {
 	spec, _ := o["spec"].(map[string]any)
 	list, _ := spec["versions"].([]any)

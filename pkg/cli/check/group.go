@@ -162,7 +162,7 @@ func judgeGroup(s *section, g *api.SQLServerAvailabilityGroup, self cmdline.Prog
 	deprecatedWriters(s, g.ManagedFields)
 }
 
-// judgeLogs names transaction logs that nobody backs up.
+// judgeLogs reports transaction logs that are not backed up.
 func judgeLogs(s *section, conditions []metav1.Condition, self cmdline.Program) {
 	if c := meta.FindStatusCondition(conditions, api.ConditionLogsBackedUp); c != nil && c.Status == metav1.ConditionFalse {
 		s.warn(reasons.Code(c.Reason), "transaction logs", c.Message, "schedule log backups; "+self.Name+" explain "+c.Reason)
@@ -196,7 +196,7 @@ func judgeInstance(s *section, in *api.SQLServerInstance, self cmdline.Program) 
 	deprecatedWriters(s, in.ManagedFields)
 }
 
-// deprecatedWriters names who writes in another version than the present one.
+// deprecatedWriters reports the field managers that write another API version than the current one.
 func deprecatedWriters(s *section, fields []metav1.ManagedFieldsEntry) {
 	present := api.GroupVersion.String()
 	var who []string
@@ -210,7 +210,7 @@ func deprecatedWriters(s *section, fields []metav1.ManagedFieldsEntry) {
 	}
 }
 
-// authority: the Lease that says who may write.
+// authority checks the group's Lease, which records the replica that may accept writes.
 func (ch *Checker) authority(ctx context.Context, s *section, server Server, g *api.SQLServerAvailabilityGroup) {
 	if !g.Status.InitializationComplete {
 		return
@@ -229,7 +229,7 @@ func (ch *Checker) authority(ctx context.Context, s *section, server Server, g *
 	judgeLease(s, &l, g, server.Date, ch.of(g))
 }
 
-// judgeLease compares two times of the API server's own clock: now, and the write of the newest renewal.
+// judgeLease checks the age of the last renewal. Both times come from the API server's clock.
 func judgeLease(s *section, l *coordinationv1.Lease, g *api.SQLServerAvailabilityGroup, now time.Time, self cmdline.Program) {
 	a, why := state.Decode(l, string(g.UID))
 	if !a.Exists {
@@ -254,7 +254,7 @@ func judgeLease(s *section, l *coordinationv1.Lease, g *api.SQLServerAvailabilit
 	}
 }
 
-// common is what groups and instances have alike: Secrets, volumes, pods.
+// common runs the checks that groups and instances share: Secrets, volumes and pods.
 func (ch *Checker) common(ctx context.Context, s *section, server Server, owner client.Object, spec *api.ServerSpec, replicas []string) {
 	now := server.Date
 	if now.IsZero() {
@@ -380,7 +380,7 @@ func (ch *Checker) budget(ctx context.Context, s *section, owner client.Object) 
 	judgeBudget(s, &list.Items[0], ch.of(owner).Command("status", owner.GetName()))
 }
 
-// judgeBudget says why a drain has to wait. A budget that Kubernetes has not counted yet has no cause.
+// judgeBudget reports whether the PodDisruptionBudget allows an eviction and, if not, why a drain has to wait.
 func judgeBudget(s *section, b *policyv1.PodDisruptionBudget, status string) {
 	text := fmt.Sprintf("%s: %d of %d pods can be evicted now", b.Name, b.Status.DisruptionsAllowed, b.Status.ExpectedPods)
 	switch held := b.Annotations[api.AnnotationEvictionsHeld]; {

@@ -14,15 +14,15 @@ import (
 )
 
 const (
-	// leastMemory that SQL Server starts with.
+	// leastMemory is the minimum that SQL Server needs to start.
 	leastMemory = "2000Mi"
-	// newKernel is the first on which SQL Server 2022 before CU12 ends with SIGABRT.
+	// newKernel is the first kernel version on which SQL Server 2022 before CU12 exits with SIGABRT.
 	newKernel = "6.7.0"
 	// openShiftNode is a label that OpenShift gives all of its nodes.
 	openShiftNode = "node.openshift.io/os_id"
 )
 
-// nodes: is there one that can run SQL Server, and do their clocks agree?
+// nodes checks that at least one node can run SQL Server, and that the nodes' clocks agree.
 func (ch *Checker) nodes(ctx context.Context, _ Server) []Row {
 	s := &section{group: "Nodes"}
 	var list corev1.NodeList
@@ -41,7 +41,7 @@ func (ch *Checker) nodes(ctx context.Context, _ Server) []Row {
 	return s.rows
 }
 
-// judgeNodes gives back those that can run SQL Server.
+// judgeNodes returns the nodes that can run SQL Server.
 func judgeNodes(s *section, nodes []corev1.Node) []corev1.Node {
 	least := resource.MustParse(leastMemory)
 	var fit []corev1.Node
@@ -83,7 +83,7 @@ func judgeNodes(s *section, nodes []corev1.Node) []corev1.Node {
 	return fit
 }
 
-// unfitPlatform is the operating system or architecture that SQL Server's image has no build for.
+// unfitPlatform returns the node's operating system or architecture if SQL Server has no image for it.
 func unfitPlatform(n *corev1.Node) string {
 	info := n.Status.NodeInfo
 	switch {
@@ -101,8 +101,8 @@ func nodeReady(n *corev1.Node) bool {
 	})
 }
 
-// judgeKernels names the nodes on which an older image ends at once. That is in order as long as
-// nobody takes such an image.
+// judgeKernels names the nodes on which an older SQL Server image crashes at startup. They are no problem with a newer
+// image.
 func judgeKernels(s *section, nodes []corev1.Node) {
 	first := version.MustParseGeneric(newKernel)
 	var newer []string
@@ -116,8 +116,8 @@ func judgeKernels(s *section, nodes []corev1.Node) {
 	}
 }
 
-// judgeOpenShift: its usual rules choose the user ids of pods themselves, and refuse pods that name
-// their own, as the operator's and SQL Server's do.
+// judgeOpenShift reports that OpenShift's default security constraints assign user IDs, and reject pods that set their own,
+// as the pods of the operator and of SQL Server do.
 func judgeOpenShift(s *section, nodes []corev1.Node, namespaces []string) {
 	if !slices.ContainsFunc(nodes, func(n corev1.Node) bool { return n.Labels[openShiftNode] != "" }) {
 		return

@@ -24,10 +24,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
-// leaderFresh: the leader renews every second, and another one takes over within 11.4 s.
+// leaderFresh is the maximum age of a healthy leader Lease. The leader renews it every second, and a standby takes over
+// within 11.4 s.
 const leaderFresh = 20 * time.Second
 
-// definitions: does the API server serve our kinds, in versions that are defined?
+// definitions checks that the API server serves the operator's kinds, and that their stored versions are still defined.
 func (ch *Checker) definitions(ctx context.Context) []Row {
 	s := &section{group: "Custom resource definitions"}
 	crds, err := manifests.CRDs()
@@ -55,13 +56,14 @@ func (ch *Checker) definitions(ctx context.Context) []Row {
 	return s.rows
 }
 
-// operatorOfThisVersion: only then are the definitions of this plugin those of an operator, too.
+// operatorOfThisVersion reports whether an operator has the plugin's version. Only then must the installed CRDs match the
+// plugin's.
 func (ch *Checker) operatorOfThisVersion(ctx context.Context) bool {
 	found, err := installation.Find(ctx, ch.Client)
 	return err == nil && slices.ContainsFunc(found, func(i installation.Installation) bool { return i.Version == version.Get().Version })
 }
 
-// missingFields are those of our definition that an established one lacks.
+// missingFields returns the fields of the plugin's CRD that the installed CRD lacks.
 func missingFields(own *unstructured.Unstructured, crd *apiextensionsv1.CustomResourceDefinition) []string {
 	served, err := runtime.DefaultUnstructuredConverter.ToUnstructured(crd)
 	if err != nil || !manifests.Established(crd) {
@@ -104,7 +106,7 @@ func judgeDefinition(s *section, plural string, crd *apiextensionsv1.CustomResou
 	s.ok(plural, text)
 }
 
-// operators: every installation that is found.
+// operators checks every installation that is found.
 func (ch *Checker) operators(ctx context.Context, server Server) []Row {
 	found, err := installation.Find(ctx, ch.Client)
 	if err != nil {
@@ -178,8 +180,7 @@ func (ch *Checker) controllers(ctx context.Context, s *section, i installation.I
 	s.fail(CodeNotReady, "controllers", text, hint)
 }
 
-// leader: who holds the lock, and did the API server take in a renewal lately? Both
-// times are the API server's own.
+// leader checks who holds the leader Lease and whether it was renewed recently, by the API server's clock.
 func (ch *Checker) leader(ctx context.Context, s *section, server Server, namespace string) {
 	var l coordinationv1.Lease
 	err := ch.Client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: manifests.Name}, &l)
@@ -204,7 +205,7 @@ func (ch *Checker) leader(ctx context.Context, s *section, server Server, namesp
 	s.ok("leader", *l.Spec.HolderIdentity)
 }
 
-// rules: does every role of the installation hold what this version renders?
+// rules checks that every role of the installation grants what this version renders.
 func (ch *Checker) rules(ctx context.Context, s *section, i installation.Installation) {
 	o := manifests.Default()
 	o.Namespace, o.WatchNamespaces = i.Namespace, i.WatchNamespaces()

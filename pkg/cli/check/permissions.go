@@ -60,8 +60,8 @@ func kinds(objects []*unstructured.Unstructured) []string {
 	return out
 }
 
-// needed is one question for each kind, namespace and verb. Server-side apply is a
-// patch, and a create as well while the object is not there.
+// needed returns one access review for each kind, namespace and verb. Server-side apply needs patch, and also create for an
+// object that does not exist yet.
 func needed(ch *Checker, objects []*unstructured.Unstructured) []authorizationv1.ResourceAttributes {
 	var out []authorizationv1.ResourceAttributes
 	for _, u := range objects {

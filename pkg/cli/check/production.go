@@ -25,8 +25,8 @@ import (
 // rowNone is the name of the row that says that there is no group or instance.
 const rowNone = "none"
 
-// ForProduction returns the rows with each note as a warning. To have found no group or instance is a warning too, because a
-// mistyped namespace must not pass for one that is ready.
+// ForProduction returns the rows with each note turned into a warning. Finding no group or instance is a warning too, so
+// that a mistyped namespace does not pass the check.
 func ForProduction(rows []Row) []Row {
 	rows = slices.Clone(rows)
 	for i := range rows {
@@ -66,7 +66,8 @@ func judgeEdition(s *section, edition api.Edition, group bool, self cmdline.Prog
 	}
 }
 
-// judgePullSecret is a note, because the nodes may have a login of their own for the registry.
+// judgePullSecret reports a missing pull Secret. That is only a note, because the nodes may have their own credentials for
+// the registry.
 func judgePullSecret(s *section, resource client.Object, operators []installation.Installation, self cmdline.Program) {
 	for _, operator := range operators {
 		if operator.Settings == nil || !operator.Watches(resource.GetNamespace()) {
@@ -78,7 +79,8 @@ func judgePullSecret(s *section, resource client.Object, operators []installatio
 	}
 }
 
-// judgeMemory names servers without a limit. A LimitRange can give the pods one that the spec does not have.
+// judgeMemory reports servers without a memory limit. It looks at the pods too, because a LimitRange can set a limit that
+// the spec lacks.
 func judgeMemory(s *section, spec *api.ServerSpec, pods []corev1.Pod, resize string) {
 	if !spec.Resources.Limits.Memory().IsZero() || spec.MSSQLConf["memory.memorylimitmb"] != "" {
 		return

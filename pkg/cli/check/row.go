@@ -1,6 +1,6 @@
 package check
 
-// Status of one row.
+// Status is the outcome of one check.
 type Status string
 
 // A row is healthy, a note, a warning, or a failure. A note names what matters only in production.
@@ -11,7 +11,7 @@ const (
 	Fail Status = "fail"
 )
 
-// Row is one thing that was looked at.
+// Row is the result of one check.
 type Row struct {
 	Group   string `json:"group"`
 	Name    string `json:"name"`
@@ -19,7 +19,7 @@ type Row struct {
 	Message string `json:"message"`
 	// Hint is what to do; empty if nothing.
 	Hint string `json:"hint"`
-	// Code for `explain`; empty if the row is OK.
+	// Code is the code for `explain`. It is empty if the row is OK.
 	Code string `json:"code"`
 	// released is the message with which 0.2.0 listed this note as a row that is OK. Programs still find that row.
 	released string
@@ -89,7 +89,7 @@ func (s *section) fail(code, name, message, hint string) {
 	s.rows = append(s.rows, Row{Group: s.group, Name: name, Status: Fail, Message: message, Hint: hint, Code: code})
 }
 
-// unseen is a row about something that could not be looked at: never ok, never a failure.
+// unseen adds a row for something that could not be read. Such a row is neither OK nor a failure.
 func (s *section) unseen(name string, err error) {
 	s.warn(CodeUnseen, name, "cannot be checked: "+err.Error(), "")
 }

@@ -15,12 +15,12 @@ import (
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// soonEnds: certificates are renewed in the last third of their life, the shortest of
-// which is a year. One with less than this left was not.
+// soonEnds is the remaining validity below which a certificate has missed its renewal. Certificates are valid for at least a
+// year, and are renewed in the last third of that time.
 const soonEnds = 30 * 24 * time.Hour
 
-// secrets: are those there that exist nowhere else, and how long do certificates last?
-// Only certificates are looked at; keys and passwords are never read out of the object.
+// secrets checks that the Secrets that cannot be recreated exist, and when the certificates expire. It never reads keys or
+// passwords from them.
 func (ch *Checker) secrets(ctx context.Context, s *section, owner client.Object, spec *api.ServerSpec, replicas []string, now time.Time) {
 	sa, saKey := spec.SAPasswordSecret(owner.GetName())
 	ns := owner.GetNamespace()

@@ -16,9 +16,9 @@ import (
 
 // Server is what the API server reports about itself.
 type Server struct {
-	// Version such as v1.36.3.
+	// Version is the Kubernetes version, such as v1.36.3.
 	Version string
-	// Date by its own clock (whole seconds), and the middle of the call by ours.
+	// Date is the API server's time, in whole seconds. Local is this machine's time in the middle of the request.
 	Date, Local time.Time
 }
 

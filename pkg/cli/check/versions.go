@@ -21,27 +21,28 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
-// versionsTimeout with a slow cluster.
+// versionsTimeout limits Versions.Read.
 const versionsTimeout = 5 * time.Second
 
-// Versions is the machine-readable output. Within v1 there are only additions.
+// Versions is the document of the verb version: the versions of the plugin, the operators, the CRDs, the instance managers
+// and the servers. Within v1, keys are only added.
 type Versions struct {
 	APIVersion string       `json:"apiVersion"`
 	Kind       string       `json:"kind"`
 	Plugin     version.Info `json:"plugin"`
 	// Kubernetes is the API server's version; empty when it was not asked or did not answer.
 	Kubernetes string `json:"kubernetes"`
-	// Operators found in the cluster, by namespace.
+	// Operators lists the operators in the cluster, by namespace.
 	Operators []OperatorVersion `json:"operators"`
-	// Definitions of our kinds with the versions in which objects are stored.
+	// Definitions lists the operator's CRDs, with the versions in which objects are stored.
 	Definitions []DefinitionVersions `json:"definitions"`
-	// Servers of all groups and instances that could be read.
+	// Servers lists the groups and instances that could be read.
 	Servers []ServerVersions `json:"servers"`
-	// Errors that kept something from being seen.
+	// Errors describes what could not be read.
 	Errors []string `json:"errors"`
 }
 
-// OperatorVersion is one installation.
+// OperatorVersion describes one installation of the operator.
 type OperatorVersion struct {
 	Namespace string `json:"namespace"`
 	Image     string `json:"image"`
@@ -50,20 +51,20 @@ type OperatorVersion struct {
 	Replicas  int32  `json:"replicas"`
 	// WatchNamespaces is empty if the operator watches all.
 	WatchNamespaces []string `json:"watchNamespaces"`
-	// ManagedBy Helm, OLM, Argo CD or Flux; empty when by install.
+	// ManagedBy is Helm, OLM, Argo CD or Flux. It is empty if the verb install manages the operator.
 	ManagedBy string `json:"managedBy"`
-	// Skew is the sentence about a difference to the plugin that is not supported.
+	// Skew describes an unsupported difference from the plugin's version. It is empty if there is none.
 	Skew string `json:"skew"`
 }
 
-// DefinitionVersions is one custom resource definition.
+// DefinitionVersions lists the versions of one CRD.
 type DefinitionVersions struct {
 	Name           string   `json:"name"`
 	Served         []string `json:"served"`
 	StoredVersions []string `json:"storedVersions"`
 }
 
-// ServerVersions is one group or instance.
+// ServerVersions holds the versions of one group or instance.
 type ServerVersions struct {
 	Kind      string `json:"kind"`
 	Namespace string `json:"namespace"`
@@ -81,7 +82,7 @@ type ManagerVersion struct {
 	Version string `json:"version"`
 }
 
-// NewVersions is the document of the plugin alone.
+// NewVersions returns a document with only the plugin's version. Read adds the rest.
 func NewVersions() *Versions {
 	return &Versions{APIVersion: "cli.kubectl-mssql.io/v1", Kind: "Version", Plugin: version.Get(),
 		Operators: []OperatorVersion{}, Definitions: []DefinitionVersions{}, Servers: []ServerVersions{}, Errors: []string{}}
@@ -156,7 +157,7 @@ func definitionVersions(ctx context.Context, c client.Client) ([]DefinitionVersi
 	return out, nil
 }
 
-// serverVersions lists those of all namespaces, or of the present one where that is all one may see.
+// serverVersions lists the groups and instances of all namespaces or, if that is forbidden, of the given one.
 func serverVersions(ctx context.Context, c client.Client, asker cluster.Asker, namespace string) ([]ServerVersions, error) {
 	out := []ServerVersions{}
 	var groups api.SQLServerAvailabilityGroupList
@@ -210,7 +211,7 @@ func listAnywhere(ctx context.Context, c client.Client, list client.ObjectList, 
 	return err
 }
 
-// managerVersions is what the managers of these pods say that they are of, all asked at once.
+// managerVersions asks the instance managers of the running pods for their versions, in parallel.
 func managerVersions(ctx context.Context, asker cluster.Asker, pods []corev1.Pod) map[client.ObjectKey]string {
 	names := map[string][]string{}
 	for i := range pods {
@@ -235,8 +236,8 @@ func managerVersions(ctx context.Context, asker cluster.Asker, pods []corev1.Pod
 	return out
 }
 
-// imageVersion is the tag of the image that the manager's program was taken from;
-// the image itself when the tag is no version.
+// imageVersion returns the version of the image that the instance manager was copied from, or the image name if its tag is
+// not a version.
 func imageVersion(p *corev1.Pod) string {
 	for _, ic := range p.Spec.InitContainers {
 		if ic.Name == api.InitContainerName {

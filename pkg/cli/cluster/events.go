@@ -17,7 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
 )
 
-// Kinds of our resources, as events name them.
+// These are the kinds of the operator's resources, as events name them.
 const (
 	kindGroup    = "SQLServerAvailabilityGroup"
 	kindInstance = "SQLServerInstance"
@@ -25,12 +25,12 @@ const (
 
 // Event is one event, or a series of equal ones.
 type Event struct {
-	Time    time.Time `json:"time"` // of the newest of the series
+	Time    time.Time `json:"time"` // time of the latest event of the series
 	First   time.Time `json:"first"`
 	Count   int32     `json:"count"`
 	Type    string    `json:"type"` // Normal or Warning
 	Reason  string    `json:"reason"`
-	Code    string    `json:"code"` // of explain; empty when there is none
+	Code    string    `json:"code"` // code for explain; empty if there is none
 	Object  string    `json:"object"`
 	Message string    `json:"message"`
 
@@ -38,8 +38,8 @@ type Event struct {
 	UID string `json:"-"`
 }
 
-// EventsOf are the events of a group or an instance and of what belongs to it, oldest first,
-// without those of the operator.
+// EventsOf returns the events of a group or an instance and of its pods, PVCs and other objects, oldest first. It leaves out
+// the operator's own events.
 func EventsOf(ctx context.Context, c client.Client, ns, name string) ([]Event, error) {
 	concerns, err := belongsTo(ctx, c, ns, name)
 	if err != nil {
@@ -74,8 +74,8 @@ func SortEvents(list []Event) {
 	})
 }
 
-// belongsTo tells which objects belong to the name. The resource may be gone: then its
-// events and those of one replica's name are still shown.
+// belongsTo returns a filter for the objects of a group or an instance. If there is no such group, the filter assumes a
+// single replica, which covers an instance and a resource that was deleted.
 func belongsTo(ctx context.Context, c client.Client, ns, name string) (func(corev1.ObjectReference) bool, error) {
 	own := map[string]bool{kindGroup: true, kindInstance: true}
 	var replicas []string
@@ -110,8 +110,8 @@ func belongsTo(ctx context.Context, c client.Client, ns, name string) (func(core
 	}, nil
 }
 
-// OperatorEvents are the events of the operator's pods and its Lease, for users who are allowed to read
-// them. Unseen describes what could not be read.
+// OperatorEvents returns the events of the operator's pods and of its Lease. unseen describes the namespaces whose events
+// could not be read. Both are empty if the user may not list Deployments in all namespaces.
 func OperatorEvents(ctx context.Context, c client.Client, ns string) (list []Event, unseen []string) {
 	var deployments appsv1.DeploymentList
 	if err := c.List(ctx, &deployments, client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue}); err != nil {
@@ -157,7 +157,7 @@ func eventOf(e *corev1.Event, prefix string) Event {
 	return out
 }
 
-// kindWord is short, as people type it.
+// kindWord returns the short name of a kind, as kubectl accepts it.
 func kindWord(kind string) string {
 	switch kind {
 	case kindGroup:

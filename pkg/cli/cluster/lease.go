@@ -12,19 +12,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// leaderMargin is added to the lock's own duration: another controller takes over within it.
+// leaderMargin is added to the duration of the leader Lease. A standby controller takes over within this margin.
 const leaderMargin = 5 * time.Second
 
-// defaultLeaderDuration is for a lock that names no duration.
+// defaultLeaderDuration applies to a leader Lease that specifies no duration.
 const defaultLeaderDuration = 15 * time.Second
 
-// ServerClock is that of the API server, from its latest response; ok is false before the first one.
+// ServerClock gives the API server's time, from its latest response. ok is false before the first response.
 type ServerClock interface {
 	ServerTime() (now time.Time, ok bool)
 }
 
-// LastWritten is when the API server took the object's newest change in, by its own clock and
-// in whole seconds; not ok where that is not recorded.
+// LastWritten returns when the API server stored the latest change of an object, by its own clock and in whole seconds. ok
+// is false if the managed fields record no time.
 func LastWritten(fields []metav1.ManagedFieldsEntry) (at time.Time, ok bool) {
 	for _, f := range fields {
 		if f.Time != nil && f.Time.After(at) {
@@ -34,8 +34,9 @@ func LastWritten(fields []metav1.ManagedFieldsEntry) (at time.Time, ok bool) {
 	return at, !at.IsZero()
 }
 
-// LeaseAge is for how long the Lease was not written, to a second; not known when either moment
-// is not. It is never negative.
+// LeaseAge returns the time since the Lease was last written, to a second and never negative. Both times come from the API
+// server, so the clocks of the user's machine, the operator and the nodes do not matter. known is false if either time is
+// missing.
 func LeaseAge(l *coordinationv1.Lease, clock ServerClock) (age time.Duration, known bool) {
 	written, ok := LastWritten(l.ManagedFields)
 	if !ok {
@@ -48,16 +49,16 @@ func LeaseAge(l *coordinationv1.Lease, clock ServerClock) (age time.Duration, kn
 	return max(0, now.Sub(written)), true
 }
 
-// LeaderLease is the leader Lease, which the active controller renews every second.
+// LeaderLease is the state of the operator's leader election Lease, which the active controller renews every second.
 type LeaderLease struct {
-	// LeaseAge of the latest renewal; without Known it has no meaning.
+	// Age is the time since the last renewal. It is valid only if Known is true.
 	Age   time.Duration
 	Known bool
-	// Limit after which another controller takes over.
+	// Limit is the age by which a standby controller would have taken over.
 	Limit time.Duration
 }
 
-// Silent reports that no controller is active: the Lease has expired.
+// Silent reports whether the Lease is known to have expired, which means that no controller is active.
 func (l LeaderLease) Silent() bool { return l.Known && l.Age > l.Limit }
 
 // ReadLeaderLease reads the leader Lease in the operator's namespace. After an error Known is false.

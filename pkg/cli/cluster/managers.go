@@ -20,24 +20,25 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 )
 
-// ManagerTimeout for one replica, all ways together.
+// ManagerTimeout limits the request to one instance manager, including the fallback to a port-forward.
 const ManagerTimeout = 3 * time.Second
 
-// maxReport bounds an answer: a thousand databases on nine replicas fit.
+// maxReport is the size limit of a report. A report of a thousand databases on nine replicas fits.
 const maxReport = 8 << 20
 
-// Answer of one replica: a report, or why there is none.
+// Answer holds the report of one instance manager, or the error that prevented it.
 type Answer struct {
 	Report managerapi.Report
 	Err    error
 }
 
-// Asker asks one manager. The context has a deadline.
+// Asker fetches the report of one instance manager. The caller must pass a context with a deadline.
 type Asker interface {
 	Report(ctx context.Context, namespace, pod string) (managerapi.Report, error)
 }
 
-// AskManagers asks these pods in parallel, each with its own deadline.
+// AskManagers asks the instance managers of these pods in parallel, each within ManagerTimeout. It returns one answer for
+// each pod.
 func AskManagers(ctx context.Context, a Asker, namespace string, pods []string) map[string]Answer {
 	answers := make([]Answer, len(pods))
 	var wg sync.WaitGroup
@@ -56,20 +57,21 @@ func AskManagers(ctx context.Context, a Asker, namespace string, pods []string) 
 	return out
 }
 
-// ErrManagersForbidden: the user may use neither way.
+// ErrManagersForbidden means that the user may use neither the pod proxy nor a port-forward.
 var ErrManagersForbidden = errors.New("you are not allowed to get pods/proxy or create pods/portforward")
 
-// ErrOldManager: the manager has no such page.
+// ErrOldManager means that the instance manager is too old to serve reports.
 var ErrOldManager = errors.New("its instance manager is older than this plugin")
 
-// Managers asks through the API server.
+// Managers is the Asker that reaches instance managers through the API server. It tries the pod proxy first, and a
+// port-forward if the proxy is forbidden or cannot reach the pod.
 type Managers struct {
 	config *rest.Config
 	client rest.Interface
 	http   *http.Client
 }
 
-// NewManagers creates an Asker; it sends nothing before the first call.
+// NewManagers creates a Managers. It sends no request.
 func NewManagers(config *rest.Config) (*Managers, error) {
 	c := rest.CopyConfig(config)
 	c.QPS = -1 // a handful of requests, all at once
@@ -86,7 +88,7 @@ func NewManagers(config *rest.Config) (*Managers, error) {
 
 // Report implements Asker.
 func (a *Managers) Report(ctx context.Context, namespace, pod string) (managerapi.Report, error) {
-	// The proxy gets most of the time: when the pod's network is cut, only time ends it.
+	// The proxy gets two thirds of the time. If the pod's network is down, only the deadline stops the request.
 	proxied, cancel := context.WithTimeout(ctx, ManagerTimeout*2/3)
 	text, err := a.proxy(proxied, namespace, pod)
 	cancel()
@@ -112,7 +114,7 @@ func (a *Managers) Report(ctx context.Context, namespace, pod string) (managerap
 	return r, nil
 }
 
-// errUnreachable: the API server could not reach the pod, or took too long.
+// errUnreachable means that the API server could not reach the pod in time.
 var errUnreachable = errors.New("the API server cannot reach its instance manager")
 
 func (a *Managers) proxy(ctx context.Context, namespace, pod string) ([]byte, error) {

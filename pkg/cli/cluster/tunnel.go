@@ -24,7 +24,8 @@ type Tunnel struct {
 	close sync.Once
 }
 
-// OpenTunnel starts the forwarding and returns when it is ready.
+// OpenTunnel starts forwarding to a port of a pod through the API server, and returns when the tunnel is ready. The caller
+// must close it. ctx limits only the opening.
 func OpenTunnel(ctx context.Context, config *rest.Config, namespace, pod string, port int32) (*Tunnel, error) {
 	cs, err := kubernetes.NewForConfig(config)
 	if err != nil {
@@ -49,8 +50,7 @@ func OpenTunnel(ctx context.Context, config *rest.Config, namespace, pod string,
 	case err := <-done:
 		return nil, fmt.Errorf("forward to port %d of pod %s: %w", port, pod, err)
 	case <-ctx.Done():
-		// The dialling itself knows no deadline: it is left to end by itself. The way to a pod
-		// on a dead node hangs, and whoever asks must not.
+		// The dial has no deadline and hangs for a pod on a dead node, so it is left to finish in the background.
 		t.Close()
 		return nil, fmt.Errorf("forward to port %d of pod %s: %w", port, pod, ctx.Err())
 	}
@@ -63,8 +63,8 @@ func OpenTunnel(ctx context.Context, config *rest.Config, namespace, pod string,
 	return t, nil
 }
 
-// newDialer tries WebSockets first and then SPDY, as kubectl does: some gateways let only one
-// of them pass, and older API servers and narrower roles know only SPDY.
+// newDialer tries WebSockets first and then SPDY, as kubectl does. Some gateways pass only one of them, and older API
+// servers and narrower roles allow only SPDY.
 func newDialer(config *rest.Config, target *url.URL) (httpstream.Dialer, error) {
 	transport, upgrader, err := spdy.RoundTripperFor(config)
 	if err != nil {
@@ -83,12 +83,12 @@ func newDialer(config *rest.Config, target *url.URL) (httpstream.Dialer, error) 
 // Addr is the loopback address to dial.
 func (t *Tunnel) Addr() string { return t.addr }
 
-// Close ends the forwarding and does not wait for it. It may be called more than once: a
-// connection and the driver above it close in their own order.
+// Close stops the forwarding without waiting for it. It may be called more than once, because both a connection and the
+// driver that uses it can close the tunnel.
 func (t *Tunnel) Close() { t.close.Do(func() { close(t.stop) }) }
 
-// PodDialer reaches any port of any pod, a tunnel for each connection; it ends with the
-// connection. The pod's address is not needed.
+// PodDialer returns a dial function that opens one tunnel for each connection, and closes it with the connection. The
+// function ignores the pod's IP address.
 func PodDialer(config *rest.Config) func(ctx context.Context, namespace, pod, ip string, port int32) (net.Conn, error) {
 	return func(ctx context.Context, namespace, pod, _ string, port int32) (net.Conn, error) {
 		t, err := OpenTunnel(ctx, config, namespace, pod, port)
@@ -104,7 +104,7 @@ func PodDialer(config *rest.Config) func(ctx context.Context, namespace, pod, ip
 	}
 }
 
-// tunnelConn closes its tunnel with it.
+// tunnelConn is a connection that closes its tunnel when it is closed.
 type tunnelConn struct {
 	net.Conn
 	tunnel *Tunnel

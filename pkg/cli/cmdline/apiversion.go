@@ -1,4 +1,4 @@
 package cmdline
 
-// APIVersion of the plugin's documents; within it there are only additions.
+// APIVersion is the apiVersion of the plugin's documents. Within it, keys are only added.
 const APIVersion = "cli.kubectl-mssql.io/v1"

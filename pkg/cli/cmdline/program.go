@@ -7,17 +7,18 @@ import (
 	"slices"
 )
 
-// Program writes the commands of hints. Pasted into a shell, they lead to the cluster and the namespace of this call.
+// Program formats the commands that hints suggest. Pasted into a shell, they address the same cluster and namespace as the
+// current run.
 type Program struct {
-	// Name is how the user calls us: "kubectl mssql", or the file's name.
+	// Name is how the user invoked the plugin: "kubectl mssql", or the name of the executable.
 	Name string
-	// Namespace that was set with -n, or empty.
+	// Namespace is the value of -n, or empty.
 	Namespace string
-	// Cluster are the other flags that were set, as a shell takes them: " --context prod". Secrets are never among them.
+	// Cluster holds the other connection flags that were set, quoted for a shell: " --context prod". It never contains secrets.
 	Cluster string
 }
 
-// Command is a call of a verb. The arguments may be any names.
+// Command returns the command line for a verb. The arguments are quoted, so they may contain any character.
 func (p Program) Command(verb string, args ...string) string {
 	if p.Namespace != "" {
 		args = slices.Concat(args, []string{"-n", p.Namespace})
@@ -25,7 +26,8 @@ func (p Program) Command(verb string, args ...string) string {
 	return p.Name + " " + verb + QuoteAll(args) + p.Cluster
 }
 
-// Place are the flags that each command ends with, or empty. -n is not with those of the operator.
+// Place returns the flags that every command ends with, or "", so that line wrapping can keep such a command whole. It has
+// -n only if no other flag is set, because commands about the operator leave -n out.
 func (p Program) Place() string {
 	if p.Cluster == "" && p.Namespace != "" {
 		return QuoteAll([]string{"-n", p.Namespace})
@@ -33,19 +35,19 @@ func (p Program) Place() string {
 	return p.Cluster
 }
 
-// In is the program for a resource of another namespace.
+// In returns a copy whose commands address another namespace.
 func (p Program) In(namespace string) Program {
 	p.Namespace = namespace
 	return p
 }
 
-// Elsewhere is a call of a verb whose -n means another namespace than that of this call: install, upgrade and uninstall take
-// the operator's, all others that of groups and instances.
+// Elsewhere is Command without -n, for a verb whose -n means something else than in the current run. For install, upgrade
+// and uninstall, -n is the operator's namespace; for all other verbs it is that of the groups and instances.
 func (p Program) Elsewhere(verb string, args ...string) string {
 	return p.In("").Command(verb, args...)
 }
 
-// Kubectl is a call of kubectl itself.
+// Kubectl returns a kubectl command line for the same cluster. It does not quote the arguments.
 func (p Program) Kubectl(format string, args ...any) string {
 	return "kubectl " + fmt.Sprintf(format, args...) + p.Cluster
 }

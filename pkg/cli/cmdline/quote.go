@@ -7,7 +7,7 @@ import (
 
 var plain = regexp.MustCompile(`^[A-Za-z0-9_.:/@%+=-]+$`)
 
-// Quote writes an argument so that a shell passes it on as it is.
+// Quote quotes an argument, if necessary, so that a POSIX shell passes it on unchanged.
 func Quote(s string) string {
 	if plain.MatchString(s) {
 		return s

@@ -9,20 +9,21 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 )
 
-// Add is what the subcommand add needs to know of a kind.
+// Add implements the subcommand add for one kind of object.
 type Add[T interface {
 	comparable
 	change.Object
 }] struct {
-	// Object finds the object that declares the name, nil when there is none, and says how it must be.
+	// Object returns the existing object that declares the name, or nil, and the desired object.
 	Object func(context.Context) (seen, want T, err error)
-	// Plan says more than that the object is created or changed.
+	// Plan adds the lines that are specific to the kind.
 	Plan func(*change.Result, *change.Plan, T)
-	// Follow waits for the operator.
+	// Follow waits until the operator has reconciled the object.
 	Follow func(ctx context.Context, r *change.Result, o T, existed bool) error
 }
 
-// Run adds the name to the server of a call. A dry run on the client's side with -o yaml prints the object alone, for Git.
+// Run creates or updates the object that declares name for the call's server. With --dry-run=client and -o yaml or json it
+// prints only the manifest, for use in Git.
 func (a Add[T]) Run(ctx context.Context, o *change.Call, name string) error {
 	if change.DryRun(o.DryRun) == change.DryRunClient && o.Output.JSONOrYAML() {
 		if err := o.Validate(); err != nil {

@@ -1,4 +1,5 @@
-// Package declared is the frame of the verbs `database` and `login`: both list what is declared on a server, and add to it.
+// Package declared holds what verbs share about the databases and logins that objects declare for a group or an instance:
+// the subcommands list and add, and the lookup of logins.
 package declared
 
 import (
@@ -15,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
 
-// New is a verb with its subcommands.
+// New returns a verb that only groups its subcommands.
 func New(what, short string, subcommands ...*cobra.Command) *cobra.Command {
 	cmd := &cobra.Command{Use: what, Short: short, Args: cobra.NoArgs, RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() }}
 	cmd.AddCommand(subcommands...)
@@ -24,24 +25,24 @@ func New(what, short string, subcommands ...*cobra.Command) *cobra.Command {
 
 // List describes the subcommand list.
 type List[T any] struct {
-	// What is listed, and the Kind of the document.
+	// What is the noun for an item, Kind is the kind of the document, and Short is the help line.
 	What, Kind, Short string
 	Items             func(context.Context, *change.Call) ([]T, error)
-	// Header of the table, and the Row of an item; its name comes first.
+	// Header holds the column titles, and Row returns the cells of an item. The first cell must be the item's name.
 	Header []string
 	Row    func(T) []string
-	// None is said of a server without items.
+	// None is printed after the server's name if it has no items.
 	None string
 }
 
-// document is what programs read.
+// document is the machine-readable output of list.
 type document[T any] struct {
 	APIVersion string `json:"apiVersion"`
 	Kind       string `json:"kind"`
 	Items      []T    `json:"items"`
 }
 
-// Command is the subcommand.
+// Command returns the subcommand list.
 func (l List[T]) Command(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o, out := &change.Call{Factory: f, Streams: s, Verb: l.What + " list"}, ui.NewOutput()
 	cmd := &cobra.Command{

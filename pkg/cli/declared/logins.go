@@ -14,7 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// Logins lists them by name. A cluster with an older operator has none.
+// Logins lists the logins that are declared for a server, sorted by name. It returns none if the operator is too old to have
+// the kind.
 func Logins(ctx context.Context, c client.Client, namespace, server string) ([]api.SQLServerLogin, error) {
 	var all api.SQLServerLoginList
 	if err := change.ListObjects(ctx, c, namespace, "logins", &all); err != nil {
@@ -25,8 +26,8 @@ func Logins(ctx context.Context, c client.Client, namespace, server string) ([]a
 	return mine, nil
 }
 
-// LoginNamed finds a login by its name in SQL Server; nil when there is none. As for the operator, names that differ only in
-// case are one.
+// LoginNamed finds a login by its name in SQL Server, or returns nil. Like the operator, it ignores case, but it prefers an
+// exact match.
 func LoginNamed(all []api.SQLServerLogin, name string) *api.SQLServerLogin {
 	if l := firstLogin(all, func(l api.SQLServerLogin) bool { return l.LoginName() == name }); l != nil {
 		return l
@@ -41,8 +42,8 @@ func firstLogin(all []api.SQLServerLogin, is func(api.SQLServerLogin) bool) *api
 	return nil
 }
 
-// FindLogin is Named for the server of a call. It also takes the name of an object that no login has, and finds the only login
-// when no name is given.
+// FindLogin finds a login of the call's server by its name in SQL Server or, failing that, by the name of its object. An
+// empty name selects the only login. If no login is selected, it returns an error with a hint.
 func FindLogin(ctx context.Context, c *change.Call, name string) (*api.SQLServerLogin, error) {
 	all, err := Logins(ctx, c.Client, c.Namespace, c.Name)
 	if err != nil {
@@ -70,10 +71,11 @@ func FindLogin(ctx context.Context, c *change.Call, name string) (*api.SQLServer
 	return nil, exit.Errorf(exit.Usage, "logins: "+strings.Join(names, ", "), "%s has %d logins: choose one with --login", c.Name, len(all))
 }
 
-// underWay are the reasons of a login that is not ready and needs no person.
+// underWay lists the reasons for which a login is not ready yet but needs no action from the user.
 var underWay = []string{"LoginInProgress", "WaitingForDatabase"}
 
-// LoginStuck is why a login does not become ready without a person; empty while the operator works on it.
+// LoginStuck returns why a login cannot become ready without the user's action. It returns "" if the login is ready or in
+// progress.
 func LoginStuck(ready *metav1.Condition) string {
 	if ready == nil || ready.Status != metav1.ConditionFalse || slices.Contains(underWay, ready.Reason) {
 		return ""

@@ -42,7 +42,7 @@ func (k *Kube) Program() cmdline.Program {
 	return p
 }
 
-// withoutPassword leaves the address of a URL with a login.
+// withoutPassword removes the user and the password from a URL. It returns any other value unchanged.
 func withoutPassword(value string) string {
 	u, err := url.Parse(value)
 	if err != nil || u.User == nil {

@@ -10,9 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
-// KeepDefinitions refuses to install the CRDs of this plugin while an operator in another namespace is a minor
-// version ahead: all operators of a cluster share the CRDs, and the older ones drop what that operator has stored in
-// newer fields. Versions that cannot be read are let pass, and so are operators that cannot be seen.
+// KeepDefinitions refuses to install this plugin's CRDs if an operator in another namespace is at least one minor version
+// newer. All operators of a cluster share the CRDs, and older CRDs would drop the fields that the newer operator has stored.
+// Versions that cannot be parsed and operators that cannot be listed are ignored.
 func KeepDefinitions(ctx context.Context, c client.Reader, namespace string) error {
 	own, err := Parse(version.Get().Version)
 	if err != nil {
@@ -20,7 +20,7 @@ func KeepDefinitions(ctx context.Context, c client.Reader, namespace string) err
 	}
 	found, err := Find(ctx, c)
 	if err != nil {
-		return nil //nolint:nilerr // who may not look for operators can still manage one
+		return nil //nolint:nilerr // a user who may not list operators can still manage one
 	}
 	for _, i := range found {
 		other, err := Parse(i.Version)

@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// Line is how one object is reported: "deployment/kubectl-mssql-controller configured".
+// Line formats the result for one object: "deployment/kubectl-mssql-controller configured".
 func Line(u *unstructured.Unstructured, result string) string {
 	name := strings.ToLower(u.GetKind()) + "/" + u.GetName()
 	if u.GetNamespace() != "" {
@@ -73,11 +73,9 @@ func RefuseForeign(i *Installation) error {
 		"the operator in namespace %s is managed by %s", i.Namespace, i.Owner)
 }
 
-// RefuseStepBack refuses to put an older version in the place of a newer one: the older
-// operator does not know what the newer one has stored, and its definitions drop it. Every
-// later version reads what an earlier one has stored, so any step forward is fine. Versions
-// that cannot be read, such as a tag of one's own, are let pass. Nothing is in the way after
-// an uninstall, which is how to go back on purpose.
+// RefuseStepBack refuses a downgrade: the older operator does not know what the newer one has stored, and its CRDs drop it.
+// Any upgrade is allowed, because every version reads what earlier ones have stored. Versions that cannot be parsed, such as
+// custom tags, are allowed too. To downgrade deliberately, the user uninstalls first.
 func RefuseStepBack(present *Installation, to string, program cmdline.Program) error {
 	if present == nil || !isOlder(to, present.Version) {
 		return nil

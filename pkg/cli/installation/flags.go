@@ -14,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// Flags are the options of an installation on the command line. Those that were not
-// given leave an earlier installation's options as they are.
+// Flags holds the installation options from the command line. A flag that is not set keeps the value of the existing
+// installation.
 type Flags struct {
 	image, registry, pullPolicy, logLevel string
 	pullSecrets, watch, tolerations       []string
@@ -45,7 +45,7 @@ func (f *Flags) Add(fl *pflag.FlagSet) {
 	fl.StringArrayVar(&f.patchFiles, "patch", nil, "File with strategic merge patches for the manifests; can be repeated")
 }
 
-// Apply puts the flags that were given over the options.
+// Apply overwrites the options with the flags that were set.
 func (f *Flags) Apply(o *manifests.Options) error {
 	given := func(name string) bool { return f.set.Changed(name) }
 	if given("image") {

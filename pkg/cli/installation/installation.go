@@ -1,6 +1,5 @@
-// Package installation finds the operators in a cluster and describes each of them:
-// where it is, which version, who manages it, what it watches. The verbs install,
-// upgrade, uninstall, check, version and report share it.
+// Package installation finds and describes the operators in a cluster, compares their versions with the plugin's, and holds
+// the steps that install, upgrade and uninstall share.
 package installation
 
 import (
@@ -23,18 +22,18 @@ import (
 type Installation struct {
 	Namespace  string
 	Deployment appsv1.Deployment
-	// Settings of the last install; nil when there are none, with the reason in SettingsError.
+	// Settings holds the options of the last install. If it is nil, SettingsError says why.
 	Settings      *manifests.Settings
 	SettingsError string
 	Image         string
-	// Version from the image's tag, else from the settings when they name this image;
-	// empty when neither tells one.
+	// Version comes from the image's tag or, failing that, from the settings if they name this image. It is empty if neither has
+	// one.
 	Version string
 	Owner   *Owner
 }
 
-// Find lists the operators of the cluster by namespace. Where deployments may not be
-// listed in all namespaces, the usual namespace alone is looked at.
+// Find lists the operators of the cluster, sorted by namespace. If the user may not list Deployments in all namespaces, it
+// searches only the default namespace of the operator.
 func Find(ctx context.Context, c client.Reader) ([]Installation, error) {
 	var list appsv1.DeploymentList
 	err := c.List(ctx, &list, client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue})
@@ -127,8 +126,8 @@ func (i Installation) Watches(namespace string) bool {
 	return len(w) == 0 || slices.Contains(w, namespace)
 }
 
-// Overlaps names a namespace that both watch; "every namespace" if one of them watches all;
-// empty if there is none.
+// Overlaps returns a namespace that is in watch and that this operator watches too. It returns "every namespace" if either
+// watches all, and "" if there is no overlap.
 func (i Installation) Overlaps(watch []string) string {
 	mine := i.WatchNamespaces()
 	if len(mine) == 0 || len(watch) == 0 {
@@ -146,7 +145,7 @@ func (i Installation) Overlaps(watch []string) string {
 	return strings.Join(both, ", ")
 }
 
-// Replicas wanted and ready.
+// Replicas returns the numbers of ready and of desired controller pods.
 func (i Installation) Replicas() (ready, wanted int32) {
 	wanted = 1
 	if r := i.Deployment.Spec.Replicas; r != nil {

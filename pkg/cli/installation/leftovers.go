@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// prunable kinds, in the order in which they are removed. Namespaces and resource
-// definitions are never among them: data hangs on those.
+// prunable returns the kinds that may be pruned, in the order of deletion. Namespaces and CRDs are never pruned, because
+// that would delete data.
 func prunable() []schema.GroupVersionKind {
 	const rbac = "rbac.authorization.k8s.io"
 	return append(manifests.MonitoringKinds(), []schema.GroupVersionKind{
@@ -34,10 +34,9 @@ func prunable() []schema.GroupVersionKind {
 	}...)
 }
 
-// Leftovers lists what an earlier installation in this namespace has made and the
-// rendered objects do not contain any more. It goes by the label of the installation;
-// objects of versions that did not set it yet are known by their namespace, or by a
-// binding to this operator's account. Kinds that may not be listed are told in skipped.
+// Leftovers lists the objects of an earlier installation in this namespace that are no longer rendered. It finds them by the
+// installation's label. Objects from versions without that label are found by their namespace, or by a binding to the
+// operator's ServiceAccount. skipped names the kinds that the user may not list.
 func Leftovers(ctx context.Context, c client.Client, namespace string, rendered []*unstructured.Unstructured) (left []*unstructured.Unstructured, skipped []string, err error) {
 	wanted := map[string]bool{}
 	for _, u := range rendered {
@@ -50,7 +49,7 @@ func Leftovers(ctx context.Context, c client.Client, namespace string, rendered 
 		err := c.List(ctx, list, client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue})
 		switch {
 		case manifests.NoSuchKind(err) && slices.Contains(manifests.MonitoringKinds(), gvk):
-			continue // most clusters do not know them
+			continue // most clusters do not have these kinds
 		case apierrors.IsForbidden(err) || manifests.NoSuchKind(err):
 			skipped = append(skipped, fmt.Sprintf("%s: %v", gvk.Kind, err))
 			continue
@@ -68,8 +67,8 @@ func Leftovers(ctx context.Context, c client.Client, namespace string, rendered 
 	return left, skipped, nil
 }
 
-// ours tells whether an object belongs to the installation in this namespace. bound
-// collects the roles that bindings to its account name.
+// ours reports whether an object belongs to the installation in this namespace. bound collects the roles that are bound to
+// the operator's ServiceAccount.
 func ours(u *unstructured.Unstructured, namespace string, bound map[string]bool) bool {
 	label, labelled := u.GetLabels()[manifests.LabelInstallation]
 	mine := label == namespace
@@ -111,13 +110,13 @@ func identity(u *unstructured.Unstructured) string {
 	return strings.Join([]string{gvk.Group, gvk.Kind, u.GetNamespace(), u.GetName()}, "/")
 }
 
-// Remove deletes objects in order. One that is gone is fine; every failure is in the error.
+// Remove deletes the objects in order. It ignores those that are already gone, and returns all other failures in one error.
 func Remove(ctx context.Context, c client.Client, objects []*unstructured.Unstructured, report func(u *unstructured.Unstructured, result string)) error {
 	var errs []error
 	for _, u := range objects {
 		result := "deleted"
 		if err := c.Delete(ctx, u, client.PropagationPolicy("Foreground")); err != nil {
-			if !manifests.NoSuchKind(err) { // its definition may be gone before it
+			if !manifests.NoSuchKind(err) { // the object's CRD may have been deleted first
 				errs = append(errs, fmt.Errorf("delete %s: %w", manifests.Describe(u), err))
 				continue
 			}

@@ -6,18 +6,18 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Owner is a tool that manages an object and would undo what we change.
+// Owner is another tool that manages an object and would revert the plugin's changes.
 type Owner struct {
-	// Tool's name: Helm, OLM, Argo CD, Flux.
+	// Tool is Helm, OLM, Argo CD or Flux.
 	Tool string
-	// Object of the tool, when the labels name it.
+	// Object is the tool's own object, if the labels name it.
 	Object string
 	// Upgrade is how to change the version with that tool.
 	Upgrade string
 }
 
-// OwnerOf reads the marks that Helm, OLM, Argo CD and Flux leave; nil when there are
-// none. A tool that uses another one comes first: Flux and Argo CD install Helm charts.
+// OwnerOf recognizes Helm, OLM, Argo CD and Flux by the metadata that they set, or returns nil. Flux and Argo CD take
+// precedence over Helm, because they install Helm charts.
 func OwnerOf(o client.Object) *Owner {
 	labels, annotations := o.GetLabels(), o.GetAnnotations()
 	switch {

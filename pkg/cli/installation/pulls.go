@@ -12,16 +12,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/imagepull"
 )
 
-// pulls follows the controllers that cannot pull their image.
+// pulls tracks the controller pods that cannot pull their image.
 type pulls struct {
 	watch imagepull.Watch
 	begun bool
 }
 
-// see judges the pods of the Deployment's present template; older pods are on their way out.
-//
-// A pod that already fails at the first look is left from an earlier command, and its kubelet may not try again for five minutes.
-// see deletes it, so that a Secret or an image that was mended since then counts at once.
+// see checks the pods of the Deployment's current template for pull failures, and ignores older pods. A pod that is already
+// failing at the first check is left from an earlier command, and its kubelet may wait five minutes before it retries. see
+// deletes that pod, so that a corrected Secret or image takes effect at once.
 func (p *pulls) see(ctx context.Context, c client.Client, d *appsv1.Deployment, pods []corev1.Pod, now time.Time) (imagepull.Failure, imagepull.Verdict) {
 	first := !p.begun
 	p.begun = true

@@ -35,7 +35,8 @@ func LacksPullSecret(o manifests.Options, resource client.Object, p cmdline.Prog
 		fmt.Sprintf("create the Secret %s in namespace %s unless it exists; this then restarts nothing: %s", secret, namespace, imagepull.NameSecret(p, namespace, name, secret))
 }
 
-// WarnOfPullSecrets names the groups and instances of an operator that lack a pull Secret. Their running pods show no sign of it.
+// WarnOfPullSecrets prints a warning for the groups and instances of an operator that lack a pull Secret. Their running pods
+// do not show the problem.
 func WarnOfPullSecrets(ctx context.Context, c client.Reader, o manifests.Options, p cmdline.Program, report *ui.Progress) {
 	if len(o.ImagePullSecrets) == 0 {
 		return

@@ -15,31 +15,30 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
-// SkewLevel of a difference.
+// SkewLevel is how far apart the versions of the plugin and an operator are.
 type SkewLevel int
 
 const (
-	// Fits: at most one minor version apart, or a version is not known.
+	// Fits means that the versions are at most one minor version apart, or that one is unknown.
 	Fits SkewLevel = iota
-	// Apart: more than one minor version.
+	// Apart means that the versions are more than one minor version apart.
 	Apart
-	// Incompatible: different major versions, or requests that the operator cannot read.
+	// Incompatible means that the major versions differ, or that the operator cannot read the plugin's requests.
 	Incompatible
 )
 
-// Skew is the comparison in one word and one sentence.
+// Skew is the result of comparing the plugin's version with an operator's.
 type Skew struct {
 	Level   SkewLevel
 	Message string
 	Hint    string
 }
 
-// skewTimeout with a look before every write: it must not be what makes the verb slow.
+// skewTimeout limits the version check. It is short because the check runs before every verb that writes.
 const skewTimeout = 3 * time.Second
 
-// CompareVersions a plugin with an operator. Versions that cannot be parsed count as compatible.
-// requestAPI is the version of requests that the operator supports; 0 if it does not report one. upgrade is the command
-// that upgrades the operator.
+// CompareVersions compares a plugin with an operator. Versions that cannot be parsed count as compatible. requestAPI is the
+// request version that the operator supports, or 0 if it reports none. upgrade is the command that upgrades the operator.
 func CompareVersions(plugin, operator string, requestAPI int, upgrade string) Skew {
 	if requestAPI != 0 && requestAPI < manifests.RequestAPI {
 		return Skew{Incompatible,
@@ -82,18 +81,17 @@ func SkewOf(i Installation, program cmdline.Program) Skew {
 	return CompareVersions(version.Get().Version, i.Version, api, program.Command("upgrade"))
 }
 
-// CheckSkew finds the operator of the namespace that a writing verb is about. It warns
-// on standard error when the versions are more than one minor apart, and refuses with
-// exit code 11 if they are incompatible. What it cannot read is no reason to refuse: the
-// verb itself reports what it lacks.
+// CheckSkew compares the plugin with the operator that watches the current namespace. It warns on standard error if they are
+// more than one minor version apart, and returns an error with exit code 11 if they are incompatible. It ignores failed
+// reads, which the verb itself reports.
 func CheckSkew(ctx context.Context, f factory.Factory, s *iostreams.IOStreams) error {
 	ns, _, err := f.Namespace()
 	if err != nil {
-		return nil //nolint:nilerr // the verb itself tells of it
+		return nil //nolint:nilerr // the verb reports this error
 	}
 	c, err := f.Client()
 	if err != nil {
-		return nil //nolint:nilerr // the verb itself tells of it
+		return nil //nolint:nilerr // the verb reports this error
 	}
 	return checkSkew(ctx, c, ns, f.Program(), s)
 }
@@ -103,7 +101,7 @@ func checkSkew(ctx context.Context, c client.Reader, namespace string, program c
 	defer cancel()
 	found, err := Find(ctx, c)
 	if err != nil {
-		return nil // rights or network are the verb's business
+		return nil // the verb reports missing permissions and network errors
 	}
 	for _, i := range found {
 		if !i.Watches(namespace) {

@@ -20,12 +20,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
-// asking is how long the last questions after a time-out may take.
+// asking limits the requests that find out why a wait has timed out.
 const asking = 5 * time.Second
 
-// Wait until all controllers of the Deployment's current generation are ready. After a timeout the
-// error has the reason and the latest event of the pods; nothing is rolled back, so that the cause
-// stays visible. An image that cannot be pulled ends the wait early, with the same exit code.
+// Wait blocks until all controllers of the Deployment's current generation are ready. After a timeout the error has the
+// reason and the pods' latest event. Nothing is rolled back, so that the cause stays visible. If the image cannot be pulled,
+// Wait returns early with the same exit code.
 func Wait(ctx context.Context, c client.Client, f factory.Factory, namespace string, timeout time.Duration, report *ui.Progress) error {
 	waiting, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -101,7 +101,7 @@ func controllerPods(ctx context.Context, c client.Client, namespace string) []co
 	return pods.Items
 }
 
-// waitingReason is why the first pod that does not run does not.
+// waitingReason returns the reason of the first pod that is not running.
 func waitingReason(pods []corev1.Pod) string {
 	for _, p := range pods {
 		if why := PodWaits(&p); why != "" {

@@ -16,61 +16,61 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// PodFacts are what the API server says of a replica's pod.
+// PodFacts is the state of a replica's pod, as the API server reports it.
 type PodFacts struct {
 	Created time.Time
 	Node    string
 	Ready   bool
-	// ReadySince is when Ready turned to what it is.
+	// ReadySince is when Ready last changed.
 	ReadySince time.Time
-	// Waiting in the words of the scheduler or kubelet; empty for a pod that runs.
+	// Waiting is why the pod does not run, as the scheduler or the kubelet reports it. It is empty for a running pod.
 	Waiting string
 }
 
-// LeaseFacts are the record of who may write.
+// LeaseFacts is the content of the group's Lease, which records the replica that may accept writes.
 type LeaseFacts struct {
 	Authority ag.Authority
-	// Problem is why the record is no proof for anyone.
+	// Problem is why the record in the Lease cannot be used. It is empty for a valid record.
 	Problem string
 	Renewed time.Time
-	// Silent is for how long it was not renewed, by the API server's clock alone.
+	// Silent is the time since the last renewal, by the API server's clock. It is valid only if SilentKnown is true.
 	Silent      time.Duration
 	SilentKnown bool
 }
 
-// Input of Build: the resource and what was seen besides it.
+// Input holds what Build needs: the group and the related state that was read.
 type Input struct {
 	Group *api.SQLServerAvailabilityGroup
-	// Pods by replica; nil when they could not be listed.
+	// Pods holds the pods by replica name. It is nil if they could not be listed.
 	Pods map[string]PodFacts
-	// Reports of the managers that answered.
+	// Reports holds the reports of the instance managers that responded. It is nil if none was asked.
 	Reports map[string]managerapi.Report
-	// Lease; nil when it could not be read or is not there.
+	// Lease is nil if the Lease does not exist or could not be read.
 	Lease *LeaseFacts
-	// WritesLeadTo are the pods to which the write Service sends clients; LeadsKnown is
-	// false where that could not be read.
+	// WritesLeadTo lists the pods that the write Service routes to. LeadsKnown is false if its endpoints could not be read.
 	WritesLeadTo []string
 	LeadsKnown   bool
-	// Operator; nil when nothing is known of it.
+	// Operator is nil if no operator was found or its Deployment could not be read.
 	Operator *Operator
 	Now      time.Time
 	Plugin   string
 	Self     cmdline.Program
-	// Budget with -v, Events with -vv.
+	// Budget is read only with -v, and Events only with -vv.
 	Budget *Budget
 	Events []cluster.Event
 	Errors []Unseen
-	// Taints that keep pods away; nil while no pod waits because of one.
+	// Taints holds the node taints that prevent scheduling. It is nil unless a pod is pending because of one.
 	Taints *Taints
 }
 
 // unattended reports whether it is known that no operator is running.
 func (in Input) unattended() bool { return in.Operator != nil && in.Operator.Ready == 0 }
 
-// behind: the operator has not seen the present spec. Zero is before it has seen any, which the phase says.
+// behind reports whether the operator has not processed the current spec yet. It is false before the operator has processed
+// any spec, which the phase Pending shows.
 func behind(observed, generation int64) bool { return observed != 0 && observed < generation }
 
-// Build derives the whole status from what was seen. It is pure.
+// Build derives the status document of a group from its input. It is pure.
 func Build(in Input) Document {
 	g := in.Group
 	st := &g.Status
@@ -114,7 +114,7 @@ func Build(in Input) Document {
 	return d
 }
 
-// pause is what the annotations say.
+// pause reads the pause annotations. It returns nil if the resource is not paused.
 func pause(annotations map[string]string) *Pause {
 	n, paused := api.Paused(annotations)
 	if !paused {
@@ -127,7 +127,7 @@ func pause(annotations map[string]string) *Pause {
 	return p
 }
 
-// who paused it and for how long, as part of a sentence.
+// who returns a phrase that says who paused the resource and for how long.
 func (p *Pause) who(now time.Time) string {
 	text := "paused"
 	if p.By != "" {
@@ -163,7 +163,7 @@ func instant(t time.Time) *time.Time {
 	return &t
 }
 
-// primary finds since when and by what there is a primary, or who was the last one.
+// primary uses the history to set when and how the primary was promoted, and which replica was the last primary.
 func (d *Document) primary(in Input) {
 	d.LastPrimary = d.Primary
 	for _, h := range in.Group.Status.History {
@@ -184,7 +184,7 @@ func (d *Document) primary(in Input) {
 	}
 }
 
-// Kind describes a kind of role change.
+// Kind returns the display name of a kind of role change, or the kind itself if it is unknown.
 func Kind(kind string) string {
 	words := map[string]string{
 		ag.ChangePlanned: "planned switchover", "switchover": "planned switchover", ag.ChangeAutomatic: "automatic failover",
@@ -197,7 +197,7 @@ func Kind(kind string) string {
 	return kind
 }
 
-// lease is the record itself where it could be read, else the copy in the resource.
+// lease sets the Lease section from the Lease or, if that could not be read, from its copy in the group's status.
 func (d *Document) lease(in Input) {
 	l := &Lease{Set: []string{}, Unfenced: []string{}, Stale: []string{}}
 	switch a := in.Group.Status.Authority; {
@@ -234,8 +234,7 @@ func (d *Document) lease(in Input) {
 	}
 }
 
-// live replaces the state in the resource by that of the servers while no operator keeps the
-// resource up to date.
+// live replaces the phase and the primary with what the servers report if no operator is running.
 func (d *Document) live(in Input) {
 	if !in.unattended() {
 		return
@@ -244,7 +243,7 @@ func (d *Document) live(in Input) {
 	d.asServersSay(in)
 }
 
-// automatic is whether an automatic failover is possible.
+// automatic sets whether an automatic failover is possible now, and if not, why.
 func (d *Document) automatic(in Input) {
 	g := in.Group
 	switch {

@@ -31,7 +31,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
-// collectTimeout bounds one look, managers included.
+// collectTimeout limits one Look or List, including the requests to instance managers.
 const collectTimeout = 15 * time.Second
 
 // Source gives a Collector access to a cluster. The plugin's factory implements it.
@@ -44,20 +44,20 @@ type Source interface {
 	Program() cmdline.Program
 }
 
-// Collector reads one resource and everything about it. The resource itself is needed;
-// whatever else may not be read, or does not answer, costs one line.
+// Collector reads a group or an instance and its related objects. Only the resource itself is required. Any other source
+// that cannot be read becomes an entry in the document's errors, or is left out.
 type Collector struct {
 	Client    client.Client
 	Asker     cluster.Asker
 	Source    Source
 	Namespace string
-	// Self writes the commands that solve problems.
+	// Self formats the commands that problems suggest.
 	Self cmdline.Program
-	// Verbose as -v counts it: from 1 the disruption budget is read, from 2 the events.
+	// Verbose is the number of -v flags. At 1 or more the disruption budget is read, and at 2 or more also the events.
 	Verbose int
 }
 
-// NewCollector makes one from the command line.
+// NewCollector creates a Collector for the cluster and the namespace of a source.
 func NewCollector(f Source) (*Collector, error) {
 	c, err := f.Client()
 	if err != nil {
@@ -78,13 +78,13 @@ func NewCollector(f Source) (*Collector, error) {
 	return &Collector{Client: c, Asker: asker, Source: f, Namespace: ns, Self: f.Program()}, nil
 }
 
-// Seen is the result of one read: a group or an instance.
+// Seen is the result of Look. Exactly one of Group and Instance is set.
 type Seen struct {
 	Group    *Document
 	Instance *InstanceDocument
 }
 
-// ExitCode of the verdict.
+// ExitCode returns the exit code that status --exit-code uses.
 func (s Seen) ExitCode() int {
 	if s.Group != nil {
 		return s.Group.ExitCode
@@ -92,7 +92,7 @@ func (s Seen) ExitCode() int {
 	return s.Instance.ExitCode
 }
 
-// Level and Phase of the verdict.
+// Level returns the severity of the state.
 func (s Seen) Level() Level {
 	if s.Group != nil {
 		return s.Group.Level
@@ -100,7 +100,7 @@ func (s Seen) Level() Level {
 	return s.Instance.Level
 }
 
-// Phase in a word.
+// Phase returns the phase of the document.
 func (s Seen) Phase() string {
 	if s.Group != nil {
 		return s.Group.Phase
@@ -116,13 +116,13 @@ func (s Seen) Behind() bool {
 	return s.Instance.behind
 }
 
-// around is what stands besides the resource.
+// around collects the objects that are read in parallel with the resource.
 type around struct {
 	mu       sync.Mutex
 	pods     []corev1.Pod
 	podsRead bool
 	lease    *coordinationv1.Lease
-	// silent is for how long it had not been renewed when it was read.
+	// silent is the time since the Lease's last renewal when it was read.
 	silent      time.Duration
 	silentKnown bool
 	operator    *Operator
@@ -138,7 +138,7 @@ func (a *around) miss(source, verb, resource, namespace string, err error) {
 	a.unseen = append(a.unseen, notSeen(source, verb, resource, namespace, err))
 }
 
-// notSeen names the missing verb when that is the cause.
+// notSeen describes a failed read. If a permission is missing, it names the verb and the resource.
 func notSeen(source, verb, resource, namespace string, err error) Unseen {
 	if apierrors.IsForbidden(err) {
 		return Unseen{reasons.Code("Forbidden"), fmt.Sprintf("%s: you are not allowed to %s %s in namespace %s", source, verb, resource, namespace), source}
@@ -146,6 +146,7 @@ func notSeen(source, verb, resource, namespace string, err error) Unseen {
 	return Unseen{reasons.Code("NotMeasured"), fmt.Sprintf("%s: %s", source, Brief(err)), source}
 }
 
+// Brief returns the first line of an error, or a plain phrase for an exceeded deadline.
 func Brief(err error) string {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return "no response in time"
@@ -154,8 +155,8 @@ func Brief(err error) string {
 	return line
 }
 
-// Look reads everything, in two rounds: first the resource and what stands besides it,
-// then all managers at once.
+// Look reads the group or instance of that name with its related objects, and then asks all its instance managers in
+// parallel. It fails only if the resource itself cannot be read.
 func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 	ctx, cancel := context.WithTimeout(ctx, collectTimeout)
 	defer cancel()
@@ -215,7 +216,7 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 	return Seen{Group: &d}, nil
 }
 
-// read finds the group or instance of that name.
+// read returns the group of that name or, if there is none, the instance.
 func (c *Collector) read(ctx context.Context, name string) (*api.SQLServerAvailabilityGroup, *api.SQLServerInstance, error) {
 	key := client.ObjectKey{Namespace: c.Namespace, Name: name}
 	var g api.SQLServerAvailabilityGroup
@@ -283,7 +284,7 @@ func (c *Collector) readEvents(ctx context.Context, name string, a *around) {
 	a.events = list
 }
 
-// readSlices reads where the Services lead. Where that may not be read, nothing is said of it.
+// readSlices reads the EndpointSlices of the Services. A failure is not reported.
 func (c *Collector) readSlices(ctx context.Context, name string, a *around) {
 	var list discoveryv1.EndpointSliceList
 	if err := c.Client.List(ctx, &list, client.InNamespace(c.Namespace), client.MatchingLabels{api.LabelInstance: name}); err == nil {
@@ -291,7 +292,7 @@ func (c *Collector) readSlices(ctx context.Context, name string, a *around) {
 	}
 }
 
-// leads are the ready pods behind a Service; known is false for one that has no slice at all.
+// leads returns the ready pods that a Service routes to. known is false if the Service has no EndpointSlice.
 func leads(list []discoveryv1.EndpointSlice, service string) (pods []string, known bool) {
 	pods = []string{}
 	for _, s := range list {
@@ -309,8 +310,7 @@ func leads(list []discoveryv1.EndpointSlice, service string) (pods []string, kno
 	return pods, known
 }
 
-// readOperator looks for the operator in all namespaces. Few may do that, and it is no
-// loss: then nothing is said of it.
+// readOperator searches all namespaces for the operator. Few users have that permission, so a failure is not reported.
 func (c *Collector) readOperator(ctx context.Context, a *around) {
 	var list appsv1.DeploymentList
 	if err := c.Client.List(ctx, &list, client.MatchingLabels{manifests.LabelPart: manifests.LabelPartValue}); err != nil {
@@ -329,7 +329,7 @@ func (c *Collector) readOperator(ctx context.Context, a *around) {
 		}
 	}
 	if a.operator == nil || len(list.Items) > 1 {
-		return // of several, it is not known which one looks after this namespace
+		return // with several operators, the one that watches this namespace is unknown
 	}
 	lock, err := cluster.ReadLeaderLease(ctx, c.Client, a.operator.Namespace, c.Source)
 	if err != nil {
@@ -340,8 +340,8 @@ func (c *Collector) readOperator(ctx context.Context, a *around) {
 	}
 }
 
-// reports are the answers; what is missing is said once, not once a replica, when a
-// permission is the cause.
+// reports returns the reports that arrived and records the failures. A missing permission is recorded once, not for each
+// replica.
 func (c *Collector) reports(pods []string, answers map[string]cluster.Answer, a *around) map[string]managerapi.Report {
 	out := map[string]managerapi.Report{}
 	forbidden := false
@@ -382,10 +382,10 @@ func podFacts(pods []corev1.Pod) map[string]PodFacts {
 	return out
 }
 
-// pendingPod stands before the scheduler's words.
+// pendingPod is the prefix of a message from the scheduler.
 const pendingPod = "pod Pending: "
 
-// waiting is why a pod does not run yet, as the scheduler or the kubelet reports it.
+// waiting returns why a pod does not run, as the scheduler or the kubelet reports it, or "" if it runs.
 func waiting(p *corev1.Pod) string {
 	for _, c := range p.Status.Conditions {
 		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse {

@@ -10,9 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// databases counts a database as in step only when every replica with data says so.
-// The primary's manager knows all copies; without it the resource names those that are
-// not in step, and a replica that was not reached is no proof.
+// databases lists the database copies and counts the databases that are synchronized on every data replica. It prefers the
+// primary's report, which covers all copies. Without that report it uses the group's status, which lists only the copies
+// that are behind; an unreachable replica then counts as not synchronized.
 func (d *Document) databases(in Input) {
 	names := map[string]bool{}
 	for _, db := range in.Group.Spec.Databases {
@@ -73,7 +73,7 @@ func inStep(sync string, mode api.AvailabilityMode) bool {
 	return sync == "SYNCHRONIZED" || (sync == "SYNCHRONIZING" && mode == api.AsynchronousCommit)
 }
 
-// everywhere tells whether the database is in step on every replica with data.
+// everywhere reports whether the database is synchronized on every data replica.
 func (d *Document) everywhere(in Input, name string) bool {
 	p := primaryReport(in.Reports)
 	measured := p != nil && p.MeasuredAgoSeconds != nil
@@ -111,7 +111,7 @@ func databaseInStep(r api.ReplicaStatus, name string) bool {
 	return inStep(r.SynchronizationState, r.AvailabilityMode)
 }
 
-// seeding lists the replicas with a database that is on its way or failed.
+// seeding lists the replicas on which the seeding of a database is in progress or has failed.
 func (d *Document) seeding(in Input) {
 	p := primaryReport(in.Reports)
 	if p == nil {
@@ -128,7 +128,7 @@ func (d *Document) seeding(in Input) {
 			case "done":
 				s.Done++
 			case "behind":
-				// Not seeding's business: it catches up, or the ladder brings it back.
+				// This copy is not being seeded: it catches up, or the operator repairs it.
 				continue
 			default:
 				going = true
@@ -147,7 +147,7 @@ func (d *Document) seeding(in Input) {
 		d.Seeding = append(d.Seeding, s)
 		switch row.State {
 		case "seeding", "not synchronizing", "initializing",
-			"connected", "synchronizing", "synchronized": // the databases that it already has
+			"connected", "synchronizing", "synchronized": // these states cover only the databases that the replica already has
 			row.State = "seeding " + fraction(s.Done, s.Total)
 		}
 	}
@@ -176,7 +176,7 @@ func seedingOf(p *managerapi.Report, c managerapi.Copy) SeedingStatus {
 		x.State = "behind"
 	case h.CompletedAt != nil && h.State == "FAILED":
 		x.State = "failed"
-	case h.CompletedAt != nil, h.State == "CHECK_IF_SEEDING_NEEDED" && h.Failure == "": // the latter is what a failover leaves behind
+	case h.CompletedAt != nil, h.State == "CHECK_IF_SEEDING_NEEDED" && h.Failure == "": // a failover leaves the second state behind
 		x.State = "behind"
 	case h.TransferredBytes != nil:
 		x.State = "copying"
@@ -195,16 +195,16 @@ func seedingOf(p *managerapi.Report, c managerapi.Copy) SeedingStatus {
 	return x
 }
 
-// mostCommands bounds how many commands one problem proposes.
+// mostCommands is the maximum number of commands that one problem suggests.
 const mostCommands = 3
 
-// addDatabases are the commands that bring databases into the group that are missing, or that a failover would leave behind.
+// addDatabases returns the commands that add the databases that are outside the group, which a failover would leave behind.
 func (in Input) addDatabases() []string {
 	var out []string
 	for _, x := range in.Group.Status.OutsideDatabases {
 		switch explain := in.Self.Name + " explain " + x.Reason; {
 		case len(out) == mostCommands, x.Reason == api.ReasonJoining, x.Reason == api.ReasonCopyInTheWay:
-		case x.Reason == api.ReasonStranded: // whether it is needed is for a person to say
+		case x.Reason == api.ReasonStranded: // the user must decide whether the database is still needed
 			if !slices.Contains(out, explain) {
 				out = append(out, explain)
 			}

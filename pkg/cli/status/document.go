@@ -8,7 +8,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 )
 
-// Level of a verdict: what colour and exit code say.
+// Level is the severity of a state. It decides the color of the first line.
 type Level string
 
 const (
@@ -17,8 +17,8 @@ const (
 	LevelBad  Level = "error"   // writes are down or data is at risk
 )
 
-// PhaseUnattended is said by the plugin alone: no operator runs, so what the resource
-// says may be old and nothing is failed over.
+// PhaseUnattended is a phase that only the plugin sets: no operator is running, so the status may be out of date and no
+// failover happens.
 const PhaseUnattended = "Unattended"
 
 // Document is the machine-readable status of an availability group. Every key is always
@@ -34,12 +34,12 @@ type Document struct {
 	Level      Level  `json:"level"`
 	Phase      string `json:"phase"`
 	Reason     string `json:"reason"`
-	// Doubt is why the phase of the resource is not believed; null while it is.
+	// Doubt is why the phase in the resource is not trusted. It is null if the phase is trusted.
 	Doubt *Doubt `json:"doubt"`
-	// primaryUp: a server says that it is PRIMARY, and shows nothing that blocks commits.
+	// primaryUp is true if a server reports the role PRIMARY and nothing that blocks commits.
 	primaryUp bool
-	// WritesKnown is false where nothing tells whether clients can write: the resource is not
-	// believed, and its primary does not answer.
+	// WritesKnown is false if it is unknown whether clients can write, for example because the status is not trusted and the
+	// primary does not respond.
 	WritesKnown bool `json:"writesKnown"`
 	// Writable reports whether clients can write now; false if that is unknown.
 	Writable          bool         `json:"writable"`
@@ -47,12 +47,12 @@ type Document struct {
 	ReadyReplicas     int          `json:"readyReplicas"`
 	Replicas          []ReplicaRow `json:"replicas"`
 	Primary           string       `json:"primary"`
-	// LastPrimary is the newest confirmed one, also while there is none.
+	// LastPrimary is the most recent confirmed primary. It is also set while the group has no primary.
 	LastPrimary  string     `json:"lastPrimary"`
 	PrimarySince *time.Time `json:"primarySince"`
 	PrimaryBy    string     `json:"primaryBy"`
 	SafeTargets  int        `json:"safeTargets"`
-	// Elected would be promoted if the primary were lost now, or is being promoted.
+	// Elected is the replica that is being promoted, or that would be if the primary failed now.
 	Elected string `json:"elected"`
 	// Waiting and Findings describe what is in progress; null and empty if the group is healthy.
 	Waiting           *Waiting  `json:"waiting"`
@@ -62,7 +62,7 @@ type Document struct {
 	Sequence          int64     `json:"sequence"`
 	SequenceAgree     int       `json:"sequenceAgree"`
 	WriteEndpoint     string    `json:"writeEndpoint"`
-	// WritesLeadTo are the pods behind it, as Kubernetes has it now; null when not read.
+	// WritesLeadTo lists the pods that the write Service routes to now. It is null if the endpoints were not read.
 	WritesLeadTo    []string   `json:"writesLeadTo"`
 	ReadEndpoint    string     `json:"readEndpoint"`
 	ServerVersion   string     `json:"serverVersion"`
@@ -84,27 +84,27 @@ type Document struct {
 	Conditions          []Condition `json:"conditions"`
 	Errors              []Unseen    `json:"errors"`
 	ExitCode            int         `json:"exitCode"`
-	// Settings are those of mssql.conf that the spec sets.
+	// Settings holds the mssql.conf settings from the spec.
 	Settings map[string]string `json:"settings"`
-	// Paused by a person: the operator does nothing. Null while it looks after the resource.
+	// Paused describes the pause of reconciliation. It is null if the resource is not paused.
 	Paused *Pause `json:"paused"`
-	// Budget of disruptions; null without -v, or when there is none.
+	// Budget is the PodDisruptionBudget. It is null without -v, or if there is none.
 	Budget *Budget `json:"budget"`
-	// Events, oldest first; empty without -vv.
+	// Events lists the events, oldest first. It is empty without -vv.
 	Events []cluster.Event `json:"events"`
 
 	ObservedGeneration int64 `json:"observedGeneration"`
-	behind             bool  // the operator has not seen the present spec
+	behind             bool  // the operator has not processed the current spec
 }
 
-// Pause is who told the operator to leave the resource alone.
+// Pause records who paused reconciliation, when and why.
 type Pause struct {
 	By     string     `json:"by"`
 	Reason string     `json:"reason"`
 	Since  *time.Time `json:"since"`
 }
 
-// Budget is how many pods may be evicted by a drain now.
+// Budget says how many pods a drain may evict now.
 type Budget struct {
 	// Held says why the operator allows no eviction now.
 	Held string `json:"held,omitempty"`
@@ -115,24 +115,25 @@ type Budget struct {
 	Wanted  int32  `json:"wanted"`
 }
 
-// ReplicaRow is one line of the table.
+// ReplicaRow is the state of one replica.
 type ReplicaRow struct {
 	Name string `json:"name"`
 	// DisplayName is the name for people, if the spec has one.
 	DisplayName string `json:"displayName"`
 	Role        string `json:"role"`
 	Mode        string `json:"mode"`
-	// State in a word, with its age where it is news: synchronized, seeding 2/4, lost 31s, FENCED 3h.
+	// State is a short description, with progress or age where that matters: synchronized, seeding 2/4, lost 31s, FENCED 3h.
 	State string `json:"state"`
-	// IfPromoted: "no loss", "loses ~42s", "may lose", "never", "fenced", "-" or "?".
+	// IfPromoted is the data loss to expect from a promotion: "no loss", "loses ~42s", "may lose", "never", "fencing", "fenced",
+	// "-" or "?".
 	IfPromoted string `json:"ifPromoted"`
 	SendQueue  *int64 `json:"sendQueueBytes"`
 	RedoQueue  *int64 `json:"redoQueueBytes"`
 	Lag        *int64 `json:"lagSeconds"`
-	// NotApplicable tells why the three are null: there is nothing to measure, as of a primary
-	// or a witness. Where it is false, null means that it was not measured.
+	// NotApplicable is true if the replica has no queues and no lag to measure, like a primary or a witness. If it is false, a
+	// null SendQueue, RedoQueue or Lag means that the value was not measured.
 	NotApplicable bool `json:"notApplicable"`
-	// MeasuredAgo is the age of the three.
+	// MeasuredAgo is the age of SendQueue, RedoQueue and Lag, in seconds.
 	MeasuredAgo *float64   `json:"measuredAgoSeconds"`
 	Ready       bool       `json:"ready"`
 	Since       *time.Time `json:"since"`
@@ -142,36 +143,35 @@ type ReplicaRow struct {
 	FencedSince *time.Time `json:"fencedSince"`
 	FenceReason string     `json:"fenceReason"`
 	Outdated    bool       `json:"outdated"`
-	// Waiting is what the pod waits for, in the words of the scheduler or kubelet.
+	// Waiting is why the pod does not run, as the scheduler or the kubelet reports it.
 	Waiting string `json:"waiting"`
-	// Refusal is the rule that keeps it from being promoted, ForceRefusal the one that does
-	// so even when loss is accepted.
+	// Refusal is why the replica cannot be promoted. ForceRefusal is why it cannot be promoted even if data loss is accepted.
 	Refusal      string `json:"refusal"`
 	ForceRefusal string `json:"forceRefusal"`
 	Message      string `json:"message"`
-	// CertificateExpiry of its mirroring endpoint.
+	// CertificateExpiry is when the certificate of the mirroring endpoint expires.
 	CertificateExpiry *time.Time `json:"certificateExpiry"`
 	Endpoint          string     `json:"endpoint"`
 
-	// idle: there is no primary that could send to it, so that no number is missing.
+	// idle is true if there is no primary to send log to the replica, so that its queues and lag do not apply.
 	idle bool
 }
 
-// Operator is the installation that looks after the resource.
+// Operator is the installation that reconciles the resource.
 type Operator struct {
 	Namespace string `json:"namespace"`
 	Version   string `json:"version"`
 	Ready     int32  `json:"ready"`
 	Replicas  int32  `json:"replicas"`
-	// Silent is for how long the acting controller has not renewed its lock, by the API
-	// server's clock; null when that may not be read.
+	// Silent is the number of seconds since the leader Lease was renewed, by the API server's clock. It is null if that is
+	// unknown.
 	Silent *float64 `json:"silentSeconds"`
 
 	// Leader is the leader Lease as it was read. It is not part of the document.
 	Leader cluster.LeaderLease `json:"-"`
 }
 
-// Operation under way.
+// Operation is a role change in progress.
 type Operation struct {
 	ID       string     `json:"id"`
 	Kind     string     `json:"kind"`
@@ -182,14 +182,14 @@ type Operation struct {
 	Owner    string     `json:"owner"`
 	Started  *time.Time `json:"started"`
 	Deadline *time.Time `json:"deadline"`
-	// Steps that are done.
+	// Steps lists the completed steps.
 	Steps []Step `json:"steps"`
-	// Now is what is being done, Next what follows, in words.
+	// Now describes the current step, and Next the remaining ones.
 	Now  string   `json:"now"`
 	Next []string `json:"next"`
 }
 
-// Step of an operation.
+// Step is one completed step of an operation.
 type Step struct {
 	After float64 `json:"afterSeconds"`
 	What  string  `json:"what"`
@@ -198,52 +198,53 @@ type Step struct {
 // Waiting is what the operator waits for before its next step.
 type Waiting struct {
 	For string `json:"for"`
-	// Until by the operator's clock, LeftSeconds by it and this machine's; null when the wait has no fixed end.
+	// Until is the end of the wait, by the operator's clock. LeftSeconds compares it with this machine's clock. Both are null if
+	// the wait has no fixed end.
 	Until       *time.Time `json:"until"`
 	LeftSeconds *float64   `json:"leftSeconds"`
 }
 
-// Finding is something that the operator has seen and that explains what it does, or leaves undone.
+// Finding is an observation of the operator that explains why it acts or does not act.
 type Finding struct {
 	Replica string `json:"replica"`
-	// Rule that it rests on, and its code; empty when it names none.
+	// Rule is the safety rule behind the finding, and Code is its code for explain. Both are empty if the finding names no rule.
 	Rule    string `json:"rule"`
 	Code    string `json:"code"`
 	Message string `json:"message"`
 }
 
-// Lease is the record of who may write.
+// Lease is the content of the group's Lease, which records the replica that may accept writes.
 type Lease struct {
 	Holder  string     `json:"holder"`
 	Epoch   int64      `json:"epoch"`
 	Renewed *time.Time `json:"renewed"`
-	// Silent is for how long it was not renewed, by the API server's clock; null when not known.
+	// Silent is the number of seconds since the last renewal, by the API server's clock. It is null if that is unknown.
 	Silent   *float64 `json:"silentSeconds"`
 	K        int32    `json:"k"`
 	Rule     int64    `json:"rule"`
 	Set      []string `json:"set"`
 	Unfenced []string `json:"unfenced"`
 	Stale    []string `json:"stale"`
-	// Problem is why it is no proof for anyone.
+	// Problem is why the record in the Lease cannot be used. It is empty for a valid record.
 	Problem string `json:"problem"`
 }
 
-// Seeding of one replica.
+// Seeding is the seeding progress of one replica.
 type Seeding struct {
 	Replica string     `json:"replica"`
 	From    string     `json:"from"`
 	Started *time.Time `json:"started"`
 	Done    int        `json:"done"`
 	Total   int        `json:"total"`
-	// LeftSeconds until the last stream that runs ends.
+	// LeftSeconds is the estimated time until the slowest running transfer completes.
 	LeftSeconds *float64        `json:"leftSeconds"`
 	Databases   []SeedingStatus `json:"databases"`
 }
 
-// SeedingStatus of one database.
+// SeedingStatus is the seeding progress of one database.
 type SeedingStatus struct {
 	Database string `json:"database"`
-	// State: done, copying, catching up, waiting, retry, failed.
+	// State is one of done, copying, catching up, waiting, retry and failed.
 	State       string   `json:"state"`
 	Transferred *int64   `json:"transferredBytes"`
 	Size        *int64   `json:"sizeBytes"`
@@ -253,7 +254,7 @@ type SeedingStatus struct {
 	Failure     string   `json:"failure"`
 }
 
-// Database is one copy on one replica.
+// Database is one copy of a database on one replica.
 type Database struct {
 	Name      string `json:"name"`
 	Replica   string `json:"replica"`
@@ -274,14 +275,14 @@ type Refusal struct {
 	Message string `json:"message"`
 }
 
-// Advice is one way out, safest first.
+// Advice is one way to unblock a failover.
 type Advice struct {
 	Text     string   `json:"text"`
 	Details  []string `json:"details"`
 	Commands []string `json:"commands"`
 }
 
-// Problem with what to do about it.
+// Problem is something that needs attention, with the commands to run next.
 type Problem struct {
 	Code    string   `json:"code"`
 	Reason  string   `json:"reason"`
@@ -289,7 +290,7 @@ type Problem struct {
 	Fix     []string `json:"fix"`
 }
 
-// Condition of the resource.
+// Condition is a condition from the resource's status.
 type Condition struct {
 	Type    string     `json:"type"`
 	Status  string     `json:"status"`
@@ -299,11 +300,11 @@ type Condition struct {
 	Since   *time.Time `json:"since"`
 }
 
-// Unseen is something that could not be looked at.
+// Unseen describes a source that could not be read.
 type Unseen struct {
 	Code    string `json:"code"`
 	Message string `json:"message"`
-	// Source that was asked: "pods", "lease", "manager/demo-1".
+	// Source names what was asked: "pods", "lease", "manager/demo-1".
 	Source string `json:"source"`
 }
 
@@ -334,11 +335,11 @@ type InstanceDocument struct {
 	Conditions []Condition `json:"conditions"`
 	Errors     []Unseen    `json:"errors"`
 	ExitCode   int         `json:"exitCode"`
-	// Events, oldest first; empty without -vv.
+	// Events lists the events, oldest first. It is empty without -vv.
 	Events []cluster.Event `json:"events"`
 
 	ObservedGeneration int64 `json:"observedGeneration"`
-	behind             bool  // the operator has not seen the present spec
+	behind             bool  // the operator has not processed the current spec
 }
 
 // Kinds of the documents.
@@ -348,7 +349,7 @@ const (
 	KindList     = "StatusList"
 )
 
-// newDocument has every list.
+// newDocument returns a document whose lists are empty instead of null.
 func newDocument() Document {
 	return Document{
 		APIVersion: cmdline.APIVersion, Kind: KindGroup,
@@ -358,8 +359,8 @@ func newDocument() Document {
 	}
 }
 
-// primaryReport is the answer of the server that says PRIMARY; of two, the one that
-// holds the Lease. Only it speaks of the others.
+// primaryReport returns the report of the server with the role PRIMARY, or nil. If two have that role, it prefers the holder
+// of the Lease. Only a primary's report covers the other replicas.
 func primaryReport(answers map[string]managerapi.Report) *managerapi.Report {
 	var found *managerapi.Report
 	for _, r := range answers {

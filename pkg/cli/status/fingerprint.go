@@ -8,7 +8,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// fingerprint of one look: numbers and ages move all the time and are no news.
+// Fingerprint returns a text that changes when the state does. It leaves out queue sizes, ages and other numbers that change
+// all the time, so that a watch can skip a result that shows nothing new.
 func (s Seen) Fingerprint() string {
 	if i := s.Instance; i != nil {
 		i := *i
@@ -61,7 +62,7 @@ func (s Seen) Fingerprint() string {
 // Fingerprint returns a text that changes whenever the list does.
 func (d ListDocument) Fingerprint() string { return asJSON(d) }
 
-// still is without what changes with time alone.
+// still returns a copy without the values that change only with time.
 func (x *Doubt) still() *Doubt {
 	if x == nil {
 		return nil

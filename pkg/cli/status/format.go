@@ -7,7 +7,7 @@ import (
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// Size prints bytes as people say them: 512B, 12KB, 1.2GB.
+// Size formats a number of bytes: 512B, 12KB, 1.2GB.
 func Size(v int64) string {
 	units := []string{"B", "KB", "MB", "GB", "TB"}
 	f, i := float64(v), 0
@@ -22,9 +22,10 @@ func Size(v int64) string {
 
 func fraction(a, b int) string { return fmt.Sprintf("%d/%d", a, b) }
 
+// Seconds formats a number of seconds as Age does.
 func Seconds(v int64) string { return Age(time.Duration(v) * time.Second) }
 
-// Age prints a duration as people say it: 8s, 5m10s, 3h12m, 41d.
+// Age formats a duration: 8s, 5m10s, 3h12m, 41d.
 func Age(d time.Duration) string {
 	d = max(d, 0).Round(time.Second)
 	switch {
@@ -43,6 +44,7 @@ func Age(d time.Duration) string {
 	return fmt.Sprintf("%dd", int(d/(24*time.Hour)))
 }
 
+// PhaseWord returns the display name of a phase: "Failover blocked" for Blocked.
 func PhaseWord(phase string) string {
 	switch api.Phase(phase) {
 	case api.PhaseSwitchingOver:

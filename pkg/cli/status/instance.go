@@ -15,7 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
 )
 
-// InstanceInput of BuildInstance.
+// InstanceInput holds what BuildInstance needs: the instance and the related state that was read. The fields mean the same
+// as in Input.
 type InstanceInput struct {
 	Instance *api.SQLServerInstance
 	Pods     map[string]PodFacts

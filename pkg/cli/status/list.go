@@ -23,7 +23,7 @@ type ListDocument struct {
 	Kind       string    `json:"kind"`
 	Items      []ListRow `json:"items"`
 	Errors     []Unseen  `json:"errors"`
-	// ExitCode is the worst of the items'.
+	// ExitCode is the highest exit code of the items.
 	ExitCode int `json:"exitCode"`
 }
 
@@ -50,7 +50,8 @@ func (c *Collector) Where(all bool) string {
 	return "namespace " + c.Namespace
 }
 
-// List reads all resources of the namespace, or of all.
+// List reads the groups and instances of the namespace, or of all namespaces, and sorts them worst first. It does not ask
+// the instance managers. If only one of the two kinds can be listed, the other failure is an entry in the document's errors.
 func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 	ctx, cancel := context.WithTimeout(ctx, collectTimeout)
 	defer cancel()

@@ -8,7 +8,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// operation is the role change in progress, from the Lease if it could be read.
+// operation sets the role change in progress, from the Lease or, if that could not be read, from the group's status.
 func (d *Document) operation(in Input) {
 	var op *ag.Operation
 	if in.Lease != nil {
@@ -38,8 +38,8 @@ func (d *Document) operation(in Input) {
 	d.moves(in, op)
 }
 
-// moves: the Lease tells of the move before the resource does, which is written later or,
-// when the operator ends in the middle, by the next one.
+// moves sets the phase for a role change that the Lease records but the status does not show yet. The operator writes the
+// status after the Lease, and can exit between the two.
 func (d *Document) moves(in Input, op *ag.Operation) {
 	if d.Phase != string(api.PhaseHealthy) && d.Phase != string(api.PhaseDegraded) {
 		return
@@ -58,7 +58,7 @@ func (d *Document) moves(in Input, op *ag.Operation) {
 	}
 }
 
-// under describes the current phase, with the recovery progress of the target.
+// under describes the current phase of the operation, with the recovery progress of the target.
 func under(in Input, op *ag.Operation) string {
 	switch op.Phase {
 	case ag.PhaseDemoting:
@@ -75,7 +75,7 @@ func under(in Input, op *ag.Operation) string {
 	return string(op.Phase)
 }
 
-// recovery is how far the target's databases are.
+// recovery describes how many databases of the target have recovered. It returns "" if all have, or if that is unknown.
 func recovery(in Input, target string) string {
 	r, ok := in.Reports[target]
 	if !ok {
@@ -104,7 +104,7 @@ func recovery(in Input, target string) string {
 	return text
 }
 
-// following are the steps that follow, in order.
+// following returns the remaining steps of the operation, in order.
 func following(in Input, op *ag.Operation) []string {
 	var rejoin []string
 	for _, name := range in.Group.ReplicaNames() {

@@ -22,7 +22,7 @@ func (d *Document) add(reason, fallback, message string, fix ...string) {
 	d.Problems = append(d.Problems, Problem{reasons.CodeOr(reason, fallback), name, message, append([]string{}, fix...)})
 }
 
-// problems lists what needs attention, with the next command.
+// problems lists what needs attention, each with the commands to run next.
 func (d *Document) problems(in Input) {
 	g := in.Group
 	if in.unattended() {
@@ -112,7 +112,7 @@ func (d *Document) problems(in Input) {
 	d.logHeld(in)
 }
 
-// told is the sentence of the problem.
+// told returns the message of the problem that reports a pause.
 func (p *Pause) told() string {
 	text := "reconciliation is paused"
 	if p.By != "" {
@@ -179,7 +179,7 @@ func (d *Document) together(in Input, text, fix string) {
 	d.add("ReplicaInTrouble", "", message, more...)
 }
 
-// logHeld names the transaction logs that grow, and the replica that is the cause.
+// logHeld adds a problem for each replica that prevents the truncation of transaction logs on the primary.
 func (d *Document) logHeld(in Input) {
 	p := primaryReport(in.Reports)
 	if p == nil {
@@ -218,7 +218,7 @@ func (d *Document) logHeld(in Input) {
 	}
 }
 
-// refusals are the operator's verdicts on every replica while writes are down.
+// refusals lists for each replica why the operator does not promote it, while a failover is blocked or in progress.
 func (d *Document) refusals(in Input) {
 	phase := api.Phase(d.Phase)
 	if phase != api.PhaseBlocked && phase != api.PhaseFailingOver {
@@ -254,7 +254,7 @@ const defaultEndpointPort = 5022
 // notJoined is the state of a server that has no replica of the group.
 const notJoined = "not joined"
 
-// advice is how to unblock the failover, safest first.
+// advice lists the ways to unblock a failover, safest first.
 func (d *Document) advice(in Input) {
 	if api.Phase(d.Phase) != api.PhaseBlocked {
 		return
@@ -317,7 +317,7 @@ func (d *Document) advice(in Input) {
 	add("Force failover to "+best.Name+" and accept data loss (last known lag: "+lag+").", nil, in.Self.Command("failover", in.Group.Name, "--to", best.Name, "--allow-data-loss"))
 }
 
-// offered is the replica to which the operator's own message offers a forced failover, or nil.
+// offered returns the replica that the operator's message suggests for a forced failover, or nil.
 func (d *Document) offered() *ReplicaRow {
 	for _, x := range d.Refusals {
 		for _, name := range ag.ForceTargets(x.Message) {
@@ -329,8 +329,8 @@ func (d *Document) offered() *ReplicaRow {
 	return nil
 }
 
-// leastLoss is the replica that could be forced and would lose least by what is known:
-// synchronous before asynchronous, as the operator chooses.
+// leastLoss returns the best target for a forced failover, or nil. Like the operator, it prefers a synchronous replica to an
+// asynchronous one.
 func (d *Document) leastLoss() *ReplicaRow {
 	var best *ReplicaRow
 	for i := range d.Replicas {

@@ -6,8 +6,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// progress is what the operator says of its next step. While no operator runs, that is
-// what one said who is gone.
+// progress copies the operator's findings and what it is waiting for. It copies nothing if the status cannot be trusted.
 func (d *Document) progress(in Input) {
 	if d.byServers(in) {
 		return

@@ -44,7 +44,7 @@ func (d *Document) replicas(in Input) {
 	d.sequences(in)
 }
 
-// sequences counts who holds the highest configuration.
+// sequences finds the highest configuration sequence number and counts the replicas that have it.
 func (d *Document) sequences(in Input) {
 	numbers := map[string]int64{}
 	for _, r := range in.Group.Status.ReplicaStatuses {
@@ -76,7 +76,8 @@ func modeWord(m api.AvailabilityMode) string {
 	return "sync"
 }
 
-// roleWord: PRIMARY in capitals, a lost primary in brackets, everything else as it says itself.
+// roleWord formats a role for the table: "PRIMARY", "secondary", "(primary)" for a last primary whose role is unknown, and
+// "?" for any other unknown role.
 func roleWord(role, name, lastPrimary string) string {
 	switch {
 	case role == "PRIMARY":
@@ -102,7 +103,7 @@ func (row *ReplicaRow) fromResource(in Input, d *Document, r api.ReplicaStatus) 
 	row.fence(in, r)
 }
 
-// fence reads the annotation, which is current also without an operator.
+// fence sets the fence from the status and then from the annotation, which is current even without an operator.
 func (row *ReplicaRow) fence(in Input, r api.ReplicaStatus) {
 	row.Fenced = r.Fenced
 	if f := r.Fence; f != nil {
@@ -140,8 +141,8 @@ func (row *ReplicaRow) fromPod(in Input, live bool) {
 	}
 }
 
-// fromReport takes the numbers of the primary's view, as decisions do, and the role that
-// the server itself tells now. Without a primary only the own redo queue has a meaning.
+// fromReport takes the role from the replica's own report, and the queues and the lag from the primary's report, as the
+// operator does. Without a primary only the replica's own redo queue is meaningful.
 func (row *ReplicaRow) fromReport(in Input, p *managerapi.Report, headless bool) {
 	own, answered := in.Reports[row.Name]
 	if answered && own.Role != ag.RoleUnknown && own.Role != ag.RoleNone {
@@ -169,12 +170,12 @@ func (row *ReplicaRow) fromReport(in Input, p *managerapi.Report, headless bool)
 		}
 	}
 	if row.RedoQueue == nil && answered && p != nil {
-		// The primary tells no redo queue of a replica that is not connected; the replica does.
+		// The primary reports no redo queue for a disconnected replica, so the replica's own value is used.
 		row.RedoQueue = sum(own.CopiesOf(row.Name), func(c managerapi.Copy) *int64 { return c.RedoQueue })
 	}
 }
 
-// sum is unknown when one of its parts is.
+// sum adds one value over all copies. It returns nil if there is no copy or any value is unknown.
 func sum(copies []managerapi.Copy, of func(managerapi.Copy) *int64) *int64 {
 	if len(copies) == 0 {
 		return nil
@@ -190,7 +191,7 @@ func sum(copies []managerapi.Copy, of func(managerapi.Copy) *int64) *int64 {
 	return &total
 }
 
-// promoted is the verdict of the operator's own rules on the replica.
+// promoted returns the column IF PROMOTED: the data loss to expect, according to the operator's rules.
 func (d *Document) promoted(row ReplicaRow, r api.ReplicaStatus, spec api.AGReplicaSpec) string {
 	switch {
 	case spec.AvailabilityMode == api.ConfigurationOnly || row.Role == "PRIMARY":
@@ -217,7 +218,7 @@ func (d *Document) promoted(row ReplicaRow, r api.ReplicaStatus, spec api.AGRepl
 	return ag.IfPromotedMayLose
 }
 
-// unattended fills the row from the servers, because the resource is not kept up to date.
+// unattended fills the row from the servers' reports, for a status that cannot be trusted.
 func (row *ReplicaRow) unattended(in Input, p *managerapi.Report) {
 	row.IfPromoted, row.Refusal, row.ForceRefusal, row.Message = "?", "", "", ""
 	own, answered := in.Reports[row.Name]
@@ -263,7 +264,7 @@ func worstSync(copies []managerapi.Copy) string {
 	return string(order[worst])
 }
 
-// age adds since when, where the state is news.
+// age appends to the state how long a replica has been fenced, lost or unreachable.
 func (row *ReplicaRow) age(in Input) {
 	switch {
 	case row.Fenced:

@@ -8,9 +8,8 @@ import (
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// led reports a write Service that does not route to the primary: the operator has labeled the
-// pod, and the Service was not updated. After an outage of the API server that can last a minute,
-// although the group is healthy.
+// led adds a problem if the write Service does not route to the primary: the operator has labeled the pod, but Kubernetes
+// has not updated the endpoints. After an outage of the API server this can last a minute, although the group is healthy.
 func (d *Document) led(in Input) {
 	if !in.LeadsKnown {
 		return

@@ -10,11 +10,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// PhaseUnknown is a phase of the plugin alone: the resource is out of date, or the servers
-// contradict it.
+// PhaseUnknown is a phase that only the plugin sets: the resource's status is out of date, or the servers contradict it.
 const PhaseUnknown = "Unknown"
 
-// ReasonOutdated is the problem that goes with it.
+// ReasonOutdated is the reason of the problem that accompanies PhaseUnknown.
 const ReasonOutdated = "StatusOutdated"
 
 // Doubt is why the state in the resource may be wrong.
@@ -30,12 +29,13 @@ type Doubt struct {
 
 func (x Doubt) verdict() string { return x.Message + " (last: " + PhaseWord(x.LastPhase) + ")" }
 
-// byServers: the rows are what the servers say, as nobody keeps the resource true.
+// byServers reports whether the document is built from the servers' reports, because the resource's status cannot be
+// trusted.
 func (d *Document) byServers(in Input) bool { return in.unattended() || d.Doubt != nil }
 
-// doubt compares the resource with what was seen besides it. The operator writes nothing
-// while all is well, so that an old resource is no sign of anything; that nobody renews
-// the operator's lock, or the primary's Lease, is.
+// doubt sets the phase to Unknown if there is evidence that the group's status is out of date. The age of the status is no
+// evidence, because the operator writes nothing while the group is healthy. A leader Lease or a primary's Lease that is not
+// renewed is evidence.
 func (d *Document) doubt(in Input) {
 	st := in.Group.Status
 	if in.unattended() || st.Phase == "" {
@@ -74,11 +74,10 @@ func inSeconds(d time.Duration) *float64 {
 	return &s
 }
 
-// silentPrimary tells why the primary that the resource names is not believed to be one.
-// A primary that says that it is one is believed: its Lease may go without renewals while
-// it cannot reach the API server. One that renews is believed as well, unless no login
-// works: its manager stops when its server is not PRIMARY (R3), and what the server said may
-// be two seconds old, from before a promotion.
+// silentPrimary returns why the primary named in the status may no longer be primary, or nil. A server that reports the role
+// PRIMARY is trusted, because it cannot renew its Lease while the API server is unreachable. A server that renews its Lease
+// is trusted too, unless it reports a problem: its manager stops renewing when the server is not PRIMARY (R3), and the
+// reported role can be two seconds old, from before a promotion.
 func (in Input) silentPrimary(primary string) *Doubt {
 	proof := in.Group.Spec.AutomaticFailover.Timing.Effective().A
 	r, answered := in.Reports[primary]
@@ -103,7 +102,7 @@ func (in Input) silentPrimary(primary string) *Doubt {
 	return nil
 }
 
-// contradiction is what the servers say themselves.
+// contradiction describes how the roles that the servers report differ from the status.
 func contradiction(primary string, r managerapi.Report, all map[string]managerapi.Report) string {
 	text := primary + " reports role " + string(r.Role) + ", not PRIMARY"
 	if r.Role == ag.RoleNone {
@@ -115,7 +114,7 @@ func contradiction(primary string, r managerapi.Report, all map[string]managerap
 	return text
 }
 
-// asServersSay takes the primary from the answers, and what they tell of writes.
+// asServersSay sets the primary and the availability of writes from the servers' reports.
 func (d *Document) asServersSay(in Input) {
 	p := primaryReport(in.Reports)
 	d.unconfirmed(in)
@@ -128,7 +127,7 @@ func (d *Document) asServersSay(in Input) {
 	}
 }
 
-// outdated is the problem.
+// outdated adds the problem that says that the status may be out of date.
 func (d *Document) outdated(in Input) {
 	x := d.Doubt
 	if x == nil {
@@ -141,7 +140,8 @@ func (d *Document) outdated(in Input) {
 	d.add(ReasonOutdated, "", x.Message+"; the last reported state ("+PhaseWord(x.LastPhase)+") may be out of date", fix...)
 }
 
-// doubt of a standalone instance: what its manager says, or that its pod is not ready.
+// doubt sets the phase of an instance to Unknown if the operator has no heartbeat, or if the pod or its manager contradicts
+// the phase Running.
 func (d *InstanceDocument) doubt(in InstanceInput) {
 	if in.Operator != nil && in.Operator.Ready == 0 || d.Phase == string(api.PhasePending) && in.Instance.Status.Phase == "" {
 		return
@@ -168,7 +168,7 @@ func (d *InstanceDocument) doubt(in InstanceInput) {
 	}
 	x.LastPhase = d.Phase
 	d.Doubt, d.Phase, d.Reason = x, PhaseUnknown, x.verdict()
-	if in.Reports != nil { // in a list nobody is asked
+	if in.Reports != nil { // List does not ask the managers
 		d.Writable = answered && r.Problem == "" && len(r.Unusable) == 0
 	}
 	d.add(ReasonOutdated, "", x.Message+"; the last reported state ("+x.LastPhase+") may be out of date", in.Self.Command("status", d.Name, "-w"))

@@ -12,23 +12,23 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
 )
 
-// showTaints is the command of kubectl that shows them.
+// showTaints holds the kubectl arguments that list the taints of all nodes.
 const showTaints = "get nodes -o custom-columns=NAME:.metadata.name,TAINTS:.spec.taints"
 
-// Taints are those of nodes that keep pods away; the scheduler counts them and names none.
+// Taints describes the node taints that prevent a pod from being scheduled. The scheduler's message only counts them.
 type Taints struct {
-	// Read is false without the right to list nodes.
+	// Read is false if the nodes could not be listed.
 	Read bool
-	// Kept are sentences: "node1 and node2 have dedicated=db:NoSchedule".
+	// Kept has one sentence for each set of taints: "node1 and node2 have dedicated=db:NoSchedule".
 	Kept []string
 }
 
-// namesNoTaint: the scheduler speaks of taints, and does not say which.
+// namesNoTaint reports whether a scheduler message mentions untolerated taints without naming them.
 func namesNoTaint(text string) bool {
 	return strings.Contains(text, "untolerated taint") && !strings.Contains(text, "taint {")
 }
 
-// readTaints asks for the nodes only where a pod waits because of their taints.
+// readTaints lists the nodes only if a pod is pending because of taints. It returns nil otherwise.
 func (c *Collector) readTaints(ctx context.Context, pods []corev1.Pod) *Taints {
 	i := slices.IndexFunc(pods, func(p corev1.Pod) bool { return namesNoTaint(waiting(&p)) })
 	if i < 0 {
@@ -72,7 +72,7 @@ func Untolerated(nodes []corev1.Node, tolerations []corev1.Toleration) *Taints {
 	return &Taints{Read: true, Kept: out}
 }
 
-// tolerates is the scheduler's rule for the two operators that everybody uses.
+// tolerates applies the scheduler's rule for the operators Equal and Exists.
 func tolerates(t corev1.Toleration, x corev1.Taint) bool {
 	switch {
 	case t.Effect != "" && t.Effect != x.Effect, t.Key != "" && t.Key != x.Key:
@@ -83,7 +83,7 @@ func tolerates(t corev1.Toleration, x corev1.Taint) bool {
 	return (t.Operator == "" || t.Operator == corev1.TolerationOpEqual) && t.Value == x.Value
 }
 
-// say adds what is known of the taints to a problem that speaks of them.
+// say extends a problem that mentions unnamed taints, with the taints or with the command that lists them. x may be nil.
 func (x *Taints) say(self cmdline.Program, text string, fix []string) (string, []string) {
 	switch {
 	case x == nil || !namesNoTaint(text):

@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// writes takes the operator's verdict. Only that can say "writes OK": a server calls itself PRIMARY
-// also while no commit succeeds.
+// writes sets the availability of writes from the condition Available. Only the operator can confirm that writes work,
+// because a server reports the role PRIMARY even while no commit succeeds.
 func (d *Document) writes(in Input) {
 	st := &in.Group.Status
 	c := meta.FindStatusCondition(st.Conditions, api.ConditionAvailable)
@@ -32,14 +32,16 @@ func (d *Document) writes(in Input) {
 	d.WritesDownSeconds = &down
 }
 
-// unconfirmed is the verdict without the operator's: the servers can show that writes are down, but not that they work.
+// unconfirmed sets the availability of writes without the operator's confirmation. The servers' reports can prove that
+// writes are down, but not that they work.
 func (d *Document) unconfirmed(in Input) {
 	p := primaryReport(in.Reports)
 	d.primaryUp = p != nil && p.Problem == "" && len(p.Unusable) == 0 && commitFacts(p).Refusal() == ""
-	d.Writable, d.WritesKnown = false, in.Reports != nil && !d.primaryUp // in a list no server is asked
+	d.Writable, d.WritesKnown = false, in.Reports != nil && !d.primaryUp // List does not ask the managers
 }
 
-// commitFacts reads them from the report of a primary. A copy whose state is not shown counts as synchronized.
+// commitFacts extracts from a primary's report what decides whether commits succeed. A copy whose state is unknown counts as
+// synchronized.
 func commitFacts(p *managerapi.Report) ag.CommitFacts {
 	own := p.CopiesOf(p.Replica)
 	f := ag.CommitFacts{Databases: len(own), LeaseExpired: p.LeaseRemainingSeconds != nil && *p.LeaseRemainingSeconds <= 0, Synchronized: len(p.Copies)}
@@ -58,7 +60,8 @@ func commitFacts(p *managerapi.Report) ag.CommitFacts {
 	return f
 }
 
-// besidePrimary: this reason of the condition Available tells of trouble while a primary runs.
+// besidePrimary reports whether a reason of the condition Available describes a problem that occurs while a primary is
+// running.
 func besidePrimary(reason string) bool {
 	return reason == api.ReasonCommitsBlocked || reason == api.ReasonCommitsSlow || reason == api.ReasonServiceLeadsElsewhere
 }

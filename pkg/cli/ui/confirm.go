@@ -14,7 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// ConfirmYesNo asks y/N. Without a terminal it names the flag to use; a piped "y" is never read.
+// ConfirmYesNo asks y/N unless yes is set, and returns nil if the user agrees. It never reads an answer from a pipe: without
+// a terminal it returns an error that suggests the flags in repeat.
 func ConfirmYesNo(s *iostreams.IOStreams, yes bool, repeat string) error {
 	if yes {
 		return nil
@@ -25,7 +26,8 @@ func ConfirmYesNo(s *iostreams.IOStreams, yes bool, repeat string) error {
 	return ask(s, "Proceed? [y/N] ", "y", "Y", "yes")
 }
 
-// ConfirmTyped asks for a word. Without a terminal, given must hold the word and yes must be set.
+// ConfirmTyped asks the user to type word, and returns nil if the answer matches. It does not ask if yes is set and given,
+// the value of --confirm, equals word. Otherwise, without a terminal, it returns an error that suggests the flags in repeat.
 func ConfirmTyped(s *iostreams.IOStreams, yes bool, given, word, question, repeat string) error {
 	if given != "" && given != word {
 		return exit.Errorf(exit.NotConfirmed, "use "+repeat, "--confirm is %q, it must be %q", given, word)
@@ -57,10 +59,11 @@ func ask(s *iostreams.IOStreams, question string, accepted ...string) error {
 	return exit.Errorf(exit.NotConfirmed, "", "not confirmed; nothing was changed")
 }
 
-// ErrInterrupted ends a Read after Ctrl-C.
+// ErrInterrupted is returned by Prompt after Ctrl-C or SIGTERM.
 var ErrInterrupted = errors.New("interrupted")
 
-// Prompt shows a question and waits for read. Ctrl-C ends it at once, which a read from a terminal does not notice.
+// Prompt prints a question and returns the result of read. Ctrl-C does not interrupt a read from a terminal, so Prompt then
+// returns ErrInterrupted and leaves read running.
 func Prompt(s *iostreams.IOStreams, question string, read func() (string, error)) (string, error) {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()

@@ -16,14 +16,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// Output are -o and what belongs to it.
+// Output holds the flags -o and --template, and writes documents in kubectl's formats: json, yaml, name, jsonpath,
+// go-template and their -file forms. A document is a struct with apiVersion and kind whose keys are always present.
 type Output struct {
 	print *genericclioptions.PrintFlags
 	texts []string
 }
 
-// NewOutput makes the flags; texts are the command's own text formats besides the default one,
-// for example "wide".
+// NewOutput creates an Output. texts names the command's additional text formats, such as "wide".
 func NewOutput(texts ...string) *Output {
 	p := genericclioptions.NewPrintFlags("")
 	p.NamePrintFlags = nil // a document is no Kubernetes object; Write knows the names
@@ -48,7 +48,7 @@ func (f *Output) AddTo(cmd *cobra.Command) {
 	_ = cmd.RegisterFlagCompletionFunc("output", cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp|cobra.ShellCompDirectiveNoSpace))
 }
 
-// Formats that are accepted, for messages.
+// Formats lists the accepted formats, for help and error messages.
 func (f *Output) Formats() []string {
 	return append(slices.Clone(f.texts), "json", "yaml", "name", "jsonpath=…", "go-template=…")
 }
@@ -56,7 +56,7 @@ func (f *Output) Formats() []string {
 // Format is the value of -o.
 func (f *Output) Format() string { return *f.print.OutputFormat }
 
-// Set is for tests and callers without a command line.
+// Set selects a format without a command line.
 func (f *Output) Set(format string) { *f.print.OutputFormat = format }
 
 // Text reports whether the output is for people: no format, or one of the command's own.
@@ -79,8 +79,8 @@ func (f *Output) Validate() error {
 	return nil
 }
 
-// Write writes the document, JSON on one line when compact. Names are what -o name prints,
-// as TYPE/NAME.
+// Write writes the document in the selected format. With compact, JSON takes one line and YAML starts with a separator, for
+// streams of documents. names holds the TYPE/NAME lines that -o name prints.
 func (f *Output) Write(w io.Writer, doc any, compact bool, names ...string) error {
 	switch f.Format() {
 	case "name":

@@ -13,7 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// Progress shows what a command is doing.
+// Progress shows the steps of a command on standard error: a spinner on a terminal, and one timestamped line for each step
+// elsewhere. The caller must call Stop to remove the spinner.
 type Progress struct {
 	streams *iostreams.IOStreams
 	clock   clock.PassiveClock
@@ -31,7 +32,7 @@ type step struct {
 	since time.Time
 }
 
-// NewProgress creates a reporter; a quiet one prints only warnings and failures.
+// NewProgress creates a Progress. A quiet one prints only warnings and failures.
 func NewProgress(s *iostreams.IOStreams, c clock.PassiveClock, quiet bool) *Progress {
 	return &Progress{streams: s, clock: c, quiet: quiet}
 }
@@ -67,8 +68,8 @@ func (r *Progress) Step(format string, args ...any) {
 	r.spin.Start()
 }
 
-// screen is where the spinner turns. With WithWriter it looks whether standard output is a
-// terminal, and stays hidden when only that one is piped.
+// screen directs the spinner to standard error. A file needs WithWriterFile: with WithWriter the spinner checks whether
+// standard output is a terminal, and stays hidden if that is piped.
 func (r *Progress) screen() spinner.Option {
 	if f, ok := r.streams.ErrOut.(*os.File); ok {
 		return spinner.WithWriterFile(f)
@@ -76,7 +77,7 @@ func (r *Progress) screen() spinner.Option {
 	return spinner.WithWriter(r.streams.ErrOut)
 }
 
-// elapsed is shown once a step has lasted long enough to be wondered about.
+// elapsed formats the duration of a step. It returns "" for less than two seconds.
 func elapsed(d time.Duration) string {
 	if d < 2*time.Second {
 		return ""
@@ -89,7 +90,7 @@ func (r *Progress) Done(format string, args ...any) {
 	r.line(iostreams.MarkOK, iostreams.StyleGreen, format, args...)
 }
 
-// Warn prints a warning without ending anything.
+// Warn prints a warning. It removes the spinner until the next Step.
 func (r *Progress) Warn(format string, args ...any) {
 	r.line(iostreams.MarkWarn, iostreams.StyleYellow, format, args...)
 }
@@ -124,7 +125,7 @@ func (r *Progress) line(m iostreams.Mark, st iostreams.Style, format string, arg
 	r.print(m, st, fmt.Sprintf(format, args...))
 }
 
-// print writes one line; where it ends up in a log, the line carries the time.
+// print writes one line, with a timestamp if standard error is not a terminal.
 func (r *Progress) print(m iostreams.Mark, st iostreams.Style, text string) {
 	stamp := ""
 	if !r.streams.StderrTTY {

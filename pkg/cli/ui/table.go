@@ -12,20 +12,19 @@ import (
 	"github.com/olekukonko/tablewriter/tw"
 )
 
-// Table has its columns two spaces apart and is indented by two.
-// Numbers stand right. In a terminal of a width the cells are cut in their middle to fit,
-// but never those of the columns named in whole.
+// Table renders aligned columns, two spaces apart and indented by two. If Width is set, cells are truncated in the middle
+// until the rows fit.
 type Table struct {
 	Header []string
 	Rows   [][]string
-	// Right columns are aligned right, Whole ones never cut.
+	// Right names the columns that are right-aligned, and Whole those that are never truncated.
 	Right, Whole []string
 	Width        int // 0 cuts nothing
 	// Paint adds color to a cell after it was cut; row counts from 0.
 	Paint func(column, cell string, row int) string
 }
 
-// Keep drops every other column.
+// Keep returns a copy with only the columns for which the function returns true.
 func (t Table) Keep(columns func(string) bool) Table {
 	out := t
 	out.Header, out.Rows = nil, make([][]string, len(t.Rows))
@@ -41,7 +40,7 @@ func (t Table) Keep(columns func(string) bool) Table {
 	return out
 }
 
-// fit cuts cells until the lines fit: the widest column first.
+// fit truncates cells, in the widest column first, until the rows fit the width.
 func (t Table) fit() Table {
 	if t.Width == 0 {
 		return t
@@ -57,7 +56,7 @@ func (t Table) fit() Table {
 	total := func() int {
 		n := 0
 		for _, w := range width {
-			n += w + 2 // the indent is as wide as the gap that the last column has not
+			n += w + 2 // the last column has no gap, but the indent has the same width
 		}
 		return n
 	}
@@ -83,7 +82,7 @@ func (t Table) fit() Table {
 	return out
 }
 
-// String is the table's text.
+// String renders the table.
 func (t Table) String() string {
 	t = t.fit()
 	align := make([]tw.Align, 0, len(t.Header))
@@ -133,7 +132,7 @@ func (t Table) String() string {
 	return out.String()
 }
 
-// trimmed takes the spaces away at the end of a line, also those before its last colour code.
+// trimmed removes the trailing spaces of a line, including those before a final color reset.
 func trimmed(l string) string {
 	const reset = "\x1b[0m"
 	l = strings.TrimRight(l, " ")
@@ -143,7 +142,7 @@ func trimmed(l string) string {
 	return l
 }
 
-// middle cuts a text to n runes in its middle.
+// middle truncates a text to n runes by replacing its middle with an ellipsis.
 func middle(s string, n int) string {
 	r := []rune(s)
 	if len(r) <= n || n < 3 {

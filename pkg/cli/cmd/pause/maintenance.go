@@ -10,7 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// NewMaintenance is the command with its sub-commands.
+// NewMaintenance returns the hidden command maintenance, whose subcommands on and off are the names that pause and resume
+// had in release 0.1.0.
 func NewMaintenance(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:    "maintenance",

@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// New is the command.
+// New returns the command pause.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	return command(&cobra.Command{
 		Use:   "pause NAME",

@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// NewResume is the command.
+// NewResume returns the command resume.
 func NewResume(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	return command(&cobra.Command{
 		Use:   "resume NAME",

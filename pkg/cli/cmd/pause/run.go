@@ -16,14 +16,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
-// Options of one call.
+// Options holds the arguments and flags of one run of pause or resume.
 type Options struct {
 	change.Call
 	on bool
 }
 
-// command gives a verb that pauses, or resumes where on is false, its arguments, flags and work.
-// Name is what documents call the verb.
+// command adds the arguments, flags and action to a command that pauses or, if on is false, resumes. name is the verb as
+// documents report it.
 func command(cmd *cobra.Command, f factory.Factory, s *iostreams.IOStreams, name string, on bool) *cobra.Command {
 	o := &Options{Call: change.Call{Factory: f, Streams: s, Verb: name}, on: on}
 	cmd.Args = arguments.OneName("group or instance")
@@ -111,10 +111,10 @@ func (o *Options) phase() api.Phase {
 	return o.Group.Status.Phase
 }
 
-// reached: the operator has seen it.
+// reached reports whether the phase shows that the operator has processed the change.
 func (o *Options) reached(p api.Phase) bool { return (p == api.PhasePaused) == o.on }
 
-// plan is what will happen.
+// plan describes the change and its effects for the user.
 func (o *Options) plan(note api.PauseNote) *change.Plan {
 	what := o.Namespace + "/" + o.Name
 	if !o.on {
@@ -160,7 +160,7 @@ func (o *Options) write(ctx context.Context, note string) error {
 	return o.Patch(ctx, what, func(g *api.SQLServerAvailabilityGroup) error { apply(g); return nil })
 }
 
-// follow until the status shows that the operator has seen it.
+// follow waits until the phase shows that the operator has processed the change.
 func (o *Options) follow(ctx context.Context, r *change.Result) error {
 	t := o.Trail(r)
 	defer t.Stop()

@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
 
-// NewList is the command: status without a name.
+// NewList returns the command list, which is status without a name.
 func NewList(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{Factory: f, Streams: s, Output: ui.NewOutput("wide")}
 	cmd := &cobra.Command{

@@ -17,7 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
 
-// Options of one call.
+// Options holds the arguments and flags of one run of status or list.
 type Options struct {
 	Name          string
 	AllNamespaces bool
@@ -33,13 +33,13 @@ type Options struct {
 	Streams *iostreams.IOStreams
 }
 
-// addFlags adds the flags of the status of one group or instance.
+// addFlags adds the flags of status.
 func (o *Options) addFlags(cmd *cobra.Command) {
 	o.addListFlags(cmd)
 	cmd.Flags().CountVarP(&o.Verbose, "verbose", "v", "Show more. -v: every database, conditions, certificates, the disruption budget; -vv: also the Lease, mssql.conf and events")
 }
 
-// addListFlags adds the flags that a list has too.
+// addListFlags adds the flags that status and list share.
 func (o *Options) addListFlags(cmd *cobra.Command) {
 	o.Output.AddTo(cmd)
 	fl := cmd.Flags()
@@ -52,7 +52,7 @@ func (o *Options) addListFlags(cmd *cobra.Command) {
 	complete.Flag(cmd, "until", "healthy")
 }
 
-// Run shows the status once, or again and again.
+// Run prints the status once or, with -w, until the watch stops.
 func (o *Options) Run(ctx context.Context) error {
 	if err := o.Output.Validate(); err != nil {
 		return err
@@ -85,18 +85,18 @@ func (o *Options) Run(ctx context.Context) error {
 	return o.show(ctx, look)
 }
 
-// screen is one look that can be written.
+// screen is the result of one read, ready to be printed.
 type screen interface {
 	text(w io.Writer) error
 	document(w io.Writer, compact bool) error
-	// fingerprint leaves out what changes only with time.
+	// fingerprint changes when the state does, and ignores what changes only with time.
 	fingerprint() string
 	verdict() (status.Level, exit.Code, string)
-	// behind: a spec changed after the operator last looked at it.
+	// behind reports whether the operator has not processed the current spec yet.
 	behind() bool
 }
 
-// oneScreen is that of a group or an instance.
+// oneScreen is the screen of one group or instance.
 type oneScreen struct {
 	o    *Options
 	seen status.Seen
@@ -136,7 +136,7 @@ func (x *oneScreen) verdict() (status.Level, exit.Code, string) {
 	return x.seen.Level(), exit.Code(x.seen.ExitCode()), what
 }
 
-// result turns the verdict into the exit status when that was asked for.
+// result returns an error with the exit code of the state if --exit-code is set and the state is not healthy.
 func (o *Options) result(s screen) error {
 	_, code, what := s.verdict()
 	if !o.ExitCode || code == exit.OK {

@@ -186,7 +186,7 @@ func failingOverScreen() status.Input {
 	return in
 }
 
-// suspectingScreen: nobody can write and no move has begun.
+// suspectingScreen has writes down and no failover started yet.
 func suspectingScreen() status.Input {
 	in := failingOverScreen()
 	st := &in.Group.Status
@@ -202,14 +202,14 @@ func suspectingScreen() status.Input {
 	return in
 }
 
-// ledElsewhereScreen: all is well but where Kubernetes leads clients.
+// ledElsewhereScreen is a healthy group whose write Service routes to a secondary.
 func ledElsewhereScreen() status.Input {
 	_, in := group()
 	in.WritesLeadTo, in.LeadsKnown = []string{"sales-1"}, true
 	return in
 }
 
-// fencingScreen: the move waits until the old primary can no longer write.
+// fencingScreen has a failover that waits until the old primary can no longer write.
 func fencingScreen() status.Input {
 	in := failingOverScreen()
 	st := &in.Group.Status
@@ -341,7 +341,7 @@ func asyncScreen() status.Input {
 	return in
 }
 
-// operatorDownScreen: the resource is old, the servers moved on by hand.
+// operatorDownScreen has an outdated status after a manual failover.
 func operatorDownScreen() status.Input {
 	_, in := group()
 	in.Operator = &status.Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Replicas: 2}
@@ -379,14 +379,14 @@ func oneUnreachableScreen() status.Input {
 	return in
 }
 
-// silentLock is that of an operator that was not heard of for so long.
+// silentLock makes the operator's last heartbeat d old.
 func silentLock(in status.Input, d time.Duration) {
 	in.Operator.Leader = cluster.LeaderLease{Age: d, Known: true, Limit: 12 * time.Second}
 	in.Operator.Silent = new(d.Seconds())
 }
 
-// operatorSilentScreen: the API server is back, its last word is that all is well, and the
-// primary is dead. The operator has not looked yet.
+// operatorSilentScreen has a status that says Healthy although the primary is down, because the operator has not reconciled
+// since an outage of the API server.
 func operatorSilentScreen() status.Input {
 	_, in := group()
 	silentLock(in, 41*time.Second)
@@ -395,7 +395,7 @@ func operatorSilentScreen() status.Input {
 	return in
 }
 
-// primarySilentScreen: an operator acts, and has not said yet that the primary is gone.
+// primarySilentScreen has a running operator that has not reported the loss of the primary yet.
 func primarySilentScreen() status.Input {
 	_, in := group()
 	silentLock(in, time.Second)
@@ -404,8 +404,7 @@ func primarySilentScreen() status.Input {
 	return in
 }
 
-// primaryDeniesScreen: somebody has moved the primary by hand, and the old one's manager
-// has stopped renewing.
+// primaryDeniesScreen follows a manual failover, after which the old primary's manager has stopped renewing the Lease.
 func primaryDeniesScreen() status.Input {
 	_, in := group()
 	in.Lease.Silent = 7 * time.Second
@@ -413,7 +412,7 @@ func primaryDeniesScreen() status.Input {
 	return in
 }
 
-// movesAlreadyScreen: a move has begun, and the operator ended before it could say so.
+// movesAlreadyScreen has a switchover that the operator started but did not write to the status before it exited.
 func movesAlreadyScreen() status.Input {
 	_, in := group()
 	in.Lease.Authority.Operation = &ag.Operation{
@@ -450,7 +449,7 @@ func unschedulableScreen(read bool) status.Input {
 	return in
 }
 
-// nobodyAskedScreen: the user may see that no operator looks, and may not ask the servers.
+// nobodyAskedScreen is for a user who can see that the operator has no heartbeat, but may not ask the servers.
 func nobodyAskedScreen() status.Input {
 	in := fewRightsScreen()
 	in.Operator = &status.Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Ready: 2, Replicas: 2}

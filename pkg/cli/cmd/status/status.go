@@ -1,5 +1,4 @@
-// Package status is `kubectl mssql status`: what an availability group or an instance is
-// doing, on one screen.
+// Package status is `kubectl mssql status` and `list`. It prints the documents of pkg/cli/status, once or continuously.
 package status
 
 import (
@@ -14,7 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 )
 
-// New is the command.
+// New returns the command status.
 func New(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 	o := &Options{Factory: f, Streams: s, Output: ui.NewOutput("wide")}
 	cmd := &cobra.Command{

@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// textOptions of WriteText.
+// textOptions controls the layout of the text output.
 type textOptions struct {
 	Width   int // columns; 0 in a pipe: nothing is left out or cut
 	Color   bool
@@ -30,8 +30,7 @@ func (o textOptions) wide() bool { return o.Width == 0 || o.Width >= 100 }
 // narrow tells whether the table becomes one record per replica.
 func (o textOptions) narrow() bool { return o.Width > 0 && o.Width < 72 }
 
-// writeText writes the screen: verdict, operation, summary, replicas, databases,
-// problems; the last lines stand next to the prompt, so advice comes last.
+// writeText prints the status of a group. Problems and advice come near the end, where they are closest to the prompt.
 func writeText(w io.Writer, s *iostreams.IOStreams, d status.Document, o textOptions) error {
 	t := &text{d: d, o: o, s: s}
 	t.verdict()
@@ -88,8 +87,8 @@ func levelStyle(l status.Level) (string, iostreams.Style) {
 	return "!", iostreams.StyleYellow
 }
 
-// verdict stands alone in a chat: mark, name, state, the one reason, writes, safe
-// targets. In a terminal the reason is cut so that it stays one line.
+// verdict prints the first line, which must make sense on its own: mark, name, phase, reason, writes and safe targets. On a
+// terminal the reason is truncated so that the line does not wrap.
 func (t *text) verdict() {
 	d := t.d
 	reason, parts := "", []string{}
@@ -128,7 +127,7 @@ func (t *text) verdict() {
 	t.oneLine(mark, st, d.Namespace+"/"+d.Name, status.PhaseWord(d.Phase), reason, parts, api.Phase(d.Phase) == api.PhaseBlocked)
 }
 
-// oneLine writes a verdict; the reason stands first unless it is told to stand last.
+// oneLine prints the first line. The reason comes before the parts, or after them if last is true.
 func (t *text) oneLine(mark string, st iostreams.Style, name, word, reason string, parts []string, last bool) {
 	rest := strings.Join(parts, " · ")
 	if reason != "" {
@@ -177,7 +176,7 @@ func (t *text) moving(add func(string, ...any), reason *string) {
 	add("%s", t.writes())
 }
 
-// blockedText is the reason's title, or its name where there is no room.
+// blockedText returns the title of the reason why failover is blocked, or its shorter name on a narrow terminal.
 func blockedText(d status.Document, wide bool) string {
 	e, ok := reasons.Find(d.BlockedReason)
 	switch {
@@ -210,7 +209,7 @@ func (t *text) writes() string {
 	return "no writes yet"
 }
 
-// answered tells whether any server said what it is.
+// answered reports whether the role of any replica is known.
 func (t *text) answered() bool {
 	return slices.ContainsFunc(t.d.Replicas, func(r status.ReplicaRow) bool { return r.Role != "?" })
 }
@@ -291,7 +290,8 @@ func (t *text) fences() {
 	}
 }
 
-// endpoints are the Services for applications. The one with the group's own name is not for them: it leads to any replica.
+// endpoints prints the Services for applications. It leaves out the Service with the group's own name, which routes to any
+// replica.
 func (t *text) endpoints() {
 	d := t.d
 	write, read := d.WriteEndpoint, d.ReadEndpoint
@@ -351,7 +351,8 @@ func (t *text) advice() {
 	}
 }
 
-// unseen leaves out the managers of replicas that are known to be down: the table says so.
+// unseen prints the sources that could not be read. Without -v it leaves out the managers of replicas that the table already
+// shows as not ready.
 func (t *text) unseen() {
 	down := map[string]bool{}
 	for _, r := range t.d.Replicas {

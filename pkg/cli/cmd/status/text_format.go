@@ -12,7 +12,7 @@ func dash(s string) string {
 	return s
 }
 
-// ofSize prints a part and a whole in the unit of the whole: "1.1 / 1.8 TB".
+// ofSize formats a part and a total in the unit of the total: "1.1 / 1.8 TB".
 func ofSize(part, whole int64) string {
 	units := []string{"B", "KB", "MB", "GB", "TB"}
 	p, w, i := float64(part), float64(whole), 0
@@ -28,14 +28,14 @@ func ofSize(part, whole int64) string {
 	return one(p) + " / " + one(w) + " " + units[i]
 }
 
-// headline is the first sentence: what follows stands among the problems.
+// headline returns the first sentence of a text. The section Problems shows the rest.
 func headline(text string) string {
 	line, _, _ := strings.Cut(text, "\n")
 	line, _, _ = strings.Cut(line, ". ")
 	return line
 }
 
-// end cuts a text to n runes at its end.
+// end truncates a text to n runes, of which the last is an ellipsis.
 func end(s string, n int) string {
 	r := []rune(s)
 	if len(r) <= n || n < 3 {

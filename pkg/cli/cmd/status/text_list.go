@@ -23,7 +23,7 @@ func (o *Options) list(ctx context.Context, c *status.Collector) error {
 	})
 }
 
-// listScreen is the table.
+// listScreen is the screen of list: a table of groups and instances.
 type listScreen struct {
 	o     *Options
 	doc   status.ListDocument

@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// operationWord is the title of a role change.
+// operationWord returns the heading for a kind of role change.
 func operationWord(kind string) string {
 	switch kind {
 	case "forced":
@@ -128,7 +128,7 @@ func left(x status.SeedingStatus) string {
 	return status.Age(time.Duration(*x.LeftSeconds * float64(time.Second)))
 }
 
-// refusals are why failover is blocked, or which replicas are considered.
+// refusals prints why failover is blocked, or which replicas are candidates.
 func (t *text) refusals() {
 	d := t.d
 	if len(d.Refusals) == 0 {
@@ -209,7 +209,7 @@ func (t *text) replicas() {
 	t.old()
 }
 
-// old warns of numbers that are out of date.
+// old prints a warning if the queues and the lag were measured more than 10 seconds ago.
 func (t *text) old() {
 	for _, r := range t.d.Replicas {
 		if r.MeasuredAgo != nil && *r.MeasuredAgo > 10 {
@@ -242,8 +242,7 @@ func yesNo(b bool) string {
 	return "no"
 }
 
-// number prints a value: a dash where there is none to measure, a question mark where it
-// was not measured.
+// number formats a measured value. It returns "-" if the value does not apply, and "?" if it was not measured.
 func number(v *int64, r status.ReplicaRow, print func(int64) string) string {
 	if v != nil {
 		return print(*v)
@@ -291,8 +290,7 @@ func (t *text) databases() {
 	t.behind()
 }
 
-// behind names the secondary databases that have not caught up; one line for a replica without any
-// that has.
+// behind prints the secondary databases that have not caught up. A replica on which all are behind gets a single line.
 func (t *text) behind() {
 	d := t.d
 	told := map[string]bool{}
@@ -358,7 +356,7 @@ func (t *text) databaseTable() ui.Table {
 	return grid
 }
 
-// details are those of -v and -vv.
+// details prints the sections that -v and -vv add.
 func (t *text) details() {
 	d := t.d
 	if t.o.Verbose == 0 {
@@ -396,10 +394,10 @@ func manyPods(n int32) string {
 	return "s"
 }
 
-// shownEvents are so many of the newest; the verb events has all.
+// shownEvents is the number of recent events that -vv shows. The verb events shows all.
 const shownEvents = 20
 
-// events are the newest, the latest last.
+// events prints the most recent events, oldest first.
 func (t *text) events(list []cluster.Event, name string) {
 	all := ""
 	if n := len(list); n > shownEvents {
@@ -427,7 +425,7 @@ func (t *text) events(list []cluster.Event, name string) {
 	}
 }
 
-// settings of mssql.conf.
+// settings prints the mssql.conf settings from the spec.
 func (t *text) settings() {
 	t.section("mssql.conf")
 	if len(t.d.Settings) == 0 {

@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
 
-// sentence is what is waited for, with the time that is left.
+// waitingSentence describes what the operator is waiting for, with the remaining time.
 func waitingSentence(w status.Waiting) string {
 	switch {
 	case w.LeftSeconds == nil:
@@ -20,7 +20,7 @@ func waitingSentence(w status.Waiting) string {
 	return "for " + w.For + ", " + status.Seconds(int64(*w.LeftSeconds)) + " left"
 }
 
-// sentence names the rule that it rests on.
+// findingSentence returns the message of a finding, prefixed with its rule if it has one.
 func findingSentence(f status.Finding) string {
 	if f.Rule == "" {
 		return f.Message

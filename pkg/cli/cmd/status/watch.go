@@ -12,8 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
 
-// show writes one screen, or with -w one after the other: on a terminal in place,
-// elsewhere a new one with a time stamp when something changed; documents one a line.
+// show prints one screen or, with -w, a series. A terminal is redrawn in place. Other outputs get a new screen with a
+// timestamp after each change, or one document for each change.
 func (o *Options) show(ctx context.Context, look func(context.Context) (screen, error)) error {
 	if !o.Watch {
 		s, err := look(ctx)
@@ -48,7 +48,7 @@ func (o *Options) show(ctx context.Context, look func(context.Context) (screen, 
 		case w.last == nil || !passing(err):
 			return err
 		default:
-			// The API server may come back: a watch does not end because of one failed look.
+			// A watch survives a failed read, because the API server may recover.
 			fmt.Fprintf(o.Streams.ErrOut, "Not available  %s\n", status.Brief(err))
 			w.lines = 0
 		}
@@ -60,7 +60,7 @@ func (o *Options) show(ctx context.Context, look func(context.Context) (screen, 
 	}
 }
 
-// passing errors may go away by themselves.
+// passing reports whether an error may be transient.
 func passing(err error) bool {
 	switch exit.Of(err) {
 	case exit.NotFound, exit.Forbidden, exit.Usage:
@@ -70,7 +70,7 @@ func passing(err error) bool {
 	}
 }
 
-// ended by time or by Ctrl-C, which is how a person ends a watch.
+// ended returns the result of a watch whose context is done: an error after the timeout, and nil after Ctrl-C.
 func (o *Options) ended(ctx context.Context, last screen) error {
 	if !errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		return nil
@@ -83,7 +83,7 @@ func (o *Options) ended(ctx context.Context, last screen) error {
 	return exit.Errorf(exit.Timeout, "", "%s after %s", what, o.Timeout)
 }
 
-// write writes text or the document.
+// write prints the screen as text or as a document, as -o selects.
 func (o *Options) write(s screen, compact bool) error {
 	if o.Output.Text() {
 		return s.text(o.Streams.Out)
@@ -91,13 +91,13 @@ func (o *Options) write(s screen, compact bool) error {
 	return s.document(o.Streams.Out, compact)
 }
 
-// watcher writes one screen after the other.
+// watcher prints the successive screens of a watch.
 type watcher struct {
 	o     *Options
 	stamp func() string
 	last  screen
 	key   string
-	// lines that the newest screen took on the terminal.
+	// lines is the number of terminal rows that the last screen took.
 	lines int
 }
 
@@ -126,7 +126,7 @@ func (w *watcher) next(s screen) error {
 		return err
 	}
 	if w.lines > 0 {
-		// Up to the first line of the last screen, and away with everything below.
+		// Move the cursor to the first line of the last screen, and erase everything below.
 		fmt.Fprintf(out, "\x1b[%dA\r\x1b[J", w.lines)
 	}
 	w.lines = iostreams.Rows(b.String(), w.o.Streams.Width)

@@ -1,7 +1,6 @@
-// Package scenario turns what a report has captured into a test of the rules, and back:
-// a file in the form of the scenarios of pkg/sql/decide, whose command "input" holds the
-// captured snapshot, record, policy and memory as JSON, and whose expected output is
-// what was decided. Incident → regression test.
+// Package scenario turns a decision that a report has captured into a regression test of the failover rules, and reads such
+// a test back. The file has the format of the scenarios of pkg/sql/decide: the command "input" holds the snapshot, record,
+// policy and memory as JSON, and the expected output is the decision.
 package scenario
 
 import (
@@ -16,19 +15,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/decide"
 )
 
-// divider between input and output, as in every scenario file. The JSON holds blank
-// lines nowhere, so that nothing else needs to be escaped.
+// divider separates input from output, as in every scenario file. The JSON has no blank lines, so nothing needs to be
+// escaped.
 const divider = "----\n"
 
-// Captured is everything that one decision rested on.
+// Captured holds all inputs of one decision.
 type Captured struct {
 	// Title describes what happened; each line becomes a comment.
 	Title string
 	Input decide.Input
 }
 
-// document is the input as the file holds it: names that do not change with the code,
-// and nothing that only tests set.
+// document is the stored form of the input. Its keys stay stable when the code changes, and it leaves out what only tests
+// set.
 type document struct {
 	Now       time.Time    `json:"now"`
 	Clock     ag.Clock     `json:"clock"`
@@ -87,8 +86,8 @@ func Decided(in decide.Input) string {
 	return b.String()
 }
 
-// ParseInput reads what the command "input" holds. A field that this version does not
-// know is an error: a scenario must not pass by being ignored.
+// ParseInput parses the JSON of the command "input". An unknown field is an error, so that a scenario cannot pass because
+// part of it was ignored.
 func ParseInput(text string) (decide.Input, error) {
 	var doc document
 	d := json.NewDecoder(strings.NewReader(text))

@@ -10,8 +10,8 @@ import (
 // maxRepeat is how often GO N may repeat a batch.
 const maxRepeat = 100000
 
-// GoLine tells how often a line sends the batch above it: 0 if it is no GO line. Beside a number the line can only have
-// comments. GO is not T-SQL: the server never sees it, and would take it for a name.
+// GoLine returns how many times a GO line runs the preceding batch, or 0 if the line is not a GO line. Only a count and
+// comments may follow GO. GO is not T-SQL, and must not be sent to the server.
 func GoLine(line string) (count int, err error) {
 	line = strings.TrimSpace(line)
 	if len(line) < 2 || !strings.EqualFold(line[:2], "GO") {
@@ -34,7 +34,7 @@ func GoLine(line string) (count int, err error) {
 	return 0, fmt.Errorf("expected GO, or GO with a number from 1 to %d, got %s", maxRepeat, line)
 }
 
-// withoutComments has a blank for each comment of a text, and the state behind the text.
+// withoutComments replaces each comment with a space, and also returns the state at the end of the text.
 func withoutComments(text string) (string, State) {
 	var b strings.Builder
 	var s State
@@ -62,10 +62,11 @@ const (
 	lineComment
 )
 
-// ends has the byte that ends each kind of quotation.
+// ends holds the closing byte of each kind of quotation.
 const ends = "\x00'\"]"
 
-// State is where a text ends: in code, or inside something that spans lines. The zero value is code.
+// State is the lexer's state at the end of a text: in code, or inside a string, a quoted name or a comment. The zero value
+// is code.
 type State struct {
 	kind  kind
 	depth int // of nested comments
@@ -76,7 +77,7 @@ func (s State) InCode() bool { return s.kind == code }
 
 func (s State) inComment() bool { return s.kind == comment || s.kind == lineComment }
 
-// After is the state behind a text.
+// After returns the state at the end of a text that begins in state s.
 func (s State) After(text string) State {
 	for i := 0; i < len(text); {
 		var n int
@@ -86,7 +87,7 @@ func (s State) After(text string) State {
 	return s
 }
 
-// step is the state behind the next token, and how many bytes that has.
+// step consumes one token, and returns the new state and the token's length in bytes.
 func (s State) step(text string) (State, int) {
 	two := text[:min(2, len(text))]
 	switch s.kind {
@@ -104,7 +105,7 @@ func (s State) step(text string) (State, int) {
 			return State{kind: bracket}, 1
 		}
 	case single, double, bracket:
-		// A doubled end opens it again at once.
+		// A doubled closing character is an escape: the second one reopens the quotation.
 		if text[0] == ends[s.kind] {
 			return State{}, 1
 		}

@@ -10,14 +10,14 @@ import (
 	"strings"
 )
 
-// maxFiles is how many files a script may include, the same one several times too.
+// maxFiles limits the number of includes in a script. Each inclusion of the same file counts.
 const maxFiles = 10000
 
 // Batch is one text between two GO lines, to be sent Count times.
 type Batch struct {
 	Text  string
 	Count int
-	// GoOn is true behind :on error ignore: a failure of the batch does not end the script.
+	// GoOn is true after ":on error ignore": the script continues if the batch fails.
 	GoOn bool
 }
 
@@ -60,7 +60,7 @@ func (r *Reader) Read(name, script string) ([]Batch, error) {
 	return batches, err
 }
 
-// Part returns the batches that end with GO, and the text behind the last one.
+// Part returns the batches that end with GO, and the text after the last one.
 func (r *Reader) Part(name, script string) (batches []Batch, rest string, err error) {
 	if err := r.file(name, script, nil); err != nil {
 		return nil, "", err
@@ -120,7 +120,7 @@ func (r *Reader) line(line string, within []string) error {
 			return err
 		}
 	}
-	// The line as it was written decides what is a string: a quote in a value is not the script's.
+	// The state follows the unexpanded line, so that a quote in a variable's value does not open a string.
 	r.batch.WriteString(expanded)
 	r.state = r.state.After(line)
 	return nil
@@ -134,7 +134,7 @@ func (r *Reader) end(count int) {
 	r.batch.Reset()
 }
 
-// command carries out a line that is for sqlcmd and not for the server.
+// command runs a sqlcmd command, which is not sent to the server.
 func (r *Reader) command(line string, within []string) (done bool, err error) {
 	if strings.HasPrefix(line, "!!") {
 		return true, errors.New("!! is not supported: run the program outside the script")

@@ -6,9 +6,9 @@ import (
 	"unicode"
 )
 
-// Incomplete tells of a text that ends with a semicolon whether only a part of a statement ends there: within BEGIN and END,
-// or in a procedure, function or trigger, which has all lines up to GO. Sent alone, the lines behind it would be run although
-// they belong to a condition or to the procedure.
+// Incomplete reports whether a text that ends with a semicolon is only part of a statement: it is inside BEGIN and END, or
+// in a procedure, function or trigger, which extends to the next GO. If such a text were sent alone, the following lines
+// would run outside their condition or procedure.
 func Incomplete(text string) bool {
 	w := words(text)
 	if len(w) > 3 && w[0] == "CREATE" && w[1] == "OR" && w[2] == "ALTER" {
@@ -33,7 +33,7 @@ func Incomplete(text string) bool {
 	return open > 0
 }
 
-// words of a text in capitals, without strings, quoted names and comments.
+// words returns the words of a text in upper case, without strings, quoted names and comments.
 func words(text string) []string {
 	var b strings.Builder
 	var s State

@@ -11,10 +11,10 @@ var (
 	name      = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_-]*$`)
 )
 
-// Variables are the scripting variables of sqlcmd. Their names have no case.
+// Variables holds the scripting variables of sqlcmd. Their names are case-insensitive.
 type Variables struct {
 	values map[string]string
-	// used is true since the first definition. Before it, $( is plain text.
+	// used becomes true with the first definition. Until then, $( is plain text.
 	used bool
 }
 
@@ -30,8 +30,8 @@ func (v *Variables) Set(n, value string) error {
 	return nil
 }
 
-// Define carries out what follows :setvar: a name and a value, which needs double quotes when it has blanks. Without a value
-// the variable is defined no longer.
+// Define handles the arguments of :setvar: a name and a value, which needs double quotes if it contains spaces. Without a
+// value it removes the variable.
 func (v *Variables) Define(text string) error {
 	n, value := cut(text)
 	if value == "" {
@@ -87,8 +87,8 @@ func (v *Variables) Undefined(n string) error {
 	return fmt.Errorf("variable %s is not defined: add :setvar %s \"value\" above, or -v %s=value", n, n, n)
 }
 
-// Expand replaces the references in a text that begins in a state. Those to unknown variables stay, and the first such name
-// outside comments is returned.
+// Expand replaces the variable references in a text that begins in state s. It keeps references to undefined variables, and
+// returns the first such name outside comments.
 func (v *Variables) Expand(text string, s State) (expanded, unknown string) {
 	if !strings.Contains(text, "$(") {
 		return text, ""
