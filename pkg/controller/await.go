@@ -15,19 +15,18 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// ErrLeadershipLost says that this process led and does not any more: another one may.
-// It is no fault of the process, which is to start again.
+// ErrLeadershipLost means that this process was the leader and has lost the leader Lease, so another one may be leading. The
+// caller must restart the process.
 var ErrLeadershipLost = errors.New("the leader Lease could not be renewed in time")
 
 const (
-	// askAPIEvery is the pause between two questions to an API server that does not answer.
+	// askAPIEvery is the delay between requests to an API server that does not respond.
 	askAPIEvery = time.Second
 	askAPILimit = 3 * time.Second
 )
 
-// awaitAPI returns when the API server answers. Meanwhile it says that this process is
-// alive: a controller that ended whenever the API server was away would find itself in
-// the kubelet's back-off, minutes long, when the API server is back and a failover due.
+// awaitAPI blocks until the API server responds, and passes the liveness probe meanwhile. A process that exited instead would
+// be in the kubelet's restart back-off, for minutes, when the API server returns and a failover is due.
 func awaitAPI(ctx context.Context, cfg *rest.Config, address string, log logr.Logger) error {
 	cfg = rest.CopyConfig(cfg)
 	cfg.Timeout = askAPILimit
@@ -56,7 +55,7 @@ func awaitAPI(ctx context.Context, cfg *rest.Config, address string, log logr.Lo
 	}
 }
 
-// sayAlive answers the kubelet's questions until stop: alive, and not ready.
+// sayAlive serves the kubelet's probes until stop is called: liveness succeeds, and readiness fails with the text why.
 func sayAlive(ctx context.Context, address, why string) (stop func(), err error) {
 	if address == "" || address == "0" {
 		return func() {}, nil
@@ -74,7 +73,7 @@ func sayAlive(ctx context.Context, address, why string) (stop func(), err error)
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		_ = srv.Serve(l) // ends with Close
+		_ = srv.Serve(l) // returns after Close
 	}()
 	return func() {
 		_ = srv.Close()
@@ -82,8 +81,8 @@ func sayAlive(ctx context.Context, address, why string) (stop func(), err error)
 	}, nil
 }
 
-// again replaces this process by a new run of the same program, in the same container:
-// nothing of the old run goes on, and nothing counts as a crash. It returns only when it fails.
+// again replaces this process with a new run of the same program. No goroutine of the old run survives, and the kubelet does
+// not count a container restart. It returns only on failure.
 func again() error {
 	program, err := os.Executable()
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// NewScheme knows Kubernetes' own kinds and ours.
+// NewScheme returns a scheme with the built-in kinds of Kubernetes and those of the operator.
 func NewScheme() (*runtime.Scheme, error) {
 	s := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{clientgoscheme.AddToScheme, v1alpha1.AddToScheme} {
@@ -28,9 +28,8 @@ func NewScheme() (*runtime.Scheme, error) {
 	return s, nil
 }
 
-// cacheOptions keep the cache narrow: of everything but our own kinds and nodes only
-// what carries our label, so that foreign Secrets never come into this process; of
-// nodes only what proofs need; in the named namespaces only, if any are named.
+// cacheOptions restricts the cache to the given namespaces, if any. Objects that the operator creates are cached only if they
+// have its label, so other Secrets are never listed into this process. Nodes are reduced by slimNode.
 func cacheOptions(namespaces []string) cache.Options {
 	ours := cache.ByObject{Label: labels.SelectorFromSet(labels.Set{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy})}
 	o := cache.Options{
@@ -54,7 +53,7 @@ func cacheOptions(namespaces []string) cache.Options {
 	return o
 }
 
-// slimNode drops what nobody here reads: images, addresses, labels.
+// slimNode keeps only the fields of a node that can prove that a pod has stopped. It drops images, addresses and labels.
 func slimNode(o any) (any, error) {
 	n, ok := o.(*corev1.Node)
 	if !ok {

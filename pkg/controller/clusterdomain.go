@@ -7,11 +7,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 )
 
-// resolvConf is where the kubelet writes how a pod finds names.
+// resolvConf is the pod's DNS configuration, which the kubelet writes.
 const resolvConf = "/etc/resolv.conf"
 
-// clusterDomain is the cluster's DNS domain by the text of resolv.conf. Its search list begins with
-// NAMESPACE.svc.DOMAIN, svc.DOMAIN and DOMAIN; where it does not, the domain is the usual one.
+// clusterDomain returns the cluster's DNS domain, given the text of resolv.conf. The search list normally begins with
+// NAMESPACE.svc.DOMAIN, svc.DOMAIN and DOMAIN; otherwise the result is the default domain.
 func clusterDomain(text string) string {
 	for line := range strings.Lines(text) {
 		fields := strings.Fields(line)

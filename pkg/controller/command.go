@@ -12,8 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
 )
 
-// NewCommand is the command tree `controller`, hidden from the plugin's help: it is
-// for the operator's Deployment.
+// NewCommand returns the command `controller`, which the operator's Deployment runs. It is hidden from the plugin's help.
 func NewCommand(streams genericiooptions.IOStreams) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:    "controller",

@@ -10,15 +10,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Deadlines of calls to the API server, but for those that fill the caches.
+// Deadlines of calls to the API server. The lists and watches that fill the caches have none.
 const (
 	readLimit = 5 * time.Second
-	// writeLimit outlasts the 10 s after which the API server, by default, gives up on an admission webhook: where the
-	// failure of a webhook is ignored, the write then still succeeds.
+	// writeLimit is longer than the default timeout of an admission webhook, 10 s, so that a write still succeeds when the API
+	// server ignores a webhook that hangs.
 	writeLimit = 15 * time.Second
 )
 
-// limited is an HTTP client whose requests end after limit.
+// limited returns an HTTP client whose requests time out after limit.
 func limited(cfg *rest.Config, limit time.Duration) (*http.Client, error) {
 	cfg = rest.CopyConfig(cfg)
 	cfg.Timeout = limit
@@ -29,7 +29,7 @@ func limited(cfg *rest.Config, limit time.Duration) (*http.Client, error) {
 	return h, nil
 }
 
-// limitedManager is a manager whose reads past the cache have a deadline.
+// limitedManager is a manager whose uncached reads have a deadline.
 type limitedManager struct {
 	ctrl.Manager
 	reader client.Reader

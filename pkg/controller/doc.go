@@ -1,10 +1,9 @@
-// Package controller is the in-cluster part of the operator: it reconciles
-// availability groups and standalone instances in phases. Each phase compares what
-// desired/ builds with what is there; SQL Server is touched only through pkg/sql.
+// Package controller starts the operator process: it parses the options, waits for the API server, sets up the cache and leader
+// election, and registers the reconcilers.
 //
-// The phases of a pass never depend on each other's memory: whatever a pass left
-// undone, the next one finds by looking.
+// The reconcilers are in the packages group, standalone, database and login. A pass is one call of Reconcile. For groups and
+// instances, package phases creates the Kubernetes objects and records its findings in a scope.Scope, from which package status
+// computes the status. SQL Server is reached only through pkg/sql.
 //
-// Choices that rest on plain values have packages of their own, which have no client: workload, readers, events and
-// ignored. Databases and logins have their own queues.
+// All tests that need an API server are in this package, so that they share one.
 package controller

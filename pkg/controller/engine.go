@@ -17,10 +17,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/wiring"
 )
 
-// versionLimit is the deadline of asking a standalone server for its version.
+// versionLimit is the deadline for querying the version of a standalone server.
 const versionLimit = 10 * time.Second
 
-// newSystem wires the engine to the manager's clients.
+// newSystem builds the failover engine and its connections on top of the manager's clients.
 func newSystem(mgr ctrl.Manager, o Options, clk clock.Clock) *wiring.System {
 	log := mgr.GetLogger().WithName("engine")
 	return wiring.New(wiring.Options{
@@ -35,7 +35,7 @@ func newSystem(mgr ctrl.Manager, o Options, clk clock.Clock) *wiring.System {
 	})
 }
 
-// logDone writes one line for everything that was tried.
+// logDone logs one action of the engine, whether it succeeded or failed.
 func logDone(log logr.Logger, d agops.Done) {
 	log = log.WithValues("namespace", d.Key.Namespace, "group", d.Key.Name, "took", d.Took.Round(time.Millisecond).String())
 	if d.Err != nil {
@@ -45,7 +45,7 @@ func logDone(log logr.Logger, d agops.Done) {
 	log.Info(d.What)
 }
 
-// versions asks by the operator's own login.
+// versions returns a function that queries a server's product version with the operator's login.
 func versions(s agops.Servers) standalone.VersionFunc {
 	return func(ctx context.Context, key ag.Key, pod string, address ag.Pod) (string, error) {
 		ctx, cancel := context.WithTimeout(ctx, versionLimit)

@@ -11,9 +11,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// Options of `controller run`.
+// Options are the flags of `controller run`.
 type Options struct {
-	// Namespaces to be watched; all when empty.
+	// Namespaces lists the namespaces to watch. Empty means all.
 	Namespaces []string
 	// OperatorImage is this program's image, for the init container of the pods.
 	OperatorImage      string
@@ -21,7 +21,7 @@ type Options struct {
 	MetricsAddress     string
 	HealthAddress      string
 	LeaderElect        bool
-	// LeaderNamespace holds the lock of the leader election.
+	// LeaderNamespace is the namespace of the leader election's Lease.
 	LeaderNamespace string
 	LogLevel        string
 	LogFormat       string
@@ -31,10 +31,10 @@ type Options struct {
 	severalInProcess bool
 }
 
-// envOperatorImage is used when the flag is not set.
+// envOperatorImage is the environment variable that gives the default of --operator-image.
 const envOperatorImage = "OPERATOR_IMAGE"
 
-// DefaultOptions are those of the installation; getenv is os.Getenv.
+// DefaultOptions returns the defaults, some of which come from the environment. Outside tests, getenv is os.Getenv.
 func DefaultOptions(getenv func(string) string) Options {
 	o := Options{
 		OperatorImage:      getenv(envOperatorImage),
@@ -55,7 +55,7 @@ func DefaultOptions(getenv func(string) string) Options {
 	return o
 }
 
-// AddFlags binds the options.
+// AddFlags binds the options to flags.
 func (o *Options) AddFlags(f *pflag.FlagSet) {
 	f.StringSliceVar(&o.Namespaces, "watch-namespaces", o.Namespaces, "Namespaces to watch, separated by commas; all namespaces if empty")
 	f.StringVar(&o.OperatorImage, "operator-image", o.OperatorImage, "Image of this program, for the init container of the pods (environment: "+envOperatorImage+")")
@@ -68,7 +68,7 @@ func (o *Options) AddFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.LogFormat, "log-format", o.LogFormat, "Log format: json or text")
 }
 
-// Validate says what is wrong, all of it.
+// Validate returns all errors in the options, joined.
 func (o *Options) Validate() error {
 	var errs []error
 	if o.OperatorImage == "" {

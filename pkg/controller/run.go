@@ -35,23 +35,24 @@ import (
 const (
 	// leaderLock is the name of the leader election's Lease.
 	leaderLock = "kubectl-mssql-controller"
-	// A controller that lost the API server steps down after 5 s; another one takes over
-	// 7 to 11.4 s after its last renewal, or at once when it ends in order: it looks every 1
-	// to 2.2 s, and counts from the moment in which it saw that renewal. That is within A + L of every profile (14 s in Fast), so that
-	// the loss of the acting controller's node delays no failover; and two that act at once
-	// do no harm (safety rule R1), so that nothing asks for more.
+	// A leader that loses the API server steps down after 5 s. Another process takes over at once after a clean shutdown, and
+	// otherwise 7 to 11.4 s after the last renewal: it polls every 1 to 2.2 s, and counts from when it saw that renewal. That
+	// is shorter than the time until a silent primary's write lease has expired in every timing profile (14 s in Fast), so
+	// losing the leader's node delays no failover. Longer times are not needed, because two active processes do no harm (safety
+	// rule R1).
 	leaseDuration = 7 * time.Second
 	renewDeadline = 5 * time.Second
 	retryPeriod   = time.Second
-	// shutdownTimeout lets passes in flight write down what they did.
+	// shutdownTimeout gives running passes time to record what they did.
 	shutdownTimeout = 20 * time.Second
-	// Requests to the API server: a pass over a group at rest makes two or three.
+	// clientQPS and clientBurst limit requests to the API server. A pass over a group at rest makes two or three.
 	clientQPS, clientBurst = 100, 200
 	// eventsFrom names the controller in events.
 	eventsFrom = "kubectl-mssql-controller"
 )
 
-// Run runs the operator until ctx ends.
+// Run runs the operator until ctx is done. After ErrLeadershipLost or ErrNamespacesChanged, the caller must restart the
+// process.
 func Run(ctx context.Context, cfg *rest.Config, o Options, errOut io.Writer) error {
 	level, err := logLevel(o.LogLevel)
 	if err != nil {
@@ -82,7 +83,7 @@ func runManager(ctx context.Context, cfg *rest.Config, o Options, log logr.Logge
 	}
 	select {
 	case <-mgr.Elected():
-		// The manager ends with an error that has no name; one that led has no other reason.
+		// controller-runtime has no error value for lost leadership, but an elected manager stops for no other reason.
 		if o.LeaderElect && ctx.Err() == nil {
 			log.Info("restarting", "why", err.Error())
 			return fmt.Errorf("%w: %w", ErrLeadershipLost, err)
@@ -92,8 +93,8 @@ func runManager(ctx context.Context, cfg *rest.Config, o Options, log logr.Logge
 	return fmt.Errorf("run the controller: %w", err)
 }
 
-// NewManager makes the manager: narrow caches, leader election that is given up on
-// exit, health and metrics endpoints.
+// NewManager returns a manager with restricted caches, health and metrics endpoints, and leader election that releases its
+// Lease on exit.
 func NewManager(cfg *rest.Config, o Options) (ctrl.Manager, error) {
 	scheme, err := NewScheme()
 	if err != nil {
@@ -109,7 +110,7 @@ func NewManager(cfg *rest.Config, o Options) (ctrl.Manager, error) {
 	mgr, err := ctrl.NewManager(cfg, ctrl.Options{
 		Scheme: scheme,
 		Cache:  cacheOptions(o.namespaces()),
-		// Objects that are applied from an unstructured form are not to be cached in that form as well.
+		// Objects are applied in unstructured form, which must not get a second cache.
 		Client:                        client.Options{HTTPClient: writer, Cache: &client.CacheOptions{Unstructured: false}},
 		Metrics:                       metricsserver.Options{BindAddress: o.MetricsAddress},
 		HealthProbeBindAddress:        o.HealthAddress,
@@ -121,7 +122,7 @@ func NewManager(cfg *rest.Config, o Options) (ctrl.Manager, error) {
 		RenewDeadline:                 ptr.To(renewDeadline),
 		RetryPeriod:                   ptr.To(retryPeriod),
 		GracefulShutdownTimeout:       ptr.To(shutdownTimeout),
-		// A controller that only waits for the leadership fills its caches meanwhile.
+		// A process that is waiting to become the leader fills its caches meanwhile.
 		Controller: config.Controller{SkipNameValidation: ptr.To(o.severalInProcess), EnableWarmup: ptr.To(true)},
 	})
 	if err != nil {
@@ -130,7 +131,7 @@ func NewManager(cfg *rest.Config, o Options) (ctrl.Manager, error) {
 	return limitReads(mgr)
 }
 
-// Setup registers both reconcilers and the health checks.
+// Setup registers the metrics, the failover engine, all reconcilers and the health checks with the manager.
 func Setup(mgr ctrl.Manager, o Options, clk clock.Clock) error {
 	m, err := metrics.New(ctrlmetrics.Registry)
 	if err != nil {
@@ -199,7 +200,7 @@ func logLevel(s string) (slog.Level, error) {
 	return 0, fmt.Errorf("--log-level is %q; it must be error, warn, info or debug", s)
 }
 
-// newLogger writes one line an entry.
+// newLogger returns a logger that writes one line for each entry, as text or JSON.
 func newLogger(w io.Writer, level slog.Level, format string) logr.Logger {
 	o := &slog.HandlerOptions{Level: level}
 	if format == "text" {

@@ -16,12 +16,12 @@ import (
 // namespacesAgain is how often the operator checks its rights in the watched namespaces.
 const namespacesAgain = 10 * time.Second
 
-// ErrNamespacesChanged says that the operator has lost or regained its rights in a watched namespace. The process is to
-// start again, because the namespaces of its caches are fixed.
+// ErrNamespacesChanged means that the operator has lost or regained its rights in a watched namespace. The caller must restart
+// the process, because the namespaces of a cache cannot change.
 var ErrNamespacesChanged = errors.New("the watched namespaces in which the operator has its rights have changed")
 
-// whileServed calls run with those of the watched namespaces in which the operator has its rights, and ends it when they
-// change.
+// whileServed calls run with the watched namespaces in which the operator has its rights. When that set changes, it cancels run
+// and returns ErrNamespacesChanged.
 func whileServed(ctx context.Context, cfg *rest.Config, o Options, log logr.Logger, every time.Duration, run func(context.Context, Options) error) error {
 	if len(o.Namespaces) == 0 {
 		return run(ctx, o)
@@ -41,7 +41,7 @@ func whileServed(ctx context.Context, cfg *rest.Config, o Options, log logr.Logg
 	}()
 	if len(o.Namespaces) > 0 {
 		err = run(ctx, o)
-	} else { // to a cache, no namespace means all of them
+	} else { // a cache would treat an empty list as all namespaces
 		err = idle(ctx, o.HealthAddress)
 	}
 	cancel()
@@ -52,7 +52,7 @@ func whileServed(ctx context.Context, cfg *rest.Config, o Options, log logr.Logg
 	return err
 }
 
-// idle is alive and not ready until ctx ends.
+// idle passes the liveness probe and fails the readiness probe until ctx is done.
 func idle(ctx context.Context, address string) error {
 	stop, err := sayAlive(ctx, address, "the operator has its rights in none of the watched namespaces")
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// definitionAgain is how often a missing CRD is looked for.
+// definitionAgain is how often the operator checks whether a missing CRD has been installed.
 const definitionAgain = 15 * time.Second
 
 // setupObjects registers the controllers of databases and logins.
@@ -45,7 +45,7 @@ func setupKind(mgr ctrl.Manager, kind string, setup func(ctrl.Manager) error) er
 	return setup(mgr)
 }
 
-// setupLater waits for a CRD: a cluster whose CRDs are older than the operator keeps its failover meanwhile.
+// setupLater waits until the CRD of a kind is installed, then sets up its controller. Failover keeps working meanwhile.
 func setupLater(ctx context.Context, mgr ctrl.Manager, clk clock.Clock, kind string, setup func(ctrl.Manager) error) error {
 	for {
 		select {
@@ -54,7 +54,7 @@ func setupLater(ctx context.Context, mgr ctrl.Manager, clk clock.Clock, kind str
 		case <-clk.After(definitionAgain):
 		}
 		if _, err := mgr.GetRESTMapper().RESTMapping(v1alpha1.GroupVersion.WithKind(kind).GroupKind(), v1alpha1.GroupVersion.Version); err != nil {
-			continue // not there yet, or the API server does not answer
+			continue // the CRD is still missing, or the API server does not respond
 		}
 		mgr.GetLogger().Info("the CRD is there", "kind", kind)
 		return setup(mgr)

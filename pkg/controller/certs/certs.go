@@ -1,6 +1,5 @@
-// Package certs is the certificate authority of one availability group or
-// instance: it signs the servers' TDS certificates and the instance managers'.
-// The time is always a parameter.
+// Package certs is the certificate authority of one availability group or instance. It issues the TDS certificates of the
+// servers and the certificates of the instance managers. It reads no clock: the caller passes the time.
 package certs
 
 import (
@@ -24,24 +23,24 @@ import (
 const day = 24 * time.Hour
 
 const (
-	// AuthorityValidity of the authority itself.
+	// AuthorityValidity is the lifetime of the authority's own certificate.
 	AuthorityValidity = 3650 * day
-	// ServerValidity is long, because a server takes up a new TDS certificate only when it restarts.
+	// ServerValidity is long, because a server loads a new TDS certificate only when it restarts.
 	ServerValidity = 1825 * day
-	// ManagerValidity is short: managers read their certificate at every handshake.
+	// ManagerValidity is short, because instance managers reload their certificate at every handshake.
 	ManagerValidity = 365 * day
-	// backdate tolerates clocks that are behind.
+	// backdate moves the start of validity back, to tolerate clocks that are behind.
 	backdate = time.Hour
 )
 
-// Authority signs.
+// Authority is a certificate authority with its private key.
 type Authority struct {
 	cert *x509.Certificate
 	key  crypto.Signer
 	pem  []byte
 }
 
-// Leaf is a certificate to be signed.
+// Leaf describes a certificate to issue.
 type Leaf struct {
 	CommonName string
 	DNSNames   []string
@@ -49,18 +48,17 @@ type Leaf struct {
 	Server     bool
 	Client     bool
 	Validity   time.Duration
-	// RSA makes an RSA key, which SQL Server's TDS end needs; otherwise the key is ECDSA P-256.
+	// RSA selects an RSA key, which SQL Server needs for TDS. Otherwise the key is ECDSA P-256.
 	RSA bool
 }
 
-// authorityBits: the authority outlives 2030, until when 2048 are recommended.
+// authorityBits is the size of the authority's key. 2048 bits are recommended only until 2030, and the authority lives longer.
 const authorityBits = 3072
 
-// NewRSAKey makes every RSA key. Only tests that need hundreds of keys replace it, before they start.
+// NewRSAKey generates every RSA key. Tests that need hundreds of keys replace it before they start.
 var NewRSAKey = func(bits int) (*rsa.PrivateKey, error) { return rsa.GenerateKey(rand.Reader, bits) }
 
-// CommonName is the first of the names that a certificate may carry there (RFC 5280:
-// at most 64 characters), else the last one, cut.
+// CommonName returns the first name that fits the limit of 64 characters in RFC 5280, or else the last name, truncated.
 func CommonName(names ...string) string {
 	const most = 64
 	for _, n := range names {
@@ -71,9 +69,9 @@ func CommonName(names ...string) string {
 	return names[len(names)-1][:most]
 }
 
-// NewAuthority makes a self-signed authority and returns certificate and key as PEM. Its
-// key is RSA: no SQL Server is known to take a certificate that another kind of key has signed.
-// Authorities of 0.1.0 are ECDSA and stay, because clients trust them.
+// NewAuthority creates a self-signed authority and returns its certificate and key as PEM. The key is RSA, because SQL Server
+// is not known to accept certificates signed with any other kind. Authorities from release 0.1.0 are ECDSA, and are kept
+// because clients trust them.
 func NewAuthority(commonName string, now time.Time) (certPEM, keyPEM []byte, err error) {
 	key, err := NewRSAKey(authorityBits)
 	if err != nil {
@@ -96,7 +94,7 @@ func NewAuthority(commonName string, now time.Time) (certPEM, keyPEM []byte, err
 	return encode(der, key)
 }
 
-// ParseAuthority reads what NewAuthority made.
+// ParseAuthority parses the certificate and key that NewAuthority returned.
 func ParseAuthority(certPEM, keyPEM []byte) (*Authority, error) {
 	cert, err := ParseCertificate(certPEM)
 	if err != nil {
@@ -124,19 +122,19 @@ func ParseAuthority(certPEM, keyPEM []byte) (*Authority, error) {
 	return &Authority{cert: cert, key: key, pem: bytes.TrimSpace(certPEM)}, nil
 }
 
-// PEM is the authority's certificate.
+// PEM returns the authority's certificate.
 func (a *Authority) PEM() []byte { return append(slices.Clone(a.pem), '\n') }
 
-// NotAfter is the end of the authority.
+// NotAfter returns when the authority expires.
 func (a *Authority) NotAfter() time.Time { return a.cert.NotAfter }
 
-// Since is when the authority was made.
+// Since returns when the authority was created.
 func (a *Authority) Since() time.Time { return Issued(a.cert) }
 
-// Issued is when an authority signed a certificate.
+// Issued returns when an Authority signed the certificate.
 func Issued(cert *x509.Certificate) time.Time { return cert.NotBefore.Add(backdate) }
 
-// Issue makes a key and signs its certificate; both as PEM, the key as PKCS #8.
+// Issue generates a key and signs a certificate for it. It returns both as PEM, the key in PKCS #8.
 func (a *Authority) Issue(l Leaf, now time.Time) (certPEM, keyPEM []byte, err error) {
 	var key crypto.Signer
 	if l.RSA {
@@ -182,7 +180,7 @@ func (l Leaf) usages() []x509.ExtKeyUsage {
 	return u
 }
 
-// WhyRenew says why a certificate must be replaced; empty when it need not be.
+// WhyRenew returns why a certificate must be replaced, or "" if it can stay.
 func (a *Authority) WhyRenew(certPEM, keyPEM []byte, l Leaf, now time.Time) string {
 	if len(certPEM) == 0 || len(keyPEM) == 0 {
 		return "there was none yet"
@@ -209,7 +207,7 @@ func (a *Authority) WhyRenew(certPEM, keyPEM []byte, l Leaf, now time.Time) stri
 	return ""
 }
 
-// ParseCertificate reads the first certificate.
+// ParseCertificate parses the first certificate of a PEM text.
 func ParseCertificate(certPEM []byte) (*x509.Certificate, error) {
 	block, _ := pem.Decode(certPEM)
 	if block == nil || block.Type != "CERTIFICATE" {

@@ -13,20 +13,20 @@ import (
 	"time"
 )
 
-// OwnValidity is the shortest life of a user's certificate: SQL Server reads a renewed one only when it
-// restarts, and more than one restart a month for that is too much.
+// OwnValidity is the shortest lifetime allowed for a user's certificate. Each renewal restarts SQL Server, and that must not
+// happen more than about once a month.
 const OwnValidity = 60 * day
 
-// Own is a certificate that a user brings for SQL Server.
+// Own is a certificate for SQL Server that a user provides.
 type Own struct {
-	// Cert is the certificate alone, Key its key as PKCS #8: both PEM.
+	// Cert is the leaf certificate, and Key its private key in PKCS #8. Both are PEM.
 	Cert, Key []byte
-	// Anchors are the certificates above it, which clients need, because SQL Server shows only its own.
+	// Anchors are the certificates of its issuers. Clients need them, because SQL Server sends only the leaf.
 	Anchors []byte
 }
 
-// ReadOwn checks the text of a Secret of the type kubernetes.io/tls: its certificates, the key and the roots,
-// all of it PEM, and the names that clients and the operator use. An error says what to correct.
+// ReadOwn validates the PEM contents of a Secret of type kubernetes.io/tls: the chain, the key and the roots. The certificate
+// must be valid for the given names, which clients and the operator use. An error says what to correct.
 func ReadOwn(chain, key, roots []byte, names []string, now time.Time) (*Own, error) {
 	all, err := ParseBundle(chain)
 	if err != nil {
@@ -66,12 +66,12 @@ func ReadOwn(chain, key, roots []byte, names []string, now time.Time) (*Own, err
 		Key:  pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}),
 	}
 	if own.Anchors = Without(slices.Concat(chain, []byte("\n"), roots), own.Cert); len(own.Anchors) == 0 {
-		own.Anchors = own.Cert // it has signed itself
+		own.Anchors = own.Cert // the certificate is self-signed
 	}
 	return own, nil
 }
 
-// verify wants every certificate up to a self-signed one.
+// verify requires a complete chain from the leaf to a self-signed certificate.
 func verify(leaf *x509.Certificate, above []*x509.Certificate, now time.Time) error {
 	o := x509.VerifyOptions{Roots: x509.NewCertPool(), Intermediates: x509.NewCertPool(), CurrentTime: now}
 	for _, c := range append(above, leaf) {

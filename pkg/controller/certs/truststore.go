@@ -10,8 +10,8 @@ import (
 	"software.sslmate.com/src/go-pkcs12"
 )
 
-// TrustStore is the PKCS #12 file with these certificates that Java reads as a trust store. It has no
-// password, because it holds nothing secret, and equal certificates give equal files.
+// TrustStore returns a PKCS #12 trust store for Java with the certificates of a bundle. It has no password, because it holds no
+// secret. The same certificates always give the same bytes.
 func TrustStore(bundle []byte) ([]byte, error) {
 	all, err := ParseBundle(bundle)
 	if err != nil {
@@ -19,7 +19,7 @@ func TrustStore(bundle []byte) ([]byte, error) {
 	}
 	entries := make([]pkcs12.TrustStoreEntry, len(all))
 	for i, c := range all {
-		// Java takes the names as keys: two authorities of one group have the same subject.
+		// Java needs a unique alias for each entry, and two authorities of one group have the same subject.
 		entries[i] = pkcs12.TrustStoreEntry{Cert: c, FriendlyName: fmt.Sprintf("ca-%x", c.SerialNumber)}
 	}
 	store, err := pkcs12.Passwordless.EncodeTrustStoreEntries(entries, "")
@@ -29,7 +29,7 @@ func TrustStore(bundle []byte) ([]byte, error) {
 	return store, nil
 }
 
-// ParseBundle reads all certificates of a PEM text, in their order.
+// ParseBundle parses all certificates of a PEM text, in order.
 func ParseBundle(text []byte) ([]*x509.Certificate, error) {
 	var all []*x509.Certificate
 	for rest := bytes.TrimSpace(text); len(rest) > 0; rest = bytes.TrimSpace(rest) {
@@ -50,8 +50,7 @@ func ParseBundle(text []byte) ([]*x509.Certificate, error) {
 	return all, nil
 }
 
-// Without gives the certificates of a bundle that are not in the other one, each once. What cannot be read is
-// left out.
+// Without returns the certificates of bundle that are not in other, without duplicates. It drops what it cannot parse.
 func Without(bundle, other []byte) []byte {
 	all, _ := ParseBundle(bundle)
 	known, _ := ParseBundle(other)

@@ -16,32 +16,32 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// outcome is what one pass found out.
+// outcome is the result of one pass, from which the status is filled.
 type outcome struct {
 	ready   metav1.Condition
 	found   bool
 	step    string
 	percent int
 	backup  string
-	// differences count when the task has ended.
+	// ended is true when the task has finished. Only then is differences valid.
 	ended       bool
 	differences []string
 	request     *v1alpha1.LastRequestStatus
 	again       time.Duration
 }
 
-// current is the condition as it stands.
+// current returns the object's stored condition Ready.
 func current(db *v1alpha1.SQLServerDatabase) metav1.Condition {
 	return declared.Current(db, declared.Unknown(v1alpha1.ReasonJoining, "the operator has not checked the database yet"))
 }
 
-// needsPerson tells whether a condition stands until a person acts.
+// needsPerson reports whether a condition stays False until a person acts.
 func needsPerson(c metav1.Condition) bool {
 	reason, _ := ag.PersonNeeded(c.Reason + ": ")
 	return reason != "" && c.Status == metav1.ConditionFalse
 }
 
-// told turns a manager's answer into an outcome.
+// told converts the instance manager's response to a task into an outcome.
 func told(a ag.TaskAnswer, err error, s declared.Server, t ag.DatabaseTask) outcome {
 	var status *managerapi.StatusError
 	switch {
@@ -63,7 +63,7 @@ func told(a ag.TaskAnswer, err error, s declared.Server, t ag.DatabaseTask) outc
 		o := outcome{ready: declared.No(reason, message), again: declared.ForPerson}
 		switch reason {
 		case v1alpha1.ReasonHistoryUnknown, v1alpha1.ReasonOnAnotherReplica:
-			o.again = declared.AfterFailure // what another replica says may change soon
+			o.again = declared.AfterFailure // this depends on another replica, whose state may change soon
 		default:
 			o.found = reason != v1alpha1.ReasonDropped
 		}
@@ -74,7 +74,7 @@ func told(a ag.TaskAnswer, err error, s declared.Server, t ag.DatabaseTask) outc
 	return outcome{ready: declared.No(v1alpha1.ReasonDatabasesMissing, a.Error.Error()), again: declared.AfterFailure}
 }
 
-// done is the outcome when the primary has the database where it belongs.
+// done returns the outcome of a task that has succeeded on the primary. Other replicas may still lack the database.
 func done(s declared.Server, t ag.DatabaseTask) outcome {
 	o := outcome{found: true, again: declared.AtRest}
 	o.ready = declared.Yes(fmt.Sprintf("database %s is in availability group %s", t.Name, s.Key.Name))
@@ -97,7 +97,8 @@ func done(s declared.Server, t ag.DatabaseTask) outcome {
 	return o
 }
 
-// requestAnswer answers the request join. What only waits goes on.
+// requestAnswer returns the result of a join request. The request keeps running unless it has succeeded or another database is
+// in the way.
 func requestAnswer(q *v1alpha1.Request, o outcome) *v1alpha1.LastRequestStatus {
 	switch {
 	case o.found && (o.ready.Status == metav1.ConditionTrue || o.ready.Reason == v1alpha1.ReasonJoining):

@@ -1,5 +1,5 @@
-// Package database reconciles SQLServerDatabase objects. What is to be done on a server is done by the instance manager
-// of the primary: this package asks for it, and tells what came of it.
+// Package database reconciles SQLServerDatabase objects. The primary's instance manager does the work on the server; this
+// package sends it the task and reports the result in the status.
 package database
 
 import (
@@ -19,7 +19,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// whileWorking is the pause until the next look while the answer of a task is waited for.
+// whileWorking is the delay between polls of a running task.
 const whileWorking = 2 * time.Second
 
 // Reconciler reconciles databases.
@@ -37,7 +37,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return declared.Queue(mgr, &v1alpha1.SQLServerDatabase{}, list).Complete(r)
 }
 
-// Reconcile makes one pass over one database.
+// Reconcile runs one pass over one database.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	return declared.Over(ctx, r.Client, req, &v1alpha1.SQLServerDatabase{}, list(), r.look, r.drop)
 }
@@ -46,7 +46,7 @@ func (r *Reconciler) look(ctx context.Context, db *v1alpha1.SQLServerDatabase, s
 	return r.write(ctx, db, s, r.outcome(ctx, db, s))
 }
 
-// outcome decides what the status says.
+// outcome sends the task to the primary, unless something prevents that, and returns the result for the status.
 func (r *Reconciler) outcome(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server) outcome {
 	request, err := declared.Request(db)
 	switch {
@@ -68,7 +68,7 @@ func (r *Reconciler) outcome(ctx context.Context, db *v1alpha1.SQLServerDatabase
 	a, err := s.Ask(ctx, r.Tasks, db, suffix, ag.Task{Kind: ag.TaskDatabase, Database: &t})
 	if c := current(db); err == nil && a.State == ag.TaskRunning && request == nil && c.ObservedGeneration == db.Generation &&
 		(c.Status == metav1.ConditionTrue && !lacks(s, t.Name) || needsPerson(c) && a.Step == ag.StepBeginning) {
-		// Each look begins like this, also when nothing has changed.
+		// Every check starts as a running task, even if nothing has changed, so keep the condition until there is a result.
 		return outcome{ready: c, again: whileWorking}
 	}
 	o := told(a, err, s, t)
@@ -79,7 +79,8 @@ func (r *Reconciler) outcome(ctx context.Context, db *v1alpha1.SQLServerDatabase
 	return o
 }
 
-// drop drops the database where there is still a server that does not declare it, if it was ever this object's.
+// drop drops the database of a deleted object. It does nothing if the server is gone, if the group lists the database in
+// spec.databases, or if the object never managed it.
 func (r *Reconciler) drop(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server) (time.Duration, error) {
 	switch {
 	case s.Gone, declares(s, db.DatabaseName()), !had(db):
@@ -92,7 +93,7 @@ func (r *Reconciler) drop(ctx context.Context, db *v1alpha1.SQLServerDatabase, s
 	a, err := s.Ask(ctx, r.Tasks, db, "/delete", ag.Task{Kind: ag.TaskDatabase, Database: &t})
 	if err != nil || a.State != ag.TaskDone {
 		o := told(a, err, s, t)
-		o.ready.Status = metav1.ConditionFalse // see had
+		o.ready.Status = metav1.ConditionFalse // with Unknown, had could return false in the next pass
 		return r.write(ctx, db, s, o)
 	}
 	message := fmt.Sprintf("dropped database %s on %s", db.DatabaseName(), s.Key.Name)
@@ -103,8 +104,8 @@ func (r *Reconciler) drop(ctx context.Context, db *v1alpha1.SQLServerDatabase, s
 	return 0, nil
 }
 
-// had tells whether the primary has been asked for the object's database, and has answered. An object beside an older one
-// never had it.
+// had reports whether the object has managed its database: the primary has responded to a task for it. An object in conflict
+// with an older one has not.
 func had(db *v1alpha1.SQLServerDatabase) bool {
 	c := current(db)
 	return db.Status.Found || c.Status == metav1.ConditionFalse && c.Reason != v1alpha1.ReasonConflict && c.Reason != v1alpha1.ReasonInvalidAnnotation
@@ -117,7 +118,7 @@ func (r *Reconciler) write(ctx context.Context, db *v1alpha1.SQLServerDatabase, 
 	if written && o.backup != "" {
 		const keep = "keep %s on %s until there is a newer full backup of database %s"
 		r.Recorder.Eventf(db, nil, corev1.EventTypeNormal, v1alpha1.EventBackupKept, "Reconcile", keep, o.backup, s.Primary, db.DatabaseName())
-		if s.Group != nil { // the verb `events` shows those of the group
+		if s.Group != nil { // `kubectl mssql events` shows the events of the group
 			r.Recorder.Eventf(s.Group, db, corev1.EventTypeNormal, v1alpha1.EventBackupKept, "Reconcile", keep, o.backup, s.Primary, db.DatabaseName())
 		}
 	}

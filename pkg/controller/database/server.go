@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// task names the database and its group. An instance has none.
+// task returns a task with the names of the database and its group. For an instance, the group is empty.
 func task(db *v1alpha1.SQLServerDatabase, s declared.Server) ag.DatabaseTask {
 	t := ag.DatabaseTask{Name: db.DatabaseName()}
 	if s.Group != nil {
@@ -18,12 +18,12 @@ func task(db *v1alpha1.SQLServerDatabase, s declared.Server) ag.DatabaseTask {
 	return t
 }
 
-// declares tells whether the group names the database in spec.databases.
+// declares reports whether the group lists the database in spec.databases.
 func declares(s declared.Server, name string) bool {
 	return s.Group != nil && slices.ContainsFunc(s.Group.Spec.Databases, func(x v1alpha1.DatabaseSpec) bool { return strings.EqualFold(x.Name, name) })
 }
 
-// outside is what the group says of databases that are not on every replica.
+// outside returns the group's status.outsideDatabases: the databases that are not on every replica.
 func outside(s declared.Server) []v1alpha1.OutsideDatabase {
 	if s.Group == nil {
 		return nil
@@ -31,7 +31,7 @@ func outside(s declared.Server) []v1alpha1.OutsideDatabase {
 	return s.Group.Status.OutsideDatabases
 }
 
-// lacks tells whether the database is one of them.
+// lacks reports whether the database is among those that outside returns.
 func lacks(s declared.Server, name string) bool {
 	return slices.ContainsFunc(outside(s), func(x v1alpha1.OutsideDatabase) bool { return strings.EqualFold(x.Name, name) })
 }

@@ -1,5 +1,6 @@
-// Package declared is what the queues of databases and logins share: the frame of a pass over one object, which declares
-// something on a server, and what its status says of it.
+// Package declared holds what the reconcilers of SQLServerDatabase and SQLServerLogin objects share. Each such object declares
+// something on a server. This package finds that server and its primary, handles finalizers and duplicates, sends tasks to the
+// instance manager, and writes the common part of the status.
 package declared
 
 import (
@@ -19,24 +20,25 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Pauses until the next look.
+// Delays until the next pass.
 const (
-	// AfterFailure is for servers that do not respond and statements that failed.
+	// AfterFailure applies after a server did not respond or a statement failed.
 	AfterFailure = 15 * time.Second
-	// ForPerson is for what a person has to do, and for what the operator does not watch; AtRest for what changes only with
-	// an event.
+	// ForPerson applies while a person must act, or while the object depends on something that is not watched. AtRest applies
+	// when any relevant change triggers a pass anyway.
 	ForPerson = time.Minute
 	AtRest    = 10 * time.Minute
 )
 
 const (
-	// FieldOwner of what the operator creates, and of status.
+	// FieldOwner is the field manager of the status and of the objects that the operator creates.
 	FieldOwner = "kubectl-mssql-controller"
-	// finalizerOwner: Flux removes what owners whose names begin with kubectl add to the objects that it applies.
+	// finalizerOwner is the field manager of finalizers. It must not begin with "kubectl", because Flux removes the fields of
+	// such managers from the objects that it applies.
 	finalizerOwner = "mssql-operator"
 )
 
-// askTimeout is for one question to an instance manager.
+// askTimeout is the deadline of one request to an instance manager.
 const askTimeout = 5 * time.Second
 
 // Object declares a database or a login.
@@ -45,11 +47,14 @@ type Object interface {
 	Declaration() v1alpha1.Declaration
 }
 
-// Step does a queue's own work on an object and writes its status. It tells when to look again.
+// Step does the work that is specific to a kind, and writes the object's status. It returns the delay until the next pass.
 type Step[T Object] func(ctx context.Context, o T, s Server) (again time.Duration, err error)
 
-// Over makes one pass: look over an object that stays. One that is being deleted waits for drop, until that has nothing
-// more to do, if its deletionPolicy is Delete and no other object declares the same.
+// Over runs one pass over the object that req names, using o and all as empty buffers. It maintains the finalizer, and calls
+// look unless the object is being deleted.
+//
+// For a deleted object it calls drop, if deletionPolicy is Delete and no other object declares the same thing. The finalizer
+// stays until drop returns no delay and no error.
 func Over[T interface {
 	Object
 	DeepCopy() T
@@ -90,18 +95,18 @@ func Over[T interface {
 	if changed {
 		err = c.Patch(ctx, o, client.MergeFromWithOptions(was, client.MergeFromWithOptimisticLock{}), client.FieldOwner(finalizerOwner))
 		if apierrors.IsConflict(err) {
-			return ctrl.Result{RequeueAfter: firstRetry}, nil // the change that came first may begin no pass
+			return ctrl.Result{RequeueAfter: firstRetry}, nil // the conflicting change may not trigger a pass
 		}
 		if err != nil || was.GetDeletionTimestamp() != nil {
 			return ctrl.Result{}, client.IgnoreNotFound(err)
 		}
 	}
-	// A finalizer begins no other pass.
+	// Continue now, because a change of finalizers triggers no pass.
 	again, err := look(ctx, o, s)
 	return ctrl.Result{RequeueAfter: again}, err
 }
 
-// same lists the other objects that declare the same and are not being deleted.
+// same returns the other objects that declare the same name on the same server and are not being deleted.
 func same(o Object, all client.ObjectList) []Object {
 	var out []Object
 	d := o.Declaration()
@@ -113,7 +118,7 @@ func same(o Object, all client.ObjectList) []Object {
 	return out
 }
 
-// of lists the objects of a server.
+// of returns the objects that belong to a server.
 func of(server string, all client.ObjectList) []Object {
 	var out []Object
 	_ = meta.EachListItem(all, func(x runtime.Object) error {
@@ -125,12 +130,13 @@ func of(server string, all client.ObjectList) []Object {
 	return out
 }
 
-// Tasks asks instance managers for work. They answer at once.
+// Tasks sends tasks to instance managers. A call returns the task's current state without waiting for it to finish.
 type Tasks interface {
 	Task(ctx context.Context, key ag.Key, replica string, pod ag.Pod, task ag.Task) (ag.TaskAnswer, error)
 }
 
-// Ask asks the primary's instance manager for a task. Tasks for one object that differ have different suffixes.
+// Ask sends a task to the primary's instance manager, or polls it if it was already sent. Different tasks for the same object
+// and generation must have different suffixes.
 func (s Server) Ask(ctx context.Context, tasks Tasks, o Object, suffix string, t ag.Task) (ag.TaskAnswer, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()

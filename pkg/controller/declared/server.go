@@ -14,26 +14,26 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Server is an availability group or an instance.
+// Server is the availability group or instance on which an object declares a database or a login.
 type Server struct {
 	Key ag.Key
 	UID string
 	// Group or Instance is the resource; both are nil when there is none.
 	Group    *v1alpha1.SQLServerAvailabilityGroup
 	Instance *v1alpha1.SQLServerInstance
-	// Primary is the replica that is asked, with its pod, under the epoch of its grant.
+	// Primary is the replica that receives tasks. Pod is its address, and Epoch the epoch of its grant to be primary.
 	Primary string
 	Pod     ag.Pod
 	Epoch   int64
-	// Gone: there is none, or it is being deleted.
+	// Gone is true if the resource does not exist or is being deleted.
 	Gone bool
-	// Why says what keeps the primary from being asked; empty when it can be.
+	// Why is the reason that no task can be sent to the primary now, or "".
 	Why string
-	// Older is the object that declares the same and counts instead of this one, or empty.
+	// Older is the name of an older object that declares the same thing and takes precedence, or "".
 	Older string
 }
 
-// findServer reads the group of that name, or the instance.
+// findServer reads the group of that name or, if there is none, the instance, and finds the pod of its primary.
 func findServer(ctx context.Context, c client.Reader, key client.ObjectKey) (Server, error) {
 	s := Server{Key: ag.Key{Namespace: key.Namespace, Name: key.Name}}
 	g, i := &v1alpha1.SQLServerAvailabilityGroup{}, &v1alpha1.SQLServerInstance{}
@@ -88,7 +88,7 @@ func (s Server) hindrance(annotations map[string]string) string {
 	return ""
 }
 
-// concerns tells whether a change of a group may concern its databases and logins.
+// concerns reports whether an update of a group may affect its databases and logins.
 func concerns(e event.UpdateEvent) bool {
 	was, ok := e.ObjectOld.(*v1alpha1.SQLServerAvailabilityGroup)
 	now, also := e.ObjectNew.(*v1alpha1.SQLServerAvailabilityGroup)
@@ -97,8 +97,7 @@ func concerns(e event.UpdateEvent) bool {
 		configuration(was) != configuration(now)
 }
 
-// configuration is the number of the group's configuration on its primary: a database that joins, or is removed,
-// changes it.
+// configuration returns the sequence number on the group's primary. It changes when a database is added or removed.
 func configuration(g *v1alpha1.SQLServerAvailabilityGroup) int64 {
 	for _, r := range g.Status.ReplicaStatuses {
 		if r.Name == g.Status.PrimaryReplica {

@@ -12,22 +12,22 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// Yes is the condition Ready of an object whose declaration is in force.
+// Yes returns a True condition Ready: the server has what the object declares.
 func Yes(message string) metav1.Condition {
 	return metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAsExpected, Message: message}
 }
 
-// No is the condition Ready of one whose declaration is not.
+// No returns a False condition Ready.
 func No(reason, message string) metav1.Condition {
 	return metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: reason, Message: message}
 }
 
-// Unknown is the condition Ready while the server cannot be asked.
+// Unknown returns the condition Ready for an object whose server cannot be checked.
 func Unknown(reason, message string) metav1.Condition {
 	return metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionUnknown, Reason: reason, Message: message}
 }
 
-// Current is the condition as it stands, or first before there is one.
+// Current returns the object's stored condition Ready, or first if it has none yet.
 func Current(o Object, first metav1.Condition) metav1.Condition {
 	if c := meta.FindStatusCondition(*o.Declaration().Conditions, v1alpha1.ConditionReady); c != nil {
 		return *c
@@ -35,7 +35,7 @@ func Current(o Object, first metav1.Condition) metav1.Condition {
 	return first
 }
 
-// Request is what a person asks for in the annotation, nil once it was answered.
+// Request returns the request in the object's annotation, or nil if there is none or it has a final result.
 func Request(o Object) (*v1alpha1.Request, error) {
 	q, err := v1alpha1.ParseRequest(o.GetAnnotations()[v1alpha1.AnnotationRequest])
 	if last := *o.Declaration().LastRequest; q != nil && last != nil && last.ID == q.ID && last.Result != v1alpha1.RequestRunning {
@@ -44,12 +44,12 @@ func Request(o Object) (*v1alpha1.Request, error) {
 	return q, err
 }
 
-// Answer to a request.
+// Answer returns the value of status.lastRequest for a request.
 func Answer(q *v1alpha1.Request, result, reason, message string) *v1alpha1.LastRequestStatus {
 	return &v1alpha1.LastRequestStatus{ID: q.ID, Kind: string(q.Kind), Result: result, Reason: reason, Message: message}
 }
 
-// Fill writes into the status what every object says: its condition Ready, and the answer to a request if there is one.
+// Fill sets the status fields that both kinds have: the condition Ready and, if answer is not nil, the result of the request.
 func Fill(o Object, ready metav1.Condition, answer *v1alpha1.LastRequestStatus, now time.Time) {
 	d, at := o.Declaration(), metav1.NewTime(now)
 	*d.ObservedGeneration = o.GetGeneration()
@@ -63,7 +63,7 @@ func Fill(o Object, ready metav1.Condition, answer *v1alpha1.LastRequestStatus, 
 	meta.SetStatusCondition(d.Conditions, ready)
 }
 
-// Write writes the status when it says something new. written is false when it does not, or the object is gone.
+// Write writes the status if it has changed. written is false if it has not, or if the object no longer exists.
 func Write(ctx context.Context, c client.Client, was, now client.Object) (written bool, err error) {
 	if equality.Semantic.DeepEqual(was, now) {
 		return false, nil

@@ -19,12 +19,12 @@ import (
 const (
 	workers               = 8
 	firstRetry, lastRetry = time.Second, 30 * time.Second
-	// passLimit ends a pass that hangs; every call in it has a shorter deadline of its own.
+	// passLimit is the deadline of a whole pass. Every call in a pass has a shorter deadline of its own.
 	passLimit = 2 * time.Minute
 )
 
-// Queue is one for the objects of a kind, which follows their servers too. A queue of its own keeps a kind from delaying
-// a failover. list makes an empty list of them.
+// Queue returns a controller builder that watches the objects of one kind and their servers. Each kind has its own queue, so
+// that it cannot delay a failover. list must return an empty list of that kind.
 func Queue(mgr ctrl.Manager, o Object, list func() client.ObjectList) *builder.Builder {
 	what := o.Declaration().What
 	ofServer := handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, server client.Object) []reconcile.Request {

@@ -8,7 +8,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// ServiceAccount of the pods. Its token is mounted by the pod, not by default.
+// ServiceAccount returns the pods' account. Its token is not mounted automatically; the pod has an explicit volume for it.
 func (s Server) ServiceAccount() *corev1.ServiceAccount {
 	no := false
 	return &corev1.ServiceAccount{
@@ -41,7 +41,7 @@ func (s Server) Role() *rbacv1.Role {
 	}
 }
 
-// RoleBinding of both.
+// RoleBinding binds the Role to the ServiceAccount.
 func (s Server) RoleBinding() *rbacv1.RoleBinding {
 	name := v1alpha1.ServiceAccountName(s.Name)
 	return &rbacv1.RoleBinding{

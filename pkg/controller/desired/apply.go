@@ -9,9 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// Applicable is the object as it is sent in a server-side apply: without status
-// and empty fields, with the annotation v1alpha1.AnnotationApplied that names
-// its content.
+// Applicable converts an object to the form that is sent in a server-side apply: without status and empty fields, and with a
+// digest of its content in the annotation v1alpha1.AnnotationApplied.
 func Applicable(obj runtime.Object) (*unstructured.Unstructured, string, error) {
 	m, err := runtime.DefaultUnstructuredConverter.ToUnstructured(obj)
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// ConfigMap holds the instance manager's file under the given key.
+// ConfigMap returns the ConfigMap that holds the instance manager's configuration file under the given key.
 func (s Server) ConfigMap(key, text string) *corev1.ConfigMap {
 	return &corev1.ConfigMap{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
@@ -16,7 +16,7 @@ func (s Server) ConfigMap(key, text string) *corev1.ConfigMap {
 	}
 }
 
-// KeyTrustStore is the file for Java in the ConfigMap of the authority, beside KeyCA.
+// KeyTrustStore is the key of the Java trust store in the authority's ConfigMap.
 const KeyTrustStore = "truststore.p12"
 
 // CAConfigMap publishes the authorities that clients need: as PEM, and as a trust store for Java.

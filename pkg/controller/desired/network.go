@@ -21,7 +21,7 @@ const (
 	PortNameManager  = "manager"
 )
 
-// HeadlessService gives every pod its name, before it is ready too: the replicas
+// HeadlessService returns the Service that gives every pod a DNS name. It includes pods that are not ready, because replicas
 // must find each other while they start.
 func (s Server) HeadlessService() *corev1.Service {
 	svc := s.service(s.Name)
@@ -45,10 +45,8 @@ func port(name string, number int32, target string) corev1.ServicePort {
 	return corev1.ServicePort{Name: name, Port: number, TargetPort: intstr.FromString(target), Protocol: corev1.ProtocolTCP}
 }
 
-// PodDisruptionBudget lets one replica go at a time. A group of one, and an
-// instance, have none: a budget that never allows anything only blocks nodes. It
-// says how many must stay, as a number: how many may go can only be reckoned for
-// pods whose owner has a scale subresource.
+// PodDisruptionBudget returns a budget that allows one eviction at a time. It returns nil for a single server, whose budget
+// would only block drains. It uses an absolute minAvailable, because maxUnavailable requires an owner with a scale subresource.
 func (s Server) PodDisruptionBudget() *policyv1.PodDisruptionBudget {
 	if len(s.Replicas) < 2 {
 		return nil
@@ -59,7 +57,7 @@ func (s Server) PodDisruptionBudget() *policyv1.PodDisruptionBudget {
 		Spec: policyv1.PodDisruptionBudgetSpec{
 			MinAvailable: ptr.To(intstr.FromInt(len(s.Replicas) - 1)),
 			Selector:     &metav1.LabelSelector{MatchLabels: s.Selector()},
-			// A replica that does not work protects nothing: it must not keep a node from being drained.
+			// A replica that is not ready protects no data, so it must not block the drain of a node.
 			UnhealthyPodEvictionPolicy: ptr.To(policyv1.AlwaysAllow),
 		},
 	}
@@ -68,8 +66,8 @@ func (s Server) PodDisruptionBudget() *policyv1.PodDisruptionBudget {
 // DefaultDomain is the DNS domain of most clusters.
 const DefaultDomain = "cluster.local"
 
-// DNSNames under which a replica is reached in a cluster with this DNS domain, the Services that lead to it
-// included: the subject alternative names of its certificate.
+// DNSNames returns the subject alternative names of a replica's certificate: every name by which the replica is reached in a
+// cluster with this DNS domain, including the Services that route to it.
 func (s Server) DNSNames(replica, domain string) []string {
 	host := v1alpha1.HostName(replica)
 	names := []string{host}
@@ -81,7 +79,7 @@ func (s Server) DNSNames(replica, domain string) []string {
 	}
 	full(host + "." + s.Name)
 	if host != replica {
-		// A shortened host name: the pod's own name leads nowhere in DNS, but says which replica it is.
+		// The host name was shortened. The pod's full name does not resolve in DNS, but it identifies the replica.
 		full(replica + "." + s.Name)
 	}
 	for _, name := range s.serviceNames() {
@@ -98,7 +96,8 @@ func (s Server) DNSNames(replica, domain string) []string {
 	return names
 }
 
-// OwnNames are what a user's certificate must have: the names that the operator checks, and those of clients.
+// OwnNames returns the DNS names that a user's certificate must have: those that the operator verifies, and those that clients
+// use.
 func (s Server) OwnNames() []string {
 	var names []string
 	for _, replica := range s.Replicas {
@@ -110,8 +109,8 @@ func (s Server) OwnNames() []string {
 	return append(names, s.Spec.TLS.DNSNames...)
 }
 
-// serviceNames are those of the Services for clients. One that is turned off stays in, so that its
-// certificate is still right when it returns.
+// serviceNames returns the names of the Services for clients. It includes disabled ones, so that the certificate is still valid
+// when they are enabled again.
 func (s Server) serviceNames() []string {
 	var names []string
 	if s.Group == nil {
@@ -125,7 +124,7 @@ func (s Server) serviceNames() []string {
 	return names
 }
 
-// HostName of a replica inside the cluster: what certificates are checked against.
+// HostName returns a replica's name inside the cluster, against which its certificates are verified.
 func (s Server) HostName(replica string) string {
 	return fmt.Sprintf("%s.%s.%s.svc", v1alpha1.HostName(replica), s.Name, s.Namespace)
 }

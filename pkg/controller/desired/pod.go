@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// UserID is the user and the group of Microsoft's image.
+// UserID is the numeric user and group ID in Microsoft's image.
 const UserID int64 = 10001
 
 // Paths inside the pod that the instance manager expects.
@@ -32,7 +32,7 @@ const (
 	program = DirController + "/kubectl-mssql"
 )
 
-// Names of volumes beside v1alpha1.VolumeData and v1alpha1.VolumeController.
+// Names of the volumes other than v1alpha1.VolumeData and v1alpha1.VolumeController.
 const (
 	volumeConfig   = "config"
 	volumeSA       = "sa-password"
@@ -42,26 +42,25 @@ const (
 	volumeToken    = "token"
 )
 
-// PodOptions are what a pod depends on beside its resource.
+// PodOptions are the inputs of a pod that do not come from its resource's spec.
 type PodOptions struct {
 	// OperatorImage is the image of this program, for the init container.
 	OperatorImage      string
 	OperatorPullPolicy corev1.PullPolicy
-	// ConfigKey is the instance manager's file in the ConfigMap; ConfigDigest changes
-	// with those of its settings that are not in the spec and need a restart.
+	// ConfigKey is the key of the instance manager's file in the ConfigMap. ConfigDigest is a hash of the other inputs whose
+	// change requires a restart.
 	ConfigKey, ConfigDigest string
-	// Restart is the id of the newest restart order; it is no part of the digest.
+	// Restart is the ID of the latest restart request. It is not part of the digest.
 	Restart string
-	// Node pins the pod to a node; empty leaves the choice to the scheduler. It is no
-	// part of the digest.
+	// Node pins the pod to a node; if it is empty, the scheduler chooses. It is not part of the digest.
 	Node string
-	// WithoutSASecret lets the pod start while the Secret with the password of sa is missing. Other pods require the
-	// Secret, because the kubelet then keeps their copy of it when it is deleted. It is no part of the digest.
+	// WithoutSASecret lets the pod start while the Secret with the password of sa is missing. Normally pods require the Secret,
+	// because the kubelet then keeps their copy if the Secret is deleted. It is not part of the digest.
 	WithoutSASecret bool
 }
 
-// Pod of one replica. Its annotation v1alpha1.AnnotationDigest names what it was
-// made from, so that a pod whose resource changed since can be told.
+// Pod returns the pod of one replica. Its annotation v1alpha1.AnnotationDigest holds a hash of its inputs, by which an outdated
+// pod is recognized.
 func (s Server) Pod(replica string, o PodOptions) *corev1.Pod {
 	pod := &corev1.Pod{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
@@ -76,7 +75,7 @@ func (s Server) Pod(replica string, o PodOptions) *corev1.Pod {
 			ServiceAccountName:           v1alpha1.ServiceAccountName(s.Name),
 			AutomountServiceAccountToken: ptr.To(false),
 			EnableServiceLinks:           ptr.To(false),
-			// Graceful end: the hand-over, then a clean stop of the server, then a little for the rest.
+			// The grace period covers a switchover, a clean shutdown of the server, and a small margin.
 			TerminationGracePeriodSeconds: ptr.To(s.GracePeriodSeconds()),
 			SecurityContext: &corev1.PodSecurityContext{
 				RunAsUser: ptr.To(UserID), RunAsNonRoot: ptr.To(true), FSGroup: ptr.To(UserID),
@@ -105,8 +104,8 @@ func (s Server) Pod(replica string, o PodOptions) *corev1.Pod {
 	return pod
 }
 
-// GracePeriodSeconds is how long a pod may take to end: the hand-over of the primary
-// role, the clean stop of the server, and what process 1 itself needs.
+// GracePeriodSeconds returns how long a pod may take to stop: the time for a switchover, for a clean shutdown of the server,
+// and for the instance manager's own exit.
 func (s Server) GracePeriodSeconds() int64 {
 	const own = 10
 	stop := s.Spec.TerminationGracePeriodSeconds
@@ -128,7 +127,7 @@ func (s Server) GracePeriodSeconds() int64 {
 }
 
 func (s Server) podAnnotations() map[string]string {
-	// Mirroring traffic and TDS are their own TLS: a mesh's proxy breaks both (server-first protocols).
+	// Mirroring traffic and TDS negotiate TLS themselves, and the proxy of a service mesh breaks both (server-first protocols).
 	base := map[string]string{
 		"sidecar.istio.io/inject":                 "false",
 		"linkerd.io/inject":                       "disabled",
@@ -137,7 +136,7 @@ func (s Server) podAnnotations() map[string]string {
 	return mergeMaps(base, s.Spec.PodAnnotations)
 }
 
-// affinity keeps replicas of one group on different nodes where there are enough, unless the user says otherwise.
+// affinity prefers different nodes for the replicas of one group, unless the user specifies otherwise.
 func (s Server) affinity() *corev1.Affinity {
 	if s.Spec.Affinity != nil || s.Group == nil {
 		return s.Spec.Affinity
@@ -154,7 +153,7 @@ func (s Server) affinity() *corev1.Affinity {
 	}}
 }
 
-// pin adds the node to what the affinity already demands.
+// pin requires the given node, in addition to what the pod's affinity already requires.
 func pin(spec *corev1.PodSpec, node string) {
 	onNode := corev1.NodeSelectorRequirement{Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: []string{node}}
 	a := spec.Affinity.DeepCopy()
@@ -191,8 +190,8 @@ func (s Server) initContainer(o PodOptions) corev1.Container {
 	}
 }
 
-// initResources are those of the server, which runs only afterwards: the pod needs no more by them, and a
-// namespace whose quota or limit range suits the server accepts both containers.
+// initResources returns the server's resources for the init container. The two never run at the same time, so the pod requests
+// no more, and a quota or limit range that accepts the server accepts both containers.
 func (s Server) initResources() corev1.ResourceRequirements {
 	r := s.Spec.Resources
 	if len(r.Requests)+len(r.Limits) > 0 {
@@ -217,23 +216,22 @@ func (s Server) container() corev1.Container {
 		Ports:        ports,
 		Resources:    s.Spec.Resources,
 		VolumeMounts: mounts(),
-		// A first start creates the system databases and may upgrade them: 10 minutes.
+		// The first start creates the system databases and may upgrade them, so allow 10 minutes.
 		StartupProbe:  probe("/startup", 5, 5, 120),
 		LivenessProbe: probe("/live", 10, 5, 6),
-		// Readiness asks the server itself; three misses are 15 s.
+		// The readiness probe queries SQL Server. Three failures take 15 s.
 		ReadinessProbe: probe("/ready", 5, 6, 3),
 		SecurityContext: &corev1.SecurityContext{
 			AllowPrivilegeEscalation: ptr.To(false),
-			// Microsoft's program carries the file capability, and cannot be executed
-			// where the bounding set lacks it.
+			// sqlservr has this file capability, and cannot be executed if the bounding set lacks it.
 			Capabilities: &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}, Add: []corev1.Capability{"NET_BIND_SERVICE"}},
 		},
 		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
 	}
 }
 
-// identity tells the instance manager which pod it is. Leases, fencing and the proof that a server has
-// ended rest on it.
+// identity returns the variables that tell the instance manager which pod it runs in. Leases, fencing and the proof that a
+// server has stopped depend on them.
 func identity() []corev1.EnvVar {
 	field := func(name, path string) corev1.EnvVar {
 		return corev1.EnvVar{Name: name, ValueFrom: &corev1.EnvVarSource{
@@ -248,12 +246,12 @@ func identity() []corev1.EnvVar {
 	}
 }
 
-// IsIdentity tells whether a variable gives the pod its identity, so that users cannot set it.
+// IsIdentity reports whether a variable is part of the pod's identity. Users cannot set those.
 func IsIdentity(name string) bool {
 	return slices.ContainsFunc(identity(), func(e corev1.EnvVar) bool { return e.Name == name })
 }
 
-// env is the pod's identity and the user's own variables. No secret is ever in it.
+// env returns the pod's identity and the user's variables. The operator never adds a secret to them.
 func (s Server) env() []corev1.EnvVar {
 	env := identity()
 	if s.Spec.Timezone != "" {
@@ -285,7 +283,7 @@ func mounts() []corev1.VolumeMount {
 
 func (s Server) volumes(replica string, o PodOptions) []corev1.Volume {
 	saName, saKey := s.Spec.SAPasswordSecret(s.Name)
-	// Readable by the group alone: the pod's fsGroup.
+	// Besides their owner, only the pod's fsGroup can read the files.
 	const mode int32 = 0o440
 	secret := func(volume, name string, items ...corev1.KeyToPath) corev1.Volume {
 		return corev1.Volume{Name: volume, VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
@@ -315,8 +313,8 @@ func (s Server) volumes(replica string, o PodOptions) []corev1.Volume {
 	}
 }
 
-// tokenVolume is what the API server would mount itself, readable by the pod's
-// group: written out, so that what the pod may use is to be seen here.
+// tokenVolume returns the service account volume that Kubernetes would otherwise add itself, readable by the pod's fsGroup. It
+// is explicit so that everything that the pod can access is visible here.
 func tokenVolume(mode int32) corev1.Volume {
 	return corev1.Volume{Name: volumeToken, VolumeSource: corev1.VolumeSource{Projected: &corev1.ProjectedVolumeSource{
 		DefaultMode: ptr.To(mode),
@@ -344,9 +342,8 @@ func probe(path string, period, timeout, failures int32) *corev1.Probe {
 	}
 }
 
-// inputs are the settings that only a new pod takes up. The digest is made from
-// them and not from the pod: a newer operator that builds the same pod in another
-// way must not restart a database. Fields are only ever added with omitempty.
+// inputs are the settings whose change requires a new pod. The digest is computed from them instead of from the pod, so that a
+// newer operator that builds the pod differently restarts no server. A new field must have omitempty, or every digest changes.
 type inputs struct {
 	Image           string                            `json:"image"`
 	Edition         v1alpha1.Edition                  `json:"edition"`
@@ -368,8 +365,8 @@ type inputs struct {
 	DataClaimVolume string                            `json:"dataClaim"`
 }
 
-// Digest names what a pod of this replica is made from. Labels, annotations, pull
-// policy, pull secrets and the operator's own image are no part of it.
+// Digest returns a hash of the inputs of a replica's pod. It excludes labels, annotations, the pull policy, pull secrets and
+// the operator's image.
 func (s Server) Digest(replica, configDigest string) string {
 	in := inputs{
 		Image: s.Spec.Image, Edition: s.Spec.Edition, Port: s.Port(), MSSQLConf: s.Spec.MSSQLConf,
@@ -385,9 +382,9 @@ func (s Server) Digest(replica, configDigest string) string {
 	return DigestOf(in)
 }
 
-// DigestOf is a short name for a value: equal values have equal digests.
+// DigestOf returns a short hash of a value. Equal values have equal digests.
 func DigestOf(v any) string {
-	// Encoding a map sorts its keys; what is passed here are plain API structs, which always encode.
+	// JSON encoding sorts the keys of maps. Callers pass plain API structs, which always encode.
 	b, err := json.Marshal(v)
 	if err != nil {
 		b = fmt.Appendf(nil, "%#v", v)

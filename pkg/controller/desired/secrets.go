@@ -22,8 +22,8 @@ func (s Server) OperatorSecret(password string) *corev1.Secret {
 	return s.secret(v1alpha1.OperatorSecretName(s.Name), s.Labels(), map[string][]byte{KeyPassword: []byte(password)})
 }
 
-// SASecret holds a generated password of sa, for a spec that names no Secret. It
-// has no owner: a volume that outlives the resource is of little use without it.
+// SASecret holds the generated password of sa, for a spec that names no Secret. It has no owner reference, because the volumes
+// outlive the resource and are of little use without the password.
 func (s Server) SASecret(password string) *corev1.Secret {
 	secret := s.secret(v1alpha1.DefaultSAPasswordSecretName(s.Name), s.Labels(),
 		map[string][]byte{v1alpha1.SAPasswordKey: []byte(password)})
@@ -37,14 +37,14 @@ func (s Server) CASecret(cert, key []byte) *corev1.Secret {
 	return s.secret(v1alpha1.CASecretName(s.Name), s.Labels(), map[string][]byte{KeyTLSCert: cert, KeyTLSKey: key})
 }
 
-// ReplicaTLS is one replica's certificates, all of it PEM.
+// ReplicaTLS holds the certificates and keys of one replica, all as PEM.
 type ReplicaTLS struct {
 	ServerCert, ServerKey   []byte
 	ManagerCert, ManagerKey []byte
 	CA                      []byte
 }
 
-// ReplicaTLSSecret holds them.
+// ReplicaTLSSecret returns the Secret with a replica's certificates and keys.
 func (s Server) ReplicaTLSSecret(replica string, t ReplicaTLS) *corev1.Secret {
 	return s.secret(v1alpha1.ReplicaTLSSecretName(replica), s.ReplicaLabels(replica), map[string][]byte{
 		KeyTLSCert: t.ServerCert, KeyTLSKey: t.ServerKey,

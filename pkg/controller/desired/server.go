@@ -10,8 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// Server is what an availability group and a standalone instance have in common:
-// one shape from which all objects are built.
+// Server is the common view of an availability group or a standalone instance, from which all objects are built.
 type Server struct {
 	Kind      string
 	Namespace string
@@ -26,7 +25,7 @@ type Server struct {
 	Instance *v1alpha1.SQLServerInstance
 }
 
-// ForGroup is the shape of an availability group.
+// ForGroup returns the Server of an availability group.
 func ForGroup(g *v1alpha1.SQLServerAvailabilityGroup) Server {
 	return Server{
 		Kind: KindGroup, Namespace: g.Namespace, Name: g.Name, UID: g.UID,
@@ -34,7 +33,7 @@ func ForGroup(g *v1alpha1.SQLServerAvailabilityGroup) Server {
 	}
 }
 
-// ForInstance is the shape of a standalone instance.
+// ForInstance returns the Server of a standalone instance.
 func ForInstance(i *v1alpha1.SQLServerInstance) Server {
 	return Server{
 		Kind: KindInstance, Namespace: i.Namespace, Name: i.Name, UID: i.UID,
@@ -48,15 +47,15 @@ const (
 	KindInstance = "SQLServerInstance"
 )
 
-// External tells whether the group has an external cluster manager, and so a Lease.
+// External reports whether the resource is a group with an external cluster manager, and therefore has a Lease.
 func (s Server) External() bool {
 	return s.Group != nil && s.Group.Spec.ClusterType != v1alpha1.ClusterTypeNone
 }
 
-// HasOwnCertificate tells whether the user brings the certificate of SQL Server.
+// HasOwnCertificate reports whether the user provides the certificate of SQL Server.
 func (s Server) HasOwnCertificate() bool { return s.Spec.TLS != nil && s.Spec.TLS.SecretName != "" }
 
-// Port of the TDS listener.
+// Port returns the port on which SQL Server accepts clients (TDS).
 func (s Server) Port() int32 {
 	if s.Spec.Port == 0 {
 		return v1alpha1.PortTDS
@@ -64,7 +63,7 @@ func (s Server) Port() int32 {
 	return s.Spec.Port
 }
 
-// EndpointPort of the database mirroring endpoint.
+// EndpointPort returns the port of the database mirroring endpoint.
 func (s Server) EndpointPort() int32 {
 	if s.Group == nil || s.Group.Spec.EndpointPort == 0 {
 		return v1alpha1.PortEndpoint
@@ -72,7 +71,7 @@ func (s Server) EndpointPort() int32 {
 	return s.Group.Spec.EndpointPort
 }
 
-// Labels of every object of this resource.
+// Labels returns the labels that every object of this resource has.
 func (s Server) Labels() map[string]string {
 	l := map[string]string{
 		v1alpha1.LabelName:      v1alpha1.AppName,
@@ -94,19 +93,19 @@ func (s Server) component() string {
 	return v1alpha1.ComponentInstance
 }
 
-// ReplicaLabels are those of one replica's objects.
+// ReplicaLabels returns the labels of one replica's objects.
 func (s Server) ReplicaLabels(replica string) map[string]string {
 	l := s.Labels()
 	l[v1alpha1.LabelReplica] = replica
 	return l
 }
 
-// Selector of all pods of this resource.
+// Selector returns the labels that select all pods of this resource.
 func (s Server) Selector() map[string]string {
 	return map[string]string{v1alpha1.LabelInstance: s.Name, v1alpha1.LabelComponent: s.component()}
 }
 
-// Owner makes the resource the owner, so that deleting it deletes the object.
+// Owner returns the owner reference with which an object is deleted together with the resource.
 func (s Server) Owner() metav1.OwnerReference {
 	return metav1.OwnerReference{
 		APIVersion: v1alpha1.GroupVersion.String(), Kind: s.Kind, Name: s.Name, UID: s.UID,
@@ -114,7 +113,7 @@ func (s Server) Owner() metav1.OwnerReference {
 	}
 }
 
-// meta of an object that belongs to the resource and goes with it.
+// meta returns the metadata of an object that the resource owns.
 func (s Server) meta(name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{
 		Name: name, Namespace: s.Namespace, Labels: s.Labels(),
@@ -134,5 +133,5 @@ func mergeMaps(base, over map[string]string) map[string]string {
 	return out
 }
 
-// MemoryLimitMB is the server's memory.memorylimitmb for the container's limit; 0 without one.
+// MemoryLimitMB returns the value of memory.memorylimitmb for the container's memory limit, or 0 if there is no limit.
 func (s Server) MemoryLimitMB() int64 { return s.Spec.MemoryLimitMB() }

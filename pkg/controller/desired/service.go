@@ -12,7 +12,7 @@ import (
 // affinitySeconds is how long a client of the read-only Service stays on one replica.
 const affinitySeconds = 300
 
-// Services are all that the resource has.
+// Services returns all Services of the resource.
 func (s Server) Services() []*corev1.Service {
 	out := []*corev1.Service{s.HeadlessService()}
 	if s.Group == nil {
@@ -63,13 +63,13 @@ func (s Server) ReadOnlyListener() *corev1.Service {
 	return s.toReaders(s.Group.ReadOnlyListenerName(), s.Group.Spec.ReadOnlyListener)
 }
 
-// ClientService is where clients of a standalone instance connect.
+// ClientService returns the Service for the clients of a standalone instance.
 func (s Server) ClientService() *corev1.Service {
 	return s.onlyServer(s.Instance.ServiceName(), s.Instance.Spec.Service)
 }
 
-// toPrimary follows the label role=primary, and nothing else. A node that does not reach the API server makes
-// its pods unready after a while, and the primary that writes on there must not lose its clients by it
+// toPrimary returns a Service that selects by the label role=primary and ignores readiness. Pods on a node that cannot reach
+// the API server become unready after a while, and a primary that still accepts writes there must not lose its clients
 // (docs/adr/0021-the-label-alone.md).
 func (s Server) toPrimary(name string, spec v1alpha1.ServiceSpec) *corev1.Service {
 	selector := s.Selector()
@@ -79,8 +79,8 @@ func (s Server) toPrimary(name string, spec v1alpha1.ServiceSpec) *corev1.Servic
 	return svc
 }
 
-// toReaders leads to the pods that the controller has chosen for readers; a client stays on one of them.
-// A load balancer is the exception: those of AWS and Oracle Cloud give no address to a Service with a session affinity.
+// toReaders returns a Service that routes to the pods chosen for readers, with session affinity. A load balancer has no
+// affinity, because AWS and Oracle Cloud give no address to a Service that has one.
 func (s Server) toReaders(name string, spec v1alpha1.ServiceSpec) *corev1.Service {
 	selector := s.Selector()
 	selector[v1alpha1.LabelServesReads] = "true"
@@ -95,14 +95,16 @@ func (s Server) toReaders(name string, spec v1alpha1.ServiceSpec) *corev1.Servic
 	return svc
 }
 
-// onlyServer leads to a standalone instance. There is no other server to which readiness could lead clients.
+// onlyServer returns a Service that routes to a standalone instance. It ignores readiness, because there is no other server to
+// route to.
 func (s Server) onlyServer(name string, spec v1alpha1.ServiceSpec) *corev1.Service {
 	svc := s.clientService(name, spec, s.Selector())
 	svc.Spec.PublishNotReadyAddresses = true
 	return svc
 }
 
-// LeadsTo is the role that a Service of this resource follows. Those of one role can replace each other.
+// LeadsTo returns the role of the pods that a Service of this resource routes to. Services with the same role can replace each
+// other.
 func LeadsTo(svc *corev1.Service) v1alpha1.ServiceRole {
 	selector := svc.Spec.Selector
 	switch {
@@ -114,8 +116,8 @@ func LeadsTo(svc *corev1.Service) v1alpha1.ServiceRole {
 	return v1alpha1.ServiceRoleAny
 }
 
-// ReleasedReaders is how release 0.1.0 selected the pods for readers. A Service keeps it until the pods
-// have had the present label for a while.
+// ReleasedReaders returns the selector of the read-only Service in release 0.1.0. An existing Service keeps it until the pods
+// have had the label serves-reads for a while.
 func (s Server) ReleasedReaders() map[string]string {
 	selector := s.Selector()
 	selector[v1alpha1.LabelRole] = v1alpha1.RoleSecondary
@@ -123,8 +125,8 @@ func (s Server) ReleasedReaders() map[string]string {
 	return selector
 }
 
-// clientService is a Service for clients. Fields that the spec leaves out, and those that its type
-// does not have, are not set: Kubernetes, load balancers and people may have set them.
+// clientService returns a Service for clients. It does not set fields that the spec omits or that the Service's type does not
+// support, because Kubernetes, load balancers or people may have set them.
 func (s Server) clientService(name string, spec v1alpha1.ServiceSpec, selector map[string]string) *corev1.Service {
 	svc := s.service(name)
 	svc.Labels = mergeMaps(spec.Labels, svc.Labels)
@@ -157,7 +159,7 @@ func serviceType(spec v1alpha1.ServiceSpec) corev1.ServiceType {
 	return spec.ServiceType
 }
 
-// UnusedServiceFields are those that the spec sets and that a Service of its type does not have.
+// UnusedServiceFields returns the fields that the spec sets but that a Service of its type does not support.
 func UnusedServiceFields(spec v1alpha1.ServiceSpec) []string {
 	kind := serviceType(spec)
 	var names []string

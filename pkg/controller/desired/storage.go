@@ -8,11 +8,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// DataClaimName is the claim of a replica's data volume.
+// DataClaimName returns the name of a replica's data PVC.
 func DataClaimName(replica string) string { return v1alpha1.VolumeData + "-" + replica }
 
-// DataClaim is the claim of a replica's data volume. It has no owner: a volume
-// outlives its pod and its resource; nothing deletes it but a person.
+// DataClaim returns a replica's data PVC. It has no owner reference: the volume outlives its pod and its resource, and only a
+// person deletes it.
 func (s Server) DataClaim(replica string) *corev1.PersistentVolumeClaim {
 	size := s.Spec.Storage.DataVolumeSize
 	if size.IsZero() {

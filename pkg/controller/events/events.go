@@ -1,5 +1,5 @@
-// Package events says what people are told of a status that was just written. It neither reads nor writes objects:
-// the caller records the events.
+// Package events derives Kubernetes events from the difference between two statuses. It neither reads nor writes objects: the
+// caller records the events.
 package events
 
 import (
@@ -14,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// OfGroup are the events of a group's status that was just written. Because they are made from what is stored, each
-// is told once, whichever process wrote it.
+// OfGroup returns the events for a change of a group's status. Pass the stored status and the one that has just replaced it, so
+// that each event is recorded once, whichever process wrote the status.
 func OfGroup(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1alpha1.Request) []Event {
 	return slices.Concat(
 		orders(before, after, restart),
@@ -25,12 +25,12 @@ func OfGroup(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v
 	)
 }
 
-// Event about a resource.
+// Event is a Kubernetes event for the caller to record.
 type Event struct {
 	Kind, Reason, Note string
 }
 
-// badWhenTrue are the conditions whose True is the trouble.
+// badWhenTrue reports whether True is the unhealthy status of a condition type.
 func badWhenTrue(conditionType string) bool {
 	switch conditionType {
 	case v1alpha1.ConditionBootstrapFailed, v1alpha1.ConditionFailoverBlocked, v1alpha1.ConditionRecoveryBlocked,
@@ -41,7 +41,7 @@ func badWhenTrue(conditionType string) bool {
 	return false
 }
 
-// aboutInput are the conditions that speak of the resource and its kind, not of servers.
+// aboutInput reports whether a condition type concerns the resource's spec or its CRD, not its servers.
 func aboutInput(conditionType string) bool {
 	switch conditionType {
 	case v1alpha1.ConditionConfigured, v1alpha1.ConditionDefinitionOutdated, v1alpha1.ConditionSettingsIgnored:
@@ -50,15 +50,14 @@ func aboutInput(conditionType string) bool {
 	return false
 }
 
-// toldElsewhere: the engine's own events speak of a blocked failover, and those of Available
-// say all that Ready repeats.
+// toldElsewhere reports whether a condition type needs no events: the engine records its own for a blocked failover, and Ready
+// only repeats Available.
 func toldElsewhere(conditionType string) bool {
 	return conditionType == v1alpha1.ConditionFailoverBlocked || conditionType == v1alpha1.ConditionReady
 }
 
-// Transitions are the events of a status that was just written. Because they are
-// made from what is stored, each is told once, whichever process wrote it: a condition that
-// turned, a trouble whose cause changed, a phase that changed.
+// Transitions returns the events for conditions whose status changed, for faults whose cause changed, and for a new phase. Pass
+// the stored values and those that have just replaced them, so that each event is recorded once.
 func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.Phase, reason string) []Event {
 	var out []Event
 	for _, c := range after {
@@ -73,12 +72,12 @@ func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.P
 		switch {
 		case c.Status == metav1.ConditionUnknown:
 		case old == nil:
-			// The first look at a new resource: only what is wrong with its input, or its kind, is news.
+			// The condition is new. Report it only if it shows a fault in the spec or the CRD.
 			if bad && aboutInput(c.Type) {
 				out = append(out, Event{corev1.EventTypeWarning, c.Reason, c.Message})
 			}
 		case c.Type == v1alpha1.ConditionRollingChange:
-			// Its reason goes to and fro while each pod is waited for: only beginning and end are news.
+			// The reason alternates for each pod of a rollout, so report only the start and the end.
 			if old.Status != c.Status {
 				out = append(out, Event{corev1.EventTypeNormal, c.Reason, c.Message})
 			}
@@ -106,8 +105,8 @@ func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.P
 	return out
 }
 
-// orders are the events of what people ordered, made from a status that was just written:
-// replicas that were fenced or taken back, and restarts that began or were answered.
+// orders returns the events for what people have requested: replicas that were fenced or unfenced, and restarts that began or
+// finished.
 func orders(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1alpha1.Request) []Event {
 	var out []Event
 	fenced := map[string]bool{}
@@ -148,7 +147,7 @@ func orders(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1
 	return out
 }
 
-// starting: reasons that are no trouble but a beginning.
+// starting reports whether a reason describes a normal startup instead of a fault.
 func starting(reason string) bool {
 	switch reason {
 	case v1alpha1.ReasonInitializing, v1alpha1.ReasonNotInitialized, v1alpha1.ReasonStarting:
@@ -157,7 +156,7 @@ func starting(reason string) bool {
 	return false
 }
 
-// FencedText says who keeps a replica out, and why.
+// FencedText returns who has fenced a replica, and why.
 func FencedText(s *v1alpha1.FenceStatus) string {
 	text := "fenced"
 	if s.By != "" {

@@ -14,13 +14,14 @@ import (
 )
 
 const (
-	// noticeKept is longer than a manager repeats a notice, so that none comes back after it was forgotten.
+	// noticeKept is how long a notice stays in the status. It is longer than an instance manager repeats one, so that a removed
+	// notice is not added again.
 	noticeKept = 15 * time.Minute
-	// mostLoginNotices is the limit of the schema.
+	// mostLoginNotices is the maximum length of status.loginNotices.
 	mostLoginNotices = 50
 )
 
-// LoginNotices adds what the managers tell to what is known. A manager that does not answer takes nothing back.
+// LoginNotices merges the instance managers' notices into the known ones. A manager that does not respond removes none.
 func LoginNotices(known []v1alpha1.LoginNotice, snap ag.Snapshot, now time.Time) []v1alpha1.LoginNotice {
 	var out []v1alpha1.LoginNotice
 	for _, n := range known {
@@ -47,7 +48,7 @@ func hasNotice(l []v1alpha1.LoginNotice, n v1alpha1.LoginNotice) bool {
 	return slices.ContainsFunc(l, func(o v1alpha1.LoginNotice) bool { return equality.Semantic.DeepEqual(o, n) })
 }
 
-// loginEvents are made from a status that was just written, so that each notice is told once.
+// loginEvents returns one event for each notice that is new in the status.
 func loginEvents(before, after []v1alpha1.LoginNotice) []Event {
 	var out []Event
 	for _, n := range after {

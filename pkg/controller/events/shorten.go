@@ -2,7 +2,7 @@ package events
 
 import "strings"
 
-// Shorten keeps a note below the API server's limit of 1024 bytes.
+// Shorten truncates a text so that it fits into the note of an event, which the API server limits to 1024 bytes.
 func Shorten(s string) string {
 	const most = 1000
 	if len(s) <= most {

@@ -20,18 +20,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// CatchUpLimit is how long evictions wait for a replica that is catching up. It is shorter than managed clusters
-// wait for the pods of a node before they give up its upgrade: EKS 15 minutes, AKS 30.
+// CatchUpLimit is how long evictions are blocked for a replica that is catching up. It is shorter than the time after which
+// managed clusters abort the upgrade of a node that does not drain: 15 minutes on EKS, 30 on AKS.
 const CatchUpLimit = 10 * time.Minute
 
-// budgets remembers since when each group holds back evictions.
+// budgets records, by group, when the operator began to block evictions.
 type budgets struct {
 	mu    sync.Mutex
 	since map[types.UID]time.Time
 }
 
-// hold tells whether no pod may be evicted now. The time counts while all pods are ready: otherwise the budget
-// allows no eviction in any case.
+// hold reports whether all evictions must be blocked now. CatchUpLimit runs only while all pods are ready, because otherwise
+// the disruption budget allows no eviction anyway.
 func (b *budgets) hold(group types.UID, behind, ready bool, now time.Time) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -54,9 +54,9 @@ func (b *budgets) forget(group types.UID) {
 	delete(b.since, group)
 }
 
-// keepBudget lets evictions take one replica at a time, and none while a synchronous one is catching up. A pod is
-// ready as soon as SQL Server accepts logins: an upgrade of the nodes would go on to the primary then, and no
-// replica could take over from it.
+// keepBudget applies the PodDisruptionBudget. It allows one eviction at a time, and none while a synchronous replica is
+// catching up. Readiness alone is not enough: a pod is ready as soon as SQL Server accepts logins, so a node upgrade would
+// evict the primary before any replica can take over.
 func (r *Reconciler) keepBudget(ctx context.Context, sc *scope.Scope, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) error {
 	budget := sc.Server.PodDisruptionBudget()
 	if budget == nil || sc.Paused {
@@ -64,7 +64,7 @@ func (r *Reconciler) keepBudget(ctx context.Context, sc *scope.Scope, group *v1a
 	}
 	if (status.GroupFacts{Group: group, Report: report}).Initialized() {
 		if report == nil || !slices.ContainsFunc(report.Snapshot.Replicas, func(x ag.Replica) bool { return x.Remote != nil }) {
-			return nil // no primary tells how far the others are: the budget stays as it is
+			return nil // no primary reports the state of the secondaries, so the budget stays as it is
 		}
 		var behind []string
 		for _, x := range report.Snapshot.Replicas {
@@ -81,7 +81,7 @@ func (r *Reconciler) keepBudget(ctx context.Context, sc *scope.Scope, group *v1a
 	return r.ApplyOrReport(ctx, sc, budget, false)
 }
 
-// catchesUp tells whether a replica that is meant to be able to take over lacks commits of the primary.
+// catchesUp reports whether a synchronous, unfenced secondary is disconnected or not yet synchronized.
 func catchesUp(r ag.Replica) bool {
 	if r.Mode != ag.ModeSynchronous || r.Fenced || r.Remote == nil {
 		return false

@@ -7,11 +7,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// Engine makes one pass over one availability group: observe, decide, persist,
-// execute, record. Between passes of one group it keeps what it has seen with its
-// own clock.
+// Engine is the failover engine. Step observes one availability group, decides, stores the decision, executes it and records
+// the result. The engine keeps its timed observations of a group between steps.
 type Engine interface {
 	Step(ctx context.Context, key ag.Key) (agops.Report, error)
-	// Forget drops what is kept of the resource with this UID, which is gone.
+	// Forget drops the engine's state for the deleted resource with this UID.
 	Forget(uid string)
 }

@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// facts joins the step of this pass with the newest upkeep. Where that is an earlier one, the status speaks of the
-// generation that it worked from, with the pods as they are now.
+// facts combines the engine's report of this pass with the result of the latest upkeep. If that upkeep is from an earlier pass,
+// the status describes the generation that it used, together with the current pods.
 func (r *Reconciler) facts(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report, stepErr error, last *kept, fresh bool) status.GroupFacts {
 	f := status.GroupFacts{Report: report, Err: stepErr, Now: r.Clock.Now(), Unchecked: last == nil}
 	if last == nil {
@@ -39,7 +39,7 @@ func (r *Reconciler) facts(ctx context.Context, group *v1alpha1.SQLServerAvailab
 	return f
 }
 
-// cachedPods are the group's pods by replica, without a call to the API server.
+// cachedPods returns the group's pods by replica name. It reads only the cache.
 func (r *Reconciler) cachedPods(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup) map[string]*corev1.Pod {
 	pods := map[string]*corev1.Pod{}
 	for _, name := range group.ReplicaNames() {

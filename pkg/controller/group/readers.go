@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// followReadable makes the label readable follow a change of readableSecondary.
+// followReadable updates the label readable of the pods after a change of readableSecondary.
 func (r *Reconciler) followReadable(ctx context.Context, sc *scope.Scope, report *agops.Report) error {
 	if sc.Paused {
 		return nil
@@ -28,7 +28,7 @@ func (r *Reconciler) followReadable(ctx context.Context, sc *scope.Scope, report
 	return errors.Join(errs...)
 }
 
-// leadReaders gives the label serves-reads to the pods that are to serve readers.
+// leadReaders sets the label serves-reads on the pods that the read-only Service must route to, and removes it from the others.
 func (r *Reconciler) leadReaders(ctx context.Context, sc *scope.Scope, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) error {
 	if sc.Paused {
 		return nil
@@ -43,8 +43,8 @@ func (r *Reconciler) leadReaders(ctx context.Context, sc *scope.Scope, group *v1
 	return nil
 }
 
-// markPod sets a label of a replica's pod to "true", or removes it, and tells whether it did. The version
-// that was read goes along: the pod's role may have changed since, and then the next pass decides.
+// markPod sets a label of a replica's pod to "true" or removes it, and reports whether the write succeeded. The patch is
+// conditional on the resourceVersion, because the pod's role may have changed; after a conflict, the next pass decides again.
 func (r *Reconciler) markPod(ctx context.Context, sc *scope.Scope, label string, m readers.Mark) (bool, error) {
 	pod := sc.Pods[m.Replica]
 	next := pod.DeepCopy()

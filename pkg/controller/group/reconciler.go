@@ -44,14 +44,14 @@ type Reconciler struct {
 	routes  routes
 }
 
-// Reconcile makes one pass over one group. The step that decides on a failover comes first, and does not depend on the
-// upkeep of the group's objects: a broken Service must not stop a failover, nor a slow write delay it.
+// Reconcile runs one pass over one group. The engine's step runs first and does not depend on the upkeep of the group's
+// objects, so that a broken Service cannot stop a failover and a slow write cannot delay it.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	began := r.Clock.Now()
 	group := &v1alpha1.SQLServerAvailabilityGroup{}
 	err := r.Get(ctx, req.NamespacedName, group)
 	if apierrors.IsNotFound(err) || err == nil && group.DeletionTimestamp != nil {
-		// What belongs to it goes with it; volumes stay.
+		// Garbage collection deletes the objects that the group owns. Its volumes are kept.
 		r.forget(req.NamespacedName)
 		return ctrl.Result{}, nil
 	}
@@ -76,7 +76,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		}
 		return ctrl.Result{RequeueAfter: facts.Scope.RequeueAfter}, nil
 	}
-	// No error is returned: the queue would answer it with a pause that is longer than the one before the next step.
+	// Errors are logged, not returned: the queue's back-off would delay the engine's next step.
 	if err = kube.IgnoreCanceled(ctx, writeErr); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "cannot write the status of the group")
 	}
@@ -84,7 +84,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	return ctrl.Result{RequeueAfter: facts.Scope.RequeueAfter}, nil
 }
 
-// keep is the upkeep of a group's objects.
+// keep runs one upkeep: the phases, the routing of readers and writers, the disruption budget and the rollout.
 func (r *Reconciler) keep(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, newest func() *agops.Report) (*scope.Scope, error) {
 	sc := scope.New(desired.ForGroup(group), group)
 	sc.Restart = scope.GroupRestart(group)
@@ -103,7 +103,7 @@ func (r *Reconciler) keep(ctx context.Context, group *v1alpha1.SQLServerAvailabi
 	return sc, err
 }
 
-// forget drops what is kept of a group that is gone.
+// forget drops all in-memory state of a deleted group.
 func (r *Reconciler) forget(key types.NamespacedName) {
 	r.Metrics.Forget(key)
 	r.Phases.Secrets.Forget(desired.KindGroup, key)
@@ -116,7 +116,7 @@ func (r *Reconciler) forget(key types.NamespacedName) {
 	}
 }
 
-// observe tells the metrics of a pass.
+// observe updates the metrics with the results of a pass.
 func (r *Reconciler) observe(f status.GroupFacts, took time.Duration) {
 	if r.Metrics == nil {
 		return
@@ -128,7 +128,7 @@ func (r *Reconciler) observe(f status.GroupFacts, took time.Duration) {
 	})
 }
 
-// availability runs the engine where there is something to look at.
+// availability runs one step of the engine and records its events. It returns no report for a new group that has no pods yet.
 func (r *Reconciler) availability(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup) (*agops.Report, error) {
 	if !group.Status.InitializationComplete && len(r.cachedPods(ctx, group)) == 0 {
 		return nil, nil
@@ -143,12 +143,11 @@ func (r *Reconciler) availability(ctx context.Context, group *v1alpha1.SQLServer
 	return &report, nil
 }
 
-// minPass bounds how often one group is looked at without an event.
+// minPass is the shortest delay after which a pass asks to be run again.
 const minPass = 100 * time.Millisecond
 
-// writeStatus writes the status when it says something new, and then tells of it. It
-// compares with what the API server has, not with the cache: so that nothing is
-// written or told twice.
+// writeStatus writes the status if it has changed, and then records events for the changes. Before writing, it compares with
+// the API server's copy instead of the cache, so that no change is written or reported twice.
 func (r *Reconciler) writeStatus(ctx context.Context, f status.GroupFacts) error {
 	if f.Overtaken() {
 		return nil
@@ -187,8 +186,7 @@ func withStatus(g *v1alpha1.SQLServerAvailabilityGroup, s v1alpha1.SQLServerAvai
 	return c
 }
 
-// leaseRecord lets everything of a Lease through but renewals: holders renew every
-// two seconds.
+// leaseRecord passes all events of a Lease except renewals, which occur every two seconds.
 func leaseRecord() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok1 := e.ObjectOld.(*coordinationv1.Lease)
@@ -203,7 +201,7 @@ func leaseRecord() predicate.Predicate {
 	}}
 }
 
-// SetupWithManager registers the reconciler.
+// SetupWithManager registers the reconciler and its watches with the manager.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	r.upkeeps.patience = upkeepPatience
 	if err := mgr.Add(&r.upkeeps); err != nil {

@@ -14,7 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// inPlace says why the pod of the primary waits for a person, and names the commands.
+// inPlace returns why the primary's pod is not replaced without a person's request, with the commands to run. It returns "" if
+// the pod can be replaced automatically.
 func inPlace(g *v1alpha1.SQLServerAvailabilityGroup, primary string) string {
 	why := g.RestartsInPlace(primary)
 	if why == "" || primary == "" {
@@ -36,7 +37,7 @@ func (r *Reconciler) rollout(ctx context.Context, sc *scope.Scope, group *v1alph
 	}
 	f := status.GroupFacts{Group: group, Scope: sc, Report: report}
 	if !f.Initialized() {
-		// Before there is a group, a pod that does not work is simply made anew.
+		// Until the group is initialized, an outdated pod that is not ready is replaced without the usual order.
 		for _, name := range outdated {
 			if pod := sc.Pods[name]; pod != nil && pod.DeletionTimestamp == nil && !workload.Ready(pod) && !r.Phases.FirstStart(sc, pod) {
 				return r.Phases.RemovePod(ctx, sc, pod, sc.ReplaceReason(name))
@@ -67,8 +68,8 @@ func (r *Reconciler) rollout(ctx context.Context, sc *scope.Scope, group *v1alph
 	return r.Phases.RemovePod(ctx, sc, pod, sc.ReplaceReason(sc.Next))
 }
 
-// busy is what must end before another pod may be replaced: an operation, an action of
-// this very pass, or a pod that is missing or about to end.
+// busy returns why no pod can be replaced now, or "": an operation is in progress, a pod is missing, stopping or unchecked, or
+// the engine has just executed an action.
 func busy(f status.GroupFacts) string {
 	if op := f.Operation(); op != nil {
 		return fmt.Sprintf("a %s to %s is in progress", status.OperationName(op.Kind), cmp.Or(op.Target, "unknown"))

@@ -15,19 +15,20 @@ import (
 // followAgain is the delay between checks of the route while Kubernetes may still be updating it.
 const followAgain = 250 * time.Millisecond
 
-// routes remembers, by group, what was seen of the way from the write Service to the primary.
+// routes records, by group, the result of the last check of the route from the write Service to the primary.
 type routes struct{ seen sync.Map }
 
 type route struct {
-	// versions of Service and pod at which the EndpointSlices led to the pod. At rest they are not read again.
+	// versions holds the resourceVersions of the Service and the pod when the EndpointSlices last contained the pod. The slices
+	// are not read again until one of them changes.
 	versions string
-	// cutSince is since when they do not.
+	// cutSince is when the route was first found broken.
 	cutSince time.Time
 }
 
 func (r *routes) forget(group types.UID) { r.seen.Delete(group) }
 
-// checkRoute is nil while the write Service leads to the primary, and while there is no primary to lead to.
+// checkRoute returns why the write Service does not route to the primary. It returns nil if it does, or if no primary is up.
 func (r *Reconciler) checkRoute(ctx context.Context, f status.GroupFacts) *status.CutOff {
 	if w := f.Writes(); w.Down() || !w.PrimaryUp() || !f.Initialized() {
 		r.routes.forget(f.Group.UID)
@@ -64,7 +65,7 @@ func (r *Reconciler) followService(ctx context.Context, f status.GroupFacts, kno
 		return versions, nil
 	}
 	switch pods, err := r.PodsBehind(ctx, pod.Namespace, name); {
-	case apierrors.IsForbidden(err): // an installation without this right goes by the labels
+	case apierrors.IsForbidden(err): // without the right to read EndpointSlices, only the labels are checked
 	case err != nil:
 		return "", status.RouteUnknown(name, err)
 	case !slices.Contains(pods, pod.Name):

@@ -19,14 +19,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// upkeepPatience is how long a pass waits for the upkeep that it has begun: the pause between two steps of a failover.
+// upkeepPatience is how long a pass waits for the upkeep that it has started. It equals the delay between two steps of a
+// failover.
 const upkeepPatience = 200 * time.Millisecond
 
-// upkeeps runs the upkeep of each group, the work on its Kubernetes objects, beside the passes. A write can wait for an
-// admission webhook as long as a whole failover takes, so neither the next step of this group nor a worker of the queue
-// waits for it. One group has one upkeep at a time.
+// upkeeps runs the upkeep of each group, which is the work on its Kubernetes objects, in the background. An admission webhook
+// can delay a write for as long as a whole failover takes, so neither the group's next step nor a queue worker may wait for it.
+// At most one upkeep runs for each group.
 type upkeeps struct {
-	// patience is how long a pass waits; zero waits for the end.
+	// patience is how long a pass waits for its upkeep. With zero, it waits until the upkeep has finished.
 	patience time.Duration
 
 	mu      sync.Mutex
@@ -35,14 +36,14 @@ type upkeeps struct {
 	running sync.WaitGroup
 }
 
-// upkeep is what is kept of one group.
+// upkeep is the state of the upkeep of one group.
 type upkeep struct {
-	// report is that of the newest step; nil when that failed.
+	// report is the report of the engine's latest step, or nil if that step failed.
 	report *agops.Report
-	// group is what the newest run works from, and cancel ends that run; nil when it has ended.
+	// group is the resource that the latest run uses. cancel cancels that run, and is nil once it has finished.
 	group  *v1alpha1.SQLServerAvailabilityGroup
 	cancel context.CancelFunc
-	// last is the result of the newest run that was not canceled; nil before there is one.
+	// last is the result of the latest run that was not canceled, or nil if there is none yet.
 	last *kept
 }
 
@@ -53,10 +54,10 @@ type kept struct {
 	err   error
 }
 
-// keepFunc is one run. What it does with the servers' state it takes from newest, as late as it can.
+// keepFunc runs one upkeep. It must call newest for the state of the servers just before it acts on that state.
 type keepFunc func(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, newest func() *agops.Report) (*scope.Scope, error)
 
-// run begins a run unless one is in progress. It returns the newest result, and whether that is of this very call.
+// run starts an upkeep unless one is in progress. It returns the latest result, and whether this call produced it.
 func (u *upkeeps) run(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report, keep keepFunc) (last *kept, fresh bool) {
 	k, done := u.begin(ctx, group, report, keep)
 	if done != nil {
@@ -78,7 +79,7 @@ func (u *upkeeps) run(ctx context.Context, group *v1alpha1.SQLServerAvailability
 	return k.last, k.last.group == group
 }
 
-// begin gives a channel that is closed at the end of the run; nil when it has begun none.
+// begin starts an upkeep and returns a channel that is closed when it finishes. The channel is nil if none was started.
 func (u *upkeeps) begin(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report, keep keepFunc) (*upkeep, <-chan struct{}) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -92,7 +93,7 @@ func (u *upkeeps) begin(ctx context.Context, group *v1alpha1.SQLServerAvailabili
 	k := u.groups[key]
 	k.report = report
 	if k.cancel != nil && !sameInput(k.group, group) {
-		k.cancel() // the group may be paused by now
+		k.cancel() // the spec or an annotation has changed; for example, the group may be paused now
 	}
 	if k.cancel != nil || u.stopped {
 		return k, nil
@@ -118,8 +119,8 @@ func (u *upkeeps) begin(ctx context.Context, group *v1alpha1.SQLServerAvailabili
 	return k, done
 }
 
-// keepSafely logs what failed. A run that was canceled has no result, nor one that panicked: as in a pass, a fault
-// with one group must not end the process.
+// keepSafely calls keep and logs its error. It returns nil if the run was canceled or panicked: a fault in one group must not
+// crash the process.
 func keepSafely(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, keep keepFunc, newest func() *agops.Report) *kept {
 	log := ctrl.LoggerFrom(ctx)
 	defer func() {
@@ -141,7 +142,7 @@ func sameInput(a, b *v1alpha1.SQLServerAvailabilityGroup) bool {
 	return a.UID == b.UID && a.Generation == b.Generation && maps.Equal(a.Annotations, b.Annotations)
 }
 
-// forget ends the run of a group that is gone, and gives its UID if it had one.
+// forget cancels the upkeep of a deleted group. It returns the group's UID, or "" if no upkeep has run for it.
 func (u *upkeeps) forget(key types.NamespacedName) types.UID {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -156,7 +157,7 @@ func (u *upkeeps) forget(key types.NamespacedName) types.UID {
 	return k.group.UID
 }
 
-// Start ends all runs when ctx ends. It implements manager.Runnable.
+// Start blocks until ctx is done, then cancels all runs and waits for them. It implements manager.Runnable.
 func (u *upkeeps) Start(ctx context.Context) error {
 	<-ctx.Done()
 	u.mu.Lock()

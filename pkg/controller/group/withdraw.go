@@ -16,7 +16,8 @@ import (
 // withdrawLimit is the deadline of WithdrawAvailable.
 const withdrawLimit = 5 * time.Second
 
-// WithdrawAvailable takes the all-clear out of the status while a pass is still under way. The pass writes the rest when it ends.
+// WithdrawAvailable changes the condition Available from True to Unknown while a pass is still running, because writes may be
+// failing. The pass writes the rest of the status when it finishes.
 func WithdrawAvailable(ctx context.Context, live client.Reader, c client.StatusClient, key ag.Key, w ag.Writes, now time.Time) error {
 	ctx, cancel := context.WithTimeout(ctx, withdrawLimit)
 	defer cancel()

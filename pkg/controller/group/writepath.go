@@ -21,31 +21,31 @@ import (
 )
 
 const (
-	// pathPatience is how long they may take by themselves, and between two nudges.
+	// pathPatience is how long the EndpointSlices may lag before the first nudge, and the delay between nudges.
 	pathPatience = 5 * time.Second
 )
 
-// writePaths makes the write Service follow a new primary. Kubernetes' EndpointSlice
-// controller doubles its pause after every failure, up to minutes, and after an outage of the
-// API server it fails for a while because its cache is old: the primary is up and labelled, and
-// the Service leads nowhere. Any change of the Service makes it try again at once, so the
-// Service is nudged until the slices lead to the primary. From then on until the next
-// primary nothing is read and nothing written.
+// writePaths makes the write Service route to a new primary promptly.
+//
+// The EndpointSlice controller of Kubernetes doubles its back-off after every failure, up to minutes, and it fails for a while
+// after an outage of the API server because its cache is stale. The primary is then up and labeled, but the Service has no
+// endpoints. Any change of the Service triggers an immediate retry, so the operator changes an annotation (a nudge) until the
+// slices contain the primary. After that, nothing is read or written until the primary changes.
 type writePaths struct {
 	mu    sync.Mutex
 	known map[types.UID]writePath // by group
 }
 
-// writePath is one group's: since when its primary has the label, when it was nudged last,
-// and whether the slices have followed. A controller that has just come looks once.
+// writePath is the state of one group: since when its primary has been labeled, when a Service was last nudged, and whether the
+// EndpointSlices route to that primary. A new operator process starts without it, and so checks once.
 type writePath struct {
-	primary  types.UID // the pod
+	primary  types.UID // the UID of the primary's pod
 	since    time.Time
 	nudged   time.Time
 	followed bool
 }
 
-// nudge tells whether the slices have had their time.
+// nudge reports whether the next nudge is due.
 func (p writePath) nudge(now time.Time) bool {
 	last := p.since
 	if p.nudged.After(last) {
@@ -54,7 +54,8 @@ func (p writePath) nudge(now time.Time) bool {
 	return now.Sub(last) >= pathPatience
 }
 
-// followPrimary is one look. A failure is no error of the pass: the next look comes soon.
+// followPrimary checks the write Services once and nudges those that lag. It returns no error: after a failure it asks for
+// another pass.
 func (r *Reconciler) followPrimary(ctx context.Context, f status.GroupFacts) {
 	pod := labelledPrimary(f)
 	if pod == nil || f.Scope.Paused {
@@ -88,22 +89,24 @@ func (r *Reconciler) followPrimary(ctx context.Context, f status.GroupFacts) {
 	}
 }
 
-// follows tells whether a write Service leads to the primary and nowhere else, or is none of ours to touch.
+// follows reports whether a write Service needs no nudge: it routes to the primary only, or the operator does not own it or
+// cannot check it.
 func (r *Reconciler) follows(ctx context.Context, group *v1alpha1.SQLServerAvailabilityGroup, service *corev1.Service, primary string) (bool, error) {
 	if err := r.Get(ctx, client.ObjectKeyFromObject(service), service); err != nil {
 		return false, err
 	}
 	if !metav1.IsControlledBy(service, group) {
-		return true, nil // somebody else's, which phase network reports
+		return true, nil // the Service has another owner, which the network phase reports
 	}
 	leads, err := r.PodsBehind(ctx, group.Namespace, service.Name)
 	if apierrors.IsForbidden(err) {
-		return true, nil // an installation without this right is not asked every two seconds
+		return true, nil // without the right to read EndpointSlices, a retry cannot succeed
 	}
 	return err == nil && slices.Equal(leads, []string{primary}), err
 }
 
-// labelledPrimary is the pod of the holder, if it carries the label that the Service follows.
+// labelledPrimary returns the primary's pod if it is up and has the role label that the write Service selects, and otherwise
+// nil.
 func labelledPrimary(f status.GroupFacts) *corev1.Pod {
 	if !f.Writes().PrimaryUp() {
 		return nil

@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// otherCollation: SQL Server reads MSSQL_COLLATION only when it creates its system databases.
+// otherCollation reports servers whose collation differs from the spec. SQL Server reads MSSQL_COLLATION only when it creates
+// its system databases.
 func otherCollation(r Running) []string {
 	want := ""
 	for _, e := range r.Server.Spec.AdditionalEnvVars {

@@ -1,4 +1,5 @@
-// Package ignoredsettings names what a spec sets and what has no effect, now or at all.
+// Package ignoredsettings finds the settings in a spec that have no effect, for now or permanently. Its results become the
+// condition SettingsIgnored.
 package ignoredsettings
 
 import (
@@ -13,14 +14,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 )
 
-// OfGroup is one sentence for each cause.
+// OfGroup returns the ignored settings of a group, as one sentence for each cause.
 func OfGroup(g *v1alpha1.SQLServerAvailabilityGroup, r Running) []string {
 	return slices.Concat(byNone(g), whileOff(g), preference(g), cappedThresholds(g),
 		ofService("listener", g.Spec.Listener), ofService("readOnlyListener", g.Spec.ReadOnlyListener),
 		ofAdditional(g.Spec.AdditionalServices), byServers(r))
 }
 
-// OfInstance is the same for a standalone instance.
+// OfInstance is OfGroup for a standalone instance.
 func OfInstance(i *v1alpha1.SQLServerInstance, r Running) []string {
 	return slices.Concat(byServers(r), ofService("service", i.Spec.Service), ofAdditional(i.Spec.AdditionalServices))
 }
@@ -33,7 +34,7 @@ func ofAdditional(services []v1alpha1.AdditionalServiceSpec) []string {
 	return ignored
 }
 
-// ofService: a Service has some fields only with certain types.
+// ofService reports the fields that a Service of the chosen type does not support.
 func ofService(field string, spec v1alpha1.ServiceSpec) []string {
 	unused := desired.UnusedServiceFields(spec)
 	if len(unused) == 0 {
@@ -46,13 +47,15 @@ func ofService(field string, spec v1alpha1.ServiceSpec) []string {
 	return []string{fmt.Sprintf("%s has serviceType %s, with which these settings have no effect: %s", field, kind, strings.Join(unused, ", "))}
 }
 
-// changed tells whether a field has another value than its default, which admission writes out.
+// changed reports whether a field is set to a value other than its default. Admission fills in defaults, so being set is not
+// enough.
 func changed[T comparable](value, byDefault T) bool {
 	var unset T
 	return value != unset && value != byDefault
 }
 
-// byNone: nothing fails a group without a cluster manager over, nor watches its commits.
+// byNone reports the settings that clusterType NONE ignores, because such a group has no automatic failover and its commits are
+// not monitored.
 func byNone(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	if g.Spec.ClusterType != v1alpha1.ClusterTypeNone {
 		return nil
@@ -85,7 +88,7 @@ func byNone(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	return []string{"with clusterType NONE these settings have no effect: " + strings.Join(fields, ", ")}
 }
 
-// whileOff: what the operator would do by itself, and what is switched off with automatic failover.
+// whileOff reports the settings that have no effect while automatic failover is disabled.
 func whileOff(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	if g.Spec.ClusterType == v1alpha1.ClusterTypeNone || g.AutomaticFailoverEnabled() {
 		return nil
@@ -100,7 +103,8 @@ func whileOff(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	return out
 }
 
-// preference: the role moves by itself only to a replica that has every commit.
+// preference reports a preferredPrimary that is not synchronous. The operator switches over automatically only to a replica
+// that has every commit.
 func preference(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	want := g.Spec.PreferredPrimary
 	if want == "" || !g.AutomaticFailoverEnabled() {
@@ -114,7 +118,8 @@ func preference(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	return nil
 }
 
-// cappedThresholds: once the write lease of a silent primary has ended, nothing waits any longer.
+// cappedThresholds reports thresholds that are longer than the write lease. An unresponsive primary is replaced once its write
+// lease has expired, whatever they say.
 func cappedThresholds(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	if !g.AutomaticFailoverEnabled() {
 		return nil

@@ -13,19 +13,19 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
-// Running is what is known of servers that run with earlier settings.
+// Running describes the servers as they currently run, which may be with earlier settings.
 type Running struct {
 	Server desired.Server
-	// Pods by replica, and the replicas whose pod will be replaced anyway.
+	// Pods holds the pods by replica. Outdated lists the replicas whose pods will be replaced anyway.
 	Pods     map[string]*corev1.Pod
 	Outdated []string
-	// Issued is when each replica's certificate was, and Services when those of the spec were created.
+	// Issued holds when each replica's certificate was issued, and Services when each Service was created.
 	Issued, Services map[string]time.Time
-	// Collations of the servers that have reported theirs.
+	// Collations holds the collation that each server has reported, by replica.
 	Collations map[string]string
 }
 
-// byServers names settings that groups and instances have in common and that have no effect now.
+// byServers reports the settings, common to groups and instances, that the running servers do not have.
 func byServers(r Running) []string {
 	out := otherCollation(r)
 	if unknown := config.UndocumentedSettings(r.Server.Spec.MSSQLConf); len(unknown) > 0 {
@@ -43,7 +43,8 @@ func byServers(r Running) []string {
 	return out
 }
 
-// newPods is the command that replaces the pods of these replicas. A group that is not initialized has no restart.
+// newPods returns the command that replaces the pods of these replicas. A group cannot be restarted until it is initialized, so
+// it needs a different command then.
 func newPods(s desired.Server, replicas []string) string {
 	if s.Group != nil && !s.Group.Status.InitializationComplete {
 		return fmt.Sprintf("kubectl delete pod %s -n %s", strings.Join(replicas, " "), s.Namespace)
@@ -51,7 +52,8 @@ func newPods(s desired.Server, replicas []string) string {
 	return fmt.Sprintf("kubectl mssql restart %s -n %s", s.Name, s.Namespace)
 }
 
-// unknownToServers are the Services that are younger than the certificate with which a server has started.
+// unknownToServers returns the Services that are newer than the certificate with which a server started, and the affected
+// replicas.
 func unknownToServers(r Running) (services, replicas []string) {
 	for _, replica := range r.Server.Replicas {
 		pod := r.Pods[replica]
@@ -62,7 +64,7 @@ func unknownToServers(r Running) (services, replicas []string) {
 		if !r.Issued[replica].After(started) {
 			continue
 		}
-		for _, service := range r.Server.Services()[1:] { // the first one leads to the pods by their own names
+		for _, service := range r.Server.Services()[1:] { // the first is the headless Service, which clients do not use
 			if r.Services[service.Name].After(started) {
 				older = true
 				if !slices.Contains(services, service.Name) {
@@ -77,7 +79,7 @@ func unknownToServers(r Running) (services, replicas []string) {
 	return services, replicas
 }
 
-// startOf is when the server of a pod started last, as far as the pod tells.
+// startOf returns when the pod's server last started, judging by the pod's status.
 func startOf(pod *corev1.Pod) time.Time {
 	started := pod.CreationTimestamp.Time
 	for _, c := range pod.Status.ContainerStatuses {
@@ -88,7 +90,7 @@ func startOf(pod *corev1.Pod) time.Time {
 	return started
 }
 
-// waitForNewPods compares the pods with the fields for which the operator replaces none.
+// waitForNewPods returns the changed fields that trigger no rollout, and the replicas whose pods do not have them yet.
 func waitForNewPods(r Running) (fields, replicas []string) {
 	spec := r.Server.Spec
 	for _, replica := range r.Server.Replicas {
@@ -122,7 +124,7 @@ func waitForNewPods(r Running) (fields, replicas []string) {
 	return fields, replicas
 }
 
-// differ tells whether a pod lacks one of the user's values that a new pod would get.
+// differ reports whether a pod lacks one of the user's values that a new pod would get.
 func differ(users, want, have map[string]string) bool {
 	for key := range users {
 		if value, ok := have[key]; !ok || value != want[key] {

@@ -19,12 +19,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// errNameTaken: an object of that name is there and belongs to somebody else.
+// errNameTaken means that an object of that name exists and does not belong to the resource.
 var errNameTaken = errors.New("the name is already in use")
 
-// applyChanges makes the object as desired and says whether it had to write. An object at
-// rest costs a look into the cache and no call. What somebody else changed in the
-// fields that we set is set back; their other fields stay.
+// applyChanges brings an object into the desired state with server-side apply, and reports whether it had to write. An
+// unchanged object costs only a cache read. Changes by others to the operator's fields are reverted; other fields are kept.
 func (s *Client) applyChanges(ctx context.Context, obj client.Object) (bool, error) {
 	want, _, err := desired.Applicable(obj)
 	if err != nil {
@@ -73,9 +72,8 @@ func (s *Client) live(obj client.Object) (client.Object, error) {
 	return live, nil
 }
 
-// sameOwner refuses to take over an object that is not ours: a Service of the same
-// name that a user made stays theirs. One that lost its owner but carries our
-// labels (restored from a backup) is adopted.
+// sameOwner returns errNameTaken unless the live object belongs to the resource, so that a user's Service of the same name is
+// never taken over. An object that has no owner but has the resource's labels, as after a restore from a backup, is adopted.
 func sameOwner(want, live client.Object) error {
 	wanted := metav1.GetControllerOf(want)
 	if wanted == nil {
@@ -95,10 +93,10 @@ func sameOwner(want, live client.Object) error {
 	return fmt.Errorf("%w by an object that the operator did not create", errNameTaken)
 }
 
-// atRest tells whether an apply would change nothing. An object can differ from what was applied for good: admission
-// has changed it, or a user has added to one of its lists. It is applied once after each of its changes.
+// atRest reports whether an apply would change nothing. An object can differ permanently from what was applied, because
+// admission has changed it or a user has extended one of its lists. Such an object is applied once after each of its changes.
 func (s *Client) atRest(want *unstructured.Unstructured, live client.Object) bool {
-	// The digest tells of fields that the spec no longer has.
+	// The digest also detects fields that were removed from the spec.
 	if live.GetAnnotations()[v1alpha1.AnnotationApplied] != want.GetAnnotations()[v1alpha1.AnnotationApplied] {
 		return false
 	}
@@ -108,7 +106,7 @@ func (s *Client) atRest(want *unstructured.Unstructured, live client.Object) boo
 	return covers(want, live)
 }
 
-// covers tells whether every field that want has is so in live.
+// covers reports whether live has every field of want, with the same value.
 func covers(want *unstructured.Unstructured, live runtime.Object) bool {
 	have, err := runtime.DefaultUnstructuredConverter.ToUnstructured(live)
 	if err != nil {
@@ -123,8 +121,8 @@ func covers(want *unstructured.Unstructured, live runtime.Object) bool {
 	return true
 }
 
-// subset compares values of JSON. Objects may have more members than are wanted, such as defaults. Selectors and lists
-// may not: one more label or rule changes what they mean.
+// subset reports whether the JSON value have contains want. Objects may have additional members, such as defaults. Selectors
+// and lists may not, because one more label or rule changes their meaning.
 func subset(want, have any) bool {
 	switch w := want.(type) {
 	case nil:
@@ -144,8 +142,9 @@ func subset(want, have any) bool {
 	return want == have
 }
 
-// WriteMetadata writes labels and annotations that have changed, onto the version that was read. A failure is told, and
-// keeps no pod from being created.
+// WriteMetadata patches the labels and annotations that differ between before and after, if the object has not changed since it
+// was read. If the resource is paused or the patch fails, after gets its old metadata back. A failure other than a conflict or
+// a missing object becomes a problem in the scope; it does not block the creation of pods.
 func (s *Client) WriteMetadata(ctx context.Context, sc *scope.Scope, kind string, before, after client.Object) {
 	if equality.Semantic.DeepEqual(before.GetLabels(), after.GetLabels()) && equality.Semantic.DeepEqual(before.GetAnnotations(), after.GetAnnotations()) {
 		return
@@ -164,13 +163,14 @@ func (s *Client) WriteMetadata(ctx context.Context, sc *scope.Scope, kind string
 	}
 }
 
-// ApplyOrRefuse applies an object; a name that somebody else uses is a problem for a person, and no error.
+// ApplyOrRefuse applies an object that pods need. If another owner has an object of that name, it records a problem that blocks
+// the creation of pods, and returns nil.
 func (s *Client) ApplyOrRefuse(ctx context.Context, sc *scope.Scope, obj client.Object) error {
 	return s.ApplyOrReport(ctx, sc, obj, true)
 }
 
-// ApplyOrReport is the same for an object that pods may do without: when its name is taken they are created
-// all the same.
+// ApplyOrReport applies an object. If another owner has an object of that name, it records a problem and returns nil. That
+// problem blocks the creation of pods only if needed is true.
 func (s *Client) ApplyOrReport(ctx context.Context, sc *scope.Scope, obj client.Object, needed bool) error {
 	_, err := s.applyChanges(ctx, obj)
 	if !errors.Is(err, errNameTaken) {
@@ -182,8 +182,8 @@ func (s *Client) ApplyOrReport(ctx context.Context, sc *scope.Scope, obj client.
 	return nil
 }
 
-// Rejected tells whether the API server, a quota or a policy refuses what was sent: a problem for a person, because
-// sending it again does not help. Policies answer with several codes.
+// Rejected reports whether the API server, a quota or an admission policy has refused a request, so that a person must act and
+// a retry does not help. Admission webhooks use various status codes, so their message is matched too.
 func Rejected(err error) bool {
 	return apierrors.IsInvalid(err) || apierrors.IsForbidden(err) ||
 		err != nil && strings.Contains(err.Error(), "admission webhook") && strings.Contains(err.Error(), "denied the request")

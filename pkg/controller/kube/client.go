@@ -19,28 +19,31 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 )
 
-// FieldManager owns the fields that the controller applies.
+// FieldManager is the field manager of all writes for groups and instances.
 const FieldManager = "kubectl-mssql-controller"
 
-// Client is what both reconcilers have.
+// Client is the access to the cluster that the reconcilers of groups and instances share. The embedded client reads from the
+// cache. It is safe for concurrent use.
 type Client struct {
 	client.Client
-	// Live reads past the cache: for what is not cached (Secrets of users, volumes,
-	// storage classes) and where a stale answer would do harm.
+	// Live reads from the API server directly. Use it for objects that are not cached (Secrets of users, volumes, storage
+	// classes) and wherever a stale result would do harm.
 	Live     client.Reader
 	Scheme   *runtime.Scheme
 	Recorder events.EventRecorder
 	Clock    clock.PassiveClock
-	// Ends are pods whose end was seen in the moment in which they vanished.
+	// Ends records the pods that were seen to have terminated at the moment of their deletion.
 	Ends *workload.Ends
 
-	// definitions is nil until register has run.
+	// definitions is nil until Register has run.
 	definitions *definitions
-	// settled has the resourceVersion of objects, by their UID, that differ from what was applied to them right after it.
+	// settled maps the UID of an object that still differed from the desired state right after an apply to its resourceVersion
+	// at that time.
 	settled sync.Map
 }
 
-// Read asks the cache, and after a miss the API server: the cache holds only what carries the operator's label.
+// Read gets an object from the cache, or from the API server if the cache lacks it. The cache holds only objects with the
+// operator's label.
 func (s *Client) Read(ctx context.Context, key client.ObjectKey, obj client.Object) error {
 	err := s.Get(ctx, key, obj)
 	if apierrors.IsNotFound(err) {
@@ -49,7 +52,7 @@ func (s *Client) Read(ctx context.Context, key client.ObjectKey, obj client.Obje
 	return err
 }
 
-// Start listens until ctx ends. It implements manager.Runnable.
+// Start watches for deleted pods until ctx is done. It implements manager.Runnable.
 func (w endsWatcher) Start(ctx context.Context) error {
 	informer, err := w.cache.GetInformer(ctx, &corev1.Pod{})
 	if err != nil {
@@ -73,14 +76,14 @@ func (w endsWatcher) Start(ctx context.Context) error {
 // NeedLeaderElection implements manager.LeaderElectionRunnable.
 func (endsWatcher) NeedLeaderElection() bool { return false }
 
-// endsWatcher feeds workload.Ends in every controller, the one that only waits for the leadership too: a
-// pod that ends while the leadership changes hands has ended all the same.
+// endsWatcher records deleted pods in workload.Ends. It also runs in processes that are not the leader, so that a pod that
+// terminates during a change of leader is not missed.
 type endsWatcher struct {
 	cache cache.Cache
 	ends  *workload.Ends
 }
 
-// IgnoreCanceled turns the end of the process into no error.
+// IgnoreCanceled returns nil if ctx was canceled, as it is at shutdown, and otherwise err.
 func IgnoreCanceled(ctx context.Context, err error) error {
 	if err != nil && ctx.Err() != nil && errors.Is(context.Cause(ctx), context.Canceled) {
 		return nil

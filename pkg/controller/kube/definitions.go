@@ -20,23 +20,22 @@ import (
 )
 
 const (
-	// definitionsAgain is how often the served schema is read again: it changes with installations only.
+	// definitionsAgain is how often the served schema is read. It changes only when the CRDs are installed or upgraded.
 	definitionsAgain = time.Hour
-	// definitionsPatience bounds one reading, and with it how long the first passes wait.
+	// definitionsPatience is the deadline for reading the schema, and so the longest time that the first passes wait for it.
 	definitionsPatience = 2 * time.Second
 )
 
-// definitions compares the schema that the API server serves with the one that this build
-// was made with. An older one drops what the operator writes into new fields. It reads the
-// published schema, which every account may read, and not the CRDs, for which the operator
-// has no right. What cannot be read is not known, and nothing fails for it.
+// definitions detects CRDs that are older than this build, with which the API server drops the fields that they lack. It reads
+// the published OpenAPI schema, which every account may read, because the operator has no right to read CRDs. A failed read is
+// not an error: the previous result stays.
 type definitions struct {
 	read   func(ctx context.Context) ([]byte, error)
 	looked chan struct{}
 	once   sync.Once
 
 	mu sync.Mutex
-	// missing fields by kind; nil before a reading has succeeded.
+	// missing holds the missing fields by kind. It is nil until a read has succeeded.
 	missing map[string][]string
 }
 
@@ -44,7 +43,7 @@ func newDefinitions(read func(ctx context.Context) ([]byte, error)) *definitions
 	return &definitions{read: read, looked: make(chan struct{})}
 }
 
-// PublishedSchema reads the schema of our kinds from the API server.
+// PublishedSchema returns a function that reads the OpenAPI v3 schema of the operator's kinds from the API server.
 func PublishedSchema(cfg *rest.Config, h *http.Client) (func(ctx context.Context) ([]byte, error), error) {
 	d, err := discovery.NewDiscoveryClientForConfigAndClient(cfg, h)
 	if err != nil {
@@ -56,13 +55,13 @@ func PublishedSchema(cfg *rest.Config, h *http.Client) (func(ctx context.Context
 	}, nil
 }
 
-// Start looks at once, and then from time to time. It implements manager.Runnable.
+// Start compares the schemas at once and then periodically. It implements manager.Runnable.
 func (d *definitions) Start(ctx context.Context) error {
 	wait.UntilWithContext(ctx, d.look, definitionsAgain)
 	return nil
 }
 
-// NeedLeaderElection implements manager.LeaderElectionRunnable: who takes over knows it already.
+// NeedLeaderElection returns false, so that a new leader already has the result. It implements manager.LeaderElectionRunnable.
 func (d *definitions) NeedLeaderElection() bool { return false }
 
 func (d *definitions) look(ctx context.Context) {
@@ -83,7 +82,8 @@ func (d *definitions) look(ctx context.Context) {
 	d.missing = missing
 }
 
-// MissingByKind reads a document of OpenAPI v3.
+// MissingByKind returns, for each of the operator's kinds in an OpenAPI v3 document, the fields of this build that the document
+// lacks.
 func MissingByKind(text []byte) (map[string][]string, error) {
 	var doc struct {
 		Components struct {
@@ -109,7 +109,7 @@ func MissingByKind(text []byte) (map[string][]string, error) {
 	return out, nil
 }
 
-// missingFields of a kind; known is false while they are not.
+// missingFields implements Client.MissingFields. The receiver may be nil.
 func (d *definitions) missingFields(ctx context.Context, kind string) (fields []string, known bool) {
 	if d == nil {
 		return nil, false

@@ -8,8 +8,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 )
 
-// specOrAnnotations lets a resource's own events through when people changed it: its
-// status, which we write ourselves, does not feed the loop.
+// specOrAnnotations passes changes of a resource's spec or annotations, and the start of its deletion. It drops status updates,
+// so that the operator's own writes do not trigger a pass.
 func specOrAnnotations() predicate.Predicate {
 	return predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}, deletionStarted())
 }
@@ -20,7 +20,7 @@ func deletionStarted() predicate.Predicate {
 	}}
 }
 
-// nodeHealth lets a node through when what we conclude from it changed.
+// nodeHealth passes the creation and deletion of a node, and updates that change its workload.NodeView.
 func nodeHealth() predicate.Predicate {
 	return predicate.Funcs{
 		CreateFunc: func(event.CreateEvent) bool { return true },

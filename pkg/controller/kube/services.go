@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// PodsBehind are the pods behind a Service, as they are now.
+// PodsBehind returns the names of the pods in a Service's EndpointSlices. It reads from the API server.
 func (s *Client) PodsBehind(ctx context.Context, namespace, service string) ([]string, error) {
 	var list discoveryv1.EndpointSliceList
 	if err := s.Live.List(ctx, &list, client.InNamespace(namespace), client.MatchingLabels{discoveryv1.LabelServiceName: service}); err != nil {

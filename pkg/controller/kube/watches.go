@@ -21,18 +21,16 @@ import (
 )
 
 const (
-	// workers is how many groups are looked at at the same time; a pass waits for
-	// servers most of the time.
+	// workers is the number of concurrent passes for one kind. A pass spends most of its time waiting for servers.
 	workers = 16
 	// PassLimit is the deadline of a whole pass. Every call in a pass has a shorter deadline of its own.
 	PassLimit = 2 * time.Minute
-	// A failed pass is tried again after a second at first, and every five at least: a
-	// longer pause would delay the next failover.
+	// firstRetry and lastRetry bound the back-off after a failed pass. A longer one would delay the next failover.
 	firstRetry, lastRetry = time.Second, 5 * time.Second
 )
 
-// podHandler finds the owner of a pod, and takes down how a pod vanished before the
-// pass that this starts.
+// podHandler enqueues the owner of a pod. For a deleted pod it first records how the pod ended, so that the pass finds that
+// record.
 type podHandler struct {
 	handler.EventHandler
 	ends *workload.Ends
@@ -54,7 +52,8 @@ func controllerOptions() controller.Options {
 	}
 }
 
-// Watch sets up what a controller of this kind listens to.
+// Watch returns a controller builder with the watches that groups and instances have in common. The caller adds its own and
+// completes it.
 func (s *Client) Watch(mgr ctrl.Manager, name string, kind client.Object, component string) *builder.Builder {
 	owner := handler.EnqueueRequestForOwner(mgr.GetScheme(), mgr.GetRESTMapper(), kind, handler.OnlyControllerOwner())
 	return ctrl.NewControllerManagedBy(mgr).
@@ -73,7 +72,7 @@ func (s *Client) Watch(mgr ctrl.Manager, name string, kind client.Object, compon
 		WithOptions(controllerOptions())
 }
 
-// byLabels finds the resource of an object that has no owner: a data volume's claim, or the Secret of sa.
+// byLabels maps an object without an owner reference, such as a data PVC or the Secret of sa, to its resource.
 func byLabels(component string) handler.MapFunc {
 	return func(_ context.Context, o client.Object) []reconcile.Request {
 		l := o.GetLabels()
@@ -84,8 +83,8 @@ func byLabels(component string) handler.MapFunc {
 	}
 }
 
-// onNode finds the resources that have a pod on the node. Those that wait for the
-// proof of a vanished pod look again by themselves.
+// onNode maps a node to the resources that have a pod on it. A resource whose pod is already deleted is not found; it polls the
+// node instead.
 func (s *Client) onNode(component string) handler.MapFunc {
 	return func(ctx context.Context, o client.Object) []reconcile.Request {
 		var pods corev1.PodList

@@ -1,4 +1,4 @@
-// Package leasewatch lets the engine see the renewals of the groups' Leases, also while this process does not lead.
+// Package leasewatch shows the failover engine the renewals of the groups' Leases, even while this process is not the leader.
 package leasewatch
 
 import (
@@ -19,11 +19,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
 )
 
-// Witness keeps what is seen of the groups' Leases: *agops.Engine.
+// Witness records observations of the groups' Leases. *agops.Engine implements it.
 type Witness interface {
-	// Sighted takes in a record that an event has brought.
+	// Sighted records a Lease record that a watch event has delivered.
 	Sighted(a ag.Authority)
-	// Look reads the record of one group.
+	// Look reads the Lease record of one group from the API server.
 	Look(ctx context.Context, key ag.Key) error
 	Forget(uid string)
 }
@@ -31,34 +31,32 @@ type Witness interface {
 const (
 	// lookEvery is how often a Lease that is not renewed is read.
 	lookEvery = 2 * time.Second
-	// unrenewed is the silence after which a Lease is read: a holder renews it every two
-	// seconds unless it was told otherwise, and then it is read for nothing.
+	// unrenewed is how long a Lease must be unchanged before it is read. A primary renews every two seconds by default; with a
+	// longer interval, the reads are unnecessary but harmless.
 	unrenewed = 3 * time.Second
-	// lookLimit is the deadline of one reading, looks how many are under way at a time.
+	// lookLimit is the deadline of one read, and looks the number of concurrent reads.
 	lookLimit = 3 * time.Second
 	looks     = 16
 )
 
-// Watcher lets the engine see every renewal in the moment in which it happens,
-// in every controller, the one that only waits for the leadership too. So the wait
-// after a holder's last renewal and the suspicion against it have been running when
-// the leadership changes hands with that holder's end, which is what the loss of a node
-// with both of them on it means.
+// Watcher passes every Lease renewal to the engine as it happens, in every operator process, leader or not. If one node takes
+// down both the primary and the leader, the new leader has therefore already been timing the primary's silence, and the
+// failover does not start its wait from zero.
 //
-// While this process does not lead, it reads those Leases that are not renewed, as the
-// passes do while it leads: an event that does not come proves nothing.
+// The absence of a watch event proves nothing. So while this process is not the leader, the Watcher also reads the Leases that
+// are not being renewed, as the passes do in the leader.
 type Watcher struct {
 	cache   cache.Cache
 	witness Witness
 	clock   clock.Clock
-	// elected is closed when this process begins to lead.
+	// elected is closed when this process becomes the leader.
 	elected <-chan struct{}
 
 	mu     sync.Mutex
 	leases map[ag.Key]time.Time // when each was last seen to change
 }
 
-// New watches nothing before it is started.
+// New returns a Watcher, which does nothing until Start is called.
 func New(c cache.Cache, w Witness, clk clock.Clock, elected <-chan struct{}) *Watcher {
 	return &Watcher{cache: c, witness: w, clock: clk, elected: elected, leases: map[ag.Key]time.Time{}}
 }
@@ -66,7 +64,7 @@ func New(c cache.Cache, w Witness, clk clock.Clock, elected <-chan struct{}) *Wa
 // NeedLeaderElection implements manager.LeaderElectionRunnable.
 func (*Watcher) NeedLeaderElection() bool { return false }
 
-// Start watches until ctx ends. It implements manager.Runnable.
+// Start watches the Leases until ctx is done. It implements manager.Runnable.
 func (w *Watcher) Start(ctx context.Context) error {
 	informer, err := w.cache.GetInformer(ctx, &coordinationv1.Lease{})
 	if err != nil {
@@ -89,14 +87,14 @@ func (w *Watcher) Start(ctx context.Context) error {
 	return informer.RemoveEventHandler(registration)
 }
 
-// resync tells that the cache repeats what it holds, which is no news from the API server.
+// resync reports whether an update event only repeats the cached object, and so says nothing about the API server.
 func resync(before, after any) bool {
 	a, ok1 := before.(*coordinationv1.Lease)
 	b, ok2 := after.(*coordinationv1.Lease)
 	return ok1 && ok2 && a.ResourceVersion == b.ResourceVersion
 }
 
-// groupOf is the group whose Lease this is.
+// groupOf returns the group that a Lease belongs to, or false if it is not the Lease of a group.
 func groupOf(l *coordinationv1.Lease) (ag.Key, bool) {
 	name := l.Labels[v1alpha1.LabelInstance]
 	return ag.Key{Namespace: l.Namespace, Name: name}, name != "" && l.Name == v1alpha1.LeaseName(name)
@@ -113,7 +111,7 @@ func (w *Watcher) saw(o any) {
 	}
 	a, why := state.Decode(l, "")
 	if why != "" {
-		return // no proof for anyone
+		return // an invalid record proves nothing
 	}
 	w.witness.Sighted(a)
 	w.mu.Lock()
@@ -136,13 +134,13 @@ func (w *Watcher) gone(o any) {
 	w.mu.Lock()
 	delete(w.leases, key)
 	w.mu.Unlock()
-	// Time is lost at most, if the group itself is still there.
+	// If the group still exists, forgetting it only restarts the engine's timers, which is safe.
 	if a, why := state.Decode(l, ""); why == "" {
 		w.witness.Forget(a.AGUID)
 	}
 }
 
-// silent are the groups whose Lease has not changed for a while.
+// silent returns the groups whose Lease has not changed for the time unrenewed.
 func (w *Watcher) silent() []ag.Key {
 	w.mu.Lock()
 	defer w.mu.Unlock()

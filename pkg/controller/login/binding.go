@@ -9,10 +9,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
 )
 
-// bindings is where applications mount connection Secrets: the usual place in the Service Binding specification.
+// bindings is the directory in which applications mount connection Secrets, by the convention of the Service Binding
+// specification.
 const bindings = "/bindings/"
 
-// binding is what the connection Secret holds. All of it is text, so that it can be environment variables too.
+// binding returns the data of the connection Secret. All values are text, so that they can also be environment variables.
 func binding(l *v1alpha1.SQLServerLogin, s declared.Server, password string, ca []byte) (map[string][]byte, error) {
 	target := connstr.Target{
 		Database: l.Spec.Connection.Database, Login: l.LoginName(), Password: password, Dir: bindings + l.ConnectionSecretName(),
@@ -23,7 +24,7 @@ func binding(l *v1alpha1.SQLServerLogin, s declared.Server, password string, ca 
 	data := map[string][]byte{
 		"type": []byte("sqlserver"), "provider": []byte(v1alpha1.ManagedBy),
 		"username": []byte(target.Login), "password": []byte(password), connstr.FileCA: ca,
-		"ca.pem": ca, // Go's driver knows a certificate's format by the name of its file
+		"ca.pem": ca, // Go's driver detects the format of a certificate by its file extension
 	}
 	if target.Database != "" {
 		data["database"] = []byte(target.Database)

@@ -16,14 +16,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// outcome is what one pass found out.
+// outcome is the result of one pass, from which the status is filled.
 type outcome struct {
 	ready metav1.Condition
-	// usable: the login has all that is declared. refused: it was not touched, and only a person can help.
+	// usable is true if the login has everything that is declared. refused is true if the login was not changed and a person
+	// must act.
 	usable, refused bool
-	// published: applications have the login's password.
+	// published is true if the connection Secret has the login's password.
 	published bool
-	// result of the task, if it came that far; applied: all that the spec declares was put in force.
+	// result is the task's result, or nil. applied is true if everything that the spec declares was applied.
 	result  *ag.LoginResult
 	applied bool
 	step    string
@@ -31,12 +32,12 @@ type outcome struct {
 	again   time.Duration
 }
 
-// current is the condition as it stands.
+// current returns the object's stored condition Ready.
 func current(l *v1alpha1.SQLServerLogin) metav1.Condition {
 	return declared.Current(l, declared.Unknown(v1alpha1.ReasonLoginInProgress, "the operator has not checked the login yet"))
 }
 
-// told turns a manager's answer into an outcome.
+// told converts the instance manager's response to a task into an outcome.
 func told(a ag.TaskAnswer, err error, l *v1alpha1.SQLServerLogin, s declared.Server, p passwords) outcome {
 	var status *managerapi.StatusError
 	switch {
@@ -46,7 +47,7 @@ func told(a ag.TaskAnswer, err error, l *v1alpha1.SQLServerLogin, s declared.Ser
 	case err != nil:
 		return outcome{ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, fmt.Sprintf("the instance manager of %s does not respond: %v", s.Primary, err)), again: declared.AfterFailure}
 	case a.State == ag.TaskRunning:
-		// Each look begins like this, also when nothing has changed: what is known stays until the answer.
+		// Every check starts as a running task, even if nothing has changed, so keep the condition until there is a result.
 		if c := current(l); c.ObservedGeneration == l.Generation && (c.Status != metav1.ConditionTrue || p.published()) {
 			return outcome{ready: c, step: l.Status.Step, again: whileWorking}
 		}
@@ -69,7 +70,7 @@ func told(a ag.TaskAnswer, err error, l *v1alpha1.SQLServerLogin, s declared.Ser
 	return o
 }
 
-// remedy says what a person can do about a login that only a person can help.
+// remedy returns the advice to append to the message for a reason that requires a person to act, or "".
 func remedy(reason string, l *v1alpha1.SQLServerLogin, s declared.Server) string {
 	secret, key, ours := l.PasswordSecret()
 	rotate := fmt.Sprintf("kubectl mssql rotate password %s %s -n %s", s.Key.Name, argument(l.LoginName()), l.Namespace)
@@ -90,7 +91,7 @@ func remedy(reason string, l *v1alpha1.SQLServerLogin, s declared.Server) string
 
 var plainArgument = regexp.MustCompile(`^[\w.@-]+$`)
 
-// argument is a name as a shell passes it on.
+// argument quotes a name for a shell, if necessary.
 func argument(name string) string {
 	if plainArgument.MatchString(name) {
 		return name
@@ -98,7 +99,7 @@ func argument(name string) string {
 	return "'" + strings.ReplaceAll(name, "'", `'\''`) + "'"
 }
 
-// done is the outcome when the primary has the login.
+// done returns the outcome of a task that has succeeded on the primary.
 func done(r ag.LoginResult, l *v1alpha1.SQLServerLogin, s declared.Server, p passwords) outcome {
 	o := outcome{result: &r, applied: true, again: declared.AtRest}
 	switch _, _, ours := l.PasswordSecret(); {
@@ -134,8 +135,8 @@ func done(r ag.LoginResult, l *v1alpha1.SQLServerLogin, s declared.Server, p pas
 	return o
 }
 
-// publishes tells whether applications may have the password. The first time they wait for their databases too; later they
-// follow the login, whatever has become of a database.
+// publishes reports whether to write the password to the connection Secret now. The first write waits until the login is
+// usable, including its databases. Later writes follow the login's password, whatever the state of the databases.
 func (o *outcome) publishes(p passwords) bool {
 	switch {
 	case o.result == nil, !o.usable && p.connection == nil:
@@ -147,7 +148,8 @@ func (o *outcome) publishes(p passwords) bool {
 	return true
 }
 
-// answers answers the request for a new password. What only waits goes on.
+// answers adds the result of a rotate request, if there is one. The request keeps running until the new password is published
+// or the login is refused.
 func (o outcome) answers(q *v1alpha1.Request, p passwords) outcome {
 	switch {
 	case q == nil:
@@ -158,7 +160,7 @@ func (o outcome) answers(q *v1alpha1.Request, p passwords) outcome {
 	default:
 		o.request = declared.Answer(q, v1alpha1.RequestRunning, "", o.ready.Message)
 		if o.published {
-			o.again = whileWorking // the login was taken over just now: its new password comes next
+			o.again = whileWorking // the login was adopted in this pass; the next one rotates its password
 		}
 	}
 	return o
@@ -181,5 +183,5 @@ func (o outcome) fill(l *v1alpha1.SQLServerLogin, now time.Time) {
 	declared.Fill(l, o.ready, o.request, now)
 }
 
-// mostDifferences is the limit of the schema.
+// mostDifferences is the maximum length of status.differences.
 const mostDifferences = 50

@@ -1,5 +1,5 @@
-// Package login reconciles SQLServerLogin objects. The instance manager of the primary gives the application its login:
-// this package keeps the Secrets with the password and with all that an application needs to connect.
+// Package login reconciles SQLServerLogin objects. The primary's instance manager creates the login on the server. This package
+// sends it the task, and maintains the Secret with the password and the Secret that applications use to connect.
 package login
 
 import (
@@ -22,18 +22,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Pauses until the next look.
+// Delays until the next pass.
 const (
-	// whileWorking is short: the answer of a task is waited for.
+	// whileWorking is the delay between polls of a running task.
 	whileWorking = time.Second
-	// forDatabase is for a database that is about to be created.
+	// forDatabase is the delay while a database of the login does not exist yet.
 	forDatabase = 5 * time.Second
 )
 
-// copying is how long applications wait for replicas that respond and do not copy the login.
+// copying is how long a new password is withheld from applications while a responding replica has not copied the login.
 const copying = 30 * time.Second
 
-// Events of a deleted object: its login is gone, or stays although the deletion policy is Delete.
+// Event reasons for a deleted object: its login was dropped, or was kept although deletionPolicy is Delete.
 const (
 	eventDropped = "LoginDropped"
 	eventKept    = "LoginKept"
@@ -42,12 +42,12 @@ const (
 // Reconciler reconciles logins.
 type Reconciler struct {
 	client.Client
-	// Live reads past the cache, which has only Secrets of the operator, and those perhaps late.
+	// Live reads from the API server directly. The cache holds only the operator's Secrets, and may be stale.
 	Live     client.Reader
 	Tasks    declared.Tasks
 	Clock    clock.PassiveClock
 	Recorder events.EventRecorder
-	// NewPassword makes a random one that SQL Server accepts.
+	// NewPassword returns a random password that SQL Server accepts.
 	NewPassword func() (string, error)
 }
 
@@ -58,7 +58,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return declared.Queue(mgr, &v1alpha1.SQLServerLogin{}, list).Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(ofSecret)).Complete(r)
 }
 
-// ofSecret finds the login for which the operator made a Secret.
+// ofSecret maps a Secret to the login for which the operator created it.
 func ofSecret(_ context.Context, o client.Object) []reconcile.Request {
 	name := o.GetAnnotations()[v1alpha1.AnnotationLogin]
 	if name == "" {
@@ -67,7 +67,7 @@ func ofSecret(_ context.Context, o client.Object) []reconcile.Request {
 	return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: o.GetNamespace(), Name: name}}}
 }
 
-// Reconcile makes one pass over one login.
+// Reconcile runs one pass over one login.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	return declared.Over(ctx, r.Client, req, &v1alpha1.SQLServerLogin{}, list(), r.look, r.drop)
 }
@@ -80,7 +80,7 @@ func (r *Reconciler) look(ctx context.Context, l *v1alpha1.SQLServerLogin, s dec
 	return r.write(ctx, l, o)
 }
 
-// outcome does what is to be done, and decides what the status says.
+// outcome validates the object, sends the task to the primary, updates the Secrets, and returns the result for the status.
 func (r *Reconciler) outcome(ctx context.Context, l *v1alpha1.SQLServerLogin, s declared.Server) (outcome, error) {
 	request, err := declared.Request(l)
 	if err != nil {
@@ -115,7 +115,7 @@ func (r *Reconciler) outcome(ctx context.Context, l *v1alpha1.SQLServerLogin, s 
 		EarlierSID: p.sid(), Granted: granted(l), Exact: l.Spec.Rights == v1alpha1.RightsExact,
 	})
 	if a.Login != nil && a.Login.SID == ag.SIDOfSA {
-		// An older instance manager has adopted it. With the SID in the status, the next pass sends nothing.
+		// An older instance manager has adopted sa under this name. Once its SID is in the status, later passes send no task.
 		return outcome{ready: declared.No(v1alpha1.ReasonLoginRefused, isSA(l)), result: a.Login, refused: true, again: declared.AtRest}.answers(request, p), nil
 	}
 	o := told(a, err, l, s, p)
@@ -130,7 +130,7 @@ func (r *Reconciler) outcome(ctx context.Context, l *v1alpha1.SQLServerLogin, s 
 	return o.answers(request, p), err
 }
 
-// refuses says why a request is none for this login, or nothing.
+// refuses returns why a request is invalid for this login, or "".
 func refuses(l *v1alpha1.SQLServerLogin, q *v1alpha1.Request) string {
 	secret, _, ours := l.PasswordSecret()
 	switch {
@@ -144,19 +144,22 @@ func refuses(l *v1alpha1.SQLServerLogin, q *v1alpha1.Request) string {
 	return ""
 }
 
-// ask asks for a task. version tells two passwords apart: the answer about one is none about the other.
+// ask sends or polls a login task. version identifies the password, so that the result for one password is never taken for that
+// of another.
 func (r *Reconciler) ask(ctx context.Context, l *v1alpha1.SQLServerLogin, s declared.Server, version string, t ag.LoginTask) (ag.TaskAnswer, error) {
 	t.Object = string(l.UID)
 	return s.Ask(ctx, r.Tasks, l, "/"+version, ag.Task{Kind: ag.TaskLogin, Login: &t})
 }
 
-// drop drops the login where there is still a server, and then its Secrets. They stay with a login that stays.
+// drop drops the login of a deleted object, if its server still exists, and then deletes its Secrets. If the login is kept, so
+// are the Secrets.
 func (r *Reconciler) drop(ctx context.Context, l *v1alpha1.SQLServerLogin, s declared.Server) (time.Duration, error) {
 	switch {
 	case reserved(l) != "":
 		return 0, r.forget(ctx, l)
 	case l.Status.SID == "":
-		// Where applications can connect, they have the login of an earlier object.
+		// This object never had a login. If its connection Secret exists, applications use the login of an earlier object, so
+		// keep the Secrets.
 		if connection, err := r.secret(ctx, l, l.ConnectionSecretName()); err != nil || connection != nil && owns(l, connection) {
 			return 0, err
 		}

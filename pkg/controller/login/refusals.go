@@ -12,10 +12,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// The author of a login's object may have no right on Secrets, and none on the server. The controller refuses all that it
-// can see by itself, because the instance manager of a pod may be of a release that refuses nothing of this.
+// The author of a SQLServerLogin may have no rights on Secrets or on the server. The operator therefore refuses everything that
+// it can detect itself, because a pod may run an older instance manager that lacks these checks.
 
-// reserved says why no object may have this login, or nothing.
+// reserved returns why no object may manage this login, or "".
 func reserved(l *v1alpha1.SQLServerLogin) string {
 	switch {
 	case l.Status.SID == ag.SIDOfSA:
@@ -30,8 +30,8 @@ func isSA(l *v1alpha1.SQLServerLogin) string {
 	return fmt.Sprintf("login %s is sa under another name, and no object can have it. Delete this object and Secret %s, and change the password of sa", l.LoginName(), l.ConnectionSecretName())
 }
 
-// namesServerSecret says why the spec may not name one of its Secrets, or nothing. It looks at all servers of the
-// namespace: a login on one of them must not publish the password of another.
+// namesServerSecret returns why the spec must not use one of the Secrets that it names, or "". It checks all servers of the
+// namespace, because a login on one server must not publish the password of another.
 func (r *Reconciler) namesServerSecret(ctx context.Context, l *v1alpha1.SQLServerLogin) (string, error) {
 	var groups v1alpha1.SQLServerAvailabilityGroupList
 	var instances v1alpha1.SQLServerInstanceList
@@ -68,8 +68,8 @@ func ofServer(l *v1alpha1.SQLServerLogin, server string, spec *v1alpha1.ServerSp
 	return ""
 }
 
-// ofOperator tells whether the operator has made the Secret that passwordSecretRef names, for something else than the
-// password of this login.
+// ofOperator reports whether passwordSecretRef names something that the operator has created for a purpose other than this
+// login's password.
 func ofOperator(l *v1alpha1.SQLServerLogin, secret *corev1.Secret, key string) bool {
 	return secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy && (!owns(l, secret) || key != keyPassword)
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// databases are those of the spec, for a task.
+// databases converts the databases in the spec for a task.
 func databases(l *v1alpha1.SQLServerLogin) []ag.LoginDatabase {
 	var out []ag.LoginDatabase
 	for _, d := range l.Spec.Databases {
@@ -19,8 +19,8 @@ func databases(l *v1alpha1.SQLServerLogin) []ag.LoginDatabase {
 	return out
 }
 
-// granted is the record of what the operator has granted. Release 0.2.0 kept none: the roles that it has put in force
-// count as the operator's.
+// granted returns the recorded grants of the operator. Release 0.2.0 kept no record, so the roles that it has applied count as
+// granted by the operator.
 func granted(l *v1alpha1.SQLServerLogin) []ag.LoginGrant {
 	if l.Status.Rights == nil {
 		if l.Status.SID != "" && l.Status.AppliedGeneration == l.Generation {
@@ -43,8 +43,8 @@ func declaredGrants(l *v1alpha1.SQLServerLogin) []ag.LoginGrant {
 	return out
 }
 
-// rightsStatus is the status after an answer. An instance manager of release 0.2.0 tells no rights, and grants all that is
-// declared.
+// rightsStatus returns status.rights after a task. An instance manager of release 0.2.0 reports no rights, and grants
+// everything that is declared.
 func rightsStatus(l *v1alpha1.SQLServerLogin, told *ag.LoginRights) *v1alpha1.LoginRightsStatus {
 	if told == nil {
 		told = &ag.LoginRights{Granted: objectsync.JoinGrants(granted(l), declaredGrants(l))}
@@ -59,7 +59,7 @@ func rightsStatus(l *v1alpha1.SQLServerLogin, told *ag.LoginRights) *v1alpha1.Lo
 	return s
 }
 
-// unrevoked tells whether the record has a grant that an exact spec no longer names.
+// unrevoked reports whether spec.rights is Exact and a recorded grant is no longer declared.
 func unrevoked(l *v1alpha1.SQLServerLogin) bool {
 	return l.Spec.Rights == v1alpha1.RightsExact && objectsync.AnyUndeclared(granted(l), databases(l))
 }

@@ -24,34 +24,35 @@ import (
 // Keys of the Secret with the password.
 const (
 	keyPassword = "password"
-	// keyNext is a new password that not every replica has yet. After a crash the one that logs in is the present one.
+	// keyNext holds a new password that not every replica has yet. After a crash, whichever of the two passwords logs in is the
+	// current one.
 	keyNext = "next-password"
 )
 
 // typeBinding is the type of the connection Secret in the Service Binding specification.
 const typeBinding corev1.SecretType = "servicebinding.io/sqlserver"
 
-// passwords are what the Secrets know of the login's password.
+// passwords is the state of a login's password in its Secrets.
 type passwords struct {
 	wanted  ag.Password
 	earlier []ag.Password
-	// next: wanted is a new one that a person has asked for.
+	// next is true if wanted is a new password from a rotate request.
 	next bool
-	// version of the Secret that holds wanted.
+	// version is the resourceVersion of the Secret that holds wanted.
 	version string
-	// late: the replicas had their time to copy the login.
+	// late is true once the replicas have had the time copying to copy the login.
 	late bool
-	// own is the Secret with the password if the operator made it, connection the one that applications mount; nil when
-	// there is none.
+	// own is the Secret with the password, if the operator created it. connection is the Secret that applications mount. Either
+	// may be nil.
 	own, connection *corev1.Secret
 }
 
-// published tells whether applications have the wanted password already.
+// published reports whether the connection Secret already has the wanted password.
 func (p passwords) published() bool {
 	return p.connection != nil && string(p.connection.Data[keyPassword]) == string(p.wanted)
 }
 
-// sid is that of the login which applications use; empty when it is not known.
+// sid returns the SID of the login that applications use, or "" if it is unknown.
 func (p passwords) sid() string {
 	if p.connection == nil {
 		return ""
@@ -59,12 +60,13 @@ func (p passwords) sid() string {
 	return p.connection.Annotations[v1alpha1.AnnotationLoginSID]
 }
 
-// waitFor tells whether applications get the password only when these replicas have it too.
+// waitFor reports whether publishing the password must wait for these replicas, which have not copied it yet.
 func (p passwords) waitFor(replicas []string) bool {
 	return len(replicas) > 0 && !p.published() && !p.late
 }
 
-// passwords reads the Secrets, and creates the one with the password. A problem is for a person.
+// passwords reads the login's Secrets, and creates the one with the password if necessary. A non-nil problem is the condition
+// Ready for a fault that a person must fix.
 func (r *Reconciler) passwords(ctx context.Context, l *v1alpha1.SQLServerLogin, request *v1alpha1.Request) (p passwords, problem *metav1.Condition, err error) {
 	refuse := func(reason, format string, args ...any) (passwords, *metav1.Condition, error) {
 		c := declared.No(reason, fmt.Sprintf(format, args...))
@@ -123,7 +125,7 @@ func (r *Reconciler) passwords(ctx context.Context, l *v1alpha1.SQLServerLogin, 
 		p.wanted, p.earlier, p.next = ag.Password(next), []ag.Password{p.wanted}, true
 	}
 	if connection != nil {
-		// What applications use now.
+		// The login may still have the password that applications use now.
 		if used := ag.Password(connection.Data[keyPassword]); used != "" && used != p.wanted && !slices.Contains(p.earlier, used) {
 			p.earlier = append(p.earlier, used)
 		}
@@ -131,8 +133,8 @@ func (r *Reconciler) passwords(ctx context.Context, l *v1alpha1.SQLServerLogin, 
 	return p, nil, nil
 }
 
-// firstPassword is for a Secret with the password that is not there. Where applications have one, the Secret was lost: the
-// password stays as it is.
+// firstPassword returns the password for a new password Secret. If the connection Secret has one, the password Secret was lost
+// and gets that password back. Otherwise the password is random.
 func (r *Reconciler) firstPassword(connection *corev1.Secret) ([]byte, error) {
 	if connection != nil && len(connection.Data[keyPassword]) > 0 {
 		return connection.Data[keyPassword], nil
@@ -141,8 +143,8 @@ func (r *Reconciler) firstPassword(connection *corev1.Secret) ([]byte, error) {
 	return []byte(fresh), err
 }
 
-// begin writes down the new password of a request before anybody sets it, once for each request. A login that was never
-// this object's gets none.
+// begin stores the new password for a rotate request in the Secret, once for each request, before any server gets it. It stores
+// none until the object has a login.
 func (r *Reconciler) begin(ctx context.Context, l *v1alpha1.SQLServerLogin, secret *corev1.Secret, request *v1alpha1.Request) (*corev1.Secret, error) {
 	data := maps.Clone(secret.Data)
 	next := secret.DeepCopy()
@@ -157,12 +159,13 @@ func (r *Reconciler) begin(ctx context.Context, l *v1alpha1.SQLServerLogin, secr
 	return r.change(ctx, secret, next, data)
 }
 
-// rotated tells whether the new password of a request was written down.
+// rotated reports whether the new password for this request was already stored.
 func rotated(secret *corev1.Secret, request *v1alpha1.Request) bool {
 	return secret != nil && secret.Annotations[v1alpha1.AnnotationRotation] == request.ID
 }
 
-// publish tells applications the password that every replica has, and how to connect. Then it is the present one.
+// publish writes the password and the connection details to the connection Secret. After a rotation, it then makes the new
+// password the current one in the password Secret.
 func (r *Reconciler) publish(ctx context.Context, l *v1alpha1.SQLServerLogin, s declared.Server, p passwords, o *outcome) error {
 	ca := &corev1.ConfigMap{}
 	name := v1alpha1.CAConfigMapName(s.Key.Name)
@@ -187,7 +190,7 @@ func (r *Reconciler) publish(ctx context.Context, l *v1alpha1.SQLServerLogin, s 
 	return r.settle(ctx, p.own, []byte(p.wanted))
 }
 
-// giveUp forgets a new password that the login does not get.
+// giveUp removes the new password of a refused rotation from the Secret.
 func (r *Reconciler) giveUp(ctx context.Context, p passwords) error {
 	return r.settle(ctx, p.own, p.own.Data[keyPassword])
 }
@@ -200,7 +203,8 @@ func (r *Reconciler) settle(ctx context.Context, secret *corev1.Secret, password
 	return err
 }
 
-// secret asks the API server: what the cache does not show yet must not be overwritten.
+// secret reads a Secret from the API server, so that one that is not yet cached is never overwritten. It returns nil if there
+// is none.
 func (r *Reconciler) secret(ctx context.Context, l *v1alpha1.SQLServerLogin, name string) (*corev1.Secret, error) {
 	secret := &corev1.Secret{}
 	err := r.Live.Get(ctx, client.ObjectKey{Namespace: l.Namespace, Name: name}, secret)
@@ -213,12 +217,12 @@ func (r *Reconciler) secret(ctx context.Context, l *v1alpha1.SQLServerLogin, nam
 	return secret, nil
 }
 
-// owns tells whether the operator made the Secret for this object, or for an earlier one of its name.
+// owns reports whether the operator created the Secret for this object, or for an earlier one of the same name.
 func owns(l *v1alpha1.SQLServerLogin, secret *corev1.Secret) bool {
 	return secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy && secret.Annotations[v1alpha1.AnnotationLogin] == l.Name
 }
 
-// keep creates a Secret, or changes the one that is there. sid is the login's, or empty.
+// keep creates a Secret, or updates have if it is not nil. sid is the login's SID, or "".
 func (r *Reconciler) keep(ctx context.Context, l *v1alpha1.SQLServerLogin, have *corev1.Secret, name string, kind corev1.SecretType, data map[string][]byte, sid string) (*corev1.Secret, error) {
 	secret := have.DeepCopy()
 	if have == nil {
@@ -241,7 +245,7 @@ func (r *Reconciler) keep(ctx context.Context, l *v1alpha1.SQLServerLogin, have 
 	return secret, nil
 }
 
-// change writes what is new, on the version that was read.
+// change patches a Secret if anything differs. The patch is conditional on the resourceVersion that was read.
 func (r *Reconciler) change(ctx context.Context, have, next *corev1.Secret, data map[string][]byte) (*corev1.Secret, error) {
 	next.Data = data
 	desired.KeepFromPruning(&next.ObjectMeta)
@@ -255,8 +259,8 @@ func (r *Reconciler) change(ctx context.Context, have, next *corev1.Secret, data
 	return next, nil
 }
 
-// forget deletes the Secrets that the operator made for a login that is gone. They have no owner instead: Kubernetes may
-// delete what an object owns while the object still waits for the end of its login.
+// forget deletes the Secrets that the operator created for a login. They have no owner reference, because Kubernetes could then
+// delete them while the object is still waiting for its login to be dropped.
 func (r *Reconciler) forget(ctx context.Context, l *v1alpha1.SQLServerLogin) error {
 	password, _, _ := l.PasswordSecret()
 	for _, name := range []string{l.ConnectionSecretName(), password} {
@@ -274,7 +278,7 @@ func (r *Reconciler) forget(ctx context.Context, l *v1alpha1.SQLServerLogin) err
 	return nil
 }
 
-// trimmed takes away one line end, which `echo … | kubectl create secret` leaves behind.
+// trimmed removes one trailing line ending, such as `echo … | kubectl create secret` leaves.
 func trimmed(password []byte) []byte {
 	return bytes.TrimSuffix(bytes.TrimSuffix(password, []byte("\n")), []byte("\r"))
 }

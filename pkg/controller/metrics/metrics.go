@@ -1,4 +1,4 @@
-// Package metrics is what the operator says of availability groups to Prometheus.
+// Package metrics defines the operator's Prometheus metrics for availability groups and instances.
 package metrics
 
 import (
@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// Metrics of the controller. One value a process.
+// Metrics holds the operator's collectors. A process has one.
 type Metrics struct {
 	phase     *prometheus.GaugeVec
 	primary   *prometheus.GaugeVec
@@ -32,7 +32,7 @@ type Metrics struct {
 	seen map[types.NamespacedName]time.Time
 }
 
-// New makes and registers them.
+// New creates the collectors and registers them.
 func New(registry prometheus.Registerer) (*Metrics, error) {
 	group := []string{"namespace", "group"}
 	with := func(more ...string) []string { return append(append([]string{}, group...), more...) }
@@ -68,16 +68,16 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 // Pass is what one pass over a group has found.
 type Pass struct {
 	Group types.NamespacedName
-	// Status as just computed.
+	// Status is the status that the pass has computed.
 	Status *v1alpha1.SQLServerAvailabilityGroupStatus
 	// Ready counts the replicas whose pod is ready, SafeTargets those that can be promoted now without data loss.
 	Ready, SafeTargets int
-	// Report of the engine, or nil when the servers were not looked at or the look failed.
+	// Report is the engine's report, or nil if the engine did not run or failed.
 	Report *agops.Report
 	Took   time.Duration
 }
 
-// Observe takes down one pass.
+// Observe updates the metrics with the results of one pass.
 func (m *Metrics) Observe(p Pass) {
 	ns, name := p.Group.Namespace, p.Group.Name
 	match := prometheus.Labels{"namespace": ns, "group": name}
@@ -110,7 +110,7 @@ func (m *Metrics) Observe(p Pass) {
 	}
 }
 
-// show sets a value for each condition that is known.
+// show sets the gauge for each condition whose status is known.
 func show(gauge *prometheus.GaugeVec, key types.NamespacedName, conditions []metav1.Condition) {
 	for _, c := range conditions {
 		switch c.Status {
@@ -123,7 +123,7 @@ func show(gauge *prometheus.GaugeVec, key types.NamespacedName, conditions []met
 	}
 }
 
-// ObserveInstance takes down the conditions of a standalone instance. Without any, the instance is gone.
+// ObserveInstance updates the metrics for the conditions of a standalone instance. Pass no conditions for a deleted instance.
 func (m *Metrics) ObserveInstance(key types.NamespacedName, conditions []metav1.Condition) {
 	if m == nil {
 		return
@@ -132,8 +132,8 @@ func (m *Metrics) ObserveInstance(key types.NamespacedName, conditions []metav1.
 	show(m.instance, key, conditions)
 }
 
-// count counts the entries of the history that are newer than those seen before; the
-// first look at a group only takes note of what is there.
+// count increments the counters for the history entries that are new since the last call. The first call for a group only notes
+// the existing entries.
 func (m *Metrics) count(key types.NamespacedName, history []ag.RoleChange) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -150,7 +150,7 @@ func (m *Metrics) count(key types.NamespacedName, history []ag.RoleChange) {
 	m.seen[key] = newest
 }
 
-// Forget ends what is said of a group that is gone.
+// Forget removes the series of a deleted group.
 func (m *Metrics) Forget(key types.NamespacedName) {
 	if m == nil {
 		return
@@ -165,7 +165,7 @@ func (m *Metrics) Forget(key types.NamespacedName) {
 	delete(m.seen, key)
 }
 
-// actionName is the kind of an action as a label: few, and known in advance.
+// actionName returns the kind of an action as a label value, from a small fixed set.
 func actionName(a ag.Action) string {
 	switch a.(type) {
 	case ag.Swap:

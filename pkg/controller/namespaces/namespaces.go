@@ -1,5 +1,5 @@
-// Package namespaces follows in which of the watched namespaces the operator has its rights. Its Role there is deleted
-// with the namespace, and a cache that includes such a namespace is never filled, for any namespace.
+// Package namespaces tracks the watched namespaces in which the operator has its rights. Deleting a namespace deletes the
+// operator's Role there, and a cache that includes such a namespace never syncs, for any namespace.
 package namespaces
 
 import (
@@ -20,17 +20,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// Watch looks at the watched namespaces.
+// Watch polls the operator's rights in the watched namespaces.
 type Watch struct {
-	// Client is no cache, and its calls have a deadline.
+	// Client must read from the API server directly, with a deadline for each call.
 	Client client.Client
 	Names  []string
-	// Every is the pause between two looks.
+	// Every is the delay between two checks.
 	Every time.Duration
 	Log   logr.Logger
 }
 
-// Served are the namespaces in which the operator can work now. It reports the others.
+// Served returns the namespaces in which the operator can work now, and logs the others.
 func (w Watch) Served(ctx context.Context) []string {
 	served := w.look(ctx, w.Names)
 	for _, name := range w.Names {
@@ -44,8 +44,8 @@ func (w Watch) Served(ctx context.Context) []string {
 
 var errNoRights = errors.New("the operator may not list availability groups there")
 
-// Changes returns true when other namespaces than served can be served, and false when ctx ends. Two looks in a row must
-// agree: an API server that has just started can refuse what it allows a moment later.
+// Changes blocks until the usable namespaces differ from served, and returns true. It returns false when ctx is done. Two
+// consecutive checks must agree, because an API server that has just started can refuse what it allows a moment later.
 func (w Watch) Changes(ctx context.Context, served []string) bool {
 	differed := false
 	return wait.PollUntilContextCancel(ctx, w.Every, false, func(ctx context.Context) (bool, error) {
@@ -64,7 +64,7 @@ func (w Watch) Changes(ctx context.Context, served []string) bool {
 	}) == nil
 }
 
-// look asks about each namespace. One about which the API server gives no clear answer stays what it was.
+// look returns the usable namespaces. A namespace for which the API server gives no clear result keeps its state in was.
 func (w Watch) look(ctx context.Context, was []string) []string {
 	return slices.DeleteFunc(slices.Clone(w.Names), func(name string) bool {
 		err := w.Client.List(ctx, list("SQLServerAvailabilityGroup"), client.InNamespace(name), client.Limit(1))
@@ -72,8 +72,8 @@ func (w Watch) look(ctx context.Context, was []string) []string {
 	})
 }
 
-// release lets a namespace that is being deleted go. Databases and logins with deletionPolicy Delete would hold it: the
-// queues that remove their finalizers have lost their rights. Nothing is left to drop, because the servers go too.
+// release removes the finalizers of databases and logins in a namespace that is being deleted. They would block the deletion,
+// because their reconcilers have lost their rights. Nothing needs to be dropped, because the servers are deleted too.
 func (w Watch) release(ctx context.Context, name string) error {
 	namespace := &corev1.Namespace{}
 	if err := w.Client.Get(ctx, client.ObjectKey{Name: name}, namespace); err != nil || namespace.DeletionTimestamp == nil {
@@ -98,7 +98,7 @@ func (w Watch) releaseKind(ctx context.Context, namespace, kind, finalizer strin
 		if o.DeletionTimestamp == nil || !controllerutil.RemoveFinalizer(o, finalizer) {
 			continue
 		}
-		// Another controller may be faster.
+		// Another operator process may have done this already.
 		err := w.Client.Patch(ctx, o, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
 		if client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) {
 			errs = append(errs, fmt.Errorf("%s %s: %w", kind, o.Name, err))

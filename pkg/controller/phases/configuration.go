@@ -12,10 +12,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
-// configKey is the instance manager's file in the ConfigMap.
+// configKey is the key of the instance manager's configuration file in the ConfigMap.
 const configKey = "instance.json"
 
-// phaseConfiguration keeps the pods' account, its rights, and the instance manager's file.
+// phaseConfiguration applies the pods' ServiceAccount, its Role and RoleBinding, and the instance manager's configuration file.
 func (s *Runner) phaseConfiguration(ctx context.Context, sc *scope.Scope) error {
 	return s.applyAll(ctx, sc, []client.Object{
 		sc.Server.ServiceAccount(), sc.Server.Role(), sc.Server.RoleBinding(),
@@ -23,8 +23,8 @@ func (s *Runner) phaseConfiguration(ctx context.Context, sc *scope.Scope) error 
 	})
 }
 
-// phasePause tells the instance managers of a group that it is paused. Their other settings stay as they
-// are until the pause ends: then phaseConfiguration writes the whole file.
+// phasePause marks a paused group as paused in the instance managers' configuration file. All other settings stay unchanged
+// until the group is resumed and phaseConfiguration writes the whole file.
 func (s *Runner) phasePause(ctx context.Context, sc *scope.Scope) error {
 	if !sc.Paused || !sc.Server.External() {
 		return nil
@@ -41,7 +41,7 @@ func (s *Runner) phasePause(ctx context.Context, sc *scope.Scope) error {
 	return s.applyAll(ctx, sc, []client.Object{sc.Server.ConfigMap(configKey, text)})
 }
 
-// applyAll goes on after a failure: a Service that cannot be made must not keep the others from being made.
+// applyAll applies every object, even if an earlier one fails, and returns all errors.
 func (s *Runner) applyAll(ctx context.Context, sc *scope.Scope, objects []client.Object) error {
 	var errs []error
 	for _, o := range objects {

@@ -8,8 +8,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// editionLacks is what keeps an edition from having a group such as this operator makes;
-// empty when nothing does.
+// editionLacks returns why an edition cannot run the operator's availability groups, or "" if it can.
 func editionLacks(e v1alpha1.Edition) string {
 	switch e {
 	case "Standard", "StandardDeveloper":
@@ -20,11 +19,11 @@ func editionLacks(e v1alpha1.Edition) string {
 	return ""
 }
 
-// longestGroupName is what SQL Server takes for a group outside Windows (Msg 19544). Builds of 2022
-// before CU23 end with an assertion instead of refusing a longer one.
+// longestGroupName is the longest group name that SQL Server accepts outside Windows (Msg 19544). With a longer name, builds of
+// 2022 before CU23 fail with an assertion instead of an error.
 const longestGroupName = 64
 
-// impossible is why SQL Server cannot have such a group, and what to do; empty when it can.
+// impossible returns why SQL Server cannot create the group, and the remedy. It returns "" if SQL Server can.
 func impossible(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	if lacks := editionLacks(g.Spec.Edition); lacks != "" {
 		return lacks + ". Create it with edition Enterprise, EnterpriseCore or Developer, or create a SQLServerInstance"
@@ -35,8 +34,8 @@ func impossible(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	return ""
 }
 
-// checkPossible refuses a new group that SQL Server cannot have. One that has a volume
-// already, perhaps of an earlier resource of the same name, goes on as it did.
+// checkPossible refuses a new group that SQL Server cannot create. A group that already has a PVC, perhaps from an earlier
+// resource of the same name, is not refused.
 func (s *Runner) checkPossible(ctx context.Context, g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) error {
 	why := impossible(g)
 	if why == "" || g.Status.InitializationComplete {

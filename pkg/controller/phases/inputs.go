@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// phaseInputs checks what the spec names and admission cannot see. What is refused
-// here would otherwise show as a pod that hangs or ends again and again.
+// phaseInputs validates what admission cannot: annotations, combinations of settings, and the Secret of sa. Without it, these
+// faults would appear only as a pod that hangs or crashes repeatedly.
 func (s *Runner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
 	if g := sc.Server.Group; g != nil {
 		checkGroup(g, sc)
@@ -23,7 +23,8 @@ func (s *Runner) phaseInputs(ctx context.Context, sc *scope.Scope) error {
 	return s.Secrets.CheckSASecret(ctx, sc)
 }
 
-// checkGroup checks what CEL cannot see across defaults.
+// checkGroup validates the annotations of a group, and those settings that the CRD's CEL rules cannot check because they depend
+// on defaults.
 func checkGroup(g *v1alpha1.SQLServerAvailabilityGroup, sc *scope.Scope) {
 	if err := g.Spec.AutomaticFailover.Timing.Effective().Validate(); err != nil {
 		sc.Refuse(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("the values in spec.automaticFailover.timing contradict each other: %v", err))

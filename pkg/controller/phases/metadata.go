@@ -11,11 +11,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// markClaim protects a claim that a user or an earlier release has created, and labels it: only a claim in the cache has
-// its UID recorded, by which a replaced volume is noticed. Labels by which other tools track the claim keep their values.
+// markClaim protects a PVC that a user or an earlier release has created from pruning, and labels it. The labels put it into
+// the cache, and only a cached PVC has its UID recorded, which is how a replaced volume is detected. Labels that other tools
+// use to track the PVC keep their values.
 func (s *Runner) markClaim(ctx context.Context, sc *scope.Scope, replica string, claim *corev1.PersistentVolumeClaim) {
 	if sc.Fatal {
-		return // the claim may be that of another resource of the same name
+		return // the PVC may belong to another resource of the same name
 	}
 	before := claim.DeepCopy()
 	desired.KeepFromPruning(&claim.ObjectMeta)
@@ -27,7 +28,7 @@ func (s *Runner) markClaim(ctx context.Context, sc *scope.Scope, replica string,
 	s.WriteMetadata(ctx, sc, "PVC", before, claim)
 }
 
-// labelPod gives a pod of the resource back the labels by which Services, the cache and the plugin find it.
+// labelPod restores the labels by which Services, the cache and the plugin find a pod of the resource.
 func (s *Runner) labelPod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) {
 	before := pod.DeepCopy()
 	for key, value := range sc.Server.ReplicaLabels(pod.Name) {

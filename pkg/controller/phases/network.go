@@ -19,7 +19,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// phaseNetwork keeps the Services.
+// phaseNetwork applies the Services, and deletes those that the spec no longer names.
 func (s *Runner) phaseNetwork(ctx context.Context, sc *scope.Scope) error {
 	var errs []error
 	for _, svc := range sc.Server.Services() {
@@ -35,8 +35,8 @@ func (s *Runner) phaseNetwork(ctx context.Context, sc *scope.Scope) error {
 	return s.removeOldServices(ctx, sc)
 }
 
-// applyService applies a Service. Settings that the API server rejects, such as a node port in use or one load
-// balancer more than the quota, are a problem for a person: they must not keep the pods from being created.
+// applyService applies a Service. If the API server rejects its settings, such as a node port in use or a load balancer over
+// quota, it records a problem and returns nil, so that pods are still created.
 func (s *Runner) applyService(ctx context.Context, sc *scope.Scope, svc *corev1.Service) error {
 	err := s.ApplyOrReport(ctx, sc, svc, !sc.Server.IsAdditional(svc.Name))
 	if !kube.Rejected(err) {
@@ -48,7 +48,7 @@ func (s *Runner) applyService(ctx context.Context, sc *scope.Scope, svc *corev1.
 	return nil
 }
 
-// causes are the fields that the API server names, without the text around them.
+// causes returns the rejected fields of an API error with their messages, or the whole error if it names no fields.
 func causes(err error) string {
 	var status apierrors.APIStatus
 	if !errors.As(err, &status) || status.Status().Details == nil || len(status.Status().Details.Causes) == 0 {
@@ -64,8 +64,8 @@ func causes(err error) string {
 	return text
 }
 
-// removeOldServices deletes the Services of names that the spec no longer gives, as soon as clients have
-// another one. It comes after the new ones were made, and touches only what the resource itself owns.
+// removeOldServices deletes the resource's own Services that the spec no longer names, once their replacements have endpoints.
+// Call it after the new Services were applied.
 func (s *Runner) removeOldServices(ctx context.Context, sc *scope.Scope) error {
 	var list corev1.ServiceList
 	err := s.List(ctx, &list, client.InNamespace(sc.Server.Namespace),
@@ -97,8 +97,8 @@ func (s *Runner) removeOldServices(ctx context.Context, sc *scope.Scope) error {
 	return nil
 }
 
-// stillNeeded tells whether a Service has clients and one that replaces it leads nowhere yet. An installation
-// that may not read where Services lead deletes at once.
+// stillNeeded reports whether an old Service has endpoints while one of its replacements has none yet. It returns false if the
+// operator has no right to read EndpointSlices.
 func (s *Runner) stillNeeded(ctx context.Context, old *corev1.Service, wanted []*corev1.Service) (bool, error) {
 	pods, err := s.PodsBehind(ctx, old.Namespace, old.Name)
 	if apierrors.IsForbidden(err) || err == nil && len(pods) == 0 {
@@ -122,8 +122,8 @@ func (s *Runner) stillNeeded(ctx context.Context, old *corev1.Service, wanted []
 	return false, nil
 }
 
-// keepReaders lets the Service of an earlier release select as before until the pods have the label by
-// which it is to select from now on.
+// keepReaders keeps the selector of a read-only Service from an earlier release until the pods have the label that the new
+// selector requires.
 func (s *Runner) keepReaders(ctx context.Context, sc *scope.Scope, svc *corev1.Service) error {
 	if sc.ReadersLabeled || svc.Spec.Selector[v1alpha1.LabelServesReads] == "" {
 		return nil

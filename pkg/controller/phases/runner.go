@@ -13,13 +13,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/secrets"
 )
 
-// phase is one part of a pass. An error does not keep the later ones from running.
+// phase is one part of a pass. Its failure does not stop the later phases.
 type phase struct {
 	name string
 	run  func(context.Context, *scope.Scope) error
-	// always: runs while the resource is paused too.
+	// always makes the phase run even while the resource is paused.
 	always bool
-	// podsDoWithout: pods are created also when it fails.
+	// podsDoWithout lets pods be created even if the phase fails.
 	podsDoWithout bool
 }
 
@@ -36,6 +36,8 @@ func (s *Runner) phases() []phase {
 	}
 }
 
+// Run runs the phases in order and returns all their errors. Load the configuration into the scope first. For a paused
+// resource, it runs only the phases that read the state or announce the pause.
 func (s *Runner) Run(ctx context.Context, sc *scope.Scope) error {
 	var errs []error
 	for _, p := range s.phases() {
@@ -44,14 +46,14 @@ func (s *Runner) Run(ctx context.Context, sc *scope.Scope) error {
 		}
 		if err := p.run(ctx, sc); err != nil {
 			errs = append(errs, fmt.Errorf("%s: %w", p.name, err))
-			// A pod must not be made from half of what it needs.
+			// A pod must not be created while an object that it needs may be missing.
 			sc.Fatal = sc.Fatal || !p.podsDoWithout
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// Settings of the controller that pods depend on.
+// Settings are the settings of the operator process that pods and certificates depend on.
 type Settings struct {
 	OperatorImage      string
 	OperatorPullPolicy corev1.PullPolicy

@@ -23,17 +23,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 )
 
-// resizeAgain is how often a growing volume is looked at, beside the events of its claim.
+// resizeAgain is how often a growing volume is polled, in addition to the watch on its PVC.
 const resizeAgain = 15 * time.Second
 
-// phaseStorage keeps the claims of the data volumes. It comes before everything that
-// needs a server: a full disk must be able to grow while nothing else works.
+// phaseStorage creates and expands the PVCs of the data volumes. It runs before everything that needs a server, so that a full
+// volume can grow while nothing else works.
 func (s *Runner) phaseStorage(ctx context.Context, sc *scope.Scope) error {
 	var errs []error
 	for _, replica := range sc.Server.Replicas {
 		err := s.claim(ctx, sc, replica)
 		if kube.Rejected(err) {
-			// It concerns this volume alone: an error would keep the pods of all replicas from being created.
+			// The rejection concerns only this volume. An error would block the creation of pods for all replicas.
 			sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidSpec, Replica: replica, Message: "the API server rejects a change: " + err.Error()})
 			sc.Requeue(scope.InputRecheck)
 			continue
@@ -77,8 +77,9 @@ func (s *Runner) claim(ctx context.Context, sc *scope.Scope, replica string) err
 	return s.reclaimPolicy(ctx, sc, live)
 }
 
-// storageClass compares a claim that has no volume yet, perhaps of an earlier resource of the same name, with the
-// spec. Kubernetes lets a class be added to a claim and never replaced, and only people delete claims.
+// storageClass reconciles the StorageClass of an unbound PVC, which may be from an earlier resource of the same name.
+// Kubernetes allows a class to be added but not replaced, and the operator never deletes a PVC, so a different class becomes a
+// problem for a person.
 func (s *Runner) storageClass(ctx context.Context, sc *scope.Scope, replica string, want, live *corev1.PersistentVolumeClaim) error {
 	class := want.Spec.StorageClassName
 	if class == nil || !workload.Unbound(live) || ptr.Equal(live.Spec.StorageClassName, class) {
@@ -87,7 +88,7 @@ func (s *Runner) storageClass(ctx context.Context, sc *scope.Scope, replica stri
 	if live.Spec.StorageClassName == nil {
 		before := live.DeepCopy()
 		live.Spec.StorageClassName = class
-		// With the version that was read: the claim may be given a volume at this moment.
+		// The patch is conditional on the resourceVersion, because the PVC may be bound at this moment.
 		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
 		switch err := s.Patch(ctx, live, patch, client.FieldOwner(kube.FieldManager)); {
 		case apierrors.IsConflict(err):
@@ -97,7 +98,7 @@ func (s *Runner) storageClass(ctx context.Context, sc *scope.Scope, replica stri
 		}
 		return nil
 	}
-	// The cache may be behind, and a claim with a volume must not be deleted.
+	// Read the PVC again: the cache may be stale, and the message must not advise deleting a bound PVC.
 	now, err := s.claimOf(ctx, live.Namespace, replica)
 	if err != nil || now == nil || !workload.Unbound(now) {
 		return err
@@ -108,19 +109,19 @@ func (s *Runner) storageClass(ctx context.Context, sc *scope.Scope, replica stri
 	return nil
 }
 
-// grow raises the request of a claim that is smaller than the spec asks, where its class allows it.
+// grow raises the storage request of a PVC to the size in the spec, if its StorageClass allows expansion.
 func (s *Runner) grow(ctx context.Context, sc *scope.Scope, replica string, want, live *corev1.PersistentVolumeClaim) error {
 	size := want.Spec.Resources.Requests[corev1.ResourceStorage]
 	requested := live.Spec.Resources.Requests[corev1.ResourceStorage]
 	capacity, bound := live.Status.Capacity[corev1.ResourceStorage]
 	askForLess := fmt.Sprintf(". To ask for less, set spec.storage.dataVolumeSize to a size above %s", capacity.String())
 	if bound && requested.Cmp(size) > 0 && size.Cmp(capacity) > 0 {
-		// The volume has not reached the size that was asked for, and perhaps never can.
+		// The spec now asks for less than an unfinished expansion, which may never succeed, so lower the request.
 		switch err := s.resize(ctx, live, size); {
 		case err == nil:
 			requested = size
 		case kube.Rejected(err):
-			askForLess = "" // Kubernetes takes it from 1.34 on
+			askForLess = "" // Kubernetes accepts a lower request from 1.34 on
 		default:
 			return fmt.Errorf("ask for %s in PVC %s: %w", size.String(), live.Name, err)
 		}
@@ -140,7 +141,7 @@ func (s *Runner) grow(ctx context.Context, sc *scope.Scope, replica string, want
 		return nil
 	}
 	if !bound {
-		// A claim that is not bound yet cannot be changed; it grows when it is.
+		// An unbound PVC cannot be resized. A later pass expands it once it is bound.
 		return nil
 	}
 	allowed, why, err := s.expandable(ctx, live)
@@ -169,7 +170,7 @@ func (s *Runner) grow(ctx context.Context, sc *scope.Scope, replica string, want
 	return nil
 }
 
-// resize asks for another size of a claim, which stays as it was when that fails.
+// resize patches the storage request of a PVC. It updates claim only on success.
 func (s *Runner) resize(ctx context.Context, claim *corev1.PersistentVolumeClaim, size resource.Quantity) error {
 	next := claim.DeepCopy()
 	next.Spec.Resources.Requests[corev1.ResourceStorage] = size
@@ -180,7 +181,7 @@ func (s *Runner) resize(ctx context.Context, claim *corev1.PersistentVolumeClaim
 	return nil
 }
 
-// expandable asks the claim's StorageClass.
+// expandable reports whether the PVC's StorageClass allows expansion, and if not, why.
 func (s *Runner) expandable(ctx context.Context, claim *corev1.PersistentVolumeClaim) (bool, string, error) {
 	if claim.Spec.StorageClassName == nil || *claim.Spec.StorageClassName == "" {
 		return false, "it has no StorageClass that can expand it", nil
@@ -199,8 +200,8 @@ func (s *Runner) expandable(ctx context.Context, claim *corev1.PersistentVolumeC
 	return true, "", nil
 }
 
-// reclaimPolicy is patched onto the bound volume, so that the class's default does
-// not decide about data. A volume is looked at once in the life of this process.
+// reclaimPolicy sets the spec's reclaim policy on the bound volume, so that the default of the StorageClass does not decide
+// whether data is deleted. Each process checks a volume once for each policy.
 func (s *Runner) reclaimPolicy(ctx context.Context, sc *scope.Scope, claim *corev1.PersistentVolumeClaim) error {
 	want := sc.Server.Spec.Storage.ReclaimPolicy
 	if want == "" {
@@ -234,7 +235,7 @@ func (s *Runner) reclaimPolicy(ctx context.Context, sc *scope.Scope, claim *core
 	return nil
 }
 
-// claimOf is what the workload needs to know of a replica's claim, read from the API server.
+// claimOf reads a replica's data PVC from the API server. It returns nil if there is none.
 func (s *Runner) claimOf(ctx context.Context, namespace, replica string) (*corev1.PersistentVolumeClaim, error) {
 	claim := &corev1.PersistentVolumeClaim{}
 	err := s.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: desired.DataClaimName(replica)}, claim)

@@ -21,11 +21,11 @@ import (
 )
 
 const (
-	// unprovenAgain is how often a missing proof of death is looked for, beside the node's events.
+	// unprovenAgain is how often the operator polls for proof that an old pod has stopped, in addition to the watch on nodes.
 	unprovenAgain = 5 * time.Second
 )
 
-// phaseWorkload keeps one pod a replica.
+// phaseWorkload ensures that each replica has one pod, and records which pods are outdated.
 func (s *Runner) phaseWorkload(ctx context.Context, sc *scope.Scope) error {
 	var errs []error
 	for _, replica := range sc.Server.Replicas {
@@ -121,9 +121,9 @@ func (s *Runner) podFacts(ctx context.Context, sc *scope.Scope, replica string) 
 	return f, nil
 }
 
-// node is what counts about the node of the pod that is there, or of the one that vanished. What
-// could prove the end of a pod, now or later, comes from the API server: a cache that fills anew may
-// show an older boot, or a taint that was taken away.
+// node returns the state of the node of the current pod or, if there is none, of the deleted one. Any state that can prove that
+// a pod has stopped, now or later, is read from the API server: a cache that is refilling may show an older boot ID, or a taint
+// that was removed.
 func (s *Runner) node(ctx context.Context, f workload.PodFacts) (workload.NodeView, error) {
 	name := f.Last.Node
 	if f.Pod != nil {
@@ -151,8 +151,8 @@ func readNode(ctx context.Context, from client.Reader, name string) (workload.No
 	return workload.ViewNode(node), nil
 }
 
-// foreignPod: a pod of the replica's name that is not this resource's. One of an
-// earlier resource of the same name goes by itself, through garbage collection.
+// foreignPod handles a pod that has a replica's name but does not belong to this resource. If it belongs to an earlier resource
+// of the same name, garbage collection deletes it. Otherwise a person must.
 func (s *Runner) foreignPod(sc *scope.Scope, pod *corev1.Pod, owner *metav1.OwnerReference) error {
 	if owner != nil && owner.Kind == sc.Server.Kind && owner.Name == sc.Server.Name {
 		sc.Requeue(unprovenAgain)
@@ -164,13 +164,13 @@ func (s *Runner) foreignPod(sc *scope.Scope, pod *corev1.Pod, owner *metav1.Owne
 	return nil
 }
 
-// record writes down on the claim what is known of the pod that uses it.
+// record stores, in an annotation of the PVC, which pod uses the volume.
 func (s *Runner) record(ctx context.Context, claim *corev1.PersistentVolumeClaim, l workload.LastPod) error {
 	before := claim.DeepCopy()
 	if err := workload.SetLastPod(claim, l); err != nil {
 		return fmt.Errorf("record the pod of PVC %s: %w", claim.Name, err)
 	}
-	// With the version that was read: an old view must never overwrite a newer record.
+	// The patch is conditional on the resourceVersion, so that a stale read never overwrites a newer record.
 	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
 	if err := s.Patch(ctx, claim, patch, client.FieldOwner(kube.FieldManager)); err != nil {
 		return fmt.Errorf("record the pod of PVC %s: %w", claim.Name, err)
@@ -178,9 +178,8 @@ func (s *Runner) record(ctx context.Context, claim *corev1.PersistentVolumeClaim
 	return nil
 }
 
-// createPod makes the pod, after the decision was made again on what the API server
-// itself says of the claim: a cache may be behind, and two servers on one volume
-// would destroy it. Create fails when a pod of that name is there.
+// createPod creates a replica's pod. It first repeats the decision with the PVC as the API server has it, because the cache may
+// be stale and two servers on one volume would destroy the data. The API server refuses the pod if one of that name exists.
 func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string, planned workload.PodPlan) error {
 	claim, err := s.claimOf(ctx, sc.Server.Namespace, replica)
 	if err != nil {
@@ -215,7 +214,7 @@ func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 	case apierrors.IsAlreadyExists(err):
 		sc.Requeue(scope.AfterWrite)
 		return nil
-	case kube.Rejected(err): // by the namespace's policy, a quota, or for a wrong field
+	case kube.Rejected(err): // by an admission policy or a quota, or because of an invalid field
 		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonInvalidSpec, Replica: replica, Message: "the API server rejects the pod: " + err.Error() + quotaRemedy(err)})
 		sc.Requeue(scope.InputRecheck)
 		return nil
@@ -223,7 +222,7 @@ func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 		return fmt.Errorf("create pod %s: %w", replica, err)
 	}
 	sc.Pods[replica] = pod
-	// When one of these writes is lost, the next pass makes it up from the pod that is there.
+	// If one of these writes fails, the next pass repeats it for the existing pod.
 	switch err := s.record(ctx, claim, workload.LastPod{UID: pod.UID}); {
 	case apierrors.IsConflict(err):
 		sc.Requeue(scope.AfterWrite)
@@ -242,7 +241,7 @@ func (s *Runner) createPod(ctx context.Context, sc *scope.Scope, replica string,
 	return nil
 }
 
-// quotaRemedy says where to set what a ResourceQuota requires of every container.
+// quotaRemedy returns a hint if a ResourceQuota has rejected a pod for missing requests or limits, and otherwise "".
 func quotaRemedy(err error) string {
 	if !strings.Contains(err.Error(), "failed quota") || !strings.Contains(err.Error(), "must specify") {
 		return ""
@@ -250,7 +249,7 @@ func quotaRemedy(err error) string {
 	return ". Set it in spec.resources, for example spec.resources.limits.cpu"
 }
 
-// release lets the scheduler have the pod.
+// release removes the operator's scheduling gate, so that the pod can be scheduled.
 func (s *Runner) release(ctx context.Context, pod *corev1.Pod) error {
 	before := pod.DeepCopy()
 	pod.Spec.SchedulingGates = slices.DeleteFunc(pod.Spec.SchedulingGates, func(g corev1.PodSchedulingGate) bool { return g.Name == workload.Gate })
@@ -261,7 +260,7 @@ func (s *Runner) release(ctx context.Context, pod *corev1.Pod) error {
 	return nil
 }
 
-// RemovePod deletes exactly this pod.
+// RemovePod deletes the pod with this UID, never a newer one of the same name, and records an event with the reason why.
 func (s *Runner) RemovePod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod, why string) error {
 	uid := pod.UID
 	err := s.Delete(ctx, pod, client.Preconditions{UID: &uid})
@@ -273,20 +272,21 @@ func (s *Runner) RemovePod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod
 	return nil
 }
 
-// pullDigest names how a new pod pulls its images. Pods have it beside their digest, because a change of it
-// restarts no server.
+// pullDigest returns a hash of the settings with which a new pod pulls its images. It is separate from the pod's digest,
+// because a change of these settings must not restart a running server.
 func (s *Runner) pullDigest(sc *scope.Scope) string {
 	return desired.DigestOf([]any{sc.Server.Spec.ImagePullSecrets, sc.Server.Spec.ImagePullPolicy, s.Settings.OperatorImage, s.Settings.OperatorPullPolicy})
 }
 
-// pullsDifferently tells whether a pod runs nothing because an image cannot be pulled, and a new pod would pull it
-// with other settings. It compares what pods were created from: admission may have changed the pod itself.
+// pullsDifferently reports whether a pod is not running because an image pull fails, and a new pod would pull with different
+// settings. It compares digests instead of pod specs, because admission may have changed the pod.
 func (s *Runner) pullsDifferently(sc *scope.Scope, pod *corev1.Pod, trouble *workload.Trouble) bool {
 	return trouble != nil && trouble.Reason == v1alpha1.ReasonImagePullFailed && !workload.Runs(pod) &&
 		pod.Annotations[v1alpha1.AnnotationPullDigest] != s.pullDigest(sc)
 }
 
-// FirstStart tells whether a new server is left alone for now, although its pod is outdated.
+// FirstStart reports whether an outdated pod must be kept for now because its server is starting for the first time. If so, it
+// records the reason in the scope and asks for another pass.
 func (s *Runner) FirstStart(sc *scope.Scope, pod *corev1.Pod) bool {
 	left := workload.FirstStart(pod, s.Clock.Now())
 	if left > 0 {

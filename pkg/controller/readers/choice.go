@@ -1,5 +1,5 @@
-// Package readers chooses the pods that the read-only Service leads to. It neither reads nor writes objects: the
-// caller sets the labels by which the Service selects.
+// Package readers chooses the pods that the read-only Service routes to. It neither reads nor writes objects: the caller sets
+// the labels by which the Service selects.
 package readers
 
 import (
@@ -8,49 +8,49 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ReturnsAfter is how long a secondary that could not serve readers must be able to again before they return.
+// ReturnsAfter is how long a secondary must be able to serve reads again before the Service routes to it again.
 const ReturnsAfter = 10 * time.Second
 
-// facts is what the choice of the pods behind the read-only Service rests on.
+// facts holds the inputs of choose.
 type facts struct {
 	Replicas []replica
-	// Fallback: the primary serves readers when no secondary can.
+	// Fallback is true if the primary serves reads when no secondary can.
 	Fallback bool
-	// Limited: the user has set how far a secondary can be behind.
+	// Limited is true if the spec sets maxLagSeconds.
 	Limited bool
 	Now     time.Time
 }
 
-// replica is one replica as readers see it.
+// replica is the state of one replica that matters for routing reads.
 type replica struct {
 	Name string
-	// Ready: the pod is ready and not stopping. Primary and Readable are its roles; at most one is set.
+	// Ready is true if the pod is ready and not stopping. Primary and Readable come from its labels; at most one is true.
 	Ready, Primary, Readable bool
 	Copies                   copyState
-	// Serves: it is behind the Service now.
+	// Serves is true if the Service routes to the replica now.
 	Serves bool
-	// Unfit is when it was last seen unable to serve; zero when it never was.
+	// Unfit is when the replica was last seen unable to serve reads, or zero.
 	Unfit time.Time
 }
 
-// copyState is what the primary says about the copies of a secondary.
+// copyState is the state of a secondary's databases, as the primary reports it.
 type copyState int
 
 const (
-	copiesUnknown copyState = iota // no primary told
+	copiesUnknown copyState = iota // no primary has reported
 	copiesCurrent
 	copiesStale
 )
 
-// fit tells whether readers belong there. Without a primary nothing new is known, and nothing is
-// written that a copy could miss: who serves goes on.
+// fit reports whether the replica is a secondary that can serve reads. Without a primary, a replica that already serves
+// continues, because no writes occur that it could miss.
 func (r replica) fit() bool {
 	return r.Ready && r.Readable && (r.Copies == copiesCurrent || r.Copies == copiesUnknown && r.Serves)
 }
 
-// choose names the replicas that readers are led to; it is pure. A secondary leaves at once. It
-// returns after ReturnsAfter, or as soon as nobody else serves. Without a limit for the lag, an old copy is
-// better than none, as in release 0.1.0.
+// choose returns the replicas that the read-only Service must route to. A secondary that becomes unfit is removed at once. It
+// is added again after ReturnsAfter, or earlier if no other replica serves. Without a limit on the lag, stale secondaries are
+// the last resort, as in release 0.1.0.
 func choose(f facts) map[string]bool {
 	fit := func(r replica) bool { return r.fit() }
 	for _, choice := range []struct {
@@ -75,8 +75,8 @@ func choose(f facts) map[string]bool {
 	return nil
 }
 
-// copiesOf judges the copies of a secondary by the words of the primary. A database that is still being
-// added does not count: the others can be read meanwhile. Without databases nothing is behind.
+// copiesOf returns the state of a secondary's databases from the primary's report. It skips a database that is still joining,
+// because the others can be read meanwhile. A connected secondary without databases is current.
 func copiesOf(remote *ag.Remote, maxLag *int32) copyState {
 	if remote == nil {
 		return copiesUnknown

@@ -13,21 +13,21 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// LabelsSettle is how long the pods must have had the label serves-reads before a Service of an earlier
-// release selects by it. Kubernetes learns of pods and Services separately, and a Service that comes
-// first would lead nowhere for a moment.
+// LabelsSettle is how long the pods must have had the label serves-reads before a Service from an earlier release selects by
+// it. Kubernetes processes pods and Services separately, so a Service that changed first would briefly have no endpoints.
 const LabelsSettle = 5 * time.Second
 
-// known is what is remembered of the readers of one group. A controller that has just come
-// knows nothing: then who serves goes on, and a secondary that does not serve counts as unfit until now.
+// known is the routing history of one group. A new operator process has none: it keeps the replicas that serve, and treats the
+// other secondaries as unfit until that moment.
 type known struct {
-	// unfit is when each pod was last seen unable to serve readers; nil before the first pass.
+	// unfit holds when each pod was last seen unable to serve reads. It is nil before the first pass.
 	unfit map[types.UID]time.Time
-	// labeled is since when the labels are as chosen; zero while they never were.
+	// labeled is when the pods first had the chosen labels, or zero.
 	labeled time.Time
 }
 
-// Memory is what is remembered of all groups.
+// Memory holds the routing history of all groups. The zero value is ready to use, and it is safe for concurrent use on
+// different groups.
 type Memory struct {
 	mu     sync.Mutex
 	groups map[types.UID]known
@@ -48,27 +48,27 @@ func (m *Memory) keep(group types.UID, k known) {
 	m.groups[group] = k
 }
 
-// Forget drops a group that is gone.
+// Forget drops the history of a deleted group.
 func (m *Memory) Forget(group types.UID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delete(m.groups, group)
 }
 
-// Settled tells whether Services can select by the label serves-reads.
+// Settled reports whether Services can select by the label serves-reads.
 func (m *Memory) Settled(group types.UID, now time.Time) bool {
 	labeled := m.of(group).labeled
 	return !labeled.IsZero() && now.Sub(labeled) >= LabelsSettle
 }
 
-// Mark gives a replica's pod a label, or takes it away.
+// Mark is an instruction to set or remove a label on a replica's pod.
 type Mark struct {
 	Replica string
 	On      bool
 }
 
-// Lead says which pods get or lose the label serves-reads: the new ones come first, so that the Service is
-// never empty on the way.
+// Lead returns the changes to the label serves-reads. Apply them in order: additions come first, so that the Service always has
+// an endpoint. Call Led once all are applied.
 func (m *Memory) Lead(group *v1alpha1.SQLServerAvailabilityGroup, pods map[string]*corev1.Pod, snap ag.Snapshot, now time.Time) []Mark {
 	k := m.of(group.UID)
 	f := seen(group.Spec.ReadOnlyListener, pods, snap, k, now)
@@ -91,7 +91,7 @@ func (m *Memory) Lead(group *v1alpha1.SQLServerAvailabilityGroup, pods map[strin
 	return marks
 }
 
-// Led takes down that the pods have the labels that Lead chose.
+// Led records that the pods have the labels that Lead chose.
 func (m *Memory) Led(group types.UID, now time.Time) {
 	if k := m.of(group); k.labeled.IsZero() {
 		k.labeled = now
@@ -99,7 +99,7 @@ func (m *Memory) Led(group types.UID, now time.Time) {
 	}
 }
 
-// seen is what this pass knows about the replicas that have a pod.
+// seen builds the facts for the data replicas that have a pod.
 func seen(spec v1alpha1.ServiceSpec, pods map[string]*corev1.Pod, snap ag.Snapshot, k known, now time.Time) facts {
 	f := facts{Fallback: spec.Fallback == v1alpha1.ReadFallbackPrimary, Limited: spec.MaxLagSeconds != nil, Now: now}
 	for i := range snap.Replicas {
@@ -121,7 +121,7 @@ func seen(spec v1alpha1.ServiceSpec, pods map[string]*corev1.Pod, snap ag.Snapsh
 		}
 		f.Replicas = append(f.Replicas, x)
 	}
-	// Where no replica has the label yet, the group is new or of an earlier release.
+	// If no replica has the label yet, the group is new or from an earlier release, and no secondary has to wait.
 	if k.unfit == nil && slices.ContainsFunc(f.Replicas, func(x replica) bool { return x.Serves }) {
 		for i := range f.Replicas {
 			if x := &f.Replicas[i]; !x.Serves && !x.Primary {

@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Readable says which pods get or lose the label readable after a change of readableSecondary. A new role
-// brings its label along; this is for a secondary that stays one.
+// Readable returns the changes to the label readable after a change of readableSecondary. It covers replicas that stay
+// secondaries; a role change sets the label by itself.
 func Readable(pods map[string]*corev1.Pod, snap ag.Snapshot) []Mark {
 	var marks []Mark
 	for i := range snap.Replicas {
@@ -20,7 +20,7 @@ func Readable(pods map[string]*corev1.Pod, snap ag.Snapshot) []Mark {
 			continue
 		}
 		labelled := pod.Labels[v1alpha1.LabelReadable] == "true"
-		// Readers come when the server lets them in, and go before it refuses them.
+		// Add the label only once the server accepts readers, but remove it before the server refuses them.
 		if labelled == r.Readable || !labelled && !letsReadersIn(snap, r.Name) {
 			continue
 		}
@@ -29,7 +29,7 @@ func Readable(pods map[string]*corev1.Pod, snap ag.Snapshot) []Mark {
 	return marks
 }
 
-// letsReadersIn tells whether the primary has the replica as a readable secondary.
+// letsReadersIn reports whether the primary's configuration has the replica as a readable secondary.
 func letsReadersIn(snap ag.Snapshot, replica string) bool {
 	for _, name := range snap.Primaries() {
 		for _, c := range snap.Find(name).Local.Configured {

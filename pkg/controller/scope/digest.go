@@ -11,8 +11,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 )
 
-// PodDigest is the digest that the pod of a replica must carry: a pod with another one is
-// replaced. The resource is an availability group or an instance; certificate is the replica's TLS Secret.
+// PodDigest returns the digest that a replica's pod must have; the operator replaces a pod with a different one. The resource
+// is an availability group or an instance, and certificate is the replica's TLS Secret.
 func PodDigest(resource Resource, replica string, certificate *corev1.Secret) (string, error) {
 	var sc *Scope
 	var err error
@@ -33,14 +33,17 @@ func PodDigest(resource Resource, replica string, certificate *corev1.Secret) (s
 	return sc.PodDigest(replica), nil
 }
 
-// PodDigest names what the pod of a replica is to be made from now.
+// PodDigest returns the digest of everything that a new pod of the replica would be created from. Load the configuration and
+// note the replica's certificate first.
 func (s *Scope) PodDigest(replica string) string {
 	return s.Server.Digest(replica, s.RestartDigest(replica))
 }
 
-// RestartDigest is what needs a restart and is not in the spec.
+// RestartDigest returns the digest of the inputs outside the pod's spec whose change requires a restart: the instance manager's
+// startup settings and the certificate.
 func (s *Scope) RestartDigest(replica string) string { return s.ConfigDigest + s.Certificates[replica] }
 
+// NoteCertificate records a replica's server certificate, on which its pod's digest depends. Both arguments are PEM.
 func (s *Scope) NoteCertificate(replica string, server, authority []byte) {
 	s.Certificates[replica] = certificateDigest(s.Server.Spec.TLS, server, authority)
 	if cert, err := certs.ParseCertificate(server); err == nil {
@@ -48,9 +51,10 @@ func (s *Scope) NoteCertificate(replica string, server, authority []byte) {
 	}
 }
 
-// certificateDigest changes when SQL Server must restart for its certificate. The operator's own live for years
-// and are renewed long before they end, so any restart is soon enough, but for names that the user has asked for. A
-// user's certificate lives shorter. It is empty for a server that needs neither, as those of earlier releases.
+// certificateDigest returns a value that changes when SQL Server must restart to load its certificate: for each new certificate
+// from a user, and for new names in spec.tls.dnsNames. The renewal of an operator-issued certificate does not change it,
+// because that happens long before expiry and any later restart is soon enough. Without a user's certificate or names it is "",
+// as for servers of earlier releases.
 func certificateDigest(spec *v1alpha1.TLSSpec, server, authority []byte) string {
 	cert, err := certs.ParseCertificate(server)
 	if err != nil {

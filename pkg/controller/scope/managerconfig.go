@@ -11,20 +11,21 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
-// restartSettings are what an instance manager reads once, when it starts, and what
-// is not already part of a pod's digest.
+// restartSettings are the settings that an instance manager reads only at startup and that the pod's digest does not already
+// cover.
 type restartSettings struct {
 	Health  config.Health  `json:"health"`
 	PreStop config.PreStop `json:"preStop"`
 	Commit  config.Commit  `json:"commit"`
 }
 
-// LoadGroupConfig puts the instance managers' file of a group into the scope.
+// LoadGroupConfig builds the instance managers' configuration file for a group and stores it in the scope. Invalid settings
+// become problems in the scope.
 func LoadGroupConfig(g *v1alpha1.SQLServerAvailabilityGroup, sc *Scope) error {
 	return useConfig(config.ForGroup(g, sc.Server.MemoryLimitMB()), sc)
 }
 
-// LoadInstanceConfig puts that of a standalone instance into the scope.
+// LoadInstanceConfig is LoadGroupConfig for a standalone instance.
 func LoadInstanceConfig(i *v1alpha1.SQLServerInstance, sc *Scope) error {
 	return useConfig(config.ForInstance(i, sc.Server.MemoryLimitMB()), sc)
 }
@@ -47,7 +48,7 @@ func useConfig(c config.Config, sc *Scope) error {
 		return err
 	}
 	if err := c.Validate(); err != nil {
-		// Said here, with the resource, and not by a container that ends again and again.
+		// Report it in the resource's status instead of letting the container crash repeatedly.
 		sc.Refuse(v1alpha1.ReasonInvalidSpec, "the settings of the servers contradict each other: "+err.Error())
 	}
 	sc.Config = text
@@ -55,7 +56,7 @@ func useConfig(c config.Config, sc *Scope) error {
 	return nil
 }
 
-// variables are the names of those that match.
+// variables returns the names of the environment variables that match.
 func variables(env []corev1.EnvVar, match func(string) bool) []string {
 	var names []string
 	for _, e := range env {
@@ -66,7 +67,7 @@ func variables(env []corev1.EnvVar, match func(string) bool) []string {
 	return names
 }
 
-// ofEntryPoint: the image's entry point reads this variable to make a database and its login.
+// ofEntryPoint reports whether the image's entry point uses this variable to create a database and its login.
 func ofEntryPoint(name string) bool {
 	return slices.Contains([]string{"MSSQL_DB", "MSSQL_USER", "MSSQL_PASSWORD"}, name)
 }

@@ -5,7 +5,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// NoteManager repeats what an instance manager says of its server's settings and node.
+// NoteManager records the collation of a server, and the problems with its settings or node that its instance manager reports.
 func (s *Scope) NoteManager(replica string, m ag.Manager) {
 	if s.collations == nil {
 		s.collations = map[string]string{}
@@ -16,7 +16,7 @@ func (s *Scope) NoteManager(replica string, m ag.Manager) {
 	}
 }
 
-// NoteManagers does so for all replicas of a group.
+// NoteManagers calls NoteManager for every replica of a group.
 func (s *Scope) NoteManagers(snapshot ag.Snapshot) {
 	for i := range snapshot.Replicas {
 		s.NoteManager(snapshot.Replicas[i].Name, snapshot.Replicas[i].Manager)

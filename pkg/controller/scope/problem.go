@@ -7,18 +7,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
 )
 
-// Problem is something that a person or the cluster must put right. The message
-// says what is wrong and what to do.
+// Problem is a fault that the operator cannot fix by itself. The message says what is wrong and what to do.
 type Problem struct {
 	// Reason is one of v1alpha1's constants.
 	Reason string
-	// Replica that it is about; empty when it concerns all.
+	// Replica is the affected replica, or "" if the problem concerns the whole resource.
 	Replica string
 	Message string
 }
 
-// ProblemText joins the problems' messages, each once behind the names of the replicas
-// that it is about, shortened to what a condition can carry and a person will read.
+// ProblemText joins the messages of the problems for a condition. Each message appears once, after the names of the affected
+// replicas. The text is truncated after 1024 bytes.
 func ProblemText(problems []Problem) string {
 	const most = 1024
 	var messages []string

@@ -14,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// GroupRestart is the order to restart in the resource's annotation, while it is not
-// answered. An unreadable one is shown by phaseInputs.
+// GroupRestart returns the restart request in the group's annotation, or nil if there is none or it has a final result. The
+// inputs phase reports an annotation that cannot be parsed.
 func GroupRestart(g *v1alpha1.SQLServerAvailabilityGroup) *v1alpha1.Request {
 	r, err := v1alpha1.ParseRequest(g.Annotations[v1alpha1.AnnotationRequest])
 	if err != nil || r == nil || r.Kind != v1alpha1.RequestRestart || answered(g, r.ID) {
@@ -32,8 +32,8 @@ func answered(g *v1alpha1.SQLServerAvailabilityGroup, id string) bool {
 	return last != nil && last.ID == id && last.Result != v1alpha1.RequestRunning
 }
 
-// RestartRefusal is why the order is not carried out, or nil. What its author saw counts
-// until it has begun: a primary that moved meanwhile would make it another order.
+// RestartRefusal returns why a restart request is refused, or nil. The request's expected primary is checked only until the
+// restart has begun, because the restart itself moves the primary.
 func RestartRefusal(order *v1alpha1.Request, g *v1alpha1.SQLServerAvailabilityGroup) *Problem {
 	if order == nil {
 		return nil
@@ -62,7 +62,7 @@ func RestartRefusal(order *v1alpha1.Request, g *v1alpha1.SQLServerAvailabilityGr
 	return nil
 }
 
-// RestartDue tells whether the order still waits for this pod to be made anew.
+// RestartDue reports whether the restart request applies to this pod and the pod has not yet been recreated for it.
 func RestartDue(order *v1alpha1.Request, pod *corev1.Pod) bool {
 	if order == nil || order.Target != "" && order.Target != pod.Name {
 		return false
@@ -70,6 +70,7 @@ func RestartDue(order *v1alpha1.Request, pod *corev1.Pod) bool {
 	return pod.Annotations[v1alpha1.AnnotationRestart] != order.ID
 }
 
+// RestartID returns the ID of a restart request, or "" for nil.
 func RestartID(order *v1alpha1.Request) string {
 	if order == nil {
 		return ""
@@ -77,22 +78,21 @@ func RestartID(order *v1alpha1.Request) string {
 	return order.ID
 }
 
-// CancelRestart ends the answer to a restart whose order is not in the annotation any more:
-// its author took it back, or gave another one.
+// CancelRestart marks a running restart as canceled if its request was removed from the annotation or replaced by another.
 func CancelRestart(annotation string, now time.Time, last *v1alpha1.LastRequestStatus) {
 	if last == nil || last.Kind != string(v1alpha1.RequestRestart) || last.Result != v1alpha1.RequestRunning {
 		return
 	}
 	if q, err := v1alpha1.ParseRequest(annotation); err != nil || q != nil && q.ID == last.ID {
-		return // an order that cannot be read may be this one
+		return // an annotation that cannot be parsed may still be this request
 	}
 	at := metav1.NewTime(now)
 	last.Result, last.CompletedAt = v1alpha1.RequestCancelled, &at
 	last.Message = "canceled; " + last.Message
 }
 
-// AnswerRestart writes how the order stands into the status. It is done when every
-// pod that it names was made for it and is ready.
+// AnswerRestart writes the progress of the restart request to status.lastRequest. The request is done when every pod that it
+// names has been recreated for it and is ready.
 func AnswerRestart(sc *Scope, now time.Time, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	order := sc.Restart
 	if order == nil {
@@ -126,9 +126,8 @@ func AnswerRestart(sc *Scope, now time.Time, s *v1alpha1.SQLServerAvailabilityGr
 	s.LastRequest = &answer
 }
 
-// InstanceRestart is the order to restart in the instance's annotation. It stands there
-// for good: the pod that was made for it, or after it, carries its id. An unreadable
-// order is shown by phaseInputs.
+// InstanceRestart returns the restart request in the instance's annotation, or nil. It also returns a completed request, so
+// that every later pod carries its ID and is not restarted again. The inputs phase reports an annotation that cannot be parsed.
 func InstanceRestart(i *v1alpha1.SQLServerInstance) *v1alpha1.Request {
 	r, err := v1alpha1.ParseRequest(i.Annotations[v1alpha1.AnnotationRequest])
 	if err != nil || r == nil || r.Kind != v1alpha1.RequestRestart || r.Target != "" && r.Target != i.ReplicaName() {

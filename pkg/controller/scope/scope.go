@@ -16,61 +16,61 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 )
 
-// Scope is one pass over one resource: what it found, and when to look again.
+// Scope holds the findings of one pass over one resource, and when to run the next pass. It is not safe for concurrent use.
 type Scope struct {
 	Server   desired.Server
 	Resource Resource
-	// collations are those that the servers have reported, by replica.
+	// collations holds the collation that each server has reported, by replica.
 	collations map[string]string
-	// Config is the text of the instance manager's file, configDigest what of it needs a restart.
+	// Config is the instance manager's configuration file. ConfigDigest is a hash of the settings in it that require a restart.
 	Config       string
 	ConfigDigest string
-	// Certificates is what of each replica's certificate needs a restart.
+	// Certificates holds the certificateDigest of each replica.
 	Certificates map[string]string
-	// issued is when each replica's certificate was, and services when those of the spec were created.
+	// issued holds when each replica's certificate was issued, and Services when each Service was created.
 	issued, Services map[string]time.Time
-	// Paused: nothing is changed; what is there is only looked at.
+	// Paused is true if the resource is paused: the pass reads its objects but does not change them.
 	Paused bool
-	// Problems that a person must solve; fatal ones keep pods from being made.
+	// Problems lists the faults that a person must fix. Fatal is true if a problem or an error blocks the creation of pods.
 	Problems []Problem
 	Fatal    bool
-	// HasPassword: a server may have a password of sa already. generateSA: none has, and the operator is to generate one.
+	// HasPassword is true if a server may already have a password of sa. GenerateSA is true if none has, and the operator must
+	// generate one.
 	HasPassword, GenerateSA bool
-	// LostSecret names the Secret that should have the password which the servers have, and does not.
+	// LostSecret is the name of the Secret of sa if it is missing or lacks its key while the servers have a password.
 	LostSecret string
-	// Pods and claims by replica, as found.
+	// Pods and Claims hold the existing pods and data PVCs, by replica.
 	Pods   map[string]*corev1.Pod
 	Claims map[string]*corev1.PersistentVolumeClaim
-	// Growing and cannotGrow are claims whose size is below the spec's.
+	// Growing describes the PVCs that are being expanded, and CannotGrow those whose expansion is refused or failing.
 	Growing    []string
 	CannotGrow []Problem
-	// CannotShrink are claims that are larger than the spec asks: they stay as they are.
+	// CannotShrink describes the PVCs that are larger than the spec asks. They keep their size.
 	CannotShrink []Problem
-	// VolumeNotes say of a replica's volume why it does not grow, or for what it waits.
+	// VolumeNotes holds, by replica, why its volume cannot grow or what the expansion is waiting for.
 	VolumeNotes map[string]string
-	// Outdated are replicas whose pod was made from older settings, or before the restart
-	// that was ordered.
+	// Outdated lists the replicas whose pods must be replaced, for example for new settings or a requested restart.
 	Outdated []string
-	// Restart is the order to restart that is not carried out yet, or nil; restarts are
-	// the replicas that it still waits for.
+	// Restart is the restart request, or nil. Restarts lists the replicas whose pods it has yet to replace.
 	Restart  *v1alpha1.Request
 	Restarts []string
-	// RestartRefused is why the order is not carried out, or nil.
+	// RestartRefused is why the restart request is refused, or nil.
 	RestartRefused *Problem
-	// Next is the replica whose pod is being replaced; waits is what keeps the next
-	// Outdated one from being replaced now.
+	// Next is the replica whose pod is being replaced. Waits is why no outdated pod can be replaced now.
 	Next, Waits string
-	// Remount are replicas whose volume grows only when it is mounted anew.
+	// Remount lists the replicas whose file system grows only when the volume is mounted again.
 	Remount []string
-	// ReadersLabeled: the pods for readers have had their label for a while.
+	// ReadersLabeled is true once the label serves-reads has been maintained long enough for a Service to select by it.
 	ReadersLabeled bool
-	// MissingFields are those that the served definition of this kind lacks, where that is known.
+	// MissingFields lists the fields that the installed CRD lacks. It is valid only if DefinitionKnown is true.
 	MissingFields   []string
 	DefinitionKnown bool
 
+	// RequeueAfter is the shortest delay passed to Requeue, or zero.
 	RequeueAfter time.Duration
 }
 
+// New returns an empty Scope for one pass over the resource.
 func New(server desired.Server, obj Resource) *Scope {
 	return &Scope{
 		Server: server, Resource: obj,
@@ -87,30 +87,31 @@ func (s *Scope) Requeue(d time.Duration) {
 	}
 }
 
-// AddProblem notes what a person must solve.
+// AddProblem records a fault that a person must fix. It does not block the creation of pods.
 func (s *Scope) AddProblem(p Problem) { s.Problems = append(s.Problems, p) }
 
-// AddTrouble notes what keeps a replica's pod from running, if anything does.
+// AddTrouble records why a replica's pod does not run. It does nothing if t is nil.
 func (s *Scope) AddTrouble(replica string, t *workload.Trouble) {
 	if t != nil {
 		s.AddProblem(Problem{Reason: t.Reason, Replica: replica, Message: t.Message})
 	}
 }
 
-// Refuse notes a problem that keeps pods from being made.
+// Refuse records a problem that blocks the creation of pods.
 func (s *Scope) Refuse(reason, message string) {
 	s.Fatal = true
 	s.AddProblem(Problem{Reason: reason, Message: message})
 }
 
-// AddGrowing notes a volume that is on its way to its new size.
+// AddGrowing records that a replica's volume is being expanded, and how far it is.
 func (s *Scope) AddGrowing(replica, how string) {
 	s.VolumeNotes[replica] = how
 	s.Growing = append(s.Growing, replica+" "+how)
 }
 
-// Replaceable are the outdated replicas whose pods may be replaced. Pods that work hold the last copies of a password whose
-// Secret is lost, so they stay unless a person has asked for their restart.
+// Replaceable returns the outdated replicas whose pods may be replaced. While the Secret of sa is lost, ready pods hold the
+// last copies of the password, so they are replaced only if a person has requested their restart. If that leaves none, it sets
+// Waits.
 func (s *Scope) Replaceable() []string {
 	if s.LostSecret == "" {
 		return s.Outdated
@@ -124,12 +125,13 @@ func (s *Scope) Replaceable() []string {
 	return names
 }
 
-// Running is what the servers run with, for the settings that have no effect on them.
+// Running returns what the servers currently run with, from which package ignoredsettings finds the settings that have no
+// effect.
 func (s *Scope) Running() ignoredsettings.Running {
 	return ignoredsettings.Running{Server: s.Server, Pods: s.Pods, Outdated: s.Outdated, Issued: s.issued, Services: s.Services, Collations: s.collations}
 }
 
-// ReadyPods counts the pods that the kubelet calls ready.
+// ReadyPods returns the number of ready pods.
 func (s *Scope) ReadyPods() int {
 	n := 0
 	for _, p := range s.Pods {
@@ -167,7 +169,7 @@ func (s *Scope) ReplaceReason(replica string) string {
 	return "its settings changed"
 }
 
-// NoteLostPassword notes that the servers have a password of sa and that its Secret does not.
+// NoteLostPassword records that the Secret of sa no longer holds the password that the servers have.
 func (s *Scope) NoteLostPassword(reason, secret, what, remedy string) {
 	s.LostSecret = secret
 	s.Requeue(InputRecheck)
@@ -175,7 +177,7 @@ func (s *Scope) NoteLostPassword(reason, secret, what, remedy string) {
 		"Secret %s with the password of sa %s. SQL Server keeps its password and pods still start, but rollouts wait. %s", secret, what, remedy)})
 }
 
-// Started tells whether the resource has had a server that worked.
+// Started reports whether a server of the resource has ever run successfully.
 func Started(s desired.Server) bool {
 	return s.Group != nil && s.Group.Status.InitializationComplete || s.Instance != nil && s.Instance.Status.Version != ""
 }

@@ -13,10 +13,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// certificatesAgain: certificates are looked at once a day at least, by the resync of the cache or by this.
+// certificatesAgain is the longest time between two checks of the certificates.
 const certificatesAgain = 24 * time.Hour
 
-// EnsureCertificates keeps the authority and every replica's certificates.
+// EnsureCertificates creates the certificate authority, issues or renews the certificates of every replica, and publishes what
+// clients must trust.
 func (s *Keeper) EnsureCertificates(ctx context.Context, sc *scope.Scope) error {
 	sc.Requeue(certificatesAgain)
 	authority, err := s.authority(ctx, sc)
@@ -27,7 +28,7 @@ func (s *Keeper) EnsureCertificates(ctx context.Context, sc *scope.Scope) error 
 	if err != nil {
 		return err
 	}
-	if own != nil { // before a server can show it
+	if own != nil { // trust it before any server can present it
 		if _, err := s.trustOwn(ctx, sc, own, authority); err != nil {
 			return err
 		}
@@ -57,7 +58,7 @@ func (s *Keeper) authority(ctx context.Context, sc *scope.Scope) (*certs.Authori
 			return nil, err
 		}
 		secret = sc.Server.CASecret(cert, key)
-		// Servers that run show what a lost authority has signed. Without it the operator could connect to none.
+		// Running servers still present certificates from the lost authority. The operator must keep trusting it to connect.
 		published, err := s.publishedAuthorities(ctx, sc)
 		if err != nil {
 			return nil, err
@@ -110,7 +111,7 @@ func (s *Keeper) replicaCertificates(ctx context.Context, sc *scope.Scope, autho
 	case own != nil:
 		whyServer = "Secret " + sc.Server.Spec.TLS.SecretName + " has another one"
 	case sc.Server.HasOwnCertificate() && len(tls.ServerCert) > 0:
-		whyServer = "" // the one in the Secret cannot be used: nothing changes
+		whyServer = "" // the user's certificate is unusable, so keep the current one
 	}
 	whyManager := authority.WhyRenew(tls.ManagerCert, tls.ManagerKey, manager, now)
 	if whyServer == "" && whyManager == "" && string(data[desired.KeyCA]) == string(tls.CA) {

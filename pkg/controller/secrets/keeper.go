@@ -13,7 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 )
 
-// createSecret creates and does not apply: a Secret that the cache does not show yet must not be overwritten.
+// createSecret creates a Secret, and reports false if it already exists. It does not use apply, which would overwrite a Secret
+// that the cache does not show yet.
 func (s *Keeper) createSecret(ctx context.Context, secret *corev1.Secret) (created bool, err error) {
 	err = s.Create(ctx, secret, client.FieldOwner(kube.FieldManager))
 	if client.IgnoreAlreadyExists(err) != nil {
@@ -22,7 +23,7 @@ func (s *Keeper) createSecret(ctx context.Context, secret *corev1.Secret) (creat
 	return err == nil, nil
 }
 
-// secret reads a Secret; nil when it is not there.
+// secret reads a Secret. It returns nil if the Secret does not exist.
 func (s *Keeper) secret(ctx context.Context, namespace, name string) (*corev1.Secret, error) {
 	secret := &corev1.Secret{}
 	err := s.Read(ctx, client.ObjectKey{Namespace: namespace, Name: name}, secret)

@@ -13,7 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// EnsurePasswords generates passwords. One that is there is never changed here: the servers know it.
+// EnsurePasswords creates the Secrets with the passwords of sa and of the operator's login. It never changes an existing
+// password, because the servers use it. Call CheckSASecret first.
 func (s *Keeper) EnsurePasswords(ctx context.Context, sc *scope.Scope) error {
 	if sc.GenerateSA {
 		password, err := NewPassword()
@@ -27,14 +28,14 @@ func (s *Keeper) EnsurePasswords(ctx context.Context, sc *scope.Scope) error {
 	return s.operatorSecret(ctx, sc)
 }
 
-// seenPassword is what the operator's Secret of a resource held last.
+// seenPassword is the password that this process last read from the operator's Secret of a resource.
 type seenPassword struct {
 	resource types.UID
 	password string
 }
 
-// operatorSecret keeps the password of the operator's own login. A Secret that was deleted comes back with the password
-// that this process last saw in it. Otherwise it gets a new one, because there is no failover without a login.
+// operatorSecret ensures that the Secret with the password of the operator's login exists. A deleted Secret is recreated with
+// the password that this process last read from it or, failing that, with a new one, because a failover needs the login.
 func (s *Keeper) operatorSecret(ctx context.Context, sc *scope.Scope) error {
 	name := v1alpha1.OperatorSecretName(sc.Server.Name)
 	secret, err := s.secret(ctx, sc.Server.Namespace, name)

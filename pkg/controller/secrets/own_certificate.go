@@ -18,8 +18,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// ownCertificate reads the certificate that the spec names; nil when it names none, or none that can be used.
-// Then the servers keep what they have.
+// ownCertificate reads the user's certificate from spec.tls.secretName. It returns nil if the spec names none, or if the
+// certificate is unusable; in that case it records a problem, and the servers keep their current certificates.
 func (s *Keeper) ownCertificate(ctx context.Context, sc *scope.Scope) (*certs.Own, error) {
 	if !sc.Server.HasOwnCertificate() {
 		return nil, nil
@@ -49,8 +49,9 @@ func (s *Keeper) ownCertificate(ctx context.Context, sc *scope.Scope) (*certs.Ow
 	return own, nil
 }
 
-// trustOwn keeps what is above a user's certificate, and a lost authority, in the Secret of the authority, where the
-// operator and the plugin find it. It stays there as long as a server may show a certificate that needs it.
+// trustOwn stores the additional trust anchors in the authority's Secret, where the operator and the plugin read them, and
+// returns them. They are the issuers of a user's certificate and any lost authority. An anchor stays as long as a server may
+// present a certificate that needs it.
 func (s *Keeper) trustOwn(ctx context.Context, sc *scope.Scope, own *certs.Own, authority *certs.Authority) ([]byte, error) {
 	name := v1alpha1.CASecretName(sc.Server.Name)
 	secret, err := s.secret(ctx, sc.Server.Namespace, name)
@@ -85,7 +86,8 @@ func (s *Keeper) trustOwn(ctx context.Context, sc *scope.Scope, own *certs.Own, 
 	return want, nil
 }
 
-// olderServers tells whether a pod was made before the present certificates, or before the authority.
+// olderServers reports whether any pod has an outdated digest, and so may present an earlier certificate, or was created before
+// since.
 func (s *Keeper) olderServers(ctx context.Context, sc *scope.Scope, since time.Time) (bool, error) {
 	var pods corev1.PodList
 	if err := s.List(ctx, &pods, client.InNamespace(sc.Server.Namespace), client.MatchingLabels(sc.Server.Selector())); err != nil {
@@ -96,8 +98,8 @@ func (s *Keeper) olderServers(ctx context.Context, sc *scope.Scope, since time.T
 	}), nil
 }
 
-// NoteCertificate puts into the scope what of a replica's certificate needs a restart. phaseCertificates does
-// so with what it has just written; a paused pass reads it.
+// NoteCertificate reads a replica's certificate into the scope, unless EnsureCertificates has already put it there. A paused
+// pass needs this, because it skips EnsureCertificates.
 func (s *Keeper) NoteCertificate(ctx context.Context, sc *scope.Scope, replica string) error {
 	if _, known := sc.Certificates[replica]; known {
 		return nil

@@ -16,14 +16,14 @@ const (
 	minPasswordClasses = 3
 )
 
-// trimPassword takes away one line end, as the instance manager does: what
-// `echo … | kubectl create secret` leaves behind.
+// trimPassword removes one trailing line ending, such as `echo … | kubectl create secret` leaves. The instance manager does the
+// same.
 func trimPassword(b []byte) string {
 	return strings.TrimSuffix(strings.TrimSuffix(string(b), "\n"), "\r")
 }
 
-// passwordWeakness says why SQL Server would refuse the password of sa, without
-// telling anything of it; empty when it would be accepted.
+// passwordWeakness returns why SQL Server would refuse a password for sa, or "" if it would accept it. The result never quotes
+// the password.
 func passwordWeakness(password string) string {
 	if !utf8.ValidString(password) {
 		return "it is not valid UTF-8"
@@ -64,8 +64,8 @@ func passwordWeakness(password string) string {
 	return ""
 }
 
-// NewPassword makes a password of 32 letters and digits that SQL Server's policy
-// accepts: with about 190 bits there is no need for characters that shells dislike.
+// NewPassword returns a random password of 32 letters and digits that meets SQL Server's policy. With about 190 bits of
+// entropy, it needs no symbols, which are awkward in shells.
 func NewPassword() (string, error) {
 	const (
 		length   = 32
@@ -80,7 +80,7 @@ func NewPassword() (string, error) {
 			}
 			b[i] = alphabet[n.Int64()]
 		}
-		// All of one class missing is possible, if unlikely: 1 in 300.
+		// Try again in the rare case that a class of characters is missing.
 		if passwordWeakness(string(b)) == "" {
 			return string(b), nil
 		}

@@ -14,10 +14,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
 
-// publishAuthority writes what clients need to verify the servers into a ConfigMap: the authority, and what is
-// above a certificate of the user's own. When the authority was
-// replaced, the previous one stays there until every pod is newer: an older server still shows a certificate
-// that the previous one has signed.
+// publishAuthority writes the certificates that clients must trust into a ConfigMap: the authority, and the issuers of a user's
+// certificate. A replaced authority stays there until every pod is newer than its successor, because older servers still
+// present certificates that it has signed.
 func (s *Keeper) publishAuthority(ctx context.Context, sc *scope.Scope, authority *certs.Authority, trusted []byte) error {
 	published, err := s.publishedAuthorities(ctx, sc)
 	if err != nil {
@@ -40,7 +39,7 @@ func (s *Keeper) publishAuthority(ctx context.Context, sc *scope.Scope, authorit
 	return s.ApplyOrReport(ctx, sc, sc.Server.CAConfigMap(bundle, store), false)
 }
 
-// publishedAuthorities are the certificates in the ConfigMap for clients; empty when it is not there.
+// publishedAuthorities returns the certificates in the ConfigMap for clients, or "" if it does not exist.
 func (s *Keeper) publishedAuthorities(ctx context.Context, sc *scope.Scope) (string, error) {
 	var live corev1.ConfigMap
 	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: v1alpha1.CAConfigMapName(sc.Server.Name)}

@@ -14,8 +14,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 )
 
-// CheckSASecret looks at the Secret with the password of sa. Instance managers of every release give sa the password
-// that they find in it, so the operator generates one only while no server has a password yet.
+// CheckSASecret validates the Secret with the password of sa, and records in the scope whether one must be generated. Instance
+// managers of every release set sa to the password in that Secret, so the operator generates one only while no server has a
+// password yet.
 func (s *Keeper) CheckSASecret(ctx context.Context, sc *scope.Scope) error {
 	name, key := sc.Server.Spec.SAPasswordSecret(sc.Server.Name)
 	secret, err := s.secret(ctx, sc.Server.Namespace, name)
@@ -64,13 +65,13 @@ func checkPasswordSecret(secret *corev1.Secret, key string, sc *scope.Scope) {
 	default:
 		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonWeakPassword, Message: fmt.Sprintf(
 			"the password in Secret %s, key %s, does not meet SQL Server's policy: %s. It needs 8 to 128 characters from at least three of these classes: uppercase letters, lowercase letters, digits, symbols", secret.Name, key, why)})
-		// Only a first start needs it. Later, a server whose pod was evicted must return.
+		// A weak password blocks only the first start. Later, an evicted pod must still be recreated.
 		sc.Fatal = sc.Fatal || !scope.Started(sc.Server)
 	}
 }
 
-// hasPassword tells whether a server may have a password of sa: the resource has worked, or a pod was created on one of
-// its volumes, perhaps by an earlier resource of the same name.
+// hasPassword reports whether a server may already have a password of sa: a server has run, or a pod was created on one of the
+// volumes, perhaps by an earlier resource of the same name.
 func (s *Keeper) hasPassword(ctx context.Context, sc *scope.Scope) (bool, error) {
 	if scope.Started(sc.Server) {
 		return true, nil
@@ -88,7 +89,7 @@ func (s *Keeper) hasPassword(ctx context.Context, sc *scope.Scope) (bool, error)
 	return false, nil
 }
 
-// markSASecret protects a Secret of sa that an earlier release has generated. One that a user has created is theirs.
+// markSASecret protects a Secret of sa that an earlier release has generated from pruning. It does not change a user's Secret.
 func (s *Keeper) markSASecret(ctx context.Context, sc *scope.Scope, secret *corev1.Secret) {
 	if sc.Server.Spec.SAPasswordSecretRef != nil || secret.Labels[v1alpha1.LabelManagedBy] != v1alpha1.ManagedBy {
 		return

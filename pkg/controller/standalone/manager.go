@@ -10,14 +10,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// managerLimit is the deadline of asking one instance manager for its status.
+// managerLimit is the deadline for a status request to the instance manager.
 const managerLimit = 3 * time.Second
 
 // ManagerFunc asks the instance manager in a pod for its status.
 type ManagerFunc func(ctx context.Context, key ag.Key, pod string, address ag.Pod) (ag.Manager, error)
 
-// askManager is hindered for a standalone instance, at which no engine looks. A manager
-// that does not answer says nothing.
+// askManager returns the status of the instance manager, and records the problems that it reports in the scope. A manager that
+// does not respond adds no problems.
 func (r *Reconciler) askManager(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) ag.Manager {
 	pod := sc.Pods[i.ReplicaName()]
 	if r.Manager == nil || pod == nil || !workload.Runs(pod) || pod.Status.PodIP == "" {

@@ -27,16 +27,16 @@ import (
 type Reconciler struct {
 	*kube.Client
 	Phases *phases.Runner
-	// Version asks the server in a pod for its product version, Manager its instance manager.
+	// Version queries the server's product version, and Manager the status of its instance manager. Either may be nil.
 	Version VersionFunc
 	Manager ManagerFunc
 	Metrics *metrics.Metrics
 }
 
-// instanceAgain is the period of passes over an instance at rest.
+// instanceAgain is the longest time between two passes over an instance.
 const instanceAgain = 5 * time.Minute
 
-// Reconcile makes one pass over one instance.
+// Reconcile runs one pass over one instance.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	instance := &v1alpha1.SQLServerInstance{}
 	switch err := r.Get(ctx, req.NamespacedName, instance); {
@@ -75,8 +75,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	return ctrl.Result{RequeueAfter: sc.RequeueAfter}, nil
 }
 
-// replaceOutdated ends the pod of an instance whose settings changed: there is
-// nobody to hand over to.
+// replaceOutdated deletes the instance's pod if it is outdated. There is no other replica to switch over to, so the server is
+// down until the new pod is ready.
 func (r *Reconciler) replaceOutdated(ctx context.Context, sc *scope.Scope) error {
 	if sc.Paused || sc.Fatal {
 		return nil
@@ -93,7 +93,8 @@ func (r *Reconciler) replaceOutdated(ctx context.Context, sc *scope.Scope) error
 	return nil
 }
 
-// version is asked for once the pod is ready and when it is not known for this image.
+// version returns the server's product version. It queries a ready server unless the status already has the version for the
+// current generation; if the query fails, it returns the version in the status.
 func (r *Reconciler) version(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) string {
 	pod := sc.Pods[i.ReplicaName()]
 	if r.Version == nil || !workload.Ready(pod) || pod.Status.PodIP == "" {
@@ -142,7 +143,7 @@ func (r *Reconciler) writeStatus(ctx context.Context, f status.InstanceFacts) er
 // VersionFunc asks the server in a pod of a standalone instance for its product version.
 type VersionFunc func(ctx context.Context, key ag.Key, pod string, address ag.Pod) (string, error)
 
-// SetupWithManager registers the reconciler.
+// SetupWithManager registers the reconciler and its watches with the manager.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return r.Watch(mgr, "instance", &v1alpha1.SQLServerInstance{}, v1alpha1.ComponentInstance).Complete(r)
 }

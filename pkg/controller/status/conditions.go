@@ -18,10 +18,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// commitPendingLimit is how long a configuration commit may wait for its quorum before people are told.
+// commitPendingLimit is how long a configuration commit may wait for its quorum before a condition reports it.
 const commitPendingLimit = time.Minute
 
-// Verdict is one condition before it has times and generations.
+// Verdict is the status, reason and message of a condition, without its type, time and generation.
 type Verdict struct {
 	status  metav1.ConditionStatus
 	reason  string
@@ -40,8 +40,8 @@ func unsure(reason, message string) Verdict {
 	return Verdict{metav1.ConditionUnknown, reason, message}
 }
 
-// groupConditions is the one list of conditions of a group. A condition that is left
-// out keeps what it was: nothing new is known of it. An all-clear does so only for a short time.
+// groupConditions returns the verdicts for a group, by condition type. A condition without a verdict keeps its previous value,
+// except that withdrawUnchecked turns some from True to Unknown.
 func groupConditions(f GroupFacts) map[string]Verdict {
 	out := map[string]Verdict{
 		v1alpha1.ConditionConfigured:      configured(f.Scope, f.Err),
@@ -57,7 +57,7 @@ func groupConditions(f GroupFacts) map[string]Verdict {
 	if f.Report == nil {
 		if f.Initialized() {
 			if meta.IsStatusConditionTrue(f.Group.Status.Conditions, v1alpha1.ConditionAvailable) {
-				out[v1alpha1.ConditionAvailable] = available(f) // an all-clear that was not checked is none
+				out[v1alpha1.ConditionAvailable] = available(f) // Available must not stay True without a check
 			}
 			withdrawUnchecked(out, f.Group.Status.Conditions, f.Now, "the servers could not be checked",
 				append(primaryConditions(), v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady)...)
@@ -103,8 +103,8 @@ func groupConditions(f GroupFacts) map[string]Verdict {
 	return out
 }
 
-// databasesReadyNow says whether anything is known at all: a database that was
-// everywhere is not missed because a replica could not be looked at.
+// databasesReadyNow returns the verdict for DatabasesReady, and whether it is known. A True condition does not turn False while
+// a replica is unreachable, because its databases cannot be checked.
 func databasesReadyNow(f GroupFacts) (Verdict, bool) {
 	v := databasesReady(f)
 	was := FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionDatabasesReady).Status
@@ -119,8 +119,8 @@ func databasesReadyNow(f GroupFacts) (Verdict, bool) {
 	return v, true
 }
 
-// settingsIgnored names what the spec sets and what has no effect. A resource of which nothing is ignored does
-// not have the condition.
+// settingsIgnored returns the verdict that lists the settings without effect. If there are none it returns false, and the
+// resource does not have the condition.
 func settingsIgnored(settings []string) (Verdict, bool) {
 	return yes(v1alpha1.ReasonSettingsIgnored, strings.Join(settings, "; ")), len(settings) > 0
 }
@@ -153,8 +153,7 @@ func resizing(sc *scope.Scope) Verdict {
 	return no(v1alpha1.ReasonResizeComplete, "every data volume has the size in the spec")
 }
 
-// rolling tells how far a change that replaces pods has come. It lasts until the last new
-// pod is in step.
+// rolling returns the verdict for RollingChange. A rollout lasts until all pods are updated and the group is healthy again.
 func rolling(f GroupFacts) Verdict {
 	if len(f.Scope.Outdated) == 0 {
 		if FindCondition(f.Group.Status.Conditions, v1alpha1.ConditionRollingChange).Status == metav1.ConditionTrue && f.Report != nil {
@@ -186,7 +185,8 @@ func bootstrapFailed(f GroupFacts) Verdict {
 	return no(v1alpha1.ReasonAsExpected, "creating the availability group has not failed")
 }
 
-// creating is what a group says of itself that does not exist yet: also when it never will, unless a person acts.
+// creating returns the verdict for a group that is not initialized yet. It names anything that blocks the creation until a
+// person acts.
 func creating(f GroupFacts) Verdict {
 	if blocks := f.setupBlocks(); len(blocks) > 0 && f.bootstrapFailure() == nil {
 		return no(cmp.Or(f.Report.Setup.Blocks[0].Reason, v1alpha1.ReasonInitializing), cannotCreate+strings.Join(blocks, "; "))
@@ -194,7 +194,7 @@ func creating(f GroupFacts) Verdict {
 	return no(v1alpha1.ReasonInitializing, "creating the availability group")
 }
 
-// cannotCreate begins what only a person can solve.
+// cannotCreate is the prefix of messages about a creation that is blocked until a person acts.
 const cannotCreate = "the availability group cannot be created: "
 
 func available(f GroupFacts) Verdict {
@@ -245,9 +245,9 @@ func healthy(f GroupFacts) Verdict {
 	return yes(v1alpha1.ReasonAllGood, fmt.Sprintf("%s is the primary, all %d replicas are synchronized", f.Holder(), len(f.Group.Spec.Replicas)))
 }
 
-// wantsFailoverReady: a group that is meant to survive its primary is not healthy while
-// it could not, for example because commits do not wait for a secondary yet. A group of
-// one, one that is moved by hand, and one whose owner wants k = 0 are not measured by it.
+// wantsFailoverReady reports whether the group counts as healthy only while a replica can take over. That is not required if
+// automatic failover is off, if fewer than two replicas are candidates for it, or if the spec sets the required secondaries to
+// 0.
 func wantsFailoverReady(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 	if k := g.Spec.RequiredSynchronizedSecondariesToCommit; k != nil && *k == 0 {
 		return false
@@ -331,7 +331,7 @@ func recoveryBlocked(f GroupFacts) Verdict {
 	return no(v1alpha1.ReasonNotBlocked, "no replica needs to be repaired")
 }
 
-// primaryCutOff repeats what the decision found under that name.
+// primaryCutOff returns the verdict for PrimaryCutOff, from the engine's block with that reason.
 func primaryCutOff(f GroupFacts) Verdict {
 	for _, b := range f.Report.Decision.Blocks {
 		if b.Reason == v1alpha1.ConditionPrimaryCutOff {
@@ -366,7 +366,7 @@ func databasesReady(f GroupFacts) Verdict {
 	var missing []string
 	for _, d := range f.Group.Spec.Databases {
 		if objectsync.HasObject(f.Report.Policy, d.Name) {
-			continue // its own condition speaks of it
+			continue // its SQLServerDatabase object reports on it
 		}
 		for i := range f.Report.Snapshot.Replicas {
 			r := &f.Report.Snapshot.Replicas[i]
@@ -398,7 +398,7 @@ func databasesReady(f GroupFacts) Verdict {
 			continue
 		}
 		person, text := ag.PersonNeeded(s.LastError)
-		if person != "" { // nothing else helps
+		if person != "" { // a person must act, so this reason takes precedence
 			reason = person
 		}
 		message += "; " + s.Step + ": " + text
@@ -406,8 +406,8 @@ func databasesReady(f GroupFacts) Verdict {
 	return no(reason, scope.ProblemText([]scope.Problem{{Message: message}}))
 }
 
-// setConditions merges verdicts into the list: times change only with the status. Ready repeats
-// Available, because kubectl wait and GitOps tools ask for that name.
+// setConditions merges verdicts into a list of conditions. A transition time changes only with the status. SettingsIgnored is
+// removed unless it has a verdict. Ready is a copy of Available, because kubectl wait and GitOps tools expect that name.
 func setConditions(list *[]metav1.Condition, generation int64, now time.Time, verdicts map[string]Verdict) {
 	types := make([]string, 0, len(verdicts))
 	for t := range verdicts {
@@ -431,8 +431,8 @@ func setConditions(list *[]metav1.Condition, generation int64, now time.Time, ve
 	}
 }
 
-// withinCondition keeps a message below the API server's limit of 32768 bytes. One that is longer, such as a list of hundreds of
-// databases, would keep the whole status from being written.
+// withinCondition truncates a message to fit the API server's limit of 32768 bytes. A longer one, such as a list of hundreds of
+// databases, would make the whole status update fail.
 func withinCondition(message string) string {
 	const most = 30000
 	if len(message) <= most {
@@ -441,6 +441,7 @@ func withinCondition(message string) string {
 	return strings.ToValidUTF8(message[:most], "") + " …"
 }
 
+// FindCondition returns the condition of type t. If the list has none, the result has the status Unknown and no reason.
 func FindCondition(list []metav1.Condition, t string) metav1.Condition {
 	if c := meta.FindStatusCondition(list, t); c != nil {
 		return *c
@@ -448,8 +449,8 @@ func FindCondition(list []metav1.Condition, t string) metav1.Condition {
 	return metav1.Condition{Type: t, Status: metav1.ConditionUnknown}
 }
 
-// definitionOutdated says so on a resource, and takes it back. A resource whose definition was
-// never outdated does not have the condition, so that nothing is written for it.
+// definitionOutdated returns the verdict for DefinitionOutdated, and whether to set it. A resource whose CRD was never outdated
+// does not get the condition, which saves a write.
 func definitionOutdated(sc *scope.Scope, before []metav1.Condition) (Verdict, bool) {
 	switch {
 	case !sc.DefinitionKnown:

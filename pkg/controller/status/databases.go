@@ -12,11 +12,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// mostOutside is how many databases the status lists, mostNamed how many a condition names.
+// mostOutside is the number of databases that the status lists, and mostNamed the number that a condition names.
 const mostOutside, mostNamed = 50, 20
 
-// outsideDatabases are the databases that the primary lacks, then those that would be missing after a failover; total
-// counts all that belong in the group. Nothing is known without a primary.
+// outsideDatabases returns the databases that the primary lacks, followed by those that would be missing after a failover.
+// total counts all databases that belong in the group. known is false unless a primary responds.
 func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total int, known bool) {
 	primary := f.Report.Snapshot.Find(f.Holder())
 	if !f.Initialized() || primary == nil || primary.Local.Reach != ag.ReachOK || primary.Local.Role != ag.RolePrimary {
@@ -56,8 +56,8 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 	return outside, total, true
 }
 
-// databasesJoined tells which databases are missing on the primary, or would be after a failover. The reason is that of
-// the most urgent ones; those that the primary lacks hide no others.
+// databasesJoined returns the verdict for DatabasesJoined, and whether it is known. The message lists all databases that the
+// primary lacks, and the most urgent kind of those that a failover would lose. The reason is that of the first kind listed.
 func databasesJoined(f GroupFacts) (Verdict, bool) {
 	outside, total, known := outsideDatabases(f)
 	if !known {
@@ -101,7 +101,7 @@ func databasesJoined(f GroupFacts) (Verdict, bool) {
 	return yes(v1alpha1.ReasonAsExpected, "every database on "+f.Holder()+" is in the group and on every replica"), true
 }
 
-// logsBackedUp names transaction logs that grow because nobody backs them up, before they fill the volume.
+// logsBackedUp returns the verdict for LogsBackedUp of a group, from its primary, and whether it is known.
 func logsBackedUp(f GroupFacts) (Verdict, bool) {
 	primary := f.Report.Snapshot.Find(f.Holder())
 	if !f.Initialized() || primary == nil {
@@ -110,7 +110,8 @@ func logsBackedUp(f GroupFacts) (Verdict, bool) {
 	return unsavedLogs(primary.Name, primary.Manager)
 }
 
-// unsavedLogs is the same for one server.
+// unsavedLogs returns the verdict that names a server's transaction logs that are filling the volume for lack of log backups.
+// It returns false if the instance manager does not respond.
 func unsavedLogs(server string, m ag.Manager) (Verdict, bool) {
 	if m.Reach != ag.ReachOK {
 		return Verdict{}, false
@@ -125,7 +126,7 @@ func unsavedLogs(server string, m ag.Manager) (Verdict, bool) {
 	return no(v1alpha1.ReasonLogBackupMissing, "transaction logs fill the volume of "+server+", because only a log backup truncates them: "+named(logs)), true
 }
 
-// lacksCopy: a replica that is connected has no copy of a database of the group yet.
+// lacksCopy reports whether a connected data replica does not yet have a joined copy of the database.
 func lacksCopy(f GroupFacts, name string) bool {
 	return slices.ContainsFunc(f.Report.Snapshot.Replicas, func(r ag.Replica) bool {
 		return r.Mode != ag.ModeConfigurationOnly && r.Remote != nil && r.Remote.Connected &&

@@ -14,8 +14,8 @@ type stray struct{ database, replica string }
 
 type strays []stray
 
-// strayDatabases finds them. What the status says of a replica that does not respond stays true until it responds: after
-// a failover, the replica with the stranded database is usually the one that is down.
+// strayDatabases returns the stray databases of all secondaries. For a replica that does not respond, it keeps the entries of
+// the previous status: after a failover, the replica with the stranded database is usually the one that is down.
 func strayDatabases(f GroupFacts) strays {
 	var out strays
 	add := func(database, replica string) {
@@ -43,7 +43,7 @@ func strayDatabases(f GroupFacts) strays {
 	return out
 }
 
-// replicas that have a database of that name.
+// replicas returns the replicas that have a stray database of that name.
 func (s strays) replicas(database string) []string {
 	var out []string
 	for _, x := range s {
@@ -54,8 +54,8 @@ func (s strays) replicas(database string) []string {
 	return out
 }
 
-// absentDatabases are those that the primary does not have although another replica has them, or although their objects
-// have seen them before.
+// absentDatabases returns the databases that the primary lacks although another replica has them, or although a
+// SQLServerDatabase object declares them and they are reported missing.
 func absentDatabases(f GroupFacts, primary *ag.Replica, elsewhere strays) []v1alpha1.OutsideDatabase {
 	var out []v1alpha1.OutsideDatabase
 	add := func(x v1alpha1.OutsideDatabase) {
@@ -70,7 +70,8 @@ func absentDatabases(f GroupFacts, primary *ag.Replica, elsewhere strays) []v1al
 			Name: s.database, Reason: v1alpha1.ReasonStranded, Replicas: replicas, Message: "outside the group on " + strings.Join(replicas, ", "),
 		})
 	}
-	// A manager that has just started, or has just become the primary's, has not been asked for them yet.
+	// Keep the entries of the previous status: an instance manager that has just started, or whose replica was just promoted,
+	// has not checked these databases yet.
 	missing := slices.Clone(primary.Manager.Missing)
 	for _, d := range f.Group.Status.OutsideDatabases {
 		if d.Reason == v1alpha1.ReasonDropped || d.Reason == v1alpha1.ReasonHistoryUnknown {

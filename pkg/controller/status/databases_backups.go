@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// databasesBackedUp names the databases on the primary that no replica has a recent full backup of. Without a primary
-// that responds there is no verdict.
+// databasesBackedUp returns the verdict that names the primary's databases for which no replica records a recent full backup.
+// It returns false unless the primary responds.
 func databasesBackedUp(f GroupFacts) (Verdict, bool) {
 	primary := f.Report.Snapshot.Find(f.Holder())
 	if !f.Initialized() || primary == nil || primary.Manager.Reach != ag.ReachOK || primary.Local.Reach != ag.ReachOK {
@@ -38,7 +38,7 @@ func databasesBackedUp(f GroupFacts) (Verdict, bool) {
 	return b.verdict(f.Now), true
 }
 
-// instanceBackedUp is the same for a standalone server.
+// instanceBackedUp is databasesBackedUp for a standalone server.
 func instanceBackedUp(server string, m ag.Manager, now time.Time) (Verdict, bool) {
 	if m.Reach != ag.ReachOK {
 		return Verdict{}, false
@@ -53,7 +53,7 @@ func instanceBackedUp(server string, m ag.Manager, now time.Time) (Verdict, bool
 	return b.verdict(now), true
 }
 
-// historyUnknown says why the backup history of a server is not known; empty when it is.
+// historyUnknown returns why a server's backup history is unknown, or "" if it is known.
 func historyUnknown(server string, m ag.Manager) string {
 	switch {
 	case m.Reach != ag.ReachOK:
@@ -66,16 +66,17 @@ func historyUnknown(server string, m ag.Manager) string {
 	return ""
 }
 
-// backupFacts are the databases that need backups, and what the servers record of them.
+// backupFacts holds the databases that need backups, and the backup histories of the servers.
 type backupFacts struct {
 	databases []string
 	primary   ag.BackupHistory
 	others    []ag.BackupHistory
-	// unknown says for each replica whose history is missing why it is.
+	// unknown has one explanation for each replica whose history is unknown.
 	unknown []string
 }
 
-// verdict has no ages in its message, so that the status is not written at rest.
+// verdict returns the verdict for DatabasesBackedUp. Its message has dates instead of ages, so that the status does not change
+// at rest.
 func (b backupFacts) verdict(now time.Time) Verdict {
 	if len(b.databases) == 0 {
 		return unsure(v1alpha1.ReasonBackupsUnknown, "there is no user database yet")

@@ -9,24 +9,26 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// bootstrapLimit is how often a step of the bootstrap is tried before its breaker opens.
+// bootstrapLimit is the number of failed attempts of one bootstrap step after which the bootstrap counts as failed.
 const bootstrapLimit = 3
 
-// GroupFacts is all that the status of a group is made from.
+// GroupFacts holds all inputs of a group's status.
 type GroupFacts struct {
 	Group *v1alpha1.SQLServerAvailabilityGroup
 	Scope *scope.Scope
-	// Report of this pass, or nil when the servers were not looked at or the look failed.
+	// Report is the engine's report of this pass, or nil if the engine did not run or failed.
 	Report *agops.Report
 	Now    time.Time
-	// Err of this pass, all of it; nil when everything was done.
+	// Err joins all errors of this pass.
 	Err error
-	// Unchecked: no upkeep of the group has ended in this process yet, so Scope has nothing but the pods.
+	// Unchecked is true until this process has finished one upkeep of the group's objects. Until then, Scope has no findings of
+	// the phases.
 	Unchecked bool
-	// CutOff is set while the write Service is not known to lead to a primary that accepts writes.
+	// CutOff is set while a primary is up but the write Service is not known to route to it.
 	CutOff *CutOff
 }
 
+// Initialized reports whether the availability group has been created in SQL Server.
 func (f GroupFacts) Initialized() bool {
 	if f.Report != nil && f.Report.Memory.Initialized {
 		return true
@@ -34,7 +36,7 @@ func (f GroupFacts) Initialized() bool {
 	return f.Group.Status.InitializationComplete
 }
 
-// Holder is the replica that may write.
+// Holder returns the replica that holds the grant to be primary, or "" if there is none or no Report.
 func (f GroupFacts) Holder() string {
 	if f.Report == nil {
 		return ""
@@ -42,6 +44,7 @@ func (f GroupFacts) Holder() string {
 	return f.Report.Pass().Holder()
 }
 
+// Operation returns the operation in progress, such as a failover, or nil.
 func (f GroupFacts) Operation() *ag.Operation {
 	if f.Report == nil {
 		return nil
@@ -56,7 +59,7 @@ func roleText(r ag.Role) string {
 	return string(r)
 }
 
-// SafeTargets counts the replicas that would be promoted now without loss.
+// SafeTargets returns the number of replicas that can be promoted now without data loss.
 func (f GroupFacts) SafeTargets() int {
 	n := 0
 	if f.Report != nil {
@@ -69,7 +72,7 @@ func (f GroupFacts) SafeTargets() int {
 	return n
 }
 
-// bootstrapFailure is the step whose breaker is open, or nil.
+// bootstrapFailure returns the bootstrap step that has reached bootstrapLimit, or nil.
 func (f GroupFacts) bootstrapFailure() *ag.SetupStep {
 	if f.Report == nil || f.Initialized() {
 		return nil
@@ -82,7 +85,8 @@ func (f GroupFacts) bootstrapFailure() *ag.SetupStep {
 	return nil
 }
 
-// Overtaken reports whether the record changed while the pass looked at the servers.
+// Overtaken reports whether the Lease record changed while the engine observed the servers. The facts are then inconsistent,
+// and the caller must not write the status.
 func (f GroupFacts) Overtaken() bool {
 	return f.Report != nil && f.Report.Overtaken()
 }

@@ -19,8 +19,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// groupStatus writes what was seen into the status. It is pure, and leaves alone
-// what the engine writes itself: memory, history, the answers to its own orders.
+// groupStatus writes the facts into the status. It does not change the fields that the engine writes: its memory, the history,
+// and the results of the requests that it executes.
 func groupStatus(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	s.ObservedGeneration = f.Group.Generation
 	s.ReplicaStatuses = replicaStatuses(f)
@@ -55,7 +55,7 @@ func fillAuthority(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	case w.Down() && !f.commitsBlocked():
 		s.PrimaryReplica = ""
 	default:
-		// One look that failed says nothing: the primary stays what it was.
+		// One failed check proves nothing, so the status keeps its primary.
 	}
 	s.RunningJobs = events.RunningJobs(s.RunningJobs, f.Report.Snapshot, s.PrimaryReplica)
 	s.TargetPrimary = ""
@@ -107,7 +107,7 @@ func operationStatus(op *ag.Operation) *v1alpha1.OperationStatus {
 	return out
 }
 
-// groupPhase is the phase and the sentence behind it, from the conditions.
+// groupPhase derives the phase and its explanation from the conditions.
 func groupPhase(f GroupFacts, conditions []metav1.Condition) (v1alpha1.Phase, string) {
 	condition := func(t string) metav1.Condition { return FindCondition(conditions, t) }
 	configured := condition(v1alpha1.ConditionConfigured)
@@ -118,7 +118,7 @@ func groupPhase(f GroupFacts, conditions []metav1.Condition) (v1alpha1.Phase, st
 		return startingPhase(f, condition(v1alpha1.ConditionBootstrapFailed), configured)
 	}
 	if f.Report == nil {
-		// Nothing new is known of the servers.
+		// The servers were not checked in this pass.
 		if f.Group.Status.Phase == v1alpha1.PhaseHealthy && condition(v1alpha1.ConditionHealthy).Reason == v1alpha1.ReasonNotChecked {
 			return v1alpha1.PhaseDegraded, notChecked(f.Err)
 		}
@@ -169,12 +169,12 @@ func startingPhase(f GroupFacts, failed, configured metav1.Condition) (v1alpha1.
 	return v1alpha1.PhaseBootstrapping, "creating the availability group" + setupText(f)
 }
 
-// longStart is when a start takes so long that people ask what it waits for; before that it
-// would only be one more line that changes.
+// longStart is the age of a starting group after which its status says what it is waiting for. Earlier, that text would change
+// too often to be useful.
 const longStart = 2 * time.Minute
 
-// awaitedText is what the making of a group waits for, by name: above all the replica of a group
-// that was made anew over its volumes, and one of which does not come back.
+// awaitedText returns what the creation of a group is waiting for, once it has taken longer than longStart. The typical case is
+// a group that was recreated on its old volumes and has a replica that does not start.
 func awaitedText(f GroupFacts) string {
 	if f.Report == nil || len(f.Report.Setup.Waiting) == 0 || f.Now.Sub(f.Group.CreationTimestamp.Time) < longStart {
 		return ""
@@ -182,7 +182,7 @@ func awaitedText(f GroupFacts) string {
 	return "; waiting because " + strings.Join(f.Report.Setup.Waiting, "; ")
 }
 
-// setupBlocks are what keeps the group, or a member of it, from being made until a person acts.
+// setupBlocks returns the messages of everything that blocks creating the group, or joining a replica, until a person acts.
 func (f GroupFacts) setupBlocks() []string {
 	if f.Report == nil {
 		return nil
@@ -202,7 +202,7 @@ func setupText(f GroupFacts) string {
 		_, text := ag.PersonNeeded(s.LastError)
 		switch {
 		case text == "":
-		case s.Attempts == 0: // what it waits for is no failure
+		case s.Attempts == 0: // the step is waiting and has not failed
 			return fmt.Sprintf(": %s: %s", s.Step, text)
 		default:
 			return fmt.Sprintf(": %s, attempt %d: %s", s.Step, s.Attempts, text)
@@ -216,7 +216,7 @@ func firstLine(s string) string {
 	return line
 }
 
-// Fill writes the facts into a status.
+// Fill updates s from the facts. s must hold the previous status, because transition times and unchecked values carry over.
 func (f GroupFacts) Fill(s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	before := s.DeepCopy()
 	groupStatus(f, s)
@@ -228,7 +228,7 @@ func (f GroupFacts) Fill(s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	}
 }
 
-// keepUnchecked puts back what only the upkeep can tell.
+// keepUnchecked restores the previous values of the conditions and fields that depend on the findings of the phases.
 func keepUnchecked(before, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	for _, kind := range []string{v1alpha1.ConditionConfigured, v1alpha1.ConditionStorageResizing, v1alpha1.ConditionRollingChange, v1alpha1.ConditionSettingsIgnored} {
 		restoreCondition(before.Conditions, &s.Conditions, kind)
@@ -238,7 +238,7 @@ func keepUnchecked(before, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	}
 }
 
-// restoreCondition makes a condition what it was before, with its time.
+// restoreCondition resets a condition to its previous value, including its transition time.
 func restoreCondition(before []metav1.Condition, list *[]metav1.Condition, kind string) {
 	switch was, is := meta.FindStatusCondition(before, kind), meta.FindStatusCondition(*list, kind); {
 	case was == nil:
@@ -250,7 +250,7 @@ func restoreCondition(before []metav1.Condition, list *[]metav1.Condition, kind 
 	}
 }
 
-// OperationName is what people call such an operation.
+// OperationName returns the name of a kind of operation as messages show it.
 func OperationName(k ag.OperationKind) string {
 	switch k {
 	case ag.OperationHandover:

@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// InstanceFacts is all that the status of an instance is made from.
+// InstanceFacts holds all inputs of an instance's status.
 type InstanceFacts struct {
 	Instance *v1alpha1.SQLServerInstance
 	Scope    *scope.Scope
@@ -23,7 +23,7 @@ type InstanceFacts struct {
 	CutOff *Verdict
 }
 
-// Fill writes what was seen into the status; it is pure.
+// Fill updates s from the facts. s must hold the previous status, because transition times and unchecked values carry over.
 func (f InstanceFacts) Fill(s *v1alpha1.SQLServerInstanceStatus) {
 	s.ObservedGeneration = f.Instance.Generation
 	s.Version = f.Version
@@ -82,7 +82,7 @@ func (f InstanceFacts) Fill(s *v1alpha1.SQLServerInstanceStatus) {
 	}
 }
 
-// notReadyText says why the server is not up, as far as its pod tells.
+// notReadyText returns why the server is not ready, judging by its pod.
 func notReadyText(f InstanceFacts) string {
 	pod := f.Scope.Pods[f.Instance.ReplicaName()]
 	switch {

@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// answerInstanceRestart writes how the order in the annotation stands into the status.
+// answerInstanceRestart writes the progress of the request in the instance's annotation to status.lastRequest.
 func answerInstanceRestart(f InstanceFacts, s *v1alpha1.SQLServerInstanceStatus) {
 	order, err := v1alpha1.ParseRequest(f.Instance.Annotations[v1alpha1.AnnotationRequest])
 	if err != nil {
@@ -41,7 +41,7 @@ func answerInstanceRestart(f InstanceFacts, s *v1alpha1.SQLServerInstanceStatus)
 	s.LastRequest = &answer
 }
 
-// instanceRolling tells whether the one pod is being replaced, until the new one is ready.
+// instanceRolling returns the verdict for RollingChange of an instance. It stays True until the new pod is ready.
 func instanceRolling(f InstanceFacts) Verdict {
 	name := f.Instance.ReplicaName()
 	switch {

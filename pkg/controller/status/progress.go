@@ -10,18 +10,18 @@ import (
 )
 
 const (
-	// mostFindings is what the resource has room for.
+	// mostFindings is the maximum length of status.findings.
 	mostFindings = 16
-	// shortWait is the longest wait that is none: the engine looks again by itself.
+	// shortWait is the longest wait that the status shows without a deadline.
 	shortWait = time.Second
-	// sameInstant is how far two computations of one instant may lie apart: waits are counted
-	// in whole seconds, from the beginning of a pass that takes some time.
+	// sameInstant is the largest difference between two deadlines that count as the same. Deadlines vary between passes,
+	// because waits are counted in whole seconds from the start of a pass.
 	sameInstant = 3 * time.Second
 )
 
-// fillProgress writes what goes on: who would be promoted, what is waited for, and why.
-// A healthy group waits for nothing that a person must know. Instants instead of the time
-// that is left, so that nothing is written while nothing happens.
+// fillProgress writes which replica would be promoted, what the engine is waiting for, and its findings. A healthy, paused or
+// uninitialized group shows no wait and no findings. A wait has a deadline instead of a remaining time, so that the status does
+// not change while nothing happens.
 func fillProgress(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	d := f.Report.Decision
 	s.Elected = elected(f)
@@ -41,7 +41,8 @@ func fillProgress(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	}
 }
 
-// elected is who would be promoted: in a role change that has a target, the target.
+// elected returns the replica that would be promoted: the target of the current operation once fencing is over, and otherwise
+// the engine's choice.
 func elected(f GroupFacts) string {
 	if op := f.Operation(); op != nil && op.Target != "" && op.Phase != ag.PhaseFencing {
 		return op.Target

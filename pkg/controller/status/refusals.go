@@ -6,7 +6,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// refusals are why replicas cannot take over; those with one reason share a sentence.
+// refusals collects why replicas cannot be promoted. Replicas with the same reason share one entry.
 type refusals []refusal
 
 type refusal struct {

@@ -15,11 +15,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/repair"
 )
 
-// mostDatabases is how many databases of one replica the status names.
+// mostDatabases is the number of databases that the status lists for one replica.
 const mostDatabases = 20
 
-// replicaStatuses is the status of every replica. Nothing in it changes while
-// nothing happens: no ages, no queue lengths.
+// replicaStatuses returns the status of every replica. It contains no ages or queue sizes, so that it does not change at rest.
 func replicaStatuses(f GroupFacts) []v1alpha1.ReplicaStatus {
 	readiness := map[string]ag.Readiness{}
 	if f.Report != nil {
@@ -27,7 +26,7 @@ func replicaStatuses(f GroupFacts) []v1alpha1.ReplicaStatus {
 			readiness[r.Replica] = r
 		}
 	}
-	// An unreadable annotation is told by phaseInputs.
+	// The inputs phase reports an annotation that cannot be parsed.
 	fenced, _ := v1alpha1.ParseFenced(f.Group.Annotations[v1alpha1.AnnotationFenced])
 	out := make([]v1alpha1.ReplicaStatus, 0, len(f.Group.Spec.Replicas))
 	for i, spec := range f.Group.Spec.Replicas {
@@ -66,8 +65,8 @@ func replicaStatuses(f GroupFacts) []v1alpha1.ReplicaStatus {
 	return out
 }
 
-// keepSeen repeats what the last pass saw of a server that this one could not check, and says why it is
-// old. It holds only for a server whose pod was ready then and is ready now.
+// keepSeen copies the previous status of a replica that this pass could not check, and says in the message that it is the last
+// known state. It copies only if the pod was ready then and is ready now.
 func keepSeen(s *v1alpha1.ReplicaStatus, f GroupFacts) {
 	why := notChecked(f.Err)
 	if s.Ready {
@@ -87,7 +86,7 @@ func keepSeen(s *v1alpha1.ReplicaStatus, f GroupFacts) {
 	}
 }
 
-// notChecked says why nothing new is known of the servers.
+// notChecked returns the message for servers that could not be checked, with the first line of the error.
 func notChecked(err error) string {
 	text := "the servers could not be checked"
 	if err != nil {
@@ -134,8 +133,8 @@ func fillReplica(s *v1alpha1.ReplicaStatus, f GroupFacts, r *ag.Replica) {
 	}
 }
 
-// databaseViews prefers what the primary says of a secondary's databases, and what a
-// primary says of its own.
+// databaseViews returns the state of a replica's databases. For a secondary it prefers the primary's view to the secondary's
+// own.
 func databaseViews(r *ag.Replica) []ag.Database {
 	if r.Local.Role != ag.RolePrimary && r.Remote != nil && len(r.Remote.Databases) > 0 {
 		return r.Remote.Databases
@@ -143,7 +142,7 @@ func databaseViews(r *ag.Replica) []ag.Database {
 	return r.Local.Databases
 }
 
-// worstSync is the worst state of the replica's databases; empty when none was seen.
+// worstSync returns the worst synchronization state of the replica's databases, or ag.SyncUnknown if none was observed.
 func worstSync(r *ag.Replica) ag.SyncState {
 	order := []ag.SyncState{ag.SyncNotSynchronizing, ag.SyncReverting, ag.SyncInitializing, ag.SyncSynchronizing, ag.SyncSynchronized}
 	seen := map[ag.SyncState]bool{}
@@ -176,7 +175,8 @@ func troubledDatabases(r *ag.Replica) []v1alpha1.ReplicaDatabaseStatus {
 	return out
 }
 
-// DatabaseCaughtUp tells whether a copy is where its replica's mode allows it to be.
+// DatabaseCaughtUp reports whether a database is not suspended and is SYNCHRONIZED or, on an asynchronous replica, at least
+// SYNCHRONIZING.
 func DatabaseCaughtUp(r *ag.Replica, d ag.Database) bool {
 	if d.Suspended {
 		return false
@@ -193,7 +193,7 @@ func replicaState(f GroupFacts, r *ag.Replica) string {
 	case r.Fenced && r.Local.Reach != ag.ReachOK:
 		return ag.StateFenced
 	case r.Fenced:
-		return "fencing" // its server still answers
+		return "fencing" // its server still responds
 	case op != nil && op.Target == r.Name && (op.Phase == ag.PhasePromoting || op.Phase == ag.PhaseFencing):
 		return "promoting"
 	case r.Local.Reach != ag.ReachOK:
@@ -218,7 +218,7 @@ func replicaState(f GroupFacts, r *ag.Replica) string {
 	return "connected"
 }
 
-// podState says what is known of a replica whose server was not reached.
+// podState returns the state of a replica whose server was not reached, judging by its pod.
 func podState(f GroupFacts, name string) string {
 	pod := f.Scope.Pods[name]
 	switch {
@@ -254,7 +254,7 @@ func replicaMessage(f GroupFacts, r *ag.Replica) string {
 	return ""
 }
 
-// replicaInStep tells whether a replica is where it should be, and if not why.
+// replicaInStep reports whether a replica is ready, joined, connected and caught up, and if not, why.
 func replicaInStep(f GroupFacts, r *ag.Replica) (bool, string) {
 	pod := f.Scope.Pods[r.Name]
 	switch {
@@ -292,7 +292,7 @@ func orUnknown(s string) string {
 	return s
 }
 
-// volumeStatus is a replica's data volume for people; nil while it has no claim.
+// volumeStatus returns the status of a replica's data volume, or nil if it has no PVC.
 func volumeStatus(sc *scope.Scope, replica string) *v1alpha1.VolumeStatus {
 	claim := sc.Claims[replica]
 	if claim == nil {

@@ -17,10 +17,10 @@ import (
 // RouteGrace is how long labels and EndpointSlices may take to route to a new primary before that counts as an outage.
 const RouteGrace = 2 * time.Second
 
-// CutOff says why the write Service does not lead to a primary that accepts writes, or why that is not known.
+// CutOff explains why the write Service does not route to the primary, or why the route is unknown.
 type CutOff struct {
 	Verdict
-	// Recent: Kubernetes may still be following a change.
+	// Recent is true during RouteGrace, while Kubernetes may still be updating the route.
 	Recent bool
 }
 
@@ -41,18 +41,20 @@ func CheckSelector(name string, service *corev1.Service, err error, pod *corev1.
 	return nil
 }
 
+// NotRouted returns the verdict for a Service that does not route to the pod.
 func NotRouted(service, pod, why string) *Verdict {
 	v := no(v1alpha1.ReasonServiceLeadsElsewhere, fmt.Sprintf("clients cannot reach %s through Service %s: %s", pod, service, why))
 	return &v
 }
 
+// RouteUnknown returns the verdict for a Service whose route cannot be read.
 func RouteUnknown(service string, err error) *Verdict {
 	v := unsure(v1alpha1.ReasonServiceLeadsElsewhere, fmt.Sprintf("cannot tell where Service %s leads: %v", service, err))
 	return &v
 }
 
-// overrule takes back what a status says of a primary that clients cannot reach. At the end of a failover, and of a
-// group's creation, the Service needs a moment: the reason and the phase then stay what they were.
+// overrule corrects the conditions and the phase for a primary that clients cannot reach. Right after a failover or the
+// creation of a group, the Service needs a moment to route; during that time, the previous reason and phase stay.
 func (c CutOff) overrule(f GroupFacts, before, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	reason, phase := c.reason, v1alpha1.PhaseDegraded
 	if was := FindCondition(before.Conditions, v1alpha1.ConditionAvailable); c.Recent && was.Status == metav1.ConditionFalse {

@@ -12,15 +12,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// namedDifferences is how many a condition names.
+// namedDifferences is the number of differences that a condition names.
 const namedDifferences = 5
 
-// lastingProblem is for how long a manager has to fail before the condition says so. SQL Server Agent alone refuses changes of
-// jobs for up to three minutes after each start of a server.
+// lastingProblem is how long an instance manager must fail to copy before the condition reports it. SQL Server Agent refuses
+// changes of jobs for up to three minutes after each start of a server.
 const lastingProblem = 3 * time.Minute
 
-// serverObjectsInSync repeats what the instance managers say of their logins. There is no all-clear as long as
-// that of the primary does not answer.
+// serverObjectsInSync returns the verdict for ServerObjectsInSync from the instance managers' reports on logins and jobs, and
+// whether it is known. It is never True unless the primary's instance manager has reported.
 func serverObjectsInSync(f GroupFacts) (Verdict, bool) {
 	var failed, differ, outdated, lost, idle, jobs []string
 	logins, replicas, count, jobCount, source := 0, 0, 0, 0, false
@@ -61,7 +61,7 @@ func serverObjectsInSync(f GroupFacts) (Verdict, bool) {
 		}
 	}
 	switch {
-	case len(failed) > 0 && source && len(outdated) == 0: // from a primary that is away, or too old, nothing can be copied
+	case len(failed) > 0 && source && len(outdated) == 0: // copying is expected to fail while the primary is down or a manager is too old
 		return no(v1alpha1.ReasonCopyingFailed, "logins or jobs are not copied. "+strings.Join(failed, "; ")), true
 	case len(lost) > 0:
 		return no(v1alpha1.ReasonLoginChangeLost, "changed too late before the failover, so that the new primary lacks the change: "+strings.Join(lost, ", ")), true
@@ -87,11 +87,11 @@ func serverObjectsInSync(f GroupFacts) (Verdict, bool) {
 	return yes(v1alpha1.ReasonAsExpected, fmt.Sprintf("%d logins are the same on %d replicas", logins, replicas)), true
 }
 
-// comparedWithin is how long the replicas need to compare themselves with a new primary.
+// comparedWithin is the time that replicas need to compare their logins and jobs with those of a new primary.
 const comparedWithin = 15 * time.Second
 
-// differenceStands tells whether an all-clear has to wait, because it would end a difference before every replica has compared
-// itself with the primary. After a failover only the former primary can tell what the new one lacks.
+// differenceStands reports whether ServerObjectsInSync must keep showing a difference, because not every replica has compared
+// itself with the primary yet. After a failover, only the former primary can tell what the new one lacks.
 func differenceStands(f GroupFacts, v Verdict, verdicts map[string]Verdict) bool {
 	before := f.Group.Status.Conditions
 	was := FindCondition(before, v1alpha1.ConditionServerObjectsInSync).Reason
@@ -103,7 +103,7 @@ func differenceStands(f GroupFacts, v Verdict, verdicts map[string]Verdict) bool
 	})
 }
 
-// copyHint says how a login that only a secondary has gets to the other replicas: logins are copied from the primary only.
+// copyHint returns advice for a login that exists only on a secondary, or "". Logins are copied only from the primary.
 func copyHint(f GroupFacts) string {
 	if spec := f.Group.Spec.ServerObjects; spec != nil && spec.Logins == v1alpha1.ServerObjectsReport {
 		return ""
@@ -117,7 +117,7 @@ func copyHint(f GroupFacts) string {
 	return ""
 }
 
-// otherDifferences names jobs, and what else an application misses after a failover.
+// otherDifferences returns the text that lists the jobs and other server objects that differ between replicas.
 func otherDifferences(names []string, count int) string {
 	more := ""
 	if len(names) > namedDifferences {
@@ -126,7 +126,7 @@ func otherDifferences(names []string, count int) string {
 	return "jobs or other objects differ: " + strings.Join(names, "; ") + more
 }
 
-// inShort makes one line of an error that may be about each of many jobs or databases.
+// inShort joins the lines of an error, which may have one for each job or database, and truncates the result.
 func inShort(problem string) string {
 	const most = 1000
 	problem = strings.ReplaceAll(problem, "\n", "; ")

@@ -8,12 +8,12 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// uncheckedFor is how long an all-clear stands without being checked after the condition Available has changed. A switchover
-// or a restart takes less, so that it changes no other condition.
+// uncheckedFor is how long a True condition may stay unchecked after Available has changed. A switchover or a restart takes
+// less time, so it does not disturb the other conditions.
 const uncheckedFor = time.Minute
 
-// withdrawUnchecked makes those of the given conditions Unknown that are true, and of which this pass has no verdict.
-// One that is false stays: a problem does not end because nobody looks at it.
+// withdrawUnchecked sets those of the given conditions to Unknown that are True and have no verdict in this pass. A False
+// condition stays, because a problem is not solved by being unchecked.
 func withdrawUnchecked(verdicts map[string]Verdict, before []metav1.Condition, now time.Time, why string, types ...string) {
 	if availableChanged(verdicts, before, now, uncheckedFor) {
 		return
@@ -30,14 +30,14 @@ func withdrawUnchecked(verdicts map[string]Verdict, before []metav1.Condition, n
 	}
 }
 
-// availableChanged tells whether the condition Available changes in this pass, or has changed within the given time.
+// availableChanged reports whether the condition Available changes in this pass, or has changed within the given time.
 func availableChanged(verdicts map[string]Verdict, before []metav1.Condition, now time.Time, within time.Duration) bool {
 	was := FindCondition(before, v1alpha1.ConditionAvailable)
 	is, judged := verdicts[v1alpha1.ConditionAvailable]
 	return judged && is.status != was.Status || now.Sub(was.LastTransitionTime.Time) < within
 }
 
-// primaryConditions are the conditions that only a primary that responds, or a standalone server, can confirm.
+// primaryConditions returns the condition types that only a responding primary or standalone server can confirm.
 func primaryConditions() []string {
 	return []string{
 		v1alpha1.ConditionDatabasesJoined, v1alpha1.ConditionLogsBackedUp, v1alpha1.ConditionDatabasesBackedUp,
@@ -45,7 +45,7 @@ func primaryConditions() []string {
 	}
 }
 
-// notReported says why nothing is known of a server.
+// notReported returns the message for a condition that cannot be checked because the server has not reported.
 func notReported(server string) string {
 	if server == "" {
 		return "this cannot be checked, because there is no primary"

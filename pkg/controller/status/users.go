@@ -10,10 +10,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// namedOrphans is how many users the condition names.
+// namedOrphans is the number of orphaned users that the condition names.
 const namedOrphans = 5
 
-// usersHaveLogins repeats what the instance manager of the primary has read.
+// usersHaveLogins returns the verdict for UsersHaveLogins from the report of the primary's instance manager, and whether it is
+// known.
 func usersHaveLogins(f GroupFacts) (Verdict, bool) {
 	primary := f.Report.Snapshot.Find(f.Holder())
 	if !f.Initialized() || primary == nil || primary.Manager.Reach != ag.ReachOK || primary.Manager.Users == nil {
@@ -22,7 +23,7 @@ func usersHaveLogins(f GroupFacts) (Verdict, bool) {
 	return orphanedUsers(*primary.Manager.Users, f.Report.Policy.IgnoredDatabases), true
 }
 
-// orphanedUsers names the users without a login, each with the statement that mends it.
+// orphanedUsers returns the verdict that names the database users without a login, each with the statement that fixes it.
 func orphanedUsers(users ag.Users, ignoredDatabases []string) Verdict {
 	var texts []string
 	count := 0

@@ -15,7 +15,7 @@ import (
 // mostOutages is the maximum length of status.outages.
 const mostOutages = 10
 
-// Writes tells whether an application can commit through the write Service now.
+// Writes returns whether an application can commit through the write Service now, and why.
 func (f GroupFacts) Writes() ag.Writes {
 	if f.Report == nil {
 		return ag.Writes{State: ag.WritesUnknown, Why: notChecked(f.Err)}
@@ -27,12 +27,12 @@ func (f GroupFacts) Writes() ag.Writes {
 	return w
 }
 
-// commitsBlocked: the decision has found that the primary acknowledges nothing, and that waiting does not help.
+// commitsBlocked reports whether the engine has found that commits on the primary are blocked and that waiting will not help.
 func (f GroupFacts) commitsBlocked() bool {
 	return slices.ContainsFunc(f.Report.Decision.Blocks, func(b ag.Block) bool { return b.BlocksCommits() && b.Replica == f.Holder() })
 }
 
-// writesReason is the reason of conditions that are not true because of this verdict.
+// writesReason returns the condition reason for writes that are not known to work.
 func writesReason(w ag.Writes) string {
 	switch w.State {
 	case ag.WritesBlocked:
@@ -46,12 +46,12 @@ func writesReason(w ag.Writes) string {
 	}
 }
 
-// fillOutages begins an outage when commits are known to fail, and ends it only when they are known to work.
-// The conditions in s are still those of the pass before.
+// fillOutages opens an outage when commits are known to fail, and closes it only when they are known to work. Call it while s
+// still has the conditions of the previous pass.
 func fillOutages(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	w, ongoing := f.Writes(), s.OngoingOutage()
 	before := FindCondition(s.Conditions, v1alpha1.ConditionAvailable)
-	// Available is false as soon as the route is lost, but writes count as down only after followTime.
+	// Available is False as soon as the route is lost, but writes count as down only after RouteGrace.
 	wasUp := before.Reason != "" && before.Status != metav1.ConditionFalse || before.Reason == v1alpha1.ReasonServiceLeadsElsewhere
 	begins := w.Down() && wasUp && f.Initialized()
 	switch {
@@ -74,7 +74,7 @@ func fillOutages(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 func MarkDoubtful(s *v1alpha1.SQLServerAvailabilityGroupStatus, w ag.Writes, now time.Time) {
 	verdicts := map[string]Verdict{v1alpha1.ConditionAvailable: unsure(writesReason(w), w.Why), v1alpha1.ConditionHealthy: no(writesReason(w), w.Why)}
 	if was := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionSettingsIgnored); was != nil {
-		verdicts[was.Type] = Verdict{was.Status, was.Reason, was.Message} // setConditions removes it unless it is named
+		verdicts[was.Type] = Verdict{was.Status, was.Reason, was.Message} // setConditions removes this condition unless it has a verdict
 	}
 	setConditions(&s.Conditions, s.ObservedGeneration, now, verdicts)
 	if p := s.Phase; p == v1alpha1.PhaseHealthy || p == v1alpha1.PhaseDegraded {

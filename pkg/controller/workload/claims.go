@@ -9,12 +9,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// RemountAfter is how long a node may take to grow the file system of a mounted volume.
-// After it the driver is taken for one that grows a volume only while it is mounted
-// anew. Kubelets look at their volumes about once a minute.
+// RemountAfter is how long a node may take to grow the file system of a mounted volume. After that, the operator assumes that
+// the CSI driver grows it only at mount time. Kubelets check their volumes about once a minute.
 const RemountAfter = 3 * time.Minute
 
-// GrowthText says for what a claim whose capacity is below its request waits.
+// GrowthText describes what the expansion of a PVC is waiting for. The PVC's capacity must be below its request.
 func GrowthText(claim *corev1.PersistentVolumeClaim) string {
 	capacity, requested := claim.Status.Capacity[corev1.ResourceStorage], claim.Spec.Resources.Requests[corev1.ResourceStorage]
 	text := fmt.Sprintf("from %s to %s", capacity.String(), requested.String())
@@ -29,7 +28,7 @@ func GrowthText(claim *corev1.PersistentVolumeClaim) string {
 	return text + ": waiting for the CSI driver"
 }
 
-// ResizeError is what driver or kubelet say of the last try, or nothing.
+// ResizeError returns the error of the last expansion attempt, from the CSI driver or the kubelet, or "".
 func ResizeError(claim *corev1.PersistentVolumeClaim) string {
 	for _, t := range []corev1.PersistentVolumeClaimConditionType{
 		corev1.PersistentVolumeClaimControllerResizeError, corev1.PersistentVolumeClaimNodeResizeError,
@@ -50,10 +49,9 @@ func claimCondition(claim *corev1.PersistentVolumeClaim, t corev1.PersistentVolu
 	return nil
 }
 
-// NeedsRemount: the volume has grown and its file system has not, although its node had
-// the time: the driver does it only when the volume is mounted. The pod is then made
-// anew in the rolling order, once for each size. When the wait is not over, it is said
-// for how long it lasts.
+// NeedsRemount reports whether a pod must be replaced so that its file system grows: the volume was expanded at least
+// RemountAfter ago, and the file system was not. A pod is replaced once for each size. While RemountAfter is still running,
+// again is the remaining time.
 func NeedsRemount(claim *corev1.PersistentVolumeClaim, pod *corev1.Pod, now time.Time) (remount bool, again time.Duration) {
 	if claim == nil || pod == nil {
 		return false, 0
@@ -69,7 +67,7 @@ func NeedsRemount(claim *corev1.PersistentVolumeClaim, pod *corev1.Pod, now time
 	return true, 0
 }
 
-// Unbound tells whether a claim has never had a volume.
+// Unbound reports whether a PVC has never been bound to a volume.
 func Unbound(claim *corev1.PersistentVolumeClaim) bool {
 	return claim.Spec.VolumeName == "" && (claim.Status.Phase == "" || claim.Status.Phase == corev1.ClaimPending)
 }

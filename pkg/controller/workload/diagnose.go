@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// Diagnose explains why a pod does not come up, with a remedy; nil when there is
-// nothing to say. The kubelet's and the scheduler's own words are quoted.
+// Diagnose returns why a pod does not start, with a remedy, or nil if it finds no fault. It quotes the messages of the kubelet
+// and the scheduler.
 func Diagnose(pod *corev1.Pod) *Trouble {
 	if p := diagnoseScheduling(pod); p != nil {
 		return p
@@ -55,12 +55,12 @@ func diagnoseScheduling(pod *corev1.Pod) *Trouble {
 	return nil
 }
 
-// withoutVolume reads off the scheduler's words that the pod lacks a volume, and no node could help.
+// withoutVolume reports whether the scheduler's message says that the pod lacks a volume, so that no node can run it.
 func withoutVolume(scheduler string) bool {
 	return strings.Contains(scheduler, "unbound immediate PersistentVolumeClaims")
 }
 
-// PinnedTo is the one node on which the pod may run; empty when it may run on others.
+// PinnedTo returns the only node on which the pod may run, or "" if it is not pinned.
 func PinnedTo(pod *corev1.Pod) string {
 	a := pod.Spec.Affinity
 	if a == nil || a.NodeAffinity == nil || a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution == nil {

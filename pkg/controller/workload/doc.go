@@ -1,9 +1,9 @@
-// Package workload chooses what happens to the pods of replicas: whether a new one may be created, which one is
-// replaced next, and why one does not come up. It neither reads nor writes objects: the caller gathers the
-// facts and carries out the plan.
+// Package workload decides what happens to the pods and volumes of replicas: whether a new pod may be created, which one is
+// replaced next, and why one does not start or its volume does not grow. It neither reads nor writes objects: the caller
+// gathers the facts and executes the plan.
 package workload
 
-// Trouble keeps a pod from running. The message says what is wrong and what to do.
+// Trouble is a fault that keeps a pod from running. The message says what is wrong and what to do.
 type Trouble struct {
 	// Reason is one of v1alpha1's constants.
 	Reason  string

@@ -13,27 +13,26 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/jsonmerge"
 )
 
-// reasonStatusUnknown is what the kubelet reports of a container about which it
-// knows nothing: no proof of anything (safety rule R8).
+// reasonStatusUnknown is the reason that the kubelet reports for a container whose state it does not know. It does not prove
+// that the container has stopped (safety rule R8).
 const reasonStatusUnknown = "ContainerStatusUnknown"
 
 // reasonCollected is the reason of the condition DisruptionTarget that the garbage collector of pods sets.
 const reasonCollected = "DeletionByPodGC"
 
-// LastPod is what the claim of a data volume remembers of the newest pod that used
-// it, in the annotation v1alpha1.AnnotationLastPod. Without the annotation nothing
-// is known to have used the volume; removing it means: I vouch for it.
+// LastPod identifies the latest pod that used a data volume. It is stored in the PVC's annotation v1alpha1.AnnotationLastPod.
+// Without the annotation the volume counts as unused, so a person who removes it asserts that no pod uses the volume.
 type LastPod struct {
 	UID    types.UID `json:"uid,omitempty" keep:"id"`
 	Node   string    `json:"node,omitempty"`
 	BootID string    `json:"bootID,omitempty"`
-	// Unstarted: it was seen, and none of its containers has run so far.
+	// Unstarted is true if the pod was observed and none of its containers had run yet.
 	Unstarted bool `json:"unstarted,omitempty"`
-	// Ended is how the end of the pod was proven; empty while it is not.
+	// Ended says how the pod was proven to have stopped. It is empty until then.
 	Ended string `json:"ended,omitempty"`
 }
 
-// ParseLastPod reads that; an empty one when the claim remembers none.
+// ParseLastPod reads the LastPod of a PVC. It returns the zero value if the PVC has none.
 func ParseLastPod(claim *corev1.PersistentVolumeClaim) (LastPod, error) {
 	text := claim.Annotations[v1alpha1.AnnotationLastPod]
 	if text == "" {
@@ -46,7 +45,7 @@ func ParseLastPod(claim *corev1.PersistentVolumeClaim) (LastPod, error) {
 	return l, nil
 }
 
-// SetLastPod replaces what the claim remembers.
+// SetLastPod stores l in the PVC's annotation. The caller writes the PVC.
 func SetLastPod(claim *corev1.PersistentVolumeClaim, l LastPod) error {
 	text, err := jsonmerge.Marshal(claim.Annotations[v1alpha1.AnnotationLastPod], l)
 	if err != nil {
@@ -56,19 +55,19 @@ func SetLastPod(claim *corev1.PersistentVolumeClaim, l LastPod) error {
 	return nil
 }
 
-// End is what the last words about a pod prove.
+// End is what a pod's last status proves about whether its containers have stopped.
 type End int
 
 const (
 	endOpen End = iota
-	// endUnlessStarted: its kubelet has ended the pod, and knows nothing of a container. It says the same of
-	// one that never began, for want of its image.
+	// endUnlessStarted means that the kubelet has terminated the pod but does not know the state of a container. It also
+	// reports that for a container that never started, so this is proof only for a pod recorded as Unstarted.
 	endUnlessStarted
 	endCertain
 )
 
-// howEnded reads the kubelet's last words: they come with a final phase. A container that has terminated
-// may be started again before. A pod that was never given to a node has ended when it is gone.
+// howEnded returns what a pod's status proves. It requires a final phase, because until then a terminated container may be
+// restarted. A pod that was never scheduled has certainly stopped once it is deleted.
 func howEnded(pod *corev1.Pod) End {
 	final := pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
 	switch {
@@ -89,15 +88,15 @@ func howEnded(pod *corev1.Pod) End {
 	return end
 }
 
-// collected: the phase was set by the garbage collector of pods, because the node is gone, and not by
-// whoever runs the containers.
+// collected reports whether the pod garbage collector set the pod's phase because its node is gone. Such a phase does not come
+// from the kubelet, and proves nothing.
 func collected(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.DisruptionTarget && c.Reason == reasonCollected
 	})
 }
 
-// everStarted: a container of the pod has run.
+// everStarted reports whether a container of the pod has ever run.
 func everStarted(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
 		return c.State.Running != nil || c.RestartCount > 0 || c.ContainerID != "" || c.LastTerminationState.Terminated != nil ||
@@ -105,13 +104,13 @@ func everStarted(pod *corev1.Pod) bool {
 	})
 }
 
-// NodeView is what counts about the node of a pod.
+// NodeView holds the properties of a node that can prove that a pod on it has stopped.
 type NodeView struct {
 	Exists, Ready, OutOfService bool
 	BootID                      string
 }
 
-// ViewNode reads that off the object, which may be nil.
+// ViewNode returns the NodeView of a node, which may be nil.
 func ViewNode(n *corev1.Node) NodeView {
 	if n == nil {
 		return NodeView{}
@@ -130,8 +129,8 @@ func ViewNode(n *corev1.Node) NodeView {
 	return v
 }
 
-// CouldProve tells whether the node says something that proves the end of the recorded pod, or that
-// the claim would remember for a later proof: a taint, or another boot than the recorded one.
+// CouldProve reports whether the node has the out-of-service taint or a boot ID other than the recorded one. Either can prove
+// that the recorded pod has stopped, now or once it is recorded, so the caller must not trust a cached copy of such a node.
 func (n NodeView) CouldProve(f PodFacts) bool {
 	recorded := f.Last.BootID
 	if f.Pod != nil && (f.Pod.UID != f.Last.UID || f.Pod.Spec.NodeName != f.Last.Node) {
@@ -140,7 +139,7 @@ func (n NodeView) CouldProve(f PodFacts) bool {
 	return n.OutOfService || n.BootID != recorded && (recorded != "" || f.Pod != nil && Runs(f.Pod))
 }
 
-// endProof says how the end of the recorded pod is proven, or "" (safety rule R8).
+// endProof returns the proof that the recorded pod has stopped, or "" if there is none (safety rule R8).
 func endProof(l LastPod, node NodeView, end End) string {
 	switch {
 	case l.UID == "":

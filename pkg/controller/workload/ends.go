@@ -7,21 +7,21 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Ends remembers, for pods that vanished, what the last words about them prove. Only a pod that the
-// kubelet removed gracefully has ended by them; one deleted by force has not.
+// Ends remembers, for deleted pods, what their last status proves. That status proves a stop only if the kubelet terminated the
+// pod, not if the pod was force-deleted. It is safe for concurrent use.
 type Ends struct {
 	mu    sync.Mutex
 	seen  map[types.UID]End
 	order []types.UID
 }
 
-// mostEnds bounds what is remembered; the oldest goes first.
+// mostEnds is the number of pods that Ends remembers. The oldest entry is dropped first.
 const mostEnds = 4096
 
-// NewEnds remembers nothing yet.
+// NewEnds returns an empty Ends.
 func NewEnds() *Ends { return &Ends{seen: map[types.UID]End{}} }
 
-// Vanished takes down what a deletion event showed.
+// Vanished records the last status of a pod from its deletion event.
 func (e *Ends) Vanished(pod *corev1.Pod) {
 	if pod == nil {
 		return
@@ -43,7 +43,7 @@ func (e *Ends) Vanished(pod *corev1.Pod) {
 	}
 }
 
-// Of is what is remembered of the pod with this UID.
+// Of returns what is known about the deleted pod with this UID. The zero End proves nothing.
 func (e *Ends) Of(uid types.UID) End {
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -2,21 +2,21 @@ package workload
 
 import "strings"
 
-// remedies are what to do about the reasons that SQL Server itself gives for not starting. What its
-// node lacks is told by the instance manager, which sees the node.
+// remedies maps the startup errors of SQL Server to advice. Faults of the node are reported by the instance manager, which can
+// inspect it.
 var remedies = []struct{ text, remedy string }{
 	{"This program requires a machine with at least", "Raise resources.limits.memory to at least 2Gi"},
 	{"evaluation period has expired", "Use a licensed edition, or a newer image if this one is a preview"},
 }
 
-// lastWords is why a container ended, from the last lines of its log. SQL Server's own words stand
-// before those of its instance manager, which writes a log in JSON and ends with one line "error: …".
+// lastWords returns why a container exited, from the last lines of its log. If SQL Server exited by itself, its output takes
+// precedence over that of the instance manager, which logs JSON and finishes with a line "error: …".
 func lastWords(message string) string {
 	server, manager := speakers(message)
 	end, cause, _ := strings.Cut(manager, ": ")
 	switch {
 	case manager != "" && !strings.HasPrefix(end, "sqlservr exited"):
-		return shortEnd([]string{manager}) // the manager ended it, or did not start it
+		return shortEnd([]string{manager}) // the instance manager stopped the server, or never started it
 	case len(server) == 0 && manager == "":
 		return "it left no message; see the log of the pod"
 	case len(server) == 0:
@@ -34,7 +34,7 @@ func lastWords(message string) string {
 	return said
 }
 
-// speakers separates what SQL Server wrote from the error with which the manager ended.
+// speakers splits a log into the lines of SQL Server and the instance manager's final error.
 func speakers(message string) (server []string, manager string) {
 	lines := strings.Split(strings.TrimSpace(message), "\n")
 	for i, line := range lines {

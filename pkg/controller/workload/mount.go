@@ -7,11 +7,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// restartTime is how long a container may take to come back in a pod whose volumes are mounted.
+// restartTime is how long a container may take to restart in a pod whose volumes are mounted.
 const restartTime = time.Minute
 
-// CannotMount tells whether a pod runs nothing because it requires a Secret that is missing. A kubelet keeps a Secret
-// that it has mounted, but has to mount it again when the node or the kubelet itself has restarted.
+// CannotMount reports whether a pod runs no container because it requires a Secret that is missing. A kubelet keeps a mounted
+// Secret, but must mount it again after a restart of the node or of the kubelet.
 func CannotMount(pod *corev1.Pod, secret string, now time.Time) bool {
 	if pod == nil || pod.DeletionTimestamp != nil || Runs(pod) || !slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
 		return v.Secret != nil && v.Secret.SecretName == secret && (v.Secret.Optional == nil || !*v.Secret.Optional)

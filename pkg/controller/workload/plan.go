@@ -14,35 +14,34 @@ import (
 type PodFacts struct {
 	Claim *corev1.PersistentVolumeClaim
 	Last  LastPod
-	// Pod that is there, or nil.
+	// Pod is the existing pod, or nil.
 	Pod *corev1.Pod
-	// Node of the pod that is there, or of the one that vanished.
+	// Node is the node of the existing pod or, if there is none, of the deleted one.
 	Node NodeView
-	// End is what the last words about the pod proved when it vanished.
+	// End is what the last status of the deleted pod proves.
 	End End
-	// Hold: no pod may be made now (paused, or the input is not usable).
+	// Hold is true if no pod may be created now, because the resource is paused or its input is invalid.
 	Hold bool
 }
 
-// PodPlan is what to do about it. At most one of Create, Release and Remove is set.
+// PodPlan is what the caller must do for one replica. At most one of Create, Release and Remove is set.
 type PodPlan struct {
-	// Record is what the claim shall remember, when it differs from what it does.
+	// Record is the LastPod to store on the PVC first, or nil if it is unchanged.
 	Record *LastPod
-	// Create a pod; on Node when that is not empty.
+	// Create asks for a new pod, which must be pinned to Node if that is not empty.
 	Create bool
 	Node   string
-	// Release the pod to the scheduler: the claim remembers it.
+	// Release asks to remove the scheduling gate, because the PVC records the pod.
 	Release bool
-	// Remove the object of a pod that has ended for good.
+	// Remove asks to delete a pod that has terminated and will not restart.
 	Remove bool
-	// Trouble tells why no pod is made.
+	// Trouble is why no pod is created, or nil.
 	Trouble *Trouble
 }
 
-// PlanPod decides about one replica. It is pure. A pod for a volume is made only
-// after the end of the previous one is proven (safety rule R8). When it is not, but
-// the previous one's node is alive, the new pod goes to that very node: there the
-// lock that an instance manager holds on the data volume keeps two servers apart.
+// PlanPod decides what to do for one replica. It creates a pod for a volume only once the previous pod is proven to have
+// stopped (safety rule R8). Without that proof, if the previous pod's node is ready, the new pod is pinned to that node, where
+// the instance manager's lock on the data volume prevents two servers from running.
 func PlanPod(f PodFacts) PodPlan {
 	if f.Pod != nil {
 		return planPresent(f)
@@ -97,8 +96,8 @@ func planPresent(f PodFacts) PodPlan {
 	if next.Node != pod.Spec.NodeName {
 		next.Node, next.BootID = pod.Spec.NodeName, ""
 	}
-	// A pod goes on through a restart of its node: the newest boot under which it was
-	// seen running is the one whose end proves anything.
+	// A pod survives a reboot of its node. Record the latest boot ID under which it was seen running, because only a later
+	// reboot proves that it has stopped.
 	if next.Node != "" && f.Node.BootID != "" && Runs(pod) {
 		next.BootID = f.Node.BootID
 	}
@@ -110,14 +109,14 @@ func planPresent(f PodFacts) PodPlan {
 	if next != f.Last && f.Claim != nil {
 		plan.Record = &next
 	}
-	// An evicted pod stays as an object and is in the way.
+	// An evicted pod remains as an object, and blocks its name.
 	plan.Release = gated(pod) && (plan.Record != nil || f.Last.UID == pod.UID) && pod.DeletionTimestamp == nil
 	plan.Remove = final && pod.DeletionTimestamp == nil && (next.Ended != "" || pod.Spec.NodeName == "") && !f.Hold
 	return plan
 }
 
-// CannotStop says why a pod is still there after its grace period, so that no new one can be created: its node does
-// not respond. Nil when the node does, or a person has marked it.
+// CannotStop returns the fault of a pod that outlasts its grace period because its node does not respond, which blocks its
+// replacement. It returns nil if the node responds or a person has marked it out of service.
 func CannotStop(pod *corev1.Pod, node NodeView, now time.Time) *Trouble {
 	if pod.DeletionTimestamp == nil || now.Before(pod.DeletionTimestamp.Time) || !node.Exists || node.Ready || node.OutOfService {
 		return nil
@@ -127,7 +126,7 @@ func CannotStop(pod *corev1.Pod, node NodeView, now time.Time) *Trouble {
 			"If the machine is certainly powered off, confirm it: kubectl taint node %[1]s %[2]s=nodeshutdown:NoExecute", pod.Spec.NodeName, corev1.TaintNodeOutOfService)}
 }
 
-// Ready tells whether the kubelet calls the pod ready, and it was not told to stop.
+// Ready reports whether the pod is ready and is not being deleted.
 func Ready(p *corev1.Pod) bool {
 	if p == nil || p.DeletionTimestamp != nil {
 		return false
@@ -140,7 +139,7 @@ func Ready(p *corev1.Pod) bool {
 	return false
 }
 
-// Runs tells whether a container of the pod runs.
+// Runs reports whether a container of the pod is running.
 func Runs(pod *corev1.Pod) bool {
 	for _, c := range pod.Status.ContainerStatuses {
 		if c.State.Running != nil {
@@ -150,9 +149,9 @@ func Runs(pod *corev1.Pod) bool {
 	return false
 }
 
-// Gate holds a pod back from the scheduler until the claim remembers it. Otherwise the
-// record would be written while the scheduler binds the claim: it starts over then, with a
-// choice of node that it made when the group's other pods had none yet.
+// Gate is the scheduling gate that holds a new pod until its PVC records it. Without the gate, that write could conflict with
+// the scheduler's binding of the PVC. The scheduler would then retry with a node that it chose before the group's other pods
+// were placed.
 const Gate = v1alpha1.Group + "/recorded"
 
 func gated(pod *corev1.Pod) bool {

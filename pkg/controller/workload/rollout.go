@@ -9,11 +9,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// firstStartTime is how long a new server may copy its system databases. An end in between costs it all of them.
+// firstStartTime is how long a new server may take to copy its system databases. Stopping it during the copy ruins them.
 const firstStartTime = time.Minute
 
-// FirstStart is how much of that time is left to a pod whose server has never been ready; nothing once its
-// container had to be restarted, because new settings may be what it needs.
+// FirstStart returns how much of firstStartTime remains for a server that is running but not ready. It returns 0 once the
+// container has restarted, because new settings may be what the server needs.
 func FirstStart(pod *corev1.Pod, now time.Time) time.Duration {
 	for _, c := range pod.Status.ContainerStatuses {
 		if c.Name == v1alpha1.ContainerName && c.State.Running != nil && c.RestartCount == 0 && !Ready(pod) {
@@ -23,36 +23,39 @@ func FirstStart(pod *corev1.Pod, now time.Time) time.Duration {
 	return 0
 }
 
-// RolloutFacts is what the choice of the next pod to be replaced rests on.
+// RolloutFacts holds the inputs of NextRollout.
 type RolloutFacts struct {
-	// Replicas by ordinal, and those of them whose pod is outdated.
+	// Replicas lists all replicas by ordinal, and Outdated those whose pods must be replaced.
 	Replicas, Outdated []string
-	// Ordered is the one replica that a person wants restarted now; empty when none is named.
+	// Ordered is the target of a restart request, or "".
 	Ordered string
-	// Broken pods are not ready.
+	// Broken lists the replicas whose pods are not ready.
 	Broken []string
 	// Unhealthy is why the group is not writable with every replica synchronized; empty when it is.
 	Unhealthy string
-	// Busy is what is under way: an operation, or another pod that is missing or ending.
+	// Busy describes what is in progress, such as an operation or another pod that is missing or stopping. It is "" if nothing
+	// is.
 	Busy string
-	// Recovering: a replica is on its way back.
+	// Recovering is true while the operator is repairing a replica.
 	Recovering bool
-	// Holder of the authority, and who takes over from it without data loss when its pod is deleted.
+	// Holder is the primary. Successor is the replica that takes over without data loss when the primary's pod is deleted.
 	Holder, Successor string
-	// Alone: the holder is the only replica with data.
+	// Alone is true if the primary is the only replica with data.
 	Alone bool
-	// InPlace says why no replica ever takes over, and what a person can do; empty when one can.
+	// InPlace says why the settings let no replica take over, and what a person can do. It is "" if one can.
 	InPlace string
-	// Allowed: a person wants the holder restarted.
+	// Allowed is true if a person has requested a restart of the primary.
 	Allowed bool
 }
 
-// NextRollout names the pod to be replaced now, or says for what the next one waits: one
-// at a time, secondaries first, the last ordinal first; the primary last, and only when
-// another replica can take over (ending its pod hands the role over), or when a person accepts that
-// writes stop, because the settings let no replica take over. An outdated pod that does not work is
-// replaced whatever else is wrong, so that a bad change can be corrected, and so is a secondary
-// that a person named; never the holder's.
+// NextRollout returns the replica whose pod to replace now, or else what the rollout is waiting for.
+//
+// Pods are replaced one at a time: secondaries first, from the highest ordinal. The primary is last. It is replaced only if
+// another replica can take over (deleting its pod causes a switchover), if it is the only replica with data, or if the settings
+// let no replica take over and a person has requested the restart.
+//
+// An outdated secondary that is not ready, or that a person has named, is replaced even while the group is unhealthy, so that a
+// bad change can be corrected.
 func NextRollout(f RolloutFacts) (replica, waits string) {
 	switch {
 	case len(f.Outdated) == 0:

@@ -1,4 +1,4 @@
-// Package declaredtest is what the tests of the queues of databases and logins share.
+// Package declaredtest provides fakes and helpers for the tests of the reconcilers of databases and logins.
 package declaredtest
 
 import (
@@ -21,26 +21,26 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Namespace of all objects.
+// Namespace is the namespace of all test objects.
 const Namespace = "data"
 
-// Manager answers tasks.
+// Manager is a fake instance manager that responds to tasks.
 type Manager struct {
 	Answer ag.TaskAnswer
 	Err    error
 	Asked  []ag.Task
 }
 
-// Task keeps what it was asked.
+// Task records the task and returns the response that the test has set.
 func (m *Manager) Task(_ context.Context, _ ag.Key, _ string, _ ag.Pod, t ag.Task) (ag.TaskAnswer, error) {
 	m.Asked = append(m.Asked, t)
 	return m.Answer, m.Err
 }
 
-// Last is the newest task.
+// Last returns the most recent task.
 func (m *Manager) Last() ag.Task { return m.Asked[len(m.Asked)-1] }
 
-// Scheme has the kinds of Kubernetes and ours.
+// Scheme returns a scheme with the built-in kinds of Kubernetes and those of the operator.
 func Scheme(t *testing.T) *runtime.Scheme {
 	t.Helper()
 	s := runtime.NewScheme()
@@ -52,7 +52,7 @@ func Scheme(t *testing.T) *runtime.Scheme {
 	return s
 }
 
-// Client has the group demo with its primary demo-0, the instance single, and the objects.
+// Client returns a fake client that holds the group demo with its primary demo-0, the instance single, and the given objects.
 func Client(t *testing.T, objects ...client.Object) client.Client {
 	t.Helper()
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: "demo", UID: "g"}}
@@ -68,7 +68,7 @@ func Client(t *testing.T, objects ...client.Object) client.Client {
 		WithStatusSubresource(&v1alpha1.SQLServerDatabase{}, &v1alpha1.SQLServerLogin{}, &v1alpha1.SQLServerAvailabilityGroup{}).Build()
 }
 
-// Pass reconciles until nothing but time changes anything, and reads the object into o. It gives nil when it is gone.
+// Pass reconciles an object and then reads it into o. It returns nil if the object no longer exists.
 func Pass[T client.Object](t *testing.T, r interface {
 	client.Client
 	reconcile.Reconciler
@@ -89,7 +89,7 @@ func Pass[T client.Object](t *testing.T, r interface {
 	return o
 }
 
-// Wants compares the object's condition Ready.
+// Wants checks the object's condition Ready.
 func Wants(t *testing.T, o declared.Object, status metav1.ConditionStatus, reason, text string) {
 	t.Helper()
 	c := meta.FindStatusCondition(*o.Declaration().Conditions, v1alpha1.ConditionReady)
