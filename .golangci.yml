@@ -60,7 +60,7 @@ linters:
           files: ["**/pkg/sql/decide/*.go", "!$test"]
           allow: [$gostd, github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag, github.com/kubectl-mssql/kubectl-mssql/pkg/sql/repair]
         choices:
-          files: ["**/pkg/controller/events/*.go", "**/pkg/controller/ignoredsettings/*.go", "**/pkg/controller/readers/*.go", "**/pkg/controller/workload/*.go", "!$test"]
+          files: ["**/pkg/controller/events/*.go", "**/pkg/controller/ignoredsettings/*.go", "**/pkg/controller/readers/*.go", "**/pkg/controller/scope/*.go", "**/pkg/controller/status/*.go", "**/pkg/controller/workload/*.go", "!$test"]
           deny:
             - pkg: k8s.io/client-go
               desc: the reconcilers read and write objects

@@ -1,0 +1,65 @@
+package arch
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+// operatorPackages are the packages below pkg/controller. The root package may import all of them.
+var operatorPackages = siblings{
+	// Without a client: builders and choices.
+	"certs":           nil,
+	"desired":         nil,
+	"events":          nil,
+	"workload":        nil,
+	"readers":         {"workload"},
+	"ignoredsettings": {"desired"},
+	"scope":           {"certs", "ignoredsettings", "workload"},
+	"status":          {"scope", "events"},
+
+	// Groups and instances.
+	"kube":       {"scope", "events"},
+	"secrets":    {"kube"},
+	"phases":     {"secrets"},
+	"group":      {"phases", "status", "readers", "metrics"},
+	"standalone": {"phases", "status", "metrics"},
+
+	// Databases and logins.
+	"declared": nil,
+	"database": {"declared"},
+	"login":    {"declared", "desired"},
+
+	// The process.
+	"leasewatch": nil,
+	"metrics":    nil,
+	"namespaces": nil,
+}
+
+func TestController_PackagesImportOnlyWhatTheirRowAllows(t *testing.T) {
+	t.Parallel()
+	operatorPackages.check(t, "pkg/controller")
+}
+
+// The status is a function of the facts. Every call to the API server or to SQL Server needs a context, so forbidding that
+// import also catches a client that another package hands over.
+func TestController_StatusAndScopeMakeNoCalls(t *testing.T) {
+	t.Parallel()
+	pure := []string{module + "pkg/controller/scope", module + "pkg/controller/status"}
+	forbidden := []string{"context", "net", "os", "database/sql", "k8s.io/client-go", "sigs.k8s.io/controller-runtime"}
+	found := 0
+	for _, p := range packages(t) {
+		if !slices.Contains(pure, p.ImportPath) {
+			continue
+		}
+		found++
+		for _, imp := range p.Imports {
+			if slices.ContainsFunc(forbidden, func(f string) bool { return imp == f || strings.HasPrefix(imp, f+"/") }) {
+				t.Errorf("%s imports %s: the reconcilers read and write, and this package only computes", p.ImportPath, imp)
+			}
+		}
+	}
+	if found != len(pure) {
+		t.Errorf("found %d of the packages %v", found, pure)
+	}
+}
