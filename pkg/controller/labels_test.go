@@ -9,6 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clocktesting "k8s.io/utils/clock/testing"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -67,6 +68,8 @@ func TestAGroupIsNotAvailableWhileItsWriteServiceCannotReachThePrimary(t *testin
 	a := needAPIServer(t)
 	ns := a.namespace(t)
 	r, _ := a.running(t, ns, "")
+	// With a running clock, status.RouteGrace could end between two passes, and the second would rightly record an outage.
+	r.Clock = clocktesting.NewFakePassiveClock(r.Clock.Now())
 	expect := func(when string, want metav1.ConditionStatus, words string) {
 		t.Helper()
 		pass(t, r, ns, "shop", 1)
