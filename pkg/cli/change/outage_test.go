@@ -16,7 +16,9 @@ import (
 
 func TestFailover_WritesAreDownFromTheStartOfTheOutage(t *testing.T) {
 	t.Parallel()
-	at := func(seconds time.Duration) *metav1.Time { return &metav1.Time{Time: began.Add(seconds * time.Second)} }
+	at := func(seconds int) *metav1.Time {
+		return &metav1.Time{Time: began.Add(time.Duration(seconds) * time.Second)}
+	}
 	for name, x := range map[string]struct { // the role change takes from 0 to 4
 		outage api.Outage
 		want   float64

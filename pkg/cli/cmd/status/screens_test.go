@@ -119,7 +119,7 @@ func lose(in status.Input, name string, since time.Duration, waiting string) {
 	p := in.Pods[name]
 	p.Ready, p.ReadySince, p.Waiting = false, before(since), waiting
 	in.Pods[name] = p
-	in.Errors = append(in.Errors, status.Unseen{"MSSQL6001", name + ": no response in time", "manager/" + name})
+	in.Errors = append(in.Errors, status.Unseen{Code: "MSSQL6001", Message: name + ": no response in time", Source: "manager/" + name})
 }
 
 // edit changes the copies of one replica in a report.
@@ -174,7 +174,7 @@ func failingOverScreen() status.Input {
 	st.ReplicaStatuses[1].Role, st.ReplicaStatuses[1].State, st.ReplicaStatuses[1].Ready = "RESOLVING", "promoting", false
 	st.ReplicaStatuses[2].State, st.ReplicaStatuses[2].Connected = "disconnected", false
 	lose(in, "sales-0", 31*time.Second, "container ended: Error, exit code 137")
-	in.Errors = append(in.Errors, status.Unseen{"MSSQL6001", "sales-0: no response in time", "manager/sales-0"})
+	in.Errors = append(in.Errors, status.Unseen{Code: "MSSQL6001", Message: "sales-0: no response in time", Source: "manager/sales-0"})
 	r := in.Reports["sales-1"]
 	r.Role = ag.RoleResolving
 	in.Reports["sales-1"] = r
@@ -355,7 +355,7 @@ func allDownScreen() status.Input {
 	in.Reports = map[string]managerapi.Report{}
 	for _, name := range []string{"sales-0", "sales-1", "sales-2"} {
 		lose(in, name, time.Minute, "")
-		in.Errors = append(in.Errors, status.Unseen{"MSSQL6001", name + ": no response in time", "manager/" + name})
+		in.Errors = append(in.Errors, status.Unseen{Code: "MSSQL6001", Message: name + ": no response in time", Source: "manager/" + name})
 	}
 	return in
 }
@@ -365,8 +365,8 @@ func fewRightsScreen() status.Input {
 	_, in := group()
 	in.Pods, in.Reports, in.Lease, in.Operator = nil, nil, nil, nil
 	in.Errors = []status.Unseen{
-		{"MSSQL6002", "pods: you are not allowed to list pods in namespace prod", "pods"},
-		{"MSSQL6002", "queues, lag and seeding: you are not allowed to get pods/proxy or create pods/portforward in namespace prod", "managers"},
+		{Code: "MSSQL6002", Message: "pods: you are not allowed to list pods in namespace prod", Source: "pods"},
+		{Code: "MSSQL6002", Message: "queues, lag and seeding: you are not allowed to get pods/proxy or create pods/portforward in namespace prod", Source: "managers"},
 	}
 	return in
 }
@@ -375,7 +375,7 @@ func fewRightsScreen() status.Input {
 func oneUnreachableScreen() status.Input {
 	_, in := group()
 	delete(in.Reports, "sales-0")
-	in.Errors = append(in.Errors, status.Unseen{"MSSQL6001", "sales-0: the API server cannot reach its instance manager", "manager/sales-0"})
+	in.Errors = append(in.Errors, status.Unseen{Code: "MSSQL6001", Message: "sales-0: the API server cannot reach its instance manager", Source: "manager/sales-0"})
 	return in
 }
 
@@ -432,7 +432,7 @@ func unschedulableScreen(read bool) status.Input {
 	for _, name := range g.ReplicaNames() {
 		st.ReplicaStatuses = append(st.ReplicaStatuses, api.ReplicaStatus{Name: name, AvailabilityMode: api.SynchronousCommit, State: "pending", Message: cause})
 		in.Pods[name] = status.PodFacts{Created: before(time.Minute), Waiting: "pod Pending: " + scheduler}
-		in.Errors = append(in.Errors, status.Unseen{"MSSQL6001", name + ": the API server cannot reach its instance manager", "manager/" + name})
+		in.Errors = append(in.Errors, status.Unseen{Code: "MSSQL6001", Message: name + ": the API server cannot reach its instance manager", Source: "manager/" + name})
 	}
 	g.Status, in.Reports, in.Lease = st, map[string]managerapi.Report{}, nil
 	in.Taints = &status.Taints{}
