@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// watcher is one open watch. Its channel is closed by nobody: the request ends it.
+// watcher is one open watch. Its channel is never closed: the watch stops with its request.
 type watcher struct {
 	kind   kind
 	match  func(*unstructured.Unstructured) bool

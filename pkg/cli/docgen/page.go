@@ -129,7 +129,7 @@ func flag(f *pflag.Flag) Flag {
 	def := f.DefValue
 	switch {
 	case f.Name == "cache-dir":
-		def = "$HOME/.kube/cache" // the library's default names the home of whoever runs this
+		def = "$HOME/.kube/cache" // the library's default contains the current user's home directory
 	case def == "[]" || (value == "" && def == "false"):
 		def = ""
 	}

@@ -106,7 +106,7 @@ func (k *Kube) restConfig() (*rest.Config, error) {
 	return c, nil
 }
 
-// namesNoCluster tells whether the address is the library's guess and nobody's wish.
+// namesNoCluster reports whether the address is the library's default, because no kubeconfig or flag names a cluster.
 func (k *Kube) namesNoCluster() bool {
 	raw, err := k.flags.ToRawKubeConfigLoader().RawConfig()
 	return err == nil && len(raw.Clusters) == 0 && (k.flags.APIServer == nil || *k.flags.APIServer == "")

@@ -59,8 +59,8 @@ func notServed(err error) bool {
 // readyLimit of asking whether the API server is ready; everybody may ask.
 const readyLimit = 3 * time.Second
 
-// starting asks the API server itself. Only its own No counts: whoever may not ask, or a
-// proxy that knows no such page, says nothing.
+// starting asks the API server whether it is ready. Only its own negative answer counts: a missing permission, or a proxy
+// without that endpoint, proves nothing.
 func starting(c *rest.Config, h *http.Client) bool {
 	ctx, cancel := context.WithTimeout(context.Background(), readyLimit)
 	defer cancel()

@@ -200,8 +200,8 @@ func cpuLimitRules() []Rule {
 	}
 }
 
-// installRules cover the kinds of manifests.Render. Roles can only be granted by
-// somebody who has what they grant, so in practice this is cluster-admin.
+// installRules cover the kinds of manifests.Render. A user can only grant roles whose permissions that user has, so in
+// practice this requires cluster-admin.
 func installRules(writes ...string) []Rule {
 	verbs := append([]string{"get"}, writes...)
 	what := "apply"

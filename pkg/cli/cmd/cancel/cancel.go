@@ -158,7 +158,7 @@ func (o *Options) find(ctx context.Context) (given, error) {
 		"no group or instance in namespace %s has a request %s", ns, o.ID)
 }
 
-// mine is the order in the annotations when it has the id; an unreadable one is nobody's.
+// mine returns the request in the annotations if it has the ID. An unreadable request matches no ID.
 func (o *Options) mine(x client.Object) *api.Request {
 	q, err := api.ParseRequest(x.GetAnnotations()[api.AnnotationRequest])
 	if err != nil || q == nil || q.ID != o.ID {

@@ -58,7 +58,7 @@ const (
 
 func (o *Options) key() ag.Key { return ag.Key{Namespace: o.Namespace, Name: o.Name} }
 
-// lookMyself replaces what the status says, which nobody keeps up to date, by what is seen now.
+// lookMyself replaces the status, which no operator keeps up to date, with what the plugin observes now.
 func (o *Options) lookMyself(ctx context.Context) error {
 	config, err := o.Factory.RESTConfig()
 	if err != nil {
@@ -136,9 +136,8 @@ func (o *Options) told(d agops.Done) {
 	o.trail.Done("%s", d.What)
 }
 
-// direct carries the order out in the foreground. The order stands in the group as usual:
-// an operator that comes back meanwhile finishes it, and whoever loses a swap on the
-// Lease stops and looks again.
+// direct carries out the request in the foreground. The request is stored in the group as usual, so an operator that returns
+// meanwhile can finish it. The process that loses a compare-and-swap on the Lease stops and reads the state again.
 func (o *Options) direct(ctx context.Context, r *change.Result, pending *api.Request) error {
 	o.trail = o.Trail(r)
 	defer o.trail.Stop()
@@ -193,9 +192,9 @@ func (o *Options) direct(ctx context.Context, r *change.Result, pending *api.Req
 	return o.finish(g, api.LastRequestStatus{ID: last.ID, Target: last.Target, Result: last.Result, Reason: last.Reason, Message: last.Message}, r, o.trail)
 }
 
-// finishOperation drives what somebody else began, and can no longer finish, to its end.
-// Its deadline is waited for first, as for every operation of another owner. It stops early,
-// and says so, when the operation is blocked until a forced failover such as this call.
+// finishOperation completes an operation that another process began and can no longer finish. It first waits for the
+// operation's deadline, as for every operation of another owner. It stops early, and reports blocked, if the operation is
+// blocked until a forced failover such as this call.
 func (o *Options) finishOperation(ctx context.Context, r *change.Result) (blocked bool, err error) {
 	op := change.Operation(o.Group)
 	o.trail.Done("finishing the %s from %s to %s from here", op.Kind, orDash(op.From), orDash(op.Target))
@@ -256,7 +255,8 @@ func settled(p agops.Report) bool {
 	return true
 }
 
-// abandoned: nobody goes on with what was begun, until somebody does.
+// abandoned handles an operation that this run leaves unfinished. It stays so until the operator or another run continues
+// it.
 func (o *Options) abandoned(ctx context.Context, r *change.Result, err error) error {
 	hint := "to finish it, start the operator or run: " + o.Command("failover", o.Name, "--direct")
 	r.Result = change.ResultRunning
@@ -275,9 +275,9 @@ func (o *Options) abandoned(ctx context.Context, r *change.Result, err error) er
 	return exit.With(exit.Unexpected, hint, fmt.Errorf("change the primary of %s: %w", o.Name, err))
 }
 
-// noController refuses while a controller acts: its lock is renewed while it is watched.
-// No two machines' clocks are compared. When the lock may not be read this goes on: the
-// group's own Lease keeps two from acting against each other.
+// noController refuses while a controller is active, which shows as a renewal of the leader Lease while it is watched. It
+// compares no clocks of different machines. If the leader Lease may not be read, the verb continues: the group's own Lease
+// keeps two processes from acting against each other.
 func (o *Options) noController(ctx context.Context) error {
 	var first coordinationv1.Lease
 	key := client.ObjectKey{Namespace: o.OperatorNamespace, Name: manifests.Name}

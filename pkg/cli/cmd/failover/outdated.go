@@ -25,7 +25,7 @@ func (o *Options) outdated(ctx context.Context) string {
 	}
 	g := o.Group
 	if g.Status.PrimaryReplica == "" || g.Status.TargetPrimary != "" {
-		return "" // the operator says itself that nobody is, or that one is on the way
+		return "" // the status already says that there is no primary, or that a promotion is in progress
 	}
 	var l coordinationv1.Lease
 	if err := o.Client.Get(ctx, client.ObjectKey{Namespace: g.Namespace, Name: api.LeaseName(g.Name)}, &l); err != nil {

@@ -125,7 +125,7 @@ func (o *Options) on(ctx context.Context, r *change.Result) error {
 	return o.untilFenced(ctx, r)
 }
 
-// refuse is the safety gate: what would stop writes, or leave nobody to move the primary.
+// refuse is the safety gate. It refuses a fence that would stop writes, or leave no replica to take over from the primary.
 func (o *Options) refuse(ctx context.Context, w change.Without) error {
 	g := o.Group
 	status := o.Command("status", o.Name) + " shows every replica"

@@ -87,7 +87,7 @@ only the latter. With -f, restarted containers and new replicas are followed too
 // stream is one container's log.
 type stream struct {
 	namespace, pod, container, source string
-	// run changes when the pod is made anew.
+	// run changes when the pod is recreated.
 	run      string
 	operator bool
 }

@@ -23,9 +23,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// reason of the fence under which a volume is replaced, with the UID of the claim that goes.
-// A call that was interrupted is known by it and goes on: what is old is told by the UID,
-// not by anybody's clock.
+// reason returns the reason of the fence under which a volume is replaced, with the UID of the old PVC. A later run uses it
+// to recognize and continue an interrupted one. The UID identifies the old PVC, so no clock is needed.
 func reason(claim, why string) string {
 	text := ag.ReinitOfVolume + claim
 	if why != "" {
@@ -150,7 +149,7 @@ func (o *Options) resume(ctx context.Context, r *change.Result, f *api.FencedRep
 	if err := o.Ask(p); err != nil {
 		return true, err
 	}
-	// The fence is written anew: that the operator shows it is the proof that it runs.
+	// The fence is written again. When the operator shows it in the status, that proves that the operator is running.
 	return false, o.Patch(ctx, "fence a replica of", func(g *api.SQLServerAvailabilityGroup) error {
 		list, err := api.ParseFenced(g.Annotations[api.AnnotationFenced])
 		if err != nil {
@@ -296,8 +295,8 @@ func (o *Options) begin(ctx context.Context, r *change.Result, w change.Without)
 	return false, nil
 }
 
-// follow goes through the steps, each of which is judged by what is there: the server is
-// stopped, the old claim is gone, the fence is taken away, the new copy is in step.
+// follow waits for each step by checking the actual state: the server has stopped, the old PVC is gone, the replica is
+// unfenced, and the new copy is synchronized.
 func (o *Options) follow(ctx context.Context, r *change.Result) error {
 	t := o.Trail(r)
 	defer t.Stop()
@@ -463,7 +462,7 @@ func (o *Options) unfence(ctx context.Context) error {
 	})
 }
 
-// filled: the new copy is in step, or it is not waited for.
+// filled reports whether the new copy is synchronized, or need not be waited for.
 func (o *Options) filled(t *change.Trail, r *change.Result, s *api.ReplicaStatus) bool {
 	switch {
 	case s == nil || s.Fenced:

@@ -50,7 +50,7 @@ func (o *Options) judgeStorage(ctx context.Context, p *change.Plan, spec *api.Se
 	return nil
 }
 
-// expandable asks the StorageClass. Whoever may not read it learns it from the operator.
+// expandable asks the StorageClass. A user who may not read it gets the answer from the operator.
 func (o *Options) expandable(ctx context.Context, name *string) (string, error) {
 	var classes []storagev1.StorageClass
 	if name != nil {

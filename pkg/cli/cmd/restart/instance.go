@@ -9,7 +9,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-// instance restarts a standalone server: there is nobody to take over.
+// instance restarts a standalone server, which has no replica to take over.
 func (o *Options) instance(ctx context.Context, r *change.Result) error {
 	i := o.Instance
 	if o.Target != "" && o.Target != i.ReplicaName() {

@@ -210,7 +210,7 @@ func refusals(g *api.SQLServerAvailabilityGroup) string {
 	return strings.Join(out, "; ")
 }
 
-// follow until the operator says that all are restarted, and all of them are in step.
+// follow waits until the operator reports that all replicas have restarted, and all of them are synchronized.
 func (o *Options) follow(ctx context.Context, r *change.Result, id string) error {
 	t := o.Trail(r)
 	defer t.Stop()
@@ -238,7 +238,7 @@ func (o *Options) follow(ctx context.Context, r *change.Result, id string) error
 	})
 }
 
-// back: what was restarted is in step again.
+// back reports whether the restarted replicas are synchronized again.
 func (o *Options) back(g *api.SQLServerAvailabilityGroup) bool {
 	for _, name := range o.order() {
 		if !change.InStep(change.StatusOf(g, name)) {

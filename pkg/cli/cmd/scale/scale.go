@@ -161,7 +161,7 @@ func (o *Options) plan() *change.Plan {
 	return p
 }
 
-// missing is a replica that is not in step, or nil.
+// missing returns a replica that is not synchronized, or nil.
 func (o *Options) missing(g *api.SQLServerAvailabilityGroup) *string {
 	for i := range g.Spec.Replicas {
 		if name := g.ReplicaName(i); !change.InStep(change.StatusOf(g, name)) {
@@ -171,7 +171,7 @@ func (o *Options) missing(g *api.SQLServerAvailabilityGroup) *string {
 	return nil
 }
 
-// follow until all of them are in step.
+// follow waits until all replicas are synchronized.
 func (o *Options) follow(ctx context.Context, r *change.Result) error {
 	t := o.Trail(r)
 	defer t.Stop()

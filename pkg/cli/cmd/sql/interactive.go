@@ -81,7 +81,7 @@ func (o *Options) historyFile() string {
 	return filepath.Join(dir, "kubectl-mssql", "sql_history")
 }
 
-// saveHistory writes for the user alone: statements may hold what is nobody's business.
+// saveHistory writes a file that only the user can read, because statements may contain confidential data.
 func (o *Options) saveHistory(edit *liner.State, file string) {
 	err := os.MkdirAll(filepath.Dir(file), 0o700)
 	if err == nil {

@@ -114,7 +114,7 @@ func (o *Options) Run(ctx context.Context) error {
 
 // targets are what is to be removed, in the reverse order of installation: what is
 // rendered with the options of the last install, and what earlier ones have left.
-// Definitions are among them only when they were asked for and nobody else uses them.
+// The CRDs are included only if the user asked for that and no other operator uses them.
 func (o *Options) targets(ctx context.Context, c client.Client) ([]*unstructured.Unstructured, error) {
 	present, err := installation.Get(ctx, c, o.Namespace)
 	if err != nil {

@@ -43,8 +43,8 @@ func last(i *installation.Installation) manifests.Options {
 	return o
 }
 
-// newImage is the image of this plugin's version in the same registry. An image whose
-// tag is no version is somebody's own build and stays; kept tells it.
+// newImage returns the image of this plugin's version in the same registry. An image whose tag is not a version is a custom
+// build and stays; kept is true then.
 func newImage(image string) (next string, kept bool) {
 	tag := manifests.ImageVersion(image)
 	if _, err := installation.Parse(tag); err != nil || manifests.Pinned(image) {
