@@ -21,6 +21,8 @@ import (
 // There is only one such connection, and people need it to help the server: it is used while this server may be
 // the primary, until a login works again, and closed after each round.
 type adminLine struct {
+	// suspect returns the server as the kill rules see it.
+	suspect func(viewCopy) lease.Server
 	// wanted: the normal port has not answered in time, or refuses this program.
 	wanted bool
 	// open: the session is this connection now. since is when it first was; 0 for not yet.
@@ -69,7 +71,7 @@ func (a *adminLine) heard(err error) {
 	switch {
 	case a == nil || a.open:
 	case err == nil:
-		*a = adminLine{}
+		*a = adminLine{suspect: a.suspect}
 	case errors.As(err, &e) && e.Kind == ag.ErrTimeout, shutOut(err):
 		a.wanted = true
 	}
@@ -78,38 +80,38 @@ func (a *adminLine) heard(err error) {
 // over ends the use of the connection once logins on the normal port work again.
 func (a *adminLine) over(v viewCopy) {
 	if a != nil && a.since > 0 && v.acceptedAt > a.since {
-		*a = adminLine{}
+		*a = adminLine{suspect: a.suspect}
 	}
 }
 
 // dial returns the connection, or nil where it is not wanted or not to be had.
-func (a *adminLine) dial(ctx context.Context, m *manager) mssql.Conn {
-	if a == nil || !a.wanted || a.failed >= failedRenewals || m.dialAdmin == nil || !maybePrimary(m.suspect(m.view.snapshot())) {
+func (a *adminLine) dial(ctx context.Context, srv *ownServer) mssql.Conn {
+	if a == nil || !a.wanted || a.failed >= failedRenewals || srv.dialAdmin == nil || !maybePrimary(a.suspect(srv.view.snapshot())) {
 		return nil
 	}
-	own := m.own.get()
+	own := srv.own.get()
 	if own.Password == "" {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, m.timing().Q)
+	ctx, cancel := context.WithTimeout(ctx, srv.timing().Q)
 	defer cancel()
-	now := m.clock.now().Mono
-	c, err := m.dialAdmin(ctx, managerLogin, own.Password)
-	m.logOnce("administrator connection", err)
+	now := srv.clock.Now().Mono
+	c, err := srv.dialAdmin(ctx, managerLogin, own.Password)
+	srv.logOnce("administrator connection", err)
 	if err != nil {
 		return nil
 	}
 	if a.open = true; a.since == 0 {
 		a.since = now
-		m.log.Warn("SQL Server takes no login of the instance manager on its port, perhaps because no worker threads are free or a logon trigger refuses it: the write lease is renewed over its administrator connection until it does")
+		srv.log.Warn("SQL Server takes no login of the instance manager on its port, perhaps because no worker threads are free or a logon trigger refuses it: the write lease is renewed over its administrator connection until it does")
 	}
 	return c
 }
 
 // answered enters an answer for the health check.
-func (a *adminLine) answered(m *manager, at time.Duration) {
+func (a *adminLine) answered(srv *ownServer, at time.Duration) {
 	if a != nil && a.open {
-		m.view.with(func(v *view) { v.adminAt = at })
+		srv.view.with(func(v *view) { v.adminAt = at })
 	}
 }
 

@@ -4,12 +4,14 @@ package instance
 
 import (
 	"context"
+	"errors"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/clients"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
@@ -37,5 +39,19 @@ func TestAdmin_SqlcmdLogsInAsAdvised(t *testing.T) {
 	c.Stdin = strings.NewReader("PRINT SUSER_SNAME()\nGO\n")
 	if out, err := c.CombinedOutput(); err != nil || string(out) != "sa\n" {
 		t.Errorf("%s: %v\n%s", line, err, out)
+	}
+}
+
+func TestAdmin_ARefusalByATriggerSaysTheWayIn(t *testing.T) {
+	t.Parallel()
+	err := explainTrigger(&ag.Error{Kind: ag.ErrMsg, Number: 17892, All: []int32{17892}, Message: "Logon failed for login 'kubectl_mssql' due to trigger execution."})
+	want := "Logon failed for login 'kubectl_mssql' due to trigger execution. Disable the logon trigger, or let the logins kubectl_mssql and " +
+		"kubectl_mssql_manager pass: a member of sysadmin can still log in with `" + adminCommand() + "` in the container"
+	var e *ag.Error
+	if !errors.As(err, &e) || e.Message != want {
+		t.Errorf("got %v", err)
+	}
+	if err := explainTrigger(nil); err != nil {
+		t.Errorf("no error became %v", err)
 	}
 }

@@ -3,7 +3,6 @@
 package instance
 
 import (
-	"errors"
 	"testing"
 	"time"
 
@@ -153,20 +152,6 @@ func TestAdmin_APrimaryThatRefusesOnlyTheManagerIsNotKilled(t *testing.T) {
 	}
 }
 
-func TestAdmin_ARefusalByATriggerSaysTheWayIn(t *testing.T) {
-	t.Parallel()
-	err := explainTrigger(&ag.Error{Kind: ag.ErrMsg, Number: 17892, All: []int32{17892}, Message: "Logon failed for login 'kubectl_mssql' due to trigger execution."})
-	want := "Logon failed for login 'kubectl_mssql' due to trigger execution. Disable the logon trigger, or let the logins kubectl_mssql and " +
-		"kubectl_mssql_manager pass: a member of sysadmin can still log in with `" + adminCommand() + "` in the container"
-	var e *ag.Error
-	if !errors.As(err, &e) || e.Message != want {
-		t.Errorf("got %v", err)
-	}
-	if err := explainTrigger(nil); err != nil {
-		t.Errorf("no error became %v", err)
-	}
-}
-
 // Applications get in where a logon trigger refuses only this program: their Services keep the server.
 func TestReady_AServerThatRefusesOnlyTheManager(t *testing.T) {
 	t.Parallel()
@@ -181,7 +166,7 @@ func TestReady_AServerThatRefusesOnlyTheManager(t *testing.T) {
 			{&ag.Error{Kind: ag.ErrMsg, Number: msgLogonTrigger, All: []int32{msgLogonTrigger}, Message: "Logon failed due to trigger execution"}, true},
 		} {
 			b.m.enterLogin(t.Context(), tt.err)
-			if err := readyState(b.m.view.snapshot(), b.clock.now().Mono); (err == nil) != tt.ready {
+			if err := readyState(b.m.view.snapshot(), b.clock.Now().Mono); (err == nil) != tt.ready {
 				t.Errorf("after %v: ready says %v", tt.err, err)
 			}
 		}

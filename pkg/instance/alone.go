@@ -41,21 +41,21 @@ const aloneAgain = asideFor / 3
 
 // alone lets commits go on without the secondaries until done is called. Where each commit has to wait for them, the
 // database that joins is closed meanwhile.
-func (m *manager) alone(ctx context.Context) (done func(), err error) {
+func (keeper *commitKeeper) alone(ctx context.Context) (done func(), err error) {
 	var others []string
-	for _, r := range m.replicas() {
-		if r.Mode == ag.ModeSynchronous && r.Name != m.id.Pod {
+	for _, r := range keeper.replicas() {
+		if r.Mode == ag.ModeSynchronous && r.Name != keeper.id.Pod {
 			others = append(others, r.Name)
 		}
 	}
-	if !m.hasAuthority() || m.cfg.Commit.Required || len(others) == 0 {
+	if !keeper.hasAuthority() || keeper.cfg.Commit.Required || len(others) == 0 {
 		return func() {}, nil
 	}
-	m.alones.enter()
-	leave := func() { m.alones.leave(func() { m.asides.back(others) }) }
+	keeper.alones.enter()
+	leave := func() { keeper.alones.leave(func() { keeper.asides.back(others) }) }
 	ask := func() (running bool, err error) {
 		for _, name := range others {
-			switch a := m.letAside(ag.AsideTask{Replica: name}); a.State {
+			switch a := keeper.letAside(ag.AsideTask{Replica: name}); a.State {
 			case ag.TaskRunning:
 				running = true
 			case ag.TaskRefused:
@@ -85,7 +85,7 @@ func (m *manager) alone(ctx context.Context) (done func(), err error) {
 	go func() {
 		for pause(ctx, aloneAgain) {
 			_, err := ask()
-			m.logOnce("commits beside a database that joins", err)
+			keeper.logOnce("commits beside a database that joins", err)
 		}
 	}()
 	return func() { stop(); leave() }, nil

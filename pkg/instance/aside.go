@@ -143,56 +143,52 @@ func (a *asides) forget() {
 	clear(a.by)
 }
 
-func refusedTask(format string, args ...any) ag.TaskAnswer {
-	return ag.TaskAnswer{State: ag.TaskRefused, Error: &ag.Error{Kind: ag.ErrConflict, Message: fmt.Sprintf(format, args...)}}
-}
-
 // letAside answers a secondary that is about to stop, or whoever is about to take one out of the commit rule.
-func (m *manager) letAside(t ag.AsideTask) ag.TaskAnswer {
-	record := m.authority.get().Record
+func (keeper *commitKeeper) letAside(t ag.AsideTask) ag.TaskAnswer {
+	record := keeper.authority.State().Record
 	switch {
-	case !m.mayKeep():
-		return refusedTask("%s is not the primary", m.id.Pod)
+	case !keeper.mayKeep():
+		return refusedTask("%s is not the primary", keeper.id.Pod)
 	case record.Operation != nil:
 		return refusedTask("a switchover or failover is in progress")
 	}
-	return m.asides.ask(t, m.clock.now().Mono)
+	return keeper.asides.ask(t, keeper.clock.Now().Mono)
 }
 
 // countReturned lets secondaries count again after their stop. A database that is joining keeps them all aside.
-func (m *manager) countReturned(synchronized []string) {
-	if !m.alones.any() {
-		m.asides.returned(synchronized)
+func (keeper *commitKeeper) countReturned(synchronized []string) {
+	if !keeper.alones.any() {
+		keeper.asides.returned(synchronized)
 	}
 }
 
 // synchronousSecondary: commits wait for this server.
-func (m *manager) synchronousSecondary(v viewCopy) bool {
-	return m.hasAuthority() && v.alive && v.localKnown && v.local.role == ag.RoleSecondary && len(v.local.following) > 0 &&
-		slices.ContainsFunc(m.replicas(), func(r config.Replica) bool { return r.Name == m.id.Pod && r.Mode == ag.ModeSynchronous })
+func (keeper *commitKeeper) synchronousSecondary(v viewCopy) bool {
+	return keeper.hasAuthority() && v.alive && v.localKnown && v.local.role == ag.RoleSecondary && len(v.local.following) > 0 &&
+		slices.ContainsFunc(keeper.replicas(), func(r config.Replica) bool { return r.Name == keeper.id.Pod && r.Mode == ag.ModeSynchronous })
 }
 
 // beginAside steps aside once in a run of the server; the stop goes on when that is over.
-func (m *manager) beginAside(ctx context.Context) {
-	if !m.aside.CompareAndSwap(asideNotYet, asideUnderWay) {
+func (keeper *commitKeeper) beginAside(ctx context.Context) {
+	if !keeper.aside.CompareAndSwap(asideNotYet, asideUnderWay) {
 		return
 	}
-	if m.omit.Has("step-aside") {
-		m.aside.Store(asideOver)
+	if keeper.omit.Has("step-aside") {
+		keeper.aside.Store(asideOver)
 		return
 	}
 	go func() {
-		defer m.aside.Store(asideOver)
+		defer keeper.aside.Store(asideOver)
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), asidePatience)
 		defer cancel()
-		if err := m.stepAside(ctx); err != nil {
-			m.log.Warn("This secondary stops while the primary still waits for it: commits may be blocked for some seconds", "err", err.Error())
+		if err := keeper.stepAside(ctx); err != nil {
+			keeper.log.Warn("This secondary stops while the primary still waits for it: commits may be blocked for some seconds", "err", err.Error())
 		}
 	}()
 }
 
-func (m *manager) stepAside(ctx context.Context) error {
-	s := &localSession{m: m}
+func (keeper *commitKeeper) stepAside(ctx context.Context) error {
+	s := keeper.newSession()
 	defer s.close()
 	local, err := s.read(ctx)
 	if err == nil {
@@ -201,21 +197,21 @@ func (m *manager) stepAside(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("read the local server: %w", err)
 	}
-	primary := m.peer(local.primary)
+	primary := keeper.peer(local.primary)
 	if local.role != ag.RoleSecondary || len(local.following) == 0 || primary.Name == "" {
 		return nil
 	}
 	t := ag.Task{
-		ID: "step-aside/" + m.run.Nonce, Kind: ag.TaskStepAside, AGUID: m.cfg.UID,
-		Epoch: m.authority.get().Persisted.Epoch, Aside: &ag.AsideTask{Replica: m.id.Pod},
+		ID: "step-aside/" + keeper.run.Nonce, Kind: ag.TaskStepAside, AGUID: keeper.cfg.UID,
+		Epoch: keeper.authority.State().Persisted.Epoch, Aside: &ag.AsideTask{Replica: keeper.id.Pod},
 	}
 	for {
-		a, err := m.peers.Task(ctx, primary, t)
+		a, err := keeper.peers.Task(ctx, primary, t)
 		switch {
 		case err != nil:
 			return err
 		case a.State == ag.TaskDone:
-			return m.suspendOwn(ctx, s, local.following)
+			return keeper.suspendOwn(ctx, s, local.following)
 		case a.State != ag.TaskRunning:
 			return errors.New(a.Error.Message)
 		}
@@ -227,10 +223,10 @@ func (m *manager) stepAside(ctx context.Context) error {
 
 // suspendOwn writes the names first: a copy that nobody knows of would stay suspended as if a person
 // had done it.
-func (m *manager) suspendOwn(ctx context.Context, s *localSession, databases []string) error {
-	err := m.objects.update(func(o *remembered) {
+func (keeper *commitKeeper) suspendOwn(ctx context.Context, s *localSession, databases []string) error {
+	err := keeper.objects.update(func(o *remembered) {
 		for _, name := range databases {
-			if !slices.Contains(o.Suspended, name) && !m.omit.Has("names") {
+			if !slices.Contains(o.Suspended, name) && !keeper.omit.Has("names") {
 				o.Suspended = append(o.Suspended, name)
 			}
 		}
@@ -251,17 +247,17 @@ func (m *manager) suspendOwn(ctx context.Context, s *localSession, databases []s
 }
 
 // resumeRounds resumes what an earlier stop has left suspended.
-func (m *manager) resumeRounds(ctx context.Context) {
-	s := &localSession{m: m}
+func (keeper *commitKeeper) resumeRounds(ctx context.Context) {
+	s := keeper.newSession()
 	defer s.close()
-	for pause(ctx, m.timing().Renew) {
-		v := m.view.snapshot()
-		if len(m.objects.get().Suspended) == 0 || m.aside.Load() != asideNotYet || !v.accepted || v.phase != phaseRunning || !v.localKnown || v.local.role != ag.RoleSecondary {
+	for pause(ctx, keeper.timing().Renew) {
+		v := keeper.view.snapshot()
+		if len(keeper.objects.get().Suspended) == 0 || keeper.aside.Load() != asideNotYet || !v.accepted || v.phase != phaseRunning || !v.localKnown || v.local.role != ag.RoleSecondary {
 			s.close()
 			continue
 		}
-		err := m.resumeOwn(ctx, s)
-		m.logOnce("databases suspended for a stop", err)
+		err := keeper.resumeOwn(ctx, s)
+		keeper.logOnce("databases suspended for a stop", err)
 		if err != nil {
 			s.close()
 		}
@@ -270,13 +266,13 @@ func (m *manager) resumeRounds(ctx context.Context) {
 
 // resumeOwn is one round. A replica that may hold what others lack, or lacks what they have, is the
 // controller's to help: status tells it which copies no person has suspended.
-func (m *manager) resumeOwn(ctx context.Context, s *localSession) error {
-	l, err := m.readLease(ctx)
+func (keeper *commitKeeper) resumeOwn(ctx context.Context, s *localSession) error {
+	l, err := keeper.authority.ReadLease(ctx)
 	if err != nil {
 		return err
 	}
-	record, _ := state.Decode(l, m.cfg.UID)
-	if !record.Exists || slices.Contains(record.Stale, m.id.Pod) || record.Notes.Names(m.id.Pod) {
+	record, _ := state.Decode(l, keeper.cfg.UID)
+	if !record.Exists || slices.Contains(record.Stale, keeper.id.Pod) || record.Notes.Names(keeper.id.Pod) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, asidePatience)
@@ -285,7 +281,7 @@ func (m *manager) resumeOwn(ctx context.Context, s *localSession) error {
 	if err != nil {
 		return err
 	}
-	results, err := c.Query(ctx, tsql.OwnCopies(m.cfg.Group))
+	results, err := c.Query(ctx, tsql.OwnCopies(keeper.cfg.Group))
 	if err != nil {
 		return err
 	}
@@ -293,7 +289,7 @@ func (m *manager) resumeOwn(ctx context.Context, s *localSession) error {
 		return nil // it does not follow anybody yet
 	}
 	var errs []error
-	over := m.objects.get().Suspended
+	over := keeper.objects.get().Suspended
 	for _, row := range results[0].All() {
 		name := row.Text("database_name")
 		i := slices.Index(over, name)
@@ -312,10 +308,21 @@ func (m *manager) resumeOwn(ctx context.Context, s *localSession) error {
 		}
 	}
 	if len(over) > 0 {
-		errs = append(errs, m.objects.update(func(o *remembered) {
+		errs = append(errs, keeper.objects.update(func(o *remembered) {
 			o.Suspended = slices.DeleteFunc(slices.Clone(o.Suspended), func(name string) bool { return slices.Contains(over, name) })
 		}))
-		m.log.Info("Secondary databases were resumed", "databases", strings.Join(over, ", "))
+		keeper.log.Info("Secondary databases were resumed", "databases", strings.Join(over, ", "))
 	}
 	return errors.Join(errs...)
+}
+
+// resetAside must be called before each start of sqlservr.
+func (keeper *commitKeeper) resetAside() { keeper.aside.Store(asideNotYet) }
+
+// steppingAside reports whether this server has begun to step aside since it started.
+func (keeper *commitKeeper) steppingAside() bool { return keeper.aside.Load() != asideNotYet }
+
+// needsAside reports whether a stop must wait, because this server has yet to step aside or is doing so.
+func (keeper *commitKeeper) needsAside(v viewCopy) bool {
+	return keeper.aside.Load() != asideOver && (keeper.synchronousSecondary(v) || keeper.aside.Load() == asideUnderWay)
 }

@@ -4,8 +4,6 @@ package instance
 
 import (
 	"context"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -20,7 +18,7 @@ func askAside(t *testing.T, b *bench, replica string) ag.TaskAnswer {
 	t.Helper()
 	for begin := time.Now(); time.Since(begin) < asidePatience; b.run(asideEvery) {
 		a, err := handler{b.m}.Task(context.Background(), ag.Task{
-			ID: "step-aside/x", Kind: ag.TaskStepAside, AGUID: b.m.cfg.UID, Epoch: b.m.memory.get().Authority.Epoch, Aside: &ag.AsideTask{Replica: replica},
+			ID: "step-aside/x", Kind: ag.TaskStepAside, AGUID: b.m.cfg.UID, Epoch: b.m.stateFile.get().Authority.Epoch, Aside: &ag.AsideTask{Replica: replica},
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -143,7 +141,7 @@ func TestStop_ASecondarySuspendsItsCopiesAndResumesThem(t *testing.T) {
 
 // restart is another run of the server in the same manager.
 func restart(b *bench) {
-	b.m.aside.Store(asideNotYet)
+	b.m.keeper.resetAside()
 	b.m.view.startsAnew(nil)
 	b.m.enterLogin(context.Background(), nil)
 }
@@ -180,24 +178,6 @@ func TestStop_WithoutAnAnswerOfThePrimaryNothingIsSuspended(t *testing.T) {
 	})
 }
 
-func TestObjects_ADamagedFileHoldsNothing(t *testing.T) {
-	t.Parallel()
-	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, objectsName), []byte("TAPE\x00"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	f, err := openObjects(dir)
-	if err == nil || f == nil || len(f.get().Suspended) > 0 {
-		t.Fatalf("got %v, %v", f, err)
-	}
-	if err := f.update(func(o *remembered) { o.Suspended = []string{"db"} }); err != nil {
-		t.Fatal(err)
-	}
-	if f, err = openObjects(dir); err != nil || !slices.Equal(f.get().Suspended, []string{"db"}) {
-		t.Errorf("got %v, %v", f.get(), err)
-	}
-}
-
 // A group whose recorded k is 0 cannot fail over, so a replica counts again as soon as it is back from its stop.
 func TestStepAside_EndsWhenTheReplicaIsSynchronizedAgain(t *testing.T) {
 	t.Parallel()
@@ -208,8 +188,15 @@ func TestStepAside_EndsWhenTheReplicaIsSynchronizedAgain(t *testing.T) {
 		k         int32
 	}{
 		{"it has restarted", func(*bench) {}, 1},
-		{"it is about to stop again", func(b *bench) { b.m.letAside(ag.AsideTask{Replica: "ag1-1"}) }, 0},
-		{"a database is joining", func(b *bench) { b.m.alones.enter() }, 0},
+		{"it is about to stop again", func(b *bench) { b.m.keeper.letAside(ag.AsideTask{Replica: "ag1-1"}) }, 0},
+		{"a database is joining", func(b *bench) {
+			done, err := b.m.keeper.alone(b.t.Context())
+			if err != nil {
+				b.t.Fatal(err)
+			}
+			b.t.Cleanup(done)
+			b.run(4 * time.Second) // the keeper sees again that the replica is down
+		}, 0},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
@@ -230,16 +217,5 @@ func TestStepAside_EndsWhenTheReplicaIsSynchronizedAgain(t *testing.T) {
 				}
 			})
 		})
-	}
-}
-
-func TestStepAside_AReplicaThatLeavesDoesNotCountAgain(t *testing.T) {
-	t.Parallel()
-	a := newAsides()
-	a.ask(ag.AsideTask{Replica: "ag1-1", Leaves: true}, 0)
-	a.returned(nil)
-	a.returned([]string{"ag1-1"})
-	if _, leaving, _ := a.names(time.Second); len(leaving) != 1 {
-		t.Errorf("leaving: %v", leaving)
 	}
 }

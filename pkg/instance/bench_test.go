@@ -7,9 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"math"
-	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -23,11 +21,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
@@ -38,10 +34,13 @@ import (
 type bench struct {
 	t     *testing.T
 	m     *manager
-	clock *benchClock
+	clock *fixtureClock
 	sql   *benchServer
 	api   *benchAPI
 	peers *benchPeers
+	file  *memory
+	// connect stands for the network to the mirroring endpoints.
+	connect reachFunc
 }
 
 // inBench runs a scenario in virtual time: a group of replicas ag1-0 (this one) to
@@ -60,12 +59,12 @@ func inBenchWith(t *testing.T, prepare func(b *bench), scenario func(t *testing.
 		prepare(b)
 		ctx, cancel := context.WithCancel(t.Context())
 		var wg sync.WaitGroup
-		wg.Go(func() { b.m.leaseLoop(ctx) })
-		wg.Go(func() { b.m.writeLeaseLoop(ctx) })
-		wg.Go(func() { b.m.keeperLoop(ctx) })
-		wg.Go(func() { b.m.healthLoop(ctx) })
-		wg.Go(func() { b.m.copiesLoop(ctx) })
-		wg.Go(func() { b.m.resumeRounds(ctx) })
+		wg.Go(func() { b.m.guard.leaseLoop(ctx) })
+		wg.Go(func() { b.m.guard.writeLeaseLoop(ctx) })
+		wg.Go(func() { b.m.keeper.keeperLoop(ctx) })
+		wg.Go(func() { b.m.guard.healthLoop(ctx) })
+		wg.Go(func() { b.m.monitor.copiesLoop(ctx) })
+		wg.Go(func() { b.m.keeper.resumeRounds(ctx) })
 		defer wg.Wait()
 		defer cancel()
 		scenario(t, b)
@@ -81,83 +80,55 @@ func newBench(t *testing.T, dir string) *bench {
 
 func newBenchOf(t testing.TB, dir string) *bench {
 	t.Helper()
-	g := &v1alpha1.SQLServerAvailabilityGroup{}
-	g.Namespace, g.Name, g.UID = "prod", "ag1", "uid-1"
-	g.Spec.AcceptEula, g.Spec.Edition = "Y", "Developer"
-	g.Spec.Port, g.Spec.EndpointPort = 1433, 5022
-	g.Spec.TerminationGracePeriodSeconds = 45
-	g.Spec.Replicas = slices.Repeat([]v1alpha1.AGReplicaSpec{{AvailabilityMode: v1alpha1.SynchronousCommit}}, 3)
-	g.Spec.MSSQLConf = map[string]string{"sqlagent.enabled": "true"}
-	cfg := config.ForGroup(g, 0)
-	cfg.Health.Failures = 2
-	mem, err := openMemory(dir, cfg.UID)
-	if err != nil {
-		t.Fatal(err)
-	}
-	known, err := openObjects(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	own, err := openLogin(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	b := &bench{clock: &benchClock{start: time.Now()}, peers: &benchPeers{answer: map[string]bool{}}}
+	server, files := fixtureServer(t, dir)
+	cfg := server.cfg
+	b := &bench{clock: server.clock.(*fixtureClock), peers: &benchPeers{answer: map[string]bool{}}, file: files.state}
 	b.sql = &benchServer{
 		role: ag.RolePrimary, leaseUntil: time.Now().Add(cfg.Timing.L.Duration), lease: true, k: 1,
 		sync: map[string]bool{"ag1-1": true, "ag1-2": true}, group: cfg.Group,
 	}
-	run := ag.Run{Replica: "ag1-0", PodUID: "pod-0", Nonce: "nonce-0", BootID: "boot-0"}
 	b.api = newBenchAPI(cfg, ag.Authority{
-		AGUID: cfg.UID, Holder: run, Epoch: 5, LastPrimary: "ag1-0",
+		AGUID: cfg.UID, Holder: server.run, Epoch: 5, LastPrimary: "ag1-0",
 		Rule: ag.CommitRule{Number: 3, K: 1, Set: []ag.Member{{Replica: "ag1-0"}, {Replica: "ag1-1"}, {Replica: "ag1-2"}}},
 	})
-	b.m = &manager{
-		o: config.Options{DataDir: dir, OperatorPasswordFile: dir + "/operator", SAPasswordFile: dir + "/sa"}, cfg: cfg,
-		id: config.Identity{Pod: "ag1-0", UID: "pod-0"}, log: slog.New(slog.DiscardHandler),
-		clock: b.clock, api: b.api, peers: b.peers, run: run, memory: mem, metrics: newMetrics(),
-		kills: make(chan *ExitError, 1), restarts: make(chan struct{}, 1), fences: make(chan *fenceOrder, 1),
-		copiesAsked: make(chan chan struct{}), roundAsked: make(chan chan struct{}), tasks: newTasks(), loginTasks: newTasks(), asides: newAsides(), objects: known, own: own,
-		dial: func(ctx context.Context, user, password string) (mssql.Conn, error) {
-			if err := b.sql.wait(ctx, false); err != nil {
-				return nil, err
-			}
-			var refusal error
-			b.sql.with(func(s *benchServer) { refusal = s.refuses })
-			if refusal != nil {
-				return nil, refusal
-			}
-			return &benchConn{server: b.sql}, nil
-		},
-		dialAdmin: func(ctx context.Context, user, _ string) (mssql.Conn, error) {
-			if err := b.sql.wait(ctx, true); err != nil {
-				return nil, err
-			}
-			if user != managerLogin {
-				return nil, &ag.Error{Kind: ag.ErrLogin, Message: "only sysadmin"}
-			}
-			taken := false
-			b.sql.with(func(s *benchServer) {
-				if taken = s.admin; !taken {
-					s.admin, s.admins = true, s.admins+1
-				}
-			})
-			if taken {
-				return nil, &ag.Error{Kind: ag.ErrMsg, Number: 17810, All: []int32{17810}, Message: "a dedicated administrator connection already exists"}
-			}
-			return &benchConn{server: b.sql, admin: true}, nil
-		},
-	}
-	for _, path := range []string{b.m.o.OperatorPasswordFile, b.m.o.SAPasswordFile} {
-		if err := os.WriteFile(path, []byte("Secret-1234"), 0o600); err != nil {
-			t.Fatal(err)
+	server.peers = b.peers
+	server.dial = func(ctx context.Context, user, password string) (mssql.Conn, error) {
+		if err := b.sql.wait(ctx, false); err != nil {
+			return nil, err
 		}
+		var refusal error
+		b.sql.with(func(s *benchServer) { refusal = s.refuses })
+		if refusal != nil {
+			return nil, refusal
+		}
+		return &benchConn{server: b.sql}, nil
 	}
-	b.m.authority = newAuthority(lease.NewState(run, cfg.UID, cfg.Timing.AG(), b.clock.now(), mem.get().Authority), mem)
-	b.m.metrics.registry.MustRegister(newViewCollector(b.m))
-	b.m.view.startsAnew(nil)
-	b.m.view.with(func(v *view) { v.phase, v.accepted = phaseRunning, true })
+	server.dialAdmin = func(ctx context.Context, user, _ string) (mssql.Conn, error) {
+		if err := b.sql.wait(ctx, true); err != nil {
+			return nil, err
+		}
+		if user != managerLogin {
+			return nil, &ag.Error{Kind: ag.ErrLogin, Message: "only sysadmin"}
+		}
+		taken := false
+		b.sql.with(func(s *benchServer) {
+			if taken = s.admin; !taken {
+				s.admin, s.admins = true, s.admins+1
+			}
+		})
+		if taken {
+			return nil, &ag.Error{Kind: ag.ErrMsg, Number: 17810, All: []int32{17810}, Message: "a dedicated administrator connection already exists"}
+		}
+		return &benchConn{server: b.sql, admin: true}, nil
+	}
+	b.assemble(server)
 	return b
+}
+
+// assemble creates the manager. Call it again after a change of the run, the timing or the API server.
+func (b *bench) assemble(server *ownServer) {
+	connect := func(ctx context.Context, address string) error { return b.connect(ctx, address) }
+	b.m = assemble(server, b.file, firstState(server, b.file), outside{api: b.api, reach: connect})
 }
 
 // run lets virtual time pass.
@@ -174,24 +145,6 @@ func (b *bench) killed() *ExitError {
 	default:
 		return nil
 	}
-}
-
-type benchClock struct {
-	start time.Time
-	mu    sync.Mutex
-	jump  time.Duration
-}
-
-func (c *benchClock) now() lease.Instant {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return lease.Instant{Mono: time.Hour + time.Since(c.start), Wall: time.Now().Add(c.jump).Round(0)}
-}
-
-func (c *benchClock) jumpBy(d time.Duration) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.jump += d
 }
 
 // benchServer is a SQL Server as far as this package asks it.
@@ -460,18 +413,6 @@ func (s *benchServer) stateResults() []mssql.Result {
 	}
 }
 
-func diagnosticsResult(bad bool) mssql.Result {
-	state := int64(1)
-	if bad {
-		state = 3
-	}
-	r := mssql.Result{Columns: []string{"create_time", "component_type", "component_name", "state", "state_desc", "data"}}
-	for _, name := range []string{"system", "resource", "query_processing", "io_subsystem", "events"} {
-		r.Rows = append(r.Rows, []any{time.Now(), "instance", name, state, "clean", "<x/>"})
-	}
-	return r
-}
-
 // benchAPI is an API server with one Lease.
 type benchAPI struct {
 	cfg config.Config
@@ -548,7 +489,7 @@ func (a *benchAPI) answer(ctx context.Context) error {
 	return nil
 }
 
-func (a *benchAPI) readLease(ctx context.Context) (*coordinationv1.Lease, error) {
+func (a *benchAPI) ReadLease(ctx context.Context) (*coordinationv1.Lease, error) {
 	if err := a.answer(ctx); err != nil {
 		return nil, err
 	}
@@ -561,7 +502,7 @@ func (a *benchAPI) readLease(ctx context.Context) (*coordinationv1.Lease, error)
 	return a.lease.DeepCopy(), nil
 }
 
-func (a *benchAPI) updateLease(ctx context.Context, l *coordinationv1.Lease) (*coordinationv1.Lease, error) {
+func (a *benchAPI) UpdateLease(ctx context.Context, l *coordinationv1.Lease) (*coordinationv1.Lease, error) {
 	a.mu.Lock()
 	if a.down {
 		a.mu.Unlock()
@@ -583,7 +524,7 @@ func (a *benchAPI) updateLease(ctx context.Context, l *coordinationv1.Lease) (*c
 	return out.DeepCopy(), nil
 }
 
-func (a *benchAPI) swap(ctx context.Context, before, next ag.Authority) (ag.Authority, error) {
+func (a *benchAPI) Swap(ctx context.Context, before, next ag.Authority) (ag.Authority, error) {
 	if a.before != nil {
 		a.before()
 	}
@@ -598,7 +539,7 @@ func (a *benchAPI) swap(ctx context.Context, before, next ag.Authority) (ag.Auth
 	return a.record(), nil
 }
 
-func (a *benchAPI) fencedAnnotation(ctx context.Context) (string, error) {
+func (a *benchAPI) FencedAnnotation(ctx context.Context) (string, error) {
 	if err := a.answer(ctx); err != nil {
 		return "", err
 	}

@@ -20,25 +20,25 @@ const (
 )
 
 // awaitRound waits for the next round. Who has asked for it gets its end told by the channel that is returned.
-func (m *manager) awaitRound(ctx context.Context, wait time.Duration) chan struct{} {
+func (cp *copier) awaitRound(ctx context.Context, wait time.Duration) chan struct{} {
 	t := time.NewTimer(wait)
 	defer t.Stop()
 	select {
 	case <-t.C:
 	case <-ctx.Done():
-	case asked := <-m.roundAsked:
+	case asked := <-cp.roundAsked:
 		return asked
 	}
 	return nil
 }
 
 // askRound returns when a round has ended that began after the call, and tells whether there was one.
-func (m *manager) askRound(ctx context.Context, limit time.Duration) bool {
+func (cp *copier) askRound(ctx context.Context, limit time.Duration) bool {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	done := make(chan struct{})
 	select {
-	case m.roundAsked <- done:
+	case cp.roundAsked <- done:
 	case <-ctx.Done():
 		return false
 	}
@@ -58,11 +58,11 @@ type brought struct {
 }
 
 // bringObjects begins a comparison with the primary, or tells what came of it.
-func (m *manager) bringObjects(id string) ag.TaskAnswer {
-	if m.lists == nil {
+func (cp *copier) bringObjects(id string) ag.TaskAnswer {
+	if cp.lists == nil {
 		return ag.TaskAnswer{State: ag.TaskDone} // there are no rounds
 	}
-	b := &m.brought
+	b := &cp.brought
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.id == id {
@@ -70,8 +70,8 @@ func (m *manager) bringObjects(id string) ag.TaskAnswer {
 	}
 	b.id, b.answer = id, ag.TaskAnswer{State: ag.TaskRunning, Step: "the logins and jobs of the primary are being compared"}
 	go func() {
-		done := m.askRound(context.Background(), bringTimeout)
-		answer := m.broughtAll(done)
+		done := cp.askRound(context.Background(), bringTimeout)
+		answer := cp.broughtAll(done)
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		if b.id == id {
@@ -82,10 +82,10 @@ func (m *manager) bringObjects(id string) ag.TaskAnswer {
 }
 
 // broughtAll says what the newest comparison has left.
-func (m *manager) broughtAll(done bool) ag.TaskAnswer {
+func (cp *copier) broughtAll(done bool) ag.TaskAnswer {
 	text := "they were not compared in time"
 	if done {
-		o := m.loginStatus(m.clock.now(), "")
+		o := cp.loginStatus(cp.clock.Now(), "")
 		switch {
 		case o == nil:
 			text = "they were never compared"

@@ -51,10 +51,10 @@ const certificateRefused = "SQL Server rejected the certificate in its Secret an
 	"the operator included. For the cause, see the lines about certificates in SQL Server's error log"
 
 // checkCertificate says so in the status. Loopback does not verify, so that nothing else here notices.
-func (m *manager) checkCertificate() {
-	if !m.certificate.refused() {
+func (srv *ownServer) checkCertificate() {
+	if !srv.certificate.refused() {
 		return
 	}
-	m.log.Warn("SQL Server rejected its certificate", "problem", certificateRefused)
-	m.view.with(func(v *view) { v.problems = append(slices.Clip(v.problems), certificateRefused) })
+	srv.log.Warn("SQL Server rejected its certificate", "problem", certificateRefused)
+	srv.view.with(func(v *view) { v.problems = append(slices.Clip(v.problems), certificateRefused) })
 }

@@ -3,11 +3,14 @@
 package instance
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
+	"os/signal"
 	"sync"
 	"syscall"
+	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -169,4 +172,23 @@ func becomeSubreaper() error {
 		return fmt.Errorf("become the parent of orphaned processes: %w", err)
 	}
 	return nil
+}
+
+// collectChildren reaps on every SIGCHLD, and once in a while in case one was lost.
+func (r *reaper) collectChildren(ctx context.Context) {
+	ended := make(chan os.Signal, 1)
+	signal.Notify(ended, syscall.SIGCHLD)
+	defer signal.Stop(ended)
+	for {
+		r.reap()
+		t := time.NewTimer(time.Second)
+		select {
+		case <-ended:
+		case <-t.C:
+		case <-ctx.Done():
+			t.Stop()
+			return
+		}
+		t.Stop()
+	}
 }

@@ -13,13 +13,13 @@ import (
 // clocks reads both of the machine's clocks at one moment. Only the monotonic one
 // counts for leases; the wall clock is compared with it to notice jumps (R6).
 type clocks interface {
-	now() lease.Instant
+	Now() lease.Instant
 }
 
 // machineClocks are the real ones, Mono counted from the machine's start.
 type machineClocks struct{}
 
-func (machineClocks) now() lease.Instant {
+func (machineClocks) Now() lease.Instant {
 	var mono, wall unix.Timespec
 	// CLOCK_BOOTTIME, not Go's monotonic clock: a machine that was suspended must find its proofs old.
 	if err := unix.ClockGettime(unix.CLOCK_BOOTTIME, &mono); err != nil {

@@ -28,13 +28,13 @@ import (
 // annotation of its own resource. The pod's account may do no more than get and update
 // the one, and get the other, both by name.
 type controlPlane interface {
-	// readLease is a quorum read; nil without an error when there is no Lease.
-	readLease(ctx context.Context) (*coordinationv1.Lease, error)
-	// updateLease writes with the resourceVersion of l; a conflict is an API error.
-	updateLease(ctx context.Context, l *coordinationv1.Lease) (*coordinationv1.Lease, error)
-	// swap replaces the record (R1, R18).
-	swap(ctx context.Context, before, next ag.Authority) (ag.Authority, error)
-	fencedAnnotation(ctx context.Context) (string, error)
+	// ReadLease is a quorum read; nil without an error when there is no Lease.
+	ReadLease(ctx context.Context) (*coordinationv1.Lease, error)
+	// UpdateLease writes with the resourceVersion of l; a conflict is an API error.
+	UpdateLease(ctx context.Context, l *coordinationv1.Lease) (*coordinationv1.Lease, error)
+	// Swap replaces the record (R1, R18).
+	Swap(ctx context.Context, before, next ag.Authority) (ag.Authority, error)
+	FencedAnnotation(ctx context.Context) (string, error)
 }
 
 type kubeControlPlane struct {
@@ -66,7 +66,7 @@ func apiServer(kubeconfig string) (*rest.Config, error) {
 
 // newControlPlane connects lazily: no request is made before the first call, so that a
 // manager starts without an API server.
-func newControlPlane(kubeconfig string, cfg config.Config) (*kubeControlPlane, error) {
+func newControlPlane(kubeconfig string, cfg config.Config) (controlPlane, error) {
 	rc, err := apiServer(kubeconfig)
 	if err != nil {
 		return nil, err
@@ -84,10 +84,10 @@ func newControlPlane(kubeconfig string, cfg config.Config) (*kubeControlPlane, e
 	if err != nil {
 		return nil, fmt.Errorf("reach the API server: %w", err)
 	}
-	return &kubeControlPlane{client: c, cfg: cfg}, nil
+	return controlPlaneOn(c, cfg), nil
 }
 
-func (k *kubeControlPlane) readLease(ctx context.Context) (*coordinationv1.Lease, error) {
+func (k *kubeControlPlane) ReadLease(ctx context.Context) (*coordinationv1.Lease, error) {
 	var l coordinationv1.Lease
 	err := k.client.Get(ctx, types.NamespacedName{Namespace: k.cfg.Namespace, Name: k.cfg.Lease}, &l)
 	if apierrors.IsNotFound(err) {
@@ -99,7 +99,7 @@ func (k *kubeControlPlane) readLease(ctx context.Context) (*coordinationv1.Lease
 	return &l, nil
 }
 
-func (k *kubeControlPlane) updateLease(ctx context.Context, l *coordinationv1.Lease) (*coordinationv1.Lease, error) {
+func (k *kubeControlPlane) UpdateLease(ctx context.Context, l *coordinationv1.Lease) (*coordinationv1.Lease, error) {
 	out := l.DeepCopy()
 	if err := k.client.Update(ctx, out); err != nil {
 		return nil, fmt.Errorf("renew Lease %s: %w", k.cfg.Lease, err)
@@ -107,7 +107,7 @@ func (k *kubeControlPlane) updateLease(ctx context.Context, l *coordinationv1.Le
 	return out, nil
 }
 
-func (k *kubeControlPlane) swap(ctx context.Context, before, next ag.Authority) (ag.Authority, error) {
+func (k *kubeControlPlane) Swap(ctx context.Context, before, next ag.Authority) (ag.Authority, error) {
 	leases := state.Leases{Reader: k.client, Writer: k.client}
 	owner := state.Owner{
 		Key: ag.Key{Namespace: k.cfg.Namespace, Name: k.cfg.Name}, UID: k.cfg.UID, Lease: k.cfg.Timing.L.Duration,
@@ -115,7 +115,7 @@ func (k *kubeControlPlane) swap(ctx context.Context, before, next ag.Authority) 
 	return leases.Swap(ctx, owner, before, next, false)
 }
 
-func (k *kubeControlPlane) fencedAnnotation(ctx context.Context) (string, error) {
+func (k *kubeControlPlane) FencedAnnotation(ctx context.Context) (string, error) {
 	var o metav1.PartialObjectMetadata
 	o.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(k.cfg.Kind))
 	err := k.client.Get(ctx, types.NamespacedName{Namespace: k.cfg.Namespace, Name: k.cfg.Name}, &o)
@@ -128,4 +128,9 @@ func (k *kubeControlPlane) fencedAnnotation(ctx context.Context) (string, error)
 		return "", fmt.Errorf("%s was deleted and created again; this pod belongs to the old resource", k.cfg.Name)
 	}
 	return o.Annotations[v1alpha1.AnnotationFenced], nil
+}
+
+// controlPlaneOn returns an API that sends its requests through c.
+func controlPlaneOn(c client.Client, cfg config.Config) controlPlane {
+	return &kubeControlPlane{client: c, cfg: cfg}
 }

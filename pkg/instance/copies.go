@@ -8,8 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -33,20 +31,9 @@ const (
 	reportWait  = 2 * time.Second
 )
 
-// copiesSeen is one reading of the group's copies.
-type copiesSeen struct {
-	known      bool
-	at         time.Duration
-	copies     []managerapi.Copy
-	seeding    []managerapi.Seeding
-	certExpiry time.Time
-	endpointUp bool
-	endpoint   bool
-}
-
 // copiesLoop reads for metrics and for who asks, on a session of its own.
-func (m *manager) copiesLoop(ctx context.Context) {
-	s := &localSession{m: m}
+func (m *monitor) copiesLoop(ctx context.Context) {
+	s := m.newSession()
 	defer s.close()
 	ticker := time.NewTicker(copiesInterval)
 	defer ticker.Stop()
@@ -67,13 +54,13 @@ func (m *manager) copiesLoop(ctx context.Context) {
 }
 
 // refreshCopies makes one reading, unless the newest one is fresh. It tells how long the next one may take.
-func (m *manager) refreshCopies(ctx context.Context, s *localSession, limit time.Duration) time.Duration {
+func (m *monitor) refreshCopies(ctx context.Context, s *localSession, limit time.Duration) time.Duration {
 	v := m.view.snapshot()
 	if !v.accepted || !v.serving() {
 		s.close()
 		return limit
 	}
-	began := m.clock.now().Mono
+	began := m.clock.Now().Mono
 	if v.copies.known && began-v.copies.at < copiesFresh {
 		return limit
 	}
@@ -85,7 +72,7 @@ func (m *manager) refreshCopies(ctx context.Context, s *localSession, limit time
 	if err != nil {
 		s.close()
 		m.view.with(func(v *view) { v.copiesProblem = err.Error() })
-		if m.clock.now().Mono-began >= limit {
+		if m.clock.Now().Mono-began >= limit {
 			limit = min(4*limit, longestReading)
 		}
 		return limit
@@ -96,7 +83,7 @@ func (m *manager) refreshCopies(ctx context.Context, s *localSession, limit time
 
 // askForCopies has the loop read, and waits for it a little; the view then holds what
 // there is, with its age.
-func (m *manager) askForCopies(ctx context.Context) {
+func (m *monitor) askForCopies(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, reportWait)
 	defer cancel()
 	done := make(chan struct{})
@@ -111,7 +98,7 @@ func (m *manager) askForCopies(ctx context.Context) {
 	}
 }
 
-func (m *manager) readCopies(ctx context.Context, s *localSession, limit time.Duration) (copiesSeen, error) {
+func (m *monitor) readCopies(ctx context.Context, s *localSession, limit time.Duration) (copiesSeen, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	c, err := s.open(ctx)
@@ -125,7 +112,7 @@ func (m *manager) readCopies(ctx context.Context, s *localSession, limit time.Du
 	if len(results) != tsql.ManagerCopiesSets {
 		return copiesSeen{}, fmt.Errorf("the server returned %d result sets instead of %d", len(results), tsql.ManagerCopiesSets)
 	}
-	seen := copiesSeen{known: true, at: m.clock.now().Mono}
+	seen := copiesSeen{known: true, at: m.clock.Now().Mono}
 	for _, row := range results[0].All() {
 		seen.copies = append(seen.copies, newCopy(row))
 	}
@@ -224,57 +211,4 @@ func names(machine, replica, url string) bool {
 	host, _, _ = strings.Cut(host, ":")
 	host, _, _ = strings.Cut(host, ".")
 	return host == replica
-}
-
-// copyMetrics shows the newest reading.
-type copyMetrics struct {
-	synchronized, suspended, send, redo, lag, cert, endpoint *prometheus.Desc
-}
-
-func newCopyMetrics() copyMetrics {
-	of := func(name, help string) *prometheus.Desc {
-		return prometheus.NewDesc(name, help, []string{"database", "target"}, nil)
-	}
-	return copyMetrics{
-		synchronized: of("mssql_database_synchronized", "1 if this server reports the database on the target replica as SYNCHRONIZED."),
-		suspended:    of("mssql_database_suspended", "1 if data movement to the target replica is suspended."),
-		send:         of("mssql_database_send_queue_bytes", "Transaction log that has not been sent to the target replica yet."),
-		redo:         of("mssql_database_redo_queue_bytes", "Transaction log on the target replica that has not been redone yet."),
-		lag:          of("mssql_database_lag_seconds", "How far the database on the target replica is behind the primary."),
-		cert: prometheus.NewDesc("mssql_endpoint_certificate_expiry_timestamp_seconds",
-			"When the certificate of the mirroring endpoint expires, as a Unix time.", nil, nil),
-		endpoint: prometheus.NewDesc("mssql_endpoint_started", "1 if the mirroring endpoint is started.", nil, nil),
-	}
-}
-
-func (c copyMetrics) describe(ch chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{c.synchronized, c.suspended, c.send, c.redo, c.lag, c.cert, c.endpoint} {
-		ch <- d
-	}
-}
-
-func (c copyMetrics) collect(v viewCopy, now time.Duration, emit func(*prometheus.Desc, float64, ...string)) {
-	if !v.copies.known || now-v.copies.at > copiesAge {
-		return
-	}
-	number := func(d *prometheus.Desc, value *int64, database, target string) {
-		if value != nil {
-			emit(d, float64(*value), database, target)
-		}
-	}
-	for _, d := range v.copies.copies {
-		if d.Sync != ag.SyncUnknown {
-			emit(c.synchronized, boolean(d.Sync == ag.SyncSynchronized), d.Database, d.Replica)
-			emit(c.suspended, boolean(d.Suspended), d.Database, d.Replica)
-		}
-		number(c.send, d.SendQueue, d.Database, d.Replica)
-		number(c.redo, d.RedoQueue, d.Database, d.Replica)
-		number(c.lag, d.LagSeconds, d.Database, d.Replica)
-	}
-	if v.copies.endpoint {
-		emit(c.endpoint, boolean(v.copies.endpointUp))
-		if !v.copies.certExpiry.IsZero() {
-			emit(c.cert, float64(v.copies.certExpiry.Unix()))
-		}
-	}
 }

@@ -7,12 +7,10 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"net/http"
 	"reflect"
 	"strings"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
@@ -35,7 +33,7 @@ const (
 )
 
 // databaseRecord implements agops.DatabaseRecord.
-type databaseRecord struct{ m *manager }
+type databaseRecord struct{ m *maintainer }
 
 func (r databaseRecord) get() ag.DatabaseRecord {
 	known := r.m.objects.get().Databases
@@ -78,21 +76,18 @@ func (r databaseRecord) Leave(name, family string) error {
 
 // Delete implements agops.DatabaseRecord.
 func (r databaseRecord) Delete(name, family string) error {
-	now := r.m.clock.now().Wall
+	now := r.m.clock.Now().Wall
 	return r.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Delete(x, name, family, now) })
 }
 
 // beginRecord: a group that was just made has no history.
-func (r databaseRecord) beginRecord() error {
-	return r.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { x.Complete = true; return x })
+func (m *maintainer) beginRecord() error {
+	return databaseRecord{m}.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { x.Complete = true; return x })
 }
-
-// Databases implements managerapi.Handler.
-func (h handler) Databases(context.Context) ag.DatabaseRecord { return databaseRecord(h).get() }
 
 // databaseKeeper keeps the record.
 type databaseKeeper struct {
-	m      *manager
+	m      *maintainer
 	s      *localSession
 	record databaseRecord
 	// restoreAt is when settings are tried again that could not be put in force.
@@ -109,7 +104,7 @@ type databaseKeeper struct {
 // epoch numbers the primaries one after the other. Without a Lease the record does: whoever becomes PRIMARY is the next.
 func (k *databaseKeeper) epoch() int64 {
 	if k.m.hasAuthority() {
-		return k.m.authority.get().GrantedEpoch
+		return k.m.deps.leaseState().GrantedEpoch
 	}
 	if k.own == 0 {
 		k.own = k.record.get().Epoch + 1
@@ -117,8 +112,8 @@ func (k *databaseKeeper) epoch() int64 {
 	return k.own
 }
 
-func (m *manager) databaseRounds(ctx context.Context) {
-	k := &databaseKeeper{m: m, s: &localSession{m: m}, record: databaseRecord{m}, held: heldOwners{}}
+func (m *maintainer) databaseRounds(ctx context.Context) {
+	k := &databaseKeeper{m: m, s: m.newSession(), record: databaseRecord{m}, held: heldOwners{}}
 	defer k.s.close()
 	for round := 0; pause(ctx, m.timing().Renew); round++ {
 		err := k.round(ctx, round%askEvery == 0)
@@ -144,13 +139,13 @@ func (k *databaseKeeper) round(ctx context.Context, ask bool) error {
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
 	switch {
-	case v.local.role == ag.RolePrimary && (k.m.holds() || !k.m.hasAuthority()):
+	case v.local.role == ag.RolePrimary && (k.m.deps.holds() || !k.m.hasAuthority()):
 		if ask && !k.record.get().Complete {
 			if err := k.collect(ctx); err != nil {
 				return err
 			}
 		}
-		now := k.m.clock.now().Mono
+		now := k.m.clock.Now().Mono
 		fresh := v.primaryKnown && now-v.primaryAt < briskFor
 		if ask || fresh {
 			if err := k.look(ctx); err != nil {
@@ -173,12 +168,12 @@ func (k *databaseKeeper) round(ctx context.Context, ask bool) error {
 
 // look records what is in the group. A database on which a task works may leave it again.
 func (k *databaseKeeper) look(ctx context.Context) error {
-	busy := k.m.tasks.databases()
+	busy := k.m.deps.busy()
 	seen, err := k.see(ctx)
 	if err != nil {
 		return err
 	}
-	busy = append(busy, k.m.tasks.databases()...)
+	busy = append(busy, k.m.deps.busy()...)
 	epoch := k.epoch()
 	var restore []objectsync.Restore
 	err = k.record.change(func(r ag.DatabaseRecord) ag.DatabaseRecord {
@@ -188,13 +183,13 @@ func (k *databaseKeeper) look(ctx context.Context) error {
 	removed := objectsync.Removed(k.record.get(), seen)
 	notJoined := objectsync.NotJoined(seen, k.m.present().IgnoredDatabases)
 	k.m.view.with(func(v *view) { v.removed, v.notJoined = removed, &notJoined })
-	restore = k.held.due(restore, k.m.clock.now().Mono)
+	restore = k.held.due(restore, k.m.clock.Now().Mono)
 	defer k.m.view.with(func(v *view) { v.ownersHeld = k.held.problems() })
-	if err != nil || len(restore) == 0 || k.m.clock.now().Mono < k.restoreAt {
+	if err != nil || len(restore) == 0 || k.m.clock.Now().Mono < k.restoreAt {
 		return err
 	}
 	if err = k.restoreSettings(ctx, restore, epoch); err != nil {
-		k.restoreAt = k.m.clock.now().Mono + restoreAgain
+		k.restoreAt = k.m.clock.Now().Mono + restoreAgain
 	}
 	return err
 }
@@ -239,7 +234,7 @@ func (k *databaseKeeper) collect(ctx context.Context) error {
 	if len(silent) > 0 {
 		return fmt.Errorf("%s did not tell which databases there were: new ones are created only when a person asks", strings.Join(silent, ", "))
 	}
-	return k.record.beginRecord()
+	return k.m.beginRecord()
 }
 
 // follow takes over what the primary's manager knows, and drops the copies of databases that the operator has deleted.
@@ -285,7 +280,7 @@ func (k *databaseKeeper) follow(ctx context.Context, primary string) error {
 	return errors.Join(errs...)
 }
 
-func (m *manager) dropLeft(ctx context.Context, d ag.RecordedDatabase) error {
+func (m *maintainer) dropLeft(ctx context.Context, d ag.RecordedDatabase) error {
 	c, _, err := m.dialStrongest(ctx)
 	if err != nil {
 		return err
@@ -300,10 +295,4 @@ func (m *manager) dropLeft(ctx context.Context, d ag.RecordedDatabase) error {
 	}
 	m.log.Info("Copy of a deleted database was dropped", "database", d.Name)
 	return nil
-}
-
-// unknownPath tells whether a manager is older than a question.
-func unknownPath(err error) bool {
-	var status *managerapi.StatusError
-	return errors.As(err, &status) && status.Status == http.StatusNotFound
 }

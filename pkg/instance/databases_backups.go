@@ -16,12 +16,12 @@ const backupsEvery = time.Minute
 
 // backupRounds read the backup history on every server, because each records only the backups that were taken on it.
 // They have a session of their own: a large msdb must not delay other rounds.
-func (m *manager) backupRounds(ctx context.Context) {
-	s := &localSession{m: m}
+func (m *maintainer) backupRounds(ctx context.Context) {
+	s := m.newSession()
 	defer s.close()
 	var next time.Duration
 	for pause(ctx, m.timing().Renew) {
-		now := m.clock.now().Mono
+		now := m.clock.Now().Mono
 		if v := m.view.snapshot(); !v.accepted || !v.serving() {
 			s.close()
 			next = 0
@@ -33,7 +33,7 @@ func (m *manager) backupRounds(ctx context.Context) {
 }
 
 // readBackups enters the history in the view, or why it cannot be read.
-func (m *manager) readBackups(ctx context.Context, s *localSession) {
+func (m *maintainer) readBackups(ctx context.Context, s *localSession) {
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
 	var history ag.BackupHistory

@@ -27,9 +27,9 @@ func TestBackups_AFileThatIsLostWithThePodIsNone(t *testing.T) {
 		}
 		g.run(0, "CREATE DATABASE "+tsql.Ident(database), "BACKUP DATABASE "+tsql.Ident(database)+" TO DISK = "+tsql.Literal(dir+"/full.bak"))
 	}
-	session := &localSession{m: m}
+	session := m.newSession()
 	defer session.close()
-	m.readBackups(t.Context(), session)
+	m.databases.readBackups(t.Context(), session)
 	if h := m.status().Backups; len(h.Full) != 1 || h.Full[0].Name != "kept" {
 		t.Errorf("got %+v", h)
 	}

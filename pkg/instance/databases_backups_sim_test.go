@@ -21,8 +21,8 @@ func TestBackups_OnlyThoseCountThatUsersCanRestore(t *testing.T) {
 		t.Helper()
 		var histories []ag.BackupHistory
 		for _, m := range g.managers {
-			s := &localSession{m: m}
-			m.readBackups(t.Context(), s)
+			s := m.newSession()
+			m.databases.readBackups(t.Context(), s)
 			s.close()
 			h := m.status().Backups
 			if h == nil || h.Problem != "" {

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
@@ -20,7 +19,7 @@ const peerTimeout = 3 * time.Second
 
 // others asks the managers of the other replicas what their servers have under a name. One that has never been in the
 // group has nothing that could be missed.
-func (m *manager) others(ctx context.Context, name string) []objectsync.Elsewhere {
+func (m *maintainer) others(ctx context.Context, name string) []objectsync.Elsewhere {
 	var out []objectsync.Elsewhere
 	members := m.view.snapshot().local.configured
 	for _, r := range m.replicas() {
@@ -43,21 +42,21 @@ func (m *manager) others(ctx context.Context, name string) []objectsync.Elsewher
 	return out
 }
 
-func (m *manager) askPeer(ctx context.Context, replica, name string) (ag.PeerDatabase, error) {
+func (m *maintainer) askPeer(ctx context.Context, replica, name string) (ag.PeerDatabase, error) {
 	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
 	return m.peers.Database(ctx, m.peer(replica), name)
 }
 
 // Database implements managerapi.Handler.
-func (h handler) Database(ctx context.Context, r managerapi.DatabaseRequest) (ag.PeerDatabase, error) {
-	c, _, err := h.m.dialStrongest(ctx)
+func (m *maintainer) describeDatabase(ctx context.Context, name string) (ag.PeerDatabase, error) {
+	c, _, err := m.dialStrongest(ctx)
 	if err != nil {
 		return ag.PeerDatabase{}, err
 	}
 	defer func() { _ = c.Close() }()
 	var d ag.PeerDatabase
-	row, err := firstRow(ctx, c, tsql.DatabaseFacts(r.Name))
+	row, err := firstRow(ctx, c, tsql.DatabaseFacts(name))
 	if err != nil {
 		return d, err
 	}
@@ -70,7 +69,7 @@ func (h handler) Database(ctx context.Context, r managerapi.DatabaseRequest) (ag
 			d.Empty = d.Opens && own != nil && own.Bool(tsql.EmptyColumn)
 		}
 	}
-	if row, err = firstRow(ctx, c, tsql.LastLogBackup(r.Name)); err == nil && row != nil {
+	if row, err = firstRow(ctx, c, tsql.LastLogBackup(name)); err == nil && row != nil {
 		d.LogBackup = &ag.LogBackup{By: row.Text(tsql.BackupUser), At: row.Time(tsql.BackupFinish)}
 	}
 	return d, err

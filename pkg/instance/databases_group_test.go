@@ -15,7 +15,6 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
@@ -84,9 +83,9 @@ func startDatabaseGroup(t *testing.T, replicas int, leases bool) *databaseGroup 
 	ctx, cancel := context.WithCancel(context.Background())
 	var rounds sync.WaitGroup
 	for _, m := range g.managers {
-		loops := []func(context.Context){m.writeLeaseLoop, m.databaseRounds, m.taskRounds}
+		loops := []func(context.Context){m.guard.writeLeaseLoop, m.databases.databaseRounds, m.taskRounds}
 		if leases {
-			loops = append(loops, m.leaseLoop, m.keeperLoop)
+			loops = append(loops, m.guard.leaseLoop, m.keeper.keeperLoop)
 		}
 		for _, loop := range loops {
 			rounds.Go(func() { loop(ctx) })
@@ -96,10 +95,10 @@ func startDatabaseGroup(t *testing.T, replicas int, leases bool) *databaseGroup 
 		cancel()
 		rounds.Wait()
 		for _, m := range g.managers { // what they have learned is written in the background, into directories that go next
-			_ = m.authority.flush()
+			_ = m.guard.flush()
 		}
 	})
-	g.until("the record is complete", func() bool { return databaseRecord{g.managers[0]}.get().Complete })
+	g.until("the record is complete", func() bool { return g.managers[0].databases.knownDatabases().Complete })
 	return g
 }
 
@@ -110,8 +109,7 @@ func (g *databaseGroup) manage(i int) *manager {
 	m := b.m
 	m.id.Pod, m.run.Replica, m.run.PodUID = node.Name, node.Name, "pod of "+node.Name
 	m.cfg.Group, m.cfg.Replicas, m.cfg.Timing.Renew.Duration = "ag1", m.cfg.Replicas[:len(g.cluster.Nodes)], 200*time.Millisecond
-	m.authority = newAuthority(lease.NewState(m.run, m.cfg.UID, m.cfg.Timing.AG(), m.clock.now(), m.memory.get().Authority), m.memory)
-	m.dial = loopback(int32(node.Port), &m.certificate) //nolint:gosec // a port
+	m.dial = m.loopback(int32(node.Port)) //nolint:gosec // a port
 	m.peers = managerPeers{benchPeers: b.peers, g: g}
 	m.starts.Store(1)
 	write(g.t, m.o.SAPasswordFile, simserver.SAPassword)
@@ -119,7 +117,9 @@ func (g *databaseGroup) manage(i int) *manager {
 		g.api = b.api
 		g.api.put(g.record(m, 1))
 	}
-	m.api = g.api
+	b.api = g.api
+	b.assemble(m.ownServer)
+	m = b.m
 	g.managers = append(g.managers, m)
 	c, err := m.keepOwnLogin(g.t.Context())
 	if err != nil {
@@ -241,7 +241,7 @@ func (g *databaseGroup) failover(from, to int) {
 	g.t.Helper()
 	g.synchronized(from)
 	g.until("the next primary knows the record", func() bool {
-		a, b := databaseRecord{g.managers[from]}.get(), databaseRecord{g.managers[to]}.get()
+		a, b := g.managers[from].databases.knownDatabases(), g.managers[to].databases.knownDatabases()
 		return slices.Equal(a.Databases, b.Databases)
 	})
 	if g.managers[0].cfg.External {

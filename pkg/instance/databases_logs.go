@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-func (m *manager) volume() (unix.Statfs_t, error) {
+func (m *maintainer) statVolume() (unix.Statfs_t, error) {
 	var s unix.Statfs_t
 	if err := unix.Statfs(m.o.DataDir, &s); err != nil {
 		return s, fmt.Errorf("read the size of the volume %s: %w", m.o.DataDir, err)
@@ -22,13 +22,13 @@ func (m *manager) volume() (unix.Statfs_t, error) {
 }
 
 // freeSpace on the data volume, in bytes.
-func (m *manager) freeSpace() (int64, error) {
-	s, err := m.volume()
+func (m *maintainer) freeSpace() (int64, error) {
+	s, err := m.statVolume()
 	return int64(s.Bavail) * s.Bsize, err //nolint:gosec // below 8 EiB
 }
 
 // logRounds measure the logs of a standalone server. In a group the rounds of the record do.
-func (m *manager) logRounds(ctx context.Context) {
+func (m *maintainer) logRounds(ctx context.Context) {
 	for pause(ctx, logsEvery) {
 		if v := m.view.snapshot(); v.accepted && v.serving() {
 			m.logOnce("size of transaction logs", m.measureOwnLogs(ctx))
@@ -36,7 +36,7 @@ func (m *manager) logRounds(ctx context.Context) {
 	}
 }
 
-func (m *manager) measureOwnLogs(ctx context.Context) error {
+func (m *maintainer) measureOwnLogs(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
 	c, _, err := m.dialStrongest(ctx)
@@ -48,12 +48,12 @@ func (m *manager) measureOwnLogs(ctx context.Context) error {
 }
 
 // measureLogs looks for transaction logs that grow for want of a log backup, long before they fill the volume.
-func (m *manager) measureLogs(ctx context.Context, c mssql.Conn) error {
+func (m *maintainer) measureLogs(ctx context.Context, c mssql.Conn) error {
 	results, err := c.Query(ctx, tsql.UnsavedLogs())
 	if err != nil || len(results) == 0 {
 		return err
 	}
-	volume, err := m.volume()
+	volume, err := m.statVolume()
 	if err != nil {
 		return err
 	}

@@ -13,8 +13,8 @@ import (
 const mostMissing = 50
 
 // sawMissing enters why a declared database is missing; with an empty reason, that it is not.
-func (v *view) sawMissing(name, reason string) {
-	v.with(func(v *view) {
+func (m *maintainer) sawMissing(name, reason string) {
+	m.view.with(func(v *view) {
 		// Snapshots of the view share the old list.
 		list := slices.DeleteFunc(slices.Clone(v.missing), func(d ag.MissingDatabase) bool { return strings.EqualFold(d.Name, name) })
 		if reason != "" {

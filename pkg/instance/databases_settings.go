@@ -4,24 +4,17 @@ package instance
 
 import (
 	"context"
-	"encoding/hex"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
 // ownerPatience is how long a new primary waits for the login of a database's owner, which may still be copied to it.
 const ownerPatience = 10 * time.Minute
-
-// errNoLogin: no login here has the SID of an owner. One that was made on a single server, as the operator's own login is,
-// has another SID on each.
-var errNoLogin = errors.New("this server has no login with the SID")
 
 // restoreSettings puts in force what databases had on the last primary: a copy belongs to whoever it was made by, and
 // TRUSTWORTHY and DB_CHAINING are off on it. While only the owner's login is missing the rest is not repeated, as people may
@@ -34,7 +27,7 @@ func (k *databaseKeeper) restoreSettings(ctx context.Context, list []objectsync.
 	defer func() { _ = c.Close() }()
 	var errs []error
 	for _, d := range list {
-		now := k.m.clock.now().Mono
+		now := k.m.clock.Now().Mono
 		since, ownerless := k.ownerless[d.Name]
 		if ownerless && now-since >= ownerPatience || k.held.overruled(d) {
 			errs = append(errs, k.record.Enter(ag.RecordedDatabase{Name: d.Name, Family: d.Family, Joined: true, Epoch: epoch, DatabaseSettings: d.Now}))
@@ -78,21 +71,4 @@ func (k *databaseKeeper) restoreSettings(ctx context.Context, list []objectsync.
 		}
 	}
 	return errors.Join(errs...)
-}
-
-func principalName(ctx context.Context, c mssql.Conn, sid string) (string, error) {
-	b, err := hex.DecodeString(sid)
-	if err != nil {
-		return "", err
-	}
-	results, err := c.Query(ctx, tsql.LoginName(b))
-	if err != nil {
-		return "", err
-	}
-	if len(results) > 0 && len(results[0].Rows) > 0 {
-		if name := results[0].Row(0).Text(tsql.LoginColumn); name != "" {
-			return name, nil
-		}
-	}
-	return "", fmt.Errorf("%w 0x%s", errNoLogin, strings.ToUpper(sid))
 }

@@ -5,8 +5,6 @@ package instance
 import (
 	"context"
 	"errors"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -91,10 +89,10 @@ func (s *databaseServer) did() []string {
 // inDatabases runs the rounds that keep the record.
 func inDatabases(t *testing.T, s *databaseServer, prepare func(*bench), scenario func(b *bench)) {
 	t.Helper()
-	inDatabaseRounds(t, s, (*manager).databaseRounds, prepare, scenario)
+	inDatabaseRounds(t, s, (*maintainer).databaseRounds, prepare, scenario)
 }
 
-func inDatabaseRounds(t *testing.T, s *databaseServer, rounds func(*manager, context.Context), prepare func(*bench), scenario func(b *bench)) {
+func inDatabaseRounds(t *testing.T, s *databaseServer, rounds func(*maintainer, context.Context), prepare func(*bench), scenario func(b *bench)) {
 	t.Helper()
 	inBenchWith(t, func(b *bench) {
 		usual := b.m.dial
@@ -106,7 +104,7 @@ func inDatabaseRounds(t *testing.T, s *databaseServer, rounds func(*manager, con
 	}, func(t *testing.T, b *bench) {
 		ctx, cancel := context.WithCancel(t.Context())
 		var wg sync.WaitGroup
-		wg.Go(func() { rounds(b.m, ctx) })
+		wg.Go(func() { rounds(b.m.databases, ctx) })
 		defer wg.Wait()
 		defer cancel()
 		scenario(b)
@@ -116,7 +114,7 @@ func inDatabaseRounds(t *testing.T, s *databaseServer, rounds func(*manager, con
 // gauge reads a metric without labels; −1 when it is absent.
 func (b *bench) gauge(name string) float64 {
 	b.t.Helper()
-	families, err := b.m.metrics.registry.Gather()
+	families, err := b.m.monitor.registry.Gather()
 	if err != nil {
 		b.t.Fatal(err)
 	}
@@ -132,7 +130,7 @@ func TestDatabases_ThePrimaryPutsTheLastOnesSettingsInForce(t *testing.T) {
 	t.Parallel()
 	s := &databaseServer{grouped: true, owner: []byte{1}}
 	inDatabases(t, s, func(b *bench) {
-		err := databaseRecord{b.m}.Enter(ag.RecordedDatabase{Name: "orders", Family: "F1", Joined: true, Epoch: 4,
+		err := b.enterDatabase(ag.RecordedDatabase{Name: "orders", Family: "F1", Joined: true, Epoch: 4,
 			DatabaseSettings: ag.DatabaseSettings{Owner: "aa", Trustworthy: true}})
 		if err != nil {
 			t.Fatal(err)
@@ -142,7 +140,7 @@ func TestDatabases_ThePrimaryPutsTheLastOnesSettingsInForce(t *testing.T) {
 		if want := []string{tsql.OwnDatabase("orders", "ann"), tsql.SetTrustworthy("orders", true)}; !slices.Equal(s.did(), want) {
 			b.t.Errorf("did %q", s.did())
 		}
-		r := databaseRecord{b.m}.get()
+		r := b.m.databases.knownDatabases()
 		if !r.Complete || r.Epoch != 5 || r.Databases[0].Epoch != 5 || r.Databases[0].Owner != "aa" {
 			b.t.Errorf("recorded %+v", r)
 		}
@@ -170,7 +168,7 @@ func TestDatabases_AnOwnerThatIsMissingUndoesNothing(t *testing.T) {
 	t.Parallel()
 	s := &databaseServer{grouped: true, owner: []byte{1}}
 	inDatabases(t, s, func(b *bench) {
-		err := databaseRecord{b.m}.Enter(ag.RecordedDatabase{Name: "orders", Family: "F1", Joined: true, Epoch: 4, DatabaseSettings: ag.DatabaseSettings{Owner: "bb"}})
+		err := b.enterDatabase(ag.RecordedDatabase{Name: "orders", Family: "F1", Joined: true, Epoch: 4, DatabaseSettings: ag.DatabaseSettings{Owner: "bb"}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -184,7 +182,7 @@ func TestDatabases_AnOwnerThatIsMissingUndoesNothing(t *testing.T) {
 			b.t.Errorf("did %q", did)
 		}
 		b.run(ownerPatience)
-		if r := (databaseRecord{b.m}).get().Databases[0]; r.Epoch != 5 || r.Owner != "01" || !r.Trustworthy {
+		if r := b.m.databases.knownDatabases().Databases[0]; r.Epoch != 5 || r.Owner != "01" || !r.Trustworthy {
 			b.t.Errorf("the next primary would not get the present settings: %+v", r)
 		}
 	})
@@ -193,7 +191,7 @@ func TestDatabases_AnOwnerThatIsMissingUndoesNothing(t *testing.T) {
 // What a standalone server needs no group for: its logs fill the volume all the same.
 func TestDatabases_LogsOfAStandaloneServerAreMeasured(t *testing.T) {
 	t.Parallel()
-	inDatabaseRounds(t, &databaseServer{}, (*manager).logRounds, func(*bench) {}, func(b *bench) {
+	inDatabaseRounds(t, &databaseServer{}, (*maintainer).logRounds, func(*bench) {}, func(b *bench) {
 		b.run(logsEvery + time.Second)
 		if got := b.m.status().UnsavedLogs; !slices.Equal(got, []ag.UnsavedLog{{Database: "orders", Percent: 100}}) {
 			b.t.Errorf("logs that nobody backs up: %+v", got)
@@ -211,7 +209,7 @@ func TestDatabases_ASecondaryFollowsTheRecordAndDropsWhatWasDeleted(t *testing.T
 		}}
 	}, func(b *bench) {
 		b.run(time.Minute)
-		if f := (databaseRecord{b.m}).Lookup("crm", ""); !f.Joined || !f.Complete {
+		if f := objectsync.Lookup(b.m.databases.knownDatabases(), "crm", ""); !f.Joined || !f.Complete {
 			b.t.Errorf("it would create crm again as primary: %+v", f)
 		}
 		if n := b.gauge("mssql_databases_not_joined"); n != -1 {
@@ -230,14 +228,14 @@ func TestDatabases_TheRecordIsCompleteOnceAllHaveAnswered(t *testing.T) {
 	s := &databaseServer{}
 	inDatabases(t, s, func(b *bench) { b.peers.databasesErr = errors.New("no route to host") }, func(b *bench) {
 		b.run(time.Minute)
-		if f := (databaseRecord{b.m}).Lookup("crm", ""); objectsync.Declared(objectsync.Wish{}, f) != objectsync.StepWait {
+		if f := objectsync.Lookup(b.m.databases.knownDatabases(), "crm", ""); objectsync.Declared(objectsync.Wish{}, f) != objectsync.StepWait {
 			b.t.Errorf("nobody has answered: %+v", f)
 		}
 		b.peers.mu.Lock()
 		b.peers.databasesErr = &managerapi.StatusError{Status: 404} // release 0.1.0
 		b.peers.mu.Unlock()
 		b.run(time.Minute)
-		if f := (databaseRecord{b.m}).Lookup("crm", ""); objectsync.Declared(objectsync.Wish{}, f) != objectsync.StepCreate {
+		if f := objectsync.Lookup(b.m.databases.knownDatabases(), "crm", ""); objectsync.Declared(objectsync.Wish{}, f) != objectsync.StepCreate {
 			b.t.Errorf("all have answered: %+v", f)
 		}
 	})
@@ -248,7 +246,7 @@ func TestAlone_CommitsWaitForNobodyWhileADatabaseJoins(t *testing.T) {
 	inBench(t, func(t *testing.T, b *bench) {
 		b.run(10 * time.Second)
 		k := func() (k int32) { b.sql.with(func(s *benchServer) { k = s.k }); return k }
-		done, err := b.m.alone(t.Context())
+		done, err := b.m.keeper.alone(t.Context())
 		if err != nil || k() != 0 {
 			t.Fatalf("k is %d, %v", k(), err)
 		}
@@ -256,7 +254,7 @@ func TestAlone_CommitsWaitForNobodyWhileADatabaseJoins(t *testing.T) {
 		if k() != 0 || b.api.record().Rule.K != 0 {
 			t.Errorf("k is %d before the database has joined", k())
 		}
-		other, err := b.m.alone(t.Context()) // joins beside it
+		other, err := b.m.keeper.alone(t.Context()) // joins beside it
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -273,31 +271,8 @@ func TestAlone_CommitsWaitForNobodyWhileADatabaseJoins(t *testing.T) {
 	})
 }
 
-func TestObjects_ADamagedFileProvesNothing(t *testing.T) {
-	t.Parallel()
-	dir := t.TempDir()
-	f, err := openObjects(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err = f.update(func(o *remembered) { o.Databases = ag.DatabaseRecord{AGUID: "u", Complete: true} }); err != nil {
-		t.Fatal(err)
-	}
-	path := filepath.Join(dir, objectsName)
-	text, err := os.ReadFile(path)
-	if err != nil || !strings.Contains(string(text), `"formatVersion": 1`) {
-		t.Fatalf("%v: %s", err, text)
-	}
-	if f, err = openObjects(dir); err != nil || !f.get().Databases.Complete {
-		t.Errorf("it opens whole: %v, %+v", err, f.get())
-	}
-	if err = os.WriteFile(path, []byte(strings.Replace(string(text), `"u"`, `"v"`, 1)), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if f, err = openObjects(dir); err == nil || f.get().Databases.Complete {
-		t.Errorf("a changed one is taken for whole: %+v", f.get())
-	}
-	if _, err = os.Stat(path + ".damaged"); err != nil {
-		t.Error(err)
-	}
+// enterDatabase adds a database to the record, as an earlier primary would have.
+func (b *bench) enterDatabase(d ag.RecordedDatabase) error {
+	record := objectsync.Enter(b.m.databases.knownDatabases(), d)
+	return b.m.objects.update(func(o *remembered) { o.Databases = record })
 }

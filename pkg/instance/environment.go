@@ -7,15 +7,10 @@ import (
 	"io/fs"
 	"maps"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
-
-// firstStartName marks a first start that has not been seen to succeed: when it is
-// interrupted, the next start must set the password of sa.
-const firstStartName = "first-start"
 
 // startKind is what sqlservr finds on the volume.
 type startKind string
@@ -31,11 +26,10 @@ const (
 
 // kindOfStart looks at the volume, and leaves the mark before a first start.
 func kindOfStart(o config.Options, c config.Config) (startKind, error) {
-	mark := filepath.Join(o.StateDir(), firstStartName)
 	_, err := os.Stat(masterPath(o, c))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return startFirst, replaceFile(mark, []byte("\n"), 0o600)
+		return startFirst, markFirstStart(o)
 	case err != nil:
 		return "", err
 	}
@@ -43,21 +37,6 @@ func kindOfStart(o config.Options, c config.Config) (startKind, error) {
 		return startAfterFailed, nil
 	}
 	return startAgain, nil
-}
-
-// firstStartPending: sa has not logged in since the volume was new.
-func firstStartPending(o config.Options) bool {
-	_, err := os.Stat(filepath.Join(o.StateDir(), firstStartName))
-	return err == nil
-}
-
-// firstStartDone takes the mark away: sa has logged in.
-func firstStartDone(o config.Options) error {
-	err := os.Remove(filepath.Join(o.StateDir(), firstStartName))
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	return err
 }
 
 // masterVariables are variables of sqlservr that stand for settings of mssql.conf, and win over them.

@@ -26,7 +26,7 @@ const (
 func (m *manager) readFence(ctx context.Context) (*fenceOrder, error) {
 	ctx, cancel := context.WithTimeout(ctx, fenceTimeout)
 	defer cancel()
-	text, err := m.api.fencedAnnotation(ctx)
+	text, err := m.api.FencedAnnotation(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -45,7 +45,7 @@ func (m *manager) readFence(ctx context.Context) (*fenceOrder, error) {
 // firstFence is the order in force at the start: the API server's word, or what was
 // last heard when it does not respond.
 func (m *manager) firstFence(ctx context.Context) *fenceOrder {
-	known := m.memory.get().Fenced
+	known := m.stateFile.get().Fenced
 	if m.api == nil {
 		return nil
 	}
@@ -59,10 +59,10 @@ func (m *manager) firstFence(ctx context.Context) *fenceOrder {
 }
 
 func (m *manager) rememberFence(order *fenceOrder) {
-	if reflect.DeepEqual(m.memory.get().Fenced, order) {
+	if reflect.DeepEqual(m.stateFile.get().Fenced, order) {
 		return
 	}
-	if _, err := m.memory.update(func(p *persisted) { p.Fenced = order }); err != nil {
+	if _, err := m.stateFile.update(func(p *persisted) { p.Fenced = order }); err != nil {
 		m.logOnce("store the fence", err)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
@@ -98,12 +99,12 @@ func foreignFile(volume, data string) (bool, error) {
 }
 
 // beginAgain does that before a start, and tells where the files are.
-func (m *manager) beginAgain(confs ...map[string]string) {
-	switch old, err := beginAgain(m.o, confs...); {
+func moveInterrupted(o config.Options, log *slog.Logger, confs ...map[string]string) {
+	switch old, err := beginAgain(o, confs...); {
 	case err != nil:
-		m.log.Warn("Cannot begin the interrupted first start again", "err", err.Error())
+		log.Warn("Cannot begin the interrupted first start again", "err", err.Error())
 	case old != "":
-		m.log.Warn("The first start was interrupted before SQL Server was up, and begins again", "previousFiles", old)
+		log.Warn("The first start was interrupted before SQL Server was up, and begins again", "previousFiles", old)
 	}
 }
 

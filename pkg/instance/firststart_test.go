@@ -11,18 +11,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
-// interrupt leaves a volume as a first start does in which sa has not logged in yet, with these files.
-func interrupt(t *testing.T, o config.Options, files ...string) {
-	t.Helper()
-	for _, f := range append(files, filepath.Join(filepath.Base(o.StateDir()), firstStartName)) {
-		path := filepath.Join(o.DataDir, f)
-		if err := os.MkdirAll(filepath.Dir(path), 0o770); err != nil {
-			t.Fatal(err)
-		}
-		write(t, path, f)
-	}
-}
-
 func inData(names ...string) []string {
 	var out []string
 	for _, n := range names {

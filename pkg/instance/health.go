@@ -16,43 +16,43 @@ import (
 // healthLoop asks sp_server_diagnostics on a session of its own and counts bad answers
 // in a row. A PRIMARY that is beyond saving is killed (R7): a process that still
 // runs but does nothing would hold on to the role for ever.
-func (m *manager) healthLoop(ctx context.Context) {
-	s := &localSession{m: m}
+func (g *guard) healthLoop(ctx context.Context) {
+	s := g.newSession()
 	defer s.close()
 	start := int64(0)
 	failures := 0
-	for pause(ctx, m.cfg.Health.Interval.Duration) {
-		v := m.view.snapshot()
+	for pause(ctx, g.cfg.Health.Interval.Duration) {
+		v := g.view.snapshot()
 		if !v.accepted || v.phase != phaseRunning && v.phase != phaseHandover {
 			failures = 0
 			s.close()
 			continue
 		}
-		if n := m.starts.Load(); n != start {
+		if n := g.starts.Load(); n != start {
 			start, failures = n, 0
 			s.close()
 		}
-		asked := m.clock.now().Mono
-		d, err := m.diagnose(ctx, s)
+		asked := g.clock.Now().Mono
+		d, err := g.diagnose(ctx, s)
 		if ctx.Err() != nil {
 			return
 		}
 		switch {
-		case !lease.DiagnosticsBad(d, lease.Threshold(m.cfg.Health.Threshold)):
+		case !lease.DiagnosticsBad(d, lease.Threshold(g.cfg.Health.Threshold)):
 			failures = 0
-		case shutOut(err), err != nil && m.view.snapshot().adminAt > asked:
+		case shutOut(err), err != nil && g.view.snapshot().adminAt > asked:
 			// A server that answers: it refuses this login, or has no free worker thread but that of its
 			// administrator connection.
 		default:
 			failures++
 		}
-		m.enterDiagnostics(d, failures)
+		g.enterDiagnostics(d, failures)
 	}
 }
 
 // diagnose is one question. No answer in time is an answer too: the error is also in the diagnostics.
-func (m *manager) diagnose(ctx context.Context, s *localSession) (ag.Diagnostics, error) {
-	ctx, cancel := context.WithTimeout(ctx, m.cfg.Health.Timeout.Duration)
+func (g *guard) diagnose(ctx context.Context, s *localSession) (ag.Diagnostics, error) {
+	ctx, cancel := context.WithTimeout(ctx, g.cfg.Health.Timeout.Duration)
 	defer cancel()
 	d, err := func() (ag.Diagnostics, error) {
 		c, err := s.open(ctx)
@@ -134,28 +134,28 @@ func number(v any) int {
 }
 
 // enterDiagnostics publishes an answer and carries out R7.
-func (m *manager) enterDiagnostics(d ag.Diagnostics, failures int) {
+func (g *guard) enterDiagnostics(d ag.Diagnostics, failures int) {
 	d.Failures = failures
-	now := m.clock.now().Mono
-	m.view.with(func(v *view) { v.diagnostics, v.diagnosticsAt, v.diagnosticsKnown = d, now, true })
+	now := g.clock.Now().Mono
+	g.view.with(func(v *view) { v.diagnostics, v.diagnosticsAt, v.diagnosticsKnown = d, now, true })
 	if failures > 0 {
-		m.log.Warn("Health check failed", "failures", failures, "system", d.System, "resource", d.Resource,
+		g.log.Warn("Health check failed", "failures", failures, "system", d.System, "resource", d.Resource,
 			"queryProcessing", d.QueryProcessing, "err", d.Error)
 	}
-	v := m.view.snapshot()
-	server := m.suspect(v)
-	if !m.cfg.External || !maybePrimary(server) {
+	v := g.view.snapshot()
+	server := g.suspect(v)
+	if !g.cfg.External || !maybePrimary(server) {
 		return
 	}
-	tooMany := int(m.cfg.Health.Failures)
-	if failures > 0 && m.present().Paused {
+	tooMany := int(g.cfg.Health.Failures)
+	if failures > 0 && g.present().Paused {
 		tooMany = 0 // nobody would promote the server again
 	}
-	verdict := m.authority.get().Kill(lease.KillInput{
+	verdict := g.State().Kill(lease.KillInput{
 		Now: now, Server: server, Diagnostics: &d,
 		BadDiagnostics: failures, MaxBadDiagnostics: tooMany,
 	})
 	if verdict.OK {
-		m.kill(exitf(ExitHealthKill, "sqlservr was killed: %s", verdict.Why))
+		g.kill(exitf(ExitHealthKill, "sqlservr was killed: %s", verdict.Why))
 	}
 }

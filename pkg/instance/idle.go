@@ -17,10 +17,10 @@ import (
 const checkpointTimeout = 2 * time.Second
 
 // wakeRounds wakes idle databases in a group without a Lease, which has no keeper to do it.
-func (m *manager) wakeRounds(ctx context.Context) {
-	for m.cfg.Group != "" && pause(ctx, m.timing().Renew) {
-		if v := m.view.snapshot(); v.serving() && v.localKnown && v.local.role == ag.RolePrimary {
-			m.logOnce("idle databases", m.wakeIdle(ctx, v.local.idle))
+func (keeper *commitKeeper) wakeRounds(ctx context.Context) {
+	for keeper.cfg.Group != "" && pause(ctx, keeper.timing().Renew) {
+		if v := keeper.view.snapshot(); v.serving() && v.localKnown && v.local.role == ag.RolePrimary {
+			keeper.logOnce("idle databases", keeper.wakeIdle(ctx, v.local.idle))
 		}
 	}
 }
@@ -28,13 +28,13 @@ func (m *manager) wakeRounds(ctx context.Context) {
 // wakeIdle writes log in databases whose copies have all of it and are still SYNCHRONIZING:
 // without new log that state does not end, and such a replica can neither be waited for nor
 // promoted. It is done as sysadmin, because the other login may not belong to the database.
-func (m *manager) wakeIdle(ctx context.Context, databases []string) error {
+func (keeper *commitKeeper) wakeIdle(ctx context.Context, databases []string) error {
 	if len(databases) == 0 {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, checkpointTimeout)
 	defer cancel()
-	c, err := m.dialSysadmin(ctx)
+	c, err := keeper.dialSysadmin(ctx)
 	if err != nil {
 		return fmt.Errorf("send CHECKPOINT to %s: %w", strings.Join(databases, ", "), err)
 	}

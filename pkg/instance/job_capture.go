@@ -21,51 +21,51 @@ import (
 // without a capture changes are missed, and a cleanup with a shorter retention deletes what readers still need.
 
 // lastCapture is what the last primary had of these jobs.
-func (m *manager) lastCapture() objectsync.Capture {
-	if o := m.objects.get(); o.Group == m.cfg.UID {
+func (jc *jobCopier) lastCapture() objectsync.Capture {
+	if o := jc.objects.get(); o.Group == jc.cfg.UID {
 		return o.Capture
 	}
 	return objectsync.Capture{}
 }
 
-func (m *manager) rememberCapture(c objectsync.Capture) error {
-	if !c.Known || reflect.DeepEqual(c, m.lastCapture()) {
+func (jc *jobCopier) rememberCapture(c objectsync.Capture) error {
+	if !c.Known || reflect.DeepEqual(c, jc.lastCapture()) {
 		return nil
 	}
-	return m.objects.update(func(o *remembered) {
-		o.belongTo(m.cfg.UID)
+	return jc.objects.update(func(o *remembered) {
+		o.belongTo(jc.cfg.UID)
 		o.Capture = c
 	})
 }
 
 // captureChanges sees to the jobs of change data capture on a new primary.
-func (m *manager) captureChanges(ctx context.Context, c mssql.Conn, seen serverJobs) error {
+func (jc *jobCopier) captureChanges(ctx context.Context, c mssql.Conn, seen serverJobs) error {
 	var errs []error
 	if len(seen.closed) > 0 {
 		errs = append(errs, fmt.Errorf("change data capture waits for databases that cannot be used yet: %s", objectsync.Some(seen.closed)))
 	}
 	for _, database := range seen.captured {
-		if err := m.captureIn(ctx, c, seen, database); err != nil {
+		if err := jc.captureIn(ctx, c, seen, database); err != nil {
 			errs = append(errs, fmt.Errorf("run the jobs of change data capture in database %s: %w", database, err))
 		}
 	}
 	return errors.Join(errs...)
 }
 
-func (m *manager) captureIn(ctx context.Context, c mssql.Conn, seen serverJobs, database string) error {
+func (jc *jobCopier) captureIn(ctx context.Context, c mssql.Conn, seen serverJobs, database string) error {
 	// A job that starts while the database is closed fails, and is not tried again by itself.
 	if err := c.Exec(ctx, tsql.Open(database)); err != nil {
 		return err
 	}
 	capture, cleanup := objectsync.CaptureJobs(slices.Collect(maps.Keys(seen.enabled)), database)
-	err := m.runCapture(ctx, c, seen, database, capture)
-	err = errors.Join(err, m.runCleanup(ctx, c, seen, database, cleanup))
+	err := jc.runCapture(ctx, c, seen, database, capture)
+	err = errors.Join(err, jc.runCleanup(ctx, c, seen, database, cleanup))
 	return errors.Join(err, c.Exec(ctx, tsql.Open("master")))
 }
 
 // runCapture runs it also where the last primary has told nothing.
-func (m *manager) runCapture(ctx context.Context, c mssql.Conn, seen serverJobs, database, job string) error {
-	want, told := m.lastCapture().Job(database, tsql.CaptureJob)
+func (jc *jobCopier) runCapture(ctx context.Context, c mssql.Conn, seen serverJobs, database, job string) error {
+	want, told := jc.lastCapture().Job(database, tsql.CaptureJob)
 	if job == "" {
 		return c.Exec(ctx, tsql.AddCaptureJob(want))
 	}
@@ -81,9 +81,9 @@ func (m *manager) runCapture(ctx context.Context, c mssql.Conn, seen serverJobs,
 }
 
 // runCleanup deletes no change that the last primary would have kept.
-func (m *manager) runCleanup(ctx context.Context, c mssql.Conn, seen serverJobs, database, job string) error {
+func (jc *jobCopier) runCleanup(ctx context.Context, c mssql.Conn, seen serverJobs, database, job string) error {
 	runs := false
-	switch step, want := m.lastCapture().Cleanup(database, job != ""); step {
+	switch step, want := jc.lastCapture().Cleanup(database, job != ""); step {
 	case objectsync.CleanupStays:
 		return nil
 	case objectsync.CleanupUnknown:
@@ -102,7 +102,7 @@ func (m *manager) runCleanup(ctx context.Context, c mssql.Conn, seen serverJobs,
 	if seen.enabled[job] == runs {
 		return nil
 	}
-	m.log.Info("Cleanup of change data capture is as on the last primary", "database", database, "enabled", runs)
+	jc.log.Info("Cleanup of change data capture is as on the last primary", "database", database, "enabled", runs)
 	return c.Exec(ctx, tsql.EnableJob(job, runs))
 }
 

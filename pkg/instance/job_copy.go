@@ -27,6 +27,14 @@ const jobsInterval = 15 * time.Second
 // jobsWork bounds what a primary does for them in one round.
 const jobsWork = 30 * time.Second
 
+// jobCopier copies jobs and messages. Only the copy loop uses it, so it needs no lock.
+type jobCopier struct {
+	*ownServer
+	// askOthers returns the lists of the other replicas, and the names of those that do not respond.
+	askOthers func(ctx context.Context, epoch int64) (others []objectsync.List, silent []string)
+	state     jobCopies
+}
+
 // jobCopies is what the rounds know of jobs and messages; it is theirs alone.
 type jobCopies struct {
 	// seen is the newest reading as primary, since known.
@@ -44,85 +52,85 @@ type jobCopies struct {
 }
 
 // jobMode says what is done about jobs that differ from the primary's.
-func (m *manager) jobMode() objectsync.Mode {
-	return cmp.Or(objectsync.Mode(m.present().ServerObjects.Jobs), objectsync.Report)
+func (jc *jobCopier) jobMode() objectsync.Mode {
+	return cmp.Or(objectsync.Mode(jc.present().ServerObjects.Jobs), objectsync.Report)
 }
 
-func (m *manager) jobRecords() (jobs, messages objectsync.Record) {
-	o := m.objects.get()
-	if o.Group != m.cfg.UID {
+func (jc *jobCopier) jobRecords() (jobs, messages objectsync.Record) {
+	o := jc.objects.get()
+	if o.Group != jc.cfg.UID {
 		return jobs, messages
 	}
 	return o.Jobs, o.Messages
 }
 
-func (m *manager) rememberJobs(jobs, messages objectsync.Record) error {
-	if o := m.objects.get(); o.Group == m.cfg.UID && reflect.DeepEqual(o.Jobs, jobs) && reflect.DeepEqual(o.Messages, messages) {
+func (jc *jobCopier) rememberJobs(jobs, messages objectsync.Record) error {
+	if o := jc.objects.get(); o.Group == jc.cfg.UID && reflect.DeepEqual(o.Jobs, jobs) && reflect.DeepEqual(o.Messages, messages) {
 		return nil
 	}
-	return m.objects.update(func(o *remembered) {
-		o.belongTo(m.cfg.UID)
+	return jc.objects.update(func(o *remembered) {
+		o.belongTo(jc.cfg.UID)
 		o.Jobs, o.Messages = jobs, messages
 	})
 }
 
 // watchJobs reads the jobs and messages of the primary, and enters them into the list for the others.
-func (m *manager) watchJobs(ctx context.Context, c mssql.Conn, w objectsync.Watched, list *objectsync.List, fresh bool) error {
-	k := &m.logins.jobs
+func (jc *jobCopier) watchJobs(ctx context.Context, c mssql.Conn, w objectsync.Watched, list *objectsync.List, fresh bool) error {
+	k := &jc.state
 	k.rested, k.theirs = false, nil
 	ctx, cancel := context.WithTimeout(ctx, jobsWork)
 	defer cancel()
-	jobs, messages := m.jobRecords()
-	if now := m.clock.now().Mono; !k.known || fresh || jobs.Follows && len(jobs.Waiting) > 0 || now-k.at >= jobsInterval {
+	jobs, messages := jc.jobRecords()
+	if now := jc.clock.Now().Mono; !k.known || fresh || jobs.Follows && len(jobs.Waiting) > 0 || now-k.at >= jobsInterval {
 		seen, err := readJobs(ctx, c)
 		if err != nil {
 			return err
 		}
 		var problem error
 		w.FirstSinceStart = !k.known
-		jobs = watchNamed(m, objectsync.Jobs, m.jobMode(), jobs, w, k.seen.jobs, seen.jobs)
-		messages = watchNamed(m, objectsync.Messages, m.loginMode(), messages, w, k.seen.messages, seen.messages)
+		jobs = watchNamed(jc, objectsync.Jobs, jc.jobMode(), jobs, w, k.seen.jobs, seen.jobs)
+		messages = watchNamed(jc, objectsync.Messages, jc.loginMode(), messages, w, k.seen.messages, seen.messages)
 		if jobs.Begun && !jobs.Complete || messages.Begun && !messages.Complete {
-			seen, jobs, messages, problem = m.recoverJobs(ctx, c, seen, jobs, messages)
+			seen, jobs, messages, problem = jc.recoverJobs(ctx, c, seen, jobs, messages)
 		}
 		if jobs.Follows {
-			jobs.Waiting, err = m.enableJobs(ctx, c, &seen, jobs.Waiting)
-			err = errors.Join(err, m.captureChanges(ctx, c, seen))
+			jobs.Waiting, err = enableJobs(ctx, c, &seen, jobs.Waiting)
+			err = errors.Join(err, jc.captureChanges(ctx, c, seen))
 			jobs.Follows = err != nil
 			problem = errors.Join(problem, err)
-		} else if err := m.rememberCapture(objectsync.Capture{Known: true, Jobs: seen.capture}); err != nil {
+		} else if err := jc.rememberCapture(objectsync.Capture{Known: true, Jobs: seen.capture}); err != nil {
 			return err
 		}
-		if err := m.rememberJobs(jobs, messages); err != nil {
+		if err := jc.rememberJobs(jobs, messages); err != nil {
 			return err
 		}
 		k.seen, k.known, k.at, k.problem = seen, true, now, problem
 		uncopied, err := readUncopied(ctx, c, seen.master)
-		if m.logOnce("objects that are not copied", err); err == nil {
+		if jc.logOnce("objects that are not copied", err); err == nil {
 			k.uncopied = uncopied
 		}
 	}
 	list.Jobs, list.Messages = objectsync.Jobs.Tell(jobs, objectsync.Due(k.seen.jobs, jobs)), objectsync.Messages.Tell(messages, k.seen.messages)
-	list.Capture, list.Master = m.lastCapture(), objectsync.Used(k.seen.jobs, k.seen.master)
+	list.Capture, list.Master = jc.lastCapture(), objectsync.Used(k.seen.jobs, k.seen.master)
 	list.Uncopied, list.Inventory = k.uncopied.Names, k.uncopied.Inventory
 	return k.problem
 }
 
 // watchNamed enters a reading into the record of a sort, which begins when that sort is copied.
-func watchNamed[T any](m *manager, sort objectsync.Sort[T], mode objectsync.Mode, r objectsync.Record, w objectsync.Watched, before, now []T) objectsync.Record {
+func watchNamed[T any](jc *jobCopier, sort objectsync.Sort[T], mode objectsync.Mode, r objectsync.Record, w objectsync.Watched, before, now []T) objectsync.Record {
 	if mode == objectsync.Report {
 		return objectsync.Record{Waiting: r.Waiting, Follows: r.Follows}
 	}
 	r, held := sort.Watch(r, w, before, now)
 	if len(held) > 0 {
-		m.log.Warn("Jobs or messages have disappeared, and stay on the other replicas: too many at once, or this primary may be none any more", "names", held)
+		jc.log.Warn("Jobs or messages have disappeared, and stay on the other replicas: too many at once, or this primary may be none any more", "names", held)
 	}
 	return r
 }
 
 // recoverJobs gets back what this primary lacks after a start, from the replicas that have it.
-func (m *manager) recoverJobs(ctx context.Context, c mssql.Conn, seen serverJobs, jobs, messages objectsync.Record) (serverJobs, objectsync.Record, objectsync.Record, error) {
-	others, silent := m.askOthers(ctx, jobs.Epoch)
+func (jc *jobCopier) recoverJobs(ctx context.Context, c mssql.Conn, seen serverJobs, jobs, messages objectsync.Record) (serverJobs, objectsync.Record, objectsync.Record, error) {
+	others, silent := jc.askOthers(ctx, jobs.Epoch)
 	if len(silent) > 0 && !slices.ContainsFunc(others, func(l objectsync.List) bool { return l.Jobs.Complete || l.Messages.Complete }) {
 		return seen, jobs, messages, fmt.Errorf("the primary may lack jobs or messages that a replica has which does not respond: %s", strings.Join(silent, ", "))
 	}
@@ -148,47 +156,47 @@ func (m *manager) recoverJobs(ctx context.Context, c mssql.Conn, seen serverJobs
 	}
 	for _, x := range lostMessages {
 		if err := c.Exec(ctx, tsql.AddMessage(x)); err != nil {
-			m.log.Warn("Message could not be brought back", "message", x.Number, "err", err.Error())
+			jc.log.Warn("Message could not be brought back", "message", x.Number, "err", err.Error())
 		}
 	}
 	for _, j := range lostJobs {
-		err := m.writeJob(ctx, c, objectsync.Change[ag.Job]{New: &j}, here.Logins)
+		err := writeJob(ctx, c, objectsync.Change[ag.Job]{New: &j}, here.Logins)
 		if err == nil && j.Enabled {
 			err = runJob(ctx, c, j)
 		}
 		if err != nil {
-			m.log.Warn("Job could not be brought back", "job", j.Name, "err", err.Error())
+			jc.log.Warn("Job could not be brought back", "job", j.Name, "err", err.Error())
 			continue
 		}
-		m.log.Info("Job was brought back", "job", j.Name)
+		jc.log.Info("Job was brought back", "job", j.Name)
 	}
 	seen, err = readJobs(ctx, c)
 	return seen, jobs, messages, err
 }
 
 // followJobs makes messages and jobs like the primary's, and tells what differs. told gets what this server has.
-func (m *manager) followJobs(ctx context.Context, c mssql.Conn, list objectsync.List, own []ag.Login, told *objectsync.List) (texts []ag.LoginDifference, differ []string, err error) {
-	if err := m.rememberCapture(list.Capture); err != nil {
+func (jc *jobCopier) followJobs(ctx context.Context, c mssql.Conn, list objectsync.List, own []ag.Login, told *objectsync.List) (texts []ag.LoginDifference, differ []string, err error) {
+	if err := jc.rememberCapture(list.Capture); err != nil {
 		return nil, nil, err
 	}
 	seen, err := readJobs(ctx, c)
 	if err != nil {
 		return nil, nil, err
 	}
-	jobs, messages := m.jobRecords()
-	newTexts, texts, messages := objectsync.Messages.Plan(list.Messages, list.Epoch, seen.messages, messages, m.loginMode())
-	newJobs, others, jobs := objectsync.Jobs.Plan(list.Jobs, list.Epoch, seen.jobs, jobs, m.jobMode())
+	jobs, messages := jc.jobRecords()
+	newTexts, texts, messages := objectsync.Messages.Plan(list.Messages, list.Epoch, seen.messages, messages, jc.loginMode())
+	newJobs, others, jobs := objectsync.Jobs.Plan(list.Jobs, list.Epoch, seen.jobs, jobs, jc.jobMode())
 	jobs.Follows = true
-	if err := m.rememberJobs(jobs, messages); err != nil {
+	if err := jc.rememberJobs(jobs, messages); err != nil {
 		return nil, nil, err
 	}
 	for _, x := range newTexts {
-		if err := m.writeMessage(ctx, c, x); err != nil {
+		if err := writeMessage(ctx, c, x); err != nil {
 			texts = append(texts, ag.LoginDifference{Login: objectsync.Messages.Name(*cmp.Or(x.New, x.Old)), What: "cannot be copied: " + err.Error()})
 		}
 	}
 	for _, x := range newJobs {
-		if err := m.writeJob(ctx, c, x, own); err != nil {
+		if err := writeJob(ctx, c, x, own); err != nil {
 			others = append(others, ag.LoginDifference{Login: cmp.Or(x.New, x.Old).Name, What: "cannot be copied: " + err.Error()})
 		}
 	}
@@ -198,14 +206,14 @@ func (m *manager) followJobs(ctx context.Context, c mssql.Conn, list objectsync.
 		}
 	}
 	jobs.Complete, messages.Complete = jobs.Begun && list.Jobs.Complete, messages.Begun && list.Messages.Complete
-	if m.jobMode() == objectsync.Report {
-		err = m.rememberJobs(jobs, messages)
+	if jc.jobMode() == objectsync.Report {
+		err = jc.rememberJobs(jobs, messages)
 	} else { // what is refused is tried in each round, and told there (restJobs)
-		k := &m.logins.jobs
+		k := &jc.state
 		k.theirs = list.Jobs.Objects
-		k.rested = m.disableJobs(ctx, c, seen, jobs, messages, k.theirs) == nil
+		k.rested = jc.disableJobs(ctx, c, seen, jobs, messages, k.theirs) == nil
 	}
-	jobs, _ = m.jobRecords()
+	jobs, _ = jc.jobRecords()
 	told.Jobs, told.Messages = objectsync.Jobs.Tell(jobs, objectsync.Running(seen.jobs, jobs)), objectsync.Messages.Tell(messages, seen.messages)
 	for _, d := range others {
 		differ = append(differ, d.Login+" "+d.What)
@@ -215,14 +223,14 @@ func (m *manager) followJobs(ctx context.Context, c mssql.Conn, list objectsync.
 	}
 	if len(list.Uncopied) > 0 || list.Inventory.Known {
 		here, unread := readUncopied(ctx, c, seen.master)
-		if m.logOnce("objects that are not copied", unread); unread == nil {
+		if jc.logOnce("objects that are not copied", unread); unread == nil {
 			differ = append(differ, here.Differences(objectsync.Uncopied{Names: list.Uncopied, Inventory: list.Inventory}, list.Master)...)
 		}
 	}
 	return texts, differ, err
 }
 
-func (m *manager) writeMessage(ctx context.Context, c mssql.Conn, x objectsync.Change[ag.UserMessage]) error {
+func writeMessage(ctx context.Context, c mssql.Conn, x objectsync.Change[ag.UserMessage]) error {
 	if x.New == nil {
 		return c.Exec(ctx, tsql.DropMessage(*x.Old))
 	}
@@ -230,7 +238,7 @@ func (m *manager) writeMessage(ctx context.Context, c mssql.Conn, x objectsync.C
 }
 
 // writeJob carries out one step. A job without its owner is not copied: as somebody else's it might do more than it may.
-func (m *manager) writeJob(ctx context.Context, c mssql.Conn, x objectsync.Change[ag.Job], logins []ag.Login) error {
+func writeJob(ctx context.Context, c mssql.Conn, x objectsync.Change[ag.Job], logins []ag.Login) error {
 	if x.New == nil {
 		return c.Exec(ctx, tsql.DropJob(x.Old.Name))
 	}
@@ -238,5 +246,5 @@ func (m *manager) writeJob(ctx context.Context, c mssql.Conn, x objectsync.Chang
 	if i < 0 {
 		return fmt.Errorf("its owner %s is not a login here", cmp.Or(x.New.OwnerName, "0x"+x.New.Owner))
 	}
-	return m.execSecret(ctx, c, tsql.WriteJob(*x.New, logins[i].Name, x.Old))
+	return execSecret(ctx, c, tsql.WriteJob(*x.New, logins[i].Name, x.Old))
 }

@@ -245,7 +245,7 @@ func TestJobs_OfChangeDataCaptureRunOnTheNewPrimary(t *testing.T) {
 		if turn == 1 { // a person keeps changes for longer, and the next primary does so too
 			g.run(to, "USE [orders]; EXEC sys.sp_cdc_change_job @job_type = N'cleanup', @retention = 43200")
 			want = "5000 43200"
-			g.jobsUntil("the others know", func() bool { return g.carried() && g.managers[1-to].lastCapture().Jobs[1].Retention == 43200 })
+			g.jobsUntil("the others know", func() bool { return g.carried() && g.managers[1-to].jobs.lastCapture().Jobs[1].Retention == 43200 })
 		}
 	}
 }

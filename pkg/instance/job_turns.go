@@ -15,7 +15,7 @@ import (
 )
 
 // enableJobs lets the jobs run that ran on the last primary. It gives back those that cannot yet.
-func (m *manager) enableJobs(ctx context.Context, c mssql.Conn, seen *serverJobs, waiting []string) (rest []string, err error) {
+func enableJobs(ctx context.Context, c mssql.Conn, seen *serverJobs, waiting []string) (rest []string, err error) {
 	for i := range seen.jobs {
 		j := &seen.jobs[i]
 		if j.Enabled || !slices.Contains(waiting, j.Name) {
@@ -52,11 +52,11 @@ func startJob(ctx context.Context, c mssql.Conn, name string) error {
 }
 
 // restJobs disables the jobs that run on the primary only, once this server is none: it does not wait for the new one.
-func (m *manager) restJobs(ctx context.Context, s *adminSession) error {
-	jobs, messages := m.jobRecords()
-	if !jobs.Begun || m.jobMode() == objectsync.Report {
-		jobs.Follows, m.logins.jobs.rested = true, true
-		return m.rememberJobs(jobs, messages)
+func (jc *jobCopier) restJobs(ctx context.Context, s *adminSession) error {
+	jobs, messages := jc.jobRecords()
+	if !jobs.Begun || jc.jobMode() == objectsync.Report {
+		jobs.Follows, jc.state.rested = true, true
+		return jc.rememberJobs(jobs, messages)
 	}
 	c, err := s.open(ctx)
 	if err != nil {
@@ -64,17 +64,17 @@ func (m *manager) restJobs(ctx context.Context, s *adminSession) error {
 	}
 	seen, err := readJobs(ctx, c)
 	if err == nil {
-		err = m.disableJobs(ctx, c, seen, jobs, messages, m.logins.jobs.theirs)
+		err = jc.disableJobs(ctx, c, seen, jobs, messages, jc.state.theirs)
 	}
-	m.logins.jobs.rested = err == nil
+	jc.state.rested = err == nil
 	return err
 }
 
 // disableJobs remembers first which jobs run on the primary.
-func (m *manager) disableJobs(ctx context.Context, c mssql.Conn, seen serverJobs, jobs, messages objectsync.Record, primary []ag.Job) error {
+func (jc *jobCopier) disableJobs(ctx context.Context, c mssql.Conn, seen serverJobs, jobs, messages objectsync.Record, primary []ag.Job) error {
 	jobs, disable := objectsync.Rest(seen.jobs, jobs, primary)
 	jobs.Follows = true
-	if err := m.rememberJobs(jobs, messages); err != nil {
+	if err := jc.rememberJobs(jobs, messages); err != nil {
 		return err
 	}
 	var refused []string

@@ -27,13 +27,13 @@ type dialFunc func(ctx context.Context, user, password string) (mssql.Conn, erro
 
 // loopback dials 127.0.0.1. The certificate is not verified, because nobody else can listen
 // on the container's own loopback while sqlservr does; seen gets it.
-func loopback(port int32, seen *certificateSeen) dialFunc {
+func (srv *ownServer) loopback(port int32) dialFunc {
 	d := &mssql.Dialer{AppName: "kubectl-mssql instance"}
 	address := net.JoinHostPort("127.0.0.1", strconv.Itoa(int(port)))
 	return func(ctx context.Context, user, password string) (mssql.Conn, error) {
 		c, err := d.Dial(ctx, address, mssql.Login{
 			User: user, Password: func(context.Context) (string, error) { return password, nil },
-			TLS: &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS12, VerifyConnection: seen.show}, //nolint:gosec // see above
+			TLS: &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS12, VerifyConnection: srv.certificate.show}, //nolint:gosec // see above
 		})
 		return c, explainTrigger(err)
 	}
@@ -65,7 +65,7 @@ type localState struct {
 // readLocal asks on an open session; batch is tsql.ManagerState of the group.
 func readLocal(ctx context.Context, c mssql.Conn, batch string, clock clocks) (localState, error) {
 	results, err := c.Query(ctx, batch)
-	received := clock.now().Mono
+	received := clock.Now().Mono
 	if err != nil {
 		return localState{}, err
 	}

@@ -33,7 +33,7 @@ type databases struct {
 }
 
 // databasesAge is for how long an answer is shown: an older one says nothing about the present.
-const databasesAge = copiesAge
+const databasesAge = 45 * time.Second
 
 func (d databases) fresh(now time.Duration) bool {
 	return d.askedAt > 0 && now-d.askedAt <= databasesAge
@@ -61,8 +61,8 @@ type databasesAnswer struct {
 	err   error
 }
 
-func newDatabaseReader(m *manager) *databaseReader {
-	return &databaseReader{s: &localSession{m: m}, limit: m.timing().Q}
+func (srv *ownServer) newDatabaseReader() *databaseReader {
+	return &databaseReader{s: srv.newSession(), limit: srv.timing().Q}
 }
 
 // begin reads what belongs to local and enters it in the view, unless a reading is under way.
@@ -73,15 +73,15 @@ func (r *databaseReader) begin(ctx context.Context, local localState) {
 	answer := make(chan databasesAnswer, 1)
 	r.answer = answer
 	go func() {
-		began := r.s.m.clock.now().Mono
+		began := r.s.srv.clock.Now().Mono
 		err := r.read(ctx, &local)
 		if err != nil {
 			r.s.close()
-			if r.s.m.clock.now().Mono-began >= r.limit {
+			if r.s.srv.clock.Now().Mono-began >= r.limit {
 				r.limit = min(4*r.limit, longestReading)
 			}
 		} else {
-			r.s.m.view.sawDatabases(local)
+			r.s.srv.view.sawDatabases(local)
 		}
 		answer <- databasesAnswer{local, err}
 	}()
@@ -99,8 +99,8 @@ func (s *localSession) readDatabases(ctx context.Context, local *localState) err
 	if err != nil {
 		return err
 	}
-	at := s.m.clock.now().Mono
-	results, err := c.Query(ctx, tsql.ManagerDatabases(s.m.cfg.Group))
+	at := s.srv.clock.Now().Mono
+	results, err := c.Query(ctx, tsql.ManagerDatabases(s.srv.cfg.Group))
 	if err != nil {
 		return err
 	}
@@ -121,7 +121,7 @@ func (r *databaseReader) look(ctx context.Context, local localState) error {
 		r.answer = nil
 	default:
 	}
-	if r.s.m.clock.now().Mono-local.askedAt > r.s.m.timing().Renew/2 { // else the keeper has just read them
+	if r.s.srv.clock.Now().Mono-local.askedAt > r.s.srv.timing().Renew/2 { // else the keeper has just read them
 		r.begin(ctx, local)
 	}
 	return last.err
@@ -131,7 +131,7 @@ func (r *databaseReader) look(ctx context.Context, local localState) error {
 // answer that began under another role or configuration is an old picture: it is dropped.
 func (r *databaseReader) await(ctx context.Context, local *localState) (bool, error) {
 	r.begin(ctx, *local)
-	t := time.NewTimer(r.s.m.timing().Q)
+	t := time.NewTimer(r.s.srv.timing().Q)
 	defer t.Stop()
 	select {
 	case a := <-r.answer:

@@ -34,31 +34,31 @@ const (
 // loginLoop keeps the login kubectl_mssql in step with the mounted password, checks the
 // server's name once a start, and feeds /startup and /ready: login and query of a
 // unique token.
-func (m *manager) loginLoop(ctx context.Context) {
+func (srv *ownServer) loginLoop(ctx context.Context) {
 	for n := 1; ; n++ {
 		wait := loginInterval
-		err := m.checkLogin(ctx, fmt.Sprintf("%s-%d", m.run.Nonce, n))
+		err := srv.checkLogin(ctx, fmt.Sprintf("%s-%d", srv.run.Nonce, n))
 		if err != nil {
 			wait = loginWhileStarting
 		}
-		m.enterLogin(ctx, err)
+		srv.enterLogin(ctx, err)
 		if !pause(ctx, wait) {
 			return
 		}
 	}
 }
 
-func (m *manager) enterLogin(ctx context.Context, err error) {
+func (srv *ownServer) enterLogin(ctx context.Context, err error) {
 	if ctx.Err() != nil {
 		return
 	}
-	now := m.clock.now().Mono
-	before := m.view.snapshot()
+	now := srv.clock.Now().Mono
+	before := srv.view.snapshot()
 	problem := ""
 	if err != nil {
 		problem = err.Error()
 	}
-	m.view.with(func(v *view) {
+	srv.view.with(func(v *view) {
 		v.loginProblem = problem
 		if v.accepted && shutOut(err) {
 			v.shutOutAt = now
@@ -72,50 +72,50 @@ func (m *manager) enterLogin(ctx context.Context, err error) {
 	})
 	switch {
 	case err == nil && !before.accepted:
-		m.log.Info("Server accepts logins")
+		srv.log.Info("Server accepts logins")
 	case err != nil && problem != before.loginProblem:
-		m.log.Info("Server does not accept logins yet", "err", problem)
+		srv.log.Info("Server does not accept logins yet", "err", problem)
 	}
 }
 
-func (m *manager) checkLogin(ctx context.Context, token string) error {
-	if !m.nameChecked.Load() {
+func (srv *ownServer) checkLogin(ctx context.Context, token string) error {
+	if !srv.nameChecked.Load() {
 		// Before anything is built on it: a server under another name must not join a group.
-		if err := m.setUp(ctx); err != nil {
+		if err := srv.setUp(ctx); err != nil {
 			return err
 		}
-		m.nameChecked.Store(true)
-		m.checkCertificate()
-	} else if m.clock.now().Mono-m.ownTriedAt >= ownLoginInterval {
-		c, err := m.keepOwnLogin(ctx)
+		srv.nameChecked.Store(true)
+		srv.checkCertificate()
+	} else if srv.clock.Now().Mono-srv.ownTriedAt >= ownLoginInterval {
+		c, err := srv.keepOwnLogin(ctx)
 		if err == nil {
 			_ = c.Close()
 		} else if refused(err) {
-			m.view.with(func(v *view) { v.ownLoginProblem = errOwnLogin.Error() })
+			srv.view.with(func(v *view) { v.ownLoginProblem = errOwnLogin.Error() })
 		}
 	}
-	m.logOnce("password of sa", m.followSASecret(ctx))
-	err := m.ping(ctx, token)
+	srv.logOnce("password of sa", srv.followSASecret(ctx))
+	err := srv.ping(ctx, token)
 	var e *ag.Error
 	if !errors.As(err, &e) || e.Kind != ag.ErrLogin {
 		return err
 	}
 	// The mounted password is not the server's: a session that may do so sets it.
-	if repairErr := m.makeOperatorLogin(ctx); repairErr != nil {
+	if repairErr := srv.makeOperatorLogin(ctx); repairErr != nil {
 		return errors.Join(err, repairErr)
 	}
-	return m.ping(ctx, token)
+	return srv.ping(ctx, token)
 }
 
 // ping logs in as kubectl_mssql and asks for a token that no other answer can hold.
-func (m *manager) ping(ctx context.Context, token string) error {
-	password, err := readPassword(m.o.OperatorPasswordFile)
+func (srv *ownServer) ping(ctx context.Context, token string) error {
+	password, err := readPassword(srv.o.OperatorPasswordFile)
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
-	c, err := m.dial(ctx, operatorLogin, password)
+	c, err := srv.dial(ctx, operatorLogin, password)
 	if err != nil {
 		return err
 	}
@@ -132,72 +132,72 @@ func (m *manager) ping(ctx context.Context, token string) error {
 
 // setUp is done once for each start of sqlservr: the login of the manager, that of the operator, and the
 // server's name. When neither the manager nor sa can log in but kubectl_mssql can, the name alone is looked at.
-func (m *manager) setUp(ctx context.Context) error {
-	c, refusal := m.keepOwnLogin(ctx)
+func (srv *ownServer) setUp(ctx context.Context) error {
+	c, refusal := srv.keepOwnLogin(ctx)
 	if refusal == nil {
 		defer func() { _ = c.Close() }()
-		if err := firstStartDone(m.o); err != nil {
-			m.logOnce("first-start", err)
+		if err := firstStartDone(srv.o); err != nil {
+			srv.logOnce("first-start", err)
 		}
 		// A password that works already is left alone: a policy may refuse to set it again.
-		if err := m.makeLoginOn(ctx, c, false); err != nil {
+		if err := srv.makeLoginOn(ctx, c, false); err != nil {
 			return err
 		}
-		if err := m.limitMemory(ctx, c); err != nil {
-			m.logOnce("max server memory", err)
+		if err := srv.limitMemory(ctx, c); err != nil {
+			srv.logOnce("max server memory", err)
 		}
-		return m.checkName(ctx, c, true)
+		return srv.checkName(ctx, c, true)
 	}
 	if !refused(refusal) {
 		return refusal
 	}
-	password, err := readPassword(m.o.OperatorPasswordFile)
+	password, err := readPassword(srv.o.OperatorPasswordFile)
 	if err != nil {
 		return err
 	}
 	dialCtx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
-	operator, err := m.dial(dialCtx, operatorLogin, password)
-	if err != nil && firstStartPending(m.o) {
+	operator, err := srv.dial(dialCtx, operatorLogin, password)
+	if err != nil && firstStartPending(srv.o) {
 		return fmt.Errorf("the first start of the server is not complete: %w", refusal)
 	}
 	if err != nil {
 		err = fmt.Errorf("neither sa nor %s can log in: %w", operatorLogin, errors.Join(refusal, err))
-		if m.view.refusedFor(m.clock.now().Mono) < refusalLasts {
+		if srv.view.refusedFor(srv.clock.Now().Mono) < refusalLasts {
 			return err
 		}
 		return fmt.Errorf("%w; the passwords in the server differ from those in the Secrets: set them with ALTER LOGIN", err)
 	}
 	defer func() { _ = operator.Close() }()
-	m.view.with(func(v *view) { v.ownLoginProblem = errOwnLogin.Error() })
-	m.log.Warn("Manager has no login of its own", "err", errOwnLogin, "refusal", refusal.Error())
-	return m.checkName(ctx, operator, false)
+	srv.view.with(func(v *view) { v.ownLoginProblem = errOwnLogin.Error() })
+	srv.log.Warn("Manager has no login of its own", "err", errOwnLogin, "refusal", refusal.Error())
+	return srv.checkName(ctx, operator, false)
 }
 
 // dialSA logs in as sa with the password of its Secret.
-func (m *manager) dialSA(ctx context.Context) (mssql.Conn, error) {
-	password, err := m.saPassword()
+func (srv *ownServer) dialSA(ctx context.Context) (mssql.Conn, error) {
+	password, err := srv.saPassword()
 	if err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
-	return m.dial(ctx, saLogin, password)
+	return srv.dial(ctx, saLogin, password)
 }
 
-func (m *manager) makeOperatorLogin(ctx context.Context) error {
-	c, err := m.dialSysadmin(ctx)
+func (srv *ownServer) makeOperatorLogin(ctx context.Context) error {
+	c, err := srv.dialSysadmin(ctx)
 	if err != nil {
 		return fmt.Errorf("set the password of %s: %w", operatorLogin, err)
 	}
 	defer func() { _ = c.Close() }()
-	return m.makeLoginOn(ctx, c, true)
+	return srv.makeLoginOn(ctx, c, true)
 }
 
 // makeLoginOn makes the login and its rights, and sets the password of one that was there if wanted.
 // All of it may be repeated.
-func (m *manager) makeLoginOn(ctx context.Context, c mssql.Conn, setPassword bool) error {
-	password, err := readPassword(m.o.OperatorPasswordFile)
+func (srv *ownServer) makeLoginOn(ctx context.Context, c mssql.Conn, setPassword bool) error {
+	password, err := readPassword(srv.o.OperatorPasswordFile)
 	if err != nil {
 		return err
 	}
@@ -230,11 +230,11 @@ func unknownPassword() (string, error) {
 
 // checkName compares the server's name with the pod's. A new one is registered
 // where no group depends on the old one; it takes a restart of sqlservr.
-func (m *manager) checkName(ctx context.Context, c mssql.Conn, mayChange bool) error {
+func (srv *ownServer) checkName(ctx context.Context, c mssql.Conn, mayChange bool) error {
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
 	defer cancel()
 	// A standalone pod's name may be longer than SQL Server takes.
-	want := v1alpha1.HostName(m.id.Pod)
+	want := v1alpha1.HostName(srv.id.Pod)
 	results, err := c.Query(ctx, tsql.ServerNames())
 	if err != nil {
 		return fmt.Errorf("read the server's name: %w", err)
@@ -250,14 +250,14 @@ func (m *manager) checkName(ctx context.Context, c mssql.Conn, mayChange bool) e
 	case name == "" && registered != "":
 		return errors.New("the server does not know its name yet")
 	case row.Int("group_count") > 0:
-		return fmt.Errorf("the server is called %q, not %q, and has an availability group under that name: this volume belongs to another replica; restore the pod's own volume, or rebuild this replica: kubectl mssql reinit %s %s", name, want, m.cfg.Name, m.id.Pod)
+		return fmt.Errorf("the server is called %q, not %q, and has an availability group under that name: this volume belongs to another replica; restore the pod's own volume, or rebuild this replica: kubectl mssql reinit %s %s", name, want, srv.cfg.Name, srv.id.Pod)
 	case !mayChange:
 		return fmt.Errorf("the server is called %q, not %q, and only a member of sysadmin can change that", name, want)
 	}
-	if m.renamedIn > 0 && m.starts.Load() > m.renamedIn {
+	if srv.renamedIn > 0 && srv.starts.Load() > srv.renamedIn {
 		return fmt.Errorf("the server is called %q although it was renamed to %q and restarted", name, want)
 	}
-	if m.renamedIn > 0 {
+	if srv.renamedIn > 0 {
 		return errRestarting
 	}
 	if !strings.EqualFold(registered, want) {
@@ -265,11 +265,31 @@ func (m *manager) checkName(ctx context.Context, c mssql.Conn, mayChange bool) e
 			return fmt.Errorf("rename the server from %q to %q: %w", name, want, err)
 		}
 	}
-	m.log.Info("Server was renamed and restarts", "from", name, "to", want)
-	m.renamedIn = m.starts.Load()
-	m.askRestart()
+	srv.log.Info("Server was renamed and restarts", "from", name, "to", want)
+	srv.renamedIn = srv.starts.Load()
+	srv.askRestart()
 	return errRestarting
 }
 
 // errRestarting is why logins do not work just now.
 var errRestarting = errors.New("the server restarts under its new name")
+
+// dialStrongest logs in as sysadmin; owner is the login that then gets what is made. Where that is not
+// possible, the operator's own login has to do.
+func (srv *ownServer) dialStrongest(ctx context.Context) (c mssql.Conn, owner string, err error) {
+	if c, err = srv.dialSysadmin(ctx); err == nil {
+		return c, operatorLogin, nil
+	}
+	password, err := readPassword(srv.o.OperatorPasswordFile)
+	if err != nil {
+		return nil, "", err
+	}
+	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
+	defer cancel()
+	c, err = srv.dial(ctx, operatorLogin, password)
+	return c, "", err
+}
+
+// readyAge is how old the newest successful login may be for /ready: two of them may
+// fail, one after the other, before a server leaves its Services.
+const readyAge = 2*loginInterval + loginTimeout

@@ -89,7 +89,7 @@ func (*bigServer) Close() error { return nil }
 
 // bigGroup are a primary and a secondary with their managers.
 type bigGroup struct {
-	managers [2]*manager
+	managers [2]*testReplica
 	servers  [2]*bigServer
 	sessions [2]*adminSession
 	// sent is what the managers have told each other.
@@ -97,7 +97,7 @@ type bigGroup struct {
 }
 
 func (g *bigGroup) Objects(ctx context.Context, _ managerapi.Peer, r managerapi.ObjectsRequest) ([]byte, error) {
-	text, err := handler{g.managers[0]}.Objects(ctx, "ag1-1", r)
+	text, err := g.managers[0].listFor(ctx, "ag1-1", r)
 	g.sent += int64(len(text))
 	return text, err
 }
@@ -106,14 +106,14 @@ func newBigGroup(b *testing.B) *bigGroup {
 	b.Helper()
 	g := &bigGroup{}
 	for i := range g.managers {
-		t := newBenchOf(b, b.TempDir())
-		m := t.m
+		m := newTestReplica(b)
 		m.lists, m.log = g, slog.New(slog.DiscardHandler)
 		m.id.Pod = fmt.Sprintf("ag1-%d", i)
 		m.cfg.Lease = "" // nobody but the server tells who is the primary
 		m.starts.Store(1)
 		g.servers[i], g.managers[i] = &bigServer{}, m
-		g.sessions[i] = &adminSession{m: m, conn: g.servers[i]}
+		m.dial = func(context.Context, string, string) (mssql.Conn, error) { return g.servers[i], nil }
+		g.sessions[i] = m.newSysadminSession()
 		m.view.with(func(v *view) {
 			v.localKnown, v.local.role, v.local.primary = true, ag.RoleSecondary, "ag1-0"
 			if i == 0 {

@@ -22,7 +22,7 @@ func TestLogins_APasswordThatHadToBeChangedIsTakenOver(t *testing.T) {
 	for name, want := range map[string]ag.Login{"another password": newPassword, "no policy any more": noPolicy} {
 		refusal := &ag.Error{Kind: ag.ErrMsg, Number: 15128, Message: "The CHECK_POLICY and CHECK_EXPIRATION options cannot be turned OFF when MUST_CHANGE is ON."}
 		c := mssqltest.New(mssqltest.Rule{Contains: "CHECK_POLICY = OFF", Once: true, Answer: mssqltest.Answer{Err: refusal}})
-		if _, _, err := (&manager{}).carryOut(t.Context(), c, objectsync.Action{Do: objectsync.Alter, Local: here, Login: want}); err != nil {
+		if _, _, err := (&copier{}).carryOut(t.Context(), c, objectsync.Action{Do: objectsync.Alter, Local: here, Login: want}); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 		sent := c.Sent()

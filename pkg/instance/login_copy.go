@@ -14,7 +14,6 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	logins "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
@@ -31,12 +30,12 @@ const (
 	// comparedAgain is how often a server is compared although the primary has nothing new: somebody may have
 	// changed it, and what was refused is tried again.
 	comparedAgain = time.Minute
-	// askTimeout bounds one question, loginWork one login's statements, batchWork every other batch.
+	// askTimeout limits one request to another instance manager, and loginWork the statements for one login.
 	askTimeout = 2 * time.Second
 	loginWork  = 10 * time.Second
-	batchWork  = 30 * time.Second
 	// firstPass is how long a new replica waits for its logins before it joins the group without them.
-	firstPass = 30 * time.Second
+	firstPass     = 30 * time.Second
+	firstPassPoll = 100 * time.Millisecond
 	// toldAtMost is how many differences the status has.
 	toldAtMost = 50
 )
@@ -75,7 +74,6 @@ type loginCopies struct {
 	started int64
 	source  logins.List
 	tried   time.Duration
-	jobs    jobCopies
 }
 
 type confirmation struct {
@@ -84,63 +82,23 @@ type confirmation struct {
 }
 
 // loginRounds keeps the logins of this server equal to the primary's, or tells the others of them.
-func (m *manager) loginRounds(ctx context.Context) {
-	s := &adminSession{m: m}
+func (cp *copier) loginRounds(ctx context.Context) {
+	s := cp.newSysadminSession()
 	defer s.close()
 	var asked chan struct{}
 	for {
-		wait, err := m.copyLogins(ctx, s, asked != nil)
+		wait, err := cp.copyLogins(ctx, s, asked != nil)
 		if asked != nil {
 			close(asked)
 		}
 		if ctx.Err() != nil {
 			return
 		}
-		m.logOnce("logins of the group", err)
+		cp.logOnce("logins of the group", err)
 		if err != nil {
 			s.close()
 		}
-		asked = m.awaitRound(ctx, wait)
-	}
-}
-
-// adminSession is a session with the own server as sysadmin, kept until it fails.
-type adminSession struct {
-	m    *manager
-	conn mssql.Conn
-}
-
-func (s *adminSession) open(ctx context.Context) (mssql.Conn, error) {
-	if s.conn == nil {
-		c, err := s.m.dialSysadmin(ctx)
-		if err != nil {
-			return nil, err
-		}
-		s.conn = patient{c}
-	}
-	return s.conn, nil
-}
-
-// patient bounds each batch: where a person has left a transaction open, the rounds would wait for it for good, also once
-// this server is the primary.
-type patient struct{ mssql.Conn }
-
-func (p patient) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
-	ctx, cancel := context.WithTimeout(ctx, batchWork)
-	defer cancel()
-	return p.Conn.Query(ctx, batch)
-}
-
-func (p patient) Exec(ctx context.Context, batch string) error {
-	ctx, cancel := context.WithTimeout(ctx, batchWork)
-	defer cancel()
-	return p.Conn.Exec(ctx, batch)
-}
-
-func (s *adminSession) close() {
-	if s.conn != nil {
-		_ = s.conn.Close()
-		s.conn = nil
+		asked = cp.awaitRound(ctx, wait)
 	}
 }
 
@@ -152,10 +110,10 @@ func (l *loginCopies) with(f func(*loginCopies)) {
 
 // copyLogins is one round, and remembers whether it has failed; it returns the pause before the next.
 // In a fresh one the others are asked for what they have now.
-func (m *manager) copyLogins(ctx context.Context, s *adminSession, fresh bool) (time.Duration, error) {
-	wait, err := m.copyOnce(ctx, s, fresh)
-	now := m.clock.now().Mono
-	m.logins.with(func(l *loginCopies) {
+func (cp *copier) copyLogins(ctx context.Context, s *adminSession, fresh bool) (time.Duration, error) {
+	wait, err := cp.copyOnce(ctx, s, fresh)
+	now := cp.clock.Now().Mono
+	cp.logins.with(func(l *loginCopies) {
 		if err == nil {
 			l.problem = ""
 			return
@@ -168,52 +126,44 @@ func (m *manager) copyLogins(ctx context.Context, s *adminSession, fresh bool) (
 	return wait, err
 }
 
-func (m *manager) copyOnce(ctx context.Context, s *adminSession, fresh bool) (time.Duration, error) {
-	v := m.view.snapshot()
+func (cp *copier) copyOnce(ctx context.Context, s *adminSession, fresh bool) (time.Duration, error) {
+	v := cp.view.snapshot()
 	if !v.accepted || !v.serving() || !v.localKnown {
 		s.close()
 		return askInterval, nil
 	}
-	if m.logins.started != m.starts.Load() {
-		m.logins.started, m.logins.before, m.logins.jobs = m.starts.Load(), nil, jobCopies{}
-		m.logins.with(func(l *loginCopies) { l.passed = false })
+	if cp.logins.started != cp.starts.Load() {
+		cp.logins.started, cp.logins.before, cp.jobs.state = cp.starts.Load(), nil, jobCopies{}
+		cp.logins.with(func(l *loginCopies) { l.passed = false })
 	}
 	if v.local.role == ag.RolePrimary {
-		if m.hasAuthority() && m.authority.get().GrantedEpoch == 0 {
+		if cp.hasAuthority() && cp.leaseState().GrantedEpoch == 0 {
 			return askInterval, nil
 		}
-		return m.watchLogins(ctx, s, fresh)
+		return cp.watchLogins(ctx, s, fresh)
 	}
-	m.logins.before, m.logins.jobs.known, m.logins.told = nil, false, logins.List{}
+	cp.logins.before, cp.jobs.state.known, cp.logins.told = nil, false, logins.List{}
 	var jobs error
-	if !m.logins.jobs.rested && v.local.role != ag.RoleNone {
-		jobs = m.restJobs(ctx, s) // logins do not wait for them
+	if !cp.jobs.state.rested && v.local.role != ag.RoleNone {
+		jobs = cp.jobs.restJobs(ctx, s) // logins do not wait for them
 	}
-	return askInterval, errors.Join(jobs, m.followLogins(ctx, s, v.local.primary, fresh))
-}
-
-func (m *manager) loginRecord() logins.Record {
-	o := m.objects.get()
-	if o.Group != m.cfg.UID {
-		return logins.Record{} // of another resource, or of none
-	}
-	return o.Logins
+	return askInterval, errors.Join(jobs, cp.followLogins(ctx, s, v.local.primary, fresh))
 }
 
 // remember writes the record, if it has changed, before anybody acts on it.
-func (m *manager) remember(r logins.Record) error {
-	if o := m.objects.get(); o.Group == m.cfg.UID && reflect.DeepEqual(o.Logins, r) {
+func (cp *copier) remember(r logins.Record) error {
+	if o := cp.objects.get(); o.Group == cp.cfg.UID && reflect.DeepEqual(o.Logins, r) {
 		return nil
 	}
-	return m.objects.update(func(o *remembered) {
-		o.belongTo(m.cfg.UID)
+	return cp.objects.update(func(o *remembered) {
+		o.belongTo(cp.cfg.UID)
 		o.Logins = r
 	})
 }
 
 // publish makes a list the one that others get.
-func (m *manager) publish(l logins.List) {
-	l.AGUID = m.cfg.UID
+func (cp *copier) publish(l logins.List) {
+	l.AGUID = cp.cfg.UID
 	text, err := json.Marshal(l)
 	if err != nil {
 		return // there is no such value in it
@@ -223,8 +173,8 @@ func (m *manager) publish(l logins.List) {
 	if text, err = json.Marshal(l); err != nil {
 		return
 	}
-	now := m.clock.now().Mono
-	m.logins.with(func(c *loginCopies) {
+	now := cp.clock.Now().Mono
+	cp.logins.with(func(c *loginCopies) {
 		if !c.primary {
 			c.since = now
 		}
@@ -232,9 +182,9 @@ func (m *manager) publish(l logins.List) {
 	})
 }
 
-func (m *manager) sawLogins(n int, complete bool, differences []ag.LoginDifference, jobs []string) {
-	now := m.clock.now().Mono
-	m.logins.with(func(l *loginCopies) {
+func (cp *copier) sawLogins(n int, complete bool, differences []ag.LoginDifference, jobs []string) {
+	now := cp.clock.Now().Mono
+	cp.logins.with(func(l *loginCopies) {
 		l.seen = ag.ServerObjects{Logins: n, Complete: complete, Differences: differences[:min(len(differences), toldAtMost)], Count: len(differences), Jobs: jobs[:min(len(jobs), toldAtMost)], JobCount: len(jobs)}
 		l.seenAt = now
 	})

@@ -33,7 +33,7 @@ type loginGroup struct {
 	t        *testing.T
 	cluster  *simserver.Cluster
 	replicas []simserver.Replica
-	managers []*manager
+	managers []*testReplica
 	sessions []*adminSession
 	epoch    int64
 	lease    ag.Authority
@@ -66,7 +66,7 @@ func (g *loginGroup) Objects(ctx context.Context, p managerapi.Peer, r managerap
 		if g.fresh {
 			r.Fresh = false // the test has called the primary's round, and nothing else would
 		}
-		text, err := handler{g.managers[i]}.Objects(ctx, "somebody", r)
+		text, err := g.managers[i].listFor(ctx, "somebody", r)
 		if err != nil {
 			return nil, &managerapi.StatusError{Status: 503, Message: err.Error()}
 		}
@@ -88,17 +88,17 @@ func startLoginGroup(t *testing.T, change ...func(*simserver.Config)) *loginGrou
 	}})
 	g.replicas = g.cluster.MakeGroup(t, simserver.Group{Databases: []string{"orders"}})
 	for _, node := range g.cluster.Nodes {
-		m := newBench(t, t.TempDir()).m
+		m := newTestReplica(t)
 		m.id.Pod, m.run.Replica, m.run.PodUID = node.Name, node.Name, "pod of "+node.Name
-		m.authority = newAuthority(lease.NewState(m.run, m.cfg.UID, m.cfg.Timing.AG(), m.clock.now(), m.memory.get().Authority), m.memory)
+		m.beginRun()
 		m.cfg.Group = "ag1"
-		m.dial = loopback(int32(node.Port), &m.certificate) //nolint:gosec // a port
+		m.dial = m.loopback(int32(node.Port)) //nolint:gosec // a port
 		m.lists = g
 		m.log = slog.New(slog.NewJSONHandler(lockedWriter{g}, &slog.HandlerOptions{Level: slog.LevelDebug}))
 		m.starts.Store(1)
 		write(t, m.o.SAPasswordFile, simserver.SAPassword)
 		g.managers = append(g.managers, m)
-		s := &adminSession{m: m}
+		s := m.newSysadminSession()
 		t.Cleanup(s.close)
 		g.sessions = append(g.sessions, s)
 		c, err := m.keepOwnLogin(t.Context())
@@ -121,13 +121,11 @@ func (g *loginGroup) grant(i int) {
 func (g *loginGroup) renew() {
 	g.t.Helper()
 	for _, m := range g.managers {
-		now := m.clock.now().Mono
-		if _, err := m.authority.learn(func(s lease.State) lease.State {
+		now := m.clock.Now().Mono
+		m.learn(func(s lease.State) lease.State {
 			s, _ = s.Learn(g.lease, now)
 			return s.Renewed(g.lease, now)
-		}); err != nil {
-			g.t.Fatal(err)
-		}
+		})
 	}
 }
 
@@ -135,7 +133,7 @@ func (g *loginGroup) renew() {
 func (g *loginGroup) round() {
 	g.t.Helper()
 	g.renew()
-	primary := slices.IndexFunc(g.managers, func(m *manager) bool { return m.authority.get().GrantedEpoch > 0 })
+	primary := slices.IndexFunc(g.managers, func(m *testReplica) bool { return m.leaseState().GrantedEpoch > 0 })
 	for i := range g.managers {
 		i = (i + primary) % len(g.managers)
 		if g.cluster.Nodes[i].Server() != nil {
@@ -165,7 +163,7 @@ func (g *loginGroup) roundOf(i int) {
 func (g *loginGroup) restart(i int) {
 	g.t.Helper()
 	m := g.managers[i]
-	known, err := openObjects(filepath.Dir(m.objects.path))
+	known, err := openObjects(m.o.DataDir)
 	if err != nil {
 		g.t.Fatal(err)
 	}
@@ -222,12 +220,12 @@ func (g *loginGroup) login(i int, user, password string) (mssql.Conn, error) {
 func (g *loginGroup) carried() bool {
 	var revision string
 	for _, m := range g.managers {
-		if m.authority.get().GrantedEpoch > 0 {
+		if m.leaseState().GrantedEpoch > 0 {
 			revision = m.logins.revision
 		}
 	}
 	for i, m := range g.managers {
-		if m.authority.get().GrantedEpoch == 0 && g.cluster.Nodes[i].Server() != nil && m.logins.source.Revision != revision {
+		if m.leaseState().GrantedEpoch == 0 && g.cluster.Nodes[i].Server() != nil && m.logins.source.Revision != revision {
 			return false
 		}
 	}
@@ -376,12 +374,11 @@ func TestLogins_AreCopiedBeforeASwitchover(t *testing.T) {
 	}
 	g.run(0, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'")
 	g.renew()
-	task := ag.Task{ID: "objects/1/1", Kind: ag.TaskObjects, AGUID: g.managers[1].cfg.UID, Epoch: g.epoch}
 	deadline := time.Now().Add(time.Minute)
 	for {
-		answer, err := handler{g.managers[1]}.Task(t.Context(), task)
-		if err != nil || answer.State == ag.TaskRefused || time.Now().After(deadline) {
-			t.Fatalf("answer %+v, %v", answer, err)
+		answer := g.managers[1].bringObjects("objects/1/1")
+		if answer.State == ag.TaskRefused || time.Now().After(deadline) {
+			t.Fatalf("answer %+v", answer)
 		}
 		if answer.State != ag.TaskRunning {
 			break

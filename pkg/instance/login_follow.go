@@ -20,43 +20,43 @@ import (
 )
 
 // followLogins makes the logins of this server equal to the primary's.
-func (m *manager) followLogins(ctx context.Context, s *adminSession, primary string, fresh bool) error {
-	if m.hasAuthority() {
-		a := m.authority.get()
+func (cp *copier) followLogins(ctx context.Context, s *adminSession, primary string, fresh bool) error {
+	if cp.hasAuthority() {
+		a := cp.leaseState()
 		if a.Record == nil || a.GrantedEpoch > 0 {
 			return nil
 		}
 		primary = a.Record.Holder.Replica
 	}
-	if primary == "" || strings.EqualFold(primary, m.id.Pod) {
+	if primary == "" || strings.EqualFold(primary, cp.id.Pod) {
 		return nil
 	}
-	now := m.clock.now().Mono
-	record := m.loginRecord()
-	list, err := m.askFor(ctx, primary, managerapi.ObjectsRequest{Epoch: record.Epoch, Revision: m.logins.source.Revision, Fresh: fresh})
+	now := cp.clock.Now().Mono
+	record := cp.loginRecord()
+	list, err := cp.askFor(ctx, primary, managerapi.ObjectsRequest{Epoch: record.Epoch, Revision: cp.logins.source.Revision, Fresh: fresh})
 	switch {
 	case unknownPath(err):
-		m.logins.with(func(l *loginCopies) { l.passed = true })
+		cp.logins.with(func(l *loginCopies) { l.passed = true })
 		return fmt.Errorf("%s runs an older instance manager, which does not tell its logins: restart that replica", primary)
 	case err != nil:
 		return err
-	case list.Revision == "" && now-m.logins.tried < comparedAgain && !fresh:
+	case list.Revision == "" && now-cp.logins.tried < comparedAgain && !fresh:
 		return nil
 	case list.Revision != "" && (!list.Primary || list.Epoch < record.Epoch):
 		return nil // it will be the primary, or was it
 	case list.Revision == "":
-		list = m.logins.source
+		list = cp.logins.source
 	}
 	// A later question with this revision says that it was carried out.
-	if err := m.makeEqual(ctx, s, list); err != nil {
+	if err := cp.makeEqual(ctx, s, list); err != nil {
 		return err
 	}
-	m.logins.source, m.logins.tried = list, now
+	cp.logins.source, cp.logins.tried = list, now
 	return nil
 }
 
 // makeEqual looks again after what it has done: two logins may have to swap their names.
-func (m *manager) makeEqual(ctx context.Context, s *adminSession, list logins.List) error {
+func (cp *copier) makeEqual(ctx context.Context, s *adminSession, list logins.List) error {
 	c, err := s.open(ctx)
 	if err != nil {
 		return err
@@ -67,35 +67,35 @@ func (m *manager) makeEqual(ctx context.Context, s *adminSession, list logins.Li
 		if err != nil {
 			return err
 		}
-		record, mode := m.loginRecord(), m.loginMode()
+		record, mode := cp.loginRecord(), cp.loginMode()
 		if !record.Begun {
-			m.sameSA(list.Logins, here.Logins)
-			if v := m.view.snapshot(); mode == logins.Sync && v.local.role == ag.RoleNone {
+			cp.sameSA(list.Logins, here.Logins)
+			if v := cp.view.snapshot(); mode == logins.Sync && v.local.role == ag.RoleNone {
 				mode = logins.Overwrite // a new replica: what it has, SQL Server has made
 			}
 		}
 		plan := logins.Plan(list, here, record, mode)
 		plan.Record.Complete = record.Complete
 		if len(plan.Lost) > 0 {
-			m.log.Warn("LoginChangeLost: changes of the last seconds before the failover are not on the new primary", "logins", plan.Lost)
+			cp.log.Warn("LoginChangeLost: changes of the last seconds before the failover are not on the new primary", "logins", plan.Lost)
 			t.happened[ag.NoticeChangeLost] = plan.Lost
 		}
 		for _, reason := range slices.Sorted(maps.Keys(t.happened)) {
-			plan.Record = plan.Record.Tell(m.clock.now().Wall, reason, t.happened[reason])
+			plan.Record = plan.Record.Tell(cp.clock.Now().Wall, reason, t.happened[reason])
 		}
 		clear(t.happened)
-		if err := m.remember(plan.Record); err != nil {
+		if err := cp.remember(plan.Record); err != nil {
 			return err
 		}
 		todo := slices.DeleteFunc(plan.Actions, func(a logins.Action) bool { _, known := t.failed[key(a)]; return known })
-		if err := m.carryOutAll(ctx, c, todo, t); err != nil {
+		if err := cp.carryOutAll(ctx, c, todo, t); err != nil {
 			return err
 		}
 		if len(todo) > 0 {
 			continue
 		}
 		plan.Record.Complete = list.Complete
-		if err := m.remember(plan.Record); err != nil {
+		if err := cp.remember(plan.Record); err != nil {
 			return err
 		}
 		for _, f := range t.failed {
@@ -110,14 +110,14 @@ func (m *manager) makeEqual(ctx context.Context, s *adminSession, list logins.Li
 			return !known[l.SID] && (l.Kind != ag.LoginRole || !known[strings.ToLower(l.Name)])
 		})
 		told := logins.List{Epoch: plan.Record.Epoch, Complete: plan.Record.Complete, Logins: plan.Record.AtHome(own), Dropped: plan.Record.Dropped}
-		messages, jobs, err := m.followJobs(ctx, c, list, here.Logins, &told)
+		messages, jobs, err := cp.jobs.followJobs(ctx, c, list, here.Logins, &told)
 		if err != nil {
 			return err
 		}
-		m.publish(told)
-		m.noteSASecret(here.Logins)
-		m.sawLogins(len(own), plan.Record.Complete, append(plan.Differences, messages...), jobs)
-		m.logins.with(func(l *loginCopies) { l.passed = true })
+		cp.publish(told)
+		cp.noteSASecret(here.Logins)
+		cp.sawLogins(len(own), plan.Record.Complete, append(plan.Differences, messages...), jobs)
+		cp.logins.with(func(l *loginCopies) { l.passed = true })
 		return nil
 	}
 	return errors.New("the logins do not become equal to the primary's: another client changes them")
@@ -132,9 +132,9 @@ type tries struct {
 }
 
 // carryOutAll ends early only when the session is gone, or the server has become the primary.
-func (m *manager) carryOutAll(ctx context.Context, c mssql.Conn, todo []logins.Action, t tries) error {
+func (cp *copier) carryOutAll(ctx context.Context, c mssql.Conn, todo []logins.Action, t tries) error {
 	for _, a := range todo {
-		if v := m.view.snapshot(); v.localKnown && v.local.role == ag.RolePrimary {
+		if v := cp.view.snapshot(); v.localKnown && v.local.role == ag.RolePrimary {
 			return errors.New("the server has become the primary")
 		}
 		k, name := key(a), cmp.Or(a.Login.Name, a.Local.Name)
@@ -143,7 +143,7 @@ func (m *manager) carryOutAll(ctx context.Context, c mssql.Conn, todo []logins.A
 			continue
 		}
 		t.done[k] = a
-		reason, told, err := m.carryOut(ctx, c, a)
+		reason, told, err := cp.carryOut(ctx, c, a)
 		if reason != "" {
 			t.happened[reason] = append(t.happened[reason], told)
 		}
@@ -163,20 +163,20 @@ func key(a logins.Action) string {
 
 // sameSA makes sa equal in a first comparison if both have the password of the Secret: each server has its own
 // hash of it.
-func (m *manager) sameSA(theirs, ours []ag.Login) {
+func (cp *copier) sameSA(theirs, ours []ag.Login) {
 	ofSA := func(l ag.Login) bool { return l.SID == ag.SIDOfSA }
 	i, j := slices.IndexFunc(theirs, ofSA), slices.IndexFunc(ours, ofSA)
 	if i < 0 || j < 0 || slices.Equal(theirs[i].Hash, ours[j].Hash) {
 		return
 	}
-	password, err := readPassword(m.o.SAPasswordFile)
+	password, err := readPassword(cp.o.SAPasswordFile)
 	if err == nil && theirs[i].Hash.Of(password) && ours[j].Hash.Of(password) {
 		ours[j].Hash = theirs[i].Hash
 	}
 }
 
 // execSecret runs a statement with a hash. What the server says about it must not repeat the hash.
-func (m *manager) execSecret(ctx context.Context, c mssql.Conn, statement tsql.Secret) error {
+func execSecret(ctx context.Context, c mssql.Conn, statement tsql.Secret) error {
 	ctx, cancel := context.WithTimeout(ctx, loginWork)
 	defer cancel()
 	err := c.Exec(ctx, statement.Text())
@@ -190,8 +190,8 @@ func (m *manager) execSecret(ctx context.Context, c mssql.Conn, statement tsql.S
 const msgMustChange = 15128
 
 // alterLogin also takes over the password of a login that had to change it here, and has done so on another server.
-func (m *manager) alterLogin(ctx context.Context, c mssql.Conn, a logins.Action) error {
-	err := m.execSecret(ctx, c, tsql.ChangeLogin(a.Local, a.Login))
+func alterLogin(ctx context.Context, c mssql.Conn, a logins.Action) error {
+	err := execSecret(ctx, c, tsql.ChangeLogin(a.Local, a.Login))
 	if !mssql.AsError(err).Has(msgMustChange) {
 		return err
 	}
@@ -199,15 +199,15 @@ func (m *manager) alterLogin(ctx context.Context, c mssql.Conn, a logins.Action)
 	if err != nil {
 		return err
 	}
-	if err := m.execSecret(ctx, c, tsql.SetLoginPassword(a.Local.Name, password)); err != nil {
+	if err := execSecret(ctx, c, tsql.SetLoginPassword(a.Local.Name, password)); err != nil {
 		return err
 	}
 	a.Local.Hash = nil
-	return m.execSecret(ctx, c, tsql.ChangeLogin(a.Local, a.Login))
+	return execSecret(ctx, c, tsql.ChangeLogin(a.Local, a.Login))
 }
 
 // carryOut does one step of a plan. What people have to hear of has a reason, and names the login.
-func (m *manager) carryOut(ctx context.Context, c mssql.Conn, a logins.Action) (reason, name string, err error) {
+func (cp *copier) carryOut(ctx context.Context, c mssql.Conn, a logins.Action) (reason, name string, err error) {
 	exec := func(batch string) error {
 		ctx, cancel := context.WithTimeout(ctx, loginWork)
 		defer cancel()
@@ -215,9 +215,9 @@ func (m *manager) carryOut(ctx context.Context, c mssql.Conn, a logins.Action) (
 	}
 	switch a.Do {
 	case logins.Create:
-		return "", "", m.execSecret(ctx, c, tsql.CreateLogin(a.Login))
+		return "", "", execSecret(ctx, c, tsql.CreateLogin(a.Login))
 	case logins.Alter:
-		return "", "", m.alterLogin(ctx, c, a)
+		return "", "", alterLogin(ctx, c, a)
 	case logins.Drop:
 		err := exec(tsql.DropLogin(a.Local))
 		if err != nil && !a.Local.Disabled && a.Local.Kind != ag.LoginRole {
@@ -226,7 +226,7 @@ func (m *manager) carryOut(ctx context.Context, c mssql.Conn, a logins.Action) (
 		if err != nil {
 			return "", "", err
 		}
-		m.log.Info("LoginDropped: a person has dropped it on the primary", "login", a.Local.Name)
+		cp.log.Info("LoginDropped: a person has dropped it on the primary", "login", a.Local.Name)
 		return ag.NoticeDropped, a.Local.Name, nil
 	case logins.Aside:
 		if a.MayDrop && exec(tsql.DropLogin(a.Local)) == nil {
@@ -239,7 +239,7 @@ func (m *manager) carryOut(ctx context.Context, c mssql.Conn, a logins.Action) (
 		if !a.Disable {
 			return "", "", nil // it gets its name on the primary next
 		}
-		m.log.Warn("LoginReplaced: the login had another SID than the primary's", "login", a.Local.Name, "renamed", free)
+		cp.log.Warn("LoginReplaced: the login had another SID than the primary's", "login", a.Local.Name, "renamed", free)
 		if a.Local.Kind != ag.LoginRole {
 			err = exec(tsql.DisableLogin(free))
 		}

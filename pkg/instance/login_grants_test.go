@@ -2,16 +2,13 @@
 
 package instance
 
-import (
-	"path/filepath"
-	"testing"
-)
+import "testing"
 
 func TestLoginTask_ARestartBeforeTheAnswerLosesNoGrant(t *testing.T) {
 	t.Parallel()
 	s := startApplicationServer(t, "CREATE DATABASE [orders]")
 	s.done(inOrders("web", "db_owner")) // the answer never reaches the status
-	known, err := openObjects(filepath.Dir(s.m.objects.path))
+	known, err := openObjects(s.m.o.DataDir)
 	if err != nil {
 		t.Fatal(err)
 	}

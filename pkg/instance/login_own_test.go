@@ -5,6 +5,7 @@ package instance
 import (
 	"context"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -15,14 +16,14 @@ import (
 )
 
 // nextRun is a new process of sqlservr under a new run of the manager.
-func nextRun(t *testing.T, s *loginServer, old *manager) *manager {
+func nextRun(t *testing.T, s *loginServer, old *ownServer) *ownServer {
 	t.Helper()
 	m := newLoginBenchIn(t, s, old.o.DataDir)
 	s.dialed = nil
 	return m
 }
 
-func mustCheck(t *testing.T, m *manager) {
+func mustCheck(t *testing.T, m *ownServer) {
 	t.Helper()
 	if err := m.checkLogin(context.Background(), "t"); err != nil {
 		t.Fatal(err)
@@ -38,7 +39,7 @@ func TestOwnLogin_NeedsSAAtTheFirstStartOnly(t *testing.T) {
 	if len(password) < 32 {
 		t.Fatalf("%s has no long password", managerLogin)
 	}
-	if info, err := os.Stat(m.own.path); err != nil || info.Mode().Perm() != 0o600 {
+	if info, err := os.Stat(filepath.Join(m.o.DataDir, loginName)); err != nil || info.Mode().Perm() != 0o600 {
 		t.Errorf("the file of the password: %v, %v", info, err)
 	}
 	s.rename(saLogin, "boss")
@@ -56,18 +57,18 @@ func TestOwnLogin_NeedsSAAtTheFirstStartOnly(t *testing.T) {
 func TestOwnLogin_GivesSAThePasswordOfAChangedSecret(t *testing.T) {
 	t.Parallel()
 	for name, x := range map[string]struct {
-		change func(t *testing.T, s *loginServer, m *manager)
+		change func(t *testing.T, s *loginServer, m *ownServer)
 		want   string
 	}{
-		"renamed and disabled, while the manager was away": {func(t *testing.T, _ *loginServer, m *manager) { write(t, m.o.SAPasswordFile, "Sa-2-password") }, "Sa-2-password"},
-		"the resource was created again": {func(_ *testing.T, s *loginServer, m *manager) {
+		"renamed and disabled, while the manager was away": {func(t *testing.T, _ *loginServer, m *ownServer) { write(t, m.o.SAPasswordFile, "Sa-2-password") }, "Sa-2-password"},
+		"the resource was created again": {func(_ *testing.T, s *loginServer, m *ownServer) {
 			s.passwords["boss"], m.cfg.UID = "other", "uid-2"
 		}, "Sa-1-password"},
-		"set by a person already, with a history": {func(t *testing.T, s *loginServer, m *manager) {
+		"set by a person already, with a history": {func(t *testing.T, s *loginServer, m *ownServer) {
 			s.passwords["boss"], s.history = "Sa-2-password", true
 			write(t, m.o.SAPasswordFile, "Sa-2-password")
 		}, "Sa-2-password"},
-		"the same Secret": {func(_ *testing.T, s *loginServer, _ *manager) { s.passwords["boss"] = "of a person" }, "of a person"},
+		"the same Secret": {func(_ *testing.T, s *loginServer, _ *ownServer) { s.passwords["boss"] = "of a person" }, "of a person"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -128,17 +129,17 @@ func TestOwnLogin_ThatIsLostIsMadeAgain(t *testing.T) {
 		s.disabled[saLogin] = true
 		time.Sleep(ownLoginInterval)
 		mustCheck(t, m)
-		if o := m.status().Objects; o == nil || !strings.HasPrefix(o.Problem, "ManagerLoginFailed: ") || strings.Contains(o.Problem, "Sa-1") {
-			t.Fatalf("status: %+v", o)
+		if p := m.view.snapshot().ownLoginProblem; !strings.HasPrefix(p, "ManagerLoginFailed: ") || strings.Contains(p, "Sa-1") {
+			t.Fatalf("problem: %q", p)
 		}
 		s.disabled[saLogin] = false
 		time.Sleep(ownLoginInterval)
 		mustCheck(t, m)
-		if o := m.status().Objects; s.passwords[managerLogin] == "" || o != nil {
-			t.Errorf("status: %+v", o)
+		if p := m.view.snapshot().ownLoginProblem; s.passwords[managerLogin] == "" || p != "" {
+			t.Errorf("problem: %q", p)
 		}
 		// A backup was written over the file.
-		write(t, m.own.path, "TAPE\x00\x00")
+		write(t, filepath.Join(m.o.DataDir, loginName), "TAPE\x00\x00")
 		if own, err := openLogin(m.o.DataDir); err == nil || own.get().Password != "" {
 			t.Errorf("a damaged file gave %v", err)
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // blockedConn waits for a lock that is never released.
-type blockedConn struct{ loginConn }
+type blockedConn struct{ mssql.Conn }
 
 func (c *blockedConn) Query(ctx context.Context, _ string) ([]mssql.Result, error) {
 	<-ctx.Done()
@@ -27,11 +27,10 @@ func (c *blockedConn) Exec(ctx context.Context, batch string) error {
 // A person has changed a job in a transaction, and gone home.
 func TestLogins_RoundsDoNotWaitForALockForGood(t *testing.T) {
 	t.Parallel()
-	m := newLoginBench(t, firstStart())
-	mustCheck(t, m)
+	m := newTestReplica(t)
 	m.dial = func(context.Context, string, string) (mssql.Conn, error) { return &blockedConn{}, nil }
 	synctest.Test(t, func(t *testing.T) {
-		c, err := (&adminSession{m: m}).open(t.Context())
+		c, err := (m.newSysadminSession()).open(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}

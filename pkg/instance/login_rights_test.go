@@ -121,8 +121,8 @@ func TestLogins_ANewReplicaTakesOverTheStateOfSA(t *testing.T) {
 	if err := node.Start(); err != nil {
 		t.Fatal(err)
 	}
-	state := filepath.Dir(m.objects.path)
-	if err := os.Remove(m.objects.path); err != nil {
+	state := m.o.DataDir
+	if err := os.Remove(filepath.Join(state, "objects.json")); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.Remove(filepath.Join(state, loginName)); err != nil {

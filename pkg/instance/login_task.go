@@ -15,44 +15,36 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// loginTaskRounds carries out tasks about logins. Each looks at what is there first, and waits for nothing: whoever asks
-// comes back until all replicas have the login.
-func (m *manager) loginTaskRounds(ctx context.Context) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case t := <-m.loginTasks.begun:
-			stop := context.AfterFunc(ctx, t.cancel)
-			m.loginTasks.tell(t, ag.TaskAnswer{State: ag.TaskRunning, Step: "checking login " + t.doc.Login.Name})
-			result, err := m.workOnLogin(t.ctx, *t.doc.Login)
-			answer := ag.TaskAnswer{State: ag.TaskDone, Login: result}
-			if err != nil {
-				answer.State, answer.Error = ag.TaskFailed, mssql.AsError(err)
-			}
-			stop()
-			m.loginTasks.tell(t, answer)
-		}
-	}
+// askLoginTask begins a task for a login, or reports its progress.
+func (cp *copier) askLoginTask(t ag.Task) ag.TaskAnswer { return cp.loginTasks.ask(t) }
+
+// loginTaskRounds carries out the tasks for logins, one at a time, until ctx ends. A task does not wait for the
+// secondaries: the operator repeats it until all replicas have the login.
+func (cp *copier) loginTaskRounds(ctx context.Context) {
+	cp.loginTasks.serve(ctx, func(ctx context.Context, t ag.Task, progress func(string, int)) ag.TaskAnswer {
+		progress("checking login "+t.Login.Name, 0)
+		result, err := cp.workOnLogin(ctx, *t.Login)
+		return finishedTask(ag.TaskAnswer{Login: result}, err)
+	})
 }
 
 // applicationLogin is one such task at work.
 type applicationLogin struct {
-	m    *manager
+	cp   *copier
 	conn mssql.Conn
 	task ag.LoginTask
 }
 
-func (m *manager) workOnLogin(ctx context.Context, t ag.LoginTask) (*ag.LoginResult, error) {
-	if v := m.view.snapshot(); m.cfg.Group != "" && (!v.localKnown || v.local.role != ag.RolePrimary) {
-		return nil, &ag.Error{Kind: ag.ErrUnreachable, Message: m.id.Pod + " is not the primary now"}
+func (cp *copier) workOnLogin(ctx context.Context, t ag.LoginTask) (*ag.LoginResult, error) {
+	if v := cp.view.snapshot(); cp.cfg.Group != "" && (!v.localKnown || v.local.role != ag.RolePrimary) {
+		return nil, &ag.Error{Kind: ag.ErrUnreachable, Message: cp.id.Pod + " is not the primary now"}
 	}
-	c, err := m.dialSysadmin(ctx)
+	c, err := cp.dialSysadmin(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = c.Close() }()
-	a := applicationLogin{m: m, conn: c, task: t}
+	a := applicationLogin{cp: cp, conn: c, task: t}
 	l, err := a.find(ctx)
 	if err != nil {
 		return nil, err
@@ -65,7 +57,7 @@ func (m *manager) workOnLogin(ctx context.Context, t ag.LoginTask) (*ag.LoginRes
 	}
 	r := &ag.LoginResult{SID: l.SID}
 	err = a.users(ctx, l.Login, r)
-	r.Behind, r.Silent = m.copiesOf(l.Login)
+	r.Behind, r.Silent = cp.copiesOf(l.Login)
 	return r, err
 }
 
@@ -118,10 +110,10 @@ func (a applicationLogin) keep(ctx context.Context, l serverLogin) (serverLogin,
 		return l, ag.NeedPerson(ag.ReasonPasswordDiffers, "login %s exists with another password than the one in its Secret, so the operator does not change it", name)
 	case objectsync.LoginCreate:
 		statement = tsql.CreateApplicationLogin(name, password, a.task.SID)
-		a.m.log.Info("Login of an application is created", "login", name)
+		a.cp.log.Info("Login of an application is created", "login", name)
 	case objectsync.LoginPassword:
 		statement = tsql.SetLoginPassword(l.Name, password)
-		a.m.log.Info("Login of an application gets a new password", "login", name)
+		a.cp.log.Info("Login of an application gets a new password", "login", name)
 	}
 	if err := a.exec(ctx, statement.Text()); err != nil {
 		return l, a.refusal(err)
@@ -138,7 +130,7 @@ func (a applicationLogin) compare(ctx context.Context, l serverLogin) (f objects
 		if name, _ := a.nameOf(ctx, a.task.SID); name != "" {
 			return f, ag.NeedPerson(ag.ReasonRenamed, "login %s was renamed to %s", a.task.Name, name)
 		}
-		f.Dropped, err = a.m.droppedByPerson(a.task.SID)
+		f.Dropped, err = a.cp.droppedByPerson(a.task.SID)
 		return f, err
 	}
 	if !f.SQL {
@@ -161,22 +153,22 @@ func (a applicationLogin) has(ctx context.Context, l ag.Login, p ag.Password) (b
 	if l.Hash.Known() {
 		return l.Hash.Of(string(p)), nil
 	}
-	return a.m.passwordWorks(ctx, l.Name, string(p))
+	return a.cp.passwordWorks(ctx, l.Name, string(p))
 }
 
 // droppedByPerson tells why a login is not there any more: the record of the primary knows those that disappeared while
 // the server ran. A standalone server loses none by itself.
-func (m *manager) droppedByPerson(sid string) (bool, error) {
-	if m.cfg.Group == "" {
+func (cp *copier) droppedByPerson(sid string) (bool, error) {
+	if cp.cfg.Group == "" {
 		return true, nil
 	}
-	m.logins.mu.Lock()
-	primary, logins := m.logins.primary, m.logins.logins
-	m.logins.mu.Unlock()
+	cp.logins.mu.Lock()
+	primary, logins := cp.logins.primary, cp.logins.logins
+	cp.logins.mu.Unlock()
 	if !primary || slices.ContainsFunc(logins, func(l ag.Login) bool { return l.SID == sid }) {
 		return false, &ag.Error{Kind: ag.ErrUnreachable, Message: "a login is gone, and the instance manager does not know yet whether a person has dropped it"}
 	}
-	return slices.ContainsFunc(m.loginRecord().Dropped, func(r objectsync.Ref) bool { return r.SID == sid }), nil
+	return slices.ContainsFunc(cp.loginRecord().Dropped, func(r objectsync.Ref) bool { return r.SID == sid }), nil
 }
 
 // Messages of SQL Server about passwords that it does not accept, and about logins that it does not drop.
@@ -210,7 +202,7 @@ func (a applicationLogin) drop(ctx context.Context, l serverLogin) (*ag.LoginRes
 		if err != nil {
 			return nil, err
 		}
-		a.m.log.Info("Login of an application was dropped", "login", l.Name)
+		a.cp.log.Info("Login of an application was dropped", "login", l.Name)
 	}
 	switch name, err := a.nameOf(ctx, a.task.SID); {
 	case err != nil:
@@ -248,22 +240,22 @@ func (a applicationLogin) exec(ctx context.Context, batch string) error {
 }
 
 // copiesOf tells which replicas do not have the login as it is now, and which ones have not asked for a while.
-func (m *manager) copiesOf(login ag.Login) (behind, silent []string) {
-	now := m.clock.now().Mono
-	m.logins.mu.Lock()
-	defer m.logins.mu.Unlock()
-	read := m.logins.primary && slices.ContainsFunc(m.logins.logins, func(l ag.Login) bool { return l.SID == login.SID && slices.Equal(l.Hash, login.Hash) })
-	for _, r := range m.replicas() {
-		if r.Name == m.id.Pod || r.Mode == ag.ModeConfigurationOnly {
+func (cp *copier) copiesOf(login ag.Login) (behind, silent []string) {
+	now := cp.clock.Now().Mono
+	cp.logins.mu.Lock()
+	defer cp.logins.mu.Unlock()
+	read := cp.logins.primary && slices.ContainsFunc(cp.logins.logins, func(l ag.Login) bool { return l.SID == login.SID && slices.Equal(l.Hash, login.Hash) })
+	for _, r := range cp.replicas() {
+		if r.Name == cp.id.Pod || r.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
-		c, asked := m.logins.carried[r.Name]
+		c, asked := cp.logins.carried[r.Name]
 		switch {
 		case asked && now-c.at <= 5*askInterval:
-			if !read || c.revision != m.logins.revision {
+			if !read || c.revision != cp.logins.revision {
 				behind = append(behind, r.Name)
 			}
-		case !read || now-m.logins.since <= 5*askInterval:
+		case !read || now-cp.logins.since <= 5*askInterval:
 			behind = append(behind, r.Name)
 		default:
 			silent = append(silent, r.Name)

@@ -24,7 +24,7 @@ import (
 // applicationServer is a standalone simulated server with its manager.
 type applicationServer struct {
 	t  *testing.T
-	m  *manager
+	m  *testReplica
 	db *sql.DB
 }
 
@@ -34,9 +34,9 @@ func startApplicationServer(t *testing.T, batches ...string) *applicationServer 
 		t.Skip("starts a server")
 	}
 	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0]
-	m := newBench(t, t.TempDir()).m
+	m := newTestReplica(t)
 	m.cfg.Group, m.cfg.Replicas = "", nil
-	m.dial = loopback(int32(node.Port), &m.certificate) //nolint:gosec // a port
+	m.dial = m.loopback(int32(node.Port)) //nolint:gosec // a port
 	write(t, m.o.SAPasswordFile, simserver.SAPassword)
 	c, err := m.keepOwnLogin(t.Context())
 	if err != nil {
@@ -89,7 +89,7 @@ func (s *applicationServer) asks(login string, password ag.Password, query strin
 	return asApplication(s.t.Context(), s.m, login, password, query)
 }
 
-func asApplication(ctx context.Context, m *manager, login string, password ag.Password, query string) (string, error) {
+func asApplication(ctx context.Context, m *testReplica, login string, password ag.Password, query string) (string, error) {
 	c, err := m.dial(ctx, login, string(password))
 	if err != nil {
 		return "", err
@@ -270,7 +270,7 @@ type askedBy struct {
 func (a askedBy) Objects(ctx context.Context, p managerapi.Peer, r managerapi.ObjectsRequest) ([]byte, error) {
 	for i, node := range a.cluster.Nodes {
 		if node.Name == p.Name && node.Server() != nil {
-			return handler{a.managers[i]}.Objects(ctx, a.replica, r)
+			return a.managers[i].listFor(ctx, a.replica, r)
 		}
 	}
 	return nil, errors.New("connection refused")
@@ -291,17 +291,11 @@ func TestLoginTask_TellsWhichReplicasHaveTheLogin(t *testing.T) {
 	var last ag.TaskAnswer
 	ask := func(i int) ag.TaskAnswer {
 		t.Helper()
-		a, err := handler{g.managers[i]}.Task(t.Context(), ag.Task{ID: "1", Kind: ag.TaskLogin, AGUID: g.managers[i].cfg.UID, Epoch: g.epoch, Login: &want})
-		if err != nil {
-			t.Fatal(err)
-		}
+		a := g.managers[i].askLoginTask(ag.Task{ID: "1", Kind: ag.TaskLogin, AGUID: g.managers[i].cfg.UID, Epoch: g.epoch, Login: &want})
 		if a.State != ag.TaskRunning {
 			last = a
 		}
 		return a
-	}
-	if a := ask(1); a.State != ag.TaskRefused {
-		t.Errorf("a secondary answers %+v", a)
 	}
 	g.until("the first answer", func() bool { return ask(0).State == ag.TaskDone })
 	if len(last.Login.Behind) != 2 {

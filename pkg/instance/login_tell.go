@@ -12,20 +12,20 @@ import (
 )
 
 // Objects implements managerapi.Handler.
-func (h handler) Objects(ctx context.Context, replica string, r managerapi.ObjectsRequest) ([]byte, error) {
+func (cp *copier) listFor(ctx context.Context, replica string, r managerapi.ObjectsRequest) ([]byte, error) {
 	if r.Fresh {
-		h.m.askRound(ctx, freshReading)
+		cp.askRound(ctx, freshReading)
 	}
-	now := h.m.clock.now().Mono
-	v := h.m.view.snapshot()
-	l := &h.m.logins
+	now := cp.clock.Now().Mono
+	v := cp.view.snapshot()
+	l := &cp.logins
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch {
 	case l.revision == "":
-		return nil, fmt.Errorf("the logins of %s were not read yet", h.m.id.Pod)
+		return nil, fmt.Errorf("the logins of %s were not read yet", cp.id.Pod)
 	case l.primary && (!v.localKnown || v.local.role != ag.RolePrimary):
-		return nil, fmt.Errorf("%s is not the primary any more", h.m.id.Pod)
+		return nil, fmt.Errorf("%s is not the primary any more", cp.id.Pod)
 	}
 	if l.carried == nil {
 		l.carried = map[string]confirmation{}
@@ -38,37 +38,42 @@ func (h handler) Objects(ctx context.Context, replica string, r managerapi.Objec
 }
 
 // awaitLogins holds up a replica that is about to join its group: whoever is promoted must know the logins.
-func (m *manager) awaitLogins(ctx context.Context) {
+func (cp *copier) awaitLogins(ctx context.Context, progress func(step string, percent int)) {
+	if cp.lists == nil {
+		return
+	}
+	progress("copying the logins of the primary", 0)
 	ctx, cancel := context.WithTimeout(ctx, firstPass)
 	defer cancel()
 	for {
 		passed := false
-		m.logins.with(func(l *loginCopies) { passed = l.passed })
+		cp.logins.with(func(l *loginCopies) { passed = l.passed })
 		if passed {
 			return
 		}
-		if !pause(ctx, asideEvery) {
-			m.log.Warn("Replica joins its group before the logins of the primary are here")
+		if !pause(ctx, firstPassPoll) {
+			cp.log.Warn("Replica joins its group before the logins of the primary are here")
 			return
 		}
 	}
 }
 
-// compared tells whether there is a reading at all.
-func (l *loginCopies) compared() bool {
+// Compared tells whether there is a reading at all.
+func (cp *copier) Compared() bool {
+	l := &cp.logins
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.revision != ""
 }
 
 // loginStatus is for the operator; nil before anything was read.
-func (m *manager) loginStatus(now lease.Instant, problem string) *ag.ServerObjects {
-	notices := m.loginRecord().Told(now.Wall)
-	m.logins.mu.Lock()
-	defer m.logins.mu.Unlock()
-	seen := m.logins.seen
-	if m.logins.problem != "" {
-		seen.Problem, seen.ProblemFor = m.logins.problem, now.Mono-m.logins.failing
+func (cp *copier) loginStatus(now lease.Instant, problem string) *ag.ServerObjects {
+	notices := cp.loginRecord().Told(now.Wall)
+	cp.logins.mu.Lock()
+	defer cp.logins.mu.Unlock()
+	seen := cp.logins.seen
+	if cp.logins.problem != "" {
+		seen.Problem, seen.ProblemFor = cp.logins.problem, now.Mono-cp.logins.failing
 	}
 	if problem != "" {
 		seen.Problem = problem
@@ -80,9 +85,9 @@ func (m *manager) loginStatus(now lease.Instant, problem string) *ag.ServerObjec
 			seen.Notices = append(seen.Notices, n)
 		}
 	}
-	if m.logins.revision == "" && seen.Problem == "" && len(notices) == 0 {
+	if cp.logins.revision == "" && seen.Problem == "" && len(notices) == 0 {
 		return nil
 	}
-	seen.SyncedAgo = now.Mono - m.logins.seenAt
+	seen.SyncedAgo = now.Mono - cp.logins.seenAt
 	return &seen
 }

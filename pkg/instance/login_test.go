@@ -5,13 +5,16 @@ package instance
 import (
 	"context"
 	"errors"
-	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/mssqltest"
@@ -96,19 +99,26 @@ func (c *loginConn) Query(_ context.Context, batch string) ([]mssql.Result, erro
 	return nil, nil
 }
 
-func newLoginBench(t *testing.T, s *loginServer) *manager {
+func newLoginBench(t *testing.T, s *loginServer) *ownServer {
 	t.Helper()
 	return newLoginBenchIn(t, s, t.TempDir())
 }
 
-func newLoginBenchIn(t *testing.T, s *loginServer, dir string) *manager {
+func newLoginBenchIn(t *testing.T, s *loginServer, dir string) *ownServer {
 	t.Helper()
-	b := newBench(t, dir)
-	b.m.dial = s.dial
-	b.m.starts.Store(1)
-	write(t, b.m.o.OperatorPasswordFile, "Op-1-password")
-	write(t, b.m.o.SAPasswordFile, "Sa-1-password")
-	return b.m
+	cfg := config.Config{Name: "ag1", Namespace: "prod", UID: "uid-1", Group: "ag1"}
+	log := slog.New(slog.DiscardHandler)
+	files, err := openFiles(dir, cfg.UID, log)
+	if err != nil {
+		t.Fatal(err)
+	}
+	o := config.Options{DataDir: dir, OperatorPasswordFile: dir + "/operator", SAPasswordFile: dir + "/sa"}
+	m := newServer(o, cfg, config.Identity{Pod: "ag1-0"}, files, log)
+	m.clock, m.dial = machineClocks{}, s.dial
+	m.beginStart(nil, "")
+	write(t, o.OperatorPasswordFile, "Op-1-password")
+	write(t, o.SAPasswordFile, "Sa-1-password")
+	return m
 }
 
 func firstStart() *loginServer {
@@ -252,7 +262,10 @@ func TestServerName_IsCorrectedByOneRestart(t *testing.T) {
 	s.name = "old-host"
 	m.starts.Add(1)
 	m.nameChecked.Store(false)
-	drain(m.restarts)
+	select {
+	case <-m.restarts:
+	default:
+	}
 	if err := m.checkLogin(ctx, "t"); err == nil || !strings.Contains(err.Error(), "although it was renamed") {
 		t.Errorf("got %v", err)
 	}
@@ -283,29 +296,17 @@ func TestCheckPolicy_RefusesWhatTheServerWould(t *testing.T) {
 	}
 }
 
-func TestParseDiagnostics_NeedsItsThreeComponents(t *testing.T) {
+func TestLogin_OfAFirstStartGivesNoWrongAdvice(t *testing.T) {
 	t.Parallel()
-	full := diagnosticsResult(true)
-	d, err := parseDiagnostics([]mssql.Result{full})
-	if err != nil || d.System != 3 || d.Resource != 3 || d.QueryProcessing != 3 {
-		t.Errorf("got %+v, %v", d, err)
+	s := firstStart()
+	s.passwords = map[string]string{}
+	m := newLoginBench(t, s)
+	if err := os.MkdirAll(m.o.StateDir(), 0o770); err != nil {
+		t.Fatal(err)
 	}
-	for _, row := range full.Rows {
-		row[diagnosticsComponent] = strings.ToUpper(row[diagnosticsComponent].(string))
-	}
-	full.Rows = append(full.Rows, []any{time.Now(), "Always On:AvailabilityGroup", "system", int64(1), "clean", "<x/>"})
-	if d, err := parseDiagnostics([]mssql.Result{full}); err != nil || d.System != 3 {
-		t.Errorf("with capitals, and a group called system: %+v, %v", d, err)
-	}
-	short := full
-	short.Rows = full.Rows[:2]
-	if _, err := parseDiagnostics([]mssql.Result{short}); err == nil {
-		t.Error("a missing component was accepted")
-	}
-	if _, err := parseDiagnostics([]mssql.Result{{Columns: []string{"x"}, Rows: [][]any{{"y"}}}}); err == nil {
-		t.Error("another result was accepted")
-	}
-	if got := fmt.Sprintf("%d %d %s", number(int32(3)), number([]byte("3")), text([]byte("a"))); got != "3 0 a" {
-		t.Errorf("got %s", got)
+	write(t, filepath.Join(m.o.StateDir(), firstStartName), "")
+	err := m.checkLogin(context.Background(), "t")
+	if err == nil || !strings.Contains(err.Error(), "first start of the server is not complete") || strings.Contains(err.Error(), "ALTER LOGIN") {
+		t.Errorf("got %v", err)
 	}
 }

@@ -20,90 +20,90 @@ import (
 )
 
 // watchLogins looks at the logins and jobs of the primary.
-func (m *manager) watchLogins(ctx context.Context, s *adminSession, fresh bool) (time.Duration, error) {
+func (cp *copier) watchLogins(ctx context.Context, s *adminSession, fresh bool) (time.Duration, error) {
 	c, err := s.open(ctx)
 	if err != nil {
 		return watchInterval, err
 	}
-	began := m.clock.now()
-	a := m.authority.get()
+	began := cp.clock.Now()
+	a := cp.leaseState()
 	w := logins.Watched{
-		Before: m.logins.before, FirstSinceStart: m.logins.before == nil, Epoch: a.GrantedEpoch, At: began.Wall,
-		Proven: a.Proof.Valid && a.Proof.Epoch == a.GrantedEpoch && began.Mono-a.Proof.Sent <= m.timing().A,
+		Before: cp.logins.before, FirstSinceStart: cp.logins.before == nil, Epoch: a.GrantedEpoch, At: began.Wall,
+		Proven: a.Proof.Valid && a.Proof.Epoch == a.GrantedEpoch && began.Mono-a.Proof.Sent <= cp.timing().A,
 	}
-	list := m.logins.told
-	changed, problem, err := m.readChanged(ctx, c, w, &list, fresh)
+	list := cp.logins.told
+	changed, problem, err := cp.readChanged(ctx, c, w, &list, fresh)
 	if err != nil {
 		return watchInterval, err
 	}
-	problem = errors.Join(problem, m.watchJobs(ctx, c, w, &list, fresh)) // logins do not wait for jobs
-	if changed || !reflect.DeepEqual(list, m.logins.told) {
-		m.publish(list)
-		m.logins.told = list
+	problem = errors.Join(problem, cp.jobs.watchJobs(ctx, c, w, &list, fresh)) // logins do not wait for jobs
+	if changed || !reflect.DeepEqual(list, cp.logins.told) {
+		cp.publish(list)
+		cp.logins.told = list
 	}
-	m.sawLogins(len(list.Logins), list.Complete, nil, nil)
-	m.logins.with(func(l *loginCopies) {
-		l.seen.Running = l.jobs.seen.long[:min(len(l.jobs.seen.long), toldAtMost)]
-		if m.jobMode() != logins.Report {
-			l.seen.Idle = l.jobs.seen.idle[:min(len(l.jobs.seen.idle), toldAtMost)]
+	cp.sawLogins(len(list.Logins), list.Complete, nil, nil)
+	cp.logins.with(func(l *loginCopies) {
+		l.seen.Running = cp.jobs.state.seen.long[:min(len(cp.jobs.state.seen.long), toldAtMost)]
+		if cp.jobs.jobMode() != logins.Report {
+			l.seen.Idle = cp.jobs.state.seen.idle[:min(len(cp.jobs.state.seen.idle), toldAtMost)]
 		}
 	})
-	return max(watchInterval, restOfReading*m.logins.took), problem
+	return max(watchInterval, restOfReading*cp.logins.took), problem
 }
 
 // readChanged reads the logins when there may be changed ones, and now and then. What the primary lacks it gets back from
 // the others; problem is why that has to wait.
-func (m *manager) readChanged(ctx context.Context, c mssql.Conn, w logins.Watched, list *logins.List, fresh bool) (changed bool, problem, err error) {
+func (cp *copier) readChanged(ctx context.Context, c mssql.Conn, w logins.Watched, list *logins.List, fresh bool) (changed bool, problem, err error) {
 	ctx, cancel := context.WithTimeout(ctx, loginWork)
 	defer cancel()
 	digest, err := digestOfLogins(ctx, c)
 	if err != nil {
 		return false, nil, err
 	}
-	record := m.loginRecord()
-	now := m.clock.now().Mono
-	m.logins.took = 0
-	if len(record.Unsent) > 0 && m.confirmed(now) {
+	record := cp.loginRecord()
+	now := cp.clock.Now().Mono
+	cp.logins.took = 0
+	if len(record.Unsent) > 0 && cp.confirmed(now) {
 		record.Unsent = nil // before this reading adds what nobody was told of
 	}
-	if !fresh && !w.FirstSinceStart && record.Complete && digest == m.logins.digest && list.Epoch == w.Epoch && now-m.logins.readAt < comparedAgain {
-		return false, nil, m.remember(record)
+	if !fresh && !w.FirstSinceStart && record.Complete && digest == cp.logins.digest && list.Epoch == w.Epoch && now-cp.logins.readAt < comparedAgain {
+		return false, nil, cp.remember(record)
 	}
 	own, err := readLogins(ctx, c)
 	if err != nil {
 		return false, nil, err
 	}
-	m.logins.took = m.clock.now().Mono - now
+	cp.logins.took = cp.clock.Now().Mono - now
 	w.Now = own.Logins
-	begun := record.Begun || m.loginMode() != logins.Report
+	begun := record.Begun || cp.loginMode() != logins.Report
 	record, held := record.Watch(w)
 	record.Begun = begun // where logins are only shown, those that differ stay when copying begins
 	if len(held) > 0 {
-		m.log.Warn("Logins have disappeared, and stay on the other replicas: too many at once, or this primary may be none any more", "logins", held)
+		cp.log.Warn("Logins have disappeared, and stay on the other replicas: too many at once, or this primary may be none any more", "logins", held)
 	}
 	if !record.Complete {
-		record, own, problem = m.recoverLogins(ctx, c, record, own)
+		record, own, problem = cp.recoverLogins(ctx, c, record, own)
 	}
-	m.bringHome(ctx, c, record, own)
-	if err := m.remember(record); err != nil {
+	cp.bringHome(ctx, c, record, own)
+	if err := cp.remember(record); err != nil {
 		return false, nil, err
 	}
-	m.logins.before, m.logins.digest, m.logins.readAt = append([]ag.Login{}, own.Logins...), digest, now
+	cp.logins.before, cp.logins.digest, cp.logins.readAt = append([]ag.Login{}, own.Logins...), digest, now
 	list.Epoch, list.Primary, list.Complete = w.Epoch, true, record.Complete
 	list.Logins, list.Dropped, list.Left, list.Changed = record.AtHome(own.Logins), record.Dropped, record.Left, record.Changed
 	return true, problem, nil
 }
 
 // confirmed tells whether all replicas that ask have carried out what they were told.
-func (m *manager) confirmed(now time.Duration) bool {
-	m.logins.mu.Lock()
-	defer m.logins.mu.Unlock()
+func (cp *copier) confirmed(now time.Duration) bool {
+	cp.logins.mu.Lock()
+	defer cp.logins.mu.Unlock()
 	asking := 0
-	for _, c := range m.logins.carried {
+	for _, c := range cp.logins.carried {
 		if now-c.at > 5*askInterval {
 			continue
 		}
-		if c.revision != m.logins.revision {
+		if c.revision != cp.logins.revision {
 			return false
 		}
 		asking++
@@ -112,13 +112,13 @@ func (m *manager) confirmed(now time.Duration) bool {
 }
 
 // bringHome gives logins their default databases that have come to this server since it followed another one.
-func (m *manager) bringHome(ctx context.Context, c mssql.Conn, r logins.Record, own logins.Server) {
+func (cp *copier) bringHome(ctx context.Context, c mssql.Conn, r logins.Record, own logins.Server) {
 	for i, l := range r.AtHome(own.Logins) {
 		if l.Database == own.Logins[i].Database || own.Fit(l, nil).Database != l.Database {
 			continue
 		}
-		if err := m.execSecret(ctx, c, tsql.ChangeLogin(own.Logins[i], l)); err != nil {
-			m.log.Warn("Login could not get its default database back", "login", l.Name, "database", l.Database, "err", err.Error())
+		if err := execSecret(ctx, c, tsql.ChangeLogin(own.Logins[i], l)); err != nil {
+			cp.log.Warn("Login could not get its default database back", "login", l.Name, "database", l.Database, "err", err.Error())
 			continue
 		}
 		own.Logins[i] = l
@@ -126,11 +126,11 @@ func (m *manager) bringHome(ctx context.Context, c mssql.Conn, r logins.Record, 
 }
 
 // recoverLogins gets back what this primary lacks, from the replicas that have it.
-func (m *manager) recoverLogins(ctx context.Context, c mssql.Conn, r logins.Record, own logins.Server) (logins.Record, logins.Server, error) {
-	others, silent := m.askOthers(ctx, r.Epoch)
+func (cp *copier) recoverLogins(ctx context.Context, c mssql.Conn, r logins.Record, own logins.Server) (logins.Record, logins.Server, error) {
+	others, silent := cp.askOthers(ctx, r.Epoch)
 	complete := slices.ContainsFunc(others, func(l logins.List) bool { return l.Complete })
 	if lost := r.Recover(own.Logins, others); len(lost) > 0 {
-		m.bringBack(ctx, c, lost, own)
+		cp.bringBack(ctx, c, lost, own)
 		again, err := readLogins(ctx, c)
 		if err != nil {
 			return r, own, err
@@ -144,32 +144,32 @@ func (m *manager) recoverLogins(ctx context.Context, c mssql.Conn, r logins.Reco
 }
 
 // bringBack makes all logins before it gives them rights on each other.
-func (m *manager) bringBack(ctx context.Context, c mssql.Conn, lost []ag.Login, own logins.Server) {
+func (cp *copier) bringBack(ctx context.Context, c mssql.Conn, lost []ag.Login, own logins.Server) {
 	coming := own.Coming(lost)
 	failed := func(l ag.Login, err error) bool {
 		if err != nil {
-			m.log.Warn("Login could not be brought back", "login", l.Name, "err", err.Error())
+			cp.log.Warn("Login could not be brought back", "login", l.Name, "err", err.Error())
 		}
 		return err != nil
 	}
 	lost = slices.DeleteFunc(lost, func(l ag.Login) bool {
-		return failed(l, m.execSecret(ctx, c, tsql.CreateLogin(own.Fit(l, coming))))
+		return failed(l, execSecret(ctx, c, tsql.CreateLogin(own.Fit(l, coming))))
 	})
 	for _, l := range lost {
 		first, whole := own.Fit(l, coming), own.Fit(l, nil)
-		if len(logins.Differences(first, whole)) == 0 || !failed(l, m.execSecret(ctx, c, tsql.ChangeLogin(first, whole))) {
-			m.log.Info("Login was brought back", "login", l.Name)
+		if len(logins.Differences(first, whole)) == 0 || !failed(l, execSecret(ctx, c, tsql.ChangeLogin(first, whole))) {
+			cp.log.Info("Login was brought back", "login", l.Name)
 		}
 	}
 }
 
 // askOthers gives the lists of all other replicas, and the names of those that do not answer.
-func (m *manager) askOthers(ctx context.Context, epoch int64) (others []logins.List, silent []string) {
-	for _, replica := range m.replicas() {
-		if replica.Name == m.id.Pod || replica.Mode == ag.ModeConfigurationOnly {
+func (cp *copier) askOthers(ctx context.Context, epoch int64) (others []logins.List, silent []string) {
+	for _, replica := range cp.replicas() {
+		if replica.Name == cp.id.Pod || replica.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
-		list, err := m.askFor(ctx, replica.Name, managerapi.ObjectsRequest{Epoch: epoch})
+		list, err := cp.askFor(ctx, replica.Name, managerapi.ObjectsRequest{Epoch: epoch})
 		switch {
 		case err == nil:
 			others = append(others, list)
@@ -181,18 +181,18 @@ func (m *manager) askOthers(ctx context.Context, epoch int64) (others []logins.L
 }
 
 // askFor asks another manager for its list; an empty one when it is still that of the revision.
-func (m *manager) askFor(ctx context.Context, replica string, r managerapi.ObjectsRequest) (logins.List, error) {
+func (cp *copier) askFor(ctx context.Context, replica string, r managerapi.ObjectsRequest) (logins.List, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	var l logins.List
-	text, err := m.lists.Objects(ctx, m.peer(replica), r)
+	text, err := cp.lists.Objects(ctx, cp.peer(replica), r)
 	if err != nil || text == nil {
 		return l, err
 	}
 	if json.Unmarshal(text, &l) != nil { // its text holds hashes: it is in no error
 		return l, fmt.Errorf("the list of %s cannot be read", replica)
 	}
-	if l.AGUID != m.cfg.UID {
+	if l.AGUID != cp.cfg.UID {
 		return logins.List{}, fmt.Errorf("%s belongs to another resource", replica)
 	}
 	return l, nil

@@ -4,7 +4,6 @@ package instance
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"time"
 
@@ -33,13 +32,7 @@ type Ports struct {
 	// Reach tries whether host:port takes a connection.
 	Reach func(ctx context.Context, address string) error
 	// Peers asks other managers.
-	Peers interface {
-		Failsafe(ctx context.Context, p managerapi.Peer, r managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error)
-		Tell(ctx context.Context, p managerapi.Peer, s managerapi.Seen) error
-		Task(ctx context.Context, p managerapi.Peer, t ag.Task) (ag.TaskAnswer, error)
-		Databases(ctx context.Context, p managerapi.Peer) (ag.DatabaseRecord, error)
-		Database(ctx context.Context, p managerapi.Peer, name string) (ag.PeerDatabase, error)
-	}
+	Peers peerClient
 	// Remembered is what earlier runs on this volume have given to Remember, by file; empty when there were none.
 	Remembered map[string][]byte
 	// Remember makes the text of a file durable before it returns.
@@ -58,40 +51,27 @@ type Loops struct{ m *manager }
 
 type clockFunc func() lease.Instant
 
-func (f clockFunc) now() lease.Instant { return f() }
+func (f clockFunc) Now() lease.Instant { return f() }
 
 // NewLoops makes a run. It fails when what is remembered cannot be read.
 func NewLoops(p Ports) (*Loops, error) {
-	mem := &memory{document: document{path: memoryName, write: p.Remember}}
-	known := newObjects(objectsName, p.Remember)
-	if err := known.recall(p.Remembered[objectsName]); err != nil {
+	files, err := recallFiles(p.Remembered, p.Remember, p.Config.UID)
+	if err != nil {
 		return nil, err
 	}
-	if text := p.Remembered[memoryName]; len(text) > 0 {
-		if err := mem.recall(text, p.Config.UID); err != nil {
-			return nil, fmt.Errorf("read the data of earlier runs: %w", err)
-		}
-	} else {
-		mem.belongTo(p.Config.UID)
-	}
-	m := &manager{
-		o: p.Options, cfg: p.Config, id: p.Identity, log: p.Log, clock: clockFunc(p.Clock), dial: p.Dial, reach: p.Reach, peers: p.Peers,
-		run:    ag.Run{Replica: p.Identity.Pod, PodUID: p.Identity.UID, Nonce: p.Nonce, Node: p.Identity.Node, BootID: p.BootID},
-		memory: mem, metrics: newMetrics(), api: &kubeControlPlane{client: p.API, cfg: p.Config},
-		kills: make(chan *ExitError, 1), restarts: make(chan struct{}, 1), fences: make(chan *fenceOrder, 1),
-		tasks: newTasks(), loginTasks: newTasks(), asides: newAsides(), objects: known,
-		own: &loginFile{document: document{path: loginName, write: p.Remember}},
-	}
-	if _, err := mem.update(func(p *persisted) { p.Runs++ }); err != nil {
+	server := newServer(p.Options, p.Config, p.Identity, files, p.Log)
+	server.run = ag.Run{Replica: p.Identity.Pod, PodUID: p.Identity.UID, Nonce: p.Nonce, Node: p.Identity.Node, BootID: p.BootID}
+	server.clock, server.dial, server.peers, server.omit = clockFunc(p.Clock), p.Dial, p.Peers, p.Omit
+	if _, err := files.state.update(func(p *persisted) { p.Runs++ }); err != nil {
 		return nil, err
 	}
-	first := lease.NewState(m.run, p.Config.UID, p.Config.Timing.AG(), m.clock.now(), mem.get().Authority)
-	m.omit, first.Omit = p.Omit, p.Omit
+	first := firstState(server, files.state)
+	first.Omit = p.Omit
 	if p.Before != nil && p.Omit.Has("R3") {
-		old := p.Before.m.authority.get()
+		old := p.Before.m.guard.State()
 		first.Proof, first.GrantedEpoch = old.Proof, old.GrantedEpoch
 	}
-	m.authority = newAuthority(first, mem)
+	m := assemble(server, files.state, first, outside{api: controlPlaneOn(p.API, p.Config), reach: p.Reach})
 	m.view.startsAnew(nil)
 	m.starts.Add(1)
 	return &Loops{m: m}, nil
@@ -108,7 +88,7 @@ func (l *Loops) ServerEnded() {
 // Stop begins the stop that SIGTERM asks for. What it gives is called again and again, and
 // says what to do next: wait for the hand-over, or stop the server.
 func (l *Loops) Stop() func() (lease.StopStep, string) {
-	began := l.m.clock.now().Mono
+	began := l.m.clock.Now().Mono
 	var stopping time.Duration
 	return func() (lease.StopStep, string) {
 		step, why := lease.PlanStop(l.m.stopInput(began, stopping, true))
@@ -116,11 +96,11 @@ func (l *Loops) Stop() func() (lease.StopStep, string) {
 		case lease.StopWait:
 			l.m.view.with(func(v *view) { v.phase = phaseHandover })
 		case lease.StopAside:
-			l.m.beginAside(context.Background())
+			l.m.keeper.beginAside(context.Background())
 			step = lease.StopWait
 		case lease.StopServer:
 			if stopping == 0 {
-				stopping = max(l.m.clock.now().Mono, began+1)
+				stopping = max(l.m.clock.Now().Mono, began+1)
 				l.m.view.with(func(v *view) { v.phase = phaseStopping })
 			}
 		case lease.StopKill, lease.StopExit:
@@ -131,17 +111,17 @@ func (l *Loops) Stop() func() (lease.StopStep, string) {
 
 // Rounds are the endless tasks of the run, each for a goroutine of its own.
 func (l *Loops) Rounds() []func(context.Context) {
-	rounds := []func(context.Context){l.m.writeLeaseRounds}
+	rounds := []func(context.Context){l.m.guard.writeLeaseRounds}
 	if l.m.hasAuthority() {
-		rounds = append(rounds, l.m.leaseRounds, l.m.keeperLoop)
+		rounds = append(rounds, l.m.guard.leaseRounds, l.m.keeper.keeperLoop)
 	}
-	rounds = append(rounds, l.m.healthLoop, l.m.taskRounds)
+	rounds = append(rounds, l.m.guard.healthLoop, l.m.taskRounds)
 	if l.m.hasAuthority() {
-		rounds = append(rounds, l.m.resumeRounds, l.m.reachRounds)
+		rounds = append(rounds, l.m.keeper.resumeRounds, l.m.prober.reachRounds)
 	} else {
-		rounds = append(rounds, l.m.wakeRounds)
+		rounds = append(rounds, l.m.keeper.wakeRounds)
 	}
-	return append(rounds, l.m.databaseRounds)
+	return append(rounds, l.m.databases.databaseRounds)
 }
 
 // Handler answers controller and peers. It says that this run holds the volume's lock,

@@ -6,187 +6,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"os"
-	"path/filepath"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"syscall"
 	"time"
 
-	"golang.org/x/sys/unix"
-
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
 )
-
-// manager is one run of one container.
-type manager struct {
-	o     config.Options
-	cfg   config.Config
-	id    config.Identity
-	log   *slog.Logger
-	clock clocks
-	dial  dialFunc
-	// dialAdmin opens the server's dedicated administrator connection; nil where there is none.
-	dialAdmin dialFunc
-	// api is the API server; nil when the resource has nothing to ask it.
-	api   controlPlane
-	peers peerClient
-	reach reachFunc
-
-	run       ag.Run
-	reaper    *reaper
-	lock      *os.File
-	memory    *memory
-	authority *authority
-	view      view
-	metrics   *metrics
-
-	// environment and stdio of sqlservr.
-	environ        []string
-	stdout, stderr *os.File
-
-	// kills carries R6 and R7 to the supervisor; the first one counts.
-	kills    chan *ExitError
-	restarts chan struct{}
-	// fences carries the newest order; nil stands for none.
-	fences chan *fenceOrder
-	// copiesAsked asks copiesLoop for a reading now; it closes the channel when it is made.
-	copiesAsked chan chan struct{}
-
-	tasks *tasks
-	// joining bounds the time for which databases that join keep the group from failing over.
-	joining agops.Window
-	alones  alones
-	// loginTasks do not wait for a database, which may take hours to join.
-	loginTasks *tasks
-
-	asides  *asides
-	objects *objectsFile
-	own     *loginFile
-	logins  loginCopies
-	lists   lists
-	// roundAsked asks loginRounds for a round now; it closes the channel when it has ended.
-	roundAsked chan chan struct{}
-	brought    brought
-	// aside is how far this server has stepped aside for its stop.
-	aside atomic.Int32
-
-	certificate certificateSeen
-
-	// omit leaves rules out: empty but in the simulation's proofs.
-	omit ag.Omit
-
-	// starts counts starts of sqlservr in this run; nameChecked is for the present one.
-	starts      atomic.Int64
-	nameChecked atomic.Bool
-
-	// Of leaseRounds alone.
-	records state.Decoder
-
-	// Of loginLoop alone.
-	ownTriedAt time.Duration
-	renamedIn  int64
-
-	// Of supervise alone: the present sqlservr was told to set sa's password, and one of
-	// this run was.
-	resetsSA, hasResetSA bool
-	// randomSA is the password of sa of a first start without its Secret.
-	randomSA atomic.Pointer[string]
-
-	onceMu sync.Mutex
-	once   map[string]string
-}
-
-// peerClient asks other managers.
-type peerClient interface {
-	Failsafe(ctx context.Context, p managerapi.Peer, r managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error)
-	Tell(ctx context.Context, p managerapi.Peer, s managerapi.Seen) error
-	Task(ctx context.Context, p managerapi.Peer, t ag.Task) (ag.TaskAnswer, error)
-	Databases(ctx context.Context, p managerapi.Peer) (ag.DatabaseRecord, error)
-	Database(ctx context.Context, p managerapi.Peer, name string) (ag.PeerDatabase, error)
-}
-
-// pause waits; it returns false when ctx ends first.
-func pause(ctx context.Context, d time.Duration) bool {
-	if d <= 0 {
-		return ctx.Err() == nil
-	}
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}
-
-// logOnce logs a problem when it is new, and its end.
-func (m *manager) logOnce(key string, err error) {
-	text := ""
-	if err != nil {
-		text = err.Error()
-	}
-	m.onceMu.Lock()
-	if m.once == nil {
-		m.once = map[string]string{}
-	}
-	same := m.once[key] == text
-	m.once[key] = text
-	m.onceMu.Unlock()
-	switch {
-	case same:
-	case text == "":
-		m.log.Info("Problem is solved", "problem", key)
-	default:
-		m.log.Warn("Problem", "problem", key, "err", text)
-	}
-}
-
-// kill asks the supervisor to kill sqlservr at once.
-func (m *manager) kill(e *ExitError) {
-	select {
-	case m.kills <- e:
-	default: // one is on its way already
-	}
-}
-
-func (m *manager) askRestart() {
-	select {
-	case m.restarts <- struct{}{}:
-	default:
-	}
-}
-
-// present is the configuration as the file has it now, for the few settings that are read again; while the
-// file cannot be read, it is the one of the start.
-func (m *manager) present() config.Config {
-	if now, err := config.Load(m.o.ConfigFile); err == nil {
-		return now
-	}
-	return m.cfg
-}
-
-// replicas of the group as they are now: it grows and shrinks while this process runs.
-func (m *manager) replicas() []config.Replica {
-	if now, err := config.Load(m.o.ConfigFile); err == nil {
-		return now.Replicas
-	}
-	return m.cfg.Replicas
-}
-
-// timing of the write lease.
-func (m *manager) timing() ag.Timing { return m.cfg.Timing.AG() }
-
-// hasAuthority tells whether there is a Lease at all for this server.
-func (m *manager) hasAuthority() bool { return m.cfg.Lease != "" && m.api != nil }
 
 // supervise runs sqlservr until the manager shall end; what it returns decides the
 // container's exit code.
@@ -246,7 +73,7 @@ func (m *manager) serve(ctx context.Context, signals <-chan os.Signal) (*fenceOr
 				return nil, err
 			}
 			return order, errServeAgain
-		case <-m.restarts:
+		case <-m.restartRequests():
 			if err := m.stop(ctx, c, signals, false); err != nil {
 				return nil, err
 			}
@@ -271,23 +98,11 @@ func (m *manager) passOn(c *child, sig os.Signal) {
 
 // startServer prepares what can change between two starts and starts sqlservr.
 func (m *manager) startServer() (*child, error) {
-	conf := filepath.Join(m.o.DataDir, confName)
-	inForce, err := readConf(conf)
+	start, err := planStart(m.o, m.cfg, m.environ, m.log)
 	if err != nil {
-		return nil, exitf(ExitVolume, "read %s: %w", conf, explainAccess(conf, err))
+		return nil, err
 	}
-	cfg, inForce := masterFromVariables(m.environ, m.cfg, inForce)
-	cfg, problems, err := keepMaster(m.o, cfg, inForce)
-	if err != nil {
-		return nil, exitf(ExitVolume, "look for the files of master: %w", explainAccess(m.o.DataDir, err))
-	}
-	cfg, tooMuch := withinContainer(cfg, os.ReadFile)
-	problems = append(problems, tooMuch...)
-	m.beginAgain(inForce, cfg.MSSQLConf)
-	kind, err := kindOfStart(m.o, cfg)
-	if err != nil {
-		return nil, exitf(ExitVolume, "look for %s: %w", masterPath(m.o, cfg), explainAccess(masterPath(m.o, cfg), err))
-	}
+	cfg, kind, problems := start.config, start.kind, start.problems
 	argv := []string{m.o.Program}
 	if m.resetsSA = kind == startAfterFailed && !m.hasResetSA; m.resetsSA {
 		argv, m.hasResetSA = append(argv, "--reset-sa-password"), true
@@ -308,22 +123,15 @@ func (m *manager) startServer() (*child, error) {
 	if err := installConf(m.o, cfg, paths); err != nil {
 		return nil, err
 	}
-	if cfg.Group != "" && noIPv6(unix.Socket) {
-		problems = append(problems, "the node's kernel has no IPv6 (ipv6.disable=1): SQL Server cannot connect to other replicas there. "+
-			"Remove that kernel option. To turn IPv6 off, use net.ipv6.conf.all.disable_ipv6=1 instead")
-	}
-	if m.memory.damaged != "" {
+	if m.stateFile.damaged != "" {
 		problems = append(problems, fmt.Sprintf("the instance manager's data was damaged and is now in %s; a BACKUP … TO DISK may have overwritten it. "+
-			"For a while, this replica cannot confirm a primary. No action needed", m.memory.damaged))
+			"For a while, this replica cannot confirm a primary. No action needed", m.stateFile.damaged))
 	}
 	// What an earlier process was about to be killed or restarted for is not this one's.
 	drain(m.kills)
-	drain(m.restarts)
-	m.starts.Add(1)
-	m.nameChecked.Store(false)
-	m.aside.Store(asideNotYet)
-	m.view.startsAnew(problems)
-	m.certificate.give(paths.Cert)
+	drain(m.restartRequests())
+	m.keeper.resetAside()
+	m.beginStart(problems, paths.Cert)
 	stdin, err := os.Open(os.DevNull)
 	if err != nil {
 		return nil, &ExitError{Code: ExitStart, Err: err}
@@ -339,7 +147,7 @@ func (m *manager) startServer() (*child, error) {
 	return c, nil
 }
 
-func drain[T any](ch chan T) {
+func drain[T any](ch <-chan T) {
 	for {
 		select {
 		case <-ch:
@@ -356,7 +164,7 @@ const stopTick = 200 * time.Millisecond
 // SIGTERM, SIGKILL after the grace. A second SIGTERM cuts the hand-over short. It
 // returns nil after a clean stop.
 func (m *manager) stop(ctx context.Context, c *child, signals <-chan os.Signal, handover bool) error {
-	began := m.clock.now().Mono
+	began := m.clock.Now().Mono
 	var stopping time.Duration
 	told := ""
 	tick := time.NewTicker(stopTick)
@@ -372,10 +180,10 @@ func (m *manager) stop(ctx context.Context, c *child, signals <-chan os.Signal, 
 		case lease.StopWait:
 			m.view.with(func(v *view) { v.phase = phaseHandover })
 		case lease.StopAside:
-			m.beginAside(ctx)
+			m.keeper.beginAside(ctx)
 		case lease.StopServer:
 			if stopping == 0 {
-				stopping = max(m.clock.now().Mono, began+1)
+				stopping = max(m.clock.Now().Mono, began+1)
 				m.view.with(func(v *view) { v.phase = phaseStopping }) // authority ends here
 				if err := c.signal(syscall.SIGTERM); err != nil && !errors.Is(err, os.ErrProcessDone) {
 					m.log.Error("Cannot send SIGTERM", "err", err.Error())
@@ -410,7 +218,7 @@ func (m *manager) stop(ctx context.Context, c *child, signals <-chan os.Signal, 
 
 // stopInput is what the plan of a stop looks at; stopping is when SIGTERM was sent, 0 when it was not.
 func (m *manager) stopInput(began, stopping time.Duration, handover bool) lease.StopInput {
-	now := m.clock.now().Mono
+	now := m.clock.Now().Mono
 	v := m.view.snapshot()
 	in := lease.StopInput{
 		Server:      v.server(),
@@ -420,12 +228,12 @@ func (m *manager) stopInput(began, stopping time.Duration, handover bool) lease.
 		StopMax:     m.cfg.StopTimeout.Duration,
 	}
 	in.Server.Running = true // its end is seen by its own channel
-	in.Aside = m.aside.Load() != asideOver && (m.synchronousSecondary(v) || m.aside.Load() == asideUnderWay)
+	in.Aside = m.keeper.needsAside(v)
 	if stopping > 0 {
 		in.Stopping = max(now-stopping, 1)
 	}
 	if m.hasAuthority() {
-		s := m.authority.get()
+		s := m.guard.State()
 		in.Holder = s.Record != nil && s.Record.Holder.Same(s.Self)
 		in.APIAway = now - v.apiOK
 		switch {

@@ -61,3 +61,27 @@ func containerMemory(read func(string) ([]byte, error)) (int64, bool) {
 	}
 	return 0, false
 }
+
+// processLimit is memory.memorylimitmb, in megabytes; 0 without one.
+func processLimit(c config.Config, read func(string) ([]byte, error)) int64 {
+	c, _ = withinContainer(c, read)
+	if text, set := c.MSSQLConf[limitSetting]; set {
+		n, _ := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
+		return n
+	}
+	return ownMemoryLimit(c.MemoryLimitMB, read)
+}
+
+// noMaxMemory is the server's default: as much as the process may take.
+const noMaxMemory = 1<<31 - 1
+
+// maxServerMemory is what it should be: what a person has set stays.
+func maxServerMemory(now, ours, limit int64) int64 {
+	switch {
+	case now != noMaxMemory && now != ours:
+		return now
+	case limit <= 0:
+		return noMaxMemory
+	}
+	return limit * 9 / 10
+}

@@ -3,48 +3,24 @@
 package instance
 
 import (
-	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/collectors"
 	"strings"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
-
-// metrics of one manager. Names start with mssql_; docs/reference/instance-manager.md lists them.
-type metrics struct {
-	registry           *prometheus.Registry
-	leaseCalls         *prometheus.CounterVec
-	writeLeaseRenewals *prometheus.CounterVec
-	failsafeRounds     *prometheus.CounterVec
-	failsafeAnswers    *prometheus.CounterVec
-}
-
-func newMetrics() *metrics {
-	counter := func(name, help string, labels ...string) *prometheus.CounterVec {
-		return prometheus.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help}, labels)
-	}
-	m := &metrics{
-		registry:           prometheus.NewRegistry(),
-		leaseCalls:         counter("mssql_lease_calls_total", "Requests to the API server for the Lease, by verb and result.", "verb", "result"),
-		writeLeaseRenewals: counter("mssql_write_lease_renewals_total", "Renewals of SQL Server's write lease, by result.", "result"),
-		failsafeRounds:     counter("mssql_failsafe_rounds_total", "Rounds in which other instance managers were asked to confirm this primary, by result.", "result"),
-		failsafeAnswers:    counter("mssql_failsafe_answers_total", "Responses to other instance managers that asked for a confirmation, by result.", "result"),
-	}
-	m.registry.MustRegister(m.leaseCalls, m.writeLeaseRenewals, m.failsafeRounds, m.failsafeAnswers,
-		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
-	return m
-}
 
 // gauge is one value that is read off the view when somebody asks.
 type gauge struct {
 	desc *prometheus.Desc
 	// value is false when it is not known now: then the metric is absent, not zero.
-	value func(viewCopy, *manager) (float64, bool)
+	value func(viewCopy, *monitor) (float64, bool)
 }
 
 // viewCollector shows the view; nothing is computed before it is asked for.
 type viewCollector struct {
-	m      *manager
+	m      *monitor
 	gauges []gauge
 	phase  *prometheus.Desc
 	role   *prometheus.Desc
@@ -54,20 +30,20 @@ type viewCollector struct {
 	synced, differences *prometheus.Desc
 }
 
-func newViewCollector(m *manager) *viewCollector {
+func newViewCollector(m *monitor) *viewCollector {
 	desc := func(name, help string, labels ...string) *prometheus.Desc {
 		return prometheus.NewDesc(name, help, labels, nil)
 	}
-	known := func(f func(viewCopy, *manager) float64) func(viewCopy, *manager) (float64, bool) {
-		return func(v viewCopy, m *manager) (float64, bool) { return f(v, m), true }
+	known := func(f func(viewCopy, *monitor) float64) func(viewCopy, *monitor) (float64, bool) {
+		return func(v viewCopy, m *monitor) (float64, bool) { return f(v, m), true }
 	}
-	ofDatabases := func(f func(databases) float64) func(viewCopy, *manager) (float64, bool) {
-		return func(v viewCopy, m *manager) (float64, bool) {
-			return f(v.local.databases), v.localKnown && v.local.fresh(m.clock.now().Mono)
+	ofDatabases := func(f func(databases) float64) func(viewCopy, *monitor) (float64, bool) {
+		return func(v viewCopy, m *monitor) (float64, bool) {
+			return f(v.local.databases), v.localKnown && v.local.fresh(m.clock.Now().Mono)
 		}
 	}
-	group := func(f func(localState) float64) func(viewCopy, *manager) (float64, bool) {
-		return func(v viewCopy, _ *manager) (float64, bool) {
+	group := func(f func(localState) float64) func(viewCopy, *monitor) (float64, bool) {
+		return func(v viewCopy, _ *monitor) (float64, bool) {
 			return f(v.local), v.localKnown && v.local.role != ag.RoleNone
 		}
 	}
@@ -80,54 +56,54 @@ func newViewCollector(m *manager) *viewCollector {
 		role:        desc("mssql_replica_role", "1 for the role that the server reports.", "role"),
 		diag:        desc("mssql_diagnostics_state", "State of a component in sp_server_diagnostics: 0 unknown, 1 clean, 2 warning, 3 error.", "component"),
 		gauges: []gauge{
-			{desc("mssql_up", "1 if the last login and query succeeded."), known(func(v viewCopy, m *manager) float64 {
-				return boolean(v.accepted && m.clock.now().Mono-v.acceptedAt <= readyAge)
+			{desc("mssql_up", "1 if the last login and query succeeded."), known(func(v viewCopy, m *monitor) float64 {
+				return boolean(v.accepted && m.clock.Now().Mono-v.acceptedAt <= readyAge)
 			})},
-			{desc("mssql_server_starts_total", "Starts of sqlservr in this container."), known(func(_ viewCopy, m *manager) float64 {
+			{desc("mssql_server_starts_total", "Starts of sqlservr in this container."), known(func(_ viewCopy, m *monitor) float64 {
 				return float64(m.starts.Load())
 			})},
 			{desc("mssql_databases", "Databases of the group on this server."), ofDatabases(func(d databases) float64 { return float64(d.count) })},
 			{desc("mssql_databases_unusable", "Databases of the group on this server that are SUSPECT, RECOVERY_PENDING, OFFLINE or EMERGENCY."),
 				ofDatabases(func(d databases) float64 { return float64(len(d.unusable())) })},
 			{desc("mssql_databases_not_joined", "Databases on this primary that are not in the group, without those in spec.ignoredDatabases: after a failover they are missing."),
-				func(v viewCopy, _ *manager) (float64, bool) {
+				func(v viewCopy, _ *monitor) (float64, bool) {
 					if v.notJoined == nil {
 						return 0, false
 					}
 					return float64(*v.notJoined), true
 				}},
 			{desc("mssql_required_synchronized_secondaries", "Secondaries that each commit waits for (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT)."), group(func(s localState) float64 { return float64(s.k) })},
-			{desc("mssql_synchronized_secondaries", "Synchronous secondaries that this primary reports as SYNCHRONIZED in every database."), func(v viewCopy, m *manager) (float64, bool) {
+			{desc("mssql_synchronized_secondaries", "Synchronous secondaries that this primary reports as SYNCHRONIZED in every database."), func(v viewCopy, m *monitor) (float64, bool) {
 				n := 0
 				for _, name := range v.local.synchronized {
 					if !strings.EqualFold(name, m.id.Pod) {
 						n++
 					}
 				}
-				return float64(n), v.localKnown && v.local.role == ag.RolePrimary && v.local.fresh(m.clock.now().Mono)
+				return float64(n), v.localKnown && v.local.role == ag.RolePrimary && v.local.fresh(m.clock.Now().Mono)
 			}},
 			{desc("mssql_sequence_number", "Sequence number of the group's configuration on this server."), group(func(s localState) float64 { return float64(s.sequence) })},
 			{desc("mssql_configuration_commit_pending_seconds", "Age of a configuration change that is waiting for a quorum; 0 if there is none."), group(func(s localState) float64 { return s.pending.Seconds() })},
-			{desc("mssql_write_lease_remaining_seconds", "Remaining validity of the write lease."), func(v viewCopy, m *manager) (float64, bool) {
-				left, known := m.authority.get().WriteLeaseLeft(v.local.leaseTicks)
+			{desc("mssql_write_lease_remaining_seconds", "Remaining validity of the write lease."), func(v viewCopy, m *monitor) (float64, bool) {
+				left, known := m.leaseState().WriteLeaseLeft(v.local.leaseTicks)
 				return left.Seconds(), known && v.localKnown && v.local.leaseKnown
 			}},
 			{desc("mssql_write_lease_missing", "1 if the group was created without a write lease, so that a failover needs proof that the old primary stopped."),
-				known(func(v viewCopy, _ *manager) float64 { return boolean(v.noWriteLease) })},
-			{desc("mssql_lease_holder", "1 while this server holds the Lease."), known(func(_ viewCopy, m *manager) float64 {
-				return boolean(m.authority.get().GrantedEpoch > 0)
+				known(func(v viewCopy, _ *monitor) float64 { return boolean(v.noWriteLease) })},
+			{desc("mssql_lease_holder", "1 while this server holds the Lease."), known(func(_ viewCopy, m *monitor) float64 {
+				return boolean(m.leaseState().GrantedEpoch > 0)
 			})},
-			{desc("mssql_lease_epoch", "Highest number of a Lease grant that this instance manager has seen."), known(func(_ viewCopy, m *manager) float64 {
-				return float64(m.authority.get().Persisted.Epoch)
+			{desc("mssql_lease_epoch", "Highest number of a Lease grant that this instance manager has seen."), known(func(_ viewCopy, m *monitor) float64 {
+				return float64(m.leaseState().Persisted.Epoch)
 			})},
-			{desc("mssql_lease_proof_age_seconds", "Time since the holder of the Lease last confirmed it."), func(_ viewCopy, m *manager) (float64, bool) {
-				p := m.authority.get().Proof
-				return (m.clock.now().Mono - p.Sent).Seconds(), p.Valid
+			{desc("mssql_lease_proof_age_seconds", "Time since the holder of the Lease last confirmed it."), func(_ viewCopy, m *monitor) (float64, bool) {
+				p := m.leaseState().Proof
+				return (m.clock.Now().Mono - p.Sent).Seconds(), p.Valid
 			}},
-			{desc("mssql_api_server_silence_seconds", "Time since the API server last responded."), func(v viewCopy, m *manager) (float64, bool) {
-				return (m.clock.now().Mono - v.apiOK).Seconds(), v.apiKnown
+			{desc("mssql_api_server_silence_seconds", "Time since the API server last responded."), func(v viewCopy, m *monitor) (float64, bool) {
+				return (m.clock.Now().Mono - v.apiOK).Seconds(), v.apiKnown
 			}},
-			{desc("mssql_diagnostics_failures", "Consecutive failed health checks (sp_server_diagnostics)."), func(v viewCopy, _ *manager) (float64, bool) {
+			{desc("mssql_diagnostics_failures", "Consecutive failed health checks (sp_server_diagnostics)."), func(v viewCopy, _ *monitor) (float64, bool) {
 				return float64(v.diagnostics.Failures), v.diagnosticsKnown
 			}},
 		},
@@ -177,8 +153,8 @@ func (c *viewCollector) Collect(ch chan<- prometheus.Metric) {
 		emit(c.diag, float64(v.diagnostics.Resource), "resource")
 		emit(c.diag, float64(v.diagnostics.QueryProcessing), "query_processing")
 	}
-	now := c.m.clock.now()
-	if o := c.m.loginStatus(now, ""); o != nil && c.m.logins.compared() {
+	now := c.m.clock.Now()
+	if o := c.m.serverObjects.loginStatus(now, ""); o != nil && c.m.serverObjects.Compared() {
 		emit(c.synced, float64(now.Wall.Add(-o.SyncedAgo).Unix()))
 		emit(c.differences, float64(o.Count), "login")
 		emit(c.differences, float64(o.JobCount), "job")
@@ -191,4 +167,57 @@ func boolean(b bool) float64 {
 		return 1
 	}
 	return 0
+}
+
+// copyMetrics shows the newest reading.
+type copyMetrics struct {
+	synchronized, suspended, send, redo, lag, cert, endpoint *prometheus.Desc
+}
+
+func newCopyMetrics() copyMetrics {
+	of := func(name, help string) *prometheus.Desc {
+		return prometheus.NewDesc(name, help, []string{"database", "target"}, nil)
+	}
+	return copyMetrics{
+		synchronized: of("mssql_database_synchronized", "1 if this server reports the database on the target replica as SYNCHRONIZED."),
+		suspended:    of("mssql_database_suspended", "1 if data movement to the target replica is suspended."),
+		send:         of("mssql_database_send_queue_bytes", "Transaction log that has not been sent to the target replica yet."),
+		redo:         of("mssql_database_redo_queue_bytes", "Transaction log on the target replica that has not been redone yet."),
+		lag:          of("mssql_database_lag_seconds", "How far the database on the target replica is behind the primary."),
+		cert: prometheus.NewDesc("mssql_endpoint_certificate_expiry_timestamp_seconds",
+			"When the certificate of the mirroring endpoint expires, as a Unix time.", nil, nil),
+		endpoint: prometheus.NewDesc("mssql_endpoint_started", "1 if the mirroring endpoint is started.", nil, nil),
+	}
+}
+
+func (c copyMetrics) describe(ch chan<- *prometheus.Desc) {
+	for _, d := range []*prometheus.Desc{c.synchronized, c.suspended, c.send, c.redo, c.lag, c.cert, c.endpoint} {
+		ch <- d
+	}
+}
+
+func (c copyMetrics) collect(v viewCopy, now time.Duration, emit func(*prometheus.Desc, float64, ...string)) {
+	if !v.copies.known || now-v.copies.at > copiesAge {
+		return
+	}
+	number := func(d *prometheus.Desc, value *int64, database, target string) {
+		if value != nil {
+			emit(d, float64(*value), database, target)
+		}
+	}
+	for _, d := range v.copies.copies {
+		if d.Sync != ag.SyncUnknown {
+			emit(c.synchronized, boolean(d.Sync == ag.SyncSynchronized), d.Database, d.Replica)
+			emit(c.suspended, boolean(d.Suspended), d.Database, d.Replica)
+		}
+		number(c.send, d.SendQueue, d.Database, d.Replica)
+		number(c.redo, d.RedoQueue, d.Database, d.Replica)
+		number(c.lag, d.LagSeconds, d.Database, d.Replica)
+	}
+	if v.copies.endpoint {
+		emit(c.endpoint, boolean(v.copies.endpointUp))
+		if !v.copies.certExpiry.IsZero() {
+			emit(c.cert, float64(v.copies.certExpiry.Unix()))
+		}
+	}
 }

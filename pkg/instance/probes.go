@@ -18,10 +18,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// readyAge is how old the newest successful login may be for /ready: two of them may
-// fail, one after the other, before a server leaves its Services.
-const readyAge = 2*loginInterval + loginTimeout
-
 // startupState answers /startup: does sqlservr run? Not more: the kubelet kills a
 // container that says no for too long, and a first start or the upgrade scripts of a new
 // version may take many minutes and must not be cut short. Whether logins work is
@@ -75,7 +71,7 @@ func orElse(a, b string) string {
 }
 
 // serveProbes answers kubelet, Prometheus and people in plain HTTP until ctx ends.
-func (m *manager) serveProbes(ctx context.Context, l net.Listener) error {
+func (m *monitor) serveProbes(ctx context.Context, l net.Listener) error {
 	mux := http.NewServeMux()
 	probe := func(state func() error) http.HandlerFunc {
 		return func(w http.ResponseWriter, _ *http.Request) {
@@ -90,9 +86,9 @@ func (m *manager) serveProbes(ctx context.Context, l net.Listener) error {
 	}
 	mux.HandleFunc("GET /startup", probe(func() error { return startupState(m.view.snapshot()) }))
 	mux.HandleFunc("GET /live", probe(func() error { return liveState(m.view.snapshot()) }))
-	mux.HandleFunc("GET /ready", probe(func() error { return readyState(m.view.snapshot(), m.clock.now().Mono) }))
+	mux.HandleFunc("GET /ready", probe(func() error { return readyState(m.view.snapshot(), m.clock.Now().Mono) }))
 	mux.HandleFunc("GET "+managerapi.PathReport, m.serveReport)
-	mux.Handle("GET /metrics", promhttp.HandlerFor(m.metrics.registry, promhttp.HandlerOpts{}))
+	mux.Handle("GET /metrics", promhttp.HandlerFor(m.registry, promhttp.HandlerOpts{}))
 	srv := &http.Server{
 		Handler: mux, ReadHeaderTimeout: 2 * time.Second, ReadTimeout: 5 * time.Second,
 		WriteTimeout: 10 * time.Second, IdleTimeout: 60 * time.Second,

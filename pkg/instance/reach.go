@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
 const (
@@ -33,26 +34,38 @@ func reachTCP(ctx context.Context, address string) error {
 	return c.Close()
 }
 
+// prober tests the network from this pod to the mirroring endpoints of the other replicas.
+type prober struct {
+	*ownServer
+	leaseState func() lease.State
+	reach      reachFunc
+}
+
+// newProber returns a prober that connects with connect.
+func newProber(server *ownServer, leaseState func() lease.State, connect reachFunc) *prober {
+	return &prober{ownServer: server, leaseState: leaseState, reach: connect}
+}
+
 // reachRounds tests the network to the other replicas' mirroring endpoints while this server receives no log.
 // Only its own pod can do that, because the controller takes another way through the network.
-func (m *manager) reachRounds(ctx context.Context) {
+func (p *prober) reachRounds(ctx context.Context) {
 	for pause(ctx, reachEvery) {
-		primary, afterFailover := m.toFollow()
-		err := m.tryEndpoint(ctx, primary)
+		primary, afterFailover := p.toFollow()
+		err := p.tryEndpoint(ctx, primary)
 		if ctx.Err() != nil {
 			return
 		}
-		m.logOnce("endpoint of the primary", err)
+		p.logOnce("endpoint of the primary", err)
 		cutOffFrom := ""
 		if err != nil {
 			cutOffFrom = primary
 		}
-		m.view.with(func(v *view) { v.cutOffFrom = cutOffFrom })
+		p.view.with(func(v *view) { v.cutOffFrom = cutOffFrom })
 		var reaches []string
-		if primary != "" && !m.omit.Has("reaches") {
-			reaches = m.reachOthers(ctx, primary)
+		if primary != "" && !p.omit.Has("reaches") {
+			reaches = p.reachOthers(ctx, primary)
 		}
-		m.view.with(func(v *view) { v.reaches = reaches })
+		p.view.with(func(v *view) { v.reaches = reaches })
 		if primary != "" && !afterFailover {
 			pause(ctx, reachRest)
 		}
@@ -61,31 +74,31 @@ func (m *manager) reachRounds(ctx context.Context) {
 
 // toFollow returns the holder of the Lease while this server follows no primary, and otherwise "".
 // afterFailover tells that the server is offline and an earlier primary may still be running.
-func (m *manager) toFollow() (primary string, afterFailover bool) {
-	r, v := m.authority.get().Record, m.view.snapshot()
-	if r == nil || r.Holder.Replica == m.id.Pod || !v.serving() {
+func (p *prober) toFollow() (primary string, afterFailover bool) {
+	r, v := p.leaseState().Record, p.view.snapshot()
+	if r == nil || r.Holder.Replica == p.id.Pod || !v.serving() {
 		return "", false
 	}
 	resolving := v.lastRole == ag.RoleResolving
 	afterFailover = resolving && len(r.Stale) > 0
 	disconnected := v.lastRole == ag.RoleSecondary && v.local.count > 0 && len(v.local.following) == 0
-	if afterFailover || (resolving || disconnected) && !m.omit.Has("reaches") {
+	if afterFailover || (resolving || disconnected) && !p.omit.Has("reaches") {
 		return r.Holder.Replica, afterFailover
 	}
 	return "", false
 }
 
 // reachOthers lists the replicas, other than the primary, whose mirroring endpoints accept a connection.
-func (m *manager) reachOthers(ctx context.Context, primary string) []string {
-	replicas := m.replicas()
+func (p *prober) reachOthers(ctx context.Context, primary string) []string {
+	replicas := p.replicas()
 	names := make([]string, len(replicas))
 	var wg sync.WaitGroup
 	for i, r := range replicas {
-		if r.Name == m.id.Pod || r.Name == primary {
+		if r.Name == p.id.Pod || r.Name == primary {
 			continue
 		}
 		wg.Go(func() {
-			if m.tryEndpoint(ctx, r.Name) == nil {
+			if p.tryEndpoint(ctx, r.Name) == nil {
 				names[i] = r.Name
 			}
 		})
@@ -94,13 +107,13 @@ func (m *manager) reachOthers(ctx context.Context, primary string) []string {
 	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
 }
 
-func (m *manager) tryEndpoint(ctx context.Context, replica string) error {
+func (p *prober) tryEndpoint(ctx context.Context, replica string) error {
 	if replica == "" {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
 	defer cancel()
-	if err := m.reach(ctx, m.cfg.Address(replica, m.cfg.EndpointPort)); err != nil {
+	if err := p.reach(ctx, p.cfg.Address(replica, p.cfg.EndpointPort)); err != nil {
 		return fmt.Errorf("connect to the mirroring endpoint of %s: %w", replica, err)
 	}
 	return nil

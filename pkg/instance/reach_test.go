@@ -22,7 +22,7 @@ func TestReach_TheStatusNamesANewPrimaryThatThisPodCannotReach(t *testing.T) {
 	inBenchWith(t, func(b *bench) {
 		b.sql.role = ag.RoleResolving
 		b.api.change(func(a *ag.Authority) { a.Holder = ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "nonce-1"} })
-		b.m.reach = func(ctx context.Context, address string) error {
+		b.connect = func(ctx context.Context, address string) error {
 			tries.Add(1)
 			primary, other := "ag1-1.ag1."+b.m.cfg.Namespace+".svc:5022", "ag1-2.ag1."+b.m.cfg.Namespace+".svc:5022"
 			if address != primary && address != other {
@@ -36,7 +36,7 @@ func TestReach_TheStatusNamesANewPrimaryThatThisPodCannotReach(t *testing.T) {
 	}, func(t *testing.T, b *bench) {
 		ctx, cancel := context.WithCancel(t.Context())
 		var wg sync.WaitGroup
-		wg.Go(func() { b.m.reachRounds(ctx) })
+		wg.Go(func() { b.m.prober.reachRounds(ctx) })
 		defer wg.Wait()
 		defer cancel()
 		for _, step := range []struct {

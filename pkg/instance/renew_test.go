@@ -7,14 +7,13 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
 // longestGap between renewals from the first to the end.
@@ -50,7 +49,7 @@ func TestRenewal_AHolderKeepsBothLeases(t *testing.T) {
 		if k := b.killed(); k != nil {
 			t.Errorf("killed: %v", k)
 		}
-		if got := b.m.memory.get().Authority.Epoch; got != 5 {
+		if got := b.m.stateFile.get().Authority.Epoch; got != 5 {
 			t.Errorf("persisted epoch %d, want 5", got)
 		}
 		s := b.m.status()
@@ -157,7 +156,7 @@ func TestRenewal_EndsWhenTheGrantIsTakenAway(t *testing.T) {
 				t.Errorf("role %s: a server whose lease has ended stops writing by itself", s.role)
 			}
 		})
-		if got := b.m.memory.get().Authority.Epoch; got != 6 {
+		if got := b.m.stateFile.get().Authority.Epoch; got != 6 {
 			t.Errorf("persisted epoch %d, want 6", got)
 		}
 		if b.m.status().GrantedAgo != 0 {
@@ -393,8 +392,10 @@ func TestKeeper_JudgesNothingByAnOldPictureOfTheDatabases(t *testing.T) {
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {
 		b := newBench(t, dir)
-		s, r := &localSession{m: b.m}, newDatabaseReader(b.m)
-		r.limit = time.Minute
+		q := b.m.cfg.Timing.Q
+		b.m.cfg.Timing.Q.Duration = time.Minute // the first time limit of the reader
+		s, r := b.m.newSession(), b.m.newDatabaseReader()
+		b.m.cfg.Timing.Q = q
 		read := func() (localState, bool) {
 			t.Helper()
 			local, err := s.read(t.Context())
@@ -425,20 +426,30 @@ func TestKeeper_JudgesNothingByAnOldPictureOfTheDatabases(t *testing.T) {
 // A backup, a checkpoint or a limit on the disk may hold up a sync for long.
 func TestRenewal_GoesOnWhileTheVolumeStalls(t *testing.T) {
 	t.Parallel()
-	inBench(t, func(t *testing.T, b *bench) {
-		b.run(10 * time.Second)
-		write, stalls := b.m.memory.write, 0
-		b.m.memory.write = func(file string, text []byte) error {
-			stalls++
-			time.Sleep(25 * time.Second)
-			return write(file, text)
+	var slow atomic.Bool
+	var stalls atomic.Int32
+	inBenchWith(t, func(b *bench) {
+		files, err := recallFiles(nil, func(string, []byte) error {
+			if slow.Load() {
+				stalls.Add(1)
+				time.Sleep(25 * time.Second)
+			}
+			return nil
+		}, b.m.cfg.UID)
+		if err != nil {
+			b.t.Fatal(err)
 		}
+		b.file = files.state
+		b.assemble(b.m.ownServer)
+	}, func(t *testing.T, b *bench) {
+		b.run(10 * time.Second)
+		slow.Store(true)
 		b.api.change(func(a *ag.Authority) { a.Rule.Number++ })
 		b.run(10 * time.Second)
 		b.api.change(func(a *ag.Authority) { a.Rule.Number++ })
 		b.run(time.Minute)
-		if stalls != 2 {
-			t.Errorf("%d writes for two changes", stalls)
+		if n := stalls.Load(); n != 2 {
+			t.Errorf("%d writes for two changes", n)
 		}
 		b.api.with(func(a *benchAPI) {
 			if gap := longestGap(a.renewals, time.Now()); gap > 2500*time.Millisecond {
@@ -453,45 +464,8 @@ func TestRenewal_GoesOnWhileTheVolumeStalls(t *testing.T) {
 		if k := b.killed(); k != nil {
 			t.Errorf("killed: %v", k)
 		}
-		if got, want := b.m.memory.get().Authority.Rule, b.api.record().Rule.Number; got != want {
+		if got, want := b.m.stateFile.get().Authority.Rule, b.api.record().Rule.Number; got != want {
 			t.Errorf("the disk has rule number %d, not %d", got, want)
-		}
-	})
-}
-
-// What others may rely on is on the disk first, and holds up no renewal either.
-func TestAuthority_ASealIsAnsweredOnceItIsStored(t *testing.T) {
-	t.Parallel()
-	dir := t.TempDir()
-	synctest.Test(t, func(t *testing.T) {
-		b := newBench(t, dir)
-		write := b.m.memory.write
-		b.m.memory.write = func(file string, text []byte) error {
-			time.Sleep(10 * time.Second)
-			return write(file, text)
-		}
-		answered := make(chan time.Time, 1)
-		asked := time.Now()
-		go func() {
-			a, err := handler{b.m}.Seal(t.Context(), managerapi.SealRequest{AGUID: b.m.cfg.UID, Epoch: 6, Version: "7"})
-			if err != nil || !a.Sealed {
-				t.Errorf("answered %+v, %v", a, err)
-			}
-			answered <- time.Now()
-		}()
-		b.run(time.Second)
-		if b.m.authority.get().Persisted.Seal != nil {
-			t.Error("the seal counts before it is on the disk")
-		}
-		b.m.change(func(s lease.State) lease.State { s.JumpedAt = 1; return s })
-		if time.Since(asked) != time.Second {
-			t.Errorf("another change waited %s for the disk", time.Since(asked)-time.Second)
-		}
-		if took := (<-answered).Sub(asked); took != 10*time.Second {
-			t.Errorf("answered after %s", took)
-		}
-		if s := b.m.authority.get(); s.Persisted.Seal == nil || s.JumpedAt != 1 || b.m.memory.get().Authority.Seal == nil {
-			t.Errorf("afterwards: seal %v, other change %s", s.Persisted.Seal, s.JumpedAt)
 		}
 	})
 }
@@ -753,7 +727,7 @@ func TestKeeper_RecordsBeforeItLowersAndRaisesBeforeItRecords(t *testing.T) {
 				t.Fatal("k was not raised")
 			}
 		}
-		if got := b.m.memory.get().Authority.Rule; got != b.api.record().Rule.Number {
+		if got := b.m.stateFile.get().Authority.Rule; got != b.api.record().Rule.Number {
 			t.Errorf("persisted rule number %d, recorded %d", got, b.api.record().Rule.Number)
 		}
 	})

@@ -13,7 +13,7 @@ import (
 )
 
 // serveReport answers people who ask how this server is.
-func (m *manager) serveReport(w http.ResponseWriter, r *http.Request) {
+func (m *monitor) serveReport(w http.ResponseWriter, r *http.Request) {
 	if m.cfg.Group != "" {
 		m.askForCopies(r.Context())
 	}
@@ -24,10 +24,10 @@ func (m *manager) serveReport(w http.ResponseWriter, r *http.Request) {
 
 // report puts the view into words. Numbers older than copiesAge are left out: they would
 // look like a lag that stands still.
-func (m *manager) report() managerapi.Report {
-	now := m.clock.now().Mono
+func (m *monitor) report() managerapi.Report {
+	now := m.clock.Now().Mono
 	v := m.view.snapshot()
-	a := m.authority.get()
+	a := m.leaseState()
 	out := managerapi.Report{
 		Replica: m.id.Pod, Version: version.Get().Version, Level: ag.ManagerLevel, Server: string(v.phase), Problem: v.loginProblem, Epoch: a.Persisted.Epoch, Holder: a.GrantedEpoch > 0,
 		Unusable: []string{}, Copies: []managerapi.Copy{}, Seeding: []managerapi.Seeding{},

@@ -17,7 +17,7 @@ import (
 func askReport(t *testing.T, b *bench) managerapi.Report {
 	t.Helper()
 	w := httptest.NewRecorder()
-	b.m.serveReport(w, httptest.NewRequestWithContext(t.Context(), "GET", managerapi.PathReport, nil))
+	b.m.monitor.serveReport(w, httptest.NewRequestWithContext(t.Context(), "GET", managerapi.PathReport, nil))
 	var r managerapi.Report
 	if err := json.Unmarshal(w.Body.Bytes(), &r); err != nil {
 		t.Fatal(err)

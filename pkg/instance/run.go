@@ -23,7 +23,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
 // How long another run's lock on the volume is waited for: the kernel of a node that
@@ -90,49 +89,35 @@ func newManager(ctx context.Context, o config.Options, cfg config.Config, id con
 	if err != nil {
 		return nil, err
 	}
-	mem, err := openMemory(o.StateDir(), cfg.UID)
+	files, err := openFiles(o.StateDir(), cfg.UID, log)
 	if err != nil {
-		return nil, &ExitError{Code: ExitVolume, Err: err}
+		return nil, err
 	}
-	known, err := openObjects(o.StateDir())
-	if err != nil {
-		log.Warn("Databases that an earlier run suspended are no longer known", "err", err.Error())
-	}
-	own, err := openLogin(o.StateDir())
-	if err != nil {
-		log.Warn("Password of the manager's own login could not be read: sa creates the login again", "err", err.Error())
-	}
-	if _, err := mem.update(func(p *persisted) { p.Runs++ }); err != nil {
+	if _, err := files.state.update(func(p *persisted) { p.Runs++ }); err != nil {
 		log.Warn("Cannot count this run", "err", err.Error()) // a full volume
 	}
 	nonce, err := newNonce()
 	if err != nil {
 		return nil, err
 	}
-	m := &manager{
-		o: o, cfg: cfg, id: id, log: log, clock: machineClocks{},
-		run:    ag.Run{Replica: id.Pod, PodUID: id.UID, Nonce: nonce, Node: id.Node, BootID: bootID()},
-		reaper: newReaper(), lock: lock, memory: mem, metrics: newMetrics(), environ: os.Environ(),
-		kills: make(chan *ExitError, 1), restarts: make(chan struct{}, 1), fences: make(chan *fenceOrder, 1),
-		copiesAsked: make(chan chan struct{}), roundAsked: make(chan chan struct{}), tasks: newTasks(), loginTasks: newTasks(), asides: newAsides(), objects: known, own: own,
+	server := newServer(o, cfg, id, files, log)
+	server.run = ag.Run{Replica: id.Pod, PodUID: id.UID, Nonce: nonce, Node: id.Node, BootID: bootID()}
+	server.clock, server.dial = machineClocks{}, server.loopback(cfg.Port)
+	if o.AdminPort > 0 && o.AdminPort != cfg.Port { // otherwise SQL Server uses another port for it
+		server.dialAdmin = server.loopback(o.AdminPort)
 	}
-	m.dial, m.reach = loopback(cfg.Port, &m.certificate), reachTCP
-	if o.AdminPort > 0 && o.AdminPort != cfg.Port { // else SQL Server has to take another port for it
-		m.dialAdmin = loopback(o.AdminPort, &m.certificate)
-	}
-	m.view.phase = phasePreparing
-	m.authority = newAuthority(lease.NewState(m.run, cfg.UID, cfg.Timing.AG(), m.clock.now(), mem.get().Authority), mem)
-	m.metrics.registry.MustRegister(newViewCollector(m))
-	remembering := &rememberingDialer{}
-	client := &managerapi.Client{Credentials: o.Credentials(), Dial: remembering.dial}
-	m.peers, m.lists = client, &managerapi.Follower{Client: client}
+	client := &managerapi.Client{Credentials: o.Credentials(), Dial: (&rememberingDialer{}).dial}
+	server.peers = client
+	out := outside{reach: reachTCP, lists: &managerapi.Follower{Client: client}}
 	if api, err := newControlPlane(o.Kubeconfig, cfg); err == nil {
-		m.api = api
+		out.api = api
 	} else if cfg.Lease != "" {
 		return nil, &ExitError{Code: ExitConfig, Err: err}
 	} else {
 		log.Info("No API server is configured: the annotation for fencing has no effect", "err", err.Error())
 	}
+	m := assemble(server, files.state, firstState(server, files.state), out)
+	m.reaper, m.lock, m.environ = newReaper(), lock, os.Environ()
 	return m, nil
 }
 
@@ -178,12 +163,12 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	defer stop()
-	m.log.Info("Instance manager was started", "nonce", m.run.Nonce, "podUID", m.run.PodUID, "run", m.memory.get().Runs,
+	m.log.Info("Instance manager was started", "nonce", m.run.Nonce, "podUID", m.run.PodUID, "run", m.stateFile.get().Runs,
 		"probes", probes.Addr().String(), "managers", managers.Addr().String(),
-		"highestEpoch", m.memory.get().Authority.Epoch)
-	wg.Go(func() { m.collectChildren(loops) })
+		"highestEpoch", m.stateFile.get().Authority.Epoch)
+	wg.Go(func() { m.reaper.collectChildren(loops) })
 	wg.Go(func() {
-		if err := m.serveProbes(loops, probes); err != nil {
+		if err := m.monitor.serveProbes(loops, probes); err != nil {
 			m.log.Error("Probes are no longer served", "err", err.Error())
 		}
 	})
@@ -197,25 +182,25 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 	})
 	wg.Go(func() { m.loginLoop(loops) })
 	if m.cfg.Group != "" {
-		wg.Go(func() { m.writeLeaseLoop(loops) })
-		wg.Go(func() { m.healthLoop(loops) })
-		wg.Go(func() { m.copiesLoop(loops) })
-		wg.Go(func() { m.databaseRounds(loops) })
-		wg.Go(func() { m.loginRounds(loops) })
+		wg.Go(func() { m.guard.writeLeaseLoop(loops) })
+		wg.Go(func() { m.guard.healthLoop(loops) })
+		wg.Go(func() { m.monitor.copiesLoop(loops) })
+		wg.Go(func() { m.databases.databaseRounds(loops) })
+		wg.Go(func() { m.copier.loginRounds(loops) })
 	} else {
-		wg.Go(func() { m.logRounds(loops) })
+		wg.Go(func() { m.databases.logRounds(loops) })
 	}
-	wg.Go(func() { m.backupRounds(loops) })
-	wg.Go(func() { newSurvey(m).rounds(loops) })
+	wg.Go(func() { m.databases.backupRounds(loops) })
+	wg.Go(func() { m.databases.surveyRounds(loops) })
 	wg.Go(func() { m.taskRounds(loops) })
-	wg.Go(func() { m.loginTaskRounds(loops) })
+	wg.Go(func() { m.copier.loginTaskRounds(loops) })
 	if m.hasAuthority() {
-		wg.Go(func() { m.leaseLoop(loops) })
-		wg.Go(func() { m.keeperLoop(loops) })
-		wg.Go(func() { m.resumeRounds(loops) })
-		wg.Go(func() { m.reachRounds(loops) })
+		wg.Go(func() { m.guard.leaseLoop(loops) })
+		wg.Go(func() { m.keeper.keeperLoop(loops) })
+		wg.Go(func() { m.keeper.resumeRounds(loops) })
+		wg.Go(func() { m.prober.reachRounds(loops) })
 	} else {
-		wg.Go(func() { m.wakeRounds(loops) })
+		wg.Go(func() { m.keeper.wakeRounds(loops) })
 	}
 	if m.api != nil {
 		wg.Go(func() { m.fenceLoop(loops) })
@@ -228,23 +213,4 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 		m.log.Error("Instance manager exits", "exitCode", code, "err", err.Error())
 	}
 	return err
-}
-
-// collectChildren reaps on every SIGCHLD, and once in a while in case one was lost.
-func (m *manager) collectChildren(ctx context.Context) {
-	ended := make(chan os.Signal, 1)
-	signal.Notify(ended, syscall.SIGCHLD)
-	defer signal.Stop(ended)
-	for {
-		m.reaper.reap()
-		t := time.NewTimer(time.Second)
-		select {
-		case <-ended:
-		case <-t.C:
-		case <-ctx.Done():
-			t.Stop()
-			return
-		}
-		t.Stop()
-	}
 }

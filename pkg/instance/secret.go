@@ -30,27 +30,27 @@ func readPassword(path string) (string, error) {
 
 // firstSAPassword is the password with which a server starts on an empty volume. While the Secret is missing it is a random
 // one, which serves to create the manager's own login. sa gets the password of the Secret when that is back.
-func (m *manager) firstSAPassword() (string, error) {
-	m.randomSA.Store(nil)
-	password, err := readPassword(m.o.SAPasswordFile)
+func (srv *ownServer) firstSAPassword() (string, error) {
+	srv.randomSA.Store(nil)
+	password, err := readPassword(srv.o.SAPasswordFile)
 	if !errors.Is(err, fs.ErrNotExist) {
 		return password, err
 	}
 	if password, err = unknownPassword(); err != nil {
 		return "", err
 	}
-	m.randomSA.Store(&password)
-	m.log.Warn("The Secret with the password of sa is missing: the new server starts with a random one")
+	srv.randomSA.Store(&password)
+	srv.log.Warn("The Secret with the password of sa is missing: the new server starts with a random one")
 	return password, nil
 }
 
 // saPassword is the password with which the manager logs in as sa. Without the Secret the error is that of a refused
 // login, so that callers continue with the other logins.
-func (m *manager) saPassword() (string, error) {
-	if random := m.randomSA.Load(); random != nil && firstStartPending(m.o) {
+func (srv *ownServer) saPassword() (string, error) {
+	if random := srv.randomSA.Load(); random != nil && firstStartPending(srv.o) {
 		return *random, nil
 	}
-	password, err := readPassword(m.o.SAPasswordFile)
+	password, err := readPassword(srv.o.SAPasswordFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", &ag.Error{Kind: ag.ErrLogin, Message: "the Secret with the password of sa is missing"}
 	}

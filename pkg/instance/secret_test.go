@@ -4,6 +4,7 @@ package instance
 
 import (
 	"os"
+	"path/filepath"
 	"testing"
 )
 
@@ -17,7 +18,7 @@ func TestWithoutItsSecretSAKeepsItsPasswordAndTheServerComesUp(t *testing.T) {
 			mustCheck(t, m)
 			if !ownLogin {
 				delete(s.passwords, managerLogin)
-				remove(t, m.own.path)
+				remove(t, filepath.Join(m.o.DataDir, loginName))
 			}
 			m = nextRun(t, s, m)
 			remove(t, m.o.SAPasswordFile)
@@ -37,8 +38,8 @@ func TestWithoutItsSecretAServerStartsOnAnEmptyVolume(t *testing.T) {
 	if err := os.MkdirAll(m.o.StateDir(), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if kind, err := kindOfStart(m.o, m.cfg); kind != startFirst || err != nil {
-		t.Fatal(kind, err)
+	if err := markFirstStart(m.o); err != nil {
+		t.Fatal(err)
 	}
 	password, err := m.firstSAPassword()
 	if err != nil || checkPolicy(password) != nil {

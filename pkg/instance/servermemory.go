@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
@@ -18,13 +17,10 @@ import (
 // maxMemoryName is the file with the max server memory that the manager set last.
 const maxMemoryName = "max-server-memory"
 
-// noMaxMemory is the server's default: as much as the process may take.
-const noMaxMemory = 1<<31 - 1
-
 // limitMemory keeps a tenth of the process's limit for what SQL Server takes outside of its own
 // memory manager. After a seeding that was more than the container had left, and the kernel killed
 // primaries. It is done at each start, as the limit may have changed.
-func (m *manager) limitMemory(ctx context.Context, c mssql.Conn) error {
+func (srv *ownServer) limitMemory(ctx context.Context, c mssql.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
 	defer cancel()
 	results, err := c.Query(ctx, tsql.MaxServerMemory())
@@ -34,38 +30,17 @@ func (m *manager) limitMemory(ctx context.Context, c mssql.Conn) error {
 	if len(results) != 1 || len(results[0].Rows) != 1 {
 		return fmt.Errorf("read max server memory: the server returned %d result sets", len(results))
 	}
-	file := filepath.Join(m.o.StateDir(), maxMemoryName)
+	file := filepath.Join(srv.o.StateDir(), maxMemoryName)
 	text, _ := os.ReadFile(file) // none, or one that cannot be read: nothing is known to be ours
 	ours, _ := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64)
 	now := results[0].Row(0).Int(tsql.MaxServerMemoryColumn)
-	want := maxServerMemory(now, ours, processLimit(m.cfg, os.ReadFile))
+	want := maxServerMemory(now, ours, processLimit(srv.cfg, os.ReadFile))
 	if want == now {
 		return nil
 	}
 	if err := c.Exec(ctx, tsql.SetMaxServerMemory(want)); err != nil {
 		return fmt.Errorf("set max server memory to %d MB: %w", want, err)
 	}
-	m.log.Info("Max server memory was set", "megabytes", want, "before", now)
+	srv.log.Info("Max server memory was set", "megabytes", want, "before", now)
 	return replaceFile(file, []byte(strconv.FormatInt(want, 10)+"\n"), 0o600)
-}
-
-// processLimit is memory.memorylimitmb, in megabytes; 0 without one.
-func processLimit(c config.Config, read func(string) ([]byte, error)) int64 {
-	c, _ = withinContainer(c, read)
-	if text, set := c.MSSQLConf[limitSetting]; set {
-		n, _ := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
-		return n
-	}
-	return ownMemoryLimit(c.MemoryLimitMB, read)
-}
-
-// maxServerMemory is what it should be: what a person has set stays.
-func maxServerMemory(now, ours, limit int64) int64 {
-	switch {
-	case now != noMaxMemory && now != ours:
-		return now
-	case limit <= 0:
-		return noMaxMemory
-	}
-	return limit * 9 / 10
 }

@@ -26,3 +26,16 @@ func TestStatus_TellsVersionLevelBootAndTiming(t *testing.T) {
 		}
 	})
 }
+
+func TestStatus_ReportsThatTheManagerHasNoLogin(t *testing.T) {
+	t.Parallel()
+	m := newBench(t, t.TempDir()).m
+	if o := m.status().Objects; o != nil {
+		t.Errorf("without a problem: %+v", o)
+	}
+	const problem = "ManagerLoginFailed: sa is disabled"
+	m.view.with(func(v *view) { v.ownLoginProblem = problem })
+	if o := m.status().Objects; o == nil || o.Problem != problem {
+		t.Errorf("got %+v", o)
+	}
+}

@@ -57,12 +57,14 @@ func TestStop_WaitsAsLongAsTheHandOverNeedsTheServer(t *testing.T) {
 				b.sql.with(func(s *benchServer) { s.role = tt.role })
 				b.api.change(func(a *ag.Authority) { tt.change(a, b) })
 				b.run(10 * time.Second)
-				step, why := lease.PlanStop(b.m.stopInput(b.clock.now().Mono-time.Second, 0, true))
+				step, why := lease.PlanStop(b.m.stopInput(b.clock.Now().Mono-time.Second, 0, true))
 				if step != tt.want {
 					t.Errorf("got %s (%s), want %s", step, why, tt.want)
 				}
-				b.m.aside.Store(asideOver)
-				if step, why := lease.PlanStop(b.m.stopInput(b.clock.now().Mono-time.Minute, 0, true)); step != lease.StopServer {
+				b.peers.task = refusedTask("it is not the primary")
+				b.m.keeper.beginAside(t.Context())
+				b.run(time.Second)
+				if step, why := lease.PlanStop(b.m.stopInput(b.clock.Now().Mono-time.Minute, 0, true)); step != lease.StopServer {
 					t.Errorf("after a minute: %s (%s)", step, why)
 				}
 			})
@@ -81,7 +83,7 @@ func TestStop_ARoleThatIsNewerThanTheRecordWaitsForTheRecord(t *testing.T) {
 				a.Operation = &ag.Operation{ID: "1", Kind: ag.OperationHandover, Phase: ag.PhaseDemoting, From: "ag1-0", Target: "ag1-1"}
 			})
 			b.sql.with(func(s *benchServer) { s.role = ag.RoleResolving })
-			began := b.clock.now().Mono
+			began := b.clock.Now().Mono
 			for range 60 {
 				b.run(50 * time.Millisecond)
 				if step, why := lease.PlanStop(b.m.stopInput(began, 0, true)); step != lease.StopWait {
@@ -152,7 +154,7 @@ func TestStop_HandsOverToAReplicaThatWasAddedLater(t *testing.T) {
 		b.m.cfg.Replicas = b.m.cfg.Replicas[:1]
 	}, func(t *testing.T, b *bench) {
 		b.run(5 * time.Second)
-		if step, why := lease.PlanStop(b.m.stopInput(b.clock.now().Mono-time.Second, 0, true)); step != lease.StopWait {
+		if step, why := lease.PlanStop(b.m.stopInput(b.clock.Now().Mono-time.Second, 0, true)); step != lease.StopWait {
 			t.Errorf("got %s (%s)", step, why)
 		}
 	})

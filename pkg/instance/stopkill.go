@@ -11,13 +11,13 @@ import (
 // batch can go on committing; nothing renews its leases any more, and another replica may be promoted when they have
 // ended. It takes no new logins: PRIMARY is what it said last. Where there is no other replica, it has all the time
 // of its clean stop.
-func (m *manager) judgeStop(v viewCopy) {
-	if v.phase != phaseStopping || v.lastRole != ag.RolePrimary || !m.cfg.External || len(m.replicas()) < 2 {
+func (g *guard) judgeStop(v viewCopy) {
+	if v.phase != phaseStopping || v.lastRole != ag.RolePrimary || !g.cfg.External || len(g.replicas()) < 2 {
 		return
 	}
 	server := v.server()
 	server.Role = ag.RolePrimary
-	if m.authority.get().Kill(lease.KillInput{Now: m.clock.now().Mono, Server: server}).OK {
-		m.kill(exitf(ExitLeaseKill, "sqlservr was killed: its clean stop took longer than its authority to write, and another replica may become the primary"))
+	if g.State().Kill(lease.KillInput{Now: g.clock.Now().Mono, Server: server}).OK {
+		g.kill(exitf(ExitLeaseKill, "sqlservr was killed: its clean stop took longer than its authority to write, and another replica may become the primary"))
 	}
 }

@@ -23,15 +23,17 @@ const (
 // survey reads what only people act on: the collation of the server and, unless it is a secondary, the users without a login.
 // It reads catalogs from outside, so that no code of a database runs.
 type survey struct {
-	m *manager
+	m *maintainer
 	// session is that of a sysadmin: other logins do not see all logins.
-	session adminSession
+	session *adminSession
 	next    time.Duration
 }
 
-func newSurvey(m *manager) *survey { return &survey{m: m, session: adminSession{m: m}} }
+func newSurvey(m *maintainer) *survey { return &survey{m: m, session: m.newSysadminSession()} }
 
-func (s *survey) rounds(ctx context.Context) {
+// surveyRounds runs the survey until ctx ends.
+func (m *maintainer) surveyRounds(ctx context.Context) {
+	s := newSurvey(m)
 	defer s.session.close()
 	for pause(ctx, s.m.timing().Renew) {
 		s.round(ctx)
@@ -39,7 +41,7 @@ func (s *survey) rounds(ctx context.Context) {
 }
 
 func (s *survey) round(ctx context.Context) {
-	v, now := s.m.view.snapshot(), s.m.clock.now().Mono
+	v, now := s.m.view.snapshot(), s.m.clock.Now().Mono
 	if !v.accepted || !v.serving() {
 		s.session.close()
 		s.next = 0

@@ -14,7 +14,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
@@ -152,121 +151,40 @@ func (ts *tasks) tell(t *task, answer ag.TaskAnswer) {
 	ts.now = slices.DeleteFunc(ts.now, func(x *task) bool { return x == t })
 }
 
-// Task implements managerapi.Handler.
-func (h handler) Task(_ context.Context, t ag.Task) (ag.TaskAnswer, error) {
-	if why := h.m.refuseTask(t); why != "" {
-		return ag.TaskAnswer{State: ag.TaskRefused, Error: &ag.Error{Kind: ag.ErrConflict, Message: why}}, nil
-	}
-	if t.Kind == ag.TaskObjects {
-		return h.m.bringObjects(t.ID), nil
-	}
-	if t.Kind == ag.TaskStepAside {
-		return h.m.letAside(*t.Aside), nil
-	}
-	if t.Kind == ag.TaskLogin {
-		return h.m.loginTasks.ask(t), nil
-	}
-	return h.m.tasks.ask(t), nil
+func refusedTask(format string, args ...any) ag.TaskAnswer {
+	return ag.TaskAnswer{State: ag.TaskRefused, Error: &ag.Error{Kind: ag.ErrConflict, Message: fmt.Sprintf(format, args...)}}
 }
 
-// refuseTask says why a task does not concern this run, or nothing.
-func (m *manager) refuseTask(t ag.Task) string {
-	s := m.authority.get()
-	switch {
-	case t.Kind != ag.TaskMember && t.Kind != ag.TaskDatabase && t.Kind != ag.TaskStepAside && t.Kind != ag.TaskObjects && t.Kind != ag.TaskLogin:
-		return fmt.Sprintf("the instance manager of %s is too old for the task %q; restart the replica to update it", m.id.Pod, t.Kind)
-	case t.AGUID != m.cfg.UID:
-		return "the task belongs to another resource"
-	case t.Kind == ag.TaskDatabase && t.Database.Group != m.cfg.Group:
-		return fmt.Sprintf("%s is not in group %q", m.id.Pod, t.Database.Group)
-	case t.Epoch < s.Persisted.Epoch:
-		return fmt.Sprintf("the task is out of date: it has epoch %d, and %s has already seen %d", t.Epoch, m.id.Pod, s.Persisted.Epoch)
-	case m.hasAuthority() && (t.Kind == ag.TaskMember && t.Member.Create || t.Kind == ag.TaskDatabase && !t.Database.Copy || t.Kind == ag.TaskLogin) && s.GrantedEpoch != t.Epoch:
-		return fmt.Sprintf("%s does not know yet that it holds the Lease", m.id.Pod)
-	}
-	return ""
-}
+// taskWork carries out one task and returns its final answer. It may report progress on the way.
+type taskWork func(ctx context.Context, t ag.Task, progress func(step string, percent int)) ag.TaskAnswer
 
-// taskRounds carries out tasks as they begin.
-func (m *manager) taskRounds(ctx context.Context) {
+// serve runs work for each task that begins, in a goroutine of its own. When ctx ends, it cancels the tasks and waits for them.
+func (ts *tasks) serve(ctx context.Context, work taskWork) {
 	var working sync.WaitGroup
 	defer working.Wait()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case t := <-m.tasks.begun:
-			working.Go(func() { m.runTask(ctx, t) })
+		case t := <-ts.begun:
+			working.Go(func() { ts.run(ctx, t, work) })
 		}
 	}
 }
 
-func (m *manager) runTask(ctx context.Context, t *task) {
+func (ts *tasks) run(ctx context.Context, t *task, work taskWork) {
 	stop := context.AfterFunc(ctx, t.cancel)
 	defer stop()
-	answer, err := m.workOn(t)
+	ts.tell(t, work(t.ctx, t.doc, func(step string, percent int) {
+		ts.tell(t, ag.TaskAnswer{State: ag.TaskRunning, Step: step, Percent: percent})
+	}))
+}
+
+// finishedTask marks an answer as done, or as failed with err. What the task has found stays in the answer.
+func finishedTask(answer ag.TaskAnswer, err error) ag.TaskAnswer {
 	answer.State = ag.TaskDone
 	if err != nil {
 		answer.State, answer.Error = ag.TaskFailed, mssql.AsError(err)
 	}
-	m.log.Info("Task has ended", "task", t.doc.ID, "state", string(answer.State), "err", answer.Error)
-	m.tasks.tell(t, answer)
-}
-
-// workOn carries out a task. What it has found out counts beside an error too.
-func (m *manager) workOn(t *task) (found ag.TaskAnswer, err error) {
-	m.log.Info("Task was started", "task", t.doc.ID)
-	say := func(step string, percent int) {
-		m.tasks.tell(t, ag.TaskAnswer{State: ag.TaskRunning, Step: step, Percent: percent})
-	}
-	if t.doc.Kind == ag.TaskDatabase {
-		c, owner, err := m.dialStrongest(t.ctx)
-		if err != nil {
-			return found, err
-		}
-		_ = c.Close() // each statement has a session of its own
-		j := agops.Joining{
-			Resource: m.cfg.Name,
-			Dial: func(ctx context.Context) (mssql.Conn, error) {
-				c, _, err := m.dialStrongest(ctx)
-				return c, err
-			},
-			Clock: clock.RealClock{}, Task: *t.doc.Database, Sysadmin: owner != "", Say: say,
-			Record: databaseRecord{m}, Others: m.others, Alone: m.alone, Free: m.freeSpace, Window: &m.joining,
-		}
-		found.Backup, err = j.Run(t.ctx)
-		found.Differences = j.Differences
-		m.view.sawMissing(j.Task.Name, j.Missing)
-		return found, err
-	}
-	if !t.doc.Member.Create && m.lists != nil {
-		say("copying the logins of the primary", 0)
-		m.awaitLogins(t.ctx)
-	}
-	c, owner, err := m.dialStrongest(t.ctx)
-	if err != nil {
-		return found, err
-	}
-	defer func() { _ = c.Close() }()
-	err = agops.MakeMember(t.ctx, c, clock.RealClock{}, *t.doc.Member, m.timing().Q, owner, func(step string) { say(step, 0) })
-	if err == nil && t.doc.Member.Create {
-		err = databaseRecord{m}.beginRecord()
-	}
-	return found, err
-}
-
-// dialStrongest logs in as sysadmin; owner is the login that then gets what is made. Where that is not
-// possible, the operator's own login has to do.
-func (m *manager) dialStrongest(ctx context.Context) (c mssql.Conn, owner string, err error) {
-	if c, err = m.dialSysadmin(ctx); err == nil {
-		return c, operatorLogin, nil
-	}
-	password, err := readPassword(m.o.OperatorPasswordFile)
-	if err != nil {
-		return nil, "", err
-	}
-	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
-	defer cancel()
-	c, err = m.dial(ctx, operatorLogin, password)
-	return c, "", err
+	return answer
 }

@@ -85,7 +85,7 @@ func inTasks(t *testing.T, server mssql.Conn, scenario func(b *bench)) {
 		defer wg.Wait()
 		defer cancel()
 		b.run(5 * time.Second)
-		if err := (databaseRecord{b.m}).beginRecord(); err != nil {
+		if err := b.m.databases.beginRecord(); err != nil {
 			t.Fatal(err)
 		}
 		scenario(b)
@@ -368,4 +368,24 @@ func TestTask_WithoutALeaseNoGrantIsAwaited(t *testing.T) {
 			t.Errorf("%s is refused: %s", task.ID, why)
 		}
 	}
+}
+
+func TestTask_LoginsAndComparisonsReachTheCopier(t *testing.T) {
+	t.Parallel()
+	n := &newcomer{}
+	inTasks(t, n, func(b *bench) {
+		login := ag.Task{ID: "login", Kind: ag.TaskLogin, Epoch: 6, Login: &ag.LoginTask{Name: "web"}}
+		if a := b.ask(login); a.State != ag.TaskRefused {
+			b.t.Errorf("a server that does not hold this grant answered %+v", a)
+		}
+		n.linkedFrom(time.Now().Add(time.Hour))
+		b.ask(joinTask())
+		login.Epoch = 5
+		if a := b.ask(login); a.State != ag.TaskRunning || a.Step != ag.StepBeginning {
+			b.t.Errorf("the login does not begin beside another task: %+v", a)
+		}
+		if a := b.ask(ag.Task{ID: "objects", Kind: ag.TaskObjects, Epoch: 5}); a.State != ag.TaskDone {
+			b.t.Errorf("a comparison without copying answered %+v", a)
+		}
+	})
 }

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
@@ -189,3 +190,17 @@ func (v *view) startsAnew(problems []string) {
 		v.commitPending, v.copies, v.copiesProblem, v.removed, v.unsavedLogs, v.notJoined = false, copiesSeen{}, "", nil, nil, nil
 	})
 }
+
+// copiesSeen is one reading of the group's copies.
+type copiesSeen struct {
+	known      bool
+	at         time.Duration
+	copies     []managerapi.Copy
+	seeding    []managerapi.Seeding
+	certExpiry time.Time
+	endpointUp bool
+	endpoint   bool
+}
+
+// briskFor bounds that: followers that take longer are not awaited so closely.
+const briskFor = 30 * time.Second

@@ -115,41 +115,26 @@ func lockVolume(ctx context.Context, o config.Options, patience, every time.Dura
 	}
 }
 
-// installTLS copies the TDS certificate and key onto the volume, where sqlservr may
-// read them (mode 400, owned by its user). Without a certificate sqlservr makes one itself.
-func installTLS(o config.Options) (config.TLSPaths, error) {
-	cert, err := os.ReadFile(filepath.Join(o.TLSDir, "tls.crt"))
-	if errors.Is(err, fs.ErrNotExist) {
-		return config.TLSPaths{}, nil
-	}
-	if err != nil {
-		return config.TLSPaths{}, exitf(ExitConfig, "read the TDS certificate: %w", err)
-	}
-	key, err := os.ReadFile(filepath.Join(o.TLSDir, "tls.key"))
-	if err != nil {
-		return config.TLSPaths{}, exitf(ExitConfig, "read the TDS key: %w", err)
-	}
-	dir := filepath.Join(o.DataDir, "tls")
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return config.TLSPaths{}, exitf(ExitVolume, "create %s: %w", dir, explainAccess(o.DataDir, err))
-	}
-	paths := config.TLSPaths{Cert: filepath.Join(dir, "tls.crt"), Key: filepath.Join(dir, "tls.key")}
-	for path, content := range map[string][]byte{paths.Cert: cert, paths.Key: key} {
-		if err := replaceFile(path, content, 0o400); err != nil {
-			return config.TLSPaths{}, exitf(ExitVolume, "install the TDS certificate: %w", err)
-		}
-	}
-	return paths, nil
+// firstStartName marks a first start that has not been seen to succeed: when it is
+// interrupted, the next start must set the password of sa.
+const firstStartName = "first-start"
+
+// firstStartPending: sa has not logged in since the volume was new.
+func firstStartPending(o config.Options) bool {
+	_, err := os.Stat(filepath.Join(o.StateDir(), firstStartName))
+	return err == nil
 }
 
-const confName = "mssql.conf"
-
-// installConf writes it.
-func installConf(o config.Options, c config.Config, paths config.TLSPaths) error {
-	c.MemoryLimitMB = ownMemoryLimit(c.MemoryLimitMB, os.ReadFile)
-	path := filepath.Join(o.DataDir, confName)
-	if err := replaceFile(path, []byte(config.RenderMSSQLConf(c, paths)), 0o640); err != nil {
-		return exitf(ExitVolume, "write %s: %w", path, explainAccess(path, err))
+// firstStartDone takes the mark away: sa has logged in.
+func firstStartDone(o config.Options) error {
+	err := os.Remove(filepath.Join(o.StateDir(), firstStartName))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
 	}
-	return nil
+	return err
+}
+
+// markFirstStart records that a first start begins.
+func markFirstStart(o config.Options) error {
+	return replaceFile(filepath.Join(o.StateDir(), firstStartName), []byte("\n"), 0o600)
 }

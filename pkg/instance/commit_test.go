@@ -1,0 +1,21 @@
+//go:build linux
+
+package instance
+
+import (
+	"testing"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+func TestStepAside_AReplicaThatLeavesDoesNotCountAgain(t *testing.T) {
+	t.Parallel()
+	a := newAsides()
+	a.ask(ag.AsideTask{Replica: "ag1-1", Leaves: true}, 0)
+	a.returned(nil)
+	a.returned([]string{"ag1-1"})
+	if _, leaving, _ := a.names(time.Second); len(leaving) != 1 {
+		t.Errorf("leaving: %v", leaving)
+	}
+}

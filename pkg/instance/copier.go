@@ -1,0 +1,29 @@
+//go:build linux
+
+package instance
+
+import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
+
+// copier keeps the logins, SQL Server Agent jobs and messages of this server equal to the primary's, and carries out the
+// tasks for the logins of applications.
+type copier struct {
+	*ownServer
+	leaseState func() lease.State
+	// lists is nil if nothing is copied.
+	lists  lists
+	logins loginCopies
+	jobs   jobCopier
+	// roundAsked requests a round now. The loop closes the channel that it receives when that round has ended.
+	roundAsked chan chan struct{}
+	brought    brought
+	// loginTasks is a separate queue, so that a login does not wait for a database, which may take hours to join.
+	loginTasks *tasks
+}
+
+// newCopier returns a copier whose loops the caller starts. If others is nil, the caller must not start the loop that
+// copies, and nothing waits for copies.
+func newCopier(server *ownServer, leaseState func() lease.State, others lists) *copier {
+	cp := &copier{ownServer: server, leaseState: leaseState, lists: others, roundAsked: make(chan chan struct{}), loginTasks: newTasks()}
+	cp.jobs = jobCopier{ownServer: server, askOthers: cp.askOthers}
+	return cp
+}

@@ -1,0 +1,84 @@
+//go:build linux
+
+package instance
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+)
+
+// What others may rely on is on the disk first, and holds up no renewal either.
+func TestAuthority_ASealIsAnsweredOnceItIsStored(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	synctest.Test(t, func(t *testing.T) {
+		server, _ := fixtureServer(t, dir)
+		files, err := recallFiles(nil, func(string, []byte) error {
+			time.Sleep(10 * time.Second)
+			return nil
+		}, server.cfg.UID)
+		if err != nil {
+			t.Fatal(err)
+		}
+		first := lease.NewState(server.run, server.cfg.UID, server.timing(), server.clock.Now(), files.state.get().Authority)
+		g := newGuard(server, nil, first, files.state, func(e *ExitError) { t.Errorf("killed: %v", e) })
+		answered := make(chan time.Time, 1)
+		asked := time.Now()
+		go func() {
+			a, err := g.seal(managerapi.SealRequest{AGUID: g.cfg.UID, Epoch: 6, Version: "7"})
+			if err != nil || !a.OK {
+				t.Errorf("answered %+v, %v", a, err)
+			}
+			answered <- time.Now()
+		}()
+		time.Sleep(time.Second)
+		synctest.Wait()
+		if g.State().Persisted.Seal != nil {
+			t.Error("the seal counts before it is on the disk")
+		}
+		g.change(func(s lease.State) lease.State { s.JumpedAt = 1; return s })
+		if time.Since(asked) != time.Second {
+			t.Errorf("another change waited %s for the disk", time.Since(asked)-time.Second)
+		}
+		if took := (<-answered).Sub(asked); took != 10*time.Second {
+			t.Errorf("answered after %s", took)
+		}
+		if s := g.State(); s.Persisted.Seal == nil || s.JumpedAt != 1 || files.state.get().Authority.Seal == nil {
+			t.Errorf("afterwards: seal %v, other change %s", s.Persisted.Seal, s.JumpedAt)
+		}
+	})
+}
+
+func TestParseDiagnostics_NeedsItsThreeComponents(t *testing.T) {
+	t.Parallel()
+	full := diagnosticsResult(true)
+	d, err := parseDiagnostics([]mssql.Result{full})
+	if err != nil || d.System != 3 || d.Resource != 3 || d.QueryProcessing != 3 {
+		t.Errorf("got %+v, %v", d, err)
+	}
+	for _, row := range full.Rows {
+		row[diagnosticsComponent] = strings.ToUpper(row[diagnosticsComponent].(string))
+	}
+	full.Rows = append(full.Rows, []any{time.Now(), "Always On:AvailabilityGroup", "system", int64(1), "clean", "<x/>"})
+	if d, err := parseDiagnostics([]mssql.Result{full}); err != nil || d.System != 3 {
+		t.Errorf("with capitals, and a group called system: %+v, %v", d, err)
+	}
+	short := full
+	short.Rows = full.Rows[:2]
+	if _, err := parseDiagnostics([]mssql.Result{short}); err == nil {
+		t.Error("a missing component was accepted")
+	}
+	if _, err := parseDiagnostics([]mssql.Result{{Columns: []string{"x"}, Rows: [][]any{{"y"}}}}); err == nil {
+		t.Error("another result was accepted")
+	}
+	if got := fmt.Sprintf("%d %d %s", number(int32(3)), number([]byte("3")), text([]byte("a"))); got != "3 0 a" {
+		t.Errorf("got %s", got)
+	}
+}

@@ -1,0 +1,92 @@
+//go:build linux
+
+package instance
+
+import (
+	"context"
+	"slices"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
+)
+
+// Task implements managerapi.Handler.
+func (h handler) Task(_ context.Context, t ag.Task) (ag.TaskAnswer, error) {
+	if why := h.m.refuseTask(t); why != "" {
+		return ag.TaskAnswer{State: ag.TaskRefused, Error: &ag.Error{Kind: ag.ErrConflict, Message: why}}, nil
+	}
+	if t.Kind == ag.TaskObjects {
+		return h.m.copier.bringObjects(t.ID), nil
+	}
+	if t.Kind == ag.TaskStepAside {
+		return h.m.keeper.letAside(*t.Aside), nil
+	}
+	if t.Kind == ag.TaskLogin {
+		return h.m.copier.askLoginTask(t), nil
+	}
+	return h.m.tasks.ask(t), nil
+}
+
+// handler answers controller and peers, from memory and the local disk.
+type handler struct{ m *manager }
+
+// Status implements managerapi.Handler.
+func (h handler) Status(context.Context) ag.Manager { return h.m.status() }
+
+func (m *manager) status() ag.Manager {
+	now := m.clock.Now().Mono
+	v := m.view.snapshot()
+	s := m.guard.State().Manager(now)
+	s.Version, s.Level = version.Get().Version, ag.ManagerLevel
+	s.HasVolumeLock = m.lock != nil
+	s.Server, s.Problems, s.CutOffFrom, s.Reaches = string(v.phase), v.problems, v.cutOffFrom, v.reaches
+	if v.ownLoginProblem != "" && m.cfg.Group == "" {
+		s.Problems = append(slices.Clip(s.Problems), v.ownLoginProblem)
+	}
+	if v.alive && m.keeper.steppingAside() {
+		s.Server = ag.ServerStopping
+	}
+	s.Suspended, s.Removed, s.UnsavedLogs = m.objects.get().Suspended, v.removed, v.unsavedLogs
+	s.Backups, s.Missing, s.Users, s.Collation = v.backups, v.missing, v.users, v.collation
+	s.Problems = append(slices.Clip(s.Problems), v.ownersHeld...)
+	if m.cfg.Group != "" {
+		s.Objects = m.copier.loginStatus(m.clock.Now(), v.ownLoginProblem)
+	}
+	if v.diagnosticsKnown {
+		d := v.diagnostics
+		d.Ago = now - v.diagnosticsAt
+		s.Diagnostics = &d
+	}
+	return s
+}
+
+// Seal implements managerapi.Handler.
+func (h handler) Seal(_ context.Context, r managerapi.SealRequest) (managerapi.SealAnswer, error) {
+	answer, err := h.m.guard.seal(r)
+	if err != nil {
+		return managerapi.SealAnswer{}, err
+	}
+	return managerapi.SealAnswer{Sealed: answer.OK, Reason: answer.Why, Manager: h.m.status()}, nil
+}
+
+// Failsafe implements managerapi.Handler.
+func (h handler) Failsafe(_ context.Context, r managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error) {
+	return h.m.guard.answerFailsafe(r)
+}
+
+// Seen implements managerapi.Handler.
+func (h handler) Seen(_ context.Context, r managerapi.Seen) error { return h.m.guard.hear(r) }
+
+// Databases implements managerapi.Handler.
+func (h handler) Databases(context.Context) ag.DatabaseRecord { return h.m.databases.knownDatabases() }
+
+// Database implements managerapi.Handler.
+func (h handler) Database(ctx context.Context, r managerapi.DatabaseRequest) (ag.PeerDatabase, error) {
+	return h.m.databases.describeDatabase(ctx, r.Name)
+}
+
+// Objects implements managerapi.Handler.
+func (h handler) Objects(ctx context.Context, replica string, r managerapi.ObjectsRequest) ([]byte, error) {
+	return h.m.copier.listFor(ctx, replica, r)
+}

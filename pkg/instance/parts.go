@@ -1,0 +1,77 @@
+//go:build linux
+
+package instance
+
+import (
+	"os"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
+)
+
+// manager is one run of one container. It connects the parts, and supervises sqlservr.
+type manager struct {
+	*ownServer
+
+	guard     *guard
+	keeper    *commitKeeper
+	prober    *prober
+	databases *maintainer
+	copier    *copier
+	monitor   *monitor
+	// tasks is the queue for databases and for membership in the group.
+	tasks *tasks
+
+	// api is nil if no API server is configured.
+	api       controlPlane
+	stateFile *memory
+	lock      *os.File
+	reaper    *reaper
+	// environ, stdout and stderr are passed to sqlservr.
+	environ        []string
+	stdout, stderr *os.File
+
+	// kills carries a kill request (R6, R7) to the supervisor. Only the first one counts.
+	kills chan *ExitError
+	// fences carries the newest fence request, or nil if there is none.
+	fences chan *fenceOrder
+
+	// resetsSA is true if the current sqlservr was told to set the password of sa, and hasResetSA if any of this run was.
+	// Only the supervisor uses them.
+	resetsSA, hasResetSA bool
+}
+
+// outside is what the parts of a run use besides the local server.
+type outside struct {
+	api   controlPlane
+	reach reachFunc
+	// lists is nil if logins and jobs are not copied.
+	lists lists
+}
+
+// firstState returns the lease state with which a run begins: it has no authority, and knows what earlier runs have stored.
+func firstState(server *ownServer, file *memory) lease.State {
+	return lease.NewState(server.run, server.cfg.UID, server.timing(), server.clock.Now(), file.get().Authority)
+}
+
+// assemble creates the parts of a run and connects them. Only the guard gets the function that kills the server.
+func assemble(server *ownServer, file *memory, first lease.State, out outside) *manager {
+	m := &manager{
+		ownServer: server, api: out.api, stateFile: file, tasks: newTasks(),
+		kills: make(chan *ExitError, 1), fences: make(chan *fenceOrder, 1),
+	}
+	m.guard = newGuard(server, out.api, first, file, m.kill)
+	m.keeper = newCommitKeeper(server, m.guard)
+	m.prober = newProber(server, m.guard.State, out.reach)
+	m.databases = newMaintainer(server, databaseDeps{leaseState: m.guard.State, holds: m.guard.Holds, alone: m.keeper.alone, busy: m.tasks.databases})
+	m.copier = newCopier(server, m.guard.State, out.lists)
+	m.monitor = newMonitor(server, m.guard.State, m.copier, m.guard.collectors()...)
+	return m
+}
+
+// kill asks the supervisor to kill sqlservr at once.
+func (m *manager) kill(e *ExitError) {
+	select {
+	case m.kills <- e:
+	default: // one is on its way already
+	}
+}

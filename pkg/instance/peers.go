@@ -1,0 +1,64 @@
+//go:build linux
+
+package instance
+
+import (
+	"context"
+	"errors"
+	"net"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// peerClient asks other managers.
+type peerClient interface {
+	Failsafe(ctx context.Context, p managerapi.Peer, r managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error)
+	Tell(ctx context.Context, p managerapi.Peer, s managerapi.Seen) error
+	Task(ctx context.Context, p managerapi.Peer, t ag.Task) (ag.TaskAnswer, error)
+	Databases(ctx context.Context, p managerapi.Peer) (ag.DatabaseRecord, error)
+	Database(ctx context.Context, p managerapi.Peer, name string) (ag.PeerDatabase, error)
+}
+
+// unknownPath tells whether a manager is older than a question.
+func unknownPath(err error) bool {
+	var status *managerapi.StatusError
+	return errors.As(err, &status) && status.Status == http.StatusNotFound
+}
+
+// rememberingDialer connects by name, and by the address that the name last had when
+// it cannot be resolved: an outage of the cluster's DNS is not one of the peers (I5).
+type rememberingDialer struct {
+	dialer net.Dialer
+	mu     sync.Mutex
+	last   map[string]string
+}
+
+func (d *rememberingDialer) dial(ctx context.Context, network, address string) (net.Conn, error) {
+	host, port, err := net.SplitHostPort(address)
+	if err != nil {
+		return nil, err
+	}
+	resolve, cancel := context.WithTimeout(ctx, resolveTimeout)
+	ips, err := d.dialer.Resolver.LookupHost(resolve, host)
+	cancel()
+	d.mu.Lock()
+	if d.last == nil {
+		d.last = map[string]string{}
+	}
+	if err == nil && len(ips) > 0 {
+		d.last[host] = ips[0]
+	}
+	ip := d.last[host]
+	d.mu.Unlock()
+	if ip == "" {
+		return nil, err
+	}
+	return d.dialer.DialContext(ctx, network, net.JoinHostPort(ip, port))
+}
+
+// resolveTimeout leaves most of a call's time for the call.
+const resolveTimeout = 500 * time.Millisecond

@@ -1,0 +1,90 @@
+//go:build linux
+
+package instance
+
+import (
+	"errors"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+)
+
+// installTLS copies the TDS certificate and key onto the volume, where sqlservr may
+// read them (mode 400, owned by its user). Without a certificate sqlservr makes one itself.
+func installTLS(o config.Options) (config.TLSPaths, error) {
+	cert, err := os.ReadFile(filepath.Join(o.TLSDir, "tls.crt"))
+	if errors.Is(err, fs.ErrNotExist) {
+		return config.TLSPaths{}, nil
+	}
+	if err != nil {
+		return config.TLSPaths{}, exitf(ExitConfig, "read the TDS certificate: %w", err)
+	}
+	key, err := os.ReadFile(filepath.Join(o.TLSDir, "tls.key"))
+	if err != nil {
+		return config.TLSPaths{}, exitf(ExitConfig, "read the TDS key: %w", err)
+	}
+	dir := filepath.Join(o.DataDir, "tls")
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return config.TLSPaths{}, exitf(ExitVolume, "create %s: %w", dir, explainAccess(o.DataDir, err))
+	}
+	paths := config.TLSPaths{Cert: filepath.Join(dir, "tls.crt"), Key: filepath.Join(dir, "tls.key")}
+	for path, content := range map[string][]byte{paths.Cert: cert, paths.Key: key} {
+		if err := replaceFile(path, content, 0o400); err != nil {
+			return config.TLSPaths{}, exitf(ExitVolume, "install the TDS certificate: %w", err)
+		}
+	}
+	return paths, nil
+}
+
+const confName = "mssql.conf"
+
+// installConf writes it.
+func installConf(o config.Options, c config.Config, paths config.TLSPaths) error {
+	c.MemoryLimitMB = ownMemoryLimit(c.MemoryLimitMB, os.ReadFile)
+	path := filepath.Join(o.DataDir, confName)
+	if err := replaceFile(path, []byte(config.RenderMSSQLConf(c, paths)), 0o640); err != nil {
+		return exitf(ExitVolume, "write %s: %w", path, explainAccess(path, err))
+	}
+	return nil
+}
+
+// startPlan describes the next start of sqlservr.
+type startPlan struct {
+	// config is the configuration without the settings that would harm the server.
+	config config.Config
+	kind   startKind
+	// problems name the settings that are ignored, and what is wrong with the node.
+	problems []string
+}
+
+// planStart inspects the volume before a start. It moves the files of an interrupted first start away, and marks a
+// first start as pending. environ is the environment of the container.
+func planStart(o config.Options, wanted config.Config, environ []string, log *slog.Logger) (startPlan, error) {
+	conf := filepath.Join(o.DataDir, confName)
+	inForce, err := readConf(conf)
+	if err != nil {
+		return startPlan{}, exitf(ExitVolume, "read %s: %w", conf, explainAccess(conf, err))
+	}
+	cfg, inForce := masterFromVariables(environ, wanted, inForce)
+	cfg, problems, err := keepMaster(o, cfg, inForce)
+	if err != nil {
+		return startPlan{}, exitf(ExitVolume, "look for the files of master: %w", explainAccess(o.DataDir, err))
+	}
+	cfg, tooMuch := withinContainer(cfg, os.ReadFile)
+	problems = append(problems, tooMuch...)
+	moveInterrupted(o, log, inForce, cfg.MSSQLConf)
+	kind, err := kindOfStart(o, cfg)
+	if err != nil {
+		return startPlan{}, exitf(ExitVolume, "look for %s: %w", masterPath(o, cfg), explainAccess(masterPath(o, cfg), err))
+	}
+	if cfg.Group != "" && noIPv6(unix.Socket) {
+		problems = append(problems, "the node's kernel has no IPv6 (ipv6.disable=1): SQL Server cannot connect to other replicas there. "+
+			"Remove that kernel option. To turn IPv6 off, use net.ipv6.conf.all.disable_ipv6=1 instead")
+	}
+	return startPlan{config: cfg, kind: kind, problems: problems}, nil
+}

@@ -1,0 +1,95 @@
+//go:build linux
+
+package instance
+
+import (
+	"context"
+	"errors"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+)
+
+// Holds: the newest record that was read names this run.
+func (g *guard) Holds() bool {
+	st := g.State()
+	return st.Record != nil && !st.Incredible && st.Record.Holder.Same(st.Self)
+}
+
+// Promoting: this run's server is told to become PRIMARY.
+func (g *guard) Promoting() bool {
+	if !g.Holds() {
+		return false
+	}
+	op := g.State().Record.Operation
+	return op != nil && (op.Phase == ag.PhasePromoting || op.Phase == ag.PhasePublishing)
+}
+
+// Settled is the record when no operation runs. Whether one that was seen still does is read anew: clients
+// wait for its end.
+func (g *guard) Settled(ctx context.Context) (*ag.Authority, error) {
+	record := g.State().Record
+	if record != nil && record.Operation != nil {
+		sent := g.clock.Now().Mono
+		l, err := g.ReadLease(ctx)
+		if err != nil {
+			return nil, err
+		}
+		g.enterRecord(l, sent, false)
+		record = g.State().Record
+	}
+	if record == nil || record.Operation != nil || !g.Holds() {
+		return nil, nil
+	}
+	return record, nil
+}
+
+// RecordRule is R18: it counts only when this very swap is answered with success.
+func (g *guard) RecordRule(ctx context.Context, before ag.Authority, rule ag.CommitRule) error {
+	ctx, cancel := context.WithTimeout(ctx, 2*g.timing().Call)
+	defer cancel()
+	next := before.Clone()
+	next.Rule = rule
+	next.Swaps = max(next.Swaps, g.State().Persisted.Swaps)
+	sent := g.clock.Now().Mono
+	a, err := g.api.Swap(ctx, before, next)
+	if err != nil && g.omit.Has("R18") {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if g.enterAuthority(a, "", sent, false) != lease.StandingHolder {
+		return errors.New("the record was written, but this server no longer holds the Lease")
+	}
+	return nil
+}
+
+// JudgePending looks at a configuration commit that waits for its quorum: for
+// more than 60 s it is a condition while authority is proven; without proof the server
+// is the primary of a minority, and goes offline.
+func (g *guard) JudgePending(ctx context.Context, s *localSession, local localState) error {
+	pending := g.State().PendingCommit(local.pending, g.clock.Now().Mono)
+	g.view.with(func(v *view) { v.commitPending = pending != lease.PendingNothing })
+	switch pending {
+	case lease.PendingNothing:
+		g.logOnce("configuration commit", nil)
+		return nil
+	case lease.PendingCondition:
+		g.logOnce("configuration commit", errors.New("commits are blocked: a configuration change has been waiting for a quorum for more than a minute"))
+		return nil
+	case lease.PendingTakeOffline:
+	}
+	c, err := s.open(ctx)
+	if err != nil {
+		return err
+	}
+	t := g.timing()
+	ctx, cancel := context.WithTimeout(ctx, t.Q)
+	defer cancel()
+	g.log.Warn("Taking the group offline: a configuration change has no quorum, and this server cannot prove that it holds the Lease", "pending", local.pending.String())
+	guard := tsql.Guard{Group: g.cfg.Group, Roles: []ag.Role{ag.RolePrimary}, Until: local.expiry(g.clock.Now().Mono, t.Q)}
+	return mssql.ExecGuarded(ctx, c, tsql.Offline(guard))
+}

@@ -1,0 +1,91 @@
+//go:build linux
+
+package instance
+
+import (
+	"encoding/json"
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/kubectl-mssql/kubectl-mssql/tests/released"
+)
+
+// The memory that earlier releases left on the data volumes is read whole.
+func TestReleased_MemoryIsReadWhole(t *testing.T) {
+	t.Parallel()
+	released.Check(t, "memory.json", func(t *testing.T, r *released.Release) {
+		for _, name := range r.Glob("volume/*/memory.json") {
+			text := r.Read(name)
+			var then struct {
+				Authority struct{ AGUID string }
+			}
+			var before, after any
+			if json.Unmarshal(text, &then) != nil || json.Unmarshal(text, &before) != nil {
+				t.Fatalf("%s is no JSON", name)
+			}
+			dir := t.TempDir()
+			path := filepath.Join(dir, "memory.json")
+			if err := os.WriteFile(path, text, 0o600); err != nil {
+				t.Fatal(err)
+			}
+			m, err := openMemory(dir, then.Authority.AGUID)
+			if err != nil {
+				r.Broken("the file", err.Error())
+				continue
+			}
+			// What is merely kept for other releases would be in the file as well: what was read counts.
+			if text, err = json.Marshal(m.get()); err != nil {
+				t.Fatal(err)
+			}
+			if err := json.Unmarshal(text, &after); err != nil {
+				t.Fatal(err)
+			}
+			r.KeepMembers("the file", before, after)
+		}
+	})
+}
+
+// keepFile puts each of a release's files of that name on a volume, and compares it with what read finds there.
+func keepFile[T any](t *testing.T, name string, read func(dir string) (T, error)) {
+	t.Helper()
+	released.Check(t, name, func(t *testing.T, r *released.Release) {
+		if !r.StoresObjects() {
+			return
+		}
+		for _, file := range r.Glob("volume/*/" + name) {
+			dir := t.TempDir()
+			if err := os.WriteFile(filepath.Join(dir, name), r.Read(file), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			content, err := read(dir)
+			if err != nil {
+				r.Broken("the file", err.Error())
+				continue
+			}
+			text, err := json.Marshal(content)
+			var before, after any
+			if err = errors.Join(err, json.Unmarshal(r.Read(file), &before), json.Unmarshal(text, &after)); err != nil {
+				t.Fatal(err)
+			}
+			r.KeepMembers("the file", before, after)
+		}
+	})
+}
+
+func TestReleased_ObjectsAreReadWhole(t *testing.T) {
+	t.Parallel()
+	keepFile(t, "objects.json", func(dir string) (remembered, error) {
+		f, err := openObjects(dir)
+		return f.get(), err
+	})
+}
+
+func TestReleased_TheManagersLoginIsReadWhole(t *testing.T) {
+	t.Parallel()
+	keepFile(t, "login.json", func(dir string) (ownLogin, error) {
+		f, err := openLogin(dir)
+		return f.get(), err
+	})
+}
