@@ -22,6 +22,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -138,7 +139,7 @@ func (b *bench) run(d time.Duration) {
 }
 
 // killed is the reason of a kill, or nil.
-func (b *bench) killed() *ExitError {
+func (b *bench) killed() *exit.Error {
 	select {
 	case e := <-b.m.kills:
 		return e

@@ -5,6 +5,8 @@ package instance
 import (
 	"fmt"
 	"log/slog"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 )
 
 // volumeFiles are the files that an instance manager keeps on the data volume.
@@ -37,7 +39,7 @@ func recallFiles(texts map[string][]byte, write func(name string, text []byte) e
 func openFiles(dir, agUID string, log *slog.Logger) (volumeFiles, error) {
 	mem, err := openMemory(dir, agUID)
 	if err != nil {
-		return volumeFiles{}, &ExitError{Code: ExitVolume, Err: err}
+		return volumeFiles{}, &exit.Error{Code: exit.Volume, Err: err}
 	}
 	known, err := openObjects(dir)
 	if err != nil {

@@ -5,6 +5,7 @@ package instance
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
 )
@@ -15,7 +16,7 @@ type guard struct {
 	authority *authority
 	// api is nil if there is no Lease.
 	api     controlPlane
-	kill    func(*ExitError)
+	kill    func(*exit.Error)
 	metrics *metrics
 	// records caches the decoded Lease.
 	records state.Decoder
@@ -23,7 +24,7 @@ type guard struct {
 
 // newGuard returns a guard that begins with the state first and stores its promises in file.
 // kill must have sqlservr killed at once, and must not block.
-func newGuard(server *ownServer, api controlPlane, first lease.State, file *memory, kill func(*ExitError)) *guard {
+func newGuard(server *ownServer, api controlPlane, first lease.State, file *memory, kill func(*exit.Error)) *guard {
 	return &guard{ownServer: server, authority: newAuthority(first, file), api: api, kill: kill, metrics: newMetrics()}
 }
 

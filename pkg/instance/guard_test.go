@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -28,7 +29,7 @@ func TestAuthority_ASealIsAnsweredOnceItIsStored(t *testing.T) {
 			t.Fatal(err)
 		}
 		first := lease.NewState(server.run, server.cfg.UID, server.timing(), server.clock.Now(), files.state.get().Authority)
-		g := newGuard(server, nil, first, files.state, func(e *ExitError) { t.Errorf("killed: %v", e) })
+		g := newGuard(server, nil, first, files.state, func(e *exit.Error) { t.Errorf("killed: %v", e) })
 		answered := make(chan time.Time, 1)
 		asked := time.Now()
 		go func() {

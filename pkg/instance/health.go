@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -156,6 +157,6 @@ func (g *guard) enterDiagnostics(d ag.Diagnostics, failures int) {
 		BadDiagnostics: failures, MaxBadDiagnostics: tooMany,
 	})
 	if verdict.OK {
-		g.kill(exitf(ExitHealthKill, "sqlservr was killed: %s", verdict.Why))
+		g.kill(exit.Errorf(exit.HealthKill, "sqlservr was killed: %s", verdict.Why))
 	}
 }

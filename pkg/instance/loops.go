@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
@@ -138,4 +139,4 @@ func (h lockedHandler) Status(ctx context.Context) ag.Manager {
 }
 
 // Kills carries the orders of R6 and R7: sqlservr is to be killed, and the run to end.
-func (l *Loops) Kills() <-chan *ExitError { return l.m.kills }
+func (l *Loops) Kills() <-chan *exit.Error { return l.m.kills }

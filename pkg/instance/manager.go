@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
@@ -52,7 +53,7 @@ func (m *manager) serve(ctx context.Context, signals <-chan os.Signal) (*fenceOr
 				return nil, errServeAgain
 			}
 			if code := c.exitCode(); code != 0 {
-				return nil, exitf(code, "%s", endText(c))
+				return nil, exit.Errorf(code, "%s", endText(c))
 			}
 			return nil, nil
 		case sig := <-signals:
@@ -110,10 +111,10 @@ func (m *manager) startServer() (*child, error) {
 	password := ""
 	if kind == startFirst || m.resetsSA {
 		if password, err = m.firstSAPassword(); err != nil {
-			return nil, &ExitError{Code: ExitConfig, Err: err}
+			return nil, &exit.Error{Code: exit.Config, Err: err}
 		}
 		if err := checkPolicy(password); err != nil {
-			return nil, &ExitError{Code: ExitConfig, Err: err}
+			return nil, &exit.Error{Code: exit.Config, Err: err}
 		}
 	}
 	paths, err := installTLS(m.o)
@@ -134,14 +135,14 @@ func (m *manager) startServer() (*child, error) {
 	m.beginStart(problems, paths.Cert)
 	stdin, err := os.Open(os.DevNull)
 	if err != nil {
-		return nil, &ExitError{Code: ExitStart, Err: err}
+		return nil, &exit.Error{Code: exit.Start, Err: err}
 	}
 	defer func() { _ = stdin.Close() }()
 	c, err := m.reaper.start(argv, serverEnvironment(m.environ, cfg, password), m.o.DataDir,
 		[]*os.File{stdin, m.stdout, m.stderr, m.lock})
 	if err != nil {
 		m.view.with(func(v *view) { v.phase, v.alive = phaseStopped, false })
-		return nil, &ExitError{Code: ExitStart, Err: err}
+		return nil, &exit.Error{Code: exit.Start, Err: err}
 	}
 	m.log.Info("SQL Server was started", "pid", c.pid, "start", string(kind), "tls", paths.Cert != "", "problems", problems)
 	return c, nil
@@ -190,7 +191,7 @@ func (m *manager) stop(ctx context.Context, c *child, signals <-chan os.Signal, 
 				}
 			}
 		case lease.StopKill:
-			return m.killServer(c, exitf(ExitStopKill, "sqlservr was killed: it did not stop within %s", m.cfg.StopTimeout.Duration))
+			return m.killServer(c, exit.Errorf(exit.StopKill, "sqlservr was killed: it did not stop within %s", m.cfg.StopTimeout.Duration))
 		case lease.StopExit:
 		}
 		select {
@@ -199,7 +200,7 @@ func (m *manager) stop(ctx context.Context, c *child, signals <-chan os.Signal, 
 			m.view.with(func(v *view) { v.phase, v.alive = phaseStopped, false })
 			m.log.Info("SQL Server has stopped", "how", c.describe())
 			if code := c.exitCode(); code != 0 && code != 128+int(syscall.SIGTERM) {
-				return exitf(code, "sqlservr %s while it was told to stop", c.describe())
+				return exit.Errorf(code, "sqlservr %s while it was told to stop", c.describe())
 			}
 			return nil
 		case e := <-m.kills:
@@ -268,7 +269,7 @@ func (m *manager) needed(op *ag.Operation) bool {
 const killPatience = 10 * time.Second
 
 // killServer ends sqlservr at once and passes the reason on.
-func (m *manager) killServer(c *child, why *ExitError) error {
+func (m *manager) killServer(c *child, why *exit.Error) error {
 	m.log.Error("Killing SQL Server", "why", why.Error())
 	m.view.with(func(v *view) { v.phase = phaseStopping })
 	c.kill()

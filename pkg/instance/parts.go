@@ -5,6 +5,7 @@ package instance
 import (
 	"os"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
@@ -31,7 +32,7 @@ type manager struct {
 	stdout, stderr *os.File
 
 	// kills carries a kill request (R6, R7) to the supervisor. Only the first one counts.
-	kills chan *ExitError
+	kills chan *exit.Error
 	// fences carries the newest fence request, or nil if there is none.
 	fences chan *fenceOrder
 
@@ -57,7 +58,7 @@ func firstState(server *ownServer, file *memory) lease.State {
 func assemble(server *ownServer, file *memory, first lease.State, out outside) *manager {
 	m := &manager{
 		ownServer: server, api: out.api, stateFile: file, tasks: newTasks(),
-		kills: make(chan *ExitError, 1), fences: make(chan *fenceOrder, 1),
+		kills: make(chan *exit.Error, 1), fences: make(chan *fenceOrder, 1),
 	}
 	m.guard = newGuard(server, out.api, first, file, m.kill)
 	m.keeper = newCommitKeeper(server, m.guard)
@@ -69,7 +70,7 @@ func assemble(server *ownServer, file *memory, first lease.State, out outside) *
 }
 
 // kill asks the supervisor to kill sqlservr at once.
-func (m *manager) kill(e *ExitError) {
+func (m *manager) kill(e *exit.Error) {
 	select {
 	case m.kills <- e:
 	default: // one is on its way already

@@ -27,6 +27,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 )
 
 // The test binary plays three parts, so that signals, process groups and inherited
@@ -48,7 +49,7 @@ func TestMain(m *testing.M) {
 		if err != nil {
 			fmt.Fprintln(os.Stderr, err)
 		}
-		os.Exit(CodeOf(err))
+		os.Exit(exit.CodeOf(err))
 	}
 	os.Exit(m.Run())
 }
@@ -376,7 +377,7 @@ func TestRun_TheServersEndIsTheManagersEnd(t *testing.T) {
 		{"SIGTERM stops it cleanly", "run", func(r *managerRun) { r.signal(syscall.SIGTERM) }, 0},
 		{"SIGINT stops it cleanly", "run", func(r *managerRun) { r.signal(syscall.SIGINT) }, 0},
 		{"a server that ends badly while stopping passes its code on", "stop-exit:5", func(r *managerRun) { r.signal(syscall.SIGTERM) }, 5},
-		{"a server that does not stop is killed", "stubborn", func(r *managerRun) { r.signal(syscall.SIGTERM) }, ExitStopKill},
+		{"a server that does not stop is killed", "stubborn", func(r *managerRun) { r.signal(syscall.SIGTERM) }, exit.StopKill},
 		{"a server killed by somebody else gives its signal", "run", func(r *managerRun) {
 			if err := syscall.Kill(r.started().PID, syscall.SIGKILL); err != nil {
 				r.t.Fatal(err)
@@ -387,7 +388,7 @@ func TestRun_TheServersEndIsTheManagersEnd(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			cfg := standalone(t)
-			if tt.want == ExitStopKill {
+			if tt.want == exit.StopKill {
 				cfg.StopTimeout.Duration = 500 * time.Millisecond
 			}
 			dir, o := prepareRun(t, cfg)
@@ -597,16 +598,16 @@ func TestRun_SaysWhyItCannotStart(t *testing.T) {
 		code  int
 		want  string
 	}{
-		{"no configuration", func(t *testing.T, o config.Options) { remove(t, o.ConfigFile) }, ExitConfig, "read the configuration"},
-		{"no volume", func(t *testing.T, o config.Options) { remove(t, o.DataDir) }, ExitVolume, "is the volume mounted?"},
-		{"a password that breaks the policy", func(t *testing.T, o config.Options) { write(t, o.SAPasswordFile, "short") }, ExitConfig, "8 to 128"},
-		{"no password", func(t *testing.T, o config.Options) { write(t, o.SAPasswordFile, "") }, ExitConfig, "read the password"},
-		{"no server", func(t *testing.T, o config.Options) { remove(t, o.Program) }, ExitStart, "no such file"},
+		{"no configuration", func(t *testing.T, o config.Options) { remove(t, o.ConfigFile) }, exit.Config, "read the configuration"},
+		{"no volume", func(t *testing.T, o config.Options) { remove(t, o.DataDir) }, exit.Volume, "is the volume mounted?"},
+		{"a password that breaks the policy", func(t *testing.T, o config.Options) { write(t, o.SAPasswordFile, "short") }, exit.Config, "8 to 128"},
+		{"no password", func(t *testing.T, o config.Options) { write(t, o.SAPasswordFile, "") }, exit.Config, "read the password"},
+		{"no server", func(t *testing.T, o config.Options) { remove(t, o.Program) }, exit.Start, "no such file"},
 		{"a memory that cannot be read", func(t *testing.T, o config.Options) {
 			if err := os.MkdirAll(filepath.Join(o.StateDir(), memoryName), 0o770); err != nil {
 				t.Fatal(err)
 			}
-		}, ExitVolume, memoryName},
+		}, exit.Volume, memoryName},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -482,7 +483,7 @@ func TestKill_APrimaryThatOFFLINEDoesNotEnd(t *testing.T) {
 			b.run(100 * time.Millisecond)
 			if k := b.killed(); k != nil {
 				killedAt = time.Now()
-				if k.Code != ExitLeaseKill {
+				if k.Code != exit.LeaseKill {
 					t.Errorf("exit code %d", k.Code)
 				}
 			}
@@ -505,8 +506,8 @@ func TestKill_AFrozenPrimary(t *testing.T) {
 		lease    bool
 		code     int
 	}{
-		{"by its diagnostics when there is no write lease", 1, false, ExitHealthKill},
-		{"by its write lease when diagnostics do not count", 0, true, ExitLeaseKill},
+		{"by its diagnostics when there is no write lease", 1, false, exit.HealthKill},
+		{"by its write lease when diagnostics do not count", 0, true, exit.LeaseKill},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
@@ -517,7 +518,7 @@ func TestKill_AFrozenPrimary(t *testing.T) {
 				b.run(20 * time.Second)
 				b.sql.with(func(s *benchServer) { s.frozen = true })
 				frozen := time.Now()
-				var k *ExitError
+				var k *exit.Error
 				for k == nil && time.Since(frozen) < 5*time.Minute {
 					b.run(100 * time.Millisecond)
 					k = b.killed()
@@ -570,7 +571,7 @@ func TestKill_BadDiagnosticsOfAPrimaryOnly(t *testing.T) {
 				}
 				b.run(time.Minute)
 				k := b.killed()
-				if got := k != nil && k.Code == ExitHealthKill; got != tt.kill {
+				if got := k != nil && k.Code == exit.HealthKill; got != tt.kill {
 					t.Errorf("killed: %v", k)
 				}
 				if d := b.m.status().Diagnostics; d == nil || d.System != 3 || d.Failures < 2 {
@@ -609,7 +610,7 @@ func TestKill_BadDiagnosticsNotInAPausedGroup(t *testing.T) {
 		}
 		write(t, b, false)
 		b.run(time.Minute)
-		if k := b.killed(); k == nil || k.Code != ExitHealthKill {
+		if k := b.killed(); k == nil || k.Code != exit.HealthKill {
 			t.Errorf("after the pause: %v", k)
 		}
 	})
@@ -642,7 +643,7 @@ func TestClockJump_VoidsProofsAndChecksTheLease(t *testing.T) {
 					b.clock.jumpBy(-time.Hour)
 					b.sql.with(func(s *benchServer) { s.leaseUntil = s.leaseUntil.Add(time.Hour) })
 					b.run(5 * time.Second)
-					if k := b.killed(); k == nil || k.Code != ExitLeaseKill {
+					if k := b.killed(); k == nil || k.Code != exit.LeaseKill {
 						t.Errorf("killed: %v", k)
 					}
 				})

@@ -21,6 +21,7 @@ import (
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -44,14 +45,14 @@ func Run(ctx context.Context, o config.Options, streams genericiooptions.IOStrea
 	log := slog.New(slog.NewJSONHandler(streams.ErrOut, &slog.HandlerOptions{ReplaceAttr: inUTC})).With("component", "instance-manager")
 	cfg, err := config.Load(o.ConfigFile)
 	if err != nil {
-		return &ExitError{Code: ExitConfig, Err: err}
+		return &exit.Error{Code: exit.Config, Err: err}
 	}
 	if err := leaveNoCoreFiles(); err != nil {
 		log.Warn("A crash may leave a core file", "err", err.Error())
 	}
 	id, err := config.IdentityFromEnv(os.Getenv)
 	if err != nil {
-		return &ExitError{Code: ExitConfig, Err: err}
+		return &exit.Error{Code: exit.Config, Err: err}
 	}
 	signals := make(chan os.Signal, 16)
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGHUP, syscall.SIGUSR1, syscall.SIGUSR2)
@@ -112,7 +113,7 @@ func newManager(ctx context.Context, o config.Options, cfg config.Config, id con
 	if api, err := newControlPlane(o.Kubeconfig, cfg); err == nil {
 		out.api = api
 	} else if cfg.Lease != "" {
-		return nil, &ExitError{Code: ExitConfig, Err: err}
+		return nil, &exit.Error{Code: exit.Config, Err: err}
 	} else {
 		log.Info("No API server is configured: the annotation for fencing has no effect", "err", err.Error())
 	}
@@ -153,11 +154,11 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 	var listener net.ListenConfig
 	probes, err := listener.Listen(ctx, "tcp", m.o.ProbeAddress)
 	if err != nil {
-		return exitf(ExitConfig, "listen for probes: %w", err)
+		return exit.Errorf(exit.Config, "listen for probes: %w", err)
 	}
 	managers, err := listener.Listen(ctx, "tcp", m.o.ManagerAddress)
 	if err != nil {
-		return exitf(ExitConfig, "listen for the operator and other instance managers: %w", errors.Join(err, probes.Close()))
+		return exit.Errorf(exit.Config, "listen for the operator and other instance managers: %w", errors.Join(err, probes.Close()))
 	}
 	loops, stop := context.WithCancel(ctx)
 	var wg sync.WaitGroup
@@ -206,7 +207,7 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 		wg.Go(func() { m.fenceLoop(loops) })
 	}
 	err = m.supervise(ctx, signals)
-	switch code := CodeOf(err); {
+	switch code := exit.CodeOf(err); {
 	case err == nil:
 		m.log.Info("Instance manager exits", "exitCode", code)
 	default:

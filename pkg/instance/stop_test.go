@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
@@ -122,7 +123,7 @@ func TestStop_APrimaryThatDoesNotEndIsKilledBeforeAnotherMayWrite(t *testing.T) 
 				if n := len(b.api.renewals); n > 0 {
 					lastProof = b.api.renewals[n-1]
 				}
-				var k *ExitError
+				var k *exit.Error
 				for k == nil && time.Since(lastProof) < 2*time.Minute {
 					b.run(100 * time.Millisecond)
 					k = b.killed()
@@ -132,7 +133,7 @@ func TestStop_APrimaryThatDoesNotEndIsKilledBeforeAnotherMayWrite(t *testing.T) 
 				case !tt.killed && k != nil:
 					t.Errorf("killed after %s: %v", after, k)
 				case !tt.killed:
-				case k == nil || k.Code != ExitLeaseKill:
+				case k == nil || k.Code != exit.LeaseKill:
 					t.Errorf("killed: %v", k)
 				case after < timing.A+timing.L || after > timing.D():
 					t.Errorf("killed %s after the last proof", after)

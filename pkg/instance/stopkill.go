@@ -3,6 +3,7 @@
 package instance
 
 import (
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
@@ -18,6 +19,6 @@ func (g *guard) judgeStop(v viewCopy) {
 	server := v.server()
 	server.Role = ag.RolePrimary
 	if g.State().Kill(lease.KillInput{Now: g.clock.Now().Mono, Server: server}).OK {
-		g.kill(exitf(ExitLeaseKill, "sqlservr was killed: its clean stop took longer than its authority to write, and another replica may become the primary"))
+		g.kill(exit.Errorf(exit.LeaseKill, "sqlservr was killed: its clean stop took longer than its authority to write, and another replica may become the primary"))
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 )
 
 // lockName is the file in the state directory whose lock says: a run of this volume's server is alive.
@@ -27,25 +28,25 @@ func checkVolume(o config.Options) error {
 	info, err := os.Stat(o.DataDir)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return exitf(ExitVolume, "the data directory %s does not exist: is the volume mounted?", o.DataDir)
+		return exit.Errorf(exit.Volume, "the data directory %s does not exist: is the volume mounted?", o.DataDir)
 	case err != nil:
-		return exitf(ExitVolume, "the data directory %s: %w", o.DataDir, explainAccess(o.DataDir, err))
+		return exit.Errorf(exit.Volume, "the data directory %s: %w", o.DataDir, explainAccess(o.DataDir, err))
 	case !info.IsDir():
-		return exitf(ExitVolume, "the data directory %s is a file", o.DataDir)
+		return exit.Errorf(exit.Volume, "the data directory %s is a file", o.DataDir)
 	}
 	if err := os.MkdirAll(o.StateDir(), 0o770); err != nil {
-		return exitf(ExitVolume, "the data directory %s: %w", o.DataDir, explainAccess(o.DataDir, err))
+		return exit.Errorf(exit.Volume, "the data directory %s: %w", o.DataDir, explainAccess(o.DataDir, err))
 	}
 	probe, err := os.CreateTemp(o.StateDir(), "probe-*")
 	if err != nil {
 		if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
 			return nil
 		}
-		return exitf(ExitVolume, "the data directory %s: %w", o.DataDir, explainAccess(o.StateDir(), err))
+		return exit.Errorf(exit.Volume, "the data directory %s: %w", o.DataDir, explainAccess(o.StateDir(), err))
 	}
 	_ = probe.Close()
 	if err := os.Remove(probe.Name()); err != nil {
-		return exitf(ExitVolume, "the data directory %s: %w", o.DataDir, explainAccess(o.StateDir(), err))
+		return exit.Errorf(exit.Volume, "the data directory %s: %w", o.DataDir, explainAccess(o.StateDir(), err))
 	}
 	// Files of another user are what a volume without fsGroup, or one that was used
 	// as root (images of 2017), looks like: sqlservr would end with a bare error code.
@@ -53,7 +54,7 @@ func checkVolume(o config.Options) error {
 		path := filepath.Join(o.DataDir, name)
 		err := unix.Access(path, unix.R_OK|unix.W_OK|unix.X_OK)
 		if errors.Is(err, syscall.EACCES) || errors.Is(err, syscall.EROFS) {
-			return exitf(ExitVolume, "the directory %s: %w", path, explainAccess(path, err))
+			return exit.Errorf(exit.Volume, "the directory %s: %w", path, explainAccess(path, err))
 		}
 	}
 	return nil
@@ -87,7 +88,7 @@ func lockVolume(ctx context.Context, o config.Options, patience, every time.Dura
 	path := filepath.Join(o.StateDir(), lockName)
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o660)
 	if err != nil {
-		return nil, exitf(ExitVolume, "open the lock %s: %w", path, explainAccess(path, err))
+		return nil, exit.Errorf(exit.Volume, "open the lock %s: %w", path, explainAccess(path, err))
 	}
 	deadline := time.NewTimer(patience)
 	defer deadline.Stop()
@@ -100,17 +101,17 @@ func lockVolume(ctx context.Context, o config.Options, patience, every time.Dura
 		}
 		if !errors.Is(err, unix.EWOULDBLOCK) && !errors.Is(err, unix.EINTR) {
 			_ = f.Close()
-			return nil, exitf(ExitVolume, "lock %s: %w", path, err)
+			return nil, exit.Errorf(exit.Volume, "lock %s: %w", path, err)
 		}
 		select {
 		case <-tick.C:
 		case <-deadline.C:
 			_ = f.Close()
-			return nil, exitf(ExitLocked,
+			return nil, exit.Errorf(exit.Locked,
 				"the data volume is in use: another run of this server holds the lock %s; it must stop before this one can start", path)
 		case <-ctx.Done():
 			_ = f.Close()
-			return nil, exitf(ExitLocked, "lock %s: %w", path, ctx.Err())
+			return nil, exit.Errorf(exit.Locked, "lock %s: %w", path, ctx.Err())
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -173,7 +174,7 @@ func (g *guard) judge(local *localState) {
 	}
 	verdict := g.State().Kill(in)
 	if verdict.OK {
-		g.kill(exitf(ExitLeaseKill, "sqlservr was killed: %s", verdict.Why))
+		g.kill(exit.Errorf(exit.LeaseKill, "sqlservr was killed: %s", verdict.Why))
 		return
 	}
 	if !in.RemainingKnown {
@@ -223,7 +224,7 @@ func (g *guard) renewWriteLease(ctx context.Context, s *localSession, local loca
 	case errors.As(err, &e) && e.Has(ag.MsgLeaseShorter):
 		err = nil // a longer one is in force
 		if verdict := g.State().LongerThanRenewed(); verdict.OK {
-			g.kill(exitf(ExitLeaseKill, "sqlservr was killed: %s", verdict.Why))
+			g.kill(exit.Errorf(exit.LeaseKill, "sqlservr was killed: %s", verdict.Why))
 		}
 	case errors.As(err, &e) && e.Has(ag.MsgLeaseNotEnabled):
 		g.view.with(func(v *view) { v.noWriteLease = true })

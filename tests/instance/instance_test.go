@@ -23,8 +23,8 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
@@ -375,7 +375,7 @@ func TestManager_HoldsBothLeasesOfARealServer(t *testing.T) {
 	if err := c.cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	if code := c.ended(); code != instance.ExitClean {
+	if code := c.ended(); code != exit.Clean {
 		t.Errorf("exit code %d", code)
 	}
 	// The next run has no authority, whatever the Lease says of the last one.
@@ -425,7 +425,7 @@ func TestManager_KillsAFrozenPrimary(t *testing.T) {
 	}
 	began := time.Now()
 	code := c.ended()
-	if code != instance.ExitLeaseKill && code != instance.ExitHealthKill {
+	if code != exit.LeaseKill && code != exit.HealthKill {
 		t.Errorf("exit code %d", code)
 	}
 	if took := time.Since(began); took > 60*time.Second {
@@ -493,7 +493,7 @@ func TestManager_HandsOverBeforeItStops(t *testing.T) {
 	now = c.api.record()
 	now.Operation.Phase, now.Epoch, now.Holder = ag.PhasePublishing, 2, ag.Run{Replica: "ag1-1", PodUID: "other", Nonce: "n"}
 	c.api.put(t, now)
-	if code := c.ended(); code != instance.ExitClean {
+	if code := c.ended(); code != exit.Clean {
 		t.Errorf("exit code %d", code)
 	}
 }

@@ -30,6 +30,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	instanceexit "github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
@@ -98,9 +99,9 @@ func exitCodes() Facts {
 		f["plugin: "+name] = strconv.Itoa(int(c))
 	}
 	for name, c := range map[string]int{
-		"stopped cleanly": instance.ExitClean, "configuration": instance.ExitConfig, "volume": instance.ExitVolume,
-		"volume is locked": instance.ExitLocked, "write lease ended": instance.ExitLeaseKill, "primary beyond saving": instance.ExitHealthKill,
-		"did not stop in time": instance.ExitStopKill, "did not start": instance.ExitStart,
+		"stopped cleanly": instanceexit.Clean, "configuration": instanceexit.Config, "volume": instanceexit.Volume,
+		"volume is locked": instanceexit.Locked, "write lease ended": instanceexit.LeaseKill, "primary beyond saving": instanceexit.HealthKill,
+		"did not stop in time": instanceexit.StopKill, "did not start": instanceexit.Start,
 	} {
 		f["container: "+name] = strconv.Itoa(c)
 	}
