@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
@@ -148,9 +149,9 @@ func (keeper *commitKeeper) letAside(t ag.AsideTask) ag.TaskAnswer {
 	record := keeper.authority.State().Record
 	switch {
 	case !keeper.mayKeep():
-		return refusedTask("%s is not the primary", keeper.id.Pod)
+		return task.Refused("%s is not the primary", keeper.id.Pod)
 	case record.Operation != nil:
-		return refusedTask("a switchover or failover is in progress")
+		return task.Refused("a switchover or failover is in progress")
 	}
 	return keeper.asides.ask(t, keeper.clock.Now().Mono)
 }

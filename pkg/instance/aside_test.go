@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
@@ -166,7 +167,7 @@ func TestStop_WithoutAnAnswerOfThePrimaryNothingIsSuspended(t *testing.T) {
 	t.Parallel()
 	inBenchWith(t, func(b *bench) {
 		asSecondary(b)
-		b.peers.task = refusedTask("a switchover or failover is in progress")
+		b.peers.task = task.Refused("a switchover or failover is in progress")
 	}, func(t *testing.T, b *bench) {
 		b.run(10 * time.Second)
 		stop(t, b)

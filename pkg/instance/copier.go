@@ -2,7 +2,10 @@
 
 package instance
 
-import "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
+import (
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
+)
 
 // copier keeps the logins, SQL Server Agent jobs and messages of this server equal to the primary's, and carries out the
 // tasks for the logins of applications.
@@ -17,13 +20,13 @@ type copier struct {
 	roundAsked chan chan struct{}
 	brought    brought
 	// loginTasks is a separate queue, so that a login does not wait for a database, which may take hours to join.
-	loginTasks *tasks
+	loginTasks *task.Queue
 }
 
 // newCopier returns a copier whose loops the caller starts. If others is nil, the caller must not start the loop that
 // copies, and nothing waits for copies.
 func newCopier(server *ownServer, leaseState func() lease.State, others lists) *copier {
-	cp := &copier{ownServer: server, leaseState: leaseState, lists: others, roundAsked: make(chan chan struct{}), loginTasks: newTasks()}
+	cp := &copier{ownServer: server, leaseState: leaseState, lists: others, roundAsked: make(chan chan struct{}), loginTasks: task.NewQueue()}
 	cp.jobs = jobCopier{ownServer: server, askOthers: cp.askOthers}
 	return cp
 }

@@ -25,7 +25,7 @@ func (h handler) Task(_ context.Context, t ag.Task) (ag.TaskAnswer, error) {
 	if t.Kind == ag.TaskLogin {
 		return h.m.copier.askLoginTask(t), nil
 	}
-	return h.m.tasks.ask(t), nil
+	return h.m.tasks.Ask(t), nil
 }
 
 // handler answers controller and peers, from memory and the local disk.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -136,7 +137,7 @@ func (k *ruleKeeper) tick(ctx context.Context) error {
 	case seen.EnoughWithoutAside():
 		keeper.asides.tell(aside, ag.TaskAnswer{State: ag.TaskDone})
 	case len(steps) == 0 && (want.Required || want.K >= 0):
-		keeper.asides.tell(aside, refusedTask("each commit must wait for %d secondaries, and fewer would remain", seen.ServerK))
+		keeper.asides.tell(aside, task.Refused("each commit must wait for %d secondaries, and fewer would remain", seen.ServerK))
 	}
 	for _, step := range steps {
 		if step.Kind == lease.StepAlter {

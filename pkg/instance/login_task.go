@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
@@ -16,15 +17,15 @@ import (
 )
 
 // askLoginTask begins a task for a login, or reports its progress.
-func (cp *copier) askLoginTask(t ag.Task) ag.TaskAnswer { return cp.loginTasks.ask(t) }
+func (cp *copier) askLoginTask(t ag.Task) ag.TaskAnswer { return cp.loginTasks.Ask(t) }
 
 // loginTaskRounds carries out the tasks for logins, one at a time, until ctx ends. A task does not wait for the
 // secondaries: the operator repeats it until all replicas have the login.
 func (cp *copier) loginTaskRounds(ctx context.Context) {
-	cp.loginTasks.serve(ctx, func(ctx context.Context, t ag.Task, progress func(string, int)) ag.TaskAnswer {
+	cp.loginTasks.Serve(ctx, func(ctx context.Context, t ag.Task, progress func(string, int)) ag.TaskAnswer {
 		progress("checking login "+t.Login.Name, 0)
 		result, err := cp.workOnLogin(ctx, *t.Login)
-		return finishedTask(ag.TaskAnswer{Login: result}, err)
+		return task.Finished(ag.TaskAnswer{Login: result}, err)
 	})
 }
 

@@ -6,6 +6,7 @@ import (
 	"os"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
@@ -20,7 +21,7 @@ type manager struct {
 	copier    *copier
 	monitor   *monitor
 	// tasks is the queue for databases and for membership in the group.
-	tasks *tasks
+	tasks *task.Queue
 
 	// api is nil if no API server is configured.
 	api       controlPlane
@@ -57,13 +58,13 @@ func firstState(server *ownServer, file *memory) lease.State {
 // assemble creates the parts of a run and connects them. Only the guard gets the function that kills the server.
 func assemble(server *ownServer, file *memory, first lease.State, out outside) *manager {
 	m := &manager{
-		ownServer: server, api: out.api, stateFile: file, tasks: newTasks(),
+		ownServer: server, api: out.api, stateFile: file, tasks: task.NewQueue(),
 		kills: make(chan *exit.Error, 1), fences: make(chan *fenceOrder, 1),
 	}
 	m.guard = newGuard(server, out.api, first, file, m.kill)
 	m.keeper = newCommitKeeper(server, m.guard)
 	m.prober = newProber(server, m.guard.State, out.reach)
-	m.databases = newMaintainer(server, databaseDeps{leaseState: m.guard.State, holds: m.guard.Holds, alone: m.keeper.alone, busy: m.tasks.databases})
+	m.databases = newMaintainer(server, databaseDeps{leaseState: m.guard.State, holds: m.guard.Holds, alone: m.keeper.alone, busy: m.tasks.Databases})
 	m.copier = newCopier(server, m.guard.State, out.lists)
 	m.monitor = newMonitor(server, m.guard.State, m.copier, m.guard.collectors()...)
 	return m

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
@@ -62,7 +63,7 @@ func TestStop_WaitsAsLongAsTheHandOverNeedsTheServer(t *testing.T) {
 				if step != tt.want {
 					t.Errorf("got %s (%s), want %s", step, why, tt.want)
 				}
-				b.peers.task = refusedTask("it is not the primary")
+				b.peers.task = task.Refused("it is not the primary")
 				b.m.keeper.beginAside(t.Context())
 				b.run(time.Second)
 				if step, why := lease.PlanStop(b.m.stopInput(b.clock.Now().Mono-time.Minute, 0, true)); step != lease.StopServer {

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/mssqltest"
@@ -133,7 +134,7 @@ func TestTask_EndsWhenNobodyAsksAnyMore(t *testing.T) {
 	inTasks(t, n, func(b *bench) {
 		n.linkedFrom(time.Now().Add(time.Hour))
 		b.ask(joinTask())
-		b.run(taskForgotten - time.Second)
+		b.run(task.IdleTimeout - time.Second)
 		if n.isClosed() {
 			b.t.Fatal("the task ended too early")
 		}

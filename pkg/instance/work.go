@@ -8,19 +8,20 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
 // taskRounds carries out the tasks about databases and about membership in the group until ctx ends.
 func (m *manager) taskRounds(ctx context.Context) {
-	m.tasks.serve(ctx, func(ctx context.Context, t ag.Task, progress func(string, int)) ag.TaskAnswer {
+	m.tasks.Serve(ctx, func(ctx context.Context, t ag.Task, progress func(string, int)) ag.TaskAnswer {
 		m.log.Info("Task was started", "task", t.ID)
 		var answer ag.TaskAnswer
 		if t.Kind == ag.TaskDatabase {
-			answer = finishedTask(m.databases.join(ctx, *t.Database, progress))
+			answer = task.Finished(m.databases.join(ctx, *t.Database, progress))
 		} else {
-			answer = finishedTask(answer, m.makeMember(ctx, *t.Member, progress))
+			answer = task.Finished(answer, m.makeMember(ctx, *t.Member, progress))
 		}
 		m.log.Info("Task has ended", "task", t.ID, "state", string(answer.State), "err", answer.Error)
 		return answer

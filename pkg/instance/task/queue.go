@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package task
 
 import (
 	"context"
@@ -18,8 +18,8 @@ import (
 )
 
 const (
-	// taskForgotten is how long a task goes on although nobody asks for it any more.
-	taskForgotten = 10 * time.Minute
+	// IdleTimeout is how long a task goes on although nobody asks for it any more.
+	IdleTimeout = 10 * time.Minute
 	// databasesAtOnce is how many tasks work on databases at the same time.
 	databasesAtOnce = 2
 	// agreedAtOnce is how many more work on databases that a person has asked for: they wait for the first copy
@@ -27,18 +27,18 @@ const (
 	agreedAtOnce = 8
 )
 
-// tasks holds the tasks that this run works on: some databases, or one of another kind. What they have reached is in
+// Queue holds the tasks that this run works on: some databases, or one of another kind. What they have reached is in
 // the server.
-type tasks struct {
+type Queue struct {
 	clock clock.PassiveClock
 
 	mu  sync.Mutex
-	now []*task
+	now []*entry
 	// ended are final answers that nobody has heard yet, by the task's ID: several questions
 	// take turns, and each must get its own answer.
 	ended map[string]ended
 	// begun wakes taskRounds.
-	begun chan *task
+	begun chan *entry
 }
 
 type ended struct {
@@ -46,7 +46,7 @@ type ended struct {
 	at     time.Time
 }
 
-type task struct {
+type entry struct {
 	doc    ag.Task
 	answer ag.TaskAnswer
 	// ctx ends when nobody has asked for a while.
@@ -55,22 +55,22 @@ type task struct {
 	forget *time.Timer
 }
 
-func newTasks() *tasks {
-	return &tasks{clock: clock.RealClock{}, begun: make(chan *task, databasesAtOnce+agreedAtOnce), ended: map[string]ended{}}
+func NewQueue() *Queue {
+	return &Queue{clock: clock.RealClock{}, begun: make(chan *entry, databasesAtOnce+agreedAtOnce), ended: map[string]ended{}}
 }
 
-// ask begins a task, or tells how far it is. A final answer is given once: whoever has not
+// Ask begins a task, or tells how far it is. A final answer is given once: whoever has not
 // got it sends the task again, and each step looks first.
-func (ts *tasks) ask(t ag.Task) ag.TaskAnswer {
+func (ts *Queue) Ask(t ag.Task) ag.TaskAnswer {
 	ts.mu.Lock()
 	defer ts.mu.Unlock()
-	maps.DeleteFunc(ts.ended, func(_ string, e ended) bool { return ts.clock.Since(e.at) > taskForgotten })
+	maps.DeleteFunc(ts.ended, func(_ string, e ended) bool { return ts.clock.Since(e.at) > IdleTimeout })
 	if e, ok := ts.ended[t.ID]; ok {
 		delete(ts.ended, t.ID)
 		return e.answer
 	}
-	if i := slices.IndexFunc(ts.now, func(x *task) bool { return x.doc.ID == t.ID }); i >= 0 {
-		ts.now[i].forget.Reset(taskForgotten)
+	if i := slices.IndexFunc(ts.now, func(x *entry) bool { return x.doc.ID == t.ID }); i >= 0 {
+		ts.now[i].forget.Reset(IdleTimeout)
 		return ts.now[i].answer
 	}
 	for _, x := range ts.now {
@@ -87,9 +87,9 @@ func (ts *tasks) ask(t ag.Task) ag.TaskAnswer {
 		return ag.TaskAnswer{State: ag.TaskRunning, Step: step}
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	next := &task{
+	next := &entry{
 		doc: t, answer: ag.TaskAnswer{State: ag.TaskRunning, Step: ag.StepBeginning},
-		ctx: ctx, cancel: cancel, forget: time.AfterFunc(taskForgotten, cancel),
+		ctx: ctx, cancel: cancel, forget: time.AfterFunc(IdleTimeout, cancel),
 	}
 	ts.now = append(ts.now, next)
 	ts.begun <- next // never blocks: there are no more than it holds
@@ -97,7 +97,7 @@ func (ts *tasks) ask(t ag.Task) ag.TaskAnswer {
 }
 
 // before is a task that has to end before t can begin, or nil.
-func (ts *tasks) before(t ag.Task) *task {
+func (ts *Queue) before(t ag.Task) *entry {
 	for _, x := range ts.now {
 		if t.Database == nil || x.doc.Database == nil || strings.EqualFold(x.doc.Database.Name, t.Database.Name) {
 			return x
@@ -107,7 +107,7 @@ func (ts *tasks) before(t ag.Task) *task {
 	if agreed(t) {
 		most = agreedAtOnce
 	}
-	var first *task
+	var first *entry
 	for _, x := range ts.now {
 		if agreed(x.doc) != agreed(t) {
 			continue
@@ -125,8 +125,8 @@ func (ts *tasks) before(t ag.Task) *task {
 
 func agreed(t ag.Task) bool { return t.Database != nil && t.Database.Agreed }
 
-// databases are those on which tasks work.
-func (ts *tasks) databases() []string {
+// Databases are those on which tasks work.
+func (ts *Queue) Databases() []string {
 	ts.mu.Lock()
 	defer ts.mu.Unlock()
 	var names []string
@@ -138,7 +138,7 @@ func (ts *tasks) databases() []string {
 	return names
 }
 
-func (ts *tasks) tell(t *task, answer ag.TaskAnswer) {
+func (ts *Queue) tell(t *entry, answer ag.TaskAnswer) {
 	ts.mu.Lock()
 	defer ts.mu.Unlock()
 	t.answer = answer
@@ -148,18 +148,18 @@ func (ts *tasks) tell(t *task, answer ag.TaskAnswer) {
 	t.forget.Stop()
 	t.cancel()
 	ts.ended[t.doc.ID] = ended{answer: answer, at: ts.clock.Now()}
-	ts.now = slices.DeleteFunc(ts.now, func(x *task) bool { return x == t })
+	ts.now = slices.DeleteFunc(ts.now, func(x *entry) bool { return x == t })
 }
 
-func refusedTask(format string, args ...any) ag.TaskAnswer {
+func Refused(format string, args ...any) ag.TaskAnswer {
 	return ag.TaskAnswer{State: ag.TaskRefused, Error: &ag.Error{Kind: ag.ErrConflict, Message: fmt.Sprintf(format, args...)}}
 }
 
-// taskWork carries out one task and returns its final answer. It may report progress on the way.
-type taskWork func(ctx context.Context, t ag.Task, progress func(step string, percent int)) ag.TaskAnswer
+// Work carries out one task and returns its final answer. It may report progress on the way.
+type Work func(ctx context.Context, t ag.Task, progress func(step string, percent int)) ag.TaskAnswer
 
-// serve runs work for each task that begins, in a goroutine of its own. When ctx ends, it cancels the tasks and waits for them.
-func (ts *tasks) serve(ctx context.Context, work taskWork) {
+// Serve runs work for each task that begins, in a goroutine of its own. When ctx ends, it cancels the tasks and waits for them.
+func (ts *Queue) Serve(ctx context.Context, work Work) {
 	var working sync.WaitGroup
 	defer working.Wait()
 	for {
@@ -172,7 +172,7 @@ func (ts *tasks) serve(ctx context.Context, work taskWork) {
 	}
 }
 
-func (ts *tasks) run(ctx context.Context, t *task, work taskWork) {
+func (ts *Queue) run(ctx context.Context, t *entry, work Work) {
 	stop := context.AfterFunc(ctx, t.cancel)
 	defer stop()
 	ts.tell(t, work(t.ctx, t.doc, func(step string, percent int) {
@@ -180,8 +180,8 @@ func (ts *tasks) run(ctx context.Context, t *task, work taskWork) {
 	}))
 }
 
-// finishedTask marks an answer as done, or as failed with err. What the task has found stays in the answer.
-func finishedTask(answer ag.TaskAnswer, err error) ag.TaskAnswer {
+// Finished marks an answer as done, or as failed with err. What the task has found stays in the answer.
+func Finished(answer ag.TaskAnswer, err error) ag.TaskAnswer {
 	answer.State = ag.TaskDone
 	if err != nil {
 		answer.State, answer.Error = ag.TaskFailed, mssql.AsError(err)
