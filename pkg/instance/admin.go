@@ -89,7 +89,7 @@ func (a *adminLine) dial(ctx context.Context, srv *ownServer) mssql.Conn {
 	if a == nil || !a.wanted || a.failed >= failedRenewals || srv.dialAdmin == nil || !maybePrimary(a.suspect(srv.view.snapshot())) {
 		return nil
 	}
-	own := srv.own.get()
+	own := srv.own.Get()
 	if own.Password == "" {
 		return nil
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -13,7 +14,7 @@ import (
 func withOwnLogin(t *testing.T, scenario func(t *testing.T, b *bench)) {
 	t.Helper()
 	inBenchWith(t, func(b *bench) {
-		if err := b.m.own.put(ownLogin{Password: "Own-1234"}); err != nil {
+		if err := b.m.own.Put(volume.Login{Password: "Own-1234"}); err != nil {
 			t.Fatal(err)
 		}
 	}, func(t *testing.T, b *bench) {
@@ -143,7 +144,7 @@ func TestAdmin_APrimaryThatRefusesOnlyTheManagerIsNotKilled(t *testing.T) {
 		t.Run(name+" since before the manager has started", func(t *testing.T) {
 			t.Parallel()
 			inBenchWith(t, func(b *bench) {
-				if err := b.m.own.put(ownLogin{Password: "Own-1234"}); err != nil {
+				if err := b.m.own.Put(volume.Login{Password: "Own-1234"}); err != nil {
 					t.Fatal(err)
 				}
 				refuse(b)

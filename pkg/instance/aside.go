@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
@@ -225,7 +226,7 @@ func (keeper *commitKeeper) stepAside(ctx context.Context) error {
 // suspendOwn writes the names first: a copy that nobody knows of would stay suspended as if a person
 // had done it.
 func (keeper *commitKeeper) suspendOwn(ctx context.Context, s *localSession, databases []string) error {
-	err := keeper.objects.update(func(o *remembered) {
+	err := keeper.objects.Update(func(o *volume.Objects) {
 		for _, name := range databases {
 			if !slices.Contains(o.Suspended, name) && !keeper.omit.Has("names") {
 				o.Suspended = append(o.Suspended, name)
@@ -253,7 +254,7 @@ func (keeper *commitKeeper) resumeRounds(ctx context.Context) {
 	defer s.close()
 	for pause(ctx, keeper.timing().Renew) {
 		v := keeper.view.snapshot()
-		if len(keeper.objects.get().Suspended) == 0 || keeper.aside.Load() != asideNotYet || !v.accepted || v.phase != phaseRunning || !v.localKnown || v.local.role != ag.RoleSecondary {
+		if len(keeper.objects.Get().Suspended) == 0 || keeper.aside.Load() != asideNotYet || !v.accepted || v.phase != phaseRunning || !v.localKnown || v.local.role != ag.RoleSecondary {
 			s.close()
 			continue
 		}
@@ -290,7 +291,7 @@ func (keeper *commitKeeper) resumeOwn(ctx context.Context, s *localSession) erro
 		return nil // it does not follow anybody yet
 	}
 	var errs []error
-	over := keeper.objects.get().Suspended
+	over := keeper.objects.Get().Suspended
 	for _, row := range results[0].All() {
 		name := row.Text("database_name")
 		i := slices.Index(over, name)
@@ -309,7 +310,7 @@ func (keeper *commitKeeper) resumeOwn(ctx context.Context, s *localSession) erro
 		}
 	}
 	if len(over) > 0 {
-		errs = append(errs, keeper.objects.update(func(o *remembered) {
+		errs = append(errs, keeper.objects.Update(func(o *volume.Objects) {
 			o.Suspended = slices.DeleteFunc(slices.Clone(o.Suspended), func(name string) bool { return slices.Contains(over, name) })
 		}))
 		keeper.log.Info("Secondary databases were resumed", "databases", strings.Join(over, ", "))

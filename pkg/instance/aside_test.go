@@ -19,7 +19,7 @@ func askAside(t *testing.T, b *bench, replica string) ag.TaskAnswer {
 	t.Helper()
 	for begin := time.Now(); time.Since(begin) < asidePatience; b.run(asideEvery) {
 		a, err := handler{b.m}.Task(context.Background(), ag.Task{
-			ID: "step-aside/x", Kind: ag.TaskStepAside, AGUID: b.m.cfg.UID, Epoch: b.m.stateFile.get().Authority.Epoch, Aside: &ag.AsideTask{Replica: replica},
+			ID: "step-aside/x", Kind: ag.TaskStepAside, AGUID: b.m.cfg.UID, Epoch: b.m.stateFile.Get().Authority.Epoch, Aside: &ag.AsideTask{Replica: replica},
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -134,7 +134,7 @@ func TestStop_ASecondarySuspendsItsCopiesAndResumesThem(t *testing.T) {
 				t.Errorf("its copy is not resumed: %q", s.done)
 			}
 		})
-		if got := b.m.objects.get().Suspended; len(got) > 0 {
+		if got := b.m.objects.Get().Suspended; len(got) > 0 {
 			t.Errorf("%q are still remembered", got)
 		}
 	})

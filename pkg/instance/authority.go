@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
@@ -23,11 +24,11 @@ type authority struct {
 	storing bool
 	failed  error
 
-	memory *memory
+	memory *volume.StateFile
 }
 
-func newAuthority(s lease.State, m *memory) *authority {
-	return &authority{state: s, stored: m.get().Authority, memory: m}
+func newAuthority(s lease.State, m *volume.StateFile) *authority {
+	return &authority{state: s, stored: m.Get().Authority, memory: m}
 }
 
 // get is the present state.
@@ -107,7 +108,7 @@ func (a *authority) flush() error {
 
 // write returns once the disk has it; writing is held.
 func (a *authority) write(next lease.Persisted) error {
-	if _, err := a.memory.update(func(p *persisted) { p.Authority = next }); err != nil {
+	if _, err := a.memory.Update(func(p *volume.State) { p.Authority = next }); err != nil {
 		return fmt.Errorf("store the highest epoch and seal: %w", err)
 	}
 	a.mu.Lock()

@@ -23,6 +23,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -39,7 +40,7 @@ type bench struct {
 	sql   *benchServer
 	api   *benchAPI
 	peers *benchPeers
-	file  *memory
+	file  *volume.StateFile
 	// connect stands for the network to the mirroring endpoints.
 	connect reachFunc
 }
@@ -83,7 +84,7 @@ func newBenchOf(t testing.TB, dir string) *bench {
 	t.Helper()
 	server, files := fixtureServer(t, dir)
 	cfg := server.cfg
-	b := &bench{clock: server.clock.(*fixtureClock), peers: &benchPeers{answer: map[string]bool{}}, file: files.state}
+	b := &bench{clock: server.clock.(*fixtureClock), peers: &benchPeers{answer: map[string]bool{}}, file: files.State}
 	b.sql = &benchServer{
 		role: ag.RolePrimary, leaseUntil: time.Now().Add(cfg.Timing.L.Duration), lease: true, k: 1,
 		sync: map[string]bool{"ag1-1": true, "ag1-2": true}, group: cfg.Group,

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
@@ -36,7 +37,7 @@ const (
 type databaseRecord struct{ m *maintainer }
 
 func (r databaseRecord) get() ag.DatabaseRecord {
-	known := r.m.objects.get().Databases
+	known := r.m.objects.Get().Databases
 	if known.AGUID != r.m.cfg.UID { // of another custom resource
 		return ag.DatabaseRecord{AGUID: r.m.cfg.UID}
 	}
@@ -49,7 +50,7 @@ func (r databaseRecord) change(next func(ag.DatabaseRecord) ag.DatabaseRecord) e
 	if reflect.DeepEqual(next(now), now) {
 		return nil
 	}
-	return r.m.objects.update(func(o *remembered) {
+	return r.m.objects.Update(func(o *volume.Objects) {
 		if o.Databases.AGUID != r.m.cfg.UID {
 			o.Databases = ag.DatabaseRecord{AGUID: r.m.cfg.UID}
 		}

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -274,5 +275,5 @@ func TestAlone_CommitsWaitForNobodyWhileADatabaseJoins(t *testing.T) {
 // enterDatabase adds a database to the record, as an earlier primary would have.
 func (b *bench) enterDatabase(d ag.RecordedDatabase) error {
 	record := objectsync.Enter(b.m.databases.knownDatabases(), d)
-	return b.m.objects.update(func(o *remembered) { o.Databases = record })
+	return b.m.objects.Update(func(o *volume.Objects) { o.Databases = record })
 }

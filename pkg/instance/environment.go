@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
 // startKind is what sqlservr finds on the volume.
@@ -29,11 +30,11 @@ func kindOfStart(o config.Options, c config.Config) (startKind, error) {
 	_, err := os.Stat(masterPath(o, c))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return startFirst, markFirstStart(o)
+		return startFirst, volume.MarkFirstStart(o)
 	case err != nil:
 		return "", err
 	}
-	if firstStartPending(o) {
+	if volume.FirstStartPending(o) {
 		return startAfterFailed, nil
 	}
 	return startAgain, nil

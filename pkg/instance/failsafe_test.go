@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -44,11 +45,11 @@ func TestAuthority_WhenTheDiskTakesNothing(t *testing.T) {
 	if a, err := (handler{b.m}).Seal(ctx, seal); err != nil || !a.Sealed {
 		t.Fatalf("got %+v, %v", a, err)
 	}
-	again, err := openMemory(dir, b.m.cfg.UID)
+	again, err := volume.OpenState(dir, b.m.cfg.UID)
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := again.get().Authority
+	p := again.Get().Authority
 	if p.Seal == nil || p.Seal.Epoch != 9 || p.Epoch != 6 || p.Rule != 4 {
 		t.Errorf("on the disk: %+v", p)
 	}

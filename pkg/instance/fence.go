@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
 // fenceOrder is one entry of the resource's annotation kubectl-mssql.io/fenced: keep
@@ -45,7 +46,7 @@ func (m *manager) readFence(ctx context.Context) (*fenceOrder, error) {
 // firstFence is the order in force at the start: the API server's word, or what was
 // last heard when it does not respond.
 func (m *manager) firstFence(ctx context.Context) *fenceOrder {
-	known := m.stateFile.get().Fenced
+	known := m.stateFile.Get().Fenced
 	if m.api == nil {
 		return nil
 	}
@@ -59,10 +60,10 @@ func (m *manager) firstFence(ctx context.Context) *fenceOrder {
 }
 
 func (m *manager) rememberFence(order *fenceOrder) {
-	if reflect.DeepEqual(m.stateFile.get().Fenced, order) {
+	if reflect.DeepEqual(m.stateFile.Get().Fenced, order) {
 		return
 	}
-	if _, err := m.stateFile.update(func(p *persisted) { p.Fenced = order }); err != nil {
+	if _, err := m.stateFile.Update(func(p *volume.State) { p.Fenced = order }); err != nil {
 		m.logOnce("store the fence", err)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
 const (
@@ -40,10 +41,10 @@ func placesOfDatabases() []string {
 // the data files, and returns its new path. Where anything could be a person's, it moves nothing and returns "".
 // The configurations are those of the last start and of this one.
 func beginAgain(o config.Options, confs ...map[string]string) (string, error) {
-	if !firstStartPending(o) {
+	if !volume.FirstStartPending(o) {
 		return "", nil
 	}
-	if _, err := os.Lstat(filepath.Join(o.StateDir(), loginName)); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Lstat(filepath.Join(o.StateDir(), volume.LoginFileName)); !errors.Is(err, fs.ErrNotExist) {
 		return "", err // the manager has logged in to a server on this volume
 	}
 	for _, conf := range confs {
@@ -68,7 +69,7 @@ func beginAgain(o config.Options, confs ...map[string]string) (string, error) {
 		if err := os.Rename(data, to); err != nil {
 			return "", err
 		}
-		return to, syncDir(o.DataDir)
+		return to, volume.SyncDir(o.DataDir)
 	}
 	return "", fmt.Errorf("%d first starts were interrupted before. If %s has no data, delete the folders %s* on it", mostInterrupted, o.DataDir, interruptedName)
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
 func inData(names ...string) []string {
@@ -41,10 +42,10 @@ func TestBeginAgain_MovesOnlyWhatAnInterruptedFirstStartHasCopied(t *testing.T) 
 		"a file that only a user can know":   {files: append(inData("orders"), half...)},
 		"a folder among the data files":      {files: append(inData("sales/x"), half...)},
 		"a database elsewhere on the volume": {files: append([]string{"more/orders.NDF"}, half...)},
-		"the manager has logged in before":   {files: append([]string{".kubectl-mssql/" + loginName}, half...)},
+		"the manager has logged in before":   {files: append([]string{".kubectl-mssql/" + volume.LoginFileName}, half...)},
 		"master lies elsewhere":              {files: half, conf: map[string]string{"filelocation.masterDataFile": "/m/master.mdf"}},
 		"databases lie elsewhere":            {files: half, conf: map[string]string{"filelocation.defaultdatadir": "/d"}},
-		"sa has logged in":                   {files: half, change: firstStartDone},
+		"sa has logged in":                   {files: half, change: volume.FirstStartDone},
 		"the folder is a link": {files: []string{"real/master.mdf"}, change: func(o config.Options) error {
 			return os.Symlink(filepath.Join(o.DataDir, "real"), filepath.Join(o.DataDir, "data"))
 		}},

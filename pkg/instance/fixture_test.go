@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -20,7 +21,7 @@ import (
 
 // fixtureServer returns the local server of replica ag1-0, in a group of three synchronous replicas. It is running and accepts
 // logins, and its files are in dir. Both passwords are "Secret-1234". The caller sets the dialer.
-func fixtureServer(t testing.TB, dir string) (*ownServer, volumeFiles) {
+func fixtureServer(t testing.TB, dir string) (*ownServer, volume.Files) {
 	t.Helper()
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	g.Namespace, g.Name, g.UID = "prod", "ag1", "uid-1"
@@ -32,7 +33,7 @@ func fixtureServer(t testing.TB, dir string) (*ownServer, volumeFiles) {
 	cfg := config.ForGroup(g, 0)
 	cfg.Health.Failures = 2
 	log := slog.New(slog.DiscardHandler)
-	files, err := openFiles(dir, cfg.UID, log)
+	files, err := volume.Open(dir, cfg.UID, log)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,7 +88,7 @@ func diagnosticsResult(bad bool) mssql.Result {
 // interrupt leaves the volume as an interrupted first start does: marked as pending, and with these files.
 func interrupt(t *testing.T, o config.Options, files ...string) {
 	t.Helper()
-	for _, f := range append(files, filepath.Join(filepath.Base(o.StateDir()), firstStartName)) {
+	for _, f := range append(files, filepath.Join(filepath.Base(o.StateDir()), volume.FirstStartFileName)) {
 		path := filepath.Join(o.DataDir, f)
 		if err := os.MkdirAll(filepath.Dir(path), 0o770); err != nil {
 			t.Fatal(err)

@@ -6,6 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
 )
@@ -24,7 +25,7 @@ type guard struct {
 
 // newGuard returns a guard that begins with the state first and stores its promises in file.
 // kill must have sqlservr killed at once, and must not block.
-func newGuard(server *ownServer, api controlPlane, first lease.State, file *memory, kill func(*exit.Error)) *guard {
+func newGuard(server *ownServer, api controlPlane, first lease.State, file *volume.StateFile, kill func(*exit.Error)) *guard {
 	return &guard{ownServer: server, authority: newAuthority(first, file), api: api, kill: kill, metrics: newMetrics()}
 }
 

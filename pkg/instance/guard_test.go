@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -21,15 +22,15 @@ func TestAuthority_ASealIsAnsweredOnceItIsStored(t *testing.T) {
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {
 		server, _ := fixtureServer(t, dir)
-		files, err := recallFiles(nil, func(string, []byte) error {
+		files, err := volume.Recall(nil, func(string, []byte) error {
 			time.Sleep(10 * time.Second)
 			return nil
 		}, server.cfg.UID)
 		if err != nil {
 			t.Fatal(err)
 		}
-		first := lease.NewState(server.run, server.cfg.UID, server.timing(), server.clock.Now(), files.state.get().Authority)
-		g := newGuard(server, nil, first, files.state, func(e *exit.Error) { t.Errorf("killed: %v", e) })
+		first := lease.NewState(server.run, server.cfg.UID, server.timing(), server.clock.Now(), files.State.Get().Authority)
+		g := newGuard(server, nil, first, files.State, func(e *exit.Error) { t.Errorf("killed: %v", e) })
 		answered := make(chan time.Time, 1)
 		asked := time.Now()
 		go func() {
@@ -51,7 +52,7 @@ func TestAuthority_ASealIsAnsweredOnceItIsStored(t *testing.T) {
 		if took := (<-answered).Sub(asked); took != 10*time.Second {
 			t.Errorf("answered after %s", took)
 		}
-		if s := g.State(); s.Persisted.Seal == nil || s.JumpedAt != 1 || files.state.get().Authority.Seal == nil {
+		if s := g.State(); s.Persisted.Seal == nil || s.JumpedAt != 1 || files.State.Get().Authority.Seal == nil {
 			t.Errorf("afterwards: seal %v, other change %s", s.Persisted.Seal, s.JumpedAt)
 		}
 	})

@@ -47,7 +47,7 @@ func (m *manager) status() ag.Manager {
 	if v.alive && m.keeper.steppingAside() {
 		s.Server = ag.ServerStopping
 	}
-	s.Suspended, s.Removed, s.UnsavedLogs = m.objects.get().Suspended, v.removed, v.unsavedLogs
+	s.Suspended, s.Removed, s.UnsavedLogs = m.objects.Get().Suspended, v.removed, v.unsavedLogs
 	s.Backups, s.Missing, s.Users, s.Collation = v.backups, v.missing, v.users, v.collation
 	s.Problems = append(slices.Clip(s.Problems), v.ownersHeld...)
 	if m.cfg.Group != "" {

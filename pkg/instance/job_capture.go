@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
@@ -22,7 +23,7 @@ import (
 
 // lastCapture is what the last primary had of these jobs.
 func (jc *jobCopier) lastCapture() objectsync.Capture {
-	if o := jc.objects.get(); o.Group == jc.cfg.UID {
+	if o := jc.objects.Get(); o.Group == jc.cfg.UID {
 		return o.Capture
 	}
 	return objectsync.Capture{}
@@ -32,8 +33,8 @@ func (jc *jobCopier) rememberCapture(c objectsync.Capture) error {
 	if !c.Known || reflect.DeepEqual(c, jc.lastCapture()) {
 		return nil
 	}
-	return jc.objects.update(func(o *remembered) {
-		o.belongTo(jc.cfg.UID)
+	return jc.objects.Update(func(o *volume.Objects) {
+		o.BelongTo(jc.cfg.UID)
 		o.Capture = c
 	})
 }

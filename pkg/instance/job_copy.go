@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
@@ -57,7 +58,7 @@ func (jc *jobCopier) jobMode() objectsync.Mode {
 }
 
 func (jc *jobCopier) jobRecords() (jobs, messages objectsync.Record) {
-	o := jc.objects.get()
+	o := jc.objects.Get()
 	if o.Group != jc.cfg.UID {
 		return jobs, messages
 	}
@@ -65,11 +66,11 @@ func (jc *jobCopier) jobRecords() (jobs, messages objectsync.Record) {
 }
 
 func (jc *jobCopier) rememberJobs(jobs, messages objectsync.Record) error {
-	if o := jc.objects.get(); o.Group == jc.cfg.UID && reflect.DeepEqual(o.Jobs, jobs) && reflect.DeepEqual(o.Messages, messages) {
+	if o := jc.objects.Get(); o.Group == jc.cfg.UID && reflect.DeepEqual(o.Jobs, jobs) && reflect.DeepEqual(o.Messages, messages) {
 		return nil
 	}
-	return jc.objects.update(func(o *remembered) {
-		o.belongTo(jc.cfg.UID)
+	return jc.objects.Update(func(o *volume.Objects) {
+		o.BelongTo(jc.cfg.UID)
 		o.Jobs, o.Messages = jobs, messages
 	})
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
@@ -136,7 +137,7 @@ func (srv *ownServer) setUp(ctx context.Context) error {
 	c, refusal := srv.keepOwnLogin(ctx)
 	if refusal == nil {
 		defer func() { _ = c.Close() }()
-		if err := firstStartDone(srv.o); err != nil {
+		if err := volume.FirstStartDone(srv.o); err != nil {
 			srv.logOnce("first-start", err)
 		}
 		// A password that works already is left alone: a policy may refuse to set it again.
@@ -158,7 +159,7 @@ func (srv *ownServer) setUp(ctx context.Context) error {
 	dialCtx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
 	operator, err := srv.dial(dialCtx, operatorLogin, password)
-	if err != nil && firstStartPending(srv.o) {
+	if err != nil && volume.FirstStartPending(srv.o) {
 		return fmt.Errorf("the first start of the server is not complete: %w", refusal)
 	}
 	if err != nil {

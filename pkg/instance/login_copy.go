@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	logins "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
@@ -152,11 +153,11 @@ func (cp *copier) copyOnce(ctx context.Context, s *adminSession, fresh bool) (ti
 
 // remember writes the record, if it has changed, before anybody acts on it.
 func (cp *copier) remember(r logins.Record) error {
-	if o := cp.objects.get(); o.Group == cp.cfg.UID && reflect.DeepEqual(o.Logins, r) {
+	if o := cp.objects.Get(); o.Group == cp.cfg.UID && reflect.DeepEqual(o.Logins, r) {
 		return nil
 	}
-	return cp.objects.update(func(o *remembered) {
-		o.belongTo(cp.cfg.UID)
+	return cp.objects.Update(func(o *volume.Objects) {
+		o.BelongTo(cp.cfg.UID)
 		o.Logins = r
 	})
 }

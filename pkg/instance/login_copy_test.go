@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
@@ -163,7 +164,7 @@ func (g *loginGroup) roundOf(i int) {
 func (g *loginGroup) restart(i int) {
 	g.t.Helper()
 	m := g.managers[i]
-	known, err := openObjects(m.o.DataDir)
+	known, err := volume.OpenObjects(m.o.DataDir)
 	if err != nil {
 		g.t.Fatal(err)
 	}

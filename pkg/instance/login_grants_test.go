@@ -2,13 +2,17 @@
 
 package instance
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
+)
 
 func TestLoginTask_ARestartBeforeTheAnswerLosesNoGrant(t *testing.T) {
 	t.Parallel()
 	s := startApplicationServer(t, "CREATE DATABASE [orders]")
 	s.done(inOrders("web", "db_owner")) // the answer never reaches the status
-	known, err := openObjects(s.m.o.DataDir)
+	known, err := volume.OpenObjects(s.m.o.DataDir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	logins "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
@@ -32,7 +33,7 @@ func refused(err error) bool {
 }
 
 func (srv *ownServer) dialOwn(ctx context.Context) (mssql.Conn, error) {
-	own := srv.own.get()
+	own := srv.own.Get()
 	if own.Password == "" {
 		return nil, &ag.Error{Kind: ag.ErrLogin, Message: "the instance manager has no login of its own yet"}
 	}
@@ -93,12 +94,12 @@ func (srv *ownServer) makeOwnLogin(ctx context.Context, sa mssql.Conn) error {
 	if err != nil {
 		return err
 	}
-	next := ownLogin{Password: password}
+	next := volume.Login{Password: password}
 	// sa has logged in with this password just now.
 	if applied, err := srv.saPassword(); err == nil {
-		next.SASecret = next.secretMark(srv.cfg.UID, applied)
+		next.SASecret = next.SecretMark(srv.cfg.UID, applied)
 	}
-	if err := srv.own.put(next); err != nil {
+	if err := srv.own.Put(next); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
@@ -118,8 +119,8 @@ func (srv *ownServer) followSASecret(ctx context.Context) error {
 		return nil
 	}
 	wanted, err := readPassword(srv.o.SAPasswordFile)
-	own := srv.own.get()
-	mark := own.secretMark(srv.cfg.UID, wanted)
+	own := srv.own.Get()
+	mark := own.SecretMark(srv.cfg.UID, wanted)
 	if err != nil || own.Password == "" || mark == own.SASecret {
 		return err
 	}
@@ -151,20 +152,20 @@ func (srv *ownServer) followSASecret(ctx context.Context) error {
 		}
 		srv.log.Info("Password of sa was changed to that of its Secret", "login", name)
 	}
-	return srv.own.applied(own, mark)
+	return srv.own.Applied(own, mark)
 }
 
 // noteSASecret enters on a secondary that the primary has given sa the password of its Secret. Otherwise this server, once it
 // is the primary itself, would take what a person has set since for an older password.
 func (srv *ownServer) noteSASecret(here []ag.Login) {
 	wanted, err := readPassword(srv.o.SAPasswordFile)
-	own := srv.own.get()
-	mark := own.secretMark(srv.cfg.UID, wanted)
+	own := srv.own.Get()
+	mark := own.SecretMark(srv.cfg.UID, wanted)
 	if err != nil || own.Password == "" || mark == own.SASecret {
 		return
 	}
 	if i := slices.IndexFunc(here, func(l ag.Login) bool { return l.SID == ag.SIDOfSA }); i >= 0 && here[i].Hash.Of(wanted) {
-		srv.logOnce("password of sa", srv.own.applied(own, mark))
+		srv.logOnce("password of sa", srv.own.Applied(own, mark))
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -39,7 +40,7 @@ func TestOwnLogin_NeedsSAAtTheFirstStartOnly(t *testing.T) {
 	if len(password) < 32 {
 		t.Fatalf("%s has no long password", managerLogin)
 	}
-	if info, err := os.Stat(filepath.Join(m.o.DataDir, loginName)); err != nil || info.Mode().Perm() != 0o600 {
+	if info, err := os.Stat(filepath.Join(m.o.DataDir, volume.LoginFileName)); err != nil || info.Mode().Perm() != 0o600 {
 		t.Errorf("the file of the password: %v, %v", info, err)
 	}
 	s.rename(saLogin, "boss")
@@ -99,8 +100,8 @@ func TestOwnLogin_OnlyThePrimaryFollowsTheSecretOfSA(t *testing.T) {
 	s := firstStart()
 	m := newLoginBench(t, s)
 	mustCheck(t, m)
-	if err := m.objects.update(func(o *remembered) {
-		o.belongTo(m.cfg.UID)
+	if err := m.objects.Update(func(o *volume.Objects) {
+		o.BelongTo(m.cfg.UID)
 		o.Logins.Begun, o.Logins.Complete = true, true
 	}); err != nil {
 		t.Fatal(err)
@@ -139,8 +140,8 @@ func TestOwnLogin_ThatIsLostIsMadeAgain(t *testing.T) {
 			t.Errorf("problem: %q", p)
 		}
 		// A backup was written over the file.
-		write(t, filepath.Join(m.o.DataDir, loginName), "TAPE\x00\x00")
-		if own, err := openLogin(m.o.DataDir); err == nil || own.get().Password != "" {
+		write(t, filepath.Join(m.o.DataDir, volume.LoginFileName), "TAPE\x00\x00")
+		if own, err := volume.OpenLogin(m.o.DataDir); err == nil || own.Get().Password != "" {
 			t.Errorf("a damaged file gave %v", err)
 		}
 	})

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -125,10 +126,10 @@ func TestLogins_ANewReplicaTakesOverTheStateOfSA(t *testing.T) {
 	if err := os.Remove(filepath.Join(state, "objects.json")); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.Remove(filepath.Join(state, loginName)); err != nil {
+	if err := os.Remove(filepath.Join(state, volume.LoginFileName)); err != nil {
 		t.Fatal(err)
 	}
-	own, err := openLogin(state)
+	own, err := volume.OpenLogin(state)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/mssqltest"
@@ -108,7 +109,7 @@ func newLoginBenchIn(t *testing.T, s *loginServer, dir string) *ownServer {
 	t.Helper()
 	cfg := config.Config{Name: "ag1", Namespace: "prod", UID: "uid-1", Group: "ag1"}
 	log := slog.New(slog.DiscardHandler)
-	files, err := openFiles(dir, cfg.UID, log)
+	files, err := volume.Open(dir, cfg.UID, log)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -304,7 +305,7 @@ func TestLogin_OfAFirstStartGivesNoWrongAdvice(t *testing.T) {
 	if err := os.MkdirAll(m.o.StateDir(), 0o770); err != nil {
 		t.Fatal(err)
 	}
-	write(t, filepath.Join(m.o.StateDir(), firstStartName), "")
+	write(t, filepath.Join(m.o.StateDir(), volume.FirstStartFileName), "")
 	err := m.checkLogin(context.Background(), "t")
 	if err == nil || !strings.Contains(err.Error(), "first start of the server is not complete") || strings.Contains(err.Error(), "ALTER LOGIN") {
 		t.Errorf("got %v", err)

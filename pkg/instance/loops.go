@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
@@ -56,23 +57,23 @@ func (f clockFunc) Now() lease.Instant { return f() }
 
 // NewLoops makes a run. It fails when what is remembered cannot be read.
 func NewLoops(p Ports) (*Loops, error) {
-	files, err := recallFiles(p.Remembered, p.Remember, p.Config.UID)
+	files, err := volume.Recall(p.Remembered, p.Remember, p.Config.UID)
 	if err != nil {
 		return nil, err
 	}
 	server := newServer(p.Options, p.Config, p.Identity, files, p.Log)
 	server.run = ag.Run{Replica: p.Identity.Pod, PodUID: p.Identity.UID, Nonce: p.Nonce, Node: p.Identity.Node, BootID: p.BootID}
 	server.clock, server.dial, server.peers, server.omit = clockFunc(p.Clock), p.Dial, p.Peers, p.Omit
-	if _, err := files.state.update(func(p *persisted) { p.Runs++ }); err != nil {
+	if _, err := files.State.Update(func(p *volume.State) { p.Runs++ }); err != nil {
 		return nil, err
 	}
-	first := firstState(server, files.state)
+	first := firstState(server, files.State)
 	first.Omit = p.Omit
 	if p.Before != nil && p.Omit.Has("R3") {
 		old := p.Before.m.guard.State()
 		first.Proof, first.GrantedEpoch = old.Proof, old.GrantedEpoch
 	}
-	m := assemble(server, files.state, first, outside{api: controlPlaneOn(p.API, p.Config), reach: p.Reach})
+	m := assemble(server, files.State, first, outside{api: controlPlaneOn(p.API, p.Config), reach: p.Reach})
 	m.view.startsAnew(nil)
 	m.starts.Add(1)
 	return &Loops{m: m}, nil

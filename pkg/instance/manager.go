@@ -124,9 +124,9 @@ func (m *manager) startServer() (*child, error) {
 	if err := installConf(m.o, cfg, paths); err != nil {
 		return nil, err
 	}
-	if m.stateFile.damaged != "" {
+	if m.stateFile.Damaged != "" {
 		problems = append(problems, fmt.Sprintf("the instance manager's data was damaged and is now in %s; a BACKUP … TO DISK may have overwritten it. "+
-			"For a while, this replica cannot confirm a primary. No action needed", m.stateFile.damaged))
+			"For a while, this replica cannot confirm a primary. No action needed", m.stateFile.Damaged))
 	}
 	// What an earlier process was about to be killed or restarted for is not this one's.
 	drain(m.kills)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
@@ -25,7 +26,7 @@ type manager struct {
 
 	// api is nil if no API server is configured.
 	api       controlPlane
-	stateFile *memory
+	stateFile *volume.StateFile
 	lock      *os.File
 	reaper    *reaper
 	// environ, stdout and stderr are passed to sqlservr.
@@ -51,12 +52,12 @@ type outside struct {
 }
 
 // firstState returns the lease state with which a run begins: it has no authority, and knows what earlier runs have stored.
-func firstState(server *ownServer, file *memory) lease.State {
-	return lease.NewState(server.run, server.cfg.UID, server.timing(), server.clock.Now(), file.get().Authority)
+func firstState(server *ownServer, file *volume.StateFile) lease.State {
+	return lease.NewState(server.run, server.cfg.UID, server.timing(), server.clock.Now(), file.Get().Authority)
 }
 
 // assemble creates the parts of a run and connects them. Only the guard gets the function that kills the server.
-func assemble(server *ownServer, file *memory, first lease.State, out outside) *manager {
+func assemble(server *ownServer, file *volume.StateFile, first lease.State, out outside) *manager {
 	m := &manager{
 		ownServer: server, api: out.api, stateFile: file, tasks: task.NewQueue(),
 		kills: make(chan *exit.Error, 1), fences: make(chan *fenceOrder, 1),

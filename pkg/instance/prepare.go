@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
 // installTLS copies the TDS certificate and key onto the volume, where sqlservr may
@@ -31,11 +32,11 @@ func installTLS(o config.Options) (config.TLSPaths, error) {
 	}
 	dir := filepath.Join(o.DataDir, "tls")
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return config.TLSPaths{}, exit.Errorf(exit.Volume, "create %s: %w", dir, explainAccess(o.DataDir, err))
+		return config.TLSPaths{}, exit.Errorf(exit.Volume, "create %s: %w", dir, volume.ExplainAccess(o.DataDir, err))
 	}
 	paths := config.TLSPaths{Cert: filepath.Join(dir, "tls.crt"), Key: filepath.Join(dir, "tls.key")}
 	for path, content := range map[string][]byte{paths.Cert: cert, paths.Key: key} {
-		if err := replaceFile(path, content, 0o400); err != nil {
+		if err := volume.ReplaceFile(path, content, 0o400); err != nil {
 			return config.TLSPaths{}, exit.Errorf(exit.Volume, "install the TDS certificate: %w", err)
 		}
 	}
@@ -48,8 +49,8 @@ const confName = "mssql.conf"
 func installConf(o config.Options, c config.Config, paths config.TLSPaths) error {
 	c.MemoryLimitMB = ownMemoryLimit(c.MemoryLimitMB, os.ReadFile)
 	path := filepath.Join(o.DataDir, confName)
-	if err := replaceFile(path, []byte(config.RenderMSSQLConf(c, paths)), 0o640); err != nil {
-		return exit.Errorf(exit.Volume, "write %s: %w", path, explainAccess(path, err))
+	if err := volume.ReplaceFile(path, []byte(config.RenderMSSQLConf(c, paths)), 0o640); err != nil {
+		return exit.Errorf(exit.Volume, "write %s: %w", path, volume.ExplainAccess(path, err))
 	}
 	return nil
 }
@@ -69,19 +70,19 @@ func planStart(o config.Options, wanted config.Config, environ []string, log *sl
 	conf := filepath.Join(o.DataDir, confName)
 	inForce, err := readConf(conf)
 	if err != nil {
-		return startPlan{}, exit.Errorf(exit.Volume, "read %s: %w", conf, explainAccess(conf, err))
+		return startPlan{}, exit.Errorf(exit.Volume, "read %s: %w", conf, volume.ExplainAccess(conf, err))
 	}
 	cfg, inForce := masterFromVariables(environ, wanted, inForce)
 	cfg, problems, err := keepMaster(o, cfg, inForce)
 	if err != nil {
-		return startPlan{}, exit.Errorf(exit.Volume, "look for the files of master: %w", explainAccess(o.DataDir, err))
+		return startPlan{}, exit.Errorf(exit.Volume, "look for the files of master: %w", volume.ExplainAccess(o.DataDir, err))
 	}
 	cfg, tooMuch := withinContainer(cfg, os.ReadFile)
 	problems = append(problems, tooMuch...)
 	moveInterrupted(o, log, inForce, cfg.MSSQLConf)
 	kind, err := kindOfStart(o, cfg)
 	if err != nil {
-		return startPlan{}, exit.Errorf(exit.Volume, "look for %s: %w", masterPath(o, cfg), explainAccess(masterPath(o, cfg), err))
+		return startPlan{}, exit.Errorf(exit.Volume, "look for %s: %w", masterPath(o, cfg), volume.ExplainAccess(masterPath(o, cfg), err))
 	}
 	if cfg.Group != "" && noIPv6(unix.Socket) {
 		problems = append(problems, "the node's kernel has no IPv6 (ipv6.disable=1): SQL Server cannot connect to other replicas there. "+

@@ -28,6 +28,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
 // The test binary plays three parts, so that signals, process groups and inherited
@@ -460,7 +461,7 @@ func TestRun_TheVolumeIsLockedAsLongAsTheServerLives(t *testing.T) {
 	r := startRun(t, dir, o, "run", "db-0")
 	server := r.started()
 	locked := func() bool {
-		f, err := os.OpenFile(filepath.Join(o.StateDir(), lockName), os.O_RDWR, 0)
+		f, err := os.OpenFile(filepath.Join(o.StateDir(), volume.LockFileName), os.O_RDWR, 0)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -542,7 +543,7 @@ func TestRun_SecretsAreWhereTheyBelong(t *testing.T) {
 	for _, err := range []error{
 		os.MkdirAll(filepath.Join(o.DataDir, "data"), 0o770),
 		os.WriteFile(filepath.Join(o.DataDir, "data", "master.mdf"), nil, 0o600),
-		firstStartDone(o),
+		volume.FirstStartDone(o),
 		os.Remove(filepath.Join(o.DataDir, "started.json")),
 	} {
 		if err != nil {
@@ -604,10 +605,10 @@ func TestRun_SaysWhyItCannotStart(t *testing.T) {
 		{"no password", func(t *testing.T, o config.Options) { write(t, o.SAPasswordFile, "") }, exit.Config, "read the password"},
 		{"no server", func(t *testing.T, o config.Options) { remove(t, o.Program) }, exit.Start, "no such file"},
 		{"a memory that cannot be read", func(t *testing.T, o config.Options) {
-			if err := os.MkdirAll(filepath.Join(o.StateDir(), memoryName), 0o770); err != nil {
+			if err := os.MkdirAll(filepath.Join(o.StateDir(), volume.StateFileName), 0o770); err != nil {
 				t.Fatal(err)
 			}
-		}, exit.Volume, memoryName},
+		}, exit.Volume, volume.StateFileName},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -50,7 +51,7 @@ func TestRenewal_AHolderKeepsBothLeases(t *testing.T) {
 		if k := b.killed(); k != nil {
 			t.Errorf("killed: %v", k)
 		}
-		if got := b.m.stateFile.get().Authority.Epoch; got != 5 {
+		if got := b.m.stateFile.Get().Authority.Epoch; got != 5 {
 			t.Errorf("persisted epoch %d, want 5", got)
 		}
 		s := b.m.status()
@@ -157,7 +158,7 @@ func TestRenewal_EndsWhenTheGrantIsTakenAway(t *testing.T) {
 				t.Errorf("role %s: a server whose lease has ended stops writing by itself", s.role)
 			}
 		})
-		if got := b.m.stateFile.get().Authority.Epoch; got != 6 {
+		if got := b.m.stateFile.Get().Authority.Epoch; got != 6 {
 			t.Errorf("persisted epoch %d, want 6", got)
 		}
 		if b.m.status().GrantedAgo != 0 {
@@ -430,7 +431,7 @@ func TestRenewal_GoesOnWhileTheVolumeStalls(t *testing.T) {
 	var slow atomic.Bool
 	var stalls atomic.Int32
 	inBenchWith(t, func(b *bench) {
-		files, err := recallFiles(nil, func(string, []byte) error {
+		files, err := volume.Recall(nil, func(string, []byte) error {
 			if slow.Load() {
 				stalls.Add(1)
 				time.Sleep(25 * time.Second)
@@ -440,7 +441,7 @@ func TestRenewal_GoesOnWhileTheVolumeStalls(t *testing.T) {
 		if err != nil {
 			b.t.Fatal(err)
 		}
-		b.file = files.state
+		b.file = files.State
 		b.assemble(b.m.ownServer)
 	}, func(t *testing.T, b *bench) {
 		b.run(10 * time.Second)
@@ -465,7 +466,7 @@ func TestRenewal_GoesOnWhileTheVolumeStalls(t *testing.T) {
 		if k := b.killed(); k != nil {
 			t.Errorf("killed: %v", k)
 		}
-		if got, want := b.m.stateFile.get().Authority.Rule, b.api.record().Rule.Number; got != want {
+		if got, want := b.m.stateFile.Get().Authority.Rule, b.api.record().Rule.Number; got != want {
 			t.Errorf("the disk has rule number %d, not %d", got, want)
 		}
 	})
@@ -728,7 +729,7 @@ func TestKeeper_RecordsBeforeItLowersAndRaisesBeforeItRecords(t *testing.T) {
 				t.Fatal("k was not raised")
 			}
 		}
-		if got := b.m.stateFile.get().Authority.Rule; got != b.api.record().Rule.Number {
+		if got := b.m.stateFile.Get().Authority.Rule; got != b.api.record().Rule.Number {
 			t.Errorf("persisted rule number %d, recorded %d", got, b.api.record().Rule.Number)
 		}
 	})

@@ -22,6 +22,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -83,18 +84,18 @@ func asFile(w io.Writer, otherwise *os.File) *os.File {
 
 // newManager prepares the volume and takes its lock.
 func newManager(ctx context.Context, o config.Options, cfg config.Config, id config.Identity, log *slog.Logger) (*manager, error) {
-	if err := checkVolume(o); err != nil {
+	if err := volume.Check(o); err != nil {
 		return nil, err
 	}
-	lock, err := lockVolume(ctx, o, lockPatience, lockEvery)
+	lock, err := volume.Lock(ctx, o, lockPatience, lockEvery)
 	if err != nil {
 		return nil, err
 	}
-	files, err := openFiles(o.StateDir(), cfg.UID, log)
+	files, err := volume.Open(o.StateDir(), cfg.UID, log)
 	if err != nil {
 		return nil, err
 	}
-	if _, err := files.state.update(func(p *persisted) { p.Runs++ }); err != nil {
+	if _, err := files.State.Update(func(p *volume.State) { p.Runs++ }); err != nil {
 		log.Warn("Cannot count this run", "err", err.Error()) // a full volume
 	}
 	nonce, err := newNonce()
@@ -117,7 +118,7 @@ func newManager(ctx context.Context, o config.Options, cfg config.Config, id con
 	} else {
 		log.Info("No API server is configured: the annotation for fencing has no effect", "err", err.Error())
 	}
-	m := assemble(server, files.state, firstState(server, files.state), out)
+	m := assemble(server, files.State, firstState(server, files.State), out)
 	m.reaper, m.lock, m.environ = newReaper(), lock, os.Environ()
 	return m, nil
 }
@@ -164,9 +165,9 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	defer stop()
-	m.log.Info("Instance manager was started", "nonce", m.run.Nonce, "podUID", m.run.PodUID, "run", m.stateFile.get().Runs,
+	m.log.Info("Instance manager was started", "nonce", m.run.Nonce, "podUID", m.run.PodUID, "run", m.stateFile.Get().Runs,
 		"probes", probes.Addr().String(), "managers", managers.Addr().String(),
-		"highestEpoch", m.stateFile.get().Authority.Epoch)
+		"highestEpoch", m.stateFile.Get().Authority.Epoch)
 	wg.Go(func() { m.reaper.collectChildren(loops) })
 	wg.Go(func() {
 		if err := m.monitor.serveProbes(loops, probes); err != nil {

@@ -11,6 +11,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -47,7 +48,7 @@ func (srv *ownServer) firstSAPassword() (string, error) {
 // saPassword is the password with which the manager logs in as sa. Without the Secret the error is that of a refused
 // login, so that callers continue with the other logins.
 func (srv *ownServer) saPassword() (string, error) {
-	if random := srv.randomSA.Load(); random != nil && firstStartPending(srv.o) {
+	if random := srv.randomSA.Load(); random != nil && volume.FirstStartPending(srv.o) {
 		return *random, nil
 	}
 	password, err := readPassword(srv.o.SAPasswordFile)

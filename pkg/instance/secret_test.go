@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
 func TestWithoutItsSecretSAKeepsItsPasswordAndTheServerComesUp(t *testing.T) {
@@ -18,7 +20,7 @@ func TestWithoutItsSecretSAKeepsItsPasswordAndTheServerComesUp(t *testing.T) {
 			mustCheck(t, m)
 			if !ownLogin {
 				delete(s.passwords, managerLogin)
-				remove(t, filepath.Join(m.o.DataDir, loginName))
+				remove(t, filepath.Join(m.o.DataDir, volume.LoginFileName))
 			}
 			m = nextRun(t, s, m)
 			remove(t, m.o.SAPasswordFile)
@@ -38,7 +40,7 @@ func TestWithoutItsSecretAServerStartsOnAnEmptyVolume(t *testing.T) {
 	if err := os.MkdirAll(m.o.StateDir(), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if err := markFirstStart(m.o); err != nil {
+	if err := volume.MarkFirstStart(m.o); err != nil {
 		t.Fatal(err)
 	}
 	password, err := m.firstSAPassword()

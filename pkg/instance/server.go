@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	logins "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
@@ -36,8 +37,8 @@ type ownServer struct {
 	omit ag.Omit
 
 	view    view
-	objects *objectsFile
-	own     *loginFile
+	objects *volume.ObjectsFile
+	own     *volume.LoginFile
 	// starts counts the starts of sqlservr in this run.
 	starts atomic.Int64
 
@@ -58,8 +59,8 @@ type ownServer struct {
 }
 
 // newServer returns a server in the phase "preparing". The caller sets the run, the clock, the dialers and the peers.
-func newServer(o config.Options, cfg config.Config, id config.Identity, files volumeFiles, log *slog.Logger) *ownServer {
-	srv := &ownServer{o: o, cfg: cfg, id: id, log: log, objects: files.objects, own: files.login, restarts: make(chan struct{}, 1)}
+func newServer(o config.Options, cfg config.Config, id config.Identity, files volume.Files, log *slog.Logger) *ownServer {
+	srv := &ownServer{o: o, cfg: cfg, id: id, log: log, objects: files.Objects, own: files.Login, restarts: make(chan struct{}, 1)}
 	srv.view.phase = phasePreparing
 	return srv
 }
@@ -154,7 +155,7 @@ func (srv *ownServer) peer(server string) managerapi.Peer {
 }
 
 func (srv *ownServer) loginRecord() logins.Record {
-	o := srv.objects.get()
+	o := srv.objects.Get()
 	if o.Group != srv.cfg.UID {
 		return logins.Record{} // of another resource, or of none
 	}

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
@@ -42,5 +43,5 @@ func (srv *ownServer) limitMemory(ctx context.Context, c mssql.Conn) error {
 		return fmt.Errorf("set max server memory to %d MB: %w", want, err)
 	}
 	srv.log.Info("Max server memory was set", "megabytes", want, "before", now)
-	return replaceFile(file, []byte(strconv.FormatInt(want, 10)+"\n"), 0o600)
+	return volume.ReplaceFile(file, []byte(strconv.FormatInt(want, 10)+"\n"), 0o600)
 }

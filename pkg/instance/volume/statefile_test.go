@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package volume
 
 import (
 	"os"
@@ -19,11 +19,11 @@ import (
 func TestMemory_OutlivesARun(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	m, err := openMemory(dir, "uid-1")
+	m, err := OpenState(dir, "uid-1")
 	if err != nil {
 		t.Fatal(err)
 	}
-	want, err := m.update(func(p *persisted) {
+	want, err := m.Update(func(p *State) {
 		p.Authority.Epoch, p.Authority.Rule = 7, 3
 		p.Authority.Seal = &lease.Seal{AGUID: "uid-1", Epoch: 8, Version: "100"}
 		p.Fenced = &v1alpha1.FencedReplica{Replica: "ag1-0", By: "dba"}
@@ -34,11 +34,11 @@ func TestMemory_OutlivesARun(t *testing.T) {
 	}
 	// A crash in the middle of a later write leaves a temporary file, and nothing else.
 	write(t, filepath.Join(dir, ".new-123"), `{"authority":{"epoch":9`)
-	again, err := openMemory(dir, "uid-1")
+	again, err := OpenState(dir, "uid-1")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(want, again.get()); diff != "" {
+	if diff := cmp.Diff(want, again.Get()); diff != "" {
 		t.Error(diff)
 	}
 }
@@ -46,22 +46,22 @@ func TestMemory_OutlivesARun(t *testing.T) {
 func TestMemory_OfAnotherResourceIsForgotten(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	m, err := openMemory(dir, "uid-1")
+	m, err := OpenState(dir, "uid-1")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := m.update(func(p *persisted) {
+	if _, err := m.Update(func(p *State) {
 		p.Authority.Epoch, p.Runs = 7, 4
 		p.Fenced = &v1alpha1.FencedReplica{Replica: "ag1-0"}
 	}); err != nil {
 		t.Fatal(err)
 	}
-	other, err := openMemory(dir, "uid-2")
+	other, err := OpenState(dir, "uid-2")
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := persisted{Authority: lease.Persisted{AGUID: "uid-2"}, Runs: 4}
-	if diff := cmp.Diff(want, other.get()); diff != "" {
+	want := State{Authority: lease.Persisted{AGUID: "uid-2"}, Runs: 4}
+	if diff := cmp.Diff(want, other.Get()); diff != "" {
 		t.Error(diff)
 	}
 }
@@ -69,20 +69,20 @@ func TestMemory_OfAnotherResourceIsForgotten(t *testing.T) {
 func TestMemory_ThatIsDamagedProvesNothing(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	path := filepath.Join(dir, memoryName)
+	path := filepath.Join(dir, StateFileName)
 	write(t, path, "TAPE\x00\x00\x03\x00") // as a backup begins
-	m, err := openMemory(dir, "uid-1")
+	m, err := OpenState(dir, "uid-1")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := m.update(func(p *persisted) { p.Runs++ }); err != nil {
+	if _, err := m.Update(func(p *State) { p.Runs++ }); err != nil {
 		t.Fatal(err)
 	}
-	again, err := openMemory(dir, "uid-1")
-	if err != nil || !again.get().Authority.Damaged {
-		t.Errorf("the next run knows nothing of it: %+v, %v", again.get(), err)
+	again, err := OpenState(dir, "uid-1")
+	if err != nil || !again.Get().Authority.Damaged {
+		t.Errorf("the next run knows nothing of it: %+v, %v", again.Get(), err)
 	}
-	if b, err := os.ReadFile(m.damaged); err != nil || !strings.HasPrefix(string(b), "TAPE") {
+	if b, err := os.ReadFile(m.Damaged); err != nil || !strings.HasPrefix(string(b), "TAPE") {
 		t.Errorf("the damaged file is gone: %v", err)
 	}
 }
@@ -92,7 +92,7 @@ func TestMemory_ThatIsDamagedProvesNothing(t *testing.T) {
 func TestMemory_KeepsWhatLaterReleasesRemember(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	path := filepath.Join(dir, memoryName)
+	path := filepath.Join(dir, StateFileName)
 	write(t, path, `{
   "authority": {"agUID": "uid-1", "epoch": 7, "rule": 3, "holder": {"podUID": "p", "nonce": "n", "later": 1}, "swaps": 4,
     "seal": {"agUID": "uid-1", "epoch": 8, "version": "100", "later": 2}, "later": 3},
@@ -100,23 +100,23 @@ func TestMemory_KeepsWhatLaterReleasesRemember(t *testing.T) {
 }`)
 	steps := []struct {
 		uid    string
-		change func(*persisted)
+		change func(*State)
 		left   []string
 	}{
-		{"uid-1", func(p *persisted) { p.Runs++ }, []string{"1", "2", "3", "4", "5"}},
-		{"uid-1", func(p *persisted) {
+		{"uid-1", func(p *State) { p.Runs++ }, []string{"1", "2", "3", "4", "5"}},
+		{"uid-1", func(p *State) {
 			p.Authority.Swaps, p.Authority.Seal = 5, &lease.Seal{AGUID: "uid-1", Epoch: 8, Version: "101"}
 		}, []string{"1", "2", "3", "4", "5"}},
-		{"uid-1", func(p *persisted) { p.Authority.Seal, p.Authority.Holder = nil, ag.Run{PodUID: "p", Nonce: "m"} }, []string{"3", "4", "5"}},
-		{"uid-1", func(p *persisted) { p.Fenced = nil }, []string{"3", "5"}},
-		{"uid-2", func(p *persisted) { p.Runs++ }, []string{"5"}},
+		{"uid-1", func(p *State) { p.Authority.Seal, p.Authority.Holder = nil, ag.Run{PodUID: "p", Nonce: "m"} }, []string{"3", "4", "5"}},
+		{"uid-1", func(p *State) { p.Fenced = nil }, []string{"3", "5"}},
+		{"uid-2", func(p *State) { p.Runs++ }, []string{"5"}},
 	}
 	for i, step := range steps {
-		m, err := openMemory(dir, step.uid)
+		m, err := OpenState(dir, step.uid)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := m.update(step.change); err != nil {
+		if _, err := m.Update(step.change); err != nil {
 			t.Fatal(err)
 		}
 		text, err := os.ReadFile(path)

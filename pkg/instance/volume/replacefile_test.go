@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package volume
 
 import (
 	"bytes"
@@ -35,7 +35,7 @@ func TestReplaceFile_OnAFullVolume(t *testing.T) {
 			t.Parallel()
 			path := filepath.Join(t.TempDir(), "file")
 			if tt.old != "" {
-				if err := replaceFile(path, []byte(tt.old), tt.mode); err != nil {
+				if err := ReplaceFile(path, []byte(tt.old), tt.mode); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -81,24 +81,24 @@ func TestReplaceFile_AnotherModeTakesNoRoom(t *testing.T) {
 func TestMemory_OnAFullVolumeTakesASeal(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	m, err := openMemory(dir, "uid")
+	m, err := OpenState(dir, "uid")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := m.update(func(p *persisted) { p.Runs++ }); err != nil {
+	if _, err := m.Update(func(p *State) { p.Runs++ }); err != nil {
 		t.Fatal(err)
 	}
 	m.write = func(path string, text []byte) error { return writeFile(path, text, 0o600, onFullVolume) }
-	if _, err := m.update(func(p *persisted) {
+	if _, err := m.Update(func(p *State) {
 		p.Authority.Epoch, p.Authority.Seal = 6, &lease.Seal{AGUID: "uid", Epoch: 7, Version: "100"}
 	}); err != nil {
 		t.Fatal(err)
 	}
-	again, err := openMemory(dir, "uid")
+	again, err := OpenState(dir, "uid")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if p := again.get(); again.damaged != "" || p.Authority.Seal == nil || p.Authority.Seal.Epoch != 7 || p.Runs != 1 {
+	if p := again.Get(); again.Damaged != "" || p.Authority.Seal == nil || p.Authority.Seal.Epoch != 7 || p.Runs != 1 {
 		t.Errorf("on the disk: %+v", p)
 	}
 }

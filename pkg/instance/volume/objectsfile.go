@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package volume
 
 import (
 	"bytes"
@@ -20,15 +20,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// objectsName is the file in the state directory about the group's objects. Release 0.1.0 does not
+// ObjectsFileName is the file in the state directory about the group's objects. Release 0.1.0 does not
 // know it, and so leaves it alone.
-const objectsName = "objects.json"
+const ObjectsFileName = "objects.json"
 
 // objectsFormat is the version of the file's format.
 const objectsFormat = 1
 
-// remembered is what a manager must not forget of the group's objects.
-type remembered struct {
+// Objects is what a manager must not forget of the group's objects.
+type Objects struct {
 	FormatVersion int `json:"formatVersion"`
 	// Suspended are copies that it has suspended for a stop, and not seen resumed.
 	Suspended []string `json:"suspended,omitempty"`
@@ -49,8 +49,8 @@ type remembered struct {
 	Checksum string `json:"checksum,omitempty"`
 }
 
-// belongTo forgets what another resource had in common.
-func (r *remembered) belongTo(uid string) {
+// BelongTo forgets what another resource had in common.
+func (r *Objects) BelongTo(uid string) {
 	if r.Group != uid {
 		r.Group, r.Logins, r.Jobs, r.Messages, r.Capture = uid, objectsync.Record{}, objectsync.Record{}, objectsync.Record{}, objectsync.Capture{}
 	}
@@ -124,19 +124,19 @@ func (d *document) save(v any) error {
 	return nil
 }
 
-type objectsFile struct {
+type ObjectsFile struct {
 	mu sync.Mutex
 	document
-	now remembered
+	now Objects
 }
 
-func newObjects(path string, write func(string, []byte) error) *objectsFile {
-	return &objectsFile{document: document{path: path, write: write, sign: sign}}
+func newObjects(path string, write func(string, []byte) error) *ObjectsFile {
+	return &ObjectsFile{document: document{path: path, write: write, sign: sign}}
 }
 
-// openObjects puts a damaged file aside, and goes on without what it held.
-func openObjects(dir string) (*objectsFile, error) {
-	f := newObjects(filepath.Join(dir, objectsName), replaceMemory)
+// OpenObjects puts a damaged file aside, and goes on without what it held.
+func OpenObjects(dir string) (*ObjectsFile, error) {
+	f := newObjects(filepath.Join(dir, ObjectsFileName), replacePrivate)
 	b, err := os.ReadFile(f.path)
 	if err != nil {
 		if errors.Is(err, fs.ErrNotExist) {
@@ -152,7 +152,7 @@ func openObjects(dir string) (*objectsFile, error) {
 
 // recall takes over the text of earlier runs. One that is damaged holds nothing: what it listed is
 // then shown as suspended by a person.
-func (f *objectsFile) recall(text []byte) error {
+func (f *ObjectsFile) recall(text []byte) error {
 	if len(text) == 0 {
 		return nil
 	}
@@ -164,21 +164,21 @@ func (f *objectsFile) recall(text []byte) error {
 		err = json.Unmarshal(text, &f.now)
 	}
 	if err != nil {
-		f.now = remembered{}
+		f.now = Objects{}
 		return fmt.Errorf("read %s: %w", f.path, err)
 	}
 	f.text = text
 	return nil
 }
 
-func (f *objectsFile) get() remembered {
+func (f *ObjectsFile) Get() Objects {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.now
 }
 
-// update returns only when the change is on the disk, and changes nothing when it cannot be.
-func (f *objectsFile) update(change func(*remembered)) error {
+// Update returns only when the change is on the disk, and changes nothing when it cannot be.
+func (f *ObjectsFile) Update(change func(*Objects)) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	next := f.now

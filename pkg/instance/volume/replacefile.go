@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package volume
 
 import (
 	"errors"
@@ -10,11 +10,11 @@ import (
 	"syscall"
 )
 
-// replaceFile makes path hold content, durably and at once: a crash leaves the old or
+// ReplaceFile makes path hold content, durably and at once: a crash leaves the old or
 // the new content, never a part. A file that already holds it is left alone, and on a full
 // volume a small one is written over: a server must start there, and be promoted, so that
 // somebody can make room.
-func replaceFile(path string, content []byte, mode fs.FileMode) error {
+func ReplaceFile(path string, content []byte, mode fs.FileMode) error {
 	return writeFile(path, content, mode, exchangeFile)
 }
 
@@ -50,7 +50,7 @@ func exchangeFile(path string, content []byte, mode fs.FileMode) error {
 	if err != nil {
 		return errors.Join(err, os.Remove(tmp.Name()))
 	}
-	return syncDir(filepath.Dir(path))
+	return SyncDir(filepath.Dir(path))
 }
 
 // oneBlock is what a file that is not empty has on the usual file systems, however little it holds.
@@ -76,7 +76,7 @@ func overwriteFile(path string, content []byte, mode fs.FileMode) error {
 	return errors.Join(err, f.Chmod(mode), f.Sync(), f.Close())
 }
 
-func syncDir(path string) error {
+func SyncDir(path string) error {
 	dir, err := os.Open(path)
 	if err != nil {
 		return err

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package volume
 
 import (
 	"encoding/json"
@@ -15,13 +15,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// memoryName is the file in the state directory that outlives the container.
-const memoryName = "memory.json"
+// StateFileName is the file in the state directory that outlives the container.
+const StateFileName = "memory.json"
 
-// persisted is what a manager must not forget: it is on the disk before anybody is told.
+// State is what a manager must not forget: it is on the disk before anybody is told.
 // Members that only a later release knows are kept (package jsonmerge): here they are about the
 // volume, in Authority about the custom resource, with which they go.
-type persisted struct {
+type State struct {
 	// Authority holds the highest epoch and rule number ever seen, and the seal (R4, R22).
 	Authority lease.Persisted `json:"authority"`
 	// Fenced: the server stays stopped, also while the API server does not answer.
@@ -30,21 +30,21 @@ type persisted struct {
 	Runs int64 `json:"runs"`
 }
 
-// memory keeps persisted on the disk.
-type memory struct {
+// StateFile keeps persisted on the disk.
+type StateFile struct {
 	mu sync.Mutex
 	document
-	now persisted
-	// damaged is where a file went that could not be read.
-	damaged string
+	now State
+	// Damaged is where a file went that could not be read.
+	Damaged string
 }
 
-func replaceMemory(path string, b []byte) error { return replaceFile(path, b, 0o600) }
+func replacePrivate(path string, b []byte) error { return ReplaceFile(path, b, 0o600) }
 
-// openMemory reads what earlier runs left. Whoever owns a database can overwrite the file with
+// OpenState reads what earlier runs left. Whoever owns a database can overwrite the file with
 // BACKUP … TO DISK: what it held proves nothing then, and the server starts all the same.
-func openMemory(dir, agUID string) (*memory, error) {
-	m := &memory{document: document{path: filepath.Join(dir, memoryName), write: replaceMemory}}
+func OpenState(dir, agUID string) (*StateFile, error) {
+	m := &StateFile{document: document{path: filepath.Join(dir, StateFileName), write: replacePrivate}}
 	b, err := os.ReadFile(m.path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -54,11 +54,11 @@ func openMemory(dir, agUID string) (*memory, error) {
 		if m.recall(b, agUID) == nil {
 			return m, nil
 		}
-		m.damaged = m.path + ".damaged"
-		if err := os.Rename(m.path, m.damaged); err != nil {
+		m.Damaged = m.path + ".damaged"
+		if err := os.Rename(m.path, m.Damaged); err != nil {
 			return nil, fmt.Errorf("rename the damaged %s: %w", m.path, err)
 		}
-		m.now = persisted{Authority: lease.Persisted{AGUID: agUID, Damaged: true}}
+		m.now = State{Authority: lease.Persisted{AGUID: agUID, Damaged: true}}
 		return m, nil
 	}
 	m.belongTo(agUID)
@@ -66,7 +66,7 @@ func openMemory(dir, agUID string) (*memory, error) {
 }
 
 // recall takes over the text of earlier runs.
-func (m *memory) recall(text []byte, agUID string) error {
+func (m *StateFile) recall(text []byte, agUID string) error {
 	if err := json.Unmarshal(text, &m.now); err != nil {
 		return err
 	}
@@ -76,24 +76,24 @@ func (m *memory) recall(text []byte, agUID string) error {
 }
 
 // belongTo forgets what was remembered for another custom resource.
-func (m *memory) belongTo(agUID string) {
+func (m *StateFile) belongTo(agUID string) {
 	if m.now.Authority.AGUID != agUID {
 		// Another custom resource of the same name: its epochs are its own, and the order
 		// to stay fenced was of the old one.
-		m.now = persisted{Authority: lease.Persisted{AGUID: agUID}, Runs: m.now.Runs}
+		m.now = State{Authority: lease.Persisted{AGUID: agUID}, Runs: m.now.Runs}
 	}
 }
 
-// get is a copy.
-func (m *memory) get() persisted {
+// Get is a copy.
+func (m *StateFile) Get() State {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.now
 }
 
-// update changes the memory; it returns only when the change is on the disk, and
+// Update changes the memory; it returns only when the change is on the disk, and
 // changes nothing when it cannot be.
-func (m *memory) update(change func(*persisted)) (persisted, error) {
+func (m *StateFile) Update(change func(*State)) (State, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	next := m.now

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package volume
 
 import (
 	"context"
@@ -18,35 +18,35 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 )
 
-// lockName is the file in the state directory whose lock says: a run of this volume's server is alive.
-const lockName = "lock"
+// LockFileName is the file in the state directory whose lock says: a run of this volume's server is alive.
+const LockFileName = "lock"
 
-// checkVolume makes the state directory and says in words what is wrong with the
+// Check makes the state directory and says in words what is wrong with the
 // volume when it cannot. A full disk is no reason not to start: the server must come
 // up so that somebody can make room.
-func checkVolume(o config.Options) error {
+func Check(o config.Options) error {
 	info, err := os.Stat(o.DataDir)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return exit.Errorf(exit.Volume, "the data directory %s does not exist: is the volume mounted?", o.DataDir)
 	case err != nil:
-		return exit.Errorf(exit.Volume, "the data directory %s: %w", o.DataDir, explainAccess(o.DataDir, err))
+		return exit.Errorf(exit.Volume, "the data directory %s: %w", o.DataDir, ExplainAccess(o.DataDir, err))
 	case !info.IsDir():
 		return exit.Errorf(exit.Volume, "the data directory %s is a file", o.DataDir)
 	}
 	if err := os.MkdirAll(o.StateDir(), 0o770); err != nil {
-		return exit.Errorf(exit.Volume, "the data directory %s: %w", o.DataDir, explainAccess(o.DataDir, err))
+		return exit.Errorf(exit.Volume, "the data directory %s: %w", o.DataDir, ExplainAccess(o.DataDir, err))
 	}
 	probe, err := os.CreateTemp(o.StateDir(), "probe-*")
 	if err != nil {
 		if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
 			return nil
 		}
-		return exit.Errorf(exit.Volume, "the data directory %s: %w", o.DataDir, explainAccess(o.StateDir(), err))
+		return exit.Errorf(exit.Volume, "the data directory %s: %w", o.DataDir, ExplainAccess(o.StateDir(), err))
 	}
 	_ = probe.Close()
 	if err := os.Remove(probe.Name()); err != nil {
-		return exit.Errorf(exit.Volume, "the data directory %s: %w", o.DataDir, explainAccess(o.StateDir(), err))
+		return exit.Errorf(exit.Volume, "the data directory %s: %w", o.DataDir, ExplainAccess(o.StateDir(), err))
 	}
 	// Files of another user are what a volume without fsGroup, or one that was used
 	// as root (images of 2017), looks like: sqlservr would end with a bare error code.
@@ -54,14 +54,14 @@ func checkVolume(o config.Options) error {
 		path := filepath.Join(o.DataDir, name)
 		err := unix.Access(path, unix.R_OK|unix.W_OK|unix.X_OK)
 		if errors.Is(err, syscall.EACCES) || errors.Is(err, syscall.EROFS) {
-			return exit.Errorf(exit.Volume, "the directory %s: %w", path, explainAccess(path, err))
+			return exit.Errorf(exit.Volume, "the directory %s: %w", path, ExplainAccess(path, err))
 		}
 	}
 	return nil
 }
 
-// explainAccess adds who may not do what, and what helps.
-func explainAccess(path string, err error) error {
+// ExplainAccess adds who may not do what, and what helps.
+func ExplainAccess(path string, err error) error {
 	switch {
 	case errors.Is(err, fs.ErrPermission):
 		owner := ""
@@ -80,15 +80,15 @@ func explainAccess(path string, err error) error {
 	return err
 }
 
-// lockVolume takes the exclusive lock on the data volume. The returned file must stay
+// Lock takes the exclusive lock on the data volume. The returned file must stay
 // open, and sqlservr inherits it: as long as one of the two lives, no other run of this
 // volume starts a server, on whatever node it is. The lock of a run that has just been
 // killed goes when its last process is gone, so it is tried for a while.
-func lockVolume(ctx context.Context, o config.Options, patience, every time.Duration) (*os.File, error) {
-	path := filepath.Join(o.StateDir(), lockName)
+func Lock(ctx context.Context, o config.Options, patience, every time.Duration) (*os.File, error) {
+	path := filepath.Join(o.StateDir(), LockFileName)
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o660)
 	if err != nil {
-		return nil, exit.Errorf(exit.Volume, "open the lock %s: %w", path, explainAccess(path, err))
+		return nil, exit.Errorf(exit.Volume, "open the lock %s: %w", path, ExplainAccess(path, err))
 	}
 	deadline := time.NewTimer(patience)
 	defer deadline.Stop()
@@ -116,26 +116,26 @@ func lockVolume(ctx context.Context, o config.Options, patience, every time.Dura
 	}
 }
 
-// firstStartName marks a first start that has not been seen to succeed: when it is
+// FirstStartFileName marks a first start that has not been seen to succeed: when it is
 // interrupted, the next start must set the password of sa.
-const firstStartName = "first-start"
+const FirstStartFileName = "first-start"
 
-// firstStartPending: sa has not logged in since the volume was new.
-func firstStartPending(o config.Options) bool {
-	_, err := os.Stat(filepath.Join(o.StateDir(), firstStartName))
+// FirstStartPending: sa has not logged in since the volume was new.
+func FirstStartPending(o config.Options) bool {
+	_, err := os.Stat(filepath.Join(o.StateDir(), FirstStartFileName))
 	return err == nil
 }
 
-// firstStartDone takes the mark away: sa has logged in.
-func firstStartDone(o config.Options) error {
-	err := os.Remove(filepath.Join(o.StateDir(), firstStartName))
+// FirstStartDone takes the mark away: sa has logged in.
+func FirstStartDone(o config.Options) error {
+	err := os.Remove(filepath.Join(o.StateDir(), FirstStartFileName))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	return err
 }
 
-// markFirstStart records that a first start begins.
-func markFirstStart(o config.Options) error {
-	return replaceFile(filepath.Join(o.StateDir(), firstStartName), []byte("\n"), 0o600)
+// MarkFirstStart records that a first start begins.
+func MarkFirstStart(o config.Options) error {
+	return ReplaceFile(filepath.Join(o.StateDir(), FirstStartFileName), []byte("\n"), 0o600)
 }

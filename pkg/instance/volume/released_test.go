@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package volume
 
 import (
 	"encoding/json"
@@ -30,13 +30,13 @@ func TestReleased_MemoryIsReadWhole(t *testing.T) {
 			if err := os.WriteFile(path, text, 0o600); err != nil {
 				t.Fatal(err)
 			}
-			m, err := openMemory(dir, then.Authority.AGUID)
+			m, err := OpenState(dir, then.Authority.AGUID)
 			if err != nil {
 				r.Broken("the file", err.Error())
 				continue
 			}
 			// What is merely kept for other releases would be in the file as well: what was read counts.
-			if text, err = json.Marshal(m.get()); err != nil {
+			if text, err = json.Marshal(m.Get()); err != nil {
 				t.Fatal(err)
 			}
 			if err := json.Unmarshal(text, &after); err != nil {
@@ -76,16 +76,16 @@ func keepFile[T any](t *testing.T, name string, read func(dir string) (T, error)
 
 func TestReleased_ObjectsAreReadWhole(t *testing.T) {
 	t.Parallel()
-	keepFile(t, "objects.json", func(dir string) (remembered, error) {
-		f, err := openObjects(dir)
-		return f.get(), err
+	keepFile(t, "objects.json", func(dir string) (Objects, error) {
+		f, err := OpenObjects(dir)
+		return f.Get(), err
 	})
 }
 
 func TestReleased_TheManagersLoginIsReadWhole(t *testing.T) {
 	t.Parallel()
-	keepFile(t, "login.json", func(dir string) (ownLogin, error) {
-		f, err := openLogin(dir)
-		return f.get(), err
+	keepFile(t, "login.json", func(dir string) (Login, error) {
+		f, err := OpenLogin(dir)
+		return f.Get(), err
 	})
 }

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package volume
 
 import (
 	"crypto/hmac"
@@ -15,12 +15,12 @@ import (
 	"sync"
 )
 
-// loginName is the file with its password. It lies on the volume of master, which holds the login:
+// LoginFileName is the file with its password. It lies on the volume of master, which holds the login:
 // whoever restores or moves the volume has both.
-const loginName = "login.json"
+const LoginFileName = "login.json"
 
-// ownLogin is the content of the file.
-type ownLogin struct {
+// Login is the content of the file.
+type Login struct {
 	FormatVersion int    `json:"formatVersion"`
 	Password      string `json:"password"`
 	// SASecret tells whether the Secret with the password of sa is still the one that was applied last.
@@ -28,15 +28,15 @@ type ownLogin struct {
 	SASecret string `json:"saSecret,omitempty"`
 }
 
-type loginFile struct {
+type LoginFile struct {
 	mu sync.Mutex
 	document
-	now ownLogin
+	now Login
 }
 
-// openLogin reads the file. One that cannot be read is like none: sa makes the login anew.
-func openLogin(dir string) (*loginFile, error) {
-	f := &loginFile{document: document{path: filepath.Join(dir, loginName), write: replaceMemory}}
+// OpenLogin reads the file. One that cannot be read is like none: sa makes the login anew.
+func OpenLogin(dir string) (*LoginFile, error) {
+	f := &LoginFile{document: document{path: filepath.Join(dir, LoginFileName), write: replacePrivate}}
 	b, err := os.ReadFile(f.path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return f, nil
@@ -45,20 +45,20 @@ func openLogin(dir string) (*loginFile, error) {
 		return f, err
 	}
 	if json.Unmarshal(b, &f.now) != nil { // its text may hold the password: it is in no error
-		f.now = ownLogin{}
+		f.now = Login{}
 		return f, fmt.Errorf("%s is damaged", f.path)
 	}
 	f.text = b
 	return f, nil
 }
 
-func (f *loginFile) get() ownLogin {
+func (f *LoginFile) Get() Login {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.now
 }
 
-func (f *loginFile) put(next ownLogin) error {
+func (f *LoginFile) Put(next Login) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	next.FormatVersion = loginFormat
@@ -69,8 +69,8 @@ func (f *loginFile) put(next ownLogin) error {
 	return nil
 }
 
-// applied enters that sa has the password of its Secret, unless the login was made anew meanwhile.
-func (f *loginFile) applied(own ownLogin, mark string) error {
+// Applied enters that sa has the password of its Secret, unless the login was made anew meanwhile.
+func (f *LoginFile) Applied(own Login, mark string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.now.Password != own.Password {
@@ -85,9 +85,9 @@ func (f *loginFile) applied(own ownLogin, mark string) error {
 	return nil
 }
 
-// secretMark is five digits: enough to see that a password has changed, or that the resource is another
+// SecretMark is five digits: enough to see that a password has changed, or that the resource is another
 // one, and useless to somebody who looks for the password.
-func (l ownLogin) secretMark(resource, password string) string {
+func (l Login) SecretMark(resource, password string) string {
 	h := hmac.New(sha256.New, []byte(l.Password))
 	h.Write([]byte(resource + "\x00" + password))
 	return hex.EncodeToString(h.Sum(nil))[:5]
