@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/memlimit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
@@ -47,7 +48,7 @@ const confName = "mssql.conf"
 
 // installConf writes it.
 func installConf(o config.Options, c config.Config, paths config.TLSPaths) error {
-	c.MemoryLimitMB = ownMemoryLimit(c.MemoryLimitMB, os.ReadFile)
+	c.MemoryLimitMB = memlimit.Fit(c.MemoryLimitMB, os.ReadFile)
 	path := filepath.Join(o.DataDir, confName)
 	if err := volume.ReplaceFile(path, []byte(config.RenderMSSQLConf(c, paths)), 0o640); err != nil {
 		return exit.Errorf(exit.Volume, "write %s: %w", path, volume.ExplainAccess(path, err))
@@ -77,7 +78,7 @@ func planStart(o config.Options, wanted config.Config, environ []string, log *sl
 	if err != nil {
 		return startPlan{}, exit.Errorf(exit.Volume, "look for the files of master: %w", volume.ExplainAccess(o.DataDir, err))
 	}
-	cfg, tooMuch := withinContainer(cfg, os.ReadFile)
+	cfg, tooMuch := memlimit.DropExcessive(cfg, os.ReadFile)
 	problems = append(problems, tooMuch...)
 	moveInterrupted(o, log, inForce, cfg.MSSQLConf)
 	kind, err := kindOfStart(o, cfg)

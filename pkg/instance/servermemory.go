@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/memlimit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
@@ -35,7 +36,7 @@ func (srv *ownServer) limitMemory(ctx context.Context, c mssql.Conn) error {
 	text, _ := os.ReadFile(file) // none, or one that cannot be read: nothing is known to be ours
 	ours, _ := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64)
 	now := results[0].Row(0).Int(tsql.MaxServerMemoryColumn)
-	want := maxServerMemory(now, ours, processLimit(srv.cfg, os.ReadFile))
+	want := memlimit.MaxServerMemory(now, ours, memlimit.OfProcess(srv.cfg, os.ReadFile))
 	if want == now {
 		return nil
 	}

@@ -1,4 +1,4 @@
-package instance
+package memlimit
 
 import (
 	"os"
@@ -33,7 +33,7 @@ func TestMemoryLimit_StaysWithinWhatTheContainerHas(t *testing.T) {
 			}
 			return nil, os.ErrNotExist
 		}
-		if got := ownMemoryLimit(c.wanted, read); got != c.want {
+		if got := Fit(c.wanted, read); got != c.want {
 			t.Errorf("%s: %d, want %d", name, got, c.want)
 		}
 	}
@@ -51,7 +51,7 @@ func TestMaxServerMemory_FollowsTheLimitUnlessAPersonHasSetIt(t *testing.T) {
 		"a person has set it":             {2000, 0, 3276, 2000},
 		"a person has set it since":       {2000, 2948, 6553, 2000},
 	} {
-		if got := maxServerMemory(c.now, c.ours, c.limit); got != c.want {
+		if got := MaxServerMemory(c.now, c.ours, c.limit); got != c.want {
 			t.Errorf("%s: %d, want %d", name, got, c.want)
 		}
 	}
@@ -80,14 +80,14 @@ func TestMemoryLimit_APersonsIsWithinTheContainerToo(t *testing.T) {
 		"a value that SQL Server has to judge": {read, "16g", 0, false},
 	} {
 		c := config.Config{MSSQLConf: map[string]string{limitSetting: tt.value, "sqlagent.enabled": "true"}}
-		kept, problems := withinContainer(c, tt.read)
+		kept, problems := DropExcessive(c, tt.read)
 		if told := len(problems) > 0; told != tt.told {
 			t.Errorf("%s: problems %q", name, problems)
 		}
 		if _, set := kept.MSSQLConf[limitSetting]; set == tt.told || kept.MSSQLConf["sqlagent.enabled"] != "true" || c.MSSQLConf[limitSetting] != tt.value {
 			t.Errorf("%s: settings %v of %v", name, kept.MSSQLConf, c.MSSQLConf)
 		}
-		if got := processLimit(c, tt.read); got != tt.limit {
+		if got := OfProcess(c, tt.read); got != tt.limit {
 			t.Errorf("%s: limit %d, want %d", name, got, tt.limit)
 		}
 	}

@@ -1,4 +1,4 @@
-package instance
+package memlimit
 
 import (
 	"fmt"
@@ -13,11 +13,11 @@ import (
 // noMemoryLimit is above what any machine has: cgroup v1 writes "none" as a huge number.
 const noMemoryLimit = 1 << 50
 
-// ownMemoryLimit keeps the server's limit within what this container has. The settings
+// Fit keeps the server's limit within what this container has. The settings
 // are those of the present spec; a pod that is older than it, and restarts before it is
 // replaced, has less memory than they speak of; and a limit that the namespace or an
 // autoscaler sets is in no spec. sqlservr itself does not see every limit.
-func ownMemoryLimit(wanted int64, read func(string) ([]byte, error)) int64 {
+func Fit(wanted int64, read func(string) ([]byte, error)) int64 {
 	limit, ok := containerMemory(read)
 	if !ok {
 		return wanted
@@ -31,9 +31,9 @@ func ownMemoryLimit(wanted int64, read func(string) ([]byte, error)) int64 {
 // limitSetting is what a person may set instead.
 const limitSetting = "memory.memorylimitmb"
 
-// withinContainer drops a limit of a person's that is more than the whole container has, and says so: the kernel would
+// DropExcessive drops a limit of a person's that is more than the whole container has, and says so: the kernel would
 // kill the server each time it has filled its cache, and the next primary after it.
-func withinContainer(c config.Config, read func(string) ([]byte, error)) (config.Config, []string) {
+func DropExcessive(c config.Config, read func(string) ([]byte, error)) (config.Config, []string) {
 	text, set := c.MSSQLConf[limitSetting]
 	limit, limited := containerMemory(read)
 	wanted, err := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
@@ -62,21 +62,21 @@ func containerMemory(read func(string) ([]byte, error)) (int64, bool) {
 	return 0, false
 }
 
-// processLimit is memory.memorylimitmb, in megabytes; 0 without one.
-func processLimit(c config.Config, read func(string) ([]byte, error)) int64 {
-	c, _ = withinContainer(c, read)
+// OfProcess is memory.memorylimitmb, in megabytes; 0 without one.
+func OfProcess(c config.Config, read func(string) ([]byte, error)) int64 {
+	c, _ = DropExcessive(c, read)
 	if text, set := c.MSSQLConf[limitSetting]; set {
 		n, _ := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
 		return n
 	}
-	return ownMemoryLimit(c.MemoryLimitMB, read)
+	return Fit(c.MemoryLimitMB, read)
 }
 
 // noMaxMemory is the server's default: as much as the process may take.
 const noMaxMemory = 1<<31 - 1
 
-// maxServerMemory is what it should be: what a person has set stays.
-func maxServerMemory(now, ours, limit int64) int64 {
+// MaxServerMemory is what it should be: what a person has set stays.
+func MaxServerMemory(now, ours, limit int64) int64 {
 	switch {
 	case now != noMaxMemory && now != ours:
 		return now
