@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/peers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -224,7 +225,7 @@ func (k *databaseKeeper) collect(ctx context.Context) error {
 			continue
 		}
 		other, err := k.m.peers.Databases(ctx, k.m.peer(r.Name))
-		if err != nil && !unknownPath(err) {
+		if err != nil && !peers.IsUnsupported(err) {
 			silent = append(silent, r.Name)
 			continue
 		}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/peers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
@@ -31,7 +32,7 @@ func (m *maintainer) others(ctx context.Context, name string) []objectsync.Elsew
 		switch {
 		case err == nil && objectsync.WasDeleted(databaseRecord{m}.get(), d):
 			x.Name = ""
-		case unknownPath(err):
+		case peers.IsUnsupported(err):
 			x.Silent = "runs an older instance manager (to update it: kubectl mssql restart " + m.cfg.Name + " " + r.Name + ")"
 		case err != nil && (len(members) == 0 || slices.ContainsFunc(members, func(c ag.ConfiguredReplica) bool { return strings.EqualFold(c.Server, r.Name) })):
 			m.log.Info("Another replica does not tell which databases it has", "replica", r.Name, "err", err.Error())

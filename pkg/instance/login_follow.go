@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/peers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -35,7 +36,7 @@ func (cp *copier) followLogins(ctx context.Context, s *adminSession, primary str
 	record := cp.loginRecord()
 	list, err := cp.askFor(ctx, primary, managerapi.ObjectsRequest{Epoch: record.Epoch, Revision: cp.logins.source.Revision, Fresh: fresh})
 	switch {
-	case unknownPath(err):
+	case peers.IsUnsupported(err):
 		cp.logins.with(func(l *loginCopies) { l.passed = true })
 		return fmt.Errorf("%s runs an older instance manager, which does not tell its logins: restart that replica", primary)
 	case err != nil:

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/peers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -173,7 +174,7 @@ func (cp *copier) askOthers(ctx context.Context, epoch int64) (others []logins.L
 		switch {
 		case err == nil:
 			others = append(others, list)
-		case !unknownPath(err):
+		case !peers.IsUnsupported(err):
 			silent = append(silent, replica.Name)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/peers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -34,7 +35,7 @@ type Ports struct {
 	// Reach tries whether host:port takes a connection.
 	Reach func(ctx context.Context, address string) error
 	// Peers asks other managers.
-	Peers peerClient
+	Peers peers.Client
 	// Remembered is what earlier runs on this volume have given to Remember, by file; empty when there were none.
 	Remembered map[string][]byte
 	// Remember makes the text of a file durable before it returns.

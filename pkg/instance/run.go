@@ -22,6 +22,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/peers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -108,7 +109,7 @@ func newManager(ctx context.Context, o config.Options, cfg config.Config, id con
 	if o.AdminPort > 0 && o.AdminPort != cfg.Port { // otherwise SQL Server uses another port for it
 		server.dialAdmin = server.loopback(o.AdminPort)
 	}
-	client := &managerapi.Client{Credentials: o.Credentials(), Dial: (&rememberingDialer{}).dial}
+	client := &managerapi.Client{Credentials: o.Credentials(), Dial: (&peers.CachingDialer{}).Dial}
 	server.peers = client
 	out := outside{reach: reachTCP, lists: &managerapi.Follower{Client: client}}
 	if api, err := newControlPlane(o.Kubeconfig, cfg); err == nil {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/peers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -32,7 +33,7 @@ type ownServer struct {
 	// dialAdmin opens the dedicated administrator connection (DAC). It is nil if there is none.
 	dialAdmin dialFunc
 	// peers calls the instance managers of the other replicas.
-	peers peerClient
+	peers peers.Client
 	// omit disables safety rules. Only the simulation sets it, to prove that a rule is needed.
 	omit ag.Omit
 

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package peers
 
 import (
 	"context"
@@ -14,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// peerClient asks other managers.
-type peerClient interface {
+// Client asks other managers.
+type Client interface {
 	Failsafe(ctx context.Context, p managerapi.Peer, r managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error)
 	Tell(ctx context.Context, p managerapi.Peer, s managerapi.Seen) error
 	Task(ctx context.Context, p managerapi.Peer, t ag.Task) (ag.TaskAnswer, error)
@@ -23,21 +23,21 @@ type peerClient interface {
 	Database(ctx context.Context, p managerapi.Peer, name string) (ag.PeerDatabase, error)
 }
 
-// unknownPath tells whether a manager is older than a question.
-func unknownPath(err error) bool {
+// IsUnsupported tells whether a manager is older than a question.
+func IsUnsupported(err error) bool {
 	var status *managerapi.StatusError
 	return errors.As(err, &status) && status.Status == http.StatusNotFound
 }
 
-// rememberingDialer connects by name, and by the address that the name last had when
+// CachingDialer connects by name, and by the address that the name last had when
 // it cannot be resolved: an outage of the cluster's DNS is not one of the peers (I5).
-type rememberingDialer struct {
+type CachingDialer struct {
 	dialer net.Dialer
 	mu     sync.Mutex
 	last   map[string]string
 }
 
-func (d *rememberingDialer) dial(ctx context.Context, network, address string) (net.Conn, error) {
+func (d *CachingDialer) Dial(ctx context.Context, network, address string) (net.Conn, error) {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
 		return nil, err
