@@ -5,6 +5,7 @@ package instance
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/controlplane"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
@@ -16,7 +17,7 @@ type guard struct {
 	*ownServer
 	authority *authority
 	// api is nil if there is no Lease.
-	api     controlPlane
+	api     controlplane.API
 	kill    func(*exit.Error)
 	metrics *metrics
 	// records caches the decoded Lease.
@@ -25,7 +26,7 @@ type guard struct {
 
 // newGuard returns a guard that begins with the state first and stores its promises in file.
 // kill must have sqlservr killed at once, and must not block.
-func newGuard(server *ownServer, api controlPlane, first lease.State, file *volume.StateFile, kill func(*exit.Error)) *guard {
+func newGuard(server *ownServer, api controlplane.API, first lease.State, file *volume.StateFile, kill func(*exit.Error)) *guard {
 	return &guard{ownServer: server, authority: newAuthority(first, file), api: api, kill: kill, metrics: newMetrics()}
 }
 

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/controlplane"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/peers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
@@ -74,7 +75,7 @@ func NewLoops(p Ports) (*Loops, error) {
 		old := p.Before.m.guard.State()
 		first.Proof, first.GrantedEpoch = old.Proof, old.GrantedEpoch
 	}
-	m := assemble(server, files.State, first, outside{api: controlPlaneOn(p.API, p.Config), reach: p.Reach})
+	m := assemble(server, files.State, first, outside{api: controlplane.WithClient(p.API, p.Config), reach: p.Reach})
 	m.view.startsAnew(nil)
 	m.starts.Add(1)
 	return &Loops{m: m}, nil

@@ -5,6 +5,7 @@ package instance
 import (
 	"os"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/controlplane"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
@@ -25,7 +26,7 @@ type manager struct {
 	tasks *task.Queue
 
 	// api is nil if no API server is configured.
-	api       controlPlane
+	api       controlplane.API
 	stateFile *volume.StateFile
 	lock      *os.File
 	reaper    *reaper
@@ -45,7 +46,7 @@ type manager struct {
 
 // outside is what the parts of a run use besides the local server.
 type outside struct {
-	api   controlPlane
+	api   controlplane.API
 	reach reachFunc
 	// lists is nil if logins and jobs are not copied.
 	lists lists

@@ -21,6 +21,7 @@ import (
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/controlplane"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/peers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
@@ -112,7 +113,7 @@ func newManager(ctx context.Context, o config.Options, cfg config.Config, id con
 	client := &managerapi.Client{Credentials: o.Credentials(), Dial: (&peers.CachingDialer{}).Dial}
 	server.peers = client
 	out := outside{reach: reachTCP, lists: &managerapi.Follower{Client: client}}
-	if api, err := newControlPlane(o.Kubeconfig, cfg); err == nil {
+	if api, err := controlplane.New(o.Kubeconfig, cfg); err == nil {
 		out.api = api
 	} else if cfg.Lease != "" {
 		return nil, &exit.Error{Code: exit.Config, Err: err}

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package controlplane
 
 import (
 	"context"
@@ -24,10 +24,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
 )
 
-// controlPlane is the API server as one manager needs it: its own Lease, and one
+// API is the API server as one manager needs it: its own Lease, and one
 // annotation of its own resource. The pod's account may do no more than get and update
 // the one, and get the other, both by name.
-type controlPlane interface {
+type API interface {
 	// ReadLease is a quorum read; nil without an error when there is no Lease.
 	ReadLease(ctx context.Context) (*coordinationv1.Lease, error)
 	// UpdateLease writes with the resourceVersion of l; a conflict is an API error.
@@ -37,7 +37,7 @@ type controlPlane interface {
 	FencedAnnotation(ctx context.Context) (string, error)
 }
 
-type kubeControlPlane struct {
+type kubeAPI struct {
 	client client.Client
 	cfg    config.Config
 }
@@ -64,9 +64,9 @@ func apiServer(kubeconfig string) (*rest.Config, error) {
 	return rc, nil
 }
 
-// newControlPlane connects lazily: no request is made before the first call, so that a
+// New connects lazily: no request is made before the first call, so that a
 // manager starts without an API server.
-func newControlPlane(kubeconfig string, cfg config.Config) (controlPlane, error) {
+func New(kubeconfig string, cfg config.Config) (API, error) {
 	rc, err := apiServer(kubeconfig)
 	if err != nil {
 		return nil, err
@@ -84,10 +84,10 @@ func newControlPlane(kubeconfig string, cfg config.Config) (controlPlane, error)
 	if err != nil {
 		return nil, fmt.Errorf("reach the API server: %w", err)
 	}
-	return controlPlaneOn(c, cfg), nil
+	return WithClient(c, cfg), nil
 }
 
-func (k *kubeControlPlane) ReadLease(ctx context.Context) (*coordinationv1.Lease, error) {
+func (k *kubeAPI) ReadLease(ctx context.Context) (*coordinationv1.Lease, error) {
 	var l coordinationv1.Lease
 	err := k.client.Get(ctx, types.NamespacedName{Namespace: k.cfg.Namespace, Name: k.cfg.Lease}, &l)
 	if apierrors.IsNotFound(err) {
@@ -99,7 +99,7 @@ func (k *kubeControlPlane) ReadLease(ctx context.Context) (*coordinationv1.Lease
 	return &l, nil
 }
 
-func (k *kubeControlPlane) UpdateLease(ctx context.Context, l *coordinationv1.Lease) (*coordinationv1.Lease, error) {
+func (k *kubeAPI) UpdateLease(ctx context.Context, l *coordinationv1.Lease) (*coordinationv1.Lease, error) {
 	out := l.DeepCopy()
 	if err := k.client.Update(ctx, out); err != nil {
 		return nil, fmt.Errorf("renew Lease %s: %w", k.cfg.Lease, err)
@@ -107,7 +107,7 @@ func (k *kubeControlPlane) UpdateLease(ctx context.Context, l *coordinationv1.Le
 	return out, nil
 }
 
-func (k *kubeControlPlane) Swap(ctx context.Context, before, next ag.Authority) (ag.Authority, error) {
+func (k *kubeAPI) Swap(ctx context.Context, before, next ag.Authority) (ag.Authority, error) {
 	leases := state.Leases{Reader: k.client, Writer: k.client}
 	owner := state.Owner{
 		Key: ag.Key{Namespace: k.cfg.Namespace, Name: k.cfg.Name}, UID: k.cfg.UID, Lease: k.cfg.Timing.L.Duration,
@@ -115,7 +115,7 @@ func (k *kubeControlPlane) Swap(ctx context.Context, before, next ag.Authority) 
 	return leases.Swap(ctx, owner, before, next, false)
 }
 
-func (k *kubeControlPlane) FencedAnnotation(ctx context.Context) (string, error) {
+func (k *kubeAPI) FencedAnnotation(ctx context.Context) (string, error) {
 	var o metav1.PartialObjectMetadata
 	o.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(k.cfg.Kind))
 	err := k.client.Get(ctx, types.NamespacedName{Namespace: k.cfg.Namespace, Name: k.cfg.Name}, &o)
@@ -130,7 +130,5 @@ func (k *kubeControlPlane) FencedAnnotation(ctx context.Context) (string, error)
 	return o.Annotations[v1alpha1.AnnotationFenced], nil
 }
 
-// controlPlaneOn returns an API that sends its requests through c.
-func controlPlaneOn(c client.Client, cfg config.Config) controlPlane {
-	return &kubeControlPlane{client: c, cfg: cfg}
-}
+// WithClient returns an API that sends its requests through c.
+func WithClient(c client.Client, cfg config.Config) API { return &kubeAPI{client: c, cfg: cfg} }
