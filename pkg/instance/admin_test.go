@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -14,7 +15,7 @@ import (
 func withOwnLogin(t *testing.T, scenario func(t *testing.T, b *bench)) {
 	t.Helper()
 	inBenchWith(t, func(b *bench) {
-		if err := b.m.own.Put(volume.Login{Password: "Own-1234"}); err != nil {
+		if err := b.m.Login.Put(volume.Login{Password: "Own-1234"}); err != nil {
 			t.Fatal(err)
 		}
 	}, func(t *testing.T, b *bench) {
@@ -53,7 +54,7 @@ func TestAdmin_APrimaryWithoutFreeWorkerThreadsKeepsItsRole(t *testing.T) {
 			t.Fatalf("killed after a person had used the administrator connection: %v", k)
 		}
 		b.sql.with(func(s *benchServer) { s.busy = false })
-		b.m.enterLogin(t.Context(), nil) // the login check gets through again
+		b.m.EnterLogin(t.Context(), nil) // the login check gets through again
 		b.run(5 * time.Second)
 		used := 0
 		b.sql.with(func(s *benchServer) { used, s.renewals = s.admins, nil })
@@ -144,7 +145,7 @@ func TestAdmin_APrimaryThatRefusesOnlyTheManagerIsNotKilled(t *testing.T) {
 		t.Run(name+" since before the manager has started", func(t *testing.T) {
 			t.Parallel()
 			inBenchWith(t, func(b *bench) {
-				if err := b.m.own.Put(volume.Login{Password: "Own-1234"}); err != nil {
+				if err := b.m.Login.Put(volume.Login{Password: "Own-1234"}); err != nil {
 					t.Fatal(err)
 				}
 				refuse(b)
@@ -157,17 +158,17 @@ func TestAdmin_APrimaryThatRefusesOnlyTheManagerIsNotKilled(t *testing.T) {
 func TestReady_AServerThatRefusesOnlyTheManager(t *testing.T) {
 	t.Parallel()
 	inBench(t, func(t *testing.T, b *bench) {
-		b.m.enterLogin(t.Context(), nil)
+		b.m.EnterLogin(t.Context(), nil)
 		b.run(time.Minute)
 		for _, tt := range []struct {
 			err   error
 			ready bool
 		}{
 			{&ag.Error{Kind: ag.ErrTimeout, Message: "no answer"}, false},
-			{&ag.Error{Kind: ag.ErrMsg, Number: msgLogonTrigger, All: []int32{msgLogonTrigger}, Message: "Logon failed due to trigger execution"}, true},
+			{&ag.Error{Kind: ag.ErrMsg, Number: local.MsgLogonTrigger, All: []int32{local.MsgLogonTrigger}, Message: "Logon failed due to trigger execution"}, true},
 		} {
-			b.m.enterLogin(t.Context(), tt.err)
-			if err := readyState(b.m.view.snapshot(), b.clock.Now().Mono); (err == nil) != tt.ready {
+			b.m.EnterLogin(t.Context(), tt.err)
+			if err := readyState(b.m.View.Snapshot(), b.clock.Now().Mono); (err == nil) != tt.ready {
 				t.Errorf("after %v: ready says %v", tt.err, err)
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"sync"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -43,12 +44,12 @@ const aloneAgain = asideFor / 3
 // database that joins is closed meanwhile.
 func (keeper *commitKeeper) alone(ctx context.Context) (done func(), err error) {
 	var others []string
-	for _, r := range keeper.replicas() {
-		if r.Mode == ag.ModeSynchronous && r.Name != keeper.id.Pod {
+	for _, r := range keeper.Replicas() {
+		if r.Mode == ag.ModeSynchronous && r.Name != keeper.Identity.Pod {
 			others = append(others, r.Name)
 		}
 	}
-	if !keeper.hasAuthority() || keeper.cfg.Commit.Required || len(others) == 0 {
+	if !keeper.HasLease() || keeper.Config.Commit.Required || len(others) == 0 {
 		return func() {}, nil
 	}
 	keeper.alones.enter()
@@ -76,16 +77,16 @@ func (keeper *commitKeeper) alone(ctx context.Context) (done func(), err error) 
 		if !running {
 			break
 		}
-		if !pause(waiting, asideEvery) {
+		if !local.Sleep(waiting, asideEvery) {
 			leave()
 			return func() {}, &ag.Error{Kind: ag.ErrUnreachable, Message: "commits do not go on without the secondaries yet"}
 		}
 	}
 	ctx, stop := context.WithCancel(ctx)
 	go func() {
-		for pause(ctx, aloneAgain) {
+		for local.Sleep(ctx, aloneAgain) {
 			_, err := ask()
-			keeper.logOnce("commits beside a database that joins", err)
+			keeper.LogOnce("commits beside a database that joins", err)
 		}
 	}()
 	return func() { stop(); leave() }, nil

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -150,11 +151,11 @@ func (keeper *commitKeeper) letAside(t ag.AsideTask) ag.TaskAnswer {
 	record := keeper.authority.State().Record
 	switch {
 	case !keeper.mayKeep():
-		return task.Refused("%s is not the primary", keeper.id.Pod)
+		return task.Refused("%s is not the primary", keeper.Identity.Pod)
 	case record.Operation != nil:
 		return task.Refused("a switchover or failover is in progress")
 	}
-	return keeper.asides.ask(t, keeper.clock.Now().Mono)
+	return keeper.asides.ask(t, keeper.Clock.Now().Mono)
 }
 
 // countReturned lets secondaries count again after their stop. A database that is joining keeps them all aside.
@@ -165,9 +166,9 @@ func (keeper *commitKeeper) countReturned(synchronized []string) {
 }
 
 // synchronousSecondary: commits wait for this server.
-func (keeper *commitKeeper) synchronousSecondary(v viewCopy) bool {
-	return keeper.hasAuthority() && v.alive && v.localKnown && v.local.role == ag.RoleSecondary && len(v.local.following) > 0 &&
-		slices.ContainsFunc(keeper.replicas(), func(r config.Replica) bool { return r.Name == keeper.id.Pod && r.Mode == ag.ModeSynchronous })
+func (keeper *commitKeeper) synchronousSecondary(v local.Facts) bool {
+	return keeper.HasLease() && v.Alive && v.LocalKnown && v.Local.Role == ag.RoleSecondary && len(v.Local.Following) > 0 &&
+		slices.ContainsFunc(keeper.Replicas(), func(r config.Replica) bool { return r.Name == keeper.Identity.Pod && r.Mode == ag.ModeSynchronous })
 }
 
 // beginAside steps aside once in a run of the server; the stop goes on when that is over.
@@ -175,7 +176,7 @@ func (keeper *commitKeeper) beginAside(ctx context.Context) {
 	if !keeper.aside.CompareAndSwap(asideNotYet, asideUnderWay) {
 		return
 	}
-	if keeper.omit.Has("step-aside") {
+	if keeper.Omit.Has("step-aside") {
 		keeper.aside.Store(asideOver)
 		return
 	}
@@ -184,40 +185,40 @@ func (keeper *commitKeeper) beginAside(ctx context.Context) {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), asidePatience)
 		defer cancel()
 		if err := keeper.stepAside(ctx); err != nil {
-			keeper.log.Warn("This secondary stops while the primary still waits for it: commits may be blocked for some seconds", "err", err.Error())
+			keeper.Log.Warn("This secondary stops while the primary still waits for it: commits may be blocked for some seconds", "err", err.Error())
 		}
 	}()
 }
 
 func (keeper *commitKeeper) stepAside(ctx context.Context) error {
-	s := keeper.newSession()
-	defer s.close()
-	local, err := s.read(ctx)
+	s := keeper.NewSession()
+	defer s.Close()
+	reading, err := s.Read(ctx)
 	if err == nil {
-		err = s.readDatabases(ctx, &local)
+		err = s.ReadDatabases(ctx, &reading)
 	}
 	if err != nil {
 		return fmt.Errorf("read the local server: %w", err)
 	}
-	primary := keeper.peer(local.primary)
-	if local.role != ag.RoleSecondary || len(local.following) == 0 || primary.Name == "" {
+	primary := keeper.Peer(reading.Primary)
+	if reading.Role != ag.RoleSecondary || len(reading.Following) == 0 || primary.Name == "" {
 		return nil
 	}
 	t := ag.Task{
-		ID: "step-aside/" + keeper.run.Nonce, Kind: ag.TaskStepAside, AGUID: keeper.cfg.UID,
-		Epoch: keeper.authority.State().Persisted.Epoch, Aside: &ag.AsideTask{Replica: keeper.id.Pod},
+		ID: "step-aside/" + keeper.Run.Nonce, Kind: ag.TaskStepAside, AGUID: keeper.Config.UID,
+		Epoch: keeper.authority.State().Persisted.Epoch, Aside: &ag.AsideTask{Replica: keeper.Identity.Pod},
 	}
 	for {
-		a, err := keeper.peers.Task(ctx, primary, t)
+		a, err := keeper.Peers.Task(ctx, primary, t)
 		switch {
 		case err != nil:
 			return err
 		case a.State == ag.TaskDone:
-			return keeper.suspendOwn(ctx, s, local.following)
+			return keeper.suspendOwn(ctx, s, reading.Following)
 		case a.State != ag.TaskRunning:
 			return errors.New(a.Error.Message)
 		}
-		if !pause(ctx, asideEvery) {
+		if !local.Sleep(ctx, asideEvery) {
 			return fmt.Errorf("%s still waits for this replica: %w", primary.Name, ctx.Err())
 		}
 	}
@@ -225,10 +226,10 @@ func (keeper *commitKeeper) stepAside(ctx context.Context) error {
 
 // suspendOwn writes the names first: a copy that nobody knows of would stay suspended as if a person
 // had done it.
-func (keeper *commitKeeper) suspendOwn(ctx context.Context, s *localSession, databases []string) error {
-	err := keeper.objects.Update(func(o *volume.Objects) {
+func (keeper *commitKeeper) suspendOwn(ctx context.Context, s *local.Session, databases []string) error {
+	err := keeper.Objects.Update(func(o *volume.Objects) {
 		for _, name := range databases {
-			if !slices.Contains(o.Suspended, name) && !keeper.omit.Has("names") {
+			if !slices.Contains(o.Suspended, name) && !keeper.Omit.Has("names") {
 				o.Suspended = append(o.Suspended, name)
 			}
 		}
@@ -236,7 +237,7 @@ func (keeper *commitKeeper) suspendOwn(ctx context.Context, s *localSession, dat
 	if err != nil {
 		return err
 	}
-	c, err := s.open(ctx)
+	c, err := s.Open(ctx)
 	if err != nil {
 		return err
 	}
@@ -250,40 +251,40 @@ func (keeper *commitKeeper) suspendOwn(ctx context.Context, s *localSession, dat
 
 // resumeRounds resumes what an earlier stop has left suspended.
 func (keeper *commitKeeper) resumeRounds(ctx context.Context) {
-	s := keeper.newSession()
-	defer s.close()
-	for pause(ctx, keeper.timing().Renew) {
-		v := keeper.view.snapshot()
-		if len(keeper.objects.Get().Suspended) == 0 || keeper.aside.Load() != asideNotYet || !v.accepted || v.phase != phaseRunning || !v.localKnown || v.local.role != ag.RoleSecondary {
-			s.close()
+	s := keeper.NewSession()
+	defer s.Close()
+	for local.Sleep(ctx, keeper.Timing().Renew) {
+		v := keeper.View.Snapshot()
+		if len(keeper.Objects.Get().Suspended) == 0 || keeper.aside.Load() != asideNotYet || !v.Accepted || v.Phase != local.PhaseRunning || !v.LocalKnown || v.Local.Role != ag.RoleSecondary {
+			s.Close()
 			continue
 		}
 		err := keeper.resumeOwn(ctx, s)
-		keeper.logOnce("databases suspended for a stop", err)
+		keeper.LogOnce("databases suspended for a stop", err)
 		if err != nil {
-			s.close()
+			s.Close()
 		}
 	}
 }
 
 // resumeOwn is one round. A replica that may hold what others lack, or lacks what they have, is the
 // controller's to help: status tells it which copies no person has suspended.
-func (keeper *commitKeeper) resumeOwn(ctx context.Context, s *localSession) error {
+func (keeper *commitKeeper) resumeOwn(ctx context.Context, s *local.Session) error {
 	l, err := keeper.authority.ReadLease(ctx)
 	if err != nil {
 		return err
 	}
-	record, _ := state.Decode(l, keeper.cfg.UID)
-	if !record.Exists || slices.Contains(record.Stale, keeper.id.Pod) || record.Notes.Names(keeper.id.Pod) {
+	record, _ := state.Decode(l, keeper.Config.UID)
+	if !record.Exists || slices.Contains(record.Stale, keeper.Identity.Pod) || record.Notes.Names(keeper.Identity.Pod) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, asidePatience)
 	defer cancel()
-	c, err := s.open(ctx)
+	c, err := s.Open(ctx)
 	if err != nil {
 		return err
 	}
-	results, err := c.Query(ctx, tsql.OwnCopies(keeper.cfg.Group))
+	results, err := c.Query(ctx, tsql.OwnCopies(keeper.Config.Group))
 	if err != nil {
 		return err
 	}
@@ -291,7 +292,7 @@ func (keeper *commitKeeper) resumeOwn(ctx context.Context, s *localSession) erro
 		return nil // it does not follow anybody yet
 	}
 	var errs []error
-	over := keeper.objects.Get().Suspended
+	over := keeper.Objects.Get().Suspended
 	for _, row := range results[0].All() {
 		name := row.Text("database_name")
 		i := slices.Index(over, name)
@@ -310,10 +311,10 @@ func (keeper *commitKeeper) resumeOwn(ctx context.Context, s *localSession) erro
 		}
 	}
 	if len(over) > 0 {
-		errs = append(errs, keeper.objects.Update(func(o *volume.Objects) {
+		errs = append(errs, keeper.Objects.Update(func(o *volume.Objects) {
 			o.Suspended = slices.DeleteFunc(slices.Clone(o.Suspended), func(name string) bool { return slices.Contains(over, name) })
 		}))
-		keeper.log.Info("Secondary databases were resumed", "databases", strings.Join(over, ", "))
+		keeper.Log.Info("Secondary databases were resumed", "databases", strings.Join(over, ", "))
 	}
 	return errors.Join(errs...)
 }
@@ -325,6 +326,6 @@ func (keeper *commitKeeper) resetAside() { keeper.aside.Store(asideNotYet) }
 func (keeper *commitKeeper) steppingAside() bool { return keeper.aside.Load() != asideNotYet }
 
 // needsAside reports whether a stop must wait, because this server has yet to step aside or is doing so.
-func (keeper *commitKeeper) needsAside(v viewCopy) bool {
+func (keeper *commitKeeper) needsAside(v local.Facts) bool {
 	return keeper.aside.Load() != asideOver && (keeper.synchronousSecondary(v) || keeper.aside.Load() == asideUnderWay)
 }

@@ -19,7 +19,7 @@ func askAside(t *testing.T, b *bench, replica string) ag.TaskAnswer {
 	t.Helper()
 	for begin := time.Now(); time.Since(begin) < asidePatience; b.run(asideEvery) {
 		a, err := handler{b.m}.Task(context.Background(), ag.Task{
-			ID: "step-aside/x", Kind: ag.TaskStepAside, AGUID: b.m.cfg.UID, Epoch: b.m.stateFile.Get().Authority.Epoch, Aside: &ag.AsideTask{Replica: replica},
+			ID: "step-aside/x", Kind: ag.TaskStepAside, AGUID: b.m.Config.UID, Epoch: b.m.stateFile.Get().Authority.Epoch, Aside: &ag.AsideTask{Replica: replica},
 		})
 		if err != nil {
 			t.Fatal(err)
@@ -73,7 +73,7 @@ func TestStepAside_ThePrimaryGoesOnWithoutTheReplica(t *testing.T) {
 
 func TestStepAside_IsRefusedWhereCommitsNeedTheReplica(t *testing.T) {
 	t.Parallel()
-	inBenchWith(t, func(b *bench) { b.m.cfg.Commit.Required = true }, func(t *testing.T, b *bench) {
+	inBenchWith(t, func(b *bench) { b.m.Config.Commit.Required = true }, func(t *testing.T, b *bench) {
 		b.sql.with(func(s *benchServer) { s.sync = map[string]bool{"ag1-1": true} })
 		b.run(10 * time.Second)
 		if a := askAside(t, b, "ag1-1"); a.State != ag.TaskRefused || !strings.Contains(a.Error.Message, "1 secondaries") {
@@ -134,7 +134,7 @@ func TestStop_ASecondarySuspendsItsCopiesAndResumesThem(t *testing.T) {
 				t.Errorf("its copy is not resumed: %q", s.done)
 			}
 		})
-		if got := b.m.objects.Get().Suspended; len(got) > 0 {
+		if got := b.m.Objects.Get().Suspended; len(got) > 0 {
 			t.Errorf("%q are still remembered", got)
 		}
 	})
@@ -143,8 +143,8 @@ func TestStop_ASecondarySuspendsItsCopiesAndResumesThem(t *testing.T) {
 // restart is another run of the server in the same manager.
 func restart(b *bench) {
 	b.m.keeper.resetAside()
-	b.m.view.startsAnew(nil)
-	b.m.enterLogin(context.Background(), nil)
+	b.m.View.Reset(nil)
+	b.m.EnterLogin(context.Background(), nil)
 }
 
 func TestStop_CopiesOfAStaleReplicaAreTheControllers(t *testing.T) {

@@ -23,6 +23,8 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/instancetest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -36,7 +38,7 @@ import (
 type bench struct {
 	t     *testing.T
 	m     *manager
-	clock *fixtureClock
+	clock *instancetest.Clock
 	sql   *benchServer
 	api   *benchAPI
 	peers *benchPeers
@@ -82,19 +84,19 @@ func newBench(t *testing.T, dir string) *bench {
 
 func newBenchOf(t testing.TB, dir string) *bench {
 	t.Helper()
-	server, files := fixtureServer(t, dir)
-	cfg := server.cfg
-	b := &bench{clock: server.clock.(*fixtureClock), peers: &benchPeers{answer: map[string]bool{}}, file: files.State}
+	server, files := instancetest.NewServer(t, dir)
+	cfg := server.Config
+	b := &bench{clock: server.Clock.(*instancetest.Clock), peers: &benchPeers{answer: map[string]bool{}}, file: files.State}
 	b.sql = &benchServer{
 		role: ag.RolePrimary, leaseUntil: time.Now().Add(cfg.Timing.L.Duration), lease: true, k: 1,
 		sync: map[string]bool{"ag1-1": true, "ag1-2": true}, group: cfg.Group,
 	}
 	b.api = newBenchAPI(cfg, ag.Authority{
-		AGUID: cfg.UID, Holder: server.run, Epoch: 5, LastPrimary: "ag1-0",
+		AGUID: cfg.UID, Holder: server.Run, Epoch: 5, LastPrimary: "ag1-0",
 		Rule: ag.CommitRule{Number: 3, K: 1, Set: []ag.Member{{Replica: "ag1-0"}, {Replica: "ag1-1"}, {Replica: "ag1-2"}}},
 	})
-	server.peers = b.peers
-	server.dial = func(ctx context.Context, user, password string) (mssql.Conn, error) {
+	server.Peers = b.peers
+	server.Dial = func(ctx context.Context, user, password string) (mssql.Conn, error) {
 		if err := b.sql.wait(ctx, false); err != nil {
 			return nil, err
 		}
@@ -105,11 +107,11 @@ func newBenchOf(t testing.TB, dir string) *bench {
 		}
 		return &benchConn{server: b.sql}, nil
 	}
-	server.dialAdmin = func(ctx context.Context, user, _ string) (mssql.Conn, error) {
+	server.DialDAC = func(ctx context.Context, user, _ string) (mssql.Conn, error) {
 		if err := b.sql.wait(ctx, true); err != nil {
 			return nil, err
 		}
-		if user != managerLogin {
+		if user != local.ManagerLogin {
 			return nil, &ag.Error{Kind: ag.ErrLogin, Message: "only sysadmin"}
 		}
 		taken := false
@@ -128,7 +130,7 @@ func newBenchOf(t testing.TB, dir string) *bench {
 }
 
 // assemble creates the manager. Call it again after a change of the run, the timing or the API server.
-func (b *bench) assemble(server *ownServer) {
+func (b *bench) assemble(server *local.Server) {
 	connect := func(ctx context.Context, address string) error { return b.connect(ctx, address) }
 	b.m = assemble(server, b.file, firstState(server, b.file), outside{api: b.api, reach: connect})
 }
@@ -231,7 +233,7 @@ func (s *benchServer) wait(ctx context.Context, admin bool) error {
 		if !frozen {
 			return nil
 		}
-		if !pause(ctx, 10*time.Millisecond) {
+		if !local.Sleep(ctx, 10*time.Millisecond) {
 			return &ag.Error{Kind: ag.ErrTimeout, Message: "no answer in time"}
 		}
 	}
@@ -284,7 +286,7 @@ func (c *benchConn) Query(ctx context.Context, batch string) ([]mssql.Result, er
 		results := s.stateResults()[tsql.ManagerStateSets:]
 		if telling := s.telling; telling > 0 {
 			s.mu.Unlock()
-			answered := pause(ctx, telling)
+			answered := local.Sleep(ctx, telling)
 			s.mu.Lock()
 			if !answered {
 				return nil, &ag.Error{Kind: ag.ErrTimeout, Message: "no answer in time"}
@@ -303,7 +305,7 @@ func (c *benchConn) Query(ctx context.Context, batch string) ([]mssql.Result, er
 		s.altered = append(s.altered, lateAlter{time.Now().Add(s.slow), int32(k)})
 		if slow := s.slow; slow > 0 {
 			s.mu.Unlock()
-			answered := pause(ctx, slow)
+			answered := local.Sleep(ctx, slow)
 			s.mu.Lock()
 			if !answered {
 				return nil, &ag.Error{Kind: ag.ErrTimeout, Message: "no answer in time"}
@@ -362,7 +364,7 @@ func (c *benchConn) Query(ctx context.Context, batch string) ([]mssql.Result, er
 		s.cut = false
 		return nil, &ag.Error{Kind: ag.ErrTimeout, Message: "connection lost"}
 	case batch == tsql.Diagnostics():
-		return []mssql.Result{diagnosticsResult(s.bad)}, nil
+		return []mssql.Result{instancetest.DiagnosticsResult(s.bad)}, nil
 	}
 	return nil, fmt.Errorf("the bench does not know this batch: %s", batch)
 }
@@ -485,7 +487,7 @@ func (a *benchAPI) answer(ctx context.Context) error {
 	if down {
 		return errDown
 	}
-	if !pause(ctx, delay) {
+	if !local.Sleep(ctx, delay) {
 		return ctx.Err()
 	}
 	return nil

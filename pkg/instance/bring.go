@@ -85,7 +85,7 @@ func (cp *copier) bringObjects(id string) ag.TaskAnswer {
 func (cp *copier) broughtAll(done bool) ag.TaskAnswer {
 	text := "they were not compared in time"
 	if done {
-		o := cp.loginStatus(cp.clock.Now(), "")
+		o := cp.loginStatus(cp.Clock.Now(), "")
 		switch {
 		case o == nil:
 			text = "they were never compared"

@@ -8,6 +8,7 @@ import (
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
@@ -20,12 +21,12 @@ type commitAuthority interface {
 	ReadLease(ctx context.Context) (*coordinationv1.Lease, error)
 	Settled(ctx context.Context) (*ag.Authority, error)
 	RecordRule(ctx context.Context, before ag.Authority, rule ag.CommitRule) error
-	JudgePending(ctx context.Context, s *localSession, reading localState) error
+	JudgePending(ctx context.Context, s *local.Session, reading local.State) error
 }
 
 // commitKeeper maintains the commit rule on the primary, and takes a secondary out of it before that secondary stops.
 type commitKeeper struct {
-	*ownServer
+	*local.Server
 	authority commitAuthority
 	// asides and alones are used on the primary.
 	asides *asides
@@ -35,6 +36,6 @@ type commitKeeper struct {
 }
 
 // newCommitKeeper returns a keeper whose loops the caller starts.
-func newCommitKeeper(server *ownServer, authority commitAuthority) *commitKeeper {
-	return &commitKeeper{ownServer: server, authority: authority, asides: newAsides()}
+func newCommitKeeper(server *local.Server, authority commitAuthority) *commitKeeper {
+	return &commitKeeper{Server: server, authority: authority, asides: newAsides()}
 }

@@ -3,6 +3,7 @@
 package instance
 
 import (
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
@@ -10,7 +11,7 @@ import (
 // copier keeps the logins, SQL Server Agent jobs and messages of this server equal to the primary's, and carries out the
 // tasks for the logins of applications.
 type copier struct {
-	*ownServer
+	*local.Server
 	leaseState func() lease.State
 	// lists is nil if nothing is copied.
 	lists  lists
@@ -25,8 +26,8 @@ type copier struct {
 
 // newCopier returns a copier whose loops the caller starts. If others is nil, the caller must not start the loop that
 // copies, and nothing waits for copies.
-func newCopier(server *ownServer, leaseState func() lease.State, others lists) *copier {
-	cp := &copier{ownServer: server, leaseState: leaseState, lists: others, roundAsked: make(chan chan struct{}), loginTasks: task.NewQueue()}
-	cp.jobs = jobCopier{ownServer: server, askOthers: cp.askOthers}
+func newCopier(server *local.Server, leaseState func() lease.State, others lists) *copier {
+	cp := &copier{Server: server, leaseState: leaseState, lists: others, roundAsked: make(chan chan struct{}), loginTasks: task.NewQueue()}
+	cp.jobs = jobCopier{Server: server, askOthers: cp.askOthers}
 	return cp
 }

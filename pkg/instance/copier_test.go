@@ -6,6 +6,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/instancetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
@@ -19,7 +20,7 @@ type testReplica struct {
 
 func newTestReplica(t testing.TB) *testReplica {
 	t.Helper()
-	server, _ := fixtureServer(t, t.TempDir())
+	server, _ := instancetest.NewServer(t, t.TempDir())
 	m := &testReplica{}
 	m.copier = newCopier(server, func() lease.State {
 		m.mu.Lock()
@@ -33,7 +34,7 @@ func newTestReplica(t testing.TB) *testReplica {
 // beginRun gives the replica the state of a run that has not read the Lease yet.
 func (m *testReplica) beginRun() {
 	m.learn(func(lease.State) lease.State {
-		return lease.NewState(m.run, m.cfg.UID, m.timing(), m.clock.Now(), lease.Persisted{AGUID: m.cfg.UID})
+		return lease.NewState(m.Run, m.Config.UID, m.Timing(), m.Clock.Now(), lease.Persisted{AGUID: m.Config.UID})
 	})
 }
 
@@ -45,6 +46,6 @@ func (m *testReplica) learn(change func(lease.State) lease.State) {
 
 // status returns the parts of the instance manager's status that this package and the local server fill.
 func (m *testReplica) status() ag.Manager {
-	v := m.view.snapshot()
-	return ag.Manager{Problems: v.problems, Objects: m.loginStatus(m.clock.Now(), v.ownLoginProblem)}
+	v := m.View.Snapshot()
+	return ag.Manager{Problems: v.Problems, Objects: m.loginStatus(m.Clock.Now(), v.OwnLoginProblem)}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -33,8 +34,8 @@ const (
 
 // copiesLoop reads for metrics and for who asks, on a session of its own.
 func (m *monitor) copiesLoop(ctx context.Context) {
-	s := m.newSession()
-	defer s.close()
+	s := m.NewSession()
+	defer s.Close()
 	ticker := time.NewTicker(copiesInterval)
 	defer ticker.Stop()
 	limit := copiesTimeout
@@ -54,30 +55,30 @@ func (m *monitor) copiesLoop(ctx context.Context) {
 }
 
 // refreshCopies makes one reading, unless the newest one is fresh. It tells how long the next one may take.
-func (m *monitor) refreshCopies(ctx context.Context, s *localSession, limit time.Duration) time.Duration {
-	v := m.view.snapshot()
-	if !v.accepted || !v.serving() {
-		s.close()
+func (m *monitor) refreshCopies(ctx context.Context, s *local.Session, limit time.Duration) time.Duration {
+	v := m.View.Snapshot()
+	if !v.Accepted || !v.Serving() {
+		s.Close()
 		return limit
 	}
-	began := m.clock.Now().Mono
-	if v.copies.known && began-v.copies.at < copiesFresh {
+	began := m.Clock.Now().Mono
+	if v.Copies.Known && began-v.Copies.At < copiesFresh {
 		return limit
 	}
 	seen, err := m.readCopies(ctx, s, limit)
 	if ctx.Err() != nil {
 		return limit
 	}
-	m.logOnce("metrics of databases", err)
+	m.LogOnce("metrics of databases", err)
 	if err != nil {
-		s.close()
-		m.view.with(func(v *view) { v.copiesProblem = err.Error() })
-		if m.clock.Now().Mono-began >= limit {
-			limit = min(4*limit, longestReading)
+		s.Close()
+		m.View.Update(func(v *local.View) { v.CopiesProblem = err.Error() })
+		if m.Clock.Now().Mono-began >= limit {
+			limit = min(4*limit, local.LongestReading)
 		}
 		return limit
 	}
-	m.view.with(func(v *view) { v.copies, v.copiesProblem = seen, "" })
+	m.View.Update(func(v *local.View) { v.Copies, v.CopiesProblem = seen, "" })
 	return limit
 }
 
@@ -98,29 +99,29 @@ func (m *monitor) askForCopies(ctx context.Context) {
 	}
 }
 
-func (m *monitor) readCopies(ctx context.Context, s *localSession, limit time.Duration) (copiesSeen, error) {
+func (m *monitor) readCopies(ctx context.Context, s *local.Session, limit time.Duration) (local.Copies, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	c, err := s.open(ctx)
+	c, err := s.Open(ctx)
 	if err != nil {
-		return copiesSeen{}, err
+		return local.Copies{}, err
 	}
-	results, err := c.Query(ctx, tsql.ManagerCopies(m.cfg.Group))
+	results, err := c.Query(ctx, tsql.ManagerCopies(m.Config.Group))
 	if err != nil {
-		return copiesSeen{}, err
+		return local.Copies{}, err
 	}
 	if len(results) != tsql.ManagerCopiesSets {
-		return copiesSeen{}, fmt.Errorf("the server returned %d result sets instead of %d", len(results), tsql.ManagerCopiesSets)
+		return local.Copies{}, fmt.Errorf("the server returned %d result sets instead of %d", len(results), tsql.ManagerCopiesSets)
 	}
-	seen := copiesSeen{known: true, at: m.clock.Now().Mono}
+	seen := local.Copies{Known: true, At: m.Clock.Now().Mono}
 	for _, row := range results[0].All() {
-		seen.copies = append(seen.copies, newCopy(row))
+		seen.Copies = append(seen.Copies, newCopy(row))
 	}
 	for _, row := range results[1].All() {
-		seen.endpoint, seen.endpointUp = true, mssql.Word(row, "state", ag.EndpointStates) == ag.EndpointStarted
-		seen.certExpiry = row.Time("expiry_date")
+		seen.Endpoint, seen.EndpointUp = true, mssql.Word(row, "state", ag.EndpointStates) == ag.EndpointStarted
+		seen.CertExpiry = row.Time("expiry_date")
 	}
-	seen.seeding = newSeedings(results[2], results[3])
+	seen.Seeding = newSeedings(results[2], results[3])
 	return seen, nil
 }
 

@@ -32,14 +32,14 @@ func (c slowCopies) Query(ctx context.Context, batch string) ([]mssql.Result, er
 func TestCopies_AServerWithManyDatabasesGetsTheTimeToTell(t *testing.T) {
 	t.Parallel()
 	inBenchWith(t, func(b *bench) {
-		usual := b.m.dial
-		b.m.dial = func(ctx context.Context, user, password string) (mssql.Conn, error) {
+		usual := b.m.Dial
+		b.m.Dial = func(ctx context.Context, user, password string) (mssql.Conn, error) {
 			c, err := usual(ctx, user, password)
-			return slowCopies{c, tsql.ManagerCopies(b.m.cfg.Group)}, err
+			return slowCopies{c, tsql.ManagerCopies(b.m.Config.Group)}, err
 		}
 	}, func(t *testing.T, b *bench) {
 		b.run(3 * time.Minute)
-		if c := b.m.view.snapshot().copies; len(c.copies) == 0 {
+		if c := b.m.View.Snapshot().Copies; len(c.Copies) == 0 {
 			t.Error("nothing is known of the copies")
 		}
 	})

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/peers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -38,9 +39,9 @@ const (
 type databaseRecord struct{ m *maintainer }
 
 func (r databaseRecord) get() ag.DatabaseRecord {
-	known := r.m.objects.Get().Databases
-	if known.AGUID != r.m.cfg.UID { // of another custom resource
-		return ag.DatabaseRecord{AGUID: r.m.cfg.UID}
+	known := r.m.Objects.Get().Databases
+	if known.AGUID != r.m.Config.UID { // of another custom resource
+		return ag.DatabaseRecord{AGUID: r.m.Config.UID}
 	}
 	return known
 }
@@ -51,9 +52,9 @@ func (r databaseRecord) change(next func(ag.DatabaseRecord) ag.DatabaseRecord) e
 	if reflect.DeepEqual(next(now), now) {
 		return nil
 	}
-	return r.m.objects.Update(func(o *volume.Objects) {
-		if o.Databases.AGUID != r.m.cfg.UID {
-			o.Databases = ag.DatabaseRecord{AGUID: r.m.cfg.UID}
+	return r.m.Objects.Update(func(o *volume.Objects) {
+		if o.Databases.AGUID != r.m.Config.UID {
+			o.Databases = ag.DatabaseRecord{AGUID: r.m.Config.UID}
 		}
 		o.Databases = next(o.Databases)
 	})
@@ -62,7 +63,7 @@ func (r databaseRecord) change(next func(ag.DatabaseRecord) ag.DatabaseRecord) e
 // Lookup implements agops.DatabaseRecord. A standalone server has no others to ask: it knows all.
 func (r databaseRecord) Lookup(name, family string) objectsync.Found {
 	f := objectsync.Lookup(r.get(), name, family)
-	f.Complete = f.Complete || r.m.cfg.Group == ""
+	f.Complete = f.Complete || r.m.Config.Group == ""
 	return f
 }
 
@@ -78,7 +79,7 @@ func (r databaseRecord) Leave(name, family string) error {
 
 // Delete implements agops.DatabaseRecord.
 func (r databaseRecord) Delete(name, family string) error {
-	now := r.m.clock.Now().Wall
+	now := r.m.Clock.Now().Wall
 	return r.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Delete(x, name, family, now) })
 }
 
@@ -90,7 +91,7 @@ func (m *maintainer) beginRecord() error {
 // databaseKeeper keeps the record.
 type databaseKeeper struct {
 	m      *maintainer
-	s      *localSession
+	s      *local.Session
 	record databaseRecord
 	// restoreAt is when settings are tried again that could not be put in force.
 	restoreAt time.Duration
@@ -105,7 +106,7 @@ type databaseKeeper struct {
 
 // epoch numbers the primaries one after the other. Without a Lease the record does: whoever becomes PRIMARY is the next.
 func (k *databaseKeeper) epoch() int64 {
-	if k.m.hasAuthority() {
+	if k.m.HasLease() {
 		return k.m.deps.leaseState().GrantedEpoch
 	}
 	if k.own == 0 {
@@ -115,40 +116,40 @@ func (k *databaseKeeper) epoch() int64 {
 }
 
 func (m *maintainer) databaseRounds(ctx context.Context) {
-	k := &databaseKeeper{m: m, s: m.newSession(), record: databaseRecord{m}, held: heldOwners{}}
-	defer k.s.close()
-	for round := 0; pause(ctx, m.timing().Renew); round++ {
+	k := &databaseKeeper{m: m, s: m.NewSession(), record: databaseRecord{m}, held: heldOwners{}}
+	defer k.s.Close()
+	for round := 0; local.Sleep(ctx, m.Timing().Renew); round++ {
 		err := k.round(ctx, round%askEvery == 0)
-		m.logOnce("record of databases", err)
+		m.LogOnce("record of databases", err)
 		if err != nil {
-			k.s.close()
+			k.s.Close()
 		}
 	}
 }
 
 // round looks at the own server, or asks the primary's manager; ask tells whether it is time to ask others.
 func (k *databaseKeeper) round(ctx context.Context, ask bool) error {
-	v := k.m.view.snapshot()
-	if !v.accepted || !v.serving() || !v.localKnown {
-		k.s.close()
+	v := k.m.View.Snapshot()
+	if !v.Accepted || !v.Serving() || !v.LocalKnown {
+		k.s.Close()
 		return nil
 	}
-	if v.local.role != ag.RolePrimary {
+	if v.Local.Role != ag.RolePrimary {
 		k.own, k.logsAt, k.ownerless = 0, 0, nil
 		clear(k.held)
-		k.m.view.with(func(v *view) { v.unsavedLogs, v.notJoined, v.ownersHeld = nil, nil, nil })
+		k.m.View.Update(func(v *local.View) { v.UnsavedLogs, v.NotJoined, v.OwnersHeld = nil, nil, nil })
 	}
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
 	switch {
-	case v.local.role == ag.RolePrimary && (k.m.deps.holds() || !k.m.hasAuthority()):
+	case v.Local.Role == ag.RolePrimary && (k.m.deps.holds() || !k.m.HasLease()):
 		if ask && !k.record.get().Complete {
 			if err := k.collect(ctx); err != nil {
 				return err
 			}
 		}
-		now := k.m.clock.Now().Mono
-		fresh := v.primaryKnown && now-v.primaryAt < briskFor
+		now := k.m.Clock.Now().Mono
+		fresh := v.PrimaryKnown && now-v.PrimaryAt < local.NewPrimaryFor
 		if ask || fresh {
 			if err := k.look(ctx); err != nil {
 				return err
@@ -156,14 +157,14 @@ func (k *databaseKeeper) round(ctx context.Context, ask bool) error {
 		}
 		if now >= k.logsAt && !fresh {
 			k.logsAt = now + logsEvery
-			c, err := k.s.open(ctx)
+			c, err := k.s.Open(ctx)
 			if err == nil {
 				err = k.m.measureLogs(ctx, c)
 			}
-			k.m.logOnce("size of transaction logs", err)
+			k.m.LogOnce("size of transaction logs", err)
 		}
-	case v.local.role == ag.RoleSecondary && ask:
-		return k.follow(ctx, v.local.primary)
+	case v.Local.Role == ag.RoleSecondary && ask:
+		return k.follow(ctx, v.Local.Primary)
 	}
 	return nil
 }
@@ -183,21 +184,21 @@ func (k *databaseKeeper) look(ctx context.Context) error {
 		return r
 	})
 	removed := objectsync.Removed(k.record.get(), seen)
-	notJoined := objectsync.NotJoined(seen, k.m.present().IgnoredDatabases)
-	k.m.view.with(func(v *view) { v.removed, v.notJoined = removed, &notJoined })
-	restore = k.held.due(restore, k.m.clock.Now().Mono)
-	defer k.m.view.with(func(v *view) { v.ownersHeld = k.held.problems() })
-	if err != nil || len(restore) == 0 || k.m.clock.Now().Mono < k.restoreAt {
+	notJoined := objectsync.NotJoined(seen, k.m.CurrentConfig().IgnoredDatabases)
+	k.m.View.Update(func(v *local.View) { v.Removed, v.NotJoined = removed, &notJoined })
+	restore = k.held.due(restore, k.m.Clock.Now().Mono)
+	defer k.m.View.Update(func(v *local.View) { v.OwnersHeld = k.held.problems() })
+	if err != nil || len(restore) == 0 || k.m.Clock.Now().Mono < k.restoreAt {
 		return err
 	}
 	if err = k.restoreSettings(ctx, restore, epoch); err != nil {
-		k.restoreAt = k.m.clock.Now().Mono + restoreAgain
+		k.restoreAt = k.m.Clock.Now().Mono + restoreAgain
 	}
 	return err
 }
 
 func (k *databaseKeeper) see(ctx context.Context) ([]ag.SeenDatabase, error) {
-	c, err := k.s.open(ctx)
+	c, err := k.s.Open(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -220,11 +221,11 @@ func (k *databaseKeeper) see(ctx context.Context) ([]ag.SeenDatabase, error) {
 // collect asks the other managers what they know. The record is complete when all have answered.
 func (k *databaseKeeper) collect(ctx context.Context) error {
 	var silent []string
-	for _, r := range k.m.replicas() {
-		if r.Name == k.m.id.Pod || r.Mode == ag.ModeConfigurationOnly {
+	for _, r := range k.m.Replicas() {
+		if r.Name == k.m.Identity.Pod || r.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
-		other, err := k.m.peers.Databases(ctx, k.m.peer(r.Name))
+		other, err := k.m.Peers.Databases(ctx, k.m.Peer(r.Name))
 		if err != nil && !peers.IsUnsupported(err) {
 			silent = append(silent, r.Name)
 			continue
@@ -241,16 +242,16 @@ func (k *databaseKeeper) collect(ctx context.Context) error {
 
 // follow takes over what the primary's manager knows, and drops the copies of databases that the operator has deleted.
 func (k *databaseKeeper) follow(ctx context.Context, primary string) error {
-	p := k.m.peer(primary)
+	p := k.m.Peer(primary)
 	if p.Name == "" {
 		return nil
 	}
-	theirs, err := k.m.peers.Databases(ctx, p)
+	theirs, err := k.m.Peers.Databases(ctx, p)
 	if err != nil {
 		return err
 	}
 	err = k.record.change(func(x ag.DatabaseRecord) ag.DatabaseRecord {
-		if !k.m.hasAuthority() { // the primary is whom the server follows, whatever numbers another one has counted up
+		if !k.m.HasLease() { // the primary is whom the server follows, whatever numbers another one has counted up
 			x.Epoch = min(x.Epoch, theirs.Epoch)
 		}
 		return objectsync.Follow(x, theirs)
@@ -260,7 +261,7 @@ func (k *databaseKeeper) follow(ctx context.Context, primary string) error {
 	}
 	var deleted []ag.RecordedDatabase
 	for _, d := range theirs.Databases {
-		if d.Deleted && theirs.AGUID == k.m.cfg.UID {
+		if d.Deleted && theirs.AGUID == k.m.Config.UID {
 			deleted = append(deleted, d)
 		}
 	}
@@ -283,18 +284,18 @@ func (k *databaseKeeper) follow(ctx context.Context, primary string) error {
 }
 
 func (m *maintainer) dropLeft(ctx context.Context, d ag.RecordedDatabase) error {
-	c, _, err := m.dialStrongest(ctx)
+	c, _, err := m.DialStrongest(ctx)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = c.Close() }()
-	err = mssql.ExecGuarded(ctx, c, tsql.DropLeftCopy(m.cfg.Group, d))
+	err = mssql.ExecGuarded(ctx, c, tsql.DropLeftCopy(m.Config.Group, d))
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrGuard {
 		return nil // a person's
 	}
 	if err != nil {
 		return fmt.Errorf("drop the copy of the deleted database %s: %w", d.Name, err)
 	}
-	m.log.Info("Copy of a deleted database was dropped", "database", d.Name)
+	m.Log.Info("Copy of a deleted database was dropped", "database", d.Name)
 	return nil
 }

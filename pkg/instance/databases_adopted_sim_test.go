@@ -45,7 +45,7 @@ func TestDatabases_UsersWithoutALoginAreNamed(t *testing.T) {
 func TestDatabases_NoSpellingReachesASystemDatabase(t *testing.T) {
 	t.Parallel()
 	g := startDatabaseGroup(t, 1, true)
-	c, _, err := g.managers[0].dialStrongest(t.Context())
+	c, _, err := g.managers[0].DialStrongest(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
@@ -17,13 +18,13 @@ const backupsEvery = time.Minute
 // backupRounds read the backup history on every server, because each records only the backups that were taken on it.
 // They have a session of their own: a large msdb must not delay other rounds.
 func (m *maintainer) backupRounds(ctx context.Context) {
-	s := m.newSession()
-	defer s.close()
+	s := m.NewSession()
+	defer s.Close()
 	var next time.Duration
-	for pause(ctx, m.timing().Renew) {
-		now := m.clock.Now().Mono
-		if v := m.view.snapshot(); !v.accepted || !v.serving() {
-			s.close()
+	for local.Sleep(ctx, m.Timing().Renew) {
+		now := m.Clock.Now().Mono
+		if v := m.View.Snapshot(); !v.Accepted || !v.Serving() {
+			s.Close()
 			next = 0
 		} else if now >= next {
 			next = now + backupsEvery
@@ -33,20 +34,20 @@ func (m *maintainer) backupRounds(ctx context.Context) {
 }
 
 // readBackups enters the history in the view, or why it cannot be read.
-func (m *maintainer) readBackups(ctx context.Context, s *localSession) {
+func (m *maintainer) readBackups(ctx context.Context, s *local.Session) {
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
 	var history ag.BackupHistory
-	c, err := s.open(ctx)
+	c, err := s.Open(ctx)
 	if err == nil {
-		history, err = backupHistory(ctx, c, m.o.Ephemeral)
+		history, err = backupHistory(ctx, c, m.Options.Ephemeral)
 	}
-	m.logOnce("backup history", err)
+	m.LogOnce("backup history", err)
 	if err != nil {
-		s.close()
+		s.Close()
 		history = ag.BackupHistory{Problem: err.Error()}
 	}
-	m.view.with(func(v *view) { v.backups = &history })
+	m.View.Update(func(v *local.View) { v.Backups = &history })
 }
 
 func backupHistory(ctx context.Context, c mssql.Conn, ephemeral []string) (ag.BackupHistory, error) {

@@ -20,15 +20,15 @@ func TestBackups_AFileThatIsLostWithThePodIsNone(t *testing.T) {
 	g := startDatabaseGroup(t, 2, true)
 	m := g.managers[0]
 	scratch := filepath.Join(t.TempDir(), "tmp")
-	m.o.Ephemeral = []string{scratch}
+	m.Options.Ephemeral = []string{scratch}
 	for database, dir := range map[string]string{"lost": scratch, "below": scratch + "/below", "kept": scratch + "2"} {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
 			t.Fatal(err)
 		}
 		g.run(0, "CREATE DATABASE "+tsql.Ident(database), "BACKUP DATABASE "+tsql.Ident(database)+" TO DISK = "+tsql.Literal(dir+"/full.bak"))
 	}
-	session := m.newSession()
-	defer session.close()
+	session := m.NewSession()
+	defer session.Close()
 	m.databases.readBackups(t.Context(), session)
 	if h := m.status().Backups; len(h.Full) != 1 || h.Full[0].Name != "kept" {
 		t.Errorf("got %+v", h)

@@ -21,12 +21,12 @@ func TestBackups_OnlyThoseCountThatUsersCanRestore(t *testing.T) {
 		t.Helper()
 		var histories []ag.BackupHistory
 		for _, m := range g.managers {
-			s := m.newSession()
+			s := m.NewSession()
 			m.databases.readBackups(t.Context(), s)
-			s.close()
+			s.Close()
 			h := m.status().Backups
 			if h == nil || h.Problem != "" {
-				t.Fatalf("%s: %s reports %+v", when, m.id.Pod, h)
+				t.Fatalf("%s: %s reports %+v", when, m.Identity.Pod, h)
 			}
 			histories = append(histories, *h)
 		}

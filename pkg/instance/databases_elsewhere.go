@@ -22,9 +22,9 @@ const peerTimeout = 3 * time.Second
 // group has nothing that could be missed.
 func (m *maintainer) others(ctx context.Context, name string) []objectsync.Elsewhere {
 	var out []objectsync.Elsewhere
-	members := m.view.snapshot().local.configured
-	for _, r := range m.replicas() {
-		if r.Name == m.id.Pod || r.Mode == ag.ModeConfigurationOnly {
+	members := m.View.Snapshot().Local.Configured
+	for _, r := range m.Replicas() {
+		if r.Name == m.Identity.Pod || r.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
 		d, err := m.askPeer(ctx, r.Name, name)
@@ -33,9 +33,9 @@ func (m *maintainer) others(ctx context.Context, name string) []objectsync.Elsew
 		case err == nil && objectsync.WasDeleted(databaseRecord{m}.get(), d):
 			x.Name = ""
 		case peers.IsUnsupported(err):
-			x.Silent = "runs an older instance manager (to update it: kubectl mssql restart " + m.cfg.Name + " " + r.Name + ")"
+			x.Silent = "runs an older instance manager (to update it: kubectl mssql restart " + m.Config.Name + " " + r.Name + ")"
 		case err != nil && (len(members) == 0 || slices.ContainsFunc(members, func(c ag.ConfiguredReplica) bool { return strings.EqualFold(c.Server, r.Name) })):
-			m.log.Info("Another replica does not tell which databases it has", "replica", r.Name, "err", err.Error())
+			m.Log.Info("Another replica does not tell which databases it has", "replica", r.Name, "err", err.Error())
 			x.Silent = "does not respond"
 		}
 		out = append(out, x)
@@ -46,12 +46,12 @@ func (m *maintainer) others(ctx context.Context, name string) []objectsync.Elsew
 func (m *maintainer) askPeer(ctx context.Context, replica, name string) (ag.PeerDatabase, error) {
 	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
-	return m.peers.Database(ctx, m.peer(replica), name)
+	return m.Peers.Database(ctx, m.Peer(replica), name)
 }
 
 // Database implements managerapi.Handler.
 func (m *maintainer) describeDatabase(ctx context.Context, name string) (ag.PeerDatabase, error) {
-	c, _, err := m.dialStrongest(ctx)
+	c, _, err := m.DialStrongest(ctx)
 	if err != nil {
 		return ag.PeerDatabase{}, err
 	}

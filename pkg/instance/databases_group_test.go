@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -37,7 +38,7 @@ type managerPeers struct {
 }
 
 func (p managerPeers) manager(name string) (*manager, error) {
-	i := slices.IndexFunc(p.g.managers, func(m *manager) bool { return m.id.Pod == name })
+	i := slices.IndexFunc(p.g.managers, func(m *manager) bool { return m.Identity.Pod == name })
 	if i < 0 || p.g.cluster.Nodes[i].Server() == nil {
 		return nil, errors.New("connection refused")
 	}
@@ -76,9 +77,9 @@ func startDatabaseGroup(t *testing.T, replicas int, leases bool) *databaseGroup 
 	for i := range g.cluster.Nodes {
 		m := g.manage(i)
 		if !leases {
-			m.cfg.Lease, m.cfg.External = "", false
+			m.Config.Lease, m.Config.External = "", false
 		}
-		g.run(i, tsql.HandOver("ag1", operatorLogin), tsql.GrantCreateAnyDatabaseAsSA("ag1"))
+		g.run(i, tsql.HandOver("ag1", local.OperatorLogin), tsql.GrantCreateAnyDatabaseAsSA("ag1"))
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	var rounds sync.WaitGroup
@@ -107,33 +108,33 @@ func (g *databaseGroup) manage(i int) *manager {
 	g.t.Helper()
 	node, b := g.cluster.Nodes[i], newBench(g.t, g.t.TempDir())
 	m := b.m
-	m.id.Pod, m.run.Replica, m.run.PodUID = node.Name, node.Name, "pod of "+node.Name
-	m.cfg.Group, m.cfg.Replicas, m.cfg.Timing.Renew.Duration = "ag1", m.cfg.Replicas[:len(g.cluster.Nodes)], 200*time.Millisecond
-	m.dial = m.loopback(int32(node.Port)) //nolint:gosec // a port
-	m.peers = managerPeers{benchPeers: b.peers, g: g}
-	m.starts.Store(1)
-	write(g.t, m.o.SAPasswordFile, simserver.SAPassword)
+	m.Identity.Pod, m.Run.Replica, m.Run.PodUID = node.Name, node.Name, "pod of "+node.Name
+	m.Config.Group, m.Config.Replicas, m.Config.Timing.Renew.Duration = "ag1", m.Config.Replicas[:len(g.cluster.Nodes)], 200*time.Millisecond
+	m.Dial = m.Loopback(int32(node.Port)) //nolint:gosec // a port
+	m.Peers = managerPeers{benchPeers: b.peers, g: g}
+	m.Starts.Store(1)
+	write(g.t, m.Options.SAPasswordFile, simserver.SAPassword)
 	if g.api == nil {
 		g.api = b.api
 		g.api.put(g.record(m, 1))
 	}
 	b.api = g.api
-	b.assemble(m.ownServer)
+	b.assemble(m.Server)
 	m = b.m
 	g.managers = append(g.managers, m)
-	c, err := m.keepOwnLogin(g.t.Context())
+	c, err := m.KeepOwnLogin(g.t.Context())
 	if err != nil {
 		g.t.Fatal(err)
 	}
 	_ = c.Close()
-	g.run(i, tsql.OperatorLogin(operatorLogin, "Secret-1234", "M4ster;Key{}")...)
+	g.run(i, tsql.OperatorLogin(local.OperatorLogin, "Secret-1234", "M4ster;Key{}")...)
 	return m
 }
 
 // record of the Lease that makes a manager the holder.
 func (g *databaseGroup) record(m *manager, epoch int64) ag.Authority {
-	a := ag.Authority{AGUID: m.cfg.UID, Holder: m.run, Epoch: epoch, LastPrimary: m.id.Pod, Rule: ag.CommitRule{Number: epoch * 1000}}
-	for _, r := range m.cfg.Replicas {
+	a := ag.Authority{AGUID: m.Config.UID, Holder: m.Run, Epoch: epoch, LastPrimary: m.Identity.Pod, Rule: ag.CommitRule{Number: epoch * 1000}}
+	for _, r := range m.Config.Replicas {
 		a.Rule.Set = append(a.Rule.Set, ag.Member{Replica: r.Name})
 	}
 	return a
@@ -157,7 +158,7 @@ func (g *databaseGroup) try(i int, batch string) error {
 func (g *databaseGroup) query(i int, batch string) ([]mssql.Result, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
-	c, err := g.managers[i].dialSysadmin(ctx)
+	c, err := g.managers[i].DialSysadmin(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -203,9 +204,9 @@ func (g *databaseGroup) epoch() int64 { return g.api.record().Epoch }
 // declare asks a replica's manager for a database, until the task has ended.
 func (g *databaseGroup) declare(i int, d ag.DatabaseTask) ag.TaskAnswer {
 	g.t.Helper()
-	d.Group = g.managers[i].cfg.Group
+	d.Group = g.managers[i].Config.Group
 	g.asked++
-	t := ag.Task{ID: "database " + d.Name + "/" + strconv.Itoa(g.asked), Kind: ag.TaskDatabase, AGUID: g.managers[i].cfg.UID, Epoch: g.epoch(), Database: &d}
+	t := ag.Task{ID: "database " + d.Name + "/" + strconv.Itoa(g.asked), Kind: ag.TaskDatabase, AGUID: g.managers[i].Config.UID, Epoch: g.epoch(), Database: &d}
 	var a ag.TaskAnswer
 	g.until("the task for "+d.Name+" ends", func() bool {
 		var err error
@@ -244,7 +245,7 @@ func (g *databaseGroup) failover(from, to int) {
 		a, b := g.managers[from].databases.knownDatabases(), g.managers[to].databases.knownDatabases()
 		return slices.Equal(a.Databases, b.Databases)
 	})
-	if g.managers[0].cfg.External {
+	if g.managers[0].Config.External {
 		g.run(from, "ALTER AVAILABILITY GROUP [ag1] OFFLINE")
 		g.api.put(g.record(g.managers[to], g.epoch()+1))
 		g.run(to, "EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'; ALTER AVAILABILITY GROUP [ag1] FAILOVER")
@@ -255,7 +256,7 @@ func (g *databaseGroup) failover(from, to int) {
 	g.until("the new primary", func() bool {
 		return g.ask(to, "SELECT role_desc FROM sys.dm_hadr_availability_replica_states WHERE is_local = 1") == "PRIMARY"
 	})
-	if g.managers[0].cfg.External {
+	if g.managers[0].Config.External {
 		g.until("the old one follows", func() bool { return g.try(from, "ALTER AVAILABILITY GROUP [ag1] SET (ROLE = SECONDARY)") == nil })
 		return
 	}
@@ -273,7 +274,7 @@ func (g *databaseGroup) failover(from, to int) {
 
 // application logs in and calls something in a database.
 func (g *databaseGroup) application(i int, user, password, batch string) error {
-	c, err := g.managers[i].dial(g.t.Context(), user, password)
+	c, err := g.managers[i].Dial(g.t.Context(), user, password)
 	if err != nil {
 		return err
 	}

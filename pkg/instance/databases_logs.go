@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
@@ -15,8 +16,8 @@ import (
 
 func (m *maintainer) statVolume() (unix.Statfs_t, error) {
 	var s unix.Statfs_t
-	if err := unix.Statfs(m.o.DataDir, &s); err != nil {
-		return s, fmt.Errorf("read the size of the volume %s: %w", m.o.DataDir, err)
+	if err := unix.Statfs(m.Options.DataDir, &s); err != nil {
+		return s, fmt.Errorf("read the size of the volume %s: %w", m.Options.DataDir, err)
 	}
 	return s, nil
 }
@@ -29,9 +30,9 @@ func (m *maintainer) freeSpace() (int64, error) {
 
 // logRounds measure the logs of a standalone server. In a group the rounds of the record do.
 func (m *maintainer) logRounds(ctx context.Context) {
-	for pause(ctx, logsEvery) {
-		if v := m.view.snapshot(); v.accepted && v.serving() {
-			m.logOnce("size of transaction logs", m.measureOwnLogs(ctx))
+	for local.Sleep(ctx, logsEvery) {
+		if v := m.View.Snapshot(); v.Accepted && v.Serving() {
+			m.LogOnce("size of transaction logs", m.measureOwnLogs(ctx))
 		}
 	}
 }
@@ -39,7 +40,7 @@ func (m *maintainer) logRounds(ctx context.Context) {
 func (m *maintainer) measureOwnLogs(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
-	c, _, err := m.dialStrongest(ctx)
+	c, _, err := m.DialStrongest(ctx)
 	if err != nil {
 		return err
 	}
@@ -63,6 +64,6 @@ func (m *maintainer) measureLogs(ctx context.Context, c mssql.Conn) error {
 		names, sizes = append(names, row.Text(tsql.DatabaseName)), append(sizes, row.Int(tsql.UnsavedColumn)<<20)
 	}
 	logs := objectsync.UnsavedLogs(names, sizes, int64(volume.Blocks)*volume.Bsize) //nolint:gosec // below 8 EiB
-	m.view.with(func(v *view) { v.unsavedLogs = logs })
+	m.View.Update(func(v *local.View) { v.UnsavedLogs = logs })
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -14,12 +15,12 @@ const mostMissing = 50
 
 // sawMissing enters why a declared database is missing; with an empty reason, that it is not.
 func (m *maintainer) sawMissing(name, reason string) {
-	m.view.with(func(v *view) {
+	m.View.Update(func(v *local.View) {
 		// Snapshots of the view share the old list.
-		list := slices.DeleteFunc(slices.Clone(v.missing), func(d ag.MissingDatabase) bool { return strings.EqualFold(d.Name, name) })
+		list := slices.DeleteFunc(slices.Clone(v.Missing), func(d ag.MissingDatabase) bool { return strings.EqualFold(d.Name, name) })
 		if reason != "" {
 			list = append(list, ag.MissingDatabase{Name: name, Reason: reason})
 		}
-		v.missing = list[max(len(list)-mostMissing, 0):]
+		v.Missing = list[max(len(list)-mostMissing, 0):]
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
@@ -20,14 +21,14 @@ const ownerPatience = 10 * time.Minute
 // TRUSTWORTHY and DB_CHAINING are off on it. While only the owner's login is missing the rest is not repeated, as people may
 // have changed it since; after a while the database keeps the owner that it has.
 func (k *databaseKeeper) restoreSettings(ctx context.Context, list []objectsync.Restore, epoch int64) error {
-	c, _, err := k.m.dialStrongest(ctx)
+	c, _, err := k.m.DialStrongest(ctx)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = c.Close() }()
 	var errs []error
 	for _, d := range list {
-		now := k.m.clock.Now().Mono
+		now := k.m.Clock.Now().Mono
 		since, ownerless := k.ownerless[d.Name]
 		if ownerless && now-since >= ownerPatience || k.held.overruled(d) {
 			errs = append(errs, k.record.Enter(ag.RecordedDatabase{Name: d.Name, Family: d.Family, Joined: true, Epoch: epoch, DatabaseSettings: d.Now}))
@@ -36,12 +37,12 @@ func (k *databaseKeeper) restoreSettings(ctx context.Context, list []objectsync.
 		var batches []string
 		missing := false
 		if d.Was.Owner != d.Now.Owner && d.Was.Owner != "" {
-			owner, err := principalName(ctx, c, d.Was.Owner)
+			owner, err := local.PrincipalName(ctx, c, d.Was.Owner)
 			held := false
 			if err == nil {
 				held, err = k.held.check(ctx, c, d, owner, now)
 			}
-			if missing = errors.Is(err, errNoLogin); err != nil {
+			if missing = errors.Is(err, local.ErrNoLogin); err != nil {
 				errs = append(errs, fmt.Errorf("give database %s back to its owner: %w", d.Name, err))
 			}
 			if held || err != nil && !missing {

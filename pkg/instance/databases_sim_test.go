@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
@@ -151,8 +152,8 @@ func (g *databaseGroup) keepDeclared(name string) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var asking sync.WaitGroup
 	asking.Go(func() {
-		for n := 0; pause(ctx, 10*time.Millisecond); n++ {
-			t := ag.Task{ID: "kept " + strconv.Itoa(n/20), Kind: ag.TaskDatabase, AGUID: g.managers[0].cfg.UID, Epoch: g.epoch(), Database: &ag.DatabaseTask{Group: "ag1", Name: name, Seen: true}}
+		for n := 0; local.Sleep(ctx, 10*time.Millisecond); n++ {
+			t := ag.Task{ID: "kept " + strconv.Itoa(n/20), Kind: ag.TaskDatabase, AGUID: g.managers[0].Config.UID, Epoch: g.epoch(), Database: &ag.DatabaseTask{Group: "ag1", Name: name, Seen: true}}
 			if _, err := (handler{g.managers[0]}).Task(ctx, t); err != nil {
 				g.t.Errorf("ask for %s: %v", name, err)
 			}
@@ -172,7 +173,7 @@ type person struct {
 
 func (p *person) act() {
 	p.g.t.Helper()
-	pause(context.Background(), time.Duration(p.r.IntN(300))*time.Millisecond)
+	local.Sleep(context.Background(), time.Duration(p.r.IntN(300))*time.Millisecond)
 	switch {
 	case p.grouped:
 		p.g.run(0, "ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [orders]")
@@ -234,7 +235,7 @@ func TestDatabases_OfAStandaloneInstance(t *testing.T) {
 	}
 	g := &databaseGroup{t: t, cluster: simserver.StartCluster(t, 1, simserver.ClusterOptions{Name: "ag1", Change: func(_ int, c *simserver.Config) { c.Engine.BackupPath = t.TempDir() }})}
 	m := g.manage(0)
-	m.cfg.Group, m.cfg.Lease, m.cfg.External, m.cfg.Replicas = "", "", false, nil
+	m.Config.Group, m.Config.Lease, m.Config.External, m.Config.Replicas = "", "", false, nil
 	ctx, cancel := context.WithCancel(context.Background())
 	var tasks sync.WaitGroup
 	tasks.Go(func() { m.taskRounds(ctx) })

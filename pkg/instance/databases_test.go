@@ -96,8 +96,8 @@ func inDatabases(t *testing.T, s *databaseServer, prepare func(*bench), scenario
 func inDatabaseRounds(t *testing.T, s *databaseServer, rounds func(*maintainer, context.Context), prepare func(*bench), scenario func(b *bench)) {
 	t.Helper()
 	inBenchWith(t, func(b *bench) {
-		usual := b.m.dial
-		b.m.dial = func(ctx context.Context, user, password string) (mssql.Conn, error) {
+		usual := b.m.Dial
+		b.m.Dial = func(ctx context.Context, user, password string) (mssql.Conn, error) {
 			c, err := usual(ctx, user, password)
 			return databaseConn{c, s}, err
 		}
@@ -205,7 +205,7 @@ func TestDatabases_ASecondaryFollowsTheRecordAndDropsWhatWasDeleted(t *testing.T
 	s := &databaseServer{restored: true}
 	inDatabases(t, s, func(b *bench) {
 		asSecondary(b)
-		b.peers.databases = ag.DatabaseRecord{AGUID: b.m.cfg.UID, Epoch: 5, Complete: true, Databases: []ag.RecordedDatabase{
+		b.peers.databases = ag.DatabaseRecord{AGUID: b.m.Config.UID, Epoch: 5, Complete: true, Databases: []ag.RecordedDatabase{
 			{Name: "orders", Family: "F1", Joined: true, Deleted: true}, {Name: "crm", Family: "F2", Joined: true},
 		}}
 	}, func(b *bench) {
@@ -275,5 +275,5 @@ func TestAlone_CommitsWaitForNobodyWhileADatabaseJoins(t *testing.T) {
 // enterDatabase adds a database to the record, as an earlier primary would have.
 func (b *bench) enterDatabase(d ag.RecordedDatabase) error {
 	record := objectsync.Enter(b.m.databases.knownDatabases(), d)
-	return b.m.objects.Update(func(o *volume.Objects) { o.Databases = record })
+	return b.m.Objects.Update(func(o *volume.Objects) { o.Databases = record })
 }

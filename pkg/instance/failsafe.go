@@ -16,25 +16,25 @@ import (
 // askPeers tries to win a proof of authority from the other managers while the API
 // server is away (docs/concepts/failover.md). It returns whether it did.
 func (g *guard) askPeers(ctx context.Context) bool {
-	v := g.view.snapshot()
+	v := g.View.Snapshot()
 	s := g.State()
-	if !v.serving() || !v.localKnown {
+	if !v.Serving() || !v.LocalKnown {
 		return false
 	}
 	operation := s.Record != nil && s.Record.Operation != nil
-	if v.local.role != ag.RolePrimary && !operation {
+	if v.Local.Role != ag.RolePrimary && !operation {
 		return false // R3
 	}
-	q, ok := s.Ask(v.local.groupID)
+	q, ok := s.Ask(v.Local.GroupID)
 	if !ok {
 		return false
 	}
-	k := v.local.k
+	k := v.Local.K
 	if s.Record != nil {
 		k = min(k, s.Record.Rule.K)
 	}
-	ask, need := lease.Peers(g.id.Pod, v.local.configured, k)
-	sent := g.clock.Now().Mono
+	ask, need := lease.Peers(g.Identity.Pod, v.Local.Configured, k)
+	sent := g.Clock.Now().Mono
 	answers := g.askAll(ctx, q, ask)
 	proven := false
 	g.change(func(s lease.State) lease.State {
@@ -47,7 +47,7 @@ func (g *guard) askPeers(ctx context.Context) bool {
 		problem = fmt.Errorf("%d of %d required instance managers confirmed this primary%s", lease.Counted(ask, answers), need, refusals(answers))
 	}
 	g.metrics.failsafeRounds.WithLabelValues(result).Inc()
-	g.logOnce("failsafe", problem)
+	g.LogOnce("failsafe", problem)
 	return proven
 }
 
@@ -62,14 +62,14 @@ func refusals(answers []lease.Answer) string {
 }
 
 func (g *guard) askAll(ctx context.Context, q lease.Question, ask []string) []lease.Answer {
-	ctx, cancel := context.WithTimeout(ctx, g.timing().Call)
+	ctx, cancel := context.WithTimeout(ctx, g.Timing().Call)
 	defer cancel()
 	answers := make([]lease.Answer, len(ask))
 	var wg sync.WaitGroup
 	for i, name := range ask {
 		wg.Go(func() {
-			peer := g.peer(name)
-			a, err := g.peers.Failsafe(ctx, peer, managerapi.FailsafeRequest{
+			peer := g.Peer(name)
+			a, err := g.Peers.Failsafe(ctx, peer, managerapi.FailsafeRequest{
 				AGUID: q.AGUID, GroupID: q.GroupID, Epoch: q.Epoch, Holder: q.Holder,
 			})
 			answers[i] = lease.Answer{Replica: name, OK: err == nil && a.Granted, Why: a.Reason}
@@ -89,16 +89,16 @@ const tellTimeout = 5 * time.Second
 // makes others refuse older holders sooner, and what they miss they read in the Lease.
 func (g *guard) tellPeers(s lease.State) {
 	t := s.Tell()
-	for _, r := range g.replicas() {
-		if r.Name == g.id.Pod {
+	for _, r := range g.Replicas() {
+		if r.Name == g.Identity.Pod {
 			continue
 		}
 		go func() {
 			ctx, cancel := context.WithTimeout(context.Background(), tellTimeout)
 			defer cancel()
-			err := g.peers.Tell(ctx, g.peer(r.Name), managerapi.Seen{AGUID: t.AGUID, Epoch: t.Epoch, Rule: t.Rule, Swaps: t.Swaps, Holder: t.Holder})
+			err := g.Peers.Tell(ctx, g.Peer(r.Name), managerapi.Seen{AGUID: t.AGUID, Epoch: t.Epoch, Rule: t.Rule, Swaps: t.Swaps, Holder: t.Holder})
 			if err != nil {
-				g.log.Debug("Cannot inform another instance manager", "replica", r.Name, "err", err.Error())
+				g.Log.Debug("Cannot inform another instance manager", "replica", r.Name, "err", err.Error())
 			}
 		}()
 	}
@@ -108,30 +108,30 @@ func (g *guard) tellPeers(s lease.State) {
 func (g *guard) seal(r managerapi.SealRequest) (lease.SealAnswer, error) {
 	var answer lease.SealAnswer
 	_, err := g.authority.strictly(func(s lease.State) lease.State {
-		s, answer = s.TakeSeal(lease.Seal{AGUID: r.AGUID, Epoch: r.Epoch, Version: r.Version}, g.clock.Now().Mono)
+		s, answer = s.TakeSeal(lease.Seal{AGUID: r.AGUID, Epoch: r.Epoch, Version: r.Version}, g.Clock.Now().Mono)
 		return s
 	})
 	if err != nil {
 		return lease.SealAnswer{}, err
 	}
-	g.log.Info("Request to stop supporting the old primary", "epoch", r.Epoch, "sealed", answer.OK, "why", answer.Why)
+	g.Log.Info("Request to stop supporting the old primary", "epoch", r.Epoch, "sealed", answer.OK, "why", answer.Why)
 	return answer, nil
 }
 
 // Failsafe implements managerapi.Handler.
 func (g *guard) answerFailsafe(r managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error) {
-	v := g.view.snapshot()
+	v := g.View.Snapshot()
 	var own lease.Follows
-	if v.localKnown {
-		own = lease.Follows{Role: v.local.role, GroupID: v.local.groupID}
-		if v.local.role == ag.RoleSecondary { // of a resolving replica the view may be stale
-			own.Primary = v.local.primary
+	if v.LocalKnown {
+		own = lease.Follows{Role: v.Local.Role, GroupID: v.Local.GroupID}
+		if v.Local.Role == ag.RoleSecondary { // of a resolving replica the view may be stale
+			own.Primary = v.Local.Primary
 		}
 	}
 	q := lease.Question{AGUID: r.AGUID, GroupID: r.GroupID, Epoch: r.Epoch, Holder: r.Holder}
 	var answer lease.Answer
 	_, err := g.authority.strictly(func(s lease.State) lease.State {
-		s, answer = s.AnswerFailsafe(q, own, g.clock.Now().Mono)
+		s, answer = s.AnswerFailsafe(q, own, g.Clock.Now().Mono)
 		return s
 	})
 	if err != nil {
@@ -142,7 +142,7 @@ func (g *guard) answerFailsafe(r managerapi.FailsafeRequest) (managerapi.Failsaf
 		result = "refused"
 	}
 	g.metrics.failsafeAnswers.WithLabelValues(result).Inc()
-	return managerapi.FailsafeAnswer{Granted: answer.OK, Reason: answer.Why, Nonce: g.run.Nonce}, nil
+	return managerapi.FailsafeAnswer{Granted: answer.OK, Reason: answer.Why, Nonce: g.Run.Nonce}, nil
 }
 
 // Seen implements managerapi.Handler (R4).

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -25,7 +26,7 @@ func TestAuthority_WhenTheDiskTakesNothing(t *testing.T) {
 	}
 	b := newBench(t, dir)
 	ctx := context.Background()
-	seal := managerapi.SealRequest{AGUID: b.m.cfg.UID, Epoch: 9, Version: "100"}
+	seal := managerapi.SealRequest{AGUID: b.m.Config.UID, Epoch: 9, Version: "100"}
 	remove(t, dir)
 	if a, err := (handler{b.m}).Seal(ctx, seal); err == nil || a.Sealed {
 		t.Errorf("a seal was promised without a disk: %+v, %v", a, err)
@@ -33,7 +34,7 @@ func TestAuthority_WhenTheDiskTakesNothing(t *testing.T) {
 	if got := b.m.status().SealedEpoch; got != 0 {
 		t.Errorf("sealed epoch %d", got)
 	}
-	if err := (handler{b.m}).Seen(ctx, managerapi.Seen{AGUID: b.m.cfg.UID, Epoch: 6, Rule: 4}); err == nil {
+	if err := (handler{b.m}).Seen(ctx, managerapi.Seen{AGUID: b.m.Config.UID, Epoch: 6, Rule: 4}); err == nil {
 		t.Error("the disk's failure was not told")
 	}
 	if got := b.m.guard.State().Persisted.Epoch; got != 6 {
@@ -45,7 +46,7 @@ func TestAuthority_WhenTheDiskTakesNothing(t *testing.T) {
 	if a, err := (handler{b.m}).Seal(ctx, seal); err != nil || !a.Sealed {
 		t.Fatalf("got %+v, %v", a, err)
 	}
-	again, err := volume.OpenState(dir, b.m.cfg.UID)
+	again, err := volume.OpenState(dir, b.m.Config.UID)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,29 +61,29 @@ func TestFailsafe_AnswersByWhatTheOwnServerFollows(t *testing.T) {
 	asker := ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"}
 	tests := []struct {
 		name   string
-		change func(b *bench, local *localState, r *managerapi.FailsafeRequest)
+		change func(b *bench, reading *local.State, r *managerapi.FailsafeRequest)
 		want   bool
 		reason string
 	}{
-		{"a secondary of the asker", func(*bench, *localState, *managerapi.FailsafeRequest) {}, true, ""},
-		{"a secondary that lost its primary", func(_ *bench, l *localState, _ *managerapi.FailsafeRequest) { l.primary = "" }, true, ""},
-		{"a secondary of another primary", func(_ *bench, l *localState, _ *managerapi.FailsafeRequest) {
-			l.primary = "AG1-2"
+		{"a secondary of the asker", func(*bench, *local.State, *managerapi.FailsafeRequest) {}, true, ""},
+		{"a secondary that lost its primary", func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) { l.Primary = "" }, true, ""},
+		{"a secondary of another primary", func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) {
+			l.Primary = "AG1-2"
 		}, false, "follows AG1-2"},
-		{"a resolving replica, whatever it says of a primary", func(_ *bench, l *localState, _ *managerapi.FailsafeRequest) {
-			l.role, l.primary = ag.RoleResolving, "AG1-0"
+		{"a resolving replica, whatever it says of a primary", func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) {
+			l.Role, l.Primary = ag.RoleResolving, "AG1-0"
 		}, true, ""},
-		{"a PRIMARY itself", func(_ *bench, l *localState, _ *managerapi.FailsafeRequest) { l.role = ag.RolePrimary }, false, "PRIMARY itself"},
-		{"another resource", func(_ *bench, _ *localState, r *managerapi.FailsafeRequest) { r.AGUID = "other" }, false, "another resource"},
-		{"another group", func(_ *bench, _ *localState, r *managerapi.FailsafeRequest) { r.GroupID = "other" }, false, "another group"},
-		{"an epoch below the seal", func(b *bench, _ *localState, _ *managerapi.FailsafeRequest) {
-			_, err := (handler{b.m}).Seal(context.Background(), managerapi.SealRequest{AGUID: b.m.cfg.UID, Epoch: 9, Version: "100"})
+		{"a PRIMARY itself", func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) { l.Role = ag.RolePrimary }, false, "PRIMARY itself"},
+		{"another resource", func(_ *bench, _ *local.State, r *managerapi.FailsafeRequest) { r.AGUID = "other" }, false, "another resource"},
+		{"another group", func(_ *bench, _ *local.State, r *managerapi.FailsafeRequest) { r.GroupID = "other" }, false, "another group"},
+		{"an epoch below the seal", func(b *bench, _ *local.State, _ *managerapi.FailsafeRequest) {
+			_, err := (handler{b.m}).Seal(context.Background(), managerapi.SealRequest{AGUID: b.m.Config.UID, Epoch: 9, Version: "100"})
 			if err != nil {
 				b.t.Fatal(err)
 			}
 		}, false, "sealed below epoch 9"},
-		{"an epoch below what was heard", func(b *bench, _ *localState, _ *managerapi.FailsafeRequest) {
-			if err := (handler{b.m}).Seen(context.Background(), managerapi.Seen{AGUID: b.m.cfg.UID, Epoch: 8}); err != nil {
+		{"an epoch below what was heard", func(b *bench, _ *local.State, _ *managerapi.FailsafeRequest) {
+			if err := (handler{b.m}).Seen(context.Background(), managerapi.Seen{AGUID: b.m.Config.UID, Epoch: 8}); err != nil {
 				b.t.Fatal(err)
 			}
 		}, false, "epoch 8 was seen already"},
@@ -91,12 +92,12 @@ func TestFailsafe_AnswersByWhatTheOwnServerFollows(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			b := newBench(t, t.TempDir())
-			local := localState{
-				role: ag.RoleSecondary, groupID: "GROUP-1", primary: "AG1-1",
+			reading := local.State{
+				Role: ag.RoleSecondary, GroupID: "GROUP-1", Primary: "AG1-1",
 			}
-			r := managerapi.FailsafeRequest{AGUID: b.m.cfg.UID, GroupID: "group-1", Epoch: 5, Holder: asker}
-			tt.change(b, &local, &r)
-			b.m.view.saw(local)
+			r := managerapi.FailsafeRequest{AGUID: b.m.Config.UID, GroupID: "group-1", Epoch: 5, Holder: asker}
+			tt.change(b, &reading, &r)
+			b.m.View.Saw(reading)
 			a, err := (handler{b.m}).Failsafe(context.Background(), r)
 			if err != nil || a.Granted != tt.want || !strings.Contains(a.Reason, tt.reason) {
 				t.Errorf("got %+v, %v", a, err)

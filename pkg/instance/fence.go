@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
@@ -36,7 +37,7 @@ func (m *manager) readFence(ctx context.Context) (*fenceOrder, error) {
 		return nil, err
 	}
 	for i := range orders {
-		if orders[i].Replica == m.id.Pod {
+		if orders[i].Replica == m.Identity.Pod {
 			return &orders[i], nil
 		}
 	}
@@ -52,7 +53,7 @@ func (m *manager) firstFence(ctx context.Context) *fenceOrder {
 	}
 	order, err := m.readFence(ctx)
 	if err != nil {
-		m.logOnce("fenced", fmt.Errorf("read whether this replica is fenced: %w", err))
+		m.LogOnce("fenced", fmt.Errorf("read whether this replica is fenced: %w", err))
 		return known
 	}
 	m.rememberFence(order)
@@ -64,18 +65,18 @@ func (m *manager) rememberFence(order *fenceOrder) {
 		return
 	}
 	if _, err := m.stateFile.Update(func(p *volume.State) { p.Fenced = order }); err != nil {
-		m.logOnce("store the fence", err)
+		m.LogOnce("store the fence", err)
 	}
 }
 
 // fenceLoop follows the annotation.
 func (m *manager) fenceLoop(ctx context.Context) {
-	for pause(ctx, fenceInterval) {
+	for local.Sleep(ctx, fenceInterval) {
 		order, err := m.readFence(ctx)
 		if ctx.Err() != nil {
 			return
 		}
-		m.logOnce("fenced", err)
+		m.LogOnce("fenced", err)
 		if err != nil {
 			continue // no answer changes nothing
 		}
@@ -89,12 +90,12 @@ func (m *manager) fenceLoop(ctx context.Context) {
 // told to stop. Then the container ends: the next one is a new run that has no
 // authority (R3).
 func (m *manager) stayFenced(ctx context.Context, signals <-chan os.Signal, order *fenceOrder) {
-	m.view.with(func(v *view) {
-		v.phase, v.alive = phaseFenced, false
-		v.accepted, v.loginProblem = false, "this replica is fenced"
-		v.localKnown, v.localProblem = false, "this replica is fenced"
+	m.View.Update(func(v *local.View) {
+		v.Phase, v.Alive = local.PhaseFenced, false
+		v.Accepted, v.LoginProblem = false, "this replica is fenced"
+		v.LocalKnown, v.LocalProblem = false, "this replica is fenced"
 	})
-	m.log.Info("Replica stays fenced", "by", order.By, "reason", order.Reason)
+	m.Log.Info("Replica stays fenced", "by", order.By, "reason", order.Reason)
 	for {
 		select {
 		case <-ctx.Done():
@@ -105,7 +106,7 @@ func (m *manager) stayFenced(ctx context.Context, signals <-chan os.Signal, orde
 			}
 		case now := <-m.fences:
 			if now == nil {
-				m.log.Info("Replica is no longer fenced: the container restarts")
+				m.Log.Info("Replica is no longer fenced: the container restarts")
 				return
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/instancetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
@@ -53,7 +54,7 @@ func TestBeginAgain_MovesOnlyWhatAnInterruptedFirstStartHasCopied(t *testing.T) 
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			o := config.Options{DataDir: t.TempDir()}
-			interrupt(t, o, c.files...)
+			instancetest.InterruptFirstStart(t, o, c.files...)
 			if c.change != nil {
 				if err := c.change(o); err != nil {
 					t.Fatal(err)
@@ -81,7 +82,7 @@ func TestBeginAgain_DoesNotFillTheVolume(t *testing.T) {
 	o := config.Options{DataDir: t.TempDir()}
 	var got []string
 	for range mostInterrupted + 2 {
-		interrupt(t, o, inData("master.mdf")...)
+		instancetest.InterruptFirstStart(t, o, inData("master.mdf")...)
 		to, err := beginAgain(o)
 		if (to == "") != (err != nil) {
 			t.Errorf("moved to %q, %v", to, err)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/controlplane"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
@@ -14,7 +15,7 @@ import (
 
 // guard decides whether this server may write. It is the only part of a run, besides the supervisor, that can have sqlservr killed.
 type guard struct {
-	*ownServer
+	*local.Server
 	authority *authority
 	// api is nil if there is no Lease.
 	api     controlplane.API
@@ -26,8 +27,8 @@ type guard struct {
 
 // newGuard returns a guard that begins with the state first and stores its promises in file.
 // kill must have sqlservr killed at once, and must not block.
-func newGuard(server *ownServer, api controlplane.API, first lease.State, file *volume.StateFile, kill func(*exit.Error)) *guard {
-	return &guard{ownServer: server, authority: newAuthority(first, file), api: api, kill: kill, metrics: newMetrics()}
+func newGuard(server *local.Server, api controlplane.API, first lease.State, file *volume.StateFile, kill func(*exit.Error)) *guard {
+	return &guard{Server: server, authority: newAuthority(first, file), api: api, kill: kill, metrics: newMetrics()}
 }
 
 // State returns what this run knows about the Lease and the write lease.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/instancetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
@@ -21,20 +22,20 @@ func TestAuthority_ASealIsAnsweredOnceItIsStored(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {
-		server, _ := fixtureServer(t, dir)
+		server, _ := instancetest.NewServer(t, dir)
 		files, err := volume.Recall(nil, func(string, []byte) error {
 			time.Sleep(10 * time.Second)
 			return nil
-		}, server.cfg.UID)
+		}, server.Config.UID)
 		if err != nil {
 			t.Fatal(err)
 		}
-		first := lease.NewState(server.run, server.cfg.UID, server.timing(), server.clock.Now(), files.State.Get().Authority)
+		first := lease.NewState(server.Run, server.Config.UID, server.Timing(), server.Clock.Now(), files.State.Get().Authority)
 		g := newGuard(server, nil, first, files.State, func(e *exit.Error) { t.Errorf("killed: %v", e) })
 		answered := make(chan time.Time, 1)
 		asked := time.Now()
 		go func() {
-			a, err := g.seal(managerapi.SealRequest{AGUID: g.cfg.UID, Epoch: 6, Version: "7"})
+			a, err := g.seal(managerapi.SealRequest{AGUID: g.Config.UID, Epoch: 6, Version: "7"})
 			if err != nil || !a.OK {
 				t.Errorf("answered %+v, %v", a, err)
 			}
@@ -60,7 +61,7 @@ func TestAuthority_ASealIsAnsweredOnceItIsStored(t *testing.T) {
 
 func TestParseDiagnostics_NeedsItsThreeComponents(t *testing.T) {
 	t.Parallel()
-	full := diagnosticsResult(true)
+	full := instancetest.DiagnosticsResult(true)
 	d, err := parseDiagnostics([]mssql.Result{full})
 	if err != nil || d.System != 3 || d.Resource != 3 || d.QueryProcessing != 3 {
 		t.Errorf("got %+v, %v", d, err)

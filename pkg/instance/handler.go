@@ -35,27 +35,27 @@ type handler struct{ m *manager }
 func (h handler) Status(context.Context) ag.Manager { return h.m.status() }
 
 func (m *manager) status() ag.Manager {
-	now := m.clock.Now().Mono
-	v := m.view.snapshot()
+	now := m.Clock.Now().Mono
+	v := m.View.Snapshot()
 	s := m.guard.State().Manager(now)
 	s.Version, s.Level = version.Get().Version, ag.ManagerLevel
 	s.HasVolumeLock = m.lock != nil
-	s.Server, s.Problems, s.CutOffFrom, s.Reaches = string(v.phase), v.problems, v.cutOffFrom, v.reaches
-	if v.ownLoginProblem != "" && m.cfg.Group == "" {
-		s.Problems = append(slices.Clip(s.Problems), v.ownLoginProblem)
+	s.Server, s.Problems, s.CutOffFrom, s.Reaches = string(v.Phase), v.Problems, v.CutOffFrom, v.Reaches
+	if v.OwnLoginProblem != "" && m.Config.Group == "" {
+		s.Problems = append(slices.Clip(s.Problems), v.OwnLoginProblem)
 	}
-	if v.alive && m.keeper.steppingAside() {
+	if v.Alive && m.keeper.steppingAside() {
 		s.Server = ag.ServerStopping
 	}
-	s.Suspended, s.Removed, s.UnsavedLogs = m.objects.Get().Suspended, v.removed, v.unsavedLogs
-	s.Backups, s.Missing, s.Users, s.Collation = v.backups, v.missing, v.users, v.collation
-	s.Problems = append(slices.Clip(s.Problems), v.ownersHeld...)
-	if m.cfg.Group != "" {
-		s.Objects = m.copier.loginStatus(m.clock.Now(), v.ownLoginProblem)
+	s.Suspended, s.Removed, s.UnsavedLogs = m.Objects.Get().Suspended, v.Removed, v.UnsavedLogs
+	s.Backups, s.Missing, s.Users, s.Collation = v.Backups, v.Missing, v.Users, v.Collation
+	s.Problems = append(slices.Clip(s.Problems), v.OwnersHeld...)
+	if m.Config.Group != "" {
+		s.Objects = m.copier.loginStatus(m.Clock.Now(), v.OwnLoginProblem)
 	}
-	if v.diagnosticsKnown {
-		d := v.diagnostics
-		d.Ago = now - v.diagnosticsAt
+	if v.DiagnosticsKnown {
+		d := v.Diagnostics
+		d.Ago = now - v.DiagnosticsAt
 		s.Diagnostics = &d
 	}
 	return s

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -18,30 +19,30 @@ import (
 // in a row. A PRIMARY that is beyond saving is killed (R7): a process that still
 // runs but does nothing would hold on to the role for ever.
 func (g *guard) healthLoop(ctx context.Context) {
-	s := g.newSession()
-	defer s.close()
+	s := g.NewSession()
+	defer s.Close()
 	start := int64(0)
 	failures := 0
-	for pause(ctx, g.cfg.Health.Interval.Duration) {
-		v := g.view.snapshot()
-		if !v.accepted || v.phase != phaseRunning && v.phase != phaseHandover {
+	for local.Sleep(ctx, g.Config.Health.Interval.Duration) {
+		v := g.View.Snapshot()
+		if !v.Accepted || v.Phase != local.PhaseRunning && v.Phase != local.PhaseHandover {
 			failures = 0
-			s.close()
+			s.Close()
 			continue
 		}
-		if n := g.starts.Load(); n != start {
+		if n := g.Starts.Load(); n != start {
 			start, failures = n, 0
-			s.close()
+			s.Close()
 		}
-		asked := g.clock.Now().Mono
+		asked := g.Clock.Now().Mono
 		d, err := g.diagnose(ctx, s)
 		if ctx.Err() != nil {
 			return
 		}
 		switch {
-		case !lease.DiagnosticsBad(d, lease.Threshold(g.cfg.Health.Threshold)):
+		case !lease.DiagnosticsBad(d, lease.Threshold(g.Config.Health.Threshold)):
 			failures = 0
-		case shutOut(err), err != nil && g.view.snapshot().adminAt > asked:
+		case local.IsShutOut(err), err != nil && g.View.Snapshot().AdminAt > asked:
 			// A server that answers: it refuses this login, or has no free worker thread but that of its
 			// administrator connection.
 		default:
@@ -52,11 +53,11 @@ func (g *guard) healthLoop(ctx context.Context) {
 }
 
 // diagnose is one question. No answer in time is an answer too: the error is also in the diagnostics.
-func (g *guard) diagnose(ctx context.Context, s *localSession) (ag.Diagnostics, error) {
-	ctx, cancel := context.WithTimeout(ctx, g.cfg.Health.Timeout.Duration)
+func (g *guard) diagnose(ctx context.Context, s *local.Session) (ag.Diagnostics, error) {
+	ctx, cancel := context.WithTimeout(ctx, g.Config.Health.Timeout.Duration)
 	defer cancel()
 	d, err := func() (ag.Diagnostics, error) {
-		c, err := s.open(ctx)
+		c, err := s.Open(ctx)
 		if err != nil {
 			return ag.Diagnostics{}, err
 		}
@@ -67,7 +68,7 @@ func (g *guard) diagnose(ctx context.Context, s *localSession) (ag.Diagnostics, 
 		return parseDiagnostics(results)
 	}()
 	if err != nil {
-		s.close()
+		s.Close()
 		d.Error = err.Error()
 	}
 	return d, err
@@ -137,19 +138,19 @@ func number(v any) int {
 // enterDiagnostics publishes an answer and carries out R7.
 func (g *guard) enterDiagnostics(d ag.Diagnostics, failures int) {
 	d.Failures = failures
-	now := g.clock.Now().Mono
-	g.view.with(func(v *view) { v.diagnostics, v.diagnosticsAt, v.diagnosticsKnown = d, now, true })
+	now := g.Clock.Now().Mono
+	g.View.Update(func(v *local.View) { v.Diagnostics, v.DiagnosticsAt, v.DiagnosticsKnown = d, now, true })
 	if failures > 0 {
-		g.log.Warn("Health check failed", "failures", failures, "system", d.System, "resource", d.Resource,
+		g.Log.Warn("Health check failed", "failures", failures, "system", d.System, "resource", d.Resource,
 			"queryProcessing", d.QueryProcessing, "err", d.Error)
 	}
-	v := g.view.snapshot()
+	v := g.View.Snapshot()
 	server := g.suspect(v)
-	if !g.cfg.External || !maybePrimary(server) {
+	if !g.Config.External || !local.MaybePrimary(server) {
 		return
 	}
-	tooMany := int(g.cfg.Health.Failures)
-	if failures > 0 && g.present().Paused {
+	tooMany := int(g.Config.Health.Failures)
+	if failures > 0 && g.CurrentConfig().Paused {
 		tooMany = 0 // nobody would promote the server again
 	}
 	verdict := g.State().Kill(lease.KillInput{

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
@@ -18,9 +19,9 @@ const checkpointTimeout = 2 * time.Second
 
 // wakeRounds wakes idle databases in a group without a Lease, which has no keeper to do it.
 func (keeper *commitKeeper) wakeRounds(ctx context.Context) {
-	for keeper.cfg.Group != "" && pause(ctx, keeper.timing().Renew) {
-		if v := keeper.view.snapshot(); v.serving() && v.localKnown && v.local.role == ag.RolePrimary {
-			keeper.logOnce("idle databases", keeper.wakeIdle(ctx, v.local.idle))
+	for keeper.Config.Group != "" && local.Sleep(ctx, keeper.Timing().Renew) {
+		if v := keeper.View.Snapshot(); v.Serving() && v.LocalKnown && v.Local.Role == ag.RolePrimary {
+			keeper.LogOnce("idle databases", keeper.wakeIdle(ctx, v.Local.Idle))
 		}
 	}
 }
@@ -34,7 +35,7 @@ func (keeper *commitKeeper) wakeIdle(ctx context.Context, databases []string) er
 	}
 	ctx, cancel := context.WithTimeout(ctx, checkpointTimeout)
 	defer cancel()
-	c, err := keeper.dialSysadmin(ctx)
+	c, err := keeper.DialSysadmin(ctx)
 	if err != nil {
 		return fmt.Errorf("send CHECKPOINT to %s: %w", strings.Join(databases, ", "), err)
 	}

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/instancetest"
 )
 
 func TestRun_TheServerMayOpenAsManyFilesAsTheContainer(t *testing.T) {
@@ -56,7 +58,7 @@ func TestRun_AnInterruptedFirstStartSetsThePasswordAgain(t *testing.T) {
 		t.Run(mode, func(t *testing.T) {
 			t.Parallel()
 			dir, o := prepareRun(t, standalone(t))
-			interrupt(t, o, "data/master.mdf", "data/mastlog.ldf", "data/tempdb.mdf")
+			instancetest.InterruptFirstStart(t, o, "data/master.mdf", "data/mastlog.ldf", "data/tempdb.mdf")
 			r := startRun(t, dir, o, mode, "db-0")
 			const option = "--reset-sa-password"
 			if mode == "run" {
@@ -82,7 +84,7 @@ func TestRun_AnInterruptedFirstStartSetsThePasswordAgain(t *testing.T) {
 func TestRun_AFirstStartThatEndedWhileFilesWereCopiedBeginsAgain(t *testing.T) {
 	t.Parallel()
 	dir, o := prepareRun(t, standalone(t))
-	interrupt(t, o, "data/master.mdf")
+	instancetest.InterruptFirstStart(t, o, "data/master.mdf")
 	r := startRun(t, dir, o, "run", "db-0")
 	s := r.started()
 	if slices.Contains(s.Args, "--reset-sa-password") || !slices.Contains(s.Env, "MSSQL_SA_PASSWORD="+testSAPassword) {

@@ -23,7 +23,7 @@ import (
 
 // lastCapture is what the last primary had of these jobs.
 func (jc *jobCopier) lastCapture() objectsync.Capture {
-	if o := jc.objects.Get(); o.Group == jc.cfg.UID {
+	if o := jc.Objects.Get(); o.Group == jc.Config.UID {
 		return o.Capture
 	}
 	return objectsync.Capture{}
@@ -33,8 +33,8 @@ func (jc *jobCopier) rememberCapture(c objectsync.Capture) error {
 	if !c.Known || reflect.DeepEqual(c, jc.lastCapture()) {
 		return nil
 	}
-	return jc.objects.Update(func(o *volume.Objects) {
-		o.BelongTo(jc.cfg.UID)
+	return jc.Objects.Update(func(o *volume.Objects) {
+		o.BelongTo(jc.Config.UID)
 		o.Capture = c
 	})
 }
@@ -103,7 +103,7 @@ func (jc *jobCopier) runCleanup(ctx context.Context, c mssql.Conn, seen serverJo
 	if seen.enabled[job] == runs {
 		return nil
 	}
-	jc.log.Info("Cleanup of change data capture is as on the last primary", "database", database, "enabled", runs)
+	jc.Log.Info("Cleanup of change data capture is as on the last primary", "database", database, "enabled", runs)
 	return c.Exec(ctx, tsql.EnableJob(job, runs))
 }
 

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -30,7 +31,7 @@ const jobsWork = 30 * time.Second
 
 // jobCopier copies jobs and messages. Only the copy loop uses it, so it needs no lock.
 type jobCopier struct {
-	*ownServer
+	*local.Server
 	// askOthers returns the lists of the other replicas, and the names of those that do not respond.
 	askOthers func(ctx context.Context, epoch int64) (others []objectsync.List, silent []string)
 	state     jobCopies
@@ -54,23 +55,23 @@ type jobCopies struct {
 
 // jobMode says what is done about jobs that differ from the primary's.
 func (jc *jobCopier) jobMode() objectsync.Mode {
-	return cmp.Or(objectsync.Mode(jc.present().ServerObjects.Jobs), objectsync.Report)
+	return cmp.Or(objectsync.Mode(jc.CurrentConfig().ServerObjects.Jobs), objectsync.Report)
 }
 
 func (jc *jobCopier) jobRecords() (jobs, messages objectsync.Record) {
-	o := jc.objects.Get()
-	if o.Group != jc.cfg.UID {
+	o := jc.Objects.Get()
+	if o.Group != jc.Config.UID {
 		return jobs, messages
 	}
 	return o.Jobs, o.Messages
 }
 
 func (jc *jobCopier) rememberJobs(jobs, messages objectsync.Record) error {
-	if o := jc.objects.Get(); o.Group == jc.cfg.UID && reflect.DeepEqual(o.Jobs, jobs) && reflect.DeepEqual(o.Messages, messages) {
+	if o := jc.Objects.Get(); o.Group == jc.Config.UID && reflect.DeepEqual(o.Jobs, jobs) && reflect.DeepEqual(o.Messages, messages) {
 		return nil
 	}
-	return jc.objects.Update(func(o *volume.Objects) {
-		o.BelongTo(jc.cfg.UID)
+	return jc.Objects.Update(func(o *volume.Objects) {
+		o.BelongTo(jc.Config.UID)
 		o.Jobs, o.Messages = jobs, messages
 	})
 }
@@ -82,7 +83,7 @@ func (jc *jobCopier) watchJobs(ctx context.Context, c mssql.Conn, w objectsync.W
 	ctx, cancel := context.WithTimeout(ctx, jobsWork)
 	defer cancel()
 	jobs, messages := jc.jobRecords()
-	if now := jc.clock.Now().Mono; !k.known || fresh || jobs.Follows && len(jobs.Waiting) > 0 || now-k.at >= jobsInterval {
+	if now := jc.Clock.Now().Mono; !k.known || fresh || jobs.Follows && len(jobs.Waiting) > 0 || now-k.at >= jobsInterval {
 		seen, err := readJobs(ctx, c)
 		if err != nil {
 			return err
@@ -90,7 +91,7 @@ func (jc *jobCopier) watchJobs(ctx context.Context, c mssql.Conn, w objectsync.W
 		var problem error
 		w.FirstSinceStart = !k.known
 		jobs = watchNamed(jc, objectsync.Jobs, jc.jobMode(), jobs, w, k.seen.jobs, seen.jobs)
-		messages = watchNamed(jc, objectsync.Messages, jc.loginMode(), messages, w, k.seen.messages, seen.messages)
+		messages = watchNamed(jc, objectsync.Messages, jc.LoginMode(), messages, w, k.seen.messages, seen.messages)
 		if jobs.Begun && !jobs.Complete || messages.Begun && !messages.Complete {
 			seen, jobs, messages, problem = jc.recoverJobs(ctx, c, seen, jobs, messages)
 		}
@@ -107,7 +108,7 @@ func (jc *jobCopier) watchJobs(ctx context.Context, c mssql.Conn, w objectsync.W
 		}
 		k.seen, k.known, k.at, k.problem = seen, true, now, problem
 		uncopied, err := readUncopied(ctx, c, seen.master)
-		if jc.logOnce("objects that are not copied", err); err == nil {
+		if jc.LogOnce("objects that are not copied", err); err == nil {
 			k.uncopied = uncopied
 		}
 	}
@@ -124,7 +125,7 @@ func watchNamed[T any](jc *jobCopier, sort objectsync.Sort[T], mode objectsync.M
 	}
 	r, held := sort.Watch(r, w, before, now)
 	if len(held) > 0 {
-		jc.log.Warn("Jobs or messages have disappeared, and stay on the other replicas: too many at once, or this primary may be none any more", "names", held)
+		jc.Log.Warn("Jobs or messages have disappeared, and stay on the other replicas: too many at once, or this primary may be none any more", "names", held)
 	}
 	return r
 }
@@ -157,7 +158,7 @@ func (jc *jobCopier) recoverJobs(ctx context.Context, c mssql.Conn, seen serverJ
 	}
 	for _, x := range lostMessages {
 		if err := c.Exec(ctx, tsql.AddMessage(x)); err != nil {
-			jc.log.Warn("Message could not be brought back", "message", x.Number, "err", err.Error())
+			jc.Log.Warn("Message could not be brought back", "message", x.Number, "err", err.Error())
 		}
 	}
 	for _, j := range lostJobs {
@@ -166,10 +167,10 @@ func (jc *jobCopier) recoverJobs(ctx context.Context, c mssql.Conn, seen serverJ
 			err = runJob(ctx, c, j)
 		}
 		if err != nil {
-			jc.log.Warn("Job could not be brought back", "job", j.Name, "err", err.Error())
+			jc.Log.Warn("Job could not be brought back", "job", j.Name, "err", err.Error())
 			continue
 		}
-		jc.log.Info("Job was brought back", "job", j.Name)
+		jc.Log.Info("Job was brought back", "job", j.Name)
 	}
 	seen, err = readJobs(ctx, c)
 	return seen, jobs, messages, err
@@ -185,7 +186,7 @@ func (jc *jobCopier) followJobs(ctx context.Context, c mssql.Conn, list objectsy
 		return nil, nil, err
 	}
 	jobs, messages := jc.jobRecords()
-	newTexts, texts, messages := objectsync.Messages.Plan(list.Messages, list.Epoch, seen.messages, messages, jc.loginMode())
+	newTexts, texts, messages := objectsync.Messages.Plan(list.Messages, list.Epoch, seen.messages, messages, jc.LoginMode())
 	newJobs, others, jobs := objectsync.Jobs.Plan(list.Jobs, list.Epoch, seen.jobs, jobs, jc.jobMode())
 	jobs.Follows = true
 	if err := jc.rememberJobs(jobs, messages); err != nil {
@@ -224,7 +225,7 @@ func (jc *jobCopier) followJobs(ctx context.Context, c mssql.Conn, list objectsy
 	}
 	if len(list.Uncopied) > 0 || list.Inventory.Known {
 		here, unread := readUncopied(ctx, c, seen.master)
-		if jc.logOnce("objects that are not copied", unread); unread == nil {
+		if jc.LogOnce("objects that are not copied", unread); unread == nil {
 			differ = append(differ, here.Differences(objectsync.Uncopied{Names: list.Uncopied, Inventory: list.Inventory}, list.Master)...)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
@@ -19,7 +20,7 @@ func startJobGroup(t *testing.T) *loginGroup {
 	t.Helper()
 	g := startLoginGroup(t, func(c *simserver.Config) { c.Engine.Agent = true })
 	for _, m := range g.managers {
-		m.cfg.ServerObjects.Jobs = string(objectsync.Sync)
+		m.Config.ServerObjects.Jobs = string(objectsync.Sync)
 	}
 	return g
 }
@@ -141,7 +142,7 @@ func TestJobs_OfAMissingOwnerAreNotCopied(t *testing.T) {
 	g.run(0, "CREATE LOGIN [etl] WITH PASSWORD = N'First;Passw0rd'", "EXEC msdb.dbo.sp_add_job @job_name = N'load', @owner_login_name = N'etl'",
 		"EXEC sp_addmessage @msgnum = 50001, @severity = 16, @msgtext = N'no stock for %s'")
 	for _, m := range g.managers {
-		m.cfg.ServerObjects.Logins = string(objectsync.Report)
+		m.Config.ServerObjects.Logins = string(objectsync.Report)
 	}
 	differ := func() string {
 		if s := g.managers[1].status().Objects; s != nil {
@@ -156,12 +157,12 @@ func TestJobs_OfAMissingOwnerAreNotCopied(t *testing.T) {
 		t.Errorf("%s jobs were copied", n)
 	}
 	g.round()
-	isSA := func(d ag.LoginDifference) bool { return d.Login == saLogin }
-	if s := g.managers[1].status().Objects; slices.ContainsFunc(s.Differences, isSA) || g.managers[0].loginRecord().Begun || g.managers[1].loginRecord().Begun {
+	isSA := func(d ag.LoginDifference) bool { return d.Login == local.SALogin }
+	if s := g.managers[1].status().Objects; slices.ContainsFunc(s.Differences, isSA) || g.managers[0].LoginRecord().Begun || g.managers[1].LoginRecord().Begun {
 		t.Errorf("while logins are only shown, nothing of them is copied, and sa has the password of its Secret everywhere: %+v", s.Differences)
 	}
 	for _, m := range g.managers {
-		m.cfg.ServerObjects.Logins = ""
+		m.Config.ServerObjects.Logins = ""
 	}
 	g.jobsUntil("the login and its job are there", func() bool {
 		return g.ask(1, "SELECT SUSER_SNAME(owner_sid) FROM msdb.dbo.sysjobs WHERE name = N'load'") == "etl"
@@ -192,7 +193,7 @@ EXEC msdb.dbo.sp_add_jobserver @job_name = N'it''s'`)
 	same := func() bool {
 		var jobs []ag.Job
 		for i := range g.managers {
-			c, err := g.sessions[i].open(t.Context())
+			c, err := g.sessions[i].Open(t.Context())
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -226,7 +227,7 @@ func TestJobs_OfChangeDataCaptureRunOnTheNewPrimary(t *testing.T) {
 	t.Parallel()
 	g := startJobGroup(t)
 	for _, m := range g.managers {
-		m.cfg.ServerObjects.Jobs = "" // whatever it says
+		m.Config.ServerObjects.Jobs = "" // whatever it says
 	}
 	g.run(0, "USE [orders]; EXEC sys.sp_cdc_enable_db; EXEC sys.sp_cdc_add_job @job_type = N'capture', @maxtrans = 5000; EXEC sys.sp_cdc_add_job @job_type = N'cleanup', @retention = 20160")
 	g.until("the first comparison", g.carried)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
@@ -52,13 +53,13 @@ func startJob(ctx context.Context, c mssql.Conn, name string) error {
 }
 
 // restJobs disables the jobs that run on the primary only, once this server is none: it does not wait for the new one.
-func (jc *jobCopier) restJobs(ctx context.Context, s *adminSession) error {
+func (jc *jobCopier) restJobs(ctx context.Context, s *local.SysadminSession) error {
 	jobs, messages := jc.jobRecords()
 	if !jobs.Begun || jc.jobMode() == objectsync.Report {
 		jobs.Follows, jc.state.rested = true, true
 		return jc.rememberJobs(jobs, messages)
 	}
-	c, err := s.open(ctx)
+	c, err := s.Open(ctx)
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
@@ -22,9 +23,9 @@ const briskKeeping = 250 * time.Millisecond
 // (safety rules R14 to R19), so that it works without the controller.
 type ruleKeeper struct {
 	keeper *commitKeeper
-	s      *localSession
+	s      *local.Session
 	// databases may take the server longer than a round.
-	databases *databaseReader
+	databases *local.DatabaseReader
 	state     lease.Keeper
 	// altering brings the answer to an ALTER that is under way. It is awaited however long that takes:
 	// a canceled one may be carried out after the next (R18), and it waits for a quorum.
@@ -38,22 +39,22 @@ type ruleKeeper struct {
 const longestRetry = 16 * time.Second
 
 func (keeper *commitKeeper) keeperLoop(ctx context.Context) {
-	k := &ruleKeeper{keeper: keeper, s: keeper.newSession(), databases: keeper.newDatabaseReader()}
-	defer k.s.close()
-	defer k.databases.close()
+	k := &ruleKeeper{keeper: keeper, s: keeper.NewSession(), databases: keeper.NewDatabaseReader()}
+	defer k.s.Close()
+	defer k.databases.Close()
 	for k.wait(ctx) {
 		if !keeper.mayKeep() {
 			k.state, k.refusals = lease.Keeper{}, 0
-			k.s.close()
-			k.databases.rest()
+			k.s.Close()
+			k.databases.Rest()
 			keeper.asides.forget()
-			keeper.view.with(func(v *view) { v.commitPending = false })
+			keeper.View.Update(func(v *local.View) { v.CommitPending = false })
 			continue
 		}
 		err := k.tick(ctx)
-		keeper.logOnce("commit rule", err)
+		keeper.LogOnce("commit rule", err)
 		if err != nil {
-			k.s.close()
+			k.s.Close()
 		}
 	}
 }
@@ -75,64 +76,64 @@ func (k *ruleKeeper) wait(ctx context.Context) bool {
 // pause until the next round: short while the own server is being promoted, and until its followers
 // are there or k is lowered.
 func (k *ruleKeeper) pause() time.Duration {
-	v := k.keeper.view.snapshot()
-	fresh := v.primaryKnown && !k.state.Met && k.keeper.clock.Now().Mono-v.primaryAt < briskFor
-	_, _, waiting := k.keeper.asides.names(k.keeper.clock.Now().Mono)
+	v := k.keeper.View.Snapshot()
+	fresh := v.PrimaryKnown && !k.state.Met && k.keeper.Clock.Now().Mono-v.PrimaryAt < local.NewPrimaryFor
+	_, _, waiting := k.keeper.asides.names(k.keeper.Clock.Now().Mono)
 	if k.keeper.authority.Promoting() || waiting || fresh && k.keeper.mayKeep() {
 		return briskKeeping
 	}
-	return k.keeper.timing().Renew
+	return k.keeper.Timing().Renew
 }
 
 // mayKeep: the Lease names this run, and the server said PRIMARY, or is about to.
 func (keeper *commitKeeper) mayKeep() bool {
-	v := keeper.view.snapshot()
-	return v.serving() && keeper.authority.Holds() && (v.localKnown && v.local.role == ag.RolePrimary || keeper.authority.Promoting())
+	v := keeper.View.Snapshot()
+	return v.Serving() && keeper.authority.Holds() && (v.LocalKnown && v.Local.Role == ag.RolePrimary || keeper.authority.Promoting())
 }
 
 // tick is one round: read, plan, carry out. The first step that fails ends it.
 func (k *ruleKeeper) tick(ctx context.Context) error {
 	keeper := k.keeper
-	aside, leaving, _ := keeper.asides.names(keeper.clock.Now().Mono)
-	local, err := k.s.read(ctx)
+	aside, leaving, _ := keeper.asides.names(keeper.Clock.Now().Mono)
+	local, err := k.s.Read(ctx)
 	if err != nil {
 		return fmt.Errorf("read the local server: %w", err)
 	}
-	if local.role != ag.RolePrimary {
+	if local.Role != ag.RolePrimary {
 		return nil
 	}
-	keeper.view.saw(local)
+	keeper.View.Saw(local)
 	if err := keeper.authority.JudgePending(ctx, k.s, local); err != nil {
 		return err
 	}
-	known, err := k.databases.await(ctx, &local)
+	known, err := k.databases.Await(ctx, &local)
 	if err != nil {
 		return fmt.Errorf("read the databases of the group: %w", err)
 	}
 	if !known {
 		return nil // nothing is judged by an older answer
 	}
-	keeper.countReturned(local.synchronized)
-	keeper.logOnce("idle databases", keeper.wakeIdle(ctx, local.idle))
+	keeper.countReturned(local.Synchronized)
+	keeper.LogOnce("idle databases", keeper.wakeIdle(ctx, local.Idle))
 	if answered, err := k.answered(); !answered || err != nil {
 		return err
 	}
-	if k.refusals > 0 && keeper.clock.Now().Mono < k.retryAt {
+	if k.refusals > 0 && keeper.Clock.Now().Mono < k.retryAt {
 		return nil
 	}
 	record, err := keeper.authority.Settled(ctx)
 	if record == nil || err != nil {
 		return err // roles are on the move: the rule is the operation's
 	}
-	v := keeper.view.snapshot()
+	v := keeper.View.Snapshot()
 	seen := lease.RuleSeen{
-		Record: record.Rule, ServerK: local.k, Self: keeper.id.Pod, Configured: local.configured,
-		Synchronized: local.synchronized, PromotedAt: v.primaryAt, PromotedKnown: v.primaryKnown, Aside: aside, Leaving: leaving,
-		Disconnected: local.disconnected, Stale: record.Stale, Pending: local.pending > 0,
+		Record: record.Rule, ServerK: local.K, Self: keeper.Identity.Pod, Configured: local.Configured,
+		Synchronized: local.Synchronized, PromotedAt: v.PrimaryAt, PromotedKnown: v.PrimaryKnown, Aside: aside, Leaving: leaving,
+		Disconnected: local.Disconnected, Stale: record.Stale, Pending: local.Pending > 0,
 	}
-	want := lease.RuleWant{Required: keeper.cfg.Commit.Required, K: keeper.cfg.Commit.K, RelaxAfter: keeper.cfg.Commit.RelaxAfter.Duration, Omit: keeper.omit}
+	want := lease.RuleWant{Required: keeper.Config.Commit.Required, K: keeper.Config.Commit.K, RelaxAfter: keeper.Config.Commit.RelaxAfter.Duration, Omit: keeper.Omit}
 	var steps []lease.RuleStep
-	k.state, steps = k.state.Plan(want, seen, keeper.clock.Now().Mono)
+	k.state, steps = k.state.Plan(want, seen, keeper.Clock.Now().Mono)
 	switch {
 	case seen.EnoughWithoutAside():
 		keeper.asides.tell(aside, ag.TaskAnswer{State: ag.TaskDone})
@@ -147,7 +148,7 @@ func (k *ruleKeeper) tick(ctx context.Context) error {
 		if err := keeper.authority.RecordRule(ctx, *record, step.Rule); err != nil {
 			return fmt.Errorf("%s: %w", step.Kind, err)
 		}
-		keeper.log.Info("Number of required secondaries was changed", "step", step.String())
+		keeper.Log.Info("Number of required secondaries was changed", "step", step.String())
 	}
 	return nil
 }
@@ -157,15 +158,15 @@ func (k *ruleKeeper) alter(ctx context.Context, step lease.RuleStep) {
 	answer := make(chan error, 1)
 	k.altering = answer
 	go func() {
-		s := k.keeper.newSession()
-		defer s.close()
-		c, err := s.open(ctx)
+		s := k.keeper.NewSession()
+		defer s.Close()
+		c, err := s.Open(ctx)
 		if err == nil {
-			guard := tsql.Guard{Group: k.keeper.cfg.Group, Roles: []ag.Role{ag.RolePrimary}}
+			guard := tsql.Guard{Group: k.keeper.Config.Group, Roles: []ag.Role{ag.RolePrimary}}
 			err = mssql.ExecGuarded(ctx, c, tsql.SetCommitRule(guard, step.K))
 		}
 		if err == nil {
-			k.keeper.log.Info("Number of required secondaries was changed", "step", step.String())
+			k.keeper.Log.Info("Number of required secondaries was changed", "step", step.String())
 		} else {
 			err = fmt.Errorf("%s: %w", step.Kind, err)
 		}
@@ -185,7 +186,7 @@ func (k *ruleKeeper) answered() (bool, error) {
 			k.refusals = 0
 			return false, nil
 		}
-		k.retryAt = k.keeper.clock.Now().Mono + min(k.keeper.timing().Renew<<min(k.refusals, 5), longestRetry)
+		k.retryAt = k.keeper.Clock.Now().Mono + min(k.keeper.Timing().Renew<<min(k.refusals, 5), longestRetry)
 		k.refusals++
 		return false, err
 	default:

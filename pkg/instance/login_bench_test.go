@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -91,7 +92,7 @@ func (*bigServer) Close() error { return nil }
 type bigGroup struct {
 	managers [2]*testReplica
 	servers  [2]*bigServer
-	sessions [2]*adminSession
+	sessions [2]*local.SysadminSession
 	// sent is what the managers have told each other.
 	sent int64
 }
@@ -107,17 +108,17 @@ func newBigGroup(b *testing.B) *bigGroup {
 	g := &bigGroup{}
 	for i := range g.managers {
 		m := newTestReplica(b)
-		m.lists, m.log = g, slog.New(slog.DiscardHandler)
-		m.id.Pod = fmt.Sprintf("ag1-%d", i)
-		m.cfg.Lease = "" // nobody but the server tells who is the primary
-		m.starts.Store(1)
+		m.lists, m.Log = g, slog.New(slog.DiscardHandler)
+		m.Identity.Pod = fmt.Sprintf("ag1-%d", i)
+		m.Config.Lease = "" // nobody but the server tells who is the primary
+		m.Starts.Store(1)
 		g.servers[i], g.managers[i] = &bigServer{}, m
-		m.dial = func(context.Context, string, string) (mssql.Conn, error) { return g.servers[i], nil }
-		g.sessions[i] = m.newSysadminSession()
-		m.view.with(func(v *view) {
-			v.localKnown, v.local.role, v.local.primary = true, ag.RoleSecondary, "ag1-0"
+		m.Dial = func(context.Context, string, string) (mssql.Conn, error) { return g.servers[i], nil }
+		g.sessions[i] = m.NewSysadminSession()
+		m.View.Update(func(v *local.View) {
+			v.LocalKnown, v.Local.Role, v.Local.Primary = true, ag.RoleSecondary, "ag1-0"
 			if i == 0 {
-				v.local.role = ag.RolePrimary
+				v.Local.Role = ag.RolePrimary
 			}
 		})
 	}

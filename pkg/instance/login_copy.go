@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -84,8 +85,8 @@ type confirmation struct {
 
 // loginRounds keeps the logins of this server equal to the primary's, or tells the others of them.
 func (cp *copier) loginRounds(ctx context.Context) {
-	s := cp.newSysadminSession()
-	defer s.close()
+	s := cp.NewSysadminSession()
+	defer s.Close()
 	var asked chan struct{}
 	for {
 		wait, err := cp.copyLogins(ctx, s, asked != nil)
@@ -95,9 +96,9 @@ func (cp *copier) loginRounds(ctx context.Context) {
 		if ctx.Err() != nil {
 			return
 		}
-		cp.logOnce("logins of the group", err)
+		cp.LogOnce("logins of the group", err)
 		if err != nil {
-			s.close()
+			s.Close()
 		}
 		asked = cp.awaitRound(ctx, wait)
 	}
@@ -111,9 +112,9 @@ func (l *loginCopies) with(f func(*loginCopies)) {
 
 // copyLogins is one round, and remembers whether it has failed; it returns the pause before the next.
 // In a fresh one the others are asked for what they have now.
-func (cp *copier) copyLogins(ctx context.Context, s *adminSession, fresh bool) (time.Duration, error) {
+func (cp *copier) copyLogins(ctx context.Context, s *local.SysadminSession, fresh bool) (time.Duration, error) {
 	wait, err := cp.copyOnce(ctx, s, fresh)
-	now := cp.clock.Now().Mono
+	now := cp.Clock.Now().Mono
 	cp.logins.with(func(l *loginCopies) {
 		if err == nil {
 			l.problem = ""
@@ -127,44 +128,44 @@ func (cp *copier) copyLogins(ctx context.Context, s *adminSession, fresh bool) (
 	return wait, err
 }
 
-func (cp *copier) copyOnce(ctx context.Context, s *adminSession, fresh bool) (time.Duration, error) {
-	v := cp.view.snapshot()
-	if !v.accepted || !v.serving() || !v.localKnown {
-		s.close()
+func (cp *copier) copyOnce(ctx context.Context, s *local.SysadminSession, fresh bool) (time.Duration, error) {
+	v := cp.View.Snapshot()
+	if !v.Accepted || !v.Serving() || !v.LocalKnown {
+		s.Close()
 		return askInterval, nil
 	}
-	if cp.logins.started != cp.starts.Load() {
-		cp.logins.started, cp.logins.before, cp.jobs.state = cp.starts.Load(), nil, jobCopies{}
+	if cp.logins.started != cp.Starts.Load() {
+		cp.logins.started, cp.logins.before, cp.jobs.state = cp.Starts.Load(), nil, jobCopies{}
 		cp.logins.with(func(l *loginCopies) { l.passed = false })
 	}
-	if v.local.role == ag.RolePrimary {
-		if cp.hasAuthority() && cp.leaseState().GrantedEpoch == 0 {
+	if v.Local.Role == ag.RolePrimary {
+		if cp.HasLease() && cp.leaseState().GrantedEpoch == 0 {
 			return askInterval, nil
 		}
 		return cp.watchLogins(ctx, s, fresh)
 	}
 	cp.logins.before, cp.jobs.state.known, cp.logins.told = nil, false, logins.List{}
 	var jobs error
-	if !cp.jobs.state.rested && v.local.role != ag.RoleNone {
+	if !cp.jobs.state.rested && v.Local.Role != ag.RoleNone {
 		jobs = cp.jobs.restJobs(ctx, s) // logins do not wait for them
 	}
-	return askInterval, errors.Join(jobs, cp.followLogins(ctx, s, v.local.primary, fresh))
+	return askInterval, errors.Join(jobs, cp.followLogins(ctx, s, v.Local.Primary, fresh))
 }
 
 // remember writes the record, if it has changed, before anybody acts on it.
 func (cp *copier) remember(r logins.Record) error {
-	if o := cp.objects.Get(); o.Group == cp.cfg.UID && reflect.DeepEqual(o.Logins, r) {
+	if o := cp.Objects.Get(); o.Group == cp.Config.UID && reflect.DeepEqual(o.Logins, r) {
 		return nil
 	}
-	return cp.objects.Update(func(o *volume.Objects) {
-		o.BelongTo(cp.cfg.UID)
+	return cp.Objects.Update(func(o *volume.Objects) {
+		o.BelongTo(cp.Config.UID)
 		o.Logins = r
 	})
 }
 
 // publish makes a list the one that others get.
 func (cp *copier) publish(l logins.List) {
-	l.AGUID = cp.cfg.UID
+	l.AGUID = cp.Config.UID
 	text, err := json.Marshal(l)
 	if err != nil {
 		return // there is no such value in it
@@ -174,7 +175,7 @@ func (cp *copier) publish(l logins.List) {
 	if text, err = json.Marshal(l); err != nil {
 		return
 	}
-	now := cp.clock.Now().Mono
+	now := cp.Clock.Now().Mono
 	cp.logins.with(func(c *loginCopies) {
 		if !c.primary {
 			c.since = now
@@ -184,7 +185,7 @@ func (cp *copier) publish(l logins.List) {
 }
 
 func (cp *copier) sawLogins(n int, complete bool, differences []ag.LoginDifference, jobs []string) {
-	now := cp.clock.Now().Mono
+	now := cp.Clock.Now().Mono
 	cp.logins.with(func(l *loginCopies) {
 		l.seen = ag.ServerObjects{Logins: n, Complete: complete, Differences: differences[:min(len(differences), toldAtMost)], Count: len(differences), Jobs: jobs[:min(len(jobs), toldAtMost)], JobCount: len(jobs)}
 		l.seenAt = now

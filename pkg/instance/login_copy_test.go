@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -35,7 +36,7 @@ type loginGroup struct {
 	cluster  *simserver.Cluster
 	replicas []simserver.Replica
 	managers []*testReplica
-	sessions []*adminSession
+	sessions []*local.SysadminSession
 	epoch    int64
 	lease    ag.Authority
 
@@ -90,19 +91,19 @@ func startLoginGroup(t *testing.T, change ...func(*simserver.Config)) *loginGrou
 	g.replicas = g.cluster.MakeGroup(t, simserver.Group{Databases: []string{"orders"}})
 	for _, node := range g.cluster.Nodes {
 		m := newTestReplica(t)
-		m.id.Pod, m.run.Replica, m.run.PodUID = node.Name, node.Name, "pod of "+node.Name
+		m.Identity.Pod, m.Run.Replica, m.Run.PodUID = node.Name, node.Name, "pod of "+node.Name
 		m.beginRun()
-		m.cfg.Group = "ag1"
-		m.dial = m.loopback(int32(node.Port)) //nolint:gosec // a port
+		m.Config.Group = "ag1"
+		m.Dial = m.Loopback(int32(node.Port)) //nolint:gosec // a port
 		m.lists = g
-		m.log = slog.New(slog.NewJSONHandler(lockedWriter{g}, &slog.HandlerOptions{Level: slog.LevelDebug}))
-		m.starts.Store(1)
-		write(t, m.o.SAPasswordFile, simserver.SAPassword)
+		m.Log = slog.New(slog.NewJSONHandler(lockedWriter{g}, &slog.HandlerOptions{Level: slog.LevelDebug}))
+		m.Starts.Store(1)
+		write(t, m.Options.SAPasswordFile, simserver.SAPassword)
 		g.managers = append(g.managers, m)
-		s := m.newSysadminSession()
-		t.Cleanup(s.close)
+		s := m.NewSysadminSession()
+		t.Cleanup(s.Close)
 		g.sessions = append(g.sessions, s)
-		c, err := m.keepOwnLogin(t.Context())
+		c, err := m.KeepOwnLogin(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -115,14 +116,14 @@ func startLoginGroup(t *testing.T, change ...func(*simserver.Config)) *loginGrou
 // grant makes a replica the holder of the Lease, as all managers read it.
 func (g *loginGroup) grant(i int) {
 	g.epoch++
-	g.lease = ag.Authority{Exists: true, AGUID: g.managers[0].cfg.UID, Epoch: g.epoch, Holder: g.managers[i].run}
+	g.lease = ag.Authority{Exists: true, AGUID: g.managers[0].Config.UID, Epoch: g.epoch, Holder: g.managers[i].Run}
 	g.renew()
 }
 
 func (g *loginGroup) renew() {
 	g.t.Helper()
 	for _, m := range g.managers {
-		now := m.clock.Now().Mono
+		now := m.Clock.Now().Mono
 		m.learn(func(s lease.State) lease.State {
 			s, _ = s.Learn(g.lease, now)
 			return s.Renewed(g.lease, now)
@@ -146,17 +147,17 @@ func (g *loginGroup) round() {
 func (g *loginGroup) roundOf(i int) {
 	g.t.Helper()
 	m := g.managers[i]
-	c, err := g.sessions[i].open(g.t.Context())
+	c, err := g.sessions[i].Open(g.t.Context())
 	if err != nil {
 		g.t.Fatal(err)
 	}
-	local, err := readLocal(g.t.Context(), c, tsql.ManagerState("ag1"), m.clock)
+	reading, err := local.ReadState(g.t.Context(), c, tsql.ManagerState("ag1"), m.Clock)
 	if err != nil {
 		g.t.Fatal(err)
 	}
-	m.view.saw(local)
+	m.View.Saw(reading)
 	if _, err := m.copyLogins(g.t.Context(), g.sessions[i], g.fresh); err != nil {
-		g.t.Logf("%s: %v", m.id.Pod, err)
+		g.t.Logf("%s: %v", m.Identity.Pod, err)
 	}
 }
 
@@ -164,17 +165,17 @@ func (g *loginGroup) roundOf(i int) {
 func (g *loginGroup) restart(i int) {
 	g.t.Helper()
 	m := g.managers[i]
-	known, err := volume.OpenObjects(m.o.DataDir)
+	known, err := volume.OpenObjects(m.Options.DataDir)
 	if err != nil {
 		g.t.Fatal(err)
 	}
-	g.sessions[i].close()
-	m.objects = known
+	g.sessions[i].Close()
+	m.Objects = known
 	m.logins.with(func(l *loginCopies) {
 		l.list, l.revision, l.primary, l.carried, l.seen, l.passed = nil, "", false, nil, ag.ServerObjects{}, false
 	})
 	m.logins.source, m.logins.before = objectsync.List{}, nil
-	m.starts.Add(1)
+	m.Starts.Add(1)
 }
 
 func (g *loginGroup) until(what string, ok func() bool) {
@@ -185,7 +186,7 @@ func (g *loginGroup) until(what string, ok func() bool) {
 			g.t.Fatalf("did not happen: %s\n%s", what, g.log.String())
 		}
 		if rounds > 1 { // it waits for the servers, which need the processor too
-			pause(g.t.Context(), 100*time.Millisecond)
+			local.Sleep(g.t.Context(), 100*time.Millisecond)
 		}
 		g.round()
 	}
@@ -210,7 +211,7 @@ func (g *loginGroup) ask(i int, query string) string {
 }
 
 func (g *loginGroup) login(i int, user, password string) (mssql.Conn, error) {
-	c, err := g.managers[i].dial(g.t.Context(), user, password)
+	c, err := g.managers[i].Dial(g.t.Context(), user, password)
 	if err == nil {
 		g.t.Cleanup(func() { _ = c.Close() })
 	}
@@ -285,8 +286,8 @@ func (g *loginGroup) searchFor(hash string) {
 		if err != nil {
 			g.t.Fatal(err)
 		}
-		places["the status of "+m.id.Pod] = string(status)
-		files, err := filepath.Glob(filepath.Join(m.o.DataDir, "*"))
+		places["the status of "+m.Identity.Pod] = string(status)
+		files, err := filepath.Glob(filepath.Join(m.Options.DataDir, "*"))
 		if err != nil || len(files) < 3 {
 			g.t.Fatalf("files %q, %v", files, err)
 		}
@@ -319,7 +320,7 @@ func TestLogins_DroppedByAPersonAreDroppedEverywhere(t *testing.T) {
 	if s := g.managers[1].status().Objects; s == nil || !slices.Contains(s.Jobs, "nightly is missing") {
 		t.Errorf("a job that is on the primary only: %+v", s)
 	}
-	g.until("nothing is missing", func() bool { return g.managers[0].loginRecord().Complete && g.managers[2].loginRecord().Complete })
+	g.until("nothing is missing", func() bool { return g.managers[0].LoginRecord().Complete && g.managers[2].LoginRecord().Complete })
 	g.run(0, "DROP LOGIN [web]")
 	g.round()
 	g.until("it is gone", g.carried)
@@ -338,7 +339,7 @@ func TestLogins_LostChangesAreToldAfterARestartOfTheManager(t *testing.T) {
 	g := startLoginGroup(t)
 	g.run(0, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'")
 	g.until("the first comparison", g.carried)
-	g.until("all have said so", func() bool { return len(g.managers[0].loginRecord().Unsent) == 0 })
+	g.until("all have said so", func() bool { return len(g.managers[0].LoginRecord().Unsent) == 0 })
 	g.run(0, "ALTER LOGIN [web] WITH PASSWORD = N'Second;Passw0rd'")
 	g.roundOf(0)
 	g.cluster.Nodes[0].Kill()
@@ -384,7 +385,7 @@ func TestLogins_AreCopiedBeforeASwitchover(t *testing.T) {
 		if answer.State != ag.TaskRunning {
 			break
 		}
-		pause(t.Context(), 10*time.Millisecond)
+		local.Sleep(t.Context(), 10*time.Millisecond)
 	}
 	if _, err := g.login(1, "web", "First;Passw0rd"); err != nil {
 		t.Errorf("the application is locked out of the next primary: %v", err)
@@ -408,9 +409,9 @@ func TestLogins_SADisabledAndRenamedStaysSo(t *testing.T) {
 	if err := g.cluster.Nodes[2].Start(); err != nil {
 		t.Fatal(err)
 	}
-	g.sessions[2].close()
-	g.managers[2].starts.Add(1)
-	c, err := g.managers[2].keepOwnLogin(t.Context())
+	g.sessions[2].Close()
+	g.managers[2].Starts.Add(1)
+	c, err := g.managers[2].KeepOwnLogin(t.Context())
 	if err != nil {
 		t.Fatalf("without sa: %v", err)
 	}

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/peers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -21,19 +22,19 @@ import (
 )
 
 // followLogins makes the logins of this server equal to the primary's.
-func (cp *copier) followLogins(ctx context.Context, s *adminSession, primary string, fresh bool) error {
-	if cp.hasAuthority() {
+func (cp *copier) followLogins(ctx context.Context, s *local.SysadminSession, primary string, fresh bool) error {
+	if cp.HasLease() {
 		a := cp.leaseState()
 		if a.Record == nil || a.GrantedEpoch > 0 {
 			return nil
 		}
 		primary = a.Record.Holder.Replica
 	}
-	if primary == "" || strings.EqualFold(primary, cp.id.Pod) {
+	if primary == "" || strings.EqualFold(primary, cp.Identity.Pod) {
 		return nil
 	}
-	now := cp.clock.Now().Mono
-	record := cp.loginRecord()
+	now := cp.Clock.Now().Mono
+	record := cp.LoginRecord()
 	list, err := cp.askFor(ctx, primary, managerapi.ObjectsRequest{Epoch: record.Epoch, Revision: cp.logins.source.Revision, Fresh: fresh})
 	switch {
 	case peers.IsUnsupported(err):
@@ -57,8 +58,8 @@ func (cp *copier) followLogins(ctx context.Context, s *adminSession, primary str
 }
 
 // makeEqual looks again after what it has done: two logins may have to swap their names.
-func (cp *copier) makeEqual(ctx context.Context, s *adminSession, list logins.List) error {
-	c, err := s.open(ctx)
+func (cp *copier) makeEqual(ctx context.Context, s *local.SysadminSession, list logins.List) error {
+	c, err := s.Open(ctx)
 	if err != nil {
 		return err
 	}
@@ -68,21 +69,21 @@ func (cp *copier) makeEqual(ctx context.Context, s *adminSession, list logins.Li
 		if err != nil {
 			return err
 		}
-		record, mode := cp.loginRecord(), cp.loginMode()
+		record, mode := cp.LoginRecord(), cp.LoginMode()
 		if !record.Begun {
 			cp.sameSA(list.Logins, here.Logins)
-			if v := cp.view.snapshot(); mode == logins.Sync && v.local.role == ag.RoleNone {
+			if v := cp.View.Snapshot(); mode == logins.Sync && v.Local.Role == ag.RoleNone {
 				mode = logins.Overwrite // a new replica: what it has, SQL Server has made
 			}
 		}
 		plan := logins.Plan(list, here, record, mode)
 		plan.Record.Complete = record.Complete
 		if len(plan.Lost) > 0 {
-			cp.log.Warn("LoginChangeLost: changes of the last seconds before the failover are not on the new primary", "logins", plan.Lost)
+			cp.Log.Warn("LoginChangeLost: changes of the last seconds before the failover are not on the new primary", "logins", plan.Lost)
 			t.happened[ag.NoticeChangeLost] = plan.Lost
 		}
 		for _, reason := range slices.Sorted(maps.Keys(t.happened)) {
-			plan.Record = plan.Record.Tell(cp.clock.Now().Wall, reason, t.happened[reason])
+			plan.Record = plan.Record.Tell(cp.Clock.Now().Wall, reason, t.happened[reason])
 		}
 		clear(t.happened)
 		if err := cp.remember(plan.Record); err != nil {
@@ -116,7 +117,7 @@ func (cp *copier) makeEqual(ctx context.Context, s *adminSession, list logins.Li
 			return err
 		}
 		cp.publish(told)
-		cp.noteSASecret(here.Logins)
+		cp.NoteSASecret(here.Logins)
 		cp.sawLogins(len(own), plan.Record.Complete, append(plan.Differences, messages...), jobs)
 		cp.logins.with(func(l *loginCopies) { l.passed = true })
 		return nil
@@ -135,7 +136,7 @@ type tries struct {
 // carryOutAll ends early only when the session is gone, or the server has become the primary.
 func (cp *copier) carryOutAll(ctx context.Context, c mssql.Conn, todo []logins.Action, t tries) error {
 	for _, a := range todo {
-		if v := cp.view.snapshot(); v.localKnown && v.local.role == ag.RolePrimary {
+		if v := cp.View.Snapshot(); v.LocalKnown && v.Local.Role == ag.RolePrimary {
 			return errors.New("the server has become the primary")
 		}
 		k, name := key(a), cmp.Or(a.Login.Name, a.Local.Name)
@@ -170,7 +171,7 @@ func (cp *copier) sameSA(theirs, ours []ag.Login) {
 	if i < 0 || j < 0 || slices.Equal(theirs[i].Hash, ours[j].Hash) {
 		return
 	}
-	password, err := readPassword(cp.o.SAPasswordFile)
+	password, err := local.ReadPassword(cp.Options.SAPasswordFile)
 	if err == nil && theirs[i].Hash.Of(password) && ours[j].Hash.Of(password) {
 		ours[j].Hash = theirs[i].Hash
 	}
@@ -196,7 +197,7 @@ func alterLogin(ctx context.Context, c mssql.Conn, a logins.Action) error {
 	if !mssql.AsError(err).Has(msgMustChange) {
 		return err
 	}
-	password, err := unknownPassword() // any one ends it
+	password, err := local.RandomPassword() // any one ends it
 	if err != nil {
 		return err
 	}
@@ -227,7 +228,7 @@ func (cp *copier) carryOut(ctx context.Context, c mssql.Conn, a logins.Action) (
 		if err != nil {
 			return "", "", err
 		}
-		cp.log.Info("LoginDropped: a person has dropped it on the primary", "login", a.Local.Name)
+		cp.Log.Info("LoginDropped: a person has dropped it on the primary", "login", a.Local.Name)
 		return ag.NoticeDropped, a.Local.Name, nil
 	case logins.Aside:
 		if a.MayDrop && exec(tsql.DropLogin(a.Local)) == nil {
@@ -240,7 +241,7 @@ func (cp *copier) carryOut(ctx context.Context, c mssql.Conn, a logins.Action) (
 		if !a.Disable {
 			return "", "", nil // it gets its name on the primary next
 		}
-		cp.log.Warn("LoginReplaced: the login had another SID than the primary's", "login", a.Local.Name, "renamed", free)
+		cp.Log.Warn("LoginReplaced: the login had another SID than the primary's", "login", a.Local.Name, "renamed", free)
 		if a.Local.Kind != ag.LoginRole {
 			err = exec(tsql.DisableLogin(free))
 		}

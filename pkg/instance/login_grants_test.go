@@ -12,11 +12,11 @@ func TestLoginTask_ARestartBeforeTheAnswerLosesNoGrant(t *testing.T) {
 	t.Parallel()
 	s := startApplicationServer(t, "CREATE DATABASE [orders]")
 	s.done(inOrders("web", "db_owner")) // the answer never reaches the status
-	known, err := volume.OpenObjects(s.m.o.DataDir)
+	known, err := volume.OpenObjects(s.m.Options.DataDir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.m.objects = known
+	s.m.Objects = known
 	want := inOrders("web", "db_datareader")
 	want.Exact = true
 	s.done(want)

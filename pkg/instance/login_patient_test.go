@@ -28,9 +28,9 @@ func (c *blockedConn) Exec(ctx context.Context, batch string) error {
 func TestLogins_RoundsDoNotWaitForALockForGood(t *testing.T) {
 	t.Parallel()
 	m := newTestReplica(t)
-	m.dial = func(context.Context, string, string) (mssql.Conn, error) { return &blockedConn{}, nil }
+	m.Dial = func(context.Context, string, string) (mssql.Conn, error) { return &blockedConn{}, nil }
 	synctest.Test(t, func(t *testing.T) {
-		c, err := (m.newSysadminSession()).open(t.Context())
+		c, err := (m.NewSysadminSession()).Open(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}

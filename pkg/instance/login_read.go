@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	logins "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
@@ -19,8 +20,8 @@ import (
 const classPrincipal = 101
 
 // errRoleLost: without sysadmin the manager sees hardly any login, and the others would seem to be dropped.
-var errRoleLost = errors.New("the login " + managerLogin + " is no longer a member of sysadmin, so that logins and jobs are not copied. Run as a member of sysadmin: " +
-	tsql.AddToSysadmin(managerLogin))
+var errRoleLost = errors.New("the login " + local.ManagerLogin + " is no longer a member of sysadmin, so that logins and jobs are not copied. Run as a member of sysadmin: " +
+	tsql.AddToSysadmin(local.ManagerLogin))
 
 // readLogins reads what a group has in common, as a member of sysadmin: others see no hashes.
 func readLogins(ctx context.Context, c mssql.Conn) (logins.Server, error) {

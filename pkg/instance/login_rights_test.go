@@ -41,7 +41,7 @@ func TestLogins_WithRightsOnEachOtherAreCopiedAtOnce(t *testing.T) {
 	whole(1)
 	// A master that was restored has none of them.
 	g.until("all have said so", func() bool {
-		return len(g.managers[0].loginRecord().Unsent) == 0 && g.managers[1].loginRecord().Complete
+		return len(g.managers[0].LoginRecord().Unsent) == 0 && g.managers[1].LoginRecord().Complete
 	})
 	g.run(0, "DROP LOGIN [api]", "DROP LOGIN [batch]", "ALTER SERVER ROLE [the staff] DROP MEMBER [a team]", "DROP SERVER ROLE [a team]", "DROP SERVER ROLE [the staff]")
 	g.restart(0)
@@ -122,7 +122,7 @@ func TestLogins_ANewReplicaTakesOverTheStateOfSA(t *testing.T) {
 	if err := node.Start(); err != nil {
 		t.Fatal(err)
 	}
-	state := m.o.DataDir
+	state := m.Options.DataDir
 	if err := os.Remove(filepath.Join(state, "objects.json")); err != nil {
 		t.Fatal(err)
 	}
@@ -133,18 +133,18 @@ func TestLogins_ANewReplicaTakesOverTheStateOfSA(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	m.own = own
-	c, err := m.keepOwnLogin(t.Context())
+	m.Login = own
+	c, err := m.KeepOwnLogin(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	_ = c.Close()
 	g.restart(2)
-	g.until("it is compared", func() bool { return m.loginRecord().Complete })
+	g.until("it is compared", func() bool { return m.LoginRecord().Complete })
 	if got := g.ask(0, "SELECT name + N' ' + CONVERT(nvarchar(1), is_disabled) FROM sys.server_principals WHERE sid = 0x01"); got != "boss 1" {
 		t.Fatalf("on the primary it is %q", got)
 	}
-	here, err := m.dialOwn(t.Context())
+	here, err := m.DialOwn(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -162,10 +162,10 @@ func TestLogins_ANewReplicaTakesOverTheStateOfSA(t *testing.T) {
 func TestLogins_ThePasswordOfAPersonForSAOutlivesAFailover(t *testing.T) {
 	t.Parallel()
 	g := startLoginGroup(t)
-	g.until("nothing is missing", func() bool { return g.managers[1].loginRecord().Complete && g.managers[2].loginRecord().Complete })
+	g.until("nothing is missing", func() bool { return g.managers[1].LoginRecord().Complete && g.managers[2].LoginRecord().Complete })
 	for i, m := range g.managers {
-		write(t, m.o.SAPasswordFile, "Of;The;Secret1")
-		if err := m.followSASecret(t.Context()); err != nil {
+		write(t, m.Options.SAPasswordFile, "Of;The;Secret1")
+		if err := m.FollowSASecret(t.Context()); err != nil {
 			t.Fatalf("ag1-%d: %v", i, err)
 		}
 	}
@@ -174,7 +174,7 @@ func TestLogins_ThePasswordOfAPersonForSAOutlivesAFailover(t *testing.T) {
 	g.round()
 	g.move(0, 1)
 	g.until("the new primary is watched", func() bool { return g.managers[1].logins.primary })
-	if err := g.managers[1].followSASecret(t.Context()); err != nil {
+	if err := g.managers[1].FollowSASecret(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := g.login(1, "sa", "Of;A;Person1"); err != nil {

@@ -16,7 +16,7 @@ const somePassword = "First;Passw0rd"
 // in runs batches in a database, in one session of a login.
 func (s *applicationServer) in(database, login, password string, batches ...string) {
 	s.t.Helper()
-	c, err := s.m.dial(s.t.Context(), login, password)
+	c, err := s.m.Dial(s.t.Context(), login, password)
 	if err != nil {
 		s.t.Fatal(err)
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -37,10 +38,10 @@ type applicationLogin struct {
 }
 
 func (cp *copier) workOnLogin(ctx context.Context, t ag.LoginTask) (*ag.LoginResult, error) {
-	if v := cp.view.snapshot(); cp.cfg.Group != "" && (!v.localKnown || v.local.role != ag.RolePrimary) {
-		return nil, &ag.Error{Kind: ag.ErrUnreachable, Message: cp.id.Pod + " is not the primary now"}
+	if v := cp.View.Snapshot(); cp.Config.Group != "" && (!v.LocalKnown || v.Local.Role != ag.RolePrimary) {
+		return nil, &ag.Error{Kind: ag.ErrUnreachable, Message: cp.Identity.Pod + " is not the primary now"}
 	}
-	c, err := cp.dialSysadmin(ctx)
+	c, err := cp.DialSysadmin(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -111,10 +112,10 @@ func (a applicationLogin) keep(ctx context.Context, l serverLogin) (serverLogin,
 		return l, ag.NeedPerson(ag.ReasonPasswordDiffers, "login %s exists with another password than the one in its Secret, so the operator does not change it", name)
 	case objectsync.LoginCreate:
 		statement = tsql.CreateApplicationLogin(name, password, a.task.SID)
-		a.cp.log.Info("Login of an application is created", "login", name)
+		a.cp.Log.Info("Login of an application is created", "login", name)
 	case objectsync.LoginPassword:
 		statement = tsql.SetLoginPassword(l.Name, password)
-		a.cp.log.Info("Login of an application gets a new password", "login", name)
+		a.cp.Log.Info("Login of an application gets a new password", "login", name)
 	}
 	if err := a.exec(ctx, statement.Text()); err != nil {
 		return l, a.refusal(err)
@@ -154,13 +155,13 @@ func (a applicationLogin) has(ctx context.Context, l ag.Login, p ag.Password) (b
 	if l.Hash.Known() {
 		return l.Hash.Of(string(p)), nil
 	}
-	return a.cp.passwordWorks(ctx, l.Name, string(p))
+	return a.cp.PasswordWorks(ctx, l.Name, string(p))
 }
 
 // droppedByPerson tells why a login is not there any more: the record of the primary knows those that disappeared while
 // the server ran. A standalone server loses none by itself.
 func (cp *copier) droppedByPerson(sid string) (bool, error) {
-	if cp.cfg.Group == "" {
+	if cp.Config.Group == "" {
 		return true, nil
 	}
 	cp.logins.mu.Lock()
@@ -169,7 +170,7 @@ func (cp *copier) droppedByPerson(sid string) (bool, error) {
 	if !primary || slices.ContainsFunc(logins, func(l ag.Login) bool { return l.SID == sid }) {
 		return false, &ag.Error{Kind: ag.ErrUnreachable, Message: "a login is gone, and the instance manager does not know yet whether a person has dropped it"}
 	}
-	return slices.ContainsFunc(cp.loginRecord().Dropped, func(r objectsync.Ref) bool { return r.SID == sid }), nil
+	return slices.ContainsFunc(cp.LoginRecord().Dropped, func(r objectsync.Ref) bool { return r.SID == sid }), nil
 }
 
 // Messages of SQL Server about passwords that it does not accept, and about logins that it does not drop.
@@ -203,7 +204,7 @@ func (a applicationLogin) drop(ctx context.Context, l serverLogin) (*ag.LoginRes
 		if err != nil {
 			return nil, err
 		}
-		a.cp.log.Info("Login of an application was dropped", "login", l.Name)
+		a.cp.Log.Info("Login of an application was dropped", "login", l.Name)
 	}
 	switch name, err := a.nameOf(ctx, a.task.SID); {
 	case err != nil:
@@ -222,8 +223,8 @@ func (a applicationLogin) drop(ctx context.Context, l serverLogin) (*ag.LoginRes
 func (a applicationLogin) nameOf(ctx context.Context, sid string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, loginWork)
 	defer cancel()
-	name, err := principalName(ctx, a.conn, sid)
-	if errors.Is(err, errNoLogin) {
+	name, err := local.PrincipalName(ctx, a.conn, sid)
+	if errors.Is(err, local.ErrNoLogin) {
 		return "", nil
 	}
 	return name, err
@@ -242,12 +243,12 @@ func (a applicationLogin) exec(ctx context.Context, batch string) error {
 
 // copiesOf tells which replicas do not have the login as it is now, and which ones have not asked for a while.
 func (cp *copier) copiesOf(login ag.Login) (behind, silent []string) {
-	now := cp.clock.Now().Mono
+	now := cp.Clock.Now().Mono
 	cp.logins.mu.Lock()
 	defer cp.logins.mu.Unlock()
 	read := cp.logins.primary && slices.ContainsFunc(cp.logins.logins, func(l ag.Login) bool { return l.SID == login.SID && slices.Equal(l.Hash, login.Hash) })
-	for _, r := range cp.replicas() {
-		if r.Name == cp.id.Pod || r.Mode == ag.ModeConfigurationOnly {
+	for _, r := range cp.Replicas() {
+		if r.Name == cp.Identity.Pod || r.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
 		c, asked := cp.logins.carried[r.Name]

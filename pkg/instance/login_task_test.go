@@ -35,10 +35,10 @@ func startApplicationServer(t *testing.T, batches ...string) *applicationServer 
 	}
 	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0]
 	m := newTestReplica(t)
-	m.cfg.Group, m.cfg.Replicas = "", nil
-	m.dial = m.loopback(int32(node.Port)) //nolint:gosec // a port
-	write(t, m.o.SAPasswordFile, simserver.SAPassword)
-	c, err := m.keepOwnLogin(t.Context())
+	m.Config.Group, m.Config.Replicas = "", nil
+	m.Dial = m.Loopback(int32(node.Port)) //nolint:gosec // a port
+	write(t, m.Options.SAPasswordFile, simserver.SAPassword)
+	c, err := m.KeepOwnLogin(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -90,7 +90,7 @@ func (s *applicationServer) asks(login string, password ag.Password, query strin
 }
 
 func asApplication(ctx context.Context, m *testReplica, login string, password ag.Password, query string) (string, error) {
-	c, err := m.dial(ctx, login, string(password))
+	c, err := m.Dial(ctx, login, string(password))
 	if err != nil {
 		return "", err
 	}
@@ -240,7 +240,7 @@ func TestLoginTask_DropsWhatNobodyUses(t *testing.T) {
 	t.Parallel()
 	s := startApplicationServer(t)
 	r := s.done(ag.LoginTask{Name: "web", Password: "First;Passw0rd"})
-	c, err := s.m.dial(t.Context(), "web", "First;Passw0rd")
+	c, err := s.m.Dial(t.Context(), "web", "First;Passw0rd")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -280,7 +280,7 @@ func TestLoginTask_TellsWhichReplicasHaveTheLogin(t *testing.T) {
 	t.Parallel()
 	g := startLoginGroup(t)
 	for _, m := range g.managers {
-		m.lists = askedBy{g, m.id.Pod}
+		m.lists = askedBy{g, m.Identity.Pod}
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	var wg sync.WaitGroup
@@ -291,7 +291,7 @@ func TestLoginTask_TellsWhichReplicasHaveTheLogin(t *testing.T) {
 	var last ag.TaskAnswer
 	ask := func(i int) ag.TaskAnswer {
 		t.Helper()
-		a := g.managers[i].askLoginTask(ag.Task{ID: "1", Kind: ag.TaskLogin, AGUID: g.managers[i].cfg.UID, Epoch: g.epoch, Login: &want})
+		a := g.managers[i].askLoginTask(ag.Task{ID: "1", Kind: ag.TaskLogin, AGUID: g.managers[i].Config.UID, Epoch: g.epoch, Login: &want})
 		if a.State != ag.TaskRunning {
 			last = a
 		}
@@ -307,7 +307,7 @@ func TestLoginTask_TellsWhichReplicasHaveTheLogin(t *testing.T) {
 	g.until("all have it", everywhere)
 	for _, m := range g.managers {
 		if _, err := asApplication(t.Context(), m, "web", want.Password, "SELECT N'' AS answer"); err != nil {
-			t.Errorf("on %s: %v", m.id.Pod, err)
+			t.Errorf("on %s: %v", m.Identity.Pod, err)
 		}
 	}
 	want.Earlier, want.Password, want.SID = []ag.Password{want.Password}, "Second;Passw0rd", last.Login.SID
@@ -315,7 +315,7 @@ func TestLoginTask_TellsWhichReplicasHaveTheLogin(t *testing.T) {
 	g.until("all have the new password", everywhere)
 	for _, m := range g.managers {
 		if _, err := asApplication(t.Context(), m, "web", want.Password, "SELECT N'' AS answer"); err != nil {
-			t.Errorf("on %s with the new password: %v", m.id.Pod, err)
+			t.Errorf("on %s with the new password: %v", m.Identity.Pod, err)
 		}
 	}
 	g.run(0, "DROP LOGIN [web]")

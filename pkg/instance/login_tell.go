@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
@@ -16,16 +17,16 @@ func (cp *copier) listFor(ctx context.Context, replica string, r managerapi.Obje
 	if r.Fresh {
 		cp.askRound(ctx, freshReading)
 	}
-	now := cp.clock.Now().Mono
-	v := cp.view.snapshot()
+	now := cp.Clock.Now().Mono
+	v := cp.View.Snapshot()
 	l := &cp.logins
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch {
 	case l.revision == "":
-		return nil, fmt.Errorf("the logins of %s were not read yet", cp.id.Pod)
-	case l.primary && (!v.localKnown || v.local.role != ag.RolePrimary):
-		return nil, fmt.Errorf("%s is not the primary any more", cp.id.Pod)
+		return nil, fmt.Errorf("the logins of %s were not read yet", cp.Identity.Pod)
+	case l.primary && (!v.LocalKnown || v.Local.Role != ag.RolePrimary):
+		return nil, fmt.Errorf("%s is not the primary any more", cp.Identity.Pod)
 	}
 	if l.carried == nil {
 		l.carried = map[string]confirmation{}
@@ -51,8 +52,8 @@ func (cp *copier) awaitLogins(ctx context.Context, progress func(step string, pe
 		if passed {
 			return
 		}
-		if !pause(ctx, firstPassPoll) {
-			cp.log.Warn("Replica joins its group before the logins of the primary are here")
+		if !local.Sleep(ctx, firstPassPoll) {
+			cp.Log.Warn("Replica joins its group before the logins of the primary are here")
 			return
 		}
 	}
@@ -68,7 +69,7 @@ func (cp *copier) Compared() bool {
 
 // loginStatus is for the operator; nil before anything was read.
 func (cp *copier) loginStatus(now lease.Instant, problem string) *ag.ServerObjects {
-	notices := cp.loginRecord().Told(now.Wall)
+	notices := cp.LoginRecord().Told(now.Wall)
 	cp.logins.mu.Lock()
 	defer cp.logins.mu.Unlock()
 	seen := cp.logins.seen

@@ -96,7 +96,7 @@ func (a applicationLogin) users(ctx context.Context, l ag.Login, r *ag.LoginResu
 }
 
 func (a applicationLogin) grants(sid string) grantRecord {
-	return grantRecord{file: a.cp.objects, task: a.task, sid: sid}
+	return grantRecord{file: a.cp.Objects, task: a.task, sid: sid}
 }
 
 // user does so in one database.
@@ -237,7 +237,7 @@ func (a applicationLogin) changeUser(ctx context.Context, d *loginDatabase, step
 func (a applicationLogin) confined(ctx context.Context, d *loginDatabase, steps ...tsql.UserStep) error {
 	ctx, cancel := context.WithTimeout(ctx, loginWork)
 	defer cancel()
-	return confined.Exec(ctx, a.cp.dialSysadmin, d.name, tsql.ChangeUser(steps...))
+	return confined.Exec(ctx, a.cp.DialSysadmin, d.name, tsql.ChangeUser(steps...))
 }
 
 // spellRoles writes the declared roles as the database does: its collation may take other spellings for them.

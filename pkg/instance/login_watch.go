@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/peers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -21,16 +22,16 @@ import (
 )
 
 // watchLogins looks at the logins and jobs of the primary.
-func (cp *copier) watchLogins(ctx context.Context, s *adminSession, fresh bool) (time.Duration, error) {
-	c, err := s.open(ctx)
+func (cp *copier) watchLogins(ctx context.Context, s *local.SysadminSession, fresh bool) (time.Duration, error) {
+	c, err := s.Open(ctx)
 	if err != nil {
 		return watchInterval, err
 	}
-	began := cp.clock.Now()
+	began := cp.Clock.Now()
 	a := cp.leaseState()
 	w := logins.Watched{
 		Before: cp.logins.before, FirstSinceStart: cp.logins.before == nil, Epoch: a.GrantedEpoch, At: began.Wall,
-		Proven: a.Proof.Valid && a.Proof.Epoch == a.GrantedEpoch && began.Mono-a.Proof.Sent <= cp.timing().A,
+		Proven: a.Proof.Valid && a.Proof.Epoch == a.GrantedEpoch && began.Mono-a.Proof.Sent <= cp.Timing().A,
 	}
 	list := cp.logins.told
 	changed, problem, err := cp.readChanged(ctx, c, w, &list, fresh)
@@ -61,8 +62,8 @@ func (cp *copier) readChanged(ctx context.Context, c mssql.Conn, w logins.Watche
 	if err != nil {
 		return false, nil, err
 	}
-	record := cp.loginRecord()
-	now := cp.clock.Now().Mono
+	record := cp.LoginRecord()
+	now := cp.Clock.Now().Mono
 	cp.logins.took = 0
 	if len(record.Unsent) > 0 && cp.confirmed(now) {
 		record.Unsent = nil // before this reading adds what nobody was told of
@@ -74,13 +75,13 @@ func (cp *copier) readChanged(ctx context.Context, c mssql.Conn, w logins.Watche
 	if err != nil {
 		return false, nil, err
 	}
-	cp.logins.took = cp.clock.Now().Mono - now
+	cp.logins.took = cp.Clock.Now().Mono - now
 	w.Now = own.Logins
-	begun := record.Begun || cp.loginMode() != logins.Report
+	begun := record.Begun || cp.LoginMode() != logins.Report
 	record, held := record.Watch(w)
 	record.Begun = begun // where logins are only shown, those that differ stay when copying begins
 	if len(held) > 0 {
-		cp.log.Warn("Logins have disappeared, and stay on the other replicas: too many at once, or this primary may be none any more", "logins", held)
+		cp.Log.Warn("Logins have disappeared, and stay on the other replicas: too many at once, or this primary may be none any more", "logins", held)
 	}
 	if !record.Complete {
 		record, own, problem = cp.recoverLogins(ctx, c, record, own)
@@ -119,7 +120,7 @@ func (cp *copier) bringHome(ctx context.Context, c mssql.Conn, r logins.Record, 
 			continue
 		}
 		if err := execSecret(ctx, c, tsql.ChangeLogin(own.Logins[i], l)); err != nil {
-			cp.log.Warn("Login could not get its default database back", "login", l.Name, "database", l.Database, "err", err.Error())
+			cp.Log.Warn("Login could not get its default database back", "login", l.Name, "database", l.Database, "err", err.Error())
 			continue
 		}
 		own.Logins[i] = l
@@ -149,7 +150,7 @@ func (cp *copier) bringBack(ctx context.Context, c mssql.Conn, lost []ag.Login, 
 	coming := own.Coming(lost)
 	failed := func(l ag.Login, err error) bool {
 		if err != nil {
-			cp.log.Warn("Login could not be brought back", "login", l.Name, "err", err.Error())
+			cp.Log.Warn("Login could not be brought back", "login", l.Name, "err", err.Error())
 		}
 		return err != nil
 	}
@@ -159,15 +160,15 @@ func (cp *copier) bringBack(ctx context.Context, c mssql.Conn, lost []ag.Login, 
 	for _, l := range lost {
 		first, whole := own.Fit(l, coming), own.Fit(l, nil)
 		if len(logins.Differences(first, whole)) == 0 || !failed(l, execSecret(ctx, c, tsql.ChangeLogin(first, whole))) {
-			cp.log.Info("Login was brought back", "login", l.Name)
+			cp.Log.Info("Login was brought back", "login", l.Name)
 		}
 	}
 }
 
 // askOthers gives the lists of all other replicas, and the names of those that do not answer.
 func (cp *copier) askOthers(ctx context.Context, epoch int64) (others []logins.List, silent []string) {
-	for _, replica := range cp.replicas() {
-		if replica.Name == cp.id.Pod || replica.Mode == ag.ModeConfigurationOnly {
+	for _, replica := range cp.Replicas() {
+		if replica.Name == cp.Identity.Pod || replica.Mode == ag.ModeConfigurationOnly {
 			continue
 		}
 		list, err := cp.askFor(ctx, replica.Name, managerapi.ObjectsRequest{Epoch: epoch})
@@ -186,14 +187,14 @@ func (cp *copier) askFor(ctx context.Context, replica string, r managerapi.Objec
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	var l logins.List
-	text, err := cp.lists.Objects(ctx, cp.peer(replica), r)
+	text, err := cp.lists.Objects(ctx, cp.Peer(replica), r)
 	if err != nil || text == nil {
 		return l, err
 	}
 	if json.Unmarshal(text, &l) != nil { // its text holds hashes: it is in no error
 		return l, fmt.Errorf("the list of %s cannot be read", replica)
 	}
-	if l.AGUID != cp.cfg.UID {
+	if l.AGUID != cp.Config.UID {
 		return logins.List{}, fmt.Errorf("%s belongs to another resource", replica)
 	}
 	return l, nil

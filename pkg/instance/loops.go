@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/controlplane"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/peers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -63,9 +64,9 @@ func NewLoops(p Ports) (*Loops, error) {
 	if err != nil {
 		return nil, err
 	}
-	server := newServer(p.Options, p.Config, p.Identity, files, p.Log)
-	server.run = ag.Run{Replica: p.Identity.Pod, PodUID: p.Identity.UID, Nonce: p.Nonce, Node: p.Identity.Node, BootID: p.BootID}
-	server.clock, server.dial, server.peers, server.omit = clockFunc(p.Clock), p.Dial, p.Peers, p.Omit
+	server := local.NewServer(p.Options, p.Config, p.Identity, files, p.Log)
+	server.Run = ag.Run{Replica: p.Identity.Pod, PodUID: p.Identity.UID, Nonce: p.Nonce, Node: p.Identity.Node, BootID: p.BootID}
+	server.Clock, server.Dial, server.Peers, server.Omit = clockFunc(p.Clock), p.Dial, p.Peers, p.Omit
 	if _, err := files.State.Update(func(p *volume.State) { p.Runs++ }); err != nil {
 		return nil, err
 	}
@@ -76,36 +77,36 @@ func NewLoops(p Ports) (*Loops, error) {
 		first.Proof, first.GrantedEpoch = old.Proof, old.GrantedEpoch
 	}
 	m := assemble(server, files.State, first, outside{api: controlplane.WithClient(p.API, p.Config), reach: p.Reach})
-	m.view.startsAnew(nil)
-	m.starts.Add(1)
+	m.View.Reset(nil)
+	m.Starts.Add(1)
 	return &Loops{m: m}, nil
 }
 
 // ServerAccepts enters that the server accepts logins.
-func (l *Loops) ServerAccepts() { l.m.enterLogin(context.Background(), nil) }
+func (l *Loops) ServerAccepts() { l.m.EnterLogin(context.Background(), nil) }
 
 // ServerEnded enters that the server's process is gone.
 func (l *Loops) ServerEnded() {
-	l.m.view.with(func(v *view) { v.phase, v.alive = phaseStopped, false })
+	l.m.View.Update(func(v *local.View) { v.Phase, v.Alive = local.PhaseStopped, false })
 }
 
 // Stop begins the stop that SIGTERM asks for. What it gives is called again and again, and
 // says what to do next: wait for the hand-over, or stop the server.
 func (l *Loops) Stop() func() (lease.StopStep, string) {
-	began := l.m.clock.Now().Mono
+	began := l.m.Clock.Now().Mono
 	var stopping time.Duration
 	return func() (lease.StopStep, string) {
 		step, why := lease.PlanStop(l.m.stopInput(began, stopping, true))
 		switch step {
 		case lease.StopWait:
-			l.m.view.with(func(v *view) { v.phase = phaseHandover })
+			l.m.View.Update(func(v *local.View) { v.Phase = local.PhaseHandover })
 		case lease.StopAside:
 			l.m.keeper.beginAside(context.Background())
 			step = lease.StopWait
 		case lease.StopServer:
 			if stopping == 0 {
-				stopping = max(l.m.clock.Now().Mono, began+1)
-				l.m.view.with(func(v *view) { v.phase = phaseStopping })
+				stopping = max(l.m.Clock.Now().Mono, began+1)
+				l.m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping })
 			}
 		case lease.StopKill, lease.StopExit:
 		}
@@ -116,11 +117,11 @@ func (l *Loops) Stop() func() (lease.StopStep, string) {
 // Rounds are the endless tasks of the run, each for a goroutine of its own.
 func (l *Loops) Rounds() []func(context.Context) {
 	rounds := []func(context.Context){l.m.guard.writeLeaseRounds}
-	if l.m.hasAuthority() {
+	if l.m.HasLease() {
 		rounds = append(rounds, l.m.guard.leaseRounds, l.m.keeper.keeperLoop)
 	}
 	rounds = append(rounds, l.m.guard.healthLoop, l.m.taskRounds)
-	if l.m.hasAuthority() {
+	if l.m.HasLease() {
 		rounds = append(rounds, l.m.keeper.resumeRounds, l.m.prober.reachRounds)
 	} else {
 		rounds = append(rounds, l.m.keeper.wakeRounds)

@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
@@ -26,28 +27,28 @@ type databaseDeps struct {
 
 // maintainer joins databases to the group, keeps the record of them, and reports on their backups, logs and users.
 type maintainer struct {
-	*ownServer
+	*local.Server
 	deps databaseDeps
 	// joining limits the time for which joining databases prevent a failover.
 	joining agops.Window
 }
 
 // newMaintainer returns a maintainer whose loops the caller starts.
-func newMaintainer(server *ownServer, deps databaseDeps) *maintainer {
-	return &maintainer{ownServer: server, deps: deps}
+func newMaintainer(server *local.Server, deps databaseDeps) *maintainer {
+	return &maintainer{Server: server, deps: deps}
 }
 
 // join carries out a task for one database, which can take hours. The answer holds what was found even if there is an error.
 func (m *maintainer) join(ctx context.Context, t ag.DatabaseTask, progress func(step string, percent int)) (found ag.TaskAnswer, err error) {
-	c, owner, err := m.dialStrongest(ctx)
+	c, owner, err := m.DialStrongest(ctx)
 	if err != nil {
 		return found, err
 	}
 	_ = c.Close() // each statement has a session of its own
 	j := agops.Joining{
-		Resource: m.cfg.Name,
+		Resource: m.Config.Name,
 		Dial: func(ctx context.Context) (mssql.Conn, error) {
-			c, _, err := m.dialStrongest(ctx)
+			c, _, err := m.DialStrongest(ctx)
 			return c, err
 		},
 		Clock: clock.RealClock{}, Task: t, Sysadmin: owner != "", Say: progress,

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
@@ -46,8 +47,8 @@ func (m *manager) serve(ctx context.Context, signals <-chan os.Signal) (*fenceOr
 		select {
 		case <-c.ended:
 			c.sweep()
-			m.view.with(func(v *view) { v.phase, v.alive = phaseStopped, false })
-			m.log.Error("SQL Server exited", "how", c.describe())
+			m.View.Update(func(v *local.View) { v.Phase, v.Alive = local.PhaseStopped, false })
+			m.Log.Error("SQL Server exited", "how", c.describe())
 			if m.resetsSA {
 				// Some versions end once the password is set, with or without an error.
 				return nil, errServeAgain
@@ -61,7 +62,7 @@ func (m *manager) serve(ctx context.Context, signals <-chan os.Signal) (*fenceOr
 				m.passOn(c, sig)
 				continue
 			}
-			m.log.Info("Stop was requested", "signal", sig.String())
+			m.Log.Info("Stop was requested", "signal", sig.String())
 			return nil, m.stop(ctx, c, signals, true)
 		case <-ctx.Done():
 			return nil, m.stop(context.WithoutCancel(ctx), c, signals, false)
@@ -69,12 +70,12 @@ func (m *manager) serve(ctx context.Context, signals <-chan os.Signal) (*fenceOr
 			if order == nil {
 				continue
 			}
-			m.log.Info("Server is fenced", "by", order.By, "reason", order.Reason)
+			m.Log.Info("Server is fenced", "by", order.By, "reason", order.Reason)
 			if err := m.stop(ctx, c, signals, true); err != nil {
 				return nil, err
 			}
 			return order, errServeAgain
-		case <-m.restartRequests():
+		case <-m.RestartRequests():
 			if err := m.stop(ctx, c, signals, false); err != nil {
 				return nil, err
 			}
@@ -92,36 +93,36 @@ func isStop(sig os.Signal) bool {
 func (m *manager) passOn(c *child, sig os.Signal) {
 	if s, ok := sig.(syscall.Signal); ok {
 		if err := c.signal(s); err != nil {
-			m.log.Warn("Cannot forward the signal", "signal", sig.String(), "err", err.Error())
+			m.Log.Warn("Cannot forward the signal", "signal", sig.String(), "err", err.Error())
 		}
 	}
 }
 
 // startServer prepares what can change between two starts and starts sqlservr.
 func (m *manager) startServer() (*child, error) {
-	start, err := planStart(m.o, m.cfg, m.environ, m.log)
+	start, err := planStart(m.Options, m.Config, m.environ, m.Log)
 	if err != nil {
 		return nil, err
 	}
 	cfg, kind, problems := start.config, start.kind, start.problems
-	argv := []string{m.o.Program}
+	argv := []string{m.Options.Program}
 	if m.resetsSA = kind == startAfterFailed && !m.hasResetSA; m.resetsSA {
 		argv, m.hasResetSA = append(argv, "--reset-sa-password"), true
 	}
 	password := ""
 	if kind == startFirst || m.resetsSA {
-		if password, err = m.firstSAPassword(); err != nil {
+		if password, err = m.FirstSAPassword(); err != nil {
 			return nil, &exit.Error{Code: exit.Config, Err: err}
 		}
-		if err := checkPolicy(password); err != nil {
+		if err := local.CheckPolicy(password); err != nil {
 			return nil, &exit.Error{Code: exit.Config, Err: err}
 		}
 	}
-	paths, err := installTLS(m.o)
+	paths, err := installTLS(m.Options)
 	if err != nil {
 		return nil, err
 	}
-	if err := installConf(m.o, cfg, paths); err != nil {
+	if err := installConf(m.Options, cfg, paths); err != nil {
 		return nil, err
 	}
 	if m.stateFile.Damaged != "" {
@@ -130,21 +131,21 @@ func (m *manager) startServer() (*child, error) {
 	}
 	// What an earlier process was about to be killed or restarted for is not this one's.
 	drain(m.kills)
-	drain(m.restartRequests())
+	drain(m.RestartRequests())
 	m.keeper.resetAside()
-	m.beginStart(problems, paths.Cert)
+	m.BeginStart(problems, paths.Cert)
 	stdin, err := os.Open(os.DevNull)
 	if err != nil {
 		return nil, &exit.Error{Code: exit.Start, Err: err}
 	}
 	defer func() { _ = stdin.Close() }()
-	c, err := m.reaper.start(argv, serverEnvironment(m.environ, cfg, password), m.o.DataDir,
+	c, err := m.reaper.start(argv, serverEnvironment(m.environ, cfg, password), m.Options.DataDir,
 		[]*os.File{stdin, m.stdout, m.stderr, m.lock})
 	if err != nil {
-		m.view.with(func(v *view) { v.phase, v.alive = phaseStopped, false })
+		m.View.Update(func(v *local.View) { v.Phase, v.Alive = local.PhaseStopped, false })
 		return nil, &exit.Error{Code: exit.Start, Err: err}
 	}
-	m.log.Info("SQL Server was started", "pid", c.pid, "start", string(kind), "tls", paths.Cert != "", "problems", problems)
+	m.Log.Info("SQL Server was started", "pid", c.pid, "start", string(kind), "tls", paths.Cert != "", "problems", problems)
 	return c, nil
 }
 
@@ -165,7 +166,7 @@ const stopTick = 200 * time.Millisecond
 // SIGTERM, SIGKILL after the grace. A second SIGTERM cuts the hand-over short. It
 // returns nil after a clean stop.
 func (m *manager) stop(ctx context.Context, c *child, signals <-chan os.Signal, handover bool) error {
-	began := m.clock.Now().Mono
+	began := m.Clock.Now().Mono
 	var stopping time.Duration
 	told := ""
 	tick := time.NewTicker(stopTick)
@@ -174,31 +175,31 @@ func (m *manager) stop(ctx context.Context, c *child, signals <-chan os.Signal, 
 		in := m.stopInput(began, stopping, handover)
 		step, why := lease.PlanStop(in)
 		if why != told {
-			m.log.Info("Next step of the stop", "step", string(step), "why", why)
+			m.Log.Info("Next step of the stop", "step", string(step), "why", why)
 			told = why
 		}
 		switch step {
 		case lease.StopWait:
-			m.view.with(func(v *view) { v.phase = phaseHandover })
+			m.View.Update(func(v *local.View) { v.Phase = local.PhaseHandover })
 		case lease.StopAside:
 			m.keeper.beginAside(ctx)
 		case lease.StopServer:
 			if stopping == 0 {
-				stopping = max(m.clock.Now().Mono, began+1)
-				m.view.with(func(v *view) { v.phase = phaseStopping }) // authority ends here
+				stopping = max(m.Clock.Now().Mono, began+1)
+				m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping }) // authority ends here
 				if err := c.signal(syscall.SIGTERM); err != nil && !errors.Is(err, os.ErrProcessDone) {
-					m.log.Error("Cannot send SIGTERM", "err", err.Error())
+					m.Log.Error("Cannot send SIGTERM", "err", err.Error())
 				}
 			}
 		case lease.StopKill:
-			return m.killServer(c, exit.Errorf(exit.StopKill, "sqlservr was killed: it did not stop within %s", m.cfg.StopTimeout.Duration))
+			return m.killServer(c, exit.Errorf(exit.StopKill, "sqlservr was killed: it did not stop within %s", m.Config.StopTimeout.Duration))
 		case lease.StopExit:
 		}
 		select {
 		case <-c.ended:
 			c.sweep()
-			m.view.with(func(v *view) { v.phase, v.alive = phaseStopped, false })
-			m.log.Info("SQL Server has stopped", "how", c.describe())
+			m.View.Update(func(v *local.View) { v.Phase, v.Alive = local.PhaseStopped, false })
+			m.Log.Info("SQL Server has stopped", "how", c.describe())
 			if code := c.exitCode(); code != 0 && code != 128+int(syscall.SIGTERM) {
 				return exit.Errorf(code, "sqlservr %s while it was told to stop", c.describe())
 			}
@@ -219,37 +220,37 @@ func (m *manager) stop(ctx context.Context, c *child, signals <-chan os.Signal, 
 
 // stopInput is what the plan of a stop looks at; stopping is when SIGTERM was sent, 0 when it was not.
 func (m *manager) stopInput(began, stopping time.Duration, handover bool) lease.StopInput {
-	now := m.clock.Now().Mono
-	v := m.view.snapshot()
+	now := m.Clock.Now().Mono
+	v := m.View.Snapshot()
 	in := lease.StopInput{
-		Server:      v.server(),
-		Handover:    handover && m.hasAuthority() && m.cfg.PreStop.Enabled,
-		HandoverMax: m.cfg.PreStop.Timeout.Duration,
+		Server:      v.ForLease(),
+		Handover:    handover && m.HasLease() && m.Config.PreStop.Enabled,
+		HandoverMax: m.Config.PreStop.Timeout.Duration,
 		SinceSignal: now - began,
-		StopMax:     m.cfg.StopTimeout.Duration,
+		StopMax:     m.Config.StopTimeout.Duration,
 	}
 	in.Server.Running = true // its end is seen by its own channel
 	in.Aside = m.keeper.needsAside(v)
 	if stopping > 0 {
 		in.Stopping = max(now-stopping, 1)
 	}
-	if m.hasAuthority() {
+	if m.HasLease() {
 		s := m.guard.State()
 		in.Holder = s.Record != nil && s.Record.Holder.Same(s.Self)
-		in.APIAway = now - v.apiOK
+		in.APIAway = now - v.APIOK
 		switch {
 		case s.Record == nil:
 		case m.needed(s.Record.Operation):
 			// The hand-over still asks this server: it goes on as if it were primary.
 			in.Holder, in.Server.Role = true, ag.RolePrimary
-		case in.Holder && v.lostKnown && s.RecordSent <= v.lostAt:
+		case in.Holder && v.LostKnown && s.RecordSent <= v.LostAt:
 			// It has just stopped being PRIMARY, and the record was read before that: the
 			// operation that did it is perhaps in the next reading.
 			in.Server.Role = ag.RolePrimary
 		}
 	}
-	for _, r := range m.replicas() {
-		if r.Mode == ag.ModeSynchronous && r.Name != m.id.Pod {
+	for _, r := range m.Replicas() {
+		if r.Mode == ag.ModeSynchronous && r.Name != m.Identity.Pod {
 			in.Targets++
 		}
 	}
@@ -261,7 +262,7 @@ func (m *manager) stopInput(began, stopping time.Duration, handover bool) lease.
 // the target is PRIMARY it is the complete copy that is promoted again when the target fails.
 func (m *manager) needed(op *ag.Operation) bool {
 	return op != nil && op.Phase != ag.PhasePublishing &&
-		(strings.EqualFold(op.From, m.id.Pod) || strings.EqualFold(op.Target, m.id.Pod))
+		(strings.EqualFold(op.From, m.Identity.Pod) || strings.EqualFold(op.Target, m.Identity.Pod))
 }
 
 // killPatience is how long a killed process may take to go. One that hangs in the
@@ -270,16 +271,16 @@ const killPatience = 10 * time.Second
 
 // killServer ends sqlservr at once and passes the reason on.
 func (m *manager) killServer(c *child, why *exit.Error) error {
-	m.log.Error("Killing SQL Server", "why", why.Error())
-	m.view.with(func(v *view) { v.phase = phaseStopping })
+	m.Log.Error("Killing SQL Server", "why", why.Error())
+	m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping })
 	c.kill()
 	t := time.NewTimer(killPatience)
 	defer t.Stop()
 	select {
 	case <-c.ended:
-		m.view.with(func(v *view) { v.phase, v.alive = phaseStopped, false })
+		m.View.Update(func(v *local.View) { v.Phase, v.Alive = local.PhaseStopped, false })
 	case <-t.C:
-		m.log.Error("SQL Server is still running", "pid", c.pid)
+		m.Log.Error("SQL Server is still running", "pid", c.pid)
 	}
 	return why
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -15,7 +16,7 @@ import (
 type gauge struct {
 	desc *prometheus.Desc
 	// value is false when it is not known now: then the metric is absent, not zero.
-	value func(viewCopy, *monitor) (float64, bool)
+	value func(local.Facts, *monitor) (float64, bool)
 }
 
 // viewCollector shows the view; nothing is computed before it is asked for.
@@ -34,17 +35,17 @@ func newViewCollector(m *monitor) *viewCollector {
 	desc := func(name, help string, labels ...string) *prometheus.Desc {
 		return prometheus.NewDesc(name, help, labels, nil)
 	}
-	known := func(f func(viewCopy, *monitor) float64) func(viewCopy, *monitor) (float64, bool) {
-		return func(v viewCopy, m *monitor) (float64, bool) { return f(v, m), true }
+	known := func(f func(local.Facts, *monitor) float64) func(local.Facts, *monitor) (float64, bool) {
+		return func(v local.Facts, m *monitor) (float64, bool) { return f(v, m), true }
 	}
-	ofDatabases := func(f func(databases) float64) func(viewCopy, *monitor) (float64, bool) {
-		return func(v viewCopy, m *monitor) (float64, bool) {
-			return f(v.local.databases), v.localKnown && v.local.fresh(m.clock.Now().Mono)
+	ofDatabases := func(f func(local.Databases) float64) func(local.Facts, *monitor) (float64, bool) {
+		return func(v local.Facts, m *monitor) (float64, bool) {
+			return f(v.Local.Databases), v.LocalKnown && v.Local.Fresh(m.Clock.Now().Mono)
 		}
 	}
-	group := func(f func(localState) float64) func(viewCopy, *monitor) (float64, bool) {
-		return func(v viewCopy, _ *monitor) (float64, bool) {
-			return f(v.local), v.localKnown && v.local.role != ag.RoleNone
+	group := func(f func(local.State) float64) func(local.Facts, *monitor) (float64, bool) {
+		return func(v local.Facts, _ *monitor) (float64, bool) {
+			return f(v.Local), v.LocalKnown && v.Local.Role != ag.RoleNone
 		}
 	}
 	return &viewCollector{
@@ -56,55 +57,55 @@ func newViewCollector(m *monitor) *viewCollector {
 		role:        desc("mssql_replica_role", "1 for the role that the server reports.", "role"),
 		diag:        desc("mssql_diagnostics_state", "State of a component in sp_server_diagnostics: 0 unknown, 1 clean, 2 warning, 3 error.", "component"),
 		gauges: []gauge{
-			{desc("mssql_up", "1 if the last login and query succeeded."), known(func(v viewCopy, m *monitor) float64 {
-				return boolean(v.accepted && m.clock.Now().Mono-v.acceptedAt <= readyAge)
+			{desc("mssql_up", "1 if the last login and query succeeded."), known(func(v local.Facts, m *monitor) float64 {
+				return boolean(v.Accepted && m.Clock.Now().Mono-v.AcceptedAt <= local.ReadyAge)
 			})},
-			{desc("mssql_server_starts_total", "Starts of sqlservr in this container."), known(func(_ viewCopy, m *monitor) float64 {
-				return float64(m.starts.Load())
+			{desc("mssql_server_starts_total", "Starts of sqlservr in this container."), known(func(_ local.Facts, m *monitor) float64 {
+				return float64(m.Starts.Load())
 			})},
-			{desc("mssql_databases", "Databases of the group on this server."), ofDatabases(func(d databases) float64 { return float64(d.count) })},
+			{desc("mssql_databases", "Databases of the group on this server."), ofDatabases(func(d local.Databases) float64 { return float64(d.Count) })},
 			{desc("mssql_databases_unusable", "Databases of the group on this server that are SUSPECT, RECOVERY_PENDING, OFFLINE or EMERGENCY."),
-				ofDatabases(func(d databases) float64 { return float64(len(d.unusable())) })},
+				ofDatabases(func(d local.Databases) float64 { return float64(len(d.Unusable())) })},
 			{desc("mssql_databases_not_joined", "Databases on this primary that are not in the group, without those in spec.ignoredDatabases: after a failover they are missing."),
-				func(v viewCopy, _ *monitor) (float64, bool) {
-					if v.notJoined == nil {
+				func(v local.Facts, _ *monitor) (float64, bool) {
+					if v.NotJoined == nil {
 						return 0, false
 					}
-					return float64(*v.notJoined), true
+					return float64(*v.NotJoined), true
 				}},
-			{desc("mssql_required_synchronized_secondaries", "Secondaries that each commit waits for (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT)."), group(func(s localState) float64 { return float64(s.k) })},
-			{desc("mssql_synchronized_secondaries", "Synchronous secondaries that this primary reports as SYNCHRONIZED in every database."), func(v viewCopy, m *monitor) (float64, bool) {
+			{desc("mssql_required_synchronized_secondaries", "Secondaries that each commit waits for (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT)."), group(func(s local.State) float64 { return float64(s.K) })},
+			{desc("mssql_synchronized_secondaries", "Synchronous secondaries that this primary reports as SYNCHRONIZED in every database."), func(v local.Facts, m *monitor) (float64, bool) {
 				n := 0
-				for _, name := range v.local.synchronized {
-					if !strings.EqualFold(name, m.id.Pod) {
+				for _, name := range v.Local.Synchronized {
+					if !strings.EqualFold(name, m.Identity.Pod) {
 						n++
 					}
 				}
-				return float64(n), v.localKnown && v.local.role == ag.RolePrimary && v.local.fresh(m.clock.Now().Mono)
+				return float64(n), v.LocalKnown && v.Local.Role == ag.RolePrimary && v.Local.Fresh(m.Clock.Now().Mono)
 			}},
-			{desc("mssql_sequence_number", "Sequence number of the group's configuration on this server."), group(func(s localState) float64 { return float64(s.sequence) })},
-			{desc("mssql_configuration_commit_pending_seconds", "Age of a configuration change that is waiting for a quorum; 0 if there is none."), group(func(s localState) float64 { return s.pending.Seconds() })},
-			{desc("mssql_write_lease_remaining_seconds", "Remaining validity of the write lease."), func(v viewCopy, m *monitor) (float64, bool) {
-				left, known := m.leaseState().WriteLeaseLeft(v.local.leaseTicks)
-				return left.Seconds(), known && v.localKnown && v.local.leaseKnown
+			{desc("mssql_sequence_number", "Sequence number of the group's configuration on this server."), group(func(s local.State) float64 { return float64(s.Sequence) })},
+			{desc("mssql_configuration_commit_pending_seconds", "Age of a configuration change that is waiting for a quorum; 0 if there is none."), group(func(s local.State) float64 { return s.Pending.Seconds() })},
+			{desc("mssql_write_lease_remaining_seconds", "Remaining validity of the write lease."), func(v local.Facts, m *monitor) (float64, bool) {
+				left, known := m.leaseState().WriteLeaseLeft(v.Local.LeaseTicks)
+				return left.Seconds(), known && v.LocalKnown && v.Local.LeaseKnown
 			}},
 			{desc("mssql_write_lease_missing", "1 if the group was created without a write lease, so that a failover needs proof that the old primary stopped."),
-				known(func(v viewCopy, _ *monitor) float64 { return boolean(v.noWriteLease) })},
-			{desc("mssql_lease_holder", "1 while this server holds the Lease."), known(func(_ viewCopy, m *monitor) float64 {
+				known(func(v local.Facts, _ *monitor) float64 { return boolean(v.NoWriteLease) })},
+			{desc("mssql_lease_holder", "1 while this server holds the Lease."), known(func(_ local.Facts, m *monitor) float64 {
 				return boolean(m.leaseState().GrantedEpoch > 0)
 			})},
-			{desc("mssql_lease_epoch", "Highest number of a Lease grant that this instance manager has seen."), known(func(_ viewCopy, m *monitor) float64 {
+			{desc("mssql_lease_epoch", "Highest number of a Lease grant that this instance manager has seen."), known(func(_ local.Facts, m *monitor) float64 {
 				return float64(m.leaseState().Persisted.Epoch)
 			})},
-			{desc("mssql_lease_proof_age_seconds", "Time since the holder of the Lease last confirmed it."), func(_ viewCopy, m *monitor) (float64, bool) {
+			{desc("mssql_lease_proof_age_seconds", "Time since the holder of the Lease last confirmed it."), func(_ local.Facts, m *monitor) (float64, bool) {
 				p := m.leaseState().Proof
-				return (m.clock.Now().Mono - p.Sent).Seconds(), p.Valid
+				return (m.Clock.Now().Mono - p.Sent).Seconds(), p.Valid
 			}},
-			{desc("mssql_api_server_silence_seconds", "Time since the API server last responded."), func(v viewCopy, m *monitor) (float64, bool) {
-				return (m.clock.Now().Mono - v.apiOK).Seconds(), v.apiKnown
+			{desc("mssql_api_server_silence_seconds", "Time since the API server last responded."), func(v local.Facts, m *monitor) (float64, bool) {
+				return (m.Clock.Now().Mono - v.APIOK).Seconds(), v.APIKnown
 			}},
-			{desc("mssql_diagnostics_failures", "Consecutive failed health checks (sp_server_diagnostics)."), func(v viewCopy, _ *monitor) (float64, bool) {
-				return float64(v.diagnostics.Failures), v.diagnosticsKnown
+			{desc("mssql_diagnostics_failures", "Consecutive failed health checks (sp_server_diagnostics)."), func(v local.Facts, _ *monitor) (float64, bool) {
+				return float64(v.Diagnostics.Failures), v.DiagnosticsKnown
 			}},
 		},
 	}
@@ -125,7 +126,7 @@ func (c *viewCollector) Describe(ch chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector.
 func (c *viewCollector) Collect(ch chan<- prometheus.Metric) {
-	v := c.m.view.snapshot()
+	v := c.m.View.Snapshot()
 	emit := func(d *prometheus.Desc, x float64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, x, labels...)
 	}
@@ -134,12 +135,12 @@ func (c *viewCollector) Collect(ch chan<- prometheus.Metric) {
 			emit(g.desc, x)
 		}
 	}
-	for _, p := range []phase{phasePreparing, phaseStarting, phaseRunning, phaseHandover, phaseStopping, phaseStopped, phaseFenced} {
-		emit(c.phase, boolean(v.phase == p), string(p))
+	for _, p := range []local.Phase{local.PhasePreparing, local.PhaseStarting, local.PhaseRunning, local.PhaseHandover, local.PhaseStopping, local.PhaseStopped, local.PhaseFenced} {
+		emit(c.phase, boolean(v.Phase == p), string(p))
 	}
 	role := ag.RoleUnknown
-	if v.localKnown {
-		role = v.local.role
+	if v.LocalKnown {
+		role = v.Local.Role
 	}
 	for _, r := range []ag.Role{ag.RoleUnknown, ag.RolePrimary, ag.RoleSecondary, ag.RoleResolving, ag.RoleNone} {
 		name := strings.ToLower(string(r))
@@ -148,12 +149,12 @@ func (c *viewCollector) Collect(ch chan<- prometheus.Metric) {
 		}
 		emit(c.role, boolean(role == r), name)
 	}
-	if v.diagnosticsKnown && v.diagnostics.Error == "" {
-		emit(c.diag, float64(v.diagnostics.System), "system")
-		emit(c.diag, float64(v.diagnostics.Resource), "resource")
-		emit(c.diag, float64(v.diagnostics.QueryProcessing), "query_processing")
+	if v.DiagnosticsKnown && v.Diagnostics.Error == "" {
+		emit(c.diag, float64(v.Diagnostics.System), "system")
+		emit(c.diag, float64(v.Diagnostics.Resource), "resource")
+		emit(c.diag, float64(v.Diagnostics.QueryProcessing), "query_processing")
 	}
-	now := c.m.clock.Now()
+	now := c.m.Clock.Now()
 	if o := c.m.serverObjects.loginStatus(now, ""); o != nil && c.m.serverObjects.Compared() {
 		emit(c.synced, float64(now.Wall.Add(-o.SyncedAgo).Unix()))
 		emit(c.differences, float64(o.Count), "login")
@@ -196,8 +197,8 @@ func (c copyMetrics) describe(ch chan<- *prometheus.Desc) {
 	}
 }
 
-func (c copyMetrics) collect(v viewCopy, now time.Duration, emit func(*prometheus.Desc, float64, ...string)) {
-	if !v.copies.known || now-v.copies.at > copiesAge {
+func (c copyMetrics) collect(v local.Facts, now time.Duration, emit func(*prometheus.Desc, float64, ...string)) {
+	if !v.Copies.Known || now-v.Copies.At > copiesAge {
 		return
 	}
 	number := func(d *prometheus.Desc, value *int64, database, target string) {
@@ -205,7 +206,7 @@ func (c copyMetrics) collect(v viewCopy, now time.Duration, emit func(*prometheu
 			emit(d, float64(*value), database, target)
 		}
 	}
-	for _, d := range v.copies.copies {
+	for _, d := range v.Copies.Copies {
 		if d.Sync != ag.SyncUnknown {
 			emit(c.synchronized, boolean(d.Sync == ag.SyncSynchronized), d.Database, d.Replica)
 			emit(c.suspended, boolean(d.Suspended), d.Database, d.Replica)
@@ -214,10 +215,10 @@ func (c copyMetrics) collect(v viewCopy, now time.Duration, emit func(*prometheu
 		number(c.redo, d.RedoQueue, d.Database, d.Replica)
 		number(c.lag, d.LagSeconds, d.Database, d.Replica)
 	}
-	if v.copies.endpoint {
-		emit(c.endpoint, boolean(v.copies.endpointUp))
-		if !v.copies.certExpiry.IsZero() {
-			emit(c.cert, float64(v.copies.certExpiry.Unix()))
+	if v.Copies.Endpoint {
+		emit(c.endpoint, boolean(v.Copies.EndpointUp))
+		if !v.Copies.CertExpiry.IsZero() {
+			emit(c.cert, float64(v.Copies.CertExpiry.Unix()))
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
@@ -18,7 +19,7 @@ type objectsStatus interface {
 
 // monitor serves the probes, the metrics and the status report. It only reads.
 type monitor struct {
-	*ownServer
+	*local.Server
 	leaseState    func() lease.State
 	serverObjects objectsStatus
 	// registry holds all metrics. docs/reference/instance-manager.md lists them.
@@ -28,8 +29,8 @@ type monitor struct {
 }
 
 // newMonitor returns a monitor that serves its own metrics and those of more.
-func newMonitor(server *ownServer, leaseState func() lease.State, objects objectsStatus, more ...prometheus.Collector) *monitor {
-	m := &monitor{ownServer: server, leaseState: leaseState, serverObjects: objects, registry: prometheus.NewRegistry(), copiesAsked: make(chan chan struct{})}
+func newMonitor(server *local.Server, leaseState func() lease.State, objects objectsStatus, more ...prometheus.Collector) *monitor {
+	m := &monitor{Server: server, leaseState: leaseState, serverObjects: objects, registry: prometheus.NewRegistry(), copiesAsked: make(chan chan struct{})}
 	m.registry.MustRegister(more...)
 	m.registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), newViewCollector(m))
 	return m

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/controlplane"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
@@ -14,7 +15,7 @@ import (
 
 // manager is one run of one container. It connects the parts, and supervises sqlservr.
 type manager struct {
-	*ownServer
+	*local.Server
 
 	guard     *guard
 	keeper    *commitKeeper
@@ -53,14 +54,14 @@ type outside struct {
 }
 
 // firstState returns the lease state with which a run begins: it has no authority, and knows what earlier runs have stored.
-func firstState(server *ownServer, file *volume.StateFile) lease.State {
-	return lease.NewState(server.run, server.cfg.UID, server.timing(), server.clock.Now(), file.Get().Authority)
+func firstState(server *local.Server, file *volume.StateFile) lease.State {
+	return lease.NewState(server.Run, server.Config.UID, server.Timing(), server.Clock.Now(), file.Get().Authority)
 }
 
 // assemble creates the parts of a run and connects them. Only the guard gets the function that kills the server.
-func assemble(server *ownServer, file *volume.StateFile, first lease.State, out outside) *manager {
+func assemble(server *local.Server, file *volume.StateFile, first lease.State, out outside) *manager {
 	m := &manager{
-		ownServer: server, api: out.api, stateFile: file, tasks: task.NewQueue(),
+		Server: server, api: out.api, stateFile: file, tasks: task.NewQueue(),
 		kills: make(chan *exit.Error, 1), fences: make(chan *fenceOrder, 1),
 	}
 	m.guard = newGuard(server, out.api, first, file, m.kill)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -22,18 +23,18 @@ import (
 // container that says no for too long, and a first start or the upgrade scripts of a new
 // version may take many minutes and must not be cut short. Whether logins work is
 // /ready's matter. A fenced replica has nothing to start.
-func startupState(v viewCopy) error {
-	if v.phase == phaseFenced || v.alive {
+func startupState(v local.Facts) error {
+	if v.Phase == local.PhaseFenced || v.Alive {
 		return nil
 	}
-	return fmt.Errorf("the server is %s", v.phase)
+	return fmt.Errorf("the server is %s", v.Phase)
 }
 
 // liveState answers /live: is there something that this manager does? A restart of the
 // container must never be an answer to trouble with replication, storage or logins, so
 // that only a server which is gone without anybody having stopped it counts.
-func liveState(v viewCopy) error {
-	if v.phase == phaseStopped && !v.alive {
+func liveState(v local.Facts) error {
+	if v.Phase == local.PhaseStopped && !v.Alive {
 		return errors.New("SQL Server is not running")
 	}
 	return nil
@@ -41,20 +42,20 @@ func liveState(v viewCopy) error {
 
 // readyState answers /ready: may clients be sent here? Role is no matter: a secondary is
 // ready too, the Services choose by label.
-func readyState(v viewCopy, now time.Duration) error {
+func readyState(v local.Facts, now time.Duration) error {
 	switch {
-	case v.phase == phaseFenced:
+	case v.Phase == local.PhaseFenced:
 		return errors.New("this replica is fenced")
-	case v.phase != phaseRunning && v.phase != phaseHandover:
-		return fmt.Errorf("the server is %s", v.phase)
-	case !v.accepted:
-		return errors.New(orElse(v.loginProblem, "no login has succeeded yet"))
-	case now-max(v.acceptedAt, v.shutOutAt) > readyAge:
-		return fmt.Errorf("no login has succeeded for %s: %s", (now - v.acceptedAt).Round(time.Second), v.loginProblem)
-	case !v.localKnown || v.local.role != ag.RolePrimary || !v.local.fresh(now):
+	case v.Phase != local.PhaseRunning && v.Phase != local.PhaseHandover:
+		return fmt.Errorf("the server is %s", v.Phase)
+	case !v.Accepted:
+		return errors.New(orElse(v.LoginProblem, "no login has succeeded yet"))
+	case now-max(v.AcceptedAt, v.ShutOutAt) > local.ReadyAge:
+		return fmt.Errorf("no login has succeeded for %s: %s", (now - v.AcceptedAt).Round(time.Second), v.LoginProblem)
+	case !v.LocalKnown || v.Local.Role != ag.RolePrimary || !v.Local.Fresh(now):
 		return nil
-	case len(v.local.sick) > 0, len(v.local.starting) > 0 && !(v.primaryKnown && now-v.primaryAt < startPatience):
-		return fmt.Errorf("databases of this primary cannot be used: %s", strings.Join(v.local.unusable(), ", "))
+	case len(v.Local.Sick) > 0, len(v.Local.Starting) > 0 && !(v.PrimaryKnown && now-v.PrimaryAt < startPatience):
+		return fmt.Errorf("databases of this primary cannot be used: %s", strings.Join(v.Local.Unusable(), ", "))
 	}
 	return nil
 }
@@ -84,15 +85,15 @@ func (m *monitor) serveProbes(ctx context.Context, l net.Listener) error {
 			_, _ = fmt.Fprintln(w, "ok")
 		}
 	}
-	mux.HandleFunc("GET /startup", probe(func() error { return startupState(m.view.snapshot()) }))
-	mux.HandleFunc("GET /live", probe(func() error { return liveState(m.view.snapshot()) }))
-	mux.HandleFunc("GET /ready", probe(func() error { return readyState(m.view.snapshot(), m.clock.Now().Mono) }))
+	mux.HandleFunc("GET /startup", probe(func() error { return startupState(m.View.Snapshot()) }))
+	mux.HandleFunc("GET /live", probe(func() error { return liveState(m.View.Snapshot()) }))
+	mux.HandleFunc("GET /ready", probe(func() error { return readyState(m.View.Snapshot(), m.Clock.Now().Mono) }))
 	mux.HandleFunc("GET "+managerapi.PathReport, m.serveReport)
 	mux.Handle("GET /metrics", promhttp.HandlerFor(m.registry, promhttp.HandlerOpts{}))
 	srv := &http.Server{
 		Handler: mux, ReadHeaderTimeout: 2 * time.Second, ReadTimeout: 5 * time.Second,
 		WriteTimeout: 10 * time.Second, IdleTimeout: 60 * time.Second,
-		ErrorLog: slog.NewLogLogger(m.log.Handler(), slog.LevelDebug),
+		ErrorLog: slog.NewLogLogger(m.Log.Handler(), slog.LevelDebug),
 	}
 	stop := context.AfterFunc(ctx, func() { _ = srv.Close() })
 	defer stop()

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
@@ -36,38 +37,38 @@ func reachTCP(ctx context.Context, address string) error {
 
 // prober tests the network from this pod to the mirroring endpoints of the other replicas.
 type prober struct {
-	*ownServer
+	*local.Server
 	leaseState func() lease.State
 	reach      reachFunc
 }
 
 // newProber returns a prober that connects with connect.
-func newProber(server *ownServer, leaseState func() lease.State, connect reachFunc) *prober {
-	return &prober{ownServer: server, leaseState: leaseState, reach: connect}
+func newProber(server *local.Server, leaseState func() lease.State, connect reachFunc) *prober {
+	return &prober{Server: server, leaseState: leaseState, reach: connect}
 }
 
 // reachRounds tests the network to the other replicas' mirroring endpoints while this server receives no log.
 // Only its own pod can do that, because the controller takes another way through the network.
 func (p *prober) reachRounds(ctx context.Context) {
-	for pause(ctx, reachEvery) {
+	for local.Sleep(ctx, reachEvery) {
 		primary, afterFailover := p.toFollow()
 		err := p.tryEndpoint(ctx, primary)
 		if ctx.Err() != nil {
 			return
 		}
-		p.logOnce("endpoint of the primary", err)
+		p.LogOnce("endpoint of the primary", err)
 		cutOffFrom := ""
 		if err != nil {
 			cutOffFrom = primary
 		}
-		p.view.with(func(v *view) { v.cutOffFrom = cutOffFrom })
+		p.View.Update(func(v *local.View) { v.CutOffFrom = cutOffFrom })
 		var reaches []string
-		if primary != "" && !p.omit.Has("reaches") {
+		if primary != "" && !p.Omit.Has("reaches") {
 			reaches = p.reachOthers(ctx, primary)
 		}
-		p.view.with(func(v *view) { v.reaches = reaches })
+		p.View.Update(func(v *local.View) { v.Reaches = reaches })
 		if primary != "" && !afterFailover {
-			pause(ctx, reachRest)
+			local.Sleep(ctx, reachRest)
 		}
 	}
 }
@@ -75,14 +76,14 @@ func (p *prober) reachRounds(ctx context.Context) {
 // toFollow returns the holder of the Lease while this server follows no primary, and otherwise "".
 // afterFailover tells that the server is offline and an earlier primary may still be running.
 func (p *prober) toFollow() (primary string, afterFailover bool) {
-	r, v := p.leaseState().Record, p.view.snapshot()
-	if r == nil || r.Holder.Replica == p.id.Pod || !v.serving() {
+	r, v := p.leaseState().Record, p.View.Snapshot()
+	if r == nil || r.Holder.Replica == p.Identity.Pod || !v.Serving() {
 		return "", false
 	}
-	resolving := v.lastRole == ag.RoleResolving
+	resolving := v.LastRole == ag.RoleResolving
 	afterFailover = resolving && len(r.Stale) > 0
-	disconnected := v.lastRole == ag.RoleSecondary && v.local.count > 0 && len(v.local.following) == 0
-	if afterFailover || (resolving || disconnected) && !p.omit.Has("reaches") {
+	disconnected := v.LastRole == ag.RoleSecondary && v.Local.Count > 0 && len(v.Local.Following) == 0
+	if afterFailover || (resolving || disconnected) && !p.Omit.Has("reaches") {
 		return r.Holder.Replica, afterFailover
 	}
 	return "", false
@@ -90,11 +91,11 @@ func (p *prober) toFollow() (primary string, afterFailover bool) {
 
 // reachOthers lists the replicas, other than the primary, whose mirroring endpoints accept a connection.
 func (p *prober) reachOthers(ctx context.Context, primary string) []string {
-	replicas := p.replicas()
+	replicas := p.Replicas()
 	names := make([]string, len(replicas))
 	var wg sync.WaitGroup
 	for i, r := range replicas {
-		if r.Name == p.id.Pod || r.Name == primary {
+		if r.Name == p.Identity.Pod || r.Name == primary {
 			continue
 		}
 		wg.Go(func() {
@@ -113,7 +114,7 @@ func (p *prober) tryEndpoint(ctx context.Context, replica string) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
 	defer cancel()
-	if err := p.reach(ctx, p.cfg.Address(replica, p.cfg.EndpointPort)); err != nil {
+	if err := p.reach(ctx, p.Config.Address(replica, p.Config.EndpointPort)); err != nil {
 		return fmt.Errorf("connect to the mirroring endpoint of %s: %w", replica, err)
 	}
 	return nil

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -32,7 +33,7 @@ func (g *guard) Promoting() bool {
 func (g *guard) Settled(ctx context.Context) (*ag.Authority, error) {
 	record := g.State().Record
 	if record != nil && record.Operation != nil {
-		sent := g.clock.Now().Mono
+		sent := g.Clock.Now().Mono
 		l, err := g.ReadLease(ctx)
 		if err != nil {
 			return nil, err
@@ -48,14 +49,14 @@ func (g *guard) Settled(ctx context.Context) (*ag.Authority, error) {
 
 // RecordRule is R18: it counts only when this very swap is answered with success.
 func (g *guard) RecordRule(ctx context.Context, before ag.Authority, rule ag.CommitRule) error {
-	ctx, cancel := context.WithTimeout(ctx, 2*g.timing().Call)
+	ctx, cancel := context.WithTimeout(ctx, 2*g.Timing().Call)
 	defer cancel()
 	next := before.Clone()
 	next.Rule = rule
 	next.Swaps = max(next.Swaps, g.State().Persisted.Swaps)
-	sent := g.clock.Now().Mono
+	sent := g.Clock.Now().Mono
 	a, err := g.api.Swap(ctx, before, next)
-	if err != nil && g.omit.Has("R18") {
+	if err != nil && g.Omit.Has("R18") {
 		return nil
 	}
 	if err != nil {
@@ -70,26 +71,26 @@ func (g *guard) RecordRule(ctx context.Context, before ag.Authority, rule ag.Com
 // JudgePending looks at a configuration commit that waits for its quorum: for
 // more than 60 s it is a condition while authority is proven; without proof the server
 // is the primary of a minority, and goes offline.
-func (g *guard) JudgePending(ctx context.Context, s *localSession, local localState) error {
-	pending := g.State().PendingCommit(local.pending, g.clock.Now().Mono)
-	g.view.with(func(v *view) { v.commitPending = pending != lease.PendingNothing })
+func (g *guard) JudgePending(ctx context.Context, s *local.Session, reading local.State) error {
+	pending := g.State().PendingCommit(reading.Pending, g.Clock.Now().Mono)
+	g.View.Update(func(v *local.View) { v.CommitPending = pending != lease.PendingNothing })
 	switch pending {
 	case lease.PendingNothing:
-		g.logOnce("configuration commit", nil)
+		g.LogOnce("configuration commit", nil)
 		return nil
 	case lease.PendingCondition:
-		g.logOnce("configuration commit", errors.New("commits are blocked: a configuration change has been waiting for a quorum for more than a minute"))
+		g.LogOnce("configuration commit", errors.New("commits are blocked: a configuration change has been waiting for a quorum for more than a minute"))
 		return nil
 	case lease.PendingTakeOffline:
 	}
-	c, err := s.open(ctx)
+	c, err := s.Open(ctx)
 	if err != nil {
 		return err
 	}
-	t := g.timing()
+	t := g.Timing()
 	ctx, cancel := context.WithTimeout(ctx, t.Q)
 	defer cancel()
-	g.log.Warn("Taking the group offline: a configuration change has no quorum, and this server cannot prove that it holds the Lease", "pending", local.pending.String())
-	guard := tsql.Guard{Group: g.cfg.Group, Roles: []ag.Role{ag.RolePrimary}, Until: local.expiry(g.clock.Now().Mono, t.Q)}
+	g.Log.Warn("Taking the group offline: a configuration change has no quorum, and this server cannot prove that it holds the Lease", "pending", reading.Pending.String())
+	guard := tsql.Guard{Group: g.Config.Group, Roles: []ag.Role{ag.RolePrimary}, Until: reading.Expiry(g.Clock.Now().Mono, t.Q)}
 	return mssql.ExecGuarded(ctx, c, tsql.Offline(guard))
 }

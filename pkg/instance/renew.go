@@ -11,6 +11,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
@@ -33,7 +34,7 @@ func (g *guard) leaseRounds(ctx context.Context) {
 	var newest *coordinationv1.Lease
 	failures := 0
 	for {
-		began := g.clock.Now().Mono
+		began := g.Clock.Now().Mono
 		var done bool
 		newest, done = g.leaseTick(ctx, newest)
 		if done {
@@ -41,11 +42,11 @@ func (g *guard) leaseRounds(ctx context.Context) {
 		} else {
 			failures++
 		}
-		wait := g.timing().Renew - (g.clock.Now().Mono - began)
+		wait := g.Timing().Renew - (g.Clock.Now().Mono - began)
 		if !done && failures <= quickRetries {
 			wait = retryPause
 		}
-		if !pause(ctx, max(wait, retryPause)) {
+		if !local.Sleep(ctx, max(wait, retryPause)) {
 			return
 		}
 	}
@@ -58,10 +59,10 @@ const quickRetries = 10
 // leaseTick is one round: renew if it may, else read. It returns the newest object, and
 // whether the round brought what it was for.
 func (g *guard) leaseTick(ctx context.Context, newest *coordinationv1.Lease) (_ *coordinationv1.Lease, done bool) {
-	v := g.view.snapshot()
-	verdict := g.State().MayRenewLease(v.server())
-	if verdict.OK && v.serving() && newest != nil {
-		sent := g.clock.Now()
+	v := g.View.Snapshot()
+	verdict := g.State().MayRenewLease(v.ForLease())
+	if verdict.OK && v.Serving() && newest != nil {
+		sent := g.Clock.Now()
 		l, err := g.renewLease(ctx, newest, sent)
 		switch {
 		case err == nil:
@@ -80,7 +81,7 @@ func (g *guard) leaseTick(ctx context.Context, newest *coordinationv1.Lease) (_ 
 }
 
 func (g *guard) readTick(ctx context.Context, newest *coordinationv1.Lease) (_ *coordinationv1.Lease, done bool) {
-	sent := g.clock.Now()
+	sent := g.Clock.Now()
 	l, err := g.ReadLease(ctx)
 	if err != nil {
 		g.apiFailed("read", err)
@@ -93,8 +94,8 @@ func (g *guard) readTick(ctx context.Context, newest *coordinationv1.Lease) (_ *
 		return l, g.askPeers(ctx) || g.State().GrantedEpoch == 0
 	case lease.StandingHolder:
 		// A grant that was read is no proof yet, only a renewal is: it follows at once.
-		v := g.view.snapshot()
-		return l, !v.serving() || !g.State().MayRenewLease(v.server()).OK
+		v := g.View.Snapshot()
+		return l, !v.Serving() || !g.State().MayRenewLease(v.ForLease()).OK
 	case lease.StandingOther: // nothing to renew: the office is another's
 	}
 	return l, true
@@ -102,71 +103,71 @@ func (g *guard) readTick(ctx context.Context, newest *coordinationv1.Lease) (_ *
 
 func (g *guard) apiAnswered(verb string) {
 	g.metrics.leaseCalls.WithLabelValues(verb, "ok").Inc()
-	g.logOnce("API server", nil)
-	now := g.clock.Now().Mono
-	g.view.with(func(v *view) { v.apiOK, v.apiKnown = now, true })
+	g.LogOnce("API server", nil)
+	now := g.Clock.Now().Mono
+	g.View.Update(func(v *local.View) { v.APIOK, v.APIKnown = now, true })
 }
 
 func (g *guard) apiFailed(verb string, err error) {
 	g.metrics.leaseCalls.WithLabelValues(verb, "error").Inc()
-	g.logOnce("API server", err)
+	g.LogOnce("API server", err)
 }
 
 func (g *guard) ReadLease(ctx context.Context) (*coordinationv1.Lease, error) {
-	ctx, cancel := context.WithTimeout(ctx, g.timing().Call)
+	ctx, cancel := context.WithTimeout(ctx, g.Timing().Call)
 	defer cancel()
 	return g.api.ReadLease(ctx)
 }
 
 func (g *guard) renewLease(ctx context.Context, newest *coordinationv1.Lease, sent lease.Instant) (*coordinationv1.Lease, error) {
 	l := newest.DeepCopy()
-	if err := state.Renew(l, g.run, sent.Wall); err != nil {
+	if err := state.Renew(l, g.Run, sent.Wall); err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, g.timing().Call)
+	ctx, cancel := context.WithTimeout(ctx, g.Timing().Call)
 	defer cancel()
 	return g.api.UpdateLease(ctx, l)
 }
 
 // enterRecord takes in what a request sent at that time has brought.
 func (g *guard) enterRecord(l *coordinationv1.Lease, sent time.Duration, renewed bool) lease.Standing {
-	a, why := g.records.Decode(l, g.cfg.UID)
+	a, why := g.records.Decode(l, g.Config.UID)
 	return g.enterAuthority(a, why, sent, renewed)
 }
 
 func (g *guard) enterAuthority(a ag.Authority, why string, sent time.Duration, renewed bool) lease.Standing {
 	var standing lease.Standing
 	var before lease.State
-	v := g.view.snapshot()
+	v := g.View.Snapshot()
 	after, err := g.authority.learn(func(s lease.State) lease.State {
 		before = s
 		if renewed {
 			s = s.Renewed(a, sent)
 		}
 		s, standing = s.Learn(a, sent)
-		if s.GrantedEpoch != before.GrantedEpoch && v.lastRole != ag.RolePrimary {
+		if s.GrantedEpoch != before.GrantedEpoch && v.LastRole != ag.RolePrimary {
 			// The write lease of an earlier term is of no account in this one: a candidate
 			// that misses one answer while it is promoted must not be killed for it.
 			s.WriteLease = lease.WriteLease{}
 		}
 		return s
 	})
-	g.logOnce("memory", err)
+	g.LogOnce("memory", err)
 	switch {
 	case standing == lease.StandingNoProof && why == "":
 		why = fmt.Sprintf("epoch %d, rule %d or change %d is older than already seen (%d, %d, %d)",
 			a.Epoch, a.Rule.Number, a.Swaps, after.Persisted.Epoch, after.Persisted.Rule, after.Persisted.Swaps)
 		fallthrough
 	case standing == lease.StandingNoProof:
-		g.logOnce("Lease", fmt.Errorf("the Lease is not valid: %s", why))
+		g.LogOnce("Lease", fmt.Errorf("the Lease is not valid: %s", why))
 	default:
-		g.logOnce("Lease", nil)
+		g.LogOnce("Lease", nil)
 	}
 	switch {
 	case before.GrantedEpoch != after.GrantedEpoch && after.GrantedEpoch > 0:
-		g.log.Info("This server was granted the Lease", "epoch", after.GrantedEpoch)
+		g.Log.Info("This server was granted the Lease", "epoch", after.GrantedEpoch)
 	case before.GrantedEpoch != after.GrantedEpoch:
-		g.log.Info("This server no longer holds the Lease", "epoch", before.GrantedEpoch)
+		g.Log.Info("This server no longer holds the Lease", "epoch", before.GrantedEpoch)
 	}
 	news := before.Persisted.Epoch != after.Persisted.Epoch || before.Persisted.Rule != after.Persisted.Rule || before.Persisted.Swaps != after.Persisted.Swaps
 	if news && after.GrantedEpoch > 0 {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -172,7 +173,7 @@ func TestRenewal_EndsWhenTheGrantIsTakenAway(t *testing.T) {
 func TestRenewal_APrimaryOfLongAgoIsPromotedAgain(t *testing.T) {
 	t.Parallel()
 	inBench(t, func(t *testing.T, b *bench) {
-		own := b.m.run
+		own := b.m.Run
 		b.run(10 * time.Second)
 		b.api.change(func(a *ag.Authority) {
 			a.Epoch, a.Holder = 6, ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"}
@@ -191,7 +192,7 @@ func TestRenewal_APrimaryOfLongAgoIsPromotedAgain(t *testing.T) {
 			t.Errorf("killed while it was promoted: %v", k)
 		}
 		b.sql.with(func(s *benchServer) {
-			s.frozen, s.role, s.leaseUntil = false, ag.RolePrimary, time.Now().Add(b.m.timing().L)
+			s.frozen, s.role, s.leaseUntil = false, ag.RolePrimary, time.Now().Add(b.m.Timing().L)
 		})
 		b.run(20 * time.Second)
 		if k := b.killed(); k != nil {
@@ -200,7 +201,7 @@ func TestRenewal_APrimaryOfLongAgoIsPromotedAgain(t *testing.T) {
 		b.api.with(func(a *benchAPI) {
 			for _, r := range a.renewals {
 				if r.After(granted) {
-					if d := r.Sub(granted); d > b.m.timing().Renew+time.Second {
+					if d := r.Sub(granted); d > b.m.Timing().Renew+time.Second {
 						t.Errorf("the first renewal came %s after the grant", d)
 					}
 					return
@@ -225,7 +226,7 @@ func TestRenewal_WithoutProofEndsInTime(t *testing.T) {
 				b.api.with(func(a *benchAPI) { a.down = true })
 				lastProof := b.api.renewals[len(b.api.renewals)-1]
 				b.run(2 * time.Minute)
-				timing := b.m.timing()
+				timing := b.m.Timing()
 				b.sql.with(func(s *benchServer) {
 					last := s.renewals[len(s.renewals)-1]
 					if age := last.Sub(lastProof); age > timing.A {
@@ -272,7 +273,7 @@ func TestRenewal_OtherManagersCarryAPrimaryThroughAnOutage(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			inBenchWith(t, func(b *bench) {
-				b.m.cfg.Commit.K, b.m.cfg.Commit.Required = tt.k, true
+				b.m.Config.Commit.K, b.m.Config.Commit.Required = tt.k, true
 			}, func(t *testing.T, b *bench) {
 				b.sql.with(func(s *benchServer) { s.k = tt.k })
 				b.api.change(func(a *ag.Authority) { a.Rule.K = tt.k })
@@ -394,21 +395,21 @@ func TestKeeper_JudgesNothingByAnOldPictureOfTheDatabases(t *testing.T) {
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {
 		b := newBench(t, dir)
-		q := b.m.cfg.Timing.Q
-		b.m.cfg.Timing.Q.Duration = time.Minute // the first time limit of the reader
-		s, r := b.m.newSession(), b.m.newDatabaseReader()
-		b.m.cfg.Timing.Q = q
-		read := func() (localState, bool) {
+		q := b.m.Config.Timing.Q
+		b.m.Config.Timing.Q.Duration = time.Minute // the first time limit of the reader
+		s, r := b.m.NewSession(), b.m.NewDatabaseReader()
+		b.m.Config.Timing.Q = q
+		read := func() (local.State, bool) {
 			t.Helper()
-			local, err := s.read(t.Context())
+			reading, err := s.Read(t.Context())
 			if err != nil {
 				t.Fatal(err)
 			}
-			known, err := r.await(t.Context(), &local)
+			known, err := r.Await(t.Context(), &reading)
 			if err != nil {
 				t.Fatal(err)
 			}
-			return local, known
+			return reading, known
 		}
 		b.sql.with(func(s *benchServer) { s.k, s.telling = 0, 10*time.Second })
 		if _, known := read(); known {
@@ -416,11 +417,11 @@ func TestKeeper_JudgesNothingByAnOldPictureOfTheDatabases(t *testing.T) {
 		}
 		b.sql.with(func(s *benchServer) { s.k, s.sync, s.telling = 1, map[string]bool{}, 0 })
 		b.run(time.Minute)
-		if local, known := read(); known {
-			t.Errorf("with k in force since, an answer of before counts: %q", local.synchronized)
+		if reading, known := read(); known {
+			t.Errorf("with k in force since, an answer of before counts: %q", reading.Synchronized)
 		}
-		if local, known := read(); !known || len(local.synchronized) != 1 { // the primary itself
-			t.Errorf("the next answer: known %t, %q", known, local.synchronized)
+		if reading, known := read(); !known || len(reading.Synchronized) != 1 { // the primary itself
+			t.Errorf("the next answer: known %t, %q", known, reading.Synchronized)
 		}
 	})
 }
@@ -437,12 +438,12 @@ func TestRenewal_GoesOnWhileTheVolumeStalls(t *testing.T) {
 				time.Sleep(25 * time.Second)
 			}
 			return nil
-		}, b.m.cfg.UID)
+		}, b.m.Config.UID)
 		if err != nil {
 			b.t.Fatal(err)
 		}
 		b.file = files.State
-		b.assemble(b.m.ownServer)
+		b.assemble(b.m.Server)
 	}, func(t *testing.T, b *bench) {
 		b.run(10 * time.Second)
 		slow.Store(true)
@@ -489,7 +490,7 @@ func TestKill_APrimaryThatOFFLINEDoesNotEnd(t *testing.T) {
 				}
 			}
 		}
-		timing := b.m.timing()
+		timing := b.m.Timing()
 		if killedAt.IsZero() {
 			t.Fatal("it was not killed")
 		}
@@ -513,7 +514,7 @@ func TestKill_AFrozenPrimary(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			inBenchWith(t, func(b *bench) {
-				b.m.cfg.Health.Failures = tt.failures
+				b.m.Config.Health.Failures = tt.failures
 				b.sql.with(func(s *benchServer) { s.lease = tt.lease })
 			}, func(t *testing.T, b *bench) {
 				b.run(20 * time.Second)
@@ -588,19 +589,19 @@ func TestKill_BadDiagnosticsNotInAPausedGroup(t *testing.T) {
 	t.Parallel()
 	write := func(t *testing.T, b *bench, paused bool) {
 		t.Helper()
-		text, err := b.m.cfg.Encode()
+		text, err := b.m.Config.Encode()
 		if err != nil {
 			t.Fatal(err)
 		}
 		if paused {
 			text = strings.Replace(text, "{", `{"paused": true,`, 1)
 		}
-		if err := os.WriteFile(b.m.o.ConfigFile, []byte(text), 0o600); err != nil {
+		if err := os.WriteFile(b.m.Options.ConfigFile, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
 	inBenchWith(t, func(b *bench) {
-		b.m.o.ConfigFile = filepath.Join(b.m.o.DataDir, config.Key)
+		b.m.Options.ConfigFile = filepath.Join(b.m.Options.DataDir, config.Key)
 		write(t, b, false)
 	}, func(t *testing.T, b *bench) {
 		write(t, b, true) // while the manager runs
@@ -624,7 +625,7 @@ func TestClockJump_VoidsProofsAndChecksTheLease(t *testing.T) {
 			t.Parallel()
 			inBenchWith(t, func(b *bench) { b.sql.unit = unit }, func(t *testing.T, b *bench) {
 				b.run(10 * time.Second)
-				b.clock.jumpBy(30 * time.Second)
+				b.clock.JumpBy(30 * time.Second)
 				b.run(time.Minute)
 				if k := b.killed(); k != nil {
 					t.Errorf("killed: %v", k)
@@ -641,7 +642,7 @@ func TestClockJump_VoidsProofsAndChecksTheLease(t *testing.T) {
 				t.Parallel()
 				inBenchWith(t, func(b *bench) { b.sql.unit = unit }, func(t *testing.T, b *bench) {
 					b.run(after)
-					b.clock.jumpBy(-time.Hour)
+					b.clock.JumpBy(-time.Hour)
 					b.sql.with(func(s *benchServer) { s.leaseUntil = s.leaseUntil.Add(time.Hour) })
 					b.run(5 * time.Second)
 					if k := b.killed(); k == nil || k.Code != exit.LeaseKill {
@@ -663,7 +664,7 @@ func TestRenewal_ALeaseThatBeginsWithItsFirstRenewalIsBegun(t *testing.T) {
 				t.Errorf("%d renewals in ten seconds", len(s.renewals))
 			}
 		})
-		if b.m.view.snapshot().noWriteLease {
+		if b.m.View.Snapshot().NoWriteLease {
 			t.Error("the group is said to have no write lease")
 		}
 	})
@@ -674,7 +675,7 @@ func TestRenewal_AGroupWithoutAWriteLeaseIsSaidSo(t *testing.T) {
 	inBench(t, func(t *testing.T, b *bench) {
 		b.sql.with(func(s *benchServer) { s.lease = false })
 		b.run(2 * time.Minute)
-		if !b.m.view.snapshot().noWriteLease {
+		if !b.m.View.Snapshot().NoWriteLease {
 			t.Error("it is not known")
 		}
 		if k := b.killed(); k != nil {
@@ -711,7 +712,7 @@ func TestKeeper_RecordsBeforeItLowersAndRaisesBeforeItRecords(t *testing.T) {
 				t.Fatal("k was not lowered")
 			}
 		}
-		if after := time.Since(lost); after < b.m.cfg.Commit.RelaxAfter.Duration {
+		if after := time.Since(lost); after < b.m.Config.Commit.RelaxAfter.Duration {
 			t.Errorf("lowered after %s", after)
 		}
 		b.sql.with(func(s *benchServer) { s.sync["ag1-1"] = true })
@@ -839,7 +840,7 @@ func TestKeeper_TakesAMinorityPrimaryOffline(t *testing.T) {
 						t.Errorf("offline: %t", got)
 					}
 				})
-				if !tt.offline && !b.m.view.snapshot().commitPending {
+				if !tt.offline && !b.m.View.Snapshot().CommitPending {
 					t.Error("the condition is not shown")
 				}
 			})

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
@@ -14,7 +15,7 @@ import (
 
 // serveReport answers people who ask how this server is.
 func (m *monitor) serveReport(w http.ResponseWriter, r *http.Request) {
-	if m.cfg.Group != "" {
+	if m.Config.Group != "" {
 		m.askForCopies(r.Context())
 	}
 	w.Header().Set("Content-Type", "application/json")
@@ -25,50 +26,50 @@ func (m *monitor) serveReport(w http.ResponseWriter, r *http.Request) {
 // report puts the view into words. Numbers older than copiesAge are left out: they would
 // look like a lag that stands still.
 func (m *monitor) report() managerapi.Report {
-	now := m.clock.Now().Mono
-	v := m.view.snapshot()
+	now := m.Clock.Now().Mono
+	v := m.View.Snapshot()
 	a := m.leaseState()
 	out := managerapi.Report{
-		Replica: m.id.Pod, Version: version.Get().Version, Level: ag.ManagerLevel, Server: string(v.phase), Problem: v.loginProblem, Epoch: a.Persisted.Epoch, Holder: a.GrantedEpoch > 0,
+		Replica: m.Identity.Pod, Version: version.Get().Version, Level: ag.ManagerLevel, Server: string(v.Phase), Problem: v.LoginProblem, Epoch: a.Persisted.Epoch, Holder: a.GrantedEpoch > 0,
 		Unusable: []string{}, Copies: []managerapi.Copy{}, Seeding: []managerapi.Seeding{},
 	}
-	if v.accepted && now-v.acceptedAt <= readyAge {
+	if v.Accepted && now-v.AcceptedAt <= local.ReadyAge {
 		out.Problem = ""
 	}
-	if v.apiKnown {
-		out.APISilenceSeconds = inSeconds(now - v.apiOK)
+	if v.APIKnown {
+		out.APISilenceSeconds = inSeconds(now - v.APIOK)
 	}
-	if v.localKnown {
-		out.Role, out.Sequence, out.Follows = v.local.role, v.local.sequence, v.local.primary
-		out.CommitPendingSeconds = v.local.pending.Seconds()
-		if v.local.fresh(now) {
-			out.Unusable = append(out.Unusable, v.local.unusable()...)
+	if v.LocalKnown {
+		out.Role, out.Sequence, out.Follows = v.Local.Role, v.Local.Sequence, v.Local.Primary
+		out.CommitPendingSeconds = v.Local.Pending.Seconds()
+		if v.Local.Fresh(now) {
+			out.Unusable = append(out.Unusable, v.Local.Unusable()...)
 		}
-		if v.local.role != ag.RoleNone {
-			k := v.local.k
+		if v.Local.Role != ag.RoleNone {
+			k := v.Local.K
 			out.RequiredToCommit = &k
 		}
-		if left, known := a.WriteLeaseLeft(v.local.leaseTicks); known && v.local.leaseKnown {
+		if left, known := a.WriteLeaseLeft(v.Local.LeaseTicks); known && v.Local.LeaseKnown {
 			out.LeaseRemainingSeconds = inSeconds(left)
 		}
 	}
-	c := v.copies
+	c := v.Copies
 	switch {
-	case m.cfg.Group == "":
-	case !c.known || now-c.at > copiesAge:
-		out.MeasureProblem = orElse(v.copiesProblem, orElse(out.Problem, "the server was not checked yet"))
+	case m.Config.Group == "":
+	case !c.Known || now-c.At > copiesAge:
+		out.MeasureProblem = orElse(v.CopiesProblem, orElse(out.Problem, "the server was not checked yet"))
 	default:
-		out.MeasuredAgoSeconds, out.MeasureProblem = inSeconds(now-c.at), v.copiesProblem
-		out.Copies = append(out.Copies, c.copies...)
-		out.Seeding = append(out.Seeding, c.seeding...)
-		if c.endpoint {
+		out.MeasuredAgoSeconds, out.MeasureProblem = inSeconds(now-c.At), v.CopiesProblem
+		out.Copies = append(out.Copies, c.Copies...)
+		out.Seeding = append(out.Seeding, c.Seeding...)
+		if c.Endpoint {
 			out.Endpoint = "STOPPED"
-			if c.endpointUp {
+			if c.EndpointUp {
 				out.Endpoint = string(ag.EndpointStarted)
 			}
 		}
-		if !c.certExpiry.IsZero() {
-			out.CertificateExpiry = &c.certExpiry
+		if !c.CertExpiry.IsZero() {
+			out.CertificateExpiry = &c.CertExpiry
 		}
 	}
 	return out

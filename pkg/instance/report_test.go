@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -65,7 +66,7 @@ func TestReport_SaysWhyItHasNoNumbers(t *testing.T) {
 	t.Parallel()
 	inBench(t, func(t *testing.T, b *bench) {
 		b.run(10 * time.Second)
-		b.m.view.with(func(v *view) { v.accepted, v.loginProblem = false, "still recovering" })
+		b.m.View.Update(func(v *local.View) { v.Accepted, v.LoginProblem = false, "still recovering" })
 		r := askReport(t, b)
 		if r.MeasuredAgoSeconds != nil || r.MeasureProblem != "still recovering" || len(r.Copies) != 0 {
 			t.Errorf("got %+v", r)

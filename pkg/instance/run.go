@@ -23,6 +23,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/controlplane"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/peers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -104,14 +105,14 @@ func newManager(ctx context.Context, o config.Options, cfg config.Config, id con
 	if err != nil {
 		return nil, err
 	}
-	server := newServer(o, cfg, id, files, log)
-	server.run = ag.Run{Replica: id.Pod, PodUID: id.UID, Nonce: nonce, Node: id.Node, BootID: bootID()}
-	server.clock, server.dial = machineClocks{}, server.loopback(cfg.Port)
+	server := local.NewServer(o, cfg, id, files, log)
+	server.Run = ag.Run{Replica: id.Pod, PodUID: id.UID, Nonce: nonce, Node: id.Node, BootID: bootID()}
+	server.Clock, server.Dial = local.SystemClock{}, server.Loopback(cfg.Port)
 	if o.AdminPort > 0 && o.AdminPort != cfg.Port { // otherwise SQL Server uses another port for it
-		server.dialAdmin = server.loopback(o.AdminPort)
+		server.DialDAC = server.Loopback(o.AdminPort)
 	}
 	client := &managerapi.Client{Credentials: o.Credentials(), Dial: (&peers.CachingDialer{}).Dial}
-	server.peers = client
+	server.Peers = client
 	out := outside{reach: reachTCP, lists: &managerapi.Follower{Client: client}}
 	if api, err := controlplane.New(o.Kubeconfig, cfg); err == nil {
 		out.api = api
@@ -152,14 +153,14 @@ func trimLine(b []byte) []byte {
 // main serves and supervises until the server has ended.
 func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 	if err := becomeSubreaper(); err != nil {
-		m.log.Warn("Orphaned processes will not be cleaned up", "err", err.Error())
+		m.Log.Warn("Orphaned processes will not be cleaned up", "err", err.Error())
 	}
 	var listener net.ListenConfig
-	probes, err := listener.Listen(ctx, "tcp", m.o.ProbeAddress)
+	probes, err := listener.Listen(ctx, "tcp", m.Options.ProbeAddress)
 	if err != nil {
 		return exit.Errorf(exit.Config, "listen for probes: %w", err)
 	}
-	managers, err := listener.Listen(ctx, "tcp", m.o.ManagerAddress)
+	managers, err := listener.Listen(ctx, "tcp", m.Options.ManagerAddress)
 	if err != nil {
 		return exit.Errorf(exit.Config, "listen for the operator and other instance managers: %w", errors.Join(err, probes.Close()))
 	}
@@ -167,25 +168,25 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	defer stop()
-	m.log.Info("Instance manager was started", "nonce", m.run.Nonce, "podUID", m.run.PodUID, "run", m.stateFile.Get().Runs,
+	m.Log.Info("Instance manager was started", "nonce", m.Run.Nonce, "podUID", m.Run.PodUID, "run", m.stateFile.Get().Runs,
 		"probes", probes.Addr().String(), "managers", managers.Addr().String(),
 		"highestEpoch", m.stateFile.Get().Authority.Epoch)
 	wg.Go(func() { m.reaper.collectChildren(loops) })
 	wg.Go(func() {
 		if err := m.monitor.serveProbes(loops, probes); err != nil {
-			m.log.Error("Probes are no longer served", "err", err.Error())
+			m.Log.Error("Probes are no longer served", "err", err.Error())
 		}
 	})
 	wg.Go(func() {
 		s := &managerapi.Server{
-			Handler: handler{m}, Credentials: m.o.Credentials(), Replicas: m.cfg.ReplicaNames(), Log: m.log,
+			Handler: handler{m}, Credentials: m.Options.Credentials(), Replicas: m.Config.ReplicaNames(), Log: m.Log,
 		}
 		if err := s.Serve(loops, managers); err != nil {
-			m.log.Error("The operator and other instance managers are no longer served", "err", err.Error())
+			m.Log.Error("The operator and other instance managers are no longer served", "err", err.Error())
 		}
 	})
-	wg.Go(func() { m.loginLoop(loops) })
-	if m.cfg.Group != "" {
+	wg.Go(func() { m.LoginLoop(loops) })
+	if m.Config.Group != "" {
 		wg.Go(func() { m.guard.writeLeaseLoop(loops) })
 		wg.Go(func() { m.guard.healthLoop(loops) })
 		wg.Go(func() { m.monitor.copiesLoop(loops) })
@@ -198,7 +199,7 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 	wg.Go(func() { m.databases.surveyRounds(loops) })
 	wg.Go(func() { m.taskRounds(loops) })
 	wg.Go(func() { m.copier.loginTaskRounds(loops) })
-	if m.hasAuthority() {
+	if m.HasLease() {
 		wg.Go(func() { m.guard.leaseLoop(loops) })
 		wg.Go(func() { m.keeper.keeperLoop(loops) })
 		wg.Go(func() { m.keeper.resumeRounds(loops) })
@@ -212,9 +213,9 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 	err = m.supervise(ctx, signals)
 	switch code := exit.CodeOf(err); {
 	case err == nil:
-		m.log.Info("Instance manager exits", "exitCode", code)
+		m.Log.Info("Instance manager exits", "exitCode", code)
 	default:
-		m.log.Error("Instance manager exits", "exitCode", code, "err", err.Error())
+		m.Log.Error("Instance manager exits", "exitCode", code, "err", err.Error())
 	}
 	return err
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
@@ -18,7 +19,7 @@ func TestStatus_TellsVersionLevelBootAndTiming(t *testing.T) {
 		if s.Version != version.Get().Version || s.Level != ag.ManagerLevel || s.BootID != "boot-0" {
 			t.Errorf("got version %q, level %d, boot ID %q", s.Version, s.Level, s.BootID)
 		}
-		if want := b.m.cfg.Timing.AG(); s.Timing != want || want.L == 0 {
+		if want := b.m.Config.Timing.AG(); s.Timing != want || want.L == 0 {
 			t.Errorf("got timing %+v, runs with %+v", s.Timing, want)
 		}
 		if r := askReport(t, b); r.Version != s.Version || r.Level != s.Level {
@@ -34,7 +35,7 @@ func TestStatus_ReportsThatTheManagerHasNoLogin(t *testing.T) {
 		t.Errorf("without a problem: %+v", o)
 	}
 	const problem = "ManagerLoginFailed: sa is disabled"
-	m.view.with(func(v *view) { v.ownLoginProblem = problem })
+	m.View.Update(func(v *local.View) { v.OwnLoginProblem = problem })
 	if o := m.status().Objects; o == nil || o.Problem != problem {
 		t.Errorf("got %+v", o)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
@@ -45,10 +46,10 @@ func TestStop_WaitsAsLongAsTheHandOverNeedsTheServer(t *testing.T) {
 		{"a secondary does not wait for others' operations", ag.RoleSecondary, func(a *ag.Authority, _ *bench) {
 			a.Operation, a.Holder, a.Epoch = op(ag.PhasePromoting, "ag1-1", "ag1-2"), other, 6
 		}, lease.StopAside},
-		{"hand-over is switched off", ag.RolePrimary, func(_ *ag.Authority, b *bench) { b.m.cfg.PreStop.Enabled = false }, lease.StopServer},
+		{"hand-over is switched off", ag.RolePrimary, func(_ *ag.Authority, b *bench) { b.m.Config.PreStop.Enabled = false }, lease.StopServer},
 		{"the API server is away", ag.RolePrimary, func(_ *ag.Authority, b *bench) { b.api.down = true }, lease.StopServer},
 		{"there is no other synchronous replica", ag.RolePrimary, func(_ *ag.Authority, b *bench) {
-			b.m.cfg.Replicas = b.m.cfg.Replicas[:1]
+			b.m.Config.Replicas = b.m.Config.Replicas[:1]
 		}, lease.StopServer},
 	}
 	for _, tt := range tests {
@@ -113,13 +114,13 @@ func TestStop_APrimaryThatDoesNotEndIsKilledBeforeAnotherMayWrite(t *testing.T) 
 			b.api.change(func(a *ag.Authority) { a.Epoch, a.Holder = 6, ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"} })
 			b.sql.with(func(s *benchServer) { s.role = ag.RoleSecondary })
 		}, false},
-		"the only replica": {func(b *bench) { b.m.cfg.Replicas = b.m.cfg.Replicas[:1] }, false},
+		"the only replica": {func(b *bench) { b.m.Config.Replicas = b.m.Config.Replicas[:1] }, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			inBenchWith(t, tt.prepare, func(t *testing.T, b *bench) {
 				b.run(30 * time.Second)
-				b.m.view.with(func(v *view) { v.phase = phaseStopping })
+				b.m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping })
 				lastProof := time.Now()
 				if n := len(b.api.renewals); n > 0 {
 					lastProof = b.api.renewals[n-1]
@@ -129,7 +130,7 @@ func TestStop_APrimaryThatDoesNotEndIsKilledBeforeAnotherMayWrite(t *testing.T) 
 					b.run(100 * time.Millisecond)
 					k = b.killed()
 				}
-				timing := b.m.timing()
+				timing := b.m.Timing()
 				switch after := time.Since(lastProof); {
 				case !tt.killed && k != nil:
 					t.Errorf("killed after %s: %v", after, k)
@@ -148,12 +149,12 @@ func TestStop_APrimaryThatDoesNotEndIsKilledBeforeAnotherMayWrite(t *testing.T) 
 func TestStop_HandsOverToAReplicaThatWasAddedLater(t *testing.T) {
 	t.Parallel()
 	inBenchWith(t, func(b *bench) {
-		text, err := b.m.cfg.Encode()
-		b.m.o.ConfigFile = filepath.Join(b.m.o.DataDir, config.Key)
-		if err = errors.Join(err, os.WriteFile(b.m.o.ConfigFile, []byte(text), 0o600)); err != nil {
+		text, err := b.m.Config.Encode()
+		b.m.Options.ConfigFile = filepath.Join(b.m.Options.DataDir, config.Key)
+		if err = errors.Join(err, os.WriteFile(b.m.Options.ConfigFile, []byte(text), 0o600)); err != nil {
 			t.Fatal(err)
 		}
-		b.m.cfg.Replicas = b.m.cfg.Replicas[:1]
+		b.m.Config.Replicas = b.m.Config.Replicas[:1]
 	}, func(t *testing.T, b *bench) {
 		b.run(5 * time.Second)
 		if step, why := lease.PlanStop(b.m.stopInput(b.clock.Now().Mono-time.Second, 0, true)); step != lease.StopWait {

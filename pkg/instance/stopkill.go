@@ -4,6 +4,7 @@ package instance
 
 import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
@@ -12,13 +13,13 @@ import (
 // batch can go on committing; nothing renews its leases any more, and another replica may be promoted when they have
 // ended. It takes no new logins: PRIMARY is what it said last. Where there is no other replica, it has all the time
 // of its clean stop.
-func (g *guard) judgeStop(v viewCopy) {
-	if v.phase != phaseStopping || v.lastRole != ag.RolePrimary || !g.cfg.External || len(g.replicas()) < 2 {
+func (g *guard) judgeStop(v local.Facts) {
+	if v.Phase != local.PhaseStopping || v.LastRole != ag.RolePrimary || !g.Config.External || len(g.Replicas()) < 2 {
 		return
 	}
-	server := v.server()
+	server := v.ForLease()
 	server.Role = ag.RolePrimary
-	if g.State().Kill(lease.KillInput{Now: g.clock.Now().Mono, Server: server}).OK {
+	if g.State().Kill(lease.KillInput{Now: g.Clock.Now().Mono, Server: server}).OK {
 		g.kill(exit.Errorf(exit.LeaseKill, "sqlservr was killed: its clean stop took longer than its authority to write, and another replica may become the primary"))
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
@@ -25,35 +26,35 @@ const (
 type survey struct {
 	m *maintainer
 	// session is that of a sysadmin: other logins do not see all logins.
-	session *adminSession
+	session *local.SysadminSession
 	next    time.Duration
 }
 
-func newSurvey(m *maintainer) *survey { return &survey{m: m, session: m.newSysadminSession()} }
+func newSurvey(m *maintainer) *survey { return &survey{m: m, session: m.NewSysadminSession()} }
 
 // surveyRounds runs the survey until ctx ends.
 func (m *maintainer) surveyRounds(ctx context.Context) {
 	s := newSurvey(m)
-	defer s.session.close()
-	for pause(ctx, s.m.timing().Renew) {
+	defer s.session.Close()
+	for local.Sleep(ctx, s.m.Timing().Renew) {
 		s.round(ctx)
 	}
 }
 
 func (s *survey) round(ctx context.Context) {
-	v, now := s.m.view.snapshot(), s.m.clock.Now().Mono
-	if !v.accepted || !v.serving() {
-		s.session.close()
+	v, now := s.m.View.Snapshot(), s.m.Clock.Now().Mono
+	if !v.Accepted || !v.Serving() {
+		s.session.Close()
 		s.next = 0
-		s.m.view.with(func(v *view) { v.users = nil })
+		s.m.View.Update(func(v *local.View) { v.Users = nil })
 		return
 	}
 	// A new primary is left alone until its databases are open.
-	writable := s.m.cfg.Group == "" || v.lastRole == ag.RolePrimary && (!v.primaryKnown || now-v.primaryAt >= briskFor)
+	writable := s.m.Config.Group == "" || v.LastRole == ag.RolePrimary && (!v.PrimaryKnown || now-v.PrimaryAt >= local.NewPrimaryFor)
 	if !writable {
-		s.m.view.with(func(v *view) { v.users = nil })
+		s.m.View.Update(func(v *local.View) { v.Users = nil })
 	}
-	if now >= s.next || writable && v.users == nil {
+	if now >= s.next || writable && v.Users == nil {
 		s.next = now + surveyEvery
 		s.read(ctx, writable)
 	}
@@ -61,27 +62,27 @@ func (s *survey) round(ctx context.Context) {
 
 func (s *survey) read(ctx context.Context, withUsers bool) {
 	var users ag.Users
-	c, err := s.session.open(ctx)
+	c, err := s.session.Open(ctx)
 	if err == nil {
 		err = s.readCollation(ctx, c)
 	}
 	if err == nil && withUsers {
 		users, err = readUsers(ctx, c)
 	}
-	s.m.logOnce("collation, and users without a login", err)
+	s.m.LogOnce("collation, and users without a login", err)
 	if err != nil {
-		s.session.close()
+		s.session.Close()
 		users.Problem = "the users of the databases cannot be read: " + err.Error()
 	}
 	if withUsers {
-		s.m.view.with(func(v *view) { v.users = &users })
+		s.m.View.Update(func(v *local.View) { v.Users = &users })
 	}
 }
 
 func (s *survey) readCollation(ctx context.Context, c mssql.Conn) error {
 	rows, err := firstRows(ctx, c, tsql.ServerCollation())
 	if len(rows) > 0 {
-		s.m.view.with(func(v *view) { v.collation = rows[0].Text(tsql.DatabaseCollation) })
+		s.m.View.Update(func(v *local.View) { v.Collation = rows[0].Text(tsql.DatabaseCollation) })
 	}
 	return err
 }

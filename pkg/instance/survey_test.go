@@ -7,6 +7,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/instancetest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
@@ -19,11 +21,11 @@ func TestSurvey_NamesUsersWithoutALoginUntilThePrintedStatementsHaveRun(t *testi
 		t.Skip("starts a server")
 	}
 	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0]
-	server, _ := fixtureServer(t, t.TempDir())
+	server, _ := instancetest.NewServer(t, t.TempDir())
 	m := newMaintainer(server, databaseDeps{})
-	m.cfg.Group, m.cfg.Replicas = "", nil
-	m.dial = m.loopback(int32(node.Port)) //nolint:gosec // a port
-	write(t, m.o.SAPasswordFile, simserver.SAPassword)
+	m.Config.Group, m.Config.Replicas = "", nil
+	m.Dial = m.Loopback(int32(node.Port)) //nolint:gosec // a port
+	write(t, m.Options.SAPasswordFile, simserver.SAPassword)
 	db := node.Open(t, nil)
 	run := func(batches ...string) {
 		t.Helper()
@@ -37,19 +39,19 @@ func TestSurvey_NamesUsersWithoutALoginUntilThePrintedStatementsHaveRun(t *testi
 		"CREATE LOGIN [web]"+create, "CREATE LOGIN [old]"+create, "CREATE LOGIN [fine]"+create,
 		"USE [Alt]; CREATE USER [web]; CREATE USER [old]; CREATE USER [fine]; CREATE USER [inner] WITHOUT LOGIN; USE master",
 		"DROP LOGIN [web]", "DROP LOGIN [old]", "CREATE LOGIN [web]"+create)
-	m.view.with(func(v *view) { v.accepted, v.alive, v.phase = true, true, phaseRunning })
+	m.View.Update(func(v *local.View) { v.Accepted, v.Alive, v.Phase = true, true, local.PhaseRunning })
 	survey := newSurvey(m)
-	defer survey.session.close()
+	defer survey.session.Close()
 	expect := func(when string, want *ag.Users) {
 		t.Helper()
 		survey.round(t.Context())
-		if diff := cmp.Diff(want, m.view.snapshot().users); diff != "" {
+		if diff := cmp.Diff(want, m.View.Snapshot().Users); diff != "" {
 			t.Errorf("%s: %s", when, diff)
 		}
 	}
 	orphans := &ag.Users{Orphans: []ag.DatabaseOrphans{{Database: "Alt", Users: []ag.Orphan{{User: "web", Login: "web"}, {User: "old"}}, Count: 2}}}
 	expect("at first", orphans)
-	if got := m.view.snapshot().collation; got != "SQL_Latin1_General_CP1_CI_AS" {
+	if got := m.View.Snapshot().Collation; got != "SQL_Latin1_General_CP1_CI_AS" {
 		t.Errorf("the collation is %q", got)
 	}
 	run("USE [Alt]; "+tsql.MapUserManually("web", "web"), "USE [Alt]; "+tsql.DropUserManually("old"))
@@ -57,9 +59,9 @@ func TestSurvey_NamesUsersWithoutALoginUntilThePrintedStatementsHaveRun(t *testi
 	survey.next -= surveyEvery
 	expect("a minute later", &ag.Users{})
 
-	m.cfg.Group = "ag1"
-	m.view.with(func(v *view) { v.lastRole = ag.RoleSecondary })
+	m.Config.Group = "ag1"
+	m.View.Update(func(v *local.View) { v.LastRole = ag.RoleSecondary })
 	expect("as a secondary", nil)
-	m.view.with(func(v *view) { v.lastRole = ag.RolePrimary })
+	m.View.Update(func(v *local.View) { v.LastRole = ag.RolePrimary })
 	expect("as the primary", &ag.Users{})
 }

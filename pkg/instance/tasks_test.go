@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -72,9 +73,9 @@ func joinTask() ag.Task {
 func inTasks(t *testing.T, server mssql.Conn, scenario func(b *bench)) {
 	t.Helper()
 	inBenchWith(t, func(b *bench) {
-		usual := b.m.dial
-		b.m.dial = func(ctx context.Context, user, password string) (mssql.Conn, error) {
-			if user == saLogin {
+		usual := b.m.Dial
+		b.m.Dial = func(ctx context.Context, user, password string) (mssql.Conn, error) {
+			if user == local.SALogin {
 				return server, nil
 			}
 			return usual(ctx, user, password)
@@ -95,7 +96,7 @@ func inTasks(t *testing.T, server mssql.Conn, scenario func(b *bench)) {
 
 func (b *bench) ask(task ag.Task) ag.TaskAnswer {
 	b.t.Helper()
-	task.AGUID = b.m.cfg.UID
+	task.AGUID = b.m.Config.UID
 	a, err := handler{b.m}.Task(b.t.Context(), task)
 	if err != nil {
 		b.t.Fatal(err)
@@ -357,14 +358,14 @@ func TestTask_WithoutALeaseNoGrantIsAwaited(t *testing.T) {
 	create, database := joinTask(), databaseTask("orders")
 	create.Member.Create = true
 	for _, task := range []ag.Task{create, database} {
-		task.AGUID = b.m.cfg.UID
+		task.AGUID = b.m.Config.UID
 		if b.m.refuseTask(task) == "" {
 			t.Errorf("%s begins before the grant is known", task.ID)
 		}
 	}
-	b.m.cfg.Lease, b.m.cfg.External = "", false
+	b.m.Config.Lease, b.m.Config.External = "", false
 	for _, task := range []ag.Task{create, database} {
-		task.AGUID = b.m.cfg.UID
+		task.AGUID = b.m.Config.UID
 		if why := b.m.refuseTask(task); why != "" {
 			t.Errorf("%s is refused: %s", task.ID, why)
 		}

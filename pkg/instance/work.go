@@ -16,14 +16,14 @@ import (
 // taskRounds carries out the tasks about databases and about membership in the group until ctx ends.
 func (m *manager) taskRounds(ctx context.Context) {
 	m.tasks.Serve(ctx, func(ctx context.Context, t ag.Task, progress func(string, int)) ag.TaskAnswer {
-		m.log.Info("Task was started", "task", t.ID)
+		m.Log.Info("Task was started", "task", t.ID)
 		var answer ag.TaskAnswer
 		if t.Kind == ag.TaskDatabase {
 			answer = task.Finished(m.databases.join(ctx, *t.Database, progress))
 		} else {
 			answer = task.Finished(answer, m.makeMember(ctx, *t.Member, progress))
 		}
-		m.log.Info("Task has ended", "task", t.ID, "state", string(answer.State), "err", answer.Error)
+		m.Log.Info("Task has ended", "task", t.ID, "state", string(answer.State), "err", answer.Error)
 		return answer
 	})
 }
@@ -33,12 +33,12 @@ func (m *manager) makeMember(ctx context.Context, t ag.MemberTask, progress func
 	if !t.Create {
 		m.copier.awaitLogins(ctx, progress)
 	}
-	c, owner, err := m.dialStrongest(ctx)
+	c, owner, err := m.DialStrongest(ctx)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = c.Close() }()
-	err = agops.MakeMember(ctx, c, clock.RealClock{}, t, m.timing().Q, owner, func(step string) { progress(step, 0) })
+	err = agops.MakeMember(ctx, c, clock.RealClock{}, t, m.Timing().Q, owner, func(step string) { progress(step, 0) })
 	if err == nil && t.Create {
 		err = m.databases.beginRecord()
 	}
@@ -50,15 +50,15 @@ func (m *manager) refuseTask(t ag.Task) string {
 	s := m.guard.State()
 	switch {
 	case t.Kind != ag.TaskMember && t.Kind != ag.TaskDatabase && t.Kind != ag.TaskStepAside && t.Kind != ag.TaskObjects && t.Kind != ag.TaskLogin:
-		return fmt.Sprintf("the instance manager of %s is too old for the task %q; restart the replica to update it", m.id.Pod, t.Kind)
-	case t.AGUID != m.cfg.UID:
+		return fmt.Sprintf("the instance manager of %s is too old for the task %q; restart the replica to update it", m.Identity.Pod, t.Kind)
+	case t.AGUID != m.Config.UID:
 		return "the task belongs to another resource"
-	case t.Kind == ag.TaskDatabase && t.Database.Group != m.cfg.Group:
-		return fmt.Sprintf("%s is not in group %q", m.id.Pod, t.Database.Group)
+	case t.Kind == ag.TaskDatabase && t.Database.Group != m.Config.Group:
+		return fmt.Sprintf("%s is not in group %q", m.Identity.Pod, t.Database.Group)
 	case t.Epoch < s.Persisted.Epoch:
-		return fmt.Sprintf("the task is out of date: it has epoch %d, and %s has already seen %d", t.Epoch, m.id.Pod, s.Persisted.Epoch)
-	case m.hasAuthority() && (t.Kind == ag.TaskMember && t.Member.Create || t.Kind == ag.TaskDatabase && !t.Database.Copy || t.Kind == ag.TaskLogin) && s.GrantedEpoch != t.Epoch:
-		return fmt.Sprintf("%s does not know yet that it holds the Lease", m.id.Pod)
+		return fmt.Sprintf("the task is out of date: it has epoch %d, and %s has already seen %d", t.Epoch, m.Identity.Pod, s.Persisted.Epoch)
+	case m.HasLease() && (t.Kind == ag.TaskMember && t.Member.Create || t.Kind == ag.TaskDatabase && !t.Database.Copy || t.Kind == ag.TaskLogin) && s.GrantedEpoch != t.Epoch:
+		return fmt.Sprintf("%s does not know yet that it holds the Lease", m.Identity.Pod)
 	}
 	return ""
 }

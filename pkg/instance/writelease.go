@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -25,66 +26,66 @@ func (g *guard) writeLeaseLoop(ctx context.Context) {
 }
 
 func (g *guard) writeLeaseRounds(ctx context.Context) {
-	s := g.newLeaseSession(g.suspect)
-	defer s.close()
-	databases := g.newDatabaseReader()
-	defer databases.close()
+	s := g.NewLeaseSession(g.suspect)
+	defer s.Close()
+	databases := g.NewDatabaseReader()
+	defer databases.Close()
 	for {
-		began := g.clock.Now().Mono
+		began := g.Clock.Now().Mono
 		err := g.writeLeaseTick(ctx, s)
-		s.rest()
-		if v := g.view.snapshot(); v.localKnown && ctx.Err() == nil {
-			g.logOnce("databases of the group", databases.look(ctx, v.local))
+		s.Rest()
+		if v := g.View.Snapshot(); v.LocalKnown && ctx.Err() == nil {
+			g.LogOnce("databases of the group", databases.Look(ctx, v.Local))
 		}
-		now := g.clock.Now().Mono
-		wait := g.timing().Renew - (now - began)
+		now := g.Clock.Now().Mono
+		wait := g.Timing().Renew - (now - began)
 		if err != nil {
-			s.close()
+			s.Close()
 			wait = retryPause
-			if !g.view.snapshot().accepted {
-				wait = loginWhileStarting // the server is not up yet: no hurry
+			if !g.View.Snapshot().Accepted {
+				wait = local.LoginWhileStarting // the server is not up yet: no hurry
 			}
 		}
 		if next, ok := g.State().NextLook(now); ok {
 			wait = min(wait, next-now)
 		}
-		if !pause(ctx, max(wait, retryPause)) {
+		if !local.Sleep(ctx, max(wait, retryPause)) {
 			return
 		}
 	}
 }
 
 // writeLeaseTick is one round. Its order matters: clocks, server, judgement, renewal.
-func (g *guard) writeLeaseTick(ctx context.Context, s *localSession) error {
+func (g *guard) writeLeaseTick(ctx context.Context, s *local.Session) error {
 	g.compareClocks()
-	if v := g.view.snapshot(); !v.serving() || (!v.accepted && v.lastRole == ag.RoleUnknown) {
-		g.view.missed(v.loginProblem)
+	if v := g.View.Snapshot(); !v.Serving() || (!v.Accepted && v.LastRole == ag.RoleUnknown) {
+		g.View.Missed(v.LoginProblem)
 		g.judgeStop(v)
 		return nil
 	}
-	local, err := s.read(ctx)
+	reading, err := s.Read(ctx)
 	g.compareClocks() // a jump since the last look would make what was read of the write lease untrue
 	if ctx.Err() != nil {
 		return nil //nolint:nilerr // the loop was told to end: what its last read said is no news
 	}
 	if err != nil {
-		g.view.missed(err.Error())
-		g.logOnce("own server", err)
+		g.View.Missed(err.Error())
+		g.LogOnce("own server", err)
 		g.judge(nil)
 		return err
 	}
-	g.logOnce("own server", nil)
-	g.view.saw(local)
-	if local, err = g.stepDown(ctx, s, local); err != nil {
-		g.view.missed(err.Error())
+	g.LogOnce("own server", nil)
+	g.View.Saw(reading)
+	if reading, err = g.stepDown(ctx, s, reading); err != nil {
+		g.View.Missed(err.Error())
 		g.judge(nil)
 		return err
 	}
-	g.judge(&local)
-	if !g.hasAuthority() {
+	g.judge(&reading)
+	if !g.HasLease() {
 		return nil
 	}
-	return g.renewWriteLease(ctx, s, local)
+	return g.renewWriteLease(ctx, s, reading)
 }
 
 // latestStepDown bounds OFFLINE where its time is over already: the machine has stood still.
@@ -92,57 +93,57 @@ const latestStepDown = time.Second
 
 // stepDown takes the group OFFLINE when nothing proves the authority to write any more, and
 // returns what the server says afterwards. One that is PRIMARY all the same is killed.
-func (g *guard) stepDown(ctx context.Context, s *localSession, local localState) (localState, error) {
-	if !g.cfg.External {
-		return local, nil
+func (g *guard) stepDown(ctx context.Context, s *local.Session, reading local.State) (local.State, error) {
+	if !g.Config.External {
+		return reading, nil
 	}
-	now := g.clock.Now().Mono
-	verdict := g.State().StepDown(g.view.snapshot().server(), now)
+	now := g.Clock.Now().Mono
+	verdict := g.State().StepDown(g.View.Snapshot().ForLease(), now)
 	if !verdict.OK {
-		return local, nil
+		return reading, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, max(verdict.NotAfter-now, latestStepDown))
 	defer cancel()
-	g.log.Warn("Taking the group offline", "why", verdict.Why)
-	c, err := s.open(ctx)
+	g.Log.Warn("Taking the group offline", "why", verdict.Why)
+	c, err := s.Open(ctx)
 	if err != nil {
-		return local, err
+		return reading, err
 	}
-	guard := tsql.Guard{Group: g.cfg.Group, Roles: []ag.Role{ag.RolePrimary}, Until: local.expiry(now, g.timing().Q)}
+	guard := tsql.Guard{Group: g.Config.Group, Roles: []ag.Role{ag.RolePrimary}, Until: reading.Expiry(now, g.Timing().Q)}
 	if err := mssql.ExecGuarded(ctx, c, tsql.Offline(guard)); err != nil {
-		g.log.Warn("Cannot take the group offline", "err", err)
-		return local, nil // what it says counts: PRIMARY
+		g.Log.Warn("Cannot take the group offline", "err", err)
+		return reading, nil // what it says counts: PRIMARY
 	}
-	after, err := s.read(ctx)
+	after, err := s.Read(ctx)
 	if err == nil {
-		g.view.saw(after)
+		g.View.Saw(after)
 	}
 	return after, err
 }
 
 // compareClocks is R6's look at both clocks.
 func (g *guard) compareClocks() {
-	now, jumped := g.clock.Now(), false
+	now, jumped := g.Clock.Now(), false
 	g.change(func(st lease.State) lease.State {
 		st, jumped = st.Tick(now)
 		return st
 	})
 	if jumped {
-		g.log.Warn("The clock jumped: this server must confirm the Lease again before it can keep writing")
+		g.Log.Warn("The clock jumped: this server must confirm the Lease again before it can keep writing")
 	}
 }
 
 // change is for what may reach the disk later, if it belongs there at all.
 func (g *guard) change(f func(lease.State) lease.State) {
 	_, err := g.authority.learn(f)
-	g.logOnce("memory", err)
+	g.LogOnce("memory", err)
 }
 
 // suspect is the server as a kill must see it: one that does not answer while this run
 // holds the Lease may have become PRIMARY after its last word. Nobody else may take
 // over as long as its manager renews, so it counts as one.
-func (g *guard) suspect(v viewCopy) lease.Server {
-	server := v.server()
+func (g *guard) suspect(v local.Facts) lease.Server {
+	server := v.ForLease()
 	if server.Role == ag.RoleUnknown && g.State().GrantedEpoch > 0 {
 		server.LastRole = ag.RolePrimary
 	}
@@ -150,26 +151,26 @@ func (g *guard) suspect(v viewCopy) lease.Server {
 }
 
 // judge carries out R6 and R7 on what the server just said, or on its silence.
-func (g *guard) judge(local *localState) {
-	if !g.cfg.External {
+func (g *guard) judge(reading *local.State) {
+	if !g.Config.External {
 		return
 	}
-	v := g.view.snapshot()
-	now := g.clock.Now().Mono
+	v := g.View.Snapshot()
+	now := g.Clock.Now().Mono
 	in := lease.KillInput{Now: now, Server: g.suspect(v)}
-	if local != nil && local.leaseKnown {
+	if reading != nil && reading.LeaseKnown {
 		g.change(func(s lease.State) lease.State {
-			s = s.MeasureUnit(local.leaseTicks, local.received)
-			in.Remaining, in.RemainingKnown = s.WriteLeaseLeft(local.leaseTicks)
+			s = s.MeasureUnit(reading.LeaseTicks, reading.Received)
+			in.Remaining, in.RemainingKnown = s.WriteLeaseLeft(reading.LeaseTicks)
 			// What the server reports comes before what is remembered: the batch that promoted
 			// it has renewed the write lease, which this manager has not seen otherwise.
 			switch {
-			case in.Remaining == 0 || local.role != ag.RolePrimary || s.JumpUnchecked:
+			case in.Remaining == 0 || reading.Role != ag.RolePrimary || s.JumpUnchecked:
 				return s
 			case !in.RemainingKnown:
-				return s.WriteLeaseGuessed(in.Remaining, local.received)
+				return s.WriteLeaseGuessed(in.Remaining, reading.Received)
 			}
-			return s.WriteLeaseSeen(in.Remaining, local.received)
+			return s.WriteLeaseSeen(in.Remaining, reading.Received)
 		})
 	}
 	verdict := g.State().Kill(in)
@@ -178,7 +179,7 @@ func (g *guard) judge(local *localState) {
 		return
 	}
 	if !in.RemainingKnown {
-		if local != nil && (local.leaseOff || local.role != ag.RolePrimary || local.leaseKnown) {
+		if reading != nil && (reading.LeaseOff || reading.Role != ag.RolePrimary || reading.LeaseKnown) {
 			// No write lease is in force that a clock jump could have made longer, or its unit is not
 			// known yet: then the server says at the first renewal whether it lasts longer.
 			g.change(func(s lease.State) lease.State { s.JumpUnchecked = false; return s })
@@ -187,39 +188,39 @@ func (g *guard) judge(local *localState) {
 	}
 	g.change(func(s lease.State) lease.State {
 		if s.JumpUnchecked {
-			return s.JumpChecked(in.Remaining, local.received)
+			return s.JumpChecked(in.Remaining, reading.Received)
 		}
 		return s
 	})
 }
 
 // renewWriteLease sends one renewal, if authority is proven at the moment of sending.
-func (g *guard) renewWriteLease(ctx context.Context, s *localSession, local localState) error {
-	v := g.view.snapshot()
-	if !v.serving() || local.role == ag.RoleNone {
+func (g *guard) renewWriteLease(ctx context.Context, s *local.Session, reading local.State) error {
+	v := g.View.Snapshot()
+	if !v.Serving() || reading.Role == ag.RoleNone {
 		return nil
 	}
 	var verdict lease.Verdict
 	var now time.Duration
 	g.change(func(st lease.State) lease.State {
-		now = g.clock.Now().Mono
-		verdict = st.MayRenewWriteLease(v.server(), now)
+		now = g.Clock.Now().Mono
+		verdict = st.MayRenewWriteLease(v.ForLease(), now)
 		if verdict.OK {
 			return st.WriteLeaseSent(now) // entered before it is sent: it may take effect whatever the answer
 		}
 		return st
 	})
 	if !verdict.OK {
-		if g.State().GrantedEpoch > 0 && !v.noWriteLease && !verdict.Expected {
-			g.logOnce("write lease", fmt.Errorf("the write lease is not renewed: %s", verdict.Why))
+		if g.State().GrantedEpoch > 0 && !v.NoWriteLease && !verdict.Expected {
+			g.LogOnce("write lease", fmt.Errorf("the write lease is not renewed: %s", verdict.Why))
 		}
 		return nil
 	}
-	err := s.renew(ctx, local, now)
+	err := s.Renew(ctx, reading, now)
 	var e *ag.Error
 	switch {
 	case err == nil:
-		answered := g.clock.Now().Mono
+		answered := g.Clock.Now().Mono
 		g.change(func(st lease.State) lease.State { return st.WriteLeaseRenewed(answered) })
 	case errors.As(err, &e) && e.Has(ag.MsgLeaseShorter):
 		err = nil // a longer one is in force
@@ -227,8 +228,8 @@ func (g *guard) renewWriteLease(ctx context.Context, s *localSession, local loca
 			g.kill(exit.Errorf(exit.LeaseKill, "sqlservr was killed: %s", verdict.Why))
 		}
 	case errors.As(err, &e) && e.Has(ag.MsgLeaseNotEnabled):
-		g.view.with(func(v *view) { v.noWriteLease = true })
-		g.logOnce("write lease", errors.New("the group was created without a write lease (Msg 47116): a failover needs proof that this primary stopped"))
+		g.View.Update(func(v *local.View) { v.NoWriteLease = true })
+		g.LogOnce("write lease", errors.New("the group was created without a write lease (Msg 47116): a failover needs proof that this primary stopped"))
 		return nil
 	}
 	result := "ok"
@@ -236,8 +237,8 @@ func (g *guard) renewWriteLease(ctx context.Context, s *localSession, local loca
 		result = "error"
 	}
 	g.metrics.writeLeaseRenewals.WithLabelValues(result).Inc()
-	g.logOnce("write lease", err)
-	if s.renewed(err) {
+	g.LogOnce("write lease", err)
+	if s.Renewed(err) {
 		return err
 	}
 	if errors.As(err, &e) && (e.Kind == ag.ErrMsg || e.Kind == ag.ErrExpired) {

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package local
 
 import (
 	"errors"
@@ -15,9 +15,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// readPassword reads a mounted Secret's key. One line feed at its end, as editors
+// ReadPassword reads a mounted Secret's key. One line feed at its end, as editors
 // leave it, does not count.
-func readPassword(path string) (string, error) {
+func ReadPassword(path string) (string, error) {
 	b, err := os.ReadFile(path)
 	if err != nil {
 		return "", fmt.Errorf("read the password: %w", err)
@@ -29,38 +29,38 @@ func readPassword(path string) (string, error) {
 	return p, nil
 }
 
-// firstSAPassword is the password with which a server starts on an empty volume. While the Secret is missing it is a random
+// FirstSAPassword is the password with which a server starts on an empty volume. While the Secret is missing it is a random
 // one, which serves to create the manager's own login. sa gets the password of the Secret when that is back.
-func (srv *ownServer) firstSAPassword() (string, error) {
+func (srv *Server) FirstSAPassword() (string, error) {
 	srv.randomSA.Store(nil)
-	password, err := readPassword(srv.o.SAPasswordFile)
+	password, err := ReadPassword(srv.Options.SAPasswordFile)
 	if !errors.Is(err, fs.ErrNotExist) {
 		return password, err
 	}
-	if password, err = unknownPassword(); err != nil {
+	if password, err = RandomPassword(); err != nil {
 		return "", err
 	}
 	srv.randomSA.Store(&password)
-	srv.log.Warn("The Secret with the password of sa is missing: the new server starts with a random one")
+	srv.Log.Warn("The Secret with the password of sa is missing: the new server starts with a random one")
 	return password, nil
 }
 
 // saPassword is the password with which the manager logs in as sa. Without the Secret the error is that of a refused
 // login, so that callers continue with the other logins.
-func (srv *ownServer) saPassword() (string, error) {
-	if random := srv.randomSA.Load(); random != nil && volume.FirstStartPending(srv.o) {
+func (srv *Server) saPassword() (string, error) {
+	if random := srv.randomSA.Load(); random != nil && volume.FirstStartPending(srv.Options) {
 		return *random, nil
 	}
-	password, err := readPassword(srv.o.SAPasswordFile)
+	password, err := ReadPassword(srv.Options.SAPasswordFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", &ag.Error{Kind: ag.ErrLogin, Message: "the Secret with the password of sa is missing"}
 	}
 	return password, err
 }
 
-// checkPolicy is SQL Server's password policy on Linux: at its first start
+// CheckPolicy is SQL Server's password policy on Linux: at its first start
 // the server ends without a readable word when the password of sa breaks it.
-func checkPolicy(password string) error {
+func CheckPolicy(password string) error {
 	var upper, lower, digit, other int
 	for _, r := range password {
 		switch {

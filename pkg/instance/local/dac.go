@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package local
 
 import (
 	"context"
@@ -15,14 +15,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// adminLine is the second way in for the session that keeps the write lease: the dedicated administrator
+// dacConn is the second way in for the session that keeps the write lease: the dedicated administrator
 // connection, for which SQL Server reserves a worker thread. Sessions that wait for each other can take all
 // others, and then neither an open session nor a new one gets an answer; a logon trigger may refuse new ones.
 // There is only one such connection, and people need it to help the server: it is used while this server may be
 // the primary, until a login works again, and closed after each round.
-type adminLine struct {
+type dacConn struct {
 	// suspect returns the server as the kill rules see it.
-	suspect func(viewCopy) lease.Server
+	suspect func(Facts) lease.Server
 	// wanted: the normal port has not answered in time, or refuses this program.
 	wanted bool
 	// open: the session is this connection now. since is when it first was; 0 for not yet.
@@ -36,13 +36,13 @@ type adminLine struct {
 // administrator connection.
 const (
 	msgUserConnections = 17809 // all connections of the option "user connections" are taken
-	msgLogonTrigger    = 17892
+	MsgLogonTrigger    = 17892
 )
 
-// shutOut tells whether the server has answered and refuses just this program.
-func shutOut(err error) bool {
+// IsShutOut tells whether the server has answered and refuses just this program.
+func IsShutOut(err error) bool {
 	var e *ag.Error
-	return errors.As(err, &e) && (e.Kind == ag.ErrLogin || e.Has(msgUserConnections) || e.Has(msgLogonTrigger))
+	return errors.As(err, &e) && (e.Kind == ag.ErrLogin || e.Has(msgUserConnections) || e.Has(MsgLogonTrigger))
 }
 
 // adminCommand opens the administrator connection in Microsoft's image, and asks for the password. It names the port,
@@ -54,8 +54,8 @@ func adminCommand() string {
 // explainTrigger adds what helps: after a restart nothing else can log in either.
 func explainTrigger(err error) error {
 	var e *ag.Error
-	if errors.As(err, &e) && e.Has(msgLogonTrigger) {
-		e.Message = strings.TrimRight(e.Message, ". ") + ". Disable the logon trigger, or let the logins " + operatorLogin + " and " + managerLogin +
+	if errors.As(err, &e) && e.Has(MsgLogonTrigger) {
+		e.Message = strings.TrimRight(e.Message, ". ") + ". Disable the logon trigger, or let the logins " + OperatorLogin + " and " + ManagerLogin +
 			" pass: a member of sysadmin can still log in with `" + adminCommand() + "` in the container"
 	}
 	return err
@@ -66,57 +66,57 @@ func explainTrigger(err error) error {
 const failedRenewals = 2
 
 // heard enters how an attempt on the normal port ended.
-func (a *adminLine) heard(err error) {
+func (a *dacConn) heard(err error) {
 	var e *ag.Error
 	switch {
 	case a == nil || a.open:
 	case err == nil:
-		*a = adminLine{suspect: a.suspect}
-	case errors.As(err, &e) && e.Kind == ag.ErrTimeout, shutOut(err):
+		*a = dacConn{suspect: a.suspect}
+	case errors.As(err, &e) && e.Kind == ag.ErrTimeout, IsShutOut(err):
 		a.wanted = true
 	}
 }
 
 // over ends the use of the connection once logins on the normal port work again.
-func (a *adminLine) over(v viewCopy) {
-	if a != nil && a.since > 0 && v.acceptedAt > a.since {
-		*a = adminLine{suspect: a.suspect}
+func (a *dacConn) over(v Facts) {
+	if a != nil && a.since > 0 && v.AcceptedAt > a.since {
+		*a = dacConn{suspect: a.suspect}
 	}
 }
 
 // dial returns the connection, or nil where it is not wanted or not to be had.
-func (a *adminLine) dial(ctx context.Context, srv *ownServer) mssql.Conn {
-	if a == nil || !a.wanted || a.failed >= failedRenewals || srv.dialAdmin == nil || !maybePrimary(a.suspect(srv.view.snapshot())) {
+func (a *dacConn) dial(ctx context.Context, srv *Server) mssql.Conn {
+	if a == nil || !a.wanted || a.failed >= failedRenewals || srv.DialDAC == nil || !MaybePrimary(a.suspect(srv.View.Snapshot())) {
 		return nil
 	}
-	own := srv.own.Get()
+	own := srv.Login.Get()
 	if own.Password == "" {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, srv.timing().Q)
+	ctx, cancel := context.WithTimeout(ctx, srv.Timing().Q)
 	defer cancel()
-	now := srv.clock.Now().Mono
-	c, err := srv.dialAdmin(ctx, managerLogin, own.Password)
-	srv.logOnce("administrator connection", err)
+	now := srv.Clock.Now().Mono
+	c, err := srv.DialDAC(ctx, ManagerLogin, own.Password)
+	srv.LogOnce("administrator connection", err)
 	if err != nil {
 		return nil
 	}
 	if a.open = true; a.since == 0 {
 		a.since = now
-		srv.log.Warn("SQL Server takes no login of the instance manager on its port, perhaps because no worker threads are free or a logon trigger refuses it: the write lease is renewed over its administrator connection until it does")
+		srv.Log.Warn("SQL Server takes no login of the instance manager on its port, perhaps because no worker threads are free or a logon trigger refuses it: the write lease is renewed over its administrator connection until it does")
 	}
 	return c
 }
 
 // answered enters an answer for the health check.
-func (a *adminLine) answered(srv *ownServer, at time.Duration) {
+func (a *dacConn) answered(srv *Server, at time.Duration) {
 	if a != nil && a.open {
-		srv.view.with(func(v *view) { v.adminAt = at })
+		srv.View.Update(func(v *View) { v.AdminAt = at })
 	}
 }
 
 // renewed enters how a renewal ended, and tells whether the connection is of no use.
-func (a *adminLine) renewed(err error) (useless bool) {
+func (a *dacConn) renewed(err error) (useless bool) {
 	switch {
 	case a == nil || !a.open:
 		return false
@@ -128,14 +128,14 @@ func (a *adminLine) renewed(err error) (useless bool) {
 	return a.failed >= failedRenewals
 }
 
-// rest closes the connection between two rounds: others can use it then.
-func (s *localSession) rest() {
+// Rest closes the connection between two rounds: others can use it then.
+func (s *Session) Rest() {
 	if s.admin != nil && s.admin.open {
-		s.close()
+		s.Close()
 	}
 }
 
-// maybePrimary: the server says PRIMARY, or said so last and does not answer.
-func maybePrimary(s lease.Server) bool {
+// MaybePrimary: the server says PRIMARY, or said so last and does not answer.
+func MaybePrimary(s lease.Server) bool {
 	return s.Role == ag.RolePrimary || s.Role == ag.RoleUnknown && s.LastRole == ag.RolePrimary
 }

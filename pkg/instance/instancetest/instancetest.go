@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package instancetest
 
 import (
 	"log/slog"
@@ -13,15 +13,16 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// fixtureServer returns the local server of replica ag1-0, in a group of three synchronous replicas. It is running and accepts
+// NewServer returns the local server of replica ag1-0, in a group of three synchronous replicas. It is running and accepts
 // logins, and its files are in dir. Both passwords are "Secret-1234". The caller sets the dialer.
-func fixtureServer(t testing.TB, dir string) (*ownServer, volume.Files) {
+func NewServer(t testing.TB, dir string) (*local.Server, volume.Files) {
 	t.Helper()
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	g.Namespace, g.Name, g.UID = "prod", "ag1", "uid-1"
@@ -43,36 +44,36 @@ func fixtureServer(t testing.TB, dir string) (*ownServer, volume.Files) {
 			t.Fatal(err)
 		}
 	}
-	s := newServer(o, cfg, config.Identity{Pod: "ag1-0", UID: "pod-0"}, files, log)
-	s.run, s.clock = ag.Run{Replica: "ag1-0", PodUID: "pod-0", Nonce: "nonce-0", BootID: "boot-0"}, &fixtureClock{start: time.Now()}
-	s.view.startsAnew(nil)
-	s.view.with(func(v *view) { v.phase, v.accepted = phaseRunning, true })
+	s := local.NewServer(o, cfg, config.Identity{Pod: "ag1-0", UID: "pod-0"}, files, log)
+	s.Run, s.Clock = ag.Run{Replica: "ag1-0", PodUID: "pod-0", Nonce: "nonce-0", BootID: "boot-0"}, &Clock{start: time.Now()}
+	s.View.Reset(nil)
+	s.View.Update(func(v *local.View) { v.Phase, v.Accepted = local.PhaseRunning, true })
 	return s, files
 }
 
-// fixtureClock follows the time of the test. Its wall clock can jump.
-type fixtureClock struct {
+// Clock follows the time of the test. Its wall clock can jump.
+type Clock struct {
 	start time.Time
 	mu    sync.Mutex
 	jump  time.Duration
 }
 
 // Now implements local.Clock.
-func (c *fixtureClock) Now() lease.Instant {
+func (c *Clock) Now() lease.Instant {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return lease.Instant{Mono: time.Hour + time.Since(c.start), Wall: time.Now().Add(c.jump).Round(0)}
 }
 
-// jumpBy moves the wall clock, and leaves the monotonic clock alone.
-func (c *fixtureClock) jumpBy(d time.Duration) {
+// JumpBy moves the wall clock, and leaves the monotonic clock alone.
+func (c *Clock) JumpBy(d time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.jump += d
 }
 
-// diagnosticsResult returns an answer of sp_server_diagnostics: clean, or with an error in every component.
-func diagnosticsResult(bad bool) mssql.Result {
+// DiagnosticsResult returns an answer of sp_server_diagnostics: clean, or with an error in every component.
+func DiagnosticsResult(bad bool) mssql.Result {
 	state := int64(1)
 	if bad {
 		state = 3
@@ -84,9 +85,9 @@ func diagnosticsResult(bad bool) mssql.Result {
 	return r
 }
 
-// interrupt leaves a volume as a first start does in which sa has not logged in yet, with these files.
+// InterruptFirstStart leaves a volume as a first start does in which sa has not logged in yet, with these files.
 // interrupt leaves the volume as an interrupted first start does: marked as pending, and with these files.
-func interrupt(t *testing.T, o config.Options, files ...string) {
+func InterruptFirstStart(t *testing.T, o config.Options, files ...string) {
 	t.Helper()
 	for _, f := range append(files, filepath.Join(filepath.Base(o.StateDir()), volume.FirstStartFileName)) {
 		path := filepath.Join(o.DataDir, f)

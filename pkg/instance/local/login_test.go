@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package local
 
 import (
 	"context"
@@ -74,9 +74,9 @@ func (c *loginConn) Query(_ context.Context, batch string) ([]mssql.Result, erro
 	s := c.s
 	s.sent = append(s.sent, batch)
 	if m := ownPassword.FindStringSubmatch(batch); m != nil {
-		s.passwords[managerLogin] = m[1]
+		s.passwords[ManagerLogin] = m[1]
 	}
-	for _, user := range []string{operatorLogin, saLogin, "boss"} {
+	for _, user := range []string{OperatorLogin, SALogin, "boss"} {
 		for _, password := range []string{"Op-1-password", "Op-2-password", "Sa-1-password", "Sa-2-password"} {
 			if batch == tsql.SetLoginPassword(user, password).Text() {
 				if s.history && s.passwords[user] == password {
@@ -100,12 +100,12 @@ func (c *loginConn) Query(_ context.Context, batch string) ([]mssql.Result, erro
 	return nil, nil
 }
 
-func newLoginBench(t *testing.T, s *loginServer) *ownServer {
+func newLoginBench(t *testing.T, s *loginServer) *Server {
 	t.Helper()
 	return newLoginBenchIn(t, s, t.TempDir())
 }
 
-func newLoginBenchIn(t *testing.T, s *loginServer, dir string) *ownServer {
+func newLoginBenchIn(t *testing.T, s *loginServer, dir string) *Server {
 	t.Helper()
 	cfg := config.Config{Name: "ag1", Namespace: "prod", UID: "uid-1", Group: "ag1"}
 	log := slog.New(slog.DiscardHandler)
@@ -114,16 +114,16 @@ func newLoginBenchIn(t *testing.T, s *loginServer, dir string) *ownServer {
 		t.Fatal(err)
 	}
 	o := config.Options{DataDir: dir, OperatorPasswordFile: dir + "/operator", SAPasswordFile: dir + "/sa"}
-	m := newServer(o, cfg, config.Identity{Pod: "ag1-0"}, files, log)
-	m.clock, m.dial = machineClocks{}, s.dial
-	m.beginStart(nil, "")
+	m := NewServer(o, cfg, config.Identity{Pod: "ag1-0"}, files, log)
+	m.Clock, m.Dial = SystemClock{}, s.dial
+	m.BeginStart(nil, "")
 	write(t, o.OperatorPasswordFile, "Op-1-password")
 	write(t, o.SAPasswordFile, "Sa-1-password")
 	return m
 }
 
 func firstStart() *loginServer {
-	return &loginServer{passwords: map[string]string{saLogin: "Sa-1-password"}, sa: saLogin, disabled: map[string]bool{}, name: "AG1-0", registered: "AG1-0"}
+	return &loginServer{passwords: map[string]string{SALogin: "Sa-1-password"}, sa: SALogin, disabled: map[string]bool{}, name: "AG1-0", registered: "AG1-0"}
 }
 
 func TestLogin_IsMadeAtTheFirstStartAndFollowsItsSecret(t *testing.T) {
@@ -134,7 +134,7 @@ func TestLogin_IsMadeAtTheFirstStartAndFollowsItsSecret(t *testing.T) {
 	if err := m.checkLogin(ctx, "t1"); err != nil {
 		t.Fatal(err)
 	}
-	if s.passwords[operatorLogin] != "Op-1-password" {
+	if s.passwords[OperatorLogin] != "Op-1-password" {
 		t.Errorf("passwords %v", s.passwords)
 	}
 	made := len(s.sent)
@@ -144,18 +144,18 @@ func TestLogin_IsMadeAtTheFirstStartAndFollowsItsSecret(t *testing.T) {
 	if got := s.sent[made:]; len(got) != 1 || got[0] != tsql.Ping("t2") {
 		t.Errorf("a later check sent %q", got)
 	}
-	write(t, m.o.OperatorPasswordFile, "Op-2-password")
+	write(t, m.Options.OperatorPasswordFile, "Op-2-password")
 	if err := m.checkLogin(ctx, "t3"); err != nil {
 		t.Fatal(err)
 	}
-	if s.passwords[operatorLogin] != "Op-2-password" {
+	if s.passwords[OperatorLogin] != "Op-2-password" {
 		t.Errorf("passwords %v", s.passwords)
 	}
-	write(t, m.o.SAPasswordFile, "Sa-2-password")
+	write(t, m.Options.SAPasswordFile, "Sa-2-password")
 	if err := m.checkLogin(ctx, "t4"); err != nil {
 		t.Fatal(err)
 	}
-	if s.passwords[saLogin] != "Sa-2-password" {
+	if s.passwords[SALogin] != "Sa-2-password" {
 		t.Errorf("passwords %v", s.passwords)
 	}
 }
@@ -164,7 +164,7 @@ func TestLogin_IsMadeAtTheFirstStartAndFollowsItsSecret(t *testing.T) {
 func TestLogin_LeavesAPasswordThatWorks(t *testing.T) {
 	t.Parallel()
 	s := firstStart()
-	s.passwords[operatorLogin], s.history = "Op-1-password", true
+	s.passwords[OperatorLogin], s.history = "Op-1-password", true
 	if err := newLoginBench(t, s).checkLogin(context.Background(), "t"); err != nil {
 		t.Error(err)
 	}
@@ -203,7 +203,7 @@ func TestServerName_ThatIsNotToldYetIsNotCorrected(t *testing.T) {
 func TestLogin_WorksWithoutSAWhenItIsThereAlready(t *testing.T) {
 	t.Parallel()
 	s := firstStart()
-	s.passwords = map[string]string{operatorLogin: "Op-1-password"} // sa is disabled
+	s.passwords = map[string]string{OperatorLogin: "Op-1-password"} // sa is disabled
 	m := newLoginBench(t, s)
 	if err := m.checkLogin(context.Background(), "t"); err != nil {
 		t.Error(err)
@@ -254,14 +254,14 @@ func TestServerName_IsCorrectedByOneRestart(t *testing.T) {
 	if len(m.restarts) != 1 {
 		t.Error("no restart was asked for")
 	}
-	m.starts.Add(1)
+	m.Starts.Add(1)
 	s.name = s.registered
 	if err := m.checkLogin(ctx, "t"); err != nil {
 		t.Error(err)
 	}
 	// A server that keeps its old name is not restarted for ever.
 	s.name = "old-host"
-	m.starts.Add(1)
+	m.Starts.Add(1)
 	m.nameChecked.Store(false)
 	select {
 	case <-m.restarts:
@@ -291,7 +291,7 @@ func TestCheckPolicy_RefusesWhatTheServerWould(t *testing.T) {
 		"Abcdef12": true, "abcdefg!1": true, "ABCDEFGH1!": true,
 		"Abcd12!": false, "abcdefgh1": false, "abcdefgh": false, strings.Repeat("aB1", 43): false,
 	} {
-		if got := checkPolicy(password) == nil; got != ok {
+		if got := CheckPolicy(password) == nil; got != ok {
 			t.Errorf("%q: accepted %t, want %t", password, got, ok)
 		}
 	}
@@ -302,10 +302,10 @@ func TestLogin_OfAFirstStartGivesNoWrongAdvice(t *testing.T) {
 	s := firstStart()
 	s.passwords = map[string]string{}
 	m := newLoginBench(t, s)
-	if err := os.MkdirAll(m.o.StateDir(), 0o770); err != nil {
+	if err := os.MkdirAll(m.Options.StateDir(), 0o770); err != nil {
 		t.Fatal(err)
 	}
-	write(t, filepath.Join(m.o.StateDir(), volume.FirstStartFileName), "")
+	write(t, filepath.Join(m.Options.StateDir(), volume.FirstStartFileName), "")
 	err := m.checkLogin(context.Background(), "t")
 	if err == nil || !strings.Contains(err.Error(), "first start of the server is not complete") || strings.Contains(err.Error(), "ALTER LOGIN") {
 		t.Errorf("got %v", err)

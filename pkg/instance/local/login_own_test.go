@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package local
 
 import (
 	"context"
@@ -17,14 +17,14 @@ import (
 )
 
 // nextRun is a new process of sqlservr under a new run of the manager.
-func nextRun(t *testing.T, s *loginServer, old *ownServer) *ownServer {
+func nextRun(t *testing.T, s *loginServer, old *Server) *Server {
 	t.Helper()
-	m := newLoginBenchIn(t, s, old.o.DataDir)
+	m := newLoginBenchIn(t, s, old.Options.DataDir)
 	s.dialed = nil
 	return m
 }
 
-func mustCheck(t *testing.T, m *ownServer) {
+func mustCheck(t *testing.T, m *Server) {
 	t.Helper()
 	if err := m.checkLogin(context.Background(), "t"); err != nil {
 		t.Fatal(err)
@@ -36,21 +36,21 @@ func TestOwnLogin_NeedsSAAtTheFirstStartOnly(t *testing.T) {
 	s := firstStart()
 	m := newLoginBench(t, s)
 	mustCheck(t, m)
-	password := s.passwords[managerLogin]
+	password := s.passwords[ManagerLogin]
 	if len(password) < 32 {
-		t.Fatalf("%s has no long password", managerLogin)
+		t.Fatalf("%s has no long password", ManagerLogin)
 	}
-	if info, err := os.Stat(filepath.Join(m.o.DataDir, volume.LoginFileName)); err != nil || info.Mode().Perm() != 0o600 {
+	if info, err := os.Stat(filepath.Join(m.Options.DataDir, volume.LoginFileName)); err != nil || info.Mode().Perm() != 0o600 {
 		t.Errorf("the file of the password: %v, %v", info, err)
 	}
-	s.rename(saLogin, "boss")
+	s.rename(SALogin, "boss")
 	s.disabled["boss"] = true
 	s.passwords["boss"] = "what-a-person-has-set"
 	mustCheck(t, nextRun(t, s, m))
-	if slices.Contains(s.dialed, saLogin) || slices.Contains(s.dialed, "boss") {
+	if slices.Contains(s.dialed, SALogin) || slices.Contains(s.dialed, "boss") {
 		t.Errorf("it logged in as %q", s.dialed)
 	}
-	if s.passwords[managerLogin] != password || s.passwords["boss"] != "what-a-person-has-set" {
+	if s.passwords[ManagerLogin] != password || s.passwords["boss"] != "what-a-person-has-set" {
 		t.Error("a password was changed")
 	}
 }
@@ -58,25 +58,25 @@ func TestOwnLogin_NeedsSAAtTheFirstStartOnly(t *testing.T) {
 func TestOwnLogin_GivesSAThePasswordOfAChangedSecret(t *testing.T) {
 	t.Parallel()
 	for name, x := range map[string]struct {
-		change func(t *testing.T, s *loginServer, m *ownServer)
+		change func(t *testing.T, s *loginServer, m *Server)
 		want   string
 	}{
-		"renamed and disabled, while the manager was away": {func(t *testing.T, _ *loginServer, m *ownServer) { write(t, m.o.SAPasswordFile, "Sa-2-password") }, "Sa-2-password"},
-		"the resource was created again": {func(_ *testing.T, s *loginServer, m *ownServer) {
-			s.passwords["boss"], m.cfg.UID = "other", "uid-2"
+		"renamed and disabled, while the manager was away": {func(t *testing.T, _ *loginServer, m *Server) { write(t, m.Options.SAPasswordFile, "Sa-2-password") }, "Sa-2-password"},
+		"the resource was created again": {func(_ *testing.T, s *loginServer, m *Server) {
+			s.passwords["boss"], m.Config.UID = "other", "uid-2"
 		}, "Sa-1-password"},
-		"set by a person already, with a history": {func(t *testing.T, s *loginServer, m *ownServer) {
+		"set by a person already, with a history": {func(t *testing.T, s *loginServer, m *Server) {
 			s.passwords["boss"], s.history = "Sa-2-password", true
-			write(t, m.o.SAPasswordFile, "Sa-2-password")
+			write(t, m.Options.SAPasswordFile, "Sa-2-password")
 		}, "Sa-2-password"},
-		"the same Secret": {func(_ *testing.T, s *loginServer, _ *ownServer) { s.passwords["boss"] = "of a person" }, "of a person"},
+		"the same Secret": {func(_ *testing.T, s *loginServer, _ *Server) { s.passwords["boss"] = "of a person" }, "of a person"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := firstStart()
 			m := newLoginBench(t, s)
 			mustCheck(t, m)
-			s.rename(saLogin, "boss")
+			s.rename(SALogin, "boss")
 			s.disabled["boss"] = true
 			m = nextRun(t, s, m)
 			x.change(t, s, m)
@@ -100,21 +100,21 @@ func TestOwnLogin_OnlyThePrimaryFollowsTheSecretOfSA(t *testing.T) {
 	s := firstStart()
 	m := newLoginBench(t, s)
 	mustCheck(t, m)
-	if err := m.objects.Update(func(o *volume.Objects) {
-		o.BelongTo(m.cfg.UID)
+	if err := m.Objects.Update(func(o *volume.Objects) {
+		o.BelongTo(m.Config.UID)
 		o.Logins.Begun, o.Logins.Complete = true, true
 	}); err != nil {
 		t.Fatal(err)
 	}
-	write(t, m.o.SAPasswordFile, "Sa-2-password")
+	write(t, m.Options.SAPasswordFile, "Sa-2-password")
 	for _, role := range []ag.Role{ag.RoleResolving, ag.RoleSecondary, ag.RolePrimary} {
-		m.view.with(func(v *view) { v.localKnown, v.local.role = true, role })
+		m.View.Update(func(v *View) { v.LocalKnown, v.Local.Role = true, role })
 		mustCheck(t, m)
 		want := "Sa-1-password"
 		if role == ag.RolePrimary {
 			want = "Sa-2-password"
 		}
-		if got := s.passwords[saLogin]; got != want {
+		if got := s.passwords[SALogin]; got != want {
 			t.Errorf("%s: the password is %q, want %q", role, got, want)
 		}
 	}
@@ -126,22 +126,22 @@ func TestOwnLogin_ThatIsLostIsMadeAgain(t *testing.T) {
 		s := firstStart()
 		m := newLoginBench(t, s)
 		mustCheck(t, m)
-		delete(s.passwords, managerLogin) // DROP LOGIN
-		s.disabled[saLogin] = true
+		delete(s.passwords, ManagerLogin) // DROP LOGIN
+		s.disabled[SALogin] = true
 		time.Sleep(ownLoginInterval)
 		mustCheck(t, m)
-		if p := m.view.snapshot().ownLoginProblem; !strings.HasPrefix(p, "ManagerLoginFailed: ") || strings.Contains(p, "Sa-1") {
+		if p := m.View.Snapshot().OwnLoginProblem; !strings.HasPrefix(p, "ManagerLoginFailed: ") || strings.Contains(p, "Sa-1") {
 			t.Fatalf("problem: %q", p)
 		}
-		s.disabled[saLogin] = false
+		s.disabled[SALogin] = false
 		time.Sleep(ownLoginInterval)
 		mustCheck(t, m)
-		if p := m.view.snapshot().ownLoginProblem; s.passwords[managerLogin] == "" || p != "" {
+		if p := m.View.Snapshot().OwnLoginProblem; s.passwords[ManagerLogin] == "" || p != "" {
 			t.Errorf("problem: %q", p)
 		}
 		// A backup was written over the file.
-		write(t, filepath.Join(m.o.DataDir, volume.LoginFileName), "TAPE\x00\x00")
-		if own, err := volume.OpenLogin(m.o.DataDir); err == nil || own.Get().Password != "" {
+		write(t, filepath.Join(m.Options.DataDir, volume.LoginFileName), "TAPE\x00\x00")
+		if own, err := volume.OpenLogin(m.Options.DataDir); err == nil || own.Get().Password != "" {
 			t.Errorf("a damaged file gave %v", err)
 		}
 	})

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package local
 
 import (
 	"time"
@@ -10,16 +10,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// clocks reads both of the machine's clocks at one moment. Only the monotonic one
+// Clock reads both of the machine's clocks at one moment. Only the monotonic one
 // counts for leases; the wall clock is compared with it to notice jumps (R6).
-type clocks interface {
+type Clock interface {
 	Now() lease.Instant
 }
 
-// machineClocks are the real ones, Mono counted from the machine's start.
-type machineClocks struct{}
+// SystemClock are the real ones, Mono counted from the machine's start.
+type SystemClock struct{}
 
-func (machineClocks) Now() lease.Instant {
+func (SystemClock) Now() lease.Instant {
 	var mono, wall unix.Timespec
 	// CLOCK_BOOTTIME, not Go's monotonic clock: a machine that was suspended must find its proofs old.
 	if err := unix.ClockGettime(unix.CLOCK_BOOTTIME, &mono); err != nil {

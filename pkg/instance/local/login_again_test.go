@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package local
 
 import (
 	"slices"
@@ -14,15 +14,15 @@ func TestOwnLogin_LetsTheOperatorInWhenTheGroupWasCreatedAgainWhileSAIsDisabled(
 	s := firstStart()
 	m := newLoginBench(t, s)
 	mustCheck(t, m)
-	s.disabled[saLogin] = true
+	s.disabled[SALogin] = true
 	m = nextRun(t, s, m)
-	m.cfg.UID = "uid-2"
-	write(t, m.o.OperatorPasswordFile, "Op-2-password")
+	m.Config.UID = "uid-2"
+	write(t, m.Options.OperatorPasswordFile, "Op-2-password")
 	mustCheck(t, m)
-	if got := s.passwords[operatorLogin]; got != "Op-2-password" {
+	if got := s.passwords[OperatorLogin]; got != "Op-2-password" {
 		t.Errorf("the operator's password is %q on the server", got)
 	}
-	if !s.disabled[saLogin] || slices.Contains(s.sent, "ALTER LOGIN [sa] ENABLE") {
+	if !s.disabled[SALogin] || slices.Contains(s.sent, "ALTER LOGIN [sa] ENABLE") {
 		t.Error("sa was enabled")
 	}
 }

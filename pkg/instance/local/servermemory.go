@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package local
 
 import (
 	"context"
@@ -22,7 +22,7 @@ const maxMemoryName = "max-server-memory"
 // limitMemory keeps a tenth of the process's limit for what SQL Server takes outside of its own
 // memory manager. After a seeding that was more than the container had left, and the kernel killed
 // primaries. It is done at each start, as the limit may have changed.
-func (srv *ownServer) limitMemory(ctx context.Context, c mssql.Conn) error {
+func (srv *Server) limitMemory(ctx context.Context, c mssql.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
 	defer cancel()
 	results, err := c.Query(ctx, tsql.MaxServerMemory())
@@ -32,17 +32,17 @@ func (srv *ownServer) limitMemory(ctx context.Context, c mssql.Conn) error {
 	if len(results) != 1 || len(results[0].Rows) != 1 {
 		return fmt.Errorf("read max server memory: the server returned %d result sets", len(results))
 	}
-	file := filepath.Join(srv.o.StateDir(), maxMemoryName)
+	file := filepath.Join(srv.Options.StateDir(), maxMemoryName)
 	text, _ := os.ReadFile(file) // none, or one that cannot be read: nothing is known to be ours
 	ours, _ := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64)
 	now := results[0].Row(0).Int(tsql.MaxServerMemoryColumn)
-	want := memlimit.MaxServerMemory(now, ours, memlimit.OfProcess(srv.cfg, os.ReadFile))
+	want := memlimit.MaxServerMemory(now, ours, memlimit.OfProcess(srv.Config, os.ReadFile))
 	if want == now {
 		return nil
 	}
 	if err := c.Exec(ctx, tsql.SetMaxServerMemory(want)); err != nil {
 		return fmt.Errorf("set max server memory to %d MB: %w", want, err)
 	}
-	srv.log.Info("Max server memory was set", "megabytes", want, "before", now)
+	srv.Log.Info("Max server memory was set", "megabytes", want, "before", now)
 	return volume.ReplaceFile(file, []byte(strconv.FormatInt(want, 10)+"\n"), 0o600)
 }

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package local
 
 import (
 	"context"
@@ -21,9 +21,9 @@ import (
 // Cadence of the login check: often until the server accepts one, then as often as a
 // probe may look. A login costs the server a password hash.
 const (
-	loginWhileStarting = time.Second
-	loginInterval      = 10 * time.Second
-	loginTimeout       = 5 * time.Second
+	LoginWhileStarting = time.Second
+	LoginInterval      = 10 * time.Second
+	LoginTimeout       = 5 * time.Second
 	// setupTimeout bounds the batches of the first start: a server that has just come up
 	// still recovers.
 	setupTimeout = 30 * time.Second
@@ -32,54 +32,54 @@ const (
 	refusalLasts = time.Minute
 )
 
-// loginLoop keeps the login kubectl_mssql in step with the mounted password, checks the
+// LoginLoop keeps the login kubectl_mssql in step with the mounted password, checks the
 // server's name once a start, and feeds /startup and /ready: login and query of a
 // unique token.
-func (srv *ownServer) loginLoop(ctx context.Context) {
+func (srv *Server) LoginLoop(ctx context.Context) {
 	for n := 1; ; n++ {
-		wait := loginInterval
-		err := srv.checkLogin(ctx, fmt.Sprintf("%s-%d", srv.run.Nonce, n))
+		wait := LoginInterval
+		err := srv.checkLogin(ctx, fmt.Sprintf("%s-%d", srv.Run.Nonce, n))
 		if err != nil {
-			wait = loginWhileStarting
+			wait = LoginWhileStarting
 		}
-		srv.enterLogin(ctx, err)
-		if !pause(ctx, wait) {
+		srv.EnterLogin(ctx, err)
+		if !Sleep(ctx, wait) {
 			return
 		}
 	}
 }
 
-func (srv *ownServer) enterLogin(ctx context.Context, err error) {
+func (srv *Server) EnterLogin(ctx context.Context, err error) {
 	if ctx.Err() != nil {
 		return
 	}
-	now := srv.clock.Now().Mono
-	before := srv.view.snapshot()
+	now := srv.Clock.Now().Mono
+	before := srv.View.Snapshot()
 	problem := ""
 	if err != nil {
 		problem = err.Error()
 	}
-	srv.view.with(func(v *view) {
-		v.loginProblem = problem
-		if v.accepted && shutOut(err) {
-			v.shutOutAt = now
+	srv.View.Update(func(v *View) {
+		v.LoginProblem = problem
+		if v.Accepted && IsShutOut(err) {
+			v.ShutOutAt = now
 		}
 		if err == nil {
-			v.accepted, v.acceptedAt, v.refused = true, now, false
-			if v.phase == phaseStarting {
-				v.phase = phaseRunning
+			v.Accepted, v.AcceptedAt, v.refused = true, now, false
+			if v.Phase == PhaseStarting {
+				v.Phase = PhaseRunning
 			}
 		}
 	})
 	switch {
-	case err == nil && !before.accepted:
-		srv.log.Info("Server accepts logins")
-	case err != nil && problem != before.loginProblem:
-		srv.log.Info("Server does not accept logins yet", "err", problem)
+	case err == nil && !before.Accepted:
+		srv.Log.Info("Server accepts logins")
+	case err != nil && problem != before.LoginProblem:
+		srv.Log.Info("Server does not accept logins yet", "err", problem)
 	}
 }
 
-func (srv *ownServer) checkLogin(ctx context.Context, token string) error {
+func (srv *Server) checkLogin(ctx context.Context, token string) error {
 	if !srv.nameChecked.Load() {
 		// Before anything is built on it: a server under another name must not join a group.
 		if err := srv.setUp(ctx); err != nil {
@@ -87,15 +87,15 @@ func (srv *ownServer) checkLogin(ctx context.Context, token string) error {
 		}
 		srv.nameChecked.Store(true)
 		srv.checkCertificate()
-	} else if srv.clock.Now().Mono-srv.ownTriedAt >= ownLoginInterval {
-		c, err := srv.keepOwnLogin(ctx)
+	} else if srv.Clock.Now().Mono-srv.ownTriedAt >= ownLoginInterval {
+		c, err := srv.KeepOwnLogin(ctx)
 		if err == nil {
 			_ = c.Close()
 		} else if refused(err) {
-			srv.view.with(func(v *view) { v.ownLoginProblem = errOwnLogin.Error() })
+			srv.View.Update(func(v *View) { v.OwnLoginProblem = errOwnLogin.Error() })
 		}
 	}
-	srv.logOnce("password of sa", srv.followSASecret(ctx))
+	srv.LogOnce("password of sa", srv.FollowSASecret(ctx))
 	err := srv.ping(ctx, token)
 	var e *ag.Error
 	if !errors.As(err, &e) || e.Kind != ag.ErrLogin {
@@ -109,14 +109,14 @@ func (srv *ownServer) checkLogin(ctx context.Context, token string) error {
 }
 
 // ping logs in as kubectl_mssql and asks for a token that no other answer can hold.
-func (srv *ownServer) ping(ctx context.Context, token string) error {
-	password, err := readPassword(srv.o.OperatorPasswordFile)
+func (srv *Server) ping(ctx context.Context, token string) error {
+	password, err := ReadPassword(srv.Options.OperatorPasswordFile)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
+	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
-	c, err := srv.dial(ctx, operatorLogin, password)
+	c, err := srv.Dial(ctx, OperatorLogin, password)
 	if err != nil {
 		return err
 	}
@@ -133,63 +133,63 @@ func (srv *ownServer) ping(ctx context.Context, token string) error {
 
 // setUp is done once for each start of sqlservr: the login of the manager, that of the operator, and the
 // server's name. When neither the manager nor sa can log in but kubectl_mssql can, the name alone is looked at.
-func (srv *ownServer) setUp(ctx context.Context) error {
-	c, refusal := srv.keepOwnLogin(ctx)
+func (srv *Server) setUp(ctx context.Context) error {
+	c, refusal := srv.KeepOwnLogin(ctx)
 	if refusal == nil {
 		defer func() { _ = c.Close() }()
-		if err := volume.FirstStartDone(srv.o); err != nil {
-			srv.logOnce("first-start", err)
+		if err := volume.FirstStartDone(srv.Options); err != nil {
+			srv.LogOnce("first-start", err)
 		}
 		// A password that works already is left alone: a policy may refuse to set it again.
 		if err := srv.makeLoginOn(ctx, c, false); err != nil {
 			return err
 		}
 		if err := srv.limitMemory(ctx, c); err != nil {
-			srv.logOnce("max server memory", err)
+			srv.LogOnce("max server memory", err)
 		}
 		return srv.checkName(ctx, c, true)
 	}
 	if !refused(refusal) {
 		return refusal
 	}
-	password, err := readPassword(srv.o.OperatorPasswordFile)
+	password, err := ReadPassword(srv.Options.OperatorPasswordFile)
 	if err != nil {
 		return err
 	}
-	dialCtx, cancel := context.WithTimeout(ctx, loginTimeout)
+	dialCtx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
-	operator, err := srv.dial(dialCtx, operatorLogin, password)
-	if err != nil && volume.FirstStartPending(srv.o) {
+	operator, err := srv.Dial(dialCtx, OperatorLogin, password)
+	if err != nil && volume.FirstStartPending(srv.Options) {
 		return fmt.Errorf("the first start of the server is not complete: %w", refusal)
 	}
 	if err != nil {
-		err = fmt.Errorf("neither sa nor %s can log in: %w", operatorLogin, errors.Join(refusal, err))
-		if srv.view.refusedFor(srv.clock.Now().Mono) < refusalLasts {
+		err = fmt.Errorf("neither sa nor %s can log in: %w", OperatorLogin, errors.Join(refusal, err))
+		if srv.View.refusedFor(srv.Clock.Now().Mono) < refusalLasts {
 			return err
 		}
 		return fmt.Errorf("%w; the passwords in the server differ from those in the Secrets: set them with ALTER LOGIN", err)
 	}
 	defer func() { _ = operator.Close() }()
-	srv.view.with(func(v *view) { v.ownLoginProblem = errOwnLogin.Error() })
-	srv.log.Warn("Manager has no login of its own", "err", errOwnLogin, "refusal", refusal.Error())
+	srv.View.Update(func(v *View) { v.OwnLoginProblem = errOwnLogin.Error() })
+	srv.Log.Warn("Manager has no login of its own", "err", errOwnLogin, "refusal", refusal.Error())
 	return srv.checkName(ctx, operator, false)
 }
 
 // dialSA logs in as sa with the password of its Secret.
-func (srv *ownServer) dialSA(ctx context.Context) (mssql.Conn, error) {
+func (srv *Server) dialSA(ctx context.Context) (mssql.Conn, error) {
 	password, err := srv.saPassword()
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
+	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
-	return srv.dial(ctx, saLogin, password)
+	return srv.Dial(ctx, SALogin, password)
 }
 
-func (srv *ownServer) makeOperatorLogin(ctx context.Context) error {
-	c, err := srv.dialSysadmin(ctx)
+func (srv *Server) makeOperatorLogin(ctx context.Context) error {
+	c, err := srv.DialSysadmin(ctx)
 	if err != nil {
-		return fmt.Errorf("set the password of %s: %w", operatorLogin, err)
+		return fmt.Errorf("set the password of %s: %w", OperatorLogin, err)
 	}
 	defer func() { _ = c.Close() }()
 	return srv.makeLoginOn(ctx, c, true)
@@ -197,31 +197,31 @@ func (srv *ownServer) makeOperatorLogin(ctx context.Context) error {
 
 // makeLoginOn makes the login and its rights, and sets the password of one that was there if wanted.
 // All of it may be repeated.
-func (srv *ownServer) makeLoginOn(ctx context.Context, c mssql.Conn, setPassword bool) error {
-	password, err := readPassword(srv.o.OperatorPasswordFile)
+func (srv *Server) makeLoginOn(ctx context.Context, c mssql.Conn, setPassword bool) error {
+	password, err := ReadPassword(srv.Options.OperatorPasswordFile)
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
 	defer cancel()
-	masterKey, err := unknownPassword()
+	masterKey, err := RandomPassword()
 	if err != nil {
 		return err
 	}
-	batches := tsql.OperatorLogin(operatorLogin, password, masterKey)
+	batches := tsql.OperatorLogin(OperatorLogin, password, masterKey)
 	if setPassword {
-		batches = append(batches, tsql.SetLoginPassword(operatorLogin, password).Text())
+		batches = append(batches, tsql.SetLoginPassword(OperatorLogin, password).Text())
 	}
 	for _, batch := range batches {
 		if err := c.Exec(ctx, batch); err != nil {
-			return fmt.Errorf("create the login %s: %w", operatorLogin, err)
+			return fmt.Errorf("create the login %s: %w", OperatorLogin, err)
 		}
 	}
 	return nil
 }
 
-// unknownPassword satisfies every policy, and nobody needs to know it.
-func unknownPassword() (string, error) {
+// RandomPassword satisfies every policy, and nobody needs to know it.
+func RandomPassword() (string, error) {
 	b := make([]byte, 24)
 	if _, err := rand.Read(b); err != nil {
 		return "", fmt.Errorf("create a random password: %w", err)
@@ -231,11 +231,11 @@ func unknownPassword() (string, error) {
 
 // checkName compares the server's name with the pod's. A new one is registered
 // where no group depends on the old one; it takes a restart of sqlservr.
-func (srv *ownServer) checkName(ctx context.Context, c mssql.Conn, mayChange bool) error {
+func (srv *Server) checkName(ctx context.Context, c mssql.Conn, mayChange bool) error {
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
 	defer cancel()
 	// A standalone pod's name may be longer than SQL Server takes.
-	want := v1alpha1.HostName(srv.id.Pod)
+	want := v1alpha1.HostName(srv.Identity.Pod)
 	results, err := c.Query(ctx, tsql.ServerNames())
 	if err != nil {
 		return fmt.Errorf("read the server's name: %w", err)
@@ -251,11 +251,11 @@ func (srv *ownServer) checkName(ctx context.Context, c mssql.Conn, mayChange boo
 	case name == "" && registered != "":
 		return errors.New("the server does not know its name yet")
 	case row.Int("group_count") > 0:
-		return fmt.Errorf("the server is called %q, not %q, and has an availability group under that name: this volume belongs to another replica; restore the pod's own volume, or rebuild this replica: kubectl mssql reinit %s %s", name, want, srv.cfg.Name, srv.id.Pod)
+		return fmt.Errorf("the server is called %q, not %q, and has an availability group under that name: this volume belongs to another replica; restore the pod's own volume, or rebuild this replica: kubectl mssql reinit %s %s", name, want, srv.Config.Name, srv.Identity.Pod)
 	case !mayChange:
 		return fmt.Errorf("the server is called %q, not %q, and only a member of sysadmin can change that", name, want)
 	}
-	if srv.renamedIn > 0 && srv.starts.Load() > srv.renamedIn {
+	if srv.renamedIn > 0 && srv.Starts.Load() > srv.renamedIn {
 		return fmt.Errorf("the server is called %q although it was renamed to %q and restarted", name, want)
 	}
 	if srv.renamedIn > 0 {
@@ -266,8 +266,8 @@ func (srv *ownServer) checkName(ctx context.Context, c mssql.Conn, mayChange boo
 			return fmt.Errorf("rename the server from %q to %q: %w", name, want, err)
 		}
 	}
-	srv.log.Info("Server was renamed and restarts", "from", name, "to", want)
-	srv.renamedIn = srv.starts.Load()
+	srv.Log.Info("Server was renamed and restarts", "from", name, "to", want)
+	srv.renamedIn = srv.Starts.Load()
 	srv.askRestart()
 	return errRestarting
 }
@@ -275,22 +275,22 @@ func (srv *ownServer) checkName(ctx context.Context, c mssql.Conn, mayChange boo
 // errRestarting is why logins do not work just now.
 var errRestarting = errors.New("the server restarts under its new name")
 
-// dialStrongest logs in as sysadmin; owner is the login that then gets what is made. Where that is not
+// DialStrongest logs in as sysadmin; owner is the login that then gets what is made. Where that is not
 // possible, the operator's own login has to do.
-func (srv *ownServer) dialStrongest(ctx context.Context) (c mssql.Conn, owner string, err error) {
-	if c, err = srv.dialSysadmin(ctx); err == nil {
-		return c, operatorLogin, nil
+func (srv *Server) DialStrongest(ctx context.Context) (c mssql.Conn, owner string, err error) {
+	if c, err = srv.DialSysadmin(ctx); err == nil {
+		return c, OperatorLogin, nil
 	}
-	password, err := readPassword(srv.o.OperatorPasswordFile)
+	password, err := ReadPassword(srv.Options.OperatorPasswordFile)
 	if err != nil {
 		return nil, "", err
 	}
-	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
+	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
-	c, err = srv.dial(ctx, operatorLogin, password)
+	c, err = srv.Dial(ctx, OperatorLogin, password)
 	return c, "", err
 }
 
-// readyAge is how old the newest successful login may be for /ready: two of them may
+// ReadyAge is how old the newest successful login may be for /ready: two of them may
 // fail, one after the other, before a server leaves its Services.
-const readyAge = 2*loginInterval + loginTimeout
+const ReadyAge = 2*LoginInterval + LoginTimeout

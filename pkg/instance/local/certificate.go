@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package local
 
 import (
 	"bytes"
@@ -51,10 +51,10 @@ const certificateRefused = "SQL Server rejected the certificate in its Secret an
 	"the operator included. For the cause, see the lines about certificates in SQL Server's error log"
 
 // checkCertificate says so in the status. Loopback does not verify, so that nothing else here notices.
-func (srv *ownServer) checkCertificate() {
+func (srv *Server) checkCertificate() {
 	if !srv.certificate.refused() {
 		return
 	}
-	srv.log.Warn("SQL Server rejected its certificate", "problem", certificateRefused)
-	srv.view.with(func(v *view) { v.problems = append(slices.Clip(v.problems), certificateRefused) })
+	srv.Log.Warn("SQL Server rejected its certificate", "problem", certificateRefused)
+	srv.View.Update(func(v *View) { v.Problems = append(slices.Clip(v.Problems), certificateRefused) })
 }

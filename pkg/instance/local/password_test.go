@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package local
 
 import (
 	"os"
@@ -19,14 +19,14 @@ func TestWithoutItsSecretSAKeepsItsPasswordAndTheServerComesUp(t *testing.T) {
 			m := newLoginBench(t, s)
 			mustCheck(t, m)
 			if !ownLogin {
-				delete(s.passwords, managerLogin)
-				remove(t, filepath.Join(m.o.DataDir, volume.LoginFileName))
+				delete(s.passwords, ManagerLogin)
+				remove(t, filepath.Join(m.Options.DataDir, volume.LoginFileName))
 			}
 			m = nextRun(t, s, m)
-			remove(t, m.o.SAPasswordFile)
+			remove(t, m.Options.SAPasswordFile)
 			mustCheck(t, m)
-			if s.passwords[saLogin] != "Sa-1-password" {
-				t.Errorf("sa has the password %q", s.passwords[saLogin])
+			if s.passwords[SALogin] != "Sa-1-password" {
+				t.Errorf("sa has the password %q", s.passwords[SALogin])
 			}
 		})
 	}
@@ -36,25 +36,25 @@ func TestWithoutItsSecretAServerStartsOnAnEmptyVolume(t *testing.T) {
 	t.Parallel()
 	s := firstStart()
 	m := newLoginBench(t, s)
-	remove(t, m.o.SAPasswordFile)
-	if err := os.MkdirAll(m.o.StateDir(), 0o700); err != nil {
+	remove(t, m.Options.SAPasswordFile)
+	if err := os.MkdirAll(m.Options.StateDir(), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if err := volume.MarkFirstStart(m.o); err != nil {
+	if err := volume.MarkFirstStart(m.Options); err != nil {
 		t.Fatal(err)
 	}
-	password, err := m.firstSAPassword()
-	if err != nil || checkPolicy(password) != nil {
+	password, err := m.FirstSAPassword()
+	if err != nil || CheckPolicy(password) != nil {
 		t.Fatalf("no password for the first start: %v", err)
 	}
-	s.passwords[saLogin] = password
+	s.passwords[SALogin] = password
 	mustCheck(t, m)
-	if s.passwords[managerLogin] == "" || s.passwords[operatorLogin] != "Op-1-password" {
+	if s.passwords[ManagerLogin] == "" || s.passwords[OperatorLogin] != "Op-1-password" {
 		t.Fatal("the logins were not created")
 	}
-	write(t, m.o.SAPasswordFile, "Sa-2-password")
+	write(t, m.Options.SAPasswordFile, "Sa-2-password")
 	mustCheck(t, m)
-	if s.passwords[saLogin] != "Sa-2-password" {
+	if s.passwords[SALogin] != "Sa-2-password" {
 		t.Error("sa did not get the password of the Secret that came back")
 	}
 }

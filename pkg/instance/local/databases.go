@@ -1,0 +1,216 @@
+//go:build linux
+
+package local
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+)
+
+// Databases is what the own server said of the group's databases in one answer.
+type Databases struct {
+	// AskedAt is when it was asked: nothing here is older. 0 before the first answer.
+	AskedAt      time.Duration
+	Synchronized []string
+	// Disconnected are the replicas without a connection to this server, in a primary's view.
+	Disconnected []string
+	// Sick lists local databases of the group that cannot be used, as "name: STATE".
+	Sick []string
+	// Starting are those in a state that may pass by itself on a new primary.
+	Starting []string
+	Count    int
+	// Following are own copies that get the primary's log.
+	Following []string
+	// Idle are databases of which a synchronous replica has all log and is not SYNCHRONIZED.
+	Idle []string
+}
+
+// DatabasesAge is for how long an answer is shown: an older one says nothing about the present.
+const DatabasesAge = 45 * time.Second
+
+func (d Databases) Fresh(now time.Duration) bool {
+	return d.AskedAt > 0 && now-d.AskedAt <= DatabasesAge
+}
+
+// Unusable lists all local databases of the group that cannot be used.
+func (d Databases) Unusable() []string { return slices.Concat(d.Sick, d.Starting) }
+
+// LongestReading of databases: servers with many of them were seen to take more than 90 s.
+const LongestReading = 3 * time.Minute
+
+// DatabaseReader reads the group's databases for one loop, on a session of its own: neither the write lease nor
+// another judgement may wait for a server that takes long to tell.
+type DatabaseReader struct {
+	s *Session
+	// answer brings the reading that is under way; nil when there is none.
+	answer chan databasesAnswer
+	// limit of a reading. It begins with q, so that one that hangs is soon repeated, and grows with each that takes longer.
+	limit time.Duration
+}
+
+// databasesAnswer is the local state with which a reading began, and what it has brought.
+type databasesAnswer struct {
+	local State
+	err   error
+}
+
+func (srv *Server) NewDatabaseReader() *DatabaseReader {
+	return &DatabaseReader{s: srv.NewSession(), limit: srv.Timing().Q}
+}
+
+// begin reads what belongs to local and enters it in the view, unless a reading is under way.
+func (r *DatabaseReader) begin(ctx context.Context, local State) {
+	if r.answer != nil {
+		return
+	}
+	answer := make(chan databasesAnswer, 1)
+	r.answer = answer
+	go func() {
+		began := r.s.srv.Clock.Now().Mono
+		err := r.read(ctx, &local)
+		if err != nil {
+			r.s.Close()
+			if r.s.srv.Clock.Now().Mono-began >= r.limit {
+				r.limit = min(4*r.limit, LongestReading)
+			}
+		} else {
+			r.s.srv.View.sawDatabases(local)
+		}
+		answer <- databasesAnswer{local, err}
+	}()
+}
+
+func (r *DatabaseReader) read(ctx context.Context, local *State) error {
+	ctx, cancel := context.WithTimeout(ctx, r.limit)
+	defer cancel()
+	return r.s.ReadDatabases(ctx, local)
+}
+
+// ReadDatabases adds the group's databases to what the server has said of itself.
+func (s *Session) ReadDatabases(ctx context.Context, local *State) error {
+	c, err := s.Open(ctx)
+	if err != nil {
+		return err
+	}
+	at := s.srv.Clock.Now().Mono
+	results, err := c.Query(ctx, tsql.ManagerDatabases(s.srv.Config.Group))
+	if err != nil {
+		return err
+	}
+	if len(results) != tsql.ManagerDatabasesSets {
+		return &ag.Error{Kind: ag.ErrUnknown, Message: fmt.Sprintf(
+			"the server returned %d result sets instead of %d", len(results), tsql.ManagerDatabasesSets)}
+	}
+	local.enterDatabases(results[0], results[1])
+	local.AskedAt = at
+	return nil
+}
+
+// Look begins the next reading once the last one has ended, and waits for none.
+func (r *DatabaseReader) Look(ctx context.Context, local State) error {
+	var last databasesAnswer
+	select {
+	case last = <-r.answer:
+		r.answer = nil
+	default:
+	}
+	if r.s.srv.Clock.Now().Mono-local.AskedAt > r.s.srv.Timing().Renew/2 { // else the keeper has just read them
+		r.begin(ctx, local)
+	}
+	return last.err
+}
+
+// Await adds the databases to local. It waits for q at most, and then says no until a later call finds the answer. An
+// answer that began under another role or configuration is an old picture: it is dropped.
+func (r *DatabaseReader) Await(ctx context.Context, local *State) (bool, error) {
+	r.begin(ctx, *local)
+	t := time.NewTimer(r.s.srv.Timing().Q)
+	defer t.Stop()
+	select {
+	case a := <-r.answer:
+		r.answer = nil
+		if a.err != nil || a.local.Role != local.Role || a.local.Sequence != local.Sequence || a.local.K != local.K {
+			return false, a.err
+		}
+		local.Databases = a.local.Databases
+		return true, nil
+	case <-t.C:
+		return false, nil
+	case <-ctx.Done():
+		return false, ctx.Err()
+	}
+}
+
+// Rest ends the session, unless a reading is under way.
+func (r *DatabaseReader) Rest() {
+	if r.answer == nil {
+		r.s.Close()
+	}
+}
+
+// Close waits for the reading under way, whose context has ended.
+func (r *DatabaseReader) Close() {
+	if r.answer != nil {
+		<-r.answer
+		r.answer = nil
+	}
+	r.s.Close()
+}
+
+// enterDatabases finds the replicas whose every database is SYNCHRONIZED in this server's view.
+func (s *State) enterDatabases(replicas, copies mssql.Result) {
+	s.Databases = Databases{}
+	connected, behind, seen := map[string]bool{}, map[string]bool{}, map[string]bool{}
+	for _, row := range replicas.All() {
+		connected[strings.ToLower(row.Text("replica_server_name"))] = row.Bool("connected_state")
+	}
+	for _, row := range copies.All() {
+		name := strings.ToLower(row.Text("replica_server_name"))
+		seen[name] = true
+		sync := mssql.Word(row, "synchronization_state", ag.SyncStates)
+		if sync != ag.SyncSynchronized {
+			behind[name] = true
+		}
+		if db := row.Text("database_name"); sync == ag.SyncSynchronizing && row.Int("log_send_queue_size") == 0 && s.synchronous(name) && !slices.Contains(s.Idle, db) {
+			s.Idle = append(s.Idle, db)
+		}
+		if !row.Bool("is_local") {
+			continue
+		}
+		s.Count++
+		if sync == ag.SyncSynchronized || sync == ag.SyncSynchronizing {
+			s.Following = append(s.Following, row.Text("database_name"))
+		}
+		switch state := mssql.Word(row, "database_state", ag.DatabaseStates); state {
+		case ag.DatabaseSuspect, ag.DatabaseEmergency:
+			s.Sick = append(s.Sick, row.Text("database_name")+": "+string(state))
+		case ag.DatabaseRecoveryPending, ag.DatabaseOffline:
+			s.Starting = append(s.Starting, row.Text("database_name")+": "+string(state))
+		case ag.DatabaseUnknown, ag.DatabaseOnline, ag.DatabaseRestoring, ag.DatabaseRecovering:
+		}
+	}
+	for _, c := range s.Configured {
+		name := strings.ToLower(c.Server)
+		if !connected[name] {
+			s.Disconnected = append(s.Disconnected, c.Server)
+		}
+		// A group without databases has nothing to lag behind with: connected is enough.
+		ok := seen[name] && !behind[name] || len(seen) == 0 && connected[name]
+		if c.Mode == ag.ModeSynchronous && ok {
+			s.Synchronized = append(s.Synchronized, c.Server)
+		}
+	}
+}
+
+func (s State) synchronous(server string) bool {
+	return slices.ContainsFunc(s.Configured, func(c ag.ConfiguredReplica) bool {
+		return strings.EqualFold(c.Server, server) && c.Mode == ag.ModeSynchronous
+	})
+}

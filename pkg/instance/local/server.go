@@ -1,0 +1,164 @@
+//go:build linux
+
+package local
+
+import (
+	"context"
+	"log/slog"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/peers"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	logins "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+)
+
+// Server is what all parts of one run share: the configuration, the clock, the ways to log in to SQL Server in this
+// container, and what is known about that server. Set its exported fields before any loop starts.
+type Server struct {
+	Options  config.Options
+	Config   config.Config
+	Identity config.Identity
+	// Run identifies this run of the container.
+	Run   ag.Run
+	Log   *slog.Logger
+	Clock Clock
+	// Dial logs in on the server's normal port.
+	Dial DialFunc
+	// DialDAC opens the dedicated administrator connection (DAC). It is nil if there is none.
+	DialDAC DialFunc
+	// Peers calls the instance managers of the other replicas.
+	Peers peers.Client
+	// Omit disables safety rules. Only the simulation sets it, to prove that a rule is needed.
+	Omit ag.Omit
+
+	View    View
+	Objects *volume.ObjectsFile
+	Login   *volume.LoginFile
+	// Starts counts the starts of sqlservr in this run.
+	Starts atomic.Int64
+
+	restarts    chan struct{}
+	certificate certificateSeen
+	// nameChecked is true once setUp has succeeded for the current sqlservr process.
+	nameChecked atomic.Bool
+	// randomSA is the password of sa for a first start without its Secret.
+	randomSA atomic.Pointer[string]
+
+	// Only the login loop uses these: when it last tried the manager's own login, and in which start it renamed the server.
+	ownTriedAt time.Duration
+	renamedIn  int64
+
+	// once holds the last logged text of each problem.
+	onceMu sync.Mutex
+	once   map[string]string
+}
+
+// NewServer returns a server in the phase "preparing". The caller sets the run, the clock, the dialers and the peers.
+func NewServer(o config.Options, cfg config.Config, id config.Identity, files volume.Files, log *slog.Logger) *Server {
+	srv := &Server{Options: o, Config: cfg, Identity: id, Log: log, Objects: files.Objects, Login: files.Login, restarts: make(chan struct{}, 1)}
+	srv.View.Phase = PhasePreparing
+	return srv
+}
+
+// BeginStart forgets what the previous sqlservr process reported. problems were found before this start, and
+// certificate is the file that the new process gets, or empty.
+func (srv *Server) BeginStart(problems []string, certificate string) {
+	srv.Starts.Add(1)
+	srv.nameChecked.Store(false)
+	srv.View.Reset(problems)
+	srv.certificate.give(certificate)
+}
+
+// RestartRequests receives a value when sqlservr needs a clean restart, because the server was renamed.
+func (srv *Server) RestartRequests() <-chan struct{} { return srv.restarts }
+
+// HasLease reports whether a Lease decides which replica may write.
+func (srv *Server) HasLease() bool { return srv.Config.Lease != "" }
+
+func (srv *Server) askRestart() {
+	select {
+	case srv.restarts <- struct{}{}:
+	default:
+	}
+}
+
+// Sleep waits; it returns false when ctx ends first.
+func Sleep(ctx context.Context, d time.Duration) bool {
+	if d <= 0 {
+		return ctx.Err() == nil
+	}
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-t.C:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// LogOnce logs a problem when it is new, and its end.
+func (srv *Server) LogOnce(key string, err error) {
+	text := ""
+	if err != nil {
+		text = err.Error()
+	}
+	srv.onceMu.Lock()
+	if srv.once == nil {
+		srv.once = map[string]string{}
+	}
+	same := srv.once[key] == text
+	srv.once[key] = text
+	srv.onceMu.Unlock()
+	switch {
+	case same:
+	case text == "":
+		srv.Log.Info("Problem is solved", "problem", key)
+	default:
+		srv.Log.Warn("Problem", "problem", key, "err", text)
+	}
+}
+
+// CurrentConfig is the configuration as the file has it now, for the few settings that are read again; while the
+// file cannot be read, it is the one of the start.
+func (srv *Server) CurrentConfig() config.Config {
+	if now, err := config.Load(srv.Options.ConfigFile); err == nil {
+		return now
+	}
+	return srv.Config
+}
+
+// Replicas of the group as they are now: it grows and shrinks while this process runs.
+func (srv *Server) Replicas() []config.Replica {
+	if now, err := config.Load(srv.Options.ConfigFile); err == nil {
+		return now.Replicas
+	}
+	return srv.Config.Replicas
+}
+
+// Timing of the write lease.
+func (srv *Server) Timing() ag.Timing { return srv.Config.Timing.AG() }
+
+// Peer is a replica by the name that its server goes by.
+func (srv *Server) Peer(server string) managerapi.Peer {
+	for _, r := range srv.Replicas() {
+		if strings.EqualFold(r.Name, server) {
+			server = r.Name
+		}
+	}
+	return managerapi.Peer{Name: server, Address: srv.Config.ManagerAddress(server)}
+}
+
+func (srv *Server) LoginRecord() logins.Record {
+	o := srv.Objects.Get()
+	if o.Group != srv.Config.UID {
+		return logins.Record{} // of another resource, or of none
+	}
+	return o.Logins
+}

@@ -1,0 +1,120 @@
+//go:build linux
+
+package local
+
+import (
+	"context"
+	"crypto/tls"
+	"fmt"
+	"math"
+	"net"
+	"strconv"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+)
+
+// OperatorLogin is the login of the controller, the plugin and this manager; sa only makes it.
+const OperatorLogin = "kubectl_mssql"
+
+// SALogin is used over loopback only.
+const SALogin = "sa"
+
+// DialFunc opens a session with the server in this container.
+type DialFunc func(ctx context.Context, user, password string) (mssql.Conn, error)
+
+// Loopback dials 127.0.0.1. The certificate is not verified, because nobody else can listen
+// on the container's own loopback while sqlservr does; seen gets it.
+func (srv *Server) Loopback(port int32) DialFunc {
+	d := &mssql.Dialer{AppName: "kubectl-mssql instance"}
+	address := net.JoinHostPort("127.0.0.1", strconv.Itoa(int(port)))
+	return func(ctx context.Context, user, password string) (mssql.Conn, error) {
+		c, err := d.Dial(ctx, address, mssql.Login{
+			User: user, Password: func(context.Context) (string, error) { return password, nil },
+			TLS: &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS12, VerifyConnection: srv.certificate.show}, //nolint:gosec // see above
+		})
+		return c, explainTrigger(err)
+	}
+}
+
+// State is what the own server said of itself in one answer.
+type State struct {
+	// serverTime was read by the server before the answer arrived at received.
+	serverTime time.Time
+	Received   time.Duration
+	// Role is RoleNone when the server has no replica of the group.
+	Role     ag.Role
+	GroupID  string
+	Sequence int64
+	K        int32
+	// LeaseTicks are what remains of the write lease, in the server's unit; leaseOff when the group has none.
+	LeaseTicks int64
+	LeaseKnown bool
+	LeaseOff   bool
+	// Pending is the age of a configuration commit in flight.
+	Pending time.Duration
+	// Primary is whom the server says to follow: for people and for failsafe, never proof.
+	Primary    string
+	Configured []ag.ConfiguredReplica
+	// databases of the group are read apart, and may be older than the rest.
+	Databases
+}
+
+// ReadState asks on an open session; batch is tsql.ManagerState of the group.
+func ReadState(ctx context.Context, c mssql.Conn, batch string, clock Clock) (State, error) {
+	results, err := c.Query(ctx, batch)
+	received := clock.Now().Mono
+	if err != nil {
+		return State{}, err
+	}
+	if len(results) != tsql.ManagerStateSets || len(results[0].Rows) != 1 {
+		return State{}, &ag.Error{Kind: ag.ErrUnknown, Message: fmt.Sprintf(
+			"the server returned %d result sets instead of %d", len(results), tsql.ManagerStateSets)}
+	}
+	s := State{Received: received, Role: ag.RoleNone}
+	s.serverTime = results[0].Row(0).Time(tsql.ServerTimeColumn)
+	if s.serverTime.IsZero() {
+		return State{}, &ag.Error{Kind: ag.ErrUnknown, Message: "the server did not report its time"}
+	}
+	if len(results[1].Rows) == 0 {
+		return s, nil
+	}
+	s.readGroup(results[1].Row(0))
+	s.readReplicas(results[2])
+	return s, nil
+}
+
+func (s *State) readGroup(row mssql.Row) {
+	s.GroupID = row.Text("group_id")
+	s.Sequence = row.Int("sequence_number")
+	s.K = int32(row.Int("required_to_commit")) //nolint:gosec // at most eight
+	s.Role = mssql.Word(row, "role", ag.Roles)
+	s.Primary = row.Text("primary_replica")
+	s.Pending = time.Duration(row.Int("commit_pending_seconds")) * time.Second
+	if row.Null("lease_ticks") {
+		return
+	}
+	ticks := row.Int("lease_ticks")
+	if ticks == math.MaxInt64 { // what a group without an external lease shows
+		s.LeaseOff = true
+		return
+	}
+	s.LeaseKnown, s.LeaseTicks = true, ticks
+}
+
+func (s *State) readReplicas(r mssql.Result) {
+	for _, row := range r.All() {
+		s.Configured = append(s.Configured, ag.ConfiguredReplica{
+			Server: row.Text("replica_server_name"), Mode: mssql.Word(row, "availability_mode", ag.Modes),
+		})
+	}
+}
+
+// Expiry is when a statement that is sent at now, and may be under way for q, must no
+// longer be executed, in the server's own time (R5). The server's clock was at least
+// serverTime when the answer arrived, so that the expiry is never later than q from now.
+func (s State) Expiry(now, q time.Duration) time.Time {
+	return s.serverTime.Add(now - s.Received + q)
+}

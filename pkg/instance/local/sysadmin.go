@@ -1,0 +1,82 @@
+//go:build linux
+
+package local
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+)
+
+// SysadminSession is a session with the own server as sysadmin, kept until it fails.
+type SysadminSession struct {
+	srv  *Server
+	conn mssql.Conn
+}
+
+func (s *SysadminSession) Open(ctx context.Context) (mssql.Conn, error) {
+	if s.conn == nil {
+		c, err := s.srv.DialSysadmin(ctx)
+		if err != nil {
+			return nil, err
+		}
+		s.conn = timeoutConn{c}
+	}
+	return s.conn, nil
+}
+
+func (s *SysadminSession) Close() {
+	if s.conn != nil {
+		_ = s.conn.Close()
+		s.conn = nil
+	}
+}
+
+// timeoutConn bounds each batch: where a person has left a transaction open, the rounds would wait for it for good, also once
+// this server is the primary.
+type timeoutConn struct{ mssql.Conn }
+
+func (p timeoutConn) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
+	ctx, cancel := context.WithTimeout(ctx, sysadminTimeout)
+	defer cancel()
+	return p.Conn.Query(ctx, batch)
+}
+
+func (p timeoutConn) Exec(ctx context.Context, batch string) error {
+	ctx, cancel := context.WithTimeout(ctx, sysadminTimeout)
+	defer cancel()
+	return p.Conn.Exec(ctx, batch)
+}
+
+// sysadminTimeout limits each batch of a sysadmin session.
+const sysadminTimeout = 30 * time.Second
+
+// NewSysadminSession returns a session that logs in on first use.
+func (srv *Server) NewSysadminSession() *SysadminSession { return &SysadminSession{srv: srv} }
+
+// ErrNoLogin: no login here has the SID of an owner. One that was made on a single server, as the operator's own login is,
+// has another SID on each.
+var ErrNoLogin = errors.New("this server has no login with the SID")
+
+func PrincipalName(ctx context.Context, c mssql.Conn, sid string) (string, error) {
+	b, err := hex.DecodeString(sid)
+	if err != nil {
+		return "", err
+	}
+	results, err := c.Query(ctx, tsql.LoginName(b))
+	if err != nil {
+		return "", err
+	}
+	if len(results) > 0 && len(results[0].Rows) > 0 {
+		if name := results[0].Row(0).Text(tsql.LoginColumn); name != "" {
+			return name, nil
+		}
+	}
+	return "", fmt.Errorf("%w 0x%s", ErrNoLogin, strings.ToUpper(sid))
+}
