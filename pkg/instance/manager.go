@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/sqlservr"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
@@ -45,16 +46,16 @@ func (m *manager) serve(ctx context.Context, signals <-chan os.Signal) (*fenceOr
 	}
 	for {
 		select {
-		case <-c.ended:
-			c.sweep()
+		case <-c.Ended:
+			c.Sweep()
 			m.View.Update(func(v *local.View) { v.Phase, v.Alive = local.PhaseStopped, false })
-			m.Log.Error("SQL Server exited", "how", c.describe())
+			m.Log.Error("SQL Server exited", "how", c.Describe())
 			if m.resetsSA {
 				// Some versions end once the password is set, with or without an error.
 				return nil, errServeAgain
 			}
-			if code := c.exitCode(); code != 0 {
-				return nil, exit.Errorf(code, "%s", endText(c))
+			if code := c.ExitCode(); code != 0 {
+				return nil, exit.Errorf(code, "%s", sqlservr.ExitText(c))
 			}
 			return nil, nil
 		case sig := <-signals:
@@ -90,27 +91,27 @@ func isStop(sig os.Signal) bool {
 	return sig == syscall.SIGTERM || sig == syscall.SIGINT || sig == syscall.SIGQUIT
 }
 
-func (m *manager) passOn(c *child, sig os.Signal) {
+func (m *manager) passOn(c *sqlservr.Process, sig os.Signal) {
 	if s, ok := sig.(syscall.Signal); ok {
-		if err := c.signal(s); err != nil {
+		if err := c.Signal(s); err != nil {
 			m.Log.Warn("Cannot forward the signal", "signal", sig.String(), "err", err.Error())
 		}
 	}
 }
 
 // startServer prepares what can change between two starts and starts sqlservr.
-func (m *manager) startServer() (*child, error) {
-	start, err := planStart(m.Options, m.Config, m.environ, m.Log)
+func (m *manager) startServer() (*sqlservr.Process, error) {
+	start, err := sqlservr.PlanStart(m.Options, m.Config, m.environ, m.Log)
 	if err != nil {
 		return nil, err
 	}
-	cfg, kind, problems := start.config, start.kind, start.problems
+	cfg, kind, problems := start.Config, start.Kind, start.Problems
 	argv := []string{m.Options.Program}
-	if m.resetsSA = kind == startAfterFailed && !m.hasResetSA; m.resetsSA {
+	if m.resetsSA = kind == sqlservr.StartAfterFailed && !m.hasResetSA; m.resetsSA {
 		argv, m.hasResetSA = append(argv, "--reset-sa-password"), true
 	}
 	password := ""
-	if kind == startFirst || m.resetsSA {
+	if kind == sqlservr.StartFirst || m.resetsSA {
 		if password, err = m.FirstSAPassword(); err != nil {
 			return nil, &exit.Error{Code: exit.Config, Err: err}
 		}
@@ -118,11 +119,11 @@ func (m *manager) startServer() (*child, error) {
 			return nil, &exit.Error{Code: exit.Config, Err: err}
 		}
 	}
-	paths, err := installTLS(m.Options)
+	paths, err := sqlservr.InstallTLS(m.Options)
 	if err != nil {
 		return nil, err
 	}
-	if err := installConf(m.Options, cfg, paths); err != nil {
+	if err := sqlservr.InstallConf(m.Options, cfg, paths); err != nil {
 		return nil, err
 	}
 	if m.stateFile.Damaged != "" {
@@ -139,13 +140,13 @@ func (m *manager) startServer() (*child, error) {
 		return nil, &exit.Error{Code: exit.Start, Err: err}
 	}
 	defer func() { _ = stdin.Close() }()
-	c, err := m.reaper.start(argv, serverEnvironment(m.environ, cfg, password), m.Options.DataDir,
+	c, err := m.reaper.Start(argv, sqlservr.Environment(m.environ, cfg, password), m.Options.DataDir,
 		[]*os.File{stdin, m.stdout, m.stderr, m.lock})
 	if err != nil {
 		m.View.Update(func(v *local.View) { v.Phase, v.Alive = local.PhaseStopped, false })
 		return nil, &exit.Error{Code: exit.Start, Err: err}
 	}
-	m.Log.Info("SQL Server was started", "pid", c.pid, "start", string(kind), "tls", paths.Cert != "", "problems", problems)
+	m.Log.Info("SQL Server was started", "pid", c.PID, "start", string(kind), "tls", paths.Cert != "", "problems", problems)
 	return c, nil
 }
 
@@ -165,7 +166,7 @@ const stopTick = 200 * time.Millisecond
 // stop ends sqlservr: wait for the hand-over if handover allows and the plan says so,
 // SIGTERM, SIGKILL after the grace. A second SIGTERM cuts the hand-over short. It
 // returns nil after a clean stop.
-func (m *manager) stop(ctx context.Context, c *child, signals <-chan os.Signal, handover bool) error {
+func (m *manager) stop(ctx context.Context, c *sqlservr.Process, signals <-chan os.Signal, handover bool) error {
 	began := m.Clock.Now().Mono
 	var stopping time.Duration
 	told := ""
@@ -187,7 +188,7 @@ func (m *manager) stop(ctx context.Context, c *child, signals <-chan os.Signal, 
 			if stopping == 0 {
 				stopping = max(m.Clock.Now().Mono, began+1)
 				m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping }) // authority ends here
-				if err := c.signal(syscall.SIGTERM); err != nil && !errors.Is(err, os.ErrProcessDone) {
+				if err := c.Signal(syscall.SIGTERM); err != nil && !errors.Is(err, os.ErrProcessDone) {
 					m.Log.Error("Cannot send SIGTERM", "err", err.Error())
 				}
 			}
@@ -196,12 +197,12 @@ func (m *manager) stop(ctx context.Context, c *child, signals <-chan os.Signal, 
 		case lease.StopExit:
 		}
 		select {
-		case <-c.ended:
-			c.sweep()
+		case <-c.Ended:
+			c.Sweep()
 			m.View.Update(func(v *local.View) { v.Phase, v.Alive = local.PhaseStopped, false })
-			m.Log.Info("SQL Server has stopped", "how", c.describe())
-			if code := c.exitCode(); code != 0 && code != 128+int(syscall.SIGTERM) {
-				return exit.Errorf(code, "sqlservr %s while it was told to stop", c.describe())
+			m.Log.Info("SQL Server has stopped", "how", c.Describe())
+			if code := c.ExitCode(); code != 0 && code != 128+int(syscall.SIGTERM) {
+				return exit.Errorf(code, "sqlservr %s while it was told to stop", c.Describe())
 			}
 			return nil
 		case e := <-m.kills:
@@ -270,17 +271,17 @@ func (m *manager) needed(op *ag.Operation) bool {
 const killPatience = 10 * time.Second
 
 // killServer ends sqlservr at once and passes the reason on.
-func (m *manager) killServer(c *child, why *exit.Error) error {
+func (m *manager) killServer(c *sqlservr.Process, why *exit.Error) error {
 	m.Log.Error("Killing SQL Server", "why", why.Error())
 	m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping })
-	c.kill()
+	c.Kill()
 	t := time.NewTimer(killPatience)
 	defer t.Stop()
 	select {
-	case <-c.ended:
+	case <-c.Ended:
 		m.View.Update(func(v *local.View) { v.Phase, v.Alive = local.PhaseStopped, false })
 	case <-t.C:
-		m.Log.Error("SQL Server is still running", "pid", c.pid)
+		m.Log.Error("SQL Server is still running", "pid", c.PID)
 	}
 	return why
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/controlplane"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/sqlservr"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
@@ -30,7 +31,7 @@ type manager struct {
 	api       controlplane.API
 	stateFile *volume.StateFile
 	lock      *os.File
-	reaper    *reaper
+	reaper    *sqlservr.Reaper
 	// environ, stdout and stderr are passed to sqlservr.
 	environ        []string
 	stdout, stderr *os.File

@@ -25,6 +25,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/peers"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/sqlservr"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -51,7 +52,7 @@ func Run(ctx context.Context, o config.Options, streams genericiooptions.IOStrea
 	if err != nil {
 		return &exit.Error{Code: exit.Config, Err: err}
 	}
-	if err := leaveNoCoreFiles(); err != nil {
+	if err := sqlservr.LeaveNoCoreFiles(); err != nil {
 		log.Warn("A crash may leave a core file", "err", err.Error())
 	}
 	id, err := config.IdentityFromEnv(os.Getenv)
@@ -122,7 +123,7 @@ func newManager(ctx context.Context, o config.Options, cfg config.Config, id con
 		log.Info("No API server is configured: the annotation for fencing has no effect", "err", err.Error())
 	}
 	m := assemble(server, files.State, firstState(server, files.State), out)
-	m.reaper, m.lock, m.environ = newReaper(), lock, os.Environ()
+	m.reaper, m.lock, m.environ = sqlservr.NewReaper(), lock, os.Environ()
 	return m, nil
 }
 
@@ -152,7 +153,7 @@ func trimLine(b []byte) []byte {
 
 // main serves and supervises until the server has ended.
 func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
-	if err := becomeSubreaper(); err != nil {
+	if err := sqlservr.BecomeSubreaper(); err != nil {
 		m.Log.Warn("Orphaned processes will not be cleaned up", "err", err.Error())
 	}
 	var listener net.ListenConfig
@@ -171,7 +172,7 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 	m.Log.Info("Instance manager was started", "nonce", m.Run.Nonce, "podUID", m.Run.PodUID, "run", m.stateFile.Get().Runs,
 		"probes", probes.Addr().String(), "managers", managers.Addr().String(),
 		"highestEpoch", m.stateFile.Get().Authority.Epoch)
-	wg.Go(func() { m.reaper.collectChildren(loops) })
+	wg.Go(func() { m.reaper.Collect(loops) })
 	wg.Go(func() {
 		if err := m.monitor.serveProbes(loops, probes); err != nil {
 			m.Log.Error("Probes are no longer served", "err", err.Error())

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package sqlservr
 
 import (
 	"os"
@@ -51,7 +51,7 @@ func TestEnvironment_AVariableDoesNotMoveMaster(t *testing.T) {
 			if got := masterPath(o, c); got != filepath.Join(o.DataDir, tt.want) || len(ignored) != tt.ignored {
 				t.Errorf("master is at %s, ignored %q", got, ignored)
 			}
-			env := serverEnvironment(environ, c, "")
+			env := Environment(environ, c, "")
 			if !slices.Contains(env, "TZ=UTC") || slices.ContainsFunc(env, func(e string) bool { return strings.HasPrefix(e, "MSSQL_MASTER_") }) {
 				t.Errorf("the server gets %q", env)
 			}

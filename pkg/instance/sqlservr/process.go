@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package sqlservr
 
 import (
 	"context"
@@ -15,32 +15,32 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// reaper starts sqlservr and collects every process that ends below this one.
+// Reaper starts sqlservr and collects every process that ends below this one.
 // As process 1 the manager inherits orphans, so that it cannot wait for its child
 // by number alone: it waits for any, and keeps what it started apart.
-type reaper struct {
+type Reaper struct {
 	mu       sync.Mutex
-	children map[int]*child
+	children map[int]*Process
 	// all is true for process 1: a kill then reaches every process of the container.
 	all bool
 }
 
-func newReaper() *reaper {
-	return &reaper{children: map[int]*child{}, all: os.Getpid() == 1}
+func NewReaper() *Reaper {
+	return &Reaper{children: map[int]*Process{}, all: os.Getpid() == 1}
 }
 
-// child is one run of sqlservr.
-type child struct {
-	r   *reaper
-	pid int
-	// ended is closed when the process was collected; status is valid after that.
-	ended  chan struct{}
+// Process is one run of sqlservr.
+type Process struct {
+	r   *Reaper
+	PID int
+	// Ended is closed when the process was collected; status is valid after that.
+	Ended  chan struct{}
 	status syscall.WaitStatus
 	gone   bool // guarded by r.mu
 }
 
-// start runs argv in its own process group. files are its descriptors from 0 on.
-func (r *reaper) start(argv, env []string, dir string, files []*os.File) (*child, error) {
+// Start runs argv in its own process group. files are its descriptors from 0 on.
+func (r *Reaper) Start(argv, env []string, dir string, files []*os.File) (*Process, error) {
 	if err := allowOpenFiles(); err != nil {
 		return nil, err
 	}
@@ -52,8 +52,8 @@ func (r *reaper) start(argv, env []string, dir string, files []*os.File) (*child
 	if err != nil {
 		return nil, fmt.Errorf("start %s: %w", argv[0], err)
 	}
-	c := &child{r: r, pid: p.Pid, ended: make(chan struct{})}
-	r.children[c.pid] = c
+	c := &Process{r: r, PID: p.Pid, Ended: make(chan struct{})}
+	r.children[c.PID] = c
 	_ = p.Release() // collected by reap, not by p.Wait
 	return c, nil
 }
@@ -75,9 +75,9 @@ func allowOpenFiles() error {
 	return nil
 }
 
-// leaveNoCoreFiles keeps this process and its children from writing their memory to a file when they crash: it holds
+// LeaveNoCoreFiles keeps this process and its children from writing their memory to a file when they crash: it holds
 // passwords, and a node's disk may have less room than the server has memory.
-func leaveNoCoreFiles() error {
+func LeaveNoCoreFiles() error {
 	var l syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_CORE, &l); err != nil {
 		return fmt.Errorf("read the limit of core files: %w", err)
@@ -91,7 +91,7 @@ func leaveNoCoreFiles() error {
 
 // reap collects all processes that have ended. It is called on every SIGCHLD; one
 // signal may stand for several ends.
-func (r *reaper) reap() {
+func (r *Reaper) reap() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for {
@@ -109,62 +109,62 @@ func (r *reaper) reap() {
 		}
 		delete(r.children, pid)
 		c.status, c.gone = status, true
-		close(c.ended)
+		close(c.Ended)
 	}
 }
 
-// signal sends sig to sqlservr's first process, which passes a SIGTERM on to its own child.
-func (c *child) signal(sig syscall.Signal) error {
+// Signal sends sig to sqlservr's first process, which passes a SIGTERM on to its own child.
+func (c *Process) Signal(sig syscall.Signal) error {
 	c.r.mu.Lock()
 	defer c.r.mu.Unlock()
 	if c.gone {
 		return os.ErrProcessDone
 	}
-	return syscall.Kill(c.pid, sig)
+	return syscall.Kill(c.PID, sig)
 }
 
-// kill ends sqlservr at once: its process group, because sqlservr is two
+// Kill ends sqlservr at once: its process group, because sqlservr is two
 // processes, and as process 1 everything else in the container too.
-func (c *child) kill() {
+func (c *Process) Kill() {
 	c.r.mu.Lock()
 	defer c.r.mu.Unlock()
 	if !c.gone {
-		_ = syscall.Kill(-c.pid, syscall.SIGKILL)
-		_ = syscall.Kill(c.pid, syscall.SIGKILL)
+		_ = syscall.Kill(-c.PID, syscall.SIGKILL)
+		_ = syscall.Kill(c.PID, syscall.SIGKILL)
 	}
 	if c.r.all {
 		_ = syscall.Kill(-1, syscall.SIGKILL) // does not reach process 1 itself
 	}
 }
 
-// sweep kills what is left of sqlservr's process group after its first process has
+// Sweep kills what is left of sqlservr's process group after its first process has
 // ended: when that is killed, its child lives on, with the volume's lock. Only
 // in a container does the end of process 1 do the same.
-func (c *child) sweep() {
+func (c *Process) Sweep() {
 	c.r.mu.Lock()
 	defer c.r.mu.Unlock()
-	_ = syscall.Kill(-c.pid, syscall.SIGKILL) // ESRCH when nobody is left, the usual case
+	_ = syscall.Kill(-c.PID, syscall.SIGKILL) // ESRCH when nobody is left, the usual case
 }
 
-// exitCode is the code that a shell would show; only after ended.
-func (c *child) exitCode() int {
+// ExitCode is the code that a shell would show; only after ended.
+func (c *Process) ExitCode() int {
 	if c.status.Signaled() {
 		return 128 + int(c.status.Signal())
 	}
 	return c.status.ExitStatus()
 }
 
-// describe says in words how it ended; only after ended.
-func (c *child) describe() string {
+// Describe says in words how it ended; only after ended.
+func (c *Process) Describe() string {
 	if c.status.Signaled() {
 		return fmt.Sprintf("exited because of signal %d (%s)", int(c.status.Signal()), c.status.Signal())
 	}
 	return fmt.Sprintf("exited with code %d", c.status.ExitStatus())
 }
 
-// becomeSubreaper lets orphans below this process come to it where it is not
+// BecomeSubreaper lets orphans below this process come to it where it is not
 // process 1 (a shared process namespace, a test).
-func becomeSubreaper() error {
+func BecomeSubreaper() error {
 	if os.Getpid() == 1 {
 		return nil
 	}
@@ -174,8 +174,8 @@ func becomeSubreaper() error {
 	return nil
 }
 
-// collectChildren reaps on every SIGCHLD, and once in a while in case one was lost.
-func (r *reaper) collectChildren(ctx context.Context) {
+// Collect reaps on every SIGCHLD, and once in a while in case one was lost.
+func (r *Reaper) Collect(ctx context.Context) {
 	ended := make(chan os.Signal, 1)
 	signal.Notify(ended, syscall.SIGCHLD)
 	defer signal.Stop(ended)

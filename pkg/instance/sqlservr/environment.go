@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package sqlservr
 
 import (
 	"errors"
@@ -13,29 +13,29 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
-// startKind is what sqlservr finds on the volume.
-type startKind string
+// StartKind is what sqlservr finds on the volume.
+type StartKind string
 
 const (
-	// startFirst: no master yet; sqlservr makes it, and sa gets the given password.
-	startFirst startKind = "first"
-	// startAfterFailed: master is there, but sa has never logged in. The first start may
+	// StartFirst: no master yet; sqlservr makes it, and sa gets the given password.
+	StartFirst StartKind = "first"
+	// StartAfterFailed: master is there, but sa has never logged in. The first start may
 	// have ended between master and the password, which counts only without a master.
-	startAfterFailed startKind = "after an interrupted first start"
-	startAgain       startKind = "again"
+	StartAfterFailed StartKind = "after an interrupted first start"
+	startAgain       StartKind = "again"
 )
 
 // kindOfStart looks at the volume, and leaves the mark before a first start.
-func kindOfStart(o config.Options, c config.Config) (startKind, error) {
+func kindOfStart(o config.Options, c config.Config) (StartKind, error) {
 	_, err := os.Stat(masterPath(o, c))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return startFirst, volume.MarkFirstStart(o)
+		return StartFirst, volume.MarkFirstStart(o)
 	case err != nil:
 		return "", err
 	}
 	if volume.FirstStartPending(o) {
-		return startAfterFailed, nil
+		return StartAfterFailed, nil
 	}
 	return startAgain, nil
 }
@@ -86,10 +86,10 @@ func productID(edition string) string {
 	return edition
 }
 
-// serverEnvironment is what sqlservr is started with: the container's own
+// Environment is what sqlservr is started with: the container's own
 // environment, under the variables that the manager owns. saPassword is
 // empty but for the first start.
-func serverEnvironment(inherited []string, c config.Config, saPassword string) []string {
+func Environment(inherited []string, c config.Config, saPassword string) []string {
 	owned := map[string]bool{
 		"ACCEPT_EULA": true, "MSSQL_PID": true, "MSSQL_SA_PASSWORD": true, "SA_PASSWORD": true,
 		"MSSQL_TCP_PORT": true, "MSSQL_ENABLE_HADR": true, "MSSQL_IP_ADDRESS": true,

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package sqlservr
 
 import (
 	"errors"
@@ -17,9 +17,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
-// installTLS copies the TDS certificate and key onto the volume, where sqlservr may
+// InstallTLS copies the TDS certificate and key onto the volume, where sqlservr may
 // read them (mode 400, owned by its user). Without a certificate sqlservr makes one itself.
-func installTLS(o config.Options) (config.TLSPaths, error) {
+func InstallTLS(o config.Options) (config.TLSPaths, error) {
 	cert, err := os.ReadFile(filepath.Join(o.TLSDir, "tls.crt"))
 	if errors.Is(err, fs.ErrNotExist) {
 		return config.TLSPaths{}, nil
@@ -46,8 +46,8 @@ func installTLS(o config.Options) (config.TLSPaths, error) {
 
 const confName = "mssql.conf"
 
-// installConf writes it.
-func installConf(o config.Options, c config.Config, paths config.TLSPaths) error {
+// InstallConf writes it.
+func InstallConf(o config.Options, c config.Config, paths config.TLSPaths) error {
 	c.MemoryLimitMB = memlimit.Fit(c.MemoryLimitMB, os.ReadFile)
 	path := filepath.Join(o.DataDir, confName)
 	if err := volume.ReplaceFile(path, []byte(config.RenderMSSQLConf(c, paths)), 0o640); err != nil {
@@ -56,38 +56,38 @@ func installConf(o config.Options, c config.Config, paths config.TLSPaths) error
 	return nil
 }
 
-// startPlan describes the next start of sqlservr.
-type startPlan struct {
-	// config is the configuration without the settings that would harm the server.
-	config config.Config
-	kind   startKind
-	// problems name the settings that are ignored, and what is wrong with the node.
-	problems []string
+// Plan describes the next start of sqlservr.
+type Plan struct {
+	// Config is the configuration without the settings that would harm the server.
+	Config config.Config
+	Kind   StartKind
+	// Problems name the settings that are ignored, and what is wrong with the node.
+	Problems []string
 }
 
-// planStart inspects the volume before a start. It moves the files of an interrupted first start away, and marks a
+// PlanStart inspects the volume before a start. It moves the files of an interrupted first start away, and marks a
 // first start as pending. environ is the environment of the container.
-func planStart(o config.Options, wanted config.Config, environ []string, log *slog.Logger) (startPlan, error) {
+func PlanStart(o config.Options, wanted config.Config, environ []string, log *slog.Logger) (Plan, error) {
 	conf := filepath.Join(o.DataDir, confName)
 	inForce, err := readConf(conf)
 	if err != nil {
-		return startPlan{}, exit.Errorf(exit.Volume, "read %s: %w", conf, volume.ExplainAccess(conf, err))
+		return Plan{}, exit.Errorf(exit.Volume, "read %s: %w", conf, volume.ExplainAccess(conf, err))
 	}
 	cfg, inForce := masterFromVariables(environ, wanted, inForce)
 	cfg, problems, err := keepMaster(o, cfg, inForce)
 	if err != nil {
-		return startPlan{}, exit.Errorf(exit.Volume, "look for the files of master: %w", volume.ExplainAccess(o.DataDir, err))
+		return Plan{}, exit.Errorf(exit.Volume, "look for the files of master: %w", volume.ExplainAccess(o.DataDir, err))
 	}
 	cfg, tooMuch := memlimit.DropExcessive(cfg, os.ReadFile)
 	problems = append(problems, tooMuch...)
 	moveInterrupted(o, log, inForce, cfg.MSSQLConf)
 	kind, err := kindOfStart(o, cfg)
 	if err != nil {
-		return startPlan{}, exit.Errorf(exit.Volume, "look for %s: %w", masterPath(o, cfg), volume.ExplainAccess(masterPath(o, cfg), err))
+		return Plan{}, exit.Errorf(exit.Volume, "look for %s: %w", masterPath(o, cfg), volume.ExplainAccess(masterPath(o, cfg), err))
 	}
 	if cfg.Group != "" && noIPv6(unix.Socket) {
 		problems = append(problems, "the node's kernel has no IPv6 (ipv6.disable=1): SQL Server cannot connect to other replicas there. "+
 			"Remove that kernel option. To turn IPv6 off, use net.ipv6.conf.all.disable_ipv6=1 instead")
 	}
-	return startPlan{config: cfg, kind: kind, problems: problems}, nil
+	return Plan{Config: cfg, Kind: kind, Problems: problems}, nil
 }

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package sqlservr
 
 import (
 	"errors"
@@ -63,10 +63,10 @@ func kernelAtLeast(release string, major, minor int) bool {
 	return a > major || a == major && b >= minor
 }
 
-// endText is how sqlservr ended by itself, and why, where the node tells.
-func endText(c *child) string {
-	text := "sqlservr " + c.describe()
-	if why := whyNode(c.exitCode(), os.ReadFile); why != "" {
+// ExitText is how sqlservr ended by itself, and why, where the node tells.
+func ExitText(c *Process) string {
+	text := "sqlservr " + c.Describe()
+	if why := whyNode(c.ExitCode(), os.ReadFile); why != "" {
 		text += ": " + why
 	}
 	return text
