@@ -63,10 +63,10 @@ func inBenchWith(t *testing.T, prepare func(b *bench), scenario func(t *testing.
 		prepare(b)
 		ctx, cancel := context.WithCancel(t.Context())
 		var wg sync.WaitGroup
-		wg.Go(func() { b.m.guard.leaseLoop(ctx) })
-		wg.Go(func() { b.m.guard.writeLeaseLoop(ctx) })
+		wg.Go(func() { b.m.guard.LeaseLoop(ctx) })
+		wg.Go(func() { b.m.guard.WriteLeaseLoop(ctx) })
 		wg.Go(func() { b.m.keeper.keeperLoop(ctx) })
-		wg.Go(func() { b.m.guard.healthLoop(ctx) })
+		wg.Go(func() { b.m.guard.HealthLoop(ctx) })
 		wg.Go(func() { b.m.monitor.copiesLoop(ctx) })
 		wg.Go(func() { b.m.keeper.resumeRounds(ctx) })
 		defer wg.Wait()

@@ -84,9 +84,9 @@ func startDatabaseGroup(t *testing.T, replicas int, leases bool) *databaseGroup 
 	ctx, cancel := context.WithCancel(context.Background())
 	var rounds sync.WaitGroup
 	for _, m := range g.managers {
-		loops := []func(context.Context){m.guard.writeLeaseLoop, m.databases.databaseRounds, m.taskRounds}
+		loops := []func(context.Context){m.guard.WriteLeaseLoop, m.databases.databaseRounds, m.taskRounds}
 		if leases {
-			loops = append(loops, m.guard.leaseLoop, m.keeper.keeperLoop)
+			loops = append(loops, m.guard.LeaseLoop, m.keeper.keeperLoop)
 		}
 		for _, loop := range loops {
 			rounds.Go(func() { loop(ctx) })
@@ -96,7 +96,7 @@ func startDatabaseGroup(t *testing.T, replicas int, leases bool) *databaseGroup 
 		cancel()
 		rounds.Wait()
 		for _, m := range g.managers { // what they have learned is written in the background, into directories that go next
-			_ = m.guard.flush()
+			_ = m.guard.Flush()
 		}
 	})
 	g.until("the record is complete", func() bool { return g.managers[0].databases.knownDatabases().Complete })

@@ -63,7 +63,7 @@ func (m *manager) status() ag.Manager {
 
 // Seal implements managerapi.Handler.
 func (h handler) Seal(_ context.Context, r managerapi.SealRequest) (managerapi.SealAnswer, error) {
-	answer, err := h.m.guard.seal(r)
+	answer, err := h.m.guard.Seal(r)
 	if err != nil {
 		return managerapi.SealAnswer{}, err
 	}
@@ -72,11 +72,11 @@ func (h handler) Seal(_ context.Context, r managerapi.SealRequest) (managerapi.S
 
 // Failsafe implements managerapi.Handler.
 func (h handler) Failsafe(_ context.Context, r managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error) {
-	return h.m.guard.answerFailsafe(r)
+	return h.m.guard.AnswerFailsafe(r)
 }
 
 // Seen implements managerapi.Handler.
-func (h handler) Seen(_ context.Context, r managerapi.Seen) error { return h.m.guard.hear(r) }
+func (h handler) Seen(_ context.Context, r managerapi.Seen) error { return h.m.guard.Hear(r) }
 
 // Databases implements managerapi.Handler.
 func (h handler) Databases(context.Context) ag.DatabaseRecord { return h.m.databases.knownDatabases() }

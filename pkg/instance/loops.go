@@ -116,11 +116,11 @@ func (l *Loops) Stop() func() (lease.StopStep, string) {
 
 // Rounds are the endless tasks of the run, each for a goroutine of its own.
 func (l *Loops) Rounds() []func(context.Context) {
-	rounds := []func(context.Context){l.m.guard.writeLeaseRounds}
+	rounds := []func(context.Context){l.m.guard.WriteLeaseRounds}
 	if l.m.HasLease() {
-		rounds = append(rounds, l.m.guard.leaseRounds, l.m.keeper.keeperLoop)
+		rounds = append(rounds, l.m.guard.LeaseRounds, l.m.keeper.keeperLoop)
 	}
-	rounds = append(rounds, l.m.guard.healthLoop, l.m.taskRounds)
+	rounds = append(rounds, l.m.guard.HealthLoop, l.m.taskRounds)
 	if l.m.HasLease() {
 		rounds = append(rounds, l.m.keeper.resumeRounds, l.m.prober.reachRounds)
 	} else {

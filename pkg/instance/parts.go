@@ -5,6 +5,7 @@ package instance
 import (
 	"os"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/authority"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/controlplane"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
@@ -18,7 +19,7 @@ import (
 type manager struct {
 	*local.Server
 
-	guard     *guard
+	guard     *authority.Guard
 	keeper    *commitKeeper
 	prober    *prober
 	databases *maintainer
@@ -65,12 +66,12 @@ func assemble(server *local.Server, file *volume.StateFile, first lease.State, o
 		Server: server, api: out.api, stateFile: file, tasks: task.NewQueue(),
 		kills: make(chan *exit.Error, 1), fences: make(chan *fenceOrder, 1),
 	}
-	m.guard = newGuard(server, out.api, first, file, m.kill)
+	m.guard = authority.NewGuard(server, out.api, first, file, m.kill)
 	m.keeper = newCommitKeeper(server, m.guard)
 	m.prober = newProber(server, m.guard.State, out.reach)
 	m.databases = newMaintainer(server, databaseDeps{leaseState: m.guard.State, holds: m.guard.Holds, alone: m.keeper.alone, busy: m.tasks.Databases})
 	m.copier = newCopier(server, m.guard.State, out.lists)
-	m.monitor = newMonitor(server, m.guard.State, m.copier, m.guard.collectors()...)
+	m.monitor = newMonitor(server, m.guard.State, m.copier, m.guard.Collectors()...)
 	return m
 }
 

@@ -188,8 +188,8 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 	})
 	wg.Go(func() { m.LoginLoop(loops) })
 	if m.Config.Group != "" {
-		wg.Go(func() { m.guard.writeLeaseLoop(loops) })
-		wg.Go(func() { m.guard.healthLoop(loops) })
+		wg.Go(func() { m.guard.WriteLeaseLoop(loops) })
+		wg.Go(func() { m.guard.HealthLoop(loops) })
 		wg.Go(func() { m.monitor.copiesLoop(loops) })
 		wg.Go(func() { m.databases.databaseRounds(loops) })
 		wg.Go(func() { m.copier.loginRounds(loops) })
@@ -201,7 +201,7 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 	wg.Go(func() { m.taskRounds(loops) })
 	wg.Go(func() { m.copier.loginTaskRounds(loops) })
 	if m.HasLease() {
-		wg.Go(func() { m.guard.leaseLoop(loops) })
+		wg.Go(func() { m.guard.LeaseLoop(loops) })
 		wg.Go(func() { m.keeper.keeperLoop(loops) })
 		wg.Go(func() { m.keeper.resumeRounds(loops) })
 		wg.Go(func() { m.prober.reachRounds(loops) })

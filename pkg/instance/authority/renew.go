@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package authority
 
 import (
 	"context"
@@ -21,16 +21,16 @@ import (
 // fails at once.
 const retryPause = 200 * time.Millisecond
 
-// leaseLoop reads the Lease every renew interval, and renews it instead while this run
+// LeaseLoop reads the Lease every renew interval, and renews it instead while this run
 // is its holder. It runs apart from writeLeaseLoop: a slow API server
 // must not hold up the server's renewals, nor a slow server those of the Lease.
-func (g *guard) leaseLoop(ctx context.Context) {
+func (g *Guard) LeaseLoop(ctx context.Context) {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	g.leaseRounds(ctx)
+	g.LeaseRounds(ctx)
 }
 
-func (g *guard) leaseRounds(ctx context.Context) {
+func (g *Guard) LeaseRounds(ctx context.Context) {
 	var newest *coordinationv1.Lease
 	failures := 0
 	for {
@@ -58,7 +58,7 @@ const quickRetries = 10
 
 // leaseTick is one round: renew if it may, else read. It returns the newest object, and
 // whether the round brought what it was for.
-func (g *guard) leaseTick(ctx context.Context, newest *coordinationv1.Lease) (_ *coordinationv1.Lease, done bool) {
+func (g *Guard) leaseTick(ctx context.Context, newest *coordinationv1.Lease) (_ *coordinationv1.Lease, done bool) {
 	v := g.View.Snapshot()
 	verdict := g.State().MayRenewLease(v.ForLease())
 	if verdict.OK && v.Serving() && newest != nil {
@@ -67,7 +67,7 @@ func (g *guard) leaseTick(ctx context.Context, newest *coordinationv1.Lease) (_ 
 		switch {
 		case err == nil:
 			g.apiAnswered("renew")
-			return l, g.enterRecord(l, sent.Mono, true) == lease.StandingHolder || g.askPeers(ctx)
+			return l, g.applyLease(l, sent.Mono, true) == lease.StandingHolder || g.askPeers(ctx)
 		case apierrors.IsConflict(err) || apierrors.IsNotFound(err):
 			// The record has changed, which is news and no failure: read it now, and
 			// renew in the next round, at once, if this run still may.
@@ -80,7 +80,7 @@ func (g *guard) leaseTick(ctx context.Context, newest *coordinationv1.Lease) (_ 
 	return g.readTick(ctx, newest)
 }
 
-func (g *guard) readTick(ctx context.Context, newest *coordinationv1.Lease) (_ *coordinationv1.Lease, done bool) {
+func (g *Guard) readTick(ctx context.Context, newest *coordinationv1.Lease) (_ *coordinationv1.Lease, done bool) {
 	sent := g.Clock.Now()
 	l, err := g.ReadLease(ctx)
 	if err != nil {
@@ -88,7 +88,7 @@ func (g *guard) readTick(ctx context.Context, newest *coordinationv1.Lease) (_ *
 		return newest, g.askPeers(ctx)
 	}
 	g.apiAnswered("read")
-	switch g.enterRecord(l, sent.Mono, false) {
+	switch g.applyLease(l, sent.Mono, false) {
 	case lease.StandingNoProof:
 		// R4: the Lease's loss is not the database's. The controller makes it anew.
 		return l, g.askPeers(ctx) || g.State().GrantedEpoch == 0
@@ -101,25 +101,25 @@ func (g *guard) readTick(ctx context.Context, newest *coordinationv1.Lease) (_ *
 	return l, true
 }
 
-func (g *guard) apiAnswered(verb string) {
-	g.metrics.leaseCalls.WithLabelValues(verb, "ok").Inc()
+func (g *Guard) apiAnswered(verb string) {
+	g.counters.leaseCalls.WithLabelValues(verb, "ok").Inc()
 	g.LogOnce("API server", nil)
 	now := g.Clock.Now().Mono
 	g.View.Update(func(v *local.View) { v.APIOK, v.APIKnown = now, true })
 }
 
-func (g *guard) apiFailed(verb string, err error) {
-	g.metrics.leaseCalls.WithLabelValues(verb, "error").Inc()
+func (g *Guard) apiFailed(verb string, err error) {
+	g.counters.leaseCalls.WithLabelValues(verb, "error").Inc()
 	g.LogOnce("API server", err)
 }
 
-func (g *guard) ReadLease(ctx context.Context) (*coordinationv1.Lease, error) {
+func (g *Guard) ReadLease(ctx context.Context) (*coordinationv1.Lease, error) {
 	ctx, cancel := context.WithTimeout(ctx, g.Timing().Call)
 	defer cancel()
 	return g.api.ReadLease(ctx)
 }
 
-func (g *guard) renewLease(ctx context.Context, newest *coordinationv1.Lease, sent lease.Instant) (*coordinationv1.Lease, error) {
+func (g *Guard) renewLease(ctx context.Context, newest *coordinationv1.Lease, sent lease.Instant) (*coordinationv1.Lease, error) {
 	l := newest.DeepCopy()
 	if err := state.Renew(l, g.Run, sent.Wall); err != nil {
 		return nil, err
@@ -129,17 +129,17 @@ func (g *guard) renewLease(ctx context.Context, newest *coordinationv1.Lease, se
 	return g.api.UpdateLease(ctx, l)
 }
 
-// enterRecord takes in what a request sent at that time has brought.
-func (g *guard) enterRecord(l *coordinationv1.Lease, sent time.Duration, renewed bool) lease.Standing {
+// applyLease takes in what a request sent at that time has brought.
+func (g *Guard) applyLease(l *coordinationv1.Lease, sent time.Duration, renewed bool) lease.Standing {
 	a, why := g.records.Decode(l, g.Config.UID)
-	return g.enterAuthority(a, why, sent, renewed)
+	return g.applyRecord(a, why, sent, renewed)
 }
 
-func (g *guard) enterAuthority(a ag.Authority, why string, sent time.Duration, renewed bool) lease.Standing {
+func (g *Guard) applyRecord(a ag.Authority, why string, sent time.Duration, renewed bool) lease.Standing {
 	var standing lease.Standing
 	var before lease.State
 	v := g.View.Snapshot()
-	after, err := g.authority.learn(func(s lease.State) lease.State {
+	after, err := g.store.learn(func(s lease.State) lease.State {
 		before = s
 		if renewed {
 			s = s.Renewed(a, sent)

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package authority
 
 import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
@@ -13,7 +13,7 @@ import (
 // batch can go on committing; nothing renews its leases any more, and another replica may be promoted when they have
 // ended. It takes no new logins: PRIMARY is what it said last. Where there is no other replica, it has all the time
 // of its clean stop.
-func (g *guard) judgeStop(v local.Facts) {
+func (g *Guard) judgeStop(v local.Facts) {
 	if v.Phase != local.PhaseStopping || v.LastRole != ag.RolePrimary || !g.Config.External || len(g.Replicas()) < 2 {
 		return
 	}

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package authority
 
 import (
 	"context"
@@ -17,15 +17,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// writeLeaseLoop looks at the own server and renews SQL Server's write lease, on a
+// WriteLeaseLoop looks at the own server and renews SQL Server's write lease, on a
 // session that stays open. It also carries out R6 and R7.
-func (g *guard) writeLeaseLoop(ctx context.Context) {
+func (g *Guard) WriteLeaseLoop(ctx context.Context) {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	g.writeLeaseRounds(ctx)
+	g.WriteLeaseRounds(ctx)
 }
 
-func (g *guard) writeLeaseRounds(ctx context.Context) {
+func (g *Guard) WriteLeaseRounds(ctx context.Context) {
 	s := g.NewLeaseSession(g.suspect)
 	defer s.Close()
 	databases := g.NewDatabaseReader()
@@ -56,7 +56,7 @@ func (g *guard) writeLeaseRounds(ctx context.Context) {
 }
 
 // writeLeaseTick is one round. Its order matters: clocks, server, judgement, renewal.
-func (g *guard) writeLeaseTick(ctx context.Context, s *local.Session) error {
+func (g *Guard) writeLeaseTick(ctx context.Context, s *local.Session) error {
 	g.compareClocks()
 	if v := g.View.Snapshot(); !v.Serving() || (!v.Accepted && v.LastRole == ag.RoleUnknown) {
 		g.View.Missed(v.LoginProblem)
@@ -93,7 +93,7 @@ const latestStepDown = time.Second
 
 // stepDown takes the group OFFLINE when nothing proves the authority to write any more, and
 // returns what the server says afterwards. One that is PRIMARY all the same is killed.
-func (g *guard) stepDown(ctx context.Context, s *local.Session, reading local.State) (local.State, error) {
+func (g *Guard) stepDown(ctx context.Context, s *local.Session, reading local.State) (local.State, error) {
 	if !g.Config.External {
 		return reading, nil
 	}
@@ -122,7 +122,7 @@ func (g *guard) stepDown(ctx context.Context, s *local.Session, reading local.St
 }
 
 // compareClocks is R6's look at both clocks.
-func (g *guard) compareClocks() {
+func (g *Guard) compareClocks() {
 	now, jumped := g.Clock.Now(), false
 	g.change(func(st lease.State) lease.State {
 		st, jumped = st.Tick(now)
@@ -134,15 +134,15 @@ func (g *guard) compareClocks() {
 }
 
 // change is for what may reach the disk later, if it belongs there at all.
-func (g *guard) change(f func(lease.State) lease.State) {
-	_, err := g.authority.learn(f)
+func (g *Guard) change(f func(lease.State) lease.State) {
+	_, err := g.store.learn(f)
 	g.LogOnce("memory", err)
 }
 
 // suspect is the server as a kill must see it: one that does not answer while this run
 // holds the Lease may have become PRIMARY after its last word. Nobody else may take
 // over as long as its manager renews, so it counts as one.
-func (g *guard) suspect(v local.Facts) lease.Server {
+func (g *Guard) suspect(v local.Facts) lease.Server {
 	server := v.ForLease()
 	if server.Role == ag.RoleUnknown && g.State().GrantedEpoch > 0 {
 		server.LastRole = ag.RolePrimary
@@ -151,7 +151,7 @@ func (g *guard) suspect(v local.Facts) lease.Server {
 }
 
 // judge carries out R6 and R7 on what the server just said, or on its silence.
-func (g *guard) judge(reading *local.State) {
+func (g *Guard) judge(reading *local.State) {
 	if !g.Config.External {
 		return
 	}
@@ -195,7 +195,7 @@ func (g *guard) judge(reading *local.State) {
 }
 
 // renewWriteLease sends one renewal, if authority is proven at the moment of sending.
-func (g *guard) renewWriteLease(ctx context.Context, s *local.Session, reading local.State) error {
+func (g *Guard) renewWriteLease(ctx context.Context, s *local.Session, reading local.State) error {
 	v := g.View.Snapshot()
 	if !v.Serving() || reading.Role == ag.RoleNone {
 		return nil
@@ -236,7 +236,7 @@ func (g *guard) renewWriteLease(ctx context.Context, s *local.Session, reading l
 	if err != nil {
 		result = "error"
 	}
-	g.metrics.writeLeaseRenewals.WithLabelValues(result).Inc()
+	g.counters.writeLeaseRenewals.WithLabelValues(result).Inc()
 	g.LogOnce("write lease", err)
 	if s.Renewed(err) {
 		return err

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package authority
 
 import (
 	"context"
@@ -14,13 +14,13 @@ import (
 )
 
 // Holds: the newest record that was read names this run.
-func (g *guard) Holds() bool {
+func (g *Guard) Holds() bool {
 	st := g.State()
 	return st.Record != nil && !st.Incredible && st.Record.Holder.Same(st.Self)
 }
 
 // Promoting: this run's server is told to become PRIMARY.
-func (g *guard) Promoting() bool {
+func (g *Guard) Promoting() bool {
 	if !g.Holds() {
 		return false
 	}
@@ -30,7 +30,7 @@ func (g *guard) Promoting() bool {
 
 // Settled is the record when no operation runs. Whether one that was seen still does is read anew: clients
 // wait for its end.
-func (g *guard) Settled(ctx context.Context) (*ag.Authority, error) {
+func (g *Guard) Settled(ctx context.Context) (*ag.Authority, error) {
 	record := g.State().Record
 	if record != nil && record.Operation != nil {
 		sent := g.Clock.Now().Mono
@@ -38,7 +38,7 @@ func (g *guard) Settled(ctx context.Context) (*ag.Authority, error) {
 		if err != nil {
 			return nil, err
 		}
-		g.enterRecord(l, sent, false)
+		g.applyLease(l, sent, false)
 		record = g.State().Record
 	}
 	if record == nil || record.Operation != nil || !g.Holds() {
@@ -48,7 +48,7 @@ func (g *guard) Settled(ctx context.Context) (*ag.Authority, error) {
 }
 
 // RecordRule is R18: it counts only when this very swap is answered with success.
-func (g *guard) RecordRule(ctx context.Context, before ag.Authority, rule ag.CommitRule) error {
+func (g *Guard) RecordRule(ctx context.Context, before ag.Authority, rule ag.CommitRule) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*g.Timing().Call)
 	defer cancel()
 	next := before.Clone()
@@ -62,7 +62,7 @@ func (g *guard) RecordRule(ctx context.Context, before ag.Authority, rule ag.Com
 	if err != nil {
 		return err
 	}
-	if g.enterAuthority(a, "", sent, false) != lease.StandingHolder {
+	if g.applyRecord(a, "", sent, false) != lease.StandingHolder {
 		return errors.New("the record was written, but this server no longer holds the Lease")
 	}
 	return nil
@@ -71,7 +71,7 @@ func (g *guard) RecordRule(ctx context.Context, before ag.Authority, rule ag.Com
 // JudgePending looks at a configuration commit that waits for its quorum: for
 // more than 60 s it is a condition while authority is proven; without proof the server
 // is the primary of a minority, and goes offline.
-func (g *guard) JudgePending(ctx context.Context, s *local.Session, reading local.State) error {
+func (g *Guard) JudgePending(ctx context.Context, s *local.Session, reading local.State) error {
 	pending := g.State().PendingCommit(reading.Pending, g.Clock.Now().Mono)
 	g.View.Update(func(v *local.View) { v.CommitPending = pending != lease.PendingNothing })
 	switch pending {

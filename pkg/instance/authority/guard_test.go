@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package authority
 
 import (
 	"fmt"
@@ -31,11 +31,11 @@ func TestAuthority_ASealIsAnsweredOnceItIsStored(t *testing.T) {
 			t.Fatal(err)
 		}
 		first := lease.NewState(server.Run, server.Config.UID, server.Timing(), server.Clock.Now(), files.State.Get().Authority)
-		g := newGuard(server, nil, first, files.State, func(e *exit.Error) { t.Errorf("killed: %v", e) })
+		g := NewGuard(server, nil, first, files.State, func(e *exit.Error) { t.Errorf("killed: %v", e) })
 		answered := make(chan time.Time, 1)
 		asked := time.Now()
 		go func() {
-			a, err := g.seal(managerapi.SealRequest{AGUID: g.Config.UID, Epoch: 6, Version: "7"})
+			a, err := g.Seal(managerapi.SealRequest{AGUID: g.Config.UID, Epoch: 6, Version: "7"})
 			if err != nil || !a.OK {
 				t.Errorf("answered %+v, %v", a, err)
 			}

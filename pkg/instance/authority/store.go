@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package authority
 
 import (
 	"fmt"
@@ -10,9 +10,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// authority keeps the one lease.State of this run: every change goes through it. Both
+// store keeps the one lease.State of this run: every change goes through it. Both
 // renewal loops need it all the time, so that no write to the disk holds it up.
-type authority struct {
+type store struct {
 	// writing puts the writes in order; it is locked before mu.
 	writing sync.Mutex
 
@@ -27,12 +27,12 @@ type authority struct {
 	memory *volume.StateFile
 }
 
-func newAuthority(s lease.State, m *volume.StateFile) *authority {
-	return &authority{state: s, stored: m.Get().Authority, memory: m}
+func newStore(s lease.State, m *volume.StateFile) *store {
+	return &store{state: s, stored: m.Get().Authority, memory: m}
 }
 
 // get is the present state.
-func (a *authority) get() lease.State {
+func (a *store) get() lease.State {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.state
@@ -40,7 +40,7 @@ func (a *authority) get() lease.State {
 
 // strictly makes a change that is a promise to others: it is on the disk before it is
 // seen, and when it cannot be persisted, nothing is changed.
-func (a *authority) strictly(change func(lease.State) lease.State) (lease.State, error) {
+func (a *store) strictly(change func(lease.State) lease.State) (lease.State, error) {
 	a.writing.Lock()
 	defer a.writing.Unlock()
 	for {
@@ -56,7 +56,7 @@ func (a *authority) strictly(change func(lease.State) lease.State) (lease.State,
 }
 
 // enter makes the change if the disk has what it must.
-func (a *authority) enter(change func(lease.State) lease.State) (next lease.State, done bool) {
+func (a *store) enter(change func(lease.State) lease.State) (next lease.State, done bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	next = change(a.state)
@@ -70,7 +70,7 @@ func (a *authority) enter(change func(lease.State) lease.State) (next lease.Stat
 // volume must not make a manager act on an older truth, nor keep it from renewing. It is
 // written afterwards. The error is that of the last such write, for the log; the next
 // change tries again.
-func (a *authority) learn(change func(lease.State) lease.State) (lease.State, error) {
+func (a *store) learn(change func(lease.State) lease.State) (lease.State, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.state = change(a.state)
@@ -82,7 +82,7 @@ func (a *authority) learn(change func(lease.State) lease.State) (lease.State, er
 }
 
 // store writes what was learned until the disk has all of it, or takes no more.
-func (a *authority) store() {
+func (a *store) store() {
 	for more := true; more; {
 		err := a.flush()
 		a.mu.Lock()
@@ -94,7 +94,7 @@ func (a *authority) store() {
 }
 
 // flush returns once the disk has what was learned before.
-func (a *authority) flush() error {
+func (a *store) flush() error {
 	a.writing.Lock()
 	defer a.writing.Unlock()
 	a.mu.Lock()
@@ -107,7 +107,7 @@ func (a *authority) flush() error {
 }
 
 // write returns once the disk has it; writing is held.
-func (a *authority) write(next lease.Persisted) error {
+func (a *store) write(next lease.Persisted) error {
 	if _, err := a.memory.Update(func(p *volume.State) { p.Authority = next }); err != nil {
 		return fmt.Errorf("store the highest epoch and seal: %w", err)
 	}

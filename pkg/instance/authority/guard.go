@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package authority
 
 import (
 	"github.com/prometheus/client_golang/prometheus"
@@ -13,48 +13,48 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
 )
 
-// guard decides whether this server may write. It is the only part of a run, besides the supervisor, that can have sqlservr killed.
-type guard struct {
+// Guard decides whether this server may write. It is the only part of a run, besides the supervisor, that can have sqlservr killed.
+type Guard struct {
 	*local.Server
-	authority *authority
+	store *store
 	// api is nil if there is no Lease.
-	api     controlplane.API
-	kill    func(*exit.Error)
-	metrics *metrics
+	api      controlplane.API
+	kill     func(*exit.Error)
+	counters *counters
 	// records caches the decoded Lease.
 	records state.Decoder
 }
 
-// newGuard returns a guard that begins with the state first and stores its promises in file.
+// NewGuard returns a guard that begins with the state first and stores its promises in file.
 // kill must have sqlservr killed at once, and must not block.
-func newGuard(server *local.Server, api controlplane.API, first lease.State, file *volume.StateFile, kill func(*exit.Error)) *guard {
-	return &guard{Server: server, authority: newAuthority(first, file), api: api, kill: kill, metrics: newMetrics()}
+func NewGuard(server *local.Server, api controlplane.API, first lease.State, file *volume.StateFile, kill func(*exit.Error)) *Guard {
+	return &Guard{Server: server, store: newStore(first, file), api: api, kill: kill, counters: newCounters()}
 }
 
 // State returns what this run knows about the Lease and the write lease.
-func (g *guard) State() lease.State { return g.authority.get() }
+func (g *Guard) State() lease.State { return g.store.get() }
 
-// flush returns when all that was learned so far is on the disk.
-func (g *guard) flush() error { return g.authority.flush() }
+// Flush returns when all that was learned so far is on the disk.
+func (g *Guard) Flush() error { return g.store.flush() }
 
-// collectors returns the guard's counters, for the caller to register.
-func (g *guard) collectors() []prometheus.Collector {
-	return []prometheus.Collector{g.metrics.leaseCalls, g.metrics.writeLeaseRenewals, g.metrics.failsafeRounds, g.metrics.failsafeAnswers}
+// Collectors returns the guard's counters, for the caller to register.
+func (g *Guard) Collectors() []prometheus.Collector {
+	return []prometheus.Collector{g.counters.leaseCalls, g.counters.writeLeaseRenewals, g.counters.failsafeRounds, g.counters.failsafeAnswers}
 }
 
-// metrics of one manager. Names start with mssql_; docs/reference/instance-manager.md lists them.
-type metrics struct {
+// counters of one manager. Names start with mssql_; docs/reference/instance-manager.md lists them.
+type counters struct {
 	leaseCalls         *prometheus.CounterVec
 	writeLeaseRenewals *prometheus.CounterVec
 	failsafeRounds     *prometheus.CounterVec
 	failsafeAnswers    *prometheus.CounterVec
 }
 
-func newMetrics() *metrics {
+func newCounters() *counters {
 	counter := func(name, help string, labels ...string) *prometheus.CounterVec {
 		return prometheus.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help}, labels)
 	}
-	return &metrics{
+	return &counters{
 		leaseCalls:         counter("mssql_lease_calls_total", "Requests to the API server for the Lease, by verb and result.", "verb", "result"),
 		writeLeaseRenewals: counter("mssql_write_lease_renewals_total", "Renewals of SQL Server's write lease, by result.", "result"),
 		failsafeRounds:     counter("mssql_failsafe_rounds_total", "Rounds in which other instance managers were asked to confirm this primary, by result.", "result"),

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package authority
 
 import (
 	"context"
@@ -15,10 +15,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// healthLoop asks sp_server_diagnostics on a session of its own and counts bad answers
+// HealthLoop asks sp_server_diagnostics on a session of its own and counts bad answers
 // in a row. A PRIMARY that is beyond saving is killed (R7): a process that still
 // runs but does nothing would hold on to the role for ever.
-func (g *guard) healthLoop(ctx context.Context) {
+func (g *Guard) HealthLoop(ctx context.Context) {
 	s := g.NewSession()
 	defer s.Close()
 	start := int64(0)
@@ -53,7 +53,7 @@ func (g *guard) healthLoop(ctx context.Context) {
 }
 
 // diagnose is one question. No answer in time is an answer too: the error is also in the diagnostics.
-func (g *guard) diagnose(ctx context.Context, s *local.Session) (ag.Diagnostics, error) {
+func (g *Guard) diagnose(ctx context.Context, s *local.Session) (ag.Diagnostics, error) {
 	ctx, cancel := context.WithTimeout(ctx, g.Config.Health.Timeout.Duration)
 	defer cancel()
 	d, err := func() (ag.Diagnostics, error) {
@@ -136,7 +136,7 @@ func number(v any) int {
 }
 
 // enterDiagnostics publishes an answer and carries out R7.
-func (g *guard) enterDiagnostics(d ag.Diagnostics, failures int) {
+func (g *Guard) enterDiagnostics(d ag.Diagnostics, failures int) {
 	d.Failures = failures
 	now := g.Clock.Now().Mono
 	g.View.Update(func(v *local.View) { v.Diagnostics, v.DiagnosticsAt, v.DiagnosticsKnown = d, now, true })

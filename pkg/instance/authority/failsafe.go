@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package authority
 
 import (
 	"context"
@@ -15,7 +15,7 @@ import (
 
 // askPeers tries to win a proof of authority from the other managers while the API
 // server is away (docs/concepts/failover.md). It returns whether it did.
-func (g *guard) askPeers(ctx context.Context) bool {
+func (g *Guard) askPeers(ctx context.Context) bool {
 	v := g.View.Snapshot()
 	s := g.State()
 	if !v.Serving() || !v.LocalKnown {
@@ -46,7 +46,7 @@ func (g *guard) askPeers(ctx context.Context) bool {
 		result = "error"
 		problem = fmt.Errorf("%d of %d required instance managers confirmed this primary%s", lease.Counted(ask, answers), need, refusals(answers))
 	}
-	g.metrics.failsafeRounds.WithLabelValues(result).Inc()
+	g.counters.failsafeRounds.WithLabelValues(result).Inc()
 	g.LogOnce("failsafe", problem)
 	return proven
 }
@@ -61,7 +61,7 @@ func refusals(answers []lease.Answer) string {
 	return text
 }
 
-func (g *guard) askAll(ctx context.Context, q lease.Question, ask []string) []lease.Answer {
+func (g *Guard) askAll(ctx context.Context, q lease.Question, ask []string) []lease.Answer {
 	ctx, cancel := context.WithTimeout(ctx, g.Timing().Call)
 	defer cancel()
 	answers := make([]lease.Answer, len(ask))
@@ -87,7 +87,7 @@ const tellTimeout = 5 * time.Second
 
 // tellPeers passes the highest epoch, rule number and count of swaps on (R4). Nobody waits for it: it
 // makes others refuse older holders sooner, and what they miss they read in the Lease.
-func (g *guard) tellPeers(s lease.State) {
+func (g *Guard) tellPeers(s lease.State) {
 	t := s.Tell()
 	for _, r := range g.Replicas() {
 		if r.Name == g.Identity.Pod {
@@ -105,9 +105,9 @@ func (g *guard) tellPeers(s lease.State) {
 }
 
 // Seal implements managerapi.Handler: a yes is on the disk (R22).
-func (g *guard) seal(r managerapi.SealRequest) (lease.SealAnswer, error) {
+func (g *Guard) Seal(r managerapi.SealRequest) (lease.SealAnswer, error) {
 	var answer lease.SealAnswer
-	_, err := g.authority.strictly(func(s lease.State) lease.State {
+	_, err := g.store.strictly(func(s lease.State) lease.State {
 		s, answer = s.TakeSeal(lease.Seal{AGUID: r.AGUID, Epoch: r.Epoch, Version: r.Version}, g.Clock.Now().Mono)
 		return s
 	})
@@ -119,7 +119,7 @@ func (g *guard) seal(r managerapi.SealRequest) (lease.SealAnswer, error) {
 }
 
 // Failsafe implements managerapi.Handler.
-func (g *guard) answerFailsafe(r managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error) {
+func (g *Guard) AnswerFailsafe(r managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error) {
 	v := g.View.Snapshot()
 	var own lease.Follows
 	if v.LocalKnown {
@@ -130,7 +130,7 @@ func (g *guard) answerFailsafe(r managerapi.FailsafeRequest) (managerapi.Failsaf
 	}
 	q := lease.Question{AGUID: r.AGUID, GroupID: r.GroupID, Epoch: r.Epoch, Holder: r.Holder}
 	var answer lease.Answer
-	_, err := g.authority.strictly(func(s lease.State) lease.State {
+	_, err := g.store.strictly(func(s lease.State) lease.State {
 		s, answer = s.AnswerFailsafe(q, own, g.Clock.Now().Mono)
 		return s
 	})
@@ -141,14 +141,14 @@ func (g *guard) answerFailsafe(r managerapi.FailsafeRequest) (managerapi.Failsaf
 	if !answer.OK {
 		result = "refused"
 	}
-	g.metrics.failsafeAnswers.WithLabelValues(result).Inc()
+	g.counters.failsafeAnswers.WithLabelValues(result).Inc()
 	return managerapi.FailsafeAnswer{Granted: answer.OK, Reason: answer.Why, Nonce: g.Run.Nonce}, nil
 }
 
 // Seen implements managerapi.Handler (R4).
-func (g *guard) hear(r managerapi.Seen) error {
+func (g *Guard) Hear(r managerapi.Seen) error {
 	g.change(func(s lease.State) lease.State {
 		return s.Hear(lease.Tell{AGUID: r.AGUID, Epoch: r.Epoch, Rule: r.Rule, Swaps: r.Swaps, Holder: r.Holder})
 	})
-	return g.authority.flush()
+	return g.store.flush()
 }

@@ -1,0 +1,8 @@
+// Package authority decides whether this server may accept writes (docs/concepts/failover.md). It renews the Lease
+// and SQL Server's write lease, asks the other instance managers while the API server is unreachable, and checks the
+// server's health. It takes the group offline, or has sqlservr killed, when the right to write can no longer be
+// proven.
+//
+// The rules are in pkg/sql/lease; this package carries them out. Other parts get the few methods that they need from
+// package instance, and do not import this one.
+package authority
