@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/commitrule"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
@@ -17,7 +18,7 @@ import (
 // askAside asks the bench's manager as another replica's would, until the answer is final.
 func askAside(t *testing.T, b *bench, replica string) ag.TaskAnswer {
 	t.Helper()
-	for begin := time.Now(); time.Since(begin) < asidePatience; b.run(asideEvery) {
+	for begin := time.Now(); time.Since(begin) < commitrule.AsidePatience; b.run(commitrule.AsideEvery) {
 		a, err := handler{b.m}.Task(context.Background(), ag.Task{
 			ID: "step-aside/x", Kind: ag.TaskStepAside, AGUID: b.m.Config.UID, Epoch: b.m.stateFile.Get().Authority.Epoch, Aside: &ag.AsideTask{Replica: replica},
 		})
@@ -60,7 +61,7 @@ func TestStepAside_ThePrimaryGoesOnWithoutTheReplica(t *testing.T) {
 						t.Errorf("k is %d, recorded %d", s.k, b.api.record().Rule.K)
 					}
 				})
-				b.run(2 * asideFor)
+				b.run(2 * commitrule.AsideFor)
 				b.sql.with(func(s *benchServer) {
 					if s.k != 1 {
 						t.Errorf("k is %d after the replica has not stopped", s.k)
@@ -104,7 +105,7 @@ func stop(t *testing.T, b *bench) {
 		if step, _ := next(); step == lease.StopServer {
 			return
 		}
-		if time.Since(begin) > 2*asidePatience {
+		if time.Since(begin) > 2*commitrule.AsidePatience {
 			t.Fatal("the server is not stopped")
 		}
 	}
@@ -142,7 +143,7 @@ func TestStop_ASecondarySuspendsItsCopiesAndResumesThem(t *testing.T) {
 
 // restart is another run of the server in the same manager.
 func restart(b *bench) {
-	b.m.keeper.resetAside()
+	b.m.keeper.ResetAside()
 	b.m.View.Reset(nil)
 	b.m.EnterLogin(context.Background(), nil)
 }
@@ -189,9 +190,9 @@ func TestStepAside_EndsWhenTheReplicaIsSynchronizedAgain(t *testing.T) {
 		k         int32
 	}{
 		{"it has restarted", func(*bench) {}, 1},
-		{"it is about to stop again", func(b *bench) { b.m.keeper.letAside(ag.AsideTask{Replica: "ag1-1"}) }, 0},
+		{"it is about to stop again", func(b *bench) { b.m.keeper.LetAside(ag.AsideTask{Replica: "ag1-1"}) }, 0},
 		{"a database is joining", func(b *bench) {
-			done, err := b.m.keeper.alone(b.t.Context())
+			done, err := b.m.keeper.WithoutSecondaries(b.t.Context())
 			if err != nil {
 				b.t.Fatal(err)
 			}

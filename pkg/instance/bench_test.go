@@ -65,10 +65,10 @@ func inBenchWith(t *testing.T, prepare func(b *bench), scenario func(t *testing.
 		var wg sync.WaitGroup
 		wg.Go(func() { b.m.guard.LeaseLoop(ctx) })
 		wg.Go(func() { b.m.guard.WriteLeaseLoop(ctx) })
-		wg.Go(func() { b.m.keeper.keeperLoop(ctx) })
+		wg.Go(func() { b.m.keeper.KeepRounds(ctx) })
 		wg.Go(func() { b.m.guard.HealthLoop(ctx) })
 		wg.Go(func() { b.m.monitor.copiesLoop(ctx) })
-		wg.Go(func() { b.m.keeper.resumeRounds(ctx) })
+		wg.Go(func() { b.m.keeper.ResumeRounds(ctx) })
 		defer wg.Wait()
 		defer cancel()
 		scenario(t, b)

@@ -86,7 +86,7 @@ func startDatabaseGroup(t *testing.T, replicas int, leases bool) *databaseGroup 
 	for _, m := range g.managers {
 		loops := []func(context.Context){m.guard.WriteLeaseLoop, m.databases.databaseRounds, m.taskRounds}
 		if leases {
-			loops = append(loops, m.guard.LeaseLoop, m.keeper.keeperLoop)
+			loops = append(loops, m.guard.LeaseLoop, m.keeper.KeepRounds)
 		}
 		for _, loop := range loops {
 			rounds.Go(func() { loop(ctx) })

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/commitrule"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -247,20 +248,20 @@ func TestAlone_CommitsWaitForNobodyWhileADatabaseJoins(t *testing.T) {
 	inBench(t, func(t *testing.T, b *bench) {
 		b.run(10 * time.Second)
 		k := func() (k int32) { b.sql.with(func(s *benchServer) { k = s.k }); return k }
-		done, err := b.m.keeper.alone(t.Context())
+		done, err := b.m.keeper.WithoutSecondaries(t.Context())
 		if err != nil || k() != 0 {
 			t.Fatalf("k is %d, %v", k(), err)
 		}
-		b.run(3 * asideFor)
+		b.run(3 * commitrule.AsideFor)
 		if k() != 0 || b.api.record().Rule.K != 0 {
 			t.Errorf("k is %d before the database has joined", k())
 		}
-		other, err := b.m.keeper.alone(t.Context()) // joins beside it
+		other, err := b.m.keeper.WithoutSecondaries(t.Context()) // joins beside it
 		if err != nil {
 			t.Fatal(err)
 		}
 		done()
-		b.run(asideFor)
+		b.run(commitrule.AsideFor)
 		if k() != 0 {
 			t.Errorf("k is %d while another database still joins", k())
 		}

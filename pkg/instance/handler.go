@@ -20,7 +20,7 @@ func (h handler) Task(_ context.Context, t ag.Task) (ag.TaskAnswer, error) {
 		return h.m.copier.bringObjects(t.ID), nil
 	}
 	if t.Kind == ag.TaskStepAside {
-		return h.m.keeper.letAside(*t.Aside), nil
+		return h.m.keeper.LetAside(*t.Aside), nil
 	}
 	if t.Kind == ag.TaskLogin {
 		return h.m.copier.askLoginTask(t), nil
@@ -44,7 +44,7 @@ func (m *manager) status() ag.Manager {
 	if v.OwnLoginProblem != "" && m.Config.Group == "" {
 		s.Problems = append(slices.Clip(s.Problems), v.OwnLoginProblem)
 	}
-	if v.Alive && m.keeper.steppingAside() {
+	if v.Alive && m.keeper.SteppingAside() {
 		s.Server = ag.ServerStopping
 	}
 	s.Suspended, s.Removed, s.UnsavedLogs = m.Objects.Get().Suspended, v.Removed, v.UnsavedLogs

@@ -101,7 +101,7 @@ func (l *Loops) Stop() func() (lease.StopStep, string) {
 		case lease.StopWait:
 			l.m.View.Update(func(v *local.View) { v.Phase = local.PhaseHandover })
 		case lease.StopAside:
-			l.m.keeper.beginAside(context.Background())
+			l.m.keeper.BeginAside(context.Background())
 			step = lease.StopWait
 		case lease.StopServer:
 			if stopping == 0 {
@@ -118,13 +118,13 @@ func (l *Loops) Stop() func() (lease.StopStep, string) {
 func (l *Loops) Rounds() []func(context.Context) {
 	rounds := []func(context.Context){l.m.guard.WriteLeaseRounds}
 	if l.m.HasLease() {
-		rounds = append(rounds, l.m.guard.LeaseRounds, l.m.keeper.keeperLoop)
+		rounds = append(rounds, l.m.guard.LeaseRounds, l.m.keeper.KeepRounds)
 	}
 	rounds = append(rounds, l.m.guard.HealthLoop, l.m.taskRounds)
 	if l.m.HasLease() {
-		rounds = append(rounds, l.m.keeper.resumeRounds, l.m.prober.reachRounds)
+		rounds = append(rounds, l.m.keeper.ResumeRounds, l.m.prober.reachRounds)
 	} else {
-		rounds = append(rounds, l.m.keeper.wakeRounds)
+		rounds = append(rounds, l.m.keeper.WakeRounds)
 	}
 	return append(rounds, l.m.databases.databaseRounds)
 }

@@ -133,7 +133,7 @@ func (m *manager) startServer() (*sqlservr.Process, error) {
 	// What an earlier process was about to be killed or restarted for is not this one's.
 	drain(m.kills)
 	drain(m.RestartRequests())
-	m.keeper.resetAside()
+	m.keeper.ResetAside()
 	m.BeginStart(problems, paths.Cert)
 	stdin, err := os.Open(os.DevNull)
 	if err != nil {
@@ -183,7 +183,7 @@ func (m *manager) stop(ctx context.Context, c *sqlservr.Process, signals <-chan 
 		case lease.StopWait:
 			m.View.Update(func(v *local.View) { v.Phase = local.PhaseHandover })
 		case lease.StopAside:
-			m.keeper.beginAside(ctx)
+			m.keeper.BeginAside(ctx)
 		case lease.StopServer:
 			if stopping == 0 {
 				stopping = max(m.Clock.Now().Mono, began+1)
@@ -231,7 +231,7 @@ func (m *manager) stopInput(began, stopping time.Duration, handover bool) lease.
 		StopMax:     m.Config.StopTimeout.Duration,
 	}
 	in.Server.Running = true // its end is seen by its own channel
-	in.Aside = m.keeper.needsAside(v)
+	in.Aside = m.keeper.NeedsAside(v)
 	if stopping > 0 {
 		in.Stopping = max(now-stopping, 1)
 	}

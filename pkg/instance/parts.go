@@ -6,6 +6,7 @@ import (
 	"os"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/authority"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/commitrule"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/controlplane"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
@@ -20,7 +21,7 @@ type manager struct {
 	*local.Server
 
 	guard     *authority.Guard
-	keeper    *commitKeeper
+	keeper    *commitrule.Keeper
 	prober    *prober
 	databases *maintainer
 	copier    *copier
@@ -67,9 +68,9 @@ func assemble(server *local.Server, file *volume.StateFile, first lease.State, o
 		kills: make(chan *exit.Error, 1), fences: make(chan *fenceOrder, 1),
 	}
 	m.guard = authority.NewGuard(server, out.api, first, file, m.kill)
-	m.keeper = newCommitKeeper(server, m.guard)
+	m.keeper = commitrule.NewKeeper(server, m.guard)
 	m.prober = newProber(server, m.guard.State, out.reach)
-	m.databases = newMaintainer(server, databaseDeps{leaseState: m.guard.State, holds: m.guard.Holds, alone: m.keeper.alone, busy: m.tasks.Databases})
+	m.databases = newMaintainer(server, databaseDeps{leaseState: m.guard.State, holds: m.guard.Holds, alone: m.keeper.WithoutSecondaries, busy: m.tasks.Databases})
 	m.copier = newCopier(server, m.guard.State, out.lists)
 	m.monitor = newMonitor(server, m.guard.State, m.copier, m.guard.Collectors()...)
 	return m

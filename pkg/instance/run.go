@@ -202,11 +202,11 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 	wg.Go(func() { m.copier.loginTaskRounds(loops) })
 	if m.HasLease() {
 		wg.Go(func() { m.guard.LeaseLoop(loops) })
-		wg.Go(func() { m.keeper.keeperLoop(loops) })
-		wg.Go(func() { m.keeper.resumeRounds(loops) })
+		wg.Go(func() { m.keeper.KeepRounds(loops) })
+		wg.Go(func() { m.keeper.ResumeRounds(loops) })
 		wg.Go(func() { m.prober.reachRounds(loops) })
 	} else {
-		wg.Go(func() { m.keeper.wakeRounds(loops) })
+		wg.Go(func() { m.keeper.WakeRounds(loops) })
 	}
 	if m.api != nil {
 		wg.Go(func() { m.fenceLoop(loops) })

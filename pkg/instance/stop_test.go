@@ -65,7 +65,7 @@ func TestStop_WaitsAsLongAsTheHandOverNeedsTheServer(t *testing.T) {
 					t.Errorf("got %s (%s), want %s", step, why, tt.want)
 				}
 				b.peers.task = task.Refused("it is not the primary")
-				b.m.keeper.beginAside(t.Context())
+				b.m.keeper.BeginAside(t.Context())
 				b.run(time.Second)
 				if step, why := lease.PlanStop(b.m.stopInput(b.clock.Now().Mono-time.Minute, 0, true)); step != lease.StopServer {
 					t.Errorf("after a minute: %s (%s)", step, why)

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package commitrule
 
 import (
 	"context"
@@ -19,10 +19,10 @@ import (
 // lowered: nobody can write before.
 const briskKeeping = 250 * time.Millisecond
 
-// ruleKeeper keeps the commit rule while this run holds the Lease and its server is PRIMARY
+// ruleLoop keeps the commit rule while this run holds the Lease and its server is PRIMARY
 // (safety rules R14 to R19), so that it works without the controller.
-type ruleKeeper struct {
-	keeper *commitKeeper
+type ruleLoop struct {
+	keeper *Keeper
 	s      *local.Session
 	// databases may take the server longer than a round.
 	databases *local.DatabaseReader
@@ -38,8 +38,8 @@ type ruleKeeper struct {
 // longestRetry bounds the doubling pause after a refused ALTER.
 const longestRetry = 16 * time.Second
 
-func (keeper *commitKeeper) keeperLoop(ctx context.Context) {
-	k := &ruleKeeper{keeper: keeper, s: keeper.NewSession(), databases: keeper.NewDatabaseReader()}
+func (keeper *Keeper) KeepRounds(ctx context.Context) {
+	k := &ruleLoop{keeper: keeper, s: keeper.NewSession(), databases: keeper.NewDatabaseReader()}
 	defer k.s.Close()
 	defer k.databases.Close()
 	for k.wait(ctx) {
@@ -60,7 +60,7 @@ func (keeper *commitKeeper) keeperLoop(ctx context.Context) {
 }
 
 // wait until the next round, or until a secondary wants to step aside.
-func (k *ruleKeeper) wait(ctx context.Context) bool {
+func (k *ruleLoop) wait(ctx context.Context) bool {
 	t := time.NewTimer(k.pause())
 	defer t.Stop()
 	select {
@@ -75,7 +75,7 @@ func (k *ruleKeeper) wait(ctx context.Context) bool {
 
 // pause until the next round: short while the own server is being promoted, and until its followers
 // are there or k is lowered.
-func (k *ruleKeeper) pause() time.Duration {
+func (k *ruleLoop) pause() time.Duration {
 	v := k.keeper.View.Snapshot()
 	fresh := v.PrimaryKnown && !k.state.Met && k.keeper.Clock.Now().Mono-v.PrimaryAt < local.NewPrimaryFor
 	_, _, waiting := k.keeper.asides.names(k.keeper.Clock.Now().Mono)
@@ -86,13 +86,13 @@ func (k *ruleKeeper) pause() time.Duration {
 }
 
 // mayKeep: the Lease names this run, and the server said PRIMARY, or is about to.
-func (keeper *commitKeeper) mayKeep() bool {
+func (keeper *Keeper) mayKeep() bool {
 	v := keeper.View.Snapshot()
 	return v.Serving() && keeper.authority.Holds() && (v.LocalKnown && v.Local.Role == ag.RolePrimary || keeper.authority.Promoting())
 }
 
 // tick is one round: read, plan, carry out. The first step that fails ends it.
-func (k *ruleKeeper) tick(ctx context.Context) error {
+func (k *ruleLoop) tick(ctx context.Context) error {
 	keeper := k.keeper
 	aside, leaving, _ := keeper.asides.names(keeper.Clock.Now().Mono)
 	local, err := k.s.Read(ctx)
@@ -154,7 +154,7 @@ func (k *ruleKeeper) tick(ctx context.Context) error {
 }
 
 // alter sends the step's ALTER and returns; other sessions and rounds must not wait behind it.
-func (k *ruleKeeper) alter(ctx context.Context, step lease.RuleStep) {
+func (k *ruleLoop) alter(ctx context.Context, step lease.RuleStep) {
 	answer := make(chan error, 1)
 	k.altering = answer
 	go func() {
@@ -175,7 +175,7 @@ func (k *ruleKeeper) alter(ctx context.Context, step lease.RuleStep) {
 }
 
 // answered: no ALTER was under way when this round's reading began. Its error is told once.
-func (k *ruleKeeper) answered() (bool, error) {
+func (k *ruleLoop) answered() (bool, error) {
 	if k.altering == nil {
 		return true, nil
 	}

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package commitrule
 
 import (
 	"context"
@@ -26,12 +26,12 @@ import (
 // the keeper of the primary stops counting it, then its copies are suspended.
 
 const (
-	// asidePatience is how long a stop is held up by that.
-	asidePatience = 5 * time.Second
-	// asideFor is how long at most a primary goes on without a replica that has asked: it is away or back then.
-	asideFor = time.Minute
-	// asideEvery is the distance of two questions.
-	asideEvery = 100 * time.Millisecond
+	// AsidePatience is how long a stop is held up by that.
+	AsidePatience = 5 * time.Second
+	// AsideFor is how long at most a primary goes on without a replica that has asked: it is away or back then.
+	AsideFor = time.Minute
+	// AsideEvery is the distance of two questions.
+	AsideEvery = 100 * time.Millisecond
 )
 
 // How far stepping aside has come in this run of the server.
@@ -78,7 +78,7 @@ func (a *asides) ask(t ag.AsideTask, now time.Duration) ag.TaskAnswer {
 		default:
 		}
 	}
-	r.until, r.away = now+asideFor, false
+	r.until, r.away = now+AsideFor, false
 	a.by[replica] = r
 	return r.answer
 }
@@ -146,8 +146,8 @@ func (a *asides) forget() {
 	clear(a.by)
 }
 
-// letAside answers a secondary that is about to stop, or whoever is about to take one out of the commit rule.
-func (keeper *commitKeeper) letAside(t ag.AsideTask) ag.TaskAnswer {
+// LetAside answers a secondary that is about to stop, or whoever is about to take one out of the commit rule.
+func (keeper *Keeper) LetAside(t ag.AsideTask) ag.TaskAnswer {
 	record := keeper.authority.State().Record
 	switch {
 	case !keeper.mayKeep():
@@ -159,20 +159,20 @@ func (keeper *commitKeeper) letAside(t ag.AsideTask) ag.TaskAnswer {
 }
 
 // countReturned lets secondaries count again after their stop. A database that is joining keeps them all aside.
-func (keeper *commitKeeper) countReturned(synchronized []string) {
-	if !keeper.alones.any() {
+func (keeper *Keeper) countReturned(synchronized []string) {
+	if !keeper.joining.any() {
 		keeper.asides.returned(synchronized)
 	}
 }
 
 // synchronousSecondary: commits wait for this server.
-func (keeper *commitKeeper) synchronousSecondary(v local.Facts) bool {
+func (keeper *Keeper) synchronousSecondary(v local.Facts) bool {
 	return keeper.HasLease() && v.Alive && v.LocalKnown && v.Local.Role == ag.RoleSecondary && len(v.Local.Following) > 0 &&
 		slices.ContainsFunc(keeper.Replicas(), func(r config.Replica) bool { return r.Name == keeper.Identity.Pod && r.Mode == ag.ModeSynchronous })
 }
 
-// beginAside steps aside once in a run of the server; the stop goes on when that is over.
-func (keeper *commitKeeper) beginAside(ctx context.Context) {
+// BeginAside steps aside once in a run of the server; the stop goes on when that is over.
+func (keeper *Keeper) BeginAside(ctx context.Context) {
 	if !keeper.aside.CompareAndSwap(asideNotYet, asideUnderWay) {
 		return
 	}
@@ -182,7 +182,7 @@ func (keeper *commitKeeper) beginAside(ctx context.Context) {
 	}
 	go func() {
 		defer keeper.aside.Store(asideOver)
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), asidePatience)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), AsidePatience)
 		defer cancel()
 		if err := keeper.stepAside(ctx); err != nil {
 			keeper.Log.Warn("This secondary stops while the primary still waits for it: commits may be blocked for some seconds", "err", err.Error())
@@ -190,7 +190,7 @@ func (keeper *commitKeeper) beginAside(ctx context.Context) {
 	}()
 }
 
-func (keeper *commitKeeper) stepAside(ctx context.Context) error {
+func (keeper *Keeper) stepAside(ctx context.Context) error {
 	s := keeper.NewSession()
 	defer s.Close()
 	reading, err := s.Read(ctx)
@@ -218,7 +218,7 @@ func (keeper *commitKeeper) stepAside(ctx context.Context) error {
 		case a.State != ag.TaskRunning:
 			return errors.New(a.Error.Message)
 		}
-		if !local.Sleep(ctx, asideEvery) {
+		if !local.Sleep(ctx, AsideEvery) {
 			return fmt.Errorf("%s still waits for this replica: %w", primary.Name, ctx.Err())
 		}
 	}
@@ -226,7 +226,7 @@ func (keeper *commitKeeper) stepAside(ctx context.Context) error {
 
 // suspendOwn writes the names first: a copy that nobody knows of would stay suspended as if a person
 // had done it.
-func (keeper *commitKeeper) suspendOwn(ctx context.Context, s *local.Session, databases []string) error {
+func (keeper *Keeper) suspendOwn(ctx context.Context, s *local.Session, databases []string) error {
 	err := keeper.Objects.Update(func(o *volume.Objects) {
 		for _, name := range databases {
 			if !slices.Contains(o.Suspended, name) && !keeper.Omit.Has("names") {
@@ -249,8 +249,8 @@ func (keeper *commitKeeper) suspendOwn(ctx context.Context, s *local.Session, da
 	return nil
 }
 
-// resumeRounds resumes what an earlier stop has left suspended.
-func (keeper *commitKeeper) resumeRounds(ctx context.Context) {
+// ResumeRounds resumes what an earlier stop has left suspended.
+func (keeper *Keeper) ResumeRounds(ctx context.Context) {
 	s := keeper.NewSession()
 	defer s.Close()
 	for local.Sleep(ctx, keeper.Timing().Renew) {
@@ -269,7 +269,7 @@ func (keeper *commitKeeper) resumeRounds(ctx context.Context) {
 
 // resumeOwn is one round. A replica that may hold what others lack, or lacks what they have, is the
 // controller's to help: status tells it which copies no person has suspended.
-func (keeper *commitKeeper) resumeOwn(ctx context.Context, s *local.Session) error {
+func (keeper *Keeper) resumeOwn(ctx context.Context, s *local.Session) error {
 	l, err := keeper.authority.ReadLease(ctx)
 	if err != nil {
 		return err
@@ -278,7 +278,7 @@ func (keeper *commitKeeper) resumeOwn(ctx context.Context, s *local.Session) err
 	if !record.Exists || slices.Contains(record.Stale, keeper.Identity.Pod) || record.Notes.Names(keeper.Identity.Pod) {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, asidePatience)
+	ctx, cancel := context.WithTimeout(ctx, AsidePatience)
 	defer cancel()
 	c, err := s.Open(ctx)
 	if err != nil {
@@ -319,13 +319,13 @@ func (keeper *commitKeeper) resumeOwn(ctx context.Context, s *local.Session) err
 	return errors.Join(errs...)
 }
 
-// resetAside must be called before each start of sqlservr.
-func (keeper *commitKeeper) resetAside() { keeper.aside.Store(asideNotYet) }
+// ResetAside must be called before each start of sqlservr.
+func (keeper *Keeper) ResetAside() { keeper.aside.Store(asideNotYet) }
 
-// steppingAside reports whether this server has begun to step aside since it started.
-func (keeper *commitKeeper) steppingAside() bool { return keeper.aside.Load() != asideNotYet }
+// SteppingAside reports whether this server has begun to step aside since it started.
+func (keeper *Keeper) SteppingAside() bool { return keeper.aside.Load() != asideNotYet }
 
-// needsAside reports whether a stop must wait, because this server has yet to step aside or is doing so.
-func (keeper *commitKeeper) needsAside(v local.Facts) bool {
+// NeedsAside reports whether a stop must wait, because this server has yet to step aside or is doing so.
+func (keeper *Keeper) NeedsAside(v local.Facts) bool {
 	return keeper.aside.Load() != asideOver && (keeper.synchronousSecondary(v) || keeper.aside.Load() == asideUnderWay)
 }

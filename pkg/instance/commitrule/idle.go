@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package commitrule
 
 import (
 	"context"
@@ -17,8 +17,8 @@ import (
 // checkpointTimeout bounds CHECKPOINT in all idle databases: what it has begun it goes on with.
 const checkpointTimeout = 2 * time.Second
 
-// wakeRounds wakes idle databases in a group without a Lease, which has no keeper to do it.
-func (keeper *commitKeeper) wakeRounds(ctx context.Context) {
+// WakeRounds wakes idle databases in a group without a Lease, which has no keeper to do it.
+func (keeper *Keeper) WakeRounds(ctx context.Context) {
 	for keeper.Config.Group != "" && local.Sleep(ctx, keeper.Timing().Renew) {
 		if v := keeper.View.Snapshot(); v.Serving() && v.LocalKnown && v.Local.Role == ag.RolePrimary {
 			keeper.LogOnce("idle databases", keeper.wakeIdle(ctx, v.Local.Idle))
@@ -29,7 +29,7 @@ func (keeper *commitKeeper) wakeRounds(ctx context.Context) {
 // wakeIdle writes log in databases whose copies have all of it and are still SYNCHRONIZING:
 // without new log that state does not end, and such a replica can neither be waited for nor
 // promoted. It is done as sysadmin, because the other login may not belong to the database.
-func (keeper *commitKeeper) wakeIdle(ctx context.Context, databases []string) error {
+func (keeper *Keeper) wakeIdle(ctx context.Context, databases []string) error {
 	if len(databases) == 0 {
 		return nil
 	}

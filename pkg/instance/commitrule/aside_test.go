@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package commitrule
 
 import (
 	"testing"

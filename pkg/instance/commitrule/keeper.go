@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package commitrule
 
 import (
 	"context"
@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// commitAuthority is what the keeper needs of the Lease. It cannot kill the server.
-type commitAuthority interface {
+// Authority is what the keeper needs of the Lease. It cannot kill the server.
+type Authority interface {
 	State() lease.State
 	Holds() bool
 	Promoting() bool
@@ -24,18 +24,18 @@ type commitAuthority interface {
 	JudgePending(ctx context.Context, s *local.Session, reading local.State) error
 }
 
-// commitKeeper maintains the commit rule on the primary, and takes a secondary out of it before that secondary stops.
-type commitKeeper struct {
+// Keeper maintains the commit rule on the primary, and takes a secondary out of it before that secondary stops.
+type Keeper struct {
 	*local.Server
-	authority commitAuthority
+	authority Authority
 	// asides and alones are used on the primary.
-	asides *asides
-	alones alones
+	asides  *asides
+	joining joiningCount
 	// aside is how far this server, as a secondary, has stepped aside for its stop.
 	aside atomic.Int32
 }
 
-// newCommitKeeper returns a keeper whose loops the caller starts.
-func newCommitKeeper(server *local.Server, authority commitAuthority) *commitKeeper {
-	return &commitKeeper{Server: server, authority: authority, asides: newAsides()}
+// NewKeeper returns a keeper whose loops the caller starts.
+func NewKeeper(server *local.Server, authority Authority) *Keeper {
+	return &Keeper{Server: server, authority: authority, asides: newAsides()}
 }

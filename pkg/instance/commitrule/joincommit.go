@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package commitrule
 
 import (
 	"context"
@@ -10,26 +10,26 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// alones counts the databases that join while commits go on without the secondaries.
-type alones struct {
+// joiningCount counts the databases that join while commits go on without the secondaries.
+type joiningCount struct {
 	mu sync.Mutex
 	n  int
 }
 
-func (a *alones) enter() {
+func (a *joiningCount) enter() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.n++
 }
 
-func (a *alones) any() bool {
+func (a *joiningCount) any() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.n > 0
 }
 
 // leave calls over when the last one has joined.
-func (a *alones) leave(over func()) {
+func (a *joiningCount) leave(over func()) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.n--; a.n == 0 {
@@ -38,11 +38,11 @@ func (a *alones) leave(over func()) {
 }
 
 // aloneAgain is how often the secondaries are asked to stay aside while a database joins.
-const aloneAgain = asideFor / 3
+const aloneAgain = AsideFor / 3
 
-// alone lets commits go on without the secondaries until done is called. Where each commit has to wait for them, the
+// WithoutSecondaries lets commits go on without the secondaries until done is called. Where each commit has to wait for them, the
 // database that joins is closed meanwhile.
-func (keeper *commitKeeper) alone(ctx context.Context) (done func(), err error) {
+func (keeper *Keeper) WithoutSecondaries(ctx context.Context) (done func(), err error) {
 	var others []string
 	for _, r := range keeper.Replicas() {
 		if r.Mode == ag.ModeSynchronous && r.Name != keeper.Identity.Pod {
@@ -52,11 +52,11 @@ func (keeper *commitKeeper) alone(ctx context.Context) (done func(), err error) 
 	if !keeper.HasLease() || keeper.Config.Commit.Required || len(others) == 0 {
 		return func() {}, nil
 	}
-	keeper.alones.enter()
-	leave := func() { keeper.alones.leave(func() { keeper.asides.back(others) }) }
+	keeper.joining.enter()
+	leave := func() { keeper.joining.leave(func() { keeper.asides.back(others) }) }
 	ask := func() (running bool, err error) {
 		for _, name := range others {
-			switch a := keeper.letAside(ag.AsideTask{Replica: name}); a.State {
+			switch a := keeper.LetAside(ag.AsideTask{Replica: name}); a.State {
 			case ag.TaskRunning:
 				running = true
 			case ag.TaskRefused:
@@ -66,7 +66,7 @@ func (keeper *commitKeeper) alone(ctx context.Context) (done func(), err error) 
 		}
 		return running, nil
 	}
-	waiting, cancel := context.WithTimeout(ctx, asidePatience)
+	waiting, cancel := context.WithTimeout(ctx, AsidePatience)
 	defer cancel()
 	for {
 		running, err := ask()
@@ -77,7 +77,7 @@ func (keeper *commitKeeper) alone(ctx context.Context) (done func(), err error) 
 		if !running {
 			break
 		}
-		if !local.Sleep(waiting, asideEvery) {
+		if !local.Sleep(waiting, AsideEvery) {
 			leave()
 			return func() {}, &ag.Error{Kind: ag.ErrUnreachable, Message: "commits do not go on without the secondaries yet"}
 		}
