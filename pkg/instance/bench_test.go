@@ -25,6 +25,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/instancetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/reach"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -44,7 +45,7 @@ type bench struct {
 	peers *benchPeers
 	file  *volume.StateFile
 	// connect stands for the network to the mirroring endpoints.
-	connect reachFunc
+	connect reach.ConnectFunc
 }
 
 // inBench runs a scenario in virtual time: a group of replicas ag1-0 (this one) to

@@ -122,7 +122,7 @@ func (l *Loops) Rounds() []func(context.Context) {
 	}
 	rounds = append(rounds, l.m.guard.HealthLoop, l.m.taskRounds)
 	if l.m.HasLease() {
-		rounds = append(rounds, l.m.keeper.ResumeRounds, l.m.prober.reachRounds)
+		rounds = append(rounds, l.m.keeper.ResumeRounds, l.m.prober.Rounds)
 	} else {
 		rounds = append(rounds, l.m.keeper.WakeRounds)
 	}

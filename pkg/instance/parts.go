@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/controlplane"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/reach"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/sqlservr"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
@@ -22,7 +23,7 @@ type manager struct {
 
 	guard     *authority.Guard
 	keeper    *commitrule.Keeper
-	prober    *prober
+	prober    *reach.Prober
 	databases *maintainer
 	copier    *copier
 	monitor   *monitor
@@ -51,7 +52,7 @@ type manager struct {
 // outside is what the parts of a run use besides the local server.
 type outside struct {
 	api   controlplane.API
-	reach reachFunc
+	reach reach.ConnectFunc
 	// lists is nil if logins and jobs are not copied.
 	lists lists
 }
@@ -69,7 +70,7 @@ func assemble(server *local.Server, file *volume.StateFile, first lease.State, o
 	}
 	m.guard = authority.NewGuard(server, out.api, first, file, m.kill)
 	m.keeper = commitrule.NewKeeper(server, m.guard)
-	m.prober = newProber(server, m.guard.State, out.reach)
+	m.prober = reach.NewProber(server, m.guard.State, out.reach)
 	m.databases = newMaintainer(server, databaseDeps{leaseState: m.guard.State, holds: m.guard.Holds, alone: m.keeper.WithoutSecondaries, busy: m.tasks.Databases})
 	m.copier = newCopier(server, m.guard.State, out.lists)
 	m.monitor = newMonitor(server, m.guard.State, m.copier, m.guard.Collectors()...)

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/reach"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -36,7 +37,7 @@ func TestReach_TheStatusNamesANewPrimaryThatThisPodCannotReach(t *testing.T) {
 	}, func(t *testing.T, b *bench) {
 		ctx, cancel := context.WithCancel(t.Context())
 		var wg sync.WaitGroup
-		wg.Go(func() { b.m.prober.reachRounds(ctx) })
+		wg.Go(func() { b.m.prober.Rounds(ctx) })
 		defer wg.Wait()
 		defer cancel()
 		for _, step := range []struct {
@@ -72,7 +73,7 @@ func TestReach_SendsNothingAndCloses(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = l.Close() }()
-	if err := reachTCP(t.Context(), l.Addr().String()); err != nil {
+	if err := reach.ConnectTCP(t.Context(), l.Addr().String()); err != nil {
 		t.Fatal(err)
 	}
 	c, err := l.Accept()
@@ -84,7 +85,7 @@ func TestReach_SendsNothingAndCloses(t *testing.T) {
 	if got, err := io.ReadAll(c); err != nil || len(got) > 0 {
 		t.Errorf("the endpoint read %q, %v", got, err)
 	}
-	if reachTCP(t.Context(), "127.0.0.1:0") == nil {
+	if reach.ConnectTCP(t.Context(), "127.0.0.1:0") == nil {
 		t.Error("a port without a listener was reached")
 	}
 }

@@ -25,6 +25,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/peers"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/reach"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/sqlservr"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -114,7 +115,7 @@ func newManager(ctx context.Context, o config.Options, cfg config.Config, id con
 	}
 	client := &managerapi.Client{Credentials: o.Credentials(), Dial: (&peers.CachingDialer{}).Dial}
 	server.Peers = client
-	out := outside{reach: reachTCP, lists: &managerapi.Follower{Client: client}}
+	out := outside{reach: reach.ConnectTCP, lists: &managerapi.Follower{Client: client}}
 	if api, err := controlplane.New(o.Kubeconfig, cfg); err == nil {
 		out.api = api
 	} else if cfg.Lease != "" {
@@ -204,7 +205,7 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 		wg.Go(func() { m.guard.LeaseLoop(loops) })
 		wg.Go(func() { m.keeper.KeepRounds(loops) })
 		wg.Go(func() { m.keeper.ResumeRounds(loops) })
-		wg.Go(func() { m.prober.reachRounds(loops) })
+		wg.Go(func() { m.prober.Rounds(loops) })
 	} else {
 		wg.Go(func() { m.keeper.WakeRounds(loops) })
 	}

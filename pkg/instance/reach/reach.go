@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package reach
 
 import (
 	"context"
@@ -24,10 +24,10 @@ const (
 	reachTimeout = 2 * time.Second
 )
 
-// reachFunc opens a connection to host:port, and closes it without sending anything.
-type reachFunc func(ctx context.Context, address string) error
+// ConnectFunc opens a connection to host:port, and closes it without sending anything.
+type ConnectFunc func(ctx context.Context, address string) error
 
-func reachTCP(ctx context.Context, address string) error {
+func ConnectTCP(ctx context.Context, address string) error {
 	c, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)
 	if err != nil {
 		return err
@@ -35,21 +35,21 @@ func reachTCP(ctx context.Context, address string) error {
 	return c.Close()
 }
 
-// prober tests the network from this pod to the mirroring endpoints of the other replicas.
-type prober struct {
+// Prober tests the network from this pod to the mirroring endpoints of the other replicas.
+type Prober struct {
 	*local.Server
 	leaseState func() lease.State
-	reach      reachFunc
+	connect    ConnectFunc
 }
 
-// newProber returns a prober that connects with connect.
-func newProber(server *local.Server, leaseState func() lease.State, connect reachFunc) *prober {
-	return &prober{Server: server, leaseState: leaseState, reach: connect}
+// NewProber returns a prober that connects with connect.
+func NewProber(server *local.Server, leaseState func() lease.State, connect ConnectFunc) *Prober {
+	return &Prober{Server: server, leaseState: leaseState, connect: connect}
 }
 
-// reachRounds tests the network to the other replicas' mirroring endpoints while this server receives no log.
+// Rounds tests the network to the other replicas' mirroring endpoints while this server receives no log.
 // Only its own pod can do that, because the controller takes another way through the network.
-func (p *prober) reachRounds(ctx context.Context) {
+func (p *Prober) Rounds(ctx context.Context) {
 	for local.Sleep(ctx, reachEvery) {
 		primary, afterFailover := p.toFollow()
 		err := p.tryEndpoint(ctx, primary)
@@ -75,7 +75,7 @@ func (p *prober) reachRounds(ctx context.Context) {
 
 // toFollow returns the holder of the Lease while this server follows no primary, and otherwise "".
 // afterFailover tells that the server is offline and an earlier primary may still be running.
-func (p *prober) toFollow() (primary string, afterFailover bool) {
+func (p *Prober) toFollow() (primary string, afterFailover bool) {
 	r, v := p.leaseState().Record, p.View.Snapshot()
 	if r == nil || r.Holder.Replica == p.Identity.Pod || !v.Serving() {
 		return "", false
@@ -90,7 +90,7 @@ func (p *prober) toFollow() (primary string, afterFailover bool) {
 }
 
 // reachOthers lists the replicas, other than the primary, whose mirroring endpoints accept a connection.
-func (p *prober) reachOthers(ctx context.Context, primary string) []string {
+func (p *Prober) reachOthers(ctx context.Context, primary string) []string {
 	replicas := p.Replicas()
 	names := make([]string, len(replicas))
 	var wg sync.WaitGroup
@@ -108,13 +108,13 @@ func (p *prober) reachOthers(ctx context.Context, primary string) []string {
 	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
 }
 
-func (p *prober) tryEndpoint(ctx context.Context, replica string) error {
+func (p *Prober) tryEndpoint(ctx context.Context, replica string) error {
 	if replica == "" {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
 	defer cancel()
-	if err := p.reach(ctx, p.Config.Address(replica, p.Config.EndpointPort)); err != nil {
+	if err := p.connect(ctx, p.Config.Address(replica, p.Config.EndpointPort)); err != nil {
 		return fmt.Errorf("connect to the mirroring endpoint of %s: %w", replica, err)
 	}
 	return nil
