@@ -29,7 +29,7 @@ func TestBackups_AFileThatIsLostWithThePodIsNone(t *testing.T) {
 	}
 	session := m.NewSession()
 	defer session.Close()
-	m.databases.readBackups(t.Context(), session)
+	m.databases.ReadBackups(t.Context(), session)
 	if h := m.status().Backups; len(h.Full) != 1 || h.Full[0].Name != "kept" {
 		t.Errorf("got %+v", h)
 	}

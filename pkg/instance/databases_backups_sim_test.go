@@ -22,7 +22,7 @@ func TestBackups_OnlyThoseCountThatUsersCanRestore(t *testing.T) {
 		var histories []ag.BackupHistory
 		for _, m := range g.managers {
 			s := m.NewSession()
-			m.databases.readBackups(t.Context(), s)
+			m.databases.ReadBackups(t.Context(), s)
 			s.Close()
 			h := m.status().Backups
 			if h == nil || h.Problem != "" {

@@ -84,7 +84,7 @@ func startDatabaseGroup(t *testing.T, replicas int, leases bool) *databaseGroup 
 	ctx, cancel := context.WithCancel(context.Background())
 	var rounds sync.WaitGroup
 	for _, m := range g.managers {
-		loops := []func(context.Context){m.guard.WriteLeaseLoop, m.databases.databaseRounds, m.taskRounds}
+		loops := []func(context.Context){m.guard.WriteLeaseLoop, m.databases.RecordRounds, m.taskRounds}
 		if leases {
 			loops = append(loops, m.guard.LeaseLoop, m.keeper.KeepRounds)
 		}
@@ -99,7 +99,7 @@ func startDatabaseGroup(t *testing.T, replicas int, leases bool) *databaseGroup 
 			_ = m.guard.Flush()
 		}
 	})
-	g.until("the record is complete", func() bool { return g.managers[0].databases.knownDatabases().Complete })
+	g.until("the record is complete", func() bool { return g.managers[0].databases.Record().Complete })
 	return g
 }
 
@@ -242,7 +242,7 @@ func (g *databaseGroup) failover(from, to int) {
 	g.t.Helper()
 	g.synchronized(from)
 	g.until("the next primary knows the record", func() bool {
-		a, b := g.managers[from].databases.knownDatabases(), g.managers[to].databases.knownDatabases()
+		a, b := g.managers[from].databases.Record(), g.managers[to].databases.Record()
 		return slices.Equal(a.Databases, b.Databases)
 	})
 	if g.managers[0].Config.External {

@@ -23,7 +23,7 @@ func TestDatabases_TheOwnerIsNotSetWhereATriggerWouldRunAsSysadmin(t *testing.T)
 		"USE shop; EXEC (N'CREATE TRIGGER audit ON DATABASE FOR CREATE_USER, ALTER_AUTHORIZATION_DATABASE AS PRINT 1')",
 		tsql.OwnDatabase("stock", "ann"), "USE stock; EXEC (N'CREATE TRIGGER other ON DATABASE FOR CREATE_USER AS PRINT 1')")
 	g.until("the settings are recorded", func() bool {
-		r := g.managers[0].databases.knownDatabases().Databases
+		r := g.managers[0].databases.Record().Databases
 		return len(r) == 2 && r[0].Owner == r[1].Owner && (r[0].Trustworthy || r[1].Trustworthy)
 	})
 	g.failover(0, 1)

@@ -41,7 +41,7 @@ func TestDatabases_TheOwnersCodeWorksAfterEveryFailover(t *testing.T) {
 				t.Fatalf("before any failover: %v", err)
 			}
 			g.until("the settings are recorded", func() bool {
-				r := g.managers[0].databases.knownDatabases().Databases
+				r := g.managers[0].databases.Record().Databases
 				return len(r) == 2 && r[0].Chaining && r[1].Chaining && (r[0].Trustworthy || r[1].Trustworthy)
 			})
 			for _, move := range [][2]int{{0, 1}, {1, 2}, {2, 0}} {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/commitrule"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/databases"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -91,10 +92,10 @@ func (s *databaseServer) did() []string {
 // inDatabases runs the rounds that keep the record.
 func inDatabases(t *testing.T, s *databaseServer, prepare func(*bench), scenario func(b *bench)) {
 	t.Helper()
-	inDatabaseRounds(t, s, (*maintainer).databaseRounds, prepare, scenario)
+	inDatabaseRounds(t, s, (*databases.Maintainer).RecordRounds, prepare, scenario)
 }
 
-func inDatabaseRounds(t *testing.T, s *databaseServer, rounds func(*maintainer, context.Context), prepare func(*bench), scenario func(b *bench)) {
+func inDatabaseRounds(t *testing.T, s *databaseServer, rounds func(*databases.Maintainer, context.Context), prepare func(*bench), scenario func(b *bench)) {
 	t.Helper()
 	inBenchWith(t, func(b *bench) {
 		usual := b.m.Dial
@@ -142,7 +143,7 @@ func TestDatabases_ThePrimaryPutsTheLastOnesSettingsInForce(t *testing.T) {
 		if want := []string{tsql.OwnDatabase("orders", "ann"), tsql.SetTrustworthy("orders", true)}; !slices.Equal(s.did(), want) {
 			b.t.Errorf("did %q", s.did())
 		}
-		r := b.m.databases.knownDatabases()
+		r := b.m.databases.Record()
 		if !r.Complete || r.Epoch != 5 || r.Databases[0].Epoch != 5 || r.Databases[0].Owner != "aa" {
 			b.t.Errorf("recorded %+v", r)
 		}
@@ -183,8 +184,8 @@ func TestDatabases_AnOwnerThatIsMissingUndoesNothing(t *testing.T) {
 		if did := s.did(); len(did) > 0 {
 			b.t.Errorf("did %q", did)
 		}
-		b.run(ownerPatience)
-		if r := b.m.databases.knownDatabases().Databases[0]; r.Epoch != 5 || r.Owner != "01" || !r.Trustworthy {
+		b.run(databases.OwnerPatience)
+		if r := b.m.databases.Record().Databases[0]; r.Epoch != 5 || r.Owner != "01" || !r.Trustworthy {
 			b.t.Errorf("the next primary would not get the present settings: %+v", r)
 		}
 	})
@@ -193,8 +194,8 @@ func TestDatabases_AnOwnerThatIsMissingUndoesNothing(t *testing.T) {
 // What a standalone server needs no group for: its logs fill the volume all the same.
 func TestDatabases_LogsOfAStandaloneServerAreMeasured(t *testing.T) {
 	t.Parallel()
-	inDatabaseRounds(t, &databaseServer{}, (*maintainer).logRounds, func(*bench) {}, func(b *bench) {
-		b.run(logsEvery + time.Second)
+	inDatabaseRounds(t, &databaseServer{}, (*databases.Maintainer).LogRounds, func(*bench) {}, func(b *bench) {
+		b.run(databases.LogsEvery + time.Second)
 		if got := b.m.status().UnsavedLogs; !slices.Equal(got, []ag.UnsavedLog{{Database: "orders", Percent: 100}}) {
 			b.t.Errorf("logs that nobody backs up: %+v", got)
 		}
@@ -211,7 +212,7 @@ func TestDatabases_ASecondaryFollowsTheRecordAndDropsWhatWasDeleted(t *testing.T
 		}}
 	}, func(b *bench) {
 		b.run(time.Minute)
-		if f := objectsync.Lookup(b.m.databases.knownDatabases(), "crm", ""); !f.Joined || !f.Complete {
+		if f := objectsync.Lookup(b.m.databases.Record(), "crm", ""); !f.Joined || !f.Complete {
 			b.t.Errorf("it would create crm again as primary: %+v", f)
 		}
 		if n := b.gauge("mssql_databases_not_joined"); n != -1 {
@@ -230,14 +231,14 @@ func TestDatabases_TheRecordIsCompleteOnceAllHaveAnswered(t *testing.T) {
 	s := &databaseServer{}
 	inDatabases(t, s, func(b *bench) { b.peers.databasesErr = errors.New("no route to host") }, func(b *bench) {
 		b.run(time.Minute)
-		if f := objectsync.Lookup(b.m.databases.knownDatabases(), "crm", ""); objectsync.Declared(objectsync.Wish{}, f) != objectsync.StepWait {
+		if f := objectsync.Lookup(b.m.databases.Record(), "crm", ""); objectsync.Declared(objectsync.Wish{}, f) != objectsync.StepWait {
 			b.t.Errorf("nobody has answered: %+v", f)
 		}
 		b.peers.mu.Lock()
 		b.peers.databasesErr = &managerapi.StatusError{Status: 404} // release 0.1.0
 		b.peers.mu.Unlock()
 		b.run(time.Minute)
-		if f := objectsync.Lookup(b.m.databases.knownDatabases(), "crm", ""); objectsync.Declared(objectsync.Wish{}, f) != objectsync.StepCreate {
+		if f := objectsync.Lookup(b.m.databases.Record(), "crm", ""); objectsync.Declared(objectsync.Wish{}, f) != objectsync.StepCreate {
 			b.t.Errorf("all have answered: %+v", f)
 		}
 	})
@@ -275,6 +276,6 @@ func TestAlone_CommitsWaitForNobodyWhileADatabaseJoins(t *testing.T) {
 
 // enterDatabase adds a database to the record, as an earlier primary would have.
 func (b *bench) enterDatabase(d ag.RecordedDatabase) error {
-	record := objectsync.Enter(b.m.databases.knownDatabases(), d)
+	record := objectsync.Enter(b.m.databases.Record(), d)
 	return b.m.Objects.Update(func(o *volume.Objects) { o.Databases = record })
 }

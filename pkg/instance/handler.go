@@ -79,11 +79,11 @@ func (h handler) Failsafe(_ context.Context, r managerapi.FailsafeRequest) (mana
 func (h handler) Seen(_ context.Context, r managerapi.Seen) error { return h.m.guard.Hear(r) }
 
 // Databases implements managerapi.Handler.
-func (h handler) Databases(context.Context) ag.DatabaseRecord { return h.m.databases.knownDatabases() }
+func (h handler) Databases(context.Context) ag.DatabaseRecord { return h.m.databases.Record() }
 
 // Database implements managerapi.Handler.
 func (h handler) Database(ctx context.Context, r managerapi.DatabaseRequest) (ag.PeerDatabase, error) {
-	return h.m.databases.describeDatabase(ctx, r.Name)
+	return h.m.databases.Describe(ctx, r.Name)
 }
 
 // Objects implements managerapi.Handler.

@@ -126,7 +126,7 @@ func (l *Loops) Rounds() []func(context.Context) {
 	} else {
 		rounds = append(rounds, l.m.keeper.WakeRounds)
 	}
-	return append(rounds, l.m.databases.databaseRounds)
+	return append(rounds, l.m.databases.RecordRounds)
 }
 
 // Handler answers controller and peers. It says that this run holds the volume's lock,

@@ -8,6 +8,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/authority"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/commitrule"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/controlplane"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/databases"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/reach"
@@ -24,7 +25,7 @@ type manager struct {
 	guard     *authority.Guard
 	keeper    *commitrule.Keeper
 	prober    *reach.Prober
-	databases *maintainer
+	databases *databases.Maintainer
 	copier    *copier
 	monitor   *monitor
 	// tasks is the queue for databases and for membership in the group.
@@ -71,7 +72,7 @@ func assemble(server *local.Server, file *volume.StateFile, first lease.State, o
 	m.guard = authority.NewGuard(server, out.api, first, file, m.kill)
 	m.keeper = commitrule.NewKeeper(server, m.guard)
 	m.prober = reach.NewProber(server, m.guard.State, out.reach)
-	m.databases = newMaintainer(server, databaseDeps{leaseState: m.guard.State, holds: m.guard.Holds, alone: m.keeper.WithoutSecondaries, busy: m.tasks.Databases})
+	m.databases = databases.NewMaintainer(server, databases.Deps{LeaseState: m.guard.State, Holds: m.guard.Holds, WithoutSecondaries: m.keeper.WithoutSecondaries, Busy: m.tasks.Databases})
 	m.copier = newCopier(server, m.guard.State, out.lists)
 	m.monitor = newMonitor(server, m.guard.State, m.copier, m.guard.Collectors()...)
 	return m

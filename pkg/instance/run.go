@@ -192,13 +192,13 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 		wg.Go(func() { m.guard.WriteLeaseLoop(loops) })
 		wg.Go(func() { m.guard.HealthLoop(loops) })
 		wg.Go(func() { m.monitor.copiesLoop(loops) })
-		wg.Go(func() { m.databases.databaseRounds(loops) })
+		wg.Go(func() { m.databases.RecordRounds(loops) })
 		wg.Go(func() { m.copier.loginRounds(loops) })
 	} else {
-		wg.Go(func() { m.databases.logRounds(loops) })
+		wg.Go(func() { m.databases.LogRounds(loops) })
 	}
-	wg.Go(func() { m.databases.backupRounds(loops) })
-	wg.Go(func() { m.databases.surveyRounds(loops) })
+	wg.Go(func() { m.databases.BackupRounds(loops) })
+	wg.Go(func() { m.databases.SurveyRounds(loops) })
 	wg.Go(func() { m.taskRounds(loops) })
 	wg.Go(func() { m.copier.loginTaskRounds(loops) })
 	if m.HasLease() {

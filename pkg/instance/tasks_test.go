@@ -87,7 +87,7 @@ func inTasks(t *testing.T, server mssql.Conn, scenario func(b *bench)) {
 		defer wg.Wait()
 		defer cancel()
 		b.run(5 * time.Second)
-		if err := b.m.databases.beginRecord(); err != nil {
+		if err := b.m.databases.BeginRecord(); err != nil {
 			t.Fatal(err)
 		}
 		scenario(b)

@@ -19,7 +19,7 @@ func (m *manager) taskRounds(ctx context.Context) {
 		m.Log.Info("Task was started", "task", t.ID)
 		var answer ag.TaskAnswer
 		if t.Kind == ag.TaskDatabase {
-			answer = task.Finished(m.databases.join(ctx, *t.Database, progress))
+			answer = task.Finished(m.databases.Join(ctx, *t.Database, progress))
 		} else {
 			answer = task.Finished(answer, m.makeMember(ctx, *t.Member, progress))
 		}
@@ -40,7 +40,7 @@ func (m *manager) makeMember(ctx context.Context, t ag.MemberTask, progress func
 	defer func() { _ = c.Close() }()
 	err = agops.MakeMember(ctx, c, clock.RealClock{}, t, m.Timing().Q, owner, func(step string) { progress(step, 0) })
 	if err == nil && t.Create {
-		err = m.databases.beginRecord()
+		err = m.databases.BeginRecord()
 	}
 	return err
 }

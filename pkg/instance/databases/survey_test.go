@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package databases
 
 import (
 	"testing"
@@ -22,7 +22,7 @@ func TestSurvey_NamesUsersWithoutALoginUntilThePrintedStatementsHaveRun(t *testi
 	}
 	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0]
 	server, _ := instancetest.NewServer(t, t.TempDir())
-	m := newMaintainer(server, databaseDeps{})
+	m := NewMaintainer(server, Deps{})
 	m.Config.Group, m.Config.Replicas = "", nil
 	m.Dial = m.Loopback(int32(node.Port)) //nolint:gosec // a port
 	write(t, m.Options.SAPasswordFile, simserver.SAPassword)

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package databases
 
 import (
 	"slices"
@@ -14,7 +14,7 @@ import (
 const mostMissing = 50
 
 // sawMissing enters why a declared database is missing; with an empty reason, that it is not.
-func (m *maintainer) sawMissing(name, reason string) {
+func (m *Maintainer) sawMissing(name, reason string) {
 	m.View.Update(func(v *local.View) {
 		// Snapshots of the view share the old list.
 		list := slices.DeleteFunc(slices.Clone(v.Missing), func(d ag.MissingDatabase) bool { return strings.EqualFold(d.Name, name) })

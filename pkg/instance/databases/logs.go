@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package databases
 
 import (
 	"context"
@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-func (m *maintainer) statVolume() (unix.Statfs_t, error) {
+func (m *Maintainer) statVolume() (unix.Statfs_t, error) {
 	var s unix.Statfs_t
 	if err := unix.Statfs(m.Options.DataDir, &s); err != nil {
 		return s, fmt.Errorf("read the size of the volume %s: %w", m.Options.DataDir, err)
@@ -23,21 +23,21 @@ func (m *maintainer) statVolume() (unix.Statfs_t, error) {
 }
 
 // freeSpace on the data volume, in bytes.
-func (m *maintainer) freeSpace() (int64, error) {
+func (m *Maintainer) freeSpace() (int64, error) {
 	s, err := m.statVolume()
 	return int64(s.Bavail) * s.Bsize, err //nolint:gosec // below 8 EiB
 }
 
-// logRounds measure the logs of a standalone server. In a group the rounds of the record do.
-func (m *maintainer) logRounds(ctx context.Context) {
-	for local.Sleep(ctx, logsEvery) {
+// LogRounds measure the logs of a standalone server. In a group the rounds of the record do.
+func (m *Maintainer) LogRounds(ctx context.Context) {
+	for local.Sleep(ctx, LogsEvery) {
 		if v := m.View.Snapshot(); v.Accepted && v.Serving() {
 			m.LogOnce("size of transaction logs", m.measureOwnLogs(ctx))
 		}
 	}
 }
 
-func (m *maintainer) measureOwnLogs(ctx context.Context) error {
+func (m *Maintainer) measureOwnLogs(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
 	c, _, err := m.DialStrongest(ctx)
@@ -49,7 +49,7 @@ func (m *maintainer) measureOwnLogs(ctx context.Context) error {
 }
 
 // measureLogs looks for transaction logs that grow for want of a log backup, long before they fill the volume.
-func (m *maintainer) measureLogs(ctx context.Context, c mssql.Conn) error {
+func (m *Maintainer) measureLogs(ctx context.Context, c mssql.Conn) error {
 	results, err := c.Query(ctx, tsql.UnsavedLogs())
 	if err != nil || len(results) == 0 {
 		return err

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package databases
 
 import (
 	"context"
@@ -14,13 +14,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// ownerPatience is how long a new primary waits for the login of a database's owner, which may still be copied to it.
-const ownerPatience = 10 * time.Minute
+// OwnerPatience is how long a new primary waits for the login of a database's owner, which may still be copied to it.
+const OwnerPatience = 10 * time.Minute
 
 // restoreSettings puts in force what databases had on the last primary: a copy belongs to whoever it was made by, and
 // TRUSTWORTHY and DB_CHAINING are off on it. While only the owner's login is missing the rest is not repeated, as people may
 // have changed it since; after a while the database keeps the owner that it has.
-func (k *databaseKeeper) restoreSettings(ctx context.Context, list []objectsync.Restore, epoch int64) error {
+func (k *recordKeeper) restoreSettings(ctx context.Context, list []objectsync.Restore, epoch int64) error {
 	c, _, err := k.m.DialStrongest(ctx)
 	if err != nil {
 		return err
@@ -30,7 +30,7 @@ func (k *databaseKeeper) restoreSettings(ctx context.Context, list []objectsync.
 	for _, d := range list {
 		now := k.m.Clock.Now().Mono
 		since, ownerless := k.ownerless[d.Name]
-		if ownerless && now-since >= ownerPatience || k.held.overruled(d) {
+		if ownerless && now-since >= OwnerPatience || k.held.overruled(d) {
 			errs = append(errs, k.record.Enter(ag.RecordedDatabase{Name: d.Name, Family: d.Family, Joined: true, Epoch: epoch, DatabaseSettings: d.Now}))
 			continue
 		}

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package databases
 
 import (
 	"context"
@@ -29,16 +29,16 @@ const (
 	askEvery = 5
 	// recordTimeout bounds one round.
 	recordTimeout = 10 * time.Second
-	// logsEvery is the pause between two looks at transaction logs.
-	logsEvery = time.Minute
+	// LogsEvery is the pause between two looks at transaction logs.
+	LogsEvery = time.Minute
 	// restoreAgain is the pause after settings could not be put in force.
 	restoreAgain = time.Minute
 )
 
-// databaseRecord implements agops.DatabaseRecord.
-type databaseRecord struct{ m *maintainer }
+// record implements agops.DatabaseRecord.
+type record struct{ m *Maintainer }
 
-func (r databaseRecord) get() ag.DatabaseRecord {
+func (r record) get() ag.DatabaseRecord {
 	known := r.m.Objects.Get().Databases
 	if known.AGUID != r.m.Config.UID { // of another custom resource
 		return ag.DatabaseRecord{AGUID: r.m.Config.UID}
@@ -47,7 +47,7 @@ func (r databaseRecord) get() ag.DatabaseRecord {
 }
 
 // change returns when the new record is on the disk.
-func (r databaseRecord) change(next func(ag.DatabaseRecord) ag.DatabaseRecord) error {
+func (r record) change(next func(ag.DatabaseRecord) ag.DatabaseRecord) error {
 	now := r.get()
 	if reflect.DeepEqual(next(now), now) {
 		return nil
@@ -61,38 +61,38 @@ func (r databaseRecord) change(next func(ag.DatabaseRecord) ag.DatabaseRecord) e
 }
 
 // Lookup implements agops.DatabaseRecord. A standalone server has no others to ask: it knows all.
-func (r databaseRecord) Lookup(name, family string) objectsync.Found {
+func (r record) Lookup(name, family string) objectsync.Found {
 	f := objectsync.Lookup(r.get(), name, family)
 	f.Complete = f.Complete || r.m.Config.Group == ""
 	return f
 }
 
 // Enter implements agops.DatabaseRecord.
-func (r databaseRecord) Enter(d ag.RecordedDatabase) error {
+func (r record) Enter(d ag.RecordedDatabase) error {
 	return r.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Enter(x, d) })
 }
 
 // Leave implements agops.DatabaseRecord.
-func (r databaseRecord) Leave(name, family string) error {
+func (r record) Leave(name, family string) error {
 	return r.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Leave(x, name, family) })
 }
 
 // Delete implements agops.DatabaseRecord.
-func (r databaseRecord) Delete(name, family string) error {
+func (r record) Delete(name, family string) error {
 	now := r.m.Clock.Now().Wall
 	return r.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Delete(x, name, family, now) })
 }
 
-// beginRecord: a group that was just made has no history.
-func (m *maintainer) beginRecord() error {
-	return databaseRecord{m}.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { x.Complete = true; return x })
+// BeginRecord: a group that was just made has no history.
+func (m *Maintainer) BeginRecord() error {
+	return record{m}.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { x.Complete = true; return x })
 }
 
-// databaseKeeper keeps the record.
-type databaseKeeper struct {
-	m      *maintainer
+// recordKeeper keeps the record.
+type recordKeeper struct {
+	m      *Maintainer
 	s      *local.Session
-	record databaseRecord
+	record record
 	// restoreAt is when settings are tried again that could not be put in force.
 	restoreAt time.Duration
 	// ownerless are databases whose last owner has no login here, and since when only that is missing.
@@ -105,9 +105,9 @@ type databaseKeeper struct {
 }
 
 // epoch numbers the primaries one after the other. Without a Lease the record does: whoever becomes PRIMARY is the next.
-func (k *databaseKeeper) epoch() int64 {
+func (k *recordKeeper) epoch() int64 {
 	if k.m.HasLease() {
-		return k.m.deps.leaseState().GrantedEpoch
+		return k.m.deps.LeaseState().GrantedEpoch
 	}
 	if k.own == 0 {
 		k.own = k.record.get().Epoch + 1
@@ -115,8 +115,8 @@ func (k *databaseKeeper) epoch() int64 {
 	return k.own
 }
 
-func (m *maintainer) databaseRounds(ctx context.Context) {
-	k := &databaseKeeper{m: m, s: m.NewSession(), record: databaseRecord{m}, held: heldOwners{}}
+func (m *Maintainer) RecordRounds(ctx context.Context) {
+	k := &recordKeeper{m: m, s: m.NewSession(), record: record{m}, held: heldOwners{}}
 	defer k.s.Close()
 	for round := 0; local.Sleep(ctx, m.Timing().Renew); round++ {
 		err := k.round(ctx, round%askEvery == 0)
@@ -128,7 +128,7 @@ func (m *maintainer) databaseRounds(ctx context.Context) {
 }
 
 // round looks at the own server, or asks the primary's manager; ask tells whether it is time to ask others.
-func (k *databaseKeeper) round(ctx context.Context, ask bool) error {
+func (k *recordKeeper) round(ctx context.Context, ask bool) error {
 	v := k.m.View.Snapshot()
 	if !v.Accepted || !v.Serving() || !v.LocalKnown {
 		k.s.Close()
@@ -142,7 +142,7 @@ func (k *databaseKeeper) round(ctx context.Context, ask bool) error {
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
 	switch {
-	case v.Local.Role == ag.RolePrimary && (k.m.deps.holds() || !k.m.HasLease()):
+	case v.Local.Role == ag.RolePrimary && (k.m.deps.Holds() || !k.m.HasLease()):
 		if ask && !k.record.get().Complete {
 			if err := k.collect(ctx); err != nil {
 				return err
@@ -156,7 +156,7 @@ func (k *databaseKeeper) round(ctx context.Context, ask bool) error {
 			}
 		}
 		if now >= k.logsAt && !fresh {
-			k.logsAt = now + logsEvery
+			k.logsAt = now + LogsEvery
 			c, err := k.s.Open(ctx)
 			if err == nil {
 				err = k.m.measureLogs(ctx, c)
@@ -170,13 +170,13 @@ func (k *databaseKeeper) round(ctx context.Context, ask bool) error {
 }
 
 // look records what is in the group. A database on which a task works may leave it again.
-func (k *databaseKeeper) look(ctx context.Context) error {
-	busy := k.m.deps.busy()
+func (k *recordKeeper) look(ctx context.Context) error {
+	busy := k.m.deps.Busy()
 	seen, err := k.see(ctx)
 	if err != nil {
 		return err
 	}
-	busy = append(busy, k.m.deps.busy()...)
+	busy = append(busy, k.m.deps.Busy()...)
 	epoch := k.epoch()
 	var restore []objectsync.Restore
 	err = k.record.change(func(r ag.DatabaseRecord) ag.DatabaseRecord {
@@ -197,7 +197,7 @@ func (k *databaseKeeper) look(ctx context.Context) error {
 	return err
 }
 
-func (k *databaseKeeper) see(ctx context.Context) ([]ag.SeenDatabase, error) {
+func (k *recordKeeper) see(ctx context.Context) ([]ag.SeenDatabase, error) {
 	c, err := k.s.Open(ctx)
 	if err != nil {
 		return nil, err
@@ -219,7 +219,7 @@ func (k *databaseKeeper) see(ctx context.Context) ([]ag.SeenDatabase, error) {
 }
 
 // collect asks the other managers what they know. The record is complete when all have answered.
-func (k *databaseKeeper) collect(ctx context.Context) error {
+func (k *recordKeeper) collect(ctx context.Context) error {
 	var silent []string
 	for _, r := range k.m.Replicas() {
 		if r.Name == k.m.Identity.Pod || r.Mode == ag.ModeConfigurationOnly {
@@ -237,11 +237,11 @@ func (k *databaseKeeper) collect(ctx context.Context) error {
 	if len(silent) > 0 {
 		return fmt.Errorf("%s did not tell which databases there were: new ones are created only when a person asks", strings.Join(silent, ", "))
 	}
-	return k.m.beginRecord()
+	return k.m.BeginRecord()
 }
 
 // follow takes over what the primary's manager knows, and drops the copies of databases that the operator has deleted.
-func (k *databaseKeeper) follow(ctx context.Context, primary string) error {
+func (k *recordKeeper) follow(ctx context.Context, primary string) error {
 	p := k.m.Peer(primary)
 	if p.Name == "" {
 		return nil
@@ -283,7 +283,7 @@ func (k *databaseKeeper) follow(ctx context.Context, primary string) error {
 	return errors.Join(errs...)
 }
 
-func (m *maintainer) dropLeft(ctx context.Context, d ag.RecordedDatabase) error {
+func (m *Maintainer) dropLeft(ctx context.Context, d ag.RecordedDatabase) error {
 	c, _, err := m.DialStrongest(ctx)
 	if err != nil {
 		return err

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package databases
 
 import (
 	"context"
@@ -24,16 +24,16 @@ const (
 // survey reads what only people act on: the collation of the server and, unless it is a secondary, the users without a login.
 // It reads catalogs from outside, so that no code of a database runs.
 type survey struct {
-	m *maintainer
+	m *Maintainer
 	// session is that of a sysadmin: other logins do not see all logins.
 	session *local.SysadminSession
 	next    time.Duration
 }
 
-func newSurvey(m *maintainer) *survey { return &survey{m: m, session: m.NewSysadminSession()} }
+func newSurvey(m *Maintainer) *survey { return &survey{m: m, session: m.NewSysadminSession()} }
 
-// surveyRounds runs the survey until ctx ends.
-func (m *maintainer) surveyRounds(ctx context.Context) {
+// SurveyRounds runs the survey until ctx ends.
+func (m *Maintainer) SurveyRounds(ctx context.Context) {
 	s := newSurvey(m)
 	defer s.session.Close()
 	for local.Sleep(ctx, s.m.Timing().Renew) {

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package databases
 
 import (
 	"context"
@@ -20,7 +20,7 @@ const peerTimeout = 3 * time.Second
 
 // others asks the managers of the other replicas what their servers have under a name. One that has never been in the
 // group has nothing that could be missed.
-func (m *maintainer) others(ctx context.Context, name string) []objectsync.Elsewhere {
+func (m *Maintainer) others(ctx context.Context, name string) []objectsync.Elsewhere {
 	var out []objectsync.Elsewhere
 	members := m.View.Snapshot().Local.Configured
 	for _, r := range m.Replicas() {
@@ -30,7 +30,7 @@ func (m *maintainer) others(ctx context.Context, name string) []objectsync.Elsew
 		d, err := m.askPeer(ctx, r.Name, name)
 		x := objectsync.Elsewhere{Replica: r.Name, PeerDatabase: d}
 		switch {
-		case err == nil && objectsync.WasDeleted(databaseRecord{m}.get(), d):
+		case err == nil && objectsync.WasDeleted(record{m}.get(), d):
 			x.Name = ""
 		case peers.IsUnsupported(err):
 			x.Silent = "runs an older instance manager (to update it: kubectl mssql restart " + m.Config.Name + " " + r.Name + ")"
@@ -43,14 +43,14 @@ func (m *maintainer) others(ctx context.Context, name string) []objectsync.Elsew
 	return out
 }
 
-func (m *maintainer) askPeer(ctx context.Context, replica, name string) (ag.PeerDatabase, error) {
+func (m *Maintainer) askPeer(ctx context.Context, replica, name string) (ag.PeerDatabase, error) {
 	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
 	return m.Peers.Database(ctx, m.Peer(replica), name)
 }
 
 // Database implements managerapi.Handler.
-func (m *maintainer) describeDatabase(ctx context.Context, name string) (ag.PeerDatabase, error) {
+func (m *Maintainer) Describe(ctx context.Context, name string) (ag.PeerDatabase, error) {
 	c, _, err := m.DialStrongest(ctx)
 	if err != nil {
 		return ag.PeerDatabase{}, err

@@ -1,6 +1,6 @@
 //go:build linux
 
-package instance
+package databases
 
 import (
 	"context"
@@ -15,9 +15,9 @@ import (
 // backupsEvery is the pause between two readings of the backup history.
 const backupsEvery = time.Minute
 
-// backupRounds read the backup history on every server, because each records only the backups that were taken on it.
+// BackupRounds read the backup history on every server, because each records only the backups that were taken on it.
 // They have a session of their own: a large msdb must not delay other rounds.
-func (m *maintainer) backupRounds(ctx context.Context) {
+func (m *Maintainer) BackupRounds(ctx context.Context) {
 	s := m.NewSession()
 	defer s.Close()
 	var next time.Duration
@@ -28,13 +28,13 @@ func (m *maintainer) backupRounds(ctx context.Context) {
 			next = 0
 		} else if now >= next {
 			next = now + backupsEvery
-			m.readBackups(ctx, s)
+			m.ReadBackups(ctx, s)
 		}
 	}
 }
 
-// readBackups enters the history in the view, or why it cannot be read.
-func (m *maintainer) readBackups(ctx context.Context, s *local.Session) {
+// ReadBackups enters the history in the view, or why it cannot be read.
+func (m *Maintainer) ReadBackups(ctx context.Context, s *local.Session) {
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
 	var history ag.BackupHistory

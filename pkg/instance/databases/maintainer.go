@@ -1,0 +1,64 @@
+//go:build linux
+
+package databases
+
+import (
+	"context"
+
+	"k8s.io/utils/clock"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+)
+
+// Deps is what a maintainer needs of the other parts of the run. None of it can kill the server.
+type Deps struct {
+	LeaseState func() lease.State
+	// Holds reports whether the Lease names this run.
+	Holds func() bool
+	// WithoutSecondaries lets commits proceed without the secondaries until done is called.
+	WithoutSecondaries func(ctx context.Context) (done func(), err error)
+	// Busy returns the databases on which tasks are working.
+	Busy func() []string
+}
+
+// Maintainer joins databases to the group, keeps the record of them, and reports on their backups, logs and users.
+type Maintainer struct {
+	*local.Server
+	deps Deps
+	// joining limits the time for which joining databases prevent a failover.
+	joining agops.Window
+}
+
+// NewMaintainer returns a maintainer whose loops the caller starts.
+func NewMaintainer(server *local.Server, deps Deps) *Maintainer {
+	return &Maintainer{Server: server, deps: deps}
+}
+
+// Join carries out a task for one database, which can take hours. The answer holds what was found even if there is an error.
+func (m *Maintainer) Join(ctx context.Context, t ag.DatabaseTask, progress func(step string, percent int)) (found ag.TaskAnswer, err error) {
+	c, owner, err := m.DialStrongest(ctx)
+	if err != nil {
+		return found, err
+	}
+	_ = c.Close() // each statement has a session of its own
+	j := agops.Joining{
+		Resource: m.Config.Name,
+		Dial: func(ctx context.Context) (mssql.Conn, error) {
+			c, _, err := m.DialStrongest(ctx)
+			return c, err
+		},
+		Clock: clock.RealClock{}, Task: t, Sysadmin: owner != "", Say: progress,
+		Record: record{m}, Others: m.others, Alone: m.deps.WithoutSecondaries, Free: m.freeSpace, Window: &m.joining,
+	}
+	found.Backup, err = j.Run(ctx)
+	found.Differences = j.Differences
+	m.sawMissing(j.Task.Name, j.Missing)
+	return found, err
+}
+
+// Record returns the record of the databases that were ever in the group.
+func (m *Maintainer) Record() ag.DatabaseRecord { return record{m}.get() }
