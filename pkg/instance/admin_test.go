@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/monitor"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -168,7 +169,7 @@ func TestReady_AServerThatRefusesOnlyTheManager(t *testing.T) {
 			{&ag.Error{Kind: ag.ErrMsg, Number: local.MsgLogonTrigger, All: []int32{local.MsgLogonTrigger}, Message: "Logon failed due to trigger execution"}, true},
 		} {
 			b.m.EnterLogin(t.Context(), tt.err)
-			if err := readyState(b.m.View.Snapshot(), b.clock.Now().Mono); (err == nil) != tt.ready {
+			if err := monitor.Ready(b.m.View.Snapshot(), b.clock.Now().Mono); (err == nil) != tt.ready {
 				t.Errorf("after %v: ready says %v", tt.err, err)
 			}
 		}

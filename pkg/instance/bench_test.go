@@ -68,7 +68,7 @@ func inBenchWith(t *testing.T, prepare func(b *bench), scenario func(t *testing.
 		wg.Go(func() { b.m.guard.WriteLeaseLoop(ctx) })
 		wg.Go(func() { b.m.keeper.KeepRounds(ctx) })
 		wg.Go(func() { b.m.guard.HealthLoop(ctx) })
-		wg.Go(func() { b.m.monitor.copiesLoop(ctx) })
+		wg.Go(func() { b.m.monitor.QueueRounds(ctx) })
 		wg.Go(func() { b.m.keeper.ResumeRounds(ctx) })
 		defer wg.Wait()
 		defer cancel()

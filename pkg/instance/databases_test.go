@@ -117,7 +117,7 @@ func inDatabaseRounds(t *testing.T, s *databaseServer, rounds func(*databases.Ma
 // gauge reads a metric without labels; −1 when it is absent.
 func (b *bench) gauge(name string) float64 {
 	b.t.Helper()
-	families, err := b.m.monitor.registry.Gather()
+	families, err := b.m.monitor.Registry.Gather()
 	if err != nil {
 		b.t.Fatal(err)
 	}

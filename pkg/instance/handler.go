@@ -17,13 +17,13 @@ func (h handler) Task(_ context.Context, t ag.Task) (ag.TaskAnswer, error) {
 		return ag.TaskAnswer{State: ag.TaskRefused, Error: &ag.Error{Kind: ag.ErrConflict, Message: why}}, nil
 	}
 	if t.Kind == ag.TaskObjects {
-		return h.m.copier.bringObjects(t.ID), nil
+		return h.m.copier.SyncNow(t.ID), nil
 	}
 	if t.Kind == ag.TaskStepAside {
 		return h.m.keeper.LetAside(*t.Aside), nil
 	}
 	if t.Kind == ag.TaskLogin {
-		return h.m.copier.askLoginTask(t), nil
+		return h.m.copier.AskLoginTask(t), nil
 	}
 	return h.m.tasks.Ask(t), nil
 }
@@ -51,7 +51,7 @@ func (m *manager) status() ag.Manager {
 	s.Backups, s.Missing, s.Users, s.Collation = v.Backups, v.Missing, v.Users, v.Collation
 	s.Problems = append(slices.Clip(s.Problems), v.OwnersHeld...)
 	if m.Config.Group != "" {
-		s.Objects = m.copier.loginStatus(m.Clock.Now(), v.OwnLoginProblem)
+		s.Objects = m.copier.Status(m.Clock.Now(), v.OwnLoginProblem)
 	}
 	if v.DiagnosticsKnown {
 		d := v.Diagnostics
@@ -88,5 +88,5 @@ func (h handler) Database(ctx context.Context, r managerapi.DatabaseRequest) (ag
 
 // Objects implements managerapi.Handler.
 func (h handler) Objects(ctx context.Context, replica string, r managerapi.ObjectsRequest) ([]byte, error) {
-	return h.m.copier.listFor(ctx, replica, r)
+	return h.m.copier.ListFor(ctx, replica, r)
 }

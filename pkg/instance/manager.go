@@ -3,285 +3,87 @@
 package instance
 
 import (
-	"context"
-	"errors"
-	"fmt"
 	"os"
-	"strings"
-	"syscall"
-	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/authority"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/commitrule"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/controlplane"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/databases"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/monitor"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/reach"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/serverobjects"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/sqlservr"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// supervise runs sqlservr until the manager shall end; what it returns decides the
-// container's exit code.
-func (m *manager) supervise(ctx context.Context, signals <-chan os.Signal) error {
-	order := m.firstFence(ctx)
-	for {
-		if order != nil {
-			m.stayFenced(ctx, signals, order)
-			return nil
-		}
-		next, err := m.serve(ctx, signals)
-		if !errors.Is(err, errServeAgain) {
-			return err
-		}
-		order = next
-	}
+// manager is one run of one container. It connects the parts, and supervises sqlservr.
+type manager struct {
+	*local.Server
+
+	guard     *authority.Guard
+	keeper    *commitrule.Keeper
+	prober    *reach.Prober
+	databases *databases.Maintainer
+	copier    *serverobjects.Copier
+	monitor   *monitor.Monitor
+	// tasks is the queue for databases and for membership in the group.
+	tasks *task.Queue
+
+	// api is nil if no API server is configured.
+	api       controlplane.API
+	stateFile *volume.StateFile
+	lock      *os.File
+	reaper    *sqlservr.Reaper
+	// environ, stdout and stderr are passed to sqlservr.
+	environ        []string
+	stdout, stderr *os.File
+
+	// kills carries a kill request (R6, R7) to the supervisor. Only the first one counts.
+	kills chan *exit.Error
+	// fences carries the newest fence request, or nil if there is none.
+	fences chan *fenceOrder
+
+	// resetsSA is true if the current sqlservr was told to set the password of sa, and hasResetSA if any of this run was.
+	// Only the supervisor uses them.
+	resetsSA, hasResetSA bool
 }
 
-// errServeAgain: sqlservr was stopped on purpose, and the manager stays.
-var errServeAgain = errors.New("serve again")
-
-// serve is one run of sqlservr. With errServeAgain it returns the order to stay fenced, if any.
-func (m *manager) serve(ctx context.Context, signals <-chan os.Signal) (*fenceOrder, error) {
-	c, err := m.startServer()
-	if err != nil {
-		return nil, err
-	}
-	for {
-		select {
-		case <-c.Ended:
-			c.Sweep()
-			m.View.Update(func(v *local.View) { v.Phase, v.Alive = local.PhaseStopped, false })
-			m.Log.Error("SQL Server exited", "how", c.Describe())
-			if m.resetsSA {
-				// Some versions end once the password is set, with or without an error.
-				return nil, errServeAgain
-			}
-			if code := c.ExitCode(); code != 0 {
-				return nil, exit.Errorf(code, "%s", sqlservr.ExitText(c))
-			}
-			return nil, nil
-		case sig := <-signals:
-			if !isStop(sig) {
-				m.passOn(c, sig)
-				continue
-			}
-			m.Log.Info("Stop was requested", "signal", sig.String())
-			return nil, m.stop(ctx, c, signals, true)
-		case <-ctx.Done():
-			return nil, m.stop(context.WithoutCancel(ctx), c, signals, false)
-		case order := <-m.fences:
-			if order == nil {
-				continue
-			}
-			m.Log.Info("Server is fenced", "by", order.By, "reason", order.Reason)
-			if err := m.stop(ctx, c, signals, true); err != nil {
-				return nil, err
-			}
-			return order, errServeAgain
-		case <-m.RestartRequests():
-			if err := m.stop(ctx, c, signals, false); err != nil {
-				return nil, err
-			}
-			return nil, errServeAgain
-		case e := <-m.kills:
-			return nil, m.killServer(c, e)
-		}
-	}
+// outside is what the parts of a run use besides the local server.
+type outside struct {
+	api   controlplane.API
+	reach reach.ConnectFunc
+	// lists is nil if logins and jobs are not copied.
+	lists serverobjects.Lister
 }
 
-func isStop(sig os.Signal) bool {
-	return sig == syscall.SIGTERM || sig == syscall.SIGINT || sig == syscall.SIGQUIT
+// firstState returns the lease state with which a run begins: it has no authority, and knows what earlier runs have stored.
+func firstState(server *local.Server, file *volume.StateFile) lease.State {
+	return lease.NewState(server.Run, server.Config.UID, server.Timing(), server.Clock.Now(), file.Get().Authority)
 }
 
-func (m *manager) passOn(c *sqlservr.Process, sig os.Signal) {
-	if s, ok := sig.(syscall.Signal); ok {
-		if err := c.Signal(s); err != nil {
-			m.Log.Warn("Cannot forward the signal", "signal", sig.String(), "err", err.Error())
-		}
+// assemble creates the parts of a run and connects them. Only the guard gets the function that kills the server.
+func assemble(server *local.Server, file *volume.StateFile, first lease.State, out outside) *manager {
+	m := &manager{
+		Server: server, api: out.api, stateFile: file, tasks: task.NewQueue(),
+		kills: make(chan *exit.Error, 1), fences: make(chan *fenceOrder, 1),
 	}
+	m.guard = authority.NewGuard(server, out.api, first, file, m.kill)
+	m.keeper = commitrule.NewKeeper(server, m.guard)
+	m.prober = reach.NewProber(server, m.guard.State, out.reach)
+	m.databases = databases.NewMaintainer(server, databases.Deps{LeaseState: m.guard.State, Holds: m.guard.Holds, WithoutSecondaries: m.keeper.WithoutSecondaries, Busy: m.tasks.Databases})
+	m.copier = serverobjects.NewCopier(server, m.guard.State, out.lists)
+	m.monitor = monitor.New(server, m.guard.State, m.copier, m.guard.Collectors()...)
+	return m
 }
 
-// startServer prepares what can change between two starts and starts sqlservr.
-func (m *manager) startServer() (*sqlservr.Process, error) {
-	start, err := sqlservr.PlanStart(m.Options, m.Config, m.environ, m.Log)
-	if err != nil {
-		return nil, err
-	}
-	cfg, kind, problems := start.Config, start.Kind, start.Problems
-	argv := []string{m.Options.Program}
-	if m.resetsSA = kind == sqlservr.StartAfterFailed && !m.hasResetSA; m.resetsSA {
-		argv, m.hasResetSA = append(argv, "--reset-sa-password"), true
-	}
-	password := ""
-	if kind == sqlservr.StartFirst || m.resetsSA {
-		if password, err = m.FirstSAPassword(); err != nil {
-			return nil, &exit.Error{Code: exit.Config, Err: err}
-		}
-		if err := local.CheckPolicy(password); err != nil {
-			return nil, &exit.Error{Code: exit.Config, Err: err}
-		}
-	}
-	paths, err := sqlservr.InstallTLS(m.Options)
-	if err != nil {
-		return nil, err
-	}
-	if err := sqlservr.InstallConf(m.Options, cfg, paths); err != nil {
-		return nil, err
-	}
-	if m.stateFile.Damaged != "" {
-		problems = append(problems, fmt.Sprintf("the instance manager's data was damaged and is now in %s; a BACKUP … TO DISK may have overwritten it. "+
-			"For a while, this replica cannot confirm a primary. No action needed", m.stateFile.Damaged))
-	}
-	// What an earlier process was about to be killed or restarted for is not this one's.
-	drain(m.kills)
-	drain(m.RestartRequests())
-	m.keeper.ResetAside()
-	m.BeginStart(problems, paths.Cert)
-	stdin, err := os.Open(os.DevNull)
-	if err != nil {
-		return nil, &exit.Error{Code: exit.Start, Err: err}
-	}
-	defer func() { _ = stdin.Close() }()
-	c, err := m.reaper.Start(argv, sqlservr.Environment(m.environ, cfg, password), m.Options.DataDir,
-		[]*os.File{stdin, m.stdout, m.stderr, m.lock})
-	if err != nil {
-		m.View.Update(func(v *local.View) { v.Phase, v.Alive = local.PhaseStopped, false })
-		return nil, &exit.Error{Code: exit.Start, Err: err}
-	}
-	m.Log.Info("SQL Server was started", "pid", c.PID, "start", string(kind), "tls", paths.Cert != "", "problems", problems)
-	return c, nil
-}
-
-func drain[T any](ch <-chan T) {
-	for {
-		select {
-		case <-ch:
-		default:
-			return
-		}
-	}
-}
-
-// stopTick is how often the plan of a stop is looked at.
-const stopTick = 200 * time.Millisecond
-
-// stop ends sqlservr: wait for the hand-over if handover allows and the plan says so,
-// SIGTERM, SIGKILL after the grace. A second SIGTERM cuts the hand-over short. It
-// returns nil after a clean stop.
-func (m *manager) stop(ctx context.Context, c *sqlservr.Process, signals <-chan os.Signal, handover bool) error {
-	began := m.Clock.Now().Mono
-	var stopping time.Duration
-	told := ""
-	tick := time.NewTicker(stopTick)
-	defer tick.Stop()
-	for {
-		in := m.stopInput(began, stopping, handover)
-		step, why := lease.PlanStop(in)
-		if why != told {
-			m.Log.Info("Next step of the stop", "step", string(step), "why", why)
-			told = why
-		}
-		switch step {
-		case lease.StopWait:
-			m.View.Update(func(v *local.View) { v.Phase = local.PhaseHandover })
-		case lease.StopAside:
-			m.keeper.BeginAside(ctx)
-		case lease.StopServer:
-			if stopping == 0 {
-				stopping = max(m.Clock.Now().Mono, began+1)
-				m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping }) // authority ends here
-				if err := c.Signal(syscall.SIGTERM); err != nil && !errors.Is(err, os.ErrProcessDone) {
-					m.Log.Error("Cannot send SIGTERM", "err", err.Error())
-				}
-			}
-		case lease.StopKill:
-			return m.killServer(c, exit.Errorf(exit.StopKill, "sqlservr was killed: it did not stop within %s", m.Config.StopTimeout.Duration))
-		case lease.StopExit:
-		}
-		select {
-		case <-c.Ended:
-			c.Sweep()
-			m.View.Update(func(v *local.View) { v.Phase, v.Alive = local.PhaseStopped, false })
-			m.Log.Info("SQL Server has stopped", "how", c.Describe())
-			if code := c.ExitCode(); code != 0 && code != 128+int(syscall.SIGTERM) {
-				return exit.Errorf(code, "sqlservr %s while it was told to stop", c.Describe())
-			}
-			return nil
-		case e := <-m.kills:
-			return m.killServer(c, e)
-		case sig := <-signals:
-			if isStop(sig) {
-				handover = false
-			}
-		case <-ctx.Done():
-			handover = false
-			ctx = context.WithoutCancel(ctx)
-		case <-tick.C:
-		}
-	}
-}
-
-// stopInput is what the plan of a stop looks at; stopping is when SIGTERM was sent, 0 when it was not.
-func (m *manager) stopInput(began, stopping time.Duration, handover bool) lease.StopInput {
-	now := m.Clock.Now().Mono
-	v := m.View.Snapshot()
-	in := lease.StopInput{
-		Server:      v.ForLease(),
-		Handover:    handover && m.HasLease() && m.Config.PreStop.Enabled,
-		HandoverMax: m.Config.PreStop.Timeout.Duration,
-		SinceSignal: now - began,
-		StopMax:     m.Config.StopTimeout.Duration,
-	}
-	in.Server.Running = true // its end is seen by its own channel
-	in.Aside = m.keeper.NeedsAside(v)
-	if stopping > 0 {
-		in.Stopping = max(now-stopping, 1)
-	}
-	if m.HasLease() {
-		s := m.guard.State()
-		in.Holder = s.Record != nil && s.Record.Holder.Same(s.Self)
-		in.APIAway = now - v.APIOK
-		switch {
-		case s.Record == nil:
-		case m.needed(s.Record.Operation):
-			// The hand-over still asks this server: it goes on as if it were primary.
-			in.Holder, in.Server.Role = true, ag.RolePrimary
-		case in.Holder && v.LostKnown && s.RecordSent <= v.LostAt:
-			// It has just stopped being PRIMARY, and the record was read before that: the
-			// operation that did it is perhaps in the next reading.
-			in.Server.Role = ag.RolePrimary
-		}
-	}
-	for _, r := range m.Replicas() {
-		if r.Mode == ag.ModeSynchronous && r.Name != m.Identity.Pod {
-			in.Targets++
-		}
-	}
-	return in
-}
-
-// needed tells whether an operation that moves the primary away from here still needs
-// this server. After OFFLINE its numbers are compared with the target's (R20), and until
-// the target is PRIMARY it is the complete copy that is promoted again when the target fails.
-func (m *manager) needed(op *ag.Operation) bool {
-	return op != nil && op.Phase != ag.PhasePublishing &&
-		(strings.EqualFold(op.From, m.Identity.Pod) || strings.EqualFold(op.Target, m.Identity.Pod))
-}
-
-// killPatience is how long a killed process may take to go. One that hangs in the
-// kernel (dead storage) outlives it; the end of this process ends the container anyway.
-const killPatience = 10 * time.Second
-
-// killServer ends sqlservr at once and passes the reason on.
-func (m *manager) killServer(c *sqlservr.Process, why *exit.Error) error {
-	m.Log.Error("Killing SQL Server", "why", why.Error())
-	m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping })
-	c.Kill()
-	t := time.NewTimer(killPatience)
-	defer t.Stop()
+// kill asks the supervisor to kill sqlservr at once.
+func (m *manager) kill(e *exit.Error) {
 	select {
-	case <-c.Ended:
-		m.View.Update(func(v *local.View) { v.Phase, v.Alive = local.PhaseStopped, false })
-	case <-t.C:
-		m.Log.Error("SQL Server is still running", "pid", c.PID)
+	case m.kills <- e:
+	default: // one is on its way already
 	}
-	return why
 }

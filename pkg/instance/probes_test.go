@@ -5,13 +5,15 @@ package instance
 import (
 	"testing"
 	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/monitor"
 )
 
 func TestMetrics_OfARunningPrimary(t *testing.T) {
 	t.Parallel()
 	inBench(t, func(t *testing.T, b *bench) {
 		b.run(30 * time.Second)
-		families, err := b.m.monitor.registry.Gather()
+		families, err := b.m.monitor.Registry.Gather()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -53,8 +55,8 @@ func TestMetrics_OfARunningPrimary(t *testing.T) {
 		}
 		// A server that does not answer any more: its last numbers are not shown for ever.
 		b.sql.with(func(s *benchServer) { s.frozen = true })
-		b.run(copiesAge + copiesInterval)
-		families, err = b.m.monitor.registry.Gather()
+		b.run(monitor.CopiesAge + monitor.CopiesInterval)
+		families, err = b.m.monitor.Registry.Gather()
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -11,7 +11,7 @@ import (
 func TestReleased_ServerMetricsAreThere(t *testing.T) {
 	t.Parallel()
 	m := newBench(t, t.TempDir()).m
-	now := released.Metrics(m.monitor.registry)
+	now := released.Metrics(m.monitor.Registry)
 	released.Check(t, "server metrics", func(_ *testing.T, r *released.Release) {
 		r.Keep("surface/metrics-instance.txt", now)
 	})

@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/monitor"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -18,7 +19,7 @@ import (
 func askReport(t *testing.T, b *bench) managerapi.Report {
 	t.Helper()
 	w := httptest.NewRecorder()
-	b.m.monitor.serveReport(w, httptest.NewRequestWithContext(t.Context(), "GET", managerapi.PathReport, nil))
+	b.m.monitor.ServeReport(w, httptest.NewRequestWithContext(t.Context(), "GET", managerapi.PathReport, nil))
 	var r managerapi.Report
 	if err := json.Unmarshal(w.Body.Bytes(), &r); err != nil {
 		t.Fatal(err)
@@ -31,7 +32,7 @@ func TestReport_OfAPrimaryIsFreshAndNeverInventsANumber(t *testing.T) {
 	inBench(t, func(t *testing.T, b *bench) {
 		b.run(10 * time.Second) // no reading of the loop's own yet
 		r := askReport(t, b)
-		if r.MeasuredAgoSeconds == nil || *r.MeasuredAgoSeconds > copiesFresh.Seconds() {
+		if r.MeasuredAgoSeconds == nil || *r.MeasuredAgoSeconds > monitor.CopiesFresh.Seconds() {
 			t.Fatalf("the reading is not fresh: %+v", r)
 		}
 		if r.Role != ag.RolePrimary || !r.Holder || r.Epoch != 5 || r.RequiredToCommit == nil || *r.RequiredToCommit != 1 {

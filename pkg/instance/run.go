@@ -175,7 +175,7 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 		"highestEpoch", m.stateFile.Get().Authority.Epoch)
 	wg.Go(func() { m.reaper.Collect(loops) })
 	wg.Go(func() {
-		if err := m.monitor.serveProbes(loops, probes); err != nil {
+		if err := m.monitor.Serve(loops, probes); err != nil {
 			m.Log.Error("Probes are no longer served", "err", err.Error())
 		}
 	})
@@ -191,16 +191,16 @@ func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 	if m.Config.Group != "" {
 		wg.Go(func() { m.guard.WriteLeaseLoop(loops) })
 		wg.Go(func() { m.guard.HealthLoop(loops) })
-		wg.Go(func() { m.monitor.copiesLoop(loops) })
+		wg.Go(func() { m.monitor.QueueRounds(loops) })
 		wg.Go(func() { m.databases.RecordRounds(loops) })
-		wg.Go(func() { m.copier.loginRounds(loops) })
+		wg.Go(func() { m.copier.CopyRounds(loops) })
 	} else {
 		wg.Go(func() { m.databases.LogRounds(loops) })
 	}
 	wg.Go(func() { m.databases.BackupRounds(loops) })
 	wg.Go(func() { m.databases.SurveyRounds(loops) })
 	wg.Go(func() { m.taskRounds(loops) })
-	wg.Go(func() { m.copier.loginTaskRounds(loops) })
+	wg.Go(func() { m.copier.LoginTaskRounds(loops) })
 	if m.HasLease() {
 		wg.Go(func() { m.guard.LeaseLoop(loops) })
 		wg.Go(func() { m.keeper.KeepRounds(loops) })

@@ -20,14 +20,14 @@ var intoDatabase = regexp.MustCompile(`(?:^|[\s;'])USE(?:$|\s+$|\s+\[|\s+%)|sp_e
 
 // unconfined are the functions that get into a user's database without pkg/sql/confined, and why they may.
 var unconfined = map[string]string{
-	"pkg/sql/tsql EnterDatabase":     "pkg/sql/confined begins with it; it reads catalog views",
-	"pkg/sql/tsql Open":              "it only opens the database; its callers are listed here",
-	"pkg/sql/tsql Checkpoint":        "CHECKPOINT is no event for triggers",
-	"pkg/sql/tsql DropLeftCopy":      "it only tries whether the database opens",
-	"pkg/sql/tsql captureJob":        "procedures of SQL Server that write to msdb, which a confined session cannot",
-	"pkg/sql/tsql OwnDatabase":       "it makes the owner that a confined session needs; docs/concepts/security.md names the limit",
-	"pkg/sql/tsql connectEverywhere": "its EXEC runs a GRANT in master",
-	"pkg/instance captureIn":         "it tries whether the database opens, and then sends procedures of msdb and captureJob",
+	"pkg/sql/tsql EnterDatabase":           "pkg/sql/confined begins with it; it reads catalog views",
+	"pkg/sql/tsql Open":                    "it only opens the database; its callers are listed here",
+	"pkg/sql/tsql Checkpoint":              "CHECKPOINT is no event for triggers",
+	"pkg/sql/tsql DropLeftCopy":            "it only tries whether the database opens",
+	"pkg/sql/tsql captureJob":              "procedures of SQL Server that write to msdb, which a confined session cannot",
+	"pkg/sql/tsql OwnDatabase":             "it makes the owner that a confined session needs; docs/concepts/security.md names the limit",
+	"pkg/sql/tsql connectEverywhere":       "its EXEC runs a GRANT in master",
+	"pkg/instance/serverobjects captureIn": "it tries whether the database opens, and then sends procedures of msdb and captureJob",
 }
 
 // triesOpen are the packages that may call tsql.Open anywhere, to try whether a database opens. They have no statement that

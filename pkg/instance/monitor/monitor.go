@@ -1,0 +1,37 @@
+//go:build linux
+
+package monitor
+
+import (
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/collectors"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
+)
+
+// ServerObjects reports on the logins and jobs that are copied.
+type ServerObjects interface {
+	Status(now lease.Instant, problem string) *ag.ServerObjects
+	Compared() bool
+}
+
+// Monitor serves the probes, the metrics and the status report. It only reads.
+type Monitor struct {
+	*local.Server
+	leaseState    func() lease.State
+	serverObjects ServerObjects
+	// Registry holds all metrics. docs/reference/instance-manager.md lists them.
+	Registry *prometheus.Registry
+	// copiesAsked requests a reading now. The loop closes the channel that it receives when the reading is done.
+	copiesAsked chan chan struct{}
+}
+
+// New returns a monitor that serves its own metrics and those of more.
+func New(server *local.Server, leaseState func() lease.State, objects ServerObjects, more ...prometheus.Collector) *Monitor {
+	m := &Monitor{Server: server, leaseState: leaseState, serverObjects: objects, Registry: prometheus.NewRegistry(), copiesAsked: make(chan chan struct{})}
+	m.Registry.MustRegister(more...)
+	m.Registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), newViewCollector(m))
+	return m
+}

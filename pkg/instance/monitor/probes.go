@@ -1,0 +1,105 @@
+//go:build linux
+
+package monitor
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// startupState answers /startup: does sqlservr run? Not more: the kubelet kills a
+// container that says no for too long, and a first start or the upgrade scripts of a new
+// version may take many minutes and must not be cut short. Whether logins work is
+// /ready's matter. A fenced replica has nothing to start.
+func startupState(v local.Facts) error {
+	if v.Phase == local.PhaseFenced || v.Alive {
+		return nil
+	}
+	return fmt.Errorf("the server is %s", v.Phase)
+}
+
+// liveState answers /live: is there something that this manager does? A restart of the
+// container must never be an answer to trouble with replication, storage or logins, so
+// that only a server which is gone without anybody having stopped it counts.
+func liveState(v local.Facts) error {
+	if v.Phase == local.PhaseStopped && !v.Alive {
+		return errors.New("SQL Server is not running")
+	}
+	return nil
+}
+
+// Ready answers /ready: may clients be sent here? Role is no matter: a secondary is
+// ready too, the Services choose by label.
+func Ready(v local.Facts, now time.Duration) error {
+	switch {
+	case v.Phase == local.PhaseFenced:
+		return errors.New("this replica is fenced")
+	case v.Phase != local.PhaseRunning && v.Phase != local.PhaseHandover:
+		return fmt.Errorf("the server is %s", v.Phase)
+	case !v.Accepted:
+		return errors.New(orElse(v.LoginProblem, "no login has succeeded yet"))
+	case now-max(v.AcceptedAt, v.ShutOutAt) > local.ReadyAge:
+		return fmt.Errorf("no login has succeeded for %s: %s", (now - v.AcceptedAt).Round(time.Second), v.LoginProblem)
+	case !v.LocalKnown || v.Local.Role != ag.RolePrimary || !v.Local.Fresh(now):
+		return nil
+	case len(v.Local.Sick) > 0, len(v.Local.Starting) > 0 && !(v.PrimaryKnown && now-v.PrimaryAt < startPatience):
+		return fmt.Errorf("databases of this primary cannot be used: %s", strings.Join(v.Local.Unusable(), ", "))
+	}
+	return nil
+}
+
+// startPatience is how long databases of a new primary may read RECOVERY_PENDING or OFFLINE:
+// clients would lose the others with them.
+const startPatience = 2 * time.Minute
+
+func orElse(a, b string) string {
+	if a != "" {
+		return a
+	}
+	return b
+}
+
+// Serve answers kubelet, Prometheus and people in plain HTTP until ctx ends.
+func (m *Monitor) Serve(ctx context.Context, l net.Listener) error {
+	mux := http.NewServeMux()
+	probe := func(state func() error) http.HandlerFunc {
+		return func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Type", "text/plain; charset=utf-8")
+			if err := state(); err != nil {
+				w.WriteHeader(http.StatusServiceUnavailable)
+				_, _ = fmt.Fprintln(w, err)
+				return
+			}
+			_, _ = fmt.Fprintln(w, "ok")
+		}
+	}
+	mux.HandleFunc("GET /startup", probe(func() error { return startupState(m.View.Snapshot()) }))
+	mux.HandleFunc("GET /live", probe(func() error { return liveState(m.View.Snapshot()) }))
+	mux.HandleFunc("GET /ready", probe(func() error { return Ready(m.View.Snapshot(), m.Clock.Now().Mono) }))
+	mux.HandleFunc("GET "+managerapi.PathReport, m.ServeReport)
+	mux.Handle("GET /metrics", promhttp.HandlerFor(m.Registry, promhttp.HandlerOpts{}))
+	srv := &http.Server{
+		Handler: mux, ReadHeaderTimeout: 2 * time.Second, ReadTimeout: 5 * time.Second,
+		WriteTimeout: 10 * time.Second, IdleTimeout: 60 * time.Second,
+		ErrorLog: slog.NewLogLogger(m.Log.Handler(), slog.LevelDebug),
+	}
+	stop := context.AfterFunc(ctx, func() { _ = srv.Close() })
+	defer stop()
+	err := srv.Serve(l)
+	if errors.Is(err, http.ErrServerClosed) && ctx.Err() != nil {
+		return nil
+	}
+	return fmt.Errorf("serve the probes: %w", err)
+}

@@ -1,0 +1,215 @@
+//go:build linux
+
+package monitor
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+)
+
+// Cadence of the readings for metrics, how long one may take at first, and for how long its
+// numbers are shown: old ones would look like a lag that stands still. A server with many databases
+// may need minutes for one, and gets them up to longestReading.
+const (
+	CopiesInterval = 15 * time.Second
+	copiesTimeout  = 5 * time.Second
+	CopiesAge      = 3 * CopiesInterval
+)
+
+// copiesFresh is how old a reading may be for somebody who asks for the status; an older
+// one is made anew, and waited for at most reportWait. So nobody can make the server read
+// more often than that.
+const (
+	CopiesFresh = 2 * time.Second
+	reportWait  = 2 * time.Second
+)
+
+// QueueRounds reads for metrics and for who asks, on a session of its own.
+func (m *Monitor) QueueRounds(ctx context.Context) {
+	s := m.NewSession()
+	defer s.Close()
+	ticker := time.NewTicker(CopiesInterval)
+	defer ticker.Stop()
+	limit := copiesTimeout
+	for {
+		var asked chan struct{}
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C:
+		case asked = <-m.copiesAsked:
+		}
+		limit = m.refreshCopies(ctx, s, limit)
+		if asked != nil {
+			close(asked)
+		}
+	}
+}
+
+// refreshCopies makes one reading, unless the newest one is fresh. It tells how long the next one may take.
+func (m *Monitor) refreshCopies(ctx context.Context, s *local.Session, limit time.Duration) time.Duration {
+	v := m.View.Snapshot()
+	if !v.Accepted || !v.Serving() {
+		s.Close()
+		return limit
+	}
+	began := m.Clock.Now().Mono
+	if v.Copies.Known && began-v.Copies.At < CopiesFresh {
+		return limit
+	}
+	seen, err := m.readCopies(ctx, s, limit)
+	if ctx.Err() != nil {
+		return limit
+	}
+	m.LogOnce("metrics of databases", err)
+	if err != nil {
+		s.Close()
+		m.View.Update(func(v *local.View) { v.CopiesProblem = err.Error() })
+		if m.Clock.Now().Mono-began >= limit {
+			limit = min(4*limit, local.LongestReading)
+		}
+		return limit
+	}
+	m.View.Update(func(v *local.View) { v.Copies, v.CopiesProblem = seen, "" })
+	return limit
+}
+
+// askForCopies has the loop read, and waits for it a little; the view then holds what
+// there is, with its age.
+func (m *Monitor) askForCopies(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, reportWait)
+	defer cancel()
+	done := make(chan struct{})
+	select {
+	case m.copiesAsked <- done:
+	case <-ctx.Done():
+		return
+	}
+	select {
+	case <-done:
+	case <-ctx.Done():
+	}
+}
+
+func (m *Monitor) readCopies(ctx context.Context, s *local.Session, limit time.Duration) (local.Copies, error) {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	c, err := s.Open(ctx)
+	if err != nil {
+		return local.Copies{}, err
+	}
+	results, err := c.Query(ctx, tsql.ManagerCopies(m.Config.Group))
+	if err != nil {
+		return local.Copies{}, err
+	}
+	if len(results) != tsql.ManagerCopiesSets {
+		return local.Copies{}, fmt.Errorf("the server returned %d result sets instead of %d", len(results), tsql.ManagerCopiesSets)
+	}
+	seen := local.Copies{Known: true, At: m.Clock.Now().Mono}
+	for _, row := range results[0].All() {
+		seen.Copies = append(seen.Copies, newCopy(row))
+	}
+	for _, row := range results[1].All() {
+		seen.Endpoint, seen.EndpointUp = true, mssql.Word(row, "state", ag.EndpointStates) == ag.EndpointStarted
+		seen.CertExpiry = row.Time("expiry_date")
+	}
+	seen.Seeding = newSeedings(results[2], results[3])
+	return seen, nil
+}
+
+func newCopy(row mssql.Row) managerapi.Copy {
+	const kilobyte = 1024
+	c := managerapi.Copy{
+		Replica: strings.ToLower(row.Text("replica_server_name")), Database: row.Text("database_name"),
+		State: string(mssql.Word(row, "database_state", ag.DatabaseStates)), Sync: mssql.Word(row, "synchronization_state", ag.SyncStates),
+		Suspended: row.Bool("is_suspended"), SuspendReason: mssql.Word(row, "suspend_reason", ag.SuspendReasons),
+		SendQueue:  integer(row, "log_send_queue_size", kilobyte),
+		RedoQueue:  integer(row, "redo_queue_size", kilobyte),
+		LagSeconds: integer(row, "secondary_lag_seconds", 1),
+		LogReuse:   row.Text("log_reuse"),
+	}
+	// A server says 0 of a suspended copy, however far it is behind.
+	if c.Suspended || c.Sync != ag.SyncSynchronized && c.Sync != ag.SyncSynchronizing {
+		c.LagSeconds = nil
+	}
+	return c
+}
+
+func integer(row mssql.Row, column string, unit int64) *int64 {
+	if row.Null(column) {
+		return nil
+	}
+	v := row.Int(column) * unit
+	return &v
+}
+
+func instant(row mssql.Row, column string) *time.Time {
+	t := row.Time(column)
+	if row.Null(column) || t.IsZero() {
+		return nil
+	}
+	return &t
+}
+
+// newSeedings keeps the newest seeding of each database and replica, which come newest
+// first, and adds the numbers of the stream that runs for it.
+func newSeedings(history, streams mssql.Result) []managerapi.Seeding {
+	var out []managerapi.Seeding
+	var urls []string
+	known := map[string]bool{}
+	for _, row := range history.All() {
+		s := managerapi.Seeding{
+			Replica: strings.ToLower(row.Text("replica_server_name")), Database: row.Text("database_name"), Source: row.Bool("is_source"),
+			State: row.Text("current_state"), Failure: row.Text("failure_state_desc"), Attempts: row.Int("number_of_attempts"),
+			StartedAt: instant(row, "start_time"), CompletedAt: instant(row, "completion_time"),
+		}
+		key := s.Replica + "/" + s.Database
+		if s.Replica == "" || s.Database == "" || known[key] {
+			continue
+		}
+		known[key] = true
+		out, urls = append(out, s), append(urls, row.Text("endpoint_url"))
+	}
+	for i := range out {
+		s := &out[i]
+		if s.CompletedAt != nil {
+			continue
+		}
+		for _, row := range streams.All() {
+			if !strings.EqualFold(row.Text("local_database_name"), s.Database) || !names(row.Text("remote_machine_name"), s.Replica, urls[i]) {
+				continue
+			}
+			s.TransferredBytes = integer(row, "transferred_size_bytes", 1)
+			s.SizeBytes = integer(row, "database_size_bytes", 1)
+			s.BytesPerSecond = integer(row, "transfer_rate_bytes_per_second", 1)
+			s.EstimatedAt = instant(row, "estimate_time_complete_utc")
+			if text := row.Text("failure_message"); text != "" {
+				s.Failure = text
+			}
+		}
+	}
+	return out
+}
+
+// names tells whether a stream's other end is the replica: the row has its endpoint's address, as in
+// TCP://host:5022, or the name of its machine, which is the replica's own or begins with it.
+func names(machine, replica, url string) bool {
+	if strings.EqualFold(machine, url) {
+		return true
+	}
+	host := strings.ToLower(machine)
+	if _, after, ok := strings.Cut(host, "://"); ok {
+		host = after
+	}
+	host, _, _ = strings.Cut(host, ":")
+	host, _, _ = strings.Cut(host, ".")
+	return host == replica
+}

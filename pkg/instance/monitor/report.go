@@ -1,0 +1,81 @@
+//go:build linux
+
+package monitor
+
+import (
+	"encoding/json"
+	"net/http"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
+)
+
+// ServeReport answers people who ask how this server is.
+func (m *Monitor) ServeReport(w http.ResponseWriter, r *http.Request) {
+	if m.Config.Group != "" {
+		m.askForCopies(r.Context())
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.Header().Set("Cache-Control", "no-store")
+	_ = json.NewEncoder(w).Encode(m.report()) // the connection is gone when this fails
+}
+
+// report puts the view into words. Numbers older than copiesAge are left out: they would
+// look like a lag that stands still.
+func (m *Monitor) report() managerapi.Report {
+	now := m.Clock.Now().Mono
+	v := m.View.Snapshot()
+	a := m.leaseState()
+	out := managerapi.Report{
+		Replica: m.Identity.Pod, Version: version.Get().Version, Level: ag.ManagerLevel, Server: string(v.Phase), Problem: v.LoginProblem, Epoch: a.Persisted.Epoch, Holder: a.GrantedEpoch > 0,
+		Unusable: []string{}, Copies: []managerapi.Copy{}, Seeding: []managerapi.Seeding{},
+	}
+	if v.Accepted && now-v.AcceptedAt <= local.ReadyAge {
+		out.Problem = ""
+	}
+	if v.APIKnown {
+		out.APISilenceSeconds = inSeconds(now - v.APIOK)
+	}
+	if v.LocalKnown {
+		out.Role, out.Sequence, out.Follows = v.Local.Role, v.Local.Sequence, v.Local.Primary
+		out.CommitPendingSeconds = v.Local.Pending.Seconds()
+		if v.Local.Fresh(now) {
+			out.Unusable = append(out.Unusable, v.Local.Unusable()...)
+		}
+		if v.Local.Role != ag.RoleNone {
+			k := v.Local.K
+			out.RequiredToCommit = &k
+		}
+		if left, known := a.WriteLeaseLeft(v.Local.LeaseTicks); known && v.Local.LeaseKnown {
+			out.LeaseRemainingSeconds = inSeconds(left)
+		}
+	}
+	c := v.Copies
+	switch {
+	case m.Config.Group == "":
+	case !c.Known || now-c.At > CopiesAge:
+		out.MeasureProblem = orElse(v.CopiesProblem, orElse(out.Problem, "the server was not checked yet"))
+	default:
+		out.MeasuredAgoSeconds, out.MeasureProblem = inSeconds(now-c.At), v.CopiesProblem
+		out.Copies = append(out.Copies, c.Copies...)
+		out.Seeding = append(out.Seeding, c.Seeding...)
+		if c.Endpoint {
+			out.Endpoint = "STOPPED"
+			if c.EndpointUp {
+				out.Endpoint = string(ag.EndpointStarted)
+			}
+		}
+		if !c.CertExpiry.IsZero() {
+			out.CertificateExpiry = &c.CertExpiry
+		}
+	}
+	return out
+}
+
+func inSeconds(d time.Duration) *float64 {
+	s := d.Round(time.Millisecond).Seconds()
+	return &s
+}

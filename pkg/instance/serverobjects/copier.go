@@ -1,0 +1,33 @@
+//go:build linux
+
+package serverobjects
+
+import (
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
+)
+
+// Copier keeps the logins, SQL Server Agent jobs and messages of this server equal to the primary's, and carries out the
+// tasks for the logins of applications.
+type Copier struct {
+	*local.Server
+	leaseState func() lease.State
+	// lists is nil if nothing is copied.
+	lists  Lister
+	logins loginCopies
+	jobs   jobCopier
+	// roundAsked requests a round now. The loop closes the channel that it receives when that round has ended.
+	roundAsked  chan chan struct{}
+	syncRequest syncRequest
+	// loginTasks is a separate queue, so that a login does not wait for a database, which may take hours to join.
+	loginTasks *task.Queue
+}
+
+// NewCopier returns a copier whose loops the caller starts. If others is nil, the caller must not start the loop that
+// copies, and nothing waits for copies.
+func NewCopier(server *local.Server, leaseState func() lease.State, others Lister) *Copier {
+	cp := &Copier{Server: server, leaseState: leaseState, lists: others, roundAsked: make(chan chan struct{}), loginTasks: task.NewQueue()}
+	cp.jobs = jobCopier{Server: server, askOthers: cp.askOthers}
+	return cp
+}

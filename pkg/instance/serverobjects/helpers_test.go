@@ -1,0 +1,15 @@
+//go:build linux
+
+package serverobjects
+
+import (
+	"os"
+	"testing"
+)
+
+func write(t *testing.T, path, content string) {
+	t.Helper()
+	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}

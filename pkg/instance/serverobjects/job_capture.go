@@ -1,0 +1,118 @@
+//go:build linux
+
+package serverobjects
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+)
+
+// Each server has its own jobs of change data capture, with settings of its own. A new primary needs those of the last one:
+// without a capture changes are missed, and a cleanup with a shorter retention deletes what readers still need.
+
+// lastCapture is what the last primary had of these jobs.
+func (jc *jobCopier) lastCapture() objectsync.Capture {
+	if o := jc.Objects.Get(); o.Group == jc.Config.UID {
+		return o.Capture
+	}
+	return objectsync.Capture{}
+}
+
+func (jc *jobCopier) rememberCapture(c objectsync.Capture) error {
+	if !c.Known || reflect.DeepEqual(c, jc.lastCapture()) {
+		return nil
+	}
+	return jc.Objects.Update(func(o *volume.Objects) {
+		o.BelongTo(jc.Config.UID)
+		o.Capture = c
+	})
+}
+
+// captureChanges sees to the jobs of change data capture on a new primary.
+func (jc *jobCopier) captureChanges(ctx context.Context, c mssql.Conn, seen serverJobs) error {
+	var errs []error
+	if len(seen.closed) > 0 {
+		errs = append(errs, fmt.Errorf("change data capture waits for databases that cannot be used yet: %s", objectsync.Some(seen.closed)))
+	}
+	for _, database := range seen.captured {
+		if err := jc.captureIn(ctx, c, seen, database); err != nil {
+			errs = append(errs, fmt.Errorf("run the jobs of change data capture in database %s: %w", database, err))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+func (jc *jobCopier) captureIn(ctx context.Context, c mssql.Conn, seen serverJobs, database string) error {
+	// A job that starts while the database is closed fails, and is not tried again by itself.
+	if err := c.Exec(ctx, tsql.Open(database)); err != nil {
+		return err
+	}
+	capture, cleanup := objectsync.CaptureJobs(slices.Collect(maps.Keys(seen.enabled)), database)
+	err := jc.runCapture(ctx, c, seen, database, capture)
+	err = errors.Join(err, jc.runCleanup(ctx, c, seen, database, cleanup))
+	return errors.Join(err, c.Exec(ctx, tsql.Open("master")))
+}
+
+// runCapture runs it also where the last primary has told nothing.
+func (jc *jobCopier) runCapture(ctx context.Context, c mssql.Conn, seen serverJobs, database, job string) error {
+	want, told := jc.lastCapture().Job(database, tsql.CaptureJob)
+	if job == "" {
+		return c.Exec(ctx, tsql.AddCaptureJob(want))
+	}
+	if told {
+		if err := changeCapture(ctx, c, seen, want); err != nil {
+			return err
+		}
+	}
+	if !seen.enabled[job] || slices.Contains(seen.running, job) {
+		return nil
+	}
+	return startJob(ctx, c, job) // it ended when this server was the primary last
+}
+
+// runCleanup deletes no change that the last primary would have kept.
+func (jc *jobCopier) runCleanup(ctx context.Context, c mssql.Conn, seen serverJobs, database, job string) error {
+	runs := false
+	switch step, want := jc.lastCapture().Cleanup(database, job != ""); step {
+	case objectsync.CleanupStays:
+		return nil
+	case objectsync.CleanupUnknown:
+		want.Retention = 4320
+		return fmt.Errorf("old changes are not deleted, because it is not known for how long the last primary kept them. Run this on the new one, with your number of minutes: %s",
+			strings.ReplaceAll(tsql.AddCaptureJob(want), "\n", " "))
+	case objectsync.CleanupAdd:
+		return c.Exec(ctx, tsql.AddCaptureJob(want))
+	case objectsync.CleanupRuns:
+		runs = true
+		if err := changeCapture(ctx, c, seen, want); err != nil {
+			return err
+		}
+	case objectsync.CleanupRests:
+	}
+	if seen.enabled[job] == runs {
+		return nil
+	}
+	jc.Log.Info("Cleanup of change data capture is as on the last primary", "database", database, "enabled", runs)
+	return c.Exec(ctx, tsql.EnableJob(job, runs))
+}
+
+// changeCapture gives a job that is here the settings that it had on the last primary.
+func changeCapture(ctx context.Context, c mssql.Conn, seen serverJobs, want ag.CaptureJob) error {
+	here, _ := objectsync.Capture{Jobs: seen.capture}.Job(want.Database, want.Kind)
+	here.Database, here.Disabled = want.Database, want.Disabled
+	if here == want {
+		return nil
+	}
+	return c.Exec(ctx, tsql.ChangeCaptureJob(want))
+}

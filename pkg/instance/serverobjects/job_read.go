@@ -1,0 +1,127 @@
+//go:build linux
+
+package serverobjects
+
+import (
+	"context"
+	"encoding/hex"
+	"fmt"
+	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+)
+
+// longRunning is from how many seconds on people are told that a job is running: shorter ones come and go all the time.
+const longRunning = 60
+
+// serverJobs is what a server has of jobs and messages.
+type serverJobs struct {
+	// jobs are those that are the same on every server; enabled has all, by name.
+	jobs     []ag.Job
+	enabled  map[string]bool
+	messages []ag.UserMessage
+	// running are the names of jobs that run, long those that have for a while.
+	running, long []string
+	// idle are jobs that back up only on the replica that the group prefers for backups, which is not the primary.
+	idle []string
+	// captured are databases of the group with change data capture. A published one gets no job for it.
+	captured []string
+	// capture are the jobs of change data capture here.
+	capture []ag.CaptureJob
+	// master are what people have made in master, as schema.name.
+	master []string
+	// closed are databases of the group that cannot be used yet.
+	closed []string
+}
+
+func readJobs(ctx context.Context, c mssql.Conn) (serverJobs, error) {
+	results, err := c.Query(ctx, tsql.ServerJobs())
+	if err != nil {
+		return serverJobs{}, fmt.Errorf("read the jobs: %w", err)
+	}
+	if n := len(results); n != tsql.ServerJobsSets && n != tsql.ServerJobsSets+1 {
+		return serverJobs{}, fmt.Errorf("read the jobs: the server answered %d result sets where %d were asked for", len(results), tsql.ServerJobsSets)
+	}
+	s := serverJobs{enabled: map[string]bool{}}
+	index := map[string]int{}
+	for _, row := range results[0].All() {
+		name := row.Text("name")
+		s.enabled[name] = row.Bool("enabled")
+		if !objectsync.CopiedJob(name) {
+			continue
+		}
+		index[row.Text("job_id")] = len(s.jobs)
+		s.jobs = append(s.jobs, ag.Job{
+			Name: name, Enabled: row.Bool("enabled"), Description: row.Text("description"), Category: row.Text("category"),
+			Owner: strings.ToUpper(hex.EncodeToString(row.Bytes("owner_sid"))), OwnerName: row.Text("owner_name"), StartStep: row.Int("start_step_id"),
+			Local: !row.Null("server_id"), NotifyEventLog: row.Int("notify_level_eventlog"), NotifyEmail: row.Int("notify_level_email"), DeleteLevel: row.Int("delete_level"),
+			Operator: ag.JobOperator{Name: row.Text("operator_name"), Email: row.Text("email_address"), Enabled: row.Bool("operator_enabled")},
+		})
+	}
+	for _, row := range results[1].All() {
+		if i, ok := index[row.Text("job_id")]; ok {
+			s.jobs[i].Steps = append(s.jobs[i].Steps, jobStep(row))
+		}
+	}
+	for _, row := range results[2].All() {
+		if i, ok := index[row.Text("job_id")]; ok {
+			s.jobs[i].Schedules = append(s.jobs[i].Schedules, jobSchedule(row))
+		}
+	}
+	for _, row := range results[3].All() {
+		s.running = append(s.running, row.Text("name"))
+		if row.Int("seconds") >= longRunning && objectsync.CopiedJob(row.Text("name")) {
+			s.long = append(s.long, row.Text("name"))
+		}
+	}
+	for _, row := range results[4].All() {
+		s.messages = append(s.messages, ag.UserMessage{
+			Number: row.Int("message_id"), Language: row.Text("language"), Severity: row.Int("severity"), Logged: row.Bool("is_event_logged"), Text: row.Text("text"),
+		})
+	}
+	if len(results[6].Rows) > 0 {
+		s.idle = objectsync.AskForBackups(s.jobs)
+	}
+	for _, row := range results[5].All() {
+		switch {
+		case row.Int("state") != 0:
+			s.closed = append(s.closed, row.Text("name"))
+		case !row.Bool("is_published"):
+			s.captured = append(s.captured, row.Text("name"))
+		}
+	}
+	for _, row := range results[7].All() {
+		s.master = append(s.master, row.Text("schema_name")+"."+row.Text("name"))
+	}
+	for _, r := range results[tsql.ServerJobsSets:] {
+		for _, row := range r.All() {
+			s.capture = append(s.capture, ag.CaptureJob{
+				Database: row.Text("name"), Kind: row.Text("job_type"), Disabled: !row.Bool("enabled"),
+				MaxTrans: row.Int("maxtrans"), MaxScans: row.Int("maxscans"), Continuous: row.Bool("continuous"), PollingInterval: row.Int("pollinginterval"),
+				Retention: row.Int("retention"), Threshold: row.Int("threshold"),
+			})
+		}
+	}
+	return s, nil
+}
+
+func jobStep(row mssql.Row) ag.JobStep {
+	return ag.JobStep{
+		Name: row.Text("step_name"), Subsystem: row.Text("subsystem"), Command: row.Text("command"), Database: row.Text("database_name"),
+		DatabaseUser: row.Text("database_user_name"), Output: row.Text("output_file_name"),
+		OnSuccess: row.Int("on_success_action"), OnSuccessStep: row.Int("on_success_step_id"), OnFail: row.Int("on_fail_action"), OnFailStep: row.Int("on_fail_step_id"),
+		Retries: row.Int("retry_attempts"), RetryInterval: row.Int("retry_interval"), Flags: row.Int("flags"),
+	}
+}
+
+func jobSchedule(row mssql.Row) ag.JobSchedule {
+	return ag.JobSchedule{
+		Name: row.Text("name"), Enabled: row.Bool("enabled"), Type: row.Int("freq_type"), Interval: row.Int("freq_interval"),
+		SubdayType: row.Int("freq_subday_type"), Subday: row.Int("freq_subday_interval"), Relative: row.Int("freq_relative_interval"),
+		Recurrence: row.Int("freq_recurrence_factor"), StartDate: row.Int("active_start_date"), EndDate: row.Int("active_end_date"),
+		StartTime: row.Int("active_start_time"), EndTime: row.Int("active_end_time"),
+	}
+}

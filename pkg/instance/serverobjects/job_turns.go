@@ -1,0 +1,92 @@
+//go:build linux
+
+package serverobjects
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+)
+
+// enableJobs lets the jobs run that ran on the last primary. It gives back those that cannot yet.
+func enableJobs(ctx context.Context, c mssql.Conn, seen *serverJobs, waiting []string) (rest []string, err error) {
+	for i := range seen.jobs {
+		j := &seen.jobs[i]
+		if j.Enabled || !slices.Contains(waiting, j.Name) {
+			continue
+		}
+		if one := runJob(ctx, c, *j); one != nil {
+			rest, err = append(rest, j.Name), cmp.Or(err, one)
+			continue
+		}
+		j.Enabled = true
+	}
+	if err != nil {
+		err = fmt.Errorf("enable jobs that ran on the last primary (%s): %w", objectsync.Some(rest), err)
+	}
+	return rest, err
+}
+
+// runJob enables a job. One that starts whenever SQL Server Agent does has missed that, and starts now.
+func runJob(ctx context.Context, c mssql.Conn, j ag.Job) error {
+	err := c.Exec(ctx, tsql.EnableJob(j.Name, true))
+	if err == nil && objectsync.StartsWithAgent(j) {
+		err = startJob(ctx, c, j.Name)
+	}
+	return err
+}
+
+// startJob leaves alone what runs by now, or starts with the agent.
+func startJob(ctx context.Context, c mssql.Conn, name string) error {
+	err := c.Exec(ctx, tsql.StartJob(name))
+	if mssql.AsError(err).Has(ag.MsgJobNotStarted) {
+		return nil
+	}
+	return err
+}
+
+// restJobs disables the jobs that run on the primary only, once this server is none: it does not wait for the new one.
+func (jc *jobCopier) restJobs(ctx context.Context, s *local.SysadminSession) error {
+	jobs, messages := jc.jobRecords()
+	if !jobs.Begun || jc.jobMode() == objectsync.Report {
+		jobs.Follows, jc.state.rested = true, true
+		return jc.rememberJobs(jobs, messages)
+	}
+	c, err := s.Open(ctx)
+	if err != nil {
+		return err
+	}
+	seen, err := readJobs(ctx, c)
+	if err == nil {
+		err = jc.disableJobs(ctx, c, seen, jobs, messages, jc.state.theirs)
+	}
+	jc.state.rested = err == nil
+	return err
+}
+
+// disableJobs remembers first which jobs run on the primary.
+func (jc *jobCopier) disableJobs(ctx context.Context, c mssql.Conn, seen serverJobs, jobs, messages objectsync.Record, primary []ag.Job) error {
+	jobs, disable := objectsync.Rest(seen.jobs, jobs, primary)
+	jobs.Follows = true
+	if err := jc.rememberJobs(jobs, messages); err != nil {
+		return err
+	}
+	var refused []string
+	var why error
+	for _, name := range disable {
+		if err := c.Exec(ctx, tsql.EnableJob(name, false)); err != nil {
+			refused, why = append(refused, name), cmp.Or(why, err)
+		}
+	}
+	if why != nil {
+		return fmt.Errorf("disable jobs that run on the primary only (%s): %w", objectsync.Some(refused), why)
+	}
+	return nil
+}

@@ -1,0 +1,251 @@
+//go:build linux
+
+package serverobjects
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/peers"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	logins "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+)
+
+// followLogins makes the logins of this server equal to the primary's.
+func (cp *Copier) followLogins(ctx context.Context, s *local.SysadminSession, primary string, fresh bool) error {
+	if cp.HasLease() {
+		a := cp.leaseState()
+		if a.Record == nil || a.GrantedEpoch > 0 {
+			return nil
+		}
+		primary = a.Record.Holder.Replica
+	}
+	if primary == "" || strings.EqualFold(primary, cp.Identity.Pod) {
+		return nil
+	}
+	now := cp.Clock.Now().Mono
+	record := cp.LoginRecord()
+	list, err := cp.askFor(ctx, primary, managerapi.ObjectsRequest{Epoch: record.Epoch, Revision: cp.logins.source.Revision, Fresh: fresh})
+	switch {
+	case peers.IsUnsupported(err):
+		cp.logins.with(func(l *loginCopies) { l.passed = true })
+		return fmt.Errorf("%s runs an older instance manager, which does not tell its logins: restart that replica", primary)
+	case err != nil:
+		return err
+	case list.Revision == "" && now-cp.logins.tried < comparedAgain && !fresh:
+		return nil
+	case list.Revision != "" && (!list.Primary || list.Epoch < record.Epoch):
+		return nil // it will be the primary, or was it
+	case list.Revision == "":
+		list = cp.logins.source
+	}
+	// A later question with this revision says that it was carried out.
+	if err := cp.makeEqual(ctx, s, list); err != nil {
+		return err
+	}
+	cp.logins.source, cp.logins.tried = list, now
+	return nil
+}
+
+// makeEqual looks again after what it has done: two logins may have to swap their names.
+func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list logins.List) error {
+	c, err := s.Open(ctx)
+	if err != nil {
+		return err
+	}
+	t := tries{done: map[string]logins.Action{}, failed: map[string]ag.LoginDifference{}, happened: map[string][]string{}}
+	for range 6 {
+		here, err := readLogins(ctx, c)
+		if err != nil {
+			return err
+		}
+		record, mode := cp.LoginRecord(), cp.LoginMode()
+		if !record.Begun {
+			cp.sameSA(list.Logins, here.Logins)
+			if v := cp.View.Snapshot(); mode == logins.Sync && v.Local.Role == ag.RoleNone {
+				mode = logins.Overwrite // a new replica: what it has, SQL Server has made
+			}
+		}
+		plan := logins.Plan(list, here, record, mode)
+		plan.Record.Complete = record.Complete
+		if len(plan.Lost) > 0 {
+			cp.Log.Warn("LoginChangeLost: changes of the last seconds before the failover are not on the new primary", "logins", plan.Lost)
+			t.happened[ag.NoticeChangeLost] = plan.Lost
+		}
+		for _, reason := range slices.Sorted(maps.Keys(t.happened)) {
+			plan.Record = plan.Record.Tell(cp.Clock.Now().Wall, reason, t.happened[reason])
+		}
+		clear(t.happened)
+		if err := cp.remember(plan.Record); err != nil {
+			return err
+		}
+		todo := slices.DeleteFunc(plan.Actions, func(a logins.Action) bool { _, known := t.failed[key(a)]; return known })
+		if err := cp.carryOutAll(ctx, c, todo, t); err != nil {
+			return err
+		}
+		if len(todo) > 0 {
+			continue
+		}
+		plan.Record.Complete = list.Complete
+		if err := cp.remember(plan.Record); err != nil {
+			return err
+		}
+		for _, f := range t.failed {
+			plan.Differences = append(plan.Differences, f)
+		}
+		slices.SortFunc(plan.Differences, func(a, b ag.LoginDifference) int { return strings.Compare(a.Login+a.What, b.Login+b.What) })
+		known := map[string]bool{}
+		for _, k := range plan.Record.Known {
+			known[k.SID+k.Role] = true
+		}
+		own := slices.DeleteFunc(here.Logins, func(l ag.Login) bool {
+			return !known[l.SID] && (l.Kind != ag.LoginRole || !known[strings.ToLower(l.Name)])
+		})
+		told := logins.List{Epoch: plan.Record.Epoch, Complete: plan.Record.Complete, Logins: plan.Record.AtHome(own), Dropped: plan.Record.Dropped}
+		messages, jobs, err := cp.jobs.followJobs(ctx, c, list, here.Logins, &told)
+		if err != nil {
+			return err
+		}
+		cp.publish(told)
+		cp.NoteSASecret(here.Logins)
+		cp.sawLogins(len(own), plan.Record.Complete, append(plan.Differences, messages...), jobs)
+		cp.logins.with(func(l *loginCopies) { l.passed = true })
+		return nil
+	}
+	return errors.New("the logins do not become equal to the primary's: another client changes them")
+}
+
+// tries are the steps of one comparison, by their key.
+type tries struct {
+	done   map[string]logins.Action
+	failed map[string]ag.LoginDifference
+	// happened is what people have to hear of, by reason.
+	happened map[string][]string
+}
+
+// carryOutAll ends early only when the session is gone, or the server has become the primary.
+func (cp *Copier) carryOutAll(ctx context.Context, c mssql.Conn, todo []logins.Action, t tries) error {
+	for _, a := range todo {
+		if v := cp.View.Snapshot(); v.LocalKnown && v.Local.Role == ag.RolePrimary {
+			return errors.New("the server has become the primary")
+		}
+		k, name := key(a), cmp.Or(a.Login.Name, a.Local.Name)
+		if reflect.DeepEqual(t.done[k], a) {
+			t.failed[k] = ag.LoginDifference{Login: name, What: "differs in " + strings.Join(logins.Differences(a.Local, a.Login), ", ") + ": SQL Server accepts the change and does not make it"}
+			continue
+		}
+		t.done[k] = a
+		reason, told, err := cp.carryOut(ctx, c, a)
+		if reason != "" {
+			t.happened[reason] = append(t.happened[reason], told)
+		}
+		if err != nil {
+			if mssql.AsError(err).Kind != ag.ErrMsg {
+				return err
+			}
+			t.failed[k] = ag.LoginDifference{Login: name, What: "cannot " + string(a.Do) + ": " + err.Error()}
+		}
+	}
+	return nil
+}
+
+func key(a logins.Action) string {
+	return string(a.Do) + a.Login.SID + a.Login.Name + "/" + a.Local.SID + a.Local.Name
+}
+
+// sameSA makes sa equal in a first comparison if both have the password of the Secret: each server has its own
+// hash of it.
+func (cp *Copier) sameSA(theirs, ours []ag.Login) {
+	ofSA := func(l ag.Login) bool { return l.SID == ag.SIDOfSA }
+	i, j := slices.IndexFunc(theirs, ofSA), slices.IndexFunc(ours, ofSA)
+	if i < 0 || j < 0 || slices.Equal(theirs[i].Hash, ours[j].Hash) {
+		return
+	}
+	password, err := local.ReadPassword(cp.Options.SAPasswordFile)
+	if err == nil && theirs[i].Hash.Of(password) && ours[j].Hash.Of(password) {
+		ours[j].Hash = theirs[i].Hash
+	}
+}
+
+// execSecret runs a statement with a hash. What the server says about it must not repeat the hash.
+func execSecret(ctx context.Context, c mssql.Conn, statement tsql.Secret) error {
+	ctx, cancel := context.WithTimeout(ctx, loginWork)
+	defer cancel()
+	err := c.Exec(ctx, statement.Text())
+	if e := mssql.AsError(err); e != nil && strings.Contains(e.Message, "0x") {
+		return &ag.Error{Kind: e.Kind, Number: e.Number, All: e.All, Message: "SQL Server does not accept the statement"}
+	}
+	return err
+}
+
+// msgMustChange: no policy of a login ends, and no hash is taken, as long as it has to change its password.
+const msgMustChange = 15128
+
+// alterLogin also takes over the password of a login that had to change it here, and has done so on another server.
+func alterLogin(ctx context.Context, c mssql.Conn, a logins.Action) error {
+	err := execSecret(ctx, c, tsql.ChangeLogin(a.Local, a.Login))
+	if !mssql.AsError(err).Has(msgMustChange) {
+		return err
+	}
+	password, err := local.RandomPassword() // any one ends it
+	if err != nil {
+		return err
+	}
+	if err := execSecret(ctx, c, tsql.SetLoginPassword(a.Local.Name, password)); err != nil {
+		return err
+	}
+	a.Local.Hash = nil
+	return execSecret(ctx, c, tsql.ChangeLogin(a.Local, a.Login))
+}
+
+// carryOut does one step of a plan. What people have to hear of has a reason, and names the login.
+func (cp *Copier) carryOut(ctx context.Context, c mssql.Conn, a logins.Action) (reason, name string, err error) {
+	exec := func(batch string) error {
+		ctx, cancel := context.WithTimeout(ctx, loginWork)
+		defer cancel()
+		return c.Exec(ctx, batch)
+	}
+	switch a.Do {
+	case logins.Create:
+		return "", "", execSecret(ctx, c, tsql.CreateLogin(a.Login))
+	case logins.Alter:
+		return "", "", alterLogin(ctx, c, a)
+	case logins.Drop:
+		err := exec(tsql.DropLogin(a.Local))
+		if err != nil && !a.Local.Disabled && a.Local.Kind != ag.LoginRole {
+			err = errors.Join(err, exec(tsql.DisableLogin(a.Local.Name)))
+		}
+		if err != nil {
+			return "", "", err
+		}
+		cp.Log.Info("LoginDropped: a person has dropped it on the primary", "login", a.Local.Name)
+		return ag.NoticeDropped, a.Local.Name, nil
+	case logins.Aside:
+		if a.MayDrop && exec(tsql.DropLogin(a.Local)) == nil {
+			return "", "", nil
+		}
+		free := logins.AsideName(a.Local)
+		if err := exec(tsql.RenameLogin(a.Local, free)); err != nil {
+			return "", "", err
+		}
+		if !a.Disable {
+			return "", "", nil // it gets its name on the primary next
+		}
+		cp.Log.Warn("LoginReplaced: the login had another SID than the primary's", "login", a.Local.Name, "renamed", free)
+		if a.Local.Kind != ag.LoginRole {
+			err = exec(tsql.DisableLogin(free))
+		}
+		return ag.NoticeReplaced, free, err
+	}
+	return "", "", nil
+}

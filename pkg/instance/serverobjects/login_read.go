@@ -1,0 +1,91 @@
+//go:build linux
+
+package serverobjects
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	logins "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+)
+
+// classPrincipal is a permission on a login or role, and not on the server.
+const classPrincipal = 101
+
+// errRoleLost: without sysadmin the manager sees hardly any login, and the others would seem to be dropped.
+var errRoleLost = errors.New("the login " + local.ManagerLogin + " is no longer a member of sysadmin, so that logins and jobs are not copied. Run as a member of sysadmin: " +
+	tsql.AddToSysadmin(local.ManagerLogin))
+
+// readLogins reads what a group has in common, as a member of sysadmin: others see no hashes.
+func readLogins(ctx context.Context, c mssql.Conn) (logins.Server, error) {
+	results, err := c.Query(ctx, tsql.ServerLogins())
+	if err != nil {
+		return logins.Server{}, fmt.Errorf("read the logins: %w", err)
+	}
+	if len(results) != tsql.ServerLoginsSets {
+		return logins.Server{}, fmt.Errorf("read the logins: the server answered %d result sets where %d were asked for", len(results), tsql.ServerLoginsSets)
+	}
+	var s logins.Server
+	sees := false
+	index := map[int64]int{}
+	for _, row := range results[0].All() {
+		name := row.Text("name")
+		if !logins.Copied(name) {
+			continue
+		}
+		index[row.Int("principal_id")] = len(s.Logins)
+		s.Logins = append(s.Logins, ag.Login{
+			Name: name, Kind: ag.LoginKind(strings.TrimSpace(row.Text("type"))), SID: strings.ToUpper(hex.EncodeToString(row.Bytes("sid"))),
+			Hash: row.Bytes("password_hash"), Disabled: row.Bool("is_disabled"),
+			CheckPolicy: row.Bool("is_policy_checked"), CheckExpiration: row.Bool("is_expiration_checked"),
+			Database: row.Text("default_database_name"), Language: row.Text("default_language_name"),
+		})
+	}
+	for _, row := range results[1].All() {
+		if i, ok := index[row.Int("member_principal_id")]; ok {
+			s.Logins[i].Roles = append(s.Logins[i].Roles, row.Text("name"))
+		}
+	}
+	for _, row := range results[2].All() {
+		i, ok := index[row.Int("grantee_principal_id")]
+		on := row.Text("on_name")
+		if !ok || row.Int("class") == classPrincipal && (on == "" || !logins.Copied(on)) {
+			continue
+		}
+		s.Logins[i].Permissions = append(s.Logins[i].Permissions, ag.ServerPermission{
+			State: row.Text("state_desc"), Name: row.Text("permission_name"), On: on, OnRole: strings.TrimSpace(row.Text("on_type")) == string(ag.LoginRole),
+		})
+	}
+	for i := range s.Logins {
+		s.Logins[i].Sort()
+	}
+	for _, row := range results[3].All() {
+		s.Databases = append(s.Databases, row.Text("name"))
+		collation := row.Text("collation")
+		s.CaseSensitive = strings.Contains(collation, "_CS") || strings.Contains(collation, "_BIN")
+		sees = row.Int("sees_all") == 1
+	}
+	if !sees {
+		return logins.Server{}, errRoleLost
+	}
+	return s, nil
+}
+
+// digestOfLogins changes with the logins.
+func digestOfLogins(ctx context.Context, c mssql.Conn) (string, error) {
+	results, err := c.Query(ctx, tsql.LoginsDigest())
+	if err != nil {
+		return "", fmt.Errorf("look for changed logins: %w", err)
+	}
+	if len(results) != 1 || len(results[0].Rows) != 1 {
+		return "", errors.New("look for changed logins: the server did not tell")
+	}
+	return fmt.Sprint(results[0].Rows[0]...), nil
+}

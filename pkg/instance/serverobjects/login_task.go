@@ -1,0 +1,267 @@
+//go:build linux
+
+package serverobjects
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+)
+
+// AskLoginTask begins a task for a login, or reports its progress.
+func (cp *Copier) AskLoginTask(t ag.Task) ag.TaskAnswer { return cp.loginTasks.Ask(t) }
+
+// LoginTaskRounds carries out the tasks for logins, one at a time, until ctx ends. A task does not wait for the
+// secondaries: the operator repeats it until all replicas have the login.
+func (cp *Copier) LoginTaskRounds(ctx context.Context) {
+	cp.loginTasks.Serve(ctx, func(ctx context.Context, t ag.Task, progress func(string, int)) ag.TaskAnswer {
+		progress("checking login "+t.Login.Name, 0)
+		result, err := cp.workOnLogin(ctx, *t.Login)
+		return task.Finished(ag.TaskAnswer{Login: result}, err)
+	})
+}
+
+// applicationLogin is one such task at work.
+type applicationLogin struct {
+	cp   *Copier
+	conn mssql.Conn
+	task ag.LoginTask
+}
+
+func (cp *Copier) workOnLogin(ctx context.Context, t ag.LoginTask) (*ag.LoginResult, error) {
+	if v := cp.View.Snapshot(); cp.Config.Group != "" && (!v.LocalKnown || v.Local.Role != ag.RolePrimary) {
+		return nil, &ag.Error{Kind: ag.ErrUnreachable, Message: cp.Identity.Pod + " is not the primary now"}
+	}
+	c, err := cp.DialSysadmin(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = c.Close() }()
+	a := applicationLogin{cp: cp, conn: c, task: t}
+	l, err := a.find(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if t.Delete {
+		return a.drop(ctx, l)
+	}
+	if l, err = a.keep(ctx, l); err != nil {
+		return nil, err
+	}
+	r := &ag.LoginResult{SID: l.SID}
+	err = a.users(ctx, l.Login, r)
+	r.Behind, r.Silent = cp.copiesOf(l.Login)
+	return r, err
+}
+
+// serverLogin is the login that the server finds under the wanted name.
+type serverLogin struct {
+	ag.Login
+	powerful bool
+}
+
+func (l serverLogin) found() objectsync.FoundLogin {
+	return objectsync.FoundLogin{Exists: l.Name != "", Name: l.Name, SID: l.SID, SQL: l.Kind == ag.LoginSQL, Powerful: l.powerful}
+}
+
+// find reads the login; the zero value when there is none.
+func (a applicationLogin) find(ctx context.Context) (l serverLogin, err error) {
+	results, err := a.query(ctx, tsql.FindLogin(a.task.Name))
+	if err != nil || len(results) == 0 || len(results[0].Rows) == 0 {
+		return l, err
+	}
+	r := results[0].Row(0)
+	return serverLogin{powerful: r.Bool(tsql.LoginPowerful), Login: ag.Login{
+		Name: r.Text("name"), Kind: ag.LoginKind(strings.TrimSpace(r.Text("type"))),
+		SID: strings.ToUpper(hex.EncodeToString(r.Bytes("sid"))), Hash: r.Bytes("password_hash"),
+	}}, nil
+}
+
+// keep creates the login, or gives it the password of its Secret.
+func (a applicationLogin) keep(ctx context.Context, l serverLogin) (serverLogin, error) {
+	found, err := a.compare(ctx, l)
+	if err != nil {
+		return l, err
+	}
+	name, password := a.task.Name, string(a.task.Password)
+	var statement tsql.Secret
+	switch objectsync.ApplicationLogin(a.task, found) {
+	case objectsync.LoginNothing:
+		return l, nil
+	case objectsync.LoginDropped:
+		return l, ag.NeedPerson(ag.ReasonDropped, "login %s existed and was dropped on the server: the operator does not create it again until a person asks for it", name)
+	case objectsync.LoginNoLogin:
+		return l, ag.NeedPerson(ag.ReasonNameTaken, "the server has a role, or a login without a password, that is called %s", name)
+	case objectsync.LoginReserved:
+		return l, ag.NeedPerson(ag.ReasonLoginRefused, "login %s is sa, or another login of SQL Server or of the operator: no object can have it. Choose another name", name)
+	case objectsync.LoginPowerful:
+		return l, ag.NeedPerson(ag.ReasonLoginRefused, "login %s exists and has a server role or a permission on the server, so the operator does not take it over. "+
+			"Choose another name, or take these rights away until the object is ready", name)
+	case objectsync.LoginOtherName:
+		return l, ag.NeedPerson(ag.ReasonNameTaken, "the server takes the name %s for its login %s. Write it as the server does, or choose another name", name, l.Name)
+	case objectsync.LoginForeign:
+		return l, ag.NeedPerson(ag.ReasonPasswordDiffers, "login %s exists with another password than the one in its Secret, so the operator does not change it", name)
+	case objectsync.LoginCreate:
+		statement = tsql.CreateApplicationLogin(name, password, a.task.SID)
+		a.cp.Log.Info("Login of an application is created", "login", name)
+	case objectsync.LoginPassword:
+		statement = tsql.SetLoginPassword(l.Name, password)
+		a.cp.Log.Info("Login of an application gets a new password", "login", name)
+	}
+	if err := a.exec(ctx, statement.Text()); err != nil {
+		return l, a.refusal(err)
+	}
+	return a.find(ctx)
+}
+
+// compare finds out whose login it is.
+func (a applicationLogin) compare(ctx context.Context, l serverLogin) (f objectsync.FoundLogin, err error) {
+	if f = l.found(); f.Refusal(a.task) != "" {
+		return f, nil // no password is tried: the answer would tell whether it is right
+	}
+	if !f.Exists && a.task.SID != "" {
+		if name, _ := a.nameOf(ctx, a.task.SID); name != "" {
+			return f, ag.NeedPerson(ag.ReasonRenamed, "login %s was renamed to %s", a.task.Name, name)
+		}
+		f.Dropped, err = a.cp.droppedByPerson(a.task.SID)
+		return f, err
+	}
+	if !f.SQL {
+		return f, nil
+	}
+	if f.Works, err = a.has(ctx, l.Login, a.task.Password); f.Works || err != nil {
+		return f, err
+	}
+	for _, p := range a.task.Earlier {
+		if f.Earlier, err = a.has(ctx, l.Login, p); f.Earlier || err != nil {
+			return f, err
+		}
+	}
+	return f, nil
+}
+
+// has tells whether a password is the login's. A wrong one is tried on the server, whose log then has a failed login, only
+// where the hash does not tell.
+func (a applicationLogin) has(ctx context.Context, l ag.Login, p ag.Password) (bool, error) {
+	if l.Hash.Known() {
+		return l.Hash.Of(string(p)), nil
+	}
+	return a.cp.PasswordWorks(ctx, l.Name, string(p))
+}
+
+// droppedByPerson tells why a login is not there any more: the record of the primary knows those that disappeared while
+// the server ran. A standalone server loses none by itself.
+func (cp *Copier) droppedByPerson(sid string) (bool, error) {
+	if cp.Config.Group == "" {
+		return true, nil
+	}
+	cp.logins.mu.Lock()
+	primary, logins := cp.logins.primary, cp.logins.logins
+	cp.logins.mu.Unlock()
+	if !primary || slices.ContainsFunc(logins, func(l ag.Login) bool { return l.SID == sid }) {
+		return false, &ag.Error{Kind: ag.ErrUnreachable, Message: "a login is gone, and the instance manager does not know yet whether a person has dropped it"}
+	}
+	return slices.ContainsFunc(cp.LoginRecord().Dropped, func(r objectsync.Ref) bool { return r.SID == sid }), nil
+}
+
+// Messages of SQL Server about passwords that it does not accept, and about logins that it does not drop.
+var (
+	weakPassword = []int32{33062, 33064, 15115, 15116, 15117, 15118, 15156}
+	loginInUse   = []int32{15434, 15174}
+)
+
+// refusal is an error without the password.
+func (a applicationLogin) refusal(err error) error {
+	e := *mssql.AsError(err)
+	if strings.Contains(e.Message, string(a.task.Password)) {
+		e.Message = "SQL Server does not accept the statement"
+	}
+	if slices.ContainsFunc(weakPassword, e.Has) {
+		return ag.NeedPerson(ag.ReasonWeakPassword, "SQL Server refuses the password of login %s: %s", a.task.Name, e.Message)
+	}
+	return &e
+}
+
+// drop drops the login that was the application's, and no other one of its name, and then its users.
+func (a applicationLogin) drop(ctx context.Context, l serverLogin) (*ag.LoginResult, error) {
+	if a.task.SID == "" {
+		return &ag.LoginResult{}, nil
+	}
+	if l.SID == a.task.SID && !l.found().Reserved() {
+		err := a.exec(ctx, tsql.DropLogin(l.Login))
+		if e := mssql.AsError(err); slices.ContainsFunc(loginInUse, e.Has) {
+			return nil, ag.NeedPerson(ag.ReasonInUse, "login %s is not dropped yet: %s", l.Name, e.Message)
+		}
+		if err != nil {
+			return nil, err
+		}
+		a.cp.Log.Info("Login of an application was dropped", "login", l.Name)
+	}
+	switch name, err := a.nameOf(ctx, a.task.SID); {
+	case err != nil:
+		return nil, err
+	case name != "":
+		return &ag.LoginResult{Kept: "it was renamed, or is not an application's: the server calls it " + name}, nil
+	}
+	left, err := a.dropUsers(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return &ag.LoginResult{Differences: left}, nil
+}
+
+// nameOf is the name of the login with a SID; empty when there is none.
+func (a applicationLogin) nameOf(ctx context.Context, sid string) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, loginWork)
+	defer cancel()
+	name, err := local.PrincipalName(ctx, a.conn, sid)
+	if errors.Is(err, local.ErrNoLogin) {
+		return "", nil
+	}
+	return name, err
+}
+
+func (a applicationLogin) query(ctx context.Context, batch string) ([]mssql.Result, error) {
+	ctx, cancel := context.WithTimeout(ctx, loginWork)
+	defer cancel()
+	return a.conn.Query(ctx, batch)
+}
+
+func (a applicationLogin) exec(ctx context.Context, batch string) error {
+	_, err := a.query(ctx, batch)
+	return err
+}
+
+// copiesOf tells which replicas do not have the login as it is now, and which ones have not asked for a while.
+func (cp *Copier) copiesOf(login ag.Login) (behind, silent []string) {
+	now := cp.Clock.Now().Mono
+	cp.logins.mu.Lock()
+	defer cp.logins.mu.Unlock()
+	read := cp.logins.primary && slices.ContainsFunc(cp.logins.logins, func(l ag.Login) bool { return l.SID == login.SID && slices.Equal(l.Hash, login.Hash) })
+	for _, r := range cp.Replicas() {
+		if r.Name == cp.Identity.Pod || r.Mode == ag.ModeConfigurationOnly {
+			continue
+		}
+		c, asked := cp.logins.carried[r.Name]
+		switch {
+		case asked && now-c.at <= 5*askInterval:
+			if !read || c.revision != cp.logins.revision {
+				behind = append(behind, r.Name)
+			}
+		case !read || now-cp.logins.since <= 5*askInterval:
+			behind = append(behind, r.Name)
+		default:
+			silent = append(silent, r.Name)
+		}
+	}
+	return behind, silent
+}

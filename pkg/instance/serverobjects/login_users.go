@@ -1,0 +1,295 @@
+//go:build linux
+
+package serverobjects
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/confined"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+)
+
+// The users of an application's login in its databases.
+
+// loginDatabase is a database that a login's spec names, or in which the operator has granted it something.
+type loginDatabase struct {
+	// name as the server spells it.
+	name            string
+	online, trusted bool
+	// declared is nil where the spec does not name it.
+	declared *ag.LoginDatabase
+	granted  ag.LoginGrant
+}
+
+// databases looks them up; the server decides which names are one database. missing are declared ones that do not exist.
+func (a applicationLogin) databases(ctx context.Context, granted []ag.LoginGrant) (all []*loginDatabase, missing []string, err error) {
+	find := func(name string) (*loginDatabase, error) {
+		results, err := a.query(ctx, tsql.OpenDatabase(name))
+		if err != nil || len(results) == 0 || len(results[0].Rows) == 0 {
+			return nil, err
+		}
+		row := results[0].Row(0)
+		name = row.Text(tsql.DatabaseName)
+		if i := slices.IndexFunc(all, func(d *loginDatabase) bool { return d.name == name }); i >= 0 {
+			return all[i], nil
+		}
+		d := &loginDatabase{name: name, online: row.Bool(tsql.DatabaseOnline), trusted: row.Bool(tsql.DatabaseTrusted), granted: ag.LoginGrant{Database: name}}
+		all = append(all, d)
+		return d, nil
+	}
+	for _, want := range a.task.Databases {
+		switch d, err := find(want.Name); {
+		case err != nil:
+			return nil, nil, err
+		case d == nil:
+			missing = append(missing, want.Name)
+		case d.declared == nil:
+			d.declared = &want
+		default:
+			d.declared.Roles = objectsync.JoinRoles(d.declared.Roles, want.Roles)
+		}
+	}
+	for _, g := range granted {
+		d, err := find(g.Database)
+		if err != nil {
+			return nil, nil, err
+		}
+		if d != nil {
+			d.granted.User, d.granted.Roles = d.granted.User || g.User, objectsync.JoinRoles(d.granted.Roles, g.Roles)
+		}
+	}
+	return all, missing, nil
+}
+
+// users gives the login what is declared in each database, and tells what it has there afterwards.
+func (a applicationLogin) users(ctx context.Context, l ag.Login, r *ag.LoginResult) error {
+	granted := a.grants(l.SID).all()
+	r.Rights = &ag.LoginRights{Granted: granted}
+	all, missing, err := a.databases(ctx, granted)
+	if err != nil {
+		return err
+	}
+	r.Missing, r.Rights = missing, &ag.LoginRights{Complete: true}
+	for _, d := range all {
+		switch {
+		case d.online:
+			err = errors.Join(err, a.user(ctx, d, l, r))
+		case d.declared != nil:
+			r.Missing = append(r.Missing, d.declared.Name)
+			fallthrough
+		default:
+			r.Rights.Complete = false
+		}
+		r.Rights.Granted = objectsync.JoinGrants(r.Rights.Granted, []ag.LoginGrant{d.granted})
+	}
+	if unkept := a.grants(l.SID).keep(r.Rights.Granted); err == nil {
+		return unkept
+	}
+	return err
+}
+
+func (a applicationLogin) grants(sid string) grantRecord {
+	return grantRecord{file: a.cp.Objects, task: a.task, sid: sid}
+}
+
+// user does so in one database.
+func (a applicationLogin) user(ctx context.Context, d *loginDatabase, l ag.Login, r *ag.LoginResult) error {
+	f, unread := a.findUser(ctx, d, l)
+	if unread == nil {
+		unread = a.spellRoles(ctx, d)
+	}
+	if unread != nil {
+		r.Rights.Complete = false
+		return unread
+	}
+	if f.Taken && d.declared != nil {
+		return ag.NeedPerson(ag.ReasonNameTaken, "database %s has a user or role %s that does not belong to the login", d.name, l.Name)
+	}
+	var change objectsync.UserChange
+	if d.declared != nil {
+		change = objectsync.ApplicationUser(*d.declared, a.task.Apply, l.Name, f)
+	}
+	var revoked []string
+	var drop bool
+	if a.task.Exact {
+		revoked, drop = objectsync.Revoked(d.declared, d.granted, f)
+	}
+	var err error
+	if steps := userSteps(l.Name, f, change, revoked); len(steps) > 0 || drop {
+		d.granted.User, d.granted.Roles = d.granted.User || change.Create, objectsync.JoinRoles(d.granted.Roles, change.Roles)
+		if err = a.grants(l.SID).intend(d.granted); err == nil {
+			err = a.changeUser(ctx, d, steps...)
+		}
+		if err == nil && drop {
+			_, err = a.dropUser(ctx, d, f.User)
+		}
+		if f, unread = a.findUser(ctx, d, l); unread != nil {
+			r.Rights.Complete = false
+			return errors.Join(err, unread)
+		}
+	}
+	d.granted = objectsync.StillGranted(d.granted, f)
+	tellUser(d, l.Name, f, r)
+	if err == nil && change.Refused != "" {
+		return ag.NeedPerson(ag.ReasonRoleRefused, "with role %s in database %s login %s could take over the whole server, because the database is TRUSTWORTHY and belongs to a member of sysadmin. "+
+			"Choose another role, or run: ALTER DATABASE %s SET TRUSTWORTHY OFF", change.Refused, d.name, l.Name, tsql.Ident(d.name))
+	}
+	return err
+}
+
+func userSteps(login string, f objectsync.FoundUser, change objectsync.UserChange, revoked []string) (steps []tsql.UserStep) {
+	user := f.User
+	switch {
+	case change.Create:
+		user, steps = login, append(steps, tsql.CreateUser(login))
+	case change.Adopt:
+		user, steps = login, append(steps, tsql.AdoptUser(login))
+	}
+	for _, role := range change.Roles {
+		steps = append(steps, tsql.AddToRole(role, user))
+	}
+	for _, role := range revoked {
+		steps = append(steps, tsql.DropFromRole(role, user))
+	}
+	return steps
+}
+
+// tellUser writes into the result what the login has in a database, and how that differs from the spec.
+func tellUser(d *loginDatabase, login string, f objectsync.FoundUser, r *ag.LoginResult) {
+	has := ag.LoginDatabase{Name: d.name, Roles: f.RolesOf(f.User)}
+	switch {
+	case f.Owner:
+		has.Roles = []string{"db_owner"}
+	case f.User == "":
+		return
+	case d.declared != nil:
+		r.Differences = append(r.Differences, objectsync.ApplicationUser(*d.declared, false, login, f).Differences...)
+	case len(has.Roles) > 0:
+		r.Differences = append(r.Differences, "user "+f.User+" is still in role "+strings.Join(has.Roles, ", ")+" of database "+d.name+", which is no longer declared")
+	default:
+		r.Differences = append(r.Differences, "user "+f.User+" is still in database "+d.name+", which is no longer declared")
+	}
+	r.Rights.Databases = append(r.Rights.Databases, has)
+}
+
+// dropUsers removes the users of a login that was dropped: the next login of its name would get them with all their
+// rights. It names those that stay.
+func (a applicationLogin) dropUsers(ctx context.Context) (left []string, err error) {
+	all, _, err := a.databases(ctx, a.grants(a.task.SID).all())
+	if err != nil {
+		return nil, err
+	}
+	for _, d := range all {
+		if !d.online {
+			left = append(left, "database "+d.name+" is not online, so its user stays with its roles")
+			continue
+		}
+		f, err := a.findUser(ctx, d, ag.Login{Name: a.task.Name, SID: a.task.SID})
+		if err != nil {
+			return nil, err
+		}
+		if f.User == "" {
+			continue
+		}
+		if err := a.changeUser(ctx, d, userSteps(a.task.Name, f, objectsync.UserChange{}, f.RolesOf(f.User))...); err != nil {
+			return nil, err
+		}
+		why, err := a.dropUser(ctx, d, f.User)
+		if err != nil {
+			return nil, err
+		}
+		if why != "" {
+			left = append(left, "user "+f.User+" stays in database "+d.name+" without roles: "+why)
+		}
+	}
+	return left, nil
+}
+
+// dropUser tells why SQL Server keeps the user, such as a schema that it owns.
+func (a applicationLogin) dropUser(ctx context.Context, d *loginDatabase, user string) (why string, err error) {
+	err = a.confined(ctx, d, tsql.DropUser(user))
+	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
+		return e.Error(), nil
+	}
+	return "", err
+}
+
+func (a applicationLogin) changeUser(ctx context.Context, d *loginDatabase, steps ...tsql.UserStep) error {
+	if len(steps) == 0 {
+		return nil
+	}
+	err := a.confined(ctx, d, steps...)
+	if err == nil || mssql.AsError(err).Kind == ag.ErrPerson {
+		return err
+	}
+	e := *mssql.AsError(err)
+	e.Message = "cannot change the rights of login " + a.task.Name + " in database " + d.name + ": " + e.Message
+	return &e
+}
+
+func (a applicationLogin) confined(ctx context.Context, d *loginDatabase, steps ...tsql.UserStep) error {
+	ctx, cancel := context.WithTimeout(ctx, loginWork)
+	defer cancel()
+	return confined.Exec(ctx, a.cp.DialSysadmin, d.name, tsql.ChangeUser(steps...))
+}
+
+// spellRoles writes the declared roles as the database does: its collation may take other spellings for them.
+func (a applicationLogin) spellRoles(ctx context.Context, d *loginDatabase) error {
+	if d.declared == nil || len(d.declared.Roles) == 0 {
+		return nil
+	}
+	results, err := a.query(ctx, tsql.SpelledRoles(d.name, d.declared.Roles))
+	if err != nil {
+		return err
+	}
+	if len(results) != len(d.declared.Roles) {
+		return errors.New("the server did not tell the roles of database " + d.name)
+	}
+	roles := slices.Clone(d.declared.Roles)
+	for i, r := range results {
+		if len(r.Rows) > 0 {
+			roles[i] = r.Row(0).Text(tsql.RoleColumn)
+		}
+	}
+	d.declared.Roles = objectsync.JoinRoles(roles)
+	return nil
+}
+
+func (a applicationLogin) findUser(ctx context.Context, d *loginDatabase, l ag.Login) (f objectsync.FoundUser, err error) {
+	sid, err := hex.DecodeString(l.SID)
+	if err != nil {
+		return f, err
+	}
+	results, err := a.query(ctx, tsql.DatabaseUser(d.name, l.Name, sid))
+	if err != nil {
+		return f, err
+	}
+	if len(results) != tsql.DatabaseUserSets {
+		return f, errors.New("the server did not tell the users of database " + d.name)
+	}
+	f.Trusted = d.trusted
+	for _, row := range results[0].All() {
+		switch {
+		case !row.Bool(tsql.UserMapped):
+			// An orphan that the database spells in another way would bring roles along that are not seen here.
+			f.Orphan = row.Bool(tsql.UserOrphan) && strings.EqualFold(row.Text("name"), l.Name)
+			f.Taken = !f.Orphan
+		case row.Bool(tsql.UserOwner):
+			f.Owner = true
+		default:
+			f.User, f.Permitted = row.Text("name"), row.Bool(tsql.UserPermitted)
+		}
+	}
+	f.Taken = f.Taken && f.User == "" && !f.Owner
+	for _, row := range results[1].All() {
+		f.Members = append(f.Members, objectsync.RoleMember{Role: row.Text(tsql.RoleColumn), Member: row.Text(tsql.RoleMember)})
+	}
+	return f, nil
+}

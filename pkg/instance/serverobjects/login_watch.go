@@ -1,0 +1,201 @@
+//go:build linux
+
+package serverobjects
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/peers"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	logins "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+)
+
+// watchLogins looks at the logins and jobs of the primary.
+func (cp *Copier) watchLogins(ctx context.Context, s *local.SysadminSession, fresh bool) (time.Duration, error) {
+	c, err := s.Open(ctx)
+	if err != nil {
+		return watchInterval, err
+	}
+	began := cp.Clock.Now()
+	a := cp.leaseState()
+	w := logins.Watched{
+		Before: cp.logins.before, FirstSinceStart: cp.logins.before == nil, Epoch: a.GrantedEpoch, At: began.Wall,
+		Proven: a.Proof.Valid && a.Proof.Epoch == a.GrantedEpoch && began.Mono-a.Proof.Sent <= cp.Timing().A,
+	}
+	list := cp.logins.told
+	changed, problem, err := cp.readChanged(ctx, c, w, &list, fresh)
+	if err != nil {
+		return watchInterval, err
+	}
+	problem = errors.Join(problem, cp.jobs.watchJobs(ctx, c, w, &list, fresh)) // logins do not wait for jobs
+	if changed || !reflect.DeepEqual(list, cp.logins.told) {
+		cp.publish(list)
+		cp.logins.told = list
+	}
+	cp.sawLogins(len(list.Logins), list.Complete, nil, nil)
+	cp.logins.with(func(l *loginCopies) {
+		l.seen.Running = cp.jobs.state.seen.long[:min(len(cp.jobs.state.seen.long), toldAtMost)]
+		if cp.jobs.jobMode() != logins.Report {
+			l.seen.Idle = cp.jobs.state.seen.idle[:min(len(cp.jobs.state.seen.idle), toldAtMost)]
+		}
+	})
+	return max(watchInterval, restOfReading*cp.logins.took), problem
+}
+
+// readChanged reads the logins when there may be changed ones, and now and then. What the primary lacks it gets back from
+// the others; problem is why that has to wait.
+func (cp *Copier) readChanged(ctx context.Context, c mssql.Conn, w logins.Watched, list *logins.List, fresh bool) (changed bool, problem, err error) {
+	ctx, cancel := context.WithTimeout(ctx, loginWork)
+	defer cancel()
+	digest, err := digestOfLogins(ctx, c)
+	if err != nil {
+		return false, nil, err
+	}
+	record := cp.LoginRecord()
+	now := cp.Clock.Now().Mono
+	cp.logins.took = 0
+	if len(record.Unsent) > 0 && cp.confirmed(now) {
+		record.Unsent = nil // before this reading adds what nobody was told of
+	}
+	if !fresh && !w.FirstSinceStart && record.Complete && digest == cp.logins.digest && list.Epoch == w.Epoch && now-cp.logins.readAt < comparedAgain {
+		return false, nil, cp.remember(record)
+	}
+	own, err := readLogins(ctx, c)
+	if err != nil {
+		return false, nil, err
+	}
+	cp.logins.took = cp.Clock.Now().Mono - now
+	w.Now = own.Logins
+	begun := record.Begun || cp.LoginMode() != logins.Report
+	record, held := record.Watch(w)
+	record.Begun = begun // where logins are only shown, those that differ stay when copying begins
+	if len(held) > 0 {
+		cp.Log.Warn("Logins have disappeared, and stay on the other replicas: too many at once, or this primary may be none any more", "logins", held)
+	}
+	if !record.Complete {
+		record, own, problem = cp.recoverLogins(ctx, c, record, own)
+	}
+	cp.bringHome(ctx, c, record, own)
+	if err := cp.remember(record); err != nil {
+		return false, nil, err
+	}
+	cp.logins.before, cp.logins.digest, cp.logins.readAt = append([]ag.Login{}, own.Logins...), digest, now
+	list.Epoch, list.Primary, list.Complete = w.Epoch, true, record.Complete
+	list.Logins, list.Dropped, list.Left, list.Changed = record.AtHome(own.Logins), record.Dropped, record.Left, record.Changed
+	return true, problem, nil
+}
+
+// confirmed tells whether all replicas that ask have carried out what they were told.
+func (cp *Copier) confirmed(now time.Duration) bool {
+	cp.logins.mu.Lock()
+	defer cp.logins.mu.Unlock()
+	asking := 0
+	for _, c := range cp.logins.carried {
+		if now-c.at > 5*askInterval {
+			continue
+		}
+		if c.revision != cp.logins.revision {
+			return false
+		}
+		asking++
+	}
+	return asking > 0
+}
+
+// bringHome gives logins their default databases that have come to this server since it followed another one.
+func (cp *Copier) bringHome(ctx context.Context, c mssql.Conn, r logins.Record, own logins.Server) {
+	for i, l := range r.AtHome(own.Logins) {
+		if l.Database == own.Logins[i].Database || own.Fit(l, nil).Database != l.Database {
+			continue
+		}
+		if err := execSecret(ctx, c, tsql.ChangeLogin(own.Logins[i], l)); err != nil {
+			cp.Log.Warn("Login could not get its default database back", "login", l.Name, "database", l.Database, "err", err.Error())
+			continue
+		}
+		own.Logins[i] = l
+	}
+}
+
+// recoverLogins gets back what this primary lacks, from the replicas that have it.
+func (cp *Copier) recoverLogins(ctx context.Context, c mssql.Conn, r logins.Record, own logins.Server) (logins.Record, logins.Server, error) {
+	others, silent := cp.askOthers(ctx, r.Epoch)
+	complete := slices.ContainsFunc(others, func(l logins.List) bool { return l.Complete })
+	if lost := r.Recover(own.Logins, others); len(lost) > 0 {
+		cp.bringBack(ctx, c, lost, own)
+		again, err := readLogins(ctx, c)
+		if err != nil {
+			return r, own, err
+		}
+		own = again
+	}
+	if len(silent) > 0 && !complete {
+		return r, own, fmt.Errorf("the primary may lack logins that a replica has which does not respond: %s", strings.Join(silent, ", "))
+	}
+	return r.Recovered(own.Logins), own, nil
+}
+
+// bringBack makes all logins before it gives them rights on each other.
+func (cp *Copier) bringBack(ctx context.Context, c mssql.Conn, lost []ag.Login, own logins.Server) {
+	coming := own.Coming(lost)
+	failed := func(l ag.Login, err error) bool {
+		if err != nil {
+			cp.Log.Warn("Login could not be brought back", "login", l.Name, "err", err.Error())
+		}
+		return err != nil
+	}
+	lost = slices.DeleteFunc(lost, func(l ag.Login) bool {
+		return failed(l, execSecret(ctx, c, tsql.CreateLogin(own.Fit(l, coming))))
+	})
+	for _, l := range lost {
+		first, whole := own.Fit(l, coming), own.Fit(l, nil)
+		if len(logins.Differences(first, whole)) == 0 || !failed(l, execSecret(ctx, c, tsql.ChangeLogin(first, whole))) {
+			cp.Log.Info("Login was brought back", "login", l.Name)
+		}
+	}
+}
+
+// askOthers gives the lists of all other replicas, and the names of those that do not answer.
+func (cp *Copier) askOthers(ctx context.Context, epoch int64) (others []logins.List, silent []string) {
+	for _, replica := range cp.Replicas() {
+		if replica.Name == cp.Identity.Pod || replica.Mode == ag.ModeConfigurationOnly {
+			continue
+		}
+		list, err := cp.askFor(ctx, replica.Name, managerapi.ObjectsRequest{Epoch: epoch})
+		switch {
+		case err == nil:
+			others = append(others, list)
+		case !peers.IsUnsupported(err):
+			silent = append(silent, replica.Name)
+		}
+	}
+	return others, silent
+}
+
+// askFor asks another manager for its list; an empty one when it is still that of the revision.
+func (cp *Copier) askFor(ctx context.Context, replica string, r managerapi.ObjectsRequest) (logins.List, error) {
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	var l logins.List
+	text, err := cp.lists.Objects(ctx, cp.Peer(replica), r)
+	if err != nil || text == nil {
+		return l, err
+	}
+	if json.Unmarshal(text, &l) != nil { // its text holds hashes: it is in no error
+		return l, fmt.Errorf("the list of %s cannot be read", replica)
+	}
+	if l.AGUID != cp.Config.UID {
+		return logins.List{}, fmt.Errorf("%s belongs to another resource", replica)
+	}
+	return l, nil
+}

@@ -1,0 +1,103 @@
+//go:build linux
+
+package serverobjects
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+const (
+	// freshReading is how long another manager waits for a reading of the primary's objects that begins now. Then
+	// the newest one has to do.
+	freshReading = 1500 * time.Millisecond
+	// bringTimeout bounds a comparison that a switchover waits for.
+	bringTimeout = 10 * time.Second
+)
+
+// awaitRound waits for the next round. Who has asked for it gets its end told by the channel that is returned.
+func (cp *Copier) awaitRound(ctx context.Context, wait time.Duration) chan struct{} {
+	t := time.NewTimer(wait)
+	defer t.Stop()
+	select {
+	case <-t.C:
+	case <-ctx.Done():
+	case asked := <-cp.roundAsked:
+		return asked
+	}
+	return nil
+}
+
+// askRound returns when a round has ended that began after the call, and tells whether there was one.
+func (cp *Copier) askRound(ctx context.Context, limit time.Duration) bool {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	done := make(chan struct{})
+	select {
+	case cp.roundAsked <- done:
+	case <-ctx.Done():
+		return false
+	}
+	select {
+	case <-done:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// syncRequest is the comparison that was asked for last.
+type syncRequest struct {
+	mu     sync.Mutex
+	id     string
+	answer ag.TaskAnswer
+}
+
+// SyncNow begins a comparison with the primary, or tells what came of it.
+func (cp *Copier) SyncNow(id string) ag.TaskAnswer {
+	if cp.lists == nil {
+		return ag.TaskAnswer{State: ag.TaskDone} // there are no rounds
+	}
+	b := &cp.syncRequest
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.id == id {
+		return b.answer
+	}
+	b.id, b.answer = id, ag.TaskAnswer{State: ag.TaskRunning, Step: "the logins and jobs of the primary are being compared"}
+	go func() {
+		done := cp.askRound(context.Background(), bringTimeout)
+		answer := cp.syncResult(done)
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		if b.id == id {
+			b.answer = answer
+		}
+	}()
+	return b.answer
+}
+
+// syncResult says what the newest comparison has left.
+func (cp *Copier) syncResult(done bool) ag.TaskAnswer {
+	text := "they were not compared in time"
+	if done {
+		o := cp.Status(cp.Clock.Now(), "")
+		switch {
+		case o == nil:
+			text = "they were never compared"
+		case o.Problem != "":
+			text = o.Problem
+		case o.Count > 0:
+			text = fmt.Sprintf("%d logins differ, such as %s, which %s", o.Count, o.Differences[0].Login, o.Differences[0].What)
+		case o.JobCount > 0:
+			text = fmt.Sprintf("%d jobs differ, such as: %s", o.JobCount, o.Jobs[0])
+		default:
+			return ag.TaskAnswer{State: ag.TaskDone}
+		}
+	}
+	return ag.TaskAnswer{State: ag.TaskFailed, Error: &ag.Error{Kind: ag.ErrConflict, Message: text}}
+}
