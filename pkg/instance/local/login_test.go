@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/mssqltest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
@@ -115,7 +116,7 @@ func newLoginBenchIn(t *testing.T, s *loginServer, dir string) *Server {
 	}
 	o := config.Options{DataDir: dir, OperatorPasswordFile: dir + "/operator", SAPasswordFile: dir + "/sa"}
 	m := NewServer(o, cfg, config.Identity{Pod: "ag1-0"}, files, log)
-	m.Clock, m.Dial = SystemClock{}, s.dial
+	m.Clock, m.Dial = testClock{time.Now()}, s.dial
 	m.BeginStart(nil, "")
 	write(t, o.OperatorPasswordFile, "Op-1-password")
 	write(t, o.SAPasswordFile, "Sa-1-password")
@@ -310,4 +311,11 @@ func TestLogin_OfAFirstStartGivesNoWrongAdvice(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "first start of the server is not complete") || strings.Contains(err.Error(), "ALTER LOGIN") {
 		t.Errorf("got %v", err)
 	}
+}
+
+// testClock follows the virtual time of a test, which the system's clock does not.
+type testClock struct{ start time.Time }
+
+func (c testClock) Now() lease.Instant {
+	return lease.Instant{Mono: time.Hour + time.Since(c.start), Wall: time.Now().Round(0)}
 }
