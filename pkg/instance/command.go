@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
 )
 
-// NewCommand is the command tree `instance`, hidden from the plugin's help: it is
-// for containers. Errors may carry an exit code, see ExitError.
+// NewCommand returns the command `instance`, which is for containers and hidden from the plugin's help. Its errors may carry
+// an exit code; see [exit.CodeOf].
 func NewCommand(streams genericiooptions.IOStreams) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:    "instance",

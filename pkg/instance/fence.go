@@ -44,8 +44,8 @@ func (m *manager) readFence(ctx context.Context) (*fenceOrder, error) {
 	return nil, nil
 }
 
-// firstFence is the order in force at the start: the API server's word, or what was
-// last heard when it does not respond.
+// firstFence returns the fence request that applies at the start. If the API server does not respond, it returns the stored
+// one.
 func (m *manager) firstFence(ctx context.Context) *fenceOrder {
 	known := m.stateFile.Get().Fenced
 	if m.api == nil {
@@ -86,9 +86,8 @@ func (m *manager) fenceLoop(ctx context.Context) {
 	}
 }
 
-// stayFenced holds the server down until the order is taken back or the container is
-// told to stop. Then the container ends: the next one is a new run that has no
-// authority (R3).
+// stayFenced keeps the server stopped until the replica is unfenced or the container is told to stop. The container then
+// exits, so the next run begins without authority (R3).
 func (m *manager) stayFenced(ctx context.Context, signals <-chan os.Signal, order *fenceOrder) {
 	m.View.Update(func(v *local.View) {
 		v.Phase, v.Alive = local.PhaseFenced, false

@@ -28,7 +28,7 @@ func (h handler) Task(_ context.Context, t ag.Task) (ag.TaskAnswer, error) {
 	return h.m.tasks.Ask(t), nil
 }
 
-// handler answers controller and peers, from memory and the local disk.
+// handler answers the operator and the other instance managers by delegating to the parts of the run.
 type handler struct{ m *manager }
 
 // Status implements managerapi.Handler.

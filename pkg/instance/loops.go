@@ -21,9 +21,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// Ports are what the loops of one run stand on: clocks, own server, API server, other
-// managers and disk. [Run] gives them the machine; the simulation gives them a machine
-// in virtual time, so that there the very same loops run.
+// Ports are the dependencies of one run's loops: clock, local server, API server, other instance managers and disk. The
+// simulation provides them in virtual time, so that it runs the same loops as [Run].
 type Ports struct {
 	Options  config.Options
 	Config   config.Config
@@ -43,7 +42,7 @@ type Ports struct {
 	// Remember makes the text of a file durable before it returns.
 	Remember func(file string, b []byte) error
 	Log      *slog.Logger
-	// Omit leaves rules out: empty but in proofs that a rule is needed.
+	// Omit disables safety rules. It is set only to prove that a rule is needed.
 	Omit ag.Omit
 	// Before is the run before this one on the same volume, whose authority it takes over
 	// where R3 is left out; nil otherwise.
@@ -58,7 +57,7 @@ type clockFunc func() lease.Instant
 
 func (f clockFunc) Now() lease.Instant { return f() }
 
-// NewLoops makes a run. It fails when what is remembered cannot be read.
+// NewLoops creates a run. It fails if Remembered cannot be read.
 func NewLoops(p Ports) (*Loops, error) {
 	files, err := volume.Recall(p.Remembered, p.Remember, p.Config.UID)
 	if err != nil {
@@ -82,16 +81,16 @@ func NewLoops(p Ports) (*Loops, error) {
 	return &Loops{m: m}, nil
 }
 
-// ServerAccepts enters that the server accepts logins.
+// ServerAccepts records that the server accepts logins.
 func (l *Loops) ServerAccepts() { l.m.EnterLogin(context.Background(), nil) }
 
-// ServerEnded enters that the server's process is gone.
+// ServerEnded records that the server's process has exited.
 func (l *Loops) ServerEnded() {
 	l.m.View.Update(func(v *local.View) { v.Phase, v.Alive = local.PhaseStopped, false })
 }
 
-// Stop begins the stop that SIGTERM asks for. What it gives is called again and again, and
-// says what to do next: wait for the hand-over, or stop the server.
+// Stop begins a stop, as SIGTERM does. Call the returned function repeatedly; it says whether to wait for the switchover or
+// to stop the server.
 func (l *Loops) Stop() func() (lease.StopStep, string) {
 	began := l.m.Clock.Now().Mono
 	var stopping time.Duration
@@ -114,7 +113,7 @@ func (l *Loops) Stop() func() (lease.StopStep, string) {
 	}
 }
 
-// Rounds are the endless tasks of the run, each for a goroutine of its own.
+// Rounds returns the loops of the run. Start each in its own goroutine.
 func (l *Loops) Rounds() []func(context.Context) {
 	rounds := []func(context.Context){l.m.guard.WriteLeaseRounds}
 	if l.m.HasLease() {
@@ -129,8 +128,8 @@ func (l *Loops) Rounds() []func(context.Context) {
 	return append(rounds, l.m.databases.RecordRounds)
 }
 
-// Handler answers controller and peers. It says that this run holds the volume's lock,
-// for which the caller must see.
+// Handler answers the operator and other instance managers. It reports that this run holds the volume's lock, which the
+// caller must ensure.
 func (l *Loops) Handler() managerapi.Handler { return lockedHandler{handler{l.m}} }
 
 type lockedHandler struct{ handler }
@@ -142,5 +141,5 @@ func (h lockedHandler) Status(ctx context.Context) ag.Manager {
 	return s
 }
 
-// Kills carries the orders of R6 and R7: sqlservr is to be killed, and the run to end.
+// Kills receives the kill requests of R6 and R7. The caller must then kill sqlservr and end the run.
 func (l *Loops) Kills() <-chan *exit.Error { return l.m.kills }

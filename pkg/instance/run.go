@@ -32,15 +32,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// How long another run's lock on the volume is waited for: the kernel of a node that
-// has just killed a container needs a moment, a live owner keeps it.
+// lockPatience is how long a run waits for another run's lock on the volume. The lock of a killed container is released
+// after a moment; a running one keeps it.
 const (
 	lockPatience = 20 * time.Second
 	lockEvery    = 200 * time.Millisecond
 )
 
-// Run is the instance manager. It returns when the server has ended; the error's
-// exit code (CodeOf) is the container's.
+// Run is the instance manager. It returns when the server has exited; [exit.CodeOf] gives the container's exit code for the
+// error.
 func Run(ctx context.Context, o config.Options, streams genericiooptions.IOStreams) error {
 	// The renewals share the container's CPU with sqlservr and must not wait for each other.
 	if runtime.GOMAXPROCS(0) < 2 {

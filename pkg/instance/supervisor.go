@@ -35,7 +35,7 @@ func (m *manager) supervise(ctx context.Context, signals <-chan os.Signal) error
 	}
 }
 
-// errServeAgain: sqlservr was stopped on purpose, and the manager stays.
+// errServeAgain means that sqlservr was stopped on purpose and the instance manager keeps running.
 var errServeAgain = errors.New("serve again")
 
 // serve is one run of sqlservr. With errServeAgain it returns the order to stay fenced, if any.
@@ -130,7 +130,7 @@ func (m *manager) startServer() (*sqlservr.Process, error) {
 		problems = append(problems, fmt.Sprintf("the instance manager's data was damaged and is now in %s; a BACKUP … TO DISK may have overwritten it. "+
 			"For a while, this replica cannot confirm a primary. No action needed", m.stateFile.Damaged))
 	}
-	// What an earlier process was about to be killed or restarted for is not this one's.
+	// Discard kill and restart requests that were meant for the previous process.
 	drain(m.kills)
 	drain(m.RestartRequests())
 	m.keeper.ResetAside()
@@ -242,7 +242,7 @@ func (m *manager) stopInput(began, stopping time.Duration, handover bool) lease.
 		switch {
 		case s.Record == nil:
 		case m.needed(s.Record.Operation):
-			// The hand-over still asks this server: it goes on as if it were primary.
+			// The switchover still needs this server, so it is treated as the primary.
 			in.Holder, in.Server.Role = true, ag.RolePrimary
 		case in.Holder && v.LostKnown && s.RecordSent <= v.LostAt:
 			// It has just stopped being PRIMARY, and the record was read before that: the

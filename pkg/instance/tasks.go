@@ -45,7 +45,7 @@ func (m *manager) makeMember(ctx context.Context, t ag.MemberTask, progress func
 	return err
 }
 
-// refuseTask says why a task does not concern this run, or nothing.
+// refuseTask returns why this run must not carry out a task, or "".
 func (m *manager) refuseTask(t ag.Task) string {
 	s := m.guard.State()
 	switch {

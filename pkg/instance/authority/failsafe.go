@@ -85,8 +85,8 @@ func (g *Guard) askAll(ctx context.Context, q lease.Question, ask []string) []le
 // tellTimeout bounds one round of telling.
 const tellTimeout = 5 * time.Second
 
-// tellPeers passes the highest epoch, rule number and count of swaps on (R4). Nobody waits for it: it
-// makes others refuse older holders sooner, and what they miss they read in the Lease.
+// tellPeers sends the highest epoch, rule number and swap count to the other instance managers in the background (R4). That
+// makes them refuse older holders sooner; they read what they miss in the Lease.
 func (g *Guard) tellPeers(s lease.State) {
 	t := s.Tell()
 	for _, r := range g.Replicas() {
@@ -104,7 +104,8 @@ func (g *Guard) tellPeers(s lease.State) {
 	}
 }
 
-// Seal implements managerapi.Handler: a yes is on the disk (R22).
+// Seal promises not to support an older primary (R22). The promise is on the disk before Seal returns; with an error, none
+// was given.
 func (g *Guard) Seal(r managerapi.SealRequest) (lease.SealAnswer, error) {
 	var answer lease.SealAnswer
 	_, err := g.store.strictly(func(s lease.State) lease.State {
@@ -118,7 +119,7 @@ func (g *Guard) Seal(r managerapi.SealRequest) (lease.SealAnswer, error) {
 	return answer, nil
 }
 
-// Failsafe implements managerapi.Handler.
+// AnswerFailsafe answers a primary that asks for confirmation because it cannot reach the API server.
 func (g *Guard) AnswerFailsafe(r managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error) {
 	v := g.View.Snapshot()
 	var own lease.Follows
@@ -145,7 +146,7 @@ func (g *Guard) AnswerFailsafe(r managerapi.FailsafeRequest) (managerapi.Failsaf
 	return managerapi.FailsafeAnswer{Granted: answer.OK, Reason: answer.Why, Nonce: g.Run.Nonce}, nil
 }
 
-// Seen implements managerapi.Handler (R4).
+// Hear records the epoch that another instance manager has seen (R4), and returns when it is on the disk.
 func (g *Guard) Hear(r managerapi.Seen) error {
 	g.change(func(s lease.State) lease.State {
 		return s.Hear(lease.Tell{AGUID: r.AGUID, Epoch: r.Epoch, Rule: r.Rule, Swaps: r.Swaps, Holder: r.Holder})

@@ -15,9 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// HealthLoop asks sp_server_diagnostics on a session of its own and counts bad answers
-// in a row. A PRIMARY that is beyond saving is killed (R7): a process that still
-// runs but does nothing would hold on to the role for ever.
+// HealthLoop runs sp_server_diagnostics on its own session and counts consecutive failures. It has a primary killed after
+// too many (R7), because a hung process would otherwise keep the role forever.
 func (g *Guard) HealthLoop(ctx context.Context) {
 	s := g.NewSession()
 	defer s.Close()
@@ -52,7 +51,7 @@ func (g *Guard) HealthLoop(ctx context.Context) {
 	}
 }
 
-// diagnose is one question. No answer in time is an answer too: the error is also in the diagnostics.
+// diagnose runs one health check. An error, including a timeout, is also recorded in the returned diagnostics.
 func (g *Guard) diagnose(ctx context.Context, s *local.Session) (ag.Diagnostics, error) {
 	ctx, cancel := context.WithTimeout(ctx, g.Config.Health.Timeout.Duration)
 	defer cancel()
@@ -151,7 +150,7 @@ func (g *Guard) enterDiagnostics(d ag.Diagnostics, failures int) {
 	}
 	tooMany := int(g.Config.Health.Failures)
 	if failures > 0 && g.CurrentConfig().Paused {
-		tooMany = 0 // nobody would promote the server again
+		tooMany = 0 // the operator does not promote a server of a paused group
 	}
 	verdict := g.State().Kill(lease.KillInput{
 		Now: now, Server: server, Diagnostics: &d,

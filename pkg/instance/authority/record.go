@@ -13,13 +13,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// Holds: the newest record that was read names this run.
+// Holds reports whether the newest Lease record names this run as the holder.
 func (g *Guard) Holds() bool {
 	st := g.State()
 	return st.Record != nil && !st.Incredible && st.Record.Holder.Same(st.Self)
 }
 
-// Promoting: this run's server is told to become PRIMARY.
+// Promoting reports whether an operation is promoting this run's server.
 func (g *Guard) Promoting() bool {
 	if !g.Holds() {
 		return false
@@ -28,8 +28,8 @@ func (g *Guard) Promoting() bool {
 	return op != nil && (op.Phase == ag.PhasePromoting || op.Phase == ag.PhasePublishing)
 }
 
-// Settled is the record when no operation runs. Whether one that was seen still does is read anew: clients
-// wait for its end.
+// Settled returns the Lease record if this run holds it and no operation is in progress, and otherwise nil. If the last
+// record had an operation, it reads the Lease again, because clients are waiting.
 func (g *Guard) Settled(ctx context.Context) (*ag.Authority, error) {
 	record := g.State().Record
 	if record != nil && record.Operation != nil {
@@ -47,7 +47,7 @@ func (g *Guard) Settled(ctx context.Context) (*ag.Authority, error) {
 	return record, nil
 }
 
-// RecordRule is R18: it counts only when this very swap is answered with success.
+// RecordRule writes the commit rule into the Lease (R18). The caller may rely on the new rule only if the error is nil.
 func (g *Guard) RecordRule(ctx context.Context, before ag.Authority, rule ag.CommitRule) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*g.Timing().Call)
 	defer cancel()
@@ -68,9 +68,8 @@ func (g *Guard) RecordRule(ctx context.Context, before ag.Authority, rule ag.Com
 	return nil
 }
 
-// JudgePending looks at a configuration commit that waits for its quorum: for
-// more than 60 s it is a condition while authority is proven; without proof the server
-// is the primary of a minority, and goes offline.
+// JudgePending handles a configuration change that has waited for its quorum for more than 60 s. With proof of authority it
+// only reports that; without, it takes the group offline.
 func (g *Guard) JudgePending(ctx context.Context, s *local.Session, reading local.State) error {
 	pending := g.State().PendingCommit(reading.Pending, g.Clock.Now().Mono)
 	g.View.Update(func(v *local.View) { v.CommitPending = pending != lease.PendingNothing })

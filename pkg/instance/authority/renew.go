@@ -21,15 +21,15 @@ import (
 // fails at once.
 const retryPause = 200 * time.Millisecond
 
-// LeaseLoop reads the Lease every renew interval, and renews it instead while this run
-// is its holder. It runs apart from writeLeaseLoop: a slow API server
-// must not hold up the server's renewals, nor a slow server those of the Lease.
+// LeaseLoop runs LeaseRounds on a thread of its own. It is separate from WriteLeaseLoop, so that a slow API server and a
+// slow SQL Server do not delay each other's renewals.
 func (g *Guard) LeaseLoop(ctx context.Context) {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	g.LeaseRounds(ctx)
 }
 
+// LeaseRounds reads the Lease at every renew interval, or renews it while this run is the holder, until ctx ends.
 func (g *Guard) LeaseRounds(ctx context.Context) {
 	var newest *coordinationv1.Lease
 	failures := 0
@@ -90,7 +90,7 @@ func (g *Guard) readTick(ctx context.Context, newest *coordinationv1.Lease) (_ *
 	g.apiAnswered("read")
 	switch g.applyLease(l, sent.Mono, false) {
 	case lease.StandingNoProof:
-		// R4: the Lease's loss is not the database's. The controller makes it anew.
+		// Losing the Lease must not take the databases down (R4). The operator recreates it.
 		return l, g.askPeers(ctx) || g.State().GrantedEpoch == 0
 	case lease.StandingHolder:
 		// A grant that was read is no proof yet, only a renewal is: it follows at once.
@@ -113,6 +113,7 @@ func (g *Guard) apiFailed(verb string, err error) {
 	g.LogOnce("API server", err)
 }
 
+// ReadLease reads the Lease with the timeout of one call. It returns nil if there is none.
 func (g *Guard) ReadLease(ctx context.Context) (*coordinationv1.Lease, error) {
 	ctx, cancel := context.WithTimeout(ctx, g.Timing().Call)
 	defer cancel()
@@ -129,7 +130,7 @@ func (g *Guard) renewLease(ctx context.Context, newest *coordinationv1.Lease, se
 	return g.api.UpdateLease(ctx, l)
 }
 
-// applyLease takes in what a request sent at that time has brought.
+// applyLease applies a Lease response, dated by the time at which its request was sent.
 func (g *Guard) applyLease(l *coordinationv1.Lease, sent time.Duration, renewed bool) lease.Standing {
 	a, why := g.records.Decode(l, g.Config.UID)
 	return g.applyRecord(a, why, sent, renewed)

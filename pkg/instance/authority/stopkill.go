@@ -9,10 +9,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// judgeStop is R7 for a primary that was told to stop. SQL Server waits for the statements that run, so that a long
-// batch can go on committing; nothing renews its leases any more, and another replica may be promoted when they have
-// ended. It takes no new logins: PRIMARY is what it said last. Where there is no other replica, it has all the time
-// of its clean stop.
+// judgeStop applies R7 to a primary that is stopping. SQL Server waits for running statements, so a long batch can keep
+// committing after the leases have expired and another replica was promoted. The server accepts no logins then, so its last
+// reported role counts. A server without other replicas gets the full time for its clean stop.
 func (g *Guard) judgeStop(v local.Facts) {
 	if v.Phase != local.PhaseStopping || v.LastRole != ag.RolePrimary || !g.Config.External || len(g.Replicas()) < 2 {
 		return

@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// store keeps the one lease.State of this run: every change goes through it. Both
-// renewal loops need it all the time, so that no write to the disk holds it up.
+// store holds the lease.State of this run, and every change goes through it. Disk writes never block readers, because both
+// renewal loops need the state all the time.
 type store struct {
 	// writing puts the writes in order; it is locked before mu.
 	writing sync.Mutex

@@ -17,14 +17,15 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// WriteLeaseLoop looks at the own server and renews SQL Server's write lease, on a
-// session that stays open. It also carries out R6 and R7.
+// WriteLeaseLoop runs WriteLeaseRounds on a thread of its own.
 func (g *Guard) WriteLeaseLoop(ctx context.Context) {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	g.WriteLeaseRounds(ctx)
 }
 
+// WriteLeaseRounds reads the local server's state, applies the kill rules R6 and R7, and renews SQL Server's write lease,
+// until ctx ends.
 func (g *Guard) WriteLeaseRounds(ctx context.Context) {
 	s := g.NewLeaseSession(g.suspect)
 	defer s.Close()
@@ -121,7 +122,7 @@ func (g *Guard) stepDown(ctx context.Context, s *local.Session, reading local.St
 	return after, err
 }
 
-// compareClocks is R6's look at both clocks.
+// compareClocks detects a jump of the wall clock (R6).
 func (g *Guard) compareClocks() {
 	now, jumped := g.Clock.Now(), false
 	g.change(func(st lease.State) lease.State {
@@ -133,15 +134,15 @@ func (g *Guard) compareClocks() {
 	}
 }
 
-// change is for what may reach the disk later, if it belongs there at all.
+// change applies f at once, and writes the result to the disk in the background.
 func (g *Guard) change(f func(lease.State) lease.State) {
 	_, err := g.store.learn(f)
 	g.LogOnce("memory", err)
 }
 
-// suspect is the server as a kill must see it: one that does not answer while this run
-// holds the Lease may have become PRIMARY after its last word. Nobody else may take
-// over as long as its manager renews, so it counts as one.
+// suspect returns the server as the kill rules must see it. A server that does not respond while this run holds the Lease
+// counts as PRIMARY: it may have been promoted since its last response, and no other replica can take over while the Lease
+// is renewed.
 func (g *Guard) suspect(v local.Facts) lease.Server {
 	server := v.ForLease()
 	if server.Role == ag.RoleUnknown && g.State().GrantedEpoch > 0 {

@@ -26,11 +26,11 @@ import (
 // the keeper of the primary stops counting it, then its copies are suspended.
 
 const (
-	// AsidePatience is how long a stop is held up by that.
+	// AsidePatience is the longest time for which stepping aside delays a stop.
 	AsidePatience = 5 * time.Second
-	// AsideFor is how long at most a primary goes on without a replica that has asked: it is away or back then.
+	// AsideFor is how long a primary excludes a replica from the commit rule after its last request.
 	AsideFor = time.Minute
-	// AsideEvery is the distance of two questions.
+	// AsideEvery is the interval at which a request to step aside is repeated.
 	AsideEvery = 100 * time.Millisecond
 )
 
@@ -61,14 +61,14 @@ func newAsides() *asides {
 	return &asides{by: map[string]asideRequest{}, asked: make(chan struct{}, 1)}
 }
 
-// ask enters a request, or tells what has become of it.
+// ask records a request, or returns its current answer.
 func (a *asides) ask(t ag.AsideTask, now time.Duration) ag.TaskAnswer {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	replica := t.Replica
 	r, ok := a.by[replica]
 	if ok && r.answer.State == ag.TaskRefused {
-		delete(a.by, replica) // whoever asks again may get another answer
+		delete(a.by, replica) // a new request may get another answer
 		return r.answer
 	}
 	if !ok || now >= r.until || t.Leaves && !r.leaves {
@@ -130,7 +130,7 @@ func (a *asides) returned(synchronized []string) {
 	}
 }
 
-// back: these secondaries count again.
+// back removes the requests of these secondaries, so that commits wait for them again.
 func (a *asides) back(names []string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -139,14 +139,15 @@ func (a *asides) back(names []string) {
 	}
 }
 
-// forget: this run is no primary any more.
+// forget clears step-aside requests when this server is no longer the primary.
 func (a *asides) forget() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	clear(a.by)
 }
 
-// LetAside answers a secondary that is about to stop, or whoever is about to take one out of the commit rule.
+// LetAside asks the primary's keeper to take a secondary out of the commit rule. The caller repeats the request until the
+// answer is final.
 func (keeper *Keeper) LetAside(t ag.AsideTask) ag.TaskAnswer {
 	record := keeper.authority.State().Record
 	switch {
@@ -165,13 +166,14 @@ func (keeper *Keeper) countReturned(synchronized []string) {
 	}
 }
 
-// synchronousSecondary: commits wait for this server.
+// synchronousSecondary reports whether commits on the primary wait for this server.
 func (keeper *Keeper) synchronousSecondary(v local.Facts) bool {
 	return keeper.HasLease() && v.Alive && v.LocalKnown && v.Local.Role == ag.RoleSecondary && len(v.Local.Following) > 0 &&
 		slices.ContainsFunc(keeper.Replicas(), func(r config.Replica) bool { return r.Name == keeper.Identity.Pod && r.Mode == ag.ModeSynchronous })
 }
 
-// BeginAside steps aside once in a run of the server; the stop goes on when that is over.
+// BeginAside steps aside in the background, once for each start of the server. NeedsAside reports when the stop can
+// continue.
 func (keeper *Keeper) BeginAside(ctx context.Context) {
 	if !keeper.aside.CompareAndSwap(asideNotYet, asideUnderWay) {
 		return
@@ -224,8 +226,8 @@ func (keeper *Keeper) stepAside(ctx context.Context) error {
 	}
 }
 
-// suspendOwn writes the names first: a copy that nobody knows of would stay suspended as if a person
-// had done it.
+// suspendOwn suspends the local secondary databases. It stores their names first; otherwise they would look suspended by a
+// person and stay so.
 func (keeper *Keeper) suspendOwn(ctx context.Context, s *local.Session, databases []string) error {
 	err := keeper.Objects.Update(func(o *volume.Objects) {
 		for _, name := range databases {
@@ -267,8 +269,8 @@ func (keeper *Keeper) ResumeRounds(ctx context.Context) {
 	}
 }
 
-// resumeOwn is one round. A replica that may hold what others lack, or lacks what they have, is the
-// controller's to help: status tells it which copies no person has suspended.
+// resumeOwn resumes the databases that a stop has suspended. It leaves a replica that may have diverged to the operator,
+// which finds the names in the status.
 func (keeper *Keeper) resumeOwn(ctx context.Context, s *local.Session) error {
 	l, err := keeper.authority.ReadLease(ctx)
 	if err != nil {

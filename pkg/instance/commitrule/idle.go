@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// checkpointTimeout bounds CHECKPOINT in all idle databases: what it has begun it goes on with.
+// checkpointTimeout limits the wait for CHECKPOINT in all idle databases. The server completes one that has begun.
 const checkpointTimeout = 2 * time.Second
 
 // WakeRounds wakes idle databases in a group without a Lease, which has no keeper to do it.

@@ -28,7 +28,7 @@ func (a *joiningCount) any() bool {
 	return a.n > 0
 }
 
-// leave calls over when the last one has joined.
+// leave runs the callback when no database is joining any more.
 func (a *joiningCount) leave(over func()) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -40,8 +40,8 @@ func (a *joiningCount) leave(over func()) {
 // aloneAgain is how often the secondaries are asked to stay aside while a database joins.
 const aloneAgain = AsideFor / 3
 
-// WithoutSecondaries lets commits go on without the secondaries until done is called. Where each commit has to wait for them, the
-// database that joins is closed meanwhile.
+// WithoutSecondaries lets commits proceed without the secondaries until done is called. If the policy requires secondaries
+// it does nothing, and the joining database is unavailable meanwhile.
 func (keeper *Keeper) WithoutSecondaries(ctx context.Context) (done func(), err error) {
 	var others []string
 	for _, r := range keeper.Replicas() {

@@ -28,7 +28,7 @@ type Authority interface {
 type Keeper struct {
 	*local.Server
 	authority Authority
-	// asides and alones are used on the primary.
+	// asides and joining are used on the primary.
 	asides  *asides
 	joining joiningCount
 	// aside is how far this server, as a secondary, has stepped aside for its stop.

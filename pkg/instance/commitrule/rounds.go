@@ -15,8 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// briskKeeping is the pause of the keeper while its server is being promoted, and until k is met or
-// lowered: nobody can write before.
+// briskKeeping is the keeper's interval during a promotion and until the commit rule is met or lowered, because commits are
+// blocked until then.
 const briskKeeping = 250 * time.Millisecond
 
 // ruleLoop keeps the commit rule while this run holds the Lease and its server is PRIMARY
@@ -38,6 +38,7 @@ type ruleLoop struct {
 // longestRetry bounds the doubling pause after a refused ALTER.
 const longestRetry = 16 * time.Second
 
+// KeepRounds maintains the commit rule while this run is the primary, until ctx ends.
 func (keeper *Keeper) KeepRounds(ctx context.Context) {
 	k := &ruleLoop{keeper: keeper, s: keeper.NewSession(), databases: keeper.NewDatabaseReader()}
 	defer k.s.Close()
@@ -85,7 +86,7 @@ func (k *ruleLoop) pause() time.Duration {
 	return k.keeper.Timing().Renew
 }
 
-// mayKeep: the Lease names this run, and the server said PRIMARY, or is about to.
+// mayKeep reports whether this run holds the Lease and its server is PRIMARY or being promoted.
 func (keeper *Keeper) mayKeep() bool {
 	v := keeper.View.Snapshot()
 	return v.Serving() && keeper.authority.Holds() && (v.LocalKnown && v.Local.Role == ag.RolePrimary || keeper.authority.Promoting())
@@ -174,7 +175,7 @@ func (k *ruleLoop) alter(ctx context.Context, step lease.RuleStep) {
 	}()
 }
 
-// answered: no ALTER was under way when this round's reading began. Its error is told once.
+// answered reports whether no ALTER was in progress when this round's reading began. It returns the error of an ALTER once.
 func (k *ruleLoop) answered() (bool, error) {
 	if k.altering == nil {
 		return true, nil

@@ -37,7 +37,7 @@ type Config struct {
 	UID       string `json:"uid"`
 	// Group is the availability group's T-SQL name; empty for a standalone instance.
 	Group string `json:"group,omitempty"`
-	// External: CLUSTER_TYPE = EXTERNAL. Only then are there leases to hold.
+	// External is true for CLUSTER_TYPE = EXTERNAL. Only such a group has leases.
 	External bool `json:"external,omitempty"`
 	// Lease is the name of the authority's Lease; empty when there is none.
 	Lease string `json:"lease,omitempty"`
@@ -76,7 +76,7 @@ type Replica struct {
 	Mode ag.Mode `json:"mode"`
 }
 
-// Timing are the numbers of the write lease.
+// Timing holds the intervals and timeouts of the Lease and the write lease.
 type Timing struct {
 	Renew metav1.Duration `json:"renew"`
 	Call  metav1.Duration `json:"call"`
@@ -86,7 +86,7 @@ type Timing struct {
 	M     metav1.Duration `json:"margin"`
 }
 
-// Health says when a server is beyond saving.
+// Health sets when failed health checks kill a primary.
 type Health struct {
 	// Threshold is system, resource or query_processing.
 	Threshold string `json:"threshold"`
@@ -97,7 +97,7 @@ type Health struct {
 	Failures int32 `json:"failures"`
 }
 
-// PreStop is the hand-over when a primary's pod is told to stop.
+// PreStop configures the switchover when the primary's pod is told to stop.
 type PreStop struct {
 	Enabled bool            `json:"enabled"`
 	Timeout metav1.Duration `json:"timeout"`
@@ -353,11 +353,12 @@ func (c Config) ReplicaNames() []string {
 	return names
 }
 
-// Address of a replica's manager by its stable name.
+// ManagerAddress returns the address of a replica's instance manager.
 func (c Config) ManagerAddress(replica string) string {
 	return c.Address(replica, v1alpha1.PortManager)
 }
 
+// Address returns a replica's stable DNS name with the port.
 func (c Config) Address(replica string, port int32) string {
 	return fmt.Sprintf("%s.%s.%s.svc:%d", replica, c.Name, c.Namespace, port)
 }

@@ -39,8 +39,10 @@ func DefaultOptions() Options {
 	}
 }
 
+// StateDir returns the instance manager's directory on the data volume.
 func (o Options) StateDir() string { return filepath.Join(o.DataDir, ".kubectl-mssql") }
 
+// Credentials returns the TLS files for calls between the operator and instance managers.
 func (o Options) Credentials() managerapi.Files {
 	return managerapi.Files{
 		Cert: filepath.Join(o.TLSDir, "manager.crt"),

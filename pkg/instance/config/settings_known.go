@@ -47,7 +47,7 @@ func UndocumentedSettings(conf map[string]string) []string {
 	for _, key := range slices.Sorted(maps.Keys(conf)) {
 		section, name, _ := strings.Cut(strings.ToLower(key), ".")
 		if section == "traceflag" && strings.HasPrefix(name, "traceflag") {
-			continue // the flags are numbered by whoever writes them
+			continue // users choose the numbers of these keys
 		}
 		if !slices.Contains(strings.Fields(documented[section]), name) {
 			out = append(out, key)

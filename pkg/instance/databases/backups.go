@@ -33,7 +33,7 @@ func (m *Maintainer) BackupRounds(ctx context.Context) {
 	}
 }
 
-// ReadBackups enters the history in the view, or why it cannot be read.
+// ReadBackups stores the backup history in the view, or the reason why it cannot be read.
 func (m *Maintainer) ReadBackups(ctx context.Context, s *local.Session) {
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()

@@ -49,7 +49,7 @@ func (m *Maintainer) askPeer(ctx context.Context, replica, name string) (ag.Peer
 	return m.Peers.Database(ctx, m.Peer(replica), name)
 }
 
-// Database implements managerapi.Handler.
+// Describe reports what this server has under a database name, for the instance manager of another replica.
 func (m *Maintainer) Describe(ctx context.Context, name string) (ag.PeerDatabase, error) {
 	c, _, err := m.DialStrongest(ctx)
 	if err != nil {

@@ -83,7 +83,7 @@ func (r record) Delete(name, family string) error {
 	return r.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { return objectsync.Delete(x, name, family, now) })
 }
 
-// BeginRecord: a group that was just made has no history.
+// BeginRecord marks the record as complete, as it is for a group that was just created.
 func (m *Maintainer) BeginRecord() error {
 	return record{m}.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { x.Complete = true; return x })
 }
@@ -104,7 +104,7 @@ type recordKeeper struct {
 	logsAt time.Duration
 }
 
-// epoch numbers the primaries one after the other. Without a Lease the record does: whoever becomes PRIMARY is the next.
+// epoch numbers the successive primaries. Without a Lease, a new primary takes the record's number plus one.
 func (k *recordKeeper) epoch() int64 {
 	if k.m.HasLease() {
 		return k.m.deps.LeaseState().GrantedEpoch
@@ -115,6 +115,7 @@ func (k *recordKeeper) epoch() int64 {
 	return k.own
 }
 
+// RecordRounds updates the record of databases on the primary, and copies it on a secondary, until ctx ends.
 func (m *Maintainer) RecordRounds(ctx context.Context) {
 	k := &recordKeeper{m: m, s: m.NewSession(), record: record{m}, held: heldOwners{}}
 	defer k.s.Close()

@@ -17,9 +17,9 @@ import (
 // OwnerPatience is how long a new primary waits for the login of a database's owner, which may still be copied to it.
 const OwnerPatience = 10 * time.Minute
 
-// restoreSettings puts in force what databases had on the last primary: a copy belongs to whoever it was made by, and
-// TRUSTWORTHY and DB_CHAINING are off on it. While only the owner's login is missing the rest is not repeated, as people may
-// have changed it since; after a while the database keeps the owner that it has.
+// restoreSettings applies the settings that databases had on the last primary: a seeded copy belongs to the login that
+// created it, and has TRUSTWORTHY and DB_CHAINING off. While only the owner's login is missing, the other settings are not
+// applied again, because people may have changed them. After OwnerPatience the database keeps its current owner.
 func (k *recordKeeper) restoreSettings(ctx context.Context, list []objectsync.Restore, epoch int64) error {
 	c, _, err := k.m.DialStrongest(ctx)
 	if err != nil {

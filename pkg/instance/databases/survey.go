@@ -87,7 +87,7 @@ func (s *survey) readCollation(ctx context.Context, c mssql.Conn) error {
 	return err
 }
 
-// readUsers goes on after a database that SQL Server refuses to read.
+// readUsers returns the users without a login. It skips a database that SQL Server refuses to read.
 func readUsers(ctx context.Context, c mssql.Conn) (ag.Users, error) {
 	var users ag.Users
 	databases, err := firstRows(ctx, c, tsql.ReadableDatabases())

@@ -33,6 +33,7 @@ func (e *Error) Unwrap() error { return e.Err }
 // ExitCode is the code for the process.
 func (e *Error) ExitCode() int { return e.Code }
 
+// Errorf returns an error with an exit code and a formatted message.
 func Errorf(code int, format string, args ...any) *Error {
 	return &Error{Code: code, Err: fmt.Errorf(format, args...)}
 }

@@ -16,7 +16,7 @@ type Clock interface {
 	Now() lease.Instant
 }
 
-// SystemClock are the real ones, Mono counted from the machine's start.
+// SystemClock is the machine's clock. Its monotonic time counts from the boot.
 type SystemClock struct{}
 
 func (SystemClock) Now() lease.Instant {

@@ -15,11 +15,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// dacConn is the second way in for the session that keeps the write lease: the dedicated administrator
-// connection, for which SQL Server reserves a worker thread. Sessions that wait for each other can take all
-// others, and then neither an open session nor a new one gets an answer; a logon trigger may refuse new ones.
-// There is only one such connection, and people need it to help the server: it is used while this server may be
-// the primary, until a login works again, and closed after each round.
+// dacConn is the fallback of the session that renews the write lease: the dedicated administrator connection, for which SQL
+// Server reserves a worker thread. It helps when blocked sessions occupy all other threads, or a logon trigger refuses
+// logins. People need this single connection too, so it is used only while the server may be the primary and normal logins
+// fail, and is closed after each round.
 type dacConn struct {
 	// suspect returns the server as the kill rules see it.
 	suspect func(Facts) lease.Server
@@ -65,7 +64,7 @@ func explainTrigger(err error) error {
 // not documented. Without it the server counts as silent, and loses its role in time.
 const failedRenewals = 2
 
-// heard enters how an attempt on the normal port ended.
+// heard records the result of an attempt on the normal port.
 func (a *dacConn) heard(err error) {
 	var e *ag.Error
 	switch {
@@ -135,7 +134,7 @@ func (s *Session) Rest() {
 	}
 }
 
-// MaybePrimary: the server says PRIMARY, or said so last and does not answer.
+// MaybePrimary reports whether the server is PRIMARY, or was at its last response and does not respond now.
 func MaybePrimary(s lease.Server) bool {
 	return s.Role == ag.RolePrimary || s.Role == ag.RoleUnknown && s.LastRole == ag.RolePrimary
 }

@@ -35,6 +35,7 @@ type Databases struct {
 // DatabasesAge is for how long an answer is shown: an older one says nothing about the present.
 const DatabasesAge = 45 * time.Second
 
+// Fresh reports whether the reading is recent enough to describe the present.
 func (d Databases) Fresh(now time.Duration) bool {
 	return d.AskedAt > 0 && now-d.AskedAt <= DatabasesAge
 }
@@ -61,6 +62,7 @@ type databasesAnswer struct {
 	err   error
 }
 
+// NewDatabaseReader returns a reader for one loop. The caller must close it.
 func (srv *Server) NewDatabaseReader() *DatabaseReader {
 	return &DatabaseReader{s: srv.NewSession(), limit: srv.Timing().Q}
 }
@@ -127,8 +129,8 @@ func (r *DatabaseReader) Look(ctx context.Context, local State) error {
 	return last.err
 }
 
-// Await adds the databases to local. It waits for q at most, and then says no until a later call finds the answer. An
-// answer that began under another role or configuration is an old picture: it is dropped.
+// Await adds the databases to local. If the answer takes longer than the statement timeout, it returns false and a later
+// call gets it. It discards an answer that began under another role or configuration.
 func (r *DatabaseReader) Await(ctx context.Context, local *State) (bool, error) {
 	r.begin(ctx, *local)
 	t := time.NewTimer(r.s.srv.Timing().Q)

@@ -32,9 +32,8 @@ const (
 	refusalLasts = time.Minute
 )
 
-// LoginLoop keeps the login kubectl_mssql in step with the mounted password, checks the
-// server's name once a start, and feeds /startup and /ready: login and query of a
-// unique token.
+// LoginLoop keeps the password of kubectl_mssql equal to its Secret, checks the server's name once after each start, and
+// tests a login and a query for the readiness probe, until ctx ends.
 func (srv *Server) LoginLoop(ctx context.Context) {
 	for n := 1; ; n++ {
 		wait := LoginInterval
@@ -49,6 +48,7 @@ func (srv *Server) LoginLoop(ctx context.Context) {
 	}
 }
 
+// EnterLogin records the result of a login test in the view.
 func (srv *Server) EnterLogin(ctx context.Context, err error) {
 	if ctx.Err() != nil {
 		return
@@ -220,7 +220,7 @@ func (srv *Server) makeLoginOn(ctx context.Context, c mssql.Conn, setPassword bo
 	return nil
 }
 
-// RandomPassword satisfies every policy, and nobody needs to know it.
+// RandomPassword returns a random password that satisfies every password policy.
 func RandomPassword() (string, error) {
 	b := make([]byte, 24)
 	if _, err := rand.Read(b); err != nil {
@@ -275,8 +275,8 @@ func (srv *Server) checkName(ctx context.Context, c mssql.Conn, mayChange bool) 
 // errRestarting is why logins do not work just now.
 var errRestarting = errors.New("the server restarts under its new name")
 
-// DialStrongest logs in as sysadmin; owner is the login that then gets what is made. Where that is not
-// possible, the operator's own login has to do.
+// DialStrongest logs in as sysadmin, and returns in owner the login that must own what the session creates. If that fails,
+// it logs in as the operator's login, and owner is empty.
 func (srv *Server) DialStrongest(ctx context.Context) (c mssql.Conn, owner string, err error) {
 	if c, err = srv.DialSysadmin(ctx); err == nil {
 		return c, OperatorLogin, nil

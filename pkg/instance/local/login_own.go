@@ -22,7 +22,7 @@ import (
 const ManagerLogin = "kubectl_mssql_manager"
 
 const (
-	// ownLoginInterval is how often the login is tried, so that one that somebody has dropped comes back.
+	// ownLoginInterval is how often the login is tested, so that it is recreated if it was dropped.
 	ownLoginInterval = time.Minute
 )
 
@@ -32,6 +32,7 @@ func refused(err error) bool {
 	return errors.As(err, &e) && e.Kind == ag.ErrLogin
 }
 
+// DialOwn logs in with the instance manager's own login.
 func (srv *Server) DialOwn(ctx context.Context) (mssql.Conn, error) {
 	own := srv.Login.Get()
 	if own.Password == "" {
@@ -155,8 +156,8 @@ func (srv *Server) FollowSASecret(ctx context.Context) error {
 	return srv.Login.Applied(own, mark)
 }
 
-// NoteSASecret enters on a secondary that the primary has given sa the password of its Secret. Otherwise this server, once it
-// is the primary itself, would take what a person has set since for an older password.
+// NoteSASecret records on a secondary that sa has the password of its Secret. Otherwise this server would, as the primary,
+// overwrite a password that a person has set since.
 func (srv *Server) NoteSASecret(here []ag.Login) {
 	wanted, err := ReadPassword(srv.Options.SAPasswordFile)
 	own := srv.Login.Get()
@@ -181,7 +182,7 @@ func (srv *Server) PasswordWorks(ctx context.Context, login, password string) (b
 	if !errors.As(err, &e) || e.Kind != ag.ErrLogin {
 		return false, err
 	}
-	// Whoever hears that the login is disabled, expired or must change its password has given the right one.
+	// The server reports a disabled login or an expired password only if the password is right.
 	return e.Has(18470) || e.Has(18487) || e.Has(18488), nil
 }
 

@@ -103,7 +103,7 @@ func Sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// LogOnce logs a problem when it is new, and its end.
+// LogOnce logs a problem when its text changes, and logs its end when err is nil.
 func (srv *Server) LogOnce(key string, err error) {
 	text := ""
 	if err != nil {
@@ -145,7 +145,7 @@ func (srv *Server) Replicas() []config.Replica {
 // Timing of the write lease.
 func (srv *Server) Timing() ag.Timing { return srv.Config.Timing.AG() }
 
-// Peer is a replica by the name that its server goes by.
+// Peer returns the address of a replica's instance manager. The case of the server name does not matter.
 func (srv *Server) Peer(server string) managerapi.Peer {
 	for _, r := range srv.Replicas() {
 		if strings.EqualFold(r.Name, server) {
@@ -155,6 +155,7 @@ func (srv *Server) Peer(server string) managerapi.Peer {
 	return managerapi.Peer{Name: server, Address: srv.Config.ManagerAddress(server)}
 }
 
+// LoginRecord returns the stored record of the group's logins. It is empty if the file belongs to another resource.
 func (srv *Server) LoginRecord() logins.Record {
 	o := srv.Objects.Get()
 	if o.Group != srv.Config.UID {

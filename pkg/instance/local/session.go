@@ -22,6 +22,7 @@ type Session struct {
 	admin *dacConn
 }
 
+// Open returns the connection, and logs in as the operator's login if there is none.
 func (s *Session) Open(ctx context.Context) (mssql.Conn, error) {
 	if s.conn != nil {
 		return s.conn, nil
@@ -46,6 +47,7 @@ func (s *Session) Open(ctx context.Context) (mssql.Conn, error) {
 	return c, nil
 }
 
+// Close closes the connection. The next use opens a new one.
 func (s *Session) Close() {
 	if s.conn != nil {
 		_ = s.conn.Close()

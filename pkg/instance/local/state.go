@@ -25,8 +25,8 @@ const SALogin = "sa"
 // DialFunc opens a session with the server in this container.
 type DialFunc func(ctx context.Context, user, password string) (mssql.Conn, error)
 
-// Loopback dials 127.0.0.1. The certificate is not verified, because nobody else can listen
-// on the container's own loopback while sqlservr does; seen gets it.
+// Loopback returns a dialer for a port on 127.0.0.1. It does not verify the certificate, because no other process can listen
+// on that port while sqlservr does; it records it for checkCertificate.
 func (srv *Server) Loopback(port int32) DialFunc {
 	d := &mssql.Dialer{AppName: "kubectl-mssql instance"}
 	address := net.JoinHostPort("127.0.0.1", strconv.Itoa(int(port)))
@@ -41,7 +41,7 @@ func (srv *Server) Loopback(port int32) DialFunc {
 
 // State is what the own server said of itself in one answer.
 type State struct {
-	// serverTime was read by the server before the answer arrived at received.
+	// serverTime was read by the server before the answer arrived at Received.
 	serverTime time.Time
 	Received   time.Duration
 	// Role is RoleNone when the server has no replica of the group.
@@ -49,7 +49,7 @@ type State struct {
 	GroupID  string
 	Sequence int64
 	K        int32
-	// LeaseTicks are what remains of the write lease, in the server's unit; leaseOff when the group has none.
+	// LeaseTicks is the remaining write lease, in the server's unit. LeaseOff is true if the group has none.
 	LeaseTicks int64
 	LeaseKnown bool
 	LeaseOff   bool
@@ -58,7 +58,7 @@ type State struct {
 	// Primary is whom the server says to follow: for people and for failsafe, never proof.
 	Primary    string
 	Configured []ag.ConfiguredReplica
-	// databases of the group are read apart, and may be older than the rest.
+	// Databases are read separately, and may be older than the other fields.
 	Databases
 }
 

@@ -20,6 +20,7 @@ type SysadminSession struct {
 	conn mssql.Conn
 }
 
+// Open returns the connection, and logs in if there is none.
 func (s *SysadminSession) Open(ctx context.Context) (mssql.Conn, error) {
 	if s.conn == nil {
 		c, err := s.srv.DialSysadmin(ctx)
@@ -31,6 +32,7 @@ func (s *SysadminSession) Open(ctx context.Context) (mssql.Conn, error) {
 	return s.conn, nil
 }
 
+// Close closes the connection. The next use opens a new one.
 func (s *SysadminSession) Close() {
 	if s.conn != nil {
 		_ = s.conn.Close()
@@ -60,10 +62,11 @@ const sysadminTimeout = 30 * time.Second
 // NewSysadminSession returns a session that logs in on first use.
 func (srv *Server) NewSysadminSession() *SysadminSession { return &SysadminSession{srv: srv} }
 
-// ErrNoLogin: no login here has the SID of an owner. One that was made on a single server, as the operator's own login is,
-// has another SID on each.
+// ErrNoLogin means that no login on this server has the SID. A login that was created separately on each server has a
+// different SID on each.
 var ErrNoLogin = errors.New("this server has no login with the SID")
 
+// PrincipalName returns the name of the login with a hexadecimal SID, or ErrNoLogin.
 func PrincipalName(ctx context.Context, c mssql.Conn, sid string) (string, error) {
 	b, err := hex.DecodeString(sid)
 	if err != nil {

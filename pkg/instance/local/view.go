@@ -31,19 +31,19 @@ type View struct {
 	Facts
 }
 
-// Facts is one consistent reading of view; instants are monotonic.
+// Facts is a consistent copy of the View. Its times are monotonic.
 type Facts struct {
 	Phase Phase
 	// Alive: the process exists.
 	Alive bool
 	// Problems of the settings and the node, found before the start.
 	Problems []string
-	// acceptedAt is when a login last worked, accepted whether one did in this run of sqlservr.
+	// Accepted is true if a login has succeeded since sqlservr started, and AcceptedAt is when one last did.
 	Accepted   bool
 	AcceptedAt time.Duration
 	// ShutOutAt is when a server that had accepted logins last refused just this program: others get in.
 	ShutOutAt time.Duration
-	// LoginProblem is why it does not, in words.
+	// LoginProblem is why the last login failed.
 	LoginProblem string
 	// OwnLoginProblem is why the manager has no login of its own, for people.
 	OwnLoginProblem string
@@ -94,13 +94,14 @@ type Facts struct {
 	// Reaches are the other replicas whose mirroring endpoints took one.
 	Reaches []string
 
-	// APIOK is when the API server last answered; apiKnown whether it ever did.
+	// APIOK is when the API server last responded. APIKnown is false if it never has.
 	APIOK    time.Duration
 	APIKnown bool
 	// CommitPending is a condition that the keeper sees.
 	CommitPending bool
 }
 
+// Update calls f with the lock held. f must replace slices instead of changing them, because snapshots share them.
 func (v *View) Update(f func(*View)) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -114,7 +115,7 @@ func (v *View) Snapshot() Facts {
 	return v.Facts
 }
 
-// Serving phases are those in which authority may be used.
+// Serving reports whether the server is in a phase in which it may use its authority to write.
 func (v Facts) Serving() bool {
 	return v.Alive && (v.Phase == PhaseStarting || v.Phase == PhaseRunning || v.Phase == PhaseHandover)
 }
@@ -128,7 +129,7 @@ func (v Facts) ForLease() lease.Server {
 	return s
 }
 
-// Saw enters an answer of the own server.
+// Saw records a response of the local server.
 func (v *View) Saw(s State) {
 	v.Update(func(v *View) {
 		if s.Role == ag.RolePrimary && v.LastRole != ag.RolePrimary && v.LastRole != ag.RoleUnknown {
@@ -173,7 +174,7 @@ func (v *View) refusedFor(now time.Duration) time.Duration {
 	return now - v.refusedAt
 }
 
-// Missed enters that the own server did not answer.
+// Missed records that the local server did not respond.
 func (v *View) Missed(why string) {
 	v.Update(func(v *View) { v.LocalKnown, v.LocalProblem = false, why })
 }
@@ -191,7 +192,7 @@ func (v *View) Reset(problems []string) {
 	})
 }
 
-// Copies is one reading of the group's copies.
+// Copies is one reading of the queues, the seedings and the mirroring endpoint.
 type Copies struct {
 	Known      bool
 	At         time.Duration
@@ -202,5 +203,6 @@ type Copies struct {
 	Endpoint   bool
 }
 
-// NewPrimaryFor bounds that: followers that take longer are not awaited so closely.
+// NewPrimaryFor is how long a primary counts as just promoted. Loops that clients wait for run more often in that time, and
+// others pause.
 const NewPrimaryFor = 30 * time.Second

@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// gauge is one value that is read off the view when somebody asks.
+// gauge is a metric that is computed from the view at each scrape.
 type gauge struct {
 	desc *prometheus.Desc
 	// value is false when it is not known now: then the metric is absent, not zero.

@@ -15,24 +15,22 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// Cadence of the readings for metrics, how long one may take at first, and for how long its
-// numbers are shown: old ones would look like a lag that stands still. A server with many databases
-// may need minutes for one, and gets them up to longestReading.
+// The interval of the readings for metrics, the first timeout of one, and the age after which its numbers are hidden,
+// because old ones would look like a constant lag. The timeout grows up to local.LongestReading.
 const (
 	CopiesInterval = 15 * time.Second
 	copiesTimeout  = 5 * time.Second
 	CopiesAge      = 3 * CopiesInterval
 )
 
-// copiesFresh is how old a reading may be for somebody who asks for the status; an older
-// one is made anew, and waited for at most reportWait. So nobody can make the server read
-// more often than that.
+// CopiesFresh is the age up to which a status request uses the last reading, which limits the load that requests can cause.
+// After that it waits up to reportWait for a new one.
 const (
 	CopiesFresh = 2 * time.Second
 	reportWait  = 2 * time.Second
 )
 
-// QueueRounds reads for metrics and for who asks, on a session of its own.
+// QueueRounds polls the queue sizes for /metrics and /status on its own session, until ctx ends.
 func (m *Monitor) QueueRounds(ctx context.Context) {
 	s := m.NewSession()
 	defer s.Close()

@@ -23,7 +23,7 @@ type Client interface {
 	Database(ctx context.Context, p managerapi.Peer, name string) (ag.PeerDatabase, error)
 }
 
-// IsUnsupported tells whether a manager is older than a question.
+// IsUnsupported reports whether an error means that the other instance manager is too old for the request.
 func IsUnsupported(err error) bool {
 	var status *managerapi.StatusError
 	return errors.As(err, &status) && status.Status == http.StatusNotFound
@@ -37,6 +37,7 @@ type CachingDialer struct {
 	last   map[string]string
 }
 
+// Dial connects to the address, with the last known IP address if the name cannot be resolved.
 func (d *CachingDialer) Dial(ctx context.Context, network, address string) (net.Conn, error) {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {

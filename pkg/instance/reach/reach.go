@@ -27,6 +27,7 @@ const (
 // ConnectFunc opens a connection to host:port, and closes it without sending anything.
 type ConnectFunc func(ctx context.Context, address string) error
 
+// ConnectTCP is the ConnectFunc of the real network.
 func ConnectTCP(ctx context.Context, address string) error {
 	c, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)
 	if err != nil {

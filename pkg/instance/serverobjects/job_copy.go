@@ -239,7 +239,8 @@ func writeMessage(ctx context.Context, c mssql.Conn, x objectsync.Change[ag.User
 	return c.Exec(ctx, tsql.AddMessage(*x.New))
 }
 
-// writeJob carries out one step. A job without its owner is not copied: as somebody else's it might do more than it may.
+// writeJob applies one change. It does not copy a job whose owner is missing, because under another owner the job might have
+// more rights.
 func writeJob(ctx context.Context, c mssql.Conn, x objectsync.Change[ag.Job], logins []ag.Login) error {
 	if x.New == nil {
 		return c.Exec(ctx, tsql.DropJob(x.Old.Name))

@@ -19,8 +19,8 @@ import (
 	logins "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// A group copies databases, not the logins that use them. So the manager of the primary tells the others which
-// there are, and each makes those of its own server equal (package objects decides how).
+// An availability group replicates databases, but not logins. The primary's instance manager therefore publishes its logins,
+// and each secondary makes its own equal. Package objectsync plans the changes.
 
 const (
 	// watchInterval is how often a primary's logins are read, askInterval how often the others ask for them.
@@ -29,8 +29,8 @@ const (
 	// restOfReading keeps a server with very many logins, of which one changes again and again, from being read all
 	// the time: a reading is followed by a pause of so many times its duration.
 	restOfReading = 10
-	// comparedAgain is how often a server is compared although the primary has nothing new: somebody may have
-	// changed it, and what was refused is tried again.
+	// comparedAgain is how often a secondary is compared even if the primary has no changes, to find local changes and to retry
+	// what was refused.
 	comparedAgain = time.Minute
 	// askTimeout limits one request to another instance manager, and loginWork the statements for one login.
 	askTimeout = 2 * time.Second
@@ -152,7 +152,7 @@ func (cp *Copier) copyOnce(ctx context.Context, s *local.SysadminSession, fresh 
 	return askInterval, errors.Join(jobs, cp.followLogins(ctx, s, v.Local.Primary, fresh))
 }
 
-// remember writes the record, if it has changed, before anybody acts on it.
+// remember stores the record if it has changed. It must succeed before the record is acted on.
 func (cp *Copier) remember(r logins.Record) error {
 	if o := cp.Objects.Get(); o.Group == cp.Config.UID && reflect.DeepEqual(o.Logins, r) {
 		return nil

@@ -12,7 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// Objects implements managerapi.Handler.
+// ListFor returns the list of logins and jobs for another replica, or nil if that replica has the current revision. The list
+// contains password hashes and must not be logged.
 func (cp *Copier) ListFor(ctx context.Context, replica string, r managerapi.ObjectsRequest) ([]byte, error) {
 	if r.Fresh {
 		cp.askRound(ctx, freshReading)
@@ -38,7 +39,8 @@ func (cp *Copier) ListFor(ctx context.Context, replica string, r managerapi.Obje
 	return l.list, nil
 }
 
-// AwaitLogins holds up a replica that is about to join its group: whoever is promoted must know the logins.
+// AwaitLogins delays a joining replica, for up to firstPass, until it has the primary's logins, which it needs if it is
+// promoted.
 func (cp *Copier) AwaitLogins(ctx context.Context, progress func(step string, percent int)) {
 	if cp.lists == nil {
 		return
@@ -67,7 +69,8 @@ func (cp *Copier) Compared() bool {
 	return l.revision != ""
 }
 
-// Status is for the operator; nil before anything was read.
+// Status returns the state of the copied objects for the operator, or nil if there is nothing to report. A problem that is
+// not empty replaces the last round's.
 func (cp *Copier) Status(now lease.Instant, problem string) *ag.ServerObjects {
 	notices := cp.LoginRecord().Told(now.Wall)
 	cp.logins.mu.Lock()

@@ -66,7 +66,7 @@ func (cp *Copier) readChanged(ctx context.Context, c mssql.Conn, w logins.Watche
 	now := cp.Clock.Now().Mono
 	cp.logins.took = 0
 	if len(record.Unsent) > 0 && cp.confirmed(now) {
-		record.Unsent = nil // before this reading adds what nobody was told of
+		record.Unsent = nil // before this reading adds changes that no replica has yet
 	}
 	if !fresh && !w.FirstSinceStart && record.Complete && digest == cp.logins.digest && list.Epoch == w.Epoch && now-cp.logins.readAt < comparedAgain {
 		return false, nil, cp.remember(record)

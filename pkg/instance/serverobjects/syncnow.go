@@ -19,7 +19,8 @@ const (
 	bringTimeout = 10 * time.Second
 )
 
-// awaitRound waits for the next round. Who has asked for it gets its end told by the channel that is returned.
+// awaitRound waits until the next round is due or requested. The caller must close the returned channel, if there is one,
+// after that round.
 func (cp *Copier) awaitRound(ctx context.Context, wait time.Duration) chan struct{} {
 	t := time.NewTimer(wait)
 	defer t.Stop()
@@ -81,7 +82,7 @@ func (cp *Copier) SyncNow(id string) ag.TaskAnswer {
 	return b.answer
 }
 
-// syncResult says what the newest comparison has left.
+// syncResult reports the logins and jobs that still differ after a comparison.
 func (cp *Copier) syncResult(done bool) ag.TaskAnswer {
 	text := "they were not compared in time"
 	if done {

@@ -99,7 +99,7 @@ func foreignFile(volume, data string) (bool, error) {
 	return foreign, err
 }
 
-// beginAgain does that before a start, and tells where the files are.
+// moveInterrupted calls beginAgain and logs the result.
 func moveInterrupted(o config.Options, log *slog.Logger, confs ...map[string]string) {
 	switch old, err := beginAgain(o, confs...); {
 	case err != nil:

@@ -47,7 +47,7 @@ func keepMaster(o config.Options, c config.Config, inForce map[string]string) (c
 		}
 		_, err := os.Stat(is)
 		if errors.Is(err, fs.ErrNotExist) {
-			continue // a new volume, or somebody has moved the file
+			continue // the volume is new, or the file was moved
 		}
 		if err != nil {
 			return c, nil, err

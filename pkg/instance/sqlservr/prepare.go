@@ -46,7 +46,7 @@ func InstallTLS(o config.Options) (config.TLSPaths, error) {
 
 const confName = "mssql.conf"
 
-// InstallConf writes it.
+// InstallConf writes mssql.conf, with a memory limit that fits the container.
 func InstallConf(o config.Options, c config.Config, paths config.TLSPaths) error {
 	c.MemoryLimitMB = memlimit.Fit(c.MemoryLimitMB, os.ReadFile)
 	path := filepath.Join(o.DataDir, confName)

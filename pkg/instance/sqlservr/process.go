@@ -25,6 +25,7 @@ type Reaper struct {
 	all bool
 }
 
+// NewReaper returns a reaper. The caller must run Collect, or no Process is ever seen to exit.
 func NewReaper() *Reaper {
 	return &Reaper{children: map[int]*Process{}, all: os.Getpid() == 1}
 }
@@ -143,10 +144,10 @@ func (c *Process) Kill() {
 func (c *Process) Sweep() {
 	c.r.mu.Lock()
 	defer c.r.mu.Unlock()
-	_ = syscall.Kill(-c.PID, syscall.SIGKILL) // ESRCH when nobody is left, the usual case
+	_ = syscall.Kill(-c.PID, syscall.SIGKILL) // ESRCH when no process is left, the usual case
 }
 
-// ExitCode is the code that a shell would show; only after ended.
+// ExitCode returns the code that a shell would show. It is valid after Ended is closed.
 func (c *Process) ExitCode() int {
 	if c.status.Signaled() {
 		return 128 + int(c.status.Signal())
@@ -154,7 +155,7 @@ func (c *Process) ExitCode() int {
 	return c.status.ExitStatus()
 }
 
-// Describe says in words how it ended; only after ended.
+// Describe says how the process exited. It is valid after Ended is closed.
 func (c *Process) Describe() string {
 	if c.status.Signaled() {
 		return fmt.Sprintf("exited because of signal %d (%s)", int(c.status.Signal()), c.status.Signal())

@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	// IdleTimeout is how long a task goes on although nobody asks for it any more.
+	// IdleTimeout is the time without a request after which a task is canceled.
 	IdleTimeout = 10 * time.Minute
 	// databasesAtOnce is how many tasks work on databases at the same time.
 	databasesAtOnce = 2
@@ -34,10 +34,9 @@ type Queue struct {
 
 	mu  sync.Mutex
 	now []*entry
-	// ended are final answers that nobody has heard yet, by the task's ID: several questions
-	// take turns, and each must get its own answer.
+	// ended holds the final answers that were not fetched yet, by task ID.
 	ended map[string]ended
-	// begun wakes taskRounds.
+	// begun passes new tasks to Serve.
 	begun chan *entry
 }
 
@@ -49,18 +48,19 @@ type ended struct {
 type entry struct {
 	doc    ag.Task
 	answer ag.TaskAnswer
-	// ctx ends when nobody has asked for a while.
+	// ctx is canceled after IdleTimeout without a request.
 	ctx    context.Context
 	cancel context.CancelFunc
 	forget *time.Timer
 }
 
+// NewQueue returns an empty queue. Tasks make progress only while Serve runs.
 func NewQueue() *Queue {
 	return &Queue{clock: clock.RealClock{}, begun: make(chan *entry, databasesAtOnce+agreedAtOnce), ended: map[string]ended{}}
 }
 
-// Ask begins a task, or tells how far it is. A final answer is given once: whoever has not
-// got it sends the task again, and each step looks first.
+// Ask begins a task, or reports its progress. A final answer is returned once; asking again after that begins the task
+// again.
 func (ts *Queue) Ask(t ag.Task) ag.TaskAnswer {
 	ts.mu.Lock()
 	defer ts.mu.Unlock()
@@ -74,7 +74,7 @@ func (ts *Queue) Ask(t ag.Task) ag.TaskAnswer {
 		return ts.now[i].answer
 	}
 	for _, x := range ts.now {
-		// A database may take hours. Under a later grant its work is nobody's any more.
+		// A database task can take hours, and a later grant makes it obsolete.
 		if x.doc.Kind == ag.TaskDatabase && t.Epoch > x.doc.Epoch {
 			x.cancel()
 		}
@@ -151,6 +151,7 @@ func (ts *Queue) tell(t *entry, answer ag.TaskAnswer) {
 	ts.now = slices.DeleteFunc(ts.now, func(x *entry) bool { return x == t })
 }
 
+// Refused returns the answer for a task that is not carried out.
 func Refused(format string, args ...any) ag.TaskAnswer {
 	return ag.TaskAnswer{State: ag.TaskRefused, Error: &ag.Error{Kind: ag.ErrConflict, Message: fmt.Sprintf(format, args...)}}
 }

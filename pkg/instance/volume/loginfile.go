@@ -15,8 +15,8 @@ import (
 	"sync"
 )
 
-// LoginFileName is the file with its password. It lies on the volume of master, which holds the login:
-// whoever restores or moves the volume has both.
+// LoginFileName is the file with the password of the instance manager's login. It is on the same volume as master, so the
+// two are restored or moved together.
 const LoginFileName = "login.json"
 
 // Login is the content of the file.
@@ -28,13 +28,14 @@ type Login struct {
 	SASecret string `json:"saSecret,omitempty"`
 }
 
+// LoginFile stores the Login. It is safe for concurrent use.
 type LoginFile struct {
 	mu sync.Mutex
 	document
 	now Login
 }
 
-// OpenLogin reads the file. One that cannot be read is like none: sa makes the login anew.
+// OpenLogin reads the file. With an error it returns an empty, usable file, and sa recreates the login.
 func OpenLogin(dir string) (*LoginFile, error) {
 	f := &LoginFile{document: document{path: filepath.Join(dir, LoginFileName), write: replacePrivate}}
 	b, err := os.ReadFile(f.path)
@@ -52,12 +53,14 @@ func OpenLogin(dir string) (*LoginFile, error) {
 	return f, nil
 }
 
+// Get returns the content.
 func (f *LoginFile) Get() Login {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.now
 }
 
+// Put replaces the content, and returns when it is on the disk.
 func (f *LoginFile) Put(next Login) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -69,7 +72,7 @@ func (f *LoginFile) Put(next Login) error {
 	return nil
 }
 
-// Applied enters that sa has the password of its Secret, unless the login was made anew meanwhile.
+// Applied records that sa has the password of its Secret, unless the login was recreated since own was read.
 func (f *LoginFile) Applied(own Login, mark string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -85,8 +88,8 @@ func (f *LoginFile) Applied(own Login, mark string) error {
 	return nil
 }
 
-// SecretMark is five digits: enough to see that a password has changed, or that the resource is another
-// one, and useless to somebody who looks for the password.
+// SecretMark returns five digits of an HMAC: enough to detect another password or resource, and too few to find the
+// password.
 func (l Login) SecretMark(resource, password string) string {
 	h := hmac.New(sha256.New, []byte(l.Password))
 	h.Write([]byte(resource + "\x00" + password))

@@ -56,7 +56,7 @@ func (r *Objects) BelongTo(uid string) {
 	}
 }
 
-// checksumMember holds the digest of all other members: whoever owns a database can overwrite the file with BACKUP.
+// checksumMember holds the digest of all other members, because the owner of a database can overwrite the file with BACKUP.
 const checksumMember = "checksum"
 
 // digest of a document without its checksum, however it is indented.
@@ -124,6 +124,7 @@ func (d *document) save(v any) error {
 	return nil
 }
 
+// ObjectsFile stores the Objects. It is safe for concurrent use.
 type ObjectsFile struct {
 	mu sync.Mutex
 	document
@@ -134,7 +135,7 @@ func newObjects(path string, write func(string, []byte) error) *ObjectsFile {
 	return &ObjectsFile{document: document{path: path, write: write, sign: sign}}
 }
 
-// OpenObjects puts a damaged file aside, and goes on without what it held.
+// OpenObjects reads the file. It renames a damaged one; with an error it returns an empty, usable file.
 func OpenObjects(dir string) (*ObjectsFile, error) {
 	f := newObjects(filepath.Join(dir, ObjectsFileName), replacePrivate)
 	b, err := os.ReadFile(f.path)
@@ -171,6 +172,7 @@ func (f *ObjectsFile) recall(text []byte) error {
 	return nil
 }
 
+// Get returns the content. The caller must not change its slices.
 func (f *ObjectsFile) Get() Objects {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -10,10 +10,8 @@ import (
 	"syscall"
 )
 
-// ReplaceFile makes path hold content, durably and at once: a crash leaves the old or
-// the new content, never a part. A file that already holds it is left alone, and on a full
-// volume a small one is written over: a server must start there, and be promoted, so that
-// somebody can make room.
+// ReplaceFile writes content durably and atomically, unless the file has it already. On a full volume it overwrites a small
+// file in place, because the server must be able to start and be promoted so that space can be freed.
 func ReplaceFile(path string, content []byte, mode fs.FileMode) error {
 	return writeFile(path, content, mode, exchangeFile)
 }
@@ -76,6 +74,7 @@ func overwriteFile(path string, content []byte, mode fs.FileMode) error {
 	return errors.Join(err, f.Chmod(mode), f.Sync(), f.Close())
 }
 
+// SyncDir makes the entries of a directory durable.
 func SyncDir(path string) error {
 	dir, err := os.Open(path)
 	if err != nil {

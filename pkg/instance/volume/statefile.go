@@ -18,9 +18,8 @@ import (
 // StateFileName is the file in the state directory that outlives the container.
 const StateFileName = "memory.json"
 
-// State is what a manager must not forget: it is on the disk before anybody is told.
-// Members that only a later release knows are kept (package jsonmerge): here they are about the
-// volume, in Authority about the custom resource, with which they go.
+// State is what must be on the disk before it is promised to others. Members that only a later release knows are preserved
+// (package jsonmerge); those in Authority are dropped with the custom resource.
 type State struct {
 	// Authority holds the highest epoch and rule number ever seen, and the seal (R4, R22).
 	Authority lease.Persisted `json:"authority"`
@@ -30,7 +29,7 @@ type State struct {
 	Runs int64 `json:"runs"`
 }
 
-// StateFile keeps persisted on the disk.
+// StateFile stores the State. It is safe for concurrent use.
 type StateFile struct {
 	mu sync.Mutex
 	document
@@ -41,8 +40,8 @@ type StateFile struct {
 
 func replacePrivate(path string, b []byte) error { return ReplaceFile(path, b, 0o600) }
 
-// OpenState reads what earlier runs left. Whoever owns a database can overwrite the file with
-// BACKUP … TO DISK: what it held proves nothing then, and the server starts all the same.
+// OpenState reads the state of earlier runs. The owner of a database can overwrite the file with BACKUP … TO DISK; a damaged
+// file is renamed and proves nothing, and the server still starts.
 func OpenState(dir, agUID string) (*StateFile, error) {
 	m := &StateFile{document: document{path: filepath.Join(dir, StateFileName), write: replacePrivate}}
 	b, err := os.ReadFile(m.path)

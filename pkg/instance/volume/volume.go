@@ -21,9 +21,8 @@ import (
 // LockFileName is the file in the state directory whose lock says: a run of this volume's server is alive.
 const LockFileName = "lock"
 
-// Check makes the state directory and says in words what is wrong with the
-// volume when it cannot. A full disk is no reason not to start: the server must come
-// up so that somebody can make room.
+// Check creates the state directory and explains what is wrong with an unusable volume. A full disk is no error, because the
+// server must start so that space can be freed.
 func Check(o config.Options) error {
 	info, err := os.Stat(o.DataDir)
 	switch {
@@ -60,7 +59,7 @@ func Check(o config.Options) error {
 	return nil
 }
 
-// ExplainAccess adds who may not do what, and what helps.
+// ExplainAccess adds the likely cause and the remedy to a file system error.
 func ExplainAccess(path string, err error) error {
 	switch {
 	case errors.Is(err, fs.ErrPermission):
@@ -120,13 +119,13 @@ func Lock(ctx context.Context, o config.Options, patience, every time.Duration) 
 // interrupted, the next start must set the password of sa.
 const FirstStartFileName = "first-start"
 
-// FirstStartPending: sa has not logged in since the volume was new.
+// FirstStartPending reports whether sa has never logged in since the volume was new.
 func FirstStartPending(o config.Options) bool {
 	_, err := os.Stat(filepath.Join(o.StateDir(), FirstStartFileName))
 	return err == nil
 }
 
-// FirstStartDone takes the mark away: sa has logged in.
+// FirstStartDone records that sa has logged in.
 func FirstStartDone(o config.Options) error {
 	err := os.Remove(filepath.Join(o.StateDir(), FirstStartFileName))
 	if errors.Is(err, fs.ErrNotExist) {
