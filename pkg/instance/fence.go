@@ -14,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
-// fenceOrder is one entry of the resource's annotation kubectl-mssql.io/fenced: keep
-// this replica's server stopped, the pod and its volume stay.
+// fenceOrder is one entry of the annotation kubectl-mssql.io/fenced. It keeps this replica's server stopped; the pod and its
+// volume stay.
 type fenceOrder = v1alpha1.FencedReplica
 
 // Cadence of reading the annotation, and how long the first reading may hold up a start.

@@ -49,8 +49,8 @@ type Ports struct {
 	Before *Loops
 }
 
-// Loops are the rounds of one run of the manager without its process: they neither start
-// nor end sqlservr. The server is seen as started and not yet accepting logins.
+// Loops are the loops of one run without the supervisor: they neither start nor stop sqlservr. The server begins as started
+// and not yet accepting logins.
 type Loops struct{ m *manager }
 
 type clockFunc func() lease.Instant

@@ -18,8 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// supervise runs sqlservr until the manager shall end; what it returns decides the
-// container's exit code.
+// supervise runs sqlservr until the instance manager must exit. Its result decides the container's exit code.
 func (m *manager) supervise(ctx context.Context, signals <-chan os.Signal) error {
 	order := m.firstFence(ctx)
 	for {
@@ -163,9 +162,8 @@ func drain[T any](ch <-chan T) {
 // stopTick is how often the plan of a stop is looked at.
 const stopTick = 200 * time.Millisecond
 
-// stop ends sqlservr: wait for the hand-over if handover allows and the plan says so,
-// SIGTERM, SIGKILL after the grace. A second SIGTERM cuts the hand-over short. It
-// returns nil after a clean stop.
+// stop stops sqlservr. If handover is true and the plan says so, it first waits for a switchover, which a second SIGTERM
+// cuts short. It then sends SIGTERM, and SIGKILL after the timeout. It returns nil after a clean stop.
 func (m *manager) stop(ctx context.Context, c *sqlservr.Process, signals <-chan os.Signal, handover bool) error {
 	began := m.Clock.Now().Mono
 	var stopping time.Duration
@@ -219,7 +217,7 @@ func (m *manager) stop(ctx context.Context, c *sqlservr.Process, signals <-chan 
 	}
 }
 
-// stopInput is what the plan of a stop looks at; stopping is when SIGTERM was sent, 0 when it was not.
+// stopInput returns the facts for planning a stop. stopping is when SIGTERM was sent, or 0.
 func (m *manager) stopInput(began, stopping time.Duration, handover bool) lease.StopInput {
 	now := m.Clock.Now().Mono
 	v := m.View.Snapshot()
@@ -266,8 +264,8 @@ func (m *manager) needed(op *ag.Operation) bool {
 		(strings.EqualFold(op.From, m.Identity.Pod) || strings.EqualFold(op.Target, m.Identity.Pod))
 }
 
-// killPatience is how long a killed process may take to go. One that hangs in the
-// kernel (dead storage) outlives it; the end of this process ends the container anyway.
+// killPatience is how long the supervisor waits for a killed process. One that hangs in the kernel takes longer, but the
+// container exits anyway.
 const killPatience = 10 * time.Second
 
 // killServer ends sqlservr at once and passes the reason on.

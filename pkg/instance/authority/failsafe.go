@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// askPeers tries to win a proof of authority from the other managers while the API
-// server is away (docs/concepts/failover.md). It returns whether it did.
+// askPeers asks the other instance managers to confirm this primary while the API server is unreachable
+// (docs/concepts/failover.md). It reports whether enough of them did.
 func (g *Guard) askPeers(ctx context.Context) bool {
 	v := g.View.Snapshot()
 	s := g.State()

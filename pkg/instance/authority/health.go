@@ -42,8 +42,7 @@ func (g *Guard) HealthLoop(ctx context.Context) {
 		case !lease.DiagnosticsBad(d, lease.Threshold(g.Config.Health.Threshold)):
 			failures = 0
 		case local.IsShutOut(err), err != nil && g.View.Snapshot().AdminAt > asked:
-			// A server that answers: it refuses this login, or has no free worker thread but that of its
-			// administrator connection.
+			// The server responds, but refuses this login or has a free worker thread only for the administrator connection.
 		default:
 			failures++
 		}
@@ -134,7 +133,7 @@ func number(v any) int {
 	return 0
 }
 
-// enterDiagnostics publishes an answer and carries out R7.
+// enterDiagnostics publishes the result of a health check, and has the server killed if R7 requires it.
 func (g *Guard) enterDiagnostics(d ag.Diagnostics, failures int) {
 	d.Failures = failures
 	now := g.Clock.Now().Mono

@@ -52,8 +52,8 @@ func (g *Guard) LeaseRounds(ctx context.Context) {
 	}
 }
 
-// quickRetries bounds the rounds that follow a failed one at once: within A after the
-// last proof every one of them counts, in a long outage they only make load.
+// quickRetries limits the immediate retries after a failed round. They matter shortly after the last proof; in a long outage
+// they only add load.
 const quickRetries = 10
 
 // leaseTick is one round: renew if it may, else read. It returns the newest object, and
@@ -69,8 +69,7 @@ func (g *Guard) leaseTick(ctx context.Context, newest *coordinationv1.Lease) (_ 
 			g.apiAnswered("renew")
 			return l, g.applyLease(l, sent.Mono, true) == lease.StandingHolder || g.askPeers(ctx)
 		case apierrors.IsConflict(err) || apierrors.IsNotFound(err):
-			// The record has changed, which is news and no failure: read it now, and
-			// renew in the next round, at once, if this run still may.
+			// A conflict is no failure: read the changed record now, and renew at once in the next round if this run still may.
 			newest, _ = g.readTick(ctx, newest)
 			return newest, false
 		}
@@ -93,7 +92,7 @@ func (g *Guard) readTick(ctx context.Context, newest *coordinationv1.Lease) (_ *
 		// Losing the Lease must not take the databases down (R4). The operator recreates it.
 		return l, g.askPeers(ctx) || g.State().GrantedEpoch == 0
 	case lease.StandingHolder:
-		// A grant that was read is no proof yet, only a renewal is: it follows at once.
+		// Reading a grant does not prove authority. Only a renewal does, so one follows at once.
 		v := g.View.Snapshot()
 		return l, !v.Serving() || !g.State().MayRenewLease(v.ForLease()).OK
 	case lease.StandingOther: // nothing to renew: the office is another's

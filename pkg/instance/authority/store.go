@@ -20,7 +20,7 @@ type store struct {
 	state lease.State
 	// stored is what the disk has.
 	stored lease.Persisted
-	// storing: what was learned is being written. failed is how the last such write ended.
+	// storing is true while a background write is in progress. failed is the result of the last one.
 	storing bool
 	failed  error
 
@@ -38,8 +38,8 @@ func (a *store) get() lease.State {
 	return a.state
 }
 
-// strictly makes a change that is a promise to others: it is on the disk before it is
-// seen, and when it cannot be persisted, nothing is changed.
+// strictly applies a change that is a promise to others. The change is on the disk before it is visible; if the write fails,
+// nothing changes.
 func (a *store) strictly(change func(lease.State) lease.State) (lease.State, error) {
 	a.writing.Lock()
 	defer a.writing.Unlock()
@@ -55,7 +55,7 @@ func (a *store) strictly(change func(lease.State) lease.State) (lease.State, err
 	}
 }
 
-// enter makes the change if the disk has what it must.
+// enter applies the change if the disk already has its persistent part.
 func (a *store) enter(change func(lease.State) lease.State) (next lease.State, done bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -66,10 +66,8 @@ func (a *store) enter(change func(lease.State) lease.State) (next lease.State, d
 	return next, done
 }
 
-// learn makes a change that is true whether the disk takes it or not: a full or stalled
-// volume must not make a manager act on an older truth, nor keep it from renewing. It is
-// written afterwards. The error is that of the last such write, for the log; the next
-// change tries again.
+// learn applies a change at once and writes it in the background, so that a full or stalled volume neither hides new facts
+// nor delays a renewal. The error is that of the last background write; the next change tries again.
 func (a *store) learn(change func(lease.State) lease.State) (lease.State, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -89,11 +89,12 @@ func (g *Guard) writeLeaseTick(ctx context.Context, s *local.Session) error {
 	return g.renewWriteLease(ctx, s, reading)
 }
 
-// latestStepDown bounds OFFLINE where its time is over already: the machine has stood still.
+// latestStepDown is the timeout for taking the group offline when the deadline has already passed, as after a pause of the
+// machine.
 const latestStepDown = time.Second
 
-// stepDown takes the group OFFLINE when nothing proves the authority to write any more, and
-// returns what the server says afterwards. One that is PRIMARY all the same is killed.
+// stepDown takes the group offline when the authority to write is no longer proven, and returns the server's state
+// afterwards. A server that is still PRIMARY is then killed by judge.
 func (g *Guard) stepDown(ctx context.Context, s *local.Session, reading local.State) (local.State, error) {
 	if !g.Config.External {
 		return reading, nil
@@ -151,7 +152,7 @@ func (g *Guard) suspect(v local.Facts) lease.Server {
 	return server
 }
 
-// judge carries out R6 and R7 on what the server just said, or on its silence.
+// judge applies the kill rules R6 and R7 to the server's response. local is nil if there was none.
 func (g *Guard) judge(reading *local.State) {
 	if !g.Config.External {
 		return

@@ -83,7 +83,8 @@ func (a *asides) ask(t ag.AsideTask, now time.Duration) ag.TaskAnswer {
 	return r.answer
 }
 
-// names are those that count now, and those of them that leave; waiting tells whether one has no answer yet.
+// names returns the replicas with a current request, and those of them that leave the group. waiting is true if a request
+// has no answer yet.
 func (a *asides) names(now time.Duration) (names, leaving []string, waiting bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -102,7 +103,7 @@ func (a *asides) names(now time.Duration) (names, leaving []string, waiting bool
 	return names, leaving, waiting
 }
 
-// tell answers those that a round of the keeper has counted out.
+// tell sets the final answer of these replicas' pending requests.
 func (a *asides) tell(names []string, answer ag.TaskAnswer) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -27,10 +27,11 @@ type ruleLoop struct {
 	// databases may take the server longer than a round.
 	databases *local.DatabaseReader
 	state     lease.Keeper
-	// altering brings the answer to an ALTER that is under way. It is awaited however long that takes:
-	// a canceled one may be carried out after the next (R18), and it waits for a quorum.
+	// altering receives the result of the ALTER in progress. There is no timeout: the statement waits for a quorum, and a
+	// canceled one could take effect after the next one (R18).
 	altering chan error
-	// refusals of ALTER in a row; no step is planned before retryAt then, because each writes the record first.
+	// refusals counts consecutive failures of ALTER. After one, no step is planned before retryAt, because each step writes the
+	// Lease first.
 	refusals int
 	retryAt  time.Duration
 }

@@ -287,7 +287,7 @@ func (c *Config) fill() {
 	}
 }
 
-// Validate says what is wrong, all of it.
+// Validate returns all problems of the configuration.
 func (c Config) Validate() error {
 	var errs []error
 	bad := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }

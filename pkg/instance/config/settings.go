@@ -15,9 +15,8 @@ const (
 	settingAddress   = "network.ipaddress"
 )
 
-// UsableSettings are the settings of spec.mssqlConf that reach the server, in lower case
-// as mssql.conf wants them; leftOut says of each other one why it does not. A setting
-// that would end the server, or lock the operator out, must not cost the user the server.
+// UsableSettings returns the settings of spec.mssqlConf that are applied, in lower case, and for each other one the reason.
+// It leaves out settings that would stop the server or lock the operator out.
 func UsableSettings(conf map[string]string) (usable map[string]string, leftOut []string) {
 	for _, key := range slices.Sorted(maps.Keys(conf)) {
 		value, lower := conf[key], strings.ToLower(key)

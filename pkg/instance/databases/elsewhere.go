@@ -15,11 +15,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// peerTimeout is for one question to another manager that asks its server.
+// peerTimeout limits one request to another instance manager, which queries its server.
 const peerTimeout = 3 * time.Second
 
-// others asks the managers of the other replicas what their servers have under a name. One that has never been in the
-// group has nothing that could be missed.
+// others asks the other replicas what they have under a database name. It ignores an unreachable replica that has never been
+// in the group.
 func (m *Maintainer) others(ctx context.Context, name string) []objectsync.Elsewhere {
 	var out []objectsync.Elsewhere
 	members := m.View.Snapshot().Local.Configured

@@ -41,7 +41,7 @@ func (h heldOwners) check(ctx context.Context, c mssql.Conn, d objectsync.Restor
 	return true, nil
 }
 
-// due forgets the databases that are mended, and leaves out those that were checked a short time ago.
+// due forgets the databases whose owner is correct, and leaves out those that were checked recently.
 func (h heldOwners) due(list []objectsync.Restore, now time.Duration) []objectsync.Restore {
 	maps.DeleteFunc(h, func(name string, _ heldOwner) bool {
 		return !slices.ContainsFunc(list, func(d objectsync.Restore) bool { return d.Name == name && d.Now.Owner != d.Was.Owner })

@@ -31,7 +31,7 @@ const (
 	recordTimeout = 10 * time.Second
 	// LogsEvery is the pause between two looks at transaction logs.
 	LogsEvery = time.Minute
-	// restoreAgain is the pause after settings could not be put in force.
+	// restoreAgain is the pause after settings could not be applied.
 	restoreAgain = time.Minute
 )
 
@@ -93,7 +93,7 @@ type recordKeeper struct {
 	m      *Maintainer
 	s      *local.Session
 	record record
-	// restoreAt is when settings are tried again that could not be put in force.
+	// restoreAt is when settings that could not be applied are tried again.
 	restoreAt time.Duration
 	// ownerless are databases whose last owner has no login here, and since when only that is missing.
 	ownerless map[string]time.Duration
@@ -170,7 +170,7 @@ func (k *recordKeeper) round(ctx context.Context, ask bool) error {
 	return nil
 }
 
-// look records what is in the group. A database on which a task works may leave it again.
+// look records the databases that are in the group, except those with a running task, which may leave it again.
 func (k *recordKeeper) look(ctx context.Context) error {
 	busy := k.m.deps.Busy()
 	seen, err := k.see(ctx)

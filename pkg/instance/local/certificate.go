@@ -50,7 +50,8 @@ func (s *certificateSeen) refused() bool {
 const certificateRefused = "SQL Server rejected the certificate in its Secret and created its own. Clients that verify the certificate cannot log in, " +
 	"the operator included. For the cause, see the lines about certificates in SQL Server's error log"
 
-// checkCertificate says so in the status. Loopback does not verify, so that nothing else here notices.
+// checkCertificate adds a problem to the status if the server rejected its certificate. No other check notices that, because
+// loopback connections do not verify it.
 func (srv *Server) checkCertificate() {
 	if !srv.certificate.refused() {
 		return

@@ -22,9 +22,9 @@ import (
 type dacConn struct {
 	// suspect returns the server as the kill rules see it.
 	suspect func(Facts) lease.Server
-	// wanted: the normal port has not answered in time, or refuses this program.
+	// wanted is true if the normal port has timed out or refuses the instance manager.
 	wanted bool
-	// open: the session is this connection now. since is when it first was; 0 for not yet.
+	// open is true while the session uses this connection. since is when it first did, or 0.
 	open  bool
 	since time.Duration
 	// failed renewals in a row over it.
@@ -60,8 +60,8 @@ func explainTrigger(err error) error {
 	return err
 }
 
-// failedRenewals is after how many the connection is of no use: whether a write lease can be renewed over it is
-// not documented. Without it the server counts as silent, and loses its role in time.
+// failedRenewals is the number of failures after which the connection is abandoned; Microsoft does not document whether it
+// can renew a write lease. The server then counts as unresponsive, and loses its role in time.
 const failedRenewals = 2
 
 // heard records the result of an attempt on the normal port.
@@ -107,14 +107,14 @@ func (a *dacConn) dial(ctx context.Context, srv *Server) mssql.Conn {
 	return c
 }
 
-// answered enters an answer for the health check.
+// answered records a response over this connection for the health check.
 func (a *dacConn) answered(srv *Server, at time.Duration) {
 	if a != nil && a.open {
 		srv.View.Update(func(v *View) { v.AdminAt = at })
 	}
 }
 
-// renewed enters how a renewal ended, and tells whether the connection is of no use.
+// renewed records the result of a renewal, and reports whether the connection must be abandoned.
 func (a *dacConn) renewed(err error) (useless bool) {
 	switch {
 	case a == nil || !a.open:

@@ -52,7 +52,7 @@ type DatabaseReader struct {
 	s *Session
 	// answer brings the reading that is under way; nil when there is none.
 	answer chan databasesAnswer
-	// limit of a reading. It begins with q, so that one that hangs is soon repeated, and grows with each that takes longer.
+	// limit is the timeout of a reading. It starts at the statement timeout, and grows after each reading that exceeds it.
 	limit time.Duration
 }
 
@@ -115,7 +115,7 @@ func (s *Session) ReadDatabases(ctx context.Context, local *State) error {
 	return nil
 }
 
-// Look begins the next reading once the last one has ended, and waits for none.
+// Look starts the next reading if the last one has ended, and returns that one's error. It does not wait.
 func (r *DatabaseReader) Look(ctx context.Context, local State) error {
 	var last databasesAnswer
 	select {

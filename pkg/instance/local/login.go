@@ -27,8 +27,8 @@ const (
 	// setupTimeout bounds the batches of the first start: a server that has just come up
 	// still recovers.
 	setupTimeout = 30 * time.Second
-	// refusalLasts is from when on a refusal of both logins is no part of a start any more: a new
-	// server refuses sa until its password is set, and everybody until its databases are converted.
+	// refusalLasts is how long refused logins count as part of a start. A new server refuses sa until its password is set, and
+	// all logins until its databases are upgraded.
 	refusalLasts = time.Minute
 )
 

@@ -63,8 +63,8 @@ func (srv *Server) DialSysadmin(ctx context.Context) (mssql.Conn, error) {
 var errOwnLogin = errors.New("ManagerLoginFailed: the instance manager cannot log in as " + ManagerLogin + ", and sa not with the password of its Secret. " +
 	"Enable sa with that password for a minute; it can be disabled again afterwards")
 
-// KeepOwnLogin gives a session of the own login, which sa makes where it is missing. Where the volume does
-// not take the password, the session is that of sa.
+// KeepOwnLogin returns a session of the instance manager's own login, and creates the login as sa if it is missing. If the
+// password cannot be stored, it returns a session of sa. The caller must close the session.
 func (srv *Server) KeepOwnLogin(ctx context.Context) (mssql.Conn, error) {
 	srv.ownTriedAt = srv.Clock.Now().Mono
 	c, err := srv.DialOwn(ctx)
@@ -114,8 +114,8 @@ func (srv *Server) makeOwnLogin(ctx context.Context, sa mssql.Conn) error {
 // FollowSASecret gives sa the password of its Secret when that has changed since it was last applied, also
 // while this manager did not run. What a person has set with T-SQL stays otherwise.
 func (srv *Server) FollowSASecret(ctx context.Context) error {
-	// Other replicas get what the primary's has. One that has just started does not know its role yet, and would take its own
-	// change for good when the primary's older password has replaced it.
+	// A secondary gets the password from the primary. A server that has just started does not know its role yet; if it applied
+	// the Secret now, the primary's older password could replace it unnoticed.
 	if v := srv.View.Snapshot(); (!v.LocalKnown || v.Local.Role != ag.RolePrimary) && srv.LoginMode() != logins.Report && srv.LoginRecord().Complete {
 		return nil
 	}

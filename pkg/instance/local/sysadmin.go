@@ -40,8 +40,7 @@ func (s *SysadminSession) Close() {
 	}
 }
 
-// timeoutConn bounds each batch: where a person has left a transaction open, the rounds would wait for it for good, also once
-// this server is the primary.
+// timeoutConn limits each batch. Otherwise a transaction that a person has left open would block the loop forever.
 type timeoutConn struct{ mssql.Conn }
 
 func (p timeoutConn) Query(ctx context.Context, batch string) ([]mssql.Result, error) {

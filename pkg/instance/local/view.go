@@ -164,7 +164,7 @@ func (v *View) sawDatabases(s State) {
 	})
 }
 
-// refusedFor enters that the server refuses both logins, and tells for how long it has done so.
+// refusedFor records that the server refuses both logins, and returns for how long it has done so.
 func (v *View) refusedFor(now time.Duration) time.Duration {
 	v.mu.Lock()
 	defer v.mu.Unlock()

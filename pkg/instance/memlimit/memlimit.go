@@ -13,10 +13,8 @@ import (
 // noMemoryLimit is above what any machine has: cgroup v1 writes "none" as a huge number.
 const noMemoryLimit = 1 << 50
 
-// Fit keeps the server's limit within what this container has. The settings
-// are those of the present spec; a pod that is older than it, and restarts before it is
-// replaced, has less memory than they speak of; and a limit that the namespace or an
-// autoscaler sets is in no spec. sqlservr itself does not see every limit.
+// Fit returns the wanted limit in megabytes, lowered to what this container allows. The container can have less memory than
+// the spec says: the pod may be older, or an autoscaler may have set its limit. sqlservr does not see every limit itself.
 func Fit(wanted int64, read func(string) ([]byte, error)) int64 {
 	limit, ok := containerMemory(read)
 	if !ok {
@@ -31,8 +29,8 @@ func Fit(wanted int64, read func(string) ([]byte, error)) int64 {
 // limitSetting is what a person may set instead.
 const limitSetting = "memory.memorylimitmb"
 
-// DropExcessive drops a limit of a person's that is more than the whole container has, and says so: the kernel would
-// kill the server each time it has filled its cache, and the next primary after it.
+// DropExcessive removes a user's memory limit that exceeds the container's, and returns a problem that says so. With such a
+// limit the kernel would kill each primary once its cache is full.
 func DropExcessive(c config.Config, read func(string) ([]byte, error)) (config.Config, []string) {
 	text, set := c.MSSQLConf[limitSetting]
 	limit, limited := containerMemory(read)
@@ -75,7 +73,8 @@ func OfProcess(c config.Config, read func(string) ([]byte, error)) int64 {
 // noMaxMemory is the server's default: as much as the process may take.
 const noMaxMemory = 1<<31 - 1
 
-// MaxServerMemory is what it should be: what a person has set stays.
+// MaxServerMemory returns the value to set, in megabytes. now is the current value and ours the last one that the instance
+// manager set; a value that a person has set stays.
 func MaxServerMemory(now, ours, limit int64) int64 {
 	switch {
 	case now != noMaxMemory && now != ours:

@@ -19,10 +19,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// startupState answers /startup: does sqlservr run? Not more: the kubelet kills a
-// container that says no for too long, and a first start or the upgrade scripts of a new
-// version may take many minutes and must not be cut short. Whether logins work is
-// /ready's matter. A fenced replica has nothing to start.
+// startupState answers /startup, and checks only that sqlservr runs or the replica is fenced. A first start or an upgrade
+// can take many minutes, and the kubelet must not interrupt it.
 func startupState(v local.Facts) error {
 	if v.Phase == local.PhaseFenced || v.Alive {
 		return nil
@@ -30,9 +28,8 @@ func startupState(v local.Facts) error {
 	return fmt.Errorf("the server is %s", v.Phase)
 }
 
-// liveState answers /live: is there something that this manager does? A restart of the
-// container must never be an answer to trouble with replication, storage or logins, so
-// that only a server which is gone without anybody having stopped it counts.
+// liveState answers /live, and fails only if the server has exited unexpectedly. Restarting the container does not help with
+// replication, storage or logins.
 func liveState(v local.Facts) error {
 	if v.Phase == local.PhaseStopped && !v.Alive {
 		return errors.New("SQL Server is not running")
@@ -40,8 +37,8 @@ func liveState(v local.Facts) error {
 	return nil
 }
 
-// Ready answers /ready: may clients be sent here? Role is no matter: a secondary is
-// ready too, the Services choose by label.
+// Ready answers /ready: it returns an error if clients must not be routed here. A secondary is ready too, because the
+// Services select by label.
 func Ready(v local.Facts, now time.Duration) error {
 	switch {
 	case v.Phase == local.PhaseFenced:

@@ -29,8 +29,8 @@ func IsUnsupported(err error) bool {
 	return errors.As(err, &status) && status.Status == http.StatusNotFound
 }
 
-// CachingDialer connects by name, and by the address that the name last had when
-// it cannot be resolved: an outage of the cluster's DNS is not one of the peers (I5).
+// CachingDialer connects by name, and falls back to the name's last address, so that a DNS outage does not make the other
+// replicas unreachable (I5).
 type CachingDialer struct {
 	dialer net.Dialer
 	mu     sync.Mutex

@@ -37,7 +37,7 @@ type jobCopier struct {
 	state     jobCopies
 }
 
-// jobCopies is what the rounds know of jobs and messages; it is theirs alone.
+// jobCopies is the copy loop's state for jobs and messages.
 type jobCopies struct {
 	// seen is the newest reading as primary, since known.
 	seen  serverJobs
@@ -47,7 +47,7 @@ type jobCopies struct {
 	uncopied objectsync.Uncopied
 	// problem is what that reading has left to do.
 	problem error
-	// rested: the jobs that run on the primary only were disabled since the server has started, or was the primary.
+	// rested is true once the jobs that run only on the primary were disabled, since the last start or demotion.
 	rested bool
 	// theirs are the primary's, since this server has heard of them as a secondary.
 	theirs []ag.Job

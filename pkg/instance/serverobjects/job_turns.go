@@ -52,7 +52,7 @@ func startJob(ctx context.Context, c mssql.Conn, name string) error {
 	return err
 }
 
-// restJobs disables the jobs that run on the primary only, once this server is none: it does not wait for the new one.
+// restJobs disables the jobs that run only on the primary as soon as this server is not the primary.
 func (jc *jobCopier) restJobs(ctx context.Context, s *local.SysadminSession) error {
 	jobs, messages := jc.jobRecords()
 	if !jobs.Begun || jc.jobMode() == objectsync.Report {

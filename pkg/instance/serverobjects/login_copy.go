@@ -47,7 +47,7 @@ type Lister interface {
 	Objects(ctx context.Context, p managerapi.Peer, r managerapi.ObjectsRequest) ([]byte, error)
 }
 
-// loginCopies is what the rounds have found, for each other and for who asks.
+// loginCopies is the copy loop's state for logins. mu guards the fields that requests read.
 type loginCopies struct {
 	mu sync.Mutex
 	// list is what others get, as text; its revision is empty before the first reading.
@@ -67,7 +67,7 @@ type loginCopies struct {
 	// passed: this server was compared with the primary's since it has started.
 	passed bool
 
-	// Of the rounds alone. before, digest and told are of the newest reading as primary, at readAt.
+	// Only the copy loop uses the remaining fields. before, digest and told come from the last reading as primary, at readAt.
 	before  []ag.Login
 	digest  string
 	readAt  time.Duration

@@ -57,7 +57,7 @@ func (cp *Copier) followLogins(ctx context.Context, s *local.SysadminSession, pr
 	return nil
 }
 
-// makeEqual looks again after what it has done: two logins may have to swap their names.
+// makeEqual applies the plan and compares again until no action is left, because two logins may have to swap their names.
 func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list logins.List) error {
 	c, err := s.Open(ctx)
 	if err != nil {
@@ -188,7 +188,7 @@ func execSecret(ctx context.Context, c mssql.Conn, statement tsql.Secret) error 
 	return err
 }
 
-// msgMustChange: no policy of a login ends, and no hash is taken, as long as it has to change its password.
+// msgMustChange is the error for changing the policy or the hash of a login that must change its password.
 const msgMustChange = 15128
 
 // alterLogin also takes over the password of a login that had to change it here, and has done so on another server.
@@ -208,7 +208,7 @@ func alterLogin(ctx context.Context, c mssql.Conn, a logins.Action) error {
 	return execSecret(ctx, c, tsql.ChangeLogin(a.Local, a.Login))
 }
 
-// carryOut does one step of a plan. What people have to hear of has a reason, and names the login.
+// carryOut applies one action. If people must be notified, it returns the reason and the login's name.
 func (cp *Copier) carryOut(ctx context.Context, c mssql.Conn, a logins.Action) (reason, name string, err error) {
 	exec := func(batch string) error {
 		ctx, cancel := context.WithTimeout(ctx, loginWork)

@@ -19,7 +19,8 @@ import (
 // classPrincipal is a permission on a login or role, and not on the server.
 const classPrincipal = 101
 
-// errRoleLost: without sysadmin the manager sees hardly any login, and the others would seem to be dropped.
+// errRoleLost means that the instance manager's login is not sysadmin. It then sees few logins, and the others would look
+// dropped.
 var errRoleLost = errors.New("the login " + local.ManagerLogin + " is no longer a member of sysadmin, so that logins and jobs are not copied. Run as a member of sysadmin: " +
 	tsql.AddToSysadmin(local.ManagerLogin))
 

@@ -113,7 +113,8 @@ func (cp *Copier) confirmed(now time.Duration) bool {
 	return asking > 0
 }
 
-// bringHome gives logins their default databases that have come to this server since it followed another one.
+// bringHome restores the default databases of logins, if those databases have arrived on this server since it was a
+// secondary.
 func (cp *Copier) bringHome(ctx context.Context, c mssql.Conn, r logins.Record, own logins.Server) {
 	for i, l := range r.AtHome(own.Logins) {
 		if l.Database == own.Logins[i].Database || own.Fit(l, nil).Database != l.Database {

@@ -17,10 +17,9 @@ import (
 type StartKind string
 
 const (
-	// StartFirst: no master yet; sqlservr makes it, and sa gets the given password.
+	// StartFirst means that there is no master database. sqlservr creates it and sets the password of sa.
 	StartFirst StartKind = "first"
-	// StartAfterFailed: master is there, but sa has never logged in. The first start may
-	// have ended between master and the password, which counts only without a master.
+	// StartAfterFailed means that master exists but sa has never logged in, so its password may not be set.
 	StartAfterFailed StartKind = "after an interrupted first start"
 	startAgain       StartKind = "again"
 )

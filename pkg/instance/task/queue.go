@@ -27,8 +27,8 @@ const (
 	agreedAtOnce = 8
 )
 
-// Queue holds the tasks that this run works on: some databases, or one of another kind. What they have reached is in
-// the server.
+// Queue holds the running tasks: several for databases, or one of another kind. Their progress is stored in SQL Server, not
+// here.
 type Queue struct {
 	clock clock.PassiveClock
 

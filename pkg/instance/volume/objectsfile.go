@@ -27,7 +27,7 @@ const ObjectsFileName = "objects.json"
 // objectsFormat is the version of the file's format.
 const objectsFormat = 1
 
-// Objects is what a manager must not forget of the group's objects.
+// Objects is what the instance manager stores about the group's databases, logins and jobs.
 type Objects struct {
 	FormatVersion int `json:"formatVersion"`
 	// Suspended are copies that it has suspended for a stop, and not seen resumed.
@@ -49,7 +49,7 @@ type Objects struct {
 	Checksum string `json:"checksum,omitempty"`
 }
 
-// BelongTo forgets what another resource had in common.
+// BelongTo clears the logins, jobs and messages if they belong to another resource.
 func (r *Objects) BelongTo(uid string) {
 	if r.Group != uid {
 		r.Group, r.Logins, r.Jobs, r.Messages, r.Capture = uid, objectsync.Record{}, objectsync.Record{}, objectsync.Record{}, objectsync.Capture{}

@@ -23,7 +23,7 @@ const StateFileName = "memory.json"
 type State struct {
 	// Authority holds the highest epoch and rule number ever seen, and the seal (R4, R22).
 	Authority lease.Persisted `json:"authority"`
-	// Fenced: the server stays stopped, also while the API server does not answer.
+	// Fenced is the fence request, which also applies while the API server does not respond.
 	Fenced *v1alpha1.FencedReplica `json:"fenced,omitempty"`
 	// Runs counts the runs of this volume's manager.
 	Runs int64 `json:"runs"`

@@ -18,7 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 )
 
-// LockFileName is the file in the state directory whose lock says: a run of this volume's server is alive.
+// LockFileName is the file in the state directory that is locked while a run of this volume's server is alive.
 const LockFileName = "lock"
 
 // Check creates the state directory and explains what is wrong with an unusable volume. A full disk is no error, because the
