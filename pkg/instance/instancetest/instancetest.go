@@ -45,7 +45,7 @@ func NewServer(t testing.TB, dir string) (*local.Server, volume.Files) {
 		}
 	}
 	s := local.NewServer(o, cfg, config.Identity{Pod: "ag1-0", UID: "pod-0"}, files, log)
-	s.Run, s.Clock = ag.Run{Replica: "ag1-0", PodUID: "pod-0", Nonce: "nonce-0", BootID: "boot-0"}, &Clock{start: time.Now()}
+	s.Run, s.Clock = ag.Run{Replica: "ag1-0", PodUID: "pod-0", Nonce: "nonce-0", BootID: "boot-0"}, &Clock{start: time.Now()} //nolint:forbidigo // the virtual time of the test
 	s.View.Reset(nil)
 	s.View.Update(func(v *local.View) { v.Phase, v.Accepted = local.PhaseRunning, true })
 	return s, files
@@ -62,7 +62,7 @@ type Clock struct {
 func (c *Clock) Now() lease.Instant {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return lease.Instant{Mono: time.Hour + time.Since(c.start), Wall: time.Now().Add(c.jump).Round(0)}
+	return lease.Instant{Mono: time.Hour + time.Since(c.start), Wall: time.Now().Add(c.jump).Round(0)} //nolint:forbidigo // the virtual time of the test
 }
 
 // JumpBy moves the wall clock, and leaves the monotonic clock alone.
@@ -80,7 +80,7 @@ func DiagnosticsResult(bad bool) mssql.Result {
 	}
 	r := mssql.Result{Columns: []string{"create_time", "component_type", "component_name", "state", "state_desc", "data"}}
 	for _, name := range []string{"system", "resource", "query_processing", "io_subsystem", "events"} {
-		r.Rows = append(r.Rows, []any{time.Now(), "instance", name, state, "clean", "<x/>"})
+		r.Rows = append(r.Rows, []any{time.Now(), "instance", name, state, "clean", "<x/>"}) //nolint:forbidigo // the virtual time of the test
 	}
 	return r
 }
