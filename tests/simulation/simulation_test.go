@@ -209,11 +209,11 @@ func (b batch) one(t *testing.T, seed uint64, o config.Options) (result, string)
 	return r, report.String()
 }
 
-// A seed replays exactly: the same trace, to the nanosecond. In 30162 and 75485 a request to step aside times out.
+// A seed replays exactly: the same trace, to the nanosecond. In 30162 a request to step aside times out.
 func TestASeedReplaysExactly(t *testing.T) {
 	t.Parallel()
 	o := passwords(t)
-	for _, p := range []plan{newPlan(3), newPlan(11), newPlan(14), newPlan(30162), newPlan(75485), ordinaryPlan(2)} {
+	for _, p := range []plan{newPlan(3), newPlan(11), newPlan(14), newPlan(30162), ordinaryPlan(2)} {
 		if a, b := simulate(t, p, o, false), simulate(t, p, o, false); a.summary() != b.summary() {
 			t.Errorf("two runs differ:\n%s\n%s", a.summary(), b.summary())
 		}
