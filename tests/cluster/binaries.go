@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -37,9 +38,6 @@ type toolset struct {
 	main string
 	// ldflags come after "-s -w".
 	ldflags string
-	// pinned builds with the versions that Kubernetes itself requires, so that
-	// the hundreds of packages that both have are compiled once.
-	pinned bool
 	// packages of conda-forge have the programs ready-made; nothing is compiled then.
 	packages []string
 }
@@ -52,7 +50,7 @@ func corednsTools() toolset {
 		fmt.Fprintf(&imports, "\t_ \"github.com/coredns/coredns/plugin/%s\"\n", p)
 	}
 	return toolset{
-		name: "coredns", version: corednsVersion, module: "github.com/coredns/coredns", pinned: true,
+		name: "coredns", version: corednsVersion, module: "github.com/coredns/coredns",
 		binaries: map[string]string{"coredns": "."},
 		main: "package main\n\nimport (\n\t\"github.com/coredns/coredns/coremain\"\n" + imports.String() +
 			")\n\nfunc main() { coremain.Run() }\n",
@@ -62,7 +60,7 @@ func corednsTools() toolset {
 func provisionerTools() toolset {
 	const module = "github.com/kubernetes-csi/external-provisioner/v6"
 	return toolset{
-		name: "external-provisioner", version: provisionerVersion, module: module, pinned: true,
+		name: "external-provisioner", version: provisionerVersion, module: module,
 		binaries: map[string]string{"csi-provisioner": module + "/cmd/csi-provisioner"},
 	}
 }
@@ -70,7 +68,7 @@ func provisionerTools() toolset {
 func resizerTools() toolset {
 	const module = "github.com/kubernetes-csi/external-resizer/v2"
 	return toolset{
-		name: "external-resizer", version: resizerVersion, module: module, pinned: true,
+		name: "external-resizer", version: resizerVersion, module: module,
 		binaries: map[string]string{"csi-resizer": module + "/cmd/csi-resizer"},
 	}
 }
@@ -138,18 +136,21 @@ func (b binaries) ensure(ctx context.Context, t toolset, names ...string) error 
 	return nil
 }
 
-// ensureAll builds whatever a local cluster runs, the longest build first.
+// ensureAll gets whatever a local cluster runs. Builds follow each other, the longest first, because each takes
+// packages from those before it; what is only downloaded comes meanwhile.
 func (b binaries) ensureAll(ctx context.Context) error {
-	for _, t := range []toolset{b.kubernetes, corednsTools(), provisionerTools(), resizerTools()} {
-		names := t.calls
-		if len(names) == 0 {
-			names = slices.Sorted(maps.Keys(t.binaries))
-		}
-		if err := b.ensure(ctx, t, names...); err != nil {
-			return err
+	kubernetes := sync.OnceValue(func() error { return b.ensure(ctx, b.kubernetes, b.kubernetes.calls...) })
+	if len(b.kubernetes.packages) > 0 {
+		go kubernetes() //nolint:errcheck // the calls below wait for this one and give its error
+	} else if err := kubernetes(); err != nil {
+		return err
+	}
+	for _, t := range []toolset{provisionerTools(), resizerTools(), corednsTools()} {
+		if err := b.ensure(ctx, t, slices.Sorted(maps.Keys(t.binaries))...); err != nil {
+			return errors.Join(err, kubernetes())
 		}
 	}
-	return nil
+	return kubernetes()
 }
 
 // moduleSource is what the go tool knows of one fetched module.
@@ -178,23 +179,25 @@ func (b binaries) fetch(ctx context.Context, t toolset, dir string) (moduleSourc
 	return m, nil
 }
 
-// generate writes the go.mod (and main.go) of the toolset's own module.
+// generate writes the go.mod (and main.go) of the toolset's own module. Its libraries are pinned to the versions that
+// the product requires, and the others to those of Kubernetes, so that the hundreds of packages that these programs
+// have in common are compiled once.
 func (b binaries) generate(ctx context.Context, t toolset, dir string) error {
 	b.say("fetching the source of %s %s", t.name, t.version)
 	source, err := b.fetch(ctx, t, dir)
 	if err != nil {
 		return err
 	}
-	var pins []byte
-	sums := source.sums
-	if t.pinned {
-		kubernetes, err := b.fetch(ctx, kubernetesSource(), dir)
-		if err != nil {
-			return err
-		}
-		pins, sums = kubernetes.goMod, mergeSums(sums, kubernetes.sums)
+	kubernetes, err := b.fetch(ctx, kubernetesSource(), dir)
+	if err != nil {
+		return err
 	}
-	mod, err := generatedModule(t, source.goMod, pins)
+	product, err := productSource(ctx)
+	if err != nil {
+		return err
+	}
+	sums := mergeSums(source.sums, mergeSums(kubernetes.sums, product.sums))
+	mod, err := generatedModule(t, source.goMod, product.goMod, kubernetes.goMod)
 	if err != nil {
 		return err
 	}
@@ -207,7 +210,7 @@ func (b binaries) generate(ctx context.Context, t toolset, dir string) error {
 			return err
 		}
 	}
-	return nil
+	return requirePins(ctx, dir)
 }
 
 // mergeSums joins two go.sum files; the go tool refuses a line that comes twice
@@ -231,32 +234,30 @@ type goMod struct {
 
 // generatedModule renders the go.mod: the module's own requirements, and for
 // each staging module that Kubernetes replaces by a path the published version.
-// With the go.mod of Kubernetes as pins, its versions replace all others.
-func generatedModule(t toolset, own, pins []byte) (string, error) {
+// The versions of the go.mod files in pins replace all others; the first file that names a module decides.
+func generatedModule(t toolset, own []byte, pins ...[]byte) (string, error) {
 	var m, k goMod
 	if err := json.Unmarshal(own, &m); err != nil {
 		return "", fmt.Errorf("read the go.mod of %s: %w", t.module, err)
 	}
-	k = m
-	if pins != nil {
-		k = goMod{}
-		if err := json.Unmarshal(pins, &k); err != nil {
-			return "", fmt.Errorf("read the go.mod of Kubernetes: %w", err)
+	for _, text := range pins {
+		var p goMod
+		if err := json.Unmarshal(text, &p); err != nil {
+			return "", fmt.Errorf("read the versions for %s: %w", t.module, err)
 		}
+		k.Require, k.Replace = append(k.Require, p.Require...), append(k.Replace, p.Replace...)
 	}
 	const stagingDir = "./staging/"
 	staging := strings.Replace(kubernetesVersion, "v1.", "v0.", 1)
 	replaced := map[string]string{}
-	for _, r := range k.Replace {
+	for _, r := range slices.Concat(m.Replace, k.Replace) {
 		if strings.HasPrefix(r.New.Path, stagingDir) {
 			replaced[r.Old.Path] = r.Old.Path + " " + staging
 		}
 	}
-	if pins != nil {
-		for _, r := range k.Require {
-			if replaced[r.Path] == "" && r.Path != t.module {
-				replaced[r.Path] = r.Path + " " + r.Version
-			}
+	for _, r := range k.Require {
+		if replaced[r.Path] == "" && r.Path != t.module {
+			replaced[r.Path] = r.Path + " " + r.Version
 		}
 	}
 	for _, r := range m.Replace {
@@ -283,8 +284,7 @@ func generatedModule(t toolset, own, pins []byte) (string, error) {
 // build compiles the named binaries in one run of the go tool, which links one
 // while it compiles another, and renames each into its place.
 //
-// There is no -trimpath: with it a package's cache key holds the version that was
-// replaced, and what is pinned would be compiled anew.
+// The flags are those of the product's build, whose compiled libraries it takes from the build cache.
 func (b binaries) build(ctx context.Context, t toolset, dir string, names []string) error {
 	begin := time.Now()
 	fresh := filepath.Join(dir, "bin", ".new")
@@ -292,7 +292,7 @@ func (b binaries) build(ctx context.Context, t toolset, dir string, names []stri
 		return fmt.Errorf("build %s: %w", t.name, err)
 	}
 	b.say("building %s %s: %s", t.name, t.version, strings.Join(names, ", "))
-	args := []string{"build", "-mod=mod", "-buildvcs=false", "-ldflags", strings.TrimSpace("-s -w " + t.ldflags), "-o", fresh + "/"}
+	args := []string{"build", "-mod=mod", "-buildvcs=false", "-trimpath", "-ldflags", strings.TrimSpace("-s -w " + t.ldflags), "-o", fresh + "/"}
 	for _, n := range names {
 		args = append(args, t.binaries[n])
 	}

@@ -132,7 +132,7 @@ const kubernetesGoMod = `{"Go": "1.26.0",
 
 func TestGeneratedModule_ReplacesStagingByWhatWasPublished(t *testing.T) {
 	t.Parallel()
-	got, err := generatedModule(kubernetesSource(), []byte(kubernetesGoMod), nil)
+	got, err := generatedModule(kubernetesSource(), []byte(kubernetesGoMod))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -157,6 +157,27 @@ func TestGeneratedModule_PinsToTheVersionsOfKubernetes(t *testing.T) {
 		"replace example.org/x => example.org/x v1.2.3\nreplace example.org/z => example.org/zz v2.0.0\nreplace k8s.io/api => k8s.io/api v0.37.2\n"
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestGeneratedModule_PrefersTheVersionsOfTheProduct(t *testing.T) {
+	t.Parallel()
+	product := `{"Require": [{"Path": "example.org/x", "Version": "v1.4.0"}]}`
+	got, err := generatedModule(kubernetesSource(), []byte(kubernetesGoMod), []byte(product), []byte(kubernetesGoMod))
+	if err != nil || !strings.Contains(got, "replace example.org/x => example.org/x v1.4.0\n") {
+		t.Errorf("%v\n%s", err, got)
+	}
+}
+
+func TestPinEdits_LeaveOnlyThePinnedVersion(t *testing.T) {
+	t.Parallel()
+	mod := `{"Replace": [{"Old": {"Path": "example.org/x"}, "New": {"Path": "example.org/x", "Version": "v1.2.3"}},
+		{"Old": {"Path": "example.org/unused"}, "New": {"Path": "example.org/unused", "Version": "v1.0.0"}},
+		{"Old": {"Path": "example.org/z"}, "New": {"Path": "example.org/zz", "Version": "v2.0.0"}}]}`
+	graph := "tool example.org/x@v1.9.0\ntool example.org/z@v1.0.0\nexample.org/z@v1.0.0 example.org/x@v1.2.3\nexample.org/x@v1.9.0 go@1.26.0\n"
+	got, err := pinEdits([]byte(mod), graph)
+	if diff := cmp.Diff([]string{"-exclude=example.org/x@v1.9.0", "-require=example.org/x@v1.2.3"}, got); err != nil || diff != "" {
+		t.Errorf("%v (-want +got):\n%s", err, diff)
 	}
 }
 
