@@ -12,6 +12,7 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
 // linked makes a module cache beside another one: what is in that one need not be unpacked again, and the release
@@ -40,6 +41,7 @@ func linked(t *testing.T, from, to string, real ...string) {
 // of which this is a copy on disk.
 func TestGoInstall_GivesAPluginThatKnowsItsVersion(t *testing.T) {
 	t.Parallel()
+	long.Only(t, "it compiles the whole product again")
 	const module, release = "github.com/kubectl-mssql/kubectl-mssql", "0.99.1"
 	run := func(in, program string, env []string, args ...string) string {
 		t.Helper()

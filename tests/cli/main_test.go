@@ -7,10 +7,11 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
 	"testing"
+
+	"github.com/kubectl-mssql/kubectl-mssql/tests/programs"
 )
 
 // binary is the built plugin; its directory also has the link that completes.
@@ -25,8 +26,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// run builds the program as `make build` does, so that the packages come from the
-// same cache.
+// run builds the program for the tests.
 func run(m *testing.M) (int, error) {
 	dir, err := os.MkdirTemp("", "kubectl-mssql-cli")
 	if err != nil {
@@ -37,10 +37,8 @@ func run(m *testing.M) (int, error) {
 	if runtime.GOOS == "windows" {
 		binary += ".exe"
 	}
-	build := exec.CommandContext(context.Background(), "go", "build", "-trimpath", "-ldflags", "-s -w", "-o", binary, "../../cmd/kubectl-mssql")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := build.CombinedOutput(); err != nil {
-		return 0, fmt.Errorf("build the plugin: %w\n%s", err, out)
+	if err := programs.Build(context.Background(), "cmd/kubectl-mssql", binary); err != nil {
+		return 0, err
 	}
 	return m.Run(), nil
 }

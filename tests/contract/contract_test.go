@@ -12,6 +12,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/readings"
 )
@@ -150,6 +151,7 @@ func save(t *testing.T, r *Result) {
 // TestQuestions_TellReadingsApart: a question that would get the same answer from servers that behave
 // differently finds out nothing.
 func TestQuestions_TellReadingsApart(t *testing.T) {
+	long.Only(t, "it tries every question again under each other reading")
 	if os.Getenv("LAB") != "" || os.Getenv("SQLSERVER_IMAGE") != "" {
 		t.Skip("only the simulator's processes can be told how to behave")
 	}
@@ -190,6 +192,7 @@ func TestQuestions_TellReadingsApart(t *testing.T) {
 
 // TestGroups_AreMadeUnderEachReading: else no claim about groups is decided on a server that behaves so.
 func TestGroups_AreMadeUnderEachReading(t *testing.T) {
+	long.Only(t, "it makes a group under each reading")
 	if os.Getenv("LAB") != "" || os.Getenv("SQLSERVER_IMAGE") != "" {
 		t.Skip("only the simulator's processes can be told how to behave")
 	}

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/ports"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/programs"
 )
 
 // processes is the laboratory of the simulator: each server is a process on loopback.
@@ -37,9 +38,8 @@ func NewProcesses(version string) (Lab, error) {
 		return nil, err
 	}
 	p := &processes{dir: dir, program: filepath.Join(dir, "sqlservr"), version: version}
-	build := exec.Command("go", "build", "-o", p.program, "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/cmd/sqlservr")
-	if out, err := build.CombinedOutput(); err != nil {
-		return nil, errors.Join(fmt.Errorf("build the simulator: %w\n%s", err, out), p.Close())
+	if err := programs.Build(context.Background(), "tests/mssqlsim/cmd/sqlservr", p.program); err != nil {
+		return nil, errors.Join(err, p.Close())
 	}
 	// What it cannot start with is said here, and not by every claim that waits for it.
 	ask := exec.Command(p.program, "--version")

@@ -7,6 +7,21 @@ import (
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
+// moveAndLosePrimary is a switchover, and then the new primary's pod is deleted without grace.
+func (e *env) moveAndLosePrimary(t *testing.T) {
+	t.Helper()
+	old := e.group(t, "demo").Status.PrimaryReplica
+	e.plugin(t, 3*time.Minute, "failover", "demo", "-n", namespace, "--yes").must(t, 0)
+	g := e.waitGroup(t, "demo", "healthy after a switchover", 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+		return healthy(g) && g.Status.PrimaryReplica != old
+	})
+	old = g.Status.PrimaryReplica
+	e.deletePod(t, old, new(int64))
+	e.waitGroup(t, "demo", "healthy after the loss of the primary", 4*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+		return healthy(g) && g.Status.PrimaryReplica != old
+	})
+}
+
 // newPassword gives the application's login another one: open connections stay, and new ones are refused until the kubelet
 // has changed the files of its Secret.
 func (e *env) newPassword(t *testing.T, application *writer) {

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
 // The main job, step by step on one cluster; each step needs the ones before it.
@@ -102,18 +103,11 @@ func TestAvailabilityGroup(t *testing.T) {
 		e.plugin(t, 2*time.Minute, "login", "add", "demo", "web", "-n", namespace, "--yes", "--database", "orders",
 			"--role", "db_datareader", "--role", "db_datawriter", "--role", "db_ddladmin").must(t, 0)
 		w := e.startApplication(t, "demo", "web-connection")
-		old := e.group(t, "demo").Status.PrimaryReplica
-		e.plugin(t, 3*time.Minute, "failover", "demo", "-n", namespace, "--yes").must(t, 0)
-		g := e.waitGroup(t, "demo", "healthy after a switchover", 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-			return healthy(g) && g.Status.PrimaryReplica != old
-		})
-		old = g.Status.PrimaryReplica
-		e.deletePod(t, old, new(int64))
-		e.waitGroup(t, "demo", "healthy after the loss of the primary", 4*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-			return healthy(g) && g.Status.PrimaryReplica != old
-		})
+		if long.Run() { // the rollout has a switchover too
+			e.moveAndLosePrimary(t)
+		}
 		e.plugin(t, 9*time.Minute, "restart", "demo", "-n", namespace, "--yes", "--timeout", "8m").must(t, 0)
-		g = e.waitGroup(t, "demo", "healthy after a rollout", 3*time.Minute, healthy)
+		g := e.waitGroup(t, "demo", "healthy after a rollout", 3*time.Minute, healthy)
 		// A secondary that has just come back gets readers after ten seconds.
 		var readings map[string]int
 		for end := time.Now().Add(time.Minute); ; {
@@ -127,7 +121,9 @@ func TestAvailabilityGroup(t *testing.T) {
 			}
 		}
 		w.check(t)
-		e.newPassword(t, w)
+		if long.Run() { // the kubelet takes a minute to change the files of a Secret
+			e.newPassword(t, w)
+		}
 		e.pruneByMistake(t, w)
 		w.check(t)
 	})

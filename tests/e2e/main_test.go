@@ -9,7 +9,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 	"time"
@@ -24,6 +23,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/isolate"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/image"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/programs"
 )
 
 const (
@@ -132,10 +132,8 @@ func run(m *testing.M) (code int, err error) {
 // buildWriter makes the image of the writing client.
 func buildWriter(ctx context.Context, dir string) (string, error) {
 	binary := filepath.Join(dir, "image", "writer")
-	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags", "-s -w", "-o", binary, "./writer")
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("build the writer: %w\n%s", err, out)
+	if err := programs.Build(ctx, "tests/e2e/writer", binary); err != nil {
+		return "", err
 	}
 	archive := filepath.Join(dir, "writer.tar")
 	f, err := os.Create(archive)

@@ -20,6 +20,7 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
 // older is a group that the release has made; unmade is one that it cannot finish.
@@ -37,16 +38,20 @@ func TestUpgrade(t *testing.T) {
 	if !e.local() {
 		t.Skip("this test kills servers as processes of this machine: use CLUSTER=local")
 	}
+	if !wholeUpgrade() {
+		long.Only(t, "it takes minutes for each release")
+	}
 	for _, r := range releases {
 		t.Run("from "+r.version, func(t *testing.T) { e.upgradeFrom(t, r) })
 	}
 }
 
+func wholeUpgrade() bool { return os.Getenv("KUBECTL_MSSQL_UPGRADE") == "1" }
+
 func (e *env) upgradeFrom(t *testing.T, r release) {
 	if r.first() && e.image != serverImage {
 		t.Skipf("release %s makes no group on a real server: it expects the cluster type in capitals", r.version)
 	}
-	whole := os.Getenv("KUBECTL_MSSQL_UPGRADE") == "1"
 	step := func(name string, f func(t *testing.T)) {
 		if !t.Run(name, f) {
 			t.FailNow()
@@ -105,7 +110,7 @@ func (e *env) upgradeFrom(t *testing.T, r release) {
 			t.Errorf("the settings of the installation (-want +got):\n%s", diff)
 		}
 	})
-	if whole {
+	if wholeUpgrade() {
 		step("all instance managers are old", func(t *testing.T) { s.goThrough(t, e, s.rested(t)) })
 	} else {
 		t.Log("the short sequence only: make e2e-upgrade runs the whole one")

@@ -8,6 +8,7 @@ import (
 	"bufio"
 	"context"
 	"encoding/json"
+	"flag"
 	"fmt"
 	"io"
 	"net"
@@ -29,6 +30,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/ports"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/programs"
 )
 
 const (
@@ -41,25 +43,27 @@ const (
 	opSecret  = "Op-Secret-4711!"
 )
 
-// programs builds both programs once for all tests.
-var programs = sync.OnceValues(func() (string, error) {
+// built has both programs, once for all tests.
+var built = sync.OnceValues(func() (string, error) {
 	dir, err := os.MkdirTemp("", "instance-test-")
 	if err != nil {
 		return "", err
 	}
-	for name, pkg := range map[string]string{"kubectl-mssql": "./cmd/kubectl-mssql", "sqlservr": "./tests/mssqlsim/cmd/sqlservr"} {
-		cmd := exec.Command("go", "build", "-o", filepath.Join(dir, name), pkg) //nolint:gosec // fixed arguments
-		cmd.Dir = "../.."
-		if out, err := cmd.CombinedOutput(); err != nil {
-			return dir, fmt.Errorf("build %s: %w\n%s", pkg, err, out)
+	for _, pkg := range []string{"cmd/kubectl-mssql", "tests/mssqlsim/cmd/sqlservr"} {
+		if err := programs.Build(context.Background(), pkg, filepath.Join(dir, filepath.Base(pkg))); err != nil {
+			return dir, err
 		}
 	}
 	return dir, nil
 })
 
 func TestMain(m *testing.M) {
+	// The tests wait for leases, not for processors. A flag on the command line is read later, and wins.
+	if err := flag.Set("test.parallel", "4"); err != nil {
+		panic(err)
+	}
 	code := m.Run()
-	if dir, _ := programs(); dir != "" {
+	if dir, _ := built(); dir != "" {
 		_ = os.RemoveAll(dir)
 	}
 	os.Exit(code)
@@ -139,7 +143,7 @@ func freePort(t *testing.T) int32 {
 // start runs the container until it ends.
 func (c *container) start() {
 	c.t.Helper()
-	bin, err := programs()
+	bin, err := built()
 	if err != nil {
 		c.t.Fatal(err)
 	}

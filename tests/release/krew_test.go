@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/clients"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/printed"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/release/krew"
 )
@@ -72,6 +73,9 @@ func dist(t *testing.T) string {
 // The real kubectl and the real krew run the commands of the installation page. krew fetches nothing.
 func TestKrew_InstallsThePluginAsDocumented(t *testing.T) {
 	t.Parallel()
+	if _, err := os.Stat(filepath.Join(printed.Root(t), "dist", manifest)); err != nil {
+		long.Only(t, "it builds a release")
+	}
 	const page = "docs/installation.md"
 	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
 		clients.Program(t, "kubectl", "kubectl")

@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/programs"
 )
 
 // troubleshooting are the queries that operators of availability groups are told to run,
@@ -143,8 +144,8 @@ func TestTroubleshooting_EveryQueryWithEveryClient(t *testing.T) {
 	t.Run("sqlcmd", func(t *testing.T) {
 		t.Parallel()
 		program := filepath.Join(t.TempDir(), "sqlcmd")
-		if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", program, "../cmd/sqlcmd").CombinedOutput(); err != nil {
-			t.Fatalf("build sqlcmd: %v\n%s", err, out)
+		if err := programs.Build(t.Context(), "tests/mssqlsim/cmd/sqlcmd", program); err != nil {
+			t.Fatal(err)
 		}
 		for _, q := range troubleshooting() {
 			command := exec.CommandContext(t.Context(), program, "-S", fmt.Sprintf("localhost,%d", to.Port), "-U", "sa", "-P", to.Password, "-C", "-b", "-h", "-1", "-W", "-s", "|", "-Q", q.sql)
