@@ -1,6 +1,6 @@
 version: "2"
 run:
-  timeout: 20m
+  timeout: 80m # in .ci/run it gets only the processor time that the tests leave
 linters:
   default: none
   enable:

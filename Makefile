@@ -10,6 +10,9 @@ DATE       := $(shell git log -1 --format=%cI 2>/dev/null)
 PKG        := github.com/kubectl-mssql/kubectl-mssql
 LDFLAGS    := -s -w -X $(PKG)/pkg/version.version=$(VERSION) -X $(PKG)/pkg/version.commit=$(COMMIT) -X $(PKG)/pkg/version.date=$(DATE)
 GOBUILD    := CGO_ENABLED=0 go build -trimpath -ldflags '$(LDFLAGS)'
+# With the flags of the build, programs and tests take their packages from the same entries of the build cache.
+GORUN      := CGO_ENABLED=0 go run -trimpath
+GOTEST     := CGO_ENABLED=0 go test -trimpath
 CACHE      ?= $(or $(KUBECTL_MSSQL_CACHE),$(or $(XDG_CACHE_HOME),$(HOME)/.cache)/kubectl-mssql)
 FUZZ_TIME  ?= 20s
 CONTROLLER_GEN := go tool -modfile=tools.mod controller-gen
@@ -56,12 +59,16 @@ demo-down: ## Remove everything that demo made
 
 ##@ Tests
 .PHONY: test
-test: deps ## All tests that this machine can run: unit, golden, envtest, simulator, local cluster
+test: deps ## What every change must pass: unit, golden, envtest, simulator, local cluster
 	@tests/all.sh
+
+.PHONY: test-long
+test-long: deps ## The same, with the tests that are slow and seldom fail
+	@KUBECTL_MSSQL_LONG=1 tests/all.sh
 
 .PHONY: test-fast
 test-fast: ## Unit and golden tests only; no cluster, no network
-	go test -shuffle=on $$(go list ./... | grep -v -e /tests/e2e -e /tests/cluster)
+	CI= KUBEBUILDER_ASSETS= $(GOTEST) -short -shuffle=on -vet=off -p 4 ./api/... ./pkg/... ./tests/arch ./tests/docs ./tests/released
 
 .PHONY: contract
 contract: ## What is claimed about SQL Server, tried on the simulator or on SQLSERVER_IMAGE (LAB=sim|docker|cluster): docs/contributing/sqlserver-claims.md
@@ -77,33 +84,33 @@ smoke-down: ## Remove what a smoke test has left after a difference
 
 .PHONY: e2e
 e2e: cluster-deps build image ## End-to-end tests on the local cluster (CLUSTER=local|kind|current)
-	KUBECTL_MSSQL_E2E=1 go test -count=1 -timeout 40m -v ./tests/e2e
+	KUBECTL_MSSQL_E2E=1 $(GOTEST) -count=1 -timeout 60m -v ./tests/e2e
 
 .PHONY: e2e-faults
 e2e-faults: deps image ## Faults of processes, pods, nodes, networks and control plane on the local cluster (about 40 minutes)
-	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_FAULTS=1 go test -count=1 -timeout 90m -v -run TestFaults ./tests/e2e
+	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_FAULTS=1 $(GOTEST) -count=1 -timeout 90m -v -run TestFaults ./tests/e2e
 
 .PHONY: e2e-changes
 e2e-changes: deps build image ## Fence, resize, restart and a move without an operator under a writing client (about fifteen minutes)
-	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_CHANGES=1 go test -count=1 -timeout 60m -v -run TestChanges ./tests/e2e
+	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_CHANGES=1 $(GOTEST) -count=1 -timeout 60m -v -run TestChanges ./tests/e2e
 
 .PHONY: e2e-upgrade
 e2e-upgrade: deps image ## From each release to the present build and back under a writing client (about ten minutes)
-	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_UPGRADE=1 go test -count=1 -timeout 40m -v -run TestUpgrade ./tests/e2e
+	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_UPGRADE=1 $(GOTEST) -count=1 -timeout 40m -v -run TestUpgrade ./tests/e2e
 
 .PHONY: e2e-deploy
 e2e-deploy: deps image ## The README's way from a checkout to a running group, through a registry that asks for a password (about ten minutes)
-	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_DEPLOY=1 go test -count=1 -timeout 60m -v -run TestDeploy ./tests/e2e
+	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_DEPLOY=1 $(GOTEST) -count=1 -timeout 60m -v -run TestDeploy ./tests/e2e
 
 REST ?= 10m
 .PHONY: e2e-rest
 e2e-rest: deps image ## The writes that the API server counts during REST (10m) at rest, and a failover while an admission webhook hangs
-	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_REST=$(REST) go test -count=1 -timeout 60m -v -run TestRest ./tests/e2e
+	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_REST=$(REST) $(GOTEST) -count=1 -timeout 60m -v -run TestRest ./tests/e2e
 
 OUTAGE_RUNS ?= 5
 .PHONY: bench-outage
 bench-outage: deps image ## What clients notice of each kind of loss of the primary, OUTAGE_RUNS (5) times: the table of docs/concepts/failover.md
-	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_OUTAGES=$(OUTAGE_RUNS) go test -count=1 -timeout 90m -v -run TestOutages ./tests/e2e
+	KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_OUTAGES=$(OUTAGE_RUNS) $(GOTEST) -count=1 -timeout 90m -v -run TestOutages ./tests/e2e
 
 .PHONY: simulate
 SEEDS ?= 1..500
@@ -132,13 +139,13 @@ fuzz: ## Every fuzz target for FUZZ_TIME (20s)
 .PHONY: generate
 generate: ## Deepcopy, CRDs, deploy/install.yaml, chart and rbac, reference of the API and the commands
 	$(CONTROLLER_GEN) object paths=./api/... crd output:crd:dir=pkg/manifests/crd
-	go run ./pkg/manifests/gen
-	go run ./pkg/cli/docgen/gen
+	$(GORUN) ./pkg/manifests/gen
+	$(GORUN) ./pkg/cli/docgen/gen
 
 .PHONY: verify
 verify: generate ## Fail when a generated file is not up to date, or a link of the documentation leads nowhere
 	go mod tidy -diff
-	go test ./tests/docs
+	$(GOTEST) -vet=off ./tests/docs
 	@git diff --exit-code -- api pkg/manifests deploy docs && test -z "$$(git ls-files --others --exclude-standard -- api pkg/manifests deploy docs)" || \
 	  { git ls-files --others --exclude-standard -- api pkg/manifests deploy docs; echo "run make generate and commit the result"; exit 1; }
 
@@ -155,7 +162,7 @@ golden: ## Rewrite golden files; read the diff
 
 .PHONY: lint
 lint: $(CACHE)/golangci-lint-$(GOLANGCI_VERSION) ## golangci-lint with the reasons in .golangci.yml
-	$(CACHE)/golangci-lint-$(GOLANGCI_VERSION) run ./...
+	GOFLAGS="$$(go env GOFLAGS) $(LINT_GOFLAGS)" $(CACHE)/golangci-lint-$(GOLANGCI_VERSION) run ./...
 
 $(CACHE)/golangci-lint-$(GOLANGCI_VERSION):
 	@mkdir -p $(CACHE)

@@ -1,35 +1,61 @@
 #!/usr/bin/env bash
-# All tests that this machine can run, in one go: unit, golden, scenario, simulator,
-# envtest, foreign clients, and end to end on the local cluster.
+# All tests that this machine can run; with KUBECTL_MSSQL_LONG=1 also those that are slow and seldom fail.
+# Tests that wait for real time have the foreground, one kind after the other. Tests that only compute get
+# the processor time that those leave. docs/contributing/tests.md explains the order.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-say() { printf '\n== %s (%ss)\n' "$*" "$SECONDS"; }
+. tests/stages.sh
 
-say "Kubernetes binaries for envtest (installed or compiled once, then cached)"
-if ! KUBEBUILDER_ASSETS=$(go run ./tests/cluster/cmd/cluster assets); then
+# Code is compiled in two ways only: as `make build` does it, and with the race detector. With -trimpath, a clone in
+# another folder finds both in the build cache. The linter runs vet.
+limit=40m
+[ "${KUBECTL_MSSQL_LONG:-}" != 1 ] || limit=120m
+flags=(-trimpath -vet=off -count=1 -timeout "$limit")
+plain=(env CGO_ENABLED=0 go test "${flags[@]}")
+# Without the option, each program with the race detector sleeps for a second before it exits.
+race=(env GORACE="atexit_sleep_ms=0 ${GORACE:-}" go test -race -shuffle=on "${flags[@]}")
+
+# take NAME PATTERN moves the packages that match from the array rest to the array NAME, so each package runs once.
+packages=$(go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...)
+mapfile -t rest <<<"${packages//$(go list -m)/.}"
+take() {
+  local -n taken=$1
+  local package others=()
+  for package in "${rest[@]}"; do
+    if [[ $package =~ ^\./($2)$ ]]; then taken+=("$package"); else others+=("$package"); fi
+  done
+  rest=("${others[@]}")
+  [ -n "${taken[*]}" ] || { echo "error: no package matches $2; correct tests/all.sh" >&2; exit 1; }
+}
+e2e=() contract=() sequential=() core=() slowest=() quick=()
+take e2e 'tests/e2e'
+take contract 'tests/contract'
+# These read texts or run one goroutine at a time: the race detector has nothing to find.
+take sequential 'tests/(simulation|arch|docs)'
+# These have no time limits.
+take core 'pkg/sql/decide|tests/mssqlsim/engine'
+# These take longest, so they start first.
+take slowest 'pkg/(controller|instance|sql/agops|cli/cmd/upgrade)|tests/instance'
+# These start neither an API server nor a group of servers, and their time limits are generous.
+take quick 'api/.*|pkg/cli(/.*)?'
+
+assets() {
+  local cluster=(env CGO_ENABLED=0 go run -trimpath ./tests/cluster/cmd/cluster assets)
+  KUBEBUILDER_ASSETS=$("${cluster[@]}") && return
   export KUBECTL_MSSQL_KUBERNETES=source
-  KUBEBUILDER_ASSETS=$(go run ./tests/cluster/cmd/cluster assets)
-fi
+  KUBEBUILDER_ASSETS=$("${cluster[@]}")
+}
+# Stages that run side by side would each compile what is missing.
+compile() { go list -race -trimpath -export -test "${core[@]}" "${slowest[@]}" "${rest[@]}" "${quick[@]}" "${contract[@]}" >/dev/null; }
+
+stage "Programs and images" tests/images.sh bin
+stage "Kubernetes for envtest" assets
 export KUBEBUILDER_ASSETS
-
-say "Unit, golden, scenario, simulator and envtest tests, race detector on"
-go test -race -shuffle=on -timeout 20m $(go list ./... | grep -v -e /tests/e2e$ -e /tests/simulation$ -e /tests/contract$)
-
-say "What is claimed about SQL Server, on the simulator (alone, because it measures times)"
-go test -race -shuffle=on -count=1 -timeout 20m ./tests/contract
-
-say "End-to-end tests on the local cluster; beside them, with the processor time that they leave, the whole system in virtual time, by seeds"
-tests/images.sh bin
-go test -c -o bin/simulation.test ./tests/simulation # single-threaded runs: no race detector
-(cd tests/simulation && exec chrt --idle 0 ../../bin/simulation.test -test.timeout 40m -test.v) > bin/simulation.log 2>&1 &
-seeds=$!
-trap 'kill "$seeds" 2> /dev/null || true' EXIT
-KUBECTL_MSSQL_E2E=1 go test -count=1 -timeout 40m -v ./tests/e2e
-say "The seeds that are left"
-if ! wait "$seeds"; then
-  cat bin/simulation.log
-  exit 1
-fi
-trap - EXIT
-tail -n 3 bin/simulation.log
-say "all passed"
+stage "Compiling with the race detector" compile
+beside "Simulation, layers and documentation" chrt --idle 0 "${plain[@]}" -shuffle=on -p 1 "${sequential[@]}"
+beside "Unit tests of the decisions and of the simulated engine" chrt --idle 0 "${race[@]}" -p 1 "${core[@]}"
+stage "Unit, envtest and simulator tests" "${race[@]}" -p 6 "${slowest[@]}" "${rest[@]}"
+stage "Claims about SQL Server, on the simulator" "${race[@]}" "${contract[@]}"
+beside "Unit tests of the plugin" nice -n 10 "${race[@]}" -p 1 "${quick[@]}"
+stage "End-to-end tests on the local cluster" env KUBECTL_MSSQL_E2E=1 "${plain[@]}" -v "${e2e[@]}"
+gather
