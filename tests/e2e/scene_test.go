@@ -155,6 +155,8 @@ func (e *env) runFault(t *testing.T, c faultCase) string {
 		// The Service may lead nowhere for so long after an outage of the API server: Kubernetes'
 		// controller of EndpointSlices tries again with pauses that double.
 		w.waitCount(t, 20, 4*time.Minute)
+		// The status that said Healthy above may have been the one from before an outage of the API server.
+		e.waitGroup(t, s.group, "healthy while clients write", time.Minute, healthy)
 		outages = append(outages, fmt.Sprintf("%.1f", w.check(t).LongestGap))
 	}
 	ep.finish(t)
