@@ -97,7 +97,10 @@ func failover() []Entry {
 		{
 			"MSSQL2012", "PromiseMissing", "Secondaries not detached",
 			"Before a promotion, enough secondaries must be detached from the old primary; too few responded [R11].", nil,
-			[]string{"Bring the named replica back."},
+			[]string{
+				"Bring back the synchronous replicas that do not respond.",
+				"If they cannot come back, accept data loss and force the replica that the message names: " + force,
+			},
 		},
 		{
 			"MSSQL2013", "AuthorityLost", "Primary Lease lost",
@@ -173,6 +176,7 @@ func failover() []Entry {
 				"Bring the named secondaries back: check their pods, their network, and the condition RecoveryBlocked.",
 				"If the primary is cut off from its secondaries, repair the network: port 5022 must be open both ways between the pods. The message says why the operator does not fail over.",
 				"If writes matter more until then, set spec.durability: Preferred, or lower spec.requiredSynchronizedSecondariesToCommit.",
+				"Replicas read that setting when they start, and no rollout begins while a replica is missing. So restart each replica that runs: kubectl delete pod REPLICA",
 			},
 		},
 		{

@@ -3,6 +3,7 @@ package decide
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -40,6 +41,9 @@ func (d *draft) do(a ag.Action) bool {
 		d.v.noted(&s.Next)
 		d.v.noteLeftOut(&s.Next)
 		a = s
+	}
+	if s, seal := a.(ag.Seal); seal && len(s.Replicas) < s.Need {
+		d.block(ag.ReasonManagersNotSealed, "R22", "", "%d instance managers must agree to a failover, and only that of %s responds", s.Need, strings.Join(s.Replicas, " and "))
 	}
 	if a.Disruptive() {
 		if d.disrupted {

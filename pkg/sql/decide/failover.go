@@ -89,6 +89,9 @@ func (v *view) fencing(d *draft, op *ag.Operation) bool {
 		return true
 	}
 	p := v.promise(to, fences)
+	if q := v.orderedMeanwhile(op); q != nil && !p.kept && len(p.ask) == 0 {
+		return v.requestForced(d, q, nil) // all that respond have promised, and they are too few
+	}
 	if len(p.ask) > 0 && !p.kept {
 		v.askPromises(d, op, p)
 		return true
@@ -97,7 +100,7 @@ func (v *view) fencing(d *draft, op *ag.Operation) bool {
 		return true
 	}
 	if !p.kept {
-		d.block(ag.ReasonPromiseMissing, "R11", "", "%s", p.why)
+		d.block(ag.ReasonPromiseMissing, "R11", "", "%s; bring back the others; if that is not possible, force a failover%s", p.why, v.force(to.Name))
 		return true
 	}
 	return v.promote(d, op, to, b.lastPrimary, fences)
