@@ -96,7 +96,7 @@ func (i *injector) aimedAt(f fault, n *node) bool {
 			ID: fmt.Sprintf("force-%d", i.moves), Kind: v1alpha1.RequestFailover, Target: n.name, AllowDataLoss: true, By: "somebody",
 		}.String())
 	default:
-		return false
+		return i.blocking(f, n)
 	}
 	return true
 }

@@ -8,7 +8,22 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
+)
+
+// I3 for a group that does not heal by itself. When the faults have ended, a person reads the blocks and does what
+// they say (remedies.go). No block excuses a group that cannot be written after that.
+
+// obeyAfter is how long after the faults the person first looks, and how often from then on: one step may lead to the next block.
+const (
+	obeyAfter = 60 * time.Second
+	maxOrders = 6
+	// stepTakes is how long a step may take to make the group writable.
+	stepTakes = 3 * time.Minute
 )
 
 // blocks are what the resource's status names, and what the acting controller has said in its newest
@@ -20,84 +35,192 @@ func (k *checker) blocks() []ag.Block {
 			all = append(all, ag.Block{Reason: b.Reason, Rule: ag.Rule(b.Rule), Replica: b.Replica, Message: b.Message})
 		}
 	}
-	if l := k.c.faults.leader(); l != nil && l.known {
-		for _, b := range append(slices.Clone(l.report.Decision.Blocks), l.report.Setup.Blocks...) {
-			if !slices.Contains(all, b) {
-				all = append(all, b)
-			}
+	for _, b := range k.currentBlocks() {
+		if !slices.Contains(all, b) {
+			all = append(all, b)
 		}
 	}
 	return all
 }
 
-// leftBehind: the primary waits for as many secondaries as the user wants, and the block names one
-// whose copy cannot go on from the primary's log, which a person must have seeded anew.
-func (k *checker) leftBehind(n *node, b ag.Block) bool {
-	p := k.c.primary()
-	return p != nil && p != n && b.Reason == ag.ReasonAttemptsUsedUp && b.Replica == n.name && strings.Contains(b.Message, "automaticReseed") &&
-		(k.c.topology.k != nil || k.c.topology.require) && !p.disk.LogReaches(database, n.disk)
-}
-
-// setupWaitsForTheGone: a resource that was made anew adopts no group before every replica has told what
-// it holds; the status names those that it waits for.
-func (k *checker) setupWaitsForTheGone() bool {
+// currentBlocks are those that the conditions show. The status keeps older ones until the group can be written.
+func (k *checker) currentBlocks() []ag.Block {
 	l := k.c.faults.leader()
-	if k.c.generation == 0 || l == nil || !l.known || l.report.Memory.Initialized {
-		return false
+	if l == nil || !l.known {
+		return nil
 	}
-	for _, n := range k.c.nodes {
-		for _, waited := range l.report.Setup.Waiting {
-			if n.gone && strings.Contains(waited, n.name) {
-				return true
-			}
-		}
-	}
-	return false
+	return slices.Concat(l.report.Decision.Blocks, l.report.Setup.Blocks)
 }
 
-// stuck says why a group that cannot be written is a dead end; "" when it is blocked for a true reason.
-func (k *checker) stuck() string {
-	if k.working() {
-		return ""
+// needsPerson tells whether this block may ask for a person at all. If nobody has interfered and the block
+// names nothing that is really missing, the group has to heal by itself.
+func (k *checker) needsPerson(b ag.Block) bool {
+	f := k.c.faults
+	if k.obeyed > 0 || k.byHand || f.handed || k.recordLost || f.plan.people.drawn && !f.plan.strict {
+		return true
 	}
-	c := k.c
-	blocks, waits := "", false
-	for _, b := range k.blocks() {
-		blocks += fmt.Sprintf("; %s %s %s: %s", b.Rule, b.Reason, b.Replica, b.Message)
-		if k.byHand && (b.Reason == ag.ReasonCopySuspended || b.Reason == ag.ReasonForcedByHand || b.Reason == ag.ReasonTwoPrimaries ||
-			b.Reason == ag.ReasonAttemptsUsedUp && strings.Contains(b.Message, "was forced to primary")) {
-			return "" // after FORCE only a person can tell which copies are still needed
+	return slices.ContainsFunc(k.c.nodes, func(n *node) bool { return (n.gone || n.lost || k.leftBehind(n)) && mentions(b, n) })
+}
+
+// leftBehind: the user wants commits to wait for secondaries, and this one's copy cannot go on from the primary's log.
+func (k *checker) leftBehind(n *node) bool {
+	p, t := k.c.primary(), k.c.topology
+	return p != nil && p != n && t.modes[n.index] == synchronous && (t.k != nil || t.require) && !p.disk.LogReaches(database, n.disk)
+}
+
+func mentions(b ag.Block, n *node) bool {
+	return b.Replica == n.name || strings.Contains(b.Message, n.name)
+}
+
+// advice is all that a person reads about a block.
+type advice struct {
+	block ag.Block
+	// message is that of the block, and the answer to the person's last request if that was refused.
+	message string
+	// runbook is what `explain` says to do.
+	runbook string
+}
+
+func (k *checker) adviceOn(b ag.Block) advice {
+	a := advice{block: b, message: b.Message}
+	if r := k.c.api.group.Status.LastRequest; r != nil && r.ID == k.orderID() && r.Result == v1alpha1.RequestRefused {
+		a.message += "\n" + r.Message
+	}
+	if e, ok := reasons.Find(b.Reason); ok {
+		a.runbook = strings.Join(e.Do, "\n")
+	}
+	return a
+}
+
+func (k *checker) orderID() string { return fmt.Sprintf("obey-%d", k.obeyed) }
+
+// obey is the person who looks at the group now and then; mu is held.
+func (k *checker) obey() {
+	if !k.finished {
+		k.c.w.after(obeyAfter, k.obey)
+		k.applyRemedy()
+	}
+}
+
+// awaitsPerson tells, when the time for healing is over, whether a step of the person may still take effect. A block
+// that has appeared since the person last looked is read first. mu is held.
+func (k *checker) awaitsPerson() bool {
+	recent := func() bool { return k.obeyed > 0 && k.c.w.now()-k.obeyedAt < stepTakes }
+	if !recent() {
+		k.applyRemedy()
+	}
+	return recent()
+}
+
+// applyRemedy applies the first remedy that any block names. What it loses was stated; that it helps is what
+// the end of the run shows. mu is held.
+func (k *checker) applyRemedy() {
+	if k.obeyed >= maxOrders || k.working() && (!k.c.faults.plan.strict || k.obeyed == 0) { // strict healing wants the secondaries back, too
+		return
+	}
+	var read []advice
+	for _, b := range k.currentBlocks() {
+		if k.needsPerson(b) {
+			read = append(read, k.adviceOn(b))
 		}
-		if b.Reason == ag.ReasonTwoPrimaries && c.faults.handed {
-			return "" // a person's FAILOVER, of which the numbers do not prove what it has left behind
-		}
-		if b.Reason == ag.ReasonCommitsWait {
-			waits = true
-			continue // true, but it does not tell why they do not follow
-		}
-		for _, n := range c.nodes {
-			if (n.gone || n.lost) && (b.Replica == n.name || strings.Contains(b.Message, n.name)) || k.leftBehind(n, b) {
-				return ""
+	}
+	for _, r := range remedies() {
+		var steps []step
+		for _, a := range read {
+			s := r.read(k, a)
+			repeated := slices.ContainsFunc(steps, func(o step) bool { return o.what == s.what })
+			if s.do == nil || len(steps) > 0 && !repeated && !r.each {
+				continue
+			}
+			k.c.w.say("PERSON", "%s%s: %s", follows, a.block.Reason, a.block.Message)
+			if !repeated {
+				steps = append(steps, s)
 			}
 		}
+		if len(steps) == 0 {
+			continue
+		}
+		k.obeyed, k.obeyedAt = k.obeyed+1, k.c.w.now()
+		for _, s := range steps {
+			k.c.w.fact("PERSON", "%s", s.what)
+			s.do()
+		}
+		return
 	}
-	if k.setupWaitsForTheGone() {
+}
+
+// follows begins the line of the trace that tells whose advice the person follows.
+const follows = "follows "
+
+// stuck says why a group that cannot be written is a dead end; "" when it can be written, or when only a backup could help.
+func (k *checker) stuck() string {
+	c := k.c
+	if k.working() || k.noCopyLeft() {
 		return ""
 	}
-	roles := ""
-	gone := 0
+	text := fmt.Sprintf("not writable %s after all faults ended and %d steps of a person;", (c.w.now() - c.faults.plan.heal).Round(time.Second), k.obeyed)
 	for _, n := range c.nodes {
 		role := "down"
 		if n.server != nil && !n.server.dead {
 			role = n.server.role
 		}
-		if n.gone {
-			gone++
+		text += " " + n.name + "=" + role
+	}
+	for _, b := range k.blocks() {
+		text += fmt.Sprintf("; %s %s %s: %s", b.Rule, b.Reason, b.Replica, b.Message)
+	}
+	return text
+}
+
+// noCopyLeft: no replica that is left has data in the group, and the status says that it is blocked, or waits.
+func (k *checker) noCopyLeft() bool {
+	l := k.c.faults.leader()
+	said := len(k.blocks()) > 0 || l != nil && l.known && len(l.report.Setup.Waiting) > 0
+	left := slices.ContainsFunc(k.c.nodes, func(n *node) bool { return !n.gone && len(n.disk.Groups) > 0 && len(holds(n.disk)) > 0 })
+	destroyed := slices.ContainsFunc(k.c.nodes, func(n *node) bool { return n.gone || n.lost })
+	return said && destroyed && !left
+}
+
+// blocking carries out the disturbances that only the schedules of single blocks use; it tells whether it knows this one. mu is held.
+func (i *injector) blocking(f fault, n *node) bool {
+	c := i.c
+	switch f.what {
+	case "pause":
+		c.api.annotate(v1alpha1.AnnotationPaused, "true")
+	case "max-lag":
+		c.changeSpec(func(s *v1alpha1.SQLServerAvailabilityGroupSpec) {
+			s.AutomaticFailover.MaxReplicationLagSeconds = new(int32(1))
+		})
+	case "no-write-lease": // the record of an adopted group that was created without one
+		a, _ := state.Decode(c.api.lease, "")
+		a.NoWriteLease = true
+		l := c.api.lease.DeepCopy()
+		if err := state.Encode(l, a, time.Duration(*l.Spec.LeaseDurationSeconds)*time.Second); err != nil {
+			c.violation("the record cannot be written: %v", err)
 		}
-		roles += " " + n.name + "=" + role
+		l.ResourceVersion = c.api.next()
+		c.api.lease = l
+	case "cut-manager": // the controllers reach its server, and not its instance manager
+		i.cutBoth(f.length, n.host, i.controlPlane()[1:], kindManager)
+	case "unconfirmed-force":
+		i.sendForce(n)
+	case "tell-blocks":
+		for _, b := range c.check.currentBlocks() {
+			c.w.say("PERSON", "%s%s: %s", repairs, b.Reason, b.Message)
+		}
+	default:
+		return false
 	}
-	if p := c.primary(); p != nil && gone > 0 && waits && (c.topology.k != nil || c.topology.require) {
-		return "" // it waits for secondaries, as the user wants, and says so
-	}
-	return fmt.Sprintf("not writable %s after all faults ended;%s%s", (c.w.now() - c.faults.plan.heal).Round(time.Second), roles, blocks)
+	return true
+}
+
+// repairs begins the line of the trace that tells of a block whose cause the end of the faults removes.
+const repairs = "repairs the cause of "
+
+// changeSpec edits the custom resource. Instance managers read it when they start. mu is held.
+func (c *cluster) changeSpec(change func(*v1alpha1.SQLServerAvailabilityGroupSpec)) {
+	g := c.api.group.DeepCopy()
+	change(&g.Spec)
+	g.ResourceVersion = c.api.next()
+	c.api.group, c.config = g, instance.ConfigForGroup(g, 0)
 }

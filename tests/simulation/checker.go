@@ -34,6 +34,7 @@ type checker struct {
 	byHand     bool           // a person has sent FORCE
 	recordLost bool           // the Lease or the resource was deleted
 	obeyed     int            // orders that a block has named, and a person has given
+	obeyedAt   time.Duration  // of the newest of them
 	discards   map[int64]bool // acknowledged values of which a fault has destroyed the only copy
 	closely    closely
 	salvage    salvage
@@ -223,13 +224,11 @@ func holds(d *engine.Disk) map[int64]bool {
 
 // healed starts the watch for I3; mu is held.
 func (k *checker) healed() {
+	k.c.w.after(obeyAfter, k.obey)
 	if k.c.faults.plan.strict {
-		return // it is watched all the time, and no person helps
+		return // it is watched all the time
 	}
 	k.c.w.after(30*time.Second, k.lookForWritable)
-	if k.byHand || k.c.faults.handed || k.recordLost || k.c.faults.plan.people.drawn {
-		k.c.w.after(obeyAfter, k.obey)
-	}
 }
 
 func (k *checker) lookForWritable() {
@@ -241,7 +240,7 @@ func (k *checker) lookForWritable() {
 		k.done()
 		return
 	}
-	if w.now() >= p.limit {
+	if w.now() >= p.limit && !k.awaitsPerson() {
 		if why := k.stuck(); why != "" {
 			k.tell()
 			k.violation("I3: %s", why)

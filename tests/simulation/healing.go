@@ -80,7 +80,7 @@ func (h *healing) watch() {
 	case now > p.heal && lacks == "":
 		k.lookForCopies()
 		k.done()
-	case now < p.limit:
+	case now < p.limit, k.obeyed > 0 && k.awaitsPerson():
 		k.c.w.after(time.Second, h.watch)
 	case !k.working() && slices.ContainsFunc(k.c.nodes, func(n *node) bool { return n.gone }):
 		k.lookForWritable() // a machine that never returns may leave a block, which has to be a true one

@@ -5,8 +5,6 @@ package simulation
 import (
 	"fmt"
 	"maps"
-	"regexp"
-	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -20,10 +18,10 @@ import (
 // confirmAfter is how long after FORCE the person confirms it with a request, as the runbook says.
 const confirmAfter = 45 * time.Second
 
-// forceByHand is a person's FORCE_FAILOVER_ALLOW_DATA_LOSS on a replica; mu is held.
-func (i *injector) forceByHand(n *node) {
+// sendForce is a person's FORCE_FAILOVER_ALLOW_DATA_LOSS on a replica; it tells whether that was sent. mu is held.
+func (i *injector) sendForce(n *node) bool {
 	if n.server == nil || n.server.dead || n.server.role == "PRIMARY" || n.server.role == "" {
-		return
+		return false
 	}
 	k := &i.c.check
 	n.forced = true
@@ -41,6 +39,15 @@ func (i *injector) forceByHand(n *node) {
 	i.c.w.after(patience, forget)
 	k.byHand = true
 	i.sql(n, "EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'; ALTER AVAILABILITY GROUP [ag1] FORCE_FAILOVER_ALLOW_DATA_LOSS")
+	return true
+}
+
+// forceByHand is the same by a person who confirms it without being asked; mu is held.
+func (i *injector) forceByHand(n *node) {
+	if !i.sendForce(n) {
+		return
+	}
+	k := &i.c.check
 	i.c.w.after(confirmAfter, func() {
 		if p := i.c.primary(); !i.plan.people.drawn || n != p || n.outlaw { // else it lacks nothing any more
 			k.accept(n)
@@ -50,60 +57,6 @@ func (i *injector) forceByHand(n *node) {
 			ID: fmt.Sprintf("force-%d", i.moves), Kind: v1alpha1.RequestFailover, Target: n.name, AllowDataLoss: true, By: "somebody",
 		}.String())
 	})
-}
-
-// obeyAfter is how long after the faults a person reads what the group is blocked for, and does what
-// the block says; several times, as one order may lead to the next block.
-const (
-	obeyAfter = 60 * time.Second
-	maxOrders = 3
-)
-
-// ordered is the command that a block names.
-var ordered = regexp.MustCompile(`kubectl mssql failover \S+ --to (\S+) --allow-data-loss=unlimited`)
-
-// typed begins the statements that a block tells a person to run.
-const typed = "EXEC sp_set_session_context"
-
-// obey gives the order that a block names, as the person who has sent FORCE or FAILOVER would. What it
-// loses was stated; that it helps is what the end of the run shows. mu is held.
-func (k *checker) obey() {
-	if k.finished || k.obeyed >= maxOrders {
-		return
-	}
-	k.c.w.after(obeyAfter, k.obey)
-	if k.working() || k.resume() {
-		return
-	}
-	for _, b := range k.blocks() {
-		if i := strings.Index(b.Message, typed); i >= 0 && k.c.node(b.Replica) != nil {
-			k.obeyed++
-			k.c.faults.handed = true
-			if strings.Contains(b.Message, "what only the missing one has acknowledged is lost") {
-				k.giveUpTheGone()
-			}
-			if strings.Contains(b.Message, "which that has left behind") {
-				k.accept(k.c.node(b.Replica)) // one side of a forced failover is chosen
-			}
-			k.c.faults.sql(k.c.node(b.Replica), b.Message[i:])
-			return
-		}
-		m := ordered.FindStringSubmatch(b.Message)
-		if m == nil || k.c.node(m[1]) == nil {
-			continue
-		}
-		k.obeyed++
-		if !k.c.faults.plan.people.drawn {
-			k.forcing = nil
-		}
-		k.accept(k.c.node(m[1]))
-		k.c.w.fact("PERSON", "orders what the block says: --to %s", m[1])
-		k.c.w.say("PERSON", "%s", b.Message)
-		k.c.api.annotate(v1alpha1.AnnotationRequest, v1alpha1.Request{
-			ID: fmt.Sprintf("obey-%d", k.obeyed), Kind: v1alpha1.RequestFailover, Target: m[1], AllowDataLoss: true, By: "somebody",
-		}.String())
-		return
-	}
 }
 
 // outlawed tells whether this server's role is a FORCE that nobody has confirmed; mu is held.
@@ -126,22 +79,25 @@ func (k *checker) stragglesIn(n *node) bool {
 }
 
 // legalized hears of a new holder: a forced replica that gets the Lease is the primary from now on, with
-// what it has, also where that very run has ended since a controller saw it PRIMARY; mu is held.
+// what it has, also where that very run has ended since a controller saw it PRIMARY. What it lacks is excused
+// only if the person has confirmed it. mu is held.
 func (k *checker) legalized(a ag.Authority) {
 	n := k.c.node(a.Holder.Replica)
 	if n == nil || !n.outlawed() && (n.forcedRun == "" || n.forcedRun != a.Holder.Nonce) {
 		return
 	}
-	n.forcedRun = ""
 	if n.late {
-		n.late = false
+		n.late, n.forcedRun = false, ""
 		k.enter(n.server, false)
 		return
 	}
-	if n.outlawed() {
+	// A record that is made anew names the PRIMARY that is there: docs/reference/limitations.md.
+	excused := k.forcing[n.name] || k.recordLost || len(a.Sequences) == 0
+	if n.outlawed() && excused {
 		k.forcing = map[string]bool{n.name: true}
 	}
-	k.enter(n.server, true)
+	k.enter(n.server, excused)
+	n.forcedRun = ""
 }
 
 // giveUpTheGone: a person has been told that what only replicas have acknowledged that cannot come back is

@@ -5,7 +5,6 @@ package simulation
 import (
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -207,41 +206,3 @@ func (k *checker) begun(op *ag.Operation) {
 		k.accept(k.c.node(op.Target))
 	}
 }
-
-// resume lets the person who has read CopySuspended resume the copies that a FORCE has suspended, on the
-// primary first, as the runbook says: what only they hold was given up with the order. One that does not follow
-// then is rebuilt, as the block says. mu is held.
-func (k *checker) resume() bool {
-	p := k.c.primary()
-	if p == nil {
-		return false
-	}
-	resumed := false
-	for _, b := range k.blocks() {
-		if n := k.c.node(b.Replica); b.Reason == ag.ReasonCopySuspended && n != nil {
-			if n.resumed && strings.Contains(b.Message, "If it does not follow then: kubectl mssql reinit") {
-				n.blank()
-				n.lost = false // that is no reason for a dead end: it gets its copies again
-				resumed = true
-				continue
-			}
-			n.resumed = true
-			k.giveUp(n)
-			if strings.Contains(b.Message, "resume it on "+p.name+" first") {
-				n = p
-			}
-			batch := resumeCopy
-			if strings.Contains(b.Message, "RESUME does nothing there before SUSPEND") {
-				batch = "ALTER DATABASE [" + database + "] SET HADR SUSPEND; " + resumeCopy
-			}
-			k.c.faults.sql(n, batch)
-			resumed = true
-		}
-	}
-	if resumed {
-		k.obeyed++
-	}
-	return resumed
-}
-
-const resumeCopy = "ALTER DATABASE [" + database + "] SET HADR RESUME"

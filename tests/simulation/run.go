@@ -73,7 +73,7 @@ func simulate(t *testing.T, p plan, o config.Options, tracing bool) result {
 		}()
 		select {
 		case <-c.stopped:
-		case <-time.After(p.limit + time.Minute):
+		case <-time.After(p.limit + maxOrders*stepTakes + time.Minute):
 		}
 		w.mu.Lock()
 		r.simulated = w.now()

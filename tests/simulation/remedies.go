@@ -1,0 +1,244 @@
+//go:build linux
+
+package simulation
+
+import (
+	"regexp"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// What a person does about a block. Each remedy is parsed from the text that users see, and is applied only if
+// that text names it. Everything here runs with mu held.
+
+// step is one thing to do; without do, the advice does not name the remedy.
+type step struct {
+	what string
+	do   func()
+}
+
+type remedy struct {
+	read func(*checker, advice) step
+	// each: it is applied for all blocks that name it, not only for the first.
+	each bool
+}
+
+// remedies in the order in which the person tries them.
+func remedies() []remedy {
+	return []remedy{
+		{read: unpause},
+		{read: resumeOrRebuild, each: true},
+		{read: typeStatement},
+		{read: forceFailover},
+		{read: failOver},
+		{read: taintNode},
+		{read: startEmpty},
+		{read: rebuild, each: true},
+		{read: dropCopy, each: true},
+		{read: allowReseed},
+		{read: lowerDurability},
+	}
+}
+
+func unpause(k *checker, a advice) step {
+	if a.block.Reason != ag.ReasonPaused || !strings.Contains(a.runbook, "kubectl mssql resume NAME") {
+		return step{}
+	}
+	return step{"resumes the group", func() { k.c.api.annotate(v1alpha1.AnnotationPaused, "false") }}
+}
+
+// resumeOrRebuild resumes a suspended copy, on the primary first: what only it holds was given up with the order.
+// One that does not follow then is rebuilt.
+func resumeOrRebuild(k *checker, a advice) step {
+	p, n := k.c.primary(), k.c.node(a.block.Replica)
+	if p == nil || n == nil || a.block.Reason != ag.ReasonCopySuspended || !strings.Contains(a.runbook, "SET HADR RESUME") {
+		return step{}
+	}
+	if s := k.reinit(a); n.resumed && s.do != nil {
+		return s
+	}
+	on, batch := n, ""
+	if strings.Contains(a.message, "resume it on "+p.name+" first") {
+		on = p
+	}
+	for _, name := range k.c.topology.databases() {
+		if strings.Contains(a.message, "RESUME does nothing there before SUSPEND") {
+			batch += "ALTER DATABASE [" + name + "] SET HADR SUSPEND; "
+		}
+		batch += "ALTER DATABASE [" + name + "] SET HADR RESUME; "
+	}
+	return step{"resumes the copies of " + n.name, func() {
+		n.resumed = true
+		k.giveUp(n)
+		k.c.faults.sql(on, batch)
+	}}
+}
+
+func rebuild(k *checker, a advice) step {
+	if a.block.Reason == ag.ReasonCopySuspended {
+		return step{}
+	}
+	return k.reinit(a)
+}
+
+var reinitCommand = regexp.MustCompile(`kubectl mssql reinit \S+ ([\w-]+)`)
+
+func (k *checker) reinit(a advice) step {
+	n := k.named(reinitCommand, a.message)
+	if n == nil {
+		return step{}
+	}
+	return step{"rebuilds " + n.name, func() {
+		n.blank()
+		n.lost = false // it gets its copies again
+	}}
+}
+
+// named is the replica that a command in this text names, or nil.
+func (k *checker) named(command *regexp.Regexp, text string) *node {
+	if m := command.FindStringSubmatch(text); m != nil {
+		return k.c.node(m[1])
+	}
+	return nil
+}
+
+// typed begins the statements that a block tells a person to run.
+const typed = "EXEC sp_set_session_context"
+
+func typeStatement(k *checker, a advice) step {
+	text, n := a.block.Message, k.c.node(a.block.Replica)
+	i := strings.Index(text, typed)
+	if i < 0 || n == nil {
+		return step{}
+	}
+	return step{"runs the statement on " + n.name, func() {
+		k.c.faults.handed = true
+		if strings.Contains(text, "what only the missing one has acknowledged is lost") {
+			k.giveUpTheGone()
+		}
+		if strings.Contains(text, "which that has left behind") {
+			k.accept(n) // one side of a forced failover is chosen
+		}
+		k.c.faults.sql(n, text[i:])
+	}}
+}
+
+var forceCommand = regexp.MustCompile(`kubectl mssql failover ` + groupName + ` --to (\S+) --allow-data-loss=unlimited`)
+
+func forceFailover(k *checker, a advice) step {
+	n := k.named(forceCommand, a.message)
+	if strings.Contains(a.runbook, "accept any loss: kubectl mssql failover NAME --to REPLICA --allow-data-loss=unlimited") {
+		n = k.c.node(a.block.Replica)
+	}
+	if n == nil {
+		return step{}
+	}
+	return step{"forces a failover to " + n.name, func() {
+		if !k.c.faults.plan.people.drawn {
+			k.forcing = nil
+		}
+		k.accept(n)
+		k.order(v1alpha1.Request{Target: n.name, AllowDataLoss: true})
+	}}
+}
+
+// failOver is for a primary that cannot come back. One that is back has to be promoted again without a person.
+func failOver(k *checker, a advice) step {
+	if n := k.c.node(a.block.Replica); n != nil && !n.gone && !n.lost && !k.byHand && !k.recordLost || !strings.HasSuffix(a.block.Message, ": kubectl mssql failover "+groupName) {
+		return step{}
+	}
+	return step{"requests a failover", func() { k.order(v1alpha1.Request{}) }}
+}
+
+func (k *checker) order(q v1alpha1.Request) {
+	q.ID, q.Kind, q.By = k.orderID(), v1alpha1.RequestFailover, "somebody"
+	k.c.api.annotate(v1alpha1.AnnotationRequest, q.String())
+}
+
+func taintNode(k *checker, a advice) step {
+	n := k.c.node(a.block.Replica)
+	if n == nil || !n.gone || len(k.c.api.nodes[n.name].Spec.Taints) > 0 || !strings.Contains(a.runbook, "kubectl taint node NODE "+corev1.TaintNodeOutOfService) {
+		return step{}
+	}
+	return step{"taints the node of " + n.name, func() {
+		k.c.api.changeNode(n.name, func(o *corev1.Node) {
+			o.Spec.Taints = []corev1.Taint{{Key: corev1.TaintNodeOutOfService, Value: "nodeshutdown", Effect: corev1.TaintEffectNoExecute}}
+		})
+	}}
+}
+
+// startEmpty replaces a machine that is gone by one with an empty volume.
+func startEmpty(k *checker, a advice) step {
+	n := k.c.node(a.block.Replica)
+	if n == nil || !n.gone || !strings.Contains(a.message, "start it with an empty one") {
+		return step{}
+	}
+	return step{"starts " + n.name + " with an empty volume", func() {
+		k.giveUpTheGone()
+		n.gone = false
+		n.powerOn()
+		k.c.w.after(6*time.Second+time.Millisecond, n.blank) // its container has begun, its server has not
+	}}
+}
+
+var dropStatement = regexp.MustCompile(`run there: (DROP DATABASE \[\w+\])`)
+
+func dropCopy(k *checker, a advice) step {
+	m, n := dropStatement.FindStringSubmatch(a.message), k.c.node(a.block.Replica)
+	if m == nil || n == nil {
+		return step{}
+	}
+	return step{"runs " + m[1] + " on " + n.name, func() {
+		k.giveUp(n)
+		batch := m[1]
+		if strings.Contains(a.message, "pause your log backups") {
+			batch = "EXEC mssqlsim.fault @kind = N'logtaken', @on = N'0'; " + batch
+		}
+		k.c.faults.sql(n, batch)
+	}}
+}
+
+// allowReseed is for a copy that is beyond repair. All others have to come back without it.
+func allowReseed(k *checker, a advice) step {
+	n := k.c.node(a.block.Replica)
+	if n == nil || !n.lost && !k.leftBehind(n) || k.c.api.group.Spec.AutomaticReseed || !strings.Contains(a.message, "set spec.automaticReseed") {
+		return step{}
+	}
+	return step{"sets automaticReseed", func() {
+		k.c.changeSpec(func(s *v1alpha1.SQLServerAvailabilityGroupSpec) { s.AutomaticReseed = true })
+	}}
+}
+
+// lowerDurability is for a group of which too few secondaries are left. All that are left have to come back.
+func lowerDurability(k *checker, a advice) step {
+	spec, all := k.c.api.group.Spec, k.c.topology.synchronousReplicas()
+	required, left := 0, all-1
+	if n := spec.RequiredSynchronizedSecondariesToCommit; n != nil {
+		required = int(*n)
+	} else if spec.Durability == v1alpha1.DurabilityRequired {
+		required = max(1, all/2)
+	}
+	for _, n := range k.c.nodes {
+		if n.gone && k.c.topology.modes[n.index] == synchronous {
+			left--
+		}
+	}
+	if left >= required || !strings.Contains(a.runbook, "set spec.durability: Preferred") {
+		return step{}
+	}
+	return step{"lowers the durability", func() {
+		k.c.changeSpec(func(s *v1alpha1.SQLServerAvailabilityGroupSpec) {
+			s.Durability, s.RequiredSynchronizedSecondariesToCommit = v1alpha1.DurabilityPreferred, nil
+		})
+		for _, n := range k.c.nodes {
+			if n.alive() && strings.Contains(a.runbook, "kubectl delete pod REPLICA") {
+				n.deletePod()
+			}
+		}
+	}}
+}
