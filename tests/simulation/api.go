@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -43,6 +44,8 @@ type apiServer struct {
 	behind int
 	// direct: whoever has no cache reads pods and nodes here, as long as it is in reach.
 	direct bool
+	// tainted: a person has tainted a node. Nodes are served from then on, also without direct.
+	tainted atomic.Bool
 }
 
 // How late caches and answers may be while behind is in force, and which part of the answers, in percent.
@@ -192,7 +195,7 @@ func (k *kube) Get(ctx context.Context, key client.ObjectKey, obj client.Object,
 		}
 		return err
 	case *corev1.Node:
-		if !k.a.direct {
+		if !k.a.direct && !k.a.tainted.Load() {
 			break
 		}
 		v, err := read(ctx, k, "nodes", key.Name, func(o *objects) *corev1.Node { return o.nodes[key.Name] })

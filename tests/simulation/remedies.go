@@ -166,6 +166,7 @@ func taintNode(k *checker, a advice) step {
 		return step{}
 	}
 	return step{"taints the node of " + n.name, func() {
+		k.c.api.tainted.Store(true)
 		k.c.api.changeNode(n.name, func(o *corev1.Node) {
 			o.Spec.Taints = []corev1.Taint{{Key: corev1.TaintNodeOutOfService, Value: "nodeshutdown", Effect: corev1.TaintEffectNoExecute}}
 		})
