@@ -2585,7 +2585,8 @@ spec:
                     description: Identifier of the request.
                     type: string
                   kind:
-                    description: 'Kind of the request: failover, restart or rebootstrap.'
+                    description: 'Kind of the request: failover, restart or rebootstrap
+                      for a server, join for a database, rotate for a login.'
                     type: string
                   message:
                     description: Details for people.
@@ -3397,7 +3398,8 @@ spec:
                     description: Identifier of the request.
                     type: string
                   kind:
-                    description: 'Kind of the request: failover, restart or rebootstrap.'
+                    description: 'Kind of the request: failover, restart or rebootstrap
+                      for a server, join for a database, rotate for a login.'
                     type: string
                   message:
                     description: Details for people.
@@ -5341,7 +5343,8 @@ spec:
                     description: Identifier of the request.
                     type: string
                   kind:
-                    description: 'Kind of the request: failover, restart or rebootstrap.'
+                    description: 'Kind of the request: failover, restart or rebootstrap
+                      for a server, join for a database, rotate for a login.'
                     type: string
                   message:
                     description: Details for people.
@@ -5709,7 +5712,8 @@ spec:
                     description: Identifier of the request.
                     type: string
                   kind:
-                    description: 'Kind of the request: failover, restart or rebootstrap.'
+                    description: 'Kind of the request: failover, restart or rebootstrap
+                      for a server, join for a database, rotate for a login.'
                     type: string
                   message:
                     description: Details for people.

@@ -38,6 +38,20 @@ func TestAlerts_OfAGroupDoNotNameTheControllersPod(t *testing.T) {
 	}
 }
 
+// One outage may pass through several reasons, and must not begin the alert's waiting time again.
+func TestAlerts_WritesDownCoversEveryReasonOfAnOutage(t *testing.T) {
+	t.Parallel()
+	e := expr(t, "MSSQLWritesDown")
+	for _, reason := range []string{v1alpha1.ReasonNoPrimary, v1alpha1.ReasonCommitsBlocked, v1alpha1.ReasonServiceLeadsElsewhere} {
+		if !strings.Contains(e, reason) {
+			t.Errorf("the alert misses %s: %s", reason, e)
+		}
+	}
+	if !regexp.MustCompile(`^max without \([^)]*\breason\b`).MatchString(e) {
+		t.Errorf("the alert keeps the label reason: %s", e)
+	}
+}
+
 func TestAlerts_NameConditionsAndReasonsThatExist(t *testing.T) {
 	t.Parallel()
 	conditions := []string{

@@ -1905,7 +1905,8 @@ spec:
                     description: Identifier of the request.
                     type: string
                   kind:
-                    description: 'Kind of the request: failover, restart or rebootstrap.'
+                    description: 'Kind of the request: failover, restart or rebootstrap
+                      for a server, join for a database, rotate for a login.'
                     type: string
                   message:
                     description: Details for people.
