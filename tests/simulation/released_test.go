@@ -95,11 +95,19 @@ func TestASilentNodeIsReplacedUnderManagersOfEitherRelease(t *testing.T) {
 // The paused virtual machine of docs/adr/0022-holes-that-are-known.md, with managers of this release.
 func TestAPausedPrimaryFindsNoFollower(t *testing.T) {
 	t.Parallel()
-	p := newPlan(60062)
-	for _, without := range [][]string{nil, {"R11 reach"}} {
-		p.without = without
-		if r := simulate(t, p, passwords(t), false); r.failed() != (without != nil) {
-			t.Errorf("without %q: %s", without, r.text())
+	// A change of the product may move one schedule by the instant that matters, so the next ones of the kind are tried too.
+	for seed, tried := uint64(60062), 0; tried < replays; seed++ {
+		p := newPlan(seed)
+		if len(p.faults) != 2 || p.faults[0].what != "stand" {
+			continue
+		}
+		tried++
+		if r := simulate(t, p, passwords(t), false); r.failed() {
+			t.Fatal(r.text())
+		}
+		if p.without = []string{"R11 reach"}; simulate(t, p, passwords(t), false).failed() {
+			return
 		}
 	}
+	t.Errorf("none of %d schedules fails without the rule", replays)
 }
