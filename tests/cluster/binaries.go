@@ -281,6 +281,15 @@ func generatedModule(t toolset, own []byte, pins ...[]byte) (string, error) {
 	return s.String(), nil
 }
 
+// foreignLibraries are the large ones that the product does not have. They compile a quarter faster without
+// optimizations, and their programs are nearly idle.
+func foreignLibraries() []string {
+	return []string{
+		"github.com/antlr4-go", "github.com/google/cel-go", "github.com/kubernetes-csi", "github.com/quic-go", "go.etcd.io",
+		"go.opentelemetry.io", "go.uber.org/zap", "k8s.io/apiserver", "k8s.io/component-base", "sigs.k8s.io/gateway-api",
+	}
+}
+
 // build compiles the named binaries in one run of the go tool, which links one
 // while it compiles another, and renames each into its place.
 //
@@ -293,6 +302,11 @@ func (b binaries) build(ctx context.Context, t toolset, dir string, names []stri
 	}
 	b.say("building %s %s: %s", t.name, t.version, strings.Join(names, ", "))
 	args := []string{"build", "-mod=mod", "-buildvcs=false", "-trimpath", "-ldflags", strings.TrimSpace("-s -w " + t.ldflags), "-o", fresh + "/"}
+	if len(b.kubernetes.packages) > 0 { // else Kubernetes has compiled most of them already, with optimizations
+		for _, library := range foreignLibraries() {
+			args = append(args, "-gcflags="+library+"/...=-N -l -dwarf=false")
+		}
+	}
 	for _, n := range names {
 		args = append(args, t.binaries[n])
 	}
