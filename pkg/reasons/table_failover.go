@@ -111,7 +111,7 @@ func failover() []Entry {
 				"If a replica cannot come back, make sure that its server is stopped. Then accept data loss and force the replica that the message names: " + force,
 				"The operator refuses every other failover request until then, because it cannot tell what the missing replica has.",
 				"If the message names no forced failover, the group has no write lease, as with spec.clusterType NONE. Then the missing replica must respond, if need be with an empty volume.",
-				"If several servers report PRIMARY, run ALTER AVAILABILITY GROUP … OFFLINE on all but the one that you keep.",
+				"If several servers report PRIMARY, set the availability group OFFLINE with T-SQL on all but the one that you keep.",
 			},
 		},
 		{
@@ -122,7 +122,7 @@ func failover() []Entry {
 				"If the group has a working primary, the operator has taken the other server offline. Compare the data: clients may have written to that server.",
 				"If the message names a replica that does not respond, bring it back. The operator then continues by itself, if it can prove that no commit is lost.",
 				"If the message asks you to choose, the operator promotes no replica until you do. Commits that only the other replica has are lost: " + force,
-				"If the message asks you to take a server offline, run ALTER AVAILABILITY GROUP … OFFLINE on the one that you give up.",
+				"If the message asks you to take a server offline, set the availability group OFFLINE with T-SQL on the one that you give up.",
 			},
 		},
 		{
