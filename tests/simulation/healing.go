@@ -93,6 +93,9 @@ func (h *healing) watch() {
 // target is k under durability Preferred, as far as the living secondaries can meet it.
 func (h *healing) target() int {
 	c := h.k.c
+	if h.asynchronousPrimary() {
+		return 0
+	}
 	living := 0
 	for _, n := range c.nodes {
 		if !n.gone && c.topology.modes[n.index] == synchronous {
@@ -100,6 +103,12 @@ func (h *healing) target() int {
 		}
 	}
 	return min(max(1, c.topology.synchronousReplicas()/2), living-1)
+}
+
+// asynchronousPrimary: a person has forced an asynchronous replica. No copy becomes SYNCHRONIZED under it.
+func (h *healing) asynchronousPrimary() bool {
+	p := h.k.c.primary()
+	return p != nil && h.k.c.topology.modes[p.index] != synchronous
 }
 
 // service says what clients still lack, or "".
@@ -140,7 +149,7 @@ func (h *healing) replicas() (lacks string, required int) {
 			return fmt.Sprintf("%s is not connected to the primary %s", n.name, p.name), 0
 		}
 		behind := func(state string) bool {
-			return state != "SYNCHRONIZED" && (mode == synchronous || state != "SYNCHRONIZING")
+			return state != "SYNCHRONIZED" && (mode == synchronous && !h.asynchronousPrimary() || state != "SYNCHRONIZING")
 		}
 		if mode != witness && (len(states) != len(c.topology.databases()) || slices.ContainsFunc(states, behind)) {
 			return fmt.Sprintf("the copies on %s are [%s]", n.name, strings.Join(states, ", ")), 0
