@@ -180,6 +180,26 @@ func TestStop_WithoutAnAnswerOfThePrimaryNothingIsSuspended(t *testing.T) {
 	})
 }
 
+// Behind a network fault a replica can stop and return before the primary has noticed that it was away.
+func TestStepAside_EndsWhenTheReplicaStaysSynchronized(t *testing.T) {
+	t.Parallel()
+	inBench(t, func(t *testing.T, b *bench) {
+		b.sql.with(func(s *benchServer) { s.sync = map[string]bool{"ag1-1": true} })
+		b.run(10 * time.Second)
+		if a := askAside(t, b, "ag1-1"); a.State != ag.TaskDone {
+			t.Fatalf("got %s (%v)", a.State, a.Error)
+		}
+		b.run(10 * time.Second)
+		if k := b.api.record().Rule.K; k != 0 {
+			t.Errorf("within the session timeout the recorded k is %d, want 0", k)
+		}
+		b.run(10 * time.Second)
+		if k := b.api.record().Rule.K; k != 1 {
+			t.Errorf("after 20 s the recorded k is %d, want 1", k)
+		}
+	})
+}
+
 // A group whose recorded k is 0 cannot fail over, so a replica counts again as soon as it is back from its stop.
 func TestStepAside_EndsWhenTheReplicaIsSynchronizedAgain(t *testing.T) {
 	t.Parallel()

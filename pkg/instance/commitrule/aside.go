@@ -30,6 +30,9 @@ const (
 	AsidePatience = 5 * time.Second
 	// AsideFor is how long a primary excludes a replica from the commit rule after its last request.
 	AsideFor = time.Minute
+	// asideUnseen is how long after its last request a replica that still reads as synchronized is taken to be back.
+	// Had it stopped, the primary would have noticed within the session timeout of 10 s.
+	asideUnseen = 12 * time.Second
 	// AsideEvery is the interval at which a request to step aside is repeated.
 	AsideEvery = 100 * time.Millisecond
 )
@@ -117,7 +120,7 @@ func (a *asides) tell(names []string, answer ag.TaskAnswer) {
 
 // returned ends the requests of replicas that were away and are synchronized again: their stop is over. Until then
 // k may be 0, and no failover is possible.
-func (a *asides) returned(synchronized []string) {
+func (a *asides) returned(synchronized []string, now time.Duration) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for name, r := range a.by {
@@ -125,7 +128,7 @@ func (a *asides) returned(synchronized []string) {
 		case !slices.ContainsFunc(synchronized, func(s string) bool { return strings.EqualFold(s, name) }):
 			r.away = true
 			a.by[name] = r
-		case r.away && !r.leaves:
+		case !r.leaves && (r.away || now-(r.until-AsideFor) >= asideUnseen):
 			delete(a.by, name)
 		}
 	}
@@ -163,7 +166,7 @@ func (keeper *Keeper) LetAside(t ag.AsideTask) ag.TaskAnswer {
 // countReturned lets secondaries count again after their stop. A database that is joining keeps them all aside.
 func (keeper *Keeper) countReturned(synchronized []string) {
 	if !keeper.joining.any() {
-		keeper.asides.returned(synchronized)
+		keeper.asides.returned(synchronized, keeper.Clock.Now().Mono)
 	}
 }
 
