@@ -191,6 +191,23 @@ func TestDatabases_AnOwnerThatIsMissingUndoesNothing(t *testing.T) {
 	})
 }
 
+// TRUSTWORTHY gives a database's code the rights of its owner, and the copy here belongs to sa.
+func TestDatabases_TrustIsNotTurnedOnUnderAnotherOwner(t *testing.T) {
+	t.Parallel()
+	s := &databaseServer{grouped: true, owner: []byte{1}}
+	inDatabases(t, s, func(b *bench) {
+		was := ag.DatabaseSettings{Owner: "bb", Trustworthy: true, Chaining: true}
+		if err := b.enterDatabase(ag.RecordedDatabase{Name: "orders", Family: "F1", Joined: true, Epoch: 4, DatabaseSettings: was}); err != nil {
+			t.Fatal(err)
+		}
+	}, func(b *bench) {
+		b.run(time.Minute + databases.OwnerPatience)
+		if did := s.did(); len(did) > 0 {
+			b.t.Errorf("did %q", did)
+		}
+	})
+}
+
 // What a standalone server needs no group for: its logs fill the volume all the same.
 func TestDatabases_LogsOfAStandaloneServerAreMeasured(t *testing.T) {
 	t.Parallel()

@@ -45,11 +45,12 @@ func (k *recordKeeper) restoreSettings(ctx context.Context, list []objectsync.Re
 			if missing = errors.Is(err, local.ErrNoLogin); err != nil {
 				errs = append(errs, fmt.Errorf("give database %s back to its owner: %w", d.Name, err))
 			}
-			if held || err != nil && !missing {
+			if held || err != nil {
 				// With the owner that it has now, these would give its code more rights than it had.
 				d.Was.Trustworthy, d.Was.Chaining = d.Was.Trustworthy && d.Now.Trustworthy, d.Was.Chaining && d.Now.Chaining
-			} else if err == nil {
+			} else {
 				batches = append(batches, tsql.OwnDatabase(d.Name, owner))
+				ownerless = false // the login has arrived, so the settings that waited for it follow
 			}
 		}
 		if !ownerless && d.Was.Trustworthy != d.Now.Trustworthy {
