@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
@@ -222,5 +222,5 @@ func (c *cluster) changeSpec(change func(*v1alpha1.SQLServerAvailabilityGroupSpe
 	g := c.api.group.DeepCopy()
 	change(&g.Spec)
 	g.ResourceVersion = c.api.next()
-	c.api.group, c.config = g, instance.ConfigForGroup(g, 0)
+	c.api.group, c.config = g, config.ForGroup(g, 0)
 }
