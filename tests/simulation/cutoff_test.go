@@ -91,3 +91,14 @@ func TestAPrimaryWhoseSecondariesAreGoneWritesAgainOnRequest(t *testing.T) {
 		t.Errorf("writes were down for %s, want them back within 20 s of the request after %s\n%s", r.gap, order, r.text())
 	}
 }
+
+// A secondary suspends its databases for a stop, and the cut keeps that from the primary. It is elected as soon as it is back.
+func TestAReplicaThatIsPromotedAfterAStopResumesItsDatabases(t *testing.T) {
+	t.Parallel()
+	p := ordinaryWith(2, fault{at: settledAt, what: "cut-endpoints", who: "primary", length: time.Minute},
+		fault{at: settledAt + 40*time.Millisecond, what: "evict", who: "secondary:0", length: 6 * time.Second})
+	r := simulate(t, p, passwords(t), testing.Verbose())
+	if r.failed() || !slices.Equal(r.seen.Primaries(), []string{r.seen.Replicas[1].Name}) {
+		t.Errorf("the primaries are %v, want the evicted replica\n%s", r.seen.Primaries(), r.text())
+	}
+}

@@ -255,13 +255,15 @@ func (keeper *Keeper) suspendOwn(ctx context.Context, s *local.Session, database
 	return nil
 }
 
-// ResumeRounds resumes what an earlier stop has left suspended.
+// ResumeRounds resumes what an earlier stop has left suspended. That includes a server that was promoted before it
+// had been a secondary again: a primary sends no log of a suspended database.
 func (keeper *Keeper) ResumeRounds(ctx context.Context) {
 	s := keeper.NewSession()
 	defer s.Close()
 	for local.Sleep(ctx, keeper.Timing().Renew) {
 		v := keeper.View.Snapshot()
-		if len(keeper.Objects.Get().Suspended) == 0 || keeper.aside.Load() != asideNotYet || !v.Accepted || v.Phase != local.PhaseRunning || !v.LocalKnown || v.Local.Role != ag.RoleSecondary {
+		inRole := v.LocalKnown && (v.Local.Role == ag.RoleSecondary || v.Local.Role == ag.RolePrimary)
+		if len(keeper.Objects.Get().Suspended) == 0 || keeper.aside.Load() != asideNotYet || !v.Accepted || v.Phase != local.PhaseRunning || !inRole {
 			s.Close()
 			continue
 		}
