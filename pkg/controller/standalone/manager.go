@@ -16,6 +16,10 @@ const managerLimit = 3 * time.Second
 // ManagerFunc asks the instance manager in a pod for its status.
 type ManagerFunc func(ctx context.Context, key ag.Key, pod string, address ag.Pod) (ag.Manager, error)
 
+// firstReadingsWithin is how long after its start an instance manager is asked often for its first readings of backups
+// and users. No event announces them, and older managers never have them.
+const firstReadingsWithin = 3 * time.Minute
+
 // askManager returns the status of the instance manager, and records the problems that it reports in the scope. A manager that
 // does not respond adds no problems.
 func (r *Reconciler) askManager(ctx context.Context, sc *scope.Scope, i *v1alpha1.SQLServerInstance) ag.Manager {
@@ -27,8 +31,12 @@ func (r *Reconciler) askManager(ctx context.Context, sc *scope.Scope, i *v1alpha
 	defer cancel()
 	address := ag.Pod{Exists: true, UID: string(pod.UID), IP: pod.Status.PodIP, Port: sc.Server.Port()}
 	m, err := r.Manager(ctx, ag.Key{Namespace: i.Namespace, Name: i.Name}, pod.Name, address)
-	if err == nil {
-		sc.NoteManager(pod.Name, m)
+	if err != nil {
+		return m
+	}
+	sc.NoteManager(pod.Name, m)
+	if (m.Backups == nil || m.Users == nil) && m.StartedAgo < firstReadingsWithin {
+		sc.Requeue(scope.InputRecheck)
 	}
 	return m
 }
