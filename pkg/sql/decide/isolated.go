@@ -40,7 +40,7 @@ func ruleIsolated(v *view, d *draft) bool {
 		return false
 	}
 	if last := v.in.Memory.IsolatedAt; !last.IsZero() && elapsed(last, v.now) < isolationPause {
-		return v.staysIsolated(d, p, "it is not replaced before "+clockTime(last.Add(isolationPause))+" UTC, ten minutes after the last failover for this reason")
+		return v.staysIsolated(d, p, "before "+clockTime(last.Add(isolationPause))+" UTC, ten minutes after the last failover for this reason")
 	}
 	cause := fmt.Sprintf("%s is cut off from its secondaries (port %s) and cannot commit", p.Name, v.pol.EndpointPort())
 	if b.winner != "" {
@@ -55,12 +55,12 @@ func ruleIsolated(v *view, d *draft) bool {
 			return v.startSwitchover(d, ag.OperationHandover, t.Name, cause, v.pol.SwitchoverMax, nil)
 		}
 	}
-	return v.staysIsolated(d, p, "it is not replaced, because no other replica is proven to have every commit")
+	return v.staysIsolated(d, p, "because no other replica is proven to have every commit")
 }
 
 // staysIsolated tells people why the failover that they expect does not happen.
 func (v *view) staysIsolated(d *draft, p *ag.Replica, why string) bool {
-	d.block(ag.ReasonCommitsWait, "", p.Name, commitsAreBlocked+"it is cut off from its secondaries, and %s. %s", why, checkNetwork(v.pol))
+	d.block(ag.ReasonCommitsWait, "", p.Name, commitsAreBlocked+"it is cut off from its secondaries, and %s %s. %s", ag.NotReplaced, why, checkNetwork(v.pol))
 	return false
 }
 

@@ -321,7 +321,7 @@ func plural(n int32) string {
 func (t *text) problems() {
 	var list []status.Problem
 	for _, p := range t.d.Problems {
-		if len(t.d.Refusals) > 0 && t.d.BlockedReason != "" && p.Reason == t.d.BlockedReason {
+		if len(t.d.Refusals) > 0 && t.d.BlockedReason != "" && p.Reason == t.d.BlockedReason && !strings.Contains(p.Message, ag.NotReplaced) {
 			continue // "Why failover is blocked" has it
 		}
 		list = append(list, p)

@@ -48,7 +48,10 @@ func TestScreens_SayNothingFalse(t *testing.T) {
 		"the outage counts from its start": {cutOff(), "writes down for 1m44s", "writes OK"},
 		"the network, and no data loss":    {cutOff(), "port 5022", "accept data loss"},
 		"no operator, and no secondary":    {changed(cutOff(), func(in *status.Input) { in.Operator.Ready = 0 }), "writes down", "writes OK"},
-		"no operator":                      {operatorDownScreen(), "writes unknown", "writes OK"},
+		"why a cut-off primary stays": {changed(cutOff(), func(in *status.Input) {
+			in.Group.Status.Conditions[1].Message = "commits are blocked: " + ag.NotReplaced + " before 06:04:53 UTC"
+		}), "06:04:53", "writes OK"},
+		"no operator": {operatorDownScreen(), "writes unknown", "writes OK"},
 		"a Service without endpoints": {changed(healthyScreen(), func(in *status.Input) { in.LeadsKnown, in.WritesLeadTo = true, nil }),
 			"writes down", "writes OK"},
 		"slow commits": {changed(healthyScreen(), func(in *status.Input) {
