@@ -14,7 +14,7 @@ const JoiningFile = "-joining-"
 func FullBackups(ephemeral ...string) string {
 	lost := ""
 	for _, dir := range ephemeral {
-		lost += "\n      OR CHARINDEX(" + Literal(dir+"/") + ", m.physical_device_name) = 1"
+		lost += "\n      OR CHARINDEX(" + Literal(dir+"/") + ", REPLACE(m.physical_device_name, N'//', N'/')) = 1"
 	}
 	return batch("SET NOCOUNT ON", `SELECT d.name,
   CONVERT(nvarchar(36), b.family_guid) AS family,

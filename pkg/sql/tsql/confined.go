@@ -36,5 +36,5 @@ func OwnerTrigger(database string) string {
 	return batch(`SELECT MIN(t.name) AS trigger_name
 FROM ` + Ident(database) + `.sys.triggers AS t
 JOIN ` + Ident(database) + `.sys.trigger_events AS e ON e.object_id = t.object_id
-WHERE t.parent_class = 0 AND t.is_disabled = 0 AND e.type_desc = N'ALTER_AUTHORIZATION_DATABASE'`)
+WHERE t.parent_class = 0 AND t.is_disabled = 0 AND e.type_desc IN (N'ALTER_AUTHORIZATION_DATABASE', N'ALTER_AUTHORIZATION')`)
 }
