@@ -27,15 +27,17 @@ take() {
   rest=("${others[@]}")
   [ -n "${taken[*]}" ] || { echo "error: no package matches $2; correct tests/all.sh" >&2; exit 1; }
 }
-e2e=() contract=() sequential=() core=() slowest=() quick=()
+e2e=() contract=() timed=() sequential=() core=() slowest=() quick=()
 take e2e 'tests/e2e'
 take contract 'tests/contract'
 # These read texts or run one goroutine at a time: the race detector has nothing to find.
 take sequential 'tests/(simulation|arch|docs)'
 # These have no time limits.
 take core 'pkg/sql/decide|tests/mssqlsim/engine'
+# These run groups of servers against the product's real deadlines, which they miss on a crowded machine.
+take timed 'pkg/sql/agops|tests/instance'
 # These take longest, so they start first.
-take slowest 'pkg/(controller|instance|sql/agops|cli/cmd/upgrade)|tests/instance'
+take slowest 'pkg/(controller|instance|cli/cmd/upgrade)'
 # These start neither an API server nor a group of servers, and their time limits are generous.
 take quick 'api/.*|pkg/cli(/.*)?'
 
@@ -46,7 +48,7 @@ assets() {
   KUBEBUILDER_ASSETS=$("${cluster[@]}")
 }
 # Stages that run side by side would each compile what is missing.
-compile() { go list -race -trimpath -export -test "${core[@]}" "${slowest[@]}" "${rest[@]}" "${quick[@]}" "${contract[@]}" >/dev/null; }
+compile() { go list -race -trimpath -export -test "${core[@]}" "${timed[@]}" "${slowest[@]}" "${rest[@]}" "${quick[@]}" "${contract[@]}" >/dev/null; }
 
 stage "Programs and images" tests/images.sh bin
 stage "Kubernetes for envtest" assets
@@ -54,7 +56,8 @@ export KUBEBUILDER_ASSETS
 stage "Compiling with the race detector" compile
 beside "Simulation, layers and documentation" chrt --idle 0 "${plain[@]}" -shuffle=on -p 1 "${sequential[@]}"
 beside "Unit tests of the decisions and of the simulated engine" chrt --idle 0 "${race[@]}" -p 1 "${core[@]}"
-stage "Unit, envtest and simulator tests" "${race[@]}" -p 6 "${slowest[@]}" "${rest[@]}"
+stage "Groups of simulated servers in real time" "${race[@]}" -p 1 "${timed[@]}"
+stage "Unit, envtest and simulator tests" "${race[@]}" -p 3 "${slowest[@]}" "${rest[@]}"
 stage "Claims about SQL Server, on the simulator" "${race[@]}" "${contract[@]}"
 beside "Unit tests of the plugin" nice -n 10 "${race[@]}" -p 1 "${quick[@]}"
 stage "End-to-end tests on the local cluster" env KUBECTL_MSSQL_E2E=1 "${plain[@]}" -v "${e2e[@]}"

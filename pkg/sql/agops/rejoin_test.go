@@ -143,6 +143,10 @@ func TestOnServersACopyIsSeededAnew(t *testing.T) {
 	if after := b.created(2); after == before {
 		t.Errorf("the copy on ag1-2 is still the one created at %s", before)
 	}
+	if r, err = e.Step(context.Background(), key); err != nil { // a decision expires after ten seconds
+		t.Fatal(err)
+	}
+	pass.Snapshot, pass.Authority = r.Snapshot, r.Authority
 	if e := x.Execute(context.Background(), pass, ag.Reseed{Replica: "ag1-0", Databases: []string{"app"}}); e == nil || e.Kind != ag.ErrGuard {
 		t.Errorf("on the primary: %v, want the guard's refusal", e)
 	}
