@@ -68,7 +68,7 @@ var usualSeeds = map[string]struct {
 		rest: "12..14,16..250,10003..10040,12003..12040,14003..14060,16003..16100,18003..18060,20003..20060,22003..22040,30003..30041,40003..40030," +
 			"50003..50040,60003..60020,80003..80020",
 	},
-	classOrdinary: {found: "100933,102667,103970,105306", sample: "1..32", rest: "33..300"},
+	classOrdinary: {found: "100933,102667,103970,105306,105976", sample: "1..32", rest: "33..300"},
 }
 
 // garbage is how much is left to lie for each schedule that runs.
