@@ -15,8 +15,8 @@ import (
 // backupsEvery is the pause between two readings of the backup history.
 const backupsEvery = time.Minute
 
-// BackupRounds read the backup history on every server, because each records only the backups that were taken on it.
-// They have a session of their own: a large msdb must not delay other rounds.
+// BackupRounds reads the backup history until ctx ends. It runs on every server, because each records only its own backups. It uses its own
+// session, so that a large msdb does not delay other loops.
 func (m *Maintainer) BackupRounds(ctx context.Context) {
 	s := m.NewSession()
 	defer s.Close()

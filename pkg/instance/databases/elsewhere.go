@@ -64,7 +64,7 @@ func (m *Maintainer) Describe(ctx context.Context, name string) (ag.PeerDatabase
 	if row != nil {
 		d.Name, d.Family = row.Text(tsql.DatabaseName), row.Text(tsql.DatabaseFamily)
 		if !row.Bool(tsql.DatabaseGrouped) && mssql.Word(*row, tsql.DatabaseState, ag.DatabaseStates) == ag.DatabaseOnline {
-			// A copy that was left when its database was taken out of a group reads ONLINE and refuses this.
+			// A copy left behind after its database was removed from a group reports ONLINE, but this query fails on it.
 			own, err := firstRow(ctx, c, tsql.OwnAndEmpty(d.Name))
 			d.Opens = err == nil
 			d.Empty = d.Opens && own != nil && own.Bool(tsql.EmptyColumn)

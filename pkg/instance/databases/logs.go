@@ -22,13 +22,13 @@ func (m *Maintainer) statVolume() (unix.Statfs_t, error) {
 	return s, nil
 }
 
-// freeSpace on the data volume, in bytes.
+// freeSpace returns the free space on the data volume, in bytes.
 func (m *Maintainer) freeSpace() (int64, error) {
 	s, err := m.statVolume()
 	return int64(s.Bavail) * s.Bsize, err //nolint:gosec // below 8 EiB
 }
 
-// LogRounds measure the logs of a standalone server. In a group the rounds of the record do.
+// LogRounds measures the transaction logs of a standalone server until ctx ends. In a group, RecordRounds measures them.
 func (m *Maintainer) LogRounds(ctx context.Context) {
 	for local.Sleep(ctx, LogsEvery) {
 		if v := m.View.Snapshot(); v.Accepted && v.Serving() {
@@ -48,7 +48,7 @@ func (m *Maintainer) measureOwnLogs(ctx context.Context) error {
 	return m.measureLogs(ctx, c)
 }
 
-// measureLogs looks for transaction logs that grow for want of a log backup, long before they fill the volume.
+// measureLogs stores in the view the transaction logs that are growing because they are not backed up, before they fill the volume.
 func (m *Maintainer) measureLogs(ctx context.Context, c mssql.Conn) error {
 	results, err := c.Query(ctx, tsql.UnsavedLogs())
 	if err != nil || len(results) == 0 {

@@ -14,10 +14,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )
 
-// Deps is what a maintainer needs of the other parts of the run. None of it can kill the server.
+// Deps holds what a Maintainer needs from the rest of the instance manager. None of these functions can kill the server.
 type Deps struct {
 	LeaseState func() lease.State
-	// Holds reports whether the Lease names this run.
+	// Holds reports whether the Lease names this run of the instance manager as its holder.
 	Holds func() bool
 	// WithoutSecondaries lets commits proceed without the secondaries until done is called.
 	WithoutSecondaries func(ctx context.Context) (done func(), err error)
@@ -44,7 +44,7 @@ func (m *Maintainer) Join(ctx context.Context, t ag.DatabaseTask, progress func(
 	if err != nil {
 		return found, err
 	}
-	_ = c.Close() // each statement has a session of its own
+	_ = c.Close() // each statement opens its own session
 	j := agops.Joining{
 		Resource: m.Config.Name,
 		Dial: func(ctx context.Context) (mssql.Conn, error) {

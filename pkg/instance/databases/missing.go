@@ -10,10 +10,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// mostMissing bounds the names that a manager tells in its status.
+// mostMissing is the maximum number of missing databases in the instance manager's status.
 const mostMissing = 50
 
-// sawMissing enters why a declared database is missing; with an empty reason, that it is not.
+// sawMissing records in the view why a declared database is missing. An empty reason removes the entry.
 func (m *Maintainer) sawMissing(name, reason string) {
 	m.View.Update(func(v *local.View) {
 		// Snapshots of the view share the old list.

@@ -14,18 +14,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// heldOwners are the databases whose owner is left to a person, by name. Setting it needs rights on the server, so that the
-// session cannot be confined, and a DDL trigger of the database would run with those rights.
+// heldOwners holds, by name, the databases whose owner must be restored manually. Changing the owner needs server-level rights, so the
+// session cannot be confined to the database, and a DDL trigger in the database can run with those rights.
 type heldOwners map[string]heldOwner
 
 type heldOwner struct {
-	// owner is the SID that the database had at the time at.
+	// owner is the SID of the database's owner when it was last checked, at the time at.
 	owner   string
 	at      time.Duration
 	problem string
 }
 
-// check holds the owner of a database back if that would run a trigger, and tells whether it does.
+// check reports whether changing the database's owner fires a DDL trigger. If so, it adds the database to h; otherwise it removes it.
 func (h heldOwners) check(ctx context.Context, c mssql.Conn, d objectsync.Restore, login string, now time.Duration) (held bool, err error) {
 	rows, err := firstRows(ctx, c, tsql.OwnerTrigger(d.Name))
 	if err != nil {
@@ -41,7 +41,7 @@ func (h heldOwners) check(ctx context.Context, c mssql.Conn, d objectsync.Restor
 	return true, nil
 }
 
-// due forgets the databases whose owner is correct, and leaves out those that were checked recently.
+// due returns list without the held databases that were checked recently. It removes from h the databases whose owner is now correct.
 func (h heldOwners) due(list []objectsync.Restore, now time.Duration) []objectsync.Restore {
 	maps.DeleteFunc(h, func(name string, _ heldOwner) bool {
 		return !slices.ContainsFunc(list, func(d objectsync.Restore) bool { return d.Name == name && d.Now.Owner != d.Was.Owner })
@@ -52,7 +52,7 @@ func (h heldOwners) due(list []objectsync.Restore, now time.Duration) []objectsy
 	})
 }
 
-// overruled tells whether a person has given the database yet another owner.
+// overruled reports whether a user has changed the owner of a held database since it was last checked.
 func (h heldOwners) overruled(d objectsync.Restore) bool {
 	x, held := h[d.Name]
 	return held && x.owner != d.Now.Owner

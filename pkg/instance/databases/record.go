@@ -20,18 +20,18 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// The record of databases tells which ones were in the group, and with which settings. The manager of the primary looks
-// at its server, and the others ask it, so that each of them knows enough when it becomes primary.
+// The record of databases lists the databases that were ever in the group, with their settings. The primary's instance manager updates it
+// from its server, and the secondaries copy it, so that each has the record when it is promoted.
 
 const (
-	// askEvery is how many rounds pass between two looks, and between two questions to other managers. After a
-	// promotion each round looks.
+	// askEvery is the number of rounds between two reads of the databases, or between two requests to other instance managers. A newly
+	// promoted primary reads in every round.
 	askEvery = 5
 	// recordTimeout bounds one round.
 	recordTimeout = 10 * time.Second
-	// LogsEvery is the pause between two looks at transaction logs.
+	// LogsEvery is the interval between two measurements of the transaction logs.
 	LogsEvery = time.Minute
-	// restoreAgain is the pause after settings could not be applied.
+	// restoreAgain is the delay before settings that were not applied are tried again.
 	restoreAgain = time.Minute
 )
 
@@ -40,13 +40,13 @@ type record struct{ m *Maintainer }
 
 func (r record) get() ag.DatabaseRecord {
 	known := r.m.Objects.Get().Databases
-	if known.AGUID != r.m.Config.UID { // of another custom resource
+	if known.AGUID != r.m.Config.UID { // the record belongs to another custom resource
 		return ag.DatabaseRecord{AGUID: r.m.Config.UID}
 	}
 	return known
 }
 
-// change returns when the new record is on the disk.
+// change applies next to the record and returns once the result is on disk. It may call next twice.
 func (r record) change(next func(ag.DatabaseRecord) ag.DatabaseRecord) error {
 	now := r.get()
 	if reflect.DeepEqual(next(now), now) {
@@ -60,7 +60,7 @@ func (r record) change(next func(ag.DatabaseRecord) ag.DatabaseRecord) error {
 	})
 }
 
-// Lookup implements agops.DatabaseRecord. A standalone server has no others to ask: it knows all.
+// Lookup implements agops.DatabaseRecord. The record of a standalone server always counts as complete.
 func (r record) Lookup(name, family string) objectsync.Found {
 	f := objectsync.Lookup(r.get(), name, family)
 	f.Complete = f.Complete || r.m.Config.Group == ""
@@ -88,14 +88,14 @@ func (m *Maintainer) BeginRecord() error {
 	return record{m}.change(func(x ag.DatabaseRecord) ag.DatabaseRecord { x.Complete = true; return x })
 }
 
-// recordKeeper keeps the record.
+// recordKeeper holds the state of the RecordRounds loop.
 type recordKeeper struct {
 	m      *Maintainer
 	s      *local.Session
 	record record
 	// restoreAt is when settings that could not be applied are tried again.
 	restoreAt time.Duration
-	// ownerless are databases whose last owner has no login here, and since when only that is missing.
+	// ownerless holds the databases whose previous owner has no login here, each with the time since which only that login is missing.
 	ownerless map[string]time.Duration
 	held      heldOwners
 	// own is the epoch of a primary without a Lease.
@@ -104,7 +104,7 @@ type recordKeeper struct {
 	logsAt time.Duration
 }
 
-// epoch numbers the successive primaries. Without a Lease, a new primary takes the record's number plus one.
+// epoch returns the number that orders this primary among its predecessors. Without a Lease, it is the record's epoch plus one.
 func (k *recordKeeper) epoch() int64 {
 	if k.m.HasLease() {
 		return k.m.deps.LeaseState().GrantedEpoch
@@ -128,7 +128,8 @@ func (m *Maintainer) RecordRounds(ctx context.Context) {
 	}
 }
 
-// round looks at the own server, or asks the primary's manager; ask tells whether it is time to ask others.
+// round updates the record from the local server on the primary, and from the primary on a secondary. The argument ask is true in every
+// askEvery-th round.
 func (k *recordKeeper) round(ctx context.Context, ask bool) error {
 	v := k.m.View.Snapshot()
 	if !v.Accepted || !v.Serving() || !v.LocalKnown {
@@ -170,7 +171,8 @@ func (k *recordKeeper) round(ctx context.Context, ask bool) error {
 	return nil
 }
 
-// look records the databases that are in the group, except those with a running task, which may leave it again.
+// look records the databases that are in the group and restores their settings. It skips those with a running task, which may remove them
+// from the group again.
 func (k *recordKeeper) look(ctx context.Context) error {
 	busy := k.m.deps.Busy()
 	seen, err := k.see(ctx)
@@ -219,7 +221,7 @@ func (k *recordKeeper) see(ctx context.Context) ([]ag.SeenDatabase, error) {
 	return seen, nil
 }
 
-// collect asks the other managers what they know. The record is complete when all have answered.
+// collect merges the records of the other instance managers into this one, and marks it complete if all of them responded.
 func (k *recordKeeper) collect(ctx context.Context) error {
 	var silent []string
 	for _, r := range k.m.Replicas() {
@@ -241,7 +243,7 @@ func (k *recordKeeper) collect(ctx context.Context) error {
 	return k.m.BeginRecord()
 }
 
-// follow takes over what the primary's manager knows, and drops the copies of databases that the operator has deleted.
+// follow copies the primary's record, and drops the local copies of databases that the operator has deleted.
 func (k *recordKeeper) follow(ctx context.Context, primary string) error {
 	p := k.m.Peer(primary)
 	if p.Name == "" {
@@ -252,7 +254,7 @@ func (k *recordKeeper) follow(ctx context.Context, primary string) error {
 		return err
 	}
 	err = k.record.change(func(x ag.DatabaseRecord) ag.DatabaseRecord {
-		if !k.m.HasLease() { // the primary is whom the server follows, whatever numbers another one has counted up
+		if !k.m.HasLease() { // without a Lease, accept the record of the current primary even if the local epoch is higher
 			x.Epoch = min(x.Epoch, theirs.Epoch)
 		}
 		return objectsync.Follow(x, theirs)
@@ -292,7 +294,7 @@ func (m *Maintainer) dropLeft(ctx context.Context, d ag.RecordedDatabase) error 
 	defer func() { _ = c.Close() }()
 	err = mssql.ExecGuarded(ctx, c, tsql.DropLeftCopy(m.Config.Group, d))
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrGuard {
-		return nil // a person's
+		return nil // the guard failed, so the database is not the operator's to drop
 	}
 	if err != nil {
 		return fmt.Errorf("drop the copy of the deleted database %s: %w", d.Name, err)

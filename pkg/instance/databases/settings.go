@@ -46,11 +46,11 @@ func (k *recordKeeper) restoreSettings(ctx context.Context, list []objectsync.Re
 				errs = append(errs, fmt.Errorf("give database %s back to its owner: %w", d.Name, err))
 			}
 			if held || err != nil {
-				// With the owner that it has now, these would give its code more rights than it had.
+				// Do not turn these options on under the current owner: they can give the database's code more rights than it had.
 				d.Was.Trustworthy, d.Was.Chaining = d.Was.Trustworthy && d.Now.Trustworthy, d.Was.Chaining && d.Now.Chaining
 			} else {
 				batches = append(batches, tsql.OwnDatabase(d.Name, owner))
-				ownerless = false // the login has arrived, so the settings that waited for it follow
+				ownerless = false // the login now exists, so apply the settings that were postponed
 			}
 		}
 		if !ownerless && d.Was.Trustworthy != d.Now.Trustworthy {

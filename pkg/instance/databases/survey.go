@@ -17,15 +17,15 @@ import (
 const (
 	// surveyEvery is the pause between two surveys.
 	surveyEvery = time.Minute
-	// mostOrphanDatabases bounds the databases that a survey names.
+	// mostOrphanDatabases is the maximum number of databases with orphaned users that a survey reports.
 	mostOrphanDatabases = 50
 )
 
-// survey reads what only people act on: the collation of the server and, unless it is a secondary, the users without a login.
-// It reads catalogs from outside, so that no code of a database runs.
+// survey reads facts that are only reported: the server's collation and, except on a secondary, the users without a login. It queries the
+// catalogs from outside each database, so that no code in a database runs.
 type survey struct {
 	m *Maintainer
-	// session is that of a sysadmin: other logins do not see all logins.
+	// session is a sysadmin session, because other sessions do not see all logins.
 	session *local.SysadminSession
 	next    time.Duration
 }
@@ -49,7 +49,7 @@ func (s *survey) round(ctx context.Context) {
 		s.m.View.Update(func(v *local.View) { v.Users = nil })
 		return
 	}
-	// A new primary is left alone until its databases are open.
+	// Skip the users on a new primary until its databases have had time to come online.
 	writable := s.m.Config.Group == "" || v.LastRole == ag.RolePrimary && (!v.PrimaryKnown || now-v.PrimaryAt >= local.NewPrimaryFor)
 	if !writable {
 		s.m.View.Update(func(v *local.View) { v.Users = nil })
@@ -115,7 +115,7 @@ func readUsers(ctx context.Context, c mssql.Conn) (ag.Users, error) {
 	return users, nil
 }
 
-// firstRows are the rows of the first result set of a batch.
+// firstRows runs a batch and returns the rows of its first result set.
 func firstRows(ctx context.Context, c mssql.Conn, batch string) ([]mssql.Row, error) {
 	results, err := c.Query(ctx, batch)
 	if err != nil || len(results) == 0 {

@@ -15,11 +15,11 @@ import (
 // gauge is a metric that is computed from the view at each scrape.
 type gauge struct {
 	desc *prometheus.Desc
-	// value is false when it is not known now: then the metric is absent, not zero.
+	// value returns false if the value is unknown. The metric is then omitted instead of reported as zero.
 	value func(local.Facts, *Monitor) (float64, bool)
 }
 
-// viewCollector shows the view; nothing is computed before it is asked for.
+// viewCollector is a prometheus.Collector that computes its metrics from the view at each scrape.
 type viewCollector struct {
 	m      *Monitor
 	gauges []gauge
@@ -27,7 +27,7 @@ type viewCollector struct {
 	role   *prometheus.Desc
 	diag   *prometheus.Desc
 	copies copyMetrics
-	// synced and differences are about the logins.
+	// synced and differences describe the metrics for copied logins and jobs.
 	synced, differences *prometheus.Desc
 }
 
@@ -170,7 +170,7 @@ func boolean(b bool) float64 {
 	return 0
 }
 
-// copyMetrics shows the newest reading.
+// copyMetrics exports the last reading of the database copies and the mirroring endpoint.
 type copyMetrics struct {
 	synchronized, suspended, send, redo, lag, cert, endpoint *prometheus.Desc
 }

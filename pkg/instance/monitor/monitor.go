@@ -28,7 +28,7 @@ type Monitor struct {
 	copiesAsked chan chan struct{}
 }
 
-// New returns a monitor that serves its own metrics and those of more.
+// New returns a Monitor that serves its own metrics and those of the collectors in more.
 func New(server *local.Server, leaseState func() lease.State, objects ServerObjects, more ...prometheus.Collector) *Monitor {
 	m := &Monitor{Server: server, leaseState: leaseState, serverObjects: objects, Registry: prometheus.NewRegistry(), copiesAsked: make(chan chan struct{})}
 	m.Registry.MustRegister(more...)

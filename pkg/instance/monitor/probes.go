@@ -57,8 +57,8 @@ func Ready(v local.Facts, now time.Duration) error {
 	return nil
 }
 
-// startPatience is how long databases of a new primary may read RECOVERY_PENDING or OFFLINE:
-// clients would lose the others with them.
+// startPatience is how long a new primary stays ready while some of its databases are RECOVERY_PENDING or OFFLINE. Failing the probe also
+// cuts clients off from the healthy databases.
 const startPatience = 2 * time.Minute
 
 func orElse(a, b string) string {
@@ -68,7 +68,7 @@ func orElse(a, b string) string {
 	return b
 }
 
-// Serve answers kubelet, Prometheus and people in plain HTTP until ctx ends.
+// Serve serves the probes, the metrics and the status report on l over plain HTTP until ctx ends.
 func (m *Monitor) Serve(ctx context.Context, l net.Listener) error {
 	mux := http.NewServeMux()
 	probe := func(state func() error) http.HandlerFunc {

@@ -15,8 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// The interval of the readings for metrics, the first timeout of one, and the age after which its numbers are hidden,
-// because old ones would look like a constant lag. The timeout grows up to local.LongestReading.
+// CopiesInterval is the interval between readings for metrics. copiesTimeout is the initial timeout of a reading, which grows up to
+// local.LongestReading. CopiesAge is the age after which a reading is omitted, because stale values look like a constant lag.
 const (
 	CopiesInterval = 15 * time.Second
 	copiesTimeout  = 5 * time.Second
@@ -52,7 +52,8 @@ func (m *Monitor) QueueRounds(ctx context.Context) {
 	}
 }
 
-// refreshCopies makes one reading, unless the newest one is fresh. It tells how long the next one may take.
+// refreshCopies reads the state of the database copies into the view, unless the last reading is younger than CopiesFresh. It returns the
+// timeout for the next reading.
 func (m *Monitor) refreshCopies(ctx context.Context, s *local.Session, limit time.Duration) time.Duration {
 	v := m.View.Snapshot()
 	if !v.Accepted || !v.Serving() {
@@ -80,8 +81,7 @@ func (m *Monitor) refreshCopies(ctx context.Context, s *local.Session, limit tim
 	return limit
 }
 
-// askForCopies has the loop read, and waits for it a little; the view then holds what
-// there is, with its age.
+// askForCopies requests a reading from QueueRounds and waits up to reportWait for it. After a timeout, the view keeps the last reading.
 func (m *Monitor) askForCopies(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, reportWait)
 	defer cancel()
@@ -134,7 +134,7 @@ func newCopy(row mssql.Row) managerapi.Copy {
 		LagSeconds: integer(row, "secondary_lag_seconds", 1),
 		LogReuse:   row.Text("log_reuse"),
 	}
-	// A server says 0 of a suspended copy, however far it is behind.
+	// SQL Server reports a lag of 0 for a suspended copy, however far behind it is.
 	if c.Suspended || c.Sync != ag.SyncSynchronized && c.Sync != ag.SyncSynchronizing {
 		c.LagSeconds = nil
 	}
@@ -157,8 +157,8 @@ func instant(row mssql.Row, column string) *time.Time {
 	return &t
 }
 
-// newSeedings keeps the newest seeding of each database and replica, which come newest
-// first, and adds the numbers of the stream that runs for it.
+// newSeedings returns the latest seeding of each database and replica, with the progress of its running stream. The rows of history must be
+// sorted newest first.
 func newSeedings(history, streams mssql.Result) []managerapi.Seeding {
 	var out []managerapi.Seeding
 	var urls []string
@@ -197,8 +197,8 @@ func newSeedings(history, streams mssql.Result) []managerapi.Seeding {
 	return out
 }
 
-// names tells whether a stream's other end is the replica: the row has its endpoint's address, as in
-// TCP://host:5022, or the name of its machine, which is the replica's own or begins with it.
+// names reports whether machine, the remote end of a seeding stream, is the replica. The value is either an endpoint URL, such as
+// TCP://host:5022, or a host name whose first label is the replica's name.
 func names(machine, replica, url string) bool {
 	if strings.EqualFold(machine, url) {
 		return true

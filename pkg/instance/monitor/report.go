@@ -13,18 +13,17 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
-// ServeReport answers people who ask how this server is.
+// ServeReport writes the status report of this server as JSON. In a group it first waits up to reportWait for a new reading.
 func (m *Monitor) ServeReport(w http.ResponseWriter, r *http.Request) {
 	if m.Config.Group != "" {
 		m.askForCopies(r.Context())
 	}
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Cache-Control", "no-store")
-	_ = json.NewEncoder(w).Encode(m.report()) // the connection is gone when this fails
+	_ = json.NewEncoder(w).Encode(m.report()) // this fails only if the connection is closed
 }
 
-// report puts the view into words. Numbers older than copiesAge are left out: they would
-// look like a lag that stands still.
+// report builds the status report from the view. It omits a reading older than CopiesAge, because stale values look like a constant lag.
 func (m *Monitor) report() managerapi.Report {
 	now := m.Clock.Now().Mono
 	v := m.View.Snapshot()

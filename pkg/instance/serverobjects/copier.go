@@ -24,8 +24,8 @@ type Copier struct {
 	loginTasks *task.Queue
 }
 
-// NewCopier returns a copier whose loops the caller starts. If others is nil, the caller must not start the loop that
-// copies, and nothing waits for copies.
+// NewCopier returns a Copier whose loops the caller starts. If others is nil, the caller must not start CopyRounds, and AwaitLogins and
+// SyncNow return immediately.
 func NewCopier(server *local.Server, leaseState func() lease.State, others Lister) *Copier {
 	cp := &Copier{Server: server, leaseState: leaseState, lists: others, roundAsked: make(chan chan struct{}), loginTasks: task.NewQueue()}
 	cp.jobs = jobCopier{Server: server, askOthers: cp.askOthers}

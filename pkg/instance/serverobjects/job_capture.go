@@ -18,10 +18,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// Each server has its own jobs of change data capture, with settings of its own. A new primary needs those of the last one:
-// without a capture changes are missed, and a cleanup with a shorter retention deletes what readers still need.
+// Each server has its own change data capture jobs with their own settings. A new primary needs those of the previous primary: without a
+// capture job changes are missed, and a cleanup job with a shorter retention deletes changes that consumers still need.
 
-// lastCapture is what the last primary had of these jobs.
+// lastCapture returns the recorded change data capture jobs of the most recent primary.
 func (jc *jobCopier) lastCapture() objectsync.Capture {
 	if o := jc.Objects.Get(); o.Group == jc.Config.UID {
 		return o.Capture
@@ -39,7 +39,7 @@ func (jc *jobCopier) rememberCapture(c objectsync.Capture) error {
 	})
 }
 
-// captureChanges sees to the jobs of change data capture on a new primary.
+// captureChanges sets up and starts the change data capture jobs on a new primary.
 func (jc *jobCopier) captureChanges(ctx context.Context, c mssql.Conn, seen serverJobs) error {
 	var errs []error
 	if len(seen.closed) > 0 {
@@ -54,7 +54,7 @@ func (jc *jobCopier) captureChanges(ctx context.Context, c mssql.Conn, seen serv
 }
 
 func (jc *jobCopier) captureIn(ctx context.Context, c mssql.Conn, seen serverJobs, database string) error {
-	// A job that starts while the database is closed fails, and is not tried again by itself.
+	// Open the database first: a job that starts while the database is unavailable fails and is not retried.
 	if err := c.Exec(ctx, tsql.Open(database)); err != nil {
 		return err
 	}
@@ -64,7 +64,8 @@ func (jc *jobCopier) captureIn(ctx context.Context, c mssql.Conn, seen serverJob
 	return errors.Join(err, c.Exec(ctx, tsql.Open("master")))
 }
 
-// runCapture runs it also where the last primary has told nothing.
+// runCapture creates the capture job of a database, or updates it and starts it if it is enabled. It does so even if the previous primary's
+// settings are unknown.
 func (jc *jobCopier) runCapture(ctx context.Context, c mssql.Conn, seen serverJobs, database, job string) error {
 	want, told := jc.lastCapture().Job(database, tsql.CaptureJob)
 	if job == "" {
@@ -78,10 +79,10 @@ func (jc *jobCopier) runCapture(ctx context.Context, c mssql.Conn, seen serverJo
 	if !seen.enabled[job] || slices.Contains(seen.running, job) {
 		return nil
 	}
-	return startJob(ctx, c, job) // it ended when this server was the primary last
+	return startJob(ctx, c, job) // the job stopped when this server last lost the primary role
 }
 
-// runCleanup deletes no change that the last primary would have kept.
+// runCleanup configures the cleanup job of a database as on the previous primary, so that it deletes no change that was to be kept.
 func (jc *jobCopier) runCleanup(ctx context.Context, c mssql.Conn, seen serverJobs, database, job string) error {
 	runs := false
 	switch step, want := jc.lastCapture().Cleanup(database, job != ""); step {
@@ -107,7 +108,7 @@ func (jc *jobCopier) runCleanup(ctx context.Context, c mssql.Conn, seen serverJo
 	return c.Exec(ctx, tsql.EnableJob(job, runs))
 }
 
-// changeCapture gives a job that is here the settings that it had on the last primary.
+// changeCapture gives an existing job the settings that it had on the previous primary.
 func changeCapture(ctx context.Context, c mssql.Conn, seen serverJobs, want ag.CaptureJob) error {
 	here, _ := objectsync.Capture{Jobs: seen.capture}.Job(want.Database, want.Kind)
 	here.Database, here.Disabled = want.Database, want.Disabled

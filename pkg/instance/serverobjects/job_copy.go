@@ -20,13 +20,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// Jobs and messages are copied as logins are, in the same rounds. A job has to run on the primary only: its copies are
-// disabled, and each server remembers which of them run once it is the primary itself.
+// Jobs and messages are copied like logins, in the same rounds. A job must run only on the primary, so its copies are disabled, and each
+// server records which of them to enable when it is promoted.
 
-// jobsInterval is how often a primary's jobs and messages are read: they change less often than logins, and are longer.
+// jobsInterval is how often the primary reads its jobs and messages, which are larger than logins and change less often.
 const jobsInterval = 15 * time.Second
 
-// jobsWork bounds what a primary does for them in one round.
+// jobsWork limits the time that the primary spends on jobs and messages in one round.
 const jobsWork = 30 * time.Second
 
 // jobCopier copies jobs and messages. Only the copy loop uses it, so it needs no lock.
@@ -39,21 +39,21 @@ type jobCopier struct {
 
 // jobCopies is the copy loop's state for jobs and messages.
 type jobCopies struct {
-	// seen is the newest reading as primary, since known.
+	// seen is the result of the last read as the primary, made at the time at. It is valid only if known is true.
 	seen  serverJobs
 	known bool
 	at    time.Duration
-	// uncopied is what the primary has and nothing copies.
+	// uncopied lists the primary's objects that are not copied to the secondaries.
 	uncopied objectsync.Uncopied
-	// problem is what that reading has left to do.
+	// problem is the error from recovering or enabling jobs after the last read.
 	problem error
 	// rested is true once the jobs that run only on the primary were disabled, since the last start or demotion.
 	rested bool
-	// theirs are the primary's, since this server has heard of them as a secondary.
+	// theirs holds the primary's jobs as this secondary last received them.
 	theirs []ag.Job
 }
 
-// jobMode says what is done about jobs that differ from the primary's.
+// jobMode returns the configured mode for jobs that differ from the primary's. The default is Report.
 func (jc *jobCopier) jobMode() objectsync.Mode {
 	return cmp.Or(objectsync.Mode(jc.CurrentConfig().ServerObjects.Jobs), objectsync.Report)
 }
@@ -76,7 +76,7 @@ func (jc *jobCopier) rememberJobs(jobs, messages objectsync.Record) error {
 	})
 }
 
-// watchJobs reads the jobs and messages of the primary, and enters them into the list for the others.
+// watchJobs reads the jobs and messages on the primary and adds them to list. After a promotion it also enables the jobs.
 func (jc *jobCopier) watchJobs(ctx context.Context, c mssql.Conn, w objectsync.Watched, list *objectsync.List, fresh bool) error {
 	k := &jc.state
 	k.rested, k.theirs = false, nil
@@ -118,7 +118,8 @@ func (jc *jobCopier) watchJobs(ctx context.Context, c mssql.Conn, w objectsync.W
 	return k.problem
 }
 
-// watchNamed enters a reading into the record of a sort, which begins when that sort is copied.
+// watchNamed returns the record of one object type (jobs or messages), updated with the latest read. In Report mode it resets the record,
+// except for Waiting and Follows.
 func watchNamed[T any](jc *jobCopier, sort objectsync.Sort[T], mode objectsync.Mode, r objectsync.Record, w objectsync.Watched, before, now []T) objectsync.Record {
 	if mode == objectsync.Report {
 		return objectsync.Record{Waiting: r.Waiting, Follows: r.Follows}
@@ -130,7 +131,7 @@ func watchNamed[T any](jc *jobCopier, sort objectsync.Sort[T], mode objectsync.M
 	return r
 }
 
-// recoverJobs gets back what this primary lacks after a start, from the replicas that have it.
+// recoverJobs recreates the jobs and messages that this primary lacks after a start, from the lists of the other replicas.
 func (jc *jobCopier) recoverJobs(ctx context.Context, c mssql.Conn, seen serverJobs, jobs, messages objectsync.Record) (serverJobs, objectsync.Record, objectsync.Record, error) {
 	others, silent := jc.askOthers(ctx, jobs.Epoch)
 	if len(silent) > 0 && !slices.ContainsFunc(others, func(l objectsync.List) bool { return l.Jobs.Complete || l.Messages.Complete }) {
@@ -176,7 +177,8 @@ func (jc *jobCopier) recoverJobs(ctx context.Context, c mssql.Conn, seen serverJ
 	return seen, jobs, messages, err
 }
 
-// followJobs makes messages and jobs like the primary's, and tells what differs. told gets what this server has.
+// followJobs applies the primary's messages and jobs to this server and returns the remaining differences, first those of messages. It
+// writes this server's jobs and messages to told.
 func (jc *jobCopier) followJobs(ctx context.Context, c mssql.Conn, list objectsync.List, own []ag.Login, told *objectsync.List) (texts []ag.LoginDifference, differ []string, err error) {
 	if err := jc.rememberCapture(list.Capture); err != nil {
 		return nil, nil, err
@@ -210,7 +212,7 @@ func (jc *jobCopier) followJobs(ctx context.Context, c mssql.Conn, list objectsy
 	jobs.Complete, messages.Complete = jobs.Begun && list.Jobs.Complete, messages.Begun && list.Messages.Complete
 	if jc.jobMode() == objectsync.Report {
 		err = jc.rememberJobs(jobs, messages)
-	} else { // what is refused is tried in each round, and told there (restJobs)
+	} else { // restJobs retries a failure in each round and reports the error
 		k := &jc.state
 		k.theirs = list.Jobs.Objects
 		k.rested = jc.disableJobs(ctx, c, seen, jobs, messages, k.theirs) == nil

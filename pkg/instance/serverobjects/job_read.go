@@ -14,26 +14,26 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// longRunning is from how many seconds on people are told that a job is running: shorter ones come and go all the time.
+// longRunning is the run time in seconds from which a job is reported as running. Shorter runs are too frequent to report.
 const longRunning = 60
 
-// serverJobs is what a server has of jobs and messages.
+// serverJobs holds the SQL Server Agent jobs and user-defined messages of one server.
 type serverJobs struct {
-	// jobs are those that are the same on every server; enabled has all, by name.
+	// jobs holds the jobs that are copied between replicas. enabled has an entry for every job, by name.
 	jobs     []ag.Job
 	enabled  map[string]bool
 	messages []ag.UserMessage
-	// running are the names of jobs that run, long those that have for a while.
+	// running names the running jobs, and long names the copied jobs that have run for at least longRunning seconds.
 	running, long []string
-	// idle are jobs that back up only on the replica that the group prefers for backups, which is not the primary.
+	// idle lists the jobs that back up only on the preferred backup replica, if that replica is not the primary.
 	idle []string
-	// captured are databases of the group with change data capture. A published one gets no job for it.
+	// captured names the group's databases that use change data capture. It omits published databases, which get no capture job.
 	captured []string
-	// capture are the jobs of change data capture here.
+	// capture holds the change data capture jobs of this server.
 	capture []ag.CaptureJob
-	// master are what people have made in master, as schema.name.
+	// master lists the user-created objects in the master database, as schema.name.
 	master []string
-	// closed are databases of the group that cannot be used yet.
+	// closed names the group's databases that are not online yet.
 	closed []string
 }
 

@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// enableJobs lets the jobs run that ran on the last primary. It gives back those that cannot yet.
+// enableJobs enables the jobs in waiting, which were enabled on the previous primary. It returns the names of those that failed.
 func enableJobs(ctx context.Context, c mssql.Conn, seen *serverJobs, waiting []string) (rest []string, err error) {
 	for i := range seen.jobs {
 		j := &seen.jobs[i]
@@ -34,7 +34,7 @@ func enableJobs(ctx context.Context, c mssql.Conn, seen *serverJobs, waiting []s
 	return rest, err
 }
 
-// runJob enables a job. One that starts whenever SQL Server Agent does has missed that, and starts now.
+// runJob enables a job. It also starts a job that is scheduled to start with SQL Server Agent, because the job has missed that event.
 func runJob(ctx context.Context, c mssql.Conn, j ag.Job) error {
 	err := c.Exec(ctx, tsql.EnableJob(j.Name, true))
 	if err == nil && objectsync.StartsWithAgent(j) {
@@ -43,7 +43,7 @@ func runJob(ctx context.Context, c mssql.Conn, j ag.Job) error {
 	return err
 }
 
-// startJob leaves alone what runs by now, or starts with the agent.
+// startJob starts a job. It returns no error if the job is already running or SQL Server Agent is not running.
 func startJob(ctx context.Context, c mssql.Conn, name string) error {
 	err := c.Exec(ctx, tsql.StartJob(name))
 	if mssql.AsError(err).Has(ag.MsgJobNotStarted) {
@@ -52,7 +52,7 @@ func startJob(ctx context.Context, c mssql.Conn, name string) error {
 	return err
 }
 
-// restJobs disables the jobs that run only on the primary as soon as this server is not the primary.
+// restJobs disables the jobs that must run only on the primary. The copy loop calls it as soon as this server is not the primary.
 func (jc *jobCopier) restJobs(ctx context.Context, s *local.SysadminSession) error {
 	jobs, messages := jc.jobRecords()
 	if !jobs.Begun || jc.jobMode() == objectsync.Report {
@@ -71,7 +71,7 @@ func (jc *jobCopier) restJobs(ctx context.Context, s *local.SysadminSession) err
 	return err
 }
 
-// disableJobs remembers first which jobs run on the primary.
+// disableJobs disables the jobs that must run only on the primary. It records them first, so that a promotion can enable them again.
 func (jc *jobCopier) disableJobs(ctx context.Context, c mssql.Conn, seen serverJobs, jobs, messages objectsync.Record, primary []ag.Job) error {
 	jobs, disable := objectsync.Rest(seen.jobs, jobs, primary)
 	jobs.Follows = true

@@ -23,11 +23,11 @@ import (
 // and each secondary makes its own equal. Package objectsync plans the changes.
 
 const (
-	// watchInterval is how often a primary's logins are read, askInterval how often the others ask for them.
+	// watchInterval is how often the primary reads its logins, and askInterval is how often the secondaries request them.
 	watchInterval = 3 * time.Second
 	askInterval   = 2 * time.Second
-	// restOfReading keeps a server with very many logins, of which one changes again and again, from being read all
-	// the time: a reading is followed by a pause of so many times its duration.
+	// restOfReading is the minimum pause after reading the logins, as a multiple of the time that the read took. It limits the load on a
+	// server that has many logins and frequent changes.
 	restOfReading = 10
 	// comparedAgain is how often a secondary is compared even if the primary has no changes, to find local changes and to retry
 	// what was refused.
@@ -38,11 +38,11 @@ const (
 	// firstPass is how long a new replica waits for its logins before it joins the group without them.
 	firstPass     = 30 * time.Second
 	firstPassPoll = 100 * time.Millisecond
-	// toldAtMost is how many differences the status has.
+	// toldAtMost is the maximum length of each list of differences or jobs in the status.
 	toldAtMost = 50
 )
 
-// Lister asks other managers for their logins.
+// Lister requests the list of logins and jobs from another instance manager.
 type Lister interface {
 	Objects(ctx context.Context, p managerapi.Peer, r managerapi.ObjectsRequest) ([]byte, error)
 }
@@ -50,28 +50,28 @@ type Lister interface {
 // loginCopies is the copy loop's state for logins. mu guards the fields that requests read.
 type loginCopies struct {
 	mu sync.Mutex
-	// list is what others get, as text; its revision is empty before the first reading.
+	// list is the JSON that other replicas receive. revision is empty until the first list is published.
 	list     []byte
 	revision string
 	primary  bool
-	// logins are those in the list, and since when it is that of a primary.
+	// logins holds the logins in list, and since is the time when this server began to publish as the primary.
 	logins []ag.Login
 	since  time.Duration
-	// carried is which revision each replica has carried out, and when it said so.
+	// carried holds, for each replica, the revision that it last confirmed as applied and the time of that confirmation.
 	carried map[string]confirmation
 	seen    ag.ServerObjects
 	seenAt  time.Duration
-	// problem is why the newest round has failed, and failing since when each one has.
+	// problem is the error of the last round, and failing is the time when the consecutive failures began.
 	problem string
 	failing time.Duration
-	// passed: this server was compared with the primary's since it has started.
+	// passed is true once the logins were compared with the primary's since the server started, or the primary is too old to send them.
 	passed bool
 
 	// Only the copy loop uses the remaining fields. before, digest and told come from the last reading as primary, at readAt.
 	before  []ag.Login
 	digest  string
 	readAt  time.Duration
-	took    time.Duration // of the reading in the newest round, if there was one
+	took    time.Duration // duration of the read in the last round, or 0 if there was none
 	told    logins.List
 	started int64
 	source  logins.List
@@ -83,7 +83,7 @@ type confirmation struct {
 	at       time.Duration
 }
 
-// CopyRounds keeps the logins of this server equal to the primary's, or tells the others of them.
+// CopyRounds runs the copy loop until ctx ends. The primary publishes its logins, jobs and messages, and a secondary applies them.
 func (cp *Copier) CopyRounds(ctx context.Context) {
 	s := cp.NewSysadminSession()
 	defer s.Close()
@@ -110,8 +110,8 @@ func (l *loginCopies) with(f func(*loginCopies)) {
 	f(l)
 }
 
-// copyLogins is one round, and remembers whether it has failed; it returns the pause before the next.
-// In a fresh one the others are asked for what they have now.
+// copyLogins runs one round, records its error, and returns the pause before the next round. If fresh is true, the round reads the primary's
+// current state instead of a cached one.
 func (cp *Copier) copyLogins(ctx context.Context, s *local.SysadminSession, fresh bool) (time.Duration, error) {
 	wait, err := cp.copyOnce(ctx, s, fresh)
 	now := cp.Clock.Now().Mono
@@ -147,7 +147,7 @@ func (cp *Copier) copyOnce(ctx context.Context, s *local.SysadminSession, fresh 
 	cp.logins.before, cp.jobs.state.known, cp.logins.told = nil, false, logins.List{}
 	var jobs error
 	if !cp.jobs.state.rested && v.Local.Role != ag.RoleNone {
-		jobs = cp.jobs.restJobs(ctx, s) // logins do not wait for them
+		jobs = cp.jobs.restJobs(ctx, s) // an error here does not stop the logins from being copied
 	}
 	return askInterval, errors.Join(jobs, cp.followLogins(ctx, s, v.Local.Primary, fresh))
 }
@@ -163,12 +163,12 @@ func (cp *Copier) remember(r logins.Record) error {
 	})
 }
 
-// publish makes a list the one that others get.
+// publish computes the revision of l and stores l as the list that other replicas receive.
 func (cp *Copier) publish(l logins.List) {
 	l.AGUID = cp.Config.UID
 	text, err := json.Marshal(l)
 	if err != nil {
-		return // there is no such value in it
+		return // cannot happen: every field of a List can be marshaled
 	}
 	sum := sha256.Sum256(text)
 	l.Revision = hex.EncodeToString(sum[:12])

@@ -45,11 +45,11 @@ func (cp *Copier) followLogins(ctx context.Context, s *local.SysadminSession, pr
 	case list.Revision == "" && now-cp.logins.tried < comparedAgain && !fresh:
 		return nil
 	case list.Revision != "" && (!list.Primary || list.Epoch < record.Epoch):
-		return nil // it will be the primary, or was it
+		return nil // the sender is not the primary yet, or is a former primary
 	case list.Revision == "":
 		list = cp.logins.source
 	}
-	// A later question with this revision says that it was carried out.
+	// Store the revision only after the list is applied: the next request sends it to the primary as a confirmation.
 	if err := cp.makeEqual(ctx, s, list); err != nil {
 		return err
 	}
@@ -73,7 +73,7 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 		if !record.Begun {
 			cp.sameSA(list.Logins, here.Logins)
 			if v := cp.View.Snapshot(); mode == logins.Sync && v.Local.Role == ag.RoleNone {
-				mode = logins.Overwrite // a new replica: what it has, SQL Server has made
+				mode = logins.Overwrite // on a new replica, all existing logins were created by SQL Server
 			}
 		}
 		plan := logins.Plan(list, here, record, mode)
@@ -125,15 +125,16 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 	return errors.New("the logins do not become equal to the primary's: another client changes them")
 }
 
-// tries are the steps of one comparison, by their key.
+// tries holds the attempted and the failed actions of one comparison, by action key.
 type tries struct {
 	done   map[string]logins.Action
 	failed map[string]ag.LoginDifference
-	// happened is what people have to hear of, by reason.
+	// happened holds the login names to report to the user, by notice reason.
 	happened map[string][]string
 }
 
-// carryOutAll ends early only when the session is gone, or the server has become the primary.
+// carryOutAll applies the actions and records in t those that SQL Server rejects. It returns early, with an error, only if the session fails
+// or the server has become the primary.
 func (cp *Copier) carryOutAll(ctx context.Context, c mssql.Conn, todo []logins.Action, t tries) error {
 	for _, a := range todo {
 		if v := cp.View.Snapshot(); v.LocalKnown && v.Local.Role == ag.RolePrimary {
@@ -163,8 +164,8 @@ func key(a logins.Action) string {
 	return string(a.Do) + a.Login.SID + a.Login.Name + "/" + a.Local.SID + a.Local.Name
 }
 
-// sameSA makes sa equal in a first comparison if both have the password of the Secret: each server has its own
-// hash of it.
+// sameSA copies the primary's hash of the sa password into ours if both hashes match the password in the Secret. Each server salts its own
+// hash, so the first comparison otherwise finds a false difference.
 func (cp *Copier) sameSA(theirs, ours []ag.Login) {
 	ofSA := func(l ag.Login) bool { return l.SID == ag.SIDOfSA }
 	i, j := slices.IndexFunc(theirs, ofSA), slices.IndexFunc(ours, ofSA)
@@ -177,7 +178,7 @@ func (cp *Copier) sameSA(theirs, ours []ag.Login) {
 	}
 }
 
-// execSecret runs a statement with a hash. What the server says about it must not repeat the hash.
+// execSecret runs a statement that contains a password or its hash. It replaces an error message that may quote the hash.
 func execSecret(ctx context.Context, c mssql.Conn, statement tsql.Secret) error {
 	ctx, cancel := context.WithTimeout(ctx, loginWork)
 	defer cancel()
@@ -191,13 +192,13 @@ func execSecret(ctx context.Context, c mssql.Conn, statement tsql.Secret) error 
 // msgMustChange is the error for changing the policy or the hash of a login that must change its password.
 const msgMustChange = 15128
 
-// alterLogin also takes over the password of a login that had to change it here, and has done so on another server.
+// alterLogin applies an Alter action. If MUST_CHANGE on the local login blocks the change, it clears that option and tries again.
 func alterLogin(ctx context.Context, c mssql.Conn, a logins.Action) error {
 	err := execSecret(ctx, c, tsql.ChangeLogin(a.Local, a.Login))
 	if !mssql.AsError(err).Has(msgMustChange) {
 		return err
 	}
-	password, err := local.RandomPassword() // any one ends it
+	password, err := local.RandomPassword() // setting any password clears MUST_CHANGE
 	if err != nil {
 		return err
 	}
@@ -208,7 +209,7 @@ func alterLogin(ctx context.Context, c mssql.Conn, a logins.Action) error {
 	return execSecret(ctx, c, tsql.ChangeLogin(a.Local, a.Login))
 }
 
-// carryOut applies one action. If people must be notified, it returns the reason and the login's name.
+// carryOut applies one action. If the user must be notified, it returns the notice reason and the login's name.
 func (cp *Copier) carryOut(ctx context.Context, c mssql.Conn, a logins.Action) (reason, name string, err error) {
 	exec := func(batch string) error {
 		ctx, cancel := context.WithTimeout(ctx, loginWork)
@@ -239,7 +240,7 @@ func (cp *Copier) carryOut(ctx context.Context, c mssql.Conn, a logins.Action) (
 			return "", "", err
 		}
 		if !a.Disable {
-			return "", "", nil // it gets its name on the primary next
+			return "", "", nil // a later action gives the login the name that it has on the primary
 		}
 		cp.Log.Warn("LoginReplaced: the login had another SID than the primary's", "login", a.Local.Name, "renamed", free)
 		if a.Local.Kind != ag.LoginRole {

@@ -11,8 +11,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// grantRecord is what the operator has granted to one login. The record is in the status of the login's object, and comes with
-// each task. What is not there yet is on the volume: neither a lost answer nor a restart may turn a grant into a person's.
+// grantRecord tracks the rights that the operator has granted to one login. The status of the login's object holds them, and each task
+// carries a copy. Grants that are not in the status yet are stored on the volume, so that they are not mistaken for manual grants after a
+// lost response or a restart.
 type grantRecord struct {
 	file *volume.ObjectsFile
 	task ag.LoginTask
@@ -23,12 +24,12 @@ func (g grantRecord) all() []ag.LoginGrant {
 	return objectsync.JoinGrants(g.task.Granted, g.file.Get().Grants.Of(g.task.Object, g.sid))
 }
 
-// intend enters a grant before it is made.
+// intend records a grant. Call it before the grant is applied.
 func (g grantRecord) intend(grant ag.LoginGrant) error {
 	return g.keep(objectsync.JoinGrants(g.all(), []ag.LoginGrant{grant}))
 }
 
-// keep enters all that is granted now. It writes only a change.
+// keep stores the grants that the object's status does not have yet; granted must be the full list. It writes only if they changed.
 func (g grantRecord) keep(granted []ag.LoginGrant) error {
 	pending := objectsync.Unreported(granted, g.task.Granted)
 	if reflect.DeepEqual(pending, g.file.Get().Grants.Of(g.task.Object, g.sid)) {

@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// classPrincipal is a permission on a login or role, and not on the server.
+// classPrincipal is the class of a permission on a login or role, as opposed to one on the server.
 const classPrincipal = 101
 
 // errRoleLost means that the instance manager's login is not sysadmin. It then sees few logins, and the others would look
@@ -24,7 +24,8 @@ const classPrincipal = 101
 var errRoleLost = errors.New("the login " + local.ManagerLogin + " is no longer a member of sysadmin, so that logins and jobs are not copied. Run as a member of sysadmin: " +
 	tsql.AddToSysadmin(local.ManagerLogin))
 
-// readLogins reads what a group has in common, as a member of sysadmin: others see no hashes.
+// readLogins reads the logins and server roles that are copied, with their memberships and permissions, and the database names. It returns
+// errRoleLost unless the session is a sysadmin, because other sessions see no password hashes.
 func readLogins(ctx context.Context, c mssql.Conn) (logins.Server, error) {
 	results, err := c.Query(ctx, tsql.ServerLogins())
 	if err != nil {
@@ -79,7 +80,7 @@ func readLogins(ctx context.Context, c mssql.Conn) (logins.Server, error) {
 	return s, nil
 }
 
-// digestOfLogins changes with the logins.
+// digestOfLogins returns a digest that changes when the logins change.
 func digestOfLogins(ctx context.Context, c mssql.Conn) (string, error) {
 	results, err := c.Query(ctx, tsql.LoginsDigest())
 	if err != nil {

@@ -30,7 +30,7 @@ func (cp *Copier) LoginTaskRounds(ctx context.Context) {
 	})
 }
 
-// applicationLogin is one such task at work.
+// applicationLogin holds the state of one running login task.
 type applicationLogin struct {
 	cp   *Copier
 	conn mssql.Conn
@@ -73,7 +73,7 @@ func (l serverLogin) found() objectsync.FoundLogin {
 	return objectsync.FoundLogin{Exists: l.Name != "", Name: l.Name, SID: l.SID, SQL: l.Kind == ag.LoginSQL, Powerful: l.powerful}
 }
 
-// find reads the login; the zero value when there is none.
+// find reads the task's login. It returns the zero value if the login does not exist.
 func (a applicationLogin) find(ctx context.Context) (l serverLogin, err error) {
 	results, err := a.query(ctx, tsql.FindLogin(a.task.Name))
 	if err != nil || len(results) == 0 || len(results[0].Rows) == 0 {
@@ -86,7 +86,8 @@ func (a applicationLogin) find(ctx context.Context) (l serverLogin, err error) {
 	}}, nil
 }
 
-// keep creates the login, or gives it the password of its Secret.
+// keep creates the login or sets its password to the one in its Secret, and returns the resulting login. It returns an error if the operator
+// must not create or take over the login.
 func (a applicationLogin) keep(ctx context.Context, l serverLogin) (serverLogin, error) {
 	found, err := a.compare(ctx, l)
 	if err != nil {
@@ -123,10 +124,11 @@ func (a applicationLogin) keep(ctx context.Context, l serverLogin) (serverLogin,
 	return a.find(ctx)
 }
 
-// compare finds out whose login it is.
+// compare collects the facts that decide whether the operator may manage the login: which known password it has or, if it is missing,
+// whether a user dropped it.
 func (a applicationLogin) compare(ctx context.Context, l serverLogin) (f objectsync.FoundLogin, err error) {
 	if f = l.found(); f.Refusal(a.task) != "" {
-		return f, nil // no password is tried: the answer would tell whether it is right
+		return f, nil // do not test a password: the result reveals whether it is correct
 	}
 	if !f.Exists && a.task.SID != "" {
 		if name, _ := a.nameOf(ctx, a.task.SID); name != "" {
@@ -149,8 +151,8 @@ func (a applicationLogin) compare(ctx context.Context, l serverLogin) (f objects
 	return f, nil
 }
 
-// has tells whether a password is the login's. A wrong one is tried on the server, whose log then has a failed login, only
-// where the hash does not tell.
+// has reports whether p is the password of the login. It tries to log in only if the hash format is unknown, because a wrong password leaves
+// a failed login in the error log.
 func (a applicationLogin) has(ctx context.Context, l ag.Login, p ag.Password) (bool, error) {
 	if l.Hash.Known() {
 		return l.Hash.Of(string(p)), nil
@@ -158,8 +160,8 @@ func (a applicationLogin) has(ctx context.Context, l ag.Login, p ag.Password) (b
 	return a.cp.PasswordWorks(ctx, l.Name, string(p))
 }
 
-// droppedByPerson tells why a login is not there any more: the record of the primary knows those that disappeared while
-// the server ran. A standalone server loses none by itself.
+// droppedByPerson reports whether a user dropped the missing login with this SID. In a group, the primary's record lists the logins that
+// disappeared while the server ran; the error means that the record is not current yet. On a standalone server the result is always true.
 func (cp *Copier) droppedByPerson(sid string) (bool, error) {
 	if cp.Config.Group == "" {
 		return true, nil
@@ -173,13 +175,13 @@ func (cp *Copier) droppedByPerson(sid string) (bool, error) {
 	return slices.ContainsFunc(cp.LoginRecord().Dropped, func(r objectsync.Ref) bool { return r.SID == sid }), nil
 }
 
-// Messages of SQL Server about passwords that it does not accept, and about logins that it does not drop.
+// These are the SQL Server error numbers for a rejected password and for a login that cannot be dropped.
 var (
 	weakPassword = []int32{33062, 33064, 15115, 15116, 15117, 15118, 15156}
 	loginInUse   = []int32{15434, 15174}
 )
 
-// refusal is an error without the password.
+// refusal returns err with a message that does not contain the password. A rejected password gets the reason ag.ReasonWeakPassword.
 func (a applicationLogin) refusal(err error) error {
 	e := *mssql.AsError(err)
 	if strings.Contains(e.Message, string(a.task.Password)) {
@@ -191,7 +193,7 @@ func (a applicationLogin) refusal(err error) error {
 	return &e
 }
 
-// drop drops the login that was the application's, and no other one of its name, and then its users.
+// drop drops the application's login and then its database users. It keeps a login that has the same name but another SID.
 func (a applicationLogin) drop(ctx context.Context, l serverLogin) (*ag.LoginResult, error) {
 	if a.task.SID == "" {
 		return &ag.LoginResult{}, nil
@@ -219,7 +221,7 @@ func (a applicationLogin) drop(ctx context.Context, l serverLogin) (*ag.LoginRes
 	return &ag.LoginResult{Differences: left}, nil
 }
 
-// nameOf is the name of the login with a SID; empty when there is none.
+// nameOf returns the name of the login with this SID, or "" if there is none.
 func (a applicationLogin) nameOf(ctx context.Context, sid string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, loginWork)
 	defer cancel()
@@ -241,7 +243,8 @@ func (a applicationLogin) exec(ctx context.Context, batch string) error {
 	return err
 }
 
-// copiesOf tells which replicas do not have the login as it is now, and which ones have not asked for a while.
+// copiesOf returns the replicas that have not confirmed the current state of the login (behind), and those that have not requested the list
+// recently (silent).
 func (cp *Copier) copiesOf(login ag.Login) (behind, silent []string) {
 	now := cp.Clock.Now().Mono
 	cp.logins.mu.Lock()

@@ -61,7 +61,7 @@ func (cp *Copier) AwaitLogins(ctx context.Context, progress func(step string, pe
 	}
 }
 
-// Compared tells whether there is a reading at all.
+// Compared reports whether the logins have been read and published at least once.
 func (cp *Copier) Compared() bool {
 	l := &cp.logins
 	l.mu.Lock()
@@ -69,8 +69,8 @@ func (cp *Copier) Compared() bool {
 	return l.revision != ""
 }
 
-// Status returns the state of the copied objects for the operator, or nil if there is nothing to report. A problem that is
-// not empty replaces the last round's.
+// Status returns the state of the copied objects for the operator, or nil if there is nothing to report. A non-empty problem argument
+// replaces the error of the last round.
 func (cp *Copier) Status(now lease.Instant, problem string) *ag.ServerObjects {
 	notices := cp.LoginRecord().Told(now.Wall)
 	cp.logins.mu.Lock()

@@ -16,19 +16,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// The users of an application's login in its databases.
+// This file manages the database users of an application's login.
 
 // loginDatabase is a database that a login's spec names, or in which the operator has granted it something.
 type loginDatabase struct {
-	// name as the server spells it.
+	// name is the database name as the server spells it.
 	name            string
 	online, trusted bool
-	// declared is nil where the spec does not name it.
+	// declared is nil if the spec does not name the database.
 	declared *ag.LoginDatabase
 	granted  ag.LoginGrant
 }
 
-// databases looks them up; the server decides which names are one database. missing are declared ones that do not exist.
+// databases looks up the declared databases and those in granted, and merges names that the server resolves to the same database. The result
+// missing lists the declared databases that do not exist.
 func (a applicationLogin) databases(ctx context.Context, granted []ag.LoginGrant) (all []*loginDatabase, missing []string, err error) {
 	find := func(name string) (*loginDatabase, error) {
 		results, err := a.query(ctx, tsql.OpenDatabase(name))
@@ -68,7 +69,7 @@ func (a applicationLogin) databases(ctx context.Context, granted []ag.LoginGrant
 	return all, missing, nil
 }
 
-// users gives the login what is declared in each database, and tells what it has there afterwards.
+// users gives the login its declared user and roles in each database, and writes the resulting rights to r.
 func (a applicationLogin) users(ctx context.Context, l ag.Login, r *ag.LoginResult) error {
 	granted := a.grants(l.SID).all()
 	r.Rights = &ag.LoginRights{Granted: granted}
@@ -99,7 +100,7 @@ func (a applicationLogin) grants(sid string) grantRecord {
 	return grantRecord{file: a.cp.Objects, task: a.task, sid: sid}
 }
 
-// user does so in one database.
+// user reconciles the login's user and roles in one database, and adds the result to r.
 func (a applicationLogin) user(ctx context.Context, d *loginDatabase, l ag.Login, r *ag.LoginResult) error {
 	f, unread := a.findUser(ctx, d, l)
 	if unread == nil {
@@ -161,7 +162,7 @@ func userSteps(login string, f objectsync.FoundUser, change objectsync.UserChang
 	return steps
 }
 
-// tellUser writes into the result what the login has in a database, and how that differs from the spec.
+// tellUser adds to r the login's roles in a database and how they differ from the spec.
 func tellUser(d *loginDatabase, login string, f objectsync.FoundUser, r *ag.LoginResult) {
 	has := ag.LoginDatabase{Name: d.name, Roles: f.RolesOf(f.User)}
 	switch {
@@ -179,8 +180,8 @@ func tellUser(d *loginDatabase, login string, f objectsync.FoundUser, r *ag.Logi
 	r.Rights.Databases = append(r.Rights.Databases, has)
 }
 
-// dropUsers removes the users of a login that was dropped: the next login of its name would get them with all their
-// rights. It names those that stay.
+// dropUsers drops the users of a dropped login, so that a later login with the same name does not inherit their rights. It returns a message
+// for each user that remains.
 func (a applicationLogin) dropUsers(ctx context.Context) (left []string, err error) {
 	all, _, err := a.databases(ctx, a.grants(a.task.SID).all())
 	if err != nil {
@@ -212,7 +213,7 @@ func (a applicationLogin) dropUsers(ctx context.Context) (left []string, err err
 	return left, nil
 }
 
-// dropUser tells why SQL Server keeps the user, such as a schema that it owns.
+// dropUser drops a database user. If SQL Server refuses, for example because the user owns a schema, it returns the reason and no error.
 func (a applicationLogin) dropUser(ctx context.Context, d *loginDatabase, user string) (why string, err error) {
 	err = a.confined(ctx, d, tsql.DropUser(user))
 	if e := mssql.AsError(err); e != nil && e.Kind == ag.ErrMsg {
@@ -240,7 +241,7 @@ func (a applicationLogin) confined(ctx context.Context, d *loginDatabase, steps 
 	return confined.Exec(ctx, a.cp.DialSysadmin, d.name, tsql.ChangeUser(steps...))
 }
 
-// spellRoles writes the declared roles as the database does: its collation may take other spellings for them.
+// spellRoles replaces the declared role names with the database's spelling, because its collation may treat several spellings as equal.
 func (a applicationLogin) spellRoles(ctx context.Context, d *loginDatabase) error {
 	if d.declared == nil || len(d.declared.Roles) == 0 {
 		return nil
@@ -278,7 +279,7 @@ func (a applicationLogin) findUser(ctx context.Context, d *loginDatabase, l ag.L
 	for _, row := range results[0].All() {
 		switch {
 		case !row.Bool(tsql.UserMapped):
-			// An orphan that the database spells in another way would bring roles along that are not seen here.
+			// Adopt an orphaned user only if its name differs at most in case. With another spelling, its roles are not detected here.
 			f.Orphan = row.Bool(tsql.UserOrphan) && strings.EqualFold(row.Text("name"), l.Name)
 			f.Taken = !f.Orphan
 		case row.Bool(tsql.UserOwner):

@@ -21,7 +21,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// watchLogins looks at the logins and jobs of the primary.
+// watchLogins reads the logins and jobs on the primary and publishes them if they changed. It returns the pause before the next round.
 func (cp *Copier) watchLogins(ctx context.Context, s *local.SysadminSession, fresh bool) (time.Duration, error) {
 	c, err := s.Open(ctx)
 	if err != nil {
@@ -38,7 +38,7 @@ func (cp *Copier) watchLogins(ctx context.Context, s *local.SysadminSession, fre
 	if err != nil {
 		return watchInterval, err
 	}
-	problem = errors.Join(problem, cp.jobs.watchJobs(ctx, c, w, &list, fresh)) // logins do not wait for jobs
+	problem = errors.Join(problem, cp.jobs.watchJobs(ctx, c, w, &list, fresh)) // a job error does not stop the logins from being published
 	if changed || !reflect.DeepEqual(list, cp.logins.told) {
 		cp.publish(list)
 		cp.logins.told = list
@@ -53,8 +53,8 @@ func (cp *Copier) watchLogins(ctx context.Context, s *local.SysadminSession, fre
 	return max(watchInterval, restOfReading*cp.logins.took), problem
 }
 
-// readChanged reads the logins when there may be changed ones, and now and then. What the primary lacks it gets back from
-// the others; problem is why that has to wait.
+// readChanged reads the logins into list if they may have changed, and at least every comparedAgain. It recovers logins that the primary
+// lacks from the other replicas. The result problem says why that recovery is incomplete.
 func (cp *Copier) readChanged(ctx context.Context, c mssql.Conn, w logins.Watched, list *logins.List, fresh bool) (changed bool, problem, err error) {
 	ctx, cancel := context.WithTimeout(ctx, loginWork)
 	defer cancel()
@@ -66,7 +66,7 @@ func (cp *Copier) readChanged(ctx context.Context, c mssql.Conn, w logins.Watche
 	now := cp.Clock.Now().Mono
 	cp.logins.took = 0
 	if len(record.Unsent) > 0 && cp.confirmed(now) {
-		record.Unsent = nil // before this reading adds changes that no replica has yet
+		record.Unsent = nil // clear it before this read adds changes that no replica has yet
 	}
 	if !fresh && !w.FirstSinceStart && record.Complete && digest == cp.logins.digest && list.Epoch == w.Epoch && now-cp.logins.readAt < comparedAgain {
 		return false, nil, cp.remember(record)
@@ -79,7 +79,7 @@ func (cp *Copier) readChanged(ctx context.Context, c mssql.Conn, w logins.Watche
 	w.Now = own.Logins
 	begun := record.Begun || cp.LoginMode() != logins.Report
 	record, held := record.Watch(w)
-	record.Begun = begun // where logins are only shown, those that differ stay when copying begins
+	record.Begun = begun // Report mode does not begin the record, so logins that differ are kept when copying is turned on
 	if len(held) > 0 {
 		cp.Log.Warn("Logins have disappeared, and stay on the other replicas: too many at once, or this primary may be none any more", "logins", held)
 	}
@@ -96,7 +96,7 @@ func (cp *Copier) readChanged(ctx context.Context, c mssql.Conn, w logins.Watche
 	return true, problem, nil
 }
 
-// confirmed tells whether all replicas that ask have carried out what they were told.
+// confirmed reports whether every replica that requested the list recently has applied the current revision. It is false if none did.
 func (cp *Copier) confirmed(now time.Duration) bool {
 	cp.logins.mu.Lock()
 	defer cp.logins.mu.Unlock()
@@ -128,7 +128,8 @@ func (cp *Copier) bringHome(ctx context.Context, c mssql.Conn, r logins.Record, 
 	}
 }
 
-// recoverLogins gets back what this primary lacks, from the replicas that have it.
+// recoverLogins recreates the logins that this primary lacks from the lists of the other replicas. It returns an error if a replica does not
+// respond and no other replica has a complete list.
 func (cp *Copier) recoverLogins(ctx context.Context, c mssql.Conn, r logins.Record, own logins.Server) (logins.Record, logins.Server, error) {
 	others, silent := cp.askOthers(ctx, r.Epoch)
 	complete := slices.ContainsFunc(others, func(l logins.List) bool { return l.Complete })
@@ -146,7 +147,7 @@ func (cp *Copier) recoverLogins(ctx context.Context, c mssql.Conn, r logins.Reco
 	return r.Recovered(own.Logins), own, nil
 }
 
-// bringBack makes all logins before it gives them rights on each other.
+// bringBack recreates the lost logins and logs any failure. It creates all of them before it grants their rights on each other.
 func (cp *Copier) bringBack(ctx context.Context, c mssql.Conn, lost []ag.Login, own logins.Server) {
 	coming := own.Coming(lost)
 	failed := func(l ag.Login, err error) bool {
@@ -166,7 +167,7 @@ func (cp *Copier) bringBack(ctx context.Context, c mssql.Conn, lost []ag.Login, 
 	}
 }
 
-// askOthers gives the lists of all other replicas, and the names of those that do not answer.
+// askOthers returns the lists of the other replicas, and the names of those that do not respond.
 func (cp *Copier) askOthers(ctx context.Context, epoch int64) (others []logins.List, silent []string) {
 	for _, replica := range cp.Replicas() {
 		if replica.Name == cp.Identity.Pod || replica.Mode == ag.ModeConfigurationOnly {
@@ -183,7 +184,7 @@ func (cp *Copier) askOthers(ctx context.Context, epoch int64) (others []logins.L
 	return others, silent
 }
 
-// askFor asks another manager for its list; an empty one when it is still that of the revision.
+// askFor requests the list of another replica. It returns an empty list if r.Revision is still current.
 func (cp *Copier) askFor(ctx context.Context, replica string, r managerapi.ObjectsRequest) (logins.List, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
@@ -192,7 +193,7 @@ func (cp *Copier) askFor(ctx context.Context, replica string, r managerapi.Objec
 	if err != nil || text == nil {
 		return l, err
 	}
-	if json.Unmarshal(text, &l) != nil { // its text holds hashes: it is in no error
+	if json.Unmarshal(text, &l) != nil { // the error is dropped because it may quote password hashes
 		return l, fmt.Errorf("the list of %s cannot be read", replica)
 	}
 	if l.AGUID != cp.Config.UID {

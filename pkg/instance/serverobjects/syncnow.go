@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// freshReading is how long another manager waits for a reading of the primary's objects that begins now. Then
-	// the newest one has to do.
+	// freshReading is how long a request from another instance manager waits for a new read of the primary's objects. After that, the
+	// request gets the last published list.
 	freshReading = 1500 * time.Millisecond
 	// bringTimeout bounds a comparison that a switchover waits for.
 	bringTimeout = 10 * time.Second
@@ -33,7 +33,7 @@ func (cp *Copier) awaitRound(ctx context.Context, wait time.Duration) chan struc
 	return nil
 }
 
-// askRound returns when a round has ended that began after the call, and tells whether there was one.
+// askRound requests a new round and waits for it to end. It reports whether the round ended within limit.
 func (cp *Copier) askRound(ctx context.Context, limit time.Duration) bool {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
@@ -51,17 +51,17 @@ func (cp *Copier) askRound(ctx context.Context, limit time.Duration) bool {
 	}
 }
 
-// syncRequest is the comparison that was asked for last.
+// syncRequest holds the ID and the result of the most recent SyncNow request.
 type syncRequest struct {
 	mu     sync.Mutex
 	id     string
 	answer ag.TaskAnswer
 }
 
-// SyncNow begins a comparison with the primary, or tells what came of it.
+// SyncNow starts a comparison with the primary in the background. A repeated call with the same id returns its progress or result.
 func (cp *Copier) SyncNow(id string) ag.TaskAnswer {
 	if cp.lists == nil {
-		return ag.TaskAnswer{State: ag.TaskDone} // there are no rounds
+		return ag.TaskAnswer{State: ag.TaskDone} // copying is turned off
 	}
 	b := &cp.syncRequest
 	b.mu.Lock()
