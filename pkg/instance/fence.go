@@ -18,13 +18,13 @@ import (
 // volume stay.
 type fenceOrder = v1alpha1.FencedReplica
 
-// Cadence of reading the annotation, and how long the first reading may hold up a start.
+// These constants set how often the fence annotation is read, and the timeout of each read.
 const (
 	fenceInterval = 5 * time.Second
 	fenceTimeout  = 3 * time.Second
 )
 
-// readFence asks the API server whether this replica is to be fenced.
+// readFence returns the fence request for this replica from the API server, or nil if there is none.
 func (m *manager) readFence(ctx context.Context) (*fenceOrder, error) {
 	ctx, cancel := context.WithTimeout(ctx, fenceTimeout)
 	defer cancel()
@@ -69,7 +69,7 @@ func (m *manager) rememberFence(order *fenceOrder) {
 	}
 }
 
-// fenceLoop follows the annotation.
+// fenceLoop polls the fence annotation and sends the result to the supervisor, until ctx ends.
 func (m *manager) fenceLoop(ctx context.Context) {
 	for local.Sleep(ctx, fenceInterval) {
 		order, err := m.readFence(ctx)
@@ -78,7 +78,7 @@ func (m *manager) fenceLoop(ctx context.Context) {
 		}
 		m.LogOnce("fenced", err)
 		if err != nil {
-			continue // no answer changes nothing
+			continue // keep the last known state
 		}
 		m.rememberFence(order)
 		drain(m.fences)

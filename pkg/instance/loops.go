@@ -27,25 +27,24 @@ type Ports struct {
 	Options  config.Options
 	Config   config.Config
 	Identity config.Identity
-	// Nonce names the run; BootID is the node's.
+	// Nonce identifies this run of the container, and BootID the current boot of the node.
 	Nonce, BootID string
 	Clock         func() lease.Instant
 	// Dial opens a session with the server of this container.
 	Dial func(ctx context.Context, user, password string) (mssql.Conn, error)
 	API  client.Client
-	// Reach tries whether host:port takes a connection.
+	// Reach tests whether host:port accepts a connection.
 	Reach func(ctx context.Context, address string) error
-	// Peers asks other managers.
+	// Peers calls the other instance managers.
 	Peers peers.Client
-	// Remembered is what earlier runs on this volume have given to Remember, by file; empty when there were none.
+	// Remembered holds the files that earlier runs on this volume passed to Remember, by name. It is empty for the first run.
 	Remembered map[string][]byte
 	// Remember makes the text of a file durable before it returns.
 	Remember func(file string, b []byte) error
 	Log      *slog.Logger
 	// Omit disables safety rules. It is set only to prove that a rule is needed.
 	Omit ag.Omit
-	// Before is the run before this one on the same volume, whose authority it takes over
-	// where R3 is left out; nil otherwise.
+	// Before is the previous run on the same volume, or nil. If Omit disables R3, the new run inherits its authority to write.
 	Before *Loops
 }
 

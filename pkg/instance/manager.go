@@ -84,6 +84,6 @@ func assemble(server *local.Server, file *volume.StateFile, first lease.State, o
 func (m *manager) kill(e *exit.Error) {
 	select {
 	case m.kills <- e:
-	default: // one is on its way already
+	default: // a kill request is already pending
 	}
 }

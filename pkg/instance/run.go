@@ -46,7 +46,7 @@ func Run(ctx context.Context, o config.Options, streams genericiooptions.IOStrea
 	if runtime.GOMAXPROCS(0) < 2 {
 		runtime.GOMAXPROCS(2)
 	}
-	// A caller's context that ends on SIGTERM must not cut the hand-over short.
+	// Ignore cancellation: a context that SIGTERM cancels must not interrupt the switchover before a stop.
 	ctx = context.WithoutCancel(ctx)
 	log := slog.New(slog.NewJSONHandler(streams.ErrOut, &slog.HandlerOptions{ReplaceAttr: inUTC})).With("component", "instance-manager")
 	cfg, err := config.Load(o.ConfigFile)
@@ -79,7 +79,7 @@ func inUTC(_ []string, a slog.Attr) slog.Attr {
 	return a
 }
 
-// asFile is the descriptor that sqlservr writes to: its output passes through untouched.
+// asFile returns w if it is a file, and the fallback if not. sqlservr writes to that file directly.
 func asFile(w io.Writer, otherwise *os.File) *os.File {
 	if f, ok := w.(*os.File); ok {
 		return f
@@ -101,7 +101,7 @@ func newManager(ctx context.Context, o config.Options, cfg config.Config, id con
 		return nil, err
 	}
 	if _, err := files.State.Update(func(p *volume.State) { p.Runs++ }); err != nil {
-		log.Warn("Cannot count this run", "err", err.Error()) // a full volume
+		log.Warn("Cannot count this run", "err", err.Error()) // for example, the volume is full
 	}
 	nonce, err := newNonce()
 	if err != nil {
@@ -136,7 +136,7 @@ func newNonce() (string, error) {
 	return hex.EncodeToString(b), nil
 }
 
-// bootID is the node's, as its kubelet reports it in status.nodeInfo.bootID.
+// bootID returns the node's boot ID, which the kubelet reports in status.nodeInfo.bootID, or "" if it cannot be read.
 func bootID() string {
 	b, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
 	if err != nil {
@@ -152,7 +152,7 @@ func trimLine(b []byte) []byte {
 	return b
 }
 
-// main serves and supervises until the server has ended.
+// main starts the listeners and the background loops, and supervises sqlservr until the instance manager must exit.
 func (m *manager) main(ctx context.Context, signals <-chan os.Signal) error {
 	if err := sqlservr.BecomeSubreaper(); err != nil {
 		m.Log.Warn("Orphaned processes will not be cleaned up", "err", err.Error())

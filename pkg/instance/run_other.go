@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
-// Run is for Linux containers only.
+// Run returns an error, because the instance manager runs only on Linux.
 func Run(context.Context, config.Options, genericiooptions.IOStreams) error {
 	return errors.New("instance run works only in a Linux container")
 }

@@ -37,7 +37,7 @@ func (m *manager) supervise(ctx context.Context, signals <-chan os.Signal) error
 // errServeAgain means that sqlservr was stopped on purpose and the instance manager keeps running.
 var errServeAgain = errors.New("serve again")
 
-// serve is one run of sqlservr. With errServeAgain it returns the order to stay fenced, if any.
+// serve starts sqlservr once and supervises it until it exits. With errServeAgain, it also returns the fence request, if any.
 func (m *manager) serve(ctx context.Context, signals <-chan os.Signal) (*fenceOrder, error) {
 	c, err := m.startServer()
 	if err != nil {
@@ -50,7 +50,7 @@ func (m *manager) serve(ctx context.Context, signals <-chan os.Signal) (*fenceOr
 			m.View.Update(func(v *local.View) { v.Phase, v.Alive = local.PhaseStopped, false })
 			m.Log.Error("SQL Server exited", "how", c.Describe())
 			if m.resetsSA {
-				// Some versions end once the password is set, with or without an error.
+				// Some versions of SQL Server exit after they reset the password, with or without an error.
 				return nil, errServeAgain
 			}
 			if code := c.ExitCode(); code != 0 {
@@ -159,7 +159,7 @@ func drain[T any](ch <-chan T) {
 	}
 }
 
-// stopTick is how often the plan of a stop is looked at.
+// stopTick is how often stop reevaluates its next step.
 const stopTick = 200 * time.Millisecond
 
 // stop stops sqlservr. If handover is true and the plan says so, it first waits for a switchover, which a second SIGTERM
@@ -228,7 +228,7 @@ func (m *manager) stopInput(began, stopping time.Duration, handover bool) lease.
 		SinceSignal: now - began,
 		StopMax:     m.Config.StopTimeout.Duration,
 	}
-	in.Server.Running = true // its end is seen by its own channel
+	in.Server.Running = true // the caller detects the exit through Process.Ended
 	in.Aside = m.keeper.NeedsAside(v)
 	if stopping > 0 {
 		in.Stopping = max(now-stopping, 1)
@@ -243,8 +243,8 @@ func (m *manager) stopInput(began, stopping time.Duration, handover bool) lease.
 			// The switchover still needs this server, so it is treated as the primary.
 			in.Holder, in.Server.Role = true, ag.RolePrimary
 		case in.Holder && v.LostKnown && s.RecordSent <= v.LostAt:
-			// It has just stopped being PRIMARY, and the record was read before that: the
-			// operation that did it is perhaps in the next reading.
+			// The server has just lost the primary role, and the Lease record is older than that. The next read may show the
+			// operation that caused it.
 			in.Server.Role = ag.RolePrimary
 		}
 	}
@@ -256,9 +256,9 @@ func (m *manager) stopInput(began, stopping time.Duration, handover bool) lease.
 	return in
 }
 
-// needed tells whether an operation that moves the primary away from here still needs
-// this server. After OFFLINE its numbers are compared with the target's (R20), and until
-// the target is PRIMARY it is the complete copy that is promoted again when the target fails.
+// needed reports whether an operation in progress, with this replica as its source or target, still needs this server. After
+// the old primary goes offline, its numbers are compared with the target's (R20). Until the target is the primary, the old
+// primary is the complete copy that is promoted again if the target fails.
 func (m *manager) needed(op *ag.Operation) bool {
 	return op != nil && op.Phase != ag.PhasePublishing &&
 		(strings.EqualFold(op.From, m.Identity.Pod) || strings.EqualFold(op.Target, m.Identity.Pod))
@@ -268,7 +268,7 @@ func (m *manager) needed(op *ag.Operation) bool {
 // container exits anyway.
 const killPatience = 10 * time.Second
 
-// killServer ends sqlservr at once and passes the reason on.
+// killServer kills sqlservr, waits up to killPatience for it to exit, and returns why.
 func (m *manager) killServer(c *sqlservr.Process, why *exit.Error) error {
 	m.Log.Error("Killing SQL Server", "why", why.Error())
 	m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping })

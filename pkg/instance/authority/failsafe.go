@@ -82,7 +82,7 @@ func (g *Guard) askAll(ctx context.Context, q lease.Question, ask []string) []le
 	return answers
 }
 
-// tellTimeout bounds one round of telling.
+// tellTimeout limits each call that tellPeers makes.
 const tellTimeout = 5 * time.Second
 
 // tellPeers sends the highest epoch, rule number and swap count to the other instance managers in the background (R4). That
@@ -125,7 +125,7 @@ func (g *Guard) AnswerFailsafe(r managerapi.FailsafeRequest) (managerapi.Failsaf
 	var own lease.Follows
 	if v.LocalKnown {
 		own = lease.Follows{Role: v.Local.Role, GroupID: v.Local.GroupID}
-		if v.Local.Role == ag.RoleSecondary { // of a resolving replica the view may be stale
+		if v.Local.Role == ag.RoleSecondary { // a RESOLVING replica may name a former primary
 			own.Primary = v.Local.Primary
 		}
 	}

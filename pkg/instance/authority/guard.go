@@ -34,7 +34,7 @@ func NewGuard(server *local.Server, api controlplane.API, first lease.State, fil
 // State returns what this run knows about the Lease and the write lease.
 func (g *Guard) State() lease.State { return g.store.get() }
 
-// Flush returns when all that was learned so far is on the disk.
+// Flush waits until the persistent part of the current state is on the disk.
 func (g *Guard) Flush() error { return g.store.flush() }
 
 // Collectors returns the guard's counters, for the caller to register.
@@ -42,7 +42,7 @@ func (g *Guard) Collectors() []prometheus.Collector {
 	return []prometheus.Collector{g.counters.leaseCalls, g.counters.writeLeaseRenewals, g.counters.failsafeRounds, g.counters.failsafeAnswers}
 }
 
-// counters of one manager. Names start with mssql_; docs/reference/instance-manager.md lists them.
+// counters holds the guard's Prometheus counters, which docs/reference/instance-manager.md lists.
 type counters struct {
 	leaseCalls         *prometheus.CounterVec
 	writeLeaseRenewals *prometheus.CounterVec

@@ -72,16 +72,15 @@ func (g *Guard) diagnose(ctx context.Context, s *local.Session) (ag.Diagnostics,
 	return d, err
 }
 
-// Positions in an answer of sp_server_diagnostics: the columns' names differ between
-// clients' copies, their order does not.
+// These are column positions in the result of sp_server_diagnostics. The column names can differ, but their order does not.
 const (
 	diagnosticsType      = 1
 	diagnosticsComponent = 2
 	diagnosticsState     = 3
 )
 
-// parseDiagnostics reads the three components that thresholds speak of. A missing one is
-// no failure of the server but an answer that cannot be read.
+// parseDiagnostics returns the states of the components system, resource and query_processing. If one is missing, it returns an
+// error instead of reporting that component as failed.
 func parseDiagnostics(results []mssql.Result) (ag.Diagnostics, error) {
 	var d ag.Diagnostics
 	found := 0
@@ -90,7 +89,7 @@ func parseDiagnostics(results []mssql.Result) (ag.Diagnostics, error) {
 			if len(row) <= diagnosticsState {
 				return ag.Diagnostics{}, fmt.Errorf("sp_server_diagnostics returned %d columns", len(row))
 			}
-			// Groups have rows too, and any name.
+			// Skip the rows of availability groups, which can have the same name as a component.
 			if !strings.EqualFold(text(row[diagnosticsType]), "instance") {
 				continue
 			}

@@ -56,8 +56,8 @@ func (g *Guard) LeaseRounds(ctx context.Context) {
 // they only add load.
 const quickRetries = 10
 
-// leaseTick is one round: renew if it may, else read. It returns the newest object, and
-// whether the round brought what it was for.
+// leaseTick renews the Lease if this run is allowed to, and reads it otherwise. It returns the newest known Lease. done is
+// false if the caller should retry at once.
 func (g *Guard) leaseTick(ctx context.Context, newest *coordinationv1.Lease) (_ *coordinationv1.Lease, done bool) {
 	v := g.View.Snapshot()
 	verdict := g.State().MayRenewLease(v.ForLease())
@@ -95,7 +95,7 @@ func (g *Guard) readTick(ctx context.Context, newest *coordinationv1.Lease) (_ *
 		// Reading a grant does not prove authority. Only a renewal does, so one follows at once.
 		v := g.View.Snapshot()
 		return l, !v.Serving() || !g.State().MayRenewLease(v.ForLease()).OK
-	case lease.StandingOther: // nothing to renew: the office is another's
+	case lease.StandingOther: // another run holds the Lease, so there is nothing to renew
 	}
 	return l, true
 }
@@ -146,8 +146,8 @@ func (g *Guard) applyRecord(a ag.Authority, why string, sent time.Duration, rene
 		}
 		s, standing = s.Learn(a, sent)
 		if s.GrantedEpoch != before.GrantedEpoch && v.LastRole != ag.RolePrimary {
-			// The write lease of an earlier term is of no account in this one: a candidate
-			// that misses one answer while it is promoted must not be killed for it.
+			// Forget the write lease of an earlier grant. Otherwise a candidate that misses one response during its promotion
+			// is killed.
 			s.WriteLease = lease.WriteLease{}
 		}
 		return s

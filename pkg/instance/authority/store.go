@@ -13,12 +13,12 @@ import (
 // store holds the lease.State of this run, and every change goes through it. Disk writes never block readers, because both
 // renewal loops need the state all the time.
 type store struct {
-	// writing puts the writes in order; it is locked before mu.
+	// writing serializes disk writes. It must be locked before mu.
 	writing sync.Mutex
 
 	mu    sync.Mutex
 	state lease.State
-	// stored is what the disk has.
+	// stored is the state that was last written to the disk.
 	stored lease.Persisted
 	// storing is true while a background write is in progress. failed is the result of the last one.
 	storing bool
@@ -31,7 +31,7 @@ func newStore(s lease.State, m *volume.StateFile) *store {
 	return &store{state: s, stored: m.Get().Authority, memory: m}
 }
 
-// get is the present state.
+// get returns the current state.
 func (a *store) get() lease.State {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -51,7 +51,7 @@ func (a *store) strictly(change func(lease.State) lease.State) (lease.State, err
 		if err := a.write(next.Persisted); err != nil {
 			return a.get(), err
 		}
-		// Something may have been learned meanwhile: the change is made to the present state.
+		// The state may have changed during the write, so apply the change again to the current state.
 	}
 }
 
@@ -79,7 +79,7 @@ func (a *store) learn(change func(lease.State) lease.State) (lease.State, error)
 	return a.state, a.failed
 }
 
-// store writes what was learned until the disk has all of it, or takes no more.
+// store writes the state until the disk is up to date or a write fails.
 func (a *store) store() {
 	for more := true; more; {
 		err := a.flush()
@@ -91,7 +91,7 @@ func (a *store) store() {
 	}
 }
 
-// flush returns once the disk has what was learned before.
+// flush waits until the persistent part of the current state is on the disk.
 func (a *store) flush() error {
 	a.writing.Lock()
 	defer a.writing.Unlock()
@@ -104,7 +104,7 @@ func (a *store) flush() error {
 	return a.write(next)
 }
 
-// write returns once the disk has it; writing is held.
+// write stores next durably. The caller must hold a.writing.
 func (a *store) write(next lease.Persisted) error {
 	if _, err := a.memory.Update(func(p *volume.State) { p.Authority = next }); err != nil {
 		return fmt.Errorf("store the highest epoch and seal: %w", err)

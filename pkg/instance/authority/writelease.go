@@ -44,7 +44,7 @@ func (g *Guard) WriteLeaseRounds(ctx context.Context) {
 			s.Close()
 			wait = retryPause
 			if !g.View.Snapshot().Accepted {
-				wait = local.LoginWhileStarting // the server is not up yet: no hurry
+				wait = local.LoginWhileStarting // the server is still starting, so retry less often
 			}
 		}
 		if next, ok := g.State().NextLook(now); ok {
@@ -56,7 +56,8 @@ func (g *Guard) WriteLeaseRounds(ctx context.Context) {
 	}
 }
 
-// writeLeaseTick is one round. Its order matters: clocks, server, judgement, renewal.
+// writeLeaseTick runs one round. The order matters: it checks the clocks, reads the server's state, applies the kill rules, and
+// only then renews the write lease.
 func (g *Guard) writeLeaseTick(ctx context.Context, s *local.Session) error {
 	g.compareClocks()
 	if v := g.View.Snapshot(); !v.Serving() || (!v.Accepted && v.LastRole == ag.RoleUnknown) {
@@ -65,7 +66,7 @@ func (g *Guard) writeLeaseTick(ctx context.Context, s *local.Session) error {
 		return nil
 	}
 	reading, err := s.Read(ctx)
-	g.compareClocks() // a jump since the last look would make what was read of the write lease untrue
+	g.compareClocks() // a clock jump during the read invalidates the remaining write lease that was read
 	if ctx.Err() != nil {
 		return nil //nolint:nilerr // the loop was told to end: what its last read said is no news
 	}
@@ -114,7 +115,7 @@ func (g *Guard) stepDown(ctx context.Context, s *local.Session, reading local.St
 	guard := tsql.Guard{Group: g.Config.Group, Roles: []ag.Role{ag.RolePrimary}, Until: reading.Expiry(now, g.Timing().Q)}
 	if err := mssql.ExecGuarded(ctx, c, tsql.Offline(guard)); err != nil {
 		g.Log.Warn("Cannot take the group offline", "err", err)
-		return reading, nil // what it says counts: PRIMARY
+		return reading, nil // the server still counts as PRIMARY, so judge decides
 	}
 	after, err := s.Read(ctx)
 	if err == nil {
@@ -152,7 +153,7 @@ func (g *Guard) suspect(v local.Facts) lease.Server {
 	return server
 }
 
-// judge applies the kill rules R6 and R7 to the server's response. local is nil if there was none.
+// judge applies the kill rules R6 and R7 to the server's response. reading is nil if there was none.
 func (g *Guard) judge(reading *local.State) {
 	if !g.Config.External {
 		return
@@ -164,8 +165,8 @@ func (g *Guard) judge(reading *local.State) {
 		g.change(func(s lease.State) lease.State {
 			s = s.MeasureUnit(reading.LeaseTicks, reading.Received)
 			in.Remaining, in.RemainingKnown = s.WriteLeaseLeft(reading.LeaseTicks)
-			// What the server reports comes before what is remembered: the batch that promoted
-			// it has renewed the write lease, which this manager has not seen otherwise.
+			// The server's report overrides the recorded state, because the batch that promoted the server also renewed the
+			// write lease, without this instance manager.
 			switch {
 			case in.Remaining == 0 || reading.Role != ag.RolePrimary || s.JumpUnchecked:
 				return s
@@ -182,8 +183,8 @@ func (g *Guard) judge(reading *local.State) {
 	}
 	if !in.RemainingKnown {
 		if reading != nil && (reading.LeaseOff || reading.Role != ag.RolePrimary || reading.LeaseKnown) {
-			// No write lease is in force that a clock jump could have made longer, or its unit is not
-			// known yet: then the server says at the first renewal whether it lasts longer.
+			// Either there is no write lease that a clock jump can have extended, or its unit is not known yet. In that case,
+			// the first renewal reveals whether it lasts too long.
 			g.change(func(s lease.State) lease.State { s.JumpUnchecked = false; return s })
 		}
 		return
@@ -208,7 +209,7 @@ func (g *Guard) renewWriteLease(ctx context.Context, s *local.Session, reading l
 		now = g.Clock.Now().Mono
 		verdict = st.MayRenewWriteLease(v.ForLease(), now)
 		if verdict.OK {
-			return st.WriteLeaseSent(now) // entered before it is sent: it may take effect whatever the answer
+			return st.WriteLeaseSent(now) // record it first: the renewal may take effect even if the call fails
 		}
 		return st
 	})
@@ -225,7 +226,7 @@ func (g *Guard) renewWriteLease(ctx context.Context, s *local.Session, reading l
 		answered := g.Clock.Now().Mono
 		g.change(func(st lease.State) lease.State { return st.WriteLeaseRenewed(answered) })
 	case errors.As(err, &e) && e.Has(ag.MsgLeaseShorter):
-		err = nil // a longer one is in force
+		err = nil // the server already has a longer write lease
 		if verdict := g.State().LongerThanRenewed(); verdict.OK {
 			g.kill(exit.Errorf(exit.LeaseKill, "sqlservr was killed: %s", verdict.Why))
 		}

@@ -21,9 +21,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// A server that is stopped cleanly keeps its session with the primary until it has ended, and every
-// commit waits for it, for up to 10 s. So the manager of a synchronous secondary steps aside first:
-// the keeper of the primary stops counting it, then its copies are suspended.
+// A secondary that stops cleanly keeps its session with the primary until it exits, and every commit waits for it for up to 10
+// s. A synchronous secondary therefore steps aside first: the primary's Keeper stops requiring it for commits, and then the
+// secondary suspends its databases. These constants time that procedure.
 
 const (
 	// AsidePatience is the longest time for which stepping aside delays a stop.
@@ -37,7 +37,7 @@ const (
 	AsideEvery = 100 * time.Millisecond
 )
 
-// How far stepping aside has come in this run of the server.
+// These are the values of Keeper.aside, the progress of stepping aside since sqlservr started.
 const (
 	asideNotYet int32 = iota
 	asideUnderWay
@@ -55,7 +55,7 @@ type asides struct {
 type asideRequest struct {
 	until  time.Duration
 	leaves bool
-	// away: the replica was not synchronized at some time since it last asked.
+	// away is true if the replica has been seen unsynchronized since its last request.
 	away   bool
 	answer ag.TaskAnswer
 }
@@ -118,8 +118,8 @@ func (a *asides) tell(names []string, answer ag.TaskAnswer) {
 	}
 }
 
-// returned ends the requests of replicas that were away and are synchronized again: their stop is over. Until then
-// k may be 0, and no failover is possible.
+// returned removes the requests of replicas that have completed their stop and are synchronized again. Until then, the number
+// of required secondaries may be 0, which rules out a failover.
 func (a *asides) returned(synchronized []string, now time.Duration) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -163,7 +163,7 @@ func (keeper *Keeper) LetAside(t ag.AsideTask) ag.TaskAnswer {
 	return keeper.asides.ask(t, keeper.Clock.Now().Mono)
 }
 
-// countReturned lets secondaries count again after their stop. A database that is joining keeps them all aside.
+// countReturned makes secondaries count for commits again after their stop. It does nothing while a database is joining.
 func (keeper *Keeper) countReturned(synchronized []string) {
 	if !keeper.joining.any() {
 		keeper.asides.returned(synchronized, keeper.Clock.Now().Mono)
@@ -255,8 +255,8 @@ func (keeper *Keeper) suspendOwn(ctx context.Context, s *local.Session, database
 	return nil
 }
 
-// ResumeRounds resumes what an earlier stop has left suspended. That includes a server that was promoted before it
-// had been a secondary again: a primary sends no log of a suspended database.
+// ResumeRounds resumes the databases that an earlier stop left suspended, until ctx ends. It also does so on a server that was
+// promoted in the meantime, because a primary sends no transaction log for a suspended database.
 func (keeper *Keeper) ResumeRounds(ctx context.Context) {
 	s := keeper.NewSession()
 	defer s.Close()
@@ -297,7 +297,7 @@ func (keeper *Keeper) resumeOwn(ctx context.Context, s *local.Session) error {
 		return err
 	}
 	if len(results) != 1 || len(results[0].Rows) == 0 {
-		return nil // it does not follow anybody yet
+		return nil // the server has no databases of the group yet
 	}
 	var errs []error
 	over := keeper.Objects.Get().Suspended
@@ -309,7 +309,7 @@ func (keeper *Keeper) resumeOwn(ctx context.Context, s *local.Session) error {
 		}
 		sync := mssql.Word(row, "synchronization_state", ag.SyncStates)
 		if !row.Bool("is_suspended") && (sync == ag.SyncSynchronizing || sync == ag.SyncSynchronized) {
-			continue // seen resumed
+			continue // the database has resumed
 		}
 		over = slices.Delete(slices.Clone(over), i, i+1)
 		if row.Bool("is_suspended") {

@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// joiningCount counts the databases that join while commits go on without the secondaries.
+// joiningCount counts the databases that are joining the group while commits proceed without the secondaries.
 type joiningCount struct {
 	mu sync.Mutex
 	n  int
@@ -28,7 +28,7 @@ func (a *joiningCount) any() bool {
 	return a.n > 0
 }
 
-// leave runs the callback when no database is joining any more.
+// leave decrements the count, and calls over if no database is joining anymore.
 func (a *joiningCount) leave(over func()) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -37,7 +37,7 @@ func (a *joiningCount) leave(over func()) {
 	}
 }
 
-// aloneAgain is how often the secondaries are asked to stay aside while a database joins.
+// aloneAgain is how often WithoutSecondaries renews its requests to exclude the secondaries from commits.
 const aloneAgain = AsideFor / 3
 
 // WithoutSecondaries lets commits proceed without the secondaries until done is called. If the policy requires secondaries

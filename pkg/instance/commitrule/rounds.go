@@ -19,12 +19,12 @@ import (
 // blocked until then.
 const briskKeeping = 250 * time.Millisecond
 
-// ruleLoop keeps the commit rule while this run holds the Lease and its server is PRIMARY
-// (safety rules R14 to R19), so that it works without the controller.
+// ruleLoop maintains the commit rule while this run holds the Lease and its server is PRIMARY (safety rules R14 to R19), so
+// that the primary does not depend on the controller.
 type ruleLoop struct {
 	keeper *Keeper
 	s      *local.Session
-	// databases may take the server longer than a round.
+	// databases reads in the background, because the query can take longer than a round.
 	databases *local.DatabaseReader
 	state     lease.Keeper
 	// altering receives the result of the ALTER in progress. There is no timeout: the statement waits for a quorum, and a
@@ -36,7 +36,7 @@ type ruleLoop struct {
 	retryAt  time.Duration
 }
 
-// longestRetry bounds the doubling pause after a refused ALTER.
+// longestRetry caps the exponential backoff after a failed ALTER.
 const longestRetry = 16 * time.Second
 
 // KeepRounds maintains the commit rule while this run is the primary, until ctx ends.
@@ -61,7 +61,7 @@ func (keeper *Keeper) KeepRounds(ctx context.Context) {
 	}
 }
 
-// wait until the next round, or until a secondary wants to step aside.
+// wait blocks until the next round is due or a secondary asks to step aside. It returns false if ctx ends first.
 func (k *ruleLoop) wait(ctx context.Context) bool {
 	t := time.NewTimer(k.pause())
 	defer t.Stop()
@@ -75,8 +75,8 @@ func (k *ruleLoop) wait(ctx context.Context) bool {
 	}
 }
 
-// pause until the next round: short while the own server is being promoted, and until its followers
-// are there or k is lowered.
+// pause returns the time until the next round. It is short during a promotion, while a request to step aside is pending, and on
+// a new primary until the commit rule is met or lowered.
 func (k *ruleLoop) pause() time.Duration {
 	v := k.keeper.View.Snapshot()
 	fresh := v.PrimaryKnown && !k.state.Met && k.keeper.Clock.Now().Mono-v.PrimaryAt < local.NewPrimaryFor
@@ -93,7 +93,7 @@ func (keeper *Keeper) mayKeep() bool {
 	return v.Serving() && keeper.authority.Holds() && (v.LocalKnown && v.Local.Role == ag.RolePrimary || keeper.authority.Promoting())
 }
 
-// tick is one round: read, plan, carry out. The first step that fails ends it.
+// tick runs one round: it reads the server's state, plans the changes to the commit rule, and applies them until one fails.
 func (k *ruleLoop) tick(ctx context.Context) error {
 	keeper := k.keeper
 	aside, leaving, _ := keeper.asides.names(keeper.Clock.Now().Mono)
@@ -113,7 +113,7 @@ func (k *ruleLoop) tick(ctx context.Context) error {
 		return fmt.Errorf("read the databases of the group: %w", err)
 	}
 	if !known {
-		return nil // nothing is judged by an older answer
+		return nil // never decide on an older reading
 	}
 	keeper.countReturned(local.Synchronized)
 	keeper.LogOnce("idle databases", keeper.wakeIdle(ctx, local.Idle))
@@ -125,7 +125,7 @@ func (k *ruleLoop) tick(ctx context.Context) error {
 	}
 	record, err := keeper.authority.Settled(ctx)
 	if record == nil || err != nil {
-		return err // roles are on the move: the rule is the operation's
+		return err // during an operation, that operation sets the rule
 	}
 	v := keeper.View.Snapshot()
 	seen := lease.RuleSeen{
@@ -155,7 +155,7 @@ func (k *ruleLoop) tick(ctx context.Context) error {
 	return nil
 }
 
-// alter sends the step's ALTER and returns; other sessions and rounds must not wait behind it.
+// alter runs the step's ALTER in the background on its own session, so that it blocks no other session or round.
 func (k *ruleLoop) alter(ctx context.Context, step lease.RuleStep) {
 	answer := make(chan error, 1)
 	k.altering = answer

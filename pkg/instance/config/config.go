@@ -19,18 +19,17 @@ import (
 // Key is the key of the ConfigMap v1alpha1.ConfigMapName(name), and the file's name in the pod.
 const Key = "instance.json"
 
-// Kinds of Config.
+// These are the values of Config.Kind.
 const (
 	KindAvailabilityGroup = "SQLServerAvailabilityGroup"
 	KindInstance          = "SQLServerInstance"
 )
 
-// Config is the file instance.json: everything that the manager must know about
-// its resource. It is the same for all replicas of a group, so that what is special
-// about one pod comes from its environment (see Identity). The controller writes
-// it; a change takes effect when the container restarts, unless the field says otherwise.
+// Config is the content of instance.json, which tells the instance manager about its resource. It is the same for all replicas
+// of a group; values specific to a pod come from its environment (see Identity). The controller writes it. A change takes
+// effect when the container restarts, unless the field says otherwise.
 type Config struct {
-	// Kind, Namespace, Name and UID of the custom resource.
+	// Kind, Namespace, Name and UID identify the custom resource.
 	Kind      string `json:"kind"`
 	Namespace string `json:"namespace"`
 	Name      string `json:"name"`
@@ -39,9 +38,9 @@ type Config struct {
 	Group string `json:"group,omitempty"`
 	// External is true for CLUSTER_TYPE = EXTERNAL. Only such a group has leases.
 	External bool `json:"external,omitempty"`
-	// Lease is the name of the authority's Lease; empty when there is none.
+	// Lease is the name of the Lease that decides which replica may write. It is empty if there is none.
 	Lease string `json:"lease,omitempty"`
-	// Replicas of the group by ordinal.
+	// Replicas lists the group's replicas by ordinal.
 	Replicas []Replica `json:"replicas,omitempty"`
 
 	Port         int32 `json:"port"`
@@ -53,7 +52,7 @@ type Config struct {
 	AcceptEULA bool `json:"acceptEULA"`
 	// MemoryLimitMB is memory.memorylimitmb; 0 leaves SQL Server's own default.
 	MemoryLimitMB int64 `json:"memoryLimitMB,omitempty"`
-	// MSSQLConf are the user's settings, "section.key": "value"; see UsableSettings.
+	// MSSQLConf holds the user's settings, with keys of the form section.key; see UsableSettings.
 	MSSQLConf map[string]string `json:"mssqlConf,omitempty"`
 
 	Timing  Timing  `json:"timing"`
@@ -62,15 +61,16 @@ type Config struct {
 	Commit  Commit  `json:"commit"`
 	// ServerObjects is read again when the file changes.
 	ServerObjects ServerObjects `json:"serverObjects,omitzero"`
-	// IgnoredDatabases belong on one server; read again when the file changes.
+	// IgnoredDatabases lists the databases that stay on one server, outside the group. It is read again when the file changes.
 	IgnoredDatabases []string `json:"ignoredDatabases,omitempty"`
-	// Paused is read again when the file changes: a server that is killed now would not be promoted again.
+	// Paused is true while the group is paused. Failed health checks then do not kill the primary, because the operator
+	// promotes no replica. It is read again when the file changes.
 	Paused bool `json:"paused,omitempty"`
 	// StopTimeout is how long a clean stop of sqlservr may take before it is killed.
 	StopTimeout metav1.Duration `json:"stopTimeout"`
 }
 
-// Replica is one replica.
+// Replica is the name and availability mode of one replica.
 type Replica struct {
 	Name string  `json:"name"`
 	Mode ag.Mode `json:"mode"`
@@ -90,10 +90,11 @@ type Timing struct {
 type Health struct {
 	// Threshold is system, resource or query_processing.
 	Threshold string `json:"threshold"`
-	// Interval between two diagnostics, Timeout of one: at least 10 s, because it takes 5 s on a healthy server.
+	// Interval is the time between two health checks. Timeout limits one check and must be at least 10 s, because a check takes
+	// 5 s on a healthy server.
 	Interval metav1.Duration `json:"interval"`
 	Timeout  metav1.Duration `json:"timeout"`
-	// Failures in a row after which a PRIMARY is killed; 0 never kills.
+	// Failures is the number of consecutive failed checks after which a primary is killed. 0 disables that.
 	Failures int32 `json:"failures"`
 }
 
@@ -105,13 +106,14 @@ type PreStop struct {
 
 // Commit is the policy of the commit rule: how many secondaries each commit waits for.
 type Commit struct {
-	// Required never lowers k; K is the explicit value, or −1.
+	// Required is true if the number of required secondaries must never be lowered. K is that number if the user has set it, or
+	// -1.
 	Required   bool            `json:"required,omitempty"`
 	K          int32           `json:"k"`
 	RelaxAfter metav1.Duration `json:"relaxAfter"`
 }
 
-// ServerObjects says what is done about logins and jobs that are not like the primary's; empty is the default.
+// ServerObjects sets how logins and jobs that differ from the primary's are handled. An empty value selects the default.
 type ServerObjects struct {
 	Logins string `json:"logins,omitempty"`
 	Jobs   string `json:"jobs,omitempty"`
@@ -123,7 +125,7 @@ func NewTiming(t v1alpha1.Timing) Timing {
 	return Timing{Renew: d(t.Renew), Call: d(t.Call), A: d(t.A), Q: d(t.Q), L: d(t.L), M: d(t.M)}
 }
 
-// AG is the timing in the vocabulary of the pure packages.
+// AG converts t to an ag.Timing.
 func (t Timing) AG() ag.Timing {
 	return ag.Timing{
 		Renew: t.Renew.Duration, Call: t.Call.Duration,
@@ -131,7 +133,7 @@ func (t Timing) AG() ag.Timing {
 	}
 }
 
-// ForGroup is the file for the replicas of a group. memoryLimitMB comes from the pod's limit.
+// ForGroup returns the configuration for the replicas of a group. memoryLimitMB is derived from the pod's memory limit.
 func ForGroup(g *v1alpha1.SQLServerAvailabilityGroup, memoryLimitMB int64) Config {
 	c := configForServer(&g.Spec.ServerSpec, memoryLimitMB)
 	c.Kind, c.Namespace, c.Name, c.UID = KindAvailabilityGroup, g.Namespace, g.Name, string(g.UID)
@@ -170,7 +172,7 @@ func ForGroup(g *v1alpha1.SQLServerAvailabilityGroup, memoryLimitMB int64) Confi
 	return c
 }
 
-// ForInstance is the file for a standalone instance.
+// ForInstance returns the configuration for a standalone instance.
 func ForInstance(i *v1alpha1.SQLServerInstance, memoryLimitMB int64) Config {
 	c := configForServer(&i.Spec.ServerSpec, memoryLimitMB)
 	c.Kind, c.Namespace, c.Name, c.UID = KindInstance, i.Namespace, i.Name, string(i.UID)
@@ -207,7 +209,7 @@ func modeOf(m v1alpha1.AvailabilityMode) ag.Mode {
 	return ag.ModeUnknown
 }
 
-// Encode is the text of the ConfigMap, with a line feed at the end. Equal configurations give equal text.
+// Encode returns the JSON text for the ConfigMap, with a trailing newline. Equal configurations give equal text.
 func (c Config) Encode() (string, error) {
 	b, err := json.MarshalIndent(c, "", "  ")
 	if err != nil {
@@ -216,7 +218,7 @@ func (c Config) Encode() (string, error) {
 	return string(b) + "\n", nil
 }
 
-// WithPaused is the text of the file for a group that is paused: everything else in it stays as it is.
+// WithPaused returns the text of instance.json with paused set to true. It preserves all other members, including unknown ones.
 func WithPaused(text string) (string, error) {
 	file := map[string]json.RawMessage{}
 	if err := json.Unmarshal([]byte(text), &file); err != nil {
@@ -261,7 +263,7 @@ func Parse(b []byte) (Config, error) {
 	return c, nil
 }
 
-// fill sets what was left out to the defaults of the resource.
+// fill sets omitted fields to the defaults of the resource.
 func (c *Config) fill() {
 	if c.Timing == (Timing{}) {
 		c.Timing = NewTiming(v1alpha1.TimingSpec{}.Effective())
@@ -363,7 +365,7 @@ func (c Config) Address(replica string, port int32) string {
 	return fmt.Sprintf("%s.%s.%s.svc:%d", replica, c.Name, c.Namespace, port)
 }
 
-// Identity is what is special about one pod, from the downward API.
+// Identity identifies one pod. Its values come from the downward API.
 type Identity struct {
 	Pod, Namespace, UID, IP, Node string
 }

@@ -8,10 +8,10 @@ import (
 	"strings"
 )
 
-// settingName is section.key of mssql.conf.
+// settingName matches the name of a setting of mssql.conf, in the form section.key.
 var settingName = regexp.MustCompile(`^[A-Za-z]+\.[A-Za-z0-9_]+$`)
 
-// ownedSettings are written by the manager alone.
+// ownedSettings returns the settings that only the instance manager can set.
 func ownedSettings() map[string]bool {
 	return map[string]bool{
 		"hadr.hadrenabled": true, "network.tcpport": true, "network.tlscert": true,
@@ -31,9 +31,8 @@ func validateSetting(key, value string) error {
 	return nil
 }
 
-// RenderMSSQLConf is the whole of mssql.conf: the user's settings, and over them the
-// manager's own. Sections and keys are sorted, so that equal input gives equal text.
-// Microsoft's file has its licence section in capitals, [EULA]; all others are lower case.
+// RenderMSSQLConf returns the complete mssql.conf: the user's settings, overridden by the instance manager's own. Sections and
+// keys are sorted, so that equal input gives equal text. As in Microsoft's file, only the section [EULA] is in capitals.
 func RenderMSSQLConf(c Config, tls TLSPaths) string {
 	settings := map[string]string{}
 	for key, value := range c.MSSQLConf {
@@ -50,8 +49,8 @@ func RenderMSSQLConf(c Config, tls TLSPaths) string {
 	if _, set := settings["memory.memorylimitmb"]; !set && c.MemoryLimitMB > 0 {
 		settings["memory.memorylimitmb"] = strconv.FormatInt(c.MemoryLimitMB, 10)
 	}
-	// A dump can take minutes, in which a dead server is not seen to be dead, and it fills
-	// the data volume.
+	// Core dumps are off by default: a dump can take minutes, which delays the detection of a crash, and it fills the data
+	// volume.
 	for key, value := range map[string]string{"telemetry.customerfeedback": "false", "coredump.disablecoredump": "true"} {
 		if _, set := settings[key]; !set {
 			settings[key] = value

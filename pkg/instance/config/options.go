@@ -19,11 +19,11 @@ type Options struct {
 	Kubeconfig           string
 	// Ephemeral are directories whose files are lost with the pod.
 	Ephemeral []string
-	// AdminPort is that of SQL Server's dedicated administrator connection, on loopback; 0 stands for none.
+	// AdminPort is the loopback port of SQL Server's dedicated administrator connection, or 0 for none.
 	AdminPort int32
 }
 
-// DefaultOptions are the paths in the pod.
+// DefaultOptions returns the paths and addresses that the pod uses.
 func DefaultOptions() Options {
 	return Options{
 		ConfigFile:           "/etc/kubectl-mssql/config/" + Key,

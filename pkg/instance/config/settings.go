@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Settings that decide whether this program can still log in.
+// These settings can prevent the operator from logging in.
 const (
 	settingCiphers   = "network.tlsciphers"
 	settingProtocols = "network.tlsprotocols"
@@ -42,7 +42,7 @@ func UsableSettings(conf map[string]string) (usable map[string]string, leftOut [
 	return usable, leftOut
 }
 
-// checkAccess refuses what leaves no address, protocol or cipher suite in common with this program.
+// checkAccess returns an error if a setting leaves the server no address, protocol or cipher suite that the operator can use.
 func checkAccess(key, value string) error {
 	switch key {
 	case settingStrict:
@@ -68,8 +68,8 @@ func checkAccess(key, value string) error {
 	return nil
 }
 
-// ownSuites are those of TLS 1.2 that crypto/tls offers by itself and a server with an RSA
-// certificate can take, by OpenSSL's names.
+// ownSuites returns the OpenSSL names of the TLS 1.2 cipher suites that crypto/tls offers by default and that work with an RSA
+// certificate.
 func ownSuites() []string {
 	return []string{
 		"ECDHE-RSA-AES128-GCM-SHA256", "ECDHE-RSA-AES256-GCM-SHA384", "ECDHE-RSA-CHACHA20-POLY1305",
@@ -77,15 +77,14 @@ func ownSuites() []string {
 	}
 }
 
-// offersECDHE reads a cipher list of OpenSSL. A keyword such as HIGH stands for many
-// suites, those with ECDHE-RSA among them; a plain suite without it begins with its own
-// cipher or key exchange.
+// offersECDHE reports whether an OpenSSL cipher list enables one of ownSuites. A keyword without a hyphen, such as HIGH, is
+// assumed to include them.
 func offersECDHE(list string) bool {
 	offers := false
 	for _, word := range strings.FieldsFunc(list, func(r rune) bool { return r == ':' || r == ',' || r == ' ' }) {
 		name := strings.TrimLeft(word, "!-+")
 		switch {
-		case name != word: // takes suites away, or moves them to the end
+		case name != word: // a prefix removes suites, or moves them to the end
 			if slices.Contains([]string{"ECDHE", "EECDH", "kECDHE", "kEECDH", "aRSA", "ALL"}, name) && word[0] != '+' {
 				return false
 			}

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// documentedSettings are the names that Microsoft gives for mssql.conf, by section
+// documentedSettings returns the keys that Microsoft documents for mssql.conf, by section
 // (docs/contributing/sqlserver-facts.md, section 7.3).
 func documentedSettings() map[string]string {
 	return map[string]string{
@@ -39,8 +39,8 @@ func documentedSettings() map[string]string {
 	}
 }
 
-// UndocumentedSettings are those of spec.mssqlConf that Microsoft does not document. They are written to
-// mssql.conf all the same: a newer SQL Server may know them.
+// UndocumentedSettings returns the keys of spec.mssqlConf that Microsoft does not document. They are still written to
+// mssql.conf, because a newer SQL Server may support them.
 func UndocumentedSettings(conf map[string]string) []string {
 	documented := documentedSettings()
 	var out []string

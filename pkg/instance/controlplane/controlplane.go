@@ -24,15 +24,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
 )
 
-// API is the API server as one manager needs it: its own Lease, and one
-// annotation of its own resource. The pod's account may do no more than get and update
-// the one, and get the other, both by name.
+// API is the part of the Kubernetes API that an instance manager uses: its Lease, and one annotation of its custom resource.
+// The pod's ServiceAccount can only get and update that Lease and get that resource, both by name.
 type API interface {
-	// ReadLease is a quorum read; nil without an error when there is no Lease.
+	// ReadLease reads the Lease without a cache. It returns nil and no error if the Lease does not exist.
 	ReadLease(ctx context.Context) (*coordinationv1.Lease, error)
-	// UpdateLease writes with the resourceVersion of l; a conflict is an API error.
+	// UpdateLease writes l if its resourceVersion is current, and returns a conflict error otherwise.
 	UpdateLease(ctx context.Context, l *coordinationv1.Lease) (*coordinationv1.Lease, error)
-	// Swap replaces the record (R1, R18).
+	// Swap replaces the Lease record before with next, as a compare-and-swap (R1, R18).
 	Swap(ctx context.Context, before, next ag.Authority) (ag.Authority, error)
 	FencedAnnotation(ctx context.Context) (string, error)
 }
@@ -42,7 +41,7 @@ type kubeAPI struct {
 	cfg    config.Config
 }
 
-// apiServer says how the API server is reached.
+// apiServer returns the client configuration from kubeconfig, or the in-cluster one if kubeconfig is empty.
 func apiServer(kubeconfig string) (*rest.Config, error) {
 	var rc *rest.Config
 	var err error
@@ -58,14 +57,13 @@ func apiServer(kubeconfig string) (*rest.Config, error) {
 	rc.QPS, rc.Burst = -1, 0                 // a renewal must never wait for a client-side budget
 	rc.ContentType = runtime.ContentTypeJSON // small objects, readable on the wire
 	if rc.Proxy == nil {
-		// HTTPS_PROXY of the pod is meant for the internet: behind it a slow proxy would end the write lease.
+		// Ignore the pod's HTTPS_PROXY, which is meant for the internet. A slow proxy can let the write lease expire.
 		rc.Proxy = func(*http.Request) (*url.URL, error) { return nil, nil }
 	}
 	return rc, nil
 }
 
-// New connects lazily: no request is made before the first call, so that a
-// manager starts without an API server.
+// New returns a client for the API server. It sends no request, so the instance manager can start while the API server is down.
 func New(kubeconfig string, cfg config.Config) (API, error) {
 	rc, err := apiServer(kubeconfig)
 	if err != nil {
@@ -75,7 +73,7 @@ func New(kubeconfig string, cfg config.Config) (API, error) {
 	if err := coordinationv1.AddToScheme(scheme); err != nil {
 		return nil, fmt.Errorf("reach the API server: %w", err)
 	}
-	// The kinds are known: no discovery, which could fail at the wrong moment.
+	// Map the known kinds statically, so that no call depends on API discovery, which can fail.
 	mapper := meta.NewDefaultRESTMapper(nil)
 	mapper.Add(coordinationv1.SchemeGroupVersion.WithKind("Lease"), meta.RESTScopeNamespace)
 	mapper.Add(v1alpha1.GroupVersion.WithKind(config.KindAvailabilityGroup), meta.RESTScopeNamespace)

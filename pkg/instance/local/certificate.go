@@ -11,14 +11,14 @@ import (
 	"sync"
 )
 
-// certificateSeen compares the certificate that the own server shows with the one that it was
-// given: a refused one may be replaced without an error.
+// certificateSeen compares the certificate that the local server presents with the one that it was started with. SQL Server may
+// replace a certificate that it rejects without reporting an error.
 type certificateSeen struct {
 	mu           sync.Mutex
 	given, shown []byte
 }
 
-// give notes the file that the server is started with; empty when it makes its certificate itself.
+// give records the certificate file that the server is started with. path is empty if the server generates its own.
 func (s *certificateSeen) give(path string) {
 	var given []byte
 	if text, err := os.ReadFile(path); err == nil {
@@ -31,7 +31,7 @@ func (s *certificateSeen) give(path string) {
 	s.given, s.shown = given, nil
 }
 
-// show notes what the server presents at a handshake.
+// show records the certificate that the server presents in a TLS handshake. It never fails.
 func (s *certificateSeen) show(c tls.ConnectionState) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -10,8 +10,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// Clock reads both of the machine's clocks at one moment. Only the monotonic one
-// counts for leases; the wall clock is compared with it to notice jumps (R6).
+// Clock reads the monotonic clock and the wall clock together. Leases use only the monotonic time; the wall time is compared
+// with it to detect clock jumps (R6).
 type Clock interface {
 	Now() lease.Instant
 }
@@ -21,7 +21,8 @@ type SystemClock struct{}
 
 func (SystemClock) Now() lease.Instant {
 	var mono, wall unix.Timespec
-	// CLOCK_BOOTTIME, not Go's monotonic clock: a machine that was suspended must find its proofs old.
+	// Unlike Go's monotonic clock, CLOCK_BOOTTIME advances while the machine is suspended, so leases expire during that time
+	// too.
 	if err := unix.ClockGettime(unix.CLOCK_BOOTTIME, &mono); err != nil {
 		_ = unix.ClockGettime(unix.CLOCK_MONOTONIC, &mono)
 	}

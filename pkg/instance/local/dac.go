@@ -27,30 +27,32 @@ type dacConn struct {
 	// open is true while the session uses this connection. since is when it first did, or 0.
 	open  bool
 	since time.Duration
-	// failed renewals in a row over it.
+	// failed counts consecutive failed renewals over this connection.
 	failed int
 }
 
-// Messages with which a server that works refuses a login on its port, but none of a member of sysadmin over the
-// administrator connection.
+// These are the error numbers with which a healthy server refuses a login on its normal port. A member of sysadmin can still
+// log in over the administrator connection.
 const (
 	msgUserConnections = 17809 // all connections of the option "user connections" are taken
 	MsgLogonTrigger    = 17892
 )
 
-// IsShutOut tells whether the server has answered and refuses just this program.
+// IsShutOut reports whether err means that the server responded but refused the login: because of the credentials, the
+// connection limit or a logon trigger.
 func IsShutOut(err error) bool {
 	var e *ag.Error
 	return errors.As(err, &e) && (e.Kind == ag.ErrLogin || e.Has(msgUserConnections) || e.Has(MsgLogonTrigger))
 }
 
-// adminCommand opens the administrator connection in Microsoft's image, and asks for the password. It names the port,
-// because sqlcmd has the option -A on Windows only (FG 10.6).
+// adminCommand returns the sqlcmd command that opens the administrator connection in Microsoft's image and prompts for the
+// password. It names the port, because sqlcmd has the option -A on Windows only (FG 10.6).
 func adminCommand() string {
 	return fmt.Sprintf("/opt/mssql-tools18/bin/sqlcmd -S 127.0.0.1,%d -C -U sa", config.DefaultOptions().AdminPort)
 }
 
-// explainTrigger adds what helps: after a restart nothing else can log in either.
+// explainTrigger adds the remedy to the error of a logon trigger, because a restart does not help. It returns other errors
+// unchanged.
 func explainTrigger(err error) error {
 	var e *ag.Error
 	if errors.As(err, &e) && e.Has(MsgLogonTrigger) {
@@ -83,7 +85,7 @@ func (a *dacConn) over(v Facts) {
 	}
 }
 
-// dial returns the connection, or nil where it is not wanted or not to be had.
+// dial opens the administrator connection. It returns nil if the connection is not needed or not available.
 func (a *dacConn) dial(ctx context.Context, srv *Server) mssql.Conn {
 	if a == nil || !a.wanted || a.failed >= failedRenewals || srv.DialDAC == nil || !MaybePrimary(a.suspect(srv.View.Snapshot())) {
 		return nil
@@ -127,7 +129,7 @@ func (a *dacConn) renewed(err error) (useless bool) {
 	return a.failed >= failedRenewals
 }
 
-// Rest closes the connection between two rounds: others can use it then.
+// Rest closes the session if it uses the administrator connection, so that people can use that connection between two rounds.
 func (s *Session) Rest() {
 	if s.admin != nil && s.admin.open {
 		s.Close()

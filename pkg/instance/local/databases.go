@@ -14,25 +14,25 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// Databases is what the own server said of the group's databases in one answer.
+// Databases is the state of the group's databases, as the local server reported it in one query.
 type Databases struct {
-	// AskedAt is when it was asked: nothing here is older. 0 before the first answer.
+	// AskedAt is when the query was sent, so no field is older. It is 0 before the first response.
 	AskedAt      time.Duration
 	Synchronized []string
 	// Disconnected are the replicas without a connection to this server, in a primary's view.
 	Disconnected []string
 	// Sick lists local databases of the group that cannot be used, as "name: STATE".
 	Sick []string
-	// Starting are those in a state that may pass by itself on a new primary.
+	// Starting lists local databases that are RECOVERY_PENDING or OFFLINE, which can be temporary on a new primary.
 	Starting []string
 	Count    int
-	// Following are own copies that get the primary's log.
+	// Following lists local databases that are SYNCHRONIZED or SYNCHRONIZING.
 	Following []string
-	// Idle are databases of which a synchronous replica has all log and is not SYNCHRONIZED.
+	// Idle lists databases that are still SYNCHRONIZING on a synchronous replica although its log send queue is empty.
 	Idle []string
 }
 
-// DatabasesAge is for how long an answer is shown: an older one says nothing about the present.
+// DatabasesAge is the age after which a reading of the databases is stale.
 const DatabasesAge = 45 * time.Second
 
 // Fresh reports whether the reading is recent enough to describe the present.
@@ -43,20 +43,20 @@ func (d Databases) Fresh(now time.Duration) bool {
 // Unusable lists all local databases of the group that cannot be used.
 func (d Databases) Unusable() []string { return slices.Concat(d.Sick, d.Starting) }
 
-// LongestReading of databases: servers with many of them were seen to take more than 90 s.
+// LongestReading is the longest timeout for reading the databases. Servers with many databases have taken more than 90 s.
 const LongestReading = 3 * time.Minute
 
-// DatabaseReader reads the group's databases for one loop, on a session of its own: neither the write lease nor
-// another judgement may wait for a server that takes long to tell.
+// DatabaseReader reads the group's databases for one loop, in the background and on its own session, so that a slow query
+// delays neither the renewal of the write lease nor other checks.
 type DatabaseReader struct {
 	s *Session
-	// answer brings the reading that is under way; nil when there is none.
+	// answer receives the result of the reading in progress. It is nil if there is none.
 	answer chan databasesAnswer
 	// limit is the timeout of a reading. It starts at the statement timeout, and grows after each reading that exceeds it.
 	limit time.Duration
 }
 
-// databasesAnswer is the local state with which a reading began, and what it has brought.
+// databasesAnswer is the result of a reading: the state with which it began plus the databases, or an error.
 type databasesAnswer struct {
 	local State
 	err   error
@@ -67,7 +67,8 @@ func (srv *Server) NewDatabaseReader() *DatabaseReader {
 	return &DatabaseReader{s: srv.NewSession(), limit: srv.Timing().Q}
 }
 
-// begin reads what belongs to local and enters it in the view, unless a reading is under way.
+// begin starts a background reading that adds the databases to local and records them in the view. It does nothing if a reading
+// is in progress.
 func (r *DatabaseReader) begin(ctx context.Context, local State) {
 	if r.answer != nil {
 		return
@@ -95,7 +96,7 @@ func (r *DatabaseReader) read(ctx context.Context, local *State) error {
 	return r.s.ReadDatabases(ctx, local)
 }
 
-// ReadDatabases adds the group's databases to what the server has said of itself.
+// ReadDatabases queries the state of the group's databases and stores it in local.
 func (s *Session) ReadDatabases(ctx context.Context, local *State) error {
 	c, err := s.Open(ctx)
 	if err != nil {
@@ -123,7 +124,7 @@ func (r *DatabaseReader) Look(ctx context.Context, local State) error {
 		r.answer = nil
 	default:
 	}
-	if r.s.srv.Clock.Now().Mono-local.AskedAt > r.s.srv.Timing().Renew/2 { // else the keeper has just read them
+	if r.s.srv.Clock.Now().Mono-local.AskedAt > r.s.srv.Timing().Renew/2 { // otherwise commitrule.Keeper has just read them
 		r.begin(ctx, local)
 	}
 	return last.err
@@ -150,14 +151,14 @@ func (r *DatabaseReader) Await(ctx context.Context, local *State) (bool, error) 
 	}
 }
 
-// Rest ends the session, unless a reading is under way.
+// Rest closes the session, unless a reading is in progress.
 func (r *DatabaseReader) Rest() {
 	if r.answer == nil {
 		r.s.Close()
 	}
 }
 
-// Close waits for the reading under way, whose context has ended.
+// Close waits for the reading in progress and closes the session. The caller must cancel that reading's context first.
 func (r *DatabaseReader) Close() {
 	if r.answer != nil {
 		<-r.answer
@@ -166,7 +167,8 @@ func (r *DatabaseReader) Close() {
 	r.s.Close()
 }
 
-// enterDatabases finds the replicas whose every database is SYNCHRONIZED in this server's view.
+// enterDatabases fills s.Databases from the query results. A synchronous replica counts as synchronized if all its databases
+// are SYNCHRONIZED.
 func (s *State) enterDatabases(replicas, copies mssql.Result) {
 	s.Databases = Databases{}
 	connected, behind, seen := map[string]bool{}, map[string]bool{}, map[string]bool{}
@@ -203,7 +205,7 @@ func (s *State) enterDatabases(replicas, copies mssql.Result) {
 		if !connected[name] {
 			s.Disconnected = append(s.Disconnected, c.Server)
 		}
-		// A group without databases has nothing to lag behind with: connected is enough.
+		// In a group without databases, a connected replica counts as synchronized.
 		ok := seen[name] && !behind[name] || len(seen) == 0 && connected[name]
 		if c.Mode == ag.ModeSynchronous && ok {
 			s.Synchronized = append(s.Synchronized, c.Server)

@@ -18,14 +18,14 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// Cadence of the login check: often until the server accepts one, then as often as a
-// probe may look. A login costs the server a password hash.
+// These constants time the login check. It runs often until the server accepts a login, and less often afterwards, because each
+// login costs the server a password hash.
 const (
 	LoginWhileStarting = time.Second
 	LoginInterval      = 10 * time.Second
 	LoginTimeout       = 5 * time.Second
-	// setupTimeout bounds the batches of the first start: a server that has just come up
-	// still recovers.
+	// setupTimeout limits the setup batches. It is long, because a server that has just started is still recovering its
+	// databases.
 	setupTimeout = 30 * time.Second
 	// refusalLasts is how long refused logins count as part of a start. A new server refuses sa until its password is set, and
 	// all logins until its databases are upgraded.
@@ -81,7 +81,7 @@ func (srv *Server) EnterLogin(ctx context.Context, err error) {
 
 func (srv *Server) checkLogin(ctx context.Context, token string) error {
 	if !srv.nameChecked.Load() {
-		// Before anything is built on it: a server under another name must not join a group.
+		// Check the name first: a server with the wrong name must not join a group.
 		if err := srv.setUp(ctx); err != nil {
 			return err
 		}
@@ -101,14 +101,14 @@ func (srv *Server) checkLogin(ctx context.Context, token string) error {
 	if !errors.As(err, &e) || e.Kind != ag.ErrLogin {
 		return err
 	}
-	// The mounted password is not the server's: a session that may do so sets it.
+	// The server refuses the password from the Secret, so set it through a sysadmin session.
 	if repairErr := srv.makeOperatorLogin(ctx); repairErr != nil {
 		return errors.Join(err, repairErr)
 	}
 	return srv.ping(ctx, token)
 }
 
-// ping logs in as kubectl_mssql and asks for a token that no other answer can hold.
+// ping logs in as kubectl_mssql and checks that a query echoes the unique token.
 func (srv *Server) ping(ctx context.Context, token string) error {
 	password, err := ReadPassword(srv.Options.OperatorPasswordFile)
 	if err != nil {
@@ -131,8 +131,8 @@ func (srv *Server) ping(ctx context.Context, token string) error {
 	return nil
 }
 
-// setUp is done once for each start of sqlservr: the login of the manager, that of the operator, and the
-// server's name. When neither the manager nor sa can log in but kubectl_mssql can, the name alone is looked at.
+// setUp runs once for each start of sqlservr. It creates the logins of the instance manager and the operator, limits the
+// memory, and checks the server's name. If only kubectl_mssql can log in, it only checks the name.
 func (srv *Server) setUp(ctx context.Context) error {
 	c, refusal := srv.KeepOwnLogin(ctx)
 	if refusal == nil {
@@ -140,7 +140,7 @@ func (srv *Server) setUp(ctx context.Context) error {
 		if err := volume.FirstStartDone(srv.Options); err != nil {
 			srv.LogOnce("first-start", err)
 		}
-		// A password that works already is left alone: a policy may refuse to set it again.
+		// Do not set the password of an existing login: a password policy may refuse the same password again.
 		if err := srv.makeLoginOn(ctx, c, false); err != nil {
 			return err
 		}
@@ -195,8 +195,8 @@ func (srv *Server) makeOperatorLogin(ctx context.Context) error {
 	return srv.makeLoginOn(ctx, c, true)
 }
 
-// makeLoginOn makes the login and its rights, and sets the password of one that was there if wanted.
-// All of it may be repeated.
+// makeLoginOn creates the operator's login and grants its permissions. If setPassword is true, it also sets the password of an
+// existing login. It is idempotent.
 func (srv *Server) makeLoginOn(ctx context.Context, c mssql.Conn, setPassword bool) error {
 	password, err := ReadPassword(srv.Options.OperatorPasswordFile)
 	if err != nil {
@@ -229,12 +229,12 @@ func RandomPassword() (string, error) {
 	return "Aa1!" + base64.RawURLEncoding.EncodeToString(b), nil
 }
 
-// checkName compares the server's name with the pod's. A new one is registered
-// where no group depends on the old one; it takes a restart of sqlservr.
+// checkName compares the server's name with the pod's. If they differ, mayChange is true and the server has no availability
+// group, it renames the server, requests a restart of sqlservr and returns errRestarting.
 func (srv *Server) checkName(ctx context.Context, c mssql.Conn, mayChange bool) error {
 	ctx, cancel := context.WithTimeout(ctx, setupTimeout)
 	defer cancel()
-	// A standalone pod's name may be longer than SQL Server takes.
+	// A standalone pod's name may be longer than SQL Server allows.
 	want := v1alpha1.HostName(srv.Identity.Pod)
 	results, err := c.Query(ctx, tsql.ServerNames())
 	if err != nil {
@@ -272,7 +272,7 @@ func (srv *Server) checkName(ctx context.Context, c mssql.Conn, mayChange bool) 
 	return errRestarting
 }
 
-// errRestarting is why logins do not work just now.
+// errRestarting means that the server was renamed and is not ready until it has restarted.
 var errRestarting = errors.New("the server restarts under its new name")
 
 // DialStrongest logs in as sysadmin, and returns in owner the login that must own what the session creates. If that fails,
@@ -291,6 +291,6 @@ func (srv *Server) DialStrongest(ctx context.Context) (c mssql.Conn, owner strin
 	return c, "", err
 }
 
-// ReadyAge is how old the newest successful login may be for /ready: two of them may
-// fail, one after the other, before a server leaves its Services.
+// ReadyAge is the maximum age of the last successful login for /ready. It tolerates brief login failures before the pod is
+// removed from its Services.
 const ReadyAge = 2*LoginInterval + LoginTimeout

@@ -17,8 +17,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// ManagerLogin is this manager's own login, a member of sysadmin. sa makes it at the first start and is
-// not needed afterwards: people may disable or rename it, or give it another password.
+// ManagerLogin is the instance manager's own login, a member of sysadmin. It is created as sa at the first start. After that,
+// users can disable or rename sa, or change its password.
 const ManagerLogin = "kubectl_mssql_manager"
 
 const (
@@ -26,7 +26,7 @@ const (
 	ownLoginInterval = time.Minute
 )
 
-// refused tells whether the server was reached and did not take the login.
+// refused reports whether err means that the server was reached and rejected the login.
 func refused(err error) bool {
 	var e *ag.Error
 	return errors.As(err, &e) && e.Kind == ag.ErrLogin
@@ -43,8 +43,7 @@ func (srv *Server) DialOwn(ctx context.Context) (mssql.Conn, error) {
 	return srv.Dial(ctx, ManagerLogin, own.Password)
 }
 
-// DialSysadmin opens a session that may do everything: the manager's own, or that of sa as long as there
-// is none.
+// DialSysadmin opens a sysadmin session with the instance manager's own login, or as sa if that login is refused.
 func (srv *Server) DialSysadmin(ctx context.Context) (mssql.Conn, error) {
 	c, err := srv.DialOwn(ctx)
 	if !refused(err) {
@@ -58,8 +57,8 @@ func (srv *Server) DialSysadmin(ctx context.Context) (mssql.Conn, error) {
 	return nil, err
 }
 
-// errOwnLogin is what a person must solve. Without the login the server runs as before, but nothing that
-// needs sysadmin is done on it.
+// errOwnLogin means that the instance manager cannot log in as sysadmin, which an administrator must fix. The server keeps
+// running, but work that needs sysadmin is not done.
 var errOwnLogin = errors.New("ManagerLoginFailed: the instance manager cannot log in as " + ManagerLogin + ", and sa not with the password of its Secret. " +
 	"Enable sa with that password for a minute; it can be disabled again afterwards")
 
@@ -89,7 +88,8 @@ func (srv *Server) KeepOwnLogin(ctx context.Context) (mssql.Conn, error) {
 	return srv.DialOwn(ctx)
 }
 
-// makeOwnLogin writes the password first: one that only the server knew would be lost with this process.
+// makeOwnLogin creates the instance manager's login with a random password. It stores the password on the volume first, so that
+// a crash cannot lose it.
 func (srv *Server) makeOwnLogin(ctx context.Context, sa mssql.Conn) error {
 	password, err := RandomPassword()
 	if err != nil {
@@ -111,8 +111,8 @@ func (srv *Server) makeOwnLogin(ctx context.Context, sa mssql.Conn) error {
 	return nil
 }
 
-// FollowSASecret gives sa the password of its Secret when that has changed since it was last applied, also
-// while this manager did not run. What a person has set with T-SQL stays otherwise.
+// FollowSASecret sets the password of sa from its Secret if the Secret has changed since it was last applied, even while the
+// instance manager was not running. Otherwise it keeps a password that a user has set with T-SQL.
 func (srv *Server) FollowSASecret(ctx context.Context) error {
 	// A secondary gets the password from the primary. A server that has just started does not know its role yet; if it applied
 	// the Secret now, the primary's older password could replace it unnoticed.
@@ -147,7 +147,7 @@ func (srv *Server) FollowSASecret(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("follow the changed password of sa: %w", err)
 	}
-	if !works { // a policy may refuse to set one again that is in force
+	if !works { // a password policy may refuse the current password
 		if err := c.Exec(ctx, tsql.SetLoginPassword(name, wanted).Text()); err != nil {
 			return fmt.Errorf("follow the changed password of sa: %w", err)
 		}
@@ -170,7 +170,7 @@ func (srv *Server) NoteSASecret(here []ag.Login) {
 	}
 }
 
-// PasswordWorks tells whether a password is the login's, which may be disabled.
+// PasswordWorks reports whether password is correct for the login, even if the login is disabled or the password has expired.
 func (srv *Server) PasswordWorks(ctx context.Context, login, password string) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, LoginTimeout)
 	defer cancel()
@@ -186,7 +186,7 @@ func (srv *Server) PasswordWorks(ctx context.Context, login, password string) (b
 	return e.Has(18470) || e.Has(18487) || e.Has(18488), nil
 }
 
-// LoginMode says what is done about logins that differ from the primary's.
+// LoginMode returns how logins that differ from the primary's are handled. The default is logins.Sync.
 func (srv *Server) LoginMode() logins.Mode {
 	return cmp.Or(logins.Mode(srv.CurrentConfig().ServerObjects.Logins), logins.Sync)
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// ReadPassword reads a mounted Secret's key. One line feed at its end, as editors
-// leave it, does not count.
+// ReadPassword reads a password from a file of a mounted Secret, without one trailing line break. An empty password is an
+// error.
 func ReadPassword(path string) (string, error) {
 	b, err := os.ReadFile(path)
 	if err != nil {
@@ -29,8 +29,8 @@ func ReadPassword(path string) (string, error) {
 	return p, nil
 }
 
-// FirstSAPassword is the password with which a server starts on an empty volume. While the Secret is missing it is a random
-// one, which serves to create the manager's own login. sa gets the password of the Secret when that is back.
+// FirstSAPassword returns the password of sa for a start on an empty volume. If the Secret is missing, it returns a random one,
+// which is used to create the instance manager's own login. sa gets the Secret's password once the Secret exists again.
 func (srv *Server) FirstSAPassword() (string, error) {
 	srv.randomSA.Store(nil)
 	password, err := ReadPassword(srv.Options.SAPasswordFile)
@@ -45,8 +45,8 @@ func (srv *Server) FirstSAPassword() (string, error) {
 	return password, nil
 }
 
-// saPassword is the password with which the manager logs in as sa. Without the Secret the error is that of a refused
-// login, so that callers continue with the other logins.
+// saPassword returns the password with which the instance manager logs in as sa. If the Secret is missing, it returns a login
+// error, so that callers try the other logins.
 func (srv *Server) saPassword() (string, error) {
 	if random := srv.randomSA.Load(); random != nil && volume.FirstStartPending(srv.Options) {
 		return *random, nil
@@ -58,8 +58,8 @@ func (srv *Server) saPassword() (string, error) {
 	return password, err
 }
 
-// CheckPolicy is SQL Server's password policy on Linux: at its first start
-// the server ends without a readable word when the password of sa breaks it.
+// CheckPolicy returns an error if password violates SQL Server's password policy on Linux. With such a password for sa, the
+// server exits at its first start without a clear message.
 func CheckPolicy(password string) error {
 	var upper, lower, digit, other int
 	for _, r := range password {

@@ -66,8 +66,8 @@ func NewServer(o config.Options, cfg config.Config, id config.Identity, files vo
 	return srv
 }
 
-// BeginStart forgets what the previous sqlservr process reported. problems were found before this start, and
-// certificate is the file that the new process gets, or empty.
+// BeginStart discards what the previous sqlservr process reported. problems lists what was found before this start, and
+// certificate is the path of the new process's certificate, or empty.
 func (srv *Server) BeginStart(problems []string, certificate string) {
 	srv.Starts.Add(1)
 	srv.nameChecked.Store(false)
@@ -88,7 +88,7 @@ func (srv *Server) askRestart() {
 	}
 }
 
-// Sleep waits; it returns false when ctx ends first.
+// Sleep waits for d. It returns false if ctx ends first.
 func Sleep(ctx context.Context, d time.Duration) bool {
 	if d <= 0 {
 		return ctx.Err() == nil
@@ -125,8 +125,8 @@ func (srv *Server) LogOnce(key string, err error) {
 	}
 }
 
-// CurrentConfig is the configuration as the file has it now, for the few settings that are read again; while the
-// file cannot be read, it is the one of the start.
+// CurrentConfig rereads the configuration file, for the few settings that apply without a restart. If the file cannot be read,
+// it returns the configuration from startup.
 func (srv *Server) CurrentConfig() config.Config {
 	if now, err := config.Load(srv.Options.ConfigFile); err == nil {
 		return now
@@ -134,7 +134,8 @@ func (srv *Server) CurrentConfig() config.Config {
 	return srv.Config
 }
 
-// Replicas of the group as they are now: it grows and shrinks while this process runs.
+// Replicas returns the group's current replicas from the configuration file, because the group can be scaled while this process
+// runs. If the file cannot be read, it returns those from startup.
 func (srv *Server) Replicas() []config.Replica {
 	if now, err := config.Load(srv.Options.ConfigFile); err == nil {
 		return now.Replicas
@@ -142,7 +143,7 @@ func (srv *Server) Replicas() []config.Replica {
 	return srv.Config.Replicas
 }
 
-// Timing of the write lease.
+// Timing returns the configured intervals and timeouts of the leases.
 func (srv *Server) Timing() ag.Timing { return srv.Config.Timing.AG() }
 
 // Peer returns the address of a replica's instance manager. The case of the server name does not matter.

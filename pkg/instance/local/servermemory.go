@@ -32,7 +32,7 @@ func (srv *Server) limitMemory(ctx context.Context, c mssql.Conn) error {
 		return fmt.Errorf("read max server memory: the server returned %d result sets", len(results))
 	}
 	file := filepath.Join(srv.Options.StateDir(), maxMemoryName)
-	text, _ := os.ReadFile(file) // none, or one that cannot be read: nothing is known to be ours
+	text, _ := os.ReadFile(file) // if unreadable, no value counts as set by the instance manager
 	ours, _ := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64)
 	now := results[0].Row(0).Int(tsql.MaxServerMemoryColumn)
 	want := memlimit.MaxServerMemory(now, ours, memlimit.OfProcess(srv.Config, os.ReadFile))

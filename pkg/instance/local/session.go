@@ -11,14 +11,13 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// Session is one session with the own server, opened when needed and kept until
-// it fails.
+// Session is a session with the local server. It connects on first use and keeps the connection until Close.
 type Session struct {
 	srv  *Server
 	conn mssql.Conn
-	// question is the batch that read sends every time.
+	// question caches the batch that Read sends.
 	question string
-	// admin is the second way in, of the session that keeps the write lease.
+	// admin is the fallback to the administrator connection. It is nil except in the session that renews the write lease.
 	admin *dacConn
 }
 
@@ -58,7 +57,7 @@ func (s *Session) Close() {
 	}
 }
 
-// Read asks for the local state; the answer must come within q.
+// Read queries the local server's state, within the statement timeout.
 func (s *Session) Read(ctx context.Context) (State, error) {
 	c, err := s.Open(ctx)
 	if err != nil {
@@ -77,7 +76,8 @@ func (s *Session) Read(ctx context.Context) (State, error) {
 	return local, err
 }
 
-// Renew sends the renewal that was entered as sent at now, with its expiry (R5).
+// Renew renews the write lease. now is the time at which the caller recorded the renewal as sent. The server rejects the
+// statement if it runs more than the statement timeout after that (R5).
 func (s *Session) Renew(ctx context.Context, local State, now time.Duration) error {
 	c, err := s.Open(ctx)
 	if err != nil {

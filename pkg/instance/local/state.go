@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// OperatorLogin is the login of the controller, the plugin and this manager; sa only makes it.
+// OperatorLogin is the login that the controller, the plugin and the instance manager use for regular work.
 const OperatorLogin = "kubectl_mssql"
 
 // SALogin is used over loopback only.
@@ -39,9 +39,9 @@ func (srv *Server) Loopback(port int32) DialFunc {
 	}
 }
 
-// State is what the own server said of itself in one answer.
+// State is the local server's state in the availability group, as it reported it in one query.
 type State struct {
-	// serverTime was read by the server before the answer arrived at Received.
+	// serverTime is the server's clock during the query. Received is the monotonic time at which the response arrived.
 	serverTime time.Time
 	Received   time.Duration
 	// Role is RoleNone when the server has no replica of the group.
@@ -53,16 +53,17 @@ type State struct {
 	LeaseTicks int64
 	LeaseKnown bool
 	LeaseOff   bool
-	// Pending is the age of a configuration commit in flight.
+	// Pending is how long a configuration change has been waiting to commit.
 	Pending time.Duration
-	// Primary is whom the server says to follow: for people and for failsafe, never proof.
+	// Primary is the replica that this server considers the primary. It is used for display and for failsafe answers, never as
+	// proof of authority.
 	Primary    string
 	Configured []ag.ConfiguredReplica
 	// Databases are read separately, and may be older than the other fields.
 	Databases
 }
 
-// ReadState asks on an open session; batch is tsql.ManagerState of the group.
+// ReadState queries the server's state on an open connection. batch must be tsql.ManagerState for the group.
 func ReadState(ctx context.Context, c mssql.Conn, batch string, clock Clock) (State, error) {
 	results, err := c.Query(ctx, batch)
 	received := clock.Now().Mono
@@ -112,9 +113,8 @@ func (s *State) readReplicas(r mssql.Result) {
 	}
 }
 
-// Expiry is when a statement that is sent at now, and may be under way for q, must no
-// longer be executed, in the server's own time (R5). The server's clock was at least
-// serverTime when the answer arrived, so that the expiry is never later than q from now.
+// Expiry returns the deadline, on the server's clock, for a statement that is sent at now with the timeout q (R5). The server's
+// clock was at least serverTime when the response arrived, so the deadline is never more than q after now.
 func (s State) Expiry(now, q time.Duration) time.Time {
 	return s.serverTime.Add(now - s.Received + q)
 }

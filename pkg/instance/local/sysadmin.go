@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// SysadminSession is a session with the own server as sysadmin, kept until it fails.
+// SysadminSession is a sysadmin session with the local server. It connects on first use and keeps the connection until Close.
 type SysadminSession struct {
 	srv  *Server
 	conn mssql.Conn

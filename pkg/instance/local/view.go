@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
-// Phase of the server as the supervisor sees it; the words of ag.Manager.Server.
+// Phase is the server's lifecycle phase as the supervisor sees it. Its values are reported in ag.Manager.Server.
 type Phase string
 
 const (
@@ -24,8 +24,8 @@ const (
 	PhaseFenced    Phase = "fenced"
 )
 
-// View is what the loops of one run have seen, for each other, the probes and the
-// status. Every field is guarded by mu.
+// View holds the observations that the loops of one run share with each other, the probes and the status. Every field is
+// guarded by mu.
 type View struct {
 	mu sync.Mutex
 	Facts
@@ -34,33 +34,33 @@ type View struct {
 // Facts is a consistent copy of the View. Its times are monotonic.
 type Facts struct {
 	Phase Phase
-	// Alive: the process exists.
+	// Alive is true while the sqlservr process exists.
 	Alive bool
-	// Problems of the settings and the node, found before the start.
+	// Problems lists what is wrong with the settings, the node or the certificate. Most are found before the start.
 	Problems []string
 	// Accepted is true if a login has succeeded since sqlservr started, and AcceptedAt is when one last did.
 	Accepted   bool
 	AcceptedAt time.Duration
-	// ShutOutAt is when a server that had accepted logins last refused just this program: others get in.
+	// ShutOutAt is when a server that had accepted logins last refused the login check; see IsShutOut.
 	ShutOutAt time.Duration
 	// LoginProblem is why the last login failed.
 	LoginProblem string
-	// OwnLoginProblem is why the manager has no login of its own, for people.
+	// OwnLoginProblem tells users why the instance manager cannot use its own login.
 	OwnLoginProblem string
-	// AdminAt is when the server last answered over its administrator connection, while its port was silent.
+	// AdminAt is when the server last responded over the administrator connection, while its normal port was unusable.
 	AdminAt time.Duration
-	// refusedAt is since when both logins are refused, refused whether they are.
+	// refused is true if the server refuses both sa and the operator's login, and refusedAt is when that began.
 	refused   bool
 	refusedAt time.Duration
 
 	Local      State
 	LocalKnown bool
-	// LocalProblem is why the newest attempt to read local failed.
+	// LocalProblem is why the last attempt to read Local failed.
 	LocalProblem string
 	LastRole     ag.Role
 	PrimaryAt    time.Duration
 	PrimaryKnown bool
-	// LostAt is when a PRIMARY was first seen to be none any more.
+	// LostAt is when the server was first seen to have lost the primary role.
 	LostAt       time.Duration
 	LostKnown    bool
 	NoWriteLease bool
@@ -73,31 +73,31 @@ type Facts struct {
 	// CopiesProblem is why the newest reading of copies failed.
 	CopiesProblem string
 
-	// Removed are databases here that a person took out of the group.
+	// Removed lists local databases that a user removed from the group.
 	Removed []string
-	// NotJoined counts databases here that a failover would leave behind; nil on a server that is not the primary.
+	// NotJoined counts local databases that a failover would leave behind. It is nil unless the server is the primary.
 	NotJoined *int
-	// UnsavedLogs fill much of the volume.
+	// UnsavedLogs lists transaction logs that fill much of the volume.
 	UnsavedLogs []ag.UnsavedLog
-	// Missing are declared databases that existed before, as the newest task of each has found.
+	// Missing lists declared databases that existed before and are gone, according to the last task for each.
 	Missing []ag.MissingDatabase
 	// Backups is the newest reading of the backup history; nil before the first.
 	Backups *ag.BackupHistory
-	// Users and collation are those of the newest survey.
+	// Users and Collation come from the last survey of the databases.
 	Users     *ag.Users
 	Collation string
 	// OwnersHeld names the databases whose owner a person has to set.
 	OwnersHeld []string
 
-	// CutOffFrom is the holder of the Lease whose mirroring endpoint took no connection at the last attempt.
+	// CutOffFrom names the holder of the Lease if its mirroring endpoint did not accept the last connection attempt.
 	CutOffFrom string
-	// Reaches are the other replicas whose mirroring endpoints took one.
+	// Reaches lists the other replicas whose mirroring endpoints accepted a connection.
 	Reaches []string
 
 	// APIOK is when the API server last responded. APIKnown is false if it never has.
 	APIOK    time.Duration
 	APIKnown bool
-	// CommitPending is a condition that the keeper sees.
+	// CommitPending is true if a configuration change has waited too long for its quorum.
 	CommitPending bool
 }
 
@@ -108,7 +108,7 @@ func (v *View) Update(f func(*View)) {
 	f(v)
 }
 
-// Snapshot is a copy without the lock.
+// Snapshot returns a copy of the facts that can be read without the lock. The caller must not modify its slices.
 func (v *View) Snapshot() Facts {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -120,7 +120,7 @@ func (v Facts) Serving() bool {
 	return v.Alive && (v.Phase == PhaseStarting || v.Phase == PhaseRunning || v.Phase == PhaseHandover)
 }
 
-// ForLease is the view in the words of the lease rules.
+// ForLease returns the server's state as input for the rules of package lease.
 func (v Facts) ForLease() lease.Server {
 	s := lease.Server{Running: v.Alive, LastRole: v.LastRole, NoWriteLease: v.NoWriteLease}
 	if v.LocalKnown {
@@ -145,17 +145,17 @@ func (v *View) Saw(s State) {
 			v.PrimaryKnown = false
 		}
 		if s.Role == v.LastRole {
-			s.Databases = v.Local.Databases // with their age; those of another role say nothing of this one
+			s.Databases = v.Local.Databases // keep the last reading, unless the role has changed
 		}
 		v.Local, v.LocalKnown, v.LocalProblem = s, true, ""
 		v.LastRole = s.Role
 		if !s.LeaseOff {
-			v.NoWriteLease = false // only Msg 47116 says that there is none: a fresh primary's may begin with its first renewal
+			v.NoWriteLease = false // only Msg 47116 proves there is none; on a new primary it may begin with the first renewal
 		}
 	})
 }
 
-// sawDatabases enters the databases that were read with s.
+// sawDatabases records the databases of s, unless the role has changed or the view has a newer reading.
 func (v *View) sawDatabases(s State) {
 	v.Update(func(v *View) {
 		if s.Role == v.LastRole && s.AskedAt > v.Local.AskedAt {
@@ -179,7 +179,7 @@ func (v *View) Missed(why string) {
 	v.Update(func(v *View) { v.LocalKnown, v.LocalProblem = false, why })
 }
 
-// Reset forgets what an earlier process of sqlservr said.
+// Reset discards what the previous sqlservr process reported, and sets the phase to starting.
 func (v *View) Reset(problems []string) {
 	v.Update(func(v *View) {
 		v.Problems = problems

@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 )
 
-// noMemoryLimit is above what any machine has: cgroup v1 writes "none" as a huge number.
+// noMemoryLimit is the size from which a limit counts as unlimited. cgroup v1 reports no limit as a huge number.
 const noMemoryLimit = 1 << 50
 
 // Fit returns the wanted limit in megabytes, lowered to what this container allows. The container can have less memory than
@@ -26,7 +26,7 @@ func Fit(wanted int64, read func(string) ([]byte, error)) int64 {
 	return wanted
 }
 
-// limitSetting is what a person may set instead.
+// limitSetting is the setting of mssql.conf with which a user overrides the derived limit.
 const limitSetting = "memory.memorylimitmb"
 
 // DropExcessive removes a user's memory limit that exceeds the container's, and returns a problem that says so. With such a
@@ -44,7 +44,8 @@ func DropExcessive(c config.Config, read func(string) ([]byte, error)) (config.C
 		"Raise the memory limit in spec.resources, or remove the setting", limitSetting, wanted, limit>>20)}
 }
 
-// containerMemory is the container's own limit in bytes: of cgroup v2, else of v1.
+// containerMemory returns the container's memory limit in bytes, from cgroup v2 or else v1. It returns false if there is no
+// known limit.
 func containerMemory(read func(string) ([]byte, error)) (int64, bool) {
 	for _, file := range []string{"/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"} {
 		b, err := read(file)
@@ -53,14 +54,14 @@ func containerMemory(read func(string) ([]byte, error)) (int64, bool) {
 		}
 		n, err := strconv.ParseInt(strings.TrimSpace(string(b)), 10, 64)
 		if err != nil || n <= 0 || n >= noMemoryLimit {
-			return 0, false // "max": there is none
+			return 0, false // "max" means unlimited
 		}
 		return n, true
 	}
 	return 0, false
 }
 
-// OfProcess is memory.memorylimitmb, in megabytes; 0 without one.
+// OfProcess returns the effective memory.memorylimitmb of sqlservr in megabytes, or 0 if there is none.
 func OfProcess(c config.Config, read func(string) ([]byte, error)) int64 {
 	c, _ = DropExcessive(c, read)
 	if text, set := c.MSSQLConf[limitSetting]; set {
@@ -70,7 +71,7 @@ func OfProcess(c config.Config, read func(string) ([]byte, error)) int64 {
 	return Fit(c.MemoryLimitMB, read)
 }
 
-// noMaxMemory is the server's default: as much as the process may take.
+// noMaxMemory is the default of max server memory, which means unlimited.
 const noMaxMemory = 1<<31 - 1
 
 // MaxServerMemory returns the value to set, in megabytes. now is the current value and ours the last one that the instance

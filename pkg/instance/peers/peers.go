@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Client asks other managers.
+// Client calls the instance managers of the other replicas.
 type Client interface {
 	Failsafe(ctx context.Context, p managerapi.Peer, r managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error)
 	Tell(ctx context.Context, p managerapi.Peer, s managerapi.Seen) error
@@ -61,5 +61,5 @@ func (d *CachingDialer) Dial(ctx context.Context, network, address string) (net.
 	return d.dialer.DialContext(ctx, network, net.JoinHostPort(ip, port))
 }
 
-// resolveTimeout leaves most of a call's time for the call.
+// resolveTimeout limits the DNS lookup, so that most of a call's timeout remains for the request.
 const resolveTimeout = 500 * time.Millisecond

@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
-// StartKind is what sqlservr finds on the volume.
+// StartKind says whether a start of sqlservr is the first on its volume.
 type StartKind string
 
 const (
@@ -24,7 +24,7 @@ const (
 	startAgain       StartKind = "again"
 )
 
-// kindOfStart looks at the volume, and leaves the mark before a first start.
+// kindOfStart returns the kind of the next start. Before a first start, it marks that start as pending on the volume.
 func kindOfStart(o config.Options, c config.Config) (StartKind, error) {
 	_, err := os.Stat(masterPath(o, c))
 	switch {
@@ -39,14 +39,14 @@ func kindOfStart(o config.Options, c config.Config) (StartKind, error) {
 	return startAgain, nil
 }
 
-// masterVariables are variables of sqlservr that stand for settings of mssql.conf, and win over them.
+// masterVariables maps the environment variables for the files of master to the settings of mssql.conf that they override.
 func masterVariables() map[string]string {
 	return map[string]string{"MSSQL_MASTER_DATA_FILE": "filelocation.masterdatafile", "MSSQL_MASTER_LOG_FILE": "filelocation.masterlogfile"}
 }
 
-// masterFromVariables makes settings of them, so that keepMaster sees where the server would look for the files of
-// master. inForce is the mssql.conf of the last start. It lacks the setting where release 0.1.0 has written it: then a
-// file that lies where the variable says is the one in use.
+// masterFromVariables converts those variables into settings, so that keepMaster sees where the server will look for the files
+// of master. inForce is the mssql.conf of the last start. Release 0.1.0 did not write these settings, so if one is missing, an
+// existing file at the variable's path counts as the one in use. It returns updated copies of c and inForce.
 func masterFromVariables(environ []string, c config.Config, inForce map[string]string) (config.Config, map[string]string) {
 	wanted, is := maps.Clone(c.MSSQLConf), maps.Clone(inForce)
 	for _, e := range environ {
@@ -85,16 +85,15 @@ func productID(edition string) string {
 	return edition
 }
 
-// Environment is what sqlservr is started with: the container's own
-// environment, under the variables that the manager owns. saPassword is
-// empty but for the first start.
+// Environment returns the environment for sqlservr: the inherited one, with the variables that the instance manager controls
+// replaced or removed. saPassword is empty except for a first start or a password reset.
 func Environment(inherited []string, c config.Config, saPassword string) []string {
 	owned := map[string]bool{
 		"ACCEPT_EULA": true, "MSSQL_PID": true, "MSSQL_SA_PASSWORD": true, "SA_PASSWORD": true,
 		"MSSQL_TCP_PORT": true, "MSSQL_ENABLE_HADR": true, "MSSQL_IP_ADDRESS": true,
 	}
 	for name := range masterVariables() {
-		owned[name] = true // mssql.conf has them
+		owned[name] = true // these are set in mssql.conf instead
 	}
 	env := make([]string, 0, len(inherited)+3)
 	for _, e := range inherited {

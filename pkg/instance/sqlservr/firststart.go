@@ -17,13 +17,13 @@ import (
 )
 
 const (
-	// interruptedName is the folder in which a number of an interrupted first start is kept.
+	// interruptedName is the prefix of the numbered folders that keep the files of interrupted first starts.
 	interruptedName = "interrupted-first-start-"
-	// mostInterrupted bounds what a server that never comes up leaves on its volume.
+	// mostInterrupted limits the number of those folders, so that a server that never starts does not fill its volume.
 	mostInterrupted = 3
 )
 
-// copiedFiles is what sqlservr copies, in this order, before it starts for the first time, and its own key.
+// copiedFiles returns the files that sqlservr copies, in this order, at its first start, followed by its key file.
 func copiedFiles() []string {
 	return []string{
 		"master.mdf", "mastlog.ldf", "model.mdf", "modellog.ldf", "msdbdata.mdf", "msdblog.ldf",
@@ -31,15 +31,14 @@ func copiedFiles() []string {
 	}
 }
 
-// placesOfDatabases are the settings with which databases lie elsewhere.
+// placesOfDatabases returns the settings that move database files out of the default folder.
 func placesOfDatabases() []string {
 	return []string{"filelocation.masterdatafile", "filelocation.masterlogfile", "filelocation.defaultdatadir", "filelocation.defaultlogdir"}
 }
 
-// beginAgain makes way for another first start when the last one ended before the server was up: sqlservr copies its
-// system databases only while there is no master, and never starts with a part of them. It renames the folder of
-// the data files, and returns its new path. Where anything could be a person's, it moves nothing and returns "".
-// The configurations are those of the last start and of this one.
+// beginAgain prepares a new first start if the last one was interrupted. sqlservr copies its system databases only if master is
+// missing, and cannot start with an incomplete set. beginAgain renames the data folder and returns its new path. If the volume
+// may hold user data, it moves nothing and returns "". confs are the settings of the last start and of this one.
 func beginAgain(o config.Options, confs ...map[string]string) (string, error) {
 	if !volume.FirstStartPending(o) {
 		return "", nil
@@ -74,8 +73,8 @@ func beginAgain(o config.Options, confs ...map[string]string) (string, error) {
 	return "", fmt.Errorf("%d first starts were interrupted before. If %s has no data, delete the folders %s* on it", mostInterrupted, o.DataDir, interruptedName)
 }
 
-// foreignFile looks for anything in the folder of the data files that sqlservr does not copy, and for files of
-// databases on the rest of the volume. The files of tempdb are among them: they exist once a server was up.
+// foreignFile reports whether the data folder has anything besides copiedFiles, or the rest of the volume has database files.
+// The files of tempdb count too, because they show that a server has run.
 func foreignFile(volume, data string) (bool, error) {
 	foreign := false
 	err := filepath.WalkDir(volume, func(path string, e fs.DirEntry, err error) error {

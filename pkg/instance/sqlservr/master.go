@@ -21,7 +21,7 @@ func masterFiles() []masterFile {
 	return []masterFile{{"filelocation.masterdatafile", "master.mdf"}, {"filelocation.masterlogfile", "mastlog.ldf"}}
 }
 
-// path is where a configuration says that the file lies.
+// path returns the file's path under the settings conf.
 func (f masterFile) path(o config.Options, conf map[string]string) string {
 	if p := conf[f.setting]; p != "" {
 		return p
@@ -29,15 +29,14 @@ func (f masterFile) path(o config.Options, conf map[string]string) string {
 	return filepath.Join(o.DataDir, "data", f.name)
 }
 
-// masterPath is where sqlservr keeps master: without it the next start is its first.
+// masterPath returns the path of master's data file. If that file is missing, the next start is a first start.
 func masterPath(o config.Options, c config.Config) string {
 	return masterFiles()[0].path(o, c.MSSQLConf)
 }
 
-// keepMaster leaves the files of master where they lie: at a path where it finds none,
-// sqlservr makes a new master, and every database, login and certificate is gone. inForce
-// is the mssql.conf of the last start. It returns the configuration to start with, and
-// what of the wanted one it ignores.
+// keepMaster overrides settings that point away from the existing files of master. Otherwise sqlservr creates a new master and
+// starts without its databases, logins and certificates. inForce is the mssql.conf of the last start. keepMaster returns the
+// configuration to start with, and a message for each ignored setting.
 func keepMaster(o config.Options, c config.Config, inForce map[string]string) (config.Config, []string, error) {
 	var ignored []string
 	for _, f := range masterFiles() {
@@ -62,7 +61,8 @@ func keepMaster(o config.Options, c config.Config, inForce map[string]string) (c
 	return c, ignored, nil
 }
 
-// readConf is the mssql.conf of the last start as section.key in lower case; empty when there is none.
+// readConf parses an mssql.conf into a map with lowercase keys of the form section.key. It returns nil if the file does not
+// exist.
 func readConf(path string) (map[string]string, error) {
 	b, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -13,14 +13,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Exit codes of sqlservr on a node that it cannot run on.
+// These are the exit codes of sqlservr on a node that it cannot run on.
 const (
 	exitAborted      = 128 + int(syscall.SIGABRT)
 	exitSegmentation = 128 + int(syscall.SIGSEGV) // also what the watchdog of sqlservr passes on
 )
 
-// noIPv6 tells whether the kernel refuses IPv6 sockets (ipv6.disable=1). sqlservr then
-// cannot connect to a host name, and every endpoint's address is one.
+// noIPv6 reports whether the kernel refuses IPv6 sockets (ipv6.disable=1). sqlservr then cannot connect to host names, which
+// all endpoint addresses use.
 func noIPv6(socket func(domain, kind, protocol int) (int, error)) bool {
 	fd, err := socket(unix.AF_INET6, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
 	if err == nil {
@@ -29,8 +29,8 @@ func noIPv6(socket func(domain, kind, protocol int) (int, error)) bool {
 	return errors.Is(err, unix.EAFNOSUPPORT)
 }
 
-// whyNode names what on this node is known to end sqlservr at once, with the remedy;
-// empty when there is nothing. sqlservr itself prints numbers.
+// whyNode returns a known problem of this node that makes sqlservr exit at once, with its remedy, or "" if it finds none.
+// sqlservr itself prints only error numbers.
 func whyNode(code int, read func(string) ([]byte, error)) string {
 	text := func(name string) string {
 		b, err := read(name)
@@ -43,7 +43,7 @@ func whyNode(code int, read func(string) ([]byte, error)) string {
 	most, mostErr := strconv.ParseInt(text("/proc/sys/fs/aio-max-nr"), 10, 64)
 	cpu := text("/proc/cpuinfo")
 	switch {
-	// A server asks for about 5,120.
+	// A server reserves about 5,120 asynchronous I/O requests.
 	case usedErr == nil && mostErr == nil && most-used < 5120:
 		return fmt.Sprintf("the node has too few asynchronous I/O requests left (%d of %d are in use): set the kernel setting fs.aio-max-nr to 1048576 on the node", used, most)
 	case code == exitSegmentation && strings.Contains(cpu, "flags") && !strings.Contains(cpu, " avx "):
@@ -54,7 +54,7 @@ func whyNode(code int, read func(string) ([]byte, error)) string {
 	return ""
 }
 
-// kernelAtLeast compares a release such as 6.8.0-45-generic.
+// kernelAtLeast reports whether a kernel release, such as 6.8.0-45-generic, is major.minor or newer.
 func kernelAtLeast(release string, major, minor int) bool {
 	var a, b int
 	if n, err := fmt.Sscanf(release, "%d.%d", &a, &b); n != 2 || err != nil {
@@ -63,7 +63,7 @@ func kernelAtLeast(release string, major, minor int) bool {
 	return a > major || a == major && b >= minor
 }
 
-// ExitText is how sqlservr ended by itself, and why, where the node tells.
+// ExitText describes an unexpected exit of sqlservr, with the likely cause if the node has a known problem.
 func ExitText(c *Process) string {
 	text := "sqlservr " + c.Describe()
 	if why := whyNode(c.ExitCode(), os.ReadFile); why != "" {

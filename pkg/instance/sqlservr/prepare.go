@@ -17,8 +17,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 
-// InstallTLS copies the TDS certificate and key onto the volume, where sqlservr may
-// read them (mode 400, owned by its user). Without a certificate sqlservr makes one itself.
+// InstallTLS copies the TDS certificate and key onto the volume with mode 400, and returns their paths. If there is no
+// certificate, the paths are empty and sqlservr generates its own.
 func InstallTLS(o config.Options) (config.TLSPaths, error) {
 	cert, err := os.ReadFile(filepath.Join(o.TLSDir, "tls.crt"))
 	if errors.Is(err, fs.ErrNotExist) {

@@ -15,9 +15,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Reaper starts sqlservr and collects every process that ends below this one.
-// As process 1 the manager inherits orphans, so that it cannot wait for its child
-// by number alone: it waits for any, and keeps what it started apart.
+// Reaper starts sqlservr and reaps every child process that exits. As process 1, the instance manager inherits orphans, so it
+// waits for any child and tracks the ones that it started by PID.
 type Reaper struct {
 	mu       sync.Mutex
 	children map[int]*Process
@@ -34,13 +33,13 @@ func NewReaper() *Reaper {
 type Process struct {
 	r   *Reaper
 	PID int
-	// Ended is closed when the process was collected; status is valid after that.
+	// Ended is closed when the process has been reaped. status is valid after that.
 	Ended  chan struct{}
 	status syscall.WaitStatus
 	gone   bool // guarded by r.mu
 }
 
-// Start runs argv in its own process group. files are its descriptors from 0 on.
+// Start runs argv in its own process group. files become its file descriptors 0, 1, 2 and so on.
 func (r *Reaper) Start(argv, env []string, dir string, files []*os.File) (*Process, error) {
 	if err := allowOpenFiles(); err != nil {
 		return nil, err
@@ -59,11 +58,11 @@ func (r *Reaper) Start(argv, env []string, dir string, files []*os.File) (*Proce
 	return c, nil
 }
 
-// mostOpenFiles is what Microsoft's performance guide for Linux gives sqlservr.
+// mostOpenFiles is the limit of open files that Microsoft recommends for sqlservr.
 const mostOpenFiles = 1 << 20
 
-// allowOpenFiles lifts the soft limit of open files that children inherit. New container
-// runtimes set it to 1024; sqlservr does not lift it, and aborts when it is used up.
+// allowOpenFiles raises the soft limit of open files, which children inherit. Recent container runtimes set it to 1024;
+// sqlservr does not raise it, and aborts when it reaches it.
 func allowOpenFiles() error {
 	var l syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &l); err != nil {
@@ -76,8 +75,8 @@ func allowOpenFiles() error {
 	return nil
 }
 
-// LeaveNoCoreFiles keeps this process and its children from writing their memory to a file when they crash: it holds
-// passwords, and a node's disk may have less room than the server has memory.
+// LeaveNoCoreFiles disables core dumps for this process and its children. A dump contains passwords, and can be larger than the
+// free space on the node's disk.
 func LeaveNoCoreFiles() error {
 	var l syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_CORE, &l); err != nil {
@@ -90,8 +89,7 @@ func LeaveNoCoreFiles() error {
 	return nil
 }
 
-// reap collects all processes that have ended. It is called on every SIGCHLD; one
-// signal may stand for several ends.
+// reap collects the status of all children that have exited, because one SIGCHLD can stand for several exits.
 func (r *Reaper) reap() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -124,8 +122,8 @@ func (c *Process) Signal(sig syscall.Signal) error {
 	return syscall.Kill(c.PID, sig)
 }
 
-// Kill ends sqlservr at once: its process group, because sqlservr is two
-// processes, and as process 1 everything else in the container too.
+// Kill sends SIGKILL to the process group of sqlservr, which consists of two processes. If the instance manager is process 1,
+// it also kills every other process in the container.
 func (c *Process) Kill() {
 	c.r.mu.Lock()
 	defer c.r.mu.Unlock()
@@ -138,9 +136,8 @@ func (c *Process) Kill() {
 	}
 }
 
-// Sweep kills what is left of sqlservr's process group after its first process has
-// ended: when that is killed, its child lives on, with the volume's lock. Only
-// in a container does the end of process 1 do the same.
+// Sweep kills the rest of sqlservr's process group after its first process has exited. Otherwise the child process can survive
+// and keep the volume's lock, unless the container exits too.
 func (c *Process) Sweep() {
 	c.r.mu.Lock()
 	defer c.r.mu.Unlock()
@@ -163,8 +160,8 @@ func (c *Process) Describe() string {
 	return fmt.Sprintf("exited with code %d", c.status.ExitStatus())
 }
 
-// BecomeSubreaper lets orphans below this process come to it where it is not
-// process 1 (a shared process namespace, a test).
+// BecomeSubreaper makes this process adopt its orphaned descendants if it is not process 1, as in a shared process namespace or
+// a test.
 func BecomeSubreaper() error {
 	if os.Getpid() == 1 {
 		return nil
@@ -175,7 +172,7 @@ func BecomeSubreaper() error {
 	return nil
 }
 
-// Collect reaps on every SIGCHLD, and once in a while in case one was lost.
+// Collect reaps children on every SIGCHLD, and once a second in case a signal was lost, until ctx ends.
 func (r *Reaper) Collect(ctx context.Context) {
 	ended := make(chan os.Signal, 1)
 	signal.Notify(ended, syscall.SIGCHLD)

@@ -22,8 +22,8 @@ const (
 	IdleTimeout = 10 * time.Minute
 	// databasesAtOnce is how many tasks work on databases at the same time.
 	databasesAtOnce = 2
-	// agreedAtOnce is how many more work on databases that a person has asked for: they wait for the first copy
-	// however long that takes, and hold up no others.
+	// agreedAtOnce is how many additional tasks can run for databases that a user has explicitly requested. They wait for
+	// seeding however long it takes, so they have their own limit and do not block the others.
 	agreedAtOnce = 8
 )
 
@@ -92,11 +92,11 @@ func (ts *Queue) Ask(t ag.Task) ag.TaskAnswer {
 		ctx: ctx, cancel: cancel, forget: time.AfterFunc(IdleTimeout, cancel),
 	}
 	ts.now = append(ts.now, next)
-	ts.begun <- next // never blocks: there are no more than it holds
+	ts.begun <- next // never blocks: the buffer has room for the maximum number of tasks
 	return next.answer
 }
 
-// before is a task that has to end before t can begin, or nil.
+// before returns a running task that must finish before t can begin, or nil.
 func (ts *Queue) before(t ag.Task) *entry {
 	for _, x := range ts.now {
 		if t.Database == nil || x.doc.Database == nil || strings.EqualFold(x.doc.Database.Name, t.Database.Name) {
@@ -125,7 +125,7 @@ func (ts *Queue) before(t ag.Task) *entry {
 
 func agreed(t ag.Task) bool { return t.Database != nil && t.Database.Agreed }
 
-// Databases are those on which tasks work.
+// Databases returns the names of the databases that have a running task.
 func (ts *Queue) Databases() []string {
 	ts.mu.Lock()
 	defer ts.mu.Unlock()

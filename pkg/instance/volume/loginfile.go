@@ -23,8 +23,8 @@ const LoginFileName = "login.json"
 type Login struct {
 	FormatVersion int    `json:"formatVersion"`
 	Password      string `json:"password"`
-	// SASecret tells whether the Secret with the password of sa is still the one that was applied last.
-	// It is too short to find that password with.
+	// SASecret is the SecretMark of the password of sa that was last applied from its Secret. It detects a changed Secret, and
+	// is too short to reveal the password.
 	SASecret string `json:"saSecret,omitempty"`
 }
 
@@ -45,7 +45,7 @@ func OpenLogin(dir string) (*LoginFile, error) {
 	if err != nil {
 		return f, err
 	}
-	if json.Unmarshal(b, &f.now) != nil { // its text may hold the password: it is in no error
+	if json.Unmarshal(b, &f.now) != nil { // drop the parse error, which may quote the password
 		f.now = Login{}
 		return f, fmt.Errorf("%s is damaged", f.path)
 	}

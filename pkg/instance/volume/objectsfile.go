@@ -20,8 +20,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
-// ObjectsFileName is the file in the state directory about the group's objects. Release 0.1.0 does not
-// know it, and so leaves it alone.
+// ObjectsFileName is the file in the state directory that stores Objects. Release 0.1.0 ignores it.
 const ObjectsFileName = "objects.json"
 
 // objectsFormat is the version of the file's format.
@@ -30,22 +29,22 @@ const objectsFormat = 1
 // Objects is what the instance manager stores about the group's databases, logins and jobs.
 type Objects struct {
 	FormatVersion int `json:"formatVersion"`
-	// Suspended are copies that it has suspended for a stop, and not seen resumed.
+	// Suspended lists the secondary databases that the instance manager suspended for a stop and has not yet seen resumed.
 	Suspended []string `json:"suspended,omitempty"`
-	// Databases that were ever in the group.
+	// Databases records the databases that have ever been in the group.
 	Databases ag.DatabaseRecord `json:"databases,omitzero"`
-	// Group is the UID of the resource that Logins, Jobs, Messages and Capture are of.
+	// Group is the UID of the resource that Logins, Jobs, Messages and Capture belong to.
 	Group  string            `json:"group,omitempty"`
 	Logins objectsync.Record `json:"logins,omitzero"`
-	// Jobs of SQL Server Agent, and Messages of sp_addmessage.
+	// Jobs records the SQL Server Agent jobs, and Messages the messages added with sp_addmessage.
 	Jobs     objectsync.Record `json:"jobs,omitzero"`
 	Messages objectsync.Record `json:"messages,omitzero"`
-	// Capture are the jobs of change data capture of the last primary that has told them.
+	// Capture holds the change data capture jobs, as a primary last reported them.
 	Capture objectsync.Capture `json:"capture,omitzero"`
-	// Grants of the operator that have not reached the status of their login yet.
+	// Grants holds the operator's grants that the status of their login does not show yet.
 	Grants objectsync.PendingGrants `json:"grants,omitempty"`
-	// Checksum is that of the text that was read; sign writes the present one. Members that no field stands for would
-	// make each write look for what a later release has put into the file.
+	// Checksum is the checksum that was read from the file; sign computes the new one. Without this field, the checksum is an
+	// unknown JSON member, and every write must search the file for the members of a later release.
 	Checksum string `json:"checksum,omitempty"`
 }
 
@@ -59,7 +58,8 @@ func (r *Objects) BelongTo(uid string) {
 // checksumMember holds the digest of all other members, because the owner of a database can overwrite the file with BACKUP.
 const checksumMember = "checksum"
 
-// digest of a document without its checksum, however it is indented.
+// digest returns the SHA-256 of a JSON document without its checksum member, regardless of indentation. told is the checksum
+// stored in the document, or empty.
 func digest(text []byte) (sum, told string, err error) {
 	var members map[string]json.RawMessage
 	if err = json.Unmarshal(text, &members); err != nil {
@@ -79,7 +79,7 @@ func digest(text []byte) (sum, told string, err error) {
 	return hex.EncodeToString(h[:]), told, nil
 }
 
-// sign adds the checksum.
+// sign returns the JSON document with its checksum member set.
 func sign(text []byte) ([]byte, error) {
 	sum, _, err := digest(text)
 	if err != nil {
@@ -98,9 +98,9 @@ type document struct {
 	path string
 	// write makes the text durable.
 	write func(path string, b []byte) error
-	// text is what the file holds.
+	// text is the current content of the file.
 	text []byte
-	// sign adds to the text what proves that it is whole; nil adds nothing.
+	// sign adds a checksum to the text. It is nil for a file without one.
 	sign func([]byte) ([]byte, error)
 }
 
@@ -151,8 +151,8 @@ func OpenObjects(dir string) (*ObjectsFile, error) {
 	return f, nil
 }
 
-// recall takes over the text of earlier runs. One that is damaged holds nothing: what it listed is
-// then shown as suspended by a person.
+// recall loads the content that earlier runs wrote. If it is damaged, recall returns an error and leaves the content empty, so
+// the databases that it listed then appear as suspended by a user.
 func (f *ObjectsFile) recall(text []byte) error {
 	if len(text) == 0 {
 		return nil
@@ -179,7 +179,7 @@ func (f *ObjectsFile) Get() Objects {
 	return f.now
 }
 
-// Update returns only when the change is on the disk, and changes nothing when it cannot be.
+// Update applies change and returns when the result is on the disk. If the write fails, Get keeps returning the old content.
 func (f *ObjectsFile) Update(change func(*Objects)) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()

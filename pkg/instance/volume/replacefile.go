@@ -18,7 +18,7 @@ func ReplaceFile(path string, content []byte, mode fs.FileMode) error {
 
 func writeFile(path string, content []byte, mode fs.FileMode, exchange func(string, []byte, fs.FileMode) error) error {
 	if old, err := os.ReadFile(path); err == nil && string(old) == string(content) {
-		// A volume that is mounted with fsGroup may have got other modes.
+		// Mounting the volume with fsGroup may have changed the file's mode.
 		if info, err := os.Stat(path); err == nil && (info.Mode().Perm() == mode || os.Chmod(path, mode) == nil) {
 			return nil
 		}
@@ -34,7 +34,7 @@ func isFull(err error) bool {
 	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
 }
 
-// exchangeFile writes a new file and gives it the name of the old one.
+// exchangeFile writes a temporary file and renames it to path.
 func exchangeFile(path string, content []byte, mode fs.FileMode) error {
 	tmp, err := os.CreateTemp(filepath.Dir(path), ".new-*")
 	if err != nil {
@@ -51,11 +51,11 @@ func exchangeFile(path string, content []byte, mode fs.FileMode) error {
 	return SyncDir(filepath.Dir(path))
 }
 
-// oneBlock is what a file that is not empty has on the usual file systems, however little it holds.
+// oneBlock is the minimum space, in bytes, that common file systems allocate for a nonempty file.
 const oneBlock = 4096
 
-// overwriteFile writes into the block that the file has, which takes no room. Only a crash of the node in
-// this very moment can leave a part: such a file is written again at the next start, or counts as damaged.
+// overwriteFile overwrites a small file in place, which needs no free space. It is not atomic: a node crash during the write
+// can leave a partial file, which the next start rewrites or treats as damaged.
 func overwriteFile(path string, content []byte, mode fs.FileMode) error {
 	if info, err := os.Stat(path); err != nil || info.Size() == 0 || len(content) > oneBlock {
 		return errors.Join(err, syscall.ENOSPC)

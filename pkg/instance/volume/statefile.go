@@ -25,7 +25,7 @@ type State struct {
 	Authority lease.Persisted `json:"authority"`
 	// Fenced is the fence request, which also applies while the API server does not respond.
 	Fenced *v1alpha1.FencedReplica `json:"fenced,omitempty"`
-	// Runs counts the runs of this volume's manager.
+	// Runs counts how often an instance manager has started on this volume.
 	Runs int64 `json:"runs"`
 }
 
@@ -34,7 +34,7 @@ type StateFile struct {
 	mu sync.Mutex
 	document
 	now State
-	// Damaged is where a file went that could not be read.
+	// Damaged is the path to which a damaged state file was renamed, or empty.
 	Damaged string
 }
 
@@ -64,7 +64,7 @@ func OpenState(dir, agUID string) (*StateFile, error) {
 	return m, nil
 }
 
-// recall takes over the text of earlier runs.
+// recall loads the content that earlier runs wrote.
 func (m *StateFile) recall(text []byte, agUID string) error {
 	if err := json.Unmarshal(text, &m.now); err != nil {
 		return err
@@ -74,24 +74,23 @@ func (m *StateFile) recall(text []byte, agUID string) error {
 	return nil
 }
 
-// belongTo forgets what was remembered for another custom resource.
+// belongTo discards the stored state, except for Runs, if it belongs to another custom resource.
 func (m *StateFile) belongTo(agUID string) {
 	if m.now.Authority.AGUID != agUID {
-		// Another custom resource of the same name: its epochs are its own, and the order
-		// to stay fenced was of the old one.
+		// The resource was recreated under the same name, so the old epochs and fence request no longer apply.
 		m.now = State{Authority: lease.Persisted{AGUID: agUID}, Runs: m.now.Runs}
 	}
 }
 
-// Get is a copy.
+// Get returns a shallow copy of the state.
 func (m *StateFile) Get() State {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.now
 }
 
-// Update changes the memory; it returns only when the change is on the disk, and
-// changes nothing when it cannot be.
+// Update applies change and returns the new state once it is on the disk. If the write fails, it keeps and returns the old
+// state.
 func (m *StateFile) Update(change func(*State)) (State, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -47,8 +47,8 @@ func Check(o config.Options) error {
 	if err := os.Remove(probe.Name()); err != nil {
 		return exit.Errorf(exit.Volume, "the data directory %s: %w", o.DataDir, ExplainAccess(o.StateDir(), err))
 	}
-	// Files of another user are what a volume without fsGroup, or one that was used
-	// as root (images of 2017), looks like: sqlservr would end with a bare error code.
+	// A volume without fsGroup, or one that was used as root (SQL Server 2017 images), has files of another user. Report that
+	// here, because sqlservr exits with only an error code.
 	for _, name := range []string{"data", "log", "secrets", ".system"} {
 		path := filepath.Join(o.DataDir, name)
 		err := unix.Access(path, unix.R_OK|unix.W_OK|unix.X_OK)
@@ -79,10 +79,9 @@ func ExplainAccess(path string, err error) error {
 	return err
 }
 
-// Lock takes the exclusive lock on the data volume. The returned file must stay
-// open, and sqlservr inherits it: as long as one of the two lives, no other run of this
-// volume starts a server, on whatever node it is. The lock of a run that has just been
-// killed goes when its last process is gone, so it is tried for a while.
+// Lock takes the exclusive lock on the data volume. The caller must keep the returned file open and pass it to sqlservr: while
+// either process is alive, no other run on any node can start a server on this volume. A killed run holds the lock until its
+// last process exits, so Lock retries at the interval every until patience has elapsed.
 func Lock(ctx context.Context, o config.Options, patience, every time.Duration) (*os.File, error) {
 	path := filepath.Join(o.StateDir(), LockFileName)
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o660)
@@ -115,8 +114,8 @@ func Lock(ctx context.Context, o config.Options, patience, every time.Duration) 
 	}
 }
 
-// FirstStartFileName marks a first start that has not been seen to succeed: when it is
-// interrupted, the next start must set the password of sa.
+// FirstStartFileName is the marker file of a first start that has not succeeded yet. If that start is interrupted, the next one
+// must set the password of sa.
 const FirstStartFileName = "first-start"
 
 // FirstStartPending reports whether sa has never logged in since the volume was new.
