@@ -29,9 +29,8 @@ const actionNeeded = `kubectl_mssql_controller_group_condition{condition=~"Confi
 	` or kubectl_mssql_controller_group_condition{condition=~"BootstrapFailed|DefinitionOutdated|RecoveryBlocked"} == 1` +
 	` or kubectl_mssql_controller_instance_condition{condition="LogsBackedUp"} == 0`
 
-// writesDown leaves out the reason, which may change during one outage, and groups that are still being created.
-const writesDown = `max without (container, endpoint, instance, job, pod, reason) (kubectl_mssql_controller_group_condition{condition="Available",reason=~"` +
-	v1alpha1.ReasonNoPrimary + "|" + v1alpha1.ReasonCommitsBlocked + "|" + v1alpha1.ReasonServiceLeadsElsewhere + `"}) == 0`
+// outageReasons are the reasons of the condition Available that mean an outage. A group that is being created has others.
+const outageReasons = v1alpha1.ReasonNoPrimary + "|" + v1alpha1.ReasonCommitsBlocked + "|" + v1alpha1.ReasonServiceLeadsElsewhere
 
 // instanceDown is seen by the controller: a server without a pod, or whose pod waits for a node, has no metrics.
 const instanceDown = `max without (container, endpoint, instance, job, pod, reason) (kubectl_mssql_controller_instance_condition{condition="Available"}) == 0` +
@@ -64,7 +63,7 @@ func alerts(o Options) []alert {
 			"clients cannot write to " + group + ", and no replica can be promoted", status,
 		},
 		{
-			"MSSQLWritesDown", writesDown, "3m", "critical",
+			"MSSQLWritesDown", ofGroup(`condition{condition="Available",reason=~"`+outageReasons+`"}`) + " == 0", "3m", "critical",
 			"clients cannot write to " + group, status,
 		},
 		{

@@ -38,7 +38,7 @@ func TestAlerts_OfAGroupDoNotNameTheControllersPod(t *testing.T) {
 	}
 }
 
-// One outage may pass through several reasons, and must not begin the alert's waiting time again.
+// Users may route the alert by its label reason, which 0.2.0 had.
 func TestAlerts_WritesDownCoversEveryReasonOfAnOutage(t *testing.T) {
 	t.Parallel()
 	e := expr(t, "MSSQLWritesDown")
@@ -47,8 +47,8 @@ func TestAlerts_WritesDownCoversEveryReasonOfAnOutage(t *testing.T) {
 			t.Errorf("the alert misses %s: %s", reason, e)
 		}
 	}
-	if !regexp.MustCompile(`^max without \([^)]*\breason\b`).MatchString(e) {
-		t.Errorf("the alert keeps the label reason: %s", e)
+	if regexp.MustCompile(`^max without \([^)]*\breason\b`).MatchString(e) {
+		t.Errorf("the alert has lost the label reason: %s", e)
 	}
 }
 

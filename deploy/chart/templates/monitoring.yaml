@@ -100,7 +100,7 @@ spec:
           }}
         summary: clients cannot write to {{ "{{" }} $labels.namespace }}/{{ "{{" }} $labels.group
           }}
-      expr: max without (container, endpoint, instance, job, pod, reason) (kubectl_mssql_controller_group_condition{condition="Available",reason=~"NoPrimary|CommitsBlocked|ServiceLeadsElsewhere"})
+      expr: max without (container, endpoint, instance, job, pod) (kubectl_mssql_controller_group_condition{condition="Available",reason=~"NoPrimary|CommitsBlocked|ServiceLeadsElsewhere"})
         == 0
       for: 3m
       labels:
