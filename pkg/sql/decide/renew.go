@@ -84,8 +84,8 @@ func ruleRenew(v *view, d *draft) bool {
 // blockCommits says for what the primary waits, and which command ends it.
 func (v *view) blockCommits(d *draft, p *ag.Replica, cause string) {
 	d.block(ag.ReasonCommitPending, "", p.Name, "%s: commits are blocked until %s%s. If they cannot come back, promote the current primary again, which loses no data "+
-		"although it needs the flag: kubectl mssql failover %s --to %s --allow-data-loss=unlimited",
-		cause, orText(v.quorumMissing(p), "its secondaries follow it again"), disconnected(v.pol, v.snap, p), v.name(), p.Name)
+		"although it needs the flag: %s",
+		cause, orText(v.quorumMissing(p), "its secondaries follow it again"), disconnected(v.pol, v.snap, p), ag.ForceCommand(v.name(), p.Name))
 }
 
 func timesMore(n int) string {
