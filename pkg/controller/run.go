@@ -159,7 +159,7 @@ func Setup(mgr ctrl.Manager, o Options, clk clock.Clock) error {
 	if err := mgr.Add(leasewatch.New(mgr.GetCache(), system.Engine, clk, mgr.Elected(), alarm)); err != nil {
 		return err
 	}
-	if err := setupObjects(mgr, system.Tasks, clk); err != nil {
+	if err := setupObjects(mgr, system.Tasks, clk, pacer.GroupsWait); err != nil {
 		return fmt.Errorf("set up the controllers of databases and logins: %w", err)
 	}
 	return setup(mgr, o, clk, m, system.Engine, pacer, servers{versions(system.Servers), system.Observer.Managers.Status, system.Tasks, system.HasPassword})

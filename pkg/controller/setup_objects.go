@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/database"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/login"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/secrets"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
@@ -20,11 +21,11 @@ import (
 const definitionAgain = 15 * time.Second
 
 // setupObjects registers the controllers of databases and logins.
-func setupObjects(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Clock) error {
-	recorder := mgr.GetEventRecorder(eventsFrom)
+func setupObjects(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Clock, groupsWait func() bool) error {
+	recorder, start := mgr.GetEventRecorder(eventsFrom), &declared.Start{Clock: clk, GroupsWait: groupsWait}
 	for kind, r := range map[string]interface{ SetupWithManager(ctrl.Manager) error }{
-		"SQLServerDatabase": &database.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Tasks: tasks, Clock: clk, Recorder: recorder},
-		"SQLServerLogin":    &login.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Tasks: tasks, Clock: clk, Recorder: recorder, NewPassword: secrets.NewPassword},
+		"SQLServerDatabase": &database.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Tasks: tasks, Clock: clk, Recorder: recorder, Start: start},
+		"SQLServerLogin":    &login.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Tasks: tasks, Clock: clk, Recorder: recorder, Start: start, NewPassword: secrets.NewPassword},
 	} {
 		err := setupKind(mgr, kind, r.SetupWithManager)
 		if meta.IsNoMatchError(err) {

@@ -30,6 +30,8 @@ type Reconciler struct {
 	Tasks    declared.Tasks
 	Clock    clock.PassiveClock
 	Recorder events.EventRecorder
+	// Start may be nil.
+	Start *declared.Start
 }
 
 func list() client.ObjectList { return &v1alpha1.SQLServerDatabaseList{} }
@@ -45,6 +47,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 }
 
 func (r *Reconciler) look(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server) (time.Duration, error) {
+	if delay := r.Start.Delay(db, s); delay > 0 {
+		return delay, nil
+	}
 	if system(s, db.DatabaseName()) {
 		why := db.DatabaseName() + " is a system database of the contained group, and no object can declare it. Delete this object"
 		return r.write(ctx, db, s, outcome{ready: declared.No(v1alpha1.ReasonConflict, why), again: declared.AtRest})

@@ -332,3 +332,14 @@ func TestReconcile_TheBackupOfAJoinIsInTheStatusAndInTheEventsOfTheGroup(t *test
 		t.Errorf("status %+v, %d events", d.Status, len(recorder.Events))
 	}
 }
+
+func TestReconcile_ANewOperatorPostponesAReadyDatabaseOnce(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, database("orders"))
+	w.m.Answer = ag.TaskAnswer{State: ag.TaskDone}
+	w.wants(w.pass("orders"), metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "")
+	w.Start = declaredtest.BusyStart(t, w.Client)
+	if first, second := w.m.Asks(t, w, "orders"), w.m.Asks(t, w, "orders"); first || !second {
+		t.Errorf("the first pass has sent a task: %t; the second: %t", first, second)
+	}
+}

@@ -113,8 +113,13 @@ func spread(again time.Duration, uid types.UID) time.Duration {
 	if again != AtRest {
 		return again
 	}
+	return again - share(again/10, uid)
+}
+
+// share returns a part of d that is always the same for one object.
+func share(d time.Duration, uid types.UID) time.Duration {
 	const steps = 1000
-	return again - again/10/steps*time.Duration(crc32.ChecksumIEEE([]byte(uid))%steps)
+	return d / steps * time.Duration(crc32.ChecksumIEEE([]byte(uid))%steps)
 }
 
 // same returns the other objects that declare the same name on the same server and are not being deleted.

@@ -50,6 +50,8 @@ type Reconciler struct {
 	Tasks    declared.Tasks
 	Clock    clock.PassiveClock
 	Recorder events.EventRecorder
+	// Start may be nil.
+	Start *declared.Start
 	// NewPassword returns a random password that SQL Server accepts.
 	NewPassword func() (string, error)
 
@@ -84,6 +86,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 }
 
 func (r *Reconciler) look(ctx context.Context, l *v1alpha1.SQLServerLogin, s declared.Server) (time.Duration, error) {
+	if delay := r.Start.Delay(l, s); delay > 0 && r.secretsAgree(ctx, l) {
+		return delay, nil
+	}
 	o, err := r.outcome(ctx, l, s)
 	if err != nil {
 		return 0, err

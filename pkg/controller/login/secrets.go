@@ -145,6 +145,17 @@ func (r *Reconciler) passwords(ctx context.Context, l *v1alpha1.SQLServerLogin, 
 	return p, nil, nil
 }
 
+// secretsAgree reports whether the cache has both Secrets of a login with the same password, and no rotation is in progress. It is
+// false for a password in a user's Secret, which the cache does not have.
+func (r *Reconciler) secretsAgree(ctx context.Context, l *v1alpha1.SQLServerLogin) bool {
+	name, key, ours := l.PasswordSecret()
+	var own, connection corev1.Secret
+	return ours &&
+		r.Get(ctx, client.ObjectKey{Namespace: l.Namespace, Name: name}, &own) == nil &&
+		r.Get(ctx, client.ObjectKey{Namespace: l.Namespace, Name: l.ConnectionSecretName()}, &connection) == nil &&
+		len(own.Data[keyNext]) == 0 && bytes.Equal(own.Data[key], connection.Data[keyPassword])
+}
+
 // firstPassword returns the password for a new password Secret. If the connection Secret has one, the password Secret was lost
 // and gets that password back. Otherwise the password is random.
 func (r *Reconciler) firstPassword(connection *corev1.Secret) ([]byte, error) {

@@ -111,6 +111,13 @@ func (p *Pacer) Done(key ag.Key, now time.Time) {
 	p.advance(now, key)
 }
 
+// GroupsWait reports whether any group waits for its turn.
+func (p *Pacer) GroupsWait() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return len(p.line.waiting) > 0
+}
+
 // advance queues the groups whose turn has come, except for the one that a worker is calling for.
 func (p *Pacer) advance(now time.Time, caller ag.Key) {
 	for _, key := range p.line.advance(now) {

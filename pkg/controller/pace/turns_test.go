@@ -35,13 +35,15 @@ func (w *world) fill(t *testing.T) {
 func TestAdmit_GroupsTakeTurnsInTheOrderInWhichTheyCame(t *testing.T) {
 	t.Parallel()
 	w, now := newWorld(t), statustest.Now
-	w.fill(t)
+	if w.fill(t); w.GroupsWait() {
+		t.Error("groups that have a turn count as waiting")
+	}
 	for _, i := range []int{20, 21, 22, 23, 21, 20} { // an event neither ends the wait nor costs the place
 		if w.admits(numbered(i)) {
 			t.Errorf("group %d does not wait", i)
 		}
 	}
-	if got := w.shown(t); got != [3]float64{0, 0, 4} || len(w.Unattended()) != 4 {
+	if got := w.shown(t); got != [3]float64{0, 0, 4} || len(w.Unattended()) != 4 || !w.GroupsWait() {
 		t.Errorf("gauges %v, and the Leases of %v are watched", got, w.Unattended())
 	}
 	if w.Admit(numbered(22), true, now) != nil {

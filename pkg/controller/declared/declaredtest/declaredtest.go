@@ -5,12 +5,14 @@ import (
 	"context"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
+	clocktesting "k8s.io/utils/clock/testing"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
@@ -96,4 +98,29 @@ func Wants(t *testing.T, o declared.Object, status metav1.ConditionStatus, reaso
 	if c == nil || c.Status != status || c.Reason != reason || !strings.Contains(c.Message, text) || c.ObservedGeneration != o.GetGeneration() {
 		t.Errorf("%s: got %+v, want %s %s %q", o.GetName(), c, status, reason, text)
 	}
+}
+
+// BusyStart makes the group demo healthy, and returns the start of an operator whose other groups wait for their turn.
+func BusyStart(t *testing.T, c client.Client) *declared.Start {
+	t.Helper()
+	g := &v1alpha1.SQLServerAvailabilityGroup{}
+	if err := c.Get(t.Context(), client.ObjectKey{Namespace: Namespace, Name: "demo"}, g); err != nil {
+		t.Fatal(err)
+	}
+	g.Status.Phase = v1alpha1.PhaseHealthy
+	if err := c.Status().Update(t.Context(), g); err != nil {
+		t.Fatal(err)
+	}
+	return &declared.Start{Clock: clocktesting.NewFakePassiveClock(time.Unix(1e9, 0)), GroupsWait: func() bool { return true }}
+}
+
+// Asks reconciles an object once, and reports whether that has sent a task. The pass must ask for another one.
+func (m *Manager) Asks(t *testing.T, r reconcile.Reconciler, name string) bool {
+	t.Helper()
+	before := len(m.Asked)
+	result, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKey{Namespace: Namespace, Name: name}})
+	if err != nil || result.RequeueAfter <= 0 {
+		t.Fatalf("the pass has returned %+v and the error %v", result, err)
+	}
+	return len(m.Asked) > before
 }
