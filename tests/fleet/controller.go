@@ -37,6 +37,7 @@ type controller struct {
 	cmd              *exec.Cmd
 	ended            chan struct{}
 	metrics, profile string
+	started          time.Time
 }
 
 // startController runs the program with the arguments and plain variables of the installation's Deployment.
@@ -50,7 +51,7 @@ func startController(ctx context.Context, cp *controlPlane, o options, flags ...
 		return nil, err
 	}
 	address := func(i int) string { return fmt.Sprintf("127.0.0.1:%d", free[i]) }
-	c := &controller{ended: make(chan struct{}), metrics: address(0), profile: address(1)}
+	c := &controller{ended: make(chan struct{}), metrics: address(0), profile: address(1), started: time.Now()}
 	installed := d.Spec.Template.Spec.Containers[0]
 	c.cmd = exec.Command(o.program, slices.Concat(installed.Args, flags, o.controllerFlags,
 		[]string{"--metrics-addr=" + c.metrics, "--pprof-addr=" + c.profile, "--health-addr=" + address(2)})...)

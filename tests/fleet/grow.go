@@ -30,7 +30,6 @@ func (b *bench) grow(ctx context.Context, size int) (err error) {
 	for err == nil && len(b.groups) < min(size, b.full) {
 		err = b.wave(ctx, min(size, len(b.groups)+inWave))
 	}
-	b.grown = time.Now()
 	b.controller.stop(syscall.SIGTERM)
 	b.park(0)
 	pause(ctx, afterParking)

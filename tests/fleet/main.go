@@ -35,8 +35,8 @@ type bench struct {
 	controller *controller
 	groups     []*group
 	report     *report
-	// began is the start of the run, and grown when the newest groups became ready.
-	began, grown time.Time
+	// began is the start of the run.
+	began time.Time
 	// full is the size at which the fleet stops growing. It shrinks when the time for the setup is used up.
 	full int
 	// setUp is the time that was spent on creating groups.

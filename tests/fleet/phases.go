@@ -29,17 +29,18 @@ const (
 const (
 	// restLimit is how long ready groups may take to rest.
 	restLimit = 45 * time.Second
-	// afterPasses is the pause between passes over all groups and a window. The next passes come 54 to 66 s after them, so a
-	// window of a minute has one of each group.
+	// afterPasses is the pause between the last pass that a start causes and a window.
 	afterPasses = 7 * time.Second
-	// afterSetup is how long a new group's status still changes: instance managers read the backup history once a minute.
-	afterSetup = 65 * time.Second
+	// afterStart covers a controller's election and its first checks of databases and logins. A new group's status also changes
+	// for a minute, until its instance managers have read the backup history.
+	afterStart = 75 * time.Second
 	// loopWindow is enough for a loop with a period of 2 s.
 	loopWindow = 20 * time.Second
 )
 
 // awaitRest waits until all groups rest. If they do not, that is a failed check, and the run continues.
 func (b *bench) awaitRest(ctx context.Context) {
+	pause(ctx, time.Until(b.controller.started.Add(afterStart)))
 	if err := b.controller.await(ctx, metricResting, len(b.groups), restLimit); err != nil {
 		b.report.fail("all groups rest", err)
 	}
@@ -90,7 +91,6 @@ func (b *bench) modes(ctx context.Context, usual window) (err error) {
 
 // restAtFullSize measures the whole fleet, and compares it with the first, smaller one.
 func (b *bench) restAtFullSize(ctx context.Context, first window) error {
-	pause(ctx, time.Until(b.grown.Add(afterSetup)))
 	b.awaitRest(ctx)
 	w, err := b.measure(ctx, "at rest", b.rest)
 	if err != nil {

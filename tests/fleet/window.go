@@ -108,6 +108,7 @@ func (b *bench) measure(ctx context.Context, name string, d time.Duration) (wind
 		return window{}, err
 	}
 	loadSince := b.startLoad()
+	logins := b.farm.logins.Load()
 	for end := time.Now().Add(d); time.Now().Before(end); {
 		if !pause(ctx, min(time.Until(end), scrapeEvery/2)) {
 			return window{}, ctx.Err()
@@ -117,6 +118,10 @@ func (b *bench) measure(ctx context.Context, name string, d time.Duration) (wind
 				return window{}, err
 			}
 			pause(ctx, min(time.Until(end), scrapeEvery/2))
+		}
+		if now := b.farm.logins.Load(); now != logins { // the time leads to the cause in the controller's log
+			b.say("%d logins in the %s before %s", now-logins, scrapeEvery, time.Now().Format(time.TimeOnly))
+			logins = now
 		}
 	}
 	used, _, errLoad := loadSince()
