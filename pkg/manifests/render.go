@@ -6,8 +6,10 @@ package manifests
 import (
 	"bytes"
 	"embed"
+	"encoding/json"
 	"fmt"
 	"strings"
+	"sync"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -78,21 +80,37 @@ func Render(o Options) ([]*unstructured.Unstructured, error) {
 	return objects, nil
 }
 
-// CRDs returns the custom resource definitions alone.
-func CRDs() ([]*unstructured.Unstructured, error) {
+// crdsAsJSON converts the embedded CRDs once, because parsing their YAML is most of the work of Render.
+var crdsAsJSON = sync.OnceValues(func() ([][]byte, error) {
 	entries, err := crdFiles.ReadDir("crd")
 	if err != nil {
 		return nil, fmt.Errorf("read the embedded CRDs: %w", err)
 	}
-	var crds []*unstructured.Unstructured
+	var texts [][]byte
 	for _, e := range entries {
 		text, err := crdFiles.ReadFile("crd/" + e.Name())
 		if err != nil {
 			return nil, fmt.Errorf("read the embedded CRD %s: %w", e.Name(), err)
 		}
-		u := &unstructured.Unstructured{}
-		if err := yaml.Unmarshal(text, &u.Object); err != nil {
+		if text, err = yaml.YAMLToJSON(text); err != nil {
 			return nil, fmt.Errorf("parse the embedded CRD %s: %w", e.Name(), err)
+		}
+		texts = append(texts, text)
+	}
+	return texts, nil
+})
+
+// CRDs returns the custom resource definitions alone. The caller may change them.
+func CRDs() ([]*unstructured.Unstructured, error) {
+	texts, err := crdsAsJSON()
+	if err != nil {
+		return nil, err
+	}
+	var crds []*unstructured.Unstructured
+	for _, text := range texts {
+		u := &unstructured.Unstructured{}
+		if err := json.Unmarshal(text, &u.Object); err != nil {
+			return nil, fmt.Errorf("decode an embedded CRD: %w", err)
 		}
 		labels := u.GetLabels()
 		if labels == nil {
