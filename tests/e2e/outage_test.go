@@ -64,7 +64,7 @@ func (s *scene) silence(t *testing.T, node string) {
 func TestOutages(t *testing.T) {
 	e := shared
 	if os.Getenv("KUBECTL_MSSQL_OUTAGES") == "" {
-		t.Skip("skipped: make bench-outage measures, about half an hour")
+		t.Skip("skipped: make bench-outage measures, about 50 minutes")
 	}
 	if !e.local() {
 		t.Skip("this kind of cluster cannot be broken in every way: use CLUSTER=local")
