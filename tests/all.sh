@@ -15,6 +15,10 @@ plain=(env CGO_ENABLED=0 go test "${flags[@]}")
 # Without the option, each program with the race detector sleeps for a second before it exits.
 race=(env GORACE="atexit_sleep_ms=0 ${GORACE:-}" go test -race -shuffle=on "${flags[@]}")
 
+# Linkers, tests and their API servers collect garbage less often. The local cluster runs as it would for users.
+cluster_env=(env "GOGC=${GOGC:-100}")
+export GOGC=400
+
 # take NAME PATTERN moves the packages that match from the array rest to the array NAME, so each package runs once.
 packages=$(go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...)
 mapfile -t rest <<<"${packages//$(go list -m)/.}"
@@ -27,17 +31,21 @@ take() {
   rest=("${others[@]}")
   [ -n "${taken[*]}" ] || { echo "error: no package matches $2; correct tests/all.sh" >&2; exit 1; }
 }
-e2e=() contract=() timed=() sequential=() core=() slowest=() quick=()
+e2e=() contract=() timed=() sequential=() core=() texts=() slowest=() quick=()
 take e2e 'tests/e2e'
 take contract 'tests/contract'
 # These read texts or run one goroutine at a time: the race detector has nothing to find.
-take sequential 'tests/(simulation|arch|docs)'
-# These have no time limits.
-take core 'pkg/sql/decide|tests/mssqlsim/engine'
+take sequential 'pkg/sql/decide|tests/(simulation|arch|docs)'
+# This one has no time limits.
+take core 'tests/mssqlsim/engine'
+# These mostly parse YAML, which takes many times as long with the race detector. Only the long run uses it for them.
+take texts 'pkg/manifests(/.*)?|pkg/cli/cmd/upgrade'
+for_texts=("${plain[@]}" -shuffle=on)
+[ "${KUBECTL_MSSQL_LONG:-}" != 1 ] || for_texts=("${race[@]}")
 # These run groups of servers against the product's real deadlines, which they miss on a crowded machine.
 take timed 'pkg/sql/agops|tests/instance'
 # These take longest, so they start first.
-take slowest 'pkg/(controller|instance|cli/cmd/upgrade)'
+take slowest 'pkg/(controller|instance)'
 # These start neither an API server nor a group of servers, and their time limits are generous.
 take quick 'api/.*|pkg/cli(/.*)?'
 
@@ -58,11 +66,12 @@ stage "Programs and images" tests/images.sh bin
 stage "Kubernetes for envtest" assets
 export KUBEBUILDER_ASSETS
 stage "Compiling with the race detector" compile
-beside "Simulation, layers and documentation" chrt --idle 0 "${plain[@]}" -shuffle=on -p 1 "${sequential[@]}"
-beside "Unit tests of the decisions and of the simulated engine" chrt --idle 0 "${race[@]}" -p 1 "${core[@]}"
+beside "Decisions, simulation, layers and documentation" chrt --idle 0 "${plain[@]}" -shuffle=on -p 1 "${sequential[@]}"
+beside "Unit tests of the simulated engine" chrt --idle 0 "${race[@]}" -p 1 "${core[@]}"
 stage "Groups of simulated servers in real time" "${race[@]}" -p 1 "${timed[@]}"
 stage "Unit, envtest and simulator tests" "${race[@]}" -p 3 "${slowest[@]}" "${rest[@]}"
+stage "Manifests, chart and upgrade" "${for_texts[@]}" -p 2 "${texts[@]}"
 stage "Claims about SQL Server, on the simulator" "${race[@]}" "${contract[@]}"
 beside "Unit tests of the plugin" nice -n 10 "${race[@]}" -p 1 "${quick[@]}"
-stage "End-to-end tests on the local cluster" env KUBECTL_MSSQL_E2E=1 "${plain[@]}" -v "${e2e[@]}"
+stage "End-to-end tests on the local cluster" "${cluster_env[@]}" KUBECTL_MSSQL_E2E=1 "${plain[@]}" -v "${e2e[@]}"
 gather

@@ -384,6 +384,10 @@ func decode(contentType string, body []byte) (*unstructured.Unstructured, error)
 		u.SetGroupVersionKind(*gvk)
 	case strings.Contains(contentType, "json-patch"):
 		return nil, fmt.Errorf("the fake API server takes no JSON patches")
+	case json.Valid(body): // the YAML parser is much slower
+		if err := json.Unmarshal(body, &u.Object); err != nil {
+			return nil, err
+		}
 	default:
 		if err := yaml.Unmarshal(body, &u.Object); err != nil {
 			return nil, err

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -75,10 +76,12 @@ func (h helm) template(t *testing.T, archive, namespace, kubernetes, values stri
 	return h.run(t, values, "template", "operator", archive, "--namespace", namespace, "--kube-version", kubernetes, "--values", "-")
 }
 
+var packOnce = sync.OnceValues(chart.Package)
+
 // packed is the released archive.
 func packed(t *testing.T) string {
 	t.Helper()
-	b, err := chart.Package()
+	b, err := packOnce()
 	if err != nil {
 		t.Fatal(err)
 	}

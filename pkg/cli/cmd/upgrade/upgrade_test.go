@@ -4,6 +4,7 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -18,18 +19,26 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 
-// released are the manifests of 0.1.0.
-func released(t *testing.T) []*unstructured.Unstructured {
-	t.Helper()
+var parseReleased = sync.OnceValues(func() ([]*unstructured.Unstructured, error) {
 	text, err := os.ReadFile("../../../../tests/released/0.1.0/surface/install.yaml")
 	if err != nil {
-		t.Fatal(err)
+		return nil, err
 	}
-	objects, err := manifests.Parse(text)
+	return manifests.Parse(text)
+})
+
+// released returns a copy of the manifests of 0.1.0.
+func released(t *testing.T) []*unstructured.Unstructured {
+	t.Helper()
+	objects, err := parseReleased()
 	if err != nil {
 		t.Fatal(err)
 	}
-	return objects
+	copies := make([]*unstructured.Unstructured, len(objects))
+	for i, u := range objects {
+		copies[i] = u.DeepCopy()
+	}
+	return copies
 }
 
 // cluster has the released version installed; Deployments come up by themselves. An object
