@@ -2,9 +2,11 @@ package tds
 
 import (
 	"bytes"
+	"encoding/binary"
 	"math/big"
 	"testing"
 	"time"
+	"unicode/utf16"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/sqltypes"
 )
@@ -109,6 +111,22 @@ func FuzzTemporal(f *testing.F) {
 			if r.err != nil || got != v {
 				t.Errorf("%s: %v became %v, %v", typ, v.Time(), got.Time(), r.err)
 			}
+		}
+	})
+}
+
+// FuzzDecodeUCS2 compares with the standard library, also for halves of surrogate pairs and an odd last byte.
+func FuzzDecodeUCS2(f *testing.F) {
+	for _, seed := range []string{"", "a", "a\x00\xe4\x00b", "\x3d\xd8\x00\xde", "\x3d\xd8", "\x00\xde\x3d\xd8\x3d\xd8\x00\xde", "\x3d\xd8a\x00"} {
+		f.Add([]byte(seed))
+	}
+	f.Fuzz(func(t *testing.T, b []byte) {
+		units := make([]uint16, len(b)/2)
+		for i := range units {
+			units[i] = binary.LittleEndian.Uint16(b[2*i:])
+		}
+		if got, want := decodeUCS2(b), string(utf16.Decode(units)); got != want {
+			t.Errorf("% x is decoded as %q, want %q", b, got, want)
 		}
 	})
 }

@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"strings"
+	"unicode"
 	"unicode/utf16"
 )
 
@@ -78,14 +80,18 @@ func (r *reader) usVarChar() string { return r.ucs2(int(r.u16())) }
 // decodeUCS2 turns UTF-16LE bytes into a string; an odd last byte is dropped and lone
 // surrogates become the replacement character.
 func decodeUCS2(b []byte) string {
-	if len(b) < 2 {
-		return ""
+	var text strings.Builder
+	text.Grow(len(b) / 2)
+	for ; len(b) >= 2; b = b[2:] {
+		r := rune(binary.LittleEndian.Uint16(b))
+		if utf16.IsSurrogate(r) && len(b) >= 4 {
+			if pair := utf16.DecodeRune(r, rune(binary.LittleEndian.Uint16(b[2:]))); pair != unicode.ReplacementChar {
+				r, b = pair, b[2:]
+			}
+		}
+		text.WriteRune(r) // half of a pair becomes the replacement character
 	}
-	units := make([]uint16, len(b)/2)
-	for i := range units {
-		units[i] = binary.LittleEndian.Uint16(b[2*i:])
-	}
-	return string(utf16.Decode(units))
+	return text.String()
 }
 
 // encodeUCS2 turns a string into UTF-16LE bytes.
