@@ -36,10 +36,11 @@ func (b *bench) failovers(ctx context.Context) error {
 	slices.Sort(single)
 	median := single[len(single)/2]
 	b.report.note("One primary killed, until the next commit: %v.", single)
-	b.awaitRest(ctx)
+	measured := b.awaitRest(ctx)
 
 	before, errBefore := b.plane.requests(ctx)
 	times, used, err := b.killPrimaries(ctx, groups)
+	measured()
 	after, errAfter := b.plane.requests(ctx)
 	if err = errors.Join(err, errBefore, errAfter); err != nil {
 		return errors.Join(err, b.restartServers(ctx))

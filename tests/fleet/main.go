@@ -66,7 +66,7 @@ func run(args []string) error {
 	}
 	defer stopProfiles()
 	certs.NewRSAKey = newRSAKey
-	debug.SetGCPercent(300) // the farm shares the cores with the controller
+	debug.SetGCPercent(usualGCPercent)
 	verifications, err := yardstick()
 	if err != nil {
 		return err
@@ -161,8 +161,7 @@ func (b *bench) smallerSizes(ctx context.Context) (first window) {
 			break
 		}
 		if b.has(partSizes) && i < len(b.sizes)-1 || b.has(partModes) && i == 0 {
-			b.awaitRest(ctx)
-			w, err := b.measure(ctx, "at rest", b.window)
+			w, err := b.measureRest(ctx, "at rest", b.window)
 			if b.report.fail("measure the rest", err); err == nil && i == 0 {
 				first = w
 				b.phase(ctx, partModes, func(ctx context.Context) error { return b.modes(ctx, w) })

@@ -38,13 +38,23 @@ const (
 	loopWindow = 20 * time.Second
 )
 
-// awaitRest waits until all groups rest. If they do not, that is a failed check, and the run continues.
-func (b *bench) awaitRest(ctx context.Context) {
+// awaitRest waits until all groups rest. If they do not, that is a failed check, and the run continues. The farm keeps its
+// garbage until the returned function is called.
+func (b *bench) awaitRest(ctx context.Context) (measured func()) {
 	pause(ctx, time.Until(b.controller.started.Add(afterStart)))
+	measured = b.keepGarbage()
+	pause(ctx, afterPasses) // the collection may have woken groups
 	if err := b.controller.await(ctx, metricResting, len(b.groups), restLimit); err != nil {
 		b.report.fail("all groups rest", err)
 	}
 	pause(ctx, afterPasses)
+	return measured
+}
+
+// measureRest measures the fleet once it rests.
+func (b *bench) measureRest(ctx context.Context, name string, d time.Duration) (window, error) {
+	defer b.awaitRest(ctx)()
+	return b.measure(ctx, name, d)
 }
 
 // startController replaces the controller, which must have stopped.
@@ -80,8 +90,7 @@ func (b *bench) modes(ctx context.Context, usual window) (err error) {
 	if err := b.restartController(ctx, syscall.SIGTERM, "--glance-by-sql"); err != nil {
 		return err
 	}
-	b.awaitRest(ctx)
-	bySQL, err := b.measure(ctx, "older instance managers", b.window)
+	bySQL, err := b.measureRest(ctx, "older instance managers", b.window)
 	if err != nil {
 		return err
 	}
@@ -91,8 +100,7 @@ func (b *bench) modes(ctx context.Context, usual window) (err error) {
 
 // restAtFullSize measures the whole fleet, and compares it with the first, smaller one.
 func (b *bench) restAtFullSize(ctx context.Context, first window) error {
-	b.awaitRest(ctx)
-	w, err := b.measure(ctx, "at rest", b.rest)
+	w, err := b.measureRest(ctx, "at rest", b.rest)
 	if err != nil {
 		return err
 	}
@@ -143,6 +151,7 @@ func (b *bench) list(ctx context.Context) error {
 
 // restart kills the controller. The time includes the wait for its leader lock to expire.
 func (b *bench) restart(ctx context.Context) error {
+	defer b.awaitRest(ctx)()
 	began := time.Now()
 	if err := b.restartController(ctx, syscall.SIGKILL); err != nil {
 		return err
