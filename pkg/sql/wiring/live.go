@@ -113,7 +113,7 @@ func New(o Options) *System {
 		Clock:    o.Clock, Identity: o.Identity, Progress: o.Progress,
 	})
 	return &System{
-		Engine: lookout.New(engine, observer, o.Clock, o.Doubt), Observer: observer, Servers: fresh, Tasks: managers, Store: store, Rest: watcher,
+		Engine: lookout.New(engine, finishingReader{observer}, o.Clock, o.Doubt), Observer: observer, Servers: fresh, Tasks: managers, Store: store, Rest: watcher,
 		fresh: fresh, pool: kept, kept: managers.kept, identity: o.Identity, endGlances: endGlances,
 	}
 }
