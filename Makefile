@@ -178,7 +178,7 @@ bench-backup: ## Upload speed against rclone, the uploader's memory, the cost of
 	KUBECTL_MSSQL_BENCH_BACKUP=1 $(GOTEST) -count=1 -v -run TestMemory ./pkg/instance/backups
 
 .PHONY: bench-fleet
-bench-fleet: build ## What many groups cost the operator, in about 40 minutes (GROUPS=30,100,300 REST=10m WINDOW=1m PARTS=… PROFILE=30s): docs/concepts/sizing.md
+bench-fleet: build ## What many groups cost the operator, in about 45 minutes (GROUPS=30,100,300 REST=10m WINDOW=1m PARTS=… PROFILE=30s): docs/concepts/sizing.md
 	@$(GOBUILD) -o $(BIN)/fleet/fleet ./tests/fleet
 	@KUBEBUILDER_ASSETS=$${KUBEBUILDER_ASSETS:-$$($(GORUN) ./tests/cluster/cmd/cluster assets)} $(BIN)/fleet/fleet --program $(BIN)/kubectl-mssql --out $(BIN)/fleet --rest '$(REST)' \
 	  $(if $(GROUPS),--groups '$(GROUPS)') $(if $(WINDOW),--window '$(WINDOW)') $(if $(PARTS),--parts '$(PARTS)') $(if $(PROFILE),--profile '$(PROFILE)') $(ARGS)
