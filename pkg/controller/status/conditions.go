@@ -60,6 +60,11 @@ func groupConditions(f GroupFacts) map[string]Verdict {
 			if meta.IsStatusConditionTrue(f.Group.Status.Conditions, v1alpha1.ConditionAvailable) {
 				out[v1alpha1.ConditionAvailable] = available(f) // Available must not stay True without a check
 			}
+			if f.fencesUnreadable() {
+				out[v1alpha1.ConditionHealthy] = unsure(v1alpha1.ReasonNotChecked, notChecked(f.Err))
+				out[v1alpha1.ConditionFailoverReady] = no(v1alpha1.ReasonInvalidAnnotation,
+					"no replica is promoted until the annotation "+v1alpha1.AnnotationFenced+" is readable")
+			}
 			withdrawUnchecked(out, f.Group.Status.Conditions, f.Now, "the servers could not be checked",
 				append(primaryConditions(), v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady)...)
 			return out

@@ -44,6 +44,8 @@ func groupStatus(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	s.Phase, s.Reason = restoring.phase(groupPhase(f, s.Conditions))
 	if f.Report != nil {
 		fillProgress(f, s)
+	} else {
+		withdrawSafeTargets(f, s)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 // uncheckedFor is how long a True condition may stay unchecked after Available has changed. A switchover or a restart takes
@@ -28,6 +29,27 @@ func withdrawUnchecked(verdicts map[string]Verdict, before []metav1.Condition, n
 		}
 		verdicts[t] = unsure(reason, why)
 	}
+}
+
+// withdrawSafeTargets stops showing replicas as able to take over when a group cannot be checked, at the time when
+// withdrawUnchecked withdraws the conditions. s must have the conditions of this pass.
+func withdrawSafeTargets(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
+	if !f.Initialized() || !f.fencesUnreadable() && availableChanged(nil, s.Conditions, f.Now, uncheckedFor) {
+		return
+	}
+	s.SafeTargets = "0"
+	for i := range s.ReplicaStatuses {
+		if r := &s.ReplicaStatuses[i]; r.FailoverReady || r.FailoverRefusal == ag.RefusalAutomaticFailoverOff {
+			r.FailoverReady, r.FailoverRefusal = false, "" // as for a replica that was never checked; its message says why
+		}
+	}
+}
+
+// fencesUnreadable reports whether the annotation of fenced replicas cannot be parsed. The engine then checks and promotes
+// nothing, and waiting does not change that.
+func (f GroupFacts) fencesUnreadable() bool {
+	_, err := v1alpha1.ParseFenced(f.Group.Annotations[v1alpha1.AnnotationFenced])
+	return err != nil
 }
 
 // availableChanged reports whether the condition Available changes in this pass, or has changed within the given time.

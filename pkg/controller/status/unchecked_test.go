@@ -103,3 +103,47 @@ func TestConditions_AnInstanceThatDoesNotRespondHasNoAllClear(t *testing.T) {
 		}
 	}
 }
+
+func TestStatus_SafeTargetsThatAreNotCheckedAreWithdrawn(t *testing.T) {
+	t.Parallel()
+	for name, x := range map[string]struct {
+		fenced string
+		// stays is how long the last known state is kept.
+		stays time.Duration
+	}{
+		"the pass fails": {stays: 59 * time.Second},
+		"the operator promotes nothing because it cannot read the fences": {fenced: `["demo-9"]`},
+	} {
+		f := groupAtRest()
+		s := &f.Group.Status
+		passAfter := func(d time.Duration) {
+			f.Now = f.Now.Add(d)
+			next := s.DeepCopy()
+			f.Fill(next)
+			*s = *next
+		}
+		expect := func(when string, allClear bool) {
+			t.Helper()
+			ready := slices.ContainsFunc(s.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool { return r.FailoverReady })
+			got := []bool{ready, s.SafeTargets != "0", FindCondition(s.Conditions, v1alpha1.ConditionFailoverReady).Status == metav1.ConditionTrue, s.Phase == v1alpha1.PhaseHealthy}
+			if slices.Contains(got, !allClear) {
+				t.Errorf("%s, %s: a replica is ready, there are safe targets, FailoverReady, Healthy: %v", name, when, got)
+			}
+		}
+		passAfter(0)
+		expect("at rest", true)
+		f.Report, f.Err, f.Group.Annotations = nil, errors.New("no policy"), map[string]string{v1alpha1.AnnotationFenced: x.fenced}
+		passAfter(time.Second)
+		if x.stays > 0 {
+			passAfter(x.stays)
+			expect("for a while", true)
+			passAfter(time.Second)
+		}
+		expect("then", false)
+		passAfter(time.Minute)
+		stored := s.DeepCopy()
+		if passAfter(time.Hour); !reflect.DeepEqual(stored, s) {
+			t.Errorf("%s: the status changes although nothing happens: %+v", name, s)
+		}
+	}
+}
