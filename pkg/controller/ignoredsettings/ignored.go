@@ -16,14 +16,23 @@ import (
 
 // OfGroup returns the ignored settings of a group, as one sentence for each cause.
 func OfGroup(g *v1alpha1.SQLServerAvailabilityGroup, r Running) []string {
-	return slices.Concat(byNone(g), whileOff(g), preference(g), cappedThresholds(g),
+	return slices.Concat(ofPause(g.Annotations), byNone(g), whileOff(g), preference(g), cappedThresholds(g),
 		ofService("listener", g.Spec.Listener), ofService("readOnlyListener", g.Spec.ReadOnlyListener),
 		ofAdditional(g.Spec.AdditionalServices), ofBackup(g.Spec.Backup), byServers(r))
 }
 
 // OfInstance is OfGroup for a standalone instance.
 func OfInstance(i *v1alpha1.SQLServerInstance, r Running) []string {
-	return slices.Concat(byServers(r), ofService("service", i.Spec.Service), ofAdditional(i.Spec.AdditionalServices), ofBackup(i.Spec.Backup))
+	return slices.Concat(ofPause(i.Annotations), byServers(r), ofService("service", i.Spec.Service), ofAdditional(i.Spec.AdditionalServices), ofBackup(i.Spec.Backup))
+}
+
+// ofPause reports an annotation that looks like a pause and is none.
+func ofPause(annotations map[string]string) []string {
+	value := annotations[v1alpha1.AnnotationPaused]
+	if value == "" || value == "true" || value == "false" {
+		return nil
+	}
+	return []string{fmt.Sprintf(`the annotation %s is %.20q, so the operator is not paused: only "true" pauses it`, v1alpha1.AnnotationPaused, value)}
 }
 
 func ofAdditional(services []v1alpha1.AdditionalServiceSpec) []string {

@@ -152,3 +152,17 @@ func TestChangesThatWaitForNewPodsAreNamedUntilThePodsAreReplaced(t *testing.T) 
 		t.Errorf("it stays: %q", got)
 	}
 }
+
+func TestAPauseWithAnotherValueIsNamed(t *testing.T) {
+	t.Parallel()
+	for value, named := range map[string]bool{"true": false, "false": false, "": false, "True": true, "1": true, "yes": true, strings.Repeat("x", 1e5): true} {
+		g, r := threeServers()
+		g.Annotations = map[string]string{v1alpha1.AnnotationPaused: value}
+		i := &v1alpha1.SQLServerInstance{ObjectMeta: g.ObjectMeta}
+		for _, got := range []string{of(g, r), strings.Join(OfInstance(i, Running{Server: desired.ForInstance(i)}), "; ")} {
+			if strings.Contains(got, v1alpha1.AnnotationPaused) != named || len(got) > 200 {
+				t.Errorf("%.10q: %.200s", value, got)
+			}
+		}
+	}
+}
