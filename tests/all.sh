@@ -71,7 +71,7 @@ beside "Unit tests of the simulated engine" chrt --idle 0 "${race[@]}" -p 1 "${c
 stage "Groups of simulated servers in real time" "${race[@]}" -p 1 "${timed[@]}"
 stage "Unit, envtest and simulator tests" "${race[@]}" -p 3 "${slowest[@]}" "${rest[@]}"
 stage "Manifests, chart and upgrade" "${for_texts[@]}" -p 2 "${texts[@]}"
-stage "Claims about SQL Server, on the simulator" "${race[@]}" "${contract[@]}"
 beside "Unit tests of the plugin" nice -n 10 "${race[@]}" -p 1 "${quick[@]}"
+stage "Claims about SQL Server, on the simulator" "${race[@]}" "${contract[@]}"
 stage "End-to-end tests on the local cluster" "${cluster_env[@]}" KUBECTL_MSSQL_E2E=1 "${plain[@]}" -v "${e2e[@]}"
 gather
