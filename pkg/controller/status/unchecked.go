@@ -6,7 +6,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
 // uncheckedFor is how long a True condition may stay unchecked after Available has changed. A switchover or a restart takes
@@ -39,9 +38,8 @@ func withdrawSafeTargets(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupSta
 	}
 	s.SafeTargets = "0"
 	for i := range s.ReplicaStatuses {
-		if r := &s.ReplicaStatuses[i]; r.FailoverReady || r.FailoverRefusal == ag.RefusalAutomaticFailoverOff {
-			r.FailoverReady, r.FailoverRefusal = false, "" // as for a replica that was never checked; its message says why
-		}
+		// Refusals go too, because some say that a person may promote the replica without data loss.
+		s.ReplicaStatuses[i].FailoverReady, s.ReplicaStatuses[i].FailoverRefusal = false, ""
 	}
 }
 

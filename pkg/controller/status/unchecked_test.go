@@ -147,3 +147,22 @@ func TestStatus_SafeTargetsThatAreNotCheckedAreWithdrawn(t *testing.T) {
 		}
 	}
 }
+
+// The plugin takes these refusals to mean that a person can promote the replica without data loss.
+func TestStatus_RefusalsThatPromiseNoLossAreWithdrawnToo(t *testing.T) {
+	t.Parallel()
+	for _, refusal := range []string{ag.RefusalAutomaticFailoverOff, ag.RefusalText("R12", ag.RefusalManual)} {
+		f := groupAtRest()
+		f.Fill(&f.Group.Status)
+		was := &f.Group.Status.ReplicaStatuses[1]
+		was.FailoverReady, was.FailoverRefusal = false, refusal
+		f.Report, f.Err = nil, errors.New("no Lease")
+		for _, want := range []string{refusal, ""} {
+			next := f.Group.Status.DeepCopy()
+			if f.Fill(next); next.ReplicaStatuses[1].FailoverRefusal != want {
+				t.Errorf("the refusal is %q, want %q", next.ReplicaStatuses[1].FailoverRefusal, want)
+			}
+			f.Group.Status, f.Now = *next, f.Now.Add(uncheckedFor)
+		}
+	}
+}
