@@ -15,11 +15,10 @@ import (
 	"testing"
 	"time"
 
-	_ "github.com/microsoft/go-mssqldb" // the driver of Cluster.Open
+	mssql "github.com/microsoft/go-mssqldb"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/readings"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/ports"
 )
 
 // SAPassword is sa's password in a Cluster.
@@ -36,6 +35,8 @@ type ClusterOptions struct {
 	Change func(i int, c *Config)
 	// Seen is what real servers have answered; default readings.Seen. Change has the last word.
 	Seen fs.FS
+	// Network defaults to the machine's loopback interface. A test in virtual time needs a memnet.Network.
+	Network Network
 }
 
 // Cluster is a number of instances in one process, on loopback. They share nothing but
@@ -70,12 +71,15 @@ func StartCluster(t testing.TB, n int, o ClusterOptions) *Cluster {
 	if o.Seen == nil {
 		o.Seen = readings.Seen()
 	}
+	if o.Network == nil {
+		o.Network = machineNetwork{}
+	}
 	seen, err := readings.Of(o.Seen, major)
 	if err != nil {
 		t.Fatal(err)
 	}
 	c := &Cluster{options: o, readings: seen, cut: map[[2]int]bool{}, conns: map[*cutConn]struct{}{}}
-	free, err := ports.Free(2 * n)
+	free, err := o.Network.FreePorts(2 * n)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -97,8 +101,10 @@ func StartCluster(t testing.TB, n int, o ClusterOptions) *Cluster {
 func (n *Node) Start() error {
 	config := Config{
 		Dir:     n.Dir,
+		NoSync:  true,
 		Address: "127.0.0.1:" + strconv.Itoa(n.Port),
 		Dial:    n.cluster.dialer(n.Index),
+		Listen:  n.Network().Listen,
 		Engine: engine.Config{
 			ServerName: n.Name, Major: major, SAPassword: SAPassword, HADR: true, Seed: uint64(n.Index + 1),
 			Timings: engine.DefaultTimings(), Readings: n.cluster.readings, Keys: rsaKeys{quick: true},
@@ -152,6 +158,9 @@ func (n *Node) Stop(ctx context.Context) error {
 	return s.Stop(ctx)
 }
 
+// Network is where a client reaches the node.
+func (n *Node) Network() Network { return n.cluster.options.Network }
+
 // EndpointURL is what the node is called in REPLICA ON.
 func (n *Node) EndpointURL() string { return "TCP://127.0.0.1:" + strconv.Itoa(n.EndpointPort) }
 
@@ -171,10 +180,12 @@ func (n *Node) DSN(options url.Values) string {
 // Open gives a pool of connections for sa, closed at the end of the test.
 func (n *Node) Open(t testing.TB, options url.Values) *sql.DB {
 	t.Helper()
-	db, err := sql.Open("sqlserver", n.DSN(options))
+	connector, err := mssql.NewConnector(n.DSN(options))
 	if err != nil {
 		t.Fatal(err)
 	}
+	connector.Dialer = n.Network()
+	db := sql.OpenDB(connector)
 	t.Cleanup(func() { _ = db.Close() })
 	return db
 }
@@ -239,8 +250,7 @@ func (c *Cluster) dialer(from int) Dialer {
 			<-ctx.Done()
 			return nil, fmt.Errorf("dial %s: %w: %w", address, errCut, ctx.Err())
 		}
-		var d net.Dialer
-		raw, err := d.DialContext(ctx, network, address)
+		raw, err := c.options.Network.DialContext(ctx, network, address)
 		if err != nil {
 			return nil, err
 		}

@@ -206,7 +206,8 @@ func Failover(ctx context.Context, target *sql.DB, group string) error {
 func Poll(ctx context.Context, what string, ask func(context.Context) (bool, error)) error {
 	var last error
 	// Most questions log in anew, which takes the processor from the servers that they wait for.
-	for pause := 10 * time.Millisecond; ; pause = min(2*pause, 100*time.Millisecond) {
+	// So the pauses grow with the wait.
+	for start := time.Now(); ; {
 		ok, err := ask(ctx)
 		if err == nil && ok {
 			return nil
@@ -217,7 +218,7 @@ func Poll(ctx context.Context, what string, ask func(context.Context) (bool, err
 		select {
 		case <-ctx.Done():
 			return fmt.Errorf("wait until %s: %w (last error: %w)", what, ctx.Err(), orNone(last))
-		case <-time.After(pause):
+		case <-time.After(min(10*time.Millisecond+time.Since(start)/5, time.Second)):
 		}
 	}
 }

@@ -37,11 +37,15 @@ const (
 // Dialer opens TCP connections; tests use it to cut the network.
 type Dialer func(ctx context.Context, network, address string) (net.Conn, error)
 
+// ListenFunc opens a TCP port.
+type ListenFunc func(ctx context.Context, network, address string) (net.Listener, error)
+
 // transport is the endpoint side of an instance: its listener and its links. All methods
 // but the goroutines' own are called by the host's applier.
 type transport struct {
 	host  *host
 	dial  Dialer
+	open  ListenFunc
 	gates []*gate
 	log   func(string)
 
@@ -64,9 +68,9 @@ type transport struct {
 	lastID   engine.LinkID // of accepted links: even
 }
 
-func newTransport(h *host, dial Dialer, gates []*gate, log func(string)) *transport {
+func newTransport(h *host, dial Dialer, listen ListenFunc, gates []*gate, log func(string)) *transport {
 	ctx, cancel := context.WithCancel(context.Background())
-	return &transport{host: h, dial: dial, gates: gates, log: log, ctx: ctx, cancel: cancel, links: map[engine.LinkID]*link{}}
+	return &transport{host: h, dial: dial, open: listen, gates: gates, log: log, ctx: ctx, cancel: cancel, links: map[engine.LinkID]*link{}}
 }
 
 // link is one connection to a peer.
@@ -131,8 +135,7 @@ func (t *transport) listen(e engine.Listen) {
 	t.opened++
 	mine := t.opened
 	t.mu.Unlock()
-	var config net.ListenConfig
-	l, err := config.Listen(t.ctx, "tcp", address)
+	l, err := t.open(t.ctx, "tcp", address)
 	if err == nil {
 		t.listening(l, mine)
 		return
@@ -146,7 +149,7 @@ func (t *transport) listen(e engine.Listen) {
 				return
 			case <-time.After(20 * time.Millisecond):
 			}
-			if l, err = config.Listen(t.ctx, "tcp", address); err == nil {
+			if l, err = t.open(t.ctx, "tcp", address); err == nil {
 				t.listening(l, mine)
 				return
 			}

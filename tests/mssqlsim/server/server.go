@@ -52,10 +52,14 @@ type Config struct {
 	ErrorLog io.Writer
 	// Dial opens the connections to other instances; nil means the network.
 	Dial Dialer
+	// Listen opens the ports for clients and other instances; nil means the network.
+	Listen ListenFunc
 	// TempDBFiles has each start but the first create the files of tempdb in the file system.
 	TempDBFiles bool
 	// RotateBytes is the size of the log after which a snapshot is taken; 0 means 8 MiB.
 	RotateBytes int64
+	// NoSync does not wait for the disk after each write of the log. The log still survives a kill, but not a power cut.
+	NoSync bool
 }
 
 // Exit is how an instance ended.
@@ -102,21 +106,25 @@ func Start(config Config) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
+	st.noSync = config.NoSync
 	if config.TempDBFiles {
 		if err := createTempDB(disk, config.Engine); err != nil {
 			return nil, errors.Join(err, st.close())
 		}
 	}
-	var listen net.ListenConfig
+	listen := config.Listen
+	if listen == nil {
+		listen = machineNetwork{}.Listen
+	}
 	ctx, cancel := context.WithCancel(context.Background())
 	s.cancel = cancel
-	if s.listener, err = listen.Listen(ctx, "tcp", config.Address); err != nil {
+	if s.listener, err = listen(ctx, "tcp", config.Address); err != nil {
 		cancel()
 		_ = st.close()
 		return nil, fmt.Errorf("listen for clients: %w", err)
 	}
 	if config.Admin != "" {
-		if s.admin, err = listen.Listen(ctx, "tcp", config.Admin); err != nil {
+		if s.admin, err = listen(ctx, "tcp", config.Admin); err != nil {
 			s.log.line("Server", fmt.Sprintf("Dedicated admin connection support was not started because of error: %v.", err))
 			s.admin = nil
 		}
@@ -137,7 +145,7 @@ func Start(config Config) (*Server, error) {
 	if dial == nil {
 		dial = (&net.Dialer{KeepAlive: 30 * time.Second}).DialContext
 	}
-	s.transport = newTransport(s.host, dial, []*gate{&s.gates.process, &s.gates.links}, func(text string) { s.log.line("Logon", text) })
+	s.transport = newTransport(s.host, dial, listen, []*gate{&s.gates.process, &s.gates.links}, func(text string) { s.log.line("Logon", text) })
 
 	engineConfig := config.Engine
 	if engineConfig.Keys == nil {

@@ -26,6 +26,8 @@ type store struct {
 	gen  uint64
 	f    *os.File
 	size int64
+	// noSync leaves appended frames in the page cache.
+	noSync bool
 }
 
 const (
@@ -161,10 +163,13 @@ func (s *store) append(payloads ...[]byte) error {
 	if _, err := s.f.Write(b); err != nil {
 		return fmt.Errorf("write log: %w", err)
 	}
+	s.size += int64(len(b))
+	if s.noSync {
+		return nil
+	}
 	if err := s.f.Sync(); err != nil {
 		return fmt.Errorf("sync log: %w", err)
 	}
-	s.size += int64(len(b))
 	return nil
 }
 
