@@ -6,6 +6,7 @@ import (
 	"context"
 	"sync"
 	"testing"
+	"testing/synctest"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/changes"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -15,42 +16,44 @@ import (
 func TestChanges_StatementsOfAnAdministratorAreNews(t *testing.T) {
 	long.Only(t, "waits for readings in real time")
 	t.Parallel()
-	g := startDatabaseGroup(t, 2, true)
-	g.declared(0, "orders")
-	g.synchronized(0)
-	ctx, cancel := context.WithCancel(t.Context())
-	var rounds sync.WaitGroup
-	defer rounds.Wait()
-	defer cancel()
-	for _, m := range g.managers {
-		m.changes = changes.New(m.Server, m.status)
-		rounds.Go(func() { m.changes.Rounds(ctx) })
-	}
-	for _, c := range []struct {
-		on    int
-		batch string
-	}{
-		{0, "CREATE DATABASE [other]"},
-		{0, "ALTER DATABASE [other] SET RECOVERY SIMPLE"},
-		{1, "ALTER DATABASE [orders] SET HADR SUSPEND"},
-		{0, "ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [orders]"},
-	} {
-		h := handler{g.managers[c.on]}
-		var before ag.Glance
-		quiet := func() bool {
-			for range 2 {
-				if !h.Glance(ctx, before.Change).Unchanged(before) {
-					return false
-				}
-			}
-			return true
+	synctest.Test(t, func(t *testing.T) {
+		g := startDatabaseGroup(t, 2, true)
+		g.declared(0, "orders")
+		g.synchronized(0)
+		ctx, cancel := context.WithCancel(t.Context())
+		var rounds sync.WaitGroup
+		defer rounds.Wait()
+		defer cancel()
+		for _, m := range g.managers {
+			m.changes = changes.New(m.Server, m.status)
+			rounds.Go(func() { m.changes.Rounds(ctx) })
 		}
-		g.until("the number rests", func() bool {
-			status := h.Status(ctx)
-			before = status.Glance()
-			return quiet()
-		})
-		g.run(c.on, c.batch)
-		g.until(c.batch+" is news", func() bool { return h.Glance(ctx, before.Change).Change > before.Change })
-	}
+		for _, c := range []struct {
+			on    int
+			batch string
+		}{
+			{0, "CREATE DATABASE [other]"},
+			{0, "ALTER DATABASE [other] SET RECOVERY SIMPLE"},
+			{1, "ALTER DATABASE [orders] SET HADR SUSPEND"},
+			{0, "ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [orders]"},
+		} {
+			h := handler{g.managers[c.on]}
+			var before ag.Glance
+			quiet := func() bool {
+				for range 2 {
+					if !h.Glance(ctx, before.Change).Unchanged(before) {
+						return false
+					}
+				}
+				return true
+			}
+			g.until("the number rests", func() bool {
+				status := h.Status(ctx)
+				before = status.Glance()
+				return quiet()
+			})
+			g.run(c.on, c.batch)
+			g.until(c.batch+" is news", func() bool { return h.Glance(ctx, before.Change).Change > before.Change })
+		}
+	})
 }

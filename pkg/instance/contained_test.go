@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"filippo.io/age"
 
@@ -98,73 +99,75 @@ func (n *newServers) webLogin(i int, password ag.Password) (a ag.TaskAnswer) {
 
 func TestAContainedGroupFailsOverAndComesBackWithDatabaseLoginsAndJob(t *testing.T) {
 	t.Parallel()
-	key, _ := age.GenerateX25519Identity()
-	old := startContained(t, storetest.New(), &backup.Policy{
-		Mode: backup.ModeManaged, Archive: lostArchive, Full: backup.Never, Differential: backup.Never, LogIntervalSeconds: 3600, RetentionDays: 30,
-		Recipient: key.Recipient().String(),
-	})
-	old.makeContained()
-	old.run(0, "CREATE DATABASE orders", "CREATE TABLE orders.dbo.t (v int)", "CREATE LOGIN stranger WITH PASSWORD = N'Str;Passw0rd'",
-		"CREATE LOGIN clerk WITH PASSWORD = N'Clerk;Passw0rd'", "ALTER AUTHORIZATION ON DATABASE::orders TO clerk")
-	old.inside(0, "CREATE LOGIN clerk WITH PASSWORD = N'Other;Passw0rd'")
-	old.waits(0, ag.DatabaseTask{Name: "orders"}, ag.ReasonJoinNeedsConsent, "login clerk cannot be copied")
-	old.inside(0, "DROP LOGIN clerk")
-	old.declared(0, "orders")
-	old.waits(0, ag.DatabaseTask{Name: "AG1_msdb", Delete: true}, ag.ReasonNameTaken, "is a system database")
-	sid := old.webLogin(0, webPassword).Login.SID
-	old.inside(0, tsql.WriteJob(ag.Job{Name: "invoices", StartStep: 1, Local: true, Steps: []ag.JobStep{
-		{Name: "send", Subsystem: "TSQL", Command: "SELECT 'in the job'", Database: "orders", OnSuccess: 1, OnFail: 2},
-	}}, "web", nil).Text())
-	old.inside(0, tsql.EnableJob("invoices", true))
-	old.expect(map[string]string{jobEnabled: "", "SELECT COUNT(*) FROM sys.server_principals WHERE name = N'web'": "0"})
+	synctest.Test(t, func(t *testing.T) {
+		key, _ := age.GenerateX25519Identity()
+		old := startContained(t, storetest.New(), &backup.Policy{
+			Mode: backup.ModeManaged, Archive: lostArchive, Full: backup.Never, Differential: backup.Never, LogIntervalSeconds: 3600, RetentionDays: 30,
+			Recipient: key.Recipient().String(),
+		})
+		old.makeContained()
+		old.run(0, "CREATE DATABASE orders", "CREATE TABLE orders.dbo.t (v int)", "CREATE LOGIN stranger WITH PASSWORD = N'Str;Passw0rd'",
+			"CREATE LOGIN clerk WITH PASSWORD = N'Clerk;Passw0rd'", "ALTER AUTHORIZATION ON DATABASE::orders TO clerk")
+		old.inside(0, "CREATE LOGIN clerk WITH PASSWORD = N'Other;Passw0rd'")
+		old.waits(0, ag.DatabaseTask{Name: "orders"}, ag.ReasonJoinNeedsConsent, "login clerk cannot be copied")
+		old.inside(0, "DROP LOGIN clerk")
+		old.declared(0, "orders")
+		old.waits(0, ag.DatabaseTask{Name: "AG1_msdb", Delete: true}, ag.ReasonNameTaken, "is a system database")
+		sid := old.webLogin(0, webPassword).Login.SID
+		old.inside(0, tsql.WriteJob(ag.Job{Name: "invoices", StartStep: 1, Local: true, Steps: []ag.JobStep{
+			{Name: "send", Subsystem: "TSQL", Command: "SELECT 'in the job'", Database: "orders", OnSuccess: 1, OnFail: 2},
+		}}, "web", nil).Text())
+		old.inside(0, tsql.EnableJob("invoices", true))
+		old.expect(map[string]string{jobEnabled: "", "SELECT COUNT(*) FROM sys.server_principals WHERE name = N'web'": "0"})
 
-	// The other manager has another password, and sa is closed: only the shared login leads inside.
-	old.inside(0, "ALTER LOGIN sa DISABLE")
-	old.failover(0, 1)
-	old.leads(1)
-	old.reads(1, "web", webPassword)
-	old.reads(1, "clerk", "Clerk;Passw0rd")
-	if job, stranger := old.inside(1, jobEnabled), old.inside(1, "SELECT SUSER_ID(N'stranger')"); job != "1" || stranger != "<nil>" {
-		t.Errorf("after the failover the job is %q, and a login without a user is %q", job, stranger)
-	}
-	old.until("the database has its owner again", func() bool {
-		return old.inside(1, "SELECT SUSER_SNAME(owner_sid) FROM sys.databases WHERE name = N'orders'") == "clerk"
-	})
-	m := old.managers[1]
-	old.run(1, "CREATE LOGIN stranger WITH PASSWORD = N'Str;Passw0rd'")
-	old.inside(1, "ALTER LOGIN clerk WITH DEFAULT_DATABASE = orders")
-	old.webLogin(1, webPassword)
-	for _, name := range []string{"orders", "ag1_master", "ag1_msdb"} {
-		old.works("a backup of "+name, func() error { _, err := m.backups.BackUp(t.Context(), name, chain.Full, true); return err })
-	}
-	old.until("a restore test takes orders alone", func() bool {
-		found, _ := m.backups.Testable()
-		return len(found) == 1 && found[0].Name == "orders"
-	})
-	old.stop()
-	saveNow(t, m, old.store)
+		// The other manager has another password, and sa is closed: only the shared login leads inside.
+		old.inside(0, "ALTER LOGIN sa DISABLE")
+		old.failover(0, 1)
+		old.leads(1)
+		old.reads(1, "web", webPassword)
+		old.reads(1, "clerk", "Clerk;Passw0rd")
+		if job, stranger := old.inside(1, jobEnabled), old.inside(1, "SELECT SUSER_ID(N'stranger')"); job != "1" || stranger != "<nil>" {
+			t.Errorf("after the failover the job is %q, and a login without a user is %q", job, stranger)
+		}
+		old.until("the database has its owner again", func() bool {
+			return old.inside(1, "SELECT SUSER_SNAME(owner_sid) FROM sys.databases WHERE name = N'orders'") == "clerk"
+		})
+		m := old.managers[1]
+		old.run(1, "CREATE LOGIN stranger WITH PASSWORD = N'Str;Passw0rd'")
+		old.inside(1, "ALTER LOGIN clerk WITH DEFAULT_DATABASE = orders")
+		old.webLogin(1, webPassword)
+		for _, name := range []string{"orders", "ag1_master", "ag1_msdb"} {
+			old.works("a backup of "+name, func() error { _, err := m.backups.BackUp(t.Context(), name, chain.Full, true); return err })
+		}
+		old.until("a restore test takes orders alone", func() bool {
+			found, _ := m.backups.Testable()
+			return len(found) == 1 && found[0].Name == "orders"
+		})
+		old.stop()
+		saveNow(t, m, old.store)
 
-	n := startContained(t, old.store, nil)
-	r := n.recover(0, ag.RecoverTask{Step: ag.RecoverRestore, From: backup.Recovery{Archive: lostArchive}, Key: ag.Password(key.String()), EnableJobs: true}, backup.RecoveryJoining)
-	if r.Total != 1 || !n.managers[0].recoverer.AwaitsLogins() {
-		t.Fatalf("%+v", r)
-	}
-	n.restart() // the recovery key is gone from memory
-	n.makeContained()
-	n.until("the logins are inside", func() bool { return !n.managers[0].recoverer.AwaitsLogins() })
-	n.declared(0, "orders")
-	if got := n.webLogin(0, "New;Passw0rd").Login.SID; got != sid {
-		t.Errorf("the object has got SID %s instead of %s", got, sid)
-	}
-	r = n.recover(0, ag.RecoverTask{Step: ag.RecoverFinish}, backup.RecoveryDone)
-	n.reads(0, "web", "New;Passw0rd")
-	n.reads(0, "clerk", "Clerk;Passw0rd")
-	n.expect(map[string]string{jobEnabled: "", "SELECT COUNT(*) FROM sys.server_principals WHERE name IN (N'web', N'stranger')": "1"})
-	job, home := n.inside(0, jobEnabled), n.inside(0, "SELECT default_database_name FROM sys.server_principals WHERE name = N'clerk'")
-	if job != "1" || home != "orders" || strings.Contains(strings.Join(r.Notes, "\n"), "is not restored") {
-		t.Errorf("the job is %q, the default database %q: %q", job, home, r.Notes)
-	}
-	if _, err := os.Stat(n.managers[0].site.Disk.Path("recovery/inside.json")); !os.IsNotExist(err) {
-		t.Errorf("hashes and jobs stay in a file: %v", err)
-	}
+		n := startContained(t, old.store, nil)
+		r := n.recover(0, ag.RecoverTask{Step: ag.RecoverRestore, From: backup.Recovery{Archive: lostArchive}, Key: ag.Password(key.String()), EnableJobs: true}, backup.RecoveryJoining)
+		if r.Total != 1 || !n.managers[0].recoverer.AwaitsLogins() {
+			t.Fatalf("%+v", r)
+		}
+		n.restart() // the recovery key is gone from memory
+		n.makeContained()
+		n.until("the logins are inside", func() bool { return !n.managers[0].recoverer.AwaitsLogins() })
+		n.declared(0, "orders")
+		if got := n.webLogin(0, "New;Passw0rd").Login.SID; got != sid {
+			t.Errorf("the object has got SID %s instead of %s", got, sid)
+		}
+		r = n.recover(0, ag.RecoverTask{Step: ag.RecoverFinish}, backup.RecoveryDone)
+		n.reads(0, "web", "New;Passw0rd")
+		n.reads(0, "clerk", "Clerk;Passw0rd")
+		n.expect(map[string]string{jobEnabled: "", "SELECT COUNT(*) FROM sys.server_principals WHERE name IN (N'web', N'stranger')": "1"})
+		job, home := n.inside(0, jobEnabled), n.inside(0, "SELECT default_database_name FROM sys.server_principals WHERE name = N'clerk'")
+		if job != "1" || home != "orders" || strings.Contains(strings.Join(r.Notes, "\n"), "is not restored") {
+			t.Errorf("the job is %q, the default database %q: %q", job, home, r.Notes)
+		}
+		if _, err := os.Stat(n.managers[0].site.Disk.Path("recovery/inside.json")); !os.IsNotExist(err) {
+			t.Errorf("hashes and jobs stay in a file: %v", err)
+		}
+	})
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
@@ -80,13 +81,15 @@ func (g *storeGroup) survives(stop func() []int) {
 
 func TestCopies_ALargeDatabaseJoinsFromTheStore(t *testing.T) {
 	t.Parallel()
-	g := startLargeDatabase(t, 2)
-	stop := g.write("orders")
-	g.join(nil)
-	if n := g.seedings(0); n != "0" {
-		t.Errorf("it was seeded %s times", n)
-	}
-	g.survives(stop)
+	synctest.Test(t, func(t *testing.T) {
+		g := startLargeDatabase(t, 2)
+		stop := g.write("orders")
+		g.join(nil)
+		if n := g.seedings(0); n != "0" {
+			t.Errorf("it was seeded %s times", n)
+		}
+		g.survives(stop)
+	})
 }
 
 // beforeAdd calls f once, just before ADD DATABASE is sent.
@@ -104,100 +107,110 @@ func (g *storeGroup) beforeAdd(f func() error) {
 func TestCopies_ALateLogBackupIsAppliedToo(t *testing.T) {
 	long.Only(t, "starts a group")
 	t.Parallel()
-	g := startLargeDatabase(t, 2)
-	stop := g.write("orders")
-	g.beforeAdd(func() error {
-		_ = g.try(0, "INSERT INTO orders.dbo.t VALUES (2)")
-		_, err := g.managers[0].backups.BackUpLog(context.Background(), "orders", false)
-		return err
+	synctest.Test(t, func(t *testing.T) {
+		g := startLargeDatabase(t, 2)
+		stop := g.write("orders")
+		g.beforeAdd(func() error {
+			_ = g.try(0, "INSERT INTO orders.dbo.t VALUES (2)")
+			_, err := g.managers[0].backups.BackUpLog(context.Background(), "orders", false)
+			return err
+		})
+		g.join(nil)
+		if n := g.seedings(0); n != "0" {
+			t.Errorf("it was seeded %s times", n)
+		}
+		g.survives(stop)
 	})
-	g.join(nil)
-	if n := g.seedings(0); n != "0" {
-		t.Errorf("it was seeded %s times", n)
-	}
-	g.survives(stop)
 }
 
 func TestCopies_OneThatCannotJoinMakesWayForSeeding(t *testing.T) {
 	long.Only(t, "starts a group")
 	t.Parallel()
-	g := startLargeDatabase(t, 2)
-	g.join(func() bool { return g.restoring(1) })
-	g.run(0, "INSERT INTO orders.dbo.t VALUES (2)", "BACKUP LOG orders TO DISK = N'NUL'", tsql.AddDatabase("ag1", "orders"))
-	g.until("the copy is gone", func() bool { return len(g.managers[1].Objects.Get().Restores) == 0 })
-	g.run(0, tsql.RetrySeeding("ag1", "ag1-1")...)
-	g.survives(func() []int { return []int{2} })
+	synctest.Test(t, func(t *testing.T) {
+		g := startLargeDatabase(t, 2)
+		g.join(func() bool { return g.restoring(1) })
+		g.run(0, "INSERT INTO orders.dbo.t VALUES (2)", "BACKUP LOG orders TO DISK = N'NUL'", tsql.AddDatabase("ag1", "orders"))
+		g.until("the copy is gone", func() bool { return len(g.managers[1].Objects.Get().Restores) == 0 })
+		g.run(0, tsql.RetrySeeding("ag1", "ag1-1")...)
+		g.survives(func() []int { return []int{2} })
+	})
 }
 
 func TestCopies_TheFailoverIsNotDelayed(t *testing.T) {
 	long.Only(t, "starts a group")
 	t.Parallel()
-	g := startLargeDatabase(t, 3)
-	g.slow(1, "1000")
-	g.slow(2, "1000")
-	stop := g.write("orders")
-	g.join(func() bool { return g.restoring(1) && g.restoring(2) })
-	g.until("the next primary knows the database", func() bool { return len(g.managers[1].databases.Record().Databases) == 2 })
-	g.losePrimary()
-	g.until("the new primary has dropped its copy", func() bool { return len(g.managers[1].Objects.Get().Restores) == 0 })
-	if a := g.declare(1, ag.DatabaseTask{Name: "orders"}); a.Error == nil || !strings.HasPrefix(a.Error.Message, ag.ReasonDropped) {
-		t.Fatalf("got %+v, %v", a, a.Error)
-	}
-	g.slow(1, "0")
-	g.slow(2, "0")
-	g.bringBack(0)
-	g.failover(1, 0)
-	g.primary.Store(0)
-	g.follow(2)
-	g.join(nil)
-	if n := g.seedings(0); n != "0" {
-		t.Errorf("it was seeded %s times", n)
-	}
-	g.survives(stop)
+	synctest.Test(t, func(t *testing.T) {
+		g := startLargeDatabase(t, 3)
+		g.slow(1, "1000")
+		g.slow(2, "1000")
+		stop := g.write("orders")
+		g.join(func() bool { return g.restoring(1) && g.restoring(2) })
+		g.until("the next primary knows the database", func() bool { return len(g.managers[1].databases.Record().Databases) == 2 })
+		g.losePrimary()
+		g.until("the new primary has dropped its copy", func() bool { return len(g.managers[1].Objects.Get().Restores) == 0 })
+		if a := g.declare(1, ag.DatabaseTask{Name: "orders"}); a.Error == nil || !strings.HasPrefix(a.Error.Message, ag.ReasonDropped) {
+			t.Fatalf("got %+v, %v", a, a.Error)
+		}
+		g.slow(1, "0")
+		g.slow(2, "0")
+		g.bringBack(0)
+		g.failover(1, 0)
+		g.primary.Store(0)
+		g.follow(2)
+		g.join(nil)
+		if n := g.seedings(0); n != "0" {
+			t.Errorf("it was seeded %s times", n)
+		}
+		g.survives(stop)
+	})
 }
 
 func TestCopies_OtherwiseAPersonMustAgree(t *testing.T) {
 	long.Only(t, "starts a group")
 	t.Parallel()
-	g := startLargeDatabase(t, 2)
-	g.run(1, "CREATE DATABASE orders")
-	g.until("it asks for consent", func() bool {
-		a := g.declare(0, ag.DatabaseTask{Name: "orders"})
-		return strings.HasPrefix(a.Error.Message, ag.ReasonJoinNeedsConsent) && strings.Contains(a.Error.Message, "ag1-1 already has a database orders")
-	})
-	if g.ask(1, "SELECT state FROM sys.databases WHERE name = 'orders'") != "0" {
-		t.Error("the secondary's own database was touched")
-	}
-	for name, policy := range map[string]*backup.Policy{"none": nil, "external": {Mode: backup.ModeExternal}, "excluded": {Mode: backup.ModeManaged, Excluded: []string{"orders"}}} {
-		if storeseed.New(g.managers[0].Server, storeseed.Deps{Policy: func() *backup.Policy { return policy }}).Usable(t.Context(), "orders") {
-			t.Errorf("%s: the store is used", name)
+	synctest.Test(t, func(t *testing.T) {
+		g := startLargeDatabase(t, 2)
+		g.run(1, "CREATE DATABASE orders")
+		g.until("it asks for consent", func() bool {
+			a := g.declare(0, ag.DatabaseTask{Name: "orders"})
+			return strings.HasPrefix(a.Error.Message, ag.ReasonJoinNeedsConsent) && strings.Contains(a.Error.Message, "ag1-1 already has a database orders")
+		})
+		if g.ask(1, "SELECT state FROM sys.databases WHERE name = 'orders'") != "0" {
+			t.Error("the secondary's own database was touched")
 		}
-	}
+		for name, policy := range map[string]*backup.Policy{"none": nil, "external": {Mode: backup.ModeExternal}, "excluded": {Mode: backup.ModeManaged, Excluded: []string{"orders"}}} {
+			if storeseed.New(g.managers[0].Server, storeseed.Deps{Policy: func() *backup.Policy { return policy }}).Usable(t.Context(), "orders") {
+				t.Errorf("%s: the store is used", name)
+			}
+		}
+	})
 }
 
 func TestCopies_SayThatBackupsWaitForEncryption(t *testing.T) {
 	t.Parallel()
-	g := &storeGroup{}
-	g.databaseGroup = startDatabaseGroup(t, 2, true, g.withStore(), func(b *bench) {
-		if !b.m.Config.Backup.Encrypt { // the managers share it
-			b.m.Config.Backup.Encrypt = true
+	synctest.Test(t, func(t *testing.T) {
+		g := &storeGroup{}
+		g.databaseGroup = startDatabaseGroup(t, 2, true, g.withStore(), func(b *bench) {
+			if !b.m.Config.Backup.Encrypt { // the managers share it
+				b.m.Config.Backup.Encrypt = true
+			}
+		})
+		g.declared(0, "small")
+		g.run(0, "CREATE DATABASE orders", tsql.SetRecoveryFull("orders"), "ALTER DATABASE orders MODIFY FILE (NAME = orders, SIZE = 1100MB)", tsql.BackupToNull("orders"))
+		g.works("the reason", func() error {
+			a := g.declare(0, ag.DatabaseTask{Name: "orders"})
+			if a.State == ag.TaskDone {
+				t.Fatal("it has joined")
+			}
+			if strings.Contains(a.Error.Message, "no backups are taken until they can be encrypted") {
+				return nil
+			}
+			return a.Error
+		})
+		if i := slices.IndexFunc(g.store.Keys(), func(key string) bool { return strings.Contains(key, "/catalog/") }); i >= 0 {
+			t.Errorf("the store has %s", g.store.Keys()[i])
 		}
 	})
-	g.declared(0, "small")
-	g.run(0, "CREATE DATABASE orders", tsql.SetRecoveryFull("orders"), "ALTER DATABASE orders MODIFY FILE (NAME = orders, SIZE = 1100MB)", tsql.BackupToNull("orders"))
-	g.works("the reason", func() error {
-		a := g.declare(0, ag.DatabaseTask{Name: "orders"})
-		if a.State == ag.TaskDone {
-			t.Fatal("it has joined")
-		}
-		if strings.Contains(a.Error.Message, "no backups are taken until they can be encrypted") {
-			return nil
-		}
-		return a.Error
-	})
-	if i := slices.IndexFunc(g.store.Keys(), func(key string) bool { return strings.Contains(key, "/catalog/") }); i >= 0 {
-		t.Errorf("the store has %s", g.store.Keys()[i])
-	}
 }
 
 func TestCopies_NotWithOlderManagers(t *testing.T) {
@@ -211,16 +224,18 @@ func TestCopies_NotWithOlderManagers(t *testing.T) {
 func TestCopies_ContinueAfterARestartOfTheSecondary(t *testing.T) {
 	long.Only(t, "starts a group")
 	t.Parallel()
-	g := startLargeDatabase(t, 2)
-	g.slow(1, "1000")
-	stop := g.write("orders")
-	g.join(func() bool { return g.restoring(1) })
-	g.cluster.Nodes[1].Kill()
-	g.bringBack(1)
-	g.slow(1, "0")
-	g.join(nil)
-	if n := g.seedings(0); n != "0" {
-		t.Errorf("it was seeded %s times", n)
-	}
-	g.survives(stop)
+	synctest.Test(t, func(t *testing.T) {
+		g := startLargeDatabase(t, 2)
+		g.slow(1, "1000")
+		stop := g.write("orders")
+		g.join(func() bool { return g.restoring(1) })
+		g.cluster.Nodes[1].Kill()
+		g.bringBack(1)
+		g.slow(1, "0")
+		g.join(nil)
+		if n := g.seedings(0); n != "0" {
+			t.Errorf("it was seeded %s times", n)
+		}
+		g.survives(stop)
+	})
 }

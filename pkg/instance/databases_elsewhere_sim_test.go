@@ -6,6 +6,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -13,97 +14,105 @@ import (
 // A person creates a database on the primary with T-SQL, the primary moves, and then the database is declared.
 func TestDatabases_NoEmptyOneTakesThePlaceOfOneOnAnotherReplica(t *testing.T) {
 	t.Parallel()
-	g := startDatabaseGroup(t, 3, true)
-	g.run(0, "CREATE DATABASE [crm]", "USE crm; CREATE TABLE t (v int); INSERT INTO t VALUES (1)")
-	g.declared(0, "first")
-	g.failover(0, 1)
-	refused := func(d ag.DatabaseTask, reason string, says ...string) {
-		t.Helper()
-		a := g.declare(1, d)
-		got, text := "", ""
-		if a.Error != nil {
-			got, text = ag.PersonNeeded(a.Error.Message)
-		}
-		for _, s := range says {
-			if got != reason || !strings.Contains(text, s) {
-				t.Fatalf("%+v: got %+v, want %s and %q", d, a.Error, reason, s)
+	synctest.Test(t, func(t *testing.T) {
+		g := startDatabaseGroup(t, 3, true)
+		g.run(0, "CREATE DATABASE [crm]", "USE crm; CREATE TABLE t (v int); INSERT INTO t VALUES (1)")
+		g.declared(0, "first")
+		g.failover(0, 1)
+		refused := func(d ag.DatabaseTask, reason string, says ...string) {
+			t.Helper()
+			a := g.declare(1, d)
+			got, text := "", ""
+			if a.Error != nil {
+				got, text = ag.PersonNeeded(a.Error.Message)
+			}
+			for _, s := range says {
+				if got != reason || !strings.Contains(text, s) {
+					t.Fatalf("%+v: got %+v, want %s and %q", d, a.Error, reason, s)
+				}
+			}
+			if n := g.ask(1, "SELECT COUNT(*) FROM sys.databases WHERE name = N'"+d.Name+"'"); n != "0" {
+				t.Fatalf("an empty database %s was created", d.Name)
 			}
 		}
-		if n := g.ask(1, "SELECT COUNT(*) FROM sys.databases WHERE name = N'"+d.Name+"'"); n != "0" {
-			t.Fatalf("an empty database %s was created", d.Name)
+		// The server compares the names, and a person who asks for the database does not want an empty one either.
+		for _, agreed := range []bool{false, true} {
+			refused(ag.DatabaseTask{Name: "CRM", Agreed: agreed}, ag.ReasonOnAnotherReplica,
+				"ag1-0 has a database crm", "--to ag1-0", "database add", "DROP DATABASE [crm]", "MODIFY NAME")
 		}
-	}
-	// The server compares the names, and a person who asks for the database does not want an empty one either.
-	for _, agreed := range []bool{false, true} {
-		refused(ag.DatabaseTask{Name: "CRM", Agreed: agreed}, ag.ReasonOnAnotherReplica,
-			"ag1-0 has a database crm", "--to ag1-0", "database add", "DROP DATABASE [crm]", "MODIFY NAME")
-	}
-	g.failover(1, 0)
-	g.works("adding it on its own replica", func() error { // whose manager learns a moment later that it is the primary
-		if a := g.declare(0, ag.DatabaseTask{Name: "CRM"}); a.Error != nil {
-			return a.Error
+		g.failover(1, 0)
+		g.works("adding it on its own replica", func() error { // whose manager learns a moment later that it is the primary
+			if a := g.declare(0, ag.DatabaseTask{Name: "CRM"}); a.Error != nil {
+				return a.Error
+			}
+			return nil
+		})
+		g.synchronized(0)
+		if n := g.ask(0, "SELECT COUNT(*) FROM crm.dbo.t"); n != "1" {
+			t.Errorf("it has %s rows", n)
 		}
-		return nil
 	})
-	g.synchronized(0)
-	if n := g.ask(0, "SELECT COUNT(*) FROM crm.dbo.t"); n != "1" {
-		t.Errorf("it has %s rows", n)
-	}
 }
 
 // A replica that is down may have such a database. A person who knows better need not wait for it.
 func TestDatabases_OneIsCreatedWhenEveryReplicaHasAnswered(t *testing.T) {
 	t.Parallel()
-	g := startDatabaseGroup(t, 3, true)
-	g.declared(0, "first")
-	g.synchronized(0)
-	g.cluster.Nodes[2].Kill()
-	a := g.declare(0, ag.DatabaseTask{Name: "orders"})
-	if a.Error == nil || !strings.HasPrefix(a.Error.Message, ag.ReasonHistoryUnknown+": ag1-2 does not respond") || !strings.Contains(a.Error.Message, "database add") {
-		t.Fatalf("got %+v", a)
-	}
-	if a = g.declare(0, ag.DatabaseTask{Name: "orders", Agreed: true}); a.State != ag.TaskDone {
-		t.Errorf("a person asks for it: %+v", a.Error)
-	}
-	if err := g.cluster.Nodes[2].Start(); err != nil {
-		t.Fatal(err)
-	}
-	g.works("creating a database without being asked twice", func() error {
-		if a := g.declare(0, ag.DatabaseTask{Name: "billing"}); a.Error != nil {
-			return a.Error
+	synctest.Test(t, func(t *testing.T) {
+		g := startDatabaseGroup(t, 3, true)
+		g.declared(0, "first")
+		g.synchronized(0)
+		g.cluster.Nodes[2].Kill()
+		a := g.declare(0, ag.DatabaseTask{Name: "orders"})
+		if a.Error == nil || !strings.HasPrefix(a.Error.Message, ag.ReasonHistoryUnknown+": ag1-2 does not respond") || !strings.Contains(a.Error.Message, "database add") {
+			t.Fatalf("got %+v", a)
 		}
-		return nil
+		if a = g.declare(0, ag.DatabaseTask{Name: "orders", Agreed: true}); a.State != ag.TaskDone {
+			t.Errorf("a person asks for it: %+v", a.Error)
+		}
+		if err := g.cluster.Nodes[2].Start(); err != nil {
+			t.Fatal(err)
+		}
+		g.works("creating a database without being asked twice", func() error {
+			if a := g.declare(0, ag.DatabaseTask{Name: "billing"}); a.Error != nil {
+				return a.Error
+			}
+			return nil
+		})
 	})
 }
 
 // A log backup takes what a copy still needs. People are told who took it, and when.
 func TestDatabases_WhoTookTheLogThatACopyNeeds(t *testing.T) {
 	t.Parallel()
-	g := startDatabaseGroup(t, 3, true)
-	g.run(1, "EXEC mssqlsim.fault @kind = 'logtaken', @on = '1'")
-	g.declared(0, "app")
-	g.run(0, "BACKUP LOG [app] TO DISK = N'NUL'")
-	g.works("the answer to the copy that has come", func() error {
-		a := g.declare(1, ag.DatabaseTask{Name: "app", Copy: true})
-		text := "no error"
-		if a.Error != nil {
-			text = a.Error.Message
-		}
-		if !strings.Contains(text, "backed up by ") || !strings.Contains(text, " on ag1-0 at 2") {
-			return errors.New("got " + text)
-		}
-		return nil
+	synctest.Test(t, func(t *testing.T) {
+		g := startDatabaseGroup(t, 3, true)
+		g.run(1, "EXEC mssqlsim.fault @kind = 'logtaken', @on = '1'")
+		g.declared(0, "app")
+		g.run(0, "BACKUP LOG [app] TO DISK = N'NUL'")
+		g.works("the answer to the copy that has come", func() error {
+			a := g.declare(1, ag.DatabaseTask{Name: "app", Copy: true})
+			text := "no error"
+			if a.Error != nil {
+				text = a.Error.Message
+			}
+			if !strings.Contains(text, "backed up by ") || !strings.Contains(text, " on ag1-0 at 2") {
+				return errors.New("got " + text)
+			}
+			return nil
+		})
 	})
 }
 
 func TestDatabases_AnotherCollationIsTold(t *testing.T) {
 	t.Parallel()
-	g := startDatabaseGroup(t, 2, true)
-	if a := g.declare(0, ag.DatabaseTask{Name: "app", Collation: "Latin1_General_100_BIN2"}); a.State != ag.TaskDone || a.Differences != nil {
-		t.Fatalf("created with its collation: %+v", a)
-	}
-	a := g.declare(0, ag.DatabaseTask{Name: "app", Collation: "Latin1_General_100_CI_AS"})
-	if a.State != ag.TaskDone || len(a.Differences) != 1 || a.Differences[0] != "the collation is Latin1_General_100_BIN2, not Latin1_General_100_CI_AS" {
-		t.Errorf("got %+v", a)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		g := startDatabaseGroup(t, 2, true)
+		if a := g.declare(0, ag.DatabaseTask{Name: "app", Collation: "Latin1_General_100_BIN2"}); a.State != ag.TaskDone || a.Differences != nil {
+			t.Fatalf("created with its collation: %+v", a)
+		}
+		a := g.declare(0, ag.DatabaseTask{Name: "app", Collation: "Latin1_General_100_CI_AS"})
+		if a.State != ag.TaskDone || len(a.Differences) != 1 || a.Differences[0] != "the collation is Latin1_General_100_BIN2, not Latin1_General_100_CI_AS" {
+			t.Errorf("got %+v", a)
+		}
+	})
 }

@@ -18,10 +18,11 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/memnet"
 	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 
-// databaseGroup is a group of simulated servers with the managers' own rounds, in real time: leases, commit rule,
+// databaseGroup is a group of simulated servers with the managers' own rounds, in virtual time: leases, commit rule,
 // tasks and the record of databases. The test is its controller.
 type databaseGroup struct {
 	t        *testing.T
@@ -63,6 +64,21 @@ func (p managerPeers) Database(ctx context.Context, peer managerapi.Peer, r mana
 	return handler{m}.Database(ctx, r)
 }
 
+// queryTime is how long each query of a test takes. Without it, a commit would have the same virtual time as the
+// backup or restore that follows it.
+const queryTime = 10 * time.Millisecond
+
+// startServers starts simulated servers for a test in virtual time.
+func startServers(t *testing.T, count int) *simserver.Cluster {
+	t.Helper()
+
+	return simserver.StartCluster(t, count, simserver.ClusterOptions{
+		Name:    "ag1",
+		Network: &memnet.Network{},
+		Change:  func(_ int, c *simserver.Config) { c.Engine.BackupPath = t.TempDir() },
+	})
+}
+
 // startDatabaseGroup starts a group; without leases it has CLUSTER_TYPE = NONE. Only prepare may change the options or the
 // configuration of a manager, because its loops read them without a lock.
 func startDatabaseGroup(t *testing.T, replicas int, leases bool, prepare ...func(*bench)) *databaseGroup {
@@ -71,7 +87,7 @@ func startDatabaseGroup(t *testing.T, replicas int, leases bool, prepare ...func
 		t.Skip("starts servers")
 	}
 	g := &databaseGroup{t: t, prepare: prepare}
-	g.cluster = simserver.StartCluster(t, replicas, simserver.ClusterOptions{Name: "ag1", Change: func(_ int, c *simserver.Config) { c.Engine.BackupPath = t.TempDir() }})
+	g.cluster = startServers(t, replicas)
 	options := "CLUSTER_TYPE = EXTERNAL, DB_FAILOVER = ON"
 	if !leases {
 		options = "CLUSTER_TYPE = NONE"
@@ -116,6 +132,7 @@ func (g *databaseGroup) manage(i int) *manager {
 	m := b.m
 	m.Identity.Pod, m.Run.Replica, m.Run.PodUID = node.Name, node.Name, "pod of "+node.Name
 	m.Config.Group, m.Config.Replicas, m.Config.Timing.Renew.Duration = "ag1", m.Config.Replicas[:len(g.cluster.Nodes)], 200*time.Millisecond
+	m.Net = node.Network()
 	m.Dial = m.Loopback(int32(node.Port))                          //nolint:gosec // a port
 	m.DialContained = m.LoopbackTo(int32(node.Port), "ag1_master") //nolint:gosec // a port
 	m.Peers = managerPeers{benchPeers: b.peers, g: g}
@@ -166,6 +183,8 @@ func (g *databaseGroup) try(i int, batch string) error {
 }
 
 func (g *databaseGroup) query(i int, batch string) ([]mssql.Result, error) {
+	defer time.Sleep(queryTime)
+
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
 	c, err := g.managers[i].DialSysadmin(ctx)

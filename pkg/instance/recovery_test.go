@@ -12,6 +12,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"filippo.io/age"
@@ -54,7 +55,7 @@ func startNewServers(t *testing.T, s *storetest.Memory, replicas int, policy *ba
 		b.spool = n.ports(b.m, policy)
 	}}
 	n.prepare = append(n.prepare, prepare...)
-	n.cluster = simserver.StartCluster(t, replicas, simserver.ClusterOptions{Name: "ag1", Change: func(_ int, c *simserver.Config) { c.Engine.BackupPath = t.TempDir() }})
+	n.cluster = startServers(t, replicas)
 	for i := range replicas {
 		n.manage(i)
 	}
@@ -144,9 +145,10 @@ func (n *newServers) expect(answers map[string]string) {
 
 // lostServer is what an instance has left in its store.
 type lostServer struct {
-	store *storetest.Memory
-	key   ag.Password
-	sid   string
+	store  *storetest.Memory
+	key    ag.Password
+	sid    string
+	lostAt time.Time
 }
 
 func (l lostServer) task() ag.RecoverTask {
@@ -191,7 +193,7 @@ func loseServer(t *testing.T) lostServer {
 	n.until("the scheduler has saved a set", func() bool { return slices.ContainsFunc(n.store.Keys(), isSet) })
 	n.stop()
 	saveNow(t, m, n.store)
-	return lostServer{store: n.store, key: ag.Password(key.String()), sid: web.Login.SID}
+	return lostServer{store: n.store, key: ag.Password(key.String()), sid: web.Login.SID, lostAt: time.Now()}
 }
 
 func isSet(key string) bool { return strings.Contains(key, "/server/") }
@@ -222,7 +224,13 @@ func saveNow(t *testing.T, m *manager, s *storetest.Memory) {
 
 func TestRecovery(t *testing.T) {
 	t.Parallel()
-	lost := loseServer(t)
+	if testing.Short() {
+		t.Skip("starts servers")
+	}
+
+	var lost lostServer
+	synctest.Test(t, func(t *testing.T) { lost = loseServer(t) })
+
 	for name, scenario := range map[string]func(*testing.T, lostServer){
 		"an instance comes back once, with logins and jobs":     instanceComesBack,
 		"a failed database is named and never replaced":         failedDatabase,
@@ -232,9 +240,14 @@ func TestRecovery(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			own := lost
-			own.store = clone(t, lost.store)
-			scenario(t, own)
+			synctest.Test(t, func(t *testing.T) {
+				// Each virtual clock starts at the same time, which is before the backups.
+				time.Sleep(time.Until(lost.lostAt) + time.Second)
+
+				own := lost
+				own.store = clone(t, lost.store)
+				scenario(t, own)
+			})
 		})
 	}
 }
@@ -405,40 +418,42 @@ func groupComesBack(t *testing.T, lost lostServer) {
 // Nothing but the schedule saves this group, whose second replica is the primary by then.
 func TestRecovery_OfAGroupThatWasLostInMidWrite(t *testing.T) {
 	t.Parallel()
-	key, _ := age.GenerateX25519Identity()
-	policy := &backup.Policy{
-		Mode: backup.ModeManaged, Archive: lostArchive, Full: backup.Never, Differential: backup.Never, LogIntervalSeconds: 1, RetentionDays: 30,
-		Recipient: key.Recipient().String(),
-	}
-	old := &newServers{store: storetest.New()}
-	g := startDatabaseGroup(t, 2, true, func(b *bench) { b.m.Config.Backup, b.spool = policy, old.ports(b.m, policy) })
-	saved := func() bool {
-		now := time.Now()
-		g.until("the store has everything", func() bool {
-			return slices.ContainsFunc(g.managers, func(m *manager) bool {
-				s := m.backups.Summary()
-				return s != nil && s.Databases == 1 && s.Waiting == 0 && s.Until.After(now)
+	synctest.Test(t, func(t *testing.T) {
+		key, _ := age.GenerateX25519Identity()
+		policy := &backup.Policy{
+			Mode: backup.ModeManaged, Archive: lostArchive, Full: backup.Never, Differential: backup.Never, LogIntervalSeconds: 1, RetentionDays: 30,
+			Recipient: key.Recipient().String(),
+		}
+		old := &newServers{store: storetest.New()}
+		g := startDatabaseGroup(t, 2, true, func(b *bench) { b.m.Config.Backup, b.spool = policy, old.ports(b.m, policy) })
+		saved := func() bool {
+			now := time.Now()
+			g.until("the store has everything", func() bool {
+				return slices.ContainsFunc(g.managers, func(m *manager) bool {
+					s := m.backups.Summary()
+					return s != nil && s.Databases == 1 && s.Waiting == 0 && s.Until.After(now)
+				})
 			})
-		})
-		return slices.ContainsFunc(old.store.Keys(), func(key string) bool {
-			text, _ := old.store.Peek(key)
-			return isSet(key) && strings.Contains(string(text), `"late"`)
-		})
-	}
-	g.declared(0, "orders")
-	g.run(0, "CREATE TABLE orders.dbo.t (v int)", "INSERT INTO orders.dbo.t VALUES (1)")
-	saved()
-	g.failover(0, 1)
-	g.works("the database on the new primary", func() error { return g.try(1, "SELECT COUNT(*) FROM orders.dbo.t") })
-	g.run(1, "CREATE LOGIN late WITH PASSWORD = N'"+webPassword+"'", "USE orders; CREATE USER late; GRANT SELECT TO late", "INSERT INTO orders.dbo.t VALUES (2)")
-	g.until("the store has the login", saved)
+			return slices.ContainsFunc(old.store.Keys(), func(key string) bool {
+				text, _ := old.store.Peek(key)
+				return isSet(key) && strings.Contains(string(text), `"late"`)
+			})
+		}
+		g.declared(0, "orders")
+		g.run(0, "CREATE TABLE orders.dbo.t (v int)", "INSERT INTO orders.dbo.t VALUES (1)")
+		saved()
+		g.failover(0, 1)
+		g.works("the database on the new primary", func() error { return g.try(1, "SELECT COUNT(*) FROM orders.dbo.t") })
+		g.run(1, "CREATE LOGIN late WITH PASSWORD = N'"+webPassword+"'", "USE orders; CREATE USER late; GRANT SELECT TO late", "INSERT INTO orders.dbo.t VALUES (2)")
+		g.until("the store has the login", saved)
 
-	n := startNewServers(t, clone(t, old.store), 1, nil)
-	r := n.recover(0, ag.RecoverTask{Step: ag.RecoverRestore, From: backup.Recovery{Server: "ag1"}, Key: ag.Password(key.String())}, backup.RecoveryDone)
-	n.expect(map[string]string{"SELECT COUNT(*) FROM orders.dbo.t": "2"})
-	if err := n.application(0, "late", webPassword, "SELECT COUNT(*) FROM orders.dbo.t"); err != nil || len(r.Notes) > 0 {
-		t.Errorf("%v; %+v", err, r)
-	}
+		n := startNewServers(t, clone(t, old.store), 1, nil)
+		r := n.recover(0, ag.RecoverTask{Step: ag.RecoverRestore, From: backup.Recovery{Server: "ag1"}, Key: ag.Password(key.String())}, backup.RecoveryDone)
+		n.expect(map[string]string{"SELECT COUNT(*) FROM orders.dbo.t": "2"})
+		if err := n.application(0, "late", webPassword, "SELECT COUNT(*) FROM orders.dbo.t"); err != nil || len(r.Notes) > 0 {
+			t.Errorf("%v; %+v", err, r)
+		}
+	})
 }
 
 func clone(t *testing.T, from *storetest.Memory) *storetest.Memory {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
@@ -42,39 +43,43 @@ func TestReplace_AFailoverSecondsAfterTheBackupKeepsThePromise(t *testing.T) {
 	for name, want := range map[string][]int{"now": {1, 2, 3}, "a moment": {1}, "the store is away": {1}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r := startReplacement(t, 3, false)
-			since := r.task.Source.At
-			if name == "now" {
-				r.task.Source.At, r.task.Source.NotBefore = time.Time{}, r.insert(3)
-			}
-			if r.failOverInTheSwap(since); name == "the store is away" {
-				r.store.SetFaults(storetest.Faults{Down: true})
-				r.drive(func(a ag.TaskAnswer) bool { return strings.Contains(a.Step, "cannot read the backups") })
-				r.store.SetFaults(storetest.Faults{})
-			}
-			if a := r.drive(nil); a.State != ag.TaskDone {
-				t.Fatal(a.Error)
-			}
-			if got := r.values(1, "orders"); !slices.Equal(got, want) {
-				t.Errorf("it has the rows %v, want %v", got, want)
-			}
+			synctest.Test(t, func(t *testing.T) {
+				r := startReplacement(t, 3, false)
+				since := r.task.Source.At
+				if name == "now" {
+					r.task.Source.At, r.task.Source.NotBefore = time.Time{}, r.insert(3)
+				}
+				if r.failOverInTheSwap(since); name == "the store is away" {
+					r.store.SetFaults(storetest.Faults{Down: true})
+					r.drive(func(a ag.TaskAnswer) bool { return strings.Contains(a.Step, "cannot read the backups") })
+					r.store.SetFaults(storetest.Faults{})
+				}
+				if a := r.drive(nil); a.State != ag.TaskDone {
+					t.Fatal(a.Error)
+				}
+				if got := r.values(1, "orders"); !slices.Equal(got, want) {
+					t.Errorf("it has the rows %v, want %v", got, want)
+				}
+			})
 		})
 	}
 }
 
 func TestReplace_AFailoverWithoutTheBackupSaysHowToGetTheDatabaseBack(t *testing.T) {
 	t.Parallel()
-	r := startReplacement(t, 3, false)
-	a := r.failOverInTheSwap(time.Now())
-	plan, err := a.Plan(t.Context(), archive.Request{Database: "orders", At: r.task.Source.At})
-	if err != nil {
-		t.Fatal(err)
-	}
-	r.store.Remove(a.Key(plan.Steps[len(plan.Steps)-1].Set.Files[0].Key))
-	answer, config := r.drive(nil), r.managers[1].Config
-	for _, want := range []string{"kubectl mssql restore " + config.Name + " --database orders -n " + config.Namespace, r.task.KeptName()} {
-		if answer.State != ag.TaskFailed || !strings.Contains(answer.Error.Message, want) {
-			t.Errorf("%v lacks %q", answer.Error, want)
+	synctest.Test(t, func(t *testing.T) {
+		r := startReplacement(t, 3, false)
+		a := r.failOverInTheSwap(time.Now())
+		plan, err := a.Plan(t.Context(), archive.Request{Database: "orders", At: r.task.Source.At})
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
+		r.store.Remove(a.Key(plan.Steps[len(plan.Steps)-1].Set.Files[0].Key))
+		answer, config := r.drive(nil), r.managers[1].Config
+		for _, want := range []string{"kubectl mssql restore " + config.Name + " --database orders -n " + config.Namespace, r.task.KeptName()} {
+			if answer.State != ag.TaskFailed || !strings.Contains(answer.Error.Message, want) {
+				t.Errorf("%v lacks %q", answer.Error, want)
+			}
+		}
+	})
 }

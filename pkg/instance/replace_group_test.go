@@ -10,6 +10,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
@@ -22,7 +23,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
-	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 
 // storeGroup is a group with a store, whose primary can be lost, and whose batches a test can intercept.
@@ -40,6 +40,11 @@ type interceptedConn struct {
 }
 
 func (c interceptedConn) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
+	// Virtual time stands still during a procedure. This lets the client of write commit between any two of its changes.
+	if strings.Contains(batch, "ALTER ") {
+		time.Sleep(writePause + queryTime)
+	}
+
 	if f := c.g.intercept.Load(); f != nil {
 		if err := (*f)(batch); err != nil {
 			return nil, err
@@ -63,7 +68,7 @@ func startStoreInstance(t *testing.T) *storeGroup {
 	}
 	g := &storeGroup{}
 	alone := func(b *bench) { b.m.Config.Group, b.m.Config.Lease, b.m.Config.External = "", "", false }
-	g.databaseGroup = &databaseGroup{t: t, cluster: simserver.StartCluster(t, 1, simserver.ClusterOptions{Name: "ag1"}), prepare: []func(*bench){g.withStore(), alone}}
+	g.databaseGroup = &databaseGroup{t: t, cluster: startServers(t, 1), prepare: []func(*bench){g.withStore(), alone}}
 	m := g.manage(0)
 	var rounds sync.WaitGroup
 	for _, loop := range []func(context.Context){m.taskRounds, m.backups.Rounds, m.restorer.Rounds} {
@@ -137,13 +142,16 @@ func (g *storeGroup) values(i int, name string) (all []int) {
 	return all
 }
 
+// writePause is the time between two commits of the client of write.
+const writePause = 50 * time.Millisecond
+
 // write starts a client with the rights of sysadmin, which no access mode keeps out. stop returns what was acknowledged.
 func (g *storeGroup) write(name string) (stop func() []int) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var acknowledged []int
 	var client sync.WaitGroup
 	client.Go(func() {
-		for v := 100; local.Sleep(ctx, 20*time.Millisecond); v++ {
+		for v := 100; local.Sleep(ctx, writePause); v++ {
 			if g.try(g.at(), fmt.Sprintf("INSERT INTO %s.dbo.t VALUES (%d)", name, v)) == nil {
 				acknowledged = append(acknowledged, v)
 			}
@@ -322,54 +330,56 @@ func (r *replacement) hadAt(at time.Time) []int {
 
 func TestReplace_InAGroupUnderAWriter(t *testing.T) {
 	t.Parallel()
-	r := startReplacement(t, 2, false)
-	stop := r.write("orders")
-	r.drive(needs(ag.ReplaceSwap))
-	beforeSwap := r.insert(3)
-	r.drive(needs(ag.ReplaceOpen))
-	if err := r.try(0, "INSERT INTO orders.dbo.t VALUES (0)"); err == nil {
-		t.Error("the new database accepts writes outside the group")
-	}
-	r.task.Cancel = true // too late
+	synctest.Test(t, func(t *testing.T) {
+		r := startReplacement(t, 2, false)
+		stop := r.write("orders")
+		r.drive(needs(ag.ReplaceSwap))
+		beforeSwap := r.insert(3)
+		r.drive(needs(ag.ReplaceOpen))
+		if err := r.try(0, "INSERT INTO orders.dbo.t VALUES (0)"); err == nil {
+			t.Error("the new database accepts writes outside the group")
+		}
+		r.task.Cancel = true // too late
 
-	// The moment lies before the first full backup under the database's own name.
-	hold := func(batch string) error {
-		if strings.Contains(batch, "AS synchronized") {
-			return &ag.Error{Kind: ag.ErrTimeout, Message: "connection lost"}
+		// The moment lies before the first full backup under the database's own name.
+		hold := func(batch string) error {
+			if strings.Contains(batch, "AS synchronized") {
+				return &ag.Error{Kind: ag.ErrTimeout, Message: "connection lost"}
+			}
+			return nil
 		}
-		return nil
-	}
-	r.intercept.Store(&hold)
-	r.drive(func(a ag.TaskAnswer) bool { return strings.Contains(a.Step, "connection lost") })
-	r.synchronized(0)
-	opened := r.insert(4)
-	r.intercept.Store(nil)
-	r.succeeds(stop)
+		r.intercept.Store(&hold)
+		r.drive(func(a ag.TaskAnswer) bool { return strings.Contains(a.Step, "connection lost") })
+		r.synchronized(0)
+		opened := r.insert(4)
+		r.intercept.Store(nil)
+		r.succeeds(stop)
 
-	if owner := r.ask(0, "SELECT SUSER_SNAME(owner_sid) FROM sys.databases WHERE name = 'orders'"); owner != "web" {
-		t.Errorf("it belongs to %s", owner)
-	}
-	if got := r.managers[0].status().Restores; !slices.Equal(got.Beside, []string{r.task.KeptName()}) || len(got.Running) > 0 {
-		t.Errorf("left alone: %+v", got)
-	}
-	last := r.insert(5)
-	for at, want := range map[time.Time][]int{r.withBoth: {1, 2}, beforeSwap: {1, 2, 3}, opened: {1, 4}, last: {1, 4, 5}} {
-		if _, err := r.managers[0].backups.BackUpLog(t.Context(), "orders", false); err != nil {
-			t.Fatal(err)
+		if owner := r.ask(0, "SELECT SUSER_SNAME(owner_sid) FROM sys.databases WHERE name = 'orders'"); owner != "web" {
+			t.Errorf("it belongs to %s", owner)
 		}
-		if got := r.hadAt(at); !slices.Equal(got, want) {
-			t.Errorf("restored %v, want %v", got, want)
+		if got := r.managers[0].status().Restores; !slices.Equal(got.Beside, []string{r.task.KeptName()}) || len(got.Running) > 0 {
+			t.Errorf("left alone: %+v", got)
 		}
-	}
-	r.task.Identity, r.task.At, r.task.Allowed, r.task.Cancel = "the same request again", time.Now().Add(time.Hour), "", false
-	if a := r.drive(nil); a.State != ag.TaskFailed {
-		t.Errorf("got %+v", a)
-	}
-	want := r.values(0, "orders")
-	r.failover(0, 1)
-	if got := r.values(1, "orders"); !slices.Equal(got, want) {
-		t.Errorf("the next primary has %v, want %v", got, want)
-	}
+		last := r.insert(5)
+		for at, want := range map[time.Time][]int{r.withBoth: {1, 2}, beforeSwap: {1, 2, 3}, opened: {1, 4}, last: {1, 4, 5}} {
+			if _, err := r.managers[0].backups.BackUpLog(t.Context(), "orders", false); err != nil {
+				t.Fatal(err)
+			}
+			if got := r.hadAt(at); !slices.Equal(got, want) {
+				t.Errorf("restored %v, want %v", got, want)
+			}
+		}
+		r.task.Identity, r.task.At, r.task.Allowed, r.task.Cancel = "the same request again", time.Now().Add(time.Hour), "", false
+		if a := r.drive(nil); a.State != ag.TaskFailed {
+			t.Errorf("got %+v", a)
+		}
+		want := r.values(0, "orders")
+		r.failover(0, 1)
+		if got := r.values(1, "orders"); !slices.Equal(got, want) {
+			t.Errorf("the next primary has %v, want %v", got, want)
+		}
+	})
 }
 
 func TestReplace_OutsideAGroup(t *testing.T) {
@@ -380,36 +390,40 @@ func TestReplace_OutsideAGroup(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r := replacementOn(start(t), true)
-			r.succeeds(r.write("orders"))
-			last := r.insert(3)
-			if before, after := r.hadAt(r.withBoth), r.hadAt(last); !slices.Equal(before, []int{1, 2}) || !slices.Equal(after, []int{1, 3}) {
-				t.Errorf("restored %v and %v", before, after)
-			}
+			synctest.Test(t, func(t *testing.T) {
+				r := replacementOn(start(t), true)
+				r.succeeds(r.write("orders"))
+				last := r.insert(3)
+				if before, after := r.hadAt(r.withBoth), r.hadAt(last); !slices.Equal(before, []int{1, 2}) || !slices.Equal(after, []int{1, 3}) {
+					t.Errorf("restored %v and %v", before, after)
+				}
+			})
 		})
 	}
 }
 
 func TestReplace_ChangesNothingBeforeTheSwap(t *testing.T) {
 	t.Parallel()
-	r := startReplacement(t, 2, false)
-	good := r.task
-	for name, spoil := range map[string]func(){
-		"canceled":           func() { r.drive(needs(ag.ReplaceSwap)); r.task.Cancel = true },
-		"another database":   func() { r.task.Live.GUID = "0" },
-		"before all backups": func() { r.task.Source.At = r.task.Source.At.Add(-time.Hour) },
-	} {
-		r.task = good
-		r.task.Identity = name
-		spoil()
-		if a := r.drive(nil); a.State != ag.TaskFailed && !a.Replace.Canceled {
-			t.Errorf("%s: %+v", name, a)
+	synctest.Test(t, func(t *testing.T) {
+		r := startReplacement(t, 2, false)
+		good := r.task
+		for name, spoil := range map[string]func(){
+			"canceled":           func() { r.drive(needs(ag.ReplaceSwap)); r.task.Cancel = true },
+			"another database":   func() { r.task.Live.GUID = "0" },
+			"before all backups": func() { r.task.Source.At = r.task.Source.At.Add(-time.Hour) },
+		} {
+			r.task = good
+			r.task.Identity = name
+			spoil()
+			if a := r.drive(nil); a.State != ag.TaskFailed && !a.Replace.Canceled {
+				t.Errorf("%s: %+v", name, a)
+			}
+			r.synchronized(0)
+			if got, rows := r.databases(0), r.values(0, "orders"); !slices.Equal(got, []string{"orders"}) || !slices.Equal(rows, []int{1, 2}) {
+				t.Errorf("%s: databases %v, rows %v", name, got, rows)
+			}
 		}
-		r.synchronized(0)
-		if got, rows := r.databases(0), r.values(0, "orders"); !slices.Equal(got, []string{"orders"}) || !slices.Equal(rows, []int{1, 2}) {
-			t.Errorf("%s: databases %v, rows %v", name, got, rows)
-		}
-	}
+	})
 }
 
 // interruptions bring a replacement to each of its states. swapped is true once the old database has left the group.
@@ -438,12 +452,14 @@ func TestReplace_ContinuesAfterARestartAtEachStep(t *testing.T) {
 				long.Only(t, "each case starts a group")
 			}
 			t.Parallel()
-			r := startReplacement(t, 2, false)
-			stop := r.write("orders")
-			x.reach(r)
-			r.restart(0)
-			r.succeeds(stop)
-			r.synchronized(0)
+			synctest.Test(t, func(t *testing.T) {
+				r := startReplacement(t, 2, false)
+				stop := r.write("orders")
+				x.reach(r)
+				r.restart(0)
+				r.succeeds(stop)
+				r.synchronized(0)
+			})
 		})
 	}
 }
@@ -456,36 +472,38 @@ func TestReplace_TheNextPrimaryContinuesAtEachStep(t *testing.T) {
 				long.Only(t, "each case starts a group")
 			}
 			t.Parallel()
-			r := startReplacement(t, 3, false)
-			stop := r.write("orders")
-			if x.name == "restoring" { // That begins with a log backup. One that is lost with the primary makes the next one refuse.
-				if _, err := r.managers[0].backups.BackUp(t.Context(), "orders", chain.Log, false); err != nil {
-					t.Fatal(err)
+			synctest.Test(t, func(t *testing.T) {
+				r := startReplacement(t, 3, false)
+				stop := r.write("orders")
+				if x.name == "restoring" { // That begins with a log backup. One that is lost with the primary makes the next one refuse.
+					if _, err := r.managers[0].backups.BackUp(t.Context(), "orders", chain.Log, false); err != nil {
+						t.Fatal(err)
+					}
 				}
-			}
-			backedUp := time.Now()
-			if !x.swapped { // A new primary dates its term back, and backups from after that date do not count until it has taken one.
-				r.until("the backups are old enough", func() bool { return time.Since(backedUp) > r.managers[1].Timing().Q+3*time.Second })
-			}
-			x.reach(r)
-			r.losePrimary()
-			r.succeeds(stop)
-			keeper, want := 1, []string{"orders"}
-			if x.swapped {
-				keeper, want = 0, []string{r.task.KeptName()}
-			}
-			r.bringBack(0)
-			r.restart(0)
-			r.until("the former primary has removed what it had restored", func() bool {
-				n := r.managers[0].Objects.Get().Replacements
-				return len(n) == 0 || !n[0].Ended.IsZero()
+				backedUp := time.Now()
+				if !x.swapped { // A new primary dates its term back, and backups from after that date do not count until it has taken one.
+					r.until("the backups are old enough", func() bool { return time.Since(backedUp) > r.managers[1].Timing().Q+3*time.Second })
+				}
+				x.reach(r)
+				r.losePrimary()
+				r.succeeds(stop)
+				keeper, want := 1, []string{"orders"}
+				if x.swapped {
+					keeper, want = 0, []string{r.task.KeptName()}
+				}
+				r.bringBack(0)
+				r.restart(0)
+				r.until("the former primary has removed what it had restored", func() bool {
+					n := r.managers[0].Objects.Get().Replacements
+					return len(n) == 0 || !n[0].Ended.IsZero()
+				})
+				if got := r.databases(0); !slices.Contains(got, want[0]) || slices.Contains(got, r.task.StagedName()) {
+					t.Errorf("the former primary has %v", got)
+				}
+				if kept := r.values(keeper, r.task.KeptName()); !slices.Contains(kept, 2) {
+					t.Errorf("the old database has %v", kept)
+				}
 			})
-			if got := r.databases(0); !slices.Contains(got, want[0]) || slices.Contains(got, r.task.StagedName()) {
-				t.Errorf("the former primary has %v", got)
-			}
-			if kept := r.values(keeper, r.task.KeptName()); !slices.Contains(kept, 2) {
-				t.Errorf("the old database has %v", kept)
-			}
 		})
 	}
 }
@@ -493,43 +511,49 @@ func TestReplace_TheNextPrimaryContinuesAtEachStep(t *testing.T) {
 func TestReplace_ADatabaseThatMayHaveCommitsIsNotRestoredAgain(t *testing.T) {
 	long.Only(t, "each case starts a group")
 	t.Parallel()
-	r := startReplacement(t, 3, false)
-	r.cut("ADD DATABASE", "ALTER DATABASE orders SET READ_WRITE", "INSERT INTO orders.dbo.t VALUES (3)")
-	r.losePrimary()
-	if a := r.drive(nil); a.State != ag.TaskFailed || !strings.Contains(a.Error.Message, "not restored again") || len(r.databases(1)) > 0 {
-		t.Errorf("got %+v, %v", a, a.Error)
-	}
-	r.bringBack(0)
-	r.restart(0)
-	r.until("the former primary has ended", func() bool { return !r.managers[0].Objects.Get().Replacements[0].Ended.IsZero() })
-	if got := r.values(0, "orders"); !slices.Equal(got, []int{1, 3}) {
-		t.Errorf("the former primary has %v", got)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		r := startReplacement(t, 3, false)
+		r.cut("ADD DATABASE", "ALTER DATABASE orders SET READ_WRITE", "INSERT INTO orders.dbo.t VALUES (3)")
+		r.losePrimary()
+		if a := r.drive(nil); a.State != ag.TaskFailed || !strings.Contains(a.Error.Message, "not restored again") || len(r.databases(1)) > 0 {
+			t.Errorf("got %+v, %v", a, a.Error)
+		}
+		r.bringBack(0)
+		r.restart(0)
+		r.until("the former primary has ended", func() bool { return !r.managers[0].Objects.Get().Replacements[0].Ended.IsZero() })
+		if got := r.values(0, "orders"); !slices.Equal(got, []int{1, 3}) {
+			t.Errorf("the former primary has %v", got)
+		}
+	})
 }
 
 func TestReplace_TheNextPrimaryFinishesOneThatHasJoined(t *testing.T) {
 	long.Only(t, "each case starts a group")
 	t.Parallel()
-	r := startReplacement(t, 3, false)
-	r.cut("ADD DATABASE", "ALTER DATABASE orders SET READ_WRITE", "ALTER DATABASE orders SET ENABLE_BROKER", tsql.AddDatabase("ag1", "orders"))
-	r.synchronized(0)
-	r.insert(3)
-	r.losePrimary()
-	r.succeeds(func() []int { return nil })
-	if got := r.values(1, "orders"); !slices.Equal(got, []int{1, 3}) {
-		t.Errorf("it has %v", got)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		r := startReplacement(t, 3, false)
+		r.cut("ADD DATABASE", "ALTER DATABASE orders SET READ_WRITE", "ALTER DATABASE orders SET ENABLE_BROKER", tsql.AddDatabase("ag1", "orders"))
+		r.synchronized(0)
+		r.insert(3)
+		r.losePrimary()
+		r.succeeds(func() []int { return nil })
+		if got := r.values(1, "orders"); !slices.Equal(got, []int{1, 3}) {
+			t.Errorf("it has %v", got)
+		}
+	})
 }
 
 func TestReplace_NoReplicaIsPromotedWhileItIsSeeded(t *testing.T) {
 	long.Only(t, "starts a group")
 	t.Parallel()
-	r := startReplacement(t, 3, false)
-	r.run(0, "EXEC mssqlsim.fault @kind = N'seedstall', @on = N'1'")
-	r.drive(func(a ag.TaskAnswer) bool { return strings.Contains(a.Step, "cannot fail over") })
-	r.works("a write without the secondaries", func() error { return r.try(0, "INSERT INTO orders.dbo.t VALUES (3)") })
-	r.cluster.Nodes[0].Kill()
-	if err := r.try(1, promote); err == nil || !mssql.AsError(err).Has(41142) {
-		t.Errorf("the promotion of a replica without the database: %v", err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		r := startReplacement(t, 3, false)
+		r.run(0, "EXEC mssqlsim.fault @kind = N'seedstall', @on = N'1'")
+		r.drive(func(a ag.TaskAnswer) bool { return strings.Contains(a.Step, "cannot fail over") })
+		r.works("a write without the secondaries", func() error { return r.try(0, "INSERT INTO orders.dbo.t VALUES (3)") })
+		r.cluster.Nodes[0].Kill()
+		if err := r.try(1, promote); err == nil || !mssql.AsError(err).Has(41142) {
+			t.Errorf("the promotion of a replica without the database: %v", err)
+		}
+	})
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
@@ -80,59 +81,65 @@ func (g *databaseGroup) protected(name, rows string) {
 
 func TestRestore_TurnsAutoCloseOff(t *testing.T) {
 	t.Parallel()
-	g := restoreGroup(t)
-	g.run(0, "CREATE DATABASE idle", "ALTER DATABASE idle SET AUTO_CLOSE ON", "CREATE TABLE idle.dbo.t (v int)")
-	g.works("a full backup", func() error {
-		_, err := g.managers[0].backups.BackUp(t.Context(), "idle", chain.Full, false)
-		return err
+	synctest.Test(t, func(t *testing.T) {
+		g := restoreGroup(t)
+		g.run(0, "CREATE DATABASE idle", "ALTER DATABASE idle SET AUTO_CLOSE ON", "CREATE TABLE idle.dbo.t (v int)")
+		g.works("a full backup", func() error {
+			_, err := g.managers[0].backups.BackUp(t.Context(), "idle", chain.Full, false)
+			return err
+		})
+		g.restore("idle", "idle_copy", ag.RestoreBeside)
+		if closing := g.ask(0, "SELECT MAX(name) FROM sys.databases WHERE is_auto_close_on = 1"); closing != "idle" {
+			t.Errorf("%q has AUTO_CLOSE, want only the original", closing)
+		}
 	})
-	g.restore("idle", "idle_copy", ag.RestoreBeside)
-	if closing := g.ask(0, "SELECT MAX(name) FROM sys.databases WHERE is_auto_close_on = 1"); closing != "idle" {
-		t.Errorf("%q has AUTO_CLOSE, want only the original", closing)
-	}
 }
 
 func TestRestore_ADroppedDatabaseComesBackAndIsProtectedAgain(t *testing.T) {
 	t.Parallel()
-	g := restoreGroup(t)
-	g.run(0, "ALTER DATABASE orders SET TRUSTWORTHY ON")
-	g.until("the settings are recorded", func() bool { return g.managers[0].databases.Record().Databases[0].Trustworthy })
-	if _, err := g.managers[0].backups.BackUpLog(t.Context(), "orders", false); err != nil {
-		t.Fatal(err)
-	}
-	g.run(0, tsql.RemoveDatabase("ag1", "orders"), "DROP DATABASE orders")
-	printed := func(want string) string {
-		t.Helper()
-		a := g.declare(0, ag.DatabaseTask{Name: "orders", Seen: true})
-		if a.Error == nil || !strings.Contains(a.Error.Message, want) {
-			t.Fatalf("got %+v, %v; want %q", a, a.Error, want)
+	synctest.Test(t, func(t *testing.T) {
+		g := restoreGroup(t)
+		g.run(0, "ALTER DATABASE orders SET TRUSTWORTHY ON")
+		g.until("the settings are recorded", func() bool { return g.managers[0].databases.Record().Databases[0].Trustworthy })
+		if _, err := g.managers[0].backups.BackUpLog(t.Context(), "orders", false); err != nil {
+			t.Fatal(err)
 		}
-		_, after, _ := strings.Cut(a.Error.Message, want)
-		return after
-	}
-	printed("kubectl mssql restore ag1 --database orders")
-	if rows := g.restore("orders", "orders", ag.RestoreOrdinary); rows != "1" {
-		t.Errorf("it has %s rows", rows)
-	}
-	g.run(1, strings.Trim(printed("kubectl mssql sql ag1 -n prod --replica ag1-1 -Q "), "'"))
-	g.declared(0, "orders")
-	g.protected("orders", "2")
-	if g.managers[0].databases.Record().Databases[0].Trustworthy {
-		t.Error("the next primary makes it TRUSTWORTHY again")
-	}
+		g.run(0, tsql.RemoveDatabase("ag1", "orders"), "DROP DATABASE orders")
+		printed := func(want string) string {
+			t.Helper()
+			a := g.declare(0, ag.DatabaseTask{Name: "orders", Seen: true})
+			if a.Error == nil || !strings.Contains(a.Error.Message, want) {
+				t.Fatalf("got %+v, %v; want %q", a, a.Error, want)
+			}
+			_, after, _ := strings.Cut(a.Error.Message, want)
+			return after
+		}
+		printed("kubectl mssql restore ag1 --database orders")
+		if rows := g.restore("orders", "orders", ag.RestoreOrdinary); rows != "1" {
+			t.Errorf("it has %s rows", rows)
+		}
+		g.run(1, strings.Trim(printed("kubectl mssql sql ag1 -n prod --replica ag1-1 -Q "), "'"))
+		g.declared(0, "orders")
+		g.protected("orders", "2")
+		if g.managers[0].databases.Record().Databases[0].Trustworthy {
+			t.Error("the next primary makes it TRUSTWORTHY again")
+		}
+	})
 }
 
 func TestRestore_ACopyIsLeftAloneUntilAPersonAddsIt(t *testing.T) {
 	t.Parallel()
-	g := restoreGroup(t)
-	if rows := g.restore("orders", "copy", ag.RestoreBeside); rows != "1" {
-		t.Errorf("it has %s rows, so the log was not backed up first", rows)
-	}
-	if a := g.declare(0, ag.DatabaseTask{Name: "copy", Outside: true, Seen: true}); a.State != ag.TaskDone || !a.Beside || !slices.Equal(g.managers[0].status().Restores.Beside, []string{"copy"}) {
-		t.Errorf("got %+v, and the status %+v", a, g.managers[0].status().Restores)
-	}
-	if a := g.declare(0, ag.DatabaseTask{Name: "copy", Outside: true, Agreed: true}); a.State != ag.TaskDone || a.Beside || g.ask(0, tsql.IsRestoredCopy("copy")) != "" {
-		t.Fatalf("got %+v, %v", a, a.Error)
-	}
-	g.protected("copy", "2")
+	synctest.Test(t, func(t *testing.T) {
+		g := restoreGroup(t)
+		if rows := g.restore("orders", "copy", ag.RestoreBeside); rows != "1" {
+			t.Errorf("it has %s rows, so the log was not backed up first", rows)
+		}
+		if a := g.declare(0, ag.DatabaseTask{Name: "copy", Outside: true, Seen: true}); a.State != ag.TaskDone || !a.Beside || !slices.Equal(g.managers[0].status().Restores.Beside, []string{"copy"}) {
+			t.Errorf("got %+v, and the status %+v", a, g.managers[0].status().Restores)
+		}
+		if a := g.declare(0, ag.DatabaseTask{Name: "copy", Outside: true, Agreed: true}); a.State != ag.TaskDone || a.Beside || g.ask(0, tsql.IsRestoredCopy("copy")) != "" {
+			t.Fatalf("got %+v, %v", a, a.Error)
+		}
+		g.protected("copy", "2")
+	})
 }

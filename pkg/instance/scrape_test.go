@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -88,36 +89,38 @@ func startScraped(t *testing.T) *manager {
 
 func TestScrape_HasEveryMetricAndLabelOfAlertsAndPanels(t *testing.T) {
 	t.Parallel()
-	registry := startScraped(t).monitor.Registry
-	// Prometheus, the kubelet and controller-runtime export these. TestSeePrometheus sees all but the kubelet's.
-	all := monitoring.Metrics{
-		"up": nil, "leader_election_master_status": nil,
-		"kubelet_volume_stats_available_bytes": {"persistentvolumeclaim"}, "kubelet_volume_stats_capacity_bytes": {"persistentvolumeclaim"},
-	}
-	// A healthy group declares these, and has no series.
-	for fact := range released.Metrics(registry) {
-		if name, label, _ := strings.Cut(fact, " label "); name == "mssql_standby_synced_timestamp_seconds" || name == "mssql_backup_failures_total" {
-			all[name] = append(all[name], label)
+	synctest.Test(t, func(t *testing.T) {
+		registry := startScraped(t).monitor.Registry
+		// Prometheus, the kubelet and controller-runtime export these. TestSeePrometheus sees all but the kubelet's.
+		all := monitoring.Metrics{
+			"up": nil, "leader_election_master_status": nil,
+			"kubelet_volume_stats_available_bytes": {"persistentvolumeclaim"}, "kubelet_volume_stats_capacity_bytes": {"persistentvolumeclaim"},
 		}
-	}
-	controller := scrapeController(t)
-	maps.Copy(all, controller)
-	queries, lacks := monitoring.Render(t).Queries(t), []string{}
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	if simserver.Poll(ctx, "the scrape is complete", func(context.Context) (bool, error) {
-		maps.Copy(all, scrape(t, registry))
-		lacks = nil
-		for _, q := range queries {
-			for _, what := range all.Lacks(q) {
-				lacks = append(lacks, q.Where+" lacks the "+what)
+		// A healthy group declares these, and has no series.
+		for fact := range released.Metrics(registry) {
+			if name, label, _ := strings.Cut(fact, " label "); name == "mssql_standby_synced_timestamp_seconds" || name == "mssql_backup_failures_total" {
+				all[name] = append(all[name], label)
 			}
 		}
-		return len(lacks) == 0, nil
-	}) != nil {
-		t.Error(strings.Join(lacks, "\n"))
-	}
-	if clashes := append(scrape(t, registry).Clashes(), controller.Clashes("namespace")...); len(clashes) > 0 {
-		t.Errorf("these clash with the labels of the scrape: %q", clashes)
-	}
+		controller := scrapeController(t)
+		maps.Copy(all, controller)
+		queries, lacks := monitoring.Render(t).Queries(t), []string{}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		if simserver.Poll(ctx, "the scrape is complete", func(context.Context) (bool, error) {
+			maps.Copy(all, scrape(t, registry))
+			lacks = nil
+			for _, q := range queries {
+				for _, what := range all.Lacks(q) {
+					lacks = append(lacks, q.Where+" lacks the "+what)
+				}
+			}
+			return len(lacks) == 0, nil
+		}) != nil {
+			t.Error(strings.Join(lacks, "\n"))
+		}
+		if clashes := append(scrape(t, registry).Clashes(), controller.Clashes("namespace")...); len(clashes) > 0 {
+			t.Errorf("these clash with the labels of the scrape: %q", clashes)
+		}
+	})
 }

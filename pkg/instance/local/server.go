@@ -29,6 +29,8 @@ type Server struct {
 	Run   ag.Run
 	Log   *slog.Logger
 	Clock Clock
+	// Net makes the connections of [Server.Loopback]. It is nil, except in tests whose network is in memory.
+	Net mssql.NetDialer
 	// Dial logs in on the server's normal port.
 	Dial DialFunc
 	// DialDAC opens the dedicated administrator connection (DAC). It is nil if there is none.

@@ -31,7 +31,7 @@ func (srv *Server) Loopback(port int32) DialFunc { return srv.LoopbackTo(port, "
 
 // LoopbackTo is [Server.Loopback] with logins that name a database.
 func (srv *Server) LoopbackTo(port int32, database string) DialFunc {
-	d := &mssql.Dialer{AppName: "kubectl-mssql instance"}
+	d := &mssql.Dialer{Net: srv.Net, AppName: "kubectl-mssql instance"}
 	address := net.JoinHostPort("127.0.0.1", strconv.Itoa(int(port)))
 	return func(ctx context.Context, user, password string) (mssql.Conn, error) {
 		c, err := d.Dial(ctx, address, mssql.Login{

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"unicode/utf16"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -51,79 +52,83 @@ func withTexts(batch string, texts ...string) string {
 
 func TestUsersText_IsCopiedByteForByte(t *testing.T) {
 	t.Parallel()
-	g := startJobGroup(t)
-	type place struct{ query, want string }
-	var places []place
-	for seed := range uint64(6) {
-		r := rand.New(rand.NewPCG(seed, 0)) //nolint:gosec // repeatable on purpose
-		text := func(units int) string { return anyText(r, fmt.Sprint("t", seed), units) }
-		job, description, step, command, output, schedule := text(100), text(500), text(100), text(2000), text(150), text(100)
-		category, operator, email, message, login, role := text(100), text(100), text(90), text(250), text(100), text(100)
-		if seed == 0 {
-			command = text(long.Pick(10_000, 100_000))
-		}
-		login = strings.ReplaceAll(login, `\`, "/") // that would be a login of Windows
-		role = strings.ReplaceAll(role, `\`, "/")
-		g.run(0, "CREATE LOGIN "+tsql.Ident(login)+" WITH PASSWORD = N'"+somePassword+"'", "CREATE SERVER ROLE "+tsql.Ident(role),
-			"ALTER SERVER ROLE "+tsql.Ident(role)+" ADD MEMBER "+tsql.Ident(login),
-			withTexts(fmt.Sprintf(`EXEC msdb.dbo.sp_add_category @name = @t6;
+	synctest.Test(t, func(t *testing.T) {
+		g := startJobGroup(t)
+		type place struct{ query, want string }
+		var places []place
+		for seed := range uint64(6) {
+			r := rand.New(rand.NewPCG(seed, 0)) //nolint:gosec // repeatable on purpose
+			text := func(units int) string { return anyText(r, fmt.Sprint("t", seed), units) }
+			job, description, step, command, output, schedule := text(100), text(500), text(100), text(2000), text(150), text(100)
+			category, operator, email, message, login, role := text(100), text(100), text(90), text(250), text(100), text(100)
+			if seed == 0 {
+				command = text(long.Pick(10_000, 100_000))
+			}
+			login = strings.ReplaceAll(login, `\`, "/") // that would be a login of Windows
+			role = strings.ReplaceAll(role, `\`, "/")
+			g.run(0, "CREATE LOGIN "+tsql.Ident(login)+" WITH PASSWORD = N'"+somePassword+"'", "CREATE SERVER ROLE "+tsql.Ident(role),
+				"ALTER SERVER ROLE "+tsql.Ident(role)+" ADD MEMBER "+tsql.Ident(login),
+				withTexts(fmt.Sprintf(`EXEC msdb.dbo.sp_add_category @name = @t6;
 EXEC msdb.dbo.sp_add_operator @name = @t7, @email_address = @t8;
 EXEC msdb.dbo.sp_add_job @job_name = @t0, @enabled = 0, @description = @t1, @category_name = @t6, @notify_email_operator_name = @t7, @notify_level_email = 2, @owner_login_name = @t10;
 EXEC msdb.dbo.sp_add_jobstep @job_name = @t0, @step_name = @t2, @command = @t3, @output_file_name = @t4;
 EXEC msdb.dbo.sp_add_jobschedule @job_name = @t0, @name = @t5, @freq_type = 64;
 EXEC sys.sp_addmessage @msgnum = %d, @severity = 16, @msgtext = @t9`, 50001+seed), job, description, step, command, output, schedule, category, operator, email, message, login))
-		of := func(column, table, key, want string) {
-			places = append(places, place{fmt.Sprintf("SELECT MAX(%s) FROM %s WHERE %s LIKE N't%d%%'", column, table, key, seed), want})
+			of := func(column, table, key, want string) {
+				places = append(places, place{fmt.Sprintf("SELECT MAX(%s) FROM %s WHERE %s LIKE N't%d%%'", column, table, key, seed), want})
+			}
+			of("name", "msdb.dbo.sysjobs", "name", job)
+			of("description", "msdb.dbo.sysjobs", "name", description)
+			of("SUSER_SNAME(owner_sid)", "msdb.dbo.sysjobs", "name", login)
+			of("step_name", "msdb.dbo.sysjobsteps", "step_name", step)
+			of("command", "msdb.dbo.sysjobsteps", "step_name", command)
+			of("output_file_name", "msdb.dbo.sysjobsteps", "step_name", output)
+			of("name", "msdb.dbo.sysschedules", "name", schedule)
+			of("name", "msdb.dbo.syscategories", "name", category)
+			of("name", "msdb.dbo.sysoperators", "name", operator)
+			of("email_address", "msdb.dbo.sysoperators", "name", email)
+			of("text", "sys.messages", "text", message)
+			of("name", "sys.server_principals", "type = 'S' AND name", login)
+			of("name", "sys.server_principals", "type = 'R' AND name", role)
 		}
-		of("name", "msdb.dbo.sysjobs", "name", job)
-		of("description", "msdb.dbo.sysjobs", "name", description)
-		of("SUSER_SNAME(owner_sid)", "msdb.dbo.sysjobs", "name", login)
-		of("step_name", "msdb.dbo.sysjobsteps", "step_name", step)
-		of("command", "msdb.dbo.sysjobsteps", "step_name", command)
-		of("output_file_name", "msdb.dbo.sysjobsteps", "step_name", output)
-		of("name", "msdb.dbo.sysschedules", "name", schedule)
-		of("name", "msdb.dbo.syscategories", "name", category)
-		of("name", "msdb.dbo.sysoperators", "name", operator)
-		of("email_address", "msdb.dbo.sysoperators", "name", email)
-		of("text", "sys.messages", "text", message)
-		of("name", "sys.server_principals", "type = 'S' AND name", login)
-		of("name", "sys.server_principals", "type = 'R' AND name", role)
-	}
-	same := func(i int, when string) {
-		t.Helper()
-		for _, p := range places {
-			if got := g.ask(i, p.query); got != p.want {
-				t.Fatalf("%s, on ag1-%d: %s\n got %.300q\nwant %.300q", when, i, p.query, got, p.want)
+		same := func(i int, when string) {
+			t.Helper()
+			for _, p := range places {
+				if got := g.ask(i, p.query); got != p.want {
+					t.Fatalf("%s, on ag1-%d: %s\n got %.300q\nwant %.300q", when, i, p.query, got, p.want)
+				}
 			}
 		}
-	}
-	same(0, "as written")
-	g.jobsUntil("the copies are there", func() bool { return g.carried() && g.ask(1, "SELECT COUNT(*) FROM msdb.dbo.sysjobs") == "6" })
-	same(1, "copied")
+		same(0, "as written")
+		g.jobsUntil("the copies are there", func() bool { return g.carried() && g.ask(1, "SELECT COUNT(*) FROM msdb.dbo.sysjobs") == "6" })
+		same(1, "copied")
 
-	// A copy that exists is changed by other statements than those that create one.
-	g.move(0, 1)
-	g.run(1, "DECLARE @job sysname = (SELECT name FROM msdb.dbo.sysjobs WHERE name LIKE N't0%'); EXEC msdb.dbo.sp_update_job @job_name = @job, @notify_level_email = 3")
-	g.jobsUntil("the former primary follows", func() bool { return g.ask(0, "SELECT MAX(notify_level_email) FROM msdb.dbo.sysjobs") == "3" })
-	same(0, "after a switchover")
+		// A copy that exists is changed by other statements than those that create one.
+		g.move(0, 1)
+		g.run(1, "DECLARE @job sysname = (SELECT name FROM msdb.dbo.sysjobs WHERE name LIKE N't0%'); EXEC msdb.dbo.sp_update_job @job_name = @job, @notify_level_email = 3")
+		g.jobsUntil("the former primary follows", func() bool { return g.ask(0, "SELECT MAX(notify_level_email) FROM msdb.dbo.sysjobs") == "3" })
+		same(0, "after a switchover")
+	})
 }
 
 func TestUsersText_OfAnApplicationsLoginArrivesByteForByte(t *testing.T) {
 	t.Parallel()
-	s := startApplicationServer(t)
-	for seed := range uint64(8) {
-		r := rand.New(rand.NewPCG(seed, 1)) //nolint:gosec // repeatable on purpose
-		text := func() string { return anyText(r, fmt.Sprint("T", seed, "!"), 100) }
-		login, database, role := strings.ReplaceAll(text(), `\`, "/"), text(), text()
-		s.run(tsql.CreateDatabase("", database, tsql.NewDatabase{}), "USE "+tsql.Ident(database)+"; CREATE ROLE "+tsql.Ident(role)+"; USE [master]")
-		want := ag.LoginTask{Name: login, Databases: []ag.LoginDatabase{{Name: database, Roles: []string{role}}}}
-		for range 2 { // created, then changed
-			want.Earlier, want.Password = []ag.Password{want.Password}, ag.Password(text())
-			got := s.done(want).Rights.Databases
-			if len(got) != 1 || got[0].Name != database || len(got[0].Roles) != 1 || got[0].Roles[0] != role {
-				t.Fatalf("seed %d: %q, want %q", seed, got, want.Databases)
+	synctest.Test(t, func(t *testing.T) {
+		s := startApplicationServer(t)
+		for seed := range uint64(8) {
+			r := rand.New(rand.NewPCG(seed, 1)) //nolint:gosec // repeatable on purpose
+			text := func() string { return anyText(r, fmt.Sprint("T", seed, "!"), 100) }
+			login, database, role := strings.ReplaceAll(text(), `\`, "/"), text(), text()
+			s.run(tsql.CreateDatabase("", database, tsql.NewDatabase{}), "USE "+tsql.Ident(database)+"; CREATE ROLE "+tsql.Ident(role)+"; USE [master]")
+			want := ag.LoginTask{Name: login, Databases: []ag.LoginDatabase{{Name: database, Roles: []string{role}}}}
+			for range 2 { // created, then changed
+				want.Earlier, want.Password = []ag.Password{want.Password}, ag.Password(text())
+				got := s.done(want).Rights.Databases
+				if len(got) != 1 || got[0].Name != database || len(got[0].Roles) != 1 || got[0].Roles[0] != role {
+					t.Fatalf("seed %d: %q, want %q", seed, got, want.Databases)
+				}
+				s.has(login, withTexts("SELECT name FROM sys.sql_logins WHERE PWDCOMPARE(@t0, password_hash) = 1", string(want.Password)))
 			}
-			s.has(login, withTexts("SELECT name FROM sys.sql_logins WHERE PWDCOMPARE(@t0, password_hash) = 1", string(want.Password)))
 		}
-	}
+	})
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -62,115 +63,121 @@ const windowsLogins = `SELECT COUNT(*) FROM sys.server_principals WHERE name LIK
 
 func TestWindowsTask_CreatesTheLoginWhoseSIDIsRecorded(t *testing.T) {
 	t.Parallel()
-	g, d := startInDomain(t)
-	task := ag.LoginTask{Name: `CORP\ann`, Unused: true, Apply: true, Databases: []ag.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}}}
-	r := g.windows(task, "")
-	if task.SID = r.SID; !r.LookedUp || g.ask(0, windowsLogins) != "0" {
-		t.Fatalf("%+v", r)
-	}
-	for range 2 { // the first answer is lost
-		if r = g.windows(task, ""); r.LookedUp || r.SID != task.SID || fmt.Sprint(r.Rights.Databases) != "[{orders [db_datareader]}]" {
+	synctest.Test(t, func(t *testing.T) {
+		g, d := startInDomain(t)
+		task := ag.LoginTask{Name: `CORP\ann`, Unused: true, Apply: true, Databases: []ag.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}}}
+		r := g.windows(task, "")
+		if task.SID = r.SID; !r.LookedUp || g.ask(0, windowsLogins) != "0" {
 			t.Fatalf("%+v", r)
 		}
-	}
-	task.Unused = false
-	g.until("the copy", func() bool { return g.ask(1, windowsLogins) == "1" })
-	d.silent.Store(true)
-	g.windows(task, "")
-	d.silent.Store(false)
+		for range 2 { // the first answer is lost
+			if r = g.windows(task, ""); r.LookedUp || r.SID != task.SID || fmt.Sprint(r.Rights.Databases) != "[{orders [db_datareader]}]" {
+				t.Fatalf("%+v", r)
+			}
+		}
+		task.Unused = false
+		g.until("the copy", func() bool { return g.ask(1, windowsLogins) == "1" })
+		d.silent.Store(true)
+		g.windows(task, "")
+		d.silent.Store(false)
 
-	g.run(0, `DROP LOGIN [CORP\ann]`)
-	g.fresh = true
-	g.until("the drop", func() bool { return g.ask(1, windowsLogins) == "0" })
-	g.windows(task, "was dropped")
+		g.run(0, `DROP LOGIN [CORP\ann]`)
+		g.fresh = true
+		g.until("the drop", func() bool { return g.ask(1, windowsLogins) == "0" })
+		g.windows(task, "was dropped")
 
-	// A new object for a new account of that name does not get the old one's user.
-	d.reused.Store(true)
-	task.SID, task.Unused = "", true
-	task.SID = g.windows(task, "").SID
-	g.windows(task, "does not belong to the login")
-	task.Delete = true
-	if g.windows(task, ""); g.ask(0, windowsLogins) != "0" {
-		t.Error("the login is not dropped")
-	}
+		// A new object for a new account of that name does not get the old one's user.
+		d.reused.Store(true)
+		task.SID, task.Unused = "", true
+		task.SID = g.windows(task, "").SID
+		g.windows(task, "does not belong to the login")
+		task.Delete = true
+		if g.windows(task, ""); g.ask(0, windowsLogins) != "0" {
+			t.Error("the login is not dropped")
+		}
+	})
 }
 
 func TestWindowsTask_AdoptsNoLoginAndWakesNoRight(t *testing.T) {
 	t.Parallel()
-	g, _ := startInDomain(t)
-	g.run(0, "CREATE DATABASE owned", "CREATE DATABASE trusted", "ALTER DATABASE trusted SET TRUSTWORTHY ON")
-	for name, right := range map[string]string{
-		"inmsdb": "EXEC ('USE msdb; CREATE USER old FOR LOGIN %s')", "intrusted": "EXEC ('USE trusted; CREATE USER old FOR LOGIN %s')",
-		"imported": "EXEC ('USE owned; CREATE USER old FOR LOGIN %s')",
-	} {
-		login := `[CORP\` + name + "]"
-		g.run(0, "CREATE LOGIN "+login+" FROM WINDOWS", fmt.Sprintf(right, login), "DROP LOGIN "+login)
-	}
-	g.run(0, `CREATE LOGIN [CORP\dba] FROM WINDOWS`, `ALTER SERVER ROLE sysadmin ADD MEMBER [CORP\dba]`)
-	for name, want := range map[string]string{
-		`corp\DBA`: "never takes over", `CORP.TEST\dba`: `has the login CORP\dba`, `CORP\Administrators`: "built-in", `CORP\nobody`: "does not find",
-		`CORP\inmsdb`: "database msdb", `CORP\intrusted`: "database trusted", `CORP\imported`: "",
-	} {
-		g.windows(ag.LoginTask{Name: name, Unused: true}, want)
-	}
-
-	// The login has come between the two tasks.
-	late := ag.LoginTask{Name: `CORP\dba`, Unused: true, SID: g.ask(0, `SELECT CONVERT(varchar(200), SUSER_SID('CORP\dba'), 2)`)}
-	g.windows(late, "has a server role")
-	if late.Delete = true; g.windows(late, "").Kept == "" || g.ask(0, windowsLogins) != "1" {
-		t.Error("it was dropped")
-	}
-
-	g.run(0, `CREATE LOGIN [CORP\jobs] FROM WINDOWS`, `EXEC msdb.dbo.sp_add_job @job_name = N'nightly', @owner_login_name = N'CORP\jobs'`, `ALTER AUTHORIZATION ON DATABASE::owned TO [CORP\dba]`)
-	c, err := g.sessions[0].Open(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	for name, want := range map[string]string{`CORP\jobs`: "owns job nightly", `CORP\dba`: "owns database owned"} {
-		sid, _ := (&corp{}).LookUp(t.Context(), name)
-		if got, err := (applicationLogin{conn: c}).dormantRight(t.Context(), sid); got != want {
-			t.Errorf("%s: %q, %v", name, got, err)
+	synctest.Test(t, func(t *testing.T) {
+		g, _ := startInDomain(t)
+		g.run(0, "CREATE DATABASE owned", "CREATE DATABASE trusted", "ALTER DATABASE trusted SET TRUSTWORTHY ON")
+		for name, right := range map[string]string{
+			"inmsdb": "EXEC ('USE msdb; CREATE USER old FOR LOGIN %s')", "intrusted": "EXEC ('USE trusted; CREATE USER old FOR LOGIN %s')",
+			"imported": "EXEC ('USE owned; CREATE USER old FOR LOGIN %s')",
+		} {
+			login := `[CORP\` + name + "]"
+			g.run(0, "CREATE LOGIN "+login+" FROM WINDOWS", fmt.Sprintf(right, login), "DROP LOGIN "+login)
 		}
-	}
+		g.run(0, `CREATE LOGIN [CORP\dba] FROM WINDOWS`, `ALTER SERVER ROLE sysadmin ADD MEMBER [CORP\dba]`)
+		for name, want := range map[string]string{
+			`corp\DBA`: "never takes over", `CORP.TEST\dba`: `has the login CORP\dba`, `CORP\Administrators`: "built-in", `CORP\nobody`: "does not find",
+			`CORP\inmsdb`: "database msdb", `CORP\intrusted`: "database trusted", `CORP\imported`: "",
+		} {
+			g.windows(ag.LoginTask{Name: name, Unused: true}, want)
+		}
+
+		// The login has come between the two tasks.
+		late := ag.LoginTask{Name: `CORP\dba`, Unused: true, SID: g.ask(0, `SELECT CONVERT(varchar(200), SUSER_SID('CORP\dba'), 2)`)}
+		g.windows(late, "has a server role")
+		if late.Delete = true; g.windows(late, "").Kept == "" || g.ask(0, windowsLogins) != "1" {
+			t.Error("it was dropped")
+		}
+
+		g.run(0, `CREATE LOGIN [CORP\jobs] FROM WINDOWS`, `EXEC msdb.dbo.sp_add_job @job_name = N'nightly', @owner_login_name = N'CORP\jobs'`, `ALTER AUTHORIZATION ON DATABASE::owned TO [CORP\dba]`)
+		c, err := g.sessions[0].Open(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		for name, want := range map[string]string{`CORP\jobs`: "owns job nightly", `CORP\dba`: "owns database owned"} {
+			sid, _ := (&corp{}).LookUp(t.Context(), name)
+			if got, err := (applicationLogin{conn: c}).dormantRight(t.Context(), sid); got != want {
+				t.Errorf("%s: %q, %v", name, got, err)
+			}
+		}
+	})
 }
 
 func TestLogins_ASilentDirectoryHoldsUpNoOtherLogin(t *testing.T) {
 	t.Parallel()
-	g, d := startInDomain(t)
-	g.run(0, `CREATE LOGIN [CORP\ann] FROM WINDOWS; CREATE LOGIN [CORP\bob] FROM WINDOWS; CREATE LOGIN web WITH PASSWORD = 'Some;Passw0rd'`)
-	d.silent.Store(true)
-	g.fresh = true
-	g.roundOf(0)
-	const why, web = "the directory does not respond", "SELECT COUNT(*) FROM sys.server_principals WHERE name = 'web'"
+	synctest.Test(t, func(t *testing.T) {
+		g, d := startInDomain(t)
+		g.run(0, `CREATE LOGIN [CORP\ann] FROM WINDOWS; CREATE LOGIN [CORP\bob] FROM WINDOWS; CREATE LOGIN web WITH PASSWORD = 'Some;Passw0rd'`)
+		d.silent.Store(true)
+		g.fresh = true
+		g.roundOf(0)
+		const why, web = "the directory does not respond", "SELECT COUNT(*) FROM sys.server_principals WHERE name = 'web'"
 
-	// A restore meets it at the same time.
-	source, err := g.sessions[0].Open(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	set, secrets, err := ReadSet(t.Context(), source)
-	if err != nil {
-		t.Fatal(err)
-	}
-	w, restored := SetWriter{Dial: g.managers[2].DialSysadmin}, make(chan error)
-	if w.Conn, err = g.sessions[2].Open(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	go func() { restored <- w.Logins(t.Context(), set.Logins, secrets.Hashes) }()
+		// A restore meets it at the same time.
+		source, err := g.sessions[0].Open(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		set, secrets, err := ReadSet(t.Context(), source)
+		if err != nil {
+			t.Fatal(err)
+		}
+		w, restored := SetWriter{Dial: g.managers[2].DialSysadmin}, make(chan error)
+		if w.Conn, err = g.sessions[2].Open(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		go func() { restored <- w.Logins(t.Context(), set.Logins, secrets.Hashes) }()
 
-	g.roundOf(1)
-	g.roundOf(1)
-	if told := g.managers[1].logins.seen.Differences; g.ask(1, web) != "1" || strings.Count(fmt.Sprint(told), why) != 2 {
-		t.Errorf("the differences are %+v", told)
-	}
-	if err := <-restored; err != nil || g.ask(2, web) != "1" || strings.Count(fmt.Sprint(w.Refused), why) != 2 {
-		t.Errorf("the restore has refused %q: %v", w.Refused, err)
-	}
-	if n := d.unanswered.Load(); n != 2 {
-		t.Errorf("two servers have waited %d times", n)
-	}
+		g.roundOf(1)
+		g.roundOf(1)
+		if told := g.managers[1].logins.seen.Differences; g.ask(1, web) != "1" || strings.Count(fmt.Sprint(told), why) != 2 {
+			t.Errorf("the differences are %+v", told)
+		}
+		if err := <-restored; err != nil || g.ask(2, web) != "1" || strings.Count(fmt.Sprint(w.Refused), why) != 2 {
+			t.Errorf("the restore has refused %q: %v", w.Refused, err)
+		}
+		if n := d.unanswered.Load(); n != 2 {
+			t.Errorf("two servers have waited %d times", n)
+		}
 
-	d.silent.Store(false)
-	g.managers[1].logins.creator.since -= directoryPause
-	g.until("the copy", func() bool { return g.ask(1, windowsLogins) == "2" })
+		d.silent.Store(false)
+		g.managers[1].logins.creator.since -= directoryPause
+		g.until("the copy", func() bool { return g.ask(1, windowsLogins) == "2" })
+	})
 }

@@ -17,6 +17,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
@@ -27,6 +28,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/memnet"
 	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 
@@ -83,7 +85,7 @@ func startLoginGroup(t *testing.T, change ...func(*simserver.Config)) *loginGrou
 		t.Skip("starts servers")
 	}
 	g := &loginGroup{t: t}
-	g.cluster = simserver.StartCluster(t, 3, simserver.ClusterOptions{Name: "ag1", Change: func(_ int, c *simserver.Config) {
+	g.cluster = simserver.StartCluster(t, 3, simserver.ClusterOptions{Name: "ag1", Network: &memnet.Network{}, Change: func(_ int, c *simserver.Config) {
 		for _, f := range change {
 			f(c)
 		}
@@ -94,6 +96,7 @@ func startLoginGroup(t *testing.T, change ...func(*simserver.Config)) *loginGrou
 		m.Identity.Pod, m.Run.Replica, m.Run.PodUID = node.Name, node.Name, "pod of "+node.Name
 		m.beginRun()
 		m.Config.Group = "ag1"
+		m.Net = node.Network()
 		m.Dial = m.Loopback(int32(node.Port)) //nolint:gosec // a port
 		m.lists = g
 		m.Log = slog.New(slog.NewJSONHandler(lockedWriter{g}, &slog.HandlerOptions{Level: slog.LevelDebug}))
@@ -236,44 +239,46 @@ func (g *loginGroup) carried() bool {
 
 func TestLogins_AreInForceOnTheNewPrimary(t *testing.T) {
 	t.Parallel()
-	g := startLoginGroup(t)
-	g.until("the first comparison", g.carried)
-	g.run(0, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd', DEFAULT_DATABASE = [orders]", "CREATE SERVER ROLE [auditors]", "GRANT VIEW SERVER STATE TO [auditors]")
-	g.round()
-	g.run(0, "ALTER LOGIN [web] WITH PASSWORD = N'Second;Passw0rd'", "ALTER SERVER ROLE [auditors] ADD MEMBER [web]", "DENY ALTER TRACE TO [web]",
-		"USE [orders]; CREATE USER [web] FOR LOGIN [web]; ALTER ROLE [db_datareader] ADD MEMBER [web]; CREATE TABLE t (v int)")
-	hash := g.ask(0, "SELECT CONVERT(varchar(200), password_hash, 2) FROM sys.sql_logins WHERE name = N'web'")
-	if len(hash) != 140 {
-		t.Fatalf("the hash is %q", hash)
-	}
-	g.round()
-	g.until("all have it", g.carried)
-	g.cluster.Nodes[0].Kill()
-	if err := simserver.Failover(t.Context(), g.replicas[1].DB, "ag1"); err != nil {
-		t.Fatal(err)
-	}
-	g.grant(1)
-	g.until("the new primary is watched", func() bool { return g.managers[1].logins.primary })
-	if _, err := g.login(1, "web", "First;Passw0rd"); err == nil {
-		t.Error("the old password still works")
-	}
-	c, err := g.login(1, "web", "Second;Passw0rd")
-	if err != nil {
-		t.Fatalf("the application is locked out: %v", err)
-	}
-	g.until("its user reads from the recovered database", func() bool {
-		return c.Exec(t.Context(), "USE [orders]; SELECT COUNT(*) FROM t") == nil
-	})
-	for query, want := range map[string]string{
-		"SELECT IS_SRVROLEMEMBER(N'auditors', N'web')": "1",
-		"SELECT p.state_desc FROM sys.server_permissions AS p JOIN sys.server_principals AS l ON l.principal_id = p.grantee_principal_id WHERE l.name = N'web' AND p.permission_name = N'ALTER TRACE'":            "DENY",
-		"SELECT p.state_desc FROM sys.server_permissions AS p JOIN sys.server_principals AS l ON l.principal_id = p.grantee_principal_id WHERE l.name = N'auditors' AND p.permission_name = N'VIEW SERVER STATE'": "GRANT",
-	} {
-		if got := g.ask(1, query); got != want {
-			t.Errorf("%s: %q, want %q", query, got, want)
+	synctest.Test(t, func(t *testing.T) {
+		g := startLoginGroup(t)
+		g.until("the first comparison", g.carried)
+		g.run(0, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd', DEFAULT_DATABASE = [orders]", "CREATE SERVER ROLE [auditors]", "GRANT VIEW SERVER STATE TO [auditors]")
+		g.round()
+		g.run(0, "ALTER LOGIN [web] WITH PASSWORD = N'Second;Passw0rd'", "ALTER SERVER ROLE [auditors] ADD MEMBER [web]", "DENY ALTER TRACE TO [web]",
+			"USE [orders]; CREATE USER [web] FOR LOGIN [web]; ALTER ROLE [db_datareader] ADD MEMBER [web]; CREATE TABLE t (v int)")
+		hash := g.ask(0, "SELECT CONVERT(varchar(200), password_hash, 2) FROM sys.sql_logins WHERE name = N'web'")
+		if len(hash) != 140 {
+			t.Fatalf("the hash is %q", hash)
 		}
-	}
-	g.searchFor(hash)
+		g.round()
+		g.until("all have it", g.carried)
+		g.cluster.Nodes[0].Kill()
+		if err := simserver.Failover(t.Context(), g.replicas[1].DB, "ag1"); err != nil {
+			t.Fatal(err)
+		}
+		g.grant(1)
+		g.until("the new primary is watched", func() bool { return g.managers[1].logins.primary })
+		if _, err := g.login(1, "web", "First;Passw0rd"); err == nil {
+			t.Error("the old password still works")
+		}
+		c, err := g.login(1, "web", "Second;Passw0rd")
+		if err != nil {
+			t.Fatalf("the application is locked out: %v", err)
+		}
+		g.until("its user reads from the recovered database", func() bool {
+			return c.Exec(t.Context(), "USE [orders]; SELECT COUNT(*) FROM t") == nil
+		})
+		for query, want := range map[string]string{
+			"SELECT IS_SRVROLEMEMBER(N'auditors', N'web')": "1",
+			"SELECT p.state_desc FROM sys.server_permissions AS p JOIN sys.server_principals AS l ON l.principal_id = p.grantee_principal_id WHERE l.name = N'web' AND p.permission_name = N'ALTER TRACE'":            "DENY",
+			"SELECT p.state_desc FROM sys.server_permissions AS p JOIN sys.server_principals AS l ON l.principal_id = p.grantee_principal_id WHERE l.name = N'auditors' AND p.permission_name = N'VIEW SERVER STATE'": "GRANT",
+		} {
+			if got := g.ask(1, query); got != want {
+				t.Errorf("%s: %q, want %q", query, got, want)
+			}
+		}
+		g.searchFor(hash)
+	})
 }
 
 // searchFor looks for a hash wherever it must not be: logs, files and what the operator is told.
@@ -313,111 +318,119 @@ func (g *loginGroup) searchFor(hash string) {
 
 func TestLogins_DroppedByAPersonAreDroppedEverywhere(t *testing.T) {
 	t.Parallel()
-	g := startLoginGroup(t)
-	g.run(2, "CREATE LOGIN [local] WITH PASSWORD = N'Local;Passw0rd'")
-	g.run(0, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'", "EXEC msdb.dbo.sp_add_job @job_name = N'nightly'")
-	g.until("the first comparison", g.carried)
-	if s := g.managers[1].status().Objects; s == nil || !slices.Contains(s.Jobs, "nightly is missing") {
-		t.Errorf("a job that is on the primary only: %+v", s)
-	}
-	g.until("nothing is missing", func() bool { return g.managers[0].LoginRecord().Complete && g.managers[2].LoginRecord().Complete })
-	g.run(0, "DROP LOGIN [web]")
-	g.round()
-	g.until("it is gone", g.carried)
-	for i := range g.managers {
-		if n := g.ask(i, "SELECT COUNT(*) FROM sys.server_principals WHERE name = N'web'"); n != "0" {
-			t.Errorf("on ag1-%d it is still there", i)
+	synctest.Test(t, func(t *testing.T) {
+		g := startLoginGroup(t)
+		g.run(2, "CREATE LOGIN [local] WITH PASSWORD = N'Local;Passw0rd'")
+		g.run(0, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'", "EXEC msdb.dbo.sp_add_job @job_name = N'nightly'")
+		g.until("the first comparison", g.carried)
+		if s := g.managers[1].status().Objects; s == nil || !slices.Contains(s.Jobs, "nightly is missing") {
+			t.Errorf("a job that is on the primary only: %+v", s)
 		}
-	}
-	if s := g.managers[2].status().Objects; s == nil || !slices.Contains(s.Differences, ag.LoginDifference{Login: "local", What: "is only here"}) {
-		t.Errorf("a login that is on ag1-2 only: %+v", s)
-	}
+		g.until("nothing is missing", func() bool { return g.managers[0].LoginRecord().Complete && g.managers[2].LoginRecord().Complete })
+		g.run(0, "DROP LOGIN [web]")
+		g.round()
+		g.until("it is gone", g.carried)
+		for i := range g.managers {
+			if n := g.ask(i, "SELECT COUNT(*) FROM sys.server_principals WHERE name = N'web'"); n != "0" {
+				t.Errorf("on ag1-%d it is still there", i)
+			}
+		}
+		if s := g.managers[2].status().Objects; s == nil || !slices.Contains(s.Differences, ag.LoginDifference{Login: "local", What: "is only here"}) {
+			t.Errorf("a login that is on ag1-2 only: %+v", s)
+		}
+	})
 }
 
 func TestLogins_LostChangesAreToldAfterARestartOfTheManager(t *testing.T) {
 	t.Parallel()
-	g := startLoginGroup(t)
-	g.run(0, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'")
-	g.until("the first comparison", g.carried)
-	g.until("all have said so", func() bool { return len(g.managers[0].LoginRecord().Unsent) == 0 })
-	g.run(0, "ALTER LOGIN [web] WITH PASSWORD = N'Second;Passw0rd'")
-	g.roundOf(0)
-	g.cluster.Nodes[0].Kill()
-	if err := simserver.Failover(t.Context(), g.replicas[1].DB, "ag1"); err != nil {
-		t.Fatal(err)
-	}
-	g.grant(1)
-	g.until("the new primary is watched", func() bool { return g.managers[1].logins.primary })
-	if err := g.cluster.Nodes[0].Start(); err != nil {
-		t.Fatal(err)
-	}
-	lost := func() bool {
-		s := g.managers[0].status().Objects
-		return s != nil && slices.Equal(s.Lost, []string{"web"})
-	}
-	g.restart(0)
-	g.until("the old primary finds the change that was lost", lost)
-	g.restart(0)
-	if !lost() {
-		t.Errorf("after a restart the manager says %+v", g.managers[0].status().Objects)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		g := startLoginGroup(t)
+		g.run(0, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'")
+		g.until("the first comparison", g.carried)
+		g.until("all have said so", func() bool { return len(g.managers[0].LoginRecord().Unsent) == 0 })
+		g.run(0, "ALTER LOGIN [web] WITH PASSWORD = N'Second;Passw0rd'")
+		g.roundOf(0)
+		g.cluster.Nodes[0].Kill()
+		if err := simserver.Failover(t.Context(), g.replicas[1].DB, "ag1"); err != nil {
+			t.Fatal(err)
+		}
+		g.grant(1)
+		g.until("the new primary is watched", func() bool { return g.managers[1].logins.primary })
+		if err := g.cluster.Nodes[0].Start(); err != nil {
+			t.Fatal(err)
+		}
+		lost := func() bool {
+			s := g.managers[0].status().Objects
+			return s != nil && slices.Equal(s.Lost, []string{"web"})
+		}
+		g.restart(0)
+		g.until("the old primary finds the change that was lost", lost)
+		g.restart(0)
+		if !lost() {
+			t.Errorf("after a restart the manager says %+v", g.managers[0].status().Objects)
+		}
+	})
 }
 
 func TestLogins_AreCopiedBeforeASwitchover(t *testing.T) {
 	t.Parallel()
-	g := startLoginGroup(t)
-	g.until("the first comparison", g.carried)
-	ctx, stop := context.WithCancel(t.Context())
-	var rounds sync.WaitGroup
-	defer rounds.Wait()
-	defer stop()
-	for _, m := range g.managers[:2] {
-		rounds.Go(func() { m.CopyRounds(ctx) })
-	}
-	g.run(0, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'")
-	g.renew()
-	deadline := time.Now().Add(time.Minute)
-	for {
-		answer := g.managers[1].SyncNow("objects/1/1")
-		if answer.State == ag.TaskRefused || time.Now().After(deadline) {
-			t.Fatalf("answer %+v", answer)
+	synctest.Test(t, func(t *testing.T) {
+		g := startLoginGroup(t)
+		g.until("the first comparison", g.carried)
+		ctx, stop := context.WithCancel(t.Context())
+		var rounds sync.WaitGroup
+		defer rounds.Wait()
+		defer stop()
+		for _, m := range g.managers[:2] {
+			rounds.Go(func() { m.CopyRounds(ctx) })
 		}
-		if answer.State != ag.TaskRunning {
-			break
+		g.run(0, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'")
+		g.renew()
+		deadline := time.Now().Add(time.Minute)
+		for {
+			answer := g.managers[1].SyncNow("objects/1/1")
+			if answer.State == ag.TaskRefused || time.Now().After(deadline) {
+				t.Fatalf("answer %+v", answer)
+			}
+			if answer.State != ag.TaskRunning {
+				break
+			}
+			local.Sleep(t.Context(), 10*time.Millisecond)
 		}
-		local.Sleep(t.Context(), 10*time.Millisecond)
-	}
-	if _, err := g.login(1, "web", "First;Passw0rd"); err != nil {
-		t.Errorf("the application is locked out of the next primary: %v", err)
-	}
+		if _, err := g.login(1, "web", "First;Passw0rd"); err != nil {
+			t.Errorf("the application is locked out of the next primary: %v", err)
+		}
+	})
 }
 
 func TestLogins_SADisabledAndRenamedStaysSo(t *testing.T) {
 	t.Parallel()
-	g := startLoginGroup(t)
-	g.until("the first comparison", g.carried)
-	g.run(0, "ALTER LOGIN [sa] WITH NAME = [boss]", "ALTER LOGIN [boss] DISABLE")
-	g.round()
-	g.until("all have it", g.carried)
-	for i := range g.managers {
-		if got := g.ask(i, "SELECT name + N' ' + CONVERT(nvarchar(1), is_disabled) FROM sys.server_principals WHERE sid = 0x01"); got != "boss 1" {
-			t.Errorf("on ag1-%d it is %q", i, got)
+	synctest.Test(t, func(t *testing.T) {
+		g := startLoginGroup(t)
+		g.until("the first comparison", g.carried)
+		g.run(0, "ALTER LOGIN [sa] WITH NAME = [boss]", "ALTER LOGIN [boss] DISABLE")
+		g.round()
+		g.until("all have it", g.carried)
+		for i := range g.managers {
+			if got := g.ask(i, "SELECT name + N' ' + CONVERT(nvarchar(1), is_disabled) FROM sys.server_principals WHERE sid = 0x01"); got != "boss 1" {
+				t.Errorf("on ag1-%d it is %q", i, got)
+			}
 		}
-	}
-	// A server that starts again, and one that is killed.
-	g.cluster.Nodes[2].Kill()
-	if err := g.cluster.Nodes[2].Start(); err != nil {
-		t.Fatal(err)
-	}
-	g.sessions[2].Close()
-	g.managers[2].Starts.Add(1)
-	c, err := g.managers[2].KeepOwnLogin(t.Context())
-	if err != nil {
-		t.Fatalf("without sa: %v", err)
-	}
-	_ = c.Close()
-	g.until("it is compared again", g.carried)
-	if got := g.managers[2].status().Problems; len(got) > 0 {
-		t.Errorf("problems: %q", got)
-	}
+		// A server that starts again, and one that is killed.
+		g.cluster.Nodes[2].Kill()
+		if err := g.cluster.Nodes[2].Start(); err != nil {
+			t.Fatal(err)
+		}
+		g.sessions[2].Close()
+		g.managers[2].Starts.Add(1)
+		c, err := g.managers[2].KeepOwnLogin(t.Context())
+		if err != nil {
+			t.Fatalf("without sa: %v", err)
+		}
+		_ = c.Close()
+		g.until("it is compared again", g.carried)
+		if got := g.managers[2].status().Problems; len(got) > 0 {
+			t.Errorf("problems: %q", got)
+		}
+	})
 }

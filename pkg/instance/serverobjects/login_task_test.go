@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -19,6 +20,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/memnet"
 	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 
@@ -34,9 +36,10 @@ func startApplicationServer(t *testing.T, batches ...string) *applicationServer 
 	if testing.Short() {
 		t.Skip("starts a server")
 	}
-	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0]
+	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{Network: &memnet.Network{}}).Nodes[0]
 	m := newTestReplica(t)
 	m.Config.Group, m.Config.Replicas = "", nil
+	m.Net = node.Network()
 	m.Dial = m.Loopback(int32(node.Port)) //nolint:gosec // a port
 	write(t, m.Options.SAPasswordFile, simserver.SAPassword)
 	c, err := m.KeepOwnLogin(t.Context())
@@ -113,153 +116,163 @@ func printable() string {
 
 func TestLoginTask_TakesEveryNameAndPassword(t *testing.T) {
 	t.Parallel()
-	s := startApplicationServer(t)
-	for _, name := range []string{"web", `a]b'c;d--[e]`, "straße 😀", strings.Repeat("x", 128), "'; DROP DATABASE [orders]; --"} {
-		database := tsql.Ident(name)
-		s.run("CREATE DATABASE " + database)
-		// The driver of these tests cuts off what has an emoji when it logs in.
-		want := ag.LoginTask{Name: name, Password: ag.Password(printable() + "😀"), Databases: []ag.LoginDatabase{{Name: name, Roles: []string{"db_datareader"}}}}
-		first := s.done(want)
-		if len(first.SID) != 32 || len(first.Missing)+len(first.Differences) > 0 {
-			t.Errorf("%s: %+v", name, first)
+	synctest.Test(t, func(t *testing.T) {
+		s := startApplicationServer(t)
+		for _, name := range []string{"web", `a]b'c;d--[e]`, "straße 😀", strings.Repeat("x", 128), "'; DROP DATABASE [orders]; --"} {
+			database := tsql.Ident(name)
+			s.run("CREATE DATABASE " + database)
+			// The driver of these tests cuts off what has an emoji when it logs in.
+			want := ag.LoginTask{Name: name, Password: ag.Password(printable() + "😀"), Databases: []ag.LoginDatabase{{Name: name, Roles: []string{"db_datareader"}}}}
+			first := s.done(want)
+			if len(first.SID) != 32 || len(first.Missing)+len(first.Differences) > 0 {
+				t.Errorf("%s: %+v", name, first)
+			}
+			if diff := cmp.Diff(first, s.done(want)); diff != "" {
+				t.Errorf("%s, a second time: %s", name, diff)
+			}
+			want.Earlier, want.Password = []ag.Password{want.Password}, ag.Password(printable())
+			s.done(want)
+			var got string
+			if err := s.db.QueryRowContext(t.Context(), "USE "+database+"; EXECUTE AS LOGIN = "+tsql.Literal(name)+"; SELECT USER_NAME() + CONVERT(nvarchar(1), IS_MEMBER(N'db_datareader')); REVERT").Scan(&got); err != nil || got != name+"1" {
+				t.Errorf("as %s: %q, %v", name, got, err)
+			}
+			if _, err := s.asks(name, want.Password, "USE "+database); err != nil && !strings.Contains(name, "😀") {
+				t.Errorf("%s cannot log in: %v", name, err)
+			}
 		}
-		if diff := cmp.Diff(first, s.done(want)); diff != "" {
-			t.Errorf("%s, a second time: %s", name, diff)
-		}
-		want.Earlier, want.Password = []ag.Password{want.Password}, ag.Password(printable())
-		s.done(want)
-		var got string
-		if err := s.db.QueryRowContext(t.Context(), "USE "+database+"; EXECUTE AS LOGIN = "+tsql.Literal(name)+"; SELECT USER_NAME() + CONVERT(nvarchar(1), IS_MEMBER(N'db_datareader')); REVERT").Scan(&got); err != nil || got != name+"1" {
-			t.Errorf("as %s: %q, %v", name, got, err)
-		}
-		if _, err := s.asks(name, want.Password, "USE "+database); err != nil && !strings.Contains(name, "😀") {
-			t.Errorf("%s cannot log in: %v", name, err)
-		}
-	}
+	})
 }
 
 func TestLoginTask_TakesOverNoLoginOfOthers(t *testing.T) {
 	t.Parallel()
-	s := startApplicationServer(t, "CREATE LOGIN [chief] WITH PASSWORD = N'Chief;Passw0rd'", "CREATE SERVER ROLE [auditors]", "CREATE DATABASE [orders]")
-	want := ag.LoginTask{Name: "chief", Password: "Other;Passw0rd", Earlier: []ag.Password{"Wrong;Passw0rd"}, Databases: []ag.LoginDatabase{{Name: "orders"}}}
-	s.waits(want, ag.ReasonPasswordDiffers)
-	want.Asked = true
-	s.waits(want, ag.ReasonPasswordDiffers)
-	want.SID = strings.Repeat("AB", 16)
-	s.waits(want, ag.ReasonPasswordDiffers)
-	s.done(ag.LoginTask{Name: "chief", SID: want.SID, Delete: true})
-	s.done(ag.LoginTask{Name: "chief", Delete: true})
-	if _, err := s.asks("chief", "Chief;Passw0rd", "SELECT N'' AS answer"); err != nil {
-		t.Errorf("it was touched: %v", err)
-	}
-	s.waits(ag.LoginTask{Name: "auditors", Password: "Other;Passw0rd"}, ag.ReasonNameTaken)
-	s.waits(ag.LoginTask{Name: "web", Password: "short"}, ag.ReasonWeakPassword)
+	synctest.Test(t, func(t *testing.T) {
+		s := startApplicationServer(t, "CREATE LOGIN [chief] WITH PASSWORD = N'Chief;Passw0rd'", "CREATE SERVER ROLE [auditors]", "CREATE DATABASE [orders]")
+		want := ag.LoginTask{Name: "chief", Password: "Other;Passw0rd", Earlier: []ag.Password{"Wrong;Passw0rd"}, Databases: []ag.LoginDatabase{{Name: "orders"}}}
+		s.waits(want, ag.ReasonPasswordDiffers)
+		want.Asked = true
+		s.waits(want, ag.ReasonPasswordDiffers)
+		want.SID = strings.Repeat("AB", 16)
+		s.waits(want, ag.ReasonPasswordDiffers)
+		s.done(ag.LoginTask{Name: "chief", SID: want.SID, Delete: true})
+		s.done(ag.LoginTask{Name: "chief", Delete: true})
+		if _, err := s.asks("chief", "Chief;Passw0rd", "SELECT N'' AS answer"); err != nil {
+			t.Errorf("it was touched: %v", err)
+		}
+		s.waits(ag.LoginTask{Name: "auditors", Password: "Other;Passw0rd"}, ag.ReasonNameTaken)
+		s.waits(ag.LoginTask{Name: "web", Password: "short"}, ag.ReasonWeakPassword)
 
-	// Whoever knows its password has it anyway.
-	want.SID, want.Asked, want.Earlier = "", false, []ag.Password{"Wrong;Passw0rd", "Chief;Passw0rd"}
-	if r := s.done(want); r.SID == "" {
-		t.Errorf("adopted: %+v", r)
-	}
-	if _, err := s.asks("chief", want.Password, "USE [orders]"); err != nil {
-		t.Errorf("with the new password: %v", err)
-	}
+		// Whoever knows its password has it anyway.
+		want.SID, want.Asked, want.Earlier = "", false, []ag.Password{"Wrong;Passw0rd", "Chief;Passw0rd"}
+		if r := s.done(want); r.SID == "" {
+			t.Errorf("adopted: %+v", r)
+		}
+		if _, err := s.asks("chief", want.Password, "USE [orders]"); err != nil {
+			t.Errorf("with the new password: %v", err)
+		}
+	})
 }
 
 func TestLoginTask_WhatAPersonChangedStays(t *testing.T) {
 	t.Parallel()
-	s := startApplicationServer(t, "CREATE DATABASE [orders]")
-	want := ag.LoginTask{Name: "web", Password: "First;Passw0rd", Apply: true, Databases: []ag.LoginDatabase{{Name: "Orders", Roles: []string{"db_datareader", "db_datawriter"}}, {Name: "crm"}}}
-	r := s.done(want)
-	if !slices.Equal(r.Missing, []string{"crm"}) {
-		t.Errorf("a database that is not there yet: %+v", r)
-	}
-	want.SID, want.Apply = r.SID, false
-	s.run("USE [orders]; ALTER ROLE [db_datawriter] DROP MEMBER [web]; ALTER ROLE [db_ddladmin] ADD MEMBER [web]", "ALTER LOGIN [web] DISABLE")
-	r = s.done(want)
-	if diff := cmp.Diff([]string{"user web is not in role db_datawriter of database Orders", "user web is also in role db_ddladmin of database Orders"}, r.Differences); diff != "" {
-		t.Error(diff)
-	}
-	if _, err := s.asks("web", want.Password, "SELECT N'' AS answer"); err == nil {
-		t.Error("a login that a person has disabled works again")
-	}
-	s.run("ALTER LOGIN [web] ENABLE")
-	want.Apply = true
-	if r = s.done(want); len(r.Differences) != 1 {
-		t.Errorf("after the spec has changed: %+v", r)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		s := startApplicationServer(t, "CREATE DATABASE [orders]")
+		want := ag.LoginTask{Name: "web", Password: "First;Passw0rd", Apply: true, Databases: []ag.LoginDatabase{{Name: "Orders", Roles: []string{"db_datareader", "db_datawriter"}}, {Name: "crm"}}}
+		r := s.done(want)
+		if !slices.Equal(r.Missing, []string{"crm"}) {
+			t.Errorf("a database that is not there yet: %+v", r)
+		}
+		want.SID, want.Apply = r.SID, false
+		s.run("USE [orders]; ALTER ROLE [db_datawriter] DROP MEMBER [web]; ALTER ROLE [db_ddladmin] ADD MEMBER [web]", "ALTER LOGIN [web] DISABLE")
+		r = s.done(want)
+		if diff := cmp.Diff([]string{"user web is not in role db_datawriter of database Orders", "user web is also in role db_ddladmin of database Orders"}, r.Differences); diff != "" {
+			t.Error(diff)
+		}
+		if _, err := s.asks("web", want.Password, "SELECT N'' AS answer"); err == nil {
+			t.Error("a login that a person has disabled works again")
+		}
+		s.run("ALTER LOGIN [web] ENABLE")
+		want.Apply = true
+		if r = s.done(want); len(r.Differences) != 1 {
+			t.Errorf("after the spec has changed: %+v", r)
+		}
 
-	s.run("ALTER LOGIN [web] WITH NAME = [shop]")
-	s.waits(want, ag.ReasonRenamed)
-	s.run("DROP LOGIN [shop]")
-	s.waits(want, ag.ReasonDropped)
-	want.Asked, want.Password = true, "Second;Passw0rd"
-	if again := s.done(want); again.SID != r.SID {
-		t.Errorf("created again with the SID %s, want %s", again.SID, r.SID)
-	}
-	if _, err := s.asks("web", want.Password, "USE [orders]"); err != nil {
-		t.Errorf("its user is another one's: %v", err)
-	}
+		s.run("ALTER LOGIN [web] WITH NAME = [shop]")
+		s.waits(want, ag.ReasonRenamed)
+		s.run("DROP LOGIN [shop]")
+		s.waits(want, ag.ReasonDropped)
+		want.Asked, want.Password = true, "Second;Passw0rd"
+		if again := s.done(want); again.SID != r.SID {
+			t.Errorf("created again with the SID %s, want %s", again.SID, r.SID)
+		}
+		if _, err := s.asks("web", want.Password, "USE [orders]"); err != nil {
+			t.Errorf("its user is another one's: %v", err)
+		}
+	})
 }
 
 func TestLoginTask_UsersOfEachKind(t *testing.T) {
 	t.Parallel()
-	s := startApplicationServer(t, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'", "CREATE LOGIN [other] WITH PASSWORD = N'First;Passw0rd'",
-		"CREATE DATABASE [owned]", "ALTER AUTHORIZATION ON DATABASE::[owned] TO [web]",
-		"CREATE DATABASE [named]", "USE [named]; CREATE USER [shop] FOR LOGIN [web]",
-		"CREATE DATABASE [restored]", "USE [restored]; CREATE USER [web] FOR LOGIN [web]",
-		"CREATE DATABASE [taken]", "USE [taken]; CREATE USER [web] FOR LOGIN [other]",
-		"CREATE DATABASE [strong]", "ALTER DATABASE [strong] SET TRUSTWORTHY ON")
-	writer := []string{"db_datawriter"}
-	want := ag.LoginTask{Name: "web", Password: "First;Passw0rd", Apply: true, Databases: []ag.LoginDatabase{{Name: "owned", Roles: writer}, {Name: "named", Roles: writer}}}
-	s.done(want)
-	if got, err := s.asks("web", want.Password, "USE [named]; SELECT USER_NAME() + CONVERT(nvarchar(1), IS_MEMBER(N'db_datawriter')) AS answer"); err != nil || got != "shop1" {
-		t.Errorf("a user of another name: %q, %v", got, err)
-	}
-	want.Databases = []ag.LoginDatabase{{Name: "taken", Roles: writer}, {Name: "strong", Roles: writer}}
-	s.waits(want, ag.ReasonNameTaken)
-	if got, err := s.asks("web", want.Password, "USE [strong]; SELECT USER_NAME() AS answer"); err != nil || got != "web" {
-		t.Errorf("a database beside one with an error: %q, %v", got, err)
-	}
-	want.Databases = []ag.LoginDatabase{{Name: "strong", Roles: []string{"db_owner"}}}
-	s.waits(want, ag.ReasonRoleRefused)
-	s.run("ALTER DATABASE [strong] SET TRUSTWORTHY OFF")
-	s.done(want)
+	synctest.Test(t, func(t *testing.T) {
+		s := startApplicationServer(t, "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'", "CREATE LOGIN [other] WITH PASSWORD = N'First;Passw0rd'",
+			"CREATE DATABASE [owned]", "ALTER AUTHORIZATION ON DATABASE::[owned] TO [web]",
+			"CREATE DATABASE [named]", "USE [named]; CREATE USER [shop] FOR LOGIN [web]",
+			"CREATE DATABASE [restored]", "USE [restored]; CREATE USER [web] FOR LOGIN [web]",
+			"CREATE DATABASE [taken]", "USE [taken]; CREATE USER [web] FOR LOGIN [other]",
+			"CREATE DATABASE [strong]", "ALTER DATABASE [strong] SET TRUSTWORTHY ON")
+		writer := []string{"db_datawriter"}
+		want := ag.LoginTask{Name: "web", Password: "First;Passw0rd", Apply: true, Databases: []ag.LoginDatabase{{Name: "owned", Roles: writer}, {Name: "named", Roles: writer}}}
+		s.done(want)
+		if got, err := s.asks("web", want.Password, "USE [named]; SELECT USER_NAME() + CONVERT(nvarchar(1), IS_MEMBER(N'db_datawriter')) AS answer"); err != nil || got != "shop1" {
+			t.Errorf("a user of another name: %q, %v", got, err)
+		}
+		want.Databases = []ag.LoginDatabase{{Name: "taken", Roles: writer}, {Name: "strong", Roles: writer}}
+		s.waits(want, ag.ReasonNameTaken)
+		if got, err := s.asks("web", want.Password, "USE [strong]; SELECT USER_NAME() AS answer"); err != nil || got != "web" {
+			t.Errorf("a database beside one with an error: %q, %v", got, err)
+		}
+		want.Databases = []ag.LoginDatabase{{Name: "strong", Roles: []string{"db_owner"}}}
+		s.waits(want, ag.ReasonRoleRefused)
+		s.run("ALTER DATABASE [strong] SET TRUSTWORTHY OFF")
+		s.done(want)
 
-	// Another login of that name, as on a server to which the database was restored.
-	s.run("ALTER AUTHORIZATION ON DATABASE::[owned] TO [sa]", "DROP LOGIN [web]", "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'")
-	want.Apply, want.Databases = false, []ag.LoginDatabase{{Name: "restored", Roles: writer}}
-	if _, err := s.asks("web", want.Password, "USE [restored]"); err == nil {
-		t.Fatal("the user is no orphan")
-	}
-	s.done(want)
-	if got, err := s.asks("web", want.Password, "USE [restored]; SELECT CONVERT(nvarchar(1), IS_MEMBER(N'db_datawriter')) AS answer"); err != nil || got != "1" {
-		t.Errorf("after a restore: %q, %v", got, err)
-	}
+		// Another login of that name, as on a server to which the database was restored.
+		s.run("ALTER AUTHORIZATION ON DATABASE::[owned] TO [sa]", "DROP LOGIN [web]", "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'")
+		want.Apply, want.Databases = false, []ag.LoginDatabase{{Name: "restored", Roles: writer}}
+		if _, err := s.asks("web", want.Password, "USE [restored]"); err == nil {
+			t.Fatal("the user is no orphan")
+		}
+		s.done(want)
+		if got, err := s.asks("web", want.Password, "USE [restored]; SELECT CONVERT(nvarchar(1), IS_MEMBER(N'db_datawriter')) AS answer"); err != nil || got != "1" {
+			t.Errorf("after a restore: %q, %v", got, err)
+		}
+	})
 }
 
 func TestLoginTask_DropsWhatNobodyUses(t *testing.T) {
 	t.Parallel()
-	s := startApplicationServer(t)
-	r := s.done(ag.LoginTask{Name: "web", Password: "First;Passw0rd"})
-	c, err := s.m.Dial(t.Context(), "web", "First;Passw0rd")
-	if err != nil {
-		t.Fatal(err)
-	}
-	gone := ag.LoginTask{Name: "web", SID: r.SID, Delete: true}
-	s.waits(gone, ag.ReasonInUse)
-	_ = c.Close()
-	deadline := time.Now().Add(10 * time.Second)
-	for {
-		if _, err = s.m.workOnLogin(t.Context(), gone); err == nil {
-			break
-		}
-		if time.Now().After(deadline) {
+	synctest.Test(t, func(t *testing.T) {
+		s := startApplicationServer(t)
+		r := s.done(ag.LoginTask{Name: "web", Password: "First;Passw0rd"})
+		c, err := s.m.Dial(t.Context(), "web", "First;Passw0rd")
+		if err != nil {
 			t.Fatal(err)
 		}
-	}
-	if _, err = s.asks("web", "First;Passw0rd", "SELECT N'' AS answer"); err == nil {
-		t.Error("it is still there")
-	}
+		gone := ag.LoginTask{Name: "web", SID: r.SID, Delete: true}
+		s.waits(gone, ag.ReasonInUse)
+		_ = c.Close()
+		deadline := time.Now().Add(10 * time.Second)
+		for {
+			if _, err = s.m.workOnLogin(t.Context(), gone); err == nil {
+				break
+			}
+			if time.Now().After(deadline) {
+				t.Fatal(err)
+			}
+		}
+		if _, err = s.asks("web", "First;Passw0rd", "SELECT N'' AS answer"); err == nil {
+			t.Error("it is still there")
+		}
+	})
 }
 
 // askedBy asks in the name of one replica.
@@ -279,54 +292,56 @@ func (a askedBy) Objects(ctx context.Context, p managerapi.Peer, r managerapi.Ob
 
 func TestLoginTask_TellsWhichReplicasHaveTheLogin(t *testing.T) {
 	t.Parallel()
-	g := startLoginGroup(t)
-	for _, m := range g.managers {
-		m.lists = askedBy{g, m.Identity.Pod}
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	var wg sync.WaitGroup
-	wg.Go(func() { g.managers[0].LoginTaskRounds(ctx) })
-	defer wg.Wait()
-	defer cancel()
-	want := ag.LoginTask{Name: "web", Password: ag.Password(printable()), Databases: []ag.LoginDatabase{{Name: "orders"}}}
-	var last ag.TaskAnswer
-	ask := func(i int) ag.TaskAnswer {
-		t.Helper()
-		a := g.managers[i].AskLoginTask(ag.Task{ID: "1", Kind: ag.TaskLogin, AGUID: g.managers[i].Config.UID, Epoch: g.epoch, Login: &want})
-		if a.State != ag.TaskRunning {
-			last = a
+	synctest.Test(t, func(t *testing.T) {
+		g := startLoginGroup(t)
+		for _, m := range g.managers {
+			m.lists = askedBy{g, m.Identity.Pod}
 		}
-		return a
-	}
-	g.until("the first answer", func() bool { return ask(0).State == ag.TaskDone })
-	if len(last.Login.Behind) != 2 {
-		t.Errorf("nobody can have it yet: %+v", last.Login)
-	}
-	everywhere := func() bool {
-		return ask(0).State == ag.TaskDone && len(last.Login.Behind)+len(last.Login.Silent) == 0
-	}
-	g.until("all have it", everywhere)
-	for _, m := range g.managers {
-		if _, err := asApplication(t.Context(), m, "web", want.Password, "SELECT N'' AS answer"); err != nil {
-			t.Errorf("on %s: %v", m.Identity.Pod, err)
+		ctx, cancel := context.WithCancel(t.Context())
+		var wg sync.WaitGroup
+		wg.Go(func() { g.managers[0].LoginTaskRounds(ctx) })
+		defer wg.Wait()
+		defer cancel()
+		want := ag.LoginTask{Name: "web", Password: ag.Password(printable()), Databases: []ag.LoginDatabase{{Name: "orders"}}}
+		var last ag.TaskAnswer
+		ask := func(i int) ag.TaskAnswer {
+			t.Helper()
+			a := g.managers[i].AskLoginTask(ag.Task{ID: "1", Kind: ag.TaskLogin, AGUID: g.managers[i].Config.UID, Epoch: g.epoch, Login: &want})
+			if a.State != ag.TaskRunning {
+				last = a
+			}
+			return a
 		}
-	}
-	want.Earlier, want.Password, want.SID = []ag.Password{want.Password}, "Second;Passw0rd", last.Login.SID
-	g.until("the new password is set", func() bool { return ask(0).State == ag.TaskDone })
-	g.until("all have the new password", everywhere)
-	for _, m := range g.managers {
-		if _, err := asApplication(t.Context(), m, "web", want.Password, "SELECT N'' AS answer"); err != nil {
-			t.Errorf("on %s with the new password: %v", m.Identity.Pod, err)
+		g.until("the first answer", func() bool { return ask(0).State == ag.TaskDone })
+		if len(last.Login.Behind) != 2 {
+			t.Errorf("nobody can have it yet: %+v", last.Login)
 		}
-	}
-	g.run(0, "DROP LOGIN [web]")
-	g.until("the drop is known", func() bool { a := ask(0); return a.State == ag.TaskFailed && a.Error.Kind == ag.ErrPerson })
-	if reason, _ := ag.PersonNeeded(last.Error.Message); reason != ag.ReasonDropped {
-		t.Errorf("a dropped login: %v", last.Error)
-	}
-	if strings.Contains(g.log.String(), "Second;") {
-		t.Error("the log has the password")
-	}
+		everywhere := func() bool {
+			return ask(0).State == ag.TaskDone && len(last.Login.Behind)+len(last.Login.Silent) == 0
+		}
+		g.until("all have it", everywhere)
+		for _, m := range g.managers {
+			if _, err := asApplication(t.Context(), m, "web", want.Password, "SELECT N'' AS answer"); err != nil {
+				t.Errorf("on %s: %v", m.Identity.Pod, err)
+			}
+		}
+		want.Earlier, want.Password, want.SID = []ag.Password{want.Password}, "Second;Passw0rd", last.Login.SID
+		g.until("the new password is set", func() bool { return ask(0).State == ag.TaskDone })
+		g.until("all have the new password", everywhere)
+		for _, m := range g.managers {
+			if _, err := asApplication(t.Context(), m, "web", want.Password, "SELECT N'' AS answer"); err != nil {
+				t.Errorf("on %s with the new password: %v", m.Identity.Pod, err)
+			}
+		}
+		g.run(0, "DROP LOGIN [web]")
+		g.until("the drop is known", func() bool { a := ask(0); return a.State == ag.TaskFailed && a.Error.Kind == ag.ErrPerson })
+		if reason, _ := ag.PersonNeeded(last.Error.Message); reason != ag.ReasonDropped {
+			t.Errorf("a dropped login: %v", last.Error)
+		}
+		if strings.Contains(g.log.String(), "Second;") {
+			t.Error("the log has the password")
+		}
+	})
 }
 
 func TestLoginTask_DoesNotWaitForARemovedReplica(t *testing.T) {

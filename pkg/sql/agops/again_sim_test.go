@@ -3,6 +3,7 @@ package agops_test
 import (
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -18,42 +19,46 @@ func (b *bench) forgotten() {
 
 func TestOnServersAGroupMadeAgainWithABlankVolumeWaitsForAPersonsWord(t *testing.T) {
 	t.Parallel()
-	b := startBench(t, 3, "app")
-	e := b.engine()
-	b.until("the group", e, 90*time.Second, inStep("ag1-0"))
-	for i := range 3 {
-		b.kill(i)
-	}
-	b.replaceVolume(0)
-	b.start(1)
-	b.start(2)
-	b.forgotten()
-	e = b.engine()
-	r := b.until("the block", e, 60*time.Second, func(r agops.Report) bool { return len(r.Decision.Blocks) > 0 })
-	if p := r.Snapshot.Primaries(); len(p) != 0 {
-		t.Fatalf("%v was promoted, and the blank volume may have been the only one with the last commits", p)
-	}
-	b.mu.Lock()
-	b.request = &ag.Request{ID: "go-on", Kind: "failover", Target: "ag1-1", AllowDataLoss: true}
-	b.mu.Unlock()
-	b.until("the group again, with a copy on the blank volume", e, 90*time.Second, func(r agops.Report) bool {
-		p, x := r.Snapshot.Primaries(), r.Snapshot.Find("ag1-0")
-		return len(p) == 1 && p[0] == "ag1-1" && x.Remote != nil && len(x.Remote.Databases) == 1 && x.Remote.Databases[0].Sync == ag.SyncSynchronized
+	synctest.Test(t, func(t *testing.T) {
+		b := startBench(t, 3, "app")
+		e := b.engine()
+		b.until("the group", e, 90*time.Second, inStep("ag1-0"))
+		for i := range 3 {
+			b.kill(i)
+		}
+		b.replaceVolume(0)
+		b.start(1)
+		b.start(2)
+		b.forgotten()
+		e = b.engine()
+		r := b.until("the block", e, 60*time.Second, func(r agops.Report) bool { return len(r.Decision.Blocks) > 0 })
+		if p := r.Snapshot.Primaries(); len(p) != 0 {
+			t.Fatalf("%v was promoted, and the blank volume may have been the only one with the last commits", p)
+		}
+		b.mu.Lock()
+		b.request = &ag.Request{ID: "go-on", Kind: "failover", Target: "ag1-1", AllowDataLoss: true}
+		b.mu.Unlock()
+		b.until("the group again, with a copy on the blank volume", e, 90*time.Second, func(r agops.Report) bool {
+			p, x := r.Snapshot.Primaries(), r.Snapshot.Find("ag1-0")
+			return len(p) == 1 && p[0] == "ag1-1" && x.Remote != nil && len(x.Remote.Databases) == 1 && x.Remote.Databases[0].Sync == ag.SyncSynchronized
+		})
 	})
 }
 
 func TestOnServersARequestIsAnsweredWhereTheGroupCannotBeMade(t *testing.T) {
 	t.Parallel()
-	b := startBench(t, 2, "app")
-	e := b.engine()
-	b.until("the group", e, 90*time.Second, inStep("ag1-0"))
-	b.kill(0)
-	b.kill(1)
-	b.start(1)
-	b.forgotten()
-	b.request = &ag.Request{ID: "move", Kind: "failover", Target: "ag1-1"}
-	r := b.until("an answer", b.engine(), 60*time.Second, func(r agops.Report) bool { return r.Memory.LastResult != nil })
-	if got := r.Memory.LastResult; got.ID != "move" || got.Result != "Refused" || !strings.Contains(got.Message, "ag1-0 does not answer") {
-		t.Errorf("answer %+v", got)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		b := startBench(t, 2, "app")
+		e := b.engine()
+		b.until("the group", e, 90*time.Second, inStep("ag1-0"))
+		b.kill(0)
+		b.kill(1)
+		b.start(1)
+		b.forgotten()
+		b.request = &ag.Request{ID: "move", Kind: "failover", Target: "ag1-1"}
+		r := b.until("an answer", b.engine(), 60*time.Second, func(r agops.Report) bool { return r.Memory.LastResult != nil })
+		if got := r.Memory.LastResult; got.ID != "move" || got.Result != "Refused" || !strings.Contains(got.Message, "ag1-0 does not answer") {
+			t.Errorf("answer %+v", got)
+		}
+	})
 }

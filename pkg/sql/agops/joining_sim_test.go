@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -32,13 +33,15 @@ const backupsOfApp = "SELECT COUNT(*) FROM msdb.dbo.backupset AS b JOIN msdb.dbo
 
 func TestOnServersANewDatabaseBelongsToSAEverywhere(t *testing.T) {
 	t.Parallel()
-	b := startBench(t, 2, "app")
-	b.until("the group", b.engine(), 90*time.Second, inStep("ag1-0"))
-	for i := range b.cluster.Nodes {
-		if owner := b.ask(i, "SELECT SUSER_SNAME(owner_sid) FROM sys.databases WHERE name = N'app'"); owner != "sa" {
-			t.Errorf("on ag1-%d it belongs to %q", i, owner)
+	synctest.Test(t, func(t *testing.T) {
+		b := startBench(t, 2, "app")
+		b.until("the group", b.engine(), 90*time.Second, inStep("ag1-0"))
+		for i := range b.cluster.Nodes {
+			if owner := b.ask(i, "SELECT SUSER_SNAME(owner_sid) FROM sys.databases WHERE name = N'app'"); owner != "sa" {
+				t.Errorf("on ag1-%d it belongs to %q", i, owner)
+			}
 		}
-	}
+	})
 }
 
 // The spec spells the name otherwise, and the owner's backups go on to be of use.
@@ -57,53 +60,57 @@ func TestOnServersADatabaseOfSomebodyElseJoinsWithItsBackups(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			b := startBench(t, 2)
-			e := b.engine()
-			b.until("the group", e, 90*time.Second, made)
-			b.asSA(0, "CREATE LOGIN [ann] WITH PASSWORD = N'Ann;Passw0rd'", "CREATE DATABASE [App]", "ALTER AUTHORIZATION ON DATABASE::[App] TO [ann]")
-			for i := range x.before {
-				x.before[i] = strings.ReplaceAll(x.before[i], "/var/opt/mssql/data", b.cluster.Nodes[0].Dir)
-			}
-			b.asSA(0, x.before...)
-			b.policy.Databases = []string{"app"}
-			b.until("the database on both", e, 90*time.Second, func(r agops.Report) bool {
-				return inStep("ag1-0")(r) && len(r.Snapshot.Find("ag1-1").Local.Databases) == 1
+			synctest.Test(t, func(t *testing.T) {
+				b := startBench(t, 2)
+				e := b.engine()
+				b.until("the group", e, 90*time.Second, made)
+				b.asSA(0, "CREATE LOGIN [ann] WITH PASSWORD = N'Ann;Passw0rd'", "CREATE DATABASE [App]", "ALTER AUTHORIZATION ON DATABASE::[App] TO [ann]")
+				for i := range x.before {
+					x.before[i] = strings.ReplaceAll(x.before[i], "/var/opt/mssql/data", b.cluster.Nodes[0].Dir)
+				}
+				b.asSA(0, x.before...)
+				b.policy.Databases = []string{"app"}
+				b.until("the database on both", e, 90*time.Second, func(r agops.Report) bool {
+					return inStep("ag1-0")(r) && len(r.Snapshot.Find("ag1-1").Local.Databases) == 1
+				})
+				if n := b.ask(0, "SELECT COUNT(*) FROM sys.databases WHERE database_id > 4"); n != "1" {
+					t.Errorf("there are %s databases", n)
+				}
+				if owner := b.ask(0, "SELECT SUSER_SNAME(owner_sid) FROM sys.databases WHERE name = N'App'"); owner != "ann" {
+					t.Errorf("it belongs to %q", owner)
+				}
+				if n := b.ask(0, backupsOfApp+"b.type = 'D'"); n != x.full {
+					t.Errorf("there are %s full backups, want %s", n, x.full)
+				}
+				kept := agops.KeptBackups(b.memory)
+				if x.files == "" && len(kept) != 0 || x.files != "" && (len(kept) != 1 || !strings.Contains(kept[0], x.files+" on ag1-0")) {
+					t.Errorf("people are told to keep %q", kept)
+				}
 			})
-			if n := b.ask(0, "SELECT COUNT(*) FROM sys.databases WHERE database_id > 4"); n != "1" {
-				t.Errorf("there are %s databases", n)
-			}
-			if owner := b.ask(0, "SELECT SUSER_SNAME(owner_sid) FROM sys.databases WHERE name = N'App'"); owner != "ann" {
-				t.Errorf("it belongs to %q", owner)
-			}
-			if n := b.ask(0, backupsOfApp+"b.type = 'D'"); n != x.full {
-				t.Errorf("there are %s full backups, want %s", n, x.full)
-			}
-			kept := agops.KeptBackups(b.memory)
-			if x.files == "" && len(kept) != 0 || x.files != "" && (len(kept) != 1 || !strings.Contains(kept[0], x.files+" on ag1-0")) {
-				t.Errorf("people are told to keep %q", kept)
-			}
 		})
 	}
 }
 
 func TestOnServersADatabaseWithoutACopyInTimeLeavesTheGroupAgain(t *testing.T) {
 	t.Parallel()
-	b := startBench(t, 2)
-	e := b.engine()
-	b.until("the group", e, 90*time.Second, made)
-	b.asSA(0, "EXEC mssqlsim.fault @kind = 'seedstall', @on = '1'")
-	b.policy.Databases = []string{"app"}
-	r := b.until("the database to be taken out", e, 90*time.Second, func(r agops.Report) bool {
-		return slices.ContainsFunc(r.Memory.Setup, func(s ag.SetupStep) bool { return strings.Contains(s.LastError, "taken out again") })
+	synctest.Test(t, func(t *testing.T) {
+		b := startBench(t, 2)
+		e := b.engine()
+		b.until("the group", e, 90*time.Second, made)
+		b.asSA(0, "EXEC mssqlsim.fault @kind = 'seedstall', @on = '1'")
+		b.policy.Databases = []string{"app"}
+		r := b.until("the database to be taken out", e, 90*time.Second, func(r agops.Report) bool {
+			return slices.ContainsFunc(r.Memory.Setup, func(s ag.SetupStep) bool { return strings.Contains(s.LastError, "taken out again") })
+		})
+		if n := b.ask(0, "SELECT COUNT(*) FROM sys.availability_databases_cluster"); n != "0" {
+			t.Errorf("%s databases are in the group: %+v", n, r.Setup)
+		}
+		if a := b.finish("ag1-0", ag.DatabaseTask{Group: "ag1", Name: "app"}); a.State != ag.TaskFailed || !strings.Contains(a.Error.Message, "taken out again") {
+			t.Errorf("whoever asks meanwhile hears %+v", a)
+		}
+		b.asSA(0, "EXEC mssqlsim.fault @kind = 'seedstall', @on = '0'")
+		b.until("the database on both", e, 90*time.Second, inStep("ag1-0"))
 	})
-	if n := b.ask(0, "SELECT COUNT(*) FROM sys.availability_databases_cluster"); n != "0" {
-		t.Errorf("%s databases are in the group: %+v", n, r.Setup)
-	}
-	if a := b.finish("ag1-0", ag.DatabaseTask{Group: "ag1", Name: "app"}); a.State != ag.TaskFailed || !strings.Contains(a.Error.Message, "taken out again") {
-		t.Errorf("whoever asks meanwhile hears %+v", a)
-	}
-	b.asSA(0, "EXEC mssqlsim.fault @kind = 'seedstall', @on = '0'")
-	b.until("the database on both", e, 90*time.Second, inStep("ag1-0"))
 }
 
 // After CREATE DATABASE the primary moved: what is left there is empty, and blocks the copy.
@@ -120,24 +127,26 @@ func TestOnServersWhatIsInTheWayOfACopyIsDroppedOnlyWhenItIsOursAndEmpty(t *test
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			b := startBench(t, 2)
-			e := b.engine()
-			b.until("the group", e, 90*time.Second, made)
-			b.asSA(1, x.there...)
-			b.policy.Databases = []string{"app"}
-			if !x.stays {
-				b.until("the database on both", e, 90*time.Second, inStep("ag1-0"))
-				return
-			}
-			r := b.until("a person to be asked", e, 60*time.Second, func(r agops.Report) bool {
-				return slices.ContainsFunc(r.Setup.Blocks, func(x ag.Block) bool { return x.Reason == ag.ReasonCopyInTheWay && x.Replica == "ag1-1" })
+			synctest.Test(t, func(t *testing.T) {
+				b := startBench(t, 2)
+				e := b.engine()
+				b.until("the group", e, 90*time.Second, made)
+				b.asSA(1, x.there...)
+				b.policy.Databases = []string{"app"}
+				if !x.stays {
+					b.until("the database on both", e, 90*time.Second, inStep("ag1-0"))
+					return
+				}
+				r := b.until("a person to be asked", e, 60*time.Second, func(r agops.Report) bool {
+					return slices.ContainsFunc(r.Setup.Blocks, func(x ag.Block) bool { return x.Reason == ag.ReasonCopyInTheWay && x.Replica == "ag1-1" })
+				})
+				if m := r.Setup.Blocks[0].Message; !strings.Contains(m, "DROP DATABASE [app]") || !strings.Contains(m, "MODIFY NAME") {
+					t.Errorf("the ways out are missing: %s", m)
+				}
+				if n := b.ask(1, "SELECT COUNT(*) FROM sys.databases WHERE name = N'app'"); n != "1" {
+					t.Error("it was dropped")
+				}
 			})
-			if m := r.Setup.Blocks[0].Message; !strings.Contains(m, "DROP DATABASE [app]") || !strings.Contains(m, "MODIFY NAME") {
-				t.Errorf("the ways out are missing: %s", m)
-			}
-			if n := b.ask(1, "SELECT COUNT(*) FROM sys.databases WHERE name = N'app'"); n != "1" {
-				t.Error("it was dropped")
-			}
 		})
 	}
 }
@@ -149,26 +158,28 @@ func TestOnServersWhatWasLeftOfADatabaseKeepsTheNewPrimaryOpen(t *testing.T) {
 	for name, readings := range map[string]engine.Readings{"ONLINE": {}, "RESTORING": {RemovedRestoring: true}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			b := startBenchWith(t, readings, 2, "app", "old")
-			e := b.engine()
-			b.until("the group", e, 90*time.Second, inStep("ag1-0"))
-			b.policy.Databases = []string{"app"}
-			b.asSA(0, "ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [old]", "DROP DATABASE [old]")
-			b.request = &ag.Request{ID: "move", Kind: "failover", Target: "ag1-1"}
-			b.until("the switchover", e, 90*time.Second, inStep("ag1-1"))
-			b.policy.Databases = []string{"app", "old"}
-			r := b.until("a person to be asked", e, 60*time.Second, func(r agops.Report) bool {
-				return slices.ContainsFunc(r.Setup.Blocks, func(x ag.Block) bool { return x.Reason == ag.ReasonCopyInTheWay })
-			})
-			if m := r.Setup.Blocks[0].Message; !strings.Contains(m, "DROP DATABASE [old]") || !strings.Contains(m, "RESTORE DATABASE [old] WITH RECOVERY") {
-				t.Errorf("the ways out are missing: %s", m)
-			}
-			if n := b.ask(1, "SELECT COUNT(*) FROM sys.availability_databases_cluster"); n != "1" {
-				t.Errorf("%s databases are in the group", n)
-			}
-			b.asSA(1, "RESTORE DATABASE [old] WITH RECOVERY")
-			b.until("what was left, opened by a person", e, 90*time.Second, func(agops.Report) bool {
-				return b.ask(1, "SELECT COUNT(*) FROM sys.availability_databases_cluster") == "2"
+			synctest.Test(t, func(t *testing.T) {
+				b := startBenchWith(t, readings, 2, "app", "old")
+				e := b.engine()
+				b.until("the group", e, 90*time.Second, inStep("ag1-0"))
+				b.policy.Databases = []string{"app"}
+				b.asSA(0, "ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [old]", "DROP DATABASE [old]")
+				b.request = &ag.Request{ID: "move", Kind: "failover", Target: "ag1-1"}
+				b.until("the switchover", e, 90*time.Second, inStep("ag1-1"))
+				b.policy.Databases = []string{"app", "old"}
+				r := b.until("a person to be asked", e, 60*time.Second, func(r agops.Report) bool {
+					return slices.ContainsFunc(r.Setup.Blocks, func(x ag.Block) bool { return x.Reason == ag.ReasonCopyInTheWay })
+				})
+				if m := r.Setup.Blocks[0].Message; !strings.Contains(m, "DROP DATABASE [old]") || !strings.Contains(m, "RESTORE DATABASE [old] WITH RECOVERY") {
+					t.Errorf("the ways out are missing: %s", m)
+				}
+				if n := b.ask(1, "SELECT COUNT(*) FROM sys.availability_databases_cluster"); n != "1" {
+					t.Errorf("%s databases are in the group", n)
+				}
+				b.asSA(1, "RESTORE DATABASE [old] WITH RECOVERY")
+				b.until("what was left, opened by a person", e, 90*time.Second, func(agops.Report) bool {
+					return b.ask(1, "SELECT COUNT(*) FROM sys.availability_databases_cluster") == "2"
+				})
 			})
 		})
 	}
@@ -180,21 +191,23 @@ func TestOnServersADatabaseThatWasTakenOutComesBack(t *testing.T) {
 	for name, readings := range map[string]engine.Readings{"ONLINE": {}, "RESTORING": {RemovedRestoring: true}} {
 		t.Run("what is left reads "+name, func(t *testing.T) {
 			t.Parallel()
-			b := startBenchWith(t, readings, 2, "app")
-			e := b.engine()
-			b.until("the database on both", e, 90*time.Second, inStep("ag1-0"))
-			b.asSA(0, "ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [app]")
-			if name == "ONLINE" { // it may be the last copy of something: a person decides
-				r := b.until("a person to be asked", e, 60*time.Second, func(r agops.Report) bool {
-					return slices.ContainsFunc(r.Setup.Blocks, func(x ag.Block) bool { return x.Reason == ag.ReasonCopyInTheWay && x.Replica == "ag1-1" })
-				})
-				if m := r.Setup.Blocks[0].Message; !strings.Contains(m, "DROP DATABASE [app]") || strings.Contains(m, "MODIFY NAME") {
-					t.Errorf("the way out is not the right one: %s", m)
+			synctest.Test(t, func(t *testing.T) {
+				b := startBenchWith(t, readings, 2, "app")
+				e := b.engine()
+				b.until("the database on both", e, 90*time.Second, inStep("ag1-0"))
+				b.asSA(0, "ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [app]")
+				if name == "ONLINE" { // it may be the last copy of something: a person decides
+					r := b.until("a person to be asked", e, 60*time.Second, func(r agops.Report) bool {
+						return slices.ContainsFunc(r.Setup.Blocks, func(x ag.Block) bool { return x.Reason == ag.ReasonCopyInTheWay && x.Replica == "ag1-1" })
+					})
+					if m := r.Setup.Blocks[0].Message; !strings.Contains(m, "DROP DATABASE [app]") || strings.Contains(m, "MODIFY NAME") {
+						t.Errorf("the way out is not the right one: %s", m)
+					}
+					b.asSA(1, "DROP DATABASE [app]")
 				}
-				b.asSA(1, "DROP DATABASE [app]")
-			}
-			b.until("the database on both again", e, 120*time.Second, func(r agops.Report) bool {
-				return inStep("ag1-0")(r) && b.ask(1, "SELECT COUNT(*) FROM sys.databases WHERE name = N'app' AND replica_id IS NOT NULL") == "1"
+				b.until("the database on both again", e, 120*time.Second, func(r agops.Report) bool {
+					return inStep("ag1-0")(r) && b.ask(1, "SELECT COUNT(*) FROM sys.databases WHERE name = N'app' AND replica_id IS NOT NULL") == "1"
+				})
 			})
 		})
 	}
@@ -204,20 +217,22 @@ func TestOnServersADatabaseThatWasTakenOutComesBack(t *testing.T) {
 // only a restart ends that.
 func TestOnServersACopyThatHasOnlySaidToJoinNeedsARestart(t *testing.T) {
 	t.Parallel()
-	b := startBenchWith(t, engine.Readings{RemovedRestoring: true}, 2, "app")
-	e := b.engine()
-	b.until("the database on both", e, 90*time.Second, inStep("ag1-0"))
-	b.asSA(1, "EXEC mssqlsim.fault @kind = 'membership', @on = '1'")
-	b.asSA(0, "ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [app]")
-	b.until("a person to be asked", e, 60*time.Second, func(r agops.Report) bool {
-		return slices.ContainsFunc(r.Setup.Blocks, func(x ag.Block) bool {
-			return x.Reason == ag.ReasonCopyInTheWay && x.Replica == "ag1-1" && strings.Contains(x.Message, "restart")
+	synctest.Test(t, func(t *testing.T) {
+		b := startBenchWith(t, engine.Readings{RemovedRestoring: true}, 2, "app")
+		e := b.engine()
+		b.until("the database on both", e, 90*time.Second, inStep("ag1-0"))
+		b.asSA(1, "EXEC mssqlsim.fault @kind = 'membership', @on = '1'")
+		b.asSA(0, "ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [app]")
+		b.until("a person to be asked", e, 60*time.Second, func(r agops.Report) bool {
+			return slices.ContainsFunc(r.Setup.Blocks, func(x ag.Block) bool {
+				return x.Reason == ag.ReasonCopyInTheWay && x.Replica == "ag1-1" && strings.Contains(x.Message, "restart")
+			})
 		})
-	})
-	b.kill(1)
-	b.start(1)
-	b.until("the database on both again", e, 120*time.Second, func(r agops.Report) bool {
-		return inStep("ag1-0")(r) && b.ask(1, "SELECT COUNT(*) FROM sys.databases WHERE name = N'app' AND replica_id IS NOT NULL") == "1"
+		b.kill(1)
+		b.start(1)
+		b.until("the database on both again", e, 120*time.Second, func(r agops.Report) bool {
+			return inStep("ag1-0")(r) && b.ask(1, "SELECT COUNT(*) FROM sys.databases WHERE name = N'app' AND replica_id IS NOT NULL") == "1"
+		})
 	})
 }
 
@@ -229,15 +244,17 @@ func TestOnServersTheFirstDatabaseIsOpenAsSoonAsOneReplicaHasIt(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			b := startBenchWith(t, readings, 2)
-			e := b.engine()
-			b.until("the group", e, 90*time.Second, made)
-			b.raise(0, 1)
-			b.policy.Databases = []string{"app"}
-			began := time.Now()
-			b.until("the database on both", e, 20*time.Second, inStep("ag1-0"))
-			b.asSA(0, "USE [app]; CREATE TABLE t (v int)")
-			t.Logf("open after %s", time.Since(began))
+			synctest.Test(t, func(t *testing.T) {
+				b := startBenchWith(t, readings, 2)
+				e := b.engine()
+				b.until("the group", e, 90*time.Second, made)
+				b.raise(0, 1)
+				b.policy.Databases = []string{"app"}
+				began := time.Now()
+				b.until("the database on both", e, 20*time.Second, inStep("ag1-0"))
+				b.asSA(0, "USE [app]; CREATE TABLE t (v int)")
+				t.Logf("open after %s", time.Since(began))
+			})
 		})
 	}
 }
@@ -245,10 +262,12 @@ func TestOnServersTheFirstDatabaseIsOpenAsSoonAsOneReplicaHasIt(t *testing.T) {
 // Instance managers of release 0.1.0 know no tasks: the operator's own login lets databases join.
 func TestOnServersADatabaseJoinsWhereManagersAreOlder(t *testing.T) {
 	t.Parallel()
-	b := startBench(t, 2, "app")
-	b.level = 0
-	b.until("the group", b.engine(), 90*time.Second, inStep("ag1-0"))
-	if len(b.steps) > 0 {
-		t.Errorf("an older manager was asked for %+v", b.steps)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		b := startBench(t, 2, "app")
+		b.level = 0
+		b.until("the group", b.engine(), 90*time.Second, inStep("ag1-0"))
+		if len(b.steps) > 0 {
+			t.Errorf("an older manager was asked for %+v", b.steps)
+		}
+	})
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"k8s.io/utils/clock"
@@ -21,18 +22,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/observe"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/memnet"
 	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 
 const operatorLogin, managerLogin, operatorPassword = "kubectl_mssql", "kubectl_mssql_manager", "Op3rator;Passw0rd{}"
 
-// bench runs the real engine, observer and T-SQL against simulated servers over TDS.
+// bench runs the real engine, observer and T-SQL against simulated servers over TDS, in virtual time.
 // Lease, status, pods and instance managers are in memory; the managers do no more
 // than renew the write lease of the holder.
 type bench struct {
 	t       *testing.T
 	cluster *simserver.Cluster
 	policy  ag.Policy
+	tasks   sync.WaitGroup
 
 	mu      sync.Mutex
 	memory  ag.Memory
@@ -67,7 +70,7 @@ func startBenchWith(t *testing.T, readings engine.Readings, n int, databases ...
 	if testing.Short() {
 		t.Skip("starts servers")
 	}
-	c := simserver.StartCluster(t, n, simserver.ClusterOptions{Name: "ag1", Change: func(_ int, c *simserver.Config) {
+	c := simserver.StartCluster(t, n, simserver.ClusterOptions{Name: "ag1", Network: &memnet.Network{}, Change: func(_ int, c *simserver.Config) {
 		c.Engine.Readings, c.Engine.BackupPath, c.Engine.TimeZone = readings, t.TempDir(), time.FixedZone("", 2*60*60)
 	}})
 	b := &bench{t: t, cluster: c, runs: make([]int, n), ended: make([]string, n), volumes: make([]int, n), labels: make([]ag.Role, n),
@@ -86,7 +89,7 @@ func startBenchWith(t *testing.T, readings engine.Readings, n int, databases ...
 	for i := range c.Nodes {
 		managers.Go(func() { b.manage(ctx, i) })
 	}
-	t.Cleanup(func() { cancel(); managers.Wait() })
+	t.Cleanup(func() { cancel(); managers.Wait(); b.tasks.Wait() })
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Log("\n" + strings.Join(b.log, "\n"))
@@ -96,7 +99,7 @@ func startBenchWith(t *testing.T, readings engine.Readings, n int, databases ...
 }
 
 func (b *bench) dial(ctx context.Context, i int, user, password string) (mssql.Conn, error) {
-	return (&mssql.Dialer{AppName: "test"}).Dial(ctx, "127.0.0.1:"+strconv.Itoa(b.cluster.Nodes[i].Port), mssql.Login{
+	return (&mssql.Dialer{Net: b.cluster.Nodes[i].Network(), AppName: "test"}).Dial(ctx, "127.0.0.1:"+strconv.Itoa(b.cluster.Nodes[i].Port), mssql.Login{
 		User: user, Password: func(context.Context) (string, error) { return password, nil },
 	})
 }
@@ -311,7 +314,7 @@ func (b *bench) join(replica string, t ag.Task) ag.TaskAnswer {
 		b.steps = append(b.steps, a)
 		b.joining[t.ID] = &a
 	}
-	go func() {
+	b.tasks.Go(func() {
 		j := agops.Joining{
 			Dial: func(ctx context.Context) (mssql.Conn, error) {
 				return b.dial(ctx, b.index(replica), "sa", simserver.SAPassword)
@@ -322,13 +325,13 @@ func (b *bench) join(replica string, t ag.Task) ag.TaskAnswer {
 				tell(ag.TaskAnswer{State: ag.TaskRunning, Step: step, Percent: percent})
 			},
 		}
-		backup, err := j.Run(context.Background())
+		backup, err := j.Run(b.t.Context())
 		a := ag.TaskAnswer{State: ag.TaskDone, Backup: backup}
 		if err != nil {
 			a.State, a.Error = ag.TaskFailed, mssql.AsError(err)
 		}
 		tell(a)
-	}()
+	})
 	return *b.joining[t.ID]
 }
 
@@ -445,19 +448,23 @@ func TestOnServersAGroupIsMadeMovedAndSurvivesItsPrimary(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			liveAndMove(t, startBenchWith(t, readings, 3, "app"))
+			synctest.Test(t, func(t *testing.T) {
+				liveAndMove(t, startBenchWith(t, readings, 3, "app"))
+			})
 		})
 	}
 }
 
 func TestOnServersAGroupIsMadeWhereThatNeedsSysadmin(t *testing.T) {
 	t.Parallel()
-	b := startBenchWith(t, engine.Readings{GroupNeedsSysadmin: true}, 2, "app")
-	e := b.engine()
-	b.until("the group", e, 90*time.Second, inStep("ag1-0"))
-	// The login of the operator owns it now, and moves it.
-	b.request = &ag.Request{ID: "move", Kind: "failover", Target: "ag1-1"}
-	b.until("the planned failover", e, 90*time.Second, inStep("ag1-1"))
+	synctest.Test(t, func(t *testing.T) {
+		b := startBenchWith(t, engine.Readings{GroupNeedsSysadmin: true}, 2, "app")
+		e := b.engine()
+		b.until("the group", e, 90*time.Second, inStep("ag1-0"))
+		// The login of the operator owns it now, and moves it.
+		b.request = &ag.Request{ID: "move", Kind: "failover", Target: "ag1-1"}
+		b.until("the planned failover", e, 90*time.Second, inStep("ag1-1"))
+	})
 }
 
 // Somebody else has made the endpoint and the group on the first server, as sa.
@@ -469,28 +476,32 @@ func TestOnServersAnAdoptedGroupTakesReplicas(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			b := startBenchWith(t, readings, 2, "app")
-			b.asSA(0, "CREATE CERTIFICATE theirs WITH SUBJECT = N'theirs'",
-				fmt.Sprintf("CREATE ENDPOINT theirs STATE = STARTED AS TCP (LISTENER_PORT = %d) FOR DATABASE_MIRRORING (ROLE = ALL, AUTHENTICATION = CERTIFICATE theirs, ENCRYPTION = REQUIRED ALGORITHM AES)", b.cluster.Nodes[0].EndpointPort),
-				"CREATE AVAILABILITY GROUP ag1 WITH (CLUSTER_TYPE = EXTERNAL, WRITE_LEASE_VALIDITY = 15) FOR REPLICA ON N'ag1-0' WITH (ENDPOINT_URL = N'"+b.cluster.Nodes[0].EndpointURL()+
-					"', AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, FAILOVER_MODE = EXTERNAL, SEEDING_MODE = AUTOMATIC)")
-			b.asSA(0, append(tsql.OperatorLogin(operatorLogin, operatorPassword, "M4ster;Key{}"), tsql.ManagerLogin(managerLogin, operatorPassword).Text())...) // at each start of a server
-			b.until("the second replica", b.engine(), 60*time.Second, inStep("ag1-0"))
+			synctest.Test(t, func(t *testing.T) {
+				b := startBenchWith(t, readings, 2, "app")
+				b.asSA(0, "CREATE CERTIFICATE theirs WITH SUBJECT = N'theirs'",
+					fmt.Sprintf("CREATE ENDPOINT theirs STATE = STARTED AS TCP (LISTENER_PORT = %d) FOR DATABASE_MIRRORING (ROLE = ALL, AUTHENTICATION = CERTIFICATE theirs, ENCRYPTION = REQUIRED ALGORITHM AES)", b.cluster.Nodes[0].EndpointPort),
+					"CREATE AVAILABILITY GROUP ag1 WITH (CLUSTER_TYPE = EXTERNAL, WRITE_LEASE_VALIDITY = 15) FOR REPLICA ON N'ag1-0' WITH (ENDPOINT_URL = N'"+b.cluster.Nodes[0].EndpointURL()+
+						"', AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, FAILOVER_MODE = EXTERNAL, SEEDING_MODE = AUTOMATIC)")
+				b.asSA(0, append(tsql.OperatorLogin(operatorLogin, operatorPassword, "M4ster;Key{}"), tsql.ManagerLogin(managerLogin, operatorPassword).Text())...) // at each start of a server
+				b.until("the second replica", b.engine(), 60*time.Second, inStep("ag1-0"))
+			})
 		})
 	}
 }
 
 func TestOnServersADatabaseReachesTheFirstPrimaryToo(t *testing.T) {
 	t.Parallel()
-	b := startBench(t, 2)
-	e := b.engine()
-	b.until("the group", e, 90*time.Second, func(r agops.Report) bool { return r.Setup.Done })
-	b.request = &ag.Request{ID: "move", Kind: "failover", Target: "ag1-1"}
-	b.until("the planned failover", e, 90*time.Second, inStep("ag1-1"))
-	b.policy.Databases = []string{"app"}
-	b.until("the database on both", e, 90*time.Second, func(r agops.Report) bool {
-		first := r.Snapshot.Find("ag1-0")
-		return inStep("ag1-1")(r) && first != nil && len(first.Local.Databases) == 1
+	synctest.Test(t, func(t *testing.T) {
+		b := startBench(t, 2)
+		e := b.engine()
+		b.until("the group", e, 90*time.Second, func(r agops.Report) bool { return r.Setup.Done })
+		b.request = &ag.Request{ID: "move", Kind: "failover", Target: "ag1-1"}
+		b.until("the planned failover", e, 90*time.Second, inStep("ag1-1"))
+		b.policy.Databases = []string{"app"}
+		b.until("the database on both", e, 90*time.Second, func(r agops.Report) bool {
+			first := r.Snapshot.Find("ag1-0")
+			return inStep("ag1-1")(r) && first != nil && len(first.Local.Databases) == 1
+		})
 	})
 }
 
@@ -518,24 +529,26 @@ func liveAndMove(t *testing.T, b *bench) {
 // The history of seedings speaks the time of the container's zone.
 func TestOnServersTheTimesOfASeedingAreUTC(t *testing.T) {
 	t.Parallel()
-	b := startBench(t, 2, "app")
-	began := time.Now().Add(-time.Second)
-	b.until("the database on both", b.engine(), 90*time.Second, inStep("ag1-0"))
-	c, err := b.dial(t.Context(), 0, "sa", simserver.SAPassword)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = c.Close() }()
-	results, err := c.Query(t.Context(), tsql.ManagerCopies(b.policy.Group))
-	if err != nil || len(results) != tsql.ManagerCopiesSets || len(results[2].Rows) == 0 {
-		t.Fatalf("%v: %+v", err, results)
-	}
-	row := results[2].Row(0)
-	for _, column := range []string{"start_time", "completion_time"} {
-		if at := row.Time(column); at.Before(began) || at.After(time.Now().Add(time.Second)) {
-			t.Errorf("%s is %s, and now it is %s", column, at, time.Now().UTC())
+	synctest.Test(t, func(t *testing.T) {
+		b := startBench(t, 2, "app")
+		began := time.Now().Add(-time.Second)
+		b.until("the database on both", b.engine(), 90*time.Second, inStep("ag1-0"))
+		c, err := b.dial(t.Context(), 0, "sa", simserver.SAPassword)
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
+		defer func() { _ = c.Close() }()
+		results, err := c.Query(t.Context(), tsql.ManagerCopies(b.policy.Group))
+		if err != nil || len(results) != tsql.ManagerCopiesSets || len(results[2].Rows) == 0 {
+			t.Fatalf("%v: %+v", err, results)
+		}
+		row := results[2].Row(0)
+		for _, column := range []string{"start_time", "completion_time"} {
+			if at := row.Time(column); at.Before(began) || at.After(time.Now().Add(time.Second)) {
+				t.Errorf("%s is %s, and now it is %s", column, at, time.Now().UTC())
+			}
+		}
+	})
 }
 
 func TestOnServersAGroupOfClusterTypeNoneIsMadeAndMoved(t *testing.T) {
@@ -547,18 +560,20 @@ func TestOnServersAGroupOfClusterTypeNoneIsMadeAndMoved(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			b := startBenchWith(t, readings, 2, "app")
-			b.policy.External = false
-			e := b.engine()
-			b.until("the group", e, 90*time.Second, inStep("ag1-0"))
-			b.request = &ag.Request{ID: "move", Kind: "failover", Target: "ag1-1"}
-			b.until("the planned failover", e, 90*time.Second, inStep("ag1-1"))
-			// It comes back as PRIMARY by itself (FG 4.1), in another run of its manager.
-			b.kill(1)
-			b.until("the loss to be seen", e, 60*time.Second, func(r agops.Report) bool { return len(r.Snapshot.Primaries()) == 0 })
-			b.start(1)
-			b.until("the primary's return", e, 120*time.Second, func(r agops.Report) bool {
-				return inStep("ag1-1")(r) && r.Authority.Holder.Nonce == b.nonce(1)
+			synctest.Test(t, func(t *testing.T) {
+				b := startBenchWith(t, readings, 2, "app")
+				b.policy.External = false
+				e := b.engine()
+				b.until("the group", e, 90*time.Second, inStep("ag1-0"))
+				b.request = &ag.Request{ID: "move", Kind: "failover", Target: "ag1-1"}
+				b.until("the planned failover", e, 90*time.Second, inStep("ag1-1"))
+				// It comes back as PRIMARY by itself (FG 4.1), in another run of its manager.
+				b.kill(1)
+				b.until("the loss to be seen", e, 60*time.Second, func(r agops.Report) bool { return len(r.Snapshot.Primaries()) == 0 })
+				b.start(1)
+				b.until("the primary's return", e, 120*time.Second, func(r agops.Report) bool {
+					return inStep("ag1-1")(r) && r.Authority.Holder.Nonce == b.nonce(1)
+				})
 			})
 		})
 	}
@@ -567,100 +582,110 @@ func TestOnServersAGroupOfClusterTypeNoneIsMadeAndMoved(t *testing.T) {
 // The answer to FAILOVER counts, although the group has no write lease to renew before it.
 func TestOnServersARefusedFailoverIsSeenBehindTheLease(t *testing.T) {
 	t.Parallel()
-	b := startBench(t, 2)
-	b.asSA(0, "EXEC sp_configure 'user options', 16384; RECONFIGURE") // XACT_ABORT
-	b.asSA(0, "CREATE AVAILABILITY GROUP ag1 WITH (CLUSTER_TYPE = EXTERNAL) FOR REPLICA ON N'ag1-0' WITH (ENDPOINT_URL = N'"+b.cluster.Nodes[0].EndpointURL()+
-		"', AVAILABILITY_MODE = ASYNCHRONOUS_COMMIT, FAILOVER_MODE = EXTERNAL)", "ALTER AVAILABILITY GROUP ag1 OFFLINE")
-	pod := ag.Pod{Exists: true, UID: "pod", IP: "127.0.0.1"}
-	pass := agops.Pass{
-		Key: key, Policy: b.policy, Swapped: time.Now(), Snapshot: ag.Snapshot{Replicas: []ag.Replica{{Name: "ag1-0", Pod: pod}}},
-		Authority: ag.Authority{Epoch: 1, Holder: ag.Run{Replica: "ag1-0"}, Operation: &ag.Operation{Phase: ag.PhasePromoting, Target: "ag1-0"}},
-	}
-	x := agops.SQLExecutor{Servers: b, Managers: b, Kube: b, Clock: clock.RealClock{}}
-	e := x.Execute(context.Background(), pass, ag.Promote{Replica: "ag1-0", Epoch: 1, Lease: 15 * time.Second})
-	if !e.Has(ag.MsgNotSynchronized) {
-		t.Errorf("FAILOVER was answered %v", e)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		b := startBench(t, 2)
+		b.asSA(0, "EXEC sp_configure 'user options', 16384; RECONFIGURE") // XACT_ABORT
+		b.asSA(0, "CREATE AVAILABILITY GROUP ag1 WITH (CLUSTER_TYPE = EXTERNAL) FOR REPLICA ON N'ag1-0' WITH (ENDPOINT_URL = N'"+b.cluster.Nodes[0].EndpointURL()+
+			"', AVAILABILITY_MODE = ASYNCHRONOUS_COMMIT, FAILOVER_MODE = EXTERNAL)", "ALTER AVAILABILITY GROUP ag1 OFFLINE")
+		pod := ag.Pod{Exists: true, UID: "pod", IP: "127.0.0.1"}
+		pass := agops.Pass{
+			Key: key, Policy: b.policy, Swapped: time.Now(), Snapshot: ag.Snapshot{Replicas: []ag.Replica{{Name: "ag1-0", Pod: pod}}},
+			Authority: ag.Authority{Epoch: 1, Holder: ag.Run{Replica: "ag1-0"}, Operation: &ag.Operation{Phase: ag.PhasePromoting, Target: "ag1-0"}},
+		}
+		x := agops.SQLExecutor{Servers: b, Managers: b, Kube: b, Clock: clock.RealClock{}}
+		e := x.Execute(context.Background(), pass, ag.Promote{Replica: "ag1-0", Epoch: 1, Lease: 15 * time.Second})
+		if !e.Has(ag.MsgNotSynchronized) {
+			t.Errorf("FAILOVER was answered %v", e)
+		}
+	})
 }
 
 func TestOnServersASecondaryComesBackByItself(t *testing.T) {
 	t.Parallel()
-	b := startBench(t, 3, "app")
-	e := b.engine()
-	b.until("the group", e, 90*time.Second, inStep("ag1-0"))
-	b.kill(2)
-	b.until("the loss to be seen", e, 60*time.Second, func(r agops.Report) bool {
-		x := r.Snapshot.Find("ag1-2")
-		return x.Remote != nil && !x.Remote.Connected
+	synctest.Test(t, func(t *testing.T) {
+		b := startBench(t, 3, "app")
+		e := b.engine()
+		b.until("the group", e, 90*time.Second, inStep("ag1-0"))
+		b.kill(2)
+		b.until("the loss to be seen", e, 60*time.Second, func(r agops.Report) bool {
+			x := r.Snapshot.Find("ag1-2")
+			return x.Remote != nil && !x.Remote.Connected
+		})
+		b.start(2)
+		b.until("its return", e, 120*time.Second, inStep("ag1-0"))
 	})
-	b.start(2)
-	b.until("its return", e, 120*time.Second, inStep("ag1-0"))
 }
 
 func TestOnServersAReplicaThatLostItsVolumeIsSeededAgain(t *testing.T) {
 	t.Parallel()
-	b := startBench(t, 3, "app")
-	e := b.engine()
-	b.until("the group", e, 90*time.Second, inStep("ag1-0"))
-	b.raise(0, 1)
-	b.kill(2)
-	b.replaceVolume(2)
-	b.until("its copy to be seeded anew", e, 120*time.Second, func(r agops.Report) bool {
-		x := r.Snapshot.Find("ag1-2")
-		return inStep("ag1-0")(r) && len(x.Local.Databases) == 1 && len(r.Authority.Stale) == 0
-	})
-	for _, m := range b.auth.Rule.Set {
-		if m.Replica == "ag1-2" && m.PVCUID != "pvc-ag1-2-1" {
-			t.Errorf("recorded with the volume %s", m.PVCUID)
+	synctest.Test(t, func(t *testing.T) {
+		b := startBench(t, 3, "app")
+		e := b.engine()
+		b.until("the group", e, 90*time.Second, inStep("ag1-0"))
+		b.raise(0, 1)
+		b.kill(2)
+		b.replaceVolume(2)
+		b.until("its copy to be seeded anew", e, 120*time.Second, func(r agops.Report) bool {
+			x := r.Snapshot.Find("ag1-2")
+			return inStep("ag1-0")(r) && len(x.Local.Databases) == 1 && len(r.Authority.Stale) == 0
+		})
+		for _, m := range b.auth.Rule.Set {
+			if m.Replica == "ag1-2" && m.PVCUID != "pvc-ag1-2-1" {
+				t.Errorf("recorded with the volume %s", m.PVCUID)
+			}
 		}
-	}
+	})
 }
 
 // A replica whose copies are still being made can tell nothing in an election: it is not asked in one.
 func TestOnServersAReplicaIsAsynchronousUntilItHasCopies(t *testing.T) {
 	t.Parallel()
-	b := startBench(t, 3, "app")
-	all := b.policy.Replicas
-	b.policy.Replicas = all[:2]
-	e := b.engine()
-	b.until("the group of two", e, 90*time.Second, inStep("ag1-0"))
-	b.raise(0, 1)
-	b.mu.Lock()
-	b.policy.Replicas = all
-	b.mu.Unlock()
-	was := false
-	complete := func(name string) func(agops.Report) bool {
-		return func(r agops.Report) bool {
-			x := r.Snapshot.Find(name)
-			i := slices.IndexFunc(r.Authority.Rule.Set, func(m ag.Member) bool { return m.Replica == name && m.PVCUID == x.Pod.PVCUID })
-			was = was || !r.Authority.Rule.Has(name)
-			if i >= 0 && x.Remote != nil && !slices.ContainsFunc(x.Remote.Databases, func(d ag.Database) bool { return d.Joined }) {
-				t.Errorf("%s counts, and has no copy", name)
+	synctest.Test(t, func(t *testing.T) {
+		b := startBench(t, 3, "app")
+		all := b.policy.Replicas
+		b.policy.Replicas = all[:2]
+		e := b.engine()
+		b.until("the group of two", e, 90*time.Second, inStep("ag1-0"))
+		b.raise(0, 1)
+		b.mu.Lock()
+		b.policy.Replicas = all
+		b.mu.Unlock()
+		was := false
+		complete := func(name string) func(agops.Report) bool {
+			return func(r agops.Report) bool {
+				x := r.Snapshot.Find(name)
+				i := slices.IndexFunc(r.Authority.Rule.Set, func(m ag.Member) bool { return m.Replica == name && m.PVCUID == x.Pod.PVCUID })
+				was = was || !r.Authority.Rule.Has(name)
+				if i >= 0 && x.Remote != nil && !slices.ContainsFunc(x.Remote.Databases, func(d ag.Database) bool { return d.Joined }) {
+					t.Errorf("%s counts, and has no copy", name)
+				}
+				return i >= 0 && inStep("ag1-0")(r)
 			}
-			return i >= 0 && inStep("ag1-0")(r)
 		}
-	}
-	b.until("the third replica", e, 90*time.Second, complete("ag1-2"))
-	was = false
-	b.kill(1)
-	b.replaceVolume(1)
-	b.until("the return of one that has lost its volume", e, 120*time.Second, complete("ag1-1"))
-	if !was {
-		t.Error("ag1-1 was asked all the time")
-	}
+		b.until("the third replica", e, 90*time.Second, complete("ag1-2"))
+		was = false
+		b.kill(1)
+		b.replaceVolume(1)
+		b.until("the return of one that has lost its volume", e, 120*time.Second, complete("ag1-1"))
+		if !was {
+			t.Error("ag1-1 was asked all the time")
+		}
+	})
 }
 
 func TestOnServersAGroupWithAWitnessSurvivesItsPrimary(t *testing.T) {
 	t.Parallel()
-	b := startBench(t, 3, "app")
-	b.policy.Replicas[2].Mode, b.policy.Replicas[2].Auto, b.policy.Replicas[2].Readable = ag.ModeConfigurationOnly, false, false
-	e := b.engine()
-	b.until("the group", e, 90*time.Second, inStep("ag1-0"))
-	b.kill(0)
-	b.until("an automatic failover", e, 90*time.Second, func(r agops.Report) bool {
-		p := r.Snapshot.Primaries()
-		return len(p) == 1 && p[0] == "ag1-1" && r.Authority.Operation == nil
+	synctest.Test(t, func(t *testing.T) {
+		b := startBench(t, 3, "app")
+		b.policy.Replicas[2].Mode, b.policy.Replicas[2].Auto, b.policy.Replicas[2].Readable = ag.ModeConfigurationOnly, false, false
+		e := b.engine()
+		b.until("the group", e, 90*time.Second, inStep("ag1-0"))
+		b.kill(0)
+		b.until("an automatic failover", e, 90*time.Second, func(r agops.Report) bool {
+			p := r.Snapshot.Primaries()
+			return len(p) == 1 && p[0] == "ag1-1" && r.Authority.Operation == nil
+		})
+		b.start(0)
+		b.until("the old primary's return", e, 120*time.Second, inStep("ag1-1"))
 	})
-	b.start(0)
-	b.until("the old primary's return", e, 120*time.Second, inStep("ag1-1"))
 }
