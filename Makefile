@@ -12,7 +12,7 @@ LDFLAGS    := -s -w -X $(PKG)/pkg/version.version=$(VERSION) -X $(PKG)/pkg/versi
 GOBUILD    := CGO_ENABLED=0 go build -trimpath -ldflags '$(LDFLAGS)'
 # With the flags of the build, programs and tests take their packages from the same entries of the build cache.
 GORUN      := CGO_ENABLED=0 go run -trimpath
-GOTEST     := CGO_ENABLED=0 go test -trimpath
+GOTEST     := CGO_ENABLED=0 go test -trimpath -vet=off
 CACHE      ?= $(or $(KUBECTL_MSSQL_CACHE),$(or $(XDG_CACHE_HOME),$(HOME)/.cache)/kubectl-mssql)
 FUZZ_TIME  ?= 20s
 CONTROLLER_GEN := go tool -modfile=tools.mod controller-gen
@@ -72,16 +72,25 @@ demo-down: ## Remove everything that demo made
 
 ##@ Tests
 .PHONY: test
-test: test-deps ## What every change must pass: unit, golden, envtest, simulator, local cluster
-	@tests/all.sh
+test: ## Unit, golden and envtest tests, released formats and schedules; needs only Go: docs/contributing/tests.md
+	@tests/quick.sh
 
+.PHONY: test-ci
+test-ci: test-deps ## What CI runs after make test, as root: race detector, browser, stores, local cluster
+	@tests/ci.sh
+
+LONG_SUITES ?= e2e-pairs e2e-nodeloss
 .PHONY: test-long
-test-long: test-deps ## The same, with the tests that are slow and seldom fail
-	@KUBECTL_MSSQL_LONG=1 tests/all.sh
+test-long: test-deps ## Both of these, with the tests that are slow and seldom fail
+	@KUBECTL_MSSQL_LONG=1 $(MAKE) --no-print-directory --keep-going --jobs=1 test test-ci $(LONG_SUITES)
+
+.PHONY: test-all
+test-all: ## Every suite and class, for hours, with one table; run it again to resume (ONLY=PATTERN, SEEDS=1..1000)
+	@tests/all.sh
 
 .PHONY: test-fast
 test-fast: ## Unit and golden tests only; no cluster, no network
-	CI= KUBEBUILDER_ASSETS= $(GOTEST) -short -shuffle=on -vet=off -p 4 ./api/... ./cmd/... ./pkg/... ./tests/arch ./tests/docs ./tests/released
+	CI= KUBEBUILDER_ASSETS= $(GOTEST) -short -shuffle=on -p 4 ./api/... ./cmd/... ./pkg/... ./tests/arch ./tests/docs ./tests/released
 
 .PHONY: test-real-data
 test-real-data: ## Backups recorded on real servers, through the import's readers and planner (DIR=FOLDER): docs/contributing/tests.md
@@ -90,7 +99,7 @@ test-real-data: ## Backups recorded on real servers, through the import's reader
 
 .PHONY: contract
 contract: ## What is claimed about SQL Server, tried on the simulator or on SQLSERVER_IMAGE (LAB=sim|docker|cluster): docs/contributing/sqlserver-claims.md
-	CONTRACT_WRITE=1 CONTRACT_ANSWERS='$(abspath $(BIN))/contract' go test -count=1 -timeout 3h -v -run '^TestContract$$' ./tests/contract
+	CONTRACT_WRITE=1 CONTRACT_ANSWERS='$(abspath $(BIN))/contract' $(GOTEST) -count=1 -timeout 3h -v -run '^TestContract$$' ./tests/contract
 
 .PHONY: smoke
 smoke: ## The whole product, step by step, with one file for a bug report (CLUSTER=kind|current|local, SQLSERVER_IMAGE=… ACCEPT_EULA=Y): docs/getting-started.md
@@ -145,19 +154,20 @@ bench-manager: deps image ## What one group at rest costs controllers and instan
 
 .PHONY: simulate
 SEEDS ?= 1..500
-simulate: ## Schedules of the whole system in virtual time (CLASS=mixed|ordinary|backups, SEEDS=1..500, TRACE=1, TWICE=1, DIGESTS=file): docs/contributing/simulation.md
+simulate: ## Schedules of the whole system in virtual time (CLASS=mixed|ordinary|large|backups, SEEDS=1..500, TRACE=1, TWICE=1, DIGESTS=file): docs/contributing/simulation.md
 	SIM_CLASS='$(CLASS)' SIM_SEEDS='$(SEEDS)' SIM_TRACE='$(TRACE)' SIM_KEEP='$(KEEP)' SIM_SHRINK='$(SHRINK)' SIM_TWICE='$(TWICE)' SIM_DIGESTS='$(abspath $(DIGESTS))' \
-		go test -count=1 -timeout 24h -v -run '^TestSeeds$$' ./tests/simulation
+		GOGC=400 $(GOTEST) -count=1 -timeout 24h -v -run '^TestSeeds$$' ./tests/simulation
 
 .PHONY: safety-rules
 RULES ?= all
 TRIES ?= 200
 safety-rules: ## What each safety rule prevents: docs/contributing/safety-rules.md (RULES="R9;R20", TRIES=200)
-	SIM_RULES='$(RULES)' SIM_TRIES='$(TRIES)' SIM_FIRST='$(FIRST)' go test -count=1 -timeout 24h -v -run '^TestRuleRemoval$$' ./tests/simulation
+	SIM_RULES='$(RULES)' SIM_TRIES='$(TRIES)' SIM_FIRST='$(FIRST)' GOGC=400 $(GOTEST) -count=1 -timeout 24h -v -run '^TestRuleRemoval$$' ./tests/simulation
+	@! grep -F '*not found* in' docs/contributing/safety-rules.md || { echo "error: no schedule needs these rules; try more with TRIES" >&2; exit 1; }
 
 .PHONY: bench
 bench: ## Benchmarks
-	go test -run '^$$' -bench . -benchmem ./pkg/... ./tests/mssqlsim/... ./tests/cli | grep -v -e 'no test files'
+	$(GOTEST) -run '^$$' -bench . -benchmem ./pkg/... ./tests/mssqlsim/... ./tests/cli | grep -v -e 'no test files'
 
 SCRIPT_MB ?= 500
 .PHONY: bench-sql
@@ -179,8 +189,8 @@ bench-fleet: build ## What many groups cost the operator, in about an hour (GROU
 .PHONY: fuzz
 fuzz: ## Every fuzz target for FUZZ_TIME (20s)
 	@for pkg in $$(go list ./pkg/... ./tests/mssqlsim/... ./api/...); do \
-	  for f in $$(go test -list '^Fuzz' $$pkg 2>/dev/null | grep '^Fuzz' || true); do \
-	    echo "== $$pkg $$f"; go test -run '^$$' -fuzz "^$$f$$" -fuzztime $(FUZZ_TIME) $$pkg; \
+	  for f in $$($(GOTEST) -list '^Fuzz' $$pkg 2>/dev/null | grep '^Fuzz' || true); do \
+	    echo "== $$pkg $$f"; $(GOTEST) -run '^$$' -fuzz "^$$f$$" -fuzztime $(FUZZ_TIME) $$pkg; \
 	  done; done
 
 ##@ Code
@@ -192,21 +202,24 @@ generate: ## Deepcopy, CRDs, deploy/install.yaml, dashboards, chart and rbac, re
 	$(GORUN) ./cmd/generate derived
 
 .PHONY: verify
-verify: generate ## Fail when a generated file is not up to date, or a link of the documentation leads nowhere
+verify: verify-generated ## Fail when a generated file is not up to date, or a link of the documentation leads nowhere
+	$(GOTEST) ./tests/docs
+
+.PHONY: verify-generated
+verify-generated: generate
 	go mod tidy -diff
-	$(GOTEST) -vet=off ./tests/docs
 	@git diff --exit-code -- api pkg/manifests deploy docs && test -z "$$(git ls-files --others --exclude-standard -- api pkg/manifests deploy docs)" || \
 	  { git ls-files --others --exclude-standard -- api pkg/manifests deploy docs; echo "run make generate and commit the result"; exit 1; }
 
 .PHONY: chart-test
-chart-test: deps ## The chart with Helm 3 and 4 from conda-forge (or with KUBECTL_MSSQL_HELM), also on a real API server
-	CI=true KUBEBUILDER_ASSETS=$$(go run ./tests/cluster/cmd/cluster assets) go test -count=1 -v ./cmd/generate/chart
+chart-test: ## The chart with Helm 3 and 4 from conda-forge (or with KUBECTL_MSSQL_HELM), also on a real API server
+	CI=true KUBECTL_MSSQL_LEVEL=ci KUBEBUILDER_ASSETS=$$($(GORUN) ./tests/cluster/cmd/cluster assets) $(GOTEST) -count=1 -v ./cmd/generate/chart
 
 .PHONY: golden
 golden: ## Rewrite golden files; read the diff
-	go test ./tests/contract -run TestDocument_IsWhatTheResultsSay -args -update
-	go test ./cmd/generate/runbook ./pkg/sql/tsql ./pkg/controller/desired ./pkg/controller/requests ./pkg/cli/cmd/status ./pkg/cli/cmd/check ./tests/cluster -args -update
-	go test ./pkg/sql/decide ./tests/mssqlsim/tsql ./pkg/cli/cmd/report/scenario -run 'TestScenarios|TestCaptured|Script' -args -rewrite
+	$(GOTEST) ./tests/contract -run TestDocument_IsWhatTheResultsSay -args -update
+	$(GOTEST) ./cmd/generate/runbook ./pkg/sql/tsql ./pkg/controller/desired ./pkg/controller/requests ./pkg/cli/cmd/status ./pkg/cli/cmd/check ./tests/cluster -args -update
+	$(GOTEST) ./pkg/sql/decide ./tests/mssqlsim/tsql ./pkg/cli/cmd/report/scenario -run 'TestScenarios|TestCaptured|Script' -args -rewrite
 	git diff --stat
 
 .PHONY: lint

@@ -1,81 +1,76 @@
 #!/usr/bin/env bash
-# All tests that this machine can run; with KUBECTL_MSSQL_LONG=1 also those that are slow and seldom fail.
-# Tests that wait for real time have the foreground, one kind after the other. Tests that only compute get
-# the processor time that those leave. docs/contributing/tests.md explains the order.
+# `make test-all`: every suite, one after the other, and then one table.
+#
+# A suite is a line of tests/suites.txt, and is run by make. A failure does not end the run. Results and logs stay in
+# bin/test-all/COMMIT, so that a second run on the same commit runs only what has not passed.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-. tests/stages.sh
 
-# Code is compiled in two ways only: as `make build` does it, and with the race detector. With -trimpath, a clone in
-# another folder finds both in the build cache. The linter runs vet.
-limit=40m
-[ "${KUBECTL_MSSQL_LONG:-}" != 1 ] || limit=120m
-flags=(-trimpath -vet=off -count=1 -timeout "$limit")
-plain=(env CGO_ENABLED=0 go test "${flags[@]}")
-# Without the option, each program with the race detector sleeps for a second before it exits.
-race=(env GORACE="atexit_sleep_ms=0 ${GORACE:-}" go test -race -shuffle=on "${flags[@]}")
+commit=$(git rev-parse --short HEAD)
+results=bin/test-all/$commit
 
-# Linkers, tests and their API servers collect garbage less often. The local cluster runs as it would for users.
-cluster_env=(env "GOGC=${GOGC:-100}")
-export GOGC=400
-
-# take NAME PATTERN moves the packages that match from the array rest to the array NAME, so each package runs once.
-packages=$(go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...)
-mapfile -t rest <<<"${packages//$(go list -m)/.}"
-take() {
-  local -n taken=$1
-  local package others=()
-  for package in "${rest[@]}"; do
-    if [[ $package =~ ^\./($2)$ ]]; then taken+=("$package"); else others+=("$package"); fi
-  done
-  rest=("${others[@]}")
-  [ -n "${taken[*]}" ] || { echo "error: no package matches $2; correct tests/all.sh" >&2; exit 1; }
-}
-e2e=() contract=() timed=() sequential=() core=() texts=() slowest=() quick=()
-take e2e 'tests/e2e'
-take contract 'tests/contract'
-# These read texts or run one goroutine at a time: the race detector has nothing to find.
-take sequential 'pkg/sql/decide|tests/(simulation|arch|docs)'
-# This one has no time limits.
-take core 'tests/mssqlsim/engine'
-# These mostly parse YAML, which takes many times as long with the race detector. Only the long run uses it for them.
-take texts 'pkg/manifests|cmd/generate(/.*)?|pkg/cli/(installation|cmd/(install|uninstall|upgrade))'
-for_texts=("${plain[@]}" -shuffle=on)
-[ "${KUBECTL_MSSQL_LONG:-}" != 1 ] || for_texts=("${race[@]}")
-# These run groups of servers against the product's real deadlines, which they miss on a crowded machine.
-take timed 'pkg/sql/agops|tests/instance'
-# These take longest, so they start first.
-take slowest 'pkg/(controller|instance)'
-# These start neither an API server nor a group of servers, and their time limits are generous.
-take quick 'api/.*|pkg/cli(/.*)?'
-
-assets() {
-  local cluster=(env CGO_ENABLED=0 go run -trimpath ./tests/cluster/cmd/cluster assets)
-  KUBEBUILDER_ASSETS=$("${cluster[@]}") && return
-  export KUBECTL_MSSQL_KUBERNETES=source
-  KUBEBUILDER_ASSETS=$("${cluster[@]}")
-}
-# Stages that run side by side would each compile what is missing.
-compile() { go list -race -trimpath -export -test "${core[@]}" "${timed[@]}" "${slowest[@]}" "${rest[@]}" "${quick[@]}" "${contract[@]}" >/dev/null; }
-
-# go test shows a skipped test only with -v.
-command -v micromamba >/dev/null || echo "note: micromamba is missing, so backups are not tested against SeaweedFS (S3)"
-command -v npm >/dev/null || echo "note: npm is missing, so backups are not tested against Azurite (Azure)"
-
-stage "Programs and images" tests/images.sh bin
-stage "Kubernetes for envtest" assets
-export KUBEBUILDER_ASSETS
-stage "Compiling with the race detector" compile
-beside "Decisions, simulation, layers and documentation" chrt --idle 0 "${plain[@]}" -shuffle=on -p 1 "${sequential[@]}"
-beside "Unit tests of the simulated engine" chrt --idle 0 "${race[@]}" -p 1 "${core[@]}"
-stage "Groups of simulated servers in real time" "${race[@]}" -p 1 "${timed[@]}"
-stage "Unit, envtest and simulator tests" "${race[@]}" -p 3 "${slowest[@]}" "${rest[@]}"
-stage "Manifests, chart and upgrade" "${for_texts[@]}" -p 2 "${texts[@]}"
-beside "Unit tests of the plugin" nice -n 10 "${race[@]}" -p 1 "${quick[@]}"
-stage "Claims about SQL Server, on the simulator" "${race[@]}" "${contract[@]}"
-stage "End-to-end tests on the local cluster" "${cluster_env[@]}" KUBECTL_MSSQL_E2E=1 "${plain[@]}" -v "${e2e[@]}"
-if [ "${KUBECTL_MSSQL_LONG:-}" = 1 ]; then
-  stage "Pairs of changes on the local cluster" "${cluster_env[@]}" KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_SUITE=pairs "${plain[@]}" -v -run '^TestPairs$' "${e2e[@]}"
-  stage "Lost nodes on the local cluster" "${cluster_env[@]}" KUBECTL_MSSQL_E2E=1 KUBECTL_MSSQL_SUITE=nodeloss "${plain[@]}" -v -run '^TestNodeLoss$' "${e2e[@]}"
+# A result counts for a commit. One with changes on top of it is not used again. A suite writes the excluded page.
+if [ -n "$(git status --porcelain -- . ':!docs/contributing/safety-rules.md')" ]; then
+  commit="$commit with uncommitted changes"
+  results=bin/test-all/uncommitted
+  rm -rf "$results"
 fi
-gather
+
+# Each commit has seeds of its own, above all ranges that ordinary tests use, so a resumed run has the same ones.
+first_seed=$((20000001 + 0x$(git rev-parse HEAD | cut -c1-6) * 1000))
+seeds=${SEEDS:-$first_seed..$((first_seed + 999))}
+
+suites=$(sed -E '/^(#|$)/d' tests/suites.txt | sed "s/@SEEDS@/$seeds/" | grep -E -- "${ONLY:-.}") || {
+  echo "error: no line of tests/suites.txt matches ONLY=${ONLY:-}" >&2
+  exit 2
+}
+
+# attempts_of SUITE prints the name of the file that has a line for each attempt: its result and its seconds.
+attempts_of() { echo "$results/$(printf %s "$1" | tr -c '[:alnum:]=.-' _)"; }
+
+last_result() { tail -n 1 "$(attempts_of "$1")" 2>/dev/null | cut -d ' ' -f 1; }
+
+run() {
+  local suite=$1 attempts log result=ok start=$SECONDS
+  attempts=$(attempts_of "$suite")
+  touch "$attempts"
+  log=$attempts.$(($(wc -l <"$attempts") + 1)).log
+
+  echo "== make $suite: running since $(date +%H:%M), with its output in $log"
+  # Variables that were given to this run, such as SEEDS, are not for the suites.
+  # shellcheck disable=SC2086 # a target and its variables
+  MAKEFLAGS='' make $suite </dev/null >"$log" 2>&1 || result=FAILED
+
+  echo "$result $((SECONDS - start))" >>"$attempts"
+  [ "$result" = ok ] || tail -n 20 "$log"
+  echo "== make $suite: $result"
+}
+
+print_table() {
+  local suite attempts
+  printf '\nResults for %s; logs are in %s\n' "$commit" "$results"
+  printf '%-7s %-7s %7s  %s\n' first last elapsed suite
+
+  while read -r suite; do
+    attempts=$(attempts_of "$suite")
+    [ -s "$attempts" ] || attempts=/dev/null
+
+    awk -v suite="$suite" '
+      NR == 1 { first = $1 }
+      { last = $1; elapsed = sprintf("%d:%02d", $2 / 60, $2 % 60) }
+      END { printf "%-7s %-7s %7s  %s\n", NR ? first : "-", NR ? last : "not run", elapsed, suite }' "$attempts"
+  done <<<"$suites"
+}
+
+mkdir -p "$results"
+trap print_table EXIT
+# An interrupted suite has no result.
+trap 'exit 130' INT TERM
+
+status=0
+while read -r suite; do
+  [ "$(last_result "$suite")" = ok ] || run "$suite"
+  [ "$(last_result "$suite")" = ok ] || status=1
+done <<<"$suites"
+
+exit "$status"

@@ -1,4 +1,4 @@
-# What .ci/run does, step by step. As root: the local cluster of the tests needs it.
+# What .ci/run does, step by step. The local cluster of make test-ci needs root.
 name: ci
 on:
   push: {branches: [main]}
@@ -13,10 +13,12 @@ jobs:
     - uses: actions/checkout@v6
     - uses: ./.github/actions/setup
       with: {local-cluster: true}
-    - run: make verify
+    - run: make verify-generated
     - run: make lint
     - run: make workflows
-    - run: sudo --preserve-env env "PATH=$PATH" go run ./tests/isolate/cmd/trap make test
+    - run: sudo --preserve-env env "PATH=$PATH" make test-deps
+    - run: go run ./tests/isolate/cmd/trap make test
+    - run: sudo --preserve-env env "PATH=$PATH" go run ./tests/isolate/cmd/trap make test-ci
     - run: sudo mkdir -p bin && sudo chown -R "$USER" bin
       if: ${{ failure() }}
     - uses: actions/upload-artifact@v7

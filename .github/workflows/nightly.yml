@@ -34,9 +34,6 @@ jobs:
     - uses: ./.github/actions/setup
       with: {local-cluster: true}
     - run: sudo --preserve-env env "PATH=$PATH" go run ./tests/isolate/cmd/trap make ${{ matrix.target }}
-    - name: Each rule has a schedule that needs it
-      if: ${{ matrix.target == 'safety-rules' }}
-      run: if grep -F '*not found* in' docs/contributing/safety-rules.md; then exit 1; fi
     - run: sudo mkdir -p bin && sudo chown -R "$USER" bin
       if: ${{ failure() }}
     - uses: actions/upload-artifact@v7

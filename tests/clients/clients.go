@@ -4,6 +4,7 @@ package clients
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -24,7 +25,30 @@ func Missing(t testing.TB, what, how string) {
 	if os.Getenv("CI") != "" {
 		t.Fatal(text)
 	}
+	noteLeftOut(t, what+": "+how)
 	t.Skip(text)
+}
+
+// noteLeftOut adds the test to the file from which `make test` lists, at its end, what it has left out.
+func noteLeftOut(t testing.TB, why string) {
+	t.Helper()
+
+	name := os.Getenv("KUBECTL_MSSQL_LEFT_OUT")
+	if name == "" {
+		return
+	}
+
+	file, err := os.OpenFile(name, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	firstLine, _, _ := strings.Cut(why, "\n")
+	_, err = fmt.Fprintf(file, "%s\t%s\n", firstLine, t.Name())
+
+	if err := errors.Join(err, file.Close()); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // Program is the path of a program, which a package of Debian brings.

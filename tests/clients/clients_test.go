@@ -2,6 +2,8 @@ package clients_test
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"testing"
@@ -20,6 +22,10 @@ func (e *ending) Fatal(args ...any) { e.how = "failed: " + fmt.Sprint(args...); 
 
 func TestConda_WithoutMicromambaSkipsButFailsInCI(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
+
+	leftOut := filepath.Join(t.TempDir(), "left-out")
+	t.Setenv("KUBECTL_MSSQL_LEFT_OUT", leftOut)
+
 	for ci, want := range map[string]string{"": "skipped: ", "true": "failed: "} {
 		t.Setenv("CI", ci)
 		e, done := &ending{TB: t}, make(chan struct{})
@@ -31,5 +37,12 @@ func TestConda_WithoutMicromambaSkipsButFailsInCI(t *testing.T) {
 		if !strings.HasPrefix(e.how, want) || !strings.Contains(e.how, "go-sqlcmd=1.10.0") {
 			t.Errorf("CI=%s: %q, want %q and the name of the package", ci, e.how, want)
 		}
+	}
+
+	got, err := os.ReadFile(leftOut)
+	want := "go-sqlcmd=1.10.0: Install micromamba, which gets it from conda-forge.\t" + t.Name() + "\n"
+
+	if string(got) != want {
+		t.Errorf("the list of what was left out is %q (%v), want %q", got, err, want)
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/isolate"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/printed"
 )
 
@@ -76,10 +77,8 @@ func TestRelease_MakesADraftOnlyAfterItsImage(t *testing.T) {
 	}
 }
 
-func TestRelease_NamesTheImageThatItPushed(t *testing.T) {
-	if testing.Short() {
-		t.Skip("links programs")
-	}
+func TestCI_ReleaseNamesTheImageThatItPushed(t *testing.T) {
+	long.OnlyCI(t, "it links the product with the flags of a release")
 	const repository = "ghcr.io/some-corp/kubectl-mssql"
 	v := version.Get().Version + "-rc.1"
 	image := repository + ":" + v

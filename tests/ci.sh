@@ -1,0 +1,55 @@
+#!/usr/bin/env bash
+# `make test-ci`: the tests that CI runs in addition to `make test`. Only the race detector repeats a test.
+# Stages that wait for real deadlines run one after the other, because they miss them on a crowded machine.
+# shellcheck disable=SC2046,SC2086 # lists of packages
+set -euo pipefail
+cd "$(dirname "$0")/.."
+. tests/stages.sh
+. tests/packages.sh
+
+export KUBECTL_MSSQL_LEVEL=ci
+
+# The simulation runs one goroutine at a time. The others mostly parse YAML, which takes many times as long with the
+# race detector, so only the long run uses it for them.
+without_race='tests/simulation|pkg/manifests|cmd/generate(/.*)?'
+[ "${KUBECTL_MSSQL_LONG:-}" != 1 ] || without_race='tests/simulation'
+
+# containing PATTERN passes the packages on in whose Go files the pattern occurs.
+containing() {
+  local package
+  while read -r package; do
+    if grep -Eq "$1" "$package"/*.go; then echo "$package"; fi
+  done
+}
+
+# Code has goroutines if it starts one, or guards its data against them.
+goroutines='^[[:space:]]*go (func|[[:alnum:]_.]+\()|\.Go\(|AfterFunc\(|sync\.(RW)?Mutex|atomic\.'
+
+packages=$(tested_packages)
+quick=$(except "$only_in_ci" <<<"$packages")
+concurrent=$(except "$without_race" <<<"$quick" | containing "$goroutines")
+with_ci_tests=$(grep -Fvx "$concurrent" <<<"$quick" | containing '^func TestCI_')
+
+# The local cluster runs with the garbage collection that users have.
+end_to_end() { KUBECTL_MSSQL_E2E=1 GOGC=100 plain_tests -shuffle=off -v ./tests/e2e; }
+
+# Stages that run side by side would each compile what is missing.
+compile_with_race() { GOGC=400 go list -race -trimpath -export -test "$@" >/dev/null; }
+
+stage "Programs and images" tests/images.sh bin
+stage "API server for envtest" find_api_server
+stage "Compiling with the race detector" \
+  compile_with_race $concurrent $(matching "$with_real_deadlines|$with_other_programs" <<<"$packages")
+
+status=0
+beside "Longer schedules, and other tests without the race detector" \
+  plain_tests -exec 'chrt --idle 0' -p 1 -run '^TestCI_' $with_ci_tests
+stage "Code with goroutines, with the race detector" race_tests -p 3 $concurrent || status=$?
+stage "Browser, stores and other projects' clients" \
+  race_tests -p 3 $(matching "$with_other_programs" <<<"$packages") || status=$?
+stage "Instance managers and claims about SQL Server, in real time" \
+  race_tests -p 1 $(matching "$with_real_deadlines" <<<"$packages") || status=$?
+stage "End-to-end tests on the local cluster" end_to_end || status=$?
+gather || status=$?
+
+exit "$status"

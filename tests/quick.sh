@@ -1,0 +1,39 @@
+#!/usr/bin/env bash
+# `make test`: the tests that need Go and nothing else. It ends with a list of those that lacked a program.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+if ! command -v go >/dev/null; then
+  echo "error: Go is not installed; install version $(awk '$1=="go"{print $2}' go.mod) or newer: https://go.dev/dl" >&2
+  exit 1
+fi
+
+. tests/stages.sh
+. tests/packages.sh
+
+# tests/clients writes a line to this file for each test that it skips: the reason, a tab, and the test.
+export KUBECTL_MSSQL_LEFT_OUT=$STAGES_DIR/left-out
+
+list_left_out() {
+  printf '\nLeft to .ci/run: the race detector, the local cluster, the browser, the stores, and tests with other programs.\n'
+  [ -s "$KUBECTL_MSSQL_LEFT_OUT" ] || return 0
+
+  echo "Left out for want of a program:"
+  sort -u "$KUBECTL_MSSQL_LEFT_OUT" | awk -F '\t' '
+    $1 != reason { reason = $1; print "  " reason }
+    { print "    " $2 }'
+}
+
+packages=$(tested_packages | except "$only_in_ci")
+status=0
+
+stage "API server for envtest" find_api_server || status=$?
+
+echo
+echo "Testing $(wc -l <<<"$packages" | tr -d ' ') packages. The slowest start first, so the first result takes a while;"
+echo "several minutes if nothing is compiled yet."
+# shellcheck disable=SC2086 # a list of packages
+stage "Unit, golden and envtest tests, released formats and schedules" plain_tests -p 3 $packages || status=$?
+
+list_left_out
+exit "$status"
