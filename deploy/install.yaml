@@ -10205,12 +10205,12 @@ apiVersion: v1
 data:
   requestAPI: "3"
   settings.yaml: |
-    image: ghcr.io/kubectl-mssql/kubectl-mssql:0.4.0
+    image: ghcr.io/kubectl-mssql/kubectl-mssql:0.5.0
     imagePullPolicy: IfNotPresent
     logLevel: info
     namespace: mssql-system
     replicas: 2
-  version: 0.4.0
+  version: 0.5.0
 kind: ConfigMap
 metadata:
   labels:
@@ -10668,7 +10668,7 @@ spec:
       - args:
         - controller
         - run
-        - --operator-image=ghcr.io/kubectl-mssql/kubectl-mssql:0.4.0
+        - --operator-image=ghcr.io/kubectl-mssql/kubectl-mssql:0.5.0
         - --log-level=info
         - --operator-image-pull-policy=IfNotPresent
         env:
@@ -10677,7 +10677,7 @@ spec:
             fieldRef:
               apiVersion: v1
               fieldPath: metadata.namespace
-        image: ghcr.io/kubectl-mssql/kubectl-mssql:0.4.0
+        image: ghcr.io/kubectl-mssql/kubectl-mssql:0.5.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3
