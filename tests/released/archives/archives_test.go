@@ -77,11 +77,11 @@ func moment(t *testing.T, when string) time.Time {
 	return at
 }
 
-// answer plans for a question of the form "TIME DATABASE", where the time can be "latest".
+// answer plans for a question of the form "TIME DATABASE", where the time can be "latest" or "backup:NAME".
 func answer(t *testing.T, a *archive.Archive, question string) string {
 	t.Helper()
 	when, database, _ := strings.Cut(question, " ")
-	p, err := a.Plan(t.Context(), archive.Request{Database: database, At: moment(t, when)})
+	p, err := planFor(t, a, when, database)
 	if u, ok := errors.AsType[*chain.Unreachable](err); ok {
 		return string(u.Reason)
 	}
@@ -96,6 +96,21 @@ func answer(t *testing.T, a *archive.Archive, question string) string {
 		words = append(words, fmt.Sprintf("(abandoned: %t)", p.Loss.Abandoned))
 	}
 	return strings.Join(words, " ")
+}
+
+func planFor(t *testing.T, a *archive.Archive, when, database string) (archive.Plan, error) {
+	t.Helper()
+
+	name, isNamed := strings.CutPrefix(when, "backup:")
+	if !isNamed {
+		return a.Plan(t.Context(), archive.Request{Database: database, At: moment(t, when)})
+	}
+
+	named, err := a.Named(t.Context(), name)
+	if err != nil {
+		return archive.Plan{}, err
+	}
+	return a.PlanNamed(t.Context(), named, database)
 }
 
 // checkServerSet opens a release's logins, jobs and certificates with the key beside its store, which protects nothing else.
