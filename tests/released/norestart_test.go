@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/directory"
 )
 
 // An upgrade of the operator restarts no server: it finds each pod of a release to be made
@@ -46,10 +47,7 @@ func TestNoRestart(t *testing.T) {
 			if !ok {
 				t.Fatalf("%s is no resource", u.GetName())
 			}
-			now, err := scope.PodDigest(resource, pod.GetName(), secrets[v1alpha1.ReplicaTLSSecretName(pod.GetName())])
-			if err != nil {
-				t.Fatal(err)
-			}
+			now := podDigest(t, resource, pod.GetName(), secrets)
 			if withBackups := digestWithBackups(t, resource, pod.GetName(), secrets); withBackups != now {
 				t.Errorf("setting spec.backup restarts pod %s", pod.GetName())
 			}
@@ -70,7 +68,19 @@ func digestWithBackups(t *testing.T, resource client.Object, pod string, secrets
 	if err := json.Unmarshal([]byte(`{"spec":{"backup":{"retentionDays":7,"store":{"s3":{"bucket":"sql"}}}}}`), resource); err != nil {
 		t.Fatal(err)
 	}
-	digest, err := scope.PodDigest(resource, pod, secrets[v1alpha1.ReplicaTLSSecretName(pod)])
+	return podDigest(t, resource, pod, secrets)
+}
+
+// podDigest returns the digest that today's operator gives a pod, with the Secrets that the release has left.
+func podDigest(t *testing.T, resource client.Object, pod string, secrets map[string]*corev1.Secret) string {
+	t.Helper()
+
+	var domain *directory.Domain
+	if secret := secrets[v1alpha1.DirectorySecretName(resource.GetName())]; secret != nil {
+		domain = directory.Parse(secret.Data[directory.FileDomain])
+	}
+
+	digest, err := scope.PodDigest(resource, pod, secrets[v1alpha1.ReplicaTLSSecretName(pod)], domain)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/directory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
@@ -120,12 +121,16 @@ func children(t *testing.T, u *unstructured.Unstructured) []*unstructured.Unstru
 	case *v1alpha1.SQLServerInstance:
 		s = desired.For(r)
 	}
+	if s.Spec.ActiveDirectory != nil {
+		s.Directory = &directory.Domain{} // the reconciler sets it once the keytab is usable
+	}
 	authority := s.CASecret([]byte("x"), []byte("x"))
 	authority.Data[v1alpha1.TrustedKey] = []byte("x") // the reconciler adds it for further authorities
 	objects := []runtime.Object{
 		s.ServiceAccount(), s.Role(), s.RoleBinding(), s.ConfigMap("instance.json", "{}"),
 		s.SASecret("x"), s.OperatorSecret("x"), authority, s.CAConfigMap([]byte("x"), []byte("x")),
 		s.BackupSecret([]byte("x")), s.RecoverySecret("x", "x"), s.MachineKeySecret([]byte("x"), "x"),
+		s.DirectorySecret(&directory.Domain{}, []byte("x")),
 	}
 	if budget := s.PodDisruptionBudget(); budget != nil {
 		objects = append(objects, budget)

@@ -88,12 +88,15 @@ func managers() Facts {
 	f["paths"] = strings.Join([]string{managerapi.PathStatus, managerapi.PathSeal, managerapi.PathFailsafe, managerapi.PathSeen}, " ")
 	for _, path := range []string{
 		managerapi.PathTask, managerapi.PathDatabases, managerapi.PathDatabase, managerapi.PathObjects,
-		managerapi.PathBackupFacts, managerapi.PathReport, managerapi.PathBackups,
+		managerapi.PathBackupFacts, managerapi.PathReport, managerapi.PathBackups, managerapi.PathDirectory,
 	} {
 		f["path "+path] = "yes"
 	}
+	restorePlan := managerapi.PlanQuery{
+		Archive: "ARCHIVE", Database: "DATABASE", Name: "NAME", At: time.Unix(0, 0), Backup: "BACKUP",
+	}
 	for path, query := range map[string]url.Values{
-		managerapi.PathRestorePlan: managerapi.PlanQuery{Archive: "ARCHIVE", Database: "DATABASE", Name: "NAME", At: time.Unix(0, 0)}.Values(),
+		managerapi.PathRestorePlan: restorePlan.Values(),
 		upload.PathPlan:            upload.PlanQuery{ID: "ID", Database: "DATABASE", Name: "NAME"}.Values(),
 	} {
 		for name := range query {

@@ -32,6 +32,8 @@ var Areas = []string{
 	"archive records", "backup list", "database import", "log volume", "problems", "login passwords", "max-server-memory", "recovery", "restore", "settings.json", "spool", "uploads",
 	"conditions", "declared databases", "probes", "restart", "running work",
 	"restore tests", "help",
+	"active directory", "autoscalers", "avoided nodes", "encryption", "journals", "mounts", "named backups",
+	"storage classes", "test accounts", "windows logins",
 }
 
 // Release is the folder of one release, in the hands of one check.

@@ -9,12 +9,16 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/certs"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/directory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
 // PodDigest returns the digest that a replica's pod must have; the operator replaces a pod with a different one. The resource
-// is an availability group or an instance, and certificate is the replica's TLS Secret.
-func PodDigest(resource server.Object, replica string, certificate *corev1.Secret) (string, error) {
+// is an availability group or an instance, certificate is the replica's TLS Secret, and domain is nil
+// without Active Directory.
+func PodDigest(
+	resource server.Object, replica string, certificate *corev1.Secret, domain *directory.Domain,
+) (string, error) {
 	var sc *Scope
 	var err error
 	switch r := resource.(type) {
@@ -30,6 +34,7 @@ func PodDigest(resource server.Object, replica string, certificate *corev1.Secre
 	if err != nil {
 		return "", err
 	}
+	sc.Server.Directory = domain
 	sc.NoteCertificate(replica, certificate.Data[desired.KeyTLSCert], certificate.Data[desired.KeyCA])
 	return sc.PodDigest(replica), nil
 }

@@ -40,3 +40,20 @@ func TestReleased_LastPodsAreReadWhole(t *testing.T) {
 		}
 	})
 }
+
+// The mounts keep a moved instance away from a node that can write its old cache over newer data.
+func TestReleased_MountsAreReadWhole(t *testing.T) {
+	t.Parallel()
+	released.CheckSince(t, "0.4.0", "mounts", func(_ *testing.T, r *released.Release) {
+		r.Keep("keys/mounts.txt", released.Keys("annotation mounts", []Mount{}))
+		r.Keep("keys/last-pod.txt", released.Keys("annotation last-pod", LastPod{}))
+
+		for _, text := range r.Lines("objects/mounts.txt") {
+			claim := &corev1.PersistentVolumeClaim{}
+			claim.Annotations = map[string]string{"kubectl-mssql.io/mounts": text}
+
+			mounts, err := ParseMounts(claim)
+			r.KeepRead("annotation mounts", []byte(text), mounts, err)
+		}
+	})
+}
