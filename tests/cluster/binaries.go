@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 )
 
@@ -20,6 +19,7 @@ import (
 const (
 	attacherVersion    = "v4.13.1"
 	corednsVersion     = "v1.15.0"
+	etcdVersion        = "v3.7.0" // the one that kubernetesVersion requires
 	provisionerVersion = "v6.4.0"
 	resizerVersion     = "v2.3.0"
 )
@@ -39,15 +39,13 @@ type toolset struct {
 	main string
 	// ldflags come after "-s -w".
 	ldflags string
-	// packages of conda-forge have the programs ready-made; nothing is compiled then.
-	packages []string
 }
 
 func corednsTools() toolset {
 	var imports strings.Builder
 	// The whole CoreDNS links the client libraries of three clouds; these are all
 	// the plugins that the Corefile names.
-	for _, p := range []string{"bind", "cache", "errors", "kubernetes", "ready"} {
+	for _, p := range []string{"bind", "errors", "kubernetes", "ready"} {
 		fmt.Fprintf(&imports, "\t_ \"github.com/coredns/coredns/plugin/%s\"\n", p)
 	}
 	return toolset{
@@ -55,6 +53,25 @@ func corednsTools() toolset {
 		binaries: map[string]string{"coredns": "."},
 		main: "package main\n\nimport (\n\t\"github.com/coredns/coredns/coremain\"\n" + imports.String() +
 			")\n\nfunc main() { coremain.Run() }\n",
+	}
+}
+
+func etcdTools() toolset {
+	return toolset{
+		name:     "etcd",
+		version:  etcdVersion,
+		module:   "go.etcd.io/etcd/server/v3",
+		binaries: map[string]string{"etcd": "."},
+		main: `package main
+
+import (
+	"os"
+
+	"go.etcd.io/etcd/server/v3/etcdmain"
+)
+
+func main() { etcdmain.Main(os.Args) }
+`,
 	}
 }
 
@@ -74,16 +91,15 @@ func resizerTools() toolset {
 	}
 }
 
-// binaries knows where the built binaries are and builds the missing ones.
+// binaries is the cache of programs that are not ours. It downloads or builds the missing ones.
 type binaries struct {
-	cache string
-	// kubernetes is what kubernetesTools chose.
-	kubernetes toolset
-	say        func(format string, args ...any)
+	cache    string
+	releases releases
+	say      func(format string, args ...any)
 }
 
 func (b binaries) path(t toolset, name string) string {
-	return filepath.Join(b.cache, t.name+"-"+t.version, "bin", name)
+	return filepath.Join(b.binDir(t.name, t.version), name)
 }
 
 // ensure builds the named binaries of the toolset that the cache lacks, in the
@@ -116,9 +132,6 @@ func (b binaries) ensure(ctx context.Context, t toolset, names ...string) error 
 	if len(todo) == 0 {
 		return nil
 	}
-	if len(t.packages) > 0 {
-		return b.install(ctx, t, dir)
-	}
 	if err := b.generate(ctx, t, dir); err != nil {
 		return err
 	}
@@ -137,21 +150,33 @@ func (b binaries) ensure(ctx context.Context, t toolset, names ...string) error 
 	return nil
 }
 
-// ensureAll gets whatever a local cluster runs. Builds follow each other, the longest first, because each takes
-// packages from those before it; what is only downloaded comes meanwhile.
+// ensureAll gets whatever a local cluster runs. Kubernetes comes first, because if it has to be compiled, the others
+// take packages from its build.
 func (b binaries) ensureAll(ctx context.Context) error {
-	kubernetes := sync.OnceValue(func() error { return b.ensure(ctx, b.kubernetes, b.kubernetes.calls...) })
-	if len(b.kubernetes.packages) > 0 {
-		go kubernetes() //nolint:errcheck // the calls below wait for this one and give its error
-	} else if err := kubernetes(); err != nil {
-		return err
-	}
-	for _, t := range []toolset{provisionerTools(), resizerTools(), corednsTools()} {
-		if err := b.ensure(ctx, t, slices.Sorted(maps.Keys(t.binaries))...); err != nil {
-			return errors.Join(err, kubernetes())
+	for _, s := range []supply{b.clusterKubernetes(), b.etcd(), b.coredns()} {
+		if _, err := b.obtain(ctx, s); err != nil {
+			return err
 		}
 	}
-	return kubernetes()
+
+	if err := b.ensure(ctx, provisionerTools(), "csi-provisioner"); err != nil {
+		return err
+	}
+
+	return b.ensure(ctx, resizerTools(), "csi-resizer")
+}
+
+// skipsOptimizations reports whether the toolset's foreign libraries are compiled without optimizations. Kubernetes
+// and etcd do real work. And where Kubernetes was compiled, the build cache has most of those libraries optimized.
+func (b binaries) skipsOptimizations(t toolset) bool {
+	kubernetes := kubernetesSource()
+	if t.name == kubernetes.name || t.name == etcdTools().name {
+		return false
+	}
+
+	_, err := os.Stat(b.path(kubernetes, kubernetesBinary))
+
+	return err != nil
 }
 
 // moduleSource is what the go tool knows of one fetched module.
@@ -303,7 +328,7 @@ func (b binaries) build(ctx context.Context, t toolset, dir string, names []stri
 	}
 	b.say("building %s %s: %s", t.name, t.version, strings.Join(names, ", "))
 	args := []string{"build", "-mod=mod", "-buildvcs=false", "-trimpath", "-ldflags", strings.TrimSpace("-s -w " + t.ldflags), "-o", fresh + "/"}
-	if len(b.kubernetes.packages) > 0 { // else Kubernetes has compiled most of them already, with optimizations
+	if b.skipsOptimizations(t) {
 		for _, library := range foreignLibraries() {
 			args = append(args, "-gcflags="+library+"/...=-N -l -dwarf=false")
 		}

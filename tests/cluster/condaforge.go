@@ -4,54 +4,71 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
+	"slices"
 	"strings"
 	"time"
 )
 
-// EnvKubernetes is "source" to compile Kubernetes where it could be installed.
-const EnvKubernetes = "KUBECTL_MSSQL_KUBERNETES"
+// These are the newest releases that conda-forge has.
+const (
+	condaForgeEtcd    = "v3.4.16"
+	condaForgeCoreDNS = "v1.8.4"
+)
 
-// installedKubernetes is the newest release that conda-forge has.
-const installedKubernetes = "v1.34.3"
+// condaForgeTimeout ends a micromamba that hangs, so that the next origin gets its turn.
+const condaForgeTimeout = 15 * time.Minute
 
-// kubernetesTools are installed from conda-forge where micromamba is there: that
-// takes seconds, and compiling them takes ten minutes.
-func kubernetesTools() toolset {
-	if os.Getenv(EnvKubernetes) == "source" || runtime.GOARCH != "amd64" || !haveFile("micromamba") {
-		return kubernetesSource()
+// fromCondaForge installs programs with micromamba. packageOf maps each program to the package that has it.
+func (b binaries) fromCondaForge(name, version string, packageOf map[string]string) origin {
+	o := origin{title: "conda-forge", dir: b.binDir(name, version)}
+	if !haveFile("micromamba") {
+		o.unavailable = "micromamba is not installed"
 	}
-	return toolset{
-		name: "kubernetes", version: installedKubernetes, calls: kubernetesCalls(),
-		packages: []string{"kubernetes-client", "kubernetes-node", "kubernetes-server"},
-	}
-}
 
-// install gets the toolset's programs from conda-forge.
-func (b binaries) install(ctx context.Context, t toolset, dir string) error {
-	begin := time.Now()
-	root := filepath.Join(dir, "conda-forge")
-	b.say("installing %s %s from conda-forge", t.name, t.version)
-	args := []string{"create", "--yes", "--quiet", "--prefix", root, "--override-channels", "--channel", "conda-forge"}
-	for _, p := range t.packages {
-		args = append(args, p+"="+strings.TrimPrefix(t.version, "v"))
-	}
-	if out, err := exec.CommandContext(ctx, "micromamba", args...).CombinedOutput(); err != nil {
-		return fmt.Errorf("install %s %s from conda-forge: %w: %s; %s=source compiles it instead",
-			t.name, t.version, err, strings.TrimSpace(tail(out, 1000)), EnvKubernetes)
-	}
-	for _, n := range t.calls {
-		program := filepath.Join(root, "bin", n)
-		if _, err := os.Stat(program); err != nil {
-			return errors.Join(fmt.Errorf("install %s from conda-forge: %w", n, err), os.RemoveAll(root))
+	o.fetch = func(ctx context.Context, scratch string, programs []string) error {
+		var packages []string
+		for _, program := range programs {
+			packages = append(packages, packageOf[program]+"="+strings.TrimPrefix(version, "v"))
 		}
-		if err := replaceLink(program, b.path(t, n)); err != nil {
+
+		slices.Sort(packages)
+
+		prefix := filepath.Join(scratch, "conda-forge")
+		if err := installPackages(ctx, prefix, slices.Compact(packages)); err != nil {
 			return err
 		}
+
+		// The other programs of these packages are kept too, so that no package is installed twice.
+		for program := range packageOf {
+			err := os.Rename(filepath.Join(prefix, "bin", program), filepath.Join(o.dir, program))
+			if err != nil && !errors.Is(err, fs.ErrNotExist) {
+				return err
+			}
+		}
+
+		return nil
 	}
-	b.say("installed %s in %s", t.name, time.Since(begin).Round(time.Second))
+
+	return o
+}
+
+// installPackages leaves out what the packages depend on, because their programs are linked statically.
+func installPackages(ctx context.Context, prefix string, packages []string) error {
+	ctx, cancel := context.WithTimeout(ctx, condaForgeTimeout)
+	defer cancel()
+
+	args := []string{
+		"create", "--yes", "--quiet", "--prefix", prefix, "--override-channels", "--channel", "conda-forge", "--no-deps",
+	}
+
+	out, err := exec.CommandContext(ctx, "micromamba", append(args, packages...)...).CombinedOutput()
+	if err != nil {
+		return fmt.Errorf("micromamba: %w: %s", err, strings.TrimSpace(tail(out, 1000)))
+	}
+
 	return nil
 }

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"fmt"
+	"path/filepath"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/cluster/csi"
 )
@@ -12,9 +13,11 @@ type plan struct {
 	ports   ports
 	layout  layout
 	bins    binaries
+	// programs are those that can have several origins.
+	programs clusterPrograms
 }
 
-func (p plan) kubernetes(name string) string { return p.bins.path(p.bins.kubernetes, name) }
+func (p plan) kubernetes(name string) string { return filepath.Join(p.programs.kubernetesDir, name) }
 
 // apiURL is the API server as nodes and pods reach it.
 func (p plan) apiURL() string { return fmt.Sprintf("https://%s:%d", p.network.gateway(), p.ports.API) }
@@ -28,7 +31,7 @@ func (p plan) etcdArgs() []string {
 	client := fmt.Sprintf("http://127.0.0.1:%d", p.ports.EtcdClient)
 	peer := fmt.Sprintf("http://127.0.0.1:%d", p.ports.EtcdPeer)
 	return []string{
-		"etcd", "--name=" + p.network.Name, "--data-dir=" + p.layout.etcdData(),
+		p.programs.etcd, "--name=" + p.network.Name, "--data-dir=" + p.layout.etcdData(),
 		"--listen-client-urls=" + client, "--advertise-client-urls=" + client,
 		"--listen-peer-urls=" + peer, "--initial-advertise-peer-urls=" + peer,
 		"--initial-cluster=" + p.network.Name + "=" + peer,
@@ -92,8 +95,7 @@ func (p plan) schedulerArgs() []string {
 }
 
 func (p plan) corefile() string {
-	// Answers are kept for a second only: a test that moves a pod must not wait
-	// for a name.
+	// No answer is cached, because a test that moves a pod must not wait for a name.
 	return fmt.Sprintf(`.:%d {
     bind %s
     errors
@@ -102,15 +104,12 @@ func (p plan) corefile() string {
         kubeconfig %s
         ttl 2
     }
-    cache 1 {
-        disable denial
-    }
 }
 `, p.ports.DNS, p.network.gateway(), p.ports.DNSReady, p.layout.config("coredns"))
 }
 
 func (p plan) corednsArgs() []string {
-	return []string{p.bins.path(corednsTools(), "coredns"), "-conf", p.layout.etc("Corefile")}
+	return []string{p.programs.coredns, "-conf", p.layout.etc("Corefile")}
 }
 
 func (p plan) csiControllerArgs() []string {

@@ -2,52 +2,53 @@ package cluster
 
 import (
 	"context"
-	"errors"
+	"crypto/rand"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"time"
 )
 
-// EnvtestAssets makes sure that etcd, kube-apiserver and kubectl are in the cache
-// and returns the directory to set KUBEBUILDER_ASSETS to. The first call may
-// build them, for some minutes; progress goes to out, which may be nil.
+// EnvtestAssets makes sure that etcd, kube-apiserver and kubectl are in the cache, and returns the directory to set
+// KUBEBUILDER_ASSETS to. It needs no root, and installs no system package. Progress goes to out, which may be nil.
 func EnvtestAssets(ctx context.Context, out io.Writer) (string, error) {
 	o := OptionsFromEnv()
-	o.Mode, o.Out = ModeLocal, out
+	o.Mode = ModeLocal
+	o.Out = out
+
 	o, err := o.withDefaults()
 	if err != nil {
 		return "", err
 	}
-	l := newLocal(o)
-	l.begin = time.Now()
-	bins := l.binaries()
-	if err := bins.ensure(ctx, bins.kubernetes, "kube-apiserver", "kubectl"); err != nil {
+
+	return newLocal(o).binaries().envtestAssets(ctx)
+}
+
+func (b binaries) envtestAssets(ctx context.Context) (string, error) {
+	kubernetesDir, err := b.obtain(ctx, b.envtestKubernetes())
+	if err != nil {
 		return "", err
 	}
-	etcd, err := exec.LookPath("etcd")
+
+	etcdDir, err := b.obtain(ctx, b.etcd())
 	if err != nil {
-		if err := ensurePackages(ctx, l.say); err != nil {
-			return "", err
-		}
-		if etcd, err = exec.LookPath("etcd"); err != nil {
-			return "", fmt.Errorf("find etcd: %w", err)
-		}
+		return "", err
 	}
-	dir := filepath.Join(o.Cache, "envtest-"+bins.kubernetes.version)
-	for name, target := range map[string]string{
-		"etcd":           etcd,
-		"kube-apiserver": bins.path(bins.kubernetes, "kube-apiserver"),
-		"kubectl":        bins.path(bins.kubernetes, "kubectl"),
+
+	// Each origin has its own folder of links, so that a run never changes the API server of another.
+	assets := filepath.Join(filepath.Dir(kubernetesDir), "envtest")
+
+	for program, dir := range map[string]string{
+		"etcd":           etcdDir,
+		"kube-apiserver": kubernetesDir,
+		"kubectl":        kubernetesDir,
 	} {
-		if err := replaceLink(target, filepath.Join(dir, name)); err != nil {
+		if err := replaceLink(filepath.Join(dir, program), filepath.Join(assets, program)); err != nil {
 			return "", err
 		}
 	}
-	return dir, nil
+
+	return assets, nil
 }
 
 // replaceLink makes or corrects a symbolic link; tests of several packages may
@@ -59,8 +60,8 @@ func replaceLink(target, link string) error {
 	if err := os.MkdirAll(filepath.Dir(link), 0o755); err != nil {
 		return fmt.Errorf("link %s: %w", link, err)
 	}
-	tmp := fmt.Sprintf("%s.%d", link, os.Getpid())
-	if err := os.Symlink(target, tmp); err != nil && !errors.Is(err, fs.ErrExist) {
+	tmp := link + "." + rand.Text()
+	if err := os.Symlink(target, tmp); err != nil {
 		return fmt.Errorf("link %s: %w", link, err)
 	}
 	if err := os.Rename(tmp, link); err != nil {

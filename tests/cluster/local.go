@@ -33,7 +33,7 @@ func (l *Local) say(format string, args ...any) {
 }
 
 func (l *Local) binaries() binaries {
-	return binaries{cache: l.options.Cache, kubernetes: kubernetesTools(), say: l.say}
+	return binaries{cache: l.options.Cache, releases: publicReleases(), say: l.say}
 }
 
 // Kubeconfig implements Cluster.
@@ -43,7 +43,7 @@ func (l *Local) Kubeconfig() string { return l.layout.kubeconfig() }
 func (l *Local) Faults() Faults { return l }
 
 // Kubectl is the path of a kubectl of the cluster's version.
-func (l *Local) Kubectl() string { return l.binaries().path(kubernetesTools(), "kubectl") }
+func (l *Local) Kubectl() string { return l.binaries().clusterKubernetes().path("kubectl") }
 
 // session is one locked operation on a cluster.
 type session struct {
@@ -109,7 +109,7 @@ func (l *Local) session(st *state) (*session, error) {
 		Local: l, state: st, cgroups: groups, pki: authority,
 		plan: plan{
 			network: network{Name: l.options.Name, Octet: st.Octet}, ports: st.Ports,
-			layout: l.layout, bins: l.binaries(),
+			layout: l.layout, bins: l.binaries(), programs: l.binaries().clusterPrograms(),
 		},
 	}, nil
 }

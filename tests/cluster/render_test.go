@@ -17,7 +17,12 @@ func testPlan() plan {
 	return plan{
 		network: network{Name: "kmssql", Octet: 210},
 		ports:   ports{API: 16443, EtcdClient: 12379, EtcdPeer: 12380, ControllerManager: 16257, Scheduler: 16259, DNS: 16053, DNSReady: 16081},
-		layout:  layout{root: "/root-dir"}, bins: binaries{cache: "/cache", kubernetes: kubernetesSource()},
+		layout:  layout{root: "/root-dir"}, bins: binaries{cache: "/cache"},
+		programs: clusterPrograms{
+			kubernetesDir: "/cache/kubernetes-v1.37.2/bin",
+			etcd:          "etcd",
+			coredns:       "/cache/coredns-v1.15.0/bin/coredns",
+		},
 	}
 }
 
