@@ -25,7 +25,7 @@ func (l *Local) allocate(ctx context.Context, boot string) (*state, error) {
 	if err != nil {
 		return nil, err
 	}
-	st := &state{Version: stateVersion, BootID: boot}
+	st := &state{Version: stateVersion, BootID: boot, NoSidecars: l.options.NoSidecars}
 	if st.Octet, err = freeOctet(append(networks, others...)); err != nil {
 		return nil, err
 	}

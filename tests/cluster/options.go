@@ -52,6 +52,9 @@ type Options struct {
 	Cache string
 	// Kubeconfig is the cluster of ModeCurrent; the usual search order when empty.
 	Kubeconfig string
+	// NoSidecars makes the CSI driver of a new local cluster provision and resize volumes itself. That saves the
+	// minutes of compiling the real provisioner and resizer.
+	NoSidecars bool
 	// Out gets the progress lines; nil means none.
 	Out io.Writer
 }

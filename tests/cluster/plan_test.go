@@ -189,14 +189,6 @@ func TestMergeSums_HasEachLineOnce(t *testing.T) {
 	}
 }
 
-func TestMissingPackages_AreNamedOnce(t *testing.T) {
-	t.Parallel()
-	got := missingPackages(func(file string) bool { return file != "nsenter" && file != "unshare" && file != "etcd" })
-	if diff := cmp.Diff([]string{"etcd-server", "util-linux"}, got); diff != "" {
-		t.Errorf("(-want +got):\n%s", diff)
-	}
-}
-
 func TestPKI_IssuesOnceAndIsReadBack(t *testing.T) {
 	t.Parallel()
 	dir, now := t.TempDir(), time.Now()

@@ -23,6 +23,8 @@ type state struct {
 	BootID string `json:"bootID"`
 	Octet  int    `json:"octet"`
 	Ports  ports  `json:"ports"`
+	// NoSidecars is the option with which the cluster was made.
+	NoSidecars bool `json:"noSidecars,omitempty"`
 	// Nodes by index, 1 and up.
 	Nodes     []nodeState `json:"nodes,omitempty"`
 	Processes []process   `json:"processes,omitempty"`

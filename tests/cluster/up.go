@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -17,10 +18,17 @@ import (
 
 // Build fills the cache with everything that Up needs to run and nothing more.
 func (l *Local) Build(ctx context.Context) error {
-	if err := ensurePackages(ctx, l.say); err != nil {
+	if err := l.ensurePackages(ctx); err != nil {
 		return err
 	}
-	return l.binaries().ensureAll(ctx)
+
+	// A cluster that exists keeps the provisioner with which it was made.
+	noSidecars := l.options.NoSidecars
+	if st, err := loadState(l.layout.state()); err == nil && st != nil {
+		noSidecars = st.NoSidecars
+	}
+
+	return l.binaries().ensureAll(ctx, noSidecars)
 }
 
 // Up implements Cluster.
@@ -253,7 +261,11 @@ func (s *session) buildOwn(ctx context.Context) error {
 	if err := os.MkdirAll(s.layout.images(), 0o755); err != nil {
 		return fmt.Errorf("make the pause image: %w", err)
 	}
-	if err := image.BuildFile(archive, image.Pause(filepath.Join(s.layout.bin(), "pause"), pauseImage)); err != nil {
+
+	pause := image.Pause(filepath.Join(s.layout.bin(), "pause"), pauseImage)
+	pause.Architecture = runtime.GOARCH
+
+	if err := image.BuildFile(archive, pause); err != nil {
 		return fmt.Errorf("make the pause image: %w", err)
 	}
 	_, sum, err := inspectArchive(archive)
@@ -271,16 +283,21 @@ func (s *session) startControllers(context.Context) error {
 }
 
 func (s *session) startAddons(ctx context.Context) error {
+	csiController := s.plan.csiControllerArgs()
+	if s.state.NoSidecars {
+		csiController = append(csiController, "--provision-with="+s.layout.config("csi"))
+	}
+
 	if err := errors.Join(
 		s.control("coredns", s.plan.corednsArgs()),
-		s.control("csi-controller", s.plan.csiControllerArgs()),
+		s.control("csi-controller", csiController),
 	); err != nil {
 		return err
 	}
 	err := waitFor(ctx, 30*time.Second, "the CSI controller", s.gone("csi-controller"), func(ctx context.Context) error {
 		return dial(ctx, "unix", s.layout.csiSocket())
 	})
-	if err != nil {
+	if err != nil || s.state.NoSidecars {
 		return err
 	}
 	return errors.Join(
@@ -302,7 +319,13 @@ func (s *session) waitUsable(ctx context.Context) error {
 	if err := s.waitNodesReady(ctx, s.begin, names...); err != nil {
 		return err
 	}
-	for _, c := range []string{"kube-controller-manager", "kube-scheduler", "csi-provisioner", "csi-resizer"} {
+
+	components := []string{"kube-controller-manager", "kube-scheduler", "csi-controller"}
+	if !s.state.NoSidecars {
+		components = append(components, "csi-provisioner", "csi-resizer")
+	}
+
+	for _, c := range components {
 		if err := s.gone(c)(); err != nil {
 			return err
 		}

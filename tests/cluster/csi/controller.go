@@ -15,6 +15,11 @@ import (
 // defaultCapacity is the size of a volume whose claim asks for none.
 const defaultCapacity = 1 << 30
 
+var (
+	errBlockVolume   = errors.New("a directory cannot be a block device: use volumeMode Filesystem")
+	errContentSource = errors.New("volumes cannot be made from a snapshot or another volume")
+)
+
 type identityServer struct {
 	csispec.UnimplementedIdentityServer
 	version string
@@ -67,7 +72,7 @@ func (s *controllerServer) CreateVolume(_ context.Context, r *csispec.CreateVolu
 		return nil, status.Error(codes.InvalidArgument, err.Error())
 	}
 	if r.GetVolumeContentSource() != nil {
-		return nil, status.Error(codes.InvalidArgument, "volumes cannot be made from a snapshot or another volume")
+		return nil, status.Error(codes.InvalidArgument, errContentSource.Error())
 	}
 	required, limit := r.GetCapacityRange().GetRequiredBytes(), r.GetCapacityRange().GetLimitBytes()
 	size := required
@@ -143,7 +148,7 @@ func checkCapabilities(list []*csispec.VolumeCapability) error {
 	}
 	for _, c := range list {
 		if c.GetBlock() != nil {
-			return errors.New("a directory cannot be a block device: use volumeMode Filesystem")
+			return errBlockVolume
 		}
 		if c.GetMount() == nil {
 			return errors.New("the volume capability has no access type")

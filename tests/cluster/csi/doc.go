@@ -1,7 +1,7 @@
 // Package csi is a CSI driver for the test cluster: a volume is a directory, and
 // a pod's mount is a bind mount of it. What it is for is expansion: the real
 // provisioner, resizer and kubelet drive it, so that a grown PVC goes through
-// every step of a real one.
+// every step of a real one. The demo does without the first two: see Config.API.
 //
 // A volume's size is recorded, reported in the kubelet's volume statistics and
 // not enforced, unless its StorageClass has ParameterEnforced.

@@ -13,6 +13,7 @@ import (
 
 	csispec "github.com/container-storage-interface/spec/lib/go/csi"
 	"google.golang.org/grpc"
+	"k8s.io/client-go/kubernetes"
 	registerapi "k8s.io/kubelet/pkg/apis/pluginregistration/v1"
 )
 
@@ -28,6 +29,8 @@ type Config struct {
 	RegistrationDir string
 	// Version is reported to Kubernetes.
 	Version string
+	// API, if it is set, makes the controller service provision and resize volumes itself, without the sidecars.
+	API kubernetes.Interface
 }
 
 // Run serves until the context ends.
@@ -49,6 +52,11 @@ func serve(ctx context.Context, c Config, m mounter) error {
 	if err != nil {
 		return err
 	}
+
+	if c.API != nil {
+		go provisioner{core: c.API.CoreV1(), classes: c.API.StorageV1().StorageClasses(), store: s}.run(ctx)
+	}
+
 	servers := []*grpc.Server{server}
 	failed := make(chan error, 2)
 	go func() { failed <- server.Serve(listener) }()

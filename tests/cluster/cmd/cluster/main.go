@@ -39,6 +39,8 @@ uses the cluster of KUBECONFIG and changes nothing about it.`,
 		SilenceUsage: true, SilenceErrors: true,
 	}
 	cmd.PersistentFlags().StringVar(&o.Name, "name", o.Name, "name of the cluster, for more than one on a machine (default kmssql)")
+	cmd.PersistentFlags().BoolVar(&o.NoSidecars, "no-sidecars", false,
+		"let the CSI driver of a new cluster provision and resize volumes, in place of the real sidecars")
 	cmd.AddCommand(upCommand(&o), downCommand(&o), statusCommand(&o), nodeCommand(&o), loadCommand(&o),
 		kubeconfigCommand(&o), logsCommand(&o), assetsCommand(), buildCommand(&o))
 	return cmd
