@@ -20,7 +20,7 @@ func sections() map[string][]section {
 	encryption := section{"Encryption", "encrypt-backups encrypt-databases backup-recovery-public-key"}
 	growth := section{"Automatic volume expansion", "max-storage max-log-storage max-tempdb-storage max-backup-storage"}
 	server := []section{
-		{"Server", "image image-pull-secret image-pull-policy cpu-limit sa-secret"},
+		{"Server", "image image-pull-secret image-pull-policy cpu-limit node-selector sa-secret"},
 		{"Separate volumes", "log-storage log-storage-class tempdb-storage tempdb-storage-class backup-storage backup-storage-class"},
 		growth, backups, store, encryption,
 		{"Restore from backups", "restore-from restore-secret backup-same-store recovery-key-file recovery-key-secret restore-at restore-backup restore-database restore-jobs restore-follow"},

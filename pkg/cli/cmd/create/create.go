@@ -143,6 +143,7 @@ func (o *options) serverFlags(cmd *cobra.Command) {
 	fl.StringVar(&g.Memory, "memory", "2Gi", "Memory of each server, at least 2000Mi")
 	fl.StringVar(&g.CPU, "cpu", "250m", "CPU request of each server")
 	fl.StringVar(&g.CPULimit, "cpu-limit", "", "CPU limit of each server; by default none, or at least 2 where a ResourceQuota requires one")
+	fl.StringToStringVar(&g.NodeSelector, "node-selector", nil, "Labels of the nodes that the servers can run on")
 	fl.StringVar(&g.SASecret, "sa-secret", "", "Secret with the password of sa, as NAME or NAME/KEY; created by default")
 	o.policy.AddTo(cmd)
 	o.restore.AddTo(cmd)

@@ -22,6 +22,7 @@ type serverOptions struct {
 	Image           string
 	PullPolicy      string
 	PullSecrets     []string
+	NodeSelector    map[string]string
 	Edition         string
 	Moves           bool
 	Window          string
@@ -108,6 +109,12 @@ const serverTemplate = `{{define "server"}}  # You accept Microsoft's license te
   imagePullSecrets:    # for the images of SQL Server and the operator
 {{- range .PullSecrets}}
     - name: {{q .}}
+{{- end}}
+{{- end}}
+{{- if .NodeSelector}}
+  nodeSelector:
+{{- range $label, $value := .NodeSelector}}
+    {{q $label}}: {{q $value}}
 {{- end}}
 {{- end}}
 {{- if .SASecret}}
