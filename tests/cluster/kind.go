@@ -7,7 +7,6 @@ import (
 	"io"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,7 +14,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// kindVersion is built from source like the rest when there is no kind in PATH.
+// kindVersion is built from source when PATH has no kind, or one that is too old.
 const kindVersion = "v0.31.0"
 
 func kindTools() toolset {
@@ -31,6 +30,8 @@ type kind struct {
 	options Options
 	// local lends its progress lines and its binaries.
 	local *Local
+	// program is the path of kind, once it has been found.
+	program string
 }
 
 func newKind(o Options) *kind { return &kind{options: o, local: newLocal(o)} }
@@ -53,27 +54,24 @@ func kindConfig(nodes int) (string, error) {
 	return string(data), nil
 }
 
-func (k *kind) binary(ctx context.Context) (string, error) {
-	if path, err := exec.LookPath("kind"); err == nil {
-		return path, nil
+func (k *kind) run(ctx context.Context, args ...string) (out string, err error) {
+	if k.program == "" {
+		if k.program, err = k.findProgram(ctx); err != nil {
+			return "", err
+		}
 	}
-	if err := k.local.binaries().ensure(ctx, kindTools(), "kind"); err != nil {
-		return "", err
-	}
-	return k.local.binaries().path(kindTools(), "kind"), nil
+
+	return runAsUser(ctx, append([]string{k.program}, args...)...)
 }
 
-func (k *kind) run(ctx context.Context, args ...string) (string, error) {
-	bin, err := k.binary(ctx)
-	if err != nil {
-		return "", err
-	}
-	return runAsUser(ctx, append([]string{bin}, args...)...)
-}
-
-func (k *kind) exists(ctx context.Context) (bool, error) {
+// clusters returns the names of all kind clusters of the Docker engine.
+func (k *kind) clusters(ctx context.Context) ([]string, error) {
 	out, err := k.run(ctx, "get", "clusters")
-	return slices.Contains(strings.Fields(out), k.options.Name), err
+
+	// Between the names, kind writes sentences such as "No kind clusters found."
+	isName := func(line string) bool { return line != "" && !strings.Contains(line, " ") }
+
+	return slices.DeleteFunc(strings.Split(out, "\n"), func(line string) bool { return !isName(line) }), err
 }
 
 // Up implements Cluster.
@@ -81,11 +79,11 @@ func (k *kind) Up(ctx context.Context, nodes int) error {
 	if _, err := runAsUser(ctx, "docker", "info"); err != nil {
 		return fmt.Errorf("CLUSTER=kind needs a Docker engine that answers: %w", err)
 	}
-	there, err := k.exists(ctx)
+	clusters, err := k.clusters(ctx)
 	if err != nil {
 		return err
 	}
-	if there {
+	if slices.Contains(clusters, k.options.Name) {
 		k.local.say("the kind cluster %s is there", k.options.Name)
 		_, err := k.run(ctx, "export", "kubeconfig", "--name", k.options.Name, "--kubeconfig", k.Kubeconfig())
 		if ready := slices.Collect(maps.Values(nodeConditions(ctx, k.Kubeconfig(), nil))); err == nil && (len(ready) <= nodes || !slices.Contains(ready, "True")) {
@@ -93,6 +91,11 @@ func (k *kind) Up(ctx context.Context, nodes int) error {
 		}
 		return err
 	}
+
+	if err := checkInotifyLimit(ctx, clusters); err != nil {
+		return err
+	}
+
 	config, err := kindConfig(nodes)
 	if err != nil {
 		return err
@@ -129,8 +132,8 @@ func (k *kind) Kubeconfig() string {
 // Status implements Cluster.
 func (k *kind) Status(ctx context.Context) (Status, error) {
 	out := Status{Mode: ModeKind, Name: k.options.Name, Kubeconfig: k.Kubeconfig()}
-	there, err := k.exists(ctx)
-	if err != nil || !there {
+	clusters, err := k.clusters(ctx)
+	if err != nil || !slices.Contains(clusters, k.options.Name) {
 		return out, err
 	}
 	out.Up = true
