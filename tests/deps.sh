@@ -12,10 +12,13 @@ policy=$root/usr/sbin/policy-rc.d
 record=$root/var/lib/kubectl-mssql/installed-packages
 missing=()
 
+# "su" without a dash leaves these out.
+PATH=$PATH:$root/usr/sbin:$root/sbin
+
 has() {
   local program
   for program; do
-    PATH="$PATH:$root/usr/sbin:$root/sbin" command -v "$program" >/dev/null || return 1
+    command -v "$program" >/dev/null || return 1
   done
 }
 
@@ -114,7 +117,7 @@ disable_unit() {
   local unit=$1
 
   if [ -d "$root/etc/systemd/system" ]; then
-    find "$root/etc/systemd/system" -type l -lname "*/$unit" -delete
+    find "$root/etc/systemd/system" -type l -lname "*/$unit" -delete || return
   fi
 
   # A policy of the machine's own can have let the service start. A template has no process.
@@ -127,8 +130,10 @@ disable_init_script() {
   local script=$1
   exists "/etc/rc[S2-5].d/S??$script" || return 0
 
-  update-rc.d "$script" disable
-  if [ "$own_policy" = no ] && [ ! -d "$root/run/systemd/system" ]; then
+  update-rc.d "$script" disable || return
+  if [ "$own_policy" = yes ] || [ -d "$root/run/systemd/system" ]; then return 0; fi
+
+  if service "$script" status >/dev/null 2>&1; then
     service "$script" stop
   fi
 }

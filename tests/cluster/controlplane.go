@@ -77,6 +77,8 @@ func (p plan) controllerManagerArgs() []string {
 		"--root-ca-file=" + p.pkiFile("ca.crt"),
 		"--cluster-signing-cert-file=" + p.pkiFile("ca.crt"), "--cluster-signing-key-file=" + p.pkiFile("ca.key"),
 		"--leader-elect=false",
+		// By default, this folder is created in the machine's /usr.
+		"--flex-volume-plugin-dir=" + p.layout.etc("volume-plugins"),
 		// A node that a test breaks shows as NotReady soon.
 		"--node-monitor-period=2s", "--node-monitor-grace-period=20s",
 		"--profiling=false", "--v=1",

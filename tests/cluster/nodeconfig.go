@@ -61,6 +61,8 @@ func (p plan) kubeletConfig(name string, index int) (string, error) {
 		"volumeStatsAggPeriod":        "10s",
 		"syncFrequency":               "10s",
 		"makeIPTablesUtilChains":      false,
+		// By default, this folder is created in the machine's /usr.
+		"volumePluginDir": p.layout.node(name, "volume-plugins"),
 		// The machine may not let a score be lowered.
 		"oomScoreAdj": 0,
 	})
@@ -107,6 +109,10 @@ oom_score = 0
 
 [grpc]
   address = %q
+
+# By default, this folder is created in the machine's /opt.
+[plugins."io.containerd.internal.v1.opt"]
+  path = "/var/lib/containerd/opt"
 
 [plugins."io.containerd.grpc.v1.cri"]
   sandbox_image = %q

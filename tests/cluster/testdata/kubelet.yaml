@@ -33,4 +33,5 @@ resolvConf: /root-dir/etc/resolv.conf
 syncFrequency: 10s
 tlsCertFile: /root-dir/pki/node2.crt
 tlsPrivateKeyFile: /root-dir/pki/node2.key
+volumePluginDir: /root-dir/nodes/node2/volume-plugins
 volumeStatsAggPeriod: 10s
