@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
 )
 
 // LoadImage implements Cluster. The archive is kept, so that a node that comes
@@ -30,17 +31,26 @@ func (l *Local) LoadImage(ctx context.Context, archive string) error {
 		if err := writeFileAtomic(kept+".sum", []byte(sum), 0o644); err != nil {
 			return err
 		}
-		for _, n := range s.state.Nodes {
+
+		var imports sync.WaitGroup
+
+		errs := make([]error, len(s.state.Nodes))
+		for i, n := range s.state.Nodes {
 			name := nodeName(n.Index)
 			holder, ok := s.state.process(holderName(name))
 			if !ok || !holder.alive() || n.Frozen {
 				l.say("%s gets %s when it runs again", name, tags[0])
 				continue
 			}
-			if err := s.importImages(ctx, name, holder.PID); err != nil {
-				return err
-			}
+			imports.Go(func() { errs[i] = s.importImages(ctx, name, holder.PID) })
 		}
+
+		imports.Wait()
+
+		if err := errors.Join(errs...); err != nil {
+			return err
+		}
+
 		l.say("loaded %s", strings.Join(tags, ", "))
 		return nil
 	})

@@ -43,10 +43,10 @@ func up(ctx context.Context, s *sandbox.Sandbox) error {
 		run   func(context.Context) error
 	}{
 		{"Preparing the cluster", s.Open},
-		{"Starting a small S3 server for the backups", s.StartStore},
+		{"Starting a small S3 server for the backups", d.startStore},
 		{"Installing the operator with the plugin", func(ctx context.Context) error { return s.InstallOperator(ctx, os.Stdout) }},
 		{"Creating the availability group demo: three replicas, one database, backups", d.create},
-		{"Waiting for the first backup", d.waitForBackup},
+		{"Taking the first backup", d.backUp},
 		{"Dropping a table by mistake, and bringing it back", d.bringBack},
 	} {
 		fmt.Printf("\n== %s\n", step.title)
@@ -81,8 +81,22 @@ func (d demo) group(ctx context.Context) (*api.SQLServerAvailabilityGroup, error
 	return g, d.Client.Get(ctx, client.ObjectKey{Namespace: d.Namespace, Name: group}, g)
 }
 
+// startStore lets the store start while the operator is installed. On the user's cluster it waits, to learn whether
+// the nodes can pull the images.
+func (d demo) startStore(ctx context.Context) error {
+	if d.Cluster == nil {
+		return d.StartStore(ctx)
+	}
+
+	return d.CreateStore(ctx)
+}
+
 // create continues with the group of an earlier run, if that has the servers which this run has announced.
 func (d demo) create(ctx context.Context) error {
+	if err := d.WaitForStore(ctx); err != nil {
+		return err
+	}
+
 	g, err := d.group(ctx)
 	switch {
 	case apierrors.IsNotFound(err):
@@ -98,7 +112,12 @@ func (d demo) create(ctx context.Context) error {
 	return d.run(ctx, "status", group, "-w", "--until=healthy", "--timeout", "20m")
 }
 
-func (d demo) waitForBackup(ctx context.Context) error {
+// backUp asks for a backup, because the schedule would notice the new database only within half a minute.
+func (d demo) backUp(ctx context.Context) error {
+	if err := d.typed(ctx, "backup", "create", group, "--database", "orders", "--timeout", "10m"); err != nil {
+		return err
+	}
+
 	return sandbox.Until(ctx, 5*time.Minute, func(ctx context.Context) error {
 		g, err := d.group(ctx)
 		if err != nil || meta.IsStatusConditionTrue(g.Status.Conditions, api.ConditionBackupsHealthy) {

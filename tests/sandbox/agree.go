@@ -5,12 +5,10 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/cmd/deploy/deploy"
@@ -46,20 +44,16 @@ func (s *Sandbox) Agree(ctx context.Context) (err error) {
 }
 
 func (s *Sandbox) checkNodes(ctx context.Context) error {
-	var nodes corev1.NodeList
-	if err := s.Client.List(ctx, &nodes); err != nil {
-		return fmt.Errorf("list the nodes: %w", err)
+	nodes, err := s.chooseArchitecture(ctx)
+	if err != nil {
+		return err
 	}
-	// A cluster without nodes can have an autoscaler.
-	if len(nodes.Items) > 0 && !slices.ContainsFunc(nodes.Items, func(n corev1.Node) bool { return n.Labels[corev1.LabelArchStable] == architecture }) {
-		return exit.Errorf(exit.Refused, "add one, or use another context", "context %s has no amd64 node, and SQL Server runs on no other", s.Context)
-	}
+
 	var room int64
-	for _, n := range nodes.Items {
-		if n.Labels[corev1.LabelArchStable] == architecture {
-			room += serversIn(n.Status.Allocatable.Memory().Value())
-		}
+	for _, n := range nodes {
+		room += serversIn(n.Status.Allocatable.Memory().Value())
 	}
+
 	s.warnOfMemory("the nodes have", room)
 	return nil
 }
@@ -112,7 +106,7 @@ func (s *Sandbox) checkStorage(ctx context.Context) error {
 func (s *Sandbox) checkRegistry(ctx context.Context) (err error) {
 	home, _ := os.UserHomeDir() // without a home, the logins are those that the environment names
 	s.images, err = deploy.NewImages(ctx, deploy.Options{
-		Registry: s.Registry, PullSecret: s.PullSecret, Architectures: []string{architecture},
+		Registry: s.Registry, PullSecret: s.PullSecret, Architectures: []string{s.architecture},
 		Args: []string{"--context", s.Context, "-n", s.Namespace}, Logins: deploy.Logins(os.Getenv, home), Streams: s.Streams,
 	}, s.progress)
 	if err != nil && s.Registry == "" {

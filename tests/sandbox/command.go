@@ -30,6 +30,7 @@ func Main(o Options, up func(context.Context, *Sandbox) error) int {
 
 	root := &cobra.Command{Use: o.Name, SilenceErrors: true, SilenceUsage: true}
 	root.PersistentFlags().StringVar(&o.LDFlags, "ldflags", "", "Linker flags of the operator")
+	root.PersistentFlags().BoolVar(&o.ClusterIsUp, "cluster-is-up", false, "The cluster has just been started")
 	down := func(ctx context.Context, s *Sandbox) error { return s.Down(ctx) }
 	for verb, run := range map[string]func(context.Context, *Sandbox) error{"up": up, "down": down} {
 		root.AddCommand(&cobra.Command{Use: verb, Args: cobra.NoArgs, RunE: func(cmd *cobra.Command, _ []string) (err error) {

@@ -27,7 +27,14 @@ func (s *Sandbox) Down(ctx context.Context) error {
 			return err
 		}
 	}
-	return s.Remove(ctx)
+
+	if err := s.Remove(ctx); err != nil {
+		return err
+	}
+
+	s.showRemains(ctx)
+
+	return nil
 }
 
 // Remove deletes what the sandbox has created. It can be repeated after an interruption.

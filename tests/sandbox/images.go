@@ -20,23 +20,33 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/image"
 )
 
-// architecture is the only one of SQL Server, and so that of all images.
-const architecture = "amd64"
-
 func (s *Sandbox) serverImage(ctx context.Context) (string, error) {
 	if s.ServerImage != "" {
 		return s.ServerImage, nil
 	}
-	if err := s.compile(ctx, "the simulated server", "./tests/mssqlsim/cmd/sqlservr", "./tests/mssqlsim/cmd/sqlcmd"); err != nil {
+
+	packages := []string{"./tests/mssqlsim/cmd/sqlservr", "./tests/mssqlsim/cmd/sqlcmd"}
+	files := image.SimulatorFiles{
+		SQLServr: s.path("linux/sqlservr"),
+		SQLCmd:   s.path("linux/sqlcmd"),
+		BusyBox:  staticBusyBox(s.architecture),
+	}
+
+	s.NoShell = files.BusyBox == ""
+	if s.NoShell {
+		packages = append(packages, "./tests/mssqlsim/image/cmd/tar")
+		files.Tar = s.path("linux/tar")
+	}
+
+	if err := s.compile(ctx, "the simulated server", packages...); err != nil {
 		return "", err
 	}
-	files := image.SimulatorFiles{SQLServr: s.path("linux/sqlservr"), SQLCmd: s.path("linux/sqlcmd"), BusyBox: staticBusyBox()}
-	s.NoShell = files.BusyBox == ""
-	return s.deliver(ctx, "mssqlsim", image.ServerTag, func(w io.Writer) error { return image.Build(w, image.Simulator(files, image.ServerTag)) })
+
+	return s.buildAndDeliver(ctx, "mssqlsim", image.Simulator(files, image.ServerTag))
 }
 
 // staticBusyBox returns the path of a busybox that runs in an image without libraries, or "".
-func staticBusyBox() string {
+func staticBusyBox(architecture string) string {
 	path, err := exec.LookPath("busybox")
 	if err != nil {
 		return ""
@@ -46,7 +56,11 @@ func staticBusyBox() string {
 		return ""
 	}
 	defer f.Close()
-	if f.Machine != elf.EM_X86_64 || slices.ContainsFunc(f.Progs, func(p *elf.Prog) bool { return p.Type == elf.PT_INTERP }) {
+
+	machines := map[string]elf.Machine{amd64: elf.EM_X86_64, arm64: elf.EM_AARCH64}
+	needsLibraries := slices.ContainsFunc(f.Progs, func(p *elf.Prog) bool { return p.Type == elf.PT_INTERP })
+
+	if f.Machine != machines[architecture] || needsLibraries {
 		return ""
 	}
 	return path
@@ -56,7 +70,12 @@ func (s *Sandbox) storeImage(ctx context.Context) (string, error) {
 	if err := s.compile(ctx, "the S3 server", "./tests/stores/cmd/s3"); err != nil {
 		return "", err
 	}
-	return s.deliver(ctx, "demo-s3", image.StoreTag, func(w io.Writer) error { return image.Build(w, image.Store(s.path("linux/s3"), image.StoreTag)) })
+	return s.buildAndDeliver(ctx, "demo-s3", image.Store(s.path("linux/s3"), image.StoreTag))
+}
+
+func (s *Sandbox) buildAndDeliver(ctx context.Context, label string, o image.Options) (string, error) {
+	o.Architecture = s.architecture
+	return s.deliver(ctx, label, o.Tags[0], func(w io.Writer) error { return image.Build(w, o) })
 }
 
 func (s *Sandbox) operatorImage(ctx context.Context) (string, error) {
@@ -64,13 +83,13 @@ func (s *Sandbox) operatorImage(ctx context.Context) (string, error) {
 		return s.OperatorImage, nil
 	}
 	binary := filepath.Join(s.Bin, "kubectl-mssql")
-	if runtime.GOOS != "linux" || runtime.GOARCH != architecture {
+	if runtime.GOOS != "linux" || runtime.GOARCH != s.architecture {
 		if err := s.compile(ctx, "the operator", "./cmd/kubectl-mssql"); err != nil {
 			return "", err
 		}
 		binary = s.path("linux/kubectl-mssql")
 	}
-	product, err := operatorimage.New(binary, architecture)
+	product, err := operatorimage.New(binary, s.architecture)
 	if err != nil {
 		return "", err
 	}
@@ -81,7 +100,7 @@ func (s *Sandbox) operatorImage(ctx context.Context) (string, error) {
 func (s *Sandbox) compile(ctx context.Context, what string, packages ...string) error {
 	s.progress.Step("compiling %s", what)
 	cmd := exec.CommandContext(ctx, "go", append([]string{"build", "-trimpath", "-ldflags", s.LDFlags, "-o", s.path("linux") + "/"}, packages...)...)
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOGC=400", "GOMEMLIMIT=1GiB", "GOOS=linux", "GOARCH="+architecture)
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOGC=400", "GOMEMLIMIT=1GiB", "GOOS=linux", "GOARCH="+s.architecture)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("compile %s: %w\n%s", what, err, out)
 	}

@@ -6,7 +6,6 @@ import (
 	"io"
 	"strconv"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/util/version"
 
@@ -64,8 +63,15 @@ func (s *Sandbox) InstallOperator(ctx context.Context, out io.Writer) error {
 		if err := s.createNamespace(ctx, s.OperatorNamespace, map[string]string{annotationDefinitions: created}); err != nil {
 			return err
 		}
-		args = append(args, "-n", s.OperatorNamespace, "--watch-namespaces", s.Namespace, "--node-selector", corev1.LabelArchStable+"="+architecture)
+		args = append(args, "-n", s.OperatorNamespace, "--watch-namespaces", s.Namespace)
+		args = append(args, s.nodeSelectorFlags()...)
 	}
+
+	// The plugin's checks refuse a cluster on which the real SQL Server cannot run.
+	if s.architecture != amd64 {
+		args = append(args, "--preflight=false")
+	}
+
 	if err := s.Plugin(ctx, out, args...).Run(); err != nil {
 		return fmt.Errorf("install the operator: %w", err)
 	}

@@ -26,8 +26,9 @@ elsewhere="with Docker: make $target CLUSTER=kind
 case $CLUSTER in
 current) ;;
 local | kind)
-  case $(uname -m) in
-  x86_64 | amd64) ;;
+  # The simulated server is a Go program, which also runs on arm64.
+  case $(uname -m)/${SQLSERVER_IMAGE:-} in
+  x86_64/* | amd64/* | arm64/ | aarch64/) ;;
   *) refuse "SQL Server needs amd64 nodes, and CLUSTER=$CLUSTER would run them on this $(uname -m) machine" "$on_current" ;;
   esac
   ;;
@@ -48,12 +49,6 @@ if [ "$CLUSTER" = kind ] && ! docker info >/dev/null 2>&1; then
 fi
 command -v go >/dev/null || refuse "Go is not installed" "install version $(awk '$1=="go"{print $2}' go.mod) or newer: https://go.dev/dl"
 
-programs="./cmd/kubectl-mssql"
-if [ "$CLUSTER" = local ] && [ "$verb" = up ]; then
-  tests/deps.sh || refuse "the local cluster needs Debian's packages" "$elsewhere"
-  programs="$programs ./tests/cluster/cmd/cluster"
-fi
-
 # compile builds packages into a folder, and counts those that go build names. With fewer garbage collections, the compiler is faster.
 compile() {
   { CGO_ENABLED=0 GOGC=400 GOMEMLIMIT=1GiB go build -v -trimpath -ldflags "$ldflags" -o "$@" 2>&1 || echo failed; } | {
@@ -71,11 +66,73 @@ compile() {
   }
 }
 
-echo "Downloading Go modules and compiling the plugin; the first time takes some minutes" >&2
-# If a download fails, the build says why.
-# shellcheck disable=SC2086 # a list of packages
-total=$(($(CGO_ENABLED=0 go list -deps $programs "./tests/$name" 2>/dev/null | wc -l)))
-# shellcheck disable=SC2086
-compile bin/ $programs
-compile bin/sandbox/ "./tests/$name"
-exec "bin/sandbox/$name" "$verb" --ldflags "$ldflags"
+# compile_with_progress FOLDER WHAT PACKAGE… also downloads the modules. If that fails, the build says why.
+compile_with_progress() {
+  folder=$1
+  echo "Compiling $2; the first time takes some minutes" >&2
+  shift 2
+
+  total=$(($(CGO_ENABLED=0 go list -deps "$@" 2>/dev/null | wc -l)))
+  compile "$folder/" "$@"
+}
+
+if [ "$CLUSTER" != local ]; then
+  compile_with_progress bin "the plugin" ./cmd/kubectl-mssql
+  compile bin/sandbox/ "./tests/$name"
+  exec "bin/sandbox/$name" "$verb" --ldflags "$ldflags"
+fi
+
+# On the local cluster, this machine's programs are also those of the images. One run of the compiler builds them all,
+# so that no core is idle while one is linked, and it puts them where the sandbox looks for those of the images.
+built=bin/sandbox/linux
+mkdir -p $built
+
+compile_programs() {
+  # A plugin that make build has linked is not linked again.
+  [ ! -f bin/kubectl-mssql ] || ln -f bin/kubectl-mssql $built/
+  compile_with_progress $built "the plugin and the $name" ./cmd/kubectl-mssql "./tests/$name" "$@"
+  ln -f $built/kubectl-mssql bin/
+}
+
+if [ "$verb" = down ]; then
+  compile_programs
+  exec "$built/$name" down --ldflags "$ldflags"
+fi
+
+install_packages() { tests/deps.sh --cluster || refuse "the local cluster needs Debian's packages" "$elsewhere"; }
+
+# finish_jobs runs after a failure or an interrupt. It stops the start of the cluster, but lets apt come to its end.
+finish_jobs() {
+  if [ -n "$cluster_job" ]; then
+    kill "$cluster_job" 2>/dev/null || true
+    echo "The same command continues, and make $name-down CLUSTER=local removes what has started." >&2
+  fi
+  wait
+}
+
+cluster_job=''
+trap finish_jobs EXIT
+trap 'exit 130' HUP INT TERM
+
+# Packages are installed while the cluster's program compiles. Without apt, missing ones are refused at once.
+command -v apt-get >/dev/null || install_packages
+install_packages &
+packages_job=$!
+compile_with_progress bin "the local cluster" ./tests/cluster/cmd/cluster
+wait $packages_job
+
+# The cluster is downloaded while the rest compiles, and that of the demo also starts.
+cluster_verb=build cluster_is_up=false
+if [ "$name" = demo ]; then
+  cluster_verb=up cluster_is_up=true
+  printf local >bin/sandbox/demo.cluster
+fi
+bin/cluster --no-sidecars $cluster_verb &
+cluster_job=$!
+
+set -- ./tests/stores/cmd/s3
+[ -n "${SQLSERVER_IMAGE:-}" ] || set -- "$@" ./tests/mssqlsim/cmd/sqlservr ./tests/mssqlsim/cmd/sqlcmd
+compile_programs "$@"
+
+wait $cluster_job
+exec "$built/$name" up --ldflags "$ldflags" --cluster-is-up=$cluster_is_up

@@ -15,6 +15,7 @@ import (
 	"slices"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"k8s.io/client-go/rest"
@@ -40,6 +41,8 @@ type Options struct {
 	Servers int
 	// Fresh removes what an earlier run has left.
 	Fresh bool
+	// ClusterIsUp says that run.sh has started the cluster while it compiled.
+	ClusterIsUp bool
 
 	Mode                       cluster.Mode
 	Confirm, StorageClass      string
@@ -68,13 +71,17 @@ type Sandbox struct {
 	found  survey
 	images *deploy.Images
 
+	// architecture is that of all images, and of the nodes that run them.
+	architecture    string
+	storeDeployment *appsv1.Deployment
+
 	server   string
 	progress *ui.Progress
 }
 
 // New changes nothing.
 func New(o Options) (*Sandbox, error) {
-	s := &Sandbox{Options: o, progress: ui.NewProgress(o.Streams, clock.RealClock{}, false)}
+	s := &Sandbox{Options: o, architecture: amd64, progress: ui.NewProgress(o.Streams, clock.RealClock{}, false)}
 	if o.Mode == cluster.ModeCurrent {
 		s.Namespace = "mssql-" + o.Name
 		s.StoreNamespace, s.OperatorNamespace = s.Namespace, s.Namespace+"-system"
@@ -83,6 +90,7 @@ func New(o Options) (*Sandbox, error) {
 	s.Namespace, s.StoreNamespace, s.OperatorNamespace = "default", "demo-store", manifests.DefaultNamespace
 	c := cluster.OptionsFromEnv()
 	c.Mode, c.Name, c.Out = o.Mode, cmp.Or(o.ClusterName, c.Name), o.Streams.ErrOut
+	c.NoSidecars = true
 	var err error
 	s.Cluster, err = cluster.New(c)
 	return s, err
@@ -122,16 +130,40 @@ func (s *Sandbox) Open(ctx context.Context) (err error) {
 	}
 	if s.Cluster == nil {
 		err = s.createNamespace(ctx, s.Namespace, nil)
-	} else if err = s.Cluster.Up(ctx, cluster.DefaultNodes); err == nil {
-		err = s.connect()
-	} else if s.Mode == cluster.ModeKind {
-		err = exit.With(exit.Unexpected, "run "+s.DownCommand()+" and try again; another kind cluster can use up the limits of inotify: https://kind.sigs.k8s.io/docs/user/known-issues", err)
+	} else {
+		err = s.startCluster(ctx)
 	}
 	if err != nil {
 		return err
 	}
 	s.server, err = s.serverImage(ctx)
 	return err
+}
+
+func (s *Sandbox) startCluster(ctx context.Context) error {
+	if !s.ClusterIsUp {
+		if err := s.Cluster.Up(ctx, cluster.DefaultNodes); err != nil {
+			return s.withKindHint(err)
+		}
+	}
+
+	if err := s.connect(); err != nil {
+		return err
+	}
+
+	_, err := s.chooseArchitecture(ctx)
+
+	return err
+}
+
+func (s *Sandbox) withKindHint(err error) error {
+	if s.Mode != cluster.ModeKind {
+		return err
+	}
+
+	hint := "run " + s.DownCommand() + " and try again; see also https://kind.sigs.k8s.io/docs/user/known-issues"
+
+	return exit.With(exit.Unexpected, hint, err)
 }
 
 func (s *Sandbox) path(name string) string { return filepath.Join(s.Bin, "sandbox", name) }
@@ -156,6 +188,9 @@ func (s *Sandbox) ServerFlags() []string {
 	flags := []string{"--accept-eula", "--image", s.server, "--image-pull-policy", "IfNotPresent", "--storage", s.volumeSize(), "--timeout", "20m"}
 	if s.StorageClass != "" {
 		flags = append(flags, "--storage-class", s.StorageClass)
+	}
+	if s.architecture != amd64 {
+		flags = append(flags, s.nodeSelectorFlags()...)
 	}
 	return append(flags, s.pullFlags()...)
 }

@@ -41,8 +41,18 @@ type store struct {
 	deployment appsv1.Deployment
 }
 
-// StartStore runs the S3 server, and puts its keys into the servers' namespace. The keys and backups of an earlier run stay.
+// StartStore creates the S3 server, and waits until it is ready.
 func (s *Sandbox) StartStore(ctx context.Context) error {
+	if err := s.CreateStore(ctx); err != nil {
+		return err
+	}
+
+	return s.WaitForStore(ctx)
+}
+
+// CreateStore creates the S3 server, and puts its keys into the servers' namespace. The keys and backups of an earlier
+// run stay.
+func (s *Sandbox) CreateStore(ctx context.Context) error {
 	defer s.progress.Stop()
 	image, err := s.storeImage(ctx)
 	if err != nil {
@@ -72,7 +82,10 @@ func (s *Sandbox) StartStore(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("create the S3 server: %w", err)
 	}
-	return s.waitForStore(ctx, &st.deployment)
+
+	s.storeDeployment = &st.deployment
+
+	return nil
 }
 
 func (s *Sandbox) readStore(image string) (*store, error) {
@@ -90,7 +103,8 @@ func (s *Sandbox) readStore(image string) (*store, error) {
 		}
 	}
 	pod := &st.deployment.Spec.Template.Spec
-	pod.Containers[0].Image, pod.NodeSelector = image, map[string]string{corev1.LabelArchStable: architecture, corev1.LabelOSStable: "linux"}
+	pod.Containers[0].Image = image
+	pod.NodeSelector = map[string]string{corev1.LabelArchStable: s.architecture, corev1.LabelOSStable: "linux"}
 	if s.PullSecret != "" {
 		pod.ImagePullSecrets = []corev1.LocalObjectReference{{Name: s.PullSecret}}
 	}
@@ -116,9 +130,14 @@ func (s *Sandbox) fitStore(ctx context.Context, st *store) error {
 	return nil
 }
 
-// waitForStore waits for the sandbox's first pod, and so is the first to learn that the nodes cannot pull from the registry.
-func (s *Sandbox) waitForStore(ctx context.Context, d *appsv1.Deployment) error {
+// WaitForStore follows CreateStore. It waits for the sandbox's first pod, and so is the first to learn that the nodes
+// cannot pull from the registry.
+func (s *Sandbox) WaitForStore(ctx context.Context) error {
 	const limit = 5 * time.Minute
+
+	defer s.progress.Stop()
+
+	d := s.storeDeployment
 	s.progress.Step("waiting for the S3 server")
 	var pulls imagepull.Watch
 	err := wait.PollUntilContextTimeout(ctx, time.Second, limit, true, func(ctx context.Context) (bool, error) {

@@ -23,6 +23,7 @@ type SimulatorFiles struct {
 	SQLServr string // static linux binary of tests/mssqlsim/cmd/sqlservr
 	SQLCmd   string // static linux binary of tests/mssqlsim/cmd/sqlcmd
 	BusyBox  string // static busybox, as Debian's busybox-static has it; without one the image has no shell
+	Tar      string // static linux binary of tests/mssqlsim/image/cmd/tar, for an image without BusyBox
 }
 
 // Simulator is an image with the layout of Microsoft's (field guide §7.1): the two
@@ -52,6 +53,8 @@ func Simulator(f SimulatorFiles, tags ...string) Options {
 	}
 	if f.BusyBox != "" {
 		files = append(files, shell(f.BusyBox)...)
+	} else if f.Tar != "" {
+		files = append(files, File{Path: "/bin/tar", Source: f.Tar, Mode: 0o755})
 	}
 	return Options{
 		Tags:  tags,
