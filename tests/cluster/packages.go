@@ -42,7 +42,8 @@ func (l *Local) ensurePackages(ctx context.Context) error {
 		return fmt.Errorf("find tests/deps.sh, which needs the working directory to be in the project: %w", err)
 	}
 
-	script := exec.CommandContext(ctx, filepath.Join(strings.TrimSpace(string(project)), "tests", "deps.sh"), "--cluster")
+	path := filepath.Join(strings.TrimSpace(string(project)), "tests", "deps.sh")
+	script := exec.CommandContext(ctx, path, "--cluster")
 	script.Stdout = l.options.Out
 	script.Stderr = l.options.Out
 	// The script must not be killed, because it disables the new services when it ends.

@@ -52,7 +52,8 @@ func newFakeDebian(t *testing.T) fakeDebian {
 		"systemctl":   `[ "$1" = stop ] && rm -f "$DPKG_ROOT/running/${2%.service}"`,
 		"update-rc.d": `[ "$2" = disable ] && mv "$DPKG_ROOT/etc/rc2.d/S01$1" "$DPKG_ROOT/etc/rc2.d/K01$1"`,
 	} {
-		if err := writeFileAtomic(filepath.Join(d.root, "bin", program), []byte("#!/bin/sh\n"+script), 0o755); err != nil {
+		file := filepath.Join(d.root, "bin", program)
+		if err := writeFileAtomic(file, []byte("#!/bin/sh\n"+script), 0o755); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -126,7 +127,8 @@ func TestDeps_InstallsOnlyWhatTheClusterLacksAndRemembersIt(t *testing.T) {
 	d.shell(t, "sed -i 's/^mount install/mount deinstall/' selections")
 
 	want := []string{
-		"busybox-static", "containerd", "containernetworking-plugins", "dependency", "iproute2", "nftables", "util-linux",
+		"busybox-static", "containerd", "containernetworking-plugins", "dependency",
+		"iproute2", "nftables", "util-linux",
 	}
 	if diff := cmp.Diff(want, strings.Fields(d.mustDeps(t, "--installed"))); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

@@ -100,7 +100,8 @@ func (s *Sandbox) operatorImage(ctx context.Context) (string, error) {
 func (s *Sandbox) compile(ctx context.Context, what string, packages ...string) error {
 	s.progress.Step("compiling %s", what)
 	cmd := exec.CommandContext(ctx, "go", append([]string{"build", "-trimpath", "-ldflags", s.LDFlags, "-o", s.path("linux") + "/"}, packages...)...)
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOGC=400", "GOMEMLIMIT=1GiB", "GOOS=linux", "GOARCH="+s.architecture)
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOGC=400", "GOMEMLIMIT=1GiB")
+	cmd.Env = append(cmd.Env, "GOOS=linux", "GOARCH="+s.architecture)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("compile %s: %w\n%s", what, err, out)
 	}

@@ -16,14 +16,15 @@ import (
 func TestMake_SaysWhichLineCanRun(t *testing.T) {
 	const mac = `[ "$1" = -s ] && echo Darwin || echo `
 	const realServer = "SQLSERVER_IMAGE=example.com/server:1 ACCEPT_EULA=Y"
+	appleSilicon := map[string]string{"uname": mac + "arm64", "docker": ""}
 	for name, c := range map[string]struct {
 		programs   map[string]string
 		line, want string
 	}{
 		"not root":        {nil, "demo", "make demo CLUSTER=kind"},
 		"root on macOS":   {map[string]string{"id": "echo 0", "uname": mac + "x86_64"}, "demo", "make demo CLUSTER=current REGISTRY="},
-		"an ARM machine":  {map[string]string{"uname": mac + "arm64"}, "demo CLUSTER=kind " + realServer, "needs amd64 nodes"},
-		"ARM, simulated":  {map[string]string{"uname": mac + "arm64", "docker": ""}, "demo CLUSTER=kind", "go was called"},
+		"an ARM machine":  {appleSilicon, "demo CLUSTER=kind " + realServer, "needs amd64 nodes"},
+		"ARM, simulated":  {appleSilicon, "demo CLUSTER=kind", "go was called"},
 		"no Docker":       {nil, "smoke", "make smoke CLUSTER=current REGISTRY="},
 		"a typo":          {nil, "demo CLUSTER=knd", "CLUSTER=knd is no kind"},
 		"no license":      {nil, "demo CLUSTER=current SQLSERVER_IMAGE=example.com/server:1", "add ACCEPT_EULA=Y"},
