@@ -72,7 +72,7 @@ compile_with_progress() {
   echo "Compiling $2; the first time takes some minutes" >&2
   shift 2
 
-  total=$(($(CGO_ENABLED=0 go list -deps "$@" 2>/dev/null | wc -l)))
+  total=$(CGO_ENABLED=0 go list -deps "$@" 2>/dev/null | awk 'END {print NR}')
   compile "$folder/" "$@"
 }
 
