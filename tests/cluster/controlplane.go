@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"fmt"
+	"path/filepath"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/cluster/csi"
 )
@@ -12,9 +13,11 @@ type plan struct {
 	ports   ports
 	layout  layout
 	bins    binaries
+	// programs are those that can have several origins.
+	programs clusterPrograms
 }
 
-func (p plan) kubernetes(name string) string { return p.bins.path(p.bins.kubernetes, name) }
+func (p plan) kubernetes(name string) string { return filepath.Join(p.programs.kubernetesDir, name) }
 
 // apiURL is the API server as nodes and pods reach it.
 func (p plan) apiURL() string { return fmt.Sprintf("https://%s:%d", p.network.gateway(), p.ports.API) }
@@ -28,7 +31,7 @@ func (p plan) etcdArgs() []string {
 	client := fmt.Sprintf("http://127.0.0.1:%d", p.ports.EtcdClient)
 	peer := fmt.Sprintf("http://127.0.0.1:%d", p.ports.EtcdPeer)
 	return []string{
-		"etcd", "--name=" + p.network.Name, "--data-dir=" + p.layout.etcdData(),
+		p.programs.etcd, "--name=" + p.network.Name, "--data-dir=" + p.layout.etcdData(),
 		"--listen-client-urls=" + client, "--advertise-client-urls=" + client,
 		"--listen-peer-urls=" + peer, "--initial-advertise-peer-urls=" + peer,
 		"--initial-cluster=" + p.network.Name + "=" + peer,
@@ -74,6 +77,8 @@ func (p plan) controllerManagerArgs() []string {
 		"--root-ca-file=" + p.pkiFile("ca.crt"),
 		"--cluster-signing-cert-file=" + p.pkiFile("ca.crt"), "--cluster-signing-key-file=" + p.pkiFile("ca.key"),
 		"--leader-elect=false",
+		// By default, this folder is created in the machine's /usr.
+		"--flex-volume-plugin-dir=" + p.layout.etc("volume-plugins"),
 		// A node that a test breaks shows as NotReady soon.
 		"--node-monitor-period=2s", "--node-monitor-grace-period=20s",
 		"--profiling=false", "--v=1",
@@ -92,8 +97,7 @@ func (p plan) schedulerArgs() []string {
 }
 
 func (p plan) corefile() string {
-	// Answers are kept for a second only: a test that moves a pod must not wait
-	// for a name.
+	// No answer is cached, because a test that moves a pod must not wait for a name.
 	return fmt.Sprintf(`.:%d {
     bind %s
     errors
@@ -102,15 +106,12 @@ func (p plan) corefile() string {
         kubeconfig %s
         ttl 2
     }
-    cache 1 {
-        disable denial
-    }
 }
 `, p.ports.DNS, p.network.gateway(), p.ports.DNSReady, p.layout.config("coredns"))
 }
 
 func (p plan) corednsArgs() []string {
-	return []string{p.bins.path(corednsTools(), "coredns"), "-conf", p.layout.etc("Corefile")}
+	return []string{p.programs.coredns, "-conf", p.layout.etc("Corefile")}
 }
 
 func (p plan) csiControllerArgs() []string {
