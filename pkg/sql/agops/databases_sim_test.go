@@ -149,9 +149,13 @@ func TestOnServersADatabaseInUseJoinsWithoutAFailedRead(t *testing.T) {
 		go func() {
 			defer close(failed)
 			c, err := b.dial(ctx, 0, "sa", simserver.SAPassword)
+			if err == nil {
+				defer c.Close()
+			}
 			for err == nil && ctx.Err() == nil {
 				_, err = c.Query(ctx, "USE [live]; SELECT v FROM t")
 				reads++
+				time.Sleep(time.Millisecond) // Virtual time passes only while all goroutines wait.
 			}
 			if ctx.Err() == nil {
 				failed <- err
