@@ -18,6 +18,12 @@ import (
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	err := root().ExecuteContext(ctx)
+
+	// After an interrupt, the errors only name what was cut short.
+	if err != nil && ctx.Err() != nil {
+		err = errors.New("interrupted")
+	}
+
 	stop()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "cluster:", err)
