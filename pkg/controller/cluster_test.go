@@ -33,15 +33,6 @@ func extract(list client.ObjectList) ([]client.Object, error) {
 	return out, nil
 }
 
-func mustWatch(t *testing.T, a apiServer) client.WithWatch {
-	t.Helper()
-	c, err := client.NewWithWatch(a.cfg, client.Options{Scheme: a.cli.Scheme()})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return c
-}
-
 func (a apiServer) storageClass(t *testing.T, expand bool) string {
 	t.Helper()
 	c := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{GenerateName: "class-"}, Provisioner: "example.com/none", AllowVolumeExpansion: ptr.To(expand)}

@@ -2,8 +2,9 @@ package controller
 
 import (
 	"context"
-	"errors"
+	"fmt"
 	"os"
+	"runtime/debug"
 	"strings"
 	"sync"
 	"testing"
@@ -19,67 +20,84 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/certs"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/apiserver"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/rsakeys"
 )
 
 // apiServer is one real API server for all tests of the package that need one.
 type apiServer struct {
 	cfg *rest.Config
-	cli client.Client
+	cli client.WithWatch
 }
 
-var startAPIServer = sync.OnceValues(func() (*envtest.Environment, error) {
+// sharedEnvironment is nil until a test has needed the API server.
+var sharedEnvironment *envtest.Environment
+
+// readCache saves most requests: the reconcilers of these tests have no cache, and read every object in every pass.
+// Each client of the shared API server needs it in its transport, or the others do not see what that client writes.
+var readCache apiserver.ReadCache
+
+var startAPIServer = sync.OnceValues(func() (apiServer, error) {
 	scheme, err := NewScheme()
 	if err != nil {
-		return nil, err
+		return apiServer{}, err
 	}
-	env := &envtest.Environment{
-		CRDDirectoryPaths: []string{"../manifests/crd"}, ErrorIfCRDPathMissing: true, Scheme: scheme,
-		ControlPlaneStopTimeout: 30 * time.Second,
-	}
+
+	env := apiserver.New()
+	env.Scheme = scheme
+	env.CRDDirectoryPaths = []string{"../manifests/crd"}
+
+	flags := env.ControlPlane.GetAPIServer().Configure()
 	// The Services of all tests stay, and need more than the default of 254 addresses.
-	env.ControlPlane.GetAPIServer().Configure().Set("service-cluster-ip-range", "10.0.0.0/16")
+	flags.Set("service-cluster-ip-range", "10.0.0.0/16")
 	// As on clusters where owners may only be set by who may change them.
-	env.ControlPlane.GetAPIServer().Configure().Append("enable-admission-plugins", "OwnerReferencesPermissionEnforcement")
-	if _, err := env.Start(); err != nil {
-		return env, errors.Join(err, env.Stop())
+	flags.Append("enable-admission-plugins", "OwnerReferencesPermissionEnforcement")
+
+	if err := apiserver.Start(env); err != nil {
+		return apiServer{}, err
 	}
-	return env, nil
+	sharedEnvironment = env
+
+	// The long run shows that no test depends on the cache.
+	if !long.Run() {
+		env.Config.Wrap(readCache.Wrap)
+	}
+
+	cli, err := client.NewWithWatch(env.Config, client.Options{Scheme: scheme})
+
+	return apiServer{cfg: env.Config, cli: cli}, err
 })
 
 func TestMain(m *testing.M) {
 	ctrl.SetLogger(logr.Discard())
 	klog.SetLogger(logr.Discard())
 	certs.NewRSAKey = rsakeys.New
+	debug.SetGCPercent(400)
+
 	code := m.Run()
-	if os.Getenv("KUBEBUILDER_ASSETS") != "" {
-		if env, err := startAPIServer(); err == nil {
-			if err := env.Stop(); err != nil {
-				code = max(code, 1)
-			}
+
+	if sharedEnvironment != nil {
+		if err := sharedEnvironment.Stop(); err != nil {
+			fmt.Fprintln(os.Stderr, "stop the API server:", err)
+			code = max(code, 1)
 		}
 	}
+
 	os.Exit(code)
 }
 
-// needAPIServer skips loudly where there is none, but never in CI.
+// needAPIServer returns the API server of the package, and starts it for the first test that asks.
 func needAPIServer(t *testing.T) apiServer {
 	t.Helper()
-	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
-		if os.Getenv("CI") != "" {
-			t.Fatal("KUBEBUILDER_ASSETS is not set: these tests need etcd and kube-apiserver")
-		}
-		t.Skip("KUBEBUILDER_ASSETS is not set: no API server. Get one with: export KUBEBUILDER_ASSETS=$(go run ./tests/cluster/cmd/cluster assets)")
-	}
-	env, err := startAPIServer()
-	if err != nil {
-		t.Fatalf("start the API server: %v", err)
-	}
-	cli, err := client.New(env.Config, client.Options{Scheme: env.Scheme})
+	apiserver.Require(t)
+
+	a, err := startAPIServer()
 	if err != nil {
 		t.Fatal(err)
 	}
-	return apiServer{cfg: env.Config, cli: cli}
+
+	return a
 }
 
 // namespace makes one for this test.

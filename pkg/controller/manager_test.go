@@ -166,12 +166,8 @@ func TestAControllerSeesByItsWatchesWhatChanges(t *testing.T) {
 // userWith makes a user with the roles that an installation gives the controller.
 func (a apiServer) userWith(t *testing.T, o manifests.Options) *rest.Config {
 	t.Helper()
-	env, err := startAPIServer()
-	if err != nil {
-		t.Fatal(err)
-	}
 	name := "controller-" + o.Namespace
-	user, err := env.AddUser(envtest.User{Name: name, Groups: []string{"system:authenticated"}}, nil)
+	user, err := sharedEnvironment.AddUser(envtest.User{Name: name, Groups: []string{"system:authenticated"}}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -211,7 +207,11 @@ func (a apiServer) userWith(t *testing.T, o manifests.Options) *rest.Config {
 			t.Fatal(err)
 		}
 	}
-	return user.Config()
+
+	cfg := user.Config()
+	cfg.Wrap(readCache.Wrap)
+
+	return cfg
 }
 
 func TestAPodThatEndsWhileTheLeadershipChangesHandsHasEndedAllTheSame(t *testing.T) {

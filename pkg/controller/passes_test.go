@@ -395,7 +395,7 @@ func TestAnOldViewOfANodeDoesNotProveTheEndOfAPod(t *testing.T) {
 			ns := a.namespace(t)
 			a.createGroup(t, ns, "shop", goodPassword)
 			behind := false
-			cached := interceptor.NewClient(mustWatch(t, a), interceptor.Funcs{
+			cached := interceptor.NewClient(a.cli, interceptor.Funcs{
 				Get: func(ctx context.Context, cli client.WithWatch, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
 					err := cli.Get(ctx, key, obj, opts...)
 					if n, ok := obj.(*corev1.Node); ok && behind {
@@ -582,7 +582,7 @@ func TestAPassThatIsCutShortAnywhereIsMadeUpByTheNext(t *testing.T) {
 			*writes++
 			return nil
 		}
-		return interceptor.NewClient(mustWatch(t, a), interceptor.Funcs{
+		return interceptor.NewClient(a.cli, interceptor.Funcs{
 			Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
 				if err := die(); err != nil {
 					return err

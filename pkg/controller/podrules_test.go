@@ -6,11 +6,11 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
+	"github.com/kubectl-mssql/kubectl-mssql/tests/apiserver"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/clients"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
@@ -23,10 +23,8 @@ func TestPodOptions_AdmissionRefusesPrivilegesAndOverlaps(t *testing.T) {
 func TestCRDs_AreAcceptedByKubernetes130(t *testing.T) {
 	t.Parallel()
 	long.Only(t, "it installs a second kube-apiserver")
-	needAPIServer(t) // for its etcd
-	if _, err := exec.LookPath("micromamba"); err != nil {
-		t.Skip("micromamba is not installed")
-	}
+	apiserver.Require(t) // for its etcd
+	clients.Program(t, "micromamba", "micromamba")
 	root := filepath.Join(t.TempDir(), "conda-forge")
 	install := exec.CommandContext(t.Context(), "micromamba", "create", "--yes", "--quiet", "--prefix", root, "--override-channels", "--channel", "conda-forge", "kubernetes-server=1.30.3")
 	if out, err := install.CombinedOutput(); err != nil {
@@ -36,18 +34,18 @@ func TestCRDs_AreAcceptedByKubernetes130(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	env := &envtest.Environment{CRDDirectoryPaths: []string{"../manifests/crd"}, ErrorIfCRDPathMissing: true, Scheme: scheme, ControlPlaneStartTimeout: 2 * time.Minute}
+
+	env := apiserver.New()
+	env.Scheme = scheme
+	env.CRDDirectoryPaths = []string{"../manifests/crd"}
 	env.ControlPlane.GetAPIServer().Path = filepath.Join(root, "bin", "kube-apiserver")
-	cfg, err := env.Start()
-	t.Cleanup(func() { _ = env.Stop() })
+	apiserver.Run(t, env)
+
+	cli, err := client.NewWithWatch(env.Config, client.Options{Scheme: scheme})
 	if err != nil {
 		t.Fatal(err)
 	}
-	cli, err := client.New(cfg, client.Options{Scheme: scheme})
-	if err != nil {
-		t.Fatal(err)
-	}
-	a := apiServer{cfg: cfg, cli: cli}
+	a := apiServer{cfg: env.Config, cli: cli}
 	podRulesHold(t, a)
 	samples, _ := filepath.Glob("../../deploy/samples/*.yaml")
 	ns := a.namespace(t)

@@ -42,7 +42,7 @@ func startReading(t *testing.T) *readingGroup {
 	g := &readingGroup{apiServer: a, ns: a.namespace(t), clock: testclock.NewFakeClock(statustest.Now), stale: map[string]bool{}, served: func() {}}
 	a.createGroup(t, g.ns, "shop", goodPassword)
 	engine := &fakeEngine{answer: func(ag.Key) (agops.Report, error) { return g.report(), nil }}
-	watched := interceptor.NewClient(mustWatch(t, a), interceptor.Funcs{
+	watched := interceptor.NewClient(a.cli, interceptor.Funcs{
 		Patch: func(ctx context.Context, c client.WithWatch, o client.Object, p client.Patch, opts ...client.PatchOption) error {
 			defer g.served()
 			return c.Patch(ctx, o, p, opts...)

@@ -280,7 +280,7 @@ func TestAServiceThatCannotBeAppliedDelaysNoStepAndKeepsNoPodAway(t *testing.T) 
 	a := needAPIServer(t)
 	ns := a.namespace(t)
 	first, _ := a.running(t, ns, "")
-	failing := interceptor.NewClient(mustWatch(t, a), interceptor.Funcs{
+	failing := interceptor.NewClient(a.cli, interceptor.Funcs{
 		Apply: func(ctx context.Context, c client.WithWatch, o runtime.ApplyConfiguration, opts ...client.ApplyOption) error {
 			if u, ok := o.(interface{ GetKind() string }); ok && u.GetKind() == "Service" {
 				return errors.New("failed calling webhook")

@@ -2,7 +2,6 @@ package declared_test
 
 import (
 	"context"
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -16,7 +15,6 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	ctrlconfig "sigs.k8s.io/controller-runtime/pkg/config"
-	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -26,30 +24,22 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/login"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/tasks"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/apiserver"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
 // startQueues runs both reconcilers on an API server. create stores an object in the namespace default.
 func startQueues(t *testing.T, m tasks.Sender) (api client.Client, create func(name string, o client.Object)) {
 	t.Helper()
-	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
-		if os.Getenv("CI") != "" {
-			t.Fatal("KUBEBUILDER_ASSETS is not set: this test needs etcd and kube-apiserver")
-		}
-		t.Skip("KUBEBUILDER_ASSETS is not set: no API server. Get one with: export KUBEBUILDER_ASSETS=$(go run ./tests/cluster/cmd/cluster assets)")
-	}
 	ctrl.SetLogger(logr.Discard())
 	scheme := declaredtest.Scheme(t)
-	env := &envtest.Environment{CRDDirectoryPaths: []string{"../../manifests/crd"}, ErrorIfCRDPathMissing: true, Scheme: scheme, ControlPlaneStopTimeout: 30 * time.Second}
-	t.Cleanup(func() {
-		if err := env.Stop(); err != nil {
-			t.Error(err)
-		}
-	})
-	config, err := env.Start()
-	if err != nil {
-		t.Fatal(err)
-	}
+
+	env := apiserver.New()
+	env.Scheme = scheme
+	env.CRDDirectoryPaths = []string{"../../manifests/crd"}
+	apiserver.Run(t, env)
+	config := env.Config
+
 	options := ctrlconfig.Controller{SkipNameValidation: new(true), EnableWarmup: new(true)}
 	mgr, err := ctrl.NewManager(config, ctrl.Options{Scheme: scheme, Metrics: server.Options{BindAddress: "0"}, Controller: options})
 	if err != nil {
