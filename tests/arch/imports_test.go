@@ -13,6 +13,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -24,12 +25,19 @@ type pkg struct {
 	Deps       []string
 }
 
+// listPackages runs go list once for all tests, because each run reads the whole tree and its dependencies.
+var listPackages = sync.OnceValues(func() ([]byte, error) {
+	cmd := exec.Command("go", "list", "-deps=false", "-json=ImportPath,Imports,Deps", "./...")
+	cmd.Dir = "../.."
+
+	return cmd.Output()
+})
+
 // packages lists the module's own packages with their direct imports and all dependencies.
 func packages(t *testing.T) []pkg {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), "go", "list", "-deps=false", "-json=ImportPath,Imports,Deps", "./...")
-	cmd.Dir = "../.."
-	out, err := cmd.Output()
+
+	out, err := listPackages()
 	if err != nil {
 		t.Fatalf("go list: %v", err)
 	}
