@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
 // input is one pass' input; it is nothing when the controller cannot read the Lease.
@@ -294,6 +295,10 @@ func (w *world) invariants(in Input, d ag.Decision) {
 	if w.sparse > 1 && int(w.now/beat)%w.sparse != 0 {
 		return // random schedules check the costly ones now and then
 	}
+	if w.skipsIdlePass(d) {
+		return
+	}
+
 	again := Decide(in)
 	if diff := difference(d, again); diff != "" {
 		w.violation("the same input gave another decision: %s", diff)
@@ -319,6 +324,18 @@ func (w *world) invariants(in Input, d ag.Decision) {
 	forgetful := in
 	forgetful.Memory, forgetful.Watch = ag.Memory{}, ag.Watch{}
 	w.promoteIsCovered(forgetful, Decide(forgetful))
+}
+
+// checksEveryPass is false in make test, which checks the costly invariants in only some passes without an action.
+var checksEveryPass = long.CI()
+
+// idleSampleBeats is a prime, so that the sample does not keep step with the timers of the decision.
+const idleSampleBeats = 47
+
+func (w *world) skipsIdlePass(d ag.Decision) bool {
+	isSampled := int(w.now/beat)%idleSampleBeats == 0
+
+	return !checksEveryPass && len(d.Actions) == 0 && !isSampled
 }
 
 // difference is cmp.Diff, which is too slow to run on equal decisions in every pass.

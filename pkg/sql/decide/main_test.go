@@ -4,9 +4,13 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"os/exec"
+	"runtime/debug"
 	"strconv"
 	"testing"
 	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
 // TestMain keeps the random schedules short, and others in every run; the seed is printed.
@@ -23,5 +27,23 @@ func TestMain(m *testing.M) {
 	if f := flag.Lookup("rapid.seed"); f != nil {
 		fmt.Println("random schedules: -rapid.seed=" + f.Value.String())
 	}
+
+	// Every pass leaves garbage, and little stays alive.
+	debug.SetGCPercent(800)
+
 	os.Exit(m.Run())
+}
+
+// CI selects tests by name, so this one runs all the others at its level, where they check every pass.
+func TestCI_TheCostlyInvariantsHoldInEveryPass(t *testing.T) {
+	t.Parallel()
+	long.OnlyCI(t, "it decides every pass five times")
+
+	if flag.Lookup("test.run").Value.String() == "" {
+		t.Skip("this run includes the other tests")
+	}
+
+	if out, err := exec.CommandContext(t.Context(), os.Args[0], "-test.skip=^TestCI_").CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
 }
