@@ -15,6 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/cmd/generate/chart"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/clients"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/printed"
 )
 
@@ -32,9 +33,8 @@ type helm struct {
 func eachHelm(t *testing.T, test func(t *testing.T, h helm)) {
 	t.Helper()
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("installs Helm")
-	}
+	long.OnlyCI(t, "it downloads and runs Helm")
+
 	versions := []string{"3.19.0", "4.2.0"}
 	own := os.Getenv(helmEnv)
 	if own != "" {
@@ -92,7 +92,7 @@ func packed(t *testing.T) string {
 	return path
 }
 
-func TestHelm_RendersTheReleasedChartAsTheTestsDo(t *testing.T) {
+func TestCI_Helm_RendersTheReleasedChartAsTheTestsDo(t *testing.T) {
 	eachHelm(t, func(t *testing.T, h helm) {
 		archive := packed(t)
 		for name, c := range cases {
@@ -123,7 +123,7 @@ func TestHelm_RendersTheReleasedChartAsTheTestsDo(t *testing.T) {
 	})
 }
 
-func TestHelm_RefusesValuesThatInstallWouldRefuse(t *testing.T) {
+func TestCI_Helm_RefusesValuesThatInstallWouldRefuse(t *testing.T) {
 	eachHelm(t, func(t *testing.T, h helm) {
 		archive := packed(t)
 		for values, complaint := range map[string]string{
@@ -155,7 +155,7 @@ func TestHelm_RefusesValuesThatInstallWouldRefuse(t *testing.T) {
 	})
 }
 
-func TestHelm_RefusesAClusterThatCheckRefuses(t *testing.T) {
+func TestCI_Helm_RefusesAClusterThatCheckRefuses(t *testing.T) {
 	eachHelm(t, func(t *testing.T, h helm) {
 		archive := packed(t)
 		if _, errOut, err := h.template(t, archive, "any", "1.29.9", ""); err == nil || !strings.Contains(string(errOut), "kubeVersion") {
@@ -167,7 +167,7 @@ func TestHelm_RefusesAClusterThatCheckRefuses(t *testing.T) {
 	})
 }
 
-func TestHelm_LintFindsNothing(t *testing.T) {
+func TestCI_Helm_LintFindsNothing(t *testing.T) {
 	eachHelm(t, func(t *testing.T, h helm) {
 		out, errOut, err := h.run(t, "", "lint", "--strict", packed(t))
 		if err != nil {
@@ -177,7 +177,7 @@ func TestHelm_LintFindsNothing(t *testing.T) {
 }
 
 // A parent chart switches its dependencies with a value that Helm also shows to the dependency's schema.
-func TestHelm_TakesTheChartAsADependency(t *testing.T) {
+func TestCI_Helm_TakesTheChartAsADependency(t *testing.T) {
 	eachHelm(t, func(t *testing.T, h helm) {
 		m := regexp.MustCompile("(?s)```yaml\n(dependencies:.*?)```").FindStringSubmatch(printed.Read(t, installationPage))
 		if m == nil {
