@@ -9,16 +9,23 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"runtime/debug"
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/certs"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/programs"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/rsakeys"
 )
 
 // binary is the built plugin; its directory also has the link that completes.
 var binary string
 
 func TestMain(m *testing.M) {
+	certs.NewRSAKey = rsakeys.New
+	// Every call builds a tree of commands and drops it, and little stays alive.
+	debug.SetGCPercent(800)
+
 	code, err := run(m)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "error:", err)

@@ -2,11 +2,11 @@ package cli_test
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/clients"
 )
 
 // shell is one that completes: how it is started so that nothing but start is loaded.
@@ -44,13 +44,10 @@ func TestShells_CompleteVerbsNamesAndReplicas(t *testing.T) {
 	for name, sh := range shells() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			path, err := exec.LookPath(name)
-			if err != nil {
-				t.Skipf("%s is not installed", name)
-			}
+			path := clients.Program(t, name, name)
 			if sh.needs != "" {
 				if _, err := os.Stat(sh.needs); err != nil {
-					t.Skipf("%s has no completion here: %s is missing (package bash-completion)", name, sh.needs)
+					clients.Missing(t, "BASH-COMPLETION", "Install bash-completion.")
 				}
 			}
 			a := clitest.Start(t)

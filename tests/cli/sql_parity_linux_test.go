@@ -112,8 +112,10 @@ var parityCases = []parityCase{
 }
 
 // The server gets the same batches from both programs, and their exit codes are the same, unless the manual says otherwise.
-func TestSQL_DoesWhatSqlcmdDoes(t *testing.T) {
+func TestCI_SQL_DoesWhatSqlcmdDoes(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, "it downloads and runs sqlcmd")
+
 	sqlcmd := filepath.Join(clients.Conda(t, clients.Sqlcmd), "sqlcmd")
 	s := startScripts(t, parityFiles)
 	s.env = append(s.env, "FromEnvironment=outside", "SQLCMDPASSWORD="+mssqlsim.SAPassword)
