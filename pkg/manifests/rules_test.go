@@ -12,6 +12,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/kubectl-mssql/kubectl-mssql/tests/clients"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/monitoring"
 )
 
@@ -29,6 +30,8 @@ func TestAlerts_PassTheirCasesInPromtool(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs promtool")
 	}
+	program := clients.Program(t, "promtool", "prometheus")
+
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS("testdata/alerts")); err != nil {
 		t.Fatal(err)
@@ -37,7 +40,7 @@ func TestAlerts_PassTheirCasesInPromtool(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "rules.yaml"), monitoring.Render(t).RuleFile(t), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	promtool := exec.CommandContext(t.Context(), monitoring.Program(t, "promtool"), append([]string{"test", "rules"}, cases...)...)
+	promtool := exec.CommandContext(t.Context(), program, append([]string{"test", "rules"}, cases...)...)
 	promtool.Env = append(os.Environ(), "GOGC=400", "TMPDIR="+t.TempDir())
 	if out, err := promtool.CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"testing"
 	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/tests/clients"
 )
 
 // The old and the extended certificate of an authority both verify old and new leaves, each until its own expiry.
@@ -51,9 +53,7 @@ func TestAnExtendedAuthorityVerifiesTheSameLeaves(t *testing.T) {
 			if _, err := cert.Verify(x509.VerifyOptions{Roots: roots, CurrentTime: c.at}); (err == nil) != c.valid {
 				t.Errorf("crypto/x509: %v", err)
 			}
-			if _, err := exec.LookPath("openssl"); err != nil {
-				t.Skip("openssl is not installed")
-			}
+			clients.Program(t, "openssl", "openssl")
 			dir := t.TempDir()
 			for file, text := range map[string][]byte{"ca.crt": c.root, "tls.crt": c.leaf} {
 				if err := os.WriteFile(filepath.Join(dir, file), text, 0o600); err != nil {
