@@ -74,7 +74,7 @@ func newBackups(c *cluster, p *backupPlan) *backups {
 	b.policy.Store(&p.policy)
 	c.w.after(firstBackups, b.watchClaims)
 	if p.meanwhile != nil {
-		c.w.wg.Go(func() { p.meanwhile(b) })
+		c.w.launch(func() { p.meanwhile(b) })
 	}
 	return b
 }

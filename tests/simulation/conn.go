@@ -46,8 +46,8 @@ func (n *node) connect(ctx context.Context, from *proc, user, password string) (
 	}, func(back reply) {
 		s := n.server
 		c := &conn{from: from, server: s, inbox: make(chan *job, 8), known: map[*tsql.Column]knownSet{}, done: make(chan struct{})}
-		from.w.wg.Add(1)
-		go c.serve(engine.LoginRequest{User: user, Password: password, AppName: from.name}, back)
+		login := engine.LoginRequest{User: user, Password: password, AppName: from.name}
+		from.w.launch(func() { c.serve(login, back) })
 	})
 	if err != nil {
 		kind := ag.ErrUnreachable
@@ -67,7 +67,6 @@ func (n *node) connect(ctx context.Context, from *proc, user, password string) (
 // serve is the server's side of the session.
 func (c *conn) serve(login engine.LoginRequest, back reply) {
 	s := c.server
-	defer s.w.wg.Done()
 	defer close(c.done)
 	session, err := tsql.NewSession(s, login)
 	s.w.mu.Lock()

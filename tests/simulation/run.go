@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -43,6 +42,9 @@ type result struct {
 	rests        restTally
 	passes       []passRecord
 	outages      []outage
+
+	// panicked is set if a panic has ended the run. The result then has no measurements.
+	panicked *panicReport
 }
 
 func (r result) failed() bool { return len(r.violations) > 0 }
@@ -66,52 +68,80 @@ func passwords(t testing.TB) config.Options {
 	return o
 }
 
-// simulate runs a plan in a bubble of its own.
+// simulate runs a plan in a bubble of its own. A panic ends the test, because some tests expect a violation and must
+// not take a panic for one.
 func simulate(t *testing.T, p plan, o config.Options, tracing bool) result {
 	t.Helper()
-	r := result{seed: p.seed, plan: p}
+
+	r := simulateOrRecover(t, p, o, tracing)
+	if r.panicked != nil {
+		t.Fatalf("%s%s", r.text(), r.panicked)
+	}
+
+	return r
+}
+
+// simulateOrRecover runs a plan in a bubble of its own, and returns a panic as part of the result.
+func simulateOrRecover(t *testing.T, p plan, o config.Options, tracing bool) result {
+	t.Helper()
+
 	began := time.Now()
-	synctest.Test(t, func(*testing.T) {
-		if p.backups != nil {
-			time.Sleep(time.Until(p.backups.begins))
-		}
-		w := newWorld(p.seed, tracing)
-		c := newCluster(w, p, o)
-		w.wg.Add(1)
-		go func() {
-			defer w.wg.Done()
-			w.run()
-		}()
-		longest := p.limit + maxOrders*stepTakes + time.Minute
-		if p.size != nil {
-			longest += setupWithin + 2*longestWork
-		}
-		select {
-		case <-c.stopped:
-		case <-time.After(longest):
-		}
-		c.backups.examine()
-		w.mu.Lock()
-		if c.backups != nil {
-			r.exam = c.backups.results
-		}
-		r.simulated = w.now()
-		r.violations, r.limits = c.check.violations, c.check.limit.met
-		r.commits, r.promotions, r.gap, r.digest = c.check.commits, c.check.promotions, c.check.gap, w.digest
-		r.lease, r.status, r.verdicts = c.api.lease, c.api.group.Status, c.check.verdicts
-		if l := c.faults.leader(); l != nil {
-			r.seen = l.report.Snapshot
-		}
-		r.certificates = c.countCertificates()
-		r.lost, r.kept = c.check.lag.lost, c.faults.kept
-		r.rests, r.passes = c.resting.tally, c.resting.passes
-		r.outages = c.check.outages.list()
-		c.kill()
-		w.mu.Unlock()
-		w.stop()
-		r.trace = w.lines
-	})
+
+	var r result
+	if report := runInBubble(t, p, tracing, func(w *world) { r = runPlan(w, p, o) }); report != nil {
+		return result{seed: p.seed, plan: p, panicked: report, trace: report.trace, took: time.Since(began)}
+	}
+
 	r.took = time.Since(began)
+
+	return r
+}
+
+// waitForStart moves the bubble's clock to the date on which the plan begins.
+func (p plan) waitForStart() {
+	if p.backups != nil {
+		time.Sleep(time.Until(p.backups.begins))
+	}
+}
+
+// runPlan builds a cluster in the world, runs the plan to its end, and stops the world.
+func runPlan(w *world, p plan, o config.Options) result {
+	r := result{seed: p.seed, plan: p}
+	c := newCluster(w, p, o)
+	w.launch(w.run)
+
+	longest := p.limit + maxOrders*stepTakes + time.Minute
+	if p.size != nil {
+		longest += setupWithin + 2*longestWork
+	}
+	select {
+	case <-c.stopped:
+	case <-time.After(longest):
+	}
+
+	c.backups.examine()
+
+	w.mu.Lock()
+	if c.backups != nil {
+		r.exam = c.backups.results
+	}
+	r.simulated = w.now()
+	r.violations, r.limits = c.check.violations, c.check.limit.met
+	r.commits, r.promotions, r.gap, r.digest = c.check.commits, c.check.promotions, c.check.gap, w.digest
+	r.lease, r.status, r.verdicts = c.api.lease, c.api.group.Status, c.check.verdicts
+	if l := c.faults.leader(); l != nil {
+		r.seen = l.report.Snapshot
+	}
+	r.certificates = c.countCertificates()
+	r.lost, r.kept = c.check.lag.lost, c.faults.kept
+	r.rests, r.passes = c.resting.tally, c.resting.passes
+	r.outages = c.check.outages.list()
+	c.kill()
+	w.mu.Unlock()
+
+	w.stop()
+	r.trace = w.lines
+
 	return r
 }
 

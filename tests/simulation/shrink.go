@@ -73,7 +73,7 @@ func shrink(t *testing.T, full plan, r result, o config.Options) result {
 			if len(fewer) == 0 {
 				continue
 			}
-			x := simulate(t, full.only(fewer), o, false)
+			x := simulateOrRecover(t, full.only(fewer), o, false)
 			if x.failed() && strings.HasPrefix(x.violations[0], kind+":") {
 				keep, r, changed = fewer, x, true
 			}

@@ -84,6 +84,12 @@ func TestMain(m *testing.M) {
 		debug.SetMemoryLimit(garbage * int64(1+runtime.GOMAXPROCS(0)))
 		debug.SetGCPercent(-1)
 	}
+
+	// With this setting, the traceback of a crash names the schedule of each goroutine.
+	if err := os.Setenv("GODEBUG", "tracebacklabels=1,"+os.Getenv("GODEBUG")); err != nil {
+		panic(err)
+	}
+
 	m.Run()
 }
 
@@ -202,13 +208,31 @@ func (b batch) run(t *testing.T, text string) map[uint64]string {
 }
 
 // one runs a seed. If that fails, it also returns the report: what was violated, by which faults, and how to see it.
-func (b batch) one(t *testing.T, seed uint64, o config.Options) (result, string) {
+func (b batch) one(t *testing.T, seed uint64, o config.Options) (r result, failure string) {
 	t.Helper()
+
+	// Drawing a schedule and shrinking it happen outside the bubble, and can panic too.
+	defer func() {
+		if value := recover(); value != nil {
+			r = result{seed: seed, plan: plan{class: b.class.name, seed: seed}}
+			failure = b.describePanic(seed, newPanicReport(value))
+		}
+	}()
+
 	full := b.class.plan(seed)
 	full.tolerant = b.tolerant
-	r := simulate(t, full.only(b.keep), o, b.tracing)
+
+	r = simulateOrRecover(t, full.only(b.keep), o, b.tracing)
+	if r.panicked != nil {
+		return r, b.describePanic(seed, r.panicked)
+	}
+
 	if b.twice {
-		if again := simulate(t, r.plan, o, false); again.summary() != r.summary() {
+		again := simulateOrRecover(t, r.plan, o, false)
+		if again.panicked != nil {
+			return r, b.describePanic(seed, again.panicked)
+		}
+		if again.summary() != r.summary() {
 			return r, fmt.Sprintf("two runs differ:\n    %s\n    %s", r.summary(), again.summary())
 		}
 	}
@@ -224,8 +248,21 @@ func (b batch) one(t *testing.T, seed uint64, o config.Options) (result, string)
 	for _, f := range least.plan.faults {
 		fmt.Fprintf(&report, "    %s\n", f)
 	}
-	fmt.Fprintf(&report, "    to see it: make simulate CLASS=%s SEEDS=%d%s TRACE=1", full.class, seed, least.plan.keeping())
+	report.WriteString(b.replayHint(seed, least.plan.kept))
 	return r, report.String()
+}
+
+// describePanic returns the report of a seed that has panicked. Its faults are not shrunk, because each run that
+// panics keeps its memory.
+func (b batch) describePanic(seed uint64, report *panicReport) string {
+	return fmt.Sprintf("%s seed %d: %s%s", b.class.name, seed, report, b.replayHint(seed, b.keep))
+}
+
+// replayHint returns the line with the command that replays a seed with these faults, or with all if kept is nil.
+func (b batch) replayHint(seed uint64, kept []int) string {
+	keep := plan{kept: kept}.keeping()
+
+	return fmt.Sprintf("    to see it: make simulate CLASS=%s SEEDS=%d%s TRACE=1", b.class.name, seed, keep)
 }
 
 // A seed replays exactly: the same trace, to the nanosecond. In 30162 a request to step aside times out.

@@ -35,6 +35,9 @@ type world struct {
 	traceMu sync.Mutex
 	lines   []string
 	digest  uint64
+
+	// abandon reports a panic and never returns. If it is nil, a panic ends the process.
+	abandon func(*panicReport)
 }
 
 type event struct {
@@ -312,18 +315,16 @@ func (p *proc) kill() {
 
 // spawn starts a goroutine of the process, at an instant of its own; mu is held.
 func (p *proc) spawn(f func(ctx context.Context)) {
-	p.w.wg.Add(1)
 	started := make(chan struct{})
 	p.w.after(time.Microsecond, func() { close(started) })
-	go func() {
-		defer p.w.wg.Done()
+	p.w.launch(func() {
 		select {
 		case <-started:
 		case <-p.ctx.Done():
 			return
 		}
 		f(p.ctx)
-	}()
+	})
 }
 
 // sleep waits by the world's time; false when the process has died.
