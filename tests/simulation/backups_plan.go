@@ -85,7 +85,7 @@ func backupsPlan(seed uint64) plan {
 	p := backupsWith(seed, faults...)
 	drawPolicy(p.dice("policy"), &p)
 	drawBackupReadings(p.dice("readings"), &p.readings)
-	return with030(withRest(withMishaps(p)))
+	return with040(with030(withRest(withMishaps(p))))
 }
 
 // failover draws the faults of one failover that loses no acknowledged commit, and the time that the group gets for it.

@@ -75,6 +75,7 @@ func newCluster(w *world, p plan, options config.Options) *cluster {
 		n.host = w.newHost(n.name)
 		n.released, n.of020, n.firstTakes = slices.Contains(p.released, i), slices.Contains(p.of020, i), p.firstStart
 		n.of030 = slices.Contains(p.of030, i)
+		n.of040 = slices.Contains(p.of040, i)
 		n.podUID, n.pvc = "pod-"+n.name, "pvc-"+n.name+"-0"
 		n.config = engine.Config{ServerName: n.name, Major: p.major, Seed: mix(w.seed, uint64(i)), SAPassword: saPassword, HADR: true, Readings: c.readings, Timings: c.timings} //nolint:gosec // a seed
 		if b := p.backups; b != nil {

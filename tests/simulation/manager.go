@@ -42,6 +42,11 @@ func (n *node) startManager() (*manager, error) {
 			omit = omit.And(duty)
 		}
 	}
+	if n.of040 {
+		for _, duty := range dutiesSince040() {
+			omit = omit.And(duty)
+		}
+	}
 	if n.released {
 		omit = omit.And("step-aside")
 		api.released = &releasedView{}
@@ -70,6 +75,8 @@ func (n *node) startManager() (*manager, error) {
 		m.handler = handler020{m.handler}
 	case n.of030:
 		m.handler = handler030{m.handler}
+	case n.of040:
+		m.handler = handler040{m.handler}
 	}
 	n.manager = m
 	for _, round := range loops.Rounds() {

@@ -48,6 +48,7 @@ type node struct {
 	released bool // its manager is of 0.1.0
 	of020    bool // its manager is of 0.2.0
 	of030    bool // its manager is of 0.3.0
+	of040    bool // its manager is of 0.4.0
 	glances  glanceFaults
 	// firstTakes is how much longer the server takes on a blank volume.
 	firstTakes time.Duration

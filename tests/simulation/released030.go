@@ -13,9 +13,10 @@ import (
 
 // A manager of 0.3.0 differs from today's in the same ways as one of 0.2.0: released020.go.
 
-// dutiesSince030 names what managers have learned to do since 0.3.0. A new duty asks ag.Omit for its
-// name and is entered here; managers of all earlier releases then run without it.
-func dutiesSince030() []string { return []string{"succession", "quiet", "file checks", "later epoch"} }
+// dutiesSince030 names what managers have learned to do since 0.3.0. Managers of 0.3.0 run without it.
+func dutiesSince030() []string {
+	return append(dutiesSince040(), "succession", "quiet", "file checks", "later epoch")
+}
 
 // manager030 has the members of /v1/status in that release, and is never changed. Their values are passed on as they are.
 type manager030 struct {

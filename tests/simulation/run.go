@@ -161,6 +161,9 @@ func (r result) text() string {
 	if len(r.plan.of030) > 0 {
 		fmt.Fprintf(&b, "  managers of 0.3.0: %v\n", r.plan.of030)
 	}
+	if len(r.plan.of040) > 0 {
+		fmt.Fprintf(&b, "  managers of 0.4.0: %v\n", r.plan.of040)
+	}
 	if s := r.plan.size; s != nil {
 		fmt.Fprintf(&b, "  %d databases, %d GB, %d MiB/s, promotions of %s, %+v\n", len(r.plan.topology.databases()), s.gigabytes, s.rate, r.plan.timings.PromotionMax, r.plan.timings.Costs)
 	}
