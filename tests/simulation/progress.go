@@ -88,12 +88,21 @@ func (e *workExam) watch() {
 	c.w.after(workPoll, e.watch)
 }
 
-// orphaned tells whether the receiver of a seeding has stopped. The primary lists the seeding until its session times out.
+// orphaned tells whether the receiver of a seeding has stopped or left the group. The primary lists the seeding until
+// its session times out.
 func (p piece) orphaned() bool {
 	if p.Kind != engine.WorkSeeding {
 		return false
 	}
-	s := p.node.c.node(p.Peer).server
+
+	// The engine no longer knows the name of a replica that was removed from the group.
+	receiver := p.node.c.node(p.Peer)
+	if receiver == nil {
+		return true
+	}
+
+	s := receiver.server
+
 	return s == nil || s.dead || s.began > p.from
 }
 
