@@ -52,3 +52,25 @@ func TestWritesAreDoubtedSoonWhenASecondaryAndThePrimaryFallSilent(t *testing.T)
 		}
 	}
 }
+
+// A slow API server makes the lookout wait longer before it reads the primary. Then a pass waits for the primary's
+// frozen instance manager, and the server freezes too, just after the pass has read it.
+func TestWritesAreDoubtedSoonWhenThePrimaryFreezesDuringALongPass(t *testing.T) {
+	t.Parallel()
+
+	for _, c := range []struct{ slowAPIFor, serverFreezesAfter time.Duration }{
+		{slowAPIFor: 12 * time.Second, serverFreezesAfter: time.Second},
+		{slowAPIFor: 16 * time.Second, serverFreezesAfter: 1500 * time.Millisecond},
+	} {
+		at := quiet + c.slowAPIFor
+		p := ordinaryWith(2,
+			fault{at: quiet, what: "stale-reads", length: c.slowAPIFor},
+			fault{at: at, what: "freeze-manager", who: "primary", length: 12 * time.Second},
+			fault{at: at + c.serverFreezesAfter, what: "freeze-sql", who: "primary", length: 8 * time.Second},
+		)
+
+		if r := simulate(t, p, passwords(t), testing.Verbose()); r.failed() {
+			t.Error(r.text())
+		}
+	}
+}

@@ -21,6 +21,9 @@ const (
 	patience = 500 * time.Millisecond
 	// soon is the pause before the next pass when this one ends while the primary is late with an answer, or commits are about to wait.
 	soon = 200 * time.Millisecond
+	// maxReadingAge is how old the primary's newest answer may be when the next pass begins. That pass can wait almost
+	// two seconds for the primary, and "writes OK" must be withdrawn within five.
+	maxReadingAge = 2750 * time.Millisecond
 )
 
 // Reader reads the primary's server again, into a copy of a snapshot.
@@ -86,7 +89,23 @@ func (e *Engine) Step(ctx context.Context, key ag.Key) (agops.Report, error) {
 	if !r.Overtaken() {
 		e.remember(&r, err, g.usual, e.clock.Since(began))
 	}
+
+	if r.Writes().State == ag.WritesOK {
+		r.Next = min(r.Next, e.timeUntilReadingIsStale(began, seen))
+	}
+
 	return r, err
+}
+
+// timeUntilReadingIsStale returns the longest pause before the next pass. A pass reads the primary when it begins, so
+// after a long pass "writes OK" rests on an old answer, unless the lookout has got a newer one.
+func (e *Engine) timeUntilReadingIsStale(passBegan time.Time, seen sighting) time.Duration {
+	readAt := passBegan
+	if seen.confirmedAt.After(readAt) {
+		readAt = seen.confirmedAt
+	}
+
+	return max(maxReadingAge-e.clock.Since(readAt), soon)
 }
 
 // aboutToWait reports whether writes count as OK although a synchronous secondary is silent, and the primary has yet to notice.
@@ -120,6 +139,8 @@ type sighting struct {
 	unready []ag.Readiness
 	// late: the pass ended while the primary had owed an answer for longer than usual.
 	late bool
+	// confirmedAt is when the lookout sent the newest reading that showed working commits, or zero.
+	confirmedAt time.Time
 }
 
 // addTo puts the sighting into the report of its pass. Where the doubt replaces the pass's verdict on writes, the readiness
@@ -140,15 +161,18 @@ func (s sighting) addTo(r *agops.Report) {
 
 // watch reads the primary until it doubts that commits succeed, or the pass ends.
 func (e *Engine) watch(ctx context.Context, key ag.Key, g writable) sighting {
+	var confirmedAt time.Time
+
 	pause := g.usual + patience
 	for e.sleep(ctx, pause) {
 		asked, p := e.clock.Now(), g.pass
 		p.Snapshot = e.reader.Again(ctx, key, p.Policy, p.Snapshot, p.Holder())
 		if ctx.Err() != nil {
-			return sighting{late: e.clock.Since(asked) >= pause}
+			return sighting{late: e.clock.Since(asked) >= pause, confirmedAt: confirmedAt}
 		}
 		w := p.Writes()
 		if w.State == ag.WritesOK {
+			confirmedAt = asked
 			continue
 		}
 		// Only a whole pass can tell that writes are down.
@@ -160,7 +184,7 @@ func (e *Engine) watch(ctx context.Context, key ag.Key, g writable) sighting {
 		e.doubt(ctx, key, doubt, unready)
 		return sighting{doubt: &doubt, unready: unready}
 	}
-	return sighting{}
+	return sighting{confirmedAt: confirmedAt}
 }
 
 func (e *Engine) sleep(ctx context.Context, d time.Duration) bool {
