@@ -86,7 +86,7 @@ func (v *view) fencing(d *draft, op *ag.Operation) bool {
 	if b.winner != v.auth.Holder.Replica || !certainlyRun(to, v.auth.Holder) {
 		return v.renominate(d, op, b, to)
 	}
-	if v.offlineOld(d, fences, to.Name) || v.offlineTried(d, op, fences) {
+	if v.offlineOld(d, fences, to.Name) || v.retractOffline(d, op) || v.offlineTried(d, op, fences) {
 		return true
 	}
 	p := v.promise(to, fences)
@@ -186,6 +186,11 @@ func (v *view) awaitFence(d *draft, fences []fence) bool {
 	if !open {
 		return false
 	}
+	if v.abandonedFailoverWaits(f.grant) {
+		v.blockOnAbandonedFailover(d, f.grant.Run.Replica)
+		return true
+	}
+
 	name := cmp.Or(f.grant.Run.Replica, "an unknown holder")
 	if f.left > 0 {
 		d.find(f.grant.Run.Replica, ag.SymptomNone, "R9: %s lost the Lease and is not fenced yet: %s", name, f.why)
@@ -229,6 +234,10 @@ func (v *view) offlineTried(d *draft, op *ag.Operation, fences []fence) bool {
 			!certainlyRun(r, f.grant.Run) || !notPrimary(r) || v.since(v.sighting(f.grant.Epoch).Seen) < v.statementsExpired() {
 			continue
 		}
+		if v.abandonedFailoverWaits(f.grant) {
+			continue
+		}
+
 		next := v.auth.Clone()
 		next.Unfenced[i].Offline = true
 		for j := range next.GivenUp {

@@ -95,6 +95,10 @@ func (v *view) fence(g ag.Grant) fence {
 		f.proof, f.why = ag.ProofDemoted, why
 		return f
 	}
+	if v.abandonedFailoverWaits(g) {
+		f.why = "its FAILOVER still waits"
+		return f
+	}
 	if v.auth.NoWriteLease || !v.pol.External {
 		f.why = "the group has no working write lease: only proof of death counts"
 		return f

@@ -1,0 +1,65 @@
+//go:build linux
+
+package simulation
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+// The target's FAILOVER waits for two minutes of redo, and maxSwitchoverDelaySeconds aborts the switchover after one.
+// This server keeps the statement although its session is closed and its replica is taken offline.
+func TestAnAbandonedFailoverThatStillWaitsDoesNotDeposeThePrimary(t *testing.T) {
+	t.Parallel()
+
+	// A target that is frozen during the abort is not taken offline with the other secondaries, but later.
+	frozen := fault{at: 58 * time.Second, what: "freeze-sql", who: "node:1", length: 12 * time.Second}
+
+	cases := map[string]struct {
+		promotionTime time.Duration
+		moreFaults    []fault
+		// promotions counts the group's first one. A fast promotion of the target ends before it can be interrupted.
+		promotions int
+	}{
+		"a slow promotion":            {promotionTime: 40 * time.Second, promotions: 2},
+		"a fast promotion":            {promotionTime: 100 * time.Millisecond, promotions: 3},
+		"a target that responds late": {promotionTime: 40 * time.Second, promotions: 2, moreFaults: []fault{frozen}},
+	}
+
+	for name, c := range cases {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			faults := []fault{
+				{what: "move", who: "node:1"},
+				{at: 100 * time.Second, what: "tell-blocks"},
+				{at: 140 * time.Second, what: "tell-blocks"}, // The run lasts until the statement has stopped waiting.
+			}
+
+			p := oneLarge(append(faults, c.moreFaults...)...)
+			p.size.patient = false
+			p.size.measured = false
+			p.readings.FailoverWaitsForRedo = true
+			p.readings.CancelSparesFailover = true
+			p.timings.PromotionMin = c.promotionTime
+			p.timings.PromotionMax = c.promotionTime
+
+			r := simulate(t, p, passwords(t), true)
+			if r.failed() {
+				t.Fatal(r.text())
+			}
+
+			// The first grant is for the target, and the second returns the role to the old primary.
+			if grants := *r.lease.Spec.LeaseTransitions - 1; grants != 2 {
+				t.Errorf("the Lease was granted %d times, want 2\n%s", grants, r.text())
+			}
+			if r.promotions != c.promotions {
+				t.Errorf("%d promotions, want %d\n%s", r.promotions, c.promotions, r.text())
+			}
+			if !strings.Contains(r.text(), "kubectl delete pod ag1-1") {
+				t.Errorf("no block tells how to end the statement\n%s", r.text())
+			}
+		})
+	}
+}
