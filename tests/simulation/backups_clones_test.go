@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
 // clone starts a copy of the cluster with its etcd and its volumes. It has the same store and archive, and other clients.
@@ -55,8 +57,10 @@ func (c *cluster) leavesArchive(limit time.Duration) bool {
 }
 
 // The clone's first promotion gives it the higher epoch, so it keeps the archive and the original leaves.
-func TestTwoClonesInOneArchiveGetNoMixedChain(t *testing.T) {
+func TestCI_TwoClonesInOneArchiveGetNoMixedChain(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	const cloned = firstBackups + 20*time.Second
 	failover := []fault{{at: cloned + 90*time.Second, what: "kill", who: "primary"}}
 	for i, c := range []struct {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
 // follow runs a standby of the group for a time. It returns its last report, and how many data backups it has restored.
@@ -31,8 +32,10 @@ func (b *backups) follow(key string, length time.Duration) (report backup.Recove
 	return report, b.dataRestores, err
 }
 
-func TestAStandbyFollowsThroughTenSwitchovers(t *testing.T) {
+func TestCI_AStandbyFollowsThroughTenSwitchovers(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	const every = 70 * time.Second
 	for i, lastBlock := range []bool{false, true} {
 		t.Run(fmt.Sprint("HardenedIsLastBlock=", lastBlock), func(t *testing.T) {

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
 // passes runs a plan that must meet no violation.
@@ -29,8 +31,10 @@ func duringFullBackup(f fault, backup bool) plan {
 }
 
 // The simulated server ends a running backup at OFFLINE without delay, so this shows only that the product does not wait for one.
-func TestAFullBackupMakesNoOutageLonger(t *testing.T) {
+func TestCI_AFullBackupMakesNoOutageLonger(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	for i, f := range []fault{{what: "move", who: "secondary:0"}, {what: "kill", who: "primary"}, {what: "delete-pod", who: "primary"}} {
 		t.Run(f.what, func(t *testing.T) {
 			t.Parallel()
@@ -45,8 +49,10 @@ func TestAFullBackupMakesNoOutageLonger(t *testing.T) {
 	}
 }
 
-func TestMsg41142LeavesNoHole(t *testing.T) {
+func TestCI_Msg41142LeavesNoHole(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	for i, f := range []fault{{what: "move", who: "secondary:0"}, {what: "kill", who: "primary"}} {
 		t.Run(f.what, func(t *testing.T) {
 			t.Parallel()
@@ -60,8 +66,10 @@ func TestMsg41142LeavesNoHole(t *testing.T) {
 	}
 }
 
-func TestTheStatusDoesNotSpanAHealedHole(t *testing.T) {
+func TestCI_TheStatusDoesNotSpanAHealedHole(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	r := passes(t, backupsWith(2, fault{at: firstBackups + 10*time.Second, what: "foreign-log", who: "primary"},
 		fault{at: firstBackups + 4*time.Minute, what: "backup-log", who: "primary"}))
 	if r.exam.holes != (holeCounts{foreignLog: 1}) || r.exam.claims == 0 {
@@ -69,8 +77,10 @@ func TestTheStatusDoesNotSpanAHealedHole(t *testing.T) {
 	}
 }
 
-func TestASwitchoverUnderManagersOf030LeavesAHole(t *testing.T) {
+func TestCI_ASwitchoverUnderManagersOf030LeavesAHole(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	p := backupsWith(2, fault{at: firstBackups + 45*time.Second, what: "move", who: "secondary:0"})
 	p.of030 = []int{0, 1, 2}
 	if r := passes(t, p); r.exam.holes != (holeCounts{olderManager: 2}) {
@@ -85,10 +95,12 @@ func withoutStore(d time.Duration) plan {
 }
 
 // The simulated log never fills, so the pause between log backups stands for its size.
-func TestWithoutTheStoreNoWriteFailsAndTheChainStaysWhole(t *testing.T) {
+func TestCI_WithoutTheStoreNoWriteFailsAndTheChainStaysWhole(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	away := 4 * time.Minute
-	if long() {
+	if long.Run() {
 		away = 6 * time.Hour
 	}
 	r := passes(t, withoutStore(away))
@@ -99,8 +111,10 @@ func TestWithoutTheStoreNoWriteFailsAndTheChainStaysWhole(t *testing.T) {
 }
 
 // Each plan passes with its rule. docs/contributing/backup-rules.md has the tests of the other rules.
-func TestWithoutARuleForBackups(t *testing.T) {
+func TestCI_WithoutARuleForBackups(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	const s = time.Second
 	violates := func(kind string) func(result) bool {
 		return func(r result) bool { return r.failed() && strings.HasPrefix(r.violations[0], kind+":") }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
 // blockCase is a schedule that ends in a block.
@@ -96,8 +97,10 @@ func blockCases() map[string]blockCase {
 }
 
 // The advice of each block makes the group writable, and loses nothing that it does not say.
-func TestTheAdviceOfEachBlockWorks(t *testing.T) {
+func TestCI_TheAdviceOfEachBlockWorks(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	o := passwords(t)
 	for name, c := range blockCases() {
 		t.Run(c.reason+", "+name, func(t *testing.T) {

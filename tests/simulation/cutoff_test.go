@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
 
@@ -30,8 +31,10 @@ func brief(topology int, f fault) plan {
 }
 
 // Only the primary's replication traffic is dropped. Another replica takes over long before the network is repaired.
-func TestAPrimaryThatIsCutOffFromItsSecondariesIsReplaced(t *testing.T) {
+func TestCI_APrimaryThatIsCutOffFromItsSecondariesIsReplaced(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	for _, topology := range []int{threeSync, withWitness, fiveSync} {
 		for name, readings := range cutReadings() {
 			p := brief(topology, fault{at: settledAt, what: "cut-endpoints", who: "primary", length: time.Minute})
@@ -51,8 +54,10 @@ func TestAPrimaryThatIsCutOffFromItsSecondariesIsReplaced(t *testing.T) {
 }
 
 // No replica has a majority, so a failover would help nobody. The repair steps must not use up their attempts meanwhile.
-func TestReplicasThatAreAllCutOffFromEachOtherWaitForTheNetwork(t *testing.T) {
+func TestCI_ReplicasThatAreAllCutOffFromEachOtherWaitForTheNetwork(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	for _, length := range []time.Duration{40 * time.Second, 200 * time.Second} {
 		for name, readings := range cutReadings() {
 			p := brief(threeSync, fault{at: settledAt, what: "cut-all-endpoints", length: length})

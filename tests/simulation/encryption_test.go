@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
 // encryptionCase is a group of three whose database a person has encrypted with T-SQL, on the primary alone.
@@ -55,8 +57,10 @@ func (c encryptionCase) plan() plan {
 	return p
 }
 
-func TestEncryption(t *testing.T) {
+func TestCI_Encryption(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	const s, m = time.Second, time.Minute
 	rotate, both := onServer(0, "primary", rotateApp), []string{"next", "tde"}
 	move := func(at time.Duration, to string) fault { return fault{at: at, what: "move", who: to} }

@@ -7,13 +7,16 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
 
 // A person's FAILOVER beside a primary that does not notice it: what the new primary has
 // acknowledged is kept, whoever is primary in the end, and the group can be written again.
-func TestAFailoverByHandKeepsWhatWasAcknowledged(t *testing.T) {
+func TestCI_AFailoverByHandKeepsWhatWasAcknowledged(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	o := passwords(t)
 	for i, topology := range topologies() {
 		if topology.synchronousReplicas() < 2 {

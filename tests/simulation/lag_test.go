@@ -10,12 +10,13 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
 // Whatever the policy forces, the commits that the checker misses span no more than maxReplicationLagSeconds.
 func TestAForcedFailoverLosesNoMoreThanItsLimit(t *testing.T) {
 	t.Parallel()
-	if !long() {
+	if !long.Run() {
 		t.Skip("it takes a minute: KUBECTL_MSSQL_LONG=1")
 	}
 	seeds, lossy := uint64(80), 0
@@ -65,7 +66,7 @@ func TestTheBoundForLagOutlivesTheController(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if !tt.forced && !long() {
+			if !tt.forced && !long.Run() {
 				t.Skip("it takes two runs: KUBECTL_MSSQL_LONG=1")
 			}
 			if r := simulate(t, tt.plan, passwords(t), testing.Verbose()); r.failed() || (r.lost > 0) != tt.forced {
@@ -107,7 +108,7 @@ func TestADroppedEndpointIsRecreated(t *testing.T) {
 // SQL Server answers each JOIN with "no connection", which uses up no attempt of the step.
 func TestASecondaryThatCannotConnectIsCountedAndJoinsLater(t *testing.T) {
 	t.Parallel()
-	if !long() {
+	if !long.Run() {
 		t.Skip("the counting has a test of its own: KUBECTL_MSSQL_LONG=1")
 	}
 	p := brief(threeSync, fault{what: "cut-endpoints", who: "node:2", length: 150 * time.Second})

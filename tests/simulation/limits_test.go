@@ -7,12 +7,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
 
 // The only copy of some commits is put back to an earlier state, and the Lease that could tell is deleted.
-func TestALossAfterARestoredVolumeIsCountedApart(t *testing.T) {
+func TestCI_ALossAfterARestoredVolumeIsCountedApart(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	p := newPlan(731726)
 	if r := simulate(t, p, passwords(t), false); !r.failed() || !strings.HasPrefix(r.violations[0], "I2:") {
 		t.Errorf("a run that tolerates no known limit does not violate I2:\n%s", r.text())
@@ -46,8 +49,10 @@ func TestTheKnownLimitCoversOnlyWhatAPersonHasPutAtRisk(t *testing.T) {
 
 // An expected failure: the open hole of docs/adr/0022-holes-that-are-known.md. A primary that was paused with its clocks wakes up
 // after a failover, and its secondary's manager is of 0.1.0. Seed 55456 first showed it; this schedule aims at it.
-func TestAPausedPrimaryStillFindsAFollowerUnderManagersOf010(t *testing.T) {
+func TestCI_APausedPrimaryStillFindsAFollowerUnderManagersOf010(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	const first = 55456
 	for seed := uint64(first); seed < first+replays; seed++ {
 		p := scripted(threeSync)

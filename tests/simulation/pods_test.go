@@ -6,13 +6,16 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
 
 // A primary whose pod is deleted hands over before it stops: nothing is lost, and writes pause
 // for a planned move, not for a failover.
-func TestAPrimaryWhosePodIsDeletedHandsOver(t *testing.T) {
+func TestCI_APrimaryWhosePodIsDeletedHandsOver(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	o := passwords(t)
 	for _, topology := range topologies() {
 		if topology.synchronousReplicas() < 2 {
@@ -39,8 +42,10 @@ func TestAPrimaryWhosePodIsDeletedHandsOver(t *testing.T) {
 
 // Volumes that came to the wrong pods: each server calls itself by its old name, and none of the two
 // is promoted under the other's, also where the primary that is left ends.
-func TestServersOnSwappedVolumesAreNotPromoted(t *testing.T) {
+func TestCI_ServersOnSwappedVolumesAreNotPromoted(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	o := passwords(t)
 	for i, topology := range topologies() {
 		n := len(topology.modes)

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
 // crashed is a plan in which the primary's server is killed, and that lasts so long afterwards.
@@ -97,8 +99,10 @@ func TestPromotion_OneRecoveringDatabaseHoldsUpNoOther(t *testing.T) {
 	}
 }
 
-func TestPromotion_WithSlowViews(t *testing.T) {
+func TestCI_Promotion_WithSlowViews(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	const s = time.Second
 	all := []string{"node:0", "node:1", "node:2"}
 	lost := []fault{{at: s, what: "never", who: "node:0"}}

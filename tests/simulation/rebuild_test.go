@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
 
@@ -31,8 +32,10 @@ type rebuildCase struct {
 	seed uint64
 }
 
-func TestRebuild(t *testing.T) {
+func TestCI_Rebuild(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	const s, m = time.Second, time.Minute
 	lose := fault{what: "lose-volume", who: "node:2", length: 5 * s}
 	and := func(more ...fault) []fault { return append(more, lose) }

@@ -63,25 +63,36 @@ func TestAManagerOf040AnswersAsThatRelease(t *testing.T) {
 	}
 }
 
-func TestTheControllerSeesWhichManagersAreOf040(t *testing.T) {
+func TestOnlyTheChosenReplicasGetManagersOf040(t *testing.T) {
 	t.Parallel()
 
 	p := ordinaryWith(2)
 	p.of040 = []int{1}
-
-	r := simulate(t, p, passwords(t), false)
-	if r.failed() {
-		t.Fatal(r.text())
-	}
+	options := passwords(t)
 
 	var of040 []int
-	for i, replica := range r.seen.Replicas {
-		if replica.Manager.Version == "0.4.0" {
-			of040 = append(of040, i)
+
+	report := runInBubble(t, p, false, func(w *world) {
+		c := newCluster(w, p, options)
+
+		w.mu.Lock()
+		for _, n := range c.nodes {
+			n.startContainer()
+
+			if _, ok := n.manager.handler.(handler040); ok {
+				of040 = append(of040, n.index)
+			}
 		}
+		c.kill()
+		w.mu.Unlock()
+
+		w.stop()
+	})
+	if report != nil {
+		t.Fatal(report)
 	}
 
 	if !slices.Equal(of040, p.of040) {
-		t.Errorf("replicas %v report 0.4.0, want %v", of040, p.of040)
+		t.Errorf("replicas %v answer as 0.4.0, want %v", of040, p.of040)
 	}
 }

@@ -9,14 +9,17 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
 
 // A later release records a fact; then the only secondary is away for long enough that the primary's
 // manager rewrites the record. One of 0.1.0 forgets the fact by that, one of this release keeps it.
 // Neither touches the notes, and whoever is primary afterwards has all that was acknowledged.
-func TestAManagerOfAnEarlierReleaseForgetsWhatItDoesNotKnow(t *testing.T) {
+func TestCI_AManagerOfAnEarlierReleaseForgetsWhatItDoesNotKnow(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	o := passwords(t)
 	for name, tt := range map[string]struct {
 		released []int
@@ -93,8 +96,10 @@ func TestASilentNodeIsReplacedUnderManagersOfEitherRelease(t *testing.T) {
 }
 
 // The paused virtual machine of docs/adr/0022-holes-that-are-known.md, with managers of this release.
-func TestAPausedPrimaryFindsNoFollower(t *testing.T) {
+func TestCI_APausedPrimaryFindsNoFollower(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	// A change of the product may move one schedule by the instant that matters, so the next ones of the kind are tried too.
 	for seed, tried := uint64(60062), 0; tried < replays; seed++ {
 		p := newPlan(seed)

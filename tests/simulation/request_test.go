@@ -9,12 +9,15 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
 // A person accepts a loss while the primary is gone. When it is back before the FORCE is sent, nothing has to be lost,
 // and nothing is forced.
-func TestConsentToALossLapses(t *testing.T) {
+func TestCI_ConsentToALossLapses(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	const at = settledAt
 	alone := fault{at: at, what: "cast-off", who: "node:0", length: 50 * time.Second} // it acknowledges alone after a while
 	for name, tt := range map[string]struct {

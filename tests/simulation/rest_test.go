@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/resting"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
 // neverRests is the interval with which the product makes a pass every two seconds.
@@ -144,7 +145,7 @@ func TestARestingGroupNoticesNoFailureLater(t *testing.T) {
 						if notice[0] > tt.within+transit {
 							t.Fatalf("noticed after %s, want %s at most", notice[0], tt.within)
 						}
-						if !long() {
+						if !long.Run() {
 							return
 						}
 					}

@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
 const rulesPage = "../../docs/contributing/safety-rules.md"
@@ -101,8 +103,10 @@ func TestTheRulesPageIsComplete(t *testing.T) {
 const replays = 8
 
 // What the page says is still so: without the rule its schedule breaks a promise, with it none.
-func TestEveryRuleOnThePageIsNeeded(t *testing.T) {
+func TestCI_EveryRuleOnThePageIsNeeded(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	if testing.Short() {
 		t.Skip("half a minute of schedules")
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
 // scalingCase is a schedule under strict healing, and the end that it must have.
@@ -66,7 +67,7 @@ func TestAGroupShrinksAndGrowsOverItsOldVolumes(t *testing.T) {
 
 func TestScalingScenarios(t *testing.T) {
 	t.Parallel()
-	if !long() {
+	if !long.Run() {
 		t.Skip("KUBECTL_MSSQL_LONG=1 runs these schedules")
 	}
 	const s = time.Second
@@ -143,8 +144,10 @@ func TestScalingScenarios(t *testing.T) {
 }
 
 // A replica that stays goes away when the one that leaves is asynchronous already.
-func TestARemovalThatMustWaitMakesItsReplicaSynchronousAgain(t *testing.T) {
+func TestCI_ARemovalThatMustWaitMakesItsReplicaSynchronousAgain(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	const s = time.Second
 	for name, c := range map[string]scalingCase{
 		"writes go on": {topology: threeSyncRequired, promotions: 1, gap: 15 * s, faults: []fault{

@@ -9,13 +9,16 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
 
 // A primary dies while it seeds a replica with an empty volume, and that seeding hangs under the next
 // one. The replica gets its copy all the same: the group can move there.
-func TestAReplicaWhoseSeedingHungGetsItsCopy(t *testing.T) {
+func TestCI_AReplicaWhoseSeedingHungGetsItsCopy(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	timings := engine.DefaultTimings()
 	timings.SeedStep = 2500 * time.Millisecond
 	const moved = 16 * time.Minute
@@ -37,8 +40,10 @@ func TestAReplicaWhoseSeedingHungGetsItsCopy(t *testing.T) {
 // A replica comes back with a volume of earlier, and log backups have freed the log that its copy needs from the
 // primary. With automaticReseed it gets a new copy, whether the old one is refused or merely does not follow: the group
 // can move there.
-func TestACopyWithoutItsLogIsReplaced(t *testing.T) {
+func TestCI_ACopyWithoutItsLogIsReplaced(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	const moved = 12 * time.Minute
 	for _, refused := range []bool{false, true} {
 		p := plan{
@@ -115,8 +120,10 @@ func TestAReseededReplicaCountsAtOnce(t *testing.T) {
 }
 
 // Faults strike while the databases of four or five replicas are seeded for the first time.
-func TestFaultsDuringTheFirstSeeding(t *testing.T) {
+func TestCI_FaultsDuringTheFirstSeeding(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	for i := range 60 {
 		t.Run(strconv.Itoa(i), func(t *testing.T) {
 			sample(t, i, 30)

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
 // seedsOf reads SEEDS: numbers and ranges, such as "7", "1..500" or "3,9,100..120".
@@ -41,37 +42,55 @@ func seedsOf(text string) ([]uint64, error) {
 	return seeds, nil
 }
 
-// long tells whether the tests that are slow and seldom fail run too.
-func long() bool { return os.Getenv("KUBECTL_MSSQL_LONG") == "1" }
+// takesSeconds is why a test is left to CI.
+const takesSeconds = "its schedules take seconds of processor time"
 
 // sample skips all but every nth case of a test, unless the long tests run.
 func sample(t *testing.T, place, n int) {
 	t.Helper()
-	if place%n != 0 && !long() {
+	if place%n != 0 && !long.Run() {
 		t.Skip("runs with KUBECTL_MSSQL_LONG=1")
 	}
 }
 
 // usualSeeds are, by class, the seeds that the tests run.
 var usualSeeds = map[string]struct {
+	// always is the part of found and sample that runs in `make test`. CI runs the others.
+	always string
 	// found once showed a fault; sample has some of each range and topology; rest runs only in the long tests.
 	found, sample, rest string
 }{
 	classMixed: {
+		always: "1..3,14001,30001,4000001,7206474,10000001",
 		found: "675,705,800,1040,1213,1225,1229,1367,3386,3778,4026,4684,5534,6398,7403,8250,8514,9072,9227,9289,9486,22451,22465,22469,22567," +
 			"22628,22636,22826,23049,23078,23105,23184,22993,23406,23873,23917,25768,25809,22644,24057,24558,26054,26221,26750,30144,30225," +
 			"30571,30259,30635,30850,30976,30988,31081,31438,31440,33209,33303,34243,34381,34732,35162,33429,33607,33754,34260,34582,35304," +
 			"36676,36219,38298,39254,33787,36005,39640,39740,40872,42832,43770,43938,43953,45915,46183,46856,47291,50952,51394,52089,52306," +
 			"52330,53179,54048,54371,55018,55181,57140,57260,59670,60030,60547,61886,62129,62709,63706,64044,66101,66243,66553,67963,69133," +
 			"72034,73566,74246,55456,81033,7100019,7200545,7200602,7200636,7200793,7200968,7201112,7202211,7202357,7202781,7202816,7202830,7203828,18048,7204835,7206091,7206474",
-		sample: "1..11,15,10001..10002,12001..12002,14001..14002,16001..16002,18001..18002,20001..20002,22001..22002,30001..30002,40001..40002,50001..50002,60001..60002,80001..80002,4000001..4000002",
+		sample: "1..11,15,10001..10002,12001..12002,14001..14002,16001..16002,18001..18002,20001..20002,22001..22002,30001..30002,40001..40002,50001..50002,60001..60002,80001..80002,4000001..4000002,10000001..10000002",
 		rest: "12..14,16..250,10003..10040,12003..12040,14003..14060,16003..16100,18003..18047,18049..18060,20003..20060,22003..22040,30003..30041,40003..40030," +
-			"50003..50040,60003..60020,80003..80020,130001..130020,4000003..4000020",
+			"50003..50040,60003..60020,80003..80020,130001..130020,4000003..4000020,10000003..10000020",
 	},
-	classOrdinary: {found: "181,281,48224,109289,100933,102667,103970,105306,105976,133318,136519,6000902,6100383", sample: "1..28,130001..130004",
-		rest: "29..180,182..280,282..300,48029,48205,103021,103789,103917,103981,104557,105069,105773,107815,109294,130005..130100,132850,134957"},
-	classLarge:   {found: "14,65,289,331,9100016,9100030", sample: "2", rest: "1,3..13,15..40,89,113,117,135,216,296,6000705,6001316,6001455"},
-	classBackups: {found: "9,4000158,4000260", sample: "1,7,4000001", rest: "2..6,8,10..40,1003,1031,1040,1043,1074,1075,130001..130004,4000002..4000012,4000391,4000407,4000415,4000531,4000590"},
+	classOrdinary: {
+		always: "1..4,130001..130004",
+		found:  "181,281,48224,109289,100933,102667,103970,105306,105976,133318,136519,6000902,6100383",
+		sample: "1..28,130001..130004",
+		rest:   "29..180,182..280,282..300,48029,48205,103021,103789,103917,103981,104557,105069,105773,107815,109294,130005..130100,132850,134957",
+	},
+	classLarge: {
+		always: "2,14,9100016,9100030",
+		found:  "14,65,289,331,9100016,9100030",
+		sample: "2",
+		rest:   "1,3..13,15..40,89,113,117,135,216,296,6000705,6001316,6001455",
+	},
+	classBackups: {
+		always: "1,10000001",
+		found:  "9,4000158,4000260",
+		sample: "1,7,4000001,10000001",
+		rest: "2..6,8,10..40,1003,1031,1040,1043,1074,1075,130001..130004,4000002..4000012,4000391," +
+			"4000407,4000415,4000531,4000590,10000002..10000012",
+	},
 }
 
 // garbage is how much is left to lie for each schedule that runs.
@@ -85,6 +104,13 @@ func TestMain(m *testing.M) {
 		debug.SetGCPercent(-1)
 	}
 
+	// A run passes control between its goroutines all the time, which costs less on one core. `make test` has other
+	// work for the remaining cores, while the longer runs use all of them.
+	isLongerRun := long.CI() || os.Getenv("SIM_SEEDS") != "" || os.Getenv("SIM_RULES") != ""
+	if !isLongerRun {
+		runtime.GOMAXPROCS(1)
+	}
+
 	// With this setting, the traceback of a crash names the schedule of each goroutine.
 	if err := os.Setenv("GODEBUG", "tracebacklabels=1,"+os.Getenv("GODEBUG")); err != nil {
 		panic(err)
@@ -93,7 +119,7 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// TestSeeds runs the seeds SIM_SEEDS of the class SIM_CLASS, or else the usual seeds of every class.
+// TestSeeds runs the seeds SIM_SEEDS of the class SIM_CLASS, or else a few seeds of every class.
 func TestSeeds(t *testing.T) {
 	keep, err := keptFaults(os.Getenv("SIM_KEEP"))
 	if err != nil {
@@ -108,25 +134,65 @@ func TestSeeds(t *testing.T) {
 			t.Fatal(err)
 		}
 		b.tolerant = true // the usual seeds meet no known limit, and that is to stay so
-		writeDigests(t, os.Getenv("SIM_DIGESTS"), b.run(t, text))
+		writeDigests(t, os.Getenv("SIM_DIGESTS"), b.run(t, parseSeeds(t, text)))
 		return
 	}
+
 	for _, b.class = range classes() {
-		usual := usualSeeds[b.class.name]
-		lists := []string{usual.sample, usual.found}
-		if long() {
-			lists = append(lists, usual.rest)
+		seeds := usualSeeds[b.class.name].always
+		if seeds == "" {
+			t.Fatalf("the class %s has no seeds that always run: add them to usualSeeds", b.class.name)
 		}
+
 		if testing.Short() {
-			lists = []string{"1..8"}
+			seeds = "1..8"
 			if b.class.name == classBackups || b.class.name == classLarge { // a seed can take seconds
 				continue
 			}
 		}
-		if text := strings.Join(slices.DeleteFunc(lists, func(l string) bool { return l == "" }), ","); text != "" {
-			b.run(t, text)
-		}
+
+		b.run(t, parseSeeds(t, seeds))
 	}
+}
+
+// TestCI_Seeds runs the usual seeds of every class that TestSeeds leaves out.
+func TestCI_Seeds(t *testing.T) {
+	long.OnlyCI(t, takesSeconds)
+
+	for _, c := range classes() {
+		usual := usualSeeds[c.name]
+
+		seeds := parseSeeds(t, usual.sample, usual.found)
+		if long.Run() {
+			seeds = append(seeds, parseSeeds(t, usual.rest)...)
+		}
+
+		always := parseSeeds(t, usual.always)
+		seeds = slices.DeleteFunc(seeds, func(seed uint64) bool { return slices.Contains(always, seed) })
+
+		batch{class: c, shrinking: true}.run(t, seeds)
+	}
+}
+
+// parseSeeds returns the seeds of all lists. An empty list has none.
+func parseSeeds(t *testing.T, lists ...string) []uint64 {
+	t.Helper()
+
+	var all []uint64
+	for _, list := range lists {
+		if list == "" {
+			continue
+		}
+
+		seeds, err := seedsOf(list)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		all = append(all, seeds...)
+	}
+
+	return all
 }
 
 // writeDigests writes a line for each seed, in order, to compare schedules before and after a change that must not alter them.
@@ -152,12 +218,8 @@ type batch struct {
 }
 
 // run runs the seeds, one bubble for each, as many at once as there are cores. It returns their digests.
-func (b batch) run(t *testing.T, text string) map[uint64]string {
+func (b batch) run(t *testing.T, seeds []uint64) map[uint64]string {
 	t.Helper()
-	seeds, err := seedsOf(text)
-	if err != nil {
-		t.Fatal(err)
-	}
 	began := time.Now()
 	var next atomic.Int64
 	var mu sync.Mutex
@@ -266,8 +328,10 @@ func (b batch) replayHint(seed uint64, kept []int) string {
 }
 
 // A seed replays exactly: the same trace, to the nanosecond. In 30162 a request to step aside times out.
-func TestASeedReplaysExactly(t *testing.T) {
+func TestCI_ASeedReplaysExactly(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	o := passwords(t)
 	for _, p := range []plan{newPlan(3), newPlan(11), newPlan(14), newPlan(30162), ordinaryPlan(2)} {
 		if a, b := simulate(t, p, o, false), simulate(t, p, o, false); a.summary() != b.summary() {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
 
@@ -21,8 +22,10 @@ func scripted(topology int, faults ...fault) plan {
 
 // A restart replaces the reason of a suspension with SUSPEND_FROM_RESTART. Only a copy that its own instance
 // manager suspended for the stop is resumed afterwards.
-func TestARestartResumesOnlyWhatWasSuspendedForIt(t *testing.T) {
+func TestCI_ARestartResumesOnlyWhatWasSuspendedForIt(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	const at = settledAt
 	of020 := scripted(threeSync, fault{at: at, what: "delete-pod", who: "node:1"})
 	of020.of020 = []int{0, 1, 2}

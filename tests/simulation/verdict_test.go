@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
 // The replication traffic of all replicas is dropped, and nothing else. The checker sees to it that "writes OK" ends in time.
@@ -38,7 +39,7 @@ func TestAPrimaryThatIsCutOffFromItsSecondariesIsNotCalledWritable(t *testing.T)
 func TestWritesAreDoubtedSoonWhenASecondaryAndThePrimaryFallSilent(t *testing.T) {
 	t.Parallel()
 	for i := range 16 {
-		if i%5 != 0 && !long() {
+		if i%5 != 0 && !long.Run() {
 			continue
 		}
 		at := quiet + 8*time.Second + time.Duration(i/2)*250*time.Millisecond

@@ -7,13 +7,16 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
 
 // On every version a group is made although first starts take minutes and servers find each other
 // late, and whether or not only sysadmin may make it. Then it is moved, broken twice, and heals.
-func TestAGroupOfEachVersionIsMadeMovedAndHealed(t *testing.T) {
+func TestCI_AGroupOfEachVersionIsMadeMovedAndHealed(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	o := passwords(t)
 	for major, year := range map[int]int{15: 2019, 16: 2022, 17: 2025} {
 		for i, sysadmin := range []bool{false, true} {

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 )
 
@@ -70,8 +71,10 @@ func (c workloadCase) with(name string, change func(p *plan), more ...fault) wor
 	return c
 }
 
-func TestWorkload_OneLargeDatabase(t *testing.T) {
+func TestCI_Workload_OneLargeDatabase(t *testing.T) {
 	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
 	cases := workloadCases(200 * time.Second) // beside the steady load
 	crash, switchover := cases[0], cases[1]
 	rebuild := fault{at: -19 * time.Second, what: "transaction", who: "primary", other: "100", length: 30 * time.Second}
