@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
 // The replication traffic of all replicas is dropped, and nothing else. The checker sees to it that "writes OK" ends in time.
@@ -38,7 +39,7 @@ func TestAPrimaryThatIsCutOffFromItsSecondariesIsNotCalledWritable(t *testing.T)
 func TestWritesAreDoubtedSoonWhenASecondaryAndThePrimaryFallSilent(t *testing.T) {
 	t.Parallel()
 	for i := range 16 {
-		if i%5 != 0 && !long() {
+		if i%5 != 0 && !long.Run() {
 			continue
 		}
 		at := quiet + 8*time.Second + time.Duration(i/2)*250*time.Millisecond
@@ -47,6 +48,28 @@ func TestWritesAreDoubtedSoonWhenASecondaryAndThePrimaryFallSilent(t *testing.T)
 			{at: at + 80*time.Millisecond, what: "freeze-sql", who: "primary", length: 3 * time.Second},
 		}[i%2]
 		p := ordinaryWith(2, fault{at: at, what: "poweroff", who: "node:1", length: 15 * time.Second}, second)
+		if r := simulate(t, p, passwords(t), testing.Verbose()); r.failed() {
+			t.Error(r.text())
+		}
+	}
+}
+
+// A slow API server makes the lookout wait longer before it reads the primary. Then a pass waits for the primary's
+// frozen instance manager, and the server freezes too, just after the pass has read it.
+func TestWritesAreDoubtedSoonWhenThePrimaryFreezesDuringALongPass(t *testing.T) {
+	t.Parallel()
+
+	for _, c := range []struct{ slowAPIFor, serverFreezesAfter time.Duration }{
+		{slowAPIFor: 12 * time.Second, serverFreezesAfter: time.Second},
+		{slowAPIFor: 16 * time.Second, serverFreezesAfter: 1500 * time.Millisecond},
+	} {
+		at := quiet + c.slowAPIFor
+		p := ordinaryWith(2,
+			fault{at: quiet, what: "stale-reads", length: c.slowAPIFor},
+			fault{at: at, what: "freeze-manager", who: "primary", length: 12 * time.Second},
+			fault{at: at + c.serverFreezesAfter, what: "freeze-sql", who: "primary", length: 8 * time.Second},
+		)
+
 		if r := simulate(t, p, passwords(t), testing.Verbose()); r.failed() {
 			t.Error(r.text())
 		}
