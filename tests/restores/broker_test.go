@@ -36,7 +36,7 @@ func TestRestore_TurnsServiceBrokerOnWhereItWasOn(t *testing.T) {
 					w.Run("ALTER DATABASE orders SET DISABLE_BROKER")
 				}
 				if w.play(".L"); !c.sourceRuns {
-					w.Run("DROP DATABASE orders")
+					w.Drop("orders")
 				}
 				task := latest("orders")
 				if !c.beside {

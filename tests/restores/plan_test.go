@@ -39,7 +39,7 @@ func TestPlan_ChangesNothingAndIsLimited(t *testing.T) {
 	w.clean("copy")
 	w.Until("a request is turned away", func() bool { return get().Code == http.StatusTooManyRequests })
 
-	w.Run("DROP DATABASE orders")
+	w.Drop("orders")
 	p, err := w.Plan(t.Context(), managerapi.PlanQuery{Database: "orders", At: time.Now()})
 	if err != nil || p.Live || p.LogFirst || len(p.Obstacles) != 1 || !p.Obstacles[0].Before.Equal(p.Windows[0].Until) {
 		t.Errorf("after the last log of a dropped database: %+v, %v", p, err)

@@ -88,7 +88,7 @@ func TestNow_StaysTheSameMomentAfterARestart(t *testing.T) {
 func TestPlan_FindsANameInAnotherLetterCase(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, ".L")
-	w.Run("DROP DATABASE orders")
+	w.Drop("orders")
 	if p, err := w.Plan(t.Context(), managerapi.PlanQuery{Database: "ORDERS"}); err != nil || p.Database != "orders" || len(p.Obstacles) > 0 {
 		t.Errorf("got %+v, %v", p, err)
 	}
@@ -113,7 +113,7 @@ func TestPlan_NamesTheLaterNameOfARenamedDatabase(t *testing.T) {
 func TestLatest_OfADroppedDatabaseIsNotEarlierThanItsPlan(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, ".L.L")
-	w.Run("DROP DATABASE orders")
+	w.Drop("orders")
 	p, err := w.Plan(t.Context(), managerapi.PlanQuery{Database: "orders"})
 	w.Must(err)
 	task := latest("orders")

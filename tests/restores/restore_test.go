@@ -265,7 +265,7 @@ func TestRestore_GoesAroundABackupThatTheServerRefuses(t *testing.T) {
 func TestRestore_NeverSettlesForLessThanThePlan(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, ".L.L")
-	w.Run("DROP DATABASE orders")
+	w.Drop("orders")
 	whole, _ := w.memory.Peek(w.key(2))
 	w.memory.Poke(w.key(2), make([]byte, len(whole)))
 	wants(t, w.Restore(Task("orders", time.Time{}, "orders", ag.RestoreOrdinary)), ag.TaskFailed, w.key(2), "the latest restorable time is")
@@ -292,7 +292,7 @@ func TestRestore_ContinuesAfterARestart(t *testing.T) {
 		t.Errorf("%d files were downloaded after the restart, want the last 2", n)
 	}
 
-	w.Run("DROP DATABASE copy")
+	w.Drop("copy")
 	w.Stop()
 	w.Start()
 	if again := w.Restored(task).Finished; !again.Equal(finished) || len(w.Run("%s", tsql.DatabaseFacts("copy"))) > 0 {

@@ -176,6 +176,16 @@ func (r *Rig) Create(name string) {
 	r.Run("ALTER DATABASE %[1]s SET RECOVERY FULL; CREATE TABLE %[1]s.dbo.t (v int)", tsql.Ident(name))
 }
 
+// Drop drops a database. It tries again, because the server notices only a moment later that a session has closed.
+func (r *Rig) Drop(name string) {
+	r.T.Helper()
+
+	r.Until(name+" is dropped", func() bool {
+		_, err := r.Try("DROP DATABASE " + tsql.Ident(name))
+		return err == nil
+	})
+}
+
 // Insert commits a row, and returns a moment at which it is the newest.
 func (r *Rig) Insert(name string, v int) time.Time {
 	r.T.Helper()
