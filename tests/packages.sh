@@ -50,5 +50,6 @@ find_api_server() {
   [ -n "${KUBEBUILDER_ASSETS:-}" ] ||
     KUBEBUILDER_ASSETS=$(CGO_ENABLED=0 GOGC=${GOGC:-400} go run -trimpath ./tests/cluster/cmd/cluster assets) || return
 
-  export KUBEBUILDER_ASSETS
+  # Some tests of the plugin use kubectl, which is in the same folder.
+  export KUBEBUILDER_ASSETS PATH=$PATH:$KUBEBUILDER_ASSETS
 }

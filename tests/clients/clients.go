@@ -29,6 +29,20 @@ func Missing(t testing.TB, what, how string) {
 	t.Skip(text)
 }
 
+// Optional returns the path of a program that CI does not install. Without it the test is skipped, also in CI.
+func Optional(t testing.TB, name, pkg string) string {
+	t.Helper()
+
+	found, err := exec.LookPath(name)
+	if err != nil {
+		why := fmt.Sprintf("%s: Install %s.", strings.ToUpper(name), pkg)
+		noteLeftOut(t, why)
+		t.Skip(why)
+	}
+
+	return found
+}
+
 // noteLeftOut adds the test to the file from which `make test` lists, at its end, what it has left out.
 func noteLeftOut(t testing.TB, why string) {
 	t.Helper()

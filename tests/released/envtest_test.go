@@ -2,10 +2,8 @@ package released
 
 import (
 	"fmt"
-	"os"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
@@ -13,33 +11,22 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/apiserver"
 )
 
 // A real API server with today's definitions takes what a release has stored, and its
 // samples, and gives it back whole.
 func TestStored_AnAPIServerTakesTheResources(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
-		if os.Getenv("CI") != "" {
-			t.Fatal("KUBEBUILDER_ASSETS is not set: this test needs etcd and kube-apiserver")
-		}
-		t.Skip("KUBEBUILDER_ASSETS is not set: no API server. Get one with: export KUBEBUILDER_ASSETS=$(go run ./tests/cluster/cmd/cluster assets)")
-	}
 	ctrl.SetLogger(logr.Discard())
-	env := &envtest.Environment{CRDDirectoryPaths: []string{"../../pkg/manifests/crd"}, ErrorIfCRDPathMissing: true, ControlPlaneStopTimeout: 30 * time.Second}
-	t.Cleanup(func() {
-		if err := env.Stop(); err != nil {
-			t.Error(err)
-		}
-	})
-	config, err := env.Start()
-	if err != nil {
-		t.Fatal(err)
-	}
-	api, err := client.New(config, client.Options{})
+
+	env := apiserver.New()
+	env.CRDDirectoryPaths = []string{"../../pkg/manifests/crd"}
+	apiserver.Run(t, env)
+
+	api, err := client.New(env.Config, client.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"software.sslmate.com/src/go-pkcs12"
+
+	"github.com/kubectl-mssql/kubectl-mssql/tests/clients"
 )
 
 func TestTrustStoresHoldTheAuthorities(t *testing.T) {
@@ -40,10 +42,7 @@ func TestTrustStoresHoldTheAuthorities(t *testing.T) {
 		t.Fatalf("%d certificates, %v", len(got), err)
 	}
 	// Java is the reader that counts.
-	keytool, err := exec.LookPath("keytool")
-	if err != nil {
-		t.Skip("keytool is not installed: no Java reads the file. Get it with: apt-get install default-jre-headless")
-	}
+	keytool := clients.Optional(t, "keytool", "default-jre-headless")
 	file := filepath.Join(t.TempDir(), "truststore.p12")
 	if err := os.WriteFile(file, store, 0o600); err != nil {
 		t.Fatal(err)
