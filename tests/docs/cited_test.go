@@ -15,6 +15,11 @@ var citedFile = regexp.MustCompile(`(?:^|[\s(\x60"])((?:[\w.-]+/)*[A-Za-z0-9][\w
 
 // missingFiles lists the files that a comment names and that are not among the given paths. A name may leave out leading folders.
 func missingFiles(comment string, paths []string) []string {
+	// These searches are much faster than the expression's.
+	if !strings.Contains(comment, ".md") && !strings.Contains(comment, ".go") {
+		return nil
+	}
+
 	var missing []string
 	for _, m := range citedFile.FindAllStringSubmatch(comment, -1) {
 		if !slices.ContainsFunc(paths, func(p string) bool { return p == m[1] || strings.HasSuffix(p, "/"+m[1]) }) {

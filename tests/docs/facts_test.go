@@ -36,6 +36,11 @@ func TestFacts_HaveASectionForEachCitation(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		// This search is much faster than the expression's.
+		if !strings.Contains(string(b), "FG ") {
+			continue
+		}
+
 		for _, m := range cited.FindAllStringSubmatch(string(b), -1) {
 			if !sections[m[1]] {
 				t.Errorf("%s cites %q, and %s has no such section", name, m[0], factsPage)

@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/docs"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/printed"
 )
 
@@ -27,7 +28,8 @@ type user struct {
 	*printed.Shell
 }
 
-func TestKubectl(t *testing.T) {
+func TestCI_Kubectl(t *testing.T) {
+	long.OnlyCI(t, "it runs the manual's commands with kubectl")
 	t.Parallel()
 	c := printed.Start(t)
 	u := user{c, printed.NewShell(t, c.Kubeconfig)}

@@ -20,6 +20,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/printed"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/programs"
 )
@@ -124,7 +125,9 @@ func (u *user) unchanged(t *testing.T) func() {
 	}
 }
 
-func TestOnTheUsersCluster(t *testing.T) {
+func TestCI_OnTheUsersCluster(t *testing.T) {
+	long.OnlyCI(t, "it builds and pushes the demo's images")
+
 	u := newUser(t)
 	t.Run("nothing changes without consent, or with a wrong variable", func(t *testing.T) {
 		defer u.unchanged(t)()
