@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
 )
 
 // randomRestores is the number of restores to random seconds in each run.
@@ -243,13 +244,31 @@ func (e *exam) restore(database string, at time.Time) error {
 		plan.Loss = &chain.Loss{Abandoned: true}
 		e.results.unnamed++
 	}
-	if wrong := e.ledger.judge(database, at, rows, plan.Loss); wrong != "" {
+	complete := promisedUntil(plan.Restore, at, report.Notes)
+	if wrong := e.ledger.judgeBetween(database, complete, at, rows, plan.Loss); wrong != "" {
 		return fmt.Errorf("restore: %s to %s: %s; the notes are %q", database, timeOfDay(at), wrong, report.Notes)
 	}
 	if e.results.restores++; plan.Loss != nil && plan.Loss.Abandoned {
 		e.results.abandoned++
 	}
 	return nil
+}
+
+// promisedUntil returns the time until which a restore to a moment must have every commit. That is the moment itself,
+// unless it is the finish of a backup that is restored whole, and the user was told that the restore can lack the
+// commits since the start of that backup.
+func promisedUntil(plan chain.Restore, at time.Time, notes []string) time.Time {
+	last := plan.Steps[len(plan.Steps)-1].Set
+	restoredWhole := last.Kind != chain.Log || last.BulkLogged
+
+	warning := fmt.Sprintf("can lack commits between %s and %s", humanize.Exact(last.End), humanize.Exact(at))
+	warned := slices.ContainsFunc(notes, func(note string) bool { return strings.Contains(note, warning) })
+
+	if restoredWhole && last.Finish.Equal(at) && warned {
+		return last.End
+	}
+
+	return at
 }
 
 // lostUnder030 reports whether a row was lost by a failover whose term has no start, so that no plan can name the loss.

@@ -134,16 +134,18 @@ func (e *instanceExam) checkClaim() {
 // It returns the latest of those, or zero if all were refused.
 func (e *instanceExam) checkRestore(at time.Time) (until time.Time) {
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(e.names))) {
-		if _, err := e.b.planOf(instanceArchive, name, at); err != nil || e.err != nil {
+		plan, err := e.b.planOf(instanceArchive, name, at)
+		if err != nil || e.err != nil {
 			continue
 		}
 		rows, report, err := e.restoreFrom(backup.Source{Store: &e.b.plan.policy.Store, Archive: instanceArchive, Database: name, At: at}, ag.RestoreBeside)
 		if at.IsZero() {
 			rows = e.ledger.upTo(report.Until, rows)
 		}
+		complete := promisedUntil(plan.Restore, report.Until, report.Notes)
 		if err != nil {
 			e.err = fmt.Errorf("refusal: %s to %s: %w", name, timeOfDay(at), err)
-		} else if wrong := e.ledger.judge(firstName, report.Until, rows, nil); wrong != "" {
+		} else if wrong := e.ledger.judgeBetween(firstName, complete, report.Until, rows, nil); wrong != "" {
 			e.err = fmt.Errorf("restore: %s to %s ends at %s: %s", name, timeOfDay(at), timeOfDay(report.Until), wrong)
 		}
 		if e.b.results.restores++; report.Until.After(until) {

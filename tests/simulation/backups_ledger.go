@@ -127,6 +127,11 @@ const (
 // judge compares the rows of a database that was restored to a moment with what the clients knew then. loss is what the
 // plan says about a forced failover. It returns what is wrong, or "".
 func (l *ledger) judge(database string, at time.Time, rows []int64, loss *chain.Loss) string {
+	return l.judgeBetween(database, at, at, rows, loss)
+}
+
+// judgeBetween is judge for a restore that must have the commits until complete, and none that began after at.
+func (l *ledger) judgeBetween(database string, complete, at time.Time, rows []int64, loss *chain.Loss) string {
 	has := map[int64]bool{}
 	for _, v := range rows {
 		if has[v] = true; l.writes[v] == nil || l.writes[v].database != database {
@@ -135,7 +140,7 @@ func (l *ledger) judge(database string, at time.Time, rows []int64, loss *chain.
 	}
 	for _, v := range l.order {
 		if w := l.writes[v]; w.database == database {
-			if wrong := judgeWrite(w, has[v], at, l.lostAt(v), loss); wrong != "" {
+			if wrong := judgeWrite(w, has[v], complete, at, l.lostAt(v), loss); wrong != "" {
 				return fmt.Sprintf("%s: %d, begun at %s", wrong, v, timeOfDay(w.begun))
 			}
 		}
@@ -157,8 +162,8 @@ func (l *ledger) upTo(at time.Time, rows []int64) []int64 {
 	})
 }
 
-func judgeWrite(w *write, restored bool, at, lost time.Time, loss *chain.Loss) string {
-	told := !w.acknowledged.IsZero() && w.acknowledged.Before(at.Add(-stopAtStep))
+func judgeWrite(w *write, restored bool, complete, at, lost time.Time, loss *chain.Loss) string {
+	told := !w.acknowledged.IsZero() && w.acknowledged.Before(complete.Add(-stopAtStep))
 	switch {
 	case restored && w.begun.After(at):
 		return "it has a later commit"

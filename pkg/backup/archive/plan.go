@@ -206,6 +206,7 @@ func (r *reader) search(ctx context.Context, folder string, folders []string, re
 		}
 		if try.restore.Until.Equal(whole.restore.Until) {
 			try.restore.Newer, try.restore.Loss, try.restore.Notes = whole.restore.Newer, whole.restore.Loss, whole.restore.Notes
+			try.restore.UnprovenAfter = whole.restore.UnprovenAfter
 		}
 		return try, nil
 	}

@@ -26,6 +26,9 @@ type Restore struct {
 	Newer time.Time `json:"newer,omitzero"`
 	// Loss is set if the moment lies in the seconds that a forced failover can have lost.
 	Loss *Loss `json:"loss,omitempty"`
+	// UnprovenAfter is set if the requested moment is the finish of a backup that is restored whole, and no log backup
+	// shows what was committed until then. It is the start of that backup: the restore can lack later commits.
+	UnprovenAfter time.Time `json:"unprovenAfter,omitzero"`
 	// Notes say in sentences what differs from a plain restore to the requested moment.
 	Notes []string `json:"notes,omitempty"`
 }
@@ -76,6 +79,12 @@ func (h *history) plan(database string, at time.Time) (Restore, error) {
 			}
 		}
 	}
+
+	// SQL Server does not record at which moment between a backup's start and its finish the content ends.
+	if out.Until.Equal(at) && r.head.End.Before(at) {
+		out.UnprovenAfter = r.head.End
+	}
+
 	out.Loss = h.loss(r.head, out.Until)
 	out.Notes = notes(out, database, at)
 	return out, nil
@@ -179,6 +188,11 @@ func (l *line) survived(epoch int64, began start, database string) time.Time {
 func notes(r Restore, database string, at time.Time) (out []string) {
 	if r.Until.Before(at) {
 		out = append(out, fmt.Sprintf("%s is restorable to %s only (SIMPLE recovery)", database, humanize.Exact(r.Until)))
+	}
+	if !r.UnprovenAfter.IsZero() {
+		out = append(out, fmt.Sprintf(
+			"this restore of %s can lack commits between %s and %s, which were made while its last backup ran",
+			database, humanize.Exact(r.UnprovenAfter), humanize.Exact(r.Until)))
 	}
 	if !r.Newer.IsZero() {
 		out = append(out, fmt.Sprintf("the backups of %s after %s, until %s, cannot be restored: a backup that they need is missing",

@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// Window is a span of time, with both ends, in which [Plan] reaches every moment.
+// Window is a span of time, with both ends, in which [Plan] reaches every moment. The finish of a backup that no
+// log backup continues is among them, because that is how a user asks for this backup. See [Restore.UnprovenAfter].
 type Window struct {
 	From, Until time.Time
 	// Abandoned is true where the plan follows a branch that a forced failover has left.
