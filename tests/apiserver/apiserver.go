@@ -45,7 +45,6 @@ func New() *envtest.Environment {
 	flags.Set("enable-priority-and-fairness", "false")
 	flags.Set("endpoint-reconciler-type", "none")
 
-
 	// Nobody reads these metrics, and no run fills etcd.
 	flags.Set("etcd-count-metric-poll-period", "0")
 	flags.Set("etcd-db-metric-poll-interval", "0")

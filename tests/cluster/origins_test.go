@@ -123,8 +123,8 @@ func archiveOf(files ...string) []byte {
 
 	for _, file := range files {
 		content := "released " + path.Base(file)
-		entries.WriteHeader(&tar.Header{Name: file, Mode: 0o755, Size: int64(len(content))})
-		entries.Write([]byte(content))
+		_ = entries.WriteHeader(&tar.Header{Name: file, Mode: 0o755, Size: int64(len(content))})
+		_, _ = entries.Write([]byte(content))
 	}
 
 	entries.Close()
@@ -146,7 +146,7 @@ func serveFiles(files map[string][]byte) http.HandlerFunc {
 			return
 		}
 
-		w.Write(content)
+		_, _ = w.Write(content)
 	}
 }
 
@@ -158,7 +158,7 @@ func sendHalfOfTheArchive(w http.ResponseWriter) {
 	archive := envtestArchive()
 
 	w.Header().Set("Content-Length", strconv.Itoa(len(archive)))
-	w.Write(archive[:len(archive)/2])
+	_, _ = w.Write(archive[:len(archive)/2])
 	w.(http.Flusher).Flush()
 }
 
@@ -487,8 +487,8 @@ func TestDownloadProgress_ReportsAndHoldsTheWatchdogBack(t *testing.T) {
 		total:      5 << 20,
 		lastReport: time.Now().Add(-progressInterval),
 	}
-	progress.Write(make([]byte, 2<<20))
-	progress.Write(make([]byte, 1<<20))
+	_, _ = progress.Write(make([]byte, 2<<20))
+	_, _ = progress.Write(make([]byte, 1<<20))
 
 	if diff := cmp.Diff([]string{"downloading kubelet: 2 of 5 MiB"}, said); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
