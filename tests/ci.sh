@@ -14,6 +14,10 @@ export KUBECTL_MSSQL_LEVEL=ci
 without_race='tests/simulation|pkg/manifests|cmd/generate(/.*)?'
 [ "${KUBECTL_MSSQL_LONG:-}" != 1 ] || without_race='tests/simulation'
 
+# These have no deadline in real time, so they can wait for the processor time that the other stages leave.
+in_virtual_time='pkg/sql/agops|pkg/instance/(backups|serverobjects)|pkg/backup/archive|tests/mssqlsim/engine'
+only_computing='tests/simulation|pkg/sql/decide'
+
 # containing PATTERN passes the packages on in whose Go files the pattern occurs.
 containing() {
   local package
@@ -42,11 +46,14 @@ stage "Compiling with the race detector" \
   compile_with_race $concurrent $(matching "$with_real_deadlines|$with_other_programs" <<<"$packages")
 
 status=0
-beside "Longer schedules, and other tests without the race detector" \
-  plain_tests -exec 'chrt --idle 0' -p 1 -run '^TestCI_' $with_ci_tests
-stage "Code with goroutines, with the race detector" race_tests -p 3 $concurrent || status=$?
-stage "Browser, stores and other projects' clients" \
-  race_tests -p 3 $(matching "$with_other_programs" <<<"$packages") || status=$?
+beside "Longer schedules and checks of decisions" \
+  plain_tests -exec 'chrt --idle 0' -p 1 -run '^TestCI_' $(matching "$only_computing" <<<"$with_ci_tests")
+beside "Race detector: tests in virtual time" \
+  race_tests -exec 'chrt --idle 0' -p 1 $(matching "$in_virtual_time" <<<"$concurrent")
+stage "Race detector: other code with goroutines, browser, stores and clients" race_tests -p 3 \
+  $(except "$in_virtual_time" <<<"$concurrent") $(matching "$with_other_programs" <<<"$packages") || status=$?
+stage "Chart with Helm, and the manual's commands" \
+  plain_tests -p 3 -run '^TestCI_' $(except "$only_computing" <<<"$with_ci_tests") || status=$?
 stage "Instance managers and claims about SQL Server, in real time" \
   race_tests -p 1 $(matching "$with_real_deadlines" <<<"$packages") || status=$?
 stage "End-to-end tests on the local cluster" end_to_end || status=$?
