@@ -205,6 +205,12 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 	}
 	answers := cluster.AskManagers(ctx, c.Asker, c.Namespace, pods)
 	wg.Wait()
+
+	// The wait for a primary that does not respond takes seconds, in which its Lease may have become overdue.
+	if group != nil && a.lease != nil && hasFailed(answers[group.Status.PrimaryReplica]) {
+		c.readLease(ctx, name, &a)
+	}
+
 	reports := c.reports(pods, answers, &a)
 	taints := c.readTaints(ctx, a.pods)
 	now := c.Source.Clock().Now()
@@ -241,6 +247,11 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 	d.Imports = importsInto(name, a.declared)
 	d.Running = runningOn(group, a.declared, reports)
 	return Seen{Group: &d}, nil
+}
+
+// hasFailed reports whether an instance manager was asked and gave no report.
+func hasFailed(answer cluster.Answer) bool {
+	return answer.Err != nil && !errors.Is(answer.Err, cluster.ErrManagersForbidden)
 }
 
 // Resource returns the group of that name or, if there is none, the instance.
