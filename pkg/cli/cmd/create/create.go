@@ -187,6 +187,9 @@ func (o *options) validate() error {
 			return usage("write it as 10Gi or 500m", "--%s %q is not a quantity: %v", flag, v, err)
 		}
 	}
+	if err := validateNodeSelector(g.NodeSelector); err != nil {
+		return err
+	}
 	if err := cmp.Or(o.parseEdition(), o.parseVolumes()); err != nil {
 		return err
 	}

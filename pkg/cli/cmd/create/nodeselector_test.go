@@ -23,3 +23,28 @@ func TestNodeSelector_IsWrittenForBothKinds(t *testing.T) {
 		t.Errorf("the instance is %+v, %v", instance, err)
 	}
 }
+
+func TestNodeSelector_MustConsistOfLabels(t *testing.T) {
+	t.Parallel()
+
+	for _, test := range []struct {
+		key, value string
+		valid      bool
+	}{
+		{key: "kubernetes.io/arch", value: "arm64", valid: true},
+		{key: "node-role.kubernetes.io/sql", value: "", valid: true},
+		{key: " kubernetes.io/arch", value: "amd64"},
+		{key: "Kubernetes.io/arch", value: "amd64"},
+		{key: "", value: "b"},
+		{key: "a!", value: "b"},
+		{key: "a", value: "b c=d"},
+		{key: "a", value: `"b`},
+	} {
+		o := valid()
+		o.group.NodeSelector = map[string]string{test.key: test.value}
+
+		if err := o.validate(); (err == nil) != test.valid {
+			t.Errorf("%q=%q: %v", test.key, test.value, err)
+		}
+	}
+}
