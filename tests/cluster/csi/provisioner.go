@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -23,6 +24,11 @@ const (
 	annotationProvisioner   = "volume.kubernetes.io/storage-provisioner"
 	annotationProvisionedBy = "pv.kubernetes.io/provisioned-by"
 )
+
+// finalizerReclaim keeps a volume that is deleted before its claim, until its policy is carried out.
+const finalizerReclaim = "external-provisioner.volume.kubernetes.io/finalizer"
+
+var errSelector = errors.New("a claim with a selector gets no new volume")
 
 // retryInterval is the longest time between two rounds of the provisioner.
 const retryInterval = 5 * time.Second
@@ -109,7 +115,7 @@ func (p provisioner) reconcile(
 		}
 
 		ours[volume.Name] = &volume
-		errs = append(errs, p.deleteIfReleased(ctx, &volume))
+		errs = append(errs, p.reclaim(ctx, &volume))
 	}
 
 	for _, claim := range claims {
@@ -159,6 +165,10 @@ func (p provisioner) provision(ctx context.Context, claim *corev1.PersistentVolu
 		return errContentSource
 	}
 
+	if claim.Spec.Selector != nil {
+		return errSelector
+	}
+
 	class, err := p.classes.Get(ctx, *claim.Spec.StorageClassName, metav1.GetOptions{})
 	if err != nil {
 		return err
@@ -172,7 +182,11 @@ func (p provisioner) provision(ctx context.Context, claim *corev1.PersistentVolu
 	}
 
 	volume := &corev1.PersistentVolume{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: map[string]string{annotationProvisionedBy: DriverName}},
+		ObjectMeta: metav1.ObjectMeta{
+			Name:        name,
+			Annotations: map[string]string{annotationProvisionedBy: DriverName},
+			Finalizers:  []string{finalizerReclaim},
+		},
 		Spec: corev1.PersistentVolumeSpec{
 			AccessModes:                   claim.Spec.AccessModes,
 			Capacity:                      corev1.ResourceList{corev1.ResourceStorage: *size},
@@ -238,17 +252,31 @@ func markResizePendingOnNode(claim *corev1.PersistentVolumeClaim, size resource.
 	}}
 }
 
-func (p provisioner) deleteIfReleased(ctx context.Context, volume *corev1.PersistentVolume) error {
-	isReleased := volume.Status.Phase == corev1.VolumeReleased
-	if !isReleased || volume.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimDelete {
+// reclaim carries out the policy of a volume that no claim uses any more.
+func (p provisioner) reclaim(ctx context.Context, volume *corev1.PersistentVolume) error {
+	isDeleted := volume.DeletionTimestamp != nil
+	isUnused := volume.Status.Phase == corev1.VolumeReleased || (isDeleted && volume.Status.Phase != corev1.VolumeBound)
+	isRetained := volume.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimDelete
+
+	if !isUnused || (isRetained && !isDeleted) {
 		return nil
 	}
 
-	if err := p.store.remove(volume.Name); err != nil {
-		return err
+	if !isRetained {
+		if err := p.store.remove(volume.Name); err != nil {
+			return err
+		}
 	}
 
-	if volume.DeletionTimestamp != nil {
+	if i := slices.Index(volume.Finalizers, finalizerReclaim); i >= 0 {
+		volume.Finalizers = slices.Delete(volume.Finalizers, i, i+1)
+
+		if _, err := p.core.PersistentVolumes().Update(ctx, volume, metav1.UpdateOptions{}); err != nil {
+			return err
+		}
+	}
+
+	if isDeleted {
 		return nil
 	}
 

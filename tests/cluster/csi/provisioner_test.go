@@ -179,6 +179,7 @@ func TestProvisioner_SaysOnceWhyItRefusesAClaim(t *testing.T) {
 		errBlockVolume: func(claim *corev1.PersistentVolumeClaim) {
 			claim.Spec.VolumeMode = new(corev1.PersistentVolumeBlock)
 		},
+		errSelector: func(claim *corev1.PersistentVolumeClaim) { claim.Spec.Selector = &metav1.LabelSelector{} },
 		errContentSource: func(claim *corev1.PersistentVolumeClaim) {
 			claim.Spec.DataSource = &corev1.TypedLocalObjectReference{Kind: "PersistentVolumeClaim", Name: "other"}
 		},
@@ -197,6 +198,38 @@ func TestProvisioner_SaysOnceWhyItRefusesAClaim(t *testing.T) {
 
 		if len(events.Items) != 1 || events.Items[0].Message != want.Error() {
 			t.Errorf("want one event that says %q, got %+v", want, events.Items)
+		}
+	}
+}
+
+// Without the finalizer, Kubernetes can remove a volume that was deleted before its claim, and its data would stay.
+func TestProvisioner_HoldsADeletedVolumeUntilItsPolicyIsCarriedOut(t *testing.T) {
+	t.Parallel()
+
+	for _, c := range []struct {
+		policy          corev1.PersistentVolumeReclaimPolicy
+		phase           corev1.PersistentVolumePhase
+		held, dataStays bool
+	}{
+		{policy: corev1.PersistentVolumeReclaimDelete, phase: corev1.VolumeBound, held: true, dataStays: true},
+		{policy: corev1.PersistentVolumeReclaimDelete, phase: corev1.VolumeReleased},
+		{policy: corev1.PersistentVolumeReclaimDelete, phase: corev1.VolumeAvailable},
+		{policy: corev1.PersistentVolumeReclaimRetain, phase: corev1.VolumeReleased, dataStays: true},
+	} {
+		f := newProvisionerFixture(t, c.policy)
+		f.provisionAndBind()
+
+		volumes := f.volumes()
+		volumes[0].Status.Phase = c.phase
+		volumes[0].DeletionTimestamp = new(metav1.Now())
+		f.must(f.reconcile(t.Context(), nil, volumes))
+
+		if _, err := f.store.get(fixtureVolume); (err == nil) != c.dataStays {
+			t.Errorf("%+v: the store says %v", c, err)
+		}
+
+		if finalizers := f.volumes()[0].Finalizers; (len(finalizers) > 0) != c.held {
+			t.Errorf("%+v: the finalizers are %v", c, finalizers)
 		}
 	}
 }
