@@ -195,8 +195,9 @@ Try next
   %[2]s sql demo -Q "SELECT @@SERVERNAME"
   %[2]s backup list demo
   %[2]s dashboard demo
+  %[2]s create instance single%[4]s
 
 Remove the demo
   %[3]s
-`, d.export(), d.plugin(), d.DownCommand())
+`, d.export(), d.plugin(), d.DownCommand(), cmdline.QuoteAll(d.ServerFlags()))
 }
