@@ -13,12 +13,16 @@ results=bin/test-all/$commit
 if [ -n "$(git status --porcelain -- . ':!docs/contributing/safety-rules.md')" ]; then
   commit="$commit with uncommitted changes"
   results=bin/test-all/uncommitted
-  rm -rf "$results"
 fi
 
 # Each commit has seeds of its own, above all ranges that ordinary tests use, so a resumed run has the same ones.
 first_seed=$((20000001 + 0x$(git rev-parse HEAD | cut -c1-6) * 1000))
 seeds=${SEEDS:-$first_seed..$((first_seed + 999))}
+
+if ! [[ $seeds =~ ^[0-9]+(\.\.[0-9]+)?(,[0-9]+(\.\.[0-9]+)?)*$ ]]; then
+  echo "error: SEEDS=$seeds is no list of seeds; write it as 1..1000 or 7,9" >&2
+  exit 2
+fi
 
 suites=$(sed -E '/^(#|$)/d' tests/suites.txt | sed "s/@SEEDS@/$seeds/" | grep -E -- "${ONLY:-.}") || {
   echo "error: no line of tests/suites.txt matches ONLY=${ONLY:-}" >&2
@@ -37,9 +41,8 @@ run() {
   log=$attempts.$(($(wc -l <"$attempts") + 1)).log
 
   echo "== make $suite: running since $(date +%H:%M), with its output in $log"
-  # Variables that were given to this run, such as SEEDS, are not for the suites.
   # shellcheck disable=SC2086 # a target and its variables
-  MAKEFLAGS='' make $suite </dev/null >"$log" 2>&1 || result=FAILED
+  make $suite </dev/null >"$log" 2>&1 || result=FAILED
 
   echo "$result $((SECONDS - start))" >>"$attempts"
   [ "$result" = ok ] || tail -n 20 "$log"
@@ -62,6 +65,10 @@ print_table() {
   done <<<"$suites"
 }
 
+# A suite counts only in full, so these variables of the Makefile must not narrow it.
+unset MAKEFLAGS PART CLUSTER SQLSERVER_IMAGE REST KEEP RULES TRIES FIRST
+
+[ "$results" != bin/test-all/uncommitted ] || rm -rf "$results"
 mkdir -p "$results"
 trap print_table EXIT
 # An interrupted suite has no result.

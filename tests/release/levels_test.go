@@ -201,3 +201,28 @@ func TestLink_ReusesATestProgramOnlyWhileItsCodeIsTheSame(t *testing.T) {
 
 	testWith("different")
 }
+
+func TestAll_RefusesBadVariablesAndKeepsItsResults(t *testing.T) {
+	t.Parallel()
+	p := newSmallProject(t)
+	p.mustRun("mkdir bin; touch bin/mended changed; tests/all.sh")
+
+	for variable, values := range map[string][]string{"ONLY": {"nosuch"}, "SEEDS": {"1/2", "1 .. 5"}} {
+		for _, value := range values {
+			out, err := p.run(fmt.Sprintf("%s='%s' tests/all.sh", variable, value))
+			if err == nil || !strings.Contains(out, variable+"="+value) {
+				t.Errorf("%s=%s: %v\n%s", variable, value, err, out)
+			}
+		}
+	}
+
+	p.mustRun("test -s bin/test-all/uncommitted/first")
+}
+
+func TestAll_GivesNoSuiteAVariableThatNarrowsIt(t *testing.T) {
+	t.Parallel()
+	p := newSmallProject(t)
+	writeFiles(t, p.dir, map[string]string{"Makefile": "first second third:\n\ttest -z '$(PART)$(CLUSTER)$(RULES)'\n"})
+
+	p.mustRun("PART=one CLUSTER=kind RULES=R9 tests/all.sh")
+}
