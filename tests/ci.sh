@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# `make test-ci`: the tests that CI runs in addition to `make test`. Only the race detector repeats a test.
+# `make test-ci`: the tests that CI runs in addition to `make test`.
 # Stages that wait for real deadlines run one after the other, because they miss them on a crowded machine.
 # shellcheck disable=SC2046,SC2086 # lists of packages
 set -euo pipefail
@@ -16,6 +16,8 @@ without_race='tests/simulation|pkg/manifests|cmd/generate(/.*)?'
 
 # These have no deadline in real time, so they can wait for the processor time that the other stages leave.
 in_virtual_time='pkg/sql/agops|pkg/instance/(backups|serverobjects)|pkg/backup/archive|tests/mssqlsim/engine'
+
+# The same holds for the tests named TestCI_ in these packages.
 only_computing='tests/simulation|pkg/sql/decide'
 
 # containing PATTERN passes the packages on in whose Go files the pattern occurs.
