@@ -241,7 +241,13 @@ func (n *node) start() {
 	for _, loop := range n.beside {
 		loops.Go(func() { loop(ctx) })
 	}
-	n.stop = func() { cancel(); loops.Wait() }
+	n.stop = func() {
+		// Work that is due at this very instant ends first. Otherwise the order of the goroutines would decide
+		// whether an upload is interrupted, and so whether the next run repeats it.
+		synctest.Wait()
+		cancel()
+		loops.Wait()
+	}
 }
 
 func (n *node) dial(_ context.Context, user, password string) (mssql.Conn, error) {
