@@ -16,7 +16,7 @@ func ruleTwoPrimaries(v *view, d *draft) bool {
 	if len(strays) == 0 {
 		return v.settleByHand(d)
 	}
-	if v.knownToOperation(strays) {
+	if v.knownToOperation(strays) || v.restartedDuringDemotion(strays) {
 		return false
 	}
 	if claimed, known := v.chosenByHand(d, strays); known {
@@ -61,6 +61,18 @@ func (v *view) knownToOperation(strays []*ag.Replica) bool {
 		}
 	}
 	return true
+}
+
+// restartedDuringDemotion reports whether the primary of a switchover has restarted and is PRIMARY again, as it is
+// with clusterType NONE. The switchover is then canceled first, so that this replica is followed. If it were taken
+// offline instead, only a forced failover could give the group a primary.
+func (v *view) restartedDuringDemotion(strays []*ag.Replica) bool {
+	op := v.auth.Operation
+	if op == nil || op.Phase != ag.PhaseDemoting || v.pol.External {
+		return false
+	}
+
+	return len(strays) == 1 && strays[0].Name == v.auth.Holder.Replica && v.standing() == holderDead
 }
 
 // holderIsOut: the holder is known not to be PRIMARY, so that a stray cannot be the second one.
