@@ -75,6 +75,11 @@ func (v *view) handOver(d *draft, op *ag.Operation, p, t *ag.Replica) bool {
 			return true
 		}
 	}
+	if why != "" {
+		if other := v.substituteTarget(op, p); other != nil {
+			return v.changeTarget(d, op, other, why)
+		}
+	}
 	if why == "" && v.overdue(op) && !v.pol.External {
 		why = "" // without a Lease there is nothing to give back: go on
 	} else if why == "" && v.overdue(op) {
@@ -110,6 +115,42 @@ func (v *view) handOver(d *draft, op *ag.Operation, p, t *ag.Replica) bool {
 	d.do(v.failoverStatement(t, next.Epoch, false, true))
 	d.event(ag.EventNormal, ag.EventPromoted, "Promoting %s (epoch %d)", t.Name, next.Epoch)
 	d.soon("%s to become PRIMARY", t.Name)
+	return true
+}
+
+// substituteTarget returns a replica that has every commit of a primary that is about to stop, or nil. Promoting that
+// primary again would only add a second outage. A target that a person has chosen is never replaced.
+func (v *view) substituteTarget(op *ag.Operation, primary *ag.Replica) *ag.Replica {
+	whyLeaving, _ := v.leaving(primary)
+	if op.Kind != ag.OperationHandover || whyLeaving == "" || v.overdue(op) {
+		return nil
+	}
+
+	planned := v.snap.Find(op.Target)
+
+	for _, r := range v.secondaries(primary) {
+		mayTakeOver := r.Mode == ag.ModeSynchronous && v.mayWin(r, false).none()
+		unplannedUpgrade := r.Upgrades(primary) && (planned == nil || r.Upgrades(planned))
+
+		if mayTakeOver && !unplannedUpgrade && v.incomplete(r, primary) == "" {
+			return r
+		}
+	}
+
+	return nil
+}
+
+// changeTarget records another target for the operation. The next pass compares it with the old primary again.
+func (v *view) changeTarget(d *draft, op *ag.Operation, target *ag.Replica, why string) bool {
+	why += "; " + target.Name + " takes over instead"
+
+	next := v.auth.Clone()
+	next.Operation = v.step(op, ag.PhaseDemoting, "%s", why)
+	next.Operation.Target = target.Name
+
+	d.do(ag.Swap{Next: next, Why: why})
+	d.soon("%s to take over", target.Name)
+
 	return true
 }
 

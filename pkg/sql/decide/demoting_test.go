@@ -43,3 +43,40 @@ func TestThePromotionOfTheOldPrimaryWaitsForEarlierHolders(t *testing.T) {
 		})
 	}
 }
+
+func TestAnUnfitTargetIsReplacedOnlyIfTheOperatorChoseIt(t *testing.T) {
+	t.Parallel()
+
+	for kind, want := range map[ag.OperationKind]string{ag.OperationHandover: "mssql-2", ag.OperationSwitchover: "mssql-0"} {
+		t.Run(string(kind), func(t *testing.T) {
+			t.Parallel()
+
+			w := newWorld(3)
+			w.runQuietly(5 * time.Second)
+			w.offline(w.servers[0])
+			w.kill(w.servers[1], -1)
+
+			in, ok := w.input()
+			if !ok {
+				t.Fatal("the controller cannot read the Lease")
+			}
+
+			in.Snapshot.Find("mssql-0").Fenced = true
+			in.Authority.Operation = &ag.Operation{
+				ID: "move", Kind: kind, Phase: ag.PhaseDemoting, From: "mssql-0", Target: "mssql-1",
+				StartedAt: in.Now, Deadline: in.Now.Add(time.Minute),
+			}
+
+			got := ""
+			for _, action := range Decide(in).Actions {
+				if swap, ok := action.(ag.Swap); ok && got == "" {
+					got = swap.Next.Operation.Target
+				}
+			}
+
+			if got != want {
+				t.Errorf("the target is now %q, want %q", got, want)
+			}
+		})
+	}
+}
