@@ -19,8 +19,8 @@ type verdicts struct {
 	okSince time.Duration
 	// troubled is until when faults strike a machine or its network; nil stands for the control plane.
 	troubled map[*host]time.Duration
-	// recovered is when the trouble before that ended.
-	recovered map[*host]time.Duration
+	// faultEnds has the end of each of those faults, which can overlap.
+	faultEnds map[*host][]time.Duration
 	// servedBy is the replica that last acknowledged a commit while its pod had the primary's label, at servedAt.
 	servedBy *node
 	servedAt time.Duration
@@ -45,12 +45,25 @@ func (k *checker) struck(f fault, n *node) {
 	}
 	v := &k.verdicts
 	if v.troubled == nil {
-		v.troubled, v.recovered = map[*host]time.Duration{}, map[*host]time.Duration{}
+		v.troubled, v.faultEnds = map[*host]time.Duration{}, map[*host][]time.Duration{}
 	}
-	if v.troubled[h] < k.c.w.now() {
-		v.recovered[h] = v.troubled[h]
+
+	end := min(k.c.w.now()+f.length, k.c.faults.plan.heal)
+	v.troubled[h] = max(v.troubled[h], end)
+	v.faultEnds[h] = append(v.faultEnds[h], end)
+}
+
+// lastFaultEnd returns when a fault of the machine last ended before now, or 0.
+func (v *verdicts) lastFaultEnd(h *host, now time.Duration) time.Duration {
+	var last time.Duration
+
+	for _, end := range v.faultEnds[h] {
+		if end < now {
+			last = max(last, end)
+		}
 	}
-	v.troubled[h] = max(v.troubled[h], min(k.c.w.now()+f.length, k.c.faults.plan.heal))
+
+	return last
 }
 
 // served hears of a commit.
@@ -107,10 +120,7 @@ func (k *checker) failingSince() time.Duration {
 		return k.c.w.now()
 	}
 	since := wr.unanswered
-	over := k.verdicts.troubled[wr.node.host]
-	if over >= k.c.w.now() {
-		over = k.verdicts.recovered[wr.node.host]
-	}
+	over := k.verdicts.lastFaultEnd(wr.node.host, k.c.w.now())
 	if since < over {
 		since = over + writeWait // nothing repeats a request that a cut has swallowed: its client waits until it gives up
 	}
