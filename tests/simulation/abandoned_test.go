@@ -9,7 +9,8 @@ import (
 )
 
 // The target's FAILOVER waits for two minutes of redo, and maxSwitchoverDelaySeconds aborts the switchover after one.
-// This server keeps the statement although its session is closed and its replica is taken offline.
+// This server keeps the statement although its session is closed and its replica is taken offline. Managers of
+// 0.4.0 do not end it, so the operator has to wait.
 func TestAnAbandonedFailoverThatStillWaitsDoesNotDeposeThePrimary(t *testing.T) {
 	t.Parallel()
 
@@ -38,6 +39,7 @@ func TestAnAbandonedFailoverThatStillWaitsDoesNotDeposeThePrimary(t *testing.T) 
 			}
 
 			p := oneLarge(append(faults, c.moreFaults...)...)
+			p.of040 = []int{0, 1, 2}
 			p.size.patient = false
 			p.size.measured = false
 			p.readings.FailoverWaitsForRedo = true
@@ -61,5 +63,34 @@ func TestAnAbandonedFailoverThatStillWaitsDoesNotDeposeThePrimary(t *testing.T) 
 				t.Errorf("no block tells how to end the statement\n%s", r.text())
 			}
 		})
+	}
+}
+
+// The operator cannot see the statement on a target that it cannot reach, and promotes another replica after the
+// failover wait. The target is back before its FAILOVER would stop waiting.
+func TestAWaitingFailoverEndsWithItsAuthority(t *testing.T) {
+	t.Parallel()
+
+	p := oneLarge(
+		fault{what: "move", who: "node:1"},
+		fault{at: 20 * time.Second, what: "isolate", who: "node:1", length: 80 * time.Second},
+		fault{at: 160 * time.Second, what: "tell-blocks"}, // The run lasts until the statement would have stopped waiting.
+	)
+	p.size.patient = false
+	p.size.measured = false
+	p.readings.FailoverWaitsForRedo = true
+	p.readings.CancelSparesFailover = true
+
+	r := simulate(t, p, passwords(t), true)
+	if r.failed() {
+		t.Fatal(r.text())
+	}
+
+	// These are the group's first promotion and the return of the old primary.
+	if r.promotions != 2 {
+		t.Errorf("%d promotions, want 2\n%s", r.promotions, r.text())
+	}
+	if !strings.Contains(r.text(), "its FAILOVER has waited") {
+		t.Errorf("the target's server was not killed\n%s", r.text())
 	}
 }

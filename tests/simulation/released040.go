@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )
 
 // A manager of 0.4.0 keeps the members of the Lease that it does not know. It differs from today's only in what it
@@ -16,7 +17,7 @@ import (
 
 // dutiesSince040 names what managers have learned to do since 0.4.0. A new duty asks ag.Omit for its name and is
 // entered here. Managers of all earlier releases then run without it.
-func dutiesSince040() []string { return nil }
+func dutiesSince040() []string { return []string{lease.EndWaitingFailover} }
 
 // manager040 has the members of /v1/status in that release, and is never changed. Their values are passed on as
 // they are.

@@ -79,7 +79,7 @@ func (g *Guard) writeLeaseTick(ctx context.Context, s *local.Session) error {
 	if !g.HasLease() {
 		return nil
 	}
-	return g.renewWriteLease(ctx, s, reading)
+	return errors.Join(g.renewWriteLease(ctx, s, reading), g.endWaitingFailover(ctx, s, reading))
 }
 
 // latestStepDown is the timeout for taking the group offline when the deadline has already passed, as after a pause of the

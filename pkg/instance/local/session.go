@@ -72,6 +72,24 @@ func (s *Session) Read(ctx context.Context) (State, error) {
 	return local, err
 }
 
+// OldestAlter returns how long the oldest ALTER AVAILABILITY GROUP has been running on the server, or 0 if none runs.
+func (s *Session) OldestAlter(ctx context.Context) (time.Duration, error) {
+	c, err := s.Open(ctx)
+	if err != nil {
+		return 0, err
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, s.srv.Timing().Q)
+	defer cancel()
+
+	row, err := mssql.FirstRow(c.Query(ctx, tsql.OldestAlter()))
+	if err != nil || row == nil {
+		return 0, err
+	}
+
+	return time.Duration(row.Int("alter_ms")) * time.Millisecond, nil
+}
+
 // Renew renews the write lease. now is the time at which the caller recorded the renewal as sent. The server rejects the
 // statement if it runs more than the statement timeout after that (R5).
 func (s *Session) Renew(ctx context.Context, local State, now time.Duration) error {

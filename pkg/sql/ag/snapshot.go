@@ -272,6 +272,9 @@ type Local struct {
 	External bool `json:"external,omitempty"`
 }
 
+// LongAlter tells a FAILOVER that waits from a renewal of the write lease, which is the same command.
+const LongAlter = 4 * time.Second
+
 // Answered tells whether the replica answered about the group, and said its role.
 func (l Local) Answered() bool { return l.Reach == ReachOK && l.Role != RoleUnknown }
 

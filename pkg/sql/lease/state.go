@@ -60,6 +60,8 @@ type State struct {
 	ProvenUntil time.Duration
 	// OwnFailover: the FAILOVER that is pending on the server was so while the authority of this run was proven.
 	OwnFailover bool
+	// PromotingSince is when this run first read that it is being promoted. It is 0 when no FAILOVER can wait any more.
+	PromotingSince time.Duration
 	// Record is the newest record that was read and is no older than Persisted; nil before the first.
 	Record *ag.Authority
 	// RecordSent is when the read or update that brought Record was sent.
@@ -139,6 +141,7 @@ func (s State) Learn(a ag.Authority, sent time.Duration) (State, Standing) {
 		s.GrantedEpoch, s.GrantedAt = 0, 0
 		return s, st
 	}
+	s = s.notePromotion(a, sent)
 	if s.GrantedEpoch != a.Epoch {
 		// What was proven in another epoch is no proof in this one.
 		s.GrantedEpoch, s.GrantedAt = a.Epoch, sent

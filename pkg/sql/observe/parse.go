@@ -35,9 +35,6 @@ const (
 	recoveryFull    = 1 // recovery_model
 )
 
-// longAlter tells a FAILOVER that waits from a renewal of the write lease, which is the same command.
-const longAlter = 4 * time.Second
-
 // parse reads the result sets of tsql.Observe or tsql.ObserveRole.
 func parse(results []mssql.Result, self string) (ag.Local, remoteView) {
 	l := ag.Local{Reach: ag.ReachOK, Role: ag.RoleNone, Endpoint: ag.EndpointMissing}
@@ -50,7 +47,7 @@ func parse(results []mssql.Result, self string) (ag.Local, remoteView) {
 		l.Express = row.Int("engine_edition") == 4
 		l.CommitWait = time.Duration(row.Int("commit_wait_ms")) * time.Millisecond
 		l.LockWait = time.Duration(row.Int("lock_wait_ms")) * time.Millisecond
-		l.FailoverWaits = time.Duration(row.Int("alter_ms"))*time.Millisecond >= longAlter
+		l.FailoverWaits = time.Duration(row.Int("alter_ms"))*time.Millisecond >= ag.LongAlter
 		hidden = row.Int("hidden") > 0
 	}
 	for _, row := range results[1].All() {

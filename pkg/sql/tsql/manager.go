@@ -40,6 +40,11 @@ ORDER BY r.replica_server_name`,
 // ManagerStateSets is the number of result sets of [ManagerState].
 const ManagerStateSets = 3
 
+const oldestAlter = "(SELECT MAX(total_elapsed_time) FROM sys.dm_exec_requests WHERE command LIKE N'ALTER AVAIL%') AS alter_ms"
+
+// OldestAlter reads how long the oldest ALTER AVAILABILITY GROUP has been running: one row, with NULL if none runs.
+func OldestAlter() string { return "SELECT " + oldestAlter }
+
 // ManagerDatabases is what the instance manager reads of the group's databases for the
 // commit rule, the reports of lag and the probes, in two result sets. With dozens of databases a server may
 // take minutes for it:

@@ -33,7 +33,7 @@ func observation(group string) []string {
   (SELECT COUNT(*) FROM sys.dm_hadr_availability_replica_states AS rs
     LEFT JOIN sys.availability_groups AS g ON g.group_id = rs.group_id
     WHERE rs.is_local = 1 AND g.group_id IS NULL) AS hidden,
-  (SELECT MAX(total_elapsed_time) FROM sys.dm_exec_requests WHERE command LIKE N'ALTER AVAIL%') AS alter_ms,
+  ` + oldestAlter + `,
   (SELECT MAX(wait_time) FROM sys.dm_exec_requests WHERE wait_type = N'HADR_SYNC_COMMIT') AS commit_wait_ms,
   (SELECT MAX(wait_time) FROM sys.dm_exec_requests WHERE wait_type LIKE N'LCK%') AS lock_wait_ms`,
 		// 2 group and its local replica; no row when the server has none.

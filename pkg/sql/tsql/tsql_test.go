@@ -219,6 +219,7 @@ func TestStatementsAreTheGoldenOnes(t *testing.T) {
 		{"product", tsql.Product()},
 		{"manager state", tsql.ManagerState("ag1")},
 		{"manager databases", tsql.ManagerDatabases("ag1")},
+		{"oldest alter", tsql.OldestAlter()},
 		{"backlog", tsql.Backlog()},
 		{"reverting", tsql.Reverting()},
 		{"manager copies", tsql.ManagerCopies("ag1")},
