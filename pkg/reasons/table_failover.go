@@ -234,6 +234,15 @@ func failover() []Entry {
 			[]string{"Wait for the old primary, or accept any loss: kubectl mssql failover NAME --to REPLICA --allow-data-loss=unlimited"},
 		},
 		{
+			Code: "MSSQL2106", Name: "AbandonedHistory", Title: "Two histories after a forced failover",
+			Summary: "The primary is lost, and a replica still has the history that an earlier forced failover abandoned. " +
+				"Promoting that replica would drop every commit since then, so allowDataLoss forces no replica and you have to choose.",
+			Do: []string{
+				"Bring the last primary back. That loses nothing.",
+				"If that is not possible, choose a history, and run the command that the message has for it: kubectl mssql status NAME",
+			},
+		},
+		{
 			"MSSQL2102", "StaleView", "Request based on an old state", "The group has changed since the request was prepared: it has another primary or a newer configuration, or the data loss that the request accepts is no longer needed.", nil,
 			[]string{"Check the current state, then send the request again: kubectl mssql status NAME"},
 		},

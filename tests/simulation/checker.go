@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/decide"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
@@ -39,6 +40,7 @@ type checker struct {
 	discards   map[int64]bool // acknowledged values of which a fault has destroyed the only copy
 	closely    closely
 	salvage    salvage
+	histories  histories
 	verdicts   verdicts
 	healing    healing
 	limit      knownLimit
@@ -92,6 +94,7 @@ func (k *checker) promoted(s *server) {
 	k.limit.promoted(s.node)
 	if s.node.forced {
 		s.node.forced = false
+		k.histories.choose(s.node)
 		a, _ := state.Decode(k.c.api.lease, "")
 		// An earlier run may be the holder that the record names: this one has no authority (R3).
 		if a.Holder.Replica != s.node.name || k.c.faults.plan.people.drawn && a.Holder.Nonce != s.node.nonce() {
@@ -118,10 +121,11 @@ func (k *checker) enter(s *server, disk *engine.Disk, accepted bool) {
 	k.promotedAt = k.c.w.now()
 	s.node.promoted = k.promotions
 	k.c.backups.promoted(s.node)
-	if len(k.acked) == 0 {
-		return
+	if op := k.healing.record.Operation; op != nil && op.Kind == ag.OperationForced {
+		k.histories.countForced(op.RequestID == "")
 	}
 	have := holds(disk)
+	k.checkHistory(s.node, have)
 	var missing []int64
 	for v := range k.acked {
 		switch {

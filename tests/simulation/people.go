@@ -189,8 +189,14 @@ func (k *checker) lossAccepted(n *node) bool {
 	return accepted
 }
 
-// accept: a person, or the policy, accepts what a promotion of this replica loses; mu is held.
+// accept enters that a person chooses this replica, and accepts what its promotion loses; mu is held.
 func (k *checker) accept(n *node) {
+	k.histories.choose(n)
+	k.acceptLoss(n)
+}
+
+// acceptLoss enters that a person or the policy accepts what a promotion of this replica loses; mu is held.
+func (k *checker) acceptLoss(n *node) {
 	if k.forcing == nil {
 		k.forcing = map[string]bool{}
 	}
@@ -224,6 +230,6 @@ func (k *checker) begun(op *ag.Operation) {
 	}
 	k.byHand = true // from here on only a person can tell which copies are still needed
 	if k.c.w.now()-k.lastKept >= after {
-		k.accept(k.c.node(op.Target))
+		k.acceptLoss(k.c.node(op.Target))
 	}
 }

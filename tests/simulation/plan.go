@@ -140,7 +140,7 @@ func newPlan(seed uint64) plan {
 	}
 	// Managers that measure the unit act the same in each; those of 0.1.0 take it for milliseconds.
 	p.readings.LeaseIn100ns = seed%3 == 0 && len(p.released) == 0
-	return with040(with030(withRest(p)))
+	return withTwoHistories(with040(with030(withRest(p))))
 }
 
 func drawPlan(seed uint64) plan {

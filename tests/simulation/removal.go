@@ -93,6 +93,7 @@ func removals() []removal {
 		{rule: "FORCE, stale", what: "after a forced failover all others are stale", omit: []string{"all stale"}, shape: among(sameNumber, threeSync)},
 		{rule: "FORCE, left out", what: "the number of a secondary that has stepped aside does not prove it complete", omit: []string{"left out"}, shape: among(forcedAside, fourSync)},
 		{rule: "FORCE, seals", what: "allowDataLoss forces no replica beside a primary that lives on with a peer", omit: []string{"R22 force"}, shape: among(livesOnWithPeer, threeSync)},
+		{rule: "FORCE, history", what: "allowDataLoss does not return to the history that a forced failover abandoned", omit: []string{"abandoned history"}, shape: among(leavesAHistory, twoSync, threeSync)},
 		{rule: "Failover off", what: "with automatic failover off, the last primary is promoted again", omit: []string{"again"}, shape: among(withoutAutomatic, twoSync, threeSync)},
 		{rule: "k at once", what: "a new primary does not wait for followers", elsewhere: "pkg/sql/lease TestPlan", omit: []string{"at once"}, shape: among(nobodyFollows, twoSync)},
 		{rule: "Stepping aside", what: "a secondary that stops is first taken out of what commits wait for", elsewhere: "pkg/instance TestStepAside_ThePrimaryGoesOnWithoutTheReplica", omit: []string{"step-aside"}, shape: among(stopsSecondary, twoSync, threeSync)},

@@ -27,6 +27,7 @@ type result struct {
 	digest     uint64
 	commits    int
 	promotions int
+	forced     forcedTally
 	gap        time.Duration
 	lease      *coordinationv1.Lease                     // at the end
 	status     v1alpha1.SQLServerAvailabilityGroupStatus // at the end
@@ -127,6 +128,7 @@ func runPlan(w *world, p plan, o config.Options) result {
 	}
 	r.simulated = w.now()
 	r.violations, r.limits = c.check.violations, c.check.limit.met
+	r.forced = c.check.histories.tally
 	r.commits, r.promotions, r.gap, r.digest = c.check.commits, c.check.promotions, c.check.gap, w.digest
 	r.lease, r.status, r.verdicts = c.api.lease, c.api.group.Status, c.check.verdicts
 	if l := c.faults.leader(); l != nil {

@@ -17,6 +17,7 @@ func (k *checker) forcedAway(v int64) {
 		k.salvage.lost = map[int64]bool{}
 	}
 	k.salvage.lost[v] = true
+	k.histories.abandon(v)
 }
 
 // giveUp hears of a copy that is about to be undone or destroyed, by no step of the product; mu is held.

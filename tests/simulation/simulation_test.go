@@ -69,7 +69,7 @@ var usualSeeds = map[string]struct {
 			"52330,53179,54048,54371,55018,55181,57140,57260,59670,60030,60547,61886,62129,62709,63706,64044,66101,66243,66553,67963,69133," +
 			"72034,73566,74246,55456,81033,7100019,7200545,7200602,7200636,7200793,7200968,7201112,7202211,7202357,7202781,7202816,7202830,7203828,18048,7204835,7206091,7206474," +
 			"10000861,10000998",
-		sample: "1..11,15,10001..10002,12001..12002,14001..14002,16001..16002,18001..18002,20001..20002,22001..22002,30001..30002,40001..40002,50001..50002,60001..60002,80001..80002,4000001..4000002,10000001..10000002",
+		sample: "1..11,15,10001..10002,12001..12002,14001..14002,16001..16002,18001..18002,20001..20002,22001..22002,30001..30002,40001..40002,50001..50002,60001..60002,80001..80002,4000001..4000002,10000001..10000002,12000001..12000004",
 		rest: "12..14,16..250,10003..10040,12003..12040,14003..14060,16003..16100,18003..18047,18049..18060,20003..20060,22003..22040,30003..30041,40003..40030," +
 			"50003..50040,60003..60020,80003..80020,130001..130020,4000003..4000020,10000003..10000020",
 	},
@@ -228,6 +228,7 @@ func (b batch) run(t *testing.T, seeds []uint64) map[uint64]string {
 	commits, promotions, failed, limited := 0, 0, 0, 0
 	var exams examResults
 	var rests restTally
+	var forced forcedTally
 	digests := map[uint64]string{}
 	t.Run(b.class.name, func(t *testing.T) {
 		for i := range runtime.GOMAXPROCS(0) {
@@ -240,6 +241,7 @@ func (b batch) run(t *testing.T, seeds []uint64) map[uint64]string {
 					simulated, commits, promotions = simulated+r.simulated, commits+r.commits, promotions+r.promotions
 					exams.add(r.exam)
 					rests.add(r.rests)
+					forced.add(r.forced)
 					digests[r.seed] = r.summary()
 					if b.tracing {
 						fmt.Print(r.text())
@@ -263,6 +265,9 @@ func (b batch) run(t *testing.T, seeds []uint64) map[uint64]string {
 		b.class.name, len(seeds), failed, limited, promotions, commits, simulated.Round(time.Minute), took.Round(100*time.Millisecond), float64(len(seeds))/took.Seconds())
 	if exams.restores > 0 {
 		fmt.Println(exams)
+	}
+	if forced.schedules > 0 {
+		fmt.Println(&forced)
 	}
 	if rests.passes > 0 {
 		fmt.Println(rests)

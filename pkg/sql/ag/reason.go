@@ -26,6 +26,7 @@ const (
 	ReasonUnknownReplica       = "UnknownReplica"
 	ReasonAlreadyPrimary       = "AlreadyPrimary"
 	ReasonDataLossNotBounded   = "DataLossNotBounded"
+	ReasonAbandonedHistory     = "AbandonedHistory"
 	ReasonOperationInFlight    = "OperationInFlight"
 	ReasonCommitPending        = "ConfigurationCommitPending"
 	ReasonCommitsWait          = "CommitsWaitForSecondaries"

@@ -137,9 +137,14 @@ func (v *view) silentMembers() []string {
 // force is the command, and what it costs.
 func (v *view) force(name string) string {
 	cost := "what it lacks is lost"
-	if r := v.snap.Find(name); name == v.auth.LastPrimary && len(v.auth.MaybePrimary) == 0 && !v.overtaken(r.Local.Sequence) {
+
+	switch r := v.snap.Find(name); {
+	case name == v.auth.LastPrimary && len(v.auth.MaybePrimary) == 0 && !v.overtaken(r.Local.Sequence):
 		cost = "it is the last primary itself, and lacks nothing"
+	case r != nil && v.hasAbandonedHistory(r):
+		cost = "a forced failover has left it behind: all commits since then are lost"
 	}
+
 	return fmt.Sprintf(": %s (%s)", v.commands().ForceFailover(name), cost)
 }
 

@@ -108,6 +108,9 @@ func (v *view) forcedByPolicy(d *draft) bool {
 	if !v.pol.AllowDataLoss || v.in.Memory.BlockedSince.IsZero() || v.auth.Operation != nil && v.onlyAgain(v.auth.Operation) {
 		return false
 	}
+	if v.awaitChoiceOfHistory(d) {
+		return false
+	}
 	// The status keeps whole seconds: what it remembers may have been up to one later.
 	if left := v.pol.ForceAfter + second - v.now.Sub(v.writtenUntil(d)); left > 0 {
 		d.wait(left, "the grace period before a forced failover")

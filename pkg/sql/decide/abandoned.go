@@ -1,0 +1,83 @@
+package decide
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// A forced failover starts a new history of the databases. The other replicas keep the abandoned one until they follow
+// the new primary. Promoting one of them drops every commit since that failover and brings back commits that a person
+// has given up, so allowDataLoss never chooses between the two histories.
+
+// hasAbandonedHistory reports whether a forced failover has left this replica behind, and it has not caught up since.
+func (v *view) hasAbandonedHistory(r *ag.Replica) bool {
+	return v.mayHoldMore(r) && !v.wasNewest(r)
+}
+
+// awaitChoiceOfHistory blocks the automatic forced failover if it could choose an abandoned history.
+// It reports whether a person has to choose.
+func (v *view) awaitChoiceOfHistory(d *draft) bool {
+	if v.without("abandoned history") {
+		return false
+	}
+
+	// After a manual promotion that is not understood, the election has already asked a person to choose.
+	if !v.mayBeForced(nil).none() {
+		return true
+	}
+
+	var current, abandoned []*ag.Replica
+
+	for i := range v.snap.Replicas {
+		r := &v.snap.Replicas[i]
+
+		switch {
+		case v.policyOf(r.Name) == nil || !v.forcible(r).none():
+		case v.wasNewest(r):
+			return false // It has every commit of the current history, so nothing is chosen.
+		case v.hasAbandonedHistory(r):
+			abandoned = append(abandoned, r)
+		default:
+			current = append(current, r)
+		}
+	}
+
+	if len(abandoned) == 0 {
+		return false
+	}
+
+	d.block(ag.ReasonAbandonedHistory, "", v.withLeastLoss(abandoned).Name,
+		"allowDataLoss forces no replica, because an earlier forced failover has left two histories. %s. %s",
+		v.wayToHistory("current", current), v.wayToHistory("abandoned", abandoned))
+
+	return true
+}
+
+// wayToHistory names the replicas that have a history, and the command that continues with it.
+func (v *view) wayToHistory(history string, replicas []*ag.Replica) string {
+	if len(replicas) == 0 {
+		return fmt.Sprintf("No replica with the %s history can be promoted now", history)
+	}
+
+	names := make([]string, len(replicas))
+	for i, r := range replicas {
+		names[i] = r.Name
+	}
+
+	return fmt.Sprintf("The %s history is on %s; to continue with it%s",
+		history, strings.Join(names, " and "), v.force(v.withLeastLoss(replicas).Name))
+}
+
+func (v *view) withLeastLoss(replicas []*ag.Replica) *ag.Replica {
+	best := replicas[0]
+
+	for _, r := range replicas[1:] {
+		if v.lessLoss(r, best) {
+			best = r
+		}
+	}
+
+	return best
+}

@@ -1,0 +1,56 @@
+package decide
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// A person has forced mssql-0, which is gone now.
+func TestThePolicyNeverChoosesBetweenTwoHistories(t *testing.T) {
+	t.Parallel()
+
+	for name, tt := range map[string]struct {
+		leftBehind  []string
+		unreachable string
+		// offered are the replicas for which the block has a command. Without any, the policy forces a replica.
+		offered []string
+	}{
+		"all have followed it":                 {},
+		"only the abandoned history survives":  {leftBehind: []string{"mssql-1", "mssql-2"}, offered: []string{"mssql-1"}},
+		"both histories survive":               {leftBehind: []string{"mssql-1"}, offered: []string{"mssql-2", "mssql-1"}},
+		"only the current history is in reach": {leftBehind: []string{"mssql-1"}, unreachable: "mssql-1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			in := orphanedInput(t)
+			in.Memory.BlockedSince = in.Now.Add(-time.Hour)
+			in.Authority.Stale = tt.leftBehind
+			in.Authority.Notes = &ag.Notes{MayHoldMore: tt.leftBehind, Term: ag.Term{Epoch: in.Authority.Epoch, Forced: true}}
+
+			if r := in.Snapshot.Find(tt.unreachable); r != nil {
+				r.Local = ag.Local{Reach: ag.ReachTimeout}
+			}
+
+			v := newView(in)
+			d := newDraft(v)
+
+			if forced := v.forcedByPolicy(d); forced != (len(tt.offered) == 0) {
+				t.Fatalf("a replica is forced: %t; blocks: %+v", forced, d.d.Blocks)
+			}
+
+			for _, replica := range tt.offered {
+				offers := func(b ag.Block) bool {
+					return b.Reason == ag.ReasonAbandonedHistory && strings.Contains(b.Message, v.commands().ForceFailover(replica))
+				}
+				if !slices.ContainsFunc(d.d.Blocks, offers) {
+					t.Errorf("no block has the command for %s: %+v", replica, d.d.Blocks)
+				}
+			}
+		})
+	}
+}

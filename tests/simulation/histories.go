@@ -1,0 +1,127 @@
+//go:build linux
+
+package simulation
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"time"
+)
+
+// A forced failover leaves two histories. Only a person may return to the abandoned one.
+
+const (
+	// seedsBeforeTwoHistories is the last seed without the faults of leavesAHistory.
+	seedsBeforeTwoHistories = 12_000_000
+	// lastSeedAlwaysWithTwoHistories ends the range in which each schedule gets them if it can. Later, one in eight does.
+	lastSeedAlwaysWithTwoHistories = 12_100_000
+)
+
+// withTwoHistories adds a forced failover and the loss of its target to the faults of a schedule.
+func withTwoHistories(p plan) plan {
+	canBeForced := p.gap == 0 && !p.topology.none && p.topology.synchronousReplicas() > 1
+	if p.seed <= seedsBeforeTwoHistories || !canBeForced {
+		return p
+	}
+
+	dice := p.dice("two histories")
+	if p.seed <= lastSeedAlwaysWithTwoHistories || dice.IntN(8) == 0 {
+		leavesAHistory(&p, dice.Rand)
+	}
+
+	return p
+}
+
+// leavesAHistory lets a person force a secondary that lacks commits. That primary is then lost for longer than
+// allowDataLoss waits, while the old one is back.
+func leavesAHistory(p *plan, r *rand.Rand) {
+	p.people.drawn = true
+	p.heal, p.end, p.limit = healAt, endAt, limitAt
+
+	if p.people.lossAfter == 0 {
+		p.people.lossAfter = time.Duration(30+r.IntN(30)) * time.Second
+	}
+
+	at := settledAt + span(r, 0, 30*time.Second)
+	p.hit(fault{at: at, what: "cast-off", who: "secondary:0", length: 50 * time.Second})
+
+	at += span(r, 35*time.Second, 48*time.Second)
+	p.hit(fault{at: at, what: "order-force", who: "secondary:0"})
+
+	if r.IntN(2) == 0 {
+		p.hit(fault{at: at + time.Millisecond, what: "poweroff", who: "primary", length: span(r, 10*time.Second, time.Minute)})
+	}
+
+	at += span(r, 60*time.Second, 90*time.Second)
+	p.hit(fault{at: at, what: "poweroff", who: "forced", length: p.people.lossAfter + span(r, 70*time.Second, 120*time.Second)})
+}
+
+// histories is what the checker knows about abandoned histories. Everything here runs with mu held.
+type histories struct {
+	// abandoned are the acknowledged values that a forced failover has lost, and that no person has chosen again.
+	abandoned map[int64]bool
+	tally     forcedTally
+}
+
+// forcedTally counts the forced failovers that have made a replica primary.
+type forcedTally struct {
+	schedules, byPerson, byPolicy int
+	// withAbandonedCommits counts the schedules in which one of them has lost commits.
+	withAbandonedCommits int
+}
+
+func (t *forcedTally) add(other forcedTally) {
+	t.schedules += other.schedules
+	t.byPerson += other.byPerson
+	t.byPolicy += other.byPolicy
+	t.withAbandonedCommits += other.withAbandonedCommits
+}
+
+func (t *forcedTally) String() string {
+	return fmt.Sprintf("forced failovers: %d by a person and %d by allowDataLoss in %d schedules; %d schedules abandoned commits",
+		t.byPerson, t.byPolicy, t.schedules, t.withAbandonedCommits)
+}
+
+// abandon enters a commit that a forced failover has lost.
+func (h *histories) abandon(value int64) {
+	if h.abandoned == nil {
+		h.abandoned = map[int64]bool{}
+	}
+
+	h.abandoned[value] = true
+	h.tally.withAbandonedCommits = 1
+}
+
+// choose enters that a person has chosen the history of this replica.
+func (h *histories) choose(n *node) {
+	chosen := holds(n.disk)
+	maps.DeleteFunc(h.abandoned, func(value int64, _ bool) bool { return chosen[value] })
+}
+
+// countForced enters a forced failover that has succeeded.
+func (h *histories) countForced(byPolicy bool) {
+	h.tally.schedules = 1
+
+	if byPolicy {
+		h.tally.byPolicy++
+	} else {
+		h.tally.byPerson++
+	}
+}
+
+// checkHistory fails the run if a new primary, whose volume holds these values, has an abandoned history.
+func (k *checker) checkHistory(n *node, values map[int64]bool) {
+	returned := 0
+
+	for value := range k.histories.abandoned {
+		if values[value] {
+			returned++
+		}
+	}
+
+	if returned > 0 {
+		k.violation("history: %s became PRIMARY with %d commits that a forced failover had abandoned, and no person chose it",
+			n.name, returned)
+	}
+}
