@@ -185,7 +185,7 @@ func TestImport_ContinuesAfterACrashAtEachDownload(t *testing.T) {
 		m.has(task.Name, m.rows-1)
 
 		// It acts once, also for a database that was dropped since.
-		m.Run("DROP DATABASE %s", task.Name)
+		m.Drop(task.Name)
 		m.await(task, done)
 		m.clean(task.Name)
 	}

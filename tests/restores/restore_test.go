@@ -355,7 +355,7 @@ func TestRestore_NeverTouchesADatabaseThatItDidNotCreate(t *testing.T) {
 	for name, set := range map[string]int{"before": 0, "midway": 2} {
 		task, release := w.task(1, name), w.hold(set)
 		w.reach(task, set)
-		w.Run("IF DB_ID(N'%[1]s') IS NOT NULL DROP DATABASE %[1]s", name)
+		w.Drop(name)
 		ownRestore(name)
 		release()
 		wants(t, w.Restore(task), ag.TaskFailed, "was not touched")

@@ -176,12 +176,12 @@ func (r *Rig) Create(name string) {
 	r.Run("ALTER DATABASE %[1]s SET RECOVERY FULL; CREATE TABLE %[1]s.dbo.t (v int)", tsql.Ident(name))
 }
 
-// Drop drops a database. It tries again, because the server notices only a moment later that a session has closed.
+// Drop drops a database, if it exists. It tries again, because the server notices only a moment later that a session has closed.
 func (r *Rig) Drop(name string) {
 	r.T.Helper()
 
 	r.Until(name+" is dropped", func() bool {
-		_, err := r.Try("DROP DATABASE " + tsql.Ident(name))
+		_, err := r.Try("DROP DATABASE IF EXISTS " + tsql.Ident(name))
 		return err == nil
 	})
 }
