@@ -235,7 +235,7 @@ func failover() []Entry {
 		},
 		{
 			Code: "MSSQL2106", Name: "AbandonedHistory", Title: "Two histories after a forced failover",
-			Summary: "The primary is lost, and a replica still has the history that an earlier forced failover abandoned. " +
+			Summary: "The primary is lost, and a replica has, or may have, a history that an earlier forced failover abandoned. " +
 				"Promoting that replica would drop every commit since then, so allowDataLoss forces no replica and you have to choose.",
 			Do: []string{
 				"Bring the last primary back. That loses nothing.",

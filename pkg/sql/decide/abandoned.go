@@ -12,8 +12,9 @@ import (
 // has given up, so allowDataLoss never chooses between the two histories.
 
 // hasAbandonedHistory reports whether a forced failover has left this replica behind, and it has not caught up since.
+// A Lease that was recreated without a primary does not tell which replica that was.
 func (v *view) hasAbandonedHistory(r *ag.Replica) bool {
-	return v.mayHoldMore(r) && !v.wasNewest(r)
+	return v.auth.LastPrimary != "" && v.mayHoldMore(r) && !v.wasNewest(r)
 }
 
 // awaitChoiceOfHistory blocks the automatic forced failover if it could choose an abandoned history.
@@ -28,7 +29,7 @@ func (v *view) awaitChoiceOfHistory(d *draft) bool {
 		return true
 	}
 
-	var current, abandoned []*ag.Replica
+	var current, abandoned, unknown []*ag.Replica
 
 	for i := range v.snap.Replicas {
 		r := &v.snap.Replicas[i]
@@ -39,18 +40,26 @@ func (v *view) awaitChoiceOfHistory(d *draft) bool {
 			return false // It has every commit of the current history, so nothing is chosen.
 		case v.hasAbandonedHistory(r):
 			abandoned = append(abandoned, r)
+		case v.unchecked(r) || v.mayHoldMore(r):
+			unknown = append(unknown, r)
 		default:
 			current = append(current, r)
 		}
 	}
 
-	if len(abandoned) == 0 {
+	switch {
+	case len(unknown) > 0:
+		best := v.withLeastLoss(unknown).Name
+		d.block(ag.ReasonAbandonedHistory, "", best,
+			"allowDataLoss forces no replica, because the record of earlier forced failovers was lost, and one may have left %s "+
+				"behind. To continue with its history%s", best, v.force(best))
+	case len(abandoned) > 0:
+		d.block(ag.ReasonAbandonedHistory, "", v.withLeastLoss(abandoned).Name,
+			"allowDataLoss forces no replica, because an earlier forced failover has left two histories. %s. %s",
+			v.wayToHistory("current", current), v.wayToHistory("abandoned", abandoned))
+	default:
 		return false
 	}
-
-	d.block(ag.ReasonAbandonedHistory, "", v.withLeastLoss(abandoned).Name,
-		"allowDataLoss forces no replica, because an earlier forced failover has left two histories. %s. %s",
-		v.wayToHistory("current", current), v.wayToHistory("abandoned", abandoned))
 
 	return true
 }

@@ -15,12 +15,14 @@ func TestThePolicyNeverChoosesBetweenTwoHistories(t *testing.T) {
 
 	for name, tt := range map[string]struct {
 		leftBehind  []string
+		unchecked   []string
 		unreachable string
 		// offered are the replicas for which the block has a command. Without any, the policy forces a replica.
 		offered []string
 	}{
 		"all have followed it":                 {},
 		"only the abandoned history survives":  {leftBehind: []string{"mssql-1", "mssql-2"}, offered: []string{"mssql-1"}},
+		"the Lease was recreated":              {unchecked: []string{"mssql-1", "mssql-2"}, offered: []string{"mssql-1"}},
 		"both histories survive":               {leftBehind: []string{"mssql-1"}, offered: []string{"mssql-2", "mssql-1"}},
 		"only the current history is in reach": {leftBehind: []string{"mssql-1"}, unreachable: "mssql-1"},
 	} {
@@ -30,7 +32,9 @@ func TestThePolicyNeverChoosesBetweenTwoHistories(t *testing.T) {
 			in := orphanedInput(t)
 			in.Memory.BlockedSince = in.Now.Add(-time.Hour)
 			in.Authority.Stale = tt.leftBehind
-			in.Authority.Notes = &ag.Notes{MayHoldMore: tt.leftBehind, Term: ag.Term{Epoch: in.Authority.Epoch, Forced: true}}
+			in.Authority.Notes = &ag.Notes{
+				MayHoldMore: tt.leftBehind, Unchecked: tt.unchecked, Term: ag.Term{Epoch: in.Authority.Epoch, Forced: true},
+			}
 
 			if r := in.Snapshot.Find(tt.unreachable); r != nil {
 				r.Local = ag.Local{Reach: ag.ReachTimeout}
