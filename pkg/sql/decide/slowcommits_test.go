@@ -67,3 +67,16 @@ func TestWritesStayInDoubtWhileAClientTriesAgain(t *testing.T) {
 		in.Watch, in.Clock = d.Watch, ag.Clock{Began: in.Clock.Ended + 2*second, Ended: in.Clock.Ended + 2*second}
 	}
 }
+
+// This controller has just begun to lead, and has never seen the commit that keeps the lock.
+func TestALockWaitOnASupersededPrimaryEndsWritesOK(t *testing.T) {
+	t.Parallel()
+
+	in := settledInput(t)
+	in.Snapshot.Find(in.Authority.Holder.Replica).Local.LockWait = 2 * second
+	in.Snapshot.Find("mssql-2").Local.Sequence += 1 << 32
+
+	if got := (Pass{Policy: in.Policy, Snapshot: in.Snapshot, Authority: in.Authority}).Writes(); got.State != ag.WritesSlow {
+		t.Errorf("got %s (%s), want %s", got.State, got.Why, ag.WritesSlow)
+	}
+}

@@ -3,6 +3,7 @@ package decide
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -162,9 +163,27 @@ func (p Pass) commitsBlocked(r *ag.Replica) string {
 
 // commitsSlow: something waits that may be the beginning of an outage.
 func (p Pass) commitsSlow(r *ag.Replica) bool {
+	commitWaits := stalled(r, p.Decision.Watch.SlowLog) || p.Decision.Watch.SlowCommits > 0
+
 	pending := r.Local.CommitPendingFor
-	return stalled(r, p.Decision.Watch.SlowLog) || p.Decision.Watch.SlowCommits > 0 || pending >= slowConfiguration || pending > 0 && p.lacksVoter(r)
+	configurationWaits := pending >= slowConfiguration || (pending > 0 && p.lacksVoter(r))
+
+	// A commit whose client has given up shows only in the locks that it keeps.
+	canceledCommitMayWait := r.Local.LockWait >= slowCommit && p.isSuperseded(r)
+
+	return commitWaits || configurationWaits || canceledCommitMayWait
 }
+
+// isSuperseded reports whether another replica has the configuration of a later promotion. A primary that has learned
+// of it acknowledges no commit.
+func (p Pass) isSuperseded(primary *ag.Replica) bool {
+	return slices.ContainsFunc(p.Snapshot.Replicas, func(r ag.Replica) bool {
+		return promotionCount(r.Local.Sequence) > promotionCount(primary.Local.Sequence)
+	})
+}
+
+// promotionCount returns the part of a configuration sequence number that each promotion raises.
+func promotionCount(sequence int64) int64 { return sequence >> 32 }
 
 // synchronized counts the synchronized secondaries of a database. A copy of which the primary shows no state counts
 // while its replica is connected: some versions hide all copies, and a database that joins has none yet.
