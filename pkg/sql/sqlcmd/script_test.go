@@ -2,8 +2,10 @@ package sqlcmd
 
 import (
 	"errors"
+	"regexp"
 	"strings"
 	"testing"
+	"unicode"
 
 	"github.com/google/go-cmp/cmp"
 )
@@ -172,6 +174,8 @@ func FuzzRead_NeverLosesText(f *testing.F) {
 	f.Add("SELECT 1\nGO\nSELECT '", "x")
 	f.Add("/*", "")
 	f.Add(":setvar a \"b\"\n$(a)", "'")
+	f.Add("SELECT 1\r\n/* a */ go 2 -- b\r\nSELECT 2\n:on error ignore\nGOTO x\nGO\nSELECT 3", "")
+	f.Add("SELECT 1\n:reset\nSELECT 2\nGO\nSELECT 3\nexit\nSELECT 4", "")
 	f.Fuzz(func(t *testing.T, script, value string) {
 		r := &Reader{Variables: &Variables{}, Open: folder{}.open}
 		batches, err := r.Read("a.sql", script)
@@ -188,6 +192,9 @@ func FuzzRead_NeverLosesText(f *testing.F) {
 		if !r.Variables.used && total > len(script) {
 			t.Errorf("%d bytes out of %d", total, len(script))
 		}
+		if line := firstLostLine(script, batches); line != "" && !r.Variables.used {
+			t.Errorf("line %q of %q is in no batch", line, script)
+		}
 		v := &Variables{}
 		if err := v.Set("a", value); err != nil {
 			t.Fatal(err)
@@ -197,4 +204,47 @@ func FuzzRead_NeverLosesText(f *testing.F) {
 			t.Errorf("%q in %q became %q", value, script, got)
 		}
 	})
+}
+
+// These patterns know less than the reader, so that they cannot share its mistakes. Each matches too much.
+var (
+	mayBeGoOrCommand = regexp.MustCompile(`(?i)^:|(^|\*/\s*)go([^a-z]|$)`)
+	mayDropBatch     = regexp.MustCompile(`(?i)^:reset`)
+	mayEndScript     = regexp.MustCompile(`(?i)^:?(exit|quit)`)
+)
+
+// firstLostLine returns the first line of T-SQL that the batches lack, or have out of order, or "".
+func firstLostLine(script string, batches []Batch) string {
+	var sent string
+	for _, b := range batches {
+		sent += b.Text + "\n"
+	}
+
+	for _, line := range linesToSend(script) {
+		_, rest, found := strings.Cut(sent, line)
+		if !found {
+			return line
+		}
+		sent = rest
+	}
+
+	return ""
+}
+
+// linesToSend returns the lines that are certainly T-SQL, and that no command can have discarded.
+func linesToSend(script string) (lines []string) {
+	for line := range strings.Lines(script) {
+		line = strings.TrimFunc(line, func(r rune) bool { return unicode.IsSpace(r) || r == '\ufeff' })
+
+		switch {
+		case mayEndScript.MatchString(line):
+			return nil
+		case mayDropBatch.MatchString(line):
+			lines = nil
+		case line != "" && !mayBeGoOrCommand.MatchString(line):
+			lines = append(lines, line)
+		}
+	}
+
+	return lines
 }

@@ -1,6 +1,9 @@
 package sqlcmd
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestIncomplete_KnowsWhatEndsOnlyPartOfAStatement(t *testing.T) {
 	t.Parallel()
@@ -26,4 +29,46 @@ func TestIncomplete_KnowsWhatEndsOnlyPartOfAStatement(t *testing.T) {
 			t.Errorf("%q: %v", text, got)
 		}
 	}
+}
+
+// The shape chooses the statements, so that the open blocks are known. The noise goes where it must not count.
+func FuzzIncomplete_CountsOnlyTheBlocksOfTheCode(f *testing.F) {
+	f.Add([]byte{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}, "END")
+	f.Add([]byte{0, 2, 3, 4, 5, 6, 7, 8, 9}, "' ] \" END END\n*/ END")
+	f.Add([]byte{3, 4, 5, 6, 7, 8, 9}, "BEGIN")
+
+	f.Fuzz(func(t *testing.T, shape []byte, noise string) {
+		inComment := strings.NewReplacer("*", " ", "\n", " ").Replace(noise)
+		statements := []struct {
+			text  string
+			opens int
+		}{
+			{text: "IF 1 = 1 begin", opens: 1},
+			{text: "END", opens: -1},
+			{text: "SELECT CASE WHEN 1 = 1 THEN 1 END;"},
+			{text: "BEGIN /**/ TRAN;"},
+			{text: "END CONVERSATION @end;"},
+			{text: "PRINT N'" + strings.ReplaceAll(noise, "'", "''") + "';"},
+			{text: "SELECT 1 AS [" + strings.ReplaceAll(noise, "]", "]]") + "];"},
+			{text: `SELECT 1 AS "` + strings.ReplaceAll(noise, `"`, `""`) + `";`},
+			{text: "/* /* nested */ " + inComment + " */"},
+			{text: "-- " + inComment},
+		}
+
+		text := ""
+		open := 0
+		for _, choice := range shape {
+			if s := statements[int(choice)%len(statements)]; open+s.opens >= 0 {
+				text += s.text + "\n"
+				open += s.opens
+			}
+		}
+
+		if got := Incomplete(text); got != (open > 0) {
+			t.Errorf("%q has %d open blocks, and Incomplete is %t", text, open, got)
+		}
+		if !Incomplete("/* " + inComment + " */ CREATE OR ALTER PROC p AS " + noise) {
+			t.Errorf("a procedure with the body %q is complete before GO", noise)
+		}
+	})
 }
