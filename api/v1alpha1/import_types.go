@@ -69,6 +69,26 @@ type DatabaseImportFrom struct {
 	CertificateSecretRef *SecretReference `json:"certificateSecretRef,omitempty"`
 }
 
+const (
+	// AnnotationImportReason marks a SQLServerDatabase that kubectl mssql database import has created.
+	// It holds --reason.
+	AnnotationImportReason = Group + "/import-reason"
+	// AnnotationTrustNames is "true" on such an object if a person has asked for importFrom.trustNames.
+	AnnotationTrustNames = Group + "/trust-names"
+)
+
+// TrustsNames reports whether a person has asked that the import leaves newer files unread. On an object that the
+// plugin has created, the field alone does not show that, because the plugin of 0.4.0 sets it for --yes.
+func (d *SQLServerDatabase) TrustsNames() bool {
+	if d.Spec.ImportFrom == nil || !d.Spec.ImportFrom.TrustNames {
+		return false
+	}
+
+	_, createdByPlugin := d.Annotations[AnnotationImportReason]
+
+	return !createdByPlugin || d.Annotations[AnnotationTrustNames] == "true"
+}
+
 // ImportUpload has no fields.
 type ImportUpload struct{}
 

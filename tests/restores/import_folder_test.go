@@ -10,6 +10,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/spool"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/windows"
@@ -105,6 +106,35 @@ func TestImport_ReadsALargeLastBackupWithAnotherName_UnlessNamesAreTrusted(t *te
 		m.await(task, done)
 		m.has(task.Name, rows)
 	}
+}
+
+func TestImport_ACutoverWithDataLoss_ReadsALastBackupWithAnotherName(t *testing.T) {
+	t.Parallel()
+
+	m := newMove(t, windows.Options{})
+	m.old.Create("Shop", "FULL")
+	m.old.Create("HR", "FULL")
+
+	backUp := func(row int, database, named string, kind windows.Kind) {
+		file := named + time.Now().UTC().Add(time.Duration(row-1)*time.Hour).Format("_20060102_150405.bak")
+		m.old.Insert("Shop", row)
+		m.old.BackUp(database, kind, file)
+		m.old.Inflate(file, 1<<20)
+		m.ship("all", file)
+	}
+	backUp(0, "HR", "HR", windows.Full)
+	backUp(1, "Shop", "Shop", windows.Full)
+
+	task := importOf("all")
+	task.Source.Database = "Shop"
+	task.Import.Follow = true
+	m.await(task, `"following":true`)
+
+	backUp(2, "Shop", "HR", windows.Log)
+	task.Import.Cutover = &ag.ImportCutover{BackupName: "cutover 1", AllowDataLoss: true}
+	m.await(task, done)
+
+	m.has(task.Name, 2)
 }
 
 func TestImport_RefusesAnUnreadableBackupThatWasCopiedFirst(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
@@ -20,6 +21,24 @@ var forkSuffix = regexp.MustCompile(`@[0-9A-Fa-f]{8}$`)
 
 // NameIn returns the name of the database in a value of importFrom.database.
 func NameIn(wanted string) string { return forkSuffix.ReplaceAllString(wanted, "") }
+
+// withoutPadding removes the spaces at the end of a database's name, which are invisible in a list of names.
+func withoutPadding(name string) string { return strings.TrimRight(name, " ") }
+
+// sameName reports whether two names differ at most in letter case and in spaces at their ends.
+func sameName(a, b string) bool { return strings.EqualFold(withoutPadding(a), withoutPadding(b)) }
+
+// listNames lists databases for a person who must choose one. It quotes a name that begins or ends with a space.
+func listNames(names []string) string {
+	shown := slices.Clone(names)
+	for i, name := range shown {
+		if strings.TrimSpace(name) != name {
+			shown[i] = strconv.Quote(name)
+		}
+	}
+
+	return humanize.Some(shown, mostNamed)
+}
 
 // Databases returns the names of the user databases, in order.
 func (c *Catalog) Databases() (names []string) {
@@ -44,9 +63,11 @@ func (c *Catalog) Choose(wanted, newName string) (*Database, []backup.Obstacle) 
 	case len(names) == 0:
 		return nil, c.nothing()
 	case wanted != "":
-		return nil, obstacle(backup.ObstacleDatabase, "they have: "+humanize.Some(names, mostNamed), "the files have no backup of a user database %s", wanted)
+		return nil, obstacle(backup.ObstacleDatabase, "they have: "+listNames(names),
+			"the files have no backup of a user database %s", wanted)
 	case len(names) > 1:
-		return nil, obstacle(backup.ObstacleDatabase, "name one in importFrom.database", "the files have backups of several databases: %s", humanize.Some(names, mostNamed))
+		return nil, obstacle(backup.ObstacleDatabase, "name one in importFrom.database",
+			"the files have backups of several databases: %s", listNames(names))
 	default:
 		name = names[0]
 	}

@@ -111,7 +111,7 @@ func (h history) name() string { return h.spelling(h.newest().Database) }
 
 // spelling returns a name as the backups have it, or "" if none has.
 func (h history) spelling(name string) string {
-	if i := slices.IndexFunc(h, func(b *Backup) bool { return strings.EqualFold(b.Database, name) }); i >= 0 {
+	if i := slices.IndexFunc(h, func(b *Backup) bool { return sameName(b.Database, name) }); i >= 0 {
 		return h[i].Database
 	}
 	return ""

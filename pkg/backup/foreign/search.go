@@ -17,6 +17,9 @@ const (
 	stampSlack = 36 * time.Hour
 	// A search reads up to one part in spareShare of a plan's bytes on top, to check names.
 	spareShare = 5
+	// maxMisdatedFiles is how many files can be stored after the last backup, with older dates in their names, before
+	// a search concludes that the folder was copied as a whole. Then the times in the store do not show an order.
+	maxMisdatedFiles = 10
 )
 
 // Search chooses the files whose headers are read, because SQL Server needs a whole file for that.
@@ -108,11 +111,13 @@ func (s *search) since(at time.Time) func(*File) bool {
 
 // findOurs takes the files that have the database's name, or are named like one with its backups. If no file has the name, it takes all.
 func (s *search) findOurs(c *Catalog, d *Database, name string) (named bool) {
-	name, series := strings.ToLower(name), map[string]bool{}
+	name, series := strings.ToLower(withoutPadding(name)), map[string]bool{}
 	for _, b := range d.backups {
 		series[s.byKey[b.Files[0].Key].Hint.series] = true
 	}
-	longer := slices.DeleteFunc(c.Databases(), func(other string) bool { return len(other) <= len(name) || !hasWord(strings.ToLower(other), name) })
+	longer := slices.DeleteFunc(c.Databases(), func(other string) bool {
+		return len(withoutPadding(other)) <= len(name) || !hasWord(strings.ToLower(other), name)
+	})
 	for _, f := range s.files {
 		has := func(name string) bool { return hasWord(f.Hint.lower, strings.ToLower(name)) }
 		if named = named || has(name); series[f.Hint.series] || has(name) && !slices.ContainsFunc(longer, has) {
@@ -228,14 +233,14 @@ func (s *search) spared(c *Catalog, name string) func(*File) bool {
 	ofOther, known := namedLikeOthers(s.files, name), c.Databases()
 	return func(f *File) bool {
 		has := func(other string) bool {
-			return !strings.EqualFold(other, name) && hasWord(f.Hint.lower, strings.ToLower(other))
+			return !sameName(other, name) && hasWord(f.Hint.lower, strings.ToLower(other))
 		}
 		return (s.TrustNames || s.Follow) && ofOther(f) || s.Follow && slices.ContainsFunc(known, has)
 	}
 }
 
 // suspects returns the files that may be newer than a plan's last one, and a clause that counts them. It takes those that are spared,
-// or were only copied later, as far as the spare bytes go.
+// or were only copied later with many others, as far as the spare bytes go.
 func (s *search) suspects(plan chain.Restore, last *chain.Set, spared func(*File) bool) (next []*File, clause string) {
 	spare := plan.Bytes() + plan.Bytes()/spareShare
 	for _, f := range s.files {
@@ -249,8 +254,10 @@ func (s *search) suspects(plan chain.Restore, last *chain.Set, spared func(*File
 	end := s.byKey[last.Files[0].Key]
 	later := s.since(s.latest(end))
 	newer := unread(s.files, func(f *File) bool { return f.Modified.After(end.Modified) || later(f) })
+	copiedAsWhole := s.misdatedFiles(end) > maxMisdatedFiles
 	for _, f := range newer {
-		if f.Bytes <= spare || later(f) && !spared(f) {
+		mayBeLast := later(f) || !copiedAsWhole
+		if f.Bytes <= spare || (mayBeLast && !spared(f)) {
 			next, spare = append(next, f), spare-f.Bytes
 		}
 	}
@@ -258,4 +265,15 @@ func (s *search) suspects(plan chain.Restore, last *chain.Set, spared func(*File
 		clause = fmt.Sprintf("; the last backup is older than %d of them, such as %s", len(newer), newer[0].Name)
 	}
 	return next, clause
+}
+
+// misdatedFiles counts the files that were stored after a file, although their names say that they are older.
+func (s *search) misdatedFiles(last *File) (count int) {
+	for _, f := range s.files {
+		if f.Modified.After(last.Modified) && s.latest(f).Before(s.latest(last)) {
+			count++
+		}
+	}
+
+	return count
 }

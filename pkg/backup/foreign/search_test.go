@@ -234,3 +234,18 @@ func FuzzHintOf(f *testing.F) {
 		}
 	})
 }
+
+func TestSearch_ReadsALargeLastBackupWhoseNameHasAnOldDate(t *testing.T) {
+	t.Parallel()
+
+	for _, database := range []string{"db1", "HR"} {
+		files := schedule(byFolders, 9*24)
+		last := &files[len(files)-1]
+		last.Name = byFolders(database, "LOG", night.Add(time.Hour))
+		last.Bytes = 5 << 30
+
+		if o := searched(Search{Wanted: "db1"}, files); o.last != last.Key {
+			t.Errorf("named like a backup of %s: %+v", database, o)
+		}
+	}
+}

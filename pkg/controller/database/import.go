@@ -75,7 +75,7 @@ func (r *Reconciler) pursueImport(ctx context.Context, p pursuit, there declared
 func (r *Reconciler) prepareImport(ctx context.Context, p pursuit, t *ag.RestoreTask) error {
 	from := p.db.Spec.ImportFrom
 	t.Source.Database, t.Import.Path, t.Import.Follow = from.Database, from.Path, from.Follow
-	t.Import.EnableBroker, t.Import.ReadAll, t.Import.TrustNames = from.EnableBroker, from.ReadAll, from.TrustNames
+	t.Import.EnableBroker, t.Import.ReadAll, t.Import.TrustNames = from.EnableBroker, from.ReadAll, p.db.TrustsNames()
 	if from.Source != "" {
 		sources := p.server.ServerSpec().Sources
 		i := slices.IndexFunc(sources, func(s v1alpha1.SourceSpec) bool { return s.Name == from.Source })
@@ -116,6 +116,9 @@ func (r *Reconciler) clearFormer(ctx context.Context, p pursuit, t ag.RestoreTas
 	}
 }
 
+const trustNamesIgnored = "newer files are read in spite of importFrom.trustNames, because the plugin of 0.4.0 " +
+	"sets that for --yes. To skip them, give the object the annotation " + v1alpha1.AnnotationTrustNames + "=true"
+
 // recordImport enters what the replica reports about the files. Their times are not in UTC, so restoredTo stays empty.
 func (p pursuit) recordImport(report *backup.ImportReport) {
 	report = cmp.Or(report, &backup.ImportReport{})
@@ -124,6 +127,10 @@ func (p pursuit) recordImport(report *backup.ImportReport) {
 	i.Stage, i.Server, i.LeftOut, i.Gap, i.LastBackup = "", report.Server, report.LeftOut[:min(len(report.LeftOut), 20)], report.Gap, nil
 	if last := report.Last; last.File != "" {
 		i.LastBackup = &v1alpha1.ImportedBackup{File: last.File, FinishedAt: last.Finished, LSN: last.LSN}
+	}
+
+	if from := p.db.Spec.ImportFrom; from != nil && from.TrustNames && !p.db.TrustsNames() {
+		s.Notes = append([]string{trustNamesIgnored}, s.Notes[:min(len(s.Notes), 19)]...)
 	}
 }
 

@@ -190,3 +190,34 @@ func TestImport_LeavesASilentPrimaryOnlyIfThatCannotHaveOpenedTheDatabase(t *tes
 	i.wants(i.pass("orders"), "Unknown", "ServerUnavailable", "it is not known whether it has finished")
 	i.wants(i.cutover("", false), "Unknown", "ServerUnavailable", `{"importFrom":null}`)
 }
+
+func TestImport_TrustsNamesOnlyIfAPersonHasAskedForIt(t *testing.T) {
+	t.Parallel()
+
+	const reason, consent = v1alpha1.AnnotationImportReason, v1alpha1.AnnotationTrustNames
+
+	for name, c := range map[string]struct {
+		annotations    map[string]string
+		field, trusted bool
+	}{
+		"a manifest":                {},
+		"a manifest with the field": {field: true, trusted: true},
+		"--yes of 0.4.0":            {field: true, annotations: map[string]string{reason: ""}},
+		"--trust-names": {
+			field: true, annotations: map[string]string{reason: "", consent: "true"}, trusted: true,
+		},
+		"the field is removed": {annotations: map[string]string{reason: "", consent: "true"}},
+	} {
+		i := newImporting(t, v1alpha1.DatabaseImportFrom{Source: "old", Database: "Sales", TrustNames: c.field})
+		i.change(func(d *v1alpha1.SQLServerDatabase) { d.Annotations = c.annotations })
+
+		notes := i.pass("orders").Status.Restore.Notes
+
+		if got := i.m.Last().Restore.Import.TrustNames; got != c.trusted {
+			t.Errorf("%s: the task trusts names: %t", name, got)
+		}
+		if ignored := c.field && !c.trusted; ignored != strings.Contains(strings.Join(notes, " "), consent) {
+			t.Errorf("%s: the notes are %q", name, notes)
+		}
+	}
+}

@@ -45,7 +45,12 @@ func (b *backups) refresh(ctx context.Context) error {
 	return b.server.WithSysadmin(ctx, func(c mssql.Conn) error {
 		s := b.desk.read()
 		q := foreign.Search{Wanted: b.task.Source.Database, NewName: b.task.Name, All: s.readAll || b.task.Source.Store == nil}
-		q.TrustNames, q.Follow = s.trustNames, b.task.Import.Follow
+		q.TrustNames = s.trustNames
+
+		// A cutover with data loss has no last backup that would show a missing one, so it must read all newer files.
+		endsUnproven := s.cutover != nil && s.cutover.AllowDataLoss
+		q.Follow = b.task.Import.Follow && !endsUnproven
+
 		if b.at != nil {
 			q.Last = &b.at.Last
 		}

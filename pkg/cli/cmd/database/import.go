@@ -53,7 +53,7 @@ func newImport(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 Name files or folders on this machine, or a source, which is an object store. The headers of the files say
 which database they hold, and which full, differential and log backups and stripes belong together. In a source, files whose names
 suggest older backups or other databases are counted and not read, unless you add --read-all. Files that are newer than the
-database's last backup are read, unless the plan names them and you confirm it.
+database's last backup are read, unless you add --trust-names.
 
 SQL Server may need whole files to read their headers, so a dry run may send them. After Ctrl-C or a broken connection, the same command continues where it stopped.
 With --follow the database stays RESTORING and takes each new backup in the source, until database cutover.`,
@@ -89,6 +89,8 @@ With --follow the database stays RESTORING and takes each new backup in the sour
 	fl.BoolVar(&o.from.Follow, "follow", false, "Keep taking new backups from the source until database cutover")
 	fl.BoolVar(&o.from.EnableBroker, "enable-broker", false, "Turn Service Broker on, for queues and query notifications; a group refuses that later")
 	fl.BoolVar(&o.from.ReadAll, "read-all", false, "Download and read every file of the source, whatever its name suggests")
+	fl.BoolVar(&o.from.TrustNames, "trust-names", false,
+		"Skip newer files that are named like another database's backups; if a name misleads, the import lacks data")
 	o.store.AddTo(cmd)
 	for _, flag := range []string{"database", "new-name", "certificate-secret", "source", "path"} {
 		complete.Flag(cmd, flag)
@@ -128,6 +130,9 @@ func (o *importOptions) complete(store *api.StoreSpec) error {
 	switch files := len(o.paths) > 0; {
 	case files && (from.Source != "" || from.Path != "" || from.Follow || store != nil):
 		return exit.Errorf(exit.Usage, "name files, or a source", "files must not be combined with --source, --source-url, --path or --follow")
+	case from.TrustNames && (files || from.ReadAll):
+		return exit.Errorf(exit.Usage, "leave out --trust-names",
+			"--trust-names must not be combined with files or --read-all, which read every file")
 	case files:
 		from.Upload = &api.ImportUpload{}
 		return nil

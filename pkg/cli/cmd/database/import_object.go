@@ -21,8 +21,6 @@ import (
 )
 
 const (
-	// annotationImported marks an object that this verb has created, and so may delete when its import fails. It holds --reason.
-	annotationImported = api.Group + "/import-reason"
 	// annotationUpload holds the ID of the upload, by which the same command finds its import again.
 	annotationUpload = api.Group + "/import-upload"
 	// tidyTimeout bounds the removal of what a failed import has left.
@@ -49,7 +47,7 @@ func phaseOf(d *api.SQLServerDatabase) api.RestorePhase {
 
 // disposable reports whether deleting an object loses nothing that a person has written, and drops no database.
 func disposable(d *api.SQLServerDatabase) bool {
-	return metav1.HasAnnotation(d.ObjectMeta, annotationImported) && d.Spec.DeletionPolicy != api.DeletionDelete
+	return metav1.HasAnnotation(d.ObjectMeta, api.AnnotationImportReason) && d.Spec.DeletionPolicy != api.DeletionDelete
 }
 
 // declare shows the plan, and creates the object for a database or takes the one that waits for this import. It returns nil after a
@@ -93,9 +91,16 @@ func (im *importer) declare(ctx context.Context, name string, p *change.Plan, be
 // object returns the object as it must be. It has no UID if it must be created, which may be in the place of a failed one.
 func (im *importer) object(ctx context.Context, seen *api.SQLServerDatabase, name string) (*api.SQLServerDatabase, error) {
 	d := &api.SQLServerDatabase{
-		ObjectMeta: metav1.ObjectMeta{Namespace: im.Namespace, Annotations: map[string]string{annotationImported: im.Reason}},
-		Spec:       api.SQLServerDatabaseSpec{ServerRef: api.ServerReference{Name: im.Name}, ImportFrom: &im.from},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace:   im.Namespace,
+			Annotations: map[string]string{api.AnnotationImportReason: im.Reason},
+		},
+		Spec: api.SQLServerDatabaseSpec{ServerRef: api.ServerReference{Name: im.Name}, ImportFrom: &im.from},
 	}
+	if im.from.TrustNames {
+		d.Annotations[api.AnnotationTrustNames] = "true"
+	}
+
 	var err error
 	switch printed := backups.Printable(name); {
 	case seen == nil:

@@ -33,23 +33,39 @@ func (im *importer) list(ctx context.Context, source *api.StoreSpec) (files []fo
 	return files, err == nil
 }
 
-// addUnread says which files of a source can stay unread. Newer ones do only if a person confirms that.
+// addUnread says which files of a source can stay unread. Newer ones do only with --trust-names or --follow.
 func (im *importer) addUnread(ctx context.Context, p *change.Plan, source *api.StoreSpec, database string) {
-	const all = "--read-all reads every file"
+	const (
+		all  = "--read-all reads every file"
+		risk = "If one of them holds this database, the import lacks its changes"
+	)
+
 	files, listed := im.list(ctx, source)
 	if !listed {
-		p.Add("unread", "files whose names suggest older backups; they are counted later, because this machine cannot list the source; "+all)
+		p.Add("unread", "files whose names suggest older backups; they are counted later, "+
+			"because this machine cannot list the source; "+all)
+		if im.from.TrustNames {
+			p.Add("risk", "newer files that are named like the backups of other databases stay unread. "+risk)
+		}
+
 		return
 	}
-	o := foreign.ForecastOf(files, database)
-	im.from.TrustNames = o.Costly && !im.from.Follow && (im.Yes || im.Streams.CanPrompt())
-	if !im.from.TrustNames && !im.from.Follow {
-		o.Unread -= len(o.Newer)
+
+	forecast := foreign.ForecastOf(files, database)
+	readsNewer := !im.from.TrustNames && !im.from.Follow
+	if readsNewer {
+		forecast.Unread -= len(forecast.Newer)
 	}
-	p.Add("unread", "up to %d of %s, whose names suggest older backups or other databases; "+all, o.Unread, humanize.Count(len(files), "file"))
-	if im.from.TrustNames {
-		p.Raise(change.Outage)
-		p.Add("risk", "the unread files include %d with %s that are newer than those of %s: %s. If one of them holds this database, the import lacks its changes",
-			len(o.Newer), humanize.Size(o.NewerBytes), backups.Printable(database), backups.Printable(humanize.Some(o.Newer, 3)))
+	p.Add("unread", "up to %d of %s, whose names suggest older backups or other databases; "+all,
+		forecast.Unread, humanize.Count(len(files), "file"))
+
+	size := humanize.Size(forecast.NewerBytes)
+	switch {
+	case im.from.TrustNames && len(forecast.Newer) > 0:
+		p.Add("risk", "the unread files include %d with %s that are newer than those of %s: %s. "+risk,
+			len(forecast.Newer), size, backups.Printable(database), backups.Printable(humanize.Some(forecast.Newer, 3)))
+	case readsNewer && forecast.Costly:
+		p.Add("read", "also %s of newer files that are named like other databases' backups; --trust-names skips them",
+			size)
 	}
 }

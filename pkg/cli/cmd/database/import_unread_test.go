@@ -12,9 +12,10 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/released"
 )
 
-func TestImport_ThePlanCountsUnreadFiles_AndSparesNewerOnesOnlyIfConfirmed(t *testing.T) {
+func TestImport_ThePlanCountsUnreadFiles_AndSparesNewerOnesOnlyWithTrustNames(t *testing.T) {
 	t.Parallel()
 	memory := s3mem.New()
 	err := memory.CreateBucket("sql")
@@ -32,11 +33,16 @@ func TestImport_ThePlanCountsUnreadFiles_AndSparesNewerOnesOnlyIfConfirmed(t *te
 		says    []string
 		trusted bool
 	}{
-		"s3://sql/old":                  {says: []string{"up to 2 of 5 files", "--read-all"}},
-		"s3://sql/old --yes":            {[]string{"up to 3 of 5 files", "--read-all", "newer than those of Shop: HR_20261202_0200.bak"}, true},
-		"s3://sql/old --yes --dry-run":  {says: []string{"up to 3 of 5 files", "confirmation needed: y"}},
-		"s3://sql/old --yes --read-all": {},
-		"s3://absent --yes":             {says: []string{"this machine cannot list the source", "--read-all"}},
+		"s3://sql/old":       {says: []string{"up to 2 of 5 files", "--read-all"}},
+		"s3://sql/old --yes": {says: []string{"up to 2 of 5 files", "--trust-names"}},
+		"s3://sql/old --trust-names": {
+			says:    []string{"up to 3 of 5 files", "--read-all", "newer than those of Shop: HR_20261202_0200.bak"},
+			trusted: true,
+		},
+		"s3://sql/old --trust-names --dry-run": {says: []string{"up to 3 of 5 files", "no confirmation needed"}},
+		"s3://absent --trust-names":            {says: []string{"the import lacks its changes"}, trusted: true},
+		"s3://sql/old --yes --read-all":        {},
+		"s3://absent --yes":                    {says: []string{"this machine cannot list the source", "--read-all"}},
 	} {
 		w := newWorld(t, done)
 		w.Add(t, &corev1.Secret{
@@ -44,8 +50,28 @@ func TestImport_ThePlanCountsUnreadFiles_AndSparesNewerOnesOnlyIfConfirmed(t *te
 			Data: map[string][]byte{backup.KeyAccessKeyID: []byte("id"), backup.KeySecretAccessKey: []byte("hush")},
 		})
 		w.wants(exit.OK, strings.Fields("import -d Shop --source old --source-region us-east-1 --source-secret keys --source-endpoint "+store.URL+" --source-url "+flags), c.says...)
-		if d := w.object(); (d != nil && d.Spec.ImportFrom.TrustNames) != c.trusted {
+		d := w.object()
+		if (d != nil && d.Spec.ImportFrom.TrustNames) != c.trusted {
 			t.Errorf("%q: the object is %+v", flags, d)
 		}
+		if (d != nil && d.TrustsNames()) != c.trusted {
+			t.Errorf("%q: the operator finds another consent in %+v", flags, d)
+		}
+
+		if flags == "s3://sql/old --yes" {
+			released.CheckSince(t, "0.4.0", "import of newer files", func(_ *testing.T, r *released.Release) {
+				if !d.Spec.ImportFrom.TrustNames {
+					r.Broken("--yes trusts their names", "it takes --trust-names")
+				}
+			})
+		}
+	}
+}
+
+func TestImport_RefusesTrustNamesWhereEveryFileIsRead(t *testing.T) {
+	t.Parallel()
+
+	for _, flags := range []string{"--source old -d Shop --read-all", "Shop.bak"} {
+		newWorld(t, done).wants(exit.Usage, strings.Fields("import --trust-names "+flags), "--trust-names")
 	}
 }
