@@ -61,6 +61,7 @@ type Request struct {
 	// itself refuses a patch that carries an older one.
 	ResourceVersion string `json:"resourceVersion,omitempty"`
 	// AllowDataLoss makes a failover forced; MaxLossSeconds bounds it when above zero.
+	// On a restart it is the consent to lose the files of databases that are outside the volumes.
 	AllowDataLoss  bool `json:"allowDataLoss,omitempty"`
 	MaxLossSeconds int  `json:"maxLossSeconds,omitempty"`
 	// Upgrade lets a restart start the primary, or an instance, with a newer major version. That cannot be undone.

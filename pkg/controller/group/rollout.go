@@ -34,12 +34,14 @@ func inPlace(g *v1alpha1.SQLServerAvailabilityGroup, primary string) string {
 
 // rollout replaces at most one outdated pod.
 func (r *Reconciler) rollout(ctx context.Context, sc *scope.Scope, group *v1alpha1.SQLServerAvailabilityGroup, report *agops.Report) error {
-	outdated := sc.SparingFiles(sc.Replaceable(), func(name string) ag.Manager {
+	manager := func(name string) ag.Manager {
 		if report == nil || report.Snapshot.Find(name) == nil {
 			return ag.Manager{}
 		}
 		return report.Snapshot.Find(name).Manager
-	})
+	}
+	sc.RefuseRestartThatLosesFiles(manager)
+	outdated := sc.SparingFiles(sc.Replaceable(), manager)
 	if len(sc.Outdated) == 0 || sc.PauseAsked || sc.Fatal {
 		return nil
 	}

@@ -50,6 +50,8 @@ func restartInstance(w write, q *v1alpha1.Request) *answer {
 	switch pod := w.Scope.Pods[name]; {
 	case w.Scope.Restart == nil:
 		return reply(q, v1alpha1.RequestRefused, ag.ReasonUnknownReplica, "the only server is "+name)
+	case w.Scope.RestartRefused != nil:
+		return reply(q, v1alpha1.RequestRefused, w.Scope.RestartRefused.Reason, w.Scope.RestartRefused.Message)
 	case pod == nil || scope.RestartDue(q, pod) || !workload.Ready(pod):
 		return reply(q, v1alpha1.RequestRunning, "", "waiting to restart: "+name)
 	}

@@ -74,5 +74,11 @@ func InstanceRestart(i *v1alpha1.SQLServerInstance) *v1alpha1.Request {
 	if r == nil || r.Kind != v1alpha1.RequestRestart || r.Target != "" && r.Target != i.ReplicaName() {
 		return nil
 	}
+
+	// A refused request must not be carried out later, when the reason for the refusal is gone.
+	if answer := server.Of(i).Answer(r.ID); answer != nil && answer.Result == v1alpha1.RequestRefused {
+		return nil
+	}
+
 	return r
 }

@@ -52,11 +52,11 @@ func mountsOf(pod *corev1.Pod) config.Mounts {
 	return mounts
 }
 
-// SparingFiles returns the replicas whose pods can be replaced without the loss of files, and those whose restart a person has
-// requested. manager returns the status of a replica's instance manager. If that leaves none, it sets Waits.
+// SparingFiles returns the replicas whose pods can be replaced without the loss of files, and those whose files a
+// person has given up. manager returns the status of a replica's instance manager. If that leaves none, it sets Waits.
 func (s *Scope) SparingFiles(replicas []string, manager func(replica string) ag.Manager) []string {
 	left := slices.DeleteFunc(slices.Clone(replicas), func(name string) bool {
-		return !slices.Contains(s.Restarts, name) && s.strayFiles(name, manager(name)) != ""
+		return !s.mayLoseFiles(name) && s.strayFiles(name, manager(name)) != ""
 	})
 	if len(left) == 0 && len(replicas) > 0 {
 		s.Waits = fmt.Sprintf("files outside the volumes are lost with the pod of %s; see the condition Configured. To restart anyway: %s",

@@ -38,6 +38,11 @@ func TestStrayFiles_AreNamedAndKeepTheirPod(t *testing.T) {
 		t.Errorf("replaces %v, and waits for %q", got, sc.Waits)
 	}
 	sc.Restarts = []string{"demo-0"}
+	sc.Restart = &v1alpha1.Request{}
+	if got := sc.SparingFiles([]string{"demo-0"}, of); len(got) > 0 {
+		t.Error("a request without a consent gives up the files")
+	}
+	sc.Restart.AllowDataLoss = true
 	if got := sc.SparingFiles([]string{"demo-0"}, of); len(got) != 1 {
 		t.Error("a requested restart waits")
 	}

@@ -122,6 +122,7 @@ func (r *Reconciler) replaceOutdated(ctx context.Context, sc *scope.Scope, now t
 		}
 		return m
 	}
+	sc.RefuseRestartThatLosesFiles(manager)
 	for _, name := range sc.SparingFiles(sc.Replaceable(), manager) {
 		if pod := sc.Pods[name]; pod != nil && pod.DeletionTimestamp == nil {
 			if sc.Server.Instance.Status.Version == "" && r.Phases.FirstStart(sc, pod) {

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/api/meta"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
@@ -112,13 +111,11 @@ func (o *Options) order() []string {
 
 // place asks and orders; nil without an error after a dry run.
 func (o *Options) place(ctx context.Context, r *change.Result, p *change.Plan) (*api.Request, error) {
-	// The operator takes the request as consent to lose these files.
-	if c := meta.FindStatusCondition(o.Status().Conditions, api.ConditionConfigured); c != nil && c.Reason == api.ReasonFilesOutsideVolumes {
-		p.Add("loss", "a database with files outside the volumes does not survive the restart of its replica. %s", c.Message)
-		p.Raise(change.Loss)
-	}
+	losesFiles := o.AddLossOfFiles(p, "restart")
+
 	return o.Send(r, p, func() api.Request {
 		q := o.Seen(ctx, api.Request{ID: change.NewID("re"), Kind: api.RequestRestart, Target: o.Target, Upgrade: o.upgrade})
+		q.AllowDataLoss = losesFiles
 		q.ExpectedSequence = 0 // the configuration may change while replicas come and go
 		return q
 	}, func(q api.Request) error { return o.Place(ctx, q) })

@@ -78,7 +78,10 @@ func (o *Options) planDown(ctx context.Context) *change.Plan {
 	if primary := g.Status.PrimaryReplica; leaves(primary) {
 		o.AddOutage(ctx, p, slices.DeleteFunc(change.Judge(g, primary).Successors, leaves)...)
 	}
-	p.Add("loss", "none")
+	// The other replicas have the databases of the group, and a removal waits for all others but the ignored ones.
+	if len(g.Spec.IgnoredDatabases) == 0 || !o.AddLossOfFiles(p, "removal") {
+		p.Add("loss", "none")
+	}
 	o.addRedundancy(p)
 	for _, d := range g.Status.OutsideDatabases {
 		on := slices.DeleteFunc(slices.Clone(d.Replicas), func(name string) bool { return !slices.Contains(leaving, name) })

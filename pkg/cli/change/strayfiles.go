@@ -1,0 +1,22 @@
+package change
+
+import (
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+)
+
+// AddLossOfFiles adds the files that are outside the volumes to the plan of a change that deletes pods, and reports
+// whether there are any. The user must then type the name. change is a noun, such as "restart".
+func (c *Call) AddLossOfFiles(p *Plan, change string) bool {
+	configured := meta.FindStatusCondition(c.Status().Conditions, api.ConditionConfigured)
+	if configured == nil || configured.Reason != api.ReasonFilesOutsideVolumes {
+		return false
+	}
+
+	p.Add("loss", "a database with files outside the volumes does not survive the %s of its replica. %s",
+		change, configured.Message)
+	p.Raise(Loss)
+
+	return true
+}

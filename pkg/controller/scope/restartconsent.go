@@ -1,0 +1,61 @@
+package scope
+
+import (
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// RefuseRestartThatLosesFiles refuses a restart request without allowDataLoss if a pod that it has yet to replace has
+// files of databases outside its volumes. manager returns the status of a replica's instance manager.
+func (s *Scope) RefuseRestartThatLosesFiles(manager func(replica string) ag.Manager) {
+	for _, replica := range s.Restarts {
+		if s.mayLoseFiles(replica) || s.Pods[replica].DeletionTimestamp != nil {
+			continue
+		}
+
+		files := s.lastKnownStrayFiles(replica, manager(replica))
+		if files == "" {
+			continue
+		}
+
+		// Older plugins show only the message, so it has the remedy too.
+		s.RestartRefused = &Problem{
+			Reason: v1alpha1.ReasonFilesOutsideVolumes,
+			Message: fmt.Sprintf("%s is not restarted without a consent to lose files: %s. "+
+				"To give them up, confirm this with a plugin newer than 0.4.0: %s",
+				replica, files, advice.For(s.Server.Namespace, s.Server.Name).RestartReplica(replica)),
+		}
+
+		// The next pass finds those again that are also outdated for another reason.
+		s.Outdated = slices.DeleteFunc(s.Outdated, func(name string) bool { return slices.Contains(s.Restarts, name) })
+		s.Restarts = nil
+
+		return
+	}
+}
+
+// mayLoseFiles reports whether a person has requested the restart of a replica, and accepted the loss of its files.
+func (s *Scope) mayLoseFiles(replica string) bool {
+	return s.Restart != nil && s.Restart.AllowDataLoss && slices.Contains(s.Restarts, replica)
+}
+
+// lastKnownStrayFiles describes the files that a replica loses with its pod, or returns "". If its instance manager
+// does not respond, the condition counts, by which the plugin also decides whether it asks for the consent.
+func (s *Scope) lastKnownStrayFiles(replica string, m ag.Manager) string {
+	if m.Reach == ag.ReachOK {
+		return s.strayFiles(replica, m)
+	}
+
+	configured := meta.FindStatusCondition(s.Server.Status().Conditions, v1alpha1.ConditionConfigured)
+	if configured == nil || configured.Reason != v1alpha1.ReasonFilesOutsideVolumes {
+		return ""
+	}
+
+	return configured.Message
+}
