@@ -42,9 +42,10 @@ func Execute(ctx context.Context, root *cobra.Command, s *iostreams.IOStreams, a
 	if exit.IsSilent(err) {
 		return code
 	}
-	fmt.Fprintf(s.ErrOut, "%s %s\n", iostreams.Paint(s.ColorErr(), iostreams.StyleRed, "error:"), err)
+	label := iostreams.Paint(s.ColorErr(), iostreams.StyleRed, "error:")
+	fmt.Fprintf(s.ErrOut, "%s %s\n", label, iostreams.EscapeText(err.Error()))
 	if hint := hintOf(err); hint != "" {
-		fmt.Fprintf(s.ErrOut, "hint:  %s\n", hint)
+		fmt.Fprintf(s.ErrOut, "hint:  %s\n", iostreams.EscapeText(hint))
 	}
 	if number := exit.Explained(err); number != "" {
 		fmt.Fprintf(s.ErrOut, "hint:  %s explain %s\n", root.DisplayName(), number)

@@ -95,6 +95,7 @@ Every verb works in the namespace of the current context unless you set -n.`,
 		},
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
+	s.EscapeOutput()
 	root.SetIn(s.In)
 	root.SetOut(s.Out)
 	root.SetErr(s.ErrOut)

@@ -4,7 +4,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
 // RoundUp returns the first multiple of unit that is not before t. The start of a window is rounded up, so that the printed
@@ -13,7 +14,7 @@ func RoundUp(t time.Time, unit time.Duration) time.Time { return t.Add(unit - 1)
 
 // Printable returns a name as it is, or quoted if it has characters that a terminal acts on.
 func Printable(name string) string {
-	if strings.ContainsFunc(name, unicode.IsControl) {
+	if strings.ContainsFunc(name, iostreams.IsControl) {
 		return strconv.Quote(name)
 	}
 	return name

@@ -75,7 +75,7 @@ func (c *Call) WritePlan(w io.Writer, p *Plan) {
 	fmt.Fprintln(w, title)
 	width := max(min(cmp.Or(s.Width, 100), 120)-12, 30) // 12 columns are for the label
 	for _, l := range lines {
-		for i, part := range strings.Split(iostreams.Wrap(l.Text, width, whole), "\n") {
+		for i, part := range strings.Split(iostreams.Wrap(iostreams.EscapeText(l.Text), width, whole), "\n") {
 			label := l.Label
 			if i > 0 {
 				label = ""

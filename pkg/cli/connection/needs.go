@@ -52,6 +52,6 @@ func (c *Connection) Print(s *iostreams.IOStreams, d connstr.Driver) error {
 	for _, l := range c.Needs(d) {
 		fmt.Fprintf(s.ErrOut, "  %s\n", l)
 	}
-	fmt.Fprintln(s.Out, text)
+	fmt.Fprintln(iostreams.Verbatim(s.Out), text)
 	return nil
 }

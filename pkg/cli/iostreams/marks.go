@@ -41,12 +41,25 @@ const (
 	StyleRed    Style = "\x1b[31m"
 	StyleBold   Style = "\x1b[1m"
 	StyleDim    Style = "\x1b[2m"
+
+	// These tell the sources of log lines apart.
+	StyleCyan    Style = "\x1b[36m"
+	StyleMagenta Style = "\x1b[35m"
+	StyleBlue    Style = "\x1b[34m"
 )
+
+const resetStyle = "\x1b[0m"
+
+// styleCodes are all sequences that [Paint] writes.
+var styleCodes = []string{
+	string(StyleGreen), string(StyleYellow), string(StyleRed), string(StyleBold), string(StyleDim),
+	string(StyleCyan), string(StyleMagenta), string(StyleBlue), resetStyle,
+}
 
 // Paint adds color to a text if on is true.
 func Paint(on bool, st Style, text string) string {
 	if !on || st == StyleNone || text == "" {
 		return text
 	}
-	return string(st) + text + "\x1b[0m"
+	return string(st) + text + resetStyle
 }

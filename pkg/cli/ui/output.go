@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
 // Output holds the flags -o and --template, and writes documents in kubectl's formats: json, yaml, name, jsonpath,
@@ -82,10 +83,12 @@ func (f *Output) Validate() error {
 // Write writes the document in the selected format. With compact, JSON takes one line and YAML starts with a separator, for
 // streams of documents. names holds the TYPE/NAME lines that -o name prints.
 func (f *Output) Write(w io.Writer, doc any, compact bool, names ...string) error {
+	w = iostreams.Verbatim(w)
+
 	switch f.Format() {
 	case "name":
 		for _, n := range names {
-			if _, err := fmt.Fprintln(w, n); err != nil {
+			if _, err := fmt.Fprintln(w, iostreams.EscapeLine(n)); err != nil {
 				return err
 			}
 		}

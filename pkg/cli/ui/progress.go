@@ -40,7 +40,7 @@ func NewProgress(s *iostreams.IOStreams, c clock.PassiveClock, quiet bool) *Prog
 
 // Step shows the current step. The same text again prints nothing.
 func (r *Progress) Step(format string, args ...any) {
-	text := fmt.Sprintf(format, args...)
+	text := iostreams.EscapeText(fmt.Sprintf(format, args...))
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.quiet || text == r.last {
@@ -72,10 +72,11 @@ func (r *Progress) Step(format string, args ...any) {
 // screen directs the spinner to standard error. A file needs WithWriterFile: with WithWriter the spinner checks whether
 // standard output is a terminal, and stays hidden if that is piped.
 func (r *Progress) screen() spinner.Option {
-	if f, ok := r.streams.ErrOut.(*os.File); ok {
+	w := iostreams.Verbatim(r.streams.ErrOut) // the spinner moves the cursor
+	if f, ok := w.(*os.File); ok {
 		return spinner.WithWriterFile(f)
 	}
-	return spinner.WithWriter(r.streams.ErrOut)
+	return spinner.WithWriter(w)
 }
 
 // elapsed formats the duration of a step. It returns "" for less than two seconds.
@@ -123,7 +124,7 @@ func (r *Progress) line(m iostreams.Mark, st iostreams.Style, format string, arg
 	if r.quiet && m == iostreams.MarkOK {
 		return
 	}
-	r.print(m, st, fmt.Sprintf(format, args...))
+	r.print(m, st, iostreams.EscapeText(fmt.Sprintf(format, args...)))
 }
 
 // print writes one line, with a timestamp if standard error is not a terminal.

@@ -12,6 +12,7 @@ import (
 	"github.com/olekukonko/tablewriter/renderer"
 	"github.com/olekukonko/tablewriter/tw"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
 )
 
@@ -41,6 +42,19 @@ func (t Table) Keep(columns func(string) bool) Table {
 		}
 	}
 	return out
+}
+
+// escaped returns a copy in which no cell can leave its row or its column.
+func (t Table) escaped() Table {
+	rows := make([][]string, len(t.Rows))
+	for i, row := range t.Rows {
+		for _, cell := range row {
+			rows[i] = append(rows[i], strings.ReplaceAll(iostreams.EscapeLine(cell), "\t", `\t`))
+		}
+	}
+	t.Rows = rows
+
+	return t
 }
 
 // fit truncates cells, in the widest column first, until the rows fit the width.
@@ -87,7 +101,7 @@ func (t Table) fit() Table {
 
 // String renders the table.
 func (t Table) String() string {
-	t = t.fit()
+	t = t.escaped().fit()
 	align := make([]tw.Align, 0, len(t.Header))
 	for _, h := range t.Header {
 		if slices.Contains(t.Right, h) {

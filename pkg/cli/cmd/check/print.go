@@ -20,7 +20,7 @@ func write(s *iostreams.IOStreams, format string, r check.Report, rows []check.R
 	var text string
 	switch format {
 	case formatJSON:
-		enc := json.NewEncoder(s.Out)
+		enc := json.NewEncoder(iostreams.Verbatim(s.Out))
 		enc.SetIndent("", "  ")
 		if err := enc.Encode(r); err != nil {
 			return fmt.Errorf("write the report: %w", err)
@@ -117,4 +117,6 @@ func summary(s *iostreams.IOStreams, r check.Report, checks int, self string) st
 	return line(iostreams.StyleGreen, s.Mark(iostreams.MarkOK), fmt.Sprintf("all %d checks passed", checks))
 }
 
-func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
+func oneLine(text string) string {
+	return iostreams.EscapeLine(strings.Join(strings.Fields(text), " "))
+}

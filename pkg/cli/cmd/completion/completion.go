@@ -79,7 +79,7 @@ creates it. The Debian, RPM and Homebrew packages include it.`,
 			Example: "  # in this session\n  " + how.load,
 			Args:    cobra.NoArgs,
 			RunE: func(cmd *cobra.Command, _ []string) error {
-				if err := how.write(cmd.Root(), s.Out, !bare); err != nil {
+				if err := how.write(cmd.Root(), iostreams.Verbatim(s.Out), !bare); err != nil {
 					return fmt.Errorf("write the script: %w", err)
 				}
 				return nil

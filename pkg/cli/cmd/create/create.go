@@ -296,7 +296,7 @@ func (o *options) run(ctx context.Context, name string) error {
 		return err
 	}
 	if o.dryRun == "client" {
-		_, err := o.streams.Out.Write(text)
+		_, err := iostreams.Verbatim(o.streams.Out).Write(text)
 		return err
 	}
 	opts := []client.CreateOption{client.FieldOwner("kubectl-mssql"), client.FieldValidation("Strict")}
@@ -311,7 +311,7 @@ func (o *options) run(ctx context.Context, name string) error {
 	}
 	if o.dryRun == "server" {
 		if o.output == "yaml" {
-			_, err := o.streams.Out.Write(text)
+			_, err := iostreams.Verbatim(o.streams.Out).Write(text)
 			return err
 		}
 		fmt.Fprintf(o.streams.Out, "%s/%s created (server dry run)\n", kindWord(o.instance), name)

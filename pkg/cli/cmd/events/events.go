@@ -226,7 +226,7 @@ func (o *Options) line(e cluster.Event, width int) string {
 	if e.Code != "" && e.Type == corev1.EventTypeWarning {
 		code = " [" + e.Code + "]"
 	}
-	message := strings.ReplaceAll(e.Message, "\n", " ")
+	message := iostreams.EscapeLine(strings.ReplaceAll(e.Message, "\n", " "))
 	return fmt.Sprintf("%s  %s  %-*s  %s: %s%s%s\n", iostreams.Paint(on, iostreams.StyleDim, humanize.RFC3339(e.Time)), kind, width, e.Object,
 		e.Reason, message, times, code)
 }

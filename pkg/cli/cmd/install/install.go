@@ -125,7 +125,7 @@ func (o *Options) Run(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		_, err = o.Streams.Out.Write(text)
+		_, err = iostreams.Verbatim(o.Streams.Out).Write(text)
 		return err
 	}
 	c, err := o.Factory.Client()

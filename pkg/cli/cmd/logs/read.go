@@ -234,7 +234,7 @@ func (p *printer) print(l Line) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	on := p.o.Streams.ColorOut()
-	stamp, text := "", l.Text
+	stamp, text := "", iostreams.EscapeLine(l.Text)
 	if p.o.Timestamps && !l.At.IsZero() {
 		stamp = iostreams.Paint(on, iostreams.StyleDim, l.At.UTC().Format("2006-01-02T15:04:05.000Z")) + "  "
 		if l.Server {
@@ -255,7 +255,9 @@ func (p *printer) color(source string) iostreams.Style {
 	if source == "operator" {
 		return iostreams.StyleBold
 	}
-	palette := []iostreams.Style{"\x1b[36m", "\x1b[35m", "\x1b[34m", "\x1b[32m", "\x1b[33m"}
+	palette := []iostreams.Style{
+		iostreams.StyleCyan, iostreams.StyleMagenta, iostreams.StyleBlue, iostreams.StyleGreen, iostreams.StyleYellow,
+	}
 	if _, ok := p.colors[source]; !ok {
 		p.colors[source] = palette[len(p.colors)%len(palette)]
 	}

@@ -238,7 +238,7 @@ func (o *Options) file(ctx context.Context, conn mssql.Streamer, line string, ba
 func (o *Options) ask(ctx context.Context, conn mssql.Streamer, b sqlcmd.Batch, at sqlcmd.Places) error {
 	ctx, stop := signal.NotifyContext(ctx, os.Interrupt)
 	defer stop()
-	w := newWriter(format(o.Output), o.Streams)
+	w := newWriter(o.format(), o.Streams)
 	var err error
 	for n := 0; n < b.Count && err == nil; n++ {
 		err = o.send(ctx, conn, b, at, w)
@@ -262,5 +262,6 @@ func (o *Options) ask(ctx context.Context, conn mssql.Streamer, b sqlcmd.Batch, 
 }
 
 func (o *Options) complain(err error) {
-	fmt.Fprintf(o.Streams.ErrOut, "%s %v\n", iostreams.Paint(o.Streams.ColorErr(), iostreams.StyleRed, "error:"), err)
+	label := iostreams.Paint(o.Streams.ColorErr(), iostreams.StyleRed, "error:")
+	fmt.Fprintf(o.Streams.ErrOut, "%s %s\n", label, iostreams.EscapeText(err.Error()))
 }

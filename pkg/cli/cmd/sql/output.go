@@ -18,6 +18,8 @@ const (
 	formatText format = "text"
 	formatCSV  format = "csv"
 	formatJSON format = "json"
+	// formatSpreadsheet is CSV with --for-spreadsheet.
+	formatSpreadsheet format = "spreadsheet"
 )
 
 // writer shows the answers of one run. Close ends the document.
@@ -28,14 +30,18 @@ type writer interface {
 
 func newWriter(f format, s *iostreams.IOStreams) writer {
 	talk := talk{s: s}
+
+	// The buffer can split a character, so the text writer escapes its cells itself.
+	out := bufio.NewWriter(iostreams.Verbatim(s.Out))
+
 	switch f {
-	case formatCSV:
-		return &csvWriter{talk: talk, w: bufio.NewWriter(s.Out)}
+	case formatCSV, formatSpreadsheet:
+		return &csvWriter{talk: talk, w: out, forSpreadsheet: f == formatSpreadsheet}
 	case formatJSON:
-		return &jsonWriter{talk: talk, w: bufio.NewWriter(s.Out)}
+		return &jsonWriter{talk: talk, w: out}
 	case formatText:
 	}
-	return &textWriter{talk: talk, w: bufio.NewWriter(s.Out)}
+	return &textWriter{talk: talk, w: out}
 }
 
 // talk writes what is no data to standard error.
@@ -58,9 +64,10 @@ func (t talk) Notice(n mssql.Notice) error {
 			head += "Procedure " + n.Procedure + ", "
 		}
 		head += fmt.Sprintf("Line %d:", n.Line)
-		fmt.Fprintf(t.s.ErrOut, "%s %s\n", iostreams.Paint(t.s.ColorErr(), iostreams.StyleRed, head), n.Text)
+		head = iostreams.Paint(t.s.ColorErr(), iostreams.StyleRed, iostreams.EscapeLine(head))
+		fmt.Fprintf(t.s.ErrOut, "%s %s\n", head, iostreams.EscapeText(n.Text))
 	default:
-		fmt.Fprintln(t.s.ErrOut, n.Text)
+		fmt.Fprintln(t.s.ErrOut, iostreams.EscapeText(n.Text))
 	}
 	return nil
 }
@@ -72,6 +79,10 @@ type csvWriter struct {
 	w    *bufio.Writer
 	sets int
 	cols []mssql.Column
+
+	// forSpreadsheet defuses formulas. Without it they stay, and the first one brings a warning.
+	forSpreadsheet bool
+	warned         bool
 }
 
 func (c *csvWriter) Columns(cols []mssql.Column) error {
@@ -100,7 +111,7 @@ func (c *csvWriter) line(row []any) error {
 		if v == nil {
 			continue
 		}
-		if _, err := c.w.WriteString(csvCell(text(v, c.cols[i]))); err != nil {
+		if _, err := c.w.WriteString(csvCell(c.checkFormula(text(v, c.cols[i]), i))); err != nil {
 			return err
 		}
 	}

@@ -21,7 +21,7 @@ func (o *Options) run(ctx context.Context, conn mssql.Streamer, s *script) error
 	if err := s.files.Seal(); err != nil {
 		return o.refused(err)
 	}
-	w := newWriter(format(o.Output), o.Streams)
+	w := newWriter(o.format(), o.Streams)
 	failed, sendErr := 0, error(nil)
 	err := reader(s.files, &o.variables).Each(func(b sqlcmd.Batch, at sqlcmd.Places) error {
 		for n := range b.Count {

@@ -41,6 +41,8 @@ type Options struct {
 	Timeout  time.Duration
 	// Outside asks for a session with the server itself, not inside its contained group.
 	Outside bool
+	// ForSpreadsheet defuses the cells of CSV output that a spreadsheet would take for formulas.
+	ForSpreadsheet bool
 	// Define has NAME=value of each -v.
 	Define []string
 	// Variables is auto, on or off.
@@ -83,9 +85,12 @@ another encoding. A script with an unknown command or variable, or with bytes th
 before anything is sent. The first error stops a script. A transaction that is open at its end is rolled back, and the
 exit code is 1.
 
-Results go to standard output, messages and errors to standard error. JSON output is one document. Lines of an
-interactive session are saved in ~/.local/state/kubectl-mssql/sql_history (MSSQL_HISTORY names another file, or
-off), except those that contain a password.`,
+Results go to standard output, messages and errors to standard error. Text output escapes control characters. CSV and
+JSON have the values as they are, so a spreadsheet can run a cell as a formula: see --for-spreadsheet. JSON output is
+one document.
+
+Lines of an interactive session are saved in ~/.local/state/kubectl-mssql/sql_history (MSSQL_HISTORY names another
+file, or off), except those that contain a password.`,
 		Example: fmt.Sprintf(`  # one statement
   %[1]s sql demo -Q "SELECT @@SERVERNAME"
 
@@ -120,6 +125,8 @@ off), except those that contain a password.`,
 	fl.BoolVar(&o.Outside, "outside", false, "Connect to the server itself, not inside its contained group")
 	fl.StringVar(&o.Login, "login", "sa", "Login name")
 	fl.StringVarP(&o.Output, "output", "o", "text", "Output format: text, csv or json")
+	fl.BoolVar(&o.ForSpreadsheet, "for-spreadsheet", false,
+		"With -o csv, put an apostrophe before each cell that a spreadsheet would run as a formula")
 	fl.DurationVar(&o.Timeout, "timeout", 0, "Time limit of one batch; 0 for no limit")
 	complete.Flag(cmd, "variables", variablesAuto, variablesOn, variablesOff)
 	return cmd
@@ -131,6 +138,9 @@ func (o *Options) Run(ctx context.Context) error {
 	case formatText, formatCSV, formatJSON:
 	default:
 		return exit.Errorf(exit.Usage, "use text, csv or json", "unknown output format %q", o.Output)
+	}
+	if o.ForSpreadsheet && format(o.Output) != formatCSV {
+		return exit.Errorf(exit.Usage, "add -o csv", "--for-spreadsheet is only for CSV output")
 	}
 	if o.Encoding != "" {
 		if err := textfile.Known(o.Encoding); err != nil {

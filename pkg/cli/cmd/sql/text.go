@@ -53,7 +53,7 @@ func (t *textWriter) begin() error {
 	t.widths = make([]int, len(t.columns))
 	head, rule := make([]any, len(t.columns)), make([]any, len(t.columns))
 	for i, c := range t.columns {
-		t.widths[i] = utf8.RuneCountInString(c.Name)
+		t.widths[i] = utf8.RuneCountInString(oneLine(c.Name, c))
 		head[i] = c.Name
 		for _, row := range t.rows {
 			if n := utf8.RuneCountInString(oneLine(row[i], c)); n <= widest {
@@ -79,8 +79,10 @@ func (t *textWriter) received() error {
 	return t.begin()
 }
 
+var breaksAsSpaces = strings.NewReplacer("\r\n", " ", "\n", " ", "\r", " ", "\t", " ")
+
 func oneLine(v any, c mssql.Column) string {
-	return strings.NewReplacer("\r\n", " ", "\n", " ", "\r", " ", "\t", " ").Replace(text(v, c))
+	return iostreams.EscapeLine(breaksAsSpaces.Replace(text(v, c)))
 }
 
 func (t *textWriter) line(row []any) error {
@@ -128,7 +130,7 @@ func (t *textWriter) Notice(n mssql.Notice) error {
 	if n.Class > 10 || n.Number == changedDatabase || n.Number == changedLanguage {
 		return t.talk.Notice(n)
 	}
-	_, err := fmt.Fprintln(t.s.Out, n.Text)
+	_, err := fmt.Fprintln(t.s.Out, iostreams.EscapeText(n.Text))
 	return err
 }
 

@@ -104,6 +104,7 @@ func (t *text) verdict() {
 // oneLine prints the first line. On a terminal the reason is truncated so that the line does not wrap.
 func (t *text) oneLine(name string, v status.Verdict) {
 	mark, st := levelStyle(v.Level)
+	v.Reason = iostreams.EscapeLine(v.Reason)
 	if t.o.Width > 0 {
 		bare := v
 		bare.Reason = ""

@@ -37,6 +37,7 @@ func (t *text) encryption(e *status.Encryption) {
 
 // hanging prints a text after a label that takes indent columns, and continues a long text below its own start.
 func (t *text) hanging(label string, indent int, text string) {
+	text = iostreams.EscapeText(text)
 	for part := range strings.SplitSeq(iostreams.Wrap(text, max(t.o.Width-indent, 0), t.o.Self.Place()), "\n") {
 		t.line("%s%s", label, strings.TrimLeft(part, " "))
 		label = strings.Repeat(" ", indent)

@@ -127,7 +127,7 @@ func (w *watcher) next(s screen) error {
 	}
 	if w.lines > 0 {
 		// Move the cursor to the first line of the last screen, and erase everything below.
-		fmt.Fprintf(out, "\x1b[%dA\r\x1b[J", w.lines)
+		fmt.Fprintf(iostreams.Verbatim(out), "\x1b[%dA\r\x1b[J", w.lines)
 	}
 	w.lines = iostreams.Rows(b.String(), w.o.Streams.Width)
 	_, err := out.Write(b.Bytes())

@@ -102,7 +102,7 @@ func writeShort(s *iostreams.IOStreams, doc *check.Versions) error {
 func write(s *iostreams.IOStreams, output string, doc *check.Versions, clientOnly bool) error {
 	switch output {
 	case "json":
-		enc := json.NewEncoder(s.Out)
+		enc := json.NewEncoder(iostreams.Verbatim(s.Out))
 		enc.SetIndent("", "  ")
 		if err := enc.Encode(doc); err != nil {
 			return fmt.Errorf("write the version: %w", err)
@@ -113,7 +113,7 @@ func write(s *iostreams.IOStreams, output string, doc *check.Versions, clientOnl
 		if err != nil {
 			return fmt.Errorf("write the version: %w", err)
 		}
-		if _, err = s.Out.Write(text); err != nil {
+		if _, err = iostreams.Verbatim(s.Out).Write(text); err != nil {
 			return fmt.Errorf("write the version: %w", err)
 		}
 		return nil

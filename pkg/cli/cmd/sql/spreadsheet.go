@@ -1,0 +1,48 @@
+package sql
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+)
+
+var signedNumber = regexp.MustCompile(`^[-+](\d+\.?\d*|\.\d+)([eE][-+]?\d+)?$`)
+
+// isFormula reports whether a spreadsheet would compute a cell instead of showing it. An import can drop the white
+// space before the first sign.
+func isFormula(cell string) bool {
+	cell = strings.TrimSpace(cell)
+	beginsWithOperator := len(cell) > 1 && strings.ContainsAny(cell[:1], "=+-@")
+
+	return beginsWithOperator && !signedNumber.MatchString(cell)
+}
+
+// checkFormula returns the cell of a column as it is to be written. An apostrophe makes a spreadsheet take it for text.
+func (c *csvWriter) checkFormula(cell string, column int) string {
+	if !isFormula(cell) {
+		return cell
+	}
+
+	if c.forSpreadsheet {
+		return "'" + cell
+	}
+
+	if !c.warned {
+		c.warned = true
+		fmt.Fprintf(c.s.ErrOut, "%s column %d has a cell that a spreadsheet would run as a formula; "+
+			"to open the file in one, add --for-spreadsheet\n", c.s.Mark(iostreams.MarkWarn), column+1)
+	}
+
+	return cell
+}
+
+// format returns the format of the results.
+func (o *Options) format() format {
+	if o.ForSpreadsheet {
+		return formatSpreadsheet
+	}
+
+	return format(o.Output)
+}
