@@ -361,9 +361,13 @@ func (in *Instance) DropDatabase(now time.Time, s SessionID, name string) (WaitI
 	case d.member != nil && d.state.Joined:
 		return 0, msg(3752, 16, 1, "The database '%s' is currently joined to an availability group.  Before you can drop the database, you need to remove it from the availability group.", name)
 	}
+	inUse := msg(3702, 16, 3, "Cannot drop database \"%s\" because it is currently in use.", name)
+	if in.scanning(d) {
+		return 0, inUse
+	}
 	for _, o := range in.sessions {
 		if (o.db == d.state.ID || o.transfers(d)) && !o.dead {
-			return 0, msg(3702, 16, 3, "Cannot drop database \"%s\" because it is currently in use.", name)
+			return 0, inUse
 		}
 	}
 	if d.member != nil {
@@ -391,6 +395,9 @@ func (in *Instance) AlterDatabase(now time.Time, s SessionID, name string, o Dat
 	}
 	if d.state.Restored {
 		return 0, beingRestored()
+	}
+	if err := in.refuseOptionsDuringScan(d, o); err != nil {
+		return 0, Errors{err, failed}
 	}
 	if (o.File != "" || o.Recovery != nil) && d.busy(anyTransfer) {
 		return 0, Errors{serialized(), failed}

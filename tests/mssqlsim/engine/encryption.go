@@ -80,6 +80,8 @@ func (in *Instance) ChangeEncryptionKey(now time.Time, id SessionID, spec Encryp
 			return msg(33104, 16, 1, "A database encryption key does not exist for this database.")
 		case spec.Verb == "DROP" && k.On:
 			return msg(33105, 16, 1, "Cannot drop the database encryption key because it is currently in use.")
+		case spec.Verb != "CREATE" && d.secondaryLacksScan(k.Scan):
+			return keyInUseOnSecondary()
 		case spec.Verb == "DROP":
 			k.Encryptor, k.Algorithm = nil, ""
 		}

@@ -8,6 +8,8 @@ type EncryptionScan struct {
 	Takes time.Duration `json:",omitempty"`
 	// Left is above zero while it is suspended.
 	Left time.Duration `json:",omitempty"`
+	// After is where the log ended when it began.
+	After LSN `json:",omitzero"`
 }
 
 func (s EncryptionScan) left(now time.Time) time.Duration {
@@ -65,7 +67,7 @@ func (in *Instance) switchTDE(d *database, k *DatabaseKeys, verb string) error {
 		return err
 	}
 	takes := in.cfg.Timings.EncryptionScan
-	k.On, k.Scan = verb == "ON", EncryptionScan{Ends: now.Add(takes), Takes: takes}
+	k.On, k.Scan = verb == "ON", EncryptionScan{Ends: now.Add(takes), Takes: takes, After: d.end}
 	return nil
 }
 

@@ -1,0 +1,33 @@
+package tsql_test
+
+import "testing"
+
+const (
+	newTDECertificate = "CREATE CERTIFICATE tde WITH SUBJECT = 'TDE'"
+	encryptVault      = "USE vault; CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 " +
+		"ENCRYPTION BY SERVER CERTIFICATE tde; USE master; ALTER DATABASE vault SET ENCRYPTION ON"
+)
+
+func TestEncryptionScan_ForbidsWhatMicrosoftLists(t *testing.T) {
+	t.Parallel()
+
+	for statement, refusal := range map[string]string{
+		"DROP DATABASE vault":                "error 3702",
+		"ALTER DATABASE vault SET OFFLINE":   "error 5061 5069",
+		"ALTER DATABASE vault SET READ_ONLY": "error 33119 5069",
+	} {
+		c := newVCluster()
+		trust(t, c, nil, "a")
+		c.expect(t,
+			exchange{"a", "sa", "CREATE DATABASE vault; " + newTDECertificate, ""},
+			exchange{"a", "sa", encryptVault, ""},
+			exchange{"a", "sa", statement, refusal},
+			exchange{"a", "sa", settle + "; ALTER DATABASE vault SET ENCRYPTION OFF", ""},
+			exchange{"a", "sa", statement, refusal},
+			exchange{"a", "sa", "ALTER DATABASE vault SET ENCRYPTION SUSPEND; " + settle, ""},
+			exchange{"a", "sa", statement, refusal},
+			exchange{"a", "sa", "ALTER DATABASE vault SET ENCRYPTION RESUME; " + settle, ""},
+			exchange{"a", "sa", statement, ""},
+		)
+	}
+}
