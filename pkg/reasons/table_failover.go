@@ -373,7 +373,9 @@ func replicas() []Entry {
 			[]string{"kubectl get sqldb,sqllogin"}, []string{"Delete one of them. The database or login stays."},
 		},
 		{
-			"MSSQL3018", "InUse", "Database or login in use", "A database or login is to be dropped, but sessions still use it, or the login owns a database.",
+			"MSSQL3018", "InUse", "Database or login in use",
+			"A database or login is to be dropped, but sessions still use it, the database has an encryption scan, " +
+				"or the login owns a database.",
 			[]string{"kubectl mssql sql NAME -Q sp_who2"},
 			[]string{"Stop the applications that use it; then it is dropped.", "To keep it, set deletionPolicy to Retain: kubectl patch sqldb DATABASE --type merge -p '{\"spec\":{\"deletionPolicy\":\"Retain\"}}'"},
 		},

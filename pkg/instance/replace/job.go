@@ -117,6 +117,9 @@ func (j *job) look(ctx context.Context, t ag.ReplaceTask) (facts, error) {
 	if t.Live.InGroup && f.live.exists() && !f.live.grouped && !f.live.is(j.note.New) {
 		f.live.leftover, err = j.isLeftover(ctx, f.live.name)
 	}
+	if err == nil {
+		err = j.readScans(ctx, &f.live, &f.staged, &f.kept)
+	}
 	return f, err
 }
 

@@ -17,7 +17,12 @@ type database struct {
 	grouped, readOnly, multiUser, logChain, broker bool
 	// trusted is true with TRUSTWORTHY or DB_CHAINING. leftover is true for what REMOVE DATABASE leaves on a secondary.
 	trusted, leftover bool
+	// scan describes its unfinished encryption scan, and is empty without one.
+	scan string
 }
+
+// scanning reports whether SQL Server would refuse to drop it or to make it read-only.
+func (d database) scanning() bool { return d.scan != "" }
 
 func (d database) exists() bool { return d.name != "" }
 
@@ -55,6 +60,7 @@ const (
 	stepWait      step = "wait"
 	stepRestore   step = "restore"
 	stepPrepare   step = "prepare"
+	stepAwaitScan step = "wait for an encryption scan"
 	stepAskSwap   step = "ask for the swap"
 	stepSwap      step = "swap"
 	stepSettleOld step = "settle the old database"
@@ -111,6 +117,8 @@ func beforeSwap(f facts) (step, string) {
 		return stepRestore, ""
 	case !f.staged.is(n.New) || f.staged.grouped:
 		return stepAbort, "the restored database " + n.Task.StagedName() + " was dropped, renamed or added to the group"
+	case f.live.scanning(), f.staged.scanning():
+		return stepAwaitScan, ""
 	case !n.Prepared || n.Epoch != f.epoch:
 		return stepPrepare, ""
 	case !f.allowed.Includes(ag.ReplaceSwap):
@@ -122,17 +130,29 @@ func beforeSwap(f facts) (step, string) {
 // afterSwap only goes forward: the old database has left the group, so a cancellation cannot bring back what was.
 func afterSwap(f facts) (step, string) {
 	n, inGroup := f.note, f.note.Task.Live.InGroup
+	oldIsUnsettled := f.kept.is(n.Old) && !(f.kept.readOnly && f.kept.multiUser) && !n.Keeps
+	nameCanBeTaken := !f.live.exists() || f.live.is(n.Old) || (f.live.leftover && n.Old == "")
+	swapIsUnfinished := f.staged.is(n.New) && nameCanBeTaken
+
+	// A scan of the old database holds up only the end, so that applications get the new one meanwhile.
+	finish := stepFinish
+	if oldIsUnsettled {
+		finish = stepAwaitScan
+	}
+
 	switch {
 	case f.live.starting(), f.staged.starting():
 		return stepWait, ""
-	case f.kept.is(n.Old) && !(f.kept.readOnly && f.kept.multiUser) && !n.Keeps:
+	case oldIsUnsettled && !f.kept.scanning():
 		return stepSettleOld, ""
-	case f.staged.is(n.New) && (!f.live.exists() || f.live.is(n.Old) || f.live.leftover && n.Old == ""):
+	case swapIsUnfinished && (f.live.scanning() || f.staged.scanning()):
+		return stepAwaitScan, ""
+	case swapIsUnfinished:
 		return stepSwap, ""
 	case !f.live.is(n.New):
 		return stepLeave, "a database was dropped, renamed or created during the swap"
 	case f.live.grouped:
-		return stepFinish, ""
+		return finish, ""
 	case n.Joined:
 		return stepLeave, "the restored database was taken out of the group again"
 	case !f.live.multiUser || inGroup && !f.live.readOnly:
@@ -140,7 +160,7 @@ func afterSwap(f facts) (step, string) {
 	case inGroup:
 		return stepJoin, ""
 	}
-	return stepFinish, ""
+	return finish, ""
 }
 
 // origin is what a primary without a note finds.

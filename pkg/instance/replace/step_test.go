@@ -19,8 +19,9 @@ func anyFacts(r *rand.Rand) facts {
 	coin := func() bool { return r.IntN(2) == 0 }
 	some := func() database {
 		guid := pick(r, "old", "new", "other", "")
+		scan := pick(r, "", "", "", "has a scan")
 		return pick(r, database{}, database{name: "x", leftover: true},
-			database{name: "x", guid: guid, shared: guid, grouped: coin(), readOnly: coin(), multiUser: coin()})
+			database{name: "x", guid: guid, shared: guid, grouped: coin(), readOnly: coin(), multiUser: coin(), scan: scan})
 	}
 	now := time.Unix(1800000000, 0)
 	f := facts{
@@ -47,6 +48,8 @@ func TestNext_KeepsItsPromisesInAnyState(t *testing.T) {
 			"a canceled swap does not begin":                          begins && f.cancel && n.Old != "",
 			"no other database is swapped out":                        s == stepSwap && f.live.exists() && !f.live.is(n.Old) && !f.live.leftover,
 			"no other database is swapped in":                         s == stepSwap && !f.staged.is(n.New),
+			"no database is swapped during its encryption scan":       s == stepSwap && (f.live.scanning() || f.staged.scanning()),
+			"the old database is not settled during its scan":         s == stepSettleOld && f.kept.scanning(),
 			"a database that was open is not given up":                s == stepAbort && n.Opened,
 			"a cancellation changes nothing":                          s == stepAbort && why == "" && f.office == leads && !f.untouched(),
 			"only the new database joins, from the primary":           s == stepJoin && (!f.live.is(n.New) || f.office != leads),
@@ -57,7 +60,7 @@ func TestNext_KeepsItsPromisesInAnyState(t *testing.T) {
 			}
 		}
 	}
-	if len(seen) != 11 {
+	if len(seen) != 12 {
 		t.Errorf("only these steps were chosen: %v", seen)
 	}
 }

@@ -28,6 +28,8 @@ func (j *job) do(ctx context.Context, s step, why string, f facts) error {
 		return j.restore(ctx, f)
 	case stepPrepare:
 		return j.prepare(ctx, f)
+	case stepAwaitScan:
+		return j.awaitScan(f.live, f.staged, f.kept)
 	case stepAskSwap:
 		return j.need(ag.ReplaceSwap)
 	case stepSwap:
@@ -315,6 +317,9 @@ func (j *job) discard(ctx context.Context, f facts) error {
 	}
 	for _, d := range []database{f.staged, f.live} {
 		if d.is(j.note.New) && !d.grouped && !j.note.Opened {
+			if d.scanning() {
+				return j.awaitScan(d)
+			}
 			return j.exec(ctx, j.statements().DropNew(d.name))
 		}
 	}

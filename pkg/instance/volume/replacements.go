@@ -3,6 +3,8 @@
 package volume
 
 import (
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
@@ -65,4 +67,11 @@ func (r Objects) Apart() ag.Restores {
 		}
 	}
 	return names
+}
+
+// IsBeingReplaced reports whether a replacement of the database with this name has begun and not ended.
+func (r Objects) IsBeingReplaced(database string) bool {
+	return slices.ContainsFunc(r.Replacements, func(n ReplaceNote) bool {
+		return n.Ended.IsZero() && strings.EqualFold(n.Task.Source.Database, database)
+	})
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/encryptionscan"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -20,6 +21,9 @@ func (j *Joining) remove(ctx context.Context) (backup string, err error) {
 	}
 	if users != nil && users.Int(tsql.UsersColumn) > 0 {
 		return "", ag.NeedPerson(ag.ReasonInUse, "database %s is used by %d sessions, and is dropped once they have ended. To keep it, set deletionPolicy to Retain", d.name, users.Int(tsql.UsersColumn))
+	}
+	if err = j.refuseDuringScan(ctx, d.name); err != nil {
+		return "", err
 	}
 	if err = j.again(d); err != nil {
 		return "", err
@@ -47,4 +51,15 @@ func (j *Joining) remove(ctx context.Context) (backup string, err error) {
 		}
 	}
 	return backup, j.exec(ctx, databaseTimeout, tsql.DropDatabase(j.Task.Group, d.name))
+}
+
+// refuseDuringScan keeps a database in its group, with its copies, for as long as SQL Server would refuse to drop it.
+func (j *Joining) refuseDuringScan(ctx context.Context, name string) error {
+	scan, err := j.query(ctx, tsql.UnfinishedScan(name))
+	if err != nil || scan == nil {
+		return err
+	}
+
+	return ag.NeedPerson(ag.ReasonInUse,
+		"database %s is dropped once SQL Server allows that: it %s", name, encryptionscan.Describe(name, *scan))
 }

@@ -67,9 +67,11 @@ func (r Replacement) Prepare() string {
 
 // Swap takes the old database out of the group and exchanges the names, unless until has passed (R5). It continues a swap that
 // was interrupted. The old database is read-only afterwards, and so is a new one that belongs in the group.
+// It is refused during an encryption scan of either, which would make it fail halfway.
 func (r Replacement) Swap(until time.Time) string {
-	allowed, statements := outside(r.Staged, r.New), []string{}
+	allowed, statements := outside(r.Staged, r.New)+" AND "+hasNoScan(r.Staged), []string{}
 	if r.Old != "" {
+		allowed += " AND " + hasNoScan(r.Name)
 		allowed += " AND (" + outside(r.Kept, r.Old) + " OR " + named(r.Name, r.Old, "") + " AND " + free(r.Kept) + ")"
 		if r.Group != "" {
 			statements = append(statements, when(named(r.Name, r.Old, " AND d.replica_id IS NOT NULL"), alter(r.Group, "REMOVE DATABASE "+Ident(r.Name))))

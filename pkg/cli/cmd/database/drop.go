@@ -120,5 +120,7 @@ func (o *dropOptions) drop(ctx context.Context, admin *connection.Admin, replica
 		return exit.Errorf(exit.Refused, "if you need nothing in it: "+o.Command("sql", args...),
 			"cannot drop %s: it is in the group, or is no longer marked as a restored copy", backups.Printable(name))
 	}
-	return exit.With(exit.Of(err), "if it is in use, close its sessions; then run the command again", fmt.Errorf("cannot drop %s on %s: %w", backups.Printable(name), replica, err))
+	const hint = "if it is in use, close its sessions, or wait for the end of its encryption scan; " +
+		"then run the command again"
+	return exit.With(exit.Of(err), hint, fmt.Errorf("cannot drop %s on %s: %w", backups.Printable(name), replica, err))
 }
