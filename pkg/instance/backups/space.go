@@ -43,7 +43,7 @@ func (d *duty) checkSpace(ctx context.Context, c mssql.Conn, j *job) (refused er
 			pages = found[0].Int("modified")
 		}
 	}
-	j.expected, j.sizes = j.forecast.Cost(pages*pageBytes, !d.uncompressed.Load() && !j.facts.Encrypted), map[string]int64{}
+	j.expected, j.sizes = j.forecast.Cost(pages*pageBytes, d.willCompress(ctx, c, j)), map[string]int64{}
 	log := j.facts.Log
 	growth := min(j.expected.Log, max(0, log.Limit-log.Size))
 	if growth < j.expected.Log && j.forecast.Least.Takes > 0 {
@@ -60,6 +60,33 @@ func (d *duty) checkSpace(ctx context.Context, c mssql.Conn, j *job) (refused er
 	}
 	j.admitted.Store(refused == nil)
 	return refused
+}
+
+// willCompress reports whether a backup can be expected to be smaller than its pages.
+func (d *duty) willCompress(ctx context.Context, c mssql.Conn, j *job) bool {
+	if d.uncompressed.Load() {
+		return false
+	}
+	if !j.facts.Encrypted {
+		return true
+	}
+
+	found, _ := rows(ctx, c, tsql.ProductVersion()) // without the version, the full size is expected
+
+	return len(found) > 0 && compressesTDE(found[0].Text("product_version"))
+}
+
+// compressesTDE reports whether a version compresses the backups of a database with TDE without being given a
+// MAXTRANSFERSIZE, as those from 2019 CU5 on do.
+func compressesTDE(version string) bool {
+	const major2019, buildCU5 = 15, 4043
+
+	var major, minor, build int
+	if _, err := fmt.Sscanf(version, "%d.%d.%d", &major, &minor, &build); err != nil {
+		return false
+	}
+
+	return major > major2019 || (major == major2019 && build >= buildCU5)
 }
 
 const enlargeLog = "enlarge the log file or its MAXSIZE, or schedule the backup for a time with fewer writes"
