@@ -59,7 +59,12 @@ func encryptionKeys() []Entry {
 			"Databases or backups are not encrypted as the spec asks. A certificate is used only when every data replica has it and a copy exists outside the cluster. " +
 				"Until the first one is, a new server with spec.backup.encryption takes no backups, and one that has backups continues them unencrypted.",
 			[]string{"The condition Encrypted names the cause, and what it means for the backups.", "kubectl mssql status NAME"},
-			[]string{"Do what the message says. The operator then continues by itself.", "To take unencrypted backups meanwhile, remove spec.backup.encryption."},
+			[]string{
+				"Do what the message says. The operator then continues by itself.",
+				"If a database cannot be changed, check its DDL triggers and its owner. A sysadmin can also run " +
+					"CREATE or ALTER DATABASE ENCRYPTION KEY there, with the certificate in status.encryption.",
+				"To take unencrypted backups meanwhile, remove spec.backup.encryption.",
+			},
 		},
 	}
 }

@@ -68,6 +68,18 @@ func declaredEncryption() []Claim {
 			},
 		},
 		{
+			ID:     "tde-contained",
+			Says:   "In a contained group, a session that is confined to a database as its owner creates and changes the encryption key with a certificate that guests in master can see",
+			Source: keyPages + "; that such a session is a guest in master is assumed", From: 16,
+			Try: tryKeyAsConfinedOwner,
+		},
+		{
+			ID:     "tde-scan-restrictions",
+			Says:   "While its encryption scan is unfinished, a database cannot be made read-only, taken offline or dropped",
+			Source: tdePage + "; for a suspended scan it is assumed",
+			Try:    tryRestrictionsOfAScan,
+		},
+		{
 			ID: "tde-log-backup", Says: "A change of the certificate that two earlier ones prevent is refused with 33122, and is accepted after a log backup",
 			Source: keyPages + "; " + catalog,
 			Try: func(b *Bench) Answer {
@@ -107,4 +119,44 @@ func declaredEncryption() []Claim {
 			},
 		},
 	}
+}
+
+func tryKeyAsConfinedOwner(b *Bench) Answer {
+	group := b.contained(1)
+	database := b.NewDatabase(0)
+	b.Do(0, tsql.AddDatabase(group.Name, database))
+
+	asOwner := func(statement func(certificate string) tsql.InDatabase) Reply {
+		certificate, _ := b.encryptionCertificate()
+		b.Do(0, tsql.CreateEncryptionRole(certificate))
+		defer b.Do(0, tsql.DropEncryptionRole())
+
+		return b.Alone(0, tsql.Open(database), tsql.BecomeOwner(), statement(certificate).ConfinedText())
+	}
+
+	created := asOwner(tsql.CreateEncryptionKeyAsOwner)
+	changed := asOwner(tsql.ChangeEncryptionCertificateAsOwner)
+
+	return either(created.OK() && changed.OK(), "the key: %v; the change: %v", created, changed)
+}
+
+func tryRestrictionsOfAScan(b *Bench) Answer {
+	database := b.NewDatabase(0)
+	alter := "ALTER DATABASE " + tsql.Ident(database) + " SET "
+	b.Do(0, inDatabase(database, tsql.CreateEncryptionKey(b.newCertificate())),
+		tsql.TurnEncryptionOn(database)+"\n"+alter+"ENCRYPTION SUSPEND")
+	if scans := b.Try(0, tsql.UnfinishedScan(database)); len(scans.Results) == 0 || len(scans.Results[0].Rows) == 0 {
+		b.Stop("suspend the scan before it ends: %v", scans)
+	}
+
+	readOnly := b.Try(0, alter+"READ_ONLY")
+	offline := b.Try(0, alter+"OFFLINE")
+	dropped := b.Try(0, tsql.DropManually(database))
+	if !dropped.OK() {
+		b.Try(0, tsql.ResumeEncryptionManually(database))
+		b.Until("the scan ends", func() bool { return b.encryptionKey(database, "encryption_state") != "2" })
+	}
+
+	return either(!readOnly.OK() && !offline.OK() && !dropped.OK(),
+		"read-only: %v; offline: %v; dropped: %v", readOnly, offline, dropped)
 }

@@ -52,7 +52,12 @@ type sealer struct {
 }
 
 func inSealedWorld(t *testing.T, replicas int, scenario func(w *sealed)) {
-	inWorld(t, setup{replicas: replicas, engine: engine.Config{Timings: engine.Timings{EncryptionScan: scanTime}}}, func(plain *world) {
+	inSealedWorldWith(t, setup{replicas: replicas}, scenario)
+}
+
+func inSealedWorldWith(t *testing.T, s setup, scenario func(w *sealed)) {
+	s.engine.Timings.EncryptionScan = scanTime
+	inWorld(t, s, func(plain *world) {
 		w := &sealed{world: plain, loops: map[*node]*sealer{}}
 		w.newRecoveryKey()
 		for _, n := range w.nodes {

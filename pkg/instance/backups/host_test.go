@@ -219,7 +219,11 @@ type conn struct {
 }
 
 func (h *host) login(user, password string) (*conn, error) {
-	s, err := sim.NewSession(h, engine.LoginRequest{User: user, Password: password})
+	return h.loginWith(engine.LoginRequest{User: user, Password: password})
+}
+
+func (h *host) loginWith(request engine.LoginRequest) (*conn, error) {
+	s, err := sim.NewSession(h, request)
 	if err != nil {
 		return nil, &ag.Error{Kind: ag.ErrLogin, Message: err.Error()}
 	}

@@ -62,10 +62,11 @@ type world struct {
 
 type setup struct {
 	// replicas is 0 for an instance.
-	replicas int
-	noLease  bool
-	engine   engine.Config
-	omit     []string
+	replicas  int
+	noLease   bool
+	contained bool
+	engine    engine.Config
+	omit      []string
 	// noted changes what the controller records of a promotion.
 	noted func(*ag.Succession)
 	// front stands before the store.
@@ -153,7 +154,11 @@ func (w *world) createGroup() {
 			}
 		}
 	}
-	w.nodes[0].sql("CREATE AVAILABILITY GROUP ag1 WITH (CLUSTER_TYPE = " + kind + ") FOR REPLICA ON " + strings.Join(replicas, ", "))
+	options := ""
+	if w.contained {
+		options = "CONTAINED, "
+	}
+	w.nodes[0].sql("CREATE AVAILABILITY GROUP ag1 WITH (" + options + "CLUSTER_TYPE = " + kind + ") FOR REPLICA ON " + strings.Join(replicas, ", "))
 	for _, n := range w.nodes[1:] {
 		n.sql("ALTER AVAILABILITY GROUP ag1 JOIN WITH (CLUSTER_TYPE = "+kind+")", "ALTER AVAILABILITY GROUP ag1 GRANT CREATE ANY DATABASE")
 	}
@@ -207,6 +212,7 @@ func (n *node) start() {
 	n.runs++
 	s, _ := instancetest.NewServer(w.t, n.dir)
 	s.Identity.Pod, s.Run.Nonce, s.Config.Replicas = n.name, fmt.Sprint(n.name, "/", n.runs), s.Config.Replicas[:w.replicas]
+	s.Config.Contained = w.contained
 	s.Omit, s.Peers = ag.OmitRules(w.omit...), peers{w: w}
 	if w.replicas == 0 {
 		s.Config.Group = ""
@@ -218,6 +224,7 @@ func (n *node) start() {
 		s.Log = slog.New(slog.NewTextHandler(w.t.Output(), nil)).With("replica", n.name)
 	}
 	s.Dial = n.dial
+	s.DialContained = n.dialInside
 	s.Starts.Store(1)
 	c, err := s.KeepOwnLogin(w.t.Context())
 	if err != nil {

@@ -32,6 +32,9 @@ func (e *Encryptor) step(ctx context.Context, c mssql.Conn, plan objectsync.TDEP
 	delete(e.tidy, plan.Name)
 	e.loginGone = false
 	err := e.runAsLogin(ctx, c, plan.Name, certificate, statement)
+	if e.isShutOut(err) {
+		err = e.runWithoutLogin(ctx, c, plan, certificate)
+	}
 	if err == nil {
 		e.Log.Info("Encryption has advanced", "database", plan.Name, "statement", statement)
 	}
@@ -85,6 +88,10 @@ func (e *Encryptor) dropLeftLogin(ctx context.Context) {
 	e.loginGone = err == nil
 }
 
+// dropLogin drops what a step creates in master: the login, its user and the role.
 func dropLogin(ctx context.Context, c mssql.Conn) error {
+	if err := c.Exec(ctx, tsql.DropEncryptionRole()); err != nil {
+		return err
+	}
 	return local.AfterLogout(ctx, func() error { return c.Exec(ctx, tsql.DropEncryptionLogin()) })
 }

@@ -1,0 +1,35 @@
+package tsql
+
+// A contained group shuts the logins of the instance out of its databases, and its own logins cannot see the
+// certificates of the instance. There, the statements about a key run as the database's owner, a guest in master.
+
+// EncryptionRole is a role in master that exists for one such statement. Dropping it takes the permission back.
+const EncryptionRole = "kubectl_mssql_encryption_guests"
+
+// CreateEncryptionRole lets guests in master see one certificate, and not its private key.
+func CreateEncryptionRole(certificate string) string {
+	role := Ident(EncryptionRole)
+
+	return batch(boundedWaits,
+		"CREATE ROLE "+role,
+		"GRANT VIEW DEFINITION ON CERTIFICATE::"+Ident(certificate)+" TO "+role,
+		"ALTER ROLE "+role+" ADD MEMBER [guest]")
+}
+
+// DropEncryptionRole is the reverse, and can be repeated.
+func DropEncryptionRole() string {
+	role := Ident(EncryptionRole)
+	exists := "EXISTS (SELECT 1 FROM sys.database_principals WHERE name = " + Literal(EncryptionRole) + ")"
+
+	return batch(boundedWaits, when(exists, "ALTER ROLE "+role+" DROP MEMBER [guest]", "DROP ROLE "+role))
+}
+
+// CreateEncryptionKeyAsOwner is [CreateEncryptionKey] for a confined session.
+func CreateEncryptionKeyAsOwner(certificate string) InDatabase {
+	return InDatabase{CreateEncryptionKey(certificate)}
+}
+
+// ChangeEncryptionCertificateAsOwner is [ChangeEncryptionCertificate] for a confined session.
+func ChangeEncryptionCertificateAsOwner(certificate string) InDatabase {
+	return InDatabase{ChangeEncryptionCertificate(certificate)}
+}
