@@ -28,7 +28,16 @@ type EncryptionStatus struct {
 	SecretCertificate string `json:"secretCertificate,omitempty"`
 	// Since when all is encrypted as declared. Earlier backups can be unencrypted.
 	Since *metav1.Time `json:"since,omitempty"`
+	// Set while only databases without an encryption key block the condition Encrypted, which holds up no rotation.
+	// Complete if all that is encrypted uses the certificate, and Partial until then.
+	CertificateUse string `json:"certificateUse,omitempty"`
 }
+
+// Values of [EncryptionStatus.CertificateUse].
+const (
+	CertificateUsePartial  = "Partial"
+	CertificateUseComplete = "Complete"
+)
 
 // Encrypts reports whether the spec asks for TDE or for encrypted backups.
 func (s *ServerSpec) Encrypts() bool { return len(s.EncryptedDatabases()) > 0 || s.Backup.Encrypts() }

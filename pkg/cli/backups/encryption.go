@@ -88,7 +88,9 @@ func FollowEncryption(ctx context.Context, c *change.Call, t *change.Trail, r *c
 			t.Done("the operator continues in the background; to watch: %s", c.Command("status", c.Name, "-w"))
 			return true, nil
 		}
-		kept := old != "" && old == cmp.Or(s.Status().Encryption, &api.EncryptionStatus{}).Certificate
+		status := cmp.Or(s.Status().Encryption, &api.EncryptionStatus{})
+		kept := old != "" && old == status.Certificate
+		rotating := old != ""
 		earlier := kept && now.Message == before && c.Factory.Clock().Since(began) < rejudged
 		switch {
 		case now.Type == "" && s.Status().ObservedGeneration >= s.Meta().Generation:
@@ -99,6 +101,13 @@ func FollowEncryption(ctx context.Context, c *change.Call, t *change.Trail, r *c
 			r.Result = change.ResultDone
 			t.Done("%s", now.Message)
 			return true, nil
+		case rotating && !kept && status.CertificateUse == api.CertificateUseComplete:
+			r.Result = change.ResultDone
+			t.Done("all that is encrypted uses the certificate 0x%s", status.Certificate)
+			t.Warn("%s", now.Message)
+			return true, nil
+		case rotating && status.CertificateUse != "":
+			t.Step("%s", now.Message)
 		case now.Status == metav1.ConditionFalse && now.Reason != api.ReasonEncrypting && !earlier:
 			return true, exit.Errorf(exit.Refused, "the operator continues once that is solved; to watch: "+c.Command("status", c.Name, "-w"), "encryption is blocked: %s", now.Message)
 		default:

@@ -80,6 +80,7 @@ func (f facts) judge() scope.Encryption {
 		c.Reason, c.Message = w.reason, w.message+f.meanwhile()
 	} else if w = f.progress(); w.reason != "" {
 		c.Reason, c.Message = w.reason, w.message
+		found.CertificateUse = f.certificateUse()
 	} else {
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonAsExpected, f.done()
 	}
@@ -169,6 +170,32 @@ func (f facts) progress() wait {
 		}
 		return working("%s", strings.Join(texts, "; "))
 	}
+	return f.backupProgress()
+}
+
+// certificateUse returns the value for status.encryption, which lets the plugin follow a rotation beside a block that
+// does not concern it.
+func (f facts) certificateUse() string {
+	report := f.primary.Manager.Encryption
+	if report == nil || report.Policy != f.policy.Digest() || report.BlockedWithoutKey == 0 {
+		return ""
+	}
+
+	blocksRotation := func(d ag.PendingDatabase) bool { return d.Blocked && !d.WithoutKey }
+	othersArePending := len(report.Pending)+report.MorePending > report.BlockedWithoutKey
+
+	switch {
+	case slices.ContainsFunc(report.Pending, blocksRotation):
+		return ""
+	case othersArePending, f.backupProgress().reason != "":
+		return v1alpha1.CertificateUsePartial
+	}
+
+	return v1alpha1.CertificateUseComplete
+}
+
+// backupProgress is the part of the progress that is about encrypted backups.
+func (f facts) backupProgress() wait {
 	switch a, known := f.archive(); {
 	case !f.server.ServerSpec().Backup.Encrypts():
 	case !known || a.Certificate != f.policy.Certificate:
@@ -187,5 +214,11 @@ func (f facts) done() string {
 	if f.server.ServerSpec().Backup.Encrypts() {
 		what = append(what, "all new backups")
 	}
-	return fmt.Sprintf("the certificate 0x%s encrypts %s", f.policy.Certificate, strings.Join(what, " and "))
+	text := fmt.Sprintf("the certificate 0x%s encrypts %s", f.policy.Certificate, strings.Join(what, " and "))
+
+	if patterns := f.primary.Manager.Encryption.UnmatchedPatterns; len(patterns) > 0 {
+		text += "; no database matches " + strings.Join(patterns, " or ") + " yet"
+	}
+
+	return text
 }

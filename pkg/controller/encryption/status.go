@@ -30,6 +30,9 @@ func Fill(found scope.Encryption, v server.View, now time.Time) {
 	if s.SecretCertificate = cmp.Or(found.Brought, s.SecretCertificate); spec.EncryptionSecret() == "" {
 		s.SecretCertificate = ""
 	}
+	if c.Status != metav1.ConditionUnknown && c.Type != "" {
+		s.CertificateUse = found.CertificateUse
+	}
 	// A changed spec can declare more, and that can be encrypted between two passes.
 	was := meta.FindStatusCondition(*fields.Conditions, v1alpha1.ConditionEncrypted)
 	if !found.AllBackups && (found.Plain || was == nil || was.ObservedGeneration != v.Status().ObservedGeneration) {

@@ -34,6 +34,8 @@ type Encryption struct {
 	// Plain is true if a database or a newest full backup is not encrypted as declared. AllBackups is true if every new backup and
 	// every newest full backup is encrypted, with or without TDE.
 	Plain, AllBackups bool
+	// CertificateUse is for the field of that name in status.encryption.
+	CertificateUse string
 }
 
 // UseBackup records the findings, and puts their policy into the configuration file. No pod's digest depends on it.

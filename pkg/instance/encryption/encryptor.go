@@ -17,6 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/encryptionscan"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
@@ -159,14 +160,22 @@ func (e *Encryptor) round(ctx context.Context, c mssql.Conn, p ag.EncryptionPoli
 	})
 	r.MorePending = max(len(r.Pending)-mostPending, 0)
 	r.Pending = r.Pending[:len(r.Pending)-r.MorePending]
+
+	unmatched := objectsync.UnmatchedPatterns(p, databases)
+	r.UnmatchedPatterns = unmatched[:min(len(unmatched), mostPending)]
+
 	return nil
 }
 
+// rank puts first what must not be cut from the status: a block of a rotation, and then any other block.
 func rank(d ag.PendingDatabase) int {
-	if d.Blocked {
+	switch {
+	case d.Blocked && !d.WithoutKey:
 		return 0
+	case d.Blocked:
+		return 1
 	}
-	return 1
+	return 2
 }
 
 // Messages with which SQL Server refuses a step for a while.
@@ -174,6 +183,7 @@ const (
 	msgSerialized            = 3023
 	msgNoLock, msgNoLockOnIt = 33115, 33116
 	msgNeedsLogBackup        = 33122
+	msgInUseOnSecondary      = 33123
 )
 
 // add describes a database. backedUp is true if the operator takes the log backups.
@@ -189,6 +199,8 @@ func (r *reading) add(d ag.PendingDatabase, failed error, owesFull, backedUp boo
 		d.Why = "waits for a lock that another session holds"
 	case refused(msgNeedsLogBackup):
 		d.Why, d.Blocked = "waits for a log backup, which SQL Server demands after two changes of its key", !backedUp
+	case refused(msgInUseOnSecondary):
+		d.Why = "waits until its last encryption scan has reached the secondaries"
 	case failed != nil:
 		d.Why, d.Blocked = "cannot be changed: "+humanize.Shorten(failed.Error(), mostText), true
 	case d.Why == "" && owesFull:
@@ -196,6 +208,9 @@ func (r *reading) add(d ag.PendingDatabase, failed error, owesFull, backedUp boo
 	case d.Why == "":
 		r.Encrypted++
 		return
+	}
+	if d.Blocked && d.WithoutKey {
+		r.BlockedWithoutKey++
 	}
 	r.Pending = append(r.Pending, d)
 }
@@ -215,27 +230,26 @@ func (e *Encryptor) createCertificate(ctx context.Context, c mssql.Conn, name st
 	return err
 }
 
-// Values of encryption_scan_state for a scan that does not end by itself.
-const scanSuspended, scanAborted = 2, 3
-
 // databases also returns, by name, why a scan needs a person.
 func (e *Encryptor) databases(ctx context.Context, c mssql.Conn) (all []objectsync.TDE, halted map[string]string, _ error) {
 	rows, err := mssql.Rows(c.Query(ctx, tsql.EncryptionStates()))
-	apart, joining, halted := e.Objects.Get().Apart(), e.deps.Joining(), map[string]string{}
+	objects := e.Objects.Get()
+	apart, joining, halted := objects.Apart(), e.deps.Joining(), map[string]string{}
 	for _, row := range rows {
 		if name := row.Text(tsql.DatabaseName); !e.Config.Containment().System(name) {
+			runsInitScripts := strings.HasPrefix(row.Text(tsql.InitOwner), tsql.InitLoginPrefix)
+			isJoining := slices.Contains(joining, name) && !row.Bool(tsql.DatabaseGrouped)
+			// A scan would keep a replacement from making the database read-only.
+			isBeingRestored := slices.Contains(apart.Running, name) || objects.IsBeingReplaced(name)
+
 			all = append(all, objectsync.TDE{
 				Name: name, Online: row.Int("state") == 0, ReadOnly: row.Bool("is_read_only"), Grouped: row.Bool(tsql.DatabaseGrouped),
-				Apart: apart.Has(name), Busy: strings.HasPrefix(row.Text(tsql.InitOwner), tsql.InitLoginPrefix) || slices.Contains(apart.Running, name) ||
-					slices.Contains(joining, name) && !row.Bool(tsql.DatabaseGrouped),
+				Apart: apart.Has(name), Busy: runsInitScripts || isJoining || isBeingRestored,
 				State: int(row.Int(tsql.EncryptionState)), Percent: int(row.Int(tsql.EncryptionPercent)),
 				Certificate: strings.ToUpper(hex.EncodeToString(row.Bytes(tsql.CertificateThumbprint))),
 			})
 			if d := &all[len(all)-1]; d.State != objectsync.Unencrypted && d.State != objectsync.Encrypted {
-				halted[name] = map[int64]string{
-					scanSuspended: "has an encryption scan that was suspended. To continue it, run: " + tsql.ResumeEncryptionManually(name),
-					scanAborted:   "has an encryption scan that was aborted. The error log of SQL Server says why (Msg 33114)",
-				}[row.Int(tsql.EncryptionScan)]
+				halted[name] = encryptionscan.WhyHalted(name, row)
 			}
 		}
 	}

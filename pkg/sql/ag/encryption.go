@@ -40,6 +40,10 @@ type Encryption struct {
 	Encrypted   int               `json:"encrypted,omitempty"`
 	Pending     []PendingDatabase `json:"pending,omitempty"`
 	MorePending int               `json:"morePending,omitempty"`
+	// BlockedWithoutKey counts the blocked databases that have no key, so that no rotation concerns them.
+	BlockedWithoutKey int `json:"blockedWithoutKey,omitempty"`
+	// UnmatchedPatterns has the first of the declared patterns that match no database.
+	UnmatchedPatterns []string `json:"unmatchedPatterns,omitempty"`
 }
 
 // PendingDatabase is a database that is not encrypted as declared.
@@ -50,4 +54,6 @@ type PendingDatabase struct {
 	Blocked bool   `json:"blocked,omitempty"`
 	// Rotating is true if only its certificate is to change.
 	Rotating bool `json:"rotating,omitempty"`
+	// WithoutKey is true if it is known to have no encryption key, or does not exist.
+	WithoutKey bool `json:"withoutKey,omitempty"`
 }

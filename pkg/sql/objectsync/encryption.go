@@ -76,6 +76,7 @@ func PlanTDE(p ag.EncryptionPolicy, databases []TDE, group bool, ignored []strin
 			continue
 		}
 		plan := TDEPlan{PendingDatabase: ag.PendingDatabase{Name: d.Name, Rotating: d.State == Encrypted && d.step(p.Certificate) == ChangeCertificate}}
+		plan.WithoutKey = d.Online && d.State == NoEncryptionKey
 		switch step := d.step(p.Certificate); {
 		case outside && !d.Busy:
 			plan.Why, plan.Blocked = "is a restored copy or is outside the group, so the operator leaves it alone", true
@@ -98,11 +99,35 @@ func PlanTDE(p ag.EncryptionPolicy, databases []TDE, group bool, ignored []strin
 		plans = append(plans, plan)
 	}
 	for _, name := range p.Databases {
-		if name != "*" && !slices.ContainsFunc(databases, func(d TDE) bool { return Ignored([]string{name}, d.Name) }) {
-			plans = append(plans, TDEPlan{PendingDatabase: ag.PendingDatabase{Name: name, Why: "is no user database of this server: correct spec.encryption.databases, unless it is still to be created", Blocked: true}})
+		if !isPattern(name) && !matchesAny(name, databases) {
+			plans = append(plans, TDEPlan{PendingDatabase: ag.PendingDatabase{
+				Name: name,
+				Why: "is no user database of this server: correct spec.encryption.databases, " +
+					"unless it is still to be created",
+				Blocked:    true,
+				WithoutKey: true,
+			}})
 		}
 	}
 	return plans
+}
+
+// UnmatchedPatterns returns the declared patterns that match no database. They block nothing, because a pattern also
+// stands for databases that are created later.
+func UnmatchedPatterns(p ag.EncryptionPolicy, databases []TDE) (patterns []string) {
+	for _, name := range p.Databases {
+		if name != "*" && isPattern(name) && !matchesAny(name, databases) {
+			patterns = append(patterns, name)
+		}
+	}
+
+	return patterns
+}
+
+func isPattern(name string) bool { return strings.HasSuffix(name, "*") }
+
+func matchesAny(nameOrPattern string, databases []TDE) bool {
+	return slices.ContainsFunc(databases, func(d TDE) bool { return Ignored([]string{nameOrPattern}, d.Name) })
 }
 
 func (d TDE) changing() bool {

@@ -51,7 +51,7 @@ func TestPlanTDE(t *testing.T) {
 		"a key vault":              {"*", "AA", []db{app(3, "")}, "App done"},
 		"its scan runs":            {"*", "AA", []db{app(2, "BB")}, "App wait"},
 		"another scan runs":        {"app", "AA", []db{app(0, ""), {Name: "other", State: 2}}, "App wait"},
-		"a misspelled pattern":     {"b*", "AA", []db{app(0, "")}, "b* blocked"},
+		"a pattern without match":  {"b*", "AA", []db{app(0, "")}, ""},
 		"no database yet":          {"*", "AA", nil, ""},
 		"being replaced":           {"app", "AA", []db{{Name: "App", Online: true, Apart: true, Busy: true}}, "App wait"},
 		"a misspelled name":        {"ap", "AA", []db{app(0, "")}, "ap blocked"},

@@ -154,6 +154,15 @@ func TestEncryption_Rotate(t *testing.T) {
 		}
 	}
 	well := state("AA", api.ReasonAsExpected)
+	blockedElsewhere := func(certificate, use string) edit {
+		return func(u *unstructured.Unstructured) {
+			says(t, u, certificate, api.ReasonEncryptionBlocked)
+			set(t, u, use, "status", "encryption", "certificateUse")
+		}
+	}
+	usesOld := blockedElsewhere("AA", api.CertificateUseComplete)
+	usesNew := blockedElsewhere("BB", api.CertificateUseComplete)
+	usesBoth := blockedElsewhere("BB", api.CertificateUsePartial)
 	for name, c := range map[string]struct {
 		before, after edit
 		flags         string
@@ -168,6 +177,9 @@ func TestEncryption_Rotate(t *testing.T) {
 		"in progress":    {well, state("BB", api.ReasonEncrypting), "--timeout 1s", exit.Timeout, "Encrypting with BB"},
 		"an older block": {state("AA", api.ReasonEncryptionBlocked), state("AA", api.ReasonEncryptionBlocked), "--timeout 1s", exit.Timeout, "last step: EncryptionBlocked"},
 		"blocked":        {well, state("AA", api.ReasonEncryptionBlocked), "", exit.Refused, "blocked: EncryptionBlocked with AA"},
+		"done beside":    {usesOld, usesNew, "", exit.OK, "uses the certificate 0xBB"},
+		"runs beside":    {usesOld, usesBoth, "--timeout 1s", exit.Timeout, "with BB"},
+		"waits beside":   {usesOld, usesOld, "--timeout 1s", exit.Timeout, "with AA"},
 		"dry run":        {well, nil, "--dry-run", exit.OK, "0xAA is kept, because older backups need it"},
 		"none yet":       {state("", api.ReasonEncrypting), nil, "", exit.Refused, "none is in use yet"},
 		"key not saved":  {state("AA", api.ReasonRecoveryKeyNotSaved), nil, "", exit.Refused, "--saved"},

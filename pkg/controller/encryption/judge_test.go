@@ -1,0 +1,85 @@
+package encryption
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// statusAfter returns the status of an instance that uses its own certificate AA, and whose manager gives this report.
+func statusAfter(report ag.Encryption) (v1alpha1.EncryptionStatus, metav1.Condition) {
+	instance := &v1alpha1.SQLServerInstance{}
+	instance.Spec.Encryption = &v1alpha1.EncryptionSpec{Databases: []string{"orders", "sales_*"}}
+	view := server.Of(instance)
+
+	policy := ag.EncryptionPolicy{Databases: instance.Spec.Encryption.Databases, FromSecret: true, Certificate: "AA"}
+	report.Policy = policy.Digest()
+
+	primary := &ag.Replica{}
+	primary.Manager = ag.Manager{
+		Reach:      ag.ReachOK,
+		Level:      ag.ManagerLevel,
+		Keys:       &ag.Keys{Newest: ag.NewestCertificate{Thumbprint: "AA"}},
+		Encryption: &report,
+	}
+	f := facts{server: view, policy: policy, primary: primary, brought: brought{thumbprint: "AA"}}
+
+	instance.Status.Encryption = &v1alpha1.EncryptionStatus{Certificate: "AA", CertificateUse: "stale"}
+	Fill(f.judge(), view, time.Unix(1800000000, 0))
+
+	return *instance.Status.Encryption, instance.Status.Conditions[0]
+}
+
+func TestJudge_NamesAPatternWithoutAMatchAndIsDone(t *testing.T) {
+	t.Parallel()
+
+	_, condition := statusAfter(ag.Encryption{Encrypted: 1, UnmatchedPatterns: []string{"sales_*"}})
+
+	if condition.Status != metav1.ConditionTrue {
+		t.Errorf("the condition is %+v", condition)
+	}
+	if !strings.Contains(condition.Message, "sales_*") {
+		t.Errorf("the pattern is not named: %s", condition.Message)
+	}
+}
+
+func TestJudge_SaysHowFarARotationIsBesideABlockThatDoesNotConcernIt(t *testing.T) {
+	t.Parallel()
+
+	missing := ag.PendingDatabase{Name: "missing", Blocked: true, WithoutKey: true}
+	waiting := ag.PendingDatabase{Name: "orders", Rotating: true}
+	stuck := ag.PendingDatabase{Name: "orders", Rotating: true, Blocked: true}
+	pending := func(databases ...ag.PendingDatabase) []ag.PendingDatabase { return databases }
+
+	for name, c := range map[string]struct {
+		report ag.Encryption
+		want   string
+	}{
+		"no block": {report: ag.Encryption{Pending: pending(waiting)}},
+		"a database with a key is blocked": {
+			report: ag.Encryption{Pending: pending(stuck, missing), BlockedWithoutKey: 1},
+		},
+		"only the block is left": {
+			report: ag.Encryption{Pending: pending(missing), BlockedWithoutKey: 1},
+			want:   v1alpha1.CertificateUseComplete,
+		},
+		"a database waits": {
+			report: ag.Encryption{Pending: pending(missing, waiting), BlockedWithoutKey: 1},
+			want:   v1alpha1.CertificateUsePartial,
+		},
+		"a database that is not named waits": {
+			report: ag.Encryption{Pending: pending(missing), MorePending: 1, BlockedWithoutKey: 1},
+			want:   v1alpha1.CertificateUsePartial,
+		},
+	} {
+		if status, _ := statusAfter(c.report); status.CertificateUse != c.want {
+			t.Errorf("%s: got %q, want %q", name, status.CertificateUse, c.want)
+		}
+	}
+}
