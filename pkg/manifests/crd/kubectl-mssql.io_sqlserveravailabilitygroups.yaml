@@ -3816,6 +3816,11 @@ spec:
                       every data replica has that certificate, and a copy exists outside
                       the cluster.
                     type: string
+                  certificateUse:
+                    description: |-
+                      Set while only databases without an encryption key block the condition Encrypted, which holds up no rotation.
+                      Complete if all that is encrypted uses the certificate, and Partial until then.
+                    type: string
                   expires:
                     description: When that certificate expires. Only new encrypted
                       backups need a valid one.
