@@ -6,7 +6,8 @@ import (
 	"errors"
 	"io"
 	"regexp"
-	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
 )
 
 // Form describes a product key, for messages.
@@ -14,13 +15,25 @@ const Form = "five groups of five letters or digits, joined by hyphens"
 
 var shape = regexp.MustCompile(`[A-Za-z0-9]{5}(?:-[A-Za-z0-9]{5}){4}`)
 
-// Parse returns the key in the value of a Secret, without the white space around it, or "" if the value is not a product key.
+// Parse returns the key in the value of a Secret, or "" if the value is not a product key.
 func Parse(value []byte) string {
-	key := strings.TrimSpace(string(value))
-	if shape.FindString(key) != key {
-		return ""
-	}
+	key, _ := Read(value)
+
 	return key
+}
+
+// Read is [Parse] with the cause, which completes a sentence that begins with the name of the Secret's key.
+func Read(value []byte) (string, error) {
+	key, err := textfile.SecretToken(value)
+	if err != nil {
+		return "", err
+	}
+
+	if key == "" || shape.FindString(key) != key {
+		return "", errors.New("is not a product key, which has " + Form)
+	}
+
+	return key, nil
 }
 
 // Redact replaces everything that has the form of a product key.

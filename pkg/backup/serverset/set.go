@@ -140,19 +140,6 @@ func Decode(data []byte) (Set, error) {
 // Key is one or more private recovery keys.
 type Key []age.Identity
 
-// ParseKey reads a key as kubectl mssql backup key or age-keygen prints it. The error does not quote the text.
-func ParseKey(text string) (Key, error) {
-	text = strings.Trim(strings.ReplaceAll(text, "\r", ""), " \t\n\"'\ufeff")
-	key, err := age.ParseIdentities(strings.NewReader(text))
-	switch {
-	case err == nil:
-		return key, nil
-	case strings.HasPrefix(text, "age1"):
-		return nil, errors.New("it is only the public half of a recovery key; the private half begins with AGE-SECRET-KEY-1")
-	}
-	return nil, errors.New("it is not a recovery key, which is one line that begins with AGE-SECRET-KEY-1")
-}
-
 // Text returns the keys, one on each line. It is a secret.
 func (k Key) Text() string {
 	var lines []string

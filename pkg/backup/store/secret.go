@@ -7,15 +7,15 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
 )
 
 // CredentialsFromSecret builds the credentials for a location from the data of a Secret. Origin names the Secret in
-// messages, such as "Secret s3-keys". It removes what pasting adds to a value: line ends, a byte order mark, blanks, quotes,
-// and the URL or "?" before a SAS token. A failure is an [*Error] and quotes no value.
+// messages, such as "Secret s3-keys". It reads each value as [textfile.SecretToken] does, and removes
+// the URL or "?" before a SAS token. A failure is an [*Error] and quotes no value.
 //
 // Without a Secret, the caller uses backup.Credentials{For: location}, which selects the cloud identity.
 func CredentialsFromSecret(location backup.Location, origin string, data map[string][]byte) (backup.Credentials, error) {
@@ -35,14 +35,22 @@ func CredentialsFromSecret(location backup.Location, origin string, data map[str
 	return c, nil
 }
 
-// CheckCA refuses text that holds no PEM certificate. Origin names its source, such as "key ca.crt of ConfigMap s3-ca".
-func CheckCA(origin, pem string) error {
-	if x509.NewCertPool().AppendCertsFromPEM([]byte(pem)) {
-		return nil
+// ReadCA returns the certificates in the content of a file or ConfigMap as plain PEM, and refuses content that has
+// none. Origin names its source, such as "key ca.crt of ConfigMap s3-ca".
+func ReadCA(origin, content string) (string, error) {
+	pem, err := textfile.SecretPEM([]byte(content))
+	if x509.NewCertPool().AppendCertsFromPEM(pem) {
+		return string(pem), nil
 	}
-	return &Error{
+
+	message := origin + " holds no certificate in PEM format"
+	if err != nil {
+		message += "; it " + err.Error()
+	}
+
+	return "", &Error{
 		Reason:  ReasonInvalid,
-		Message: origin + " holds no certificate in PEM format",
+		Message: message,
 		Remedy:  "put the certificate of the store's CA there, beginning with -----BEGIN CERTIFICATE-----",
 	}
 }
@@ -52,27 +60,11 @@ type secret struct {
 	data   map[string][]byte
 }
 
+// value returns "" for a value that cannot be decoded, which check refuses.
 func (s secret) value(key string) string {
-	v := string(s.data[key])
-	for {
-		v = strings.TrimFunc(v, func(r rune) bool { return unicode.IsSpace(r) || r == '\ufeff' || r == '\u200b' })
-		inner, quoted := unquote(v)
-		if !quoted {
-			return v
-		}
-		v = inner
-	}
-}
+	token, _ := textfile.SecretToken(s.data[key])
 
-func unquote(v string) (string, bool) {
-	for _, q := range [][2]string{{`"`, `"`}, {`'`, `'`}, {"“", "”"}, {"‘", "’"}} {
-		if rest, ok := strings.CutPrefix(v, q[0]); ok {
-			if inner, ok := strings.CutSuffix(rest, q[1]); ok {
-				return inner, true
-			}
-		}
-	}
-	return v, false
+	return token
 }
 
 func (s secret) invalid(format string, args ...any) error {
@@ -86,8 +78,10 @@ func (s secret) check(required []string, optional ...string) error {
 		return s.invalid("%s has no key %s (it has %s)", s.origin, strings.Join(missing, " and no key "), s.keys())
 	}
 	for _, key := range slices.Concat(required, optional) {
-		v := s.value(key)
+		v, err := textfile.SecretToken(s.data[key])
 		switch {
+		case err != nil:
+			return s.invalid("%s in %s %v", key, s.origin, err)
 		case v == "" && slices.Contains(required, key):
 			return s.invalid("%s in %s is empty", key, s.origin)
 		case strings.ContainsFunc(v, func(r rune) bool { return r < ' ' || r > '~' }):

@@ -2,10 +2,12 @@ package store
 
 import (
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
 )
 
 var (
@@ -71,15 +73,17 @@ func FuzzCredentialsFromSecret(f *testing.F) {
 			}
 			got, err := read(value)
 			if err != nil {
-				_, empty := read("")
-				_, binary := read("a\x00b")
-				_, noToken := read("a")
-				if text := err.Error(); text != empty.Error() && text != binary.Error() && (noToken == nil || text != noToken.Error()) {
+				sameRefusal := func(sample string) bool {
+					_, other := read(sample)
+					return other != nil && other.Error() == err.Error()
+				}
+				if !slices.ContainsFunc([]string{"", "a\x00b", "a\nb", "\xff", "a"}, sameRefusal) {
 					t.Fatalf("%q is refused with %v", value, err)
 				}
 				continue
 			}
-			if got == "" || !strings.Contains(value, got) || strings.ContainsAny(got, "\r\n\x00") {
+			decoded, _ := textfile.SecretText([]byte(value))
+			if got == "" || !strings.Contains(decoded, got) || strings.ContainsAny(got, "\r\n\x00") {
 				t.Fatalf("%q gives %q", value, got)
 			}
 			if again, _ := read(got); l == inS3 && again != got {

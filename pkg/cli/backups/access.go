@@ -88,5 +88,6 @@ func readCA(file string) (string, error) {
 	if err != nil {
 		return "", exit.With(exit.Usage, "check --ca-file and AWS_CA_BUNDLE", fmt.Errorf("cannot read the CA certificate: %w", err))
 	}
-	return string(pem), Explain(store.CheckCA("the file "+file, string(pem)))
+	ca, err := store.ReadCA("the file "+file, string(pem))
+	return ca, Explain(err)
 }

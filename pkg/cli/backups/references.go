@@ -92,7 +92,9 @@ func (r *references) certificate(ctx context.Context, name, key string) error {
 	if ok, err := r.read(ctx, "ConfigMap", name, &m, create); !ok {
 		return err
 	}
-	return Explain(store.CheckCA(fmt.Sprintf("key %s of ConfigMap %s", key, name), cmp.Or(m.Data[key], string(m.BinaryData[key]))))
+	origin := fmt.Sprintf("key %s of ConfigMap %s", key, name)
+	_, err := store.ReadCA(origin, cmp.Or(m.Data[key], string(m.BinaryData[key])))
+	return Explain(err)
 }
 
 func setReferences(s *api.StoreSpec, secret *api.SecretReference, ca *api.ConfigMapKeyReference) {

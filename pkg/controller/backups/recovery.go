@@ -1,8 +1,8 @@
 package backups
 
 import (
-	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -13,6 +13,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 )
@@ -57,18 +58,36 @@ func (k *Keeper) ensureRecoveryKey(ctx context.Context, sc *scope.Scope, before 
 // publicKeyOf returns the public half of the Secret's key. A user may put a saved key back as age-keygen prints it, or remove the
 // private half and keep it elsewhere.
 func publicKeyOf(secret *corev1.Secret) (string, error) {
-	private, has := secret.Data[v1alpha1.RecoveryKeyPrivate]
-	if !has {
-		if r, err := age.ParseX25519Recipient(strings.TrimSpace(string(secret.Data[v1alpha1.RecoveryKeyPublic]))); err == nil {
-			return r.String(), nil
-		}
+	entry := v1alpha1.RecoveryKeyPrivate
+	parse := publicHalfOf
+
+	_, hasPrivate := secret.Data[v1alpha1.RecoveryKeyPrivate]
+	_, hasPublic := secret.Data[v1alpha1.RecoveryKeyPublic]
+
+	if hasPublic && !hasPrivate {
+		entry = v1alpha1.RecoveryKeyPublic
+		parse = serverset.ParsePublicKey
 	}
-	// The parser's error can quote the key.
-	if keys, err := age.ParseIdentities(bytes.NewReader(bytes.TrimSpace(private))); err == nil {
-		if key, ok := keys[0].(*age.X25519Identity); ok {
-			return key.Recipient().String(), nil
-		}
+
+	public, err := parse(string(secret.Data[entry]))
+	if err != nil {
+		return "", specErrorf("Secret %s has no recovery key in its entry %q (%v), and the operator never overwrites "+
+			"it; put the saved key there, or set spec.backup.recoveryPublicKey", secret.Name, entry, err)
 	}
-	return "", specErrorf("Secret %s has no recovery key in its entry %q, and the operator never overwrites it; "+
-		"put the saved key there, or set spec.backup.recoveryPublicKey", secret.Name, v1alpha1.RecoveryKeyPrivate)
+
+	return public, nil
+}
+
+func publicHalfOf(private string) (string, error) {
+	keys, err := serverset.ParseKey(private)
+	if err != nil {
+		return "", err
+	}
+
+	key, ok := keys[0].(*age.X25519Identity)
+	if !ok {
+		return "", errors.New("it is a post-quantum key, which backups cannot use")
+	}
+
+	return key.Recipient().String(), nil
 }

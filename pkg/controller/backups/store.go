@@ -83,7 +83,7 @@ func readCA(ctx context.Context, live client.Reader, namespace string, ref v1alp
 	if !ok {
 		return "", specErrorf("ConfigMap %s has no key %s; add it, or name another key in caConfigMapRef", ref.Name, ref.Key)
 	}
-	return pem, store.CheckCA("key "+ref.Key+" of ConfigMap "+ref.Name, pem)
+	return store.ReadCA("key "+ref.Key+" of ConfigMap "+ref.Name, pem)
 }
 
 func readNamed(ctx context.Context, live client.Reader, namespace, kind, name string, obj client.Object) error {

@@ -54,7 +54,11 @@ func ReadOwn(chain, key, roots []byte, names []string, now time.Time) (*Own, err
 		Cert: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: leaf.Raw}),
 		Key:  pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}),
 	}
-	if own.Anchors = Without(slices.Concat(chain, []byte("\n"), roots), own.Cert); len(own.Anchors) == 0 {
+	var bundle []byte
+	for _, c := range slices.Concat(all, above) {
+		bundle = append(bundle, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Raw})...)
+	}
+	if own.Anchors = Without(bundle, own.Cert); len(own.Anchors) == 0 {
 		own.Anchors = own.Cert // the certificate is self-signed
 	}
 	return own, nil

@@ -9,11 +9,13 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
 )
 
 // issuedUnit is the organizational unit of the certificates that a user's authority signs for the operator.
@@ -66,6 +68,16 @@ func ReadAuthority(chain, key, roots []byte, now time.Time) (*UsersAuthority, er
 
 // readPair parses the three keys of a Secret of type kubernetes.io/tls. all has at least one certificate.
 func readPair(chain, key, roots []byte) (all, above []*x509.Certificate, pair tls.Certificate, err error) {
+	if chain, err = textfile.SecretPEM(chain); err != nil {
+		return nil, nil, pair, fmt.Errorf("tls.crt %w", err)
+	}
+	if key, err = textfile.SecretPEM(key); err != nil {
+		return nil, nil, pair, fmt.Errorf("tls.key %w", err)
+	}
+	if roots, err = textfile.SecretPEM(roots); err != nil {
+		return nil, nil, pair, fmt.Errorf("ca.crt %w", err)
+	}
+
 	if all, err = ParseBundle(chain); err != nil {
 		return nil, nil, pair, fmt.Errorf("tls.crt: %w", err)
 	}
@@ -75,11 +87,20 @@ func readPair(chain, key, roots []byte) (all, above []*x509.Certificate, pair tl
 	if above, err = ParseBundle(roots); err != nil {
 		return nil, nil, pair, fmt.Errorf("ca.crt: %w", err)
 	}
-	if pair, err = tls.X509KeyPair(chain, key); err != nil {
+
+	pair, err = tls.X509KeyPair(chain, key)
+	if err != nil && encryptedKey.Match(key) {
+		return nil, nil, pair, errors.New("tls.key is protected by a password. Remove that: openssl pkey -in FILE")
+	}
+	if err != nil {
 		return nil, nil, pair, fmt.Errorf("tls.key does not fit tls.crt: %w", err)
 	}
+
 	return all, above, pair, nil
 }
+
+// encryptedKey matches the headers of a key with a password, in PKCS #8 and in the older form of OpenSSL.
+var encryptedKey = regexp.MustCompile(`BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: 4,ENCRYPTED`)
 
 // Anchors returns the certificates from the authority to its root. Clients need all, because SQL Server sends only its own.
 func (a *UsersAuthority) Anchors() []byte {

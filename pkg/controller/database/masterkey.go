@@ -7,9 +7,6 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
-	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -18,7 +15,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/tasks"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/passwordflaw"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
 )
 
 // keyOutcome is the condition MasterKeyReady, and status.masterKeyChecked if that is True. The zero value removes both.
@@ -34,9 +33,10 @@ func (r *Reconciler) masterKeyPassword(ctx context.Context, db *v1alpha1.SQLServ
 	if err != nil || why != "" {
 		return "", "", why, err
 	}
-	password := strings.TrimPrefix(strings.TrimRight(string(secret.Data[v1alpha1.MasterKeyPasswordKey]), "\r\n"), "\ufeff") // as editors save it
-	if password == "" || !utf8.ValidString(password) || strings.ContainsFunc(password, unicode.IsControl) {
-		return "", "", fmt.Sprintf("Secret %s must have the key %s, with one line of text in UTF-8", name, v1alpha1.MasterKeyPasswordKey), nil
+	password, err := textfile.SecretLine(secret.Data[v1alpha1.MasterKeyPasswordKey])
+	if err != nil {
+		return "", "", fmt.Sprintf("Secret %s must have the key %s, with one line of text; its value %v",
+			name, v1alpha1.MasterKeyPasswordKey, err), nil
 	}
 	return ag.Password(password), string(secret.UID) + "/" + secret.ResourceVersion, "", nil
 }
@@ -80,7 +80,8 @@ func (r *Reconciler) masterKey(ctx context.Context, db *v1alpha1.SQLServerDataba
 	}
 	good := func(key *ag.MasterKeyReport) keyOutcome {
 		sum := sha256.Sum256(fmt.Appendf(nil, "%q %v", state, key))
-		return keyOutcome{declared.Yes("the password opens the master key, and is stored on every server that has the database"), hex.EncodeToString(sum[:8])}
+		message := "the password opens the master key, and is stored on every server that has the database"
+		return keyOutcome{declared.Yes(message + flawNote(password)), hex.EncodeToString(sum[:8])}
 	}
 	if o := good(seen); seen != nil && o.checked == db.Status.MasterKeyChecked {
 		return o, nil
@@ -94,9 +95,21 @@ func (r *Reconciler) masterKey(ctx context.Context, db *v1alpha1.SQLServerDataba
 		}
 	}
 	if fault != nil {
+		fault.Message += flawNote(password)
 		return keyOutcome{ready: *fault}, nil
 	}
 	return good(key), nil
+}
+
+// flawNote names invisible characters in a password, for the end of a message. They stay part of the password, because
+// a master key may have been created with them.
+func flawNote(password ag.Password) string {
+	flaw := passwordflaw.Describe(string(password))
+	if flaw == "" {
+		return ""
+	}
+
+	return "; the password in the Secret " + flaw + ", which counts as part of it"
 }
 
 func (r *Reconciler) sendMasterKey(ctx context.Context, db *v1alpha1.SQLServerDatabase, there declared.Server, t ag.MasterKeyTask) (_ *ag.MasterKeyReport, fault *metav1.Condition) {

@@ -1,7 +1,6 @@
 package declared
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"reflect"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
 )
 
 // Reserved are the keys of Secrets that the servers of a namespace use. The author of a database or login may have no rights on
@@ -61,7 +61,7 @@ func (r Reserved) Owner(secret, key string) string {
 
 // IsRecoveryKey goes by the value, because a recovery key outlives its server and can be kept in a Secret of any name.
 func IsRecoveryKey(value []byte) bool {
-	return bytes.Contains(bytes.ToUpper(value), []byte("AGE-SECRET-KEY-"))
+	return strings.Contains(strings.ToUpper(textfile.SecretASCII(value)), "AGE-SECRET-KEY-")
 }
 
 func (r *Reserved) add(server, secret string, keys ...string) {

@@ -76,8 +76,11 @@ func (r reference) judge(s desired.Server, o client.Object) *scope.Problem {
 		if !found {
 			return problem(keyMissing, "%s does not have the key %s. Add it, or name another key", what, key)
 		}
-		if r.field == fieldProductKey && productkey.Parse(value) == "" {
-			return problem(v1alpha1.ReasonInvalidSpec, "the key %s of %s is not a product key, which has %s. Correct the Secret", key, what, productkey.Form)
+		if r.field != fieldProductKey {
+			continue
+		}
+		if _, err := productkey.Read(value); err != nil {
+			return problem(v1alpha1.ReasonInvalidSpec, "the key %s of %s %v. Correct the Secret", key, what, err)
 		}
 	}
 	if claim, ok := o.(*corev1.PersistentVolumeClaim); ok && len(s.Replicas) > 1 &&

@@ -186,11 +186,11 @@ func (p pass) key(ctx context.Context, name string) (ag.Password, error) {
 	case err != nil:
 		return "", fmt.Errorf("cannot read Secret %s: %w", name, err)
 	}
-	text := string(secret.Data[v1alpha1.RecoveryKeyPrivate])
-	if _, err := serverset.ParseKey(text); err != nil {
+	key, err := serverset.ParseKey(string(secret.Data[v1alpha1.RecoveryKeyPrivate]))
+	if err != nil {
 		return "", backups.SpecError(fmt.Sprintf("cannot use the entry %q of Secret %s: %v. Delete the Secret, and create it again: %s", v1alpha1.RecoveryKeyPrivate, name, err, create))
 	}
-	return ag.Password(text), nil
+	return ag.Password(key.Text()), nil
 }
 
 // ask sends a task to a replica. The error is a sentence for the status.

@@ -28,14 +28,14 @@ const connectTimeout = 10 * time.Second
 func newTransport(ca string, getenv func(string) string) (*http.Transport, error) {
 	config := &tls.Config{MinVersion: tls.VersionTLS12}
 	if ca != "" {
-		if err := store.CheckCA("the CA of the store", ca); err != nil {
+		pem, err := store.ReadCA("the CA of the store", ca)
+		if err != nil {
 			return nil, err
 		}
-		var err error
 		if config.RootCAs, err = x509.SystemCertPool(); err != nil {
 			config.RootCAs = x509.NewCertPool()
 		}
-		config.RootCAs.AppendCertsFromPEM([]byte(ca))
+		config.RootCAs.AppendCertsFromPEM([]byte(pem))
 	}
 	env := func(name string) string { return cmp.Or(getenv(name), getenv(strings.ToLower(name))) }
 	proxy := (&httpproxy.Config{HTTPProxy: env("HTTP_PROXY"), HTTPSProxy: env("HTTPS_PROXY"), NoProxy: env("NO_PROXY")}).ProxyFunc()

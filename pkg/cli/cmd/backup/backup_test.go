@@ -20,6 +20,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/savedtext"
 )
 
 type outcome struct {
@@ -285,6 +286,23 @@ func TestKey_IsPrintedAlone_AndRemindedOfUntilItIsSaved(t *testing.T) {
 	a.Forbid("get", "secrets")
 	if o := run(t, a, "status sales").want(t, exit.OK); strings.Contains(o.out, "recovery") || strings.Contains(o.out, "secrets") {
 		t.Errorf("without the right to read Secrets:\n%s", o.out)
+	}
+}
+
+func TestKey_InUTF16IsPrintedAsText(t *testing.T) {
+	t.Parallel()
+
+	const key = "AGE-SECRET-KEY-1HUSH\n"
+
+	saved := savedtext.Forms(key)["by Windows PowerShell"]
+	a := cluster(t, policy())
+	a.Add(t, &corev1.Secret{
+		ObjectMeta: named("sales-recovery"),
+		Data:       map[string][]byte{api.RecoveryKeyPrivate: []byte(saved)},
+	})
+
+	if o := run(t, a, "backup key sales").want(t, exit.OK); o.out != key {
+		t.Errorf("it prints %q", o.out)
 	}
 }
 

@@ -1,9 +1,9 @@
 package backup
 
 import (
-	"bytes"
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
@@ -18,6 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
 )
 
 type keyOptions struct {
@@ -58,7 +59,8 @@ func (o *keyOptions) run(ctx context.Context) error {
 	secret := &corev1.Secret{}
 	name := api.RecoverySecretName(o.Name)
 	err := o.Client.Get(ctx, client.ObjectKey{Namespace: o.Namespace, Name: name}, secret)
-	key, public := bytes.TrimSpace(secret.Data[api.RecoveryKeyPrivate]), len(secret.Data[api.RecoveryKeyPublic]) > 0
+	key := strings.TrimSpace(textfile.SecretASCII(secret.Data[api.RecoveryKeyPrivate]))
+	public := len(secret.Data[api.RecoveryKeyPublic]) > 0
 	switch {
 	case err != nil && !apierrors.IsNotFound(err):
 		return fmt.Errorf("cannot read Secret %s: %w", name, err)

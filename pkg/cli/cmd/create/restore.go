@@ -20,7 +20,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
 )
 
 // mostKeyBytes bounds the file of a recovery key.
@@ -71,11 +70,7 @@ func readKey(file string) (serverset.Key, error) {
 	if path, ok := errors.AsType[*os.PathError](err); ok {
 		return nil, path.Err
 	}
-	text, err := textfile.Decode("the file", data, "")
-	if err != nil {
-		return nil, err
-	}
-	return serverset.ParseKey(text)
+	return serverset.ParseKey(string(data))
 }
 
 // checkRestore refuses a restore that cannot begin, and shows its plan.

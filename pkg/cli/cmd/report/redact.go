@@ -14,6 +14,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/productkey"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
 )
 
 // mark stands where a secret was.
@@ -35,6 +36,15 @@ type Redactor struct {
 
 // Learn makes a value known in every form in which it may stand in a text.
 func (r *Redactor) Learn(value []byte) {
+	r.learnText(string(value))
+
+	// The operator uses a key without its encoding and its quotes.
+	if decoded, err := textfile.SecretToken(value); err == nil {
+		r.learnText(decoded)
+	}
+}
+
+func (r *Redactor) learnText(text string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	add := func(s string) {
@@ -43,7 +53,6 @@ func (r *Redactor) Learn(value []byte) {
 			r.by = nil
 		}
 	}
-	text := string(value)
 	forms := []string{text}
 	if strings.Contains(strings.TrimSpace(text), "\n") { // a key: its lines may stand alone
 		for line := range strings.SplitSeq(text, "\n") {

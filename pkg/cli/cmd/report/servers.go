@@ -20,6 +20,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/wiring"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
 )
 
 // patience with one server: login, and a batch on one that is busy.
@@ -177,7 +178,7 @@ func (g *gatherer) errorLogs(ctx context.Context) {
 		g.archive.Fail("error log files", fmt.Errorf("%w. Only sa can read them; logs/POD/%s.log has the same lines since the container started", err, api.ContainerName))
 		return
 	}
-	password := strings.TrimRight(string(secret.Data[key]), "\r\n")
+	password := textfile.SharedPassword(secret.Data[key])
 	g.archive.redact.Learn([]byte(password))
 	port := spec.Port
 	if port == 0 {

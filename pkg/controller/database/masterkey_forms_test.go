@@ -1,0 +1,29 @@
+package database
+
+import (
+	"testing"
+
+	"github.com/kubectl-mssql/kubectl-mssql/tests/savedtext"
+)
+
+func TestMasterKey_HasTheSamePasswordInEachSavedForm(t *testing.T) {
+	t.Parallel()
+
+	for name, content := range savedtext.Forms(keyPassword + "\n") {
+		t.Run(name, func(t *testing.T) {
+			w := newKeyWorld(t)
+			w.must(w.Update(t.Context(), keySecret(content, usable)))
+
+			w.sends(everyReplica, "True", "AsExpected", "")
+		})
+	}
+}
+
+func TestMasterKey_NamesABlankAfterThePassword(t *testing.T) {
+	t.Parallel()
+
+	w := newKeyWorld(t)
+	w.must(w.Update(t.Context(), keySecret(keyPassword+" \r\n", usable)))
+
+	w.sends("demo-0", "False", "MasterKeyBlocked", "ends with a space")
+}
