@@ -141,3 +141,7 @@ const (
 	EventRestartRequested  = "RestartRequested"
 	EventRestarted         = "Restarted"
 )
+
+// ReasonInvisibleCharacter is a reason of [ConditionConfigured], of [ConditionMonitoringLoginReady] and of a login's
+// Ready while they are True: the password works, but only with a character that a person does not see.
+const ReasonInvisibleCharacter = "InvisibleCharacter"

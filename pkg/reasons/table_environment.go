@@ -121,6 +121,18 @@ func environment() []Entry {
 			[]string{"Change the password in the Secret."},
 		},
 		{
+			"MSSQL1025", "InvisibleCharacter", "Invisible character in a password",
+			"The password of sa or of a login has a byte order mark, a space at one end, or another character that " +
+				"an editor does not show. SQL Server has it as part of the password, so the password fails when a " +
+				"person types it. The operator does not remove it, because applications read the same Secret.",
+			nil,
+			[]string{
+				"Run the command in the message, or write the password into the Secret again as one line of UTF-8. " +
+					"If Git or a vault has the Secret, correct it there.",
+				"The login then gets the corrected password. Restart applications that have read the old one.",
+			},
+		},
+		{
 			"MSSQL1008", "ImagePullFailed", "Image cannot be pulled", "The node cannot pull the container image.", []string{"kubectl describe pod REPLICA"},
 			[]string{"Correct spec.image, or name a pull secret in spec.imagePullSecrets that exists in the group's namespace. The operator then replaces the pod."},
 		},

@@ -54,6 +54,8 @@ var problemRows = []struct {
 	{api.ConditionDatabasesReady, lacksDatabases, "spec.databases", api.ReasonDatabasesMissing},
 	{api.ConditionServerObjectsInSync, isFalse(), "logins and jobs", api.ReasonLoginsDiffer},
 	{api.ConditionMonitoringLoginReady, isFalse(), "monitoring login", api.ReasonMonitoringLoginBlocked},
+	{api.ConditionConfigured, hasFlawedPassword, "password of sa", api.ReasonInvisibleCharacter},
+	{api.ConditionMonitoringLoginReady, hasFlawedPassword, "monitoring login", api.ReasonInvisibleCharacter},
 	{api.ConditionDirectoryConfigured, isFalse(), "keytab", api.ReasonKeytabUnusable},
 	{api.ConditionRollingChange, isTrue(api.ReasonRolloutInProgress, api.ReasonScalingInProgress, api.ReasonRestartScheduled), "rollout", api.ReasonRolloutWaits},
 	{api.ConditionDefinitionOutdated, isTrue(), "CRD", api.ReasonDefinitionOutdated},
@@ -85,6 +87,10 @@ func unavailable(v View, c *metav1.Condition) bool {
 func noSuccessor(v View, c *metav1.Condition) bool {
 	_, paused := api.Paused(v.Meta().Annotations)
 	return isFalse(api.ReasonAutomaticFailoverOff)(v, c) && !paused && len(v.ReplicaNames()) > 1 && meta.IsStatusConditionTrue(v.Status().Conditions, api.ConditionAvailable)
+}
+
+func hasFlawedPassword(_ View, c *metav1.Condition) bool {
+	return c.Reason == api.ReasonInvisibleCharacter
 }
 
 func lacksDatabases(v View, c *metav1.Condition) bool {

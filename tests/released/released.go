@@ -29,7 +29,7 @@ var frozen embed.FS
 var Areas = []string{
 	"api", "api server", "chart", "children", "commands", "databases", "definitions", "digest", "documents", "exit codes", "imports", "init scripts", "installation",
 	"managers", "login.json", "login secrets", "memory.json", "metrics", "objects.json", "reasons", "resources", "restores", "scripts", "second install", "server metrics", "settings", "stored", "volume claims",
-	"archive records", "backup list", "database import", "log volume", "problems", "login passwords", "max-server-memory", "recovery", "restore", "settings.json", "spool", "uploads",
+	"archive records", "backup list", "database import", "log volume", "problems", "login passwords", "password marks", "max-server-memory", "recovery", "restore", "settings.json", "spool", "uploads",
 	"conditions", "declared databases", "probes", "restart", "running work",
 	"restore tests", "help",
 	"active directory", "autoscalers", "avoided nodes", "encryption", "journals", "mounts", "named backups",

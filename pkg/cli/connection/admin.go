@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -14,8 +13,10 @@ import (
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
 )
 
 // adminTimeout bounds one session of an [Admin].
@@ -31,13 +32,14 @@ type Admin struct {
 // AsAdmin reads the password of sa for the server that a call has loaded.
 func AsAdmin(ctx context.Context, c *change.Call) (*Admin, error) {
 	a := &Admin{call: c, port: c.ServerSpec().Port, password: os.Getenv("MSSQL_PASSWORD")}
+	ui.WarnOfPasswordFlaw(c.Streams, "MSSQL_PASSWORD", a.password)
 	secret, key := c.ServerSpec().SAPasswordSecret(c.Name)
 	if a.password == "" {
 		var s corev1.Secret
 		if err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: secret}, &s); err != nil {
 			return nil, fmt.Errorf("read the password of sa from Secret %s: %w", secret, err)
 		}
-		a.password = strings.TrimRight(string(s.Data[key]), "\r\n")
+		a.password = textfile.SharedPassword(s.Data[key])
 	}
 	return a, nil
 }

@@ -62,7 +62,9 @@ func withDeclared(own []Problem, v server.View, databases []api.SQLServerDatabas
 		}
 		for _, c := range *d.Conditions {
 			bad := c.Type == api.ConditionDegraded && c.Status == metav1.ConditionTrue || c.Type == api.ConditionMasterKeyReady && c.Status == metav1.ConditionFalse
-			if topic := d.What + " " + d.Name; bad && !hasReason(own, c.Reason) {
+			// Each login has its own Secret, so the server's problem with that reason is another one.
+			flawedPassword := c.Type == api.ConditionReady && c.Reason == api.ReasonInvisibleCharacter
+			if topic := d.What + " " + d.Name; flawedPassword || (bad && !hasReason(own, c.Reason)) {
 				all = append(all, Problem{reasons.Code(c.Reason), c.Reason, topic + ": " + c.Message, []string{self.Name + " explain " + c.Reason}, topic})
 			}
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/passwordflaw"
 )
 
 // Password asks on the terminal for the password of a login, without showing it. variable is where scripts put it instead.
@@ -34,4 +35,13 @@ func Password(s *iostreams.IOStreams, login, variable string) (string, error) {
 		return "", fmt.Errorf("read the password: %w", err)
 	}
 	return typed, nil
+}
+
+// WarnOfPasswordFlaw names invisible characters in a password from a variable or a file, which source names. They are
+// sent as part of the password, because the login may have them.
+func WarnOfPasswordFlaw(s *iostreams.IOStreams, source, password string) {
+	if flaw := passwordflaw.Describe(password); flaw != "" {
+		fmt.Fprintf(s.ErrOut, "%s the password in %s %s, which counts as part of it\n",
+			s.Mark(iostreams.MarkWarn), source, flaw)
+	}
 }

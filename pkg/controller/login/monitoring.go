@@ -1,13 +1,11 @@
 package login
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -23,8 +21,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/leader"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/tasks"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/passwordflaw"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
 )
 
 // Monitoring reconciles spec.monitoringLogin of groups and instances, and writes their condition MonitoringLoginReady. That
@@ -88,6 +88,7 @@ func blocked(format string, args ...any) (metav1.Condition, time.Duration, error
 func (r *Monitoring) check(ctx context.Context, s declared.Server, stored metav1.Condition) (metav1.Condition, time.Duration, error) {
 	spec, version := s.ServerSpec().MonitoringLogin, ""
 	t, failed := ag.LoginTask{Delete: true}, "cannot drop the monitoring login: "
+	var flaw *passwordflaw.Flaw
 	if spec != nil {
 		secret, why, err := r.secret(ctx, s, spec)
 		if err != nil {
@@ -96,7 +97,10 @@ func (r *Monitoring) check(ctx context.Context, s declared.Server, stored metav1
 		if failed = "cannot apply spec.monitoringLogin: "; why != "" {
 			return blocked("%s%s", failed, why)
 		}
-		t, version = ag.LoginTask{Name: spec.Name, Password: ag.Password(trimmed(secret.Data[spec.PasswordSecretRef.Key]))}, secret.ResourceVersion
+		key := spec.PasswordSecretRef.Key
+		t = ag.LoginTask{Name: spec.Name, Password: ag.Password(textfile.SharedPassword(secret.Data[key]))}
+		version = secret.ResourceVersion
+		flaw = passwordflaw.InSecret(s.Key.Namespace, secret.Name, key, secret.Data[key])
 		r.secrets.add(client.ObjectKeyFromObject(s.Object()), seenSecret{secret.Name, version})
 	}
 	unavailable := func(why string) (metav1.Condition, time.Duration, error) {
@@ -129,10 +133,7 @@ func (r *Monitoring) check(ctx context.Context, s declared.Server, stored metav1
 	if silent := a.Login.Silent; len(silent) > 0 {
 		message, again = message+"; "+strings.Join(silent, ", ")+" does not respond, and gets the login later", declared.ForPerson
 	}
-	if ends := invisibleEnds(string(t.Password)); ends != "" {
-		message += "; its password " + ends + ", which they must send too"
-	}
-	return declared.Yes(message), again, nil
+	return readyWith(message, flaw), again, nil
 }
 
 // secret returns the Secret with the password, or why the spec cannot be applied.
@@ -145,10 +146,10 @@ func (r *Monitoring) secret(ctx context.Context, s declared.Server, spec *v1alph
 	if err := r.List(ctx, &ours, client.InNamespace(s.Key.Namespace), client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, "", fmt.Errorf("list the operator's Secrets: %w", err)
 	}
-	password := trimmed(secret.Data[ref.Key])
+	password := textfile.SharedPassword(secret.Data[ref.Key])
 	// A login object may have named the Secret before the server did. Its author then has the password.
 	copied := slices.IndexFunc(ours.Items, func(x corev1.Secret) bool {
-		return x.Annotations[v1alpha1.AnnotationLogin] != "" && bytes.Equal(x.Data[keyPassword], password)
+		return x.Annotations[v1alpha1.AnnotationLogin] != "" && string(x.Data[keyPassword]) == password
 	})
 	switch g := s.Group; {
 	case objectsync.ReservedLogin(spec.Name):
@@ -157,10 +158,12 @@ func (r *Monitoring) secret(ctx context.Context, s declared.Server, spec *v1alph
 		why = "no secondary gets the login while serverObjects.logins is Report. Set that to Sync"
 	case len(password) == 0:
 		why = fmt.Sprintf("there is no Secret %s with the key %s. Create it with the password", ref.Name, ref.Key)
-	case secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy, secret.Labels[v1alpha1.LabelUsable] == v1alpha1.UsableAsAuthority, declared.IsRecoveryKey(password):
+	case secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy, secret.Labels[v1alpha1.LabelUsable] == v1alpha1.UsableAsAuthority, declared.IsRecoveryKey(secret.Data[ref.Key]):
 		why = "Secret " + ref.Name + " belongs to the operator, or holds a certificate authority or a recovery key. Name another one"
-	case !utf8.Valid(password) || bytes.IndexByte(password, 0) >= 0:
-		why = "the password in Secret " + ref.Name + " is not text. Write it again in UTF-8"
+	case !isText(password):
+		flaw := passwordflaw.InSecret(s.Key.Namespace, ref.Name, ref.Key, secret.Data[ref.Key])
+		why = fmt.Sprintf("the password in Secret %s is not text: it %s. "+
+			"The login gets the password when you correct the Secret. %s", ref.Name, flaw.Cause, flaw.Remedy())
 	case copied >= 0:
 		why = fmt.Sprintf("the SQLServerLogin %s has the same password. Put a new one into Secret %s", ours.Items[copied].Annotations[v1alpha1.AnnotationLogin], ref.Name)
 	}

@@ -74,7 +74,8 @@ func (w *watched) says(status metav1.ConditionStatus, text string) {
 	if found := meta.FindStatusCondition(all, v1alpha1.ConditionMonitoringLoginReady); found != nil {
 		c = *found
 	}
-	if c.Status != status || !strings.Contains(c.Message, text) || strings.Contains(c.Message, toolsPassword) || meta.IsStatusConditionTrue(all, v1alpha1.ConditionProblemFound) != (status == "False") {
+	isProblem := status == "False" || c.Reason == "InvisibleCharacter"
+	if c.Status != status || !strings.Contains(c.Message, text) || strings.Contains(c.Message, toolsPassword) || meta.IsStatusConditionTrue(all, v1alpha1.ConditionProblemFound) != isProblem {
 		w.t.Errorf("want %q with %q: %+v", status, text, all)
 	}
 }

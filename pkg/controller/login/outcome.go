@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/tasks"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/passwordflaw"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -123,12 +124,20 @@ func done(r ag.LoginResult, l *v1alpha1.SQLServerLogin, s declared.Server, p pas
 	if g := s.Group; g != nil && g.Spec.ServerObjects != nil && g.Spec.ServerObjects.Logins == v1alpha1.ServerObjectsReport {
 		message = fmt.Sprintf("login %s is on %s only, because serverObjects.logins of %s is Report", l.LoginName(), s.Primary, s.Key.Name)
 	}
-	if ends := invisibleEnds(string(p.wanted)); ends != "" {
-		secret, _, _ := l.PasswordSecret()
-		message += fmt.Sprintf("; its password %s, which clients must send too. If that is not intended, correct Secret %s", ends, secret)
-	}
-	o.ready = declared.Yes(message)
+	o.ready = readyWith(message, p.flaw)
 	return o
+}
+
+// readyWith returns the condition for a login that can be used. flaw is that of its password, or nil.
+func readyWith(message string, flaw *passwordflaw.Flaw) metav1.Condition {
+	if flaw == nil {
+		return declared.Yes(message)
+	}
+
+	ready := declared.Yes(message + "; " + flaw.InUse("the login"))
+	ready.Reason = v1alpha1.ReasonInvisibleCharacter
+
+	return ready
 }
 
 // publishes reports whether to write the password to the connection Secret now. The first write waits until the login is

@@ -2,12 +2,11 @@ package login
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
 	"slices"
-	"unicode"
+	"strings"
 	"unicode/utf8"
 
 	corev1 "k8s.io/api/core/v1"
@@ -20,8 +19,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/connstr"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/passwordflaw"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
 )
 
 // Keys of the Secret with the password.
@@ -39,6 +39,8 @@ const typeBinding corev1.SecretType = "servicebinding.io/sqlserver"
 type passwords struct {
 	wanted  ag.Password
 	earlier []ag.Password
+	// flaw is nil unless wanted has an invisible character.
+	flaw *passwordflaw.Flaw
 	// next is true if wanted is a new password from a rotate request.
 	next bool
 	// version is the resourceVersion of the Secret that holds wanted.
@@ -129,12 +131,14 @@ func (r *Reconciler) passwords(ctx context.Context, l *v1alpha1.SQLServerLogin, 
 	if why := unsharable(l, secret); why != "" {
 		return refuse(v1alpha1.ReasonSecretRefused, "%s", why)
 	}
-	password := trimmed(secret.Data[key])
+	password := textfile.SharedPassword(secret.Data[key])
 	if len(password) == 0 {
 		return refuse(v1alpha1.ReasonSecretKeyMissing, "Secret %s has no key %s with the password of login %s", name, key, l.LoginName())
 	}
-	if !utf8.Valid(password) || bytes.IndexByte(password, 0) >= 0 {
-		return refuse(v1alpha1.ReasonWeakPassword, "the password in the key %s of Secret %s is not text: write it again in UTF-8", key, name)
+	p.flaw = passwordflaw.InSecret(l.Namespace, name, key, secret.Data[key])
+	if !isText(password) {
+		return refuse(v1alpha1.ReasonWeakPassword, "the password in the key %s of Secret %s is not text: it %s. "+
+			"The login gets the password when you correct the Secret. %s", key, name, p.flaw.Cause, p.flaw.Remedy())
 	}
 	if ours {
 		if secret, err = r.begin(ctx, l, secret, request); err != nil {
@@ -145,6 +149,7 @@ func (r *Reconciler) passwords(ctx context.Context, l *v1alpha1.SQLServerLogin, 
 	p.wanted, p.version = ag.Password(password), secret.ResourceVersion
 	if next := secret.Data[keyNext]; ours && len(next) > 0 {
 		p.wanted, p.earlier, p.next, p.from = ag.Password(next), []ag.Password{p.wanted}, true, ""
+		p.flaw = nil
 	}
 	if connection != nil {
 		// The login may still have the password that applications use now.
@@ -323,23 +328,7 @@ func (r *Reconciler) forget(ctx context.Context, l *v1alpha1.SQLServerLogin) err
 	return nil
 }
 
-// trimmed removes one trailing line ending, such as `echo … | kubectl create secret` leaves.
-func trimmed(password []byte) []byte {
-	return bytes.TrimSuffix(bytes.TrimSuffix(password, []byte("\n")), []byte("\r"))
-}
-
-// invisibleEnds names what an editor may have left at the ends of a password, or returns "".
-func invisibleEnds(password string) string {
-	first, _ := utf8.DecodeRuneInString(password)
-	last, _ := utf8.DecodeLastRuneInString(password)
-	names := map[rune]string{'\ufeff': "a byte order mark", ' ': "a space", '\n': "a line end", '\r': "a line end"}
-	var ends []string
-	note := func(where string, r rune) {
-		if r == ' ' || !unicode.IsPrint(r) {
-			ends = append(ends, where+cmp.Or(names[r], "an invisible character"))
-		}
-	}
-	note("begins with ", first)
-	note("ends with ", last)
-	return humanize.Names(ends)
+// isText reports whether a password can be sent to SQL Server and put into a variable.
+func isText(password string) bool {
+	return utf8.ValidString(password) && !strings.ContainsRune(password, 0)
 }

@@ -216,7 +216,7 @@ func TestReconcile_TheSecretCanBeTheEnvironment(t *testing.T) {
 		l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "mine"}, Key: "pw"}
 		l.Spec.Name, l.Spec.Databases[0].Name = odd, odd
 	}))
-	w.wants(w.pass("web"), "True", "AsExpected", "")
+	w.wants(w.pass("web"), "True", "InvisibleCharacter", "begins with a space")
 	all := w.read("web-connection")
 	if all["password"] != printable() || all["username"] != odd || all["database"] != odd {
 		t.Errorf("the Secret has %q", all)
@@ -260,7 +260,11 @@ func TestReconcile_NamesInvisibleEndsOfAPasswordAndKeepsThem(t *testing.T) {
 			l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "mine"}, Key: "pw"}
 		}))
 		l := w.pass("web")
-		w.wants(l, "True", "AsExpected", want)
+		reason := "InvisibleCharacter"
+		if want == "" {
+			reason = "AsExpected"
+		}
+		w.wants(l, "True", reason, want)
 		if message := current(l).Message; strings.Contains(message, "password") != (want != "") || string(w.last().Password) != password {
 			t.Errorf("%q became %q: %s", password, string(w.last().Password), message)
 		}

@@ -20,6 +20,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/secrets"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
 )
 
 // loginLimit is the deadline for finding out which password the servers have.
@@ -60,7 +61,8 @@ func (r *Rotator) Advance(ctx context.Context, sc *scope.Scope, servers []ag.Rep
 		return nil
 	}
 	rotation := progress(secret, shown, sc.Server.Replicas)
-	rotation.WaitingFor = r.without(ctx, sc, rotation.WaitingFor, servers, string(secret.Data[desired.KeyPassword]))
+	current := textfile.SharedPassword(secret.Data[desired.KeyPassword])
+	rotation.WaitingFor = r.without(ctx, sc, rotation.WaitingFor, servers, current)
 	sc.Password.Known, sc.Password.Rotation = true, rotation
 	if len(rotation.WaitingFor) > 0 {
 		return nil

@@ -53,6 +53,8 @@ type Scope struct {
 	// HasPassword is true if a server may already have a password of sa. GenerateSA is true if none has, and the operator must
 	// generate one.
 	HasPassword, GenerateSA bool
+	// SAPasswordFlaw is the message for a password of sa that works only with an invisible character, or "".
+	SAPasswordFlaw string
 	// Password is the state of a rotation of the operator's password.
 	Password PasswordReport
 	// Directory is nil without spec.activeDirectory, and while the resource is paused.

@@ -4,7 +4,6 @@ import (
 	"crypto/rand"
 	"fmt"
 	"math/big"
-	"strings"
 	"unicode"
 	"unicode/utf8"
 )
@@ -15,12 +14,6 @@ const (
 	maxPassword        = 128
 	minPasswordClasses = 3
 )
-
-// trimPassword removes one trailing line ending, such as `echo … | kubectl create secret` leaves. The instance manager does the
-// same.
-func trimPassword(b []byte) string {
-	return strings.TrimSuffix(strings.TrimSuffix(string(b), "\n"), "\r")
-}
 
 // passwordWeakness returns why SQL Server would refuse a password for sa, or "" if it would accept it. The result never quotes
 // the password.

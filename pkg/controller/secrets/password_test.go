@@ -10,6 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
 )
 
 func TestPasswordsAreMeasuredAgainstTheServersPolicy(t *testing.T) {
@@ -27,10 +28,10 @@ func TestPasswordsAreMeasuredAgainstTheServersPolicy(t *testing.T) {
 			t.Errorf("%q: %q, want %q", password, got, want)
 		}
 	}
-	if got := trimPassword([]byte("Abcdefg1\r\n")); got != "Abcdefg1" {
+	if got := textfile.SharedPassword([]byte("Abcdefg1\r\n")); got != "Abcdefg1" {
 		t.Errorf("one line end is not taken away: %q", got)
 	}
-	if got := trimPassword([]byte("Abcdefg1\n\n")); got != "Abcdefg1\n" {
+	if got := textfile.SharedPassword([]byte("Abcdefg1\n\n")); got != "Abcdefg1\n" {
 		t.Errorf("more than one line end was taken away: %q", got)
 	}
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/passwordflaw"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
 )
 
 // CheckSASecret validates the Secret with the password of sa, and records in the scope whether one must be generated. Instance
@@ -51,8 +53,9 @@ func (s *Keeper) CheckSASecret(ctx context.Context, sc *scope.Scope) error {
 
 func checkPasswordSecret(secret *corev1.Secret, key string, sc *scope.Scope) {
 	value, ok := secret.Data[key]
-	why := passwordWeakness(trimPassword(value))
-	if why == "" {
+	why := passwordWeakness(textfile.SharedPassword(value))
+	flaw := passwordflaw.InSecret(secret.Namespace, secret.Name, key, value)
+	if why == "" && flaw == nil {
 		return
 	}
 	sc.Requeue(scope.InputRecheck)
@@ -63,9 +66,16 @@ func checkPasswordSecret(secret *corev1.Secret, key string, sc *scope.Scope) {
 	case !ok:
 		sc.Refuse(v1alpha1.ReasonSecretKeyMissing, fmt.Sprintf(
 			"Secret %s does not have the key %s with the password of sa. Add the key to the Secret, or name another key in spec.saPasswordSecretRef", secret.Name, key))
+	case why == "":
+		sc.SAPasswordFlaw = flaw.InUse("sa")
 	default:
-		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonWeakPassword, Message: fmt.Sprintf(
-			"the password in Secret %s, key %s, does not meet SQL Server's policy: %s. It needs 8 to 128 characters from at least three of these classes: uppercase letters, lowercase letters, digits, symbols", secret.Name, key, why)})
+		message := fmt.Sprintf("the password in Secret %s, key %s, does not meet SQL Server's policy: %s. "+
+			"It needs 8 to 128 characters from at least three of these classes: "+
+			"uppercase letters, lowercase letters, digits, symbols", secret.Name, key, why)
+		if flaw != nil {
+			message += ". It " + flaw.Cause + ". sa gets the password when you correct the Secret. " + flaw.Remedy()
+		}
+		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonWeakPassword, Message: message})
 		// A weak password blocks only the first start. Later, an evicted pod must still be recreated.
 		sc.Fatal = sc.Fatal || !scope.Started(sc.Server)
 	}

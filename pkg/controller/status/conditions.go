@@ -147,6 +147,9 @@ func configured(sc *scope.Scope, err error) Verdict {
 	if err != nil {
 		return no(v1alpha1.ReasonControllerError, scope.ProblemText([]scope.Problem{{Message: err.Error()}}))
 	}
+	if sc.SAPasswordFlaw != "" {
+		return yes(v1alpha1.ReasonInvisibleCharacter, sc.SAPasswordFlaw)
+	}
 	return yes(v1alpha1.ReasonAsExpected, "all objects and settings in the spec are available")
 }
 

@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
 )
 
 // ReadPassword reads a password from a file of a mounted Secret, without one trailing line break. An empty password is an
@@ -22,7 +22,7 @@ func ReadPassword(path string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("read the password: %w", err)
 	}
-	p := strings.TrimSuffix(strings.TrimSuffix(string(b), "\n"), "\r")
+	p := textfile.SharedPassword(b)
 	if p == "" {
 		return "", fmt.Errorf("read the password: %s is empty", path)
 	}

@@ -22,6 +22,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
 )
 
 // credentials are what the API server's Secrets hold for one group: the authority
@@ -142,7 +143,8 @@ func (c *credentials) read(ctx context.Context, key ag.Key, m material) (materia
 	if err != nil {
 		return material{}, err
 	}
-	m.password, m.previous = string(operator.Data["password"]), string(operator.Data[v1alpha1.PreviousPasswordKey])
+	m.password = textfile.SharedPassword(operator.Data["password"])
+	m.previous = textfile.SharedPassword(operator.Data[v1alpha1.PreviousPasswordKey])
 	if m.password == "" {
 		return material{}, fmt.Errorf("secret %s/%s has no key password", key.Namespace, operator.Name)
 	}

@@ -269,6 +269,9 @@ func (o *options) run(ctx context.Context, name string) error {
 		if c, err = o.factory.Client(); err != nil {
 			return err
 		}
+		if err := o.checkSAPassword(ctx, c); err != nil {
+			return err
+		}
 		if err := o.checkBackup(ctx, c); err != nil {
 			return err
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/advice"
@@ -58,7 +59,19 @@ func (o *addOptions) object(ctx context.Context) (seen, want *api.SQLServerLogin
 		}
 	}
 	want.Spec.Databases = grant(want.Spec.Databases, o.databases, o.roles)
-	return seen, want, nil
+	return seen, want, o.checkPassword(ctx, want)
+}
+
+// checkPassword refuses a password with a byte order mark in the Secret that the login uses, or is going to use.
+func (o *addOptions) checkPassword(ctx context.Context, l *api.SQLServerLogin) error {
+	if l.IsWindows() {
+		return nil
+	}
+
+	name, key, _ := l.PasswordSecret()
+	secret := client.ObjectKey{Namespace: o.Namespace, Name: name}
+
+	return connection.CheckPasswordSecret(ctx, o.Client, o.Streams, secret, key)
 }
 
 // grant adds databases, and roles in each of them, to those that are there.

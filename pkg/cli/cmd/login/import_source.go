@@ -75,27 +75,58 @@ func (s *source) check() error {
 	if s.caFile == "" {
 		return nil
 	}
-	pem, err := readText(s.caFile)
-	if s.tls.RootCAs = x509.NewCertPool(); err == nil && !s.tls.RootCAs.AppendCertsFromPEM([]byte(pem)) {
-		err = exit.Errorf(exit.Usage, "export it in Base64", "%s has no certificate in PEM format", s.caFile)
-	}
+	roots, err := readAuthorities(s.caFile)
+	s.tls.RootCAs = roots
 	return err
 }
 
-func readText(path string) (text string, err error) {
-	b, err := os.ReadFile(path)
-	if err == nil {
-		text, err = textfile.Decode(path, b, "")
+func readAuthorities(path string) (*x509.CertPool, error) {
+	content, err := os.ReadFile(path)
+	if err != nil {
+		return nil, exit.With(exit.Usage, "", err)
 	}
-	return text, exit.With(exit.Usage, "", err)
+
+	pem, err := textfile.SecretPEM(content)
+	if err != nil {
+		return nil, exit.Errorf(exit.Usage, "export it in Base64", "%s %v", path, err)
+	}
+
+	roots := x509.NewCertPool()
+	if !roots.AppendCertsFromPEM(pem) {
+		return nil, exit.Errorf(exit.Usage, "export it in Base64", "%s has no certificate in PEM format", path)
+	}
+
+	return roots, nil
+}
+
+// readPasswordFile only warns of what [textfile.SecretLine] refuses, because an old server can have any password.
+func readPasswordFile(streams *iostreams.IOStreams, path string) (string, error) {
+	content, err := os.ReadFile(path)
+	if err != nil {
+		return "", exit.With(exit.Usage, "", err)
+	}
+
+	text, err := textfile.SecretText(content)
+	if err != nil {
+		return "", exit.Errorf(exit.Usage, "", "%s %v", path, err)
+	}
+
+	password := strings.TrimRight(text, "\r\n")
+	if password == "" {
+		fmt.Fprintf(streams.ErrOut, "%s %s is empty\n", streams.Mark(iostreams.MarkWarn), path)
+	}
+
+	ui.WarnOfPasswordFlaw(streams, path, password)
+
+	return password, nil
 }
 
 func (s *source) password(streams *iostreams.IOStreams) (string, error) {
 	if s.passwordFile != "" {
-		text, err := readText(s.passwordFile)
-		return strings.TrimRight(text, "\r\n"), err
+		return readPasswordFile(streams, s.passwordFile)
 	}
 	if v := os.Getenv(sourcePasswordVariable); v != "" {
+		ui.WarnOfPasswordFlaw(streams, sourcePasswordVariable, v)
 		return v, nil
 	}
 	return ui.Password(streams, s.login+" on "+s.from, sourcePasswordVariable)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -19,6 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/loginimport"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
 )
 
 const (
@@ -54,6 +54,7 @@ func (t *target) prepare(ctx context.Context) (err error) {
 	case t.primary == "":
 		return exit.Errorf(exit.Refused, t.Command("status", t.Name, "-w"), "%s has no primary now", t.Name)
 	case t.password != "":
+		ui.WarnOfPasswordFlaw(t.Streams, targetPasswordVariable, t.password)
 	case t.login != "sa":
 		t.password, err = ui.Password(t.Streams, t.login+" on "+t.Name, targetPasswordVariable)
 	default:
@@ -61,7 +62,7 @@ func (t *target) prepare(ctx context.Context) (err error) {
 		if err := t.Client.Get(ctx, client.ObjectKey{Namespace: t.Namespace, Name: secret}, &s); err != nil {
 			return fmt.Errorf("read the password of sa from Secret %s: %w", secret, err)
 		}
-		t.password = strings.TrimRight(string(s.Data[key]), "\r\n")
+		t.password = textfile.SharedPassword(s.Data[key])
 	}
 	return err
 }

@@ -3,7 +3,6 @@ package sql
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -14,6 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
 )
 
 // PasswordVariable is where scripts put the password. It replaces that of sa, too.
@@ -60,6 +60,7 @@ func (o *Options) enableInside() string {
 // login from the terminal.
 func (o *Options) password(ctx context.Context, c client.Client, ns, secret, key string) (string, error) {
 	if v := o.Getenv(PasswordVariable); v != "" {
+		ui.WarnOfPasswordFlaw(o.Streams, PasswordVariable, v)
 		return v, nil
 	}
 	if o.Login == "sa" {
@@ -71,7 +72,7 @@ func (o *Options) password(ctx context.Context, c client.Client, ns, secret, key
 		if !ok {
 			return "", exit.Errorf(exit.NotFound, "", "Secret %s has no key %s", secret, key)
 		}
-		return strings.TrimRight(string(v), "\r\n"), nil
+		return textfile.SharedPassword(v), nil
 	}
 	return ui.Password(o.Streams, o.Login, PasswordVariable)
 }

@@ -44,6 +44,7 @@ var badReasons = map[string]string{
 	"Configured=False": "SecretMissing SecretKeyMissing WeakPassword ImagePullFailed Unschedulable ServerDoesNotStart InvalidSpec InvalidAnnotation " +
 		"ContainerConfigError VolumePending NameTaken PreviousPodEndNotProven CertificateFailed ControllerError ServerHindered VolumeLost PodRefused " +
 		"ObjectMissing ScaleDownNotConfirmed ReplicasReordered FilesOutsideVolumes",
+	"Configured=True":            "InvisibleCharacter",
 	"DatabasesJoined=False":      "OnPrimaryOnly JoinNeedsConsent CopyInTheWay Removed Dropped HistoryUnknown OnAnotherReplica Stranded InitFailed",
 	"DatabasesReady=False":       "DatabasesMissing SeedingFailed InUse NoSpace",
 	"DefinitionOutdated=True":    "DefinitionOutdated",
@@ -53,6 +54,7 @@ var badReasons = map[string]string{
 	"ImageReady=False":           "ImagePullFailed Downgrade NotSQLServer EditionNotInVersion",
 	"LogsBackedUp=False":         "LogBackupMissing",
 	"MonitoringLoginReady=False": "MonitoringLoginBlocked",
+	"MonitoringLoginReady=True":  "InvisibleCharacter",
 	"DirectoryConfigured=False":  "KeytabUnusable",
 	"MoveReady=False":            "MoveBlocked",
 	"PrimaryCutOffFromAPI=True":  "PrimaryCutOffFromAPI",

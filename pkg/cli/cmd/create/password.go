@@ -1,0 +1,20 @@
+package create
+
+import (
+	"cmp"
+	"context"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/connection"
+)
+
+// checkSAPassword refuses a password of sa with a byte order mark. Without --sa-secret, the operator uses a Secret of
+// the default name if there is one.
+func (o *options) checkSAPassword(ctx context.Context, c client.Reader) error {
+	g := &o.group
+	secret := client.ObjectKey{Namespace: g.Namespace, Name: cmp.Or(g.saName(), api.DefaultSAPasswordSecretName(g.Name))}
+
+	return connection.CheckPasswordSecret(ctx, c, o.streams, secret, g.saKey())
+}

@@ -1,0 +1,30 @@
+package status
+
+import (
+	"testing"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+)
+
+func TestProblems_NameTheMarkedPasswordOfALoginBesideThatOfSA(t *testing.T) {
+	t.Parallel()
+
+	marked := func(conditionType, message string) metav1.Condition {
+		return metav1.Condition{Type: conditionType, Status: "True", Reason: "InvisibleCharacter", Message: message}
+	}
+
+	for _, v := range bothKinds() {
+		meta.SetStatusCondition(v.StatusFields().Conditions, marked(api.ConditionConfigured, "sa has a mark"))
+
+		login := &api.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "web"}}
+		login.Spec.ServerRef.Name = v.Meta().Name
+		login.Status.Conditions = []metav1.Condition{marked(api.ConditionReady, "web has a mark")}
+
+		screens := shown(t, v, login)
+		wantOn(t, screens, "sa has a mark", "status", "check")
+		wantOn(t, screens, "web has a mark", "status", "check")
+	}
+}

@@ -1,0 +1,46 @@
+package connection
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/passwordflaw"
+)
+
+// CheckPasswordSecret refuses a password with a byte order mark, and warns of other invisible characters. It accepts a
+// Secret that is missing or that the user may not read, because the operator checks it too.
+func CheckPasswordSecret(
+	ctx context.Context, c client.Reader, streams *iostreams.IOStreams, name client.ObjectKey, key string,
+) error {
+	var secret corev1.Secret
+
+	switch err := c.Get(ctx, name, &secret); {
+	case apierrors.IsNotFound(err), apierrors.IsForbidden(err):
+		return nil
+	case err != nil:
+		return fmt.Errorf("read Secret %s: %w", name.Name, err)
+	}
+
+	flaw := passwordflaw.InSecret(name.Namespace, name.Name, key, secret.Data[key])
+	if flaw == nil {
+		return nil
+	}
+
+	if !flaw.HasMark() {
+		fmt.Fprintf(streams.ErrOut, "%s %s. %s, unless that is intended\n",
+			streams.Mark(iostreams.MarkWarn), flaw.Finding(), flaw.Remedy())
+
+		return nil
+	}
+
+	hint := "remove the mark; a login that already uses this Secret then gets the password without it: " + flaw.Command
+
+	return exit.With(exit.Usage, hint, errors.New(flaw.Finding()+", so it is not the password that a person types"))
+}

@@ -1,0 +1,18 @@
+package status
+
+import (
+	"testing"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+)
+
+func TestConfigured_StaysTrueAndNamesAFlawOfThePassword(t *testing.T) {
+	t.Parallel()
+
+	got := configured(&scope.Scope{SAPasswordFlaw: "it has a mark"}, nil)
+
+	if want := yes(v1alpha1.ReasonInvisibleCharacter, "it has a mark"); got != want {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
