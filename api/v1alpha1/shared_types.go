@@ -96,7 +96,8 @@ type ServerSpec struct {
 	// edition of the key. SQL Server gets a changed key when its pod restarts.
 	// +optional
 	ProductKeySecretRef *SecretKeyRef `json:"productKeySecretRef,omitempty"`
-	// Must be "Y", with the quotes in YAML: you accept Microsoft's license terms for SQL Server.
+	// Must be "Y", with the quotes in YAML: you accept Microsoft's license terms for SQL Server. Without
+	// them, YAML reads Y as true, and the API server answers "must be of type string" or "expected string".
 	// +kubebuilder:validation:Enum=Y
 	AcceptEula string `json:"acceptEula"`
 	// Secret and key with the password of the login sa. If it is not set, the operator creates the Secret

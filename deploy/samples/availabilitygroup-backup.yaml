@@ -6,7 +6,7 @@ metadata:
   name: ledger
   namespace: default
 spec:
-  acceptEula: "Y"
+  acceptEula: "Y"    # keep the quotes: without them, YAML reads Y as true
   replicas: [{}, {}, {}]
   backup:
     store:

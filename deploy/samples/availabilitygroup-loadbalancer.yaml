@@ -9,7 +9,7 @@ metadata:
 spec:
   image: mcr.microsoft.com/mssql/server:2025-CU10-ubuntu-24.04
   edition: Developer
-  acceptEula: "Y"
+  acceptEula: "Y"    # keep the quotes: without them, YAML reads Y as true
   replicas:
     - readableSecondary: true
     - readableSecondary: true

@@ -6,7 +6,7 @@ kind: SQLServerAvailabilityGroup
 metadata:
   name: sales
 spec:
-  acceptEula: "Y"
+  acceptEula: "Y"    # keep the quotes: without them, YAML reads Y as true
   replicas: [{}, {}, {readableSecondary: true}]
   resources: {limits: {memory: 4Gi}}
   databases:

@@ -8,7 +8,7 @@ metadata:
 spec:
   image: mcr.microsoft.com/mssql/server:2025-CU10-ubuntu-24.04    # a fixed cumulative update: a new pod runs the same build
   edition: Developer
-  acceptEula: "Y"
+  acceptEula: "Y"    # keep the quotes: without them, YAML reads Y as true
   saPasswordSecretRef:
     name: mssql-secret
     key: SA_PASSWORD
