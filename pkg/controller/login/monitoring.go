@@ -158,7 +158,9 @@ func (r *Monitoring) secret(ctx context.Context, s declared.Server, spec *v1alph
 		why = "no secondary gets the login while serverObjects.logins is Report. Set that to Sync"
 	case len(password) == 0:
 		why = fmt.Sprintf("there is no Secret %s with the key %s. Create it with the password", ref.Name, ref.Key)
-	case secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy, secret.Labels[v1alpha1.LabelUsable] == v1alpha1.UsableAsAuthority, declared.IsRecoveryKey(secret.Data[ref.Key]):
+	case secret.Labels[v1alpha1.LabelManagedBy] == v1alpha1.ManagedBy,
+		secret.Labels[v1alpha1.LabelUsable] == v1alpha1.UsableAsAuthority,
+		declared.IsRecoveryKey(secret.Data[ref.Key]):
 		why = "Secret " + ref.Name + " belongs to the operator, or holds a certificate authority or a recovery key. Name another one"
 	case !isText(password):
 		flaw := passwordflaw.InSecret(s.Key.Namespace, ref.Name, ref.Key, secret.Data[ref.Key])
