@@ -59,8 +59,9 @@ spec:
             description: Desired state of the instance.
             properties:
               acceptEula:
-                description: 'Must be "Y", with the quotes in YAML: you accept Microsoft''s
-                  license terms for SQL Server.'
+                description: |-
+                  Must be "Y", with the quotes in YAML: you accept Microsoft's license terms for SQL Server. Without
+                  them, YAML reads Y as true, and the API server answers "must be of type string" or "expected string".
                 enum:
                 - "Y"
                 type: string
