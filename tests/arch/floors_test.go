@@ -10,7 +10,7 @@ import (
 // no floor of their own. A package imports what lies on its own floor and below.
 var floors = [][]string{
 	{"api", "pkg/advice", "pkg/directory", "pkg/humanize", "pkg/jsonmerge", "pkg/reasons", "pkg/server", "pkg/textfile", "pkg/version", "pkg/sql/ag", "pkg/backup/vocabulary"},
-	{"pkg/sql/decide", "pkg/sql/lease", "pkg/sql/objectsync", "pkg/sql/repair", "pkg/sql/rotation", "pkg/sql/scaling", "pkg/sql/tsql", "pkg/backup", "pkg/managerapi", "pkg/manifests"},
+	{"pkg/sql/decide", "pkg/sql/lease", "pkg/sql/objectsync", "pkg/sql/repair", "pkg/sql/rotation", "pkg/sql/scaling", "pkg/sql/tsql", "pkg/backup", "pkg/certfile", "pkg/managerapi", "pkg/manifests"},
 	{"pkg/sql"},
 	{"pkg/instance"},
 	{"pkg/controller"},

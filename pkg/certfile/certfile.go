@@ -1,0 +1,124 @@
+// Package certfile reads a certificate for TDE or encrypted backups, its private key and their password, as people
+// save them. The result is what SQL Server takes: a certificate in DER and a key in PVK.
+//
+// An error names the cause and the conversion, and never quotes the content.
+package certfile
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
+)
+
+// The keys of a Secret with a certificate.
+const (
+	certificateKey = "certificate"
+	privateKeyKey  = "privateKey"
+	passwordKey    = "password"
+)
+
+var (
+	errSwapped = errors.New("the keys certificate and privateKey are swapped: " +
+		"certificate takes the .cer file, and privateKey the .pvk file")
+	errOtherKey = errors.New("the key privateKey belongs to another certificate: " +
+		"take both files from the same BACKUP CERTIFICATE")
+	errPaddedPassword = errors.New("the key password has blanks or quotes around the password: " +
+		"remove them, because the private key opens only without them")
+)
+
+// NewCertificateTask reads the data of a Secret with the keys certificate, privateKey and password.
+//
+// A password that does not open the private key here is left to SQL Server, whose encryption of keys is not
+// documented for every version and character.
+func NewCertificateTask(data map[string][]byte) (ag.CertificateTask, error) {
+	for _, name := range []string{certificateKey, privateKeyKey, passwordKey} {
+		if len(data[name]) == 0 {
+			return ag.CertificateTask{}, fmt.Errorf("it must have the keys %s, %s and %s, and %s is missing or empty",
+				certificateKey, privateKeyKey, passwordKey, name)
+		}
+	}
+
+	certificateFile := recognize(data[certificateKey])
+	keyFile := recognize(data[privateKeyKey])
+	if err := checkFormats(certificateFile, keyFile); err != nil {
+		return ag.CertificateTask{}, err
+	}
+
+	password, err := readPassword(data[passwordKey], keyFile.key)
+	if err != nil {
+		return ag.CertificateTask{}, err
+	}
+
+	certificate, err := chooseCertificate(certificateFile.certificates, keyFile.key.modulus(password))
+	if err != nil {
+		return ag.CertificateTask{}, err
+	}
+
+	return ag.CertificateTask{Certificate: certificate, PrivateKey: keyFile.key, Password: ag.Password(password)}, nil
+}
+
+func checkFormats(certificateFile, keyFile file) error {
+	hasCertificate := len(certificateFile.certificates) > 0
+
+	switch {
+	case certificateFile.key != nil && len(keyFile.certificates) > 0:
+		return errSwapped
+	case !hasCertificate:
+		return fmt.Errorf("the key %s %w", certificateKey, certificateFile.whyNoCertificate())
+	case keyFile.key == nil:
+		return fmt.Errorf("the key %s %w", privateKeyKey, keyFile.whyNoKey())
+	}
+
+	return nil
+}
+
+func readPassword(content []byte, key pvk) (string, error) {
+	// What opens the key is the password, even if it has a tab.
+	if verbatim := strings.TrimRight(string(content), "\r\n"); key.opensWith(verbatim) {
+		return verbatim, nil
+	}
+
+	password, err := textfile.SecretLine(content)
+	if err != nil {
+		return "", fmt.Errorf("the key %s %w", passwordKey, err)
+	}
+
+	if !key.opensWith(password) && key.opensWith(withoutPadding(password)) {
+		return "", errPaddedPassword
+	}
+
+	return password, nil
+}
+
+// chooseCertificate returns the certificate of the key, wherever it stands in a chain. Without the key's modulus it
+// returns the first.
+func chooseCertificate(certificates [][]byte, modulus []byte) ([]byte, error) {
+	i := slices.IndexFunc(certificates, func(der []byte) bool { return bytes.Contains(der, modulus) })
+	if i < 0 {
+		return nil, errOtherKey
+	}
+
+	return certificates[i], nil
+}
+
+// PasswordHint returns a clause to add to SQL Server's refusal of a private key, or "".
+func PasswordHint(password ag.Password) string {
+	if withoutPadding(string(password)) == string(password) {
+		return ""
+	}
+
+	return "; the password begins or ends with a blank or a quote, as echo on Windows writes it: " +
+		"remove that unless it is part of the password"
+}
+
+func withoutPadding(password string) string {
+	return strings.TrimFunc(password, func(r rune) bool {
+		return unicode.IsSpace(r) || unicode.Is(unicode.Quotation_Mark, r)
+	})
+}

@@ -1,0 +1,76 @@
+package certfile
+
+import (
+	"bytes"
+	"crypto/rc4"  //nolint:gosec // the format prescribes it
+	"crypto/sha1" //nolint:gosec // the format prescribes it
+	"encoding/binary"
+	"slices"
+)
+
+// pvk is a private key as BACKUP CERTIFICATE writes it: a header, a salt, and a PRIVATEKEYBLOB of CryptoAPI. After its
+// own header, the blob is encrypted with RC4 under the SHA-1 of salt and password.
+type pvk []byte
+
+const (
+	pvkMagic       = "\x1e\xf1\xb5\xb0"
+	pvkHeaderBytes = 24
+	saltLengthAt   = 16
+	blobLengthAt   = 20
+
+	blobHeaderBytes = 8
+	rc4KeyBytes     = 16
+
+	// An RSA key begins with its magic, its size in bits and its exponent. The modulus follows.
+	rsaMagic       = "RSA2"
+	rsaBitsAt      = 4
+	rsaHeaderBytes = 12
+)
+
+func isPVK(content []byte) bool { return bytes.HasPrefix(content, []byte(pvkMagic)) }
+
+func numberAt(content []byte, offset int) int64 {
+	return int64(binary.LittleEndian.Uint32(content[offset:]))
+}
+
+// isWhole must hold before another method is called.
+func (k pvk) isWhole() bool {
+	if len(k) < pvkHeaderBytes {
+		return false
+	}
+
+	blobBytes := numberAt(k, blobLengthAt)
+
+	return blobBytes > blobHeaderBytes && int64(len(k)) >= pvkHeaderBytes+numberAt(k, saltLengthAt)+blobBytes
+}
+
+func (k pvk) opensWith(password string) bool { return k.modulus(password) != nil }
+
+// modulus returns the public part of an encrypted RSA key, as a certificate has it. It returns nil unless the password
+// opens such a key.
+func (k pvk) modulus(password string) []byte {
+	blobAt := pvkHeaderBytes + numberAt(k, saltLengthAt)
+	digest := sha1.Sum(slices.Concat(k[pvkHeaderBytes:blobAt], []byte(password))) //nolint:gosec // see the import
+
+	cipher, err := rc4.NewCipher(digest[:rc4KeyBytes]) //nolint:gosec // see the import
+	if err != nil {
+		return nil
+	}
+
+	key := bytes.Clone(k[blobAt+blobHeaderBytes:])
+	cipher.XORKeyStream(key, key)
+
+	if len(key) < rsaHeaderBytes || !bytes.HasPrefix(key, []byte(rsaMagic)) {
+		return nil
+	}
+
+	end := rsaHeaderBytes + numberAt(key, rsaBitsAt)/8
+	if end > int64(len(key)) {
+		return nil
+	}
+
+	modulus := key[rsaHeaderBytes:end]
+	slices.Reverse(modulus)
+
+	return modulus
+}
