@@ -1,6 +1,10 @@
 package v1alpha1
 
-import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+import (
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
 
 // LabelUsable must be "true" on a Secret that the spec of a database names. Otherwise anyone who may
 // write a SQLServerDatabase could use any Secret of the namespace through the operator.
@@ -67,6 +71,12 @@ type DatabaseImportFrom struct {
 	// writes them. It must have the label kubectl-mssql.io/usable: "true". The certificate is installed on every replica.
 	// +optional
 	CertificateSecretRef *SecretReference `json:"certificateSecretRef,omitempty"`
+	// Further Secrets like that of certificateSecretRef, for backups that need several certificates, as after a rotation.
+	// The list can be changed while the import runs, which then continues with what it has restored.
+	// +optional
+	// +kubebuilder:validation:MaxItems=32
+	// +listType=atomic
+	AdditionalCertificateSecretRefs []SecretReference `json:"additionalCertificateSecretRefs,omitempty"`
 }
 
 // ImportUpload has no fields.
@@ -117,6 +127,8 @@ const (
 	ReasonImporting        = "Importing"
 	ReasonImportBlocked    = "ImportBlocked"
 	ReasonImportFailed     = "ImportFailed"
+	// ReasonImportNeedsCertificate means that an import has begun, and its next backup needs another certificate.
+	ReasonImportNeedsCertificate = "ImportNeedsCertificate"
 	// ReasonFollowing: the copy has every backup in the source. ReasonImportGap: the source has newer ones that it cannot take.
 	ReasonFollowing = "Following"
 	ReasonImportGap = "ImportGap"
@@ -186,6 +198,22 @@ func (f *DatabaseImportFrom) CertificateSecret() string {
 		return ""
 	}
 	return f.CertificateSecretRef.Name
+}
+
+// CertificateSecrets returns the names in certificateSecretRef and additionalCertificateSecretRefs, each once.
+func (f *DatabaseImportFrom) CertificateSecrets() []string {
+	var names []string
+	if f.CertificateSecretRef != nil {
+		names = append(names, f.CertificateSecretRef.Name)
+	}
+
+	for _, ref := range f.AdditionalCertificateSecretRefs {
+		if !slices.Contains(names, ref.Name) {
+			names = append(names, ref.Name)
+		}
+	}
+
+	return names
 }
 
 // Import returns the status of the newest restore if that is an import, and otherwise nil.

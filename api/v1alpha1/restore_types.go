@@ -43,6 +43,8 @@ const (
 	ReasonRestoreBlocked = "RestoreBlocked"
 	ReasonRestoreFailed  = "RestoreFailed"
 	ReasonDatabaseExists = "DatabaseExists"
+	// ReasonRestoreStalled means that a restore, an import or a replacement keeps failing, and is tried again.
+	ReasonRestoreStalled = "RestoreStalled"
 )
 
 // Reasons of the events about a restore.

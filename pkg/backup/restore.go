@@ -31,6 +31,8 @@ type Obstacle struct {
 	After  time.Time `json:"after,omitzero"`
 	// RenamedTo is the name under which the backups of the requested moment can be.
 	RenamedTo string `json:"renamedTo,omitempty"`
+	// Thumbprint is that of the missing certificate, for ObstacleCertificate. Older instance managers leave it empty.
+	Thumbprint string `json:"thumbprint,omitempty"`
 	// Volume is the kind of a volume that is too small, if the spec lets it grow enough. Its file system needs the size GrowsTo.
 	Volume  string `json:"-"`
 	GrowsTo int64  `json:"-"`
@@ -133,4 +135,13 @@ type RestoreReport struct {
 	Import *ImportReport `json:"import,omitempty"`
 	// Obstacles are set if the restore was refused before its first byte.
 	Obstacles []Obstacle `json:"obstacles,omitempty"`
+	// Stall is set while a running restore keeps failing.
+	Stall *Stall `json:"stall,omitempty"`
+}
+
+// Stall is a failure that has lasted, or that only a person can end. The restore keeps trying.
+type Stall struct {
+	// Message has the cause, and the remedy if one is known.
+	Message          string `json:"message"`
+	NeedsCertificate bool   `json:"needsCertificate,omitempty"`
 }

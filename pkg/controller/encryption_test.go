@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/certfiles"
 )
 
 // encryptionLab has instance managers that report what the test tells them to.
@@ -166,8 +167,14 @@ func TestEncryption_WithTheUsersCertificate(t *testing.T) {
 		return ag.TaskAnswer{State: ag.TaskDone}, nil
 	})
 	put := func(certificate, password string) string {
-		l.patch(t, l.secret(t, l.ns, "tde"), `{"stringData":{"certificate":"`+certificate+`","privateKey":"private-key","password":"`+password+`\n"}}`)
-		return ag.CertificateTask{Certificate: []byte(certificate)}.Thumbprint()
+		data := certfiles.SecretData(t, certificate)
+		data[v1alpha1.ImportPasswordKey] = []byte(password + "\n")
+		patch, err := json.Marshal(map[string]any{"data": data})
+		if err != nil {
+			t.Fatal(err)
+		}
+		l.patch(t, l.secret(t, l.ns, "tde"), string(patch))
+		return ag.CertificateTask{Certificate: data[v1alpha1.ImportCertificateKey]}.Thumbprint()
 	}
 	l.change(`{"spec":{"encryption":{"databases":["app"],"certificateSecretRef":{"name":"tde"}}}}`)
 	l.is("", v1alpha1.ReasonEncryptionBlocked, "it does not exist")
@@ -182,6 +189,8 @@ func TestEncryption_WithTheUsersCertificate(t *testing.T) {
 	l.is(first, v1alpha1.ReasonEncryptionBlocked, "the password does not fit")
 	put("first", "right-password")
 	l.is(first, v1alpha1.ReasonAsExpected, "")
+	put("second", `"right-password"`)
+	l.is(first, v1alpha1.ReasonEncryptionBlocked, "blanks or quotes around the password")
 	put("second", "wrong-password")
 	l.is(first, v1alpha1.ReasonEncryptionBlocked, "the password does not fit")
 	second := put("second", "right-password")
@@ -189,7 +198,7 @@ func TestEncryption_WithTheUsersCertificate(t *testing.T) {
 
 	// TDE ignores the expiry, and BACKUP does not.
 	l.expires = time.Now().Add(-time.Hour)
-	expired := put("expired", "right-password")
+	expired := put("ca", "right-password")
 	l.is(expired, v1alpha1.ReasonAsExpected, "")
 	l.change(withStore)
 	l.is(expired, v1alpha1.ReasonRecoveryKeyNotSaved, "")
@@ -197,8 +206,9 @@ func TestEncryption_WithTheUsersCertificate(t *testing.T) {
 	l.change(`{"spec":{"backup":{"encryption":true}}}`)
 	l.is(expired, v1alpha1.ReasonEncryptionBlocked, "is valid only until")
 	status, err := json.Marshal(l.group(t, l.ns, "shop").Status)
+	const pvkInBase64 = "HvG1s"
 	shown := string(status) + strings.Join(l.events.all(), "")
-	if p := l.policy(); p.Encryptor != "" || err != nil || strings.Contains(shown, "-password") || strings.Contains(shown, "private-key") {
+	if p := l.policy(); p.Encryptor != "" || err != nil || strings.Contains(shown, "-password") || strings.Contains(shown, pvkInBase64) {
 		t.Errorf("backups use %q; status and events: %s (%v)", p.Encryptor, shown, err)
 	}
 }

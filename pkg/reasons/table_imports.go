@@ -1,9 +1,11 @@
 package reasons
 
-// imports: creating a database from the backup files of another server. Codes from 3550 to 3559.
+// imports: creating a database from the backup files of another server. Codes from 3550 to 3559, and 3740 to 3749.
 func imports() []Entry {
 	const status = "See status.restore: kubectl get sqldb OBJECT -o yaml"
 	const cancel = "To cancel the import, delete the object or remove its spec.importFrom. The unfinished database is dropped."
+	const addCertificate = "For a missing certificate, export it with BACKUP CERTIFICATE, and put it into a Secret with the label kubectl-mssql.io/usable=true. " +
+		"Then run the import command again with one more --certificate-secret, or add the Secret to spec.importFrom.additionalCertificateSecretRefs."
 	return []Entry{
 		{
 			"MSSQL3550", "WaitingForUpload", "An import waits for its files",
@@ -21,7 +23,21 @@ func imports() []Entry {
 			"MSSQL3552", "ImportBlocked", "An import cannot start",
 			"The checks before an import have found obstacles, such as a missing file, a newer version, a missing certificate or too little space. The message names all of them. Nothing was created, and the operator checks again twice a minute.",
 			[]string{"See the files that are left out, in status.restore.import.leftOut: kubectl get sqldb OBJECT -o yaml"},
-			[]string{"Correct the files in the source. The import then starts by itself.", "To change spec.importFrom, remove it, and add it again."},
+			[]string{"Correct the files in the source. The import then starts by itself.", addCertificate, "To change the rest of spec.importFrom, remove it, and add it again."},
+		},
+		{
+			"MSSQL3740", "RestoreStalled", "A restore or an import keeps failing",
+			"A restore, an import or a replacement has started, and cannot continue for at least a minute. The message has the last error. " +
+				"The database keeps what is restored, and the instance manager tries again until it succeeds or is canceled.",
+			[]string{status, "kubectl mssql logs NAME"},
+			[]string{"Correct what the message names, such as the access to the store. The restore then continues by itself, within five minutes."},
+		},
+		{
+			"MSSQL3741", "ImportNeedsCertificate", "An import needs another certificate",
+			"The next backup is encrypted with a certificate that the server lacks (Msg 33111), usually because the source has rotated its TDE certificate. " +
+				"The message names the file and the thumbprint. The database keeps what is restored, and uploaded files stay.",
+			[]string{"On the source, find the certificate: SELECT name, thumbprint FROM master.sys.certificates"},
+			[]string{addCertificate, cancel},
 		},
 		{
 			"MSSQL3553", "ImportFailed", "An import has failed",
@@ -39,7 +55,7 @@ func imports() []Entry {
 			"MSSQL3555", "ImportGap", "An imported database cannot follow its source",
 			"The source has newer backups that the database cannot take, or it cannot be read. Usually another job has taken a log backup to another place, or a file is still being copied. The database keeps what it has.",
 			[]string{status, "On the source, look for other backup jobs in msdb.dbo.backupset."},
-			[]string{"Copy the missing file to the store, or take a differential backup and copy that.", "Stop other jobs that take log backups of the database."},
+			[]string{"Copy the missing file to the store, or take a differential backup and copy that.", "Stop other jobs that take log backups of the database.", addCertificate},
 		},
 		{
 			"MSSQL3556", "WaitingForLastBackup", "A cutover waits for the last backup of the source",

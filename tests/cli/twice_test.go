@@ -16,7 +16,7 @@ import (
 const (
 	// counted flags carry input, and use every value.
 	counted = `input-file, query, variable, init, patch, role, without, backup-exclude, encrypt-databases, restore-database, image-pull-secret, watch-namespaces,
-		node-selector, tolerations, preferred-primary, as-group, as-user-extra, create ag --database, login add --database`
+		certificate-secret, node-selector, tolerations, preferred-primary, as-group, as-user-extra, create ag --database, login add --database`
 	// single flags carry input of which the verb can use only one, and refuse a second. See arguments.Once.
 	single = `ca-file, source-ca-file, password-file, recovery-key-file, from, source, source-url, path, archive, restore-from, restore-archive, restore-server,
 		name, keep-until, backup, restore-backup,
@@ -24,7 +24,7 @@ const (
 	// settings carry no input. The last value wins, so that a command line can override an alias.
 	settings = `as, as-uid, cache-dir, certificate-authority, client-certificate, client-key, cluster, context, kubeconfig, namespace, proxy-url, request-timeout, server,
 		tls-server-name, token, user, color, output, template, confirm, dry-run, reason, operator-namespace, encoding, replica, login, target-login, to,
-		allow-data-loss, new-name, certificate-secret, cpu, cpu-limit, memory, file, dir, record, level, log-level, until, for, at, profile, durability,
+		allow-data-loss, new-name, cpu, cpu-limit, memory, file, dir, record, level, log-level, until, for, at, profile, durability,
 		image, image-pull-policy, registry, edition, sa-secret, storage, storage-class, max-storage, log-storage, log-storage-class, max-log-storage,
 		tempdb-storage, tempdb-storage-class, max-tempdb-storage, backup-storage, backup-storage-class, max-backup-storage,
 		store, endpoint, region, addressing-style, backup-store, backup-endpoint, backup-region, backup-addressing-style, backup-mode, backup-secret,

@@ -57,12 +57,16 @@ type Header struct {
 // obstacle is that of a file with a problem.
 func (f *File) obstacle(remedy string) []backup.Obstacle {
 	if f.Locked != "" {
-		return obstacle(backup.ObstacleCertificate, certificateRemedy, "%s %s", f.Name, f.Problem)
+		locked := obstacle(backup.ObstacleCertificate, CertificateRemedy, "%s %s", f.Name, f.Problem)
+		locked[0].Thumbprint = f.Locked
+		return locked
 	}
 	return obstacle(backup.ObstacleFile, remedy, "%s %s", f.Name, f.Problem)
 }
 
-const certificateRemedy = "export it on the source with BACKUP CERTIFICATE, put it into a Secret, and import with importFrom.certificateSecretRef"
+// CertificateRemedy says how an import gets a certificate, also one that is running.
+const CertificateRemedy = "export that certificate on the source with BACKUP CERTIFICATE, put it into a Secret, " +
+	"and add that Secret with importFrom.additionalCertificateSecretRefs"
 
 // A file is cut short if it lacks more than this of what its headers state. The stated size is not exact.
 const (

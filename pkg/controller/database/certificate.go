@@ -7,38 +7,84 @@ import (
 	"fmt"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/certfile"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// installCertificate gives replicas the certificate of importFrom.certificateSecretRef, if there is one. It returns a sentence for
-// each that may lack it. An error is one of the API server.
-func (r *Reconciler) installCertificate(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server, replicas []string) (faults []string, _ error) {
-	if db.Spec.ImportFrom == nil || db.Spec.ImportFrom.CertificateSecretRef == nil {
-		return nil, nil
+// installation is the result of giving replicas the certificates of an import.
+type installation struct {
+	// thumbprints are those of the certificates that all these replicas have.
+	thumbprints []string
+	// faults has a sentence for each Secret that cannot be used, and for each replica that may lack a certificate.
+	faults []string
+}
+
+// installCertificates gives replicas the certificates that importFrom names. An error is one of the API server.
+func (r *Reconciler) installCertificates(
+	ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server, replicas []string,
+) (installation, error) {
+	var result installation
+	if db.Spec.ImportFrom == nil {
+		return result, nil
 	}
-	name := db.Spec.ImportFrom.CertificateSecret()
-	data, why, err := declared.UsableSecret(ctx, r.Client, r.Live, db.Namespace, name, v1alpha1.ImportCertificateKey, v1alpha1.ImportPrivateKeyKey, v1alpha1.ImportPasswordKey)
-	if err != nil {
-		return nil, err
-	}
-	t, whole := ag.NewCertificateTask(data[v1alpha1.ImportCertificateKey], data[v1alpha1.ImportPrivateKeyKey], data[v1alpha1.ImportPasswordKey])
-	if why == "" && !whole {
-		why = fmt.Sprintf("Secret %s must have the keys %s, %s and %s", name, v1alpha1.ImportCertificateKey, v1alpha1.ImportPrivateKeyKey, v1alpha1.ImportPasswordKey)
-	}
-	if why != "" {
-		return []string{"importFrom.certificateSecretRef: " + why}, nil
-	}
-	for _, replica := range replicas {
-		there, err := s.On(ctx, r.Client, replica)
+
+	for _, secret := range db.Spec.ImportFrom.CertificateSecrets() {
+		task, why, err := r.readCertificate(ctx, db.Namespace, secret)
 		if err != nil {
-			return nil, err
+			return result, err
 		}
-		if err := r.sendCertificate(ctx, db, there, t); err != nil {
-			faults = append(faults, fmt.Sprintf("cannot install the certificate of Secret %s on %s: %v", name, replica, err))
+
+		if why != "" {
+			result.faults = append(result.faults, fieldOfSecret(db.Spec.ImportFrom, secret)+": "+why)
+			continue
+		}
+
+		faultsBefore := len(result.faults)
+		for _, replica := range replicas {
+			there, err := s.On(ctx, r.Client, replica)
+			if err != nil {
+				return result, err
+			}
+
+			if err := r.sendCertificate(ctx, db, there, task); err != nil {
+				fault := fmt.Sprintf("cannot install the certificate of Secret %s on %s: %v", secret, replica, err)
+				result.faults = append(result.faults, fault)
+			}
+		}
+
+		if len(result.faults) == faultsBefore {
+			result.thumbprints = append(result.thumbprints, task.Thumbprint())
 		}
 	}
-	return faults, nil
+
+	return result, nil
+}
+
+// readCertificate returns the task for a Secret, or why there is none. An error is one of the API server.
+func (r *Reconciler) readCertificate(
+	ctx context.Context, namespace, secret string,
+) (_ ag.CertificateTask, why string, _ error) {
+	data, why, err := declared.UsableSecret(ctx, r.Client, r.Live, namespace, secret,
+		v1alpha1.ImportCertificateKey, v1alpha1.ImportPrivateKeyKey, v1alpha1.ImportPasswordKey)
+	if err != nil || why != "" {
+		return ag.CertificateTask{}, why, err
+	}
+
+	task, fault := certfile.NewCertificateTask(data)
+	if fault != nil {
+		why = fmt.Sprintf("cannot use Secret %s: %v", secret, fault)
+	}
+
+	return task, why, nil
+}
+
+func fieldOfSecret(from *v1alpha1.DatabaseImportFrom, secret string) string {
+	if secret == from.CertificateSecret() {
+		return "importFrom.certificateSecretRef"
+	}
+
+	return "importFrom.additionalCertificateSecretRefs"
 }
 
 func (r *Reconciler) sendCertificate(ctx context.Context, db *v1alpha1.SQLServerDatabase, there declared.Server, t ag.CertificateTask) error {
@@ -52,17 +98,17 @@ func (r *Reconciler) sendCertificate(ctx context.Context, db *v1alpha1.SQLServer
 	return err
 }
 
-// spreadCertificate keeps the certificate of a finished import on every replica, also on those that are added later. It returns
+// spreadCertificate keeps the certificates of a finished import on every replica, also on those that are added later. It returns
 // differences.
 func (r *Reconciler) spreadCertificate(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server) []string {
 	if !wasImported(db) || s.Group == nil {
 		return nil
 	}
-	faults, err := r.installCertificate(ctx, db, s, dataReplicas(s.Group))
+	installed, err := r.installCertificates(ctx, db, s, dataReplicas(s.Group))
 	if err != nil {
 		return []string{"whether every replica has the certificate of the import is unknown: " + err.Error()}
 	}
-	return faults
+	return installed.faults
 }
 
 func dataReplicas(g *v1alpha1.SQLServerAvailabilityGroup) (names []string) {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -49,8 +50,12 @@ func (r *Reconciler) pursueImport(ctx context.Context, p pursuit, there declared
 	if c.request == nil {
 		r.clearFormer(ctx, p, t)
 	}
+	var certificateFaults []string
 	if !t.Cancel {
 		err := r.prepareImport(ctx, p, &t)
+		if err == nil {
+			certificateFaults, err = r.certifyImport(ctx, p, t.Import)
+		}
 		if fault, is := errors.AsType[backups.SpecError](err); is {
 			return c.answer(p.blocked(string(fault)), nil), nil
 		} else if err != nil {
@@ -68,7 +73,11 @@ func (r *Reconciler) pursueImport(ctx context.Context, p pursuit, there declared
 	if err == nil && a.State == ag.TaskRunning && !t.Cancel {
 		o = p.importing(o, report)
 	}
-	return c.answer(o, report), nil
+	o = c.answer(o, report)
+	if len(certificateFaults) > 0 && p.status.Phase == v1alpha1.RestoreRunning {
+		o.ready.Message += "\n" + strings.Join(certificateFaults, "\n")
+	}
+	return o, nil
 }
 
 // prepareImport completes the task. An error is a [backups.SpecError], unless the API server has failed.
@@ -88,15 +97,29 @@ func (r *Reconciler) prepareImport(ctx context.Context, p pursuit, t *ag.Restore
 		}
 		t.Source.Store, t.Source.Credentials = &credentials.For, &credentials
 	}
-	if stage := p.status.Import.Stage; stage != "" && stage != v1alpha1.ImportBlocked {
-		return nil
+	return nil
+}
+
+// certifyImport gives the certificates to the replica of an import. The other replicas need them only when the database
+// joins. It runs in each pass, so that a Secret that is added or corrected takes effect.
+//
+// Before the import has begun, a fault is a [backups.SpecError]. Later it is only returned, because the import may not
+// need that Secret any more.
+func (r *Reconciler) certifyImport(ctx context.Context, p pursuit, t *ag.ImportTask) (faults []string, _ error) {
+	installed, err := r.installCertificates(ctx, p.db, p.server, []string{p.status.Replica})
+	if err != nil {
+		return nil, err
 	}
-	// The other replicas need the certificate only when the database joins.
-	faults, err := r.installCertificate(ctx, p.db, p.server, []string{p.status.Replica})
-	if len(faults) > 0 {
-		return backups.SpecError(faults[0])
+
+	stage := p.status.Import.Stage
+	hasBegun := stage != "" && stage != v1alpha1.ImportBlocked
+	if !hasBegun && len(installed.faults) > 0 {
+		return nil, backups.SpecError(strings.Join(installed.faults, "\n"))
 	}
-	return err
+
+	t.Certificates = installed.thumbprints
+
+	return installed.faults, nil
 }
 
 // clearFormer removes the unfinished copy from a replica that did not respond when the import left it.

@@ -13,6 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared/declaredtest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/certfiles"
 )
 
 func importAnswer(state ag.TaskState, report backup.ImportReport) ag.TaskAnswer {
@@ -122,7 +123,7 @@ func TestImport_CertificateNeedsTheLabel_AndReachesEveryReplica(t *testing.T) {
 	i := newImporting(t, v1alpha1.DatabaseImportFrom{Source: "old", CertificateSecretRef: &v1alpha1.SecretReference{Name: "tde"}})
 	secret := &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: declaredtest.Namespace, Name: "tde"},
-		Data:       map[string][]byte{"certificate": {1}, "privateKey": {2}, "password": []byte("word\n")},
+		Data:       certfiles.SecretData(t, "first"),
 	}
 	i.must(i.Create(t.Context(), secret))
 	i.wants(i.pass("orders"), "False", "ImportBlocked", "kubectl label secret tde -n data kubectl-mssql.io/usable=true")
@@ -133,7 +134,7 @@ func TestImport_CertificateNeedsTheLabel_AndReachesEveryReplica(t *testing.T) {
 	i.must(i.Update(t.Context(), secret))
 	i.answer(importAnswer(ag.TaskDone, backup.ImportReport{}))
 	d := i.pass("orders")
-	if i.certified["demo-0"].Password != "word" || i.certified["demo-1"].Password != "word" ||
+	if i.certified["demo-0"].Password != certfiles.Password || i.certified["demo-1"].Password != certfiles.Password ||
 		len(d.Status.Differences) != 1 || !strings.Contains(d.Status.Differences[0], "on demo-2") {
 		t.Errorf("%d replicas have it; differences %q", len(i.certified), d.Status.Differences)
 	}

@@ -137,6 +137,7 @@ func replacementTold(db *v1alpha1.SQLServerDatabase, s declared.Server, t ag.Rep
 		o.ready = declared.No(v1alpha1.ReasonReplacing, a.Error.Message)
 	default:
 		o.ready, o.step, o.percent = declared.No(v1alpha1.ReasonReplacing, "replacing database "+name+" on "+s.Primary), a.Step, a.Percent
+		o.ready = unlessStalled(o.ready, a.Restore)
 		if report.Needs != "" && !t.Allowed.Includes(report.Needs) {
 			status.Stage, o.again = string(report.Needs), atOnce
 		}

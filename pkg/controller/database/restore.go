@@ -188,7 +188,8 @@ func (p pursuit) told(canceling bool, a ag.TaskAnswer, err error) outcome {
 	case a.State == ag.TaskRunning:
 		p.record(report)
 		message := fmt.Sprintf("%s database %s on %s", p.words().doing, p.db.DatabaseName(), p.status.Replica)
-		return outcome{ready: declared.No(p.words().running, message), restore: p.status, step: a.Step, percent: a.Percent, again: whileWorking}
+		ready := unlessStalled(declared.No(p.words().running, message), report)
+		return outcome{ready: ready, restore: p.status, step: a.Step, percent: a.Percent, again: whileWorking}
 	case a.State == ag.TaskDone && !report.Finished.IsZero():
 		return p.finished(report)
 	case a.State == ag.TaskDone && canceling:

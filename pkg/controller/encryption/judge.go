@@ -96,7 +96,8 @@ func (f facts) source(newest ag.NewestCertificate) wait {
 	}
 	switch managed := spec.Backup.Managed(); {
 	case f.brought.fault != nil:
-		return blocked("cannot use Secret %s of spec.encryption.certificateSecretRef: %v. Put into it the two files of BACKUP CERTIFICATE and their password", f.brought.secret, f.brought.fault)
+		return blocked("cannot use Secret %s of spec.encryption.certificateSecretRef, "+
+			"which takes the two files of BACKUP CERTIFICATE and their password: %v", f.brought.secret, f.brought.fault)
 	case !managed && !f.policy.FromSecret:
 		return blocked("the certificate would exist only in this cluster. Set spec.backup.store, or bring a certificate in spec.encryption.certificateSecretRef")
 	case managed && (f.backup.Policy == nil || f.backup.Rejected != ""):

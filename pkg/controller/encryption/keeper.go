@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -18,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/certfile"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/tasks"
@@ -114,9 +114,9 @@ func (k *Keeper) certificateIn(ctx context.Context, namespace, name string) (_ a
 	} else if err != nil {
 		return ag.CertificateTask{}, "", err
 	}
-	t, whole := ag.NewCertificateTask(secret.Data[v1alpha1.ImportCertificateKey], secret.Data[v1alpha1.ImportPrivateKeyKey], secret.Data[v1alpha1.ImportPasswordKey])
-	if !whole {
-		return t, "", fmt.Errorf("it must have the keys %s, %s and %s", v1alpha1.ImportCertificateKey, v1alpha1.ImportPrivateKeyKey, v1alpha1.ImportPasswordKey)
+	t, err := certfile.NewCertificateTask(secret.Data)
+	if err != nil {
+		return t, "", err
 	}
 	return t, string(secret.UID) + "/" + secret.ResourceVersion, nil
 }

@@ -188,7 +188,17 @@ func (b *backups) Next(ctx context.Context, from chain.Position, _ []string) (ch
 	if d == nil {
 		return chain.Continuation{Head: from.Last}, nil // the source has deleted its old backups
 	}
-	return chain.Next(d.Archive(), d.Locate(from), nil), nil
+
+	// A missing certificate would refuse all steps. Left to SQL Server, it stops only the log that needs it, so that a
+	// cutover with data loss gets those before.
+	next := chain.Next(d.Archive(), d.Locate(from), nil)
+	for i := range next.Steps {
+		if set := &next.Steps[i].Set; set.Kind == chain.Log {
+			set.TDE = ""
+		}
+	}
+
+	return next, nil
 }
 
 // Fetch implements [restore.Backups].
@@ -203,6 +213,15 @@ func (b *backups) Fetch(ctx context.Context, file chain.File, path string, progr
 // InSpool implements [restore.Foreign].
 func (b *backups) InSpool(file chain.File) string {
 	return cmp.Or(b.desk.read().origin.inSpool(file.Key), b.library.kept(file.Key))
+}
+
+// FileName implements [restore.Foreign].
+func (b *backups) FileName(file chain.File) string {
+	if known := b.library.file(file.Key); known != nil {
+		return known.Name
+	}
+
+	return file.Key
 }
 
 // Tidy implements [restore.Foreign].

@@ -73,15 +73,17 @@ func readHeaders(ctx context.Context, c mssql.Conn, f *foreign.File, file opened
 		f.Stripe, f.Stripes = int(label[0].Int("FamilySequenceNumber")), int(label[0].Int("FamilyCount"))
 		rows, err = query(ctx, c, tsql.MediaHeaders(file.path, position))
 	}
-	for _, row := range rows {
+	for i, row := range rows {
 		h, finished := header(row)
 		if !finished {
 			f.Problem, f.Doubtful = "has a backup without a readable header: it is cut short, still being written, of a newer SQL Server, or protected by a password", true
 			continue
 		}
-		// A log can add files too, but asking costs a statement for each of thousands.
+		// A file can have thousands of logs, and SQL Server may read through it for each. The last shows a rotation.
 		if h.Kind != chain.Log {
 			err = cmp.Or(err, readFiles(ctx, c, &h, file.path))
+		} else if i == len(rows)-1 {
+			err = cmp.Or(err, readLogCertificate(ctx, c, &h, file.path))
 		}
 		f.Headers = append(f.Headers, h)
 	}
@@ -141,6 +143,19 @@ func lacked(err error) string {
 		}
 	}
 	return ""
+}
+
+// readLogCertificate adds the TDE certificate of a log backup, if SQL Server tells it. The log can also need the
+// certificate from before a rotation, which only its restore shows.
+func readLogCertificate(ctx context.Context, c mssql.Conn, h *foreign.Header, path string) error {
+	withFiles := *h
+	if err := readFiles(ctx, c, &withFiles, path); err != nil && !aboutFile(err) {
+		return err
+	}
+
+	h.TDE = withFiles.TDE
+
+	return nil
 }
 
 // readFiles adds what RESTORE FILELISTONLY tells. Without the certificate of an encrypted set, that is only its thumbprint.

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -60,6 +61,7 @@ type state struct {
 	report   backup.ImportReport
 	notes    []string
 	activity string
+	stall    *backup.Stall
 	// unread counts the files that were not read.
 	unread string
 	// ending is true once the recovery is decided, and behind while the next look has something to apply.
@@ -96,6 +98,9 @@ func (m *Importer) newBackups(t ag.RestoreTask) *backups {
 	b.library = library{
 		site: m.site, disk: m.site.Disk, folder: m.restorer.HeadersFolder(t.Identity),
 		say: func(activity string) { b.desk.change(func(s *state) { s.activity = activity }) },
+
+		showStall: func(stall *backup.Stall) { b.desk.change(func(s *state) { s.stall = stall }) },
+		now:       func() time.Time { return m.restorer.Clock.Now().Wall },
 	}
 	return b
 }
@@ -159,7 +164,8 @@ func (m *Importer) open(e *entry, t ag.RestoreTask) (_ ag.TaskAnswer, waits bool
 func (m *Importer) openUpload(e *entry, t ag.RestoreTask) (_ ag.TaskAnswer, waits bool) {
 	u, err := uploads.OwnedBy(m.site.Disk, t.Import.Owner)
 	if err != nil {
-		return ag.TaskAnswer{State: ag.TaskRunning, Step: "cannot read the upload: " + err.Error()}, true
+		stall := &backup.Stall{Message: "cannot read the upload: " + err.Error()}
+		return ag.TaskAnswer{State: ag.TaskRunning, Step: stall.Message, Restore: &backup.RestoreReport{Stall: stall}}, true
 	}
 	u = cmp.Or(u, &uploads.Upload{})
 	if (len(u.Files) == 0 || !u.Complete()) && !m.restorer.Begun(t.Identity) {
@@ -186,16 +192,26 @@ func (m *Importer) follow(e *entry, t ag.RestoreTask) ag.TaskAnswer {
 	e.desk.change(func(s *state) {
 		s.cutover, s.readAll, s.trustNames = t.Import.Cutover, t.Import.ReadAll, t.Import.TrustNames
 	})
+	certificates := fmt.Sprint(t.Import.Certificates)
 	a, standing := m.restorer.Follow(restore.Follow{
 		Identity: t.Identity, Name: t.Name, Source: cmp.Or(t.Source.Database, t.Name), Backups: e.backups,
-		Round: fmt.Sprint(round(t.Import.Cutover), e.hurried), Ends: e.ends, EnableBroker: t.Import.EnableBroker,
+		Round: fmt.Sprint(round(t.Import.Cutover), e.hurried, certificates), Ends: e.ends, EnableBroker: t.Import.EnableBroker,
 	})
 	s, report := e.desk.read(), *cmp.Or(a.Restore, &backup.RestoreReport{})
 	if standing.Usable && standing.Problem == "" && (s.cutover != nil || s.behind) {
 		e.hurried++
 	}
+
+	// A failure from before the last certificate was installed says nothing until the next look has ended.
+	isRetrying := standing.Problem != "" && !strings.HasSuffix(standing.Round, certificates)
+	if report.Stall != nil && report.Stall.NeedsCertificate && (isRetrying || standing.Problem == "") {
+		report.Stall = nil
+	}
+	report.Stall = cmp.Or(s.stall, report.Stall)
+
 	if report.Import == nil {
-		s.report.Following = t.Import.Follow && standing.Usable && !standing.Looked.IsZero() && !s.ending
+		hasLooked := !standing.Looked.IsZero() && !isRetrying
+		s.report.Following = t.Import.Follow && standing.Usable && hasLooked && !s.ending
 		report.Import, report.Notes = &s.report, slices.Concat(report.Notes, s.remarks())
 	}
 	if a.Restore = &report; a.State != ag.TaskRunning {
@@ -210,7 +226,7 @@ func (m *Importer) follow(e *entry, t ag.RestoreTask) ag.TaskAnswer {
 // Plan says what the import of an upload would do, and changes nothing. It needs only the start of each file. name is that of the new
 // database, and database that in the files; both can be empty. While files are arriving, their further sets are not known.
 // If SQL Server cannot read the start of a backup, the plan has no database, and only the name is checked.
-// The certificate of importFrom.certificateSecretRef is not installed yet, so a caller that has one passes over that obstacle.
+// The certificates of importFrom are not installed yet, so a caller passes over the obstacles of those that it has.
 func (m *Importer) Plan(ctx context.Context, u *uploads.Upload, name, database string) (backup.RestorePlan, error) {
 	b := m.newBackups(ag.RestoreTask{Identity: u.ID, Name: name, Source: backup.Source{Database: database}, Import: &ag.ImportTask{}})
 	b.desk.change(func(s *state) { s.origin = uploaded{u, m.site.Disk} })

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/filekind"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/foreign"
@@ -34,7 +35,10 @@ type library struct {
 	// folder is the library's own in the spool. It has the downloads that may be restored, until the look at the origin ends.
 	folder string
 	say    func(activity string)
-	files  []foreign.File
+	// showStall reports that a file cannot be read for long, or with nil that this has ended.
+	showStall func(*backup.Stall)
+	now       func() time.Time
+	files     []foreign.File
 	// index has the place of each key in files, and again the keys that must be read again, although they have not changed.
 	index map[string]int
 	again map[string]bool
@@ -74,17 +78,31 @@ func (l *library) refresh(ctx context.Context, c mssql.Conn, o origin, q foreign
 			if bytes += f.Bytes; q.Last == nil {
 				l.say(fmt.Sprintf("reading the headers of %s (%s)", f.Name, humanize.Size(f.Bytes)))
 			}
-			err := l.read(ctx, c, o, f)
-			// Ending the look would delete the downloads. An import that has begun must be able to end without the store.
-			for pause := time.Second; q.Last == nil && passing(err); pause = min(2*pause, restore.LookEvery) {
-				if l.say("trying again: " + err.Error()); !local.Sleep(ctx, pause) {
-					return ctx.Err()
-				}
-				err = l.read(ctx, c, o, f)
-			}
-			if err != nil {
+			if err := l.readPatiently(ctx, c, o, f, q.Last != nil); err != nil {
 				return err
 			}
+		}
+	}
+}
+
+// readPatiently waits for a store that is away, because ending the look would delete the downloads. An import that has
+// begun does not wait, because it must be able to end without the store.
+func (l *library) readPatiently(ctx context.Context, c mssql.Conn, o origin, f *foreign.File, hasBegun bool) error {
+	defer l.showStall(nil)
+
+	var retries restore.Retries
+	for pause := time.Second; ; pause = min(2*pause, restore.LookEvery) {
+		err := l.read(ctx, c, o, f)
+		if hasBegun || !passing(err) {
+			return err
+		}
+
+		retries = retries.After(err, l.now(), pause, true)
+		l.say("trying again: " + err.Error())
+		l.showStall(retries.Stall)
+
+		if !local.Sleep(ctx, pause) {
+			return ctx.Err()
 		}
 	}
 }

@@ -85,6 +85,7 @@ func (j *job) apply(ctx context.Context, c mssql.Conn, steps []chain.Step, first
 		if err != nil {
 			return &stepError{index: i, what: s.describe(i), err: err}
 		}
+		j.meter.progressed()
 	}
 	j.meter.at(len(steps), false, 0)
 	return nil
@@ -93,7 +94,7 @@ func (j *job) apply(ctx context.Context, c mssql.Conn, steps []chain.Step, first
 func (s *sequence) describe(i int) string {
 	what := stepName(s.steps, i)
 	if files := s.steps[i].Set.Files; len(files) > 0 {
-		what += " (" + files[0].Key + ")"
+		what += " (" + s.fileName(files[0]) + ")"
 	}
 	return what
 }

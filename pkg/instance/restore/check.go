@@ -12,6 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/foreign"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/spool"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -59,6 +60,8 @@ func Check(steps []chain.Step, t Target) (all []backup.Obstacle) {
 					Reason:  backup.ObstacleCertificate,
 					Message: fmt.Sprintf("the backups are encrypted, and %s lacks the certificate with the thumbprint 0x%s", t.Replica, thumbprint),
 					Remedy:  t.certificateRemedy(),
+
+					Thumbprint: thumbprint,
 				})
 			}
 		}
@@ -70,7 +73,7 @@ func Check(steps []chain.Step, t Target) (all []backup.Obstacle) {
 
 func (t Target) certificateRemedy() string {
 	if t.Foreign {
-		return "export it on the source with BACKUP CERTIFICATE, put it into a Secret, and import with importFrom.certificateSecretRef"
+		return foreign.CertificateRemedy
 	}
 	return "create it in master with its private key; the folder server/ of the archive has it, encrypted for the recovery key"
 }

@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/spool"
 )
@@ -165,22 +164,13 @@ func (f *fetcher) insist(ctx context.Context, download func() error) error {
 		}
 	}()
 	for tries, pause := 1, firstPause; err != nil && !unusable(err) && (storeAway(err) || tries < mostTries); tries, pause = tries+1, min(2*pause, lastPause) {
-		f.meter.say("%s", waitingFor(err))
+		f.meter.retrying(err, pause)
 		if !local.Sleep(ctx, pause) {
 			return ctx.Err()
 		}
 		err = download()
 	}
 	return err
-}
-
-// waitingFor is the activity of a restore that tries again after an error.
-func waitingFor(err error) string {
-	text := "trying again: " + err.Error()
-	if remedy := store.RemedyOf(err); remedy != "" {
-		text += "; " + remedy
-	}
-	return text
 }
 
 // await returns the paths of a step's files once they are complete.

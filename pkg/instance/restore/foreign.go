@@ -18,6 +18,8 @@ type Foreign interface {
 	Followed
 	// InSpool returns the path of a file that needs no download, or "".
 	InSpool(file chain.File) string
+	// FileName returns the name by which the user knows a file.
+	FileName(file chain.File) string
 	// Vet runs the statement that restores a set from its devices. It reports a set that is to blame as damaged, as a download does.
 	Vet(ctx context.Context, c mssql.Conn, set *chain.Set, devices []string, statement func() error) error
 	// Tidy is called after each look, and deletes what that has put into the spool.
@@ -52,6 +54,14 @@ func (j *job) inSpool(file chain.File) string {
 		return f.InSpool(file)
 	}
 	return ""
+}
+
+func (j *job) fileName(file chain.File) string {
+	if f := j.foreign(); f != nil {
+		return f.FileName(file)
+	}
+
+	return file.Key
 }
 
 // vetted runs the statement for a set.

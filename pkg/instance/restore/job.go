@@ -80,6 +80,7 @@ func (j *job) run(ctx context.Context) ag.TaskAnswer {
 		return ag.TaskAnswer{State: ag.TaskRefused, Error: &ag.Error{Kind: ag.ErrConflict, Message: err.Error()}, Restore: &backup.RestoreReport{Obstacles: obstacles}}
 	}
 	if err == nil {
+		j.meter.progressed()
 		if err = j.persist(ctx, j.finish); err == nil {
 			return result(j.note)
 		}
@@ -140,7 +141,7 @@ func (j *job) persist(ctx context.Context, work func(context.Context, mssql.Conn
 				return err
 			}
 		}
-		j.meter.say("%s", waitingFor(err))
+		j.meter.retrying(err, pause)
 		if !local.Sleep(ctx, pause) {
 			return ctx.Err()
 		}

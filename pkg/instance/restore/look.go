@@ -99,10 +99,7 @@ func (l *look) standing(err error) Standing {
 		s.Last = f.Position.Last
 	}
 	if err != nil {
-		s.Problem = explain(err)
-		if remedy := store.RemedyOf(err); remedy != "" {
-			s.Problem += "; " + remedy
-		}
+		s.Problem = withRemedy(err, l.meter.isForeign)
 	}
 	return s
 }
@@ -112,10 +109,18 @@ func (l *look) pauseAfter(err error) time.Duration {
 	l.reserve.Store(nil)
 	l.meter.start(l.note.Report, nil, 0)
 	if err == nil {
+		l.meter.progressed()
 		l.meter.say("waiting for the next backup")
 		return LookEvery
 	}
-	l.meter.say("%s", waitingFor(err))
+
+	pause := l.pauseBeforeRetry(err)
+	l.meter.retrying(err, pause)
+
+	return pause
+}
+
+func (l *look) pauseBeforeRetry(err error) time.Duration {
 	if serverAway(err) {
 		return 2 * firstPause
 	}

@@ -46,6 +46,8 @@ func estimate(steps []chain.Step) (seconds float64) {
 // meter follows one restore. It is safe for concurrent use.
 type meter struct {
 	now func() time.Time
+	// isForeign is true for the backups of another server, which have other remedies.
+	isForeign bool
 
 	mu     sync.Mutex
 	report backup.RestoreReport
@@ -58,6 +60,7 @@ type meter struct {
 	fetched        []int64
 	applying       bool
 	applied        float64
+	retries        Retries
 }
 
 // say shows an activity instead of the current step. The empty text shows the step again.
@@ -78,6 +81,9 @@ func (m *meter) start(report backup.RestoreReport, steps []chain.Step, first int
 func (m *meter) fetching(step int, bytes int64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if m.retries.ofStore && bytes > m.fetched[step] {
+		m.retries = Retries{}
+	}
 	m.fetched[step] = bytes
 }
 
@@ -86,12 +92,18 @@ func (m *meter) at(step int, applying bool, percent int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.current, m.applying, m.applied = step, applying, float64(percent)/100
+
+	// A data backup can take hours. A log that fails halfway is tried again so soon that it must stay stalled.
+	if percent > 0 && m.steps[step].Set.Kind != chain.Log {
+		m.retries = Retries{}
+	}
 }
 
 func (m *meter) answer() ag.TaskAnswer {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	report := m.report
+	report.Stall = m.retries.Stall
 	a := ag.TaskAnswer{State: ag.TaskRunning, Step: m.activity, Restore: &report}
 	if len(m.steps) == 0 {
 		return a

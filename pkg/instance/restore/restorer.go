@@ -116,6 +116,7 @@ func (r *Restorer) Ask(t ag.RestoreTask) ag.TaskAnswer {
 func (r *Restorer) enqueue(t ag.RestoreTask, previous ag.TaskAnswer) *entry {
 	j := &job{Restorer: r, task: t, tag: tagOf(r.Identity.Pod, t.Identity), meter: meter{now: r.now, activity: "checking the backups"}}
 	j.follower = r.followers[t.Identity]
+	j.meter.isForeign = j.foreign() != nil
 	j.canceled, j.cancel = context.WithCancel(context.Background())
 	if t.Cancel {
 		j.cancel()

@@ -35,6 +35,8 @@ const (
 	msgShuttingDown = 6005
 	msgLockTimeout  = 1222
 	msgDeadlock     = 1205
+
+	msgNoCertificate = 33111
 )
 
 // modelSimple is the recovery_model of sys.databases for SIMPLE.

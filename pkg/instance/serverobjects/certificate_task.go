@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/certfile"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -24,7 +25,8 @@ func InstallCertificate(ctx context.Context, c mssql.Conn, t ag.CertificateTask)
 		Name: cmp.Or(t.Name, spareName(thumbprint)), Thumbprint: thumbprint, Public: hexOf(t.DER()), Private: hexOf(t.PrivateKey), Password: t.Password,
 	}})
 	if err == nil && len(w.Refused) > 0 {
-		err = errors.New(strings.ReplaceAll(strings.Join(w.Refused, "; "), notRestored, " is not created: "))
+		err = errors.New(strings.ReplaceAll(strings.Join(w.Refused, "; "), notRestored, " is not created: ") +
+			certfile.PasswordHint(t.Password))
 	}
 	if err == nil && t.Prove {
 		err = proveKey(ctx, c, t)
@@ -39,7 +41,8 @@ func proveKey(ctx context.Context, c mssql.Conn, t ag.CertificateTask) error {
 	}
 	err = c.Exec(ctx, tsql.ProveKeyedCertificate(t.DER(), t.PrivateKey, t.Password, ag.Password(once)).Text())
 	if e := mssql.AsError(err); e != nil && e.Number != 0 { // its text can quote a password
-		return fmt.Errorf("the private key or its password does not fit the certificate (Msg %d)", e.Number)
+		return fmt.Errorf("the private key or its password does not fit the certificate (Msg %d)%s",
+			e.Number, certfile.PasswordHint(t.Password))
 	}
 	return err
 }

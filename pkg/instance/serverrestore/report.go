@@ -48,6 +48,9 @@ func (r *Recoverer) describe() backup.RecoveryReport {
 		if p := r.progress[i]; rec.following() && p != nil && p.Restore != nil {
 			report.Notes = append(report.Notes, p.Restore.Notes...)
 		}
+		if stall := stallOf(r.progress[i]); stall != nil && !rec.From.Follow {
+			report.Step = "the restore of database " + d.Name + " makes no progress: " + stall.Message
+		}
 	}
 	if rec.From.Follow {
 		r.describeStandby(rec, &report)
@@ -64,6 +67,15 @@ func (r *Recoverer) describe() backup.RecoveryReport {
 	report.Databases = slices.Clone(report.Databases[:min(len(report.Databases), mostDatabases)])
 	report.Notes = report.Notes[:min(len(report.Notes), mostNotes)]
 	return report
+}
+
+// stallOf returns nil unless a restore keeps failing. answer is nil for one that has not begun.
+func stallOf(answer *ag.TaskAnswer) *backup.Stall {
+	if answer == nil || answer.Restore == nil {
+		return nil
+	}
+
+	return answer.Restore.Stall
 }
 
 func (r *Recoverer) database(rec *record, i int) backup.RecoveredDatabase {

@@ -16,6 +16,22 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
+func TestRecovery_SaysThatARestoreIsStalled(t *testing.T) {
+	t.Parallel()
+
+	stalled := &backup.RestoreReport{Stall: &backup.Stall{Message: "the store denies access"}}
+	r := &Recoverer{progress: map[int]*ag.TaskAnswer{0: {State: ag.TaskRunning, Restore: stalled}}}
+	r.record.Store(&record{
+		Stage:   backup.RecoveryRestoring,
+		Plan:    serverplan.Plan{Databases: []serverplan.Database{{Name: "orders"}}},
+		Results: make([]result, 1),
+	})
+
+	if step := r.describe().Step; !strings.Contains(step, stalled.Stall.Message) {
+		t.Errorf("the step is %q", step)
+	}
+}
+
 func TestStandby_CountsAsSyncedWhileItsSourceMayBeIdle(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 12, 17, 14, 0, 0, 0, time.UTC)

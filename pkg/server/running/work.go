@@ -163,7 +163,9 @@ func ofDatabase(d *api.SQLServerDatabase, primary string, awaited bool) []Work {
 		if id != "" {
 			text += " (" + id + ")"
 		}
-		return []Work{{Kind: kind, ID: id, Replica: replica, Message: text, Idle: !unanswered && !slices.Contains(active, reason)}}
+		// A stalled restore can be in the middle of its next attempt.
+		isActive := slices.Contains(active, reason) || reason == api.ReasonRestoreStalled
+		return []Work{{Kind: kind, ID: id, Replica: replica, Message: text, Idle: !unanswered && !isActive}}
 	}
 	switch {
 	case d.Replacing():

@@ -1,6 +1,7 @@
 package ag
 
 import (
+	"bytes"
 	"crypto/sha1" //nolint:gosec // SQL Server names certificates by it
 	"encoding/pem"
 	"fmt"
@@ -21,7 +22,9 @@ type ImportTask struct {
 	ReadAll bool `json:"readAll,omitempty"`
 	// TrustNames spares the newer files that are named like another database's backups.
 	TrustNames bool `json:"trustNames,omitempty"`
-	// EnableBroker turns Service Broker on. Only it, ReadAll, TrustNames and Cutover can change while the import runs.
+	// Certificates are the thumbprints that the operator has installed. With a new one, the import tries again at once.
+	Certificates []string `json:"certificates,omitempty"`
+	// EnableBroker turns Service Broker on. Only it, ReadAll, TrustNames, Certificates and Cutover can change while the import runs.
 	EnableBroker bool           `json:"enableBroker,omitempty"`
 	Cutover      *ImportCutover `json:"cutover,omitempty"`
 }
@@ -48,17 +51,22 @@ type CertificateTask struct {
 	Prove bool `json:"prove,omitempty"`
 }
 
-// NewCertificateTask takes the files of BACKUP CERTIFICATE and their password from a Secret. whole is false if one is empty.
-func NewCertificateTask(certificate, privateKey, password []byte) (t CertificateTask, whole bool) {
-	t = CertificateTask{Certificate: certificate, PrivateKey: privateKey, Password: Password(strings.TrimPrefix(strings.TrimRight(string(password), "\r\n"), "\ufeff"))}
-	return t, len(certificate) > 0 && len(privateKey) > 0 && t.Password != ""
-}
+// derStart begins every certificate in DER that has an RSA key, and no text.
+const derStart = "\x30\x82"
 
-// DER returns the certificate, also if it was given as PEM.
+// DER returns the certificate. Older operators pass on a PEM file as it is.
 func (t CertificateTask) DER() []byte {
-	if block, _ := pem.Decode(t.Certificate); block != nil {
-		return block.Bytes
+	if bytes.HasPrefix(t.Certificate, []byte(derStart)) {
+		return t.Certificate
 	}
+
+	text := bytes.TrimPrefix(t.Certificate, []byte("\ufeff"))
+	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+		if strings.HasSuffix(block.Type, "CERTIFICATE") {
+			return block.Bytes
+		}
+	}
+
 	return t.Certificate
 }
 

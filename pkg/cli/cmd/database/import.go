@@ -23,10 +23,11 @@ import (
 // importOptions of one call.
 type importOptions struct {
 	change.Call
-	paths                []string
-	from                 api.DatabaseImportFrom
-	newName, certificate string
-	store                backups.SourceFlags
+	paths              []string
+	from               api.DatabaseImportFrom
+	newName            string
+	certificateSecrets []string
+	store              backups.SourceFlags
 }
 
 // importRequest is the member request of the result of an import, a cutover or a cancellation.
@@ -82,7 +83,8 @@ With --follow the database stays RESTORING and takes each new backup in the sour
 	fl := cmd.Flags()
 	fl.StringVarP(&o.from.Database, "database", "d", "", "Name of the database in the backups; by default the only one in the files, or the last part of --path")
 	fl.StringVar(&o.newName, "new-name", "", "Name of the new database; by default that in the backups")
-	fl.StringVar(&o.certificate, "certificate-secret", "", "Secret with the certificate for TDE or encrypted backups, in the keys certificate, privateKey and password")
+	fl.StringArrayVar(&o.certificateSecrets, "certificate-secret", nil,
+		"Secret with a certificate for TDE or encrypted backups, in the keys certificate, privateKey and password; repeat it for several")
 	fl.StringVar(&o.from.Source, "source", "", "Entry of the server's spec.sources to import from; --source-url declares it")
 	fl.StringVar(&o.from.Path, "path", "", "Folder or file in the source; by default all of it")
 	arguments.Once(fl, "database", "source", "path")
@@ -104,6 +106,8 @@ type importer struct {
 	objects []api.SQLServerDatabase
 	// resumed is true if an earlier command has sent a part of the files.
 	resumed bool
+	// thumbprints has the certificate of each Secret of --certificate-secret that the user may read.
+	thumbprints map[string]string
 }
 
 func (o *importOptions) run(ctx context.Context, r *change.Result) error {
@@ -122,9 +126,7 @@ func (o *importOptions) run(ctx context.Context, r *change.Result) error {
 // complete checks the flags against each other, and fills spec.importFrom.
 func (o *importOptions) complete(store *api.StoreSpec) error {
 	from := &o.from
-	if o.certificate != "" {
-		from.CertificateSecretRef = &api.SecretReference{Name: o.certificate}
-	}
+	setCertificateSecrets(from, o.certificateSecrets)
 	switch files := len(o.paths) > 0; {
 	case files && (from.Source != "" || from.Path != "" || from.Follow || store != nil):
 		return exit.Errorf(exit.Usage, "name files, or a source", "files must not be combined with --source, --source-url, --path or --follow")
@@ -152,7 +154,7 @@ func (im *importer) load(ctx context.Context) (err error) {
 		return err
 	}
 	im.objects, err = objects(ctx, &im.Call)
-	return cmp.Or(err, im.Held(), im.checkCertificate(ctx))
+	return cmp.Or(err, im.Held(), im.checkCertificates(ctx))
 }
 
 // lines joins texts so that each stands below the first one of an error or a hint.

@@ -35,7 +35,7 @@ func (im *importer) fromFiles(ctx context.Context) error {
 	if im.Group != nil && im.Group.Status.PrimaryReplica == "" {
 		return exit.Errorf(exit.Refused, im.Command("status", im.Name), "cannot import into %s: it has no primary now", im.Name)
 	}
-	id := upload.ID(files, strings.Join([]string{im.Namespace, im.Name, im.from.Database, im.newName, im.certificate}, "\x00"))
+	id := im.uploadID(files)
 	if im.files, err = newCourier(&im.Call, im.trail, upload.NewSender(id, files)); err != nil {
 		return err
 	}
@@ -79,6 +79,13 @@ func (im *importer) choose() ([]upload.Local, error) {
 
 // again continues the import that an earlier run of this command has started.
 func (im *importer) again(ctx context.Context, d *api.SQLServerDatabase) error {
+	if phaseOf(d) == api.RestoreRunning && len(im.secretsMissingIn(d.Spec.ImportFrom)) > 0 {
+		changed, err := im.applyObject(ctx, im.newPlan(d.DatabaseName()), d, d.DeepCopy(), func() error { return nil })
+		if changed == nil {
+			return err
+		}
+		return im.watch(ctx, changed)
+	}
 	if !im.Dry() {
 		return im.watch(ctx, d)
 	}
@@ -144,14 +151,13 @@ func (im *importer) ask(ctx context.Context) (backup.RestorePlan, error) {
 
 // refusal returns the error that names all obstacles of a plan, or nil. seen is the database's object, or nil.
 func (im *importer) refusal(plan backup.RestorePlan, seen *api.SQLServerDatabase) error {
-	certified := im.certificate != "" || seen != nil && seen.Spec.ImportFrom != nil && seen.Spec.ImportFrom.CertificateSecret() != ""
 	var texts, hints []string
 	for _, o := range plan.Obstacles {
 		switch {
-		case o.Reason == backup.ObstacleCertificate && certified: // the operator installs it later
+		case o.Reason == backup.ObstacleCertificate && im.mayBringCertificate(o, seen): // the operator installs it later
 			continue
 		case o.Reason == backup.ObstacleCertificate:
-			o.Remedy = "put that certificate into a Secret, and add --certificate-secret"
+			o.Remedy = "put each certificate into a Secret of its own, and add --certificate-secret for each"
 		case o.Reason == backup.ObstacleName && seen != nil: // the object tells more
 			continue
 		case o.Reason == backup.ObstacleName:
@@ -168,7 +174,13 @@ func (im *importer) refusal(plan backup.RestorePlan, seen *api.SQLServerDatabase
 
 // asFlags names the flags of this verb where a message of the operator names fields.
 func asFlags(message string) string {
-	return strings.NewReplacer("spec.importFrom.database", "--database", "importFrom.database", "--database", "importFrom.path", "--path").Replace(message)
+	return strings.NewReplacer(
+		"spec.importFrom.database", "--database",
+		"importFrom.database", "--database",
+		"importFrom.path", "--path",
+		"importFrom.certificateSecretRef", "--certificate-secret",
+		"importFrom.additionalCertificateSecretRefs", "--certificate-secret",
+	).Replace(message)
 }
 
 // describe returns the plan for people.

@@ -20,6 +20,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/spool"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/uploads"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/certfiles"
 )
 
 const fileBytes = 2*upload.HeadBytes + 5
@@ -110,7 +111,7 @@ func TestImport_OfAnEncryptedBackup_NeedsTheCertificateAndAName(t *testing.T) {
 	t.Parallel()
 	locked := backup.RestorePlan{Replica: "sales-0", Obstacles: []backup.Obstacle{{Reason: backup.ObstacleCertificate, Message: "export 1.bak is encrypted"}}}
 	w := newReceiving(t, locked)
-	secret := &corev1.Secret{Data: map[string][]byte{api.ImportCertificateKey: {1}, api.ImportPrivateKeyKey: {1}, api.ImportPasswordKey: {1}}}
+	secret := &corev1.Secret{Data: certfiles.SecretData(t, "first")}
 	secret.Namespace, secret.Name, secret.Labels = "prod", "keys", map[string]string{api.LabelUsable: "true"}
 	w.Add(t, secret)
 	w.wants(exit.Refused, []string{"import", w.file}, "is encrypted", "--certificate-secret")

@@ -7,13 +7,10 @@ import (
 	"strings"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/declared"
@@ -60,6 +57,21 @@ func (im *importer) declare(ctx context.Context, name string, p *change.Plan, be
 	if err != nil {
 		return nil, err
 	}
+	return im.applyObject(ctx, p, seen, want, before)
+}
+
+// applyObject is the part of declare that follows the choice of the object. seen is nil if the database has none.
+func (im *importer) applyObject(
+	ctx context.Context, p *change.Plan, seen, want *api.SQLServerDatabase, before func() error,
+) (_ *api.SQLServerDatabase, err error) {
+	var addsCertificates bool
+	if want.UID != "" {
+		addsCertificates, err = im.planMoreCertificates(p, seen, want)
+		if err != nil {
+			return nil, err
+		}
+	}
+
 	replaced := seen != nil && want.UID == ""
 	if im.note(want); want.UID == "" {
 		p.Detail("object", "%s is created, of the kind SQLServerDatabase", want.Name)
@@ -79,8 +91,11 @@ func (im *importer) declare(ctx context.Context, name string, p *change.Plan, be
 			return err
 		case want.UID == "":
 			return im.create(ctx, want)
-		case want.Annotations[annotationUpload] != seen.Annotations[annotationUpload]:
-			return im.PatchObject(ctx, want, seen)
+		case addsCertificates, want.Annotations[annotationUpload] != seen.Annotations[annotationUpload]:
+			if err := im.PatchObject(ctx, want, seen); err != nil {
+				return err
+			}
+			return im.checkSecretsAreKept(want.Spec.ImportFrom)
 		}
 		return nil
 	})
@@ -123,13 +138,17 @@ func (im *importer) continues(d *api.SQLServerDatabase) bool {
 	switch phase, has := phaseOf(d), d.Spec.ImportFrom; {
 	case phase != api.RestoreRunning && phase != api.RestoreDone, im.from.EnableBroker && !has.EnableBroker, im.files == nil && im.from.ReadAll && !has.ReadAll:
 		return false
+	case phase == api.RestoreDone && len(im.secretsMissingIn(has)) > 0:
+		return false
 	case im.files == nil:
-		return has.Same(&im.from)
+		// Certificates can be added, so they do not tell imports apart.
+		asked := im.from
+		asked.CertificateSecretRef = has.CertificateSecretRef
+		return has.Same(&asked)
 	default:
 		// An object from Git names the database and the certificate itself. One that has got other files never takes these.
 		return has.Upload != nil && awaitsFiles(d) && d.Annotations[annotationUpload] == "" &&
-			(im.from.Database == "" || im.from.Database == has.Database) &&
-			(im.certificate == "" || im.certificate == has.CertificateSecret())
+			(im.from.Database == "" || im.from.Database == has.Database)
 	}
 }
 
@@ -141,6 +160,9 @@ func (im *importer) create(ctx context.Context, d *api.SQLServerDatabase) error 
 	}
 	if from := trial.Spec.ImportFrom; im.from.EnableBroker && from != nil && !from.EnableBroker {
 		return exit.Errorf(exit.Incompatible, im.Factory.Program().Elsewhere("upgrade"), "the operator in this cluster is older, and does not know --enable-broker")
+	}
+	if err := im.checkSecretsAreKept(trial.Spec.ImportFrom); err != nil {
+		return err
 	}
 	im.created = true
 	err := im.Create(ctx, d)
@@ -163,26 +185,4 @@ func removeObject(ctx context.Context, c *change.Call, t *change.Trail, d *api.S
 		return nil
 	}
 	return fmt.Errorf("delete the object %s: %w", d.Name, err)
-}
-
-// checkCertificate finds a mistake in --certificate-secret before the files are sent, if the user may read the Secret.
-func (im *importer) checkCertificate(ctx context.Context) error {
-	if im.certificate == "" {
-		return nil
-	}
-	var s corev1.Secret
-	self, name := im.Factory.Program(), advice.Quote(im.certificate)
-	label := self.Kubectl("label secret %s -n %s %s=true", name, im.Namespace, api.LabelUsable)
-	create := self.Kubectl("create secret generic %s -n %s --from-file=%s=FILE --from-file=%s=FILE --from-file=%s=FILE",
-		name, im.Namespace, api.ImportCertificateKey, api.ImportPrivateKeyKey, api.ImportPasswordKey)
-	switch err := im.Client.Get(ctx, client.ObjectKey{Namespace: im.Namespace, Name: im.certificate}, &s); {
-	case apierrors.IsNotFound(err):
-		return exit.Errorf(exit.NotFound, lines(create, label), "there is no Secret %s in namespace %s", name, im.Namespace)
-	case err != nil:
-	case len(s.Data[api.ImportCertificateKey]) == 0 || len(s.Data[api.ImportPrivateKeyKey]) == 0:
-		return exit.Errorf(exit.Refused, "delete it, and run: "+create, "Secret %s lacks the key %s or %s", name, api.ImportCertificateKey, api.ImportPrivateKeyKey)
-	case s.Labels[api.LabelUsable] != "true":
-		return exit.Errorf(exit.Refused, label, "Secret %s lacks the label that lets databases use it", name)
-	}
-	return nil //nolint:nilerr // the user may lack the right to read the Secret; the operator checks it too
 }

@@ -141,6 +141,10 @@ func (w *importWatch) look(ctx context.Context, d *api.SQLServerDatabase) (done 
 			hint = ""
 		}
 		return false, exit.Errorf(exit.Refused, hint, "cannot import %s: %s", name, lines(asFlags(ready.Message)))
+	case ready.Reason == api.ReasonImportNeedsCertificate:
+		hint := lines("run the same command again with one more --certificate-secret; the import keeps what it has restored",
+			"to cancel the import: "+w.cancelCommand(d))
+		return false, exit.Errorf(exit.Refused, hint, "%s", lines(asFlags(ready.Message)))
 	case !d.ImportAsked() && d.Import().Stage == api.ImportFollowing:
 		w.following(d, ready)
 		return true, nil

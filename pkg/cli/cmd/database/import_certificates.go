@@ -1,0 +1,151 @@
+package database
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/upload"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/certfile"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+)
+
+// setCertificateSecrets puts the first Secret into certificateSecretRef, which older operators know too.
+func setCertificateSecrets(from *api.DatabaseImportFrom, names []string) {
+	for _, name := range names {
+		switch {
+		case name == "", slices.Contains(from.CertificateSecrets(), name):
+		case from.CertificateSecretRef == nil:
+			from.CertificateSecretRef = &api.SecretReference{Name: name}
+		default:
+			addCertificateSecret(from, name)
+		}
+	}
+}
+
+func addCertificateSecret(from *api.DatabaseImportFrom, name string) {
+	from.AdditionalCertificateSecretRefs = append(from.AdditionalCertificateSecretRefs, api.SecretReference{Name: name})
+}
+
+// secretsMissingIn returns the Secrets of --certificate-secret that an import does not name.
+func (im *importer) secretsMissingIn(from *api.DatabaseImportFrom) []string {
+	return slices.DeleteFunc(im.from.CertificateSecrets(), func(name string) bool {
+		return slices.Contains(from.CertificateSecrets(), name)
+	})
+}
+
+// planMoreCertificates adds the missing Secrets to the object of a running import, and says so in the plan. It
+// reports whether there were any.
+func (im *importer) planMoreCertificates(p *change.Plan, seen, want *api.SQLServerDatabase) (bool, error) {
+	missing := im.secretsMissingIn(seen.Spec.ImportFrom)
+	if len(missing) == 0 {
+		return false, nil
+	}
+
+	for _, name := range missing {
+		addCertificateSecret(want.Spec.ImportFrom, name)
+		p.Add("certificate", "that of Secret %s is added, and the import keeps what it has restored", name)
+	}
+
+	return true, im.PlanSpec(p, seen, want)
+}
+
+// checkSecretsAreKept takes an import as the API server has returned it. An older CRD drops the additional Secrets.
+func (im *importer) checkSecretsAreKept(stored *api.DatabaseImportFrom) error {
+	if stored == nil || len(im.secretsMissingIn(stored)) == 0 {
+		return nil
+	}
+
+	return exit.Errorf(exit.Incompatible, im.Factory.Program().Elsewhere("upgrade"),
+		"the operator in this cluster is older, and takes only one --certificate-secret, at the start of an import")
+}
+
+// uploadID names the upload of files. An import that has got these files keeps its ID when certificates are added.
+func (im *importer) uploadID(files []upload.Local) string {
+	idWith := func(secret string) string {
+		return upload.ID(files, strings.Join([]string{im.Namespace, im.Name, im.from.Database, im.newName, secret}, "\x00"))
+	}
+
+	for i := range im.objects {
+		d := &im.objects[i]
+		if phase := phaseOf(d); phase != api.RestoreRunning && phase != api.RestoreDone {
+			continue
+		}
+
+		id := d.Annotations[annotationUpload]
+		if id == idWith(d.Spec.ImportFrom.CertificateSecret()) || id == idWith("") {
+			return id
+		}
+	}
+
+	return idWith(im.from.CertificateSecret())
+}
+
+// checkCertificates finds a mistake in --certificate-secret before the files are sent.
+func (im *importer) checkCertificates(ctx context.Context) error {
+	im.thumbprints = map[string]string{}
+
+	for _, name := range im.from.CertificateSecrets() {
+		if err := im.checkCertificate(ctx, name); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+func (im *importer) checkCertificate(ctx context.Context, name string) error {
+	self, quoted := im.Factory.Program(), advice.Quote(name)
+	label := self.Kubectl("label secret %s -n %s %s=true", quoted, im.Namespace, api.LabelUsable)
+	create := self.Kubectl("create secret generic %s -n %s --from-file=%s=FILE --from-file=%s=FILE --from-file=%s=FILE",
+		quoted, im.Namespace, api.ImportCertificateKey, api.ImportPrivateKeyKey, api.ImportPasswordKey)
+
+	var secret corev1.Secret
+
+	err := im.Client.Get(ctx, client.ObjectKey{Namespace: im.Namespace, Name: name}, &secret)
+	if apierrors.IsNotFound(err) {
+		return exit.Errorf(exit.NotFound, lines(create, label), "there is no Secret %s in namespace %s", quoted, im.Namespace)
+	}
+
+	if err != nil {
+		return nil //nolint:nilerr // the user may lack the right to read the Secret; the operator checks it too
+	}
+
+	task, err := certfile.NewCertificateTask(secret.Data)
+	if err != nil {
+		hint := lines("delete the Secret, and run: "+create, label)
+
+		return exit.Errorf(exit.Refused, hint, "cannot use Secret %s: %w", quoted, err)
+	}
+
+	if secret.Labels[api.LabelUsable] != "true" {
+		return exit.Errorf(exit.Refused, label, "Secret %s lacks the label that lets databases use it", quoted)
+	}
+
+	im.thumbprints[name] = task.Thumbprint()
+
+	return nil
+}
+
+// mayBringCertificate reports whether a Secret of the import can have the certificate that an obstacle names. seen is
+// the database's object, or nil.
+func (im *importer) mayBringCertificate(o backup.Obstacle, seen *api.SQLServerDatabase) bool {
+	secrets := im.from.CertificateSecrets()
+	if seen != nil && seen.Spec.ImportFrom != nil {
+		secrets = append(secrets, seen.Spec.ImportFrom.CertificateSecrets()...)
+	}
+
+	return slices.ContainsFunc(secrets, func(name string) bool {
+		thumbprint, wasRead := im.thumbprints[name]
+
+		return !wasRead || o.Thumbprint == "" || strings.EqualFold(thumbprint, o.Thumbprint)
+	})
+}
