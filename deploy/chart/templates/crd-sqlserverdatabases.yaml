@@ -77,6 +77,24 @@ spec:
                   Backup files of another server from which the database is created, once. A database that exists is never overwritten. The
                   field cannot be changed. Removing it cancels an import that has not finished.
                 properties:
+                  additionalCertificateSecretRefs:
+                    description: |-
+                      Further Secrets like that of certificateSecretRef, for backups that need several certificates, as after a rotation.
+                      The list can be changed while the import runs, which then continues with what it has restored.
+                    items:
+                      description: Secret in the same namespace.
+                      properties:
+                        name:
+                          description: Name of the Secret.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
                   certificateSecretRef:
                     description: |-
                       Secret for backups with TDE or backup encryption, with the keys certificate, privateKey and password, as BACKUP CERTIFICATE
@@ -610,6 +628,24 @@ spec:
                         description: The spec.importFrom that this import carries
                           out. It is removed when that field is.
                         properties:
+                          additionalCertificateSecretRefs:
+                            description: |-
+                              Further Secrets like that of certificateSecretRef, for backups that need several certificates, as after a rotation.
+                              The list can be changed while the import runs, which then continues with what it has restored.
+                            items:
+                              description: Secret in the same namespace.
+                              properties:
+                                name:
+                                  description: Name of the Secret.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                            maxItems: 32
+                            type: array
+                            x-kubernetes-list-type: atomic
                           certificateSecretRef:
                             description: |-
                               Secret for backups with TDE or backup encryption, with the keys certificate, privateKey and password, as BACKUP CERTIFICATE
