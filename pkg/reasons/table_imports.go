@@ -4,8 +4,10 @@ package reasons
 func imports() []Entry {
 	const status = "See status.restore: kubectl get sqldb OBJECT -o yaml"
 	const cancel = "To cancel the import, delete the object or remove its spec.importFrom. The unfinished database is dropped."
-	const addCertificate = "For a missing certificate, export it with BACKUP CERTIFICATE, and put it into a Secret with the label kubectl-mssql.io/usable=true. " +
-		"Then run the import command again with one more --certificate-secret, or add the Secret to spec.importFrom.additionalCertificateSecretRefs."
+	const addCertificate = "For a missing certificate, export it with BACKUP CERTIFICATE, " +
+		"and put it into a Secret with the label kubectl-mssql.io/usable=true. " +
+		"Then run the import command again with one more --certificate-secret, " +
+		"or add the Secret to spec.importFrom.additionalCertificateSecretRefs."
 	return []Entry{
 		{
 			"MSSQL3550", "WaitingForUpload", "An import waits for its files",
@@ -27,14 +29,17 @@ func imports() []Entry {
 		},
 		{
 			"MSSQL3740", "RestoreStalled", "A restore or an import keeps failing",
-			"A restore, an import or a replacement has started, and cannot continue for at least a minute. The message has the last error. " +
+			"A restore, an import or a replacement has started, and cannot continue for at least a minute. " +
+				"The message has the last error. " +
 				"The database keeps what is restored, and the instance manager tries again until it succeeds or is canceled.",
 			[]string{status, "kubectl mssql logs NAME"},
-			[]string{"Correct what the message names, such as the access to the store. The restore then continues by itself, within five minutes."},
+			[]string{"Correct what the message names, such as the access to the store. " +
+				"The restore then continues by itself, within five minutes."},
 		},
 		{
 			"MSSQL3741", "ImportNeedsCertificate", "An import needs another certificate",
-			"The next backup is encrypted with a certificate that the server lacks (Msg 33111), usually because the source has rotated its TDE certificate. " +
+			"The next backup is encrypted with a certificate that the server lacks (Msg 33111), " +
+				"usually because the source has rotated its TDE certificate. " +
 				"The message names the file and the thumbprint. The database keeps what is restored, and uploaded files stay.",
 			[]string{"On the source, find the certificate: SELECT name, thumbprint FROM master.sys.certificates"},
 			[]string{addCertificate, cancel},

@@ -113,7 +113,8 @@ func TestImport_ThatMeetsAnotherCertificate_SaysSo_AndContinuesWithIt(t *testing
 	m.rotateTo("first")
 	m.backUp(windows.Log, "Vault_2.trn")
 
-	task := ag.RestoreTask{Identity: "vault", Name: "vault", Outcome: ag.RestoreOrdinary, Import: &ag.ImportTask{Owner: "uid"}}
+	task := ag.RestoreTask{Identity: "vault", Name: "vault", Outcome: ag.RestoreOrdinary}
+	task.Import = &ag.ImportTask{Owner: "uid"}
 	m.uploadWhole(task.Import.Owner, "Vault.bak", "Vault_2.trn")
 
 	stall := m.await(task, "33111").Restore.Stall
@@ -121,7 +122,8 @@ func TestImport_ThatMeetsAnotherCertificate_SaysSo_AndContinuesWithIt(t *testing
 		t.Fatalf("the stall is %+v", stall)
 	}
 
-	for _, part := range []string{"(Vault_2.trn)", m.certificate("second").Thumbprint(), "additionalCertificateSecretRefs"} {
+	thumbprint := m.certificate("second").Thumbprint()
+	for _, part := range []string{"(Vault_2.trn)", thumbprint, "additionalCertificateSecretRefs"} {
 		if !strings.Contains(stall.Message, part) {
 			t.Errorf("want %q in %q", part, stall.Message)
 		}

@@ -200,7 +200,7 @@ func TestImport_ReportsAllObstaclesTogether(t *testing.T) {
 	m.ship("all", "f", "2")
 	m.Create("all")
 	m.Disk.Limit.Store(&spool.Space{Total: 1 << 20, Free: 10 << 10})
-	m.says(m.await(importOf("all"), refused), "already has a database all", "a log backup is missing", "SQL Server 17 wrote", "certificateSecretRef", "the restore needs")
+	m.says(m.await(importOf("all"), refused), "already has a database all", "a log backup is missing", "SQL Server 17 wrote", "additionalCertificateSecretRefs", "the restore needs")
 }
 
 func TestImport_NamesWhatLinuxLacks(t *testing.T) {

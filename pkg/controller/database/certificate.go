@@ -98,8 +98,8 @@ func (r *Reconciler) sendCertificate(ctx context.Context, db *v1alpha1.SQLServer
 	return err
 }
 
-// spreadCertificate keeps the certificates of a finished import on every replica, also on those that are added later. It returns
-// differences.
+// spreadCertificate keeps the certificates of a finished import on every replica, also on those that are added
+// later. It returns differences.
 func (r *Reconciler) spreadCertificate(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server) []string {
 	if !wasImported(db) || s.Group == nil {
 		return nil

@@ -195,7 +195,8 @@ func (m *Importer) follow(e *entry, t ag.RestoreTask) ag.TaskAnswer {
 	certificates := fmt.Sprint(t.Import.Certificates)
 	a, standing := m.restorer.Follow(restore.Follow{
 		Identity: t.Identity, Name: t.Name, Source: cmp.Or(t.Source.Database, t.Name), Backups: e.backups,
-		Round: fmt.Sprint(round(t.Import.Cutover), e.hurried, certificates), Ends: e.ends, EnableBroker: t.Import.EnableBroker,
+		Round: fmt.Sprint(round(t.Import.Cutover), e.hurried, certificates),
+		Ends:  e.ends, EnableBroker: t.Import.EnableBroker,
 	})
 	s, report := e.desk.read(), *cmp.Or(a.Restore, &backup.RestoreReport{})
 	if standing.Usable && standing.Problem == "" && (s.cutover != nil || s.behind) {

@@ -24,7 +24,8 @@ type ImportTask struct {
 	TrustNames bool `json:"trustNames,omitempty"`
 	// Certificates are the thumbprints that the operator has installed. With a new one, the import tries again at once.
 	Certificates []string `json:"certificates,omitempty"`
-	// EnableBroker turns Service Broker on. Only it, ReadAll, TrustNames, Certificates and Cutover can change while the import runs.
+	// EnableBroker turns Service Broker on. Only it, ReadAll, TrustNames, Certificates and Cutover can change
+	// while the import runs.
 	EnableBroker bool           `json:"enableBroker,omitempty"`
 	Cutover      *ImportCutover `json:"cutover,omitempty"`
 }

@@ -84,7 +84,8 @@ With --follow the database stays RESTORING and takes each new backup in the sour
 	fl.StringVarP(&o.from.Database, "database", "d", "", "Name of the database in the backups; by default the only one in the files, or the last part of --path")
 	fl.StringVar(&o.newName, "new-name", "", "Name of the new database; by default that in the backups")
 	fl.StringArrayVar(&o.certificateSecrets, "certificate-secret", nil,
-		"Secret with a certificate for TDE or encrypted backups, in the keys certificate, privateKey and password; repeat it for several")
+		"Secret with a certificate for TDE or encrypted backups, "+
+			"in the keys certificate, privateKey and password; repeat it for several")
 	fl.StringVar(&o.from.Source, "source", "", "Entry of the server's spec.sources to import from; --source-url declares it")
 	fl.StringVar(&o.from.Path, "path", "", "Folder or file in the source; by default all of it")
 	arguments.Once(fl, "database", "source", "path")
