@@ -153,5 +153,11 @@ func TestARunningInstanceIsProtectedFromAutoscalers(t *testing.T) {
 		t.Error("the pod is written at rest")
 	}
 	a.patch(t, i, `{"spec":{"podAnnotations":{"`+karpenter+`":"false"}}}`)
-	want("the user's value", "false")
+	if want("the user's value", "false") != want("at rest with it", "false") {
+		t.Error("the pod is written at rest")
+	}
+	a.patch(t, i, `{"spec":{"podAnnotations":{"`+karpenter+`":"10m"}}}`)
+	want("another value", "10m")
+	a.patch(t, i, `{"spec":{"podAnnotations":null}}`)
+	want("without the user's value", "true")
 }

@@ -15,33 +15,59 @@ const (
 	DoNotDisrupt = "karpenter.sh/do-not-disrupt"
 )
 
-// autoscalerDefaults is on the pod of an only replica. It lists those of the two annotations that the operator has set.
-const autoscalerDefaults = v1alpha1.Group + "/autoscaler-defaults"
+const (
+	// autoscalerDefaults is on the pod of an only replica. It lists those of the two that the operator has chosen.
+	autoscalerDefaults = v1alpha1.Group + "/autoscaler-defaults"
+	// autoscalerSettings lists those that come from the spec, so that they leave the pod when they leave the spec.
+	autoscalerSettings = v1alpha1.Group + "/autoscaler-settings"
+)
 
-// AnnotateForAutoscalers forbids autoscalers to evict an only replica, because that is an outage, and takes that back when the
-// group has grown. The pod can be new or running. What the user sets in the spec, or changes on the pod, wins.
+// AnnotateForAutoscalers gives a new or running pod the annotations for autoscalers that the spec has. Where it has
+// none, autoscalers are forbidden to evict an only replica, because that is an outage. That default ends when the group
+// has grown, and yields to a change on the pod.
 func (s Server) AnnotateForAutoscalers(pod *metav1.ObjectMeta) {
 	alone := len(s.Replicas) == 1
-	listed, wasAlone := pod.Annotations[autoscalerDefaults]
-	var own []string
-	for _, a := range []struct{ key, forbids string }{{SafeToEvict, "false"}, {DoNotDisrupt, "true"}} {
-		value, set := pod.Annotations[a.key]
-		_, inSpec := s.Spec.PodAnnotations[a.key]
-		ours := value == a.forbids && slices.Contains(strings.Split(listed, ","), a.key)
-		ofLargerGroup := s.Group != nil && a.key == SafeToEvict && value == "true"
+	becameAlone := alone && !metav1.HasAnnotation(*pod, autoscalerDefaults)
+	earlierDefaults := strings.Split(pod.Annotations[autoscalerDefaults], ",")
+	earlierSettings := strings.Split(pod.Annotations[autoscalerSettings], ",")
+
+	var defaults, settings []string
+
+	for _, annotation := range []struct{ key, forbids string }{
+		{key: SafeToEvict, forbids: "false"},
+		{key: DoNotDisrupt, forbids: "true"},
+	} {
+		key := annotation.key
+		value, onPod := pod.Annotations[key]
+		setting, inSpec := s.Spec.PodAnnotations[key]
+
+		isDefault := value == annotation.forbids && slices.Contains(earlierDefaults, key)
+		setByOperator := isDefault || slices.Contains(earlierSettings, key)
+		ofLargerGroup := s.Group != nil && key == SafeToEvict && value == "true"
+		lacksDefault := becameAlone && (!onPod || ofLargerGroup)
+
 		switch {
-		case alone && !inSpec && (ours || !wasAlone && (!set || ofLargerGroup)):
-			metav1.SetMetaDataAnnotation(pod, a.key, a.forbids)
-			own = append(own, a.key)
-		case ours:
-			delete(pod.Annotations, a.key)
-			if usual, has := s.podAnnotations()[a.key]; has {
-				pod.Annotations[a.key] = usual
+		case inSpec:
+			metav1.SetMetaDataAnnotation(pod, key, setting)
+			settings = append(settings, key)
+		case alone && (setByOperator || lacksDefault):
+			metav1.SetMetaDataAnnotation(pod, key, annotation.forbids)
+			defaults = append(defaults, key)
+		case setByOperator:
+			delete(pod.Annotations, key)
+			if usual, has := s.podAnnotations()[key]; has {
+				pod.Annotations[key] = usual
 			}
 		}
 	}
+
 	delete(pod.Annotations, autoscalerDefaults)
 	if alone {
-		metav1.SetMetaDataAnnotation(pod, autoscalerDefaults, strings.Join(own, ","))
+		metav1.SetMetaDataAnnotation(pod, autoscalerDefaults, strings.Join(defaults, ","))
+	}
+
+	delete(pod.Annotations, autoscalerSettings)
+	if len(settings) > 0 {
+		metav1.SetMetaDataAnnotation(pod, autoscalerSettings, strings.Join(settings, ","))
 	}
 }
