@@ -54,6 +54,7 @@ func Decide(f Facts) Decision {
 	switch {
 	case f.Pod != nil && !unscheduled:
 		d.noteAttachments(f)
+		d.Obstacle = cmp.Or(d.Obstacle, f.Hold, f.widespreadOutage())
 		if !workload.ViewNode(f.Nodes[f.Last.Node]).Ready {
 			d.begin(f)
 		}
@@ -117,19 +118,21 @@ func (d *Decision) provable(f Facts) bool {
 	return d.Obstacle == ""
 }
 
-// begin decides on a pod whose node is gone or NotReady.
+// begin decides on a pod whose node is gone or NotReady. It has no obstacle of its own, because the condition MoveReady
+// must show each one before the node is lost.
 func (d *Decision) begin(f Facts) {
 	d.Again = waiting
-	if f.mostNodesNotReady() {
-		d.Obstacle = cmp.Or(d.Obstacle, "most nodes are NotReady, which points to the network or the control plane")
-	}
-	if f.Nodes[f.Last.Node] != nil { // it may return. Otherwise a waiting pod makes an autoscaler add a node
-		d.Obstacle = cmp.Or(d.Obstacle, f.noTarget())
-	}
-	if d.Obstacle = cmp.Or(d.Obstacle, f.Hold); !d.provable(f) {
+	if !d.provable(f) {
 		return
 	}
+
 	after := time.Duration(f.Spec.AfterSeconds) * time.Second
+
+	// While its node may return, the pod stays until it has somewhere to go.
+	if f.Nodes[f.Last.Node] != nil && f.noTarget() != "" {
+		return
+	}
+
 	overdue := f.Pod.DeletionTimestamp != nil && !f.Now.Before(f.Pod.DeletionTimestamp.Time)
 	switch {
 	case f.Nodes[f.Last.Node] != nil && f.NotReadyFor < after:

@@ -121,3 +121,12 @@ func TestDecide_APodThatHasEndedOnALostNodeIsDeleted(t *testing.T) {
 		t.Errorf("without another node: %+v", d)
 	}
 }
+
+func TestDecide_AnInTreeVolumeIsToldWithItsRemedy(t *testing.T) {
+	f := running()
+	f.Volumes[0].PV.Spec.CSI = nil
+
+	if obstacle := Decide(f).Obstacle; !strings.Contains(obstacle, "StorageClass whose provisioner is a CSI driver") {
+		t.Errorf("no remedy in %q", obstacle)
+	}
+}

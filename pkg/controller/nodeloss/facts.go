@@ -65,7 +65,8 @@ func (f Facts) unfit(v Volume) string {
 	case lostvolumes.OnOneNode(v.PV):
 		return subject + " is local to its node"
 	case spec.CSI == nil:
-		return subject + " is not a CSI volume"
+		return subject + " is not a CSI volume, and its StorageClass cannot change. Create a StorageClass whose " +
+			"provisioner is a CSI driver, and restore or import the databases into a new instance on it"
 	case slices.Contains(spec.AccessModes, corev1.ReadWriteMany) || slices.Contains(spec.AccessModes, corev1.ReadOnlyMany):
 		return subject + " can be attached to several nodes at once"
 	case class != nil && class.Provisioner != spec.CSI.Driver:
@@ -96,16 +97,6 @@ func (f Facts) stale() (nodes []string) {
 func (f Facts) unmounted(m workload.Mount) bool {
 	node := workload.ViewNode(f.Nodes[m.Node])
 	return m.Rebooted(node) || !m.Stale(node) && !slices.ContainsFunc(m.Attachments, func(a workload.Attachment) bool { return f.Attachments[a.Name] != nil })
-}
-
-func (f Facts) mostNodesNotReady() bool {
-	down := 0
-	for i := range f.Cluster {
-		if !workload.ViewNode(&f.Cluster[i]).Ready {
-			down++
-		}
-	}
-	return 2*down > len(f.Cluster)
 }
 
 // couldTakeOver reports whether another node could run the instance, leaving aside its free resources and its other pods.
