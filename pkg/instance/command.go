@@ -30,6 +30,7 @@ func NewCommand(streams genericiooptions.IOStreams) *cobra.Command {
 		},
 	}
 	cmd.AddCommand(newRunCommand(streams), newInstallCommand(), newProbeCommand(), newTransferCommand(streams), newReceiveCommand(streams))
+	cmd.AddCommand(newWaitCommand())
 	return cmd
 }
 
@@ -116,6 +117,16 @@ func newProbeCommand() *cobra.Command {
 	cmd.Flags().StringVar(&program, "sqlservr", program, "Program file of SQL Server")
 	cmd.Flags().StringVar(&file, "message-file", file, "File for the termination message")
 	return cmd
+}
+
+func newWaitCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:    "wait",
+		Short:  "Do nothing until stopped, as the process of a placeholder pod",
+		Hidden: true,
+		Args:   cobra.NoArgs,
+		Run:    func(cmd *cobra.Command, _ []string) { <-cmd.Context().Done() },
+	}
 }
 
 func newTransferCommand(streams genericiooptions.IOStreams) *cobra.Command {

@@ -41,7 +41,7 @@ var operatorPackages = siblings{
 
 	// Lost volumes.
 	"lostvolumes": {"kube"},
-	"nodeloss":    {"lostvolumes", "placement"},
+	"nodeloss":    {"lostvolumes", "placement", "podcheck"},
 
 	// Restore tests.
 	"restoretest": {"backups", "metrics"},

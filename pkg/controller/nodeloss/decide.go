@@ -31,6 +31,8 @@ type Decision struct {
 	Force bool
 	// Reschedule asks to delete a pod that has no node yet, because the nodes to avoid have changed.
 	Reschedule bool
+	// NeedsNode says that the instance is down for lack of a node, and that Karpenter does not see this from its pod.
+	NeedsNode bool
 	// Again is the time until the next decision.
 	Again time.Duration
 }
@@ -41,6 +43,7 @@ func Decide(f Facts) Decision {
 	unscheduled := f.Pod != nil && f.Pod.Spec.NodeName == ""
 	if unscheduled {
 		d.Reschedule, d.Again = f.Pod.Annotations[v1alpha1.AnnotationAvoids] != strings.Join(f.stale(), ","), scope.InputRecheck
+		d.NeedsNode = len(f.stale()) > 0 && !d.Reschedule && fitsNoNode(f.Pod)
 	}
 	if !f.Spec.Moves() {
 		d.Record.Attachments = nil
@@ -130,6 +133,8 @@ func (d *Decision) begin(f Facts) {
 
 	// While its node may return, the pod stays until it has somewhere to go.
 	if f.Nodes[f.Last.Node] != nil && f.noTarget() != "" {
+		d.NeedsNode = f.NotReadyFor >= after
+
 		return
 	}
 

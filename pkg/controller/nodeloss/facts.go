@@ -101,9 +101,27 @@ func (f Facts) unmounted(m workload.Mount) bool {
 
 // couldTakeOver reports whether another node could run the instance, leaving aside its free resources and its other pods.
 func (f Facts) couldTakeOver(n corev1.Node) bool {
-	unreachable := func(v Volume) bool {
-		return v.PV != nil && v.PV.Spec.NodeAffinity != nil && !placement.Selects(v.PV.Spec.NodeAffinity.Required, &n)
-	}
-	return placement.Accepts(&n, f.Placement) && !slices.ContainsFunc(f.Volumes, unreachable) &&
+	unreachable := func(volume *corev1.NodeSelector) bool { return !placement.Selects(volume, &n) }
+	return placement.Accepts(&n, f.Placement) && !slices.ContainsFunc(f.volumeAffinities(), unreachable) &&
 		!n.Spec.Unschedulable && workload.ViewNode(&n).Ready && n.Name != f.Last.Node && !slices.Contains(f.stale(), n.Name)
+}
+
+// volumeAffinities returns the node affinity of each volume that has one.
+func (f Facts) volumeAffinities() []*corev1.NodeSelector {
+	var affinities []*corev1.NodeSelector
+
+	for _, v := range f.Volumes {
+		if v.PV != nil && v.PV.Spec.NodeAffinity != nil && v.PV.Spec.NodeAffinity.Required != nil {
+			affinities = append(affinities, v.PV.Spec.NodeAffinity.Required)
+		}
+	}
+
+	return affinities
+}
+
+// fitsNoNode reports whether the scheduler has tried the pod in vain.
+func fitsNoNode(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodScheduled && c.Reason == corev1.PodReasonUnschedulable
+	})
 }

@@ -28,8 +28,14 @@ import (
 // Mover reads the facts and carries out the decision. It is safe for concurrent use on different instances.
 type Mover struct {
 	*kube.Client
+	// OperatorImage and OperatorPullPolicy are for placeholder pods.
+	OperatorImage      string
+	OperatorPullPolicy corev1.PullPolicy
+
 	mu       sync.Mutex
 	notReady map[string]sighting // by node
+	// pausedUntil holds, by the instance's pod, when it may get a placeholder again.
+	pausedUntil map[types.UID]time.Time
 }
 
 // sighting is a series of reads that found a node NotReady. A break of longestBreak ends it.
@@ -71,11 +77,15 @@ func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.Manager) er
 	if sc.Requeue(d.Again); sc.Paused {
 		return nil
 	}
+
+	// A failure here must not hold up the move.
+	placeholderErr := m.syncPlaceholders(ctx, sc, f, d.NeedsNode)
+
 	if err = m.apply(ctx, sc, claim, f, d); apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
 		sc.Requeue(scope.AfterWrite)
-		return nil
+		return placeholderErr
 	}
-	return err
+	return errors.Join(err, placeholderErr)
 }
 
 func (m *Mover) apply(ctx context.Context, sc *scope.Scope, claim *corev1.PersistentVolumeClaim, f Facts, d Decision) error {

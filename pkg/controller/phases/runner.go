@@ -98,6 +98,9 @@ func New(c *kube.Client, settings Settings) *Runner {
 	return &Runner{
 		Client: c, Settings: settings, Password: &password.Rotator{Client: c},
 		Secrets: &secrets.Keeper{Client: c, ClusterDomain: settings.ClusterDomain}, Backups: &backups.Keeper{Client: c},
-		LostVolumes: &lostvolumes.Keeper{Client: c}, NodeLoss: &nodeloss.Mover{Client: c}, Encryption: &encryption.Keeper{Client: c},
+		LostVolumes: &lostvolumes.Keeper{Client: c}, Encryption: &encryption.Keeper{Client: c},
+		NodeLoss: &nodeloss.Mover{
+			Client: c, OperatorImage: settings.OperatorImage, OperatorPullPolicy: settings.OperatorPullPolicy,
+		},
 	}
 }

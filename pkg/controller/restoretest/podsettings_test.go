@@ -7,6 +7,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/karpenter"
 )
 
 func TestInstance_InheritsPodOptionsButNoSharedStorage(t *testing.T) {
@@ -75,5 +76,15 @@ func TestInstance_IsProtectedFromAutoscalersUnlessItsSourceSaysOtherwise(t *test
 	got := desired.For(sourceOf(g).instance(&v1alpha1.RestoreTestRun{}, "low")).Pod("x", desired.PodOptions{}).Annotations
 	if got["karpenter.sh/do-not-disrupt"] != "false" || got["cluster-autoscaler.kubernetes.io/safe-to-evict"] != "false" || got["other"] != "" {
 		t.Error(got)
+	}
+}
+
+func TestInstance_GetsANodeFromKarpenter(t *testing.T) {
+	t.Parallel()
+
+	test := desired.For(sourceOf(group("demo")).instance(&v1alpha1.RestoreTestRun{}, "low"))
+
+	if err := karpenter.Check(test.Pod("x", desired.PodOptions{})); err != nil {
+		t.Error(err)
 	}
 }

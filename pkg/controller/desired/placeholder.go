@@ -1,0 +1,104 @@
+package desired
+
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+)
+
+const (
+	componentPlaceholder = "placeholder"
+	labelPlaceholderFor  = v1alpha1.Group + "/placeholder-for"
+)
+
+// PlaceholderSelector returns the labels that select the placeholders of this resource.
+func (s Server) PlaceholderSelector() map[string]string {
+	return map[string]string{v1alpha1.LabelComponent: componentPlaceholder, labelPlaceholderFor: s.Name}
+}
+
+// Placeholder returns a pod that asks Karpenter for a node on behalf of owner, and is deleted with it. It needs the
+// same room in the same place, but names no node, because Karpenter ignores a pod that does. It can therefore land on
+// a node with a stale mount, and must never refer to a PVC: the node affinities of the volumes stand in for them.
+func (s Server) Placeholder(name string, owner *corev1.Pod, volumes []*corev1.NodeSelector, o PodOptions) *corev1.Pod {
+	container := s.initContainer(o)
+	container.Name = componentPlaceholder
+	container.Args = []string{"instance", "wait"}
+	container.VolumeMounts = nil
+
+	spec := s.BasePodSpec(o.PlatformUser)
+	spec.Containers = []corev1.Container{container}
+	spec.ServiceAccountName = s.accountName()
+	spec.PriorityClassName = "" // it must not evict other pods
+	spec.TerminationGracePeriodSeconds = ptr.To(int64(0))
+	spec.Affinity = s.placeholderAffinity(volumes)
+	spec.TopologySpreadConstraints = s.Spec.TopologySpreadConstraints
+	// The gate is never opened, so that no Service that selects by spec.podLabels routes here.
+	spec.ReadinessGates = []corev1.PodReadinessGate{{ConditionType: v1alpha1.Group + "/never"}}
+
+	return &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{
+			Name:        name,
+			Namespace:   s.Namespace,
+			Labels:      mergeMaps(s.probeLabels(), s.PlaceholderSelector()),
+			Annotations: s.podAnnotations(),
+			OwnerReferences: []metav1.OwnerReference{
+				{APIVersion: "v1", Kind: "Pod", Name: owner.Name, UID: owner.UID, Controller: ptr.To(true)},
+			},
+		},
+		Spec: spec,
+	}
+}
+
+// placeholderAffinity adds to the user's affinity that the node reaches the volumes, and has no other placeholder.
+func (s Server) placeholderAffinity(volumes []*corev1.NodeSelector) *corev1.Affinity {
+	affinity := s.Spec.Affinity.DeepCopy()
+	if affinity == nil {
+		affinity = &corev1.Affinity{}
+	}
+
+	for _, volume := range volumes {
+		if affinity.NodeAffinity == nil {
+			affinity.NodeAffinity = &corev1.NodeAffinity{}
+		}
+
+		required := &affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution
+		*required = intersectSelectors(*required, volume)
+	}
+
+	if affinity.PodAntiAffinity == nil {
+		affinity.PodAntiAffinity = &corev1.PodAntiAffinity{}
+	}
+
+	apart := &affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution
+	*apart = append(*apart, corev1.PodAffinityTerm{
+		LabelSelector: &metav1.LabelSelector{MatchLabels: s.PlaceholderSelector()},
+		TopologyKey:   corev1.LabelHostname,
+	})
+
+	return affinity
+}
+
+// intersectSelectors returns a selector for the nodes that match both. The first can be nil. The terms of a selector
+// are alternatives, so each term of one is combined with each of the other.
+func intersectSelectors(first, second *corev1.NodeSelector) *corev1.NodeSelector {
+	if first == nil || len(first.NodeSelectorTerms) == 0 {
+		return second.DeepCopy()
+	}
+
+	both := &corev1.NodeSelector{}
+
+	for _, a := range first.NodeSelectorTerms {
+		for _, b := range second.NodeSelectorTerms {
+			both.NodeSelectorTerms = append(both.NodeSelectorTerms, corev1.NodeSelectorTerm{
+				MatchExpressions: slices.Concat(a.MatchExpressions, b.MatchExpressions),
+				MatchFields:      slices.Concat(a.MatchFields, b.MatchFields),
+			})
+		}
+	}
+
+	return both
+}
