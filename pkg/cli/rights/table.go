@@ -32,6 +32,7 @@ func table() map[string]Need {
 		"create instance": {Level: Operate, Rules: append(slices.Concat(cpuLimitRules(), backupStoreRules(), restoreFromRules()),
 			rule("create the instance", api.Group, instances, InNamespace, "create"),
 			rule("wait until it is running", api.Group, instances, InNamespace, "get"),
+			optional(rule("warn of volumes that cannot move", "storage.k8s.io", "storageclasses", InCluster, "list")),
 			optional(rule("tell at once that an image cannot be pulled", "", "pods", InNamespace, "list")),
 		)},
 		"status": {Level: View, Rules: []Rule{

@@ -278,6 +278,7 @@ func (o *options) run(ctx context.Context, name string) error {
 		if err := o.fitQuota(ctx, c); err != nil {
 			return explain(err, o.factory.Program(), name)
 		}
+		o.warnOfImmovableVolumes(ctx, c)
 	}
 	var text []byte
 	var obj client.Object
