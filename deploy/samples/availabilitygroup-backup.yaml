@@ -1,4 +1,4 @@
-# Three replicas that back up to an S3 bucket. Apart from the store, these are the defaults. A change of spec.backup restarts nothing.
+# Three replicas that back up to an S3 bucket. Apart from the image and the store, these are the defaults. A change of spec.backup restarts nothing.
 # Before it: kubectl create secret generic s3-keys -n default --from-literal=AWS_ACCESS_KEY_ID=KEY --from-literal=AWS_SECRET_ACCESS_KEY=SECRET
 apiVersion: kubectl-mssql.io/v1alpha1
 kind: SQLServerAvailabilityGroup
@@ -7,6 +7,7 @@ metadata:
   namespace: default
 spec:
   acceptEula: "Y"
+  image: mcr.microsoft.com/mssql/server:2025-CU10-ubuntu-24.04
   replicas: [{}, {}, {}]
   backup:
     store:

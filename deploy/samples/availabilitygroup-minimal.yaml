@@ -7,6 +7,7 @@ metadata:
   name: sales
 spec:
   acceptEula: "Y"
+  image: mcr.microsoft.com/mssql/server:2025-CU10-ubuntu-24.04
   replicas: [{}, {}, {readableSecondary: true}]
   resources: {limits: {memory: 4Gi}}
   databases:

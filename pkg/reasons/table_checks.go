@@ -285,6 +285,16 @@ func checks() []Entry {
 			[]string{"Run for each database: ALTER DATABASE … SET AUTO_CLOSE OFF"},
 		},
 		{
+			"MSSQL5232", "MovingTag", "Image tag that moves",
+			"A tag such as 2025-latest, the default of spec.image, names each new build. A pod on another node can " +
+				"pull a newer build and upgrade the databases, and replicas can run different builds.",
+			[]string{"kubectl mssql status NAME"},
+			[]string{
+				"Set spec.image to the tag of one cumulative update, at least as new as the newest build that runs. " +
+					"This restarts the servers.",
+			},
+		},
+		{
 			"MSSQL5250", "ServicePrincipalMissing", "Name missing from the keytab",
 			"A client asks Active Directory for a ticket for MSSQLSvc/HOST:PORT, with the host and port of its connection string. Windows logins fail under a name that the keytab lacks in its newest key version. Names that no client uses can stay missing.",
 			[]string{"kubectl mssql check NAME"},

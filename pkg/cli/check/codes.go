@@ -53,6 +53,7 @@ const (
 
 	CodeBeyondEdition = "MSSQL5230"
 	CodeAutoClose     = "MSSQL5231"
+	CodeMovingTag     = "MSSQL5232"
 
 	CodeServicePrincipal = "MSSQL5250"
 	CodeAccountLookUp    = "MSSQL5251"

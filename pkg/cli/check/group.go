@@ -281,6 +281,7 @@ func (ch *Checker) common(ctx context.Context, s *section, server Server, owner 
 	ch.volumes(ctx, s, owner, claimNames(owner, spec, replicas))
 	pods := ch.pods(ctx, s, owner, replicas)
 	judgeMemory(s, spec, pods, ch.of(owner).Command("resize", owner.GetName()))
+	judgeImage(s, spec.Image, ch.Self)
 	if len(replicas) > 1 {
 		ch.budget(ctx, s, owner)
 	}
@@ -341,7 +342,7 @@ func (ch *Checker) volumes(ctx context.Context, s *section, owner client.Object,
 	slices.Sort(stuck)
 	slices.Sort(grow)
 	if len(stuck) > 0 {
-		s.warn(CodeVolume, "growth", "volumes of class "+strings.Join(stuck, ", ")+" cannot be expanded", "watch the free space; to grow later, create a new group with another class")
+		s.warn(CodeVolume, "growth", "volumes of class "+strings.Join(stuck, ", ")+" cannot be expanded", "watch the free space; to grow later, create a new group or instance with another class")
 	}
 	if len(grow) > 0 {
 		s.ok("growth", fmt.Sprintf("%d bound volumes; class %s can be expanded", bound, strings.Join(grow, ", ")))

@@ -48,8 +48,8 @@ With --pre: can the operator be installed, and can SQL Server run here? Without 
 roles, and for each group or instance of the namespace its state, Lease, certificates, volumes, disruption budget
 and distribution over nodes. Each problem has a code; explain CODE describes it.
 
-Notes name what is missing for production: a licensed edition, a memory limit, more than one replica, backups
-and alerts. With --production they are warnings.
+Notes name what is missing for production: a licensed edition, a memory limit, a fixed image tag, more than one
+replica, backups and alerts. With --production they are warnings.
 
 Exit status: 0 for success, notes or warnings, 1 if a check failed, 10 for warnings with --strict.`,
 		Example: fmt.Sprintf(`  # before the operator is installed

@@ -18,7 +18,7 @@ const firstTry = `
 apiVersion: kubectl-mssql.io/v1alpha1
 kind: SQLServerAvailabilityGroup
 metadata: {name: demo, namespace: default}
-spec: {acceptEula: "Y", edition: Developer, replicas: [{}]}
+spec: {acceptEula: "Y", image: "mssql/server:2025-latest", edition: Developer, replicas: [{}]}
 status:
   phase: Healthy
   conditions:
@@ -27,7 +27,7 @@ status:
 apiVersion: kubectl-mssql.io/v1alpha1
 kind: SQLServerInstance
 metadata: {name: one, namespace: default}
-spec: {acceptEula: "Y", edition: Evaluation}
+spec: {acceptEula: "Y", image: "mssql/server:2025-CU10-ubuntu-24.04", edition: Evaluation}
 status: {phase: Running}
 `
 
@@ -64,7 +64,7 @@ func TestProduction_TurnsEachNoteIntoAWarning(t *testing.T) {
 	t.Parallel()
 	a := withOperator(t, false)
 	for name, want := range map[string][]string{
-		"demo": {check.CodeNoMemoryLimit, check.CodeSingleReplica, check.CodeEdition, "MSSQL3040", check.CodeNoAlerts},
+		"demo": {check.CodeNoMemoryLimit, check.CodeMovingTag, check.CodeSingleReplica, check.CodeEdition, "MSSQL3040", check.CodeNoAlerts},
 		"one":  {check.CodeNoMemoryLimit, check.CodeEdition, "MSSQL3041", check.CodeNoAlerts},
 	} {
 		plain, production := report(t, a, name), report(t, a, name, "--production")

@@ -1,0 +1,24 @@
+package check
+
+import (
+	"path"
+	"strings"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
+)
+
+// judgeImage names an image whose tag moves to each new build. Whether another tag is ever pushed again cannot be
+// known, so no row calls it fixed.
+func judgeImage(s *section, image string, self cmdline.Program) {
+	if image == "" || strings.Contains(image, "@") {
+		return
+	}
+
+	// The host of a registry can have a colon too.
+	_, tag, _ := strings.Cut(path.Base(image), ":")
+
+	if tag == "" || strings.Contains(tag, "latest") {
+		s.note(CodeMovingTag, "image", image+" names no fixed build: a new pod can upgrade the databases unasked",
+			"set spec.image to the tag of one cumulative update; "+self.Name+" explain "+CodeMovingTag)
+	}
+}
