@@ -182,6 +182,8 @@ func (a *Managers) proxy(ctx context.Context, p page) ([]byte, error) {
 		return nil, ErrManagersForbidden
 	case resp.StatusCode == http.StatusNotFound:
 		return nil, errors.New("the pod does not exist")
+	case resp.StatusCode == http.StatusBadRequest: // the API server's words for this are "address not allowed"
+		return nil, fmt.Errorf("%w: the pod has no usable IP address; it may be waiting for a node", errUnreachable)
 	}
 	return nil, fmt.Errorf("%w: %s", errUnreachable, status.Message)
 }

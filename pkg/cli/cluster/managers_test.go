@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"k8s.io/client-go/rest"
+
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -71,6 +73,25 @@ func TestReport_ComesByTheWayThatTheUserMayUse(t *testing.T) {
 				t.Errorf("%v is not %v", err, tt.is)
 			}
 		})
+	}
+}
+
+func TestReport_APodWithoutAnAddressIsToldInPlainWords(t *testing.T) {
+	t.Parallel()
+
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, `{"kind":"Status","message":"address not allowed","code":400}`, http.StatusBadRequest)
+	}))
+	t.Cleanup(server.Close)
+
+	asker, err := cluster.NewManagers(&rest.Config{Host: server.URL})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	_, err = asker.Report(t.Context(), "default", "demo-0")
+	if err == nil || !strings.Contains(err.Error(), "waiting for a node") {
+		t.Errorf("got %v", err)
 	}
 }
 
