@@ -130,3 +130,15 @@ func TestResizeNamesWhatTheEditionDoesNotUse(t *testing.T) {
 		}
 	}
 }
+
+func TestResizeTellsTheOwnerOfAnInstanceToCreateAnInstance(t *testing.T) {
+	t.Parallel()
+
+	a := clitest.Start(t)
+	a.Add(t, reports())
+
+	got := quiet(t, a, "resize", "reports", "--storage", "1Gi", "--dry-run=client")
+	if !strings.Contains(got.errOut, "create a new instance") {
+		t.Error(got)
+	}
+}

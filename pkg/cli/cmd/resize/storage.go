@@ -116,7 +116,7 @@ func (o *Options) judgeStorage(ctx context.Context, p *change.Plan, spec *api.Se
 		}
 		whose := fmt.Sprintf("the %s volume%s", w.Kind, suffix)
 		if size {
-			if err := judgeSize(p, whose, claims, now.Size); err != nil {
+			if err := o.judgeSize(p, whose, claims, now.Size); err != nil {
 				return err
 			}
 		}
@@ -153,11 +153,16 @@ func smallest(claims []claim) resource.Quantity {
 }
 
 // judgeSize compares a new size with the smallest of the volumes.
-func judgeSize(p *change.Plan, whose string, claims []claim, size resource.Quantity) error {
+func (o *Options) judgeSize(p *change.Plan, whose string, claims []claim, size resource.Quantity) error {
 	has := smallest(claims)
 	switch size.Cmp(has) {
 	case -1:
-		return exit.Errorf(exit.Refused, "for smaller volumes, create a new group",
+		hint := "for smaller volumes, create a new group"
+		if o.Instance != nil {
+			hint = "for smaller volumes, create a new instance"
+		}
+
+		return exit.Errorf(exit.Refused, hint,
 			"cannot shrink the volumes from %s to %s: Kubernetes cannot make a volume smaller", &has, &size)
 	case 0:
 		p.Add("storage", "%s already has %s; only the spec changes", whose, &has)
