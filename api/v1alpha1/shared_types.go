@@ -186,7 +186,7 @@ type ServerSpec struct {
 	// Additional labels of the pods. A change applies to new pods.
 	// +optional
 	PodLabels map[string]string `json:"podLabels,omitempty"`
-	// Additional annotations of the pods. A change applies to new pods.
+	// Additional annotations of the pods. A change applies to new pods; one for autoscalers also to running pods.
 	// +optional
 	PodAnnotations map[string]string `json:"podAnnotations,omitempty"`
 	// Seconds that SQL Server gets to stop cleanly before it is killed. For a group, the time for a switchover in
