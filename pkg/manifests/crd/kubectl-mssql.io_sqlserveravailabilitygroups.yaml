@@ -2098,7 +2098,7 @@ spec:
                 additionalProperties:
                   type: string
                 description: Additional annotations of the pods. A change applies
-                  to new pods.
+                  to new pods; one for autoscalers also to running pods.
                 type: object
               podLabels:
                 additionalProperties:
