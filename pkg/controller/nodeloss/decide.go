@@ -31,6 +31,8 @@ type Decision struct {
 	Force bool
 	// Reschedule asks to delete a pod that has no node yet, because the nodes to avoid have changed.
 	Reschedule bool
+	// NeedsNode says that the instance is down for lack of a node, and that Karpenter does not see this from its pod.
+	NeedsNode bool
 	// Again is the time until the next decision.
 	Again time.Duration
 }
@@ -41,6 +43,7 @@ func Decide(f Facts) Decision {
 	unscheduled := f.Pod != nil && f.Pod.Spec.NodeName == ""
 	if unscheduled {
 		d.Reschedule, d.Again = f.Pod.Annotations[v1alpha1.AnnotationAvoids] != strings.Join(f.stale(), ","), scope.InputRecheck
+		d.NeedsNode = len(f.stale()) > 0 && !d.Reschedule && fitsNoNode(f.Pod)
 	}
 	if !f.Spec.Moves() {
 		d.Record.Attachments = nil
@@ -54,6 +57,7 @@ func Decide(f Facts) Decision {
 	switch {
 	case f.Pod != nil && !unscheduled:
 		d.noteAttachments(f)
+		d.Obstacle = cmp.Or(d.Obstacle, f.Hold, f.widespreadOutage())
 		if !workload.ViewNode(f.Nodes[f.Last.Node]).Ready {
 			d.begin(f)
 		}
@@ -117,19 +121,23 @@ func (d *Decision) provable(f Facts) bool {
 	return d.Obstacle == ""
 }
 
-// begin decides on a pod whose node is gone or NotReady.
+// begin decides on a pod whose node is gone or NotReady. It has no obstacle of its own, because the condition MoveReady
+// must show each one before the node is lost.
 func (d *Decision) begin(f Facts) {
 	d.Again = waiting
-	if f.mostNodesNotReady() {
-		d.Obstacle = cmp.Or(d.Obstacle, "most nodes are NotReady, which points to the network or the control plane")
-	}
-	if f.Nodes[f.Last.Node] != nil { // it may return. Otherwise a waiting pod makes an autoscaler add a node
-		d.Obstacle = cmp.Or(d.Obstacle, f.noTarget())
-	}
-	if d.Obstacle = cmp.Or(d.Obstacle, f.Hold); !d.provable(f) {
+	if !d.provable(f) {
 		return
 	}
+
 	after := time.Duration(f.Spec.AfterSeconds) * time.Second
+
+	// While its node may return, the pod stays until it has somewhere to go.
+	if f.Nodes[f.Last.Node] != nil && f.noTarget() != "" {
+		d.NeedsNode = f.NotReadyFor >= after
+
+		return
+	}
+
 	overdue := f.Pod.DeletionTimestamp != nil && !f.Now.Before(f.Pod.DeletionTimestamp.Time)
 	switch {
 	case f.Nodes[f.Last.Node] != nil && f.NotReadyFor < after:
