@@ -3,7 +3,6 @@ package directory
 import (
 	"bytes"
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -26,55 +25,109 @@ type entry struct {
 // aesBytes has the length of a key for each AES encryption type that Active Directory uses.
 var aesBytes = map[uint16]int{17: 16, 18: 32, 19: 16, 20: 32}
 
-// entries reads version 2 of MIT's keytab file format. It reports false for a file that is damaged or cut short.
-func entries(file cryptobyte.String) (all []entry, ok bool) {
-	if !bytes.HasPrefix(file, []byte{5, 2}) {
-		return nil, false
+// entries reads version 2 of MIT's keytab file format. The error says how a file is damaged.
+func entries(file cryptobyte.String) (all []entry, _ error) {
+	if err := textualDamage(file); err != nil {
+		return nil, err
 	}
-	for file.Skip(2); !file.Empty(); {
-		var size, long uint32
-		var record, realm, part, key cryptobyte.String
-		var parts, kind uint16
-		var short uint8
-		ok = file.ReadUint32(&size)
-		length := int(int32(size)) // negative for a deleted entry, and zero at the end
-		if ok = ok && file.ReadBytes((*[]byte)(&record), max(length, -length)); !ok || length == 0 {
-			return all, ok
+
+	if !bytes.HasPrefix(file, []byte(formatMark)) {
+		return nil, errDamaged
+	}
+
+	file.Skip(len(formatMark))
+
+	for !file.Empty() {
+		// As the size of an entry, the mark would mean more than 80 MB.
+		if bytes.HasPrefix(file, []byte(formatMark)) {
+			return nil, errJoined
 		}
+
+		var size uint32
+		if !file.ReadUint32(&size) {
+			return nil, errDamaged
+		}
+
+		length := int(int32(size)) // negative for a deleted entry, and zero at the end
+		if length == 0 {
+			break
+		}
+
+		var record []byte
+		if !file.ReadBytes(&record, max(length, -length)) {
+			return nil, errDamaged
+		}
+
 		if length < 0 {
 			continue
 		}
-		ok = record.ReadUint16(&parts) && record.ReadUint16LengthPrefixed(&realm)
-		var name []string
-		for ; ok && parts > 0; parts-- {
-			ok = record.ReadUint16LengthPrefixed(&part)
-			name = append(name, string(part))
+
+		e, isWhole := readEntry(record)
+		if !isWhole {
+			return nil, errDamaged
 		}
-		const typeAndTime = 8
-		if !ok || !record.Skip(typeAndTime) || !record.ReadUint8(&short) || !record.ReadUint16(&kind) || !record.ReadUint16LengthPrefixed(&key) {
-			return nil, false
-		}
-		record.ReadUint32(&long) // optional
-		all = append(all, entry{strings.Join(name, "/"), string(realm), cmp.Or(long, uint32(short)), len(key) > 0 && len(key) == aesBytes[kind]})
+
+		all = append(all, e)
 	}
-	return all, true
+
+	return all, nil
+}
+
+func readEntry(record cryptobyte.String) (_ entry, isWhole bool) {
+	var realm, part, key cryptobyte.String
+	var parts, keyType uint16
+	if !record.ReadUint16(&parts) || !record.ReadUint16LengthPrefixed(&realm) {
+		return entry{}, false
+	}
+
+	var name []string
+	for range parts {
+		if !record.ReadUint16LengthPrefixed(&part) {
+			return entry{}, false
+		}
+		name = append(name, string(part))
+	}
+
+	const typeAndTime = 8
+	var shortVersion uint8
+	hasVersion := record.Skip(typeAndTime) && record.ReadUint8(&shortVersion)
+	if !hasVersion || !record.ReadUint16(&keyType) || !record.ReadUint16LengthPrefixed(&key) {
+		return entry{}, false
+	}
+
+	var longVersion uint32
+	record.ReadUint32(&longVersion) // optional
+
+	return entry{
+		name:    strings.Join(name, "/"),
+		realm:   string(realm),
+		version: cmp.Or(longVersion, uint32(shortVersion)),
+		aes:     len(key) > 0 && len(key) == aesBytes[keyType],
+	}, true
+}
+
+// listNames returns the principals of the entries as a short text.
+func listNames(all []entry) string {
+	var names []string
+	for _, e := range all {
+		names = append(names, fmt.Sprintf("%.80q", e.name+"@"+e.realm))
+	}
+	slices.Sort(names)
+
+	return humanize.Shorten(cmp.Or(humanize.Names(slices.Compact(names)), "none"), 250)
 }
 
 // ReadKeytab returns the newest key version of the account, and the service principal names that have AES keys of that version.
 // The error continues a sentence about the keytab, and ends with the remedy.
 func ReadKeytab(file []byte, realm, account string) (version int64, services []string, err error) {
-	all, ok := entries(file)
-	if !ok {
-		return 0, nil, errors.New("is not a whole keytab file; create the Secret with --from-file, from a file that klist -k can read")
+	all, err := entries(file)
+	if err != nil {
+		return 0, nil, err
 	}
 	own := slices.DeleteFunc(slices.Clone(all), func(e entry) bool { return e.name != account || e.realm != realm })
 	if len(own) == 0 {
-		var others []string
-		for _, e := range all {
-			others = append(others, fmt.Sprintf("%.80q", e.name+"@"+e.realm))
-		}
 		return 0, nil, fmt.Errorf("has no key of %s@%s (it has %s); add one with the realm in capitals, or spell account as the keytab does",
-			account, realm, humanize.Shorten(cmp.Or(humanize.Names(slices.Compact(slices.Sorted(slices.Values(others)))), "none"), 300))
+			account, realm, listNames(all))
 	}
 	newest := slices.MaxFunc(own, func(a, b entry) int { return cmp.Compare(a.version, b.version) }).version
 	if !slices.Contains(own, entry{account, realm, newest, true}) {
@@ -86,7 +139,9 @@ func ReadKeytab(file []byte, realm, account string) (version int64, services []s
 		}
 	}
 	if len(services) == 0 {
-		return 0, nil, fmt.Errorf("has no AES key of a name %sHOST:PORT in version %d; add one for each name that clients use", Service, newest)
+		return 0, nil, fmt.Errorf("has no AES key of a name %sHOST:PORT in version %d (it has %s); "+
+			"add one for each name that clients use, with %s in exactly these letters and the realm in capitals",
+			Service, newest, listNames(all), Service)
 	}
 	return int64(newest), slices.Compact(slices.Sorted(slices.Values(services))), nil
 }

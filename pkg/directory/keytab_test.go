@@ -49,7 +49,7 @@ func TestReadKeytab_SaysWhatToDo(t *testing.T) {
 		file        []byte
 		realm, says string
 	}{
-		"base64":                {[]byte("BQIAAABHAAEACUNPUlAuVEVTVA=="), "CORP.TEST", damaged},
+		"base64":                {[]byte("BQIAAABHAAEACUNPUlAuVEVTVA=="), "CORP.TEST", "in base64"},
 		"cut short":             {whole[:len(whole)-9], "CORP.TEST", damaged},
 		"a line feed after it":  {append(slices.Clone(whole), '\n'), "CORP.TEST", damaged},
 		"no entries":            {whole[:2], "CORP.TEST", "(it has none)"},
