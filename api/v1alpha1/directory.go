@@ -19,6 +19,12 @@ type ActiveDirectorySpec struct {
 	// +kubebuilder:validation:MaxLength=253
 	// +kubebuilder:validation:Pattern=`^[A-Z0-9][-A-Z0-9.]*$`
 	Realm string `json:"realm"`
+	// Short (NetBIOS) name of the domain, for example CORP. kubectl mssql check looks up the account under it. If it is not set, the
+	// first part of realm is used. A change restarts nothing.
+	// +optional
+	// +kubebuilder:validation:MaxLength=15
+	// +kubebuilder:validation:Pattern=`^[A-Za-z0-9_][-A-Za-z0-9_]*$`
+	ShortName string `json:"shortName,omitempty"`
 	// Account that has the service principal names, without its domain, for example sqluser.
 	// +kubebuilder:validation:MaxLength=64
 	// +kubebuilder:validation:Pattern=`^[A-Za-z0-9_][-A-Za-z0-9_.]*[$]?$`
@@ -26,7 +32,8 @@ type ActiveDirectorySpec struct {
 	// Secret and key with a keytab that has AES keys of the account and of its service principal names. A new keytab restarts
 	// nothing. No SQLServerLogin or SQLServerDatabase can use any key of this Secret.
 	KeytabSecretRef SecretKeyRef `json:"keytabSecretRef"`
-	// Host names of the domain controllers to use. If it is not set, SQL Server finds them in DNS.
+	// Host names of the domain controllers to use. If it is not set, the DNS of the pods must have the SRV records of
+	// the domain, which hostAliases cannot supply.
 	// +optional
 	// +kubebuilder:validation:MaxItems=16
 	// +kubebuilder:validation:items:MaxLength=253
@@ -36,7 +43,7 @@ type ActiveDirectorySpec struct {
 
 // ActiveDirectoryStatus describes the keytab that the pods get.
 type ActiveDirectoryStatus struct {
-	// Newest key version of the account. It is absent until a keytab was usable.
+	// Newest key version of the account. It is absent until a keytab was usable, and for the version 0.
 	KeyVersion int64 `json:"keyVersion,omitempty"`
 	// Service principal names that have this version.
 	ServicePrincipals []string `json:"servicePrincipals,omitempty"`

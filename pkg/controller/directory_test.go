@@ -89,6 +89,26 @@ func TestDirectory_OnlyAUsableKeytabReachesThePods(t *testing.T) {
 	}
 }
 
+func TestDirectory_TheShortNameReachesThePodsWithoutARestart(t *testing.T) {
+	t.Parallel()
+
+	a := needAPIServer(t)
+	ns := a.namespace(t)
+	a.setKeytab(t, ns, keytabs.Usable(t, "MSSQLSvc/a:1433", 2))
+	r, _ := a.running(t, ns, inDomain)
+
+	a.patch(t, a.group(t, ns, "shop"), `{"spec":{"activeDirectory":{"shortName":"HEAD"}}}`)
+	pass(t, r, ns, "shop", replaceLimit)
+
+	domain := directory.Parse(a.secret(t, ns, keytabCopy).Data[directory.FileDomain])
+	if got := domain.AccountName(); got != `HEAD\sqluser` {
+		t.Errorf("the pods look up %s", got)
+	}
+	if a.replacesAPod(t, ns) {
+		t.Error("a pod is replaced")
+	}
+}
+
 func TestDirectory_AddedWithABadKeytabRestartsNothing(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)

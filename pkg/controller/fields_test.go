@@ -47,6 +47,7 @@ func shownElsewhere() map[string][2]string {
 		"encryption.certificateSecretRef.name":              {".", "TestEncryption_WithTheUsersCertificate"},
 		"encryption.databases":                              {".", "TestEncryption_BeginsOnlyWhenTheCertificateOutlivesTheCluster"},
 		"activeDirectory.realm":                             {".", "TestDirectory_OnlyAUsableKeytabReachesThePods"},
+		"activeDirectory.shortName":                         {".", "TestDirectory_TheShortNameReachesThePodsWithoutARestart"},
 		"activeDirectory.account":                           {".", "TestDirectory_OnlyAUsableKeytabReachesThePods"},
 		"activeDirectory.keytabSecretRef.name":              {".", "TestDirectory_OnlyAUsableKeytabReachesThePods"},
 		"activeDirectory.keytabSecretRef.key":               {".", "TestDirectory_OnlyAUsableKeytabReachesThePods"},

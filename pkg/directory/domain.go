@@ -2,6 +2,7 @@
 package directory
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -22,6 +23,8 @@ type Domain struct {
 	Realm       string   `json:"realm"`
 	Account     string   `json:"account"`
 	Controllers []string `json:"controllers,omitempty"`
+	// ShortName is empty unless the spec has one.
+	ShortName string `json:"shortName,omitempty"`
 	// KeyVersion is the newest one of the account.
 	KeyVersion int64 `json:"keyVersion"`
 }
@@ -39,6 +42,13 @@ func Parse(text []byte) *Domain {
 func Mounted(dir string) *Domain {
 	text, _ := os.ReadFile(filepath.Join(dir, FileDomain))
 	return Parse(text)
+}
+
+// AccountName returns the account as SHORT\account, the only form that SQL Server on Linux supports.
+func (d *Domain) AccountName() string {
+	firstLabel, _, _ := strings.Cut(d.Realm, ".")
+
+	return cmp.Or(d.ShortName, firstLabel) + `\` + d.Account
 }
 
 // Files returns the data of the Secret.

@@ -69,6 +69,8 @@ type Report struct {
 	Uploading bool `json:"uploading,omitempty"`
 	// KeyVersion is the newest one in the pod's keytab. It is absent without a keytab.
 	KeyVersion int64 `json:"keyVersion,omitempty"`
+	// HasKeytab tells a keytab with the version 0 from none.
+	HasKeytab bool `json:"hasKeytab,omitempty"`
 	// Closing is set while the server is closed for a cutover.
 	Closing *backup.Closing `json:"closing,omitempty"`
 }

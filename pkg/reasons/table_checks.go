@@ -292,10 +292,12 @@ func checks() []Entry {
 		},
 		{
 			"MSSQL5251", "AccountLookUpFails", "Server does not find its account",
-			"SQL Server cannot look up its own account in Active Directory. It cannot create or copy Windows logins, and they may not be able to log in. SQL logins and failovers are not affected.",
+			"The pod finds no domain controller, or SQL Server cannot look up its own account in Active Directory. It cannot create or copy Windows logins, and they may not be able to log in. SQL logins and failovers are not affected.",
 			[]string{"kubectl mssql logs NAME"},
 			[]string{
-				"Check that the pod resolves the domain, its short name and the addresses of its controllers, and reaches ports 88 and 389 of those.",
+				"Unless the DNS of the pods has the SRV records of the domain, name the controllers in spec.activeDirectory.domainControllers. hostAliases cannot supply such records.",
+				"If the short name of the domain is not the first part of the realm, set spec.activeDirectory.shortName.",
+				"Check that the pod resolves the domain, its short name and the addresses of its controllers, and reaches ports 88, 389 and 3268 of those.",
 				"Check that the clocks differ by less than five minutes, and that the account is not locked.",
 				"If the password has changed before the keytab, add the new key version and run: kubectl mssql restart NAME",
 			},

@@ -24,7 +24,8 @@ func (ch *Checker) directory(ctx context.Context, s *section, o server.Object) {
 	if len(st.MissingServicePrincipals) > 0 {
 		s.advise(CodeServicePrincipal, names, "not in the keytab: "+strings.Join(st.MissingServicePrincipals, ", "), "register those that clients use for the account, and add them to the keytab")
 	}
-	if ch.LookUpAccount == nil || st.KeyVersion == 0 {
+	hasKeytab := len(st.ServicePrincipals) > 0 // its key version can be 0
+	if ch.LookUpAccount == nil || !hasKeytab {
 		return
 	}
 	pods := v.ReplicaNames()

@@ -42,3 +42,20 @@ warn MSSQL5250 the keytab has MSSQLSvc/o
 		t.Error(got)
 	}
 }
+
+func TestDirectory_AsksTheServersAlsoWithKeyVersionZero(t *testing.T) {
+	t.Parallel()
+
+	g := &api.SQLServerAvailabilityGroup{}
+	g.Name = "demo"
+	g.Spec.Replicas = make([]api.AGReplicaSpec, 1)
+	g.Status.ActiveDirectory = &api.ActiveDirectoryStatus{ServicePrincipals: []string{"MSSQLSvc/demo-rw.default.svc:1433"}}
+	ch := Checker{LookUpAccount: func(context.Context, string, string) error { return errors.New("not found") }}
+
+	s := &section{}
+	ch.directory(t.Context(), s, g)
+
+	if !slices.ContainsFunc(s.rows, func(r Row) bool { return r.Code == CodeAccountLookUp }) {
+		t.Errorf("no server was asked: %+v", s.rows)
+	}
+}

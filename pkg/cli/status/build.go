@@ -128,6 +128,7 @@ func Build(in Input) Document {
 	d.Restore = in.Group.Status.Restore
 	d.PasswordRotation = in.Group.Status.PasswordRotation
 	d.KeyVersions = keyVersions(in.Group, in.Reports)
+	d.KeyVersionZero = podsWithKeyVersionZero(d.KeyVersions, in.Reports)
 	d.led(in)
 	d.advice(in)
 	d.verdict(in)

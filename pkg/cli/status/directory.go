@@ -1,6 +1,9 @@
 package status
 
 import (
+	"maps"
+	"slices"
+
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
@@ -15,4 +18,15 @@ func keyVersions(o server.Object, reports map[string]managerapi.Report) map[stri
 		versions[pod] = reports[pod].KeyVersion
 	}
 	return versions
+}
+
+// podsWithKeyVersionZero returns the pods that have a keytab although their key version is 0.
+func podsWithKeyVersionZero(versions map[string]int64, reports map[string]managerapi.Report) (pods []string) {
+	for _, pod := range slices.Sorted(maps.Keys(versions)) {
+		if versions[pod] == 0 && reports[pod].HasKeytab {
+			pods = append(pods, pod)
+		}
+	}
+
+	return pods
 }

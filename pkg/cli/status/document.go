@@ -115,6 +115,8 @@ type Document struct {
 	Encryption *Encryption `json:"encryption,omitempty"`
 	// KeyVersions are those of the keytab by pod, with 0 for none or unknown. They are absent without spec.activeDirectory.
 	KeyVersions map[string]int64 `json:"keyVersions,omitempty"`
+	// KeyVersionZero names the pods whose 0 is the version of a keytab.
+	KeyVersionZero []string `json:"keyVersionZero,omitempty"`
 	// PasswordRotation is absent unless a new password of the operator's login has yet to reach a server.
 	PasswordRotation *api.PasswordRotationStatus `json:"passwordRotation,omitempty"`
 	// HealthCheck is absent unless the spec sets it, and PrimaryHealth while no result is known.
@@ -404,6 +406,8 @@ type InstanceDocument struct {
 	Encryption *Encryption `json:"encryption,omitempty"`
 	// KeyVersions are those of the keytab by pod, with 0 for none or unknown. They are absent without spec.activeDirectory.
 	KeyVersions map[string]int64 `json:"keyVersions,omitempty"`
+	// KeyVersionZero names the pods whose 0 is the version of a keytab.
+	KeyVersionZero []string `json:"keyVersionZero,omitempty"`
 	// PasswordRotation is absent unless a new password of the operator's login has yet to reach a server.
 	PasswordRotation *api.PasswordRotationStatus `json:"passwordRotation,omitempty"`
 	// Restore is status.restore of a server that had spec.restoreFrom.

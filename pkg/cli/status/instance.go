@@ -82,6 +82,7 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 	d.Restore = i.Status.Restore
 	d.PasswordRotation = i.Status.PasswordRotation
 	d.KeyVersions = keyVersions(i, in.Reports)
+	d.KeyVersionZero = podsWithKeyVersionZero(d.KeyVersions, in.Reports)
 	switch {
 	case in.Operator != nil && in.Operator.Ready == 0:
 		d.Phase, d.Reason, d.Level, d.ExitCode = PhaseUnattended, "no operator is running", LevelWarn, 8

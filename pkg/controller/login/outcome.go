@@ -83,6 +83,8 @@ func remedy(reason string, l *v1alpha1.SQLServerLogin, s declared.Server) string
 		return ". To create it again with a new password: " + rotate
 	case reason == ag.ReasonDropped:
 		return ". To create it again, delete this object and apply it again"
+	case reason == ag.ReasonAccountNotFound && len(domainNameWarnings(l)) > 0:
+		return ". SQL Server on Linux supports only the short name of a domain, which has no dot"
 	case reason == ag.ReasonWeakPassword:
 		return " Change it in Secret " + secret
 	}
@@ -168,7 +170,9 @@ func (o outcome) fill(l *v1alpha1.SQLServerLogin, now time.Time) {
 	s.Step = o.step
 	if o.result != nil {
 		s.Rights = rightsStatus(l, o.result.Rights)
-		s.SID, s.Differences = o.result.SID, o.result.Differences[:min(len(o.result.Differences), mostDifferences)]
+		differences := append(domainNameWarnings(l), o.result.Differences...)
+		s.SID = o.result.SID
+		s.Differences = differences[:min(len(differences), mostDifferences)]
 	}
 	if o.applied {
 		s.AppliedGeneration = l.Generation

@@ -86,3 +86,20 @@ func TestWindows_NoObjectNamesASecretWithTheKeytab(t *testing.T) {
 		}
 	}
 }
+
+func TestWindows_ADNSNameOfTheDomainGetsAWarning(t *testing.T) {
+	t.Parallel()
+
+	for name, warns := range map[string]bool{`CORP.TEST\ann`: true, `CORP\ann.lee`: false} {
+		w := newWorld(t, login("ann", windows, func(l *v1alpha1.SQLServerLogin) { l.Spec.Name = name }))
+		w.joinDomain()
+		w.m.Answer = has(ag.LoginResult{})
+
+		l := w.pass("ann")
+
+		w.wants(l, metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "")
+		if got := strings.Join(l.Status.Differences, "\n"); strings.Contains(got, "short name") != warns {
+			t.Errorf("%s has the differences %q", name, got)
+		}
+	}
+}

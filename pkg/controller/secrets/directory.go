@@ -70,7 +70,11 @@ func (s *Keeper) copyKeytab(ctx context.Context, sc *scope.Scope) (*corev1.Secre
 	if err != nil {
 		return nil, fmt.Errorf("the key %s of Secret %s %w", ref.Key, ref.Name, err)
 	}
-	own := sc.Server.DirectorySecret(&directory.Domain{Realm: spec.Realm, Account: spec.Account, Controllers: spec.DomainControllers, KeyVersion: version}, users.Data[ref.Key])
+	domain := &directory.Domain{
+		Realm: spec.Realm, ShortName: spec.ShortName, Account: spec.Account,
+		Controllers: spec.DomainControllers, KeyVersion: version,
+	}
+	own := sc.Server.DirectorySecret(domain, users.Data[ref.Key])
 	if owned, err := s.ApplyIfOwned(ctx, own); owned {
 		return own, err
 	}

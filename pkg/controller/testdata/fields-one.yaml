@@ -94,5 +94,5 @@ backup:
 encryption: {databases: [one], certificateSecretRef: {name: encryption-one}}
 nodeLoss: {action: Wait, afterSeconds: 30}
 restartWindow: {schedule: "0 1 * * 6", durationSeconds: 600}
-activeDirectory: {realm: ONE.TEST, account: one, keytabSecretRef: {name: keytab-one, key: one}, domainControllers: [one.test]}
+activeDirectory: {realm: ONE.TEST, shortName: ONE, account: one, keytabSecretRef: {name: keytab-one, key: one}, domainControllers: [one.test]}
 monitoringLogin: {name: one, passwordSecretRef: {name: monitoring-one, key: one}}

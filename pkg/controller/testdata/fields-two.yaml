@@ -92,5 +92,5 @@ backup:
 encryption: {databases: [two], certificateSecretRef: {name: encryption-two}}
 nodeLoss: {action: Move, afterSeconds: 90}
 restartWindow: {schedule: "0 2 * * 6", durationSeconds: 1200}
-activeDirectory: {realm: TWO.TEST, account: two, keytabSecretRef: {name: keytab-two, key: two}, domainControllers: [two.test]}
+activeDirectory: {realm: TWO.TEST, shortName: TWO, account: two, keytabSecretRef: {name: keytab-two, key: two}, domainControllers: [two.test]}
 monitoringLogin: {name: two, passwordSecretRef: {name: monitoring-two, key: two}}

@@ -3,6 +3,7 @@
 package monitor
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"sync"
@@ -31,7 +32,7 @@ func (m *Monitor) serveDirectory(w http.ResponseWriter, r *http.Request) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if m.Clock.Now().Mono >= l.until {
-		l.problem = m.findAccount(context.WithoutCancel(r.Context()))
+		l.problem = m.checkDirectory(context.WithoutCancel(r.Context()))
 		l.until = m.Clock.Now().Mono + lookUpKept
 	}
 	if l.problem != "" {
@@ -39,17 +40,33 @@ func (m *Monitor) serveDirectory(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (m *Monitor) findAccount(ctx context.Context) (problem string) {
+// checkDirectory asks DNS and SQL Server at the same time, because the plugin waits little longer than either may take.
+func (m *Monitor) checkDirectory(ctx context.Context) (problem string) {
 	d := directory.Mounted(m.Options.DirectoryDir)
 	if d == nil {
 		return "the pod has no keytab yet"
 	}
-	name := d.Realm + `\` + d.Account
-	switch rows, err := m.SysadminRows(ctx, lookUpTimeout, tsql.AccountSID(name)); {
+
+	ofControllers := make(chan string, 1)
+	go func() { ofControllers <- m.findControllers(ctx, d) }()
+	ofAccount := m.findAccount(ctx, d)
+
+	return cmp.Or(<-ofControllers, ofAccount)
+}
+
+func (m *Monitor) findAccount(ctx context.Context, d *directory.Domain) (problem string) {
+	name := d.AccountName()
+	rows, err := m.SysadminRows(ctx, lookUpTimeout, tsql.AccountSID(name))
+
+	switch {
 	case err != nil:
 		return "SQL Server cannot look up " + name + ": " + err.Error()
-	case len(rows) == 0 || len(rows[0].Bytes("sid")) == 0:
-		return "SQL Server does not find " + name
+	case len(rows) > 0 && len(rows[0].Bytes("sid")) > 0:
+		return ""
+	case d.ShortName == "":
+		return "SQL Server does not find " + name +
+			"; if the domain has another short name, set spec.activeDirectory.shortName"
 	}
-	return ""
+
+	return "SQL Server does not find " + name
 }

@@ -26,7 +26,7 @@ func TestServeDirectory_RepeatsItsAnswerForAWhile(t *testing.T) {
 	var known atomic.Bool
 	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{Change: func(_ int, c *simserver.Config) {
 		c.Engine.Directory = func(name string) ([]byte, string) {
-			if known.Load() && name == `CORP.TEST\sqluser` {
+			if known.Load() && name == `CORP\sqluser` {
 				return []byte{1, 5}, "U"
 			}
 			return nil, ""
@@ -36,6 +36,7 @@ func TestServeDirectory_RepeatsItsAnswerForAWhile(t *testing.T) {
 	server.Dial = server.Loopback(int32(node.Port))
 	server.Options.DirectoryDir = t.TempDir()
 	m := New(server, func() lease.State { return lease.State{} }, nil)
+	m.resolver = fakeDNS{record: "_kerberos._tcp.CORP.TEST."}
 	write := func(path string, text []byte) {
 		if err := os.WriteFile(path, text, 0o600); err != nil {
 			t.Fatal(err)
@@ -54,7 +55,7 @@ func TestServeDirectory_RepeatsItsAnswerForAWhile(t *testing.T) {
 	d := directory.Domain{Realm: "CORP.TEST", Account: "sqluser", KeyVersion: 3}
 	write(filepath.Join(server.Options.DirectoryDir, directory.FileDomain), d.Files(nil)[directory.FileDomain])
 	m.lookUp.until -= lookUpKept
-	answers(`does not find CORP.TEST\sqluser`)
+	answers(`does not find CORP\sqluser`)
 	known.Store(true)
 	answers("does not find")
 	m.lookUp.until -= lookUpKept
@@ -62,4 +63,11 @@ func TestServeDirectory_RepeatsItsAnswerForAWhile(t *testing.T) {
 	if got := m.report().KeyVersion; got != 3 {
 		t.Errorf("the report has key version %d", got)
 	}
+	if !m.report().HasKeytab {
+		t.Error("the report has no keytab")
+	}
+
+	m.resolver = fakeDNS{err: errNoRecord}
+	m.lookUp.until -= lookUpKept
+	answers("spec.activeDirectory.domainControllers")
 }

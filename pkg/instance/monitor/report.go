@@ -40,6 +40,7 @@ func (m *Monitor) report() managerapi.Report {
 	}
 	if d := directory.Mounted(m.Options.DirectoryDir); d != nil {
 		out.KeyVersion = d.KeyVersion
+		out.HasKeytab = true
 	}
 	if m.Backups != nil {
 		out.Backups = m.Backups.Summary()

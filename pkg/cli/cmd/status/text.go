@@ -49,7 +49,7 @@ func writeText(w io.Writer, s *iostreams.IOStreams, d status.Document, o textOpt
 	t.running(d.Running)
 	t.imports(d.Imports)
 	t.passwordRotation(d.PasswordRotation)
-	t.keytab(d.KeyVersions)
+	t.keytab(d.KeyVersions, d.KeyVersionZero)
 	t.refusals()
 	t.replicas()
 	t.databases()

@@ -36,7 +36,7 @@ func (t *text) instance(d status.InstanceDocument) {
 	t.running(d.Running)
 	t.imports(d.Imports)
 	t.passwordRotation(d.PasswordRotation)
-	t.keytab(d.KeyVersions)
+	t.keytab(d.KeyVersions, d.KeyVersionZero)
 	if t.o.Verbose > 0 {
 		t.section("Conditions")
 		for _, c := range d.Conditions {

@@ -1,0 +1,22 @@
+package status
+
+import (
+	"slices"
+	"testing"
+
+	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
+)
+
+func TestBuild_TellsKeyVersionZeroFromNoKeytab(t *testing.T) {
+	t.Parallel()
+
+	g := healthyGroup()
+	g.Spec.Replicas = make([]api.AGReplicaSpec, 3)
+	g.Spec.ActiveDirectory = &api.ActiveDirectorySpec{}
+	reports := map[string]managerapi.Report{"demo-0": {HasKeytab: true}, "demo-1": {HasKeytab: true, KeyVersion: 2}}
+
+	if got := Build(Input{Group: g, Reports: reports}).KeyVersionZero; !slices.Equal(got, []string{"demo-0"}) {
+		t.Errorf("got %q", got)
+	}
+}
