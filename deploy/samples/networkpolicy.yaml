@@ -26,6 +26,8 @@ spec:
   - to:    # the other replicas
     - podSelector: {matchLabels: *servers}
     ports: [{port: 5022}, {port: 8443}]
+  # Active Directory: Kerberos, LDAP and the global catalog of the domain controllers. Remove this if you do not use it.
+  - ports: [{port: 88}, {port: 88, protocol: UDP}, {port: 389}, {port: 389, protocol: UDP}, {port: 3268}]
   # Backups, restores and imports. Keep what your store needs.
   - ports: [{port: 443}]     # Amazon S3, Azure, and the providers of workload identities
   - ports: [{port: 9000}]    # your own S3 server: the port of its endpoint

@@ -61,7 +61,10 @@ func TestTheSampleOfANetworkPolicyFitsThePods(t *testing.T) {
 			out = append(out, string(protocol)+" "+p.Port.String())
 		}
 	}
-	for _, want := range []string{"UDP 53", "TCP 53", "TCP 443", "TCP 6443", "TCP 5022", "TCP 8443", "TCP 9000", "TCP 80"} {
+	for _, want := range []string{
+		"UDP 53", "TCP 53", "TCP 443", "TCP 6443", "TCP 5022", "TCP 8443", "TCP 9000", "TCP 80",
+		"UDP 88", "TCP 88", "UDP 389", "TCP 389", "TCP 3268",
+	} {
 		if !slices.Contains(out, want) {
 			t.Errorf("servers cannot reach %s", want)
 		}
