@@ -27,6 +27,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/instancetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/reach"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/serverobjects"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/spool"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -50,6 +51,8 @@ type bench struct {
 	file  *volume.StateFile
 	// connect stands for the network to the mirroring endpoints.
 	connect reach.ConnectFunc
+	// lists is nil unless the test copies logins.
+	lists serverobjects.Lister
 }
 
 // inBench runs a scenario in virtual time: a group of replicas ag1-0 (this one) to
@@ -137,7 +140,7 @@ func newBenchOf(t testing.TB, dir string) *bench {
 // assemble creates the manager. Call it again after a change of the run, the timing or the API server.
 func (b *bench) assemble(server *local.Server) {
 	connect := func(ctx context.Context, address string) error { return b.connect(ctx, address) }
-	b.m = assemble(server, b.file, firstState(server, b.file), outside{api: b.api, reach: connect, spool: b.spool})
+	b.m = assemble(server, b.file, firstState(server, b.file), outside{api: b.api, reach: connect, lists: b.lists, spool: b.spool})
 }
 
 // run lets virtual time pass.
