@@ -21,6 +21,7 @@ jobs:
         - e2e-deploy
         - e2e-directory
         - e2e-faults
+        - e2e-features
         - e2e-import
         - e2e-nodeloss
         - e2e-options
