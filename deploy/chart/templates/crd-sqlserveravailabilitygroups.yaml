@@ -89,8 +89,9 @@ spec:
                     pattern: ^[A-Za-z0-9_][-A-Za-z0-9_.]*[$]?$
                     type: string
                   domainControllers:
-                    description: Host names of the domain controllers to use. If it
-                      is not set, SQL Server finds them in DNS.
+                    description: |-
+                      Host names of the domain controllers to use. If it is not set, the DNS of the pods must have the SRV records of
+                      the domain, which hostAliases cannot supply.
                     items:
                       maxLength: 253
                       pattern: ^[A-Za-z0-9][-A-Za-z0-9.]*$
@@ -120,6 +121,13 @@ spec:
                     description: DNS name of the domain in capitals, for example CORP.EXAMPLE.COM.
                     maxLength: 253
                     pattern: ^[A-Z0-9][-A-Z0-9.]*$
+                    type: string
+                  shortName:
+                    description: |-
+                      Short (NetBIOS) name of the domain, for example CORP. kubectl mssql check looks up the account under it. If it is not set, the
+                      first part of realm is used. A change restarts nothing.
+                    maxLength: 15
+                    pattern: ^[A-Za-z0-9_][-A-Za-z0-9_]*$
                     type: string
                 required:
                 - account
@@ -3531,7 +3539,7 @@ spec:
                 properties:
                   keyVersion:
                     description: Newest key version of the account. It is absent until
-                      a keytab was usable.
+                      a keytab was usable, and for the version 0.
                     format: int64
                     type: integer
                   missingServicePrincipals:
