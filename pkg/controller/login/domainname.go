@@ -15,6 +15,6 @@ func domainNameWarnings(l *v1alpha1.SQLServerLogin) []string {
 		return nil
 	}
 
-	return []string{fmt.Sprintf("login %s may admit nobody, because SQL Server on Linux supports only the short name "+
+	return []string{fmt.Sprintf("login %s may not work, because SQL Server on Linux supports only the short name "+
 		"of a domain. Create the login again with the short name in place of %s", l.LoginName(), domain)}
 }
