@@ -34,6 +34,7 @@ func newAzure(l backup.Azure, c backup.Credentials, transport http.RoundTripper,
 	}
 	o := &container.ClientOptions{}
 	o.Retry.RetryDelay = 200 * time.Millisecond
+	o.PerCallPolicies = append(o.PerCallPolicies, startFromPolicy{})
 	o.Transport = &http.Client{
 		Transport:     transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
@@ -79,7 +80,6 @@ func (a *azure) remove(ctx context.Context, key string) error {
 	return err
 }
 
-// list cannot start after a key: the marker of Azure is opaque. The caller drops the earlier keys, which arrive 5000 a page.
 func (a *azure) list(ctx context.Context, q store.Query) iter.Seq2[store.Object, error] {
 	if q.Folders {
 		pager := a.client.NewListBlobsHierarchyPager("/", &container.ListBlobsHierarchyOptions{Prefix: &q.Prefix})
@@ -91,7 +91,7 @@ func (a *azure) list(ctx context.Context, q store.Query) iter.Seq2[store.Object,
 		})
 	}
 	pager := a.client.NewListBlobsFlatPager(&container.ListBlobsFlatOptions{Prefix: &q.Prefix})
-	return pages(ctx, pager, func(page container.ListBlobsFlatResponse) (found []store.Object) {
+	return pages(withStartFrom(ctx, q), pager, func(page container.ListBlobsFlatResponse) (found []store.Object) {
 		for _, b := range value(page.Segment).BlobItems {
 			// An account with a hierarchical namespace lists its folders too.
 			if p := value(b.Properties); value(p.ResourceType) != "directory" {
