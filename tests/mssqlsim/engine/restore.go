@@ -59,6 +59,7 @@ func (in *Instance) BeginRestore(now time.Time, id SessionID, r RestoreSpec) (*T
 	}
 	if set := t.restore.set; set != nil {
 		t.total = set.Bytes
+		t.filling = in.fillTime(r, set)
 	}
 	return in.beginTransfer(t), nil
 }

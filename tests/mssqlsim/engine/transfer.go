@@ -15,9 +15,11 @@ type Transfer struct {
 	command     string
 	began       time.Time
 	total, done int64 // bytes
-	succeeded   bool
-	backup      *backupRun
-	restore     *restoreRun
+	// filling is the time that a restore still needs to fill its files, before it moves the first byte.
+	filling   time.Duration
+	succeeded bool
+	backup    *backupRun
+	restore   *restoreRun
 }
 
 const pageBytes = 8192
@@ -73,6 +75,9 @@ func (in *Instance) Advance(now time.Time, t *Transfer) (wait WaitID, percent in
 		return 0, 100
 	case logBackup(t) && in.cfg.Readings.LogBackupWaitsForFull && t.db.backedUpElsewhere():
 		piece, took, kind = 0, 100*time.Millisecond, "HADR_BACKUP_QUEUE"
+	case t.filling > 0:
+		piece, took, kind = 0, t.filling, "ASYNC_IO_COMPLETION"
+		t.filling = 0
 	case rate == 0:
 		t.done = t.total
 		return 0, 100

@@ -10,6 +10,8 @@ type Costs struct {
 	RedoGigabyte time.Duration
 	// UndoGigabyte is the time in which a GiB of log is rolled back, or reverted.
 	UndoGigabyte time.Duration
+	// FillGigabyte is the time in which the restore of a full backup fills a GiB of its new files with zeros.
+	FillGigabyte time.Duration
 	// ViewDatabase is what each user database adds to a SELECT from a view that opens every database.
 	ViewDatabase time.Duration
 	// ScanBackupSet is what each row of msdb.dbo.backupset adds to a search, and DeleteBackupSet the time in which one is deleted.
