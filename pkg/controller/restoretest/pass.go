@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
 )
 
@@ -178,12 +179,31 @@ func (p *pass) wait(why string) {
 // timedOut fails a test that has taken longer than the spec allows. If that has no limit, only the time without progress counts.
 func (p *pass) timedOut() bool {
 	since, format := cmp.Or(p.Current.ProgressAt, &p.Current.StartedAt), "no progress for %s; last step: %s"
+	limit := p.timeout() + p.fillTime()
 	if t := p.source.Spec.Backup.RestoreTest; t != nil && t.TimeoutSeconds > 0 {
+		limit = p.timeout()
 		since, format = &p.Current.StartedAt, "no result within restoreTest.timeoutSeconds (%s); last step: %s"
 	}
-	if p.now.Sub(since.Time) < p.timeout() {
+	if p.now.Sub(since.Time) < limit {
 		return false
 	}
-	p.fail(fmt.Sprintf(format, humanize.Duration(p.timeout()), p.Current.Message))
+	p.fail(fmt.Sprintf(format, humanize.Duration(limit), p.Current.Message))
 	return true
+}
+
+// fillTime returns how long the restores may show no progress because SQL Server fills the files of encrypted databases
+// with zeros.
+func (p *pass) fillTime() time.Duration {
+	if p.Current.Phase == v1alpha1.RestoreTestChecking {
+		return 0
+	}
+
+	var bytes int64
+	for _, d := range p.Current.Databases {
+		if d.Encrypted {
+			bytes += d.Bytes
+		}
+	}
+
+	return backup.FillTime(bytes)
 }
