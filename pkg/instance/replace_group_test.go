@@ -86,7 +86,7 @@ func (g *storeGroup) withStore() func(*bench) {
 		b.m.Config.Backup = policy
 		b.spool = spool.Ports{
 			Disk: spool.OnDataVolume(b.m.Options), Policy: func() *backup.Policy { return policy },
-			Credentials: func() (backup.Credentials, error) { return backup.Credentials{}, nil },
+			Credentials: func() (backup.Credentials, error) { return backup.Credentials{ManifestKey: "key"}, nil },
 			Connect:     func(backup.Location, backup.Credentials) (spool.Remote, error) { return remote, nil },
 		}
 		dial := b.m.Dial

@@ -97,6 +97,9 @@ func New(t testing.TB, s store.Store, readings ...func(*engine.Readings)) *Rig {
 	return r
 }
 
+// ManifestKey authenticates the manifests of the rig's backups.
+const ManifestKey backup.ManifestKey = "key of the rig"
+
 // Must ends the test at an error.
 func (r *Rig) Must(err error) {
 	r.T.Helper()
@@ -116,7 +119,7 @@ func (r *Rig) Start() {
 	site := spool.NewSite(spool.Ports{
 		Disk:        r.Disk,
 		Policy:      func() *backup.Policy { return &backup.Policy{Mode: backup.ModeManaged, Archive: ArchiveID} },
-		Credentials: func() (backup.Credentials, error) { return backup.Credentials{}, nil },
+		Credentials: func() (backup.Credentials, error) { return backup.Credentials{ManifestKey: ManifestKey}, nil },
 		Connect:     func(backup.Location, backup.Credentials) (spool.Remote, error) { return r.Remote, nil },
 	})
 	site.Commands = advice.For(server.Config.Namespace, server.Config.Name)
@@ -239,6 +242,7 @@ func (r *Rig) take(name string, kind chain.Kind) (chain.Set, error) {
 	}
 	object.Key = key
 	s.Files = []chain.File{object}
+	s.MAC = r.Archive.MAC(ManifestKey, s)
 	r.mu.Lock()
 	r.Sets = append(r.Sets, s)
 	r.mu.Unlock()

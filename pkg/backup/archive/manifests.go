@@ -31,7 +31,23 @@ func (a *Archive) PutSet(ctx context.Context, s chain.Set) error {
 			return err
 		}
 	}
-	return putJSON(ctx, a, entryOf(&s).key, maxManifestBytes, s)
+
+	key := entryOf(&s).key
+
+	err := putJSON(ctx, a, key, maxManifestBytes, s)
+	if !errors.Is(err, ErrExists) {
+		return err
+	}
+
+	// An earlier attempt can have had another key, or none. Its manifest stays, because objects are never overwritten.
+	stored, readErr := getJSON[chain.Set](ctx, a, key, maxManifestBytes)
+	if readErr != nil {
+		return err
+	}
+
+	s.MAC = stored.MAC
+
+	return putJSON(ctx, a, key, maxManifestBytes, s)
 }
 
 func checkSet(s *chain.Set) error {

@@ -83,6 +83,8 @@ type Set struct {
 	Files    []File `json:"files"`
 	// Position is the number of the set in files that can hold several. It is zero in an archive, whose files hold one.
 	Position int `json:"position,omitempty"`
+	// MAC proves that a replica of the archive's server took the backup. Release 0.4.0 did not record it.
+	MAC string `json:"mac,omitempty"`
 }
 
 // Quiet says that the log still ended at an LSN at a time, in the term of the set that has it.

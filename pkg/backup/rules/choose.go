@@ -53,10 +53,13 @@ const (
 	Hole
 	Encryption
 	Scheduled
+	Unproven
 )
 
 func (w Why) String() string {
-	return [...]string{"requested", "the log fills", "first backup", "no log chain", "hole", "encryption", "schedule"}[w]
+	return [...]string{
+		"requested", "the log fills", "first backup", "no log chain", "hole", "encryption", "schedule", "no right MAC",
+	}[w]
 }
 
 const (
@@ -155,6 +158,8 @@ func (d *Database) NextDataBackup(s Situation) (Choice, bool) {
 		return d.FullBackup(s, Scheduled), true
 	case due(h.lastData().Start, s.Slots.Differential, s.Now) && !d.foreignDifferentials(s):
 		return d.smallest(s, Scheduled), true
+	case d.owesProvenFull(s):
+		return d.FullBackup(s, Unproven), true
 	}
 	return Choice{}, false
 }
@@ -215,6 +220,9 @@ func (d *Database) Took(c Choice, set chain.Set, endBefore chain.LSN) {
 	delete(d.least, chain.Differential) // after a full backup they start small again
 	if c.Why == Hole {
 		d.Bridged, d.BridgedFork = set.Start, set.LastFork
+	}
+	if c.Why == Unproven {
+		d.provenFullAt = set.Start
 	}
 	if c.Why == NoLogChain {
 		d.Restarted = set.Start

@@ -63,6 +63,10 @@ type Database struct {
 	History *History
 	// DeclaredTDE is true once TDE has wholly encrypted it, as the spec asks.
 	DeclaredTDE bool
+	// LacksProvenFull is true if a replica could not be rebuilt from its newest full backup, for lack of a right MAC.
+	LacksProvenFull bool
+	// provenFullAt is when a full backup was last taken for that reason.
+	provenFullAt time.Time
 	// Renamed is true if the database had another name a moment ago. Its log chain continues under that name's full backup.
 	Renamed bool
 	// DataUnderway is true from the start of a full or differential backup until the store has it.

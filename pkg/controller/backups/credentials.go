@@ -18,6 +18,12 @@ import (
 
 // applyCredentials fills the Secret <name>-backup, unless that name belongs to a user's Secret.
 func (k *Keeper) applyCredentials(ctx context.Context, sc *scope.Scope, c backup.Credentials) error {
+	manifestKey, err := k.manifestKey(ctx, sc.Server)
+	if err != nil {
+		return err
+	}
+	c.ManifestKey = manifestKey
+
 	text, err := json.Marshal(c)
 	if err != nil {
 		return fmt.Errorf("cannot encode the %s: %w", c, err)

@@ -95,6 +95,7 @@ func (d *duty) readTail(db *database) {
 
 func (d *duty) enterTail(db *database) {
 	t := db.tail
+	db.LacksProvenFull = d.lacksProvenFull(db)
 	db.SetHistory(rules.History{
 		From: t.From, Until: t.Until(), Full: rules.MarkOf(t.Full), Differential: rules.MarkOf(t.Differential), Log: rules.MarkOf(t.Log),
 		HasBase: t.HasBase, Hole: t.Hole(), Span: rules.Span{From: db.span.From, Until: db.span.Until, Current: !db.span.Until.Before(t.Until())},

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
@@ -203,6 +204,7 @@ func (d *duty) beginUploads() {
 func (d *duty) upload(e *entry) {
 	e.busy = true
 	set, a, mover, size := e.set, d.archive, d.own.Mover, e.bytes
+	manifestKey := d.manifestKey()
 	var progress store.Progress
 	if set.Kind != chain.Log && size > 0 {
 		progress = func(done int64) {
@@ -223,7 +225,7 @@ func (d *duty) upload(e *entry) {
 		defer stall.Stop()
 		defer context.AfterFunc(wanted, cancel)()
 		certified := certify(ctx) // before the manifest; a failure holds up no backup
-		err := d.store(ctx, a, mover, &set, func(done int64) {
+		err := d.store(ctx, a, mover, manifestKey, &set, func(done int64) {
 			if done > reached {
 				reached = done
 				stall.Reset(longestStall)
@@ -244,7 +246,10 @@ func (d *duty) upload(e *entry) {
 }
 
 // store moves one set to the archive: the file, then the manifest (B1), and only then is the spool cleared.
-func (d *duty) store(ctx context.Context, a *archive.Archive, mover spool.Mover, set *chain.Set, progress store.Progress) error {
+func (d *duty) store(
+	ctx context.Context, a *archive.Archive, mover spool.Mover, manifestKey backup.ManifestKey, set *chain.Set,
+	progress store.Progress,
+) error {
 	if len(set.Files) == 0 {
 		key := archive.DataKey(*set)
 		file, err := mover.Upload(ctx, d.site.Disk.Path(d.dataFile(*set)), a.Key(key), progress)
@@ -258,6 +263,7 @@ func (d *duty) store(ctx context.Context, a *archive.Archive, mover spool.Mover,
 		set.Files = []chain.File{file}
 		d.LogOnce("backups: manifests in the spool", d.save(*set)) // so that a later run does not write the object again
 	}
+	set.MAC = macOf(a, manifestKey, *set)
 	err := a.PutSet(ctx, *set)
 	if _, lacksFile := errors.AsType[*archive.Problem](err); lacksFile {
 		set.Files = nil // as after a change of the store

@@ -68,7 +68,7 @@ func (r *Restorer) assess(ctx context.Context, c mssql.Conn, t ag.RestoreTask, b
 			return nil, err
 		}
 	}
-	backups, err := open(ctx, r.deps.Site, t.Source)
+	backups, err := r.openFor(ctx, t.Source, t.Outcome)
 	if err != nil {
 		a.storeFailed(err)
 		return a, nil
@@ -176,6 +176,8 @@ func (a *assessment) choose(ctx context.Context, s backup.Source) {
 		a.Obstacles = append(a.Obstacles, unusable.Obstacle)
 	case noWay:
 		a.noWay(ctx, failure)
+	case isUnproven(err):
+		a.obstruct(backup.ObstacleFile, "", "%v", err)
 	case err != nil:
 		a.storeFailed(err)
 	case at.IsZero() && a.running != nil:

@@ -38,6 +38,8 @@ type stored struct {
 	mover func() (spool.Mover, error)
 	// policy is set for the server's own store.
 	policy *backup.Policy
+	// checkSteps can refuse a plan. It is nil if every plan may be used.
+	checkSteps func([]chain.Step) error
 }
 
 // open opens the archive of a source. Without a foreign store it opens only the server's own archives.
@@ -77,6 +79,19 @@ func open(ctx context.Context, site *spool.Site, source backup.Source) (*stored,
 
 // Plan implements [Backups]. A named backup has only one plan, or an [*archive.NamedError].
 func (s *stored) Plan(ctx context.Context, at time.Time, refused []string) (archive.Plan, error) {
+	plan, err := s.findPlan(ctx, at, refused)
+	if err != nil || s.checkSteps == nil {
+		return plan, err
+	}
+
+	if err := s.checkSteps(plan.Steps); err != nil {
+		return archive.Plan{}, err
+	}
+
+	return plan, nil
+}
+
+func (s *stored) findPlan(ctx context.Context, at time.Time, refused []string) (archive.Plan, error) {
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)
 	defer cancel()
 	if s.source.Backup != "" {

@@ -35,9 +35,9 @@ func (r *Restorer) Copy(ctx context.Context, c mssql.Conn, identity string) (Cop
 }
 
 // Reaches returns the last LSN to which the server's own archive restores a database. If there is no way, the error is an
-// archive.PlanError.
+// archive.PlanError. If a secondary would refuse a backup on the way, it wraps an archive.UnprovenError.
 func (r *Restorer) Reaches(ctx context.Context, source backup.Source) (chain.LSN, error) {
-	backups, err := open(ctx, r.deps.Site, source)
+	backups, err := r.openFor(ctx, source, ag.RestoreCopy)
 	if err != nil {
 		return chain.LSN{}, err
 	}
@@ -49,12 +49,15 @@ func (r *Restorer) Reaches(ctx context.Context, source backup.Source) (chain.LSN
 }
 
 // alongLogs continues a copy past newer full and differential backups. It keeps the newest plan, with which the copy starts
-// again, only if a hole separates the copy from that plan's log backups.
+// again, only if a hole or an unproven backup separates the copy from that plan's log backups.
 func (j *job) alongLogs(ctx context.Context, newest archive.Plan) (plan archive.Plan, err error) {
 	plan, avoided := newest, slices.Clone(j.refused)
 	for err == nil && !j.continues(plan.Steps) {
 		avoided = append(avoided, plan.Steps[dataSteps(plan.Steps)-1].Set.ID)
 		plan, err = j.backups.Plan(ctx, time.Time{}, avoided)
+	}
+	if isUnproven(err) {
+		return newest, nil
 	}
 	last := newest.Steps[len(newest.Steps)-1].Set
 	if _, noWay := errors.AsType[*archive.PlanError](err); noWay || err == nil && last.Kind == chain.Log && plan.Until.Before(last.Start) {

@@ -219,7 +219,7 @@ func (j *job) planAgain(ctx context.Context) ([]chain.Step, error) {
 	if j.backups == nil {
 		source := j.task.Source
 		source.Archive, source.Database = j.note.Report.Archive, j.note.Source
-		backups, err := open(ctx, j.deps.Site, source)
+		backups, err := j.openFor(ctx, source, j.task.Outcome)
 		if err != nil {
 			return nil, err
 		}

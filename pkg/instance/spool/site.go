@@ -87,6 +87,8 @@ type Own struct {
 	Generation int
 	// Origin is that of the credentials.
 	Origin string
+	// ManifestKey authenticates the manifests of the server's archive. It can be empty.
+	ManifestKey backup.ManifestKey
 }
 
 // ErrNoStore means that the mode is not Managed.
@@ -107,6 +109,11 @@ func (s *Site) Of(policy *backup.Policy) (Own, error) {
 	if err != nil {
 		return Own{}, err
 	}
+
+	// The code that talks to the store never gets the key.
+	manifestKey := c.ManifestKey
+	c.ManifestKey = ""
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.own.Store == nil || !reflect.DeepEqual(c, s.credentials) {
@@ -117,6 +124,7 @@ func (s *Site) Of(policy *backup.Policy) (Own, error) {
 		s.own, s.credentials = Own{Remote: remote, Generation: s.own.Generation + 1, Origin: c.Origin}, c
 	}
 	s.own.Policy = *policy
+	s.own.ManifestKey = manifestKey
 	return s.own, nil
 }
 

@@ -22,6 +22,9 @@ const (
 	mostSlowPasses = 3
 )
 
+// WaitForFill is the name by which [ag.Omit] leaves out the time for filling files. Managers of 0.4.0 do not allow it.
+const WaitForFill = "wait for fill"
+
 // gains reports whether a pass was clearly shorter than an earlier one, if there was any.
 func gains(pass, earlier time.Duration) bool { return earlier == 0 || pass < earlier*9/10 }
 
@@ -62,13 +65,14 @@ func (p *pace) closing(now time.Duration) bool {
 }
 
 // hopeless says why the store cannot serve, or "". still is the time since any rebuild of this server has made progress.
-func (p *pace) hopeless(now, still time.Duration, a ag.TaskAnswer) string {
+// fillTime extends the limit on that time.
+func (p *pace) hopeless(now, still, fillTime time.Duration, a ag.TaskAnswer) string {
 	switch {
 	case a.Error != nil && now-p.began >= startWithin:
 		return a.Error.Message
 	case p.slow >= mostSlowPasses:
 		return "the restores do not catch up with the primary's transaction log"
-	case still >= max(stillFor, now-still-p.began):
+	case still >= max(stillFor, now-still-p.began)+fillTime:
 		return "no progress for " + humanize.Age(still) + ": " + cmp.Or(a.Step, "the copy cannot join with the log backups in the store")
 	}
 	return ""

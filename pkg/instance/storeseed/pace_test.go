@@ -25,10 +25,10 @@ func TestPace_GivesUpOnlyWithoutGain(t *testing.T) {
 				t.Fatalf("%+v", p)
 			}
 		}
-		if why := p.hopeless(now, 0, ag.TaskAnswer{}); (why != "") != c.hopeless || p.closing(now) != c.closing {
+		if why := p.hopeless(now, 0, 0, ag.TaskAnswer{}); (why != "") != c.hopeless || p.closing(now) != c.closing {
 			t.Errorf("%d: %q, closing %t", c.minutes, why, p.closing(now))
 		}
-		if why := p.hopeless(now+time.Hour, time.Hour, ag.TaskAnswer{}); (why != "") != c.hopeless {
+		if why := p.hopeless(now+time.Hour, time.Hour, 0, ag.TaskAnswer{}); (why != "") != c.hopeless {
 			t.Errorf("%d: after an hour without the store: %q", c.minutes, why)
 		}
 		if f.role = ag.RolePrimary; p.next(now, f) != stepRelease {

@@ -57,6 +57,8 @@ type Supplier struct {
 	// failed has the rebuilds that were left to seeding, and movedAt is when any has last made progress: they wait for each other.
 	failed  map[string]failure
 	movedAt time.Duration
+	// bytesToFill is the largest size that the files of running restores have had since movedAt.
+	bytesToFill int64
 }
 
 // wish is a copy that the primary wants.

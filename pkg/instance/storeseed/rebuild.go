@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -80,13 +81,8 @@ func (j *job) rebuilds() bool {
 // rebuildStep chooses the step for a copy of a database that is in the group. It gives a copy up only while the primary has the database.
 func (j *job) rebuildStep(ctx context.Context, f facts, failed string) step {
 	now := j.Clock.Now().Mono
-	j.mu.Lock()
-	if j.pace.saw(now, f, j.answer) {
-		j.movedAt = now
-	}
-	still := now - j.movedAt
-	j.mu.Unlock()
-	why := cmp.Or(failed, j.pace.hopeless(now, still, j.answer))
+	still, fillTime := j.noteProgress(now, f)
+	why := cmp.Or(failed, j.pace.hopeless(now, still, fillTime, j.answer))
 	if f.role == ag.RoleSecondary && f.listed && !f.grouped && !j.dropping && (why != "" || j.pace.closing(now)) {
 		ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 		defer cancel()
@@ -100,6 +96,27 @@ func (j *job) rebuildStep(ctx context.Context, f facts, failed string) step {
 		}
 	}
 	return j.pace.next(now, f)
+}
+
+// noteProgress takes a reading. It returns the time since any rebuild has made progress, and how much of that time SQL
+// Server may need to fill files with zeros. The files of all restores count, because they share disks and slots.
+func (j *job) noteProgress(now time.Duration, f facts) (still, fillTime time.Duration) {
+	bytesToFill := j.deps.Restorer.BytesToFill()
+
+	j.mu.Lock()
+	defer j.mu.Unlock()
+
+	if j.pace.saw(now, f, j.answer) {
+		j.movedAt = now
+		j.bytesToFill = 0
+	}
+
+	// The allowance outlasts the statement, whose result only a later reading shows.
+	if !j.Omit.Has(WaitForFill) {
+		j.bytesToFill = max(j.bytesToFill, bytesToFill)
+	}
+
+	return now - j.movedAt, backup.FillTime(j.bytesToFill)
 }
 
 // allRestored reports whether seeding would find each large database in place.

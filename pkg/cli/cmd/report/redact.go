@@ -77,7 +77,7 @@ func (r *Redactor) LearnStoreKeys(document []byte) {
 	if json.Unmarshal(document, &c) != nil {
 		return
 	}
-	for _, key := range []string{c.AccessKeyID, c.SecretAccessKey, c.SessionToken, c.SASToken} {
+	for _, key := range []string{c.AccessKeyID, c.SecretAccessKey, c.SessionToken, c.SASToken, string(c.ManifestKey)} {
 		r.Learn([]byte(key))
 	}
 }

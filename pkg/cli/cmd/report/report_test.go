@@ -33,6 +33,7 @@ const (
 	plantedToken    = "eyJhbGciOiJSUzI1NiJ9.eyJpc3MiOiJwbDRudGVkIn0.cGw0bnRlZHNpZw"
 	plantedKeyLine  = "MHcCAQEEIPl4ntedKeyMaterial0123456789abcdefghij"
 	plantedKey      = "-----BEGIN EC PRIVATE KEY-----\n" + plantedKeyLine + "\n-----END EC PRIVATE KEY-----\n"
+	plantedMACKey   = "706c616e746564206d616e6966657374"
 	plantedStore    = "Pl4ntedStoreKey/0123"
 	plantedRecovery = "AGE-SECRET-KEY-1PL4NTEDRECOVERY"
 	plantedOperator = "pl4ntedoperatorpassword"
@@ -40,7 +41,7 @@ const (
 
 func forbiddenForms() []string {
 	var out []string
-	for _, s := range []string{plantedSA, plantedUnknown, plantedToken, plantedKeyLine, plantedKey, plantedOperator, plantedStore, plantedRecovery} {
+	for _, s := range []string{plantedSA, plantedUnknown, plantedToken, plantedKeyLine, plantedKey, plantedOperator, plantedStore, plantedMACKey, plantedRecovery} {
 		out = append(out, s, base64.StdEncoding.EncodeToString([]byte(s)))
 	}
 	return append(out, `Pl4nted\u0026SA'secret`, "Pl4nted&SA''secret", "Pl4nted%26SA%27secret", "Pl4nted", "pl4nted")
@@ -104,7 +105,7 @@ func fakeCluster(t *testing.T) *clitest.API {
 		Reason: "OnAnotherReplica", Message: "orders is on sales-1", InvolvedObject: corev1.ObjectReference{Kind: "SQLServerDatabase", Name: "orders"}}
 	for _, o := range []runtime.Object{group, pod, config, event, foreign, refused, database("orders", "sales"), database("invoices", "billing"),
 		secret("sales-sa", map[string]string{"SA_PASSWORD": plantedSA}), secret("sales-operator", map[string]string{"password": plantedOperator}),
-		secret("sales-backup", map[string]string{"store.json": `{"secretAccessKey":"` + plantedStore + `"}`}),
+		secret("sales-backup", map[string]string{"store.json": `{"secretAccessKey":"` + plantedStore + `","manifestKey":"` + plantedMACKey + `"}`}),
 		secret("sales-recovery", map[string]string{"key": plantedRecovery}),
 		secret("sales-0-tls", map[string]string{"tls.key": plantedKey})} {
 		a.Add(t, o)
@@ -114,7 +115,7 @@ func fakeCluster(t *testing.T) *clitest.API {
 		"2026-08-22T08:15:18Z 2026-08-22 08:15:18.00 Logon Login failed for 'sa' with " + plantedSA,
 		"2026-08-22T08:15:19Z CREATE LOGIN x WITH PASSWORD = N'" + plantedUnknown + "'",
 		"2026-08-22T08:15:20Z base64 " + base64.StdEncoding.EncodeToString([]byte(plantedSA)), "2026-08-22T08:15:21Z " + plantedKeyLine,
-		"2026-08-22T08:15:22Z signed with " + plantedStore + ", opened with " + plantedRecovery,
+		"2026-08-22T08:15:22Z signed with " + plantedStore + " and " + plantedMACKey + ", opened with " + plantedRecovery,
 		"2026-08-22T08:15:22Z operator " + plantedOperator, "2026-08-22T08:15:23Z Recovery is complete.",
 	}, "\n"))
 	return a

@@ -1,0 +1,36 @@
+package backup
+
+import (
+	"crypto/rand"
+	"encoding/hex"
+	"log/slog"
+)
+
+// The names by which ag.Omit leaves these duties out. Managers of 0.4.0 have neither.
+const (
+	// WriteMAC adds a MAC to the manifest of each backup that the server has taken.
+	WriteMAC = "write MAC"
+	// CheckMAC restores a secondary's copy only from backups whose MAC is right.
+	CheckMAC = "check MAC"
+)
+
+// ManifestKey is the secret with which the replicas of one server authenticate the manifests of their backups. The
+// store never sees it. It is empty under an operator of 0.4.0.
+type ManifestKey string
+
+// NewManifestKey returns a random key.
+func NewManifestKey() ManifestKey {
+	var key [32]byte
+	_, _ = rand.Read(key[:]) // It never fails.
+
+	return ManifestKey(hex.EncodeToString(key[:]))
+}
+
+// String keeps the key out of messages.
+func (ManifestKey) String() string { return "manifest key" }
+
+// GoString keeps the key out of messages that use %#v.
+func (k ManifestKey) GoString() string { return k.String() }
+
+// LogValue keeps the key out of logs.
+func (k ManifestKey) LogValue() slog.Value { return slog.StringValue(k.String()) }

@@ -1,0 +1,35 @@
+package backups
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+)
+
+// manifestKey returns the key that the Secret <name>-backup has, or else a new one. It is derived from no password or
+// certificate, so that no rotation changes it.
+func (k *Keeper) manifestKey(ctx context.Context, s desired.Server) (backup.ManifestKey, error) {
+	name := client.ObjectKey{Namespace: s.Namespace, Name: v1alpha1.BackupSecretName(s.Name)}
+
+	// The cache may not show a key that the last pass has written.
+	for _, reader := range []client.Reader{k.Client, k.Live} {
+		var secret corev1.Secret
+		if err := reader.Get(ctx, name, &secret); client.IgnoreNotFound(err) != nil {
+			return "", fmt.Errorf("read Secret %s: %w", name.Name, err)
+		}
+
+		var delivered backup.Credentials
+		if json.Unmarshal(secret.Data[backup.CredentialsFile], &delivered) == nil && delivered.ManifestKey != "" {
+			return delivered.ManifestKey, nil
+		}
+	}
+
+	return backup.NewManifestKey(), nil
+}

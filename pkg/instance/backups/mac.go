@@ -1,0 +1,42 @@
+//go:build linux
+
+package backups
+
+import (
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
+)
+
+// manifestKey returns the key for new manifests, which is empty if they get no MAC.
+func (d *duty) manifestKey() backup.ManifestKey {
+	if d.Omit.Has(backup.WriteMAC) {
+		return ""
+	}
+
+	return d.own.ManifestKey
+}
+
+// macOf returns the MAC for a set in the spool. Only a backup that a replica has taken gets one. An adopted file names
+// no replica: it came from the store, so it stays unproven even if it is uploaded again.
+func macOf(a *archive.Archive, key backup.ManifestKey, set chain.Set) string {
+	if set.Replica == "" {
+		return ""
+	}
+
+	return a.MAC(key, set)
+}
+
+// lacksProvenFull reports whether secondaries would restore a database from the store, but must refuse its newest full
+// backup. That is so after an upgrade from 0.4.0, and after the key was lost.
+func (d *duty) lacksProvenFull(db *database) bool {
+	key := d.manifestKey()
+	isCopiedFromStore := d.Config.Group != "" && !db.System && db.DataBytes > agops.JoinsAtOnce
+
+	if key == "" || !isCopiedFromStore || db.tail.Full == nil {
+		return false
+	}
+
+	return d.archive.Authenticate(key, *db.tail.Full) != nil
+}
