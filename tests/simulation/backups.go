@@ -5,6 +5,7 @@ package simulation
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"path/filepath"
@@ -43,6 +44,8 @@ type backups struct {
 	claimed backup.Window
 	// claimsFrom leaves the claims that end until then unchecked.
 	claimsFrom time.Time
+	// changedFiles has the hashes of the files that were changed: backups_forgery.go.
+	changedFiles map[[sha256.Size]byte]bool
 	// running counts the full and differential backups on each server.
 	running map[*server]int
 	// from is the first moment that must be restorable, and lastLog the start of the newest log backup.
@@ -73,6 +76,9 @@ func newBackups(c *cluster, p *backupPlan) *backups {
 	b.store.SetFaults(p.storeFaults(c.w))
 	b.policy.Store(&p.policy)
 	c.w.after(firstBackups, b.watchClaims)
+	if p.countsRebuilds {
+		c.w.after(firstBackups, func() { b.countRebuilds(map[*manager]time.Duration{}) })
+	}
 	if p.meanwhile != nil {
 		c.w.launch(func() { p.meanwhile(b) })
 	}
@@ -113,6 +119,7 @@ func (b *backups) statement(s *server, sql string) (ended func()) {
 	}
 	s.w.mu.Lock()
 	defer s.w.mu.Unlock()
+	b.checkRestoredFiles(s, sql)
 	switch {
 	case strings.Contains(sql, "BACKUP LOG "):
 		if time.Now().After(b.from) {

@@ -34,6 +34,7 @@ type examResults struct {
 	// underWay counts the faults that struck during a full or differential backup, and inTheWay the backups that still ran
 	// when their server was taken offline.
 	underWay, inTheWay int
+	rebuilds           rebuildCounts
 	// expired counts the sets that retention has deleted.
 	expired int
 	// unanswered counts the writes that failed after the first backups, and logPause is the longest time without a log backup.
@@ -51,12 +52,14 @@ func (r *examResults) add(o examResults) {
 	for cause, n := range o.holes {
 		r.holes[cause] += n
 	}
+	r.rebuilds.add(o.rebuilds)
 }
 
 func (r examResults) String() string {
 	return fmt.Sprintf("%d restores equal the ledger, %d of them on an abandoned branch (%d not named, under 0.3.0); %d moments in holes; %d faults during data backups; %d sets expired\n"+
 		"%d claims of the status; %d restores to now; %d times Msg 41142\nholes by cause: %s",
-		r.restores, r.abandoned, r.unnamed, r.refused, r.underWay, r.expired, r.claims, r.present, r.notSynchronized, r.holes)
+		r.restores, r.abandoned, r.unnamed, r.refused, r.underWay, r.expired, r.claims, r.present, r.notSynchronized, r.holes) +
+		"\n" + r.rebuilds.String()
 }
 
 // exam holds one archive against the ledger, after the group has ended.

@@ -21,6 +21,9 @@ type backupPlan struct {
 	begins time.Time
 	// request is the longest time that a request to the store takes.
 	request time.Duration
+	// forgery changes what secondaries read, and countsRebuilds has their rebuilds counted: backups_forgery.go.
+	forgery        forgeryPlan
+	countsRebuilds bool
 	// ratio is engine.Config.BackupRatio, volume the capacity of each replica's volume, and rate that of one transfer in bytes a
 	// second. With zero, files are as small as their rows, always fit, and take no time.
 	ratio        float64
@@ -85,7 +88,7 @@ func backupsPlan(seed uint64) plan {
 	p := backupsWith(seed, faults...)
 	drawPolicy(p.dice("policy"), &p)
 	drawBackupReadings(p.dice("readings"), &p.readings)
-	return with040(with030(withRest(withMishaps(p))))
+	return withRebuilds(with040(with030(withRest(withMishaps(p)))))
 }
 
 // failover draws the faults of one failover that loses no acknowledged commit, and the time that the group gets for it.

@@ -36,7 +36,9 @@ func (b *backups) ports(p *proc, n *node) spool.Ports {
 	}
 	return spool.Ports{
 		Disk: disk, Policy: b.policy.Load,
-		Credentials: func() (backup.Credentials, error) { return backup.Credentials{For: b.plan.policy.Store}, nil },
+		Credentials: func() (backup.Credentials, error) {
+			return backup.Credentials{For: b.plan.policy.Store, ManifestKey: manifestKey}, nil
+		},
 		Connect: func(backup.Location, backup.Credentials) (spool.Remote, error) {
 			s := &storeLink{p, b}
 			return spool.Remote{Store: s, Mover: mover{s, disk}}, nil
@@ -182,7 +184,7 @@ func (s *storeLink) Put(ctx context.Context, key string, data []byte) error {
 
 func (s *storeLink) Get(ctx context.Context, key string, limit int64) (data []byte, err error) {
 	err = s.request(ctx, key, func() error { data, err = s.b.store.Get(ctx, key, limit); return err })
-	return data, err
+	return s.b.served(s.p, key, data), err
 }
 
 func (s *storeLink) Upload(ctx context.Context, key string, from io.ReaderAt, size int64, _ store.Progress) error {

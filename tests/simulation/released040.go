@@ -7,6 +7,8 @@ import (
 	"encoding/json"
 	"slices"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/storeseed"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
@@ -17,7 +19,14 @@ import (
 
 // dutiesSince040 names what managers have learned to do since 0.4.0. A new duty asks ag.Omit for its name and is
 // entered here. Managers of all earlier releases then run without it.
-func dutiesSince040() []string { return []string{lease.EndWaitingFailover} }
+func dutiesSince040() []string {
+	return []string{
+		lease.EndWaitingFailover,
+		backup.WriteMAC,
+		backup.CheckMAC,
+		storeseed.WaitForFill,
+	}
+}
 
 // manager040 has the members of /v1/status in that release, and is never changed. Their values are passed on as
 // they are.

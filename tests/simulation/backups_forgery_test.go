@@ -1,0 +1,124 @@
+//go:build linux
+
+package simulation
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/storeseed"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
+)
+
+// rebuildAmid is a plan in which one replica is rebuilt while the secondaries get changed backups.
+func rebuildAmid(how forgery, kind chain.Kind) plan {
+	p := withRebuildOf(backupsWith(2), "node:2")
+	p.backups.forgery = forgeryPlan{how: how, kind: kind, until: p.limit}
+
+	return p
+}
+
+func TestForgery_AnUnchangedStoreRebuildsAReplica(t *testing.T) {
+	t.Parallel()
+
+	if got := passes(t, rebuildAmid(noForgery, chain.Full)).exam.rebuilds; got != (rebuildCounts{restored: 1}) {
+		t.Errorf("%s: %s", got, got.lastFailure)
+	}
+}
+
+func TestCI_Forgery_AChangedBackupLeavesTheReplicaToSeeding(t *testing.T) {
+	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
+	says := map[forgery]string{
+		manifestUnchanged: "is not the file that its manifest describes",
+		macKept:           "wrong MAC",
+		macRemoved:        "no MAC",
+		macOfOtherKey:     "wrong MAC",
+		macOfOtherArchive: "wrong MAC",
+	}
+
+	for i, how := range forgeries() {
+		t.Run(string(how), func(t *testing.T) {
+			t.Parallel()
+
+			kind := []chain.Kind{chain.Full, chain.Log}[i%2]
+			got := passes(t, rebuildAmid(how, kind)).exam.rebuilds
+
+			if got.seeded != 1 || !strings.Contains(got.lastFailure, says[how]) {
+				t.Errorf("%s: %s", got, got.lastFailure)
+			}
+		})
+	}
+}
+
+func TestCI_Forgery_WithoutTheCheckAChangedFileReachesAReplica(t *testing.T) {
+	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
+	p := rebuildAmid(macKept, chain.Full)
+	p.without = []string{backup.CheckMAC}
+
+	if r := simulate(t, p, passwords(t), false); !r.failed() || !strings.HasPrefix(r.violations[0], "forgery:") {
+		t.Error(r.text())
+	}
+}
+
+func TestCI_Forgery_BackupsOfAnOlderPrimaryAreNotProven(t *testing.T) {
+	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
+	p := rebuildAmid(noForgery, chain.Full)
+	p.of040 = []int{0, 1}
+
+	if got := passes(t, p).exam.rebuilds; got.seeded != 1 || !strings.Contains(got.lastFailure, "no MAC") {
+		t.Errorf("%s: %s", got, got.lastFailure)
+	}
+}
+
+// The files of 64 GiB take 32 minutes to fill, which is longer than a rebuild may otherwise show no progress.
+func TestCI_ARebuildWaitsWhileTheFilesOfAnEncryptedDatabaseAreFilled(t *testing.T) {
+	t.Parallel()
+	long.OnlyCI(t, takesSeconds)
+
+	run := func(t *testing.T, without ...string) rebuildCounts {
+		t.Helper()
+
+		p := withRebuildOf(backupsWith(2), "node:2")
+		p.keys = true
+		p.strict = true
+		p.without = without
+		p.limit += time.Hour
+		p.timings.FillGigabyte = 30 * time.Second
+		p.faults = append(p.faults,
+			onServer(firstBackups-40*time.Second, "node:0", newCertificate("tde")+"; "+encryptApp),
+			onServer(firstBackups-15*time.Second, "node:0", "ALTER DATABASE app MODIFY FILE (NAME = app, SIZE = 64 GB)"),
+			fault{at: firstBackups - 10*time.Second, what: "backup-create", who: "primary"},
+		)
+
+		r := simulate(t, p, passwords(t), false)
+		t.Log(r.text())
+
+		// The restores of the exam may fail, because its server has no certificate.
+		return r.exam.rebuilds
+	}
+
+	t.Run("with the time for it", func(t *testing.T) {
+		t.Parallel()
+
+		if got := run(t); got != (rebuildCounts{restored: 1}) {
+			t.Errorf("%s: %s", got, got.lastFailure)
+		}
+	})
+
+	t.Run("without it", func(t *testing.T) {
+		t.Parallel()
+
+		if got := run(t, storeseed.WaitForFill); !strings.Contains(got.lastFailure, "no progress") {
+			t.Errorf("%s: %s", got, got.lastFailure)
+		}
+	})
+}
