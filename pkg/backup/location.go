@@ -79,8 +79,8 @@ type Credentials struct {
 	// For is the place that these credentials belong to. The kubelet delivers the policy and the credentials at different
 	// times, and the token of one store must never be sent to another.
 	For Location `json:"for"`
-	// ManifestKey opens no store. It is in this file because pods mount no other entry of the Secret, and it is set only
-	// there.
+	// ManifestKey opens no store, and is set only in the Secret <name>-backup. It is in this file because pods mount no
+	// other entry of that Secret.
 	ManifestKey ManifestKey `json:"manifestKey,omitempty"`
 }
 

@@ -18,8 +18,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
 )
 
-// Replicas are rebuilt from a store in which somebody has changed backups. Only the secondaries get the changed objects,
-// as if the originals were put back for every other reader. So the exam can still demand each moment.
+// Replicas are rebuilt from a store in which somebody has changed backups. Only the secondaries get the changed
+// objects, as if the originals were put back for every other reader. So the exam can still demand each moment.
 
 // manifestKey is the key that the operator has given to the group.
 const manifestKey backup.ManifestKey = "key of the group"
@@ -143,7 +143,8 @@ func (b *backups) served(to *proc, key string, content []byte) []byte {
 	return b.changeManifest(set)
 }
 
-// isSecondaryOfThisRelease reports whether a process is the instance manager of such a replica. Older ones check no MAC.
+// isSecondaryOfThisRelease reports whether a process is the instance manager of such a replica. Older ones check
+// no MAC.
 func (b *backups) isSecondaryOfThisRelease(p *proc) bool {
 	return slices.ContainsFunc(b.c.nodes, func(n *node) bool {
 		return n.manager != nil && n.manager.proc == p && n != b.c.primary() && n.checksMAC()

@@ -84,6 +84,8 @@ func TestCI_ARebuildWaitsWhileTheFilesOfAnEncryptedDatabaseAreFilled(t *testing.
 	t.Parallel()
 	long.OnlyCI(t, takesSeconds)
 
+	const grow = "ALTER DATABASE app MODIFY FILE (NAME = app, SIZE = 64 GB)"
+
 	run := func(t *testing.T, without ...string) rebuildCounts {
 		t.Helper()
 
@@ -95,7 +97,7 @@ func TestCI_ARebuildWaitsWhileTheFilesOfAnEncryptedDatabaseAreFilled(t *testing.
 		p.timings.FillGigabyte = 30 * time.Second
 		p.faults = append(p.faults,
 			onServer(firstBackups-40*time.Second, "node:0", newCertificate("tde")+"; "+encryptApp),
-			onServer(firstBackups-15*time.Second, "node:0", "ALTER DATABASE app MODIFY FILE (NAME = app, SIZE = 64 GB)"),
+			onServer(firstBackups-15*time.Second, "node:0", grow),
 			fault{at: firstBackups - 10*time.Second, what: "backup-create", who: "primary"},
 		)
 

@@ -13,7 +13,8 @@ import (
 // rebuildCounts are the rebuilds from the store that instance managers of this release have ended.
 type rebuildCounts struct {
 	restored int
-	// seeded counts those that fell back to seeding, and seededAmidForgery those of them that began among changed backups.
+	// seeded counts those that fell back to seeding, and seededAmidForgery those of them that began among changed
+	// backups.
 	seeded, seededAmidForgery int
 	// lastFailure says why the last one fell back.
 	lastFailure string

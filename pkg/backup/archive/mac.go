@@ -21,7 +21,7 @@ const macContext = "kubectl-mssql manifest 1"
 // The reasons for which a set is not proven to be the server's own.
 var (
 	ErrNoManifestKey = errors.New("this pod has no key to check its manifest")
-	ErrNoMAC         = errors.New("its manifest has no MAC, as after an older instance manager or an interrupted upload")
+	ErrNoMAC         = errors.New("its manifest has no MAC, as after an older instance manager or a failed upload")
 	ErrWrongMAC      = errors.New("its manifest has a wrong MAC, so it was changed in the store or the key is new")
 )
 

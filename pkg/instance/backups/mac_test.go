@@ -89,7 +89,9 @@ func TestMAC_AnAdoptedFileGetsNoneEvenIfItIsUploadedAgain(t *testing.T) {
 		n.start()
 
 		isStray := func(s chain.Set) bool { return s.ID == stray.ID }
-		w.until("the file is adopted", 5*time.Minute, func() bool { return slices.ContainsFunc(w.sets("orders"), isStray) })
+		w.until("the file is adopted", 5*time.Minute, func() bool {
+			return slices.ContainsFunc(w.sets("orders"), isStray)
+		})
 
 		sets = w.sets("orders")
 		adopted := sets[slices.IndexFunc(sets, isStray)]

@@ -7,7 +7,7 @@
 // database keeps arriving. Each secondary reads that list, and restores, joins or drops its own copy. It drops only what its own
 // restore has created and what has never been in the group.
 //
-// A copy is restored only from backups whose manifests have a right MAC, and whose files have the hashes of those manifests.
+// A copy is restored only from backups whose manifests have a right MAC, and whose files have the right hashes.
 //
 // A replica that lacks a large database of the group rebuilds its copy in the same way. The operator names the databases, the replica
 // notes them on its volume, and the group may create no database there until each has joined or was left to seeding.

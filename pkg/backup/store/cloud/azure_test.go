@@ -33,8 +33,10 @@ func TestList_AzureSendsNoEarlierKeys(t *testing.T) {
 	credentials := inAzure(address)
 	credentials.For.Azure.Prefix = "prod"
 
+	query := store.Query{Prefix: "l/", StartAfter: "l/3"}
+
 	var listed []string
-	for o, err := range mustOpen(t, credentials, noEnv).List(t.Context(), store.Query{Prefix: "l/", StartAfter: "l/3"}) {
+	for o, err := range mustOpen(t, credentials, noEnv).List(t.Context(), query) {
 		if err != nil {
 			t.Fatal(err)
 		}
