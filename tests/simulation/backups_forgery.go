@@ -79,6 +79,12 @@ func withRebuilds(p plan) plan {
 		}
 	}
 
+	// Most schedules have managers of earlier releases, which neither write nor check a MAC.
+	if dice.IntN(3) > 0 {
+		p.of030 = nil
+		p.of040 = nil
+	}
+
 	return p
 }
 
