@@ -65,7 +65,7 @@ func TestMAC_ANewKeyBringsOneFullBackupOfEachLargeDatabase(t *testing.T) {
 	})
 }
 
-// Whoever can write to the store can put a file there, and delete it again after its adoption.
+// Anyone who can write to the store can put a file there, and delete it again after its adoption.
 func TestMAC_AnAdoptedFileGetsNoneEvenIfItIsUploadedAgain(t *testing.T) {
 	inWorld(t, setup{}, func(w *world) {
 		w.deliverKey("key")
