@@ -193,10 +193,17 @@ func (a *Archive) Listing(ctx context.Context, database string) (l backup.Listin
 	if err != nil {
 		return l, nil, err
 	}
+	saved, err := a.SavedCertificates(ctx, SavedCertificates{})
+	if err != nil {
+		return l, nil, err
+	}
 	for _, name := range names {
 		n, err := a.Named(ctx, name)
 		if err == nil {
 			err = a.verifyNamed(ctx, n)
+		}
+		if err == nil {
+			err = a.verifyNamedCertificates(ctx, n, saved)
 		}
 		out := backup.Named{Name: name, Taken: n.Taken, KeepUntil: n.KeepUntil, Databases: n.databases()}
 		if e, ok := errors.AsType[*NamedError](err); ok {
@@ -210,6 +217,12 @@ func (a *Archive) Listing(ctx context.Context, database string) (l backup.Listin
 		l.Named = append(l.Named, out)
 	}
 	slices.SortStableFunc(l.Named, func(x, y backup.Named) int { return x.Taken.Compare(y.Taken) })
-	l.Timeline, problems, err = a.timeline(ctx, database, database != "")
-	return l, problems, err
+	r := a.reader()
+	l.Timeline, problems, err = r.timeline(ctx, database, database != "")
+	// An archive without a trace of a certificate is spared a request for each full backup.
+	if err != nil || (!saved.Any() && !r.metCertificate) {
+		return l, problems, err
+	}
+	lost, err := a.cutLostCertificates(ctx, &l.Timeline, saved)
+	return l, append(problems, lost...), err
 }

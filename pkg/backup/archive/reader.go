@@ -26,6 +26,8 @@ type reader struct {
 	foreign map[string]*Problem
 	// manifests is by key. It has nil for a set that cannot be used.
 	manifests map[string]*chain.Set
+	// metCertificate is true once a manifest has named a certificate.
+	metCertificate bool
 
 	// termsTurn is a lock that is held during requests. A mutex would stop the virtual time of tests.
 	termsTurn chan struct{}
@@ -77,6 +79,7 @@ func (r *reader) remember(key string, s *chain.Set) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.manifests[key] = s
+	r.metCertificate = r.metCertificate || (s != nil && len(s.Certificates()) > 0)
 }
 
 // forget drops the manifests of some folders, so that a call over all databases holds few at a time.

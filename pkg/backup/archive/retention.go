@@ -258,7 +258,8 @@ func covers(pieces []*piece, e *entry) bool {
 }
 
 // pruneServer keeps the copy that was current when the oldest set that stays was taken, and all later ones. A named backup
-// keeps the copy of its time and the next one, which can have its certificates.
+// keeps the copy of its time and the next one, which can have its certificates. The last copy with a certificate that
+// is needed stays too.
 func (p *pruner) pruneServer(ctx context.Context) error {
 	all, err := p.ServerObjects(ctx)
 	if err != nil {
@@ -272,11 +273,21 @@ func (p *pruner) pruneServer(ctx context.Context) error {
 		}
 		spared[i], spared[i+1] = true, true
 	}
-	d := p.deleter(ctx, p.Confirm)
+	var expired []ServerObject
 	for i := 0; i+1 < len(all) && !all[i+1].Time.After(p.oldest); i++ {
 		if !spared[i] {
-			d.delete("", store.Object{Key: all[i].Key, Size: all[i].Bytes})
+			expired = append(expired, all[i])
 		}
+	}
+
+	expired, err = p.withoutLastCertificates(ctx, expired)
+	if err != nil {
+		return err
+	}
+
+	d := p.deleter(ctx, p.Confirm)
+	for _, o := range expired {
+		d.delete("", store.Object{Key: o.Key, Size: o.Bytes})
 	}
 	return d.finish(&p.done)
 }

@@ -25,9 +25,11 @@ func (a *Archive) PutServer(ctx context.Context, at time.Time, data []byte) (Ser
 	if len(data) > maxServerBytes {
 		return ServerObject{}, fmt.Errorf("cannot store the server's objects: they have %d bytes, and the limit is %d", len(data), maxServerBytes)
 	}
-	key := serverFolder + formatTime(at) + "_" + digest(string(data), 8) + ".json"
+	key := serverFolder + formatTime(at) + serverKeyEnding(data)
 	return ServerObject{key, at.UTC().Truncate(time.Millisecond), int64(len(data))}, a.putOnce(ctx, key, data)
 }
+
+func serverKeyEnding(data []byte) string { return "_" + digest(string(data), 8) + ".json" }
 
 // ServerObjects lists the copies, the oldest first.
 func (a *Archive) ServerObjects(ctx context.Context) (all []ServerObject, err error) {

@@ -40,21 +40,20 @@ func (r *reader) whole(ctx context.Context, folders []string) (*outline, error) 
 // or has another size shows as a hole. It takes two requests for 1,000 sets, and leaves out the older part of a large archive.
 // It reads few manifests, so a damaged one may show only in [Archive.Plan].
 func (a *Archive) Timeline(ctx context.Context) (backup.Timeline, []*Problem, error) {
-	return a.timeline(ctx, "", false)
+	return a.reader().timeline(ctx, "", false)
 }
 
 // TimelineOf is [Archive.Timeline] for the databases that have had a name. It lists only their families.
 func (a *Archive) TimelineOf(ctx context.Context, name string) (backup.Timeline, []*Problem, error) {
-	return a.timeline(ctx, name, false)
+	return a.reader().timeline(ctx, name, false)
 }
 
 // familiesPerListing is for how many families one more is listed at a time. Each listing holds pages in memory.
 const familiesPerListing = 16
 
 // timeline reads the databases with a name, or all. whole includes the older part of a large archive.
-func (a *Archive) timeline(ctx context.Context, name string, whole bool) (backup.Timeline, []*Problem, error) {
-	r := a.reader()
-	folders, err := a.folders(ctx, setsFolder)
+func (r *reader) timeline(ctx context.Context, name string, whole bool) (backup.Timeline, []*Problem, error) {
+	folders, err := r.folders(ctx, setsFolder)
 	if err != nil {
 		return backup.Timeline{}, nil, err
 	}
@@ -73,7 +72,7 @@ func (a *Archive) timeline(ctx context.Context, name string, whole bool) (backup
 	if err := g.Wait(); err != nil {
 		return backup.Timeline{}, nil, err
 	}
-	t := backup.Timeline{Archive: a.info.ID, Databases: []backup.DatabaseTimeline{}}
+	t := backup.Timeline{Archive: r.info.ID, Databases: []backup.DatabaseTimeline{}}
 	for _, d := range slices.Concat(found...) {
 		if d.Name != "" && (name == "" || d.Name == name) {
 			t.Databases = append(t.Databases, d)

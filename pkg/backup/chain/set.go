@@ -123,6 +123,19 @@ func (s *Set) Bytes() (n int64) {
 	return n
 }
 
+// Certificates returns the thumbprints of those that a restore of the set needs, each once.
+func (s *Set) Certificates() []string {
+	var thumbprints []string
+	if s.TDE != "" {
+		thumbprints = append(thumbprints, s.TDE)
+	}
+	if s.Encryptor != "" && s.Encryptor != s.TDE {
+		thumbprints = append(thumbprints, s.Encryptor)
+	}
+
+	return thumbprints
+}
+
 // Reach is the latest moment to which the set restores. A set that cannot stop inside counts as of its finish.
 func (s *Set) Reach() time.Time {
 	if s.Kind != Log || s.BulkLogged {

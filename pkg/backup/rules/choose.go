@@ -141,7 +141,7 @@ func (d *Database) NextDataBackup(s Situation) (Choice, bool) {
 		return Choice{}, false
 	case h.Full.Start.Before(d.Restored) && d.Restored.Before(s.Now):
 		return d.FullBackup(s, First), true
-	case d.OwesEncrypted(s):
+	case d.OwesEncrypted(s), d.Certificates.OwesFull:
 		return d.FullBackup(s, Encryption), true
 	case due(h.Full.Start, s.Slots.Full, s.Now):
 		return d.FullBackup(s, Scheduled), true

@@ -61,6 +61,8 @@ type Database struct {
 	SeenSince, SeenAt time.Time
 	// History is nil until the archive has been read.
 	History *History
+	// Certificates follows from the history.
+	Certificates Certificates
 	// DeclaredTDE is true once TDE has wholly encrypted it, as the spec asks.
 	DeclaredTDE bool
 	// Renamed is true if the database had another name a moment ago. Its log chain continues under that name's full backup.

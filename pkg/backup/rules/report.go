@@ -29,6 +29,9 @@ const (
 	ReasonBackupFailed   = "BackupFailed"
 )
 
+// ReasonCertificateDropped is the problem of a certificate that backups need and the server lacks.
+const ReasonCertificateDropped = "CertificateDropped"
+
 // settling is how long the first log backup under a new instance manager may take before the age of the last one counts.
 const settling = time.Minute
 
@@ -101,7 +104,7 @@ func (d *Database) count(s Situation, out *backup.Summary) {
 	default:
 		out.LastFull = earliest(out.LastFull, h.Full.Finish)
 		if d.HasLogs() && d.State != StateOffline {
-			from, until := h.restorable(s.Slots.Tolerance())
+			from, until := d.restorable(s.Slots.Tolerance())
 			out.From, out.Until = later(out.From, from), earliest(out.Until, until)
 			out.Known = out.Known && !(d.late(s) && d.settles(s))
 		}

@@ -29,6 +29,9 @@ type candidate struct {
 	// broken is true if it has later backups that cannot be restored.
 	broken bool
 	notes  []string
+	// certificates has the thumbprints that its steps name, and hasTDE is true if one of them is for TDE.
+	certificates []string
+	hasTDE       bool
 	// unreachable is why the requested moment cannot be restored.
 	unreachable *chain.Unreachable
 }
@@ -56,7 +59,7 @@ func (p *planner) planDatabases(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return p.finish(found)
+	return p.finish(ctx, found)
 }
 
 // nothingThen says why the archive has no database at the requested moment.
@@ -200,7 +203,10 @@ func (p *planner) try(ctx context.Context, c *candidate, at time.Time) error {
 
 func (c *candidate) take(plan archive.Plan, at time.Time) {
 	c.At, c.Until, c.Bytes, c.broken = at, plan.Until, plan.Bytes(), c.broken || !plan.Newer.IsZero()
+	c.certificates = nil
 	for _, step := range plan.Steps {
+		c.certificates = append(c.certificates, step.Set.Certificates()...)
+		c.hasTDE = c.hasTDE || step.Set.TDE != ""
 		c.FileBytes = max(c.FileBytes, step.Set.DatabaseBytes, step.Set.RawBytes)
 		c.LogBytes = max(c.LogBytes, step.Set.LogBytes)
 		c.Encrypted = c.Encrypted || step.Set.TDE != "" || step.Set.Encryptor != ""
@@ -278,7 +284,7 @@ func (p *planner) reachRequested(ctx context.Context, found []*candidate, listed
 	return err
 }
 
-func (p *planner) finish(found []*candidate) error {
+func (p *planner) finish(ctx context.Context, found []*candidate) error {
 	slices.SortStableFunc(found, func(a, b *candidate) int {
 		return cmp.Or(cmp.Compare(b.FileBytes, a.FileBytes), cmp.Compare(a.Name, b.Name))
 	})
@@ -320,5 +326,5 @@ func (p *planner) finish(found []*candidate) error {
 	case !slices.ContainsFunc(found, func(c *candidate) bool { return c.Failure == "" }):
 		return refuse(backup.ObstacleArchive, "no database in archive "+p.Archive+" can be restored: "+found[0].Name+": "+found[0].Failure, "name another archive")
 	}
-	return nil
+	return p.findCertificates(ctx, found)
 }

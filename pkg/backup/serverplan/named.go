@@ -73,5 +73,5 @@ func (p *planner) planBackup(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return p.finish(found)
+	return p.finish(ctx, found)
 }

@@ -23,6 +23,8 @@ type Request struct {
 	Contained ag.Contained
 	// Key is nil without the recovery key.
 	Key serverset.Key
+	// Held has the thumbprints of the certificates that the new server has already.
+	Held []string
 	// Own is the store that the new server will back up to, if that is another one.
 	Own store.Store
 }
@@ -34,6 +36,8 @@ type Plan struct {
 	Until time.Time `json:"until"`
 	// Set is the key of the logins and jobs in the archive, or empty if it has none.
 	Set string `json:"set,omitempty"`
+	// Certificates has the thumbprints of those that the backups may need. Other sets than Set can have them.
+	Certificates []string `json:"certificates,omitempty"`
 	// Databases has the largest first.
 	Databases []Database `json:"databases"`
 	// Excluded are the databases that existed, and were excluded from backups or not online.

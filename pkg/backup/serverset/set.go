@@ -42,6 +42,8 @@ type Set struct {
 	// Jobs and Certificates count those in the secrets.
 	Jobs         int `json:"jobs,omitempty"`
 	Certificates int `json:"certificates,omitempty"`
+	// Thumbprints are those of the certificates, in lower case. Release 0.4.0 and earlier ones leave them out.
+	Thumbprints []string `json:"thumbprints,omitempty"`
 	// Sealed is the [Secrets], encrypted for Recipient, in the text form of age.
 	Recipient string `json:"recipient,omitempty"`
 	Sealed    string `json:"sealed,omitempty"`
@@ -100,6 +102,10 @@ func Encode(s Set, secrets Secrets) ([]byte, error) {
 	}
 	s.FormatVersion, s.Sealed, s.Jobs, s.Certificates = FormatVersion, sealed.String(), len(secrets.Jobs), len(secrets.Certificates)
 	s.Jobs, s.Logins = s.Jobs+len(secrets.Inside.Jobs), withoutHashes(s.Logins)
+	s.Thumbprints = nil
+	for _, certificate := range secrets.Certificates {
+		s.Thumbprints = append(s.Thumbprints, strings.ToLower(certificate.Thumbprint))
+	}
 	if s.Inside != nil {
 		s.Inside = &Inside{Logins: withoutHashes(s.Inside.Logins), Messages: s.Inside.Messages}
 	}

@@ -44,7 +44,7 @@ func TestChoose(t *testing.T) {
 		"never proven before oldest": {proven[1:], limits{maxBytes: 6 * gib, hasKey: true}, "orders", ""},
 		"failed before all":          {failed, limits{maxBytes: 6 * gib, hasKey: true}, "orders", ""},
 		"too large":                  {proven, limits{maxBytes: 5 * gib, hasKey: true}, "Orders", "6.0GB is above restoreTest.maxSize"},
-		"TDE without the key":        {nil, limits{maxBytes: 12 * gib}, "Orders orders", "it uses TDE, and the private recovery key is not in the cluster"},
+		"TDE without the key":        {nil, limits{maxBytes: 12 * gib}, "Orders orders", "its backups need a certificate, and the private recovery key is not in the cluster"},
 	} {
 		chosen, next := choose(found, c.known, c.limits)
 		if got := strings.Join(names(chosen), " "); got != c.want || len(next) != 3 || next[0].Omitted != c.omitted {

@@ -17,7 +17,7 @@ import (
 // limits say which databases one test can take.
 type limits struct {
 	maxBytes int64
-	// hasKey is true if the cluster has the private recovery key, without which TDE certificates cannot be restored.
+	// hasKey is true if the cluster has the private recovery key, without which certificates cannot be restored.
 	hasKey bool
 	// seed orders databases that are equally urgent. It differs for each test, so that those beyond the limit of the status get
 	// their turn too.
@@ -65,7 +65,7 @@ func (l limits) omits(d backup.Testable) string {
 	case d.Bytes > l.maxBytes:
 		return humanize.Size(d.Bytes) + " is above restoreTest.maxSize"
 	case d.Encrypted && !l.hasKey:
-		return "it uses TDE, and the private recovery key is not in the cluster"
+		return "its backups need a certificate, and the private recovery key is not in the cluster"
 	}
 	return ""
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 )
 
@@ -18,14 +19,20 @@ type certificates struct {
 	certify chore
 	// unsaved has, by thumbprint, why the archive lacks a certificate, or nil if it has it.
 	unsaved map[string]error
+	// archived is what all server sets of the archive had when they were last read.
+	archived archive.SavedCertificates
+
+	inspect chore
+	server  serverCertificates
+	// droppedAt has, by thumbprint, when the server was first seen to lack a certificate that backups need.
+	droppedAt map[string]time.Time
 }
 
 // thumbprints returns those that the sets need. A set can be nil.
 func thumbprints(sets ...*chain.Set) (all []string) {
 	for _, s := range sets {
-		s = cmp.Or(s, &chain.Set{})
-		for _, t := range []string{s.TDE, s.Encryptor} {
-			if t != "" && !slices.Contains(all, t) {
+		for _, t := range cmp.Or(s, &chain.Set{}).Certificates() {
+			if !slices.Contains(all, t) {
 				all = append(all, t)
 			}
 		}
@@ -44,26 +51,48 @@ func (db *database) thumbprints() []string {
 func (d *duty) untried(needed []string) []string {
 	return slices.DeleteFunc(needed, func(thumbprint string) bool {
 		_, tried := d.unsaved[thumbprint]
-		return tried || !d.leads()
+		return tried || !d.leads() || d.isDropped(thumbprint)
 	})
 }
 
 // expectCertificates covers the backups that another run has taken.
 func (d *duty) expectCertificates(db *database) {
-	if len(d.untried(db.thumbprints())) > 0 {
+	for _, set := range []*chain.Set{db.tail.Full, db.tail.Differential, db.tail.Log} {
+		if set != nil {
+			db.uses.Add(*set)
+		}
+	}
+
+	if len(d.untried(db.neededCertificates())) > 0 {
 		d.certify.next = 0
 	}
 }
 
 // saveCertificates returns the work for a worker.
 func (d *duty) saveCertificates(needed []string) func(context.Context) (then func()) {
+	if len(needed) == 0 {
+		return func(context.Context) func() { return func() {} }
+	}
+
 	own := d.own
+	inspect := d.inspectCertificates(needed)
+
 	return func(ctx context.Context) func() {
 		results := map[string]error{}
+		failed := false
 		for _, thumbprint := range needed {
 			results[thumbprint] = d.SaveCertificate(ctx, own, thumbprint)
+			failed = failed || results[thumbprint] != nil
 		}
+
+		// The advice for a failure depends on whether the server still has the certificate.
+		inspected := func() {}
+		if failed {
+			inspected = inspect(ctx)
+		}
+
 		return func() {
+			inspected()
 			if d.unsaved == nil {
 				d.unsaved = map[string]error{}
 			}
@@ -82,9 +111,7 @@ func (d *duty) saveCertificatesIfDue() {
 	if d.certify.busy || !d.isDue(&d.certify) && len(d.untried(slices.Clone(needed))) == 0 {
 		return
 	}
-	for _, db := range d.databases {
-		needed = append(needed, db.thumbprints()...)
-	}
+	needed = slices.DeleteFunc(append(needed, d.neededCertificates()...), d.isDropped)
 	slices.Sort(needed)
 	if d.certify.next = d.mono() + time.Minute; len(needed) > 0 {
 		d.start(&d.certify, time.Minute, time.Hour, d.saveCertificates(slices.Compact(needed)))
@@ -93,7 +120,7 @@ func (d *duty) saveCertificatesIfDue() {
 
 func (d *duty) certificateProblems() (problems []backup.Problem) {
 	for _, db := range d.databases {
-		for _, thumbprint := range db.thumbprints() {
+		for _, thumbprint := range slices.DeleteFunc(db.neededCertificates(), d.isDropped) {
 			p := backup.Problem{
 				Severity: backup.SeverityFailing, Reason: "CertificateNotSaved", Database: db.Name,
 				Message: "the backups of " + db.Name + " need the certificate with the thumbprint 0x" + thumbprint,
@@ -110,5 +137,5 @@ func (d *duty) certificateProblems() (problems []backup.Problem) {
 			problems = append(problems, p)
 		}
 	}
-	return problems
+	return append(problems, d.droppedCertificateProblems()...)
 }

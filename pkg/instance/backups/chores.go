@@ -77,6 +77,7 @@ func (d *duty) doChores() {
 	if d.isDue(&d.history) {
 		d.deleteHistory()
 	}
+	d.inspectCertificatesIfDue()
 	if d.managed() && d.leads() && d.storeIsOurs() {
 		d.noteUnrestored(&d.unrestored)
 		d.runHooks()

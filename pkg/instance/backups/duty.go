@@ -94,6 +94,7 @@ func (d *duty) step() time.Duration {
 	// Both take time in proportion to the number of databases, and so does the number of events.
 	if n := len(d.databases); d.changed && (n < manyDatabases || d.mono()-d.plannedAt >= idleTick) {
 		d.changed, d.plannedAt = false, d.mono()
+		d.judgeCertificates()
 		d.plan()
 		d.publish()
 	}

@@ -274,8 +274,8 @@ func TestEncryptedBackups_AnArchiveContinuesAndGetsOneFullBackup(t *testing.T) {
 		since = time.Now()
 		moments = append(moments, w.writeFor(2*time.Minute, "orders")[3])
 		w.encryptedSince(since, second, "orders")
-		w.wantData("orders", "FF")
-		w.wantData("master", "CC")
+		w.wantData("orders", "FFF") // the third follows the rotation
+		w.wantData("master", "CCC")
 		w.recoverable("orders", moments...)
 
 		w.declare(func(*ag.EncryptionPolicy) { w.policy.Encryptor = "" })

@@ -27,6 +27,7 @@ type reading struct {
 	outdated  bool
 	meanwhile []chain.Set
 	span      spanReading
+	uses      archive.CertificateUses
 	losses
 }
 

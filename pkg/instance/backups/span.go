@@ -30,10 +30,16 @@ func (d *duty) readSpan(db *database) {
 	a, id, damaged, lost, s := d.archive, d.inArchive(db), db.damaged, db.Lost, &db.span
 	d.readings++
 	s.wanted = false
+	readUses := d.readCertificateUses(db)
 	d.start(&s.read, 0, storeTimeout, func(ctx context.Context) func() {
 		span, err := a.Span(ctx, id, damaged)
+		enterUses := func() {}
+		if err == nil {
+			enterUses, err = readUses(ctx)
+		}
 		return func() {
 			d.readings--
+			enterUses()
 			d.LogOnce("backups: restorable time of "+id.Name, err)
 			switch {
 			case err != nil:

@@ -95,7 +95,7 @@ func TestTDE_EncryptsOneDatabaseAtATimeAfterTheApproval(t *testing.T) {
 		n.start()
 		moments = append(moments, w.writeFor(time.Minute, "orders")[0])
 		w.recoverable("orders", moments...)
-		w.wantData("orders", "FF")
+		w.wantData("orders", "FFF") // the third follows the rotation
 		w.wantData("plain", "F")
 		w.noProblem()
 		if certificates() != "2" || w.keysWhere("1 = 1") != 2 || n.leftovers("orders", "orders2") != "0" || n.sent("ENCRYPTION (") > 0 {

@@ -311,6 +311,7 @@ func (d *duty) stored(set chain.Set) {
 	}
 	if db.tail != nil {
 		db.tail.Add(set)
+		db.uses.Add(set)
 		if s := &db.span; set.Kind == chain.Log && (!s.Extend(set) || s.read.busy) || db.tail.Log != nil && s.Until.Before(db.tail.Log.End) {
 			s.wanted = true
 		}

@@ -89,13 +89,27 @@ func (r *Restorer) assess(ctx context.Context, c mssql.Conn, t ag.RestoreTask, b
 		}
 	}
 	if a.choose(ctx, t.Source); len(a.steps) > 0 {
-		a.Obstacles = append(a.Obstacles, Check(a.steps, target)...)
+		a.Obstacles = append(a.Obstacles, a.checkSteps(ctx, target)...)
 	}
 	if name := a.spelling(t.Source, live); name != t.Source.Database {
 		t.Source.Database = name
 		return r.assess(ctx, c, t, backUpFirst)
 	}
 	return a, nil
+}
+
+// checkSteps returns what keeps the server from restoring the steps. If it lacks a certificate, the remedy says
+// whether the archive has that.
+func (a *assessment) checkSteps(ctx context.Context, target Target) []backup.Obstacle {
+	obstacles := Check(a.steps, target)
+	if !slices.ContainsFunc(obstacles, func(o backup.Obstacle) bool { return o.Reason == backup.ObstacleCertificate }) {
+		return obstacles
+	}
+
+	// After a failure, the remedy says only that the archive may have it.
+	target.SavedCertificates, _ = a.backups.archive.SavedCertificates(ctx, archive.SavedCertificates{})
+
+	return Check(a.steps, target)
 }
 
 // spelling returns the name that a request means. The server's collation decides for a database that it has. For another one, the

@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/spool"
@@ -26,6 +27,8 @@ type Target struct {
 	Version, Edition string
 	// Certificates are the thumbprints, in hex, of the certificates whose private keys the server has.
 	Certificates []string
+	// SavedCertificates is what the archive is known to have.
+	SavedCertificates archive.SavedCertificates
 	// Volumes have their space less what other restores are about to take.
 	Volumes spool.Volumes
 	// Foreign is true for the backups of another server. Pending is set if their files need no download: it is how many of their
@@ -58,7 +61,7 @@ func Check(steps []chain.Step, t Target) (all []backup.Obstacle) {
 				add(backup.Obstacle{
 					Reason:  backup.ObstacleCertificate,
 					Message: fmt.Sprintf("the backups are encrypted, and %s lacks the certificate with the thumbprint 0x%s", t.Replica, thumbprint),
-					Remedy:  t.certificateRemedy(),
+					Remedy:  t.certificateRemedy(thumbprint),
 				})
 			}
 		}
@@ -68,11 +71,11 @@ func Check(steps []chain.Step, t Target) (all []backup.Obstacle) {
 	return append(all, t.lacksSpace(need)...)
 }
 
-func (t Target) certificateRemedy() string {
+func (t Target) certificateRemedy(thumbprint string) string {
 	if t.Foreign {
 		return "export it on the source with BACKUP CERTIFICATE, put it into a Secret, and import with importFrom.certificateSecretRef"
 	}
-	return "create it in master with its private key; the folder server/ of the archive has it, encrypted for the recovery key"
+	return t.SavedCertificates.Remedy(thumbprint)
 }
 
 func major(version string) int {

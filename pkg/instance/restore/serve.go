@@ -96,6 +96,10 @@ func (r *Restorer) Plan(ctx context.Context, q managerapi.PlanQuery) (backup.Res
 	}
 	a.Zone = cmp.Or(a.backups.policy.Zone, "UTC")
 	timeline, _, err := a.backups.archive.TimelineOf(ctx, a.Database)
+	// A server that has the certificates can restore what the archive alone cannot.
+	if err == nil && a.has(backup.ObstacleCertificate) {
+		_, err = a.backups.archive.CutLostCertificates(ctx, &timeline)
+	}
 	for _, d := range timeline.Databases {
 		a.Windows, a.ListedFrom = append(a.Windows, d.Windows...), cmp.Or(d.ListedFrom, a.ListedFrom)
 	}

@@ -86,6 +86,9 @@ func (r *Recoverer) plan(ctx context.Context, t ag.RecoverTask) (serverplan.Plan
 	if request.Key = key; err == nil && t.Own != nil {
 		request.Own, err = r.connect(*t.Own)
 	}
+	if err == nil && key != nil {
+		request.Held, err = r.heldCertificates(ctx)
+	}
 	if err != nil {
 		return serverplan.Plan{}, serverplan.Objects{}, err
 	}

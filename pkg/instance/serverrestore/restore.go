@@ -63,7 +63,12 @@ func (r *Recoverer) prepare(ctx context.Context, t ag.RecoverTask) error {
 	}
 	if r.objects == nil {
 		objects, err := r.readObjects(ctx, t, rec.Plan.Archive, func(a *archive.Archive, key serverset.Key) (serverplan.Objects, error) {
-			return serverplan.ReadObjects(ctx, a, rec.Plan.Set, key)
+			objects, err := serverplan.ReadObjects(ctx, a, rec.Plan.Set, key)
+			if err == nil {
+				err = objects.AddCertificates(ctx, a, key, rec.Plan.Certificates)
+			}
+
+			return objects, err
 		})
 		if err != nil {
 			return err

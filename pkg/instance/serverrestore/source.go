@@ -33,6 +33,7 @@ type source struct {
 	credentials backup.Credentials
 	remote      spool.Remote
 	id          string
+	wanted      wantedCertificates
 
 	mu     sync.Mutex
 	opened *archive.Archive
@@ -74,7 +75,12 @@ func (f followed) Plan(ctx context.Context, at time.Time, refused []string) (arc
 	if err != nil {
 		return archive.Plan{}, err
 	}
-	return a.Plan(ctx, archive.Request{Database: f.database.Name, Family: f.database.Family, Server: f.database.Server, At: at, Refused: refused})
+	plan, err := a.Plan(ctx, archive.Request{
+		Database: f.database.Name, Family: f.database.Family, Server: f.database.Server, At: at, Refused: refused,
+	})
+	f.wanted.add(plan.Steps)
+
+	return plan, err
 }
 
 // Next implements restore.Followed.
@@ -88,7 +94,10 @@ func (f followed) Next(ctx context.Context, from chain.Position, refused []strin
 	if err != nil {
 		return chain.Continuation{}, err
 	}
-	return a.Next(ctx, from, refused)
+	next, err := a.Next(ctx, from, refused)
+	f.wanted.add(next.Steps)
+
+	return next, err
 }
 
 // Fetch implements restore.Followed.

@@ -52,6 +52,8 @@ type follower struct {
 	// newest is the key of the newest set at that survey, and closing is from that set.
 	newest  string
 	closing *serverset.Closing
+	// certificates has the thumbprints that the survey has looked for in all sets.
+	certificates []string
 	// standings and failedAt are by the name of a database.
 	standings map[string]restore.Standing
 	failedAt  map[string]time.Time
@@ -120,7 +122,14 @@ func (r *Recoverer) survey(ctx context.Context, t ag.RecoverTask) error {
 		return err
 	}
 	awaited := slices.ContainsFunc(rec.Plan.Databases, func(d serverplan.Database) bool { return d.Failure != "" })
-	if newest.Key == f.newest && r.now().Sub(f.surveyed) < seldom && !awaited && !f.surveyed.Before(f.cutover.since) {
+	wanted := f.source.wanted.list()
+	if f.surveyed.IsZero() {
+		wanted = append(wanted, rec.Plan.Certificates...)
+	}
+	unchanged := newest.Key == f.newest && !slices.ContainsFunc(wanted, func(thumbprint string) bool {
+		return !slices.Contains(f.certificates, thumbprint)
+	})
+	if unchanged && r.now().Sub(f.surveyed) < seldom && !awaited && !f.surveyed.Before(f.cutover.since) {
 		return nil
 	}
 	_, key, err := r.open(t)
@@ -128,6 +137,9 @@ func (r *Recoverer) survey(ctx context.Context, t ag.RecoverTask) error {
 		return err
 	}
 	plan, o, err := serverplan.Survey(ctx, a, serverplan.Request{Recovery: t.From, Name: r.Config.Name, Contained: r.Config.Containment(), Key: key})
+	if err == nil {
+		err = o.AddCertificates(ctx, a, key, wanted)
+	}
 	if err != nil {
 		return err
 	}
@@ -151,6 +163,7 @@ func (r *Recoverer) survey(ctx context.Context, t ag.RecoverTask) error {
 		}
 	}
 	f.newest, f.closing, f.surveyed = newest.Key, o.Closing, r.now()
+	f.certificates = wanted
 	return nil
 }
 

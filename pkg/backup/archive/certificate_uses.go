@@ -1,0 +1,241 @@
+package archive
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
+)
+
+// CertificateUses says which certificates the backups of one database need, and for which time. The zero value has
+// no backups. It is not safe for concurrent use.
+type CertificateUses struct {
+	byThumbprint map[string]certificateUse
+	// fulls is in the order of their finish.
+	fulls []outlinedSet
+}
+
+// certificateUse is the stretch of a history that needs one certificate.
+type certificateUse struct {
+	// freeUntil is the last moment before the stretch that can be restored without the certificate.
+	freeUntil time.Time
+	// last is the newest set that needs it.
+	last outlinedSet
+}
+
+// outlinedSet is what [CertificateUses] keeps of a set. GUIDs in it are tags.
+type outlinedSet struct {
+	facts
+	start        time.Time
+	certificates []string
+}
+
+// makesNeedless reports whether a restore that begins with this full backup has no use for another set.
+func (full *outlinedSet) makesNeedless(other *outlinedSet) bool {
+	endedBefore := !other.finishTime().After(full.start)
+	contained := other.fork == full.fork && !full.last.Less(other.last)
+
+	return endedBefore || contained
+}
+
+// Add records a set that the archive has. Sets can come in any order, and more than once.
+func (u *CertificateUses) Add(s chain.Set) {
+	if !s.Damaged {
+		u.add(outlinedSet{facts: entryOf(&s).facts, start: s.Start, certificates: s.Certificates()}, s.Start)
+	}
+}
+
+// add records a set that restores to moments after freeUntil can use.
+func (u *CertificateUses) add(set outlinedSet, freeUntil time.Time) {
+	switch set.kind() {
+	case chain.Full:
+		u.addFull(set)
+	case chain.Differential:
+		// A differential keeps its base in use, also after a copy-only full backup.
+		if i := slices.IndexFunc(u.fulls, func(full outlinedSet) bool { return full.guid == set.base }); i >= 0 {
+			set.certificates = slices.Concat(set.certificates, u.fulls[i].certificates)
+		}
+	case chain.Log:
+	}
+
+	if u.byThumbprint == nil {
+		u.byThumbprint = map[string]certificateUse{}
+	}
+
+	for _, thumbprint := range set.certificates {
+		use, known := u.byThumbprint[thumbprint]
+		if !known || freeUntil.Before(use.freeUntil) {
+			use.freeUntil = freeUntil
+		}
+		if !known || set.finish > use.last.finish {
+			use.last = set
+		}
+
+		u.byThumbprint[thumbprint] = use
+	}
+}
+
+func (u *CertificateUses) addFull(set outlinedSet) {
+	if slices.ContainsFunc(u.fulls, func(full outlinedSet) bool { return full.id == set.id }) {
+		return
+	}
+
+	u.fulls = append(u.fulls, set)
+	slices.SortStableFunc(u.fulls, func(a, b outlinedSet) int { return a.finishTime().Compare(b.finishTime()) })
+}
+
+// Thumbprints returns those of all certificates that some backup needs, in order.
+func (u *CertificateUses) Thumbprints() []string { return slices.Sorted(maps.Keys(u.byThumbprint)) }
+
+// FreeFrom returns the moment from which no restore needs one of the certificates of [CertificateUses.Thumbprints].
+// That is the finish of a full backup. It returns false if the newest moment still needs the certificate.
+func (u *CertificateUses) FreeFrom(thumbprint string) (time.Time, bool) {
+	last := u.byThumbprint[thumbprint].last
+
+	for i := range u.fulls {
+		full := &u.fulls[i]
+		if !slices.Contains(full.certificates, thumbprint) && full.makesNeedless(&last) {
+			return full.finishTime(), true
+		}
+	}
+
+	return time.Time{}, false
+}
+
+// CertificateUses lists the whole history of a database. It reads the manifest of each full backup, and of the other
+// sets only those that show where the certificates change.
+func (a *Archive) CertificateUses(ctx context.Context, d Database) (CertificateUses, error) {
+	return a.certificateUses(ctx, d.Folder())
+}
+
+// logsPerSearch is how many names of logs are held in memory at a time.
+const logsPerSearch = 1000
+
+func (a *Archive) certificateUses(ctx context.Context, folder string) (CertificateUses, error) {
+	search := &certificateSearch{reader: a.reader()}
+
+	if err := search.addDataBackups(ctx, folder); err != nil {
+		return CertificateUses{}, err
+	}
+	if err := search.addLogs(ctx, folder); err != nil {
+		return CertificateUses{}, err
+	}
+
+	return search.uses, nil
+}
+
+// certificateSearch is the state of one call of [Archive.CertificateUses].
+type certificateSearch struct {
+	*reader
+	uses CertificateUses
+}
+
+func (s *certificateSearch) addDataBackups(ctx context.Context, folder string) error {
+	data, err := s.dataEntries(ctx, folder)
+	if err != nil {
+		return err
+	}
+
+	var differentials []entry
+
+	for _, e := range data {
+		switch {
+		case e.has(flagDamaged):
+		case e.kind() == chain.Differential:
+			differentials = append(differentials, e)
+			s.uses.add(outlinedSet{facts: e.facts}, momentBefore(&e))
+		default:
+			full, err := s.verified(ctx, &e)
+			if _, err := s.addManifest(&e, full, err, momentBefore(&e)); err != nil {
+				return err
+			}
+		}
+	}
+
+	return s.addChanges(ctx, differentials, 0, len(differentials)-1)
+}
+
+func (s *certificateSearch) addLogs(ctx context.Context, folder string) error {
+	var logs []entry
+
+	for e, err := range s.entries(ctx, folder, chain.Log, "") {
+		if err != nil {
+			return err
+		}
+
+		logs = append(logs, e)
+		if len(logs) <= logsPerSearch {
+			continue
+		}
+
+		if err := s.addChanges(ctx, logs, 0, len(logs)-2); err != nil {
+			return err
+		}
+
+		logs = slices.Clone(logs[len(logs)-2:])
+	}
+
+	return s.addChanges(ctx, logs, 0, len(logs)-1)
+}
+
+// addChanges finds, by bisection, where the certificates change among sets of one kind. It can miss a certificate
+// that is replaced by its own predecessor, but the full backup after a rotation shows that one.
+func (s *certificateSearch) addChanges(ctx context.Context, sets []entry, low, high int) error {
+	if high < low {
+		return nil
+	}
+
+	atLow, err := s.addSet(ctx, sets, low)
+	if err != nil {
+		return err
+	}
+
+	atHigh, err := s.addSet(ctx, sets, high)
+	if err != nil || high-low < 2 || slices.Equal(atLow, atHigh) {
+		return err
+	}
+
+	middle := (low + high) / 2
+	if err := s.addChanges(ctx, sets, low, middle); err != nil {
+		return err
+	}
+
+	return s.addChanges(ctx, sets, middle, high)
+}
+
+// addSet records one of the sets, and returns its certificates.
+func (s *certificateSearch) addSet(ctx context.Context, sets []entry, i int) ([]string, error) {
+	e := &sets[i]
+
+	freeUntil := momentBefore(e)
+	if e.kind() == chain.Log && i > 0 {
+		freeUntil = sets[i-1].endTime()
+	} else if e.kind() == chain.Log && len(s.uses.fulls) > 0 {
+		freeUntil = s.uses.fulls[0].finishTime()
+	}
+
+	manifest, err := s.manifest(ctx, e)
+
+	return s.addManifest(e, manifest, err, freeUntil)
+}
+
+// addManifest records the result of reading a manifest, and returns its certificates. It passes over one that cannot
+// be used or may not be read, as after the change of a KMS key.
+func (s *certificateSearch) addManifest(e *entry, m *chain.Set, err error, freeUntil time.Time) ([]string, error) {
+	if err != nil && store.ReasonOf(err) != store.ReasonDenied {
+		return nil, err
+	}
+	if m == nil {
+		return []string{"unknown"}, nil
+	}
+
+	s.uses.add(outlinedSet{facts: e.facts, start: m.Start, certificates: m.Certificates()}, freeUntil)
+
+	return m.Certificates(), nil
+}
+
+// momentBefore is the last moment whose restore cannot begin with a full or differential backup.
+func momentBefore(e *entry) time.Time { return e.finishTime().Add(-time.Millisecond) }

@@ -1,0 +1,144 @@
+package archive
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
+)
+
+// SavedCertificates says which certificates the server sets of an archive have, as far as that shows without the
+// recovery key. It is never changed. The zero value knows nothing.
+type SavedCertificates struct {
+	// sets has the oldest first.
+	sets []savedSet
+	// complete is false if the archive can have further sets.
+	complete bool
+}
+
+// savedSet is what one server set says about its certificates.
+type savedSet struct {
+	key         string
+	recipient   string
+	thumbprints []string
+	// undisclosed is true if the set may have certificates that it does not name: it is from release 0.4.0 or
+	// before, or it cannot be read for now.
+	undisclosed bool
+}
+
+func (s savedSet) names(thumbprint string) bool {
+	return slices.Contains(s.thumbprints, strings.ToLower(thumbprint))
+}
+
+// SavedCertificates reads the server sets, except those that an earlier result has. After an error, the result has
+// what was known before.
+func (a *Archive) SavedCertificates(ctx context.Context, earlier SavedCertificates) (SavedCertificates, error) {
+	objects, err := a.ServerObjects(ctx)
+	if err != nil {
+		return SavedCertificates{sets: earlier.sets}, err
+	}
+
+	known := map[string]savedSet{}
+	for _, set := range earlier.sets {
+		known[set.key] = set
+	}
+
+	sets := make([]savedSet, len(objects))
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(parallel)
+
+	for i, object := range objects {
+		if set := known[object.Key]; set.recipient != "" {
+			sets[i] = set
+			continue
+		}
+
+		group.Go(func() (err error) {
+			sets[i], err = a.readSavedSet(ctx, object)
+			return err
+		})
+	}
+
+	if err := group.Wait(); err != nil {
+		return SavedCertificates{sets: earlier.sets}, err
+	}
+
+	return SavedCertificates{sets: sets, complete: true}, nil
+}
+
+// readSavedSet returns a set without certificates for an object that is damaged or gone.
+func (a *Archive) readSavedSet(ctx context.Context, object ServerObject) (savedSet, error) {
+	saved := savedSet{key: object.Key}
+
+	data, err := a.GetServer(ctx, object)
+	switch reason := store.ReasonOf(err); {
+	case reason == store.ReasonArchived, reason == store.ReasonDenied:
+		saved.undisclosed = true
+		return saved, nil
+	case isDamage(err):
+		return saved, nil
+	case err != nil:
+		return saved, err
+	}
+
+	// Only the hash in the name shows damage in the encrypted part.
+	if !strings.HasSuffix(object.Key, serverKeyEnding(data)) {
+		return saved, nil
+	}
+
+	set, err := serverset.Decode(data)
+	saved.recipient = set.Recipient
+	saved.thumbprints = set.Thumbprints
+	saved.undisclosed = errors.Is(err, serverset.ErrNewerFormat) || set.Certificates > len(set.Thumbprints)
+
+	return saved, nil
+}
+
+// Any reports whether some set has a certificate, or may have one.
+func (s SavedCertificates) Any() bool {
+	return slices.ContainsFunc(s.sets, func(set savedSet) bool { return set.undisclosed || len(set.thumbprints) > 0 })
+}
+
+// Recipient returns the public half of the recovery key that opens the newest copy of a certificate, or "" if no set
+// names it.
+func (s SavedCertificates) Recipient(thumbprint string) string {
+	return s.newestWith(thumbprint).recipient
+}
+
+func (s SavedCertificates) newestWith(thumbprint string) savedSet {
+	for _, set := range slices.Backward(s.sets) {
+		if set.names(thumbprint) {
+			return set
+		}
+	}
+
+	return savedSet{}
+}
+
+// Lacks reports whether it is proven that no set has a certificate.
+func (s SavedCertificates) Lacks(thumbprint string) bool {
+	mayHave := func(set savedSet) bool { return set.undisclosed || set.names(thumbprint) }
+
+	return s.complete && !slices.ContainsFunc(s.sets, mayHave)
+}
+
+// Remedy tells a person whose server lacks a certificate where it can be had.
+func (s SavedCertificates) Remedy(thumbprint string) string {
+	const howToUse = "with the recovery key, a recovery on a new server takes it from there, " +
+		"and RESTORE.txt in the archive says how to create it on this one"
+
+	if set := s.newestWith(thumbprint); set.key != "" {
+		return set.key + " in the archive has it: " + howToUse
+	}
+
+	if s.Lacks(thumbprint) {
+		return "the archive does not have it either: if you have a copy, create it in master with its private key"
+	}
+
+	return "a file in the folder server/ of the archive may have it: " + howToUse
+}

@@ -1,0 +1,47 @@
+package rules
+
+import (
+	"slices"
+	"time"
+)
+
+// Certificates is what the certificates of a database's backups mean for it. The zero value restricts nothing.
+type Certificates struct {
+	// UsableFrom is the moment from which restores need only certificates that the server and the archive both have.
+	UsableFrom time.Time
+	// NewestUnusable is true if there is no such moment, because the newest backups need another certificate.
+	NewestUnusable bool
+	// OwesFull is true if a full backup would end the need for a certificate that was replaced or dropped.
+	OwesFull bool
+}
+
+// Protection has the thumbprints of the certificates that encrypt a backup, and its database with TDE. Each can be
+// empty.
+type Protection struct{ Encryptor, TDE string }
+
+// Replaces reports whether a backup with this protection needs one of the certificates of an older one no more. If
+// one certificate has served both uses, that is so only after both have changed, so one full backup is enough.
+// Turning encryption off is no replacement.
+func (p Protection) Replaces(older Protection) bool {
+	inUse := []string{p.Encryptor, p.TDE}
+	replaced := func(before, now string) bool { return before != "" && now != "" && !slices.Contains(inUse, before) }
+
+	return replaced(older.Encryptor, p.Encryptor) || replaced(older.TDE, p.TDE)
+}
+
+// restorable returns a time in which every moment can be restored with the certificates that can be had. If there is
+// none, it begins after its end.
+func (d *Database) restorable(tolerance time.Duration) (from, until time.Time) {
+	from, until = d.History.restorable(tolerance)
+	usableFrom := d.Certificates.UsableFrom
+
+	switch {
+	case d.Certificates.NewestUnusable, usableFrom.After(d.History.Until):
+		return until.Add(time.Second), until
+	case usableFrom.After(until):
+		// The full backup has no log backup after it yet.
+		return d.History.Until, d.History.Until
+	}
+
+	return later(from, usableFrom), until
+}

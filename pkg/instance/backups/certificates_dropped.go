@@ -1,0 +1,302 @@
+//go:build linux
+
+package backups
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+)
+
+const (
+	// inspectEvery bounds how long a rotation or a dropped certificate goes unnoticed.
+	inspectEvery = 30 * time.Second
+	// maxNamedDatabases bounds the databases that the problem of one certificate names.
+	maxNamedDatabases = 3
+)
+
+// serverCertificates is one reading of the server's certificates.
+type serverCertificates struct {
+	readAt time.Time
+	// held says, by thumbprint, whether the server has a certificate. It has only those that were asked for.
+	held map[string]bool
+	// tde has, by the name of a database, the thumbprint of the certificate that protects it now.
+	tde map[string]string
+}
+
+// neededCertificates returns the thumbprints of those that the backups of all databases need.
+func (d *duty) neededCertificates() []string {
+	var needed []string
+	for _, db := range d.databases {
+		needed = append(needed, db.neededCertificates()...)
+	}
+
+	slices.Sort(needed)
+
+	return slices.Compact(needed)
+}
+
+// neededCertificates returns the thumbprints of those that any backup of the database in the archive needs.
+func (db *database) neededCertificates() []string {
+	if db.tail == nil || db.skipped != "" {
+		return nil
+	}
+
+	return db.uses.Thumbprints()
+}
+
+func (d *duty) inspectCertificatesIfDue() {
+	if !d.isDue(&d.inspect) {
+		return
+	}
+
+	if len(d.neededCertificates()) > 0 {
+		d.start(&d.inspect, inspectEvery, storeTimeout, d.inspectCertificates(nil))
+	}
+}
+
+// inspectCertificates returns work that asks the server for the needed certificates, and for some more. If it lacks
+// one, the work also finds out whether the archive has that.
+func (d *duty) inspectCertificates(more []string) func(context.Context) (then func()) {
+	asked := slices.Concat(d.neededCertificates(), more)
+	a := d.archive
+	archived := d.archived
+
+	return func(ctx context.Context) func() {
+		reading, err := d.readServerCertificates(ctx, asked)
+		d.LogOnce("backups: certificates of the server", err)
+		if err != nil {
+			return func() {}
+		}
+
+		lacksOne := slices.Contains(slices.Collect(maps.Values(reading.held)), false)
+		if a == nil || !lacksOne {
+			return func() { d.enterServerCertificates(reading) }
+		}
+
+		archived, err = a.SavedCertificates(ctx, archived)
+		d.LogOnce("backups: certificates in the archive", err)
+
+		return func() {
+			d.archived = archived
+			d.enterServerCertificates(reading)
+		}
+	}
+}
+
+func (d *duty) readServerCertificates(ctx context.Context, asked []string) (serverCertificates, error) {
+	reading := serverCertificates{readAt: d.now(), held: map[string]bool{}, tde: map[string]string{}}
+
+	var results []mssql.Result
+
+	err := d.WithSysadmin(ctx, func(c mssql.Conn) (err error) {
+		results, err = c.Query(ctx, tsql.Keys())
+		return err
+	})
+	if err != nil {
+		return reading, err
+	}
+	if len(results) != tsql.KeysSets {
+		return reading, errors.New("the server did not list its certificates")
+	}
+
+	var held []string
+	for _, row := range results[0].All() {
+		held = append(held, hex.EncodeToString(row.Bytes(tsql.CertificateThumbprint)))
+	}
+
+	// A certificate that is in use cannot have been dropped, although it can be inside a contained group.
+	for _, row := range results[1].All() {
+		thumbprint := hex.EncodeToString(row.Bytes(tsql.CertificateThumbprint))
+		reading.tde[row.Text(tsql.DatabaseName)] = thumbprint
+		held = append(held, thumbprint)
+	}
+
+	for _, thumbprint := range asked {
+		reading.held[thumbprint] = slices.Contains(held, thumbprint)
+	}
+
+	return reading, nil
+}
+
+func (d *duty) enterServerCertificates(reading serverCertificates) {
+	if reading.readAt.Before(d.server.readAt) && !d.server.readAt.After(d.now()) {
+		return // a later reading has overtaken it
+	}
+
+	droppedAt := map[string]time.Time{}
+
+	for thumbprint, held := range reading.held {
+		since, wasDropped := d.droppedAt[thumbprint]
+
+		switch {
+		case !held:
+			droppedAt[thumbprint] = cmp.Or(since, reading.readAt)
+		case wasDropped:
+			// It is back, so it is saved again.
+			delete(d.unsaved, thumbprint)
+			d.certify.next = 0
+		}
+	}
+
+	d.server = reading
+	d.droppedAt = droppedAt
+}
+
+func (d *duty) isDropped(thumbprint string) bool {
+	_, dropped := d.droppedAt[thumbprint]
+
+	return dropped
+}
+
+// isUsable reports whether a restore on this server and a recovery from the archive are both known to have a
+// certificate. Only the primary saves certificates, so a secondary has a note about its own instead.
+func (d *duty) isUsable(thumbprint string) bool {
+	if d.isDropped(thumbprint) {
+		return false
+	}
+
+	err, tried := d.unsaved[thumbprint]
+	savedNow := tried && err == nil
+	savedBefore := d.server.held[thumbprint] && d.archived.Recipient(thumbprint) == d.policy.Recipient
+
+	return savedNow || savedBefore || !d.leads()
+}
+
+// judgeCertificates tells the rules what the certificates mean for each database.
+func (d *duty) judgeCertificates() {
+	for _, db := range d.databases {
+		verdict := rules.Certificates{OwesFull: d.wasRotated(db)}
+
+		for _, thumbprint := range db.neededCertificates() {
+			if d.isUsable(thumbprint) {
+				continue
+			}
+
+			switch from, free := db.uses.FreeFrom(thumbprint); {
+			case !free:
+				verdict.NewestUnusable = true
+				verdict.OwesFull = verdict.OwesFull || d.wasDroppedSinceFull(db, thumbprint)
+			case from.After(verdict.UsableFrom):
+				verdict.UsableFrom = from
+			}
+		}
+
+		db.Certificates = verdict
+	}
+}
+
+// wasRotated reports whether a certificate of the database's newest full backup has been replaced since.
+func (d *duty) wasRotated(db *database) bool {
+	if db.tail == nil || db.tail.Full == nil {
+		return false
+	}
+
+	full := db.tail.Full
+	current := rules.Protection{Encryptor: strings.ToLower(d.policy.Encryptor), TDE: full.TDE}
+
+	if full.Start.Before(d.server.readAt) {
+		current.TDE = d.server.tde[db.Name]
+	}
+
+	return current.Replaces(rules.Protection{Encryptor: full.Encryptor, TDE: full.TDE})
+}
+
+// wasDroppedSinceFull is false for the certificate that is to encrypt new backups, because none can be taken then.
+func (d *duty) wasDroppedSinceFull(db *database, thumbprint string) bool {
+	encryptor, _ := d.encryptor()
+
+	return db.tail.Full != nil && db.tail.Full.Start.Before(d.droppedAt[thumbprint]) && thumbprint != encryptor
+}
+
+// droppedCertificateProblems has one for each certificate that backups need and the server lacks. It is a failure
+// while the newest backups need the certificate, and a note until retention has deleted the older ones.
+func (d *duty) droppedCertificateProblems() []backup.Problem {
+	var problems []backup.Problem
+
+	for _, thumbprint := range slices.Sorted(maps.Keys(d.droppedAt)) {
+		newest, older := d.databasesThatNeed(thumbprint)
+		problem := backup.Problem{
+			Severity: backup.SeverityNote,
+			Reason:   rules.ReasonCertificateDropped,
+			Remedy:   d.archived.Remedy(thumbprint),
+		}
+		backups := "older backups of " + humanize.Some(older, maxNamedDatabases)
+
+		if len(newest) > 0 {
+			backUp := advice.For(d.Config.Namespace, d.Config.Name).BackUp()
+			backups = "the newest backups of " + humanize.Some(newest, maxNamedDatabases)
+			problem.Severity = backup.SeverityFailing
+			problem.Remedy += "; wait for the new full backup, or take one: " + backUp
+		}
+
+		if len(newest)+len(older) > 0 {
+			problem.Message = fmt.Sprintf("%s cannot be restored on %s, which lacks their certificate 0x%s",
+				backups, d.Identity.Pod, thumbprint)
+			problems = append(problems, problem)
+		}
+	}
+
+	return problems
+}
+
+// databasesThatNeed returns the names of the databases whose newest backups need a certificate, and of those of which
+// only older ones do.
+func (d *duty) databasesThatNeed(thumbprint string) (newest, older []string) {
+	for _, db := range d.databases {
+		if !slices.Contains(db.neededCertificates(), thumbprint) {
+			continue
+		}
+
+		if _, free := db.uses.FreeFrom(thumbprint); free {
+			older = append(older, db.Name)
+		} else {
+			newest = append(newest, db.Name)
+		}
+	}
+
+	return newest, older
+}
+
+// readCertificateUses returns work that reads which certificates the whole history of a database needs.
+func (d *duty) readCertificateUses(db *database) func(context.Context) (then func(), _ error) {
+	a := d.archive
+	id := d.inArchive(db)
+	archived := d.archived
+	savesCertificates := d.policy.Recipient != ""
+	knownToNeedOne := len(db.uses.Thumbprints()) > 0
+
+	return func(ctx context.Context) (then func(), err error) {
+		if savesCertificates {
+			archived, err = a.SavedCertificates(ctx, archived)
+		}
+
+		// A server that has never had a certificate is spared a request for each full backup.
+		var uses archive.CertificateUses
+		if err == nil && (archived.Any() || knownToNeedOne) {
+			uses, err = a.CertificateUses(ctx, id)
+		}
+		if err != nil {
+			return func() {}, err
+		}
+
+		return func() {
+			d.archived = archived
+			db.uses = uses
+		}, nil
+	}
+}

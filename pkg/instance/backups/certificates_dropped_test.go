@@ -1,0 +1,174 @@
+//go:build linux
+
+package backups
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/serverobjects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// encryptOrders starts a server whose database orders has backups that need a certificate, and returns its thumbprint.
+func (w *sealed) encryptOrders(backups, tde bool) string {
+	w.ready("orders")
+	w.declare(func(p *ag.EncryptionPolicy) {
+		w.policy.Encrypt = backups
+		if tde {
+			p.Databases = []string{"orders"}
+		}
+	})
+
+	thumbprint := w.approve()
+	if tde {
+		w.encrypted(1)
+	}
+
+	w.writeFor(time.Minute, "orders")
+
+	return thumbprint
+}
+
+func (w *sealed) dropCertificate(thumbprint string) {
+	n := w.primary()
+	n.sql("DROP CERTIFICATE " + n.ask("SELECT name FROM sys.certificates WHERE thumbprint = 0x"+thumbprint))
+}
+
+func (w *sealed) fullsOfOrders() []chain.Set {
+	return slices.DeleteFunc(w.sets("orders"), func(s chain.Set) bool { return s.Kind != chain.Full })
+}
+
+// wantRestorableFrom also fails if the summary has no restorable time, or advises what is impossible after a drop.
+func (w *sealed) wantRestorableFrom(want time.Time) {
+	w.t.Helper()
+	w.writeFor(time.Minute, "orders")
+	w.caughtUp(2 * time.Minute)
+
+	s := w.primary().summary()
+	if !s.From.Equal(want) || !s.Until.After(want) {
+		w.t.Errorf("restorable from %s to %s, want from %s", s.From, s.Until, want)
+	}
+
+	for _, p := range s.Problems {
+		if p.Severity != backup.SeverityNote || strings.Contains(p.Remedy, "BACKUP CERTIFICATE") {
+			w.t.Errorf("unexpected problem %+v", p)
+		}
+	}
+}
+
+func TestRotation_TakesOneFullBackup_AndADropShortensTheRestorableTime(t *testing.T) {
+	for name, uses := range map[string]struct{ backups, tde bool }{
+		"encrypted backups": {backups: true},
+		"TDE":               {tde: true},
+		"both":              {backups: true, tde: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inSealedWorld(t, 0, func(w *sealed) {
+				old := w.encryptOrders(uses.backups, uses.tde)
+				before := w.fullsOfOrders()
+
+				next := w.rotate()
+				w.writeFor(2*time.Minute, "orders")
+
+				fulls := w.fullsOfOrders()
+				if len(fulls) != len(before)+1 {
+					w.t.Fatalf("the rotation is followed by %d full backups, want 1", len(fulls)-len(before))
+				}
+
+				newest := fulls[len(fulls)-1]
+				if got := newest.Certificates(); !slices.Equal(got, []string{strings.ToLower(next)}) {
+					w.t.Fatalf("the new full backup needs %q, want only %s", got, next)
+				}
+
+				w.wantRestorableFrom(fulls[0].Finish)
+
+				copies := w.saved()
+				w.dropCertificate(old)
+
+				for range 2 {
+					w.problem(time.Minute, backup.SeverityNote, rules.ReasonCertificateDropped,
+						"older backups", strings.ToLower(old), ".json in the archive has it")
+					w.wantRestorableFrom(newest.Finish)
+					w.primary().start() // the next run must find it out from the archive
+				}
+
+				conn, err := w.primary().login("sa", saPassword)
+				if err != nil {
+					w.t.Fatal(err)
+				}
+				defer conn.Close()
+
+				if err := (&serverobjects.SetWriter{Conn: conn}).Certificates(w.t.Context(), copies); err != nil {
+					w.t.Fatal(err)
+				}
+
+				w.wantRestorableFrom(fulls[0].Finish)
+				w.noProblem()
+
+				if got := len(w.fullsOfOrders()); got != len(fulls) {
+					w.t.Errorf("%d more full backups were taken", got-len(fulls))
+				}
+			})
+		})
+	}
+}
+
+// Turning encryption off takes no full backup, so the newest chain still needs the certificate.
+func TestDroppedCertificate_OfTheNewestChainLeavesNoRestorableTimeUntilAFullBackup(t *testing.T) {
+	inSealedWorld(t, 0, func(w *sealed) {
+		old := w.encryptOrders(true, false)
+		w.declare(func(*ag.EncryptionPolicy) {
+			w.policy.Encrypt = false
+			w.policy.Encryptor = ""
+		})
+		w.writeFor(time.Minute, "orders")
+		w.wantData("orders", "FF")
+
+		w.store.SetFaults(storetest.Faults{Before: func(op storetest.Op, key string) error {
+			if op != storetest.OpDelete && strings.HasSuffix(key, ".bak") && !slices.Contains(w.store.Keys(), key) {
+				return &store.Error{Reason: store.ReasonDenied, Message: "403"}
+			}
+			return nil
+		}})
+		w.dropCertificate(old)
+		w.problem(time.Minute, backup.SeverityFailing, rules.ReasonCertificateDropped, "the newest backups")
+
+		if s := w.primary().summary(); !s.From.After(s.Until) {
+			w.t.Errorf("%s to %s is called restorable", s.From, s.Until)
+		}
+
+		w.store.SetFaults(storetest.Faults{})
+		w.problem(5*time.Minute, backup.SeverityNote, rules.ReasonCertificateDropped, "older backups")
+		w.wantData("orders", "FFF")
+		w.wantRestorableFrom(w.fullsOfOrders()[2].Finish)
+	})
+}
+
+func TestDroppedCertificate_ThatWasNeverSavedIsNotSaidToBeInTheArchive(t *testing.T) {
+	inSealedWorld(t, 0, func(w *sealed) {
+		w.refuseServerObjects()
+		old := w.encryptOrders(true, false)
+		w.problem(time.Minute, backup.SeverityFailing, "CertificateNotSaved")
+
+		if s := w.primary().summary(); !s.From.After(s.Until) {
+			w.t.Errorf("%s to %s is called restorable without a saved certificate", s.From, s.Until)
+		}
+
+		w.rotate()
+		w.writeFor(time.Minute, "orders")
+		w.dropCertificate(old)
+		w.store.SetFaults(storetest.Faults{})
+
+		w.problem(time.Minute, backup.SeverityNote, rules.ReasonCertificateDropped, "does not have it either")
+		time.Sleep(time.Minute)
+		w.wantRestorableFrom(w.fullsOfOrders()[2].Finish)
+	})
+}
