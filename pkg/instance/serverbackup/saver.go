@@ -10,7 +10,6 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
@@ -46,8 +45,9 @@ type Saver struct {
 	// Closing returns the last backups of a server that is closed, or nil. It is set before the first Save, if at all.
 	Closing func() *serverset.Closing
 
-	// mu serializes Save.
-	mu sync.Mutex
+	// saving is a lock that serializes Save. It is held during requests, when a mutex would stop the virtual time of
+	// tests.
+	saving chan struct{}
 	// turn is nil until the archive was opened.
 	turn *turn
 }
@@ -73,13 +73,21 @@ type turn struct {
 }
 
 // NewSaver returns a saver for the caller to call at each log interval.
-func NewSaver(server *local.Server, deps Deps) *Saver { return &Saver{Server: server, deps: deps} }
+func NewSaver(server *local.Server, deps Deps) *Saver {
+	return &Saver{Server: server, deps: deps, saving: make(chan struct{}, 1)}
+}
+
+func (s *Saver) lock() (unlock func()) {
+	s.saving <- struct{}{}
+
+	return func() { <-s.saving }
+}
 
 // SaveCertificate returns nil if the newest set has the certificate with a thumbprint. Otherwise it first writes a set.
 func (s *Saver) SaveCertificate(ctx context.Context, own spool.Own, thumbprint string) error {
 	saved := func() bool {
-		s.mu.Lock()
-		defer s.mu.Unlock()
+		unlock := s.lock()
+		defer unlock()
 		return s.turn.continues(own, s.deps.Epoch()) && s.turn.recipient == own.Policy.Recipient &&
 			slices.Contains(s.turn.thumbprints, strings.ToLower(thumbprint))
 	}
@@ -97,8 +105,8 @@ func (s *Saver) Save(ctx context.Context, own spool.Own) error {
 	if own.Policy.Recipient == "" {
 		return nil // the operator gives out no such policy; a simulation does, to stay free of randomness
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	unlock := s.lock()
+	defer unlock()
 	ctx, cancel := context.WithTimeout(ctx, saveTimeout)
 	defer cancel()
 	t, err := s.currentTurn(ctx, own)
