@@ -330,6 +330,23 @@ func TestList_AsksAnotherManagerIfThePrimaryIsSilent(t *testing.T) {
 	run(t, a, "backup list sales").want(t, exit.Forbidden, "backup list --store s3://sql/prod --endpoint https://s3.example.com sales-k3v9x2")
 }
 
+func TestList_WarnsOfACertificateThatTheServerLacks(t *testing.T) {
+	t.Parallel()
+
+	const message = "older backups of orders cannot be restored on sales-1"
+
+	a := cluster(t, policy())
+	g := &api.SQLServerAvailabilityGroup{ObjectMeta: named("keyless")}
+	g.Spec.Replicas = make([]api.AGReplicaSpec, 2)
+	g.Spec.Backup = policy()
+	g.Status.PrimaryReplica = "keyless-0"
+	g.Status.Backup = &api.BackupStatus{Problems: []api.BackupProblem{{Reason: "CertificateDropped", Message: message}}}
+	a.Add(t, g)
+	page(t, a, "keyless-0", managerapi.PathBackups, backup.Timeline{Archive: "keyless-k3v9x2"})
+
+	run(t, a, "backup list keyless").want(t, exit.OK, message)
+}
+
 func TestConfigure_WaitsForTheAnswerToAnotherSecret(t *testing.T) {
 	t.Parallel()
 	answer := func(origin string, p *backup.Problem) *backup.Access {

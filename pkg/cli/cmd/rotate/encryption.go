@@ -49,7 +49,8 @@ func (o *options) rotateEncryption(ctx context.Context, r *change.Result) error 
 	}
 	p := &change.Plan{Title: fmt.Sprintf("Replace the certificate for encryption of %s/%s", o.Namespace, o.Name), Level: change.Reversible}
 	p.Add("effect", "a new certificate is used once every data replica and the backup store have it; no page is encrypted again")
-	p.Add("old", "0x%s is kept, because older backups need it; a leaked copy of it still opens those", old)
+	p.Add("old", "0x%s is kept, because older backups need it: do not drop it. A leaked copy of it still opens those", old)
+	p.Add("backups", "with a backup store, each database that used the old certificate gets a full backup")
 	p.Add("downtime", "none; no pod restarts")
 	r.Plan, r.Target = p.Lines, old
 	write := func() error {
