@@ -27,6 +27,7 @@ type backups struct {
 	plan   *backupPlan
 	store  *storetest.Memory
 	policy atomic.Pointer[backup.Policy]
+	keys   *backupKeys
 	// away counts the outages of the store that are in force.
 	away atomic.Int32
 	// refuses is true if the next FAILOVER gets Msg 41142.
@@ -72,6 +73,7 @@ func newBackups(c *cluster, p *backupPlan) *backups {
 	b.ledger.writes = map[int64]*write{}
 	b.store.SetFaults(p.storeFaults(c.w))
 	b.policy.Store(&p.policy)
+	b.keys = newBackupKeys(b, p.keys)
 	c.w.after(firstBackups, b.watchClaims)
 	if p.meanwhile != nil {
 		c.w.launch(func() { p.meanwhile(b) })
@@ -96,7 +98,7 @@ func (b *backups) storing(by *proc, key string, data []byte) {
 	w := b.c.w
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.say(by.name, "stores %s", key)
+	w.say(by.name, "stores %s", w.steady(key))
 	// All replicas open the archive, and each may find that it has no description yet.
 	if old, exists := b.store.Peek(key); exists && !bytes.Equal(old, data) && strings.Count(key, "/") > 1 {
 		b.c.violation("B1: %s overwrites %s", by.name, key)

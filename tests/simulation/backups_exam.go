@@ -31,6 +31,7 @@ type examResults struct {
 	// refused moments lie in a hole that the schedule has made.
 	refused int
 	holes   holeCounts
+	keys    keyResults
 	// underWay counts the faults that struck during a full or differential backup, and inTheWay the backups that still ran
 	// when their server was taken offline.
 	underWay, inTheWay int
@@ -48,6 +49,7 @@ func (r *examResults) add(o examResults) {
 	r.underWay, r.inTheWay, r.expired = r.underWay+o.underWay, r.inTheWay+o.inTheWay, r.expired+o.expired
 	r.claims, r.present, r.notSynchronized = r.claims+o.claims, r.present+o.present, r.notSynchronized+o.notSynchronized
 	r.unnamed += o.unnamed
+	r.keys.add(o.keys)
 	for cause, n := range o.holes {
 		r.holes[cause] += n
 	}
@@ -56,7 +58,7 @@ func (r *examResults) add(o examResults) {
 func (r examResults) String() string {
 	return fmt.Sprintf("%d restores equal the ledger, %d of them on an abandoned branch (%d not named, under 0.3.0); %d moments in holes; %d faults during data backups; %d sets expired\n"+
 		"%d claims of the status; %d restores to now; %d times Msg 41142\nholes by cause: %s",
-		r.restores, r.abandoned, r.unnamed, r.refused, r.underWay, r.expired, r.claims, r.present, r.notSynchronized, r.holes)
+		r.restores, r.abandoned, r.unnamed, r.refused, r.underWay, r.expired, r.claims, r.present, r.notSynchronized, r.holes) + r.keys.line()
 }
 
 // exam holds one archive against the ledger, after the group has ended.
@@ -88,7 +90,8 @@ func (b *backups) examine() {
 		return
 	}
 	e, err := b.newExam(until)
-	for _, part := range []func() error{e.listWindows, e.checkWindows, e.restoreAtRandom, e.restoreAtEdges, e.restoreClaimed, e.expire} {
+	for _, part := range []func() error{e.listWindows, e.checkWindows, e.restoreAtRandom, e.restoreAtEdges, e.restoreClaimed,
+		e.recoverClaimed, e.expire, e.recoverOldestKept} {
 		if err == nil {
 			err = part()
 		}
@@ -117,6 +120,9 @@ func (b *backups) failed() bool {
 func (b *backups) newExam(until time.Time) (e *exam, err error) {
 	e = &exam{backups: b, until: until, excused: map[string][]excuse{}, met: map[*excuse]bool{}}
 	if e.spare, err = b.startSpare(nil); err != nil {
+		return e, err
+	}
+	if err := b.keys.equip(e.spare); err != nil {
 		return e, err
 	}
 	id := b.policy.Load().Archive

@@ -56,7 +56,7 @@ func withMishaps(p plan) plan {
 
 func (m mishaps) storeFaults(w *world) storetest.Faults {
 	return storetest.Faults{RefuseOverwrites: m.immutable, Unordered: m.unordered, LoseAnswer: func(op storetest.Op, key string) bool {
-		return m.losesAnswers && op != storetest.OpDelete && mix(w.seed, uint64(crc32.ChecksumIEEE([]byte(key))))%5 == 0
+		return m.losesAnswers && op != storetest.OpDelete && mix(w.seed, uint64(crc32.ChecksumIEEE([]byte(w.steady(key)))))%5 == 0
 	}}
 }
 
@@ -120,7 +120,7 @@ func (b *backups) mayMissDeletion() bool {
 func (b *backups) expects(p backup.Problem) bool {
 	foreign := slices.ContainsFunc(b.holes, func(h hole) bool { return h.cause == foreignLog })
 	return p.Severity != backup.SeverityFailing &&
-		(b.conflicted || b.plan.clock != nil && p.Reason == "ClockDiffers" ||
+		(b.conflicted || b.keys.expects(p) || b.plan.clock != nil && p.Reason == "ClockDiffers" ||
 			foreign && p.Reason == rules.ReasonForeignLogs || b.deleted.ID != "" && p.Reason == "ObjectsLost")
 }
 

@@ -17,6 +17,8 @@ import (
 // backupPlan is the part of a plan that concerns backups.
 type backupPlan struct {
 	policy backup.Policy
+	// keys is nil without a recovery key.
+	keys *keysPlan
 	// begins is the time at which the run starts.
 	begins time.Time
 	// request is the longest time that a request to the store takes.
@@ -85,7 +87,7 @@ func backupsPlan(seed uint64) plan {
 	p := backupsWith(seed, faults...)
 	drawPolicy(p.dice("policy"), &p)
 	drawBackupReadings(p.dice("readings"), &p.readings)
-	return with040(with030(withRest(withMishaps(p))))
+	return withKeys(with040(with030(withRest(withMishaps(p)))))
 }
 
 // failover draws the faults of one failover that loses no acknowledged commit, and the time that the group gets for it.

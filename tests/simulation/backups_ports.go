@@ -227,7 +227,7 @@ func (s *storeLink) AbortUploads(ctx context.Context, prefix string, _ time.Time
 // drawFor draws a number from a request and the time, so the order of the requests of one instant does not matter.
 func (p *proc) drawFor(request string) uint64 {
 	h := fnv.New64a()
-	_, _ = h.Write([]byte(request))
+	_, _ = h.Write([]byte(p.w.steady(request)))
 	return mix(p.w.seed, h.Sum64(), uint64(p.station), uint64(p.w.now())) //nolint:gosec // a draw
 }
 

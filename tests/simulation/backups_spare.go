@@ -23,6 +23,8 @@ type spare struct {
 	restores int
 	// epoch is set if the primary of the group stands in for it.
 	epoch int64
+	// recoveryKey makes each restore a recovery with that key.
+	recoveryKey ag.Password
 }
 
 // startSpare starts one. Without a policy it takes no backups.
@@ -76,6 +78,9 @@ func (r refusedRestore) Error() string { return fmt.Sprintf("%s: %v", r.answer.S
 
 // restore restores from the store alone.
 func (s *spare) restore(archive, database string, at time.Time) ([]int64, backup.RestoreReport, error) {
+	if s.recoveryKey != "" {
+		return s.recover(archive, database, at)
+	}
 	return s.restoreFrom(backup.Source{Store: &s.b.plan.policy.Store, Archive: archive, Database: database, At: at}, ag.RestoreOrdinary)
 }
 

@@ -1,0 +1,330 @@
+//go:build linux
+
+package simulation
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+const (
+	// randomRecoveries is the number of recoveries to random moments in each run.
+	randomRecoveries = 3
+	// keyClaimsEvery is the pause between two checks of the certificates behind the primary's claim.
+	keyClaimsEvery = 10 * time.Second
+	// dropNoticedWithin is how long the status may count on a certificate that was dropped.
+	dropNoticedWithin = time.Minute
+)
+
+// keyResults counts what runs with a recovery key have met.
+type keyResults struct {
+	// recoveries equal the ledger. encrypted of them have needed a certificate, and afterDrop one that was dropped.
+	recoveries, encrypted, afterDrop int
+	rotations, drops                 int
+}
+
+func (r *keyResults) add(other keyResults) {
+	r.recoveries += other.recoveries
+	r.encrypted += other.encrypted
+	r.afterDrop += other.afterDrop
+	r.rotations += other.rotations
+	r.drops += other.drops
+}
+
+// line returns a line for the summary, or "" if there is nothing to tell.
+func (r keyResults) line() string {
+	if r.recoveries == 0 {
+		return ""
+	}
+
+	return fmt.Sprintf("\n%d recoveries from the store and the recovery key alone equal the ledger, "+
+		"%d of them encrypted, %d with a dropped certificate; %d rotations, %d certificates dropped",
+		r.recoveries, r.encrypted, r.afterDrop, r.rotations, r.drops)
+}
+
+// watchClaims notes what the primary calls restorable, and checks the certificates of that time; mu is held.
+func (k *backupKeys) watchClaims() {
+	c := k.b.c
+	if c.clients.dead {
+		return
+	}
+
+	c.w.after(keyClaimsEvery, k.watchClaims)
+
+	primary := c.primary()
+	s := primary.summary()
+	if !s.Known || s.Until.IsZero() || s.From.After(s.Until) || s.Databases < len(c.topology.databases()) {
+		return
+	}
+
+	k.claims = append(k.claims, backup.Window{From: s.From, Until: s.Until})
+	if len(k.certificates) == 0 {
+		return
+	}
+
+	for _, at := range []time.Time{s.From, s.Until} {
+		if err := k.checkCertificatesAt(primary, at); err != nil {
+			c.violation("claim: the primary calls %s to %s restorable, but %v", timeOfDay(s.From), timeOfDay(s.Until), err)
+		}
+	}
+}
+
+// checkCertificatesAt demands that the store and the primary both have the certificates of a moment; mu is held.
+func (k *backupKeys) checkCertificatesAt(primary *node, at time.Time) error {
+	for _, database := range k.b.c.topology.databases() {
+		for _, c := range k.neededFor(database, at) {
+			if !k.storeHas(c.Thumbprint) {
+				return fmt.Errorf("%s needs %s at %s, which the store lacks", database, c.Name, timeOfDay(at))
+			}
+
+			if !c.droppedAt.IsZero() && time.Since(c.droppedAt) > dropNoticedWithin && !hasCertificate(primary, c) {
+				return fmt.Errorf("%s needs %s at %s, which was dropped", database, c.Name, timeOfDay(at))
+			}
+		}
+	}
+
+	return nil
+}
+
+// neededFor returns the certificates that a restore needs. Other checks are about moments without a plan.
+func (k *backupKeys) neededFor(database string, at time.Time) []*personalCertificate {
+	plan, _ := k.b.planOf(archiveID, database, at)
+
+	var needed []*personalCertificate
+
+	for _, c := range k.certificates {
+		for i := range plan.Steps {
+			if set := &plan.Steps[i].Set; set.TDE == c.Thumbprint || set.Encryptor == c.Thumbprint {
+				needed = append(needed, c)
+				break
+			}
+		}
+	}
+
+	return needed
+}
+
+// storeHas reports whether the recovery key finds a certificate in some server set; mu is held.
+func (k *backupKeys) storeHas(thumbprint string) bool {
+	for _, key := range k.b.store.Keys() {
+		if !strings.HasPrefix(key, archiveID+"/server/") {
+			continue
+		}
+
+		if _, opened := k.opened[key]; !opened {
+			text, _ := k.b.store.Peek(key)
+			set, _ := serverset.Decode(text)
+			secrets, _ := set.Open(serverset.Key{k.key}) // one that does not open has nothing
+
+			k.opened[key] = nil
+			for _, c := range secrets.Certificates {
+				k.opened[key] = append(k.opened[key], strings.ToLower(c.Thumbprint))
+			}
+		}
+
+		if slices.Contains(k.opened[key], thumbprint) {
+			return true
+		}
+	}
+
+	return false
+}
+
+// equip gives a spare the person's copies of all certificates, for the checks that are about the files.
+func (k *backupKeys) equip(s *spare) error {
+	if k == nil || len(k.certificates) == 0 {
+		return nil
+	}
+
+	conn, err := s.dial(s.ctx, "sa", saPassword)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.Close() }()
+
+	for _, c := range k.certificates {
+		err = errors.Join(err, installCertificate(s.ctx, conn, c))
+	}
+
+	return err
+}
+
+// recoverClaimed recovers to moments that the status has called restorable: the ends of its last claim, those around
+// each rotation and each drop, and random ones.
+func (e *exam) recoverClaimed() error {
+	k := e.keys
+	if k == nil || len(k.claims) == 0 {
+		return nil
+	}
+
+	last := k.claims[len(k.claims)-1]
+	moments := []time.Time{last.From, last.Until}
+
+	for i, c := range k.certificates {
+		if i > 0 && !c.approvedAt.IsZero() {
+			e.results.keys.rotations++
+			moments = append(moments, c.approvedAt.Add(policyArrives))
+		}
+
+		if !c.droppedAt.IsZero() {
+			e.results.keys.drops++
+			moments = append(moments, c.droppedAt, c.droppedAt.Add(time.Minute))
+		}
+	}
+
+	dice := e.c.faults.plan.dice("recoveries")
+	for range randomRecoveries {
+		claim := k.claims[dice.IntN(len(k.claims))]
+		moments = append(moments, claim.From.Add(span(dice.Rand, 0, claim.Until.Sub(claim.From)+1)))
+	}
+
+	return e.recoverEach(moments)
+}
+
+// recoverOldestKept recovers to the oldest moment that retention has left of each database.
+func (e *exam) recoverOldestKept() error {
+	if e.keys == nil {
+		return nil
+	}
+
+	var moments []time.Time
+
+	for _, database := range e.c.topology.databases() {
+		if windows := e.windows[database]; len(windows) > 0 {
+			moments = append(moments, windows[0].From)
+		}
+	}
+
+	if err := e.recoverEach(moments); err != nil {
+		return fmt.Errorf("retention: %w", err)
+	}
+
+	return nil
+}
+
+// recoverEach recovers each database to those of the moments that were claimed, and whose files are still there.
+// Each recovery has a new server without any certificate.
+func (e *exam) recoverEach(moments []time.Time) error {
+	for _, at := range moments {
+		at = at.Truncate(time.Millisecond)
+
+		for _, database := range e.c.topology.databases() {
+			if !covers(e.keys.claims, at) || !covers(e.windows[database], at) {
+				continue
+			}
+
+			if err := e.recoverAndCount(database, at); err != nil {
+				return err
+			}
+		}
+	}
+
+	if err := e.replaceSpare(); err != nil {
+		return err
+	}
+
+	return e.keys.equip(e.spare)
+}
+
+func (e *exam) replaceSpare() (err error) {
+	e.spare.stop()
+	e.spare, err = e.startSpare(nil)
+
+	return err
+}
+
+func (e *exam) recoverAndCount(database string, at time.Time) error {
+	if err := e.replaceSpare(); err != nil {
+		return err
+	}
+
+	e.spare.recoveryKey = ag.Password(e.keys.key.String())
+	before := e.results.restores
+
+	// A refusal can have an excuse in the schedule, and then does not count.
+	if err := e.restore(database, at); err != nil || e.results.restores == before {
+		return err
+	}
+
+	results := &e.results.keys
+	needed := e.keys.neededFor(database, at)
+
+	results.recoveries++
+	if len(needed) > 0 {
+		results.encrypted++
+	}
+	if slices.ContainsFunc(needed, func(c *personalCertificate) bool { return !c.droppedAt.IsZero() }) {
+		results.afterDrop++
+	}
+
+	return nil
+}
+
+// recover runs the task recover for one database, and returns its rows after DBCC CHECKDB has passed.
+func (s *spare) recover(archive, database string, at time.Time) ([]int64, backup.RestoreReport, error) {
+	ctx, cancel := context.WithTimeout(s.ctx, restoreTakes)
+	defer cancel()
+
+	report, err := s.awaitRecovery(ctx, backup.Recovery{Archive: archive, At: at, Databases: []string{database}})
+	if err != nil {
+		answer := ag.TaskAnswer{State: ag.TaskFailed, Error: &ag.Error{Message: "recovery: " + err.Error()}}
+		return nil, backup.RestoreReport{}, refusedRestore{answer}
+	}
+
+	conn, err := s.dial(ctx, "sa", saPassword)
+	if err != nil {
+		return nil, backup.RestoreReport{}, err
+	}
+	defer func() { _ = conn.Close() }()
+
+	batch := fmt.Sprintf("DBCC CHECKDB (%[1]s) WITH NO_INFOMSGS; SELECT v FROM %[1]s.dbo.t", database)
+
+	results, err := conn.Query(ctx, batch)
+	if err != nil {
+		return nil, backup.RestoreReport{}, err
+	}
+
+	var rows []int64
+	for _, row := range results[len(results)-1].All() {
+		rows = append(rows, row.Int("v"))
+	}
+
+	return rows, backup.RestoreReport{Until: report.Databases[0].Until, Notes: report.Notes}, nil
+}
+
+func (s *spare) awaitRecovery(ctx context.Context, from backup.Recovery) (*backup.RecoveryReport, error) {
+	task := ag.Task{ID: "recovery", Kind: ag.TaskRecover, AGUID: s.b.c.config.UID, Recover: &ag.RecoverTask{
+		Step:  ag.RecoverRestore,
+		From:  from,
+		Key:   s.recoveryKey,
+		Store: &backup.Credentials{For: s.b.plan.policy.Store},
+	}}
+
+	for ctx.Err() == nil && s.sleep(time.Second) {
+		answer, err := s.handler.Task(ctx, task)
+
+		switch report := answer.Recovery; {
+		case err != nil:
+			return nil, err
+		case report == nil:
+			return nil, fmt.Errorf("the answer has no report: %+v", answer)
+		case len(report.Obstacles) > 0:
+			return nil, errors.New(report.Obstacles[0].String())
+		case len(report.Databases) == 0:
+		case report.Databases[0].State == backup.DatabaseFailed:
+			return nil, errors.New(report.Databases[0].Message)
+		case report.Databases[0].State == backup.DatabaseRestored:
+			return report, nil
+		}
+	}
+
+	return nil, errors.New("it does not end")
+}
