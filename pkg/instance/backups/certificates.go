@@ -24,6 +24,8 @@ type certificates struct {
 
 	inspect chore
 	server  serverCertificates
+	// inspected has the thumbprints that the last run of inspect has asked for.
+	inspected []string
 	// droppedAt has, by thumbprint, when the server was first seen to lack a certificate that backups need.
 	droppedAt map[string]time.Time
 }
@@ -76,6 +78,7 @@ func (d *duty) saveCertificates(needed []string) func(context.Context) (then fun
 
 	own := d.own
 	inspect := d.inspectCertificates(needed)
+	anyIsNew := slices.ContainsFunc(needed, func(thumbprint string) bool { return !d.server.held[thumbprint] })
 
 	return func(ctx context.Context) func() {
 		results := map[string]error{}
@@ -85,9 +88,9 @@ func (d *duty) saveCertificates(needed []string) func(context.Context) (then fun
 			failed = failed || results[thumbprint] != nil
 		}
 
-		// The advice for a failure depends on whether the server still has the certificate.
+		// The advice for a failure, and the restorable time, depend on whether the server has the certificate.
 		inspected := func() {}
-		if failed {
+		if failed || anyIsNew {
 			inspected = inspect(ctx)
 		}
 

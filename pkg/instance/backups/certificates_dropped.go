@@ -59,12 +59,19 @@ func (db *database) neededCertificates() []string {
 	return db.uses.Thumbprints()
 }
 
+// inspectCertificatesIfDue asks the server at intervals, and at once for a certificate that has become needed.
 func (d *duty) inspectCertificatesIfDue() {
-	if !d.isDue(&d.inspect) {
+	needed := d.neededCertificates()
+	if len(needed) == 0 {
+		// What a secondary knows from its time as the primary must not count after its next promotion.
+		d.server = serverCertificates{}
+		d.inspected = nil
+
 		return
 	}
 
-	if len(d.neededCertificates()) > 0 {
+	if d.isDue(&d.inspect) || (!d.inspect.busy && !slices.Equal(needed, d.inspected)) {
+		d.inspected = needed
 		d.start(&d.inspect, inspectEvery, storeTimeout, d.inspectCertificates(nil))
 	}
 }
@@ -166,13 +173,13 @@ func (d *duty) isDropped(thumbprint string) bool {
 // isUsable reports whether a restore on this server and a recovery from the archive are both known to have a
 // certificate. Only the primary saves certificates, so a secondary has a note about its own instead.
 func (d *duty) isUsable(thumbprint string) bool {
-	if d.isDropped(thumbprint) {
+	if !d.server.held[thumbprint] {
 		return false
 	}
 
 	err, tried := d.unsaved[thumbprint]
 	savedNow := tried && err == nil
-	savedBefore := d.server.held[thumbprint] && d.archived.Recipient(thumbprint) == d.policy.Recipient
+	savedBefore := d.archived.Recipient(thumbprint) == d.policy.Recipient
 
 	return savedNow || savedBefore || !d.leads()
 }
