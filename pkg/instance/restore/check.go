@@ -11,6 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/foreign"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
@@ -27,6 +28,8 @@ type Target struct {
 	Version, Edition string
 	// Certificates are the thumbprints, in hex, of the certificates whose private keys the server has.
 	Certificates []string
+	// SavedCertificates is what the archive is known to have.
+	SavedCertificates archive.SavedCertificates
 	// Volumes have their space less what other restores are about to take.
 	Volumes spool.Volumes
 	// Foreign is true for the backups of another server. Pending is set if their files need no download: it is how many of their
@@ -59,7 +62,7 @@ func Check(steps []chain.Step, t Target) (all []backup.Obstacle) {
 				add(backup.Obstacle{
 					Reason:  backup.ObstacleCertificate,
 					Message: fmt.Sprintf("the backups are encrypted, and %s lacks the certificate with the thumbprint 0x%s", t.Replica, thumbprint),
-					Remedy:  t.certificateRemedy(),
+					Remedy:  t.certificateRemedy(thumbprint),
 
 					Thumbprint: thumbprint,
 				})
@@ -71,11 +74,11 @@ func Check(steps []chain.Step, t Target) (all []backup.Obstacle) {
 	return append(all, t.lacksSpace(need)...)
 }
 
-func (t Target) certificateRemedy() string {
+func (t Target) certificateRemedy(thumbprint string) string {
 	if t.Foreign {
 		return foreign.CertificateRemedy
 	}
-	return "create it in master with its private key; the folder server/ of the archive has it, encrypted for the recovery key"
+	return t.SavedCertificates.Remedy(thumbprint)
 }
 
 func major(version string) int {
