@@ -31,6 +31,8 @@ type outlinedSet struct {
 	facts
 	start        time.Time
 	certificates []string
+	// bypassed is true for a full backup that restores to later moments pass over, in favor of an older one.
+	bypassed bool
 }
 
 // makesNeedless reports whether a restore that begins with this full backup has no use for another set.
@@ -97,7 +99,7 @@ func (u *CertificateUses) FreeFrom(thumbprint string) (time.Time, bool) {
 
 	for i := range u.fulls {
 		full := &u.fulls[i]
-		if !slices.Contains(full.certificates, thumbprint) && full.makesNeedless(&last) {
+		if !full.bypassed && !slices.Contains(full.certificates, thumbprint) && full.makesNeedless(&last) {
 			return full.finishTime(), true
 		}
 	}
@@ -124,7 +126,55 @@ func (a *Archive) certificateUses(ctx context.Context, folder string) (Certifica
 		return CertificateUses{}, err
 	}
 
+	if err := search.markBypassed(ctx, folder); err != nil {
+		return CertificateUses{}, err
+	}
+
 	return search.uses, nil
+}
+
+// markBypassed finds the full backups that a failover has left beside the line of the next primary. It plans a
+// restore to the latest moment, and to the one before the first full or differential backup of each term.
+func (s *certificateSearch) markBypassed(ctx context.Context, folder string) error {
+	if len(s.uses.byThumbprint) == 0 || len(s.uses.fulls) < 2 {
+		return nil
+	}
+
+	o, err := s.whole(ctx, []string{folder})
+	if err != nil || len(o.pieces) == 0 {
+		return err
+	}
+
+	moments := []time.Time{{}}
+	epochs := map[int64]bool{}
+
+	for i := range o.pieces {
+		if e := &o.pieces[i].first; e.kind() != chain.Log && !epochs[e.epoch] {
+			epochs[e.epoch] = true
+			moments = append(moments, momentBefore(e))
+		}
+	}
+
+	history := o.archive()
+
+	for _, at := range moments {
+		// A moment without a plan is not called restorable.
+		if plan, err := chain.Plan(history, o.pieces[0].set.Database, at, nil); err == nil {
+			s.uses.bypassBetween(plan.Steps[0].Set.Finish, at)
+		}
+	}
+
+	return nil
+}
+
+// bypassBetween marks the full backups that finished after one moment, and until another. Zero is no end.
+func (u *CertificateUses) bypassBetween(after, until time.Time) {
+	for i := range u.fulls {
+		finish := u.fulls[i].finishTime()
+		if finish.After(after) && (until.IsZero() || !finish.After(until)) {
+			u.fulls[i].bypassed = true
+		}
+	}
 }
 
 // certificateSearch is the state of one call of [Archive.CertificateUses].
