@@ -80,6 +80,11 @@ func (k *backupKeys) watchClaims() {
 // checkCertificatesAt demands that the store and the primary both have the certificates of a moment; mu is held.
 func (k *backupKeys) checkCertificatesAt(primary *node, at time.Time) error {
 	for _, database := range k.b.c.topology.databases() {
+		// As for the other claims, a deleted file can go unnoticed for a while. Restores then use an older chain.
+		if database == k.b.deleted.Database && k.b.mayMissDeletion() {
+			continue
+		}
+
 		for _, c := range k.neededFor(database, at) {
 			if !k.storeHas(c.Thumbprint) {
 				return fmt.Errorf("%s needs %s at %s, which the store lacks", database, c.Name, timeOfDay(at))
