@@ -150,7 +150,7 @@ type TestedDatabase struct {
 	Name string `json:"name"`
 	// Size of its files in bytes.
 	Bytes int64 `json:"bytes,omitempty"`
-	// Whether it uses TDE.
+	// Whether its backups need a certificate.
 	Encrypted bool `json:"encrypted,omitempty"`
 	// Whether the restored copy must have the marker.
 	Marked bool `json:"marked,omitempty"`

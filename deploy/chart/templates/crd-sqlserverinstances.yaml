@@ -3408,7 +3408,7 @@ spec:
                               format: int64
                               type: integer
                             encrypted:
-                              description: Whether it uses TDE.
+                              description: Whether its backups need a certificate.
                               type: boolean
                             marked:
                               description: Whether the restored copy must have the
