@@ -53,7 +53,7 @@ func lacksCertificate(err error) bool {
 func withRemedy(err error, isForeign bool) string {
 	remedy := store.RemedyOf(err)
 	if mssql.AsError(err).Has(msgNoCertificate) {
-		remedy = Target{Foreign: isForeign}.certificateRemedy()
+		remedy = Target{Foreign: isForeign}.certificateRemedy("")
 	}
 
 	if remedy == "" {

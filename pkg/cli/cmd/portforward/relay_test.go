@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/wait"
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
@@ -106,6 +107,13 @@ func TestRelay(t *testing.T) {
 	if !over(first) || !over(second) {
 		t.Error("a session outlived its primary")
 	}
+
+	// The relay says so only after it has closed them.
+	hasSaidSo := func(context.Context) (bool, error) { return strings.Contains(said.String(), "closed the connections"), nil }
+	if err := wait.PollUntilContextTimeout(ctx, time.Millisecond, 20*time.Second, true, hasSaidSo); err != nil {
+		t.Fatalf("the relay does not say that it has closed the sessions: %v", err)
+	}
+
 	connect("")
 	c.lead(nil, "demo-1")
 	third := connect("demo-1")

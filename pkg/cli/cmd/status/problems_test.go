@@ -79,7 +79,7 @@ var notInBadReasons = map[string]string{
 		"SwitchingOver FailingOver NotChecked RestartScheduled Encrypting",
 	"of a request": "ReplicaFenced BackupsNotManaged BackupFailed RotationRefused",
 	"of a database or a login": "Conflict ServerUnavailable LoginInProgress WaitingForDatabase PasswordDiffers Renamed RoleRefused StatementFailed InitBlocked " +
-		"InitFailed WaitingForUpload Importing ImportBlocked ImportFailed Following ImportGap WaitingForLastBackup NotFollowing LoginRefused SecretRefused " +
+		"InitFailed WaitingForUpload Importing ImportBlocked ImportFailed Following ImportGap ImportNeedsCertificate RestoreStalled WaitingForLastBackup NotFollowing LoginRefused SecretRefused " +
 		"DatabaseUnsafe Replacing Restoring RestoreBlocked RestoreFailed DatabaseExists DatabaseUnusable DatabaseOffline DatabaseRecovering MasterKeyReady MasterKeyBlocked",
 }
 
