@@ -151,6 +151,7 @@ func table() map[string]Need {
 			readGroup("get"),
 			optional(readInstance("get")),
 			rule("declare the login", api.Group, logins, InNamespace, "get", "list", "create", "patch"),
+			only(Data, optional(rule("check its password for a byte order mark", "", "secrets", InNamespace, "get"))),
 		}},
 		"login import": {Level: Data, Rules: []Rule{
 			readGroup("get"),
