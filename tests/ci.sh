@@ -50,6 +50,8 @@ stage "Compiling with the race detector" \
 status=0
 beside "Longer schedules and checks of decisions" \
   plain_tests -exec 'chrt --idle 0' -p 1 -run '^TestCI_' $(matching "$only_computing" <<<"$with_ci_tests")
+# These tests are not compiled with the race detector, which makes them many times slower.
+beside "Pairs of features" plain_tests -exec 'chrt --idle 0' -run '^TestCI_.*Features' ./pkg/instance
 beside "Race detector: tests in virtual time" \
   race_tests -exec 'chrt --idle 0' -p 1 $(matching "$in_virtual_time" <<<"$concurrent")
 stage "Race detector: other code with goroutines, browser, stores and clients" race_tests -p 3 \
