@@ -109,7 +109,9 @@ func TestRelay(t *testing.T) {
 	}
 
 	// The relay says so only after it has closed them.
-	hasSaidSo := func(context.Context) (bool, error) { return strings.Contains(said.String(), "closed the connections"), nil }
+	hasSaidSo := func(context.Context) (bool, error) {
+		return strings.Contains(said.String(), "closed the connections"), nil
+	}
 	if err := wait.PollUntilContextTimeout(ctx, time.Millisecond, 20*time.Second, true, hasSaidSo); err != nil {
 		t.Fatalf("the relay does not say that it has closed the sessions: %v", err)
 	}
