@@ -151,3 +151,23 @@ func TestCertificateUses_ADifferentialKeepsTheCertificateOfItsBaseInUse(t *testi
 	add("d3", 3, func(s *chain.Set) { s.BaseGUID = "f1" })
 	expect(t, "after a differential", freeFrom(), time.Time{})
 }
+
+// The old primary took the second full backup on a branch that a failover has left, so restores begin with the first.
+func TestCertificateUses_AFullBackupThatRestoresPassOverFreesNoCertificate(t *testing.T) {
+	t.Parallel()
+
+	f := empty(t)
+	f.putEncrypted(0, "faa", "lbb", "lbb", "lbb", "lbb")
+
+	beside := set("f100", "shop", "family", 2, 100, 100)
+	beside.Start = beside.End
+	beside.Encryptor = "bb"
+	f.put(beside)
+
+	expect(t, "the first backup of the plan", strings.Fields(f.steps("shop", time.Time{}))[0], "f000")
+
+	uses := must(f.CertificateUses(t.Context(), archive.DatabaseOf(beside)))
+	_, isFree := uses.FreeFrom("aa")
+
+	expect(t, "the first certificate is free", isFree, false)
+}
