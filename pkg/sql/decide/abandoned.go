@@ -64,6 +64,28 @@ func (v *view) awaitChoiceOfHistory(d *draft) bool {
 	return true
 }
 
+// recordEarlyForce records the new history if a person has forced the target with T-SQL while the operation still waits
+// for the fence. If the target is lost afterwards, the old primary must not be promoted again as if nothing had happened.
+// It reports whether it has changed the record.
+func (v *view) recordEarlyForce(d *draft, op *ag.Operation, target *ag.Replica) bool {
+	if !isPrimary(target) || contains(v.mayHaveWritten(), target.Name) {
+		return false
+	}
+
+	why := target.Name + " was forced manually before the fence"
+
+	next := v.auth.Clone()
+	next.MaybePrimary = append(next.MaybePrimary, target.Name)
+	next.Operation = v.step(op, op.Phase, "%s", why)
+	v.staleButFor(&next, target)
+	v.forces(&next, target)
+
+	d.do(ag.Swap{Next: next, Why: why})
+	d.soon("the fence")
+
+	return true
+}
+
 // wayToHistory names the replicas that have a history, and the command that continues with it.
 func (v *view) wayToHistory(history string, replicas []*ag.Replica) string {
 	if len(replicas) == 0 {

@@ -92,6 +92,9 @@ func (v *view) fencingForced(d *draft, op *ag.Operation) bool {
 		}
 		return v.cancel(d, op, cmp.Or(x.why, "the target restarted"))
 	}
+	if v.recordEarlyForce(d, op, t) {
+		return true
+	}
 	fences := v.fences()
 	if v.offlineOld(d, fences, t.Name) || v.lapse(d, op) {
 		return true
