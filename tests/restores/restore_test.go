@@ -419,3 +419,15 @@ func TestRestore_DownloadsAheadOnlyAsFarAsThereIsRoom(t *testing.T) {
 		return len(files) >= 5
 	})
 }
+
+// A DBA takes a backup after a mistake, and then restores to just before the mistake.
+func TestRestore_ReachesAMomentBetweenTheLastLogAndALaterBackup(t *testing.T) {
+	t.Parallel()
+
+	for _, history := range []string{".L..F", ".L..D", "...F"} {
+		w := newWorld(t, history)
+
+		w.Restored(w.task(1, "before"))
+		w.has("before", 1)
+	}
+}

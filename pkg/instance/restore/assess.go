@@ -178,9 +178,9 @@ func (a *assessment) choose(ctx context.Context, s backup.Source) {
 	}
 	plan, err := a.backups.Plan(ctx, at, nil)
 	failure, noWay := errors.AsType[*archive.PlanError](err)
-	if noWay && failure.Reason == chain.TooLate && a.running != nil && a.running.name == s.Database && !a.backups.excluded() {
-		if latest, e := a.backups.Plan(ctx, time.Time{}, nil); e == nil && a.logExtends(latest) && latest.Until.Before(at) {
-			a.take(latest)
+	if noWay && a.running != nil && a.running.name == s.Database && !a.backups.excluded() {
+		if start, ok := a.planBeforeNextLog(ctx, failure); ok && a.logExtends(start) && start.Until.Before(at) {
+			a.take(start)
 			a.LogFirst, a.Until = true, at
 			return
 		}

@@ -56,6 +56,28 @@ func (a *assessment) logExtends(latest archive.Plan) bool {
 	return d.hasLog() && latest.Newer.IsZero() && (d.family == "" || strings.EqualFold(d.family, latest.Steps[0].Set.Family))
 }
 
+// planBeforeNextLog returns the plan that the next log backup would continue to a moment that has no plan yet. It
+// returns false if that moment lies before the newest log backup.
+func (a *assessment) planBeforeNextLog(ctx context.Context, failure *archive.PlanError) (archive.Plan, bool) {
+	if failure.Reason != chain.TooLate && failure.Reason != chain.MissingLog {
+		return archive.Plan{}, false
+	}
+
+	latest, err := a.backups.Plan(ctx, time.Time{}, nil)
+	if err != nil || failure.Reason == chain.TooLate {
+		return latest, err == nil
+	}
+
+	// A full or differential backup after the moment makes the log that is not backed up yet look missing.
+	if failure.Before.IsZero() || failure.After.IsZero() || latest.Steps[len(latest.Steps)-1].Set.Kind == chain.Log {
+		return archive.Plan{}, false
+	}
+
+	before, err := a.backups.Plan(ctx, failure.Before, nil)
+
+	return before, err == nil
+}
+
 // takePresent describes a restore to the present, from the plan for the latest moment of the archive.
 func (a *assessment) takePresent(latest archive.Plan) {
 	switch extends := a.logExtends(latest); {
