@@ -261,7 +261,11 @@ func (d *Document) advice(in Input) {
 	if best.Lag != nil {
 		lag = humanize.Seconds(*best.Lag)
 	}
-	add("Force failover to "+best.Name+" and accept data loss (last known lag: "+lag+").", nil, in.Self.Command("failover", in.Group.Name, "--to", best.Name, "--allow-data-loss"))
+	var cost []string
+	if d.BlockedReason == ag.ReasonAbandonedHistory && best.Refusal != "" {
+		cost = []string{best.Name + ": " + best.Refusal}
+	}
+	add("Force failover to "+best.Name+" and accept data loss (last known lag: "+lag+").", cost, in.Self.Command("failover", in.Group.Name, "--to", best.Name, "--allow-data-loss"))
 }
 
 // noneForcible reports whether the operator refuses a forced failover to every secondary.

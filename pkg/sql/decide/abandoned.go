@@ -11,6 +11,10 @@ import (
 // the new primary. Promoting one of them drops every commit since that failover and brings back commits that a person
 // has given up, so allowDataLoss never chooses between the two histories.
 
+// abandonedHistoryCost is what a person who promotes such a replica must know.
+const abandonedHistoryCost = "a forced failover has left it behind: all commits since then are lost, " +
+	"and those that were given up return"
+
 // hasAbandonedHistory reports whether a forced failover has left this replica behind, and it has not caught up since.
 // A Lease that was recreated without a primary does not tell which replica that was.
 func (v *view) hasAbandonedHistory(r *ag.Replica) bool {
@@ -60,6 +64,9 @@ func (v *view) awaitChoiceOfHistory(d *draft) bool {
 	default:
 		return false
 	}
+
+	// The first block is the reason that people see, and that of the election does not tell why the policy waits.
+	d.putFirst(ag.ReasonAbandonedHistory)
 
 	return true
 }

@@ -42,12 +42,17 @@ func TestThePolicyNeverChoosesBetweenTwoHistories(t *testing.T) {
 
 			v := newView(in)
 			d := newDraft(v)
+			d.block(ag.ReasonNotEnoughAnswers, "R13", "", "no quorum")
 
 			if forced := v.forcedByPolicy(d); forced != (len(tt.offered) == 0) {
 				t.Fatalf("a replica is forced: %t; blocks: %+v", forced, d.d.Blocks)
 			}
 
 			for _, replica := range tt.offered {
+				if first := d.d.Blocks[0]; first.Reason != ag.ReasonAbandonedHistory {
+					t.Errorf("the first block is %+v", first)
+				}
+
 				offers := func(b ag.Block) bool {
 					return b.Reason == ag.ReasonAbandonedHistory && strings.Contains(b.Message, v.commands().ForceFailover(replica))
 				}
@@ -56,5 +61,20 @@ func TestThePolicyNeverChoosesBetweenTwoHistories(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// The plan of a forced failover shows this refusal, also without allowDataLoss.
+func TestAReplicaThatWasLeftBehindSaysWhatItsPromotionLoses(t *testing.T) {
+	t.Parallel()
+
+	in := settledInput(t)
+	in.Authority.Stale = []string{"mssql-1", "mssql-2"}
+	in.Authority.Notes = &ag.Notes{MayHoldMore: []string{"mssql-1"}, Term: ag.Term{Epoch: in.Authority.Epoch}}
+
+	for _, r := range Decide(in).Readiness {
+		if got, want := strings.Contains(r.Message, abandonedHistoryCost), r.Replica == "mssql-1"; got != want {
+			t.Errorf("%s: %s", r.Replica, r.Message)
+		}
 	}
 }

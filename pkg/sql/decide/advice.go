@@ -142,7 +142,7 @@ func (v *view) force(name string) string {
 	case name == v.auth.LastPrimary && len(v.auth.MaybePrimary) == 0 && !v.overtaken(r.Local.Sequence):
 		cost = "it is the last primary itself, and lacks nothing"
 	case r != nil && v.hasAbandonedHistory(r):
-		cost = "a forced failover has left it behind: all commits since then are lost"
+		cost = abandonedHistoryCost
 	}
 
 	return fmt.Sprintf(": %s (%s)", v.commands().ForceFailover(name), cost)

@@ -75,6 +75,14 @@ func (d *draft) block(reason string, rule ag.Rule, replica, format string, args 
 	d.d.Blocks = append(d.d.Blocks, b)
 }
 
+// putFirst moves the block with this reason before all others.
+func (d *draft) putFirst(reason string) {
+	if i := slices.IndexFunc(d.d.Blocks, func(b ag.Block) bool { return b.Reason == reason }); i > 0 {
+		block := d.d.Blocks[i]
+		d.d.Blocks = slices.Insert(slices.Delete(d.d.Blocks, i, i+1), 0, block)
+	}
+}
+
 // blocked tells whether there is a block for this reason.
 func (d *draft) blocked(reason string) bool {
 	return slices.ContainsFunc(d.d.Blocks, func(b ag.Block) bool { return b.Reason == reason })

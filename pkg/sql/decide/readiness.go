@@ -59,6 +59,10 @@ func (v *view) readiness(r, p *ag.Replica, b ballot) ag.Readiness {
 	}
 	if x.none() {
 		x = v.answers(r)
+
+		if !x.none() && reached(r) && v.hasAbandonedHistory(r) {
+			x.why += ". If it is forced, mind that " + abandonedHistoryCost
+		}
 	}
 	if x.none() {
 		x.why = v.refusedPromotion(r)
