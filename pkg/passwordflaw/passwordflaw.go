@@ -65,6 +65,8 @@ type Flaw struct {
 	Cause string
 	// Command removes a byte order mark from the Secret. It is empty if the password has none.
 	Command string
+	// NotText is true if the password is not text in UTF-8, so that no login can have it.
+	NotText bool
 
 	secret, key string
 }
@@ -77,6 +79,8 @@ func InSecret(namespace, secret, key string, content []byte) *Flaw {
 	if flaw.Cause == "" {
 		return nil
 	}
+
+	flaw.NotText = !utf8.ValidString(password) || strings.ContainsRune(password, 0)
 
 	switch {
 	case textfile.HasUTF16Mark(content):

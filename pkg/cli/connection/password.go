@@ -33,6 +33,10 @@ func CheckPasswordSecret(
 		return nil
 	}
 
+	if flaw.NotText && !flaw.HasMark() {
+		return exit.With(exit.Usage, flaw.Remedy(), errors.New(flaw.Finding()+", so no login can have it"))
+	}
+
 	if !flaw.HasMark() {
 		fmt.Fprintf(streams.ErrOut, "%s %s. %s, unless that is intended\n",
 			streams.Mark(iostreams.MarkWarn), flaw.Finding(), flaw.Remedy())

@@ -264,15 +264,18 @@ func (d *duty) droppedCertificateProblems() []backup.Problem {
 // databasesThatNeed returns the names of the databases whose newest backups need a certificate, and of those of which
 // only older ones do.
 func (d *duty) databasesThatNeed(thumbprint string) (newest, older []string) {
-	for _, db := range d.databases {
-		if !slices.Contains(db.neededCertificates(), thumbprint) {
-			continue
-		}
+	// A message names only the first few, so the user's databases come before those of the system.
+	for _, system := range []bool{false, true} {
+		for _, db := range d.databases {
+			if db.System != system || !slices.Contains(db.neededCertificates(), thumbprint) {
+				continue
+			}
 
-		if _, free := db.uses.FreeFrom(thumbprint); free {
-			older = append(older, db.Name)
-		} else {
-			newest = append(newest, db.Name)
+			if _, free := db.uses.FreeFrom(thumbprint); free {
+				older = append(older, db.Name)
+			} else {
+				newest = append(newest, db.Name)
+			}
 		}
 	}
 

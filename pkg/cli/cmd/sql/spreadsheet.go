@@ -3,7 +3,9 @@ package sql
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
@@ -14,19 +16,28 @@ var signedNumber = regexp.MustCompile(`^[-+](\d+\.?\d*|\.\d+)([eE][-+]?\d+)?$`)
 // space before the first sign.
 func isFormula(cell string) bool {
 	cell = strings.TrimSpace(cell)
-	beginsWithOperator := len(cell) > 1 && strings.ContainsAny(cell[:1], "=+-@")
+	first, size := utf8.DecodeRuneInString(cell)
+	beginsWithOperator := len(cell) > size && strings.ContainsRune("=+-@＝＋－＠", first)
 
 	return beginsWithOperator && !signedNumber.MatchString(cell)
 }
 
 // checkFormula returns the cell of a column as it is to be written. An apostrophe makes a spreadsheet take it for text.
 func (c *csvWriter) checkFormula(cell string, column int) string {
-	if !isFormula(cell) {
+	// In many languages, spreadsheets begin a new cell after each semicolon.
+	parts := strings.Split(cell, ";")
+	if !isFormula(cell) && !slices.ContainsFunc(parts, isFormula) {
 		return cell
 	}
 
 	if c.forSpreadsheet {
-		return "'" + cell
+		for i, part := range parts {
+			if isFormula(part) || (i == 0 && isFormula(cell)) {
+				parts[i] = "'" + part
+			}
+		}
+
+		return strings.Join(parts, ";")
 	}
 
 	if !c.warned {

@@ -70,7 +70,7 @@ func TestWriters_EscapeTheMessagesOfAServer(t *testing.T) {
 func TestCSV_WarnsOnceOfFormulas_OrDefusesThem(t *testing.T) {
 	t.Parallel()
 
-	for _, formula := range []string{"=1+1", "+A1", "-2+3", "@SUM(A1)", "\t=A1", " =A1", "-Inf"} {
+	for _, formula := range []string{"=1+1", "+A1", "-2+3", "@SUM(A1)", "\t=A1", " =A1", "-Inf", "＝5", "-1;2"} {
 		cell := csvCell(formula) + "\n"
 		out, errOut := writeColumn(t, &Options{Output: "csv"}, formula, formula)
 		if out != cell+cell {
@@ -85,6 +85,14 @@ func TestCSV_WarnsOnceOfFormulas_OrDefusesThem(t *testing.T) {
 		if out != cell+cell || errOut != "" {
 			t.Errorf("%q for a spreadsheet: %q, with the warnings %q", formula, out, errOut)
 		}
+	}
+}
+
+func TestCSV_DefusesAFormulaAfterASemicolon(t *testing.T) {
+	t.Parallel()
+
+	if out, _ := writeColumn(t, &Options{Output: "csv", ForSpreadsheet: true}, "n", "x;=4;-5"); out != "n\nx;'=4;-5\n" {
+		t.Errorf("got %q", out)
 	}
 }
 
