@@ -74,6 +74,7 @@ func newBackups(c *cluster, p *backupPlan) *backups {
 	b := &backups{c: c, plan: p, store: &storetest.Memory{Length: engine.Length}, running: map[*server]int{}}
 	b.from = time.Now().Add(firstBackups + p.firstFull)
 	b.ledger.writes = map[int64]*write{}
+	b.ledger.tableSince = map[string]time.Time{}
 	b.store.SetFaults(p.storeFaults(c.w))
 	b.policy.Store(&p.policy)
 	b.keys = newBackupKeys(b, p.keys)

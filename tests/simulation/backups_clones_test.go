@@ -29,6 +29,7 @@ func (c *cluster) clone(p plan) *cluster {
 	}
 	o.check.tables, o.check.promotions = maps.Clone(c.check.tables), c.check.promotions
 	l := c.backups.ledger
+	o.backups.ledger.tableSince = maps.Clone(l.tableSince)
 	o.backups.store, o.backups.ledger.order, o.backups.ledger.terms = c.backups.store, slices.Clone(l.order), slices.Clone(l.terms)
 	for v, w := range l.writes {
 		o.backups.ledger.writes[v] = new(*w)

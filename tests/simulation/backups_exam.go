@@ -235,7 +235,7 @@ func (e *exam) restore(database string, at time.Time) error {
 		e.results.refused++
 		return nil
 	}
-	if err != nil {
+	if err != nil && !e.ledger.explainsMissingTable(database, at, err) {
 		return fmt.Errorf("refusal: %s to %s: %w", database, timeOfDay(at), err)
 	}
 	if at.IsZero() && report.Until.Before(e.until) || !at.IsZero() && !report.Until.Equal(at) {

@@ -292,9 +292,11 @@ func (s *spare) recover(archive, database string, at time.Time) ([]int64, backup
 
 	batch := fmt.Sprintf("DBCC CHECKDB (%[1]s) WITH NO_INFOMSGS; SELECT v FROM %[1]s.dbo.t", database)
 
+	restored := backup.RestoreReport{Until: report.Databases[0].Until, Notes: report.Notes}
+
 	results, err := conn.Query(ctx, batch)
 	if err != nil {
-		return nil, backup.RestoreReport{}, err
+		return nil, restored, err
 	}
 
 	var rows []int64
@@ -302,7 +304,7 @@ func (s *spare) recover(archive, database string, at time.Time) ([]int64, backup
 		rows = append(rows, row.Int("v"))
 	}
 
-	return rows, backup.RestoreReport{Until: report.Databases[0].Until, Notes: report.Notes}, nil
+	return rows, restored, nil
 }
 
 func (s *spare) awaitRecovery(ctx context.Context, from backup.Recovery) (*backup.RecoveryReport, error) {

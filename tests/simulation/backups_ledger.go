@@ -17,6 +17,8 @@ type ledger struct {
 	// order has the values as they were sent.
 	order []int64
 	terms []ledgerTerm
+	// tableSince is, by database, when a client was first told that its table exists.
+	tableSince map[string]time.Time
 }
 
 // write is one INSERT.

@@ -107,7 +107,7 @@ func (s *spare) restoreFrom(source backup.Source, outcome ag.RestoreOutcome) (ro
 	defer func() { _ = c.Close() }()
 	results, err := c.Query(ctx, fmt.Sprintf("DBCC CHECKDB (%[1]s) WITH NO_INFOMSGS; SELECT v FROM %[1]s.dbo.t; DROP DATABASE %[1]s", name))
 	if err != nil {
-		return nil, report, err
+		return nil, *a.Restore, err
 	}
 	for _, row := range results[len(results)-1].All() {
 		rows = append(rows, row.Int("v"))

@@ -131,9 +131,11 @@ func (wr *writer) one(ctx context.Context) {
 		wr.c.check.acknowledged(wr.node, v)
 	case err == nil && results != nil:
 		wr.c.check.tables[wr.database] = true
+		wr.c.backups.sawTable(wr.database)
 	default:
 		if e := results.failure(); e != nil && e.Number == 2714 {
 			wr.c.check.tables[wr.database] = true
+			wr.c.backups.sawTable(wr.database)
 		}
 		if ctx.Err() != nil {
 			_ = closeLater(wr)
