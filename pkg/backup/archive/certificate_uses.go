@@ -134,7 +134,8 @@ func (a *Archive) certificateUses(ctx context.Context, folder string) (Certifica
 }
 
 // markBypassed finds the full backups that a failover has left beside the line of the next primary. It plans a
-// restore to the latest moment, and to the one before the first full or differential backup of each term.
+// restore to the latest moment, to the one before the first full or differential backup of each term, and to the
+// last one before each hole.
 func (s *certificateSearch) markBypassed(ctx context.Context, folder string) error {
 	if len(s.uses.byThumbprint) == 0 || len(s.uses.fulls) < 2 {
 		return nil
@@ -156,10 +157,18 @@ func (s *certificateSearch) markBypassed(ctx context.Context, folder string) err
 	}
 
 	history := o.archive()
+	database := o.pieces[0].set.Database
+
+	// The moment before a term's first full backup lies in a hole until a log backup covers it, or for good.
+	for _, w := range chain.Windows(history, database) {
+		if w.From.Before(w.Until) {
+			moments = append(moments, w.Until)
+		}
+	}
 
 	for _, at := range moments {
 		// A moment without a plan is not called restorable.
-		if plan, err := chain.Plan(history, o.pieces[0].set.Database, at, nil); err == nil {
+		if plan, err := chain.Plan(history, database, at, nil); err == nil {
 			s.uses.bypassBetween(plan.Steps[0].Set.Finish, at)
 		}
 	}

@@ -171,3 +171,27 @@ func TestCertificateUses_AFullBackupThatRestoresPassOverFreesNoCertificate(t *te
 
 	expect(t, "the first certificate is free", isFree, false)
 }
+
+// A hole lies before the third full backup, as it does until the next log backup. The time before it still counts.
+func TestCertificateUses_AFullBackupThatRestoresPassOverBeforeAHoleFreesNoCertificate(t *testing.T) {
+	t.Parallel()
+
+	f := empty(t)
+	f.putEncrypted(0, "faa", "lbb", "lbb", "lbb", "lbb")
+
+	beside := set("f100", "shop", "family", 2, 100, 100)
+	afterHole := set("f200", "shop", "family", 6, 200, 200)
+
+	for _, full := range []chain.Set{beside, afterHole} {
+		full.Start = full.End
+		full.Encryptor = "bb"
+		f.put(full)
+	}
+
+	expect(t, "the first backup of the plan before the hole", strings.Fields(f.steps("shop", hour(4)))[0], "f000")
+
+	uses := must(f.CertificateUses(t.Context(), archive.DatabaseOf(beside)))
+	freeFrom, _ := uses.FreeFrom("aa")
+
+	expect(t, "the first certificate is free from", freeFrom, hour(6))
+}
