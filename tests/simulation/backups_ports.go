@@ -246,8 +246,20 @@ func (c *conn) inOrder(began time.Duration) orderedConn {
 }
 
 func (c orderedConn) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
-	c.from.sleep(within(c.from.drawFor(batch), 0, 100*time.Microsecond)) // the query finds out if the process has died
-	return c.conn.Query(ctx, batch)
+	began := c.from.w.now()
+	draw := c.from.drawFor(batch)
+	hasTwin := c.server.node.c.backups.twins.enter(began, draw)
+
+	c.from.sleep(within(draw, 0, 100*time.Microsecond)) // the query finds out if the process has died
+	results, err := c.conn.Query(ctx, batch)
+
+	// Equal batches cannot decide who is first, so they take equally long, as logins do.
+	// Earlier seeds keep their digests.
+	if hasTwin() && c.from.w.seed > seedsBeforeKeys {
+		c.inOrder(began)
+	}
+
+	return results, err
 }
 
 func (c orderedConn) Exec(ctx context.Context, batch string) error {
