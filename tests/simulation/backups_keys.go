@@ -16,6 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/serverobjects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
@@ -255,7 +256,13 @@ func (k *backupKeys) distribute(ctx context.Context) (everywhere bool) {
 	for _, c := range slices.Backward(k.certificates) {
 		for _, n := range k.b.c.nodes {
 			var has bool
-			k.locked(func() { has = hasCertificate(n, c) })
+			k.locked(func() {
+				has = hasCertificate(n, c)
+				if has && !k.isKnownAsNeeded(n, c) {
+					everywhere = false
+					k.declareNeeded(n, c)
+				}
+			})
 
 			if !has {
 				everywhere = false
@@ -269,6 +276,46 @@ func (k *backupKeys) distribute(ctx context.Context) (everywhere bool) {
 	}
 
 	return everywhere
+}
+
+// isKnownAsNeeded reports whether a replica will have the operator copy a certificate to one with a new volume. With
+// TDE, each replica learns that from its databases. mu is held.
+func (k *backupKeys) isKnownAsNeeded(n *node, c *personalCertificate) bool {
+	if len(k.plan.tde) > 0 {
+		return true
+	}
+	if n.manager == nil {
+		return false
+	}
+
+	keys := n.manager.handler.Status(n.manager.ctx).Keys
+
+	return keys != nil && slices.ContainsFunc(keys.Needed, func(need ag.CertificateNeed) bool {
+		return strings.EqualFold(need.Thumbprint, c.Thumbprint)
+	})
+}
+
+// declareNeeded sends the task with which the operator copies a certificate, so that the replica records it as
+// needed. mu is held.
+func (k *backupKeys) declareNeeded(n *node, c *personalCertificate) {
+	m := n.manager
+	if m == nil {
+		return
+	}
+
+	// The product has encoded both.
+	public, _ := hex.DecodeString(c.Public)
+	private, _ := hex.DecodeString(c.Private)
+
+	task := ag.Task{
+		ID:          "certificate " + c.Name,
+		Kind:        ag.TaskCertificate,
+		AGUID:       k.b.c.config.UID,
+		Epoch:       k.b.c.check.healing.record.Epoch,
+		Certificate: &ag.CertificateTask{Name: c.Name, Certificate: public, PrivateKey: private, Password: c.Password},
+	}
+
+	m.spawn(func(ctx context.Context) { _, _ = m.handler.Task(ctx, task) }) // the next round sees the result
 }
 
 func installCertificate(ctx context.Context, conn mssql.Conn, c *personalCertificate) error {
