@@ -25,6 +25,8 @@ type Situation struct {
 	Backlog, Conflict bool
 	// Encrypts is true if new backups are encrypted. Held is true if they must be, and cannot be yet.
 	Encrypts, Held bool
+	// Epoch is that of this primary's term.
+	Epoch int64
 	// Forced is the newest term that began with a forced failover, or nil.
 	Forced *chain.Term
 	// Omits reports whether a rule is left out, to prove that it is needed. It can be nil.
@@ -90,7 +92,7 @@ func (d *Database) NextLogBackup(s Situation) (Choice, bool) {
 	switch {
 	case d.State != "", !d.HasLogs(), d.NextLog.IsZero(), d.LogsPaused(s), d.LogFailure.Waits(s.Now):
 		return c, false
-	case d.awaitsCopy(s), s.Held && !d.NeedsNoLog():
+	case d.awaitsCopy(s) && !d.owesFirstLogOfTerm(s), s.Held && !d.NeedsNoLog():
 		return c, false
 	case s.Mode == backup.ModeDiscardLog, s.Held:
 		return c, d.Log.Unsaved > 0 && 100*d.Log.Used > discardPercent*d.Log.Size && d.SeenAt.After(d.LastLog.At)
@@ -124,6 +126,22 @@ func SeedingEnds(left, rate int64) bool { return left <= rate*int64(seedingLead/
 // awaitsCopy reports whether a log backup waits, because it could free log that a seeded copy needs to join (Msg 1412).
 func (d *Database) awaitsCopy(s Situation) bool {
 	return d.SeedingEnds && d.Log.Percent(s.Free) < fillingPercent && s.Now.Sub(d.seedingEndsSince).Abs() < seedingPatience
+}
+
+// owesFirstLogOfTerm reports whether this primary has yet to continue the log backups of an earlier one. Another
+// failover before that can make one log backup cross two recovery forks, which leaves a hole.
+func (d *Database) owesFirstLogOfTerm(s Situation) bool {
+	if !d.LastLog.At.IsZero() {
+		return false
+	}
+
+	if d.History == nil {
+		return true
+	}
+
+	newestEpoch := d.History.Log.Epoch
+
+	return newestEpoch != 0 && newestEpoch < s.Epoch
 }
 
 // spoolIsFull reports whether a log backup that cannot leave the spool would take the last tenth of the volume (B9).

@@ -172,6 +172,7 @@ func (d *duty) situation() rules.Situation {
 		Free: d.space.Of(v1alpha1.VolumeLog).Free, SpoolFree: room.Free, SpoolTotal: room.Total,
 		Backlog: d.backlog() > d.slots.Interval, Conflict: d.conflicted(),
 		Now: d.now(), Mode: d.policy.Mode, Commands: advice.For(d.Config.Namespace, d.Config.Name), Slots: d.slots,
+		Epoch: d.term.Epoch,
 		Store: d.storeFailure, Forced: d.forced, Omits: d.Omit.Has, Encrypts: certificate != "", Held: held,
 	}
 }
