@@ -114,12 +114,12 @@ func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (e
 		}
 	}
 	for _, h := range slices.Concat(holes, b.grantsTo030(terms)) {
-		w := backup.Window{}
+		w, lastLog := backup.Window{}, chain.Set{}
 		for _, s := range sets {
 			switch {
 			case h.database != "" && h.database != s.Database, b.needsDeleted(s):
 			case s.Kind == chain.Log && s.End.Before(h.at):
-				w.From = s.End
+				w.From, lastLog = s.End, s
 			case s.Kind != chain.Log && !s.Start.Before(h.at) && w.Until.IsZero() && !leftBehind(s, terms):
 				w.Until = s.Finish
 			}
@@ -128,7 +128,8 @@ func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (e
 			w.From = early
 		}
 		for _, t := range terms { // a term is dated back, and only its own first log confirms the seconds since
-			if h.cause == deletedFile && t.Since.Before(w.From) && w.From.Sub(t.Since) <= promotionTakes {
+			lostItsFirstLog := h.cause == lostLog && lastLog.Epoch < t.Epoch
+			if (h.cause == deletedFile || lostItsFirstLog) && t.Since.Before(w.From) && w.From.Sub(t.Since) <= promotionTakes {
 				w.From = t.Since
 			}
 		}
