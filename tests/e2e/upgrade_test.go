@@ -3,6 +3,7 @@ package e2e
 import (
 	"cmp"
 	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -18,6 +19,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
@@ -255,11 +257,33 @@ func (s *upgrade) secrets(t *testing.T) map[string][sha256.Size]byte {
 	for _, secret := range list.Items {
 		if strings.HasPrefix(secret.Name, s.group+"-") || strings.HasPrefix(secret.Name, "alone-") && s.group == older.group {
 			for key, value := range secret.Data {
+				if key == backup.CredentialsFile {
+					value = withoutManifestKey(t, value)
+				}
 				all[secret.Name+" "+key] = sha256.Sum256(value)
 			}
 		}
 	}
 	return all
+}
+
+// withoutManifestKey removes the one member of a store's credentials that an upgrade adds and a step back drops.
+func withoutManifestKey(t *testing.T, credentials []byte) []byte {
+	t.Helper()
+
+	var members map[string]json.RawMessage
+	if err := json.Unmarshal(credentials, &members); err != nil {
+		t.Fatal(err)
+	}
+
+	delete(members, "manifestKey")
+
+	rest, err := json.Marshal(members)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	return rest
 }
 
 // keepSecrets fails for each value that is gone or has changed. New ones are welcome.
