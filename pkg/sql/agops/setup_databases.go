@@ -11,6 +11,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/repair"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -125,8 +126,12 @@ func planCopies(d *draftPlan, snap ag.Snapshot, primary *ag.Replica, name string
 		if r.Name == primary.Name || r.Mode == ag.ModeConfigurationOnly || r.Remote == nil {
 			continue
 		}
+
+		// The primary may list a dropped copy as joined, also after a reseed whose seeding never starts.
+		joined := slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool { return x.Name == name && x.Joined })
+		overdue := slices.Contains(stalled, r.Name) && repair.CopyDropped(r, name)
 		switch {
-		case slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool { return x.Name == name && x.Joined }):
+		case joined && !overdue:
 		case !r.Remote.Seeding && d.awaitsCertificate(r):
 		case starved(snap, primary, r) == name && (r.Remote.Seeding || !r.Rebuilding()),
 			!r.Rebuilding() && starved(snap, primary, r) == "" && (slices.Contains(r.Remote.SeedingFailed, name) && !r.Remote.Seeding || slices.Contains(stalled, r.Name)):

@@ -89,7 +89,8 @@ func (p *pass) way(r *Replica, rec *ag.Recovery) (steps []step, next int32) {
 	steps = ladder()
 	latched := r.Local.Role == ag.RoleResolving && rec.LastMsg == ag.MsgResourcePreviousError && !p.mayInterrupt()
 	lacksLog := keptBack(r) && (n >= twoRounds || n >= OneRound && r.Mode == ag.ModeSynchronous && p.closed())
-	if (latched && n >= OneRound || lacksLog || dropped(r) && n >= 1) && n < rejoinStep && p.notRejoined(r) == "" {
+	lacksCopy := dropped(r.Replica) && n >= 1
+	if (latched && n >= OneRound || lacksLog || lacksCopy) && n < rejoinStep && p.notRejoined(r) == "" {
 		n = rejoinStep
 	}
 	if latched && r.MayHoldMore && n >= OneRound {
@@ -99,14 +100,23 @@ func (p *pass) way(r *Replica, rec *ag.Recovery) (steps []step, next int32) {
 }
 
 // dropped: the server has no database any more of which a copy had joined there.
-func dropped(r *Replica) bool {
+func dropped(r *ag.Replica) bool {
+	return r.Remote != nil &&
+		slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool { return CopyDropped(r, d.Name) })
+}
+
+// CopyDropped reports whether the primary still lists a joined copy of a database that the secondary no longer has.
+func CopyDropped(r *ag.Replica, database string) bool {
 	if r.Local.Reach != ag.ReachOK || r.Local.Role != ag.RoleSecondary || r.Remote == nil || !r.Remote.Connected {
 		return false
 	}
-	return slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool {
-		return d.Joined && !slices.ContainsFunc(r.Local.Databases, func(x ag.Database) bool { return x.Name == d.Name && x.State != ag.DatabaseUnknown }) &&
-			!slices.ContainsFunc(r.Local.UserDatabases, func(x ag.UserDatabase) bool { return x.Name == d.Name })
+
+	listed := slices.ContainsFunc(r.Remote.Databases, func(d ag.Database) bool { return d.Name == database && d.Joined })
+	inGroup := slices.ContainsFunc(r.Local.Databases, func(d ag.Database) bool {
+		return d.Name == database && d.State != ag.DatabaseUnknown
 	})
+	onServer := slices.ContainsFunc(r.Local.UserDatabases, func(d ag.UserDatabase) bool { return d.Name == database })
+	return listed && !inGroup && !onServer
 }
 
 // keptBack: it follows the primary, and a copy of it does not, though it is not suspended.

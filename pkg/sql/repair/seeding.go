@@ -75,13 +75,13 @@ func arriving(r *ag.Replica) string {
 	return fmt.Sprint(len(ends), ends)
 }
 
-// lacks: the primary is connected to the replica and shows no joined copy of some database. An
-// asynchronous copy that has everything waits for new log, however long.
+// lacks: the primary is connected to the replica and shows no joined copy of some database, or one that was dropped.
+// An asynchronous copy that has everything waits for new log, however long.
 func lacks(r *ag.Replica) bool {
 	if r.Mode == ag.ModeConfigurationOnly || !r.Remote.Connected || r.Mode == ag.ModeAsynchronous && r.Remote.Seeding && r.Remote.SeededBytes == 0 {
 		return false
 	}
-	return slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool { return !x.Joined })
+	return dropped(r) || slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool { return !x.Joined })
 }
 
 // hasNothing reports whether the replica responds, and has no part of any copy that it lacks.

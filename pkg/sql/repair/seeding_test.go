@@ -85,3 +85,29 @@ func TestASeedingKeepsOnlyItsOwnReplicaFromBeingHelped(t *testing.T) {
 		}
 	}
 }
+
+func TestADroppedCopyThatThePrimaryStillListsIsAwaited(t *testing.T) {
+	t.Parallel()
+	for _, x := range []struct {
+		name    string
+		reach   ag.Reach
+		has     []ag.UserDatabase
+		stalled bool
+	}{
+		{"it was dropped", ag.ReachOK, nil, true},
+		{"it is there", ag.ReachOK, []ag.UserDatabase{{Name: "app"}}, false},
+		{"the secondary does not respond", ag.ReachUnknown, nil, false},
+	} {
+		r := ag.Replica{Name: "mssql-1", Mode: ag.ModeSynchronous}
+		r.Local.Reach, r.Local.Role, r.Local.UserDatabases = x.reach, ag.RoleSecondary, x.has
+		r.Remote = &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "app", Joined: true}}}
+		w := ag.Watch{Seedings: Seedings(ag.Snapshot{Replicas: []ag.Replica{r}}, ag.Watch{}, ag.Clock{})}
+
+		if early := Stalled(w, startPatience-time.Second); len(early) > 0 {
+			t.Errorf("%s: %v stalled before the seeding could start", x.name, early)
+		}
+		if got := slices.Contains(Stalled(w, startPatience), r.Name); got != x.stalled {
+			t.Errorf("%s: stalled %t, want %t", x.name, got, x.stalled)
+		}
+	}
+}
