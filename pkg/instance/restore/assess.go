@@ -202,6 +202,7 @@ func (a *assessment) choose(ctx context.Context, s backup.Source) {
 		a.fallShort(plan.Until, "the planned moment: its usable backups end at "+humanize.Exact(plan.Until))
 	default:
 		a.take(plan)
+		a.LogFirst = a.logMakesExact(plan, s)
 	}
 }
 

@@ -78,6 +78,16 @@ func (a *assessment) planBeforeNextLog(ctx context.Context, failure *archive.Pla
 	return before, err == nil
 }
 
+// logMakesExact reports whether a plan can lack commits that were made while its last backup ran, and a log backup of
+// the running database would add them.
+func (a *assessment) logMakesExact(plan archive.Plan, s backup.Source) bool {
+	if plan.UnprovenAfter.IsZero() || s.Backup != "" || a.running == nil {
+		return false
+	}
+
+	return a.running.name == s.Database && !a.backups.excluded() && a.logExtends(plan)
+}
+
 // takePresent describes a restore to the present, from the plan for the latest moment of the archive.
 func (a *assessment) takePresent(latest archive.Plan) {
 	switch extends := a.logExtends(latest); {
