@@ -81,16 +81,41 @@ func (v *view) recordEarlyForce(d *draft, op *ag.Operation, target *ag.Replica) 
 
 	why := target.Name + " was forced manually before the fence"
 
-	next := v.auth.Clone()
-	next.MaybePrimary = append(next.MaybePrimary, target.Name)
+	next := v.withNewHistoryOn(target)
 	next.Operation = v.step(op, op.Phase, "%s", why)
-	v.staleButFor(&next, target)
-	v.forces(&next, target)
 
 	d.do(ag.Swap{Next: next, Why: why})
 	d.soon("the fence")
 
 	return true
+}
+
+// cancelForced ends a forced failover whose target cannot be promoted.
+//
+// The person who has requested it may also have forced the target with T-SQL, for example while the API server was down.
+// A target that responds shows that in its configuration. One that does not respond counts as forced, so that only a
+// person can return to the old history.
+func (v *view) cancelForced(d *draft, op *ag.Operation, target *ag.Replica, why string) bool {
+	requestedByPerson := op.RequestID != ""
+	isUnreachable := target != nil && !reached(target)
+
+	if !requestedByPerson || !isUnreachable || contains(v.mayHaveWritten(), target.Name) {
+		return v.cancel(d, op, why)
+	}
+
+	why += "; it may have been forced with T-SQL, so the operator forces it when it is back, and promotes no other replica unless you ask"
+
+	return v.cancelWith(d, op, v.withNewHistoryOn(target), ag.ReasonNoSafeCandidate, why)
+}
+
+// withNewHistoryOn returns a copy of the record in which this replica was forced to primary.
+func (v *view) withNewHistoryOn(target *ag.Replica) ag.Authority {
+	next := v.auth.Clone()
+	next.MaybePrimary = append(next.MaybePrimary, target.Name)
+	v.staleButFor(&next, target)
+	v.forces(&next, target)
+
+	return next
 }
 
 // wayToHistory names the replicas that have a history, and the command that continues with it.

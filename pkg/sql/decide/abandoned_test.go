@@ -78,3 +78,47 @@ func TestAReplicaThatWasLeftBehindSaysWhatItsPromotionLoses(t *testing.T) {
 		}
 	}
 }
+
+// Whoever has requested a forced failover may also have sent FORCE with T-SQL, for example while the API server was down.
+func TestACanceledForcedFailoverCountsItsLostTargetAsPrimary(t *testing.T) {
+	t.Parallel()
+
+	for name, tt := range map[string]struct {
+		requestID string
+		reach     ag.Reach
+		want      bool
+	}{
+		"a person's target is unreachable":     {requestID: "r1", reach: ag.ReachTimeout, want: true},
+		"a person's target has restarted":      {requestID: "r1", reach: ag.ReachOK},
+		"the target of allowDataLoss was lost": {reach: ag.ReachTimeout},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			// The operation has no time left.
+			op := &ag.Operation{Kind: ag.OperationForced, Phase: ag.PhaseFencing, Target: "mssql-1", RequestID: tt.requestID}
+
+			in := settledInput(t)
+			in.Authority.Holder = ag.Run{Replica: op.Target, PodUID: "gone", Nonce: "gone"}
+			in.Authority.Operation = op
+			in.Snapshot.Find(op.Target).Local.Reach = tt.reach
+
+			v := newView(in)
+			d := newDraft(v)
+			v.fencingForced(d, op)
+
+			next := d.d.Actions[0].(ag.Swap).Next
+			if next.Operation != nil {
+				t.Fatalf("the operation continues: %+v", next.Operation)
+			}
+
+			if got := slices.Contains(next.MaybePrimary, op.Target); got != tt.want {
+				t.Errorf("the target may have been primary: %t, want %t", got, tt.want)
+			}
+
+			if got := slices.Contains(next.Stale, "mssql-2"); got != tt.want {
+				t.Errorf("the other secondary is stale: %t, want %t", got, tt.want)
+			}
+		})
+	}
+}

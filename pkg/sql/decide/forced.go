@@ -90,7 +90,7 @@ func (v *view) fencingForced(d *draft, op *ag.Operation) bool {
 			d.soon("%s to be ready", op.Target)
 			return true
 		}
-		return v.cancel(d, op, cmp.Or(x.why, "the target restarted"))
+		return v.cancelForced(d, op, t, cmp.Or(x.why, "the target restarted"))
 	}
 	if v.recordEarlyForce(d, op, t) {
 		return true

@@ -67,7 +67,11 @@ func (v *view) cancel(d *draft, op *ag.Operation, why string) bool {
 
 // cancelFor is cancel with the reason that the operation's request is answered with.
 func (v *view) cancelFor(d *draft, op *ag.Operation, reason, why string) bool {
-	next := v.auth.Clone()
+	return v.cancelWith(d, op, v.auth.Clone(), reason, why)
+}
+
+// cancelWith cancels the operation, and stores the other changes of next in the same write.
+func (v *view) cancelWith(d *draft, op *ag.Operation, next ag.Authority, reason, why string) bool {
 	next.Operation = nil
 	result := v.failedResult(op, why)
 	if result != nil {
