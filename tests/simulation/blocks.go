@@ -60,7 +60,20 @@ func (k *checker) needsPerson(b ag.Block) bool {
 	if k.obeyed > 0 || k.byHand || f.handed || k.recordLost || f.plan.people.drawn && !f.plan.strict {
 		return true
 	}
-	return slices.ContainsFunc(k.c.nodes, func(n *node) bool { return (n.gone || n.lost || k.leftBehind(n)) && mentions(b, n) })
+	return slices.ContainsFunc(k.c.nodes, func(n *node) bool {
+		return (n.gone || n.lost || k.leftBehind(n) || k.wasSecondPrimary(n)) && mentions(b, n)
+	})
+}
+
+// wasSecondPrimary reports whether SQL Server has made this replica PRIMARY again at its start, beside the real primary, and
+// has given it the newer configuration. That happens only with clusterType NONE, and only a person can give up its data.
+func (k *checker) wasSecondPrimary(n *node) bool {
+	sequences := map[string]int64{}
+	for _, s := range k.healing.record.Sequences {
+		sequences[s.Replica] = s.Sequence
+	}
+
+	return k.c.topology.none && n.late && sequences[n.name]>>32 > sequences[k.healing.record.Holder.Replica]>>32
 }
 
 // leftBehind: the user wants commits to wait for secondaries, and this one's copy cannot go on from the primary's log.

@@ -125,6 +125,9 @@ func typeStatement(k *checker, a advice) step {
 		if strings.Contains(text, "what only the missing one has acknowledged is lost") {
 			k.giveUpTheGone()
 		}
+		if strings.Contains(text, "the commits that were given up then return") {
+			k.histories.choose(n)
+		}
 		if strings.Contains(text, "which that has left behind") {
 			k.accept(n) // one side of a forced failover is chosen
 		}

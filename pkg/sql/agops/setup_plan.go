@@ -63,6 +63,7 @@ func planGroup(d *draftPlan, p ag.Policy, m ag.Memory, snap ag.Snapshot, auth ag
 			}
 			d.block(reasonNoPrimary, newest.Name, "group %s exists on %s, no replica is PRIMARY, and there is no record of which one was; it is adopted when all answer, but %s. "+
 				"If it cannot come back, make sure that it is stopped and promote %s, %s: what only the missing one has acknowledged is lost. "+
+				"If that one was forced to primary, the commits that were given up then return. "+
 				"If SQL Server refuses that (Msg 41142 or 47122), you can accept the loss of all that %s lacks and replace FAILOVER with FORCE_FAILOVER_ALLOW_DATA_LOSS. Run there: %s",
 				p.Group, names(members), missing, newest.Name, why, newest.Name, tsql.FailoverByHand(p.Group))
 			return
