@@ -124,6 +124,9 @@ func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (e
 				w.Until = s.Finish
 			}
 		}
+		if w.Until.IsZero() && b.lostItsBridge(h, sets) {
+			w.Until = time.Now()
+		}
 		if early := h.at.Add(-promotionTakes); h.database == "" && early.Before(w.From) {
 			w.From = early
 		}
@@ -136,6 +139,15 @@ func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (e
 		excused = append(excused, excuse{w, h.cause})
 	}
 	return append(excused, excuse{doubled, doubledHour})
+}
+
+// lostItsBridge reports whether the full backup that had ended a hole of a forced failover was deleted, so recently that the
+// primary need not have replaced it yet.
+func (b *backups) lostItsBridge(h hole, sets []chain.Set) bool {
+	isOfThisDatabase := len(sets) > 0 && sets[0].Database == b.deleted.Database
+
+	return h.cause == refusedFork && isOfThisDatabase && b.deleted.Kind == chain.Full &&
+		b.deleted.Start.After(h.at) && b.mayMissDeletion()
 }
 
 // leftBehind reports whether a set ends with log that a later primary never received.
