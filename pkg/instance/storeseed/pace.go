@@ -20,6 +20,8 @@ const (
 	askStoreEvery = 10 * time.Second
 	// mostSlowPasses bounds the long passes that gain nothing on the primary.
 	mostSlowPasses = 3
+	// maxQuickPasses bounds the passes that were short enough to be the last, and after which the copy did not join.
+	maxQuickPasses = 10
 )
 
 // WaitForFill is the name by which [ag.Omit] leaves out the time for filling files. Managers of 0.4.0 do not allow it.
@@ -35,6 +37,10 @@ type pace struct {
 	last, lastAt, shortest time.Duration
 	end, reached           chain.LSN
 	percent, slow          int
+
+	// quick counts the passes within closeWithin. The first of them ended at firstQuickAt.
+	quick        int
+	firstQuickAt time.Duration
 }
 
 // saw takes a reading, and reports whether it shows progress.
@@ -55,6 +61,11 @@ func (p *pace) saw(now time.Duration, f facts, a ag.TaskAnswer) (moved bool) {
 		} else if p.last > closeWithin {
 			p.slow++
 		}
+
+		if p.last <= closeWithin {
+			p.quick++
+			p.firstQuickAt = cmp.Or(p.firstQuickAt, now)
+		}
 	}
 	return moved
 }
@@ -62,6 +73,14 @@ func (p *pace) saw(now time.Duration, f facts, a ag.TaskAnswer) (moved bool) {
 // closing reports whether the next pass can be the last, if no further log backup is taken.
 func (p *pace) closing(now time.Duration) bool {
 	return p.lastAt > 0 && p.last <= closeWithin && now-p.lastAt <= closeWithin
+}
+
+// keepsMissingLog reports whether the copy gets each new backup at once, and has long been refused all the same. Each
+// of those backups counts as progress, so the limit on the time without progress does not end that.
+func (p *pace) keepsMissingLog() bool {
+	patience := max(stillFor, p.firstQuickAt-p.began)
+
+	return p.quick > maxQuickPasses && p.lastAt-p.firstQuickAt >= patience
 }
 
 // hopeless says why the store cannot serve, or "". still is the time since any rebuild of this server has made progress.
@@ -72,6 +91,8 @@ func (p *pace) hopeless(now, still, fillTime time.Duration, a ag.TaskAnswer) str
 		return a.Error.Message
 	case p.slow >= mostSlowPasses:
 		return "the restores do not catch up with the primary's transaction log"
+	case p.keepsMissingLog():
+		return "the copy gets each new backup, and still lacks transaction log that it needs to join"
 	case still >= max(stillFor, now-still-p.began)+fillTime:
 		return "no progress for " + humanize.Age(still) + ": " + cmp.Or(a.Step, "the copy cannot join with the log backups in the store")
 	}

@@ -36,3 +36,41 @@ func TestPace_GivesUpOnlyWithoutGain(t *testing.T) {
 		}
 	}
 }
+
+// timeUntilSeeding follows a copy that SQL Server always refuses, while the store gets a backup at an interval.
+func timeUntilSeeding(interval time.Duration) time.Duration {
+	var p pace
+	var movedAt time.Duration
+
+	f := facts{role: ag.RoleSecondary, listed: true, exists: true, refused: true, restore: ag.TaskDone}
+
+	for now := askStoreEvery; now < 24*time.Hour; now += askStoreEvery {
+		f.reached = chain.NewLSN(1, uint32(1+now/interval), 1)
+		if p.saw(now, f, ag.TaskAnswer{}) {
+			movedAt = now
+		}
+
+		if p.hopeless(now, now-movedAt, 0, ag.TaskAnswer{}) != "" {
+			return now
+		}
+
+		p.next(now, f)
+	}
+
+	return 0
+}
+
+func TestPace_LeavesACopyThatIsAlwaysRefusedToSeeding(t *testing.T) {
+	t.Parallel()
+
+	for interval, want := range map[time.Duration]time.Duration{
+		time.Minute:      31 * time.Minute,
+		5 * time.Minute:  50 * time.Minute,
+		15 * time.Minute: 150 * time.Minute,
+		48 * time.Hour:   30 * time.Minute,
+	} {
+		if got := timeUntilSeeding(interval).Truncate(time.Minute); got != want {
+			t.Errorf("with a backup every %s, it is seeded after %s (0s is never), want %s", interval, got, want)
+		}
+	}
+}
