@@ -9,6 +9,28 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 )
 
+// obtainableCertificates is what is known about the places from which a restore can get a certificate.
+type obtainableCertificates struct {
+	saved SavedCertificates
+	// dropped has the thumbprints of those that the server is known to lack.
+	dropped []string
+}
+
+// whyLost returns nil if the backups of a database can count on a certificate. A server set that does not name its
+// certificates is not enough for one that the server has dropped.
+func (c obtainableCertificates) whyLost(database, thumbprint string) error {
+	const needs = "backups of %s need the certificate 0x%s, which "
+
+	switch {
+	case c.saved.Lacks(thumbprint):
+		return fmt.Errorf(needs+"the archive does not have", database, thumbprint)
+	case slices.Contains(c.dropped, thumbprint) && c.saved.newestWith(thumbprint).key == "":
+		return fmt.Errorf(needs+"the server lacks and the archive is not known to have", database, thumbprint)
+	}
+
+	return nil
+}
+
 // CutLostCertificates takes the moments out of a timeline whose backups need a certificate that no server set has.
 // It returns one problem for each such certificate of each database.
 func (a *Archive) CutLostCertificates(ctx context.Context, timeline *backup.Timeline) ([]*Problem, error) {
@@ -17,11 +39,11 @@ func (a *Archive) CutLostCertificates(ctx context.Context, timeline *backup.Time
 		return nil, err
 	}
 
-	return a.cutLostCertificates(ctx, timeline, saved)
+	return a.cutLostCertificates(ctx, timeline, obtainableCertificates{saved: saved})
 }
 
 func (a *Archive) cutLostCertificates(
-	ctx context.Context, timeline *backup.Timeline, saved SavedCertificates,
+	ctx context.Context, timeline *backup.Timeline, certificates obtainableCertificates,
 ) ([]*Problem, error) {
 	var problems []*Problem
 
@@ -35,21 +57,18 @@ func (a *Archive) cutLostCertificates(
 		}
 
 		for _, thumbprint := range uses.Thumbprints() {
-			if !saved.Lacks(thumbprint) {
+			lost := certificates.whyLost(d.Name, thumbprint)
+			if lost == nil {
 				continue
 			}
 
 			freeFrom, _ := uses.FreeFrom(thumbprint)
 			d.Windows = withoutTime(d.Windows, uses.byThumbprint[thumbprint].freeUntil, freeFrom)
-			problems = append(problems, a.problem(setsFolder+folder, lostCertificateError(d.Name, thumbprint)))
+			problems = append(problems, a.problem(setsFolder+folder, lost))
 		}
 	}
 
 	return problems, nil
-}
-
-func lostCertificateError(database, thumbprint string) error {
-	return fmt.Errorf("backups of %s need the certificate 0x%s, which the archive does not have", database, thumbprint)
 }
 
 // withoutTime returns the windows without the time between two moments. A zero end means all later time.
@@ -70,8 +89,8 @@ func withoutTime(windows []backup.Window, after, before time.Time) []backup.Wind
 	return left
 }
 
-// verifyNamedCertificates returns a [*NamedError] if a named backup needs a certificate that no server set has.
-func (a *Archive) verifyNamedCertificates(ctx context.Context, n Named, saved SavedCertificates) error {
+// verifyNamedCertificates returns a [*NamedError] if a named backup needs a certificate that is lost.
+func (a *Archive) verifyNamedCertificates(ctx context.Context, n Named, certificates obtainableCertificates) error {
 	r := a.reader()
 
 	for i := range n.Sets {
@@ -83,10 +102,10 @@ func (a *Archive) verifyNamedCertificates(ctx context.Context, n Named, saved Sa
 			continue
 		}
 
-		needed := manifest.Certificates()
-		if lost := slices.IndexFunc(needed, saved.Lacks); lost >= 0 {
-			message := lostCertificateError(manifest.Database, needed[lost]).Error()
-			return &NamedError{backup.Obstacle{Reason: backup.ObstacleCertificate, Message: message}}
+		for _, thumbprint := range manifest.Certificates() {
+			if lost := certificates.whyLost(manifest.Database, thumbprint); lost != nil {
+				return &NamedError{backup.Obstacle{Reason: backup.ObstacleCertificate, Message: lost.Error()}}
+			}
 		}
 	}
 

@@ -188,7 +188,10 @@ func (a *Archive) verifyNamed(ctx context.Context, n Named) error {
 
 // Listing is [Archive.Timeline] with the named backups, the oldest first. It checks each of their sets, with two requests.
 // With the name of a database, the timeline has only that one, and all of its history.
-func (a *Archive) Listing(ctx context.Context, database string) (l backup.Listing, problems []*Problem, err error) {
+// dropped has the thumbprints of the certificates that the server is known to lack.
+func (a *Archive) Listing(
+	ctx context.Context, database string, dropped ...string,
+) (l backup.Listing, problems []*Problem, err error) {
 	names, err := a.Names(ctx)
 	if err != nil {
 		return l, nil, err
@@ -197,13 +200,14 @@ func (a *Archive) Listing(ctx context.Context, database string) (l backup.Listin
 	if err != nil {
 		return l, nil, err
 	}
+	certificates := obtainableCertificates{saved: saved, dropped: dropped}
 	for _, name := range names {
 		n, err := a.Named(ctx, name)
 		if err == nil {
 			err = a.verifyNamed(ctx, n)
 		}
 		if err == nil {
-			err = a.verifyNamedCertificates(ctx, n, saved)
+			err = a.verifyNamedCertificates(ctx, n, certificates)
 		}
 		out := backup.Named{Name: name, Taken: n.Taken, KeepUntil: n.KeepUntil, Databases: n.databases()}
 		if e, ok := errors.AsType[*NamedError](err); ok {
@@ -220,9 +224,10 @@ func (a *Archive) Listing(ctx context.Context, database string) (l backup.Listin
 	r := a.reader()
 	l.Timeline, problems, err = r.timeline(ctx, database, database != "")
 	// An archive without a trace of a certificate is spared a request for each full backup.
-	if err != nil || (!saved.Any() && !r.metCertificate) {
+	mayNeedCertificates := saved.Any() || r.metCertificate || len(dropped) > 0
+	if err != nil || !mayNeedCertificates {
 		return l, problems, err
 	}
-	lost, err := a.cutLostCertificates(ctx, &l.Timeline, saved)
+	lost, err := a.cutLostCertificates(ctx, &l.Timeline, certificates)
 	return l, append(problems, lost...), err
 }

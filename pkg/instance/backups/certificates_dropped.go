@@ -160,6 +160,10 @@ func (d *duty) enterServerCertificates(reading serverCertificates) {
 		}
 	}
 
+	if !maps.EqualFunc(droppedAt, d.droppedAt, time.Time.Equal) {
+		d.timeline.lose()
+	}
+
 	d.server = reading
 	d.droppedAt = droppedAt
 }

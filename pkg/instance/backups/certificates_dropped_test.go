@@ -3,14 +3,18 @@
 package backups
 
 import (
+	"encoding/json"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/serverobjects"
@@ -165,10 +169,60 @@ func TestDroppedCertificate_ThatWasNeverSavedIsNotSaidToBeInTheArchive(t *testin
 		w.rotate()
 		w.writeFor(time.Minute, "orders")
 		w.dropCertificate(old)
+		synctest.Wait() // a save that has read the certificate must still be refused
 		w.store.SetFaults(storetest.Faults{})
 
 		w.problem(time.Minute, backup.SeverityNote, rules.ReasonCertificateDropped, "does not have it either")
 		time.Sleep(time.Minute)
 		w.wantRestorableFrom(w.fullsOfOrders()[2].Finish)
 	})
+}
+
+// putServerSetOfRelease040 adds a file to server/ that counts its certificates, and does not name them.
+func (w *sealed) putServerSetOfRelease040() {
+	a, err := archive.Open(w.t.Context(), w.store, archiveID)
+	if err != nil {
+		w.t.Fatal(err)
+	}
+
+	text, err := json.Marshal(serverset.Set{FormatVersion: 1, Recipient: "age1", Certificates: 1})
+	if err != nil {
+		w.t.Fatal(err)
+	}
+
+	if _, err := a.PutServer(w.t.Context(), time.Now(), text); err != nil {
+		w.t.Fatal(err)
+	}
+}
+
+func TestDroppedCertificate_ThatTheArchiveDoesNotNameIsLeftOutOfTheListing(t *testing.T) {
+	for name, hasOlderSet := range map[string]bool{"new archive": false, "archive of 0.4.0": true} {
+		t.Run(name, func(t *testing.T) {
+			inSealedWorld(t, 0, func(w *sealed) {
+				w.refuseServerObjects()
+				old := w.encryptOrders(true, false)
+				w.rotate()
+				w.writeFor(time.Minute, "orders")
+				w.dropCertificate(old)
+				synctest.Wait() // a save that has read the certificate must still be refused
+				w.store.SetFaults(storetest.Faults{})
+
+				if hasOlderSet {
+					w.putServerSetOfRelease040()
+				}
+
+				time.Sleep(2 * time.Minute)
+
+				fulls := w.fullsOfOrders()
+				w.wantRestorableFrom(fulls[2].Finish)
+
+				listing, _ := w.primary().list("?database=orders")
+				windows := listing.Databases[0].Windows
+
+				if from := windows[len(windows)-1].From; !from.Equal(fulls[2].Finish) {
+					w.t.Errorf("the listing is restorable from %s, and the status from %s", from, fulls[2].Finish)
+				}
+			})
+		})
+	}
 }

@@ -5,7 +5,9 @@ package backups
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -123,8 +125,9 @@ func (k *Scheduler) listTimeline(database string) <-chan struct{} {
 	a, losses, done := c.archive, c.losses, make(chan struct{})
 	c.listing, c.stale = done, began+timelineAge
 	k.post(func() {
+		dropped := slices.Collect(maps.Keys(k.duty.droppedAt))
 		k.duty.spawn(time.Hour, func(ctx context.Context) func() {
-			timeline, _, err := a.Listing(ctx, database)
+			timeline, _, err := a.Listing(ctx, database, dropped...)
 			text, _ := json.Marshal(timeline) // cannot fail
 			c.mu.Lock()
 			defer c.mu.Unlock()
