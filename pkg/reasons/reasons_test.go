@@ -119,3 +119,25 @@ func TestAReasonThatNamesTheTaintSaysWhatToDoWithoutANode(t *testing.T) {
 		t.Error("no reason names the taint")
 	}
 }
+
+func TestEveryProblemThatTheBackupGuideNamesHasAnEntry(t *testing.T) {
+	t.Parallel()
+
+	guide, err := os.ReadFile("../../docs/tasks/back-up.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	_, problems, _ := strings.Cut(string(guide), "## What can go wrong")
+
+	rows := regexp.MustCompile("(?m)^\\| `(\\w+)` \\|").FindAllStringSubmatch(problems, -1)
+	if len(rows) == 0 {
+		t.Fatal("the guide names no problem")
+	}
+
+	for _, row := range rows {
+		if Code(row[1]) == "" {
+			t.Errorf("%s has no entry", row[1])
+		}
+	}
+}

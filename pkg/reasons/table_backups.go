@@ -68,5 +68,31 @@ func backups() []Entry {
 			[]string{"kubectl mssql status NAME"},
 			[]string{"Remove the cause, and request it again: kubectl mssql backup create NAME"},
 		},
+		{
+			Code: "MSSQL3068", Name: "CertificateDropped", Title: "Backups need a dropped certificate",
+			Summary: "The server no longer has a certificate that some backups need, so it cannot restore them. " +
+				"The restorable time begins with the first full backup that does not need the certificate. " +
+				"If there is none, the operator takes one.",
+			Look: []string{"See whether the archive has the certificate: kubectl mssql status NAME"},
+			Do: []string{
+				"If the archive has the certificate, follow RESTORE.txt in the archive to put it back.",
+				"If you have a copy of your own, create it in master with its private key.",
+				"If you do not need the older backups, wait until the retention deletes them.",
+			},
+		},
+		{
+			Code: "MSSQL3069", Name: "CertificateNotSaved", Title: "Certificate is not in the archive",
+			Summary: "Backups need a certificate that the operator could not save in the archive. " +
+				"If the server is lost now, a recovery cannot open them.",
+			Look: []string{"The message names the cause: kubectl mssql status NAME"},
+			Do:   []string{"Remove the cause. Until then, keep a copy with BACKUP CERTIFICATE and its private key."},
+		},
+		{
+			Code: "MSSQL3070", Name: "BackupLost", Title: "A backup is gone from the store",
+			Summary: "A file of the newest backups is missing, damaged or in an archive tier. " +
+				"The times that need it cannot be restored. The operator takes a new backup.",
+			Look: []string{"See which times are left: kubectl mssql backup list NAME"},
+			Do:   []string{"Find what changes objects in the bucket, such as a lifecycle rule, and stop it."},
+		},
 	}
 }
