@@ -56,13 +56,19 @@ type Encryption struct {
 	// Certificate encrypts new backups. Held is true if none are taken, because they wait for one.
 	Certificate string `json:"certificate,omitempty"`
 	Held        bool   `json:"held,omitempty"`
-	// Plain counts the databases whose newest full backup should be encrypted with a certificate, and is not.
-	Plain int `json:"plain,omitempty"`
+	// Plain counts the databases whose newest full backup should be encrypted with a certificate, and is not
+	// known to be. Unread counts those of them whose backups have not been read. They are part of Plain because an
+	// operator of 0.4.0 takes a Plain of zero for an all-clear.
+	Plain  int `json:"plain,omitempty"`
+	Unread int `json:"unread,omitempty"`
 	// Saved is the server's newest certificate once the archive has it, encrypted for Recipient. Unsaved is why it does not.
 	Saved     string `json:"saved,omitempty"`
 	Recipient string `json:"recipient,omitempty"`
 	Unsaved   string `json:"unsaved,omitempty"`
 }
+
+// KnownPlain counts the databases whose newest full backup was read, and is not encrypted although it should be.
+func (e Encryption) KnownPlain() int { return e.Plain - e.Unread }
 
 // ReasonAwaitsEncryption is the problem of an archive that gets no backups until they can be encrypted.
 const ReasonAwaitsEncryption = "AwaitsEncryption"

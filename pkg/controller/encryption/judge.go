@@ -66,7 +66,7 @@ func (f facts) judge() scope.Encryption {
 	}
 	if a, known := f.archive(); known && f.server.ServerSpec().Backup.Encrypts() {
 		found.AllBackups = a.Certificate != "" && a.Plain == 0
-		found.Plain = !found.AllBackups
+		found.Plain = a.Certificate == "" || a.KnownPlain() > 0
 	}
 	found.Plain = found.Plain || slices.ContainsFunc(cmp.Or(f.primary.Manager.Encryption, &ag.Encryption{}).Pending, func(d ag.PendingDatabase) bool { return !d.Rotating })
 	newest := cmp.Or(f.primary.Manager.Keys, &ag.Keys{}).Newest
@@ -201,8 +201,12 @@ func (f facts) backupProgress() wait {
 	case !f.server.ServerSpec().Backup.Encrypts():
 	case !known || a.Certificate != f.policy.Certificate:
 		return working("%s has not begun to encrypt backups with the certificate 0x%s", f.primary.Name, f.policy.Certificate)
-	case a.Plain > 0:
-		return working("new backups are encrypted; waiting for the first encrypted full backup of %s", humanize.Count(a.Plain, "database"))
+	case a.KnownPlain() > 0:
+		return working("new backups are encrypted; waiting for the first encrypted full backup of %s",
+			humanize.Count(a.KnownPlain(), "database"))
+	case a.Unread > 0:
+		return working("new backups are encrypted; %s has not checked the earlier ones of %s yet",
+			f.primary.Name, humanize.Count(a.Unread, "database"))
 	}
 	return wait{}
 }

@@ -1,6 +1,7 @@
 package encryption
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 	"time"
@@ -8,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -83,3 +85,46 @@ func TestJudge_SaysHowFarARotationIsBesideABlockThatDoesNotConcernIt(t *testing.
 		}
 	}
 }
+
+func TestFill_ForgetsSinceWhenAllIsEncryptedOnlyForABackupThatIsKnownToBePlain(t *testing.T) {
+	t.Parallel()
+
+	for name, c := range map[string]struct {
+		report    backup.Encryption
+		keepsTime bool
+	}{
+		"unread":           {report: backup.Encryption{Certificate: "AA", Plain: 1, Unread: 1}, keepsTime: true},
+		"plain":            {report: backup.Encryption{Certificate: "AA", Plain: 1}},
+		"plain and unread": {report: backup.Encryption{Certificate: "AA", Plain: 2, Unread: 1}},
+	} {
+		instance := &v1alpha1.SQLServerInstance{}
+		if err := json.Unmarshal([]byte(encryptedBackupsSpec), &instance.Spec); err != nil {
+			t.Fatal(err)
+		}
+
+		instance.Status.Encryption = &v1alpha1.EncryptionStatus{Certificate: "AA", Since: new(metav1.Unix(1, 0))}
+		instance.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionEncrypted, Status: "True"}}
+
+		f := facts{server: server.Of(instance), primary: &ag.Replica{}, brought: brought{thumbprint: "AA"}}
+		f.policy = ag.EncryptionPolicy{FromSecret: true, Certificate: "AA"}
+		f.backup.Policy = &backup.Policy{}
+		f.primary.Manager = ag.Manager{
+			Reach:      ag.ReachOK,
+			Level:      ag.ManagerLevel,
+			Keys:       &ag.Keys{Newest: ag.NewestCertificate{Thumbprint: "AA"}},
+			Encryption: &ag.Encryption{Policy: f.policy.Digest()},
+			Archive:    &backup.Summary{Known: true, Place: f.backup.Policy.Store.Digest(), Encryption: c.report},
+		}
+
+		Fill(f.judge(), f.server, time.Unix(1800000000, 0))
+
+		if kept := instance.Status.Encryption.Since != nil; kept != c.keepsTime {
+			t.Errorf("%s: the time is kept: %t", name, kept)
+		}
+		if f.backupProgress().reason == "" {
+			t.Errorf("%s: all backups count as encrypted", name)
+		}
+	}
+}
+
+const encryptedBackupsSpec = `{"backup": {"store": {"url": "s3://sql/prod"}, "encryption": true}}`

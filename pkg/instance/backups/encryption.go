@@ -55,7 +55,12 @@ func (d *duty) encryptionReport(s rules.Situation) (e backup.Encryption) {
 	certificate, _ := d.encryptor()
 	e.Certificate, e.Held = strings.ToUpper(certificate), s.Held
 	for _, db := range d.active {
-		if h := db.History; s.Encrypts && (h == nil || !h.Empty() && !h.Full.Encrypted) && db.State == "" {
+		switch h := db.History; {
+		case !s.Encrypts || db.State != "":
+		case h == nil:
+			e.Plain++
+			e.Unread++
+		case !h.Empty() && !h.Full.Encrypted:
 			e.Plain++
 		}
 	}

@@ -345,3 +345,21 @@ func TestNewCertificate_IsReportedAsSavedOnlyWhereItIs(t *testing.T) {
 		})
 	}
 }
+
+func TestEncryptedBackups_ThatCannotBeReadAreNotKnownToBePlain(t *testing.T) {
+	inSealedWorld(t, 0, func(w *sealed) {
+		w.encryptOrders(true, false)
+		w.store.SetFaults(storetest.Faults{Before: func(_ storetest.Op, key string) error {
+			if strings.Contains(key, "/catalog/msdb") {
+				return &store.Error{Reason: store.ReasonUnavailable, Message: "503"}
+			}
+			return nil
+		}})
+		w.primary().start()
+		time.Sleep(time.Minute)
+
+		if got := w.archive(); got.Unread == 0 || got.KnownPlain() != 0 {
+			w.t.Errorf("got %+v", got)
+		}
+	})
+}
