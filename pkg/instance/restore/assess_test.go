@@ -1,0 +1,78 @@
+//go:build linux
+
+package restore
+
+import (
+	"testing"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive/archivetest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// archiveWithOneFull returns an archive whose only set is a full backup that has taken a minute.
+func archiveWithOneFull(t *testing.T) (*archive.Archive, chain.Set) {
+	t.Helper()
+
+	shape := archivetest.Month(time.Date(2026, time.March, 1, 0, 0, 0, 0, time.UTC))
+	memory := storetest.New()
+
+	a, err := archive.Create(t.Context(), memory, archive.Info{ID: shape.ID, Name: "demo"})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var full chain.Set
+	for full = range shape.Sets(0) {
+		if full.Kind == chain.Full {
+			break
+		}
+	}
+
+	full.End = full.Start
+	full.Finish = full.Start.Add(time.Minute)
+
+	if _, err := archivetest.Put(t.Context(), memory, a, full); err != nil {
+		t.Fatal(err)
+	}
+
+	return a, full
+}
+
+func TestChoose_TakesALogBackupIfThatMakesTheEndOfAFullBackupExact(t *testing.T) {
+	t.Parallel()
+
+	backups, full := archiveWithOneFull(t)
+	source := backup.Source{Database: full.Database, At: full.Finish}
+
+	for name, c := range map[string]struct {
+		change   func(*assessment)
+		logFirst bool
+	}{
+		"the database runs":          {change: func(*assessment) {}, logFirst: true},
+		"it is gone":                 {change: func(a *assessment) { a.running = nil }},
+		"it has simple recovery":     {change: func(a *assessment) { a.running.simple = true }},
+		"another one has its name":   {change: func(a *assessment) { a.running.family = "another" }},
+		"it is excluded from backup": {change: func(a *assessment) { a.backups.policy.Excluded = []string{full.Database} }},
+	} {
+		a := &assessment{
+			RestorePlan: backup.RestorePlan{Now: full.Finish.Add(time.Hour)},
+			backups:     &stored{source: source, archive: backups, policy: &backup.Policy{}},
+			running:     &database{name: full.Database, family: full.Family, state: ag.DatabaseOnline},
+		}
+		c.change(a)
+
+		a.choose(t.Context(), source)
+
+		if len(a.Obstacles) > 0 {
+			t.Fatalf("%s: %+v", name, a.Obstacles)
+		}
+		if a.LogFirst != c.logFirst {
+			t.Errorf("%s: a log backup is taken first: %t", name, a.LogFirst)
+		}
+	}
+}
