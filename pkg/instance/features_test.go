@@ -4,14 +4,13 @@ package instance
 
 import (
 	"slices"
-	"sync"
 	"testing"
 	"testing/synctest"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 
-// feature is a row of the table of features. It states the outcome of its pair with each row above it.
+// feature is a row of the table of features. It must work with each row above it.
 type feature struct {
 	name string
 	// turnOn does what a user and the operator do. check proves the effect, and is called again after a failover.
@@ -20,8 +19,6 @@ type feature struct {
 	atCreation bool
 
 	worksWith []string
-	// refusedWith has, by the other feature, a step that asks for the pair's second feature and sees the refusal.
-	refusedWith map[string]func(*featureStory)
 }
 
 var features = []feature{
@@ -65,69 +62,44 @@ var features = []feature{
 	},
 }
 
-func TestFeatures_EachPairHasOneOutcome(t *testing.T) {
+func TestFeatures_EachPairIsListed(t *testing.T) {
 	t.Parallel()
 
 	for i, f := range features {
 		for _, above := range features[:i] {
-			_, isRefused := f.refusedWith[above.name]
-			if slices.Contains(f.worksWith, above.name) == isRefused {
-				t.Errorf("%s must either work with %s, or be refused with it", f.name, above.name)
+			if !slices.Contains(f.worksWith, above.name) {
+				t.Errorf("%s must work with %s", f.name, above.name)
 			}
 		}
 	}
 }
 
 // Each pair is turned on in both orders, in a group of two whose instance managers do the work.
-func TestCI_EachPairOfFeaturesWorksOrIsRefused(t *testing.T) {
+func TestCI_EachPairOfFeaturesWorks(t *testing.T) {
 	long.OnlyCI(t, "it starts two groups for each pair")
 	t.Parallel()
-
-	var mu sync.Mutex
-	outcomes := map[string]int{}
-	t.Cleanup(func() {
-		t.Logf("%d pairs work, %d are refused, %d fail", outcomes["works"], outcomes["refused"], outcomes["fails"])
-	})
 
 	for i, f := range features {
 		for _, above := range features[:i] {
 			t.Run(above.name+"+"+f.name, func(t *testing.T) {
 				t.Parallel()
-
-				outcome := tryPair(t, above, f)
-
-				mu.Lock()
-				defer mu.Unlock()
-				outcomes[outcome]++
+				tryPair(t, above, f)
 			})
 		}
 	}
 }
 
-func tryPair(t *testing.T, above, below feature) (outcome string) {
-	inVirtualTime := func(first feature, rest func(*featureStory)) {
+func tryPair(t *testing.T, above, below feature) {
+	for _, order := range [][2]feature{{above, below}, {below, above}} {
+		first, second := order[0], order[1]
+		if second.atCreation {
+			continue
+		}
+
 		t.Run(first.name+" first", func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) { rest(beginStory(t, first)) })
+			synctest.Test(t, func(t *testing.T) { beginStory(t, first).proveTogether(first, second) })
 		})
 	}
-
-	if seeRefusal := below.refusedWith[above.name]; seeRefusal != nil {
-		outcome = "refused"
-		inVirtualTime(above, seeRefusal)
-	} else {
-		outcome = "works"
-		for _, order := range [][2]feature{{above, below}, {below, above}} {
-			if !order[1].atCreation {
-				inVirtualTime(order[0], func(s *featureStory) { s.proveTogether(order[0], order[1]) })
-			}
-		}
-	}
-
-	if t.Failed() {
-		return "fails"
-	}
-
-	return outcome
 }
 
 func TestCI_AllFeaturesWorkTogether(t *testing.T) {
