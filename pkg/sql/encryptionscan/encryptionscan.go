@@ -29,7 +29,8 @@ func Describe(database string, scan mssql.Row) string {
 func WhyHalted(database string, scan mssql.Row) string {
 	switch scan.Int(tsql.EncryptionScan) {
 	case stateSuspended:
-		return "has an encryption scan that was suspended. To continue it, run: " +
+		return "has an encryption scan that was suspended. " +
+			"To continue it, run this (in a contained group, with sql --outside): " +
 			tsql.ResumeEncryptionManually(database)
 	case stateAborted:
 		return "has an encryption scan that was aborted. The error log of SQL Server says why (Msg 33114)"
