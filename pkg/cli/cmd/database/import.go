@@ -129,6 +129,9 @@ func (o *importOptions) run(ctx context.Context, r *change.Result) error {
 // complete checks the flags against each other, and fills spec.importFrom.
 func (o *importOptions) complete(store *api.StoreSpec) error {
 	from := &o.from
+	if err := refuseSecretList(o.certificateSecrets); err != nil {
+		return err
+	}
 	setCertificateSecrets(from, o.certificateSecrets)
 	switch files := len(o.paths) > 0; {
 	case files && (from.Source != "" || from.Path != "" || from.Follow || store != nil):

@@ -18,6 +18,20 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
+// refuseSecretList returns an error for a value with a comma, which the name of a Secret cannot have.
+func refuseSecretList(values []string) error {
+	if !slices.ContainsFunc(values, func(value string) bool { return strings.Contains(value, ",") }) {
+		return nil
+	}
+
+	hint := "repeat the flag:"
+	for name := range strings.FieldsFuncSeq(strings.Join(values, ","), func(r rune) bool { return r == ',' }) {
+		hint += " --certificate-secret " + advice.Quote(strings.TrimSpace(name))
+	}
+
+	return exit.Errorf(exit.Usage, hint, "--certificate-secret takes one Secret, not a list")
+}
+
 // setCertificateSecrets puts the first Secret into certificateSecretRef, which older operators know too.
 func setCertificateSecrets(from *api.DatabaseImportFrom, names []string) {
 	for _, name := range names {

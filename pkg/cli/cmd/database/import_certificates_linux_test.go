@@ -55,6 +55,16 @@ func (w *world) finishWithSecondCertificate() {
 	})
 }
 
+func TestImport_SaysToRepeatTheFlagForAListOfCertificates(t *testing.T) {
+	t.Parallel()
+
+	w := newReceiving(t, goodPlan)
+	w.addCertificates()
+
+	w.wants(exit.Usage, []string{"import", w.file, certificateFlag, "first,second"},
+		"--certificate-secret first --certificate-secret second")
+}
+
 func TestImport_RefusesAnUnusableCertificateBeforeItSendsAByte(t *testing.T) {
 	t.Parallel()
 
