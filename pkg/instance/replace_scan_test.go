@@ -34,7 +34,7 @@ func (r *replacement) awaitsScanOf(database string) {
 	a := r.drive(func(a ag.TaskAnswer) bool {
 		return strings.Contains(a.Step, "encryption scan") || strings.HasPrefix(a.Step, "trying again")
 	})
-	if !strings.Contains(a.Step, "--outside): "+tsql.ResumeEncryptionManually(database)) {
+	if !strings.Contains(a.Step, "--outside), run: "+tsql.ResumeEncryptionManually(database)) {
 		r.t.Fatalf("it does not wait for the scan of %s: %+v; the server has %q", database, a, r.databases(0))
 	}
 }

@@ -30,7 +30,7 @@ func WhyHalted(database string, scan mssql.Row) string {
 	switch scan.Int(tsql.EncryptionScan) {
 	case stateSuspended:
 		return "has an encryption scan that was suspended. " +
-			"To continue it, run this (in a contained group, with sql --outside): " +
+			"To continue it (in a contained group, with sql --outside), run: " +
 			tsql.ResumeEncryptionManually(database)
 	case stateAborted:
 		return "has an encryption scan that was aborted. The error log of SQL Server says why (Msg 33114)"
