@@ -53,11 +53,11 @@ func TestChoose_TakesALogBackupIfThatMakesTheEndOfAFullBackupExact(t *testing.T)
 		change   func(*assessment)
 		logFirst bool
 	}{
-		"the database runs":          {change: func(*assessment) {}, logFirst: true},
-		"it is gone":                 {change: func(a *assessment) { a.running = nil }},
-		"it has simple recovery":     {change: func(a *assessment) { a.running.simple = true }},
-		"another one has its name":   {change: func(a *assessment) { a.running.family = "another" }},
-		"it is excluded from backup": {change: func(a *assessment) { a.backups.policy.Excluded = []string{full.Database} }},
+		"it runs":                {change: func(*assessment) {}, logFirst: true},
+		"it is gone":             {change: func(a *assessment) { a.running = nil }},
+		"it has simple recovery": {change: func(a *assessment) { a.running.simple = true }},
+		"it is another one":      {change: func(a *assessment) { a.running.family = "another" }},
+		"it is excluded":         {change: func(a *assessment) { a.backups.policy.Excluded = []string{full.Database} }},
 	} {
 		a := &assessment{
 			RestorePlan: backup.RestorePlan{Now: full.Finish.Add(time.Hour)},
