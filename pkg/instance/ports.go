@@ -53,6 +53,8 @@ type Ports struct {
 	CountsChanges bool
 	// Omit disables safety rules. It is set only to prove that a rule is needed.
 	Omit ag.Omit
+	// Delay does the waiting of [local.Server.Stagger]. It can be nil.
+	Delay func(id int)
 	// Before is the previous run on the same volume, or nil. If Omit disables R3, the new run inherits its authority to write.
 	Before *Loops
 }
@@ -74,6 +76,7 @@ func NewLoops(p Ports) (*Loops, error) {
 	server := local.NewServer(p.Options, p.Config, p.Identity, files, p.Log)
 	server.Run = ag.Run{Replica: p.Identity.Pod, PodUID: p.Identity.UID, Nonce: p.Nonce, Node: p.Identity.Node, BootID: p.BootID}
 	server.Clock, server.Dial, server.Peers, server.Omit = clockFunc(p.Clock), p.Dial, p.Peers, p.Omit
+	server.Delay = p.Delay
 	if _, err := files.State.Update(func(p *volume.State) { p.Runs++ }); err != nil {
 		return nil, err
 	}

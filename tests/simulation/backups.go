@@ -57,9 +57,6 @@ type backups struct {
 	results    examResults
 	// dataRestores counts the full and differential backups that were restored.
 	dataRestores int64
-
-	// twins has a lock of its own.
-	twins twinBatches
 }
 
 // hole is a break in the log chain at a moment. An empty database means all of them.

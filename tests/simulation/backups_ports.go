@@ -11,6 +11,7 @@ import (
 	"io"
 	"iter"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"time"
 
@@ -233,6 +234,17 @@ func (p *proc) drawFor(request string) uint64 {
 	return mix(p.w.seed, h.Sum64(), uint64(p.station), uint64(p.w.now())) //nolint:gosec // a draw
 }
 
+// stagger gives a goroutine of the product an instant of its own. Workers that need a certificate send equal batches
+// and compete for a lock, so their requests cannot decide who is first. Earlier seeds keep their digests.
+func (p *proc) stagger(id int) {
+	if p.w.seed <= seedsBeforeKeys {
+		return
+	}
+
+	// The next request finds out if the process has died.
+	p.sleep(within(p.drawFor(strconv.Itoa(id)), time.Microsecond, time.Millisecond))
+}
+
 // orderedConn is a session of workers that start in one instant, as those of backups do. Their logins all take equally long,
 // and their batches decide who is first, instead of Go's scheduler.
 type orderedConn struct{ *conn }
@@ -246,20 +258,9 @@ func (c *conn) inOrder(began time.Duration) orderedConn {
 }
 
 func (c orderedConn) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
-	began := c.from.w.now()
-	draw := c.from.drawFor(batch)
-	hasTwin := c.server.node.c.backups.twins.enter(began, draw)
+	c.from.sleep(within(c.from.drawFor(batch), 0, 100*time.Microsecond)) // the query finds out if the process has died
 
-	c.from.sleep(within(draw, 0, 100*time.Microsecond)) // the query finds out if the process has died
-	results, err := c.conn.Query(ctx, batch)
-
-	// Equal batches cannot decide who is first, so they take equally long, as logins do.
-	// Earlier seeds keep their digests.
-	if hasTwin() && c.from.w.seed > seedsBeforeKeys {
-		c.inOrder(began)
-	}
-
-	return results, err
+	return c.conn.Query(ctx, batch)
 }
 
 func (c orderedConn) Exec(ctx context.Context, batch string) error {

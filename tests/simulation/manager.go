@@ -59,7 +59,7 @@ func (n *node) startManager() (*manager, error) {
 			return lease.Instant{Mono: now.Sub(began), Wall: now.Round(0).Add(time.Duration(n.host.wall.Load()))}
 		},
 		Dial: m.dial, Spool: n.c.backups.ports(m.proc, n),
-		API: api, Peers: peers{m}, Reach: m.reach,
+		API: api, Peers: peers{m}, Reach: m.reach, Delay: m.stagger,
 		CountsChanges: n.c.faults.plan.rest > 0 && !n.released && !n.of020,
 		Remembered:    n.remembered(), Remember: n.remember,
 		Log: slog.New(teller{w: w, who: m.name}),

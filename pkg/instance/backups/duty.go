@@ -114,7 +114,12 @@ const manyDatabases = 100
 // spawn runs work in a worker. The loop then calls the function that work returns, unless the duty has ended.
 func (d *duty) spawn(limit time.Duration, work func(context.Context) (then func())) {
 	d.running++
+	d.spawned++
+	id := d.spawned
+
 	d.workers.Go(func() {
+		d.Stagger(id)
+
 		ctx, cancel := context.WithTimeout(d.ctx, limit)
 		defer cancel()
 		then := work(ctx)

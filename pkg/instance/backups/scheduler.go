@@ -79,6 +79,8 @@ type Scheduler struct {
 	duty       *duty
 	// sets counts the backups of this run.
 	sets int
+	// spawned counts the workers of this run.
+	spawned int
 	// conflict is when another cluster was last found to write to the archive (B2).
 	conflict conflict
 }

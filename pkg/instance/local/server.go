@@ -44,6 +44,8 @@ type Server struct {
 	AtStart func(context.Context, mssql.Conn) (restart bool)
 	// Omit disables safety rules. Only the simulation sets it, to prove that a rule is needed.
 	Omit ag.Omit
+	// Delay does the waiting of [Server.Stagger]. Only the simulation sets it.
+	Delay func(id int)
 
 	View    View
 	Objects *volume.ObjectsFile

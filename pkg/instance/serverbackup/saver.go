@@ -79,6 +79,7 @@ func NewSaver(server *local.Server, deps Deps) *Saver {
 
 func (s *Saver) lock() (unlock func()) {
 	s.saving <- struct{}{}
+	s.Stagger(0) // the previous holder continues first
 
 	return func() { <-s.saving }
 }
