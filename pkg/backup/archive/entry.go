@@ -147,7 +147,7 @@ func (e *entry) outline(like *chain.Set) chain.Set {
 		ID: e.id, Kind: e.kind(), Database: like.Database, Family: like.Family, Server: like.Server, SetGUID: e.guid, BaseGUID: e.base,
 		FirstLSN: e.first, LastLSN: e.last, FirstFork: e.fork, LastFork: e.fork, End: e.endTime(), Finish: e.finishTime(),
 		Zone: like.Zone, Epoch: e.epoch, PreviousEpoch: like.PreviousEpoch, TermSince: like.TermSince, TermStartLSN: like.TermStartLSN,
-		TermForced: like.TermForced, CopyOnly: e.has(flagCopyOnly), Damaged: e.has(flagDamaged),
+		TermForced: like.TermForced, Replica: like.Replica, CopyOnly: e.has(flagCopyOnly), Damaged: e.has(flagDamaged),
 	}
 	if like.UTCOffset != nil {
 		s.UTCOffset = new(int(e.offset))

@@ -57,7 +57,8 @@ func (e *PlanError) Unwrap() []error {
 }
 
 // Plan finds the steps that restore a database. It sends two requests for each step and a few more. Only if the newest backups
-// before the moment do not lead there, or a forced failover follows it, it lists the database's whole history.
+// before the moment do not lead there, or a forced failover follows it or can have returned to an earlier history,
+// it lists the database's whole history.
 // If there is no way, the error is a [*PlanError].
 func (a *Archive) Plan(ctx context.Context, req Request) (Plan, error) {
 	r := a.reader()
@@ -133,7 +134,7 @@ func (r *reader) attempt(ctx context.Context, folder string, folders []string, r
 		return nil, err
 	}
 	try, err := r.planIn(ctx, own, scope{since: startBefore(own[0].data, req.At), until: req.At}, folder, req)
-	whole := !try.succeeded() || !try.restore.Newer.IsZero()
+	whole := !try.succeeded() || !try.restore.Newer.IsZero() || mayFollowReturn(try.restore)
 	if err == nil && !whole && !req.At.IsZero() {
 		whole, err = r.forcedAfter(ctx, req.At) // what that has lost can begin before the newest backups
 	}
@@ -145,6 +146,18 @@ func (r *reader) attempt(ctx context.Context, folder string, folders []string, r
 		return nil, err
 	}
 	return try, err
+}
+
+// mayFollowReturn reports whether a plan ends in a term that can have returned to an earlier history, which only older
+// backups show. Without a Lease every term is forced and names a previous one, so there it counts until a full backup.
+func mayFollowReturn(r chain.Restore) bool {
+	full, last := &r.Steps[0].Set, &r.Steps[len(r.Steps)-1].Set
+	return last.TermForced && (last.PreviousEpoch == 0 || full.Epoch < last.Epoch)
+}
+
+// endsInOneTerm reports whether the last steps of two plans are from the same primary.
+func endsInOneTerm(a, b chain.Restore) bool {
+	return a.Steps[len(a.Steps)-1].Set.Epoch == b.Steps[len(b.Steps)-1].Set.Epoch
 }
 
 // overlap allows for a log that began before a full backup and finished after it.
@@ -201,7 +214,8 @@ func (r *reader) search(ctx context.Context, folder string, folders []string, re
 		if r.unusable() > before {
 			continue
 		}
-		if !try.succeeded() { // The plan needs a log or a term from outside that part.
+		// The plan can need a log or a term from outside that part, such as the first log of a return.
+		if !try.succeeded() || !endsInOneTerm(try.restore, whole.restore) {
 			return r.planIn(ctx, family, scope{}, folder, req)
 		}
 		if try.restore.Until.Equal(whole.restore.Until) {

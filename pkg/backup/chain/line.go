@@ -18,8 +18,10 @@ type history struct {
 	// births has the forks that a failover began. A fork that a restore began has no parent here: neither the moment of the
 	// restore nor the branch that it took is known, so its line starts with its own full or differential backup.
 	births map[string]birth
-	lines  map[branch]*line
-	zones  map[string]*time.Location
+	// returns are the forced failovers that went back to an earlier history, the oldest first.
+	returns []*historyReturn
+	lines   map[branch]*line
+	zones   map[string]*time.Location
 	// without is set only by the tests that show that each rule is needed.
 	without struct{ terms, forks bool }
 }
@@ -30,6 +32,9 @@ type term struct {
 	since    time.Time
 	forced   bool
 	starts   []start
+	// replica had the primary, and forks are those on which the family's databases were.
+	replica string
+	forks   []string
 }
 
 type start struct {
@@ -76,6 +81,7 @@ func newHistory(a Archive, refused []string) *history {
 	}
 	slices.Sort(h.epochs)
 	slices.SortFunc(h.sets, byAge)
+	h.returns = h.findReturns(a.Sets)
 	return h
 }
 
@@ -85,6 +91,7 @@ func byAge(a, b *Set) int {
 
 func (h *history) addDocument(doc Term) {
 	t := h.addTerm(doc.Epoch, doc.PreviousEpoch, doc.Since, doc.Forced)
+	t.replica = cmp.Or(t.replica, doc.Replica)
 	for _, d := range doc.Databases {
 		t.addStart(start{d.Fork, d.StartLSN, d.LastCommit})
 		// The fork existed at the start of the term. It began there if the failover was forced, or if it is not older.
@@ -98,7 +105,9 @@ func (h *history) addEvidence(s *Set) {
 	if s.Epoch == 0 {
 		return
 	}
-	h.addTerm(s.Epoch, s.PreviousEpoch, s.TermSince, s.TermForced).addStart(start{fork: s.LastFork, lsn: s.TermStartLSN})
+	t := h.addTerm(s.Epoch, s.PreviousEpoch, s.TermSince, s.TermForced)
+	t.replica = cmp.Or(t.replica, s.Replica)
+	t.addStart(start{fork: s.LastFork, lsn: s.TermStartLSN})
 	if showsBirth(s) {
 		h.addBirth(s.LastFork, birth{s.FirstFork, s.ForkPointLSN})
 	}
@@ -133,6 +142,9 @@ func (h *history) addTerm(epoch, previous int64, since time.Time, forced bool) *
 }
 
 func (t *term) addStart(s start) {
+	if s.fork != "" && !slices.Contains(t.forks, s.fork) {
+		t.forks = append(t.forks, s.fork)
+	}
 	if s.lsn.IsZero() {
 		return
 	}
@@ -221,6 +233,13 @@ func (h *history) forksOf(fork string) map[string]LSN {
 func (h *history) termsOf(epoch int64, forks map[string]LSN) map[int64]LSN {
 	blocks := map[int64]LSN{epoch: endless}
 	for {
+		// A return continues the term that it resumes, whichever it names as the previous one.
+		if r := h.provenReturn(epoch, forks); r != nil {
+			blocks[r.resumed] = lower(blocks[epoch], r.firstLog.FirstLSN.Block())
+			epoch = r.resumed
+			continue
+		}
+
 		t := h.terms[epoch]
 		if t == nil || t.previous <= 0 || t.previous >= epoch {
 			return blocks
@@ -271,6 +290,11 @@ func Cuts(a Archive) []LSN {
 	for _, t := range h.terms {
 		for _, s := range t.starts {
 			cuts = append(cuts, LSN{s.lsn.file, s.lsn.Block().offset + slots - 1})
+		}
+	}
+	for _, r := range h.returns {
+		if r.firstLog != nil {
+			cuts = append(cuts, r.firstLog.FirstLSN)
 		}
 	}
 	slices.SortFunc(cuts, LSN.Compare)

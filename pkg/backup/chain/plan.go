@@ -24,7 +24,8 @@ type Restore struct {
 	Until time.Time `json:"until"`
 	// Newer is set for the latest moment if newer backups exist that cannot be restored: it is the reach of the newest.
 	Newer time.Time `json:"newer,omitzero"`
-	// Loss is set if the moment lies in the seconds that a forced failover can have lost.
+	// Loss is set if the moment lies in the time whose commits a forced failover can have lost, and no later one has
+	// brought them back.
 	Loss *Loss `json:"loss,omitempty"`
 	// UnprovenAfter is set if the requested moment is the finish of a backup that is restored whole, and no log backup
 	// shows what was committed until then. It is the start of that backup: the restore can lack later commits.
@@ -37,7 +38,7 @@ type Restore struct {
 type Loss struct {
 	From  time.Time `json:"from"`
 	Until time.Time `json:"until"`
-	// Abandoned is true if the restore has these commits, and false if it follows the database that survived.
+	// Abandoned is true if the restore has these commits, and false if it can lack them.
 	Abandoned bool `json:"abandoned,omitempty"`
 }
 
@@ -86,7 +87,7 @@ func (h *history) plan(database string, at time.Time) (Restore, error) {
 	}
 
 	out.Loss = h.loss(r.head, out.Until)
-	out.Notes = notes(out, database, at)
+	out.Notes = notes(out, database, at, h.failoverNotes(r.head, out.Until))
 	return out, nil
 }
 
@@ -113,11 +114,12 @@ func later(a, b time.Time) time.Time {
 	return a
 }
 
-// loss finds the forced failovers that can have lost what a head's database committed at a time.
-func (h *history) loss(head *Set, at time.Time) (loss *Loss) {
+// lossOfTails finds the forced failovers that can have lost what a head's database committed at a time, because it had
+// not reached the next primary.
+func (h *history) lossOfTails(head *Set, at time.Time) (loss *Loss) {
 	for _, epoch := range h.epochs {
 		t := h.terms[epoch]
-		if !t.forced || !t.since.After(at) {
+		if !t.forced || !t.since.After(at) || h.returnSettles(epoch, head, at) {
 			continue
 		}
 		for _, s := range t.starts {
@@ -133,7 +135,8 @@ func (h *history) loss(head *Set, at time.Time) (loss *Loss) {
 				from = h.terms[head.Epoch].since // no backup of the surviving line is older, but the fork shows that the head is not on it
 			}
 			if !from.IsZero() && at.After(from) {
-				loss = loss.with(Loss{From: from, Until: t.since, Abandoned: head.Epoch < epoch && !h.on(l, head)})
+				hasTail := head.Epoch < epoch || h.bypasses(head, epoch)
+				loss = loss.with(Loss{From: from, Until: t.since, Abandoned: hasTail && !h.on(l, head)})
 			}
 		}
 	}
@@ -185,7 +188,7 @@ func (l *line) survived(epoch int64, began start, database string) time.Time {
 	return at
 }
 
-func notes(r Restore, database string, at time.Time) (out []string) {
+func notes(r Restore, database string, at time.Time, ofFailovers []string) (out []string) {
 	if r.Until.Before(at) {
 		out = append(out, fmt.Sprintf("%s is restorable to %s only (SIMPLE recovery)", database, humanize.Exact(r.Until)))
 	}
@@ -198,14 +201,7 @@ func notes(r Restore, database string, at time.Time) (out []string) {
 		out = append(out, fmt.Sprintf("the backups of %s after %s, until %s, cannot be restored: a backup that they need is missing",
 			database, humanize.Exact(r.Until), humanize.Exact(r.Newer)))
 	}
-	if l := r.Loss; l != nil {
-		result := "follows the database that survived, which may lack them"
-		if l.Abandoned {
-			result = "follows the abandoned branch, which has them"
-		}
-		out = append(out, fmt.Sprintf("a forced failover may have lost commits between %s and %s (%s); this restore %s",
-			humanize.Exact(l.From), humanize.Exact(l.Until), humanize.Age(l.Until.Sub(l.From)), result))
-	}
+	out = append(out, ofFailovers...)
 	for _, step := range slices.Backward(r.Steps) {
 		if s := step.Set; s.Database != database {
 			return append(out, fmt.Sprintf("this database still had the name %s at %s", s.Database, humanize.Exact(s.Reach())))

@@ -38,12 +38,7 @@ type route struct {
 func (h *history) exactly(database string, at time.Time) (route, Reason) {
 	g := goal{database: database, at: at, epoch: h.epochAt(at)}
 	why := TooLate
-	var tried []branch
-	for _, head := range h.sets {
-		if !g.isHead(head) || slices.Contains(tried, branchOf(head)) {
-			continue
-		}
-		tried = append(tried, branchOf(head))
+	for _, head := range h.heads(g) {
 		r, reason := h.walk(h.line(branchOf(head)), g)
 		if reason == "" {
 			return r, ""
@@ -62,10 +57,41 @@ func (h *history) exactly(database string, at time.Time) (route, Reason) {
 	return route{}, why
 }
 
-// newest finds the newest set of a database that can be restored.
+// heads returns the first head of each branch that can lead to a goal, the best first.
+func (h *history) heads(g goal) []*Set {
+	var heads, outdone []*Set
+	var seen []branch
+	for _, s := range h.sets {
+		if !g.isHead(s) || slices.Contains(seen, branchOf(s)) {
+			continue
+		}
+		seen = append(seen, branchOf(s))
+
+		switch {
+		case h.skipsMoment(s, g.at):
+		case h.isOutdone(s, g.epoch):
+			outdone = append(outdone, s)
+		default:
+			heads = append(heads, s)
+		}
+	}
+
+	return append(heads, outdone...)
+}
+
+// newest finds the newest set of a database that can be restored. It takes one that a return has abandoned only if
+// nothing of the live history can be restored.
 func (h *history) newest(database string) (route, bool) {
+	if r, ok := h.newestExcept(database, h.isLeftByReturn); ok || len(h.returns) == 0 {
+		return r, ok
+	}
+
+	return h.newestExcept(database, func(s *Set) bool { return !h.isLeftByReturn(s) })
+}
+
+func (h *history) newestExcept(database string, skip func(*Set) bool) (route, bool) {
 	for _, s := range slices.Backward(h.sets) {
-		if s.Database != database || h.deposed(s) || h.quiet[s] {
+		if s.Database != database || h.deposed(s) || h.quiet[s] || skip(s) {
 			continue
 		}
 		if s.Kind != Log {

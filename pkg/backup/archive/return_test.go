@@ -1,0 +1,87 @@
+package archive_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
+)
+
+// withReturn fills an archive in which A is the primary until hour 4, B until hour 40, and then A again, with the copy
+// that it had. B takes more log backups than a plan looks ahead at first.
+func withReturn(t *testing.T) fixture {
+	t.Helper()
+	f := empty(t)
+
+	var term chain.Term
+	begin := func(next chain.Term, fork string, block uint32) {
+		term = next
+		term.Databases = []chain.TermDatabase{
+			{Database: "orders", Family: "a", Fork: fork, StartLSN: chain.NewLSN(1, block, 1)},
+		}
+		check(f.PutTerm(t.Context(), term))
+	}
+	put := func(id string, at int, first, last uint32, leavesFirstFork bool) {
+		began := term.Databases[0]
+		s := set(id, "orders", "a", at, first, last)
+		s.Epoch, s.PreviousEpoch, s.Replica = term.Epoch, term.PreviousEpoch, term.Replica
+		s.TermSince, s.TermForced, s.TermStartLSN = term.Since, term.Forced, began.StartLSN
+		s.FirstFork, s.LastFork = began.Fork, began.Fork
+		if leavesFirstFork {
+			s.FirstFork, s.ForkPointLSN = "a", began.StartLSN
+		}
+		f.put(s)
+	}
+
+	begin(chain.Term{Epoch: 1, Replica: "A", Since: hour(-1)}, "a", 1)
+	put("f1", 0, 1, 1, false)
+	put("la", 1, 1, 2, false)
+
+	begin(chain.Term{Epoch: 2, PreviousEpoch: 1, Replica: "B", Since: hour(4), Forced: true}, "b", 3)
+	put("lb", 5, 2, 5, true)
+	for block := uint32(5); block < 30; block++ {
+		put(fmt.Sprint("lb", block), int(block)+1, block, block+1, false)
+	}
+
+	begin(chain.Term{Epoch: 3, Replica: "A", Since: hour(40), Forced: true}, "c", 6)
+	put("lc1", 41, 2, 7, true)
+	put("f2", 42, 8, 8, false)
+	put("lc2", 43, 7, 9, false)
+
+	return f
+}
+
+func TestPlan_SeesAReturnFromEveryMoment(t *testing.T) {
+	t.Parallel()
+	f := withReturn(t)
+
+	for _, c := range []struct {
+		name        string
+		at          time.Time
+		steps, note string
+	}{
+		{name: "in the tail of A", at: hour(3), steps: "f1 la lc1"},
+		{name: "while B was the primary", at: hour(6), steps: "f1 la lb lb5", note: "follows the abandoned branch"},
+		{name: "after the return", at: hour(43), steps: "f2 lc2", note: "follows the history that it returned to"},
+		{name: "latest", steps: "f2 lc2", note: "follows the history that it returned to"},
+	} {
+		plan := must(f.plan("orders", c.at))
+		notes := strings.Join(plan.Notes, "|")
+
+		expect(t, c.name+": steps", ids(plan.Restore), c.steps)
+		expect(t, c.name+": has a note", notes != "", c.note != "")
+		expect(t, c.name+": the right one in "+notes, strings.Contains(notes, c.note), true)
+	}
+}
+
+func TestSpan_BeginsAfterWhatAnAbandonedPrimaryDidNotBackUp(t *testing.T) {
+	t.Parallel()
+
+	span := must(withReturn(t).Span(t.Context(), archive.Database{Name: "orders", Family: "a"}, nil))
+
+	expect(t, "from", span.From, hour(40))
+	expect(t, "until", span.Until, hour(43))
+}
