@@ -34,10 +34,11 @@ func (o *Options) plan(ctx context.Context) *change.Plan {
 		if r.Name == g.Status.PrimaryReplica || o.To != "" && r.Name != o.To {
 			continue
 		}
-		if r.Ready {
-			p.Add("checks", "%s has every commit and can be promoted", r.Name)
-		} else {
+		switch {
+		case !r.Ready:
 			p.Add("checks", "%s cannot take over without data loss: %s", r.Name, r.Refusal)
+		case o.maxLoss == 0: // In a forced failover, only the line about the loss says what the target has.
+			p.Add("checks", "%s has every commit and can be promoted", r.Name)
 		}
 	}
 	if o.Direct {
@@ -66,7 +67,11 @@ func (o *Options) plan(ctx context.Context) *change.Plan {
 	if why := o.secondWriter(g); why != "" {
 		p.Add("risk", "%s", why)
 	}
-	p.Add("after", "the other replicas are suspended and cannot take over until they are resumed or reseeded")
+	after := "the other replicas are suspended and cannot take over until they are resumed or reseeded"
+	if o.canSwitchOver(g) {
+		after = "if it is forced, " + after
+	}
+	p.Add("after", "%s", after)
 	o.addUpgrade(p)
 	if o.To != g.Status.PrimaryReplica {
 		o.AddLeftBehind(p)
@@ -86,6 +91,10 @@ func (o *Options) lossText(g *api.SQLServerAvailabilityGroup) string {
 	if o.maxLoss > 0 {
 		known = fmt.Sprintf("up to %ds of acknowledged commits; refused if it may be more", o.maxLoss)
 	}
+	if o.canSwitchOver(g) {
+		return fmt.Sprintf("none if %s is still synchronized, because the operator then switches over; otherwise %s",
+			o.To, known)
+	}
 	if g.Status.PrimaryReplica == "" {
 		since := ""
 		if c := meta.FindStatusCondition(g.Status.Conditions, api.ConditionAvailable); c != nil && c.Status != metav1.ConditionTrue {
@@ -103,6 +112,17 @@ func (o *Options) lossText(g *api.SQLServerAvailabilityGroup) string {
 		known += "; on " + o.To + " " + strings.Join(databases, ", ")
 	}
 	return known
+}
+
+// canSwitchOver reports whether the status shows a primary that responds, and a target that can take over from it.
+// The operator then forces nothing, also if the request allows that.
+func (o *Options) canSwitchOver(g *api.SQLServerAvailabilityGroup) bool {
+	primary := change.StatusOf(g, g.Status.PrimaryReplica)
+	if primary == nil || !primary.Reachable {
+		return false
+	}
+
+	return slices.ContainsFunc(candidates(g, o.To), func(c change.Candidate) bool { return c.Name == o.To && c.Ready })
 }
 
 // secondWriter warns of a primary that may be cut off together with other replicas: it would keep
