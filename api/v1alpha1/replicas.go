@@ -61,6 +61,8 @@ type ScaleDownConsent struct {
 	Generation int64     `json:"generation"`
 	// By is who confirmed it.
 	By string `json:"by,omitempty"`
+	// AllowDataLoss is the consent to lose the files of databases that these replicas have outside their volumes.
+	AllowDataLoss bool `json:"allowDataLoss,omitempty"`
 }
 
 // ScaleDownConsent returns the confirmation in the annotation. It is zero if there is none, or if it is unreadable, belongs
@@ -132,6 +134,24 @@ func (g *SQLServerAvailabilityGroup) Leaves(ordinal int) bool {
 	if g.Spec.ScaleDown == ScaleDownAllowed {
 		return true
 	}
-	c := g.ScaleDownConsent()
-	return ordinal >= c.Replicas && !slices.ContainsFunc(known[ordinal:], func(k KnownReplica) bool { return k.Generation >= c.Generation })
+	return g.ScaleDownConsent().covers(known, ordinal)
+}
+
+// MayLoseFiles reports whether the replica with this ordinal is to be removed, and a person has given up the files that
+// it has outside its volumes. spec.scaleDown does not do that.
+func (g *SQLServerAvailabilityGroup) MayLoseFiles(ordinal int) bool {
+	if !g.Leaves(ordinal) {
+		return false
+	}
+
+	consent := g.ScaleDownConsent()
+
+	return consent.AllowDataLoss && consent.covers(g.KnownReplicas(), ordinal)
+}
+
+// covers reports whether the confirmation is for the replica with this ordinal, and for all higher ones.
+func (c ScaleDownConsent) covers(known []KnownReplica, ordinal int) bool {
+	listedSince := func(k KnownReplica) bool { return k.Generation >= c.Generation }
+
+	return ordinal >= c.Replicas && !slices.ContainsFunc(known[ordinal:], listedSince)
 }

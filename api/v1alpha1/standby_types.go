@@ -49,8 +49,10 @@ type CutoverRequest struct {
 	Closure string `json:"closure,omitempty"`
 	// Hold only catches up, and opens nothing.
 	Hold bool `json:"hold,omitempty"`
-	// Without names databases that are given up.
+	// Without names databases that are given up. With Closure, it must name each one that the standby does not get.
 	Without []string `json:"without,omitempty"`
+	// WithoutUnlisted gives up the databases that spec.restoreFrom.databases does not list.
+	WithoutUnlisted bool `json:"withoutUnlisted,omitempty"`
 }
 
 // Following reports whether a server is a standby whose cutover has not begun.

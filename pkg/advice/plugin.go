@@ -64,6 +64,16 @@ func (s Server) Logs() string { return s.command("logs") }
 // Resume ends a pause.
 func (s Server) Resume() string { return s.command("resume") }
 
+// CutOverWithout opens a standby as planned, and gives up some databases. The user fills in the source's context.
+func (s Server) CutOverWithout(databases []string) string {
+	args := []string{"--source-context", "CONTEXT"}
+	for _, database := range databases {
+		args = append(args, "--without", word(database))
+	}
+
+	return s.command("cutover", args...)
+}
+
 // Reopen opens a server that was closed for a cutover.
 func (s Server) Reopen() string { return s.command("reopen") }
 

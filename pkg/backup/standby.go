@@ -12,6 +12,8 @@ type Cutover struct {
 	// Hold only catches up. Without names databases that are given up.
 	Hold    bool     `json:"hold,omitempty"`
 	Without []string `json:"without,omitempty"`
+	// WithoutUnlisted gives up those that [Recovery.Databases] does not list.
+	WithoutUnlisted bool `json:"withoutUnlisted,omitempty"`
 }
 
 // StandbyState says how well a standby follows its source.
@@ -36,6 +38,9 @@ type StandbyReport struct {
 	// Request is the ID of the [Cutover], and Waiting what that waits for.
 	Request string `json:"request,omitempty"`
 	Waiting string `json:"waiting,omitempty"`
+	// NeedsConsent is true if the cutover would leave databases behind that it has not given up. Request is then empty,
+	// because a plugin closes the source as soon as it sees its ID there.
+	NeedsConsent bool `json:"needsConsent,omitempty"`
 	// Opened is true once the cutover cannot be undone. Closure is then that of the request.
 	Opened  bool   `json:"opened,omitempty"`
 	Closure string `json:"closure,omitempty"`

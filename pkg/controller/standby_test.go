@@ -61,6 +61,17 @@ func TestAStandbyOpensOnlyForItsOwnCutover_AndCanThenBeClosed(t *testing.T) {
 	if got := l.tasks["shop-0 restore"].Cutover; !reflect.DeepEqual(got, &backup.Cutover{ID: "own", Closure: "c", Hold: true, Without: []string{"x"}}) {
 		t.Errorf("the task has %+v", got)
 	}
+
+	q.Cutover.WithoutUnlisted = true
+	l.annotate(v1alpha1.AnnotationRequest, q.String())
+	report.Standby.NeedsConsent = true
+	report.Standby.Waiting = "hr would stay behind"
+	l.expect(false, v1alpha1.ReasonServerRestoreBlocked, "hr would stay behind")
+	if got := l.tasks["shop-0 restore"].Cutover; !got.WithoutUnlisted {
+		t.Errorf("the task lacks the consent: %+v", got)
+	}
+
+	report.Standby.NeedsConsent = false
 	report.Stage, report.Standby.Opened = backup.RecoveryDone, true
 	l.reports["shop-0 restore"] = report
 	l.expect(true, v1alpha1.ReasonServerRestored)

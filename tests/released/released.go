@@ -31,6 +31,7 @@ var Areas = []string{
 	"managers", "login.json", "login secrets", "memory.json", "metrics", "objects.json", "reasons", "resources", "restores", "scripts", "second install", "server metrics", "settings", "stored", "volume claims",
 	"archive records", "backup list", "database import", "log volume", "problems", "login passwords", "password marks", "max-server-memory", "recovery", "restore", "settings.json", "spool", "uploads",
 	"conditions", "declared databases", "probes", "restart", "restart requests", "import of newer files", "running work",
+	"cutover requests", "scale-down",
 	"restore tests", "help",
 	"active directory", "autoscalers", "avoided nodes", "encryption", "journals", "mounts", "named backups",
 	"storage classes", "test accounts", "windows logins",

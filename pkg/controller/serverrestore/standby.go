@@ -20,7 +20,10 @@ func (p pass) cutover() *backup.Cutover {
 		q.Cutover.Closure == "" && !q.AllowDataLoss {
 		return nil
 	}
-	return &backup.Cutover{ID: q.ID, Closure: q.Cutover.Closure, AllowDataLoss: q.AllowDataLoss, Hold: q.Cutover.Hold, Without: q.Cutover.Without}
+	return &backup.Cutover{
+		ID: q.ID, Closure: q.Cutover.Closure, AllowDataLoss: q.AllowDataLoss, Hold: q.Cutover.Hold,
+		Without: q.Cutover.Without, WithoutUnlisted: q.Cutover.WithoutUnlisted,
+	}
 }
 
 func standbyStatus(r *backup.StandbyReport) *v1alpha1.StandbyStatus {
@@ -38,6 +41,8 @@ func (p pass) standing(r backup.RecoveryReport) *v1alpha1.ServerRestoreStatus {
 	switch {
 	case s.Opened:
 		return p.blocked(v1alpha1.ReasonCuttingOver, cmp.Or(r.Step, "opening "+humanize.Count(p.status.TotalDatabases, "database")))
+	case s.NeedsConsent:
+		return p.blocked(v1alpha1.ReasonServerRestoreBlocked, humanize.Shorten(s.Waiting, mostText))
 	case r.Step != "":
 		return working(p.status, r.Step)
 	case s.State == backup.StandbyBehind:

@@ -52,6 +52,9 @@ func (r *Recoverer) cutOver() error {
 		return nil
 	}
 	rec := r.record.Load()
+	if len(r.follower.leftBehind(rec)) > 0 {
+		return nil
+	}
 	if c.waiting = r.follower.awaited(rec); c.waiting != "" || c.request.Hold {
 		return nil
 	}

@@ -52,6 +52,8 @@ type follower struct {
 	// newest is the key of the newest set at that survey, and closing is from that set.
 	newest  string
 	closing *serverset.Closing
+	// sourceDatabases names the user databases in that set.
+	sourceDatabases []string
 	// certificates has the thumbprints that the survey has looked for in all sets.
 	certificates []string
 	// standings and failedAt are by the name of a database.
@@ -164,6 +166,7 @@ func (r *Recoverer) survey(ctx context.Context, t ag.RecoverTask) error {
 	}
 	f.newest, f.closing, f.surveyed = newest.Key, o.Closing, r.now()
 	f.certificates = wanted
+	f.sourceDatabases = userDatabasesOf(o.Set)
 	return nil
 }
 

@@ -90,7 +90,10 @@ func (r *Recoverer) describeStandby(rec *record, report *backup.RecoveryReport) 
 	if report.Standby = s; s.Opened {
 		return
 	}
-	if q := f.cutover.request; q != nil {
+	if left := f.leftBehind(rec); len(left) > 0 {
+		s.NeedsConsent = true
+		s.Waiting = r.askForConsent(left)
+	} else if q := f.cutover.request; q != nil {
 		s.Request, s.Waiting = q.ID, f.cutover.waiting
 	}
 	report.Until = f.until(rec)

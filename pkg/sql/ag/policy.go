@@ -88,6 +88,8 @@ type ReplicaPolicy struct {
 	URL string `json:"url,omitempty"`
 	// Leaves: it is to be removed from the group. Until it is out, it counts for safety like any other.
 	Leaves bool `json:"leaves,omitempty"`
+	// MayLoseFiles is true if a person has accepted that its removal loses the files outside its volumes.
+	MayLoseFiles bool `json:"mayLoseFiles,omitempty"`
 }
 
 // Timing of the write lease (docs/internals/failover.md): renew interval, call time-out, A, q, L, m.

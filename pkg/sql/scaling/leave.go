@@ -168,6 +168,9 @@ func (g Group) hold(r *ag.Replica) Removal {
 		return blocked("it has database %s, which is not in the group. Add that database to the group, drop it, or list it in spec.ignoredDatabases "+
 			"to leave it on the volume: %s", database, g.Policy.Commands().Status())
 	}
+	if g.losesFilesWithoutConsent(r) {
+		return g.awaitConsentForFiles(r)
+	}
 	if why, stuck := g.Memory.Certificates.LastCopy(r.Name, g.Snapshot.KeepsKeys(g.Policy)); why != "" {
 		return Removal{Blocked: stuck, Text: why + ". If you do not need that certificate, drop it there. If the replica is down, run: " + g.Policy.Commands().Reinit(r.Name)}
 	}
@@ -178,15 +181,21 @@ func (g Group) hold(r *ag.Replica) Removal {
 	return Removal{}
 }
 
-// outside returns a database that only this replica has, or "". A copy that is RESTORING has no data of its own.
+// outside returns a database that only this replica has and that is not ignored, or "".
 func (g Group) outside(r *ag.Replica) string {
 	for _, d := range r.Local.UserDatabases {
-		ofGroup := slices.ContainsFunc(g.Primary.Local.Databases, func(own ag.Database) bool { return own.Name == d.Name })
-		if !d.Grouped && d.State != ag.DatabaseRestoring && !ofGroup && !objectsync.Ignored(g.Policy.IgnoredDatabases, d.Name) {
+		if g.isOnlyCopy(d) && !objectsync.Ignored(g.Policy.IgnoredDatabases, d.Name) {
 			return d.Name
 		}
 	}
 	return ""
+}
+
+// isOnlyCopy reports whether the group lacks a replica's database. A copy that is RESTORING has no data of its own.
+func (g Group) isOnlyCopy(d ag.UserDatabase) bool {
+	ofGroup := slices.ContainsFunc(g.Primary.Local.Databases, func(own ag.Database) bool { return own.Name == d.Name })
+
+	return !d.Grouped && d.State != ag.DatabaseRestoring && !ofGroup
 }
 
 // unsettled returns why the configuration must not change now. Every synchronous replica that stays must be synchronized,

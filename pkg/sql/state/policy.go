@@ -67,7 +67,7 @@ func Policy(g *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, error) {
 			Name: name, Ordinal: i, Mode: Mode(r.AvailabilityMode),
 			Auto:     r.FailoverMode != v1alpha1.FailoverManual,
 			Readable: r.ReadableSecondary, Fenced: isFenced[name], FencedWhy: why[name],
-			URL: EndpointURL(g, name), Leaves: g.Leaves(i),
+			URL: EndpointURL(g, name), Leaves: g.Leaves(i), MayLoseFiles: g.MayLoseFiles(i),
 		})
 	}
 	p.Known, p.Generation = known(g), g.Generation

@@ -101,7 +101,8 @@ func (o *options) checkStandby(s backups.Server) error {
 	}
 	all := s.Restore.Databases
 	for _, name := range o.without {
-		if len(all) == int(s.Restore.TotalDatabases) && !slices.ContainsFunc(all, func(d api.RestoredDatabase) bool { return d.Name == name }) {
+		// A planned cutover also gives up databases that only the source has.
+		if o.sourceContext == "" && lacks(s, name) {
 			return exit.Errorf(exit.NotFound, status, "%s has no database %s", o.Name, backups.Printable(name))
 		}
 	}
@@ -112,6 +113,14 @@ func (o *options) checkStandby(s backups.Server) error {
 		}
 	}
 	return nil
+}
+
+// lacks reports whether the status shows that the standby has no such database.
+func lacks(s backups.Server, database string) bool {
+	all := s.Restore.Databases
+	isListed := slices.ContainsFunc(all, func(d api.RestoredDatabase) bool { return d.Name == database })
+
+	return len(all) == int(s.Restore.TotalDatabases) && !isListed
 }
 
 // forced opens the standby with the backups that the store has.

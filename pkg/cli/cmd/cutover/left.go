@@ -11,8 +11,24 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
+// loss is what a planned cutover leaves on the source. The plan names it, and the request carries it as the consent.
+type loss struct {
+	databases []string
+	// unlisted is true if that includes whatever spec.restoreFrom.databases does not name.
+	unlisted bool
+}
+
+// describe returns the items for the plan.
+func (l loss) describe() []string {
+	if len(l.databases) == 0 && l.unlisted {
+		return []string{"the databases that spec.restoreFrom.databases does not name"}
+	}
+
+	return l.databases
+}
+
 // leftBehind returns the databases that are given up, and those of the source's group that the standby does not get.
-func (h *handover) leftBehind(ctx context.Context) []string {
+func (h *handover) leftBehind(ctx context.Context) loss {
 	standby, excluded := backups.Of(&h.Call), backups.Of(h.source).Spec.Backup.ExcludedDatabases
 	names, known := h.groupDatabases(ctx)
 	if !known {
@@ -26,11 +42,11 @@ func (h *handover) leftBehind(ctx context.Context) []string {
 			left = append(left, name)
 		}
 	}
-	if len(left) == 0 && len(chosen) > 0 && !known {
-		return []string{"the databases that spec.restoreFrom.databases does not name"}
-	}
 	slices.Sort(left)
-	return slices.Compact(left)
+
+	needsTypedName := len(left) > 0 || !known
+
+	return loss{databases: slices.Compact(left), unlisted: len(chosen) > 0 && needsTypedName}
 }
 
 // groupDatabases asks the source's primary. Without its answer it returns those of the spec, and for an instance none.

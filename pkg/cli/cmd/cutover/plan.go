@@ -71,8 +71,9 @@ func (o *options) plannedPlan(source *change.Call, left []string) *change.Plan {
 }
 
 func (o *options) addCommon(p *change.Plan, s backups.Server) {
-	if len(o.without) > 0 {
-		p.Add("given up", "%s: dropped from the standby", backups.Printable(serverplan.Some(o.without)))
+	dropped := slices.DeleteFunc(slices.Clone(o.without), func(name string) bool { return lacks(s, name) })
+	if len(dropped) > 0 {
+		p.Add("given up", "%s: dropped from the standby", backups.Printable(serverplan.Some(dropped)))
 		p.Level, p.Word = change.Loss, o.Name
 	}
 	for _, note := range s.Restore.Notes {

@@ -22,6 +22,7 @@ type handover struct {
 	*options
 	source  *change.Call
 	closure api.Closure
+	loss    loss
 	result  *change.Result
 	trail   *change.Trail
 }
@@ -39,7 +40,8 @@ func (o *options) planned(ctx context.Context, r *change.Result) (err error) {
 	if err != nil {
 		return err
 	}
-	p := o.plannedPlan(h.source, h.leftBehind(ctx))
+	h.loss = h.leftBehind(ctx)
+	p := o.plannedPlan(h.source, h.loss.describe())
 	if unsure {
 		p.Add("risk", "not checked in full: whether the source can take its last backups. Its primary does not respond, is starting, or runs an older instance manager")
 	}
@@ -152,6 +154,8 @@ func (h *handover) closeSource(ctx context.Context) error {
 func (h *handover) send(ctx context.Context, hold bool) error {
 	q := h.Seen(ctx, h.request(h.closure.ID, hold))
 	q.ID = change.NewID("cutover")
+	q.Cutover.Without = h.loss.databases
+	q.Cutover.WithoutUnlisted = h.loss.unlisted
 	h.result.Request, h.result.RequestID = q, q.ID
 	return h.Place(ctx, q)
 }

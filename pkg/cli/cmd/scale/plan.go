@@ -78,8 +78,8 @@ func (o *Options) planDown(ctx context.Context) *change.Plan {
 	if primary := g.Status.PrimaryReplica; leaves(primary) {
 		o.AddOutage(ctx, p, slices.DeleteFunc(change.Judge(g, primary).Successors, leaves)...)
 	}
-	// The other replicas have the databases of the group, and a removal waits for all others but the ignored ones.
-	if len(g.Spec.IgnoredDatabases) == 0 || !o.AddLossOfFiles(p, "removal") {
+	o.givesUpFiles = o.mayRemoveOnlyCopy() && o.AddLossOfFiles(p, "removal")
+	if !o.givesUpFiles {
 		p.Add("loss", "none")
 	}
 	o.addRedundancy(p)

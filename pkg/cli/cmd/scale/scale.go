@@ -27,6 +27,9 @@ type Options struct {
 	change.Call
 	Replicas int
 	Async    bool
+
+	// givesUpFiles is true if the plan names the loss of files outside the volumes.
+	givesUpFiles bool
 }
 
 // New is the command.
@@ -81,6 +84,8 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		return exit.Errorf(exit.Refused, "restore the order of spec.replicas first", "cannot scale %s: in its spec, %s", o.Name, why)
 	}
 	switch {
+	case o.Replicas == len(g.Spec.Replicas) && o.needsConsentForFiles():
+		return o.apply(ctx, r, o.planDown(ctx), map[string]any{"replicas": o.Replicas, "removed": o.leaving()})
 	case o.Replicas == len(g.Spec.Replicas) && (o.Replicas == have || g.Leaves(o.Replicas)):
 		return o.already(ctx, r)
 	case o.Replicas > have:
@@ -158,6 +163,7 @@ func (o *Options) apply(ctx context.Context, r *change.Result, p *change.Plan, r
 // produces is known.
 func (o *Options) edit(g *api.SQLServerAvailabilityGroup, by string) error {
 	consent := api.ScaleDownConsent{Replicas: o.Replicas, UID: g.UID, Generation: g.Generation, By: by}
+	consent.AllowDataLoss = o.givesUpFiles
 	removes, preferred := o.Replicas < len(g.Replicas()), o.preferredThatLeave(g)
 	if len(preferred) > 0 || o.Replicas != len(g.Spec.Replicas) {
 		consent.Generation++

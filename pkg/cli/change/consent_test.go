@@ -1,0 +1,95 @@
+package change_test
+
+import (
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+)
+
+func TestForcedFailover_SaysOneThingAboutTheLoss(t *testing.T) {
+	t.Parallel()
+
+	const switchesOver = "none if sales-1 is still synchronized"
+
+	for _, primaryResponds := range []bool{true, false} {
+		group := sales()
+		group.Status.ReplicaStatuses[0].Reachable = primaryResponds
+
+		a := clitest.Start(t)
+		a.Add(t, group)
+		got := quiet(t, a, "failover", "sales", "--to", "sales-1", "--allow-data-loss", "--dry-run")
+
+		text := strings.Join(strings.Fields(got.out), " ")
+		if strings.Contains(text, "has every commit") {
+			t.Errorf("the plan promises every commit: %s", got)
+		}
+		if strings.Contains(text, switchesOver) != primaryResponds {
+			t.Errorf("with a primary that responds %t: %s", primaryResponds, got)
+		}
+	}
+}
+
+func TestCutover_CarriesTheConsentForWhatThePlanHasNamed(t *testing.T) {
+	t.Parallel()
+
+	for name, c := range map[string]struct {
+		excluded, listed []string
+		flags, want      string
+	}{
+		"nothing stays behind": {},
+		"an excluded database": {excluded: []string{"hr"}, want: `,"without":["hr"]`},
+		"a list of databases":  {listed: []string{"idle", "orders"}, want: `,"withoutUnlisted":true`},
+		"named by the standby": {flags: "--without scratch", want: `,"without":["scratch"]`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			s := newSites(api.ClosureHandedOver)
+			s.source.Spec.Backup.ExcludedDatabases = c.excluded
+			s.standby.Spec.RestoreFrom.Databases = c.listed
+
+			args := "cutover sales --source-context test --yes --confirm sales -o json " + c.flags
+			got := quiet(t, s.start(t, ""), strings.Fields(args)...)
+
+			want := `"closure":"closure-1"` + c.want + "}"
+			if !strings.Contains(strings.Join(strings.Fields(got.out), ""), want) {
+				t.Errorf("%s is missing: %s", want, got)
+			}
+		})
+	}
+}
+
+func TestScaleDown_GivesTheConsentThatARemovalWaitsFor(t *testing.T) {
+	t.Parallel()
+
+	group := sales(recordReplicas)
+	group.Generation++
+	group.Spec.Replicas = group.Spec.Replicas[:2]
+	group.Spec.ScaleDown = api.ScaleDownAllowed
+	group.Spec.IgnoredDatabases = []string{"scratch"}
+	group.Status.Conditions = append(group.Status.Conditions, filesOutsideVolumes)
+
+	a := clitest.Start(t)
+	a.Add(t, group)
+
+	var consents atomic.Int32
+	a.React(func(_ string, u *unstructured.Unstructured) {
+		if strings.Contains(u.GetAnnotations()[api.AnnotationScaleDown], `"allowDataLoss":true`) {
+			consents.Add(1)
+		}
+	})
+
+	args := []string{"scale", "sales", "--replicas", "2", "--yes", "--timeout=200ms"}
+	says(t, quiet(t, a, args...), exit.NotConfirmed, "/tmp/a.mdf")
+
+	got := quiet(t, a, append(args, "--confirm=sales")...)
+	if consents.Load() != 1 {
+		t.Errorf("the consent was written %d times: %s", consents.Load(), got)
+	}
+}

@@ -1,0 +1,44 @@
+package scaling
+
+import (
+	"slices"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// maxShownFiles is how many files a message names.
+const maxShownFiles = 5
+
+// losesFilesWithoutConsent reports whether the only copy of a database can end with the replica's pod, and no person
+// has accepted that. The volumes are retained, so only files outside them are lost. A replica whose instance manager
+// does not respond holds nothing up, because it may never return.
+func (g Group) losesFilesWithoutConsent(r *ag.Replica) bool {
+	if r.Manager.Reach != ag.ReachOK || len(r.Manager.StrayFiles) == 0 {
+		return false
+	}
+
+	hasConsent := slices.ContainsFunc(g.Policy.Replicas, func(p ag.ReplicaPolicy) bool {
+		return p.Name == r.Name && p.MayLoseFiles
+	})
+
+	// A server that is stopped cannot tell which databases it has.
+	mayHaveOnlyCopy := !r.Local.Answered() || slices.ContainsFunc(r.Local.UserDatabases, g.isOnlyCopy)
+
+	return mayHaveOnlyCopy && !hasConsent
+}
+
+// awaitConsentForFiles names the files that the removal would lose, and the command that gives them up.
+func (g Group) awaitConsentForFiles(r *ag.Replica) Removal {
+	staying := 0
+	for _, p := range g.Policy.Replicas {
+		if !p.Leaves {
+			staying++
+		}
+	}
+
+	return blocked("it may have a database outside the group, and these files are on no persistent volume, "+
+		"so they are lost with its pod: %s. Move them to /var/opt/mssql/data. "+
+		"To give them up, confirm this with a plugin newer than 0.4.0: %s",
+		humanize.Some(r.Manager.StrayFiles, maxShownFiles), g.Policy.Commands().Scale(staying))
+}

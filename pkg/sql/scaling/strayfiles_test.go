@@ -1,0 +1,62 @@
+package scaling_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/scaling"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/released"
+)
+
+func TestRemoval_LosesFilesOnlyWithAConsent(t *testing.T) {
+	t.Parallel()
+
+	released.CheckSince(t, "0.3.0", "scale-down", func(_ *testing.T, r *released.Release) {
+		r.Broken("any one is the consent to lose files outside the volumes", "it needs allowDataLoss")
+	})
+
+	for name, c := range map[string]struct {
+		change func(*scaling.Group)
+		waits  bool
+	}{
+		"an ignored database": {change: func(*scaling.Group) {}, waits: true},
+		"SQL Server is down":  {change: func(g *scaling.Group) { died(g, 2) }, waits: true},
+		"consent for g-1":     {change: func(g *scaling.Group) { g.Policy.Replicas[1].MayLoseFiles = true }, waits: true},
+		"with the consent":    {change: func(g *scaling.Group) { g.Policy.Replicas[2].MayLoseFiles = true }},
+		"no stray files":      {change: func(g *scaling.Group) { at(g, 2).Manager.StrayFiles = nil }},
+		"only grouped copies": {change: func(g *scaling.Group) { at(g, 2).Local.UserDatabases[0].Grouped = true }},
+		"the replica is gone": {change: func(g *scaling.Group) {
+			died(g, 2)
+			at(g, 2).Manager.Reach = ag.ReachTimeout
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+
+			g := group(3, 2)
+			g.Policy.IgnoredDatabases = []string{"scratch"}
+			at(g, 2).Local.UserDatabases = []ag.UserDatabase{{Name: "scratch", State: ag.DatabaseOnline}}
+			at(g, 2).Manager.StrayFiles = []string{"/tmp/scratch.mdf"}
+			c.change(g)
+
+			next := g.Next()
+			if !c.waits {
+				if next.Step != scaling.MakeAsynchronous {
+					t.Errorf("the removal does not continue: %+v", next)
+				}
+
+				return
+			}
+
+			if !next.Blocked {
+				t.Fatalf("the removal continues: %+v", next)
+			}
+			for _, want := range []string{"/tmp/scratch.mdf", g.Policy.Commands().Scale(2)} {
+				if !strings.Contains(next.Text, want) {
+					t.Errorf("%q is missing in %q", want, next.Text)
+				}
+			}
+		})
+	}
+}
