@@ -23,6 +23,8 @@ func TestAdvice_IsParsedByTheCommandTree(t *testing.T) {
 		"Resize":     {s.Resize("storage", "20Gi")},
 		"Scale":      {s.Scale(3)},
 		"PlainQuery": {s.PlainQuery("", "SELECT 1"), s.PlainQuery("sales-1", "SELECT 1")},
+
+		"CutOverWithout": {s.CutOverWithout([]string{"hr", "old orders"})},
 	}
 	v := reflect.ValueOf(s)
 	for i := range v.NumMethod() {
