@@ -124,6 +124,9 @@ func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (e
 				w.Until = s.Finish
 			}
 		}
+		if w.Until.IsZero() {
+			w.Until = finishOfBackupDuring(h, sets)
+		}
 		if w.Until.IsZero() && b.lostItsBridge(h, sets) {
 			w.Until = time.Now()
 		}
@@ -139,6 +142,19 @@ func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (e
 		excused = append(excused, excuse{w, h.cause})
 	}
 	return append(excused, excuse{doubled, doubledHour})
+}
+
+// finishOfBackupDuring returns the finish of a data backup that ran while other software took a log backup, or the zero
+// time. It reaches into the next log backup, so the primary takes no other to end that hole.
+func finishOfBackupDuring(h hole, sets []chain.Set) time.Time {
+	for _, s := range sets {
+		ranMeanwhile := s.Start.Before(h.at) && s.Finish.After(h.at)
+		if h.cause == foreignLog && s.Database == h.database && s.Kind != chain.Log && ranMeanwhile {
+			return s.Finish
+		}
+	}
+
+	return time.Time{}
 }
 
 // lostItsBridge reports whether the full backup that had ended a hole of a forced failover was deleted, so recently that the
