@@ -52,13 +52,13 @@ linters:
       rules:
         vocabulary:
           files: ["**/pkg/sql/ag/*.go", "!$test"]
-          allow: [$gostd, github.com/kubectl-mssql/kubectl-mssql/pkg/advice, github.com/kubectl-mssql/kubectl-mssql/pkg/humanize, github.com/kubectl-mssql/kubectl-mssql/pkg/backup$]
+          allow: [$gostd, github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice, github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize, github.com/kubectl-mssql/kubectl-mssql/pkg/backup$]
         pure:
           files: ["**/pkg/sql/repair/*.go", "**/pkg/sql/rotation/*.go", "**/pkg/sql/lease/*.go", "**/pkg/sql/tsql/*.go", "**/pkg/sql/objectsync/*.go", "!$test"]
-          allow: [$gostd, github.com/kubectl-mssql/kubectl-mssql/pkg/advice, github.com/kubectl-mssql/kubectl-mssql/pkg/humanize, github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag]
+          allow: [$gostd, github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice, github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize, github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag]
         decision:
           files: ["**/pkg/sql/decide/*.go", "!$test"]
-          allow: [$gostd, github.com/kubectl-mssql/kubectl-mssql/pkg/advice, github.com/kubectl-mssql/kubectl-mssql/pkg/humanize, github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag, github.com/kubectl-mssql/kubectl-mssql/pkg/sql/repair, github.com/kubectl-mssql/kubectl-mssql/pkg/sql/scaling]
+          allow: [$gostd, github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice, github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize, github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag, github.com/kubectl-mssql/kubectl-mssql/pkg/sql/repair, github.com/kubectl-mssql/kubectl-mssql/pkg/sql/scaling]
         choices:
           files: ["**/pkg/controller/events/*.go", "**/pkg/controller/ignoredsettings/*.go", "**/pkg/controller/readers/*.go", "**/pkg/controller/scope/*.go", "**/pkg/controller/status/*.go", "**/pkg/controller/workload/*.go", "!$test"]
           deny:

@@ -10,9 +10,9 @@ import (
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 	ctrl "sigs.k8s.io/controller-runtime"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/profiling"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/timerslack"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/profiling"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/timerslack"
 )
 
 // NewCommand returns the command `controller`, which the operator's Deployment runs. It is hidden from the plugin's help.

@@ -1,6 +1,6 @@
 package controller
 
-import "github.com/kubectl-mssql/kubectl-mssql/pkg/cgroup"
+import "github.com/kubectl-mssql/kubectl-mssql/pkg/util/cgroup"
 
 // limitMemory makes Go collect garbage sooner as the process nears two thirds of its container's limit. The rest is for the
 // program's code and for socket buffers, which Go does not count. A limit in GOMEMLIMIT stays.

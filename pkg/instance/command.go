@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/cloud"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/transfer"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/profiling"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/profiling"
 )
 
 // NewCommand returns the command `instance`, which is for containers and hidden from the plugin's help. Its errors may carry

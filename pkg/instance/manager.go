@@ -8,7 +8,6 @@ import (
 	"os"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/transfer"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/authority"
@@ -42,6 +41,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/uploads"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/usage"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 )

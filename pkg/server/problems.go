@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/directory"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/directory"
 )
 
 // Problem is something in the status of a server that needs attention. Every screen shows all of them.

@@ -16,7 +16,7 @@ import (
 
 	_ "github.com/microsoft/go-mssqldb" // the driver of the string for Go
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/connstr"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/connstr"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/applications"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/clients"
 )

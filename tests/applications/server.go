@@ -1,4 +1,4 @@
-// Package applications connects to a simulated server as applications do: with the strings of pkg/connstr as they are
+// Package applications connects to a simulated server as applications do: with the strings of pkg/util/connstr as they are
 // printed, and the drivers that applications use. Each driver parses the string itself and checks the server's certificate.
 package applications
 
@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/connstr"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/certs"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/connstr"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 

@@ -16,7 +16,7 @@ func TestSuggestedCommands_AreBuiltInOnePackage(t *testing.T) {
 		}
 		for i, line := range strings.Split(text, "\n") {
 			if code, _, _ := strings.Cut(line, "// "); strings.Contains(code, "kubectl ") {
-				t.Errorf("%s:%d spells a command: use a builder of pkg/advice", path, i+1)
+				t.Errorf("%s:%d spells a command: use a builder of pkg/messages/advice", path, i+1)
 			}
 		}
 	})

@@ -85,7 +85,7 @@ func TestUsersDatabases_AreEnteredThroughTheConfinementOnly(t *testing.T) {
 			return err
 		}
 		pkg := path.Dir(strings.TrimPrefix(filepath.ToSlash(file), "../../"))
-		if strings.HasPrefix(pkg, "pkg/cli") || pkg == "pkg/reasons" {
+		if strings.HasPrefix(pkg, "pkg/cli") || pkg == "pkg/messages/reasons" {
 			return nil // they send, or print, what people run with their own rights
 		}
 		parsed, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.SkipObjectResolution)

@@ -13,7 +13,7 @@ import (
 	"testing"
 )
 
-// otherFormats are the functions and packages below pkg that format a size or a time without pkg/humanize.
+// otherFormats are the functions and packages below pkg that format a size or a time without pkg/util/humanize.
 var otherFormats = []string{
 	// Stored formats, JSON fields, names and T-SQL.
 	"backup/archive.formatTime", "backup/chain.stopAt", "cli/backups.Exact", "cli/backups.parseClock", "cli/cmd/fence.run", "cli/cmd/report.Run",
@@ -124,7 +124,7 @@ func TestSizesAndTimes_AreFormattedInOnePackage(t *testing.T) {
 					}
 					seen[place], seen[folder] = true, true
 					if !slices.Contains(otherFormats, place) && !slices.Contains(otherFormats, folder) {
-						t.Errorf("%s: %s: use pkg/humanize for %s", o.set.Position(n.Pos()), place, types.ExprString(n.(ast.Expr)))
+						t.Errorf("%s: %s: use pkg/util/humanize for %s", o.set.Position(n.Pos()), place, types.ExprString(n.(ast.Expr)))
 					}
 				}
 			}

@@ -65,7 +65,7 @@ var choices = map[string][]string{
 	"pkg/controller/ignoredsettings": {"pkg/controller/desired", "pkg/instance/config", "pkg/sql/ag"},
 	"pkg/controller/images":          {"pkg/controller/workload", "pkg/instance/config", "pkg/sql/ag"},
 	"pkg/controller/readers":         {"pkg/controller/workload", "pkg/sql/ag"},
-	"pkg/controller/workload":        {"pkg/jsonmerge"},
+	"pkg/controller/workload":        {"pkg/util/jsonmerge"},
 }
 
 // mayChoose tells whether a choice may import a package: it has no client.
@@ -88,9 +88,9 @@ func TestImports_FollowTheLayers(t *testing.T) {
 		for _, imp := range p.Imports {
 			own, isOwn := strings.CutPrefix(imp, module)
 			switch {
-			case own == "pkg/advice", own == "pkg/humanize":
+			case own == "pkg/messages/advice", own == "pkg/util/humanize":
 			case name == "pkg/sql/ag" && own == "pkg/backup":
-			case slices.Contains([]string{"pkg/advice", "pkg/humanize", "pkg/sql/ag", "pkg/backup", "pkg/backup/chain", "pkg/jsonmerge"}, name) && !isStd(imp):
+			case slices.Contains([]string{"pkg/messages/advice", "pkg/util/humanize", "pkg/sql/ag", "pkg/backup", "pkg/backup/chain", "pkg/util/jsonmerge"}, name) && !isStd(imp):
 				t.Errorf("%s imports %s: it needs the standard library only", name, imp)
 			case name == "pkg/sql/decide" && own == "pkg/sql/repair":
 			case name == "pkg/sql/decide" && own == "pkg/sql/scaling", name == "pkg/sql/scaling" && own == "pkg/sql/objectsync":
@@ -173,7 +173,7 @@ func TestPureCore_NeverReadsAClock(t *testing.T) {
 	t.Parallel()
 	clock := regexp.MustCompile(`\btime\.(Now|Since|Until|Sleep|After|Tick|NewTimer|NewTicker)\(|math/rand`)
 	goFiles(t, func(path, text string) {
-		for _, pure := range slices.Concat([]string{"pkg/advice", "pkg/humanize", "pkg/sql/ag"}, pureCore, slices.Collect(maps.Keys(choices))) {
+		for _, pure := range slices.Concat([]string{"pkg/messages/advice", "pkg/util/humanize", "pkg/sql/ag"}, pureCore, slices.Collect(maps.Keys(choices))) {
 			if strings.HasPrefix(path, pure+"/") && clock.MatchString(text) {
 				t.Errorf("%s reads a clock or draws a number: %s", path, clock.FindString(text))
 			}

@@ -39,7 +39,7 @@ var (
 	separator = regexp.MustCompile(`^"(\\n|[^a-zA-Z"])*"$`)
 )
 
-// readsWording reports whether a node searches a message, or searches for prose, without a phrase of pkg/advice.
+// readsWording reports whether a node searches a message, or searches for prose, without a phrase of pkg/messages/advice.
 // It knows a message by the name of its variable or field.
 func readsWording(n ast.Node) bool {
 	switch n := n.(type) {
@@ -89,7 +89,7 @@ func TestDecisions_NeverReadTheWordingOfAMessage(t *testing.T) {
 				}
 				seen[place] = true
 				if !slices.Contains(otherSearches, place) {
-					t.Errorf("%s: %s: pass a value or, between processes, use a phrase of pkg/advice", place, types.ExprString(n.(ast.Expr)))
+					t.Errorf("%s: %s: pass a value or, between processes, use a phrase of pkg/messages/advice", place, types.ExprString(n.(ast.Expr)))
 				}
 			}
 		}

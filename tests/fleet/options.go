@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/profiling"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/profiling"
 )
 
 // part is a phase that a run can leave out.

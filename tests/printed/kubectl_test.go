@@ -14,9 +14,9 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/create"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/connection"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/connstr"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/connstr"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/docs"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/printed"

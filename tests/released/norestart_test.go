@@ -12,7 +12,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/directory"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/directory"
 )
 
 // An upgrade of the operator restarts no server: it finds each pod of a release to be made

@@ -12,8 +12,8 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/directory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/directory"
 )
 
 // parse reads manifests.

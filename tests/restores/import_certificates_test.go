@@ -9,11 +9,11 @@ import (
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/upload"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/certfile"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/serverobjects"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/uploads"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/certfile"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/certfiles"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/windows"
 )

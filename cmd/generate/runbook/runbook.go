@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/cmd/generate/toc"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 )
 
 // Markdown is docs/runbooks/README.md.
@@ -19,7 +19,7 @@ What each reason means that a condition, an event, ` + "`status` or `check`" + `
 If clients cannot write, read [Writes are down](../troubleshooting/writes-are-down.md) first.
 The same text without a browser: ` + "`kubectl mssql explain CODE`" + ` (or the reason, its title, or a rule such as R12).
 
-This page is generated from pkg/reasons; ` + "`make golden`" + ` writes it.
+This page is generated from pkg/messages/reasons; ` + "`make golden`" + ` writes it.
 `)
 	titles := []struct {
 		area  reasons.Area

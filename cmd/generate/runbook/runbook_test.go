@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 )
 
 var update = flag.Bool("update", false, "rewrite docs/runbooks/README.md")
@@ -51,6 +51,6 @@ func TestRunbook_IsGenerated(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(string(want), got); diff != "" {
-		t.Errorf("%s is not what pkg/reasons says; make golden writes it\n%s", file, diff)
+		t.Errorf("%s is not what pkg/messages/reasons says; make golden writes it\n%s", file, diff)
 	}
 }

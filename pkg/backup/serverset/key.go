@@ -8,7 +8,7 @@ import (
 
 	"filippo.io/age"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
 const (

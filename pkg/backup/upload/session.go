@@ -8,7 +8,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // Exec runs the receiver in a pod, and returns when that has ended or ctx is done.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // RestoreSeconds estimates the restore of one database, or of all for "", from the speed of the last restore test. It returns nil if

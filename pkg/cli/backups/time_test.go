@@ -7,7 +7,7 @@ import (
 	_ "time/tzdata"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 func berlin(t testing.TB) time.Time {

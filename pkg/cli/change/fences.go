@@ -6,8 +6,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/jsonmerge"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/jsonmerge"
 )
 
 // FindFence returns the fence of a replica, or nil.

@@ -20,7 +20,7 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
 )
@@ -389,7 +389,7 @@ func TestCodes_AreAllExplained(t *testing.T) {
 		}
 		seen++
 		if !slices.ContainsFunc(known, func(e reasons.Entry) bool { return e.Code == code }) {
-			t.Errorf("%s is not in pkg/reasons", code)
+			t.Errorf("%s is not in pkg/messages/reasons", code)
 		}
 	}
 	if seen < 30 {

@@ -1,6 +1,6 @@
 package check
 
-// Codes of the rows. They are part of the interface: pkg/reasons explains each.
+// Codes of the rows. They are part of the interface: pkg/messages/reasons explains each.
 const (
 	CodeUnreachable    = "MSSQL5001"
 	CodeOldKubernetes  = "MSSQL5002"

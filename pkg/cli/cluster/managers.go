@@ -17,8 +17,8 @@ import (
 	"k8s.io/client-go/rest"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // ManagerTimeout limits the request to one instance manager, including the fallback to a port-forward.

@@ -2,7 +2,7 @@ package cluster
 
 import (
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
 // CouldTakeOver reports whether a switchover to the replica is possible now without data loss.

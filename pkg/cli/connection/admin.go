@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
 // adminTimeout bounds one session of an [Admin].

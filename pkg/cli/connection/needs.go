@@ -5,7 +5,7 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/connstr"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/connstr"
 )
 
 // Needs are what an application needs beside its string, one a line: files, environment variables, properties.

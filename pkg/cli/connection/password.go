@@ -11,7 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/passwordflaw"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/passwordflaw"
 )
 
 // CheckPasswordSecret refuses a password with a byte order mark, and warns of other invisible characters. It accepts a

@@ -3,8 +3,8 @@ package status
 import (
 	"fmt"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // Recovery is the progress of a copy that SQL Server recovers, reverts or rolls back.

@@ -2,9 +2,9 @@ package status
 
 import (
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // progress copies the operator's findings and what it is waiting for. It copies nothing if the status cannot be trusted.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/passwordflaw"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/passwordflaw"
 )
 
 // Password asks on the terminal for the password of a login, without showing it. variable is where scripts put it instead.

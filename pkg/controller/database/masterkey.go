@@ -12,12 +12,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/tasks"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/passwordflaw"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/passwordflaw"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
 // keyOutcome is the condition MasterKeyReady, and status.masterKeyChecked if that is True. The zero value removes both.

@@ -5,8 +5,8 @@ import (
 	"strconv"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/connstr"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/connstr"
 )
 
 // bindings is the directory in which applications mount connection Secrets, by the convention of the Service Binding

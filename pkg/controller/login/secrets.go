@@ -16,12 +16,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/connstr"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/passwordflaw"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/connstr"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/passwordflaw"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
 // Keys of the Secret with the password.

@@ -8,10 +8,10 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/lostvolumes"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/placement"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 

@@ -20,7 +20,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/secrets"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
 // loginLimit is the deadline for finding out which password the servers have.

@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/productkey"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/productkey"
 )
 
 // safeSysctls are those that the Pod Security Standards allow. A kubelet rejects a pod with others only after it is scheduled.

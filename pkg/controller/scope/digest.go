@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/certs"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/directory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/directory"
 )
 
 // PodDigest returns the digest that a replica's pod must have; the operator replaces a pod with a different one. The resource

@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/directory"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/directory"
 )
 
 // keytabRecheck is the delay between readings of the user's keytab, which no watch covers.

@@ -20,7 +20,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/leader"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/queues"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/tasks"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 const (

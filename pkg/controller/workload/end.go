@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/jsonmerge"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/jsonmerge"
 )
 
 // reasonStatusUnknown is the reason that the kubelet reports for a container whose state it does not know. It does not prove

@@ -3,7 +3,7 @@ package workload
 import (
 	"strings"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
 // remedies maps the startup errors of SQL Server to advice. Faults of the node are reported by the instance manager, which can

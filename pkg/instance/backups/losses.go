@@ -9,10 +9,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
 // checkEvery is the pause between two checks of the files of a database's newest chain. It leaves three of 15 minutes for the work.

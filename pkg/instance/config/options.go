@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/directory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/directory"
 )
 
 // Options are the paths and addresses of one container; the defaults are those of the pod that the controller makes.

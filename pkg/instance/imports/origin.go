@@ -17,9 +17,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/transfer"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/upload"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/spool"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/uploads"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 const listTimeout = 5 * time.Minute

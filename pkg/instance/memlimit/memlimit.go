@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/cgroup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/cgroup"
 )
 
 // Fit returns the wanted limit in megabytes, lowered to what this container allows. The container can have less memory than

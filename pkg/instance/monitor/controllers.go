@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/directory"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/directory"
 )
 
 // srvResolver is the part of [net.Resolver] that finds domain controllers.

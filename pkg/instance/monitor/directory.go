@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/directory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/directory"
 )
 
 const (

@@ -8,10 +8,10 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/directory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/directory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
 )
 

@@ -10,11 +10,11 @@ import (
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/certfile"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/certfile"
 )
 
 // InstallCertificate carries out an [ag.CertificateTask] in a sysadmin session.

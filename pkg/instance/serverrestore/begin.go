@@ -15,10 +15,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverplan"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/serverobjects"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/spool"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // block returns the error for what a person must correct.

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/directory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/directory"
 )
 
 func TestInstallConf_NamesOnlyAKeytabThatThePodMounts(t *testing.T) {

@@ -13,11 +13,11 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/directory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/memlimit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/directory"
 )
 
 // InstallTLS copies the TDS certificate and key onto the volume with mode 400, and returns their paths. If there is no

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/productkey"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/productkey"
 )
 
 // withProductKey makes the product key the value of MSSQL_PID, if there is one. A Secret that has become unusable must not keep

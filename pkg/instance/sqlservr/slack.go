@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/timerslack"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/timerslack"
 )
 
 // RelaxTimers sets the timer slack of all threads of this process. Processes that the reaper starts keep the slack from before.

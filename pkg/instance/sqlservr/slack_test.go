@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/timerslack"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/timerslack"
 )
 
 func TestRelaxTimers_SparesChildren(t *testing.T) {

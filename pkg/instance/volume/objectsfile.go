@@ -15,9 +15,9 @@ import (
 	"strconv"
 	"sync"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/jsonmerge"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/jsonmerge"
 )
 
 // ObjectsFileName is the file in the state directory that stores Objects. Release 0.1.0 ignores it.

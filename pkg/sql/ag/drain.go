@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
 // DrainSighting is what this process knows of a primary whose node is being drained.

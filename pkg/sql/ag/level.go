@@ -1,6 +1,6 @@
 package ag
 
-import "github.com/kubectl-mssql/kubectl-mssql/pkg/advice"
+import "github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 
 // Level is what an instance manager can do. Pods keep their manager until they restart for
 // another reason, so that managers of many releases run beside one controller: it asks for

@@ -3,7 +3,7 @@ package ag
 import (
 	"testing"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
 func TestOlderManager_NamesItAndTheWayOut(t *testing.T) {

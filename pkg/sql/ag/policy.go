@@ -3,7 +3,7 @@ package ag
 import (
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
 // Key names an availability group.

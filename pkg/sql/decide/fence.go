@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // statusUnknown is a termination that the kubelet inferred and did not see.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/advice"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 const (

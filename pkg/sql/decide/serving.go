@@ -3,8 +3,8 @@ package decide
 import (
 	"slices"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // publishPatience is how long the ONLINE databases of a new primary wait for its other ones. With the passes that record

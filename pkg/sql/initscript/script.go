@@ -9,9 +9,9 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/sqlcmd"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
 const (

@@ -3,8 +3,8 @@ package scaling
 import (
 	"slices"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // maxShownFiles is how many files a message names.

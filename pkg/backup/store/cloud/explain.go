@@ -13,7 +13,7 @@ import (
 	"syscall"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // right is a kind of request, with what a user grants to allow it.

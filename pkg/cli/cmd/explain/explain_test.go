@@ -8,7 +8,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/reasons"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 )
 
 func explain(t *testing.T, args ...string) (string, error) {

@@ -18,7 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/loginimport"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
 const (

@@ -2,7 +2,7 @@ package status
 
 import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // nodes prints the drain and the shared nodes, except those that are listed as problems.

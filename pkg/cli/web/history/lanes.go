@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/web/chart"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // laneHeight is that of a replica's row in pixels, as in page.css. labelsHeight is that of the texts below the rows.

@@ -14,7 +14,7 @@ import (
 	"strings"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/sqlcmd"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
 // ErrChanged means that a file is not what it was at its first reading.

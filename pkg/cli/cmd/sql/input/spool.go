@@ -7,7 +7,7 @@ import (
 	"os"
 	"sync"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/humanize"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // inMemory is the largest stream that needs no temporary file.

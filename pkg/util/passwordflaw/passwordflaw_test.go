@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/passwordflaw"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/passwordflaw"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/savedtext"
 )
 

@@ -7,7 +7,7 @@ import (
 	"io"
 	"regexp"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )
 
 // Form describes a product key, for messages.

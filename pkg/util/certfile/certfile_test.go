@@ -12,7 +12,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/textfile"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/certfiles"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"unicode"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
 func TestQuote_ShowsNoControlCharacterAndKeepsTheName(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/microsoft/go-mssqldb/msdsn"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/connstr"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/connstr"
 )
 
 func printable() string {

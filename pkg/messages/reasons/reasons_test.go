@@ -41,11 +41,11 @@ func TestEveryReasonOfTheCodeHasAnEntry(t *testing.T) {
 	t.Parallel()
 	constant := regexp.MustCompile(`(?m)^\s*Reason\w+\s*=\s*"(\w+)"`)
 	seen := 0
-	files, err := filepath.Glob("../../api/v1alpha1/*.go")
+	files, err := filepath.Glob("../../../api/v1alpha1/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, file := range append(files, "../sql/ag/reason.go") {
+	for _, file := range append(files, "../../sql/ag/reason.go") {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
@@ -53,7 +53,7 @@ func TestEveryReasonOfTheCodeHasAnEntry(t *testing.T) {
 		for _, m := range constant.FindAllStringSubmatch(string(text), -1) {
 			seen++
 			if Code(m[1]) == "" {
-				t.Errorf("%s: the reason %s has no entry in pkg/reasons/table_*.go", file, m[1])
+				t.Errorf("%s: the reason %s has no entry in pkg/messages/reasons/table_*.go", file, m[1])
 			}
 		}
 	}
@@ -123,7 +123,7 @@ func TestAReasonThatNamesTheTaintSaysWhatToDoWithoutANode(t *testing.T) {
 func TestEveryProblemThatTheBackupGuideNamesHasAnEntry(t *testing.T) {
 	t.Parallel()
 
-	guide, err := os.ReadFile("../../docs/tasks/back-up.md")
+	guide, err := os.ReadFile("../../../docs/tasks/back-up.md")
 	if err != nil {
 		t.Fatal(err)
 	}
