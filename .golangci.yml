@@ -60,7 +60,7 @@ linters:
           files: ["**/pkg/sql/decide/*.go", "!$test"]
           allow: [$gostd, github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice, github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize, github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag, github.com/kubectl-mssql/kubectl-mssql/pkg/sql/repair, github.com/kubectl-mssql/kubectl-mssql/pkg/sql/scaling]
         choices:
-          files: ["**/pkg/controller/events/*.go", "**/pkg/controller/ignoredsettings/*.go", "**/pkg/controller/readers/*.go", "**/pkg/controller/scope/*.go", "**/pkg/controller/status/*.go", "**/pkg/controller/workload/*.go", "!$test"]
+          files: ["**/pkg/controller/status/events/*.go", "**/pkg/controller/policy/ignoredsettings/*.go", "**/pkg/controller/policy/readers/*.go", "**/pkg/controller/scope/*.go", "**/pkg/controller/status/*.go", "**/pkg/controller/policy/workload/*.go", "!$test"]
           deny:
             - pkg: k8s.io/client-go
               desc: the reconcilers read and write objects
@@ -94,7 +94,7 @@ linters:
       - path: ^pkg/managerapi/(conn|kept)\.go
         linters: [forbidigo]
       # So do the timers of work queues.
-      - path: ^pkg/controller/queues/
+      - path: ^pkg/controller/infra/queues/
         linters: [forbidigo]
       # Grafana before version 12 reads only the first schema of dashboards.
       - path: ^cmd/generate/grafana/

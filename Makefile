@@ -219,7 +219,7 @@ chart-test: ## The chart with Helm 3 and 4 from conda-forge (or with KUBECTL_MSS
 .PHONY: golden
 golden: ## Rewrite golden files; read the diff
 	$(GOTEST) ./tests/contract -run TestDocument_IsWhatTheResultsSay -args -update
-	$(GOTEST) ./cmd/generate/runbook ./pkg/sql/tsql ./pkg/controller/desired ./pkg/controller/requests ./pkg/cli/cmd/status ./pkg/cli/cmd/check ./tests/cluster -args -update
+	$(GOTEST) ./cmd/generate/runbook ./pkg/sql/tsql ./pkg/controller/desired ./pkg/controller/status/requests ./pkg/cli/cmd/status ./pkg/cli/cmd/check ./tests/cluster -args -update
 	$(GOTEST) ./pkg/sql/decide ./tests/mssqlsim/tsql ./pkg/cli/cmd/report/scenario -run 'TestScenarios|TestCaptured|Script' -args -rewrite
 	git diff --stat
 

@@ -11,7 +11,7 @@ import (
 	testclock "k8s.io/utils/clock/testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/placement"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/placement"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )

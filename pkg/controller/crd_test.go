@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
 )
 
 func object(t *testing.T, text, namespace string) *unstructured.Unstructured {

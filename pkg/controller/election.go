@@ -13,7 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/leader"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/leader"
 )
 
 // leaderLock is the name of the leader election's Lease.

@@ -10,8 +10,8 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/group"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/leader"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/pace"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/leader"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/pace"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/standalone"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"

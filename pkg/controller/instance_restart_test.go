@@ -11,9 +11,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/standalone"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 )
 
 func (a apiServer) instance(t *testing.T, ns, name string) *v1alpha1.SQLServerInstance {

@@ -18,7 +18,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/login"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/secrets"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/secrets"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )

@@ -22,9 +22,9 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/group"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/pace"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/metrics"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/pace"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 

@@ -12,7 +12,7 @@ import (
 	"software.sslmate.com/src/go-pkcs12"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/certs"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired/certs"
 )
 
 func TestClientsFindTheAuthorityInAConfigMapAlsoWhileItIsReplaced(t *testing.T) {

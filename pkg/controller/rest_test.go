@@ -28,7 +28,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/database"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/login"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/secrets"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/secrets"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/standalone"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"

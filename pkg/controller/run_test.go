@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/leader"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/leader"
 )
 
 func TestTheLossOfTheActingControllerIsNoticedBeforeAPrimaryCanBeReplaced(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/namespaces"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/namespaces"
 )
 
 // namespacesAgain is how often the operator checks its rights in the watched namespaces.

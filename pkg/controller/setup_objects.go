@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/database"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/login"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/secrets"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/secrets"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 

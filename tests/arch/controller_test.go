@@ -69,7 +69,7 @@ func TestController_PackagesImportOnlyWhatTheirRowAllows(t *testing.T) {
 // import also catches a client that another package hands over.
 func TestController_StatusAndScopeMakeNoCalls(t *testing.T) {
 	t.Parallel()
-	pure := []string{module + "pkg/server", module + "pkg/server/running", module + "pkg/controller/requests", module + "pkg/controller/scope", module + "pkg/controller/status", module + "pkg/controller/summary"}
+	pure := []string{module + "pkg/server", module + "pkg/server/running", module + "pkg/controller/status/requests", module + "pkg/controller/scope", module + "pkg/controller/status", module + "pkg/controller/status/summary"}
 	forbidden := []string{"context", "net", "os", "database/sql", "k8s.io/client-go", "sigs.k8s.io/controller-runtime"}
 	found := 0
 	for _, p := range packages(t) {

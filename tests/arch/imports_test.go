@@ -60,12 +60,12 @@ var pureCore = []string{"pkg/sql/decide", "pkg/sql/repair", "pkg/sql/rotation", 
 // choices of the operator rest on plain values and on objects that its reconcilers have read; the reconcilers
 // carry them out. Besides the API each imports the packages that are named here.
 var choices = map[string][]string{
-	"pkg/controller/events":          {"pkg/controller/summary", "pkg/sql/ag"},
-	"pkg/controller/summary":         {},
-	"pkg/controller/ignoredsettings": {"pkg/controller/desired", "pkg/instance/config", "pkg/sql/ag"},
-	"pkg/controller/images":          {"pkg/controller/workload", "pkg/instance/config", "pkg/sql/ag"},
-	"pkg/controller/readers":         {"pkg/controller/workload", "pkg/sql/ag"},
-	"pkg/controller/workload":        {"pkg/util/jsonmerge"},
+	"pkg/controller/status/events":          {"pkg/controller/status/summary", "pkg/sql/ag"},
+	"pkg/controller/status/summary":         {},
+	"pkg/controller/policy/ignoredsettings": {"pkg/controller/desired", "pkg/instance/config", "pkg/sql/ag"},
+	"pkg/controller/policy/images":          {"pkg/controller/policy/workload", "pkg/instance/config", "pkg/sql/ag"},
+	"pkg/controller/policy/readers":         {"pkg/controller/policy/workload", "pkg/sql/ag"},
+	"pkg/controller/policy/workload":        {"pkg/util/jsonmerge"},
 }
 
 // mayChoose tells whether a choice may import a package: it has no client.

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/certs"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired/certs"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/programs"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/rsakeys"
 )

@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 )
 
 const moveAfter = 15 * time.Second

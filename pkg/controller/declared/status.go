@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/summary"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/summary"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 

@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/queues"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/queues"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 

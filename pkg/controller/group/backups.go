@@ -1,7 +1,7 @@
 package group
 
 import (
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/backups"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
 )
 

@@ -11,10 +11,10 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/podcheck"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/podcheck"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 )
 
 // newPod returns the pod that the operator would create for a replica now. If node is not empty, the pod is pinned to it.

@@ -8,15 +8,15 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/backups"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/disks"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/encryption"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/lostvolumes"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/nodeloss"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/password"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/backups"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/encryption"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/lostvolumes"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/nodeloss"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/password"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/secrets"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/disks"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/secrets"
 )
 
 // phase is one part of a pass. Its failure does not stop the later phases.

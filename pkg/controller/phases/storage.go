@@ -17,11 +17,11 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/disks"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/events"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/disks"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/events"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 

@@ -20,11 +20,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/leader"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/metrics"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/queues"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/tasks"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/leader"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/metrics"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/queues"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/tasks"
 )
 
 const (

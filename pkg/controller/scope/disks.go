@@ -1,7 +1,7 @@
 package scope
 
 import (
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/disks"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/disks"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 

@@ -3,8 +3,8 @@ package scope
 import (
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/certs"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired/certs"
 )
 
 // Expiries are the dates of the certificates in the Secrets of a resource.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/images"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/images"
 )
 
 func TestServerFor_AnEmptyVolumeGetsThePrimarysVersion(t *testing.T) {

@@ -16,10 +16,10 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/kube"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/leader"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/queues"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/tasks"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/leader"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/queues"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/tasks"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 

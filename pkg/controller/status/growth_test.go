@@ -10,8 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/workload"
 )
 
 func growingClaim(capacity, requested string, conditions ...corev1.PersistentVolumeClaimCondition) *corev1.PersistentVolumeClaim {

@@ -1,0 +1,36 @@
+package kube
+
+import (
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
+)
+
+// specOrAnnotations passes changes of a resource's spec or annotations, and the start of its deletion. It drops status updates,
+// so that the operator's own writes do not trigger a pass.
+func specOrAnnotations() predicate.Predicate {
+	return predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}, deletionStarted())
+}
+
+func deletionStarted() predicate.Predicate {
+	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
+		return (e.ObjectOld.GetDeletionTimestamp() == nil) != (e.ObjectNew.GetDeletionTimestamp() == nil)
+	}}
+}
+
+// nodeHealth passes the creation and deletion of a node, and updates that change its workload.NodeView or start or end a drain.
+func nodeHealth() predicate.Predicate {
+	return predicate.Funcs{
+		CreateFunc: func(event.CreateEvent) bool { return true },
+		DeleteFunc: func(event.DeleteEvent) bool { return true },
+		UpdateFunc: func(e event.UpdateEvent) bool {
+			before, ok1 := e.ObjectOld.(*corev1.Node)
+			after, ok2 := e.ObjectNew.(*corev1.Node)
+			return !ok1 || !ok2 || workload.ViewNode(before) != workload.ViewNode(after) || state.Draining(before) != state.Draining(after)
+		},
+		GenericFunc: func(event.GenericEvent) bool { return false },
+	}
+}

@@ -1,0 +1,121 @@
+package kube
+
+import (
+	"context"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/workqueue"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/queues"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
+)
+
+const (
+	// workers is the number of concurrent passes for one kind. A pass spends most of its time waiting for servers, and a lost node
+	// can take dozens of primaries with it.
+	workers = 64
+	// PassLimit is the deadline of a whole pass. Every call in a pass has a shorter deadline of its own.
+	PassLimit = 2 * time.Minute
+	// firstRetry and lastRetry bound the back-off after a failed pass. A longer one would delay the next failover.
+	firstRetry, lastRetry = time.Second, 5 * time.Second
+)
+
+// podHandler enqueues the owner of a pod. For a deleted pod it first records how the pod ended, so that the pass finds that
+// record.
+type podHandler struct {
+	handler.EventHandler
+	ends *workload.Ends
+}
+
+// Delete implements handler.EventHandler.
+func (h podHandler) Delete(ctx context.Context, e event.DeleteEvent, q workqueue.TypedRateLimitingInterface[reconcile.Request]) {
+	if pod, ok := e.Object.(*corev1.Pod); ok {
+		h.ends.Vanished(pod)
+	}
+	h.EventHandler.Delete(ctx, e, q)
+}
+
+func controllerOptions() controller.Options {
+	return controller.Options{
+		MaxConcurrentReconciles: workers,
+		ReconciliationTimeout:   PassLimit,
+		NewQueue:                queues.New,
+		RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](firstRetry, lastRetry),
+	}
+}
+
+// Watch returns a controller builder with the watches that groups and instances have in common. The caller adds its own and
+// completes it.
+func (s *Client) Watch(mgr ctrl.Manager, name string, kind client.Object, component string) *builder.Builder {
+	owner := handler.EnqueueRequestForOwner(mgr.GetScheme(), mgr.GetRESTMapper(), kind, handler.OnlyControllerOwner())
+	return ctrl.NewControllerManagedBy(mgr).
+		Named(name).
+		For(kind, builder.WithPredicates(specOrAnnotations())).
+		Owns(&corev1.Service{}).
+		Owns(&corev1.Secret{}).
+		Owns(&corev1.ConfigMap{}).
+		Owns(&corev1.ServiceAccount{}).
+		Owns(&rbacv1.Role{}).
+		Owns(&rbacv1.RoleBinding{}).
+		Watches(&corev1.Pod{}, podHandler{EventHandler: owner, ends: s.Ends}).
+		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(byLabels(component))).
+		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(byLabels(component))).
+		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(s.onNode(component)), builder.WithPredicates(nodeHealth())).
+		WithOptions(controllerOptions())
+}
+
+// byLabels maps an object without an owner reference, such as a data PVC or the Secret of sa, to its resource.
+func byLabels(component string) handler.MapFunc {
+	return func(_ context.Context, o client.Object) []reconcile.Request {
+		l := o.GetLabels()
+		if l[v1alpha1.LabelManagedBy] != v1alpha1.ManagedBy || l[v1alpha1.LabelComponent] != component {
+			return nil
+		}
+		return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: o.GetNamespace(), Name: l[v1alpha1.LabelInstance]}}}
+	}
+}
+
+// nodeNameField is the cache's index of pods by their node.
+const nodeNameField = "spec.nodeName"
+
+func nodeName(o client.Object) []string {
+	if pod, ok := o.(*corev1.Pod); ok {
+		return []string{pod.Spec.NodeName}
+	}
+	return nil
+}
+
+// onNode maps a node to the resources that have a pod on it. A resource whose pod is already deleted is not found; it polls the
+// node instead.
+func (s *Client) onNode(component string) handler.MapFunc {
+	return func(ctx context.Context, o client.Object) []reconcile.Request {
+		var pods corev1.PodList
+		if err := s.List(ctx, &pods, client.MatchingFields{nodeNameField: o.GetName()}, client.UnsafeDisableDeepCopy,
+			client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy, v1alpha1.LabelComponent: component}); err != nil {
+			ctrl.LoggerFrom(ctx).Error(err, "list the pods of a node", "node", o.GetName())
+			return nil
+		}
+		seen := map[types.NamespacedName]bool{}
+		var out []reconcile.Request
+		for i := range pods.Items {
+			p := &pods.Items[i]
+			key := types.NamespacedName{Namespace: p.Namespace, Name: p.Labels[v1alpha1.LabelInstance]}
+			if !seen[key] {
+				seen[key] = true
+				out = append(out, reconcile.Request{NamespacedName: key})
+			}
+		}
+		return out
+	}
+}

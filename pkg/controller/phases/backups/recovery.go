@@ -1,0 +1,93 @@
+package backups
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"filippo.io/age"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+)
+
+// ensureRecoveryKey returns the public half of the key in the Secret <name>-recovery, and whether a user has saved the private half. It
+// creates that Secret if there is none, and never changes one that exists. before is the public key that the instance managers have, or "".
+func (k *Keeper) ensureRecoveryKey(ctx context.Context, sc *scope.Scope, before string) (public string, saved bool, err error) {
+	var secret corev1.Secret
+	name := v1alpha1.RecoverySecretName(sc.Server.Name)
+	switch err := k.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, &secret); {
+	case err == nil:
+		public, err = publicKeyOf(&secret)
+		_, private := secret.Data[v1alpha1.RecoveryKeyPrivate]
+		return public, !private || secret.Annotations[v1alpha1.AnnotationRecoveryKeySaved] == "true", err
+	case !apierrors.IsNotFound(err):
+		return "", false, fmt.Errorf("cannot read Secret %s: %w", name, err)
+	}
+	claims, err := readClaims(ctx, k.Live, sc.Server)
+	if err != nil {
+		return "", false, err
+	}
+	key, err := age.GenerateX25519Identity()
+	if err != nil {
+		return "", false, fmt.Errorf("cannot create a recovery key: %w", err)
+	}
+	public = key.Recipient().String()
+	if err := k.Create(ctx, sc.Server.RecoverySecret(key.String(), public), client.FieldOwner(kube.FieldManager)); err != nil {
+		return "", false, fmt.Errorf("cannot create Secret %s: %w", name, err)
+	}
+	save := advice.For(sc.Server.Namespace, sc.Server.Name).RecoveryKey()
+	if before == "" && len(history{}.withClaims(claims).own) == 0 {
+		k.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventRecoveryKeyCreated, "Create",
+			"created the recovery key in Secret %s. Save it outside the cluster: %s", name, save)
+		return public, false, nil
+	}
+	k.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventRecoveryKeyReplaced, "Create",
+		"Secret %s did not exist, so a new recovery key was created. Keep your copy of the previous key %s: earlier backups need it for "+
+			"passwords, jobs and certificates, and so for databases with TDE. Save the new key too: %s", name, strings.TrimSpace(before+" safe"), save)
+	return public, false, nil
+}
+
+// publicKeyOf returns the public half of the Secret's key. A user may put a saved key back as age-keygen prints it, or remove the
+// private half and keep it elsewhere.
+func publicKeyOf(secret *corev1.Secret) (string, error) {
+	entry := v1alpha1.RecoveryKeyPrivate
+	parse := publicHalfOf
+
+	_, hasPrivate := secret.Data[v1alpha1.RecoveryKeyPrivate]
+	_, hasPublic := secret.Data[v1alpha1.RecoveryKeyPublic]
+
+	if hasPublic && !hasPrivate {
+		entry = v1alpha1.RecoveryKeyPublic
+		parse = serverset.ParsePublicKey
+	}
+
+	public, err := parse(string(secret.Data[entry]))
+	if err != nil {
+		return "", specErrorf("Secret %s has no recovery key in its entry %q (%v), and the operator never overwrites "+
+			"it; put the saved key there, or set spec.backup.recoveryPublicKey", secret.Name, entry, err)
+	}
+
+	return public, nil
+}
+
+func publicHalfOf(private string) (string, error) {
+	keys, err := serverset.ParseKey(private)
+	if err != nil {
+		return "", err
+	}
+
+	key, ok := keys[0].(*age.X25519Identity)
+	if !ok {
+		return "", errors.New("it is a post-quantum key, which backups cannot use")
+	}
+
+	return key.Recipient().String(), nil
+}

@@ -1,0 +1,130 @@
+// Package encryption decides when a certificate may encrypt databases and backups: once every data replica has it, and a copy
+// exists outside the cluster. The instance managers do the rest. It also installs a certificate that the user brings.
+package encryption
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/tasks"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/certfile"
+)
+
+// recheck is how often the state and the user's Secret are read again, unless the group rests.
+const recheck = 15 * time.Second
+
+// Keeper follows the encryption of groups and instances. It is safe for concurrent use.
+type Keeper struct {
+	*kube.Client
+	// Tasks reaches the instance managers.
+	Tasks tasks.Sender
+
+	mu   sync.Mutex
+	read map[types.UID]brought
+}
+
+// brought is one reading of the user's Secret. It holds no key.
+type brought struct {
+	secret, thumbprint string
+	fault              error
+	until              time.Time
+	// proven is the version of the Secret whose key the primary has accepted.
+	proven string
+}
+
+// Advance records in the scope how far encryption has come. primary is the replica that holds the grant of the epoch.
+func (k *Keeper) Advance(ctx context.Context, sc *scope.Scope, replicas []ag.Replica, primary string, epoch int64) {
+	policy := config.EncryptionOf(sc.Server.View)
+	if policy == nil || sc.Paused || sc.Backup == nil {
+		return
+	}
+	f := facts{server: sc.Server.View, policy: *policy, backup: *sc.Backup, now: k.Clock.Now()}
+	for i := range replicas {
+		if r := &replicas[i]; r.Mode != ag.ModeConfigurationOnly {
+			if f.replicas = append(f.replicas, r); r.Name == primary && r.Manager.Reach == ag.ReachOK {
+				f.primary = r
+			}
+		}
+	}
+	if policy.FromSecret {
+		f.brought = k.bring(ctx, sc, f, epoch)
+	}
+	sc.Encryption = f.judge()
+	if sc.Poll(recheck); sc.Encryption.Condition.Reason != v1alpha1.ReasonAsExpected {
+		sc.Requeue(scope.InputRecheck)
+	}
+}
+
+// bring reads the user's Secret, and has the primary prove and install each new version of it. The relay then copies the certificate.
+func (k *Keeper) bring(ctx context.Context, sc *scope.Scope, f facts, epoch int64) brought {
+	name := sc.Server.Spec.EncryptionSecret()
+	k.mu.Lock()
+	maps.DeleteFunc(k.read, func(_ types.UID, b brought) bool { return f.now.Sub(b.until) > time.Hour })
+	before := k.read[sc.Server.UID]
+	k.mu.Unlock()
+	if before.secret == name && f.now.Before(before.until) {
+		return before
+	}
+	b := brought{secret: name, until: f.now.Add(scope.InputRecheck)}
+	key, version, err := k.certificateIn(ctx, sc.Server.Namespace, name)
+	if b.fault = err; err == nil {
+		b.thumbprint, key.Prove = key.Thumbprint(), true
+	}
+	has := func(r *ag.Replica) bool { return r.Manager.Keys != nil && !r.Manager.Keys.Lacks(b.thumbprint) }
+	switch {
+	case err != nil:
+	case version == before.proven && slices.ContainsFunc(f.replicas, has):
+		b.proven, b.until = version, f.now.Add(recheck)
+	case f.primary == nil || f.primary.Manager.Keys == nil:
+		b.proven, b.until = before.proven, f.now // as soon as it reports
+	default:
+		task := ag.Task{ID: "encryption", Kind: ag.TaskCertificate, AGUID: string(sc.Server.UID), Epoch: epoch, Certificate: &key}
+		if b.fault = k.install(ctx, sc, f.primary, task); b.fault == nil {
+			b.proven = version
+		}
+	}
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.read == nil {
+		k.read = map[types.UID]brought{}
+	}
+	k.read[sc.Server.UID] = b
+	return b
+}
+
+func (k *Keeper) certificateIn(ctx context.Context, namespace, name string) (_ ag.CertificateTask, version string, _ error) {
+	var secret corev1.Secret
+	if err := k.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &secret); apierrors.IsNotFound(err) {
+		return ag.CertificateTask{}, "", errors.New("it does not exist")
+	} else if err != nil {
+		return ag.CertificateTask{}, "", err
+	}
+	t, err := certfile.NewCertificateTask(secret.Data)
+	if err != nil {
+		return t, "", err
+	}
+	return t, string(secret.UID) + "/" + secret.ResourceVersion, nil
+}
+
+func (k *Keeper) install(ctx context.Context, sc *scope.Scope, r *ag.Replica, t ag.Task) error {
+	a, err := tasks.Ask(ctx, k.Tasks, tasks.Target{Key: ag.Key{Namespace: sc.Server.Namespace, Name: sc.Server.Name}, Replica: r.Name, Pod: r.Pod}, t)
+	if err == nil && a.State != ag.TaskDone {
+		return cmp.Or(a.Error, &ag.Error{Message: r.Name + " gave no reason"})
+	}
+	return err
+}

@@ -1,0 +1,219 @@
+package lostvolumes
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
+)
+
+// Keeper finds and replaces lost volumes. It is safe for concurrent use on different resources.
+type Keeper struct {
+	*kube.Client
+	// forbidden maps a namespace to the time at which the API server last refused to delete a PVC there.
+	forbidden sync.Map
+}
+
+// volume is one volume that a replica should have.
+type volume struct {
+	kind v1alpha1.VolumeKind
+	name string
+	// claim is nil if the PVC does not exist.
+	claim *corev1.PersistentVolumeClaim
+	loss  ag.VolumeLoss
+	// node is set for the loss NodeGone.
+	node string
+}
+
+// replica is what Kubernetes has of one replica.
+type replica struct {
+	name    string
+	witness bool
+	// copy holds the data volume and then the log volume, if there is one. scratch holds the others.
+	copy, scratch []volume
+	// pod is nil unless a pod has a node.
+	pod *corev1.Pod
+}
+
+// Find records in the scope which replicas have lost their volumes. A resource that has never run has none to lose.
+func (k *Keeper) Find(ctx context.Context, sc *scope.Scope) error {
+	if !scope.Started(sc.Server) {
+		return nil
+	}
+	var replicas []replica
+	for _, name := range sc.Server.Replicas {
+		r, err := k.read(ctx, sc, name)
+		if err != nil {
+			return err
+		}
+		replicas = append(replicas, r)
+	}
+	copyLeft := slices.ContainsFunc(replicas, replica.mayHaveCopy)
+	for _, r := range replicas {
+		lost := r.lost(k.Clock.Now())
+		k.note(ctx, sc, r.copy[0].claim, lost)
+		switch {
+		case r.beingCreated(), lost != nil && k.startsEmpty(sc, r, lost, copyLeft):
+			sc.StartsEmpty = append(sc.StartsEmpty, r.name)
+		case lost != nil:
+			sc.Lost[r.name] = lost
+			sc.Requeue(scope.InputRecheck)
+		}
+		k.replaceScratch(ctx, sc, r)
+	}
+	return nil
+}
+
+// startsEmpty reports whether a replica that has lost its copy gets empty volumes now. If not, it may record the cause in lost.
+func (k *Keeper) startsEmpty(sc *scope.Scope, r replica, lost *scope.LostVolume, copyLeft bool) bool {
+	was := shown(sc, r.name)
+	switch {
+	case sc.Server.Instance != nil:
+		tellInstance(sc, lost)
+		return false
+	case !r.cleared() || !copyLeft && !r.witness:
+		return false
+	case was.Connected:
+		lost.Next = "It gets a new volume when its previous server has stopped: the primary is still connected to it"
+		return false
+	}
+	// The status has neither a volume nor a message of a replica that was just added.
+	if !sc.Paused && !sc.Fatal && (was.Volume != nil || was.Message != "") {
+		k.Event(sc.Resource, corev1.EventTypeWarning, v1alpha1.EventVolumeReplaced, "Create",
+			"%s has lost its volume, and gets an empty one that is seeded from the primary", r.name)
+	}
+	return true
+}
+
+func (k *Keeper) read(ctx context.Context, sc *scope.Scope, name string) (replica, error) {
+	r := replica{name: name}
+	if g := sc.Server.Group; g != nil {
+		i := slices.Index(g.ReplicaNames(), name)
+		r.witness = i >= 0 && g.Replicas()[i].AvailabilityMode == v1alpha1.ConfigurationOnly
+	}
+	pod := &corev1.Pod{}
+	switch err := k.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, pod); {
+	case client.IgnoreNotFound(err) != nil:
+		return r, fmt.Errorf("read pod %s: %w", name, err)
+	case err == nil && pod.Spec.NodeName != "" && metav1.IsControlledBy(pod, sc.Resource):
+		r.pod = pod
+	}
+	placed := r.pod != nil && k.nodeExists(ctx, r.pod.Spec.NodeName)
+	for _, want := range sc.Server.Volumes(name) {
+		v := volume{kind: want.Kind, name: want.Kind.ClaimName(name), claim: &corev1.PersistentVolumeClaim{}}
+		switch err := k.Read(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: v.name}, v.claim); {
+		case apierrors.IsNotFound(err):
+			v.claim = nil
+		case err != nil:
+			return r, fmt.Errorf("read PVC %s: %w", v.name, err)
+		}
+		if v.loss = state.ClaimLoss(v.claim); v.loss == ag.VolumePresent && !placed {
+			if v.node = k.goneNode(ctx, v.claim); v.node != "" {
+				v.loss = ag.VolumeNodeGone
+			}
+		}
+		if v.kind == v1alpha1.VolumeData || v.kind == v1alpha1.VolumeLog {
+			r.copy = append(r.copy, v)
+		} else {
+			r.scratch = append(r.scratch, v)
+		}
+	}
+	return r, nil
+}
+
+// lost returns what the replica has lost, or nil.
+func (r replica) lost(now time.Time) *scope.LostVolume {
+	i := slices.IndexFunc(r.copy, func(v volume) bool { return v.loss != ag.VolumePresent })
+	if i < 0 || r.beingCreated() {
+		return nil
+	}
+	l := &scope.LostVolume{LostVolume: r.copy[i].lost(r.copy[0].claim, now), Pod: r.pod}
+	for _, v := range r.copy {
+		if v.claim != nil && v.claim.DeletionTimestamp == nil {
+			l.Remains = append(l.Remains, v.claim)
+		}
+	}
+	return l
+}
+
+// lost describes the volume's loss. Its time continues that in the annotation of noted, which may be nil, for the same cause.
+func (v volume) lost(noted *corev1.PersistentVolumeClaim, now time.Time) v1alpha1.LostVolume {
+	l := v1alpha1.LostVolume{Claim: v.name, Cause: string(v.loss), Node: v.node, Since: metav1.NewTime(now.UTC().Truncate(time.Second))}
+	if noted != nil {
+		if was := v1alpha1.ParseLostVolume(noted.Annotations); was != nil && was.Claim == l.Claim && was.Cause == l.Cause && was.Node == l.Node {
+			l.Since = was.Since
+		}
+	}
+	return l
+}
+
+// beingCreated reports whether only the log PVC is missing beside a new data volume. No pod has used that, so there was no log.
+func (r replica) beingCreated() bool {
+	data := r.copy[0]
+	return len(r.copy) > 1 && r.copy[1].claim == nil && data.loss == ag.VolumePresent && r.pod == nil &&
+		data.claim.Annotations[v1alpha1.AnnotationLastPod] == "" &&
+		v1alpha1.ParseLostVolume(data.claim.Annotations) == nil
+}
+
+// cleared reports whether nothing of the old copy is left: no PVC, and no pod that could still run on its volumes.
+func (r replica) cleared() bool {
+	return r.pod == nil && !slices.ContainsFunc(r.copy, func(v volume) bool { return v.claim != nil })
+}
+
+// mayHaveCopy reports whether other replicas could be seeded from this one, now or when its node is back.
+func (r replica) mayHaveCopy() bool {
+	gone := slices.ContainsFunc(r.copy, func(v volume) bool { return v.loss != ag.VolumePresent && v.loss != ag.VolumeNodeGone })
+	return !r.witness && (!gone || r.pod != nil && r.pod.DeletionTimestamp == nil)
+}
+
+// note keeps the annotation of a PVC equal to lost, which may be nil. The engine and the plugin read it, and it lets the time of
+// the loss survive a restart of the operator.
+func (k *Keeper) note(ctx context.Context, sc *scope.Scope, claim *corev1.PersistentVolumeClaim, lost *scope.LostVolume) {
+	if claim == nil || claim.DeletionTimestamp != nil {
+		return
+	}
+	before := claim.DeepCopy()
+	delete(claim.Annotations, v1alpha1.AnnotationLost)
+	if lost != nil {
+		text, _ := json.Marshal(lost.LostVolume) // strings and a time always marshal
+		metav1.SetMetaDataAnnotation(&claim.ObjectMeta, v1alpha1.AnnotationLost, string(text))
+	}
+	k.WriteMetadata(ctx, sc, "PVC", before, claim)
+}
+
+// shown returns what the group's status says of a replica.
+func shown(sc *scope.Scope, name string) v1alpha1.ReplicaStatus {
+	if g := sc.Server.Group; g != nil {
+		for _, r := range g.Status.ReplicaStatuses {
+			if r.Name == name {
+				return r
+			}
+		}
+	}
+	return v1alpha1.ReplicaStatus{}
+}
+
+// tellInstance reports the loss of a standalone instance, which has no other copy and never gets an empty volume.
+func tellInstance(sc *scope.Scope, lost *scope.LostVolume) {
+	lost.Blocked = true
+	lost.Next = "The operator does not start the instance on an empty volume. " + scope.RestoreAdvice(sc.Server)
+	if lost.Pod != nil && lost.Pod.DeletionTimestamp == nil && lost.Loss() != ag.VolumeNodeGone {
+		lost.Next = "The server loses its data when its pod stops, so the operator keeps that pod. Back up the databases now. " +
+			"More: " + advice.Explain(v1alpha1.ReasonVolumeLost)
+	}
+	sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonVolumeLost, Message: lost.Message()})
+}

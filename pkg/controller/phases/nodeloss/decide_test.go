@@ -1,0 +1,132 @@
+package nodeloss
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// running is an instance on node a, whose attachment is not recorded yet.
+func running() Facts {
+	f := Facts{
+		Now: time.Unix(1e9, 0), Spec: &v1alpha1.NodeLossSpec{Action: v1alpha1.NodeLossMove, AfterSeconds: 60},
+		Last: workload.LastPod{UID: "pod", Node: "a"}, Manager: ag.Manager{PodUID: "pod", Level: ag.LevelMoves},
+		Pod:         &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "pod"}, Spec: corev1.PodSpec{NodeName: "a"}},
+		Volumes:     []Volume{{Claim: "data", Attachment: "va", PV: &corev1.PersistentVolume{Spec: corev1.PersistentVolumeSpec{StorageClassName: "disk"}}}},
+		Classes:     map[string]*storagev1.StorageClass{"disk": {Provisioner: "driver"}},
+		Attachments: map[string]*storagev1.VolumeAttachment{"va": {Status: storagev1.VolumeAttachmentStatus{Attached: true}}},
+	}
+	f.Pod.Status.ContainerStatuses = []corev1.ContainerStatus{{State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}
+	f.Volumes[0].PV.Spec.CSI = &corev1.CSIPersistentVolumeSource{Driver: "driver"}
+	f.Classes["disk"].Annotations = map[string]string{v1alpha1.AnnotationDetachFences: "true"}
+	f.Attachments["va"].Finalizers = []string{"attacher"}
+	for _, name := range []string{"a", "b"} {
+		f.Cluster = append(f.Cluster, corev1.Node{
+			ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{"zone": name}},
+			Status:     corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue}}},
+		})
+	}
+	f.Nodes = map[string]*corev1.Node{"a": &f.Cluster[0]}
+	return f
+}
+
+func only(label string) func(*Facts) {
+	return func(f *Facts) {
+		f.Volumes[0].PV.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{
+			MatchExpressions: []corev1.NodeSelectorRequirement{{Key: label, Operator: corev1.NodeSelectorOpIn, Values: []string{"a"}}},
+		}}}}
+	}
+}
+
+func TestDecide_OnlyFitVolumesMove(t *testing.T) {
+	for _, c := range []struct {
+		obstacle string
+		moves    bool
+		change   func(*Facts)
+	}{
+		{"", true, func(*Facts) {}},
+		{"no other node", true, only("zone")},
+		{"no other node", true, func(f *Facts) {
+			f.Cluster[1].Spec.Taints = []corev1.Taint{{Key: "gpu", Effect: corev1.TaintEffectNoSchedule}}
+		}},
+		{"no other node", true, func(f *Facts) { f.Placement.NodeSelector = map[string]string{"zone": "a"} }},
+		{"local to its node", false, only(corev1.LabelHostname)},
+		{"not a CSI volume", false, func(f *Facts) { f.Volumes[0].PV.Spec.CSI = nil }},
+		{"not that of its StorageClass", false, func(f *Facts) { f.Volumes[0].PV.Spec.CSI.Driver = "other" }},
+		{"several nodes", false, func(f *Facts) {
+			f.Volumes[0].PV.Spec.AccessModes = []corev1.PersistentVolumeAccessMode{corev1.ReadWriteMany}
+		}},
+		{"was deleted", false, func(f *Facts) { f.Classes = nil }},
+		{"has not confirmed", false, func(f *Facts) { f.Classes["disk"].Annotations = nil }},
+		{"not attached", false, func(f *Facts) { f.Attachments = nil }},
+		{"not attached", false, func(f *Facts) { f.Attachments["va"].Finalizers = nil }},
+		{"older instance manager", false, func(f *Facts) { f.Manager.Level-- }},
+	} {
+		f := running()
+		c.change(&f)
+		d := Decide(f)
+		if !strings.Contains(d.Obstacle, c.obstacle) || c.obstacle == "" && d.Obstacle != "" || d.Force {
+			t.Errorf("want %q, got %+v", c.obstacle, d)
+		}
+		f.Last, f.Nodes, f.Manager = d.Record, nil, ag.Manager{}
+		if d := Decide(f); d.Force != c.moves {
+			t.Errorf("%q, after the deletion of the node: %+v", c.obstacle, d)
+		}
+		f.Pod, f.Attachments = nil, nil
+		if d := Decide(f); (d.Record.Ended != "") != c.moves {
+			t.Errorf("%q, without pod and attachment: %+v", c.obstacle, d)
+		}
+	}
+}
+
+func TestDecide_AMountEndsWithARebootOrAnOrdinaryDetach(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*corev1.Node)
+		stays  bool
+	}{
+		"Ready throughout": {func(*corev1.Node) {}, false},
+		"rebooted":         {func(n *corev1.Node) { n.Status = corev1.NodeStatus{NodeInfo: corev1.NodeSystemInfo{BootID: "2"}} }, false},
+		"NotReady":         {func(n *corev1.Node) { n.Status.Conditions = nil }, true},
+		"Ready again":      {func(n *corev1.Node) { n.Status.Conditions[0].LastTransitionTime = metav1.Unix(1e9, 0) }, true},
+		"out of service":   {func(n *corev1.Node) { n.Spec.Taints = []corev1.Taint{{Key: corev1.TaintNodeOutOfService}} }, true},
+	} {
+		f := running()
+		f.Nodes["a"].Status.NodeInfo.BootID = "1"
+		f.Mounts = Decide(f).Mounts
+		f.Pod, f.Attachments = nil, nil
+		c.change(f.Nodes["a"])
+		if got := Decide(f).Mounts; (len(got) > 0) != c.stays {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
+
+func TestDecide_APodThatHasEndedOnALostNodeIsDeleted(t *testing.T) {
+	f := running()
+	f.Last = Decide(f).Record
+	f.Last.Ended, f.Nodes["a"].Status.Conditions, f.Manager, f.NotReadyFor = "reported", nil, ag.Manager{}, time.Minute
+	if d := Decide(f); !d.Force {
+		t.Errorf("%+v", d)
+	}
+	f.Cluster[1].Spec.Unschedulable = true
+	if d := Decide(f); d.Force {
+		t.Errorf("without another node: %+v", d)
+	}
+}
+
+func TestDecide_AnInTreeVolumeIsToldWithItsRemedy(t *testing.T) {
+	f := running()
+	f.Volumes[0].PV.Spec.CSI = nil
+
+	if obstacle := Decide(f).Obstacle; !strings.Contains(obstacle, "StorageClass whose provisioner is a CSI driver") {
+		t.Errorf("no remedy in %q", obstacle)
+	}
+}

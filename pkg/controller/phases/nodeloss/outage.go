@@ -1,0 +1,57 @@
+package nodeloss
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
+)
+
+// parkedAfter is how long a NotReady node counts as part of an outage. Some clusters keep stopped nodes for months.
+const parkedAfter = 15 * time.Minute
+
+// taintShutDown is on a node whose machine the cloud reports as stopped.
+const taintShutDown = "node.cloudprovider.kubernetes.io/shutdown"
+
+// widespreadOutage returns why the loss of the instance's node would not be the fault of that node, or "". It counts
+// that node as lost, so that the answer at rest is the one that a move gets.
+func (f Facts) widespreadOutage() string {
+	var own, ready, lost int
+
+	for i := range f.Cluster {
+		switch node := &f.Cluster[i]; {
+		case node.Name == f.Last.Node:
+			own++
+		case workload.ViewNode(node).Ready:
+			ready++
+		case !isParked(node, f.Now):
+			lost++
+		}
+	}
+
+	if lost == 0 || own+lost <= ready {
+		return ""
+	}
+
+	return fmt.Sprintf("most nodes are NotReady once its own is lost (%d of %d), which points to the network or "+
+		"the control plane. A node no longer counts when it has been NotReady for %s",
+		own+lost, own+lost+ready, humanize.Age(parkedAfter))
+}
+
+// isParked reports whether a NotReady node says nothing about the present state of the network and the control plane,
+// because it is known to be off or has been NotReady for long.
+func isParked(node *corev1.Node, now time.Time) bool {
+	knownToBeOff := slices.ContainsFunc(node.Spec.Taints, func(taint corev1.Taint) bool {
+		return taint.Key == taintShutDown || taint.Key == corev1.TaintNodeOutOfService
+	})
+
+	return knownToBeOff || slices.ContainsFunc(node.Status.Conditions, func(condition corev1.NodeCondition) bool {
+		since := condition.LastTransitionTime
+
+		return condition.Type == corev1.NodeReady && !since.IsZero() && now.Sub(since.Time) > parkedAfter
+	})
+}

@@ -1,0 +1,182 @@
+package nodeloss
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/podcheck"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+)
+
+// placeholderPause is how long the instance's pod has to take the room of a deleted placeholder, before another
+// placeholder competes for it.
+const placeholderPause = time.Minute
+
+// placeholderStep is what to do with the placeholders of an instance.
+type placeholderStep int
+
+const (
+	keepPlaceholders placeholderStep = iota
+	addPlaceholder
+	removePlaceholders
+)
+
+// nextPlaceholderStep decides for an instance that needs a node. A placeholder on a stale node stays there, where it
+// keeps the next one away. One on any other node has found the room, and must give it up.
+func nextPlaceholderStep(placeholders []corev1.Pod, stale []string) placeholderStep {
+	step := addPlaceholder
+
+	for i := range placeholders {
+		node := placeholders[i].Spec.NodeName
+		phase := placeholders[i].Status.Phase
+
+		switch {
+		case phase == corev1.PodFailed || phase == corev1.PodSucceeded:
+			return removePlaceholders
+		case node == "":
+			step = keepPlaceholders
+		case !slices.Contains(stale, node):
+			return removePlaceholders
+		}
+	}
+
+	return step
+}
+
+// syncPlaceholders asks Karpenter for a node while the instance needs one, and leaves no placeholder otherwise.
+func (m *Mover) syncPlaceholders(ctx context.Context, sc *scope.Scope, f Facts, needsNode bool) error {
+	var placeholders corev1.PodList
+
+	selector := client.MatchingLabels(sc.Server.PlaceholderSelector())
+	if err := m.List(ctx, &placeholders, client.InNamespace(sc.Server.Namespace), selector); err != nil {
+		return fmt.Errorf("list the placeholder pods: %w", err)
+	}
+
+	if !needsNode {
+		return m.deletePlaceholders(ctx, placeholders.Items)
+	}
+
+	if len(placeholders.Items) > 0 {
+		sc.Requeue(waiting) // their events do not reach the instance, which is not their owner
+	}
+
+	switch nextPlaceholderStep(placeholders.Items, f.stale()) {
+	case removePlaceholders:
+		m.pausePlaceholders(f.Pod.UID, f.Now)
+
+		return m.deletePlaceholders(ctx, placeholders.Items)
+	case addPlaceholder:
+		if !m.placeholdersPaused(f.Pod.UID, f.Now) {
+			return m.createPlaceholder(ctx, sc, f, freeName(f.Pod.Name, placeholders.Items))
+		}
+	case keepPlaceholders:
+	}
+
+	return nil
+}
+
+// createPlaceholder does nothing in a cluster without Karpenter. Cluster Autoscaler acts on the instance's own pod.
+func (m *Mover) createPlaceholder(ctx context.Context, sc *scope.Scope, f Facts, name string) error {
+	_, err := m.RESTMapper().RESTMapping(schema.GroupKind{Group: "karpenter.sh", Kind: "NodePool"})
+	if meta.IsNoMatchError(err) {
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("find out whether the cluster has Karpenter: %w", err)
+	}
+
+	options := desired.PodOptions{OperatorImage: m.OperatorImage, OperatorPullPolicy: m.OperatorPullPolicy}
+
+	options.PlatformUser, err = podcheck.PlatformChoosesUser(ctx, m.Client, sc.Server.Namespace)
+	if err != nil {
+		return err
+	}
+
+	placeholder := sc.Server.Placeholder(name, f.Pod, f.volumeAffinities(), options)
+
+	switch err := m.Create(ctx, placeholder, client.FieldOwner(kube.FieldManager)); {
+	case apierrors.IsAlreadyExists(err): // the cache is behind
+	case kube.Rejected(err):
+		reportRejection(sc, err)
+
+		return nil
+	case err != nil:
+		return fmt.Errorf("create pod %s: %w", name, err)
+	default:
+		m.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPodCreated, "Create",
+			"created pod %s, so that Karpenter adds a node for %s", name, f.Pod.Name)
+	}
+
+	sc.Requeue(waiting)
+
+	return nil
+}
+
+// reportRejection adds the refusal of a placeholder to the message that says why the instance is down.
+func reportRejection(sc *scope.Scope, err error) {
+	text := ". Add a node yourself, because the API server rejects the pod that asks Karpenter for one: " + err.Error()
+
+	if sc.Move.Step != "" {
+		sc.Move.Step += text
+	} else {
+		sc.Move.Obstacle += text
+	}
+}
+
+func (m *Mover) deletePlaceholders(ctx context.Context, placeholders []corev1.Pod) error {
+	for i := range placeholders {
+		pod := &placeholders[i]
+		if pod.DeletionTimestamp != nil {
+			continue
+		}
+
+		if err := m.Delete(ctx, pod); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("delete pod %s: %w", pod.Name, err)
+		}
+	}
+
+	return nil
+}
+
+// freeName returns the first name for a placeholder that is not taken. A repeated creation gets the same name.
+func freeName(pod string, placeholders []corev1.Pod) string {
+	for number := 0; ; number++ {
+		name := fmt.Sprintf("%s-placeholder-%d", pod, number)
+
+		if !slices.ContainsFunc(placeholders, func(taken corev1.Pod) bool { return taken.Name == name }) {
+			return name
+		}
+	}
+}
+
+func (m *Mover) pausePlaceholders(pod types.UID, now time.Time) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	if m.pausedUntil == nil {
+		m.pausedUntil = map[types.UID]time.Time{}
+	}
+
+	maps.DeleteFunc(m.pausedUntil, func(_ types.UID, end time.Time) bool { return now.After(end) })
+	m.pausedUntil[pod] = now.Add(placeholderPause)
+}
+
+func (m *Mover) placeholdersPaused(pod types.UID, now time.Time) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	return now.Before(m.pausedUntil[pod])
+}

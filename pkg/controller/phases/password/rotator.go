@@ -1,0 +1,141 @@
+package password
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/secrets"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
+)
+
+// loginLimit is the deadline for finding out which password the servers have.
+const loginLimit = 3 * time.Second
+
+// HasFunc reports whether the operator's login on a server has a password.
+type HasFunc func(ctx context.Context, key ag.Key, replica string, pod ag.Pod, password string) (bool, error)
+
+// Rotator carries out requests of the kind rotate-password. It is safe for concurrent use on different resources.
+type Rotator struct {
+	*kube.Client
+	Has HasFunc
+}
+
+// Advance starts a requested rotation or continues one, and records the result in the scope. servers is what is known of the
+// replicas. At rest it reads only the cache.
+func (r *Rotator) Advance(ctx context.Context, sc *scope.Scope, servers []ag.Replica) error {
+	request, shown := pending(sc), sc.Server.Status().PasswordRotation
+	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: v1alpha1.OperatorSecretName(sc.Server.Name)}
+	secret := &corev1.Secret{}
+	begun := r.Get(ctx, key, secret) == nil && rotating(secret)
+	if sc.Paused || request == nil && shown == nil && !begun {
+		return nil
+	}
+	sc.Requeue(scope.InputRecheck)
+	secret = &corev1.Secret{}
+	if err := r.Live.Get(ctx, key, secret); err != nil {
+		return fmt.Errorf("read Secret %s: %w", key.Name, err)
+	}
+	if request != nil {
+		answer, err := r.begin(ctx, sc, request, secret, servers)
+		if err != nil {
+			return err
+		}
+		sc.Password.Answer = answer
+	}
+	if !rotating(secret) && shown == nil {
+		return nil
+	}
+	rotation := progress(secret, shown, sc.Server.Replicas)
+	current := textfile.SharedPassword(secret.Data[desired.KeyPassword])
+	rotation.WaitingFor = r.without(ctx, sc, rotation.WaitingFor, servers, current)
+	sc.Password.Known, sc.Password.Rotation = true, rotation
+	if len(rotation.WaitingFor) > 0 {
+		return nil
+	}
+	if rotating(secret) {
+		if err := r.change(ctx, secret, func() { delete(secret.Data, v1alpha1.PreviousPasswordKey) }); err != nil {
+			return err
+		}
+		r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPasswordRotated, "Rotate", "every server has the new password of the login kubectl_mssql")
+	}
+	sc.Password.Rotation = nil
+	return nil
+}
+
+// begin writes a new password into the Secret, unless the request is refused or has already done so.
+func (r *Rotator) begin(ctx context.Context, sc *scope.Scope, q *v1alpha1.Request, secret *corev1.Secret, servers []ag.Replica) (*v1alpha1.LastRequestStatus, error) {
+	now := metav1.NewTime(r.Clock.Now())
+	answer := &v1alpha1.LastRequestStatus{ID: q.ID, Kind: string(q.Kind), CompletedAt: &now, Result: v1alpha1.RequestDone,
+		Message: "Secret " + secret.Name + " has a new password; status.passwordRotation lists the servers that do not have it yet"}
+	if secret.Annotations[v1alpha1.AnnotationRotation] == q.ID {
+		return answer, nil
+	}
+	if why := refusal(sc.Server, q, secret, servers); why != "" {
+		answer.Result, answer.Reason, answer.Message = v1alpha1.RequestRefused, v1alpha1.ReasonRotationRefused, why
+		return answer, nil
+	}
+	password, err := secrets.NewPassword()
+	if err != nil {
+		return nil, err
+	}
+	err = r.change(ctx, secret, func() {
+		secret.Data[v1alpha1.PreviousPasswordKey], secret.Data[desired.KeyPassword] = secret.Data[desired.KeyPassword], []byte(password)
+		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, v1alpha1.AnnotationRotation, q.ID)
+		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, v1alpha1.AnnotationRotatedAt, now.UTC().Format(time.RFC3339))
+	})
+	if err != nil {
+		return nil, err
+	}
+	r.Event(sc.Resource, corev1.EventTypeNormal, v1alpha1.EventPasswordRotated, "Request",
+		"Secret %s has a new password, requested by %s (%s)", secret.Name, cmp.Or(q.By, "unknown"), q.ID)
+	return answer, nil
+}
+
+// change edits the Secret and writes it, unless it has changed since it was read.
+func (r *Rotator) change(ctx context.Context, secret *corev1.Secret, edit func()) error {
+	patch := client.MergeFromWithOptions(secret.DeepCopy(), client.MergeFromWithOptimisticLock{})
+	edit()
+	if err := r.Patch(ctx, secret, patch, client.FieldOwner(kube.FieldManager)); err != nil {
+		return fmt.Errorf("write Secret %s: %w", secret.Name, err)
+	}
+	return nil
+}
+
+// without returns those of the replicas that are not proven to have the password.
+func (r *Rotator) without(ctx context.Context, sc *scope.Scope, replicas []string, servers []ag.Replica, password string) []string {
+	ctx, cancel := context.WithTimeout(ctx, loginLimit)
+	defer cancel()
+	left := slices.Clone(replicas)
+	var all sync.WaitGroup
+	for _, server := range servers {
+		i := slices.Index(replicas, server.Name)
+		if i < 0 || server.Manager.Reach != ag.ReachOK || !workload.Ready(sc.Pods[server.Name]) {
+			continue
+		}
+		all.Go(func() {
+			has, err := r.Has(ctx, ag.Key{Namespace: sc.Server.Namespace, Name: sc.Server.Name}, server.Name, server.Pod, password)
+			if err != nil {
+				ctrl.LoggerFrom(ctx).V(1).Info("cannot check the operator's password", "replica", server.Name, "error", err.Error())
+			} else if has {
+				left[i] = ""
+			}
+		})
+	}
+	all.Wait()
+	return slices.DeleteFunc(left, func(name string) bool { return name == "" })
+}

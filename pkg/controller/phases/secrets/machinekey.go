@@ -1,0 +1,72 @@
+package secrets
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+)
+
+// The format of a machine key, from Microsoft's page "Prepare machine key for contained availability groups": the byte 1, eleven zeros,
+// and 32 random bytes.
+const machineKeyHeader, machineKeyBytes = 12, 44
+
+func newMachineKey() []byte {
+	key := make([]byte, machineKeyBytes)
+	key[0] = 1
+	_, _ = rand.Read(key[machineKeyHeader:]) // never fails
+	return key
+}
+
+// EnsureMachineKey creates the Secret of a contained group. It generates a key only while no volume can have one, and never changes a
+// key. Call CheckSASecret first.
+func (s *Keeper) EnsureMachineKey(ctx context.Context, sc *scope.Scope) error {
+	if sc.Server.Group.Contained() == "" {
+		return nil
+	}
+	name := v1alpha1.MachineKeySecretName(sc.Server.Name)
+	secret, err := s.secret(ctx, sc.Server.Namespace, name)
+	if err != nil {
+		return err
+	}
+	password, err := NewPassword()
+	if err != nil {
+		return err
+	}
+	switch {
+	case secret == nil && !sc.HasPassword:
+		_, err = s.createSecret(ctx, sc.Server.MachineKeySecret(newMachineKey(), password))
+	case secret == nil:
+		lacksMachineKey(sc, v1alpha1.ReasonSecretMissing, "does not exist")
+	case secret.Annotations[v1alpha1.AnnotationLogin] != "":
+		// The author of that login knows the password, and would be a member of sysadmin.
+		sc.Refuse(v1alpha1.ReasonNameTaken, fmt.Sprintf("Secret %s belongs to the SQLServerLogin %s, and the operator needs that name for the machine key: delete that object and the Secret",
+			name, secret.Annotations[v1alpha1.AnnotationLogin]))
+	case len(secret.Data[v1alpha1.MachineKeyEntry]) != machineKeyBytes:
+		lacksMachineKey(sc, v1alpha1.ReasonSecretKeyMissing, fmt.Sprintf("does not have %d bytes in its entry %q", machineKeyBytes, v1alpha1.MachineKeyEntry))
+	case len(secret.Data[v1alpha1.MachineKeyLoginEntry]) == 0: // a person has put the key back
+		patch := client.MergeFromWithOptions(secret.DeepCopy(), client.MergeFromWithOptimisticLock{})
+		secret.Data[v1alpha1.MachineKeyLoginEntry] = []byte(password)
+		if err = s.Patch(ctx, secret, patch, client.FieldOwner(kube.GuestManager)); err != nil {
+			err = fmt.Errorf("add a password to Secret %s: %w", name, err)
+		}
+	}
+	return err
+}
+
+// lacksMachineKey reports a Secret that cannot be used. Pods on volumes that have the key must still be recreated.
+func lacksMachineKey(sc *scope.Scope, reason, fault string) {
+	s := sc.Server
+	sc.Fatal = sc.Fatal || !sc.HasPassword
+	sc.Requeue(scope.InputRecheck)
+	sc.AddProblem(scope.Problem{Reason: reason, Message: fmt.Sprintf(
+		"Secret %s with the machine key of the contained group %s, so no replica can be added or rebuilt. Restore the Secret, or save the key of a replica: %s && %s",
+		v1alpha1.MachineKeySecretName(s.Name), fault, advice.SaveFile(s.Namespace, s.Replicas[0], v1alpha1.DirData+"/secrets/machine-key"),
+		advice.SecretFromFile(s.Namespace, v1alpha1.MachineKeySecretName(s.Name), v1alpha1.MachineKeyEntry))})
+}

@@ -1,0 +1,111 @@
+package secrets
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/passwordflaw"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
+)
+
+// CheckSASecret validates the Secret with the password of sa, and records in the scope whether one must be generated. Instance
+// managers of every release set sa to the password in that Secret, so the operator generates one only while no server has a
+// password yet.
+func (s *Keeper) CheckSASecret(ctx context.Context, sc *scope.Scope) error {
+	name, key := sc.Server.Spec.SAPasswordSecret(sc.Server.Name)
+	secret, err := s.secret(ctx, sc.Server.Namespace, name)
+	if apierrors.IsForbidden(err) {
+		sc.Refuse(v1alpha1.ReasonSecretMissing, fmt.Sprintf("the operator is not allowed to %v", err))
+		sc.Requeue(scope.InputRecheck)
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if sc.HasPassword, err = s.hasPassword(ctx, sc); err != nil {
+		return err
+	}
+	create := advice.SecretFromLiteral(sc.Server.Namespace, name, key)
+	switch {
+	case secret != nil:
+		checkPasswordSecret(secret, key, sc)
+		s.markSASecret(ctx, sc, secret)
+	case sc.HasPassword:
+		sc.NoteLostPassword(v1alpha1.ReasonSecretMissing, name, "does not exist",
+			"Restore the Secret, or create it again; sa then gets the password that you put into it: "+create)
+	case sc.Server.Spec.SAPasswordSecretRef == nil:
+		sc.GenerateSA = true
+	default:
+		sc.Refuse(v1alpha1.ReasonSecretMissing, fmt.Sprintf("Secret %s in spec.saPasswordSecretRef does not exist. Create it: %s", name, create))
+		sc.Requeue(scope.InputRecheck)
+	}
+	return nil
+}
+
+func checkPasswordSecret(secret *corev1.Secret, key string, sc *scope.Scope) {
+	value, ok := secret.Data[key]
+	why := passwordWeakness(textfile.SharedPassword(value))
+	flaw := passwordflaw.InSecret(secret.Namespace, secret.Name, key, value)
+	if why == "" && flaw == nil {
+		return
+	}
+	sc.Requeue(scope.InputRecheck)
+	switch {
+	case !ok && sc.HasPassword:
+		sc.NoteLostPassword(v1alpha1.ReasonSecretKeyMissing, secret.Name, "does not have the key "+key,
+			"Add the key to the Secret; sa then gets the password that you put into it")
+	case !ok:
+		sc.Refuse(v1alpha1.ReasonSecretKeyMissing, fmt.Sprintf(
+			"Secret %s does not have the key %s with the password of sa. Add the key to the Secret, or name another key in spec.saPasswordSecretRef", secret.Name, key))
+	case why == "":
+		sc.SAPasswordFlaw = flaw.InUse("sa")
+	default:
+		message := fmt.Sprintf("the password in Secret %s, key %s, does not meet SQL Server's policy: %s. "+
+			"It needs 8 to 128 characters from at least three of these classes: "+
+			"uppercase letters, lowercase letters, digits, symbols", secret.Name, key, why)
+		if flaw != nil {
+			message += ". It " + flaw.Cause + ". sa gets the password when you correct the Secret. " + flaw.Remedy()
+		}
+		sc.AddProblem(scope.Problem{Reason: v1alpha1.ReasonWeakPassword, Message: message})
+		// A weak password blocks only the first start. Later, an evicted pod must still be recreated.
+		sc.Fatal = sc.Fatal || !scope.Started(sc.Server)
+	}
+}
+
+// hasPassword reports whether a server may already have a password of sa: a server has run, or a pod was created on one of the
+// volumes, perhaps by an earlier resource of the same name.
+func (s *Keeper) hasPassword(ctx context.Context, sc *scope.Scope) (bool, error) {
+	if scope.Started(sc.Server) {
+		return true, nil
+	}
+	for _, replica := range sc.Server.Replicas {
+		claim := &corev1.PersistentVolumeClaim{}
+		key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: desired.DataClaimName(replica)}
+		if err := s.Get(ctx, key, claim); client.IgnoreNotFound(err) != nil {
+			return false, fmt.Errorf("read PVC %s: %w", key.Name, err)
+		}
+		if !workload.Unbound(claim) && claim.Annotations[v1alpha1.AnnotationLastPod] != "" {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+// markSASecret protects a Secret of sa that an earlier release has generated from pruning. It does not change a user's Secret.
+func (s *Keeper) markSASecret(ctx context.Context, sc *scope.Scope, secret *corev1.Secret) {
+	if sc.Server.Spec.SAPasswordSecretRef != nil || secret.Labels[v1alpha1.LabelManagedBy] != v1alpha1.ManagedBy {
+		return
+	}
+	before := secret.DeepCopy()
+	desired.KeepFromPruning(&secret.ObjectMeta)
+	s.WriteMetadata(ctx, sc, "Secret", before, secret)
+}

@@ -1,0 +1,139 @@
+package readers
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+// LabelsSettle is how long the pods must have had the label serves-reads before a Service from an earlier release selects by
+// it. Kubernetes processes pods and Services separately, so a Service that changed first would briefly have no endpoints.
+const LabelsSettle = 5 * time.Second
+
+// known is the routing history of one group. A new operator process has none: it keeps the replicas that serve, and treats the
+// other secondaries as unfit until that moment.
+type known struct {
+	// unfit holds when each pod was last seen unable to serve reads. It is nil before the first pass.
+	unfit map[types.UID]time.Time
+	// labeled is when the pods first had the chosen labels, or zero.
+	labeled time.Time
+	// returning is true if a secondary is fit again, and waits for ReturnsAfter.
+	returning bool
+}
+
+// Memory holds the routing history of all groups. The zero value is ready to use, and it is safe for concurrent use on
+// different groups.
+type Memory struct {
+	mu     sync.Mutex
+	groups map[types.UID]known
+}
+
+func (m *Memory) of(group types.UID) known {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.groups[group]
+}
+
+func (m *Memory) keep(group types.UID, k known) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.groups == nil {
+		m.groups = map[types.UID]known{}
+	}
+	m.groups[group] = k
+}
+
+// Forget drops the history of a deleted group.
+func (m *Memory) Forget(group types.UID) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	delete(m.groups, group)
+}
+
+// Settled reports whether Services can select by the label serves-reads.
+func (m *Memory) Settled(group types.UID, now time.Time) bool {
+	labeled := m.of(group).labeled
+	return !labeled.IsZero() && now.Sub(labeled) >= LabelsSettle
+}
+
+// Returning reports whether the result of Lead is going to change with time alone.
+func (m *Memory) Returning(group types.UID) bool { return m.of(group).returning }
+
+// Mark is an instruction to set or remove a label on a replica's pod.
+type Mark struct {
+	Replica string
+	On      bool
+}
+
+// Lead returns the changes to the label serves-reads. Apply them in order: additions come first, so that the Service always has
+// an endpoint. Call Led once all are applied.
+func (m *Memory) Lead(group *v1alpha1.SQLServerAvailabilityGroup, pods map[string]*corev1.Pod, snap ag.Snapshot, now time.Time) []Mark {
+	k := m.of(group.UID)
+	f := seen(group.Spec.ReadOnlyListener, pods, snap, k, now)
+	next := known{unfit: map[types.UID]time.Time{}, labeled: k.labeled}
+	for _, x := range f.Replicas {
+		if !x.Unfit.IsZero() {
+			next.unfit[pods[x.Name].UID] = x.Unfit
+		}
+	}
+	chosen := choose(f)
+	next.returning = slices.ContainsFunc(f.Replicas, func(x replica) bool { return x.fit() && !chosen[x.Name] })
+	m.keep(group.UID, next)
+	var marks []Mark
+	for _, on := range []bool{true, false} {
+		for _, x := range f.Replicas {
+			if chosen[x.Name] == on && x.Serves != on {
+				marks = append(marks, Mark{Replica: x.Name, On: on})
+			}
+		}
+	}
+	return marks
+}
+
+// Led records that the pods have the labels that Lead chose.
+func (m *Memory) Led(group types.UID, now time.Time) {
+	if k := m.of(group); k.labeled.IsZero() {
+		k.labeled = now
+		m.keep(group, k)
+	}
+}
+
+// seen builds the facts for the data replicas that have a pod.
+func seen(spec v1alpha1.ServiceSpec, pods map[string]*corev1.Pod, snap ag.Snapshot, k known, now time.Time) facts {
+	f := facts{Fallback: spec.Fallback == v1alpha1.ReadFallbackPrimary, Limited: spec.MaxLagSeconds != nil, Now: now}
+	for i := range snap.Replicas {
+		r := &snap.Replicas[i]
+		pod := pods[r.Name]
+		if pod == nil || r.Mode == ag.ModeConfigurationOnly {
+			continue
+		}
+		role := pod.Labels[v1alpha1.LabelRole]
+		x := replica{
+			Name: r.Name, Ready: workload.Ready(pod), Primary: role == v1alpha1.RolePrimary,
+			Readable: role == v1alpha1.RoleSecondary && pod.Labels[v1alpha1.LabelReadable] == "true",
+			Copies:   copiesOf(r.Remote, spec.MaxLagSeconds),
+			Serves:   pod.Labels[v1alpha1.LabelServesReads] == "true",
+			Unfit:    k.unfit[pod.UID],
+		}
+		if !x.Primary && !x.fit() && x.Copies != copiesUnknown {
+			x.Unfit = now
+		}
+		f.Replicas = append(f.Replicas, x)
+	}
+	// If no replica has the label yet, the group is new or from an earlier release, and no secondary has to wait.
+	if k.unfit == nil && slices.ContainsFunc(f.Replicas, func(x replica) bool { return x.Serves }) {
+		for i := range f.Replicas {
+			if x := &f.Replicas[i]; !x.Serves && !x.Primary {
+				x.Unfit = now
+			}
+		}
+	}
+	return f
+}
