@@ -95,7 +95,7 @@ test-fast: ## Unit and golden tests only; no cluster, no network
 .PHONY: test-real-data
 test-real-data: ## Backups recorded on real servers, through the import's readers and planner (DIR=FOLDER): docs/contributing/tests.md
 	@test -f "$(DIR)/headers.json" || { echo 'DIR="$(DIR)" is not a folder with headers.json. Run make test-real-data DIR=FOLDER; see docs/contributing/tests.md#real-data' >&2; exit 2; }
-	KUBECTL_MSSQL_REAL_DATA="$$(CDPATH= cd -P "$(DIR)" && pwd)" $(GOTEST) -count=1 -v -run '^TestRealData$$' ./pkg/instance/imports
+	KUBECTL_MSSQL_REAL_DATA="$$(CDPATH= cd -P "$(DIR)" && pwd)" $(GOTEST) -count=1 -v -run '^TestRealData$$' ./pkg/instance/restore/imports
 
 .PHONY: contract
 contract: ## What is claimed about SQL Server, tried on the simulator or on SQLSERVER_IMAGE (LAB=sim|docker|cluster): docs/contributing/sqlserver-claims.md

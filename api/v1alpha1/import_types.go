@@ -108,7 +108,7 @@ type ImportUpload struct{}
 //  1. The plugin, or Git, creates the object with importFrom: {upload: {}}. The operator sets status.restore.id, names the primary
 //     in status.restore.replica, and, once that replica's manager waits, sets the stage WaitingForFiles and the reason
 //     WaitingForUpload, whose message has the command that sends the files. An object from Git stays like that until a person runs it.
-//  2. The plugin sends the files to that replica, as an upload whose owner is the object's UID (pkg/instance/uploads). The import
+//  2. The plugin sends the files to that replica, as an upload whose owner is the object's UID (pkg/instance/restore/uploads). The import
 //     starts when that is complete; the plugin writes nothing to the API for that.
 //  3. If status.restore.replica changes, the files must be sent again, to the new replica. The ID stays.
 //  4. Every obstacle ends an upload: the phase is Failed, Ready says why with one line for each obstacle, and the folder is deleted.

@@ -107,7 +107,7 @@ type RestorePlan struct {
 	// Notes say what differs from a plain restore to the requested moment, such as the branch after a forced failover.
 	Notes     []string   `json:"notes,omitempty"`
 	Obstacles []Obstacle `json:"obstacles,omitempty"`
-	// Import is set in the plan for an upload, which the method Plan of pkg/instance/imports makes from the first bytes of its files.
+	// Import is set in the plan for an upload, which the method Plan of pkg/instance/restore/imports makes from the first bytes of its files.
 	Import *ImportReport `json:"import,omitempty"`
 }
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/commitrule"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/commitrule"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"

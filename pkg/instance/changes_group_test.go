@@ -8,7 +8,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/changes"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/changes"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )

@@ -6,8 +6,8 @@ import (
 	"context"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/cutover"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/serverbackup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/backups/serverbackup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/restore/cutover"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 )
 

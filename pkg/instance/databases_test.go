@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/commitrule"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/databases"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/commitrule"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/objects/databases"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"

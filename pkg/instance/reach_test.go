@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/reach"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/reach"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 

@@ -16,9 +16,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/upload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/spool"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/restore/uploads"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/sqlservr"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/uploads"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 )
 
 // Receive serves one session of an upload, as a process of its own in SQL Server's container (B5).

@@ -13,9 +13,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/transfer"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/mounts"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/spool"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/objects/mounts"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/sqlservr"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 )
 
 // newTransfers returns the child process through which backup files travel (B5). It runs this very program, even if its file was

@@ -8,9 +8,9 @@ import (
 
 	"k8s.io/utils/clock"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/keys"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/masterkey"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/serverobjects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/objects/keys"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/objects/masterkey"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/objects/serverobjects"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"

@@ -53,11 +53,11 @@ func TestInstance_PackagesImportWhatTheTableAllows(t *testing.T) {
 	instancePackages.check(t, "pkg/instance")
 }
 
-// SQL Server is killed by the supervisor, through pkg/instance/sqlservr, at the request of pkg/instance/authority.
+// SQL Server is killed by the supervisor, through pkg/instance/sqlservr, at the request of pkg/instance/ha/authority.
 // Code that copies jobs or joins databases reaches neither, whatever the table above comes to allow.
 func TestInstance_OnlyTheAuthorityAndTheSupervisorCanKillTheServer(t *testing.T) {
 	t.Parallel()
-	canKill := []string{module + "pkg/instance/authority", module + "pkg/instance/sqlservr"}
+	canKill := []string{module + "pkg/instance/ha/authority", module + "pkg/instance/sqlservr"}
 	for _, p := range packages(t) {
 		if !strings.HasPrefix(p.ImportPath, module+"pkg/instance/") {
 			continue

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/spool"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/windows"

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/upload"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/serverobjects"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/uploads"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/objects/serverobjects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/restore/uploads"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/certfile"

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/storeseed"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/restore/storeseed"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"

@@ -17,7 +17,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/serverobjects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/objects/serverobjects"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/setrow"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/backups/setrow"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"

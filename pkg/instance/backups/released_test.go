@@ -10,7 +10,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/spool"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/released"
 )
 

@@ -13,8 +13,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/spool"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 

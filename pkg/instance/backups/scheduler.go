@@ -17,8 +17,8 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/spool"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"

@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/spool"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"

@@ -15,7 +15,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/restoretest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/restore/restoretest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )

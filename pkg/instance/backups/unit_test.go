@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/setrow"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/backups/setrow"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 )

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/peers"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local/peers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"

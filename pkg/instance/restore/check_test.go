@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/spool"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 )
 
 func TestCheck(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/transfer"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/spool"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 )
 
 // keepFor is how long the downloads of an earlier run of the instance manager wait for their restore.

@@ -14,8 +14,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config/memlimit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/memlimit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/directory"
 )

@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/serverrestore"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/restore/serverrestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/restores"
 )

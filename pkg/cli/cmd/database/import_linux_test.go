@@ -18,8 +18,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/upload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/spool"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/uploads"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/restore/uploads"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/certfiles"
 )
 

@@ -1,0 +1,138 @@
+//go:build linux
+
+package usage
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"sync"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+const (
+	// measureEvery is short because a transaction log can fill a volume within minutes, and a measurement costs microseconds.
+	measureEvery = 5 * time.Second
+	// validFor is the age from which a measurement is no longer reported, for example because the file system hangs.
+	validFor = time.Minute
+)
+
+// Meter measures the volumes of one server. It is safe for concurrent use.
+type Meter struct {
+	*local.Server
+	// histories belongs to Rounds.
+	histories map[v1alpha1.VolumeKind]*history
+
+	mu      sync.Mutex
+	last    map[v1alpha1.VolumeKind]measurement
+	heldLog int64
+}
+
+type measurement struct {
+	ag.VolumeUse
+	at time.Duration
+}
+
+// New returns a Meter.
+func New(server *local.Server) *Meter {
+	return &Meter{Server: server, histories: map[v1alpha1.VolumeKind]*history{}, last: map[v1alpha1.VolumeKind]measurement{}}
+}
+
+// Rounds measures the volumes until ctx ends. A file system that hangs blocks it, so do not wait for it to return.
+func (m *Meter) Rounds(ctx context.Context) {
+	for {
+		for _, kind := range m.Options.Mounted() {
+			m.LogOnce("use of the "+string(kind)+" volume", m.measure(kind))
+		}
+		if !m.Pause(ctx, measureEvery) {
+			return
+		}
+	}
+}
+
+func (m *Meter) measure(kind v1alpha1.VolumeKind) error {
+	dir := m.Options.VolumeDir(kind)
+	spooled := allocated(string(spool.In(dir)))
+	var s unix.Statfs_t
+	if err := unix.Statfs(dir, &s); err != nil {
+		return fmt.Errorf("measure the file system of %s: %w", dir, err)
+	}
+	use := useOf(kind, s)
+	if use.SizeBytes() <= 0 {
+		return fmt.Errorf("the file system of %s reports no size", dir)
+	}
+	m.record(use, spooled)
+	return nil
+}
+
+// useOf converts blocks to bytes. Blocks that are free but reserved for root are neither used nor available.
+func useOf(kind v1alpha1.VolumeKind, s unix.Statfs_t) ag.VolumeUse {
+	bytes := func(blocks uint64) int64 { return int64(blocks) * s.Frsize } //nolint:gosec // below 8 EiB
+	return ag.VolumeUse{Kind: string(kind), TotalBytes: bytes(s.Blocks), UsedBytes: bytes(s.Blocks) - bytes(s.Bfree), AvailableBytes: bytes(s.Bavail)}
+}
+
+// record stores a measurement. Backups that wait for their upload come and go, so they count as used but not as growth.
+func (m *Meter) record(use ag.VolumeUse, spooled int64) {
+	kind, now := v1alpha1.VolumeKind(use.Kind), m.Clock.Now().Mono
+	if m.histories[kind] == nil {
+		m.histories[kind] = &history{}
+	}
+	m.histories[kind].add(now, use.UsedBytes-spooled)
+	use.BytesPerSecond = m.histories[kind].rate(use.AvailableBytes)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.last[kind] = measurement{use, now}
+}
+
+// allocated returns the space that the files below dir take. It skips those that vanish or cannot be read.
+func allocated(dir string) int64 {
+	var sum int64
+	_ = filepath.WalkDir(dir, func(_ string, entry fs.DirEntry, _ error) error {
+		if entry == nil {
+			return nil
+		}
+		if info, err := entry.Info(); err == nil {
+			if s, ok := info.Sys().(*syscall.Stat_t); ok {
+				sum += s.Blocks * 512
+			}
+		}
+		return nil
+	})
+	return sum
+}
+
+// Volumes returns the newest measurements, the data volume first. It touches no file system, so it never blocks.
+func (m *Meter) Volumes() []ag.VolumeUse {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	now := m.Clock.Now().Mono
+	var all []ag.VolumeUse
+	for _, kind := range m.Options.Mounted() {
+		last, measured := m.last[kind]
+		if last.Ago = now - last.at; !measured || last.Ago >= validFor {
+			continue
+		}
+		if kind == m.logVolume() {
+			last.HeldLogBytes = m.heldLog
+		}
+		all = append(all, last.VolumeUse)
+	}
+	return all
+}
+
+// logVolume returns the kind of the volume that has the transaction logs.
+func (m *Meter) logVolume() v1alpha1.VolumeKind {
+	if m.Options.Mounts(v1alpha1.VolumeLog) {
+		return v1alpha1.VolumeLog
+	}
+	return v1alpha1.VolumeData
+}

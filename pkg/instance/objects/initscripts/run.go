@@ -1,0 +1,177 @@
+//go:build linux
+
+package initscripts
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/objects/masterkey"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/initscript"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
+)
+
+// scriptTimeout limits one script.
+const scriptTimeout = time.Hour
+
+// run creates the database and runs all scripts, up to the first that fails.
+func (j *job) run(ctx context.Context, t ag.DatabaseTask, init ag.InitTask, progress func(string, int)) (ag.InitReport, error) {
+	record := &initscript.Record{InitReport: ag.InitReport{Run: init.Run}, Open: true}
+	for i, content := range init.Scripts {
+		s, err := initscript.Read(j.name, content)
+		if err != nil {
+			return ag.InitReport{}, fmt.Errorf("init script %d: %w", i+1, err)
+		}
+		record.Digests = append(record.Digests, s.Digest)
+	}
+	if init.MasterKey != "" {
+		if err := masterkey.CheckPolicy(init.MasterKey); err != nil {
+			return ag.InitReport{}, err
+		}
+	}
+	password := rand.Text() // it exists only here
+	err := j.r.create(ctx, t, func(ctx context.Context) (string, error) {
+		return j.login, j.exec(ctx, tsql.CreateInitLogin(j.login, password).Text())
+	}, progress)
+	if err == nil {
+		err = j.scripts(ctx, record, init, password, progress)
+	}
+	ctx = context.WithoutCancel(ctx) // each step has its own limit
+	untidy := j.tidy(ctx)
+	d, unseen := j.look(ctx)
+	if report := d.report(); unseen == nil && report.State == ag.InitUnfinished {
+		j.r.LogOnce("temporary logins of init scripts", untidy)
+		j.r.untidy.CompareAndSwap(false, untidy != nil)
+		report.Failure = cmp.Or(record.Failure, report.Failure)
+		return report, nil
+	}
+	return d.report(), cmp.Or(err, untidy, unseen)
+}
+
+func (j *job) scripts(ctx context.Context, record *initscript.Record, init ag.InitTask, password string, progress func(string, int)) error {
+	d, err := j.look(ctx)
+	if err != nil || d == nil || !d.borrowed { // a person has created one in the meantime
+		return err
+	}
+	if err := j.exec(ctx, tsql.RevokeCreateDatabase(j.login)); err != nil {
+		return err
+	}
+	record.Created = d.created
+	if init.MasterKey != "" {
+		if err := j.inside(ctx, tsql.CreateDatabaseMasterKey(init.MasterKey)); err != nil {
+			record.Failure = &ag.InitFailure{Cause: ag.InitNoMasterKey, Msg: mssql.AsError(err).Number}
+			return j.record(ctx, record)
+		}
+	}
+	for i, content := range init.Scripts {
+		s, err := initscript.Read(j.name, content) // again, so that only one is held in batches
+		if err != nil {
+			return err
+		}
+		step := fmt.Sprintf("running init script %d of %d", i+1, len(init.Scripts))
+		record.Started++
+		if err := j.record(ctx, record); err != nil {
+			return err
+		}
+		j.r.Log.Info("Init script was started", "database", j.name, "script", i+1)
+		if record.Failure, err = j.script(ctx, s, password, func(percent int) { progress(step, percent) }); err != nil {
+			return err
+		}
+		if record.Failure != nil {
+			return j.record(ctx, record)
+		}
+		record.Ended++
+		if err := j.record(ctx, record); err != nil {
+			record.Failure = &ag.InitFailure{Cause: ag.InitUnrecorded, Msg: mssql.AsError(err).Number}
+			return err
+		}
+	}
+	return nil
+}
+
+// script runs one script in a session of its own. An error means that it was interrupted.
+func (j *job) script(ctx context.Context, s initscript.Script, password string, progress func(percent int)) (*ag.InitFailure, error) {
+	c, err := j.dial(ctx, password)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = c.Close() }()
+	stream, ok := c.(mssql.Streamer)
+	if !ok {
+		return nil, errors.New("the connection cannot run scripts")
+	}
+	ctx, cancel := context.WithTimeout(ctx, scriptTimeout)
+	defer cancel()
+	for i, b := range s.Batches {
+		progress(100 * i / len(s.Batches))
+		for range b.Count {
+			var first firstError
+			err := stream.Stream(ctx, b.Text, &first)
+			switch {
+			case err == nil:
+			case errors.Is(ctx.Err(), context.DeadlineExceeded):
+				return &ag.InitFailure{Cause: ag.InitTimeout, Line: b.Line(1)}, nil
+			case ctx.Err() != nil || first.msg == 0:
+				return nil, errInterrupted
+			case !b.GoOn:
+				return &ag.InitFailure{Cause: ag.InitError, Line: b.Line(first.line), Msg: first.msg}, nil
+			}
+		}
+	}
+	row, err := mssql.FirstRow(c.Query(ctx, tsql.InitSession()))
+	switch {
+	case err != nil:
+		return nil, errInterrupted
+	case row == nil:
+		return &ag.InitFailure{Cause: ag.InitNotExecuted}, nil
+	case row.Int(tsql.InitTransactions) > 0:
+		return &ag.InitFailure{Cause: ag.InitOpenTransaction}, nil
+	}
+	return nil, nil
+}
+
+// errInterrupted stands for the error of the session, which can quote the script.
+var errInterrupted = errors.New("the init script was interrupted")
+
+// dial opens a session of the temporary login in its database.
+func (j *job) dial(ctx context.Context, password string) (mssql.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, local.LoginTimeout+statementTimeout)
+	defer cancel()
+	c, err := j.r.Dial(ctx, j.login, password)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.Exec(ctx, tsql.Open(j.name)); err != nil {
+		_ = c.Close()
+		return nil, err
+	}
+	return c, nil
+}
+
+// firstError keeps the number and the line of a batch's first error, and drops everything else.
+type firstError struct {
+	msg  int32
+	line int
+}
+
+func (f *firstError) Notice(n mssql.Notice) error {
+	if n.Class > 10 && f.msg == 0 {
+		f.msg = n.Number
+		if n.Procedure == "" {
+			f.line = int(n.Line)
+		}
+	}
+	return nil
+}
+
+func (*firstError) Columns([]mssql.Column) error { return nil }
+func (*firstError) Row([]any) error              { return nil }
+func (*firstError) End() error                   { return nil }
+func (*firstError) Affected(int64) error         { return nil }

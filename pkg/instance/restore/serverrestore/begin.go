@@ -1,0 +1,172 @@
+//go:build linux
+
+package serverrestore
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverplan"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/objects/serverobjects"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
+)
+
+// block returns the error for what a person must correct.
+func block(reason backup.ObstacleReason, remedy, format string, args ...any) error {
+	return &serverplan.Refusal{Obstacle: backup.Obstacle{Reason: reason, Message: fmt.Sprintf(format, args...), Remedy: remedy}}
+}
+
+// ofStore makes an error of the store an obstacle too.
+func ofStore(err error) error {
+	if _, refused := errors.AsType[*serverplan.Refusal](err); refused || err == nil {
+		return err
+	}
+	return block(backup.ObstacleStore, store.RemedyOf(err), "%v", err)
+}
+
+// check finds out whether the server has data of its own: a group, or a user database.
+func (r *Recoverer) check(ctx context.Context) (backup.RecoveryReport, error) {
+	if rec := r.record.Load(); rec != nil && rec.open() {
+		return r.describe(), nil
+	}
+	var databases []serverset.Database
+	_, err := r.write(ctx, func(w *serverobjects.SetWriter) (err error) {
+		databases, err = serverobjects.ReadDatabases(ctx, w.Conn)
+		return err
+	})
+	if len(databases) > 0 || r.Config.Group != "" && r.View.Snapshot().Local.Role != ag.RoleNone {
+		return backup.RecoveryReport{Stage: backup.RecoveryHasData}, nil
+	}
+	return backup.RecoveryReport{Stage: backup.RecoveryEmpty}, err
+}
+
+// begin makes the plan and records it, unless the server has data.
+func (r *Recoverer) begin(ctx context.Context, t ag.RecoverTask) (backup.RecoveryReport, error) {
+	if r.unreadable != nil {
+		return backup.RecoveryReport{}, block(backup.ObstacleVolume, "", "%v", r.unreadable)
+	}
+	if report, err := r.check(ctx); err != nil || report.Stage == backup.RecoveryHasData {
+		return report, err
+	}
+	plan, objects, err := r.plan(ctx, t)
+	if err == nil {
+		err = r.fits(ctx, plan)
+	}
+	if err != nil {
+		return backup.RecoveryReport{}, err
+	}
+	rec := &record{
+		UID: r.Config.UID, From: t.From, Stage: backup.RecoveryRestoring, Started: r.Clock.Now().Wall.UTC(), Plan: plan,
+		Results: make([]result, len(plan.Databases)), Objects: objects.Set.Objects, Certificates: len(objects.Secrets.Certificates),
+	}
+	if t.From.Follow {
+		rec.numberSlots()
+	}
+	if err := r.store(rec); err != nil {
+		return backup.RecoveryReport{}, err
+	}
+	r.objects = &objects
+	r.Log.Info("Restore of the server was started", "archive", plan.Archive, "until", plan.Until, "databases", len(plan.Databases))
+	return r.describe(), nil
+}
+
+func (r *Recoverer) plan(ctx context.Context, t ag.RecoverTask) (serverplan.Plan, serverplan.Objects, error) {
+	request := serverplan.Request{Recovery: t.From, Namespace: r.Config.Namespace, Name: r.Config.Name, Contained: r.Config.Containment()}
+	from, key, err := r.open(t)
+	if request.Key = key; err == nil && t.Own != nil {
+		request.Own, err = r.connect(*t.Own)
+	}
+	if err == nil && key != nil {
+		request.Held, err = r.heldCertificates(ctx)
+	}
+	if err != nil {
+		return serverplan.Plan{}, serverplan.Objects{}, err
+	}
+	plan, objects, err := serverplan.Make(ctx, from, request)
+	return plan, objects, ofStore(err)
+}
+
+// open returns the store of a task, and its key or nil.
+func (r *Recoverer) open(t ag.RecoverTask) (from store.Store, key serverset.Key, err error) {
+	if t.Key != "" {
+		if key, err = serverset.ParseKey(string(t.Key)); err != nil {
+			return nil, nil, block(backup.ObstacleKey, "", "cannot use the recovery key: %v", err)
+		}
+	}
+	from, err = r.connect(*t.Store)
+	return from, key, err
+}
+
+func (r *Recoverer) connect(c backup.Credentials) (store.Store, error) {
+	remote, err := r.deps.Site.Connect(c.For, c)
+	return remote.Store, ofStore(err)
+}
+
+// fits refuses a plan whose databases do not fit on the volumes together, unless those grow.
+func (r *Recoverer) fits(ctx context.Context, plan serverplan.Plan) error {
+	volumes, err := r.deps.Site.Volumes()
+	if err != nil {
+		return err
+	}
+	_, files := plan.Bytes()
+	need := spool.Need{v1alpha1.VolumeData: files - plan.LogBytes(), v1alpha1.VolumeLog: plan.LogBytes()}
+	var lacks []backup.Obstacle
+	for _, kind := range v1alpha1.VolumeKinds() {
+		if bytes, space := need.On(volumes, kind), volumes[kind]; bytes > max(space.Spare(), 0) {
+			lacks = append(lacks, r.deps.Site.NoSpace(kind, space.SizeFor(bytes), fmt.Sprintf("the databases need %s, and the %s volume of %s has room for %s",
+				humanize.Size(bytes), kind, r.Identity.Pod, humanize.Size(max(space.Spare(), 0)))))
+		}
+	}
+	if len(lacks) == 0 {
+		return nil
+	}
+	if r.deps.Site.AwaitGrowth(ctx, lacks, r.say) {
+		return r.fits(ctx, plan)
+	}
+	return &serverplan.Refusal{Obstacle: slices.MinFunc(lacks, func(a, b backup.Obstacle) int { return cmp.Compare(a.GrowsTo, b.GrowsTo) })} // one that cannot grow
+}
+
+// say shows what a long step does, unless an obstacle is shown.
+func (r *Recoverer) say(activity string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if activity != "" && len(r.report.Obstacles) == 0 {
+		r.answered, r.answeredSet, r.report = r.task.Step, r.task.Set, waiting(activity)
+	}
+}
+
+// readObjects opens an archive for reading a set.
+func (r *Recoverer) readObjects(ctx context.Context, t ag.RecoverTask, id string, read func(*archive.Archive, serverset.Key) (serverplan.Objects, error)) (serverplan.Objects, error) {
+	from, key, err := r.open(t)
+	if err != nil {
+		return serverplan.Objects{}, err
+	}
+	a, err := archive.Open(ctx, from, id)
+	if err != nil {
+		return serverplan.Objects{}, ofStore(err)
+	}
+	objects, err := read(a, key)
+	return objects, ofStore(err)
+}
+
+// installCertificates prepares another replica for its copies of databases with TDE.
+func (r *Recoverer) installCertificates(ctx context.Context, t ag.RecoverTask) (backup.RecoveryReport, error) {
+	objects, err := r.readObjects(ctx, t, t.From.Archive, func(a *archive.Archive, key serverset.Key) (serverplan.Objects, error) {
+		return serverplan.ObjectsAt(ctx, a, t.From.At, key)
+	})
+	if err != nil {
+		return backup.RecoveryReport{}, err
+	}
+	refused, err := r.write(ctx, func(w *serverobjects.SetWriter) error { return w.Certificates(ctx, objects.Secrets.Certificates) })
+	return backup.RecoveryReport{Stage: backup.RecoveryDone, Notes: refused}, err
+}

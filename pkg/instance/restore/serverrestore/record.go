@@ -1,0 +1,129 @@
+//go:build linux
+
+package serverrestore
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverplan"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
+)
+
+const (
+	recordFolder = spool.RecoveryFolder
+	recordFile   = recordFolder + "/record.json"
+)
+
+// record is the recovery of this volume. It is written before the first change to the server, and has no secret.
+type record struct {
+	// UID is that of the resource that has asked last.
+	UID     string               `json:"uid"`
+	From    backup.Recovery      `json:"from"`
+	Stage   backup.RecoveryStage `json:"stage"`
+	Started time.Time            `json:"started"`
+	Plan    serverplan.Plan      `json:"plan"`
+	// Results has one entry for each database of the plan.
+	Results []result `json:"results"`
+	// Objects has the names of SQLServerLogin objects by SID.
+	Objects      map[string]string `json:"objects,omitempty"`
+	Certificates int               `json:"certificates,omitempty"`
+	// Jobs are to be enabled as the last step.
+	Jobs []string `json:"jobs,omitempty"`
+	// LoginsInside is true once a contained group has its logins.
+	LoginsInside bool `json:"loginsInside,omitempty"`
+	// Settled is true once the logins, owners and jobs were applied. Notes say what of them is not restored.
+	Settled bool     `json:"settled,omitempty"`
+	Notes   []string `json:"notes,omitempty"`
+	// Standby belongs to From.Follow.
+	Standby standby `json:"standby,omitzero"`
+}
+
+// result is what has become of one database.
+type result struct {
+	// Until is set once it is restored.
+	Until time.Time `json:"until,omitzero"`
+	// Notes are those of its restore.
+	Notes []string `json:"notes,omitempty"`
+	// Failures counts the restores that have failed. Failure says why the last one did.
+	Failures int    `json:"failures,omitempty"`
+	Failure  string `json:"failure,omitempty"`
+	// Placed is true once it is in the group, or is known to stay outside.
+	Placed bool `json:"placed,omitempty"`
+	// Slot takes the place of the index in its identity, because the databases of a standby change. Gone ones are to be dropped.
+	Slot int  `json:"slot,omitempty"`
+	Gone bool `json:"gone,omitempty"`
+}
+
+func (x result) restored() bool { return !x.Until.IsZero() }
+
+// open reports whether databases can still be restored.
+func (r *record) open() bool { return r.Stage == backup.RecoveryRestoring }
+
+// serves reports whether the record is that of a request.
+func (r *record) serves(from backup.Recovery) bool {
+	was := r.From
+	return (from.Archive == r.Plan.Archive || from.Archive == "" && from.Server == was.Server) && from.At.Equal(was.At) &&
+		slices.Equal(from.Databases, was.Databases) && from.Follow == was.Follow
+}
+
+// identity names the current attempt to restore a database.
+func (r *record) identity(i int) string {
+	return fmt.Sprintf("recovery-%d-%d-%d", r.Started.UnixMilli(), cmp.Or(r.Results[i].Slot, i), r.Results[i].Failures)
+}
+
+// copy returns a record whose databases, results and notes can be changed.
+func (r *record) copy() *record {
+	next := *r
+	next.Plan.Databases, next.Results, next.Notes = slices.Clone(r.Plan.Databases), slices.Clone(r.Results), slices.Clone(r.Notes)
+	return &next
+}
+
+// toJoin returns the indexes of the databases that have yet to join the group.
+func (r *record) toJoin() (all []int) {
+	for i, x := range r.Results {
+		if r.Stage == backup.RecoveryJoining && x.restored() && !x.Placed && !r.Plan.Databases[i].Outside {
+			all = append(all, i)
+		}
+	}
+	return all
+}
+
+// readRecord returns nil if the volume has none.
+func readRecord(disk spool.Disk) (*record, error) {
+	text, err := disk.Read(recordFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	var r record
+	if err == nil {
+		err = json.Unmarshal(text, &r)
+	}
+	if err == nil && len(r.Results) != len(r.Plan.Databases) {
+		err = errors.New("it is damaged")
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot read %s: %w", disk.Path(recordFile), err)
+	}
+	return &r, nil
+}
+
+func writeRecord(disk spool.Disk, r *record) error {
+	text, err := json.Marshal(r)
+	if err == nil {
+		err = disk.Prepare(recordFolder)
+	}
+	if err == nil {
+		err = disk.Write(recordFile, text)
+	}
+	if err != nil {
+		return fmt.Errorf("cannot record the progress on the data volume: %w", err)
+	}
+	return nil
+}

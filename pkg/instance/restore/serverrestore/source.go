@@ -1,0 +1,143 @@
+//go:build linux
+
+package serverrestore
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"sync"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverplan"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+)
+
+const (
+	// setFile is a copy of the source's newest set, whose secrets stay encrypted. With it, a standby opens without the store.
+	setFile = recordFolder + "/server.json"
+	// readTimeout bounds one reading of the source's archive.
+	readTimeout = 10 * time.Minute
+)
+
+// source is the archive that a standby follows, with one version of the credentials. It is safe for concurrent use.
+type source struct {
+	credentials backup.Credentials
+	remote      spool.Remote
+	id          string
+	wanted      wantedCertificates
+
+	mu     sync.Mutex
+	opened *archive.Archive
+}
+
+// archive opens the archive on first use.
+func (s *source) archive(ctx context.Context) (*archive.Archive, error) {
+	if s == nil {
+		return nil, errors.New("spec.restoreFrom was removed")
+	}
+	s.mu.Lock()
+	a := s.opened
+	s.mu.Unlock()
+	if a != nil {
+		return a, nil
+	}
+	a, err := archive.Open(ctx, s.remote.Store, s.id)
+	if err == nil {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.opened = a
+	}
+	return a, err
+}
+
+// followed are the backups of one database of the source.
+type followed struct {
+	*source
+	database serverplan.Database
+	// ended reports whether the cutover has happened, after which the database takes nothing more.
+	ended func() bool
+}
+
+// Plan implements restore.Followed.
+func (f followed) Plan(ctx context.Context, at time.Time, refused []string) (archive.Plan, error) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+	a, err := f.archive(ctx)
+	if err != nil {
+		return archive.Plan{}, err
+	}
+	plan, err := a.Plan(ctx, archive.Request{
+		Database: f.database.Name, Family: f.database.Family, Server: f.database.Server, At: at, Refused: refused,
+	})
+	f.wanted.add(plan.Steps)
+
+	return plan, err
+}
+
+// Next implements restore.Followed.
+func (f followed) Next(ctx context.Context, from chain.Position, refused []string) (chain.Continuation, error) {
+	if f.ended() {
+		return chain.Continuation{Head: from.Last}, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+	a, err := f.archive(ctx)
+	if err != nil {
+		return chain.Continuation{}, err
+	}
+	next, err := a.Next(ctx, from, refused)
+	f.wanted.add(next.Steps)
+
+	return next, err
+}
+
+// Fetch implements restore.Followed.
+func (f followed) Fetch(ctx context.Context, file chain.File, path string, progress store.Progress) error {
+	a, err := f.archive(ctx)
+	if err != nil {
+		return err
+	}
+	file.Key = a.Key(file.Key)
+	return f.remote.Mover.Download(ctx, file, path, progress)
+}
+
+func (r *Recoverer) keepSet(set serverset.Set) error {
+	text, err := json.Marshal(set)
+	if err == nil {
+		err = r.deps.Site.Disk.Write(setFile, text)
+	}
+	if err != nil {
+		return fmt.Errorf("cannot keep the logins of the source on the data volume: %w", err)
+	}
+	return nil
+}
+
+// keptObjects reads the copy of the source's newest set.
+func (r *Recoverer) keptObjects(t ag.RecoverTask) (o serverplan.Objects, err error) {
+	text, err := r.deps.Site.Disk.Read(setFile)
+	if errors.Is(err, fs.ErrNotExist) && r.record.Load().Plan.Set == "" {
+		return o, nil
+	}
+	if err == nil {
+		o.Set, err = serverset.Decode(text)
+	}
+	if err != nil {
+		return o, fmt.Errorf("cannot read %s: %w", r.deps.Site.Disk.Path(setFile), err)
+	}
+	_, key, err := r.open(t)
+	if err == nil && key != nil {
+		if o.Secrets, err = o.Open(key); err != nil {
+			err = block(backup.ObstacleKey, "use the key whose public half is "+o.Recipient, "the recovery key does not open the logins of the source: %v", err)
+		}
+	}
+	return o, err
+}

@@ -1,0 +1,63 @@
+//go:build linux
+
+package uploads
+
+import (
+	"context"
+	"log/slog"
+	"sync/atomic"
+	"time"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/upload"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
+)
+
+const (
+	// activeFor is how long after its last byte an upload counts as running. It covers a broken connection and the next attempt.
+	activeFor = 2 * upload.Silence
+	// activeEvery is the pause between two looks while an upload runs.
+	activeEvery = time.Second
+)
+
+// Watcher deletes abandoned uploads, and knows of those that no SQLServerDatabase shows yet.
+type Watcher struct {
+	disk      spool.Disk
+	wake      chan struct{}
+	uploading atomic.Bool
+}
+
+// NewWatcher returns a Watcher. The caller runs Rounds.
+func NewWatcher(disk spool.Disk) *Watcher { return &Watcher{disk: disk, wake: make(chan struct{}, 1)} }
+
+// Uploading reports, from memory, whether files arrive for an import that has no object yet.
+func (w *Watcher) Uploading() bool { return w.uploading.Load() }
+
+// Wake makes Rounds look now. Another process receives the files, so a request for a plan is the first sign of an upload.
+func (w *Watcher) Wake() {
+	select {
+	case w.wake <- struct{}{}:
+	default:
+	}
+}
+
+// Rounds runs until ctx ends.
+func (w *Watcher) Rounds(ctx context.Context, now func() time.Time, log *slog.Logger) {
+	tick, again := time.NewTicker(sweepEvery), time.NewTimer(activeEvery)
+	defer tick.Stop()
+	defer again.Stop()
+	for {
+		active, _ := matching(w.disk, func(u *Upload) bool { return u.Owner == "" && now().Sub(u.Used) < activeFor }) // the next look repeats what fails
+		w.uploading.Store(len(active) > 0)
+		if len(active) > 0 {
+			again.Reset(activeEvery)
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+			sweep(w.disk, now(), log)
+		case <-w.wake:
+		case <-again.C:
+		}
+	}
+}
