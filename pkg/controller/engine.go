@@ -13,10 +13,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/leader"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/pace"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/standalone"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/wiring"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/wiring"
 )
 
 // versionLimit is the deadline for querying the version of a standalone server.

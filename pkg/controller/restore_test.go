@@ -23,8 +23,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/login"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/serverrestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
 )
 
 const fromArchive = "restoreFrom: {store: {s3: {bucket: sql}}, archive: shop-k3v9x2, recoveryKeySecretRef: {name: key}}, backup: {store: {s3: {bucket: sql}}}"

@@ -18,9 +18,9 @@ import (
 // event for its DDL triggers whatever the current database is. Catalog views run no code of users.
 var intoDatabase = regexp.MustCompile(`(?:^|[\s;'])USE(?:$|\s+$|\s+\[|\s+%)|sp_executesql|\bEXEC(?:UTE)? ?\(|ALTER AUTHORIZATION ON DATABASE|(?:^|%[sv])\.(?:dbo\.|sys\.sp_|\[)`)
 
-// unconfined are the functions that get into a user's database without pkg/sql/confined, and why they may.
+// unconfined are the functions that get into a user's database without pkg/sql/mssql/confined, and why they may.
 var unconfined = map[string]string{
-	"pkg/sql/tsql EnterDatabase":                   "pkg/sql/confined begins with it; it reads catalog views",
+	"pkg/sql/tsql EnterDatabase":                   "pkg/sql/mssql/confined begins with it; it reads catalog views",
 	"pkg/sql/tsql Open":                            "it only opens the database; its callers are listed here",
 	"pkg/sql/tsql Checkpoint":                      "CHECKPOINT is no event for triggers",
 	"pkg/sql/tsql ProveMasterKeyPassword":          "OPEN MASTER KEY is no event for triggers",
@@ -32,7 +32,7 @@ var unconfined = map[string]string{
 	"pkg/sql/tsql GiveDatabase":                    "it disables the DDL triggers while it is alone in the database",
 	"pkg/instance/objects/initscripts dial":        "the session is that of a login which owns only this database",
 	"pkg/instance/objects/encryption runAsLogin":   "the session is that of a login which controls only this database",
-	"pkg/sql/initscript staysInside":               "it refuses scripts that have USE, and sends nothing",
+	"pkg/sql/sqlcmd/initscript staysInside":        "it refuses scripts that have USE, and sends nothing",
 	"pkg/sql/tsql OwnDatabase":                     "it makes the owner that a confined session needs; docs/concepts/security.md names the limit",
 	"pkg/sql/tsql connectEverywhere":               "its EXEC runs a GRANT in master",
 	"pkg/sql/tsql CloseSourceManually":             "a person runs it, in master of another server",
@@ -55,7 +55,7 @@ func waysIn(pkg string, decl ast.Decl) (ways []string) {
 			}
 		case *ast.SelectorExpr:
 			from, _ := n.X.(*ast.Ident)
-			if n.Sel.Name == "ConfinedText" && pkg != "pkg/sql/confined" || n.Sel.Name == "Open" && from != nil && from.Name == "tsql" && !slices.Contains(triesOpen, pkg) {
+			if n.Sel.Name == "ConfinedText" && pkg != "pkg/sql/mssql/confined" || n.Sel.Name == "Open" && from != nil && from.Name == "tsql" && !slices.Contains(triesOpen, pkg) {
 				ways = append(ways, n.Sel.Name)
 			}
 		case *ast.CallExpr:
@@ -68,7 +68,7 @@ func waysIn(pkg string, decl ast.Decl) (ways []string) {
 	return ways
 }
 
-// confinedBatch tells whether a function of pkg/sql/tsql gives a batch that only pkg/sql/confined can send.
+// confinedBatch tells whether a function of pkg/sql/tsql gives a batch that only pkg/sql/mssql/confined can send.
 func confinedBatch(f *ast.FuncDecl) bool {
 	if f.Type.Results == nil || len(f.Type.Results.List) != 1 {
 		return false

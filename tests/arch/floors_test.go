@@ -92,8 +92,8 @@ func TestForbidden_TellsUpFromDown(t *testing.T) {
 		name, imported string
 		forbidden      bool
 	}{
-		{"pkg/sql/wiring", "pkg/instance", true},
-		{"pkg/sql/wiring", "pkg/managerapi", false},
+		{"pkg/sql/adapters/wiring", "pkg/instance", true},
+		{"pkg/sql/adapters/wiring", "pkg/managerapi", false},
 		{"pkg/sql/decide", "pkg/sql/agops", true},
 		{"pkg/sql/decide", "pkg/sql/repair", false},
 		{"pkg/cli/status", "pkg/cli/cmd/status", true},

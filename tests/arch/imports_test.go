@@ -120,7 +120,7 @@ func TestImports_FollowTheLayers(t *testing.T) {
 		if name == "tests/simulation" && slices.Contains(p.Deps, module+"tests/mssqlsim/readings") {
 			t.Errorf("%s depends on what real servers have answered: a seed would no longer give the same schedule", name)
 		}
-		if name == "pkg/sql/agops" || name == "pkg/sql/resting" {
+		if name == "pkg/sql/agops" || name == "pkg/sql/adapters/resting" {
 			for _, dep := range p.Deps {
 				if strings.HasPrefix(dep, "sigs.k8s.io/controller-runtime") || strings.HasPrefix(dep, "github.com/spf13/cobra") {
 					t.Errorf("%s depends on %s", name, dep)

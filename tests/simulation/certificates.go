@@ -47,7 +47,7 @@ func (c calendar) Now() time.Time { return time.Now().Add(time.Duration(c.skippe
 // Since implements clock.PassiveClock.
 func (c calendar) Since(t time.Time) time.Duration { return c.Now().Sub(t) % oneDay }
 
-// rotator gives a controller what pkg/sql/wiring gives it. The plugin has none.
+// rotator gives a controller what pkg/sql/adapters/wiring gives it. The plugin has none.
 func (c *cluster) rotator(p *proc, identity string, link *links) *agops.Rotator {
 	if !strings.HasPrefix(identity, "controller/") {
 		return nil

@@ -13,12 +13,12 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/lookout"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/observe"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lookout"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/observe"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
 )
 
 // controller is one of the two processes that compete for the controllers' lock, or the plugin with
@@ -61,7 +61,7 @@ func (p published) Unpublish(ctx context.Context, key ag.Key, replica string) er
 // linksOf gives a process its ways to servers and managers.
 func (c *cluster) linksOf(p *proc) *links { return &links{c: c, p: p, idle: map[string]*conn{}} }
 
-// engine makes the engine of a process, wired as pkg/sql/wiring does. overdue is nil where no group rests.
+// engine makes the engine of a process, wired as pkg/sql/adapters/wiring does. overdue is nil where no group rests.
 func (c *cluster) engine(link *links, identity string, overdue func(ag.Key, string) time.Duration) *agops.Engine {
 	p := link.p
 	cached := &kube{p: p, a: c.api, cached: true}
@@ -283,7 +283,7 @@ func (l *links) Task(ctx context.Context, _ ag.Key, replica string, _ ag.Pod, t 
 	return askManager(ctx, l.p, l.c.node(replica), func(h managerapi.Handler) (ag.TaskAnswer, error) { return h.Task(ctx, t) })
 }
 
-// pooled keeps one idle session a server between passes, as pkg/sql/wiring does.
+// pooled keeps one idle session a server between passes, as pkg/sql/adapters/wiring does.
 type pooled struct{ *links }
 
 // Connect implements observe.Servers.

@@ -49,7 +49,7 @@ const (
 // removals in the order of the page.
 func removals() []removal {
 	return []removal{
-		{rule: "R1", what: "a swap of the record compares its version", elsewhere: "pkg/sql/state TestSwap", omit: []string{"R1"}, locks: []string{noWait, "R4"}, shape: among(relaxes, twoSync)},
+		{rule: "R1", what: "a swap of the record compares its version", elsewhere: "pkg/sql/adapters/state TestSwap", omit: []string{"R1"}, locks: []string{noWait, "R4"}, shape: among(relaxes, twoSync)},
 		{rule: "R2", what: "an operation has a deadline for everybody", omit: []string{"R2"}, shape: among(closedLaptop, threeSync, twoSync, fourSync, fiveSync)},
 		{rule: "R3", what: "a run that restarts has no authority", elsewhere: "pkg/sql/lease TestRestart_HasNoAuthority", omit: []string{"R3"}, locks: []string{noPromise}, shape: among(inherits, threeSync, fourSync, fiveSync)},
 		{rule: "R3, renewal", what: "a holder that is not PRIMARY stops renewing", elsewhere: "pkg/sql/lease TestMayRenewLease", omit: []string{"R3 renewal"}, shape: among(renewsOn, threeSync, fiveSync, fourSync)},

@@ -14,11 +14,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/observe"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/resting"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/observe"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/resting"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
 )
 
 // The product's package resting chooses when the group rests, and glances at it. This file has what Kubernetes and

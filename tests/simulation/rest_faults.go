@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/resting"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/resting"
 )
 
 // seedsBeforeRest is the last seed of every class in which no group rests.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/resting"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/resting"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 )
 

@@ -34,9 +34,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/expiry"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/requests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
 )
 
 // Reconciler reconciles availability groups.

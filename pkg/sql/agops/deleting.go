@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/encryptionscan"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/encryptionscan"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 

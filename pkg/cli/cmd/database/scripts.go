@@ -22,8 +22,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/gitops"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/initscript"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/sqlcmd"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/sqlcmd/initscript"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
 )

@@ -19,10 +19,10 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/wiring"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/wiring"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 

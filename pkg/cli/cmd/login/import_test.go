@@ -10,7 +10,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/loginimport"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/loginimport"
 )
 
 func TestImport_ThePlanIsShortAndHidesNoChangedLogin(t *testing.T) {

@@ -3,7 +3,7 @@ package reinit
 import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
 )
 
 // lastCertificate says which certificate is lost with the volume, or returns "".

@@ -6,7 +6,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
 )
 
 // specOrAnnotations passes changes of a resource's spec or annotations, and the start of its deletion. It drops status updates,

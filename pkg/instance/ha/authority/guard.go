@@ -9,8 +9,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/controlplane"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/lease"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/state"
 )
 
 // Guard decides whether this server may write. It is the only part of a run, besides the supervisor, that can have sqlservr killed.

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/confined"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/initscript"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/confined"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/sqlcmd/initscript"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 

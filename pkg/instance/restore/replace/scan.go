@@ -6,7 +6,7 @@ import (
 	"context"
 	"strings"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/encryptionscan"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/encryptionscan"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 

@@ -3,8 +3,8 @@ package wiring
 import (
 	"context"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/observe"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/resting"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/observe"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/resting"
 )
 
 // newWatcher wires the glances to the connections that the passes keep. The function ends them all.

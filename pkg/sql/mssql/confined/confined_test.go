@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/confined"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/confined"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/mssqltest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )

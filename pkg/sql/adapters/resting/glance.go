@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/observe"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/observe"
 )
 
 // watch glances at one replica until it has a cause to wake the group, or the next pass has ended.

@@ -3,8 +3,8 @@ package wiring
 import (
 	"context"
 
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/observe"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/observe"
 )
 
 // finishingReader lets the lookout's reading finish in the background when the pass ends first. Canceling the reading would
