@@ -57,7 +57,7 @@ directory-deps:
 cluster-deps:
 	@[ "$${CLUSTER:-local}" != local ] || tests/deps.sh
 
-SANDBOX = tests/sandbox/run.sh '$(LDFLAGS)'
+SANDBOX = tests/support/sandbox/run.sh '$(LDFLAGS)'
 .PHONY: demo
 demo: ## The operator and a group of three replicas with backups (CLUSTER=local|kind|current, SQLSERVER_IMAGE=… ACCEPT_EULA=Y): docs/getting-started.md
 	@$(SANDBOX) demo up
@@ -90,7 +90,7 @@ test-all: ## Every suite and class, for hours, with one table; run it again to r
 
 .PHONY: test-fast
 test-fast: ## Unit and golden tests only; no cluster, no network
-	CI= KUBEBUILDER_ASSETS= $(GOTEST) -short -shuffle=on -p 4 ./api/... ./cmd/... ./pkg/... ./tests/arch ./tests/docs ./tests/released
+	CI= KUBEBUILDER_ASSETS= $(GOTEST) -short -shuffle=on -p 4 ./api/... ./cmd/... ./pkg/... ./tests/repo/arch ./tests/repo/docs ./tests/released
 
 .PHONY: test-real-data
 test-real-data: ## Backups recorded on real servers, through the import's readers and planner (DIR=FOLDER): docs/contributing/tests.md
@@ -168,23 +168,23 @@ safety-rules: ## What each safety rule prevents: docs/contributing/safety-rules.
 
 .PHONY: bench
 bench: ## Benchmarks
-	$(GOTEST) -run '^$$' -bench . -benchmem ./pkg/... ./tests/mssqlsim/... ./tests/cli | grep -v -e 'no test files'
+	$(GOTEST) -run '^$$' -bench . -benchmem ./pkg/... ./tests/mssqlsim/... ./tests/integration/cli | grep -v -e 'no test files'
 
 SCRIPT_MB ?= 500
 .PHONY: bench-sql
 bench-sql: ## Memory and time of the verb sql for a script of SCRIPT_MB (500), against Microsoft's sqlcmd
-	KUBECTL_MSSQL_BENCH_SQL='$(SCRIPT_MB)' $(GOTEST) -count=1 -timeout 30m -v -run TestSQL_ALargeScript ./tests/cli
+	KUBECTL_MSSQL_BENCH_SQL='$(SCRIPT_MB)' $(GOTEST) -count=1 -timeout 30m -v -run TestSQL_ALargeScript ./tests/integration/cli
 
 .PHONY: bench-backup
 bench-backup: ## Uploads and downloads against rclone, their memory, the cost of a plan and the overlap in a restore, on SeaweedFS (UPLOAD_MIB=2048, SMALL_MIB=200, DAYS=30, DATABASES=10; PART=Transfer runs one)
 	KUBECTL_MSSQL_BENCH_BACKUP=1 BENCH_UPLOAD_MIB='$(UPLOAD_MIB)' BENCH_SMALL_MIB='$(SMALL_MIB)' BENCH_DAYS='$(DAYS)' BENCH_DATABASES='$(DATABASES)' \
-		$(GOTEST) -count=1 -timeout 60m -v -run 'TestBackup/$(PART)' ./tests/benchbackup
+		$(GOTEST) -count=1 -timeout 60m -v -run 'TestBackup/$(PART)' ./tests/bench/benchbackup
 	$(if $(PART),,KUBECTL_MSSQL_BENCH_BACKUP=1 $(GOTEST) -count=1 -v -run TestMemory ./pkg/instance/backups)
 
 .PHONY: bench-fleet
 bench-fleet: build ## What many groups cost the operator, in about an hour (GROUPS=30,100,300 REST=10m WINDOW=1m PARTS=… ROUNDS=3 PROFILE=30s): docs/reference/measurements.md#operator
-	@$(GOBUILD) -o $(BIN)/fleet/fleet ./tests/fleet
-	@KUBEBUILDER_ASSETS=$${KUBEBUILDER_ASSETS:-$$($(GORUN) ./tests/cluster/cmd/cluster assets)} $(BIN)/fleet/fleet --program $(BIN)/kubectl-mssql --out $(BIN)/fleet --rest '$(REST)' --cache '$(CACHE)' $(if $(ROUNDS),--rounds '$(ROUNDS)') \
+	@$(GOBUILD) -o $(BIN)/fleet/fleet ./tests/bench/fleet
+	@KUBEBUILDER_ASSETS=$${KUBEBUILDER_ASSETS:-$$($(GORUN) ./tests/support/cluster/cmd/cluster assets)} $(BIN)/fleet/fleet --program $(BIN)/kubectl-mssql --out $(BIN)/fleet --rest '$(REST)' --cache '$(CACHE)' $(if $(ROUNDS),--rounds '$(ROUNDS)') \
 	  $(if $(GROUPS),--groups '$(GROUPS)') $(if $(WINDOW),--window '$(WINDOW)') $(if $(PARTS),--parts '$(PARTS)') $(if $(PROFILE),--profile '$(PROFILE)') $(ARGS)
 
 .PHONY: fuzz
@@ -204,7 +204,7 @@ generate: ## Deepcopy, CRDs, deploy/install.yaml, dashboards, chart and rbac, re
 
 .PHONY: verify
 verify: verify-generated ## Fail when a generated file is not up to date, or a link of the documentation leads nowhere
-	$(GOTEST) ./tests/docs
+	$(GOTEST) ./tests/repo/docs
 
 .PHONY: verify-generated
 verify-generated: generate
@@ -214,12 +214,12 @@ verify-generated: generate
 
 .PHONY: chart-test
 chart-test: ## The chart with Helm 3 and 4 from conda-forge (or with KUBECTL_MSSQL_HELM), also on a real API server
-	CI=true KUBECTL_MSSQL_LEVEL=ci KUBEBUILDER_ASSETS=$$($(GORUN) ./tests/cluster/cmd/cluster assets) $(GOTEST) -count=1 -v ./cmd/generate/chart
+	CI=true KUBECTL_MSSQL_LEVEL=ci KUBEBUILDER_ASSETS=$$($(GORUN) ./tests/support/cluster/cmd/cluster assets) $(GOTEST) -count=1 -v ./cmd/generate/chart
 
 .PHONY: golden
 golden: ## Rewrite golden files; read the diff
 	$(GOTEST) ./tests/contract -run TestDocument_IsWhatTheResultsSay -args -update
-	$(GOTEST) ./cmd/generate/runbook ./pkg/sql/tsql ./pkg/controller/desired ./pkg/controller/status/requests ./pkg/cli/cmd/status ./pkg/cli/cmd/check ./tests/cluster -args -update
+	$(GOTEST) ./cmd/generate/runbook ./pkg/sql/tsql ./pkg/controller/desired ./pkg/controller/status/requests ./pkg/cli/cmd/status ./pkg/cli/cmd/check ./tests/support/cluster -args -update
 	$(GOTEST) ./pkg/sql/decide ./tests/mssqlsim/tsql ./pkg/cli/cmd/report/scenario -run 'TestScenarios|TestCaptured|Script' -args -rewrite
 	git diff --stat
 
@@ -276,8 +276,8 @@ RELEASER = VERSION=$(VERSION) RELEASE_OWNER=$(RELEASE_OWNER) RELEASE_NAME=$(notd
 define IMAGE_AND_CHECKS
 $(GORUN) ./tests/mssqlsim/cmd/mkimage oci -amd64 dist/kubectl-mssql_linux_amd64_v1/kubectl-mssql \
   -arm64 dist/kubectl-mssql_linux_arm64_v8.0/kubectl-mssql -o dist/kubectl-mssql_image.oci.tar
-$(GORUN) ./tests/release/cmd/verify dist
-$(GOTEST) -count=1 -v -run '^TestKrew_' ./tests/release
+$(GORUN) ./tests/repo/release/cmd/verify dist
+$(GOTEST) -count=1 -v -run '^TestKrew_' ./tests/repo/release
 endef
 
 .PHONY: release-snapshot

@@ -48,7 +48,7 @@ except() { grep -Evx "\./($1)"; }
 # find_api_server gets etcd and kube-apiserver for envtest, unless the caller has its own.
 find_api_server() {
   [ -n "${KUBEBUILDER_ASSETS:-}" ] ||
-    KUBEBUILDER_ASSETS=$(CGO_ENABLED=0 GOGC=${GOGC:-400} go run -trimpath ./tests/cluster/cmd/cluster assets) || return
+    KUBEBUILDER_ASSETS=$(CGO_ENABLED=0 GOGC=${GOGC:-400} go run -trimpath ./tests/support/cluster/cmd/cluster assets) || return
 
   # Some tests of the plugin use kubectl, which is in the same folder.
   export KUBEBUILDER_ASSETS PATH=$PATH:$KUBEBUILDER_ASSETS

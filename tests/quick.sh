@@ -11,7 +11,7 @@ fi
 . tests/stages.sh
 . tests/packages.sh
 
-# tests/clients writes a line to this file for each test that it skips: the reason, a tab, and the test.
+# tests/support/clients writes a line to this file for each test that it skips: the reason, a tab, and the test.
 export KUBECTL_MSSQL_LEFT_OUT=$STAGES_DIR/left-out
 
 list_left_out() {

@@ -17,8 +17,8 @@ jobs:
     - run: make lint
     - run: make workflows
     - run: sudo --preserve-env env "PATH=$PATH" make test-deps
-    - run: go run ./tests/isolate/cmd/trap make test
-    - run: sudo --preserve-env env "PATH=$PATH" go run ./tests/isolate/cmd/trap make test-ci
+    - run: go run ./tests/support/isolate/cmd/trap make test
+    - run: sudo --preserve-env env "PATH=$PATH" go run ./tests/support/isolate/cmd/trap make test-ci
     - run: sudo mkdir -p bin && sudo chown -R "$USER" bin
       if: ${{ failure() }}
     - uses: actions/upload-artifact@v7

@@ -34,7 +34,7 @@ jobs:
       with: {fetch-depth: 0} # the upgrade tests build earlier releases
     - uses: ./.github/actions/setup
       with: {local-cluster: true}
-    - run: sudo --preserve-env env "PATH=$PATH" go run ./tests/isolate/cmd/trap make ${{ matrix.target }}
+    - run: sudo --preserve-env env "PATH=$PATH" go run ./tests/support/isolate/cmd/trap make ${{ matrix.target }}
     - run: sudo mkdir -p bin && sudo chown -R "$USER" bin
       if: ${{ failure() }}
     - uses: actions/upload-artifact@v7

@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/directory"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/keytabs"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/keytabs"
 )
 
 const (

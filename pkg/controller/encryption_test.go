@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/certfiles"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/certfiles"
 )
 
 // encryptionLab has instance managers that report what the test tells them to.

@@ -20,9 +20,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired/certs"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/apiserver"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/rsakeys"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/apiserver"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/rsakeys"
 )
 
 // apiServer is one real API server for all tests of the package that need one.

@@ -12,7 +12,7 @@ import (
 
 	"k8s.io/client-go/rest"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
 // lockWrites passes the writes of the leader Lease through a function, which can delay or fail them.

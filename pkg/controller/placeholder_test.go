@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/karpenter"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/karpenter"
 )
 
 // withKarpenter is a client of a cluster that has Karpenter's CRDs.

@@ -9,9 +9,9 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/apiserver"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/clients"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/apiserver"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/clients"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
 func TestPodOptions_AdmissionRefusesPrivilegesAndOverlaps(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/printed"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/printed"
 )
 
 // The API server accepts more than the operator does: a sample must get its pods, and every field of it must have an effect.

@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired/certs"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/authorities"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/authorities"
 )
 
 func TestAUsersAuthoritySignsTheCertificatesOfServersOnly(t *testing.T) {

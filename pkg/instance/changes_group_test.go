@@ -10,7 +10,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/changes"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
 func TestChanges_StatementsOfAnAdministratorAreNews(t *testing.T) {

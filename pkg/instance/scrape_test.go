@@ -25,9 +25,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/monitoring"
 	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/released"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/monitoring"
 )
 
 func scrape(t *testing.T, g prometheus.Gatherer) monitoring.Metrics {

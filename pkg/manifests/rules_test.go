@@ -12,8 +12,8 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/clients"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/monitoring"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/clients"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/monitoring"
 )
 
 func read(t *testing.T, file string) string {

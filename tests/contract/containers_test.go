@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/ports"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/ports"
 )
 
 // TestContainers_SteerServers runs claims in the laboratory of container engines. Where none runs, a

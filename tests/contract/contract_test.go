@@ -16,9 +16,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/readings"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
 // shared is the laboratory of all tests; it starts with the first that needs it.

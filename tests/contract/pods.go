@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/ports"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/ports"
 )
 
 // pods is the laboratory of any cluster: a pod for each server, steered by kubectl.

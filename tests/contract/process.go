@@ -17,8 +17,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/ports"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/programs"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/ports"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/programs"
 )
 
 // processes is the laboratory of the simulator: each server is a process on loopback.

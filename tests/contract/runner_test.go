@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/isolate"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/ports"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/isolate"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/ports"
 )
 
 // rerun runs tests of this package in another process.

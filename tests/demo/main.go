@@ -20,8 +20,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/cluster"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/sandbox"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/sandbox"
 )
 
 const group = "demo"

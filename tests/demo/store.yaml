@@ -1,4 +1,4 @@
-# The S3 server of the demo and of the end-to-end tests (tests/stores/cmd/s3). It is not for real backups.
+# The S3 server of the demo and of the end-to-end tests (tests/support/stores/cmd/s3). It is not for real backups.
 # Its endpoint is http://s3.demo-store.svc:9000 and its bucket is "backups".
 # A server that backs up there needs a copy of the Secret in its own namespace.
 apiVersion: v1

@@ -12,12 +12,12 @@ name=kmswalk
 cluster() { "$bin/cluster" --name "$name" "$@"; }
 
 mkdir -p "$bin"
-CGO_ENABLED=0 go build -trimpath -ldflags '-s -w' -o "$bin/cluster" ./tests/cluster/cmd/cluster
+CGO_ENABLED=0 go build -trimpath -ldflags '-s -w' -o "$bin/cluster" ./tests/support/cluster/cmd/cluster
 tests/images.sh "$bin"
 work=$(mktemp -d)
 trap 'cluster down >&2 || true; rm -rf "$work"' EXIT
 cluster up --fresh >&2
-. tests/isolate/env.sh
+. tests/support/isolate/env.sh
 cluster load-image "$bin/kubectl-mssql.tar" >&2
 cluster load-image "$bin/mssqlsim.tar" >&2
 KUBECONFIG=$(cluster kubeconfig)
@@ -102,7 +102,7 @@ run kubectl mssql uninstall --yes
 cp "$text" "$out"
 echo "written: $out" >&2
 
-# The README shows the first status of the recording (tests/arch compares them).
+# The README shows the first status of the recording (tests/repo/arch compares them).
 if [ "$out" = "$root/docs/walkthrough.md" ]; then
   awk -v recording="$text" '
     $0 == "$ kubectl mssql status demo" {

@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/monitoring"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/monitoring"
 )
 
 const scraped = "scraped"

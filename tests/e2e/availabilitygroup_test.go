@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
 // The main job, step by step on one cluster; each step needs the ones before it, and the other subtests do not.

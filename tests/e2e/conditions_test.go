@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/gitops"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/integration/gitops"
 )
 
 const judged = "judged"

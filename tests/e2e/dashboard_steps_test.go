@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/browser"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/browser"
 )
 
 // dashboard is the running verb, with a browser.

@@ -16,9 +16,9 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/browser"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/cluster"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/isolate"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/browser"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/isolate"
 )
 
 const (

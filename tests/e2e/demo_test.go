@@ -14,8 +14,8 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/cluster"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/isolate"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/isolate"
 )
 
 // A user who is not root, and has only a kubeconfig and a login for a registry, runs the demo and the whole smoke test. The

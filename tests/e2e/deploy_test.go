@@ -19,9 +19,9 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/create"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/cluster"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/isolate"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/image"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/isolate"
 )
 
 const registryPassword = "push-and-pull-1"

@@ -13,7 +13,7 @@ import (
 
 	"github.com/go-ldap/ldap/v3"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/isolate"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/isolate"
 )
 
 const (

@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/cluster/csi"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster/csi"
 )
 
 // TestDayTwoDisks lets the primary of a group, and an instance, fill real file systems of 1 to 3 GiB, which are in memory.

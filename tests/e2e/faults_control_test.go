@@ -7,7 +7,7 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster"
 )
 
 // controlFaults are faults of the control plane: the API server and the controllers.

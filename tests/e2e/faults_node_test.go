@@ -8,7 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster"
 )
 
 // suspected is what people must be told while the primary's node is silent: the suspicion,

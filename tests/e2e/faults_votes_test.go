@@ -5,7 +5,7 @@ import (
 	"time"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster"
 )
 
 // pairFaults are those of two replicas without a witness.

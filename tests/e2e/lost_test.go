@@ -15,7 +15,7 @@ import (
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster"
 )
 
 func TestDayTwoLostVolume(t *testing.T) {

@@ -20,10 +20,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/cluster"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/isolate"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/image"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/programs"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/isolate"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/programs"
 )
 
 const (

@@ -15,8 +15,8 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/cluster"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/cluster/csi"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster/csi"
 )
 
 // Instances leave nodes that are lost in five ways. No node gets a taint, so they share Kubernetes' wait of six minutes.

@@ -17,9 +17,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/isolate"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/monitoring"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/ports"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/isolate"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/monitoring"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/ports"
 )
 
 // prometheus is a real one on the loopback address, with the product's rules.

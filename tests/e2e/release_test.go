@@ -9,7 +9,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/cmd/deploy/operatorimage"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/programs"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/programs"
 )
 
 // release is one that upgrades begin with.

@@ -22,7 +22,7 @@ import (
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/cluster"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster"
 )
 
 // topology is one availability group that is broken, with the flags that make it.

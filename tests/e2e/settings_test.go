@@ -19,7 +19,7 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired/certs"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/authorities"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/authorities"
 )
 
 var tuned = topology{group: "tuned", secondaries: 2}

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/image"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/printed"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/stores"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/printed"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/stores"
 )
 
 const gatewayNamespace = "sql-backups"

@@ -11,7 +11,7 @@ import (
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/printed"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/printed"
 )
 
 // TestOptionsTranslations applies the examples for users of other operators. Only their image is replaced.

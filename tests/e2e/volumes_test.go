@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/cluster/csi"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster/csi"
 )
 
 const apart = "apart"

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/apiserver"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/apiserver"
 )
 
 // A real API server with today's definitions takes what a release has stored, and its

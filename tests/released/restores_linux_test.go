@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverplan"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/restores"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/integration/restores"
 )
 
 // TestRestores_ChooseAsReleased covers what 0.3.0 chose when no moment or archive was named.

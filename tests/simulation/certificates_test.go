@@ -11,7 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/rotation"
-	slow "github.com/kubectl-mssql/kubectl-mssql/tests/long"
+	slow "github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
 const rotateAt = quiet + 5*time.Second

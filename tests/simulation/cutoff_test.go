@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
 // cutReadings are the readings that change what a primary without its secondaries looks like.

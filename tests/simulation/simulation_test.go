@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
 // seedsOf reads SEEDS: numbers and ranges, such as "7", "1..500" or "3,9,100..120".

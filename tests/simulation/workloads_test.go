@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
 // productAdds is how much longer than the server's own work a database may take no writes.

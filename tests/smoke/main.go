@@ -13,7 +13,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/sandbox"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/sandbox"
 )
 
 func main() {

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/sandbox"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/sandbox"
 )
 
 // orders is the database that every server is created with.

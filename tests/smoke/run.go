@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/sandbox"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/sandbox"
 )
 
 // stepLimit ends a step whose commands have not ended by their own time limits.

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/sandbox"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/sandbox"
 )
 
 // backedUpGroup returns a group whose databases all have backups in the store.

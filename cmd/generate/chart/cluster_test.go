@@ -18,7 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/printed"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/printed"
 )
 
 const installationPage = "docs/installation.md"

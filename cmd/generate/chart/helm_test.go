@@ -14,9 +14,9 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/cmd/generate/chart"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/clients"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/printed"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/clients"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/printed"
 )
 
 // helmEnv is the path of a helm program that is tested instead of those of conda-forge.

@@ -9,7 +9,7 @@ import (
 
 	"filippo.io/age"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/savedtext"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/savedtext"
 )
 
 func newIdentity(t testing.TB) *age.X25519Identity {

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/savedtext"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/savedtext"
 )
 
 func TestCredentialsFromSecret_ReadsEachSavedForm(t *testing.T) {

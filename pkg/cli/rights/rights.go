@@ -1,6 +1,6 @@
 // Package rights lists the permissions of the Kubernetes API that each verb of the
 // plugin needs. The help text, docs/reference/permissions.md and the roles in
-// deploy/rbac come from this one table; tests/cli holds it against what the verbs
+// deploy/rbac come from this one table; tests/integration/cli holds it against what the verbs
 // really send.
 package rights
 

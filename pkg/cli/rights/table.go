@@ -6,7 +6,7 @@ import (
 	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-// table holds every verb. A new verb adds its row here; tests/cli fails without it,
+// table holds every verb. A new verb adds its row here; tests/integration/cli fails without it,
 // and fails when the verb sends what its row does not hold.
 func table() map[string]Need {
 	return map[string]Need{

@@ -11,7 +11,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared/declaredtest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/certfiles"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/certfiles"
 )
 
 func (i *importing) createUsableSecret(name string, data map[string][]byte) {

@@ -3,7 +3,7 @@ package database
 import (
 	"testing"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/savedtext"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/savedtext"
 )
 
 func TestMasterKey_HasTheSamePasswordInEachSavedForm(t *testing.T) {

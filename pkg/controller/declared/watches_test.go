@@ -24,8 +24,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/tasks"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/login"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/apiserver"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/apiserver"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
 // startQueues runs both reconcilers on an API server. create stores an object in the namespace default.

@@ -9,7 +9,7 @@ import (
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/karpenter"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/karpenter"
 )
 
 const volumeZone = "topology.ebs.csi.aws.com/zone"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/karpenter"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/karpenter"
 )
 
 func TestInstance_InheritsPodOptionsButNoSharedStorage(t *testing.T) {

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/clients"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/clients"
 )
 
 // Microsoft's sqlcmd runs the advice for a locked-out administrator. The program and the administrator port are not

@@ -3,7 +3,7 @@ package ag
 import "slices"
 
 // Omit names rules of the safety design that are left out, so that a proof can show what
-// each of them prevents. Its zero value leaves nothing out. tests/arch sees to it that
+// each of them prevents. Its zero value leaves nothing out. tests/repo/arch sees to it that
 // only tests call [OmitRules].
 type Omit struct{ rules []string }
 

@@ -3,7 +3,7 @@
 // pass, it is a pure function: no clock, no I/O.
 //
 // Who may write is not decided here: this package can neither grant the Lease nor fence nor
-// promote (tests/arch). Whether a copy may hold commits that no other has is told to it, too.
+// promote (tests/repo/arch). Whether a copy may hold commits that no other has is told to it, too.
 //
 // The files in reading order: repair.go, symptom.go, ladder.go (the steps), help.go (which one is
 // next), discard.go (the last steps, which cost a copy), network.go, resume.go, seeding.go, recovering.go,

@@ -10,7 +10,7 @@ import (
 // only pkg/sql/mssql/confined sends it, in a session that has no rights outside of the database.
 type InDatabase struct{ text string }
 
-// ConfinedText is what the server gets. tests/arch lets only pkg/sql/mssql/confined call it.
+// ConfinedText is what the server gets. tests/repo/arch lets only pkg/sql/mssql/confined call it.
 func (b InDatabase) ConfinedText() string { return b.text }
 
 // Format implements fmt.Formatter. A batch can hold a password.

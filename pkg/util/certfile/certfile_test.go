@@ -13,7 +13,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/certfiles"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/certfiles"
 )
 
 const mark = "\ufeff"

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/keytabs"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/keytabs"
 )
 
 // asText is what a shell makes of a program's output: invalid bytes are replaced, and a line end is added.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/jcmturner/gokrb5/v8/config"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/keytabs"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/keytabs"
 )
 
 const service = "MSSQLSvc/db.corp.test:11433"

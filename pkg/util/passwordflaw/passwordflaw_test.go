@@ -7,7 +7,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/passwordflaw"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/savedtext"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/savedtext"
 )
 
 const password = "Str0ng Pässw0rd!"

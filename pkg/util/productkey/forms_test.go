@@ -3,7 +3,7 @@ package productkey
 import (
 	"testing"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/savedtext"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/savedtext"
 )
 
 func TestParse_ReadsEachSavedForm(t *testing.T) {

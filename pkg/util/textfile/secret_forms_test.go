@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/textfile"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/savedtext"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/savedtext"
 )
 
 func TestSecretPEM_FindsEachBlockOfJoinedFiles(t *testing.T) {

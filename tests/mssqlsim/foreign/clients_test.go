@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/clients"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/clients"
 )
 
 // tediousVersion is pinned: the newest that runs on node 20.

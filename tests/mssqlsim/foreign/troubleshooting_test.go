@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/programs"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/programs"
 )
 
 // troubleshooting are the queries that operators of availability groups are told to run,

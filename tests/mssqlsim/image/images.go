@@ -103,7 +103,7 @@ func Pause(binary string, tags ...string) Options {
 	}
 }
 
-// Store is the image of the demo's S3 server, a static binary of tests/stores/cmd/s3.
+// Store is the image of the demo's S3 server, a static binary of tests/support/stores/cmd/s3.
 func Store(binary string, tags ...string) Options {
 	const user = 65532
 	return Options{

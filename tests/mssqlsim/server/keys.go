@@ -7,7 +7,7 @@ import (
 	"fmt"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/rsakeys"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/rsakeys"
 )
 
 // rsaBits is the key length of certificates that CREATE CERTIFICATE makes.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"net"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/ports"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/ports"
 )
 
 // Network is where the instances of a [Cluster] listen: the machine's loopback interface, or a memnet.Network.

@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/restores"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/integration/restores"
 )
 
 // forEachEncryptedArchive runs a test for each restorable archive since 0.4.0. Those have TDE, encrypted backups and

@@ -18,7 +18,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/restore/serverrestore"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/restores"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/integration/restores"
 )
 
 // Each line of rows.txt has a moment and the rows that the release's server returned then.

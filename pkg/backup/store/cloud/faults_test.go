@@ -21,7 +21,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/storetest"
 )
 
-// These tests script what the real stores of tests/stores cannot be made to do.
+// These tests script what the real stores of tests/support/stores cannot be made to do.
 
 const secret = "hunter2"
 

@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/certfiles"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/certfiles"
 )
 
 const certificateFlag = "--certificate-secret"

@@ -20,7 +20,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/restore/uploads"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume/spool"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/certfiles"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/certfiles"
 )
 
 const fileBytes = 2*upload.HeadBytes + 5

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/savedtext"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/savedtext"
 )
 
 func TestSourcePassword_IsTheSameOrItsFlawIsNamed(t *testing.T) {

@@ -20,7 +20,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/apiserver"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/apiserver"
 )
 
 // TestMain sets the libraries' loggers before any test runs: they are the process's.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/clients"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/clients"
 )
 
 // The old and the extended certificate of an authority both verify old and new leaves, each until its own expiry.

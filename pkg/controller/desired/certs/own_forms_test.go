@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/savedtext"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/savedtext"
 )
 
 func TestReadOwn_ReadsEachSavedForm(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 
 	"software.sslmate.com/src/go-pkcs12"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/clients"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/clients"
 )
 
 func TestTrustStoresHoldTheAuthorities(t *testing.T) {

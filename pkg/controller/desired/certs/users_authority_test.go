@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/authorities"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/authorities"
 )
 
 func TestReadAuthority_TakesWhatCertManagerWrites(t *testing.T) {

@@ -28,7 +28,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/expiry"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/requests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
 const day = 24 * time.Hour

@@ -13,7 +13,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/long"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
 // awkward are pieces of text that quoting, indenting or an encoding may change.

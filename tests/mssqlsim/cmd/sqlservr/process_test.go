@@ -21,7 +21,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/ports"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/ports"
 )
 
 const (

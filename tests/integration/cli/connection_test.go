@@ -1,0 +1,239 @@
+package cli_test
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/connstr"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/integration/applications"
+)
+
+var web = applications.Login{Name: "we]b;😀", Password: ` p"}';😀`, Database: "or]de'rs;"}
+
+// group is demo in the namespace data: demo-0 is the primary, demo-1 a readable secondary, and web has its Secret.
+func group(t *testing.T) (*clitest.API, []connstr.Target) {
+	t.Helper()
+	servers := applications.Start(t, 2, web)
+	ca, err := os.ReadFile(filepath.Join(servers[0].Dir, connstr.FileCA))
+	if err != nil {
+		t.Fatal(err)
+	}
+	a := clitest.Start(t)
+	g := &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo"}}
+	g.Spec.Replicas, g.Status.PrimaryReplica = make([]api.AGReplicaSpec, 2), "demo-0"
+	l := &api.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "web"}}
+	l.Spec = api.SQLServerLoginSpec{ServerRef: api.ServerReference{Name: "demo"}, Name: web.Name}
+	a.Add(t, g, l, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "web-connection"}, Data: map[string][]byte{
+		"host": []byte(applications.Host), "port": []byte("1433"), "ro-host": []byte(applications.ReadOnlyHost), "ro-port": []byte("1433"),
+		"username": []byte(web.Name), "password": []byte(web.Password), "database": []byte(web.Database), connstr.FileCA: ca,
+	}})
+	for i, role := range []string{api.RolePrimary, api.RoleSecondary} {
+		name := fmt.Sprintf("demo-%d", i)
+		a.Add(t, &corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: name, Labels: map[string]string{api.LabelRole: role}},
+			Status:     corev1.PodStatus{Phase: corev1.PodRunning, Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}},
+		})
+		a.Forward(name, fmt.Sprintf("127.0.0.1:%d", servers[i].Port))
+	}
+	for name, role := range map[string]string{"demo-rw": api.RolePrimary, "demo-ro": api.RoleSecondary} {
+		s := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: name}}
+		s.Spec.Selector, s.Spec.Ports = map[string]string{api.LabelRole: role}, []corev1.ServicePort{{Port: 1433}}
+		a.Add(t, s)
+	}
+	return a, servers
+}
+
+// An instance has one server, and its login the same keys without those for readers.
+func TestConnectionString_OfAnInstance(t *testing.T) {
+	t.Parallel()
+	a, _ := group(t)
+	l := &api.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "shop"}}
+	l.Spec = api.SQLServerLoginSpec{ServerRef: api.ServerReference{Name: "single"}, Name: web.Name, Connection: api.LoginConnection{SecretName: "web-connection"}}
+	s := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "single-client"}}
+	s.Spec.Selector = map[string]string{api.LabelRole: api.RolePrimary}
+	a.Add(t, l, s, &api.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "single"}})
+	for _, d := range connstr.Drivers() {
+		want, err := connstr.Target{Host: applications.Host, Port: 1433, Database: web.Database, Login: web.Name, Password: web.Password, Dir: "/bindings/web-connection"}.For(d)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if code, out, errOut := connect(t, a, "connection-string", "single", "--for", string(d)); code != 0 || out != want+"\n" {
+			t.Errorf("--for %s: exit %d\n%swant\n%s\n%s", d, code, out, want, errOut)
+		}
+	}
+	if code, _, errOut := connect(t, a, "connection-string", "single", "--read-only"); code != 2 || !strings.Contains(errOut, "no replicas to read from") {
+		t.Errorf("exit %d\n%s", code, errOut)
+	}
+}
+
+// connect runs a verb on the group until it ends, and checks its rights.
+func connect(t *testing.T, a *clitest.API, args ...string) (code int, out, errOut string) {
+	t.Helper()
+	root, s, o, e := newRoot()
+	args = append(args, "--kubeconfig", a.Kubeconfig(t, t.TempDir(), "data"))
+	before := len(a.Requests())
+	c := cli.Execute(t.Context(), root, s, args)
+	if beyond := beyondRights(args, a.Requests()[before:]); beyond != "" {
+		t.Error(beyond)
+	}
+	return int(c), o.String(), e.String()
+}
+
+func TestConnectionString_IsPrintedAfterALogin(t *testing.T) {
+	t.Parallel()
+	a, _ := group(t)
+	inside := connstr.Target{Host: applications.Host, Port: 1433, Database: web.Database, Login: web.Name, Password: web.Password, Dir: "/bindings/web-connection"}
+	reading := inside
+	reading.Host, reading.ReadOnly = applications.ReadOnlyHost, true
+	outside := inside
+	outside.Host, outside.Port, outside.CertificateName, outside.Dir = "sql.example.com", 1433, applications.Host, "."
+	a.Change("services", "data", "demo-rw", func(u *unstructured.Unstructured) {
+		if err := unstructured.SetNestedSlice(u.Object, []any{map[string]any{"hostname": "sql.example.com"}}, "status", "loadBalancer", "ingress"); err != nil {
+			t.Error(err)
+		}
+	})
+	for _, d := range connstr.Drivers() {
+		for flags, want := range map[string]struct {
+			to  connstr.Target
+			pod string
+		}{"": {inside, "demo-0"}, " --read-only": {reading, "demo-1"}, " --external": {outside, "demo-0"}} {
+			code, out, errOut := connect(t, a, strings.Fields("connection-string demo --for "+string(d)+flags)...)
+			text, err := want.to.For(d)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if code != 0 || out != text+"\n" || !strings.Contains(errOut, "logged in to "+want.pod+" as "+web.Name) || strings.Contains(errOut, web.Password) {
+				t.Errorf("--for %s%s: exit %d\n%swant\n%s\n%s", d, flags, code, out, text, errOut)
+			}
+		}
+	}
+}
+
+func TestConnectionString_SaysWhatIsWrong(t *testing.T) {
+	t.Parallel()
+	a, _ := group(t)
+	secret := func(key, value string) func() {
+		return func() {
+			a.Change("secrets", "data", "web-connection", func(u *unstructured.Unstructured) {
+				_ = unstructured.SetNestedField(u.Object, value, "data", key) // a map of texts can always be set
+			})
+		}
+	}
+	for _, c := range []struct {
+		args, says string
+		code       int
+		before     func()
+	}{
+		{args: "connection-string demo --for perl", code: 2, says: `--for: expected one of dotnet, jdbc, odbc, go, python, sqlcmd, got "perl"`},
+		{args: "connection-string demo --login sa", code: 3, says: "demo has no declared login sa"},
+		{args: "connection-string demo --external", code: 4, says: "its type is ClusterIP\nhint:  set its serviceType to LoadBalancer, or open a local port: kubectl mssql port-forward demo"},
+		{args: "connection-string demo", code: 1, says: "cannot log in to demo-0 with the connection Secret web-connection", before: secret("password", "d3Jvbmc=")},
+		{args: "connection-string demo", code: 4, says: "the connection Secret web-connection has no certificate in ca.crt", before: secret("ca.crt", "")},
+		{args: "connection-string demo", code: 4, says: "login " + web.Name + " has no connection Secret other: the operator has not created it yet", before: func() {
+			a.Change("sqlserverlogins", "data", "web", func(u *unstructured.Unstructured) {
+				_ = unstructured.SetNestedField(u.Object, "other", "spec", "connection", "secretName")
+			})
+		}},
+		{args: "connection-string demo", code: 2, says: "demo has 2 logins: choose one with --login", before: func() {
+			l := &api.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "app"}}
+			l.Spec.ServerRef.Name = "demo"
+			a.Add(t, l)
+		}},
+	} {
+		if c.before != nil {
+			c.before()
+		}
+		code, out, errOut := connect(t, a, strings.Fields(c.args)...)
+		if code != c.code || out != "" || !strings.Contains(errOut, c.says) {
+			t.Errorf("%s: exit %d, want %d and %q\n%s%s", c.args, code, c.code, c.says, out, errOut)
+		}
+	}
+}
+
+// TestPortForward_FollowsThePrimary: a session ends when its server is no longer the primary, and the next one at the same
+// port is on the new primary.
+func TestPortForward_FollowsThePrimary(t *testing.T) {
+	t.Parallel()
+	a, servers := group(t)
+	root, s, _, _ := newRoot()
+	var out, errOut clitest.Buffer
+	s.Out, s.ErrOut = &out, &errOut
+	ctx, stop := context.WithCancel(t.Context())
+	ended := make(chan int, 1)
+	go func() {
+		ended <- int(cli.Execute(ctx, root, s, []string{"port-forward", "demo", "--for", "go", "--kubeconfig", a.Kubeconfig(t, t.TempDir(), "data")}))
+	}()
+	await := func(what string, b *clitest.Buffer, pattern string) []string {
+		t.Helper()
+		for deadline := time.Now().Add(patience); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
+			if m := regexp.MustCompile(pattern).FindStringSubmatch(b.String()); m != nil {
+				return m
+			}
+		}
+		t.Fatalf("%s: no %s in\n%s%s", what, pattern, out.String(), errOut.String())
+		return nil
+	}
+	address := await("the string", &out, `@(127\.0\.0\.1:\d+)\?database=.*&certificate=\.%2Fca\.pem&hostnameincertificate=demo-rw\.data\.svc\n$`)[1]
+	login := func() mssql.Conn {
+		t.Helper()
+		ca, err := os.ReadFile(filepath.Join(servers[0].Dir, connstr.FileCA))
+		if err != nil {
+			t.Fatal(err)
+		}
+		roots := x509.NewCertPool()
+		roots.AppendCertsFromPEM(ca)
+		c, err := (&mssql.Dialer{Net: &net.Dialer{}}).Dial(ctx, address, mssql.Login{
+			User: web.Name, Database: web.Database, Password: func(context.Context) (string, error) { return web.Password, nil },
+			TLS: &tls.Config{RootCAs: roots, ServerName: applications.Host, MinVersion: tls.VersionTLS12},
+		})
+		if err != nil {
+			t.Fatalf("%v\n%s", err, errOut.String())
+		}
+		return c
+	}
+	on := func(c mssql.Conn) any {
+		t.Helper()
+		r, err := c.Query(ctx, "SELECT @@SERVERNAME AS server")
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r[0].Rows[0][0]
+	}
+	first := login()
+	if server := on(first); server != "demo-0" {
+		t.Errorf("the first session is on %v", server)
+	}
+	for i, role := range []string{api.RoleSecondary, api.RolePrimary} { // the old label goes before the new one comes
+		a.Change("pods", "data", fmt.Sprintf("demo-%d", i), func(u *unstructured.Unstructured) { u.SetLabels(map[string]string{api.LabelRole: role}) })
+	}
+	await("the end of the session", &errOut, "closed the connections to demo-0")
+	if _, err := first.Query(ctx, "SELECT 1 AS one"); err == nil {
+		t.Error("the session on the former primary goes on")
+	}
+	second := login()
+	if server := on(second); server != "demo-1" {
+		t.Errorf("the second session is on %v", server)
+	}
+	stop()
+	if code := <-ended; code != 0 {
+		t.Errorf("Ctrl-C ends it with %d", code)
+	}
+	_, _ = first.Close(), second.Close()
+}

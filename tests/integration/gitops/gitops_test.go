@@ -1,0 +1,145 @@
+package gitops_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	apiextensions "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/validation"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/json"
+	"sigs.k8s.io/kustomize/api/krusty"
+	"sigs.k8s.io/kustomize/kyaml/filesys"
+	"sigs.k8s.io/yaml"
+
+	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/integration/gitops"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// toolsSay returns the conditions for which kubectl wait succeeds, the status for Flux, and the health for Argo CD.
+func toolsSay(t *testing.T, kind string, o metav1.Object) string {
+	t.Helper()
+	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(o)
+	must(t, err)
+	u := &unstructured.Unstructured{Object: fields}
+	u.SetGroupVersionKind(api.GroupVersion.WithKind(kind))
+	var stored struct {
+		Status struct {
+			Conditions []metav1.Condition `json:"conditions"`
+		} `json:"status"`
+	}
+	must(t, runtime.DefaultUnstructuredConverter.FromUnstructured(fields, &stored))
+	must(t, validation.ValidateConditions(stored.Status.Conditions, nil).ToAggregate())
+	var met []string
+	for _, name := range []string{api.ConditionReady, api.ConditionProgressing, api.ConditionDegraded} {
+		switch c := meta.FindStatusCondition(stored.Status.Conditions, name); {
+		case c == nil && len(stored.Status.Conditions) > 0:
+			t.Errorf("%s is missing, so kubectl wait cannot wait for False", name)
+		case c == nil, c.Status != metav1.ConditionTrue, c.ObservedGeneration < o.GetGeneration():
+		case name == api.ConditionReady:
+			met = append(met, name)
+		default:
+			met = append(met, name+":"+c.Reason)
+		}
+	}
+	flux, err := gitops.Flux(u)
+	must(t, err)
+	argo, message, err := gitops.Argo(u)
+	must(t, err)
+	if message == "" {
+		t.Errorf("Argo CD shows %s without a message", argo)
+	}
+	return strings.Join(met, " ") + " | " + flux + " | " + argo
+}
+
+func TestToolsWaitForAResourceThatTheOperatorHasNotSeen(t *testing.T) {
+	t.Parallel()
+	files, _ := filepath.Glob("../../../pkg/manifests/crd/*.yaml")
+	if len(files) != 4 {
+		t.Fatalf("CRDs: %v", files)
+	}
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		must(t, err)
+		var crd apiextensions.CustomResourceDefinition
+		must(t, yaml.Unmarshal(text, &crd))
+		u := &unstructured.Unstructured{}
+		u.SetGeneration(1)
+		if given := crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["status"].Default; given != nil {
+			var status map[string]any
+			must(t, json.Unmarshal(given.Raw, &status))
+			u.Object["status"] = status
+		}
+		if got, want := toolsSay(t, crd.Spec.Names.Kind, u), " | InProgress | Progressing"; got != want {
+			t.Errorf("%s: %s, want %s", crd.Spec.Names.Kind, got, want)
+		}
+	}
+}
+
+// The steps share one status.
+func TestToolsFollowDatabasesAndLogins(t *testing.T) {
+	t.Parallel()
+	for _, o := range []declared.Object{&api.SQLServerDatabase{}, &api.SQLServerLogin{}} {
+		o.SetGeneration(1)
+		for _, step := range []struct {
+			ready metav1.Condition
+			want  string
+		}{
+			{declared.No(api.ReasonServerUnavailable, "no group"), "Progressing:ServerUnavailable | InProgress | Progressing"},
+			{declared.Unknown(api.ReasonServerUnavailable, "no primary"), "Progressing:ServerUnavailable | InProgress | Progressing"},
+			{declared.No(api.ReasonWaitingForDatabase, "no database"), "Progressing:WaitingForDatabase | InProgress | Progressing"},
+			{declared.No(api.ReasonInitializing, "scripts run"), "Progressing:Initializing | InProgress | Progressing"},
+			{declared.No(api.ReasonFollowing, "until a cutover"), "Progressing:Following | InProgress | Progressing"},
+			{declared.No(api.ReasonImportGap, "a backup is missing"), "Degraded:ImportGap | InProgress | Degraded"},
+			{declared.No(api.ReasonImportFailed, "damaged"), "Degraded:ImportFailed | Failed | Degraded"},
+			{declared.No(api.ReasonInitFailed, "a script failed"), "Degraded:InitFailed | Failed | Degraded"},
+			{declared.No(api.ReasonLoginRefused, "too many rights"), "Degraded:LoginRefused | Failed | Degraded"},
+			{declared.Yes("it is there"), "Ready | Current | Healthy"},
+		} {
+			declared.Fill(o, step.ready, nil, statustest.Now)
+			if got := toolsSay(t, o.Declaration().Kind, o); got != step.want {
+				t.Errorf("%s: %s, want %s", o.Declaration().Kind, got, step.want)
+			}
+		}
+	}
+}
+
+// Most installations of Argo CD are kustomizations, and the patch has YAML aliases.
+func TestThePatchWorksWithKustomize(t *testing.T) {
+	t.Parallel()
+	patch, err := os.ReadFile(gitops.Patch)
+	must(t, err)
+	fs := filesys.MakeFsInMemory()
+	for name, text := range map[string]string{
+		"health.yaml":        string(patch),
+		"argo.yaml":          "{apiVersion: v1, kind: ConfigMap, metadata: {name: argocd-cm}, data: {url: mine}}",
+		"kustomization.yaml": "{namespace: argocd, resources: [argo.yaml], patches: [{path: health.yaml}]}",
+	} {
+		must(t, fs.WriteFile("/"+name, []byte(text)))
+	}
+	built, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(fs, "/")
+	must(t, err)
+	data, scripts := built.Resources()[0].GetDataMap(), 0
+	for _, value := range data {
+		if strings.Contains(value, "obj.status") {
+			scripts++
+		}
+	}
+	if scripts != 4 || data["url"] != "mine" {
+		t.Errorf("%d scripts in %v", scripts, data)
+	}
+}

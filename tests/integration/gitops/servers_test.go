@@ -1,0 +1,240 @@
+package gitops_test
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	screen "github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/integration/gitops"
+)
+
+type facts = status.GroupFacts
+
+func healthyGroup() *facts {
+	g, sc, report := statustest.HealthyGroup()
+	return &facts{Group: g, Scope: sc, Report: report, Now: statustest.Now}
+}
+
+// groupSays runs the operator's code for the status, and returns what the verb status and the tools make of it.
+func groupSays(t *testing.T, f *facts) string {
+	t.Helper()
+	g := f.Group
+	f.Fill(&g.Status)
+	later, next := *f, g.Status.DeepCopy()
+	later.Now = f.Now.Add(time.Second)
+	later.Fill(next)
+	if diff := cmp.Diff(&g.Status, next); diff != "" {
+		t.Errorf("a pass without news writes:\n%s", diff)
+	}
+	d := screen.Build(screen.Input{Group: g, Now: f.Now})
+	if d.Phase == string(api.PhaseDegraded) && !meta.IsStatusConditionTrue(g.Status.Conditions, api.ConditionDegraded) {
+		t.Error("status calls the group degraded, and the condition does not")
+	}
+	return fmt.Sprintf("%s %s | %s", d.Phase, d.Level, toolsSay(t, "SQLServerAvailabilityGroup", g))
+}
+
+func notCreated(f *facts) {
+	f.Group.Status.InitializationComplete, f.Report.Memory.Initialized = false, false
+}
+
+func losePod(f *facts) {
+	delete(f.Scope.Pods, "shop-1")
+	f.Report.Snapshot.Replicas[1].Local = ag.Local{Reach: ag.ReachNoPod}
+}
+
+func fallBehind(f *facts) {
+	f.Report.Snapshot.Replicas[2].Remote.Databases[0].Sync = ag.SyncNotSynchronizing
+}
+
+func block(f *facts) {
+	f.Report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving
+	f.Report.Decision.Blocks = []ag.Block{{Reason: api.ReasonNotEnoughAnswers, Rule: "R13", Message: "1 of 2 answers"}}
+}
+
+// fullVolume gives a replica a data volume, and returns a manager's report that it is full.
+func fullVolume(sc *scope.Scope, replica string) []ag.VolumeUse {
+	size := corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")}
+	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-" + replica}}
+	claim.Spec.Resources.Requests, claim.Status.Capacity = size, size
+	sc.Claims[replica] = claim
+	return []ag.VolumeUse{{Kind: "data", TotalBytes: 1 << 30, UsedBytes: 1 << 30}}
+}
+
+func restoring(reason string) func(*facts) {
+	return func(f *facts) {
+		notCreated(f)
+		f.Group.Spec.RestoreFrom = &api.ServerRestoreFrom{}
+		f.Group.Status.Restore = &api.ServerRestoreStatus{Phase: api.ServerRestorePending, Reason: reason, Message: "about the restore"}
+	}
+}
+
+func TestToolsAgreeWithStatusOnAGroup(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		change func(*facts)
+		want   string
+	}{
+		"starting": {func(f *facts) { notCreated(f); f.Report, f.Scope.Pods = nil, nil }, "Starting warning | Progressing:NotInitialized | InProgress | Progressing"},
+		"healthy":  {func(*facts) {}, "Healthy ok | Ready | Current | Healthy"},
+		"degraded": {losePod, "Degraded warning | Ready Degraded:ReplicasMissing | InProgress | Degraded"},
+		"blocked":  {block, "Blocked error | Degraded:NotEnoughAnswers | Failed | Degraded"},
+
+		"being created": {notCreated, "Bootstrapping warning | Progressing:Initializing | InProgress | Progressing"},
+		"its Secret comes later": {func(f *facts) { notCreated(f); f.Scope.Refuse(api.ReasonSecretMissing, "no Secret") },
+			"Pending warning | Progressing:SecretMissing | InProgress | Progressing"},
+		"its password is weak": {func(f *facts) { notCreated(f); f.Scope.Refuse(api.ReasonWeakPassword, "too short") },
+			"Pending warning | Degraded:WeakPassword | Failed | Degraded"},
+		"its image is not found": {func(f *facts) { notCreated(f); f.Scope.Refuse(api.ReasonImagePullFailed, "no such tag") },
+			"Pending warning | Degraded:ImagePullFailed | InProgress | Degraded"},
+		"a secondary is behind": {fallBehind, "Degraded warning | Ready Degraded:ReplicasBehind | InProgress | Degraded"},
+		"a database was declared": {func(f *facts) { f.Group.Spec.Databases = []api.DatabaseSpec{{Name: "invoices"}} },
+			"Degraded warning | Ready Progressing:DatabasesMissing Degraded:DatabasesMissing | InProgress | Progressing"},
+		"a rollout begins": {func(f *facts) { f.Scope.Outdated = []string{"shop-0"} }, "Healthy ok | Ready Progressing:RolloutInProgress | InProgress | Progressing"},
+		"a rollout replaces a pod": {func(f *facts) { losePod(f); f.Scope.Outdated = []string{"shop-0"} },
+			"Degraded warning | Ready Progressing:RolloutInProgress Degraded:ReplicasMissing | InProgress | Progressing"},
+		"a removal is not confirmed": {func(f *facts) {
+			f.Scope.AddProblem(scope.Problem{Reason: api.ReasonScaleDownNotConfirmed, Message: "confirm it"})
+		},
+			"Healthy ok | Ready Degraded:ScaleDownNotConfirmed | Failed | Degraded"},
+		"the operator tries again": {func(f *facts) { f.Err = errors.New("conflict") }, "Healthy ok | Ready Progressing:ControllerError | InProgress | Progressing"},
+		"a switchover": {func(f *facts) {
+			f.Report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving
+			f.Report.Authority.Operation = &ag.Operation{Kind: ag.OperationSwitchover, Phase: ag.PhaseDemoting, Target: "shop-1"}
+		}, "SwitchingOver warning | Progressing:SwitchingOver | InProgress | Progressing"},
+		"a failover": {func(f *facts) {
+			f.Report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving
+			f.Report.Authority.Operation = &ag.Operation{Kind: ag.OperationFailover, Phase: ag.PhaseFencing, Target: "shop-1"}
+		}, "FailingOver warning | Progressing:FailingOver Degraded:NoPrimary | InProgress | Progressing"},
+		"the primary's volume is full": {func(f *facts) { f.Report.Snapshot.Replicas[0].Manager.Volumes = fullVolume(f.Scope, "shop-0") },
+			"Healthy warning | Degraded:VolumeFull | InProgress | Degraded"},
+		"a secondary's volume is full": {func(f *facts) { f.Report.Snapshot.Replicas[2].Manager.Volumes = fullVolume(f.Scope, "shop-2") },
+			"Healthy ok | Ready Degraded:VolumeFull | InProgress | Degraded"},
+		"paused":                {func(f *facts) { f.Scope.Paused, f.Report.Decision.Readiness = true, nil }, "Paused warning | Ready | Current | Suspended"},
+		"paused with a change":  {func(f *facts) { f.Scope.Paused, f.Scope.Outdated = true, []string{"shop-0"} }, "Paused warning | Ready | InProgress | Suspended"},
+		"paused without a pod":  {func(f *facts) { losePod(f); f.Scope.Paused = true }, "Paused warning | Ready Degraded:ReplicasMissing | InProgress | Degraded"},
+		"being restored":        {restoring(api.ReasonRestoringServer), "Restoring warning | Progressing:RestoringServer | InProgress | Progressing"},
+		"its store is not read": {restoring(api.ReasonServerRestoreBlocked), "Pending warning | Degraded:ServerRestoreBlocked | InProgress | Degraded"},
+		"a standby":             {restoring(api.ReasonStandby), "| Ready | Current | Healthy"},
+		"a standby is behind":   {restoring(api.ReasonStandbyBehind), "| Degraded:StandbyBehind | InProgress | Degraded"},
+		"a standby lacks a database": {func(f *facts) { restoring(api.ReasonStandby)(f); f.Group.Status.Restore.TotalDatabases = 1 },
+			"| Degraded:StandbyBehind | InProgress | Degraded"},
+		"a standby cuts over": {restoring(api.ReasonCuttingOver), "| Progressing:CuttingOver | InProgress | Progressing"},
+		"closed for a cutover": {func(f *facts) {
+			f.Group.Annotations = map[string]string{api.AnnotationClosed: `{"id":"c"}`}
+			f.CutOff = &status.CutOff{Verdict: *status.NotRouted("shop-rw", "shop-0", "it selects no pod")}
+		}, "|  | InProgress | Suspended"},
+		"its archive is old": {restoring(api.ReasonNewerArchive), "Pending warning | Degraded:NewerArchive | Failed | Degraded"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := healthyGroup()
+			c.change(f)
+			if got := groupSays(t, f); !strings.HasSuffix(got, c.want) {
+				t.Errorf("\n got: %s\nwant: %s", got, c.want)
+			}
+		})
+	}
+}
+
+// The steps share one status, because a condition that is left over from an earlier step would make a tool wait.
+func TestTheLifeOfAGroup(t *testing.T) {
+	t.Parallel()
+	var conditions []metav1.Condition
+	for i, step := range []struct {
+		change func(*facts)
+		want   string
+	}{
+		{notCreated, "InProgress | Progressing"},
+		{fallBehind, "Degraded:ReplicasBehind | InProgress | Progressing"}, // the first synchronization is no failure
+		{func(*facts) {}, "Current | Healthy"},
+		{fallBehind, "InProgress | Degraded"},
+		{block, "Failed | Degraded"},
+		{func(f *facts) { f.Report.Snapshot.Replicas[0].Manager.Volumes = fullVolume(f.Scope, "shop-0") }, "InProgress | Degraded"},
+		{func(*facts) {}, "Ready | Current | Healthy"},
+	} {
+		f := healthyGroup()
+		f.Group.Status.Conditions = conditions
+		step.change(f)
+		if got := groupSays(t, f); !strings.HasSuffix(got, step.want) {
+			t.Errorf("step %d: %s, want %s", i, got, step.want)
+		}
+		conditions = f.Group.Status.Conditions
+	}
+}
+
+func TestToolsWaitForAChangedSpecAndForDoubtfulWrites(t *testing.T) {
+	t.Parallel()
+	f := healthyGroup()
+	groupSays(t, f)
+	changed := f.Group.DeepCopy()
+	changed.Generation++
+	if got, want := toolsSay(t, "SQLServerAvailabilityGroup", changed), " | InProgress | Progressing"; got != want {
+		t.Errorf("a changed spec: %s, want %s", got, want)
+	}
+	status.MarkDoubtful(&f.Group.Status, ag.Writes{State: ag.WritesSlow, Why: "a commit waits"}, f.Now)
+	if got, want := toolsSay(t, "SQLServerAvailabilityGroup", f.Group), "Degraded:CommitsSlow | InProgress | Degraded"; got != want {
+		t.Errorf("doubtful writes: %s, want %s", got, want)
+	}
+}
+
+func TestToolsAgreeWithStatusOnAnInstance(t *testing.T) {
+	t.Parallel()
+	type facts = status.InstanceFacts
+	for name, c := range map[string]struct {
+		change func(*facts)
+		want   string
+	}{
+		"starting": {func(f *facts) { f.Version, f.Scope.Pods = "", nil }, "Starting | Progressing:Starting | InProgress | Progressing"},
+		"running":  {func(*facts) {}, "Running | Ready | Current | Healthy"},
+		"down":     {func(f *facts) { f.Scope.Pods = nil }, "Starting | Degraded:Starting | InProgress | Degraded"},
+		"being replaced": {func(f *facts) { f.Scope.Pods, f.Scope.Outdated = nil, []string{"solo-0"} },
+			"Starting | Progressing:RolloutInProgress | InProgress | Progressing"},
+		"a restart waits for its window": {func(f *facts) { f.Scope.Outdated, f.Scope.Window.Scheduled = []string{"solo-0"}, "not applied yet" },
+			"Running | Ready | Current | Healthy"},
+		"its PVC is being deleted": {func(f *facts) {
+			f.Scope.AddProblem(scope.Problem{Reason: api.ReasonVolumeLost, Message: "being deleted"})
+		},
+			"Running | Ready Degraded:VolumeLost | InProgress | Degraded"},
+		"its volume is full": {func(f *facts) { f.Manager.Volumes = fullVolume(f.Scope, "solo-0") }, "Running | Degraded:VolumeFull | InProgress | Degraded"},
+		"it does not start": {func(f *facts) {
+			f.Scope.Pods = nil
+			f.Scope.AddProblem(scope.Problem{Reason: api.ReasonServerDoesNotStart, Message: "it ends"})
+		}, "Failed | Degraded:ServerDoesNotStart | Failed | Degraded"},
+	} {
+		i := &api.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "solo", Namespace: "sales", Generation: 1}}
+		f := facts{Instance: i, Scope: scope.New(desired.For(i), i), Version: "16.0.1", Now: statustest.Now}
+		f.Scope.Pods["solo-0"] = healthyGroup().Scope.Pods["shop-0"]
+		c.change(&f)
+		f.Fill(&i.Status)
+		d := screen.BuildInstance(screen.InstanceInput{Instance: i, Now: f.Now})
+		if got := d.Phase + " | " + toolsSay(t, "SQLServerInstance", i); got != c.want {
+			t.Errorf("%s:\n got: %s\nwant: %s", name, got, c.want)
+		}
+		if pending := f.Scope.Window.Scheduled; pending != "" {
+			fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(i)
+			must(t, err)
+			u := &unstructured.Unstructured{Object: fields}
+			u.SetGroupVersionKind(api.GroupVersion.WithKind("SQLServerInstance"))
+			if _, message, err := gitops.Argo(u); message != pending || meta.FindStatusCondition(i.Status.Conditions, api.ConditionProgressing).Message != pending {
+				t.Errorf("the change looks applied: %s, %v, %+v", message, err, i.Status.Conditions)
+			}
+		}
+	}
+}

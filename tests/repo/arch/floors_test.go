@@ -1,0 +1,111 @@
+package arch
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// floors are the product's packages, the lowest first; a folder stands for all below it that have
+// no floor of their own. A package imports what lies on its own floor and below.
+var floors = [][]string{
+	{"api", "pkg/messages/advice", "pkg/util/directory", "pkg/util/humanize", "pkg/util/jsonmerge", "pkg/util/passwordflaw", "pkg/util/productkey", "pkg/messages/reasons", "pkg/server", "pkg/util/textfile", "pkg/version", "pkg/sql/ag", "pkg/backup/vocabulary"},
+	{"pkg/sql/decide", "pkg/sql/lease", "pkg/sql/objectsync", "pkg/sql/repair", "pkg/sql/rotation", "pkg/sql/scaling", "pkg/sql/tsql", "pkg/backup", "pkg/util/certfile", "pkg/managerapi", "pkg/manifests"},
+	{"pkg/sql"},
+	{"pkg/instance"},
+	{"pkg/controller"},
+	{"pkg/cli"},
+	{"pkg/cli/cmd"},
+	{"pkg/cli/root"},
+	{"cmd"},
+}
+
+// floorOf is the number of a package's floor, or -1.
+func floorOf(name string) int {
+	if name == "pkg/cli" {
+		name = "pkg/cli/root" // the package that hangs the verbs together, not the folder
+	}
+	if name == "pkg/backup" {
+		name = "pkg/backup/vocabulary" // the package, not the folder
+	}
+	floor, longest := -1, 0
+	for i, packages := range floors {
+		for _, p := range packages {
+			if (name == p || strings.HasPrefix(name, p+"/")) && len(p) > longest {
+				floor, longest = i, len(p)
+			}
+		}
+	}
+	return floor
+}
+
+// verbOf is the verb that a package belongs to, or "".
+func verbOf(name string) string {
+	rest, ok := strings.CutPrefix(name, "pkg/cli/cmd/")
+	if !ok {
+		return ""
+	}
+	verb, _, _ := strings.Cut(rest, "/")
+	return verb
+}
+
+// forbidden says why a package must not import another one, or "".
+func forbidden(name, imported string) string {
+	switch a, b := floorOf(name), floorOf(imported); {
+	case a < 0:
+		return name + " has no floor: give it one in tests/repo/arch/floors_test.go"
+	case b > a:
+		return fmt.Sprintf("%s imports %s, which lies above it", name, imported)
+	case verbOf(imported) != "" && verbOf(name) != "" && verbOf(name) != verbOf(imported):
+		return fmt.Sprintf("%s imports %s: what verbs share lies in pkg/cli, not in a verb", name, imported)
+	}
+	return ""
+}
+
+func TestImports_NeverRunUp(t *testing.T) {
+	t.Parallel()
+	verbs := 0
+	for _, p := range packages(t) {
+		name := strings.TrimPrefix(p.ImportPath, module)
+		if strings.HasPrefix(name, "tests/") {
+			continue
+		}
+		if verbOf(name) != "" {
+			verbs++
+		}
+		for _, imp := range p.Imports {
+			if own, isOwn := strings.CutPrefix(imp, module); isOwn {
+				if why := forbidden(name, own); why != "" {
+					t.Error(why)
+				}
+			}
+		}
+	}
+	if verbs < 20 {
+		t.Errorf("only %d verbs were found", verbs)
+	}
+}
+
+func TestForbidden_TellsUpFromDown(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		name, imported string
+		forbidden      bool
+	}{
+		{"pkg/sql/adapters/wiring", "pkg/instance", true},
+		{"pkg/sql/adapters/wiring", "pkg/managerapi", false},
+		{"pkg/sql/decide", "pkg/sql/agops", true},
+		{"pkg/sql/decide", "pkg/sql/repair", false},
+		{"pkg/cli/status", "pkg/cli/cmd/status", true},
+		{"pkg/cli/cmd/status", "pkg/cli/status", false},
+		{"pkg/cli/cmd/logs", "pkg/cli/cmd/status", true},
+		{"pkg/cli/cmd/logs", "pkg/cli/cmd/logs/rows", false},
+		{"pkg/cli/cmd/logs", "pkg/cli", true},
+		{"pkg/cli", "pkg/cli/cmd/logs", false},
+		{"pkg/new", "api/v1alpha1", true},
+	} {
+		if got := forbidden(c.name, c.imported); (got != "") != c.forbidden {
+			t.Errorf("%s imports %s: %q, want forbidden %v", c.name, c.imported, got, c.forbidden)
+		}
+	}
+}

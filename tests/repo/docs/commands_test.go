@@ -1,0 +1,285 @@
+package docs
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/rights"
+)
+
+func newRoot() *cobra.Command {
+	streams, _, _, _ := iostreams.Test()
+	return cli.NewRoot("kubectl-mssql", streams)
+}
+
+// TestCommands_OfThePagesAreParsed parses every command that the pages show. Nothing is run.
+func TestCommands_OfThePagesAreParsed(t *testing.T) {
+	t.Parallel()
+	seen := map[bool]int{}
+	for name, page := range manual(t) {
+		for _, c := range calls(page, "kubectl mssql") {
+			seen[c.complete]++
+			if why := refused(c.args, c.complete); why != "" {
+				t.Errorf("%s:%d: kubectl mssql %s: %s", name, c.line, strings.Join(c.args, " "), why)
+			}
+		}
+	}
+	if seen[true] < 100 || seen[false] < 100 {
+		t.Errorf("only %d commands and %d mentions found", seen[true], seen[false])
+	}
+}
+
+// The examples are taken from the screen, so that a wrong line break is found too.
+func TestCommands_OfTheExamplesAreParsed(t *testing.T) {
+	t.Parallel()
+	examples := func(text string) (out [][]string) {
+		for _, c := range calls("```sh\n"+strings.ReplaceAll(text, "kubectl-mssql ", "kubectl mssql ")+"\n```", "kubectl mssql") {
+			if c.complete {
+				out = append(out, c.args)
+			}
+		}
+		return out
+	}
+	for todo := []*cobra.Command{newRoot()}; len(todo) > 0; todo = slices.Concat(todo[1:], todo[0].Commands()) {
+		cmd, path := todo[0], rights.Path(todo[0])
+		want := examples(cmd.Example)
+		if len(want) == 0 && cmd.Runnable() {
+			t.Errorf("%q has no example", path)
+		}
+		for _, args := range want {
+			if why := refused(args, true); why != "" {
+				t.Errorf("%s: the example %q: %s", path, args, why)
+			}
+		}
+		for _, width := range []int{40, 100} {
+			streams, _, out, _ := iostreams.Test()
+			streams.Width = width
+			cli.Execute(t.Context(), cli.NewRoot("kubectl-mssql", streams), streams, append(strings.Fields(path), "--help"))
+			shown := regexp.MustCompile(`\nExamples:\n(?:(?:  .*)?\n)*`).FindString(out.String())
+			if got := examples(shown); !slices.EqualFunc(got, want, slices.Equal) {
+				t.Errorf("%s on %d columns shows %q, want %q", path, width, got, want)
+			}
+		}
+	}
+}
+
+// placeholder is a word that the reader or the shell replaces.
+var placeholder = regexp.MustCompile(`^[A-Z][A-Z_]*$|^\[|[$…]`)
+
+// refused is why the plugin would not take these arguments; empty when it does.
+// Of a command that is not complete, only the verb and the flags must exist.
+func refused(args []string, complete bool) string {
+	if !complete {
+		args = slices.Clone(args)
+		for i := range args {
+			args[i] = strings.TrimRight(args[i], ".,:")
+		}
+	}
+	cmd, rest, err := newRoot().Find(args)
+	if err != nil {
+		return err.Error()
+	}
+	cmd.InitDefaultHelpFlag()
+	fl := cmd.Flags()
+	err = fl.ParseAll(rest, func(f *pflag.Flag, value string) error {
+		if err := fl.Set(f.Name, value); err != nil && complete && !placeholder.MatchString(value) {
+			return err
+		}
+		f.Changed = true
+		return nil
+	})
+	if _, open := errors.AsType[*pflag.ValueRequiredError](err); open && !complete {
+		err = nil
+	}
+	switch {
+	case err != nil:
+		return err.Error()
+	case cmd.HasSubCommands() && fl.NArg() > 0 && !placeholder.MatchString(fl.Arg(0)):
+		return "there is no such verb"
+	case cmd.Name() == "help":
+		return refused(fl.Args(), false)
+	case !complete || cmd.HasSubCommands() || fl.Changed("help"):
+		return ""
+	}
+	if err := errors.Join(cmd.ValidateArgs(fl.Args()), cmd.ValidateRequiredFlags(), cmd.ValidateFlagGroups()); err != nil {
+		return err.Error()
+	}
+	for _, r := range refusals {
+		if why := r.applies(cmd); why != "" {
+			return why
+		}
+	}
+	return ""
+}
+
+// refusal is a rule on flags that a verb checks when it runs, so that the command tree does not know it.
+// A command of this verb that has all flags of the sample is refused, unless it has one of the other flags.
+type refusal struct{ verb, sample, unless string }
+
+var refusals = []refusal{
+	{"backup create", "demo --name=a", "keep-until"},
+	{"backup create", "demo --keep-until=2999-01-01", "name"},
+	{"backup delete", "demo-k3v9x2", "store"},
+	{"backup release", "demo", "name"},
+	{"check", "--pre --production", ""},
+	{"create ag", "fresh", "accept-eula"},
+	{"create ag", "fresh --output=yaml", "dry-run"},
+	{"create instance", "fresh", "accept-eula"},
+	{"create instance", "fresh --output=yaml", "dry-run"},
+	{"create instance", "fresh --accept-eula --restart-window-duration=1h", "restart-window"},
+	{"cutover", "demo --allow-data-loss --source-context=east", ""},
+	{"cutover", "demo --source-name=a", "source-context"},
+	{"cutover", "demo --source-namespace=a", "source-context"},
+	{"database add", "demo orders --encoding=utf-8", "init"},
+	{"database import", "demo --source=old", "path database"},
+	{"database init", "demo orders", "again"},
+	{"events", "demo --timeout=1s", "watch"},
+	{"failover", "demo --allow-data-loss", "to"},
+	{"install", "--output=yaml", "dry-run"},
+	{"login add", "demo web --role=db_owner", "database"},
+	{"login import", "demo web", "from"},
+	{"logs", "demo --follow --previous", ""},
+	{"resize", "demo", "memory cpu storage log-storage tempdb-storage backup-storage max-storage max-log-storage max-tempdb-storage max-backup-storage"},
+	{"restore", "demo", "database"},
+	{"restore", "demo --database=orders --replace --new-name=a", ""},
+	{"restore", "demo --database=orders --at=latest --backup=a", ""},
+	{"scale", "demo", "replicas"},
+	{"status", "demo --until=healthy", "watch"},
+	{"status", "demo --timeout=1s", "watch"},
+}
+
+func (r refusal) applies(cmd *cobra.Command) string {
+	if rights.Path(cmd) != r.verb || slices.ContainsFunc(strings.Fields(r.unless), cmd.Flags().Changed) {
+		return ""
+	}
+	subject := r.verb
+	for _, m := range regexp.MustCompile(`--([a-z-]+)`).FindAllStringSubmatch(r.sample, -1) {
+		if !cmd.Flags().Changed(m[1]) {
+			return ""
+		}
+		subject += " " + m[0]
+	}
+	if r.unless == "" {
+		return subject + " cannot be combined"
+	}
+	return subject + " needs --" + strings.ReplaceAll(r.unless, " ", " or --")
+}
+
+func TestRefusals_AreThoseOfTheVerbs(t *testing.T) {
+	t.Parallel()
+	objects, err := os.ReadFile("../../integration/cli/testdata/objects/demo.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	api := clitest.Start(t)
+	if err := api.AddYAML(string(objects)); err != nil {
+		t.Fatal(err)
+	}
+	kubeconfig := api.Kubeconfig(t, t.TempDir(), "default")
+	for _, r := range refusals {
+		args := words(r.verb + " " + r.sample)
+		if refused(args, true) == "" {
+			t.Errorf("%q passes its own rule", args)
+		}
+		streams, _, _, errOut := iostreams.Test()
+		code := cli.Execute(t.Context(), cli.NewRoot("kubectl-mssql", streams), streams, append(args, "--kubeconfig", kubeconfig))
+		if code != exit.Usage || strings.Contains(errOut.String(), "--help") { // the hint after an error of the parser
+			t.Errorf("%q: exit %d, %s", args, code, errOut)
+		}
+	}
+}
+
+func TestCommands_MistakesAreFound(t *testing.T) {
+	t.Parallel()
+	block := func(language, text string) string { return "```" + language + "\n" + text + "\n```\n" }
+	for page, want := range map[string]string{
+		block("sh", "kubectl mssql failover demo --to demo-1 --yes   # a comment --none"): "",
+		block("sh", `kubectl mssql sql demo -Q "SELECT 'a --b'" | head --none`):           "",
+		block("sh", "kubectl mssql scale $NAME --replicas N"):                             "",
+		block("sh", "kubectl mssql restore --help"):                                       "",
+		block("sh", "# see kubectl mssql restore."):                                       "",
+		block("sh", "watch 'kubectl mssql status demo'"):                                  "",
+		block("console", "hint: kubectl mssql restore"):                                   "",
+		"`kubectl mssql failover --to`":                                                   "",
+		"`kubectl mssql VERB`":                                                            "",
+
+		block("sh", "kubectl mssql failover demo \\\n  --none"):           "unknown flag",
+		block("sh", "cat a | kubectl mssql sql"):                          "expected 1 argument",
+		block("sh", `a="$(kubectl mssql history demo demo)"`):             "expected 1 argument",
+		block("sh", "true && kubectl mssql restore demo"):                 "needs --database",
+		block("sh", "kubectl mssql logs demo -f --previous"):              "cannot be combined",
+		block("sh", "kubectl mssql backup key demo >a --none"):            "unknown flag",
+		block("sh", "kubectl mssql scale demo --replicas many"):           "invalid argument",
+		block("sh", "kubectl mssql failover demo --to"):                   "needs an argument",
+		block("sh", "kubectl mssql help none --permissions"):              "no such verb",
+		block("console", "$ kubectl mssql create ag demo"):                "needs --accept-eula",
+		block("console", "hint: kubectl mssql restore --none"):            "unknown flag",
+		block("console", "kubectl mssql history"):                         "expected 1 argument",
+		"Run:\n\n    kubectl mssql history\n":                             "expected 1 argument",
+		"1. Run:\n   ```sh\n   kubectl mssql history\n   ```\n":           "expected 1 argument",
+		"`a` and `kubectl mssql status\n--none`":                          "unknown flag",
+		"`kubectl mssql none demo`":                                       "no such verb",
+		"| `kubectl mssql backup none` | `kubectl-mssql.io/annotation` |": "no such verb",
+	} {
+		found := calls(page, "kubectl mssql")
+		if len(found) != 1 {
+			t.Errorf("%s: found %v", page, found)
+		} else if why := refused(found[0].args, found[0].complete); !strings.Contains(why, want) || want == "" && why != "" {
+			t.Errorf("%s: got %q, want %q", page, why, want)
+		}
+	}
+}
+
+// unknownTargets are those that a page gives to make and that the Makefile does not have.
+func unknownTargets(page, makefile string) (unknown []string, seen int) {
+	for _, c := range calls(page, "make") {
+		for i, word := range c.args {
+			if placeholder.MatchString(word) || strings.ContainsAny(word, "=*ABCDEFGHIJKLMNOPQRSTUVWXYZ") || strings.HasPrefix(word, "-") || i > 0 && c.args[i-1] == "-C" {
+				continue
+			}
+			if seen++; !regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(word) + `:`).MatchString(makefile) {
+				unknown = append(unknown, fmt.Sprintf("%d: make %s", c.line, word))
+			}
+		}
+	}
+	return unknown, seen
+}
+
+func TestMake_TargetsOfThePagesExist(t *testing.T) {
+	t.Parallel()
+	makefile, err := os.ReadFile(filepath.Join(Root, "Makefile"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	total := 0
+	for name, page := range manual(t) {
+		unknown, seen := unknownTargets(page, string(makefile))
+		total += seen
+		for _, u := range unknown {
+			if name == "docs/coming-from-another-operator.md" && strings.HasSuffix(u, "make undeploy") {
+				continue // a target of the other operator
+			}
+			t.Errorf("%s:%s: the Makefile has no such target", name, u)
+		}
+	}
+	if total < 30 {
+		t.Errorf("only %d targets found", total)
+	}
+	got, _ := unknownTargets("We make it: `make one A=b`.\n```sh\nmake -C ../x build && A=b make build two # make sure\n```\n", "build: deps\n")
+	if want := []string{"3: make two", "1: make one"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

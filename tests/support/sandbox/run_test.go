@@ -1,0 +1,57 @@
+package sandbox
+
+import (
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/printed"
+)
+
+// What cannot run is refused before anything is compiled, with a line that can.
+func TestMake_SaysWhichLineCanRun(t *testing.T) {
+	const mac = `[ "$1" = -s ] && echo Darwin || echo `
+	const realServer = "SQLSERVER_IMAGE=example.com/server:1 ACCEPT_EULA=Y"
+	appleSilicon := map[string]string{"uname": mac + "arm64", "docker": ""}
+	for name, c := range map[string]struct {
+		programs   map[string]string
+		line, want string
+	}{
+		"not root":        {nil, "demo", "make demo CLUSTER=kind"},
+		"root on macOS":   {map[string]string{"id": "echo 0", "uname": mac + "x86_64"}, "demo", "make demo CLUSTER=current REGISTRY="},
+		"an ARM machine":  {appleSilicon, "demo CLUSTER=kind " + realServer, "needs amd64 nodes"},
+		"ARM, simulated":  {appleSilicon, "demo CLUSTER=kind", "go was called"},
+		"no Docker":       {nil, "smoke", "make smoke CLUSTER=current REGISTRY="},
+		"a typo":          {nil, "demo CLUSTER=knd", "CLUSTER=knd is no kind"},
+		"no license":      {nil, "demo CLUSTER=current SQLSERVER_IMAGE=example.com/server:1", "add ACCEPT_EULA=Y"},
+		"license refused": {nil, "smoke CLUSTER=current SQLSERVER_IMAGE=example.com/server:1 ACCEPT_EULA=N", "add ACCEPT_EULA=Y"},
+		"all is well":     {nil, "demo CLUSTER=current SQLSERVER_IMAGE=example.com/server:1 ACCEPT_EULA=Y", "go was called"},
+	} {
+		sh := printed.NewShell(t, "")
+		sh.Path = []string{sh.Dir}
+		programs := map[string]string{"id": "echo 1000", "uname": `[ "$1" = -s ] && echo Linux || echo x86_64`, "docker": "exit 1", "go": "echo go was called; exit 1"}
+		maps.Copy(programs, c.programs)
+		for program, text := range programs {
+			if err := os.WriteFile(filepath.Join(sh.Dir, program), []byte("#!/bin/sh\n"+text+"\n"), 0o700); err != nil {
+				t.Fatal(err)
+			}
+		}
+		sh.Link(t, printed.Root(t), "checkout")
+		if said, err := sh.Try(t, "make -C checkout "+c.line); err == nil || !strings.Contains(said, c.want) {
+			t.Errorf("%s: want %q, got %v:\n%s", name, c.want, err, said)
+		}
+	}
+}
+
+func TestPrograms_CompileForMacOS(t *testing.T) {
+	long.Only(t, "it compiles all libraries once more")
+	cmd := exec.CommandContext(t.Context(), "go", "build", "-trimpath", "../../demo", "../../smoke", "../../../cmd/kubectl-mssql")
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=darwin", "GOARCH=arm64")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
