@@ -15,7 +15,7 @@ without_race='tests/simulation|pkg/manifests|cmd/generate(/.*)?'
 [ "${KUBECTL_MSSQL_LONG:-}" != 1 ] || without_race='tests/simulation'
 
 # These have no deadline in real time, so they can wait for the processor time that the other stages leave.
-in_virtual_time='pkg/sql/agops|pkg/instance/(backups|serverobjects)|pkg/backup/archive|tests/mssqlsim/engine'
+in_virtual_time='pkg/sql/agops|pkg/instance/(backups|objects/serverobjects)|pkg/backup/archive|tests/mssqlsim/engine'
 
 # The same holds for the tests named TestCI_ in these packages.
 only_computing='tests/simulation|pkg/sql/decide'

@@ -5,8 +5,8 @@
 # These need root, a browser or other projects' programs, or start whole programs and wait for them in real time.
 # `make test` leaves them to CI.
 on_the_cluster='tests/e2e'
-with_real_deadlines='tests/(contract|instance)'
-with_other_programs='tests/(applications|dashboard|stores|mssqlsim/foreign|mssqlsim/cmd/sqlservr)'
+with_real_deadlines='tests/(contract|integration/instance)'
+with_other_programs='tests/(integration/(applications|dashboard)|support/stores|mssqlsim/foreign|mssqlsim/cmd/sqlservr)'
 only_in_ci="$on_the_cluster|$with_real_deadlines|$with_other_programs"
 
 # These take longest, so they start first.

@@ -9,7 +9,7 @@ import (
 // The plugin has its own builder. Runbooks and alerts are templates, and the tools in cmd are not part of the product.
 func TestSuggestedCommands_AreBuiltInOnePackage(t *testing.T) {
 	t.Parallel()
-	exempt := regexp.MustCompile(`^(pkg/(advice|cli|reasons|manifests)|cmd)/`)
+	exempt := regexp.MustCompile(`^(pkg/(messages|cli|manifests)|cmd)/`)
 	goFiles(t, func(path, text string) {
 		if exempt.MatchString(path) {
 			return

@@ -18,16 +18,16 @@ var otherFormats = []string{
 	// Stored formats, JSON fields, names and T-SQL.
 	"backup/archive.formatTime", "backup/chain.stopAt", "cli/backups.Exact", "cli/backups.parseClock", "cli/cmd/fence.run", "cli/cmd/report.Run",
 	"cli/cmd/report.decision", "cli/cmd/restore.plan", "controller/database.record", "controller/database.replacementTold", "controller/group.followPrimary",
-	"controller/password.begin", "controller/secrets.extended", "controller/serverrestore.moment", "instance/initscripts.look", "managerapi.Values",
-	"manifests.certificateExpires", "sql/ag.nameWith", "sql/agops.file", "sql/state.Decode", "sql/tsql",
+	"controller/phases/password.begin", "controller/phases/secrets.extended", "controller/serverrestore.moment", "instance/objects/initscripts.look", "managerapi.Values",
+	"manifests.certificateExpires", "sql/ag.nameWith", "sql/agops.file", "sql/adapters/state.Decode", "sql/tsql",
 	// Values of SQL Server, whose times have no zone.
 	"backup/foreign.add", "cli/cmd/report.errorLog", "cli/cmd/report.writeResult", "cli/cmd/sql.jsonValue", "cli/cmd/sql.text", "instance/backups.noteClock", "sql/agops.logTaken",
 	// The value of a flag or a setting, and what is compared with it: in its unit, and not rounded.
 	"cli/backups.applyLimits", "cli/change.Validate", "cli/cmd/backup.readName", "cli/cmd/events.Run", "cli/cmd/failover.lossText", "cli/cmd/resize.memoryLine",
-	"cli/cmd/status.Run", "controller.Validate", "controller/status.lagText", "instance/local.limitMemory", "instance/memlimit.DropExcessive",
+	"cli/cmd/status.Run", "controller.Validate", "controller/status.lagText", "instance/local.limitMemory", "instance/config/memlimit.DropExcessive",
 	"sql/decide.requestForced", "sql/decide.tooFarBehind",
 	// Logs, in which parts of a second matter.
-	"cli/cmd/logs.print", "controller.logDone", "instance/authority.JudgePending", "sql/ag.String", "sql/lease",
+	"cli/cmd/logs.print", "controller.logDone", "instance/ha/authority.JudgePending", "sql/ag.String", "sql/lease",
 	// The ticks of an axis, and a test helper.
 	"cli/web/chart.label", "backup/chain/chaintest",
 }
@@ -108,7 +108,7 @@ func TestSizesAndTimes_AreFormattedInOnePackage(t *testing.T) {
 	seen := map[string]bool{}
 	for _, name := range slices.Sorted(maps.Keys(o.files)) {
 		folder, ok := strings.CutPrefix(name, "pkg/")
-		if !ok || folder == "humanize" {
+		if !ok || folder == "util/humanize" {
 			continue
 		}
 		_, _ = o.Import(name)

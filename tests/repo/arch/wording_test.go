@@ -16,14 +16,14 @@ import (
 var otherSearches = []string{
 	// Texts of Kubernetes, the stores, SQL Server, the kernel and libraries.
 	"backup/store/cloud.identityCode", "backup/store/cloud.says", "cli.Execute", "cli/cluster.forbidden", "cli/cluster.forward",
-	"cli/cmd/create.send", "cli/cmd/create.explain", "cli/complete.why", "cli/status.namesNoTaint", "controller/kube.Rejected",
-	"controller/phases.quotaRemedy", "controller/podcheck.fitsWithout", "controller/workload.withoutVolume", "instance/imports.lacked",
-	"instance/serverobjects.execSecret", "instance/serverobjects.refusal", "instance/sqlservr.whyNode", "instance/volume.ReadMounts", "manifests.Conflicts",
+	"cli/cmd/create.send", "cli/cmd/create.explain", "cli/complete.why", "cli/status.namesNoTaint", "controller/infra/kube.Rejected",
+	"controller/phases.quotaRemedy", "controller/phases/podcheck.fitsWithout", "controller/policy/workload.withoutVolume", "instance/restore/imports.lacked",
+	"instance/objects/serverobjects.execSecret", "instance/objects/serverobjects.refusal", "instance/sqlservr.whyNode", "instance/volume.ReadMounts", "manifests.Conflicts",
 	// The user's input, and names of settings.
 	"cli/backups.ParseTime", "cli/cmd/restore.describeSource", "cli/cmd/restore.asked", "cli/cmd/sql.command", "instance/config.OptionKey", "sql/objectsync.inSpec",
 	// Layout: where a line breaks, and that a subject or a cause is not printed twice.
 	"cli/iostreams.command", "cli/cmd/status.inProgress", "cli/status.problemsOf", "cli/status.together", "cli/status.Text",
-	"cli/web/overview.notes", "controller/backups.allProblems", "controller/status.asClause",
+	"cli/web/overview.notes", "controller/phases/backups.allProblems", "controller/status.asClause",
 	// The names of an annotation and a kind, in any wording.
 	"cli/change.unknownKind",
 	// Test helpers.
@@ -50,7 +50,7 @@ func readsWording(n ast.Node) bool {
 		name := types.ExprString(n.Fun)
 		if stringSearch.MatchString(name) {
 			text, sought := types.ExprString(n.Args[0]), types.ExprString(n.Args[1])
-			return !strings.Contains(sought, "advice.") && !separator.MatchString(sought) && (messageName.MatchString(text) || hasProse(n.Args[1]))
+			return !strings.Contains(sought, "messages/advice.") && !separator.MatchString(sought) && (messageName.MatchString(text) || hasProse(n.Args[1]))
 		}
 		return patternSearch.MatchString(name) && len(n.Args) > 0 && messageName.MatchString(types.ExprString(n.Args[0]))
 	}
@@ -71,7 +71,7 @@ func TestDecisions_NeverReadTheWordingOfAMessage(t *testing.T) {
 	seen := map[string]bool{}
 	goFiles(t, func(file, text string) {
 		folder, ok := strings.CutPrefix(path.Dir(file), "pkg/")
-		if !ok || folder == "advice" {
+		if !ok || folder == "messages/advice" {
 			return
 		}
 		parsed, err := parser.ParseFile(token.NewFileSet(), file, text, parser.SkipObjectResolution)

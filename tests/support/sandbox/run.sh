@@ -3,7 +3,7 @@
 # What can be refused without Go is refused here, before minutes of compiling.
 set -eu
 ldflags=$1 name=$2 verb=$3
-cd "$(dirname "$0")/../.."
+cd "$(dirname "$0")/../../.."
 
 refuse() {
   printf 'error: %s\nhint:  %s\n' "$1" "$2" >&2
