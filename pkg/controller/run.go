@@ -30,7 +30,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/pace"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/tasks"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/password"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/secrets"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/restoretest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/serverrestore"
@@ -153,7 +153,7 @@ type servers struct {
 	version  standalone.VersionFunc
 	manager  standalone.ManagerFunc
 	tasks    tasks.Sender
-	password password.HasFunc
+	password secrets.HasPasswordFunc
 }
 
 func setup(mgr ctrl.Manager, o Options, clk clock.PassiveClock, m *metrics.Metrics, engine group.Engine, pacer *pace.Pacer, reach servers) error {

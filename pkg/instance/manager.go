@@ -16,7 +16,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/authority"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/changes"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/commitrule"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/controlplane"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/reach"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/monitor"
@@ -82,7 +81,7 @@ type manager struct {
 	mounts *mounts.Keeper
 
 	// api is nil if no API server is configured.
-	api       controlplane.API
+	api       authority.ControlPlane
 	stateFile *volume.StateFile
 	lock      *os.File
 	reaper    *sqlservr.Reaper
@@ -105,7 +104,7 @@ type manager struct {
 
 // outside is what the parts of a run use besides the local server.
 type outside struct {
-	api   controlplane.API
+	api   authority.ControlPlane
 	reach reach.ConnectFunc
 	// lists is nil if logins and jobs are not copied.
 	lists  serverobjects.Lister

@@ -11,9 +11,8 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/controlplane"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/authority"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local/peers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/monitor"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/objects/serverobjects"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
@@ -39,7 +38,7 @@ type Ports struct {
 	// Reach tests whether host:port accepts a connection.
 	Reach func(ctx context.Context, address string) error
 	// Peers calls the other instance managers.
-	Peers peers.Client
+	Peers local.PeerClient
 	// Lists asks them for their logins and jobs. Only [Loops.Duties] need it.
 	Lists serverobjects.Lister
 	// Spool is the disk and the store for backups. With the zero value, the run has no loops for them.
@@ -86,7 +85,7 @@ func NewLoops(p Ports) (*Loops, error) {
 		old := p.Before.m.guard.State()
 		first.Proof, first.GrantedEpoch = old.Proof, old.GrantedEpoch
 	}
-	m := assemble(server, files.State, first, outside{api: controlplane.WithClient(p.API, p.Config), reach: p.Reach, lists: p.Lists, spool: p.Spool, glanced: p.CountsChanges})
+	m := assemble(server, files.State, first, outside{api: authority.ControlPlaneWithClient(p.API, p.Config), reach: p.Reach, lists: p.Lists, spool: p.Spool, glanced: p.CountsChanges})
 	m.View.Reset(nil)
 	m.Starts.Add(1)
 	return &Loops{m: m}, nil

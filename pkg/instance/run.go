@@ -22,10 +22,9 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/controlplane"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/authority"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/reach"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local/peers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/sqlservr"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -124,7 +123,7 @@ func newManager(ctx context.Context, o config.Options, cfg config.Config, id con
 	if o.AdminPort > 0 && o.AdminPort != cfg.Port { // otherwise SQL Server uses another port for it
 		server.DialDAC = server.Loopback(o.AdminPort)
 	}
-	client := &managerapi.Client{Credentials: o.Credentials(), Dial: (&peers.CachingDialer{}).Dial, Kept: &managerapi.Kept{}}
+	client := &managerapi.Client{Credentials: o.Credentials(), Dial: (&local.CachingDialer{}).Dial, Kept: &managerapi.Kept{}}
 	server.Peers = client
 	out := outside{reach: reach.ConnectTCP, lists: &managerapi.Follower{Client: client}, removeFile: os.Remove, glanced: true}
 	reaper := sqlservr.NewReaper()
@@ -134,7 +133,7 @@ func newManager(ctx context.Context, o config.Options, cfg config.Config, id con
 	}
 	transfers := newTransfers(reaper)
 	out.spool, out.mounts = useVolumes(server, transfers)
-	if api, err := controlplane.New(o.Kubeconfig, cfg); err == nil {
+	if api, err := authority.NewControlPlane(o.Kubeconfig, cfg); err == nil {
 		out.api = api
 	} else if cfg.Lease != "" {
 		return nil, &exit.Error{Code: exit.Config, Err: err}

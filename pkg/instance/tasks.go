@@ -9,7 +9,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/objects/keys"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/objects/masterkey"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/objects/serverobjects"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/task"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
@@ -74,7 +73,7 @@ var taskKinds = map[ag.TaskKind]taskKind{
 	ag.TaskMasterKey: {
 		needsLease: func(t ag.Task) bool { return !t.MasterKey.Copy },
 		ask: func(ctx context.Context, m *manager, t ag.Task) ag.TaskAnswer {
-			key, err := masterkey.Do(ctx, m.Server, *t.MasterKey)
+			key, err := keys.DoMasterKeyTask(ctx, m.Server, *t.MasterKey)
 			return task.Finished(ag.TaskAnswer{MasterKey: key}, err)
 		},
 	},
@@ -160,7 +159,7 @@ func (m *manager) databaseTask(ctx context.Context, t ag.DatabaseTask, progress 
 		answer, err = m.databases.Join(ctx, t, progress)
 	}
 	if t.Keyed {
-		answer.MasterKey, _ = masterkey.Look(ctx, m.Server, t.Name) // without a report the operator sends the task that tells the error
+		answer.MasterKey, _ = keys.ReportMasterKey(ctx, m.Server, t.Name) // without a report the operator sends the task that tells the error
 	}
 	answer.Beside, answer.Init = beside, scripts
 	return answer, err

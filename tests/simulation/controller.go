@@ -13,9 +13,9 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/lookout"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/observe"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/wiring"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -183,7 +183,7 @@ func (k *controller) passes(ctx context.Context, p *proc, identity string) {
 	defer beside.p.cancel()
 	link := k.c.linksOf(p)
 	q := newQueue(link)
-	e := lookout.New(k.c.engine(link, "controller/"+identity, q.rest.Overdue), observe.Observer{Servers: pooled{beside}}, clock.RealClock{},
+	e := wiring.NewLookout(k.c.engine(link, "controller/"+identity, q.rest.Overdue), observe.Observer{Servers: pooled{beside}}, clock.RealClock{},
 		func(_ context.Context, _ ag.Key, w ag.Writes, _ []ag.Readiness) { k.publish(p, w) })
 	q.watch(e.Engine)
 	for {

@@ -13,7 +13,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/encryption"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/lostvolumes"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/nodeloss"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/password"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/secrets"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/disks"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
@@ -81,7 +80,7 @@ type Runner struct {
 	Settings Settings
 	Secrets  *secrets.Keeper
 	Backups  *backups.Keeper
-	Password *password.Rotator
+	Password *secrets.PasswordRotator
 
 	LostVolumes *lostvolumes.Keeper
 	NodeLoss    *nodeloss.Mover
@@ -96,7 +95,7 @@ type Runner struct {
 // New returns a Runner that works through the client.
 func New(c *kube.Client, settings Settings) *Runner {
 	return &Runner{
-		Client: c, Settings: settings, Password: &password.Rotator{Client: c},
+		Client: c, Settings: settings, Password: &secrets.PasswordRotator{Client: c},
 		Secrets: &secrets.Keeper{Client: c, ClusterDomain: settings.ClusterDomain}, Backups: &backups.Keeper{Client: c},
 		LostVolumes: &lostvolumes.Keeper{Client: c}, Encryption: &encryption.Keeper{Client: c},
 		NodeLoss: &nodeloss.Mover{

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local/peers"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -38,7 +37,7 @@ type Server struct {
 	// DialContained logs in with the master of the contained group as the database. Only such a group needs it.
 	DialContained DialFunc
 	// Peers calls the instance managers of the other replicas.
-	Peers peers.Client
+	Peers PeerClient
 	// AtStart gets a sysadmin session after each start of sqlservr, before the server counts as ready, and reports whether sqlservr
 	// must restart first. It can be nil.
 	AtStart func(context.Context, mssql.Conn) (restart bool)

@@ -18,7 +18,7 @@ var otherFormats = []string{
 	// Stored formats, JSON fields, names and T-SQL.
 	"backup/archive.formatTime", "backup/chain.stopAt", "cli/backups.Exact", "cli/backups.parseClock", "cli/cmd/fence.run", "cli/cmd/report.Run",
 	"cli/cmd/report.decision", "cli/cmd/restore.plan", "controller/database.record", "controller/database.replacementTold", "controller/group.followPrimary",
-	"controller/phases/password.begin", "controller/phases/secrets.extended", "controller/serverrestore.moment", "instance/objects/initscripts.look", "managerapi.Values",
+	"controller/phases/secrets.begin", "controller/phases/secrets.extended", "controller/serverrestore.moment", "instance/objects/initscripts.look", "managerapi.Values",
 	"manifests.certificateExpires", "sql/ag.nameWith", "sql/agops.file", "sql/adapters/state.Decode", "sql/tsql",
 	// Values of SQL Server, whose times have no zone.
 	"backup/foreign.add", "cli/cmd/report.errorLog", "cli/cmd/report.writeResult", "cli/cmd/sql.jsonValue", "cli/cmd/sql.text", "instance/backups.noteClock", "sql/agops.logTaken",

@@ -50,7 +50,7 @@ func readsWording(n ast.Node) bool {
 		name := types.ExprString(n.Fun)
 		if stringSearch.MatchString(name) {
 			text, sought := types.ExprString(n.Args[0]), types.ExprString(n.Args[1])
-			return !strings.Contains(sought, "messages/advice.") && !separator.MatchString(sought) && (messageName.MatchString(text) || hasProse(n.Args[1]))
+			return !strings.Contains(sought, "advice.") && !separator.MatchString(sought) && (messageName.MatchString(text) || hasProse(n.Args[1]))
 		}
 		return patternSearch.MatchString(name) && len(n.Args) > 0 && messageName.MatchString(types.ExprString(n.Args[0]))
 	}

@@ -3,6 +3,9 @@
 // server's health. It takes the group offline, or has sqlservr killed, when the right to write can no longer be
 // proven.
 //
+// [ControlPlane] is its client of the Kubernetes API server. It reads and updates the group's Lease, and reads the
+// annotations that fence replicas and close the server.
+//
 // The rules are in pkg/sql/lease; this package carries them out. Other parts get the few methods that they need from
 // package instance, and do not import this one.
 package authority

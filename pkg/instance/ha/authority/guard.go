@@ -6,7 +6,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/exit"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/ha/controlplane"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
@@ -18,7 +17,7 @@ type Guard struct {
 	*local.Server
 	store *store
 	// api is nil if there is no Lease.
-	api      controlplane.API
+	api      ControlPlane
 	kill     func(*exit.Error)
 	counters *counters
 	// records caches the decoded Lease.
@@ -29,7 +28,7 @@ type Guard struct {
 
 // NewGuard returns a guard that begins with the state first and stores its promises in file.
 // kill must have sqlservr killed at once, and must not block.
-func NewGuard(server *local.Server, api controlplane.API, first lease.State, file *volume.StateFile, kill func(*exit.Error)) *Guard {
+func NewGuard(server *local.Server, api ControlPlane, first lease.State, file *volume.StateFile, kill func(*exit.Error)) *Guard {
 	return &Guard{Server: server, store: newStore(first, file), api: api, kill: kill, counters: newCounters()}
 }
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/objects/masterkey"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/objects/keys"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/sqlcmd/initscript"
@@ -32,7 +32,7 @@ func (j *job) run(ctx context.Context, t ag.DatabaseTask, init ag.InitTask, prog
 		record.Digests = append(record.Digests, s.Digest)
 	}
 	if init.MasterKey != "" {
-		if err := masterkey.CheckPolicy(init.MasterKey); err != nil {
+		if err := keys.CheckPasswordPolicy(init.MasterKey); err != nil {
 			return ag.InitReport{}, err
 		}
 	}

@@ -14,7 +14,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/lookout"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/observe"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/resting"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
@@ -42,7 +41,7 @@ type Options struct {
 	// Progress hears of everything that was tried; nil for no report.
 	Progress func(agops.Done)
 	// Doubt hears during a long pass that commits may have begun to fail; nil for no report.
-	Doubt lookout.Doubt
+	Doubt Doubt
 	// Rotate makes the engine replace endpoint certificates. Only the controller does.
 	Rotate bool
 	// FailoverOnly is that of [agops.Options].
@@ -63,7 +62,7 @@ const Login = "kubectl_mssql"
 
 // System is a wired engine with its parts, for callers that need one of them alone.
 type System struct {
-	Engine   *lookout.Engine
+	Engine   *Lookout
 	Observer observe.Observer
 	Servers  agops.Servers
 	Tasks    agops.Tasks
@@ -116,7 +115,7 @@ func New(o Options) *System {
 		Clock:        o.Clock, Identity: o.Identity, Progress: o.Progress,
 	})
 	return &System{
-		Engine: lookout.New(engine, finishingReader{observer}, o.Clock, o.Doubt), Observer: observer, Servers: fresh, Tasks: managers, Store: store, Rest: watcher,
+		Engine: NewLookout(engine, finishingReader{observer}, o.Clock, o.Doubt), Observer: observer, Servers: fresh, Tasks: managers, Store: store, Rest: watcher,
 		fresh: fresh, pool: kept, kept: managers.kept, identity: o.Identity, endGlances: endGlances,
 	}
 }

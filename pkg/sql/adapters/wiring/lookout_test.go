@@ -1,63 +1,23 @@
 package wiring
 
 import (
-	"context"
 	"testing"
-	"testing/synctest"
-	"time"
 
-	"k8s.io/utils/clock"
-
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/observe"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql/mssqltest"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
 
-// slowConn answers after a while, unless the context ends first.
-type slowConn struct {
-	*mssqltest.Conn
-	takes time.Duration
-}
-
-func (c slowConn) Query(ctx context.Context, batch string) ([]mssql.Result, error) {
-	select {
-	case <-time.After(c.takes):
-	case <-ctx.Done():
-	}
-	return c.Conn.Query(ctx, batch)
-}
-
-func TestThePassEndsDuringTheLookoutsReading(t *testing.T) {
+func TestAReportWithADoubtHasTheReadinessOfTheSameReading(t *testing.T) {
 	t.Parallel()
-	const pass, limit = 100 * time.Millisecond, 2 * time.Second
-	for name, c := range map[string]struct {
-		takes time.Duration
-		kept  bool
-	}{
-		"a server that answers keeps its session": {limit / 2, true},
-		"a server that hangs loses it":            {time.Hour, false},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			synctest.Test(t, func(t *testing.T) {
-				sessions, conn := newPool(servers{}, clock.RealClock{}), slowConn{mssqltest.New(), c.takes}
-				sessions.put("ns/a-0/uid/127.0.0.1", conn)
-				reader := finishingReader{observe.Observer{Servers: sessions, Timeout: limit}}
-				snapshot := ag.Snapshot{Replicas: []ag.Replica{{Name: "a-0", Pod: ag.Pod{UID: "uid", IP: "127.0.0.1"}}}}
-
-				ctx, cancel := context.WithCancel(t.Context())
-				time.AfterFunc(pass, cancel)
-				began := time.Now()
-				reader.Again(ctx, ag.Key{Namespace: "ns", Name: "a"}, ag.Policy{Group: "a"}, snapshot, "a-0")
-				if took := time.Since(began); took != pass {
-					t.Errorf("the pass has waited until %s for the reading", took)
-				}
-				<-time.After(limit)
-				if kept := sessions.take("ns/a-0/uid/127.0.0.1") != nil; kept != c.kept || conn.Closed() == c.kept {
-					t.Errorf("the session is in the pool: %t; it is closed: %t", kept, conn.Closed())
-				}
-			})
-		})
+	var r agops.Report
+	r.Snapshot.Replicas = []ag.Replica{{Name: "a-0", Local: ag.Local{Reach: ag.ReachOK, Role: ag.RolePrimary}}}
+	r.Snapshot.Replicas[0].Pod.RoleLabel = ag.RolePrimary
+	r.Decision.Readiness = []ag.Readiness{{Replica: "a-1", Ready: true}, {Replica: "a-2", Ready: true}}
+	sighting{
+		doubt:   &ag.Writes{State: ag.WritesSlow},
+		unready: []ag.Readiness{{Replica: "a-2", Rule: "R12", Message: "database new is SYNCHRONIZING"}},
+	}.addTo(&r)
+	if got := r.Decision.Readiness; r.Writes().State != ag.WritesSlow || !got[0].Ready || got[1].Ready || got[1].Rule != "R12" {
+		t.Errorf("writes %s, readiness %+v", r.Writes().State, got)
 	}
 }

@@ -1,6 +1,6 @@
 //go:build linux
 
-package controlplane
+package authority
 
 import (
 	"context"
@@ -24,9 +24,9 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// API is the part of the Kubernetes API that an instance manager uses: its Lease, and the annotations of its custom resource.
+// ControlPlane is the part of the Kubernetes ControlPlane that an instance manager uses: its Lease, and the annotations of its custom resource.
 // The pod's ServiceAccount can only get and update that Lease and get that resource, both by name.
-type API interface {
+type ControlPlane interface {
 	// ReadLease reads the Lease without a cache. It returns nil and no error if the Lease does not exist.
 	ReadLease(ctx context.Context) (*coordinationv1.Lease, error)
 	// UpdateLease writes l if its resourceVersion is current, and returns a conflict error otherwise.
@@ -62,8 +62,8 @@ func apiServer(kubeconfig string) (*rest.Config, error) {
 	return rc, nil
 }
 
-// New returns a client for the API server. It sends no request, so the instance manager can start while the API server is down.
-func New(kubeconfig string, cfg config.Config) (API, error) {
+// NewControlPlane returns a client for the ControlPlane server. It sends no request, so the instance manager can start while the ControlPlane server is down.
+func NewControlPlane(kubeconfig string, cfg config.Config) (ControlPlane, error) {
 	rc, err := apiServer(kubeconfig)
 	if err != nil {
 		return nil, err
@@ -72,7 +72,7 @@ func New(kubeconfig string, cfg config.Config) (API, error) {
 	if err := coordinationv1.AddToScheme(scheme); err != nil {
 		return nil, fmt.Errorf("reach the API server: %w", err)
 	}
-	// Map the known kinds statically, so that no call depends on API discovery, which can fail.
+	// Map the known kinds statically, so that no call depends on ControlPlane discovery, which can fail.
 	mapper := meta.NewDefaultRESTMapper(nil)
 	mapper.Add(coordinationv1.SchemeGroupVersion.WithKind("Lease"), meta.RESTScopeNamespace)
 	mapper.Add(v1alpha1.GroupVersion.WithKind(config.KindAvailabilityGroup), meta.RESTScopeNamespace)
@@ -81,7 +81,7 @@ func New(kubeconfig string, cfg config.Config) (API, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reach the API server: %w", err)
 	}
-	return WithClient(c, cfg), nil
+	return ControlPlaneWithClient(c, cfg), nil
 }
 
 func (k *kubeAPI) ReadLease(ctx context.Context) (*coordinationv1.Lease, error) {
@@ -127,5 +127,7 @@ func (k *kubeAPI) Annotations(ctx context.Context) (map[string]string, error) {
 	return o.Annotations, nil
 }
 
-// WithClient returns an API that sends its requests through c.
-func WithClient(c client.Client, cfg config.Config) API { return &kubeAPI{client: c, cfg: cfg} }
+// ControlPlaneWithClient returns an ControlPlane that sends its requests through c.
+func ControlPlaneWithClient(c client.Client, cfg config.Config) ControlPlane {
+	return &kubeAPI{client: c, cfg: cfg}
+}

@@ -1,4 +1,4 @@
-package password
+package secrets
 
 import (
 	"fmt"
@@ -17,8 +17,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// pending returns the request to rotate the password if it has no answer yet, or nil.
-func pending(sc *scope.Scope) *v1alpha1.Request {
+// pendingRotation returns the request to rotate the password if it has no answer yet, or nil.
+func pendingRotation(sc *scope.Scope) *v1alpha1.Request {
 	q := server.Request(sc.Resource)
 	if q == nil || q.Kind != v1alpha1.RequestRotatePassword || sc.Server.Answer(q.ID) != nil {
 		return nil
@@ -26,11 +26,13 @@ func pending(sc *scope.Scope) *v1alpha1.Request {
 	return q
 }
 
-func rotating(secret *corev1.Secret) bool { return len(secret.Data[v1alpha1.PreviousPasswordKey]) > 0 }
+func isRotatingPassword(secret *corev1.Secret) bool {
+	return len(secret.Data[v1alpha1.PreviousPasswordKey]) > 0
+}
 
-// progress returns the rotation that the Secret records, with the replicas that are still to be checked. Those that the status
+// rotationProgress returns the rotation that the Secret records, with the replicas that are still to be checked. Those that the status
 // no longer lists are not asked again: an absent replica can make a rotation last for days.
-func progress(secret *corev1.Secret, shown *v1alpha1.PasswordRotationStatus, replicas []string) *v1alpha1.PasswordRotationStatus {
+func rotationProgress(secret *corev1.Secret, shown *v1alpha1.PasswordRotationStatus, replicas []string) *v1alpha1.PasswordRotationStatus {
 	p := &v1alpha1.PasswordRotationStatus{Since: secret.CreationTimestamp, WaitingFor: slices.Clone(replicas)}
 	if at, err := time.Parse(time.RFC3339, secret.Annotations[v1alpha1.AnnotationRotatedAt]); err == nil {
 		p.Since = metav1.NewTime(at)
@@ -41,9 +43,9 @@ func progress(secret *corev1.Secret, shown *v1alpha1.PasswordRotationStatus, rep
 	return p
 }
 
-// refusal returns why the password is not rotated now and what to do, or "". A replica that does not respond is no reason: a
+// rotationRefusal returns why the password is not rotated now and what to do, or "". A replica that does not respond is no reason: a
 // leaked password must be replaceable during an outage, and that replica's instance manager sets the new one when it returns.
-func refusal(s desired.Server, q *v1alpha1.Request, secret *corev1.Secret, servers []ag.Replica) string {
+func rotationRefusal(s desired.Server, q *v1alpha1.Request, secret *corev1.Secret, servers []ag.Replica) string {
 	switch {
 	case q.Target != "":
 		return "the request names a target, but all servers have the same password: remove the target"
@@ -51,8 +53,8 @@ func refusal(s desired.Server, q *v1alpha1.Request, secret *corev1.Secret, serve
 		return "the servers have not finished their first start: try again when they run"
 	case len(secret.Data[desired.KeyPassword]) == 0 || secret.Annotations[v1alpha1.AnnotationLogin] != "":
 		return "Secret " + secret.Name + " is not usable: see the condition Configured"
-	case rotating(secret):
-		return "the previous rotation has not reached " + strings.Join(progress(secret, s.Status().PasswordRotation, s.Replicas).WaitingFor, ", ") +
+	case isRotatingPassword(secret):
+		return "the previous rotation has not reached " + strings.Join(rotationProgress(secret, s.Status().PasswordRotation, s.Replicas).WaitingFor, ", ") +
 			": try again when every server runs and has the new password"
 	}
 	for _, r := range servers {

@@ -1,6 +1,6 @@
 //go:build linux
 
-package peers
+package local
 
 import (
 	"context"
@@ -12,8 +12,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-// Client calls the instance managers of the other replicas.
-type Client interface {
+// PeerClient calls the instance managers of the other replicas.
+type PeerClient interface {
 	Failsafe(ctx context.Context, p managerapi.Peer, r managerapi.FailsafeRequest) (managerapi.FailsafeAnswer, error)
 	Tell(ctx context.Context, p managerapi.Peer, s managerapi.Seen) error
 	Task(ctx context.Context, p managerapi.Peer, t ag.Task) (ag.TaskAnswer, error)

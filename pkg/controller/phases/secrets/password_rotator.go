@@ -1,4 +1,4 @@
-package password
+package secrets
 
 import (
 	"cmp"
@@ -16,7 +16,6 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/infra/kube"
-	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/phases/secrets"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -26,22 +25,26 @@ import (
 // loginLimit is the deadline for finding out which password the servers have.
 const loginLimit = 3 * time.Second
 
-// HasFunc reports whether the operator's login on a server has a password.
-type HasFunc func(ctx context.Context, key ag.Key, replica string, pod ag.Pod, password string) (bool, error)
+// HasPasswordFunc reports whether the operator's login on a server has a password.
+type HasPasswordFunc func(ctx context.Context, key ag.Key, replica string, pod ag.Pod, password string) (bool, error)
 
-// Rotator carries out requests of the kind rotate-password. It is safe for concurrent use on different resources.
-type Rotator struct {
+// PasswordRotator carries out requests of the kind rotate-password. It is safe for concurrent use on different resources.
+//
+// One write puts a new password into the operator's Secret, and the old one beside it. Each instance manager sets the new one when
+// the kubelet has updated its file. Meanwhile controller and plugin try both. The old one is removed when every server has the
+// new one. The Secret records all of this, so a controller that is killed at any point continues from there.
+type PasswordRotator struct {
 	*kube.Client
-	Has HasFunc
+	Has HasPasswordFunc
 }
 
 // Advance starts a requested rotation or continues one, and records the result in the scope. servers is what is known of the
 // replicas. At rest it reads only the cache.
-func (r *Rotator) Advance(ctx context.Context, sc *scope.Scope, servers []ag.Replica) error {
-	request, shown := pending(sc), sc.Server.Status().PasswordRotation
+func (r *PasswordRotator) Advance(ctx context.Context, sc *scope.Scope, servers []ag.Replica) error {
+	request, shown := pendingRotation(sc), sc.Server.Status().PasswordRotation
 	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: v1alpha1.OperatorSecretName(sc.Server.Name)}
 	secret := &corev1.Secret{}
-	begun := r.Get(ctx, key, secret) == nil && rotating(secret)
+	begun := r.Get(ctx, key, secret) == nil && isRotatingPassword(secret)
 	if sc.Paused || request == nil && shown == nil && !begun {
 		return nil
 	}
@@ -57,17 +60,17 @@ func (r *Rotator) Advance(ctx context.Context, sc *scope.Scope, servers []ag.Rep
 		}
 		sc.Password.Answer = answer
 	}
-	if !rotating(secret) && shown == nil {
+	if !isRotatingPassword(secret) && shown == nil {
 		return nil
 	}
-	rotation := progress(secret, shown, sc.Server.Replicas)
+	rotation := rotationProgress(secret, shown, sc.Server.Replicas)
 	current := textfile.SharedPassword(secret.Data[desired.KeyPassword])
 	rotation.WaitingFor = r.without(ctx, sc, rotation.WaitingFor, servers, current)
 	sc.Password.Known, sc.Password.Rotation = true, rotation
 	if len(rotation.WaitingFor) > 0 {
 		return nil
 	}
-	if rotating(secret) {
+	if isRotatingPassword(secret) {
 		if err := r.change(ctx, secret, func() { delete(secret.Data, v1alpha1.PreviousPasswordKey) }); err != nil {
 			return err
 		}
@@ -78,18 +81,18 @@ func (r *Rotator) Advance(ctx context.Context, sc *scope.Scope, servers []ag.Rep
 }
 
 // begin writes a new password into the Secret, unless the request is refused or has already done so.
-func (r *Rotator) begin(ctx context.Context, sc *scope.Scope, q *v1alpha1.Request, secret *corev1.Secret, servers []ag.Replica) (*v1alpha1.LastRequestStatus, error) {
+func (r *PasswordRotator) begin(ctx context.Context, sc *scope.Scope, q *v1alpha1.Request, secret *corev1.Secret, servers []ag.Replica) (*v1alpha1.LastRequestStatus, error) {
 	now := metav1.NewTime(r.Clock.Now())
 	answer := &v1alpha1.LastRequestStatus{ID: q.ID, Kind: string(q.Kind), CompletedAt: &now, Result: v1alpha1.RequestDone,
 		Message: "Secret " + secret.Name + " has a new password; status.passwordRotation lists the servers that do not have it yet"}
 	if secret.Annotations[v1alpha1.AnnotationRotation] == q.ID {
 		return answer, nil
 	}
-	if why := refusal(sc.Server, q, secret, servers); why != "" {
+	if why := rotationRefusal(sc.Server, q, secret, servers); why != "" {
 		answer.Result, answer.Reason, answer.Message = v1alpha1.RequestRefused, v1alpha1.ReasonRotationRefused, why
 		return answer, nil
 	}
-	password, err := secrets.NewPassword()
+	password, err := NewPassword()
 	if err != nil {
 		return nil, err
 	}
@@ -107,7 +110,7 @@ func (r *Rotator) begin(ctx context.Context, sc *scope.Scope, q *v1alpha1.Reques
 }
 
 // change edits the Secret and writes it, unless it has changed since it was read.
-func (r *Rotator) change(ctx context.Context, secret *corev1.Secret, edit func()) error {
+func (r *PasswordRotator) change(ctx context.Context, secret *corev1.Secret, edit func()) error {
 	patch := client.MergeFromWithOptions(secret.DeepCopy(), client.MergeFromWithOptimisticLock{})
 	edit()
 	if err := r.Patch(ctx, secret, patch, client.FieldOwner(kube.FieldManager)); err != nil {
@@ -117,7 +120,7 @@ func (r *Rotator) change(ctx context.Context, secret *corev1.Secret, edit func()
 }
 
 // without returns those of the replicas that are not proven to have the password.
-func (r *Rotator) without(ctx context.Context, sc *scope.Scope, replicas []string, servers []ag.Replica, password string) []string {
+func (r *PasswordRotator) without(ctx context.Context, sc *scope.Scope, replicas []string, servers []ag.Replica, password string) []string {
 	ctx, cancel := context.WithTimeout(ctx, loginLimit)
 	defer cancel()
 	left := slices.Clone(replicas)

@@ -1,6 +1,6 @@
 //go:build linux
 
-package masterkey
+package keys
 
 import (
 	"context"
@@ -14,8 +14,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
-// timeout ends before the deadline of the operator's request.
-const timeout = 4 * time.Second
+// masterKeyTimeout ends before the deadline of the operator's request.
+const masterKeyTimeout = 4 * time.Second
 
 const (
 	msgWrongPassword = 15313
@@ -24,9 +24,9 @@ const (
 
 var errNoDatabase = errors.New("the server does not have the database yet")
 
-// Look reports on the master key of a database that is online.
-func Look(ctx context.Context, srv *local.Server, database string) (*ag.MasterKeyReport, error) {
-	rows, err := srv.SysadminRows(ctx, timeout, tsql.DatabaseMasterKey(database))
+// ReportMasterKey reports on the master key of a database that is online.
+func ReportMasterKey(ctx context.Context, srv *local.Server, database string) (*ag.MasterKeyReport, error) {
+	rows, err := srv.SysadminRows(ctx, masterKeyTimeout, tsql.DatabaseMasterKey(database))
 	if err != nil {
 		return nil, err
 	}
@@ -36,8 +36,8 @@ func Look(ctx context.Context, srv *local.Server, database string) (*ag.MasterKe
 	return &ag.MasterKeyReport{Family: rows[0].Text(tsql.KeyFamily), Grouped: rows[0].Bool(tsql.DatabaseGrouped), Modified: rows[0].Text(tsql.KeyModified)}, nil
 }
 
-// CheckPolicy refuses a password with which SQL Server would create no key.
-func CheckPolicy(password ag.Password) error {
+// CheckPasswordPolicy refuses a password with which SQL Server would create no key.
+func CheckPasswordPolicy(password ag.Password) error {
 	if local.CheckPolicy(string(password)) == nil {
 		return nil
 	}
@@ -45,40 +45,40 @@ func CheckPolicy(password ag.Password) error {
 		"from three of these classes: uppercase letters, lowercase letters, digits, symbols")
 }
 
-// Do carries out a task. Only the primary has a report.
-func Do(ctx context.Context, srv *local.Server, t ag.MasterKeyTask) (*ag.MasterKeyReport, error) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+// DoMasterKeyTask carries out a task. Only the primary has a report.
+func DoMasterKeyTask(ctx context.Context, srv *local.Server, t ag.MasterKeyTask) (*ag.MasterKeyReport, error) {
+	ctx, cancel := context.WithTimeout(ctx, masterKeyTimeout)
 	defer cancel()
 	if t.Copy {
-		rows, err := srv.SysadminRows(ctx, timeout, tsql.DatabaseFacts(t.Database))
+		rows, err := srv.SysadminRows(ctx, masterKeyTimeout, tsql.DatabaseFacts(t.Database))
 		if err != nil {
 			return nil, err
 		}
 		if len(rows) == 0 || !rows[0].Bool(tsql.DatabaseGrouped) { // another database of that name has another family
 			return nil, errNoDatabase
 		}
-		return nil, store(ctx, srv.DialSysadmin, t)
+		return nil, storeMasterKeyPassword(ctx, srv.DialSysadmin, t)
 	}
-	r, err := Look(ctx, srv, t.Database)
+	r, err := ReportMasterKey(ctx, srv, t.Database)
 	if err == nil && r.Modified == "" {
-		if err = create(ctx, srv, t); err == nil {
-			r, err = Look(ctx, srv, t.Database) // before the proof, so that a later change of the key shows
+		if err = createMasterKey(ctx, srv, t); err == nil {
+			r, err = ReportMasterKey(ctx, srv, t.Database) // before the proof, so that a later change of the key shows
 		}
 	}
 	if err == nil {
-		err = prove(ctx, srv, t)
+		err = proveMasterKeyPassword(ctx, srv, t)
 	}
 	if err == nil {
-		err = store(ctx, srv.DialSysadmin, t)
+		err = storeMasterKeyPassword(ctx, srv.DialSysadmin, t)
 	}
 	if err == nil && srv.Config.Contained && r.Grouped { // the group's own master has credentials too
-		err = store(ctx, srv.DialInside, t)
+		err = storeMasterKeyPassword(ctx, srv.DialInside, t)
 	}
 	return r, err
 }
 
-func create(ctx context.Context, srv *local.Server, t ag.MasterKeyTask) error {
-	if err := CheckPolicy(t.Password); err != nil {
+func createMasterKey(ctx context.Context, srv *local.Server, t ag.MasterKeyTask) error {
+	if err := CheckPasswordPolicy(t.Password); err != nil {
 		return err
 	}
 	err := confined.Exec(ctx, srv.DialFor(t.Database), t.Database, tsql.CreateDatabaseMasterKey(t.Password))
@@ -89,7 +89,7 @@ func create(ctx context.Context, srv *local.Server, t ag.MasterKeyTask) error {
 	return withoutText("CREATE MASTER KEY", err)
 }
 
-func prove(ctx context.Context, srv *local.Server, t ag.MasterKeyTask) error {
+func proveMasterKeyPassword(ctx context.Context, srv *local.Server, t ag.MasterKeyTask) error {
 	err := srv.WithSysadmin(ctx, func(c mssql.Conn) error {
 		return c.Exec(ctx, tsql.ProveMasterKeyPassword(t.Database, t.Password).Text())
 	})
@@ -100,7 +100,7 @@ func prove(ctx context.Context, srv *local.Server, t ag.MasterKeyTask) error {
 	return withoutText("OPEN MASTER KEY", err)
 }
 
-func store(ctx context.Context, dial confined.Dial, t ag.MasterKeyTask) error {
+func storeMasterKeyPassword(ctx context.Context, dial confined.Dial, t ag.MasterKeyTask) error {
 	c, err := dial(ctx)
 	if err != nil {
 		return err
