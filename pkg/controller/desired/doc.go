@@ -2,4 +2,6 @@
 // standalone instance. It is pure: the same resource gives the same objects,
 // without a clock, a client or random values; what is random (passwords, keys)
 // is a parameter.
+//
+// Its subfolder certs builds the certificates. Neither imports another part of the operator.
 package desired

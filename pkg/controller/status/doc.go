@@ -3,4 +3,7 @@
 //
 // Start at GroupFacts.Fill and InstanceFacts.Fill. The package makes no calls and reads no clock; the reconcilers gather the
 // facts and write the result. The same facts give the same status, so a resource at rest is never written.
+//
+// Its subfolders compute parts of the status, and the events that follow from it. They may import scope, policy and
+// desired, and have no client.
 package status

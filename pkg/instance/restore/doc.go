@@ -6,4 +6,7 @@
 //
 // A job never changes a database that it did not create. A note on the data volume names the files of its database before
 // the first RESTORE statement, and each later statement is refused unless the database of that name has those files.
+//
+// Its subfolders are the uses of a restore, such as an import, a replacement and the recovery of a whole server. All
+// may import backups, objects, local and task.
 package restore

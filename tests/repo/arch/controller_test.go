@@ -6,58 +6,26 @@ import (
 	"testing"
 )
 
-// operatorPackages are the packages below pkg/controller. The root package may import all of them.
+// operatorPackages are the folders below pkg/controller. The root package may import all of them.
 var operatorPackages = siblings{
-	// Without a client: builders and choices.
-	"certs":           nil,
-	"desired":         nil,
-	"summary":         nil,
-	"events":          {"summary"},
-	"workload":        nil,
-	"placement":       {"workload"},
-	"readers":         {"workload"},
-	"disks":           {"workload"},
-	"ignoredsettings": {"desired"},
-	"images":          {"workload"},
-	"scope":           {"certs", "disks", "images", "ignoredsettings", "workload"},
-	"status":          {"scope", "events"},
-	"expiry":          {"scope"},
-	"requests":        {"expiry", "events"},
+	// These have no client.
+	"desired": nil,
+	"policy":  {"desired"},
+	"scope":   {"policy"},
+	"status":  {"scope"},
 
-	// Groups and instances.
-	"kube":          {"scope", "events", "queues"},
-	"secrets":       {"kube"},
-	"backups":       {"kube", "tasks", "leader"},
-	"password":      {"secrets"},
-	"encryption":    {"kube", "tasks"},
-	"podcheck":      {"kube"},
-	"serverrestore": {"backups"},
-	"phases":        {"encryption", "nodeloss", "password", "placement", "podcheck", "requests", "secrets", "backups"},
-	"group":         {"expiry", "phases", "status", "readers", "metrics", "pace"},
-	"standalone":    {"expiry", "phases", "status", "metrics"},
+	// The reconcilers share these.
+	"infra":    {"status"},
+	"phases":   {"infra"},
+	"declared": {"infra"},
 
-	// Calls to instance managers.
-	"tasks": nil,
-
-	// Lost volumes.
-	"lostvolumes": {"kube"},
-	"nodeloss":    {"lostvolumes", "placement", "podcheck"},
-
-	// Restore tests.
-	"restoretest": {"backups", "metrics"},
-
-	// Databases and logins.
-	"declared": {"summary", "tasks", "queues"},
-	"database": {"declared", "backups"},
-	"login":    {"declared", "desired", "leader"},
-
-	// The process.
-	"leader":     nil,
-	"leasewatch": nil,
-	"pace":       {"metrics", "status"},
-	"metrics":    nil,
-	"namespaces": nil,
-	"queues":     nil,
+	// The reconcilers never import each other.
+	"group":         {"phases"},
+	"standalone":    {"phases"},
+	"serverrestore": {"phases"},
+	"restoretest":   {"infra"},
+	"database":      {"declared", "phases"},
+	"login":         {"declared"},
 }
 
 func TestController_PackagesImportOnlyWhatTheirRowAllows(t *testing.T) {

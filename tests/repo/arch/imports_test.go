@@ -21,13 +21,14 @@ const module = "github.com/kubectl-mssql/kubectl-mssql/"
 
 type pkg struct {
 	ImportPath string
+	GoFiles    []string
 	Imports    []string
 	Deps       []string
 }
 
 // listPackages runs go list once for all tests, because each run reads the whole tree and its dependencies.
 var listPackages = sync.OnceValues(func() ([]byte, error) {
-	cmd := exec.Command("go", "list", "-deps=false", "-json=ImportPath,Imports,Deps", "./...")
+	cmd := exec.Command("go", "list", "-deps=false", "-json=ImportPath,GoFiles,Imports,Deps", "./...")
 	cmd.Dir = "../../.."
 
 	return cmd.Output()
@@ -50,7 +51,11 @@ func packages(t *testing.T) []pkg {
 		} else if err != nil {
 			t.Fatal(err)
 		}
-		all = append(all, p)
+
+		// A folder that only groups others has nothing but its comment.
+		if onlyGroups := slices.Equal(p.GoFiles, []string{"doc.go"}) && len(p.Imports) == 0; !onlyGroups {
+			all = append(all, p)
+		}
 	}
 }
 

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// siblings lists the packages directly below one folder, each with those of them that it may import.
-// It may also import whatever those may import.
+// siblings lists the folders directly below one folder, each with those of them that it may import.
+// It may also import whatever those may import. The rows must not form a cycle.
 type siblings map[string][]string
 
 // allows tells whether one package may import the other.
