@@ -87,6 +87,37 @@ func InCode(name string) ([]Finding, error) {
 	return inSource(name, string(src))
 }
 
+// sourceText is a string literal, or several that are joined with +.
+type sourceText struct {
+	first *ast.BasicLit
+	value string
+}
+
+// stringLiterals returns the strings of a file. One that is wrapped over several lines counts as one text.
+func stringLiterals(set *token.FileSet, file *ast.File, src string) (texts []sourceText) {
+	previousEnd := 0
+
+	ast.Inspect(file, func(n ast.Node) bool {
+		if lit, ok := n.(*ast.BasicLit); ok && lit.Kind == token.STRING {
+			between := src[previousEnd:set.Position(lit.Pos()).Offset]
+			previousEnd = set.Position(lit.End()).Offset
+
+			if strings.TrimSpace(between) == "+" {
+				last := &texts[len(texts)-1]
+				last.value = last.value[:len(last.value)-1] + lit.Value[1:]
+			} else {
+				texts = append(texts, sourceText{first: lit, value: lit.Value})
+			}
+		}
+
+		_, isImport := n.(*ast.ImportSpec)
+
+		return !isImport
+	})
+
+	return texts
+}
+
 func inSource(name, src string) ([]Finding, error) {
 	set := token.NewFileSet()
 	file, err := parser.ParseFile(set, name, src, parser.ParseComments)
@@ -100,13 +131,9 @@ func inSource(name, src string) ([]Finding, error) {
 	for _, c := range file.Comments {
 		look(c, c.Text())
 	}
-	ast.Inspect(file, func(n ast.Node) bool {
-		if lit, ok := n.(*ast.BasicLit); ok && lit.Kind == token.STRING {
-			look(lit, lit.Value)
-		}
-		_, isImport := n.(*ast.ImportSpec)
-		return !isImport
-	})
+	for _, text := range stringLiterals(set, file, src) {
+		look(text.first, text.value)
+	}
 	slices.SortStableFunc(out, func(a, b Finding) int { return a.Line - b.Line })
 	return out, nil
 }

@@ -71,3 +71,12 @@ type T struct {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}
 }
+
+func TestWords_AreFoundInAStringThatIsWrapped(t *testing.T) {
+	t.Parallel()
+
+	found, err := inSource("x.go", "package x\n\nconst text = \"it was done by \" +\n\t\"hand\"\n")
+	if err != nil || len(found) != 1 {
+		t.Errorf("found %v, %v", found, err)
+	}
+}
