@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
@@ -42,18 +42,18 @@ func tab(t *testing.T, a *clitest.API, words ...string) (string, time.Duration) 
 func demo(t *testing.T) *clitest.API {
 	t.Helper()
 	a := clitest.Start(t)
-	g := &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "demo"}}
-	g.Spec.Replicas = []api.AGReplicaSpec{{AvailabilityMode: api.SynchronousCommit}, {AvailabilityMode: api.SynchronousCommit}, {AvailabilityMode: api.AsynchronousCommit}, {AvailabilityMode: api.ConfigurationOnly}}
-	g.Spec.Databases = []api.DatabaseSpec{{Name: "orders"}}
-	g.Status.Phase, g.Status.PrimaryReplica = api.PhaseHealthy, "demo-0"
-	g.Status.ReplicaStatuses = []api.ReplicaStatus{
+	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "demo"}}
+	g.Spec.Replicas = []v1alpha1.AGReplicaSpec{{AvailabilityMode: v1alpha1.SynchronousCommit}, {AvailabilityMode: v1alpha1.SynchronousCommit}, {AvailabilityMode: v1alpha1.AsynchronousCommit}, {AvailabilityMode: v1alpha1.ConfigurationOnly}}
+	g.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "orders"}}
+	g.Status.Phase, g.Status.PrimaryReplica = v1alpha1.PhaseHealthy, "demo-0"
+	g.Status.ReplicaStatuses = []v1alpha1.ReplicaStatus{
 		{Name: "demo-0", Role: "PRIMARY", State: "online"}, {Name: "demo-1", Role: "SECONDARY", State: "synchronized", FailoverReady: true},
 		{Name: "demo-2", Role: "SECONDARY", State: "synchronizing", FailoverRefusal: "R12: asynchronous"}, {Name: "demo-3", Role: "SECONDARY", State: "witness"},
 	}
-	i := &api.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "one"}}
-	i.Status.Phase = api.PhaseRunning
-	i.Annotations = map[string]string{api.AnnotationRequest: api.Request{ID: "re-9", Kind: api.RequestRestart}.String()}
-	l := &api.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "web"}}
+	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "one"}}
+	i.Status.Phase = v1alpha1.PhaseRunning
+	i.Annotations = map[string]string{v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "re-9", Kind: v1alpha1.RequestRestart}.String()}
+	l := &v1alpha1.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "web"}}
 	l.Spec.ServerRef.Name = "demo"
 	a.Add(t, g, i, l, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "prod"}}, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "test"}})
 	zero, far, fresh := int64(0), int64(42), 0.1
@@ -63,7 +63,7 @@ func demo(t *testing.T) *clitest.API {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a.Page("demo-0", api.PortProbes, managerapi.PathReport, string(b))
+	a.Page("demo-0", v1alpha1.PortProbes, managerapi.PathReport, string(b))
 	return a
 }
 

@@ -8,7 +8,7 @@ import (
 
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/types"
-	testclock "k8s.io/utils/clock/testing"
+	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/placement"
@@ -23,7 +23,7 @@ func TestEvictionsWaitForAReplicaThatIsCatchingUp(t *testing.T) {
 	a.createGroup(t, ns, "shop", goodPassword)
 	report := healthyReport("shop-0")
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{answer: func(ag.Key) (agops.Report, error) { return report, nil }})
-	clock := testclock.NewFakeClock(time.Now())
+	clock := clocktesting.NewFakeClock(time.Now())
 	r.Clock = clock
 	must := func(stay int, when string) {
 		t.Helper()

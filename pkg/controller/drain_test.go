@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	testclock "k8s.io/utils/clock/testing"
+	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/placement"
@@ -44,7 +44,7 @@ func TestADrainThatAPendingReplicaBlocksIsExplainedAndEnds(t *testing.T) {
 	report := healthyReport("shop-0")
 	report.Snapshot.Replicas[2].Remote.Connected = false
 	r, rec := groupReconciler(a.cli, a.cli, &fakeEngine{answer: func(ag.Key) (agops.Report, error) { return report, nil }})
-	clock := testclock.NewFakeClock(time.Now())
+	clock := clocktesting.NewFakeClock(time.Now())
 	r.Clock = clock
 	pass(t, r, ns, "shop", 1)
 	node := a.node(t, "boot-1", true)

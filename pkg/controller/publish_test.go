@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	testclock "k8s.io/utils/clock/testing"
+	clocktesting "k8s.io/utils/clock/testing"
 	"software.sslmate.com/src/go-pkcs12"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -21,7 +21,7 @@ func TestClientsFindTheAuthorityInAConfigMapAlsoWhileItIsReplaced(t *testing.T) 
 	ns := a.namespace(t)
 	a.createGroup(t, ns, "shop", goodPassword)
 	r, _ := groupReconciler(a.cli, a.cli, &fakeEngine{})
-	clock := testclock.NewFakeClock(time.Now())
+	clock := clocktesting.NewFakeClock(time.Now())
 	r.Clock = clock
 	published := func() string {
 		t.Helper()

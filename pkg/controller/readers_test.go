@@ -11,7 +11,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	testclock "k8s.io/utils/clock/testing"
+	clocktesting "k8s.io/utils/clock/testing"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
@@ -28,7 +28,7 @@ import (
 type readingGroup struct {
 	apiServer
 	ns    string
-	clock *testclock.FakeClock
+	clock *clocktesting.FakeClock
 	r     *group.Reconciler
 	// stale secondaries are those whose databases do not move.
 	stale map[string]bool
@@ -39,7 +39,7 @@ type readingGroup struct {
 func startReading(t *testing.T) *readingGroup {
 	t.Helper()
 	a := needAPIServer(t)
-	g := &readingGroup{apiServer: a, ns: a.namespace(t), clock: testclock.NewFakeClock(statustest.Now), stale: map[string]bool{}, served: func() {}}
+	g := &readingGroup{apiServer: a, ns: a.namespace(t), clock: clocktesting.NewFakeClock(statustest.Now), stale: map[string]bool{}, served: func() {}}
 	a.createGroup(t, g.ns, "shop", goodPassword)
 	engine := &fakeEngine{answer: func(ag.Key) (agops.Report, error) { return g.report(), nil }}
 	watched := interceptor.NewClient(a.cli, interceptor.Funcs{

@@ -17,7 +17,7 @@ import (
 	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/config"
+	ctrlconfig "sigs.k8s.io/controller-runtime/pkg/config"
 	"sigs.k8s.io/controller-runtime/pkg/healthz"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	ctrlmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
@@ -114,7 +114,7 @@ func NewManager(cfg *rest.Config, o Options) (ctrl.Manager, error) {
 		HealthProbeBindAddress:  o.HealthAddress,
 		GracefulShutdownTimeout: ptr.To(shutdownTimeout),
 		// A process that is waiting to become the leader fills its caches meanwhile.
-		Controller: config.Controller{SkipNameValidation: ptr.To(o.severalInProcess), EnableWarmup: ptr.To(true)},
+		Controller: ctrlconfig.Controller{SkipNameValidation: ptr.To(o.severalInProcess), EnableWarmup: ptr.To(true)},
 	})
 	if err != nil {
 		return nil, fmt.Errorf("set up the controller: %w", err)

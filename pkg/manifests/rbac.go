@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // rule is one permission of the controller with the reason why it is needed.
@@ -22,11 +22,11 @@ type rule struct {
 // namespacedRules are needed in every watched namespace.
 func namespacedRules() []rule {
 	return []rule{
-		{"read the resources that it reconciles", []string{api.Group}, []string{"sqlserveravailabilitygroups", "sqlserverinstances", "sqlserverdatabases", "sqlserverlogins"}, []string{"get", "list", "watch"}},
-		{"write their status", []string{api.Group}, []string{"sqlserveravailabilitygroups/status", "sqlserverinstances/status", "sqlserverdatabases/status", "sqlserverlogins/status"}, []string{"get", "patch", "update"}},
-		{"set owners on the objects that it creates, so that they are deleted with the resource", []string{api.Group}, []string{"sqlserveravailabilitygroups/finalizers", "sqlserverinstances/finalizers"}, []string{"update"}},
-		{"keep the object of a database or login until that is dropped, where its deletionPolicy is Delete", []string{api.Group}, []string{"sqlserverdatabases", "sqlserverlogins"}, []string{"patch"}},
-		{"create the temporary instance of a restore test, and delete it; Kubernetes deletes its volume with it", []string{api.Group}, []string{"sqlserverinstances"}, []string{"create", "delete"}},
+		{"read the resources that it reconciles", []string{v1alpha1.Group}, []string{"sqlserveravailabilitygroups", "sqlserverinstances", "sqlserverdatabases", "sqlserverlogins"}, []string{"get", "list", "watch"}},
+		{"write their status", []string{v1alpha1.Group}, []string{"sqlserveravailabilitygroups/status", "sqlserverinstances/status", "sqlserverdatabases/status", "sqlserverlogins/status"}, []string{"get", "patch", "update"}},
+		{"set owners on the objects that it creates, so that they are deleted with the resource", []string{v1alpha1.Group}, []string{"sqlserveravailabilitygroups/finalizers", "sqlserverinstances/finalizers"}, []string{"update"}},
+		{"keep the object of a database or login until that is dropped, where its deletionPolicy is Delete", []string{v1alpha1.Group}, []string{"sqlserverdatabases", "sqlserverlogins"}, []string{"patch"}},
+		{"create the temporary instance of a restore test, and delete it; Kubernetes deletes its volume with it", []string{v1alpha1.Group}, []string{"sqlserverinstances"}, []string{"create", "delete"}},
 		{"run one pod per replica, label it with its role, replace outdated pods", []string{""}, []string{"pods"}, []string{"get", "list", "watch", "create", "patch", "delete"}},
 		{"create and grow volumes; it cannot delete them unless you grant that", []string{""}, []string{"persistentvolumeclaims"}, []string{"get", "list", "watch", "create", "patch"}},
 		{"the Services and the configuration of each group", []string{""}, []string{"services", "configmaps"}, []string{"get", "list", "watch", "create", "patch", "delete"}},
@@ -38,7 +38,7 @@ func namespacedRules() []rule {
 		{"the Lease that records the primary", []string{"coordination.k8s.io"}, []string{"leases"}, []string{"get", "list", "watch", "create", "update", "patch"}},
 		{"one PodDisruptionBudget per group", []string{"policy"}, []string{"poddisruptionbudgets"}, []string{"get", "list", "watch", "create", "patch", "delete"}},
 		{"report what happened", []string{"", "events.k8s.io"}, []string{"events"}, []string{"create", "patch"}},
-		{"let the pods read their own group (a Role can only grant rights that the operator has)", []string{api.Group}, []string{"sqlserveravailabilitygroups", "sqlserverinstances"}, []string{"get"}},
+		{"let the pods read their own group (a Role can only grant rights that the operator has)", []string{v1alpha1.Group}, []string{"sqlserveravailabilitygroups", "sqlserverinstances"}, []string{"get"}},
 	}
 }
 
@@ -50,7 +50,7 @@ func clusterRules() []rule {
 		{"check whether a StorageClass allows expansion", []string{"storage.k8s.io"}, []string{"storageclasses"}, []string{"get", "list", "watch"}},
 		{"confirm that the volumes of an instance are detached from a lost node", []string{"storage.k8s.io"}, []string{"volumeattachments"}, []string{"get"}},
 		{"check whether a watched namespace in which it has lost its Role is being deleted", []string{""}, []string{"namespaces"}, []string{"get"}},
-		{"remove its finalizers in such a namespace, so that the deletion ends", []string{api.Group}, []string{"sqlserverdatabases", "sqlserverlogins"}, []string{"list", "patch"}},
+		{"remove its finalizers in such a namespace, so that the deletion ends", []string{v1alpha1.Group}, []string{"sqlserverdatabases", "sqlserverlogins"}, []string{"list", "patch"}},
 	}
 }
 
@@ -74,14 +74,14 @@ func userRoles(o Options) []runtime.Object {
 	}
 	return []runtime.Object{
 		// A user who may edit a namespace may declare databases and logins on its servers.
-		role(api.ManagedBy+"-databases", map[string]string{"rbac.authorization.k8s.io/aggregate-to-admin": "true", "rbac.authorization.k8s.io/aggregate-to-edit": "true"},
+		role(v1alpha1.ManagedBy+"-databases", map[string]string{"rbac.authorization.k8s.io/aggregate-to-admin": "true", "rbac.authorization.k8s.io/aggregate-to-edit": "true"},
 			rbacv1.PolicyRule{
-				APIGroups: []string{api.Group}, Resources: []string{"sqlserverdatabases", "sqlserverlogins"},
+				APIGroups: []string{v1alpha1.Group}, Resources: []string{"sqlserverdatabases", "sqlserverlogins"},
 				Verbs: []string{"get", "list", "watch", "create", "update", "patch", "delete"},
 			}),
 		// Implementations of the Service Binding specification gather the rights that they need by this label.
-		role(api.ManagedBy+"-service-binding", map[string]string{"servicebinding.io/controller": "true"},
-			rbacv1.PolicyRule{APIGroups: []string{api.Group}, Resources: []string{"sqlserverlogins"}, Verbs: []string{"get", "list", "watch"}}),
+		role(v1alpha1.ManagedBy+"-service-binding", map[string]string{"servicebinding.io/controller": "true"},
+			rbacv1.PolicyRule{APIGroups: []string{v1alpha1.Group}, Resources: []string{"sqlserverlogins"}, Verbs: []string{"get", "list", "watch"}}),
 	}
 }
 

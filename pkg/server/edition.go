@@ -5,14 +5,14 @@ import (
 	"strconv"
 	"strings"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // BeyondEdition says which CPU and memory of a spec its edition does not use, or returns "". Without a version, the tag of the
 // image stands in.
-func BeyondEdition(spec *api.ServerSpec, version string) string {
+func BeyondEdition(spec *v1alpha1.ServerSpec, version string) string {
 	if version == "" {
 		version = ag.VersionOfTag(spec.Image)
 	}

@@ -6,7 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 func TestBeyondEdition(t *testing.T) {
@@ -15,16 +15,16 @@ func TestBeyondEdition(t *testing.T) {
 		return corev1.ResourceRequirements{Limits: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(cpu), corev1.ResourceMemory: resource.MustParse(memory)}}
 	}
 	for name, c := range map[string]struct {
-		spec          api.ServerSpec
+		spec          v1alpha1.ServerSpec
 		version, want string
 	}{
-		"the least that starts": {api.ServerSpec{Edition: "Express", Resources: limits("4", "2Gi")}, "16", ""},
-		"room for other caches": {api.ServerSpec{Edition: "Standard", Resources: limits("24", "192Gi")}, "16", ""},
-		"by the tag":            {api.ServerSpec{Edition: "Standard", Image: "sql:2022-latest", Resources: limits("30", "2Gi")}, "", "Standard uses at most 24 cores, and each server gets 30 CPUs"},
-		"by the server":         {api.ServerSpec{Edition: "Standard", Image: "sql:2022-latest", Resources: limits("30", "2Gi")}, "17", ""},
-		"a product key":         {api.ServerSpec{Edition: "Enterprise", ProductKeySecretRef: &api.SecretKeyRef{}, Resources: limits("64", "2Gi")}, "16", ""},
+		"the least that starts": {v1alpha1.ServerSpec{Edition: "Express", Resources: limits("4", "2Gi")}, "16", ""},
+		"room for other caches": {v1alpha1.ServerSpec{Edition: "Standard", Resources: limits("24", "192Gi")}, "16", ""},
+		"by the tag":            {v1alpha1.ServerSpec{Edition: "Standard", Image: "sql:2022-latest", Resources: limits("30", "2Gi")}, "", "Standard uses at most 24 cores, and each server gets 30 CPUs"},
+		"by the server":         {v1alpha1.ServerSpec{Edition: "Standard", Image: "sql:2022-latest", Resources: limits("30", "2Gi")}, "17", ""},
+		"a product key":         {v1alpha1.ServerSpec{Edition: "Enterprise", ProductKeySecretRef: &v1alpha1.SecretKeyRef{}, Resources: limits("64", "2Gi")}, "16", ""},
 		"memory in mssqlConf": {
-			api.ServerSpec{Edition: "Web", MSSQLConf: map[string]string{"memory.memorylimitmb": "102400"}}, "16",
+			v1alpha1.ServerSpec{Edition: "Web", MSSQLConf: map[string]string{"memory.memorylimitmb": "102400"}}, "16",
 			"Web uses at most 64GB for its buffer pool, and SQL Server gets 100GB of memory",
 		},
 	} {

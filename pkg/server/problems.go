@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/directory"
 )
 
@@ -31,40 +31,40 @@ var problemRows = []struct {
 	bad             test
 	topic, fallback string
 }{
-	{api.ConditionImageReady, isFalse(), "image", api.ReasonImagePullFailed},
-	{api.ConditionConfigured, isFalse(), "servers", "NotConfigured"},
-	{api.ConditionBootstrapFailed, isTrue(), "creation", api.ReasonBootstrapAttemptsUsedUp},
-	{api.ConditionRestored, isFalse(restoreInOrder...), "restore", api.ReasonServerRestoreBlocked},
-	{api.ConditionAvailable, unavailable, "writes", ""},
-	{api.ConditionFailoverBlocked, isTrue(), "blocked failover", api.ReasonNoSafeCandidate},
-	{api.ConditionPrimaryCutOff, isTrue(), "primary", api.ConditionPrimaryCutOff},
-	{api.ConditionConfigurationCommitPending, isTrue(), "quorum", api.ConditionConfigurationCommitPending},
-	{api.ConditionRecoveryBlocked, isTrue(), "repair", api.ReasonAttemptsUsedUp},
-	{api.ConditionFailoverReady, noSuccessor, "failover", ""},
-	{api.ConditionMoveReady, isFalse(api.ReasonPaused), "node loss", api.ReasonMoveBlocked},
-	{api.ConditionEncrypted, isFalse(api.ReasonEncrypting), "encryption", api.ReasonEncryptionBlocked},
-	{api.ConditionBackupsHealthy, isFalse(), "backup health", api.ReasonBackupsFailing},
-	{api.ConditionLogsBackedUp, isFalse(), "transaction logs", "LogHeld"},
-	{api.ConditionEncryptionKeysInSync, isFalse(), "encryption keys", api.ReasonCertificateMissing},
-	{api.ConditionCertificatesCurrent, isFalse(), "certificates in use", api.ReasonCertificateExpires},
-	{api.ConditionStoragePressure, isTrue(), "free space", api.ReasonVolumeFilling},
-	{api.ConditionUsersHaveLogins, isFalse(), "database users", api.ReasonOrphanedUsers},
-	{api.ConditionStorageResizing, isFalse(api.ReasonResizeComplete), "expansion", api.ReasonExpansionUnsupported},
-	{api.ConditionDatabasesJoined, isFalse(api.ReasonJoining), "databases", api.ReasonDatabasesMissing},
-	{api.ConditionDatabasesReady, lacksDatabases, "spec.databases", api.ReasonDatabasesMissing},
-	{api.ConditionServerObjectsInSync, isFalse(), "logins and jobs", api.ReasonLoginsDiffer},
-	{api.ConditionMonitoringLoginReady, isFalse(), "monitoring login", api.ReasonMonitoringLoginBlocked},
-	{api.ConditionConfigured, hasFlawedPassword, "password of sa", api.ReasonInvisibleCharacter},
-	{api.ConditionMonitoringLoginReady, hasFlawedPassword, "monitoring login", api.ReasonInvisibleCharacter},
-	{api.ConditionDirectoryConfigured, isFalse(), "keytab", api.ReasonKeytabUnusable},
-	{api.ConditionRollingChange, isTrue(api.ReasonRolloutInProgress, api.ReasonScalingInProgress, api.ReasonRestartScheduled), "rollout", api.ReasonRolloutWaits},
-	{api.ConditionDefinitionOutdated, isTrue(), "CRD", api.ReasonDefinitionOutdated},
-	{api.ConditionSettingsIgnored, isTrue(), "settings", api.ReasonSettingsIgnored},
-	{api.ConditionDegraded, isTrue(), "health", ""}, // last, because it mostly repeats another row
+	{v1alpha1.ConditionImageReady, isFalse(), "image", v1alpha1.ReasonImagePullFailed},
+	{v1alpha1.ConditionConfigured, isFalse(), "servers", "NotConfigured"},
+	{v1alpha1.ConditionBootstrapFailed, isTrue(), "creation", v1alpha1.ReasonBootstrapAttemptsUsedUp},
+	{v1alpha1.ConditionRestored, isFalse(restoreInOrder...), "restore", v1alpha1.ReasonServerRestoreBlocked},
+	{v1alpha1.ConditionAvailable, unavailable, "writes", ""},
+	{v1alpha1.ConditionFailoverBlocked, isTrue(), "blocked failover", v1alpha1.ReasonNoSafeCandidate},
+	{v1alpha1.ConditionPrimaryCutOff, isTrue(), "primary", v1alpha1.ConditionPrimaryCutOff},
+	{v1alpha1.ConditionConfigurationCommitPending, isTrue(), "quorum", v1alpha1.ConditionConfigurationCommitPending},
+	{v1alpha1.ConditionRecoveryBlocked, isTrue(), "repair", v1alpha1.ReasonAttemptsUsedUp},
+	{v1alpha1.ConditionFailoverReady, noSuccessor, "failover", ""},
+	{v1alpha1.ConditionMoveReady, isFalse(v1alpha1.ReasonPaused), "node loss", v1alpha1.ReasonMoveBlocked},
+	{v1alpha1.ConditionEncrypted, isFalse(v1alpha1.ReasonEncrypting), "encryption", v1alpha1.ReasonEncryptionBlocked},
+	{v1alpha1.ConditionBackupsHealthy, isFalse(), "backup health", v1alpha1.ReasonBackupsFailing},
+	{v1alpha1.ConditionLogsBackedUp, isFalse(), "transaction logs", "LogHeld"},
+	{v1alpha1.ConditionEncryptionKeysInSync, isFalse(), "encryption keys", v1alpha1.ReasonCertificateMissing},
+	{v1alpha1.ConditionCertificatesCurrent, isFalse(), "certificates in use", v1alpha1.ReasonCertificateExpires},
+	{v1alpha1.ConditionStoragePressure, isTrue(), "free space", v1alpha1.ReasonVolumeFilling},
+	{v1alpha1.ConditionUsersHaveLogins, isFalse(), "database users", v1alpha1.ReasonOrphanedUsers},
+	{v1alpha1.ConditionStorageResizing, isFalse(v1alpha1.ReasonResizeComplete), "expansion", v1alpha1.ReasonExpansionUnsupported},
+	{v1alpha1.ConditionDatabasesJoined, isFalse(v1alpha1.ReasonJoining), "databases", v1alpha1.ReasonDatabasesMissing},
+	{v1alpha1.ConditionDatabasesReady, lacksDatabases, "spec.databases", v1alpha1.ReasonDatabasesMissing},
+	{v1alpha1.ConditionServerObjectsInSync, isFalse(), "logins and jobs", v1alpha1.ReasonLoginsDiffer},
+	{v1alpha1.ConditionMonitoringLoginReady, isFalse(), "monitoring login", v1alpha1.ReasonMonitoringLoginBlocked},
+	{v1alpha1.ConditionConfigured, hasFlawedPassword, "password of sa", v1alpha1.ReasonInvisibleCharacter},
+	{v1alpha1.ConditionMonitoringLoginReady, hasFlawedPassword, "monitoring login", v1alpha1.ReasonInvisibleCharacter},
+	{v1alpha1.ConditionDirectoryConfigured, isFalse(), "keytab", v1alpha1.ReasonKeytabUnusable},
+	{v1alpha1.ConditionRollingChange, isTrue(v1alpha1.ReasonRolloutInProgress, v1alpha1.ReasonScalingInProgress, v1alpha1.ReasonRestartScheduled), "rollout", v1alpha1.ReasonRolloutWaits},
+	{v1alpha1.ConditionDefinitionOutdated, isTrue(), "CRD", v1alpha1.ReasonDefinitionOutdated},
+	{v1alpha1.ConditionSettingsIgnored, isTrue(), "settings", v1alpha1.ReasonSettingsIgnored},
+	{v1alpha1.ConditionDegraded, isTrue(), "health", ""}, // last, because it mostly repeats another row
 }
 
 // restoreInOrder are the reasons of the condition Restored that need no person.
-var restoreInOrder = []string{api.ReasonRestoringServer, api.ReasonStandby, api.ReasonCuttingOver}
+var restoreInOrder = []string{v1alpha1.ReasonRestoringServer, v1alpha1.ReasonStandby, v1alpha1.ReasonCuttingOver}
 
 func isTrue(except ...string) test  { return is(metav1.ConditionTrue, except) }
 func isFalse(except ...string) test { return is(metav1.ConditionFalse, except) }
@@ -77,20 +77,20 @@ func is(status metav1.ConditionStatus, except []string) test {
 
 // unavailable leaves out starts and role changes. Degraded reports those that follow a failure.
 func unavailable(v View, c *metav1.Condition) bool {
-	if slices.Contains([]api.Phase{api.PhaseSwitchingOver, api.PhaseFailingOver, api.PhaseBlocked}, v.Status().Phase) {
-		return c.Reason == api.ReasonClosedForCutover
+	if slices.Contains([]v1alpha1.Phase{v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseFailingOver, v1alpha1.PhaseBlocked}, v.Status().Phase) {
+		return c.Reason == v1alpha1.ReasonClosedForCutover
 	}
-	starting := append([]string{api.ReasonStarting, api.ReasonInitializing, api.ReasonNotInitialized}, restoreInOrder...)
-	return isFalse(starting...)(v, c) || c.Reason == api.ReasonCommitsSlow
+	starting := append([]string{v1alpha1.ReasonStarting, v1alpha1.ReasonInitializing, v1alpha1.ReasonNotInitialized}, restoreInOrder...)
+	return isFalse(starting...)(v, c) || c.Reason == v1alpha1.ReasonCommitsSlow
 }
 
 func noSuccessor(v View, c *metav1.Condition) bool {
-	_, paused := api.Paused(v.Meta().Annotations)
-	return isFalse(api.ReasonAutomaticFailoverOff)(v, c) && !paused && len(v.ReplicaNames()) > 1 && meta.IsStatusConditionTrue(v.Status().Conditions, api.ConditionAvailable)
+	_, paused := v1alpha1.Paused(v.Meta().Annotations)
+	return isFalse(v1alpha1.ReasonAutomaticFailoverOff)(v, c) && !paused && len(v.ReplicaNames()) > 1 && meta.IsStatusConditionTrue(v.Status().Conditions, v1alpha1.ConditionAvailable)
 }
 
 func hasFlawedPassword(_ View, c *metav1.Condition) bool {
-	return c.Reason == api.ReasonInvisibleCharacter
+	return c.Reason == v1alpha1.ReasonInvisibleCharacter
 }
 
 func lacksDatabases(v View, c *metav1.Condition) bool {
@@ -106,7 +106,7 @@ func (v View) Problems() []Problem {
 			continue
 		}
 		p := Problem{c.Type, cmp.Or(c.Reason, row.fallback), c.Message, row.topic, row.fallback}
-		if c.Type == api.ConditionFailoverReady {
+		if c.Type == v1alpha1.ConditionFailoverReady {
 			p.Reason, p.Message = "NotFailoverReady", "if the primary fails now, writes stop: "+c.Message
 		}
 		all = append(all, p)
@@ -121,24 +121,24 @@ func (v View) Problems() []Problem {
 
 // ForeignKeytab reports whether the keytab has service principal names, and none of them leads to this server.
 func (v View) ForeignKeytab() bool {
-	names := cmp.Or(*v.StatusFields().ActiveDirectory, &api.ActiveDirectoryStatus{}).ServicePrincipals
+	names := cmp.Or(*v.StatusFields().ActiveDirectory, &v1alpha1.ActiveDirectoryStatus{}).ServicePrincipals
 	return len(names) > 0 && !slices.ContainsFunc(names, func(name string) bool {
 		host, _, _ := strings.Cut(strings.TrimPrefix(name, directory.Service), ":")
 		service, _, _ := strings.Cut(host, ".")
-		return service == v.Meta().Name || strings.HasPrefix(service, v.Meta().Name+"-") || slices.Contains(cmp.Or(v.ServerSpec().TLS, &api.TLSSpec{}).DNSNames, host)
+		return service == v.Meta().Name || strings.HasPrefix(service, v.Meta().Name+"-") || slices.Contains(cmp.Or(v.ServerSpec().TLS, &v1alpha1.TLSSpec{}).DNSNames, host)
 	})
 }
 
 // covers reports whether a condition only repeats the problem.
 func (p Problem) covers(c *metav1.Condition) bool {
-	if c.Type == api.ConditionDegraded && (p.Reason == c.Reason || p.Condition == api.ConditionFailoverReady && c.Reason == api.ReasonNoSafeCandidate) {
+	if c.Type == v1alpha1.ConditionDegraded && (p.Reason == c.Reason || p.Condition == v1alpha1.ConditionFailoverReady && c.Reason == v1alpha1.ReasonNoSafeCandidate) {
 		return true
 	}
 	return p.Message == c.Message
 }
 
 // UnavailableDatabases returns the databases that clients cannot open, the worst first.
-func (v View) UnavailableDatabases() []api.UnavailableDatabase {
+func (v View) UnavailableDatabases() []v1alpha1.UnavailableDatabase {
 	if v.Instance != nil {
 		return v.Instance.Status.UnavailableDatabases
 	}
@@ -159,7 +159,7 @@ func (v View) databaseProblems() (all []Problem) {
 
 func (v View) differentBuilds() []Problem {
 	s := v.Status()
-	if v.Group == nil || s.Version == "" || !meta.IsStatusConditionFalse(s.Conditions, api.ConditionRollingChange) {
+	if v.Group == nil || s.Version == "" || !meta.IsStatusConditionFalse(s.Conditions, v1alpha1.ConditionRollingChange) {
 		return nil
 	}
 	var others []string
@@ -185,11 +185,11 @@ func (v View) NoteProblems(now time.Time) {
 	}
 	list := v.StatusFields().Conditions
 	if len(names) == 0 {
-		meta.RemoveStatusCondition(list, api.ConditionProblemFound)
+		meta.RemoveStatusCondition(list, v1alpha1.ConditionProblemFound)
 		return
 	}
 	meta.SetStatusCondition(list, metav1.Condition{
-		Type: api.ConditionProblemFound, Status: metav1.ConditionTrue, Reason: names[0], Message: strings.Join(names, ","),
+		Type: v1alpha1.ConditionProblemFound, Status: metav1.ConditionTrue, Reason: names[0], Message: strings.Join(names, ","),
 		ObservedGeneration: v.Status().ObservedGeneration, LastTransitionTime: metav1.NewTime(now),
 	})
 }

@@ -3,26 +3,26 @@ package server
 import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // Request returns the request in the annotation of a server, a database or a login. It returns nil if there is none or it cannot
 // be parsed: the operator reports that, and such a request may be replaced.
-func Request(o metav1.Object) *api.Request {
-	q, _ := api.ParseRequest(o.GetAnnotations()[api.AnnotationRequest])
+func Request(o metav1.Object) *v1alpha1.Request {
+	q, _ := v1alpha1.ParseRequest(o.GetAnnotations()[v1alpha1.AnnotationRequest])
 	return q
 }
 
 // Unanswered returns q, or nil if last is its final result.
-func Unanswered(q *api.Request, last *api.LastRequestStatus) *api.Request {
-	if q != nil && last != nil && last.ID == q.ID && last.Result != api.RequestRunning {
+func Unanswered(q *v1alpha1.Request, last *v1alpha1.LastRequestStatus) *v1alpha1.Request {
+	if q != nil && last != nil && last.ID == q.ID && last.Result != v1alpha1.RequestRunning {
 		return nil
 	}
 	return q
 }
 
 // Pending returns the server's request if it has no final result yet, or nil.
-func (v View) Pending() *api.Request {
+func (v View) Pending() *v1alpha1.Request {
 	q := Unanswered(Request(v.Object()), v.Status().LastRequest)
 	if g := v.Group; q != nil && g != nil && g.Status.Memory != nil && g.Status.Memory.HandledRequest == q.ID {
 		return nil
@@ -31,7 +31,7 @@ func (v View) Pending() *api.Request {
 }
 
 // Answer returns the operator's answer to a request, or nil if there is none yet.
-func (v View) Answer(id string) *api.LastRequestStatus {
+func (v View) Answer(id string) *v1alpha1.LastRequestStatus {
 	if last := v.Status().LastRequest; last != nil && last.ID == id {
 		return last
 	}

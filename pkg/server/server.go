@@ -5,13 +5,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // View is a group or an instance: one of its fields is set. It copies nothing, so it shows every change of the resource.
 type View struct {
-	Group    *api.SQLServerAvailabilityGroup
-	Instance *api.SQLServerInstance
+	Group    *v1alpha1.SQLServerAvailabilityGroup
+	Instance *v1alpha1.SQLServerInstance
 }
 
 // Object is a Kubernetes resource.
@@ -22,8 +22,8 @@ type Object interface {
 
 // Of returns the view of o, which must be a group or an instance.
 func Of(o runtime.Object) (v View) {
-	v.Group, _ = o.(*api.SQLServerAvailabilityGroup)
-	v.Instance, _ = o.(*api.SQLServerInstance)
+	v.Group, _ = o.(*v1alpha1.SQLServerAvailabilityGroup)
+	v.Instance, _ = o.(*v1alpha1.SQLServerInstance)
 	return v
 }
 
@@ -47,7 +47,7 @@ func (v View) Meta() *metav1.ObjectMeta {
 }
 
 // ServerSpec points to the part of the spec that both kinds have.
-func (v View) ServerSpec() *api.ServerSpec {
+func (v View) ServerSpec() *v1alpha1.ServerSpec {
 	if v.Instance != nil {
 		return &v.Instance.Spec.ServerSpec
 	}
@@ -74,24 +74,26 @@ func (v View) Grant() (primary string, epoch int64) {
 }
 
 // Restoring reports whether the data of spec.restoreFrom is not back yet.
-func (v View) Restoring() bool { return api.Restoring(v.ServerSpec().RestoreFrom, v.Status().Restore) }
+func (v View) Restoring() bool {
+	return v1alpha1.Restoring(v.ServerSpec().RestoreFrom, v.Status().Restore)
+}
 
 // Status is the part of the status that both kinds have.
 type Status struct {
 	ObservedGeneration int64
-	Phase              api.Phase
+	Phase              v1alpha1.Phase
 	Reason, Version    string
-	Image              *api.ImageStatus
-	Backup             *api.BackupStatus
-	Restore            *api.ServerRestoreStatus
-	RestoreTest        *api.RestoreTestStatus
-	PasswordRotation   *api.PasswordRotationStatus
-	Certificates       *api.CertificatesStatus
-	LastRequest        *api.LastRequestStatus
+	Image              *v1alpha1.ImageStatus
+	Backup             *v1alpha1.BackupStatus
+	Restore            *v1alpha1.ServerRestoreStatus
+	RestoreTest        *v1alpha1.RestoreTestStatus
+	PasswordRotation   *v1alpha1.PasswordRotationStatus
+	Certificates       *v1alpha1.CertificatesStatus
+	LastRequest        *v1alpha1.LastRequestStatus
 	Conditions         []metav1.Condition
-	Rollout            *api.RolloutStatus
-	Integrity          *api.IntegrityStatus
-	Encryption         *api.EncryptionStatus
+	Rollout            *v1alpha1.RolloutStatus
+	Integrity          *v1alpha1.IntegrityStatus
+	Encryption         *v1alpha1.EncryptionStatus
 }
 
 // Status returns the status for reading.
@@ -106,14 +108,14 @@ func (v View) Status() Status {
 
 // StatusFields points to the fields of the status that the same code writes for both kinds.
 type StatusFields struct {
-	Restore          **api.ServerRestoreStatus
-	RestoreTest      **api.RestoreTestStatus
-	PasswordRotation **api.PasswordRotationStatus
-	Certificates     **api.CertificatesStatus
-	LastRequest      **api.LastRequestStatus
+	Restore          **v1alpha1.ServerRestoreStatus
+	RestoreTest      **v1alpha1.RestoreTestStatus
+	PasswordRotation **v1alpha1.PasswordRotationStatus
+	Certificates     **v1alpha1.CertificatesStatus
+	LastRequest      **v1alpha1.LastRequestStatus
 	Conditions       *[]metav1.Condition
-	Encryption       **api.EncryptionStatus
-	ActiveDirectory  **api.ActiveDirectoryStatus
+	Encryption       **v1alpha1.EncryptionStatus
+	ActiveDirectory  **v1alpha1.ActiveDirectoryStatus
 }
 
 // StatusFields returns the status for writing.

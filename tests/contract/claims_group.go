@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	mssqldb "github.com/microsoft/go-mssqldb"
+	driver "github.com/microsoft/go-mssqldb"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -47,7 +47,7 @@ func groups() []Claim {
 				_, err := db.ExecContext(b.ctx, key)
 				b.Must("set the key", err)
 				_, err = db.ExecContext(b.ctx, failover(a.Name))
-				var e mssqldb.Error
+				var e driver.Error
 				_, _ = db.ExecContext(b.ctx, "SELECT 1") // the driver has read the whole answer before it sends this
 				return either(errors.As(err, &e) && e.Number == 47104, "error %d", e.Number)
 			},

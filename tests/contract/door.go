@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"time"
 
-	mssqldb "github.com/microsoft/go-mssqldb"
+	driver "github.com/microsoft/go-mssqldb"
 	"github.com/microsoft/go-mssqldb/msdsn"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -33,7 +33,7 @@ func (b *Bench) Knock(i int, query string, way func(*msdsn.Config)) (string, Rep
 	b.Must("find the server", err)
 	way(&config)
 	l := &line{}
-	c := mssqldb.NewConnectorConfig(config)
+	c := driver.NewConnectorConfig(config)
 	c.Dialer = l
 	db := sql.OpenDB(c)
 	ctx, cancel := context.WithTimeout(b.ctx, b.longer(10*time.Second))
@@ -44,7 +44,7 @@ func (b *Bench) Knock(i int, query string, way func(*msdsn.Config)) (string, Rep
 	defer l.cut()
 	var v sql.NullString
 	if err := db.QueryRowContext(ctx, query).Scan(&v); err != nil && !errors.Is(err, sql.ErrNoRows) {
-		var e mssqldb.Error
+		var e driver.Error
 		if !errors.As(err, &e) {
 			return "", Reply{Err: &ag.Error{Kind: ag.ErrUnreachable, Message: err.Error()}}
 		}

@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
@@ -76,8 +76,8 @@ func (d demo) typed(ctx context.Context, args ...string) error {
 	return d.run(ctx, args...)
 }
 
-func (d demo) group(ctx context.Context) (*api.SQLServerAvailabilityGroup, error) {
-	g := &api.SQLServerAvailabilityGroup{}
+func (d demo) group(ctx context.Context) (*v1alpha1.SQLServerAvailabilityGroup, error) {
+	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	return g, d.Client.Get(ctx, client.ObjectKey{Namespace: d.Namespace, Name: group}, g)
 }
 
@@ -120,10 +120,10 @@ func (d demo) backUp(ctx context.Context) error {
 
 	return sandbox.Until(ctx, 5*time.Minute, func(ctx context.Context) error {
 		g, err := d.group(ctx)
-		if err != nil || meta.IsStatusConditionTrue(g.Status.Conditions, api.ConditionBackupsHealthy) {
+		if err != nil || meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionBackupsHealthy) {
 			return err
 		}
-		if c := meta.FindStatusCondition(g.Status.Conditions, api.ConditionBackupsHealthy); c != nil {
+		if c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionBackupsHealthy); c != nil {
 			return errors.New(c.Message)
 		}
 		return errors.New("the operator has not reported on the backups")

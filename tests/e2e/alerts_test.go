@@ -18,7 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/monitoring"
 )
 
@@ -35,7 +35,7 @@ func TestSeePrometheus(t *testing.T) {
 	defer e.dropGroup(t, top)
 	first := e.waitGroup(t, scraped, "backed up", 2*time.Minute, backedUp).Status.PrimaryReplica
 	var pods corev1.PodList
-	if err := e.client.List(t.Context(), &pods, client.InNamespace(namespace), client.MatchingLabels{api.LabelInstance: scraped}); err != nil {
+	if err := e.client.List(t.Context(), &pods, client.InNamespace(namespace), client.MatchingLabels{v1alpha1.LabelInstance: scraped}); err != nil {
 		t.Fatal(err)
 	}
 	in := monitoring.Render(t)
@@ -45,7 +45,7 @@ func TestSeePrometheus(t *testing.T) {
 	p.await(t, `count(up == 1) == 5`)
 	p.await(t, restorable+`{pod="`+first+`"} > 0`)
 	e.plugin(t, 3*time.Minute, "failover", scraped, "-n", namespace, "--yes").must(t, 0)
-	primary := e.waitGroup(t, scraped, "backed up by the new primary", 2*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	primary := e.waitGroup(t, scraped, "backed up by the new primary", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return backedUp(g) && g.Status.PrimaryReplica != first
 	}).Status.PrimaryReplica
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // moveAndLosePrimary is a switchover, and then the new primary's pod is deleted without grace.
@@ -12,12 +12,12 @@ func (e *env) moveAndLosePrimary(t *testing.T) {
 	t.Helper()
 	old := e.group(t, "demo").Status.PrimaryReplica
 	e.plugin(t, 3*time.Minute, "failover", "demo", "-n", namespace, "--yes").must(t, 0)
-	g := e.waitGroup(t, "demo", "healthy after a switchover", 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	g := e.waitGroup(t, "demo", "healthy after a switchover", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return healthy(g) && g.Status.PrimaryReplica != old
 	})
 	old = g.Status.PrimaryReplica
 	e.deletePod(t, old, new(int64))
-	e.waitGroup(t, "demo", "healthy after the loss of the primary", 4*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	e.waitGroup(t, "demo", "healthy after the loss of the primary", 4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return healthy(g) && g.Status.PrimaryReplica != old
 	})
 }
@@ -56,9 +56,9 @@ func (e *env) pruneByMistake(t *testing.T, application *writer) {
 		kubectl("wait", "sqllogin/web", "--timeout=50s", "--for=jsonpath={"+path+"}="+value)
 	}
 	kubectl("patch", "sqllogin", "web", "--type=merge", "-p", `{"spec":{"deletionPolicy":"Delete"}}`)
-	becomes(".metadata.finalizers[0]", api.FinalizerLogin)
+	becomes(".metadata.finalizers[0]", v1alpha1.FinalizerLogin)
 	kubectl("delete", "sqllogin", "web", "--cascade=foreground", "--wait=false")
-	becomes(".status.conditions[0].reason", api.ReasonInUse)
+	becomes(".status.conditions[0].reason", v1alpha1.ReasonInUse)
 	kubectl("patch", "sqllogin", "web", "--type=merge", "-p", `{"spec":{"deletionPolicy":"Retain"}}`)
 	kubectl("wait", "sqllogin/web", "--timeout=50s", "--for=delete")
 	kubectl("get", "secret", "web-password", "web-connection")

@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
@@ -60,7 +60,7 @@ func TestAvailabilityGroup(t *testing.T) {
 		w.reset(t)
 		e.plugin(t, 3*time.Minute, "failover", "demo", "-n", namespace, "--to", "demo-1", "--yes").must(t, 0)
 		w.waitCount(t, 50, time.Minute)
-		g := e.waitGroup(t, "demo", "healthy with demo-0 as synchronized secondary", 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+		g := e.waitGroup(t, "demo", "healthy with demo-0 as synchronized secondary", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return healthy(g) && g.Status.PrimaryReplica == "demo-1"
 		})
 		ep.finish(t)
@@ -78,7 +78,7 @@ func TestAvailabilityGroup(t *testing.T) {
 	step("a deleted secondary comes back by itself", func(t *testing.T) {
 		w := e.startWriter(t, "demo", "secondary", "")
 		uid := e.deletePod(t, "demo-2", nil)
-		e.waitGroup(t, "demo", "healthy with a new demo-2", 4*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+		e.waitGroup(t, "demo", "healthy with a new demo-2", 4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return healthy(g) && e.podUID(t, "demo-2") != uid
 		})
 		w.waitCount(t, 20, time.Minute)
@@ -92,7 +92,7 @@ func TestAvailabilityGroup(t *testing.T) {
 		old := e.group(t, "demo").Status.PrimaryReplica
 		uid := e.deletePod(t, old, nil)
 		w.waitCount(t, 50, 2*time.Minute)
-		e.waitGroup(t, "demo", "healthy again", 4*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+		e.waitGroup(t, "demo", "healthy again", 4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return healthy(g) && g.Status.PrimaryReplica != old && e.podUID(t, old) != uid
 		})
 		ep.finish(t)
@@ -144,16 +144,18 @@ func TestAvailabilityGroup(t *testing.T) {
 		e.plugin(t, time.Minute, "create", "ag", "far-too-long-name", "-n", namespace, "--accept-eula").must(t, 2)
 		e.plugin(t, time.Minute, "create", "ag", "noeula", "-n", namespace).must(t, 2)
 		for name, tc := range map[string]struct {
-			change func(*api.SQLServerAvailabilityGroup)
+			change func(*v1alpha1.SQLServerAvailabilityGroup)
 			want   string
 		}{
-			"longnamelonger": {func(*api.SQLServerAvailabilityGroup) {}, "13 characters"},
-			"noeula":         {func(g *api.SQLServerAvailabilityGroup) { g.Spec.AcceptEula = "N" }, "acceptEula"},
-			"lowmem":         {func(g *api.SQLServerAvailabilityGroup) { g.Spec.Resources.Limits = memory("1Gi") }, "2000Mi"},
-			"ownedkey":       {func(g *api.SQLServerAvailabilityGroup) { g.Spec.MSSQLConf = map[string]string{"network.tcpport": "1"} }, "the operator manages them"},
-			"asyncfirst": {func(g *api.SQLServerAvailabilityGroup) {
-				g.Spec.Replicas[0].AvailabilityMode = api.AsynchronousCommit
-				g.Spec.Replicas[0].FailoverMode = api.FailoverManual
+			"longnamelonger": {func(*v1alpha1.SQLServerAvailabilityGroup) {}, "13 characters"},
+			"noeula":         {func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.AcceptEula = "N" }, "acceptEula"},
+			"lowmem":         {func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Resources.Limits = memory("1Gi") }, "2000Mi"},
+			"ownedkey": {func(g *v1alpha1.SQLServerAvailabilityGroup) {
+				g.Spec.MSSQLConf = map[string]string{"network.tcpport": "1"}
+			}, "the operator manages them"},
+			"asyncfirst": {func(g *v1alpha1.SQLServerAvailabilityGroup) {
+				g.Spec.Replicas[0].AvailabilityMode = v1alpha1.AsynchronousCommit
+				g.Spec.Replicas[0].FailoverMode = v1alpha1.FailoverManual
 			}, "first replica"},
 		} {
 			g := e.bad(name)
@@ -164,14 +166,14 @@ func TestAvailabilityGroup(t *testing.T) {
 			}
 		}
 		for name, tc := range map[string]struct {
-			change func(*api.SQLServerAvailabilityGroup)
+			change func(*v1alpha1.SQLServerAvailabilityGroup)
 			reason string
 		}{
-			"nosecret": {func(g *api.SQLServerAvailabilityGroup) { g.Spec.SAPasswordSecretRef = secretKey("missing") }, api.ReasonSecretMissing},
-			"weak":     {func(g *api.SQLServerAvailabilityGroup) { g.Spec.SAPasswordSecretRef = secretKey("weak") }, api.ReasonWeakPassword},
-			"noimage": {func(g *api.SQLServerAvailabilityGroup) {
+			"nosecret": {func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.SAPasswordSecretRef = secretKey("missing") }, v1alpha1.ReasonSecretMissing},
+			"weak":     {func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.SAPasswordSecretRef = secretKey("weak") }, v1alpha1.ReasonWeakPassword},
+			"noimage": {func(g *v1alpha1.SQLServerAvailabilityGroup) {
 				g.Spec.Image, g.Spec.ImagePullPolicy = "no-such-image:1", corev1.PullNever
-			}, api.ReasonImagePullFailed},
+			}, v1alpha1.ReasonImagePullFailed},
 		} {
 			t.Run(name, func(t *testing.T) {
 				if name == "weak" {
@@ -185,9 +187,9 @@ func TestAvailabilityGroup(t *testing.T) {
 				if err := e.client.Create(t.Context(), g); err != nil {
 					t.Fatal(err)
 				}
-				e.waitGroup(t, name, "explained", 90*time.Second, func(g *api.SQLServerAvailabilityGroup) bool {
+				e.waitGroup(t, name, "explained", 90*time.Second, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 					for _, c := range g.Status.Conditions {
-						if c.Type == api.ConditionConfigured && c.Status == metav1.ConditionFalse && c.Reason == tc.reason && c.Message != "" {
+						if c.Type == v1alpha1.ConditionConfigured && c.Status == metav1.ConditionFalse && c.Reason == tc.reason && c.Message != "" {
 							return true
 						}
 					}
@@ -214,13 +216,13 @@ func TestAvailabilityGroup(t *testing.T) {
 	})
 }
 
-func replica(g *api.SQLServerAvailabilityGroup, name string) api.ReplicaStatus {
+func replica(g *v1alpha1.SQLServerAvailabilityGroup, name string) v1alpha1.ReplicaStatus {
 	for _, r := range g.Status.ReplicaStatuses {
 		if r.Name == name {
 			return r
 		}
 	}
-	return api.ReplicaStatus{}
+	return v1alpha1.ReplicaStatus{}
 }
 
 // deletePod deletes a pod as a person would, and gives the UID that it had.

@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // The store is that of tests/demo/store.yaml.
@@ -60,8 +60,8 @@ func (e *env) setStoreKey(t *testing.T, change func(string) string) {
 	}
 }
 
-func backedUp(g *api.SQLServerAvailabilityGroup) bool {
-	return healthy(g) && meta.IsStatusConditionTrue(g.Status.Conditions, api.ConditionBackupsHealthy)
+func backedUp(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+	return healthy(g) && meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionBackupsHealthy)
 }
 
 // query runs a batch, and returns the values of its result without the header.

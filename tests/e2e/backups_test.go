@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 const ledger = "ledger"
@@ -32,7 +32,7 @@ func TestBackups(t *testing.T) {
 		before := e.claims(t)
 		e.plugin(t, 6*time.Minute, "backup", "test", ledger, "-n", namespace).must(t, 0)
 		eventually(t, "without the test's instance and volume", time.Second, 2*time.Minute, func() bool {
-			var instances api.SQLServerInstanceList
+			var instances v1alpha1.SQLServerInstanceList
 			return e.client.List(t.Context(), &instances, client.InNamespace(namespace)) == nil && len(instances.Items) == 0 && e.claims(t) == before
 		})
 	})
@@ -144,7 +144,7 @@ func (e *env) loseEverything(t *testing.T) {
 	const password = "Kept-across-the-loss-1"
 	e.query(t, ledger, "orders", "CREATE LOGIN clerk WITH PASSWORD = N'"+password+"'; CREATE USER clerk FOR LOGIN clerk")
 	keyFile := filepath.Join(t.TempDir(), "recovery.key")
-	if err := os.WriteFile(keyFile, e.secretValue(t, api.RecoverySecretName(ledger), api.RecoveryKeyPrivate), 0o600); err != nil {
+	if err := os.WriteFile(keyFile, e.secretValue(t, v1alpha1.RecoverySecretName(ledger), v1alpha1.RecoveryKeyPrivate), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	w := e.startWriter(t, ledger, "lost", "")
@@ -161,7 +161,7 @@ func (e *env) loseEverything(t *testing.T) {
 		"--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--timeout", "7m", "--restore-from", storeURL, "--restore-endpoint", storeEndpoint,
 		"--restore-secret", storeSecret, "--restore-server", ledger, "--recovery-key-file", keyFile}, backupFlags()...)...).must(t, 0)
 	g := e.waitGroup(t, ledger, "backed up", 3*time.Minute, backedUp)
-	if g.Status.Backup.Archive == archive || !meta.IsStatusConditionTrue(g.Status.Conditions, api.ConditionRestored) {
+	if g.Status.Backup.Archive == archive || !meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionRestored) {
 		t.Errorf("archive %s after %s; conditions %v", g.Status.Backup.Archive, archive, g.Status.Conditions)
 	}
 
@@ -202,10 +202,10 @@ func (e *env) destroy(t *testing.T, w *writer) report {
 	e.deletePod(t, w.name, new(int64))
 	e.kubectl(t, "-n", namespace, "delete", "sqldb", "--all", "--wait=false").must(t, 0)
 	e.dropGroup(t, topology{group: w.ag})
-	own := api.LabelInstance + "=" + w.ag
+	own := v1alpha1.LabelInstance + "=" + w.ag
 	e.kubectl(t, "-n", namespace, "delete", "pods", "-l", own, "--force", "--grace-period=0").must(t, 0)
 	e.kubectl(t, "-n", namespace, "delete", "pvc,secrets,configmaps,leases", "-l", own).must(t, 0)
-	e.kubectl(t, "-n", namespace, "delete", "secrets", api.RecoverySecretName(w.ag), api.DefaultSAPasswordSecretName(w.ag), "--ignore-not-found").must(t, 0)
+	e.kubectl(t, "-n", namespace, "delete", "secrets", v1alpha1.RecoverySecretName(w.ag), v1alpha1.DefaultSAPasswordSecretName(w.ag), "--ignore-not-found").must(t, 0)
 	if gone := before - e.claims(t); gone != len(g.Spec.Replicas) {
 		t.Fatalf("%d volumes were deleted", gone)
 	}

@@ -9,7 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // TestDayTwoCertificates rotates the certificates of a group under a writer: undisturbed, and then with the controller and the
@@ -48,8 +48,8 @@ func TestDayTwoCertificates(t *testing.T) {
 		before := s.certificates(t)
 		s.client.waitCount(t, 20, time.Minute)
 		e.plugin(t, time.Minute, "rotate", "certificates", s.group, "-n", namespace, "--wait=false").must(t, 0)
-		onTrial := func(replica string) func(*api.SQLServerAvailabilityGroup) bool {
-			return func(g *api.SQLServerAvailabilityGroup) bool {
+		onTrial := func(replica string) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
+			return func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 				return g.Status.Memory.Rotation != nil && g.Status.Memory.Rotation.Replica == replica
 			}
 		}
@@ -58,8 +58,8 @@ func TestDayTwoCertificates(t *testing.T) {
 		e.waitGroup(t, s.group, "the second secondary changes its certificate", 2*time.Minute, onTrial(s.secondaries[0]))
 		s.signal(t, s.primary, "KILL")
 		s.waitGranted(t, s.epoch)
-		e.waitGroup(t, s.group, "the request has a result", 4*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-			return g.Status.LastRequest.Result != api.RequestRunning
+		e.waitGroup(t, s.group, "the request has a result", 4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return g.Status.LastRequest.Result != v1alpha1.RequestRunning
 		})
 		r := s.rotated(t, before)
 		long := slices.DeleteFunc(slices.Clone(r.Gaps), func(g gap) bool { return g.Seconds <= 2 })
@@ -81,11 +81,11 @@ type certificateSet struct {
 func (s *scene) certificates(t *testing.T) certificateSet {
 	t.Helper()
 	c := certificateSet{endpoints: map[string]string{}, pods: map[string]string{}, secrets: map[string][2][]byte{}}
-	c.authority = s.e.secretValue(t, api.CASecretName(s.group), "tls.crt")
+	c.authority = s.e.secretValue(t, v1alpha1.CASecretName(s.group), "tls.crt")
 	for name := range s.node {
 		c.endpoints[name] = strings.Join(s.e.query(t, s.group, "master",
 			"SELECT c.name FROM sys.database_mirroring_endpoints AS e JOIN sys.certificates AS c ON c.certificate_id = e.certificate_id", "--replica", name), " ")
-		secret := api.ReplicaTLSSecretName(name)
+		secret := v1alpha1.ReplicaTLSSecretName(name)
 		c.secrets[name], c.pods[name] = [2][]byte{s.e.secretValue(t, secret, "tls.crt"), s.e.secretValue(t, secret, "manager.crt")}, s.e.podUID(t, name)
 	}
 	return c
@@ -96,7 +96,7 @@ func (s *scene) rotated(t *testing.T, before certificateSet) report {
 	t.Helper()
 	g := s.e.waitGroup(t, s.group, "healthy after the rotation", 2*time.Minute, healthy)
 	t.Log(s.e.plugin(t, time.Minute, "status", s.group, "-n", namespace, "-vv").stdout)
-	if g.Status.LastRequest.Result != api.RequestDone || !meta.IsStatusConditionTrue(g.Status.Conditions, api.ConditionCertificatesCurrent) {
+	if g.Status.LastRequest.Result != v1alpha1.RequestDone || !meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionCertificatesCurrent) {
 		t.Errorf("request %+v, memory %+v", g.Status.LastRequest, g.Status.Memory.Rotation)
 	}
 	after := s.certificates(t)

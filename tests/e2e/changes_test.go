@@ -20,7 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster"
@@ -76,8 +76,8 @@ func changeCases() []changeCase {
 		}},
 		{name: "a secondary is fenced and the operator is killed in the middle", needs: []need{needsProcesses}, quiet: true, change: func(t *testing.T, c *changeScene) {
 			done := c.background("fence", "on", c.group, c.secondaries[1], "-n", namespace)
-			c.e.waitGroup(t, c.group, "ordered", time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-				return g.Annotations[api.AnnotationFenced] != ""
+			c.e.waitGroup(t, c.group, "ordered", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+				return g.Annotations[v1alpha1.AnnotationFenced] != ""
 			})
 			c.killController(t)
 			done(t).must(t, 0)
@@ -107,7 +107,7 @@ func changeCases() []changeCase {
 		{name: "volumes grow and the operator is killed in the middle", needs: []need{needsVolumeDriver, needsProcesses}, quiet: true, change: func(t *testing.T, c *changeScene) {
 			size := c.largerSize(t)
 			done := c.background("resize", c.group, "-n", namespace, "--storage", size, "--yes", "--timeout", "4m")
-			c.e.waitGroup(t, c.group, "growing", time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+			c.e.waitGroup(t, c.group, "growing", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 				return g.Spec.Storage.DataVolumeSize.Cmp(resource.MustParse(size)) == 0
 			})
 			c.killController(t)
@@ -280,7 +280,7 @@ func (c *changeScene) background(args ...string) func(t *testing.T) result {
 // oneIsNew waits until the first pod of a rolling change has been replaced.
 func (c *changeScene) oneIsNew(t *testing.T) {
 	t.Helper()
-	c.e.waitGroup(t, c.group, "one pod is new", 4*time.Minute, func(*api.SQLServerAvailabilityGroup) bool {
+	c.e.waitGroup(t, c.group, "one pod is new", 4*time.Minute, func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 		uid := c.e.podUID(t, c.secondaries[1])
 		return uid != "" && uid != c.pods[c.secondaries[1]]
 	})
@@ -326,7 +326,7 @@ func (c *changeScene) grown(t *testing.T, size string) {
 func (c *changeScene) renewed(t *testing.T, memory string) {
 	t.Helper()
 	g := c.e.group(t, c.group)
-	if cond := meta.FindStatusCondition(g.Status.Conditions, api.ConditionRollingChange); cond == nil || cond.Status != metav1.ConditionFalse {
+	if cond := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionRollingChange); cond == nil || cond.Status != metav1.ConditionFalse {
 		t.Errorf("the rolling change is not over: %+v", cond)
 	}
 	for name, uid := range c.pods {

@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/integration/gitops"
 )
 
@@ -28,37 +28,37 @@ func TestOptionsConditions(t *testing.T) {
 		"--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--dry-run=client", "-o", "yaml").must(t, 0).stdout
 	group := e.createUnseen(t, manifest)
 	t.Cleanup(func() {
-		e.dropWithVolumes(t, &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: judged}})
+		e.dropWithVolumes(t, &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: judged}})
 	})
 	database := e.createUnseen(t, `{apiVersion: kubectl-mssql.io/v1alpha1, kind: SQLServerDatabase, metadata: {name: judged}, spec: {serverRef: {name: judged}}}`)
 	t.Cleanup(func() { e.dropDeclared(database) })
 	fence := func(t *testing.T, list string) {
-		e.kubectl(t, "annotate", "sqlag", judged, "-n", namespace, "--overwrite", api.AnnotationFenced+"="+list).must(t, 0)
+		e.kubectl(t, "annotate", "sqlag", judged, "-n", namespace, "--overwrite", v1alpha1.AnnotationFenced+"="+list).must(t, 0)
 	}
 
 	t.Run("starting", func(t *testing.T) {
-		e.agree(t, group, "Progressing | InProgress | Progressing", api.PhasePending, api.PhaseStarting)
+		e.agree(t, group, "Progressing | InProgress | Progressing", v1alpha1.PhasePending, v1alpha1.PhaseStarting)
 	})
 	t.Run("no tool finishes early or fails on the way", func(t *testing.T) { e.followToCurrent(t, group, database) })
-	t.Run("healthy", func(t *testing.T) { e.agree(t, group, "Ready | Current | Healthy", api.PhaseHealthy) })
+	t.Run("healthy", func(t *testing.T) { e.agree(t, group, "Ready | Current | Healthy", v1alpha1.PhaseHealthy) })
 	primary := e.group(t, judged).Status.PrimaryReplica
 	secondary := map[string]string{judged + "-0": judged + "-1", judged + "-1": judged + "-0"}[primary]
 	t.Run("paused", func(t *testing.T) {
 		e.plugin(t, time.Minute, "pause", judged, "-n", namespace).must(t, 0)
 		defer e.plugin(t, time.Minute, "resume", judged, "-n", namespace)
-		e.agree(t, group, "Ready | Current | Suspended", api.PhasePaused)
+		e.agree(t, group, "Ready | Current | Suspended", v1alpha1.PhasePaused)
 	})
 	t.Run("degraded", func(t *testing.T) {
 		fence(t, fmt.Sprintf(`[{"replica":%q}]`, secondary))
-		e.agree(t, group, "Ready Degraded | InProgress | Degraded", api.PhaseDegraded)
+		e.agree(t, group, "Ready Degraded | InProgress | Degraded", v1alpha1.PhaseDegraded)
 	})
 	t.Run("blocked", func(t *testing.T) {
 		fence(t, fmt.Sprintf(`[{"replica":%q},{"replica":%q}]`, secondary, primary))
-		e.agree(t, group, "Degraded | Failed | Degraded", api.PhaseBlocked)
+		e.agree(t, group, "Degraded | Failed | Degraded", v1alpha1.PhaseBlocked)
 	})
 	t.Run("healthy again", func(t *testing.T) {
 		fence(t, "[]")
-		e.agree(t, group, "Ready | Current | Healthy", api.PhaseHealthy)
+		e.agree(t, group, "Ready | Current | Healthy", v1alpha1.PhaseHealthy)
 	})
 }
 
@@ -96,13 +96,13 @@ func toolsOn(t *testing.T, u *unstructured.Unstructured) string {
 	return flux + " | " + argo
 }
 
-func (e *env) reread(t *testing.T, u *unstructured.Unstructured) (phase api.Phase) {
+func (e *env) reread(t *testing.T, u *unstructured.Unstructured) (phase v1alpha1.Phase) {
 	t.Helper()
 	if err := e.client.Get(t.Context(), client.ObjectKeyFromObject(u), u); err != nil {
 		t.Fatal(err)
 	}
 	text, _, _ := unstructured.NestedString(u.Object, "status", "phase")
-	return api.Phase(text)
+	return v1alpha1.Phase(text)
 }
 
 // followToCurrent checks that both tools wait for each resource until it is complete.
@@ -112,7 +112,7 @@ func (e *env) followToCurrent(t *testing.T, waiting ...*unstructured.Unstructure
 	eventually(t, "current", 100*time.Millisecond, 5*time.Minute, func() bool {
 		waiting = slices.DeleteFunc(waiting, func(u *unstructured.Unstructured) bool {
 			phase, tools := e.reread(t, u), toolsOn(t, u)
-			done := tools == "Current | Healthy" && (phase == "" || phase == api.PhaseHealthy)
+			done := tools == "Current | Healthy" && (phase == "" || phase == v1alpha1.PhaseHealthy)
 			if _, message, _ := gitops.Argo(u); !told[tools+message] {
 				told[tools+message] = true
 				t.Logf("%s %s: %s: %s", u.GetKind(), phase, tools, message)
@@ -128,10 +128,10 @@ func (e *env) followToCurrent(t *testing.T, waiting ...*unstructured.Unstructure
 
 // agree waits until status shows one of the phases, and the tools say what is wanted: the conditions for which
 // kubectl wait succeeds, the status for Flux, and the health for Argo CD.
-func (e *env) agree(t *testing.T, group *unstructured.Unstructured, want string, phases ...api.Phase) {
+func (e *env) agree(t *testing.T, group *unstructured.Unstructured, want string, phases ...v1alpha1.Phase) {
 	t.Helper()
 	var got string
-	var shown struct{ Phase api.Phase }
+	var shown struct{ Phase v1alpha1.Phase }
 	inPhase := func() bool {
 		out := e.plugin(t, time.Minute, "status", judged, "-n", namespace, "-o", "json").stdout
 		return json.Unmarshal([]byte(out), &shown) == nil && slices.Contains(phases, shown.Phase)
@@ -140,7 +140,7 @@ func (e *env) agree(t *testing.T, group *unstructured.Unstructured, want string,
 		if !slices.Contains(phases, e.reread(t, group)) || !inPhase() {
 			return false, nil
 		}
-		met := slices.DeleteFunc([]string{api.ConditionReady, api.ConditionProgressing, api.ConditionDegraded}, func(condition string) bool {
+		met := slices.DeleteFunc([]string{v1alpha1.ConditionReady, v1alpha1.ConditionProgressing, v1alpha1.ConditionDegraded}, func(condition string) bool {
 			return e.kubectl(t, "wait", "sqlag", judged, "-n", namespace, "--for=condition="+condition, "--timeout=0").code != 0
 		})
 		got = strings.Join(met, " ") + " | " + toolsOn(t, group)

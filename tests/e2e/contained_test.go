@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 const (
@@ -51,7 +51,7 @@ func TestOptionsContained(t *testing.T) {
 		e.query(t, containedGroup, "master", "CREATE CREDENTIAL mail WITH IDENTITY = N'mail', SECRET = N'needs the machine key'")
 	})
 	t.Run("sa has the same password inside", func(t *testing.T) {
-		password := e.secretValue(t, api.DefaultSAPasswordSecretName(containedGroup), api.SAPasswordKey)
+		password := e.secretValue(t, v1alpha1.DefaultSAPasswordSecretName(containedGroup), v1alpha1.SAPasswordKey)
 		const hash = "SELECT CONVERT(varchar(300), password_hash, 2) AS h FROM sys.sql_logins WHERE sid = 0x01"
 		file := filepath.Join(t.TempDir(), "salt.sql")
 		if err := os.WriteFile(file, []byte("ALTER LOGIN sa WITH PASSWORD = N'"+string(password)+"'"), 0o600); err != nil { // a new salt
@@ -91,9 +91,9 @@ func TestOptionsContained(t *testing.T) {
 		e.plugin(t, time.Minute, "backup", "create", containedGroup, "-n", namespace).must(t, 0)
 		e.plugin(t, 5*time.Minute, "create", "ag", containedCopy, "-n", namespace, "--replicas", "2", "--contained", "--accept-eula", "--image", e.image,
 			"--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--timeout", "4m", "--restore-from", storeURL, "--restore-endpoint", storeEndpoint,
-			"--restore-secret", storeSecret, "--restore-server", containedGroup, "--recovery-key-secret", api.RecoverySecretName(containedGroup), "--restore-jobs", "Enabled").must(t, 0)
-		e.waitGroup(t, containedCopy, "restored", 2*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-			return healthy(g) && g.Status.Restore.Phase == api.ServerRestoreDone
+			"--restore-secret", storeSecret, "--restore-server", containedGroup, "--recovery-key-secret", v1alpha1.RecoverySecretName(containedGroup), "--restore-jobs", "Enabled").must(t, 0)
+		e.waitGroup(t, containedCopy, "restored", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return healthy(g) && g.Status.Restore.Phase == v1alpha1.ServerRestoreDone
 		})
 		e.onlyInside(t, containedCopy)
 		if is := e.query(t, containedCopy, "master", identity); len(was) != 1 || !slices.Equal(is, was) {

@@ -14,7 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/browser"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster"
@@ -34,7 +34,7 @@ func TestSeeDashboard(t *testing.T) {
 	e.startStore(t)
 	e.ensureGroup(t, topology{watched, append([]string{"--replicas", "3", "--database", "billing"}, backupFlags()...), 2})
 	t.Cleanup(func() {
-		e.dropWithVolumes(t, &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: watched}})
+		e.dropWithVolumes(t, &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: watched}})
 	})
 	e.waitGroup(t, watched, "backed up", 2*time.Minute, backedUp)
 	w := e.startWriter(t, watched, "watched", "")
@@ -188,12 +188,12 @@ func (d *dashboard) fencedAndBlocked(t *testing.T) {
 		for _, r := range replicas {
 			list = append(list, fmt.Sprintf(`{"replica":%q}`, r))
 		}
-		d.e.kubectl(t, "annotate", "sqlag", watched, "-n", namespace, "--overwrite", api.AnnotationFenced+"=["+strings.Join(list, ",")+"]").must(t, 0)
+		d.e.kubectl(t, "annotate", "sqlag", watched, "-n", namespace, "--overwrite", v1alpha1.AnnotationFenced+"=["+strings.Join(list, ",")+"]").must(t, 0)
 	}
 	defer fence()
 	d.follows(t, "the fence", func() { fence(others[0]) }, hasState("fenced"), fmt.Sprintf(`[data-replica=%q][data-state="fenced"]`, others[0]))
 	fence(others...)
-	g := d.e.waitGroup(t, watched, "without secondaries", time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	g := d.e.waitGroup(t, watched, "without secondaries", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return g.Status.ReadyReplicas == "1/3" && shownReplica(g, others[1]).State == "fenced"
 	})
 	s := &scene{e: d.e, timeline: &timeline{}, undo: map[string]func(context.Context) error{}}
@@ -201,7 +201,7 @@ func (d *dashboard) fencedAndBlocked(t *testing.T) {
 	var blocked status.Document
 	d.follows(t, "the blocked failover", func() { s.breakNode(t, shownReplica(g, primary).Node, cluster.Faults.Kill, cluster.Faults.Start) }, func(doc status.Document) bool {
 		blocked = doc
-		return doc.Phase == string(api.PhaseBlocked)
+		return doc.Phase == string(v1alpha1.PhaseBlocked)
 	}, `#verdict[data-phase="Blocked"]`)
 	i := slices.IndexFunc(blocked.Refusals, func(r status.Refusal) bool { return r.Rule != "" })
 	if i < 0 || len(blocked.Advice) == 0 {

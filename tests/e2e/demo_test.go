@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	gocmp "github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
@@ -52,7 +52,7 @@ func TestDemo(t *testing.T) {
 
 	sh("bin/kubectl-mssql status demo -n mssql-demo --exit-code").must(t, 0)
 	sh("make demo-down"+confirm).must(t, 0)
-	if diff := gocmp.Diff(before, objects()); diff != "" {
+	if diff := cmp.Diff(before, objects()); diff != "" {
 		t.Errorf("the objects of the cluster (-before +after):\n%s", diff)
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	gocmp "github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp"
 	"golang.org/x/crypto/bcrypt"
 	"k8s.io/apimachinery/pkg/util/wait"
 
@@ -117,7 +117,7 @@ func TestDeploy(t *testing.T) {
 		if outdated := u.sh(t, `kubectl get sqlag demo -o jsonpath='{..outdated}'`).must(t, 0).stdout; strings.Contains(outdated, "true") {
 			t.Error("a pod is to be restarted")
 		}
-		if diff := gocmp.Diff(before, u.sh(t, pods).must(t, 0).stdout); diff != "" {
+		if diff := cmp.Diff(before, u.sh(t, pods).must(t, 0).stdout); diff != "" {
 			t.Errorf("the servers' pods and restarts (-before +after):\n%s", diff)
 		}
 		u.readRow(t)

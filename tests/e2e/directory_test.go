@@ -15,14 +15,14 @@ import (
 	"testing"
 	"time"
 
-	mssqldb "github.com/microsoft/go-mssqldb"
+	driver "github.com/microsoft/go-mssqldb"
 	_ "github.com/microsoft/go-mssqldb/integratedauth/krb5" // the authenticator that connection Secrets name
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
 
@@ -122,7 +122,7 @@ func (m *member) logIn(t *testing.T, user string) map[string]string {
 	q.Set("krb5-configfile", d.path("krb5.conf"))
 	q.Set("krb5-credcachefile", d.path("tickets"))
 	uri.RawQuery = q.Encode()
-	connector, err := mssqldb.NewConnector(uri.String())
+	connector, err := driver.NewConnector(uri.String())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -199,16 +199,16 @@ func (m *member) keepsContainers(t *testing.T) func() {
 	}
 	before := containers()
 	return func() {
-		if g := m.e.group(t, m.group); !slices.Equal(before, containers()) || shownCondition(g.Status.Conditions, api.ConditionRollingChange).Status == metav1.ConditionTrue {
+		if g := m.e.group(t, m.group); !slices.Equal(before, containers()) || shownCondition(g.Status.Conditions, v1alpha1.ConditionRollingChange).Status == metav1.ConditionTrue {
 			t.Error("a server has restarted, or is about to")
 		}
 	}
 }
 
-func (m *member) spoilKeytab(t *testing.T) *api.SQLServerAvailabilityGroup {
+func (m *member) spoilKeytab(t *testing.T) *v1alpha1.SQLServerAvailabilityGroup {
 	m.setKeytab(t, m.domain.path("krb5.conf"))
-	return m.e.waitGroup(t, m.group, "refusing the keytab", 2*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-		return strings.Contains(shownCondition(g.Status.Conditions, api.ConditionDirectoryConfigured).Message, "not a whole keytab")
+	return m.e.waitGroup(t, m.group, "refusing the keytab", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		return strings.Contains(shownCondition(g.Status.Conditions, v1alpha1.ConditionDirectoryConfigured).Message, "not a whole keytab")
 	})
 }
 
@@ -224,8 +224,8 @@ func (m *member) joins(t *testing.T) {
 	m.setKeytab(t, m.domain.export(t, m.names))
 	m.patchSpec(t, fmt.Sprintf(`{"hostAliases":[{"ip":%q,"hostnames":[%q]}]}`, m.domain.address, domainController))
 	m.awaitVersion(t, 2)
-	m.e.waitGroup(t, m.group, "healthy after the rollout", 5*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-		return healthy(g) && g.Status.ObservedGeneration == g.Generation && shownCondition(g.Status.Conditions, api.ConditionRollingChange).Status == metav1.ConditionFalse
+	m.e.waitGroup(t, m.group, "healthy after the rollout", 5*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		return healthy(g) && g.Status.ObservedGeneration == g.Generation && shownCondition(g.Status.Conditions, v1alpha1.ConditionRollingChange).Status == metav1.ConditionFalse
 	})
 	m.awaitCheck(t, "SQL Server finds its account", 3)
 	add := func(name string) result {
@@ -238,7 +238,7 @@ func (m *member) joins(t *testing.T) {
 			t.Errorf("%s: %s", name, r.stderr)
 		}
 	}
-	var logins api.SQLServerLoginList
+	var logins v1alpha1.SQLServerLoginList
 	if err := m.e.client.List(t.Context(), &logins, client.InNamespace(namespace)); err != nil {
 		t.Fatal(err)
 	}
@@ -265,7 +265,7 @@ func (m *member) losePrimary(t *testing.T) float64 {
 	m.primary = m.e.group(t, m.group).Status.PrimaryReplica
 	m.signal(t, m.primary, "KILL")
 	m.e.deletePod(t, m.primary, new(int64))
-	m.e.waitGroup(t, m.group, "healthy on another primary", 4*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool { return m.moved(g) && healthy(g) })
+	m.e.waitGroup(t, m.group, "healthy on another primary", 4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return m.moved(g) && healthy(g) })
 	m.client.waitCount(t, 20, time.Minute)
 	gap := m.client.check(t).LongestGap
 	t.Logf("the failover has stopped writes for %.1f s", gap)
@@ -295,7 +295,7 @@ func (m *member) rotatesLate(t *testing.T) {
 	m.awaitCheck(t, "SQL Server does not find", 3)
 	m.domain.addKeys(t, m.names, 4, "Third-passw0rd")
 	m.setKeytab(t, m.domain.path("mssql.keytab"))
-	m.e.waitGroup(t, m.group, "has the keytab", 2*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool { return g.Status.ActiveDirectory.KeyVersion == 4 })
+	m.e.waitGroup(t, m.group, "has the keytab", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return g.Status.ActiveDirectory.KeyVersion == 4 })
 	m.e.plugin(t, 8*time.Minute, "restart", m.group, "-n", namespace, "--yes").must(t, 0)
 	m.awaitVersion(t, 4)
 	m.awaitCheck(t, "SQL Server finds its account", 3)
@@ -325,8 +325,8 @@ func (m *member) withoutDirectory(t *testing.T, usual float64) {
 	}
 	m.client.reset(t)
 	m.e.plugin(t, 2*time.Minute, "login", "add", m.group, "web", "-n", namespace, "--yes", "--database", "orders").must(t, 0)
-	m.e.waitGroup(t, m.group, "naming the logins that are not copied", 2*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-		return strings.Contains(shownCondition(g.Status.Conditions, api.ConditionServerObjectsInSync).Message, "the directory does not respond")
+	m.e.waitGroup(t, m.group, "naming the logins that are not copied", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		return strings.Contains(shownCondition(g.Status.Conditions, v1alpha1.ConditionServerObjectsInSync).Message, "the directory does not respond")
 	})
 	m.awaitCheck(t, "SQL Server cannot look up", 3)
 	if r := m.client.waitCount(t, 20, time.Minute); len(r.Unknown) != len(before.Unknown) || r.LastError != before.LastError {

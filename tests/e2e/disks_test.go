@@ -17,7 +17,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster/csi"
 )
 
@@ -34,7 +34,7 @@ func TestDayTwoDisks(t *testing.T) {
 	}
 	flags := []string{"--storage-class", class.Name, "--memory", "6Gi"}
 	top := topology{"disks", append([]string{"--replicas", "3"}, flags...), 2}
-	alone := &api.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "disk"}}
+	alone := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "disk"}}
 	e.plugin(t, time.Minute, append([]string{"create", "instance", alone.Name, "-n", namespace, "--accept-eula", "--image", e.image,
 		"--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--wait=false"}, flags...)...).must(t, 0)
 	e.ensureGroup(t, top)
@@ -42,7 +42,7 @@ func TestDayTwoDisks(t *testing.T) {
 	g := e.group(t, top.group)
 	t.Cleanup(func() { e.dropWithVolumes(t, g, alone) })
 	e.limitGrowth(t, g, "2Gi")
-	e.waitGroup(t, g.Name, "measured", time.Minute, func(g *api.SQLServerAvailabilityGroup) bool { return pressure(g).Status == metav1.ConditionFalse })
+	e.waitGroup(t, g.Name, "measured", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return pressure(g).Status == metav1.ConditionFalse })
 	// The transaction log of the primary waits for a fenced replica.
 	absent := s.secondaries[0]
 	e.plugin(t, 2*time.Minute, "fence", "on", g.Name, absent, "-n", namespace, "--yes").must(t, 0)
@@ -69,11 +69,11 @@ func TestDayTwoDisks(t *testing.T) {
 	t.Run("a full disk ends without a restart, with the old size in the spec", func(t *testing.T) {
 		e.fill(t, g.Name, 10<<20, 2000<<20)
 		e.limitGrowth(t, g, "3Gi")
-		now := e.waitGroup(t, g.Name, "expanded again", 2*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+		now := e.waitGroup(t, g.Name, "expanded again", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return allVolumesHave("3Gi")(g) && pressure(g).Status == metav1.ConditionFalse
 		})
 		s.client.waitCount(t, 20, time.Minute)
-		if size := now.Spec.Storage.DataVolumeSize.String(); size != "1Gi" || !meta.IsStatusConditionTrue(now.Status.Conditions, api.ConditionConfigured) {
+		if size := now.Spec.Storage.DataVolumeSize.String(); size != "1Gi" || !meta.IsStatusConditionTrue(now.Status.Conditions, v1alpha1.ConditionConfigured) {
 			t.Errorf("the spec has %s: %+v", size, now.Status.Conditions)
 		}
 		var pod corev1.Pod
@@ -103,8 +103,8 @@ func TestDayTwoDisks(t *testing.T) {
 // forecastHolds compares the first forecast at the limit with the time of the first failed write.
 func forecastHolds(t *testing.T, s *scene, absent string) {
 	t.Helper()
-	g := s.e.waitGroup(t, s.group, "at its limit", 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-		return pressure(g).Reason == api.ReasonGrowthLimitReached && replica(g, s.primary).Volume.FullAt != nil
+	g := s.e.waitGroup(t, s.group, "at its limit", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		return pressure(g).Reason == v1alpha1.ReasonGrowthLimitReached && replica(g, s.primary).Volume.FullAt != nil
 	})
 	told, fullAt := time.Now(), replica(g, s.primary).Volume.FullAt.Time
 	t.Log(pressure(g).Message)
@@ -120,18 +120,18 @@ func forecastHolds(t *testing.T, s *scene, absent string) {
 	if (forecast - truth).Abs() > truth/5 {
 		t.Error("the forecast is off by more than a fifth")
 	}
-	s.e.waitGroup(t, s.group, "full, with a log that waits", time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	s.e.waitGroup(t, s.group, "full, with a log that waits", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return strings.Contains(pressure(g).Message, "is full: ") && strings.Contains(pressure(g).Message, "until it reaches "+absent)
 	})
 	s.e.plugin(t, time.Minute, "status", s.group, "-n", namespace)
 }
 
-func pressure(g *api.SQLServerAvailabilityGroup) metav1.Condition {
-	return ptr.Deref(meta.FindStatusCondition(g.Status.Conditions, api.ConditionStoragePressure), metav1.Condition{})
+func pressure(g *v1alpha1.SQLServerAvailabilityGroup) metav1.Condition {
+	return ptr.Deref(meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionStoragePressure), metav1.Condition{})
 }
 
-func allVolumesHave(size string) func(*api.SQLServerAvailabilityGroup) bool {
-	return func(g *api.SQLServerAvailabilityGroup) bool {
+func allVolumesHave(size string) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
+	return func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		for _, r := range g.Status.ReplicaStatuses {
 			if r.Volume == nil || r.Volume.Capacity != size {
 				return false
@@ -165,7 +165,7 @@ func (e *env) dropWithVolumes(t *testing.T, servers ...client.Object) {
 	for _, server := range servers {
 		err := e.client.Delete(ctx, server)
 		if err == nil {
-			err = e.client.DeleteAllOf(ctx, &corev1.PersistentVolumeClaim{}, client.InNamespace(namespace), client.MatchingLabels{api.LabelInstance: server.GetName()})
+			err = e.client.DeleteAllOf(ctx, &corev1.PersistentVolumeClaim{}, client.InNamespace(namespace), client.MatchingLabels{v1alpha1.LabelInstance: server.GetName()})
 		}
 		if err != nil {
 			t.Errorf("delete %s: %v", server.GetName(), err)

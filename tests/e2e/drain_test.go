@@ -19,7 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 const drained = "drained"
@@ -69,7 +69,7 @@ func TestDayTwoDrain(t *testing.T) {
 func (e *env) dropWithin(group string) {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
-	_ = e.client.Delete(ctx, &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: group}})
+	_ = e.client.Delete(ctx, &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: group}})
 }
 
 // gap waits for a healthy group, checks every acknowledged row, and returns the longest gap since the last call.
@@ -135,7 +135,7 @@ func (d *drains) drain(t *testing.T, nodes ...string) {
 		}
 	}
 	d.e.plugin(t, time.Minute, "status", drained, "-n", namespace, "-v")
-	t.Fatalf("%v cannot be drained: %+v", nodes, meta.FindStatusCondition(d.e.group(t, drained).Status.Conditions, api.ConditionConfigured))
+	t.Fatalf("%v cannot be drained: %+v", nodes, meta.FindStatusCondition(d.e.group(t, drained).Status.Conditions, v1alpha1.ConditionConfigured))
 }
 
 // where returns the primary, and the node of each replica.
@@ -163,7 +163,7 @@ func (d *drains) evict(t *testing.T, pod string, dryRun ...string) bool {
 // says waits until the drain is blocked for this reason, and checks that status shows it.
 func (d *drains) says(t *testing.T, why string) {
 	t.Helper()
-	d.e.waitGroup(t, drained, "blocked because "+why, time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	d.e.waitGroup(t, drained, "blocked because "+why, time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return g.Status.Drain != nil && g.Status.Drain.BlockedSince != nil && strings.Contains(g.Status.Drain.Message, why)
 	})
 	if screen := d.e.plugin(t, time.Minute, "status", drained, "-n", namespace).stdout; !strings.Contains(screen, why) {
@@ -174,7 +174,9 @@ func (d *drains) says(t *testing.T, why string) {
 func (d *drains) taint(t *testing.T) {
 	primary, node := d.where(t)
 	d.mark(t, node[primary], `{"taints":[{"key":"karpenter.sh/disrupted","effect":"NoSchedule"}]}`, `{"taints":null}`)
-	g := d.e.waitGroup(t, drained, "switched over", time.Minute, func(g *api.SQLServerAvailabilityGroup) bool { return healthy(g) && g.Status.PrimaryReplica != primary })
+	g := d.e.waitGroup(t, drained, "switched over", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		return healthy(g) && g.Status.PrimaryReplica != primary
+	})
 	if want := "node " + node[primary] + " is being drained"; g.Status.History[0].Cause != want {
 		t.Errorf("the cause is %q, want %q", g.Status.History[0].Cause, want)
 	}
@@ -246,8 +248,8 @@ func (d *drains) pending(t *testing.T) {
 	secondary := d.another(primary)
 	eventually(t, "evicted", time.Second, time.Minute, func() bool { return d.evict(t, secondary) })
 	d.says(t, secondary+" is not ready")
-	d.e.waitGroup(t, drained, "pending", time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-		return slices.ContainsFunc(g.Status.ReplicaStatuses, func(r api.ReplicaStatus) bool { return r.State == "pending" })
+	d.e.waitGroup(t, drained, "pending", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		return slices.ContainsFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool { return r.State == "pending" })
 	})
 	d.says(t, "is being drained too")
 	if d.evict(t, primary, metav1.DryRunAll) {
@@ -255,8 +257,10 @@ func (d *drains) pending(t *testing.T) {
 	}
 	free := (slices.Index(d.nodes, node[primary]) + 1) % len(d.nodes)
 	uncordon[free]()
-	d.e.waitGroup(t, drained, "switched over to the node that is back", 2*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-		return slices.ContainsFunc(g.Status.ReplicaStatuses, func(r api.ReplicaStatus) bool { return r.Name == g.Status.PrimaryReplica && r.Node == d.nodes[free] })
+	d.e.waitGroup(t, drained, "switched over to the node that is back", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		return slices.ContainsFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool {
+			return r.Name == g.Status.PrimaryReplica && r.Node == d.nodes[free]
+		})
 	})
 	d.oneSwitchover(t)
 }
@@ -276,8 +280,8 @@ func (d *drains) seeding(t *testing.T) {
 	}
 	stall(1)
 	d.e.kubectl(t, "-n", namespace, "patch", "sqlag", drained, "--type=json", "-p", `[{"op":"add","path":"/spec/databases/-","value":{"name":"second"}}]`).must(t, 0)
-	d.e.waitGroup(t, drained, "seeding", time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-		return slices.ContainsFunc(g.Status.ReplicaStatuses, func(r api.ReplicaStatus) bool { return r.State == "seeding" })
+	d.e.waitGroup(t, drained, "seeding", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		return slices.ContainsFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool { return r.State == "seeding" })
 	})
 	d.cordon(t, node[primary])
 	d.says(t, "the operator holds evictions")
@@ -306,8 +310,8 @@ func (d *drains) bothSecondaries(t *testing.T) {
 	for _, undo := range uncordon {
 		undo()
 	}
-	d.e.waitGroup(t, drained, "synchronized", 2*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-		return !slices.ContainsFunc(g.Status.ReplicaStatuses, func(r api.ReplicaStatus) bool { return !r.Ready || r.SynchronizationState != "SYNCHRONIZED" })
+	d.e.waitGroup(t, drained, "synchronized", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		return !slices.ContainsFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool { return !r.Ready || r.SynchronizationState != "SYNCHRONIZED" })
 	})
 	d.waitRule(t, 1, 20*time.Second)
 	d.gap(t)

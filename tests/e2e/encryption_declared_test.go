@@ -17,7 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/chain"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
@@ -58,7 +58,7 @@ func TestDayTwoEncryptionDeclared(t *testing.T) {
 	s := &sealing{
 		scene: &scene{e: e, group: vault, timeline: &timeline{}, client: e.startWriter(t, vault, "standby", "")}, store: e.openStore(t, "e2e"),
 		archive: e.waitGroup(t, vault, "backed up", 2*time.Minute, backedUp).Status.Backup.Archive,
-		key:     string(e.secretValue(t, api.RecoverySecretName(vault), api.RecoveryKeyPrivate)), keyFile: filepath.Join(t.TempDir(), "recovery.key"),
+		key:     string(e.secretValue(t, v1alpha1.RecoverySecretName(vault), v1alpha1.RecoveryKeyPrivate)), keyFile: filepath.Join(t.TempDir(), "recovery.key"),
 	}
 	if err := os.WriteFile(s.keyFile, []byte(s.key), 0o600); err != nil {
 		t.Fatal(err)
@@ -101,16 +101,16 @@ func (s *sealing) createStandby(t *testing.T) {
 }
 
 // waitInstance polls until the condition holds, and shows the status when it does not.
-func (e *env) waitInstance(t *testing.T, ns, name, what string, ok func(*api.SQLServerInstance) bool) *api.SQLServerInstance {
+func (e *env) waitInstance(t *testing.T, ns, name, what string, ok func(*v1alpha1.SQLServerInstance) bool) *v1alpha1.SQLServerInstance {
 	t.Helper()
-	i := &api.SQLServerInstance{}
+	i := &v1alpha1.SQLServerInstance{}
 	defer func() {
 		if status, _ := json.Marshal(i.Status); t.Failed() {
 			t.Logf("%s: %s", name, status)
 		}
 	}()
 	eventually(t, what, 500*time.Millisecond, 3*time.Minute, func() bool {
-		i = &api.SQLServerInstance{}
+		i = &v1alpha1.SQLServerInstance{}
 		return e.client.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: name}, i) == nil && ok(i)
 	})
 	return i
@@ -119,10 +119,10 @@ func (e *env) waitInstance(t *testing.T, ns, name, what string, ok func(*api.SQL
 // followed waits until the standby has the data of a moment.
 func (s *sealing) followed(t *testing.T, moment time.Time) {
 	t.Helper()
-	s.e.waitInstance(t, otherSite, spare, "followed by the standby", func(i *api.SQLServerInstance) bool {
-		r := cmp.Or(i.Status.Restore, &api.ServerRestoreStatus{})
+	s.e.waitInstance(t, otherSite, spare, "followed by the standby", func(i *v1alpha1.SQLServerInstance) bool {
+		r := cmp.Or(i.Status.Restore, &v1alpha1.ServerRestoreStatus{})
 		until, _ := time.Parse(time.RFC3339, r.RestoredTo)
-		return r.Reason == api.ReasonStandby && until.After(moment)
+		return r.Reason == v1alpha1.ReasonStandby && until.After(moment)
 	})
 }
 
@@ -132,21 +132,21 @@ func (s *sealing) killPrimary(t *testing.T) {
 	s.epoch = s.authority(t).Epoch
 	s.signal(t, primary, "KILL")
 	s.waitGranted(t, s.epoch)
-	s.e.waitGroup(t, vault, "healthy after the kill of "+primary, 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	s.e.waitGroup(t, vault, "healthy after the kill of "+primary, 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return healthy(g) && g.Status.Authority.Epoch > s.epoch
 	})
 	s.client.waitCount(t, 5, time.Minute)
 }
 
-func certificateInUse(s *api.EncryptionStatus) string {
-	return cmp.Or(s, &api.EncryptionStatus{}).Certificate
+func certificateInUse(s *v1alpha1.EncryptionStatus) string {
+	return cmp.Or(s, &v1alpha1.EncryptionStatus{}).Certificate
 }
 
 // encryptedWith waits until the condition is true and names the certificate and a text.
 func (s *sealing) encryptedWith(t *testing.T, thumbprint, says string) {
 	t.Helper()
-	s.e.waitGroup(t, vault, "encrypted with "+thumbprint, 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-		c := shownCondition(g.Status.Conditions, api.ConditionEncrypted)
+	s.e.waitGroup(t, vault, "encrypted with "+thumbprint, 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		c := shownCondition(g.Status.Conditions, v1alpha1.ConditionEncrypted)
 		return c.Status == metav1.ConditionTrue && strings.Contains(c.Message, thumbprint) && strings.Contains(c.Message, says)
 	})
 }
@@ -157,8 +157,8 @@ func (s *sealing) withholdKey(t *testing.T) {
 		return len(s.e.query(t, vault, "master", "SELECT name FROM sys.certificates WHERE name LIKE N'encryption%'")) > 0
 	})
 	s.killPrimary(t)
-	g := s.e.waitGroup(t, vault, "waiting for the recovery key", time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-		return shownCondition(g.Status.Conditions, api.ConditionEncrypted).Reason == api.ReasonRecoveryKeyNotSaved
+	g := s.e.waitGroup(t, vault, "waiting for the recovery key", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		return shownCondition(g.Status.Conditions, v1alpha1.ConditionEncrypted).Reason == v1alpha1.ReasonRecoveryKeyNotSaved
 	})
 	if certificateInUse(g.Status.Encryption) != "" || slices.ContainsFunc(s.sets(t), func(set chain.Set) bool { return set.Encryptor != "" }) {
 		t.Errorf("a certificate is in use: %+v", g.Status.Encryption)
@@ -166,8 +166,8 @@ func (s *sealing) withholdKey(t *testing.T) {
 }
 
 func (s *sealing) approve(t *testing.T) {
-	s.e.kubectl(t, "-n", namespace, "annotate", "secret", api.RecoverySecretName(vault), api.AnnotationRecoveryKeySaved+"=true", "--overwrite").must(t, 0)
-	s.e.waitGroup(t, vault, "using a certificate", 2*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	s.e.kubectl(t, "-n", namespace, "annotate", "secret", v1alpha1.RecoverySecretName(vault), v1alpha1.AnnotationRecoveryKeySaved+"=true", "--overwrite").must(t, 0)
+	s.e.waitGroup(t, vault, "using a certificate", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		s.first, s.approvedAt = certificateInUse(g.Status.Encryption), time.Now()
 		return s.first != ""
 	})
@@ -186,8 +186,8 @@ func (s *sealing) encryptOrders(t *testing.T) {
 }
 
 func (s *sealing) rotate(t *testing.T) {
-	s.e.kubectl(t, "-n", namespace, "annotate", "sqlag", vault, api.AnnotationReplaceCertificate+"="+s.first).must(t, 0)
-	s.e.waitGroup(t, vault, "using another certificate", 2*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	s.e.kubectl(t, "-n", namespace, "annotate", "sqlag", vault, v1alpha1.AnnotationReplaceCertificate+"="+s.first).must(t, 0)
+	s.e.waitGroup(t, vault, "using another certificate", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		s.second = certificateInUse(g.Status.Encryption)
 		return s.second != s.first
 	})
@@ -261,8 +261,8 @@ func (s *sealing) recoverAll(t *testing.T) {
 	s.restoreInto(t, namespace, "after", "--restore-at", s.after.at.Format(time.RFC3339))
 	s.restoreInto(t, namespace, "latest")
 	restored := func(name, thumbprint string) *writer {
-		e.waitInstance(t, namespace, name, "restored", func(i *api.SQLServerInstance) bool {
-			return i.Status.Phase == api.PhaseRunning && shownCondition(i.Status.Conditions, api.ConditionRestored).Status == metav1.ConditionTrue
+		e.waitInstance(t, namespace, name, "restored", func(i *v1alpha1.SQLServerInstance) bool {
+			return i.Status.Phase == v1alpha1.PhaseRunning && shownCondition(i.Status.Conditions, v1alpha1.ConditionRestored).Status == metav1.ConditionTrue
 		})
 		e.ordersHas(t, name, thumbprint)
 		return &writer{e: e, name: s.client.name, ag: name}
@@ -356,7 +356,7 @@ func (e *env) showsNoSecret(t *testing.T, server string, secrets []string) {
 	}
 	search("an event or a resource", e.kubectl(t, "get", "events,sqlag,sqli,configmaps,leases,pods", "-A", "-o", "yaml").must(t, 0).stdout)
 	var servers corev1.PodList
-	if err := e.client.List(t.Context(), &servers, client.HasLabels{api.LabelInstance}); err != nil {
+	if err := e.client.List(t.Context(), &servers, client.HasLabels{v1alpha1.LabelInstance}); err != nil {
 		t.Fatal(err)
 	}
 	var lines int
@@ -389,7 +389,7 @@ func TestDayTwoEncryptionSecret(t *testing.T) {
 	}
 	bring := func(c, password string) {
 		o := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: secret}, Data: map[string][]byte{
-			api.ImportCertificateKey: old.Read(c + ".cer"), api.ImportPrivateKeyKey: old.Read(c + ".pvk"), api.ImportPasswordKey: []byte(password),
+			v1alpha1.ImportCertificateKey: old.Read(c + ".cer"), v1alpha1.ImportPrivateKeyKey: old.Read(c + ".pvk"), v1alpha1.ImportPasswordKey: []byte(password),
 		}}
 		if e.client.Update(t.Context(), o) != nil {
 			if err := e.client.Create(t.Context(), o); err != nil {
@@ -398,14 +398,14 @@ func TestDayTwoEncryptionSecret(t *testing.T) {
 		}
 	}
 	blocked := func(says string) string {
-		return certificateInUse(e.waitInstance(t, namespace, name, "blocked: "+says, func(i *api.SQLServerInstance) bool {
-			c := shownCondition(i.Status.Conditions, api.ConditionEncrypted)
-			return c.Reason == api.ReasonEncryptionBlocked && strings.Contains(c.Message, says)
+		return certificateInUse(e.waitInstance(t, namespace, name, "blocked: "+says, func(i *v1alpha1.SQLServerInstance) bool {
+			c := shownCondition(i.Status.Conditions, v1alpha1.ConditionEncrypted)
+			return c.Reason == v1alpha1.ReasonEncryptionBlocked && strings.Contains(c.Message, says)
 		}).Status.Encryption)
 	}
 	encrypted := func(not string) string {
-		thumbprint := certificateInUse(e.waitInstance(t, namespace, name, "encrypted", func(i *api.SQLServerInstance) bool {
-			return shownCondition(i.Status.Conditions, api.ConditionEncrypted).Status == metav1.ConditionTrue && certificateInUse(i.Status.Encryption) != not
+		thumbprint := certificateInUse(e.waitInstance(t, namespace, name, "encrypted", func(i *v1alpha1.SQLServerInstance) bool {
+			return shownCondition(i.Status.Conditions, v1alpha1.ConditionEncrypted).Status == metav1.ConditionTrue && certificateInUse(i.Status.Encryption) != not
 		}).Status.Encryption)
 		e.ordersHas(t, name, thumbprint)
 		return thumbprint

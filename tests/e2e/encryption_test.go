@@ -7,7 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // A person encrypts a database with T-SQL under a writer, changes its certificate, and gives it a master key.
@@ -19,9 +19,9 @@ func TestDayTwoEncryption(t *testing.T) {
 	s := e.scene(t, top, false, false)
 	copied := func(certificates int) {
 		t.Helper()
-		e.waitGroup(t, s.group, "healthy with its certificates on every replica", 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-			return len(g.Status.Memory.Certificates) == certificates && meta.IsStatusConditionTrue(g.Status.Conditions, api.ConditionEncryptionKeysInSync) &&
-				meta.IsStatusConditionTrue(g.Status.Conditions, api.ConditionHealthy)
+		e.waitGroup(t, s.group, "healthy with its certificates on every replica", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return len(g.Status.Memory.Certificates) == certificates && meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionEncryptionKeysInSync) &&
+				meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionHealthy)
 		})
 	}
 	e.query(t, s.group, "master", "CREATE CERTIFICATE tde1 WITH SUBJECT = 'TDE'; CREATE CERTIFICATE tde2 WITH SUBJECT = 'TDE'")
@@ -39,10 +39,10 @@ func TestDayTwoEncryption(t *testing.T) {
 	e.query(t, s.group, "master", "IF CERT_ID('tde1') IS NULL THROW 51000, 'the certificate of older backups is missing', 1", "--replica", victim)
 
 	e.query(t, s.group, "orders", "CREATE MASTER KEY ENCRYPTION BY PASSWORD = 'Key;Passw0rd-1'")
-	g := e.waitGroup(t, s.group, "warning of the master key", time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-		return shownCondition(g.Status.Conditions, api.ConditionEncryptionKeysInSync).Reason == api.ReasonMasterKeyPasswordMissing
+	g := e.waitGroup(t, s.group, "warning of the master key", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		return shownCondition(g.Status.Conditions, v1alpha1.ConditionEncryptionKeysInSync).Reason == v1alpha1.ReasonMasterKeyPasswordMissing
 	})
-	_, statement, _ := strings.Cut(shownCondition(g.Status.Conditions, api.ConditionEncryptionKeysInSync).Message, "of that key: ")
+	_, statement, _ := strings.Cut(shownCondition(g.Status.Conditions, v1alpha1.ConditionEncryptionKeysInSync).Message, "of that key: ")
 	for _, replica := range g.ReplicaNames() {
 		e.query(t, s.group, "master", strings.Replace(statement, "N'PASSWORD'", "N'Key;Passw0rd-1'", 1), "--replica", replica)
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster"
 )
@@ -13,7 +13,7 @@ import (
 // controlFaults are faults of the control plane: the API server and the controllers.
 func controlFaults() []faultCase {
 	cases := []faultCase{
-		{name: "the primary's node cannot reach the API server for a minute", topology: three, local: true, told: []string{"PrimaryCutOffFromAPI"}, fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
+		{name: "the primary's node cannot reach the API server for a minute", topology: three, local: true, told: []string{"PrimaryCutOffFromAPI"}, fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 			node := s.node[s.primary]
 			s.partition(t, node, cluster.Cut{From: cluster.PeerAPI})
 			s.noFailedWrite(t, time.Minute)
@@ -21,7 +21,7 @@ func controlFaults() []faultCase {
 			s.mend(t, node)
 			return s.untouched(t)
 		}},
-		{name: "the API server cannot be reached by anybody for half a minute", topology: three, local: true, short: true, fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
+		{name: "the API server cannot be reached by anybody for half a minute", topology: three, local: true, short: true, fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 			for _, node := range s.node {
 				s.partition(t, node, cluster.Cut{From: cluster.PeerAPI})
 			}
@@ -31,21 +31,21 @@ func controlFaults() []faultCase {
 			}
 			return s.untouched(t)
 		}},
-		{name: "the API server is down for two minutes", topology: three, local: true, told: []string{"the API server does not respond"}, fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
+		{name: "the API server is down for two minutes", topology: three, local: true, told: []string{"the API server does not respond"}, fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 			s.stopAPI(t)
 			s.noFailedWrite(t, 2*time.Minute)
 			s.startAPI(t)
 			untouched := s.untouched(t)
-			return func(g *api.SQLServerAvailabilityGroup) bool { return untouched(g) && s.controllersGoOn(t) }
+			return func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return untouched(g) && s.controllersGoOn(t) }
 		}},
-		{name: "the primary crashes while the API server is down", topology: three, told: []string{"the API server does not respond", "{primary}"}, fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
+		{name: "the primary crashes while the API server is down", topology: three, told: []string{"the API server does not respond", "{primary}"}, fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 			pid := s.serverProcess(t, s.primary)
 			s.stopAPI(t)
 			pass(t, 30*time.Second)
 			s.killProcess(t, pid)
 			pass(t, 30*time.Second)
 			s.startAPI(t)
-			return func(*api.SQLServerAvailabilityGroup) bool { return s.granted(t) }
+			return func(*v1alpha1.SQLServerAvailabilityGroup) bool { return s.granted(t) }
 		}},
 	}
 	// The controller ends in each phase of both kinds of failover.
@@ -62,18 +62,18 @@ func controlFaults() []faultCase {
 		{"a planned move, when the target is PRIMARY and not published", arrived(), func(t *testing.T, s *scene) { s.requestMove(t, s.secondaries[0]) }, []string{"degraded|switching over"}},
 		{"an automatic failover, when the target is PRIMARY and not published", arrived(), func(t *testing.T, s *scene) { s.signal(t, s.primary, "KILL") }, []string{"degraded|failing over"}},
 	} {
-		cases = append(cases, faultCase{name: "the controller is killed in " + c.name, topology: three, told: c.told, fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
+		cases = append(cases, faultCase{name: "the controller is killed in " + c.name, topology: three, told: c.told, fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 			seen := s.catch(t, c.when, s.controllerKiller(t))
 			c.begin(t, s)
 			seen()
 			s.waitGranted(t, s.epoch)
 			s.waitPublished(t)
 			s.mendAll(t)
-			return func(*api.SQLServerAvailabilityGroup) bool { return s.authority(t).Operation == nil }
+			return func(*v1alpha1.SQLServerAvailabilityGroup) bool { return s.authority(t).Operation == nil }
 		}})
 	}
 	// By the time the next controller has made sure of the suspicion the write lease is over.
-	return append(cases, faultCase{name: "the controller is killed while it suspects the primary", topology: three, told: suspected(), fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
+	return append(cases, faultCase{name: "the controller is killed while it suspects the primary", topology: three, told: suspected(), fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 		s.silence(t, s.node[s.primary])
 		pass(t, 10*time.Second)
 		s.killController(t)
@@ -84,8 +84,10 @@ func controlFaults() []faultCase {
 }
 
 // untouched: the same primary by the same grant.
-func (s *scene) untouched(t *testing.T) func(*api.SQLServerAvailabilityGroup) bool {
-	return func(g *api.SQLServerAvailabilityGroup) bool { return s.stayed(g) && s.authority(t).Epoch == s.epoch }
+func (s *scene) untouched(t *testing.T) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
+	return func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		return s.stayed(g) && s.authority(t).Epoch == s.epoch
+	}
 }
 
 // api is the key of scene.undo for the API server.

@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster"
 )
 
@@ -28,21 +28,21 @@ const fenced = "the write lease of {primary} to end|the grant to demo-|secondari
 // nodeFaults are faults of nodes and of the network between them.
 func nodeFaults() []faultCase {
 	return []faultCase{
-		{name: "the primary's node loses its power and boots again", topology: three, told: silenced(), fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
+		{name: "the primary's node loses its power and boots again", topology: three, told: silenced(), fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 			node := s.node[s.primary]
 			s.breakNode(t, node, cluster.Faults.Kill, cluster.Faults.Start)
 			s.waitMoved(t)
 			s.mend(t, node)
 			return s.moved
 		}},
-		{name: "the node of the primary and of the acting controller loses its power", topology: three, acting: true, told: silenced(), fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
+		{name: "the node of the primary and of the acting controller loses its power", topology: three, acting: true, told: silenced(), fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 			node := s.node[s.primary]
 			s.breakNode(t, node, cluster.Faults.Kill, cluster.Faults.Start)
 			s.waitMoved(t)
 			s.mend(t, node)
 			return s.moved
 		}},
-		{name: "the primary's node is cut off from everything", topology: three, local: true, short: true, told: silenced(), fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
+		{name: "the primary's node is cut off from everything", topology: three, local: true, short: true, told: silenced(), fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 			node := s.node[s.primary]
 			s.silence(t, node)
 			s.waitMoved(t)
@@ -54,13 +54,13 @@ func nodeFaults() []faultCase {
 			s.oneAfterTheOther(t, true)
 			return s.moved
 		}},
-		{name: "the primary's node hears, and is not heard", topology: three, local: true, told: silenced(), fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
+		{name: "the primary's node hears, and is not heard", topology: three, local: true, told: silenced(), fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 			return s.oneWay(t, cluster.Out)
 		}},
-		{name: "the primary's node is heard, and does not hear", topology: three, local: true, told: silenced(), fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
+		{name: "the primary's node is heard, and does not hear", topology: three, local: true, told: silenced(), fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 			return s.oneWay(t, cluster.In)
 		}},
-		{name: "the primary's node is cut off from the other nodes only", topology: three, apart: true, told: []string{"does not respond"}, fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
+		{name: "the primary's node is cut off from the other nodes only", topology: three, apart: true, told: []string{"does not respond"}, fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 			node := s.node[s.primary]
 			s.forgetIsolation(t)
 			for _, r := range s.secondaries {
@@ -72,7 +72,7 @@ func nodeFaults() []faultCase {
 			s.mend(t, node)
 			return s.moved
 		}},
-		{name: "the primary's replication traffic is dropped", topology: three, told: []string{"port 5022"}, fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
+		{name: "the primary's replication traffic is dropped", topology: three, told: []string{"port 5022"}, fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 			s.dropReplication(t, s.primary)
 			s.waitMoved(t)
 			if gap := s.client.waitCount(t, 20, time.Minute).LongestGap; gap > 30 {
@@ -81,7 +81,7 @@ func nodeFaults() []faultCase {
 			s.mend(t, s.node[s.primary])
 			return s.moved
 		}},
-		{name: "the replication traffic of all replicas is dropped", topology: three, told: []string{"network", "port 5022"}, fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
+		{name: "the replication traffic of all replicas is dropped", topology: three, told: []string{"network", "port 5022"}, fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 			s.dropReplication(t, s.primary, s.secondaries[0])
 			s.watchFor(t, 100*time.Second, "a failover although no replica has a majority", func() bool { return s.authority(t).Epoch == s.epoch })
 			s.mend(t, s.node[s.primary])
@@ -91,7 +91,7 @@ func nodeFaults() []faultCase {
 			t.Logf("writes were back %.1f s after the repair", time.Since(repaired).Seconds())
 			return s.stayed
 		}},
-		{name: "the network of the primary's node comes and goes for five minutes", topology: three, local: true, told: []string{"does not respond"}, fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
+		{name: "the network of the primary's node comes and goes for five minutes", topology: three, local: true, told: []string{"does not respond"}, fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 			node := s.node[s.primary]
 			for range 30 {
 				s.silence(t, node)
@@ -99,9 +99,9 @@ func nodeFaults() []faultCase {
 				s.mend(t, node)
 				pass(t, 5*time.Second)
 			}
-			return func(*api.SQLServerAvailabilityGroup) bool { return s.authority(t).Operation == nil }
+			return func(*v1alpha1.SQLServerAvailabilityGroup) bool { return s.authority(t).Operation == nil }
 		}},
-		{name: "the primary's node freezes and goes on after the failover", topology: three, local: true, told: silenced(), fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
+		{name: "the primary's node freezes and goes on after the failover", topology: three, local: true, told: silenced(), fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 			node := s.node[s.primary]
 			s.breakNode(t, node, cluster.Faults.Freeze, cluster.Faults.Thaw)
 			s.waitMoved(t)
@@ -112,7 +112,7 @@ func nodeFaults() []faultCase {
 			return s.moved
 		}},
 		// Both controllers can be on those nodes, and then nobody updates the status.
-		{name: "both secondaries' nodes lose their power and boot again", topology: three, beside: true, acting: true, told: []string{"degraded", "r13: it does not respond"}, fault: func(t *testing.T, s *scene) func(*api.SQLServerAvailabilityGroup) bool {
+		{name: "both secondaries' nodes lose their power and boot again", topology: three, beside: true, acting: true, told: []string{"degraded", "r13: it does not respond"}, fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 			for _, r := range s.secondaries {
 				s.breakNode(t, s.node[r], cluster.Faults.Kill, cluster.Faults.Start)
 			}
@@ -125,7 +125,7 @@ func nodeFaults() []faultCase {
 			for _, r := range s.secondaries {
 				s.mend(t, s.node[r])
 			}
-			return func(g *api.SQLServerAvailabilityGroup) bool { return s.stayed(g) && s.authority(t).Rule.K == 1 }
+			return func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return s.stayed(g) && s.authority(t).Rule.K == 1 }
 		}},
 	}
 }
@@ -150,7 +150,7 @@ func (s *scene) forgetIsolation(t *testing.T) {
 
 // oneWay loses the packets of one direction of the primary's node until another replica
 // is primary.
-func (s *scene) oneWay(t *testing.T, d cluster.Direction) func(*api.SQLServerAvailabilityGroup) bool {
+func (s *scene) oneWay(t *testing.T, d cluster.Direction) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 	t.Helper()
 	node := s.node[s.primary]
 	s.partition(t, node, cluster.Cut{From: cluster.PeerAll, Direction: d})

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // faultCase breaks something and mends it again. It returns what must then become true
@@ -23,7 +23,7 @@ type faultCase struct {
 	short bool
 	// told are words that status or a dry run must have said by the time it is healthy again.
 	told  []string
-	fault func(t *testing.T, s *scene) (done func(g *api.SQLServerAvailabilityGroup) bool)
+	fault func(t *testing.T, s *scene) (done func(g *v1alpha1.SQLServerAvailabilityGroup) bool)
 }
 
 // Faults of processes, pods, nodes, networks and the control plane, one after the other.

@@ -15,7 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/windows"
 )
 
@@ -79,7 +79,7 @@ func TestFeatures(t *testing.T) {
 
 // startStandby does not wait, so that the standby starts while the source is encrypted.
 func (c *combined) startStandby(t *testing.T) {
-	key := c.e.secretValue(t, api.RecoverySecretName(vault), api.RecoveryKeyPrivate)
+	key := c.e.secretValue(t, v1alpha1.RecoverySecretName(vault), v1alpha1.RecoveryKeyPrivate)
 	if err := os.WriteFile(c.keyFile, key, 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -128,12 +128,12 @@ func (c *combined) awaitTDE(t *testing.T, database string, flags ...string) {
 }
 
 func (c *combined) encrypt(t *testing.T) {
-	saved := api.AnnotationRecoveryKeySaved + "=true"
-	c.e.kubectl(t, "-n", namespace, "annotate", "secret", api.RecoverySecretName(vault),
+	saved := v1alpha1.AnnotationRecoveryKeySaved + "=true"
+	c.e.kubectl(t, "-n", namespace, "annotate", "secret", v1alpha1.RecoverySecretName(vault),
 		saved, "--overwrite").must(t, 0)
 	c.verb(t, "backup", "configure", vault, "--encrypt-backups", "--encrypt-databases", "*", "--yes")
 
-	c.e.waitGroup(t, vault, "using a certificate", 2*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	c.e.waitGroup(t, vault, "using a certificate", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		c.certificate = certificateInUse(g.Status.Encryption)
 
 		return c.certificate != ""
@@ -180,9 +180,9 @@ func (c *combined) importEncrypted(t *testing.T) {
 			"WAITFOR DELAY '00:00:01'")
 
 	c.createUsableSecret(t, "old-certificate", map[string][]byte{
-		api.ImportCertificateKey: old.Read("cer"),
-		api.ImportPrivateKeyKey:  old.Read("pvk"),
-		api.ImportPasswordKey:    []byte(keyPassword),
+		v1alpha1.ImportCertificateKey: old.Read("cer"),
+		v1alpha1.ImportPrivateKeyKey:  old.Read("pvk"),
+		v1alpha1.ImportPasswordKey:    []byte(keyPassword),
 	})
 	file := old.BackUp("sales", windows.Full, "sales.bak")
 	c.verb(t, "database", "import", vault, file, "--certificate-secret", "old-certificate", "--yes")
@@ -196,7 +196,7 @@ func (c *combined) createUsableSecret(t *testing.T, name string, data map[string
 
 	secret := &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: namespace, Name: name, Labels: map[string]string{api.LabelUsable: "true"},
+			Namespace: namespace, Name: name, Labels: map[string]string{v1alpha1.LabelUsable: "true"},
 		},
 		Data: data,
 	}
@@ -206,7 +206,7 @@ func (c *combined) createUsableSecret(t *testing.T, name string, data map[string
 }
 
 func (c *combined) declareMasterKey(t *testing.T) {
-	c.createUsableSecret(t, "cards", map[string][]byte{api.MasterKeyPasswordKey: []byte(cardPassword)})
+	c.createUsableSecret(t, "cards", map[string][]byte{v1alpha1.MasterKeyPasswordKey: []byte(cardPassword)})
 	c.e.kubectl(t, "-n", namespace, "patch", "sqldb", "sales", "--type", "merge",
 		"-p", `{"spec":{"masterKeyPasswordSecretRef":{"name":"cards"}}}`).must(t, 0)
 
@@ -215,10 +215,10 @@ func (c *combined) declareMasterKey(t *testing.T) {
 
 func (c *combined) checkCard(t *testing.T) {
 	eventually(t, "given the password of the master key", time.Second, 2*time.Minute, func() bool {
-		var db api.SQLServerDatabase
+		var db v1alpha1.SQLServerDatabase
 		err := c.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: "sales"}, &db)
 
-		return err == nil && meta.IsStatusConditionTrue(db.Status.Conditions, api.ConditionMasterKeyReady)
+		return err == nil && meta.IsStatusConditionTrue(db.Status.Conditions, v1alpha1.ConditionMasterKeyReady)
 	})
 
 	const card = "SELECT CONVERT(varchar(20), DECRYPTBYCERT(CERT_ID('cards'), number)) AS number FROM dbo.cards"

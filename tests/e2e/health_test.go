@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
@@ -24,7 +24,7 @@ func TestOptionsHealth(t *testing.T) {
 		"automaticFailover":{"healthCheck":"Disabled","primaryStabilityWindowSeconds":0,"minTimeBetweenFailoversSeconds":0}}`)
 
 	t.Run("the primary moves to the most preferred replica", func(t *testing.T) {
-		e.waitGroup(t, s.group, "moved to well-1", 2*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+		e.waitGroup(t, s.group, "moved to well-1", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return healthy(g) && g.Status.PrimaryReplica == "well-1"
 		})
 		for patch, says := range map[string]string{
@@ -104,29 +104,29 @@ func (s *scene) namesLagging(t *testing.T) {
 		s.asAdmin(t, "well-2", fmt.Sprintf(fault, "0s"))
 		s.e.waitGroup(t, s.group, "healthy again", 2*time.Minute, healthy)
 	}()
-	s.e.waitGroup(t, s.group, "degraded by well-2", time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-		return g.Status.Phase == api.PhaseDegraded && strings.Contains(g.Status.Reason, "well-2 fell more than")
+	s.e.waitGroup(t, s.group, "degraded by well-2", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		return g.Status.Phase == v1alpha1.PhaseDegraded && strings.Contains(g.Status.Reason, "well-2 fell more than")
 	})
 	s.statusSays(t, "fell more than")
 }
 
 func (s *scene) survivesBadHealth(t *testing.T) {
 	s.e.skipWithout(t, needsServerFaults)
-	health := func(what string, ok func(*api.PrimaryHealthStatus) bool) {
+	health := func(what string, ok func(*v1alpha1.PrimaryHealthStatus) bool) {
 		t.Helper()
-		s.e.waitGroup(t, s.group, what, 2*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+		s.e.waitGroup(t, s.group, what, 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return g.Status.PrimaryHealth != nil && ok(g.Status.PrimaryHealth)
 		})
 	}
-	health("clean, with the check disabled", func(h *api.PrimaryHealthStatus) bool { return h.Disabled && h.State == api.HealthClean })
+	health("clean, with the check disabled", func(h *v1alpha1.PrimaryHealthStatus) bool { return h.Disabled && h.State == v1alpha1.HealthClean })
 	container := s.e.containerID(t, s.primary)
 	s.asAdmin(t, s.primary, "EXEC mssqlsim.fault @kind = N'diagnostics', @component = N'system', @state = N'3'")
-	health("failed twice", func(h *api.PrimaryHealthStatus) bool {
-		return h.State == api.HealthError && h.Component == "system" && h.Failures == 2
+	health("failed twice", func(h *v1alpha1.PrimaryHealthStatus) bool {
+		return h.State == v1alpha1.HealthError && h.Component == "system" && h.Failures == 2
 	})
 	s.statusSays(t, "healthCheck is Disabled: failed checks cause no failover")
 	s.asAdmin(t, s.primary, "EXEC mssqlsim.fault @kind = N'diagnostics', @component = N'system', @state = N'1'")
-	health("clean again", func(h *api.PrimaryHealthStatus) bool { return h.State == api.HealthClean && h.Failures == 0 })
+	health("clean again", func(h *v1alpha1.PrimaryHealthStatus) bool { return h.State == v1alpha1.HealthClean && h.Failures == 0 })
 	if s.e.containerID(t, s.primary) != container {
 		t.Errorf("%s has restarted", s.primary)
 	}
@@ -137,17 +137,17 @@ func TestOptionsNone(t *testing.T) {
 	top := topology{group: "reads", secondaries: 1}
 	manifest := e.plugin(t, time.Minute, "create", "ag", top.group, "-n", namespace, "--replicas", "2", "--database", "orders", "--accept-eula",
 		"--image", e.image, "--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--dry-run=client", "-o", "yaml").must(t, 0)
-	g := &api.SQLServerAvailabilityGroup{}
+	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	if err := yaml.Unmarshal([]byte(manifest.stdout), g); err != nil {
 		t.Fatal(err)
 	}
-	g.Spec.ClusterType = api.ClusterTypeNone
+	g.Spec.ClusterType = v1alpha1.ClusterTypeNone
 	e.createForTest(t, g)
 	e.waitGroup(t, top.group, "healthy", 5*time.Minute, healthy)
 	s := e.scene(t, top, false, false)
 	shows := func(t *testing.T, k int32, text string) {
 		t.Helper()
-		e.waitGroup(t, s.group, text, time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+		e.waitGroup(t, s.group, text, time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return g.Status.CommitRule != nil && g.Status.CommitRule.K == k
 		})
 		s.statusSays(t, "off (clusterType NONE) · "+text)
@@ -163,7 +163,7 @@ func TestOptionsNone(t *testing.T) {
 	t.Run("a switchover on request loses nothing", func(t *testing.T) {
 		s.client.waitCount(t, 20, time.Minute)
 		s.requestMove(t, s.secondaries[0])
-		e.waitGroup(t, s.group, "moved and healthy", 2*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool { return s.moved(g) && healthy(g) })
+		e.waitGroup(t, s.group, "moved and healthy", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return s.moved(g) && healthy(g) })
 		before := s.client.waitCount(t, 1, time.Minute)
 		eventually(t, "written to the new primary", time.Second, time.Minute, func() bool {
 			now, err := s.client.report(t.Context())

@@ -17,7 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/cloud"
@@ -84,9 +84,9 @@ func (m *migration) ship(t *testing.T, kind windows.Kind) string {
 	return file
 }
 
-func (m *migration) declare(t *testing.T, object, name string, join api.JoinMode, from api.DatabaseImportFrom) {
+func (m *migration) declare(t *testing.T, object, name string, join v1alpha1.JoinMode, from v1alpha1.DatabaseImportFrom) {
 	t.Helper()
-	db := &api.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: object}}
+	db := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: object}}
 	db.Spec.ServerRef.Name, db.Spec.Name, db.Spec.JoinMode, db.Spec.ImportFrom = arrival, name, join, &from
 	if err := m.client.Create(t.Context(), db); err != nil {
 		t.Fatal(err)
@@ -95,16 +95,16 @@ func (m *migration) declare(t *testing.T, object, name string, join api.JoinMode
 }
 
 // await waits until "reason: message" of the condition Ready has all parts, and logs what it sees.
-func (m *migration) await(t *testing.T, object string, parts ...string) *api.SQLServerDatabase {
+func (m *migration) await(t *testing.T, object string, parts ...string) *v1alpha1.SQLServerDatabase {
 	t.Helper()
-	db := &api.SQLServerDatabase{}
+	db := &v1alpha1.SQLServerDatabase{}
 	eventually(t, object+" says "+strings.Join(parts, ", "), 100*time.Millisecond, 3*time.Minute, func() bool {
-		*db = api.SQLServerDatabase{}
+		*db = v1alpha1.SQLServerDatabase{}
 		if m.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: object}, db) != nil {
 			return false
 		}
 		now := ""
-		if c := meta.FindStatusCondition(db.Status.Conditions, api.ConditionReady); c != nil {
+		if c := meta.FindStatusCondition(db.Status.Conditions, v1alpha1.ConditionReady); c != nil {
 			now = c.Reason + ": " + c.Message + " | " + db.Status.Step
 		}
 		if now != m.said {
@@ -132,9 +132,9 @@ func (m *migration) faultyFiles(t *testing.T) {
 	m.put(t, folder+"diff é.bak", m.old.Read("diff é.bak")[:2<<20])
 	m.kubectl(t, "-n", namespace, "create", "secret", "generic", "old-certificate", "--from-file=certificate="+m.old.Path("cer"), "--from-file=privateKey="+m.old.Path("pvk"),
 		"--from-literal=password=Key;Passw0rd").must(t, 0)
-	m.kubectl(t, "-n", namespace, "label", "secret", "old-certificate", api.LabelUsable+"=true").must(t, 0)
+	m.kubectl(t, "-n", namespace, "label", "secret", "old-certificate", v1alpha1.LabelUsable+"=true").must(t, 0)
 
-	m.declare(t, "ventes", name, "", api.DatabaseImportFrom{Source: "old", Path: folder, CertificateSecretRef: &api.SecretReference{Name: "old-certificate"}})
+	m.declare(t, "ventes", name, "", v1alpha1.DatabaseImportFrom{Source: "old", Path: folder, CertificateSecretRef: &v1alpha1.SecretReference{Name: "old-certificate"}})
 	m.await(t, "ventes", "ImportBlocked", "was written to 2 files")
 	m.put(t, folder+"deux [2].bak", m.old.Read("deux [2].bak"))
 	m.await(t, "ventes", "ImportBlocked", "diff é.bak has a backup without a readable header")
@@ -166,7 +166,7 @@ func (m *migration) killPrimary(t *testing.T) string {
 	primary, epoch := m.group(t, arrival).Status.PrimaryReplica, s.authority(t).Epoch
 	s.signal(t, primary, "KILL")
 	s.waitGranted(t, epoch)
-	now := m.waitGroup(t, arrival, "healthy", 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	now := m.waitGroup(t, arrival, "healthy", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return healthy(g) && g.Status.Authority.Epoch > epoch
 	}).Status.PrimaryReplica
 	t.Logf("killed %s; the primary is %s", primary, now)
@@ -195,7 +195,7 @@ func (m *migration) underAWriter(t *testing.T) {
 	m.ship(t, windows.Full)
 	primary := m.waitGroup(t, arrival, "healthy", 2*time.Minute, healthy).Status.PrimaryReplica
 	m.query(t, arrival, "master", "EXEC mssqlsim.fault @kind = N'slowbackup', @rate = N'20'", "--replica", primary)
-	m.declare(t, "shop", "Shop", "", api.DatabaseImportFrom{Source: "old", Path: "shop", Follow: true})
+	m.declare(t, "shop", "Shop", "", v1alpha1.DatabaseImportFrom{Source: "old", Path: "shop", Follow: true})
 	m.await(t, "shop", "restoring the full backup")
 	file := m.ship(t, windows.Log)
 	m.await(t, "shop", "Following", "on "+m.killPrimary(t), file)
@@ -203,7 +203,7 @@ func (m *migration) underAWriter(t *testing.T) {
 	file = m.ship(t, windows.Log)
 	m.await(t, "shop", "Following", "on "+m.killPrimary(t), file)
 
-	m.kubectl(t, "-n", namespace, "annotate", "sqldb", "shop", api.AnnotationRequest+"="+api.Request{ID: "go", Kind: api.RequestCutover}.String()).must(t, 0)
+	m.kubectl(t, "-n", namespace, "annotate", "sqldb", "shop", v1alpha1.AnnotationRequest+"="+v1alpha1.Request{ID: "go", Kind: v1alpha1.RequestCutover}.String()).must(t, 0)
 	statement := m.await(t, "shop", "WaitingForLastBackup").Import().Cutover.Statement
 	file = m.ship(t, windows.Log)
 	primary = m.killPrimary(t)
@@ -216,22 +216,22 @@ func (m *migration) underAWriter(t *testing.T) {
 	_, tail, _ := strings.Cut(statement, "DISK = N'")
 	tail, _, _ = strings.Cut(tail, "'")
 	m.put(t, "shop/"+tail, m.old.Read(tail))
-	eventually(t, "open", 100*time.Millisecond, 2*time.Minute, func() bool { return m.await(t, "shop").Status.Restore.Phase == api.RestoreDone })
+	eventually(t, "open", 100*time.Millisecond, 2*time.Minute, func() bool { return m.await(t, "shop").Status.Restore.Phase == v1alpha1.RestoreDone })
 	opened := time.Now()
 	db := m.await(t, "shop", "AsExpected")
 	writing.Wait()
 	closed := time.Unix(0, lastCommit.Load())
 	t.Logf("the writer's pause: %.1f s until the database was open, %.1f s until every replica had it", opened.Sub(closed).Seconds(), time.Since(closed).Seconds())
-	if !db.Import().Cutover.Complete || db.Status.LastRequest.Result != api.RequestDone {
+	if !db.Import().Cutover.Complete || db.Status.LastRequest.Result != v1alpha1.RequestDone {
 		t.Errorf("cutover %+v, request %+v", db.Import().Cutover, db.Status.LastRequest)
 	}
 
 	// The last primary dies while another import is open and has not joined. That one must not be repeated.
-	m.declare(t, "unjoined", "Unjoined", api.JoinManual, api.DatabaseImportFrom{Source: "old", Path: "shop"})
+	m.declare(t, "unjoined", "Unjoined", v1alpha1.JoinManual, v1alpha1.DatabaseImportFrom{Source: "old", Path: "shop"})
 	m.await(t, "unjoined", "AsExpected")
 	m.waitGroup(t, arrival, "healthy", 2*time.Minute, healthy)
 	m.killPrimary(t)
-	if c := m.await(t, "unjoined", primary, "kubectl mssql").Status.Conditions; meta.IsStatusConditionTrue(c, api.ConditionReady) {
+	if c := m.await(t, "unjoined", primary, "kubectl mssql").Status.Conditions; meta.IsStatusConditionTrue(c, v1alpha1.ConditionReady) {
 		t.Errorf("conditions %v", c)
 	}
 	if got := m.query(t, arrival, "master", "SELECT COUNT(*) AS n FROM sys.databases WHERE name = N'Unjoined'"); !slices.Equal(got, []string{"0"}) {

@@ -14,8 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/windows"
 )
 
@@ -28,7 +28,7 @@ type firstDay struct {
 func startFirstDay(t *testing.T, name string) firstDay {
 	e := suite(t, "import")
 	e.ensureGroup(t, topology{name, []string{"--replicas", "3", "--profile", "Fast"}, 2})
-	e.deleteAtEnd(t, &api.SQLServerAvailabilityGroup{}, name)
+	e.deleteAtEnd(t, &v1alpha1.SQLServerAvailabilityGroup{}, name)
 	return firstDay{e, name}
 }
 
@@ -65,10 +65,10 @@ func (f firstDay) says(t *testing.T, object string, parts ...string) {
 	t.Helper()
 	last := ""
 	eventually(t, object+" says "+strings.Join(parts, ", "), 100*time.Millisecond, 2*time.Minute, func() bool {
-		var db api.SQLServerDatabase
+		var db v1alpha1.SQLServerDatabase
 		_ = f.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: object}, &db)
 		now := ""
-		if c := meta.FindStatusCondition(db.Status.Conditions, api.ConditionReady); c != nil {
+		if c := meta.FindStatusCondition(db.Status.Conditions, v1alpha1.ConditionReady); c != nil {
 			now = fmt.Sprint(c.Reason, ": ", c.Message, " | ", db.Status.Step, db.Status.Differences)
 		}
 		if now != last {
@@ -100,8 +100,8 @@ func scriptFile(t *testing.T, name, text string) string {
 // Init scripts that fail, are interrupted by kills, end at last, and are applied again.
 func TestImportScripts(t *testing.T) {
 	f := startFirstDay(t, "firsts")
-	f.deleteAtEnd(t, &api.SQLServerDatabase{}, "shop")
-	f.deleteAtEnd(t, &api.SQLServerLogin{}, "shopper")
+	f.deleteAtEnd(t, &v1alpha1.SQLServerDatabase{}, "shop")
+	f.deleteAtEnd(t, &v1alpha1.SQLServerLogin{}, "shopper")
 	const hang = "GO\nWAITFOR DELAY '00:10:00'\n"
 	texts := []string{"USE [shop]\r\nGO\r\nCREATE TABLE dbo.item (n int)\r\n", "INSERT dbo.item VALUES (1)\nGO 5\n"}
 	files := func(hanging int) []string {
@@ -156,7 +156,7 @@ func TestImportLogins(t *testing.T) {
 	old := windows.Start(t, windows.Options{})
 	const password = "Web;Passw0rd"
 	old.Exec("CREATE LOGIN web WITH PASSWORD = N'"+password+"'", "CREATE LOGIN reports WITH PASSWORD = N'Other;Passw0rd'", "ALTER SERVER ROLE sysadmin ADD MEMBER reports")
-	args := []string{"login", "import", f.name, "--from", fmt.Sprintf("127.0.0.1,%d", old.Node.Port), "--password-file", scriptFile(t, "password", server.SAPassword+"\r\n"), "--yes", "web", "reports"}
+	args := []string{"login", "import", f.name, "--from", fmt.Sprintf("127.0.0.1,%d", old.Node.Port), "--password-file", scriptFile(t, "password", simserver.SAPassword+"\r\n"), "--yes", "web", "reports"}
 	if r := f.verb(t, args...); r.code == 0 || !strings.Contains(r.stderr, "--source-ca-file") {
 		t.Errorf("a certificate that is not trusted: %+v", r)
 	}
@@ -169,7 +169,7 @@ func TestImportLogins(t *testing.T) {
 	}
 	was := f.group(t, f.name).Status.PrimaryReplica
 	f.verb(t, "failover", f.name, "--yes").must(t, 0)
-	f.waitGroup(t, f.name, "moved", time.Minute, func(g *api.SQLServerAvailabilityGroup) bool { return g.Status.PrimaryReplica != was && healthy(g) })
+	f.waitGroup(t, f.name, "moved", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return g.Status.PrimaryReplica != was && healthy(g) })
 	r := f.run(t, time.Minute, "env", "MSSQL_PASSWORD="+password, filepath.Join(f.bin, "kubectl-mssql"), "sql", f.name, "-n", namespace, "--login", "web", "-Q", "SELECT SUSER_SNAME() AS who")
 	if r.code != 0 || !strings.Contains(r.stdout, "web") {
 		t.Errorf("the old password on the new primary: %+v", r)

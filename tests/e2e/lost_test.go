@@ -12,7 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster"
@@ -33,7 +33,7 @@ func TestDayTwoLostVolume(t *testing.T) {
 		e.kubectl(t, "delete", "-n", namespace, "--wait=false", "pvc/"+old.Name, "pv/"+old.Spec.VolumeName).must(t, 0)
 		s.waitAuthority(t, victim+" out of the commit rule", time.Minute, func(a ag.Authority) bool { return !a.Rule.Has(victim) })
 		s.killController(t)
-		e.waitGroup(t, s.group, victim+" seeding, and "+other+" ready to take over", 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+		e.waitGroup(t, s.group, victim+" seeding, and "+other+" ready to take over", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return shownReplica(g, victim).State == "seeding" && shownReplica(g, other).FailoverReady
 		})
 		if e.claimOfReplica(t, victim).UID == old.UID {
@@ -41,7 +41,7 @@ func TestDayTwoLostVolume(t *testing.T) {
 		}
 		t.Logf("longest gap before the primary dies: %.1f s", s.client.check(t).LongestGap)
 		s.signal(t, s.primary, "KILL")
-		e.waitGroup(t, s.group, "failed over to "+other, time.Minute, func(g *api.SQLServerAvailabilityGroup) bool { return g.Status.PrimaryReplica == other })
+		e.waitGroup(t, s.group, "failed over to "+other, time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return g.Status.PrimaryReplica == other })
 		s.waitInRule(t, victim)
 		if gap := s.client.check(t).LongestGap; gap > 45 {
 			t.Errorf("writes stopped for %.1f s", gap)
@@ -59,12 +59,12 @@ func TestDayTwoLostVolume(t *testing.T) {
 		e.pinVolume(t, e.claimOfReplica(t, victim).Spec.VolumeName, node)
 		s.breakNode(t, node, cluster.Faults.Kill, cluster.Faults.Start)
 		e.kubectl(t, "delete", "node", node).must(t, 0)
-		g := e.waitGroup(t, s.group, "blocked by the lost volume, and ready to fail over", 2*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-			return shownCondition(g.Status.Conditions, api.ConditionRecoveryBlocked).Reason == api.ReasonVolumeLost &&
-				meta.IsStatusConditionTrue(g.Status.Conditions, api.ConditionFailoverReady) && !shownReplica(g, victim).Connected
+		g := e.waitGroup(t, s.group, "blocked by the lost volume, and ready to fail over", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return shownCondition(g.Status.Conditions, v1alpha1.ConditionRecoveryBlocked).Reason == v1alpha1.ReasonVolumeLost &&
+				meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionFailoverReady) && !shownReplica(g, victim).Connected
 		})
 		e.plugin(t, time.Minute, "status", s.group, "-n", namespace)
-		if m := shownCondition(g.Status.Conditions, api.ConditionRecoveryBlocked).Message; !strings.Contains(m, node+", which is gone") || !strings.Contains(m, "reinit lost "+victim) {
+		if m := shownCondition(g.Status.Conditions, v1alpha1.ConditionRecoveryBlocked).Message; !strings.Contains(m, node+", which is gone") || !strings.Contains(m, "reinit lost "+victim) {
 			t.Errorf("RecoveryBlocked says: %s", m)
 		}
 		e.plugin(t, 4*time.Minute, "reinit", s.group, victim, "-n", namespace, "--yes", "--confirm", victim, "--wait=false").must(t, 0)
@@ -78,8 +78,8 @@ func TestDayTwoLostVolume(t *testing.T) {
 		s := e.scene(t, top, false, false)
 		victim := s.secondaries[0]
 		e.query(t, s.group, "master", "EXEC mssqlsim.fault @kind = N'suspect', @database = N'orders'", "--replica", victim)
-		e.waitGroup(t, s.group, "blocked by the damage", time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-			return shownCondition(g.Status.Conditions, api.ConditionRecoveryBlocked).Reason == api.ReasonVolumeDamaged
+		e.waitGroup(t, s.group, "blocked by the damage", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return shownCondition(g.Status.Conditions, v1alpha1.ConditionRecoveryBlocked).Reason == v1alpha1.ReasonVolumeDamaged
 		})
 		e.plugin(t, time.Minute, "status", s.group, "-n", namespace)
 		e.plugin(t, 4*time.Minute, "reinit", s.group, victim, "-n", namespace, "--yes", "--confirm", victim).must(t, 0)
@@ -96,9 +96,9 @@ func TestDayTwoLostVolume(t *testing.T) {
 		claim := e.claimOfReplica(t, "alone-0")
 		e.kubectl(t, "delete", "-n", namespace, "pvc/"+claim.Name, "pod/alone-0").must(t, 0)
 		eventually(t, "failed for its lost volume", time.Second, time.Minute, func() bool {
-			i := &api.SQLServerInstance{}
+			i := &v1alpha1.SQLServerInstance{}
 			err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: "alone"}, i)
-			return err == nil && i.Status.Phase == api.PhaseFailed && strings.Contains(i.Status.Reason, claim.Name+" no longer exists")
+			return err == nil && i.Status.Phase == v1alpha1.PhaseFailed && strings.Contains(i.Status.Reason, claim.Name+" no longer exists")
 		})
 		e.plugin(t, time.Minute, "status", "alone", "-n", namespace)
 		e.kubectl(t, "delete", "sqli", "alone", "-n", namespace).must(t, 0)
@@ -125,8 +125,8 @@ func TestDayTwoMissingVolumes(t *testing.T) {
 	for _, missing := range e.group(t, top.group).ReplicaNames() {
 		if !t.Run("recreated without the volume of "+missing, func(t *testing.T) {
 			e.recreateWithout(t, top.group, missing)
-			g := e.waitGroup(t, top.group, "blocked", 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-				return g.Status.Phase == api.PhaseBlocked && strings.Contains(g.Status.Reason, missing+" is missing and may hold newer commits")
+			g := e.waitGroup(t, top.group, "blocked", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+				return g.Status.Phase == v1alpha1.PhaseBlocked && strings.Contains(g.Status.Reason, missing+" is missing and may hold newer commits")
 			})
 			e.plugin(t, time.Minute, "status", top.group, "-n", namespace)
 			targets := advice.ForceTargets(g.Status.Reason)
@@ -146,10 +146,10 @@ func TestDayTwoMissingVolumes(t *testing.T) {
 
 	t.Run("no volume is left", func(t *testing.T) {
 		e.waitGroup(t, top.group, "backed up", 3*time.Minute, backedUp)
-		of := api.LabelInstance + "=" + top.group
+		of := v1alpha1.LabelInstance + "=" + top.group
 		e.kubectl(t, "delete", "pvc,pod", "-n", namespace, "-l", of, "--wait=false").must(t, 0)
-		g := e.waitGroup(t, top.group, "blocked without a copy", 4*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-			return g.Status.Phase == api.PhaseBlocked && strings.HasPrefix(g.Status.Reason, "no copy of again is left") && g.Status.ReadyReplicas == "0/3"
+		g := e.waitGroup(t, top.group, "blocked without a copy", 4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return g.Status.Phase == v1alpha1.PhaseBlocked && strings.HasPrefix(g.Status.Reason, "no copy of again is left") && g.Status.ReadyReplicas == "0/3"
 		})
 		e.plugin(t, time.Minute, "status", top.group, "-n", namespace)
 		_, command, _ := strings.Cut(g.Status.Reason, "Restore a backup: kubectl mssql ")
@@ -170,10 +170,10 @@ func (e *env) recreateWithout(t *testing.T, group, replica string) {
 	e.kubectl(t, "delete", "sqlag", group, "-n", namespace).must(t, 0)
 	eventually(t, "rid of the old pods", time.Second, 3*time.Minute, func() bool {
 		var pods corev1.PodList
-		return e.client.List(t.Context(), &pods, client.InNamespace(namespace), client.MatchingLabels{api.LabelInstance: group}) == nil && len(pods.Items) == 0
+		return e.client.List(t.Context(), &pods, client.InNamespace(namespace), client.MatchingLabels{v1alpha1.LabelInstance: group}) == nil && len(pods.Items) == 0
 	})
 	e.kubectl(t, "delete", "pvc", "data-"+replica, "-n", namespace).must(t, 0)
-	if err := e.client.Create(t.Context(), &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: group}, Spec: g.Spec}); err != nil {
+	if err := e.client.Create(t.Context(), &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: group}, Spec: g.Spec}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -181,7 +181,7 @@ func (e *env) recreateWithout(t *testing.T, group, replica string) {
 // waitInRule waits until the group is healthy with the replica in its commit rule.
 func (s *scene) waitInRule(t *testing.T, replica string) {
 	t.Helper()
-	s.e.waitGroup(t, s.group, "healthy with "+replica+" in the commit rule", 4*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	s.e.waitGroup(t, s.group, "healthy with "+replica+" in the commit rule", 4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return healthy(g) && g.Status.CommitRule != nil && slices.Contains(g.Status.CommitRule.Set, replica)
 	})
 }
@@ -195,11 +195,11 @@ func (e *env) claimOfReplica(t *testing.T, replica string) *corev1.PersistentVol
 	return claim
 }
 
-func shownReplica(g *api.SQLServerAvailabilityGroup, name string) api.ReplicaStatus {
-	if i := slices.IndexFunc(g.Status.ReplicaStatuses, func(r api.ReplicaStatus) bool { return r.Name == name }); i >= 0 {
+func shownReplica(g *v1alpha1.SQLServerAvailabilityGroup, name string) v1alpha1.ReplicaStatus {
+	if i := slices.IndexFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool { return r.Name == name }); i >= 0 {
 		return g.Status.ReplicaStatuses[i]
 	}
-	return api.ReplicaStatus{}
+	return v1alpha1.ReplicaStatus{}
 }
 
 func shownCondition(list []metav1.Condition, kind string) metav1.Condition {

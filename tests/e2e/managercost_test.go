@@ -21,7 +21,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 const scrapeEvery = 30 * time.Second
@@ -144,7 +144,7 @@ func (e *env) costsAtRest(t *testing.T, group string, d time.Duration) (c costs)
 func (e *env) groupAtRest(t *testing.T, group string) []corev1.Pod {
 	t.Helper()
 	e.ensureGroup(t, topology{group, []string{"--replicas", "3", "--backup-store", storeURL, "--backup-endpoint", storeEndpoint, "--backup-secret", storeSecret}, 2})
-	database := &api.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: group}}
+	database := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: group}}
 	database.Spec.ServerRef.Name = group
 	if err := client.IgnoreAlreadyExists(e.client.Create(t.Context(), database)); err != nil {
 		t.Fatal(err)
@@ -171,7 +171,7 @@ func (e *env) scrapeFor(t *testing.T, pods []corev1.Pod, d time.Duration, each f
 	}
 	_ = wait.PollUntilContextTimeout(t.Context(), scrapeEvery, d, true, func(ctx context.Context) (bool, error) {
 		for _, pod := range pods {
-			_, err := c.CoreV1().Pods(namespace).ProxyGet("http", pod.Name, strconv.Itoa(api.PortProbes), "/metrics", nil).DoRaw(ctx)
+			_, err := c.CoreV1().Pods(namespace).ProxyGet("http", pod.Name, strconv.Itoa(v1alpha1.PortProbes), "/metrics", nil).DoRaw(ctx)
 			if deadline, _ := ctx.Deadline(); err != nil && time.Until(deadline) > time.Second {
 				t.Errorf("cannot read the metrics of %s: %v", pod.Name, err)
 			}

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // An init script encrypts a column under a declared master key. It is read after a failover, and on a replica with a new volume.
@@ -23,14 +23,14 @@ func TestDayTwoMasterKey(t *testing.T) {
 
 	const password = "Key;Passw0rd-1"
 	secret := &corev1.Secret{StringData: map[string]string{
-		api.MasterKeyPasswordKey: password,
+		v1alpha1.MasterKeyPasswordKey: password,
 		"cards.sql": "CREATE CERTIFICATE cards WITH SUBJECT = 'Cards'\nGO\nCREATE TABLE dbo.cards (number varbinary(1000))\nGO\n" +
 			"INSERT dbo.cards VALUES (ENCRYPTBYCERT(CERT_ID('cards'), '4111'))",
 	}}
-	secret.Labels = map[string]string{api.LabelUsable: "true"}
-	db := &api.SQLServerDatabase{Spec: api.SQLServerDatabaseSpec{
-		ServerRef: api.ServerReference{Name: s.group}, MasterKeyPasswordSecretRef: &api.MasterKeySecretRef{Name: "cards"},
-		InitScripts: []api.InitScript{{SecretKeyRef: &api.ScriptKey{Name: "cards", Key: "cards.sql"}}},
+	secret.Labels = map[string]string{v1alpha1.LabelUsable: "true"}
+	db := &v1alpha1.SQLServerDatabase{Spec: v1alpha1.SQLServerDatabaseSpec{
+		ServerRef: v1alpha1.ServerReference{Name: s.group}, MasterKeyPasswordSecretRef: &v1alpha1.MasterKeySecretRef{Name: "cards"},
+		InitScripts: []v1alpha1.InitScript{{SecretKeyRef: &v1alpha1.ScriptKey{Name: "cards", Key: "cards.sql"}}},
 	}}
 	for _, o := range []client.Object{secret, db} {
 		e.deleteAtEnd(t, o, "cards")
@@ -42,11 +42,11 @@ func TestDayTwoMasterKey(t *testing.T) {
 		t.Helper()
 		eventually(t, "the password on "+replica, time.Second, 3*time.Minute, func() bool {
 			return e.client.Get(t.Context(), client.ObjectKeyFromObject(db), db) == nil &&
-				meta.IsStatusConditionTrue(db.Status.Conditions, api.ConditionReady) && meta.IsStatusConditionTrue(db.Status.Conditions, api.ConditionMasterKeyReady) &&
+				meta.IsStatusConditionTrue(db.Status.Conditions, v1alpha1.ConditionReady) && meta.IsStatusConditionTrue(db.Status.Conditions, v1alpha1.ConditionMasterKeyReady) &&
 				slices.Equal(e.query(t, s.group, "master", "SELECT COUNT(*) AS n FROM sys.master_key_passwords", "--replica", replica), []string{"1"})
 		})
-		e.waitGroup(t, s.group, "healthy with the password on every replica", 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-			return meta.IsStatusConditionTrue(g.Status.Conditions, api.ConditionEncryptionKeysInSync) && meta.IsStatusConditionTrue(g.Status.Conditions, api.ConditionHealthy)
+		e.waitGroup(t, s.group, "healthy with the password on every replica", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionEncryptionKeysInSync) && meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionHealthy)
 		})
 		e.plugin(t, 2*time.Minute, "failover", s.group, "--to", replica, "-n", namespace, "--yes").must(t, 0)
 		got := e.query(t, s.group, "cards", "SELECT CONVERT(varchar(20), DECRYPTBYCERT(CERT_ID('cards'), number)) AS number FROM dbo.cards")

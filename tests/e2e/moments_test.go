@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -56,12 +56,12 @@ func (s *scene) waitPublished(t *testing.T) string {
 // waitMovedOrBlocked waits for a failover, or for the word that there will be none.
 func (s *scene) waitMovedOrBlocked(t *testing.T) {
 	t.Helper()
-	s.e.waitGroup(t, s.group, "failed over or blocked", 2*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	s.e.waitGroup(t, s.group, "failed over or blocked", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		if s.moved(g) {
 			return true
 		}
 		for _, c := range g.Status.Conditions {
-			if c.Type == api.ConditionFailoverBlocked && c.Status == "True" {
+			if c.Type == v1alpha1.ConditionFailoverBlocked && c.Status == "True" {
 				s.timeline.note("blocked: %s", c.Message)
 				return true
 			}
@@ -93,7 +93,7 @@ func (s *scene) catch(t *testing.T, moment moment, then func(context.Context) er
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	t.Cleanup(cancel)
-	w, err := s.e.quick.Watch(ctx, &coordinationv1.LeaseList{}, client.InNamespace(namespace), client.MatchingFields{"metadata.name": api.LeaseName(s.group)})
+	w, err := s.e.quick.Watch(ctx, &coordinationv1.LeaseList{}, client.InNamespace(namespace), client.MatchingFields{"metadata.name": v1alpha1.LeaseName(s.group)})
 	if err != nil {
 		t.Fatalf("watch the record: %v", err)
 	}

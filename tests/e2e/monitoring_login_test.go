@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // TestOptionsMonitoringLogin follows the login through a rebuilt replica, a switchover, a new password and its removal.
@@ -33,19 +33,19 @@ func TestOptionsMonitoringLogin(t *testing.T) {
 	}
 	before := e.containerID(t, replicas[0])
 	patch("sqlag", top.group, `{"spec":{"monitoringLogin":{"passwordSecretRef":{"name":"watched-tools","key":"password"}}}}`)
-	e.kubectl(t, "wait", "sqlag/"+top.group, "-n", namespace, "--for=condition="+api.ConditionMonitoringLoginReady, "--timeout=50s").must(t, 0)
+	e.kubectl(t, "wait", "sqlag/"+top.group, "-n", namespace, "--for=condition="+v1alpha1.ConditionMonitoringLoginReady, "--timeout=50s").must(t, 0)
 	everywhere("the login works", "First;Passw0rd", true)
 
 	e.plugin(t, 5*time.Minute, "reinit", top.group, replicas[1], "-n", namespace, "--yes", "--confirm", top.group).must(t, 0)
-	e.waitGroup(t, top.group, "ready for a switchover", 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool { return healthy(g) && g.Status.SafeTargets == "1" })
+	e.waitGroup(t, top.group, "ready for a switchover", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return healthy(g) && g.Status.SafeTargets == "1" })
 	e.plugin(t, 3*time.Minute, "failover", top.group, "-n", namespace, "--to", replicas[1], "--yes").must(t, 0)
 	everywhere("it works on the rebuilt primary", "First;Passw0rd", true)
 
 	patch("secret", "watched-tools", `{"stringData":{"password":"Second;Passw0rd"}}`)
 	everywhere("the new password works", "Second;Passw0rd", true)
 	patch("sqlag", top.group, `{"spec":{"monitoringLogin":null}}`)
-	e.waitGroup(t, top.group, "without the login", 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-		return meta.FindStatusCondition(g.Status.Conditions, api.ConditionMonitoringLoginReady) == nil
+	e.waitGroup(t, top.group, "without the login", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		return meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionMonitoringLoginReady) == nil
 	})
 	if everywhere("the login is gone", "Second;Passw0rd", false); e.containerID(t, replicas[0]) != before {
 		t.Error("a server has restarted")

@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 )
 
@@ -43,7 +43,7 @@ func (e *env) createMoving(t *testing.T, name, class, node string) *moving {
   tolerations: [{key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30}],
   affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [
     {weight: 100, preference: {matchFields: [{key: metadata.name, operator: In, values: [%s]}]}}]}}}`, moveAfter.Seconds(), node)
-	var i api.SQLServerInstance
+	var i v1alpha1.SQLServerInstance
 	for _, text := range []string{manifest, placement} {
 		if err := yaml.UnmarshalStrict([]byte(text), &i); err != nil {
 			t.Fatal(err)
@@ -58,19 +58,19 @@ func (e *env) createMoving(t *testing.T, name, class, node string) *moving {
 // write creates the databases and their writers, and waits for the first backups.
 func (m *moving) write(t *testing.T, databases ...string) {
 	t.Helper()
-	var i api.SQLServerInstance
+	var i v1alpha1.SQLServerInstance
 	m.when(t, "running", func(ctx context.Context) bool {
-		return m.get(ctx, m.name, &i) == nil && i.Status.Phase == api.PhaseRunning && m.get(ctx, i.ReplicaName(), &m.first) == nil
+		return m.get(ctx, m.name, &i) == nil && i.Status.Phase == v1alpha1.PhaseRunning && m.get(ctx, i.ReplicaName(), &m.first) == nil
 	})
 	if m.first.Spec.NodeName != m.node {
 		t.Fatalf("%s runs on %s instead of %s", m.name, m.first.Spec.NodeName, m.node)
 	}
-	t.Log(meta.FindStatusCondition(i.Status.Conditions, api.ConditionMoveReady))
+	t.Log(meta.FindStatusCondition(i.Status.Conditions, v1alpha1.ConditionMoveReady))
 	m.managerPID = processesOf(t, m.e.containerID(t, m.first.Name))[0]
 	secret, key := i.Spec.SAPasswordSecret(m.name)
 	start := func(name, node, host, database string) *writer {
 		return m.e.runWriter(t, m.name, m.name+"-"+name, node, "/secret", &corev1.SecretVolumeSource{SecretName: secret, Items: []corev1.KeyToPath{{Key: key, Path: "password"}}},
-			"-server", fmt.Sprintf("%s:%d", host, api.PortTDS), "-database", database, "-interval", "150ms")
+			"-server", fmt.Sprintf("%s:%d", host, v1alpha1.PortTDS), "-database", database, "-interval", "150ms")
 	}
 	for _, database := range databases {
 		m.e.query(t, m.name, "master", "CREATE DATABASE "+database)

@@ -13,7 +13,7 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/policy/workload"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster/csi"
@@ -87,7 +87,7 @@ func TestNodeLoss(t *testing.T) {
 
 	t.Run("an untrue annotation gives two writers", func(t *testing.T) { untrue.local.waitCount(t, 5, time.Minute) })
 	t.Run("without the annotation nothing moves", func(t *testing.T) {
-		unvouched.says(t, api.AnnotationDetachFences)
+		unvouched.says(t, v1alpha1.AnnotationDetachFences)
 		if unvouched.podGone(ctx) || unvouched.detached(ctx) {
 			t.Error("the pod or its attachment is gone")
 		}
@@ -106,7 +106,7 @@ func TestNodeLoss(t *testing.T) {
 	for _, m := range safe {
 		t.Run(m.name, func(t *testing.T) {
 			m.when(t, "avoiding its old node", func(context.Context) bool {
-				return strings.Contains(m.claim(ctx).Annotations[api.AnnotationMounts], `"`+m.node+`"`) // all nodes share one boot ID
+				return strings.Contains(m.claim(ctx).Annotations[v1alpha1.AnnotationMounts], `"`+m.node+`"`) // all nodes share one boot ID
 			})
 			m.checkRows(t)
 		})
@@ -141,7 +141,7 @@ func (e *env) loseMostNodes(t *testing.T, c *cluster.Local, own string, others .
 
 func (e *env) detachingClass(ctx context.Context, name, detach string, vouched bool) error {
 	return e.client.Create(ctx, &storagev1.StorageClass{
-		ObjectMeta:  metav1.ObjectMeta{Name: name, Annotations: map[string]string{api.AnnotationDetachFences: fmt.Sprint(vouched)}},
+		ObjectMeta:  metav1.ObjectMeta{Name: name, Annotations: map[string]string{v1alpha1.AnnotationDetachFences: fmt.Sprint(vouched)}},
 		Provisioner: csi.DriverName, Parameters: map[string]string{csi.ParameterDetach: detach},
 	})
 }

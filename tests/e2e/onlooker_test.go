@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -113,7 +113,7 @@ func (s *scene) watch(t *testing.T) *onlooker {
 func (o *onlooker) listen(ctx context.Context) {
 	last := ""
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
-		g := &api.SQLServerAvailabilityGroup{}
+		g := &v1alpha1.SQLServerAvailabilityGroup{}
 		if err := o.s.e.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: o.s.group}, g); err != nil || g.Status.Waiting == nil {
 			return
 		}
@@ -157,7 +157,7 @@ func (o *onlooker) take(ctx context.Context) {
 		return // ended in the middle: whatever was answered is no answer
 	}
 	wrong := l.judge()
-	if l.document.Phase == string(api.PhaseHealthy) && !silent.IsZero() && l.began.Sub(silent) > unnoticed {
+	if l.document.Phase == string(v1alpha1.PhaseHealthy) && !silent.IsZero() && l.began.Sub(silent) > unnoticed {
 		// The answer rests on what was there a moment ago: it is wrong when that still holds.
 		if again := o.silentSince(ctx); again.Equal(silent) && !o.ledElsewhere(ctx, l.document.Primary) {
 			wrong = append(wrong, fmt.Sprintf("the status says Healthy, and no write was acknowledged for %s", l.ended.Sub(silent).Round(time.Second)))
@@ -176,7 +176,7 @@ func (o *onlooker) falseAllClear(ctx context.Context, l look, lastAck time.Time)
 	if d.Writable || strings.Contains(l.screen.out, "writes OK") {
 		said = append(said, "the status says writes OK")
 	}
-	if slices.ContainsFunc(d.Conditions, func(c status.Condition) bool { return c.Type == api.ConditionAvailable && c.Status == "True" }) {
+	if slices.ContainsFunc(d.Conditions, func(c status.Condition) bool { return c.Type == v1alpha1.ConditionAvailable && c.Status == "True" }) {
 		said = append(said, "Available is True")
 	}
 	attended := d.Operator != nil && d.Operator.Ready > 0 && (d.Operator.Silent == nil || *d.Operator.Silent <= heartbeat.Seconds())
@@ -251,7 +251,7 @@ func (l look) summary() string {
 	text := d.Phase
 	if d.Operation != nil {
 		text += fmt.Sprintf(", %s (%s)", d.Operation.Now, d.Operation.Phase)
-	} else if d.Phase != string(api.PhaseHealthy) {
+	} else if d.Phase != string(v1alpha1.PhaseHealthy) {
 		text += ", " + d.Reason
 	}
 	if w := d.Waiting; w != nil {
@@ -317,7 +317,7 @@ var codes = regexp.MustCompile(`MSSQL[0-9]{4}`)
 
 func (l *look) judgeStatus(complain func(string, ...any)) {
 	d := l.document
-	if d.Phase == "" || d.Phase != string(api.PhaseHealthy) && d.Reason == "" && d.Operation == nil {
+	if d.Phase == "" || d.Phase != string(v1alpha1.PhaseHealthy) && d.Reason == "" && d.Operation == nil {
 		complain("phase %q without a reason", d.Phase)
 	}
 	if d.Operation != nil && (d.Operation.Now == "" || d.Operation.Target == "") {
@@ -373,7 +373,7 @@ func (o *onlooker) lastLook(t *testing.T) {
 	err := wait.PollUntilContextTimeout(t.Context(), 250*time.Millisecond, 90*time.Second, true, func(context.Context) (bool, error) {
 		o.mu.Lock()
 		defer o.mu.Unlock()
-		return o.end.document.Phase == string(api.PhaseHealthy) && o.end.plan.To != "", nil
+		return o.end.document.Phase == string(v1alpha1.PhaseHealthy) && o.end.plan.To != "", nil
 	})
 	if err != nil {
 		t.Errorf("the last look does not say Healthy with a candidate: %s", o.end.summary())

@@ -12,7 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // operatorGoal is the operator's share of an outage, in seconds.
@@ -39,7 +39,7 @@ func (e *env) measureParts(t *testing.T, o outage) (gap float64, p outageParts) 
 	lose, stop := o.lose, func() {}
 	o.lose = func(t *testing.T, in *scene) {
 		s = in
-		pods, err := e.quick.Watch(t.Context(), &corev1.PodList{}, client.InNamespace(namespace), client.MatchingLabels{api.LabelInstance: s.group},
+		pods, err := e.quick.Watch(t.Context(), &corev1.PodList{}, client.InNamespace(namespace), client.MatchingLabels{v1alpha1.LabelInstance: s.group},
 			&client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: "0"}}) // otherwise it needs a cache that has caught up with etcd
 		if err != nil {
 			t.Fatal(err)
@@ -49,7 +49,7 @@ func (e *env) measureParts(t *testing.T, o outage) (gap float64, p outageParts) 
 			for event := range pods.ResultChan() {
 				switch pod, ok := event.Object.(*corev1.Pod); {
 				case !ok || primary != "":
-				case pod.Name != s.primary && pod.Labels[api.LabelRole] == api.RolePrimary:
+				case pod.Name != s.primary && pod.Labels[v1alpha1.LabelRole] == v1alpha1.RolePrimary:
 					labeled, primary = time.Now(), pod.Name
 				case pod.Name == s.primary && began.IsZero() && (restarts(pod) > s.restarts[pod.Name] || pod.Status.ContainerStatuses[0].State.Running == nil):
 					began = time.Now()

@@ -13,7 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster"
 )
 
@@ -133,7 +133,7 @@ func (e *env) measure(t *testing.T, o outage) float64 {
 	s := e.scene(t, o.topology, false, false)
 	o.lose(t, s)
 	if strings.HasPrefix(o.name, "secondary") {
-		e.waitGroup(t, s.group, "a secondary away", time.Minute, func(g *api.SQLServerAvailabilityGroup) bool { return !healthy(g) })
+		e.waitGroup(t, s.group, "a secondary away", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return !healthy(g) })
 		e.waitGroup(t, s.group, "healthy again", 3*time.Minute, healthy)
 		return s.client.check(t).LongestGap
 	}
@@ -141,7 +141,7 @@ func (e *env) measure(t *testing.T, o outage) float64 {
 		e.waitGroup(t, s.group, "healthy again", 3*time.Minute, healthy)
 		return s.client.check(t).Waited
 	}
-	e.waitGroup(t, s.group, "a new grant and a writable primary", 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	e.waitGroup(t, s.group, "a new grant and a writable primary", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		a := s.authority(t)
 		return a.Epoch > s.epoch && a.Operation == nil && g.Status.PrimaryReplica != "" && g.Status.PrimaryReplica == a.Holder.Replica
 	})
@@ -169,7 +169,7 @@ func (e *env) placePrimary(t *testing.T, top topology, beside bool) {
 			continue
 		}
 		e.plugin(t, 2*time.Minute, "failover", top.group, "-n", namespace, "--to", r.Name, "--yes").must(t, 0)
-		e.waitGroup(t, top.group, "healthy with "+r.Name+" as primary", 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+		e.waitGroup(t, top.group, "healthy with "+r.Name+" as primary", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return healthy(g) && g.Status.PrimaryReplica == r.Name
 		})
 		return

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/windows"
@@ -51,11 +51,11 @@ func (e *env) pairScene(t *testing.T, group string, replicas int) *pairScene {
 }
 
 // settledWith holds if no change is left, and each secondary can take over.
-func settledWith(replicas int) func(*api.SQLServerAvailabilityGroup) bool {
-	return func(g *api.SQLServerAvailabilityGroup) bool {
+func settledWith(replicas int) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
+	return func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		s := g.Status
 		return healthy(g) && len(s.ReplicaStatuses) == replicas && s.SafeTargets == strconv.Itoa(replicas-1) && server.Of(g).Pending() == nil &&
-			s.CommitRule != nil && s.CommitRule.K == 1 && len(s.CommitRule.Set) == replicas && !meta.IsStatusConditionTrue(s.Conditions, api.ConditionRollingChange)
+			s.CommitRule != nil && s.CommitRule.K == 1 && len(s.CommitRule.Set) == replicas && !meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionRollingChange)
 	}
 }
 
@@ -114,7 +114,7 @@ func (p *pairScene) annotates(changes ...string) *pairScene {
 	return p
 }
 
-func (p *pairScene) until(what string, ok func(*api.SQLServerAvailabilityGroup) bool) *pairScene {
+func (p *pairScene) until(what string, ok func(*v1alpha1.SQLServerAvailabilityGroup) bool) *pairScene {
 	p.t.Helper()
 	p.e.waitGroup(p.t, p.group, p.fill(what), pairPatience, ok)
 	return p
@@ -123,8 +123,8 @@ func (p *pairScene) until(what string, ok func(*api.SQLServerAvailabilityGroup) 
 // waits returns when the status gives this reason for a rollout or a removal that waits.
 func (p *pairScene) waits(why string) *pairScene {
 	p.t.Helper()
-	return p.until("waiting with: "+why, func(g *api.SQLServerAvailabilityGroup) bool {
-		return strings.Contains(shownCondition(g.Status.Conditions, api.ConditionRollingChange).Message, p.fill(why))
+	return p.until("waiting with: "+why, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		return strings.Contains(shownCondition(g.Status.Conditions, v1alpha1.ConditionRollingChange).Message, p.fill(why))
 	})
 }
 
@@ -136,7 +136,7 @@ func (p *pairScene) writes() *pairScene {
 
 func (p *pairScene) stopping(replica string) *pairScene {
 	p.t.Helper()
-	return p.until("stopping "+replica, func(*api.SQLServerAvailabilityGroup) bool {
+	return p.until("stopping "+replica, func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 		var pod corev1.Pod
 		err := p.e.client.Get(p.t.Context(), client.ObjectKey{Namespace: namespace, Name: p.fill(replica)}, &pod)
 		return err == nil && (pod.DeletionTimestamp != nil || string(pod.UID) != p.pods[pod.Name])
@@ -145,7 +145,7 @@ func (p *pairScene) stopping(replica string) *pairScene {
 
 func (p *pairScene) replaced(replica string) *pairScene {
 	p.t.Helper()
-	return p.until("with a new pod of "+replica, func(*api.SQLServerAvailabilityGroup) bool {
+	return p.until("with a new pod of "+replica, func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 		uid := p.e.podUID(p.t, p.fill(replica))
 		return uid != "" && uid != p.pods[p.fill(replica)]
 	})
@@ -154,7 +154,7 @@ func (p *pairScene) replaced(replica string) *pairScene {
 // paused checks that a pause has halted the rollout after the secondary, and that the group takes writes.
 func (p *pairScene) paused() *pairScene {
 	p.t.Helper()
-	p.until("paused", func(g *api.SQLServerAvailabilityGroup) bool { return g.Status.Phase == api.PhasePaused }).replaced("{s}").writes()
+	p.until("paused", func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return g.Status.Phase == v1alpha1.PhasePaused }).replaced("{s}").writes()
 	if p.e.podUID(p.t, p.primary) != p.pods[p.primary] {
 		p.t.Error("the rollout has continued during the pause")
 	}
@@ -166,7 +166,7 @@ func (p *pairScene) crash() *pairScene {
 	p.t.Helper()
 	p.longestGap = restartGap
 	p.signal(p.t, p.primary, "KILL")
-	return p.until("failed over", func(*api.SQLServerAvailabilityGroup) bool { return p.granted(p.t) }).writes()
+	return p.until("failed over", func(*v1alpha1.SQLServerAvailabilityGroup) bool { return p.granted(p.t) }).writes()
 }
 
 // script returns a file that creates the table dbo.t, and then runs a batch.
@@ -178,7 +178,7 @@ func (p *pairScene) script(batch string) string {
 func (p *pairScene) startScript(name string) *pairScene {
 	p.t.Helper()
 	p.does("database add {g} "+name+" --wait=false --init", p.script("WHILE NOT EXISTS (SELECT 1 FROM dbo.t) WAITFOR DELAY '00:00:01'"))
-	return p.database(name, api.ReasonInitializing, "running init script 1 of 1")
+	return p.database(name, v1alpha1.ReasonInitializing, "running init script 1 of 1")
 }
 
 func (p *pairScene) database(name string, says ...string) *pairScene {
@@ -190,7 +190,7 @@ func (p *pairScene) database(name string, says ...string) *pairScene {
 // initialized checks that a database becomes ready with one row. It asks again, because a rollout can move the primary meanwhile.
 func (p *pairScene) initialized(name string) *pairScene {
 	p.t.Helper()
-	p.database(name, api.ReasonAsExpected)
+	p.database(name, v1alpha1.ReasonAsExpected)
 	eventually(p.t, "one row in "+name, 2*time.Second, time.Minute, func() bool {
 		r := p.e.plugin(p.t, time.Minute, "sql", p.group, "-n", namespace, "-d", name, "-o", "csv", "-Q", "SELECT n FROM dbo.t")
 		return slices.Equal(strings.Fields(r.stdout), []string{"n", "1"})

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
@@ -15,7 +15,7 @@ import (
 // start, {s} the other one of the first two replicas, and {m} a new limit of memory.
 type pairCase struct {
 	name       string
-	durability api.Durability
+	durability v1alpha1.Durability
 	// from and to are the numbers of replicas before and after.
 	from, to int
 	play     func(p *pairScene)
@@ -33,43 +33,43 @@ const (
 
 // pairCases are in an order in which each finds the group that it needs.
 var pairCases = []pairCase{
-	{"ScaleDownAndFence", api.DurabilityPreferred, 3, 2, func(p *pairScene) {
+	{"ScaleDownAndFence", v1alpha1.DurabilityPreferred, 3, 2, func(p *pairScene) {
 		p.does(scaleDown).tries(fenceOn).writes().does(fenceOff)
 	}},
-	{"ScaleUpAndSwitchover", api.DurabilityPreferred, 2, 3, func(p *pairScene) {
+	{"ScaleUpAndSwitchover", v1alpha1.DurabilityPreferred, 2, 3, func(p *pairScene) {
 		p.does(scaleUp).tries("failover {g} --to {s}")
 	}},
-	{"SpecScaleDownAndLogin", api.DurabilityPreferred, 3, 2, func(p *pairScene) {
+	{"SpecScaleDownAndLogin", v1alpha1.DurabilityPreferred, 3, 2, func(p *pairScene) {
 		p.edits(specScaleDown).does("login add {g} paired --database orders --role db_datareader")
-		p.e.deleteAtEnd(p.t, &api.SQLServerLogin{}, "paired")
+		p.e.deleteAtEnd(p.t, &v1alpha1.SQLServerLogin{}, "paired")
 	}},
-	{"ScaleUpAndDatabase", api.DurabilityPreferred, 2, 3, func(p *pairScene) {
+	{"ScaleUpAndDatabase", v1alpha1.DurabilityPreferred, 2, 3, func(p *pairScene) {
 		p.does(scaleUp).does("database add {g} added")
 	}},
-	{"SpecDatabaseAndScript", api.DurabilityPreferred, 3, 3, func(p *pairScene) {
+	{"SpecDatabaseAndScript", v1alpha1.DurabilityPreferred, 3, 3, func(p *pairScene) {
 		manifest := p.command("database add {g} listed --dry-run=client -o yaml --init", p.script(oneRow)).must(p.t, 0).stdout
 		p.edits(`[{"op":"add","path":"/spec/databases/-","value":{"name":"listed"}}]`)
 		p.e.kubectl(p.t, "-n", namespace, "create", "--validate=false", "-f", scriptFile(p.t, "listed.yaml", manifest)).must(p.t, 0)
 		p.initialized("listed")
 	}},
-	{"ScriptAndSpecRollout", api.DurabilityPreferred, 3, 3, func(p *pairScene) {
+	{"ScriptAndSpecRollout", v1alpha1.DurabilityPreferred, 3, 3, func(p *pairScene) {
 		p.startScript("slow").edits(specMemory).waits("init scripts of database slow").writes()
 		p.e.query(p.t, p.group, "slow", oneRow)
 		p.initialized("slow").replaced("{p}")
 	}},
-	{"ScriptAndCrash", api.DurabilityPreferred, 3, 3, func(p *pairScene) {
-		p.startScript("cut").crash().database("cut", api.ReasonInitFailed, "interrupted")
+	{"ScriptAndCrash", v1alpha1.DurabilityPreferred, 3, 3, func(p *pairScene) {
+		p.startScript("cut").crash().database("cut", v1alpha1.ReasonInitFailed, "interrupted")
 		p.does("database init {g} cut --again --init", p.script(oneRow)).initialized("cut")
 	}},
-	{"ImportAndRestart", api.DurabilityPreferred, 3, 3, func(p *pairScene) {
+	{"ImportAndRestart", v1alpha1.DurabilityPreferred, 3, 3, func(p *pairScene) {
 		p.duringImport("Moved", func() {
 			p.command("restart {g} {p} --confirm {g}").tells(p.t, exit.OK, "files for an import are being sent")
 		})
 	}},
-	{"RestartAndPassword", api.DurabilityPreferred, 3, 3, func(p *pairScene) {
+	{"RestartAndPassword", v1alpha1.DurabilityPreferred, 3, 3, func(p *pairScene) {
 		p.does("restart {g} {s} --wait=false").tries("rotate password {g}").replaced("{s}")
 	}},
-	{"CertificatesAndSwitchover", api.DurabilityPreferred, 3, 3, func(p *pairScene) {
+	{"CertificatesAndSwitchover", v1alpha1.DurabilityPreferred, 3, 3, func(p *pairScene) {
 		const own = "SELECT name FROM sys.certificates WHERE name LIKE 'kubectl_mssql_pairs%'"
 		before := p.e.query(p.t, p.group, "master", own)
 		p.does("rotate certificates {g} --wait=false").tries("failover {g} --to {s}")
@@ -78,43 +78,43 @@ var pairCases = []pairCase{
 			return now.code == 0 && strings.Count(now.stdout, p.group) == len(before)+3
 		})
 	}},
-	{"ResizeAndCrash", api.DurabilityPreferred, 3, 3, func(p *pairScene) {
+	{"ResizeAndCrash", v1alpha1.DurabilityPreferred, 3, 3, func(p *pairScene) {
 		p.does("resize {g} --memory {m} --wait=false").replaced("{g}-2").crash().replaced("{p}")
 	}},
-	{"PauseAndScaleDown", api.DurabilityPreferred, 3, 2, func(p *pairScene) {
+	{"PauseAndScaleDown", v1alpha1.DurabilityPreferred, 3, 2, func(p *pairScene) {
 		p.does("pause {g}").refuses(scaleDown, "paused").edits(specScaleDown).writes().does("resume {g}")
 	}},
 
-	{"RequiredFenceAndFence", api.DurabilityRequired, 3, 3, func(p *pairScene) {
+	{"RequiredFenceAndFence", v1alpha1.DurabilityRequired, 3, 3, func(p *pairScene) {
 		p.does(fenceOn).refuses("fence on {g} {g}-2 --confirm {g}-2", "writes stop").writes().does(fenceOff)
 	}},
-	{"RequiredScaleDownAndFence", api.DurabilityRequired, 3, 2, func(p *pairScene) {
+	{"RequiredScaleDownAndFence", v1alpha1.DurabilityRequired, 3, 2, func(p *pairScene) {
 		p.does(scaleDown).refuses(fenceOn, "writes stop")
 	}},
-	{"RequiredRestartAndPause", api.DurabilityRequired, 2, 2, func(p *pairScene) {
+	{"RequiredRestartAndPause", v1alpha1.DurabilityRequired, 2, 2, func(p *pairScene) {
 		p.does("restart {g} --confirm {g} --wait=false").stopping("{s}").does("pause {g}")
 		p.paused().does("resume {g}").replaced("{p}")
 	}},
-	{"RequiredSpecRolloutAndPause", api.DurabilityRequired, 2, 2, func(p *pairScene) {
+	{"RequiredSpecRolloutAndPause", v1alpha1.DurabilityRequired, 2, 2, func(p *pairScene) {
 		p.does("resize {g} --memory {m} --dry-run") // the plan of the same change
-		p.edits(specMemory).stopping("{s}").annotates(api.AnnotationPaused + "=true")
-		p.paused().annotates(api.AnnotationPaused + "-").replaced("{p}")
+		p.edits(specMemory).stopping("{s}").annotates(v1alpha1.AnnotationPaused + "=true")
+		p.paused().annotates(v1alpha1.AnnotationPaused + "-").replaced("{p}")
 	}},
-	{"RequiredScaleUpAndPassword", api.DurabilityRequired, 2, 3, func(p *pairScene) {
+	{"RequiredScaleUpAndPassword", v1alpha1.DurabilityRequired, 2, 3, func(p *pairScene) {
 		p.does(scaleUp).tries("rotate password {g}")
 	}},
-	{"RequiredFenceAndSpecScaleDown", api.DurabilityRequired, 3, 2, func(p *pairScene) {
+	{"RequiredFenceAndSpecScaleDown", v1alpha1.DurabilityRequired, 3, 2, func(p *pairScene) {
 		p.does(fenceOn).edits(specScaleDown).waits("{s} stays in the group and is fenced").writes().does(fenceOff)
 	}},
-	{"RequiredScaleUpAndOperatorCrash", api.DurabilityRequired, 2, 3, func(p *pairScene) {
+	{"RequiredScaleUpAndOperatorCrash", v1alpha1.DurabilityRequired, 2, 3, func(p *pairScene) {
 		p.does(scaleUp).killController(p.t)
 	}},
-	{"RequiredSpecScaleDownAndFence", api.DurabilityRequired, 3, 2, func(p *pairScene) {
+	{"RequiredSpecScaleDownAndFence", v1alpha1.DurabilityRequired, 3, 2, func(p *pairScene) {
 		// A replica that leaves is asynchronous for about two seconds. To hit them each time, the test takes that step itself.
 		p.does("pause {g}").edits(specScaleDown)
 		p.e.query(p.t, p.group, "master", fmt.Sprintf("ALTER AVAILABILITY GROUP [%s] MODIFY REPLICA ON N'%s-2' WITH (AVAILABILITY_MODE = ASYNCHRONOUS_COMMIT)",
 			p.e.group(p.t, p.group).TSQLName(), p.group))
-		p.annotates(api.AnnotationFenced+`=[{"replica":"{s}"}]`, api.AnnotationPaused+"-")
+		p.annotates(v1alpha1.AnnotationFenced+`=[{"replica":"{s}"}]`, v1alpha1.AnnotationPaused+"-")
 		p.waits("{s} stays in the group and is fenced").does(fenceOn).writes().does(fenceOff) // the verb only waits for the stop
 	}},
 }
@@ -124,10 +124,10 @@ var pairCases = []pairCase{
 func TestPairs(t *testing.T) {
 	e := suite(t, "pairs", needsProcesses, needsFakeBackups)
 	var group string
-	var durability api.Durability
+	var durability v1alpha1.Durability
 	drop := func(t *testing.T) {
 		if group != "" {
-			(&mover{env: e, server: group}).drop(t, &api.SQLServerAvailabilityGroup{})
+			(&mover{env: e, server: group}).drop(t, &v1alpha1.SQLServerAvailabilityGroup{})
 		}
 		group = ""
 	}

@@ -27,7 +27,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 const (
@@ -76,8 +76,8 @@ func TestDayTwoPods(t *testing.T) {
 	t.Run("the platform's user takes over the volumes within the quota", func(t *testing.T) {
 		s.client.reset(t)
 		s.patchSpec(t, `{"podSecurityContext":null}`)
-		e.waitGroup(t, fit.group, "rolled out", 5*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-			return healthy(g) && meta.IsStatusConditionFalse(g.Status.Conditions, api.ConditionRollingChange)
+		e.waitGroup(t, fit.group, "rolled out", 5*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return healthy(g) && meta.IsStatusConditionFalse(g.Status.Conditions, v1alpha1.ConditionRollingChange)
 		})
 		s.hasOptions(t, platformUser)
 		s.client.check(t)
@@ -94,7 +94,7 @@ func fitGroup(t *testing.T, image string) client.Object {
 		t.Fatal(err)
 	}
 	u := &unstructured.Unstructured{Object: map[string]any{"spec": spec}}
-	u.SetGroupVersionKind(api.GroupVersion.WithKind("SQLServerAvailabilityGroup"))
+	u.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup"))
 	u.SetNamespace(namespace)
 	u.SetName(fit.group)
 	return u
@@ -153,7 +153,7 @@ func (e *env) standInForOpenShift(t *testing.T) {
 	e.createForTest(t, &registrationv1.MutatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: "openshift"}, Webhooks: []registrationv1.MutatingWebhook{{
 		Name: "scc.openshift.example.com", AdmissionReviewVersions: []string{"v1"}, SideEffects: new(registrationv1.SideEffectClassNone),
 		ClientConfig:   registrationv1.WebhookClientConfig{URL: &server.URL, CABundle: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})},
-		ObjectSelector: &metav1.LabelSelector{MatchLabels: map[string]string{api.LabelInstance: fit.group}},
+		ObjectSelector: &metav1.LabelSelector{MatchLabels: map[string]string{v1alpha1.LabelInstance: fit.group}},
 		Rules: []registrationv1.RuleWithOperations{{
 			Operations: []registrationv1.OperationType{registrationv1.Create},
 			Rule:       registrationv1.Rule{APIGroups: []string{""}, APIVersions: []string{"v1"}, Resources: []string{"pods"}},
@@ -197,7 +197,7 @@ func (s *scene) failsOver(t *testing.T) {
 	s.client.reset(t)
 	s.primary, s.epoch = s.e.group(t, s.group).Status.PrimaryReplica, s.authority(t).Epoch
 	s.signal(t, s.primary, "KILL")
-	s.e.waitGroup(t, s.group, "failed over", 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool { return s.granted(t) && healthy(g) })
+	s.e.waitGroup(t, s.group, "failed over", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return s.granted(t) && healthy(g) })
 	s.client.waitCount(t, 20, time.Minute)
 	s.client.check(t)
 }
@@ -205,10 +205,10 @@ func (s *scene) failsOver(t *testing.T) {
 func (s *scene) rotatesPassword(t *testing.T) {
 	secret := func() (password, previous string) {
 		var o corev1.Secret
-		if err := s.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: api.OperatorSecretName(s.group)}, &o); err != nil {
+		if err := s.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: v1alpha1.OperatorSecretName(s.group)}, &o); err != nil {
 			t.Fatal(err)
 		}
-		return string(o.Data["password"]), string(o.Data[api.PreviousPasswordKey])
+		return string(o.Data["password"]), string(o.Data[v1alpha1.PreviousPasswordKey])
 	}
 	plugin := func(args ...string) result {
 		return s.e.plugin(t, 3*time.Minute, append(args, "-n", namespace, "--yes")...).must(t, 0)
@@ -229,7 +229,7 @@ func (s *scene) rotatesPassword(t *testing.T) {
 	plugin("rotate", "password", s.group, "--wait=false")
 	s.killController(t)
 	s.signal(t, s.primary, "KILL")
-	s.e.waitGroup(t, s.group, "failed over, and waiting for the fenced replica only", 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	s.e.waitGroup(t, s.group, "failed over, and waiting for the fenced replica only", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return s.granted(t) && g.Status.PasswordRotation != nil && slices.Equal(g.Status.PasswordRotation.WaitingFor, []string{fenced})
 	})
 	if out := s.e.plugin(t, time.Minute, "status", s.group, "-n", namespace).stdout; !strings.Contains(out, fenced+"; a stopped or fenced server") {
@@ -239,7 +239,9 @@ func (s *scene) rotatesPassword(t *testing.T) {
 		t.Error("the old password is gone although the fenced replica has it")
 	}
 	plugin("fence", "off", s.group, fenced)
-	s.e.waitGroup(t, s.group, "rotated", 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool { return healthy(g) && g.Status.PasswordRotation == nil })
+	s.e.waitGroup(t, s.group, "rotated", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		return healthy(g) && g.Status.PasswordRotation == nil
+	})
 	if third, previous := secret(); third == second || previous != "" {
 		t.Errorf("changed %v, previous kept %v", third != second, previous != "")
 	}
@@ -261,7 +263,7 @@ func (s *scene) fillQuota(t *testing.T) {
 	q := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "fit"}}
 	q.Spec.Hard = corev1.ResourceList{corev1.ResourceLimitsMemory: total}
 	s.e.createForTest(t, q)
-	s.e.waitGroup(t, s.group, "counted by the quota", time.Minute, func(*api.SQLServerAvailabilityGroup) bool {
+	s.e.waitGroup(t, s.group, "counted by the quota", time.Minute, func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 		return s.e.client.Get(t.Context(), client.ObjectKeyFromObject(q), q) == nil && len(q.Status.Used) > 0
 	})
 }
@@ -290,8 +292,8 @@ func (s *scene) keepsPods(t *testing.T) {
 		},
 	} {
 		s.patchSpec(t, c.change)
-		s.e.waitGroup(t, s.group, "held with: "+c.says, time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-			got := meta.FindStatusCondition(g.Status.Conditions, api.ConditionConfigured)
+		s.e.waitGroup(t, s.group, "held with: "+c.says, time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			got := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionConfigured)
 			return got != nil && strings.Contains(got.Message, c.says)
 		})
 		s.e.plugin(t, time.Minute, "status", s.group, "-n", namespace)

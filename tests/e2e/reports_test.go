@@ -13,7 +13,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // reportTime bounds one collection of reports.
@@ -41,7 +41,7 @@ func (e *env) saveReports(folder string) {
 	defer running.Wait()
 	for _, kind := range []string{"SQLServerAvailabilityGroupList", "SQLServerInstanceList"} {
 		var servers metav1.PartialObjectMetadataList
-		servers.SetGroupVersionKind(api.GroupVersion.WithKind(kind))
+		servers.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind))
 		if err := e.client.List(ctx, &servers); err != nil {
 			fmt.Println("e2e: no reports:", err)
 		}

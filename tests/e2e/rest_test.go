@@ -17,7 +17,7 @@ import (
 	"testing"
 	"time"
 
-	admissionv1 "k8s.io/api/admissionregistration/v1"
+	registrationv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -26,7 +26,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // restTime is how long the rest is watched. Without it the tests of this file are skipped.
@@ -104,7 +104,7 @@ func (e *env) writesDuring(t *testing.T, d time.Duration) (writes map[string]int
 func TestRest_NothingIsWrittenButLeaseRenewals(t *testing.T) {
 	e, d := shared, restTime(t)
 	e.ensureGroup(t, three)
-	database := &api.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "resting"}}
+	database := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "resting"}}
 	database.Spec.ServerRef.Name = three.group
 	if err := client.IgnoreAlreadyExists(e.client.Create(t.Context(), database)); err != nil {
 		t.Fatal(err)
@@ -146,11 +146,11 @@ func (e *env) hangOnApplies(t *testing.T) *atomic.Int32 {
 		case <-r.Context().Done():
 		}
 	}))
-	config := &admissionv1.ValidatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: "hangs"}, Webhooks: []admissionv1.ValidatingWebhook{{
-		Name: "hangs.example.com", AdmissionReviewVersions: []string{"v1"}, SideEffects: ptr.To(admissionv1.SideEffectClassNone),
-		ClientConfig:      admissionv1.WebhookClientConfig{URL: &server.URL, CABundle: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})},
+	config := &registrationv1.ValidatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: "hangs"}, Webhooks: []registrationv1.ValidatingWebhook{{
+		Name: "hangs.example.com", AdmissionReviewVersions: []string{"v1"}, SideEffects: ptr.To(registrationv1.SideEffectClassNone),
+		ClientConfig:      registrationv1.WebhookClientConfig{URL: &server.URL, CABundle: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})},
 		NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: namespace}},
-		Rules: []admissionv1.RuleWithOperations{{Operations: []admissionv1.OperationType{admissionv1.Create, admissionv1.Update}, Rule: admissionv1.Rule{
+		Rules: []registrationv1.RuleWithOperations{{Operations: []registrationv1.OperationType{registrationv1.Create, registrationv1.Update}, Rule: registrationv1.Rule{
 			APIGroups: []string{"*"}, APIVersions: []string{"*"},
 			Resources: []string{"services", "configmaps", "secrets", "serviceaccounts", "roles", "rolebindings", "poddisruptionbudgets"},
 		}}},

@@ -8,14 +8,14 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // bad is a group of one that would work; the cases spoil it.
-func (e *env) bad(name string) *api.SQLServerAvailabilityGroup {
-	g := &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
+func (e *env) bad(name string) *v1alpha1.SQLServerAvailabilityGroup {
+	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
 	g.Spec.AcceptEula, g.Spec.Image, g.Spec.ImagePullPolicy = "Y", e.image, corev1.PullIfNotPresent
-	g.Spec.Replicas = []api.AGReplicaSpec{{AvailabilityMode: api.SynchronousCommit, FailoverMode: api.FailoverAutomatic}}
+	g.Spec.Replicas = []v1alpha1.AGReplicaSpec{{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}}
 	g.Spec.Storage.DataVolumeSize = resource.MustParse("1Gi")
 	return g
 }

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // A group of three shrinks to one and grows again while a client writes. The primary is among the replicas that leave, and on the
@@ -45,9 +45,9 @@ func TestDayTwoScale(t *testing.T) {
 
 	t.Run("an old manifest removes nothing", func(t *testing.T) {
 		e.kubectl(t, "-n", namespace, "patch", "sqlag", c.group, "--type=json", "-p", `[{"op":"remove","path":"/spec/replicas/2"}]`).must(t, 0)
-		g := e.waitGroup(t, c.group, "told in Configured", time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-			x := meta.FindStatusCondition(g.Status.Conditions, api.ConditionConfigured)
-			return x != nil && x.Reason == api.ReasonScaleDownNotConfirmed && healthy(g)
+		g := e.waitGroup(t, c.group, "told in Configured", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			x := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionConfigured)
+			return x != nil && x.Reason == v1alpha1.ReasonScaleDownNotConfirmed && healthy(g)
 		})
 		if g.Status.PrimaryReplica != "elastic-2" || g.Status.ReadyReplicas != "3/3" {
 			t.Errorf("the primary is %s, and %s replicas are ready", g.Status.PrimaryReplica, g.Status.ReadyReplicas)
@@ -59,15 +59,15 @@ func TestDayTwoScale(t *testing.T) {
 	t.Run("three to one", func(t *testing.T) {
 		e.plugin(t, time.Minute, "scale", c.group, "-n", namespace, "--replicas", "1", "--yes").must(t, 5)
 		done := c.background("scale", c.group, "-n", namespace, "--replicas", "1", "--yes", "--confirm", c.group, "--timeout", "4m")
-		e.waitGroup(t, c.group, "one replica out of the commit rule", 2*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+		e.waitGroup(t, c.group, "one replica out of the commit rule", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return g.Status.CommitRule != nil && len(g.Status.CommitRule.Set) < 3
 		})
 		if e.local() {
 			c.killController(t)
 		}
 		done(t).must(t, 0)
-		e.waitGroup(t, c.group, "healthy alone", time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-			return healthy(g) && g.Status.ReadyReplicas == "1/1" && meta.IsStatusConditionTrue(g.Status.Conditions, api.ConditionConfigured)
+		e.waitGroup(t, c.group, "healthy alone", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return healthy(g) && g.Status.ReadyReplicas == "1/1" && meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionConfigured)
 		})
 		c.removed(t, "elastic-1")
 		c.removed(t, "elastic-2")
@@ -82,15 +82,15 @@ func TestDayTwoScale(t *testing.T) {
 	})
 	t.Run("one to three", func(t *testing.T) {
 		done := c.background("scale", c.group, "-n", namespace, "--replicas", "3", "--yes", "--timeout", "4m")
-		e.waitGroup(t, c.group, "one replica back", 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+		e.waitGroup(t, c.group, "one replica back", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			return replica(g, "elastic-1").Role == "SECONDARY"
 		})
 		if e.local() {
 			c.killController(t)
 		}
 		done(t).must(t, 0)
-		e.waitGroup(t, c.group, "healthy and at rest", 2*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-			return healthy(g) && g.Status.SafeTargets == "2" && meta.IsStatusConditionFalse(g.Status.Conditions, api.ConditionRollingChange)
+		e.waitGroup(t, c.group, "healthy and at rest", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+			return healthy(g) && g.Status.SafeTargets == "2" && meta.IsStatusConditionFalse(g.Status.Conditions, v1alpha1.ConditionRollingChange)
 		})
 		if longest := gap(t); longest > switchover+3 {
 			t.Errorf("writes stopped for %.1f s, and for %.1f s in a switchover", longest, switchover)
@@ -124,14 +124,14 @@ func (c *changeScene) dataVolumes(t *testing.T) (uids [3]types.UID) {
 // removed checks that a replica has neither a pod nor a Secret, and that its PVC records the end of its last pod.
 func (c *changeScene) removed(t *testing.T, name string) {
 	t.Helper()
-	for what, o := range map[string]client.Object{name: &corev1.Pod{}, api.ReplicaTLSSecretName(name): &corev1.Secret{}} {
+	for what, o := range map[string]client.Object{name: &corev1.Pod{}, v1alpha1.ReplicaTLSSecretName(name): &corev1.Secret{}} {
 		if err := c.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: what}, o); !apierrors.IsNotFound(err) {
 			t.Errorf("%s is still there: %v", what, err)
 		}
 	}
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "data-" + name}}
 	err := c.e.client.Get(t.Context(), client.ObjectKeyFromObject(claim), claim)
-	if last := claim.Annotations[api.AnnotationLastPod]; err != nil || !strings.Contains(last, `"ended"`) {
+	if last := claim.Annotations[v1alpha1.AnnotationLastPod]; err != nil || !strings.Contains(last, `"ended"`) {
 		t.Errorf("PVC %s: %v, last pod %s", claim.Name, err, last)
 	}
 }

@@ -19,7 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster"
@@ -65,7 +65,7 @@ func (e *env) ensureGroup(t *testing.T, top topology) {
 	t.Helper()
 	e.createNamespace(t)
 	e.plugin(t, 4*time.Minute, "install").must(t, 0)
-	g := &api.SQLServerAvailabilityGroup{}
+	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: top.group}, g)
 	switch {
 	case apierrors.IsNotFound(err):
@@ -81,7 +81,7 @@ func (e *env) ensureGroup(t *testing.T, top topology) {
 func (e *env) dropGroup(t *testing.T, top topology) {
 	t.Helper()
 	e.reportIfFailed(t)
-	g := &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: top.group}}
+	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: top.group}}
 	if err := e.client.Delete(t.Context(), g); err != nil && !apierrors.IsNotFound(err) {
 		t.Fatal(err)
 	}
@@ -102,7 +102,7 @@ func (e *env) scene(t *testing.T, top topology, local, beside bool) *scene {
 			s.restarts[r.Name] = p.Status.ContainerStatuses[0].RestartCount
 		}
 		switch {
-		case g.Spec.Replicas[i].AvailabilityMode == api.ConfigurationOnly:
+		case g.Spec.Replicas[i].AvailabilityMode == v1alpha1.ConfigurationOnly:
 			s.witness = r.Name
 		case r.Name != s.primary:
 			s.secondaries = append(s.secondaries, r.Name)
@@ -148,7 +148,7 @@ func (e *env) runFault(t *testing.T, c faultCase) string {
 	ep := e.watchEndpoints(t, e.group(t, s.group).ListenerName())
 	o := s.watch(t)
 	done := c.fault(t, s)
-	e.waitGroup(t, s.group, "healthy by itself", 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	e.waitGroup(t, s.group, "healthy by itself", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return healthy(g) && done(g)
 	})
 	var outages []string
@@ -166,7 +166,7 @@ func (e *env) runFault(t *testing.T, c faultCase) string {
 }
 
 // moved: another replica is the primary.
-func (s *scene) moved(g *api.SQLServerAvailabilityGroup) bool {
+func (s *scene) moved(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 	return g.Status.PrimaryReplica != "" && g.Status.PrimaryReplica != s.primary
 }
 
@@ -174,7 +174,7 @@ func (s *scene) moved(g *api.SQLServerAvailabilityGroup) bool {
 // may have restarted before another one was chosen.
 func (s *scene) granted(t *testing.T) bool { return s.authority(t).Epoch > s.epoch }
 
-func (s *scene) stayed(g *api.SQLServerAvailabilityGroup) bool {
+func (s *scene) stayed(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 	return g.Status.PrimaryReplica == s.primary
 }
 
@@ -334,7 +334,7 @@ func (s *scene) oneAfterTheOther(t *testing.T, awake bool) {
 func (s *scene) authority(t *testing.T) ag.Authority {
 	t.Helper()
 	l := &coordinationv1.Lease{}
-	if err := s.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: api.LeaseName(s.group)}, l); err != nil {
+	if err := s.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: v1alpha1.LeaseName(s.group)}, l); err != nil {
 		return ag.Authority{}
 	}
 	a, _ := state.Decode(l, "")

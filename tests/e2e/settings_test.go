@@ -17,7 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired/certs"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/authorities"
 )
@@ -41,13 +41,13 @@ func TestOptionsSettings(t *testing.T) {
 	e := suite(t, "options")
 	ca := authorities.New(t, "sql", authorities.New(t, "root", nil, nil, nil), nil, nil)
 	e.createForTest(t, &corev1.Secret{Data: ca.Data(t), ObjectMeta: metav1.ObjectMeta{
-		Namespace: namespace, Name: "tuned-company", Labels: map[string]string{api.LabelUsable: api.UsableAsAuthority},
+		Namespace: namespace, Name: "tuned-company", Labels: map[string]string{v1alpha1.LabelUsable: v1alpha1.UsableAsAuthority},
 	}})
 	g := &unstructured.Unstructured{Object: map[string]any{}}
 	if err := yaml.Unmarshal([]byte("spec:"+strings.ReplaceAll(tunedSpec+"image: "+e.image, "\n", "\n  ")), &g.Object); err != nil {
 		t.Fatal(err)
 	}
-	g.SetGroupVersionKind(api.GroupVersion.WithKind("SQLServerAvailabilityGroup"))
+	g.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup"))
 	g.SetNamespace(namespace)
 	g.SetName(tuned.group)
 	e.createForTest(t, g)
@@ -60,9 +60,9 @@ func TestOptionsSettings(t *testing.T) {
 	before := containers()
 
 	t.Run("each new replica has the settings", func(t *testing.T) {
-		s.waitTold(t, api.ConditionSettingsIgnored, `"maxdop" is no option of SQL Server on tuned-0, tuned-1, tuned-2`, `"max server memory" is left out`,
+		s.waitTold(t, v1alpha1.ConditionSettingsIgnored, `"maxdop" is no option of SQL Server on tuned-0, tuned-1, tuned-2`, `"max server memory" is left out`,
 			"until SQL Server restarts: kubectl mssql restart tuned -n "+namespace)
-		s.waitTold(t, api.ConditionConfigured, "filelocation.defaultdatadir is ignored")
+		s.waitTold(t, v1alpha1.ConditionConfigured, "filelocation.defaultdatadir is ignored")
 		for replica := range s.node {
 			s.wantOptions(t, replica, "0,4,1")
 		}
@@ -87,11 +87,11 @@ func TestOptionsSettings(t *testing.T) {
 		if cert, err := certs.ParseCertificate(now); err != nil || bytes.Equal(old, now) || cert.CheckSignatureFrom(ca.Cert) != nil {
 			t.Errorf("the company's CA has not signed a new certificate: %v", err)
 		}
-		s.waitTold(t, api.ConditionSettingsIgnored, `"clr enabled" was changed to 0 on `+changed, "stays 0 on tuned-0, tuned-1, tuned-2 until")
+		s.waitTold(t, v1alpha1.ConditionSettingsIgnored, `"clr enabled" was changed to 0 on `+changed, "stays 0 on tuned-0, tuned-1, tuned-2 until")
 		s.wantOptions(t, s.primary, "0,2,1")
 		s.wantOptions(t, changed, "0,2,0")
 		s.wantReaders(t, "2")
-		s.waitTold(t, api.ConditionConfigured, stray+": these files", "/tmp/stray.mdf")
+		s.waitTold(t, v1alpha1.ConditionConfigured, stray+": these files", "/tmp/stray.mdf")
 		e.query(t, s.group, "master", "DROP DATABASE stray", "--replica", stray)
 		if after := containers(); !slices.Equal(before, after) {
 			t.Errorf("the containers were %v, and are %v", before, after)
@@ -99,7 +99,7 @@ func TestOptionsSettings(t *testing.T) {
 	})
 	t.Run("a person's change outlives the pod", func(t *testing.T) {
 		e.plugin(t, 3*time.Minute, "restart", s.group, changed, "--yes", "-n", namespace).must(t, 0)
-		s.waitTold(t, api.ConditionSettingsIgnored, `"clr enabled" was changed to 0 on `+changed)
+		s.waitTold(t, v1alpha1.ConditionSettingsIgnored, `"clr enabled" was changed to 0 on `+changed)
 		s.wantOptions(t, changed, "80,2,0")
 	})
 	t.Run("make run moves the primary", s.movesFromOutside)
@@ -109,7 +109,7 @@ func TestOptionsSettings(t *testing.T) {
 // waitTold waits until the message of a condition has all texts.
 func (s *scene) waitTold(t *testing.T, condition string, texts ...string) {
 	t.Helper()
-	g := s.e.waitGroup(t, s.group, condition+" says "+strings.Join(texts, " and "), 150*time.Second, func(g *api.SQLServerAvailabilityGroup) bool {
+	g := s.e.waitGroup(t, s.group, condition+" says "+strings.Join(texts, " and "), 150*time.Second, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		c := meta.FindStatusCondition(g.Status.Conditions, condition)
 		return c != nil && !slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(c.Message, text) })
 	})
@@ -140,7 +140,7 @@ func (s *scene) movesFromOutside(t *testing.T) {
 		e.kubectl(t, "scale", "deployment", "kubectl-mssql-controller", "-n", "mssql-system", "--replicas", n).must(t, 0)
 	}
 	s.waitRule(t, 1, 2*time.Minute) // after the restarts of the cases before
-	e.waitGroup(t, s.group, "ready for a switchover", time.Minute, func(g *api.SQLServerAvailabilityGroup) bool { return healthy(g) && g.Status.SafeTargets == "2" })
+	e.waitGroup(t, s.group, "ready for a switchover", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return healthy(g) && g.Status.SafeTargets == "2" })
 	scale("0")
 	defer scale("2")
 	eventually(t, "without controllers", time.Second, time.Minute, func() bool { return len(e.controllers(t)) == 0 })
@@ -161,5 +161,5 @@ func (s *scene) movesFromOutside(t *testing.T) {
 	}()
 	old := e.group(t, s.group).Status.PrimaryReplica
 	e.plugin(t, 2*time.Minute, "failover", s.group, "--yes", "-n", namespace).must(t, 0)
-	e.waitGroup(t, s.group, "moved", 2*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool { return healthy(g) && g.Status.PrimaryReplica != old })
+	e.waitGroup(t, s.group, "moved", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return healthy(g) && g.Status.PrimaryReplica != old })
 }

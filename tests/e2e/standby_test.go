@@ -15,7 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // The group east has two standbys in another namespace: the group west and the instance spare.
@@ -44,7 +44,7 @@ func TestImportStandby(t *testing.T) {
 		eventually(t, "past the failover", time.Second, 3*time.Minute, func() bool {
 			r := e.standby(t).Status.Restore
 			until, _ := time.Parse(time.RFC3339, r.RestoredTo)
-			return r.Reason == api.ReasonStandby && until.After(m.at)
+			return r.Reason == v1alpha1.ReasonStandby && until.After(m.at)
 		})
 		if notes := e.standby(t).Status.Restore.Notes; len(notes) > 0 {
 			t.Errorf("a switchover is no reason to start again: %q", notes)
@@ -69,7 +69,7 @@ func (e *env) createStandbys(t *testing.T) {
 		}
 	}
 	keyFile := filepath.Join(t.TempDir(), "recovery.key")
-	if err := os.WriteFile(keyFile, e.secretValue(t, api.RecoverySecretName(east), api.RecoveryKeyPrivate), 0o600); err != nil {
+	if err := os.WriteFile(keyFile, e.secretValue(t, v1alpha1.RecoverySecretName(east), v1alpha1.RecoveryKeyPrivate), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	create := func(args ...string) {
@@ -81,9 +81,9 @@ func (e *env) createStandbys(t *testing.T) {
 	create(append([]string{"create", "ag", west, "--replicas", "2", "--database", "orders"}, backupFlags()...)...)
 }
 
-func (e *env) standby(t *testing.T) *api.SQLServerAvailabilityGroup {
+func (e *env) standby(t *testing.T) *v1alpha1.SQLServerAvailabilityGroup {
 	t.Helper()
-	var g api.SQLServerAvailabilityGroup
+	var g v1alpha1.SQLServerAvailabilityGroup
 	if err := e.client.Get(t.Context(), client.ObjectKey{Namespace: otherSite, Name: west}, &g); err != nil {
 		t.Fatal(err)
 	}
@@ -136,7 +136,7 @@ func (e *env) cutOver(t *testing.T, w *writer) {
 		t.Errorf("%d of %d acknowledged rows are missing", missing, told.Count)
 	}
 	g := e.standby(t)
-	opened := meta.FindStatusCondition(g.Status.Conditions, api.ConditionAvailable).LastTransitionTime
+	opened := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionAvailable).LastTransitionTime
 	t.Logf("%d rows; %s from the last acknowledged write until the standby was available", told.Count, opened.Sub(told.LastAck).Round(time.Second))
 	if got := e.query(t, west, "master", "SELECT COUNT(*) AS n FROM sys.sql_logins WHERE name = N'newest'", "-n", otherSite); fmt.Sprint(got) != "[1]" {
 		t.Errorf("the newest login: %v", got)
@@ -148,7 +148,7 @@ func (e *env) cutOver(t *testing.T, w *writer) {
 
 	// The source stays closed through a change of its primary.
 	e.plugin(t, 3*time.Minute, "failover", east, "-n", namespace, "--yes").must(t, 0)
-	e.waitGroup(t, east, "closed", time.Minute, func(g *api.SQLServerAvailabilityGroup) bool { return g.Status.Phase == api.PhaseClosed })
+	e.waitGroup(t, east, "closed", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return g.Status.Phase == v1alpha1.PhaseClosed })
 	e.says(t, 0, "other-site/west has taken over", "status", east, "-n", namespace)
 	e.says(t, 0, "Closed: closed, because", "check", east, "-n", namespace)
 	if now, err := w.report(t.Context()); err != nil || now.Count != told.Count {
@@ -166,7 +166,7 @@ func (e *env) loseSource(t *testing.T, w *writer) {
 	var promised time.Time
 	eventually(t, "followed after the reopening", 500*time.Millisecond, 3*time.Minute, func() bool {
 		samples = append(samples, w.waitCount(t, 1, time.Minute))
-		var i api.SQLServerInstance
+		var i v1alpha1.SQLServerInstance
 		if e.client.Get(t.Context(), client.ObjectKey{Namespace: otherSite, Name: spare}, &i) == nil {
 			promised, _ = time.Parse(time.RFC3339, i.Status.Restore.RestoredTo)
 		}

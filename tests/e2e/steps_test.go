@@ -27,7 +27,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/isolate"
 )
@@ -109,9 +109,9 @@ func (r result) must(t *testing.T, code int) result {
 }
 
 // group reads the availability group.
-func (e *env) group(t *testing.T, name string) *api.SQLServerAvailabilityGroup {
+func (e *env) group(t *testing.T, name string) *v1alpha1.SQLServerAvailabilityGroup {
 	t.Helper()
-	g := &api.SQLServerAvailabilityGroup{}
+	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	if err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: name}, g); err != nil {
 		t.Fatalf("read %s: %v", name, err)
 	}
@@ -119,9 +119,9 @@ func (e *env) group(t *testing.T, name string) *api.SQLServerAvailabilityGroup {
 }
 
 // waitGroup polls until the condition holds, and shows the status when it does not.
-func (e *env) waitGroup(t *testing.T, name, what string, timeout time.Duration, ok func(*api.SQLServerAvailabilityGroup) bool) *api.SQLServerAvailabilityGroup {
+func (e *env) waitGroup(t *testing.T, name, what string, timeout time.Duration, ok func(*v1alpha1.SQLServerAvailabilityGroup) bool) *v1alpha1.SQLServerAvailabilityGroup {
 	t.Helper()
-	g := &api.SQLServerAvailabilityGroup{}
+	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	begin := time.Now()
 	err := wait.PollUntilContextTimeout(t.Context(), 250*time.Millisecond, timeout, true, func(ctx context.Context) (bool, error) {
 		if err := e.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, g); err != nil {
@@ -138,8 +138,8 @@ func (e *env) waitGroup(t *testing.T, name, what string, timeout time.Duration, 
 	return g
 }
 
-func healthy(g *api.SQLServerAvailabilityGroup) bool {
-	return g.Status.Phase == api.PhaseHealthy && g.Status.ObservedGeneration == g.Generation
+func healthy(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+	return g.Status.Phase == v1alpha1.PhaseHealthy && g.Status.ObservedGeneration == g.Generation
 }
 
 // createNamespace makes the tests' namespace. If the test fails, it leaves reports of the servers.
@@ -187,7 +187,7 @@ func (e *env) startWriter(t *testing.T, ag, client, node string) *writer {
 	g := e.group(t, ag)
 	secret, key := g.Spec.SAPasswordSecret(ag)
 	return e.runWriter(t, ag, client, node, "/secret", &corev1.SecretVolumeSource{SecretName: secret, Items: []corev1.KeyToPath{{Key: key, Path: "password"}}},
-		"-server", fmt.Sprintf("%s:%d", g.ListenerName(), api.PortTDS))
+		"-server", fmt.Sprintf("%s:%d", g.ListenerName(), v1alpha1.PortTDS))
 }
 
 // startApplication runs a client that has nothing but the connection Secret of a login: its files, and all of it as

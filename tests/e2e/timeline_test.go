@@ -14,7 +14,7 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // timeline says where the seconds of an outage go: every change of the group's record,
@@ -108,11 +108,11 @@ func (s *scene) sample(ctx context.Context, t *testing.T) map[string]string {
 		out["record"] = text
 	}
 	var pods corev1.PodList
-	if err := s.e.client.List(ctx, &pods, client.InNamespace(namespace), client.MatchingLabels{api.LabelInstance: s.group}); err == nil {
+	if err := s.e.client.List(ctx, &pods, client.InNamespace(namespace), client.MatchingLabels{v1alpha1.LabelInstance: s.group}); err == nil {
 		var labels []string
 		for _, p := range pods.Items {
 			s.address(p.Status.PodIP, p.Name)
-			if r := p.Labels[api.LabelRole]; r != "" {
+			if r := p.Labels[v1alpha1.LabelRole]; r != "" {
 				labels = append(labels, p.Name+" "+r)
 			}
 		}

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/printed"
 )
@@ -31,7 +31,7 @@ func TestOptionsTranslations(t *testing.T) {
 				e.createForTest(t, o)
 			}
 			for _, o := range objects {
-				if o.GroupVersionKind().Group == api.GroupVersion.Group {
+				if o.GroupVersionKind().Group == v1alpha1.GroupVersion.Group {
 					e.waitSettled(t, o)
 				}
 			}
@@ -54,8 +54,8 @@ func (e *env) waitSettled(t *testing.T, o *unstructured.Unstructured) {
 				is[c["type"]] = c["status"]
 			}
 		}
-		return is[api.ConditionReady] == "True" && is[api.ConditionProgressing] == "False" && is[api.ConditionDegraded] == "False" &&
-			is[api.ConditionHealthy] != "False" && is[api.ConditionSettingsIgnored] != "True", nil
+		return is[v1alpha1.ConditionReady] == "True" && is[v1alpha1.ConditionProgressing] == "False" && is[v1alpha1.ConditionDegraded] == "False" &&
+			is[v1alpha1.ConditionHealthy] != "False" && is[v1alpha1.ConditionSettingsIgnored] != "True", nil
 	})
 	if err != nil {
 		t.Errorf("%s %s is not healthy: %v\n%v", o.GetKind(), o.GetName(), err, conditions)

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // upgradedBackups are the backups and the standby that a release has made of its group.
@@ -13,7 +13,7 @@ type upgradedBackups struct {
 	*upgrade
 	standby string
 	// began is the standby's status before the upgrade, and moment lies before that.
-	began  *api.ServerRestoreStatus
+	began  *v1alpha1.ServerRestoreStatus
 	moment mark
 }
 
@@ -30,20 +30,20 @@ func (s *upgrade) makeStandby(t *testing.T) *upgradedBackups {
 
 	s.old.plugin(t, 5*time.Minute, "create", "ag", b.standby, "-n", namespace, "--replicas", "2", "--database", "orders", "--accept-eula", "--image", s.e.image,
 		"--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--timeout", "4m", "--restore-from", storeURL, "--restore-endpoint", storeEndpoint,
-		"--restore-secret", storeSecret, "--restore-server", s.group, "--recovery-key-secret", api.RecoverySecretName(s.group), "--restore-follow").must(t, 0)
+		"--restore-secret", storeSecret, "--restore-server", s.group, "--recovery-key-secret", v1alpha1.RecoverySecretName(s.group), "--restore-follow").must(t, 0)
 	b.began = b.waitPast(t, b.moment)
 	return b
 }
 
 // waitPast waits until the standby has all databases, and orders as of a later moment. Idle databases have fewer log backups.
-func (b *upgradedBackups) waitPast(t *testing.T, m mark) *api.ServerRestoreStatus {
+func (b *upgradedBackups) waitPast(t *testing.T, m mark) *v1alpha1.ServerRestoreStatus {
 	t.Helper()
-	return b.e.waitGroup(t, b.standby, "a standby past "+m.at.Format(time.TimeOnly), 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	return b.e.waitGroup(t, b.standby, "a standby past "+m.at.Format(time.TimeOnly), 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		r := g.Status.Restore
-		if r == nil || r.Reason != api.ReasonStandby || slices.ContainsFunc(r.Databases, func(d api.RestoredDatabase) bool { return d.State != "Restored" }) {
+		if r == nil || r.Reason != v1alpha1.ReasonStandby || slices.ContainsFunc(r.Databases, func(d v1alpha1.RestoredDatabase) bool { return d.State != "Restored" }) {
 			return false
 		}
-		return slices.ContainsFunc(r.Databases, func(d api.RestoredDatabase) bool {
+		return slices.ContainsFunc(r.Databases, func(d v1alpha1.RestoredDatabase) bool {
 			until, _ := time.Parse(time.RFC3339, d.RestoredTo)
 			return d.Name == "orders" && until.After(m.at)
 		})

@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
@@ -61,7 +61,7 @@ func (e *env) upgradeFrom(t *testing.T, r release) {
 	}
 	old := e.release(t, r)
 	// Groups of other tests would only cost time.
-	for _, kind := range []client.Object{&api.SQLServerAvailabilityGroup{}, &api.SQLServerInstance{}} {
+	for _, kind := range []client.Object{&v1alpha1.SQLServerAvailabilityGroup{}, &v1alpha1.SQLServerInstance{}} {
 		if err := e.client.DeleteAllOf(t.Context(), kind, client.InNamespace(namespace)); client.IgnoreNotFound(err) != nil && !meta.IsNoMatchError(err) {
 			t.Fatal(err)
 		}
@@ -192,7 +192,7 @@ func (e *env) makeOlder(t *testing.T) {
 		t.Fatal(err)
 	}
 	e.waitGroup(t, older.group, "healthy", 4*time.Minute, healthy)
-	g := e.waitGroup(t, unmade.group, "created on its server", time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	g := e.waitGroup(t, unmade.group, "created on its server", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return len(g.Status.ReplicaStatuses) == 1 && g.Status.ReplicaStatuses[0].Role == "PRIMARY"
 	})
 	if g.Status.InitializationComplete {
@@ -207,10 +207,10 @@ func (e *env) makeDeclared(t *testing.T, top topology) {
 	flags := []string{"-n", namespace, "--accept-eula", "--image", e.image, "--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--timeout", "4m"}
 	e.plugin(t, time.Minute, slices.Concat([]string{"create", "instance", top.group + "-i", "--wait=false"}, flags)...).must(t, 0)
 	e.plugin(t, 5*time.Minute, slices.Concat([]string{"create", "ag", top.group, "--database", "orders"}, top.flags, flags)...).must(t, 0)
-	database := &api.SQLServerDatabase{Spec: api.SQLServerDatabaseSpec{ServerRef: api.ServerReference{Name: top.group}, Name: "billing"}}
+	database := &v1alpha1.SQLServerDatabase{Spec: v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: top.group}, Name: "billing"}}
 	database.Namespace, database.Name = namespace, top.group
-	login := &api.SQLServerLogin{ObjectMeta: database.ObjectMeta, Spec: api.SQLServerLoginSpec{
-		ServerRef: database.Spec.ServerRef, Name: "books", Databases: []api.LoginDatabase{{Name: "billing", Roles: []string{"db_datareader"}}},
+	login := &v1alpha1.SQLServerLogin{ObjectMeta: database.ObjectMeta, Spec: v1alpha1.SQLServerLoginSpec{
+		ServerRef: database.Spec.ServerRef, Name: "books", Databases: []v1alpha1.LoginDatabase{{Name: "billing", Roles: []string{"db_datareader"}}},
 	}}
 	if err := errors.Join(e.client.Create(t.Context(), database), e.client.Create(t.Context(), login)); err != nil {
 		t.Fatal(err)
@@ -223,14 +223,14 @@ func (e *env) makeDeclared(t *testing.T, top topology) {
 // startInstanceWriter creates the database orders on an instance, and runs a client that writes to it.
 func (e *env) startInstanceWriter(t *testing.T, name string) *writer {
 	t.Helper()
-	var i api.SQLServerInstance
+	var i v1alpha1.SQLServerInstance
 	if err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: name}, &i); err != nil {
 		t.Fatal(err)
 	}
 	e.query(t, name, "master", "CREATE DATABASE orders")
 	secret, key := i.Spec.SAPasswordSecret(name)
 	return e.runWriter(t, name, name, "", "/secret", &corev1.SecretVolumeSource{SecretName: secret, Items: []corev1.KeyToPath{{Key: key, Path: "password"}}},
-		"-server", fmt.Sprintf("%s:%d", i.ServiceName(), api.PortTDS))
+		"-server", fmt.Sprintf("%s:%d", i.ServiceName(), v1alpha1.PortTDS))
 }
 
 // declaredAreReady has the new operator look at the database and the login, and shows that the login's Secrets stay as they are.
@@ -331,7 +331,7 @@ func (s *upgrade) quietly(t *testing.T, change func()) {
 		}
 	}
 	for _, p := range phases() {
-		if p != api.PhaseHealthy && p != api.PhasePaused {
+		if p != v1alpha1.PhaseHealthy && p != v1alpha1.PhasePaused {
 			t.Errorf("the status said %s", p)
 		}
 	}
@@ -364,7 +364,7 @@ func (s *upgrade) logins(t *testing.T) map[string]string {
 
 func (s *upgrade) replicas(t *testing.T) []string {
 	t.Helper()
-	var g api.SQLServerAvailabilityGroup
+	var g v1alpha1.SQLServerAvailabilityGroup
 	if err := s.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: s.group}, &g); err != nil {
 		t.Fatal(err)
 	}
@@ -375,7 +375,7 @@ func (s *upgrade) replicas(t *testing.T) []string {
 func (s *upgrade) servers(t *testing.T) map[string]string {
 	t.Helper()
 	var pods corev1.PodList
-	if err := s.e.client.List(t.Context(), &pods, client.InNamespace(namespace), client.HasLabels{api.LabelReplica}); err != nil {
+	if err := s.e.client.List(t.Context(), &pods, client.InNamespace(namespace), client.HasLabels{v1alpha1.LabelReplica}); err != nil {
 		t.Fatal(err)
 	}
 	all := map[string]string{}
@@ -386,23 +386,23 @@ func (s *upgrade) servers(t *testing.T) map[string]string {
 }
 
 // watchPhases gives, at the end, every phase that the status has said since.
-func (s *upgrade) watchPhases(t *testing.T) (end func() []api.Phase) {
+func (s *upgrade) watchPhases(t *testing.T) (end func() []v1alpha1.Phase) {
 	t.Helper()
-	w, err := s.e.quick.Watch(t.Context(), &api.SQLServerAvailabilityGroupList{}, client.InNamespace(namespace), client.MatchingFields{"metadata.name": s.group})
+	w, err := s.e.quick.Watch(t.Context(), &v1alpha1.SQLServerAvailabilityGroupList{}, client.InNamespace(namespace), client.MatchingFields{"metadata.name": s.group})
 	if err != nil {
 		t.Fatalf("watch the status: %v", err)
 	}
-	var phases []api.Phase
+	var phases []v1alpha1.Phase
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		for event := range w.ResultChan() {
-			if g, ok := event.Object.(*api.SQLServerAvailabilityGroup); ok {
+			if g, ok := event.Object.(*v1alpha1.SQLServerAvailabilityGroup); ok {
 				phases = append(phases, g.Status.Phase)
 			}
 		}
 	}()
-	return func() []api.Phase {
+	return func() []v1alpha1.Phase {
 		w.Stop()
 		<-done
 		return phases
@@ -413,7 +413,7 @@ func (s *upgrade) watchPhases(t *testing.T) (end func() []api.Phase) {
 func (s *upgrade) rested(t *testing.T) string {
 	t.Helper()
 	var pods corev1.PodList
-	if err := s.e.client.List(t.Context(), &pods, client.InNamespace(namespace), client.MatchingLabels{api.LabelAG: s.group, api.LabelRole: "secondary"}); err != nil || len(pods.Items) == 0 {
+	if err := s.e.client.List(t.Context(), &pods, client.InNamespace(namespace), client.MatchingLabels{v1alpha1.LabelAG: s.group, v1alpha1.LabelRole: "secondary"}); err != nil || len(pods.Items) == 0 {
 		t.Fatalf("find the secondaries: %d, %v", len(pods.Items), err)
 	}
 	return slices.MinFunc(pods.Items, func(a, b corev1.Pod) int { return cmp.Compare(restarts(&a), restarts(&b)) }).Name
@@ -422,7 +422,7 @@ func (s *upgrade) rested(t *testing.T) string {
 func (s *upgrade) switchOver(t *testing.T, by *env, replica string) {
 	t.Helper()
 	by.plugin(t, 3*time.Minute, "failover", s.group, "-n", namespace, "--to", replica, "--yes").must(t, 0)
-	s.e.waitGroup(t, s.group, "healthy after the switchover", 2*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	s.e.waitGroup(t, s.group, "healthy after the switchover", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return healthy(g) && g.Status.PrimaryReplica == replica
 	})
 }
@@ -434,13 +434,13 @@ func (s *upgrade) goThrough(t *testing.T, by *env, replica string) {
 	epoch := s.authority(t).Epoch
 	s.signal(t, replica, "KILL")
 	s.waitGranted(t, epoch)
-	g := s.e.waitGroup(t, s.group, "healthy after the primary's death", 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	g := s.e.waitGroup(t, s.group, "healthy after the primary's death", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return healthy(g) && g.Status.Authority != nil && g.Status.Authority.Epoch > epoch
 	})
 	s.client.waitCount(t, 20, time.Minute)
 	s.client.check(t)
 
-	i := slices.IndexFunc(g.Status.ReplicaStatuses, func(r api.ReplicaStatus) bool {
+	i := slices.IndexFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool {
 		return r.Name != replica && r.Name != g.Status.PrimaryReplica
 	})
 	fenced := g.Status.ReplicaStatuses[i].Name

@@ -11,7 +11,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/windows"
 )
@@ -25,7 +25,7 @@ func TestImportLargeFile(t *testing.T) {
 	m := &mover{e, "bulk", windows.Start(t, windows.Options{})}
 	e.plugin(t, 6*time.Minute, "create", "instance", m.server, "-n", namespace, "--accept-eula", "--image", e.image, "--image-pull-policy", "IfNotPresent",
 		"--storage", "20Gi", "--cpu", "10m", "--timeout", "5m").must(t, 0)
-	t.Cleanup(func() { m.drop(t, &api.SQLServerInstance{}) })
+	t.Cleanup(func() { m.drop(t, &v1alpha1.SQLServerInstance{}) })
 	pod, file := m.server+"-0", m.large("Large", size.Value())
 	args := []string{"database", "import", m.server, "-n", namespace, file, "-o", "json", "--new-name"}
 
@@ -50,9 +50,9 @@ func TestImportLargeFile(t *testing.T) {
 	var ours, theirs []float64
 	for i := range rounds {
 		began := time.Now()
-		e.run(t, 10*time.Minute, "kubectl", "-n", namespace, "cp", file, pod+":"+api.DirData+"/copy.bak").must(t, 0)
+		e.run(t, 10*time.Minute, "kubectl", "-n", namespace, "cp", file, pod+":"+v1alpha1.DirData+"/copy.bak").must(t, 0)
 		theirs = append(theirs, time.Since(began).Seconds())
-		e.kubectl(t, "-n", namespace, "exec", pod, "--", "rm", api.DirData+"/copy.bak").must(t, 0)
+		e.kubectl(t, "-n", namespace, "exec", pod, "--", "rm", v1alpha1.DirData+"/copy.bak").must(t, 0)
 		ours = append(ours, uploadOf(t, e.start(t, append(args, fmt.Sprint("round", i))...).wait(t).tells(t, exit.OK)).Seconds)
 	}
 	ratio := slices.Min(theirs) / slices.Min(ours)

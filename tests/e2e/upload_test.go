@@ -13,7 +13,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/windows"
 )
@@ -31,7 +31,7 @@ func TestImportUpload(t *testing.T) {
 	top := topology{"landing", []string{"--replicas", "3", "--profile", "Fast"}, 2}
 	e.ensureGroup(t, top)
 	m := &mover{e, top.group, windows.Start(t, windows.Options{})}
-	t.Cleanup(func() { m.drop(t, &api.SQLServerAvailabilityGroup{}) })
+	t.Cleanup(func() { m.drop(t, &v1alpha1.SQLServerAvailabilityGroup{}) })
 	t.Run("one command brings a backup from Windows to every replica", m.firstDay)
 	t.Run("the role data may send files, and the role operate may not", m.roles)
 	t.Run("a folder with stripes and logs, and odd names", m.oddFolder)
@@ -47,7 +47,7 @@ func (m *mover) drop(t *testing.T, server client.Object) {
 	m.reportIfFailed(t)
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	var all api.SQLServerDatabaseList
+	var all v1alpha1.SQLServerDatabaseList
 	err := m.client.List(ctx, &all, client.InNamespace(namespace))
 	for i, d := range all.Items {
 		if d.Spec.ServerRef.Name == m.server {
@@ -102,7 +102,7 @@ func (m *mover) arrived(t *testing.T, database, rows string) {
 func (m *mover) leftNothing(t *testing.T, object string) {
 	t.Helper()
 	for _, replica := range m.group(t, m.server).ReplicaNames() {
-		if left := m.kubectl(t, "-n", namespace, "exec", replica, "--", "sh", "-c", "ls -d "+api.DirData+"/spool/upload-* 2>/dev/null; true").must(t, 0).stdout; left != "" {
+		if left := m.kubectl(t, "-n", namespace, "exec", replica, "--", "sh", "-c", "ls -d "+v1alpha1.DirData+"/spool/upload-* 2>/dev/null; true").must(t, 0).stdout; left != "" {
 			t.Errorf("%s still has %s", replica, left)
 		}
 	}
@@ -215,7 +215,7 @@ func (m *mover) interrupted(t *testing.T) {
 	eventually(t, "shown by status", time.Second, time.Minute, func() bool {
 		return strings.Contains(m.plugin(t, time.Minute, "status", m.server, "-n", namespace).stdout, "waits for the backup files")
 	})
-	m.verb(t, "list").tells(t, exit.OK, api.ReasonWaitingForUpload)
+	m.verb(t, "list").tells(t, exit.OK, v1alpha1.ReasonWaitingForUpload)
 	if u := uploadOf(t, m.verb(t, "import", file, "--database", "Paused", "-o", "json").tells(t, exit.OK)); u.SentBytes > u.Bytes-20<<20 {
 		t.Errorf("the second command has sent %d of %d bytes", u.SentBytes, u.Bytes)
 	}

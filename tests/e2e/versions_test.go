@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/image"
 )
 
@@ -79,9 +79,9 @@ func (e *env) upgradeScene(t *testing.T, name string, from build) upgradeScene {
 }
 
 func (e *env) removeAtEnd(t *testing.T, kind, name string) {
-	var o client.Object = &api.SQLServerAvailabilityGroup{}
+	var o client.Object = &v1alpha1.SQLServerAvailabilityGroup{}
 	if kind == "sqli" {
-		o = &api.SQLServerInstance{}
+		o = &v1alpha1.SQLServerInstance{}
 	}
 	o.SetNamespace(namespace)
 	o.SetName(name)
@@ -97,9 +97,9 @@ func (e *env) setImage(t *testing.T, kind, name, image string) {
 }
 
 // await waits until a condition of the present spec says all of these things.
-func (s upgradeScene) await(t *testing.T, condition string, says ...string) *api.SQLServerAvailabilityGroup {
+func (s upgradeScene) await(t *testing.T, condition string, says ...string) *v1alpha1.SQLServerAvailabilityGroup {
 	t.Helper()
-	return s.e.waitGroup(t, s.group, condition+" "+strings.Join(says, ", "), 4*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	return s.e.waitGroup(t, s.group, condition+" "+strings.Join(says, ", "), 4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		c := meta.FindStatusCondition(g.Status.Conditions, condition)
 		for _, text := range says {
 			if c == nil || c.ObservedGeneration != g.Generation || !strings.Contains(c.Reason+" "+c.Message, text) {
@@ -113,12 +113,12 @@ func (s upgradeScene) await(t *testing.T, condition string, says ...string) *api
 // runs waits until the rollout is complete with that build on every replica.
 func (s upgradeScene) runs(t *testing.T, b build) {
 	t.Helper()
-	s.e.waitGroup(t, s.group, "healthy with "+b.version, 4*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-		return healthy(g) && meta.IsStatusConditionFalse(g.Status.Conditions, api.ConditionRollingChange) && replicasWith(g, b) == 3
+	s.e.waitGroup(t, s.group, "healthy with "+b.version, 4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+		return healthy(g) && meta.IsStatusConditionFalse(g.Status.Conditions, v1alpha1.ConditionRollingChange) && replicasWith(g, b) == 3
 	})
 }
 
-func replicasWith(g *api.SQLServerAvailabilityGroup, b build) (n int) {
+func replicasWith(g *v1alpha1.SQLServerAvailabilityGroup, b build) (n int) {
 	for _, r := range g.Status.ReplicaStatuses {
 		if r.Version == b.version {
 			n++
@@ -193,28 +193,28 @@ func testBuilds(t *testing.T, e *env) {
 	s.step(t, "refused images", noSwitchover, func(t *testing.T) {
 		before := s.uids(t)
 		for _, c := range [][]string{
-			{"mssqlsim:wrong", api.ReasonImagePullFailed, "cannot be pulled"},
-			{writerImage, api.ReasonNotSQLServer, "does not contain SQL Server"},
-			{sql2017.image, api.ReasonDowngrade, "cannot open the databases of SQL Server 2019"},
+			{"mssqlsim:wrong", v1alpha1.ReasonImagePullFailed, "cannot be pulled"},
+			{writerImage, v1alpha1.ReasonNotSQLServer, "does not contain SQL Server"},
+			{sql2017.image, v1alpha1.ReasonDowngrade, "cannot open the databases of SQL Server 2019"},
 		} {
 			e.setImage(t, "sqlag", s.group, c[0])
-			s.await(t, api.ConditionImageReady, c[1:]...)
+			s.await(t, v1alpha1.ConditionImageReady, c[1:]...)
 			s.shows(t, c[2], "Healthy")
 		}
 		if s.uids(t) != before {
 			t.Error("a pod was replaced")
 		}
 		e.kubectl(t, "delete", "pod", s.secondaries[0], "-n", namespace).must(t, 0)
-		e.waitGroup(t, s.group, "whole again, without the probe pod", 2*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+		e.waitGroup(t, s.group, "whole again, without the probe pod", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 			pod := s.pod(t, s.secondaries[0])
 			return pod != nil && len(pod.Status.ContainerStatuses) > 0 && pod.Status.ContainerStatuses[0].Ready &&
-				healthy(g) && replicasWith(g, sql2019) == 3 && s.pod(t, api.ProbePodName(s.group)) == nil
+				healthy(g) && replicasWith(g, sql2019) == 3 && s.pod(t, v1alpha1.ProbePodName(s.group)) == nil
 		})
 	})
 	s.step(t, "a failing first replica", noSwitchover, func(t *testing.T) {
 		primary := s.pod(t, s.primary).UID
 		e.setImage(t, "sqlag", s.group, sql2019No.image)
-		s.await(t, api.ConditionRollingChange, api.ReasonRolloutWaits, "1 of 3", "3417")
+		s.await(t, v1alpha1.ConditionRollingChange, v1alpha1.ReasonRolloutWaits, "1 of 3", "3417")
 		s.shows(t, "3417")
 		if s.pod(t, s.primary).UID != primary {
 			t.Error("the primary was replaced")
@@ -234,12 +234,12 @@ func testMajorVersions(t *testing.T, e *env) {
 	last := s.secondaries[1]
 	s.step(t, "the old image again before the switchover", noSwitchover, func(t *testing.T) {
 		e.setImage(t, "sqlag", s.group, sql2022.image)
-		e.waitGroup(t, s.group, "upgrading "+last, 2*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool { return replicasWith(g, sql2022) > 0 })
+		e.waitGroup(t, s.group, "upgrading "+last, 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool { return replicasWith(g, sql2022) > 0 })
 		e.setImage(t, "sqlag", s.group, sql2019.image)
 		for range s.secondaries {
-			g := e.waitGroup(t, s.group, "asking for reinit, or complete", 3*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
-				c := meta.FindStatusCondition(g.Status.Conditions, api.ConditionRollingChange)
-				return c.ObservedGeneration == g.Generation && (c.Reason == api.ReasonRolloutComplete || advisedReinit(g) != "")
+			g := e.waitGroup(t, s.group, "asking for reinit, or complete", 3*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
+				c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionRollingChange)
+				return c.ObservedGeneration == g.Generation && (c.Reason == v1alpha1.ReasonRolloutComplete || advisedReinit(g) != "")
 			})
 			if name := advisedReinit(g); name != "" {
 				e.plugin(t, 4*time.Minute, "reinit", s.group, name, "-n", namespace, "--yes", "--confirm", name).must(t, 0)
@@ -249,9 +249,9 @@ func testMajorVersions(t *testing.T, e *env) {
 	})
 	s.step(t, "2019 to 2025 without the controller", oneSwitchover, func(t *testing.T) {
 		e.setImage(t, "sqlag", s.group, sql2025.image)
-		s.await(t, api.ConditionRollingChange, "1 of 3")
+		s.await(t, v1alpha1.ConditionRollingChange, "1 of 3")
 		s.killController(t)
-		if g := s.await(t, api.ConditionRollingChange, "kubectl mssql failover "+s.group); g.Status.Version != sql2019.version {
+		if g := s.await(t, v1alpha1.ConditionRollingChange, "kubectl mssql failover "+s.group); g.Status.Version != sql2019.version {
 			t.Fatalf("the primary runs %s before a person has moved it", g.Status.Version)
 		}
 		s.shows(t, "not readable until the primary is upgraded")
@@ -266,20 +266,20 @@ func testMajorVersions(t *testing.T, e *env) {
 	s = e.upgradeScene(t, "mixed", sql2019)
 	s.step(t, "the primary is killed while versions are mixed", oneFailover, func(t *testing.T) {
 		e.setImage(t, "sqlag", s.group, sql2022.image)
-		s.await(t, api.ConditionRollingChange, "kubectl mssql failover "+s.group)
+		s.await(t, v1alpha1.ConditionRollingChange, "kubectl mssql failover "+s.group)
 		s.signal(t, s.primary, "STOP") // a killed one could be back, and be preferred, before the election
 		s.waitMoved(t)
 		s.runs(t, sql2022)
-		if out := e.kubectl(t, "get", "events", "-n", namespace, "--field-selector", "reason="+api.EventUpgradedByFailover).stdout; !strings.Contains(out, s.group) {
+		if out := e.kubectl(t, "get", "events", "-n", namespace, "--field-selector", "reason="+v1alpha1.EventUpgradedByFailover).stdout; !strings.Contains(out, s.group) {
 			t.Error("no event says that the failover has upgraded the databases")
 		}
 	})
 }
 
 // advisedReinit returns the replica whose rebuild the rollout is waiting for, or "".
-func advisedReinit(g *api.SQLServerAvailabilityGroup) string {
+func advisedReinit(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	for _, c := range g.Status.Conditions {
-		if _, rest, found := strings.Cut(c.Message, "kubectl mssql reinit "+g.Name+" "); found && c.Type == api.ConditionRollingChange {
+		if _, rest, found := strings.Cut(c.Message, "kubectl mssql reinit "+g.Name+" "); found && c.Type == v1alpha1.ConditionRollingChange {
 			return strings.Fields(rest)[0]
 		}
 	}
@@ -294,10 +294,10 @@ func testInstanceUpgrade(t *testing.T, e *env) {
 	t.Cleanup(func() { e.removeAtEnd(t, "sqli", name) })
 	await := func(b build, says string) {
 		t.Helper()
-		i := &api.SQLServerInstance{}
+		i := &v1alpha1.SQLServerInstance{}
 		if err := wait.PollUntilContextTimeout(t.Context(), 250*time.Millisecond, 2*time.Minute, true, func(ctx context.Context) (bool, error) {
 			err := e.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, i)
-			return i.Status.Phase == api.PhaseRunning && i.Status.Version == b.version && strings.Contains(fmt.Sprint(i.Status.Conditions), says), err
+			return i.Status.Phase == v1alpha1.PhaseRunning && i.Status.Version == b.version && strings.Contains(fmt.Sprint(i.Status.Conditions), says), err
 		}); err != nil {
 			t.Fatalf("want %s and %q: %v; status %+v", b.version, says, err, i.Status)
 		}
@@ -312,7 +312,7 @@ func testInstanceUpgrade(t *testing.T, e *env) {
 	}
 	await(sql2019, "kubectl mssql restart "+name)
 	e.plugin(t, 3*time.Minute, "restart", name, "-n", namespace, "--yes", "--confirm", name).must(t, 0)
-	await(sql2022, api.ReasonRolloutComplete)
+	await(sql2022, v1alpha1.ReasonRolloutComplete)
 	e.setImage(t, "sqli", name, sql2019.image)
-	await(sql2022, api.ReasonDowngrade)
+	await(sql2022, v1alpha1.ReasonDowngrade)
 }

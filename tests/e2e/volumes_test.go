@@ -13,7 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/cluster/csi"
 )
 
@@ -31,12 +31,12 @@ func TestDayTwoVolumes(t *testing.T) {
 	first := w.mark(t)
 
 	t.Run("files are on their volumes on every replica", func(t *testing.T) {
-		e.wantFiles(t, "orders", api.VolumeData, api.VolumeLog)
-		e.wantFiles(t, "tempdb", api.VolumeTempDB, api.VolumeTempDB)
-		if got := e.query(t, apart, "msdb", "SELECT physical_device_name FROM dbo.backupmediafamily WHERE physical_device_name LIKE N'%spool%'"); !allBelow(got, api.VolumeBackup) {
+		e.wantFiles(t, "orders", v1alpha1.VolumeData, v1alpha1.VolumeLog)
+		e.wantFiles(t, "tempdb", v1alpha1.VolumeTempDB, v1alpha1.VolumeTempDB)
+		if got := e.query(t, apart, "msdb", "SELECT physical_device_name FROM dbo.backupmediafamily WHERE physical_device_name LIKE N'%spool%'"); !allBelow(got, v1alpha1.VolumeBackup) {
 			t.Errorf("backups went to %v", got)
 		}
-		if got := e.query(t, apart, "master", "SELECT CONVERT(nvarchar(260), SERVERPROPERTY('InstanceDefaultBackupPath')) AS folder"); !slices.Equal(got, []string{api.VolumeBackup.MountPath()}) {
+		if got := e.query(t, apart, "master", "SELECT CONVERT(nvarchar(260), SERVERPROPERTY('InstanceDefaultBackupPath')) AS folder"); !slices.Equal(got, []string{v1alpha1.VolumeBackup.MountPath()}) {
 			t.Errorf("BACKUP without a path goes to %v", got)
 		}
 	})
@@ -46,7 +46,7 @@ func TestDayTwoVolumes(t *testing.T) {
 		t.Logf("longest gap of a switchover: %.1f s", w.check(t).LongestGap)
 		w.restoreBeside(t, "orders_then", first)
 		got := e.query(t, apart, "master", "SELECT physical_name FROM sys.master_files WHERE type = 1 AND database_id = DB_ID(N'orders_then')")
-		if len(got) != 1 || !strings.HasPrefix(got[0], api.VolumeLog.MountPath()+"/") {
+		if len(got) != 1 || !strings.HasPrefix(got[0], v1alpha1.VolumeLog.MountPath()+"/") {
 			t.Errorf("the restored log is at %v", got)
 		}
 	})
@@ -55,7 +55,7 @@ func TestDayTwoVolumes(t *testing.T) {
 		w.reset(t)
 		e.patchVolumes(t, `{"tempdb":{"size":"1Gi"},"backup":{"size":"1Gi"}}`)
 		e.waitMounted(t, true)
-		e.wantFiles(t, "tempdb", api.VolumeTempDB, api.VolumeTempDB)
+		e.wantFiles(t, "tempdb", v1alpha1.VolumeTempDB, v1alpha1.VolumeTempDB)
 		t.Logf("longest gap: %.1f s", w.check(t).LongestGap)
 		last := w.mark(t)
 		eventually(t, "restorable without a hole", 5*time.Second, 2*time.Minute, func() bool {
@@ -78,12 +78,12 @@ func TestDayTwoVolumesOfAnInstance(t *testing.T) {
 	}
 	defer e.dropWithVolumes(t, e.instanceWith(t, name, "--log-storage", "1Gi", "--tempdb-storage", "1Gi"))
 	e.query(t, name, "master", "CREATE DATABASE orders")
-	if got := tempdb(); !allBelow(got, api.VolumeTempDB) {
+	if got := tempdb(); !allBelow(got, v1alpha1.VolumeTempDB) {
 		t.Errorf("tempdb of a new server: %v", got)
 	}
 
 	remove()
-	e.kubectl(t, "-n", namespace, "delete", "pvc", api.VolumeTempDB.ClaimName(name+"-0")).must(t, 0)
+	e.kubectl(t, "-n", namespace, "delete", "pvc", v1alpha1.VolumeTempDB.ClaimName(name+"-0")).must(t, 0)
 	e.instanceWith(t, name, "--wait=false")
 	eventually(t, "refused without its log volume", 3*time.Second, 2*time.Minute, func() bool {
 		return strings.Contains(e.plugin(t, time.Minute, "status", name, "-n", namespace).stdout, "apply it again with spec.storage.volumes.log")
@@ -91,7 +91,7 @@ func TestDayTwoVolumesOfAnInstance(t *testing.T) {
 
 	remove()
 	e.instanceWith(t, name, "--log-storage", "1Gi")
-	if got := tempdb(); !allBelow(got, api.VolumeData) {
+	if got := tempdb(); !allBelow(got, v1alpha1.VolumeData) {
 		t.Errorf("tempdb after its volume was deleted: %v", got)
 	}
 	e.query(t, name, "orders", "CREATE TABLE dbo.t (n int)")
@@ -121,19 +121,19 @@ func TestDayTwoVolumesFullLog(t *testing.T) {
 }
 
 // instanceWith creates an instance with a data volume of 1Gi and further flags.
-func (e *env) instanceWith(t *testing.T, name string, flags ...string) *api.SQLServerInstance {
+func (e *env) instanceWith(t *testing.T, name string, flags ...string) *v1alpha1.SQLServerInstance {
 	t.Helper()
 	e.plugin(t, 4*time.Minute, append([]string{"create", "instance", name, "-n", namespace, "--accept-eula", "--image", e.image,
 		"--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--timeout", "3m"}, flags...)...).must(t, 0)
-	return &api.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
+	return &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
 }
 
-func allBelow(paths []string, kind api.VolumeKind) bool {
+func allBelow(paths []string, kind v1alpha1.VolumeKind) bool {
 	return len(paths) > 0 && !slices.ContainsFunc(paths, func(p string) bool { return !strings.HasPrefix(p, kind.MountPath()+"/") })
 }
 
 // wantFiles checks on every replica on which volumes a database has its data files and its log files.
-func (e *env) wantFiles(t *testing.T, database string, data, logs api.VolumeKind) {
+func (e *env) wantFiles(t *testing.T, database string, data, logs v1alpha1.VolumeKind) {
 	t.Helper()
 	for _, replica := range e.group(t, apart).ReplicaNames() {
 		got := e.query(t, apart, "master", fmt.Sprintf("SELECT physical_name FROM sys.master_files WHERE database_id = DB_ID(N'%s') ORDER BY type", database), "--replica", replica)
@@ -150,7 +150,7 @@ func (e *env) patchVolumes(t *testing.T, volumes string) {
 }
 
 // mounts reports whether a replica has a pod, and whether that uses its PVC of a kind.
-func (e *env) mounts(t *testing.T, replica string, kind api.VolumeKind) (exists, mounts bool) {
+func (e *env) mounts(t *testing.T, replica string, kind v1alpha1.VolumeKind) (exists, mounts bool) {
 	var pod corev1.Pod
 	err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: replica}, &pod)
 	return err == nil, slices.ContainsFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
@@ -159,17 +159,17 @@ func (e *env) mounts(t *testing.T, replica string, kind api.VolumeKind) (exists,
 }
 
 // waitMounted waits until the group is healthy, and all pods mount both the tempdb and the backup volume, or neither.
-func (e *env) waitMounted(t *testing.T, want bool) *api.SQLServerAvailabilityGroup {
+func (e *env) waitMounted(t *testing.T, want bool) *v1alpha1.SQLServerAvailabilityGroup {
 	t.Helper()
-	return e.waitGroup(t, apart, "rolled out", 4*time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	return e.waitGroup(t, apart, "rolled out", 4*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		for _, replica := range g.ReplicaNames() {
-			for _, kind := range []api.VolumeKind{api.VolumeTempDB, api.VolumeBackup} {
+			for _, kind := range []v1alpha1.VolumeKind{v1alpha1.VolumeTempDB, v1alpha1.VolumeBackup} {
 				if exists, mounts := e.mounts(t, replica, kind); !exists || mounts != want {
 					return false
 				}
 			}
 		}
-		return healthy(g) && meta.IsStatusConditionFalse(g.Status.Conditions, api.ConditionRollingChange)
+		return healthy(g) && meta.IsStatusConditionFalse(g.Status.Conditions, v1alpha1.ConditionRollingChange)
 	})
 }
 
@@ -184,25 +184,25 @@ func (e *env) removeVolumes(t *testing.T, w *writer) {
 		return strings.Contains(screen, "Secret "+storeSecret) && strings.Contains(screen, "not in the store yet")
 	})
 	e.patchVolumes(t, `{"tempdb":null,"backup":null}`)
-	released := func(kind api.VolumeKind) bool {
+	released := func(kind v1alpha1.VolumeKind) bool {
 		var claim corev1.PersistentVolumeClaim
 		err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: kind.ClaimName(primary)}, &claim)
-		return err == nil && claim.Annotations[api.AnnotationReleased] == "true"
+		return err == nil && claim.Annotations[v1alpha1.AnnotationReleased] == "true"
 	}
-	eventually(t, "done with the tempdb volume", time.Second, time.Minute, func() bool { return released(api.VolumeTempDB) })
-	e.waitGroup(t, apart, "rolling", time.Minute, func(g *api.SQLServerAvailabilityGroup) bool {
+	eventually(t, "done with the tempdb volume", time.Second, time.Minute, func() bool { return released(v1alpha1.VolumeTempDB) })
+	e.waitGroup(t, apart, "rolling", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return slices.ContainsFunc(g.ReplicaNames(), func(replica string) bool {
-			exists, mounts := e.mounts(t, replica, api.VolumeBackup)
+			exists, mounts := e.mounts(t, replica, v1alpha1.VolumeBackup)
 			return exists && !mounts
 		})
 	})
-	if released(api.VolumeBackup) {
+	if released(v1alpha1.VolumeBackup) {
 		t.Error("the primary's backup volume is released while a backup waits on it")
 	}
 	e.setStoreKey(t, func(key string) string { return key })
 	g := e.waitMounted(t, false)
-	e.wantFiles(t, "tempdb", api.VolumeData, api.VolumeData)
-	if c := meta.FindStatusCondition(g.Status.Conditions, api.ConditionStorageResizing); !strings.Contains(c.Message, api.VolumeBackup.ClaimName(primary)) {
+	e.wantFiles(t, "tempdb", v1alpha1.VolumeData, v1alpha1.VolumeData)
+	if c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionStorageResizing); !strings.Contains(c.Message, v1alpha1.VolumeBackup.ClaimName(primary)) {
 		t.Errorf("the retained PVCs are not named: %s", c.Message)
 	}
 	t.Logf("longest gap: %.1f s", w.check(t).LongestGap)

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // TestOptionsRestartWindow resizes an instance outside its window, and lets the operator restart it when the window opens.
@@ -25,15 +25,15 @@ func TestOptionsRestartWindow(t *testing.T) {
 
 	resized := e.plugin(t, time.Minute, "resize", name, "--cpu", "20m", "--yes", "-o", "json", "-n", namespace).must(t, 0)
 	shown := e.plugin(t, time.Minute, "status", name, "--exit-code", "-n", namespace).must(t, 0)
-	if !strings.Contains(resized.stdout, api.ReasonRestartScheduled) || !strings.Contains(shown.stdout, "not applied yet") || e.containerID(t, name+"-0") != before {
+	if !strings.Contains(resized.stdout, v1alpha1.ReasonRestartScheduled) || !strings.Contains(shown.stdout, "not applied yet") || e.containerID(t, name+"-0") != before {
 		t.Fatalf("the restart does not wait, or nothing says so:\n%s\n%s", resized.stdout, shown.stdout)
 	}
 
 	opens := time.Now().Add(80 * time.Second).Truncate(time.Minute)
 	e.kubectl(t, "patch", "sqli", name, "-n", namespace, "--type", "merge", "-p", fmt.Sprintf(`{"spec":{"restartWindow":{"schedule":%q}}}`, daily(opens))).must(t, 0)
 	eventually(t, "restarted", time.Second, 4*time.Minute, func() bool {
-		var i api.SQLServerInstance
-		return e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: name}, &i) == nil && meta.IsStatusConditionFalse(i.Status.Conditions, api.ConditionRollingChange)
+		var i v1alpha1.SQLServerInstance
+		return e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: name}, &i) == nil && meta.IsStatusConditionFalse(i.Status.Conditions, v1alpha1.ConditionRollingChange)
 	})
 	var pod corev1.Pod
 	if err := e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: name + "-0"}, &pod); err != nil {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/rotation"
-	slow "github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
 
 const rotateAt = quiet + 5*time.Second
@@ -60,7 +60,7 @@ func TestCertificates_AreRotatedWithoutAPause(t *testing.T) {
 			t.Run(fmt.Sprintf("%s, connections stay %t", topology.name, keeps), func(t *testing.T) {
 				t.Parallel()
 				if i != threeSync || keeps {
-					slow.Only(t, "simulates minutes")
+					long.Only(t, "simulates minutes")
 				}
 				p := rotating(i, rotateAt+time.Duration(len(topology.modes)+1)*25*time.Second)
 				p.readings.CertificateKeepsLinks = keeps
@@ -76,7 +76,7 @@ func TestCertificates_AreRotatedWithoutAPause(t *testing.T) {
 
 func TestCertificates_AreRotatedWithoutALease(t *testing.T) {
 	t.Parallel()
-	slow.Only(t, "simulates minutes")
+	long.Only(t, "simulates minutes")
 	p := rotating(threeSync, rotateAt+100*time.Second)
 	p.topology.none = true
 	rotated(t, p)
@@ -85,7 +85,7 @@ func TestCertificates_AreRotatedWithoutALease(t *testing.T) {
 // The old certificates stay for a day and are dropped then. After that, nothing is sent or stored any more.
 func TestCertificates_OldOnesAreDroppedAfterADay(t *testing.T) {
 	t.Parallel()
-	slow.Only(t, "simulates minutes")
+	long.Only(t, "simulates minutes")
 	const done = rotateAt + 100*time.Second
 	before := rotated(t, rotating(threeSync, done))
 	after := rotated(t, rotating(threeSync, done+30*time.Second, fault{at: done, what: "days-pass", nth: 1}, fault{at: done + 10*time.Second, what: "reset", who: "primary"}))
@@ -103,7 +103,7 @@ func TestCertificates_OldOnesAreDroppedAfterADay(t *testing.T) {
 // Each fault strikes after each statement of a rotation. The rotation ends all the same, no commit is lost, and no handshake fails.
 func TestCertificates_SurviveAFaultAfterEachStatement(t *testing.T) {
 	t.Parallel()
-	slow.Only(t, "simulates 132 schedules")
+	long.Only(t, "simulates 132 schedules")
 	const statements = 22
 	for name, f := range map[string]fault{
 		"controller killed": {what: "kill-controller"},
@@ -134,7 +134,7 @@ func TestCertificates_SurviveAFaultAfterEachStatement(t *testing.T) {
 // A peer loses the new certificate just before its first use. The replica returns to the old one, and an hour later it succeeds.
 func TestCertificates_FallBackToTheOldOne(t *testing.T) {
 	t.Parallel()
-	slow.Only(t, "simulates minutes")
+	long.Only(t, "simulates minutes")
 	distrust := fault{at: rotateAt, what: "distrust", who: "primary", aim: "certificate", nth: 4}
 	const failed = rotateAt + 130*time.Second
 	r := simulate(t, rotating(threeSync, failed, distrust), passwords(t), true)
@@ -162,7 +162,7 @@ func years(jumps []int, faults ...fault) plan {
 func TestCertificates_TwelveYearsWithoutAFailedHandshake(t *testing.T) {
 	t.Parallel()
 	// Every ten days; or in large steps, and every ten days only around the tenth year.
-	jumps := slow.Pick(slices.Concat([]int{1825, 1720}, slices.Repeat([]int{10}, 12), []int{720}), slices.Repeat([]int{10}, 439))
+	jumps := long.Pick(slices.Concat([]int{1825, 1720}, slices.Repeat([]int{10}, 12), []int{720}), slices.Repeat([]int{10}, 439))
 	r := simulate(t, years(jumps), passwords(t), true)
 	if r.failed() || r.certificates.refused > 0 || r.certificates.statements == 0 || r.status.Memory.Rotation != nil {
 		t.Errorf("%+v, memory %+v\n%s", r.certificates, r.status.Memory.Rotation, r.text())
@@ -177,7 +177,7 @@ func TestCertificates_TwelveYearsWithoutAFailedHandshake(t *testing.T) {
 // A replica that does not return is waited for until a week before the expiry. When it returns, its certificate has expired.
 func TestCertificates_AnAbsentReplicaHoldsUpTheOthersUntilTheLastWeek(t *testing.T) {
 	t.Parallel()
-	slow.Only(t, "simulates minutes")
+	long.Only(t, "simulates minutes")
 	away := fault{at: quiet, what: "isolate", who: "node:2", length: 200 * time.Second}
 	early := simulate(t, years([]int{3600, 10, 10}, away), passwords(t), true).text()
 	if before, _, _ := strings.Cut(early, "all faults end"); strings.Contains(before, "creating a new endpoint certificate") {
@@ -196,7 +196,7 @@ func TestCertificates_AnAbsentReplicaHoldsUpTheOthersUntilTheLastWeek(t *testing
 // All certificates expire while no controller renews them, and then all connections are cut.
 func TestCertificates_ExpiredOnesAreReplaced(t *testing.T) {
 	t.Parallel()
-	slow.Only(t, "simulates minutes")
+	long.Only(t, "simulates minutes")
 	p := years([]int{4000})
 	p.heal, p.end, p.limit = 200*time.Second, 220*time.Second, 400*time.Second
 	r := simulate(t, p, passwords(t), true)

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
-	simtsql "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/tsql"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/tsql"
 )
 
 func onOneServer(t *testing.T, c engine.Config, scenario func(t *testing.T, n *node, succeeds func(batch string) bool)) {
@@ -23,13 +23,13 @@ func onOneServer(t *testing.T, c engine.Config, scenario func(t *testing.T, n *n
 		w.mu.Unlock()
 		w.wg.Go(w.run)
 		defer w.stop()
-		session, err := simtsql.NewSession(s, engine.LoginRequest{User: "sa", Password: saPassword})
+		session, err := tsql.NewSession(s, engine.LoginRequest{User: "sa", Password: saPassword})
 		if err != nil {
 			t.Fatal(err)
 		}
 		scenario(t, n, func(batch string) bool {
-			var r simtsql.Results
-			return session.Run(t.Context(), simtsql.Request{SQL: batch}, &r) == nil && r.Err() == nil
+			var r tsql.Results
+			return session.Run(t.Context(), tsql.Request{SQL: batch}, &r) == nil && r.Err() == nil
 		})
 	})
 }

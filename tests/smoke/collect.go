@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 )
 
@@ -20,7 +20,7 @@ func (a *attempt) learnSecrets() {
 		fmt.Fprintln(a.log, err)
 	}
 	for _, s := range secrets.Items {
-		for _, key := range []string{"password", backup.KeySecretAccessKey, api.RecoveryKeyPrivate} {
+		for _, key := range []string{"password", backup.KeySecretAccessKey, v1alpha1.RecoveryKeyPrivate} {
 			a.report.redact.Learn(s.Data[key])
 		}
 	}

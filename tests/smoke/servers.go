@@ -12,12 +12,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/kubernetes/scheme"
+	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/tools/remotecommand"
 	"k8s.io/streaming/pkg/httpstream"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // group returns a healthy group of three replicas, and removes all other servers to free their memory. After a failed step it
@@ -56,8 +56,8 @@ func (a *attempt) get(name string, o client.Object) {
 	a.must(a.Client.Get(a.ctx, client.ObjectKey{Namespace: a.Namespace, Name: name}, o))
 }
 
-func (a *attempt) resource(group string) *api.SQLServerAvailabilityGroup {
-	g := &api.SQLServerAvailabilityGroup{}
+func (a *attempt) resource(group string) *v1alpha1.SQLServerAvailabilityGroup {
+	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	a.get(group, g)
 	return g
 }
@@ -66,8 +66,8 @@ func (a *attempt) replicas(group string) []string { return a.resource(group).Rep
 
 // servers are the groups and instances of the namespace.
 func (a *attempt) servers() ([]client.Object, error) {
-	var groups api.SQLServerAvailabilityGroupList
-	var instances api.SQLServerInstanceList
+	var groups v1alpha1.SQLServerAvailabilityGroupList
+	var instances v1alpha1.SQLServerInstanceList
 	in := client.InNamespace(a.Namespace)
 	err := cmp.Or(a.Client.List(a.ctx, &groups, in), a.Client.List(a.ctx, &instances, in))
 	var all []client.Object
@@ -89,7 +89,7 @@ func (a *attempt) removeServers(except string) {
 			continue
 		}
 		fmt.Fprintf(a.log, "\ndeleting %s and its volumes\n", server.GetName())
-		in, of := client.InNamespace(a.Namespace), client.MatchingLabels{api.LabelInstance: server.GetName()}
+		in, of := client.InNamespace(a.Namespace), client.MatchingLabels{v1alpha1.LabelInstance: server.GetName()}
 		a.must(client.IgnoreNotFound(a.Client.Delete(a.ctx, server)))
 		a.eventually(func(ctx context.Context) error {
 			var left corev1.PersistentVolumeClaimList
@@ -115,8 +115,8 @@ func (a *attempt) shell(pod, script string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	options := &corev1.PodExecOptions{Container: api.ContainerName, Command: []string{"/bin/sh", "-c", script}, Stdout: true, Stderr: true}
-	target := clients.CoreV1().RESTClient().Post().Resource("pods").Namespace(a.Namespace).Name(pod).SubResource("exec").VersionedParams(options, scheme.ParameterCodec).URL()
+	options := &corev1.PodExecOptions{Container: v1alpha1.ContainerName, Command: []string{"/bin/sh", "-c", script}, Stdout: true, Stderr: true}
+	target := clients.CoreV1().RESTClient().Post().Resource("pods").Namespace(a.Namespace).Name(pod).SubResource("exec").VersionedParams(options, clientgoscheme.ParameterCodec).URL()
 	overWebSocket, first := remotecommand.NewWebSocketExecutor(a.Config, http.MethodGet, target.String())
 	overSPDY, second := remotecommand.NewSPDYExecutor(a.Config, http.MethodPost, target)
 	either, err := remotecommand.NewFallbackExecutor(overWebSocket, overSPDY, func(err error) bool {

@@ -10,7 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/sandbox"
 )
 
@@ -22,8 +22,8 @@ func (a *attempt) backedUpGroup() string {
 	}
 	a.eventually(func(context.Context) error {
 		conditions := a.resource(g).Status.Conditions
-		if !meta.IsStatusConditionTrue(conditions, api.ConditionBackupsHealthy) {
-			return fmt.Errorf("the backups are not healthy: %v", meta.FindStatusCondition(conditions, api.ConditionBackupsHealthy))
+		if !meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionBackupsHealthy) {
+			return fmt.Errorf("the backups are not healthy: %v", meta.FindStatusCondition(conditions, v1alpha1.ConditionBackupsHealthy))
 		}
 		return nil
 	})
@@ -98,7 +98,7 @@ func cutover(a *attempt) {
 	a.change("cutover", standby, "--source-context", a.Context)
 	a.insert(standby, 3)
 	a.hasRows(standby, orders, "1 2 3")
-	a.expect("phase of the source", string(a.resource(g).Status.Phase), string(api.PhaseClosed))
+	a.expect("phase of the source", string(a.resource(g).Status.Phase), string(v1alpha1.PhaseClosed))
 	a.removeServers(g)
 	a.change("reopen", g, "--confirm", g)
 }

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"sync"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 func instance(a *attempt) {
@@ -54,7 +54,7 @@ func initScript(a *attempt) {
 
 // importFile uploads a file that the server itself has written, so that it fits any image.
 func importFile(a *attempt) {
-	const onServer = api.DirData + "/data/smoke-export.bak"
+	const onServer = v1alpha1.DirData + "/data/smoke-export.bak"
 	a.needsShell()
 	g := a.group()
 	a.begin(g)

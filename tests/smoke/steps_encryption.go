@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 func (a *attempt) patch(group, text string) {
@@ -21,7 +21,7 @@ func (a *attempt) patch(group, text string) {
 func (a *attempt) encrypted(group, previous string) (thumbprint string) {
 	a.eventually(func(context.Context) error {
 		s := a.resource(group).Status
-		c := meta.FindStatusCondition(s.Conditions, api.ConditionEncrypted)
+		c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionEncrypted)
 		if c == nil || c.Status != metav1.ConditionTrue || s.Encryption == nil || s.Encryption.Certificate == previous {
 			return fmt.Errorf("it is not encrypted with a new certificate: %v", c)
 		}
@@ -45,7 +45,7 @@ func encryption(a *attempt) {
 	a.patch(g, `{"spec":{"backup":{"encryption":true},"encryption":{"databases":["`+orders+`"]}}}`)
 	first := a.encrypted(g, "")
 	a.insert(g, 2)
-	a.patch(g, fmt.Sprintf(`{"metadata":{"annotations":{%q:%q}}}`, api.AnnotationReplaceCertificate, first))
+	a.patch(g, fmt.Sprintf(`{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.AnnotationReplaceCertificate, first))
 	second := a.encrypted(g, first)
 	a.insert(g, 3)
 	a.replicated(g, orders, "1 2 3")

@@ -8,7 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // moveThePrimary is a switchover.
@@ -104,9 +104,9 @@ func rotatePasswords(a *attempt) {
 	if err := a.readAsLogin(g, old); !strings.Contains(fmt.Sprint(err), "Msg 18456") {
 		a.end(failed, fmt.Sprintf("SQL Server must refuse the login's earlier value with Msg 18456, got: %v", err))
 	}
-	old = a.passwordIn(api.OperatorSecretName(g))
+	old = a.passwordIn(v1alpha1.OperatorSecretName(g))
 	a.change("rotate", "password", g)
-	if a.passwordIn(api.OperatorSecretName(g)) == old {
+	if a.passwordIn(v1alpha1.OperatorSecretName(g)) == old {
 		a.end(failed, "the operator's own login has not changed")
 	}
 	a.healthy(g)

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	apiextensions "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
@@ -27,13 +27,13 @@ func Markdown() (string, error) {
 		return "", err
 	}
 	kinds := scheme.KnownTypes(v1alpha1.GroupVersion)
-	crds := make([]apiextensions.CustomResourceDefinition, len(objects))
+	crds := make([]apiextensionsv1.CustomResourceDefinition, len(objects))
 	for i, o := range objects {
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, &crds[i]); err != nil {
 			return "", fmt.Errorf("read the CRD %s: %w", o.GetName(), err)
 		}
 	}
-	slices.SortFunc(crds, func(a, b apiextensions.CustomResourceDefinition) int {
+	slices.SortFunc(crds, func(a, b apiextensionsv1.CustomResourceDefinition) int {
 		return strings.Compare(a.Spec.Names.Kind, b.Spec.Names.Kind)
 	})
 	var b strings.Builder
@@ -58,7 +58,7 @@ such as ` + "`affinity`" + `, are described by ` + "`kubectl explain pod.spec`" 
 
 `
 
-func kind(b *strings.Builder, crd apiextensions.CustomResourceDefinition, typ reflect.Type) error {
+func kind(b *strings.Builder, crd apiextensionsv1.CustomResourceDefinition, typ reflect.Type) error {
 	names := crd.Spec.Names
 	for _, v := range crd.Spec.Versions {
 		if !v.Served {
@@ -101,7 +101,7 @@ type table struct {
 	rules   []string
 }
 
-func (t *table) object(path string, schema apiextensions.JSONSchemaProps, typ reflect.Type) {
+func (t *table) object(path string, schema apiextensionsv1.JSONSchemaProps, typ reflect.Type) {
 	t.check(schema)
 	for _, name := range slices.Sorted(maps.Keys(schema.Properties)) {
 		at := name
@@ -112,7 +112,7 @@ func (t *table) object(path string, schema apiextensions.JSONSchemaProps, typ re
 	}
 }
 
-func (t *table) field(path string, schema apiextensions.JSONSchemaProps, required bool, typ reflect.Type) {
+func (t *table) field(path string, schema apiextensionsv1.JSONSchemaProps, required bool, typ reflect.Type) {
 	fmt.Fprintf(&t.rows, "| `%s` | %s |", path, cell(typeName(schema, typ)))
 	switch {
 	case !t.written:
@@ -137,7 +137,7 @@ func (t *table) field(path string, schema apiextensions.JSONSchemaProps, require
 }
 
 // check collects the messages with which the API server refuses a resource.
-func (t *table) check(schema apiextensions.JSONSchemaProps) {
+func (t *table) check(schema apiextensionsv1.JSONSchemaProps) {
 	for _, r := range schema.XValidations {
 		if r.Message != "" {
 			t.rules = append(t.rules, fmt.Sprintf("- %s\n", text(r.Message)))
@@ -145,7 +145,7 @@ func (t *table) check(schema apiextensions.JSONSchemaProps) {
 	}
 }
 
-func typeName(s apiextensions.JSONSchemaProps, typ reflect.Type) string {
+func typeName(s apiextensionsv1.JSONSchemaProps, typ reflect.Type) string {
 	switch {
 	case s.Type == "array" && s.Items != nil && s.Items.Schema != nil:
 		if name := typeName(*s.Items.Schema, elem(typ)); name != "object" {

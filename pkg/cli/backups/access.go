@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/cloud"
@@ -38,7 +38,7 @@ func (a *Access) AddTo(cmd *cobra.Command) {
 func (a *Access) Given() bool { return a.StoreFlags.Given() || a.given("ca-file") }
 
 // Spec returns the store that the flags and the environment name. It refers to no Secret and no ConfigMap.
-func (a *Access) Spec() (*api.StoreSpec, error) {
+func (a *Access) Spec() (*v1alpha1.StoreSpec, error) {
 	s, err := a.Apply(nil)
 	if err != nil || s.S3 == nil {
 		return s, err
@@ -54,7 +54,7 @@ func (a *Access) Spec() (*api.StoreSpec, error) {
 
 // Open opens a store with the keys in the environment. It sends no request, and never uses a cloud identity. Pass the store's
 // errors through [Explain].
-func (a *Access) Open(s *api.StoreSpec) (store.Store, error) {
+func (a *Access) Open(s *v1alpha1.StoreSpec) (store.Store, error) {
 	keys := []string{backup.KeyAccessKeyID, backup.KeySecretAccessKey, backup.KeySessionToken}
 	hint, caFile := "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", cmp.Or(a.caFile, os.Getenv("AWS_CA_BUNDLE"))
 	if s.Azure != nil {

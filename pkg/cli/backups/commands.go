@@ -3,7 +3,7 @@ package backups
 import (
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 )
 
@@ -19,7 +19,7 @@ func RestoreCommand(self cmdline.Program, server, database string, at time.Time,
 }
 
 // ListCommand returns the command that lists one archive of a store without a cluster, or all of them if archive is empty.
-func ListCommand(self cmdline.Program, s *api.StoreSpec, archive string) string {
+func ListCommand(self cmdline.Program, s *v1alpha1.StoreSpec, archive string) string {
 	args := Arguments(s)
 	if archive != "" {
 		args = append(args, archive)

@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
@@ -21,8 +21,8 @@ import (
 )
 
 // ApplyEncryption changes a spec as the flags --encrypt-… say. The spec must have the result of [PolicyFlags.Apply].
-func (f *PolicyFlags) ApplyEncryption(s *api.ServerSpec) error {
-	given, e := f.store.cmd.Flags().Changed, cmp.Or(s.Encryption, &api.EncryptionSpec{})
+func (f *PolicyFlags) ApplyEncryption(s *v1alpha1.ServerSpec) error {
+	given, e := f.store.cmd.Flags().Changed, cmp.Or(s.Encryption, &v1alpha1.EncryptionSpec{})
 	if given("encrypt-backups") && s.Backup.Managed() {
 		s.Backup.Encryption = f.encrypt
 	}
@@ -53,7 +53,7 @@ func CannotEncrypt(self cmdline.Program) error {
 
 // KeyWait says what the encryption of a spec has to wait for, or returns "". known is false if the Secret of the recovery key
 // cannot be read. c can be nil. newArchive is true if the store has no backups of the server yet.
-func KeyWait(ctx context.Context, c client.Reader, key client.ObjectKey, s *api.ServerSpec, newArchive bool) (text string, known bool) {
+func KeyWait(ctx context.Context, c client.Reader, key client.ObjectKey, s *v1alpha1.ServerSpec, newArchive bool) (text string, known bool) {
 	if !s.Encrypts() || !cluster.HasRecoveryKey(s.Backup) {
 		return "", true
 	}
@@ -88,7 +88,7 @@ func FollowEncryption(ctx context.Context, c *change.Call, t *change.Trail, r *c
 			t.Done("the operator continues in the background; to watch: %s", c.Command("status", c.Name, "-w"))
 			return true, nil
 		}
-		status := cmp.Or(s.Status().Encryption, &api.EncryptionStatus{})
+		status := cmp.Or(s.Status().Encryption, &v1alpha1.EncryptionStatus{})
 		kept := old != "" && old == status.Certificate
 		rotating := old != ""
 		earlier := kept && now.Message == before && c.Factory.Clock().Since(began) < rejudged
@@ -101,14 +101,14 @@ func FollowEncryption(ctx context.Context, c *change.Call, t *change.Trail, r *c
 			r.Result = change.ResultDone
 			t.Done("%s", now.Message)
 			return true, nil
-		case rotating && !kept && status.CertificateUse == api.CertificateUseComplete:
+		case rotating && !kept && status.CertificateUse == v1alpha1.CertificateUseComplete:
 			r.Result = change.ResultDone
 			t.Done("all that is encrypted uses the certificate 0x%s", status.Certificate)
 			t.Warn("%s", now.Message)
 			return true, nil
 		case rotating && status.CertificateUse != "":
 			t.Step("%s", now.Message)
-		case now.Status == metav1.ConditionFalse && now.Reason != api.ReasonEncrypting && !earlier:
+		case now.Status == metav1.ConditionFalse && now.Reason != v1alpha1.ReasonEncrypting && !earlier:
 			return true, exit.Errorf(exit.Refused, "the operator continues once that is solved; to watch: "+c.Command("status", c.Name, "-w"), "encryption is blocked: %s", now.Message)
 		default:
 			t.Step("%s", now.Message)
@@ -119,5 +119,5 @@ func FollowEncryption(ctx context.Context, c *change.Call, t *change.Trail, r *c
 
 // Encrypted returns the condition of that name, or the zero value.
 func Encrypted(s server.View) metav1.Condition {
-	return *cmp.Or(meta.FindStatusCondition(s.Status().Conditions, api.ConditionEncrypted), &metav1.Condition{})
+	return *cmp.Or(meta.FindStatusCondition(s.Status().Conditions, v1alpha1.ConditionEncrypted), &metav1.Condition{})
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
@@ -103,7 +103,7 @@ func TestPolicyFlags(t *testing.T) {
 		for f := range strings.FieldsSeq(c.flags) {
 			args = append(args, "--backup-"+f)
 		}
-		var was *api.BackupSpec
+		var was *v1alpha1.BackupSpec
 		if err := cmd.ParseFlags(args); err != nil || json.Unmarshal([]byte(c.was), &was) != nil {
 			t.Fatalf("%s: %v", name, err)
 		}

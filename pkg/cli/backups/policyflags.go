@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/cron"
 )
 
@@ -38,16 +38,16 @@ func (f *PolicyFlags) AddTo(cmd *cobra.Command) {
 	fl := cmd.Flags()
 	fl.StringVar(&f.mode, "backup-mode", "", "Who takes backups. Managed: the operator, as with a store; External: other software; DiscardLog: none are taken")
 	fl.StringVar(&f.secret, "backup-secret", "", "Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or with AZURE_STORAGE_SAS_TOKEN; without one, the pods' cloud identity is used")
-	fl.StringVar(&f.ca, "backup-ca-configmap", "", "ConfigMap with the CA certificate of the store, as NAME or NAME/KEY; the default key is "+api.DefaultCAKey)
-	fl.StringVar(&f.full, "backup-full-schedule", api.DefaultFullSchedule, "When to take full backups: five cron fields in the servers' time zone, or Never")
-	fl.StringVar(&f.differential, "backup-differential-schedule", api.DefaultDifferentialSchedule, "When to take differential backups: five cron fields, or Never")
-	fl.DurationVar(&f.interval, "backup-log-interval", api.DefaultLogIntervalSeconds*time.Second, "Time between two log backups, 30s to 1h; about this much can be lost with the whole cluster")
-	fl.Int32Var(&f.retention, "backup-retention-days", api.DefaultRetentionDays, "Days back to which every moment can be restored; older backups are deleted")
+	fl.StringVar(&f.ca, "backup-ca-configmap", "", "ConfigMap with the CA certificate of the store, as NAME or NAME/KEY; the default key is "+v1alpha1.DefaultCAKey)
+	fl.StringVar(&f.full, "backup-full-schedule", v1alpha1.DefaultFullSchedule, "When to take full backups: five cron fields in the servers' time zone, or Never")
+	fl.StringVar(&f.differential, "backup-differential-schedule", v1alpha1.DefaultDifferentialSchedule, "When to take differential backups: five cron fields, or Never")
+	fl.DurationVar(&f.interval, "backup-log-interval", v1alpha1.DefaultLogIntervalSeconds*time.Second, "Time between two log backups, 30s to 1h; about this much can be lost with the whole cluster")
+	fl.Int32Var(&f.retention, "backup-retention-days", v1alpha1.DefaultRetentionDays, "Days back to which every moment can be restored; older backups are deleted")
 	fl.StringArrayVar(&f.excluded, "backup-exclude", nil, "Database that is not backed up; can be repeated, and replaces the whole list")
 	fl.StringVar(&f.publicKey, "backup-recovery-public-key", "", "Public half of your own recovery key (age1…); by default the operator creates a key")
 	fl.BoolVar(&f.encrypt, "encrypt-backups", false, "Have SQL Server encrypt each backup, once the recovery key is saved; =false turns that off")
 	fl.StringSliceVar(&f.encrypted, "encrypt-databases", nil, "Databases that get TDE once the recovery key is saved, as NAME,… or '*'; replaces the whole list")
-	offer(cmd, "backup-mode", string(api.BackupManaged), string(api.BackupExternal), string(api.BackupDiscardLog))
+	offer(cmd, "backup-mode", string(v1alpha1.BackupManaged), string(v1alpha1.BackupExternal), string(v1alpha1.BackupDiscardLog))
 }
 
 // givenNames lists the flags of the policy that are on the command line.
@@ -55,7 +55,7 @@ func (f *PolicyFlags) givenNames() []string {
 	var names []string
 	f.store.cmd.Flags().Visit(func(x *pflag.Flag) {
 		// create also has --backup-storage and --backup-storage-class, which describe a volume, and a flag that only sets others.
-		if strings.HasPrefix(x.Name, policyPrefix) && !strings.HasPrefix(x.Name, api.VolumeBackup.SizeFlag()) && x.Name != SameStoreFlag {
+		if strings.HasPrefix(x.Name, policyPrefix) && !strings.HasPrefix(x.Name, v1alpha1.VolumeBackup.SizeFlag()) && x.Name != SameStoreFlag {
 			names = append(names, x.Name)
 		}
 	})
@@ -68,24 +68,24 @@ func (f *PolicyFlags) Given() bool {
 }
 
 // Apply returns a copy of the policy of the named server with the changes that the flags name. The policy can be nil.
-func (f *PolicyFlags) Apply(server string, to *api.BackupSpec) (*api.BackupSpec, error) {
+func (f *PolicyFlags) Apply(server string, to *v1alpha1.BackupSpec) (*v1alpha1.BackupSpec, error) {
 	if len(f.givenNames()) == 0 {
 		return to.DeepCopy(), nil
 	}
-	p := cmp.Or(to.DeepCopy(), &api.BackupSpec{})
+	p := cmp.Or(to.DeepCopy(), &v1alpha1.BackupSpec{})
 	if f.store.given("exclude") {
 		p.ExcludedDatabases = slices.Compact(slices.Sorted(slices.Values(f.excluded)))
 		p.ExcludedDatabases = slices.DeleteFunc(p.ExcludedDatabases, func(name string) bool { return name == "" })
 	}
 	switch {
 	case f.store.given("mode"):
-		p.Mode = api.BackupMode(f.mode)
-	case f.store.given("store") && p.Mode != api.BackupManaged:
+		p.Mode = v1alpha1.BackupMode(f.mode)
+	case f.store.given("store") && p.Mode != v1alpha1.BackupManaged:
 		p.Mode = ""
 	}
 	switch p.Mode {
-	case "", api.BackupManaged:
-	case api.BackupExternal, api.BackupDiscardLog:
+	case "", v1alpha1.BackupManaged:
+	case v1alpha1.BackupExternal, v1alpha1.BackupDiscardLog:
 		return f.withoutStore(p)
 	default:
 		return nil, usage("use Managed, External or DiscardLog", "unknown backup mode %q", f.mode)
@@ -101,17 +101,17 @@ func (f *PolicyFlags) Apply(server string, to *api.BackupSpec) (*api.BackupSpec,
 }
 
 // withoutStore keeps the other settings, so that they apply again when the mode is Managed again.
-func (f *PolicyFlags) withoutStore(p *api.BackupSpec) (*api.BackupSpec, error) {
+func (f *PolicyFlags) withoutStore(p *v1alpha1.BackupSpec) (*v1alpha1.BackupSpec, error) {
 	for _, name := range f.givenNames() {
 		if name != "backup-mode" && name != "backup-exclude" {
 			return nil, usage("leave it out, or name a store and no other mode", "--%s has no effect with the backup mode %s", name, p.Mode)
 		}
 	}
 	// The operator reports every other setting as being without effect.
-	return &api.BackupSpec{Mode: p.Mode, ExcludedDatabases: p.ExcludedDatabases}, nil
+	return &v1alpha1.BackupSpec{Mode: p.Mode, ExcludedDatabases: p.ExcludedDatabases}, nil
 }
 
-func (f *PolicyFlags) applyStore(server string, was *api.StoreSpec) (*api.StoreSpec, error) {
+func (f *PolicyFlags) applyStore(server string, was *v1alpha1.StoreSpec) (*v1alpha1.StoreSpec, error) {
 	s, err := f.store.Apply(was)
 	if err != nil {
 		return nil, err
@@ -121,10 +121,10 @@ func (f *PolicyFlags) applyStore(server string, was *api.StoreSpec) (*api.StoreS
 	switch {
 	case f.store.given("secret") && f.secret == "":
 		secret = nil
-	case f.store.given("secret") && (f.secret == api.BackupSecretName(server) || f.secret == api.RecoverySecretName(server)):
+	case f.store.given("secret") && (f.secret == v1alpha1.BackupSecretName(server) || f.secret == v1alpha1.RecoverySecretName(server)):
 		return nil, usage("give your Secret another name, such as "+server+"-store", "the operator writes Secret %s itself", f.secret)
 	case f.store.given("secret"):
-		secret = &api.SecretReference{Name: f.secret}
+		secret = &v1alpha1.SecretReference{Name: f.secret}
 	case moved && secret != nil:
 		return nil, usage("add --backup-secret with the keys of the new store",
 			"the keys in Secret %s are for %s, not for %s", secret.Name, was.Location().Host(), s.Location().Host())
@@ -132,7 +132,7 @@ func (f *PolicyFlags) applyStore(server string, was *api.StoreSpec) (*api.StoreS
 	if f.store.given("ca-configmap") {
 		ca = nil
 		if name, key, _ := strings.Cut(f.ca, "/"); name != "" {
-			ca = &api.ConfigMapKeyReference{Name: name, Key: key}
+			ca = &v1alpha1.ConfigMapKeyReference{Name: name, Key: key}
 		}
 	}
 	setReferences(s, secret, ca)
@@ -140,15 +140,15 @@ func (f *PolicyFlags) applyStore(server string, was *api.StoreSpec) (*api.StoreS
 }
 
 // refer returns the references of a store without the default key, which a manifest leaves out.
-func refer(s *api.StoreSpec) (*api.SecretReference, *api.ConfigMapKeyReference) {
+func refer(s *v1alpha1.StoreSpec) (*v1alpha1.SecretReference, *v1alpha1.ConfigMapKeyReference) {
 	secret, ca := s.References()
-	if ca != nil && ca.Key == api.DefaultCAKey {
+	if ca != nil && ca.Key == v1alpha1.DefaultCAKey {
 		ca.Key = ""
 	}
 	return secret, ca
 }
 
-func (f *PolicyFlags) applySchedules(p *api.BackupSpec) error {
+func (f *PolicyFlags) applySchedules(p *v1alpha1.BackupSpec) error {
 	for _, x := range []struct {
 		flag, text string
 		field      *string
@@ -164,7 +164,7 @@ func (f *PolicyFlags) applySchedules(p *api.BackupSpec) error {
 	return nil
 }
 
-func (f *PolicyFlags) applyLimits(p *api.BackupSpec) error {
+func (f *PolicyFlags) applyLimits(p *v1alpha1.BackupSpec) error {
 	switch {
 	case f.interval < 30*time.Second || f.interval > time.Hour || f.interval%time.Second != 0:
 		return usage("write it as 30s or 5m", "--backup-log-interval must be whole seconds from 30s to 1h, got %s", f.interval)

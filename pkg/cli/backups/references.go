@@ -10,7 +10,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store/cloud"
@@ -20,13 +20,13 @@ import (
 )
 
 // Unencrypted reports whether backups travel to a store over plain HTTP.
-func Unencrypted(s *api.StoreSpec) bool {
+func Unencrypted(s *v1alpha1.StoreSpec) bool {
 	return s != nil && (s.S3 != nil && strings.HasPrefix(s.S3.Endpoint, "http://") || s.Azure != nil && strings.HasPrefix(s.Azure.ContainerURL, "http://"))
 }
 
 // CheckReferences refuses a store whose Secret or ConfigMap is missing from the namespace, or lacks what the operator needs.
 // The warnings name what the user is not allowed to read, and what is unwise. It does not contact the store.
-func CheckReferences(ctx context.Context, c client.Reader, self cmdline.Program, namespace string, s *api.StoreSpec) (warnings []string, err error) {
+func CheckReferences(ctx context.Context, c client.Reader, self cmdline.Program, namespace string, s *v1alpha1.StoreSpec) (warnings []string, err error) {
 	if s == nil {
 		return nil, nil
 	}
@@ -97,7 +97,7 @@ func (r *references) certificate(ctx context.Context, name, key string) error {
 	return Explain(err)
 }
 
-func setReferences(s *api.StoreSpec, secret *api.SecretReference, ca *api.ConfigMapKeyReference) {
+func setReferences(s *v1alpha1.StoreSpec, secret *v1alpha1.SecretReference, ca *v1alpha1.ConfigMapKeyReference) {
 	if s.S3 != nil {
 		s.S3.CredentialsSecretRef, s.S3.CAConfigMapRef = secret, ca
 	} else {
@@ -107,7 +107,7 @@ func setReferences(s *api.StoreSpec, secret *api.SecretReference, ca *api.Config
 
 // OpenAsPods opens a store with the Secret and the ConfigMap that it names. Without a Secret that the user can read, it takes the
 // keys in the environment. It sends no request.
-func OpenAsPods(ctx context.Context, c client.Reader, namespace string, s *api.StoreSpec) (store.Store, error) {
+func OpenAsPods(ctx context.Context, c client.Reader, namespace string, s *v1alpha1.StoreSpec) (store.Store, error) {
 	keys, ca := s.References()
 	var secret corev1.Secret
 	if keys == nil || c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: keys.Name}, &secret) != nil {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -13,11 +13,11 @@ import (
 // another tool takes.
 func Restorable(b status.Backups, now time.Time) string {
 	switch {
-	case b.Mode == api.BackupDiscardLog:
+	case b.Mode == v1alpha1.BackupDiscardLog:
 		return "none: the transaction log is discarded, so nothing can be restored"
-	case b.Mode == api.BackupExternal && b.Message == "":
+	case b.Mode == v1alpha1.BackupExternal && b.Message == "":
 		return ""
-	case b.Mode == api.BackupExternal:
+	case b.Mode == v1alpha1.BackupExternal:
 		return "not taken by the operator · " + b.Message
 	case b.Message != "":
 		return "unknown: " + b.Message

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
@@ -52,13 +52,13 @@ func (f *RestoreFlags) AddTo(cmd *cobra.Command) {
 	fl.StringVar(&f.backup, "restore-backup", "", "Named backup to restore, in the place of a moment")
 	fl.BoolVar(&f.follow, "restore-follow", false, "Create a standby: it stays closed and takes each new backup, until a cutover")
 	fl.StringArrayVar(&f.databases, "restore-database", nil, "Database to restore; can be repeated; by default all")
-	fl.StringVar(&f.jobs, "restore-jobs", string(api.JobsDisabled), "State of the restored SQL Server Agent jobs: Disabled, or Enabled as they were")
+	fl.StringVar(&f.jobs, "restore-jobs", string(v1alpha1.JobsDisabled), "State of the restored SQL Server Agent jobs: Disabled, or Enabled as they were")
 	fl.StringVar(&f.IgnoredArchive, "restore-ignore-archive", "", "Newer archive of this server in spite of which an older one is restored")
 	fl.StringVar(&f.KeyFile, "recovery-key-file", "", "File with the recovery key of the backups; it is stored in a Secret")
-	fl.StringVar(&f.keySecret, "recovery-key-secret", "", "Secret that has the recovery key of the backups in its entry "+api.RecoveryKeyPrivate)
+	fl.StringVar(&f.keySecret, "recovery-key-secret", "", "Secret that has the recovery key of the backups in its entry "+v1alpha1.RecoveryKeyPrivate)
 	fl.BoolVar(&f.sameStore, SameStoreFlag, false, "Back up to the store of --restore-from, into a new archive; --backup-secret can name other keys for it")
 	arguments.Once(fl, "restore-from", "restore-archive", "restore-server", "restore-backup", "recovery-key-file")
-	offer(cmd, "restore-jobs", string(api.JobsDisabled), string(api.JobsEnabled))
+	offer(cmd, "restore-jobs", string(v1alpha1.JobsDisabled), string(v1alpha1.JobsEnabled))
 }
 
 // Given reports whether any of the flags is on the command line.
@@ -72,12 +72,12 @@ func (f *RestoreFlags) Given() (given bool) {
 // ShareStore carries out --backup-same-store: it sets the flags of the backup store to the values of those of the restore.
 func (f *RestoreFlags) ShareStore() error {
 	fl := f.store.cmd.Flags()
-	switch mode := api.BackupMode(fl.Lookup("backup-mode").Value.String()); {
+	switch mode := v1alpha1.BackupMode(fl.Lookup("backup-mode").Value.String()); {
 	case !f.sameStore:
 		return nil
 	case !f.store.given("from"):
 		return usage("name the store with --backup-store", "--%s needs --restore-from", SameStoreFlag)
-	case mode == api.BackupExternal || mode == api.BackupDiscardLog:
+	case mode == v1alpha1.BackupExternal || mode == v1alpha1.BackupDiscardLog:
 		return usage("leave one out", "--%s has no effect with the backup mode %s", SameStoreFlag, mode)
 	}
 	if _, err := f.store.Apply(nil); err != nil { // so that the error names the flag that was typed
@@ -109,7 +109,7 @@ func (f *RestoreFlags) SetUp(self cmdline.Program, server string) string {
 }
 
 // Spec returns spec.restoreFrom for a new server, or nil without the flags. With KeyFile, the caller adds the Secret's name.
-func (f *RestoreFlags) Spec(server string, now time.Time) (*api.ServerRestoreFrom, error) {
+func (f *RestoreFlags) Spec(server string, now time.Time) (*v1alpha1.ServerRestoreFrom, error) {
 	if !f.Given() {
 		return nil, nil
 	}
@@ -121,15 +121,15 @@ func (f *RestoreFlags) Spec(server string, now time.Time) (*api.ServerRestoreFro
 		return nil, err
 	}
 	nameReferences(s, f.secret, f.ca)
-	from := &api.ServerRestoreFrom{Store: *s, Archive: f.archive, Follow: f.follow, Databases: slices.Compact(slices.Sorted(slices.Values(f.databases)))}
+	from := &v1alpha1.ServerRestoreFrom{Store: *s, Archive: f.archive, Follow: f.follow, Databases: slices.Compact(slices.Sorted(slices.Values(f.databases)))}
 	if f.archive == "" {
 		from.Server = cmp.Or(f.server, server)
 	}
 	if f.store.given("jobs") {
-		from.Jobs = api.RestoredJobs(f.jobs)
+		from.Jobs = v1alpha1.RestoredJobs(f.jobs)
 	}
 	if f.keySecret != "" {
-		from.RecoveryKeySecretRef = &api.SecretReference{Name: f.keySecret}
+		from.RecoveryKeySecretRef = &v1alpha1.SecretReference{Name: f.keySecret}
 	}
 	at, err := ParseTime("--restore-at", f.at, now)
 	if err == nil && at.At.After(now) {
@@ -150,13 +150,13 @@ func (f *RestoreFlags) check(server string) error {
 		return usage("backup list --store shows the archives", "--restore-archive must be a name such as demo-k3v9x2, got %q", f.archive)
 	case f.server != "" && !serverForm.MatchString(f.server):
 		return usage("write NAME or NAMESPACE/NAME", "--restore-server must name a group or an instance, got %q", f.server)
-	case f.jobs != string(api.JobsDisabled) && f.jobs != string(api.JobsEnabled):
+	case f.jobs != string(v1alpha1.JobsDisabled) && f.jobs != string(v1alpha1.JobsEnabled):
 		return usage("use Disabled or Enabled", "unknown state of jobs %q", f.jobs)
 	case f.KeyFile != "" && f.keySecret != "":
 		return usage("leave one out", "--recovery-key-file and --recovery-key-secret both name the recovery key")
-	case f.jobs == string(api.JobsEnabled) && f.KeyFile == "" && f.keySecret == "":
+	case f.jobs == string(v1alpha1.JobsEnabled) && f.KeyFile == "" && f.keySecret == "":
 		return usage("add --recovery-key-file", "jobs are restored only with the recovery key")
-	case f.secret == api.BackupSecretName(server):
+	case f.secret == v1alpha1.BackupSecretName(server):
 		return usage("give your Secret another name, such as "+server+"-store", "the operator writes Secret %s itself", f.secret)
 	case slices.Contains(f.databases, ""):
 		return usage("leave the flag out to restore all", "--restore-database must name a database")

@@ -3,13 +3,13 @@ package backups
 import (
 	"cmp"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // RestoreSeconds estimates the restore of one database, or of all for "", from the speed of the last restore test. It returns nil if
 // that is not known: the restore of less than 1 GiB is mostly fixed costs, and says nothing about a much larger one.
-func RestoreSeconds(s *api.RestoreTestStatus, database string) *int64 {
+func RestoreSeconds(s *v1alpha1.RestoreTestStatus, database string) *int64 {
 	var bytes int64
 	for _, d := range s.Proofs() {
 		if d.Name == cmp.Or(database, d.Name) {

@@ -5,13 +5,13 @@ import (
 	"strings"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // RestoreProgress says in one line how far the restore of a server is.
-func RestoreProgress(r *api.ServerRestoreStatus) string {
+func RestoreProgress(r *v1alpha1.ServerRestoreStatus) string {
 	text := fmt.Sprintf("%d of %s restored · %s of %s", r.RestoredDatabases, humanize.Count(int(r.TotalDatabases), "database"), humanize.Size(r.Bytes), humanize.Size(r.TotalBytes))
 	var running []string
 	for _, d := range r.Databases {

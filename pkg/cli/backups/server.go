@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
@@ -25,18 +25,18 @@ import (
 // Server is what a group and an instance have in common where backups are concerned.
 type Server struct {
 	client.Object
-	Spec *api.ServerSpec
+	Spec *v1alpha1.ServerSpec
 	// Status is empty until the operator has chosen an archive.
-	Status             api.BackupStatus
+	Status             v1alpha1.BackupStatus
 	Conditions         []metav1.Condition
-	LastRequest        *api.LastRequestStatus
+	LastRequest        *v1alpha1.LastRequestStatus
 	ObservedGeneration int64
 	// Tests is empty until restore tests are scheduled or requested.
-	Tests api.RestoreTestStatus
+	Tests v1alpha1.RestoreTestStatus
 	// Integrity is nil until the operator has reported it.
-	Integrity *api.IntegrityStatus
+	Integrity *v1alpha1.IntegrityStatus
 	// Restore is nil unless the server had spec.restoreFrom.
-	Restore *api.ServerRestoreStatus
+	Restore *v1alpha1.ServerRestoreStatus
 	// Pods lists the replicas with data, the primary first.
 	Pods []string
 }
@@ -48,7 +48,7 @@ func OfServer(o client.Object) Server {
 	s := Server{
 		Object: o, Spec: v.ServerSpec(), Conditions: shown.Conditions, LastRequest: shown.LastRequest,
 		ObservedGeneration: shown.ObservedGeneration, Restore: shown.Restore, Integrity: shown.Integrity,
-		Status: *cmp.Or(shown.Backup, &api.BackupStatus{}), Tests: *cmp.Or(shown.RestoreTest, &api.RestoreTestStatus{}),
+		Status: *cmp.Or(shown.Backup, &v1alpha1.BackupStatus{}), Tests: *cmp.Or(shown.RestoreTest, &v1alpha1.RestoreTestStatus{}),
 	}
 	if g == nil {
 		s.Pods = v.ReplicaNames()
@@ -58,7 +58,7 @@ func OfServer(o client.Object) Server {
 		switch name := g.ReplicaName(i); {
 		case name == g.Status.PrimaryReplica:
 			s.Pods = slices.Insert(s.Pods, 0, name)
-		case r.AvailabilityMode != api.ConfigurationOnly:
+		case r.AvailabilityMode != v1alpha1.ConfigurationOnly:
 			s.Pods = append(s.Pods, name)
 		}
 	}
@@ -85,7 +85,7 @@ func Follow(ctx context.Context, c *change.Call, t *change.Trail, look func(Serv
 // Managed returns a Refused error unless the operator takes the backups of the server that a call has loaded.
 func Managed(c *change.Call) error {
 	mode := Of(c).Spec.Backup.Effective().Mode
-	if mode == api.BackupManaged {
+	if mode == v1alpha1.BackupManaged {
 		return nil
 	}
 	return exit.Errorf(exit.Refused, "set them up: "+SetUp(c.Factory.Program(), c.Name), "the operator takes no backups of %s: its backup mode is %s", c.Name, mode)

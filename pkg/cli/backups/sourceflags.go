@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 )
 
@@ -27,7 +27,7 @@ func (f *SourceFlags) AddTo(cmd *cobra.Command) {
 }
 
 // Store returns the store that the flags describe, or nil without them.
-func (f *SourceFlags) Store() (*api.StoreSpec, error) {
+func (f *SourceFlags) Store() (*v1alpha1.StoreSpec, error) {
 	if !f.store.Given() && f.secret == "" && f.ca == "" {
 		return nil, nil
 	}
@@ -40,14 +40,14 @@ func (f *SourceFlags) Store() (*api.StoreSpec, error) {
 }
 
 // nameReferences sets the Secret and the CA of a store from the values of their flags, which can be empty.
-func nameReferences(s *api.StoreSpec, secretFlag, caFlag string) {
-	var secret *api.SecretReference
-	var ca *api.ConfigMapKeyReference
+func nameReferences(s *v1alpha1.StoreSpec, secretFlag, caFlag string) {
+	var secret *v1alpha1.SecretReference
+	var ca *v1alpha1.ConfigMapKeyReference
 	if secretFlag != "" {
-		secret = &api.SecretReference{Name: secretFlag}
+		secret = &v1alpha1.SecretReference{Name: secretFlag}
 	}
 	if name, key, _ := strings.Cut(caFlag, "/"); name != "" {
-		ca = &api.ConfigMapKeyReference{Name: name, Key: key}
+		ca = &v1alpha1.ConfigMapKeyReference{Name: name, Key: key}
 	}
 	setReferences(s, secret, ca)
 }

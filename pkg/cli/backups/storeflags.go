@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
@@ -35,7 +35,7 @@ func usage(hint, format string, args ...any) error {
 }
 
 // ParseURL reads the URL of a store. Its errors quote no part of a URL that may hold a key.
-func ParseURL(text string) (*api.StoreSpec, error) {
+func ParseURL(text string) (*v1alpha1.StoreSpec, error) {
 	if strings.ContainsAny(text, "?@#") {
 		return nil, usage("remove the key or token from the URL: keys are read from a Secret or from environment variables",
 			"the URL of a store must not contain ?, @ or #")
@@ -49,7 +49,7 @@ func ParseURL(text string) (*api.StoreSpec, error) {
 	case u.Scheme == "s3" && !bucketForm.MatchString(u.Host):
 		return nil, usage(urlForms, "%q is not the name of a bucket", u.Host)
 	case u.Scheme == "s3":
-		return &api.StoreSpec{S3: &api.S3StoreSpec{Bucket: u.Host, Prefix: path}}, checkPrefix(path)
+		return &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: u.Host, Prefix: path}}, checkPrefix(path)
 	case u.Scheme != "https" && u.Scheme != "http":
 		return nil, usage(urlForms, "unknown kind of store %q", u.Scheme)
 	}
@@ -63,7 +63,7 @@ func ParseURL(text string) (*api.StoreSpec, error) {
 	if !containerForm.MatchString(container) {
 		return nil, usage(urlForms, "the URL %s names no container", text)
 	}
-	return &api.StoreSpec{Azure: &api.AzureStoreSpec{ContainerURL: account + "/" + container, Prefix: prefix}}, checkPrefix(prefix)
+	return &v1alpha1.StoreSpec{Azure: &v1alpha1.AzureStoreSpec{ContainerURL: account + "/" + container, Prefix: prefix}}, checkPrefix(prefix)
 }
 
 func checkPrefix(prefix string) error {
@@ -75,7 +75,7 @@ func checkPrefix(prefix string) error {
 }
 
 // URL returns the URL of a store, as [ParseURL] reads it.
-func URL(s *api.StoreSpec) string {
+func URL(s *v1alpha1.StoreSpec) string {
 	var base, prefix string
 	switch {
 	case s == nil:
@@ -89,7 +89,7 @@ func URL(s *api.StoreSpec) string {
 }
 
 // Describe names a store for people: its URL and, for S3, a server other than Amazon's.
-func Describe(s *api.StoreSpec) string {
+func Describe(s *v1alpha1.StoreSpec) string {
 	if s != nil && s.S3 != nil && s.S3.Endpoint != "" {
 		return URL(s) + " on " + s.Location().Host()
 	}
@@ -97,7 +97,7 @@ func Describe(s *api.StoreSpec) string {
 }
 
 // Arguments returns the flags that name a store to a verb that opens it from the user's machine.
-func Arguments(s *api.StoreSpec) []string {
+func Arguments(s *v1alpha1.StoreSpec) []string {
 	args := []string{"--store", URL(s)}
 	if s == nil || s.S3 == nil {
 		return args
@@ -147,7 +147,7 @@ func (f *StoreFlags) givenForS3() bool {
 }
 
 // Apply returns a copy of a store with the changes that the flags name. Without a store to begin with, the URL is required.
-func (f *StoreFlags) Apply(to *api.StoreSpec) (*api.StoreSpec, error) {
+func (f *StoreFlags) Apply(to *v1alpha1.StoreSpec) (*v1alpha1.StoreSpec, error) {
 	s := to.DeepCopy()
 	if f.given(f.urlFlag) {
 		named, err := ParseURL(f.url)
@@ -173,7 +173,7 @@ func (f *StoreFlags) Apply(to *api.StoreSpec) (*api.StoreSpec, error) {
 	return s, nil
 }
 
-func (f *StoreFlags) applyS3(s *api.S3StoreSpec) error {
+func (f *StoreFlags) applyS3(s *v1alpha1.S3StoreSpec) error {
 	if f.given("endpoint") {
 		s.Endpoint = f.endpoint
 	}
@@ -186,7 +186,7 @@ func (f *StoreFlags) applyS3(s *api.S3StoreSpec) error {
 	return checkS3(s)
 }
 
-func checkS3(s *api.S3StoreSpec) error {
+func checkS3(s *v1alpha1.S3StoreSpec) error {
 	switch {
 	case s.Endpoint != "" && !endpointForm.MatchString(s.Endpoint):
 		return usage("write it as https://s3.example.com:9000", "the endpoint must be a URL with https or http, and without a path or keys")

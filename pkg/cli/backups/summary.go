@@ -5,14 +5,14 @@ import (
 	"strings"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // ProofLines say what the restore tests have shown. The details of a failure are among the problems.
-func ProofLines(s *api.RestoreTestStatus, now time.Time) (rows []string) {
+func ProofLines(s *v1alpha1.RestoreTestStatus, now time.Time) (rows []string) {
 	if s == nil {
 		return nil
 	}
@@ -30,7 +30,7 @@ func ProofLines(s *api.RestoreTestStatus, now time.Time) (rows []string) {
 		return append(rows, "restore test in progress for "+humanize.Age(now.Sub(s.Current.StartedAt.Time))+": "+Printable(s.Current.Message))
 	case s.Waiting != "":
 		rows = append(rows, "restore test due: "+s.Waiting)
-	case s.Last != nil && s.Last.Result == api.RestoreTestSkipped:
+	case s.Last != nil && s.Last.Result == v1alpha1.RestoreTestSkipped:
 		rows = append(rows, "restore test skipped "+MomentAgo(s.Last.CompletedAt.Time, now)+": "+Printable(s.Last.Message))
 	}
 	return append(rows, Unproven(s.Proofs())...)

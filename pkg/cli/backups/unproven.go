@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"strings"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // Unproven returns a few lines about the databases that the restore tests leave out, or have not reached yet.
-func Unproven(databases []api.ProvenDatabase) (lines []string) {
+func Unproven(databases []v1alpha1.ProvenDatabase) (lines []string) {
 	const most = 3
 	var later []string
 	omitted := 0

@@ -6,7 +6,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
@@ -15,29 +15,29 @@ import (
 func TestTheForcedFailoverThatABlockNamesIsSent(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		group          func(*api.SQLServerAvailabilityGroup)
+		group          func(*v1alpha1.SQLServerAvailabilityGroup)
 		more, to, says string
 	}{
-		"the Lease is lost": {func(g *api.SQLServerAvailabilityGroup) {
+		"the Lease is lost": {func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			silent(0)(g)
 			g.Status.PrimaryReplica, g.Status.Authority = "", nil
 		}, "", "sales-1", "the last primary is not known and may be sales-0"},
-		"another failover is stuck": {func(g *api.SQLServerAvailabilityGroup) {
+		"another failover is stuck": {func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			g.Status.PrimaryReplica, g.Status.TargetPrimary = "", "sales-2"
-			g.Status.Authority.Operation = &api.OperationStatus{ID: "op", Kind: "failover", From: "sales-0", Target: "sales-2"}
+			g.Status.Authority.Operation = &v1alpha1.OperationStatus{ID: "op", Kind: "failover", From: "sales-0", Target: "sales-2"}
 		}, "", "sales-1", "an unknown number of acknowledged commits"},
-		"the primary is to be kept": {func(*api.SQLServerAvailabilityGroup) {}, ", or --to sales-0", "sales-0", "was promoted manually"},
+		"the primary is to be kept": {func(*v1alpha1.SQLServerAvailabilityGroup) {}, ", or --to sales-0", "sales-0", "was promoted manually"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			g := sales(c.group)
 			g.Status.Conditions = append(g.Status.Conditions,
-				metav1.Condition{Type: api.ConditionFailoverBlocked, Status: metav1.ConditionTrue, Message: advice.For("prod", "sales").ForceFailover("sales-1") + c.more})
+				metav1.Condition{Type: v1alpha1.ConditionFailoverBlocked, Status: metav1.ConditionTrue, Message: advice.For("prod", "sales").ForceFailover("sales-1") + c.more})
 			a := clitest.Start(t)
 			a.Add(t, g)
 			operator(t, a)
 			got := quiet(t, a, "failover", "sales", "--to", c.to, "--allow-data-loss=unlimited", "--yes", "--confirm=sales")
-			q, _ := api.ParseRequest(annotations(a)[api.AnnotationRequest])
+			q, _ := v1alpha1.ParseRequest(annotations(a)[v1alpha1.AnnotationRequest])
 			if got.code != exit.OK || q == nil || !q.AllowDataLoss || q.Target != c.to || !strings.Contains(got.errOut, c.says) {
 				t.Errorf("order %+v, want %q in\n%s", q, c.says, got)
 			}

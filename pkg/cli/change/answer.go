@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
@@ -17,14 +17,14 @@ import (
 // FollowRequest follows a request of the group or the instance. It calls look with each answer of the operator, until look
 // returns true or an error. It returns an error if the request is replaced or removed before it has a result, or if the operator
 // does not know its kind.
-func (c *Call) FollowRequest(ctx context.Context, t *Trail, q *api.Request, look func(api.LastRequestStatus) (bool, error)) error {
+func (c *Call) FollowRequest(ctx context.Context, t *Trail, q *v1alpha1.Request, look func(v1alpha1.LastRequestStatus) (bool, error)) error {
 	return c.FollowServer(ctx, t, func(s server.View) (bool, error) {
 		last := s.Answer(q.ID)
 		if unknownKind(q, last, s.Status().Conditions) {
 			return true, exit.Errorf(exit.Incompatible, "remove the request: "+c.Command("cancel", q.ID)+" && "+c.Factory.Program().Elsewhere("upgrade"),
 				"the operator is too old for requests of the kind %s", q.Kind)
 		}
-		if last == nil || last.Result == api.RequestRunning {
+		if last == nil || last.Result == v1alpha1.RequestRunning {
 			if err := c.withdrawn(q, server.Request(s.Object())); err != nil {
 				return true, err
 			}
@@ -38,7 +38,7 @@ func (c *Call) FollowRequest(ctx context.Context, t *Trail, q *api.Request, look
 }
 
 // withdrawn returns a Conflict error if the annotation no longer holds the request.
-func (c *Call) withdrawn(q, now *api.Request) error {
+func (c *Call) withdrawn(q, now *v1alpha1.Request) error {
 	switch {
 	case now == nil:
 		return exit.Errorf(exit.Conflict, "run the command again", "the %s %s was canceled", q.Kind, q.ID)
@@ -51,11 +51,11 @@ func (c *Call) withdrawn(q, now *api.Request) error {
 
 // unknownKind reports whether the operator does not know the request's kind. For an instance it refuses the request. For a
 // group it never answers, and only names the kind in the condition Configured.
-func unknownKind(q *api.Request, last *api.LastRequestStatus, conditions []metav1.Condition) bool {
+func unknownKind(q *v1alpha1.Request, last *v1alpha1.LastRequestStatus, conditions []metav1.Condition) bool {
 	if last != nil {
-		return last.Result == api.RequestRefused && last.Reason == api.ReasonInvalidAnnotation
+		return last.Result == v1alpha1.RequestRefused && last.Reason == v1alpha1.ReasonInvalidAnnotation
 	}
-	configured := meta.FindStatusCondition(conditions, api.ConditionConfigured)
+	configured := meta.FindStatusCondition(conditions, v1alpha1.ConditionConfigured)
 	return configured != nil && configured.Status == metav1.ConditionFalse && strings.Contains(configured.Message, fmt.Sprintf("%q", q.Kind)) &&
-		strings.Contains(configured.Message, api.AnnotationRequest)
+		strings.Contains(configured.Message, v1alpha1.AnnotationRequest)
 }

@@ -1,6 +1,6 @@
 package change
 
-import api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+import "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 
 // Dry tells whether this is a dry run of either kind.
 func (f *Flags) Dry() bool { return f.DryRun != DryRunNone }
@@ -20,7 +20,7 @@ func (c *Call) Propose(r *Result, p *Plan) (confirmed bool, err error) {
 }
 
 // Send is Apply for a request to any object, which is built after the confirmation. It returns nil after a dry run or an error.
-func (c *Call) Send(r *Result, p *Plan, build func() api.Request, write func(api.Request) error) (*api.Request, error) {
+func (c *Call) Send(r *Result, p *Plan, build func() v1alpha1.Request, write func(v1alpha1.Request) error) (*v1alpha1.Request, error) {
 	r.Plan = p.Lines
 	if err := c.askUnlessDry(p); err != nil {
 		return nil, err

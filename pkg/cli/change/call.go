@@ -15,7 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/gitops"
@@ -98,7 +98,7 @@ type Call struct {
 	server.View
 
 	// loaded is the group as the API server returned it. Verbs may modify Group, but not this copy.
-	loaded *api.SQLServerAvailabilityGroup
+	loaded *v1alpha1.SQLServerAvailabilityGroup
 	// anySequence is true if the change does not depend on the configuration of the availability group.
 	anySequence bool
 	// planned are the objects whose spec a plan has changed, and git is what those plans said about their owners.
@@ -112,7 +112,7 @@ func (c *Call) Load(ctx context.Context) error {
 	if err := c.connect(); err != nil {
 		return err
 	}
-	c.loaded = &api.SQLServerAvailabilityGroup{}
+	c.loaded = &v1alpha1.SQLServerAvailabilityGroup{}
 	if err := c.get(ctx, c.loaded); err != nil {
 		return err
 	}
@@ -126,7 +126,7 @@ func (c *Call) LoadAny(ctx context.Context) error {
 	if exit.Of(err) != exit.NotFound {
 		return err
 	}
-	i := &api.SQLServerInstance{}
+	i := &v1alpha1.SQLServerInstance{}
 	switch other := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: c.Name}, i); {
 	case other == nil:
 		c.Instance = i
@@ -151,9 +151,9 @@ func (c *Call) connect() error {
 
 // read reads the loaded group or instance again.
 func (c *Call) read(ctx context.Context) (client.Object, error) {
-	var o client.Object = &api.SQLServerAvailabilityGroup{}
+	var o client.Object = &v1alpha1.SQLServerAvailabilityGroup{}
 	if c.Instance != nil {
-		o = &api.SQLServerInstance{}
+		o = &v1alpha1.SQLServerInstance{}
 	}
 	return o, c.get(ctx, o)
 }
@@ -196,7 +196,7 @@ func (c *Call) resource() string {
 // explain wraps an API error with what was attempted and, if a permission is missing, with the verb to ask for.
 func (c *Call) explain(err error, what, verb string) error {
 	if apierrors.IsForbidden(err) {
-		return exit.With(exit.Forbidden, fmt.Sprintf("ask an administrator for %s on %s.%s in namespace %s; ready-made roles: docs/reference/permissions.md", verb, c.resource(), api.Group, c.Namespace),
+		return exit.With(exit.Forbidden, fmt.Sprintf("ask an administrator for %s on %s.%s in namespace %s; ready-made roles: docs/reference/permissions.md", verb, c.resource(), v1alpha1.Group, c.Namespace),
 			fmt.Errorf("you are not allowed to %s %s %s: %w", what, c.what(), c.Name, err))
 	}
 	return fmt.Errorf("%s %s %s: %w", what, c.what(), c.Name, err)
@@ -211,7 +211,7 @@ func (c *Call) Replica(name string) error {
 }
 
 // Patch is PatchServer for a verb that has loaded a group.
-func (c *Call) Patch(ctx context.Context, what string, apply func(*api.SQLServerAvailabilityGroup) error) error {
+func (c *Call) Patch(ctx context.Context, what string, apply func(*v1alpha1.SQLServerAvailabilityGroup) error) error {
 	return c.PatchServer(ctx, what, func(s server.View) error { return apply(s.Group) })
 }
 
@@ -278,14 +278,14 @@ func (c *Call) changed(seen, now server.View) string {
 		return "the resource was recreated"
 	case was.Generation != is.Generation:
 		return "its spec has changed"
-	case differs(api.AnnotationRequest):
+	case differs(v1alpha1.AnnotationRequest):
 		return "another request was sent"
-	case differs(api.AnnotationFenced) && now.Instance != nil:
+	case differs(v1alpha1.AnnotationFenced) && now.Instance != nil:
 		return "it was fenced or unfenced"
-	case differs(api.AnnotationPaused):
+	case differs(v1alpha1.AnnotationPaused):
 		return "it was paused or resumed"
 	case now.Instance != nil:
-	case differs(api.AnnotationFenced):
+	case differs(v1alpha1.AnnotationFenced):
 		return "a replica was fenced or unfenced"
 	case seen.Group.Status.PrimaryReplica != now.Group.Status.PrimaryReplica:
 		return "the primary is now " + cmp.Or(now.Group.Status.PrimaryReplica, "none")
@@ -299,7 +299,7 @@ func (c *Call) changed(seen, now server.View) string {
 
 // Sequence is the primary's configuration sequence number as the status shows it, 0 when
 // it is not known.
-func Sequence(g *api.SQLServerAvailabilityGroup) int64 {
+func Sequence(g *v1alpha1.SQLServerAvailabilityGroup) int64 {
 	if r := StatusOf(g, g.Status.PrimaryReplica); r != nil && r.Role == "PRIMARY" {
 		return r.SequenceNumber
 	}
@@ -307,7 +307,7 @@ func Sequence(g *api.SQLServerAvailabilityGroup) int64 {
 }
 
 // StatusOf finds a replica's status, or nil.
-func StatusOf(g *api.SQLServerAvailabilityGroup, replica string) *api.ReplicaStatus {
+func StatusOf(g *v1alpha1.SQLServerAvailabilityGroup, replica string) *v1alpha1.ReplicaStatus {
 	for i := range g.Status.ReplicaStatuses {
 		if g.Status.ReplicaStatuses[i].Name == replica {
 			return &g.Status.ReplicaStatuses[i]
@@ -317,14 +317,14 @@ func StatusOf(g *api.SQLServerAvailabilityGroup, replica string) *api.ReplicaSta
 }
 
 // Operation returns the role change in progress, or nil.
-func Operation(g *api.SQLServerAvailabilityGroup) *api.OperationStatus {
+func Operation(g *v1alpha1.SQLServerAvailabilityGroup) *v1alpha1.OperationStatus {
 	if g.Status.Authority == nil {
 		return nil
 	}
 	return g.Status.Authority.Operation
 }
 
-func operationID(g *api.SQLServerAvailabilityGroup) string {
+func operationID(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	if op := Operation(g); op != nil {
 		return op.ID
 	}
@@ -358,7 +358,7 @@ func (c *Call) Finish(r *Result, err error) error {
 		r.Plan = p.Lines
 	}
 	r.fill(c)
-	if printErr := c.Output.Write(c.Streams.Out, r, false, strings.TrimSuffix(c.resource(), "s")+"."+api.Group+"/"+c.Name); printErr != nil {
+	if printErr := c.Output.Write(c.Streams.Out, r, false, strings.TrimSuffix(c.resource(), "s")+"."+v1alpha1.Group+"/"+c.Name); printErr != nil {
 		return errors.Join(err, printErr)
 	}
 	return err

@@ -7,7 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
@@ -50,7 +50,7 @@ func TestCutover_CarriesTheConsentForWhatThePlanHasNamed(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 
-			s := newSites(api.ClosureHandedOver)
+			s := newSites(v1alpha1.ClosureHandedOver)
 			s.source.Spec.Backup.ExcludedDatabases = c.excluded
 			s.standby.Spec.RestoreFrom.Databases = c.listed
 
@@ -71,7 +71,7 @@ func TestScaleDown_GivesTheConsentThatARemovalWaitsFor(t *testing.T) {
 	group := sales(recordReplicas)
 	group.Generation++
 	group.Spec.Replicas = group.Spec.Replicas[:2]
-	group.Spec.ScaleDown = api.ScaleDownAllowed
+	group.Spec.ScaleDown = v1alpha1.ScaleDownAllowed
 	group.Spec.IgnoredDatabases = []string{"scratch"}
 	group.Status.Conditions = append(group.Status.Conditions, filesOutsideVolumes)
 
@@ -80,7 +80,7 @@ func TestScaleDown_GivesTheConsentThatARemovalWaitsFor(t *testing.T) {
 
 	var consents atomic.Int32
 	a.React(func(_ string, u *unstructured.Unstructured) {
-		if strings.Contains(u.GetAnnotations()[api.AnnotationScaleDown], `"allowDataLoss":true`) {
+		if strings.Contains(u.GetAnnotations()[v1alpha1.AnnotationScaleDown], `"allowDataLoss":true`) {
 			consents.Add(1)
 		}
 	})

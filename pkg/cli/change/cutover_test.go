@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -21,50 +21,50 @@ import (
 
 // sites is the standby prod/sales and its source east/sales, with the operators of both.
 type sites struct {
-	standby, source *api.SQLServerAvailabilityGroup
+	standby, source *v1alpha1.SQLServerAvailabilityGroup
 
 	mu sync.Mutex
 	// steps are the writes of the plugin.
 	steps []string
 }
 
-func newSites(stage api.ClosureStage) *sites {
+func newSites(stage v1alpha1.ClosureStage) *sites {
 	s := &sites{standby: sales(), source: sales()}
-	s.standby.Spec.RestoreFrom = &api.ServerRestoreFrom{Server: "sales", Follow: true}
-	s.standby.Status.Restore = &api.ServerRestoreStatus{
-		Phase: api.ServerRestoreRunning, Reason: api.ReasonStandby, Archive: "sales-k3v9x2", RestoredTo: "2026-05-06T07:08:09Z", TotalDatabases: 2,
-		Standby: &api.StandbyStatus{Source: "east/sales"}, Databases: []api.RestoredDatabase{
+	s.standby.Spec.RestoreFrom = &v1alpha1.ServerRestoreFrom{Server: "sales", Follow: true}
+	s.standby.Status.Restore = &v1alpha1.ServerRestoreStatus{
+		Phase: v1alpha1.ServerRestoreRunning, Reason: v1alpha1.ReasonStandby, Archive: "sales-k3v9x2", RestoredTo: "2026-05-06T07:08:09Z", TotalDatabases: 2,
+		Standby: &v1alpha1.StandbyStatus{Source: "east/sales"}, Databases: []v1alpha1.RestoredDatabase{
 			{Name: "idle", State: "Restored", RestoredTo: "2026-05-06T07:00:00Z"}, {Name: "orders", State: "Restored", RestoredTo: "2026-05-06T07:08:09Z"},
 		},
 	}
-	s.source.Namespace, s.source.UID, s.source.Status.Backup = "east", "u2", &api.BackupStatus{Archive: "sales-k3v9x2"}
-	s.source.Spec.Backup = &api.BackupSpec{Mode: api.BackupManaged, Store: &api.StoreSpec{}}
+	s.source.Namespace, s.source.UID, s.source.Status.Backup = "east", "u2", &v1alpha1.BackupStatus{Archive: "sales-k3v9x2"}
+	s.source.Spec.Backup = &v1alpha1.BackupSpec{Mode: v1alpha1.BackupManaged, Store: &v1alpha1.StoreSpec{}}
 	if stage != "" {
-		closure := api.Closure{ID: "closure-1", Stage: stage, Standby: "prod/sales", StandbyUID: "u1", Since: new(metav1.NewTime(began))}
-		s.source.Annotations = map[string]string{api.AnnotationClosed: closure.String()}
+		closure := v1alpha1.Closure{ID: "closure-1", Stage: stage, Standby: "prod/sales", StandbyUID: "u1", Since: new(metav1.NewTime(began))}
+		s.source.Annotations = map[string]string{v1alpha1.AnnotationClosed: closure.String()}
 	}
 	obeySource(s.source)
 	return s
 }
 
-func obeySource(g *api.SQLServerAvailabilityGroup) (step string) {
-	g.Status.Conditions = []metav1.Condition{{Type: api.ConditionAvailable, Status: metav1.ConditionTrue}}
-	closure := api.Closed(g.Annotations)
+func obeySource(g *v1alpha1.SQLServerAvailabilityGroup) (step string) {
+	g.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue}}
+	closure := v1alpha1.Closed(g.Annotations)
 	if closure == nil {
 		return "reopened"
 	}
-	g.Status.Conditions[0].Status, g.Status.Conditions[0].Reason = metav1.ConditionFalse, api.ReasonClosedForCutover
+	g.Status.Conditions[0].Status, g.Status.Conditions[0].Reason = metav1.ConditionFalse, v1alpha1.ReasonClosedForCutover
 	return string(closure.Stage)
 }
 
-func obeyStandby(g *api.SQLServerAvailabilityGroup, waiting string) (step string) {
-	q, _ := api.ParseRequest(g.Annotations[api.AnnotationRequest])
+func obeyStandby(g *v1alpha1.SQLServerAvailabilityGroup, waiting string) (step string) {
+	q, _ := v1alpha1.ParseRequest(g.Annotations[v1alpha1.AnnotationRequest])
 	r := g.Status.Restore
 	if r.Standby.Request, r.Standby.Waiting = q.ID, waiting; q.Cutover.Hold {
 		return "hold"
 	}
-	r.Phase, r.Standby.Opened, r.Standby.Closure = api.ServerRestoreDone, true, q.Cutover.Closure
-	g.Status.Conditions = []metav1.Condition{{Type: api.ConditionAvailable, Status: metav1.ConditionTrue}}
+	r.Phase, r.Standby.Opened, r.Standby.Closure = v1alpha1.ServerRestoreDone, true, q.Cutover.Closure
+	g.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue}}
 	return "open"
 }
 
@@ -73,7 +73,7 @@ func (s *sites) start(t *testing.T, waiting string) *clitest.API {
 	a := clitest.Start(t)
 	a.Add(t, s.standby, s.source)
 	a.React(func(_ string, u *unstructured.Unstructured) {
-		var g api.SQLServerAvailabilityGroup
+		var g v1alpha1.SQLServerAvailabilityGroup
 		if u.GetKind() != s.source.Kind || runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &g) != nil {
 			return
 		}
@@ -94,15 +94,15 @@ func TestCutover(t *testing.T) {
 	const planned, reopen = "cutover sales --source-context test --yes", "reopen sales -n east --yes"
 	excludeHR := func(s *sites) { s.source.Spec.Backup.ExcludedDatabases = []string{"hr"} }
 	for name, c := range map[string]struct {
-		stage                      api.ClosureStage
+		stage                      v1alpha1.ClosureStage
 		change                     func(*sites)
 		args, waiting, steps, says string
 		code                       exit.Code
 	}{
 		"planned":                 {args: planned, steps: "hold Begun Final HandedOver open", says: "with the last backups of the source"},
-		"killed after the close":  {stage: api.ClosureBegun, args: planned, steps: "hold Final HandedOver open"},
-		"killed before the proof": {stage: api.ClosureFinal, args: planned, steps: "hold HandedOver open"},
-		"killed after the proof":  {stage: api.ClosureHandedOver, args: planned, steps: "open"},
+		"killed after the close":  {stage: v1alpha1.ClosureBegun, args: planned, steps: "hold Final HandedOver open"},
+		"killed before the proof": {stage: v1alpha1.ClosureFinal, args: planned, steps: "hold HandedOver open"},
+		"killed after the proof":  {stage: v1alpha1.ClosureHandedOver, args: planned, steps: "open"},
 		"without the last backups it hands nothing over": {
 			args: planned + " --timeout 1s", waiting: "orders does not have its last backup yet", steps: "hold Begun Final", code: exit.Timeout, says: "reopen sales -n east --context test",
 		},
@@ -111,7 +111,7 @@ func TestCutover(t *testing.T) {
 		"an excluded database":                {change: excludeHR, args: planned + " --confirm sales", steps: "hold Begun Final HandedOver open"},
 		"a database that is not followed": {
 			change: func(s *sites) {
-				s.source.Spec.Databases, s.standby.Spec.RestoreFrom.Databases = []api.DatabaseSpec{{Name: "hr"}, {Name: "orders"}}, []string{"orders"}
+				s.source.Spec.Databases, s.standby.Spec.RestoreFrom.Databases = []v1alpha1.DatabaseSpec{{Name: "hr"}, {Name: "orders"}}, []string{"orders"}
 			}, args: planned, code: exit.NotConfirmed, says: "loss all of hr:",
 		},
 		"a database that is given up": {args: planned + " --without idle", code: exit.NotConfirmed, says: "loss all of idle"},
@@ -119,10 +119,10 @@ func TestCutover(t *testing.T) {
 			change: func(s *sites) { s.source.Status.Backup.Archive = "sales-other1" }, args: planned, code: exit.Refused, says: "is not the source",
 		},
 		"a standby that is behind": {
-			change: func(s *sites) { s.standby.Status.Restore.Reason = api.ReasonStandbyBehind }, args: planned, code: exit.Refused, says: "not current",
+			change: func(s *sites) { s.standby.Status.Restore.Reason = v1alpha1.ReasonStandbyBehind }, args: planned, code: exit.Refused, says: "not current",
 		},
 		"closed for another standby": {
-			stage: api.ClosureFinal, change: func(s *sites) { s.standby.UID = "u3" }, args: planned, code: exit.Conflict, says: "another standby",
+			stage: v1alpha1.ClosureFinal, change: func(s *sites) { s.standby.UID = "u3" }, args: planned, code: exit.Conflict, says: "another standby",
 		},
 		"a database that is not restored": {
 			change: func(s *sites) { s.standby.Status.Restore.Databases[0].State = "Restoring" }, args: planned, code: exit.Refused, says: "--without",
@@ -131,8 +131,8 @@ func TestCutover(t *testing.T) {
 		"no standby":                 {args: "cutover sales -n east --allow-data-loss", code: exit.Refused, says: "is not a standby"},
 		"data loss needs the name":   {args: "cutover sales --allow-data-loss --yes", code: exit.NotConfirmed, says: "nothing here can stop east/sales"},
 		"data loss":                  {args: "cutover sales --allow-data-loss --confirm sales", steps: "open", says: "idle ("},
-		"reopen before the handover": {stage: api.ClosureFinal, args: reopen, steps: "reopened", says: "keeps following"},
-		"reopen after it":            {stage: api.ClosureHandedOver, args: reopen, code: exit.NotConfirmed, says: "two writers"},
+		"reopen before the handover": {stage: v1alpha1.ClosureFinal, args: reopen, steps: "reopened", says: "keeps following"},
+		"reopen after it":            {stage: v1alpha1.ClosureHandedOver, args: reopen, code: exit.NotConfirmed, says: "two writers"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -156,7 +156,7 @@ func TestCutover_AsksThePrimaryWhichDatabasesAreInTheGroup(t *testing.T) {
 		s := newSites("")
 		s.source.Spec.Backup.ExcludedDatabases = []string{excluded}
 		a, primary := s.start(t, ""), s.source.Status.PrimaryReplica
-		a.Page(primary, api.PortProbes, managerapi.PathReport, `{"replica":"`+primary+`","copies":[{"database":"hr"},{"database":"orders"}]}`)
+		a.Page(primary, v1alpha1.PortProbes, managerapi.PathReport, `{"replica":"`+primary+`","copies":[{"database":"hr"},{"database":"orders"}]}`)
 		if got := quiet(t, a, "cutover", "sales", "--source-context", "test", "--dry-run"); !strings.Contains(strings.Join(strings.Fields(got.String()), " "), says) {
 			t.Errorf("want %q\n%s", says, got)
 		}
@@ -183,7 +183,7 @@ func TestCutover_ClosesNothingUnlessTheLastBackupsCanBeTaken(t *testing.T) {
 			t.Parallel()
 			s := newSites("")
 			a, primary := s.start(t, ""), s.source.Status.PrimaryReplica
-			a.Page(primary, api.PortProbes, managerapi.PathReport, `{"replica":"`+primary+`","backups":{`+c.backups+`}}`)
+			a.Page(primary, v1alpha1.PortProbes, managerapi.PathReport, `{"replica":"`+primary+`","backups":{`+c.backups+`}}`)
 			got := quiet(t, a, strings.Fields("cutover sales --source-context test --yes --confirm sales "+c.flags)...)
 			s.mu.Lock()
 			defer s.mu.Unlock()

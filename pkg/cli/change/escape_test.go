@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
@@ -24,8 +24,8 @@ func clusterWithControlText(t *testing.T) *clitest.API {
 	t.Helper()
 
 	group := sales(replica(1, refused(controlText)), replica(2, refused(controlText)))
-	group.Status.OutsideDatabases = []api.OutsideDatabase{
-		{Name: controlText + "\nforged", Reason: api.ReasonOnPrimaryOnly},
+	group.Status.OutsideDatabases = []v1alpha1.OutsideDatabase{
+		{Name: controlText + "\nforged", Reason: v1alpha1.ReasonOnPrimaryOnly},
 	}
 
 	problem := filesOutsideVolumes

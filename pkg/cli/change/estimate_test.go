@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -21,7 +21,7 @@ func TestEstimate_InEachPlanThatMovesThePrimary(t *testing.T) {
 	s.PrimaryReplica, s.Authority.Holder, s.Elected = "sales-2", "sales-2", "sales-1"
 	a.Add(t, g)
 	a.Add(t, &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales-2"}})
-	a.Page("sales-2", api.PortProbes, managerapi.PathReport,
+	a.Page("sales-2", v1alpha1.PortProbes, managerapi.PathReport,
 		`{"replica":"sales-2","copies":[{"replica":"sales-1","redoQueueBytes":2097152000},{"replica":"sales-0","redoQueueBytes":2097152000}]}`)
 	const now, later = "If you can, wait", "waits for a shorter outage"
 	for args, want := range map[string]struct{ target, when string }{

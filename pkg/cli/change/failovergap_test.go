@@ -3,7 +3,7 @@ package change_test
 import (
 	"testing"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 )
 
@@ -11,18 +11,18 @@ func TestAddFailoverGap_WarnsUnlessAnotherSecondaryHasEveryCommit(t *testing.T) 
 	t.Parallel()
 	all := []string{"a", "b", "c", "d", "e"}
 	for _, c := range []struct {
-		rule     *api.CommitRuleStatus
+		rule     *v1alpha1.CommitRuleStatus
 		restarts []string
 		rows     int
 	}{
 		{nil, all, 0},
-		{&api.CommitRuleStatus{Set: all[:1]}, all, 0},
-		{&api.CommitRuleStatus{Set: all[:2], K: 1}, all, 1},
-		{&api.CommitRuleStatus{Set: all[:3], K: 1}, all, 1},
-		{&api.CommitRuleStatus{Set: all[:3], K: 1}, []string{"d"}, 0}, // asynchronous
-		{&api.CommitRuleStatus{Set: all, K: 2}, all, 0},
+		{&v1alpha1.CommitRuleStatus{Set: all[:1]}, all, 0},
+		{&v1alpha1.CommitRuleStatus{Set: all[:2], K: 1}, all, 1},
+		{&v1alpha1.CommitRuleStatus{Set: all[:3], K: 1}, all, 1},
+		{&v1alpha1.CommitRuleStatus{Set: all[:3], K: 1}, []string{"d"}, 0}, // asynchronous
+		{&v1alpha1.CommitRuleStatus{Set: all, K: 2}, all, 0},
 	} {
-		var g api.SQLServerAvailabilityGroup
+		var g v1alpha1.SQLServerAvailabilityGroup
 		var p change.Plan
 		g.Status.CommitRule = c.rule
 		if change.AddFailoverGap(&p, &g, c.restarts); len(p.Lines) != c.rows {

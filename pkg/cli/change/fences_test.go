@@ -3,28 +3,28 @@ package change_test
 import (
 	"testing"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 )
 
 // What a later release says of a fence stays with it, and other annotations stay as they are.
 func TestWriteKeepsWhatLaterReleasesSay(t *testing.T) {
 	t.Parallel()
-	g := &api.SQLServerAvailabilityGroup{}
-	g.Annotations = map[string]string{"other": "x", api.AnnotationFenced: `[{"replica":"a","until":"noon"},{"replica":"b","until":"night"}]`}
-	list, err := api.ParseFenced(g.Annotations[api.AnnotationFenced])
+	g := &v1alpha1.SQLServerAvailabilityGroup{}
+	g.Annotations = map[string]string{"other": "x", v1alpha1.AnnotationFenced: `[{"replica":"a","until":"noon"},{"replica":"b","until":"night"}]`}
+	list, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, step := range []struct {
-		list []api.FencedReplica
+		list []v1alpha1.FencedReplica
 		want string
 	}{
-		{append(list, api.FencedReplica{Replica: "c"}), `[{"replica":"a","until":"noon"},{"replica":"b","until":"night"},{"replica":"c"}]`},
+		{append(list, v1alpha1.FencedReplica{Replica: "c"}), `[{"replica":"a","until":"noon"},{"replica":"b","until":"night"},{"replica":"c"}]`},
 		{list[1:], `[{"replica":"b","until":"night"}]`},
 		{nil, ""},
 	} {
-		if err := change.WriteFences(g, step.list); err != nil || g.Annotations[api.AnnotationFenced] != step.want || g.Annotations["other"] != "x" {
+		if err := change.WriteFences(g, step.list); err != nil || g.Annotations[v1alpha1.AnnotationFenced] != step.want || g.Annotations["other"] != "x" {
 			t.Errorf("annotations %v, %v, want %s", g.Annotations, err, step.want)
 		}
 	}

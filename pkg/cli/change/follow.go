@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
@@ -67,7 +67,7 @@ func (t *Trail) once(tell func(string, ...any), format string, args ...any) {
 }
 
 // Operation reports the steps of the operation in progress.
-func (t *Trail) Operation(g *api.SQLServerAvailabilityGroup) {
+func (t *Trail) Operation(g *v1alpha1.SQLServerAvailabilityGroup) {
 	op := Operation(g)
 	if op == nil {
 		return
@@ -79,7 +79,7 @@ func (t *Trail) Operation(g *api.SQLServerAvailabilityGroup) {
 }
 
 // Look inspects the current group. It returns true when the change is complete, or an error to stop waiting.
-type Look func(g *api.SQLServerAvailabilityGroup) (done bool, err error)
+type Look func(g *v1alpha1.SQLServerAvailabilityGroup) (done bool, err error)
 
 // FollowServer polls the group or instance until look returns true or an error, and keeps Group up to date. The timeout and Ctrl-C
 // stop the polling, but never the operation in the cluster.
@@ -97,7 +97,7 @@ func (c *Call) Follow(ctx context.Context, t *Trail, look Look) error {
 }
 
 // FollowInstance is Follow for an instance.
-func (c *Call) FollowInstance(ctx context.Context, t *Trail, look func(*api.SQLServerInstance) (bool, error)) error {
+func (c *Call) FollowInstance(ctx context.Context, t *Trail, look func(*v1alpha1.SQLServerInstance) (bool, error)) error {
 	return c.FollowServer(ctx, t, func(s server.View) (bool, error) { return look(s.Instance) })
 }
 

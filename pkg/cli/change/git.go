@@ -6,7 +6,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/gitops"
 )
 
@@ -20,7 +20,7 @@ func (c *Call) PlanSpec(p *Plan, seen, want client.Object) error {
 }
 
 // PlanServerSpec is PlanSpec for an edit of what a group and an instance have in common.
-func (c *Call) PlanServerSpec(p *Plan, edit func(*api.ServerSpec)) error {
+func (c *Call) PlanServerSpec(p *Plan, edit func(*v1alpha1.ServerSpec)) error {
 	want := c.stored().Copy()
 	edit(want.ServerSpec())
 	return c.PlanSpec(p, c.stored().Object(), want.Object())
@@ -61,7 +61,7 @@ func kindOf(o client.Object) string {
 	switch o := o.(type) {
 	case Object:
 		return o.Declaration().Kind
-	case *api.SQLServerInstance:
+	case *v1alpha1.SQLServerInstance:
 		return "SQLServerInstance"
 	}
 	return "SQLServerAvailabilityGroup"

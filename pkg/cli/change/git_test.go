@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -26,17 +26,17 @@ import (
 func inGit(t *testing.T, labels map[string]string) *clitest.API {
 	t.Helper()
 	meta := func(kind, name string) (metav1.TypeMeta, metav1.ObjectMeta) {
-		return metav1.TypeMeta{APIVersion: api.GroupVersion.String(), Kind: kind}, metav1.ObjectMeta{Namespace: "prod", Name: name, Labels: labels}
+		return metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: kind}, metav1.ObjectMeta{Namespace: "prod", Name: name, Labels: labels}
 	}
-	g, i, l, scripted, imported := sales(), &api.SQLServerInstance{}, &api.SQLServerLogin{}, &api.SQLServerDatabase{}, &api.SQLServerDatabase{}
+	g, i, l, scripted, imported := sales(), &v1alpha1.SQLServerInstance{}, &v1alpha1.SQLServerLogin{}, &v1alpha1.SQLServerDatabase{}, &v1alpha1.SQLServerDatabase{}
 	g.Labels = labels
 	i.TypeMeta, i.ObjectMeta = meta("SQLServerInstance", "solo")
 	l.TypeMeta, l.ObjectMeta = meta("SQLServerLogin", "web")
 	scripted.TypeMeta, scripted.ObjectMeta = meta("SQLServerDatabase", "shop")
 	imported.TypeMeta, imported.ObjectMeta = meta("SQLServerDatabase", "old")
 	l.Spec.ServerRef.Name, scripted.Spec.ServerRef.Name, imported.Spec.ServerRef.Name = "sales", "sales", "sales"
-	scripted.Status.Init = &api.DatabaseInitStatus{Phase: api.InitFailed}
-	imported.Spec.ImportFrom = &api.DatabaseImportFrom{Source: "win"}
+	scripted.Status.Init = &v1alpha1.DatabaseInitStatus{Phase: v1alpha1.InitFailed}
+	imported.Spec.ImportFrom = &v1alpha1.DatabaseImportFrom{Source: "win"}
 	a := clitest.Start(t)
 	a.Add(t, g, i, l, scripted, imported)
 	return a
@@ -108,7 +108,7 @@ func (f inProd) Client() (client.Client, error) { return f.client, nil }
 func TestAVerbThatForgetsGitCannotChangeASpec(t *testing.T) {
 	t.Parallel()
 	a, scheme := inGit(t, nil), runtime.NewScheme()
-	if err := api.AddToScheme(scheme); err != nil {
+	if err := v1alpha1.AddToScheme(scheme); err != nil {
 		t.Fatal(err)
 	}
 	direct, err := client.New(a.Config(), client.Options{Scheme: scheme})
@@ -116,15 +116,15 @@ func TestAVerbThatForgetsGitCannotChangeASpec(t *testing.T) {
 		t.Fatal(err)
 	}
 	group, instance := &change.Call{Factory: inProd{client: direct}, Name: "sales"}, &change.Call{Factory: inProd{client: direct}, Name: "solo"}
-	instance.Client, instance.Instance = direct, &api.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "solo"}}
-	seen := &api.SQLServerLogin{}
+	instance.Client, instance.Instance = direct, &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "solo"}}
+	seen := &v1alpha1.SQLServerLogin{}
 	if err := errors.Join(group.Load(t.Context()), direct.Get(t.Context(), client.ObjectKey{Namespace: "prod", Name: "web"}, seen)); err != nil {
 		t.Fatal(err)
 	}
 	want := seen.DeepCopy()
 	want.Spec.Connection.Database = "shop"
 	for _, err := range []error{
-		group.Patch(t.Context(), "change", func(g *api.SQLServerAvailabilityGroup) error { g.Spec.Timezone = "UTC"; return nil }),
+		group.Patch(t.Context(), "change", func(g *v1alpha1.SQLServerAvailabilityGroup) error { g.Spec.Timezone = "UTC"; return nil }),
 		instance.PatchServer(t.Context(), "change", func(s server.View) error { s.Instance.Spec.Timezone = "UTC"; return nil }),
 		group.PatchObject(t.Context(), want, seen),
 	} {

@@ -10,23 +10,23 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
-func reports() *api.SQLServerInstance {
-	i := &api.SQLServerInstance{
-		TypeMeta:   metav1.TypeMeta{APIVersion: api.GroupVersion.String(), Kind: "SQLServerInstance"},
+func reports() *v1alpha1.SQLServerInstance {
+	i := &v1alpha1.SQLServerInstance{
+		TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerInstance"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "reports", UID: "i1", Generation: 2},
 	}
 	i.Spec.Storage.DataVolumeSize = resource.MustParse("10Gi")
 	i.Spec.MSSQLConf = map[string]string{"memory.memorylimitmb": "1500"}
-	i.Status.ObservedGeneration, i.Status.Phase = 2, api.PhaseRunning
-	i.Status.Volume = &api.VolumeStatus{Requested: "10Gi", Capacity: "10Gi"}
+	i.Status.ObservedGeneration, i.Status.Phase = 2, v1alpha1.PhaseRunning
+	i.Status.Volume = &v1alpha1.VolumeStatus{Requested: "10Gi", Capacity: "10Gi"}
 	i.Status.Conditions = []metav1.Condition{
-		{Type: api.ConditionRollingChange, Status: metav1.ConditionFalse, ObservedGeneration: 2},
-		{Type: api.ConditionAvailable, Status: metav1.ConditionTrue, ObservedGeneration: 2},
+		{Type: v1alpha1.ConditionRollingChange, Status: metav1.ConditionFalse, ObservedGeneration: 2},
+		{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue, ObservedGeneration: 2},
 	}
 	return i
 }
@@ -37,20 +37,20 @@ func instanceOperator(t *testing.T, a *clitest.API) {
 		if u.GetKind() != "SQLServerInstance" {
 			return
 		}
-		var i api.SQLServerInstance
+		var i v1alpha1.SQLServerInstance
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &i); err != nil {
 			t.Error(err)
 			return
 		}
-		if q, err := api.ParseRequest(i.Annotations[api.AnnotationRequest]); err == nil && q != nil {
-			i.Status.LastRequest = &api.LastRequestStatus{ID: q.ID, Result: api.RequestDone}
+		if q, err := v1alpha1.ParseRequest(i.Annotations[v1alpha1.AnnotationRequest]); err == nil && q != nil {
+			i.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: q.ID, Result: v1alpha1.RequestDone}
 		}
-		meta.SetStatusCondition(&i.Status.Conditions, metav1.Condition{Type: api.ConditionAvailable, Reason: "Test",
-			Status: map[bool]metav1.ConditionStatus{true: metav1.ConditionFalse, false: metav1.ConditionTrue}[i.Annotations[api.AnnotationFenced] != ""]})
-		if _, held := api.Paused(i.Annotations); held {
-			i.Status.Phase = api.PhasePaused
+		meta.SetStatusCondition(&i.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionAvailable, Reason: "Test",
+			Status: map[bool]metav1.ConditionStatus{true: metav1.ConditionFalse, false: metav1.ConditionTrue}[i.Annotations[v1alpha1.AnnotationFenced] != ""]})
+		if _, held := v1alpha1.Paused(i.Annotations); held {
+			i.Status.Phase = v1alpha1.PhasePaused
 		}
-		i.Status.Volume = &api.VolumeStatus{Requested: i.Spec.Storage.DataVolumeSize.String(), Capacity: i.Spec.Storage.DataVolumeSize.String()}
+		i.Status.Volume = &v1alpha1.VolumeStatus{Requested: i.Spec.Storage.DataVolumeSize.String(), Capacity: i.Spec.Storage.DataVolumeSize.String()}
 		m, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&i)
 		if err != nil {
 			t.Error(err)

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -31,11 +31,11 @@ type Without struct {
 }
 
 // Judge computes the effect of taking one replica out of the group.
-func Judge(g *api.SQLServerAvailabilityGroup, replica string) Without {
+func Judge(g *v1alpha1.SQLServerAvailabilityGroup, replica string) Without {
 	w := Without{
 		Headless:   g.Status.PrimaryReplica == "",
 		Primary:    g.Status.PrimaryReplica == replica,
-		Required:   g.Spec.Durability == api.DurabilityRequired || g.Spec.RequiredSynchronizedSecondariesToCommit != nil,
+		Required:   g.Spec.Durability == v1alpha1.DurabilityRequired || g.Spec.RequiredSynchronizedSecondariesToCommit != nil,
 		RelaxAfter: g.Spec.RelaxAfterSeconds,
 		Leaving:    leaving(g, replica),
 	}
@@ -48,7 +48,7 @@ func Judge(g *api.SQLServerAvailabilityGroup, replica string) Without {
 		if slices.Contains(w.Leaving, r.Name) {
 			continue
 		}
-		if r.AvailabilityMode != api.AsynchronousCommit {
+		if r.AvailabilityMode != v1alpha1.AsynchronousCommit {
 			w.Voters++
 			if r.Name != replica && (r.Name == g.Status.PrimaryReplica || r.Connected) {
 				w.Left++
@@ -62,7 +62,7 @@ func Judge(g *api.SQLServerAvailabilityGroup, replica string) Without {
 			if cluster.CouldTakeOver(r) {
 				w.Successors = append(w.Successors, r.Name)
 			}
-			if InStep(r) && (r.AvailabilityMode == api.SynchronousCommit || r.AvailabilityMode == "") {
+			if InStep(r) && (r.AvailabilityMode == v1alpha1.SynchronousCommit || r.AvailabilityMode == "") {
 				w.Synchronized++
 			}
 		}
@@ -78,11 +78,11 @@ func Judge(g *api.SQLServerAvailabilityGroup, replica string) Without {
 
 // leaving returns the secondaries that a scale-down can remove at any moment. It returns none if the removal may need the change of
 // this replica to go on: the replica leaves too, is behind, or is the primary while the removal is blocked.
-func leaving(g *api.SQLServerAvailabilityGroup, replica string) (names []string) {
+func leaving(g *v1alpha1.SQLServerAvailabilityGroup, replica string) (names []string) {
 	all, primary := g.ReplicaNames(), g.Status.PrimaryReplica
 	if s := StatusOf(g, replica); s == nil || !s.Ready || s.Fenced || g.Leaves(slices.Index(all, replica)) ||
 		replica != primary && (!s.Connected || len(s.Databases) > 0) ||
-		replica == primary && Condition(g, api.ConditionRollingChange).Reason == api.ReasonScalingWaits {
+		replica == primary && Condition(g, v1alpha1.ConditionRollingChange).Reason == v1alpha1.ReasonScalingWaits {
 		return nil
 	}
 	for i, name := range all {
@@ -95,7 +95,7 @@ func leaving(g *api.SQLServerAvailabilityGroup, replica string) (names []string)
 
 // InStep reports whether the replica has caught up as far as its mode requires. SynchronizationState alone does not tell:
 // it leaves out a database that the replica does not have yet. The databases in the status are those that are behind.
-func InStep(r *api.ReplicaStatus) bool {
+func InStep(r *v1alpha1.ReplicaStatus) bool {
 	switch {
 	case r == nil || !r.Ready || r.Fenced || r.Outdated:
 		return false
@@ -103,12 +103,12 @@ func InStep(r *api.ReplicaStatus) bool {
 		return true
 	case r.Role != "SECONDARY" || !r.Connected:
 		return false
-	case r.AvailabilityMode == api.ConfigurationOnly:
+	case r.AvailabilityMode == v1alpha1.ConfigurationOnly:
 		return true
 	case len(r.Databases) > 0:
 		return false
 	case r.SynchronizationState == "SYNCHRONIZING":
-		return r.AvailabilityMode == api.AsynchronousCommit
+		return r.AvailabilityMode == v1alpha1.AsynchronousCommit
 	}
 	return r.SynchronizationState == "SYNCHRONIZED" || r.SynchronizationState == "" // the group has no databases
 }
@@ -137,12 +137,12 @@ func (w Without) Describe() string {
 }
 
 // Order returns the replicas in the order of a rolling restart: the secondaries by descending ordinal, then the primary.
-func Order(g *api.SQLServerAvailabilityGroup) []string {
+func Order(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	names := g.ReplicaNames()
 	var out []string
 	for _, asynchronous := range []bool{true, false} {
 		for i, r := range slices.Backward(g.Replicas()) {
-			if names[i] != g.Status.PrimaryReplica && (r.AvailabilityMode == api.AsynchronousCommit) == asynchronous {
+			if names[i] != g.Status.PrimaryReplica && (r.AvailabilityMode == v1alpha1.AsynchronousCommit) == asynchronous {
 				out = append(out, names[i])
 			}
 		}
@@ -154,7 +154,7 @@ func Order(g *api.SQLServerAvailabilityGroup) []string {
 }
 
 // OrderText is the order as a sentence.
-func OrderText(g *api.SQLServerAvailabilityGroup) string {
+func OrderText(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	order := Order(g)
 	if len(order) == 1 || g.Status.PrimaryReplica == "" {
 		return strings.Join(order, ", then ")
@@ -168,7 +168,7 @@ func OrderText(g *api.SQLServerAvailabilityGroup) string {
 
 // AddFailoverGap says that a failover needs a synchronous secondary that restarts. It does unless every commit waits for two
 // secondaries. A primary that hands over before it restarts is such a secondary too.
-func AddFailoverGap(p *Plan, g *api.SQLServerAvailabilityGroup, restarts []string) {
+func AddFailoverGap(p *Plan, g *v1alpha1.SQLServerAvailabilityGroup, restarts []string) {
 	rule := g.Status.CommitRule
 	needed := func(name string) bool {
 		return slices.Contains(rule.Set, name) && (name != g.Status.PrimaryReplica || g.RestartsInPlace(name) == "")

@@ -7,21 +7,21 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 )
 
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
 // untidy has something of everything that a switchover leaves behind.
-func untidy(g *api.SQLServerAvailabilityGroup) {
-	g.Status.OutsideDatabases = []api.OutsideDatabase{
-		{Name: "crm", Reason: api.ReasonOnPrimaryOnly, Replicas: []string{"sales-0"}}, {Name: "new", Reason: api.ReasonJoining},
-		{Name: "old", Reason: api.ReasonStranded, Replicas: []string{"sales-2"}}, {Name: "gone", Reason: api.ReasonDropped},
+func untidy(g *v1alpha1.SQLServerAvailabilityGroup) {
+	g.Status.OutsideDatabases = []v1alpha1.OutsideDatabase{
+		{Name: "crm", Reason: v1alpha1.ReasonOnPrimaryOnly, Replicas: []string{"sales-0"}}, {Name: "new", Reason: v1alpha1.ReasonJoining},
+		{Name: "old", Reason: v1alpha1.ReasonStranded, Replicas: []string{"sales-2"}}, {Name: "gone", Reason: v1alpha1.ReasonDropped},
 	}
-	g.Status.Conditions = append(g.Status.Conditions, metav1.Condition{Type: api.ConditionServerObjectsInSync, Status: metav1.ConditionFalse, Message: "login web differs"})
-	g.Status.Conditions = append(g.Status.Conditions, metav1.Condition{Type: api.ConditionEncryptionKeysInSync, Status: metav1.ConditionFalse, Message: "the master key does not open"})
-	g.Status.RunningJobs = &api.RunningJobs{Replica: "sales-0", Names: []string{"nightly"}}
+	g.Status.Conditions = append(g.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionServerObjectsInSync, Status: metav1.ConditionFalse, Message: "login web differs"})
+	g.Status.Conditions = append(g.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionEncryptionKeysInSync, Status: metav1.ConditionFalse, Message: "the master key does not open"})
+	g.Status.RunningJobs = &v1alpha1.RunningJobs{Replica: "sales-0", Names: []string{"nightly"}}
 }
 
 func TestThePlanOfEveryVerbThatMovesThePrimaryNamesWhatStaysBehind(t *testing.T) {
@@ -45,9 +45,9 @@ func TestThePlanOfEveryVerbThatMovesThePrimaryNamesWhatStaysBehind(t *testing.T)
 func TestThePlanOfARestartWarnsOfLoginsThatAnOldManagerHasNotCopied(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	a.Add(t, sales(func(g *api.SQLServerAvailabilityGroup) {
+	a.Add(t, sales(func(g *v1alpha1.SQLServerAvailabilityGroup) {
 		g.Status.Conditions = append(g.Status.Conditions, metav1.Condition{
-			Type: api.ConditionServerObjectsInSync, Status: metav1.ConditionUnknown, Reason: api.ReasonManagerOutdated, Message: "logins are not copied to sales-0",
+			Type: v1alpha1.ConditionServerObjectsInSync, Status: metav1.ConditionUnknown, Reason: v1alpha1.ReasonManagerOutdated, Message: "logins are not copied to sales-0",
 		})
 	}))
 	if got := quiet(t, a, "restart", "sales"); !strings.Contains(oneLine(got.errOut), "a login that exists only on sales-0 fails after the switchover") {
@@ -66,9 +66,9 @@ func TestThePlanOfAReinitNamesDatabasesThatAreNotSeededAgain(t *testing.T) {
 
 func TestThePlanOfAReinitNamesADatabaseThatWasRestoredThere(t *testing.T) {
 	t.Parallel()
-	a, g, d := clitest.Start(t), sales(untidy), &api.SQLServerDatabase{}
-	d.Namespace, d.Name, d.Spec.ServerRef.Name, d.Spec.JoinMode = g.Namespace, "yesterday", g.Name, api.JoinManual
-	d.Status.Restore = &api.DatabaseRestoreStatus{Phase: api.RestoreDone, Beside: true, Replica: "sales-2"}
+	a, g, d := clitest.Start(t), sales(untidy), &v1alpha1.SQLServerDatabase{}
+	d.Namespace, d.Name, d.Spec.ServerRef.Name, d.Spec.JoinMode = g.Namespace, "yesterday", g.Name, v1alpha1.JoinManual
+	d.Status.Restore = &v1alpha1.DatabaseRestoreStatus{Phase: v1alpha1.RestoreDone, Beside: true, Replica: "sales-2"}
 	a.Add(t, g, d, claim("old"), podOnNode("p"))
 	if got := quiet(t, a, "reinit", "sales", "sales-2"); !strings.Contains(oneLine(got.errOut), "not on its new volume: old, yesterday") {
 		t.Error(got)
@@ -77,13 +77,13 @@ func TestThePlanOfAReinitNamesADatabaseThatWasRestoredThere(t *testing.T) {
 
 func TestADryRunShowsEveryLineOfThePlan(t *testing.T) {
 	t.Parallel()
-	begun := func(g *api.SQLServerAvailabilityGroup) {
-		g.Annotations = map[string]string{api.AnnotationFenced: `[{"replica":"sales-2","reason":"reinit of volume old"}]`}
+	begun := func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"sales-2","reason":"reinit of volume old"}]`}
 		obey(g)
 	}
 	for _, c := range []struct {
 		args  string
-		state func(*api.SQLServerAvailabilityGroup)
+		state func(*v1alpha1.SQLServerAvailabilityGroup)
 	}{
 		{"failover sales", untidy}, {"failover sales --to sales-1 --allow-data-loss", untidy}, {"restart sales", untidy}, {"resize sales --memory 4Gi", untidy},
 		{"fence on sales sales-0", untidy}, {"fence on sales sales-1", untidy}, {"pause sales", untidy}, {"scale sales --replicas 4", untidy},

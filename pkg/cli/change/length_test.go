@@ -11,7 +11,7 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
@@ -39,7 +39,7 @@ func (s *scene) start(t *testing.T) *clitest.API {
 	a := clitest.Start(t)
 	meta := func(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: "prod", Name: name} }
 	a.Add(t, s.standby, s.source, reports(), claim("old"), podOnNode("p"),
-		&api.SQLServerLogin{ObjectMeta: meta("web"), Spec: api.SQLServerLoginSpec{ServerRef: api.ServerReference{Name: "sales"}}},
+		&v1alpha1.SQLServerLogin{ObjectMeta: meta("web"), Spec: v1alpha1.SQLServerLoginSpec{ServerRef: v1alpha1.ServerReference{Name: "sales"}}},
 		&corev1.Secret{ObjectMeta: meta("keys"), Data: map[string][]byte{backup.KeyAccessKeyID: []byte("id"), backup.KeySecretAccessKey: []byte("hush")}},
 		&corev1.Secret{ObjectMeta: meta("sales-sa")},
 		&storagev1.StorageClass{
@@ -48,7 +48,7 @@ func (s *scene) start(t *testing.T) *clitest.API {
 		})
 	for path, page := range map[string]any{managerapi.PathRestorePlan: s.plan, managerapi.PathReport: managerapi.Report{Replica: "sales-0", Level: ag.LevelNamedBackups, Backups: &backup.Summary{Known: true}}} {
 		text, _ := json.Marshal(page)
-		a.Page("sales-0", api.PortProbes, path, string(text))
+		a.Page("sales-0", v1alpha1.PortProbes, path, string(text))
 	}
 	return a
 }
@@ -60,7 +60,7 @@ func newScene(edit func(*scene)) *scene {
 		Full: began.Add(-48 * time.Hour), Differential: began.Add(-time.Hour), Logs: 12, Bytes: 3 << 30, DatabaseBytes: 10 << 30, FreeBytes: 80 << 30, EstimatedSeconds: 130,
 	}}
 	s.standby = sales(recordReplicas)
-	s.standby.Spec.Backup = &api.BackupSpec{Store: &api.StoreSpec{S3: &api.S3StoreSpec{Bucket: "sql"}}}
+	s.standby.Spec.Backup = &v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}}
 	if edit != nil {
 		edit(s)
 	}
@@ -171,7 +171,7 @@ func TestPlans_ShowWhatIsUnusualWithoutV(t *testing.T) {
 			{From: began.Add(-2 * time.Hour), Until: began.Add(-time.Hour), Abandoned: true},
 		}
 	}).start(t)
-	a.Add(t, erp("sales", api.ReasonImporting))
+	a.Add(t, erp("sales", v1alpha1.ReasonImporting))
 	a.Forbid("list", "storageclasses")
 	for args, texts := range map[string][]string{
 		restoreOrders + " --replace":               {"a full backup is taken first", "volumes are expanded", "HOLE", "lost in a forced failover"},
@@ -208,8 +208,8 @@ func TestPlans_SayIfARestoredDatabaseCanLackTDE(t *testing.T) {
 	const replace, later, never = restoreOrders + " --replace", "unencrypted until the operator has encrypted it", "stays unencrypted"
 	declare := func(name string, since time.Duration, more func(*scene)) func(*scene) {
 		return func(s *scene) {
-			s.standby.Spec.Encryption = &api.EncryptionSpec{Databases: []string{name}}
-			s.standby.Status.Encryption = &api.EncryptionStatus{Since: new(metav1.NewTime(began.Add(since)))}
+			s.standby.Spec.Encryption = &v1alpha1.EncryptionSpec{Databases: []string{name}}
+			s.standby.Status.Encryption = &v1alpha1.EncryptionStatus{Since: new(metav1.NewTime(began.Add(since)))}
 			if more != nil {
 				more(s)
 			}
@@ -229,7 +229,7 @@ func TestPlans_SayIfARestoredDatabaseCanLackTDE(t *testing.T) {
 		"encrypted backups": {replace, declare("orders", -time.Minute, func(s *scene) { s.standby.Spec.Backup.Encryption = true }), later + " again swap"},
 		"outside the group": {replace, declare("*", time.Minute, func(s *scene) { s.plan.Replaces.InGroup = false }), never},
 		"not declared": {replace, func(s *scene) {
-			s.standby.Status.Memory.Certificates = []api.EncryptionCertificate{{Database: "orders"}}
+			s.standby.Status.Memory.Certificates = []v1alpha1.EncryptionCertificate{{Database: "orders"}}
 		}, never},
 		"a copy":           {restoreOrders, declare("*", time.Minute, nil), never},
 		"a copy after TDE": {restoreOrders, declare("*", -time.Minute, nil), ""},

@@ -13,14 +13,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
 // Object declares a database or a login of a server.
 type Object interface {
 	client.Object
-	Declaration() api.Declaration
+	Declaration() v1alpha1.Declaration
 }
 
 // ListObjects lists the objects of one kind in a namespace. If the operator is too old to have the kind, the list stays
@@ -53,7 +53,7 @@ func ObjectName(name string) (object, own string) {
 func Manifest(o Object) any {
 	d := o.Declaration()
 	return map[string]any{
-		"apiVersion": api.GroupVersion.String(), "kind": d.Kind,
+		"apiVersion": v1alpha1.GroupVersion.String(), "kind": d.Kind,
 		"metadata": map[string]any{"name": o.GetName(), "namespace": o.GetNamespace()}, "spec": d.Spec,
 	}
 }
@@ -97,7 +97,7 @@ func (c *Call) explainObject(err error, o Object, verb string) error {
 	case apierrors.IsInvalid(err):
 		return exit.With(exit.Refused, "", fmt.Errorf("the API server refuses the %s: %w", d.What, err))
 	case apierrors.IsForbidden(err):
-		return exit.With(exit.Forbidden, fmt.Sprintf("ask for the verb %s on %ss.%s in namespace %s", verb, strings.ToLower(d.Kind), api.Group, c.Namespace),
+		return exit.With(exit.Forbidden, fmt.Sprintf("ask for the verb %s on %ss.%s in namespace %s", verb, strings.ToLower(d.Kind), v1alpha1.Group, c.Namespace),
 			fmt.Errorf("cannot %s the object %s: %w", verb, o.GetName(), err))
 	case meta.IsNoMatchError(err):
 		return exit.Errorf(exit.Refused, c.Factory.Program().Elsewhere("upgrade"), "the operator in this cluster is older and does not know %ss", d.What)
@@ -106,14 +106,14 @@ func (c *Call) explainObject(err error, o Object, verb string) error {
 }
 
 // Request sets the request annotation of the object and patches it.
-func (c *Call) Request(ctx context.Context, o Object, q api.Request) error {
+func (c *Call) Request(ctx context.Context, o Object, q v1alpha1.Request) error {
 	seen, ok := o.DeepCopyObject().(client.Object)
 	if !ok {
 		return fmt.Errorf("the copy of %s is %T", o.GetName(), o.DeepCopyObject())
 	}
-	annotations := map[string]string{api.AnnotationRequest: q.String()}
+	annotations := map[string]string{v1alpha1.AnnotationRequest: q.String()}
 	for k, v := range seen.GetAnnotations() {
-		if k != api.AnnotationRequest {
+		if k != v1alpha1.AnnotationRequest {
 			annotations[k] = v
 		}
 	}
@@ -135,7 +135,7 @@ func FollowObject[S any, T interface {
 
 // ReadyOf returns the object's condition Ready, or nil if the operator has not set it for the current generation.
 func ReadyOf(o Object) *metav1.Condition {
-	if r := meta.FindStatusCondition(*o.Declaration().Conditions, api.ConditionReady); r != nil && r.ObservedGeneration == o.GetGeneration() {
+	if r := meta.FindStatusCondition(*o.Declaration().Conditions, v1alpha1.ConditionReady); r != nil && r.ObservedGeneration == o.GetGeneration() {
 		return r
 	}
 	return nil

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // AddLeftBehind adds to a plan what a switchover leaves behind: databases, logins and jobs that the next primary lacks, and
@@ -21,7 +21,7 @@ func (c *Call) AddLeftBehind(p *Plan) {
 	if left := ObjectsBehind(g); left != "" {
 		p.Add("differs", "%s", left)
 	}
-	if c := meta.FindStatusCondition(g.Status.Conditions, api.ConditionEncryptionKeysInSync); c != nil && c.Status == metav1.ConditionFalse {
+	if c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionEncryptionKeysInSync); c != nil && c.Status == metav1.ConditionFalse {
 		p.Add("keys", "%s", c.Message)
 	}
 	if jobs := CutOff(g); jobs != "" {
@@ -46,10 +46,10 @@ func (c *Call) AddMove(ctx context.Context, p *Plan, named bool) {
 }
 
 // LeftBehind names the databases that are on the primary only, so that the next one does not have them.
-func LeftBehind(g *api.SQLServerAvailabilityGroup) string {
+func LeftBehind(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	var names []string
 	for _, d := range g.Status.OutsideDatabases {
-		if !slices.Contains([]string{api.ReasonJoining, api.ReasonInitFailed, api.ReasonStranded, api.ReasonDropped, api.ReasonHistoryUnknown}, d.Reason) {
+		if !slices.Contains([]string{v1alpha1.ReasonJoining, v1alpha1.ReasonInitFailed, v1alpha1.ReasonStranded, v1alpha1.ReasonDropped, v1alpha1.ReasonHistoryUnknown}, d.Reason) {
 			names = append(names, d.Name)
 		}
 	}
@@ -64,7 +64,7 @@ func LeftBehind(g *api.SQLServerAvailabilityGroup) string {
 }
 
 // OutsideOn names the databases that a replica has outside the group.
-func OutsideOn(g *api.SQLServerAvailabilityGroup, replica string) []string {
+func OutsideOn(g *v1alpha1.SQLServerAvailabilityGroup, replica string) []string {
 	var names []string
 	for _, d := range g.Status.OutsideDatabases {
 		if slices.Contains(d.Replicas, replica) {
@@ -76,13 +76,13 @@ func OutsideOn(g *api.SQLServerAvailabilityGroup, replica string) []string {
 
 // RestoredOn names the databases that were restored on one replica to be looked at. The group's status leaves them out.
 func (c *Call) RestoredOn(ctx context.Context, replica string) (names []string) {
-	var all api.SQLServerDatabaseList
+	var all v1alpha1.SQLServerDatabaseList
 	if ListObjects(ctx, c.Client, c.Namespace, "databases", &all) != nil {
 		return []string{"any that were restored there, which cannot be listed"}
 	}
 	for i := range all.Items {
 		d, r := &all.Items[i], all.Items[i].Status.Restore
-		if d.Spec.ServerRef.Name == c.Name && r != nil && r.Beside && r.Replica == replica && d.Spec.JoinMode == api.JoinManual {
+		if d.Spec.ServerRef.Name == c.Name && r != nil && r.Beside && r.Replica == replica && d.Spec.JoinMode == v1alpha1.JoinManual {
 			names = append(names, d.DatabaseName())
 		}
 	}
@@ -90,7 +90,7 @@ func (c *Call) RestoredOn(ctx context.Context, replica string) (names []string) 
 }
 
 // CutOff names the jobs that a switchover interrupts.
-func CutOff(g *api.SQLServerAvailabilityGroup) string {
+func CutOff(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	if g.Status.RunningJobs == nil {
 		return ""
 	}
@@ -99,11 +99,11 @@ func CutOff(g *api.SQLServerAvailabilityGroup) string {
 
 // ObjectsBehind describes the logins and jobs that differ between replicas, which the next primary may lack. It returns ""
 // if none is known.
-func ObjectsBehind(g *api.SQLServerAvailabilityGroup) string {
-	switch c := Condition(g, api.ConditionServerObjectsInSync); {
+func ObjectsBehind(g *v1alpha1.SQLServerAvailabilityGroup) string {
+	switch c := Condition(g, v1alpha1.ConditionServerObjectsInSync); {
 	case c.Status == metav1.ConditionFalse:
 		return c.Message
-	case c.Reason == api.ReasonManagerOutdated && g.Status.PrimaryReplica != "":
+	case c.Reason == v1alpha1.ReasonManagerOutdated && g.Status.PrimaryReplica != "":
 		return c.Message + ": a login that exists only on " + g.Status.PrimaryReplica + " fails after the switchover (Msg 18456). " +
 			"First create such logins on the other replicas, with the same SID and password, or switch back to " + g.Status.PrimaryReplica +
 			" after its restart, which copies them"

@@ -6,17 +6,17 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 )
 
 func TestThePlanOfAMoveNamesRunningJobsAndWhatDiffers(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	a.Add(t, sales(func(g *api.SQLServerAvailabilityGroup) {
-		g.Status.RunningJobs = &api.RunningJobs{Replica: "sales-0", Names: []string{"etl", "weekly report"}}
+	a.Add(t, sales(func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		g.Status.RunningJobs = &v1alpha1.RunningJobs{Replica: "sales-0", Names: []string{"etl", "weekly report"}}
 		g.Status.Conditions = append(g.Status.Conditions, metav1.Condition{
-			Type: api.ConditionServerObjectsInSync, Status: metav1.ConditionFalse, Reason: api.ReasonLoginsDiffer, Message: "1 of 9 logins not in sync: web on sales-1 is missing",
+			Type: v1alpha1.ConditionServerObjectsInSync, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonLoginsDiffer, Message: "1 of 9 logins not in sync: web on sales-1 is missing",
 		})
 	}))
 	got := quiet(t, a, "failover", "sales") // there is no terminal to confirm on

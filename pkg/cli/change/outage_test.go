@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 )
 
@@ -20,16 +20,16 @@ func TestFailover_WritesAreDownFromTheStartOfTheOutage(t *testing.T) {
 		return &metav1.Time{Time: began.Add(time.Duration(seconds) * time.Second)}
 	}
 	for name, x := range map[string]struct { // the role change takes from 0 to 4
-		outage api.Outage
+		outage v1alpha1.Outage
 		want   float64
 	}{
-		"it began before":  {api.Outage{StartedAt: *at(-38), EndedAt: at(6)}, 44},
-		"it has not ended": {api.Outage{StartedAt: *at(-38)}, 42},
-		"an earlier one":   {api.Outage{StartedAt: *at(-90), EndedAt: at(-60)}, 4},
-		"a later one":      {api.Outage{StartedAt: *at(60), EndedAt: at(90)}, 4},
+		"it began before":  {v1alpha1.Outage{StartedAt: *at(-38), EndedAt: at(6)}, 44},
+		"it has not ended": {v1alpha1.Outage{StartedAt: *at(-38)}, 42},
+		"an earlier one":   {v1alpha1.Outage{StartedAt: *at(-90), EndedAt: at(-60)}, 4},
+		"a later one":      {v1alpha1.Outage{StartedAt: *at(60), EndedAt: at(90)}, 4},
 	} {
 		a := clitest.Start(t)
-		a.Add(t, sales(func(g *api.SQLServerAvailabilityGroup) { g.Status.Outages = []api.Outage{x.outage} }))
+		a.Add(t, sales(func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.Outages = []v1alpha1.Outage{x.outage} }))
 		operator(t, a)
 		r := quiet(t, a, "failover", "sales", "--yes", "-o", "json")
 		var got struct{ WritesDownSeconds float64 }
@@ -43,15 +43,15 @@ func TestRestart_NamesAnImageThatCannotBePulled(t *testing.T) {
 	t.Parallel()
 	for owner, resource := range map[metav1.Object]string{sales(): "sqlserveravailabilitygroup/sales", reports(): "sqlserverinstance/reports"} {
 		pod := podOnNode("p1")
-		pod.Labels = map[string]string{api.LabelInstance: owner.GetName()}
+		pod.Labels = map[string]string{v1alpha1.LabelInstance: owner.GetName()}
 		pod.OwnerReferences = []metav1.OwnerReference{{UID: owner.GetUID(), Controller: new(true)}}
-		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: api.ContainerName, Image: "example.com/server:gone",
+		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: v1alpha1.ContainerName, Image: "example.com/server:gone",
 			State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: "manifest unknown"}}}}
 		a := clitest.Start(t)
 		a.Add(t, sales(), reports(), pod)
 		a.React(func(_ string, u *unstructured.Unstructured) { // the operator has begun, and waits for the pod
-			if q, err := api.ParseRequest(u.GetAnnotations()[api.AnnotationRequest]); err == nil && q != nil {
-				_ = unstructured.SetNestedStringMap(u.Object, map[string]string{"id": q.ID, "result": api.RequestRunning}, "status", "lastRequest")
+			if q, err := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest]); err == nil && q != nil {
+				_ = unstructured.SetNestedStringMap(u.Object, map[string]string{"id": q.ID, "result": v1alpha1.RequestRunning}, "status", "lastRequest")
 			}
 		})
 		r := quiet(t, a, "restart", owner.GetName(), "--yes", "--timeout", "1m")

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 )
 
@@ -16,22 +16,22 @@ import (
 func TestFluxLeavesWhatVerbsWrite(t *testing.T) {
 	t.Parallel()
 	scheme := runtime.NewScheme()
-	if err := api.AddToScheme(scheme); err != nil {
+	if err := v1alpha1.AddToScheme(scheme); err != nil {
 		t.Fatal(err)
 	}
-	db := &api.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "orders"}}
+	db := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "orders"}}
 	c := change.Call{Client: fake.NewClientBuilder().WithScheme(scheme).WithReturnManagedFields().Build()}
 	if err := c.Client.Create(t.Context(), db); err != nil {
 		t.Fatal(err)
 	}
 	next := db.DeepCopy()
-	next.Annotations = map[string]string{api.AnnotationRequest: "x"}
+	next.Annotations = map[string]string{v1alpha1.AnnotationRequest: "x"}
 	if err := c.PatchObject(t.Context(), next, db); err != nil {
 		t.Fatal(err)
 	}
 	wrote := false
 	for _, f := range next.ManagedFields {
-		if strings.Contains(f.FieldsV1.String(), api.AnnotationRequest) {
+		if strings.Contains(f.FieldsV1.String(), v1alpha1.AnnotationRequest) {
 			wrote = true
 			if strings.HasPrefix(f.Manager, "kubectl") {
 				t.Errorf("the annotation belongs to %s", f.Manager)

@@ -6,7 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
@@ -16,7 +16,7 @@ func TestAPauseThatStopsASwitchoverHalfwaySaysSo(t *testing.T) {
 	a := clitest.Start(t)
 	a.Add(t, sales())
 	a.React(func(_ string, u *unstructured.Unstructured) {
-		_ = unstructured.SetNestedField(u.Object, string(api.PhasePaused), "status", "phase")
+		_ = unstructured.SetNestedField(u.Object, string(v1alpha1.PhasePaused), "status", "phase")
 		_ = unstructured.SetNestedMap(u.Object, map[string]any{"id": "o1", "kind": "switchover", "phase": "demoting"}, "status", "authority", "operation")
 	})
 	got := quiet(t, a, "pause", "sales")

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/gitops"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
@@ -130,7 +130,7 @@ func (c *Call) ShowDryRun(p *Plan, r *Result, request string) {
 }
 
 // Expected estimates how long writes will be down, from the latest switchover, as a phrase that begins with "for".
-func Expected(g *api.SQLServerAvailabilityGroup) string {
+func Expected(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	for _, h := range g.Status.History {
 		if h.Kind == ag.ChangePlanned && h.Result == ag.ChangeDone && !h.CompletedAt.IsZero() {
 			return fmt.Sprintf("for about %s, as in the last switchover", humanize.Age(max(time.Second, h.CompletedAt.Sub(h.StartedAt.Time))))

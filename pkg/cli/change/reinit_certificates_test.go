@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
@@ -13,17 +13,17 @@ func TestReinit_KeepsTheLastCopyOfACertificate(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		holders string
-		change  func(*api.ReplicaStatus)
+		change  func(*v1alpha1.ReplicaStatus)
 		code    exit.Code
 		says    string
 	}{
-		"another replica has it": {"sales-0 sales-2", func(*api.ReplicaStatus) {}, exit.OK, "--confirm=sales-2"},
-		"it can be saved":        {"sales-2", func(*api.ReplicaStatus) {}, exit.Refused, "last copy of certificate 0xAA"},
+		"another replica has it": {"sales-0 sales-2", func(*v1alpha1.ReplicaStatus) {}, exit.OK, "--confirm=sales-2"},
+		"it can be saved":        {"sales-2", func(*v1alpha1.ReplicaStatus) {}, exit.Refused, "last copy of certificate 0xAA"},
 		"its server is down":     {"sales-2", notStarting, exit.OK, "cannot be opened again"},
 	} {
 		a := clitest.Start(t)
-		a.Add(t, claim("old"), podOnNode("p"), sales(replica(2, c.change), func(g *api.SQLServerAvailabilityGroup) {
-			g.Status.Memory = &api.MemoryStatus{Certificates: []api.EncryptionCertificate{{Thumbprint: "AA", Holders: strings.Fields(c.holders)}}}
+		a.Add(t, claim("old"), podOnNode("p"), sales(replica(2, c.change), func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Status.Memory = &v1alpha1.MemoryStatus{Certificates: []v1alpha1.EncryptionCertificate{{Thumbprint: "AA", Holders: strings.Fields(c.holders)}}}
 		}))
 		got := quiet(t, a, "reinit", "sales", "sales-2", "--dry-run")
 		if text := oneLine(got.String()); got.code != c.code || !strings.Contains(text, c.says) || c.holders == "sales-2" && strings.Contains(text, "--confirm=sales-2") {

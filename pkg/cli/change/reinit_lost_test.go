@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
@@ -17,14 +17,14 @@ func claimOfKind(kind, lost string) *corev1.PersistentVolumeClaim {
 	c := claim(types.UID("old-" + kind))
 	c.Name = kind + "-sales-2"
 	if lost != "" {
-		c.Annotations = map[string]string{api.AnnotationLost: lost}
+		c.Annotations = map[string]string{v1alpha1.AnnotationLost: lost}
 	}
 	return c
 }
 
 const nodeGone = `{"cause":"NodeGone","node":"node-c"}`
 
-func notStarting(r *api.ReplicaStatus) {
+func notStarting(r *v1alpha1.ReplicaStatus) {
 	r.Ready, r.Reachable, r.Connected, r.FailoverReady, r.Role, r.State = false, false, false, false, "", "starting"
 }
 
@@ -65,9 +65,9 @@ func TestReinit_DeletesDataAndLogVolumeTogether(t *testing.T) {
 
 func TestReinit_OfAReplicaThatIsOutAlready(t *testing.T) {
 	t.Parallel()
-	type changes = []func(*api.SQLServerAvailabilityGroup)
-	required := func(g *api.SQLServerAvailabilityGroup) { g.Spec.Durability = api.DurabilityRequired }
-	forced := func(g *api.SQLServerAvailabilityGroup) { g.Status.Authority.MayHoldMore = []string{"sales-2"} }
+	type changes = []func(*v1alpha1.SQLServerAvailabilityGroup)
+	required := func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Durability = v1alpha1.DurabilityRequired }
+	forced := func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.Authority.MayHoldMore = []string{"sales-2"} }
 	for name, c := range map[string]struct {
 		group changes
 		lost  string

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
@@ -21,7 +21,7 @@ func claim(uid types.UID) *corev1.PersistentVolumeClaim {
 	return &corev1.PersistentVolumeClaim{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "data-sales-2", UID: uid, Labels: map[string]string{
-			api.LabelInstance: "sales", api.LabelReplica: "sales-2",
+			v1alpha1.LabelInstance: "sales", v1alpha1.LabelReplica: "sales-2",
 		}},
 	}
 }
@@ -50,12 +50,12 @@ func TestAReplicaIsFilledAnewItsVolumeBeforeItsPod(t *testing.T) {
 	t.Parallel()
 	begun := `[{"replica":"sales-2","by":"ann","reason":"reinit of volume old: disk"}]`
 	for name, c := range map[string]struct {
-		group []func(*api.SQLServerAvailabilityGroup)
+		group []func(*v1alpha1.SQLServerAvailabilityGroup)
 		args  string
 	}{
 		"from the beginning": {nil, "reinit sales sales-2 --yes --confirm=sales-2 --reason disk"},
-		"where another call was interrupted": {[]func(*api.SQLServerAvailabilityGroup){func(g *api.SQLServerAvailabilityGroup) {
-			g.Annotations = map[string]string{api.AnnotationFenced: begun}
+		"where another call was interrupted": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Annotations = map[string]string{v1alpha1.AnnotationFenced: begun}
 			obey(g)
 		}}, "reinit sales sales-2 --yes --confirm=sales-2"},
 	} {
@@ -79,7 +79,7 @@ func TestAReplicaIsFilledAnewItsVolumeBeforeItsPod(t *testing.T) {
 			if want := []string{"persistentvolumeclaims/data-sales-2", "pods/sales-2"}; !slices.Equal(order, want) {
 				t.Errorf("deleted %v, want %v", order, want)
 			}
-			if text := annotations(a)[api.AnnotationFenced]; text != "" {
+			if text := annotations(a)[v1alpha1.AnnotationFenced]; text != "" {
 				t.Errorf("the fence stands: %s", text)
 			}
 			if u := a.Get("persistentvolumeclaims", "prod", "data-sales-2"); u == nil || u.GetUID() != "new" {
@@ -91,11 +91,11 @@ func TestAReplicaIsFilledAnewItsVolumeBeforeItsPod(t *testing.T) {
 
 func TestACopyIsNotGivenUpWhereItMayBeNeeded(t *testing.T) {
 	t.Parallel()
-	set := func(change func(*api.SQLServerAvailabilityGroup)) []func(*api.SQLServerAvailabilityGroup) {
-		return []func(*api.SQLServerAvailabilityGroup){change}
+	set := func(change func(*v1alpha1.SQLServerAvailabilityGroup)) []func(*v1alpha1.SQLServerAvailabilityGroup) {
+		return []func(*v1alpha1.SQLServerAvailabilityGroup){change}
 	}
 	for name, c := range map[string]struct {
-		group []func(*api.SQLServerAvailabilityGroup)
+		group []func(*v1alpha1.SQLServerAvailabilityGroup)
 		args  string
 		code  exit.Code
 		says  string
@@ -103,24 +103,24 @@ func TestACopyIsNotGivenUpWhereItMayBeNeeded(t *testing.T) {
 		"not asked":         {nil, "reinit sales sales-2 --yes", exit.NotConfirmed, "--yes --confirm=sales-2"},
 		"another name":      {nil, "reinit sales sales-2 --yes --confirm=sales", exit.NotConfirmed, "it must be"},
 		"the primary":       {nil, "reinit sales sales-0 --yes --confirm=sales-0", exit.Refused, "the others are seeded from it"},
-		"nobody is primary": {set(func(g *api.SQLServerAvailabilityGroup) { g.Status.PrimaryReplica = "" }), "reinit sales sales-2 --yes --confirm=sales-2", exit.Refused, "it is unknown which replica has all the data"},
+		"nobody is primary": {set(func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.PrimaryReplica = "" }), "reinit sales sales-2 --yes --confirm=sales-2", exit.Refused, "it is unknown which replica has all the data"},
 		"a paused group":    {set(paused), "reinit sales sales-2 --yes --confirm=sales-2", exit.Refused, "resume sales"},
-		"fenced by a person": {set(func(g *api.SQLServerAvailabilityGroup) {
-			g.Annotations = map[string]string{api.AnnotationFenced: `[{"replica":"sales-2","reason":"disk"}]`}
+		"fenced by a person": {set(func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"sales-2","reason":"disk"}]`}
 		}), "reinit sales sales-2 --yes --confirm=sales-2", exit.Refused, "fence off sales sales-2"},
-		"it was primary once": {set(func(g *api.SQLServerAvailabilityGroup) { g.Status.Authority.Stale = []string{"sales-2"} }), "reinit sales sales-2 --yes --confirm=sales-2", exit.NotConfirmed, "--confirm=sales"},
-		"it was primary once, and its commits would be lost": {set(func(g *api.SQLServerAvailabilityGroup) { g.Status.Authority.Stale = []string{"sales-2"} }), "reinit sales sales-2 --yes",
+		"it was primary once": {set(func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.Authority.Stale = []string{"sales-2"} }), "reinit sales sales-2 --yes --confirm=sales-2", exit.NotConfirmed, "--confirm=sales"},
+		"it was primary once, and its commits would be lost": {set(func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.Authority.Stale = []string{"sales-2"} }), "reinit sales sales-2 --yes",
 			exit.NotConfirmed, "sales-2 is a former primary: it may hold acknowledged commits that no other replica has; deleting its volume loses them"},
 		"the last candidate, and the data would hang on one server": {set(replica(1, refused("R12: behind"))), "reinit sales sales-2 --yes",
 			exit.NotConfirmed, "until reseeding finishes, no replica can take over from sales-0; if sales-0 is lost too, the data is lost"},
 		"the primary keeps its log meanwhile": {nil, "reinit sales sales-2 --yes", exit.NotConfirmed, "the primary cannot truncate its transaction log until the replica has caught up"},
 		"the last candidate":                  {set(replica(1, refused("R12: behind"))), "reinit sales sales-2 --yes --confirm=sales-2", exit.NotConfirmed, "no replica can take over"},
-		"begun, and asked again": {set(func(g *api.SQLServerAvailabilityGroup) {
-			g.Annotations = map[string]string{api.AnnotationFenced: `[{"replica":"sales-2","reason":"reinit of volume old"}]`}
+		"begun, and asked again": {set(func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"sales-2","reason":"reinit of volume old"}]`}
 			obey(g)
 		}), "reinit sales sales-2 --yes", exit.NotConfirmed, "--yes --confirm=sales-2"},
-		"begun, and the others fell away": {set(func(g *api.SQLServerAvailabilityGroup) {
-			g.Annotations = map[string]string{api.AnnotationFenced: `[{"replica":"sales-2","reason":"reinit of volume old"}]`}
+		"begun, and the others fell away": {set(func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"sales-2","reason":"reinit of volume old"}]`}
 			obey(g)
 			g.Status.ReplicaStatuses[1].SynchronizationState = "SYNCHRONIZING"
 		}), "reinit sales sales-2 --yes --confirm=sales-2", exit.NotConfirmed, "no replica can take over"},
@@ -152,10 +152,10 @@ func TestNothingIsDeletedWhileNobodyIsPrimary(t *testing.T) {
 	a := clitest.Start(t)
 	a.Add(t, sales(), claim("old"), podOnNode("p"))
 	a.React(func(_ string, u *unstructured.Unstructured) { // the primary is lost in the moment of the fence
-		if u.GetAnnotations()[api.AnnotationFenced] == "" {
+		if u.GetAnnotations()[v1alpha1.AnnotationFenced] == "" {
 			return
 		}
-		var g api.SQLServerAvailabilityGroup
+		var g v1alpha1.SQLServerAvailabilityGroup
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &g); err != nil {
 			t.Error(err)
 			return
@@ -185,7 +185,7 @@ func TestAFillingThatIsInterruptedSaysThatTheFenceStays(t *testing.T) {
 	a := clitest.Start(t)
 	a.Add(t, sales(), claim("old"), podOnNode("p"))
 	got := quiet(t, a, "reinit", "sales", "sales-2", "--yes", "--confirm=sales-2", "--timeout=600ms") // no operator responds
-	if got.code != exit.Timeout || !strings.Contains(got.errOut, "sales-2 stays fenced") || !strings.Contains(annotations(a)[api.AnnotationFenced], "reinit of volume old") {
+	if got.code != exit.Timeout || !strings.Contains(got.errOut, "sales-2 stays fenced") || !strings.Contains(annotations(a)[v1alpha1.AnnotationFenced], "reinit of volume old") {
 		t.Errorf("%s\n%v", got, annotations(a))
 	}
 	for _, w := range a.Writes() {
@@ -206,8 +206,8 @@ func TestNothingIsFencedForADeletionThatIsForbidden(t *testing.T) {
 		if got.code != exit.Forbidden || !strings.Contains(got.errOut, "delete on "+resource) || len(a.Writes()) > 0 {
 			t.Errorf("%s: written: %v\n%s", resource, a.Writes(), got)
 		}
-		a.Add(t, sales(func(g *api.SQLServerAvailabilityGroup) {
-			g.Annotations = map[string]string{api.AnnotationFenced: `[{"replica":"sales-2","reason":"reinit of volume old"}]`}
+		a.Add(t, sales(func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"sales-2","reason":"reinit of volume old"}]`}
 			obey(g)
 		}))
 		operator(t, a)
@@ -226,8 +226,8 @@ func TestReinit_NamesTheBackupsThatAreLostWithTheVolume(t *testing.T) {
 		`{}`:                                 "",
 	} {
 		a := clitest.Start(t)
-		a.Add(t, sales(func(g *api.SQLServerAvailabilityGroup) { g.Spec.Backup = &api.BackupSpec{} }), claim("old"))
-		a.Page("sales-2", api.PortProbes, "/status", `{"replica":"sales-2","backups":`+summary+`}`)
+		a.Add(t, sales(func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Backup = &v1alpha1.BackupSpec{} }), claim("old"))
+		a.Page("sales-2", v1alpha1.PortProbes, "/status", `{"replica":"sales-2","backups":`+summary+`}`)
 		got := quiet(t, a, "reinit", "sales", "sales-2", "--dry-run").String()
 		if !strings.Contains(got, "Reinitialize") || !strings.Contains(got, want) || want == "" && strings.Contains(got, "backups") {
 			t.Errorf("want %q in %s", want, got)

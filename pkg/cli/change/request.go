@@ -10,7 +10,7 @@ import (
 	authenticationv1 "k8s.io/api/authentication/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -44,7 +44,7 @@ func (c *Call) Now() *metav1.Time {
 }
 
 // Seen returns the request with the state that the user was shown, and with the reason, the time and the user's name.
-func (c *Call) Seen(ctx context.Context, r api.Request) api.Request {
+func (c *Call) Seen(ctx context.Context, r v1alpha1.Request) v1alpha1.Request {
 	if c.Group != nil {
 		r.ExpectedPrimary, r.ExpectedSequence = c.Group.Status.PrimaryReplica, Sequence(c.Group)
 	}
@@ -54,23 +54,23 @@ func (c *Call) Seen(ctx context.Context, r api.Request) api.Request {
 }
 
 // Place writes the request to the group or the instance.
-func (c *Call) Place(ctx context.Context, r api.Request) error {
-	return c.Annotate(ctx, "request a "+string(r.Kind)+" of", api.AnnotationRequest, r.String())
+func (c *Call) Place(ctx context.Context, r v1alpha1.Request) error {
+	return c.Annotate(ctx, "request a "+string(r.Kind)+" of", v1alpha1.AnnotationRequest, r.String())
 }
 
 // Submit shows the plan and writes a request that does not depend on which replica is the primary. The request gets a
 // new ID with the prefix. Submit returns nil without an error after a dry run.
-func (c *Call) Submit(ctx context.Context, r *Result, p *Plan, prefix string, q api.Request) (*api.Request, error) {
+func (c *Call) Submit(ctx context.Context, r *Result, p *Plan, prefix string, q v1alpha1.Request) (*v1alpha1.Request, error) {
 	q = c.Seen(ctx, q)
 	q.ID, q.ExpectedPrimary, q.ExpectedSequence = NewID(prefix), "", 0
 	c.anySequence = true
-	return c.Send(r, p, func() api.Request { return q }, func(q api.Request) error { return c.Place(ctx, q) })
+	return c.Send(r, p, func() v1alpha1.Request { return q }, func(q v1alpha1.Request) error { return c.Place(ctx, q) })
 }
 
 // Held returns a Refused error if the resource is paused. A request would otherwise stay pending and run unexpectedly after
 // resume.
 func (c *Call) Held() error {
-	n, paused := api.Paused(c.Meta().Annotations)
+	n, paused := v1alpha1.Paused(c.Meta().Annotations)
 	if !paused {
 		return nil
 	}
@@ -79,7 +79,7 @@ func (c *Call) Held() error {
 }
 
 // PausedText tells who paused it, when and why.
-func PausedText(n api.PauseNote) string {
+func PausedText(n v1alpha1.PauseNote) string {
 	text := "paused"
 	if n.By != "" {
 		text += " by " + n.By

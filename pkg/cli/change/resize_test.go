@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
@@ -20,10 +20,10 @@ import (
 func withVolumes(t *testing.T, logsCanGrow bool) *clitest.API {
 	t.Helper()
 	a := clitest.Start(t)
-	a.Add(t, sales(func(g *api.SQLServerAvailabilityGroup) {
+	a.Add(t, sales(func(g *v1alpha1.SQLServerAvailabilityGroup) {
 		g.Labels = map[string]string{"argocd.argoproj.io/instance": "shop"}
-		g.Spec.Replicas[2].AvailabilityMode = api.ConfigurationOnly
-		g.Spec.Storage.Volumes = &api.VolumesSpec{Log: &api.VolumeSpec{Size: resource.MustParse("5Gi"), MaxSize: new(resource.MustParse("8Gi"))}}
+		g.Spec.Replicas[2].AvailabilityMode = v1alpha1.ConfigurationOnly
+		g.Spec.Storage.Volumes = &v1alpha1.VolumesSpec{Log: &v1alpha1.VolumeSpec{Size: resource.MustParse("5Gi"), MaxSize: new(resource.MustParse("8Gi"))}}
 	}))
 	for class, grows := range map[string]bool{"for-data": true, "for-log": logsCanGrow} {
 		a.Add(t, &storagev1.StorageClass{TypeMeta: metav1.TypeMeta{APIVersion: "storage.k8s.io/v1", Kind: "StorageClass"},
@@ -32,7 +32,7 @@ func withVolumes(t *testing.T, logsCanGrow bool) *clitest.API {
 	for name, size := range map[string]string{"data-sales-0": "20Gi", "data-sales-1": "20Gi", "data-sales-2": "20Gi", "log-sales-0": "5Gi", "log-sales-1": "5Gi"} {
 		sizes := corev1.ResourceList{corev1.ResourceStorage: resource.MustParse(size)}
 		a.Add(t, &corev1.PersistentVolumeClaim{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"},
-			ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name, Labels: map[string]string{api.LabelInstance: "sales"}},
+			ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name, Labels: map[string]string{v1alpha1.LabelInstance: "sales"}},
 			Spec:       corev1.PersistentVolumeClaimSpec{StorageClassName: new("for-" + strings.Split(name, "-")[0]), Resources: corev1.VolumeResourceRequirements{Requests: sizes}},
 			Status:     corev1.PersistentVolumeClaimStatus{Capacity: sizes}})
 	}
@@ -81,11 +81,11 @@ func TestResizePlansFromTheRealVolumes(t *testing.T) {
 func TestScaleNamesEveryVolumeWithItsRealSize(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	a.Add(t, sales(recordReplicas, func(g *api.SQLServerAvailabilityGroup) {
-		g.Spec.Storage.Volumes = &api.VolumesSpec{Log: &api.VolumeSpec{Size: resource.MustParse("5Gi")}, TempDB: &api.VolumeSpec{Size: resource.MustParse("2Gi")}}
+	a.Add(t, sales(recordReplicas, func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		g.Spec.Storage.Volumes = &v1alpha1.VolumesSpec{Log: &v1alpha1.VolumeSpec{Size: resource.MustParse("5Gi")}, TempDB: &v1alpha1.VolumeSpec{Size: resource.MustParse("2Gi")}}
 		s := &g.Status.ReplicaStatuses[2]
-		s.Volume = &api.VolumeStatus{Requested: "20Gi", Capacity: "20Gi"}
-		s.Volumes = []api.NamedVolumeStatus{{Name: api.VolumeLog, VolumeStatus: api.VolumeStatus{Requested: "7Gi", Capacity: "7Gi"}}}
+		s.Volume = &v1alpha1.VolumeStatus{Requested: "20Gi", Capacity: "20Gi"}
+		s.Volumes = []v1alpha1.NamedVolumeStatus{{Name: v1alpha1.VolumeLog, VolumeStatus: v1alpha1.VolumeStatus{Requested: "7Gi", Capacity: "7Gi"}}}
 	}))
 	for replicas, says := range map[string]string{
 		"4": "each with a pod and volumes for data (20Gi), log (7Gi) and tempdb (2Gi)",
@@ -110,7 +110,7 @@ func TestScaleNamesAQuotaWithoutRoom(t *testing.T) {
 		t.Error(got)
 	}
 	a.Add(t, &corev1.PersistentVolumeClaim{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "data-sales-3", Labels: map[string]string{api.LabelInstance: "sales"}}})
+		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "data-sales-3", Labels: map[string]string{v1alpha1.LabelInstance: "sales"}}})
 	if got := plan("6"); !strings.Contains(got, "need 35Gi more") {
 		t.Errorf("with a volume that was kept: %s", got)
 	}
@@ -119,8 +119,8 @@ func TestScaleNamesAQuotaWithoutRoom(t *testing.T) {
 func TestResizeNamesWhatTheEditionDoesNotUse(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	a.Add(t, sales(func(g *api.SQLServerAvailabilityGroup) { g.Spec.Edition = "Enterprise" }))
-	tools := &api.SQLServerInstance{TypeMeta: metav1.TypeMeta{APIVersion: api.GroupVersion.String(), Kind: "SQLServerInstance"}, ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "tools"}}
+	a.Add(t, sales(func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Edition = "Enterprise" }))
+	tools := &v1alpha1.SQLServerInstance{TypeMeta: metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerInstance"}, ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "tools"}}
 	tools.Spec.Edition = "Express"
 	a.Add(t, tools)
 	for args, noted := range map[string]bool{"sales --cpu 20": false, "sales --cpu 21": true, "tools --memory 2Gi": false, "tools --memory 8Gi": true} {

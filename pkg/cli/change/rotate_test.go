@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
@@ -25,7 +25,7 @@ func TestRotatePassword_WithoutALoginIsTheOperators(t *testing.T) {
 			t.Parallel()
 			a, i := clitest.Start(t), reports()
 			if c.rotating {
-				i.Status.PasswordRotation = &api.PasswordRotationStatus{WaitingFor: []string{"reports-0"}}
+				i.Status.PasswordRotation = &v1alpha1.PasswordRotationStatus{WaitingFor: []string{"reports-0"}}
 			}
 			a.Add(t, i)
 			instanceOperator(t, a)

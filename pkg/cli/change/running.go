@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -38,7 +38,7 @@ func (c *Call) Intend(ctx context.Context, change running.Change) error {
 func (c *Call) readWork(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, 2*cluster.ManagerTimeout)
 	defer cancel()
-	var databases api.SQLServerDatabaseList
+	var databases v1alpha1.SQLServerDatabaseList
 	if ListObjects(ctx, c.Client, c.Namespace, "databases", &databases) != nil {
 		c.intent.unread = append(c.intent.unread, "restores, imports and init scripts")
 	}
@@ -94,7 +94,7 @@ func (c *Call) refusedBy(w running.Work, change running.Change) error {
 
 // Attach returns a pending request of the group or the instance that equals the one to be sent, so that it is followed
 // instead of sent again. A different pending request is a conflict, unless it yields.
-func (c *Call) Attach(same func(*api.Request) bool) (*api.Request, error) {
+func (c *Call) Attach(same func(*v1alpha1.Request) bool) (*v1alpha1.Request, error) {
 	if p := c.Pending(); p == nil || same(p) {
 		return p, nil
 	}

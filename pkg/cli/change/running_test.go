@@ -7,7 +7,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -15,22 +15,22 @@ import (
 )
 
 // erp is a database whose work has the ID w1. reason says which work that is.
-func erp(server, reason string) *api.SQLServerDatabase {
-	d := &api.SQLServerDatabase{
-		TypeMeta:   metav1.TypeMeta{APIVersion: api.GroupVersion.String(), Kind: "SQLServerDatabase"},
+func erp(server, reason string) *v1alpha1.SQLServerDatabase {
+	d := &v1alpha1.SQLServerDatabase{
+		TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerDatabase"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "erp", UID: "d1"},
 	}
 	d.Spec.ServerRef.Name = server
-	d.Status.Conditions = []metav1.Condition{{Type: api.ConditionReady, Status: metav1.ConditionFalse, Reason: reason}}
-	d.Status.Restore = &api.DatabaseRestoreStatus{ID: "w1", Phase: api.RestoreRunning, Replica: server + "-0"}
+	d.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: reason}}
+	d.Status.Restore = &v1alpha1.DatabaseRestoreStatus{ID: "w1", Phase: v1alpha1.RestoreRunning, Replica: server + "-0"}
 	switch reason {
-	case api.ReasonImporting:
-		d.Spec.ImportFrom, d.Status.Restore.Import = &api.DatabaseImportFrom{}, &api.DatabaseImportStatus{}
-	case api.ReasonRestoring:
-		d.Spec.RestoreFrom = &api.DatabaseRestoreFrom{Database: "erp"}
-	case api.ReasonReplacing:
-		d.Annotations = map[string]string{api.AnnotationRequest: `{"id":"w1","kind":"restore"}`}
-		d.Status.Restore, d.Status.Replacement = nil, &api.DatabaseReplacementStatus{ID: "w1", Phase: api.RestoreRunning}
+	case v1alpha1.ReasonImporting:
+		d.Spec.ImportFrom, d.Status.Restore.Import = &v1alpha1.DatabaseImportFrom{}, &v1alpha1.DatabaseImportStatus{}
+	case v1alpha1.ReasonRestoring:
+		d.Spec.RestoreFrom = &v1alpha1.DatabaseRestoreFrom{Database: "erp"}
+	case v1alpha1.ReasonReplacing:
+		d.Annotations = map[string]string{v1alpha1.AnnotationRequest: `{"id":"w1","kind":"restore"}`}
+		d.Status.Restore, d.Status.Replacement = nil, &v1alpha1.DatabaseReplacementStatus{ID: "w1", Phase: v1alpha1.RestoreRunning}
 	}
 	return d
 }
@@ -58,7 +58,7 @@ func TestRunning_PlansNameAnImport(t *testing.T) {
 		a, words := clitest.Start(t), strings.Fields(args+" --dry-run")
 		a.Add(t, sales())
 		a.Add(t, reports())
-		a.Add(t, erp(strings.Replace(words[1], "on", "sales", 1), api.ReasonImporting))
+		a.Add(t, erp(strings.Replace(words[1], "on", "sales", 1), v1alpha1.ReasonImporting))
 		says(t, quiet(t, a, words...), exit.OK, text)
 	}
 }
@@ -66,10 +66,10 @@ func TestRunning_PlansNameAnImport(t *testing.T) {
 func TestRunning_StatusAndPauseKnowTheWork(t *testing.T) {
 	t.Parallel()
 	a, g := clitest.Start(t), sales()
-	g.Status.Rollout = &api.RolloutStatus{Replica: "sales-1"}
+	g.Status.Rollout = &v1alpha1.RolloutStatus{Replica: "sales-1"}
 	a.Add(t, g)
 	a.Add(t, reports())
-	a.Add(t, erp("reports", api.ReasonRestoring))
+	a.Add(t, erp("reports", v1alpha1.ReasonRestoring))
 	says(t, quiet(t, a, "status", "reports"), exit.OK, "a restore of database erp is in progress on reports-0 (w1)")
 	says(t, quiet(t, a, "status", "sales"), exit.OK, "the rollout has stopped sales-1")
 	says(t, quiet(t, a, "pause", "sales", "--dry-run"), exit.OK, "pause sales --now")
@@ -79,9 +79,9 @@ func TestRunning_StatusAndPauseKnowTheWork(t *testing.T) {
 
 func TestRunning_NoRequestHoldsUpAFailoverAfterAFailure(t *testing.T) {
 	t.Parallel()
-	for _, kind := range []api.RequestKind{api.RequestRestart, api.RequestRotatePassword, api.RequestNamedBackup, api.RequestCutover, "of-a-later-release"} {
+	for _, kind := range []v1alpha1.RequestKind{v1alpha1.RequestRestart, v1alpha1.RequestRotatePassword, v1alpha1.RequestNamedBackup, v1alpha1.RequestCutover, "of-a-later-release"} {
 		a := clitest.Start(t)
-		a.Add(t, sales(silent(0), order(api.Request{ID: "r1", Kind: kind})))
+		a.Add(t, sales(silent(0), order(v1alpha1.Request{ID: "r1", Kind: kind})))
 		operator(t, a)
 		says(t, quiet(t, a, "failover", "sales", "--to", "sales-1", "--yes"), exit.OK, "the request is canceled")
 	}
@@ -98,7 +98,7 @@ func TestRunning_AFailoverAsksNoSilentPrimaryForAnEstimate(t *testing.T) {
 
 func TestRunning_ARestartNamesTheFilesThatItLoses(t *testing.T) {
 	t.Parallel()
-	stray := metav1.Condition{Type: api.ConditionConfigured, Status: metav1.ConditionFalse, Reason: api.ReasonFilesOutsideVolumes, Message: "/tmp/a.mdf"}
+	stray := metav1.Condition{Type: v1alpha1.ConditionConfigured, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonFilesOutsideVolumes, Message: "/tmp/a.mdf"}
 	a, g, i := clitest.Start(t), sales(), reports()
 	g.Status.Conditions, i.Status.Conditions = append(g.Status.Conditions, stray), append(i.Status.Conditions, stray)
 	a.Add(t, g)
@@ -115,7 +115,7 @@ func TestRunning_ARestartNamesTheFilesThatItLoses(t *testing.T) {
 
 func TestRunning_CancelTakesRestoresAndImports(t *testing.T) {
 	t.Parallel()
-	type database = api.SQLServerDatabase
+	type database = v1alpha1.SQLServerDatabase
 	for name, c := range map[string]struct {
 		reason string
 		edit   func(*database)
@@ -123,13 +123,13 @@ func TestRunning_CancelTakesRestoresAndImports(t *testing.T) {
 		// left is whether the object exists afterwards, and asks whether it still asks for the work.
 		left, asks bool
 	}{
-		"an import":              {reason: api.ReasonImporting},
-		"a restore":              {reason: api.ReasonRestoring},
-		"a replacement":          {reason: api.ReasonReplacing, left: true},
-		"an object from before":  {api.ReasonRestoring, func(d *database) { d.Status.Found = true }, exit.OK, true, false},
-		"an object that drops":   {api.ReasonImporting, func(d *database) { d.Spec.DeletionPolicy = api.DeletionDelete }, exit.OK, true, false},
-		"a restore that is over": {api.ReasonRestoring, func(d *database) { d.Status.Restore.Phase = api.RestoreDone }, exit.OK, true, true},
-		"after the swap":         {api.ReasonReplacing, func(d *database) { d.Status.Replacement.Stage = "Open" }, exit.Refused, true, true},
+		"an import":              {reason: v1alpha1.ReasonImporting},
+		"a restore":              {reason: v1alpha1.ReasonRestoring},
+		"a replacement":          {reason: v1alpha1.ReasonReplacing, left: true},
+		"an object from before":  {v1alpha1.ReasonRestoring, func(d *database) { d.Status.Found = true }, exit.OK, true, false},
+		"an object that drops":   {v1alpha1.ReasonImporting, func(d *database) { d.Spec.DeletionPolicy = v1alpha1.DeletionDelete }, exit.OK, true, false},
+		"a restore that is over": {v1alpha1.ReasonRestoring, func(d *database) { d.Status.Restore.Phase = v1alpha1.RestoreDone }, exit.OK, true, true},
+		"after the swap":         {v1alpha1.ReasonReplacing, func(d *database) { d.Status.Replacement.Stage = "Open" }, exit.Refused, true, true},
 	} {
 		a, d := clitest.Start(t), erp("sales", c.reason)
 		if c.edit != nil {
@@ -152,7 +152,7 @@ func TestRunning_CancelTakesRestoresAndImports(t *testing.T) {
 func TestRunning_APauseThatWaitsLeavesFailoverArmed(t *testing.T) {
 	t.Parallel()
 	a, g := clitest.Start(t), sales()
-	g.Annotations, g.Status.Rollout = map[string]string{api.AnnotationPaused: "true"}, &api.RolloutStatus{Replica: "sales-1"}
+	g.Annotations, g.Status.Rollout = map[string]string{v1alpha1.AnnotationPaused: "true"}, &v1alpha1.RolloutStatus{Replica: "sales-1"}
 	a.Add(t, g)
 	says(t, quiet(t, a, "status", "sales"), exit.OK, "begins when sales-1 is back")
 	says(t, quiet(t, a, "status", "sales"), exit.OK, "Automatic failover armed")
@@ -162,8 +162,8 @@ func TestRunning_APauseThatWaitsLeavesFailoverArmed(t *testing.T) {
 func TestRunning_TwoCommandsCanBePastedAsOneLine(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	a.Add(t, sales(order(api.Request{ID: "r1", Kind: api.RequestBackup})))
-	a.Add(t, erp("sales", api.ReasonRestoring))
+	a.Add(t, sales(order(v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestBackup})))
+	a.Add(t, erp("sales", v1alpha1.ReasonRestoring))
 	got := quiet(t, a, "resize", "sales", "--memory=9Gi", "--dry-run")
 	if !regexp.MustCompile(`cancel r1 .*&& .*restart sales sales-0`).MatchString(got.out) {
 		t.Error(got)
@@ -174,7 +174,7 @@ func TestRunning_AFailoverNamesItsTarget(t *testing.T) {
 	t.Parallel()
 	for target, text := range map[string]string{"": "a failover to the best candidate", "sales-1": "a failover to sales-1"} {
 		a := clitest.Start(t)
-		a.Add(t, sales(order(api.Request{ID: "r1", Kind: api.RequestFailover, Target: target})))
+		a.Add(t, sales(order(v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestFailover, Target: target})))
 		says(t, quiet(t, a, "status", "sales"), exit.OK, text)
 	}
 }
@@ -190,7 +190,7 @@ func TestRunning_PlansNameAnUploadThatHasNoObjectYet(t *testing.T) {
 		a, words := clitest.Start(t), strings.Fields(args+" --dry-run")
 		a.Add(t, sales())
 		a.Add(t, reports())
-		a.Page(words[1]+"-0", api.PortProbes, managerapi.PathReport, `{"replica":"`+words[1]+`-0","uploading":true}`)
+		a.Page(words[1]+"-0", v1alpha1.PortProbes, managerapi.PathReport, `{"replica":"`+words[1]+`-0","uploading":true}`)
 		says(t, quiet(t, a, words...), exit.OK, "files for an import are being sent to "+text)
 	}
 }

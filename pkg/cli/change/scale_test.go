@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
@@ -15,7 +15,7 @@ import (
 // joins responds as an operator does: every replica of the spec is synchronized.
 func joins(t *testing.T, a *clitest.API) {
 	a.React(func(_ string, u *unstructured.Unstructured) {
-		var g api.SQLServerAvailabilityGroup
+		var g v1alpha1.SQLServerAvailabilityGroup
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &g); err != nil || u.GetKind() != "SQLServerAvailabilityGroup" {
 			return
 		}
@@ -36,29 +36,29 @@ func joins(t *testing.T, a *clitest.API) {
 
 func TestAGroupGetsMoreReplicas(t *testing.T) {
 	t.Parallel()
-	witness := func(g *api.SQLServerAvailabilityGroup) {
+	witness := func(g *v1alpha1.SQLServerAvailabilityGroup) {
 		g.Spec.Replicas[1].ReadableSecondary = true
-		g.Spec.Replicas[2].AvailabilityMode = api.ConfigurationOnly
-		g.Status.ReplicaStatuses[2].AvailabilityMode = api.ConfigurationOnly
+		g.Spec.Replicas[2].AvailabilityMode = v1alpha1.ConfigurationOnly
+		g.Status.ReplicaStatuses[2].AvailabilityMode = v1alpha1.ConfigurationOnly
 	}
 	for name, c := range map[string]struct {
-		group []func(*api.SQLServerAvailabilityGroup)
+		group []func(*v1alpha1.SQLServerAvailabilityGroup)
 		args  string
 		code  exit.Code
 		says  string
 		// last is the last replica of the spec afterwards.
 		count int
-		last  api.AGReplicaSpec
+		last  v1alpha1.AGReplicaSpec
 	}{
-		"not asked":    {nil, "scale sales --replicas 4", exit.NotConfirmed, "scale sales --replicas 3", 3, api.AGReplicaSpec{AvailabilityMode: api.SynchronousCommit, FailoverMode: api.FailoverAutomatic}},
-		"two more":     {nil, "scale sales --replicas 5 --yes", exit.OK, "scaled to 5 replicas, all caught up", 5, api.AGReplicaSpec{AvailabilityMode: api.SynchronousCommit, FailoverMode: api.FailoverAutomatic}},
-		"far away":     {nil, "scale sales --replicas 4 --async --yes", exit.OK, "sales-3: asynchronous", 4, api.AGReplicaSpec{AvailabilityMode: api.AsynchronousCommit, FailoverMode: api.FailoverManual}},
-		"no witness":   {[]func(*api.SQLServerAvailabilityGroup){witness}, "scale sales --replicas 4 --yes", exit.OK, "scaled to 4 replicas", 4, api.AGReplicaSpec{AvailabilityMode: api.SynchronousCommit, FailoverMode: api.FailoverAutomatic, ReadableSecondary: true}},
-		"so already":   {nil, "scale sales --replicas 3", exit.OK, "already has 3 replicas", 3, api.AGReplicaSpec{AvailabilityMode: api.SynchronousCommit, FailoverMode: api.FailoverAutomatic}},
-		"too many":     {nil, "scale sales --replicas 10 --yes", exit.Usage, "1 to 9", 3, api.AGReplicaSpec{AvailabilityMode: api.SynchronousCommit, FailoverMode: api.FailoverAutomatic}},
-		"none said":    {nil, "scale sales", exit.Usage, "--replicas", 3, api.AGReplicaSpec{AvailabilityMode: api.SynchronousCommit, FailoverMode: api.FailoverAutomatic}},
-		"paused":       {[]func(*api.SQLServerAvailabilityGroup){paused}, "scale sales --replicas 4 --yes", exit.Refused, "resume sales", 3, api.AGReplicaSpec{AvailabilityMode: api.SynchronousCommit, FailoverMode: api.FailoverAutomatic}},
-		"a trial only": {nil, "scale sales --replicas 4 --dry-run=server", exit.OK, "", 3, api.AGReplicaSpec{AvailabilityMode: api.SynchronousCommit, FailoverMode: api.FailoverAutomatic}},
+		"not asked":    {nil, "scale sales --replicas 4", exit.NotConfirmed, "scale sales --replicas 3", 3, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
+		"two more":     {nil, "scale sales --replicas 5 --yes", exit.OK, "scaled to 5 replicas, all caught up", 5, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
+		"far away":     {nil, "scale sales --replicas 4 --async --yes", exit.OK, "sales-3: asynchronous", 4, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.AsynchronousCommit, FailoverMode: v1alpha1.FailoverManual}},
+		"no witness":   {[]func(*v1alpha1.SQLServerAvailabilityGroup){witness}, "scale sales --replicas 4 --yes", exit.OK, "scaled to 4 replicas", 4, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic, ReadableSecondary: true}},
+		"so already":   {nil, "scale sales --replicas 3", exit.OK, "already has 3 replicas", 3, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
+		"too many":     {nil, "scale sales --replicas 10 --yes", exit.Usage, "1 to 9", 3, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
+		"none said":    {nil, "scale sales", exit.Usage, "--replicas", 3, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
+		"paused":       {[]func(*v1alpha1.SQLServerAvailabilityGroup){paused}, "scale sales --replicas 4 --yes", exit.Refused, "resume sales", 3, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
+		"a trial only": {nil, "scale sales --replicas 4 --dry-run=server", exit.OK, "", 3, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -69,7 +69,7 @@ func TestAGroupGetsMoreReplicas(t *testing.T) {
 			if got.code != c.code || !strings.Contains(strings.Join(strings.Fields(got.errOut), " "), c.says) {
 				t.Errorf("want exit %d and %q\n%s", c.code, c.says, got)
 			}
-			var g api.SQLServerAvailabilityGroup
+			var g v1alpha1.SQLServerAvailabilityGroup
 			if err := runtime.DefaultUnstructuredConverter.FromUnstructured(a.Get(groups, "prod", "sales").Object, &g); err != nil {
 				t.Fatal(err)
 			}

@@ -7,24 +7,24 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
 // recordReplicas does what an operator does that can remove replicas.
-func recordReplicas(g *api.SQLServerAvailabilityGroup) {
-	g.Status.Memory = &api.MemoryStatus{}
+func recordReplicas(g *v1alpha1.SQLServerAvailabilityGroup) {
+	g.Status.Memory = &v1alpha1.MemoryStatus{}
 	for i, r := range g.Spec.Replicas {
 		g.Status.Memory.Replicas = append(g.Status.Memory.Replicas,
-			api.KnownReplica{Replica: g.ReplicaName(i), DisplayName: r.Name, AvailabilityMode: r.AvailabilityMode, FailoverMode: r.FailoverMode, Generation: 1})
+			v1alpha1.KnownReplica{Replica: g.ReplicaName(i), DisplayName: r.Name, AvailabilityMode: r.AvailabilityMode, FailoverMode: r.FailoverMode, Generation: 1})
 	}
 }
 
 // removes responds as an operator does: it removes the replicas for which it has a valid confirmation.
-func removes(t *testing.T, a *clitest.API, before api.SQLServerAvailabilityGroupSpec) {
+func removes(t *testing.T, a *clitest.API, before v1alpha1.SQLServerAvailabilityGroupSpec) {
 	a.React(func(_ string, u *unstructured.Unstructured) {
-		var g api.SQLServerAvailabilityGroup
+		var g v1alpha1.SQLServerAvailabilityGroup
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &g); err != nil || g.Status.Memory == nil {
 			return
 		}
@@ -44,7 +44,7 @@ func removes(t *testing.T, a *clitest.API, before api.SQLServerAvailabilityGroup
 
 func TestScaleRemovesReplicasAfterItsPlan(t *testing.T) {
 	t.Parallel()
-	type G = *api.SQLServerAvailabilityGroup
+	type G = *v1alpha1.SQLServerAvailabilityGroup
 	oldManifest := func(g G) { g.Spec.Replicas = g.Spec.Replicas[:1] }
 	two := int32(2)
 	for name, c := range map[string]struct {
@@ -64,7 +64,7 @@ func TestScaleRemovesReplicasAfterItsPlan(t *testing.T) {
 		"the primary":             {func(g G) { g.Status.PrimaryReplica = "sales-2" }, "2", exit.NotConfirmed, "one switchover: writes stop", 3, 3},
 		"the preferred primary":   {func(g G) { g.Spec.PreferredPrimary = "sales-2" }, "2 --yes", exit.OK, "preferredPrimary is sales-2", 2, 2},
 		"a preferred primary":     {func(g G) { g.Spec.PreferredPrimaries = []string{"sales-2", "sales-0"} }, "2 --yes", exit.OK, "preferredPrimaries loses sales-2", 2, 2},
-		"durability Required":     {func(g G) { g.Spec.Durability = api.DurabilityRequired }, "2", exit.NotConfirmed, "blocked whenever one replica is down", 3, 3},
+		"durability Required":     {func(g G) { g.Spec.Durability = v1alpha1.DurabilityRequired }, "2", exit.NotConfirmed, "blocked whenever one replica is down", 3, 3},
 		"too few for the commits": {func(g G) { g.Spec.RequiredSynchronizedSecondariesToCommit = &two }, "2 --yes", exit.Refused, "ToCommit to 1 or less", 3, 3},
 		"an operator 0.2.0":       {func(g G) { g.Status.Memory = nil }, "2 --yes", exit.Incompatible, "0.3.0", 3, 3},
 		"an old manifest":         {oldManifest, "1 --yes --confirm sales", exit.OK, "from 3 to 1 replica", 1, 1},
@@ -72,7 +72,7 @@ func TestScaleRemovesReplicasAfterItsPlan(t *testing.T) {
 		"an old manifest, undone": {oldManifest, "3", exit.OK, "lists sales-1 and sales-2 again", 3, 3},
 		"a witness beside the primary alone": {func(g G) {
 			g.Spec.Replicas = g.Spec.Replicas[:2]
-			g.Spec.Replicas[1].AvailabilityMode = api.ConfigurationOnly
+			g.Spec.Replicas[1].AvailabilityMode = v1alpha1.ConfigurationOnly
 			recordReplicas(g)
 		}, "1 --yes --confirm sales", exit.Refused, "needs two synchronous replicas", 2, 2},
 		"reordered": {func(g G) {
@@ -89,7 +89,7 @@ func TestScaleRemovesReplicasAfterItsPlan(t *testing.T) {
 			if got.code != c.code || !strings.Contains(oneLine(got.errOut+got.out), c.says) {
 				t.Errorf("want exit %d and %q\n%s", c.code, c.says, got)
 			}
-			var g api.SQLServerAvailabilityGroup
+			var g v1alpha1.SQLServerAvailabilityGroup
 			if err := runtime.DefaultUnstructuredConverter.FromUnstructured(a.Get(groups, "prod", "sales").Object, &g); err != nil {
 				t.Fatal(err)
 			}
@@ -117,7 +117,7 @@ func TestFence_DoesNotCountOnAReplicaThatLeaves(t *testing.T) {
 	} {
 		g := sales()
 		recordReplicas(g)
-		g.Spec.Replicas, g.Spec.ScaleDown, g.Spec.Durability = g.Spec.Replicas[:c.stay], api.ScaleDownAllowed, api.DurabilityRequired
+		g.Spec.Replicas, g.Spec.ScaleDown, g.Spec.Durability = g.Spec.Replicas[:c.stay], v1alpha1.ScaleDownAllowed, v1alpha1.DurabilityRequired
 		a := clitest.Start(t)
 		a.Add(t, g)
 		got := quiet(t, a, "fence", "on", "sales", c.target, "--dry-run")

@@ -3,14 +3,14 @@ package change
 import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // AddLossOfFiles adds the files that are outside the volumes to the plan of a change that deletes pods, and reports
 // whether there are any. The user must then type the name. change is a noun, such as "restart".
 func (c *Call) AddLossOfFiles(p *Plan, change string) bool {
-	configured := meta.FindStatusCondition(c.Status().Conditions, api.ConditionConfigured)
-	if configured == nil || configured.Reason != api.ReasonFilesOutsideVolumes {
+	configured := meta.FindStatusCondition(c.Status().Conditions, v1alpha1.ConditionConfigured)
+	if configured == nil || configured.Reason != v1alpha1.ReasonFilesOutsideVolumes {
 		return false
 	}
 

@@ -6,13 +6,13 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
 var filesOutsideVolumes = metav1.Condition{
-	Type: api.ConditionConfigured, Status: metav1.ConditionFalse, Reason: api.ReasonFilesOutsideVolumes,
+	Type: v1alpha1.ConditionConfigured, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonFilesOutsideVolumes,
 	Message: "/tmp/a.mdf",
 }
 

@@ -1,20 +1,20 @@
 package change
 
 import (
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // Upgraded reports whether a replica runs a newer major version than the last primary.
-func Upgraded(g *api.SQLServerAvailabilityGroup, replica string) bool {
+func Upgraded(g *v1alpha1.SQLServerAvailabilityGroup, replica string) bool {
 	r := StatusOf(g, replica)
 	return r != nil && ag.NewerMajor(r.Version, g.Status.Version)
 }
 
 // AddUpgrade adds to a plan what an upgrade from one major version to another means. to is "" if it is unknown, and backup
 // may be nil.
-func (p *Plan) AddUpgrade(from, to string, backup *api.BackupStatus) {
+func (p *Plan) AddUpgrade(from, to string, backup *v1alpha1.BackupStatus) {
 	undo := "none"
 	if to == "" {
 		undo = "none after a newer major version"

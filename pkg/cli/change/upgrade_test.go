@@ -6,7 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
@@ -29,9 +29,9 @@ func TestAStepToANewerMajorVersionNeedsTheTypedName(t *testing.T) {
 	} {
 		a := clitest.Start(t)
 		i := reports()
-		i.Status.Version, i.Status.Image = "16.0.4165.4", &api.ImageStatus{Accepted: "new", Version: "17.0.1000.7", Previous: "old"}
-		a.Add(t, i, sales(func(g *api.SQLServerAvailabilityGroup) {
-			g.Spec.Rollout = &api.RolloutSpec{MajorVersion: api.MajorVersionManual}
+		i.Status.Version, i.Status.Image = "16.0.4165.4", &v1alpha1.ImageStatus{Accepted: "new", Version: "17.0.1000.7", Previous: "old"}
+		a.Add(t, i, sales(func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Spec.Rollout = &v1alpha1.RolloutSpec{MajorVersion: v1alpha1.MajorVersionManual}
 			g.Status.Version = "16.0.4165.4"
 			g.Status.ReplicaStatuses[1].Version, g.Status.ReplicaStatuses[2].Version = g.Status.Version, "17.0.1000.7"
 		}))
@@ -50,16 +50,16 @@ func TestAStepToANewerMajorVersionNeedsTheTypedName(t *testing.T) {
 func TestYesIsEnoughForAnUpgradeThatTheOperatorWouldMakeItself(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	a.Add(t, sales(func(g *api.SQLServerAvailabilityGroup) {
+	a.Add(t, sales(func(g *v1alpha1.SQLServerAvailabilityGroup) {
 		g.Status.Version, g.Status.ReplicaStatuses[2].Version = "16.0.4165.4", "17.0.1000.7"
 	}))
 	a.React(func(_ string, u *unstructured.Unstructured) {
-		if q, _ := api.ParseRequest(u.GetAnnotations()[api.AnnotationRequest]); q != nil {
-			_ = unstructured.SetNestedMap(u.Object, map[string]any{"id": q.ID, "result": api.RequestRunning}, "status", "lastRequest")
+		if q, _ := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest]); q != nil {
+			_ = unstructured.SetNestedMap(u.Object, map[string]any{"id": q.ID, "result": v1alpha1.RequestRunning}, "status", "lastRequest")
 		}
 	})
 	got := quiet(t, a, "failover", "sales", "--to", "sales-2", "--yes", "--wait=false")
-	if got.code != exit.OK || !strings.Contains(annotations(a)[api.AnnotationRequest], "sales-2") || !strings.Contains(oneLine(got.errOut), "cannot open the databases again") {
+	if got.code != exit.OK || !strings.Contains(annotations(a)[v1alpha1.AnnotationRequest], "sales-2") || !strings.Contains(oneLine(got.errOut), "cannot open the databases again") {
 		t.Errorf("want the request to be sent after a plan that names the upgrade\n%s", got)
 	}
 }

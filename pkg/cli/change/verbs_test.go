@@ -19,7 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -33,26 +33,26 @@ const groups = "sqlserveravailabilitygroups"
 var began = time.Date(2026, 5, 6, 7, 8, 9, 0, time.UTC)
 
 // sales is a healthy group of three, sales-0 primary, k = 1.
-func sales(change ...func(*api.SQLServerAvailabilityGroup)) *api.SQLServerAvailabilityGroup {
-	g := &api.SQLServerAvailabilityGroup{
-		TypeMeta:   metav1.TypeMeta{APIVersion: api.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
+func sales(change ...func(*v1alpha1.SQLServerAvailabilityGroup)) *v1alpha1.SQLServerAvailabilityGroup {
+	g := &v1alpha1.SQLServerAvailabilityGroup{
+		TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales", UID: "u1", Generation: 4},
 	}
 	g.Spec.Storage.DataVolumeSize = resource.MustParse("10Gi")
 	g.Spec.RelaxAfterSeconds = 15
 	g.Status.InitializationComplete, g.Status.ObservedGeneration = true, 4
-	g.Status.PrimaryReplica, g.Status.Phase = "sales-0", api.PhaseHealthy
-	g.Status.CommitRule = &api.CommitRuleStatus{K: 1, Set: []string{"sales-0", "sales-1", "sales-2"}}
-	g.Status.Authority = &api.AuthorityStatus{Holder: "sales-0", Epoch: 3}
+	g.Status.PrimaryReplica, g.Status.Phase = "sales-0", v1alpha1.PhaseHealthy
+	g.Status.CommitRule = &v1alpha1.CommitRuleStatus{K: 1, Set: []string{"sales-0", "sales-1", "sales-2"}}
+	g.Status.Authority = &v1alpha1.AuthorityStatus{Holder: "sales-0", Epoch: 3}
 	g.Status.Conditions = []metav1.Condition{
-		{Type: api.ConditionRollingChange, Status: metav1.ConditionFalse, Reason: api.ReasonRolloutComplete, ObservedGeneration: 4},
-		{Type: api.ConditionStorageResizing, Status: metav1.ConditionFalse, Reason: api.ReasonResizeComplete, ObservedGeneration: 4},
+		{Type: v1alpha1.ConditionRollingChange, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonRolloutComplete, ObservedGeneration: 4},
+		{Type: v1alpha1.ConditionStorageResizing, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonResizeComplete, ObservedGeneration: 4},
 	}
 	for i := range 3 {
-		g.Spec.Replicas = append(g.Spec.Replicas, api.AGReplicaSpec{AvailabilityMode: api.SynchronousCommit, FailoverMode: api.FailoverAutomatic})
-		r := api.ReplicaStatus{Name: fmt.Sprintf("sales-%d", i), Role: "SECONDARY", AvailabilityMode: api.SynchronousCommit, State: "synchronized",
+		g.Spec.Replicas = append(g.Spec.Replicas, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic})
+		r := v1alpha1.ReplicaStatus{Name: fmt.Sprintf("sales-%d", i), Role: "SECONDARY", AvailabilityMode: v1alpha1.SynchronousCommit, State: "synchronized",
 			SynchronizationState: "SYNCHRONIZED", Connected: true, Reachable: true, Ready: true, SequenceNumber: 77, FailoverReady: true,
-			Volume: &api.VolumeStatus{Requested: "10Gi", Capacity: "10Gi"}}
+			Volume: &v1alpha1.VolumeStatus{Requested: "10Gi", Capacity: "10Gi"}}
 		if i == 0 {
 			r.Role, r.State, r.FailoverReady, r.FailoverRefusal = "PRIMARY", "online", false, "it is the primary"
 		}
@@ -64,34 +64,34 @@ func sales(change ...func(*api.SQLServerAvailabilityGroup)) *api.SQLServerAvaila
 	return g
 }
 
-func replica(i int, change func(*api.ReplicaStatus)) func(*api.SQLServerAvailabilityGroup) {
-	return func(g *api.SQLServerAvailabilityGroup) { change(&g.Status.ReplicaStatuses[i]) }
+func replica(i int, change func(*v1alpha1.ReplicaStatus)) func(*v1alpha1.SQLServerAvailabilityGroup) {
+	return func(g *v1alpha1.SQLServerAvailabilityGroup) { change(&g.Status.ReplicaStatuses[i]) }
 }
 
-func refused(why string) func(*api.ReplicaStatus) {
-	return func(r *api.ReplicaStatus) { r.FailoverReady, r.FailoverRefusal = false, why }
+func refused(why string) func(*v1alpha1.ReplicaStatus) {
+	return func(r *v1alpha1.ReplicaStatus) { r.FailoverReady, r.FailoverRefusal = false, why }
 }
 
 // unseeded is connected and has no copy of a database yet.
-func unseeded(r *api.ReplicaStatus) {
+func unseeded(r *v1alpha1.ReplicaStatus) {
 	r.State, r.SynchronizationState, r.FailoverReady = "seeding", "", false
-	r.Databases = []api.ReplicaDatabaseStatus{{Name: "orders"}}
+	r.Databases = []v1alpha1.ReplicaDatabaseStatus{{Name: "orders"}}
 }
 
-func silent(i int) func(*api.SQLServerAvailabilityGroup) {
-	return replica(i, func(r *api.ReplicaStatus) { r.Reachable, r.Role = false, "" })
+func silent(i int) func(*v1alpha1.SQLServerAvailabilityGroup) {
+	return replica(i, func(r *v1alpha1.ReplicaStatus) { r.Reachable, r.Role = false, "" })
 }
 
-func order(q api.Request) func(*api.SQLServerAvailabilityGroup) {
-	return func(g *api.SQLServerAvailabilityGroup) {
-		g.Annotations = map[string]string{api.AnnotationRequest: q.String()}
+func order(q v1alpha1.Request) func(*v1alpha1.SQLServerAvailabilityGroup) {
+	return func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		g.Annotations = map[string]string{v1alpha1.AnnotationRequest: q.String()}
 	}
 }
 
 // paused by a person, and the operator has seen it.
-func paused(g *api.SQLServerAvailabilityGroup) {
-	g.Annotations = map[string]string{api.AnnotationPaused: "true", api.AnnotationPauseNote: `{"by":"alice","reason":"disk"}`}
-	g.Status.Phase = api.PhasePaused
+func paused(g *v1alpha1.SQLServerAvailabilityGroup) {
+	g.Annotations = map[string]string{v1alpha1.AnnotationPaused: "true", v1alpha1.AnnotationPauseNote: `{"by":"alice","reason":"disk"}`}
+	g.Status.Phase = v1alpha1.PhasePaused
 }
 
 // terminal is a run of the plugin: what is typed, whether anybody is there to type it.
@@ -138,7 +138,7 @@ func operator(t *testing.T, a *clitest.API) {
 		if u.GetKind() != "SQLServerAvailabilityGroup" {
 			return
 		}
-		var g api.SQLServerAvailabilityGroup
+		var g v1alpha1.SQLServerAvailabilityGroup
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &g); err != nil {
 			t.Error(err)
 			return
@@ -155,25 +155,25 @@ func operator(t *testing.T, a *clitest.API) {
 	})
 }
 
-func obey(g *api.SQLServerAvailabilityGroup) {
-	if q, err := api.ParseRequest(g.Annotations[api.AnnotationRequest]); err == nil && q != nil {
-		g.Status.LastRequest = &api.LastRequestStatus{ID: q.ID, Kind: string(q.Kind), Target: q.Target, Result: api.RequestDone}
-		if q.Kind == api.RequestFailover {
+func obey(g *v1alpha1.SQLServerAvailabilityGroup) {
+	if q, err := v1alpha1.ParseRequest(g.Annotations[v1alpha1.AnnotationRequest]); err == nil && q != nil {
+		g.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: q.ID, Kind: string(q.Kind), Target: q.Target, Result: v1alpha1.RequestDone}
+		if q.Kind == v1alpha1.RequestFailover {
 			to := q.Target
 			if to == "" {
 				to = "sales-1"
 			}
 			g.Status.LastRequest.Target, g.Status.PrimaryReplica = to, to
-			g.Status.History = []api.RoleChange{{Kind: "planned", From: "sales-0", To: to, RequestID: q.ID, Result: "done",
+			g.Status.History = []v1alpha1.RoleChange{{Kind: "planned", From: "sales-0", To: to, RequestID: q.ID, Result: "done",
 				StartedAt: metav1.NewTime(began), CompletedAt: metav1.NewTime(began.Add(4 * time.Second)),
-				Timeline: []api.TimelineEntry{{At: metav1.NewTime(began), What: "sales-0 is offline"}}}}
+				Timeline: []v1alpha1.TimelineEntry{{At: metav1.NewTime(began), What: "sales-0 is offline"}}}}
 		}
 	}
-	g.Status.Phase = api.PhaseHealthy
-	if _, held := api.Paused(g.Annotations); held {
-		g.Status.Phase = api.PhasePaused
+	g.Status.Phase = v1alpha1.PhaseHealthy
+	if _, held := v1alpha1.Paused(g.Annotations); held {
+		g.Status.Phase = v1alpha1.PhasePaused
 	}
-	fenced, err := api.ParseFenced(g.Annotations[api.AnnotationFenced])
+	fenced, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
 		return
 	}
@@ -183,7 +183,7 @@ func obey(g *api.SQLServerAvailabilityGroup) {
 		r.Fenced, r.Fence = false, nil
 		for _, f := range fenced {
 			if f.Replica == r.Name {
-				r.Fenced, r.Fence = true, &api.FenceStatus{By: f.By, Reason: f.Reason, Since: f.Since}
+				r.Fenced, r.Fence = true, &v1alpha1.FenceStatus{By: f.By, Reason: f.Reason, Since: f.Since}
 			}
 		}
 		switch {
@@ -195,7 +195,7 @@ func obey(g *api.SQLServerAvailabilityGroup) {
 		case was:
 			r.State, r.Role, r.Reachable, r.Ready = "synchronized", "SECONDARY", true, true
 		}
-		r.Volume = &api.VolumeStatus{Requested: g.Spec.Storage.DataVolumeSize.String(), Capacity: g.Spec.Storage.DataVolumeSize.String()}
+		r.Volume = &v1alpha1.VolumeStatus{Requested: g.Spec.Storage.DataVolumeSize.String(), Capacity: g.Spec.Storage.DataVolumeSize.String()}
 	}
 	g.Status.ObservedGeneration = g.Generation
 	for i := range g.Status.Conditions {
@@ -209,11 +209,11 @@ func annotations(a *clitest.API) map[string]string {
 
 func TestEachStepOfTheLadderAsksForWhatItRisks(t *testing.T) {
 	t.Parallel()
-	lastCandidate := []func(*api.SQLServerAvailabilityGroup){
+	lastCandidate := []func(*v1alpha1.SQLServerAvailabilityGroup){
 		replica(1, refused("R12: it is AsynchronousCommit: it may lack commits")),
 	}
 	for name, c := range map[string]struct {
-		group []func(*api.SQLServerAvailabilityGroup)
+		group []func(*v1alpha1.SQLServerAvailabilityGroup)
 		term  terminal
 		args  string
 		code  exit.Code
@@ -227,15 +227,15 @@ func TestEachStepOfTheLadderAsksForWhatItRisks(t *testing.T) {
 		"a restart, agreed to":         {nil, terminal{in: strings.NewReader("y\n"), tty: true}, "restart sales", exit.OK, "sales-2, then sales-1, then a switchover, then sales-0"},
 		"a restart with --yes":         {nil, terminal{}, "restart sales --yes", exit.OK, "restarted"},
 		"a restart of the primary":     {nil, terminal{}, "restart sales sales-0", exit.NotConfirmed, "one switchover"},
-		"a restart that stops writes": {[]func(*api.SQLServerAvailabilityGroup){func(g *api.SQLServerAvailabilityGroup) {
-			g.Spec.Replicas[1].FailoverMode, g.Spec.Replicas[2].AvailabilityMode = api.FailoverManual, api.AsynchronousCommit
+		"a restart that stops writes": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Spec.Replicas[1].FailoverMode, g.Spec.Replicas[2].AvailabilityMode = v1alpha1.FailoverManual, v1alpha1.AsynchronousCommit
 		}, replica(1, refused("R12: its failoverMode is Manual")), replica(2, refused("R12: it is AsynchronousCommit"))},
 			terminal{}, "restart sales sales-0", exit.NotConfirmed, "to avoid that, switch over first: kubectl mssql failover sales --to sales-1"},
-		"a restart of a group that nobody moves": {[]func(*api.SQLServerAvailabilityGroup){func(g *api.SQLServerAvailabilityGroup) { g.Spec.ClusterType = api.ClusterTypeNone }},
+		"a restart of a group that nobody moves": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.ClusterType = v1alpha1.ClusterTypeNone }},
 			terminal{}, "restart sales --yes", exit.OK, "writes stop until SQL Server on sales-0 has restarted"},
 		"a restart of a secondary is not asked for": {nil, terminal{}, "restart sales sales-2", exit.OK, "writes continue"},
-		"a restart of a secondary that writes wait for": {append(lastCandidate, replica(1, func(r *api.ReplicaStatus) {
-			r.AvailabilityMode, r.SynchronizationState = api.AsynchronousCommit, "SYNCHRONIZING"
+		"a restart of a secondary that writes wait for": {append(lastCandidate, replica(1, func(r *v1alpha1.ReplicaStatus) {
+			r.AvailabilityMode, r.SynchronizationState = v1alpha1.AsynchronousCommit, "SYNCHRONIZING"
 		})), terminal{}, "restart sales sales-2", exit.NotConfirmed, "writes wait up to 15s"},
 		"a fence of a spare secondary": {nil, terminal{}, "fence on sales sales-2", exit.OK, "fence off sales sales-2"},
 		"a fence, and what the primary keeps for it": {nil, terminal{}, "fence on sales sales-2", exit.OK,
@@ -247,10 +247,10 @@ func TestEachStepOfTheLadderAsksForWhatItRisks(t *testing.T) {
 		"a fence of the last candidate, named":      {lastCandidate, terminal{}, "fence on sales sales-2 --yes --confirm=sales-2", exit.OK, "no replica can take over"},
 		"a fence of the last candidate, only named": {lastCandidate, terminal{}, "fence on sales sales-2 --confirm=sales-2", exit.NotConfirmed, "--yes"},
 		"a fence of the last candidate, typed":      {lastCandidate, terminal{in: strings.NewReader("sales-2\n"), tty: true}, "fence on sales sales-2", exit.OK, "Type sales-2"},
-		"a fence while nobody is primary": {[]func(*api.SQLServerAvailabilityGroup){func(g *api.SQLServerAvailabilityGroup) { g.Status.PrimaryReplica = "" }},
+		"a fence while nobody is primary": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.PrimaryReplica = "" }},
 			terminal{}, "fence on sales sales-2 --yes", exit.NotConfirmed, "failover may stay blocked"},
 		"a planned move": {nil, terminal{}, "failover sales --to sales-1", exit.NotConfirmed, "loss     none"},
-		"a planned move to a replica that only a person promotes": {[]func(*api.SQLServerAvailabilityGroup){replica(1, refused("R12: its failoverMode is Manual"))},
+		"a planned move to a replica that only a person promotes": {[]func(*v1alpha1.SQLServerAvailabilityGroup){replica(1, refused("R12: its failoverMode is Manual"))},
 			terminal{}, "failover sales --to sales-1", exit.NotConfirmed, "sales-1 has every commit and can be promoted"},
 		"a planned move with --yes":                  {nil, terminal{}, "failover sales --to sales-1 --yes", exit.OK, "sales-1 promoted in 4s"},
 		"a planned move by its other name":           {nil, terminal{}, "switchover sales --yes", exit.OK, "sales-0 is offline"},
@@ -258,15 +258,15 @@ func TestEachStepOfTheLadderAsksForWhatItRisks(t *testing.T) {
 		"a forced move, the name typed":              {nil, terminal{in: strings.NewReader("sales\n"), tty: true}, "failover sales --to sales-1 --allow-data-loss", exit.OK, "unknown number of acknowledged commits"},
 		"a forced move, the replica typed":           {nil, terminal{in: strings.NewReader("sales-1\n"), tty: true}, "failover sales --to sales-1 --allow-data-loss", exit.NotConfirmed, "nothing was changed"},
 		"a forced move with a bound, the name given": {nil, terminal{}, "failover sales --to sales-1 --allow-data-loss=30 --confirm=sales", exit.OK, "up to 30s"},
-		"a forced move beside a primary that may live on": {[]func(*api.SQLServerAvailabilityGroup){silent(0), silent(2)}, terminal{in: strings.NewReader("sales\n"), tty: true},
+		"a forced move beside a primary that may live on": {[]func(*v1alpha1.SQLServerAvailabilityGroup){silent(0), silent(2)}, terminal{in: strings.NewReader("sales\n"), tty: true},
 			"failover sales --to sales-1 --allow-data-loss", exit.OK, "sales-0 and sales-2 do not respond: if only the network is down, sales-0 keeps accepting writes beside sales-1"},
 		"larger volumes":            {nil, terminal{}, "resize sales --storage 20Gi", exit.NotConfirmed, "grows from 10Gi to 20Gi"},
 		"larger volumes with --yes": {nil, terminal{}, "resize sales --storage 20Gi --yes", exit.OK, "sales resized: storage 20Gi"},
 		"more memory with --yes":    {nil, terminal{}, "resize sales --memory 4Gi --yes", exit.OK, "SQL Server itself uses up to 3276 MB"},
 		"maintenance":               {nil, terminal{}, "maintenance on sales --reason disk", exit.OK, "undo kubectl mssql resume sales"},
-		"the end of a maintenance":  {[]func(*api.SQLServerAvailabilityGroup){paused}, terminal{}, "maintenance off sales", exit.OK, "was paused by alice (\"disk\")"},
+		"the end of a maintenance":  {[]func(*v1alpha1.SQLServerAvailabilityGroup){paused}, terminal{}, "maintenance off sales", exit.OK, "was paused by alice (\"disk\")"},
 		"a pause":                   {nil, terminal{}, "pause sales --reason disk", exit.OK, "undo kubectl mssql resume sales"},
-		"the end of a pause":        {[]func(*api.SQLServerAvailabilityGroup){paused}, terminal{}, "resume sales", exit.OK, "was paused by alice (\"disk\")"},
+		"the end of a pause":        {[]func(*v1alpha1.SQLServerAvailabilityGroup){paused}, terminal{}, "resume sales", exit.OK, "was paused by alice (\"disk\")"},
 		"cpu and memory, agreed to": {nil, terminal{in: strings.NewReader("yes\n"), tty: true}, "resize sales --memory 4Gi --cpu 2", exit.OK, "one switchover"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -290,13 +290,13 @@ func TestEachStepOfTheLadderAsksForWhatItRisks(t *testing.T) {
 
 func TestWhatWouldHarmIsRefusedBeforeAnythingIsWritten(t *testing.T) {
 	t.Parallel()
-	none := []func(*api.SQLServerAvailabilityGroup){replica(1, refused("R13: no answer")), replica(2, refused("R12: behind"))}
-	witness := func(g *api.SQLServerAvailabilityGroup) {
-		g.Spec.Replicas[2].AvailabilityMode = api.ConfigurationOnly
+	none := []func(*v1alpha1.SQLServerAvailabilityGroup){replica(1, refused("R13: no answer")), replica(2, refused("R12: behind"))}
+	witness := func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		g.Spec.Replicas[2].AvailabilityMode = v1alpha1.ConfigurationOnly
 		r := &g.Status.ReplicaStatuses[2]
-		r.AvailabilityMode, r.SynchronizationState, r.FailoverReady, r.State = api.ConfigurationOnly, "", false, "witness"
+		r.AvailabilityMode, r.SynchronizationState, r.FailoverReady, r.State = v1alpha1.ConfigurationOnly, "", false, "witness"
 	}
-	away := replica(1, func(r *api.ReplicaStatus) {
+	away := replica(1, func(r *v1alpha1.ReplicaStatus) {
 		r.Connected, r.SynchronizationState, r.FailoverReady = false, "NOT SYNCHRONIZING", false
 	})
 	class := func(name string, allow bool) *storagev1.StorageClass {
@@ -304,7 +304,7 @@ func TestWhatWouldHarmIsRefusedBeforeAnythingIsWritten(t *testing.T) {
 			ObjectMeta: metav1.ObjectMeta{Name: name}, AllowVolumeExpansion: &allow}
 	}
 	for name, c := range map[string]struct {
-		group []func(*api.SQLServerAvailabilityGroup)
+		group []func(*v1alpha1.SQLServerAvailabilityGroup)
 		more  runtime.Object
 		args  string
 		code  exit.Code
@@ -315,61 +315,61 @@ func TestWhatWouldHarmIsRefusedBeforeAnythingIsWritten(t *testing.T) {
 		"no such target":          {nil, nil, "failover sales --to sales-7 --yes", exit.NotFound, "no replica sales-7"},
 		"nobody could take over":  {none, nil, "fence on sales sales-0 --yes", exit.Refused, "no other replica can take over without data loss"},
 		"restart without anybody": {none, nil, "restart sales --yes", exit.Refused, "sales-1: R13: no answer"},
-		"restart while a database joins": {append(slices.Clone(none), func(g *api.SQLServerAvailabilityGroup) {
-			g.Status.OutsideDatabases = []api.OutsideDatabase{{Name: "ledger", Reason: api.ReasonJoining}}
+		"restart while a database joins": {append(slices.Clone(none), func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Status.OutsideDatabases = []v1alpha1.OutsideDatabase{{Name: "ledger", Reason: v1alpha1.ReasonJoining}}
 		}), nil, "restart sales --yes", exit.Refused, "database ledger is still joining the group"},
-		"restart while many databases join": {append(slices.Clone(none), func(g *api.SQLServerAvailabilityGroup) {
+		"restart while many databases join": {append(slices.Clone(none), func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			for _, name := range strings.Fields("a b c d e f") {
-				g.Status.OutsideDatabases = append(g.Status.OutsideDatabases, api.OutsideDatabase{Name: name, Reason: api.ReasonJoining})
+				g.Status.OutsideDatabases = append(g.Status.OutsideDatabases, v1alpha1.OutsideDatabase{Name: name, Reason: v1alpha1.ReasonJoining})
 			}
 		}), nil, "restart sales --yes", exit.Refused, "database c is still joining the group; and 3 more; sales-1"},
-		"writes that must not wait": {[]func(*api.SQLServerAvailabilityGroup){away, func(g *api.SQLServerAvailabilityGroup) { g.Spec.Durability = api.DurabilityRequired }}, nil,
+		"writes that must not wait": {[]func(*v1alpha1.SQLServerAvailabilityGroup){away, func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Durability = v1alpha1.DurabilityRequired }}, nil,
 			"fence on sales sales-2 --yes --confirm=sales-2", exit.Refused, "1 of 3 voting replicas"},
-		"durability is Required": {[]func(*api.SQLServerAvailabilityGroup){
-			replica(1, func(r *api.ReplicaStatus) { r.SynchronizationState = "NOT SYNCHRONIZING" }),
-			func(g *api.SQLServerAvailabilityGroup) { g.Spec.Durability = api.DurabilityRequired },
+		"durability is Required": {[]func(*v1alpha1.SQLServerAvailabilityGroup){
+			replica(1, func(r *v1alpha1.ReplicaStatus) { r.SynchronizationState = "NOT SYNCHRONIZING" }),
+			func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Durability = v1alpha1.DurabilityRequired },
 		}, nil, "fence on sales sales-2 --yes --confirm=sales-2", exit.Refused, "with durability Required"},
-		"a replica that is being seeded does not count": {[]func(*api.SQLServerAvailabilityGroup){
+		"a replica that is being seeded does not count": {[]func(*v1alpha1.SQLServerAvailabilityGroup){
 			replica(1, unseeded),
-			func(g *api.SQLServerAvailabilityGroup) { g.Spec.Durability = api.DurabilityRequired },
+			func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Durability = v1alpha1.DurabilityRequired },
 		}, nil, "fence on sales sales-2 --yes --confirm=sales-2", exit.Refused, "with durability Required"},
-		"a witness that is needed": {[]func(*api.SQLServerAvailabilityGroup){witness, away}, nil, "fence on sales sales-2 --yes", exit.Refused, "only 1 of 3 voting replicas would remain"},
-		"a group that was not made": {[]func(*api.SQLServerAvailabilityGroup){func(g *api.SQLServerAvailabilityGroup) { g.Status.InitializationComplete = false }}, nil,
+		"a witness that is needed": {[]func(*v1alpha1.SQLServerAvailabilityGroup){witness, away}, nil, "fence on sales sales-2 --yes", exit.Refused, "only 1 of 3 voting replicas would remain"},
+		"a group that was not made": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.InitializationComplete = false }}, nil,
 			"restart sales --yes", exit.Refused, "is not initialized yet"},
-		"a restart of a fenced one": {[]func(*api.SQLServerAvailabilityGroup){replica(2, func(r *api.ReplicaStatus) { r.Fenced = true })}, nil,
+		"a restart of a fenced one": {[]func(*v1alpha1.SQLServerAvailabilityGroup){replica(2, func(r *v1alpha1.ReplicaStatus) { r.Fenced = true })}, nil,
 			"restart sales sales-2", exit.Refused, "fence off sales sales-2"},
 		"smaller volumes":   {nil, nil, "resize sales --storage 5Gi --yes", exit.Refused, "cannot make a volume smaller"},
 		"too little memory": {nil, nil, "resize sales --memory 1Gi --yes", exit.Refused, "2000 MB"},
 		"no quantity":       {nil, nil, "resize sales --memory lots --yes", exit.Usage, "must be a quantity above zero"},
 		"nothing to resize": {nil, nil, "resize sales --yes", exit.Usage, "--storage, --cpu or --memory"},
-		"a class that cannot grow": {[]func(*api.SQLServerAvailabilityGroup){func(g *api.SQLServerAvailabilityGroup) { n := "thick"; g.Spec.Storage.StorageClassName = &n }}, class("thick", false),
+		"a class that cannot grow": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { n := "thick"; g.Spec.Storage.StorageClassName = &n }}, class("thick", false),
 			"resize sales --storage 20Gi --yes", exit.Refused, "allowVolumeExpansion"},
-		"a class that is gone": {[]func(*api.SQLServerAvailabilityGroup){func(g *api.SQLServerAvailabilityGroup) { n := "gone"; g.Spec.Storage.StorageClassName = &n }}, nil,
+		"a class that is gone": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { n := "gone"; g.Spec.Storage.StorageClassName = &n }}, nil,
 			"resize sales --storage 20Gi --yes", exit.Refused, "no longer exists"},
 		"a forced move without a target": {nil, nil, "failover sales --allow-data-loss --confirm=sales", exit.Usage, "--to"},
 		"a loss that is no number":       {nil, nil, "failover sales --to sales-1 --allow-data-loss=much", exit.Usage, "not a number of seconds"},
 		"an unknown dry run":             {nil, nil, "restart sales --dry-run=maybe", exit.Usage, "client or"},
 		"an unknown format":              {nil, nil, "restart sales -o xml", exit.Usage, "unknown output format"},
 		"three names":                    {nil, nil, "restart sales a b", exit.Usage, "expected 1 to 2 arguments (group or instance name, replica), got 3"},
-		"another order is pending": {[]func(*api.SQLServerAvailabilityGroup){order(api.Request{ID: "x", Kind: api.RequestRestart, Target: "sales-1", By: "ann"})}, nil,
+		"another order is pending": {[]func(*v1alpha1.SQLServerAvailabilityGroup){order(v1alpha1.Request{ID: "x", Kind: v1alpha1.RequestRestart, Target: "sales-1", By: "ann"})}, nil,
 			"failover sales --yes", exit.Conflict, "a restart of sales-1 requested by ann is still in progress"},
-		"restart while nobody is primary": {[]func(*api.SQLServerAvailabilityGroup){func(g *api.SQLServerAvailabilityGroup) { g.Status.PrimaryReplica = "" }}, nil,
+		"restart while nobody is primary": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.PrimaryReplica = "" }}, nil,
 			"restart sales --yes", exit.Refused, "there is no primary"},
-		"a move is under way": {[]func(*api.SQLServerAvailabilityGroup){func(g *api.SQLServerAvailabilityGroup) {
-			g.Status.Authority.Operation = &api.OperationStatus{ID: "op", Kind: "switchover", From: "sales-0", Target: "sales-2"}
+		"a move is under way": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Status.Authority.Operation = &v1alpha1.OperationStatus{ID: "op", Kind: "switchover", From: "sales-0", Target: "sales-2"}
 		}}, nil, "fence on sales sales-1", exit.Conflict, "switchover from sales-0 to sales-2"},
-		"another move is under way": {[]func(*api.SQLServerAvailabilityGroup){func(g *api.SQLServerAvailabilityGroup) {
-			g.Status.Authority.Operation = &api.OperationStatus{ID: "op", Kind: "switchover", From: "sales-0", Target: "sales-2"}
+		"another move is under way": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Status.Authority.Operation = &v1alpha1.OperationStatus{ID: "op", Kind: "switchover", From: "sales-0", Target: "sales-2"}
 		}}, nil, "failover sales --to sales-1 --yes", exit.Conflict, "switchover from sales-0 to sales-2"},
-		"a rolling change is under way": {[]func(*api.SQLServerAvailabilityGroup){func(g *api.SQLServerAvailabilityGroup) { g.Status.Conditions[0].Status = metav1.ConditionTrue }}, nil,
+		"a rolling change is under way": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.Conditions[0].Status = metav1.ConditionTrue }}, nil,
 			"restart sales --yes", exit.Conflict, "a rollout is in progress"},
-		"a move of a paused group":         {[]func(*api.SQLServerAvailabilityGroup){paused}, nil, "failover sales --yes", exit.Refused, `sales is paused by alice ("disk")`},
-		"a trial of one of a paused group": {[]func(*api.SQLServerAvailabilityGroup){paused}, nil, "failover sales --dry-run=client", exit.Refused, "resume sales"},
-		"a restart of a paused group":      {[]func(*api.SQLServerAvailabilityGroup){paused}, nil, "restart sales sales-2", exit.Refused, "resume sales"},
-		"a fence in a paused group":        {[]func(*api.SQLServerAvailabilityGroup){paused}, nil, "fence on sales sales-2", exit.Refused, "resume sales"},
-		"other sizes of a paused group":    {[]func(*api.SQLServerAvailabilityGroup){paused}, nil, "resize sales --memory 4Gi --yes", exit.Refused, "resume sales"},
-		"a pause during a switchover": {[]func(*api.SQLServerAvailabilityGroup){func(g *api.SQLServerAvailabilityGroup) {
-			g.Status.Authority.Operation = &api.OperationStatus{ID: "op", Kind: "switchover", From: "sales-0", Target: "sales-2"}
+		"a move of a paused group":         {[]func(*v1alpha1.SQLServerAvailabilityGroup){paused}, nil, "failover sales --yes", exit.Refused, `sales is paused by alice ("disk")`},
+		"a trial of one of a paused group": {[]func(*v1alpha1.SQLServerAvailabilityGroup){paused}, nil, "failover sales --dry-run=client", exit.Refused, "resume sales"},
+		"a restart of a paused group":      {[]func(*v1alpha1.SQLServerAvailabilityGroup){paused}, nil, "restart sales sales-2", exit.Refused, "resume sales"},
+		"a fence in a paused group":        {[]func(*v1alpha1.SQLServerAvailabilityGroup){paused}, nil, "fence on sales sales-2", exit.Refused, "resume sales"},
+		"other sizes of a paused group":    {[]func(*v1alpha1.SQLServerAvailabilityGroup){paused}, nil, "resize sales --memory 4Gi --yes", exit.Refused, "resume sales"},
+		"a pause during a switchover": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Status.Authority.Operation = &v1alpha1.OperationStatus{ID: "op", Kind: "switchover", From: "sales-0", Target: "sales-2"}
 		}}, nil, "pause sales", exit.Conflict, "switchover from sales-0 to sales-2"},
 		"a word that is no verb": {nil, nil, "maintenance maybe sales", exit.Usage, "on or off"},
 	} {
@@ -394,22 +394,22 @@ func TestWhatWouldHarmIsRefusedBeforeAnythingIsWritten(t *testing.T) {
 
 func TestWhatIsSoAlreadyIsDone(t *testing.T) {
 	t.Parallel()
-	fenced := func(g *api.SQLServerAvailabilityGroup) {
-		g.Annotations = map[string]string{api.AnnotationFenced: `[{"replica":"sales-2","by":"ann","reason":"disk","since":"2026-05-06T07:08:09Z"}]`}
+	fenced := func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"sales-2","by":"ann","reason":"disk","since":"2026-05-06T07:08:09Z"}]`}
 		obey(g)
 	}
 	for name, c := range map[string]struct {
-		group func(*api.SQLServerAvailabilityGroup)
+		group func(*v1alpha1.SQLServerAvailabilityGroup)
 		args  string
 		says  string
 	}{
-		"it is primary":     {func(*api.SQLServerAvailabilityGroup) {}, "failover sales --to sales-0", "sales-0 is already the primary"},
+		"it is primary":     {func(*v1alpha1.SQLServerAvailabilityGroup) {}, "failover sales --to sales-0", "sales-0 is already the primary"},
 		"it is fenced":      {fenced, "fence on sales sales-2", "fenced by ann at 2026-05-06T07:08:09Z: disk"},
-		"it is not fenced":  {func(*api.SQLServerAvailabilityGroup) {}, "fence off sales sales-2", "not fenced"},
-		"it has that size":  {func(*api.SQLServerAvailabilityGroup) {}, "resize sales --storage 10Gi", "already has these resources"},
+		"it is not fenced":  {func(*v1alpha1.SQLServerAvailabilityGroup) {}, "fence off sales sales-2", "not fenced"},
+		"it has that size":  {func(*v1alpha1.SQLServerAvailabilityGroup) {}, "resize sales --storage 10Gi", "already has these resources"},
 		"it is paused":      {paused, "pause sales", `paused by alice ("disk")`},
-		"it is not paused":  {func(*api.SQLServerAvailabilityGroup) {}, "resume sales", "not paused"},
-		"the same in bytes": {func(*api.SQLServerAvailabilityGroup) {}, "resize sales --storage 10240Mi", "already has these resources"},
+		"it is not paused":  {func(*v1alpha1.SQLServerAvailabilityGroup) {}, "resume sales", "not paused"},
+		"the same in bytes": {func(*v1alpha1.SQLServerAvailabilityGroup) {}, "resize sales --storage 10240Mi", "already has these resources"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -450,9 +450,9 @@ func TestAnOrderIsRefusedWhenTheGroupIsNotWhatItsAuthorSaw(t *testing.T) {
 		"nothing that was shown has changed": {set("another word", "status", "reason"), exit.OK, "restarted"},
 		"the primary has moved":              {set("sales-1", "status", "primaryReplica"), exit.Refused, "the primary is now sales-1"},
 		"the spec has changed":               {set(int64(5), "metadata", "generation"), exit.Refused, "its spec has changed"},
-		"somebody ordered something else":    {set(`{"id":"y","kind":"failover"}`, "metadata", "annotations", api.AnnotationRequest), exit.Refused, "another request was sent"},
-		"somebody fenced a replica":          {set(`[{"replica":"sales-2"}]`, "metadata", "annotations", api.AnnotationFenced), exit.Refused, "a replica was fenced or unfenced"},
-		"somebody paused it":                 {set("true", "metadata", "annotations", api.AnnotationPaused), exit.Refused, "it was paused"},
+		"somebody ordered something else":    {set(`{"id":"y","kind":"failover"}`, "metadata", "annotations", v1alpha1.AnnotationRequest), exit.Refused, "another request was sent"},
+		"somebody fenced a replica":          {set(`[{"replica":"sales-2"}]`, "metadata", "annotations", v1alpha1.AnnotationFenced), exit.Refused, "a replica was fenced or unfenced"},
+		"somebody paused it":                 {set("true", "metadata", "annotations", v1alpha1.AnnotationPaused), exit.Refused, "it was paused"},
 		"it was made anew":                   {set("u2", "metadata", "uid"), exit.Refused, "recreated"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -484,7 +484,7 @@ func TestAChangeOfTheConfigurationRefusesOnlyWhatDependsOnIt(t *testing.T) {
 		a.Add(t, sales())
 		meanwhile := sync.OnceFunc(func() {
 			a.Change(groups, "prod", "sales", func(u *unstructured.Unstructured) {
-				later, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(sales(replica(0, func(r *api.ReplicaStatus) { r.SequenceNumber++ })))
+				later, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(sales(replica(0, func(r *v1alpha1.ReplicaStatus) { r.SequenceNumber++ })))
 				u.Object["status"] = later["status"]
 			})
 		})
@@ -506,7 +506,7 @@ func TestAnOrderCarriesWhatItsAuthorSaw(t *testing.T) {
 	if got := quiet(t, a, "failover", "sales", "--to", "sales-2", "--yes", "--reason", "patch day"); got.code != exit.OK {
 		t.Fatal(got)
 	}
-	q, err := api.ParseRequest(annotations(a)[api.AnnotationRequest])
+	q, err := v1alpha1.ParseRequest(annotations(a)[v1alpha1.AnnotationRequest])
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -526,9 +526,9 @@ func TestTheSameCommandAgainFollowsWhatIsUnderWay(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			a := clitest.Start(t)
-			q := api.Request{ID: "first", Kind: api.RequestKind(c.kind), Target: c.target}
-			a.Add(t, sales(order(q), func(g *api.SQLServerAvailabilityGroup) {
-				g.Status.LastRequest = &api.LastRequestStatus{ID: "first", Kind: c.kind, Target: c.target, Result: api.RequestRunning}
+			q := v1alpha1.Request{ID: "first", Kind: v1alpha1.RequestKind(c.kind), Target: c.target}
+			a.Add(t, sales(order(q), func(g *v1alpha1.SQLServerAvailabilityGroup) {
+				g.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: "first", Kind: c.kind, Target: c.target, Result: v1alpha1.RequestRunning}
 			}))
 			go func() {
 				// With the second look the first one has its answer.
@@ -542,7 +542,7 @@ func TestTheSameCommandAgainFollowsWhatIsUnderWay(t *testing.T) {
 					return looks > 1
 				})
 				a.Change(groups, "prod", "sales", func(u *unstructured.Unstructured) {
-					_ = unstructured.SetNestedField(u.Object, api.RequestDone, "status", "lastRequest", "result")
+					_ = unstructured.SetNestedField(u.Object, v1alpha1.RequestDone, "status", "lastRequest", "result")
 				})
 			}()
 			got := quiet(t, a, strings.Fields(c.args)...)
@@ -610,8 +610,8 @@ func TestAMissingPermissionIsNamed(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			a := clitest.Start(t)
-			a.Add(t, sales(func(g *api.SQLServerAvailabilityGroup) {
-				g.Annotations = map[string]string{api.AnnotationFenced: `[{"replica":"sales-1"}]`}
+			a.Add(t, sales(func(g *v1alpha1.SQLServerAvailabilityGroup) {
+				g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"sales-1"}]`}
 			}))
 			a.Forbid(c.verb, groups)
 			got := quiet(t, a, strings.Fields(c.args)...)
@@ -756,7 +756,7 @@ func TestAFenceIsWrittenDownAndTakenBack(t *testing.T) {
 	if got := quiet(t, a, "fence", "on", "sales", "sales-2", "--reason", "disk is failing"); got.code != exit.OK {
 		t.Fatal(got)
 	}
-	list, err := api.ParseFenced(annotations(a)[api.AnnotationFenced])
+	list, err := v1alpha1.ParseFenced(annotations(a)[v1alpha1.AnnotationFenced])
 	if err != nil || len(list) != 1 || list[0].Replica != "sales-2" || list[0].Reason != "disk is failing" || list[0].Since == nil {
 		t.Fatalf("%+v, %v", list, err)
 	}
@@ -770,7 +770,7 @@ func TestAFenceIsWrittenDownAndTakenBack(t *testing.T) {
 	if got := quiet(t, a, "fence", "off", "sales", "sales-2"); got.code != exit.OK || !strings.Contains(got.errOut, "sales-2 is back: synchronized") {
 		t.Fatal(got)
 	}
-	if text, ok := annotations(a)[api.AnnotationFenced]; ok {
+	if text, ok := annotations(a)[v1alpha1.AnnotationFenced]; ok {
 		t.Errorf("the annotation stays: %q", text)
 	}
 	if got := quiet(t, a, "fence", "list"); got.code != exit.OK || !strings.Contains(got.errOut, "No replica is fenced") || got.out != "" {
@@ -790,9 +790,9 @@ func notRenewed(namespace, name string, d time.Duration) *coordinationv1.Lease {
 
 func TestADryRunSaysThatItsFactsAreOld(t *testing.T) {
 	t.Parallel()
-	moving := func(g *api.SQLServerAvailabilityGroup) { g.Status.TargetPrimary = "sales-1" }
+	moving := func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.TargetPrimary = "sales-1" }
 	for name, c := range map[string]struct {
-		group            func(*api.SQLServerAvailabilityGroup)
+		group            func(*v1alpha1.SQLServerAvailabilityGroup)
 		operator, holder time.Duration
 		says             string
 	}{
@@ -810,7 +810,7 @@ func TestADryRunSaysThatItsFactsAreOld(t *testing.T) {
 			if c.group != nil {
 				c.group(g)
 			}
-			a.Add(t, g, notRenewed(manifests.DefaultNamespace, manifests.Name, c.operator), notRenewed("prod", api.LeaseName("sales"), c.holder))
+			a.Add(t, g, notRenewed(manifests.DefaultNamespace, manifests.Name, c.operator), notRenewed("prod", v1alpha1.LeaseName("sales"), c.holder))
 			got := quiet(t, a, "failover", "sales", "--dry-run")
 			if strings.Contains(got.out, "out of date:") != (c.says != "") || !strings.Contains(got.out, c.says) || got.code != exit.OK {
 				t.Errorf("want %q\n%s", c.says, got)
@@ -835,14 +835,14 @@ func TestASwitchoverEndsWhenTheNewPrimaryIsKnown(t *testing.T) {
 	t.Parallel()
 	for primary, code := range map[string]exit.Code{"": exit.Timeout, "sales-1": exit.OK} {
 		a := clitest.Start(t)
-		q := api.Request{ID: "first", Kind: api.RequestFailover, Target: "sales-1"}
-		a.Add(t, sales(order(q), func(g *api.SQLServerAvailabilityGroup) {
-			g.Status.LastRequest = &api.LastRequestStatus{ID: "first", Kind: string(q.Kind), Target: q.Target, Result: api.RequestRunning}
+		q := v1alpha1.Request{ID: "first", Kind: v1alpha1.RequestFailover, Target: "sales-1"}
+		a.Add(t, sales(order(q), func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: "first", Kind: string(q.Kind), Target: q.Target, Result: v1alpha1.RequestRunning}
 		}))
 		go func() {
 			a.Await(10*time.Second, func(r clitest.Request) bool { return r.Verb == "get" && r.Resource == groups })
 			a.Change(groups, "prod", "sales", func(u *unstructured.Unstructured) {
-				_ = unstructured.SetNestedField(u.Object, api.RequestDone, "status", "lastRequest", "result")
+				_ = unstructured.SetNestedField(u.Object, v1alpha1.RequestDone, "status", "lastRequest", "result")
 				_ = unstructured.SetNestedField(u.Object, primary, "status", "primaryReplica")
 			})
 		}()

@@ -8,7 +8,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
@@ -24,23 +24,23 @@ func TestResize_SaysThatTheRestartWaitsForTheWindow(t *testing.T) {
 		code      exit.Code
 		says, not []string
 	}{
-		"memory": {closed, "--memory 4Gi", []string{api.ConditionRollingChange}, exit.OK,
+		"memory": {closed, "--memory 4Gi", []string{v1alpha1.ConditionRollingChange}, exit.OK,
 			[]string{plan, "restart reports", waits, `"result": "Running"`, `"reason": "RestartScheduled"`}, []string{"resized"}},
-		"a volume that needs a remount": {closed, "--storage 20Gi", []string{api.ConditionRollingChange, api.ConditionStorageResizing}, exit.OK,
+		"a volume that needs a remount": {closed, "--storage 20Gi", []string{v1alpha1.ConditionRollingChange, v1alpha1.ConditionStorageResizing}, exit.OK,
 			[]string{plan, waits, `"result": "Running"`}, []string{"resized"}},
-		"a volume that grows online": {closed, "--storage 20Gi", []string{api.ConditionRollingChange}, exit.OK, []string{"resized"}, []string{`"result": "Running"`}},
+		"a volume that grows online": {closed, "--storage 20Gi", []string{v1alpha1.ConditionRollingChange}, exit.OK, []string{"resized"}, []string{`"result": "Running"`}},
 		"an open window":             {"* * * * *", "--memory 4Gi", nil, exit.OK, []string{"resized"}, []string{plan}},
 		"an invalid window":          {"0 3 30 2 *", "--memory 4Gi", nil, exit.Refused, []string{"never opens"}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			a, i := clitest.Start(t), reports()
-			i.Spec.RestartWindow = &api.RestartWindowSpec{Schedule: c.schedule, DurationSeconds: 3600}
+			i.Spec.RestartWindow = &v1alpha1.RestartWindowSpec{Schedule: c.schedule, DurationSeconds: 3600}
 			if c.scheduled != nil {
 				i.Status.Conditions = nil
 			}
 			for _, kind := range c.scheduled {
-				i.Status.Conditions = append(i.Status.Conditions, metav1.Condition{Type: kind, Status: "True", Reason: api.ReasonRestartScheduled, Message: waits, ObservedGeneration: 2})
+				i.Status.Conditions = append(i.Status.Conditions, metav1.Condition{Type: kind, Status: "True", Reason: v1alpha1.ReasonRestartScheduled, Message: waits, ObservedGeneration: 2})
 			}
 			a.Add(t, i)
 			if len(c.scheduled) < 2 {

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
@@ -23,12 +23,12 @@ func (ch *Checker) backups(ctx context.Context, s *section, server backups.Serve
 	self, policy := ch.of(server), server.Spec.Backup
 	setUp := backups.SetUp(self, server.GetName())
 	switch policy.Effective().Mode {
-	case api.BackupManaged:
+	case v1alpha1.BackupManaged:
 		judgeManaged(s, server, self)
 		judgeRestoreTests(s, server, self)
-	case api.BackupDiscardLog:
+	case v1alpha1.BackupDiscardLog:
 		s.note(CodeLogDiscarded, "backups", "none: the backup mode is DiscardLog, so nothing can be restored", setUp)
-	case api.BackupExternal:
+	case v1alpha1.BackupExternal:
 		judgeBackups(s, server.Conditions, self, setUp)
 	}
 	// A blocked encryption has one row, which also says what that means for the backups.
@@ -40,7 +40,7 @@ func (ch *Checker) backups(ctx context.Context, s *section, server backups.Serve
 	if store := policy.Effective().Store; backups.Unencrypted(store) {
 		s.note(CodeStoreUnencrypted, "backup store", "backups travel to "+store.Location().Host()+" unencrypted", "use a URL with https")
 	}
-	if cluster.HasRecoveryKey(policy) && blocked != api.ReasonRecoveryKeyNotSaved {
+	if cluster.HasRecoveryKey(policy) && blocked != v1alpha1.ReasonRecoveryKeyNotSaved {
 		saved, err := cluster.RecoveryKeySaved(ctx, ch.Client, server.GetNamespace(), server.GetName())
 		judgeRecoveryKey(s, server.GetName(), saved, err, self)
 	}
@@ -49,10 +49,10 @@ func (ch *Checker) backups(ctx context.Context, s *section, server backups.Serve
 // judgeManaged repeats the condition BackupsHealthy, unless it is false.
 func judgeManaged(s *section, server backups.Server, self cmdline.Program) {
 	unknown := func(reason, why string) {
-		s.note(reasons.CodeOr(reason, api.ReasonBackupsUnknown), "backups", "unknown: "+why, self.Command("status", server.GetName()))
+		s.note(reasons.CodeOr(reason, v1alpha1.ReasonBackupsUnknown), "backups", "unknown: "+why, self.Command("status", server.GetName()))
 	}
-	available := meta.FindStatusCondition(server.Conditions, api.ConditionAvailable)
-	switch c := meta.FindStatusCondition(server.Conditions, api.ConditionBackupsHealthy); {
+	available := meta.FindStatusCondition(server.Conditions, v1alpha1.ConditionAvailable)
+	switch c := meta.FindStatusCondition(server.Conditions, v1alpha1.ConditionBackupsHealthy); {
 	case c == nil:
 		unknown("", "the operator has not reported on backups")
 	case c.Status == metav1.ConditionFalse:
@@ -70,7 +70,7 @@ func judgeManaged(s *section, server backups.Server, self cmdline.Program) {
 // judgeRestoreTests says whether the backups are proven. The condition BackupsHealthy warns of a failed or overdue test.
 func judgeRestoreTests(s *section, server backups.Server, self cmdline.Program) {
 	const row = "restore test"
-	tests, code, now := server.Tests, reasons.Code(api.ReasonRestoreUnproven), self.Command("backup test", server.GetName())
+	tests, code, now := server.Tests, reasons.Code(v1alpha1.ReasonRestoreUnproven), self.Command("backup test", server.GetName())
 	switch unproven := backups.Unproven(tests.Proofs()); {
 	case tests.Unproven != "":
 		s.note(code, row, "not proven", now)
@@ -86,8 +86,8 @@ func judgeRestoreTests(s *section, server backups.Server, self cmdline.Program) 
 }
 
 // judgeIntegrity names each database without a recent integrity check.
-func judgeIntegrity(s *section, i *api.IntegrityStatus, self cmdline.Program) {
-	switch within := " in " + humanize.Age(api.CheckedWithin); {
+func judgeIntegrity(s *section, i *v1alpha1.IntegrityStatus, self cmdline.Program) {
+	switch within := " in " + humanize.Age(v1alpha1.CheckedWithin); {
 	case i == nil: // the operator is older, or no server has run yet
 	case i.Unknown && i.UncheckedCount == 0:
 		s.note(CodeUnchecked, "integrity", "unknown: the primary has reported no database yet, or not all of them", self.Name+" explain "+CodeUnchecked)
@@ -101,7 +101,7 @@ func judgeIntegrity(s *section, i *api.IntegrityStatus, self cmdline.Program) {
 
 // judgeBackupProblems warns while the condition BackupsHealthy is false, with the remedy of the worst problem.
 func judgeBackupProblems(s *section, server backups.Server, self cmdline.Program) {
-	c := meta.FindStatusCondition(server.Conditions, api.ConditionBackupsHealthy)
+	c := meta.FindStatusCondition(server.Conditions, v1alpha1.ConditionBackupsHealthy)
 	if c == nil || c.Status != metav1.ConditionFalse {
 		return
 	}
@@ -109,12 +109,12 @@ func judgeBackupProblems(s *section, server backups.Server, self cmdline.Program
 	if problems := server.Status.Problems; len(problems) > 0 && problems[0].Remedy != "" {
 		hint = problems[0].Remedy + "; " + hint
 	}
-	s.warn(reasons.CodeOr(c.Reason, api.ReasonBackupsFailing), "backup health", c.Message, hint)
+	s.warn(reasons.CodeOr(c.Reason, v1alpha1.ReasonBackupsFailing), "backup health", c.Message, hint)
 }
 
 func judgeRecoveryKey(s *section, name string, saved bool, err error, self cmdline.Program) {
 	const row = "recovery key"
-	switch secret := api.RecoverySecretName(name); {
+	switch secret := v1alpha1.RecoverySecretName(name); {
 	case apierrors.IsNotFound(err):
 		s.note(CodeKeyNotSaved, row, "there is no Secret "+secret+" yet", self.Command("status", name))
 	case err != nil:
@@ -131,10 +131,10 @@ func judgeRecoveryKey(s *section, name string, saved bool, err error, self cmdli
 const newFor = 6 * time.Minute
 
 // judgeNewDatabases names the declared databases that the rows about backups and integrity may not cover yet.
-func judgeNewDatabases(s *section, server metav1.Object, all []api.SQLServerDatabase, now time.Time) {
+func judgeNewDatabases(s *section, server metav1.Object, all []v1alpha1.SQLServerDatabase, now time.Time) {
 	var names []string
 	for i := range all {
-		d, ready := &all[i], meta.FindStatusCondition(all[i].Status.Conditions, api.ConditionReady)
+		d, ready := &all[i], meta.FindStatusCondition(all[i].Status.Conditions, v1alpha1.ConditionReady)
 		if d.Namespace == server.GetNamespace() && d.Spec.ServerRef.Name == server.GetName() && ready != nil &&
 			ready.Status == metav1.ConditionTrue && now.Sub(ready.LastTransitionTime.Time).Abs() < newFor {
 			names = append(names, d.DatabaseName())

@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 )
@@ -19,8 +19,8 @@ func TestBackups_AreUnknownWithoutAPrimary(t *testing.T) {
 	t.Parallel()
 	s := &section{}
 	judgeBackups(s, []metav1.Condition{
-		{Type: api.ConditionAvailable, Status: metav1.ConditionFalse, Reason: api.ReasonNoPrimary, Message: "primary demo-0 does not respond"},
-		{Type: api.ConditionDatabasesBackedUp, Status: metav1.ConditionTrue},
+		{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonNoPrimary, Message: "primary demo-0 does not respond"},
+		{Type: v1alpha1.ConditionDatabasesBackedUp, Status: metav1.ConditionTrue},
 	}, cmdline.Program{Name: "m"}, "")
 	if r := s.rows[0]; r.Status != Note || !strings.HasPrefix(r.Message, "unknown: ") || !strings.Contains(r.Message, "demo-0 does not respond") {
 		t.Errorf("got %+v", r)
@@ -29,11 +29,11 @@ func TestBackups_AreUnknownWithoutAPrimary(t *testing.T) {
 
 func TestBackups_OfAServerWithAPolicy(t *testing.T) {
 	t.Parallel()
-	store := func(endpoint string) *api.BackupSpec {
-		return &api.BackupSpec{Store: &api.StoreSpec{S3: &api.S3StoreSpec{Bucket: "sql", Endpoint: endpoint}}}
+	store := func(endpoint string) *v1alpha1.BackupSpec {
+		return &v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql", Endpoint: endpoint}}}
 	}
 	for name, c := range map[string]struct {
-		policy  *api.BackupSpec
+		policy  *v1alpha1.BackupSpec
 		healthy metav1.ConditionStatus
 		saved   string
 		want    []string
@@ -42,17 +42,17 @@ func TestBackups_OfAServerWithAPolicy(t *testing.T) {
 		"not reported": {store(""), "", "true", []string{"note backups", "note restore test m backup test one", "ok recovery key"}},
 		"not known":    {store(""), metav1.ConditionUnknown, "true", []string{"note backups", "note restore test m backup test one", "ok recovery key"}},
 		"all is wrong": {store("http://s3"), metav1.ConditionFalse, "", []string{"note restore test", "warn backup health correct Secret keys", "note backup store", "note recovery key m backup key one"}},
-		"DiscardLog":   {&api.BackupSpec{Mode: api.BackupDiscardLog}, metav1.ConditionTrue, "", []string{"note backups m backup configure one"}},
+		"DiscardLog":   {&v1alpha1.BackupSpec{Mode: v1alpha1.BackupDiscardLog}, metav1.ConditionTrue, "", []string{"note backups m backup configure one"}},
 	} {
-		i := &api.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "one"}}
-		i.Spec.Backup, i.Status.Backup = c.policy, &api.BackupStatus{Problems: []api.BackupProblem{{Remedy: "correct Secret keys"}}}
+		i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "one"}}
+		i.Spec.Backup, i.Status.Backup = c.policy, &v1alpha1.BackupStatus{Problems: []v1alpha1.BackupProblem{{Remedy: "correct Secret keys"}}}
 		if c.healthy != "" {
-			i.Status.Conditions = []metav1.Condition{{Type: api.ConditionBackupsHealthy, Status: c.healthy}}
+			i.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionBackupsHealthy, Status: c.healthy}}
 		}
 		if c.healthy == metav1.ConditionTrue {
-			i.Status.RestoreTest = &api.RestoreTestStatus{LastSuccess: &api.RestoreTestResult{}}
+			i.Status.RestoreTest = &v1alpha1.RestoreTestStatus{LastSuccess: &v1alpha1.RestoreTestResult{}}
 		}
-		key := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "one-recovery", Annotations: map[string]string{api.AnnotationRecoveryKeySaved: c.saved}}}
+		key := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "one-recovery", Annotations: map[string]string{v1alpha1.AnnotationRecoveryKeySaved: c.saved}}}
 		ch, s := &Checker{Client: fake.NewClientBuilder().WithObjects(key).Build(), Self: cmdline.Program{Name: "m"}}, &section{}
 		ch.backups(t.Context(), s, backups.OfServer(i))
 		if !slices.EqualFunc(s.rows, c.want, func(r Row, want string) bool {

@@ -18,7 +18,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
@@ -205,10 +205,10 @@ func TestLacking_ReadsWildcardsAndNamedResources(t *testing.T) {
 	}
 }
 
-func group(phase api.Phase) *api.SQLServerAvailabilityGroup {
-	g := &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales", UID: "u1"}}
-	g.Spec.Replicas = make([]api.AGReplicaSpec, 3)
-	g.Status = api.SQLServerAvailabilityGroupStatus{Phase: phase, PrimaryReplica: "sales-0", InitializationComplete: true, ReplicaStatuses: []api.ReplicaStatus{
+func group(phase v1alpha1.Phase) *v1alpha1.SQLServerAvailabilityGroup {
+	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales", UID: "u1"}}
+	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
+	g.Status = v1alpha1.SQLServerAvailabilityGroupStatus{Phase: phase, PrimaryReplica: "sales-0", InitializationComplete: true, ReplicaStatuses: []v1alpha1.ReplicaStatus{
 		{Name: "sales-0", Role: "PRIMARY"}, {Name: "sales-1", FailoverReady: true}, {Name: "sales-2", FailoverRefusal: "R12: behind"},
 	}}
 	return g
@@ -216,26 +216,26 @@ func group(phase api.Phase) *api.SQLServerAvailabilityGroup {
 
 func TestGroup_VerdictAndTakeOver(t *testing.T) {
 	t.Parallel()
-	blocked := group(api.PhaseBlocked)
+	blocked := group(v1alpha1.PhaseBlocked)
 	blocked.Status.Reason = "nobody answers"
-	blocked.Status.ReplicaStatuses[1] = api.ReplicaStatus{Name: "sales-1", FailoverRefusal: "R13: too few answers"}
-	growing := group(api.PhaseHealthy)
-	growing.Status.Conditions = []metav1.Condition{{Type: api.ConditionLogsBackedUp, Status: metav1.ConditionFalse, Reason: api.ReasonLogBackupMissing, Message: "logs fill the volume: orders (30 %)"}}
-	blocked.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: "argocd", APIVersion: api.Group + "/v1alpha0"}, {Manager: "kubectl", APIVersion: api.GroupVersion.String()}}
-	idle := group(api.PhaseHealthy)
-	idle.Status.Conditions = []metav1.Condition{{Type: api.ConditionServerObjectsInSync, Status: metav1.ConditionFalse, Reason: api.ReasonBackupJobsIdle, Message: "these jobs make no backup: nightly"}}
-	outside := group(api.PhaseHealthy)
-	outside.Status.Conditions = []metav1.Condition{{Type: api.ConditionDatabasesJoined, Status: metav1.ConditionFalse, Reason: api.ReasonOnPrimaryOnly, Message: "1 of 4 databases is on sales-0 only: web"}}
-	joining := group(api.PhaseHealthy)
-	joining.Status.Conditions = []metav1.Condition{{Type: api.ConditionDatabasesJoined, Status: metav1.ConditionFalse, Reason: api.ReasonJoining, Message: "1 of 4 databases is joining the group: web"}}
-	stranded := group(api.PhaseHealthy)
-	stranded.Status.Conditions = []metav1.Condition{{Type: api.ConditionDatabasesJoined, Status: metav1.ConditionFalse, Reason: api.ReasonStranded, Message: "crm"}}
+	blocked.Status.ReplicaStatuses[1] = v1alpha1.ReplicaStatus{Name: "sales-1", FailoverRefusal: "R13: too few answers"}
+	growing := group(v1alpha1.PhaseHealthy)
+	growing.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionLogsBackedUp, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonLogBackupMissing, Message: "logs fill the volume: orders (30 %)"}}
+	blocked.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: "argocd", APIVersion: v1alpha1.Group + "/v1alpha0"}, {Manager: "kubectl", APIVersion: v1alpha1.GroupVersion.String()}}
+	idle := group(v1alpha1.PhaseHealthy)
+	idle.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionServerObjectsInSync, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonBackupJobsIdle, Message: "these jobs make no backup: nightly"}}
+	outside := group(v1alpha1.PhaseHealthy)
+	outside.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionDatabasesJoined, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonOnPrimaryOnly, Message: "1 of 4 databases is on sales-0 only: web"}}
+	joining := group(v1alpha1.PhaseHealthy)
+	joining.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionDatabasesJoined, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonJoining, Message: "1 of 4 databases is joining the group: web"}}
+	stranded := group(v1alpha1.PhaseHealthy)
+	stranded.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionDatabasesJoined, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonStranded, Message: "crm"}}
 	const address = "ok  address: applications connect to sales-rw.prod.svc, not to sales"
 	for name, tc := range map[string]struct {
-		g    *api.SQLServerAvailabilityGroup
+		g    *v1alpha1.SQLServerAvailabilityGroup
 		want []string
 	}{
-		"healthy": {group(api.PhaseHealthy), []string{"ok  verdict: Healthy", "ok  failover: sales-1 can take over without data loss", address}},
+		"healthy": {group(v1alpha1.PhaseHealthy), []string{"ok  verdict: Healthy", "ok  failover: sales-1 can take over without data loss", address}},
 		"blocked, written in an old version": {blocked, []string{
 			"fail MSSQL5201 verdict: Blocked: nobody answers",
 			"warn MSSQL5202 failover: no replica can take over without data loss: sales-1 R13: too few answers; sales-2 R12: behind",
@@ -255,7 +255,7 @@ func TestGroup_VerdictAndTakeOver(t *testing.T) {
 		"backup jobs that ask for another replica": {idle, []string{
 			"ok  verdict: Healthy", "ok  failover: sales-1 can take over without data loss", "warn MSSQL3113 logins and jobs: these jobs make no backup: nightly", address,
 		}},
-		"degraded": {group(api.PhaseDegraded), []string{"warn MSSQL5201 verdict: Degraded", "ok  failover: sales-1 can take over without data loss", address}},
+		"degraded": {group(v1alpha1.PhaseDegraded), []string{"warn MSSQL5201 verdict: Degraded", "ok  failover: sales-1 can take over without data loss", address}},
 	} {
 		s := &section{}
 		judgeGroup(s, tc.g, program, nil, nil)
@@ -293,7 +293,7 @@ func TestLease_RenewalIsMeasuredByTheAPIServersClockAlone(t *testing.T) {
 		"without a working write lease": {without, 0, []string{"", CodeNoWriteLease}},
 	} {
 		s := &section{}
-		judgeLease(s, lease(t, tc.a, tc.age), group(api.PhaseHealthy), now, program)
+		judgeLease(s, lease(t, tc.a, tc.age), group(v1alpha1.PhaseHealthy), now, program)
 		var codes []string
 		for _, r := range s.rows {
 			codes = append(codes, r.Code)
@@ -365,7 +365,7 @@ func TestBudget_ThatAllowsNoEvictionIsAWarningWithItsCause(t *testing.T) {
 	} {
 		s := &section{}
 		judgeBudget(s, &policyv1.PodDisruptionBudget{
-			ObjectMeta: metav1.ObjectMeta{Name: "sales", Annotations: map[string]string{api.AnnotationEvictionsHeld: c.held}},
+			ObjectMeta: metav1.ObjectMeta{Name: "sales", Annotations: map[string]string{v1alpha1.AnnotationEvictionsHeld: c.held}},
 			Status:     policyv1.PodDisruptionBudgetStatus{ExpectedPods: 3, DisruptionsAllowed: c.allowed, CurrentHealthy: c.healthy, DesiredHealthy: c.desired},
 		}, "")
 		if diff := cmp.Diff([]string{want}, say(s)); diff != "" {

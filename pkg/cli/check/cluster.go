@@ -11,7 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/util/version"
+	utilversion "k8s.io/apimachinery/pkg/util/version"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
@@ -56,11 +56,11 @@ func (ch *Checker) kubernetes(ctx context.Context) ([]Row, Server, bool) {
 }
 
 func newEnough(v string) error {
-	got, err := version.ParseGeneric(v)
+	got, err := utilversion.ParseGeneric(v)
 	if err != nil {
 		return fmt.Errorf("the API server reports version %q: %w", v, err)
 	}
-	if !got.AtLeast(version.MustParseGeneric(oldestKubernetes)) {
+	if !got.AtLeast(utilversion.MustParseGeneric(oldestKubernetes)) {
 		return fmt.Errorf("%s is older than %s", v, oldestKubernetes)
 	}
 	return nil

@@ -7,22 +7,22 @@ import (
 	"slices"
 	"testing"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 )
 
 func TestDirectory_ListsTheNamesAndAsksEachServer(t *testing.T) {
 	t.Parallel()
-	g := &api.SQLServerAvailabilityGroup{}
-	g.Name, g.Spec.Replicas = "demo", make([]api.AGReplicaSpec, 3)
+	g := &v1alpha1.SQLServerAvailabilityGroup{}
+	g.Name, g.Spec.Replicas = "demo", make([]v1alpha1.AGReplicaSpec, 3)
 	ch := Checker{LookUpAccount: func(_ context.Context, _, pod string) error {
 		return map[string]error{"demo-1": errors.New("not found"), "demo-2": cluster.ErrManagersForbidden}[pod]
 	}}
 	s := &section{}
 	ch.directory(t.Context(), s, g)
-	g.Status.ActiveDirectory = &api.ActiveDirectoryStatus{KeyVersion: 2, ServicePrincipals: []string{"MSSQLSvc/demo-rw.default.svc:1433"}, MissingServicePrincipals: []string{"b", "c"}}
+	g.Status.ActiveDirectory = &v1alpha1.ActiveDirectoryStatus{KeyVersion: 2, ServicePrincipals: []string{"MSSQLSvc/demo-rw.default.svc:1433"}, MissingServicePrincipals: []string{"b", "c"}}
 	ch.directory(t.Context(), s, g)
-	g.Status.ActiveDirectory, ch.LookUpAccount = &api.ActiveDirectoryStatus{KeyVersion: 2, ServicePrincipals: []string{"MSSQLSvc/other-rw.default.svc:1433"}}, nil
+	g.Status.ActiveDirectory, ch.LookUpAccount = &v1alpha1.ActiveDirectoryStatus{KeyVersion: 2, ServicePrincipals: []string{"MSSQLSvc/other-rw.default.svc:1433"}}, nil
 	ch.directory(t.Context(), s, g)
 	ofProblems := &section{}
 	judgeGroup(ofProblems, g, program, nil, nil)
@@ -46,10 +46,10 @@ warn MSSQL5250 the keytab has MSSQLSvc/o
 func TestDirectory_AsksTheServersAlsoWithKeyVersionZero(t *testing.T) {
 	t.Parallel()
 
-	g := &api.SQLServerAvailabilityGroup{}
+	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	g.Name = "demo"
-	g.Spec.Replicas = make([]api.AGReplicaSpec, 1)
-	g.Status.ActiveDirectory = &api.ActiveDirectoryStatus{ServicePrincipals: []string{"MSSQLSvc/demo-rw.default.svc:1433"}}
+	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 1)
+	g.Status.ActiveDirectory = &v1alpha1.ActiveDirectoryStatus{ServicePrincipals: []string{"MSSQLSvc/demo-rw.default.svc:1433"}}
 	ch := Checker{LookUpAccount: func(context.Context, string, string) error { return errors.New("not found") }}
 
 	s := &section{}

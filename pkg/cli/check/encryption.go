@@ -3,7 +3,7 @@ package check
 import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
@@ -18,7 +18,7 @@ func judgeEncryption(s *section, o client.Object, self cmdline.Program) (problem
 	case e.State == status.Encrypted:
 		s.ok("encryption", e.Message)
 	case e.State == status.Encrypting:
-		s.warn(reasons.Code(api.ReasonEncrypting), "encryption", "in progress: "+e.Message, look)
+		s.warn(reasons.Code(v1alpha1.ReasonEncrypting), "encryption", "in progress: "+e.Message, look)
 	case e.State == status.EncryptionUnknown:
 		s.warn(CodeUnseen, "encryption", "unknown: "+e.Message, look)
 	default:

@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 )
@@ -21,19 +21,19 @@ func TestEncryption_IsToldOnceAndWithoutAFalseAllClear(t *testing.T) {
 		status                metav1.ConditionStatus
 		reason, problem, want string
 	}{
-		{"True", api.ReasonAsExpected, "", "ok encryption, note recovery key"},
-		{"False", api.ReasonEncrypting, "", "warn encryption, note recovery key"},
-		{"Unknown", api.ReasonNotChecked, "", "warn encryption, note recovery key"},
-		{"False", api.ReasonRecoveryKeyNotSaved, backup.ReasonAwaitsEncryption, "warn encryption"},
-		{"False", api.ReasonRecoveryKeyNotSaved, "Denied", "warn encryption, warn backup health"},
-		{"False", api.ReasonEncryptionBlocked, backup.ReasonAwaitsEncryption, "warn encryption, note recovery key"},
+		{"True", v1alpha1.ReasonAsExpected, "", "ok encryption, note recovery key"},
+		{"False", v1alpha1.ReasonEncrypting, "", "warn encryption, note recovery key"},
+		{"Unknown", v1alpha1.ReasonNotChecked, "", "warn encryption, note recovery key"},
+		{"False", v1alpha1.ReasonRecoveryKeyNotSaved, backup.ReasonAwaitsEncryption, "warn encryption"},
+		{"False", v1alpha1.ReasonRecoveryKeyNotSaved, "Denied", "warn encryption, warn backup health"},
+		{"False", v1alpha1.ReasonEncryptionBlocked, backup.ReasonAwaitsEncryption, "warn encryption, note recovery key"},
 	} {
-		i := &api.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "one"}}
-		i.Spec.Backup = &api.BackupSpec{Encryption: true, Store: &api.StoreSpec{S3: &api.S3StoreSpec{Bucket: "sql"}}}
-		i.Status.Conditions = []metav1.Condition{{Type: api.ConditionEncrypted, Status: c.status, Reason: c.reason, Message: "as said"}}
+		i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "one"}}
+		i.Spec.Backup = &v1alpha1.BackupSpec{Encryption: true, Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}}
+		i.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionEncrypted, Status: c.status, Reason: c.reason, Message: "as said"}}
 		if c.problem != "" {
-			i.Status.Backup = &api.BackupStatus{Problems: []api.BackupProblem{{Reason: c.problem}}}
-			i.Status.Conditions = append(i.Status.Conditions, metav1.Condition{Type: api.ConditionBackupsHealthy, Status: "False", Reason: api.ReasonBackupsFailing})
+			i.Status.Backup = &v1alpha1.BackupStatus{Problems: []v1alpha1.BackupProblem{{Reason: c.problem}}}
+			i.Status.Conditions = append(i.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionBackupsHealthy, Status: "False", Reason: v1alpha1.ReasonBackupsFailing})
 		}
 		ch, s := &Checker{Client: fake.NewClientBuilder().Build()}, &section{}
 		judgeInstance(s, i, ch.Self, nil, nil)
@@ -52,14 +52,14 @@ func TestEncryption_IsToldOnceAndWithoutAFalseAllClear(t *testing.T) {
 
 func TestSecrets_ListTheOwnCertificate(t *testing.T) {
 	t.Parallel()
-	i := &api.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "one"}}
-	i.Spec.Encryption = &api.EncryptionSpec{CertificateSecretRef: &api.SecretReference{Name: "mine"}}
+	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "one"}}
+	i.Spec.Encryption = &v1alpha1.EncryptionSpec{CertificateSecretRef: &v1alpha1.SecretReference{Name: "mine"}}
 	sa, saKey := i.Spec.SAPasswordSecret("one")
 	data, all := map[string][]byte{}, fake.NewClientBuilder()
-	for _, key := range []string{saKey, corev1.TLSCertKey, corev1.TLSPrivateKeyKey, api.ImportCertificateKey, api.ImportPrivateKeyKey, api.ImportPasswordKey} {
+	for _, key := range []string{saKey, corev1.TLSCertKey, corev1.TLSPrivateKeyKey, v1alpha1.ImportCertificateKey, v1alpha1.ImportPrivateKeyKey, v1alpha1.ImportPasswordKey} {
 		data[key] = []byte("x")
 	}
-	for _, name := range []string{sa, api.CASecretName("one"), api.OperatorSecretName("one"), "mine"} {
+	for _, name := range []string{sa, v1alpha1.CASecretName("one"), v1alpha1.OperatorSecretName("one"), "mine"} {
 		all.WithObjects(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: data})
 	}
 	s := &section{}

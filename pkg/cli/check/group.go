@@ -16,7 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
@@ -31,24 +31,24 @@ import (
 // resources checks the groups and instances of a namespace; a name limits it to one.
 func (ch *Checker) resources(ctx context.Context, server Server, namespace, name string) []Row {
 	where := &section{group: "Groups and instances"}
-	var groups api.SQLServerAvailabilityGroupList
+	var groups v1alpha1.SQLServerAvailabilityGroupList
 	if err := ch.Client.List(ctx, &groups, client.InNamespace(namespace)); err != nil {
 		if !manifests.NoSuchKind(err) {
 			where.unseen("availability groups", err)
 		}
 	}
-	var instances api.SQLServerInstanceList
+	var instances v1alpha1.SQLServerInstanceList
 	if err := ch.Client.List(ctx, &instances, client.InNamespace(namespace)); err != nil {
 		if !manifests.NoSuchKind(err) {
 			where.unseen("instances", err)
 		}
 	}
 	declared := &section{group: where.group}
-	var databases api.SQLServerDatabaseList
+	var databases v1alpha1.SQLServerDatabaseList
 	if err := ch.Client.List(ctx, &databases, client.InNamespace(namespace)); err != nil && !manifests.NoSuchKind(err) && len(groups.Items)+len(instances.Items) > 0 {
 		declared.note(CodeUnseen, "declared databases", "cannot be checked: "+err.Error(), "")
 	}
-	var logins api.SQLServerLoginList
+	var logins v1alpha1.SQLServerLoginList
 	if err := ch.Client.List(ctx, &logins, client.InNamespace(namespace)); err != nil && !manifests.NoSuchKind(err) && len(groups.Items)+len(instances.Items) > 0 {
 		declared.note(CodeUnseen, "declared logins", "cannot be checked: "+err.Error(), "")
 	}
@@ -120,7 +120,7 @@ func (ch *Checker) watched(s *section, namespace string, operators []installatio
 	s.fail(CodeUnwatched, "operator", "no operator watches namespace "+namespace, "add it to --watch-namespaces of an operator")
 }
 
-func judgeGroup(s *section, g *api.SQLServerAvailabilityGroup, self cmdline.Program, databases []api.SQLServerDatabase, logins []api.SQLServerLogin) {
+func judgeGroup(s *section, g *v1alpha1.SQLServerAvailabilityGroup, self cmdline.Program, databases []v1alpha1.SQLServerDatabase, logins []v1alpha1.SQLServerLogin) {
 	self = self.In(g.Namespace)
 	problems := status.Build(status.Input{Group: g, Declared: databases, Logins: logins, Self: self}).Problems
 	look := self.Command("status", g.Name)
@@ -133,9 +133,9 @@ func judgeGroup(s *section, g *api.SQLServerAvailabilityGroup, self cmdline.Prog
 		return
 	}
 	switch g.Status.Phase {
-	case api.PhaseHealthy:
+	case v1alpha1.PhaseHealthy:
 		judgeRunning(s, verdict, g.Status.Conditions, look)
-	case api.PhaseBlocked, api.PhaseFailed, api.PhaseFailingOver:
+	case v1alpha1.PhaseBlocked, v1alpha1.PhaseFailed, v1alpha1.PhaseFailingOver:
 		s.fail(CodeVerdict, "verdict", verdict, look)
 	case "":
 		s.warn(CodeVerdict, "verdict", "the operator has not processed it yet", look)
@@ -173,14 +173,14 @@ func judgeGroup(s *section, g *api.SQLServerAvailabilityGroup, self cmdline.Prog
 
 // judgeRunning reports the verdict of a server whose phase is good. The phase does not cover free space.
 func judgeRunning(s *section, verdict string, conditions []metav1.Condition, look string) {
-	if c := meta.FindStatusCondition(conditions, api.ConditionReady); c != nil && c.Reason == api.ReasonVolumeFull {
+	if c := meta.FindStatusCondition(conditions, v1alpha1.ConditionReady); c != nil && c.Reason == v1alpha1.ReasonVolumeFull {
 		s.warn(reasons.Code(c.Reason), "verdict", c.Message, look)
 		return
 	}
 	s.ok("verdict", verdict)
 }
 
-func judgeInstance(s *section, in *api.SQLServerInstance, self cmdline.Program, databases []api.SQLServerDatabase, logins []api.SQLServerLogin) {
+func judgeInstance(s *section, in *v1alpha1.SQLServerInstance, self cmdline.Program, databases []v1alpha1.SQLServerDatabase, logins []v1alpha1.SQLServerLogin) {
 	self = self.In(in.Namespace)
 	problems := status.BuildInstance(status.InstanceInput{Instance: in, Declared: databases, Logins: logins, Self: self}).Problems
 	verdict := string(in.Status.Phase)
@@ -193,21 +193,21 @@ func judgeInstance(s *section, in *api.SQLServerInstance, self cmdline.Program, 
 		return
 	}
 	switch in.Status.Phase {
-	case api.PhaseRunning:
+	case v1alpha1.PhaseRunning:
 		judgeRunning(s, verdict, in.Status.Conditions, look)
-	case api.PhaseFailed:
+	case v1alpha1.PhaseFailed:
 		s.fail(CodeVerdict, "verdict", verdict, look)
 	default:
 		s.warn(CodeVerdict, "verdict", verdict, look)
 	}
 	judgeProblems(s, problems, self)
 	s.ok("address", fmt.Sprintf("applications connect to %s.%s.svc, not to %s", in.ServiceName(), in.Namespace, in.Name))
-	if c := meta.FindStatusCondition(in.Status.Conditions, api.ConditionMoveReady); !in.Spec.NodeLoss.Moves() {
+	if c := meta.FindStatusCondition(in.Status.Conditions, v1alpha1.ConditionMoveReady); !in.Spec.NodeLoss.Moves() {
 		s.ok("node loss", "Wait: if its node is lost, the instance stays down until you act. To move it then, set spec.nodeLoss.action to Move")
 	} else if c != nil && c.Status == metav1.ConditionTrue {
 		s.ok("node loss", c.Message)
 	}
-	if c := meta.FindStatusCondition(in.Status.Conditions, api.ConditionRollingChange); c != nil && c.Reason == api.ReasonRestartScheduled {
+	if c := meta.FindStatusCondition(in.Status.Conditions, v1alpha1.ConditionRollingChange); c != nil && c.Reason == v1alpha1.ReasonRestartScheduled {
 		s.ok("restart window", c.Message)
 	}
 	deprecatedWriters(s, in.ManagedFields)
@@ -215,10 +215,10 @@ func judgeInstance(s *section, in *api.SQLServerInstance, self cmdline.Program, 
 
 // deprecatedWriters reports the field managers that write another API version than the current one.
 func deprecatedWriters(s *section, fields []metav1.ManagedFieldsEntry) {
-	present := api.GroupVersion.String()
+	present := v1alpha1.GroupVersion.String()
 	var who []string
 	for _, f := range fields {
-		if f.APIVersion != present && strings.HasPrefix(f.APIVersion, api.Group+"/") {
+		if f.APIVersion != present && strings.HasPrefix(f.APIVersion, v1alpha1.Group+"/") {
 			who = append(who, fmt.Sprintf("%s (%s)", f.Manager, f.APIVersion))
 		}
 	}
@@ -228,11 +228,11 @@ func deprecatedWriters(s *section, fields []metav1.ManagedFieldsEntry) {
 }
 
 // authority checks the group's Lease, which records the replica that may accept writes.
-func (ch *Checker) authority(ctx context.Context, s *section, server Server, g *api.SQLServerAvailabilityGroup) {
+func (ch *Checker) authority(ctx context.Context, s *section, server Server, g *v1alpha1.SQLServerAvailabilityGroup) {
 	if !g.Status.InitializationComplete {
 		return
 	}
-	name := api.LeaseName(g.Name)
+	name := v1alpha1.LeaseName(g.Name)
 	var l coordinationv1.Lease
 	err := ch.Client.Get(ctx, client.ObjectKey{Namespace: g.Namespace, Name: name}, &l)
 	switch {
@@ -247,7 +247,7 @@ func (ch *Checker) authority(ctx context.Context, s *section, server Server, g *
 }
 
 // judgeLease checks the age of the last renewal. Both times come from the API server's clock.
-func judgeLease(s *section, l *coordinationv1.Lease, g *api.SQLServerAvailabilityGroup, now time.Time, self cmdline.Program) {
+func judgeLease(s *section, l *coordinationv1.Lease, g *v1alpha1.SQLServerAvailabilityGroup, now time.Time, self cmdline.Program) {
 	a, why := state.Decode(l, string(g.UID))
 	if !a.Exists {
 		s.fail(CodeNoLease, "Lease", why, "the operator recreates it; see "+self.Command("logs", g.Name))
@@ -272,7 +272,7 @@ func judgeLease(s *section, l *coordinationv1.Lease, g *api.SQLServerAvailabilit
 }
 
 // common runs the checks that groups and instances share: Secrets, volumes and pods.
-func (ch *Checker) common(ctx context.Context, s *section, server Server, owner client.Object, spec *api.ServerSpec, replicas []string, databases []api.SQLServerDatabase) {
+func (ch *Checker) common(ctx context.Context, s *section, server Server, owner client.Object, spec *v1alpha1.ServerSpec, replicas []string, databases []v1alpha1.SQLServerDatabase) {
 	now := server.Date
 	if now.IsZero() {
 		now = server.Local
@@ -288,10 +288,10 @@ func (ch *Checker) common(ctx context.Context, s *section, server Server, owner 
 }
 
 // claimNames returns the names of the PVCs that the spec asks for.
-func claimNames(owner client.Object, spec *api.ServerSpec, replicas []string) (names []string) {
+func claimNames(owner client.Object, spec *v1alpha1.ServerSpec, replicas []string) (names []string) {
 	for _, replica := range replicas {
 		volumes := spec.Storage.AllVolumes()
-		if g, isGroup := owner.(*api.SQLServerAvailabilityGroup); isGroup {
+		if g, isGroup := owner.(*v1alpha1.SQLServerAvailabilityGroup); isGroup {
 			volumes = g.VolumesOf(replica)
 		}
 		for _, v := range volumes {
@@ -303,13 +303,13 @@ func claimNames(owner client.Object, spec *api.ServerSpec, replicas []string) (n
 
 func (ch *Checker) volumes(ctx context.Context, s *section, owner client.Object, wanted []string) {
 	var claims corev1.PersistentVolumeClaimList
-	if err := ch.Client.List(ctx, &claims, client.InNamespace(owner.GetNamespace()), client.MatchingLabels{api.LabelInstance: owner.GetName(), api.LabelManagedBy: api.ManagedBy}); err != nil {
+	if err := ch.Client.List(ctx, &claims, client.InNamespace(owner.GetNamespace()), client.MatchingLabels{v1alpha1.LabelInstance: owner.GetName(), v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}); err != nil {
 		s.unseen("volumes", err)
 		return
 	}
 	// A volume that was removed from the spec is retained, and no longer matters.
 	claims.Items = slices.DeleteFunc(claims.Items, func(c corev1.PersistentVolumeClaim) bool {
-		return c.Labels[api.LabelVolume] != "" && !slices.Contains(wanted, c.Name)
+		return c.Labels[v1alpha1.LabelVolume] != "" && !slices.Contains(wanted, c.Name)
 	})
 	classes := map[string]bool{}
 	bound := 0
@@ -352,7 +352,7 @@ func (ch *Checker) volumes(ctx context.Context, s *section, owner client.Object,
 // pods judges the pods of a group or an instance, and returns them.
 func (ch *Checker) pods(ctx context.Context, s *section, owner client.Object, replicas []string) []corev1.Pod {
 	var pods corev1.PodList
-	if err := ch.Client.List(ctx, &pods, client.InNamespace(owner.GetNamespace()), client.MatchingLabels{api.LabelInstance: owner.GetName(), api.LabelManagedBy: api.ManagedBy}); err != nil {
+	if err := ch.Client.List(ctx, &pods, client.InNamespace(owner.GetNamespace()), client.MatchingLabels{v1alpha1.LabelInstance: owner.GetName(), v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}); err != nil {
 		s.unseen("pods", err)
 		return nil
 	}
@@ -405,7 +405,7 @@ func judgePods(s *section, pods []corev1.Pod, replicas []string, self cmdline.Pr
 
 func (ch *Checker) budget(ctx context.Context, s *section, owner client.Object) {
 	var list policyv1.PodDisruptionBudgetList
-	if err := ch.Client.List(ctx, &list, client.InNamespace(owner.GetNamespace()), client.MatchingLabels{api.LabelInstance: owner.GetName()}); err != nil {
+	if err := ch.Client.List(ctx, &list, client.InNamespace(owner.GetNamespace()), client.MatchingLabels{v1alpha1.LabelInstance: owner.GetName()}); err != nil {
 		s.unseen("budget", err)
 		return
 	}
@@ -419,7 +419,7 @@ func (ch *Checker) budget(ctx context.Context, s *section, owner client.Object) 
 // judgeBudget reports whether the PodDisruptionBudget allows an eviction and, if not, why a drain has to wait.
 func judgeBudget(s *section, b *policyv1.PodDisruptionBudget, look string) {
 	text := fmt.Sprintf("%s: %d of %d pods can be evicted now", b.Name, b.Status.DisruptionsAllowed, b.Status.ExpectedPods)
-	switch held := b.Annotations[api.AnnotationEvictionsHeld]; {
+	switch held := b.Annotations[v1alpha1.AnnotationEvictionsHeld]; {
 	case b.Status.DisruptionsAllowed > 0 || b.Status.DesiredHealthy == 0:
 		s.ok("budget", text)
 	case held != "":

@@ -9,23 +9,23 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 func TestMasterKeys_TheirSecretsMustBeSavedAndAFaultIsAWarning(t *testing.T) {
 	t.Parallel()
-	in := &api.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo"}}
-	database := func(server, name string, status metav1.ConditionStatus) (d api.SQLServerDatabase) {
-		d.Namespace, d.Name, d.Spec.ServerRef.Name, d.Spec.MasterKeyPasswordSecretRef = "data", name, server, &api.MasterKeySecretRef{Name: server + "-key"}
-		d.Status.Conditions = []metav1.Condition{{Type: api.ConditionMasterKeyReady, Status: status, Reason: api.ReasonMasterKeyBlocked, Message: "it does not open"}}
+	in := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo"}}
+	database := func(server, name string, status metav1.ConditionStatus) (d v1alpha1.SQLServerDatabase) {
+		d.Namespace, d.Name, d.Spec.ServerRef.Name, d.Spec.MasterKeyPasswordSecretRef = "data", name, server, &v1alpha1.MasterKeySecretRef{Name: server + "-key"}
+		d.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionMasterKeyReady, Status: status, Reason: v1alpha1.ReasonMasterKeyBlocked, Message: "it does not open"}}
 		return d
 	}
-	databases := []api.SQLServerDatabase{database("demo", "orders", "True"), database("demo", "crm", "Unknown"), database("demo", "web", "False"), database("other", "hr", "Unknown")}
+	databases := []v1alpha1.SQLServerDatabase{database("demo", "orders", "True"), database("demo", "crm", "Unknown"), database("demo", "web", "False"), database("other", "hr", "Unknown")}
 	sa, saKey := in.Spec.SAPasswordSecret("demo")
 	objects := fake.NewClientBuilder()
-	for _, name := range []string{api.CASecretName("demo"), api.OperatorSecretName("demo"), sa, "demo-key"} {
+	for _, name := range []string{v1alpha1.CASecretName("demo"), v1alpha1.OperatorSecretName("demo"), sa, "demo-key"} {
 		objects.WithObjects(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: name}, Data: map[string][]byte{
-			corev1.TLSCertKey: {1}, corev1.TLSPrivateKeyKey: {1}, "password": {1}, saKey: {1}, api.MasterKeyPasswordKey: {1},
+			corev1.TLSCertKey: {1}, corev1.TLSPrivateKeyKey: {1}, "password": {1}, saKey: {1}, v1alpha1.MasterKeyPasswordKey: {1},
 		}})
 	}
 	ch, s := &Checker{Client: objects.Build(), Self: program}, &section{}

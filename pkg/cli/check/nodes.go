@@ -10,7 +10,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	"k8s.io/apimachinery/pkg/util/version"
+	utilversion "k8s.io/apimachinery/pkg/util/version"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -102,10 +102,10 @@ func nodeReady(n *corev1.Node) bool {
 // judgeKernels names the nodes on which an older SQL Server image crashes at startup. They are no problem with a newer
 // image.
 func judgeKernels(s *section, nodes []corev1.Node) {
-	first := version.MustParseGeneric(newKernel)
+	first := utilversion.MustParseGeneric(newKernel)
 	var newer []string
 	for _, n := range nodes {
-		if v, err := version.ParseGeneric(n.Status.NodeInfo.KernelVersion); err == nil && v.AtLeast(first) {
+		if v, err := utilversion.ParseGeneric(n.Status.NodeInfo.KernelVersion); err == nil && v.AtLeast(first) {
 			newer = append(newer, n.Name)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
@@ -70,7 +70,7 @@ func missingFields(own *unstructured.Unstructured, crd *apiextensionsv1.CustomRe
 	if err != nil || !manifests.Established(crd) {
 		return nil
 	}
-	v := api.GroupVersion.Version
+	v := v1alpha1.GroupVersion.Version
 	schema := manifests.SchemaOf(&unstructured.Unstructured{Object: served}, v)
 	if schema == nil {
 		return nil

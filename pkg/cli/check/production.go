@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
@@ -46,7 +46,7 @@ func ForProduction(rows []Row) []Row {
 }
 
 // judgeEdition names editions that must not, or cannot, run a production workload.
-func judgeEdition(s *section, edition api.Edition, version string, group bool, self cmdline.Program) {
+func judgeEdition(s *section, edition v1alpha1.Edition, version string, group bool, self cmdline.Program) {
 	hint := "choose a licensed edition; " + self.Name + " explain " + CodeEdition + " says how to change it"
 	if edition == "" {
 		edition = "Developer" // the default of the CRD
@@ -85,14 +85,14 @@ func judgePullSecret(s *section, resource client.Object, operators []installatio
 			continue
 		}
 		if problem, remedy := installation.LacksPullSecret(operator.Settings.Options, resource, self); problem != "" {
-			s.note(reasons.Code(api.ReasonImagePullFailed), "pull Secret", problem, remedy)
+			s.note(reasons.Code(v1alpha1.ReasonImagePullFailed), "pull Secret", problem, remedy)
 		}
 	}
 }
 
 // judgeMemory reports servers without a memory limit. It looks at the pods too, because a LimitRange can set a limit that
 // the spec lacks.
-func judgeMemory(s *section, spec *api.ServerSpec, pods []corev1.Pod, resize string) {
+func judgeMemory(s *section, spec *v1alpha1.ServerSpec, pods []corev1.Pod, resize string) {
 	if !spec.Resources.Limits.Memory().IsZero() || spec.MSSQLConf["memory.memorylimitmb"] != "" {
 		return
 	}
@@ -109,12 +109,12 @@ func judgeMemory(s *section, spec *api.ServerSpec, pods []corev1.Pod, resize str
 
 func lacksMemoryLimit(p corev1.Pod) bool {
 	return !slices.ContainsFunc(p.Spec.Containers, func(c corev1.Container) bool {
-		return c.Name == api.ContainerName && !c.Resources.Limits.Memory().IsZero()
+		return c.Name == v1alpha1.ContainerName && !c.Resources.Limits.Memory().IsZero()
 	})
 }
 
 // judgeSingleReplica names a group that has nothing to fail over to.
-func judgeSingleReplica(s *section, g *api.SQLServerAvailabilityGroup, self cmdline.Program) {
+func judgeSingleReplica(s *section, g *v1alpha1.SQLServerAvailabilityGroup, self cmdline.Program) {
 	if len(g.Replicas()) == 1 {
 		s.note(CodeSingleReplica, "spread", "the group has one replica: the loss of its node stops the group", self.Command("scale", g.Name, "--replicas", "3"))
 	}
@@ -124,20 +124,20 @@ func judgeSingleReplica(s *section, g *api.SQLServerAvailabilityGroup, self cmdl
 // operator take the backups.
 func judgeBackups(s *section, conditions []metav1.Condition, self cmdline.Program, setUp string) {
 	explain := self.Name + " explain "
-	available := meta.FindStatusCondition(conditions, api.ConditionAvailable)
-	switch c := meta.FindStatusCondition(conditions, api.ConditionDatabasesBackedUp); {
+	available := meta.FindStatusCondition(conditions, v1alpha1.ConditionAvailable)
+	switch c := meta.FindStatusCondition(conditions, v1alpha1.ConditionDatabasesBackedUp); {
 	case c == nil:
-		s.note(reasons.Code(api.ReasonBackupsUnknown), "backups", "unknown: the operator has not reported on backups; it does from 0.3.0 on, once a server runs", explain+api.ReasonBackupsUnknown)
+		s.note(reasons.Code(v1alpha1.ReasonBackupsUnknown), "backups", "unknown: the operator has not reported on backups; it does from 0.3.0 on, once a server runs", explain+v1alpha1.ReasonBackupsUnknown)
 	case c.Status == metav1.ConditionTrue && available != nil && available.Status != metav1.ConditionTrue:
 		// The condition outlasts a switchover.
-		s.note(reasons.Code(api.ReasonBackupsUnknown), "backups", "unknown: "+available.Message, explain+api.ReasonBackupsUnknown)
+		s.note(reasons.Code(v1alpha1.ReasonBackupsUnknown), "backups", "unknown: "+available.Message, explain+v1alpha1.ReasonBackupsUnknown)
 	case c.Status == metav1.ConditionTrue:
 		s.ok("backups", c.Message+"; the files are not checked")
 	case c.Status == metav1.ConditionFalse:
-		s.note(reasons.Code(api.ReasonFullBackupMissing), "backups", c.Message,
-			"let the operator take backups: "+setUp+"; or: "+explain+api.ReasonFullBackupMissing)
+		s.note(reasons.Code(v1alpha1.ReasonFullBackupMissing), "backups", c.Message,
+			"let the operator take backups: "+setUp+"; or: "+explain+v1alpha1.ReasonFullBackupMissing)
 	default:
-		s.note(reasons.Code(api.ReasonBackupsUnknown), "backups", "unknown: "+c.Message, explain+api.ReasonBackupsUnknown)
+		s.note(reasons.Code(v1alpha1.ReasonBackupsUnknown), "backups", "unknown: "+c.Message, explain+v1alpha1.ReasonBackupsUnknown)
 	}
 }
 

@@ -9,12 +9,12 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 func TestEdition_ThoseThatAreNotForProductionAreNotes(t *testing.T) {
 	t.Parallel()
-	for edition, want := range map[api.Edition][2]Status{ // of a group, of an instance
+	for edition, want := range map[v1alpha1.Edition][2]Status{ // of a group, of an instance
 		"": {Note, Note}, "Developer": {Note, Note}, "StandardDeveloper": {Note, Note}, "EnterpriseDeveloper": {Note, Note}, "Evaluation": {Note, Note},
 		"Express": {Note, OK}, "Standard": {Note, OK}, "Web": {Note, OK}, "Enterprise": {OK, OK}, "EnterpriseCore": {OK, OK},
 	} {
@@ -30,18 +30,18 @@ func TestEdition_ThoseThatAreNotForProductionAreNotes(t *testing.T) {
 func TestMemory_AServerWithoutALimitIsNamed(t *testing.T) {
 	t.Parallel()
 	limit := corev1.ResourceRequirements{Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("4Gi")}}
-	limited := corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: api.ContainerName, Resources: limit}}}}
-	sidecar := corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: api.ContainerName}, {Name: "proxy", Resources: limit}}}}
+	limited := corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: v1alpha1.ContainerName, Resources: limit}}}}
+	sidecar := corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: v1alpha1.ContainerName}, {Name: "proxy", Resources: limit}}}}
 	for name, c := range map[string]struct {
-		spec  api.ServerSpec
+		spec  v1alpha1.ServerSpec
 		pods  []corev1.Pod
 		notes int
 	}{
-		"no limit":                  {api.ServerSpec{}, nil, 1},
-		"a limit in the spec":       {api.ServerSpec{Resources: limit}, nil, 0},
-		"a limit of the server's":   {api.ServerSpec{MSSQLConf: map[string]string{"memory.memorylimitmb": "4096"}}, nil, 0},
-		"a limit from a LimitRange": {api.ServerSpec{}, []corev1.Pod{limited}, 0},
-		"one pod without":           {api.ServerSpec{}, []corev1.Pod{limited, sidecar}, 1},
+		"no limit":                  {v1alpha1.ServerSpec{}, nil, 1},
+		"a limit in the spec":       {v1alpha1.ServerSpec{Resources: limit}, nil, 0},
+		"a limit of the server's":   {v1alpha1.ServerSpec{MSSQLConf: map[string]string{"memory.memorylimitmb": "4096"}}, nil, 0},
+		"a limit from a LimitRange": {v1alpha1.ServerSpec{}, []corev1.Pod{limited}, 0},
+		"one pod without":           {v1alpha1.ServerSpec{}, []corev1.Pod{limited, sidecar}, 1},
 	} {
 		s := &section{}
 		judgeMemory(s, &c.spec, c.pods, "kubectl mssql resize sales")
@@ -60,9 +60,9 @@ func TestBackups_AreOKOnlyWhenTheOperatorSaysSo(t *testing.T) {
 	for status, want := range map[metav1.ConditionStatus]string{
 		"True": "ok  backups: text; the files", "False": "note MSSQL3040 backups: text", "Unknown": "note MSSQL3041 backups: unknown: text", "": "note MSSQL3041 backups: unknown: the operator",
 	} {
-		conditions := []metav1.Condition{{Type: api.ConditionLogsBackedUp, Status: metav1.ConditionTrue}}
+		conditions := []metav1.Condition{{Type: v1alpha1.ConditionLogsBackedUp, Status: metav1.ConditionTrue}}
 		if status != "" {
-			conditions = append(conditions, metav1.Condition{Type: api.ConditionDatabasesBackedUp, Status: status, Message: "text"})
+			conditions = append(conditions, metav1.Condition{Type: v1alpha1.ConditionDatabasesBackedUp, Status: status, Message: "text"})
 		}
 		s := &section{}
 		if judgeBackups(s, conditions, program, ""); len(s.rows) != 1 || !strings.HasPrefix(say(s)[0], want) {
@@ -74,9 +74,9 @@ func TestBackups_AreOKOnlyWhenTheOperatorSaysSo(t *testing.T) {
 func TestIntegrity_AnUncheckedDatabaseIsNotForProduction(t *testing.T) {
 	t.Parallel()
 	s := &section{}
-	judgeIntegrity(s, &api.IntegrityStatus{}, program)
-	judgeIntegrity(s, &api.IntegrityStatus{UncheckedCount: 2, Unchecked: []string{"hr", "ledger"}}, program)
-	judgeIntegrity(s, &api.IntegrityStatus{Unknown: true}, program)
+	judgeIntegrity(s, &v1alpha1.IntegrityStatus{}, program)
+	judgeIntegrity(s, &v1alpha1.IntegrityStatus{UncheckedCount: 2, Unchecked: []string{"hr", "ledger"}}, program)
+	judgeIntegrity(s, &v1alpha1.IntegrityStatus{Unknown: true}, program)
 	if rows := ForProduction(s.rows); rows[0].Status != OK || rows[1].Status != Warn || !strings.HasSuffix(rows[1].Message, "in 14d: hr, ledger") || rows[2].Status != Warn {
 		t.Errorf("%q", say(s))
 	}
@@ -84,12 +84,12 @@ func TestIntegrity_AnUncheckedDatabaseIsNotForProduction(t *testing.T) {
 
 func TestIntegrity_ANewDatabaseIsNotCoveredYet(t *testing.T) {
 	t.Parallel()
-	added, server, d := time.Unix(1e9, 0), &metav1.ObjectMeta{Name: "sales"}, api.SQLServerDatabase{}
+	added, server, d := time.Unix(1e9, 0), &metav1.ObjectMeta{Name: "sales"}, v1alpha1.SQLServerDatabase{}
 	d.Name, d.Spec.ServerRef.Name = "hr", server.Name
-	d.Status.Conditions = []metav1.Condition{{Type: api.ConditionReady, Status: metav1.ConditionTrue, LastTransitionTime: metav1.NewTime(added)}}
+	d.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, LastTransitionTime: metav1.NewTime(added)}}
 	for age, rows := range map[time.Duration]int{2 * time.Second: 1, newFor: 0} {
 		s := &section{}
-		if judgeNewDatabases(s, server, []api.SQLServerDatabase{d}, added.Add(age)); len(s.rows) != rows {
+		if judgeNewDatabases(s, server, []v1alpha1.SQLServerDatabase{d}, added.Add(age)); len(s.rows) != rows {
 			t.Errorf("after %s: %q", age, say(s))
 		}
 	}
@@ -97,7 +97,7 @@ func TestIntegrity_ANewDatabaseIsNotCoveredYet(t *testing.T) {
 
 func TestWaste_IsANoteAlsoForProduction(t *testing.T) {
 	t.Parallel()
-	in := &api.SQLServerInstance{}
+	in := &v1alpha1.SQLServerInstance{}
 	in.Spec.Edition, in.Status.Version = "Standard", "17.0.1.1"
 	in.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("32")}
 	s := &section{}

@@ -12,7 +12,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -22,7 +22,7 @@ const soonEnds = 30 * 24 * time.Hour
 
 // secrets checks that the Secrets that cannot be recreated exist, and when the certificates expire. It never reads keys or
 // passwords from them.
-func (ch *Checker) secrets(ctx context.Context, s *section, owner client.Object, spec *api.ServerSpec, replicas, masterKeys []string, now time.Time) {
+func (ch *Checker) secrets(ctx context.Context, s *section, owner client.Object, spec *v1alpha1.ServerSpec, replicas, masterKeys []string, now time.Time) {
 	sa, saKey := spec.SAPasswordSecret(owner.GetName())
 	ns := owner.GetNamespace()
 	var missing, present []string
@@ -52,22 +52,22 @@ func (ch *Checker) secrets(ctx context.Context, s *section, owner client.Object,
 		}
 		return true
 	}
-	if !look(api.CASecretName(owner.GetName()), corev1.TLSCertKey, corev1.TLSPrivateKeyKey) ||
-		!look(api.OperatorSecretName(owner.GetName()), "password") || !look(sa, saKey) {
+	if !look(v1alpha1.CASecretName(owner.GetName()), corev1.TLSCertKey, corev1.TLSPrivateKeyKey) ||
+		!look(v1alpha1.OperatorSecretName(owner.GetName()), "password") || !look(sa, saKey) {
 		return
 	}
-	if g, _ := owner.(*api.SQLServerAvailabilityGroup); g.Contained() != "" && !look(api.MachineKeySecretName(g.Name), api.MachineKeyEntry) {
+	if g, _ := owner.(*v1alpha1.SQLServerAvailabilityGroup); g.Contained() != "" && !look(v1alpha1.MachineKeySecretName(g.Name), v1alpha1.MachineKeyEntry) {
 		return
 	}
 	if ad := spec.ActiveDirectory; ad != nil && !look(ad.KeytabSecretRef.Name, ad.KeytabSecretRef.Key) {
 		return
 	}
 	for _, name := range masterKeys {
-		if !look(name, api.MasterKeyPasswordKey) {
+		if !look(name, v1alpha1.MasterKeyPasswordKey) {
 			return
 		}
 	}
-	if own := spec.EncryptionSecret(); own != "" && !look(own, api.ImportCertificateKey, api.ImportPrivateKeyKey, api.ImportPasswordKey) {
+	if own := spec.EncryptionSecret(); own != "" && !look(own, v1alpha1.ImportCertificateKey, v1alpha1.ImportPrivateKeyKey, v1alpha1.ImportPasswordKey) {
 		return
 	}
 	if len(missing) > 0 {
@@ -76,7 +76,7 @@ func (ch *Checker) secrets(ctx context.Context, s *section, owner client.Object,
 		s.ok("Secrets", "a backup of the cluster must contain "+strings.Join(present, ", "))
 	}
 	for _, r := range replicas {
-		if !look(api.ReplicaTLSSecretName(r)) {
+		if !look(v1alpha1.ReplicaTLSSecretName(r)) {
 			return
 		}
 	}

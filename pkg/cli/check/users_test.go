@@ -6,14 +6,14 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 )
 
 func TestOrphanedUsers_AreAWarning(t *testing.T) {
 	t.Parallel()
-	c := []metav1.Condition{{Type: api.ConditionUsersHaveLogins, Status: metav1.ConditionFalse, Reason: api.ReasonOrphanedUsers, Message: "user web"}}
-	g, i := &api.SQLServerAvailabilityGroup{}, &api.SQLServerInstance{}
+	c := []metav1.Condition{{Type: v1alpha1.ConditionUsersHaveLogins, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonOrphanedUsers, Message: "user web"}}
+	g, i := &v1alpha1.SQLServerAvailabilityGroup{}, &v1alpha1.SQLServerInstance{}
 	g.Status.Conditions, i.Status.Conditions = c, c
 	ofGroup, ofInstance := &section{}, &section{}
 	judgeGroup(ofGroup, g, cmdline.Program{Name: "m"}, nil, nil)

@@ -13,7 +13,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
@@ -160,8 +160,8 @@ func definitionVersions(ctx context.Context, c client.Client) ([]DefinitionVersi
 // serverVersions lists the groups and instances of all namespaces or, if that is forbidden, of the given one.
 func serverVersions(ctx context.Context, c client.Client, asker cluster.Asker, namespace string) ([]ServerVersions, error) {
 	out := []ServerVersions{}
-	var groups api.SQLServerAvailabilityGroupList
-	var instances api.SQLServerInstanceList
+	var groups v1alpha1.SQLServerAvailabilityGroupList
+	var instances v1alpha1.SQLServerInstanceList
 	var pods corev1.PodList
 	for _, list := range []client.ObjectList{&groups, &instances} {
 		if err := listAnywhere(ctx, c, list, namespace); err != nil {
@@ -171,12 +171,12 @@ func serverVersions(ctx context.Context, c client.Client, asker cluster.Asker, n
 			return out, fmt.Errorf("list groups and instances: %w", err)
 		}
 	}
-	podsErr := listAnywhere(ctx, c, &pods, namespace, client.MatchingLabels{api.LabelManagedBy: api.ManagedBy, api.LabelName: api.AppName})
+	podsErr := listAnywhere(ctx, c, &pods, namespace, client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy, v1alpha1.LabelName: v1alpha1.AppName})
 	said := managerVersions(ctx, asker, pods.Items)
 	managers := map[string][]ManagerVersion{}
 	for i := range pods.Items {
 		p := &pods.Items[i]
-		owner := p.Namespace + "/" + p.Labels[api.LabelInstance]
+		owner := p.Namespace + "/" + p.Labels[v1alpha1.LabelInstance]
 		v := said[client.ObjectKeyFromObject(p)]
 		if v == "" {
 			v = installation.ManagerVersion(p)

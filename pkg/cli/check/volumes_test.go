@@ -8,7 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 func TestVolumes_ThatFillOrCannotGrowAreWarnings(t *testing.T) {
@@ -20,16 +20,16 @@ func TestVolumes_ThatFillOrCannotGrowAreWarnings(t *testing.T) {
 		name   string
 		warns  bool
 	}{
-		{api.ConditionStoragePressure, metav1.ConditionTrue, api.ReasonGrowthLimitReached, "free space", true},
-		{api.ConditionStoragePressure, metav1.ConditionFalse, api.ReasonAsExpected, "free space", false},
-		{api.ConditionReady, metav1.ConditionUnknown, api.ReasonVolumeFull, "verdict", true},
-		{api.ConditionReady, metav1.ConditionTrue, api.ReasonAsExpected, "verdict", false},
-		{api.ConditionStorageResizing, metav1.ConditionFalse, api.ReasonExpansionUnsupported, "expansion", true},
-		{api.ConditionStorageResizing, metav1.ConditionTrue, api.ReasonResizeInProgress, "expansion", false},
+		{v1alpha1.ConditionStoragePressure, metav1.ConditionTrue, v1alpha1.ReasonGrowthLimitReached, "free space", true},
+		{v1alpha1.ConditionStoragePressure, metav1.ConditionFalse, v1alpha1.ReasonAsExpected, "free space", false},
+		{v1alpha1.ConditionReady, metav1.ConditionUnknown, v1alpha1.ReasonVolumeFull, "verdict", true},
+		{v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "verdict", false},
+		{v1alpha1.ConditionStorageResizing, metav1.ConditionFalse, v1alpha1.ReasonExpansionUnsupported, "expansion", true},
+		{v1alpha1.ConditionStorageResizing, metav1.ConditionTrue, v1alpha1.ReasonResizeInProgress, "expansion", false},
 	} {
-		g, i := group(api.PhaseHealthy), &api.SQLServerInstance{}
+		g, i := group(v1alpha1.PhaseHealthy), &v1alpha1.SQLServerInstance{}
 		g.Status.Conditions = []metav1.Condition{{Type: c.kind, Status: c.status, Reason: c.reason, Message: "why"}}
-		i.Status.Phase, i.Status.Conditions = api.PhaseRunning, g.Status.Conditions
+		i.Status.Phase, i.Status.Conditions = v1alpha1.PhaseRunning, g.Status.Conditions
 		ofGroup, ofInstance := &section{}, &section{}
 		judgeGroup(ofGroup, g, program, nil, nil)
 		judgeInstance(ofInstance, i, program, nil, nil)
@@ -43,19 +43,19 @@ func TestVolumes_ThatFillOrCannotGrowAreWarnings(t *testing.T) {
 
 func TestVolumes_AreThoseOfTheSpec(t *testing.T) {
 	t.Parallel()
-	g := group(api.PhaseHealthy)
-	g.Spec.Replicas[2].AvailabilityMode = api.ConfigurationOnly
-	g.Spec.Storage.Volumes = &api.VolumesSpec{Log: &api.VolumeSpec{}}
-	claim := func(kind api.VolumeKind, replica string, phase corev1.PersistentVolumeClaimPhase) *corev1.PersistentVolumeClaim {
-		labels := map[string]string{api.LabelInstance: g.Name, api.LabelManagedBy: api.ManagedBy, api.LabelVolume: string(kind)}
+	g := group(v1alpha1.PhaseHealthy)
+	g.Spec.Replicas[2].AvailabilityMode = v1alpha1.ConfigurationOnly
+	g.Spec.Storage.Volumes = &v1alpha1.VolumesSpec{Log: &v1alpha1.VolumeSpec{}}
+	claim := func(kind v1alpha1.VolumeKind, replica string, phase corev1.PersistentVolumeClaimPhase) *corev1.PersistentVolumeClaim {
+		labels := map[string]string{v1alpha1.LabelInstance: g.Name, v1alpha1.LabelManagedBy: v1alpha1.ManagedBy, v1alpha1.LabelVolume: string(kind)}
 		return &corev1.PersistentVolumeClaim{
 			ObjectMeta: metav1.ObjectMeta{Namespace: g.Namespace, Name: kind.ClaimName(replica), Labels: labels}, Status: corev1.PersistentVolumeClaimStatus{Phase: phase},
 		}
 	}
 	// The tempdb volume was removed from the spec, and sales-1 lacks its log volume.
-	objects := fake.NewClientBuilder().WithObjects(claim(api.VolumeTempDB, "sales-0", corev1.ClaimPending), claim(api.VolumeLog, "sales-0", corev1.ClaimBound))
+	objects := fake.NewClientBuilder().WithObjects(claim(v1alpha1.VolumeTempDB, "sales-0", corev1.ClaimPending), claim(v1alpha1.VolumeLog, "sales-0", corev1.ClaimBound))
 	for _, replica := range g.ReplicaNames() {
-		objects.WithObjects(claim(api.VolumeData, replica, corev1.ClaimBound))
+		objects.WithObjects(claim(v1alpha1.VolumeData, replica, corev1.ClaimBound))
 	}
 	s := &section{}
 	(&Checker{Client: objects.Build(), Self: program}).volumes(t.Context(), s, g, claimNames(g, &g.Spec.ServerSpec, g.ReplicaNames()))

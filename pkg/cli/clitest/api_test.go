@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
@@ -37,7 +37,7 @@ func TestAPI_StoresPatchesAndDeletes(t *testing.T) {
 	a := clitest.Start(t)
 	c := newClient(t, a)
 	ctx := t.Context()
-	g := &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "x", Name: "demo", Labels: map[string]string{"a": "1"}}}
+	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "x", Name: "demo", Labels: map[string]string{"a": "1"}}}
 	if err := c.Create(ctx, g); err != nil {
 		t.Fatal(err)
 	}
@@ -57,14 +57,14 @@ func TestAPI_StoresPatchesAndDeletes(t *testing.T) {
 	if err := c.Status().Update(ctx, g); err != nil {
 		t.Fatal(err)
 	}
-	var back api.SQLServerAvailabilityGroup
+	var back v1alpha1.SQLServerAvailabilityGroup
 	if err := c.Get(ctx, client.ObjectKeyFromObject(g), &back); err != nil {
 		t.Fatal(err)
 	}
 	if back.Annotations["k"] != "v" || back.Status.PrimaryReplica != "demo-0" {
 		t.Errorf("read back %+v", back)
 	}
-	var list api.SQLServerAvailabilityGroupList
+	var list v1alpha1.SQLServerAvailabilityGroupList
 	if err := c.List(ctx, &list, client.MatchingLabels{"a": "2"}); err != nil || len(list.Items) != 0 {
 		t.Errorf("a selector that matches nothing gave %d, %v", len(list.Items), err)
 	}
@@ -122,7 +122,7 @@ func TestAPI_RefusesOnOrder(t *testing.T) {
 	if err := c.List(t.Context(), &corev1.PodList{}); !apierrors.IsForbidden(err) {
 		t.Errorf("a forbidden list: %v", err)
 	}
-	if err := c.List(t.Context(), &api.SQLServerInstanceList{}); err == nil {
+	if err := c.List(t.Context(), &v1alpha1.SQLServerInstanceList{}); err == nil {
 		t.Error("an absent kind was listed")
 	}
 }

@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/client-go/kubernetes/scheme"
+	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/yaml"
 )
 
@@ -372,7 +372,7 @@ func decode(contentType string, body []byte) (*unstructured.Unstructured, error)
 	u := &unstructured.Unstructured{}
 	switch {
 	case strings.Contains(contentType, "protobuf"):
-		obj, gvk, err := scheme.Codecs.UniversalDeserializer().Decode(body, nil, nil)
+		obj, gvk, err := clientgoscheme.Codecs.UniversalDeserializer().Decode(body, nil, nil)
 		if err != nil {
 			return nil, err
 		}

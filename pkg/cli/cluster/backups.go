@@ -12,7 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
@@ -64,7 +64,7 @@ func (p page) await(ctx context.Context, limit time.Duration, fetch func(context
 }
 
 // HasRecoveryKey reports whether the operator keeps a recovery key for a server with this policy.
-func HasRecoveryKey(policy *api.BackupSpec) bool {
+func HasRecoveryKey(policy *v1alpha1.BackupSpec) bool {
 	return policy.Managed() && policy.RecoveryPublicKey == ""
 }
 
@@ -73,8 +73,8 @@ func HasRecoveryKey(policy *api.BackupSpec) bool {
 func RecoveryKeySaved(ctx context.Context, c client.Reader, namespace, name string) (bool, error) {
 	var secret metav1.PartialObjectMetadata
 	secret.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Secret"))
-	if err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: api.RecoverySecretName(name)}, &secret); err != nil {
+	if err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: v1alpha1.RecoverySecretName(name)}, &secret); err != nil {
 		return false, err
 	}
-	return secret.Annotations[api.AnnotationRecoveryKeySaved] == "true", nil
+	return secret.Annotations[v1alpha1.AnnotationRecoveryKeySaved] == "true", nil
 }

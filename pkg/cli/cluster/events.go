@@ -12,7 +12,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 )
@@ -79,7 +79,7 @@ func SortEvents(list []Event) {
 func belongsTo(ctx context.Context, c client.Client, ns, name string) (func(corev1.ObjectReference) bool, error) {
 	own := map[string]bool{kindGroup: true, kindInstance: true}
 	var replicas []string
-	var g api.SQLServerAvailabilityGroup
+	var g v1alpha1.SQLServerAvailabilityGroup
 	err := c.Get(ctx, client.ObjectKey{Namespace: ns, Name: name}, &g)
 	switch {
 	case err == nil:
@@ -91,13 +91,13 @@ func belongsTo(ctx context.Context, c client.Client, ns, name string) (func(core
 	}
 	names := map[string]bool{}
 	for _, n := range []string{
-		name, name + "-rw", name + "-ro", g.ListenerName(), g.ReadOnlyListenerName(), api.LeaseName(name), api.OperatorSecretName(name),
-		api.CASecretName(name), api.DefaultSAPasswordSecretName(name), api.ConfigMapName(name), api.ServiceAccountName(name), name + "-client",
+		name, name + "-rw", name + "-ro", g.ListenerName(), g.ReadOnlyListenerName(), v1alpha1.LeaseName(name), v1alpha1.OperatorSecretName(name),
+		v1alpha1.CASecretName(name), v1alpha1.DefaultSAPasswordSecretName(name), v1alpha1.ConfigMapName(name), v1alpha1.ServiceAccountName(name), name + "-client",
 	} {
 		names[n] = true
 	}
 	for _, r := range replicas {
-		names[r], names[api.ReplicaTLSSecretName(r)] = true, true
+		names[r], names[v1alpha1.ReplicaTLSSecretName(r)] = true, true
 	}
 	return func(ref corev1.ObjectReference) bool {
 		switch {

@@ -11,12 +11,12 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/kubernetes/scheme"
+	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/remotecommand"
 	"k8s.io/streaming/pkg/httpstream"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/upload"
 )
 
@@ -34,8 +34,8 @@ func Receiver(config *rest.Config, namespace, pod string) upload.Exec {
 		if err != nil {
 			return err
 		}
-		options := &corev1.PodExecOptions{Container: api.ContainerName, Command: []string{managerProgram, "instance", "receive"}, Stdin: true, Stdout: true, Stderr: true}
-		target := cs.CoreV1().RESTClient().Post().Resource("pods").Namespace(namespace).Name(pod).SubResource("exec").VersionedParams(options, scheme.ParameterCodec).URL()
+		options := &corev1.PodExecOptions{Container: v1alpha1.ContainerName, Command: []string{managerProgram, "instance", "receive"}, Stdin: true, Stdout: true, Stderr: true}
+		target := cs.CoreV1().RESTClient().Post().Resource("pods").Namespace(namespace).Name(pod).SubResource("exec").VersionedParams(options, clientgoscheme.ParameterCodec).URL()
 		overSPDY, spdyErr := remotecommand.NewSPDYExecutor(config, http.MethodPost, target)
 		overWebSocket, err := remotecommand.NewWebSocketExecutor(config, http.MethodGet, target.String())
 		if err = errors.Join(spdyErr, err); err != nil {

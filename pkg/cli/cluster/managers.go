@@ -16,7 +16,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -152,7 +152,7 @@ var errUnreachable = errors.New("the API server cannot reach its instance manage
 
 func (a *Managers) proxy(ctx context.Context, p page) ([]byte, error) {
 	path, query, _ := strings.Cut(p.path, "?")
-	u := a.client.Get().Namespace(p.namespace).Resource("pods").Name("http:" + p.pod + ":" + strconv.Itoa(api.PortProbes)).
+	u := a.client.Get().Namespace(p.namespace).Resource("pods").Name("http:" + p.pod + ":" + strconv.Itoa(v1alpha1.PortProbes)).
 		SubResource("proxy").Suffix(path).URL()
 	u.RawQuery = query
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
@@ -189,7 +189,7 @@ func (a *Managers) proxy(ctx context.Context, p page) ([]byte, error) {
 }
 
 func (a *Managers) forward(ctx context.Context, p page) ([]byte, error) {
-	t, err := OpenTunnel(ctx, a.config, p.namespace, p.pod, api.PortProbes)
+	t, err := OpenTunnel(ctx, a.config, p.namespace, p.pod, v1alpha1.PortProbes)
 	if err != nil {
 		if strings.Contains(err.Error(), "forbidden") { // the upgrade's error has no type
 			return nil, ErrManagersForbidden

@@ -1,12 +1,12 @@
 package cluster
 
 import (
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 )
 
 // CouldTakeOver reports whether a switchover to the replica is possible now without data loss.
 // Automatic failover being off does not prevent a requested switchover.
-func CouldTakeOver(r *api.ReplicaStatus) bool {
+func CouldTakeOver(r *v1alpha1.ReplicaStatus) bool {
 	return r.FailoverReady || r.FailoverRefusal == advice.AutomaticFailoverOff
 }

@@ -15,7 +15,7 @@ import (
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -86,7 +86,7 @@ func names(ctx context.Context, f factory.Factory, kinds Kinds) ([]cobra.Complet
 	var out []cobra.Completion
 	var failed error
 	if kinds != Instances {
-		var groups api.SQLServerAvailabilityGroupList
+		var groups v1alpha1.SQLServerAvailabilityGroupList
 		if err := c.List(ctx, &groups, client.InNamespace(ns)); err != nil {
 			failed = err
 		}
@@ -100,7 +100,7 @@ func names(ctx context.Context, f factory.Factory, kinds Kinds) ([]cobra.Complet
 		}
 	}
 	if kinds != Groups {
-		var instances api.SQLServerInstanceList
+		var instances v1alpha1.SQLServerInstanceList
 		if err := c.List(ctx, &instances, client.InNamespace(ns)); err != nil && failed == nil {
 			failed = err
 		}

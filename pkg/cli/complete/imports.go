@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
@@ -22,7 +22,7 @@ func Imports(f factory.Factory) cobra.CompletionFunc {
 			if err != nil {
 				return nil, err
 			}
-			var all api.SQLServerDatabaseList
+			var all v1alpha1.SQLServerDatabaseList
 			err = c.List(ctx, &all, client.InNamespace(ns))
 			for i := range all.Items {
 				if x := status.ImportOf(&all.Items[i]); x != nil && all.Items[i].Spec.ServerRef.Name == args[0] {

@@ -12,7 +12,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -21,7 +21,7 @@ import (
 )
 
 // filter tells which replicas a verb may take.
-type filter func(r api.ReplicaStatus) bool
+type filter func(r v1alpha1.ReplicaStatus) bool
 
 // legal is the filter of a verb: a move goes to a secondary with data, a fence is lifted
 // from a fenced one; everything else takes any.
@@ -32,17 +32,17 @@ func legal(cmd *cobra.Command) filter {
 	}
 	switch {
 	case cmd.Name() == "failover" || cmd.Name() == "switchover":
-		return func(r api.ReplicaStatus) bool {
-			return r.Role != "PRIMARY" && r.AvailabilityMode != api.ConfigurationOnly && !r.Fenced
+		return func(r v1alpha1.ReplicaStatus) bool {
+			return r.Role != "PRIMARY" && r.AvailabilityMode != v1alpha1.ConfigurationOnly && !r.Fenced
 		}
 	case parent == "fence" && cmd.Name() == "off":
-		return func(r api.ReplicaStatus) bool { return r.Fenced }
+		return func(r v1alpha1.ReplicaStatus) bool { return r.Fenced }
 	case parent == "fence" && cmd.Name() == "on":
-		return func(r api.ReplicaStatus) bool { return !r.Fenced }
+		return func(r v1alpha1.ReplicaStatus) bool { return !r.Fenced }
 	case cmd.Name() == "reinit":
-		return func(r api.ReplicaStatus) bool { return r.Role != "PRIMARY" }
+		return func(r v1alpha1.ReplicaStatus) bool { return r.Role != "PRIMARY" }
 	}
-	return func(api.ReplicaStatus) bool { return true }
+	return func(v1alpha1.ReplicaStatus) bool { return true }
 }
 
 // replicas of a group with what is known of each; the pod of an instance.
@@ -56,7 +56,7 @@ func replicas(ctx context.Context, f factory.Factory, name string, may filter) (
 		if cerr != nil {
 			return nil, cerr
 		}
-		var i api.SQLServerInstance
+		var i v1alpha1.SQLServerInstance
 		if c.Get(ctx, client.ObjectKey{Namespace: ns, Name: name}, &i) == nil {
 			return []cobra.Completion{name + "-0"}, nil
 		}
@@ -64,7 +64,7 @@ func replicas(ctx context.Context, f factory.Factory, name string, may filter) (
 	if err != nil {
 		return nil, err
 	}
-	seen := map[string]api.ReplicaStatus{}
+	seen := map[string]v1alpha1.ReplicaStatus{}
 	for _, r := range g.Status.ReplicaStatuses {
 		seen[r.Name] = r
 	}
@@ -80,12 +80,12 @@ func replicas(ctx context.Context, f factory.Factory, name string, may filter) (
 	return out, nil
 }
 
-func group(ctx context.Context, f factory.Factory, name string) (*api.SQLServerAvailabilityGroup, error) {
+func group(ctx context.Context, f factory.Factory, name string) (*v1alpha1.SQLServerAvailabilityGroup, error) {
 	c, ns, err := connect(f)
 	if err != nil {
 		return nil, err
 	}
-	var g api.SQLServerAvailabilityGroup
+	var g v1alpha1.SQLServerAvailabilityGroup
 	if err := c.Get(ctx, client.ObjectKey{Namespace: ns, Name: name}, &g); err != nil {
 		return nil, err
 	}
@@ -93,7 +93,7 @@ func group(ctx context.Context, f factory.Factory, name string) (*api.SQLServerA
 }
 
 // ask the primary's manager for the lag; without an answer the description is shorter.
-func ask(ctx context.Context, f factory.Factory, g *api.SQLServerAvailabilityGroup) *managerapi.Report {
+func ask(ctx context.Context, f factory.Factory, g *v1alpha1.SQLServerAvailabilityGroup) *managerapi.Report {
 	primary := g.Status.PrimaryReplica
 	config, err := f.RESTConfig()
 	if err != nil || primary == "" {
@@ -112,7 +112,7 @@ func ask(ctx context.Context, f factory.Factory, g *api.SQLServerAvailabilityGro
 	return &r
 }
 
-func describe(r api.ReplicaStatus, report *managerapi.Report) string {
+func describe(r v1alpha1.ReplicaStatus, report *managerapi.Report) string {
 	text := r.State
 	if text == "" {
 		text = "no status yet"
@@ -120,9 +120,9 @@ func describe(r api.ReplicaStatus, report *managerapi.Report) string {
 	switch {
 	case r.Role == "PRIMARY":
 		return "primary, " + text
-	case r.AvailabilityMode == api.ConfigurationOnly:
+	case r.AvailabilityMode == v1alpha1.ConfigurationOnly:
 		return "witness"
-	case r.AvailabilityMode == api.AsynchronousCommit:
+	case r.AvailabilityMode == v1alpha1.AsynchronousCommit:
 		text = "async, " + text
 	}
 	if report != nil {

@@ -10,7 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
@@ -66,7 +66,7 @@ func (a *Admin) with(ctx context.Context, replica string, do func(context.Contex
 	}
 	ctx, cancel := context.WithTimeout(ctx, adminTimeout)
 	defer cancel()
-	tunnel, err := cluster.OpenTunnel(ctx, config, a.call.Namespace, replica, cmp.Or(a.port, api.PortTDS))
+	tunnel, err := cluster.OpenTunnel(ctx, config, a.call.Namespace, replica, cmp.Or(a.port, v1alpha1.PortTDS))
 	if err != nil {
 		return err
 	}

@@ -13,7 +13,7 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
@@ -38,7 +38,7 @@ type Connection struct {
 }
 
 // Read takes the connection from the Secret of a login.
-func Read(ctx context.Context, c *change.Call, l *api.SQLServerLogin, readOnly bool) (*Connection, error) {
+func Read(ctx context.Context, c *change.Call, l *v1alpha1.SQLServerLogin, readOnly bool) (*Connection, error) {
 	out := &Connection{Server: c.Name, Namespace: c.Namespace, Secret: l.ConnectionSecretName(), program: c.Factory.Program()}
 	var s corev1.Secret
 	err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: out.Secret}, &s)

@@ -12,7 +12,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -42,7 +42,7 @@ func RouteOf(c *change.Call, readOnly bool) (Route, error) {
 	default:
 		r.Service, r.Port = c.Group.ListenerName(), c.Group.Spec.Port
 	}
-	r.Port = cmp.Or(r.Port, api.PortTDS)
+	r.Port = cmp.Or(r.Port, v1alpha1.PortTDS)
 	return r, nil
 }
 

@@ -9,33 +9,33 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
 // Logins lists the logins that are declared for a server, sorted by name. It returns none if the operator is too old to have
 // the kind.
-func Logins(ctx context.Context, c client.Client, namespace, server string) ([]api.SQLServerLogin, error) {
-	var all api.SQLServerLoginList
+func Logins(ctx context.Context, c client.Client, namespace, server string) ([]v1alpha1.SQLServerLogin, error) {
+	var all v1alpha1.SQLServerLoginList
 	if err := change.ListObjects(ctx, c, namespace, "logins", &all); err != nil {
 		return nil, err
 	}
-	mine := slices.DeleteFunc(all.Items, func(l api.SQLServerLogin) bool { return l.Spec.ServerRef.Name != server })
-	slices.SortFunc(mine, func(a, b api.SQLServerLogin) int { return strings.Compare(a.LoginName(), b.LoginName()) })
+	mine := slices.DeleteFunc(all.Items, func(l v1alpha1.SQLServerLogin) bool { return l.Spec.ServerRef.Name != server })
+	slices.SortFunc(mine, func(a, b v1alpha1.SQLServerLogin) int { return strings.Compare(a.LoginName(), b.LoginName()) })
 	return mine, nil
 }
 
 // LoginNamed finds a login by its name in SQL Server, or returns nil. Like the operator, it ignores case, but it prefers an
 // exact match.
-func LoginNamed(all []api.SQLServerLogin, name string) *api.SQLServerLogin {
-	if l := firstLogin(all, func(l api.SQLServerLogin) bool { return l.LoginName() == name }); l != nil {
+func LoginNamed(all []v1alpha1.SQLServerLogin, name string) *v1alpha1.SQLServerLogin {
+	if l := firstLogin(all, func(l v1alpha1.SQLServerLogin) bool { return l.LoginName() == name }); l != nil {
 		return l
 	}
-	return firstLogin(all, func(l api.SQLServerLogin) bool { return strings.EqualFold(l.LoginName(), name) })
+	return firstLogin(all, func(l v1alpha1.SQLServerLogin) bool { return strings.EqualFold(l.LoginName(), name) })
 }
 
-func firstLogin(all []api.SQLServerLogin, is func(api.SQLServerLogin) bool) *api.SQLServerLogin {
+func firstLogin(all []v1alpha1.SQLServerLogin, is func(v1alpha1.SQLServerLogin) bool) *v1alpha1.SQLServerLogin {
 	if i := slices.IndexFunc(all, is); i >= 0 {
 		return &all[i]
 	}
@@ -44,7 +44,7 @@ func firstLogin(all []api.SQLServerLogin, is func(api.SQLServerLogin) bool) *api
 
 // FindLogin finds a login of the call's server by its name in SQL Server or, failing that, by the name of its object. An
 // empty name selects the only login. If no login is selected, it returns an error with a hint.
-func FindLogin(ctx context.Context, c *change.Call, name string) (*api.SQLServerLogin, error) {
+func FindLogin(ctx context.Context, c *change.Call, name string) (*v1alpha1.SQLServerLogin, error) {
 	all, err := Logins(ctx, c.Client, c.Namespace, c.Name)
 	if err != nil {
 		return nil, err
@@ -56,7 +56,7 @@ func FindLogin(ctx context.Context, c *change.Call, name string) (*api.SQLServer
 	if name == "" && len(all) == 1 {
 		return &all[0], nil
 	}
-	if l := cmp.Or(LoginNamed(all, name), firstLogin(all, func(l api.SQLServerLogin) bool { return l.Name == name })); name != "" && l != nil {
+	if l := cmp.Or(LoginNamed(all, name), firstLogin(all, func(l v1alpha1.SQLServerLogin) bool { return l.Name == name })); name != "" && l != nil {
 		return l, nil
 	}
 	const access = " --database DATABASE --role ROLE"

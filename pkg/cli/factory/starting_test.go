@@ -13,7 +13,7 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 func TestRESTMapper_AStartingAPIServerIsNotOneWithoutTheOperator(t *testing.T) {
@@ -47,7 +47,7 @@ func TestRESTMapper_AStartingAPIServerIsNotOneWithoutTheOperator(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			_, err = m.RESTMapping(schema.GroupKind{Group: api.Group, Kind: "SQLServerAvailabilityGroup"})
+			_, err = m.RESTMapping(schema.GroupKind{Group: v1alpha1.Group, Kind: "SQLServerAvailabilityGroup"})
 			if err == nil || meta.IsNoMatchError(err) == c.starting || strings.Contains(err.Error(), "is starting") != c.starting {
 				t.Errorf("got %v", err)
 			}

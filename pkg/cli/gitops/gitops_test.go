@@ -6,13 +6,13 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/gitops"
 )
 
 // marked reads label:KEY=VALUE, annotation:KEY=VALUE, manager:NAME and status:NAME.
-func marked(marks string) *api.SQLServerLogin {
-	l := &api.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "web"}}
+func marked(marks string) *v1alpha1.SQLServerLogin {
+	l := &v1alpha1.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "web"}}
 	l.Spec.Name = "Web"
 	for mark := range strings.FieldsSeq(marks) {
 		kind, rest, _ := strings.Cut(mark, ":")
@@ -82,15 +82,15 @@ func TestOfCreation_SaysHowHelmAdoptsTheObject(t *testing.T) {
 func TestOfPatch_HasOnlyWhatChanges(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		edit       func(*api.SQLServerLogin)
+		edit       func(*v1alpha1.SQLServerLogin)
 		spec, says string
 	}{
-		"an annotation": {func(l *api.SQLServerLogin) { l.Annotations = map[string]string{"a": "b"} }, "", ""},
+		"an annotation": {func(l *v1alpha1.SQLServerLogin) { l.Annotations = map[string]string{"a": "b"} }, "", ""},
 		// Drift detection leaves fields that the manifest lacks: fluxcd/helm-controller#803.
-		"a new field":     {func(l *api.SQLServerLogin) { l.Spec.Connection.Database = "Y" }, "    connection:\n      database: \"Y\"\n", "keeps the new fields"},
-		"a removed field": {func(l *api.SQLServerLogin) { l.Spec.Name = "" }, "    name: null\n", "sets the values from Git again"},
+		"a new field":     {func(l *v1alpha1.SQLServerLogin) { l.Spec.Connection.Database = "Y" }, "    connection:\n      database: \"Y\"\n", "keeps the new fields"},
+		"a removed field": {func(l *v1alpha1.SQLServerLogin) { l.Spec.Name = "" }, "    name: null\n", "sets the values from Git again"},
 		"both": {
-			func(l *api.SQLServerLogin) { l.Spec.Name, l.Spec.Connection.Database = "a", "b" },
+			func(l *v1alpha1.SQLServerLogin) { l.Spec.Name, l.Spec.Connection.Database = "a", "b" },
 			"    connection:\n      database: b\n    name: a\n", "sets the values from Git again",
 		},
 	} {

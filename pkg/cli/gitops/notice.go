@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // Action is what a verb does to an object.
@@ -107,7 +107,7 @@ func OfDeletion(kind string, o client.Object) *Notice {
 func (o *Owner) notice(a Action, kind string, object client.Object, spec json.RawMessage, format string, args ...any) *Notice {
 	return &Notice{
 		Tool: o.Tool, Owner: o.Object(), Action: a, Effect: fmt.Sprintf(format, args...),
-		Manifest: Manifest{api.GroupVersion.String(), kind, Metadata{object.GetName(), object.GetNamespace()}, spec},
+		Manifest: Manifest{v1alpha1.GroupVersion.String(), kind, Metadata{object.GetName(), object.GetNamespace()}, spec},
 	}
 }
 

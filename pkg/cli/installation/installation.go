@@ -12,7 +12,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/util/version"
+	utilversion "k8s.io/apimachinery/pkg/util/version"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
@@ -100,8 +100,8 @@ func describe(ctx context.Context, c client.Reader, d appsv1.Deployment) Install
 }
 
 // Parse reads a version like 1.4.0 or 1.4.0-rc.1.
-func Parse(v string) (*version.Version, error) {
-	p, err := version.ParseSemantic(strings.TrimPrefix(v, "v"))
+func Parse(v string) (*utilversion.Version, error) {
+	p, err := utilversion.ParseSemantic(strings.TrimPrefix(v, "v"))
 	if err != nil {
 		return nil, fmt.Errorf("version %q: %w", v, err)
 	}

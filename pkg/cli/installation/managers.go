@@ -5,7 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 )
 
@@ -13,7 +13,7 @@ import (
 // tag. It returns "" for a pod without an instance manager.
 func ManagerVersion(p *corev1.Pod) string {
 	for _, c := range p.Spec.InitContainers {
-		if c.Name == api.InitContainerName {
+		if c.Name == v1alpha1.InitContainerName {
 			return cmp.Or(manifests.ImageVersion(c.Image), c.Image)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/imagepull"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
@@ -18,11 +18,11 @@ import (
 func LacksPullSecret(o manifests.Options, resource client.Object, p cmdline.Program) (problem, remedy string) {
 	var name string
 	switch r := resource.(type) {
-	case *api.SQLServerAvailabilityGroup:
+	case *v1alpha1.SQLServerAvailabilityGroup:
 		if len(r.Spec.ImagePullSecrets) == 0 {
 			name = "sqlag/" + r.Name
 		}
-	case *api.SQLServerInstance:
+	case *v1alpha1.SQLServerInstance:
 		if len(r.Spec.ImagePullSecrets) == 0 {
 			name = "sqli/" + r.Name
 		}
@@ -51,8 +51,8 @@ func WarnOfPullSecrets(ctx context.Context, c client.Reader, o manifests.Options
 		}
 	}
 	for _, namespace := range namespaces {
-		var groups api.SQLServerAvailabilityGroupList
-		var instances api.SQLServerInstanceList
+		var groups v1alpha1.SQLServerAvailabilityGroupList
+		var instances v1alpha1.SQLServerInstanceList
 		for _, list := range []client.ObjectList{&groups, &instances} {
 			if err := c.List(ctx, list, client.InNamespace(namespace)); err != nil && !manifests.NoSuchKind(err) {
 				report.Warn("cannot tell whether the groups and instances name a pull Secret for the operator's image: %v", err)

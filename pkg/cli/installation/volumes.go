@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
@@ -24,15 +24,15 @@ func KeepVolumes(ctx context.Context, c client.Reader, next manifests.Options) e
 	if !isOlder(to, firstWithVolumes) {
 		return nil
 	}
-	var groups api.SQLServerAvailabilityGroupList
-	var instances api.SQLServerInstanceList
+	var groups v1alpha1.SQLServerAvailabilityGroupList
+	var instances v1alpha1.SQLServerInstanceList
 	for _, list := range []client.ObjectList{&groups, &instances} {
 		if err := c.List(ctx, list); err != nil && !meta.IsNoMatchError(err) && !apierrors.IsNotFound(err) {
 			return fmt.Errorf("look for resources with volumes that version %s does not know: %w", to, err)
 		}
 	}
 	var users []string
-	add := func(o client.Object, storage *api.StorageSpec) {
+	add := func(o client.Object, storage *v1alpha1.StorageSpec) {
 		if len(storage.AllVolumes()) > 1 && (len(next.WatchNamespaces) == 0 || slices.Contains(next.WatchNamespaces, o.GetNamespace())) {
 			users = append(users, client.ObjectKeyFromObject(o).String())
 		}

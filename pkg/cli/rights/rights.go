@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // Scope is where a permission is needed.
@@ -201,9 +201,9 @@ const (
 )
 
 func readGroup(verbs ...string) Rule {
-	return rule("read the group", api.Group, groups, InNamespace, verbs...)
+	return rule("read the group", v1alpha1.Group, groups, InNamespace, verbs...)
 }
 
 func readInstance(verbs ...string) Rule {
-	return rule("read the instance", api.Group, instances, InNamespace, verbs...)
+	return rule("read the instance", v1alpha1.Group, instances, InNamespace, verbs...)
 }

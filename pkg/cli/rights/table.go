@@ -3,7 +3,7 @@ package rights
 import (
 	"slices"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // table holds every verb. A new verb adds its row here; tests/integration/cli fails without it,
@@ -19,19 +19,19 @@ func table() map[string]Need {
 			optional(rule("find operators and their versions", apps, "deployments", InCluster, "get", "list")),
 			optional(rule("read the options of their installation", "", "configmaps", AtOperator, "get")),
 			optional(rule("read the stored versions of the CRDs", "apiextensions.k8s.io", "customresourcedefinitions", InCluster, "get")),
-			optional(rule("read the SQL Server build of each group", api.Group, groups, InCluster, "list")),
-			optional(rule("read the SQL Server build of each instance", api.Group, instances, InCluster, "list")),
+			optional(rule("read the SQL Server build of each group", v1alpha1.Group, groups, InCluster, "list")),
+			optional(rule("read the SQL Server build of each instance", v1alpha1.Group, instances, InCluster, "list")),
 			optional(rule("read the versions of the instance managers", "", "pods", InNamespace, "list")),
 			only(Install, optional(rule("the same in all namespaces", "", "pods", InCluster, "list"))),
 		}},
 		"create ag": {Level: Operate, Rules: append(slices.Concat(cpuLimitRules(), backupStoreRules(), restoreFromRules()),
-			rule("create the group", api.Group, groups, InNamespace, "create"),
-			rule("wait until it is healthy", api.Group, groups, InNamespace, "get"),
+			rule("create the group", v1alpha1.Group, groups, InNamespace, "create"),
+			rule("wait until it is healthy", v1alpha1.Group, groups, InNamespace, "get"),
 			optional(rule("tell at once that an image cannot be pulled", "", "pods", InNamespace, "list")),
 		)},
 		"create instance": {Level: Operate, Rules: append(slices.Concat(cpuLimitRules(), backupStoreRules(), restoreFromRules()),
-			rule("create the instance", api.Group, instances, InNamespace, "create"),
-			rule("wait until it is running", api.Group, instances, InNamespace, "get"),
+			rule("create the instance", v1alpha1.Group, instances, InNamespace, "create"),
+			rule("wait until it is running", v1alpha1.Group, instances, InNamespace, "get"),
 			optional(rule("warn of volumes that cannot move", "storage.k8s.io", "storageclasses", InCluster, "list")),
 			optional(rule("tell at once that an image cannot be pulled", "", "pods", InNamespace, "list")),
 		)},
@@ -48,8 +48,8 @@ func table() map[string]Need {
 			optional(rule("detect that the operator does not respond", "coordination.k8s.io", "leases", InCluster, "get")),
 			optional(rule("name the taints that keep pods from nodes", "", "nodes", InCluster, "list")),
 			only(Data, optional(rule("see whether the recovery key is saved; only the metadata of its Secret is read", "", "secrets", InNamespace, "get"))),
-			optional(rule("show the imports and problems of databases", api.Group, databases, InNamespace, "list")),
-			optional(rule("show the problems of logins", api.Group, logins, InNamespace, "list")),
+			optional(rule("show the imports and problems of databases", v1alpha1.Group, databases, InNamespace, "list")),
+			optional(rule("show the problems of logins", v1alpha1.Group, logins, InNamespace, "list")),
 			optional(rule("-v: read how many pods can be evicted", "policy", "poddisruptionbudgets", InNamespace, "get")),
 			optional(rule("-vv: read events", "", "events", InNamespace, "list")),
 		}},
@@ -57,8 +57,8 @@ func table() map[string]Need {
 		"list": {Level: View, Rules: []Rule{
 			readGroup("list"),
 			optional(readInstance("list")),
-			optional(rule("show the problems of databases", api.Group, databases, InNamespace, "list")),
-			optional(rule("show the problems of logins", api.Group, logins, InNamespace, "list")),
+			optional(rule("show the problems of databases", v1alpha1.Group, databases, InNamespace, "list")),
+			optional(rule("show the problems of logins", v1alpha1.Group, logins, InNamespace, "list")),
 			optional(rule("detect that no operator is running", apps, "deployments", InCluster, "list")),
 			optional(rule("detect that the operator does not respond", "coordination.k8s.io", "leases", InCluster, "get")),
 		}},
@@ -88,47 +88,47 @@ func table() map[string]Need {
 		"database list": {Level: View, Rules: []Rule{
 			readGroup("get"),
 			optional(readInstance("get")),
-			rule("see which databases are declared", api.Group, databases, InNamespace, "list"),
+			rule("see which databases are declared", v1alpha1.Group, databases, InNamespace, "list"),
 			optional(rule("ask the primary's instance manager which databases it has", "", "pods/proxy", InNamespace, "get")),
 		}},
 		"database add": {Level: Operate, Rules: []Rule{
 			readGroup("get"),
 			optional(readInstance("get")),
-			rule("declare the database, and ask that it joins", api.Group, databases, InNamespace, "get", "list", "create", "patch"),
+			rule("declare the database, and ask that it joins", v1alpha1.Group, databases, InNamespace, "get", "list", "create", "patch"),
 			only(Install, optional(rule("write the scripts of --init", "", "configmaps", InNamespace, "get", "create", "update"))),
 		}},
 		"database init": {Level: Operate, Rules: []Rule{
 			readGroup("get"),
 			optional(readInstance("get")),
-			rule("ask that the scripts run again", api.Group, databases, InNamespace, "get", "list", "create", "patch"),
+			rule("ask that the scripts run again", v1alpha1.Group, databases, InNamespace, "get", "list", "create", "patch"),
 			only(Install, optional(rule("write the scripts of --init", "", "configmaps", InNamespace, "get", "create", "update"))),
 		}},
 		"database import": {Level: Operate, Rules: []Rule{
 			readGroup("get"),
 			optional(readInstance("get")),
-			rule("declare the database and follow it; remove the object if the import fails", api.Group, databases, InNamespace, "get", "list", "create", "patch", "delete"),
+			rule("declare the database and follow it; remove the object if the import fails", v1alpha1.Group, databases, InNamespace, "get", "list", "create", "patch", "delete"),
 			only(Install, optional(rule("files: send them to the primary", "", "pods/exec", InNamespace, "get", "create"))),
 			optional(rule("files: ask the primary's instance manager for the plan", "", "pods/proxy", InNamespace, "get")),
 			ifProxyFails(), only(Data, overWebSockets()),
-			optional(rule("--source-url: declare the source of a group", api.Group, groups, InNamespace, "patch")),
-			optional(rule("--source-url: declare the source of an instance", api.Group, instances, InNamespace, "patch")),
+			optional(rule("--source-url: declare the source of a group", v1alpha1.Group, groups, InNamespace, "patch")),
+			optional(rule("--source-url: declare the source of an instance", v1alpha1.Group, instances, InNamespace, "patch")),
 			only(Data, optional(rule("--source, --certificate-secret: check the Secret, and count the files of the source", "", "secrets", InNamespace, "get"))),
 			only(Data, optional(rule("--source: read the CA certificate of the source", "", "configmaps", InNamespace, "get"))),
 		}},
 		"database cutover": {Level: Operate, Rules: []Rule{
 			readGroup("get"),
 			optional(readInstance("get")),
-			rule("request the cutover, and follow it", api.Group, databases, InNamespace, "get", "list", "patch"),
+			rule("request the cutover, and follow it", v1alpha1.Group, databases, InNamespace, "get", "list", "patch"),
 		}},
 		"database cancel": {Level: Operate, Rules: []Rule{
 			readGroup("get"),
 			optional(readInstance("get")),
-			rule("delete the object of the import", api.Group, databases, InNamespace, "get", "list", "delete"),
+			rule("delete the object of the import", v1alpha1.Group, databases, InNamespace, "get", "list", "delete"),
 		}},
 		"database drop": {Level: Data, Rules: []Rule{
 			readGroup("get"),
 			optional(readInstance("get")),
-			rule("delete the object of the copy", api.Group, databases, InNamespace, "list", "delete"),
+			rule("delete the object of the copy", v1alpha1.Group, databases, InNamespace, "list", "delete"),
 			rule("read the password of sa", "", "secrets", InNamespace, "get"),
 			rule("connect to the server", "", "pods/portforward", InNamespace, "create"),
 			overWebSockets(),
@@ -140,17 +140,17 @@ func table() map[string]Need {
 			ifProxyFails(), only(Data, overWebSockets()),
 			only(Data, optional(rule("drop the copies that a dropped database has left: read the password of sa", "", "secrets", InNamespace, "get"))),
 			only(Data, optional(rule("the same: connect to the servers", "", "pods/portforward", InNamespace, "create"))),
-			rule("declare the restored database, and follow it", api.Group, databases, InNamespace, "get", "list", "create", "patch"),
+			rule("declare the restored database, and follow it", v1alpha1.Group, databases, InNamespace, "get", "list", "create", "patch"),
 		}},
 		"login list": {Level: View, Rules: []Rule{
 			readGroup("get"),
 			optional(readInstance("get")),
-			rule("see which logins are declared", api.Group, logins, InNamespace, "list"),
+			rule("see which logins are declared", v1alpha1.Group, logins, InNamespace, "list"),
 		}},
 		"login add": {Level: Operate, Rules: []Rule{
 			readGroup("get"),
 			optional(readInstance("get")),
-			rule("declare the login", api.Group, logins, InNamespace, "get", "list", "create", "patch"),
+			rule("declare the login", v1alpha1.Group, logins, InNamespace, "get", "list", "create", "patch"),
 			only(Data, optional(rule("check its password for a byte order mark", "", "secrets", InNamespace, "get"))),
 		}},
 		"login import": {Level: Data, Rules: []Rule{
@@ -162,45 +162,45 @@ func table() map[string]Need {
 		}},
 		"rotate certificates": {Level: Operate, Rules: []Rule{
 			readGroup("get"),
-			rule("request the rotation", api.Group, groups, InNamespace, "patch"),
-			optional(rule("request the rotation for an instance", api.Group, instances, InNamespace, "get", "patch")),
+			rule("request the rotation", v1alpha1.Group, groups, InNamespace, "patch"),
+			optional(rule("request the rotation for an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
 		}},
 		"rotate encryption": {Level: Operate, Rules: []Rule{
 			readGroup("get"),
-			rule("ask for a new certificate", api.Group, groups, InNamespace, "patch"),
-			optional(rule("ask for a new certificate of an instance", api.Group, instances, InNamespace, "get", "patch")),
+			rule("ask for a new certificate", v1alpha1.Group, groups, InNamespace, "patch"),
+			optional(rule("ask for a new certificate of an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
 		}},
 		"rotate password": {Level: Operate, Rules: []Rule{
 			readGroup("get"),
 			optional(readInstance("get")),
-			rule("request the new password", api.Group, logins, InNamespace, "get", "list", "patch"),
-			optional(rule("request a new password for the operator's login of a group", api.Group, groups, InNamespace, "patch")),
-			optional(rule("request a new password for the operator's login of an instance", api.Group, instances, InNamespace, "patch")),
+			rule("request the new password", v1alpha1.Group, logins, InNamespace, "get", "list", "patch"),
+			optional(rule("request a new password for the operator's login of a group", v1alpha1.Group, groups, InNamespace, "patch")),
+			optional(rule("request a new password for the operator's login of an instance", v1alpha1.Group, instances, InNamespace, "patch")),
 		}},
 		"backup configure": {Level: Operate, Rules: append([]Rule{
 			readGroup("get"),
-			rule("change the group's spec", api.Group, groups, InNamespace, "patch"),
-			optional(rule("change an instance's spec", api.Group, instances, InNamespace, "get", "patch")),
+			rule("change the group's spec", v1alpha1.Group, groups, InNamespace, "patch"),
+			optional(rule("change an instance's spec", v1alpha1.Group, instances, InNamespace, "get", "patch")),
 			optional(rule("follow the first backups", "", "pods/proxy", InNamespace, "get")),
 			ifProxyFails(), only(Data, overWebSockets()),
 		}, backupStoreRules()...)},
 		"backup create": {Level: Operate, Rules: []Rule{
 			readGroup("get"),
-			rule("request the backup", api.Group, groups, InNamespace, "patch"),
-			optional(rule("request the backup of an instance", api.Group, instances, InNamespace, "get", "patch")),
+			rule("request the backup", v1alpha1.Group, groups, InNamespace, "patch"),
+			optional(rule("request the backup of an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
 		}},
 		"backup release": {Level: Operate, Rules: []Rule{
 			readGroup("get"),
-			rule("request the release", api.Group, groups, InNamespace, "patch"),
-			optional(rule("request the release on an instance", api.Group, instances, InNamespace, "get", "patch")),
+			rule("request the release", v1alpha1.Group, groups, InNamespace, "patch"),
+			optional(rule("request the release on an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
 		}},
 		"backup test": {Level: Operate, Rules: []Rule{
 			readGroup("get"),
-			rule("request the restore test", api.Group, groups, InNamespace, "patch"),
-			optional(rule("request the restore test of an instance", api.Group, instances, InNamespace, "get", "patch")),
+			rule("request the restore test", v1alpha1.Group, groups, InNamespace, "patch"),
+			optional(rule("request the restore test of an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
 		}},
 		"backup list": {Level: View, Rules: []Rule{
-			rule("read the group; with --store, no permission is needed", api.Group, groups, InNamespace, "get"),
+			rule("read the group; with --store, no permission is needed", v1alpha1.Group, groups, InNamespace, "get"),
 			optional(readInstance("get")),
 			rule("ask an instance manager what the store has", "", "pods/proxy", InNamespace, "get"),
 			ifProxyFails(), only(Data, overWebSockets()),
@@ -212,15 +212,15 @@ func table() map[string]Need {
 			only(Install, optional(rule("--saved: annotate its Secret", "", "secrets", InNamespace, "patch"))),
 		}},
 		"backup delete": {Level: View, Rules: []Rule{
-			optional(rule("check that no group writes to the archive", api.Group, groups, InCluster, "list")),
-			optional(rule("the same for instances", api.Group, instances, InCluster, "list")),
+			optional(rule("check that no group writes to the archive", v1alpha1.Group, groups, InCluster, "list")),
+			optional(rule("the same for instances", v1alpha1.Group, instances, InCluster, "list")),
 		}},
 		"connection-string": {Level: Data, Rules: connectRules()},
 		"port-forward":      {Level: Data, Rules: connectRules()},
 		"failover": {Level: Operate, Rules: []Rule{
 			readGroup("get"),
 			runningDatabases(), runningBackups(), ifProxyFails(),
-			rule("request the failover", api.Group, groups, InNamespace, "patch"),
+			rule("request the failover", v1alpha1.Group, groups, InNamespace, "patch"),
 			optional(rule("--direct: check whether an operator is active; --dry-run: detect an old status", "coordination.k8s.io", "leases", InCluster, "get")),
 			optional(rule("--dry-run: detect that the primary does not respond", "coordination.k8s.io", "leases", InNamespace, "get")),
 			only(Data, optional(rule("--direct: update the group's Lease", "coordination.k8s.io", "leases", InNamespace, "get", "create", "update"))),
@@ -230,25 +230,25 @@ func table() map[string]Need {
 			only(Data, optional(rule("--direct: read the nodes", "", "nodes", InCluster, "list"))),
 			only(Data, optional(rule("--direct: connect to servers and instance managers", "", "pods/portforward", InNamespace, "create"))),
 			only(Data, overWebSockets()),
-			only(Data, optional(rule("--direct: record the failover", api.Group, groups+"/status", InNamespace, "patch"))),
+			only(Data, optional(rule("--direct: record the failover", v1alpha1.Group, groups+"/status", InNamespace, "patch"))),
 		}},
 		"restart": {Level: Operate, Rules: []Rule{
 			readGroup("get"),
 			runningDatabases(), runningBackups(), ifProxyFails(), only(Data, overWebSockets()),
-			rule("request the restart", api.Group, groups, InNamespace, "patch"),
-			optional(rule("restart an instance", api.Group, instances, InNamespace, "get", "patch")),
+			rule("request the restart", v1alpha1.Group, groups, InNamespace, "patch"),
+			optional(rule("restart an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
 			optional(rule("tell at once that an image cannot be pulled", "", "pods", InNamespace, "list")),
 		}},
 		"cancel": {Level: Operate, Rules: []Rule{
 			readGroup("get", "list"),
-			optional(rule("cancel a restore or an import", api.Group, databases, InNamespace, "get", "list", "patch", "delete")),
-			rule("cancel a request of a group", api.Group, groups, InNamespace, "patch"),
-			optional(rule("cancel a request of an instance", api.Group, instances, InNamespace, "get", "list", "patch")),
+			optional(rule("cancel a restore or an import", v1alpha1.Group, databases, InNamespace, "get", "list", "patch", "delete")),
+			rule("cancel a request of a group", v1alpha1.Group, groups, InNamespace, "patch"),
+			optional(rule("cancel a request of an instance", v1alpha1.Group, instances, InNamespace, "get", "list", "patch")),
 		}},
 		"cutover": {Level: Operate, Rules: []Rule{
 			readGroup("get"),
-			rule("request the cutover; with --source-context, also close the source", api.Group, groups, InNamespace, "patch"),
-			optional(rule("the same for an instance", api.Group, instances, InNamespace, "get", "patch")),
+			rule("request the cutover; with --source-context, also close the source", v1alpha1.Group, groups, InNamespace, "patch"),
+			optional(rule("the same for an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
 			optional(rule("find the source's operator", apps, "deployments", InCluster, "list")),
 			optional(rule("check that the source's operator is active", "coordination.k8s.io", "leases", InCluster, "get")),
 			optional(rule("read what the source's last backups wait for", "", "pods/proxy", InNamespace, "get")),
@@ -256,20 +256,20 @@ func table() map[string]Need {
 		}},
 		"reopen": {Level: Operate, Rules: []Rule{
 			readGroup("get"),
-			rule("reopen the group", api.Group, groups, InNamespace, "patch"),
-			optional(rule("reopen an instance", api.Group, instances, InNamespace, "get", "patch")),
+			rule("reopen the group", v1alpha1.Group, groups, InNamespace, "patch"),
+			optional(rule("reopen an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
 		}},
 		"fence on": {Level: Operate, Rules: []Rule{
 			readGroup("get"),
 			runningDatabases(), runningBackups(), ifProxyFails(), only(Data, overWebSockets()),
-			rule("fence the replica", api.Group, groups, InNamespace, "patch"),
-			optional(rule("fence an instance", api.Group, instances, InNamespace, "get", "patch")),
+			rule("fence the replica", v1alpha1.Group, groups, InNamespace, "patch"),
+			optional(rule("fence an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
 			optional(rule("check that an operator is active, which switches over first", "coordination.k8s.io", "leases", InCluster, "get")),
 		}},
 		"fence off": {Level: Operate, Rules: []Rule{
 			readGroup("get"),
-			rule("unfence the replica", api.Group, groups, InNamespace, "patch"),
-			optional(rule("unfence an instance", api.Group, instances, InNamespace, "get", "patch")),
+			rule("unfence the replica", v1alpha1.Group, groups, InNamespace, "patch"),
+			optional(rule("unfence an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
 		}},
 		"pause":           {Level: Operate, Rules: pauseRules("pause")},
 		"resume":          {Level: Operate, Rules: pauseRules("resume")},
@@ -279,14 +279,14 @@ func table() map[string]Need {
 		"scale": {Level: Operate, Rules: []Rule{
 			readGroup("get"),
 			runningDatabases(), runningBackups(), ifProxyFails(), only(Data, overWebSockets()),
-			rule("change the replicas in the group's spec", api.Group, groups, InNamespace, "patch"),
+			rule("change the replicas in the group's spec", v1alpha1.Group, groups, InNamespace, "patch"),
 			optional(rule("check whether a quota has room", "", "resourcequotas", InNamespace, "list")),
 			optional(rule("find volumes that were kept from a removal", "", "persistentvolumeclaims", InNamespace, "list")),
 		}},
 		"reinit": {Level: Operate, Rules: []Rule{
 			readGroup("get"),
 			runningDatabases(),
-			rule("fence the replica and unfence it", api.Group, groups, InNamespace, "patch"),
+			rule("fence the replica and unfence it", v1alpha1.Group, groups, InNamespace, "patch"),
 			optional(readInstance("get")),
 			optional(rule("name its backups that are not in the store yet", "", "pods/proxy", InNamespace, "get")),
 			ifProxyFails(), only(Data, overWebSockets()),
@@ -296,8 +296,8 @@ func table() map[string]Need {
 		"resize": {Level: Operate, Rules: []Rule{
 			readGroup("get"),
 			runningDatabases(), runningBackups(), ifProxyFails(), only(Data, overWebSockets()),
-			rule("change the group's spec", api.Group, groups, InNamespace, "patch"),
-			optional(rule("change an instance's spec", api.Group, instances, InNamespace, "get", "patch")),
+			rule("change the group's spec", v1alpha1.Group, groups, InNamespace, "patch"),
+			optional(rule("change an instance's spec", v1alpha1.Group, instances, InNamespace, "get", "patch")),
 			optional(rule("plan from the real sizes of the volumes", "", "persistentvolumeclaims", InNamespace, "list")),
 			optional(rule("check whether a quota has room", "", "resourcequotas", InNamespace, "list")),
 			optional(rule("check whether the volumes can be expanded", "storage.k8s.io", "storageclasses", InCluster, "get", "list")),
@@ -313,7 +313,7 @@ func connectRules() []Rule {
 	return []Rule{
 		readGroup("get"),
 		optional(readInstance("get")),
-		rule("find the login of the application", api.Group, logins, InNamespace, "list"),
+		rule("find the login of the application", v1alpha1.Group, logins, InNamespace, "list"),
 		rule("read its connection Secret", "", "secrets", InNamespace, "get"),
 		rule("read the Service for applications", "", "services", InNamespace, "get"),
 		rule("find the pods that it leads to", "", "pods", InNamespace, "list"),
@@ -325,8 +325,8 @@ func connectRules() []Rule {
 func pauseRules(what string) []Rule {
 	return []Rule{
 		readGroup("get"),
-		rule(what+" a group", api.Group, groups, InNamespace, "patch"),
-		optional(rule(what+" an instance", api.Group, instances, InNamespace, "get", "patch")),
+		rule(what+" a group", v1alpha1.Group, groups, InNamespace, "patch"),
+		optional(rule(what+" an instance", v1alpha1.Group, instances, InNamespace, "get", "patch")),
 	}
 }
 
@@ -336,7 +336,7 @@ func ifProxyFails() Rule {
 }
 
 func runningDatabases() Rule {
-	return optional(rule("name running restores, imports and init scripts", api.Group, databases, InNamespace, "list"))
+	return optional(rule("name running restores, imports and init scripts", v1alpha1.Group, databases, InNamespace, "list"))
 }
 
 func runningBackups() Rule {
@@ -397,8 +397,8 @@ func installRules(writes ...string) []Rule {
 	}
 	return append([]Rule{rule("apply the operator's namespace", "", "namespaces", InCluster, "get", "create", "patch")},
 		append(all, optional(rule("show why a controller does not start", "", "pods", InCluster, "list")),
-			optional(rule("name groups that lack a pull Secret for the operator's image", api.Group, groups, InCluster, "list")),
-			optional(rule("the same for instances", api.Group, instances, InCluster, "list")),
+			optional(rule("name groups that lack a pull Secret for the operator's image", v1alpha1.Group, groups, InCluster, "list")),
+			optional(rule("the same for instances", v1alpha1.Group, instances, InCluster, "list")),
 			optional(rule("replace a controller that could not pull its image earlier", "", "pods", InCluster, "delete")))...)
 }
 
@@ -423,10 +423,10 @@ func checkRules() []Rule {
 		optional(rule("read the options of the installation", "", "configmaps", AtOperator, "get")),
 		optional(rule("compare the operator's permissions with those that it needs", rbac, "clusterroles", InCluster, "get")),
 		optional(rule("the same for its Roles", rbac, "roles", InCluster, "get")),
-		optional(rule("list groups", api.Group, groups, InNamespace, "list")),
-		optional(rule("list instances", api.Group, instances, InNamespace, "list")),
-		optional(rule("read the problems of declared databases", api.Group, databases, InNamespace, "list")),
-		optional(rule("read the problems of logins", api.Group, logins, InNamespace, "list")),
+		optional(rule("list groups", v1alpha1.Group, groups, InNamespace, "list")),
+		optional(rule("list instances", v1alpha1.Group, instances, InNamespace, "list")),
+		optional(rule("read the problems of declared databases", v1alpha1.Group, databases, InNamespace, "list")),
+		optional(rule("read the problems of logins", v1alpha1.Group, logins, InNamespace, "list")),
 		optional(rule("read the Lease of the group and the leader Lease", "coordination.k8s.io", "leases", InNamespace, "get")),
 		optional(rule("read the pods", "", "pods", InNamespace, "list")),
 		optional(rule("read the volumes", "", "persistentvolumeclaims", InNamespace, "list")),
@@ -466,9 +466,9 @@ func reportRules() []Rule {
 		rule("disruption budgets", "policy", "poddisruptionbudgets", InNamespace, "list"),
 		rule("network policies", "networking.k8s.io", "networkpolicies", InNamespace, "list"),
 		rule("the Lease of the group and the leader Lease", "coordination.k8s.io", "leases", InNamespace, "get"),
-		rule("groups and instances, for their checks and versions", api.Group, groups, InNamespace, "list"),
-		rule("the same for instances", api.Group, instances, InNamespace, "list"),
-		rule("declared databases, for their problems", api.Group, databases, InNamespace, "list"),
+		rule("groups and instances, for their checks and versions", v1alpha1.Group, groups, InNamespace, "list"),
+		rule("the same for instances", v1alpha1.Group, instances, InNamespace, "list"),
+		rule("declared databases, for their problems", v1alpha1.Group, databases, InNamespace, "list"),
 		rule("volumes", "", "persistentvolumes", InCluster, "get"),
 		rule("nodes", "", "nodes", InCluster, "get", "list"),
 		rule("StorageClasses", "storage.k8s.io", "storageclasses", InCluster, "get", "list"),
@@ -488,17 +488,17 @@ func reportRules() []Rule {
 
 func usersOfCRDs() []Rule {
 	return []Rule{
-		rule("list the groups that would run without the operator", api.Group, groups, InCluster, "list"),
-		rule("list the instances that would run without the operator", api.Group, instances, InCluster, "list"),
-		rule("list the databases that only the operator can delete", api.Group, databases, InCluster, "list"),
-		rule("list the logins that only the operator can delete", api.Group, logins, InCluster, "list"),
+		rule("list the groups that would run without the operator", v1alpha1.Group, groups, InCluster, "list"),
+		rule("list the instances that would run without the operator", v1alpha1.Group, instances, InCluster, "list"),
+		rule("list the databases that only the operator can delete", v1alpha1.Group, databases, InCluster, "list"),
+		rule("list the logins that only the operator can delete", v1alpha1.Group, logins, InCluster, "list"),
 	}
 }
 
 // olderOperatorRules are needed only for an image older than 0.3.0.
 func olderOperatorRules() []Rule {
 	return []Rule{
-		optional(rule("before an operator older than 0.3.0: find groups with volumes that it does not know", api.Group, groups, InCluster, "list")),
-		optional(rule("the same for instances", api.Group, instances, InCluster, "list")),
+		optional(rule("before an operator older than 0.3.0: find groups with volumes that it does not know", v1alpha1.Group, groups, InCluster, "list")),
+		optional(rule("the same for instances", v1alpha1.Group, instances, InCluster, "list")),
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -63,7 +63,7 @@ type Step struct {
 }
 
 // Build derives the document. It is pure.
-func Build(g *api.SQLServerAvailabilityGroup) Document {
+func Build(g *v1alpha1.SQLServerAvailabilityGroup) Document {
 	d := Document{
 		APIVersion: cmdline.APIVersion, Kind: "AvailabilityGroupHistory", Namespace: g.Namespace, Name: g.Name,
 		Primary: g.Status.PrimaryReplica, Items: []Change{}, Outages: []Outage{},

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -18,9 +18,9 @@ func TestStatus_OffersTheForcedFailoverThatTheBlockNames(t *testing.T) {
 		advice.For("prod", "sales").ForceFailover("sales-2"): {"sales-2"},
 		"bring back sales-0": nil,
 	} {
-		d := &Document{Phase: string(api.PhaseBlocked), BlockedReason: ag.ReasonAuthorityLost, Refusals: []Refusal{{Message: message}},
+		d := &Document{Phase: string(v1alpha1.PhaseBlocked), BlockedReason: ag.ReasonAuthorityLost, Refusals: []Refusal{{Message: message}},
 			Replicas: []ReplicaRow{{Name: "sales-1", Ready: true, Refusal: "no quorum"}, {Name: "sales-2", Ready: true, Refusal: "no quorum"}}}
-		g := &api.SQLServerAvailabilityGroup{}
+		g := &v1alpha1.SQLServerAvailabilityGroup{}
 		g.Name = "sales"
 		d.advice(Input{Group: g, Self: cmdline.Program{Name: "kubectl mssql"}})
 		var got []string
@@ -38,8 +38,8 @@ func TestStatus_OffersTheForcedFailoverThatTheBlockNames(t *testing.T) {
 
 func TestStatus_PointsToTheLogOfARefusedPromotion(t *testing.T) {
 	t.Parallel()
-	d := &Document{Phase: string(api.PhaseBlocked), BlockedReason: ag.ReasonPromotionRefused, Replicas: []ReplicaRow{{Name: "sales-1", Ready: true, Refusal: "refused"}}}
-	d.advice(Input{Group: &api.SQLServerAvailabilityGroup{}, Self: cmdline.Program{Name: "kubectl mssql"}})
+	d := &Document{Phase: string(v1alpha1.PhaseBlocked), BlockedReason: ag.ReasonPromotionRefused, Replicas: []ReplicaRow{{Name: "sales-1", Ready: true, Refusal: "refused"}}}
+	d.advice(Input{Group: &v1alpha1.SQLServerAvailabilityGroup{}, Self: cmdline.Program{Name: "kubectl mssql"}})
 	if len(d.Advice) != 1 || !strings.HasPrefix(d.Advice[0].Commands[0], "kubectl mssql logs") {
 		t.Errorf("got %+v, want only the log", d.Advice)
 	}
@@ -47,8 +47,8 @@ func TestStatus_PointsToTheLogOfARefusedPromotion(t *testing.T) {
 
 func TestStatus_OffersNoDataLossWhileThePrimaryMayRestart(t *testing.T) {
 	t.Parallel()
-	d := &Document{Phase: string(api.PhaseBlocked), BlockedReason: ag.ReasonCrashLoopDelay, Replicas: []ReplicaRow{{Name: "sales-1", Ready: true}}}
-	g := &api.SQLServerAvailabilityGroup{}
+	d := &Document{Phase: string(v1alpha1.PhaseBlocked), BlockedReason: ag.ReasonCrashLoopDelay, Replicas: []ReplicaRow{{Name: "sales-1", Ready: true}}}
+	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	g.Name = "sales"
 	d.advice(Input{Group: g, Self: cmdline.Program{Name: "kubectl mssql"}})
 	if len(d.Advice) != 1 || !slices.Equal(d.Advice[0].Commands, []string{"kubectl mssql failover sales"}) {

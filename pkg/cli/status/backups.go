@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -22,9 +22,9 @@ import (
 // backupFacts is what the state of the backups is derived from, for a group or an instance.
 type backupFacts struct {
 	name       string
-	policy     *api.BackupSpec
-	recorded   *api.BackupStatus
-	tests      *api.RestoreTestStatus
+	policy     *v1alpha1.BackupSpec
+	recorded   *v1alpha1.BackupStatus
+	tests      *v1alpha1.RestoreTestStatus
 	conditions []metav1.Condition
 	// outdated is true if the resource's status cannot be trusted.
 	outdated bool
@@ -46,7 +46,7 @@ func (d *Document) backups(in Input) {
 		f.primary = "" // its summary does not cover the group's databases
 	}
 	for i, r := range g.Replicas() {
-		if r.AvailabilityMode != api.ConfigurationOnly {
+		if r.AvailabilityMode != v1alpha1.ConfigurationOnly {
 			f.replicas = append(f.replicas, g.ReplicaName(i))
 		}
 	}
@@ -78,11 +78,11 @@ func (f backupFacts) build() Backups {
 		}
 	}
 	switch b.Mode {
-	case api.BackupManaged:
+	case v1alpha1.BackupManaged:
 		f.confirm(&b)
-	case api.BackupExternal:
+	case v1alpha1.BackupExternal:
 		b.Message = f.history()
-	case api.BackupDiscardLog:
+	case v1alpha1.BackupDiscardLog:
 	}
 	f.addRecorded(&b)
 	slices.SortStableFunc(b.Problems, func(x, y BackupProblem) int {
@@ -166,7 +166,7 @@ func (f backupFacts) confirm(b *Backups) {
 
 func (f backupFacts) olderManager(replica string) BackupProblem {
 	p := BackupProblem{
-		Severity: backup.SeverityNote, Reason: api.ReasonManagerTooOld, Remedy: f.self.Command("restart", f.name),
+		Severity: backup.SeverityNote, Reason: v1alpha1.ReasonManagerTooOld, Remedy: f.self.Command("restart", f.name),
 		Message: "backups stop after a failover to " + replica + ": it runs an older instance manager",
 	}
 	if replica == f.primary {
@@ -177,7 +177,7 @@ func (f backupFacts) olderManager(replica string) BackupProblem {
 
 // history returns what the operator has read in the backup history of the servers, or "" if it has not reported that.
 func (f backupFacts) history() string {
-	switch c := meta.FindStatusCondition(f.conditions, api.ConditionDatabasesBackedUp); {
+	switch c := meta.FindStatusCondition(f.conditions, v1alpha1.ConditionDatabasesBackedUp); {
 	case c == nil:
 		return ""
 	case f.outdated:
@@ -194,9 +194,9 @@ var conditionReasons = []struct {
 	severity backup.Severity
 	reason   string
 }{
-	{backup.SeverityMissing, api.ReasonBackupsMissing},
-	{backup.SeverityFailing, api.ReasonBackupsFailing},
-	{backup.SeverityConflict, api.ReasonBackupConflict},
+	{backup.SeverityMissing, v1alpha1.ReasonBackupsMissing},
+	{backup.SeverityFailing, v1alpha1.ReasonBackupsFailing},
+	{backup.SeverityConflict, v1alpha1.ReasonBackupConflict},
 }
 
 // rank orders severities, the worst first. One of a later release counts as failing.
@@ -216,11 +216,11 @@ func rank(s backup.Severity) int {
 // addRecorded adds what the condition BackupsHealthy says, unless the instance managers have reported a problem themselves.
 // Only the operator knows of some problems, and a user may not be allowed to ask the instance managers.
 func (f backupFacts) addRecorded(b *Backups) {
-	c := meta.FindStatusCondition(f.conditions, api.ConditionBackupsHealthy)
+	c := meta.FindStatusCondition(f.conditions, v1alpha1.ConditionBackupsHealthy)
 	if c == nil || c.Status != metav1.ConditionFalse || slices.ContainsFunc(b.Problems, BackupProblem.Serious) {
 		return
 	}
-	if f.outdated && b.Mode == api.BackupManaged && b.Message == "" {
+	if f.outdated && b.Mode == v1alpha1.BackupManaged && b.Message == "" {
 		return // the instance managers know better
 	}
 	p := BackupProblem{Severity: backup.SeverityFailing, Reason: c.Reason, Message: c.Message}
@@ -254,7 +254,7 @@ func (b Backups) verdict() BackupState {
 	switch {
 	case slices.ContainsFunc(b.Problems, BackupProblem.Serious):
 		return BackupsFailing
-	case b.Mode != api.BackupManaged:
+	case b.Mode != v1alpha1.BackupManaged:
 		return BackupsNotManaged
 	case b.Message != "":
 		return BackupsUnknown
@@ -271,7 +271,7 @@ func (b Backups) asProblems(self cmdline.Program) []Problem {
 	}
 	worst := b.Problems[0]
 	reason := conditionReasons[rank(worst.Severity)].reason
-	if worst.Reason == api.ReasonRestoreUnproven {
+	if worst.Reason == v1alpha1.ReasonRestoreUnproven {
 		reason = worst.Reason
 	}
 	return []Problem{{reasons.Code(reason), reason, worst.Message, []string{self.Name + " explain " + reason}, ""}}
@@ -279,7 +279,7 @@ func (b Backups) asProblems(self cmdline.Program) []Problem {
 
 // OfBackups reports whether the problem repeats the worst one of the backups.
 func (p Problem) OfBackups() bool {
-	return slices.Contains([]string{api.ReasonBackupsMissing, api.ReasonBackupsFailing, api.ReasonBackupConflict, api.ReasonRestoreUnproven}, p.Reason)
+	return slices.Contains([]string{v1alpha1.ReasonBackupsMissing, v1alpha1.ReasonBackupsFailing, v1alpha1.ReasonBackupConflict, v1alpha1.ReasonRestoreUnproven}, p.Reason)
 }
 
 // still returns a copy without the values that change with every backup.

@@ -3,7 +3,7 @@ package status
 import (
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 )
 
@@ -25,8 +25,8 @@ const (
 
 // Backups is the state of the backups, merged from the reports of all instance managers.
 type Backups struct {
-	Mode  api.BackupMode `json:"mode"`
-	State BackupState    `json:"state"`
+	Mode  v1alpha1.BackupMode `json:"mode"`
+	State BackupState         `json:"state"`
 	// Message says why no instance manager has confirmed the backups, and is empty if one has. With the mode External, it is
 	// what the backup history of the servers shows.
 	Message string `json:"message"`
@@ -52,7 +52,7 @@ type Backups struct {
 	// RecoveryKeySaved is null if the operator keeps no key, or if its Secret cannot be read.
 	RecoveryKeySaved *bool `json:"recoveryKeySaved"`
 	// RestoreTest is status.restoreTest of the resource. It is null until restore tests are scheduled or requested.
-	RestoreTest *api.RestoreTestStatus `json:"restoreTest"`
+	RestoreTest *v1alpha1.RestoreTestStatus `json:"restoreTest"`
 }
 
 // BackupProgress is a full or differential backup in progress.

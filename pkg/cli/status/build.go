@@ -8,7 +8,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -43,7 +43,7 @@ type LeaseFacts struct {
 
 // Input holds what Build needs: the group and the related state that was read.
 type Input struct {
-	Group *api.SQLServerAvailabilityGroup
+	Group *v1alpha1.SQLServerAvailabilityGroup
 	// Pods holds the pods by replica name. It is nil if they could not be listed.
 	Pods map[string]PodFacts
 	// Reports holds the reports of the instance managers that responded. It is nil if none was asked.
@@ -65,8 +65,8 @@ type Input struct {
 	// Taints holds the node taints that prevent scheduling. It is nil unless a pod is pending because of one.
 	Taints *Taints
 	// Declared holds the objects of databases, and Logins those of logins. Both may include those of other servers.
-	Declared []api.SQLServerDatabase
-	Logins   []api.SQLServerLogin
+	Declared []v1alpha1.SQLServerDatabase
+	Logins   []v1alpha1.SQLServerLogin
 	// RecoveryKeySaved is nil if the operator keeps no recovery key, or if its Secret could not be read.
 	RecoveryKeySaved *bool
 }
@@ -96,7 +96,7 @@ func Build(in Input) Document {
 	d.Errors = append(d.Errors, in.Errors...)
 	maps.Copy(d.Settings, g.Spec.MSSQLConf)
 	if d.Phase == "" {
-		d.Phase, d.Reason = string(api.PhasePending), "the operator has not processed it yet"
+		d.Phase, d.Reason = string(v1alpha1.PhasePending), "the operator has not processed it yet"
 	}
 	d.Conditions = conditions(st.Conditions)
 	d.Certificates = certificates(st.Certificates)
@@ -140,7 +140,7 @@ func Build(in Input) Document {
 
 // pause reads the pause annotations. It returns nil if the resource is not paused.
 func pause(v server.View) *Pause {
-	n, paused := api.Paused(v.Meta().Annotations)
+	n, paused := v1alpha1.Paused(v.Meta().Annotations)
 	if !paused {
 		return nil
 	}
@@ -168,7 +168,7 @@ func (p *Pause) who(now time.Time) string {
 
 func port(p int32) int32 {
 	if p == 0 {
-		return api.PortTDS
+		return v1alpha1.PortTDS
 	}
 	return p
 }
@@ -247,7 +247,7 @@ func (d *Document) lease(in Input) {
 		return
 	}
 	d.Lease = l
-	if in.Group.Spec.ClusterType == api.ClusterTypeNone { // the Lease does not have the server's number
+	if in.Group.Spec.ClusterType == v1alpha1.ClusterTypeNone { // the Lease does not have the server's number
 		if r := in.Group.Status.CommitRule; r != nil {
 			l.K, d.CommitsWaitFor = r.K, &r.K
 		}
@@ -272,7 +272,7 @@ func (d *Document) live(in Input) {
 func (d *Document) automatic(in Input) {
 	g := in.Group
 	switch {
-	case g.Spec.ClusterType == api.ClusterTypeNone:
+	case g.Spec.ClusterType == v1alpha1.ClusterTypeNone:
 		d.AutomaticFailover = "off (clusterType NONE)"
 	case !g.AutomaticFailoverEnabled():
 		d.AutomaticFailover = "off"
@@ -308,7 +308,7 @@ func (d *Document) verdict(in Input) {
 			fenced = append(fenced, text)
 		}
 	}
-	if d.Phase == string(api.PhaseDegraded) && d.Writable { // trouble with writes comes first
+	if d.Phase == string(v1alpha1.PhaseDegraded) && d.Writable { // trouble with writes comes first
 		switch {
 		case len(fenced) > 0:
 			d.Reason = strings.Join(fenced, ", ")
@@ -320,13 +320,13 @@ func (d *Document) verdict(in Input) {
 			}
 		}
 	}
-	if d.Phase == string(api.PhasePaused) && d.Paused != nil {
+	if d.Phase == string(v1alpha1.PhasePaused) && d.Paused != nil {
 		d.Reason = d.Paused.who(in.Now) + ", no failover"
 	}
 	switch d.Phase {
-	case string(api.PhaseHealthy), string(api.PhaseRunning):
+	case string(v1alpha1.PhaseHealthy), string(v1alpha1.PhaseRunning):
 		d.Level = LevelOK
-	case string(api.PhaseBlocked), string(api.PhaseFailed):
+	case string(v1alpha1.PhaseBlocked), string(v1alpha1.PhaseFailed):
 		d.Level, d.ExitCode = LevelBad, 9
 	default:
 		d.Level, d.ExitCode = LevelWarn, 8
@@ -334,7 +334,7 @@ func (d *Document) verdict(in Input) {
 			return
 		}
 		d.ExitCode = 9
-		if d.Phase == PhaseUnattended || d.Phase == PhaseUnknown || d.Phase == string(api.PhaseDegraded) && d.WritesKnown {
+		if d.Phase == PhaseUnattended || d.Phase == PhaseUnknown || d.Phase == string(v1alpha1.PhaseDegraded) && d.WritesKnown {
 			d.Level = LevelBad
 		}
 	}

@@ -3,7 +3,7 @@ package status
 import (
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // Certificate is one certificate in use, as the operator has last seen it.
@@ -15,7 +15,7 @@ type Certificate struct {
 	Expires time.Time `json:"expires"`
 }
 
-func certificates(s *api.CertificatesStatus) []Certificate {
+func certificates(s *v1alpha1.CertificatesStatus) []Certificate {
 	if s == nil {
 		return nil
 	}

@@ -21,7 +21,7 @@ import (
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -135,8 +135,8 @@ type around struct {
 	budget      *Budget
 	events      []cluster.Event
 	keySaved    *bool
-	declared    []api.SQLServerDatabase
-	logins      []api.SQLServerLogin
+	declared    []v1alpha1.SQLServerDatabase
+	logins      []v1alpha1.SQLServerLogin
 	unseen      []Unseen
 }
 
@@ -194,7 +194,7 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 		return Seen{}, err
 	}
 	var pods []string
-	var policy *api.BackupSpec
+	var policy *v1alpha1.BackupSpec
 	if group != nil {
 		pods, policy = group.ReplicaNames(), group.Spec.Backup
 	} else {
@@ -255,9 +255,9 @@ func hasFailed(answer cluster.Answer) bool {
 }
 
 // Resource returns the group of that name or, if there is none, the instance.
-func (c *Collector) Resource(ctx context.Context, name string) (*api.SQLServerAvailabilityGroup, *api.SQLServerInstance, error) {
+func (c *Collector) Resource(ctx context.Context, name string) (*v1alpha1.SQLServerAvailabilityGroup, *v1alpha1.SQLServerInstance, error) {
 	key := client.ObjectKey{Namespace: c.Namespace, Name: name}
-	var g api.SQLServerAvailabilityGroup
+	var g v1alpha1.SQLServerAvailabilityGroup
 	err := c.Client.Get(ctx, key, &g)
 	switch {
 	case err == nil:
@@ -267,7 +267,7 @@ func (c *Collector) Resource(ctx context.Context, name string) (*api.SQLServerAv
 	case !apierrors.IsNotFound(err):
 		return nil, nil, fmt.Errorf("read the availability group %s: %w", name, err)
 	}
-	var i api.SQLServerInstance
+	var i v1alpha1.SQLServerInstance
 	err = c.Client.Get(ctx, key, &i)
 	switch {
 	case err == nil:
@@ -281,7 +281,7 @@ func (c *Collector) Resource(ctx context.Context, name string) (*api.SQLServerAv
 
 func (c *Collector) readPods(ctx context.Context, name string, a *around) {
 	var pods corev1.PodList
-	err := c.Client.List(ctx, &pods, client.InNamespace(c.Namespace), client.MatchingLabels{api.LabelInstance: name, api.LabelManagedBy: api.ManagedBy})
+	err := c.Client.List(ctx, &pods, client.InNamespace(c.Namespace), client.MatchingLabels{v1alpha1.LabelInstance: name, v1alpha1.LabelManagedBy: v1alpha1.ManagedBy})
 	if err != nil {
 		a.miss("pods", "list", "pods", c.Namespace, err)
 		return
@@ -298,12 +298,12 @@ func (c *Collector) readDeclared(ctx context.Context, wg *sync.WaitGroup, all bo
 		}
 	}
 	wg.Go(func() {
-		var databases api.SQLServerDatabaseList
+		var databases v1alpha1.SQLServerDatabaseList
 		list("declared databases", &databases)
 		a.declared = databases.Items
 	})
 	wg.Go(func() {
-		var logins api.SQLServerLoginList
+		var logins v1alpha1.SQLServerLoginList
 		list("declared logins", &logins)
 		a.logins = logins.Items
 	})
@@ -311,7 +311,7 @@ func (c *Collector) readDeclared(ctx context.Context, wg *sync.WaitGroup, all bo
 
 func (c *Collector) readLease(ctx context.Context, name string, a *around) {
 	var l coordinationv1.Lease
-	err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: api.LeaseName(name)}, &l)
+	err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: v1alpha1.LeaseName(name)}, &l)
 	switch {
 	case err == nil:
 		a.lease = &l
@@ -327,7 +327,7 @@ func (c *Collector) readBudget(ctx context.Context, name string, a *around) {
 	switch {
 	case err == nil:
 		a.budget = &Budget{Name: b.Name, Allowed: b.Status.DisruptionsAllowed, Healthy: b.Status.CurrentHealthy, Wanted: b.Status.DesiredHealthy,
-			Held: b.Annotations[api.AnnotationEvictionsHeld]}
+			Held: b.Annotations[v1alpha1.AnnotationEvictionsHeld]}
 	case !apierrors.IsNotFound(err): // a group of one, and an instance, have none
 		a.miss("disruption budget", "get", "poddisruptionbudgets.policy", c.Namespace, err)
 	}
@@ -352,7 +352,7 @@ func (c *Collector) readRecoveryKey(ctx context.Context, name string, a *around)
 // readSlices reads the EndpointSlices of the Services. A failure is not reported.
 func (c *Collector) readSlices(ctx context.Context, name string, a *around) {
 	var list discoveryv1.EndpointSliceList
-	if err := c.Client.List(ctx, &list, client.InNamespace(c.Namespace), client.MatchingLabels{api.LabelInstance: name}); err == nil {
+	if err := c.Client.List(ctx, &list, client.InNamespace(c.Namespace), client.MatchingLabels{v1alpha1.LabelInstance: name}); err == nil {
 		a.slices = list.Items
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
@@ -15,8 +15,8 @@ import (
 
 // ofRoles are the conditions that a role change overturns. While the status is out of date, the servers' reports replace them.
 var ofRoles = []string{
-	api.ConditionAvailable, api.ConditionFailoverBlocked, api.ConditionFailoverReady, api.ConditionPrimaryCutOff,
-	api.ConditionConfigurationCommitPending, api.ConditionDegraded,
+	v1alpha1.ConditionAvailable, v1alpha1.ConditionFailoverBlocked, v1alpha1.ConditionFailoverReady, v1alpha1.ConditionPrimaryCutOff,
+	v1alpha1.ConditionConfigurationCommitPending, v1alpha1.ConditionDegraded,
 }
 
 // recorded returns the problems in the status of a server, each with its code and the commands to run next.
@@ -32,19 +32,19 @@ func recorded(v server.View, self cmdline.Program, taints *Taints, outdated bool
 		}
 		p := Problem{reasons.Code(known), known, x.Message, []string{self.Name + " explain " + known}, x.Topic}
 		switch {
-		case x.Condition == api.ConditionBackupsHealthy:
+		case x.Condition == v1alpha1.ConditionBackupsHealthy:
 			continue // backupFacts merges it with the reports of the instance managers
-		case x.Condition == api.ConditionLogsBackedUp:
-			p.Fix = append(p.Fix, self.Command("resize", name, "--"+v.ServerSpec().Storage.VolumeFor(api.VolumeLog).SizeFlag(), "SIZE"))
-		case x.Condition == api.ConditionStoragePressure:
+		case x.Condition == v1alpha1.ConditionLogsBackedUp:
+			p.Fix = append(p.Fix, self.Command("resize", name, "--"+v.ServerSpec().Storage.VolumeFor(v1alpha1.VolumeLog).SizeFlag(), "SIZE"))
+		case x.Condition == v1alpha1.ConditionStoragePressure:
 			storageHint(self, &p)
-		case x.Condition == api.ConditionConfigured:
+		case x.Condition == v1alpha1.ConditionConfigured:
 			p.Message, p.Fix = taints.say(self, x.Message, []string{})
-		case x.Condition == api.ConditionDatabasesJoined && v.Group != nil:
+		case x.Condition == v1alpha1.ConditionDatabasesJoined && v.Group != nil:
 			p.Fix = append([]string{}, Input{Group: v.Group, Self: self}.addDatabases()...)
-		case x.Condition == api.ConditionFailoverReady, x.Condition == api.ConditionFailoverBlocked && x.Reason != api.ReasonVolumeLost: // which leaves no candidate
+		case x.Condition == v1alpha1.ConditionFailoverReady, x.Condition == v1alpha1.ConditionFailoverBlocked && x.Reason != v1alpha1.ReasonVolumeLost: // which leaves no candidate
 			p.Fix = []string{self.Command("failover", name, "--dry-run")}
-		case x.Reason == api.ReasonDatabaseUnusable, x.Reason == api.ReasonDatabaseRecovering:
+		case x.Reason == v1alpha1.ReasonDatabaseUnusable, x.Reason == v1alpha1.ReasonDatabaseRecovering:
 			p.Fix = slices.Insert(p.Fix, 0, self.Command("logs", name, "--errorlog"))
 		}
 		all = append(all, p)
@@ -54,16 +54,16 @@ func recorded(v server.View, self cmdline.Program, taints *Taints, outdated bool
 
 // withDeclared adds a problem for each database and login of a server that is degraded or whose master key is not ready, unless the
 // server itself reports that reason.
-func withDeclared(own []Problem, v server.View, databases []api.SQLServerDatabase, logins []api.SQLServerLogin, self cmdline.Program) []Problem {
+func withDeclared(own []Problem, v server.View, databases []v1alpha1.SQLServerDatabase, logins []v1alpha1.SQLServerLogin, self cmdline.Program) []Problem {
 	all := own
-	add := func(namespace string, d api.Declaration) {
+	add := func(namespace string, d v1alpha1.Declaration) {
 		if namespace != v.Meta().Namespace || d.Server != v.Meta().Name {
 			return
 		}
 		for _, c := range *d.Conditions {
-			bad := c.Type == api.ConditionDegraded && c.Status == metav1.ConditionTrue || c.Type == api.ConditionMasterKeyReady && c.Status == metav1.ConditionFalse
+			bad := c.Type == v1alpha1.ConditionDegraded && c.Status == metav1.ConditionTrue || c.Type == v1alpha1.ConditionMasterKeyReady && c.Status == metav1.ConditionFalse
 			// Each login has its own Secret, so the server's problem with that reason is another one.
-			flawedPassword := c.Type == api.ConditionReady && c.Reason == api.ReasonInvisibleCharacter
+			flawedPassword := c.Type == v1alpha1.ConditionReady && c.Reason == v1alpha1.ReasonInvisibleCharacter
 			if topic := d.What + " " + d.Name; flawedPassword || (bad && !hasReason(own, c.Reason)) {
 				all = append(all, Problem{reasons.Code(c.Reason), c.Reason, topic + ": " + c.Message, []string{self.Name + " explain " + c.Reason}, topic})
 			}
@@ -86,10 +86,10 @@ func hasReason(problems []Problem, reason string) bool {
 // returns the words for that.
 func databaseVerdict(v server.View, reason *string, level *Level, exitCode *int) (words string) {
 	var why string
-	switch all, keys := v.UnavailableDatabases(), meta.FindStatusCondition(v.Status().Conditions, api.ConditionEncryptionKeysInSync); {
-	case len(all) > 0 && all[0].Reason != api.ReasonDatabaseOffline:
+	switch all, keys := v.UnavailableDatabases(), meta.FindStatusCondition(v.Status().Conditions, v1alpha1.ConditionEncryptionKeysInSync); {
+	case len(all) > 0 && all[0].Reason != v1alpha1.ReasonDatabaseOffline:
 		words, why = all[0].Name+" is "+all[0].State, all[0].Message()
-	case keys != nil && keys.Reason == api.ReasonMasterKeyMayNotOpen:
+	case keys != nil && keys.Reason == v1alpha1.ReasonMasterKeyMayNotOpen:
 		words, why = "a master key may not open", "a master key may not open on the primary"
 	}
 	if words != "" && *level == LevelOK {

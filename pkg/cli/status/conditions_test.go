@@ -8,20 +8,20 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
-func healthyGroup() *api.SQLServerAvailabilityGroup {
-	g := &api.SQLServerAvailabilityGroup{}
-	g.Name, g.Status.Phase, g.Status.PrimaryReplica = "demo", api.PhaseHealthy, "demo-1"
+func healthyGroup() *v1alpha1.SQLServerAvailabilityGroup {
+	g := &v1alpha1.SQLServerAvailabilityGroup{}
+	g.Name, g.Status.Phase, g.Status.PrimaryReplica = "demo", v1alpha1.PhaseHealthy, "demo-1"
 	return g
 }
 
 func TestVerdict_NamesAMasterKeyThatMayNotOpenOnThePrimary(t *testing.T) {
 	t.Parallel()
-	for reason, code := range map[string]int{"MasterKeyMayNotOpen": 8, api.ReasonMasterKeyPasswordMissing: 0} {
+	for reason, code := range map[string]int{"MasterKeyMayNotOpen": 8, v1alpha1.ReasonMasterKeyPasswordMissing: 0} {
 		g := healthyGroup()
-		g.Status.Conditions = []metav1.Condition{{Type: api.ConditionEncryptionKeysInSync, Status: "False", Reason: reason, Message: "the master key of orders"}}
+		g.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionEncryptionKeysInSync, Status: "False", Reason: reason, Message: "the master key of orders"}}
 		d := Build(Input{Group: g})
 		if line := d.Verdict(time.Time{}, false).Text(); d.ExitCode != code || strings.Contains(line, "master key") != (code != 0) {
 			t.Errorf("%s: exit code %d, and %q", reason, d.ExitCode, line)
@@ -31,16 +31,16 @@ func TestVerdict_NamesAMasterKeyThatMayNotOpenOnThePrimary(t *testing.T) {
 
 func TestProblems_CoverKeytabsLoginsAndMasterKeys(t *testing.T) {
 	t.Parallel()
-	g, i := healthyGroup(), &api.SQLServerInstance{}
-	g.Status.ActiveDirectory = &api.ActiveDirectoryStatus{ServicePrincipals: []string{"MSSQLSvc/other-rw.default.svc:1433"}}
+	g, i := healthyGroup(), &v1alpha1.SQLServerInstance{}
+	g.Status.ActiveDirectory = &v1alpha1.ActiveDirectoryStatus{ServicePrincipals: []string{"MSSQLSvc/other-rw.default.svc:1433"}}
 	i.Name, i.Status.ActiveDirectory = g.Name, g.Status.ActiveDirectory
-	logins, databases := make([]api.SQLServerLogin, 2), make([]api.SQLServerDatabase, 1)
+	logins, databases := make([]v1alpha1.SQLServerLogin, 2), make([]v1alpha1.SQLServerDatabase, 1)
 	for n, server := range []string{"demo", "other"} {
 		logins[n].Spec.ServerRef.Name, logins[n].Spec.Name = server, `CORP\ann`
-		logins[n].Status.Conditions = []metav1.Condition{{Type: api.ConditionDegraded, Status: "True", Reason: "AccountNotFound", Message: "not found"}}
+		logins[n].Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionDegraded, Status: "True", Reason: "AccountNotFound", Message: "not found"}}
 	}
 	databases[0].Name, databases[0].Spec.ServerRef.Name = "crm", "demo"
-	databases[0].Status.Conditions = []metav1.Condition{{Type: api.ConditionMasterKeyReady, Status: "False", Reason: api.ReasonMasterKeyBlocked, Message: "it does not open"}}
+	databases[0].Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionMasterKeyReady, Status: "False", Reason: v1alpha1.ReasonMasterKeyBlocked, Message: "it does not open"}}
 	want := []string{"MSSQL5250 the keytab has", "MSSQL3629 database crm: it does not open", `MSSQL3131 login CORP\ann: not found`}
 	for _, got := range [][]Problem{
 		Build(Input{Group: g, Declared: databases, Logins: logins}).Problems,

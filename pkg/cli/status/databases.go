@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
@@ -62,29 +62,29 @@ func databaseOf(in Input, c managerapi.Copy) Database {
 	return db
 }
 
-func modeOf(in Input, replica string) api.AvailabilityMode {
+func modeOf(in Input, replica string) v1alpha1.AvailabilityMode {
 	for i, r := range in.Group.Replicas() {
 		if in.Group.ReplicaName(i) == replica {
 			return r.AvailabilityMode
 		}
 	}
-	return api.SynchronousCommit
+	return v1alpha1.SynchronousCommit
 }
 
-func inStep(sync string, mode api.AvailabilityMode) bool {
-	return sync == "SYNCHRONIZED" || (sync == "SYNCHRONIZING" && mode == api.AsynchronousCommit)
+func inStep(sync string, mode v1alpha1.AvailabilityMode) bool {
+	return sync == "SYNCHRONIZED" || (sync == "SYNCHRONIZING" && mode == v1alpha1.AsynchronousCommit)
 }
 
 // everywhere reports whether the database is synchronized on every data replica.
 func (d *Document) everywhere(in Input, name string) bool {
 	p := primaryReport(in.Reports)
 	measured := p != nil && p.MeasuredAgoSeconds != nil
-	status := map[string]api.ReplicaStatus{}
+	status := map[string]v1alpha1.ReplicaStatus{}
 	for _, r := range in.Group.Status.ReplicaStatuses {
 		status[r.Name] = r
 	}
 	for i, spec := range in.Group.Replicas() {
-		if spec.AvailabilityMode == api.ConfigurationOnly {
+		if spec.AvailabilityMode == v1alpha1.ConfigurationOnly {
 			continue
 		}
 		replica := in.Group.ReplicaName(i)
@@ -92,7 +92,7 @@ func (d *Document) everywhere(in Input, name string) bool {
 		if measured {
 			ok = slices.ContainsFunc(d.Databases, func(x Database) bool { return x.Name == name && x.Replica == replica && x.InStep })
 			// The report can be seconds older than the operator's list of the copies that are behind.
-			ok = ok && (in.unattended() || !slices.ContainsFunc(status[replica].Databases, func(x api.ReplicaDatabaseStatus) bool {
+			ok = ok && (in.unattended() || !slices.ContainsFunc(status[replica].Databases, func(x v1alpha1.ReplicaDatabaseStatus) bool {
 				return x.Name == name && (x.Suspended || !inStep(x.SynchronizationState, spec.AvailabilityMode))
 			}))
 		} else {
@@ -105,7 +105,7 @@ func (d *Document) everywhere(in Input, name string) bool {
 	return true
 }
 
-func databaseInStep(r api.ReplicaStatus, name string) bool {
+func databaseInStep(r v1alpha1.ReplicaStatus, name string) bool {
 	if !r.Reachable {
 		return false
 	}
@@ -231,10 +231,10 @@ func (in Input) addDatabases() []string {
 	var out []string
 	for _, x := range in.Group.Status.OutsideDatabases {
 		switch explain := in.Self.Name + " explain " + x.Reason; {
-		case len(out) == mostCommands, x.Reason == api.ReasonJoining, x.Reason == api.ReasonCopyInTheWay:
-		case x.Reason == api.ReasonInitFailed:
+		case len(out) == mostCommands, x.Reason == v1alpha1.ReasonJoining, x.Reason == v1alpha1.ReasonCopyInTheWay:
+		case x.Reason == v1alpha1.ReasonInitFailed:
 			out = append(out, in.Self.Command("database init", in.Group.Name, x.Name, "--again"))
-		case x.Reason == api.ReasonStranded: // the user must decide whether the database is still needed
+		case x.Reason == v1alpha1.ReasonStranded: // the user must decide whether the database is still needed
 			if !slices.Contains(out, explain) {
 				out = append(out, explain)
 			}

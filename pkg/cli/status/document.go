@@ -3,7 +3,7 @@ package status
 import (
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -118,12 +118,12 @@ type Document struct {
 	// KeyVersionZero names the pods whose 0 is the version of a keytab.
 	KeyVersionZero []string `json:"keyVersionZero,omitempty"`
 	// PasswordRotation is absent unless a new password of the operator's login has yet to reach a server.
-	PasswordRotation *api.PasswordRotationStatus `json:"passwordRotation,omitempty"`
+	PasswordRotation *v1alpha1.PasswordRotationStatus `json:"passwordRotation,omitempty"`
 	// HealthCheck is absent unless the spec sets it, and PrimaryHealth while no result is known.
-	HealthCheck   api.HealthCheck          `json:"healthCheck,omitempty"`
-	PrimaryHealth *api.PrimaryHealthStatus `json:"primaryHealth,omitempty"`
+	HealthCheck   v1alpha1.HealthCheck          `json:"healthCheck,omitempty"`
+	PrimaryHealth *v1alpha1.PrimaryHealthStatus `json:"primaryHealth,omitempty"`
 	// Restore is status.restore of a server that had spec.restoreFrom.
-	Restore *api.ServerRestoreStatus `json:"restore,omitempty"`
+	Restore *v1alpha1.ServerRestoreStatus `json:"restore,omitempty"`
 	// Imports lists the databases whose import has not succeeded yet.
 	Imports []Import `json:"imports,omitempty"`
 	// Running lists the work that has begun and not ended.
@@ -409,9 +409,9 @@ type InstanceDocument struct {
 	// KeyVersionZero names the pods whose 0 is the version of a keytab.
 	KeyVersionZero []string `json:"keyVersionZero,omitempty"`
 	// PasswordRotation is absent unless a new password of the operator's login has yet to reach a server.
-	PasswordRotation *api.PasswordRotationStatus `json:"passwordRotation,omitempty"`
+	PasswordRotation *v1alpha1.PasswordRotationStatus `json:"passwordRotation,omitempty"`
 	// Restore is status.restore of a server that had spec.restoreFrom.
-	Restore *api.ServerRestoreStatus `json:"restore,omitempty"`
+	Restore *v1alpha1.ServerRestoreStatus `json:"restore,omitempty"`
 	// Imports lists the databases whose import has not succeeded yet.
 	Imports []Import `json:"imports,omitempty"`
 	// Running lists the work that has begun and not ended.

@@ -6,7 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
@@ -32,10 +32,10 @@ func EncryptionOf(v server.View, outdated bool) *Encryption {
 	if !v.ServerSpec().Encrypts() {
 		return nil
 	}
-	c := cmp.Or(meta.FindStatusCondition(v.Status().Conditions, api.ConditionEncrypted), &metav1.Condition{Message: "the operator has not reported on it, or is older and encrypts nothing"})
-	e := &Encryption{EncryptionUnknown, c.Message, cmp.Or(v.Status().Encryption, &api.EncryptionStatus{}).Certificate}
+	c := cmp.Or(meta.FindStatusCondition(v.Status().Conditions, v1alpha1.ConditionEncrypted), &metav1.Condition{Message: "the operator has not reported on it, or is older and encrypts nothing"})
+	e := &Encryption{EncryptionUnknown, c.Message, cmp.Or(v.Status().Encryption, &v1alpha1.EncryptionStatus{}).Certificate}
 	switch {
-	case c.Status == metav1.ConditionFalse && c.Reason == api.ReasonEncrypting:
+	case c.Status == metav1.ConditionFalse && c.Reason == v1alpha1.ReasonEncrypting:
 		e.State = Encrypting
 	case c.Status == metav1.ConditionFalse:
 		e.State = EncryptionBlocked

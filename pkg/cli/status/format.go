@@ -3,19 +3,19 @@ package status
 import (
 	"fmt"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 func fraction(a, b int) string { return fmt.Sprintf("%d/%d", a, b) }
 
 // PhaseWord returns the display name of a phase: "Failover blocked" for Blocked.
 func PhaseWord(phase string) string {
-	switch api.Phase(phase) {
-	case api.PhaseSwitchingOver:
+	switch v1alpha1.Phase(phase) {
+	case v1alpha1.PhaseSwitchingOver:
 		return "Switching over"
-	case api.PhaseFailingOver:
+	case v1alpha1.PhaseFailingOver:
 		return "Failing over"
-	case api.PhaseBlocked:
+	case v1alpha1.PhaseBlocked:
 		return "Failover blocked"
 	default:
 		return phase

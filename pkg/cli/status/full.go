@@ -5,23 +5,23 @@ import (
 
 	"k8s.io/utils/ptr"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 )
 
 // fullVolume names a full volume that a server needs for writes, or returns "". If its instance manager has reported no
 // measurement, the status of the volumes is used.
-func fullVolume(r managerapi.Report, data *api.VolumeStatus, others []api.NamedVolumeStatus) string {
+func fullVolume(r managerapi.Report, data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus) string {
 	for _, u := range r.Volumes {
-		if u.Full() && u.Kind != string(api.VolumeBackup) {
+		if u.Full() && u.Kind != string(v1alpha1.VolumeBackup) {
 			return fmt.Sprintf("%s volume %.0f%% full", u.Kind, u.Percent())
 		}
 	}
 	if len(r.Volumes) > 0 {
 		return ""
 	}
-	for _, v := range append([]api.NamedVolumeStatus{{Name: api.VolumeData, VolumeStatus: ptr.Deref(data, api.VolumeStatus{})}}, others...) {
-		if ptr.Deref(v.UsedPercent, 0) == 100 && v.Name != api.VolumeBackup {
+	for _, v := range append([]v1alpha1.NamedVolumeStatus{{Name: v1alpha1.VolumeData, VolumeStatus: ptr.Deref(data, v1alpha1.VolumeStatus{})}}, others...) {
+		if ptr.Deref(v.UsedPercent, 0) == 100 && v.Name != v1alpha1.VolumeBackup {
 			return string(v.Name) + " volume 100% full"
 		}
 	}

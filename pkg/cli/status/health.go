@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -20,7 +20,7 @@ func (d *Document) health(in Input) {
 // HealthText describes the primary's health check in one line. While the check is on, it is "" for a result that is clean or
 // has yet to come, unless always is set.
 func (d *Document) HealthText(now time.Time, always bool) string {
-	h, off := d.PrimaryHealth, d.HealthCheck == api.HealthCheckDisabled
+	h, off := d.PrimaryHealth, d.HealthCheck == v1alpha1.HealthCheckDisabled
 	if h == nil {
 		if off {
 			return "unknown · healthCheck is Disabled"

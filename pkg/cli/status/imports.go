@@ -6,7 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // Import is the import of one database that is running or has failed.
@@ -20,15 +20,15 @@ type Import struct {
 }
 
 // ImportOf returns nil unless an object asks for an import that has not succeeded.
-func ImportOf(d *api.SQLServerDatabase) *Import {
-	if d.Spec.ImportFrom == nil || !d.ImportAsked() && d.Status.Restore.Phase == api.RestoreDone {
+func ImportOf(d *v1alpha1.SQLServerDatabase) *Import {
+	if d.Spec.ImportFrom == nil || !d.ImportAsked() && d.Status.Restore.Phase == v1alpha1.RestoreDone {
 		return nil
 	}
 	x := &Import{Database: d.DatabaseName(), Message: "waiting for the operator to start the import"}
-	if ready := meta.FindStatusCondition(d.Status.Conditions, api.ConditionReady); ready != nil {
+	if ready := meta.FindStatusCondition(d.Status.Conditions, v1alpha1.ConditionReady); ready != nil {
 		x.Reason, x.Message = ready.Reason, ready.Message
 	}
-	if x.Reason == api.ReasonImporting {
+	if x.Reason == v1alpha1.ReasonImporting {
 		x.Percent = d.Status.ProgressPercent
 	}
 	return x
@@ -44,7 +44,7 @@ func (x Import) Text() string {
 }
 
 // importsInto returns the imports among the databases that are declared for a server.
-func importsInto(name string, declared []api.SQLServerDatabase) (imports []Import) {
+func importsInto(name string, declared []v1alpha1.SQLServerDatabase) (imports []Import) {
 	for i := range declared {
 		if x := ImportOf(&declared[i]); x != nil && declared[i].Spec.ServerRef.Name == name {
 			imports = append(imports, *x)

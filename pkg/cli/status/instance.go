@@ -8,7 +8,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -20,7 +20,7 @@ import (
 // InstanceInput holds what BuildInstance needs: the instance and the related state that was read. The fields mean the same
 // as in Input.
 type InstanceInput struct {
-	Instance *api.SQLServerInstance
+	Instance *v1alpha1.SQLServerInstance
 	Pods     map[string]PodFacts
 	PodsRead bool
 	Reports  map[string]managerapi.Report
@@ -31,8 +31,8 @@ type InstanceInput struct {
 	Events   []cluster.Event // with -vv
 	Errors   []Unseen
 	Taints   *Taints
-	Declared []api.SQLServerDatabase
-	Logins   []api.SQLServerLogin
+	Declared []v1alpha1.SQLServerDatabase
+	Logins   []v1alpha1.SQLServerLogin
 
 	RecoveryKeySaved *bool
 }
@@ -49,10 +49,10 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 	}
 	d.Certificates = certificates(i.Status.Certificates)
 	if d.Phase == "" {
-		d.Phase, d.Reason = string(api.PhasePending), "the operator has not processed it yet"
+		d.Phase, d.Reason = string(v1alpha1.PhasePending), "the operator has not processed it yet"
 	}
 	for _, c := range i.Status.Conditions {
-		if c.Type == api.ConditionAvailable {
+		if c.Type == v1alpha1.ConditionAvailable {
 			d.Writable = c.Status == metav1.ConditionTrue
 		}
 	}
@@ -67,8 +67,8 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 	}
 	d.fence(in)
 	if d.Paused != nil {
-		d.add(api.ReasonPaused, d.Paused.told(), in.Self.Command("resume", d.Name))
-		if api.Phase(d.Phase) == api.PhasePaused {
+		d.add(v1alpha1.ReasonPaused, d.Paused.told(), in.Self.Command("resume", d.Name))
+		if v1alpha1.Phase(d.Phase) == v1alpha1.PhasePaused {
 			d.Reason = d.Paused.who(in.Now)
 		}
 	}
@@ -92,9 +92,9 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 		if !d.Writable {
 			d.Level, d.ExitCode = LevelBad, 9
 		}
-	case api.Phase(d.Phase) == api.PhaseRunning:
+	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning:
 		d.Level = LevelOK
-	case api.Phase(d.Phase) == api.PhaseFailed:
+	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseFailed:
 		d.Level, d.ExitCode = LevelBad, 9
 	default:
 		d.Level, d.ExitCode = LevelWarn, 9
@@ -109,7 +109,7 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 }
 
 func (d *InstanceDocument) fence(in InstanceInput) {
-	list, err := api.ParseFenced(in.Instance.Annotations[api.AnnotationFenced])
+	list, err := v1alpha1.ParseFenced(in.Instance.Annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
 		return // the operator says so in a condition
 	}

@@ -7,7 +7,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 )
@@ -15,13 +15,13 @@ import (
 func TestInstance_NamesWhatItsConditionsSay(t *testing.T) {
 	t.Parallel()
 	now, program := time.Date(2026, 8, 22, 8, 15, 35, 0, time.UTC), cmdline.Program{Name: "kubectl mssql"}
-	i := &api.SQLServerInstance{}
-	i.Namespace, i.Name, i.Status.Phase = "prod", "single", api.PhaseRunning
+	i := &v1alpha1.SQLServerInstance{}
+	i.Namespace, i.Name, i.Status.Phase = "prod", "single", v1alpha1.PhaseRunning
 	i.Status.Conditions = []metav1.Condition{
-		{Type: api.ConditionAvailable, Status: metav1.ConditionTrue, Reason: api.ReasonAsExpected},
-		{Type: api.ConditionSettingsIgnored, Status: metav1.ConditionTrue, Reason: api.ReasonSettingsIgnored, Message: "spec.mssqlConf: no.such"},
-		{Type: api.ConditionStorageResizing, Status: metav1.ConditionFalse, Reason: api.ReasonExpansionUnsupported, Message: "class slow cannot expand"},
-		{Type: api.ConditionRollingChange, Status: metav1.ConditionTrue, Reason: api.ReasonRolloutWaits, Message: "single-0 must be replaced"},
+		{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAsExpected},
+		{Type: v1alpha1.ConditionSettingsIgnored, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonSettingsIgnored, Message: "spec.mssqlConf: no.such"},
+		{Type: v1alpha1.ConditionStorageResizing, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonExpansionUnsupported, Message: "class slow cannot expand"},
+		{Type: v1alpha1.ConditionRollingChange, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonRolloutWaits, Message: "single-0 must be replaced"},
 	}
 	d := BuildInstance(InstanceInput{
 		Instance: i, Now: now, Self: program, PodsRead: true, Pods: map[string]PodFacts{"single-0": {Ready: true}},

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
@@ -79,12 +79,12 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 	wg.Go(func() { c.readOperator(ctx, &beside) })
 	c.readDeclared(ctx, &wg, all, &beside)
 	defer wg.Wait()
-	var groups api.SQLServerAvailabilityGroupList
+	var groups v1alpha1.SQLServerAvailabilityGroupList
 	gerr := c.Client.List(ctx, &groups, opts...)
 	if meta.IsNoMatchError(gerr) {
 		return doc, exit.Errorf(exit.NotFound, c.Self.In("").Install(), "the operator is not installed in this cluster")
 	}
-	var instances api.SQLServerInstanceList
+	var instances v1alpha1.SQLServerInstanceList
 	ierr := c.Client.List(ctx, &instances, opts...)
 	for _, x := range []struct {
 		err    error
@@ -100,7 +100,7 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 	}
 	wg.Wait()
 	doc.Errors = append(doc.Errors, beside.unseen...)
-	declared, logins := map[client.ObjectKey][]api.SQLServerDatabase{}, map[client.ObjectKey][]api.SQLServerLogin{}
+	declared, logins := map[client.ObjectKey][]v1alpha1.SQLServerDatabase{}, map[client.ObjectKey][]v1alpha1.SQLServerLogin{}
 	for _, d := range beside.declared {
 		key := client.ObjectKey{Namespace: d.Namespace, Name: d.Spec.ServerRef.Name}
 		declared[key] = append(declared[key], d)
@@ -126,7 +126,7 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 		d := BuildInstance(InstanceInput{Instance: &instances.Items[i], Declared: declared[key], Logins: logins[key], Operator: beside.operator, Now: now, Self: c.Self})
 		ready := "0/1"
 		switch {
-		case api.Phase(d.Phase) == api.PhaseRunning:
+		case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning:
 			ready = "1/1"
 		case d.Phase == PhaseUnknown || d.Phase == PhaseUnattended:
 			ready = "?/1"

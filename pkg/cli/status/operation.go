@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -43,14 +43,14 @@ func (d *Document) operation(in Input) {
 // moves sets the phase for a role change that the Lease records but the status does not show yet. The operator writes the
 // status after the Lease, and can exit between the two.
 func (d *Document) moves(in Input, op *ag.Operation) {
-	if d.Phase != string(api.PhaseHealthy) && d.Phase != string(api.PhaseDegraded) {
+	if d.Phase != string(v1alpha1.PhaseHealthy) && d.Phase != string(v1alpha1.PhaseDegraded) {
 		return
 	}
 	switch op.Kind {
 	case ag.OperationSwitchover, ag.OperationHandover:
-		d.Phase = string(api.PhaseSwitchingOver)
+		d.Phase = string(v1alpha1.PhaseSwitchingOver)
 	case ag.OperationFailover, ag.OperationForced:
-		d.Phase = string(api.PhaseFailingOver)
+		d.Phase = string(v1alpha1.PhaseFailingOver)
 	case ag.OperationBootstrap:
 		return
 	}

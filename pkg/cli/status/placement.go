@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
@@ -26,7 +26,7 @@ type SharedNode struct {
 	Command string `json:"command"`
 }
 
-func drainOf(s *api.DrainStatus) *Drain {
+func drainOf(s *v1alpha1.DrainStatus) *Drain {
 	if s == nil {
 		return nil
 	}
@@ -45,7 +45,7 @@ func (d *Document) placement(in Input) {
 		switch {
 		case s.Message != "":
 			shared.Message += ": " + s.Message
-		case s.Movable != "" && api.Phase(d.Phase) == api.PhaseHealthy:
+		case s.Movable != "" && v1alpha1.Phase(d.Phase) == v1alpha1.PhaseHealthy:
 			shared.Command = in.Self.Command("restart", d.Name, s.Movable)
 			d.add("ReplicasShareNode", fmt.Sprintf("%s and fail together. To move %s to a free node while writes continue:", shared.Message, s.Movable), shared.Command)
 		}
@@ -56,7 +56,7 @@ func (d *Document) placement(in Input) {
 		for _, node := range d.Drain.Nodes {
 			fix = append(fix, in.Self.Kubectl("uncordon %s", node))
 		}
-		d.Problems = slices.DeleteFunc(d.Problems, func(p Problem) bool { return p.Reason == api.ReasonDrainWaits }) // it lacks the commands
-		d.add(api.ReasonDrainWaits, d.Drain.Message, append(fix, in.Self.Name+" explain "+api.ReasonDrainWaits)...)
+		d.Problems = slices.DeleteFunc(d.Problems, func(p Problem) bool { return p.Reason == v1alpha1.ReasonDrainWaits }) // it lacks the commands
+		d.add(v1alpha1.ReasonDrainWaits, d.Drain.Message, append(fix, in.Self.Name+" explain "+v1alpha1.ReasonDrainWaits)...)
 	}
 }

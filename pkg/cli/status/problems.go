@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
@@ -29,7 +29,7 @@ func (d *Document) problems(in Input) {
 	d.outdated(in)
 	d.Problems = append(d.Problems, recorded(server.Of(g), in.Self, in.Taints, d.byServers(in))...)
 	if d.Paused != nil {
-		d.add(api.ReasonPaused, d.Paused.told(), in.Self.Command("resume", g.Name))
+		d.add(v1alpha1.ReasonPaused, d.Paused.told(), in.Self.Command("resume", g.Name))
 	}
 	d.replicaProblems(in)
 	d.logHeld(in)
@@ -54,7 +54,7 @@ func (p *Pause) told() string {
 func (d *Document) replicaProblems(in Input) {
 	name := in.Group.Name
 	if p := primaryReport(in.Reports); p != nil && len(p.Unusable) > 0 {
-		d.add(api.ReasonDatabaseUnusable, "on "+p.Replica+": "+strings.Join(p.Unusable, ", "), in.Self.Command("logs", name, p.Replica, "--errorlog"))
+		d.add(v1alpha1.ReasonDatabaseUnusable, "on "+p.Replica+": "+strings.Join(p.Unusable, ", "), in.Self.Command("logs", name, p.Replica, "--errorlog"))
 	}
 	for _, s := range d.Seeding {
 		for _, x := range s.Databases {
@@ -81,7 +81,7 @@ func (d *Document) replicaProblems(in Input) {
 			d.add("ReplicaFenced", text, in.Self.Command("fence off", name, r.Name))
 		case r.Message != "":
 			d.together(in, r.Message, in.Self.Command("logs", name, r.Name))
-		case r.Waiting != "" && !r.Ready && api.Phase(d.Phase) != api.PhaseBlocked:
+		case r.Waiting != "" && !r.Ready && v1alpha1.Phase(d.Phase) != v1alpha1.PhaseBlocked:
 			d.together(in, r.Waiting, in.Self.Command("events", name))
 		}
 	}
@@ -147,16 +147,16 @@ func (d *Document) logHeld(in Input) {
 
 // refusals lists for each replica why the operator does not promote it, while a failover is blocked or in progress.
 func (d *Document) refusals(in Input) {
-	phase := api.Phase(d.Phase)
-	if phase != api.PhaseBlocked && phase != api.PhaseFailingOver {
+	phase := v1alpha1.Phase(d.Phase)
+	if phase != v1alpha1.PhaseBlocked && phase != v1alpha1.PhaseFailingOver {
 		return
 	}
 	for _, c := range d.Conditions {
-		if c.Type == api.ConditionFailoverBlocked && c.Status == "True" {
+		if c.Type == v1alpha1.ConditionFailoverBlocked && c.Status == "True" {
 			d.BlockedReason, d.BlockedSince = c.Reason, c.Since
 		}
 	}
-	if d.BlockedReason == api.ReasonVolumeLost {
+	if d.BlockedReason == v1alpha1.ReasonVolumeLost {
 		return // there is no candidate to refuse
 	}
 	named := map[string]bool{}
@@ -186,7 +186,7 @@ const notJoined = "not joined"
 
 // advice lists the ways to unblock a failover, safest first.
 func (d *Document) advice(in Input) {
-	if api.Phase(d.Phase) != api.PhaseBlocked {
+	if v1alpha1.Phase(d.Phase) != v1alpha1.PhaseBlocked {
 		return
 	}
 	add := func(text string, details []string, commands ...string) {
@@ -195,7 +195,7 @@ func (d *Document) advice(in Input) {
 		}
 		d.Advice = append(d.Advice, Advice{text, details, append([]string{}, commands...)})
 	}
-	if d.BlockedReason == api.ReasonVolumeLost {
+	if d.BlockedReason == v1alpha1.ReasonVolumeLost {
 		return // no replica has a copy; the condition's message has the way out
 	}
 	if d.BlockedReason == ag.ReasonCrashLoopDelay {

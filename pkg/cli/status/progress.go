@@ -1,7 +1,7 @@
 package status
 
 import (
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
@@ -20,7 +20,7 @@ func (d *Document) progress(in Input) {
 	}
 }
 
-func waitOf(in Input, w *api.WaitStatus) *Waiting {
+func waitOf(in Input, w *v1alpha1.WaitStatus) *Waiting {
 	if w == nil {
 		return nil
 	}

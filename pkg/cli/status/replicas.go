@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -13,7 +13,7 @@ import (
 
 func (d *Document) replicas(in Input) {
 	g := in.Group
-	seen := map[string]api.ReplicaStatus{}
+	seen := map[string]v1alpha1.ReplicaStatus{}
 	for _, r := range g.Status.ReplicaStatuses {
 		seen[r.Name] = r
 	}
@@ -66,13 +66,13 @@ func (d *Document) sequences(in Input) {
 	}
 }
 
-func modeWord(m api.AvailabilityMode) string {
+func modeWord(m v1alpha1.AvailabilityMode) string {
 	switch m {
-	case api.AsynchronousCommit:
+	case v1alpha1.AsynchronousCommit:
 		return "async"
-	case api.ConfigurationOnly:
+	case v1alpha1.ConfigurationOnly:
 		return "config"
-	case api.SynchronousCommit:
+	case v1alpha1.SynchronousCommit:
 	}
 	return "sync"
 }
@@ -93,7 +93,7 @@ func roleWord(role, name, lastPrimary string) string {
 	return role
 }
 
-func (row *ReplicaRow) fromResource(in Input, d *Document, r api.ReplicaStatus) {
+func (row *ReplicaRow) fromResource(in Input, d *Document, r v1alpha1.ReplicaStatus) {
 	last := d.LastPrimary
 	if d.Operation != nil && d.Operation.From != "" {
 		last = d.Operation.From
@@ -105,7 +105,7 @@ func (row *ReplicaRow) fromResource(in Input, d *Document, r api.ReplicaStatus) 
 }
 
 // fence sets the fence from the status and then from the annotation, which is current even without an operator.
-func (row *ReplicaRow) fence(in Input, r api.ReplicaStatus) {
+func (row *ReplicaRow) fence(in Input, r v1alpha1.ReplicaStatus) {
 	row.Fenced = r.Fenced
 	if f := r.Fence; f != nil {
 		row.FencedBy, row.FenceReason = f.By, f.Reason
@@ -113,7 +113,7 @@ func (row *ReplicaRow) fence(in Input, r api.ReplicaStatus) {
 			row.FencedSince = humanize.Instant(f.Since.Time)
 		}
 	}
-	list, err := api.ParseFenced(in.Group.Annotations[api.AnnotationFenced])
+	list, err := v1alpha1.ParseFenced(in.Group.Annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
 		return // the operator says so in a condition
 	}
@@ -193,9 +193,9 @@ func sum(copies []managerapi.Copy, of func(managerapi.Copy) *int64) *int64 {
 }
 
 // promoted returns the column IF PROMOTED: the data loss to expect, according to the operator's rules.
-func (d *Document) promoted(row ReplicaRow, r api.ReplicaStatus, spec api.AGReplicaSpec) string {
+func (d *Document) promoted(row ReplicaRow, r v1alpha1.ReplicaStatus, spec v1alpha1.AGReplicaSpec) string {
 	switch {
-	case spec.AvailabilityMode == api.ConfigurationOnly || row.Role == "PRIMARY":
+	case spec.AvailabilityMode == v1alpha1.ConfigurationOnly || row.Role == "PRIMARY":
 		return "-"
 	case row.Role == "(primary)":
 		switch {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // led adds a problem if the write Service does not route to the primary: the operator has labeled the pod, but Kubernetes
@@ -15,7 +15,7 @@ func (d *Document) led(in Input) {
 		return
 	}
 	d.WritesLeadTo = append([]string{}, in.WritesLeadTo...)
-	if !d.Writable && !d.primaryUp || d.Primary == "" || d.Phase == string(api.PhaseClosed) || slices.Equal(in.WritesLeadTo, []string{d.Primary}) {
+	if !d.Writable && !d.primaryUp || d.Primary == "" || d.Phase == string(v1alpha1.PhaseClosed) || slices.Equal(in.WritesLeadTo, []string{d.Primary}) {
 		return
 	}
 	where := "has no endpoints"
@@ -24,8 +24,8 @@ func (d *Document) led(in Input) {
 	}
 	text := fmt.Sprintf("Service %s %s, but the primary is %s", in.Group.ListenerName(), where, d.Primary)
 	d.Writable, d.WritesKnown = false, true
-	d.add(api.ReasonServiceLeadsElsewhere, text, in.Self.Kubectl("get endpointslices -n %s -l kubernetes.io/service-name=%s", d.Namespace, in.Group.ListenerName()))
-	if d.Phase == string(api.PhaseHealthy) || d.Phase == string(api.PhaseDegraded) {
-		d.Phase, d.Reason = string(api.PhaseDegraded), text
+	d.add(v1alpha1.ReasonServiceLeadsElsewhere, text, in.Self.Kubectl("get endpointslices -n %s -l kubernetes.io/service-name=%s", d.Namespace, in.Group.ListenerName()))
+	if d.Phase == string(v1alpha1.PhaseHealthy) || d.Phase == string(v1alpha1.PhaseDegraded) {
+		d.Phase, d.Reason = string(v1alpha1.PhaseDegraded), text
 	}
 }

@@ -1,7 +1,7 @@
 package status
 
 import (
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
@@ -11,7 +11,7 @@ import (
 // Work is one thing that runs on a server.
 type Work = running.Work
 
-func runningOn(o server.Object, databases []api.SQLServerDatabase, reports map[string]managerapi.Report) []Work {
+func runningOn(o server.Object, databases []v1alpha1.SQLServerDatabase, reports map[string]managerapi.Report) []Work {
 	f := running.Facts{Server: server.Of(o), Databases: databases, Backups: map[string]*backup.Summary{}, Uploading: map[string]bool{}}
 	for pod := range reports {
 		f.Backups[pod], f.Uploading[pod] = reports[pod].Backups, reports[pod].Uploading

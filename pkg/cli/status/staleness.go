@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -144,7 +144,7 @@ func (d *Document) outdated(in Input) {
 // doubt sets the phase of an instance to Unknown if the operator has no heartbeat, or if the pod or its manager contradicts
 // the phase Running.
 func (d *InstanceDocument) doubt(in InstanceInput) {
-	if in.Operator != nil && in.Operator.Ready == 0 || d.Phase == string(api.PhasePending) && in.Instance.Status.Phase == "" {
+	if in.Operator != nil && in.Operator.Ready == 0 || d.Phase == string(v1alpha1.PhasePending) && in.Instance.Status.Phase == "" {
 		return
 	}
 	pod := d.Name + "-0"
@@ -153,7 +153,7 @@ func (d *InstanceDocument) doubt(in InstanceInput) {
 	if in.Operator != nil {
 		x = silentFor(in.Operator.Leader)
 	}
-	if x == nil && api.Phase(d.Phase) == api.PhaseRunning {
+	if x == nil && v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning {
 		f, there := in.Pods[pod]
 		switch {
 		case answered && r.Problem != "":

@@ -3,7 +3,7 @@ package status
 import (
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
@@ -11,7 +11,7 @@ import (
 
 // StandbyText says how far a standby is behind its source: "standby of prod-k3v9x2, 41s behind". A source that is idle writes no log
 // backups, so a standby that has all of them is not behind.
-func StandbyText(r *api.ServerRestoreStatus, now time.Time) string {
+func StandbyText(r *v1alpha1.ServerRestoreStatus, now time.Time) string {
 	text := "standby of " + r.Archive
 	at, err := time.Parse(time.RFC3339, r.RestoredTo)
 	if err != nil || r.Standby == nil {
@@ -21,19 +21,19 @@ func StandbyText(r *api.ServerRestoreStatus, now time.Time) string {
 	if r.Lacking() > 0 {
 		return text + ", " + humanize.Age(age) + " behind, lacks " + humanize.Count(r.Lacking(), "database")
 	}
-	if r.Reason == api.ReasonStandby && age > (backup.Policy{LogIntervalSeconds: r.Standby.LogIntervalSeconds}).Tolerance() {
+	if r.Reason == v1alpha1.ReasonStandby && age > (backup.Policy{LogIntervalSeconds: r.Standby.LogIntervalSeconds}).Tolerance() {
 		return text + ", has all backups; the newest is " + humanize.Age(age) + " old"
 	}
 	return text + ", " + humanize.Age(age) + " behind"
 }
 
 // standbyVerdict replaces the first line of a standby. One that follows is in order, although it takes no writes.
-func standbyVerdict(phase string, r *api.ServerRestoreStatus, now time.Time, reason *string, level *Level, exitCode *int) {
-	if api.Phase(phase) != api.PhaseStandby || r == nil {
+func standbyVerdict(phase string, r *v1alpha1.ServerRestoreStatus, now time.Time, reason *string, level *Level, exitCode *int) {
+	if v1alpha1.Phase(phase) != v1alpha1.PhaseStandby || r == nil {
 		return
 	}
 	*reason, *level, *exitCode = StandbyText(r, now), LevelWarn, 8
-	if r.Reason == api.ReasonStandby && r.Lacking() == 0 {
+	if r.Reason == v1alpha1.ReasonStandby && r.Lacking() == 0 {
 		*level, *exitCode = LevelOK, 0
 	}
 }
@@ -51,13 +51,13 @@ func lateSessions(pods []string, reports map[string]managerapi.Report) (texts []
 func (d *Document) standby(in Input) {
 	standbyVerdict(d.Phase, d.Restore, in.Now, &d.Reason, &d.Level, &d.ExitCode)
 	for _, text := range lateSessions(in.Group.ReplicaNames(), in.Reports) {
-		d.add(api.ReasonClosedForCutover, text)
+		d.add(v1alpha1.ReasonClosedForCutover, text)
 	}
 }
 
 func (d *InstanceDocument) standby(in InstanceInput) {
 	standbyVerdict(d.Phase, d.Restore, in.Now, &d.Reason, &d.Level, &d.ExitCode)
 	for _, text := range lateSessions([]string{in.Instance.ReplicaName()}, in.Reports) {
-		d.add(api.ReasonClosedForCutover, text)
+		d.add(v1alpha1.ReasonClosedForCutover, text)
 	}
 }

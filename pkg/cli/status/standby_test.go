@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 func TestStandbyText_AnIdleSourceIsNotBehind(t *testing.T) {
@@ -15,11 +15,11 @@ func TestStandbyText_AnIdleSourceIsNotBehind(t *testing.T) {
 		age    time.Duration
 		want   string
 	}{
-		{api.ReasonStandby, 41 * time.Second, "standby of prod-k3v9x2, 41s behind"},
-		{api.ReasonStandby, 40 * time.Minute, "standby of prod-k3v9x2, has all backups; the newest is 40m old"},
-		{api.ReasonStandbyBehind, 40 * time.Minute, "standby of prod-k3v9x2, 40m behind"},
+		{v1alpha1.ReasonStandby, 41 * time.Second, "standby of prod-k3v9x2, 41s behind"},
+		{v1alpha1.ReasonStandby, 40 * time.Minute, "standby of prod-k3v9x2, has all backups; the newest is 40m old"},
+		{v1alpha1.ReasonStandbyBehind, 40 * time.Minute, "standby of prod-k3v9x2, 40m behind"},
 	} {
-		r := &api.ServerRestoreStatus{Reason: c.reason, Archive: "prod-k3v9x2", RestoredTo: at.Format(time.RFC3339), Standby: &api.StandbyStatus{LogIntervalSeconds: 300}}
+		r := &v1alpha1.ServerRestoreStatus{Reason: c.reason, Archive: "prod-k3v9x2", RestoredTo: at.Format(time.RFC3339), Standby: &v1alpha1.StandbyStatus{LogIntervalSeconds: 300}}
 		if got := StandbyText(r, at.Add(c.age)); got != c.want {
 			t.Errorf("got %q, want %q", got, c.want)
 		}
@@ -28,10 +28,10 @@ func TestStandbyText_AnIdleSourceIsNotBehind(t *testing.T) {
 
 func TestAStandbyThatLacksADatabaseIsNotInOrder(t *testing.T) {
 	t.Parallel()
-	r := &api.ServerRestoreStatus{Reason: api.ReasonStandby, RestoredTo: "2026-12-17T14:02:31Z", Standby: &api.StandbyStatus{}, RestoredDatabases: 3, TotalDatabases: 4}
+	r := &v1alpha1.ServerRestoreStatus{Reason: v1alpha1.ReasonStandby, RestoredTo: "2026-12-17T14:02:31Z", Standby: &v1alpha1.StandbyStatus{}, RestoredDatabases: 3, TotalDatabases: 4}
 	r.Archive = "prod"
 	text, level, code := "", LevelOK, 0
-	if standbyVerdict(string(api.PhaseStandby), r, time.Date(2026, 12, 17, 14, 3, 12, 0, time.UTC), &text, &level, &code); text != "standby of prod, 41s behind, lacks 1 database" || level != LevelWarn || code != 8 {
+	if standbyVerdict(string(v1alpha1.PhaseStandby), r, time.Date(2026, 12, 17, 14, 3, 12, 0, time.UTC), &text, &level, &code); text != "standby of prod, 41s behind, lacks 1 database" || level != LevelWarn || code != 8 {
 		t.Errorf("%q, level %v, exit code %d", text, level, code)
 	}
 }

@@ -6,13 +6,13 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 func TestOrphanedUsers_AreAProblem(t *testing.T) {
 	t.Parallel()
-	c := []metav1.Condition{{Type: api.ConditionUsersHaveLogins, Status: metav1.ConditionFalse, Reason: api.ReasonOrphanedUsers, Message: "user web"}}
-	g, i := &api.SQLServerAvailabilityGroup{}, &api.SQLServerInstance{}
+	c := []metav1.Condition{{Type: v1alpha1.ConditionUsersHaveLogins, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonOrphanedUsers, Message: "user web"}}
+	g, i := &v1alpha1.SQLServerAvailabilityGroup{}, &v1alpha1.SQLServerInstance{}
 	g.Status.Conditions, i.Status.Conditions = c, c
 	ofInstance := &InstanceDocument{}
 	ofInstance.problemsOf(InstanceInput{Instance: i})

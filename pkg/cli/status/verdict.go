@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/reasons"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
@@ -47,8 +47,8 @@ func (v *Verdict) add(format string, args ...any) {
 // Verdict returns the first line. Unless wide is set, it uses the shorter words of a narrow terminal.
 func (d *Document) Verdict(now time.Time, wide bool) Verdict {
 	v := Verdict{Word: PhaseWord(d.Phase)}
-	switch api.Phase(d.Phase) {
-	case api.PhaseHealthy:
+	switch v1alpha1.Phase(d.Phase) {
+	case v1alpha1.PhaseHealthy:
 		switch {
 		case d.FullVolume != "":
 			v.parts = []string{d.WritesText(wide), "primary " + d.Primary}
@@ -57,18 +57,18 @@ func (d *Document) Verdict(now time.Time, wide bool) Verdict {
 		default:
 			v.parts = []string{fraction(d.ReadyReplicas, len(d.Replicas)) + " ready", "primary " + d.Primary, d.targets(wide)}
 		}
-	case api.PhaseStandby:
+	case v1alpha1.PhaseStandby:
 		v.add("%s", d.Reason)
-	case api.PhaseSwitchingOver, api.PhaseFailingOver:
+	case v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseFailingOver:
 		d.moving(&v, now, wide)
 		v.add("%s", d.WritesText(wide))
-	case api.PhaseBlocked:
+	case v1alpha1.PhaseBlocked:
 		v.add("%s", d.WritesText(wide))
 		v.Reason, v.reasonLast = d.blockedText(wide), true
 	default:
 		v.Reason = verdictReason(d.Reason, d.Doubt, wide)
 		v.add("%s", d.WritesText(wide))
-		if api.Phase(d.Phase) == api.PhaseDegraded {
+		if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseDegraded {
 			v.add("%s", d.targets(wide))
 		}
 	}
@@ -81,12 +81,12 @@ func (d *Document) Verdict(now time.Time, wide bool) Verdict {
 func (d *InstanceDocument) Verdict(wide bool) Verdict {
 	v := Verdict{Word: d.Phase, Reason: verdictReason(d.Reason, d.Doubt, wide), parts: []string{"not available"}}
 	switch {
-	case api.Phase(d.Phase) == api.PhaseRunning:
+	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning:
 		v.Reason, v.parts = "", []string{"ready", "endpoint " + cmp.Or(d.Endpoint, "-")}
 		if !d.Ready {
 			v.parts[0] = "not ready"
 		}
-	case api.Phase(d.Phase) == api.PhaseStandby:
+	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseStandby:
 		v.Reason, v.parts = "", []string{d.Reason}
 	case d.Writable:
 		v.parts[0] = "writes OK"
@@ -203,7 +203,7 @@ func (d *Document) WritesText(wide bool) string {
 		return "writes down " + humanize.Age(time.Duration(*d.WritesDownSeconds*float64(time.Second)))
 	case !d.WritesKnown:
 		return "writes unknown"
-	case d.Phase == string(api.PhaseDegraded) || d.Operation != nil && d.Operation.From != "":
+	case d.Phase == string(v1alpha1.PhaseDegraded) || d.Operation != nil && d.Operation.From != "":
 		return "writes down"
 	case d.Phase != PhaseUnattended && d.Phase != PhaseUnknown:
 		return "no writes yet"

@@ -3,7 +3,7 @@ package status
 import (
 	"slices"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -34,7 +34,7 @@ func (d *Document) versions(in Input) {
 	s := in.Group.Status
 	for _, r := range s.ReplicaStatuses {
 		if r.Version != "" && s.Version != "" && r.Version != s.Version {
-			v := OtherVersion{r.Name, r.Version, ag.NewerMajor(r.Version, s.Version) && r.AvailabilityMode != api.ConfigurationOnly}
+			v := OtherVersion{r.Name, r.Version, ag.NewerMajor(r.Version, s.Version) && r.AvailabilityMode != v1alpha1.ConfigurationOnly}
 			d.OtherVersions = append(d.OtherVersions, v)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
@@ -27,7 +27,7 @@ type Volume struct {
 }
 
 // volumes lists the measured volumes by kind and replica.
-func volumes(spec *api.StorageSpec, reports map[string]managerapi.Report) []Volume {
+func volumes(spec *v1alpha1.StorageSpec, reports map[string]managerapi.Report) []Volume {
 	all := []Volume{}
 	for _, wanted := range spec.AllVolumes() {
 		for _, replica := range slices.Sorted(maps.Keys(reports)) {

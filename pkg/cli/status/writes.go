@@ -4,7 +4,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -13,7 +13,7 @@ import (
 // because a server reports the role PRIMARY even while no commit succeeds.
 func (d *Document) writes(in Input) {
 	st := &in.Group.Status
-	c := meta.FindStatusCondition(st.Conditions, api.ConditionAvailable)
+	c := meta.FindStatusCondition(st.Conditions, v1alpha1.ConditionAvailable)
 	if c == nil {
 		return
 	}

@@ -7,18 +7,20 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
 // Flags holds what was typed for each kind of volume.
-type Flags struct{ typed map[api.VolumeKind]*typed }
+type Flags struct {
+	typed map[v1alpha1.VolumeKind]*typed
+}
 
 type typed struct{ size, maxSize, class string }
 
 // Wish is what the flags ask of one volume. What they leave out is nil or empty.
 type Wish struct {
-	Kind          api.VolumeKind
+	Kind          v1alpha1.VolumeKind
 	Size, MaxSize *resource.Quantity
 	Class         string
 }
@@ -34,8 +36,8 @@ func (f *Flags) AddForResize(fl *pflag.FlagSet) {
 // AddForCreate adds the flags for the limits, and for the size and StorageClass of each volume but the data volume.
 func (f *Flags) AddForCreate(fl *pflag.FlagSet) {
 	f.addLimits(fl)
-	for kind, what := range map[api.VolumeKind]string{
-		api.VolumeLog: "transaction logs, which cannot be added later", api.VolumeTempDB: "tempdb", api.VolumeBackup: "backup files",
+	for kind, what := range map[v1alpha1.VolumeKind]string{
+		v1alpha1.VolumeLog: "transaction logs, which cannot be added later", v1alpha1.VolumeTempDB: "tempdb", v1alpha1.VolumeBackup: "backup files",
 	} {
 		fl.StringVar(&f.typed[kind].size, kind.SizeFlag(), "", "Size of a separate volume for "+what+"; by default none")
 		fl.StringVar(&f.typed[kind].class, kind.SizeFlag()+"-class", "", fmt.Sprintf("StorageClass of the %s volume; by default that of the data volume", kind))
@@ -43,8 +45,8 @@ func (f *Flags) AddForCreate(fl *pflag.FlagSet) {
 }
 
 func (f *Flags) addLimits(fl *pflag.FlagSet) {
-	f.typed = map[api.VolumeKind]*typed{}
-	for _, kind := range api.VolumeKinds() {
+	f.typed = map[v1alpha1.VolumeKind]*typed{}
+	for _, kind := range v1alpha1.VolumeKinds() {
 		f.typed[kind] = &typed{}
 		fl.StringVar(&f.typed[kind].maxSize, kind.MaxSizeFlag(), "", fmt.Sprintf("Size up to which each %s volume is expanded automatically", kind))
 	}
@@ -52,7 +54,7 @@ func (f *Flags) addLimits(fl *pflag.FlagSet) {
 
 // Parse returns a wish for each volume that a flag concerns, in the order of api.VolumeKinds.
 func (f *Flags) Parse() (wishes []Wish, err error) {
-	for _, kind := range api.VolumeKinds() {
+	for _, kind := range v1alpha1.VolumeKinds() {
 		t := f.typed[kind]
 		if t == nil || *t == (typed{}) {
 			continue
@@ -89,7 +91,7 @@ func ParseSize(flag, text string) (*resource.Quantity, error) {
 }
 
 // CheckLimit returns an error with this exit code if a volume would be larger than its limit of automatic growth.
-func CheckLimit(code exit.Code, v api.Volume) error {
+func CheckLimit(code exit.Code, v v1alpha1.Volume) error {
 	if v.MaxSize == nil || v.MaxSize.Cmp(v.Size) >= 0 {
 		return nil
 	}

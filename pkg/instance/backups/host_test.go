@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/sqltypes"
-	sim "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/tsql"
+	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/tsql"
 )
 
 const saPassword = "Secret-1234"
@@ -211,7 +211,7 @@ func (h *host) CreateFile(name string, data []byte) error { return h.WriteFile(n
 // conn is a session. It implements mssql.Conn.
 type conn struct {
 	h       *host
-	session *sim.Session
+	session *tsql.Session
 	alive   context.Context
 	end     context.CancelFunc
 	// after can replace the result of a batch of the instance manager.
@@ -223,7 +223,7 @@ func (h *host) login(user, password string) (*conn, error) {
 }
 
 func (h *host) loginWith(request engine.LoginRequest) (*conn, error) {
-	s, err := sim.NewSession(h, request)
+	s, err := tsql.NewSession(h, request)
 	if err != nil {
 		return nil, &ag.Error{Kind: ag.ErrLogin, Message: err.Error()}
 	}
@@ -269,8 +269,8 @@ func (c *conn) Query(ctx context.Context, batch string) (results []mssql.Result,
 	if r := c.h.rewrite; r != nil {
 		batch = r.Replace(batch)
 	}
-	var answer sim.Results
-	if c.alive.Err() != nil || c.session.Run(ctx, sim.Request{SQL: batch}, &answer) != nil || ctx.Err() != nil {
+	var answer tsql.Results
+	if c.alive.Err() != nil || c.session.Run(ctx, tsql.Request{SQL: batch}, &answer) != nil || ctx.Err() != nil {
 		return nil, errLost
 	}
 	for _, set := range answer.Sets {
@@ -287,7 +287,7 @@ func (c *conn) Query(ctx context.Context, batch string) (results []mssql.Result,
 	return results, err
 }
 
-func resultOf(set sim.ResultSet) (r mssql.Result) {
+func resultOf(set tsql.ResultSet) (r mssql.Result) {
 	for _, c := range set.Columns {
 		r.Columns = append(r.Columns, c.Name)
 	}

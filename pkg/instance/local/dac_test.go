@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/clients"
 )
 
@@ -21,7 +21,7 @@ import (
 func TestAdmin_SqlcmdLogsInAsAdvised(t *testing.T) {
 	t.Parallel()
 	program := filepath.Join(clients.Conda(t, clients.Sqlcmd), "sqlcmd")
-	node := server.StartCluster(t, 1, server.ClusterOptions{Change: func(_ int, c *server.Config) { c.Admin = "127.0.0.1:0" }}).Nodes[0]
+	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{Change: func(_ int, c *simserver.Config) { c.Admin = "127.0.0.1:0" }}).Nodes[0]
 	line := adminCommand()
 	for inImage, here := range map[string]string{
 		"/opt/mssql-tools18/bin/sqlcmd ": program + " ",
@@ -35,7 +35,7 @@ func TestAdmin_SqlcmdLogsInAsAdvised(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	c := exec.CommandContext(ctx, "sh", "-c", line)
-	c.Env = []string{"HOME=" + t.TempDir(), "SQLCMDPASSWORD=" + server.SAPassword} // a person types it at the prompt
+	c.Env = []string{"HOME=" + t.TempDir(), "SQLCMDPASSWORD=" + simserver.SAPassword} // a person types it at the prompt
 	c.Stdin = strings.NewReader("PRINT SUSER_SNAME()\nGO\n")
 	if out, err := c.CombinedOutput(); err != nil || string(out) != "sa\n" {
 		t.Errorf("%s: %v\n%s", line, err, out)

@@ -14,7 +14,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	logins "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -120,7 +120,7 @@ func (srv *Server) makeOwnLogin(ctx context.Context, sa mssql.Conn) error {
 func (srv *Server) FollowSASecret(ctx context.Context) error {
 	// A secondary gets the password from the primary. A server that has just started does not know its role yet; if it applied
 	// the Secret now, the primary's older password could replace it unnoticed.
-	if v := srv.View.Snapshot(); (!v.LocalKnown || v.Local.Role != ag.RolePrimary) && srv.LoginMode() != logins.Report && srv.LoginRecord().Complete {
+	if v := srv.View.Snapshot(); (!v.LocalKnown || v.Local.Role != ag.RolePrimary) && srv.LoginMode() != objectsync.Report && srv.LoginRecord().Complete {
 		return nil
 	}
 	wanted, err := ReadPassword(srv.Options.SAPasswordFile)
@@ -195,6 +195,6 @@ func passwordWorks(ctx context.Context, dial DialFunc, login, password string) (
 }
 
 // LoginMode returns how logins that differ from the primary's are handled. The default is logins.Sync.
-func (srv *Server) LoginMode() logins.Mode {
-	return cmp.Or(logins.Mode(srv.CurrentConfig().ServerObjects.Logins), logins.Sync)
+func (srv *Server) LoginMode() objectsync.Mode {
+	return cmp.Or(objectsync.Mode(srv.CurrentConfig().ServerObjects.Logins), objectsync.Sync)
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	logins "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
 // Server is what all parts of one run share: the configuration, the clock, the ways to log in to SQL Server in this
@@ -179,10 +179,10 @@ func (srv *Server) Peer(server string) managerapi.Peer {
 }
 
 // LoginRecord returns the stored record of the group's logins. It is empty if the file belongs to another resource.
-func (srv *Server) LoginRecord() logins.Record {
+func (srv *Server) LoginRecord() objectsync.Record {
 	o := srv.Objects.Get()
 	if o.Group != srv.Config.UID {
-		return logins.Record{} // of another resource, or of none
+		return objectsync.Record{} // of another resource, or of none
 	}
 	return o.Logins
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 
 // The simulated server rolls back one transaction at a time, so a table stands in for the view.
@@ -16,7 +16,7 @@ func TestBacklog_ARollbackAdvancesWhileOthersWait(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a server")
 	}
-	db := server.StartCluster(t, 1, server.ClusterOptions{}).Nodes[0].Open(t, nil)
+	db := simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0].Open(t, nil)
 	query, _, _ := strings.Cut(strings.NewReplacer("sys.dm_tran_database_transactions", "dbo.transactions", "d.replica_id IS NOT NULL AND ", "").Replace(tsql.Backlog()), "ORDER BY")
 	after := func(statement string) (p position) {
 		t.Helper()

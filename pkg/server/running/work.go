@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
@@ -34,7 +34,7 @@ type Work struct {
 type Facts struct {
 	Server server.View
 	// Databases may include those of other servers in the namespace.
-	Databases []api.SQLServerDatabase
+	Databases []v1alpha1.SQLServerDatabase
 	// Backups holds what the instance managers report, by replica.
 	Backups map[string]*backup.Summary
 	// Uploading is true for a replica that receives files for an import that has no object yet.
@@ -70,20 +70,20 @@ func ofRequest(v server.View) []Work {
 	}
 	w, target := Work{Kind: OtherRequest, ID: q.ID, Request: true, Idle: v.Answer(q.ID) == nil}, "of "+cmp.Or(q.Target, "all replicas")
 	switch q.Kind {
-	case api.RequestFailover:
+	case v1alpha1.RequestFailover:
 		w.Kind, target = Switchover, "to "+cmp.Or(q.Target, "the best candidate")
-	case api.RequestRestart:
+	case v1alpha1.RequestRestart:
 		w.Kind = Restart
-	case api.RequestCutover:
+	case v1alpha1.RequestCutover:
 		w.Kind, w.Idle = Cutover, false
-	case api.RequestRotatePassword:
+	case v1alpha1.RequestRotatePassword:
 		w.Kind = Rotation
-	case api.RequestRotateCertificates: // it continues without its request, and may be waiting for the next one
+	case v1alpha1.RequestRotateCertificates: // it continues without its request, and may be waiting for the next one
 		w.Kind, w.Request = Rotation, false
-	case api.RequestBackup, api.RequestNamedBackup, api.RequestReleaseBackup:
+	case v1alpha1.RequestBackup, v1alpha1.RequestNamedBackup, v1alpha1.RequestReleaseBackup:
 		w.Kind, target = Backup, "of "+cmp.Or(q.Target, "all databases")
 		w.Replica, _ = v.Grant()
-		w.Idle = w.Idle || meta.IsStatusConditionFalse(v.Status().Conditions, api.ConditionBackupsHealthy)
+		w.Idle = w.Idle || meta.IsStatusConditionFalse(v.Status().Conditions, v1alpha1.ConditionBackupsHealthy)
 	default:
 	}
 	w.Message = fmt.Sprintf("a %s %s requested by %s is still in progress (%s)", q.Kind, target, cmp.Or(q.By, "an unknown user"), q.ID)
@@ -96,11 +96,11 @@ func ofServer(v server.View) (all []Work) {
 		op := g.Status.Authority.Operation
 		all = append(all, Work{Kind: RoleChange, Message: fmt.Sprintf("a %s from %s to %s is in progress (%s)", op.Kind, cmp.Or(op.From, "none"), cmp.Or(op.Target, "none"), op.ID)})
 	}
-	switch c := condition(s.Conditions, api.ConditionRollingChange); {
-	case !api.RollingOut(c):
-	case c.Reason == api.ReasonRestartScheduled:
+	switch c := condition(s.Conditions, v1alpha1.ConditionRollingChange); {
+	case !v1alpha1.RollingOut(c):
+	case c.Reason == v1alpha1.ReasonRestartScheduled:
 		all = append(all, Work{Kind: Rollout, Message: c.Message, Idle: true})
-	case c.Reason == api.ReasonScalingInProgress, c.Reason == api.ReasonScalingWaits:
+	case c.Reason == v1alpha1.ReasonScalingInProgress, c.Reason == v1alpha1.ReasonScalingWaits:
 		all = append(all, Work{Kind: Scaling, Message: "replicas are being added or removed"})
 	default:
 		all = append(all, Work{Kind: Rollout, Message: "a rollout is in progress"})
@@ -111,13 +111,13 @@ func ofServer(v server.View) (all []Work) {
 	if s.PasswordRotation != nil {
 		all = append(all, Work{Kind: Rotation, Message: "the operator's password is being rotated"})
 	}
-	if condition(s.Conditions, api.ConditionCertificatesCurrent).Reason == api.ReasonRotatingCertificates {
+	if condition(s.Conditions, v1alpha1.ConditionCertificatesCurrent).Reason == v1alpha1.ReasonRotatingCertificates {
 		all = append(all, Work{Kind: Rotation, Message: "certificates are being rotated"})
 	}
-	if r := s.Restore; r != nil && r.Phase == api.ServerRestoreRunning && r.Reason == api.ReasonRestoringServer {
+	if r := s.Restore; r != nil && r.Phase == v1alpha1.ServerRestoreRunning && r.Reason == v1alpha1.ReasonRestoringServer {
 		all = append(all, Work{Kind: Restore, Message: "the server is being restored"})
 	}
-	if c := api.Closed(v.Meta().Annotations); c != nil && c.Stage != api.ClosureHandedOver {
+	if c := v1alpha1.Closed(v.Meta().Annotations); c != nil && c.Stage != v1alpha1.ClosureHandedOver {
 		all = append(all, Work{Kind: Cutover, Message: "the server is closed for a cutover"})
 	}
 	return all
@@ -139,7 +139,7 @@ func ofReplicas(f Facts) (all []Work) {
 		}
 		if states[name] == "seeding" {
 			all = append(all, Work{Kind: Seeding, Replica: name, Message: name + " is being seeded",
-				Idle: meta.IsStatusConditionTrue(f.Server.Status().Conditions, api.ConditionRecoveryBlocked)})
+				Idle: meta.IsStatusConditionTrue(f.Server.Status().Conditions, v1alpha1.ConditionRecoveryBlocked)})
 		}
 		if f.Awaited && name == f.Silent {
 			all = append(all, Work{Kind: Backup, Replica: name, Message: "the instance manager of " + name + " does not respond, and its work may still be in progress"})
@@ -155,26 +155,26 @@ func ofReplicas(f Facts) (all []Work) {
 }
 
 // ofDatabase returns the work of one database's object.
-func ofDatabase(d *api.SQLServerDatabase, primary string, awaited bool) []Work {
-	s, reason := &d.Status, condition(d.Status.Conditions, api.ConditionReady).Reason
-	unanswered := awaited && reason == api.ReasonServerUnavailable
+func ofDatabase(d *v1alpha1.SQLServerDatabase, primary string, awaited bool) []Work {
+	s, reason := &d.Status, condition(d.Status.Conditions, v1alpha1.ConditionReady).Reason
+	unanswered := awaited && reason == v1alpha1.ReasonServerUnavailable
 	work := func(kind Kind, noun, id, replica string, active ...string) []Work {
 		text := fmt.Sprintf("%s of database %s is in progress on %s", noun, d.DatabaseName(), cmp.Or(replica, "the primary"))
 		if id != "" {
 			text += " (" + id + ")"
 		}
 		// A stalled restore can be in the middle of its next attempt.
-		isActive := slices.Contains(active, reason) || reason == api.ReasonRestoreStalled
+		isActive := slices.Contains(active, reason) || reason == v1alpha1.ReasonRestoreStalled
 		return []Work{{Kind: kind, ID: id, Replica: replica, Message: text, Idle: !unanswered && !isActive}}
 	}
 	switch {
 	case d.Replacing():
-		return work(Restore, "a replacement", s.Replacement.ID, primary, api.ReasonReplacing)
+		return work(Restore, "a replacement", s.Replacement.ID, primary, v1alpha1.ReasonReplacing)
 	case d.Restoring() && d.Import() != nil:
-		return work(Import, "an import", s.Restore.ID, s.Restore.Replica, api.ReasonImporting, api.ReasonWaitingForUpload, api.ReasonWaitingForLastBackup)
+		return work(Import, "an import", s.Restore.ID, s.Restore.Replica, v1alpha1.ReasonImporting, v1alpha1.ReasonWaitingForUpload, v1alpha1.ReasonWaitingForLastBackup)
 	case d.Restoring():
-		return work(Restore, "a restore", s.Restore.ID, s.Restore.Replica, api.ReasonRestoring)
-	case s.Init != nil && s.Init.Phase == api.InitRunning && (unanswered || reason == api.ReasonInitializing):
+		return work(Restore, "a restore", s.Restore.ID, s.Restore.Replica, v1alpha1.ReasonRestoring)
+	case s.Init != nil && s.Init.Phase == v1alpha1.InitRunning && (unanswered || reason == v1alpha1.ReasonInitializing):
 		return work(InitScript, "a run of the init scripts", "", s.Init.Replica, reason)
 	}
 	return nil
@@ -186,12 +186,12 @@ func condition(all []metav1.Condition, kind string) metav1.Condition {
 
 // Replaced returns the replica whose pod a rollout has deleted and that is not back yet, or "".
 func Replaced(v server.View) string {
-	return cmp.Or(v.Status().Rollout, &api.RolloutStatus{}).Replica
+	return cmp.Or(v.Status().Rollout, &v1alpha1.RolloutStatus{}).Replica
 }
 
 // Paused reports whether a pause is in force. A restarted replica does not rejoin its group without the operator, so a pause waits
 // for it. The operator ends that wait by removing status.rollout.
 func Paused(v server.View) bool {
-	note, asked := api.Paused(v.Meta().Annotations)
+	note, asked := v1alpha1.Paused(v.Meta().Annotations)
 	return asked && (note.Now || Replaced(v) == "")
 }

@@ -15,7 +15,7 @@ import (
 	"sync"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/config"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
@@ -23,7 +23,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/tds"
 )
 
@@ -38,7 +38,7 @@ type container struct {
 	options config.Options
 	config  config.Config
 	clock   stoppableClock
-	server  *server.Server
+	server  *simserver.Server
 	loops   *instance.Loops
 	lists   *managerapi.Follower
 
@@ -64,7 +64,7 @@ func (p *pod) startContainer(ctx context.Context, nonce string) (*container, err
 	if c.loops, err = c.newLoops(); err != nil {
 		return nil, err
 	}
-	listener, err := net.Listen("tcp", c.address(api.PortManager))
+	listener, err := net.Listen("tcp", c.address(v1alpha1.PortManager))
 	if err != nil {
 		return nil, err
 	}
@@ -92,7 +92,7 @@ func (c *container) address(port int32) string {
 	return net.JoinHostPort(c.pod.ip, strconv.Itoa(int(port)))
 }
 
-func (c *container) startServer() (*server.Server, error) {
+func (c *container) startServer() (*simserver.Server, error) {
 	f := c.pod.farm
 	certificate, err := tls.LoadX509KeyPair(filepath.Join(c.options.TLSDir, "tls.crt"), filepath.Join(c.options.TLSDir, "tls.key"))
 	if err != nil {
@@ -103,10 +103,10 @@ func (c *container) startServer() (*server.Server, error) {
 		return nil, err
 	}
 	data := filepath.Join(c.options.DataDir, "data")
-	return server.Start(server.Config{
+	return simserver.Start(simserver.Config{
 		Dir: c.options.DataDir, Address: c.address(c.config.Port), EndpointIP: c.pod.ip, Dial: f.dialerOf(c.pod), Certificate: certificate,
 		Engine: engine.Config{
-			ServerName: c.pod.Name, Major: major, SAPassword: password, HADR: true, Seed: rand.Uint64(), Keys: server.QuickKeys(), Readings: f.readings,
+			ServerName: c.pod.Name, Major: major, SAPassword: password, HADR: true, Seed: rand.Uint64(), Keys: simserver.QuickKeys(), Readings: f.readings,
 			DataPath: data, LogPath: data, BackupPath: data, Timings: engine.Timings{PromotionMin: promotion, PromotionMax: promotion},
 		},
 		LoggedIn: func(l tds.Login) func(tds.Request) {
@@ -198,7 +198,7 @@ type onVolume struct{ managerapi.Handler }
 func (h onVolume) Status(ctx context.Context) ag.Manager {
 	s := h.Handler.Status(ctx)
 	s.StrayFiles = nil // the system databases have the paths of a real container
-	s.Volumes = []ag.VolumeUse{{Kind: string(api.VolumeData), TotalBytes: 8 << 30, UsedBytes: 1 << 30, AvailableBytes: 7 << 30}}
+	s.Volumes = []ag.VolumeUse{{Kind: string(v1alpha1.VolumeData), TotalBytes: 8 << 30, UsedBytes: 1 << 30, AvailableBytes: 7 << 30}}
 	return s
 }
 

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired/certs"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/rsakeys"
@@ -46,18 +46,18 @@ type group struct {
 
 func (f *farm) createGroup(ctx context.Context, n int) (*group, error) {
 	name := metav1.ObjectMeta{Namespace: namespaceOf(n), Name: fmt.Sprintf(groupName, n)}
-	g := &api.SQLServerAvailabilityGroup{ObjectMeta: name}
-	g.Spec.Replicas = make([]api.AGReplicaSpec, replicas)
+	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: name}
+	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, replicas)
 	// A typed object has zeros where the API server must fill in defaults.
 	manifest := &unstructured.Unstructured{}
-	if err := manifest.UnmarshalJSON(fmt.Appendf(nil, groupManifest, api.GroupVersion, name.Namespace, name.Name)); err != nil {
+	if err := manifest.UnmarshalJSON(fmt.Appendf(nil, groupManifest, v1alpha1.GroupVersion, name.Namespace, name.Name)); err != nil {
 		return nil, err
 	}
-	database := &api.SQLServerDatabase{ObjectMeta: name}
+	database := &v1alpha1.SQLServerDatabase{ObjectMeta: name}
 	database.Spec.ServerRef.Name, database.Spec.Name = g.Name, databaseName
-	login := &api.SQLServerLogin{ObjectMeta: name}
+	login := &v1alpha1.SQLServerLogin{ObjectMeta: name}
 	login.Spec.ServerRef.Name, login.Spec.Name = g.Name, loginName
-	login.Spec.Databases = []api.LoginDatabase{{Name: databaseName, Roles: []string{"db_datareader", "db_datawriter"}}}
+	login.Spec.Databases = []v1alpha1.LoginDatabase{{Name: databaseName, Roles: []string{"db_datareader", "db_datawriter"}}}
 
 	secrets, err := certificates(desired.For(g))
 	if err != nil {
@@ -121,7 +121,7 @@ func (g *group) pods() []*pod {
 
 // routed returns the container behind the write Service.
 func (g *group) routed(ctx context.Context) (*container, error) {
-	var object api.SQLServerAvailabilityGroup
+	var object v1alpha1.SQLServerAvailabilityGroup
 	if err := g.farm.cached.Get(ctx, g.key, &object); err != nil {
 		return nil, err
 	}
@@ -137,15 +137,15 @@ func (g *group) routed(ctx context.Context) (*container, error) {
 // unready returns why the group, its database or its login is not ready.
 func (g *group) unready(ctx context.Context) error {
 	var (
-		object   api.SQLServerAvailabilityGroup
-		database api.SQLServerDatabase
-		login    api.SQLServerLogin
+		object   v1alpha1.SQLServerAvailabilityGroup
+		database v1alpha1.SQLServerDatabase
+		login    v1alpha1.SQLServerLogin
 	)
 	cached := g.farm.cached
 	if err := errors.Join(cached.Get(ctx, g.key, &object), cached.Get(ctx, g.key, &database), cached.Get(ctx, g.key, &login)); err != nil {
 		return err
 	}
-	if object.Status.Phase != api.PhaseHealthy {
+	if object.Status.Phase != v1alpha1.PhaseHealthy {
 		return fmt.Errorf("%s is %s: %s", g.key.Name, object.Status.Phase, object.Status.Reason)
 	}
 	for _, p := range g.pods() {
@@ -155,10 +155,10 @@ func (g *group) unready(ctx context.Context) error {
 	}
 	_, err := g.routed(ctx)
 	return errors.Join(err,
-		g.lacks("the group", object.Status.Conditions, api.ConditionFailoverReady),
-		g.lacks("the group", object.Status.Conditions, api.ConditionServerObjectsInSync),
-		g.lacks("the database", database.Status.Conditions, api.ConditionReady),
-		g.lacks("the login", login.Status.Conditions, api.ConditionReady))
+		g.lacks("the group", object.Status.Conditions, v1alpha1.ConditionFailoverReady),
+		g.lacks("the group", object.Status.Conditions, v1alpha1.ConditionServerObjectsInSync),
+		g.lacks("the database", database.Status.Conditions, v1alpha1.ConditionReady),
+		g.lacks("the login", login.Status.Conditions, v1alpha1.ConditionReady))
 }
 
 func (g *group) lacks(what string, conditions []metav1.Condition, wanted string) error {
@@ -172,7 +172,7 @@ func (g *group) lacks(what string, conditions []metav1.Condition, wanted string)
 // have not changed, and the benchmark would have to wait for that after each step.
 func (g *group) age(ctx context.Context) error {
 	return until(ctx, time.Minute, time.Second, func() error {
-		var object api.SQLServerAvailabilityGroup
+		var object v1alpha1.SQLServerAvailabilityGroup
 		if err := g.farm.cached.Get(ctx, g.key, &object); err != nil {
 			return err
 		}

@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // nodes is the size of the cluster: nine servers on each node at 300 groups.
@@ -95,8 +95,8 @@ func (b binder) Reconcile(ctx context.Context, claim *corev1.PersistentVolumeCla
 
 // servicesOf returns the write Service of a pod's group. The controller reads the EndpointSlices of no other.
 func (f *farm) servicesOf(ctx context.Context, pod client.Object) []reconcile.Request {
-	g := &api.SQLServerAvailabilityGroup{}
-	if f.cached.Get(ctx, client.ObjectKey{Namespace: pod.GetNamespace(), Name: pod.GetLabels()[api.LabelAG]}, g) != nil {
+	g := &v1alpha1.SQLServerAvailabilityGroup{}
+	if f.cached.Get(ctx, client.ObjectKey{Namespace: pod.GetNamespace(), Name: pod.GetLabels()[v1alpha1.LabelAG]}, g) != nil {
 		return nil
 	}
 	return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: g.Namespace, Name: g.ListenerName()}}}
@@ -106,7 +106,7 @@ func (f *farm) servicesOf(ctx context.Context, pod client.Object) []reconcile.Re
 type router struct{ *farm }
 
 func (r router) Reconcile(ctx context.Context, service *corev1.Service) (reconcile.Result, error) {
-	if service.Spec.Selector[api.LabelRole] != api.RolePrimary {
+	if service.Spec.Selector[v1alpha1.LabelRole] != v1alpha1.RolePrimary {
 		return reconcile.Result{}, nil
 	}
 	var pods corev1.PodList

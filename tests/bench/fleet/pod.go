@@ -18,7 +18,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 const (
@@ -64,7 +64,7 @@ func (f *farm) startPod(object *corev1.Pod) {
 }
 
 func (p *pod) run(ctx context.Context) {
-	s := corev1.ContainerStatus{Name: api.ContainerName, Image: p.Spec.Containers[0].Image, ImageID: "sha256:simulated"}
+	s := corev1.ContainerStatus{Name: v1alpha1.ContainerName, Image: p.Spec.Containers[0].Image, ImageID: "sha256:simulated"}
 	for ctx.Err() == nil {
 		started := metav1.Now() // a container that seems younger than its manager is no proof of that manager's end
 		c, err := p.startContainer(ctx, fmt.Sprintf("%.8s-%d", p.UID, s.RestartCount))

@@ -16,7 +16,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
 )
 
@@ -96,7 +96,7 @@ func (b *bench) read(ctx context.Context) (r reading, err error) {
 	r.at = time.Now()
 	r.farm = counts{"logins": float64(b.farm.logins.Load()), "batches": float64(b.farm.batches.Load()), "handshakes": float64(b.farm.handshakes.Load())}
 	r.requests, errs[1] = b.plane.requests(ctx)
-	errs[2] = b.plane.client.List(ctx, &r.leases, client.MatchingLabels{api.LabelManagedBy: api.ManagedBy})
+	errs[2] = b.plane.client.List(ctx, &r.leases, client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy})
 	return r, errors.Join(errs[:]...)
 }
 

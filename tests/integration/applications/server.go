@@ -13,7 +13,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired/certs"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/connstr"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 
 // Names in the certificate of a server, beside localhost, that applications in the cluster use.
@@ -53,7 +53,7 @@ func Start(t testing.TB, n int, l Login) []connstr.Target {
 		}
 	}
 	var out []connstr.Target
-	for _, node := range server.StartCluster(t, n, server.ClusterOptions{Name: "demo", Change: func(_ int, c *server.Config) { c.Certificate = pair }}).Nodes {
+	for _, node := range simserver.StartCluster(t, n, simserver.ClusterOptions{Name: "demo", Change: func(_ int, c *simserver.Config) { c.Certificate = pair }}).Nodes {
 		db := node.Open(t, nil)
 		for _, batch := range []string{
 			"CREATE DATABASE " + tsql.Ident(l.Database),

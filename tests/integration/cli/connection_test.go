@@ -17,7 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
@@ -36,25 +36,25 @@ func group(t *testing.T) (*clitest.API, []connstr.Target) {
 		t.Fatal(err)
 	}
 	a := clitest.Start(t)
-	g := &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo"}}
-	g.Spec.Replicas, g.Status.PrimaryReplica = make([]api.AGReplicaSpec, 2), "demo-0"
-	l := &api.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "web"}}
-	l.Spec = api.SQLServerLoginSpec{ServerRef: api.ServerReference{Name: "demo"}, Name: web.Name}
+	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo"}}
+	g.Spec.Replicas, g.Status.PrimaryReplica = make([]v1alpha1.AGReplicaSpec, 2), "demo-0"
+	l := &v1alpha1.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "web"}}
+	l.Spec = v1alpha1.SQLServerLoginSpec{ServerRef: v1alpha1.ServerReference{Name: "demo"}, Name: web.Name}
 	a.Add(t, g, l, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "web-connection"}, Data: map[string][]byte{
 		"host": []byte(applications.Host), "port": []byte("1433"), "ro-host": []byte(applications.ReadOnlyHost), "ro-port": []byte("1433"),
 		"username": []byte(web.Name), "password": []byte(web.Password), "database": []byte(web.Database), connstr.FileCA: ca,
 	}})
-	for i, role := range []string{api.RolePrimary, api.RoleSecondary} {
+	for i, role := range []string{v1alpha1.RolePrimary, v1alpha1.RoleSecondary} {
 		name := fmt.Sprintf("demo-%d", i)
 		a.Add(t, &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: name, Labels: map[string]string{api.LabelRole: role}},
+			ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: name, Labels: map[string]string{v1alpha1.LabelRole: role}},
 			Status:     corev1.PodStatus{Phase: corev1.PodRunning, Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}},
 		})
 		a.Forward(name, fmt.Sprintf("127.0.0.1:%d", servers[i].Port))
 	}
-	for name, role := range map[string]string{"demo-rw": api.RolePrimary, "demo-ro": api.RoleSecondary} {
+	for name, role := range map[string]string{"demo-rw": v1alpha1.RolePrimary, "demo-ro": v1alpha1.RoleSecondary} {
 		s := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: name}}
-		s.Spec.Selector, s.Spec.Ports = map[string]string{api.LabelRole: role}, []corev1.ServicePort{{Port: 1433}}
+		s.Spec.Selector, s.Spec.Ports = map[string]string{v1alpha1.LabelRole: role}, []corev1.ServicePort{{Port: 1433}}
 		a.Add(t, s)
 	}
 	return a, servers
@@ -64,11 +64,11 @@ func group(t *testing.T) (*clitest.API, []connstr.Target) {
 func TestConnectionString_OfAnInstance(t *testing.T) {
 	t.Parallel()
 	a, _ := group(t)
-	l := &api.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "shop"}}
-	l.Spec = api.SQLServerLoginSpec{ServerRef: api.ServerReference{Name: "single"}, Name: web.Name, Connection: api.LoginConnection{SecretName: "web-connection"}}
+	l := &v1alpha1.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "shop"}}
+	l.Spec = v1alpha1.SQLServerLoginSpec{ServerRef: v1alpha1.ServerReference{Name: "single"}, Name: web.Name, Connection: v1alpha1.LoginConnection{SecretName: "web-connection"}}
 	s := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "single-client"}}
-	s.Spec.Selector = map[string]string{api.LabelRole: api.RolePrimary}
-	a.Add(t, l, s, &api.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "single"}})
+	s.Spec.Selector = map[string]string{v1alpha1.LabelRole: v1alpha1.RolePrimary}
+	a.Add(t, l, s, &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "single"}})
 	for _, d := range connstr.Drivers() {
 		want, err := connstr.Target{Host: applications.Host, Port: 1433, Database: web.Database, Login: web.Name, Password: web.Password, Dir: "/bindings/web-connection"}.For(d)
 		if err != nil {
@@ -152,7 +152,7 @@ func TestConnectionString_SaysWhatIsWrong(t *testing.T) {
 			})
 		}},
 		{args: "connection-string demo", code: 2, says: "demo has 2 logins: choose one with --login", before: func() {
-			l := &api.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "app"}}
+			l := &v1alpha1.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "app"}}
 			l.Spec.ServerRef.Name = "demo"
 			a.Add(t, l)
 		}},
@@ -220,8 +220,8 @@ func TestPortForward_FollowsThePrimary(t *testing.T) {
 	if server := on(first); server != "demo-0" {
 		t.Errorf("the first session is on %v", server)
 	}
-	for i, role := range []string{api.RoleSecondary, api.RolePrimary} { // the old label goes before the new one comes
-		a.Change("pods", "data", fmt.Sprintf("demo-%d", i), func(u *unstructured.Unstructured) { u.SetLabels(map[string]string{api.LabelRole: role}) })
+	for i, role := range []string{v1alpha1.RoleSecondary, v1alpha1.RolePrimary} { // the old label goes before the new one comes
+		a.Change("pods", "data", fmt.Sprintf("demo-%d", i), func(u *unstructured.Unstructured) { u.SetLabels(map[string]string{v1alpha1.LabelRole: role}) })
 	}
 	await("the end of the session", &errOut, "closed the connections to demo-0")
 	if _, err := first.Query(ctx, "SELECT 1 AS one"); err == nil {

@@ -10,7 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
@@ -96,7 +96,7 @@ func TestGoInstall_GivesAPluginThatKnowsItsVersion(t *testing.T) {
 		a := clitest.Start(t)
 		a.React(func(verb string, u *unstructured.Unstructured) {
 			if u.GetKind() == "SQLServerAvailabilityGroup" && verb == "create" {
-				_ = unstructured.SetNestedField(u.Object, string(api.PhaseHealthy), "status", "phase") // a map of JSON can be set
+				_ = unstructured.SetNestedField(u.Object, string(v1alpha1.PhaseHealthy), "status", "phase") // a map of JSON can be set
 			}
 		})
 		env := []string{"HOME=" + dir, "KUBECONFIG=" + a.Kubeconfig(t, dir, "default")}

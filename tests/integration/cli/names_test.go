@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 )
 
@@ -54,8 +54,8 @@ func there(t *testing.T, args []string) []string {
 func TestHints_LeadToTheSamePlace(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	g := &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo"}}
-	g.Spec.Replicas, g.Status.InitializationComplete = make([]api.AGReplicaSpec, 2), true
+	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo"}}
+	g.Spec.Replicas, g.Status.InitializationComplete = make([]v1alpha1.AGReplicaSpec, 2), true
 	a.Add(t, g)
 	for _, c := range []struct {
 		args []string
@@ -89,11 +89,11 @@ func TestNames_ThroughEveryVerb(t *testing.T) {
 
 func throughEveryVerb(t *testing.T, server, name, object string) {
 	a := clitest.Start(t)
-	g := &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo"}}
-	g.Spec.Replicas = make([]api.AGReplicaSpec, 2)
-	g.Status.OutsideDatabases = []api.OutsideDatabase{{Name: name, Reason: api.ReasonOnPrimaryOnly}}
-	g.Status.Conditions = []metav1.Condition{{Type: api.ConditionDatabasesJoined, Status: metav1.ConditionFalse, Reason: api.ReasonOnPrimaryOnly, Message: "it is on demo-0 only"}}
-	a.Add(t, g, &api.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "single"}})
+	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo"}}
+	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
+	g.Status.OutsideDatabases = []v1alpha1.OutsideDatabase{{Name: name, Reason: v1alpha1.ReasonOnPrimaryOnly}}
+	g.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionDatabasesJoined, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonOnPrimaryOnly, Message: "it is on demo-0 only"}}
+	a.Add(t, g, &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "single"}})
 	a.React(func(_ string, u *unstructured.Unstructured) { // the operator does everything at once
 		if kind := u.GetKind(); kind != "SQLServerLogin" && kind != "SQLServerDatabase" {
 			return
@@ -101,8 +101,8 @@ func throughEveryVerb(t *testing.T, server, name, object string) {
 		status := map[string]any{"conditions": []any{map[string]any{
 			"type": "Ready", "status": "True", "reason": "AsExpected", "message": "it is there", "observedGeneration": max(1, u.GetGeneration()), "lastTransitionTime": "2026-01-01T00:00:00Z",
 		}}}
-		if q, err := api.ParseRequest(u.GetAnnotations()[api.AnnotationRequest]); err == nil && q != nil {
-			status["lastRequest"] = map[string]any{"id": q.ID, "result": api.RequestDone}
+		if q, err := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest]); err == nil && q != nil {
+			status["lastRequest"] = map[string]any{"id": q.ID, "result": v1alpha1.RequestDone}
 		}
 		u.Object["status"] = status
 	})

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 )
 
@@ -18,13 +18,13 @@ func operator(ts *testscript.TestScript, a *clitest.API, how, message string) {
 	switch how {
 	case "healthy":
 		a.React(func(verb string, u *unstructured.Unstructured) {
-			phase := map[string]api.Phase{"SQLServerAvailabilityGroup": api.PhaseHealthy, "SQLServerInstance": api.PhaseRunning}[u.GetKind()]
+			phase := map[string]v1alpha1.Phase{"SQLServerAvailabilityGroup": v1alpha1.PhaseHealthy, "SQLServerInstance": v1alpha1.PhaseRunning}[u.GetKind()]
 			if phase != "" && verb == "create" {
 				_ = unstructured.SetNestedField(u.Object, string(phase), "status", "phase") // a map of JSON can be set
 			}
 		})
 	case "done", "refused", "failed", "running":
-		result := map[string]string{"done": api.RequestDone, "refused": api.RequestRefused, "failed": api.RequestFailed, "running": api.RequestRunning}[how]
+		result := map[string]string{"done": v1alpha1.RequestDone, "refused": v1alpha1.RequestRefused, "failed": v1alpha1.RequestFailed, "running": v1alpha1.RequestRunning}[how]
 		a.React(func(_ string, u *unstructured.Unstructured) { answerRequest(u, result, message) })
 	default:
 		ts.Fatalf("unknown: api operator %s", how)
@@ -32,17 +32,17 @@ func operator(ts *testscript.TestScript, a *clitest.API, how, message string) {
 }
 
 func answerRequest(u *unstructured.Unstructured, result, message string) {
-	text, has := u.GetAnnotations()[api.AnnotationRequest]
+	text, has := u.GetAnnotations()[v1alpha1.AnnotationRequest]
 	if !has {
 		return
 	}
-	req, err := api.ParseRequest(text)
+	req, err := v1alpha1.ParseRequest(text)
 	if err != nil || req == nil {
 		return
 	}
 	last := map[string]any{"id": req.ID, "kind": string(req.Kind), "target": req.Target, "result": result, "message": message}
 	_ = unstructured.SetNestedMap(u.Object, last, "status", "lastRequest") // a map of JSON can be set
-	if result == api.RequestDone && req.Target != "" {
+	if result == v1alpha1.RequestDone && req.Target != "" {
 		_ = unstructured.SetNestedField(u.Object, req.Target, "status", "primaryReplica")
 	}
 }

@@ -16,7 +16,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 )
 
@@ -144,7 +144,7 @@ func cmdAPI(ts *testscript.TestScript, neg bool, args []string) {
 	case verb == "log" && len(rest) == 2:
 		a.Log(rest[0], ts.ReadFile(rest[1]))
 	case verb == "page" && len(rest) == 3:
-		a.Page(rest[0], api.PortProbes, rest[1], ts.ReadFile(rest[2]))
+		a.Page(rest[0], v1alpha1.PortProbes, rest[1], ts.ReadFile(rest[2]))
 	case verb == "set" && len(rest) == 4: // set resource namespace/name path value
 		set(ts, a, rest)
 	case verb == "operator" && len(rest) >= 1:

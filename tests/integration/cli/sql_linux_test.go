@@ -13,13 +13,13 @@ import (
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
-	mssqlsim "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 
 // sqlServer is a simulated server behind the pod demo-0, and the environment to reach it.
 func sqlServer(t *testing.T) []string {
 	t.Helper()
-	return behindPod(t, mssqlsim.StartCluster(t, 1, mssqlsim.ClusterOptions{}).Nodes[0].Port)
+	return behindPod(t, simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0].Port)
 }
 
 // behindPod returns the environment in which the pod demo-0 forwards to a local port.
@@ -30,7 +30,7 @@ func behindPod(t *testing.T, port int) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	password := base64.StdEncoding.EncodeToString([]byte(mssqlsim.SAPassword))
+	password := base64.StdEncoding.EncodeToString([]byte(simserver.SAPassword))
 	if err := a.AddYAML(strings.Replace(string(text), "SA_PASSWORD: UGFzc3cwcmQh", "SA_PASSWORD: "+password, 1)); err != nil {
 		t.Fatal(err)
 	}

@@ -14,7 +14,7 @@ import (
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
-	mssqlsim "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/tds"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/clients"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
@@ -118,7 +118,7 @@ func TestCI_SQL_DoesWhatSqlcmdDoes(t *testing.T) {
 
 	sqlcmd := filepath.Join(clients.Conda(t, clients.Sqlcmd), "sqlcmd")
 	s := startScripts(t, parityFiles)
-	s.env = append(s.env, "FromEnvironment=outside", "SQLCMDPASSWORD="+mssqlsim.SAPassword)
+	s.env = append(s.env, "FromEnvironment=outside", "SQLCMDPASSWORD="+simserver.SAPassword)
 	for _, c := range parityCases {
 		if !c.sample && !long.Run() {
 			continue
@@ -175,7 +175,7 @@ type scripts struct {
 func startScripts(t *testing.T, files map[string]string) *scripts {
 	t.Helper()
 	s := &scripts{t: t, dir: t.TempDir()}
-	s.port = mssqlsim.StartCluster(t, 1, mssqlsim.ClusterOptions{Change: func(_ int, c *mssqlsim.Config) { c.Heard = s.hear }}).Nodes[0].Port
+	s.port = simserver.StartCluster(t, 1, simserver.ClusterOptions{Change: func(_ int, c *simserver.Config) { c.Heard = s.hear }}).Nodes[0].Port
 	s.env = behindPod(t, s.port)
 	for name, text := range files {
 		s.write(name, text)

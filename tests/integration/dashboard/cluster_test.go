@@ -11,7 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -47,7 +47,7 @@ func newCluster(t *testing.T) cluster {
 	}
 	for i := range 3 {
 		c.Add(t, &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: fmt.Sprint("sales-", i), Labels: map[string]string{api.LabelInstance: "sales", api.LabelManagedBy: api.ManagedBy}},
+			ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: fmt.Sprint("sales-", i), Labels: map[string]string{v1alpha1.LabelInstance: "sales", v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}},
 			Spec:       corev1.PodSpec{NodeName: fmt.Sprint("node-", i)},
 			Status:     corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}},
 		})
@@ -60,25 +60,25 @@ func newCluster(t *testing.T) cluster {
 func (c cluster) ago(d time.Duration) metav1.Time { return metav1.NewTime(c.now.Add(-d)) }
 
 // group returns the resource with that primary.
-func (c cluster) group(primary string) *api.SQLServerAvailabilityGroup {
-	g := &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"}}
-	g.Spec.Backup = &api.BackupSpec{Mode: api.BackupManaged, Store: &api.StoreSpec{S3: &api.S3StoreSpec{Bucket: "backups"}}}
+func (c cluster) group(primary string) *v1alpha1.SQLServerAvailabilityGroup {
+	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"}}
+	g.Spec.Backup = &v1alpha1.BackupSpec{Mode: v1alpha1.BackupManaged, Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "backups"}}}
 	for _, name := range databases {
-		g.Spec.Databases = append(g.Spec.Databases, api.DatabaseSpec{Name: name})
+		g.Spec.Databases = append(g.Spec.Databases, v1alpha1.DatabaseSpec{Name: name})
 	}
 	s := &g.Status
-	s.Phase, s.PrimaryReplica, s.InitializationComplete, s.History = api.PhaseHealthy, primary, true, c.history()
-	s.Conditions = []metav1.Condition{{Type: api.ConditionAvailable, Status: metav1.ConditionTrue, Reason: api.ReasonAsExpected}}
-	s.Outages = []api.Outage{{StartedAt: c.ago(9*time.Minute + 2*time.Second), EndedAt: new(c.ago(9*time.Minute - 7*time.Second)), Cause: "the container of sales-1 exited with code 137"}}
+	s.Phase, s.PrimaryReplica, s.InitializationComplete, s.History = v1alpha1.PhaseHealthy, primary, true, c.history()
+	s.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAsExpected}}
+	s.Outages = []v1alpha1.Outage{{StartedAt: c.ago(9*time.Minute + 2*time.Second), EndedAt: new(c.ago(9*time.Minute - 7*time.Second)), Cause: "the container of sales-1 exited with code 137"}}
 	proven := c.ago(20 * time.Hour)
-	s.RestoreTest = &api.RestoreTestStatus{
-		LastSuccess: &api.RestoreTestResult{Result: api.RestoreTestSucceeded, StartedAt: c.ago(20*time.Hour + 5*time.Minute), CompletedAt: proven},
-		Databases:   []api.ProvenDatabase{{Name: "orders", ProvenAt: &proven}, {Name: markup, ProvenAt: &proven}},
+	s.RestoreTest = &v1alpha1.RestoreTestStatus{
+		LastSuccess: &v1alpha1.RestoreTestResult{Result: v1alpha1.RestoreTestSucceeded, StartedAt: c.ago(20*time.Hour + 5*time.Minute), CompletedAt: proven},
+		Databases:   []v1alpha1.ProvenDatabase{{Name: "orders", ProvenAt: &proven}, {Name: markup, ProvenAt: &proven}},
 	}
 	for i := range 3 {
-		g.Spec.Replicas = append(g.Spec.Replicas, api.AGReplicaSpec{AvailabilityMode: api.SynchronousCommit, FailoverMode: api.FailoverAutomatic})
-		r := api.ReplicaStatus{
-			Name: g.ReplicaName(i), Role: "SECONDARY", AvailabilityMode: api.SynchronousCommit, State: "synchronized", SynchronizationState: "SYNCHRONIZED",
+		g.Spec.Replicas = append(g.Spec.Replicas, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic})
+		r := v1alpha1.ReplicaStatus{
+			Name: g.ReplicaName(i), Role: "SECONDARY", AvailabilityMode: v1alpha1.SynchronousCommit, State: "synchronized", SynchronizationState: "SYNCHRONIZED",
 			Ready: true, Reachable: true, Connected: true, FailoverReady: true, Node: fmt.Sprint("node-", i),
 		}
 		if r.Name == primary {
@@ -89,14 +89,14 @@ func (c cluster) group(primary string) *api.SQLServerAvailabilityGroup {
 	return g
 }
 
-func (c cluster) history() []api.RoleChange {
-	change := func(epoch int64, kind, from, to, cause string, ago time.Duration) api.RoleChange {
+func (c cluster) history() []v1alpha1.RoleChange {
+	change := func(epoch int64, kind, from, to, cause string, ago time.Duration) v1alpha1.RoleChange {
 		after := func(seconds int) metav1.Time { return c.ago(ago - time.Duration(seconds)*time.Second) }
-		return api.RoleChange{Kind: kind, From: from, To: to, Cause: cause, Epoch: epoch, Result: "done", StartedAt: after(0), CompletedAt: after(6), Timeline: []api.TimelineEntry{
+		return v1alpha1.RoleChange{Kind: kind, From: from, To: to, Cause: cause, Epoch: epoch, Result: "done", StartedAt: after(0), CompletedAt: after(6), Timeline: []v1alpha1.TimelineEntry{
 			{At: after(0), What: to + " has the highest sequence number: nominated"}, {At: after(2), What: "promote " + to}, {At: after(5), What: to + " is PRIMARY"},
 		}}
 	}
-	return []api.RoleChange{
+	return []v1alpha1.RoleChange{
 		change(4, ag.ChangePlanned, "sales-2", "sales-0", "requested by alice: "+markup, 4*time.Minute),
 		change(3, ag.ChangeAutomatic, "sales-1", "sales-2", "its container exited with code 137", 9*time.Minute),
 		change(2, ag.ChangeForced, "sales-0", "sales-1", "requested by bob: the node is gone", 3*day),
@@ -132,9 +132,9 @@ func (c cluster) manager(t *testing.T, pod, primary string) {
 			}
 		}
 	}
-	c.Page(pod, api.PortProbes, "/metrics", metrics.String())
-	c.Page(pod, api.PortProbes, managerapi.PathReport, encode(t, r))
-	c.Page(pod, api.PortProbes, managerapi.PathBackups, encode(t, c.timeline()))
+	c.Page(pod, v1alpha1.PortProbes, "/metrics", metrics.String())
+	c.Page(pod, v1alpha1.PortProbes, managerapi.PathReport, encode(t, r))
+	c.Page(pod, v1alpha1.PortProbes, managerapi.PathBackups, encode(t, c.timeline()))
 }
 
 // timeline gives orders a hole from 7 to 6 days ago, and an abandoned branch 3 days ago.

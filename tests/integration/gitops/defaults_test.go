@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	apiextensions "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"sigs.k8s.io/yaml"
 )
 
@@ -22,7 +22,7 @@ func TestThePageHasEveryDefaultInsideAList(t *testing.T) {
 		if !strings.Contains(text, "\nkind: CustomResourceDefinition\n") {
 			continue
 		}
-		var crd apiextensions.CustomResourceDefinition
+		var crd apiextensionsv1.CustomResourceDefinition
 		must(t, yaml.Unmarshal([]byte(text), &crd))
 		for list, schema := range crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["spec"].Properties {
 			if schema.Items == nil {

@@ -6,18 +6,18 @@ import (
 	"strings"
 	"testing"
 
-	apiextensions "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/validation"
+	metavalidation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/util/json"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 	"sigs.k8s.io/yaml"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/status/statustest"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/integration/gitops"
@@ -36,21 +36,21 @@ func toolsSay(t *testing.T, kind string, o metav1.Object) string {
 	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(o)
 	must(t, err)
 	u := &unstructured.Unstructured{Object: fields}
-	u.SetGroupVersionKind(api.GroupVersion.WithKind(kind))
+	u.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind))
 	var stored struct {
 		Status struct {
 			Conditions []metav1.Condition `json:"conditions"`
 		} `json:"status"`
 	}
 	must(t, runtime.DefaultUnstructuredConverter.FromUnstructured(fields, &stored))
-	must(t, validation.ValidateConditions(stored.Status.Conditions, nil).ToAggregate())
+	must(t, metavalidation.ValidateConditions(stored.Status.Conditions, nil).ToAggregate())
 	var met []string
-	for _, name := range []string{api.ConditionReady, api.ConditionProgressing, api.ConditionDegraded} {
+	for _, name := range []string{v1alpha1.ConditionReady, v1alpha1.ConditionProgressing, v1alpha1.ConditionDegraded} {
 		switch c := meta.FindStatusCondition(stored.Status.Conditions, name); {
 		case c == nil && len(stored.Status.Conditions) > 0:
 			t.Errorf("%s is missing, so kubectl wait cannot wait for False", name)
 		case c == nil, c.Status != metav1.ConditionTrue, c.ObservedGeneration < o.GetGeneration():
-		case name == api.ConditionReady:
+		case name == v1alpha1.ConditionReady:
 			met = append(met, name)
 		default:
 			met = append(met, name+":"+c.Reason)
@@ -75,13 +75,13 @@ func TestToolsWaitForAResourceThatTheOperatorHasNotSeen(t *testing.T) {
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		must(t, err)
-		var crd apiextensions.CustomResourceDefinition
+		var crd apiextensionsv1.CustomResourceDefinition
 		must(t, yaml.Unmarshal(text, &crd))
 		u := &unstructured.Unstructured{}
 		u.SetGeneration(1)
 		if given := crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["status"].Default; given != nil {
 			var status map[string]any
-			must(t, json.Unmarshal(given.Raw, &status))
+			must(t, utiljson.Unmarshal(given.Raw, &status))
 			u.Object["status"] = status
 		}
 		if got, want := toolsSay(t, crd.Spec.Names.Kind, u), " | InProgress | Progressing"; got != want {
@@ -93,21 +93,21 @@ func TestToolsWaitForAResourceThatTheOperatorHasNotSeen(t *testing.T) {
 // The steps share one status.
 func TestToolsFollowDatabasesAndLogins(t *testing.T) {
 	t.Parallel()
-	for _, o := range []declared.Object{&api.SQLServerDatabase{}, &api.SQLServerLogin{}} {
+	for _, o := range []declared.Object{&v1alpha1.SQLServerDatabase{}, &v1alpha1.SQLServerLogin{}} {
 		o.SetGeneration(1)
 		for _, step := range []struct {
 			ready metav1.Condition
 			want  string
 		}{
-			{declared.No(api.ReasonServerUnavailable, "no group"), "Progressing:ServerUnavailable | InProgress | Progressing"},
-			{declared.Unknown(api.ReasonServerUnavailable, "no primary"), "Progressing:ServerUnavailable | InProgress | Progressing"},
-			{declared.No(api.ReasonWaitingForDatabase, "no database"), "Progressing:WaitingForDatabase | InProgress | Progressing"},
-			{declared.No(api.ReasonInitializing, "scripts run"), "Progressing:Initializing | InProgress | Progressing"},
-			{declared.No(api.ReasonFollowing, "until a cutover"), "Progressing:Following | InProgress | Progressing"},
-			{declared.No(api.ReasonImportGap, "a backup is missing"), "Degraded:ImportGap | InProgress | Degraded"},
-			{declared.No(api.ReasonImportFailed, "damaged"), "Degraded:ImportFailed | Failed | Degraded"},
-			{declared.No(api.ReasonInitFailed, "a script failed"), "Degraded:InitFailed | Failed | Degraded"},
-			{declared.No(api.ReasonLoginRefused, "too many rights"), "Degraded:LoginRefused | Failed | Degraded"},
+			{declared.No(v1alpha1.ReasonServerUnavailable, "no group"), "Progressing:ServerUnavailable | InProgress | Progressing"},
+			{declared.Unknown(v1alpha1.ReasonServerUnavailable, "no primary"), "Progressing:ServerUnavailable | InProgress | Progressing"},
+			{declared.No(v1alpha1.ReasonWaitingForDatabase, "no database"), "Progressing:WaitingForDatabase | InProgress | Progressing"},
+			{declared.No(v1alpha1.ReasonInitializing, "scripts run"), "Progressing:Initializing | InProgress | Progressing"},
+			{declared.No(v1alpha1.ReasonFollowing, "until a cutover"), "Progressing:Following | InProgress | Progressing"},
+			{declared.No(v1alpha1.ReasonImportGap, "a backup is missing"), "Degraded:ImportGap | InProgress | Degraded"},
+			{declared.No(v1alpha1.ReasonImportFailed, "damaged"), "Degraded:ImportFailed | Failed | Degraded"},
+			{declared.No(v1alpha1.ReasonInitFailed, "a script failed"), "Degraded:InitFailed | Failed | Degraded"},
+			{declared.No(v1alpha1.ReasonLoginRefused, "too many rights"), "Degraded:LoginRefused | Failed | Degraded"},
 			{declared.Yes("it is there"), "Ready | Current | Healthy"},
 		} {
 			declared.Fill(o, step.ready, nil, statustest.Now)

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	screen "github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/desired"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/controller/scope"
@@ -44,7 +44,7 @@ func groupSays(t *testing.T, f *facts) string {
 		t.Errorf("a pass without news writes:\n%s", diff)
 	}
 	d := screen.Build(screen.Input{Group: g, Now: f.Now})
-	if d.Phase == string(api.PhaseDegraded) && !meta.IsStatusConditionTrue(g.Status.Conditions, api.ConditionDegraded) {
+	if d.Phase == string(v1alpha1.PhaseDegraded) && !meta.IsStatusConditionTrue(g.Status.Conditions, v1alpha1.ConditionDegraded) {
 		t.Error("status calls the group degraded, and the condition does not")
 	}
 	return fmt.Sprintf("%s %s | %s", d.Phase, d.Level, toolsSay(t, "SQLServerAvailabilityGroup", g))
@@ -65,7 +65,7 @@ func fallBehind(f *facts) {
 
 func block(f *facts) {
 	f.Report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving
-	f.Report.Decision.Blocks = []ag.Block{{Reason: api.ReasonNotEnoughAnswers, Rule: "R13", Message: "1 of 2 answers"}}
+	f.Report.Decision.Blocks = []ag.Block{{Reason: v1alpha1.ReasonNotEnoughAnswers, Rule: "R13", Message: "1 of 2 answers"}}
 }
 
 // fullVolume gives a replica a data volume, and returns a manager's report that it is full.
@@ -80,8 +80,8 @@ func fullVolume(sc *scope.Scope, replica string) []ag.VolumeUse {
 func restoring(reason string) func(*facts) {
 	return func(f *facts) {
 		notCreated(f)
-		f.Group.Spec.RestoreFrom = &api.ServerRestoreFrom{}
-		f.Group.Status.Restore = &api.ServerRestoreStatus{Phase: api.ServerRestorePending, Reason: reason, Message: "about the restore"}
+		f.Group.Spec.RestoreFrom = &v1alpha1.ServerRestoreFrom{}
+		f.Group.Status.Restore = &v1alpha1.ServerRestoreStatus{Phase: v1alpha1.ServerRestorePending, Reason: reason, Message: "about the restore"}
 	}
 }
 
@@ -97,20 +97,20 @@ func TestToolsAgreeWithStatusOnAGroup(t *testing.T) {
 		"blocked":  {block, "Blocked error | Degraded:NotEnoughAnswers | Failed | Degraded"},
 
 		"being created": {notCreated, "Bootstrapping warning | Progressing:Initializing | InProgress | Progressing"},
-		"its Secret comes later": {func(f *facts) { notCreated(f); f.Scope.Refuse(api.ReasonSecretMissing, "no Secret") },
+		"its Secret comes later": {func(f *facts) { notCreated(f); f.Scope.Refuse(v1alpha1.ReasonSecretMissing, "no Secret") },
 			"Pending warning | Progressing:SecretMissing | InProgress | Progressing"},
-		"its password is weak": {func(f *facts) { notCreated(f); f.Scope.Refuse(api.ReasonWeakPassword, "too short") },
+		"its password is weak": {func(f *facts) { notCreated(f); f.Scope.Refuse(v1alpha1.ReasonWeakPassword, "too short") },
 			"Pending warning | Degraded:WeakPassword | Failed | Degraded"},
-		"its image is not found": {func(f *facts) { notCreated(f); f.Scope.Refuse(api.ReasonImagePullFailed, "no such tag") },
+		"its image is not found": {func(f *facts) { notCreated(f); f.Scope.Refuse(v1alpha1.ReasonImagePullFailed, "no such tag") },
 			"Pending warning | Degraded:ImagePullFailed | InProgress | Degraded"},
 		"a secondary is behind": {fallBehind, "Degraded warning | Ready Degraded:ReplicasBehind | InProgress | Degraded"},
-		"a database was declared": {func(f *facts) { f.Group.Spec.Databases = []api.DatabaseSpec{{Name: "invoices"}} },
+		"a database was declared": {func(f *facts) { f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "invoices"}} },
 			"Degraded warning | Ready Progressing:DatabasesMissing Degraded:DatabasesMissing | InProgress | Progressing"},
 		"a rollout begins": {func(f *facts) { f.Scope.Outdated = []string{"shop-0"} }, "Healthy ok | Ready Progressing:RolloutInProgress | InProgress | Progressing"},
 		"a rollout replaces a pod": {func(f *facts) { losePod(f); f.Scope.Outdated = []string{"shop-0"} },
 			"Degraded warning | Ready Progressing:RolloutInProgress Degraded:ReplicasMissing | InProgress | Progressing"},
 		"a removal is not confirmed": {func(f *facts) {
-			f.Scope.AddProblem(scope.Problem{Reason: api.ReasonScaleDownNotConfirmed, Message: "confirm it"})
+			f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonScaleDownNotConfirmed, Message: "confirm it"})
 		},
 			"Healthy ok | Ready Degraded:ScaleDownNotConfirmed | Failed | Degraded"},
 		"the operator tries again": {func(f *facts) { f.Err = errors.New("conflict") }, "Healthy ok | Ready Progressing:ControllerError | InProgress | Progressing"},
@@ -129,18 +129,18 @@ func TestToolsAgreeWithStatusOnAGroup(t *testing.T) {
 		"paused":                {func(f *facts) { f.Scope.Paused, f.Report.Decision.Readiness = true, nil }, "Paused warning | Ready | Current | Suspended"},
 		"paused with a change":  {func(f *facts) { f.Scope.Paused, f.Scope.Outdated = true, []string{"shop-0"} }, "Paused warning | Ready | InProgress | Suspended"},
 		"paused without a pod":  {func(f *facts) { losePod(f); f.Scope.Paused = true }, "Paused warning | Ready Degraded:ReplicasMissing | InProgress | Degraded"},
-		"being restored":        {restoring(api.ReasonRestoringServer), "Restoring warning | Progressing:RestoringServer | InProgress | Progressing"},
-		"its store is not read": {restoring(api.ReasonServerRestoreBlocked), "Pending warning | Degraded:ServerRestoreBlocked | InProgress | Degraded"},
-		"a standby":             {restoring(api.ReasonStandby), "| Ready | Current | Healthy"},
-		"a standby is behind":   {restoring(api.ReasonStandbyBehind), "| Degraded:StandbyBehind | InProgress | Degraded"},
-		"a standby lacks a database": {func(f *facts) { restoring(api.ReasonStandby)(f); f.Group.Status.Restore.TotalDatabases = 1 },
+		"being restored":        {restoring(v1alpha1.ReasonRestoringServer), "Restoring warning | Progressing:RestoringServer | InProgress | Progressing"},
+		"its store is not read": {restoring(v1alpha1.ReasonServerRestoreBlocked), "Pending warning | Degraded:ServerRestoreBlocked | InProgress | Degraded"},
+		"a standby":             {restoring(v1alpha1.ReasonStandby), "| Ready | Current | Healthy"},
+		"a standby is behind":   {restoring(v1alpha1.ReasonStandbyBehind), "| Degraded:StandbyBehind | InProgress | Degraded"},
+		"a standby lacks a database": {func(f *facts) { restoring(v1alpha1.ReasonStandby)(f); f.Group.Status.Restore.TotalDatabases = 1 },
 			"| Degraded:StandbyBehind | InProgress | Degraded"},
-		"a standby cuts over": {restoring(api.ReasonCuttingOver), "| Progressing:CuttingOver | InProgress | Progressing"},
+		"a standby cuts over": {restoring(v1alpha1.ReasonCuttingOver), "| Progressing:CuttingOver | InProgress | Progressing"},
 		"closed for a cutover": {func(f *facts) {
-			f.Group.Annotations = map[string]string{api.AnnotationClosed: `{"id":"c"}`}
+			f.Group.Annotations = map[string]string{v1alpha1.AnnotationClosed: `{"id":"c"}`}
 			f.CutOff = &status.CutOff{Verdict: *status.NotRouted("shop-rw", "shop-0", "it selects no pod")}
 		}, "|  | InProgress | Suspended"},
-		"its archive is old": {restoring(api.ReasonNewerArchive), "Pending warning | Degraded:NewerArchive | Failed | Degraded"},
+		"its archive is old": {restoring(v1alpha1.ReasonNewerArchive), "Pending warning | Degraded:NewerArchive | Failed | Degraded"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -209,16 +209,16 @@ func TestToolsAgreeWithStatusOnAnInstance(t *testing.T) {
 		"a restart waits for its window": {func(f *facts) { f.Scope.Outdated, f.Scope.Window.Scheduled = []string{"solo-0"}, "not applied yet" },
 			"Running | Ready | Current | Healthy"},
 		"its PVC is being deleted": {func(f *facts) {
-			f.Scope.AddProblem(scope.Problem{Reason: api.ReasonVolumeLost, Message: "being deleted"})
+			f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonVolumeLost, Message: "being deleted"})
 		},
 			"Running | Ready Degraded:VolumeLost | InProgress | Degraded"},
 		"its volume is full": {func(f *facts) { f.Manager.Volumes = fullVolume(f.Scope, "solo-0") }, "Running | Degraded:VolumeFull | InProgress | Degraded"},
 		"it does not start": {func(f *facts) {
 			f.Scope.Pods = nil
-			f.Scope.AddProblem(scope.Problem{Reason: api.ReasonServerDoesNotStart, Message: "it ends"})
+			f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonServerDoesNotStart, Message: "it ends"})
 		}, "Failed | Degraded:ServerDoesNotStart | Failed | Degraded"},
 	} {
-		i := &api.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "solo", Namespace: "sales", Generation: 1}}
+		i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "solo", Namespace: "sales", Generation: 1}}
 		f := facts{Instance: i, Scope: scope.New(desired.For(i), i), Version: "16.0.1", Now: statustest.Now}
 		f.Scope.Pods["solo-0"] = healthyGroup().Scope.Pods["shop-0"]
 		c.change(&f)
@@ -231,8 +231,8 @@ func TestToolsAgreeWithStatusOnAnInstance(t *testing.T) {
 			fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(i)
 			must(t, err)
 			u := &unstructured.Unstructured{Object: fields}
-			u.SetGroupVersionKind(api.GroupVersion.WithKind("SQLServerInstance"))
-			if _, message, err := gitops.Argo(u); message != pending || meta.FindStatusCondition(i.Status.Conditions, api.ConditionProgressing).Message != pending {
+			u.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerInstance"))
+			if _, message, err := gitops.Argo(u); message != pending || meta.FindStatusCondition(i.Status.Conditions, v1alpha1.ConditionProgressing).Message != pending {
 				t.Errorf("the change looks applied: %s, %v, %+v", message, err, i.Status.Conditions)
 			}
 		}

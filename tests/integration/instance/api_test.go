@@ -16,7 +16,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/client-go/kubernetes/scheme"
+	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -104,7 +104,7 @@ func (s *apiServer) serveLease(w http.ResponseWriter, r *http.Request) {
 	if r.Method == http.MethodPut {
 		var l coordinationv1.Lease
 		b, err := io.ReadAll(r.Body)
-		if err != nil || runtime.DecodeInto(scheme.Codecs.UniversalDeserializer(), b, &l) != nil {
+		if err != nil || runtime.DecodeInto(clientgoscheme.Codecs.UniversalDeserializer(), b, &l) != nil {
 			s.status(w, http.StatusBadRequest, metav1.StatusReasonBadRequest)
 			return
 		}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/programs"
 )
 
@@ -93,9 +93,9 @@ func troubleshooting() []struct {
 
 func TestTroubleshooting_EveryQueryWithEveryClient(t *testing.T) {
 	t.Parallel()
-	c := server.StartCluster(t, 3, server.ClusterOptions{})
-	c.MakeGroup(t, server.Group{Databases: []string{"sales"}})
-	to := targetOf(t, "127.0.0.1:"+strconv.Itoa(c.Nodes[0].Port), "sa", server.SAPassword)
+	c := simserver.StartCluster(t, 3, simserver.ClusterOptions{})
+	c.MakeGroup(t, simserver.Group{Databases: []string{"sales"}})
+	to := targetOf(t, "127.0.0.1:"+strconv.Itoa(c.Nodes[0].Port), "sa", simserver.SAPassword)
 
 	t.Run("tedious", func(t *testing.T) {
 		t.Parallel()

@@ -7,19 +7,19 @@ import (
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 
 func TestABackupThatItsClientCancelsLeavesAnIncompleteFile(t *testing.T) {
 	t.Parallel()
-	db := server.StartCluster(t, 1, server.ClusterOptions{}).Nodes[0].Open(t, nil)
+	db := simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0].Open(t, nil)
 	file := filepath.Join(t.TempDir(), "model.bak")
 	if _, err := db.ExecContext(t.Context(), "EXEC mssqlsim.fault @kind = N'slowbackup', @rate = N'1000'"); err != nil {
 		t.Fatal(err)
 	}
 	running := func(want int) {
 		t.Helper()
-		if err := server.Poll(t.Context(), "the backup", func(ctx context.Context) (bool, error) {
+		if err := simserver.Poll(t.Context(), "the backup", func(ctx context.Context) (bool, error) {
 			n := 0
 			err := db.QueryRowContext(ctx, "SELECT COUNT(*) FROM sys.dm_exec_requests WHERE command = N'BACKUP DATABASE' AND percent_complete > 0").Scan(&n)
 			return n == want, err

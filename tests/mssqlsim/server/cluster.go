@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	mssql "github.com/microsoft/go-mssqldb"
+	driver "github.com/microsoft/go-mssqldb"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/readings"
@@ -180,7 +180,7 @@ func (n *Node) DSN(options url.Values) string {
 // Open gives a pool of connections for sa, closed at the end of the test.
 func (n *Node) Open(t testing.TB, options url.Values) *sql.DB {
 	t.Helper()
-	connector, err := mssql.NewConnector(n.DSN(options))
+	connector, err := driver.NewConnector(n.DSN(options))
 	if err != nil {
 		t.Fatal(err)
 	}

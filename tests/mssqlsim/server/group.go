@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	mssql "github.com/microsoft/go-mssqldb"
+	driver "github.com/microsoft/go-mssqldb"
 )
 
 // Replica is a server that takes part in MakeGroup, reached as a client reaches it.
@@ -232,7 +232,7 @@ func orNone(err error) error {
 
 // Number is the number of the last server message inside err, 0 if there is none.
 func Number(err error) int32 {
-	var e mssql.Error
+	var e driver.Error
 	if errors.As(err, &e) {
 		return e.Number
 	}

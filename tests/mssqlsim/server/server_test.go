@@ -18,7 +18,7 @@ import (
 
 	"github.com/golang-sql/sqlexp"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 
 func deadline(t *testing.T) context.Context {
@@ -47,7 +47,7 @@ func count(t *testing.T, ctx context.Context, db *sql.DB, query string) int {
 func TestServer_AKillLosesNoAcknowledgedRow(t *testing.T) {
 	t.Parallel()
 	ctx := deadline(t)
-	c := server.StartCluster(t, 1, server.ClusterOptions{Change: func(_ int, c *server.Config) { c.RotateBytes = 20_000 }})
+	c := simserver.StartCluster(t, 1, simserver.ClusterOptions{Change: func(_ int, c *simserver.Config) { c.RotateBytes = 20_000 }})
 	n := c.Nodes[0]
 	db := n.Open(t, nil)
 	exec(t, ctx, db, "CREATE DATABASE d")
@@ -99,7 +99,7 @@ func TestServer_ACleanStopSaysSo(t *testing.T) {
 	t.Parallel()
 	ctx := deadline(t)
 	var log syncBuffer
-	c := server.StartCluster(t, 1, server.ClusterOptions{Change: func(_ int, c *server.Config) { c.ErrorLog = &log }})
+	c := simserver.StartCluster(t, 1, simserver.ClusterOptions{Change: func(_ int, c *simserver.Config) { c.ErrorLog = &log }})
 	n := c.Nodes[0]
 	exec(t, ctx, n.Open(t, nil), "CREATE DATABASE d")
 	s := n.Server()
@@ -142,44 +142,44 @@ func (s *syncBuffer) String() string {
 func TestCluster_FailsOverAndTheOldPrimaryRejoins(t *testing.T) {
 	t.Parallel()
 	ctx := deadline(t)
-	c := server.StartCluster(t, 3, server.ClusterOptions{})
-	r := c.MakeGroup(t, server.Group{Databases: []string{"d"}})
+	c := simserver.StartCluster(t, 3, simserver.ClusterOptions{})
+	r := c.MakeGroup(t, simserver.Group{Databases: []string{"d"}})
 	exec(t, ctx, r[0].DB, "CREATE TABLE d.dbo.t (id int NOT NULL PRIMARY KEY)")
 	exec(t, ctx, r[0].DB, "INSERT INTO d.dbo.t VALUES (1), (2)")
 
-	if _, err := r[1].DB.ExecContext(ctx, "ALTER AVAILABILITY GROUP ag1 FAILOVER"); server.Number(err) != 47104 {
+	if _, err := r[1].DB.ExecContext(ctx, "ALTER AVAILABILITY GROUP ag1 FAILOVER"); simserver.Number(err) != 47104 {
 		t.Errorf("FAILOVER without the key: %v, want 47104", err)
 	}
 	c.Nodes[0].Kill()
-	if err := server.Failover(ctx, r[1].DB, "ag1"); err != nil {
+	if err := simserver.Failover(ctx, r[1].DB, "ag1"); err != nil {
 		t.Fatal(err)
 	}
-	if err := server.AwaitRole(ctx, r[1].DB, "PRIMARY"); err != nil {
+	if err := simserver.AwaitRole(ctx, r[1].DB, "PRIMARY"); err != nil {
 		t.Fatal(err)
 	}
-	if err := server.Poll(ctx, "the new primary takes writes", func(ctx context.Context) (bool, error) {
+	if err := simserver.Poll(ctx, "the new primary takes writes", func(ctx context.Context) (bool, error) {
 		_, err := r[1].DB.ExecContext(ctx, "INSERT INTO d.dbo.t VALUES (3)")
-		return err == nil || server.Number(err) == 2627, err
+		return err == nil || simserver.Number(err) == 2627, err
 	}); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.Nodes[0].Start(); err != nil {
 		t.Fatal(err)
 	}
-	if err := server.AwaitRole(ctx, r[0].DB, "RESOLVING"); err != nil {
+	if err := simserver.AwaitRole(ctx, r[0].DB, "RESOLVING"); err != nil {
 		t.Fatal(err)
 	}
-	if err := server.Poll(ctx, "the old primary attaches", func(ctx context.Context) (bool, error) {
+	if err := simserver.Poll(ctx, "the old primary attaches", func(ctx context.Context) (bool, error) {
 		_, err := r[0].DB.ExecContext(ctx, "ALTER AVAILABILITY GROUP ag1 SET (ROLE = SECONDARY)")
 		return err == nil, err
 	}); err != nil {
 		t.Fatal(err)
 	}
-	if err := server.AwaitSynchronized(ctx, r[1].DB, "ag1"); err != nil {
+	if err := simserver.AwaitSynchronized(ctx, r[1].DB, "ag1"); err != nil {
 		t.Fatal(err)
 	}
 	readOnly := c.Nodes[0].Open(t, url.Values{"database": {"d"}, "ApplicationIntent": {"ReadOnly"}})
-	if err := server.Poll(ctx, "the old primary can be read", func(ctx context.Context) (bool, error) {
+	if err := simserver.Poll(ctx, "the old primary can be read", func(ctx context.Context) (bool, error) {
 		var n int
 		err := readOnly.QueryRowContext(ctx, "SELECT COUNT(*) FROM dbo.t").Scan(&n)
 		return n == 3, err
@@ -191,8 +191,8 @@ func TestCluster_FailsOverAndTheOldPrimaryRejoins(t *testing.T) {
 func TestCluster_ACutSecondaryIsDroppedAndReturns(t *testing.T) {
 	t.Parallel()
 	ctx := deadline(t)
-	c := server.StartCluster(t, 3, server.ClusterOptions{})
-	r := c.MakeGroup(t, server.Group{Databases: []string{"d"}})
+	c := simserver.StartCluster(t, 3, simserver.ClusterOptions{})
+	r := c.MakeGroup(t, simserver.Group{Databases: []string{"d"}})
 	exec(t, ctx, r[0].DB, "CREATE TABLE d.dbo.t (id int NOT NULL PRIMARY KEY)")
 	c.Cut(0, 2)
 	began := time.Now()
@@ -201,7 +201,7 @@ func TestCluster_ACutSecondaryIsDroppedAndReturns(t *testing.T) {
 		t.Errorf("the commit waited %v, want about the session time-out of 10 s", waited)
 	}
 	c.Heal(0, 2)
-	if err := server.AwaitSynchronized(ctx, r[0].DB, "ag1"); err != nil {
+	if err := simserver.AwaitSynchronized(ctx, r[0].DB, "ag1"); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -212,7 +212,7 @@ func TestFaults_ACrashAtAnyPointOfAWriteKeepsWhatWasAcknowledged(t *testing.T) {
 		t.Run("the process ends at the point "+point, func(t *testing.T) {
 			t.Parallel()
 			ctx := deadline(t)
-			c := server.StartCluster(t, 1, server.ClusterOptions{})
+			c := simserver.StartCluster(t, 1, simserver.ClusterOptions{})
 			n := c.Nodes[0]
 			db := n.Open(t, nil)
 			exec(t, ctx, db, "CREATE DATABASE d")
@@ -250,7 +250,7 @@ func TestFaults_ACrashAtAnyPointOfAWriteKeepsWhatWasAcknowledged(t *testing.T) {
 func TestFaults_AFrozenServerTakesConnectionsAndSaysNothing(t *testing.T) {
 	t.Parallel()
 	ctx := deadline(t)
-	c := server.StartCluster(t, 1, server.ClusterOptions{})
+	c := simserver.StartCluster(t, 1, simserver.ClusterOptions{})
 	n := c.Nodes[0]
 	db := n.Open(t, nil)
 	frozen := make(chan error, 1)
@@ -259,7 +259,7 @@ func TestFaults_AFrozenServerTakesConnectionsAndSaysNothing(t *testing.T) {
 		_, err := db.ExecContext(ctx, "EXEC mssqlsim.fault @kind = N'freeze', @for = N'3s'")
 		frozen <- err
 	}()
-	if err := server.Poll(ctx, "the server accepts and says nothing", func(context.Context) (bool, error) {
+	if err := simserver.Poll(ctx, "the server accepts and says nothing", func(context.Context) (bool, error) {
 		raw, err := net.Dial("tcp", n.Server().Addr())
 		if err != nil {
 			return false, fmt.Errorf("the frozen server refuses connections: %w", err)
@@ -279,7 +279,7 @@ func TestFaults_AFrozenServerTakesConnectionsAndSaysNothing(t *testing.T) {
 	if err := <-frozen; err != nil || time.Since(began) < 3*time.Second {
 		t.Errorf("the statement that froze the server came back after %v: %v", time.Since(began), err)
 	}
-	if err := server.Poll(ctx, "the server is back", func(ctx context.Context) (bool, error) {
+	if err := simserver.Poll(ctx, "the server is back", func(ctx context.Context) (bool, error) {
 		err := n.Open(t, nil).PingContext(ctx)
 		return err == nil, err
 	}); err != nil {
@@ -290,7 +290,7 @@ func TestFaults_AFrozenServerTakesConnectionsAndSaysNothing(t *testing.T) {
 func TestFaults_WithoutFreeWorkerThreadsTheAdministratorConnectionAnswers(t *testing.T) {
 	t.Parallel()
 	ctx := deadline(t)
-	c := server.StartCluster(t, 1, server.ClusterOptions{Change: func(_ int, c *server.Config) { c.Admin = "127.0.0.1:0" }})
+	c := simserver.StartCluster(t, 1, simserver.ClusterOptions{Change: func(_ int, c *simserver.Config) { c.Admin = "127.0.0.1:0" }})
 	n := c.Nodes[0]
 	db := n.Open(t, nil)
 	exec(t, ctx, db, "SELECT 1")
@@ -338,13 +338,13 @@ func TestCluster_BehavesAsRealServersHaveAnswered(t *testing.T) {
 	seen := fstest.MapFS{"2022.json": {Data: []byte(`{"version": "2022", "readings": {"ClusterTypeInCapitals": "true"}}`)}}
 	for _, c := range []struct {
 		name, want string
-		options    server.ClusterOptions
+		options    simserver.ClusterOptions
 	}{
-		{"nobody was asked", "external", server.ClusterOptions{Seen: fstest.MapFS{}}},
-		{"a file", "EXTERNAL", server.ClusterOptions{Seen: seen}},
-		{"the test wins", "external", server.ClusterOptions{Seen: seen, Change: func(_ int, c *server.Config) { c.Engine.Readings.ClusterTypeInCapitals = false }}},
+		{"nobody was asked", "external", simserver.ClusterOptions{Seen: fstest.MapFS{}}},
+		{"a file", "EXTERNAL", simserver.ClusterOptions{Seen: seen}},
+		{"the test wins", "external", simserver.ClusterOptions{Seen: seen, Change: func(_ int, c *simserver.Config) { c.Engine.Readings.ClusterTypeInCapitals = false }}},
 	} {
-		r := server.StartCluster(t, 1, c.options).MakeGroup(t, server.Group{})
+		r := simserver.StartCluster(t, 1, c.options).MakeGroup(t, simserver.Group{})
 		var got string
 		if err := r[0].DB.QueryRowContext(deadline(t), "SELECT cluster_type_desc FROM sys.availability_groups").Scan(&got); err != nil || got != c.want {
 			t.Errorf("%s: got %q, %v, want %q", c.name, got, err, c.want)
@@ -355,8 +355,8 @@ func TestCluster_BehavesAsRealServersHaveAnswered(t *testing.T) {
 func TestCluster_AnAttentionEndsABlockedCommit(t *testing.T) {
 	t.Parallel()
 	ctx := deadline(t)
-	c := server.StartCluster(t, 3, server.ClusterOptions{Change: func(_ int, c *server.Config) { c.Engine.Readings.UnmetWaits = true }})
-	r := c.MakeGroup(t, server.Group{Databases: []string{"d"}})
+	c := simserver.StartCluster(t, 3, simserver.ClusterOptions{Change: func(_ int, c *simserver.Config) { c.Engine.Readings.UnmetWaits = true }})
+	r := c.MakeGroup(t, simserver.Group{Databases: []string{"d"}})
 	exec(t, ctx, r[0].DB, "CREATE TABLE d.dbo.t (id int NOT NULL PRIMARY KEY)")
 	exec(t, ctx, r[0].DB, "ALTER AVAILABILITY GROUP ag1 SET (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = 2)")
 	c.Nodes[2].Kill()
@@ -384,7 +384,7 @@ func TestCluster_AnAttentionEndsABlockedCommit(t *testing.T) {
 func TestCluster_AMessageWithNowaitIsSentWhileItsBatchRuns(t *testing.T) {
 	t.Parallel()
 	ctx := deadline(t)
-	n := server.StartCluster(t, 1, server.ClusterOptions{}).Nodes[0]
+	n := simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0]
 	for name, raise := range map[string]string{
 		"an information":          "RAISERROR (N'it runs', 0, 1) WITH NOWAIT",
 		"an error":                "RAISERROR (N'it runs', 16, 1) WITH NOWAIT",
@@ -417,8 +417,8 @@ func TestCluster_AMessageWithNowaitIsSentWhileItsBatchRuns(t *testing.T) {
 func TestCluster_ReadIntentIsRoutedOnlyThroughAListener(t *testing.T) {
 	t.Parallel()
 	ctx := deadline(t)
-	c := server.StartCluster(t, 2, server.ClusterOptions{})
-	r := c.MakeGroup(t, server.Group{Databases: []string{"d"}})
+	c := simserver.StartCluster(t, 2, simserver.ClusterOptions{})
+	r := c.MakeGroup(t, simserver.Group{Databases: []string{"d"}})
 	exec(t, ctx, r[0].DB, fmt.Sprintf("ALTER AVAILABILITY GROUP ag1 MODIFY REPLICA ON N'mssql-1' WITH (SECONDARY_ROLE (READ_ONLY_ROUTING_URL = N'TCP://127.0.0.1:%d'))", c.Nodes[1].Port))
 	exec(t, ctx, r[0].DB, "ALTER AVAILABILITY GROUP ag1 MODIFY REPLICA ON N'mssql-0' WITH (PRIMARY_ROLE (READ_ONLY_ROUTING_LIST = (N'mssql-1')))")
 	lands := func(listener, intent, want string) {
@@ -443,7 +443,7 @@ func TestCluster_ReadIntentIsRoutedOnlyThroughAListener(t *testing.T) {
 func TestCluster_ASharedCertificate(t *testing.T) {
 	t.Parallel()
 	ctx := deadline(t)
-	c := server.StartCluster(t, 2, server.ClusterOptions{})
+	c := simserver.StartCluster(t, 2, simserver.ClusterOptions{})
 	r := c.Replicas(t)
 	var public, private []byte
 	for i := range r {
@@ -475,13 +475,13 @@ func TestCluster_ASharedCertificate(t *testing.T) {
 		t.Fatal("JOIN went through although the primary may not connect")
 	}
 	exec(t, ctx, r[1].DB, "GRANT CONNECT ON ENDPOINT::hadr_endpoint TO dbm_login")
-	if err := server.Poll(ctx, "JOIN goes through", func(ctx context.Context) (bool, error) {
+	if err := simserver.Poll(ctx, "JOIN goes through", func(ctx context.Context) (bool, error) {
 		_, err := r[1].DB.ExecContext(ctx, "ALTER AVAILABILITY GROUP ag1 JOIN WITH (CLUSTER_TYPE = EXTERNAL)")
-		return err == nil || server.Number(err) == 41106, err
+		return err == nil || simserver.Number(err) == 41106, err
 	}); err != nil {
 		t.Fatal(err)
 	}
-	if err := server.AwaitRole(ctx, r[1].DB, "SECONDARY"); err != nil {
+	if err := simserver.AwaitRole(ctx, r[1].DB, "SECONDARY"); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	mssql "github.com/microsoft/go-mssqldb"
+	driver "github.com/microsoft/go-mssqldb"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/sqltypes"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/tds"
@@ -71,7 +71,7 @@ func TestLogin_RefusalsReachTheClient(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = db.Close() }()
-	var e mssql.Error
+	var e driver.Error
 	err = db.PingContext(t.Context())
 	if !errors.As(err, &e) || e.Number != 18456 || e.Class != 14 || e.State != 1 || e.ServerName != "mssql-0" {
 		t.Fatalf("ping = %v", err)
@@ -243,8 +243,8 @@ func TestRPC_ParametersArriveTyped(t *testing.T) {
 	}}
 	db := open(t, start(t, h, nil))
 	result, err := db.ExecContext(t.Context(), "SELECT @p1",
-		int64(-5), "text ä", []byte{1, 2}, true, 2.5, at, nil, strings.Repeat("x", 9000), mssql.VarChar("v"),
-		mssql.DateTime1(at), mssql.UniqueIdentifier{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16}, sql.Named("named", int32(4)))
+		int64(-5), "text ä", []byte{1, 2}, true, 2.5, at, nil, strings.Repeat("x", 9000), driver.VarChar("v"),
+		driver.DateTime1(at), driver.UniqueIdentifier{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16}, sql.Named("named", int32(4)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -300,7 +300,7 @@ func TestRPC_ProcedureReturnsStatusAndOutput(t *testing.T) {
 	}}
 	db := open(t, start(t, h, nil))
 	var out string
-	var status mssql.ReturnStatus
+	var status driver.ReturnStatus
 	_, err := db.ExecContext(t.Context(), "sp_thing", sql.Named("in", 1), sql.Named("out", sql.Out{Dest: &out}), &status)
 	if err != nil || out != "hello" || status != 3 {
 		t.Fatalf("out = %q, status = %d, %v", out, status, err)
@@ -326,7 +326,7 @@ func TestMessages_ErrorsInfosAndLaterResults(t *testing.T) {
 	}}
 	db := open(t, start(t, h, nil))
 	_, err := db.ExecContext(t.Context(), "MIXED")
-	var e mssql.Error
+	var e driver.Error
 	if !errors.As(err, &e) || e.Number != 41158 || len(e.All) != 2 || e.All[0].Number != 1408 || e.All[0].State != 211 {
 		t.Errorf("MIXED = %#v", err)
 	}

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 
 // Name is the server's @@SERVERNAME.
@@ -28,7 +28,7 @@ type Options struct {
 
 // Server is the running server. It listens on loopback: Node has its port, and sa has the password [server.SAPassword].
 type Server struct {
-	Node *server.Node
+	Node *simserver.Node
 	// DB has connections of sa to master.
 	DB *sql.DB
 	// Dir is the default folder for backups.
@@ -43,7 +43,7 @@ func Start(t testing.TB, o Options) *Server {
 		o.Major = 13
 	}
 	s := &Server{t: t, Dir: t.TempDir()}
-	s.Node = server.StartCluster(t, 1, server.ClusterOptions{Change: func(_ int, c *server.Config) {
+	s.Node = simserver.StartCluster(t, 1, simserver.ClusterOptions{Change: func(_ int, c *simserver.Config) {
 		e := &c.Engine
 		e.ServerName, e.Major, e.Version, e.Foreign = Name, o.Major, fmt.Sprintf("%d.0.6300.2", o.Major), &o.Foreign
 		e.Collation, e.TimeZone, e.BackupPath = "Latin1_General_CI_AS", time.FixedZone("CET", 3600), s.Dir

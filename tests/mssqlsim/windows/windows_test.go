@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 
 func TestBackup_NeedsMoveAndEveryByte(t *testing.T) {
@@ -15,7 +15,7 @@ func TestBackup_NeedsMoveAndEveryByte(t *testing.T) {
 	old.Sales()
 	file := old.Inflate("Sales.bak", 1<<20)
 	whole := old.Read("Sales.bak")
-	db := server.StartCluster(t, 1, server.ClusterOptions{}).Nodes[0].Open(t, nil)
+	db := simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0].Open(t, nil)
 	const moves = ", MOVE N'Sales_Data' TO N'/d/s.mdf', MOVE N'Sales_Log' TO N'/d/s.ldf'"
 	const all = moves + ", MOVE N'docs' TO N'/d/docs'"
 	damaged := append([]byte{}, whole...)

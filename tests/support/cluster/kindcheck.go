@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/util/version"
+	utilversion "k8s.io/apimachinery/pkg/util/version"
 )
 
 // oldestKind is the first release whose nodes have Kubernetes 1.30, which the operator needs.
@@ -44,12 +44,12 @@ func checkKindVersion(ctx context.Context, program string) error {
 	// The answer reads "kind v0.31.0 go1.25.5 linux/amd64".
 	number, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimSpace(out), "kind "), " ")
 
-	installed, err := version.ParseGeneric(number)
+	installed, err := utilversion.ParseGeneric(number)
 	if err != nil {
 		return err
 	}
 
-	if installed.LessThan(version.MustParseGeneric(oldestKind)) {
+	if installed.LessThan(utilversion.MustParseGeneric(oldestKind)) {
 		return fmt.Errorf("version %s creates a Kubernetes older than 1.30", installed)
 	}
 

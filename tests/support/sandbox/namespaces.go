@@ -11,16 +11,16 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 )
 
 const (
 	// labelSandbox has the name of the sandbox that has created a namespace.
-	labelSandbox = api.Group + "/sandbox"
+	labelSandbox = v1alpha1.Group + "/sandbox"
 	// annotationDefinitions is on an operator's namespace if a sandbox has created the CRDs. The last such operator removes them.
-	annotationDefinitions = api.Group + "/sandbox-created-crds"
+	annotationDefinitions = v1alpha1.Group + "/sandbox-created-crds"
 )
 
 // survey is what the user's cluster has.
@@ -65,7 +65,7 @@ func (s *Sandbox) survey(ctx context.Context) (survey, error) {
 			found.operator = &operators[i]
 		}
 	}
-	err = s.Client.Get(ctx, client.ObjectKey{Name: "sqlserveravailabilitygroups." + api.Group}, &apiextensionsv1.CustomResourceDefinition{})
+	err = s.Client.Get(ctx, client.ObjectKey{Name: "sqlserveravailabilitygroups." + v1alpha1.Group}, &apiextensionsv1.CustomResourceDefinition{})
 	found.definitions = err == nil
 	return found, client.IgnoreNotFound(err)
 }

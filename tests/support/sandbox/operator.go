@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"k8s.io/apimachinery/pkg/api/equality"
-	"k8s.io/apimachinery/pkg/util/version"
+	utilversion "k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
@@ -18,7 +18,7 @@ import (
 func (s *Sandbox) checkOperator(ctx context.Context) error {
 	hint := fmt.Sprintf("upgrade the installation yourself with make deploy, or use a new cluster: make %s CLUSTER=kind", s.Name)
 	if o := s.found.operator; o != nil {
-		if v, err := installation.Parse(o.Version); err == nil && v.LessThan(version.MustParseSemantic("0.3.0-0")) {
+		if v, err := installation.Parse(o.Version); err == nil && v.LessThan(utilversion.MustParseSemantic("0.3.0-0")) {
 			return exit.Errorf(exit.Incompatible, hint, "the operator in namespace %s has version %s, which takes no backups", o.Namespace, o.Version)
 		}
 		if ready, _ := o.Replicas(); ready == 0 {

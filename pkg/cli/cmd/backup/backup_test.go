@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli"
@@ -57,19 +57,19 @@ func run(t *testing.T, a *clitest.API, line string) outcome {
 
 func named(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: "prod", Name: name} }
 
-func policy() *api.BackupSpec {
-	return &api.BackupSpec{Store: &api.StoreSpec{S3: &api.S3StoreSpec{
-		Bucket: "sql", Prefix: "prod", Endpoint: "https://s3.example.com", CredentialsSecretRef: &api.SecretReference{Name: "keys"},
+func policy() *v1alpha1.BackupSpec {
+	return &v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{
+		Bucket: "sql", Prefix: "prod", Endpoint: "https://s3.example.com", CredentialsSecretRef: &v1alpha1.SecretReference{Name: "keys"},
 	}}}
 }
 
 // cluster has the group sales and the instance one with a policy, and the Secret of their store.
-func cluster(t *testing.T, p *api.BackupSpec) *clitest.API {
+func cluster(t *testing.T, p *v1alpha1.BackupSpec) *clitest.API {
 	t.Helper()
-	g := &api.SQLServerAvailabilityGroup{ObjectMeta: named("sales")}
-	g.Spec.Replicas, g.Spec.Backup = make([]api.AGReplicaSpec, 2), p
-	g.Status.PrimaryReplica, g.Status.Backup = "sales-1", &api.BackupStatus{Archive: "sales-k3v9x2"}
-	i := &api.SQLServerInstance{ObjectMeta: named("one")}
+	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: named("sales")}
+	g.Spec.Replicas, g.Spec.Backup = make([]v1alpha1.AGReplicaSpec, 2), p
+	g.Status.PrimaryReplica, g.Status.Backup = "sales-1", &v1alpha1.BackupStatus{Archive: "sales-k3v9x2"}
+	i := &v1alpha1.SQLServerInstance{ObjectMeta: named("one")}
 	i.Spec.Backup = p
 	a := clitest.Start(t)
 	a.Add(t, g, i, &corev1.Secret{ObjectMeta: named("keys"), Data: map[string][]byte{backup.KeyAccessKeyID: []byte("id"), backup.KeySecretAccessKey: []byte("hush")}})
@@ -89,7 +89,7 @@ func page(t *testing.T, a *clitest.API, pod, path string, v any) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	a.Page(pod, api.PortProbes, path, string(text))
+	a.Page(pod, v1alpha1.PortProbes, path, string(text))
 }
 
 func reports(t *testing.T, a *clitest.API, pod string, level ag.Level, s *backup.Summary) {
@@ -111,24 +111,24 @@ func TestCreate_EndsAsTheOperatorAnswers(t *testing.T) {
 		code         exit.Code
 		says         string
 	}{
-		{"sales", api.RequestDone, exit.OK, "answer for all"},
-		{"one --database Orders", api.RequestDone, exit.OK, "answer for Orders"},
-		{"sales", api.RequestFailed, exit.Unexpected, "the backup failed: answer"},
-		{"sales", api.RequestRefused, exit.Refused, "refused the backup: answer"},
-		{"sales --wait=false", api.RequestRunning, exit.OK, "continues in the background"},
-		{"sales --timeout 1ns", api.RequestRunning, exit.Timeout, "cancel backup-"},
+		{"sales", v1alpha1.RequestDone, exit.OK, "answer for all"},
+		{"one --database Orders", v1alpha1.RequestDone, exit.OK, "answer for Orders"},
+		{"sales", v1alpha1.RequestFailed, exit.Unexpected, "the backup failed: answer"},
+		{"sales", v1alpha1.RequestRefused, exit.Refused, "refused the backup: answer"},
+		{"sales --wait=false", v1alpha1.RequestRunning, exit.OK, "continues in the background"},
+		{"sales --timeout 1ns", v1alpha1.RequestRunning, exit.Timeout, "cancel backup-"},
 	} {
 		a := cluster(t, policy())
 		a.React(func(_ string, u *unstructured.Unstructured) {
-			q, err := api.ParseRequest(u.GetAnnotations()[api.AnnotationRequest])
-			if err != nil || q.Kind != api.RequestBackup || q.ExpectedPrimary != "" {
+			q, err := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest])
+			if err != nil || q.Kind != v1alpha1.RequestBackup || q.ExpectedPrimary != "" {
 				t.Errorf("the request is %v, %v", q, err)
 				return
 			}
 			set(t, u, map[string]any{"id": q.ID, "result": c.result, "message": "answer for " + q.Target + "all"}, "status", "lastRequest")
 		})
 		run(t, a, "backup create "+c.line).want(t, c.code, c.says)
-		if c.result == api.RequestRunning {
+		if c.result == v1alpha1.RequestRunning {
 			a.Forget()
 			run(t, a, "backup create sales --wait=false").want(t, exit.OK)
 			run(t, a, "backup create sales --database hr").want(t, exit.Conflict, "still in progress")
@@ -141,7 +141,7 @@ func TestCreate_EndsAsTheOperatorAnswers(t *testing.T) {
 }
 
 func place(bucket string) string {
-	s := api.StoreSpec{S3: &api.S3StoreSpec{Bucket: bucket, Prefix: "prod", Endpoint: "https://s3.example.com"}}
+	s := v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: bucket, Prefix: "prod", Endpoint: "https://s3.example.com"}}
 	return s.Location().Digest()
 }
 
@@ -224,7 +224,7 @@ func TestConfigure_FailsOnlyIfTheOperatorRejectsThePolicy(t *testing.T) {
 	} {
 		a := cluster(t, policy())
 		a.React(func(_ string, u *unstructured.Unstructured) {
-			set(t, u, []any{map[string]any{"type": api.ConditionConfigured, "status": "False", "message": message}}, "status", "conditions")
+			set(t, u, []any{map[string]any{"type": v1alpha1.ConditionConfigured, "status": "False", "message": message}}, "status", "conditions")
 		})
 		run(t, a, "backup configure one --backup-log-interval 1m").want(t, code)
 	}
@@ -272,7 +272,7 @@ func TestKey_IsPrintedAlone_AndRemindedOfUntilItIsSaved(t *testing.T) {
 	a := cluster(t, policy())
 	run(t, a, "backup key sales").want(t, exit.NotFound, "no recovery key in Secret sales-recovery")
 	for _, name := range []string{"sales", "deleted"} {
-		a.Add(t, &corev1.Secret{ObjectMeta: named(name + "-recovery"), Data: map[string][]byte{api.RecoveryKeyPrivate: []byte(key)}})
+		a.Add(t, &corev1.Secret{ObjectMeta: named(name + "-recovery"), Data: map[string][]byte{v1alpha1.RecoveryKeyPrivate: []byte(key)}})
 		if o := run(t, a, "backup key "+name).want(t, exit.OK, "--saved"); o.out != key+"\n" || strings.Contains(o.errOut, key) {
 			t.Errorf("got %+v", o)
 		}
@@ -298,7 +298,7 @@ func TestKey_InUTF16IsPrintedAsText(t *testing.T) {
 	a := cluster(t, policy())
 	a.Add(t, &corev1.Secret{
 		ObjectMeta: named("sales-recovery"),
-		Data:       map[string][]byte{api.RecoveryKeyPrivate: []byte(saved)},
+		Data:       map[string][]byte{v1alpha1.RecoveryKeyPrivate: []byte(saved)},
 	})
 
 	if o := run(t, a, "backup key sales").want(t, exit.OK); o.out != key {
@@ -310,7 +310,7 @@ func TestKey_WhosePrivateHalfWasRemovedCanBeRecordedAsSaved(t *testing.T) {
 	t.Parallel()
 	a := cluster(t, policy())
 	run(t, a, "backup key sales --saved").want(t, exit.NotFound, "no recovery key in Secret sales-recovery")
-	a.Add(t, &corev1.Secret{ObjectMeta: named("sales-recovery"), Data: map[string][]byte{api.RecoveryKeyPublic: []byte("age1public")}})
+	a.Add(t, &corev1.Secret{ObjectMeta: named("sales-recovery"), Data: map[string][]byte{v1alpha1.RecoveryKeyPublic: []byte("age1public")}})
 	run(t, a, "backup key sales").want(t, exit.NotFound, "only the public half", "--saved")
 	unchanged(t, a)
 	run(t, a, "backup key sales --saved").want(t, exit.OK, "recorded as saved")
@@ -321,7 +321,7 @@ func TestOverview_NamesFailingBackups(t *testing.T) {
 	t.Parallel()
 	a := cluster(t, policy())
 	a.Change("sqlserverinstances", "prod", "one", func(u *unstructured.Unstructured) {
-		set(t, u, []any{map[string]any{"type": api.ConditionBackupsHealthy, "status": "False", "reason": api.ReasonBackupsFailing}}, "status", "conditions")
+		set(t, u, []any{map[string]any{"type": v1alpha1.ConditionBackupsHealthy, "status": "False", "reason": v1alpha1.ReasonBackupsFailing}}, "status", "conditions")
 	})
 	if o := run(t, a, "list").want(t, exit.OK); strings.Count(o.out, "backups failing") != 1 {
 		t.Errorf("got\n%s", o.out)
@@ -354,11 +354,11 @@ func TestList_WarnsOfACertificateThatTheServerLacks(t *testing.T) {
 	const message = "older backups of orders cannot be restored on sales-1"
 
 	a := cluster(t, policy())
-	g := &api.SQLServerAvailabilityGroup{ObjectMeta: named("keyless")}
-	g.Spec.Replicas = make([]api.AGReplicaSpec, 2)
+	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: named("keyless")}
+	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
 	g.Spec.Backup = policy()
 	g.Status.PrimaryReplica = "keyless-0"
-	g.Status.Backup = &api.BackupStatus{Problems: []api.BackupProblem{{Reason: "CertificateDropped", Message: message}}}
+	g.Status.Backup = &v1alpha1.BackupStatus{Problems: []v1alpha1.BackupProblem{{Reason: "CertificateDropped", Message: message}}}
 	a.Add(t, g)
 	page(t, a, "keyless-0", managerapi.PathBackups, backup.Timeline{Archive: "keyless-k3v9x2"})
 
@@ -399,9 +399,9 @@ func TestANameIsGivenAndReleased(t *testing.T) {
 	run(t, a, "backup release sales --name old --yes").want(t, exit.NotConfirmed)
 	unchanged(t, a)
 	a.React(func(_ string, u *unstructured.Unstructured) {
-		q, _ := api.ParseRequest(u.GetAnnotations()[api.AnnotationRequest])
+		q, _ := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest])
 		said := string(q.Kind) + " " + q.Backup.Name + " " + q.Backup.KeepUntil.Format(time.DateTime)
-		set(t, u, map[string]any{"id": q.ID, "result": api.RequestDone, "message": said}, "status", "lastRequest")
+		set(t, u, map[string]any{"id": q.ID, "result": v1alpha1.RequestDone, "message": said}, "status", "lastRequest")
 	})
 	run(t, a, "backup create sales --name old --keep-until 2999-01-01").want(t, exit.OK, "named-backup old 2999-01-01 23:59:59")
 	run(t, a, "backup create sales --name old --keep-until 9999-12-31T23:59:59-05:00 --dry-run").want(t, exit.OK, "9999-12-31T23:59:59Z")

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
@@ -37,7 +37,7 @@ func warn(s *iostreams.IOStreams, text string) {
 
 // open opens the store that the flags name. Wrong usage, also in the name of an archive unless that is empty, is reported
 // before missing keys.
-func open(access *backups.Access, id string) (*api.StoreSpec, store.Store, error) {
+func open(access *backups.Access, id string) (*v1alpha1.StoreSpec, store.Store, error) {
 	spec, err := access.Spec()
 	if err == nil && id != "" {
 		err = exit.With(exit.Usage, "backup list with the same --store shows the archives", archive.CheckID(id))

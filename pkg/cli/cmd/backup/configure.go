@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/api/equality"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
@@ -101,7 +101,7 @@ func (o *configureOptions) run(ctx context.Context, r *change.Result) error {
 	newStore := store != nil && (was.Effective().Store == nil || was.Store.Location().Digest() != store.Location().Digest())
 	p := plan(server, next, warnings, o.needsRestart(ctx, server, next))
 	o.planEncryption(ctx, p, server.Spec, spec, newStore)
-	if err := o.PlanServerSpec(p, func(s *api.ServerSpec) { s.Backup, s.Encryption = next, spec.Encryption }); err != nil {
+	if err := o.PlanServerSpec(p, func(s *v1alpha1.ServerSpec) { s.Backup, s.Encryption = next, spec.Encryption }); err != nil {
 		return err
 	}
 	r.Plan, r.Request = p.Lines, next
@@ -120,8 +120,8 @@ func (o *configureOptions) run(ctx context.Context, r *change.Result) error {
 }
 
 // write patches the spec. A CRD of an older release drops the field without an error, so the answer is checked.
-func (o *configureOptions) write(ctx context.Context, next *api.ServerSpec) error {
-	var stored *api.ServerSpec
+func (o *configureOptions) write(ctx context.Context, next *v1alpha1.ServerSpec) error {
+	var stored *v1alpha1.ServerSpec
 	err := o.PatchServer(ctx, "change the backup policy of", func(s server.View) error {
 		stored = s.ServerSpec()
 		stored.Backup, stored.Encryption = next.Backup.DeepCopy(), next.Encryption.DeepCopy()

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
@@ -42,7 +42,7 @@ func (o *configureOptions) follow(ctx context.Context, r *change.Result, newStor
 	}
 	switch {
 	case o.keyWait != "":
-		r.Reason = cmp.Or(r.Reason, api.ReasonRecoveryKeyNotSaved)
+		r.Reason = cmp.Or(r.Reason, v1alpha1.ReasonRecoveryKeyNotSaved)
 		t.Warn("%s:%s", o.keyWait, backups.SaveKey(o.Factory.Program(), o.Name))
 	case err == nil && newStore && cluster.HasRecoveryKey(policy) && !encrypts:
 		t.Warn("save the recovery key outside the cluster: %s", o.Command("backup key", o.Name))
@@ -63,7 +63,7 @@ func (o *configureOptions) awaitPolicy(ctx context.Context, t *change.Trail, r *
 			t.Step("waiting for the operator to accept the policy")
 			return false, nil
 		}
-		if c := meta.FindStatusCondition(s.Conditions, api.ConditionConfigured); c != nil && c.Status == metav1.ConditionFalse && advice.RejectsBackupPolicy(c.Message) {
+		if c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionConfigured); c != nil && c.Status == metav1.ConditionFalse && advice.RejectsBackupPolicy(c.Message) {
 			return true, exit.Errorf(exit.Refused, "correct that, and check: "+o.Command("status", o.Name), "the operator cannot use the policy: %s", c.Message)
 		}
 		switch {
@@ -131,7 +131,7 @@ func (o *configureOptions) judge(t *change.Trail, r *change.Result, s *backup.Su
 }
 
 // origin is that of the credentials which the operator makes for a store.
-func origin(s *api.StoreSpec) string {
+func origin(s *v1alpha1.StoreSpec) string {
 	if keys, _ := s.References(); keys != nil {
 		return "Secret " + keys.Name
 	}

@@ -9,7 +9,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
@@ -17,10 +17,10 @@ import (
 )
 
 // plan lists the settings that change, and their consequences.
-func plan(server backups.Server, policy *api.BackupSpec, warnings []string, restart string) *change.Plan {
+func plan(server backups.Server, policy *v1alpha1.BackupSpec, warnings []string, restart string) *change.Plan {
 	was, next := server.Spec.Backup.Effective(), policy.Effective()
 	p := &change.Plan{Title: fmt.Sprintf("Configure the backups of %s/%s", server.GetNamespace(), server.GetName()), Level: change.Reversible}
-	before, defaults := settings(was), settings((&api.BackupSpec{Store: &api.StoreSpec{S3: &api.S3StoreSpec{}}}).Effective())
+	before, defaults := settings(was), settings((&v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{}}}).Effective())
 	for _, l := range settings(next) {
 		switch i := slices.IndexFunc(before, func(b change.Line) bool { return b.Label == l.Label }); {
 		case i < 0 && l.Text != none:
@@ -48,7 +48,7 @@ func plan(server backups.Server, policy *api.BackupSpec, warnings []string, rest
 }
 
 // planEncryption adds the changes of the encryption to a plan, and what waits for the recovery key.
-func (o *configureOptions) planEncryption(ctx context.Context, p *change.Plan, was, next *api.ServerSpec, newStore bool) {
+func (o *configureOptions) planEncryption(ctx context.Context, p *change.Plan, was, next *v1alpha1.ServerSpec, newStore bool) {
 	risk := func(text string) {
 		p.Add("risk", "%s", text)
 		p.Raise(change.Outage)
@@ -77,9 +77,9 @@ func (o *configureOptions) planEncryption(ctx context.Context, p *change.Plan, w
 }
 
 // needsRestart names the pods that are known to be too old for the policy, or returns "".
-func (o *configureOptions) needsRestart(ctx context.Context, server backups.Server, policy *api.BackupSpec) string {
+func (o *configureOptions) needsRestart(ctx context.Context, server backups.Server, policy *v1alpha1.BackupSpec) string {
 	managers, err := backups.Managers(&o.Call)
-	if err != nil || policy.Effective().Mode == api.BackupExternal {
+	if err != nil || policy.Effective().Mode == v1alpha1.BackupExternal {
 		return ""
 	}
 	answers := cluster.AskManagers(ctx, managers, o.Namespace, server.Pods)
@@ -100,7 +100,7 @@ func tls(endpoint string) string {
 }
 
 // settings returns a line for each setting of an effective policy.
-func settings(b api.BackupSpec) []change.Line {
+func settings(b v1alpha1.BackupSpec) []change.Line {
 	p := &change.Plan{}
 	p.Add("mode", "%s", b.Mode)
 	if b.Store != nil {
@@ -131,14 +131,14 @@ func settings(b api.BackupSpec) []change.Line {
 }
 
 // risks lists what is lost by a change from one effective policy to another.
-func risks(was, next api.BackupSpec) []string {
+func risks(was, next v1alpha1.BackupSpec) []string {
 	var out []string
 	add := func(format string, args ...any) { out = append(out, fmt.Sprintf(format, args...)) }
 	switch {
 	case was.Mode == next.Mode:
-	case next.Mode == api.BackupDiscardLog:
+	case next.Mode == v1alpha1.BackupDiscardLog:
 		add("the transaction log is discarded: no later time can be restored, also not with the backups of other software")
-	case next.Mode == api.BackupExternal:
+	case next.Mode == v1alpha1.BackupExternal:
 		add("other software must back up the transaction logs from now on, or they grow until the volume is full")
 	}
 	if was.Store == nil {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
@@ -24,15 +24,15 @@ import (
 // createOptions are those of a verb that sends a request about backups.
 type createOptions struct {
 	change.Call
-	kind api.RequestKind
+	kind v1alpha1.RequestKind
 	// noun is what messages call the request.
 	noun                string
 	database, keepUntil string
-	named               api.NamedBackupRequest
+	named               v1alpha1.NamedBackupRequest
 }
 
 func newCreate(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	o := &createOptions{Call: change.Call{Factory: f, Streams: s, Verb: "backup create"}, kind: api.RequestBackup, noun: "backup"}
+	o := &createOptions{Call: change.Call{Factory: f, Streams: s, Verb: "backup create"}, kind: v1alpha1.RequestBackup, noun: "backup"}
 	cmd := &cobra.Command{
 		Use:   "create NAME",
 		Short: "Take a full backup now, and wait until it is in the store",
@@ -54,7 +54,7 @@ It has the databases of the primary, each as of the end of its own backup.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Name = args[0]
 			if cmd.Flags().Changed("name") || cmd.Flags().Changed("keep-until") {
-				o.kind = api.RequestNamedBackup
+				o.kind = v1alpha1.RequestNamedBackup
 			}
 			return o.Do(cmd.Context(), &change.Result{Target: o.database}, o.run)
 		},
@@ -71,10 +71,10 @@ It has the databases of the primary, each as of the end of its own backup.`,
 
 // readName checks --name and reads --keep-until.
 func (o *createOptions) readName() error {
-	if o.kind == api.RequestBackup {
+	if o.kind == v1alpha1.RequestBackup {
 		return nil
 	}
-	if err := backup.CheckName(o.named.Name); err != nil || o.kind == api.RequestReleaseBackup {
+	if err := backup.CheckName(o.named.Name); err != nil || o.kind == v1alpha1.RequestReleaseBackup {
 		return exit.With(exit.Usage, "set it with --name", err)
 	}
 	now, text := o.Factory.Clock().Now(), o.keepUntil
@@ -106,7 +106,7 @@ func (o *createOptions) run(ctx context.Context, r *change.Result) error {
 	if err := cmp.Or(backups.Managed(&o.Call), o.Held()); err != nil {
 		return err
 	}
-	q, err := o.Attach(func(p *api.Request) bool {
+	q, err := o.Attach(func(p *v1alpha1.Request) bool {
 		return p.Kind == o.kind && p.Target == o.database && p.Backup.Name == o.named.Name && p.Backup.KeepUntil.Equal(&o.named.KeepUntil)
 	})
 	switch {
@@ -133,47 +133,47 @@ func (o *createOptions) what() string {
 }
 
 // send shows the plan and writes the request. It returns nil without an error after a dry run.
-func (o *createOptions) send(ctx context.Context, r *change.Result) (*api.Request, error) {
+func (o *createOptions) send(ctx context.Context, r *change.Result) (*v1alpha1.Request, error) {
 	need := manifests.RequestAPINamedBackup
-	if o.kind == api.RequestBackup {
+	if o.kind == v1alpha1.RequestBackup {
 		need = manifests.RequestAPIBackup
 	}
 	if err := installation.RequireRequestAPI(ctx, o.Client, o.Namespace, o.Factory.Program(), need); err != nil {
 		return nil, err
 	}
 	p := &change.Plan{Title: fmt.Sprintf("Back up %s/%s", o.Namespace, o.Name), Level: change.Reversible}
-	if o.kind == api.RequestReleaseBackup {
+	if o.kind == v1alpha1.RequestReleaseBackup {
 		p.Title, p.Level, p.Word = fmt.Sprintf("Release backup %s of %s/%s", o.named.Name, o.Namespace, o.Name), change.Loss, o.named.Name
 		p.Add("effect", "it can no longer be restored by its name, and its files are deleted once they are older than the retention")
 	} else {
 		p.Add("effect", "a copy-only full backup of %s; clients keep writing", o.what())
 	}
-	if o.kind == api.RequestNamedBackup {
+	if o.kind == v1alpha1.RequestNamedBackup {
 		p.Add("name", "%s, kept until %s", o.named.Name, backups.Exact(o.named.KeepUntil.Time))
 	}
 	p.Add("store", "%s", backups.Describe(backups.Of(&o.Call).Spec.Backup.Store))
-	return o.Submit(ctx, r, p, "backup", api.Request{Kind: o.kind, Target: o.database, Backup: o.named})
+	return o.Submit(ctx, r, p, "backup", v1alpha1.Request{Kind: o.kind, Target: o.database, Backup: o.named})
 }
 
-func (o *createOptions) follow(ctx context.Context, r *change.Result, q *api.Request) error {
+func (o *createOptions) follow(ctx context.Context, r *change.Result, q *v1alpha1.Request) error {
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("request %s sent", q.ID)
-	return o.FollowRequest(ctx, t, q, func(a api.LastRequestStatus) (bool, error) {
+	return o.FollowRequest(ctx, t, q, func(a v1alpha1.LastRequestStatus) (bool, error) {
 		r.Result, r.Reason, r.Message = a.Result, a.Reason, a.Message
 		hint := o.Command("status", o.Name)
 		if a.Reason != "" {
 			hint += "; " + o.Factory.Name() + " explain " + a.Reason
 		}
 		switch {
-		case a.Result == api.RequestDone:
+		case a.Result == v1alpha1.RequestDone:
 			t.Done("%s", cmp.Or(a.Message, "the full backup of "+o.what()+" is in the store"))
 			return true, nil
-		case a.Result == api.RequestRefused:
+		case a.Result == v1alpha1.RequestRefused:
 			return true, exit.Errorf(exit.Refused, hint, "the operator refused the %s: %s", o.noun, a.Message)
-		case a.Result == api.RequestCancelled:
+		case a.Result == v1alpha1.RequestCancelled:
 			return true, exit.Errorf(exit.Conflict, "run the command again", "the %s %s was canceled", o.noun, q.ID)
-		case a.Result != api.RequestRunning:
+		case a.Result != v1alpha1.RequestRunning:
 			return true, exit.Errorf(exit.Unexpected, hint, "the %s failed: %s", o.noun, a.Message)
 		case !o.Wait:
 			t.Done("accepted; the %s continues in the background", o.noun)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
@@ -124,7 +124,7 @@ func survey(ctx context.Context, s store.Store, a *archive.Archive) (contents, e
 }
 
 // plan refuses an archive that is in use, as far as the cluster and the store can tell.
-func (o *deleteOptions) plan(ctx context.Context, spec *api.StoreSpec, info archive.Info, found contents) (*change.Plan, error) {
+func (o *deleteOptions) plan(ctx context.Context, spec *v1alpha1.StoreSpec, info archive.Info, found contents) (*change.Plan, error) {
 	inCluster, err := o.checkCluster(ctx, spec, info)
 	if err != nil {
 		return nil, err

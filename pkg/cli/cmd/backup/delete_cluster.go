@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -23,7 +23,7 @@ const clusterTimeout = 10 * time.Second
 
 // checkCluster refuses an archive that a server of the current cluster writes to. Otherwise it returns what it has found, or
 // why it could not look.
-func (o *deleteOptions) checkCluster(ctx context.Context, spec *api.StoreSpec, info archive.Info) (string, error) {
+func (o *deleteOptions) checkCluster(ctx context.Context, spec *v1alpha1.StoreSpec, info archive.Info) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, clusterTimeout)
 	defer cancel()
 	where := "the current cluster"
@@ -40,7 +40,7 @@ func (o *deleteOptions) checkCluster(ctx context.Context, spec *api.StoreSpec, i
 		name := s.GetNamespace() + "/" + s.GetName()
 		switch {
 		case s.Status.Archive == o.Name && s.Spec.Backup.Managed() && folder(s.Spec.Backup.Store) == folder(spec):
-			stop := o.Factory.Program().In(s.GetNamespace()).Command("backup configure", s.GetName(), "--backup-mode", string(api.BackupExternal))
+			stop := o.Factory.Program().In(s.GetNamespace()).Command("backup configure", s.GetName(), "--backup-mode", string(v1alpha1.BackupExternal))
 			return "", exit.Errorf(exit.Refused, "delete that server first, or stop its backups: "+stop, "cannot delete archive %s: %s writes to it", o.Name, name)
 		case s.Status.Archive == o.Name || slices.Contains(s.Status.EarlierArchives, o.Name):
 			found = name + " still exists, and has written to an archive of this name"
@@ -55,11 +55,11 @@ func (o *deleteOptions) servers(ctx context.Context, namespace string) ([]backup
 	if err != nil {
 		return nil, err
 	}
-	var groups api.SQLServerAvailabilityGroupList
+	var groups v1alpha1.SQLServerAvailabilityGroupList
 	if err := c.List(ctx, &groups, client.InNamespace(namespace)); err != nil && !meta.IsNoMatchError(err) {
 		return nil, err
 	}
-	var instances api.SQLServerInstanceList
+	var instances v1alpha1.SQLServerInstanceList
 	if err = c.List(ctx, &instances, client.InNamespace(namespace)); meta.IsNoMatchError(err) {
 		err = nil
 	}
@@ -75,7 +75,7 @@ func (o *deleteOptions) servers(ctx context.Context, namespace string) ([]backup
 
 // folder returns the bucket or container of a store with its prefix. The host is left out, because this machine and the
 // pods may know the same store by different names.
-func folder(s *api.StoreSpec) string {
+func folder(s *v1alpha1.StoreSpec) string {
 	l := s.Location()
 	switch {
 	case l.S3 != nil:

@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -21,7 +21,7 @@ const (
 	noBackups = "NO BACKUPS are taken until the recovery key is saved"
 )
 
-func encrypted() *api.BackupSpec {
+func encrypted() *v1alpha1.BackupSpec {
 	p := policy()
 	p.Encryption = true
 	return p
@@ -29,7 +29,7 @@ func encrypted() *api.BackupSpec {
 
 func keySaved(t *testing.T, a *clitest.API, server string) {
 	s := &corev1.Secret{ObjectMeta: named(server + "-recovery")}
-	s.Annotations = map[string]string{api.AnnotationRecoveryKeySaved: "true"}
+	s.Annotations = map[string]string{v1alpha1.AnnotationRecoveryKeySaved: "true"}
 	a.Add(t, s)
 }
 
@@ -39,7 +39,7 @@ func says(t *testing.T, u *unstructured.Unstructured, certificate, reason string
 	if reason == "" {
 		return
 	}
-	status := map[bool]string{true: "True", false: "False"}[reason == api.ReasonAsExpected]
+	status := map[bool]string{true: "True", false: "False"}[reason == v1alpha1.ReasonAsExpected]
 	set(t, u, certificate, "status", "encryption", "certificate")
 	set(t, u, []any{map[string]any{"type": "Encrypted", "status": status, "reason": reason, "message": reason + " with " + certificate, "observedGeneration": int64(99)}}, "status", "conditions")
 }
@@ -98,9 +98,9 @@ func TestEncryption_ConfigureFollowsTheCondition(t *testing.T) {
 		code exit.Code
 		text string
 	}{
-		api.ReasonAsExpected:        {exit.OK, "AsExpected with AA"},
-		api.ReasonEncryptionBlocked: {exit.Refused, "encryption is blocked: EncryptionBlocked"},
-		"":                          {exit.Incompatible, "older and encrypts nothing"},
+		v1alpha1.ReasonAsExpected:        {exit.OK, "AsExpected with AA"},
+		v1alpha1.ReasonEncryptionBlocked: {exit.Refused, "encryption is blocked: EncryptionBlocked"},
+		"":                               {exit.Incompatible, "older and encrypts nothing"},
 	} {
 		a := cluster(t, policy())
 		keySaved(t, a, "one")
@@ -111,12 +111,12 @@ func TestEncryption_ConfigureFollowsTheCondition(t *testing.T) {
 	// A user who may not read the Secret hears it from the operator.
 	a := cluster(t, policy())
 	a.Forbid("get", "secrets")
-	a.React(func(_ string, u *unstructured.Unstructured) { says(t, u, "", api.ReasonRecoveryKeyNotSaved) })
+	a.React(func(_ string, u *unstructured.Unstructured) { says(t, u, "", v1alpha1.ReasonRecoveryKeyNotSaved) })
 	run(t, a, "backup configure one --encrypt-backups --timeout 10s").want(t, exit.Refused, "blocked: RecoveryKeyNotSaved")
 
 	// With a new store, it also waits for the first backups.
 	a = cluster(t, nil)
-	a.React(func(_ string, u *unstructured.Unstructured) { says(t, u, "AA", api.ReasonAsExpected) })
+	a.React(func(_ string, u *unstructured.Unstructured) { says(t, u, "AA", v1alpha1.ReasonAsExpected) })
 	reports(t, a, "one-0", ag.LevelKeys, &backup.Summary{
 		Mode: backup.ModeManaged, Place: policy().Store.Location().Digest(), Known: true, Databases: 3, Access: &backup.Access{Checked: true, Origin: "Secret keys"},
 	})
@@ -153,38 +153,38 @@ func TestEncryption_Rotate(t *testing.T) {
 			}
 		}
 	}
-	well := state("AA", api.ReasonAsExpected)
+	well := state("AA", v1alpha1.ReasonAsExpected)
 	blockedElsewhere := func(certificate, use string) edit {
 		return func(u *unstructured.Unstructured) {
-			says(t, u, certificate, api.ReasonEncryptionBlocked)
+			says(t, u, certificate, v1alpha1.ReasonEncryptionBlocked)
 			set(t, u, use, "status", "encryption", "certificateUse")
 		}
 	}
-	usesOld := blockedElsewhere("AA", api.CertificateUseComplete)
-	usesNew := blockedElsewhere("BB", api.CertificateUseComplete)
-	usesBoth := blockedElsewhere("BB", api.CertificateUsePartial)
+	usesOld := blockedElsewhere("AA", v1alpha1.CertificateUseComplete)
+	usesNew := blockedElsewhere("BB", v1alpha1.CertificateUseComplete)
+	usesBoth := blockedElsewhere("BB", v1alpha1.CertificateUsePartial)
 	for name, c := range map[string]struct {
 		before, after edit
 		flags         string
 		code          exit.Code
 		text          string
 	}{
-		"done":           {well, state("BB", api.ReasonAsExpected), "", exit.OK, "AsExpected with BB"},
-		"as JSON":        {well, state("BB", api.ReasonAsExpected), "-o json", exit.OK, `"result": "Done"`},
-		"begun before":   {state("AA", api.ReasonEncrypting, api.AnnotationReplaceCertificate, "AA"), well, "--timeout 1s", exit.Timeout, "Encrypting with AA"},
+		"done":           {well, state("BB", v1alpha1.ReasonAsExpected), "", exit.OK, "AsExpected with BB"},
+		"as JSON":        {well, state("BB", v1alpha1.ReasonAsExpected), "-o json", exit.OK, `"result": "Done"`},
+		"begun before":   {state("AA", v1alpha1.ReasonEncrypting, v1alpha1.AnnotationReplaceCertificate, "AA"), well, "--timeout 1s", exit.Timeout, "Encrypting with AA"},
 		"no waiting":     {well, well, "--wait=false", exit.OK, "continues in the background"},
 		"not taken up":   {well, well, "--timeout 1s", exit.Timeout, "waiting for the operator"},
-		"in progress":    {well, state("BB", api.ReasonEncrypting), "--timeout 1s", exit.Timeout, "Encrypting with BB"},
-		"an older block": {state("AA", api.ReasonEncryptionBlocked), state("AA", api.ReasonEncryptionBlocked), "--timeout 1s", exit.Timeout, "last step: EncryptionBlocked"},
-		"blocked":        {well, state("AA", api.ReasonEncryptionBlocked), "", exit.Refused, "blocked: EncryptionBlocked with AA"},
+		"in progress":    {well, state("BB", v1alpha1.ReasonEncrypting), "--timeout 1s", exit.Timeout, "Encrypting with BB"},
+		"an older block": {state("AA", v1alpha1.ReasonEncryptionBlocked), state("AA", v1alpha1.ReasonEncryptionBlocked), "--timeout 1s", exit.Timeout, "last step: EncryptionBlocked"},
+		"blocked":        {well, state("AA", v1alpha1.ReasonEncryptionBlocked), "", exit.Refused, "blocked: EncryptionBlocked with AA"},
 		"done beside":    {usesOld, usesNew, "", exit.OK, "uses the certificate 0xBB"},
 		"runs beside":    {usesOld, usesBoth, "--timeout 1s", exit.Timeout, "with BB"},
 		"waits beside":   {usesOld, usesOld, "--timeout 1s", exit.Timeout, "with AA"},
 		"dry run":        {well, nil, "--dry-run", exit.OK, "0xAA is kept, because older backups need it"},
-		"none yet":       {state("", api.ReasonEncrypting), nil, "", exit.Refused, "none is in use yet"},
-		"key not saved":  {state("AA", api.ReasonRecoveryKeyNotSaved), nil, "", exit.Refused, "--saved"},
-		"not twice":      {state("BB", api.ReasonEncrypting, api.AnnotationReplaceCertificate, "AA"), nil, "", exit.Refused, "0xBB is still being applied"},
-		"paused":         {state("AA", api.ReasonAsExpected, api.AnnotationPaused, "true"), nil, "", exit.Refused, "resume it first"},
+		"none yet":       {state("", v1alpha1.ReasonEncrypting), nil, "", exit.Refused, "none is in use yet"},
+		"key not saved":  {state("AA", v1alpha1.ReasonRecoveryKeyNotSaved), nil, "", exit.Refused, "--saved"},
+		"not twice":      {state("BB", v1alpha1.ReasonEncrypting, v1alpha1.AnnotationReplaceCertificate, "AA"), nil, "", exit.Refused, "0xBB is still being applied"},
+		"paused":         {state("AA", v1alpha1.ReasonAsExpected, v1alpha1.AnnotationPaused, "true"), nil, "", exit.Refused, "resume it first"},
 		"old operator":   {state("", ""), nil, "", exit.Incompatible, "older and encrypts nothing"},
 		"not declared":   {func(u *unstructured.Unstructured) { set(t, u, false, "spec", "backup", "encryption") }, nil, "", exit.Refused, "--encrypt-backups"},
 		"own certificate": {
@@ -202,7 +202,7 @@ func TestEncryption_Rotate(t *testing.T) {
 				a := cluster(t, encrypted())
 				a.Change(resource, "prod", server, c.before)
 				a.React(func(_ string, u *unstructured.Unstructured) {
-					if got := u.GetAnnotations()[api.AnnotationReplaceCertificate]; got != "AA" || c.after == nil {
+					if got := u.GetAnnotations()[v1alpha1.AnnotationReplaceCertificate]; got != "AA" || c.after == nil {
 						t.Errorf("it wrote the annotation %q", got)
 						return
 					}

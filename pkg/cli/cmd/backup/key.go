@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
@@ -57,10 +57,10 @@ func (o *keyOptions) run(ctx context.Context) error {
 		return missing
 	}
 	secret := &corev1.Secret{}
-	name := api.RecoverySecretName(o.Name)
+	name := v1alpha1.RecoverySecretName(o.Name)
 	err := o.Client.Get(ctx, client.ObjectKey{Namespace: o.Namespace, Name: name}, secret)
-	key := strings.TrimSpace(textfile.SecretASCII(secret.Data[api.RecoveryKeyPrivate]))
-	public := len(secret.Data[api.RecoveryKeyPublic]) > 0
+	key := strings.TrimSpace(textfile.SecretASCII(secret.Data[v1alpha1.RecoveryKeyPrivate]))
+	public := len(secret.Data[v1alpha1.RecoveryKeyPublic]) > 0
 	switch {
 	case err != nil && !apierrors.IsNotFound(err):
 		return fmt.Errorf("cannot read Secret %s: %w", name, err)
@@ -80,7 +80,7 @@ func (o *keyOptions) run(ctx context.Context) error {
 	if missing == nil && o.ownKey() {
 		warn(o.Streams, "this key opens only earlier backups: the newer ones are encrypted for spec.backup.recoveryPublicKey")
 	}
-	if secret.Annotations[api.AnnotationRecoveryKeySaved] != "true" {
+	if secret.Annotations[v1alpha1.AnnotationRecoveryKeySaved] != "true" {
 		warn(o.Streams, "store the key outside the cluster, then run: "+o.Command("backup key", o.Name, "--saved"))
 	}
 	return nil
@@ -103,12 +103,12 @@ func (o *keyOptions) noKey(secret string) error {
 }
 
 func (o *keyOptions) record(ctx context.Context, secret *corev1.Secret) error {
-	if secret.Annotations[api.AnnotationRecoveryKeySaved] != "true" {
+	if secret.Annotations[v1alpha1.AnnotationRecoveryKeySaved] != "true" {
 		seen := secret.DeepCopy()
-		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, api.AnnotationRecoveryKeySaved, "true")
+		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, v1alpha1.AnnotationRecoveryKeySaved, "true")
 		err := o.Client.Patch(ctx, secret, client.MergeFromWithOptions(seen, client.MergeFromWithOptimisticLock{}), client.FieldOwner(change.FieldOwner))
 		if err != nil {
-			annotate := o.Factory.Program().Kubectl("annotate secret %s -n %s %s=true", secret.Name, o.Namespace, api.AnnotationRecoveryKeySaved)
+			annotate := o.Factory.Program().Kubectl("annotate secret %s -n %s %s=true", secret.Name, o.Namespace, v1alpha1.AnnotationRecoveryKeySaved)
 			return exit.With(exit.Of(err), "an administrator can run: "+annotate, fmt.Errorf("cannot annotate Secret %s: %w", secret.Name, err))
 		}
 	}

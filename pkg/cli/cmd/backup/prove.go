@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
@@ -52,7 +52,7 @@ func (o *testOptions) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 	server, dry := backups.Of(&o.Call), o.Dry()
-	switch asked := server.GetAnnotations()[api.AnnotationRestoreTest]; {
+	switch asked := server.GetAnnotations()[v1alpha1.AnnotationRestoreTest]; {
 	case server.Tests.Current != nil:
 		r.RequestID = server.Tests.Request
 	case asked != "" && asked != server.Tests.Request:
@@ -80,7 +80,7 @@ func (o *testOptions) send(ctx context.Context, r *change.Result, server backups
 	p.Add("needs", "one more server of the edition %s with a volume, until the test ends", cmp.Or(server.Spec.Edition, "Developer"))
 	r.Plan, r.RequestID = p.Lines, change.NewID("test")
 	_, err = o.Apply(r, p, "", func() error {
-		return o.Annotate(ctx, "request a restore test of", api.AnnotationRestoreTest, r.RequestID)
+		return o.Annotate(ctx, "request a restore test of", v1alpha1.AnnotationRestoreTest, r.RequestID)
 	})
 	return err
 }
@@ -97,10 +97,10 @@ func (o *testOptions) follow(ctx context.Context, r *change.Result) error {
 			return true, exit.Errorf(exit.Conflict, "", "the operator no longer takes the backups of %s", o.Name)
 		case begun && (tests.Current == nil || run != "" && tests.Current.ID != run):
 			return true, o.report(t, r, tests)
-		case !begun && s.GetAnnotations()[api.AnnotationRestoreTest] != r.RequestID:
+		case !begun && s.GetAnnotations()[v1alpha1.AnnotationRestoreTest] != r.RequestID:
 			return true, exit.Errorf(exit.Conflict, "run the command again", "the request %s was removed or replaced", r.RequestID)
 		case !o.Wait && (tests.Current != nil || tests.Waiting != ""):
-			r.Result = api.RequestRunning
+			r.Result = v1alpha1.RequestRunning
 			t.Done("accepted; the test continues in the background")
 			return true, nil
 		case begun:
@@ -114,19 +114,19 @@ func (o *testOptions) follow(ctx context.Context, r *change.Result) error {
 }
 
 // report tells the result of the test that has ended last.
-func (o *testOptions) report(t *change.Trail, r *change.Result, tests api.RestoreTestStatus) error {
-	last := cmp.Or(tests.Last, &api.RestoreTestResult{Result: api.RestoreTestSkipped, Message: "the backups go to another archive now"})
+func (o *testOptions) report(t *change.Trail, r *change.Result, tests v1alpha1.RestoreTestStatus) error {
+	last := cmp.Or(tests.Last, &v1alpha1.RestoreTestResult{Result: v1alpha1.RestoreTestSkipped, Message: "the backups go to another archive now"})
 	r.Message = last.Message
 	message := backups.Printable(last.Message)
-	if last.Result == api.RestoreTestSkipped {
-		r.Result, r.Reason = api.RequestRefused, api.ReasonRestoreUnproven
+	if last.Result == v1alpha1.RestoreTestSkipped {
+		r.Result, r.Reason = v1alpha1.RequestRefused, v1alpha1.ReasonRestoreUnproven
 		return exit.Errorf(exit.Refused, "remove the cause, and run the command again", "the restore test was skipped: %s", message)
 	}
-	if last.Result != api.RestoreTestSucceeded {
-		r.Result, r.Reason = api.RequestFailed, api.ReasonRestoreUnproven
+	if last.Result != v1alpha1.RestoreTestSucceeded {
+		r.Result, r.Reason = v1alpha1.RequestFailed, v1alpha1.ReasonRestoreUnproven
 		return exit.Errorf(exit.Unexpected, o.Factory.Name()+" explain "+r.Reason, "the restore test failed: %s", message)
 	}
-	r.Result = api.RequestDone
+	r.Result = v1alpha1.RequestDone
 	t.Done("proven in %s: %s", humanize.Age(last.CompletedAt.Sub(last.StartedAt.Time)), message)
 	for _, line := range backups.Unproven(tests.Proofs()) {
 		t.Warn("%s", line)

@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
@@ -27,7 +27,7 @@ func TestTest_EndsAsTheTestDoes(t *testing.T) {
 		a := cluster(t, policy())
 		a.React(func(_ string, u *unstructured.Unstructured) {
 			s := map[string]any{
-				"request":   u.GetAnnotations()[api.AnnotationRestoreTest],
+				"request":   u.GetAnnotations()[v1alpha1.AnnotationRestoreTest],
 				"last":      map[string]any{"result": c.result, "message": "the answer", "startedAt": "2026-12-13T04:00:00Z", "completedAt": "2026-12-13T04:04:12Z"},
 				"databases": []any{map[string]any{"name": "lake", "omitted": "5.1 TiB is above restoreTest.maxSize"}},
 			}
@@ -50,9 +50,9 @@ func TestTest_EndsAsTheTestDoes(t *testing.T) {
 
 func TestTest_ItsInstanceIsNotListedOrChecked(t *testing.T) {
 	t.Parallel()
-	a, i := cluster(t, policy()), &api.SQLServerInstance{ObjectMeta: named("sales-test-1")}
-	i.Labels = map[string]string{api.LabelRestoreTestOf: "sales"}
-	i.OwnerReferences = []metav1.OwnerReference{{APIVersion: api.GroupVersion.String(), Name: "sales", Controller: new(true)}}
+	a, i := cluster(t, policy()), &v1alpha1.SQLServerInstance{ObjectMeta: named("sales-test-1")}
+	i.Labels = map[string]string{v1alpha1.LabelRestoreTestOf: "sales"}
+	i.OwnerReferences = []metav1.OwnerReference{{APIVersion: v1alpha1.GroupVersion.String(), Name: "sales", Controller: new(true)}}
 	a.Add(t, i)
 	for _, line := range []string{"list -o json", "check -o json"} {
 		if o := run(t, a, line); !strings.Contains(o.out, `one"`) || strings.Contains(o.out, i.Name) {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/complete"
@@ -14,7 +14,7 @@ import (
 )
 
 func newRelease(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
-	o := &createOptions{Call: change.Call{Factory: f, Streams: s, Verb: "backup release"}, kind: api.RequestReleaseBackup, noun: "release"}
+	o := &createOptions{Call: change.Call{Factory: f, Streams: s, Verb: "backup release"}, kind: v1alpha1.RequestReleaseBackup, noun: "release"}
 	cmd := &cobra.Command{
 		Use:   "release NAME",
 		Short: "Stop keeping a named backup",

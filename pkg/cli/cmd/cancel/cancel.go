@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -59,16 +59,16 @@ func (o *Options) Run(ctx context.Context) error {
 // given is the request with the ID, and the resource that has it.
 type given struct {
 	name    string
-	request *api.Request
-	last    *api.LastRequestStatus
+	request *v1alpha1.Request
+	last    *v1alpha1.LastRequestStatus
 	// moving: the operation in progress belongs to this request.
 	moving bool
 	// database is set in place of request for a restore or an import.
-	database *api.SQLServerDatabase
+	database *v1alpha1.SQLServerDatabase
 }
 
 func (g given) answered() bool {
-	return g.last != nil && g.last.Result != api.RequestRunning
+	return g.last != nil && g.last.Result != v1alpha1.RequestRunning
 }
 
 func (o *Options) run(ctx context.Context, r *change.Result) error {
@@ -96,13 +96,13 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	}
 	p := o.plan(g)
 	r.Plan, r.Request = p.Lines, g.request
-	if applied, err := o.Apply(r, p, api.AnnotationRequest+"-", func() error { return o.takeBack(ctx) }); !applied {
+	if applied, err := o.Apply(r, p, v1alpha1.AnnotationRequest+"-", func() error { return o.takeBack(ctx) }); !applied {
 		return err
 	}
 	return o.follow(ctx, r)
 }
 
-func answerText(a *api.LastRequestStatus) string {
+func answerText(a *v1alpha1.LastRequestStatus) string {
 	if a.Message == "" {
 		return a.Result
 	}
@@ -121,7 +121,7 @@ func (o *Options) find(ctx context.Context) (given, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
-	var groups api.SQLServerAvailabilityGroupList
+	var groups v1alpha1.SQLServerAvailabilityGroupList
 	if err := c.List(ctx, &groups, client.InNamespace(ns)); err != nil {
 		if meta.IsNoMatchError(err) {
 			return given{}, exit.Errorf(exit.NotFound, o.Factory.Program().In("").Install(), "the operator is not installed in this cluster")
@@ -132,11 +132,11 @@ func (o *Options) find(ctx context.Context) (given, error) {
 		g := &groups.Items[i]
 		if q := o.mine(g); q != nil {
 			last := server.Of(g).Answer(o.ID)
-			moving := q.Kind == api.RequestFailover && last != nil && last.Result == api.RequestRunning
+			moving := q.Kind == v1alpha1.RequestFailover && last != nil && last.Result == v1alpha1.RequestRunning
 			return given{name: g.Name, request: q, last: last, moving: moving}, nil
 		}
 	}
-	var instances api.SQLServerInstanceList
+	var instances v1alpha1.SQLServerInstanceList
 	if err := c.List(ctx, &instances, client.InNamespace(ns)); err != nil {
 		return given{}, fmt.Errorf("list instances: %w", err)
 	}
@@ -147,7 +147,7 @@ func (o *Options) find(ctx context.Context) (given, error) {
 		}
 	}
 	hint := "status shows the IDs of running work; a request replaced by a newer one can no longer be canceled"
-	var databases api.SQLServerDatabaseList
+	var databases v1alpha1.SQLServerDatabaseList
 	if err := change.ListObjects(ctx, c, ns, "databases", &databases); err != nil {
 		hint = "restores and imports were not checked: " + err.Error()
 	}
@@ -160,7 +160,7 @@ func (o *Options) find(ctx context.Context) (given, error) {
 }
 
 // mine returns the request in the annotations if it has the ID. An unreadable request matches no ID.
-func (o *Options) mine(x client.Object) *api.Request {
+func (o *Options) mine(x client.Object) *v1alpha1.Request {
 	q := server.Request(x)
 	if q == nil || q.ID != o.ID {
 		return nil
@@ -177,7 +177,7 @@ func (o *Options) plan(g given) *change.Plan {
 	switch {
 	case g.last == nil:
 		p.Add("effect", "the operator has not started it: nothing has changed")
-	case g.request.Kind == api.RequestRotateCertificates:
+	case g.request.Kind == v1alpha1.RequestRotateCertificates:
 		p.Add("effect", "certificates that were replaced stay in use; the remaining ones are not replaced")
 		p.Add("so far", "%s", answerText(g.last))
 	case g.request.Kind.OfBackups():
@@ -196,7 +196,7 @@ func (o *Options) takeBack(ctx context.Context) error {
 		if o.mine(s.Object()) == nil {
 			return exit.Errorf(exit.Conflict, "", "it has been replaced by another request")
 		}
-		delete(s.Meta().Annotations, api.AnnotationRequest)
+		delete(s.Meta().Annotations, v1alpha1.AnnotationRequest)
 		return nil
 	})
 }
@@ -210,9 +210,9 @@ func (o *Options) follow(ctx context.Context, r *change.Result) error {
 	began := o.Factory.Clock().Now()
 	return o.FollowServer(ctx, t, func(s server.View) (bool, error) {
 		a := s.Answer(o.ID)
-		running := a != nil && a.Result == api.RequestRunning
+		running := a != nil && a.Result == v1alpha1.RequestRunning
 		switch {
-		case running && a.Kind == string(api.RequestFailover):
+		case running && a.Kind == string(v1alpha1.RequestFailover):
 			return true, exit.Errorf(exit.Conflict, "follow it: "+o.Command("status", o.Name, "-w"),
 				"too late: the operator has just started the failover, and continues")
 		case running:

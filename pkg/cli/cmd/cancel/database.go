@@ -6,7 +6,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -17,11 +17,11 @@ import (
 const replacement = "replacement"
 
 // workOf returns what the ID names in the object of a database, or "", and how far that is. The phase is "" before its start.
-func (o *Options) workOf(d *api.SQLServerDatabase) (noun string, phase api.RestorePhase) {
+func (o *Options) workOf(d *v1alpha1.SQLServerDatabase) (noun string, phase v1alpha1.RestorePhase) {
 	switch s, q := &d.Status, server.Unanswered(o.mine(d), d.Status.LastRequest); {
 	case s.Replacement != nil && s.Replacement.ID == o.ID:
 		return replacement, s.Replacement.Phase
-	case q != nil && q.Kind == api.RequestRestore:
+	case q != nil && q.Kind == v1alpha1.RequestRestore:
 		return replacement, ""
 	case s.Restore == nil || s.Restore.ID != o.ID:
 		return "", ""
@@ -32,10 +32,10 @@ func (o *Options) workOf(d *api.SQLServerDatabase) (noun string, phase api.Resto
 }
 
 // database cancels a restore, a replacement or an import.
-func (o *Options) database(ctx context.Context, r *change.Result, d *api.SQLServerDatabase) error {
+func (o *Options) database(ctx context.Context, r *change.Result, d *v1alpha1.SQLServerDatabase) error {
 	noun, phase := o.workOf(d)
 	switch {
-	case phase != "" && phase != api.RestoreRunning:
+	case phase != "" && phase != v1alpha1.RestoreRunning:
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is already finished: %s\n", o.Streams.Mark(iostreams.MarkOK), o.ID, phase)
 		r.Result, r.Message = change.ResultAlreadySo, string(phase)
 		return nil
@@ -52,9 +52,9 @@ func (o *Options) database(ctx context.Context, r *change.Result, d *api.SQLServ
 	switch {
 	case noun == replacement:
 		if o.mine(d) != nil {
-			delete(next.Annotations, api.AnnotationRequest)
+			delete(next.Annotations, v1alpha1.AnnotationRequest)
 		}
-	case d.Status.Found || d.Spec.DeletionPolicy == api.DeletionDelete: // deleting this object could drop a complete database
+	case d.Status.Found || d.Spec.DeletionPolicy == v1alpha1.DeletionDelete: // deleting this object could drop a complete database
 		next.Spec.RestoreFrom, next.Spec.ImportFrom = nil, nil
 		if err := o.PlanSpec(p, d, next); err != nil {
 			return err
@@ -72,11 +72,11 @@ func (o *Options) database(ctx context.Context, r *change.Result, d *api.SQLServ
 	r.Plan = p.Lines
 	applied, err := o.Apply(r, p, "", func() error {
 		// Progress changes the object all the time. Any other change since the plan is a conflict.
-		now := &api.SQLServerDatabase{}
+		now := &v1alpha1.SQLServerDatabase{}
 		if err := o.Client.Get(ctx, client.ObjectKeyFromObject(d), now); err != nil {
 			return fmt.Errorf("read the object %s: %w", d.Name, err)
 		}
-		if _, is := o.workOf(now); is != phase || now.Generation != d.Generation || now.Annotations[api.AnnotationRequest] != d.Annotations[api.AnnotationRequest] {
+		if _, is := o.workOf(now); is != phase || now.Generation != d.Generation || now.Annotations[v1alpha1.AnnotationRequest] != d.Annotations[v1alpha1.AnnotationRequest] {
 			return exit.Errorf(exit.Conflict, "run the command again", "cannot cancel %s: it has changed since the plan was shown", o.ID)
 		}
 		d.ResourceVersion, next.ResourceVersion = now.ResourceVersion, now.ResourceVersion
@@ -91,16 +91,16 @@ func (o *Options) database(ctx context.Context, r *change.Result, d *api.SQLServ
 	return o.followDatabase(ctx, r, d)
 }
 
-func (o *Options) followDatabase(ctx context.Context, r *change.Result, d *api.SQLServerDatabase) error {
+func (o *Options) followDatabase(ctx context.Context, r *change.Result, d *v1alpha1.SQLServerDatabase) error {
 	t := o.Trail(r)
 	defer t.Stop()
-	err := change.FollowObject(ctx, &o.Call, t, d, func(now *api.SQLServerDatabase) (bool, error) {
+	err := change.FollowObject(ctx, &o.Call, t, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
 		noun, phase := o.workOf(now)
-		if phase == api.RestoreDone {
+		if phase == v1alpha1.RestoreDone {
 			return true, exit.Errorf(exit.Conflict, o.Command("database list", o.Name), "too late: the %s has finished", noun)
 		}
 		t.Step("waiting for the operator to stop")
-		return phase != api.RestoreRunning, nil
+		return phase != v1alpha1.RestoreRunning, nil
 	})
 	if err != nil && exit.Of(err) != exit.NotFound {
 		return err

@@ -19,7 +19,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
@@ -123,7 +123,7 @@ func newInstance(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 		RunE:    func(cmd *cobra.Command, args []string) error { return o.run(cmd.Context(), args[0]) },
 	}
 	o.serverFlags(cmd)
-	cmd.Flags().BoolVar(&o.group.Moves, "move-on-node-loss", false, "Move to another node if this one is lost; the StorageClass needs the annotation "+api.AnnotationDetachFences)
+	cmd.Flags().BoolVar(&o.group.Moves, "move-on-node-loss", false, "Move to another node if this one is lost; the StorageClass needs the annotation "+v1alpha1.AnnotationDetachFences)
 	cmd.Flags().StringVar(&o.group.Window, "restart-window", "", `Cron schedule in UTC, such as "0 3 * * 6", for restarts that a change needs; by default they begin at once`)
 	cmd.Flags().DurationVar(&o.group.WindowLength, "restart-window-duration", 0, "Time in which such a restart can begin; by default 1h")
 	return cmd
@@ -245,7 +245,7 @@ func (o *options) run(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	spec := &api.ServerSpec{Edition: api.Edition(o.group.Edition), Backup: policy}
+	spec := &v1alpha1.ServerSpec{Edition: v1alpha1.Edition(o.group.Edition), Backup: policy}
 	if err := o.policy.ApplyEncryption(spec); err != nil {
 		return err
 	}
@@ -338,7 +338,7 @@ func (o *options) run(ctx context.Context, name string) error {
 // spec.rollout, and the group works without both.
 func send(ctx context.Context, c client.Client, obj client.Object, opts ...client.CreateOption) error {
 	err := c.Create(ctx, obj, opts...)
-	g, ok := obj.(*api.SQLServerAvailabilityGroup)
+	g, ok := obj.(*v1alpha1.SQLServerAvailabilityGroup)
 	unknown := func(field string) bool {
 		return ok && apierrors.IsBadRequest(err) && strings.Contains(err.Error(), `unknown field "`+field+`"`)
 	}
@@ -407,7 +407,7 @@ func (o *options) waitUp(ctx context.Context, c client.Client, obj client.Object
 		}
 		shown := server.Of(obj).Status()
 		phase, reason, conditions, restore := shown.Phase, shown.Reason, shown.Conditions, shown.Restore
-		if c := meta.FindStatusCondition(conditions, api.ConditionConfigured); c != nil && c.Reason == api.ReasonInvalidSpec && phase == api.PhasePending {
+		if c := meta.FindStatusCondition(conditions, v1alpha1.ConditionConfigured); c != nil && c.Reason == v1alpha1.ReasonInvalidSpec && phase == v1alpha1.PhasePending {
 			remove := o.factory.Program().Kubectl("-n %s delete %s/%s", obj.GetNamespace(), kindWord(o.instance), obj.GetName())
 			return exit.Errorf(exit.Unexpected, "remove it before you create it again: "+remove, "%s cannot start: %s", obj.GetName(), c.Message)
 		}
@@ -416,21 +416,21 @@ func (o *options) waitUp(ctx context.Context, c client.Client, obj client.Object
 			return err
 		}
 		switch {
-		case restoring != "" && phase != api.PhaseFailed && firstProblem(conditions) == "":
+		case restoring != "" && phase != v1alpha1.PhaseFailed && firstProblem(conditions) == "":
 			last = restoring
-		case (phase == api.PhaseHealthy || phase == api.PhaseRunning) && (restore == nil || restore.Phase == api.ServerRestoreDone):
+		case (phase == v1alpha1.PhaseHealthy || phase == v1alpha1.PhaseRunning) && (restore == nil || restore.Phase == v1alpha1.ServerRestoreDone):
 			if restore != nil {
 				o.restored(report, restore)
 			}
 			report.Done("%s is %s after %s", obj.GetName(), strings.ToLower(string(phase)), humanize.Age(clk.Since(begin)))
-			if c := meta.FindStatusCondition(conditions, api.ConditionMoveReady); c != nil && c.Status == metav1.ConditionFalse {
+			if c := meta.FindStatusCondition(conditions, v1alpha1.ConditionMoveReady); c != nil && c.Status == metav1.ConditionFalse {
 				o.warn("it cannot move if its node is lost: %s", c.Message)
 			}
 			return nil
-		case phase == api.PhaseStandby:
+		case phase == v1alpha1.PhaseStandby:
 			report.Done("%s is a standby of %s after %s; to open it: %s", obj.GetName(), restore.Archive, humanize.Age(clk.Since(begin)), o.factory.Program().Command("cutover", obj.GetName()))
 			return nil
-		case phase == api.PhaseFailed:
+		case phase == v1alpha1.PhaseFailed:
 			report.Fail("%s", reason)
 			return exit.Errorf(exit.Unexpected, "see "+status, "%s cannot start: %s", obj.GetName(), reason)
 		case phase != "":

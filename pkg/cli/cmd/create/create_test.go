@@ -7,7 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
 
@@ -126,7 +126,7 @@ func FuzzManifest_NoValueBreaksOut(f *testing.F) {
 func TestReplicaList_FirstIsThePrimary(t *testing.T) {
 	t.Parallel()
 	o := groupOptions{Replicas: 2, Async: 1}
-	if got := o.ReplicaList()[0].Mode; got != string(api.SynchronousCommit) {
+	if got := o.ReplicaList()[0].Mode; got != string(v1alpha1.SynchronousCommit) {
 		t.Errorf("the first replica is %s", got)
 	}
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -62,7 +62,7 @@ func (o *options) insteadOfGroup() string {
 			standby = append(standby, written(f.Name, f)...)
 		}
 	})
-	lines := []string{"create an instance that moves to another node when its own is lost; its StorageClass needs the annotation " + api.AnnotationDetachFences + ":",
+	lines := []string{"create an instance that moves to another node when its own is lost; its StorageClass needs the annotation " + v1alpha1.AnnotationDetachFences + ":",
 		"  " + self.Command("create instance", moving...)}
 	for _, name := range g.Databases {
 		lines = append(lines, "  "+self.Command("database add", g.Name, name))
@@ -73,7 +73,7 @@ func (o *options) insteadOfGroup() string {
 		standby = append(standby, "--restore-from", "s3://BUCKET/PREFIX", "--restore-secret", "SECRET")
 	}
 	if !g.Backup.Managed() || cluster.HasRecoveryKey(g.Backup) {
-		standby = append(standby, "--recovery-key-secret", api.RecoverySecretName(g.Name))
+		standby = append(standby, "--recovery-key-secret", v1alpha1.RecoverySecretName(g.Name))
 	}
 	return strings.Join(append(lines, "  "+self.Command("create instance", standby...)), "\n       ")
 }

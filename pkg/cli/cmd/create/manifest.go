@@ -11,7 +11,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/volumeflags"
 )
 
@@ -34,9 +34,9 @@ type serverOptions struct {
 	Memory, CPU     string
 	CPULimit        string // none when empty
 	SASecret        string // name or name/key
-	Backup          *api.BackupSpec
-	Encryption      *api.EncryptionSpec
-	RestoreFrom     *api.ServerRestoreFrom
+	Backup          *v1alpha1.BackupSpec
+	Encryption      *v1alpha1.EncryptionSpec
+	RestoreFrom     *v1alpha1.ServerRestoreFrom
 	IgnoredArchive  string
 }
 
@@ -46,7 +46,7 @@ func (o serverOptions) saKey() string {
 	if _, key, ok := strings.Cut(o.SASecret, "/"); ok {
 		return key
 	}
-	return api.SAPasswordKey
+	return v1alpha1.SAPasswordKey
 }
 
 // SAName and SAKey are for the template.
@@ -79,13 +79,13 @@ func (o groupOptions) ReplicaList() []replica {
 		if i == 0 {
 			comment = "the first primary"
 		}
-		list = append(list, replica{string(api.SynchronousCommit), string(api.FailoverAutomatic), comment})
+		list = append(list, replica{string(v1alpha1.SynchronousCommit), string(v1alpha1.FailoverAutomatic), comment})
 	}
 	for range o.Async {
-		list = append(list, replica{string(api.AsynchronousCommit), string(api.FailoverManual), "never promoted automatically"})
+		list = append(list, replica{string(v1alpha1.AsynchronousCommit), string(v1alpha1.FailoverManual), "never promoted automatically"})
 	}
 	if o.Witness {
-		list = append(list, replica{string(api.ConfigurationOnly), string(api.FailoverManual), "stores only the configuration: the third vote"})
+		list = append(list, replica{string(v1alpha1.ConfigurationOnly), string(v1alpha1.FailoverManual), "stores only the configuration: the third vote"})
 	}
 	return list
 }
@@ -284,24 +284,24 @@ func quote(s string) (string, error) {
 }
 
 // GroupManifest is the commented manifest, and the same as an object.
-func (o groupOptions) manifest() ([]byte, *api.SQLServerAvailabilityGroup, error) {
+func (o groupOptions) manifest() ([]byte, *v1alpha1.SQLServerAvailabilityGroup, error) {
 	text, err := render(groupTemplate, o)
 	if err != nil {
 		return nil, nil, err
 	}
-	var g api.SQLServerAvailabilityGroup
+	var g v1alpha1.SQLServerAvailabilityGroup
 	if err := yaml.UnmarshalStrict(text, &g); err != nil {
 		return nil, nil, fmt.Errorf("the manifest does not parse: %w", err)
 	}
 	return text, &g, nil
 }
 
-func (o serverOptions) instanceManifest() ([]byte, *api.SQLServerInstance, error) {
+func (o serverOptions) instanceManifest() ([]byte, *v1alpha1.SQLServerInstance, error) {
 	text, err := render(instanceTemplate, o)
 	if err != nil {
 		return nil, nil, err
 	}
-	var i api.SQLServerInstance
+	var i v1alpha1.SQLServerInstance
 	if err := yaml.UnmarshalStrict(text, &i); err != nil {
 		return nil, nil, fmt.Errorf("the manifest does not parse: %w", err)
 	}

@@ -6,7 +6,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/connection"
 )
 
@@ -14,7 +14,7 @@ import (
 // the default name if there is one.
 func (o *options) checkSAPassword(ctx context.Context, c client.Reader) error {
 	g := &o.group
-	secret := client.ObjectKey{Namespace: g.Namespace, Name: cmp.Or(g.saName(), api.DefaultSAPasswordSecretName(g.Name))}
+	secret := client.ObjectKey{Namespace: g.Namespace, Name: cmp.Or(g.saName(), v1alpha1.DefaultSAPasswordSecretName(g.Name))}
 
 	return connection.CheckPasswordSecret(ctx, c, o.streams, secret, g.saKey())
 }

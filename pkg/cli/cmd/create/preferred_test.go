@@ -6,7 +6,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 func TestPreferredPrimaries_AreSynchronousReplicasAndKeepTheirOrder(t *testing.T) {
@@ -24,7 +24,7 @@ func TestPreferredPrimaries_AreSynchronousReplicasAndKeepTheirOrder(t *testing.T
 	if err != nil {
 		t.Fatal(err)
 	}
-	var g api.SQLServerAvailabilityGroup
+	var g v1alpha1.SQLServerAvailabilityGroup
 	if err := yaml.UnmarshalStrict(text, &g); err != nil || !slices.Equal(g.Spec.PreferredPrimaries, o.group.Preferred) {
 		t.Errorf("got %v, %v", g.Spec.PreferredPrimaries, err)
 	}

@@ -12,7 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverset"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
@@ -45,14 +45,14 @@ func (o *options) readRestoreFlags() (err error) {
 		return exit.With(exit.Usage, "name the file to which you saved the output of backup key", fmt.Errorf("cannot use --recovery-key-file: %w", err))
 	}
 	// The new server continues with this key, so that one key opens its old and its new backups.
-	name := api.RecoverySecretName(g.Name)
+	name := v1alpha1.RecoverySecretName(g.Name)
 	if !cluster.HasRecoveryKey(g.Backup) {
 		name = otherKeySecret(g.Name)
 	}
-	g.RestoreFrom.RecoveryKeySecretRef = &api.SecretReference{Name: name}
+	g.RestoreFrom.RecoveryKeySecretRef = &v1alpha1.SecretReference{Name: name}
 	if o.dryRun == "client" {
 		o.warn("the manifest does not have the recovery key; before you apply it: %s",
-			o.factory.Program().Kubectl("create secret generic %s -n %s --from-file=%s=FILE", name, g.Namespace, api.RecoveryKeyPrivate))
+			o.factory.Program().Kubectl("create secret generic %s -n %s --from-file=%s=FILE", name, g.Namespace, v1alpha1.RecoveryKeyPrivate))
 	}
 	return nil
 }
@@ -94,7 +94,7 @@ func (o *options) checkRestore(ctx context.Context, c client.Reader) error {
 	return o.showPlan(ctx, c)
 }
 
-func sameSecret(a, b *api.StoreSpec) bool {
+func sameSecret(a, b *v1alpha1.StoreSpec) bool {
 	one, _ := a.References()
 	two, _ := b.References()
 	return one == two || one != nil && two != nil && *one == *two
@@ -109,7 +109,7 @@ func (o *options) findKeySecret(ctx context.Context, c client.Reader) error {
 	for _, name := range []string{ref.Name, otherKeySecret(o.group.Name)} {
 		var secret corev1.Secret
 		err := c.Get(ctx, client.ObjectKey{Namespace: o.group.Namespace, Name: name}, &secret)
-		has, bad := serverset.ParseKey(string(secret.Data[api.RecoveryKeyPrivate]))
+		has, bad := serverset.ParseKey(string(secret.Data[v1alpha1.RecoveryKeyPrivate]))
 		switch ref.Name = name; {
 		case o.key != nil && apierrors.IsNotFound(err):
 			o.createKey = true
@@ -122,7 +122,7 @@ func (o *options) findKeySecret(ctx context.Context, c client.Reader) error {
 		case err != nil:
 			return fmt.Errorf("read Secret %s: %w", name, err)
 		case o.key == nil && bad != nil:
-			return exit.Errorf(exit.Usage, "use --recovery-key-file", "cannot use the entry %s of Secret %s: %v", api.RecoveryKeyPrivate, name, bad)
+			return exit.Errorf(exit.Usage, "use --recovery-key-file", "cannot use the entry %s of Secret %s: %v", v1alpha1.RecoveryKeyPrivate, name, bad)
 		case o.key == nil || has.Text() == o.key.Text():
 			o.key = has
 			return nil
@@ -144,9 +144,9 @@ func (o *options) storeKey(ctx context.Context, c client.Client, server client.O
 	secret := &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: o.group.Namespace, Name: o.group.RestoreFrom.RecoveryKeySecretRef.Name,
-			Annotations: map[string]string{api.AnnotationRecoveryKeySaved: "true"},
+			Annotations: map[string]string{v1alpha1.AnnotationRecoveryKeySaved: "true"},
 		},
-		Data: map[string][]byte{api.RecoveryKeyPrivate: []byte(o.key.Text())},
+		Data: map[string][]byte{v1alpha1.RecoveryKeyPrivate: []byte(o.key.Text())},
 	}
 	if err := c.Create(ctx, secret, client.FieldOwner("kubectl-mssql")); err != nil {
 		return fmt.Errorf("cannot store the recovery key in Secret %s: %w", secret.Name, err)
@@ -158,31 +158,31 @@ func (o *options) storeKey(ctx context.Context, c client.Client, server client.O
 // keepsKey reports whether the new server's backups use the recovery key that the user already has.
 func (o *options) keepsKey() bool {
 	from := o.group.RestoreFrom
-	return from != nil && from.RecoveryKeySecretRef != nil && from.RecoveryKeySecretRef.Name == api.RecoverySecretName(o.group.Name)
+	return from != nil && from.RecoveryKeySecretRef != nil && from.RecoveryKeySecretRef.Name == v1alpha1.RecoverySecretName(o.group.Name)
 }
 
 // restoreStep returns the line of progress while a restore is unfinished, or the error for one that needs a person.
-func (o *options) restoreStep(r *api.ServerRestoreStatus) (step string, err error) {
+func (o *options) restoreStep(r *v1alpha1.ServerRestoreStatus) (step string, err error) {
 	name, self := o.group.Name, o.factory.Program()
 	switch {
 	case r == nil:
 		return "", nil
-	case r.Phase == api.ServerRestoreSkipped:
+	case r.Phase == v1alpha1.ServerRestoreSkipped:
 		return "", exit.Errorf(exit.Conflict, "it starts with the data that it has; to restore all the same, choose another name", "nothing is restored: %s", r.Message)
-	case r.Reason == api.ReasonStandby:
+	case r.Reason == v1alpha1.ReasonStandby:
 		return "", nil
-	case r.Reason != api.ReasonRestoringServer && r.Reason != api.ReasonServerRestored:
+	case r.Reason != v1alpha1.ReasonRestoringServer && r.Reason != v1alpha1.ReasonServerRestored:
 		return "", exit.Errorf(exit.Refused, "the operator keeps checking; to watch: "+self.Command("status", name, "-w"), "%s is not restored: %s", name, r.Message)
-	case r.Phase == api.ServerRestoreRunning:
+	case r.Phase == v1alpha1.ServerRestoreRunning:
 		return backups.RestoreProgress(r), nil
-	case r.Phase == api.ServerRestoreJoining && !o.instance:
+	case r.Phase == v1alpha1.ServerRestoreJoining && !o.instance:
 		return "the data is back; the databases are joining the group", nil
 	}
 	return "", nil
 }
 
 // restored says what a finished restore has brought back.
-func (o *options) restored(report *ui.Progress, r *api.ServerRestoreStatus) {
+func (o *options) restored(report *ui.Progress, r *v1alpha1.ServerRestoreStatus) {
 	report.Done("restored %s from archive %s to %s", humanize.Count(int(r.RestoredDatabases), "database"), r.Archive, backups.InZone(r.RestoredTo, o.factory.Clock().Now()))
 	for _, note := range r.Notes {
 		report.Warn("%s", backups.Printable(note))

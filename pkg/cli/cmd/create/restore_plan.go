@@ -12,7 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverplan"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/store"
@@ -45,7 +45,7 @@ func (o *options) showPlan(ctx context.Context, c client.Reader) error {
 	request := serverplan.Request{Namespace: o.group.Namespace, Name: o.group.Name, Key: o.key, Recovery: backup.Recovery{
 		Archive: from.Archive, Server: from.Server, Databases: from.Databases, IgnoredArchive: o.group.IgnoredArchive,
 	}}
-	request.Contained = ag.ContainedIf(o.group.Contained, (&api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: o.group.Name}}).TSQLName())
+	request.Contained = ag.ContainedIf(o.group.Contained, (&v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: o.group.Name}}).TSQLName())
 	request.At, _ = time.Parse(time.RFC3339, from.PointInTime) // zero if there is none
 	if name, named := strings.CutPrefix(from.PointInTime, backup.NamePrefix); named {
 		request.Backup = name
@@ -169,7 +169,7 @@ func (o *options) objectsText(objects serverplan.Objects) string {
 		return humanize.Count(logins, "login") + " without passwords; for those, add --recovery-key-file"
 	}
 	jobs := humanize.Count(objects.Jobs, "job")
-	if objects.Jobs > 0 && from.Jobs != api.JobsEnabled {
+	if objects.Jobs > 0 && from.Jobs != v1alpha1.JobsEnabled {
 		jobs += " (disabled)"
 	}
 	return fmt.Sprintf("%s, %s, %s", humanize.Count(logins, "login"), jobs, humanize.Count(objects.Certificates, "certificate"))

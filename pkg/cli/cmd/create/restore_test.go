@@ -19,7 +19,7 @@ import (
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"sigs.k8s.io/yaml"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive/archivetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverplan"
@@ -177,8 +177,8 @@ func TestRestore_WarnsIfEncryptionWouldEnd(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ source, own, warns bool }{{true, false, true}, {true, true, false}, {false, false, false}} {
 		streams, _, _, errOut := iostreams.Test()
-		o, at := &options{factory: factory.New(genericclioptions.NewConfigFlags(true), "m"), streams: streams}, api.StoreSpec{S3: &api.S3StoreSpec{Bucket: "sql"}}
-		o.group.Backup, o.group.RestoreFrom = &api.BackupSpec{Store: &at, Encryption: c.own}, &api.ServerRestoreFrom{Store: at}
+		o, at := &options{factory: factory.New(genericclioptions.NewConfigFlags(true), "m"), streams: streams}, v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}
+		o.group.Backup, o.group.RestoreFrom = &v1alpha1.BackupSpec{Store: &at, Encryption: c.own}, &v1alpha1.ServerRestoreFrom{Store: at}
 		must(t, o.printPlan(serverplan.Plan{Databases: []serverplan.Database{{Name: "a", Encrypted: c.source}}}, serverplan.Objects{}))
 		if strings.Contains(errOut.String(), "--encrypt-backups") != c.warns {
 			t.Errorf("%+v: %s", c, errOut)
@@ -196,7 +196,7 @@ func TestRestore_ThePlanIsShortAndHidesNoLoss(t *testing.T) {
 	for _, verbose := range []bool{false, true} {
 		streams, _, _, errOut := iostreams.Test()
 		o := &options{factory: factory.New(genericclioptions.NewConfigFlags(true), "m"), streams: streams, verbose: verbose}
-		o.group.RestoreFrom = &api.ServerRestoreFrom{Store: api.StoreSpec{S3: &api.S3StoreSpec{Bucket: "sql"}}}
+		o.group.RestoreFrom = &v1alpha1.ServerRestoreFrom{Store: v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}}
 		must(t, o.printPlan(plan, serverplan.Objects{}))
 		text := errOut.String()
 		for part, want := range map[string]bool{"db25": true, "db26 cannot be restored": true, "hr is not restored": true, "db29": verbose, "-v lists": !verbose} {
@@ -210,8 +210,8 @@ func TestRestore_ThePlanIsShortAndHidesNoLoss(t *testing.T) {
 func TestRestore_BacksUpToTheSameStore(t *testing.T) {
 	t.Parallel()
 	r := newRuin(t)
-	spec := func(args string) (s api.SQLServerAvailabilityGroupSpec) {
-		var g api.SQLServerAvailabilityGroup
+	spec := func(args string) (s v1alpha1.SQLServerAvailabilityGroupSpec) {
+		var g v1alpha1.SQLServerAvailabilityGroup
 		must(t, yaml.Unmarshal([]byte(r.create("--backup-same-store --dry-run=client "+args, exit.OK, "backup:")), &g))
 		return g.Spec
 	}

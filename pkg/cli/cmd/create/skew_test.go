@@ -10,20 +10,20 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 func TestSend_WorksWithTheCRDOfAnEarlierRelease(t *testing.T) {
 	scheme := runtime.NewScheme()
-	if err := api.AddToScheme(scheme); err != nil {
+	if err := v1alpha1.AddToScheme(scheme); err != nil {
 		t.Fatal(err)
 	}
 	c := fake.NewClientBuilder().WithScheme(scheme).WithInterceptorFuncs(interceptor.Funcs{
 		Create: func(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
-			if g, ok := o.(*api.SQLServerAvailabilityGroup); ok && g.Spec.ReadOnlyListener.Fallback != "" {
+			if g, ok := o.(*v1alpha1.SQLServerAvailabilityGroup); ok && g.Spec.ReadOnlyListener.Fallback != "" {
 				return apierrors.NewBadRequest(`strict decoding error: unknown field "spec.readOnlyListener.fallback"`)
 			}
-			if g, ok := o.(*api.SQLServerAvailabilityGroup); ok && g.Spec.Rollout != nil {
+			if g, ok := o.(*v1alpha1.SQLServerAvailabilityGroup); ok && g.Spec.Rollout != nil {
 				return apierrors.NewBadRequest(`strict decoding error: unknown field "spec.rollout"`)
 			}
 			return c.Create(ctx, o, opts...)
@@ -33,13 +33,13 @@ func TestSend_WorksWithTheCRDOfAnEarlierRelease(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if g.Spec.ReadOnlyListener.Fallback != api.ReadFallbackPrimary {
+	if g.Spec.ReadOnlyListener.Fallback != v1alpha1.ReadFallbackPrimary {
 		t.Fatalf("the manifest has fallback %q", g.Spec.ReadOnlyListener.Fallback)
 	}
 	if err := send(t.Context(), c, g); err != nil {
 		t.Fatal(err)
 	}
-	var there api.SQLServerAvailabilityGroup
+	var there v1alpha1.SQLServerAvailabilityGroup
 	if err := c.Get(t.Context(), client.ObjectKeyFromObject(g), &there); err != nil {
 		t.Error(err)
 	}

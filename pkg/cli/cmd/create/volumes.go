@@ -6,7 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverplan"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/volumeflags"
@@ -24,8 +24,8 @@ func (o *options) parseVolumes() error {
 	if err != nil {
 		return err
 	}
-	if len(wishes) == 0 || wishes[0].Kind != api.VolumeData {
-		wishes = slices.Insert(wishes, 0, volumeflags.Wish{Kind: api.VolumeData})
+	if len(wishes) == 0 || wishes[0].Kind != v1alpha1.VolumeData {
+		wishes = slices.Insert(wishes, 0, volumeflags.Wish{Kind: v1alpha1.VolumeData})
 	}
 	wishes[0].Size, g.Volumes = size, nil
 	for _, w := range wishes {
@@ -34,12 +34,12 @@ func (o *options) parseVolumes() error {
 			return exit.Errorf(exit.Usage, "add --"+w.Kind.SizeFlag()+" SIZE", "the %s volume needs a size", w.Kind)
 		case w.Size.Cmp(resource.MustParse("1Gi")) < 0:
 			return exit.Errorf(exit.Usage, "use at least --"+w.Kind.SizeFlag()+" 1Gi", "the %s volume cannot be as small as %s", w.Kind, w.Size)
-		case w.Kind == api.VolumeData:
+		case w.Kind == v1alpha1.VolumeData:
 			g.Storage, g.MaxStorage = w.Size.String(), w.MaxSize
 		default:
 			g.Volumes = append(g.Volumes, w)
 		}
-		if err := volumeflags.CheckLimit(exit.Usage, api.Volume{Kind: w.Kind, Size: *w.Size, MaxSize: w.MaxSize}); err != nil {
+		if err := volumeflags.CheckLimit(exit.Usage, v1alpha1.Volume{Kind: w.Kind, Size: *w.Size, MaxSize: w.MaxSize}); err != nil {
 			return err
 		}
 	}
@@ -50,17 +50,17 @@ func (o *options) parseVolumes() error {
 func (o *options) checkRoom(plan serverplan.Plan) error {
 	_, need := plan.Bytes()
 	for _, w := range o.group.Volumes {
-		if w.Kind == api.VolumeLog {
+		if w.Kind == v1alpha1.VolumeLog {
 			need -= plan.LogBytes()
 			if err := fit("transaction logs", plan.LogBytes(), w.Kind, w.Size.String()); err != nil {
 				return err
 			}
 		}
 	}
-	return fit("databases", need, api.VolumeData, o.group.Storage)
+	return fit("databases", need, v1alpha1.VolumeData, o.group.Storage)
 }
 
-func fit(what string, need int64, kind api.VolumeKind, size string) error {
+func fit(what string, need int64, kind v1alpha1.VolumeKind, size string) error {
 	if fits(need, size) {
 		return nil
 	}

@@ -11,7 +11,7 @@ import (
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"k8s.io/utils/ptr"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
@@ -19,15 +19,15 @@ import (
 
 func TestWait_EndsWhenWaitingCannotHelp(t *testing.T) {
 	t.Parallel()
-	group := func(conditions ...metav1.Condition) *api.SQLServerAvailabilityGroup {
-		g := &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "sales", Name: "demo", UID: "uid"}}
-		g.SetGroupVersionKind(api.GroupVersion.WithKind("SQLServerAvailabilityGroup"))
-		g.Status.Phase, g.Status.Conditions = api.PhasePending, conditions
+	group := func(conditions ...metav1.Condition) *v1alpha1.SQLServerAvailabilityGroup {
+		g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "sales", Name: "demo", UID: "uid"}}
+		g.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup"))
+		g.Status.Phase, g.Status.Conditions = v1alpha1.PhasePending, conditions
 		return g
 	}
 	pod := &corev1.Pod{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: "sales", Name: "demo-0", Labels: map[string]string{api.LabelInstance: "demo"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: "sales", Name: "demo-0", Labels: map[string]string{v1alpha1.LabelInstance: "demo"},
 			OwnerReferences: []metav1.OwnerReference{{UID: "uid", Controller: ptr.To(true)}}},
 		Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{
 			{Image: "example.com/server:typo", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: "manifest unknown"}}},
@@ -36,7 +36,7 @@ func TestWait_EndsWhenWaitingCannotHelp(t *testing.T) {
 	for want, objects := range map[string][]runtime.Object{
 		"example.com/server:typo: manifest unknown | correct the value of --image": {group(), pod},
 		"no groups | remove it before you create it again: kubectl -n sales delete": {
-			group(metav1.Condition{Type: api.ConditionConfigured, Status: metav1.ConditionFalse, Reason: api.ReasonInvalidSpec, Message: "Web has no groups"}),
+			group(metav1.Condition{Type: v1alpha1.ConditionConfigured, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonInvalidSpec, Message: "Web has no groups"}),
 		},
 	} {
 		a := clitest.Start(t)
@@ -57,10 +57,10 @@ func TestWait_EndsWhenWaitingCannotHelp(t *testing.T) {
 
 func TestWait_SaysThatAnInstanceCannotMove(t *testing.T) {
 	t.Parallel()
-	i := &api.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "sales", Name: "ledger"}}
-	i.SetGroupVersionKind(api.GroupVersion.WithKind("SQLServerInstance"))
-	i.Status.Phase = api.PhaseRunning
-	i.Status.Conditions = []metav1.Condition{{Type: api.ConditionMoveReady, Status: metav1.ConditionFalse, Reason: api.ReasonMoveBlocked, Message: "the volume is local"}}
+	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "sales", Name: "ledger"}}
+	i.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerInstance"))
+	i.Status.Phase = v1alpha1.PhaseRunning
+	i.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionMoveReady, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonMoveBlocked, Message: "the volume is local"}}
 	a := clitest.Start(t)
 	a.Add(t, i)
 	flags := genericclioptions.NewConfigFlags(true)

@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
@@ -76,7 +76,7 @@ func (o *options) run(ctx context.Context, r *change.Result) error {
 	if err := cmp.Or(o.checkStandby(s), o.Held()); err != nil {
 		return err
 	}
-	if _, err := o.Attach(func(q *api.Request) bool { return q.Kind == api.RequestCutover }); err != nil {
+	if _, err := o.Attach(func(q *v1alpha1.Request) bool { return q.Kind == v1alpha1.RequestCutover }); err != nil {
 		return err
 	}
 	switch {
@@ -94,7 +94,7 @@ func (o *options) run(ctx context.Context, r *change.Result) error {
 func (o *options) checkStandby(s backups.Server) error {
 	status := "see " + o.Command("status", o.Name)
 	switch {
-	case !api.Following(s.Spec.RestoreFrom, s.Restore):
+	case !v1alpha1.Following(s.Spec.RestoreFrom, s.Restore):
 		return exit.Errorf(exit.Refused, "a standby is created with spec.restoreFrom.follow, or with create --restore-follow", "%s is not a standby", o.Name)
 	case s.Restore == nil || s.Restore.Standby == nil:
 		return exit.Errorf(exit.Refused, status, "%s has not restored anything yet", o.Name)
@@ -118,7 +118,7 @@ func (o *options) checkStandby(s backups.Server) error {
 // lacks reports whether the status shows that the standby has no such database.
 func lacks(s backups.Server, database string) bool {
 	all := s.Restore.Databases
-	isListed := slices.ContainsFunc(all, func(d api.RestoredDatabase) bool { return d.Name == database })
+	isListed := slices.ContainsFunc(all, func(d v1alpha1.RestoredDatabase) bool { return d.Name == database })
 
 	return len(all) == int(s.Restore.TotalDatabases) && !isListed
 }
@@ -140,7 +140,7 @@ func (o *options) forced(ctx context.Context, r *change.Result) error {
 func (o *options) opened(ctx context.Context, r *change.Result) error {
 	t := o.Trail(r)
 	defer t.Stop()
-	if o.Dry() || backups.Of(&o.Call).Restore.Phase == api.ServerRestoreDone {
+	if o.Dry() || backups.Of(&o.Call).Restore.Phase == v1alpha1.ServerRestoreDone {
 		r.Result, r.Message = change.ResultAlreadySo, "the cutover of "+o.Name+" has already happened"
 		t.Done("%s", r.Message)
 		return nil
@@ -148,9 +148,9 @@ func (o *options) opened(ctx context.Context, r *change.Result) error {
 	return o.follow(ctx, r, t, time.Time{})
 }
 
-func (o *options) request(closure string, hold bool) api.Request {
-	return api.Request{
-		Kind: api.RequestCutover, AllowDataLoss: o.allowDataLoss,
-		Cutover: &api.CutoverRequest{UID: string(backups.Of(&o.Call).GetUID()), Closure: closure, Hold: hold, Without: o.without},
+func (o *options) request(closure string, hold bool) v1alpha1.Request {
+	return v1alpha1.Request{
+		Kind: v1alpha1.RequestCutover, AllowDataLoss: o.allowDataLoss,
+		Cutover: &v1alpha1.CutoverRequest{UID: string(backups.Of(&o.Call).GetUID()), Closure: closure, Hold: hold, Without: o.without},
 	}
 }

@@ -7,7 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -21,7 +21,7 @@ func waitsFor(s backups.Server, id string) (string, error) {
 		return "", exit.Errorf(exit.Conflict, "run the command again", "the request %s was canceled or replaced", id)
 	}
 	if s.Restore.Standby.Request != id {
-		if s.Restore.Reason == api.ReasonStandby {
+		if s.Restore.Reason == v1alpha1.ReasonStandby {
 			return "waiting for the operator to accept the request", nil
 		}
 		return "waiting for the standby: " + s.Restore.Message, nil
@@ -38,13 +38,13 @@ func (o *options) follow(ctx context.Context, r *change.Result, t *change.Trail,
 			why, err := waitsFor(s, r.RequestID)
 			t.Step("%s", cmp.Or(why, "opening the databases"))
 			return false, err
-		case restore.Reason == api.ReasonRestoreIncomplete, restore.Reason == api.ReasonServerRestoreBlocked:
+		case restore.Reason == v1alpha1.ReasonRestoreIncomplete, restore.Reason == v1alpha1.ReasonServerRestoreBlocked:
 			return true, exit.Errorf(exit.Unexpected, "see "+o.Command("status", o.Name), "%s stays closed: %s", o.Name, restore.Message)
 		case !o.Wait:
 			r.Result = change.ResultRunning
 			t.Done("the databases are opening; the operator continues in the background")
 			return true, nil
-		case api.Restoring(s.Spec.RestoreFrom, restore):
+		case v1alpha1.Restoring(s.Spec.RestoreFrom, restore):
 			t.Step("%s", restore.Message)
 			return false, nil
 		}
@@ -53,7 +53,7 @@ func (o *options) follow(ctx context.Context, r *change.Result, t *change.Trail,
 		} else {
 			t.Done("recovered %s with the data of %s", humanize.Count(int(restore.RestoredDatabases), "database"), backups.InZone(restore.RestoredTo, o.Factory.Clock().Now()))
 		}
-		if !meta.IsStatusConditionTrue(s.Conditions, api.ConditionAvailable) {
+		if !meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionAvailable) {
 			t.Step("waiting for %s to accept clients", o.Name)
 			return false, nil
 		}
@@ -62,7 +62,7 @@ func (o *options) follow(ctx context.Context, r *change.Result, t *change.Trail,
 			r.WritesDown = max(down.Seconds(), 1)
 			t.Done("%s accepts clients, %s after the source was closed", o.Name, humanize.Age(down))
 		}
-		if restore.Phase != api.ServerRestoreDone {
+		if restore.Phase != v1alpha1.ServerRestoreDone {
 			t.Step("the databases are joining the group")
 			return false, nil
 		}

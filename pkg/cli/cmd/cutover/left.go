@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -37,7 +37,7 @@ func (h *handover) leftBehind(ctx context.Context) loss {
 	left, chosen := slices.Clone(h.without), standby.Spec.RestoreFrom.Databases
 	for _, name := range names {
 		followed := len(chosen) == 0 || slices.Contains(chosen, name) ||
-			slices.ContainsFunc(standby.Restore.Databases, func(d api.RestoredDatabase) bool { return d.Name == name })
+			slices.ContainsFunc(standby.Restore.Databases, func(d v1alpha1.RestoredDatabase) bool { return d.Name == name })
 		if !followed || slices.ContainsFunc(excluded, func(x string) bool { return strings.EqualFold(x, name) }) {
 			left = append(left, name)
 		}

@@ -8,7 +8,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/rules"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
@@ -70,7 +70,7 @@ func (h *handover) wayAround(p backup.Problem) string {
 		return "correct that, or leave the database behind with spec.backup.excludedDatabases of the source; see " + status
 	}
 	r := backups.Of(&h.Call).Restore
-	followed := len(r.Databases) < int(r.TotalDatabases) || slices.ContainsFunc(r.Databases, func(d api.RestoredDatabase) bool { return d.Name == p.Database })
+	followed := len(r.Databases) < int(r.TotalDatabases) || slices.ContainsFunc(r.Databases, func(d v1alpha1.RestoredDatabase) bool { return d.Name == p.Database })
 	if !followed || slices.Contains(h.without, p.Database) {
 		return ""
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/serverplan"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
@@ -39,7 +39,7 @@ func (o *options) forcedPlan() *change.Plan {
 	if len(earlier) > 0 {
 		p.Add("earlier", "the backups of these databases end earlier, as those of idle ones do: %s", serverplan.Some(earlier))
 	}
-	if s.Restore.Reason != api.ReasonStandby {
+	if s.Restore.Reason != v1alpha1.ReasonStandby {
 		p.Add("state", "%s", backups.Printable(s.Restore.Message))
 	}
 	p.Add("source", "nothing here can stop %s: if it runs or comes back, both servers take writes. Keep applications away from it", source)
@@ -79,7 +79,7 @@ func (o *options) addCommon(p *change.Plan, s backups.Server) {
 	for _, note := range s.Restore.Notes {
 		p.Add("note", "%s", backups.Printable(note))
 	}
-	if s.Spec.RestoreFrom.Jobs != api.JobsEnabled {
+	if s.Spec.RestoreFrom.Jobs != v1alpha1.JobsEnabled {
 		p.Add("jobs", "SQL Server Agent jobs stay disabled")
 	}
 	if !s.Spec.Backup.Managed() {

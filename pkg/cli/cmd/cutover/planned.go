@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -21,7 +21,7 @@ import (
 type handover struct {
 	*options
 	source  *change.Call
-	closure api.Closure
+	closure v1alpha1.Closure
 	loss    loss
 	result  *change.Result
 	trail   *change.Trail
@@ -54,7 +54,7 @@ func (o *options) planned(ctx context.Context, r *change.Result) (err error) {
 	}
 	h.trail = o.Trail(r)
 	defer h.trail.Stop()
-	if h.closure.Stage != api.ClosureHandedOver {
+	if h.closure.Stage != v1alpha1.ClosureHandedOver {
 		err = h.closeSource(ctx)
 	}
 	if err == nil {
@@ -95,28 +95,28 @@ func (o *options) loadSource(ctx context.Context) (*change.Call, error) {
 }
 
 // check refuses a source that cannot hand over to this standby. It returns the source's closure, or a new one without a stage.
-func (h *handover) check(ctx context.Context) (api.Closure, error) {
+func (h *handover) check(ctx context.Context) (v1alpha1.Closure, error) {
 	s, source := backups.Of(&h.Call), backups.Of(h.source)
 	name, status := h.source.Namespace+"/"+h.source.Name, "see "+h.source.Command("status", h.source.Name)
 	if err := cmp.Or(backups.Managed(h.source), h.source.Held()); err != nil {
-		return api.Closure{}, err
+		return v1alpha1.Closure{}, err
 	}
-	closure := api.Closed(source.GetAnnotations())
+	closure := v1alpha1.Closed(source.GetAnnotations())
 	switch {
 	case source.Status.Archive != s.Restore.Archive:
-		return api.Closure{}, exit.Errorf(exit.Refused, "check --source-context and --source-namespace; a source with a new archive needs a new standby",
+		return v1alpha1.Closure{}, exit.Errorf(exit.Refused, "check --source-context and --source-namespace; a source with a new archive needs a new standby",
 			"%s is not the source of %s: it writes archive %s, and the standby follows %s", name, h.Name, cmp.Or(source.Status.Archive, "none"), s.Restore.Archive)
 	case closure != nil && (closure.StandbyUID != string(s.GetUID()) || closure.Since == nil):
-		return api.Closure{}, exit.Errorf(exit.Conflict, status, "%s is already closed for another standby: %s", name, cmp.Or(closure.Standby, "unknown"))
+		return v1alpha1.Closure{}, exit.Errorf(exit.Conflict, status, "%s is already closed for another standby: %s", name, cmp.Or(closure.Standby, "unknown"))
 	case closure != nil:
 		return *closure, nil
-	case s.Restore.Reason != api.ReasonStandby && len(h.without) == 0:
-		return api.Closure{}, exit.Errorf(exit.Refused, "see "+h.Command("status", h.Name), "the source is not closed for a standby that is not current: %s", s.Restore.Message)
-	case !meta.IsStatusConditionTrue(source.Conditions, api.ConditionAvailable):
-		return api.Closure{}, exit.Errorf(exit.Refused, status+"; if it does not come back: "+h.Command("cutover", h.Name, "--allow-data-loss"),
+	case s.Restore.Reason != v1alpha1.ReasonStandby && len(h.without) == 0:
+		return v1alpha1.Closure{}, exit.Errorf(exit.Refused, "see "+h.Command("status", h.Name), "the source is not closed for a standby that is not current: %s", s.Restore.Message)
+	case !meta.IsStatusConditionTrue(source.Conditions, v1alpha1.ConditionAvailable):
+		return v1alpha1.Closure{}, exit.Errorf(exit.Refused, status+"; if it does not come back: "+h.Command("cutover", h.Name, "--allow-data-loss"),
 			"%s is not available, so it cannot take its last backups", name)
 	}
-	return api.Closure{ID: change.NewID("closure"), Standby: h.Namespace + "/" + h.Name, StandbyUID: string(s.GetUID()), By: h.source.WhoAmI(ctx)}, nil
+	return v1alpha1.Closure{ID: change.NewID("closure"), Standby: h.Namespace + "/" + h.Name, StandbyUID: string(s.GetUID()), By: h.source.WhoAmI(ctx)}, nil
 }
 
 // closeSource returns when the standby has the last backups, and the source is marked as handed over.
@@ -132,11 +132,11 @@ func (h *handover) closeSource(ctx context.Context) error {
 	})
 	if err == nil && h.closure.Stage == "" {
 		h.closure.Since = h.Now()
-		err = h.mark(ctx, api.ClosureBegun)
+		err = h.mark(ctx, v1alpha1.ClosureBegun)
 	}
-	if err == nil && h.closure.Stage == api.ClosureBegun {
+	if err == nil && h.closure.Stage == v1alpha1.ClosureBegun {
 		if err = h.awaitServices(ctx); err == nil {
-			err = h.mark(ctx, api.ClosureFinal)
+			err = h.mark(ctx, v1alpha1.ClosureFinal)
 		}
 	}
 	if err != nil {
@@ -147,7 +147,7 @@ func (h *handover) closeSource(ctx context.Context) error {
 		return err
 	}
 	h.trail.Done("%s has the last backups of the source", h.Name)
-	return h.mark(ctx, api.ClosureHandedOver)
+	return h.mark(ctx, v1alpha1.ClosureHandedOver)
 }
 
 // send writes a request to the standby. One that does not hold opens it.
@@ -164,7 +164,7 @@ var errReopened = errors.New("the source was reopened or closed by another comma
 
 // stillOurs fails unless the source has the closure that this run knows.
 func (h *handover) stillOurs(source client.Object) error {
-	now := api.Closed(source.GetAnnotations())
+	now := v1alpha1.Closed(source.GetAnnotations())
 	if now == nil && h.closure.Stage == "" || now != nil && now.ID == h.closure.ID && now.Stage == h.closure.Stage {
 		return nil
 	}
@@ -172,7 +172,7 @@ func (h *handover) stillOurs(source client.Object) error {
 }
 
 // mark moves the source's closure to a stage.
-func (h *handover) mark(ctx context.Context, stage api.ClosureStage) error {
+func (h *handover) mark(ctx context.Context, stage v1alpha1.ClosureStage) error {
 	uid := backups.Of(h.source).GetUID()
 	if err := h.source.LoadAny(ctx); err != nil { // the primary can have changed
 		return err
@@ -194,8 +194,8 @@ func (h *handover) mark(ctx context.Context, stage api.ClosureStage) error {
 func (h *handover) awaitServices(ctx context.Context) error {
 	return backups.Follow(ctx, h.source, h.trail, func(s backups.Server) (bool, error) {
 		h.trail.Step("waiting for the source's operator to close its Services")
-		available := meta.FindStatusCondition(s.Conditions, api.ConditionAvailable)
-		return available != nil && available.Reason == api.ReasonClosedForCutover, h.stillOurs(s)
+		available := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionAvailable)
+		return available != nil && available.Reason == v1alpha1.ReasonClosedForCutover, h.stillOurs(s)
 	})
 }
 

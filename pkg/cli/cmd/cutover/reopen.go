@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
@@ -47,7 +47,7 @@ func (o *reopenOptions) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 	seen := backups.Of(&o.Call).GetAnnotations()
-	closure := api.Closed(seen)
+	closure := v1alpha1.Closed(seen)
 	if closure == nil {
 		r.Result, r.Message = change.ResultAlreadySo, o.Name+" is not closed"
 		t := o.Trail(r)
@@ -64,7 +64,7 @@ func (o *reopenOptions) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 	err := setClosure(ctx, &o.Call, "reopen", "", func(now client.Object) error {
-		if now.GetAnnotations()[api.AnnotationClosed] != seen[api.AnnotationClosed] {
+		if now.GetAnnotations()[v1alpha1.AnnotationClosed] != seen[v1alpha1.AnnotationClosed] {
 			return exit.Errorf(exit.Conflict, "run the command again", "the cutover of %s has moved on since the plan was shown", o.Name)
 		}
 		return nil
@@ -75,11 +75,11 @@ func (o *reopenOptions) run(ctx context.Context, r *change.Result) error {
 	return o.follow(ctx, r)
 }
 
-func (o *reopenOptions) plan(c *api.Closure) *change.Plan {
+func (o *reopenOptions) plan(c *v1alpha1.Closure) *change.Plan {
 	standby := cmp.Or(c.Standby, "the standby")
 	p := &change.Plan{Title: fmt.Sprintf("Reopen %s/%s", o.Namespace, o.Name), Level: change.Reversible}
 	p.Add("effect", "its Services route clients again; sessions are no longer ended after up to 5 seconds")
-	if c.Stage != api.ClosureHandedOver {
+	if c.Stage != v1alpha1.ClosureHandedOver {
 		p.Add("standby", "%s has not opened, and keeps following", standby)
 		return p
 	}
@@ -93,7 +93,7 @@ func (o *reopenOptions) follow(ctx context.Context, r *change.Result) error {
 	t := o.Trail(r)
 	defer t.Stop()
 	return backups.Follow(ctx, &o.Call, t, func(s backups.Server) (bool, error) {
-		if o.Wait && !meta.IsStatusConditionTrue(s.Conditions, api.ConditionAvailable) {
+		if o.Wait && !meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionAvailable) {
 			t.Step("waiting for the operator to open the Services")
 			return false, nil
 		}
@@ -109,8 +109,8 @@ func setClosure(ctx context.Context, c *change.Call, what, text string, check fu
 		if err := check(s.Object()); err != nil {
 			return err
 		}
-		if delete(s.Meta().Annotations, api.AnnotationClosed); text != "" {
-			metav1.SetMetaDataAnnotation(s.Meta(), api.AnnotationClosed, text)
+		if delete(s.Meta().Annotations, v1alpha1.AnnotationClosed); text != "" {
+			metav1.SetMetaDataAnnotation(s.Meta(), v1alpha1.AnnotationClosed, text)
 		}
 		return nil
 	})

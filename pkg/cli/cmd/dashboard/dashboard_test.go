@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
@@ -25,11 +25,11 @@ import (
 )
 
 func cluster(t *testing.T) *clitest.API {
-	g := &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales", Annotations: map[string]string{api.AnnotationPaused: "true"}}}
-	g.Spec.Replicas, g.Spec.Backup = make([]api.AGReplicaSpec, 2), &api.BackupSpec{Mode: api.BackupManaged}
-	g.Status.ReplicaStatuses = []api.ReplicaStatus{{Name: "sales-0", Node: "node1"}}
+	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales", Annotations: map[string]string{v1alpha1.AnnotationPaused: "true"}}}
+	g.Spec.Replicas, g.Spec.Backup = make([]v1alpha1.AGReplicaSpec, 2), &v1alpha1.BackupSpec{Mode: v1alpha1.BackupManaged}
+	g.Status.ReplicaStatuses = []v1alpha1.ReplicaStatus{{Name: "sales-0", Node: "node1"}}
 	a := clitest.Start(t)
-	a.Add(t, g, &api.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "test", Name: "single"}})
+	a.Add(t, g, &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "test", Name: "single"}})
 	return a
 }
 

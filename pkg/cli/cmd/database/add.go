@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/declared"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -29,22 +29,24 @@ type addOptions struct {
 
 // Run adds the database.
 func (o *addOptions) Run(ctx context.Context) error {
-	add := declared.Add[*api.SQLServerDatabase]{Object: o.object, Plan: o.plan, Follow: o.follow}
+	add := declared.Add[*v1alpha1.SQLServerDatabase]{Object: o.object, Plan: o.plan, Follow: o.follow}
 	if len(o.scripts.paths) > 0 {
 		add.Object, add.Beside = o.objectWithScripts, o.scripts.configMaps
-		add.Before = func(ctx context.Context, d *api.SQLServerDatabase) error { return o.scripts.write(ctx, &o.Call, d) }
+		add.Before = func(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
+			return o.scripts.write(ctx, &o.Call, d)
+		}
 	}
 	return add.Run(ctx, &o.Call, o.database)
 }
 
 // objectWithScripts is object with the scripts of --init.
-func (o *addOptions) objectWithScripts(ctx context.Context) (seen, want *api.SQLServerDatabase, err error) {
+func (o *addOptions) objectWithScripts(ctx context.Context) (seen, want *v1alpha1.SQLServerDatabase, err error) {
 	if seen, want, err = o.object(ctx); err != nil {
 		return nil, nil, err
 	}
-	if run := want.Status.Init; run != nil && run.Phase == api.InitFailed {
+	if run := want.Status.Init; run != nil && run.Phase == v1alpha1.InitFailed {
 		what := "its init scripts have failed"
-		if c := meta.FindStatusCondition(want.Status.Conditions, api.ConditionReady); c != nil && c.Reason == api.ReasonInitFailed {
+		if c := meta.FindStatusCondition(want.Status.Conditions, v1alpha1.ConditionReady); c != nil && c.Reason == v1alpha1.ReasonInitFailed {
 			what = status.FirstSentence(c.Message)
 		}
 		again := append([]string{o.Name, o.database, "--again", "--init"}, o.scripts.paths...)
@@ -60,22 +62,22 @@ func (o *addOptions) objectWithScripts(ctx context.Context) (seen, want *api.SQL
 }
 
 // object finds the database's object, nil when there is none, and says how it must be.
-func (o *addOptions) object(ctx context.Context) (seen, want *api.SQLServerDatabase, err error) {
+func (o *addOptions) object(ctx context.Context) (seen, want *v1alpha1.SQLServerDatabase, err error) {
 	all, err := objects(ctx, &o.Call)
 	if err != nil {
 		return nil, nil, err
 	}
-	if i := slices.IndexFunc(all, func(x api.SQLServerDatabase) bool { return strings.EqualFold(x.DatabaseName(), o.database) }); i >= 0 {
+	if i := slices.IndexFunc(all, func(x v1alpha1.SQLServerDatabase) bool { return strings.EqualFold(x.DatabaseName(), o.database) }); i >= 0 {
 		return &all[i], &all[i], nil
 	}
-	name, own, err := declared.NewName(ctx, &o.Call, &api.SQLServerDatabaseList{}, o.database)
+	name, own, err := declared.NewName(ctx, &o.Call, &v1alpha1.SQLServerDatabaseList{}, o.database)
 	if err != nil {
 		return nil, nil, err
 	}
-	return nil, &api.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: o.Namespace}, Spec: api.SQLServerDatabaseSpec{ServerRef: api.ServerReference{Name: o.Name}, Name: own}}, nil
+	return nil, &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: o.Namespace}, Spec: v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: o.Name}, Name: own}}, nil
 }
 
-func (o *addOptions) plan(_ *change.Result, p *change.Plan, d *api.SQLServerDatabase) {
+func (o *addOptions) plan(_ *change.Result, p *change.Plan, d *v1alpha1.SQLServerDatabase) {
 	p.Add("effect", "a database that exists keeps its data, owner and users; one that does not is created")
 	o.scripts.plan(p, d)
 	if len(d.Spec.InitScripts) > 0 {
@@ -96,11 +98,11 @@ func (o *addOptions) plan(_ *change.Result, p *change.Plan, d *api.SQLServerData
 func (o *addOptions) backups() string {
 	const yours = "schedule full backups and log backups: only a log backup truncates the transaction log, and "
 	switch b := o.Group.Spec.Backup.Effective(); {
-	case b.Mode == api.BackupExternal:
+	case b.Mode == v1alpha1.BackupExternal:
 		return yours + "the operator schedules none"
 	case slices.ContainsFunc(b.ExcludedDatabases, func(name string) bool { return strings.EqualFold(name, o.database) }):
 		return yours + "it is excluded from the backups of the operator"
-	case b.Mode == api.BackupDiscardLog:
+	case b.Mode == v1alpha1.BackupDiscardLog:
 		return "the operator discards its transaction log, so nothing can be restored"
 	}
 	return "the operator backs it up, like the other databases"
@@ -109,7 +111,7 @@ func (o *addOptions) backups() string {
 // price adds what a person consents to. The operator's message ends with the advice to run this command, which is left out.
 func (o *addOptions) price(p *change.Plan, ready *metav1.Condition) {
 	p.Add("price", "%s", advice.BeforeAddDatabase(ready.Message))
-	if ready.Reason == api.ReasonDropped || ready.Reason == api.ReasonHistoryUnknown {
+	if ready.Reason == v1alpha1.ReasonDropped || ready.Reason == v1alpha1.ReasonHistoryUnknown {
 		p.Add("effect", "a new, empty database %s is created", o.database)
 	}
 	p.Raise(change.Outage)
@@ -117,14 +119,14 @@ func (o *addOptions) price(p *change.Plan, ready *metav1.Condition) {
 
 // asksFor tells whether a reason waits for a person's yes.
 func asksFor(reason string) bool {
-	return slices.Contains([]string{api.ReasonJoinNeedsConsent, api.ReasonRemoved, api.ReasonDropped, api.ReasonHistoryUnknown}, reason)
+	return slices.Contains([]string{v1alpha1.ReasonJoinNeedsConsent, v1alpha1.ReasonRemoved, v1alpha1.ReasonDropped, v1alpha1.ReasonHistoryUnknown}, reason)
 }
 
 // blocked tells whether a person has to do something else than say yes.
 func blocked(reason string) bool {
-	final := []string{api.ReasonRestoreBlocked, api.ReasonRestoreFailed, api.ReasonDatabaseExists, api.ReasonInitBlocked, api.ReasonInitFailed,
-		api.ReasonDatabaseUnusable, api.ReasonDatabaseOffline}
-	return reason == api.ReasonConflict || slices.Contains(final, reason) || ag.NeedsPerson(reason) && !asksFor(reason)
+	final := []string{v1alpha1.ReasonRestoreBlocked, v1alpha1.ReasonRestoreFailed, v1alpha1.ReasonDatabaseExists, v1alpha1.ReasonInitBlocked, v1alpha1.ReasonInitFailed,
+		v1alpha1.ReasonDatabaseUnusable, v1alpha1.ReasonDatabaseOffline}
+	return reason == v1alpha1.ReasonConflict || slices.Contains(final, reason) || ag.NeedsPerson(reason) && !asksFor(reason)
 }
 
 // checkedAgain is how long a condition from before this call may still name what the user has just solved.
@@ -132,7 +134,7 @@ const checkedAgain = 20 * time.Second
 
 // follow waits until the database is where it belongs, and asks when that has a price. It ends when something else has to
 // be done by a person.
-func (o *addOptions) follow(ctx context.Context, r *change.Result, d *api.SQLServerDatabase, existed bool) error {
+func (o *addOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.SQLServerDatabase, existed bool) error {
 	began := o.Factory.Clock().Now()
 	t := o.Trail(r)
 	defer t.Stop()
@@ -143,11 +145,11 @@ func (o *addOptions) follow(ctx context.Context, r *change.Result, d *api.SQLSer
 	if existed {
 		before = d.Status.JoinBackup
 	}
-	return change.FollowObject(ctx, &o.Call, t, d, func(now *api.SQLServerDatabase) (bool, error) {
-		ready := meta.FindStatusCondition(now.Status.Conditions, api.ConditionReady)
+	return change.FollowObject(ctx, &o.Call, t, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
+		ready := meta.FindStatusCondition(now.Status.Conditions, v1alpha1.ConditionReady)
 		last := now.Status.LastRequest
 		heard := last != nil && last.ID == id
-		answered := heard && last.Result != api.RequestRunning
+		answered := heard && last.Result != v1alpha1.RequestRunning
 		fresh := heard || id == "" && (!existed || o.Factory.Clock().Since(began) >= checkedAgain)
 		if b := now.Status.JoinBackup; b != "" && b != before {
 			t.Warn("keep %s on the server until there is a newer full backup of database %s", b, o.database)
@@ -155,7 +157,7 @@ func (o *addOptions) follow(ctx context.Context, r *change.Result, d *api.SQLSer
 		switch {
 		case ready == nil || ready.ObservedGeneration != now.Generation:
 			t.Step("waiting for the operator to look for the database")
-		case id != "" && answered && last.Result != api.RequestDone:
+		case id != "" && answered && last.Result != v1alpha1.RequestDone:
 			return true, exit.Errorf(exit.Refused, "", "cannot add database %s: %s", o.database, last.Message)
 		case ready.Status == metav1.ConditionTrue && (answered || id == "" && !o.outside(now)):
 			for _, x := range now.Status.Differences {
@@ -188,24 +190,24 @@ func (o *addOptions) follow(ctx context.Context, r *change.Result, d *api.SQLSer
 }
 
 // outside: the declaration leaves the database outside the group, and the user wants it in there.
-func (o *addOptions) outside(d *api.SQLServerDatabase) bool {
+func (o *addOptions) outside(d *v1alpha1.SQLServerDatabase) bool {
 	if r := d.Status.Restore; r != nil && r.Beside {
 		return true
 	}
-	return o.Group != nil && d.Spec.JoinMode == api.JoinManual && slices.ContainsFunc(o.Group.Status.OutsideDatabases, func(x api.OutsideDatabase) bool {
+	return o.Group != nil && d.Spec.JoinMode == v1alpha1.JoinManual && slices.ContainsFunc(o.Group.Status.OutsideDatabases, func(x v1alpha1.OutsideDatabase) bool {
 		return strings.EqualFold(x.Name, o.database)
 	})
 }
 
 // request shows the price, asks, and sends the request join.
-func (o *addOptions) request(ctx context.Context, r *change.Result, d *api.SQLServerDatabase, ready *metav1.Condition) (string, error) {
+func (o *addOptions) request(ctx context.Context, r *change.Result, d *v1alpha1.SQLServerDatabase, ready *metav1.Condition) (string, error) {
 	p := &change.Plan{Title: fmt.Sprintf("Database %s needs your consent", o.database), Level: change.Outage}
 	o.price(p, ready)
 	if err := o.Ask(p); err != nil {
 		return "", err
 	}
 	id := change.NewID("join")
-	q := api.Request{ID: id, Kind: api.RequestJoin, Reason: o.Reason, At: o.Now(), By: o.WhoAmI(ctx)}
+	q := v1alpha1.Request{ID: id, Kind: v1alpha1.RequestJoin, Reason: o.Reason, At: o.Now(), By: o.WhoAmI(ctx)}
 	if err := o.Request(ctx, d, q); err != nil {
 		return "", err
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
@@ -53,9 +53,9 @@ func (o *cancelOptions) run(ctx context.Context, r *change.Result) error {
 	w, name := newImportWatch(&o.Call, r), backups.Printable(d.DatabaseName())
 	defer w.trail.Stop()
 	switch w.note(d); {
-	case phaseOf(d) == api.RestoreDone:
+	case phaseOf(d) == v1alpha1.RestoreDone:
 		return exit.Errorf(exit.Refused, o.Command("database list", o.Name), "cannot cancel the import of %s: it has finished", name)
-	case d.Spec.DeletionPolicy == api.DeletionDelete:
+	case d.Spec.DeletionPolicy == v1alpha1.DeletionDelete:
 		return exit.Errorf(exit.Refused, "if you accept that: "+o.Factory.Program().Kubectl("delete sqldb %s -n %s", d.Name, d.Namespace),
 			"cannot cancel the import of %s: its object has deletionPolicy Delete, and can drop a complete database", name)
 	}
@@ -66,7 +66,7 @@ func (o *cancelOptions) run(ctx context.Context, r *change.Result) error {
 	return err
 }
 
-func (o *cancelOptions) remove(ctx context.Context, w *importWatch, d *api.SQLServerDatabase) (err error) {
+func (o *cancelOptions) remove(ctx context.Context, w *importWatch, d *v1alpha1.SQLServerDatabase) (err error) {
 	if o.Dry() {
 		return o.Client.Delete(ctx, d, client.DryRunAll)
 	}
@@ -82,7 +82,7 @@ func (o *cancelOptions) remove(ctx context.Context, w *importWatch, d *api.SQLSe
 	return nil
 }
 
-func cancelPlan(c *change.Call, d *api.SQLServerDatabase) *change.Plan {
+func cancelPlan(c *change.Call, d *v1alpha1.SQLServerDatabase) *change.Plan {
 	p := &change.Plan{Title: fmt.Sprintf("Cancel the import of database %s into %s/%s", backups.Printable(d.DatabaseName()), c.Namespace, c.Name), Level: change.Outage}
 	p.Add("so far", "%s", backups.Printable(status.ImportOf(d).Text()))
 	p.Add("effect", "the object %s, the unfinished database and the files that were sent are removed; a database that is complete by then stays", d.Name)

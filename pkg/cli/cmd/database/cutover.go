@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
@@ -61,7 +61,7 @@ Ctrl-C leaves the cutover waiting; the same command shows the same statement aga
 }
 
 // findImport loads the server, and returns the object of a database that has spec.importFrom.
-func findImport(ctx context.Context, c *change.Call, database string) (*api.SQLServerDatabase, error) {
+func findImport(ctx context.Context, c *change.Call, database string) (*v1alpha1.SQLServerDatabase, error) {
 	if err := c.LoadAny(ctx); err != nil {
 		return nil, err
 	}
@@ -90,7 +90,7 @@ func (o *cutoverOptions) run(ctx context.Context, r *change.Result) error {
 	o.importWatch = newImportWatch(&o.Call, r)
 	defer o.trail.Stop()
 	o.note(d)
-	name, finished := backups.Printable(d.DatabaseName()), phaseOf(d) == api.RestoreDone
+	name, finished := backups.Printable(d.DatabaseName()), phaseOf(d) == v1alpha1.RestoreDone
 	switch {
 	case !d.Spec.ImportFrom.Follow:
 		return exit.Errorf(exit.Refused, o.Command("database list", o.Name), "cannot cut over %s: it was not imported with --follow, and opens by itself", name)
@@ -103,8 +103,8 @@ func (o *cutoverOptions) run(ctx context.Context, r *change.Result) error {
 			return err
 		}
 	}
-	d, err = o.poll(ctx, d, func(now *api.SQLServerDatabase) (bool, error) { return o.step(ctx, now) })
-	if e, is := errors.AsType[*exit.Error](err); is && r.Result == change.ResultRunning && phaseOf(d) == api.RestoreRunning {
+	d, err = o.poll(ctx, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) { return o.step(ctx, now) })
+	if e, is := errors.AsType[*exit.Error](err); is && r.Result == change.ResultRunning && phaseOf(d) == v1alpha1.RestoreRunning {
 		e.Hint = lines("the cutover still waits for its backup; to follow it, run the same command again", "to withdraw it: "+o.withdrawCommand(d))
 	}
 	if finished && r.Result == change.ResultDone {
@@ -113,23 +113,23 @@ func (o *cutoverOptions) run(ctx context.Context, r *change.Result) error {
 	return err
 }
 
-func (o *cutoverOptions) withdrawCommand(d *api.SQLServerDatabase) string {
-	return o.Factory.Program().Kubectl("annotate sqldb %s -n %s %s-", d.Name, d.Namespace, api.AnnotationRequest)
+func (o *cutoverOptions) withdrawCommand(d *v1alpha1.SQLServerDatabase) string {
+	return o.Factory.Program().Kubectl("annotate sqldb %s -n %s %s-", d.Name, d.Namespace, v1alpha1.AnnotationRequest)
 }
 
 // submit shows the plan and sends the request, unless the same one is running.
-func (o *cutoverOptions) submit(ctx context.Context, d *api.SQLServerDatabase) (err error) {
-	if d.ImportAsked() || phaseOf(d) != api.RestoreRunning || d.Import().LastBackup == nil {
+func (o *cutoverOptions) submit(ctx context.Context, d *v1alpha1.SQLServerDatabase) (err error) {
+	if d.ImportAsked() || phaseOf(d) != v1alpha1.RestoreRunning || d.Import().LastBackup == nil {
 		return exit.Errorf(exit.Refused, "follow the import: "+o.Command("status", o.Name, "-w"), "cannot cut over %s: %s", backups.Printable(d.DatabaseName()), lines(status.ImportOf(d).Text()))
 	}
 	running := server.Unanswered(server.Request(d), d.Status.LastRequest)
-	if running != nil && running.Kind == api.RequestCutover && running.AllowDataLoss == o.allowDataLoss && !o.Dry() {
+	if running != nil && running.Kind == v1alpha1.RequestCutover && running.AllowDataLoss == o.allowDataLoss && !o.Dry() {
 		o.result.RequestID = running.ID
 		return nil
 	}
 	p := o.plan(d)
 	o.result.Plan = p.Lines
-	q := api.Request{ID: change.NewID("cutover"), Kind: api.RequestCutover, AllowDataLoss: o.allowDataLoss, Reason: o.Reason, At: o.Now()}
+	q := v1alpha1.Request{ID: change.NewID("cutover"), Kind: v1alpha1.RequestCutover, AllowDataLoss: o.allowDataLoss, Reason: o.Reason, At: o.Now()}
 	sent, err := o.Apply(o.result, p, q.String(), func() error {
 		q.By = o.WhoAmI(ctx)
 		return o.send(ctx, d, q)
@@ -141,10 +141,10 @@ func (o *cutoverOptions) submit(ctx context.Context, d *api.SQLServerDatabase) (
 }
 
 // send repeats the request if only the status has changed meanwhile, which each new backup causes.
-func (o *cutoverOptions) send(ctx context.Context, d *api.SQLServerDatabase, q api.Request) error {
-	before := d.Annotations[api.AnnotationRequest]
-	_, err := o.poll(ctx, d, func(now *api.SQLServerDatabase) (bool, error) {
-		if now.Generation != d.Generation || now.Annotations[api.AnnotationRequest] != before {
+func (o *cutoverOptions) send(ctx context.Context, d *v1alpha1.SQLServerDatabase, q v1alpha1.Request) error {
+	before := d.Annotations[v1alpha1.AnnotationRequest]
+	_, err := o.poll(ctx, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
+		if now.Generation != d.Generation || now.Annotations[v1alpha1.AnnotationRequest] != before {
 			return false, exit.Errorf(exit.Conflict, "run the command again", "cannot change the object %s: it has changed since it was read", d.Name)
 		}
 		if err := o.Request(ctx, now, q); exit.Of(err) != exit.Conflict {
@@ -155,7 +155,7 @@ func (o *cutoverOptions) send(ctx context.Context, d *api.SQLServerDatabase, q a
 	return err
 }
 
-func (o *cutoverOptions) plan(d *api.SQLServerDatabase) *change.Plan {
+func (o *cutoverOptions) plan(d *v1alpha1.SQLServerDatabase) *change.Plan {
 	i, name := d.Import(), backups.Printable(d.DatabaseName())
 	server := backups.Printable(i.Server)
 	p := &change.Plan{Title: fmt.Sprintf("Cut over database %s from %s to %s/%s", name, server, o.Namespace, o.Name), Level: change.Reversible}
@@ -176,24 +176,24 @@ func (o *cutoverOptions) plan(d *api.SQLServerDatabase) *change.Plan {
 	return p
 }
 
-func (o *cutoverOptions) step(ctx context.Context, d *api.SQLServerDatabase) (done bool, err error) {
+func (o *cutoverOptions) step(ctx context.Context, d *v1alpha1.SQLServerDatabase) (done bool, err error) {
 	ready, last, name := change.ReadyOf(d), d.Status.LastRequest, backups.Printable(d.DatabaseName())
 	heard := last != nil && last.ID == o.result.RequestID
 	now := server.Request(d)
 	switch {
 	case ready == nil:
-	case phaseOf(d) == api.RestoreDone:
+	case phaseOf(d) == v1alpha1.RestoreDone:
 		o.took(d, ready.Status == metav1.ConditionTrue)
 		return o.imported(ctx, d, ready)
-	case phaseOf(d) != api.RestoreRunning:
+	case phaseOf(d) != v1alpha1.RestoreRunning:
 		return false, exit.Errorf(exit.Unexpected, o.reopen(d), "the import of %s has failed: %s", name, lines(ready.Message))
-	case heard && last.Result != api.RequestRunning && last.Result != api.RequestDone:
+	case heard && last.Result != v1alpha1.RequestRunning && last.Result != v1alpha1.RequestDone:
 		return false, exit.Errorf(exit.Refused, o.reopen(d), "cannot cut over %s: %s", name, lines(last.Message))
 	case now == nil || now.ID != o.result.RequestID:
 		return false, exit.Errorf(exit.Conflict, o.reopen(d), "the cutover %s was withdrawn or replaced", o.result.RequestID)
 	case heard:
 		o.showStatement(d.Import())
-		if ready.Reason == api.ReasonWaitingForLastBackup {
+		if ready.Reason == v1alpha1.ReasonWaitingForLastBackup {
 			waits, _, _ := strings.Cut(ready.Message, advice.OnTheSource) // the rest repeats the statement
 			ready = &metav1.Condition{Message: waits}
 		} else if d.Import().Cutover == nil {
@@ -210,7 +210,7 @@ func (o *cutoverOptions) step(ctx context.Context, d *api.SQLServerDatabase) (do
 }
 
 // showStatement prints to standard output, so that the statement can be piped, unless that is for the result.
-func (o *cutoverOptions) showStatement(i *api.DatabaseImportStatus) {
+func (o *cutoverOptions) showStatement(i *v1alpha1.DatabaseImportStatus) {
 	if o.allowDataLoss || i.Cutover == nil || i.Cutover.Statement == o.shown {
 		return
 	}
@@ -228,7 +228,7 @@ func (o *cutoverOptions) showStatement(i *api.DatabaseImportStatus) {
 }
 
 // reopen is the hint for a cutover that has not happened, although the other server may be closed.
-func (o *cutoverOptions) reopen(d *api.SQLServerDatabase) string {
+func (o *cutoverOptions) reopen(d *v1alpha1.SQLServerDatabase) string {
 	if i := d.Import(); i != nil && i.Cutover != nil && i.Cutover.Undo != "" {
 		return lines("if you have run the statement, this opens the database on the other server again: " + i.Cutover.Undo)
 	}
@@ -236,7 +236,7 @@ func (o *cutoverOptions) reopen(d *api.SQLServerDatabase) string {
 }
 
 // took says, once the database is ready, whether it has everything and how long the cutover took.
-func (o *cutoverOptions) took(d *api.SQLServerDatabase, ready bool) {
+func (o *cutoverOptions) took(d *v1alpha1.SQLServerDatabase, ready bool) {
 	s, c := d.Status.Restore, d.Import().Cutover
 	if !ready || o.result.RequestID == "" {
 		return

@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -26,20 +26,20 @@ func run(t *testing.T, a *clitest.API, args ...string) (code exit.Code, out, err
 	return code, o.String(), e.String()
 }
 
-func sales() *api.SQLServerAvailabilityGroup {
-	g := &api.SQLServerAvailabilityGroup{
-		TypeMeta:   metav1.TypeMeta{APIVersion: api.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
+func sales() *v1alpha1.SQLServerAvailabilityGroup {
+	g := &v1alpha1.SQLServerAvailabilityGroup{
+		TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales", UID: "g1"},
 	}
-	g.Spec.Replicas = make([]api.AGReplicaSpec, 2)
-	g.Spec.Databases = []api.DatabaseSpec{{Name: "billing"}}
-	g.Status.OutsideDatabases = []api.OutsideDatabase{{Name: "crm", Reason: api.ReasonOnPrimaryOnly}}
+	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
+	g.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "billing"}}
+	g.Status.OutsideDatabases = []v1alpha1.OutsideDatabase{{Name: "crm", Reason: v1alpha1.ReasonOnPrimaryOnly}}
 	return g
 }
 
-func declared(name string) *api.SQLServerDatabase {
-	d := &api.SQLServerDatabase{
-		TypeMeta:   metav1.TypeMeta{APIVersion: api.GroupVersion.String(), Kind: "SQLServerDatabase"},
+func declared(name string) *v1alpha1.SQLServerDatabase {
+	d := &v1alpha1.SQLServerDatabase{
+		TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerDatabase"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name},
 	}
 	d.Spec.ServerRef.Name = "sales"
@@ -54,10 +54,10 @@ func operator(a *clitest.API, reason string) {
 		}
 		ready := map[string]any{"type": "Ready", "status": "True", "reason": "AsExpected", "message": "it is in the group", "observedGeneration": int64(1), "lastTransitionTime": "2026-01-01T00:00:00Z"}
 		status := map[string]any{}
-		q, err := api.ParseRequest(u.GetAnnotations()[api.AnnotationRequest])
+		q, err := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest])
 		switch {
 		case err == nil && q != nil:
-			status["lastRequest"] = map[string]any{"id": q.ID, "result": api.RequestDone}
+			status["lastRequest"] = map[string]any{"id": q.ID, "result": v1alpha1.RequestDone}
 		case reason != "":
 			ready["status"], ready["reason"], ready["message"] = "False", reason, "it has 40.0 GiB"
 		}
@@ -78,10 +78,10 @@ func TestAdd(t *testing.T) {
 	}{
 		"one without an object":    {args: "database add sales crm", says: "it is in the group", object: "crm"},
 		"one with an odd name":     {args: "database add sales My_DB", says: "it is in the group", object: "my-db"},
-		"a large one, not asked":   {args: "database add sales crm", reason: api.ReasonJoinNeedsConsent, code: exit.NotConfirmed, says: "it has 40.0 GiB", object: "crm"},
-		"a large one, with a yes":  {args: "database add sales crm --yes", reason: api.ReasonJoinNeedsConsent, says: "it is in the group", object: "crm", requested: true},
-		"a dropped one":            {args: "database add sales crm --yes", there: "crm", reason: api.ReasonDropped, says: "a new, empty database crm", object: "crm", requested: true},
-		"one on another replica":   {args: "database add sales crm", reason: api.ReasonOnAnotherReplica, code: exit.Refused, says: "cannot add database crm: it has 40.0 GiB", object: "crm"},
+		"a large one, not asked":   {args: "database add sales crm", reason: v1alpha1.ReasonJoinNeedsConsent, code: exit.NotConfirmed, says: "it has 40.0 GiB", object: "crm"},
+		"a large one, with a yes":  {args: "database add sales crm --yes", reason: v1alpha1.ReasonJoinNeedsConsent, says: "it is in the group", object: "crm", requested: true},
+		"a dropped one":            {args: "database add sales crm --yes", there: "crm", reason: v1alpha1.ReasonDropped, says: "a new, empty database crm", object: "crm", requested: true},
+		"one on another replica":   {args: "database add sales crm", reason: v1alpha1.ReasonOnAnotherReplica, code: exit.Refused, says: "cannot add database crm: it has 40.0 GiB", object: "crm"},
 		"a server that is not one": {args: "database add other crm", code: exit.NotFound, says: "no availability group or instance other"},
 		"no database named":        {args: "database add sales", code: exit.Usage, says: "expected 2 arguments"},
 		"a trial":                  {args: "database add sales crm --dry-run", says: ""},
@@ -105,7 +105,7 @@ func TestAdd(t *testing.T) {
 				return
 			}
 			u := a.Get("sqlserverdatabases", "prod", c.object)
-			if u == nil || (u.GetAnnotations()[api.AnnotationRequest] != "") != c.requested {
+			if u == nil || (u.GetAnnotations()[v1alpha1.AnnotationRequest] != "") != c.requested {
 				t.Errorf("the object is %+v", u)
 			}
 		})
@@ -114,12 +114,12 @@ func TestAdd(t *testing.T) {
 
 func TestAdd_SaysWhoTakesTheBackups(t *testing.T) {
 	t.Parallel()
-	store := &api.StoreSpec{S3: &api.S3StoreSpec{Bucket: "sql"}}
-	for want, spec := range map[string]*api.BackupSpec{
+	store := &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}
+	for want, spec := range map[string]*v1alpha1.BackupSpec{
 		"the operator schedules none":     nil,
 		"the operator backs it up":        {Store: store},
 		"it is excluded from the backups": {Store: store, ExcludedDatabases: []string{"crm"}},
-		"nothing can be restored":         {Mode: api.BackupDiscardLog},
+		"nothing can be restored":         {Mode: v1alpha1.BackupDiscardLog},
 	} {
 		a, g := clitest.Start(t), sales()
 		g.Spec.Backup = spec
@@ -159,9 +159,9 @@ func TestList_NamesWhatAFailoverWouldLeaveBehind(t *testing.T) {
 
 func TestList_NamesASuspectDatabaseOfAnInstance(t *testing.T) {
 	t.Parallel()
-	a, i := clitest.Start(t), &api.SQLServerInstance{}
+	a, i := clitest.Start(t), &v1alpha1.SQLServerInstance{}
 	i.Namespace, i.Name = sales().Namespace, "one"
-	i.Status.UnavailableDatabases = []api.UnavailableDatabase{{Name: "shop", State: "SUSPECT", Reason: api.ReasonDatabaseUnusable}}
+	i.Status.UnavailableDatabases = []v1alpha1.UnavailableDatabase{{Name: "shop", State: "SUSPECT", Reason: v1alpha1.ReasonDatabaseUnusable}}
 	a.Add(t, i)
 	if _, out, errOut := run(t, a, "database", "list", "one"); !strings.Contains(oneLine(out), "shop - - DatabaseUnusable") || !strings.Contains(errOut, "SUSPECT") {
 		t.Error(out, errOut)
@@ -206,7 +206,7 @@ func TestAdd_NamesWhatJoiningChangesAndWhatItFound(t *testing.T) {
 func TestAdd_ThePriceIsInTheDryRunAndDoesNotAdviseThisCommand(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	reports(a, "False", api.ReasonDropped, "database crm was dropped. No empty one takes its place until a person asks for it: kubectl mssql database add sales crm", nil)
+	reports(a, "False", v1alpha1.ReasonDropped, "database crm was dropped. No empty one takes its place until a person asks for it: kubectl mssql database add sales crm", nil)
 	a.Add(t, sales())
 	_, _, asked := run(t, a, "database", "add", "sales", "crm")
 	_, dry, _ := run(t, a, "database", "add", "sales", "crm", "--dry-run")
@@ -221,7 +221,7 @@ func TestAdd_ThePriceIsInTheDryRunAndDoesNotAdviseThisCommand(t *testing.T) {
 func TestAdd_ATimeoutNamesTheLastStep(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	reports(a, "False", api.ReasonJoining, "not on every replica yet", nil)
+	reports(a, "False", v1alpha1.ReasonJoining, "not on every replica yet", nil)
 	a.Add(t, sales())
 	go func() {
 		reads := func(r clitest.Request) bool { return r.Verb == "get" && r.Resource == "sqlserverdatabases" }
@@ -238,7 +238,7 @@ func TestAdd_ATimeoutNamesTheLastStep(t *testing.T) {
 func TestAdd_ShowsTheConditionUntilATaskHasAStep(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	reports(a, "False", api.ReasonJoining, "in progress on sales-0", map[string]any{"step": "beginning"})
+	reports(a, "False", v1alpha1.ReasonJoining, "in progress on sales-0", map[string]any{"step": "beginning"})
 	a.Add(t, sales())
 	if _, _, errOut := run(t, a, "database", "add", "sales", "crm", "--wait=false"); !strings.Contains(errOut, "in progress on sales-0") {
 		t.Error(errOut)
@@ -248,7 +248,7 @@ func TestAdd_ShowsTheConditionUntilATaskHasAStep(t *testing.T) {
 func TestCancel_NamesTheCommandForARestore(t *testing.T) {
 	t.Parallel()
 	a, d := clitest.Start(t), declared("copy")
-	d.Spec.RestoreFrom = &api.DatabaseRestoreFrom{Database: "orders"}
+	d.Spec.RestoreFrom = &v1alpha1.DatabaseRestoreFrom{Database: "orders"}
 	a.Add(t, sales(), d)
 	if code, _, said := run(t, a, "database", "cancel", "sales", "copy"); code != exit.NotFound || !strings.Contains(said, "delete sqldb copy -n prod") {
 		t.Errorf("exit %d: %s", code, said)

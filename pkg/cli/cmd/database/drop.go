@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
@@ -47,7 +47,7 @@ Any other database is refused, also a copy that was kept with database add. The 
 	return cmd
 }
 
-func (o *dropOptions) find(ctx context.Context) (*api.SQLServerDatabase, error) {
+func (o *dropOptions) find(ctx context.Context) (*v1alpha1.SQLServerDatabase, error) {
 	if err := o.LoadAny(ctx); err != nil {
 		return nil, err
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
@@ -24,7 +24,7 @@ import (
 type importOptions struct {
 	change.Call
 	paths              []string
-	from               api.DatabaseImportFrom
+	from               v1alpha1.DatabaseImportFrom
 	newName            string
 	certificateSecrets []string
 	store              backups.SourceFlags
@@ -33,11 +33,11 @@ type importOptions struct {
 // importRequest is the member request of the result of an import, a cutover or a cancellation.
 type importRequest struct {
 	// Object is the SQLServerDatabase that carries out the import.
-	Object string                    `json:"object"`
-	Spec   api.SQLServerDatabaseSpec `json:"spec"`
+	Object string                         `json:"object"`
+	Spec   v1alpha1.SQLServerDatabaseSpec `json:"spec"`
 	// Plan is null unless files were checked, and Status until the operator has started.
-	Plan   *backup.RestorePlan        `json:"plan"`
-	Status *api.DatabaseRestoreStatus `json:"status"`
+	Plan   *backup.RestorePlan             `json:"plan"`
+	Status *v1alpha1.DatabaseRestoreStatus `json:"status"`
 	// Upload is null unless this call has sent files.
 	Upload *uploadReport `json:"upload"`
 	// Differences say what is left to do.
@@ -106,7 +106,7 @@ type importer struct {
 	*importOptions
 	*importWatch
 	// objects declare the databases of the server.
-	objects []api.SQLServerDatabase
+	objects []v1alpha1.SQLServerDatabase
 	// resumed is true if an earlier command has sent a part of the files.
 	resumed bool
 	// thumbprints has the certificate of each Secret of --certificate-secret that the user may read.
@@ -127,7 +127,7 @@ func (o *importOptions) run(ctx context.Context, r *change.Result) error {
 }
 
 // complete checks the flags against each other, and fills spec.importFrom.
-func (o *importOptions) complete(store *api.StoreSpec) error {
+func (o *importOptions) complete(store *v1alpha1.StoreSpec) error {
 	from := &o.from
 	if err := refuseSecretList(o.certificateSecrets); err != nil {
 		return err
@@ -140,7 +140,7 @@ func (o *importOptions) complete(store *api.StoreSpec) error {
 		return exit.Errorf(exit.Usage, "leave out --trust-names",
 			"--trust-names must not be combined with files or --read-all, which read every file")
 	case files:
-		from.Upload = &api.ImportUpload{}
+		from.Upload = &v1alpha1.ImportUpload{}
 		return nil
 	case from.Source == "":
 		return exit.Errorf(exit.Usage, "for example: "+o.Command("database import", o.Name, "./Sales.bak"), "expected files, a folder or --source")

@@ -9,7 +9,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/upload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
@@ -33,24 +33,24 @@ func refuseSecretList(values []string) error {
 }
 
 // setCertificateSecrets puts the first Secret into certificateSecretRef, which older operators know too.
-func setCertificateSecrets(from *api.DatabaseImportFrom, names []string) {
+func setCertificateSecrets(from *v1alpha1.DatabaseImportFrom, names []string) {
 	for _, name := range names {
 		switch {
 		case name == "", slices.Contains(from.CertificateSecrets(), name):
 		case from.CertificateSecretRef == nil:
-			from.CertificateSecretRef = &api.SecretReference{Name: name}
+			from.CertificateSecretRef = &v1alpha1.SecretReference{Name: name}
 		default:
 			addCertificateSecret(from, name)
 		}
 	}
 }
 
-func addCertificateSecret(from *api.DatabaseImportFrom, name string) {
-	from.AdditionalCertificateSecretRefs = append(from.AdditionalCertificateSecretRefs, api.SecretReference{Name: name})
+func addCertificateSecret(from *v1alpha1.DatabaseImportFrom, name string) {
+	from.AdditionalCertificateSecretRefs = append(from.AdditionalCertificateSecretRefs, v1alpha1.SecretReference{Name: name})
 }
 
 // secretsMissingIn returns the Secrets of --certificate-secret that an import does not name.
-func (im *importer) secretsMissingIn(from *api.DatabaseImportFrom) []string {
+func (im *importer) secretsMissingIn(from *v1alpha1.DatabaseImportFrom) []string {
 	return slices.DeleteFunc(im.from.CertificateSecrets(), func(name string) bool {
 		return slices.Contains(from.CertificateSecrets(), name)
 	})
@@ -58,7 +58,7 @@ func (im *importer) secretsMissingIn(from *api.DatabaseImportFrom) []string {
 
 // planMoreCertificates adds the missing Secrets to the object of a running import, and says so in the plan. It
 // reports whether there were any.
-func (im *importer) planMoreCertificates(p *change.Plan, seen, want *api.SQLServerDatabase) (bool, error) {
+func (im *importer) planMoreCertificates(p *change.Plan, seen, want *v1alpha1.SQLServerDatabase) (bool, error) {
 	missing := im.secretsMissingIn(seen.Spec.ImportFrom)
 	if len(missing) == 0 {
 		return false, nil
@@ -73,7 +73,7 @@ func (im *importer) planMoreCertificates(p *change.Plan, seen, want *api.SQLServ
 }
 
 // checkSecretsAreKept takes an import as the API server has returned it. An older CRD drops the additional Secrets.
-func (im *importer) checkSecretsAreKept(stored *api.DatabaseImportFrom) error {
+func (im *importer) checkSecretsAreKept(stored *v1alpha1.DatabaseImportFrom) error {
 	if stored == nil || len(im.secretsMissingIn(stored)) == 0 {
 		return nil
 	}
@@ -90,7 +90,7 @@ func (im *importer) uploadID(files []upload.Local) string {
 
 	for i := range im.objects {
 		d := &im.objects[i]
-		if phase := phaseOf(d); phase != api.RestoreRunning && phase != api.RestoreDone {
+		if phase := phaseOf(d); phase != v1alpha1.RestoreRunning && phase != v1alpha1.RestoreDone {
 			continue
 		}
 
@@ -118,9 +118,9 @@ func (im *importer) checkCertificates(ctx context.Context) error {
 
 func (im *importer) checkCertificate(ctx context.Context, name string) error {
 	self, quoted := im.Factory.Program(), advice.Quote(name)
-	label := self.Kubectl("label secret %s -n %s %s=true", quoted, im.Namespace, api.LabelUsable)
+	label := self.Kubectl("label secret %s -n %s %s=true", quoted, im.Namespace, v1alpha1.LabelUsable)
 	create := self.Kubectl("create secret generic %s -n %s --from-file=%s=FILE --from-file=%s=FILE --from-file=%s=FILE",
-		quoted, im.Namespace, api.ImportCertificateKey, api.ImportPrivateKeyKey, api.ImportPasswordKey)
+		quoted, im.Namespace, v1alpha1.ImportCertificateKey, v1alpha1.ImportPrivateKeyKey, v1alpha1.ImportPasswordKey)
 
 	var secret corev1.Secret
 
@@ -140,7 +140,7 @@ func (im *importer) checkCertificate(ctx context.Context, name string) error {
 		return exit.Errorf(exit.Refused, hint, "cannot use Secret %s: %w", quoted, err)
 	}
 
-	if secret.Labels[api.LabelUsable] != "true" {
+	if secret.Labels[v1alpha1.LabelUsable] != "true" {
 		return exit.Errorf(exit.Refused, label, "Secret %s lacks the label that lets databases use it", quoted)
 	}
 
@@ -151,7 +151,7 @@ func (im *importer) checkCertificate(ctx context.Context, name string) error {
 
 // mayBringCertificate reports whether a Secret of the import can have the certificate that an obstacle names. seen is
 // the database's object, or nil.
-func (im *importer) mayBringCertificate(o backup.Obstacle, seen *api.SQLServerDatabase) bool {
+func (im *importer) mayBringCertificate(o backup.Obstacle, seen *v1alpha1.SQLServerDatabase) bool {
 	secrets := im.from.CertificateSecrets()
 	if seen != nil && seen.Spec.ImportFrom != nil {
 		secrets = append(secrets, seen.Spec.ImportFrom.CertificateSecrets()...)

@@ -8,7 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -19,7 +19,7 @@ const certificateFlag = "--certificate-secret"
 
 func (w *world) addUsableSecret(name string, data map[string][]byte) {
 	w.Add(w.t, &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name, Labels: map[string]string{api.LabelUsable: "true"}},
+		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name, Labels: map[string]string{v1alpha1.LabelUsable: "true"}},
 		Data:       data,
 	})
 }
@@ -39,14 +39,14 @@ func (w *world) wantSecrets(names ...string) {
 	}
 }
 
-func needingCertificate(d *api.SQLServerDatabase) {
-	set(d, api.RestoreRunning, api.ImportRestoring, api.ReasonImportNeedsCertificate, "cannot restore Vault_2.trn")
+func needingCertificate(d *v1alpha1.SQLServerDatabase) {
+	set(d, v1alpha1.RestoreRunning, v1alpha1.ImportRestoring, v1alpha1.ReasonImportNeedsCertificate, "cannot restore Vault_2.trn")
 }
 
 // finishWithSecondCertificate makes the operator finish an import that names the Secret second.
 func (w *world) finishWithSecondCertificate() {
 	w.React(func(_ string, u *unstructured.Unstructured) {
-		w.edit(u, func(d *api.SQLServerDatabase) {
+		w.edit(u, func(d *v1alpha1.SQLServerDatabase) {
 			if slices.Contains(d.Spec.ImportFrom.CertificateSecrets(), "second") {
 				done(d)
 				d.Status.Conditions[0].ObservedGeneration = d.Generation
@@ -69,8 +69,8 @@ func TestImport_RefusesAnUnusableCertificateBeforeItSendsAByte(t *testing.T) {
 	t.Parallel()
 
 	for says, change := range map[string]func(map[string][]byte){
-		"openssl pkcs12":      func(data map[string][]byte) { data[api.ImportCertificateKey] = certfiles.Read(t, "first.pfx") },
-		"password is missing": func(data map[string][]byte) { delete(data, api.ImportPasswordKey) },
+		"openssl pkcs12":      func(data map[string][]byte) { data[v1alpha1.ImportCertificateKey] = certfiles.Read(t, "first.pfx") },
+		"password is missing": func(data map[string][]byte) { delete(data, v1alpha1.ImportPasswordKey) },
 	} {
 		w := newReceiving(t, goodPlan)
 		data := certfiles.SecretData(t, "first")

@@ -11,7 +11,7 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/upload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
@@ -99,7 +99,7 @@ func (c *courier) sendAll(ctx context.Context) (moved bool, _ error) {
 func (c *courier) primary(ctx context.Context) string {
 	ctx, cancel := context.WithTimeout(ctx, cluster.ManagerTimeout)
 	defer cancel()
-	var g api.SQLServerAvailabilityGroup
+	var g v1alpha1.SQLServerAvailabilityGroup
 	if c.call.Group == nil || c.call.Client.Get(ctx, client.ObjectKeyFromObject(c.call.Group), &g) != nil {
 		return c.pod
 	}
@@ -195,7 +195,7 @@ func (c *courier) stop() bool {
 }
 
 // tend keeps the files on their way to the replica that waits for them, and shows how far they are. It reports whether they are there.
-func (c *courier) tend(ctx context.Context, d *api.SQLServerDatabase) (there bool, _ error) {
+func (c *courier) tend(ctx context.Context, d *v1alpha1.SQLServerDatabase) (there bool, _ error) {
 	if s := d.Status.Restore; !d.ImportAsked() && s.Replica != "" && s.Replica != c.pod {
 		c.moveTo(ctx, s.Replica)
 	}
@@ -304,7 +304,7 @@ func (c *courier) explain(err error) error {
 	case refused && refusal.Room != nil:
 		r := refusal.Room
 		size := (r.Total+r.Needed-r.Spare)*5/4>>30 + 1
-		return exit.Errorf(exit.Refused, "enlarge it, with room for the database too: "+call.Command("resize", call.Name, "--"+api.VolumeKind(r.Volume).SizeFlag(), fmt.Sprintf("%dGi", size)),
+		return exit.Errorf(exit.Refused, "enlarge it, with room for the database too: "+call.Command("resize", call.Name, "--"+v1alpha1.VolumeKind(r.Volume).SizeFlag(), fmt.Sprintf("%dGi", size)),
 			"the files need %s on the %s volume of %s, which can spare %s", humanize.Size(r.Needed), r.Volume, c.pod, humanize.Size(max(r.Spare, 0)))
 	case refused && (refusal.Reason == upload.ReasonBusy || refusal.Reason == upload.ReasonTaken):
 		return exit.Errorf(exit.Conflict, call.Command("database list", call.Name), "cannot send the files to %s: %w", c.pod, err)

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/foreign"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/upload"
@@ -39,8 +39,8 @@ func (im *importer) fromFiles(ctx context.Context) error {
 	if im.files, err = newCourier(&im.Call, im.trail, upload.NewSender(id, files)); err != nil {
 		return err
 	}
-	i := slices.IndexFunc(im.objects, func(d api.SQLServerDatabase) bool {
-		return d.Annotations[annotationUpload] == id && d.DeletionTimestamp == nil && (phaseOf(&d) == api.RestoreRunning || phaseOf(&d) == api.RestoreDone)
+	i := slices.IndexFunc(im.objects, func(d v1alpha1.SQLServerDatabase) bool {
+		return d.Annotations[annotationUpload] == id && d.DeletionTimestamp == nil && (phaseOf(&d) == v1alpha1.RestoreRunning || phaseOf(&d) == v1alpha1.RestoreDone)
 	})
 	if i >= 0 {
 		return im.again(ctx, &im.objects[i])
@@ -78,8 +78,8 @@ func (im *importer) choose() ([]upload.Local, error) {
 }
 
 // again continues the import that an earlier run of this command has started.
-func (im *importer) again(ctx context.Context, d *api.SQLServerDatabase) error {
-	if phaseOf(d) == api.RestoreRunning && len(im.secretsMissingIn(d.Spec.ImportFrom)) > 0 {
+func (im *importer) again(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
+	if phaseOf(d) == v1alpha1.RestoreRunning && len(im.secretsMissingIn(d.Spec.ImportFrom)) > 0 {
 		changed, err := im.applyObject(ctx, im.newPlan(d.DatabaseName()), d, d.DeepCopy(), func() error { return nil })
 		if changed == nil {
 			return err
@@ -118,7 +118,7 @@ func (im *importer) check(ctx context.Context) (backup.RestorePlan, error) {
 }
 
 // start checks the files, and declares the database. It returns nil after a dry run.
-func (im *importer) start(ctx context.Context) (*api.SQLServerDatabase, error) {
+func (im *importer) start(ctx context.Context) (*v1alpha1.SQLServerDatabase, error) {
 	plan, err := im.check(ctx)
 	if err != nil {
 		return nil, err
@@ -150,7 +150,7 @@ func (im *importer) ask(ctx context.Context) (backup.RestorePlan, error) {
 }
 
 // refusal returns the error that names all obstacles of a plan, or nil. seen is the database's object, or nil.
-func (im *importer) refusal(plan backup.RestorePlan, seen *api.SQLServerDatabase) error {
+func (im *importer) refusal(plan backup.RestorePlan, seen *v1alpha1.SQLServerDatabase) error {
 	var texts, hints []string
 	for _, o := range plan.Obstacles {
 		switch {

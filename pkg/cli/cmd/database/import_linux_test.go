@@ -14,7 +14,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/upload"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -35,7 +35,7 @@ type receiving struct {
 	*world
 	file  string
 	disks map[string]roomy
-	after func(*api.SQLServerDatabase)
+	after func(*v1alpha1.SQLServerDatabase)
 	// wrap can replace the input of a session, which is counted from 1.
 	wrap func(session int32, in io.Reader) io.Reader
 }
@@ -46,7 +46,7 @@ func newReceiving(t *testing.T, plan backup.RestorePlan) *receiving {
 }
 
 // newReceivingFrom gives a new object the state first.
-func newReceivingFrom(t *testing.T, plan backup.RestorePlan, first func(*api.SQLServerDatabase)) *receiving {
+func newReceivingFrom(t *testing.T, plan backup.RestorePlan, first func(*v1alpha1.SQLServerDatabase)) *receiving {
 	t.Helper()
 	w := &receiving{world: newWorld(t, first), file: filepath.Join(t.TempDir(), "export 1.bak"), disks: map[string]roomy{}, after: done}
 	if err := os.WriteFile(w.file, append([]byte("TAPE"), make([]byte, fileBytes-4)...), 0o600); err != nil {
@@ -61,7 +61,7 @@ func newReceivingFrom(t *testing.T, plan backup.RestorePlan, first func(*api.SQL
 			if w.wrap != nil {
 				in = w.wrap(sessions.Add(1), in)
 			}
-			err := uploads.Receiver{Disk: disk, Volume: api.VolumeData, Now: time.Now}.Serve(ctx, in, out)
+			err := uploads.Receiver{Disk: disk, Volume: v1alpha1.VolumeData, Now: time.Now}.Serve(ctx, in, out)
 			if d := w.object(); d != nil && d.Status.Restore.Replica == pod {
 				if u, _ := uploads.OwnedBy(disk, string(d.UID)); u != nil && u.Complete() {
 					w.change(w.after)
@@ -75,7 +75,7 @@ func newReceivingFrom(t *testing.T, plan backup.RestorePlan, first func(*api.SQL
 
 func (w *receiving) plan(plan backup.RestorePlan) {
 	text, _ := json.Marshal(plan) //nolint:errchkjson // plain fields
-	w.Page("sales-0", api.PortProbes, upload.PathPlan, string(text))
+	w.Page("sales-0", v1alpha1.PortProbes, upload.PathPlan, string(text))
 }
 
 func (w *receiving) wantNothingLeft() {
@@ -85,8 +85,8 @@ func (w *receiving) wantNothingLeft() {
 	}
 }
 
-func waiting(d *api.SQLServerDatabase) {
-	set(d, api.RestoreRunning, api.ImportWaitingForFiles, api.ReasonWaitingForUpload, "sales-0 waits for the backup files")
+func waiting(d *v1alpha1.SQLServerDatabase) {
+	set(d, v1alpha1.RestoreRunning, v1alpha1.ImportWaitingForFiles, v1alpha1.ReasonWaitingForUpload, "sales-0 waits for the backup files")
 }
 
 var goodPlan = backup.RestorePlan{Replica: "sales-0", Database: "Shop", Import: &backup.ImportReport{Server: "WIN1"}, Notes: []string{"SIMPLE becomes FULL"}}
@@ -112,7 +112,7 @@ func TestImport_OfAnEncryptedBackup_NeedsTheCertificateAndAName(t *testing.T) {
 	locked := backup.RestorePlan{Replica: "sales-0", Obstacles: []backup.Obstacle{{Reason: backup.ObstacleCertificate, Message: "export 1.bak is encrypted"}}}
 	w := newReceiving(t, locked)
 	secret := &corev1.Secret{Data: certfiles.SecretData(t, "first")}
-	secret.Namespace, secret.Name, secret.Labels = "prod", "keys", map[string]string{api.LabelUsable: "true"}
+	secret.Namespace, secret.Name, secret.Labels = "prod", "keys", map[string]string{v1alpha1.LabelUsable: "true"}
 	w.Add(t, secret)
 	w.wants(exit.Refused, []string{"import", w.file}, "is encrypted", "--certificate-secret")
 	w.wants(exit.Usage, []string{"import", w.file, "--certificate-secret", "keys"}, "add --database")
@@ -135,7 +135,9 @@ func TestImport_RefusedFilesLeaveNothing(t *testing.T) {
 			w.plan(backup.RestorePlan{Obstacles: []backup.Obstacle{{Message: "several databases", Remedy: "name one in importFrom.database"}}})
 		}},
 		"cannot import Shop: it is damaged": {exit.Refused, func(w *receiving) {
-			w.after = func(d *api.SQLServerDatabase) { set(d, api.RestoreFailed, "", api.ReasonImportFailed, "it is damaged") }
+			w.after = func(d *v1alpha1.SQLServerDatabase) {
+				set(d, v1alpha1.RestoreFailed, "", v1alpha1.ReasonImportFailed, "it is damaged")
+			}
 		}},
 		"get and create on pods/exec in namespace prod": {exit.Forbidden, func(w *receiving) { w.Forbid("create", "pods/exec") }},
 		"sales-0 runs an older instance manager": {exit.Incompatible, func(w *receiving) {
@@ -198,7 +200,7 @@ func TestImport_SurvivesABrokenConnectionAndAFailover(t *testing.T) {
 			return io.LimitReader(in, 1000)
 		case 3:
 			return io.MultiReader(io.LimitReader(in, 1000), onRead(func() {
-				w.change(func(d *api.SQLServerDatabase) { d.Status.Restore.Replica = "sales-1" })
+				w.change(func(d *v1alpha1.SQLServerDatabase) { d.Status.Restore.Replica = "sales-1" })
 			}))
 		}
 		return in
@@ -211,7 +213,7 @@ func TestImport_SurvivesABrokenConnectionAndAFailover(t *testing.T) {
 
 func TestImport_LeavesNoFilesOnAPrimaryThatChangedAfterThePlan(t *testing.T) {
 	t.Parallel()
-	w := newReceivingFrom(t, goodPlan, func(d *api.SQLServerDatabase) {
+	w := newReceivingFrom(t, goodPlan, func(d *v1alpha1.SQLServerDatabase) {
 		waiting(d)
 		d.Status.Restore.Replica = "sales-1"
 	})
@@ -224,9 +226,9 @@ func TestImport_LeavesNoFilesOnAPrimaryThatChangedAfterThePlan(t *testing.T) {
 func TestImport_FillsAnObjectFromGit_ButNotOneThatHasOtherFiles(t *testing.T) {
 	t.Parallel()
 	w, d := newReceiving(t, goodPlan), declared("shop")
-	d.Spec.ImportFrom, d.Annotations = &api.DatabaseImportFrom{Upload: &api.ImportUpload{}}, map[string]string{api.Group + "/import-upload": "other"}
+	d.Spec.ImportFrom, d.Annotations = &v1alpha1.DatabaseImportFrom{Upload: &v1alpha1.ImportUpload{}}, map[string]string{v1alpha1.Group + "/import-upload": "other"}
 	w.Add(t, d)
 	w.wants(exit.Conflict, []string{"import", w.file}, "of other files", "database cancel sales Shop")
-	w.change(func(d *api.SQLServerDatabase) { d.Annotations = nil })
+	w.change(func(d *v1alpha1.SQLServerDatabase) { d.Annotations = nil })
 	w.wants(exit.OK, []string{"import", w.file, "-v"}, "shop declares it", "shop imported")
 }

@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/declared"
@@ -19,37 +19,37 @@ import (
 
 const (
 	// annotationUpload holds the ID of the upload, by which the same command finds its import again.
-	annotationUpload = api.Group + "/import-upload"
+	annotationUpload = v1alpha1.Group + "/import-upload"
 	// tidyTimeout bounds the removal of what a failed import has left.
 	tidyTimeout = 30 * time.Second
 )
 
-func named(all []api.SQLServerDatabase, name string) *api.SQLServerDatabase {
-	if i := slices.IndexFunc(all, func(d api.SQLServerDatabase) bool { return strings.EqualFold(d.DatabaseName(), name) }); i >= 0 {
+func named(all []v1alpha1.SQLServerDatabase, name string) *v1alpha1.SQLServerDatabase {
+	if i := slices.IndexFunc(all, func(d v1alpha1.SQLServerDatabase) bool { return strings.EqualFold(d.DatabaseName(), name) }); i >= 0 {
 		return &all[i]
 	}
 	return nil
 }
 
 // phaseOf returns the phase of the import that an object asks for, or "" if it asks for none.
-func phaseOf(d *api.SQLServerDatabase) api.RestorePhase {
+func phaseOf(d *v1alpha1.SQLServerDatabase) v1alpha1.RestorePhase {
 	switch {
 	case d.Spec.ImportFrom == nil:
 		return ""
 	case d.ImportAsked():
-		return api.RestoreRunning
+		return v1alpha1.RestoreRunning
 	}
 	return d.Status.Restore.Phase
 }
 
 // disposable reports whether deleting an object loses nothing that a person has written, and drops no database.
-func disposable(d *api.SQLServerDatabase) bool {
-	return metav1.HasAnnotation(d.ObjectMeta, api.AnnotationImportReason) && d.Spec.DeletionPolicy != api.DeletionDelete
+func disposable(d *v1alpha1.SQLServerDatabase) bool {
+	return metav1.HasAnnotation(d.ObjectMeta, v1alpha1.AnnotationImportReason) && d.Spec.DeletionPolicy != v1alpha1.DeletionDelete
 }
 
 // declare shows the plan, and creates the object for a database or takes the one that waits for this import. It returns nil after a
 // dry run. before runs when the plan is accepted.
-func (im *importer) declare(ctx context.Context, name string, p *change.Plan, before func() error) (*api.SQLServerDatabase, error) {
+func (im *importer) declare(ctx context.Context, name string, p *change.Plan, before func() error) (*v1alpha1.SQLServerDatabase, error) {
 	seen := named(im.objects, name)
 	want, err := im.object(ctx, seen, name)
 	if err != nil {
@@ -60,8 +60,8 @@ func (im *importer) declare(ctx context.Context, name string, p *change.Plan, be
 
 // applyObject is the part of declare that follows the choice of the object. seen is nil if the database has none.
 func (im *importer) applyObject(
-	ctx context.Context, p *change.Plan, seen, want *api.SQLServerDatabase, before func() error,
-) (_ *api.SQLServerDatabase, err error) {
+	ctx context.Context, p *change.Plan, seen, want *v1alpha1.SQLServerDatabase, before func() error,
+) (_ *v1alpha1.SQLServerDatabase, err error) {
 	var addsCertificates bool
 	if want.UID != "" {
 		addsCertificates, err = im.planMoreCertificates(p, seen, want)
@@ -104,29 +104,29 @@ func (im *importer) applyObject(
 }
 
 // object returns the object as it must be. It has no UID if it must be created, which may be in the place of a failed one.
-func (im *importer) object(ctx context.Context, seen *api.SQLServerDatabase, name string) (*api.SQLServerDatabase, error) {
-	d := &api.SQLServerDatabase{
+func (im *importer) object(ctx context.Context, seen *v1alpha1.SQLServerDatabase, name string) (*v1alpha1.SQLServerDatabase, error) {
+	d := &v1alpha1.SQLServerDatabase{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace:   im.Namespace,
-			Annotations: map[string]string{api.AnnotationImportReason: im.Reason},
+			Annotations: map[string]string{v1alpha1.AnnotationImportReason: im.Reason},
 		},
-		Spec: api.SQLServerDatabaseSpec{ServerRef: api.ServerReference{Name: im.Name}, ImportFrom: &im.from},
+		Spec: v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: im.Name}, ImportFrom: &im.from},
 	}
 	if im.from.TrustNames {
-		d.Annotations[api.AnnotationTrustNames] = "true"
+		d.Annotations[v1alpha1.AnnotationTrustNames] = "true"
 	}
 
 	var err error
 	switch printed := backups.Printable(name); {
 	case seen == nil:
-		d.Name, d.Spec.Name, err = declared.NewName(ctx, &im.Call, &api.SQLServerDatabaseList{}, name)
+		d.Name, d.Spec.Name, err = declared.NewName(ctx, &im.Call, &v1alpha1.SQLServerDatabaseList{}, name)
 	case seen.DeletionTimestamp != nil:
 		err = exit.Errorf(exit.Conflict, "run the command again when it is gone", "cannot import %s: its object %s is being deleted", printed, seen.Name)
-	case phaseOf(seen) == api.RestoreFailed && disposable(seen):
+	case phaseOf(seen) == v1alpha1.RestoreFailed && disposable(seen):
 		d.Name, d.Spec.Name = seen.Name, name
 	case im.continues(seen):
 		d = seen.DeepCopy()
-	case phaseOf(seen) == api.RestoreRunning, phaseOf(seen) == api.RestoreFailed:
+	case phaseOf(seen) == v1alpha1.RestoreRunning, phaseOf(seen) == v1alpha1.RestoreFailed:
 		err = exit.Errorf(exit.Conflict, "use --new-name, or cancel that one: "+im.Command("database cancel", im.Name, name),
 			"cannot import %s: its object %s has another import, of other files or with other flags", printed, seen.Name)
 	default:
@@ -139,11 +139,11 @@ func (im *importer) object(ctx context.Context, seen *api.SQLServerDatabase, nam
 }
 
 // continues reports whether an object has the import that this call asks for.
-func (im *importer) continues(d *api.SQLServerDatabase) bool {
+func (im *importer) continues(d *v1alpha1.SQLServerDatabase) bool {
 	switch phase, has := phaseOf(d), d.Spec.ImportFrom; {
-	case phase != api.RestoreRunning && phase != api.RestoreDone, im.from.EnableBroker && !has.EnableBroker, im.files == nil && im.from.ReadAll && !has.ReadAll:
+	case phase != v1alpha1.RestoreRunning && phase != v1alpha1.RestoreDone, im.from.EnableBroker && !has.EnableBroker, im.files == nil && im.from.ReadAll && !has.ReadAll:
 		return false
-	case phase == api.RestoreDone && len(im.secretsMissingIn(has)) > 0:
+	case phase == v1alpha1.RestoreDone && len(im.secretsMissingIn(has)) > 0:
 		return false
 	case im.files == nil:
 		// Certificates can be added, so they do not tell imports apart.
@@ -158,7 +158,7 @@ func (im *importer) continues(d *api.SQLServerDatabase) bool {
 }
 
 // create tries the object first. An older CRD drops importFrom, and its operator then creates an empty database.
-func (im *importer) create(ctx context.Context, d *api.SQLServerDatabase) error {
+func (im *importer) create(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
 	trial := d.DeepCopy()
 	if im.Client.Create(ctx, trial, client.DryRunAll) == nil && trial.Spec.ImportFrom == nil {
 		return exit.Errorf(exit.Incompatible, im.Factory.Program().Elsewhere("upgrade"), "the operator in this cluster is older, and cannot import databases")
@@ -178,10 +178,10 @@ func (im *importer) create(ctx context.Context, d *api.SQLServerDatabase) error 
 }
 
 // removeObject deletes an object, and waits until the operator has removed what its import has left on the server.
-func removeObject(ctx context.Context, c *change.Call, t *change.Trail, d *api.SQLServerDatabase) error {
+func removeObject(ctx context.Context, c *change.Call, t *change.Trail, d *v1alpha1.SQLServerDatabase) error {
 	err := c.Client.Delete(ctx, d, client.Preconditions{UID: &d.UID})
 	if err == nil {
-		err = change.FollowObject(ctx, c, t, d, func(*api.SQLServerDatabase) (bool, error) {
+		err = change.FollowObject(ctx, c, t, d, func(*v1alpha1.SQLServerDatabase) (bool, error) {
 			t.Step("waiting for the operator to remove the object %s and its files", d.Name)
 			return false, nil
 		})

@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/foreign"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
@@ -14,7 +14,7 @@ import (
 )
 
 // fromSource imports from an entry of spec.sources. store is that of --source-url, or nil.
-func (im *importer) fromSource(ctx context.Context, store *api.StoreSpec) error {
+func (im *importer) fromSource(ctx context.Context, store *v1alpha1.StoreSpec) error {
 	if err := im.load(ctx); err != nil {
 		return err
 	}
@@ -28,13 +28,13 @@ func (im *importer) fromSource(ctx context.Context, store *api.StoreSpec) error 
 	if isNew {
 		p.Add("source", "%s is added to spec.sources of %s, and all who may write a SQLServerDatabase can import from it; nothing restarts", im.from.Source, im.Name)
 	}
-	if seen := named(im.objects, name); !im.from.ReadAll && (seen == nil || phaseOf(seen) == api.RestoreFailed) {
+	if seen := named(im.objects, name); !im.from.ReadAll && (seen == nil || phaseOf(seen) == v1alpha1.RestoreFailed) {
 		im.addUnread(ctx, p, store, cmp.Or(foreign.NameIn(im.from.Database), name))
 	}
 	im.addOutcome(p, name)
-	entry := api.SourceSpec{Name: im.from.Source, StoreSpec: *store}
+	entry := v1alpha1.SourceSpec{Name: im.from.Source, StoreSpec: *store}
 	if isNew {
-		if err := im.PlanServerSpec(p, func(s *api.ServerSpec) { s.Sources = append(s.Sources, entry) }); err != nil {
+		if err := im.PlanServerSpec(p, func(s *v1alpha1.ServerSpec) { s.Sources = append(s.Sources, entry) }); err != nil {
 			return err
 		}
 	}
@@ -52,9 +52,9 @@ func (im *importer) fromSource(ctx context.Context, store *api.StoreSpec) error 
 
 // source returns the store to import from, and whether it must be declared. An entry that exists is never changed, because other
 // imports may follow it.
-func (im *importer) source(ctx context.Context, given *api.StoreSpec) (_ *api.StoreSpec, isNew bool, _ error) {
+func (im *importer) source(ctx context.Context, given *v1alpha1.StoreSpec) (_ *v1alpha1.StoreSpec, isNew bool, _ error) {
 	all := backups.Of(&im.Call).Spec.Sources
-	i := slices.IndexFunc(all, func(s api.SourceSpec) bool { return s.Name == im.from.Source })
+	i := slices.IndexFunc(all, func(s v1alpha1.SourceSpec) bool { return s.Name == im.from.Source })
 	switch {
 	case i >= 0 && given != nil && !sameStore(given, &all[i].StoreSpec):
 		return nil, false, exit.Errorf(exit.Conflict, "choose another name for --source, or leave out the flags --source-…",
@@ -76,15 +76,15 @@ func (im *importer) source(ctx context.Context, given *api.StoreSpec) (_ *api.St
 }
 
 // sameStore ignores what the API server fills in.
-func sameStore(a, b *api.StoreSpec) bool {
-	secret := func(s *api.StoreSpec) api.SecretReference {
+func sameStore(a, b *v1alpha1.StoreSpec) bool {
+	secret := func(s *v1alpha1.StoreSpec) v1alpha1.SecretReference {
 		ref, _ := s.References()
-		return *cmp.Or(ref, &api.SecretReference{})
+		return *cmp.Or(ref, &v1alpha1.SecretReference{})
 	}
 	return backups.Describe(a) == backups.Describe(b) && secret(a) == secret(b)
 }
 
-func (im *importer) addSource(ctx context.Context, s api.SourceSpec) error {
+func (im *importer) addSource(ctx context.Context, s v1alpha1.SourceSpec) error {
 	return im.PatchServer(ctx, "add a source to", func(v server.View) error {
 		v.ServerSpec().Sources = append(v.ServerSpec().Sources, s)
 		return nil

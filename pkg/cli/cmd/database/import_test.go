@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
@@ -21,24 +21,24 @@ type world struct {
 }
 
 // newWorld gives a new object the state first. A cutover is accepted, and one with data loss is done at once.
-func newWorld(t *testing.T, first func(*api.SQLServerDatabase)) *world {
+func newWorld(t *testing.T, first func(*v1alpha1.SQLServerDatabase)) *world {
 	t.Helper()
 	w, g := &world{clitest.Start(t), t}, sales()
 	g.Status.PrimaryReplica = "sales-0"
 	w.Add(t, g)
 	w.React(func(_ string, u *unstructured.Unstructured) {
-		w.edit(u, func(d *api.SQLServerDatabase) {
+		w.edit(u, func(d *v1alpha1.SQLServerDatabase) {
 			if d.Status.Restore == nil && d.Spec.ImportFrom != nil {
 				first(d)
 			}
-			q, _ := api.ParseRequest(d.Annotations[api.AnnotationRequest])
+			q, _ := v1alpha1.ParseRequest(d.Annotations[v1alpha1.AnnotationRequest])
 			if q == nil || d.Status.LastRequest != nil && d.Status.LastRequest.ID == q.ID {
 				return
 			}
-			d.Status.LastRequest = &api.LastRequestStatus{ID: q.ID, Result: api.RequestRunning}
-			set(d, api.RestoreRunning, api.ImportFollowing, api.ReasonWaitingForLastBackup, "no last backup yet")
-			d.Import().Cutover = &api.ImportCutoverStatus{Statement: "BACKUP LOG [Shop] WITH NORECOVERY;", Undo: "RESTORE DATABASE [Shop];", RequestedAt: metav1.Now()}
-			if q.AllowDataLoss || q.Kind == api.RequestJoin {
+			d.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: q.ID, Result: v1alpha1.RequestRunning}
+			set(d, v1alpha1.RestoreRunning, v1alpha1.ImportFollowing, v1alpha1.ReasonWaitingForLastBackup, "no last backup yet")
+			d.Import().Cutover = &v1alpha1.ImportCutoverStatus{Statement: "BACKUP LOG [Shop] WITH NORECOVERY;", Undo: "RESTORE DATABASE [Shop];", RequestedAt: metav1.Now()}
+			if q.AllowDataLoss || q.Kind == v1alpha1.RequestJoin {
 				done(d)
 			}
 		})
@@ -46,11 +46,11 @@ func newWorld(t *testing.T, first func(*api.SQLServerDatabase)) *world {
 	return w
 }
 
-func (w *world) edit(u *unstructured.Unstructured, f func(*api.SQLServerDatabase)) {
+func (w *world) edit(u *unstructured.Unstructured, f func(*v1alpha1.SQLServerDatabase)) {
 	if u.GetKind() != "SQLServerDatabase" {
 		return
 	}
-	d := &api.SQLServerDatabase{}
+	d := &v1alpha1.SQLServerDatabase{}
 	err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, d)
 	if err == nil {
 		f(d)
@@ -61,13 +61,13 @@ func (w *world) edit(u *unstructured.Unstructured, f func(*api.SQLServerDatabase
 	}
 }
 
-func (w *world) change(f func(*api.SQLServerDatabase)) {
+func (w *world) change(f func(*v1alpha1.SQLServerDatabase)) {
 	w.Change("sqlserverdatabases", "prod", "shop", func(u *unstructured.Unstructured) { w.edit(u, f) })
 }
 
-func (w *world) object() (d *api.SQLServerDatabase) {
+func (w *world) object() (d *v1alpha1.SQLServerDatabase) {
 	if u := w.Get("sqlserverdatabases", "prod", "shop"); u != nil {
-		w.edit(u, func(x *api.SQLServerDatabase) { d = x })
+		w.edit(u, func(x *v1alpha1.SQLServerDatabase) { d = x })
 	}
 	return d
 }
@@ -83,23 +83,23 @@ func (w *world) wants(code exit.Code, args []string, parts ...string) string {
 	return out
 }
 
-func set(d *api.SQLServerDatabase, phase api.RestorePhase, stage api.ImportStage, reason, message string) {
+func set(d *v1alpha1.SQLServerDatabase, phase v1alpha1.RestorePhase, stage v1alpha1.ImportStage, reason, message string) {
 	if d.Status.Restore == nil {
-		last := &api.ImportedBackup{File: "9.trn", FinishedAt: "2026-12-17 15:00:00"}
-		d.Status.Restore = &api.DatabaseRestoreStatus{Replica: "sales-0", Import: &api.DatabaseImportStatus{Request: d.Spec.ImportFrom, Server: "WIN1", LastBackup: last}}
+		last := &v1alpha1.ImportedBackup{File: "9.trn", FinishedAt: "2026-12-17 15:00:00"}
+		d.Status.Restore = &v1alpha1.DatabaseRestoreStatus{Replica: "sales-0", Import: &v1alpha1.DatabaseImportStatus{Request: d.Spec.ImportFrom, Server: "WIN1", LastBackup: last}}
 	}
 	d.Status.Restore.Phase, d.Import().Stage = phase, stage
-	d.Status.Conditions = []metav1.Condition{{Type: api.ConditionReady, Status: metav1.ConditionFalse, Reason: reason, Message: message, ObservedGeneration: 1}}
+	d.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: reason, Message: message, ObservedGeneration: 1}}
 }
 
-func done(d *api.SQLServerDatabase) {
-	set(d, api.RestoreDone, "", "AsExpected", "it is in the group")
+func done(d *v1alpha1.SQLServerDatabase) {
+	set(d, v1alpha1.RestoreDone, "", "AsExpected", "it is in the group")
 	now := metav1.Now()
 	d.Status.Conditions[0].Status, d.Status.Differences, d.Status.Restore.CompletedAt = metav1.ConditionTrue, []string{"user web has no login"}, &now
 }
 
-func following(d *api.SQLServerDatabase) {
-	set(d, api.RestoreRunning, api.ImportFollowing, api.ReasonFollowing, "it has the backups up to 9.trn")
+func following(d *v1alpha1.SQLServerDatabase) {
+	set(d, v1alpha1.RestoreRunning, v1alpha1.ImportFollowing, v1alpha1.ReasonFollowing, "it has the backups up to 9.trn")
 }
 
 func fromSource(more ...string) []string {
@@ -113,7 +113,7 @@ func TestImport_Usage(t *testing.T) {
 	w.wants(exit.Usage, []string{"import", "a.bak", "--follow"}, "must not be combined")
 	w.wants(exit.Usage, []string{"import", "--source", "old"}, "needs --database")
 	w.wants(exit.NotFound, []string{"import", "--source", "old", "-d", "Shop"}, "sales has no source old", "--source-url")
-	w.wants(exit.NotFound, fromSource("--certificate-secret", "tde"), "there is no Secret tde", api.LabelUsable+"=true")
+	w.wants(exit.NotFound, fromSource("--certificate-secret", "tde"), "there is no Secret tde", v1alpha1.LabelUsable+"=true")
 	w.wants(exit.OK, fromSource("--dry-run"), "old is added to spec.sources", "nothing was changed")
 	if len(w.Writes()) > 0 {
 		t.Errorf("wrote %v", w.Writes())
@@ -140,7 +140,7 @@ func TestImport_FromASourceUpToItsCutover(t *testing.T) {
 		t.Errorf("standard output is not the statement alone: %q", out)
 	}
 	request := w.object().Status.LastRequest.ID
-	w.wants(exit.Timeout, []string{"cutover", "Shop", "--timeout=1s"}, "annotate sqldb shop -n prod "+api.AnnotationRequest+"-")
+	w.wants(exit.Timeout, []string{"cutover", "Shop", "--timeout=1s"}, "annotate sqldb shop -n prod "+v1alpha1.AnnotationRequest+"-")
 	w.wants(exit.NotConfirmed, []string{"cutover", "Shop", "--allow-data-loss", "--yes"}, "--confirm=Shop")
 	if w.object().Status.LastRequest.ID != request {
 		t.Error("the request was sent again")
@@ -160,19 +160,19 @@ func TestImport_OfAChosenHistory_HasThePlainName(t *testing.T) {
 
 func TestImport_ABlockedOneIsRemoved_UnlessAPersonHasWrittenIt(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, func(d *api.SQLServerDatabase) {
-		set(d, api.RestoreRunning, api.ImportBlocked, api.ReasonImportBlocked, "there are no files; check importFrom.path")
+	w := newWorld(t, func(d *v1alpha1.SQLServerDatabase) {
+		set(d, v1alpha1.RestoreRunning, v1alpha1.ImportBlocked, v1alpha1.ReasonImportBlocked, "there are no files; check importFrom.path")
 	})
 	if w.wants(exit.Refused, fromSource(), "there are no files; check --path"); w.object() != nil {
 		t.Fatal("the object is left")
 	}
 	d := declared("shop")
-	d.Spec.ImportFrom, d.Spec.DeletionPolicy = &api.DatabaseImportFrom{Source: "old", Path: "WIN1/Shop/", Database: "Shop"}, api.DeletionDelete
+	d.Spec.ImportFrom, d.Spec.DeletionPolicy = &v1alpha1.DatabaseImportFrom{Source: "old", Path: "WIN1/Shop/", Database: "Shop"}, v1alpha1.DeletionDelete
 	w.Add(t, d)
 	w.wants(exit.Refused, fromSource(), "the operator keeps trying")
 	w.wants(exit.Refused, []string{"cutover", "Shop"}, "not imported with --follow")
 	w.wants(exit.Refused, []string{"cancel", "Shop", "--yes"}, "deletionPolicy Delete")
-	w.change(func(d *api.SQLServerDatabase) { d.Spec.DeletionPolicy = "" })
+	w.change(func(d *v1alpha1.SQLServerDatabase) { d.Spec.DeletionPolicy = "" })
 	w.wants(exit.NotConfirmed, []string{"cancel", "Shop"}, "there are no files")
 	if w.wants(exit.OK, []string{"cancel", "Shop", "--yes"}, "is canceled"); w.object() != nil {
 		t.Error("the object is left")
@@ -181,12 +181,14 @@ func TestImport_ABlockedOneIsRemoved_UnlessAPersonHasWrittenIt(t *testing.T) {
 
 func TestImport_AsksForThePriceOfJoining(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, func(d *api.SQLServerDatabase) {
-		set(d, api.RestoreDone, "", api.ReasonJoinNeedsConsent, "it has 40.0 GiB")
+	w := newWorld(t, func(d *v1alpha1.SQLServerDatabase) {
+		set(d, v1alpha1.RestoreDone, "", v1alpha1.ReasonJoinNeedsConsent, "it has 40.0 GiB")
 	})
 	w.wants(exit.NotConfirmed, fromSource(), "it has 40.0 GiB", "on the primary only", "database add sales Shop")
 	w.wants(exit.OK, fromSource("--yes"), "it is in the group")
-	w.change(func(d *api.SQLServerDatabase) { set(d, api.RestoreDone, "", api.ReasonDropped, "it was dropped") })
+	w.change(func(d *v1alpha1.SQLServerDatabase) {
+		set(d, v1alpha1.RestoreDone, "", v1alpha1.ReasonDropped, "it was dropped")
+	})
 	w.wants(exit.Refused, fromSource("--yes"), "it was dropped")
 }
 

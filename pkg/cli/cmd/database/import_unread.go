@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/foreign"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
@@ -19,7 +19,7 @@ import (
 const listTimeout = 15 * time.Second
 
 // list uses only the source's own Secret. The keys in the environment must not go to an address that another person has declared.
-func (im *importer) list(ctx context.Context, source *api.StoreSpec) (files []foreign.File, listed bool) {
+func (im *importer) list(ctx context.Context, source *v1alpha1.StoreSpec) (files []foreign.File, listed bool) {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 	inCluster := strings.Contains(strings.ReplaceAll(source.Location().Host(), ":", ".")+".", ".svc.")
@@ -34,7 +34,7 @@ func (im *importer) list(ctx context.Context, source *api.StoreSpec) (files []fo
 }
 
 // addUnread says which files of a source can stay unread. Newer ones do only with --trust-names or --follow.
-func (im *importer) addUnread(ctx context.Context, p *change.Plan, source *api.StoreSpec, database string) {
+func (im *importer) addUnread(ctx context.Context, p *change.Plan, source *v1alpha1.StoreSpec, database string) {
 	const (
 		all  = "--read-all reads every file"
 		risk = "If one of them holds this database, the import lacks its changes"

@@ -8,7 +8,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -39,7 +39,7 @@ func newImportWatch(c *change.Call, r *change.Result) *importWatch {
 }
 
 // note enters an object into the result.
-func (w *importWatch) note(d *api.SQLServerDatabase) {
+func (w *importWatch) note(d *v1alpha1.SQLServerDatabase) {
 	w.result.Target, w.request.Object, w.request.Spec = d.DatabaseName(), d.Name, d.Spec
 	if !d.ImportAsked() {
 		w.request.Status = d.Status.Restore
@@ -50,16 +50,16 @@ func (w *importWatch) note(d *api.SQLServerDatabase) {
 }
 
 // awaitsFiles reports whether an upload is wanted, or is about to be.
-func awaitsFiles(d *api.SQLServerDatabase) bool {
-	return d.ImportAsked() || phaseOf(d) == api.RestoreRunning && (d.Import().Stage == api.ImportWaitingForFiles || d.Import().Stage == "")
+func awaitsFiles(d *v1alpha1.SQLServerDatabase) bool {
+	return d.ImportAsked() || phaseOf(d) == v1alpha1.RestoreRunning && (d.Import().Stage == v1alpha1.ImportWaitingForFiles || d.Import().Stage == "")
 }
 
 var errCanceled = errors.New("was canceled")
 
 // poll calls look with each state of an object that still asks for its import, and returns the last one.
-func (w *importWatch) poll(ctx context.Context, d *api.SQLServerDatabase, look func(*api.SQLServerDatabase) (bool, error)) (*api.SQLServerDatabase, error) {
+func (w *importWatch) poll(ctx context.Context, d *v1alpha1.SQLServerDatabase, look func(*v1alpha1.SQLServerDatabase) (bool, error)) (*v1alpha1.SQLServerDatabase, error) {
 	w.note(d)
-	err := change.FollowObject(ctx, w.call, w.trail, d, func(now *api.SQLServerDatabase) (bool, error) {
+	err := change.FollowObject(ctx, w.call, w.trail, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
 		if d = now; d.DeletionTimestamp != nil || d.Spec.ImportFrom == nil {
 			return false, errCanceled
 		}
@@ -73,9 +73,9 @@ func (w *importWatch) poll(ctx context.Context, d *api.SQLServerDatabase, look f
 }
 
 // watch follows an import, and removes one that fails.
-func (w *importWatch) watch(ctx context.Context, d *api.SQLServerDatabase) error {
-	finished := phaseOf(d) == api.RestoreDone
-	d, err := w.poll(ctx, d, func(now *api.SQLServerDatabase) (bool, error) { return w.look(ctx, now) })
+func (w *importWatch) watch(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
+	finished := phaseOf(d) == v1alpha1.RestoreDone
+	d, err := w.poll(ctx, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) { return w.look(ctx, now) })
 	if w.files != nil {
 		w.files.stop()
 		if w.request.Upload = w.files.report(); w.hopeless || errors.Is(err, errCanceled) {
@@ -89,7 +89,7 @@ func (w *importWatch) watch(ctx context.Context, d *api.SQLServerDatabase) error
 	case e == nil:
 	case w.hopeless:
 		e.Hint = lines(e.Hint, w.tidy(ctx, d))
-	case w.result.Result == change.ResultRunning && phaseOf(d) == api.RestoreRunning:
+	case w.result.Result == change.ResultRunning && phaseOf(d) == v1alpha1.RestoreRunning:
 		onward := "the import continues; to follow it, run the same command again"
 		if w.files != nil && awaitsFiles(d) && w.files.arrived.IsZero() {
 			onward = "run the same command again within a day; it continues where it stopped"
@@ -99,12 +99,12 @@ func (w *importWatch) watch(ctx context.Context, d *api.SQLServerDatabase) error
 	return err
 }
 
-func (w *importWatch) cancelCommand(d *api.SQLServerDatabase) string {
+func (w *importWatch) cancelCommand(d *v1alpha1.SQLServerDatabase) string {
 	return w.call.Command("database cancel", w.call.Name, d.DatabaseName())
 }
 
 // tidy deletes the object of an import that has failed. It returns a hint if the object stays.
-func (w *importWatch) tidy(ctx context.Context, d *api.SQLServerDatabase) string {
+func (w *importWatch) tidy(ctx context.Context, d *v1alpha1.SQLServerDatabase) string {
 	ctx, cancel := context.WithTimeout(ctx, tidyTimeout)
 	defer cancel()
 	result := w.result.Result
@@ -115,24 +115,24 @@ func (w *importWatch) tidy(ctx context.Context, d *api.SQLServerDatabase) string
 	return "before another attempt, remove the object " + d.Name + ": " + w.cancelCommand(d)
 }
 
-func (w *importWatch) look(ctx context.Context, d *api.SQLServerDatabase) (done bool, err error) {
+func (w *importWatch) look(ctx context.Context, d *v1alpha1.SQLServerDatabase) (done bool, err error) {
 	ready, name := change.ReadyOf(d), backups.Printable(d.DatabaseName())
-	blocked := ready != nil && (ready.Reason == api.ReasonImportBlocked || ready.Reason == api.ReasonConflict)
+	blocked := ready != nil && (ready.Reason == v1alpha1.ReasonImportBlocked || ready.Reason == v1alpha1.ReasonConflict)
 	if w.files != nil && awaitsFiles(d) && !blocked {
 		there, err := w.files.tend(ctx, d)
 		if w.hopeless = exit.Of(err) == exit.Refused && w.created; !there {
 			return false, err
 		}
-	} else if w.files != nil && phaseOf(d) != api.RestoreFailed && !blocked {
+	} else if w.files != nil && phaseOf(d) != v1alpha1.RestoreFailed && !blocked {
 		w.files.finish()
 	}
 	switch phase := phaseOf(d); {
 	case ready == nil:
 		w.trail.Step("waiting for the operator to start the import")
 		return false, nil
-	case phase == api.RestoreDone:
+	case phase == v1alpha1.RestoreDone:
 		return w.imported(ctx, d, ready)
-	case phase != api.RestoreRunning:
+	case phase != v1alpha1.RestoreRunning:
 		w.hopeless = true
 		return false, exit.Errorf(exit.Refused, "", "cannot import %s: %s", name, lines(asFlags(ready.Message)))
 	case blocked:
@@ -141,11 +141,11 @@ func (w *importWatch) look(ctx context.Context, d *api.SQLServerDatabase) (done 
 			hint = ""
 		}
 		return false, exit.Errorf(exit.Refused, hint, "cannot import %s: %s", name, lines(asFlags(ready.Message)))
-	case ready.Reason == api.ReasonImportNeedsCertificate:
+	case ready.Reason == v1alpha1.ReasonImportNeedsCertificate:
 		hint := lines("run the same command again with one more --certificate-secret; the import keeps what it has restored",
 			"to cancel the import: "+w.cancelCommand(d))
 		return false, exit.Errorf(exit.Refused, hint, "%s", lines(asFlags(ready.Message)))
-	case !d.ImportAsked() && d.Import().Stage == api.ImportFollowing:
+	case !d.ImportAsked() && d.Import().Stage == v1alpha1.ImportFollowing:
 		w.following(d, ready)
 		return true, nil
 	}
@@ -157,12 +157,12 @@ func (w *importWatch) look(ctx context.Context, d *api.SQLServerDatabase) (done 
 }
 
 // progress draws a bar on a terminal. Elsewhere it prints a line for each tenth, and for what keeps the import waiting.
-func (w *importWatch) progress(d *api.SQLServerDatabase, ready *metav1.Condition) {
+func (w *importWatch) progress(d *v1alpha1.SQLServerDatabase, ready *metav1.Condition) {
 	s, percent := d.Status.Restore, d.Status.ProgressPercent
 	switch {
-	case ready.Reason == api.ReasonWaitingForUpload && w.files != nil:
+	case ready.Reason == v1alpha1.ReasonWaitingForUpload && w.files != nil:
 		w.trail.Step("waiting for %s to read the files", w.files.pod)
-	case ready.Reason != api.ReasonImporting || d.Status.Step == "" || s == nil:
+	case ready.Reason != v1alpha1.ReasonImporting || d.Status.Step == "" || s == nil:
 		w.trail.Step("%s", lines(ready.Message))
 	case s.SecondsLeft == 0:
 		w.trail.Step("%s", d.Status.Step)
@@ -175,7 +175,7 @@ func (w *importWatch) progress(d *api.SQLServerDatabase, ready *metav1.Condition
 }
 
 // remarks shows what the operator has to say about the backups, unless the plan has said it.
-func (w *importWatch) remarks(d *api.SQLServerDatabase) {
+func (w *importWatch) remarks(d *v1alpha1.SQLServerDatabase) {
 	texts := slices.Clone(d.Status.Restore.Notes)
 	for _, text := range d.Import().LeftOut {
 		texts = append(texts, "left out: "+text)
@@ -187,9 +187,9 @@ func (w *importWatch) remarks(d *api.SQLServerDatabase) {
 	}
 }
 
-func (w *importWatch) following(d *api.SQLServerDatabase, ready *metav1.Condition) {
+func (w *importWatch) following(d *v1alpha1.SQLServerDatabase, ready *metav1.Condition) {
 	w.remarks(d)
-	if w.result.Result, w.result.Message = change.ResultDone, ready.Message; ready.Reason == api.ReasonFollowing {
+	if w.result.Result, w.result.Message = change.ResultDone, ready.Message; ready.Reason == v1alpha1.ReasonFollowing {
 		w.trail.Done("%s", lines(ready.Message))
 	} else {
 		w.trail.Warn("%s", lines(ready.Message))
@@ -199,7 +199,7 @@ func (w *importWatch) following(d *api.SQLServerDatabase, ready *metav1.Conditio
 }
 
 // imported follows a database that is restored on its way into the group.
-func (w *importWatch) imported(ctx context.Context, d *api.SQLServerDatabase, ready *metav1.Condition) (done bool, err error) {
+func (w *importWatch) imported(ctx context.Context, d *v1alpha1.SQLServerDatabase, ready *metav1.Condition) (done bool, err error) {
 	c, name, last := w.call, backups.Printable(d.DatabaseName()), d.Status.LastRequest
 	w.result.Message = fmt.Sprintf("%s imported on %s", name, d.Status.Restore.Replica)
 	if b := d.Import().LastBackup; b != nil {
@@ -210,15 +210,15 @@ func (w *importWatch) imported(ctx context.Context, d *api.SQLServerDatabase, re
 	switch {
 	case ready.Status == metav1.ConditionTrue:
 		w.trail.Done("%s", ready.Message)
-	case ready.Reason == api.ReasonJoinNeedsConsent && w.joinID == "":
+	case ready.Reason == v1alpha1.ReasonJoinNeedsConsent && w.joinID == "":
 		w.trail.Stop()
 		if w.joinID, err = (&addOptions{Call: *c, database: d.DatabaseName()}).request(ctx, &change.Result{}, d, ready); err != nil {
 			w.result.Message = ""
 			return false, exit.With(exit.Of(err), "to add it: "+c.Command("database add", c.Name, d.DatabaseName()), fmt.Errorf("%s is imported, but on the primary only: %w", name, err))
 		}
 		return false, nil
-	case last != nil && last.ID == w.joinID && last.Result != api.RequestRunning && last.Result != api.RequestDone,
-		ready.Reason != api.ReasonJoinNeedsConsent && (asksFor(ready.Reason) || blocked(ready.Reason)):
+	case last != nil && last.ID == w.joinID && last.Result != v1alpha1.RequestRunning && last.Result != v1alpha1.RequestDone,
+		ready.Reason != v1alpha1.ReasonJoinNeedsConsent && (asksFor(ready.Reason) || blocked(ready.Reason)):
 		w.result.Message = ""
 		return false, exit.Errorf(exit.Refused, c.Factory.Name()+" explain "+ready.Reason, "%s was imported, and is not ready: %s", name, lines(ready.Message))
 	case !c.Wait:
@@ -235,7 +235,7 @@ func (w *importWatch) imported(ctx context.Context, d *api.SQLServerDatabase, re
 }
 
 // closing names what is left to do.
-func (w *importWatch) closing(d *api.SQLServerDatabase) {
+func (w *importWatch) closing(d *v1alpha1.SQLServerDatabase) {
 	c := w.call
 	if b := d.Status.JoinBackup; b != "" {
 		w.trail.Warn("keep %s on the server until there is a newer full backup", b)

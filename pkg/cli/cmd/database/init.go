@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
@@ -57,7 +57,7 @@ With --init, corrected files take the place of spec.initScripts.`,
 	return cmd
 }
 
-func (o *initOptions) unfinished(ctx context.Context) (*api.SQLServerDatabase, error) {
+func (o *initOptions) unfinished(ctx context.Context) (*v1alpha1.SQLServerDatabase, error) {
 	if err := o.LoadAny(ctx); err != nil {
 		return nil, err
 	}
@@ -65,7 +65,7 @@ func (o *initOptions) unfinished(ctx context.Context) (*api.SQLServerDatabase, e
 	if err != nil {
 		return nil, err
 	}
-	i := slices.IndexFunc(all, func(d api.SQLServerDatabase) bool {
+	i := slices.IndexFunc(all, func(d v1alpha1.SQLServerDatabase) bool {
 		return strings.EqualFold(d.DatabaseName(), o.database) && d.InitUnfinished()
 	})
 	if i < 0 {
@@ -81,7 +81,7 @@ func (o *initOptions) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 	p := &change.Plan{Title: fmt.Sprintf("Run the init scripts of database %s on %s/%s again", o.database, o.Namespace, o.Name), Level: change.Outage}
-	if d.Status.Init.Phase == api.InitRunning {
+	if d.Status.Init.Phase == v1alpha1.InitRunning {
 		p.Add("stop", "a script that is still running is interrupted")
 	}
 	p.Add("drop", "the unfinished database %s on %s, with everything in it; this cannot be undone", o.database, d.Status.Init.Replica)
@@ -98,8 +98,8 @@ func (o *initOptions) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 	id := change.NewID("init")
-	q := api.Request{ID: id, Kind: api.RequestInit, Target: d.Status.Init.ID, Reason: o.Reason, At: o.Now(), By: o.WhoAmI(ctx)}
-	metav1.SetMetaDataAnnotation(&want.ObjectMeta, api.AnnotationRequest, q.String())
+	q := v1alpha1.Request{ID: id, Kind: v1alpha1.RequestInit, Target: d.Status.Init.ID, Reason: o.Reason, At: o.Now(), By: o.WhoAmI(ctx)}
+	metav1.SetMetaDataAnnotation(&want.ObjectMeta, v1alpha1.AnnotationRequest, q.String())
 	if err := o.scripts.write(ctx, &o.Call, want); err != nil {
 		return err
 	}
@@ -110,20 +110,20 @@ func (o *initOptions) run(ctx context.Context, r *change.Result) error {
 	return o.follow(ctx, r, want)
 }
 
-func (o *initOptions) follow(ctx context.Context, r *change.Result, d *api.SQLServerDatabase) error {
+func (o *initOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.SQLServerDatabase) error {
 	t := o.Trail(r)
 	defer t.Stop()
-	return change.FollowObject(ctx, &o.Call, t, d, func(d *api.SQLServerDatabase) (bool, error) {
+	return change.FollowObject(ctx, &o.Call, t, d, func(d *v1alpha1.SQLServerDatabase) (bool, error) {
 		last, ready := d.Status.LastRequest, change.ReadyOf(d)
 		switch {
 		case last == nil || last.ID != r.RequestID:
 			t.Step("waiting for the operator to take the request")
-		case last.Result != api.RequestRunning && last.Result != api.RequestDone:
+		case last.Result != v1alpha1.RequestRunning && last.Result != v1alpha1.RequestDone:
 			return false, exit.Errorf(exit.Refused, "", "cannot run the init scripts again: %s", last.Message)
 		case !o.Wait:
 			r.Result = change.ResultRunning
 			return true, nil
-		case last.Result == api.RequestRunning || ready == nil:
+		case last.Result == v1alpha1.RequestRunning || ready == nil:
 			t.Step("%s", last.Message)
 		case ready.Status == metav1.ConditionTrue:
 			t.Done("%s", ready.Message)

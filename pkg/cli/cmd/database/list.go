@@ -8,7 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/declared"
@@ -66,7 +66,7 @@ func (x Item) remarks() []string {
 	if x.Import != nil {
 		return []string{x.Import.Text()}
 	}
-	if x.Reason == api.ReasonStranded || x.Reason == api.ReasonDatabaseUnusable {
+	if x.Reason == v1alpha1.ReasonStranded || x.Reason == v1alpha1.ReasonDatabaseUnusable {
 		return append([]string{x.Message}, x.Differences...)
 	}
 	return x.Differences
@@ -88,14 +88,14 @@ func copies(ctx context.Context, c *change.Call) ([]managerapi.Copy, error) {
 }
 
 // objects are those of the server's databases.
-func objects(ctx context.Context, c *change.Call) ([]api.SQLServerDatabase, error) {
-	var all api.SQLServerDatabaseList
+func objects(ctx context.Context, c *change.Call) ([]v1alpha1.SQLServerDatabase, error) {
+	var all v1alpha1.SQLServerDatabaseList
 	err := change.ListObjects(ctx, c.Client, c.Namespace, "databases", &all)
-	return slices.DeleteFunc(all.Items, func(x api.SQLServerDatabase) bool { return x.Spec.ServerRef.Name != c.Name }), err
+	return slices.DeleteFunc(all.Items, func(x v1alpha1.SQLServerDatabase) bool { return x.Spec.ServerRef.Name != c.Name }), err
 }
 
 // items joins what is declared, what is in the group and what is outside of it, by name.
-func items(v server.View, copies []managerapi.Copy, objects []api.SQLServerDatabase) []Item {
+func items(v server.View, copies []managerapi.Copy, objects []v1alpha1.SQLServerDatabase) []Item {
 	var out []Item
 	at := func(name string) *Item {
 		i := slices.IndexFunc(out, func(x Item) bool { return strings.EqualFold(x.Name, name) })
@@ -127,7 +127,7 @@ func items(v server.View, copies []managerapi.Copy, objects []api.SQLServerDatab
 		x := at(objects[i].DatabaseName())
 		x.DeclaredBy, x.Differences = objects[i].Name, objects[i].Status.Differences
 		x.Import = status.ImportOf(&objects[i])
-		if c := meta.FindStatusCondition(objects[i].Status.Conditions, api.ConditionReady); c != nil && c.Status != "True" && x.Reason != api.ReasonStranded {
+		if c := meta.FindStatusCondition(objects[i].Status.Conditions, v1alpha1.ConditionReady); c != nil && c.Status != "True" && x.Reason != v1alpha1.ReasonStranded {
 			x.Reason, x.Message = c.Reason, c.Message
 		}
 	}

@@ -6,7 +6,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -16,9 +16,9 @@ import (
 func TestAdd_PrintsNoObjectThatWouldReplaceAnother(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	other := &api.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "old-orders"}}
+	other := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "old-orders"}}
 	other.Spec.ServerRef.Name, other.Spec.Name = "sales", "old_orders"
-	a.Add(t, &api.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"}}, other)
+	a.Add(t, &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"}}, other)
 	s, _, out, errOut := iostreams.Test()
 	args := []string{"database", "add", "sales", "old-orders", "--dry-run=client", "-o", "yaml", "--kubeconfig", a.Kubeconfig(t, t.TempDir(), "prod")}
 	code := cli.Execute(t.Context(), cli.NewRoot("kubectl-mssql", s), s, args)

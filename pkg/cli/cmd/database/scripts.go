@@ -17,7 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -29,7 +29,7 @@ import (
 )
 
 // annotationScriptOf is on a ConfigMap that the plugin has written: the name of the database's object. No other is overwritten.
-const annotationScriptOf = api.Group + "/init-script-of"
+const annotationScriptOf = v1alpha1.Group + "/init-script-of"
 
 // scriptFiles are the files of --init. Each becomes a ConfigMap.
 type scriptFiles struct {
@@ -121,15 +121,15 @@ func setsPassword(b initscript.Batch) bool {
 var notInKeys = regexp.MustCompile(`[^-._a-zA-Z0-9]+|^\.+`)
 
 // refs returns spec.initScripts for an object.
-func (f *scriptFiles) refs(object string) (refs []api.InitScript) {
+func (f *scriptFiles) refs(object string) (refs []v1alpha1.InitScript) {
 	for i, path := range f.paths {
 		key := fmt.Sprintf("%.200s", notInKeys.ReplaceAllString(filepath.Base(path), "_"))
-		refs = append(refs, api.InitScript{ConfigMapKeyRef: &api.ScriptKey{Name: fmt.Sprintf("%.240s-init-%d", object, i+1), Key: key}})
+		refs = append(refs, v1alpha1.InitScript{ConfigMapKeyRef: &v1alpha1.ScriptKey{Name: fmt.Sprintf("%.240s-init-%d", object, i+1), Key: key}})
 	}
 	return refs
 }
 
-func (f *scriptFiles) configMaps(d *api.SQLServerDatabase) (all []*corev1.ConfigMap) {
+func (f *scriptFiles) configMaps(d *v1alpha1.SQLServerDatabase) (all []*corev1.ConfigMap) {
 	for i, ref := range f.refs(d.Name) {
 		all = append(all, &corev1.ConfigMap{
 			TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
@@ -140,7 +140,7 @@ func (f *scriptFiles) configMaps(d *api.SQLServerDatabase) (all []*corev1.Config
 	return all
 }
 
-func (f *scriptFiles) plan(p *change.Plan, d *api.SQLServerDatabase) {
+func (f *scriptFiles) plan(p *change.Plan, d *v1alpha1.SQLServerDatabase) {
 	for i, ref := range f.refs(d.Name) {
 		p.Add("script", "%s is written to ConfigMap %s", f.paths[i], ref.ConfigMapKeyRef.Name)
 	}
@@ -153,12 +153,12 @@ func (f *scriptFiles) plan(p *change.Plan, d *api.SQLServerDatabase) {
 }
 
 // write creates or replaces the ConfigMaps, after the API server has shown that it keeps spec.initScripts.
-func (f *scriptFiles) write(ctx context.Context, c *change.Call, d *api.SQLServerDatabase) error {
+func (f *scriptFiles) write(ctx context.Context, c *change.Call, d *v1alpha1.SQLServerDatabase) error {
 	if len(f.paths) == 0 {
 		return nil
 	}
 	// An older CRD drops the field, and its operator would create an empty database.
-	probe := &api.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: d.Namespace, Name: fmt.Sprintf("%.230s-dry-run", d.Name)}, Spec: *d.Spec.DeepCopy()}
+	probe := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: d.Namespace, Name: fmt.Sprintf("%.230s-dry-run", d.Name)}, Spec: *d.Spec.DeepCopy()}
 	if c.Client.Create(ctx, probe, client.DryRunAll) == nil && len(probe.Spec.InitScripts) == 0 {
 		return exit.Errorf(exit.Refused, c.Factory.Program().Elsewhere("upgrade"), "the operator in this cluster is older and does not know init scripts")
 	}

@@ -8,7 +8,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
@@ -59,9 +59,9 @@ func TestAdd_RefusesOtherScriptsAfterAFailure(t *testing.T) {
 	if err := os.WriteFile(file, []byte("SELECT 1"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	d := &api.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: sales().Namespace, Name: "shop"}}
-	d.Spec.ServerRef.Name, d.Status.Init = "sales", &api.DatabaseInitStatus{Phase: api.InitFailed}
-	d.Status.Conditions = []metav1.Condition{{Type: api.ConditionReady, Status: metav1.ConditionFalse, Reason: api.ReasonInitFailed, Message: "bad.sql failed"}}
+	d := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: sales().Namespace, Name: "shop"}}
+	d.Spec.ServerRef.Name, d.Status.Init = "sales", &v1alpha1.DatabaseInitStatus{Phase: v1alpha1.InitFailed}
+	d.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonInitFailed, Message: "bad.sql failed"}}
 	a.Add(t, sales(), d)
 	code, _, said := run(t, a, "database", "add", "sales", "shop", "--init", file, "--yes", "--timeout=2s")
 	if code != exit.Refused || !strings.Contains(said, "bad.sql failed") || !strings.Contains(said, "database init sales shop --again --init ") || len(a.Writes()) > 0 {

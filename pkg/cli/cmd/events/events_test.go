@@ -13,7 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/events"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -55,8 +55,8 @@ func event(ns, name, kind, object, eventType, reason, message string, after time
 func withEvents(t *testing.T) *clitest.API {
 	t.Helper()
 	a := clitest.Start(t)
-	g := &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"}}
-	g.Spec.Replicas = make([]api.AGReplicaSpec, 2)
+	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"}}
+	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
 	a.Add(t, g,
 		event("prod", "e1", "SQLServerAvailabilityGroup", "sales", "Warning", "NoSafeCandidate", "bring sales-0\nback", 3*time.Minute, 1),
 		event("prod", "e2", "Pod", "sales-1", "Normal", "Scheduled", "to node-b", 0, 1),

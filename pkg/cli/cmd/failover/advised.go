@@ -5,7 +5,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
@@ -18,9 +18,9 @@ func (o *Options) blockedFor() bool { return o.maxLoss != 0 && len(o.offered) > 
 func (o *Options) advised() bool { return o.maxLoss != 0 && slices.Contains(o.offered, o.To) }
 
 // offeredByStatus are the replicas to which the status offers a forced failover.
-func offeredByStatus(g *api.SQLServerAvailabilityGroup) []string {
+func offeredByStatus(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	var names []string
-	if c := meta.FindStatusCondition(g.Status.Conditions, api.ConditionFailoverBlocked); c != nil {
+	if c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionFailoverBlocked); c != nil {
 		names = advice.ForceTargets(c.Message)
 	}
 	if m := g.Status.Memory; m != nil { // the message of a condition may be cut short

@@ -6,7 +6,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/messages/advice"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -38,22 +38,22 @@ func TestDirectOrdersTheForcedFailoverThatABlockNames(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := directOptions(t, nil)
-			g := &api.SQLServerAvailabilityGroup{TypeMeta: metav1.TypeMeta{APIVersion: api.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
+			g := &v1alpha1.SQLServerAvailabilityGroup{TypeMeta: metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
 				ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales", UID: "u"}}
-			g.Spec.Replicas = make([]api.AGReplicaSpec, 3)
-			g.Status.Memory = &api.MemoryStatus{Blocks: []api.BlockStatus{{Message: blocks[0].Message}}}
+			g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
+			g.Status.Memory = &v1alpha1.MemoryStatus{Blocks: []v1alpha1.BlockStatus{{Message: blocks[0].Message}}}
 			c.api.Add(t, g)
 			c.options.DataLoss, c.options.Confirm, c.engine.look = "unlimited", "sales", tt.look
-			var order *api.Request
+			var order *v1alpha1.Request
 			c.engine.request = func() string {
-				order, _ = api.ParseRequest(c.api.Get("sqlserveravailabilitygroups", "prod", "sales").GetAnnotations()[api.AnnotationRequest])
+				order, _ = v1alpha1.ParseRequest(c.api.Get("sqlserveravailabilitygroups", "prod", "sales").GetAnnotations()[v1alpha1.AnnotationRequest])
 				return "fo-1"
 			}
 			c.engine.passes = func(id string) []agops.Report {
 				if order == nil {
 					return tt.before
 				}
-				return []agops.Report{answered(seen("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary), id, api.RequestDone, "")}
+				return []agops.Report{answered(seen("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary), id, v1alpha1.RequestDone, "")}
 			}
 			err := c.options.Run(t.Context())
 			if exit.Of(err) != exit.OK || order == nil || !order.AllowDataLoss || order.Target != "sales-1" || !strings.Contains(c.errOut.String(), tt.says) {

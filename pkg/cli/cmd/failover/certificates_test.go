@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/agops"
 )
@@ -19,7 +19,7 @@ func TestPlan_NamesTheDatabasesThatDoNotOpenOnAForcedTarget(t *testing.T) {
 	}
 	for to, named := range map[string]bool{"a-1": true, "a-2": false} {
 		o := &Options{To: to, maxLoss: -1}
-		o.Group = &api.SQLServerAvailabilityGroup{}
+		o.Group = &v1alpha1.SQLServerAvailabilityGroup{}
 		overlay(o.Group, r)
 		text := fmt.Sprint(o.plan(t.Context()).Lines)
 		if strings.Contains(text, "crm, orders will not open on "+to+" without certificate 0xAA") != named || strings.Contains(text, "BB") {

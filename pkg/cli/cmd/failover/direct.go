@@ -14,7 +14,7 @@ import (
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -95,23 +95,23 @@ func (o *Options) lookMyself(ctx context.Context) error {
 }
 
 // overlay writes what was seen over the copy of the status that this call decides by.
-func overlay(g *api.SQLServerAvailabilityGroup, r agops.Report) {
+func overlay(g *v1alpha1.SQLServerAvailabilityGroup, r agops.Report) {
 	s := &g.Status
 	s.PrimaryReplica, s.TargetPrimary = "", ""
 	if s.Authority == nil {
-		s.Authority = &api.AuthorityStatus{}
+		s.Authority = &v1alpha1.AuthorityStatus{}
 	}
 	s.Authority.Holder, s.Authority.Operation = r.Authority.Holder.Replica, nil
 	if op := r.Authority.Operation; op != nil {
 		s.TargetPrimary = op.Target
-		s.Authority.Operation = &api.OperationStatus{ID: op.ID, Kind: string(op.Kind), Phase: string(op.Phase), From: op.From, Target: op.Target}
+		s.Authority.Operation = &v1alpha1.OperationStatus{ID: op.ID, Kind: string(op.Kind), Phase: string(op.Phase), From: op.From, Target: op.Target}
 	}
-	s.Memory = cmp.Or(s.Memory, &api.MemoryStatus{})
+	s.Memory = cmp.Or(s.Memory, &v1alpha1.MemoryStatus{})
 	s.Memory.Certificates, s.ReplicaStatuses = state.CertificateStatuses(r.Memory.Certificates), nil
 	for _, x := range r.Snapshot.Replicas {
-		out := api.ReplicaStatus{Name: x.Name, Role: string(x.Local.Role), SequenceNumber: x.Local.Sequence, Fenced: x.Fenced, Reachable: x.Local.Answered()}
+		out := v1alpha1.ReplicaStatus{Name: x.Name, Role: string(x.Local.Role), SequenceNumber: x.Local.Sequence, Fenced: x.Fenced, Reachable: x.Local.Answered()}
 		if x.Mode == ag.ModeSynchronous {
-			out.AvailabilityMode = api.SynchronousCommit
+			out.AvailabilityMode = v1alpha1.SynchronousCommit
 		}
 		if x.Local.Role == ag.RolePrimary && (x.Name == r.Authority.Holder.Replica || !r.Authority.Exists) {
 			s.PrimaryReplica = x.Name
@@ -142,7 +142,7 @@ func (o *Options) told(d agops.Done) {
 
 // direct carries out the request in the foreground. The request is stored in the group as usual, so an operator that returns
 // meanwhile can finish it. The process that loses a compare-and-swap on the Lease stops and reads the state again.
-func (o *Options) direct(ctx context.Context, r *change.Result, pending *api.Request) error {
+func (o *Options) direct(ctx context.Context, r *change.Result, pending *v1alpha1.Request) error {
 	o.trail = o.Trail(r)
 	defer o.trail.Stop()
 	if err := o.noController(ctx); err != nil {
@@ -168,11 +168,11 @@ func (o *Options) direct(ctx context.Context, r *change.Result, pending *api.Req
 	var answered time.Time
 	report, err := o.engine.Drive(drive, o.key(), clk, func(p agops.Report) bool {
 		last := p.Memory.LastResult
-		if last == nil || last.ID != pending.ID || last.Result == api.RequestRunning {
+		if last == nil || last.ID != pending.ID || last.Result == v1alpha1.RequestRunning {
 			o.show(p)
 			return false
 		}
-		if last.Result != api.RequestDone {
+		if last.Result != v1alpha1.RequestDone {
 			return true
 		}
 		if answered.IsZero() {
@@ -182,7 +182,7 @@ func (o *Options) direct(ctx context.Context, r *change.Result, pending *api.Req
 		return settled(p) || clk.Since(answered) > settleLimit
 	})
 	last := report.Memory.LastResult
-	if last == nil || last.ID != pending.ID || last.Result == api.RequestRunning {
+	if last == nil || last.ID != pending.ID || last.Result == v1alpha1.RequestRunning {
 		return o.abandoned(drive, r, err)
 	}
 	g := o.Group.DeepCopy()
@@ -193,7 +193,7 @@ func (o *Options) direct(ctx context.Context, r *change.Result, pending *api.Req
 			r.WritesDown = change.WritesDown(g.Status.Outages, h.StartedAt, h.CompletedAt).Seconds()
 		}
 	}
-	return o.finish(g, api.LastRequestStatus{ID: last.ID, Target: last.Target, Result: last.Result, Reason: last.Reason, Message: last.Message}, r, o.trail)
+	return o.finish(g, v1alpha1.LastRequestStatus{ID: last.ID, Target: last.Target, Result: last.Result, Reason: last.Reason, Message: last.Message}, r, o.trail)
 }
 
 // finishOperation completes an operation that another process began and can no longer finish. It first waits for the

@@ -15,7 +15,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
@@ -144,9 +144,9 @@ type directCase struct {
 func directOptions(t *testing.T, tick func(a *clitest.API)) directCase {
 	t.Helper()
 	a := clitest.Start(t)
-	g := &api.SQLServerAvailabilityGroup{TypeMeta: metav1.TypeMeta{APIVersion: api.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
+	g := &v1alpha1.SQLServerAvailabilityGroup{TypeMeta: metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales", UID: "u"}}
-	g.Spec.Replicas = make([]api.AGReplicaSpec, 3)
+	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
 	g.Status.PrimaryReplica = "sales-2"
 	a.Add(t, g)
 	s, _, _, errOut := iostreams.Test()
@@ -157,7 +157,7 @@ func directOptions(t *testing.T, tick func(a *clitest.API)) directCase {
 	}
 	c := directCase{api: a, errOut: errOut, engine: &fakeEngine{look: seen("sales-0", ag.RolePrimary, ag.RoleSecondary, ag.RoleSecondary)}}
 	c.engine.request = func() string {
-		q, err := api.ParseRequest(a.Get("sqlserveravailabilitygroups", "prod", "sales").GetAnnotations()[api.AnnotationRequest])
+		q, err := v1alpha1.ParseRequest(a.Get("sqlserveravailabilitygroups", "prod", "sales").GetAnnotations()[v1alpha1.AnnotationRequest])
 		if err != nil || q == nil {
 			t.Errorf("no order stands in the group: %v", err)
 			return ""
@@ -197,8 +197,8 @@ func TestDirectMovesThePrimaryUnderTheLeaseAndPrintsWhatItDoes(t *testing.T) {
 	c.engine.passes = func(id string) []agops.Report {
 		moving := seen("sales-0", ag.RolePrimary, ag.RoleSecondary, ag.RoleSecondary)
 		moving.Authority.Operation = &ag.Operation{ID: "o", Phase: ag.PhaseDemoting, From: "sales-0", Target: "sales-1"}
-		moved := answered(seen("sales-1", ag.RoleResolving, ag.RolePrimary, ag.RoleSecondary), id, api.RequestDone, "")
-		return []agops.Report{moving, moved, answered(seen("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary), id, api.RequestDone, "")}
+		moved := answered(seen("sales-1", ag.RoleResolving, ag.RolePrimary, ag.RoleSecondary), id, v1alpha1.RequestDone, "")
+		return []agops.Report{moving, moved, answered(seen("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary), id, v1alpha1.RequestDone, "")}
 	}
 	if err := c.options.Run(t.Context()); err != nil {
 		t.Fatalf("%v\n%s", err, c.errOut)
@@ -240,7 +240,7 @@ func TestDirectGoesOnWhenTheLockIsNotRenewedAnyMoreOrNotThere(t *testing.T) {
 			c := directOptions(t, nil)
 			prepare(c)
 			c.engine.passes = func(id string) []agops.Report {
-				return []agops.Report{answered(seen("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary), id, api.RequestDone, "")}
+				return []agops.Report{answered(seen("sales-1", ag.RoleSecondary, ag.RolePrimary, ag.RoleSecondary), id, v1alpha1.RequestDone, "")}
 			}
 			if err := c.options.Run(t.Context()); err != nil || c.engine.driven != 1 {
 				t.Errorf("%v, %d passes\n%s", err, c.engine.driven, c.errOut)
@@ -257,10 +257,10 @@ func TestDirectThatEndsInTheMiddleSaysThatNobodyGoesOn(t *testing.T) {
 		code   exit.Code
 		says   string
 	}{
-		"Ctrl-C":                 {true, api.RequestRunning, exit.Interrupted, "the group may have no primary"},
-		"the API server is gone": {false, api.RequestRunning, exit.Unexpected, "does not answer"},
-		"the rules refuse it":    {false, api.RequestRefused, exit.Refused, "R12: behind"},
-		"it was given up":        {false, api.RequestFailed, exit.Unexpected, "R12: behind"},
+		"Ctrl-C":                 {true, v1alpha1.RequestRunning, exit.Interrupted, "the group may have no primary"},
+		"the API server is gone": {false, v1alpha1.RequestRunning, exit.Unexpected, "does not answer"},
+		"the rules refuse it":    {false, v1alpha1.RequestRefused, exit.Refused, "R12: behind"},
+		"it was given up":        {false, v1alpha1.RequestFailed, exit.Unexpected, "R12: behind"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -277,11 +277,11 @@ func TestDirectThatEndsInTheMiddleSaysThatNobodyGoesOn(t *testing.T) {
 			if exit.Of(err) != c.code || !strings.Contains(err.Error(), c.says) {
 				t.Errorf("exit %d: %v", exit.Of(err), err)
 			}
-			if d.engine.released != (c.result == api.RequestRunning) {
+			if d.engine.released != (c.result == v1alpha1.RequestRunning) {
 				t.Errorf("what was begun was given away: %v", d.engine.released)
 			}
 			var e *exit.Error
-			if c.result == api.RequestRunning && (!errors.As(err, &e) || !strings.Contains(e.Hint, "failover sales --direct")) {
+			if c.result == v1alpha1.RequestRunning && (!errors.As(err, &e) || !strings.Contains(e.Hint, "failover sales --direct")) {
 				t.Errorf("it does not say how to go on: %+v", e)
 			}
 		})

@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 )
 
@@ -24,11 +24,11 @@ func TestThePlanEstimatesTheOutage(t *testing.T) {
 	} {
 		c := directOptions(t, nil)
 		c.api.Add(t, &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales-2"}})
-		c.api.Page("sales-2", api.PortProbes, managerapi.PathReport, `{"replica":"sales-2",`+report+`}`)
+		c.api.Page("sales-2", v1alpha1.PortProbes, managerapi.PathReport, `{"replica":"sales-2",`+report+`}`)
 		if err := c.options.Load(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		c.options.Group.Status.ReplicaStatuses = []api.ReplicaStatus{{Name: "sales-1", FailoverReady: true}, {Name: "sales-2", Reachable: true}}
+		c.options.Group.Status.ReplicaStatuses = []v1alpha1.ReplicaStatus{{Name: "sales-1", FailoverReady: true}, {Name: "sales-2", Reachable: true}}
 		if got := fmt.Sprint(c.options.plan(t.Context()).Lines); !strings.Contains(got, want) {
 			t.Errorf("%q is missing in %s", want, got)
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/api/meta"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -151,7 +151,7 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 func (o *Options) intent() running.Change {
 	s := &o.Group.Status
 	c := running.Change{Kind: running.Switchover, Replicas: []string{s.PrimaryReplica}, Request: true}
-	if p := change.StatusOf(o.Group, s.PrimaryReplica); p == nil || !p.Reachable || o.maxLoss != 0 || meta.IsStatusConditionFalse(s.Conditions, api.ConditionAvailable) {
+	if p := change.StatusOf(o.Group, s.PrimaryReplica); p == nil || !p.Reachable || o.maxLoss != 0 || meta.IsStatusConditionFalse(s.Conditions, v1alpha1.ConditionAvailable) {
 		c.Kind = running.Failover
 	}
 	return c
@@ -161,13 +161,13 @@ func (o *Options) intent() running.Change {
 // committed may be promoted onto itself, and so may one that a block asks the user to choose.
 func (o *Options) alreadyPrimary() bool {
 	s := o.Group.Status
-	stuck := o.maxLoss != 0 && meta.IsStatusConditionTrue(s.Conditions, api.ConditionConfigurationCommitPending)
+	stuck := o.maxLoss != 0 && meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionConfigurationCommitPending)
 	return o.To != "" && s.PrimaryReplica == o.To && !stuck && !o.advised()
 }
 
 // same: the pending order is the one that this call would place.
-func (o *Options) same(p *api.Request) bool {
-	return p.Kind == api.RequestFailover && p.AllowDataLoss == (o.maxLoss != 0) && (o.To == "" || p.Target == o.To)
+func (o *Options) same(p *v1alpha1.Request) bool {
+	return p.Kind == v1alpha1.RequestFailover && p.AllowDataLoss == (o.maxLoss != 0) && (o.To == "" || p.Target == o.To)
 }
 
 // otherMove: the primary is on its way to another replica than the one asked for.
@@ -195,12 +195,12 @@ func maxLoss(text string) (int, error) {
 }
 
 // request is the order of this call.
-func (o *Options) request(ctx context.Context) api.Request {
-	return o.Seen(ctx, api.Request{ID: o.NewID(), Kind: api.RequestFailover, Target: o.target(), AllowDataLoss: o.maxLoss != 0, MaxLossSeconds: max(o.maxLoss, 0)})
+func (o *Options) request(ctx context.Context) v1alpha1.Request {
+	return o.Seen(ctx, v1alpha1.Request{ID: o.NewID(), Kind: v1alpha1.RequestFailover, Target: o.target(), AllowDataLoss: o.maxLoss != 0, MaxLossSeconds: max(o.maxLoss, 0)})
 }
 
 // order shows the plan, asks, and sends the request.
-func (o *Options) order(ctx context.Context, r *change.Result) (*api.Request, error) {
+func (o *Options) order(ctx context.Context, r *change.Result) (*v1alpha1.Request, error) {
 	p := o.plan(ctx)
 	r.Plan = p.Lines
 	if err := o.Ask(p); err != nil {
@@ -218,7 +218,7 @@ func (o *Options) follow(ctx context.Context, r *change.Result, id string) error
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("request %s sent", id)
-	return o.Follow(ctx, t, func(g *api.SQLServerAvailabilityGroup) (bool, error) {
+	return o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
 		a := server.Of(g).Answer(id)
 		if a == nil {
 			t.Step("waiting for the operator to accept the request")
@@ -226,10 +226,10 @@ func (o *Options) follow(ctx context.Context, r *change.Result, id string) error
 		}
 		t.Operation(g)
 		switch {
-		case a.Result == api.RequestDone && g.Status.PrimaryReplica == "":
+		case a.Result == v1alpha1.RequestDone && g.Status.PrimaryReplica == "":
 			// The answer is written a moment before the status names the new primary, which the next command looks for.
 			return false, nil
-		case a.Result != api.RequestRunning:
+		case a.Result != v1alpha1.RequestRunning:
 			return true, o.finish(g, *a, r, t)
 		case !o.Wait:
 			t.Done("accepted; the operator continues in the background")
@@ -241,10 +241,10 @@ func (o *Options) follow(ctx context.Context, r *change.Result, id string) error
 }
 
 // finish tells the answer.
-func (o *Options) finish(g *api.SQLServerAvailabilityGroup, a api.LastRequestStatus, r *change.Result, t *change.Trail) error {
+func (o *Options) finish(g *v1alpha1.SQLServerAvailabilityGroup, a v1alpha1.LastRequestStatus, r *change.Result, t *change.Trail) error {
 	r.To, r.Result, r.Reason, r.Message = a.Target, a.Result, a.Reason, a.Message
 	took := ""
-	if i := slices.IndexFunc(g.Status.History, func(h api.RoleChange) bool { return h.RequestID == a.ID }); i >= 0 {
+	if i := slices.IndexFunc(g.Status.History, func(h v1alpha1.RoleChange) bool { return h.RequestID == a.ID }); i >= 0 {
 		h := g.Status.History[i]
 		r.From, r.To = h.From, h.To
 		for _, s := range h.Timeline {
@@ -256,13 +256,13 @@ func (o *Options) finish(g *api.SQLServerAvailabilityGroup, a api.LastRequestSta
 		}
 	}
 	switch a.Result {
-	case api.RequestDone:
+	case v1alpha1.RequestDone:
 		if r.To == "" {
 			r.To = g.Status.PrimaryReplica
 		}
 		t.Done("%s promoted%s", r.To, took)
 		return nil
-	case api.RequestRefused:
+	case v1alpha1.RequestRefused:
 		return exit.Errorf(exit.Refused, o.Command("failover", o.Name, "--dry-run")+" shows every replica", "the operator refused the request: %s", a.Message)
 	}
 	return exit.Errorf(exit.Unexpected, o.Command("status", o.Name), "the failover did not succeed: %s", a.Message)

@@ -8,7 +8,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -29,7 +29,7 @@ func (o *Options) outdated(ctx context.Context) string {
 		return "" // the status already says that there is no primary, or that a promotion is in progress
 	}
 	var l coordinationv1.Lease
-	if err := o.Client.Get(ctx, client.ObjectKey{Namespace: g.Namespace, Name: api.LeaseName(g.Name)}, &l); err != nil {
+	if err := o.Client.Get(ctx, client.ObjectKey{Namespace: g.Namespace, Name: v1alpha1.LeaseName(g.Name)}, &l); err != nil {
 		return ""
 	}
 	limit := 2 * g.Spec.AutomaticFailover.Timing.Effective().A

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -58,7 +58,7 @@ func (o *Options) plan(ctx context.Context) *change.Plan {
 	p.Raise(change.Loss)
 	p.Add("effect", "sessions are closed; the old primary is fenced first; if it does not respond, this takes up to %s", humanize.Duration(g.Spec.AutomaticFailover.Timing.Effective().D()))
 	p.Add("loss", "%s", o.lossText(g))
-	for _, c := range cmp.Or(g.Status.Memory, &api.MemoryStatus{}).Certificates {
+	for _, c := range cmp.Or(g.Status.Memory, &v1alpha1.MemoryStatus{}).Certificates {
 		if c.Grouped && !slices.Contains(c.Holders, o.To) {
 			p.Add("risk", "%s will not open on %s without certificate 0x%s, which it has not reported; bring back %s first, or create the certificate from your backup of it",
 				strings.Join(append([]string{c.Database}, c.Others...), ", "), o.To, c.Thumbprint, strings.Join(c.Holders, " or "))
@@ -80,7 +80,7 @@ func (o *Options) plan(ctx context.Context) *change.Plan {
 }
 
 // lossText names what may be lost. What cannot be known is called unknown.
-func (o *Options) lossText(g *api.SQLServerAvailabilityGroup) string {
+func (o *Options) lossText(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	if o.To == g.Status.PrimaryReplica && o.To != "" {
 		if slices.ContainsFunc(o.offered, func(name string) bool { return name != o.To }) {
 			return "the commits that only the replica has that was promoted manually"
@@ -97,7 +97,7 @@ func (o *Options) lossText(g *api.SQLServerAvailabilityGroup) string {
 	}
 	if g.Status.PrimaryReplica == "" {
 		since := ""
-		if c := meta.FindStatusCondition(g.Status.Conditions, api.ConditionAvailable); c != nil && c.Status != metav1.ConditionTrue {
+		if c := meta.FindStatusCondition(g.Status.Conditions, v1alpha1.ConditionAvailable); c != nil && c.Status != metav1.ConditionTrue {
 			since = " since " + humanize.RFC3339(c.LastTransitionTime.Time)
 		}
 		return known + "; no primary" + since
@@ -116,7 +116,7 @@ func (o *Options) lossText(g *api.SQLServerAvailabilityGroup) string {
 
 // canSwitchOver reports whether the status shows a primary that responds, and a target that can take over from it.
 // The operator then forces nothing, also if the request allows that.
-func (o *Options) canSwitchOver(g *api.SQLServerAvailabilityGroup) bool {
+func (o *Options) canSwitchOver(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 	primary := change.StatusOf(g, g.Status.PrimaryReplica)
 	if primary == nil || !primary.Reachable {
 		return false
@@ -127,7 +127,7 @@ func (o *Options) canSwitchOver(g *api.SQLServerAvailabilityGroup) bool {
 
 // secondWriter warns of a primary that may be cut off together with other replicas: it would keep
 // accepting writes beside the forced one.
-func (o *Options) secondWriter(g *api.SQLServerAvailabilityGroup) string {
+func (o *Options) secondWriter(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	holder := g.Status.PrimaryReplica
 	if a := g.Status.Authority; a != nil && a.Holder != "" {
 		holder = a.Holder
@@ -139,7 +139,7 @@ func (o *Options) secondWriter(g *api.SQLServerAvailabilityGroup) string {
 		case r.Reachable || r.Name == o.To:
 		case r.Name == holder:
 			silent = true
-		case r.AvailabilityMode == api.SynchronousCommit:
+		case r.AvailabilityMode == v1alpha1.SynchronousCommit:
 			others = append(others, r.Name)
 		}
 	}
@@ -156,7 +156,7 @@ func (o *Options) secondWriter(g *api.SQLServerAvailabilityGroup) string {
 
 // candidates are the operator's own verdicts from the status. The replica to which the user wants to switch over
 // can have failoverMode Manual.
-func candidates(g *api.SQLServerAvailabilityGroup, to string) []change.Candidate {
+func candidates(g *v1alpha1.SQLServerAvailabilityGroup, to string) []change.Candidate {
 	var rows []change.Candidate
 	for _, r := range g.Status.ReplicaStatuses {
 		_, why := ag.SplitRefusal(r.FailoverRefusal)

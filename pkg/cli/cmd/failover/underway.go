@@ -6,14 +6,14 @@ import (
 	"strings"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // underWay is what the operator does or waits for, in its own words; nil while the group
 // is at rest.
-func underWay(g *api.SQLServerAvailabilityGroup) *change.UnderWay {
+func underWay(g *v1alpha1.SQLServerAvailabilityGroup) *change.UnderWay {
 	op, w := change.Operation(g), g.Status.Waiting
 	if op == nil && w == nil && len(g.Status.Findings) == 0 {
 		return nil

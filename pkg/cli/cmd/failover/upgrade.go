@@ -3,7 +3,7 @@ package failover
 import (
 	"slices"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 )
 
@@ -11,7 +11,7 @@ import (
 // one than the plan has described.
 func (o *Options) target() string {
 	g := o.Group
-	if o.To != "" || !slices.ContainsFunc(g.Status.ReplicaStatuses, func(r api.ReplicaStatus) bool { return change.Upgraded(g, r.Name) }) {
+	if o.To != "" || !slices.ContainsFunc(g.Status.ReplicaStatuses, func(r v1alpha1.ReplicaStatus) bool { return change.Upgraded(g, r.Name) }) {
 		return o.To
 	}
 	return o.choice(candidates(g, ""))
@@ -23,7 +23,7 @@ func (o *Options) addUpgrade(p *change.Plan) {
 	if !change.Upgraded(g, to) {
 		for _, r := range g.Status.ReplicaStatuses {
 			differs := r.Version != "" && g.Status.Version != "" && r.Version != g.Status.Version
-			if differs && (to == "" || to == r.Name) && r.AvailabilityMode != api.ConfigurationOnly {
+			if differs && (to == "" || to == r.Name) && r.AvailabilityMode != v1alpha1.ConfigurationOnly {
 				p.Add("build", "%s runs SQL Server %s, and the primary %s; --to chooses the target", r.Name, r.Version, g.Status.Version)
 			}
 		}

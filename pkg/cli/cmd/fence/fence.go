@@ -10,7 +10,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -62,8 +62,8 @@ func (o *Options) run(ctx context.Context, r *change.Result, do, instance act) e
 }
 
 // fenced are the orders in the group or instance.
-func (o *Options) fenced(x client.Object) ([]api.FencedReplica, error) {
-	list, err := api.ParseFenced(x.GetAnnotations()[api.AnnotationFenced])
+func (o *Options) fenced(x client.Object) ([]v1alpha1.FencedReplica, error) {
+	list, err := v1alpha1.ParseFenced(x.GetAnnotations()[v1alpha1.AnnotationFenced])
 	if err != nil {
 		kind := "sqlag"
 		if o.Instance != nil {
@@ -104,13 +104,13 @@ func (o *Options) on(ctx context.Context, r *change.Result) error {
 
 // fence applies the plan, and adds the target to the fenced replicas. what is the action, for error messages.
 func (o *Options) fence(ctx context.Context, r *change.Result, p *change.Plan, what string) (applied bool, err error) {
-	entry := api.FencedReplica{Replica: o.Target, Reason: o.Reason, Since: o.Now(), By: o.WhoAmI(ctx)}
+	entry := v1alpha1.FencedReplica{Replica: o.Target, Reason: o.Reason, Since: o.Now(), By: o.WhoAmI(ctx)}
 	r.Plan, r.Request = p.Lines, entry
-	text, err := json.Marshal([]api.FencedReplica{entry})
+	text, err := json.Marshal([]v1alpha1.FencedReplica{entry})
 	if err != nil {
 		return false, fmt.Errorf("write the fence: %w", err)
 	}
-	return o.Apply(r, p, api.AnnotationFenced+"="+string(text), func() error {
+	return o.Apply(r, p, v1alpha1.AnnotationFenced+"="+string(text), func() error {
 		return o.PatchServer(ctx, what, func(s server.View) error {
 			now, err := o.fenced(s.Object())
 			if err != nil {
@@ -192,7 +192,7 @@ func (o *Options) untilFenced(ctx context.Context, r *change.Result) error {
 	defer t.Stop()
 	before := r.From
 	t.Done("fence of %s requested", o.Target)
-	return o.Follow(ctx, t, func(g *api.SQLServerAvailabilityGroup) (bool, error) {
+	return o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
 		list, err := o.fenced(g)
 		if err != nil {
 			return false, err
@@ -241,12 +241,12 @@ func (o *Options) off(ctx context.Context, r *change.Result) error {
 	p.Add("was", "%s", change.FenceText(*change.FindFence(list, o.Target)))
 	p.Add("effect", "SQL Server starts and catches up; then the replica can take over again")
 	r.Plan = p.Lines
-	apply := func(g *api.SQLServerAvailabilityGroup) error {
+	apply := func(g *v1alpha1.SQLServerAvailabilityGroup) error {
 		now, err := o.fenced(g)
 		if err != nil {
 			return err
 		}
-		return change.WriteFences(g, slices.DeleteFunc(now, func(f api.FencedReplica) bool { return f.Replica == o.Target }))
+		return change.WriteFences(g, slices.DeleteFunc(now, func(f v1alpha1.FencedReplica) bool { return f.Replica == o.Target }))
 	}
 	if applied, err := o.Apply(r, p, "", func() error { return o.Patch(ctx, "unfence a replica of", apply) }); !applied {
 		return err
@@ -254,7 +254,7 @@ func (o *Options) off(ctx context.Context, r *change.Result) error {
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("%s unfenced", o.Target)
-	return o.Follow(ctx, t, func(g *api.SQLServerAvailabilityGroup) (bool, error) {
+	return o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
 		s := change.StatusOf(g, o.Target)
 		switch {
 		case s == nil || s.Fenced:

@@ -6,7 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
@@ -14,8 +14,8 @@ import (
 )
 
 // up: the only server of an instance accepts logins.
-func up(i *api.SQLServerInstance) bool {
-	return meta.IsStatusConditionTrue(i.Status.Conditions, api.ConditionAvailable)
+func up(i *v1alpha1.SQLServerInstance) bool {
+	return meta.IsStatusConditionTrue(i.Status.Conditions, v1alpha1.ConditionAvailable)
 }
 
 // instanceOn stops the only server there is.
@@ -78,7 +78,7 @@ func (o *Options) instanceFollow(ctx context.Context, r *change.Result, wantUp b
 		word, doing = "%s is back: it accepts logins", "starting"
 	}
 	t.Done("change of %s requested", o.Target)
-	return o.FollowInstance(ctx, t, func(i *api.SQLServerInstance) (bool, error) {
+	return o.FollowInstance(ctx, t, func(i *v1alpha1.SQLServerInstance) (bool, error) {
 		switch {
 		case up(i) == wantUp:
 			t.Done(word, o.Target)

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
@@ -77,7 +77,7 @@ func (o *listOptions) run(ctx context.Context) error {
 	doc := List{APIVersion: cmdline.APIVersion, Kind: "FenceList", Items: []Item{}}
 	var names []string
 	for _, x := range objects {
-		fenced, err := api.ParseFenced(x.GetAnnotations()[api.AnnotationFenced])
+		fenced, err := v1alpha1.ParseFenced(x.GetAnnotations()[v1alpha1.AnnotationFenced])
 		if err != nil {
 			fmt.Fprintf(o.streams.ErrOut, "%s %s/%s: %v\n", o.streams.Mark(iostreams.MarkWarn), x.GetNamespace(), x.GetName(), err)
 			continue
@@ -108,11 +108,11 @@ func (o *listOptions) run(ctx context.Context) error {
 // stateOf a replica as the status tells it.
 func stateOf(x client.Object, replica string) string {
 	switch x := x.(type) {
-	case *api.SQLServerAvailabilityGroup:
+	case *v1alpha1.SQLServerAvailabilityGroup:
 		if s := change.StatusOf(x, replica); s != nil {
 			return s.State
 		}
-	case *api.SQLServerInstance:
+	case *v1alpha1.SQLServerInstance:
 		return strings.ToLower(string(x.Status.Phase))
 	}
 	return ""
@@ -137,7 +137,7 @@ func (o *listOptions) objects(ctx context.Context) ([]client.Object, error) {
 	if !o.all {
 		opts = append(opts, client.InNamespace(ns))
 	}
-	var groups api.SQLServerAvailabilityGroupList
+	var groups v1alpha1.SQLServerAvailabilityGroupList
 	if err := c.List(ctx, &groups, opts...); err != nil {
 		if meta.IsNoMatchError(err) {
 			return nil, exit.Errorf(exit.NotFound, o.factory.Program().In("").Install(), "the operator is not installed in this cluster")
@@ -148,7 +148,7 @@ func (o *listOptions) objects(ctx context.Context) ([]client.Object, error) {
 	for i := range groups.Items {
 		out = append(out, &groups.Items[i])
 	}
-	var instances api.SQLServerInstanceList
+	var instances v1alpha1.SQLServerInstanceList
 	if err := c.List(ctx, &instances, opts...); err != nil {
 		fmt.Fprintf(o.streams.ErrOut, "%s instances are not included: %v\n", o.streams.Mark(iostreams.MarkWarn), err)
 	}
@@ -160,7 +160,7 @@ func (o *listOptions) objects(ctx context.Context) ([]client.Object, error) {
 
 func (o *listOptions) named(ctx context.Context, c client.Client, ns string) ([]client.Object, error) {
 	key := client.ObjectKey{Namespace: ns, Name: o.name}
-	g := &api.SQLServerAvailabilityGroup{}
+	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	err := c.Get(ctx, key, g)
 	if err == nil {
 		return []client.Object{g}, nil
@@ -168,7 +168,7 @@ func (o *listOptions) named(ctx context.Context, c client.Client, ns string) ([]
 	if !apierrors.IsNotFound(err) && !meta.IsNoMatchError(err) {
 		return nil, fmt.Errorf("read availability group %s: %w", o.name, err)
 	}
-	i := &api.SQLServerInstance{}
+	i := &v1alpha1.SQLServerInstance{}
 	if err := c.Get(ctx, key, i); err != nil {
 		return nil, exit.Errorf(exit.NotFound, o.factory.Program().Command("status")+" lists all groups and instances", "there is no availability group or instance %s in namespace %s", o.name, ns)
 	}

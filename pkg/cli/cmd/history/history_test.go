@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/history"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -36,21 +36,21 @@ func withHistory(t *testing.T) *clitest.API {
 	t.Helper()
 	start := time.Date(2026, 8, 22, 8, 15, 17, 0, time.UTC)
 	at := func(d time.Duration) metav1.Time { return metav1.NewTime(start.Add(d)) }
-	g := &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"}}
+	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"}}
 	g.Status.PrimaryReplica = "sales-1"
-	g.Status.History = []api.RoleChange{
+	g.Status.History = []v1alpha1.RoleChange{
 		{
 			Kind: "forced", From: "sales-2", To: "sales-1", Cause: "requested by alice@example.com: node-c burnt", Epoch: 9, Result: "done",
 			StartedAt: at(time.Hour), CompletedAt: at(time.Hour + 31*time.Second),
 		},
 		{
 			Kind: "automatic", From: "sales-0", To: "sales-2", Cause: "its container ended (exit code 137)", Epoch: 8, Result: "done", StartedAt: at(0), CompletedAt: at(4 * time.Second),
-			Timeline: []api.TimelineEntry{{At: at(0), What: "sales-2 wins: nominated"}, {At: at(2 * time.Second), What: "promote sales-2; fenced by death"}, {At: at(4 * time.Second), What: "sales-2 is PRIMARY"}},
+			Timeline: []v1alpha1.TimelineEntry{{At: at(0), What: "sales-2 wins: nominated"}, {At: at(2 * time.Second), What: "promote sales-2; fenced by death"}, {At: at(4 * time.Second), What: "sales-2 is PRIMARY"}},
 		},
 		{Kind: "planned", From: "sales-0", To: "sales-1", Cause: "requested", Epoch: 7, Result: "aborted", StartedAt: at(-time.Hour)},
 	}
 	a := clitest.Start(t)
-	a.Add(t, g, &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "fresh"}})
+	a.Add(t, g, &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "fresh"}})
 	return a
 }
 
@@ -73,8 +73,8 @@ func TestTable_HasTheNewestLast(t *testing.T) {
 func TestOutages_AreCountedFromTheirStart(t *testing.T) {
 	t.Parallel()
 	start := time.Date(2026, 8, 22, 8, 14, 45, 0, time.UTC)
-	g := &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "cut"}}
-	g.Status.Outages = []api.Outage{
+	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "cut"}}
+	g.Status.Outages = []v1alpha1.Outage{
 		{StartedAt: metav1.NewTime(start.Add(time.Hour)), Cause: "commits are blocked"},
 		{StartedAt: metav1.NewTime(start), EndedAt: &metav1.Time{Time: start.Add(42 * time.Second)}, Cause: "there is no primary"},
 	}

@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/connection"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/declared"
@@ -30,11 +30,11 @@ func (o *addOptions) Run(ctx context.Context) error {
 	if len(o.roles) > 0 && len(o.databases) == 0 {
 		return exit.Errorf(exit.Usage, "add --database DATABASE", "--role needs --database: roles belong to databases")
 	}
-	return declared.Add[*api.SQLServerLogin]{Object: o.object, Plan: o.plan, Follow: o.follow}.Run(ctx, &o.Call, o.login)
+	return declared.Add[*v1alpha1.SQLServerLogin]{Object: o.object, Plan: o.plan, Follow: o.follow}.Run(ctx, &o.Call, o.login)
 }
 
 // object finds the login's object, nil when there is none, and says how it must be.
-func (o *addOptions) object(ctx context.Context) (seen, want *api.SQLServerLogin, err error) {
+func (o *addOptions) object(ctx context.Context) (seen, want *v1alpha1.SQLServerLogin, err error) {
 	all, err := declared.Logins(ctx, o.Client, o.Namespace, o.Name)
 	if err != nil {
 		return nil, nil, err
@@ -42,16 +42,16 @@ func (o *addOptions) object(ctx context.Context) (seen, want *api.SQLServerLogin
 	if seen = declared.LoginNamed(all, o.login); seen != nil {
 		want = seen.DeepCopy()
 	} else {
-		name, own, err := declared.NewName(ctx, &o.Call, &api.SQLServerLoginList{}, o.login)
+		name, own, err := declared.NewName(ctx, &o.Call, &v1alpha1.SQLServerLoginList{}, o.login)
 		if err != nil {
 			return nil, nil, err
 		}
-		want = &api.SQLServerLogin{
+		want = &v1alpha1.SQLServerLogin{
 			ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: o.Namespace},
-			Spec:       api.SQLServerLoginSpec{ServerRef: api.ServerReference{Name: o.Name}, Name: own, Rights: api.RightsExact},
+			Spec:       v1alpha1.SQLServerLoginSpec{ServerRef: v1alpha1.ServerReference{Name: o.Name}, Name: own, Rights: v1alpha1.RightsExact},
 		}
 		if strings.Contains(o.login, `\`) {
-			want.Spec.Type = api.LoginWindows
+			want.Spec.Type = v1alpha1.LoginWindows
 		} else if user, realm, has := strings.Cut(o.login, "@"); has {
 			domain, _, _ := strings.Cut(strings.ToUpper(realm), ".")
 			fmt.Fprintf(o.Streams.ErrOut, "%s %s becomes a SQL login with a password; for a Windows account, write DOMAIN\\name, such as %s\n",
@@ -63,7 +63,7 @@ func (o *addOptions) object(ctx context.Context) (seen, want *api.SQLServerLogin
 }
 
 // checkPassword refuses a password with a byte order mark in the Secret that the login uses, or is going to use.
-func (o *addOptions) checkPassword(ctx context.Context, l *api.SQLServerLogin) error {
+func (o *addOptions) checkPassword(ctx context.Context, l *v1alpha1.SQLServerLogin) error {
 	if l.IsWindows() {
 		return nil
 	}
@@ -75,11 +75,11 @@ func (o *addOptions) checkPassword(ctx context.Context, l *api.SQLServerLogin) e
 }
 
 // grant adds databases, and roles in each of them, to those that are there.
-func grant(have []api.LoginDatabase, databases, roles []string) []api.LoginDatabase {
+func grant(have []v1alpha1.LoginDatabase, databases, roles []string) []v1alpha1.LoginDatabase {
 	for _, name := range databases {
-		i := slices.IndexFunc(have, func(d api.LoginDatabase) bool { return d.Name == name })
+		i := slices.IndexFunc(have, func(d v1alpha1.LoginDatabase) bool { return d.Name == name })
 		if i < 0 {
-			have, i = append(have, api.LoginDatabase{Name: name}), len(have)
+			have, i = append(have, v1alpha1.LoginDatabase{Name: name}), len(have)
 		}
 		for _, r := range roles {
 			if !slices.Contains(have[i].Roles, r) {
@@ -90,7 +90,7 @@ func grant(have []api.LoginDatabase, databases, roles []string) []api.LoginDatab
 	return have
 }
 
-func (o *addOptions) plan(r *change.Result, p *change.Plan, l *api.SQLServerLogin) {
+func (o *addOptions) plan(r *change.Result, p *change.Plan, l *v1alpha1.SQLServerLogin) {
 	if l.LoginName() != o.login {
 		p.Add("login", "%s, which differs from %s only in case", l.LoginName(), o.login)
 	}
@@ -102,10 +102,10 @@ func (o *addOptions) plan(r *change.Result, p *change.Plan, l *api.SQLServerLogi
 }
 
 // follow waits until an application can use the login.
-func (o *addOptions) follow(ctx context.Context, r *change.Result, l *api.SQLServerLogin, _ bool) error {
+func (o *addOptions) follow(ctx context.Context, r *change.Result, l *v1alpha1.SQLServerLogin, _ bool) error {
 	t := o.Trail(r)
 	defer t.Stop()
-	return change.FollowObject(ctx, &o.Call, t, l, func(now *api.SQLServerLogin) (bool, error) {
+	return change.FollowObject(ctx, &o.Call, t, l, func(now *v1alpha1.SQLServerLogin) (bool, error) {
 		ready := change.ReadyOf(now)
 		switch {
 		case !o.Wait:

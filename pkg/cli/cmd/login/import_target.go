@@ -9,7 +9,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -74,11 +74,11 @@ func (t *target) secondaries() (names []string, where string) {
 		return nil, "they are on " + t.primary
 	case t.contained != "":
 		return nil, "they are in " + t.contained.Master() + ", which is a database of the group"
-	case t.Group.Spec.ServerObjects != nil && t.Group.Spec.ServerObjects.Logins == api.ServerObjectsReport:
+	case t.Group.Spec.ServerObjects != nil && t.Group.Spec.ServerObjects.Logins == v1alpha1.ServerObjectsReport:
 		return nil, "they are on " + t.primary + " only, because spec.serverObjects.logins is Report"
 	}
 	for i, r := range t.Group.Replicas() {
-		if name := t.Group.ReplicaNames()[i]; name != t.primary && !t.Group.Leaves(i) && r.AvailabilityMode != api.ConfigurationOnly {
+		if name := t.Group.ReplicaNames()[i]; name != t.primary && !t.Group.Leaves(i) && r.AvailabilityMode != v1alpha1.ConfigurationOnly {
 			names = append(names, name)
 		}
 	}
@@ -93,7 +93,7 @@ func (t *target) with(ctx context.Context, replica string, do func(mssql.Conn) e
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	tunnel, err := cluster.OpenTunnel(ctx, config, t.Namespace, replica, cmp.Or(t.port, api.PortTDS))
+	tunnel, err := cluster.OpenTunnel(ctx, config, t.Namespace, replica, cmp.Or(t.port, v1alpha1.PortTDS))
 	if err != nil {
 		return err
 	}

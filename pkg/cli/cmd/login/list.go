@@ -5,7 +5,7 @@ import (
 	"context"
 	"strings"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/declared"
 )
@@ -16,10 +16,10 @@ type Item struct {
 	// DeclaredBy is the name of its object.
 	DeclaredBy string `json:"declaredBy"`
 	// Databases are the declared ones, and Rights is spec.rights.
-	Databases []api.LoginDatabase `json:"databases"`
-	Rights    api.LoginRights     `json:"rights"`
+	Databases []v1alpha1.LoginDatabase `json:"databases"`
+	Rights    v1alpha1.LoginRights     `json:"rights"`
 	// ActualDatabases are those in which the login has a user, with its roles; nil while they are not known.
-	ActualDatabases []api.LoginDatabase `json:"actualDatabases"`
+	ActualDatabases []v1alpha1.LoginDatabase `json:"actualDatabases"`
 	// Secret that applications mount; empty before the login can be used.
 	Secret string `json:"secret"`
 	Ready  bool   `json:"ready"`
@@ -43,15 +43,15 @@ var list = declared.List[Item]{
 	},
 }
 
-func item(l *api.SQLServerLogin) Item {
-	x := Item{Name: l.LoginName(), DeclaredBy: l.Name, Databases: l.Spec.Databases, Rights: cmp.Or(l.Spec.Rights, api.RightsAdditive)}
+func item(l *v1alpha1.SQLServerLogin) Item {
+	x := Item{Name: l.LoginName(), DeclaredBy: l.Name, Databases: l.Spec.Databases, Rights: cmp.Or(l.Spec.Rights, v1alpha1.RightsAdditive)}
 	if x.Databases == nil {
-		x.Databases = []api.LoginDatabase{}
+		x.Databases = []v1alpha1.LoginDatabase{}
 	}
 	if r := l.Status.Rights; r != nil && r.Known {
-		x.ActualDatabases = make([]api.LoginDatabase, 0, len(r.Databases))
+		x.ActualDatabases = make([]v1alpha1.LoginDatabase, 0, len(r.Databases))
 		for _, d := range r.Databases {
-			x.ActualDatabases = append(x.ActualDatabases, api.LoginDatabase(d))
+			x.ActualDatabases = append(x.ActualDatabases, v1alpha1.LoginDatabase(d))
 		}
 	}
 	if b := l.Status.Binding; b != nil {
@@ -77,7 +77,7 @@ func (x Item) access() string {
 }
 
 // databasesOf is "orders (db_datareader, db_datawriter), crm".
-func databasesOf(all []api.LoginDatabase) string {
+func databasesOf(all []v1alpha1.LoginDatabase) string {
 	out := make([]string, 0, len(all))
 	for _, d := range all {
 		text := d.Name

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -26,16 +26,16 @@ func run(t *testing.T, a *clitest.API, args ...string) (code exit.Code, out, err
 	return code, o.String(), e.String()
 }
 
-func sales() *api.SQLServerAvailabilityGroup {
-	g := &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"}}
-	g.Spec.Replicas = make([]api.AGReplicaSpec, 2)
+func sales() *v1alpha1.SQLServerAvailabilityGroup {
+	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"}}
+	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
 	return g
 }
 
 // web may read orders.
-func web() *api.SQLServerLogin {
-	l := &api.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "web", Generation: 1}}
-	l.Spec = api.SQLServerLoginSpec{ServerRef: api.ServerReference{Name: "sales"}, Databases: []api.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}}}
+func web() *v1alpha1.SQLServerLogin {
+	l := &v1alpha1.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "web", Generation: 1}}
+	l.Spec = v1alpha1.SQLServerLoginSpec{ServerRef: v1alpha1.ServerReference{Name: "sales"}, Databases: []v1alpha1.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}}}
 	return l
 }
 
@@ -155,10 +155,10 @@ func TestList(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	ready, other := web(), web()
-	ready.Status.Binding = &api.LoginBinding{Name: "web-connection"}
-	ready.Status.Conditions = []metav1.Condition{{Type: api.ConditionReady, Status: "True", Reason: "AsExpected", ObservedGeneration: 1}}
+	ready.Status.Binding = &v1alpha1.LoginBinding{Name: "web-connection"}
+	ready.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: "True", Reason: "AsExpected", ObservedGeneration: 1}}
 	other.Name, other.Spec.Name, other.Spec.Databases = "app", "App", nil
-	other.Status.Conditions = []metav1.Condition{{Type: api.ConditionReady, Status: "False", Reason: api.ReasonConflict, ObservedGeneration: 1}}
+	other.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: "False", Reason: v1alpha1.ReasonConflict, ObservedGeneration: 1}}
 	elsewhere := web()
 	elsewhere.Name, elsewhere.Spec.ServerRef.Name = "far", "other"
 	a.Add(t, sales(), ready, other, elsewhere)
@@ -182,9 +182,9 @@ func TestRotatePassword(t *testing.T) {
 		says         string
 	}{
 		"not asked":               {args: "rotate password sales web", code: exit.NotConfirmed, says: "the application reads Secret web-connection again"},
-		"done":                    {args: "rotate password sales web --yes", result: api.RequestDone, sent: true, says: "login web has a new password, and Secret web-connection too"},
-		"failed":                  {args: "rotate password sales web --yes", result: api.RequestFailed, sent: true, code: exit.Refused, says: "cannot change the password of login web: because"},
-		"accepted, not waited":    {args: "rotate password sales web --yes --wait=false", result: api.RequestRunning, sent: true, says: "accepted"},
+		"done":                    {args: "rotate password sales web --yes", result: v1alpha1.RequestDone, sent: true, says: "login web has a new password, and Secret web-connection too"},
+		"failed":                  {args: "rotate password sales web --yes", result: v1alpha1.RequestFailed, sent: true, code: exit.Refused, says: "cannot change the password of login web: because"},
+		"accepted, not waited":    {args: "rotate password sales web --yes --wait=false", result: v1alpha1.RequestRunning, sent: true, says: "accepted"},
 		"without an operator":     {args: "rotate password sales web --yes --timeout 1s", sent: true, code: exit.Timeout, says: "waiting for the operator to accept the request"},
 		"a Secret of the user's":  {args: "rotate password sales web --yes", own: true, code: exit.Refused, says: "write the new password into the key pw of Secret mine"},
 		"a login that is not one": {args: "rotate password sales nobody --yes", code: exit.NotFound, says: "sales has no declared login nobody"},
@@ -199,7 +199,7 @@ func TestRotatePassword(t *testing.T) {
 			}
 			a.Add(t, sales(), l)
 			a.React(func(_ string, u *unstructured.Unstructured) {
-				if q, err := api.ParseRequest(u.GetAnnotations()[api.AnnotationRequest]); err == nil && q != nil && q.Kind == api.RequestRotate && c.result != "" {
+				if q, err := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest]); err == nil && q != nil && q.Kind == v1alpha1.RequestRotate && c.result != "" {
 					u.Object["status"] = map[string]any{"lastRequest": map[string]any{"id": q.ID, "result": c.result, "message": "because"}}
 				}
 			})
@@ -207,7 +207,7 @@ func TestRotatePassword(t *testing.T) {
 			if code != c.code || !strings.Contains(strings.Join(strings.Fields(errOut), " "), c.says) {
 				t.Errorf("exit %d, want %d and %q\n%s%s", code, c.code, c.says, out, errOut)
 			}
-			if sent := a.Get("sqlserverlogins", "prod", "web").GetAnnotations()[api.AnnotationRequest] != ""; sent != c.sent {
+			if sent := a.Get("sqlserverlogins", "prod", "web").GetAnnotations()[v1alpha1.AnnotationRequest] != ""; sent != c.sent {
 				t.Errorf("the request was sent: %v", sent)
 			}
 		})
@@ -230,7 +230,7 @@ func TestAdd_NeverTakesTheObjectOfAnotherLogin(t *testing.T) {
 	for _, name := range []string{"app-user", "App.User", "web"} {
 		add := []string{"login", "add", "sales", name, "--database", "orders", "--role", "db_owner"}
 		_, out, _ := run(t, a, append(slices.Clone(add), "--dry-run=client", "-o", "yaml")...)
-		var printed api.SQLServerLogin
+		var printed v1alpha1.SQLServerLogin
 		if err := yaml.Unmarshal([]byte(out), &printed); err != nil || printed.LoginName() != name || objects[printed.Name] {
 			t.Fatalf("%s: %v\n%s", name, err, out)
 		}
@@ -250,7 +250,7 @@ func TestList_ShowsTheRealRights(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	l := web()
-	l.Status.Rights = &api.LoginRightsStatus{Known: true, Databases: []api.DatabaseRoles{{Name: "orders", Roles: []string{"db_datareader", "db_owner"}}, {Name: "billing"}}}
+	l.Status.Rights = &v1alpha1.LoginRightsStatus{Known: true, Databases: []v1alpha1.DatabaseRoles{{Name: "orders", Roles: []string{"db_datareader", "db_owner"}}, {Name: "billing"}}}
 	a.Add(t, sales(), l)
 	if _, out, _ := run(t, a, "login", "list", "sales"); !strings.Contains(out, " orders (db_datareader, db_owner), billing ") {
 		t.Errorf("the list is\n%s", out)
@@ -264,7 +264,7 @@ func TestAdd_NamesRightsThatAreNotDeclaredAndKeepsTheModeOfAnObject(t *testing.T
 	t.Parallel()
 	a := clitest.Start(t)
 	l := web()
-	l.Status.Conditions = []metav1.Condition{{Type: api.ConditionReady, Status: "True", Reason: "AsExpected", ObservedGeneration: 1}}
+	l.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: "True", Reason: "AsExpected", ObservedGeneration: 1}}
 	l.Status.Differences = []string{"user web is also in role db_owner of database orders"}
 	a.Add(t, sales(), l)
 	if code, _, errOut := run(t, a, "login", "add", "sales", "web"); code != exit.OK || !strings.Contains(errOut, l.Status.Differences[0]) || len(a.Writes()) > 0 {

@@ -15,7 +15,7 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/complete"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -159,7 +159,7 @@ func (o *Options) find(ctx context.Context, c client.Client, ns string) (found, 
 	ctx, cancel := context.WithTimeout(ctx, 15*time.Second)
 	defer cancel()
 	var pods corev1.PodList
-	if err := c.List(ctx, &pods, client.InNamespace(ns), client.MatchingLabels{api.LabelInstance: o.Name, api.LabelManagedBy: api.ManagedBy}); err != nil {
+	if err := c.List(ctx, &pods, client.InNamespace(ns), client.MatchingLabels{v1alpha1.LabelInstance: o.Name, v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}); err != nil {
 		return found{}, fmt.Errorf("list the pods of %s: %w", o.Name, err)
 	}
 	var out found
@@ -207,13 +207,13 @@ func containers(p *corev1.Pod) []stream {
 	out := []stream{}
 	for _, c := range slices.Concat(p.Spec.InitContainers, p.Spec.Containers) {
 		s := stream{namespace: p.Namespace, pod: p.Name, container: c.Name, source: p.Name + "/" + c.Name, run: string(p.UID)}
-		if c.Name == api.ContainerName {
+		if c.Name == v1alpha1.ContainerName {
 			s.source = p.Name
 		}
 		out = append(out, s)
 	}
 	if len(out) == 0 {
-		out = append(out, stream{namespace: p.Namespace, pod: p.Name, container: api.ContainerName, source: p.Name, run: string(p.UID)})
+		out = append(out, stream{namespace: p.Namespace, pod: p.Name, container: v1alpha1.ContainerName, source: p.Name, run: string(p.UID)})
 	}
 	return out
 }

@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/logs"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -42,7 +42,7 @@ func run(t *testing.T, a *clitest.API, args ...string) (string, string, error) {
 }
 
 func pod(name, container string, init ...string) *corev1.Pod {
-	p := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name, Labels: map[string]string{api.LabelInstance: "demo", api.LabelManagedBy: api.ManagedBy}}}
+	p := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name, Labels: map[string]string{v1alpha1.LabelInstance: "demo", v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}}}
 	p.Spec.Containers = []corev1.Container{{Name: container}}
 	for _, n := range init {
 		p.Spec.InitContainers = append(p.Spec.InitContainers, corev1.Container{Name: n})

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -51,7 +51,7 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
-	note, paused := api.Paused(o.Meta().Annotations)
+	note, paused := v1alpha1.Paused(o.Meta().Annotations)
 	if paused == o.on && (!o.now || running.Paused(o.View)) {
 		r.Message = "not paused"
 		if running.Paused(o.View) {
@@ -71,7 +71,7 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 			return err
 		}
 	}
-	entry := api.PauseNote{Reason: cmp.Or(o.Reason, note.Reason), Since: o.Now(), Now: o.now}
+	entry := v1alpha1.PauseNote{Reason: cmp.Or(o.Reason, note.Reason), Since: o.Now(), Now: o.now}
 	if o.on {
 		entry.By = o.WhoAmI(ctx)
 	}
@@ -81,9 +81,9 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	}
 	p := o.plan(note)
 	r.Plan = p.Lines
-	would := api.AnnotationPaused + "-"
+	would := v1alpha1.AnnotationPaused + "-"
 	if o.on {
-		r.Request, would = entry, api.AnnotationPaused+"=true"
+		r.Request, would = entry, v1alpha1.AnnotationPaused+"=true"
 	}
 	if applied, err := o.Apply(r, p, would, func() error { return o.write(ctx, string(text)) }); !applied {
 		return err
@@ -92,10 +92,10 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 }
 
 // reached reports whether the phase shows that the operator has processed the change.
-func (o *Options) reached(p api.Phase) bool { return (p == api.PhasePaused) == o.on }
+func (o *Options) reached(p v1alpha1.Phase) bool { return (p == v1alpha1.PhasePaused) == o.on }
 
 // plan describes the change and its effects for the user.
-func (o *Options) plan(note api.PauseNote) *change.Plan {
+func (o *Options) plan(note v1alpha1.PauseNote) *change.Plan {
 	what := o.Namespace + "/" + o.Name
 	if !o.on {
 		p := &change.Plan{Title: "Resume " + what, Level: change.Reversible}
@@ -123,11 +123,11 @@ func (o *Options) write(ctx context.Context, note string) error {
 	}
 	return o.PatchServer(ctx, what, func(s server.View) error {
 		if m := s.Meta(); o.on {
-			metav1.SetMetaDataAnnotation(m, api.AnnotationPaused, "true")
-			metav1.SetMetaDataAnnotation(m, api.AnnotationPauseNote, note)
+			metav1.SetMetaDataAnnotation(m, v1alpha1.AnnotationPaused, "true")
+			metav1.SetMetaDataAnnotation(m, v1alpha1.AnnotationPauseNote, note)
 		} else {
-			delete(m.Annotations, api.AnnotationPaused)
-			delete(m.Annotations, api.AnnotationPauseNote)
+			delete(m.Annotations, v1alpha1.AnnotationPaused)
+			delete(m.Annotations, v1alpha1.AnnotationPauseNote)
 		}
 		return nil
 	})

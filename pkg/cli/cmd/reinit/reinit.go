@@ -15,7 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -37,7 +37,7 @@ func reason(claim, why string) string {
 }
 
 // claimOf is the UID in the reason of a fence; false when the fence is not ours.
-func claimOf(f *api.FencedReplica) (string, bool) {
+func claimOf(f *v1alpha1.FencedReplica) (string, bool) {
 	rest, ours := strings.CutPrefix(f.Reason, advice.ReinitOfVolume)
 	uid, _, _ := strings.Cut(rest, ":")
 	return uid, ours && uid != ""
@@ -148,7 +148,7 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 
 // resume what another call began. While the old volume is still there it is asked again: what
 // the others hold may have changed since. done after a dry run.
-func (o *Options) resume(ctx context.Context, r *change.Result, f *api.FencedReplica, w change.Without) (done bool, err error) {
+func (o *Options) resume(ctx context.Context, r *change.Result, f *v1alpha1.FencedReplica, w change.Without) (done bool, err error) {
 	fmt.Fprintf(o.Streams.ErrOut, "%s already in progress: %s\n", o.Streams.Mark(iostreams.MarkOK), change.FenceText(*f))
 	uid, _ := claimOf(f)
 	deleted := !o.old.has(uid) || !slices.ContainsFunc(o.old, func(c *corev1.PersistentVolumeClaim) bool { return c.DeletionTimestamp == nil })
@@ -169,8 +169,8 @@ func (o *Options) resume(ctx context.Context, r *change.Result, f *api.FencedRep
 		return true, err
 	}
 	// The fence is written again. When the operator shows it in the status, that proves that the operator is running.
-	return false, o.Patch(ctx, "fence a replica of", func(g *api.SQLServerAvailabilityGroup) error {
-		list, err := api.ParseFenced(g.Annotations[api.AnnotationFenced])
+	return false, o.Patch(ctx, "fence a replica of", func(g *v1alpha1.SQLServerAvailabilityGroup) error {
+		list, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
 		if err != nil {
 			return err
 		}
@@ -182,8 +182,8 @@ func (o *Options) resume(ctx context.Context, r *change.Result, f *api.FencedRep
 }
 
 // fenced is the order that keeps the replica out, or nil.
-func (o *Options) fenced(g *api.SQLServerAvailabilityGroup) (*api.FencedReplica, error) {
-	list, err := api.ParseFenced(g.Annotations[api.AnnotationFenced])
+func (o *Options) fenced(g *v1alpha1.SQLServerAvailabilityGroup) (*v1alpha1.FencedReplica, error) {
+	list, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
 	if err != nil {
 		return nil, exit.With(exit.Unexpected, "show it: "+o.Factory.Program().Kubectl("get sqlag -n %s %s -o yaml", o.Namespace, o.Name), err)
 	}
@@ -212,7 +212,7 @@ func (o *Options) refuse(w change.Without) error {
 }
 
 // alreadyOut reports whether the group does without the replica for another reason than this command's fence f, which may be nil.
-func (o *Options) alreadyOut(f *api.FencedReplica) bool {
+func (o *Options) alreadyOut(f *v1alpha1.FencedReplica) bool {
 	if s := change.StatusOf(o.Group, o.Target); s == nil || s.Connected {
 		return false
 	}
@@ -220,7 +220,7 @@ func (o *Options) alreadyOut(f *api.FencedReplica) bool {
 		return true
 	}
 	uid, _ := claimOf(f)
-	return !o.old.has(uid) || api.ParseLostVolume(o.old[0].Annotations) != nil
+	return !o.old.has(uid) || v1alpha1.ParseLostVolume(o.old[0].Annotations) != nil
 }
 
 // mayHoldMore returns why the replica may have commits that no other has, or "".
@@ -241,7 +241,7 @@ func (o *Options) plan(w change.Without, fenced bool) *change.Plan {
 	g := o.Group
 	p := &change.Plan{Title: fmt.Sprintf("Reinitialize %s/%s: %s", g.Namespace, g.Name, o.Target), Level: change.Copy, Word: o.Target}
 	claims := "the PVC of the data volume"
-	if names := o.old.names(); len(names) != 1 || names[0] != api.VolumeKind(api.VolumeData).ClaimName(o.Target) {
+	if names := o.old.names(); len(names) != 1 || names[0] != v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(o.Target) {
 		claims = "PVC " + strings.Join(names, ", PVC ")
 	}
 	p.Add("effect", "SQL Server is stopped, and %s and the pod are deleted; a new volume is seeded from %s", claims, g.Status.PrimaryReplica)
@@ -311,7 +311,7 @@ func (o *Options) begin(ctx context.Context, r *change.Result, w change.Without)
 	}
 	p := o.plan(w, false)
 	r.Plan = p.Lines
-	entry := api.FencedReplica{Replica: o.Target, Reason: reason(string(claim.UID), o.Reason), Since: o.Now()}
+	entry := v1alpha1.FencedReplica{Replica: o.Target, Reason: reason(string(claim.UID), o.Reason), Since: o.Now()}
 	if dry == change.DryRunNone {
 		if err := o.Ask(p); err != nil {
 			return true, err
@@ -319,8 +319,8 @@ func (o *Options) begin(ctx context.Context, r *change.Result, w change.Without)
 	}
 	if dry != change.DryRunClient {
 		entry.By = o.WhoAmI(ctx)
-		err := o.Patch(ctx, "fence a replica of", func(g *api.SQLServerAvailabilityGroup) error {
-			list, err := api.ParseFenced(g.Annotations[api.AnnotationFenced])
+		err := o.Patch(ctx, "fence a replica of", func(g *v1alpha1.SQLServerAvailabilityGroup) error {
+			list, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
 			if err != nil {
 				return err
 			}
@@ -344,7 +344,7 @@ func (o *Options) follow(ctx context.Context, r *change.Result) error {
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("reinitialization of %s requested", o.Target)
-	err := o.Follow(ctx, t, func(g *api.SQLServerAvailabilityGroup) (bool, error) {
+	err := o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
 		f, err := o.fenced(g)
 		if err != nil {
 			return false, err
@@ -401,12 +401,12 @@ func (o *Options) mayDelete(ctx context.Context, claim *corev1.PersistentVolumeC
 }
 
 // replace deletes the PVCs and the pod once the server is stopped; fresh when another data PVC is there.
-func (o *Options) replace(ctx context.Context, t *change.Trail, old string, s *api.ReplicaStatus) (fresh bool, err error) {
+func (o *Options) replace(ctx context.Context, t *change.Trail, old string, s *v1alpha1.ReplicaStatus) (fresh bool, err error) {
 	v, err := o.volumes(ctx)
 	switch {
 	case err != nil:
 		return false, readAgain(t, err)
-	case !v.has(old) && v.named(api.VolumeKind(api.VolumeData).ClaimName(o.Target)):
+	case !v.has(old) && v.named(v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(o.Target)):
 		return true, nil
 	case len(v) == 0:
 		t.Step("waiting for the new PVC")
@@ -435,7 +435,7 @@ func readAgain(t *change.Trail, err error) error {
 }
 
 // deletePod ends the pod that holds the old claim. A pod that is not on a node holds none.
-func (o *Options) deletePod(ctx context.Context, t *change.Trail, s *api.ReplicaStatus) error {
+func (o *Options) deletePod(ctx context.Context, t *change.Trail, s *v1alpha1.ReplicaStatus) error {
 	pod := &corev1.Pod{}
 	err := o.Client.Get(ctx, client.ObjectKey{Namespace: o.Namespace, Name: o.Target}, pod)
 	switch {
@@ -495,12 +495,12 @@ func (o *Options) removeFence(ctx context.Context) error {
 	if err := o.Load(ctx); err != nil { // the group has changed since it was judged, by ourselves
 		return err
 	}
-	return o.Patch(ctx, "unfence a replica of", func(g *api.SQLServerAvailabilityGroup) error {
-		list, err := api.ParseFenced(g.Annotations[api.AnnotationFenced])
+	return o.Patch(ctx, "unfence a replica of", func(g *v1alpha1.SQLServerAvailabilityGroup) error {
+		list, err := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
 		if err != nil {
 			return err
 		}
-		var rest []api.FencedReplica
+		var rest []v1alpha1.FencedReplica
 		for _, f := range list {
 			if f.Replica != o.Target {
 				rest = append(rest, f)
@@ -511,7 +511,7 @@ func (o *Options) removeFence(ctx context.Context) error {
 }
 
 // filled reports whether the new copy is synchronized, or need not be waited for.
-func (o *Options) filled(t *change.Trail, r *change.Result, s *api.ReplicaStatus) bool {
+func (o *Options) filled(t *change.Trail, r *change.Result, s *v1alpha1.ReplicaStatus) bool {
 	switch {
 	case s == nil || s.Fenced:
 		t.Step("waiting for the operator to notice")

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
@@ -14,7 +14,7 @@ import (
 // spoolLoss describes the backups that are lost with the volume because they are not in the store yet (B9). It returns "" only
 // if the operator takes no backups, if they wait on a backup volume that stays, or if the replica's instance manager reports none.
 func (o *Options) spoolLoss(ctx context.Context) string {
-	kept := o.Group.Spec.Storage.Volumes.Of(api.VolumeBackup) != nil && !o.old.named(api.VolumeBackup.ClaimName(o.Target))
+	kept := o.Group.Spec.Storage.Volumes.Of(v1alpha1.VolumeBackup) != nil && !o.old.named(v1alpha1.VolumeBackup.ClaimName(o.Target))
 	if !o.Group.Spec.Backup.Managed() || kept {
 		return ""
 	}

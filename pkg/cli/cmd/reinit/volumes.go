@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -21,14 +21,14 @@ type volumes []*corev1.PersistentVolumeClaim
 // volumes reads them. There are none if the replica has neither a data nor a log PVC.
 func (o *Options) volumes(ctx context.Context) (volumes, error) {
 	var claims corev1.PersistentVolumeClaimList
-	of := client.MatchingLabels{api.LabelInstance: o.Name, api.LabelReplica: o.Target}
+	of := client.MatchingLabels{v1alpha1.LabelInstance: o.Name, v1alpha1.LabelReplica: o.Target}
 	if err := o.Client.List(ctx, &claims, client.InNamespace(o.Namespace), of); err != nil {
 		return nil, o.notAllowed(err, "list", "persistentvolumeclaims")
 	}
 	var v volumes
-	for _, kind := range api.VolumeKinds() {
+	for _, kind := range v1alpha1.VolumeKinds() {
 		i := slices.IndexFunc(claims.Items, func(c corev1.PersistentVolumeClaim) bool { return c.Name == kind.ClaimName(o.Target) })
-		if i >= 0 && (kind == api.VolumeData || kind == api.VolumeLog || len(v) > 0 && api.ParseLostVolume(claims.Items[i].Annotations) != nil) {
+		if i >= 0 && (kind == v1alpha1.VolumeData || kind == v1alpha1.VolumeLog || len(v) > 0 && v1alpha1.ParseLostVolume(claims.Items[i].Annotations) != nil) {
 			v = append(v, &claims.Items[i])
 		}
 	}
@@ -56,7 +56,7 @@ func (v volumes) names() []string {
 // goneNode returns the node that no longer exists and had the volumes, or "".
 func (v volumes) goneNode() string {
 	if len(v) > 0 {
-		if lost := api.ParseLostVolume(v[0].Annotations); lost != nil && lost.Cause == string(ag.VolumeNodeGone) {
+		if lost := v1alpha1.ParseLostVolume(v[0].Annotations); lost != nil && lost.Cause == string(ag.VolumeNodeGone) {
 			return lost.Node
 		}
 	}

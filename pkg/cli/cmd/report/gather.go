@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
@@ -22,8 +22,8 @@ import (
 
 // facts are what the summary is made of.
 type facts struct {
-	group     *api.SQLServerAvailabilityGroup
-	instance  *api.SQLServerInstance
+	group     *v1alpha1.SQLServerAvailabilityGroup
+	instance  *v1alpha1.SQLServerInstance
 	pods      []corev1.Pod
 	operators []installation.Installation
 	// declared databases and logins, as KIND/NAME.
@@ -45,7 +45,7 @@ func (f *facts) replicas() []string {
 	return names
 }
 
-func (f *facts) spec() *api.ServerSpec {
+func (f *facts) spec() *v1alpha1.ServerSpec {
 	switch {
 	case f.group != nil:
 		return &f.group.Spec.ServerSpec
@@ -119,13 +119,13 @@ func (g *gatherer) parts(ctx context.Context) {
 // resource reads the group or instance.
 func (g *gatherer) resource(ctx context.Context) error {
 	key := client.ObjectKey{Namespace: g.namespace, Name: g.o.Name}
-	var group api.SQLServerAvailabilityGroup
+	var group v1alpha1.SQLServerAvailabilityGroup
 	groupErr := g.client.Get(ctx, key, &group)
 	if groupErr == nil {
 		g.facts.group = &group
 		return nil
 	}
-	var instance api.SQLServerInstance
+	var instance v1alpha1.SQLServerInstance
 	instanceErr := g.client.Get(ctx, key, &instance)
 	if instanceErr == nil {
 		g.facts.instance = &instance
@@ -150,7 +150,7 @@ func (g *gatherer) resource(ctx context.Context) error {
 }
 
 func (g *gatherer) labels() client.MatchingLabels {
-	return client.MatchingLabels{api.LabelInstance: g.o.Name, api.LabelManagedBy: api.ManagedBy}
+	return client.MatchingLabels{v1alpha1.LabelInstance: g.o.Name, v1alpha1.LabelManagedBy: v1alpha1.ManagedBy}
 }
 
 // largestSecret value that is looked for in texts; larger ones are archives of other tools.
@@ -180,7 +180,7 @@ func (g *gatherer) secrets(ctx context.Context) {
 				}
 			}
 			g.archive.redact.LearnStoreKeys(s.Data[backup.CredentialsFile])
-			if ns == g.namespace && (s.Labels[api.LabelInstance] == g.o.Name || g.refersTo(s.Name)) {
+			if ns == g.namespace && (s.Labels[v1alpha1.LabelInstance] == g.o.Name || g.refersTo(s.Name)) {
 				fmt.Fprintf(&b, "%s (%s)\n", s.Name, s.Type)
 				keys := make([]string, 0, len(s.Data))
 				for k := range s.Data {

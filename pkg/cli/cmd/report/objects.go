@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/check"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
@@ -67,7 +67,7 @@ func (g *gatherer) objects(ctx context.Context) {
 			continue
 		}
 		u := &unstructured.Unstructured{Object: m}
-		u.SetAPIVersion(api.GroupVersion.String())
+		u.SetAPIVersion(v1alpha1.GroupVersion.String())
 		u.SetKind(o.kind)
 		g.addObjects("resources/resource.yaml", "the resource with its spec and status", []*unstructured.Unstructured{u})
 	}
@@ -75,8 +75,8 @@ func (g *gatherer) objects(ctx context.Context) {
 	lease.SetAPIVersion("coordination.k8s.io/v1")
 	lease.SetKind("Lease")
 	if g.facts.group != nil {
-		if err := g.client.Get(ctx, client.ObjectKey{Namespace: g.namespace, Name: api.LeaseName(g.o.Name)}, lease); err != nil {
-			g.archive.Fail("Lease "+api.LeaseName(g.o.Name), err)
+		if err := g.client.Get(ctx, client.ObjectKey{Namespace: g.namespace, Name: v1alpha1.LeaseName(g.o.Name)}, lease); err != nil {
+			g.archive.Fail("Lease "+v1alpha1.LeaseName(g.o.Name), err)
 		} else {
 			g.addObjects("resources/lease.yaml", "which replica accepts writes: holder, epoch, operation, commit rule", []*unstructured.Unstructured{lease})
 		}
@@ -112,7 +112,7 @@ func (g *gatherer) objects(ctx context.Context) {
 // declared are the databases and logins that objects of their own declare for the group or instance.
 func (g *gatherer) declared(ctx context.Context) {
 	for kind, about := range map[string]string{"SQLServerDatabase": "the declared databases", "SQLServerLogin": "the declared logins"} {
-		list, err := g.list(ctx, api.GroupVersion.String(), kind, client.InNamespace(g.namespace))
+		list, err := g.list(ctx, v1alpha1.GroupVersion.String(), kind, client.InNamespace(g.namespace))
 		if err != nil {
 			if !manifests.NoSuchKind(err) { // an older installation has none
 				g.archive.Fail(about, err)
@@ -181,7 +181,7 @@ func (g *gatherer) events(ctx context.Context) {
 	g.eventsOf(ctx, g.namespace, "events.txt", "events about the resource and its objects, oldest first", func(o corev1.ObjectReference) bool {
 		name := o.Name
 		return slices.Contains(g.facts.declared, o.Kind+"/"+name) || name == g.o.Name || strings.HasPrefix(name, g.o.Name+"-") ||
-			slices.ContainsFunc(api.VolumeKinds(), func(kind api.VolumeKind) bool { return strings.HasPrefix(name, kind.ClaimName(g.o.Name+"-")) })
+			slices.ContainsFunc(v1alpha1.VolumeKinds(), func(kind v1alpha1.VolumeKind) bool { return strings.HasPrefix(name, kind.ClaimName(g.o.Name+"-")) })
 	})
 }
 

@@ -18,7 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
@@ -48,7 +48,7 @@ func forbiddenForms() []string {
 }
 
 func labels() map[string]string {
-	return map[string]string{api.LabelInstance: "sales", api.LabelManagedBy: api.ManagedBy, api.LabelName: api.AppName}
+	return map[string]string{v1alpha1.LabelInstance: "sales", v1alpha1.LabelManagedBy: v1alpha1.ManagedBy, v1alpha1.LabelName: v1alpha1.AppName}
 }
 
 // fakeCluster has a group whose objects, logs and events are full of secrets.
@@ -70,18 +70,18 @@ func fakeCluster(t *testing.T) *clitest.API {
 			"example.com/note": "log in with " + plantedUnknown,
 		}}
 	}
-	group := &api.SQLServerAvailabilityGroup{TypeMeta: metav1.TypeMeta{APIVersion: api.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"}, ObjectMeta: meta("sales")}
-	group.Spec.Replicas = make([]api.AGReplicaSpec, 2)
+	group := &v1alpha1.SQLServerAvailabilityGroup{TypeMeta: metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"}, ObjectMeta: meta("sales")}
+	group.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
 	group.Spec.AdditionalEnvVars = []corev1.EnvVar{{Name: "PROXY", Value: "http://u:" + plantedUnknown + "@proxy"}, {Name: "PLAIN", Value: plantedUnknown}}
-	group.Status = api.SQLServerAvailabilityGroupStatus{Phase: api.PhaseBlocked, Reason: "nobody answers", PrimaryReplica: "sales-0",
-		History:    []api.RoleChange{{Kind: "automatic", From: "sales-1", To: "sales-0", Cause: "password=" + plantedUnknown, Result: "done"}},
+	group.Status = v1alpha1.SQLServerAvailabilityGroupStatus{Phase: v1alpha1.PhaseBlocked, Reason: "nobody answers", PrimaryReplica: "sales-0",
+		History:    []v1alpha1.RoleChange{{Kind: "automatic", From: "sales-1", To: "sales-0", Cause: "password=" + plantedUnknown, Result: "done"}},
 		Conditions: []metav1.Condition{{Type: "Available", Status: metav1.ConditionFalse, Reason: "NoPrimary", Message: "login failed: Password=" + plantedUnknown + ";"}}}
 	pod := &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: meta("sales-0"),
 		Spec: corev1.PodSpec{
-			InitContainers: []corev1.Container{{Name: api.InitContainerName}},
-			Containers:     []corev1.Container{{Name: api.ContainerName, Env: []corev1.EnvVar{{Name: "HARMLESS", Value: plantedUnknown}, {Name: "MSSQL_PID", Value: "Developer"}}, Args: []string{"--token=" + plantedUnknown}}},
+			InitContainers: []corev1.Container{{Name: v1alpha1.InitContainerName}},
+			Containers:     []corev1.Container{{Name: v1alpha1.ContainerName, Env: []corev1.EnvVar{{Name: "HARMLESS", Value: plantedUnknown}, {Name: "MSSQL_PID", Value: "Developer"}}, Args: []string{"--token=" + plantedUnknown}}},
 		},
-		Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: api.ContainerName, RestartCount: 1, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}},
+		Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: v1alpha1.ContainerName, RestartCount: 1, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}},
 	}
 	secret := func(name string, data map[string]string) *corev1.Secret {
 		s := &corev1.Secret{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}, ObjectMeta: meta(name), Data: map[string][]byte{}}
@@ -96,8 +96,8 @@ func fakeCluster(t *testing.T) *clitest.API {
 		Reason: "Failed", Message: "cannot use token " + plantedToken, InvolvedObject: corev1.ObjectReference{Kind: "Pod", Name: "sales-0"}}
 	foreign := &corev1.Event{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Event"}, ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "e2"},
 		Reason: "Failed", Message: "somebody else", InvolvedObject: corev1.ObjectReference{Kind: "Pod", Name: "billing-0"}}
-	database := func(name, server string) *api.SQLServerDatabase {
-		d := &api.SQLServerDatabase{TypeMeta: metav1.TypeMeta{APIVersion: api.GroupVersion.String(), Kind: "SQLServerDatabase"}, ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name}}
+	database := func(name, server string) *v1alpha1.SQLServerDatabase {
+		d := &v1alpha1.SQLServerDatabase{TypeMeta: metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerDatabase"}, ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name}}
 		d.Spec.ServerRef.Name = server
 		return d
 	}

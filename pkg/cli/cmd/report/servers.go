@@ -10,7 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/report/scenario"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/wiring"
@@ -175,14 +175,14 @@ func (g *gatherer) errorLogs(ctx context.Context) {
 	name, key := spec.SAPasswordSecret(g.o.Name)
 	var secret corev1.Secret
 	if err := g.client.Get(ctx, types.NamespacedName{Namespace: g.namespace, Name: name}, &secret); err != nil {
-		g.archive.Fail("error log files", fmt.Errorf("%w. Only sa can read them; logs/POD/%s.log has the same lines since the container started", err, api.ContainerName))
+		g.archive.Fail("error log files", fmt.Errorf("%w. Only sa can read them; logs/POD/%s.log has the same lines since the container started", err, v1alpha1.ContainerName))
 		return
 	}
 	password := textfile.SharedPassword(secret.Data[key])
 	g.archive.redact.Learn([]byte(password))
 	port := spec.Port
 	if port == 0 {
-		port = api.PortTDS
+		port = v1alpha1.PortTDS
 	}
 	var wg sync.WaitGroup
 	for _, replica := range g.facts.replicas() {

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 )
 
@@ -32,9 +32,9 @@ func (c claim) className() string {
 
 // claims returns the PVCs of one kind, at least one. The status stands in for PVCs that the user may not read, and the spec for
 // those that the status does not show.
-func (o *Options) claims(ctx context.Context, v api.Volume) (all []claim, _ error) {
+func (o *Options) claims(ctx context.Context, v v1alpha1.Volume) (all []claim, _ error) {
 	var list corev1.PersistentVolumeClaimList
-	if err := o.Client.List(ctx, &list, client.InNamespace(o.Namespace), client.MatchingLabels{api.LabelInstance: o.Name}); err != nil && !apierrors.IsForbidden(err) {
+	if err := o.Client.List(ctx, &list, client.InNamespace(o.Namespace), client.MatchingLabels{v1alpha1.LabelInstance: o.Name}); err != nil && !apierrors.IsForbidden(err) {
 		return nil, fmt.Errorf("list the PVCs of %s: %w", o.Name, err)
 	}
 	for _, s := range shown(o.Group, o.Instance, v.Kind) {
@@ -60,7 +60,7 @@ func (o *Options) claims(ctx context.Context, v api.Volume) (all []claim, _ erro
 // shownVolume is the status of one replica's volume, which is empty if there is none yet.
 type shownVolume struct {
 	replica string
-	api.VolumeStatus
+	v1alpha1.VolumeStatus
 }
 
 // capacity is zero if it is not known.
@@ -70,12 +70,12 @@ func (s shownVolume) capacity() resource.Quantity {
 }
 
 // shown returns the volumes of one kind of an instance or, if that is nil, of a group.
-func shown(g *api.SQLServerAvailabilityGroup, i *api.SQLServerInstance, kind api.VolumeKind) (all []shownVolume) {
-	add := func(replica string, data *api.VolumeStatus, others []api.NamedVolumeStatus) {
+func shown(g *v1alpha1.SQLServerAvailabilityGroup, i *v1alpha1.SQLServerInstance, kind v1alpha1.VolumeKind) (all []shownVolume) {
+	add := func(replica string, data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus) {
 		s := shownVolume{replica: replica}
-		if at := slices.IndexFunc(others, func(v api.NamedVolumeStatus) bool { return v.Name == kind }); at >= 0 {
+		if at := slices.IndexFunc(others, func(v v1alpha1.NamedVolumeStatus) bool { return v.Name == kind }); at >= 0 {
 			s.VolumeStatus = others[at].VolumeStatus
-		} else if kind == api.VolumeData && data != nil {
+		} else if kind == v1alpha1.VolumeData && data != nil {
 			s.VolumeStatus = *data
 		}
 		all = append(all, s)
@@ -85,7 +85,7 @@ func shown(g *api.SQLServerAvailabilityGroup, i *api.SQLServerInstance, kind api
 		return all
 	}
 	for _, name := range g.ReplicaNames() {
-		if !slices.ContainsFunc(g.VolumesOf(name), func(v api.Volume) bool { return v.Kind == kind }) {
+		if !slices.ContainsFunc(g.VolumesOf(name), func(v v1alpha1.Volume) bool { return v.Kind == kind }) {
 			continue
 		}
 		if s := change.StatusOf(g, name); s != nil {
@@ -98,7 +98,7 @@ func shown(g *api.SQLServerAvailabilityGroup, i *api.SQLServerInstance, kind api
 }
 
 // expansions describes how far the volumes are: a sentence for each that has its size, and one for all others, or "".
-func (o *Options) expansions(g *api.SQLServerAvailabilityGroup, i *api.SQLServerInstance) (done []string, pending string) {
+func (o *Options) expansions(g *v1alpha1.SQLServerAvailabilityGroup, i *v1alpha1.SQLServerInstance) (done []string, pending string) {
 	var texts []string
 	waiting := map[string][]string{} // volumes by what they wait for
 	for _, w := range o.volumes {
@@ -107,7 +107,7 @@ func (o *Options) expansions(g *api.SQLServerAvailabilityGroup, i *api.SQLServer
 		}
 		for _, s := range shown(g, i, w.Kind) {
 			volume, name := "volume of "+s.replica, s.replica
-			if w.Kind != api.VolumeData {
+			if w.Kind != v1alpha1.VolumeData {
 				volume, name = string(w.Kind)+" "+volume, w.Kind.ClaimName(s.replica)
 			}
 			if has := s.capacity(); has.Cmp(*w.Size) >= 0 {

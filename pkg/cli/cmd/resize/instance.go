@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
@@ -62,28 +62,28 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 }
 
 // instanceReached: the operator has seen the present spec, and the server has it.
-func (o *Options) instanceReached(i *api.SQLServerInstance) bool {
+func (o *Options) instanceReached(i *v1alpha1.SQLServerInstance) bool {
 	if _, pending := o.expansions(nil, i); i.Status.ObservedGeneration != i.Generation || pending != "" {
 		return false
 	}
 	if o.cpu == nil && o.memory == nil {
 		return true
 	}
-	c := meta.FindStatusCondition(i.Status.Conditions, api.ConditionRollingChange)
-	return c != nil && c.Status == metav1.ConditionFalse && c.ObservedGeneration == i.Generation && i.Status.Phase == api.PhaseRunning
+	c := meta.FindStatusCondition(i.Status.Conditions, v1alpha1.ConditionRollingChange)
+	return c != nil && c.Status == metav1.ConditionFalse && c.ObservedGeneration == i.Generation && i.Status.Phase == v1alpha1.PhaseRunning
 }
 
 func (o *Options) followInstance(ctx context.Context, r *change.Result) error {
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("%s requested", o.wish())
-	return o.FollowInstance(ctx, t, func(i *api.SQLServerInstance) (bool, error) {
+	return o.FollowInstance(ctx, t, func(i *v1alpha1.SQLServerInstance) (bool, error) {
 		if i.Status.ObservedGeneration != i.Generation {
 			t.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
 		_, pending := o.expansions(nil, i)
-		if c := meta.FindStatusCondition(i.Status.Conditions, api.ConditionStorageResizing); c != nil && pending != "" {
+		if c := meta.FindStatusCondition(i.Status.Conditions, v1alpha1.ConditionStorageResizing); c != nil && pending != "" {
 			if err := o.unsupported(*c, i.Generation); err != nil {
 				return false, err
 			}

@@ -10,14 +10,14 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server"
 )
 
 // judge is the safety gate and the plan.
-func (o *Options) judge(ctx context.Context, want *api.SQLServerAvailabilityGroup, rolls, grows bool) (*change.Plan, error) {
+func (o *Options) judge(ctx context.Context, want *v1alpha1.SQLServerAvailabilityGroup, rolls, grows bool) (*change.Plan, error) {
 	g := o.Group
 	p := &change.Plan{Title: fmt.Sprintf("Resize %s/%s: %s", g.Namespace, g.Name, o.wish()), Level: change.Outage, Word: g.Name}
 	if grows {
@@ -76,7 +76,7 @@ func (o *Options) expandable(ctx context.Context, name *string) (text string, ch
 	return "StorageClass " + class.Name + " allows expansion", true, nil
 }
 
-func (o *Options) judgeRolling(ctx context.Context, p *change.Plan, want *api.SQLServerAvailabilityGroup) error {
+func (o *Options) judgeRolling(ctx context.Context, p *change.Plan, want *v1alpha1.SQLServerAvailabilityGroup) error {
 	g := o.Group
 	if !g.Status.InitializationComplete {
 		p.Add("effect", "the servers start with these resources")
@@ -117,7 +117,7 @@ func (o *Options) judgeRolling(ctx context.Context, p *change.Plan, want *api.SQ
 }
 
 // memoryLine tells how much memory SQL Server itself may use.
-func (o *Options) memoryLine(p *change.Plan, want *api.ServerSpec) {
+func (o *Options) memoryLine(p *change.Plan, want *v1alpha1.ServerSpec) {
 	if o.memory == nil {
 		return
 	}
@@ -129,7 +129,7 @@ func (o *Options) memoryLine(p *change.Plan, want *api.ServerSpec) {
 }
 
 // editionLine names the resources that the edition does not use.
-func editionLine(p *change.Plan, want *api.ServerSpec, version string) {
+func editionLine(p *change.Plan, want *v1alpha1.ServerSpec, version string) {
 	if text := server.BeyondEdition(want, version); text != "" {
 		p.Add("edition", "%s", text)
 	}
@@ -156,7 +156,7 @@ func (o *Options) wish() string {
 }
 
 // patch is what is sent, as a merge patch.
-func (o *Options) patch(was *api.ServerSpec) map[string]any {
+func (o *Options) patch(was *v1alpha1.ServerSpec) map[string]any {
 	spec := map[string]any{}
 	if len(o.volumes) > 0 {
 		spec["storage"] = o.storagePatch()
@@ -184,7 +184,7 @@ func (o *Options) patch(was *api.ServerSpec) map[string]any {
 	return map[string]any{"spec": spec}
 }
 
-func (o *Options) patchText(was *api.ServerSpec) string {
+func (o *Options) patchText(was *v1alpha1.ServerSpec) string {
 	b, err := json.Marshal(o.patch(was))
 	if err != nil { // maps of strings always marshal
 		return ""

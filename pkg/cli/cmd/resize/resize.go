@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -156,7 +156,7 @@ func (o *Options) parse() (err error) {
 func minMemory() resource.Quantity { return resource.MustParse("2000Mi") }
 
 // apply writes the wish into a spec.
-func (o *Options) apply(spec *api.ServerSpec) {
+func (o *Options) apply(spec *v1alpha1.ServerSpec) {
 	for _, w := range o.volumes {
 		applyVolume(&spec.Storage, w)
 	}
@@ -179,7 +179,7 @@ func (o *Options) apply(spec *api.ServerSpec) {
 	}
 }
 
-func resourcesDiffer(a, b *api.ServerSpec) bool {
+func resourcesDiffer(a, b *v1alpha1.ServerSpec) bool {
 	return !equal(a.Resources.Requests, b.Resources.Requests) || !equal(a.Resources.Limits, b.Resources.Limits)
 }
 
@@ -196,7 +196,7 @@ func equal(a, b corev1.ResourceList) bool {
 
 // reached: the operator has seen the present spec, every pod runs with it, and every
 // volume has its size.
-func (o *Options) reached(g *api.SQLServerAvailabilityGroup) bool {
+func (o *Options) reached(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 	if g.Status.ObservedGeneration != g.Generation {
 		return false
 	}
@@ -206,7 +206,7 @@ func (o *Options) reached(g *api.SQLServerAvailabilityGroup) bool {
 	if o.cpu == nil && o.memory == nil {
 		return true
 	}
-	c := change.Condition(g, api.ConditionRollingChange)
+	c := change.Condition(g, v1alpha1.ConditionRollingChange)
 	if !change.RolledOut(c) || c.ObservedGeneration != g.Generation {
 		return false
 	}
@@ -223,7 +223,7 @@ func (o *Options) follow(ctx context.Context, r *change.Result) error {
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("%s requested", o.wish())
-	return o.Follow(ctx, t, func(g *api.SQLServerAvailabilityGroup) (bool, error) {
+	return o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
 		if g.Status.ObservedGeneration != g.Generation {
 			t.Step("waiting for the operator to accept the request")
 			return false, nil
@@ -249,7 +249,7 @@ func (o *Options) follow(ctx context.Context, r *change.Result) error {
 }
 
 // growth tells how far the volumes are; a class that cannot grow ends the waiting.
-func (o *Options) growth(t *change.Trail, g *api.SQLServerAvailabilityGroup) error {
+func (o *Options) growth(t *change.Trail, g *v1alpha1.SQLServerAvailabilityGroup) error {
 	done, pending := o.expansions(g, nil)
 	for _, text := range done {
 		t.Done("%s", text)
@@ -257,7 +257,7 @@ func (o *Options) growth(t *change.Trail, g *api.SQLServerAvailabilityGroup) err
 	if pending == "" {
 		return nil
 	}
-	if err := o.unsupported(change.Condition(g, api.ConditionStorageResizing), g.Generation); err != nil {
+	if err := o.unsupported(change.Condition(g, v1alpha1.ConditionStorageResizing), g.Generation); err != nil {
 		return err
 	}
 	t.Step("%s", pending) // one step for all: what is repeated unchanged is not printed again
@@ -266,9 +266,9 @@ func (o *Options) growth(t *change.Trail, g *api.SQLServerAvailabilityGroup) err
 
 // unsupported: the operator says that the class cannot grow.
 func (o *Options) unsupported(c metav1.Condition, generation int64) error {
-	if c.Reason != api.ReasonExpansionUnsupported || c.ObservedGeneration != generation {
+	if c.Reason != v1alpha1.ReasonExpansionUnsupported || c.ObservedGeneration != generation {
 		return nil
 	}
-	return exit.Errorf(exit.Refused, fmt.Sprintf("%s explain %s", o.Factory.Name(), api.ReasonExpansionUnsupported),
+	return exit.Errorf(exit.Refused, fmt.Sprintf("%s explain %s", o.Factory.Name(), v1alpha1.ReasonExpansionUnsupported),
 		"cannot resize: %s. The spec has the new size, and the operator continues when the cause is gone", c.Message)
 }

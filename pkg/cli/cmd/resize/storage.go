@@ -7,34 +7,34 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/volumeflags"
 )
 
 // volumeOf returns the volume of a kind in a spec, and whether there is one.
-func volumeOf(spec *api.StorageSpec, kind api.VolumeKind) (api.Volume, bool) {
+func volumeOf(spec *v1alpha1.StorageSpec, kind v1alpha1.VolumeKind) (v1alpha1.Volume, bool) {
 	for _, v := range spec.AllVolumes() {
 		if v.Kind == kind {
 			return v, true
 		}
 	}
-	return api.Volume{}, false
+	return v1alpha1.Volume{}, false
 }
 
 // applyVolume writes a wish into a spec that has that volume.
-func applyVolume(spec *api.StorageSpec, w volumeflags.Wish) {
+func applyVolume(spec *v1alpha1.StorageSpec, w volumeflags.Wish) {
 	size, other := &spec.DataVolumeSize, spec.Volumes.Of(w.Kind)
 	switch {
 	case other != nil:
 		if size = &other.Size; w.MaxSize != nil {
 			other.MaxSize = w.MaxSize
 		}
-	case w.Kind != api.VolumeData:
+	case w.Kind != v1alpha1.VolumeData:
 		return
 	case w.MaxSize != nil:
-		spec.Growth = &api.GrowthSpec{MaxSize: w.MaxSize}
+		spec.Growth = &v1alpha1.GrowthSpec{MaxSize: w.MaxSize}
 	}
 	if w.Size != nil {
 		*size = *w.Size
@@ -49,7 +49,7 @@ func (o *Options) storagePatch() map[string]any {
 		if w.MaxSize != nil {
 			fields["maxSize"] = w.MaxSize.String()
 		}
-		if w.Kind != api.VolumeData {
+		if w.Kind != v1alpha1.VolumeData {
 			if w.Size != nil {
 				fields["size"] = w.Size.String()
 			}
@@ -67,11 +67,11 @@ func (o *Options) storagePatch() map[string]any {
 }
 
 // changes reports whether a wish asks for something else than the volume has in the spec.
-func changes(w volumeflags.Wish, v api.Volume) (size, limit bool) {
+func changes(w volumeflags.Wish, v v1alpha1.Volume) (size, limit bool) {
 	return w.Size != nil && v.Size.Cmp(*w.Size) != 0, w.MaxSize != nil && (v.MaxSize == nil || v.MaxSize.Cmp(*w.MaxSize) != 0)
 }
 
-func (o *Options) storageDiffers(spec *api.ServerSpec) bool {
+func (o *Options) storageDiffers(spec *v1alpha1.ServerSpec) bool {
 	return slices.ContainsFunc(o.volumes, func(w volumeflags.Wish) bool {
 		v, _ := volumeOf(&spec.Storage, w.Kind)
 		size, limit := changes(w, v)
@@ -80,13 +80,13 @@ func (o *Options) storageDiffers(spec *api.ServerSpec) bool {
 }
 
 // refuseMissing refuses a flag for a volume that the resource does not have.
-func (o *Options) refuseMissing(spec *api.ServerSpec) error {
+func (o *Options) refuseMissing(spec *v1alpha1.ServerSpec) error {
 	for _, w := range o.volumes {
 		if _, has := volumeOf(&spec.Storage, w.Kind); has {
 			continue
 		}
 		hint := "those files are on the data volume: use --storage"
-		if w.Kind != api.VolumeLog {
+		if w.Kind != v1alpha1.VolumeLog {
 			hint += fmt.Sprintf(", or add spec.storage.volumes.%s, which restarts the servers", w.Kind)
 		}
 		return exit.Errorf(exit.Refused, hint, "%s has no %s volume", o.Name, w.Kind)
@@ -95,7 +95,7 @@ func (o *Options) refuseMissing(spec *api.ServerSpec) error {
 }
 
 // judgeStorage adds the changes of the volumes to the plan, or refuses them. suffix follows the name of a volume.
-func (o *Options) judgeStorage(ctx context.Context, p *change.Plan, spec *api.ServerSpec, suffix string) error {
+func (o *Options) judgeStorage(ctx context.Context, p *change.Plan, spec *v1alpha1.ServerSpec, suffix string) error {
 	want := spec.Storage.DeepCopy()
 	more := change.Demand{}
 	grows := false
@@ -140,7 +140,7 @@ func (o *Options) judgeStorage(ctx context.Context, p *change.Plan, spec *api.Se
 }
 
 // addGrowth says what a new limit of automatic growth does.
-func addGrowth(p *change.Plan, whose string, claims []claim, v api.Volume) {
+func addGrowth(p *change.Plan, whose string, claims []claim, v v1alpha1.Volume) {
 	if has := smallest(claims); has.Cmp(*v.MaxSize) >= 0 {
 		p.Add("growth", "%s already has %s, so it does not grow automatically with a limit of %s", whose, &has, v.MaxSize)
 		return

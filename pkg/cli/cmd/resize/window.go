@@ -4,14 +4,14 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/cron"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // windowLine returns what a plan says about the restart window, or "" if a restart does not wait for one.
-func (o *Options) windowLine(i *api.SQLServerInstance) (string, error) {
+func (o *Options) windowLine(i *v1alpha1.SQLServerInstance) (string, error) {
 	spec := i.Spec.RestartWindow
 	if spec == nil {
 		return "", nil
@@ -23,7 +23,7 @@ func (o *Options) windowLine(i *api.SQLServerInstance) (string, error) {
 		return "", exit.Errorf(exit.Refused, "correct or remove spec.restartWindow", "cannot resize %s, because its restart window never opens: %v", i.Name, err)
 	case err != nil:
 		return "a restart waits until you correct spec.restartWindow, or run: " + restart, nil //nolint:nilerr // the plan says it
-	case all.At(now).Open(now) || i.Status.Phase != api.PhaseRunning:
+	case all.At(now).Open(now) || i.Status.Phase != v1alpha1.PhaseRunning:
 		return "", nil
 	default:
 		return "a restart waits for the window that opens at " + humanize.RFC3339(all.At(now).Start) + ". To restart earlier: " + restart, nil
@@ -31,10 +31,10 @@ func (o *Options) windowLine(i *api.SQLServerInstance) (string, error) {
 }
 
 // scheduled returns the condition that says so if all that is left of the change waits for the restart window, and otherwise nil.
-func scheduled(i *api.SQLServerInstance, expanding bool) *metav1.Condition {
-	for _, kind := range []string{api.ConditionStorageResizing, api.ConditionRollingChange} {
+func scheduled(i *v1alpha1.SQLServerInstance, expanding bool) *metav1.Condition {
+	for _, kind := range []string{v1alpha1.ConditionStorageResizing, v1alpha1.ConditionRollingChange} {
 		c := meta.FindStatusCondition(i.Status.Conditions, kind)
-		if c != nil && c.Reason == api.ReasonRestartScheduled && (!expanding || kind == api.ConditionStorageResizing) {
+		if c != nil && c.Reason == v1alpha1.ReasonRestartScheduled && (!expanding || kind == v1alpha1.ConditionStorageResizing) {
 			return c
 		}
 	}

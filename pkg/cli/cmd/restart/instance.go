@@ -6,7 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/server/running"
@@ -20,8 +20,8 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 	}
 	r.Order = []string{i.ReplicaName()}
 	id := ""
-	if q, err := api.ParseRequest(i.Annotations[api.AnnotationRequest]); err == nil && q != nil && q.Kind == api.RequestRestart &&
-		i.Status.LastRequest != nil && i.Status.LastRequest.ID == q.ID && i.Status.LastRequest.Result == api.RequestRunning {
+	if q, err := v1alpha1.ParseRequest(i.Annotations[v1alpha1.AnnotationRequest]); err == nil && q != nil && q.Kind == v1alpha1.RequestRestart &&
+		i.Status.LastRequest != nil && i.Status.LastRequest.ID == q.ID && i.Status.LastRequest.Result == v1alpha1.RequestRunning {
 		id = q.ID
 	}
 	if id == "" {
@@ -41,7 +41,7 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("request %s sent", id)
-	return o.FollowInstance(ctx, t, func(i *api.SQLServerInstance) (bool, error) {
+	return o.FollowInstance(ctx, t, func(i *v1alpha1.SQLServerInstance) (bool, error) {
 		a := i.Status.LastRequest
 		if a == nil || a.ID != id {
 			t.Step("waiting for the operator to accept the request")
@@ -49,9 +49,9 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 		}
 		r.Result, r.Reason, r.Message = a.Result, a.Reason, a.Message
 		switch {
-		case a.Result == api.RequestRefused:
+		case a.Result == v1alpha1.RequestRefused:
 			return true, exit.Errorf(exit.Refused, "", "the operator refused the request: %s", a.Message)
-		case a.Result == api.RequestDone:
+		case a.Result == v1alpha1.RequestDone:
 			t.Done("%s restarted", i.ReplicaName())
 			return true, nil
 		case !o.Wait:
@@ -64,8 +64,8 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 }
 
 // instanceStep returns why the operator keeps the old pod, or else the state of the server.
-func instanceStep(i *api.SQLServerInstance) string {
-	if c := meta.FindStatusCondition(i.Status.Conditions, api.ConditionRollingChange); c != nil && c.Reason == api.ReasonRolloutWaits {
+func instanceStep(i *v1alpha1.SQLServerInstance) string {
+	if c := meta.FindStatusCondition(i.Status.Conditions, v1alpha1.ConditionRollingChange); c != nil && c.Reason == v1alpha1.ReasonRolloutWaits {
 		return c.Message
 	}
 	return i.Status.Reason

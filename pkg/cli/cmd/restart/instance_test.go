@@ -5,15 +5,15 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 func TestInstanceStep_NamesWhatTheRestartWaitsFor(t *testing.T) {
 	t.Parallel()
-	for reason, want := range map[string]string{api.ReasonRolloutWaits: "its volume is being deleted", api.ReasonRolloutInProgress: "starting"} {
-		i := &api.SQLServerInstance{}
+	for reason, want := range map[string]string{v1alpha1.ReasonRolloutWaits: "its volume is being deleted", v1alpha1.ReasonRolloutInProgress: "starting"} {
+		i := &v1alpha1.SQLServerInstance{}
 		i.Status.Reason = "starting"
-		i.Status.Conditions = []metav1.Condition{{Type: api.ConditionRollingChange, Status: metav1.ConditionTrue, Reason: reason, Message: "its volume is being deleted"}}
+		i.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionRollingChange, Status: metav1.ConditionTrue, Reason: reason, Message: "its volume is being deleted"}}
 		if got := instanceStep(i); got != want {
 			t.Errorf("%s: %q, want %q", reason, got, want)
 		}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -84,7 +84,7 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		}
 	}
 	r.From, r.Order = o.Group.Status.PrimaryReplica, o.order()
-	pending, err := o.Attach(func(p *api.Request) bool { return p.Kind == api.RequestRestart && p.Target == o.Target })
+	pending, err := o.Attach(func(p *v1alpha1.Request) bool { return p.Kind == v1alpha1.RequestRestart && p.Target == o.Target })
 	if err != nil {
 		return err
 	}
@@ -110,15 +110,15 @@ func (o *Options) order() []string {
 }
 
 // place asks and orders; nil without an error after a dry run.
-func (o *Options) place(ctx context.Context, r *change.Result, p *change.Plan) (*api.Request, error) {
+func (o *Options) place(ctx context.Context, r *change.Result, p *change.Plan) (*v1alpha1.Request, error) {
 	losesFiles := o.AddLossOfFiles(p, "restart")
 
-	return o.Send(r, p, func() api.Request {
-		q := o.Seen(ctx, api.Request{ID: change.NewID("re"), Kind: api.RequestRestart, Target: o.Target, Upgrade: o.upgrade})
+	return o.Send(r, p, func() v1alpha1.Request {
+		q := o.Seen(ctx, v1alpha1.Request{ID: change.NewID("re"), Kind: v1alpha1.RequestRestart, Target: o.Target, Upgrade: o.upgrade})
 		q.AllowDataLoss = losesFiles
 		q.ExpectedSequence = 0 // the configuration may change while replicas come and go
 		return q
-	}, func(q api.Request) error { return o.Place(ctx, q) })
+	}, func(q v1alpha1.Request) error { return o.Place(ctx, q) })
 }
 
 // judge is the safety gate and the plan.
@@ -195,11 +195,11 @@ func (o *Options) refuse(ctx context.Context) error {
 	return nil
 }
 
-func refusals(g *api.SQLServerAvailabilityGroup) string {
+func refusals(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	const mostNamed = 3
 	var out []string
 	for _, d := range g.Status.OutsideDatabases {
-		if d.Reason == api.ReasonJoining && len(d.Replicas) == 0 { // one that is still outside the group prevents no promotion
+		if d.Reason == v1alpha1.ReasonJoining && len(d.Replicas) == 0 { // one that is still outside the group prevents no promotion
 			out = append(out, "database "+d.Name+" is still joining the group")
 		}
 	}
@@ -217,14 +217,14 @@ func (o *Options) follow(ctx context.Context, r *change.Result, id string) error
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("request %s sent", id)
-	return o.Follow(ctx, t, func(g *api.SQLServerAvailabilityGroup) (bool, error) {
+	return o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
 		a := server.Of(g).Answer(id)
 		if a == nil {
 			t.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
 		r.Result, r.Reason, r.Message = a.Result, a.Reason, a.Message
-		if a.Result == api.RequestRefused || a.Result == api.RequestFailed {
+		if a.Result == v1alpha1.RequestRefused || a.Result == v1alpha1.RequestFailed {
 			return true, exit.Errorf(exit.Refused, o.Command("status", o.Name), "the operator refused the request: %s", a.Message)
 		}
 		if !o.Wait {
@@ -232,7 +232,7 @@ func (o *Options) follow(ctx context.Context, r *change.Result, id string) error
 			return true, nil
 		}
 		r.To = change.Rolling(t, g, r.Order, r.From)
-		if a.Result == api.RequestDone && o.back(g) {
+		if a.Result == v1alpha1.RequestDone && o.back(g) {
 			t.Done("%s restarted", strings.Join(r.Order, ", "))
 			return true, nil
 		}
@@ -241,11 +241,11 @@ func (o *Options) follow(ctx context.Context, r *change.Result, id string) error
 }
 
 // back reports whether the restarted replicas are synchronized again.
-func (o *Options) back(g *api.SQLServerAvailabilityGroup) bool {
+func (o *Options) back(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 	for _, name := range o.order() {
 		if !change.InStep(change.StatusOf(g, name)) {
 			return false
 		}
 	}
-	return o.Target != "" || change.RolledOut(change.Condition(g, api.ConditionRollingChange))
+	return o.Target != "" || change.RolledOut(change.Condition(g, v1alpha1.ConditionRollingChange))
 }

@@ -10,18 +10,18 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
-	sim "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 
 // servers is a world with simulated servers: the primary, which has orders outside the group, and a secondary with the copy that
 // this has left.
 type servers struct {
 	world
-	replicas []sim.Replica
+	replicas []simserver.Replica
 }
 
 func newServers(t *testing.T) servers {
@@ -29,16 +29,16 @@ func newServers(t *testing.T) servers {
 	if testing.Short() {
 		t.Skip("starts servers")
 	}
-	c := sim.StartCluster(t, 2, sim.ClusterOptions{})
+	c := simserver.StartCluster(t, 2, simserver.ClusterOptions{})
 	s := servers{
 		newWorld(t, func(p *backup.RestorePlan) { p.Live, p.Leftovers = false, []string{"demo-0"} }),
-		c.MakeGroup(t, sim.Group{Name: "demo", Databases: []string{"orders"}}),
+		c.MakeGroup(t, simserver.Group{Name: "demo", Databases: []string{"orders"}}),
 	}
 	for i, pod := range []string{"demo-1", "demo-0"} {
 		s.Forward(pod, fmt.Sprint("127.0.0.1:", c.Nodes[i].Port))
 	}
-	name, key := new(api.SQLServerAvailabilityGroup).Spec.SAPasswordSecret("demo")
-	s.Add(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name}, Data: map[string][]byte{key: []byte(sim.SAPassword)}})
+	name, key := new(v1alpha1.SQLServerAvailabilityGroup).Spec.SAPasswordSecret("demo")
+	s.Add(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name}, Data: map[string][]byte{key: []byte(simserver.SAPassword)}})
 	s.sql(0, tsql.RemoveDatabase("demo", "orders"))
 	if err := wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, time.Minute, true, func(context.Context) (bool, error) { return s.has(1, "orders"), nil }); err != nil {
 		t.Fatal(err)
@@ -79,7 +79,7 @@ func TestLeftovers_AreDroppedOnlyAfterTheRestoreAndTheTypedName(t *testing.T) {
 			s.run(exit.Refused, "")
 			s.run(exit.NotConfirmed, "--confirm=demo")
 		}, exit.OK, "dropped the old copy on demo-0"},
-		"a failed restore":         {func(s servers) { s.operator(api.RestoreFailed, api.ReasonRestoreFailed, "") }, exit.Unexpected, "has failed"},
+		"a failed restore":         {func(s servers) { s.operator(v1alpha1.RestoreFailed, v1alpha1.ReasonRestoreFailed, "") }, exit.Unexpected, "has failed"},
 		"no right to the password": {func(s servers) { s.Forbid("get", "secrets") }, exit.Refused, "are not dropped"},
 		"a copy that was opened":   {func(s servers) { s.sql(1, tsql.RecoverManually("orders")) }, exit.Refused, "was opened"},
 		"dropped again":            {func(s servers) { s.sql(0, "DROP DATABASE orders") }, exit.Refused, "no longer online"},
@@ -88,7 +88,7 @@ func TestLeftovers_AreDroppedOnlyAfterTheRestoreAndTheTypedName(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := newServers(t)
-			s.operator(api.RestoreDone, api.ReasonCopyInTheWay, "")
+			s.operator(v1alpha1.RestoreDone, v1alpha1.ReasonCopyInTheWay, "")
 			c.before(s)
 			s.run(c.code, "--yes --confirm=orders", c.says)
 			if left := s.has(1, "orders"); left == (c.code == exit.OK) {
@@ -101,7 +101,7 @@ func TestLeftovers_AreDroppedOnlyAfterTheRestoreAndTheTypedName(t *testing.T) {
 func TestDrop_RemovesOnlyARestoredCopy(t *testing.T) {
 	t.Parallel()
 	s := newServers(t)
-	s.operator(api.RestoreDone, api.ReasonAsExpected, "")
+	s.operator(v1alpha1.RestoreDone, v1alpha1.ReasonAsExpected, "")
 	s.run(exit.OK, "--yes")
 	s.command(exit.Refused, "database drop demo orders --confirm=orders", "not a restored copy")
 	s.run(exit.OK, "--yes --new-name copy")

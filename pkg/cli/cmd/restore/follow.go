@@ -9,7 +9,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -25,12 +25,12 @@ type follower struct {
 }
 
 // follow waits until the database is restored and where it belongs, or until a person must act.
-func (r *restore) follow(ctx context.Context, d *api.SQLServerDatabase) error {
+func (r *restore) follow(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
 	r.request.Object, r.request.Spec, r.result.Request, r.result.Target = d.Name, d.Spec, &r.request, d.DatabaseName()
 	f := &follower{restore: r, trail: r.Trail(r.result)}
 	defer f.trail.Stop()
 	finished := !d.RestoreAsked() && !d.Restoring()
-	err := change.FollowObject(ctx, &r.Call, f.trail, d, func(now *api.SQLServerDatabase) (bool, error) {
+	err := change.FollowObject(ctx, &r.Call, f.trail, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
 		d = now
 		if gone := d.DeletionTimestamp != nil || d.Spec.RestoreFrom == nil; gone {
 			return false, exit.Errorf(exit.Refused, "", "the restore to %s was canceled", d.DatabaseName())
@@ -46,7 +46,7 @@ func (r *restore) follow(ctx context.Context, d *api.SQLServerDatabase) error {
 	return err
 }
 
-func (f *follower) look(ctx context.Context, d *api.SQLServerDatabase) (done bool, err error) {
+func (f *follower) look(ctx context.Context, d *v1alpha1.SQLServerDatabase) (done bool, err error) {
 	ready, name := change.ReadyOf(d), backups.Printable(d.DatabaseName())
 	if ready == nil {
 		f.trail.Step("waiting for the operator to start the restore")
@@ -57,16 +57,16 @@ func (f *follower) look(ctx context.Context, d *api.SQLServerDatabase) (done boo
 		f.request.Status = d.Status.Restore
 	}
 	switch s := f.request.Status; {
-	case ready.Reason == api.ReasonRestoreBlocked || ready.Reason == api.ReasonConflict:
+	case ready.Reason == v1alpha1.ReasonRestoreBlocked || ready.Reason == v1alpha1.ReasonConflict:
 		return false, exit.Errorf(exit.Refused, "the operator keeps trying; to cancel the restore: "+f.cancelCommand(d), "cannot restore to %s yet: %s", name, indented(ready.Message))
 	case s == nil:
 		f.trail.Step("%s", ready.Message)
-	case s.Phase == api.RestoreDone:
+	case s.Phase == v1alpha1.RestoreDone:
 		return f.restored(ctx, d, ready)
-	case s.Phase != api.RestoreRunning:
+	case s.Phase != v1alpha1.RestoreRunning:
 		f.result.Result = change.ResultFailed
 		return false, exit.Errorf(exit.Unexpected, "no other database was changed; "+f.Factory.Name()+" explain "+ready.Reason, "the restore to %s has failed: %s", name, indented(ready.Message))
-	case ready.Reason != api.ReasonRestoring || d.Status.Step == "":
+	case ready.Reason != v1alpha1.ReasonRestoring || d.Status.Step == "":
 		f.trail.Step("%s", ready.Message)
 	default:
 		f.progress(d)
@@ -80,7 +80,7 @@ func (f *follower) look(ctx context.Context, d *api.SQLServerDatabase) (done boo
 func indented(text string) string { return hints(strings.Split(text, "\n")...) }
 
 // progress draws a bar on a terminal. Elsewhere it prints a line for each quarter, and for what keeps the restore waiting.
-func (f *follower) progress(d *api.SQLServerDatabase) {
+func (f *follower) progress(d *v1alpha1.SQLServerDatabase) {
 	s, percent := d.Status.Restore, min(max(d.Status.ProgressPercent, 0), 100)
 	if s.SecondsLeft == 0 {
 		f.trail.Step("%s", d.Status.Step)
@@ -105,7 +105,7 @@ func (r *restore) due(step string, percent int32) bool {
 }
 
 // restored follows a database whose restore has finished on its way into the group.
-func (f *follower) restored(ctx context.Context, d *api.SQLServerDatabase, ready *metav1.Condition) (done bool, err error) {
+func (f *follower) restored(ctx context.Context, d *v1alpha1.SQLServerDatabase, ready *metav1.Condition) (done bool, err error) {
 	s, name := d.Status.Restore, backups.Printable(d.DatabaseName())
 	at, _ := time.Parse(time.RFC3339, s.RestoredTo)
 	f.result.Message = fmt.Sprintf("%s restored on %s, as of %s", name, s.Replica, f.shown(at))
@@ -113,7 +113,7 @@ func (f *follower) restored(ctx context.Context, d *api.SQLServerDatabase, ready
 	for _, text := range s.Notes {
 		f.trail.Warn("%s", backups.Printable(text))
 	}
-	if ready.Reason == api.ReasonCopyInTheWay {
+	if ready.Reason == v1alpha1.ReasonCopyInTheWay {
 		if cleared, err := f.clearWay(ctx, d); err != nil {
 			return false, err
 		} else if cleared {
@@ -122,14 +122,14 @@ func (f *follower) restored(ctx context.Context, d *api.SQLServerDatabase, ready
 		}
 	}
 	switch {
-	case ready.Status == metav1.ConditionTrue || s.Beside && ready.Reason == api.ReasonOnAnotherReplica:
+	case ready.Status == metav1.ConditionTrue || s.Beside && ready.Reason == v1alpha1.ReasonOnAnotherReplica:
 	case ag.NeedsPerson(ready.Reason):
 		return false, exit.Errorf(exit.Refused, "then: "+f.Command("database add", f.Name, d.DatabaseName()), "%s is not in the group yet: %s", name, f.here(ready.Message))
 	case !f.Wait:
 	case d.Status.Step != "" && d.Status.Step != ag.StepBeginning:
 		f.trail.Step("%s", d.Status.Step)
 		return false, nil
-	case ready.Reason == api.ReasonJoining:
+	case ready.Reason == v1alpha1.ReasonJoining:
 		f.trail.Step("waiting for %s to be ready", name)
 		return false, nil
 	default:
@@ -149,7 +149,7 @@ func (f *follower) restored(ctx context.Context, d *api.SQLServerDatabase, ready
 }
 
 // closing prints what a person can do next.
-func (f *follower) closing(d *api.SQLServerDatabase) {
+func (f *follower) closing(d *v1alpha1.SQLServerDatabase) {
 	if !f.Output.Text() {
 		return
 	}

@@ -9,7 +9,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/connection"
@@ -23,7 +23,7 @@ import (
 
 const (
 	// annotationDropped holds when the copies were dropped. Its change makes the operator check the database at once.
-	annotationDropped = api.Group + "/copies-dropped-at"
+	annotationDropped = v1alpha1.Group + "/copies-dropped-at"
 	// noticedWithin is how long the operator can still report copies that are gone.
 	noticedWithin = 2 * time.Minute
 )
@@ -62,7 +62,7 @@ func (r *restore) planLeftovers(ctx context.Context, p *change.Plan, name string
 }
 
 // clearWay drops the copies that keep a restored database out of the group. It reports whether the database can be expected to join.
-func (f *follower) clearWay(ctx context.Context, d *api.SQLServerDatabase) (bool, error) {
+func (f *follower) clearWay(ctx context.Context, d *v1alpha1.SQLServerDatabase) (bool, error) {
 	s, name := d.Status.Restore, d.DatabaseName()
 	if !f.left.dropped.IsZero() {
 		return f.Factory.Clock().Since(f.left.dropped) < noticedWithin, nil
@@ -116,7 +116,7 @@ func (f *follower) askAboutLeftovers(ctx context.Context, name, restoredOn strin
 }
 
 // dropLeftovers drops only copies of the restored database that are older than the restore and do not open.
-func (f *follower) dropLeftovers(ctx context.Context, name string, s *api.DatabaseRestoreStatus) error {
+func (f *follower) dropLeftovers(ctx context.Context, name string, s *v1alpha1.DatabaseRestoreStatus) error {
 	restored, err := f.left.admin.Database(ctx, s.Replica, name)
 	if err != nil {
 		return err

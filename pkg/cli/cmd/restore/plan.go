@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
@@ -52,7 +52,7 @@ func (r *restore) here(message string) string {
 }
 
 // describe returns the plan for people.
-func (r *restore) describe(plan backup.RestorePlan, d *api.SQLServerDatabase, declared bool) *change.Plan {
+func (r *restore) describe(plan backup.RestorePlan, d *v1alpha1.SQLServerDatabase, declared bool) *change.Plan {
 	source := backups.Printable(r.database)
 	p := &change.Plan{Title: fmt.Sprintf("Restore database %s of %s/%s", source, r.Namespace, r.Name), Level: change.Outage}
 	p.Add("result", "%s", r.outcome(plan, d))
@@ -65,7 +65,7 @@ func (r *restore) describe(plan backup.RestorePlan, d *api.SQLServerDatabase, de
 	}
 	r.describeSource(p, plan)
 	p.DetailIf(len(plan.Leftovers) > 0, "effect", "nothing that runs is touched: no database is overwritten, and logins and jobs stay as they are")
-	r.describeTDE(p, plan, d.Spec.JoinMode == api.JoinManual)
+	r.describeTDE(p, plan, d.Spec.JoinMode == v1alpha1.JoinManual)
 	if declared {
 		p.Detail("object", "%s declares it, and gets spec.restoreFrom", d.Name)
 	} else {
@@ -103,8 +103,8 @@ func (r *restore) describeSource(p *change.Plan, plan backup.RestorePlan) {
 func (r *restore) describeTDE(p *change.Plan, plan backup.RestorePlan, apart bool) {
 	spec, status := r.ServerSpec(), r.Status().Encryption
 	declared := objectsync.Ignored(spec.EncryptedDatabases(), r.database)
-	known := r.Group != nil && slices.ContainsFunc(cmp.Or(r.Group.Status.Memory, &api.MemoryStatus{}).Certificates,
-		func(c api.EncryptionCertificate) bool { return strings.EqualFold(c.Database, r.database) })
+	known := r.Group != nil && slices.ContainsFunc(cmp.Or(r.Group.Status.Memory, &v1alpha1.MemoryStatus{}).Certificates,
+		func(c v1alpha1.EncryptionCertificate) bool { return strings.EqualFold(c.Database, r.database) })
 	const then = "if it had no TDE at that time, the restored database "
 	switch {
 	// With encrypted backups, Since can be earlier than TDE.
@@ -118,10 +118,10 @@ func (r *restore) describeTDE(p *change.Plan, plan backup.RestorePlan, apart boo
 	}
 }
 
-func (r *restore) outcome(plan backup.RestorePlan, d *api.SQLServerDatabase) string {
+func (r *restore) outcome(plan backup.RestorePlan, d *v1alpha1.SQLServerDatabase) string {
 	name := backups.Printable(d.DatabaseName())
 	switch {
-	case d.Spec.JoinMode == api.JoinManual:
+	case d.Spec.JoinMode == v1alpha1.JoinManual:
 		return fmt.Sprintf("a new database %s to look at: on %s only, in SIMPLE recovery, without backups", name, plan.Replica)
 	case r.Group != nil:
 		return fmt.Sprintf("database %s is on %s again; then it joins the group and is backed up", name, plan.Replica)

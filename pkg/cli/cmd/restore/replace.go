@@ -9,7 +9,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
@@ -26,7 +26,7 @@ const seedingRate = 125_000_000
 
 // replaceLive puts the restored database in the place of the live one.
 func (r *restore) replaceLive(ctx context.Context) error {
-	d := r.find(func(d *api.SQLServerDatabase) bool { return strings.EqualFold(d.DatabaseName(), r.database) })
+	d := r.find(func(d *v1alpha1.SQLServerDatabase) bool { return strings.EqualFold(d.DatabaseName(), r.database) })
 	if id, running := pendingReplacement(d); running {
 		return r.resume(ctx, d, id)
 	}
@@ -57,7 +57,7 @@ func (r *restore) replaceLive(ctx context.Context) error {
 }
 
 // pendingReplacement returns the ID of an object's request of the kind restore, if that has no result yet.
-func pendingReplacement(d *api.SQLServerDatabase) (id string, pending bool) {
+func pendingReplacement(d *v1alpha1.SQLServerDatabase) (id string, pending bool) {
 	if d == nil {
 		return "", false
 	}
@@ -65,21 +65,21 @@ func pendingReplacement(d *api.SQLServerDatabase) (id string, pending bool) {
 		return d.Status.Replacement.ID, true
 	}
 	q := server.Request(d) // the operator reports an invalid one
-	if last := d.Status.LastRequest; q == nil || q.Kind != api.RequestRestore || last != nil && last.ID == q.ID {
+	if last := d.Status.LastRequest; q == nil || q.Kind != v1alpha1.RequestRestore || last != nil && last.ID == q.ID {
 		return "", false
 	}
 	return q.ID, true
 }
 
 // resume follows the replacement that an earlier run of this command has requested, and refuses any other.
-func (r *restore) resume(ctx context.Context, d *api.SQLServerDatabase, id string) error {
+func (r *restore) resume(ctx context.Context, d *v1alpha1.SQLServerDatabase, id string) error {
 	if d.Annotations[annotationAt] != r.at || r.Dry() {
 		return exit.Errorf(exit.Conflict, "to cancel it before its swap: "+r.withdrawCommand(d), "cannot replace %s: the replacement %s has not ended", r.database, id)
 	}
 	return r.followReplacement(ctx, d, id)
 }
 
-func (r *restore) withdrawCommand(d *api.SQLServerDatabase) string {
+func (r *restore) withdrawCommand(d *v1alpha1.SQLServerDatabase) string {
 	return backups.CancelReplacementCommand(r.Factory.Program(), d)
 }
 
@@ -96,7 +96,7 @@ func (r *restore) replaceable(plan backup.RestorePlan) error {
 	return nil
 }
 
-func (r *restore) describeReplacement(plan backup.RestorePlan, names ag.ReplaceTask, d *api.SQLServerDatabase) *change.Plan {
+func (r *restore) describeReplacement(plan backup.RestorePlan, names ag.ReplaceTask, d *v1alpha1.SQLServerDatabase) *change.Plan {
 	name := backups.Printable(r.database)
 	p := &change.Plan{Title: fmt.Sprintf("Replace database %s of %s/%s", name, r.Namespace, r.Name), Level: change.Loss, Word: r.database}
 	if plan.LogFirst && r.moment.At.IsZero() {
@@ -122,24 +122,24 @@ func (r *restore) describeReplacement(plan backup.RestorePlan, names ag.ReplaceT
 }
 
 // send creates the object if there is none, and writes the request into it.
-func (r *restore) send(ctx context.Context, d *api.SQLServerDatabase, plan backup.RestorePlan, at time.Time) (err error) {
+func (r *restore) send(ctx context.Context, d *v1alpha1.SQLServerDatabase, plan backup.RestorePlan, at time.Time) (err error) {
 	id := change.NewID("restore")
 	if d == nil {
 		if d, err = r.adopt(ctx, plan); err != nil {
 			return err
 		}
 	}
-	q := api.Request{ID: id, Kind: api.RequestRestore, Reason: r.Reason, At: &metav1.Time{Time: at}, By: r.WhoAmI(ctx), Replace: api.ReplaceRequest{
+	q := v1alpha1.Request{ID: id, Kind: v1alpha1.RequestRestore, Reason: r.Reason, At: &metav1.Time{Time: at}, By: r.WhoAmI(ctx), Replace: v1alpha1.ReplaceRequest{
 		ObjectUID: string(d.UID), DatabaseGUID: plan.Replaces.GUID, InGroup: plan.Replaces.InGroup, PointInTime: r.moment.PointInTime(), Archive: plan.Archive,
 		NotBefore: r.notBefore,
 	}}
 	t := r.Trail(&change.Result{})
-	err = change.FollowObject(ctx, &r.Call, t, d, func(now *api.SQLServerDatabase) (bool, error) {
+	err = change.FollowObject(ctx, &r.Call, t, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
 		if other, pending := pendingReplacement(now); pending {
 			return false, exit.Errorf(exit.Conflict, "", "cannot replace %s: the replacement %s was requested meanwhile", r.database, other)
 		}
 		next := now.DeepCopy()
-		metav1.SetMetaDataAnnotation(&next.ObjectMeta, api.AnnotationRequest, q.String())
+		metav1.SetMetaDataAnnotation(&next.ObjectMeta, v1alpha1.AnnotationRequest, q.String())
 		metav1.SetMetaDataAnnotation(&next.ObjectMeta, annotationAt, r.at)
 		if err := r.PatchObject(ctx, next, now); exit.Of(err) != exit.Conflict {
 			return err == nil, err
@@ -153,29 +153,29 @@ func (r *restore) send(ctx context.Context, d *api.SQLServerDatabase, plan backu
 }
 
 // adopt creates an object that leaves the database where it is.
-func (r *restore) adopt(ctx context.Context, plan backup.RestorePlan) (*api.SQLServerDatabase, error) {
-	object, own, err := declared.NewName(ctx, &r.Call, &api.SQLServerDatabaseList{}, r.database)
+func (r *restore) adopt(ctx context.Context, plan backup.RestorePlan) (*v1alpha1.SQLServerDatabase, error) {
+	object, own, err := declared.NewName(ctx, &r.Call, &v1alpha1.SQLServerDatabaseList{}, r.database)
 	if err != nil {
 		return nil, err
 	}
-	d := &api.SQLServerDatabase{
-		ObjectMeta: metav1.ObjectMeta{Name: object, Namespace: r.Namespace}, Spec: api.SQLServerDatabaseSpec{ServerRef: api.ServerReference{Name: r.Name}, Name: own},
+	d := &v1alpha1.SQLServerDatabase{
+		ObjectMeta: metav1.ObjectMeta{Name: object, Namespace: r.Namespace}, Spec: v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: r.Name}, Name: own},
 	}
 	if r.Group != nil && !plan.Replaces.InGroup {
-		d.Spec.JoinMode = api.JoinManual
+		d.Spec.JoinMode = v1alpha1.JoinManual
 	}
 	return d, r.Create(ctx, d)
 }
 
-func (r *restore) followReplacement(ctx context.Context, d *api.SQLServerDatabase, id string) error {
+func (r *restore) followReplacement(ctx context.Context, d *v1alpha1.SQLServerDatabase, id string) error {
 	r.request.Object, r.request.Spec, r.result.Request, r.result.RequestID, r.result.Target = d.Name, d.Spec, &r.request, id, r.database
 	t := r.Trail(r.result)
 	defer t.Stop()
-	err := change.FollowObject(ctx, &r.Call, t, d, func(now *api.SQLServerDatabase) (bool, error) {
+	err := change.FollowObject(ctx, &r.Call, t, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
 		switch last, ready := now.Status.LastRequest, change.ReadyOf(now); {
 		case last == nil || last.ID != id:
 			t.Step("waiting for the operator to start the replacement")
-		case last.Result != api.RequestRunning:
+		case last.Result != v1alpha1.RequestRunning:
 			return true, r.replaced(t, now, last)
 		case now.Status.ProgressPercent > 0:
 			if r.due(now.Status.Step, now.Status.ProgressPercent) {
@@ -198,14 +198,14 @@ func (r *restore) followReplacement(ctx context.Context, d *api.SQLServerDatabas
 }
 
 // replaced reports the end of a replacement.
-func (r *restore) replaced(t *change.Trail, d *api.SQLServerDatabase, last *api.LastRequestStatus) error {
+func (r *restore) replaced(t *change.Trail, d *v1alpha1.SQLServerDatabase, last *v1alpha1.LastRequestStatus) error {
 	r.result.Reason, r.result.Message = last.Reason, last.Message
 	s := d.Status.Replacement
 	switch {
-	case last.Result == api.RequestFailed:
+	case last.Result == v1alpha1.RequestFailed:
 		r.result.Result = change.ResultFailed
 		return exit.Errorf(exit.Unexpected, r.Command("status", r.Name), "the replacement of %s has failed: %s", r.database, indented(last.Message))
-	case last.Result != api.RequestDone || s == nil:
+	case last.Result != v1alpha1.RequestDone || s == nil:
 		r.result.Result = change.ResultRefused
 		return exit.Errorf(exit.Refused, "", "cannot replace %s: %s", r.database, indented(last.Message))
 	}

@@ -6,7 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 )
@@ -14,13 +14,13 @@ import (
 // replacer answers each request at once.
 func (w world) replacer(result, message string) {
 	w.React(func(_ string, u *unstructured.Unstructured) {
-		var d api.SQLServerDatabase
-		q, _ := api.ParseRequest(u.GetAnnotations()[api.AnnotationRequest])
+		var d v1alpha1.SQLServerDatabase
+		q, _ := v1alpha1.ParseRequest(u.GetAnnotations()[v1alpha1.AnnotationRequest])
 		if q == nil || runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &d) != nil {
 			return
 		}
-		d.Status.LastRequest = &api.LastRequestStatus{ID: q.ID, Result: result, Message: message}
-		d.Status.Replacement = &api.DatabaseReplacementStatus{ID: q.ID, Phase: api.RestorePhase(result), KeptAs: "orders_before_1", KeptOn: "demo-1"}
+		d.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: q.ID, Result: result, Message: message}
+		d.Status.Replacement = &v1alpha1.DatabaseReplacementStatus{ID: q.ID, Phase: v1alpha1.RestorePhase(result), KeptAs: "orders_before_1", KeptOn: "demo-1"}
 		u.Object, _ = runtime.DefaultUnstructuredConverter.ToUnstructured(&d)
 	})
 }
@@ -30,7 +30,7 @@ func inGroup(p *backup.RestorePlan) { p.Replaces = &backup.LiveDatabase{GUID: "G
 func TestReplace_NeedsTheNameOfTheDatabase(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, inGroup)
-	w.replacer(api.RequestDone, "replaced database orders")
+	w.replacer(v1alpha1.RequestDone, "replaced database orders")
 	const args = "--replace --at " + at
 	w.run(exit.NotConfirmed, args+" --yes", "lost every commit in orders after", "the last 1h", "as orders_before_", "cannot fail over", "--confirm=orders")
 	w.run(exit.NotConfirmed, "--replace --at 2026-12-17~14:00 --confirm=orders", "needs an offset")
@@ -39,18 +39,18 @@ func TestReplace_NeedsTheNameOfTheDatabase(t *testing.T) {
 	w.wrote(0)
 	w.run(exit.OK, args+" --confirm=orders", "replaced database orders", "--replica demo-1 -Q 'DROP DATABASE [orders_before_1]'")
 	d := w.object("orders")
-	want := api.ReplaceRequest{ObjectUID: string(d.UID), DatabaseGUID: "G", InGroup: true, PointInTime: at, Archive: "demo-k3v9x2"}
-	if q, _ := api.ParseRequest(d.Annotations[api.AnnotationRequest]); q.Kind != api.RequestRestore || q.Replace != want || d.UID == "" || d.Spec.RestoreFrom != nil {
+	want := v1alpha1.ReplaceRequest{ObjectUID: string(d.UID), DatabaseGUID: "G", InGroup: true, PointInTime: at, Archive: "demo-k3v9x2"}
+	if q, _ := v1alpha1.ParseRequest(d.Annotations[v1alpha1.AnnotationRequest]); q.Kind != v1alpha1.RequestRestore || q.Replace != want || d.UID == "" || d.Spec.RestoreFrom != nil {
 		t.Errorf("request %+v, spec %+v", q, d.Spec)
 	}
-	w.replacer(api.RequestFailed, "x.trn is damaged")
+	w.replacer(v1alpha1.RequestFailed, "x.trn is damaged")
 	w.run(exit.Unexpected, args+" --confirm=orders", "x.trn is damaged")
 }
 
 func TestReplace_TheSameCommandFollowsIt(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, inGroup)
-	w.replacer(api.RequestRunning, "")
+	w.replacer(v1alpha1.RequestRunning, "")
 	w.run(exit.OK, "--replace --at 10m~ago --confirm=orders --wait=false")
 	w.run(exit.OK, "--replace --at 10m~ago --wait=false")
 	w.run(exit.Conflict, "--replace --at 5m~ago --confirm=orders", "kubectl annotate sqldb orders -n prod kubectl-mssql.io/request-")
@@ -75,16 +75,16 @@ func TestANamedBackupIsRestoredByItsName(t *testing.T) {
 	w.wrote(0)
 	named := func(p *backup.RestorePlan) { inGroup(p); p.Backup, p.Binding = "pre-2", true }
 	w.plan(named)
-	w.operator(api.RestoreDone, api.ReasonAsExpected, "")
+	w.operator(v1alpha1.RestoreDone, v1alpha1.ReasonAsExpected, "")
 	w.run(exit.OK, "--backup pre-2 --yes")
 	if from := w.object("orders-pre-2").Spec.RestoreFrom; from.PointInTime != "backup:pre-2" {
 		t.Errorf("%+v", from)
 	}
 	w = newWorld(t, named)
-	w.replacer(api.RequestRunning, "")
+	w.replacer(v1alpha1.RequestRunning, "")
 	w.run(exit.OK, "--backup pre-2 --replace --confirm=orders --wait=false")
 	w.run(exit.Conflict, "--backup pre-3 --replace --confirm=orders --wait=false")
-	if q, _ := api.ParseRequest(w.object("orders").Annotations[api.AnnotationRequest]); q.Replace.PointInTime != "backup:pre-2" {
+	if q, _ := v1alpha1.ParseRequest(w.object("orders").Annotations[v1alpha1.AnnotationRequest]); q.Replace.PointInTime != "backup:pre-2" {
 		t.Errorf("%+v", q)
 	}
 }

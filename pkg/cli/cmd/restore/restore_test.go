@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
@@ -30,12 +30,12 @@ type world struct {
 func newWorld(t *testing.T, change func(*backup.RestorePlan)) world {
 	t.Helper()
 	w := world{clitest.Start(t), t}
-	g := &api.SQLServerAvailabilityGroup{
-		TypeMeta:   metav1.TypeMeta{APIVersion: api.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
+	g := &v1alpha1.SQLServerAvailabilityGroup{
+		TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "demo"},
 	}
-	g.Spec.Replicas, g.Status.PrimaryReplica = make([]api.AGReplicaSpec, 2), "demo-1"
-	g.Spec.Backup = &api.BackupSpec{Store: &api.StoreSpec{S3: &api.S3StoreSpec{Bucket: "sql"}}}
+	g.Spec.Replicas, g.Status.PrimaryReplica = make([]v1alpha1.AGReplicaSpec, 2), "demo-1"
+	g.Spec.Backup = &v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}}
 	w.Add(t, g)
 	w.plan(change)
 	return w
@@ -52,23 +52,23 @@ func (w world) plan(change func(*backup.RestorePlan)) {
 		change(&p)
 	}
 	text, _ := json.Marshal(p)
-	w.Page("demo-1", api.PortProbes, managerapi.PathRestorePlan, string(text))
+	w.Page("demo-1", v1alpha1.PortProbes, managerapi.PathRestorePlan, string(text))
 }
 
 // operator ends each restore at once, in a phase and with a condition.
-func (w world) operator(phase api.RestorePhase, reason, message string) {
+func (w world) operator(phase v1alpha1.RestorePhase, reason, message string) {
 	w.React(func(_ string, u *unstructured.Unstructured) {
-		var d api.SQLServerDatabase
+		var d v1alpha1.SQLServerDatabase
 		if u.GetKind() != "SQLServerDatabase" || runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &d) != nil {
 			return
 		}
-		ready := metav1.Condition{Type: api.ConditionReady, Status: "False", Reason: reason, Message: message, ObservedGeneration: max(d.Generation, 1)}
-		if reason == api.ReasonAsExpected || d.Annotations[api.Group+"/copies-dropped-at"] != "" {
-			ready.Status, ready.Reason = "True", api.ReasonAsExpected
+		ready := metav1.Condition{Type: v1alpha1.ConditionReady, Status: "False", Reason: reason, Message: message, ObservedGeneration: max(d.Generation, 1)}
+		if reason == v1alpha1.ReasonAsExpected || d.Annotations[v1alpha1.Group+"/copies-dropped-at"] != "" {
+			ready.Status, ready.Reason = "True", v1alpha1.ReasonAsExpected
 		}
 		d.Status.Conditions, d.Status.Step, d.Status.ProgressPercent = []metav1.Condition{ready}, "restoring the full backup", 42
-		d.Status.Restore = &api.DatabaseRestoreStatus{
-			Phase: phase, Request: d.Spec.RestoreFrom, Replica: "demo-1", RestoredTo: at, Beside: d.Spec.JoinMode == api.JoinManual, SecondsLeft: 75,
+		d.Status.Restore = &v1alpha1.DatabaseRestoreStatus{
+			Phase: phase, Request: d.Spec.RestoreFrom, Replica: "demo-1", RestoredTo: at, Beside: d.Spec.JoinMode == v1alpha1.JoinManual, SecondsLeft: 75,
 			StartedAt: &metav1.Time{Time: time.Now().Add(time.Second)},
 		}
 		u.Object, _ = runtime.DefaultUnstructuredConverter.ToUnstructured(&d)
@@ -101,7 +101,7 @@ func (w world) command(want exit.Code, args string, texts ...string) string {
 	return out.String()
 }
 
-func (w world) object(name string) (d api.SQLServerDatabase) {
+func (w world) object(name string) (d v1alpha1.SQLServerDatabase) {
 	w.t.Helper()
 	u := w.Get("sqlserverdatabases", "prod", name)
 	if u == nil || runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &d) != nil {
@@ -120,13 +120,13 @@ func (w world) wrote(n int) {
 func TestRestore_BesideTheLiveOne(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, func(p *backup.RestorePlan) { p.Notes = []string{"this restore follows the abandoned branch"} })
-	w.operator(api.RestoreDone, api.ReasonAsExpected, "")
+	w.operator(v1alpha1.RestoreDone, v1alpha1.ReasonAsExpected, "")
 	const args = "--at " + at + " --new-name orders_1400"
 	w.run(exit.NotConfirmed, args+" -v", "orders_1400 to look at: on demo-1 only", "12 log backups: 3.0GB", "about 2m10s; this is an estimate",
 		"window restorable", "abandoned branch", "nothing that runs is touched", "missing everything")
 	w.wrote(0)
 	w.run(exit.OK, args+" --yes", "orders_1400 restored on demo-1", "sql demo --replica demo-1 -d orders_1400", "database add demo orders_1400", "database drop demo orders_1400")
-	if s := w.object("orders-1400").Spec; s.JoinMode != api.JoinManual || s.Name != "orders_1400" || *s.RestoreFrom != (api.DatabaseRestoreFrom{Database: "orders", PointInTime: at}) {
+	if s := w.object("orders-1400").Spec; s.JoinMode != v1alpha1.JoinManual || s.Name != "orders_1400" || *s.RestoreFrom != (v1alpha1.DatabaseRestoreFrom{Database: "orders", PointInTime: at}) {
 		t.Errorf("got %+v", s)
 	}
 	w.plan(func(p *backup.RestorePlan) { p.Obstacles = []backup.Obstacle{{Reason: backup.ObstacleName}} })
@@ -137,7 +137,7 @@ func TestRestore_BesideTheLiveOne(t *testing.T) {
 func TestRestore_TheSameCommandFollowsIt(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, nil)
-	w.operator(api.RestoreRunning, api.ReasonRestoring, "")
+	w.operator(v1alpha1.RestoreRunning, v1alpha1.ReasonRestoring, "")
 	const args = "--at 10m~ago --new-name copy --wait=false"
 	w.run(exit.OK, args+" --yes", "42%", "about 1m15s left")
 	w.run(exit.OK, args, "42%")
@@ -149,21 +149,21 @@ func TestRestore_TheSameCommandFollowsIt(t *testing.T) {
 func TestRestore_ADroppedOneComesBackThroughItsObject(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, func(p *backup.RestorePlan) { p.Live, p.Leftovers = false, []string{"demo-0"} })
-	d := &api.SQLServerDatabase{
-		TypeMeta:   metav1.TypeMeta{APIVersion: api.GroupVersion.String(), Kind: "SQLServerDatabase"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "mine"}, Spec: api.SQLServerDatabaseSpec{ServerRef: api.ServerReference{Name: "demo"}, Name: "orders"},
+	d := &v1alpha1.SQLServerDatabase{
+		TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerDatabase"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "mine"}, Spec: v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: "demo"}, Name: "orders"},
 	}
 	// It had come from an import, which excludes restoreFrom.
-	d.Spec.ImportFrom = &api.DatabaseImportFrom{Source: "old"}
-	d.Status.Restore = &api.DatabaseRestoreStatus{Phase: api.RestoreDone, Import: &api.DatabaseImportStatus{Request: d.Spec.ImportFrom}}
+	d.Spec.ImportFrom = &v1alpha1.DatabaseImportFrom{Source: "old"}
+	d.Status.Restore = &v1alpha1.DatabaseRestoreStatus{Phase: v1alpha1.RestoreDone, Import: &v1alpha1.DatabaseImportStatus{Request: d.Spec.ImportFrom}}
 	w.Add(t, d)
-	w.operator(api.RestoreDone, api.ReasonCopyInTheWay, "run: DROP DATABASE [orders]")
+	w.operator(v1alpha1.RestoreDone, v1alpha1.ReasonCopyInTheWay, "run: DROP DATABASE [orders]")
 	w.run(exit.Refused, "--yes", "then it joins the group", "old copy of orders is left on demo-0", "orders restored on demo-1", "DROP DATABASE [orders]", "then: kubectl mssql database add demo orders")
 	if s := w.object("mine").Spec; s.RestoreFrom == nil || s.ImportFrom != nil || s.JoinMode != "" {
 		t.Errorf("got %+v", s)
 	}
 	// It was dropped once more: the earlier restoreFrom is removed first.
-	w.operator(api.RestoreDone, api.ReasonAsExpected, "it is in the group")
+	w.operator(v1alpha1.RestoreDone, v1alpha1.ReasonAsExpected, "it is in the group")
 	w.Forget()
 	w.run(exit.OK, "--yes", "it is in the group")
 	w.wrote(2)
@@ -180,7 +180,7 @@ func TestRestore_TheWindowIncludesTheLogBackupThatIsTakenFirst(t *testing.T) {
 func TestRestore_AFailureIsNamed(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, nil)
-	w.operator(api.RestoreFailed, api.ReasonRestoreFailed, "x.trn is damaged")
+	w.operator(v1alpha1.RestoreFailed, v1alpha1.ReasonRestoreFailed, "x.trn is damaged")
 	w.run(exit.Unexpected, "--yes", "x.trn is damaged", "no other database was changed")
 }
 
@@ -215,12 +215,12 @@ func TestRestore_ThePlannedMomentBinds(t *testing.T) {
 	const now = "2026-12-17T15:00:00Z"
 	for binding, want := range map[bool][2]string{true: {"", now}, false: {now, ""}} {
 		w := newWorld(t, func(p *backup.RestorePlan) { inGroup(p); p.LogFirst, p.Until, p.Binding = true, p.Now, binding })
-		w.operator(api.RestoreRunning, api.ReasonRestoring, "")
+		w.operator(v1alpha1.RestoreRunning, v1alpha1.ReasonRestoring, "")
 		w.run(exit.OK, "--new-name copy --wait=false --yes")
 		w.run(exit.OK, "--new-name copy --wait=false", "42%")
 		w.run(exit.OK, "--replace --confirm=orders --wait=false")
 		from := w.object("copy").Spec.RestoreFrom
-		q, _ := api.ParseRequest(w.object("orders").Annotations[api.AnnotationRequest])
+		q, _ := v1alpha1.ParseRequest(w.object("orders").Annotations[v1alpha1.AnnotationRequest])
 		if [2]string{from.PointInTime, from.NotBefore} != want || [2]string{q.Replace.PointInTime, q.Replace.NotBefore} != want {
 			t.Errorf("binding %v: got %+v and %+v", binding, from, q.Replace)
 		}

@@ -11,7 +11,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
@@ -26,21 +26,21 @@ import (
 
 const (
 	// annotationAt holds --at as it was typed, so that the same command finds its restore again although "10m ago" has moved.
-	annotationAt = api.Group + "/restore-at"
+	annotationAt = v1alpha1.Group + "/restore-at"
 	// annotationReason holds --reason.
-	annotationReason = api.Group + "/restore-reason"
+	annotationReason = v1alpha1.Group + "/restore-reason"
 )
 
 // request is the member request of the result.
 type request struct {
 	// Object is the SQLServerDatabase that carries out the restore.
-	Object string                    `json:"object"`
-	Spec   api.SQLServerDatabaseSpec `json:"spec"`
+	Object string                         `json:"object"`
+	Spec   v1alpha1.SQLServerDatabaseSpec `json:"spec"`
 	// Plan is null when a running restore is followed, and Status until the operator has started.
-	Plan   *backup.RestorePlan        `json:"plan"`
-	Status *api.DatabaseRestoreStatus `json:"status"`
+	Plan   *backup.RestorePlan             `json:"plan"`
+	Status *v1alpha1.DatabaseRestoreStatus `json:"status"`
 	// Replacement is null unless --replace has succeeded.
-	Replacement *api.DatabaseReplacementStatus `json:"replacement"`
+	Replacement *v1alpha1.DatabaseReplacementStatus `json:"replacement"`
 }
 
 // restore is one run of the verb.
@@ -55,7 +55,7 @@ type restore struct {
 	// printed identifies the last line of progress. See due.
 	printed string
 	// objects declare the databases of the server.
-	objects []api.SQLServerDatabase
+	objects []v1alpha1.SQLServerDatabase
 }
 
 func (o *options) run(ctx context.Context, result *change.Result) error {
@@ -90,7 +90,7 @@ func (r *restore) carryOut(ctx context.Context) error {
 		return r.replaceLive(ctx)
 	}
 	dry := r.Dry()
-	if d := r.find(func(d *api.SQLServerDatabase) bool { return underWay(d) && r.asked(d) }); d != nil && !dry {
+	if d := r.find(func(d *v1alpha1.SQLServerDatabase) bool { return underWay(d) && r.asked(d) }); d != nil && !dry {
 		return r.follow(ctx, d)
 	}
 	name, plan, err := r.plan(ctx)
@@ -98,7 +98,7 @@ func (r *restore) carryOut(ctx context.Context) error {
 		return err
 	}
 	r.request.Plan, r.result.Request, r.result.Target = &plan, &r.request, name
-	if d := r.find(func(d *api.SQLServerDatabase) bool { return r.done(d, name, plan) }); d != nil && !dry {
+	if d := r.find(func(d *v1alpha1.SQLServerDatabase) bool { return r.done(d, name, plan) }); d != nil && !dry {
 		return r.follow(ctx, d)
 	}
 	return r.start(ctx, name, plan)
@@ -113,15 +113,15 @@ func (r *restore) load(ctx context.Context) error {
 			return err
 		}
 	}
-	var all api.SQLServerDatabaseList
+	var all v1alpha1.SQLServerDatabaseList
 	if err := change.ListObjects(ctx, r.Client, r.Namespace, "databases", &all); err != nil {
 		return err
 	}
-	r.objects = slices.DeleteFunc(all.Items, func(d api.SQLServerDatabase) bool { return d.Spec.ServerRef.Name != r.Name })
+	r.objects = slices.DeleteFunc(all.Items, func(d v1alpha1.SQLServerDatabase) bool { return d.Spec.ServerRef.Name != r.Name })
 	return errors.Join(backups.Managed(&r.Call), r.Held())
 }
 
-func (r *restore) find(is func(*api.SQLServerDatabase) bool) *api.SQLServerDatabase {
+func (r *restore) find(is func(*v1alpha1.SQLServerDatabase) bool) *v1alpha1.SQLServerDatabase {
 	for i := range r.objects {
 		if is(&r.objects[i]) {
 			return &r.objects[i]
@@ -131,13 +131,13 @@ func (r *restore) find(is func(*api.SQLServerDatabase) bool) *api.SQLServerDatab
 }
 
 // underWay reports whether the operator is working on an object's restore, or is about to.
-func underWay(d *api.SQLServerDatabase) bool {
+func underWay(d *v1alpha1.SQLServerDatabase) bool {
 	ready := change.ReadyOf(d)
-	return d.DeletionTimestamp == nil && d.Spec.RestoreFrom != nil && (d.RestoreAsked() || d.Restoring()) && (ready == nil || ready.Reason != api.ReasonRestoreBlocked)
+	return d.DeletionTimestamp == nil && d.Spec.RestoreFrom != nil && (d.RestoreAsked() || d.Restoring()) && (ready == nil || ready.Reason != v1alpha1.ReasonRestoreBlocked)
 }
 
 // asked reports whether an object has the restore that this call asks for.
-func (r *restore) asked(d *api.SQLServerDatabase) bool {
+func (r *restore) asked(d *v1alpha1.SQLServerDatabase) bool {
 	from := d.Spec.RestoreFrom
 	return from != nil && from.Database == r.database && from.Archive == r.archive && (r.newName == "" || r.newName == d.DatabaseName()) &&
 		(from.PointInTime == r.moment.PointInTime() || strings.HasSuffix(r.at, " ago") && d.Annotations[annotationAt] == r.at ||
@@ -146,15 +146,15 @@ func (r *restore) asked(d *api.SQLServerDatabase) bool {
 
 // done reports whether an earlier run of this command has restored a database that still exists: the one that this run
 // would create, or a dropped one that is on its way back into the group.
-func (r *restore) done(d *api.SQLServerDatabase, name string, plan backup.RestorePlan) bool {
-	if !r.asked(d) || d.RestoreAsked() || d.Status.Restore.Phase != api.RestoreDone {
+func (r *restore) done(d *v1alpha1.SQLServerDatabase, name string, plan backup.RestorePlan) bool {
+	if !r.asked(d) || d.RestoreAsked() || d.Status.Restore.Phase != v1alpha1.RestoreDone {
 		return false
 	}
 	if d.DatabaseName() == name {
 		return slices.ContainsFunc(plan.Obstacles, func(o backup.Obstacle) bool { return o.Reason == backup.ObstacleName })
 	}
 	ready := change.ReadyOf(d)
-	return d.DatabaseName() == r.database && plan.Live && ready != nil && (ready.Reason == api.ReasonJoining || ag.NeedsPerson(ready.Reason))
+	return d.DatabaseName() == r.database && plan.Live && ready != nil && (ready.Reason == v1alpha1.ReasonJoining || ag.NeedsPerson(ready.Reason))
 }
 
 // plan asks the primary what the restore would do, and returns the name of the new database.
@@ -220,7 +220,7 @@ func (r *restore) askManager(ctx context.Context, name string) (backup.RestorePl
 
 // start shows the plan, asks, writes the object and follows it.
 func (r *restore) start(ctx context.Context, name string, plan backup.RestorePlan) error {
-	seen := r.find(func(d *api.SQLServerDatabase) bool { return strings.EqualFold(d.DatabaseName(), name) })
+	seen := r.find(func(d *v1alpha1.SQLServerDatabase) bool { return strings.EqualFold(d.DatabaseName(), name) })
 	if err := r.free(seen); err != nil {
 		return err
 	}
@@ -233,7 +233,7 @@ func (r *restore) start(ctx context.Context, name string, plan backup.RestorePla
 	}
 	r.request.Object, r.request.Spec = want.Name, want.Spec
 	p := r.describe(plan, want, seen != nil)
-	if len(plan.Leftovers) > 0 && want.Spec.JoinMode != api.JoinManual {
+	if len(plan.Leftovers) > 0 && want.Spec.JoinMode != v1alpha1.JoinManual {
 		r.planLeftovers(ctx, p, name, plan.Leftovers)
 	}
 	if seen != nil {
@@ -259,7 +259,7 @@ func (r *restore) start(ctx context.Context, name string, plan backup.RestorePla
 }
 
 // free refuses an object that cannot take another restore now.
-func (r *restore) free(d *api.SQLServerDatabase) error {
+func (r *restore) free(d *v1alpha1.SQLServerDatabase) error {
 	switch {
 	case d == nil:
 	case d.DeletionTimestamp != nil:
@@ -275,27 +275,27 @@ func (r *restore) free(d *api.SQLServerDatabase) error {
 }
 
 // object returns the object as it must be. One that exists keeps its joinMode.
-func (r *restore) object(ctx context.Context, seen *api.SQLServerDatabase, name string) (*api.SQLServerDatabase, error) {
+func (r *restore) object(ctx context.Context, seen *v1alpha1.SQLServerDatabase, name string) (*v1alpha1.SQLServerDatabase, error) {
 	d := seen.DeepCopy()
 	if seen == nil {
-		object, own, err := declared.NewName(ctx, &r.Call, &api.SQLServerDatabaseList{}, name)
+		object, own, err := declared.NewName(ctx, &r.Call, &v1alpha1.SQLServerDatabaseList{}, name)
 		if err != nil {
 			return nil, err
 		}
-		d = &api.SQLServerDatabase{
-			ObjectMeta: metav1.ObjectMeta{Name: object, Namespace: r.Namespace}, Spec: api.SQLServerDatabaseSpec{ServerRef: api.ServerReference{Name: r.Name}, Name: own},
+		d = &v1alpha1.SQLServerDatabase{
+			ObjectMeta: metav1.ObjectMeta{Name: object, Namespace: r.Namespace}, Spec: v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: r.Name}, Name: own},
 		}
 		if name != r.database {
-			d.Spec.JoinMode = api.JoinManual
+			d.Spec.JoinMode = v1alpha1.JoinManual
 		}
 	}
 	r.declare(d)
 	return d, nil
 }
 
-func (r *restore) declare(d *api.SQLServerDatabase) {
+func (r *restore) declare(d *v1alpha1.SQLServerDatabase) {
 	d.Spec.ImportFrom = nil // it has ended, and excludes restoreFrom
-	d.Spec.RestoreFrom = &api.DatabaseRestoreFrom{Database: r.database, PointInTime: r.moment.PointInTime(), NotBefore: r.notBefore, Archive: r.archive}
+	d.Spec.RestoreFrom = &v1alpha1.DatabaseRestoreFrom{Database: r.database, PointInTime: r.moment.PointInTime(), NotBefore: r.notBefore, Archive: r.archive}
 	metav1.SetMetaDataAnnotation(&d.ObjectMeta, annotationAt, cmp.Or(r.at, "latest"))
 	if delete(d.Annotations, annotationReason); r.Reason != "" {
 		d.Annotations[annotationReason] = r.Reason
@@ -304,7 +304,7 @@ func (r *restore) declare(d *api.SQLServerDatabase) {
 
 // write creates or changes the object. restoreFrom is immutable, so an earlier one is removed first, and the operator must
 // have seen that.
-func (r *restore) write(ctx context.Context, seen, want *api.SQLServerDatabase) error {
+func (r *restore) write(ctx context.Context, seen, want *v1alpha1.SQLServerDatabase) error {
 	switch {
 	case seen == nil:
 		return r.Create(ctx, want)
@@ -313,7 +313,7 @@ func (r *restore) write(ctx context.Context, seen, want *api.SQLServerDatabase) 
 	}
 	t := r.Trail(&change.Result{})
 	defer t.Stop()
-	return change.FollowObject(ctx, &r.Call, t, seen, func(now *api.SQLServerDatabase) (done bool, err error) {
+	return change.FollowObject(ctx, &r.Call, t, seen, func(now *v1alpha1.SQLServerDatabase) (done bool, err error) {
 		next := now.DeepCopy()
 		switch past := now.Status.Restore; {
 		case now.Spec.RestoreFrom != nil && now.Generation != seen.Generation:
@@ -335,6 +335,6 @@ func (r *restore) write(ctx context.Context, seen, want *api.SQLServerDatabase) 
 	})
 }
 
-func (r *restore) cancelCommand(d *api.SQLServerDatabase) string {
+func (r *restore) cancelCommand(d *v1alpha1.SQLServerDatabase) string {
 	return backups.CancelRestoreCommand(r.Factory.Program(), d)
 }

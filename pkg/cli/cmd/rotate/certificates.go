@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -53,7 +53,7 @@ func (o *certificateOptions) run(ctx context.Context, r *change.Result) error {
 	if err := o.Held(); err != nil {
 		return err
 	}
-	q, err := o.Attach(func(p *api.Request) bool { return p.Kind == api.RequestRotateCertificates })
+	q, err := o.Attach(func(p *v1alpha1.Request) bool { return p.Kind == v1alpha1.RequestRotateCertificates })
 	switch {
 	case err != nil:
 		return err
@@ -73,11 +73,11 @@ func (o *certificateOptions) run(ctx context.Context, r *change.Result) error {
 }
 
 // send shows the plan and writes the request. It returns nil without an error after a dry run.
-func (o *certificateOptions) send(ctx context.Context, r *change.Result) (*api.Request, error) {
+func (o *certificateOptions) send(ctx context.Context, r *change.Result) (*v1alpha1.Request, error) {
 	if err := installation.RequireRequestAPI(ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIBackup); err != nil {
 		return nil, err
 	}
-	return o.Submit(ctx, r, o.plan(), "rotate", api.Request{Kind: api.RequestRotateCertificates})
+	return o.Submit(ctx, r, o.plan(), "rotate", v1alpha1.Request{Kind: v1alpha1.RequestRotateCertificates})
 }
 
 func (o *certificateOptions) plan() *change.Plan {
@@ -94,7 +94,7 @@ func (o *certificateOptions) plan() *change.Plan {
 	return p
 }
 
-func (o *certificateOptions) planClients(p *change.Plan, tls *api.TLSSpec) {
+func (o *certificateOptions) planClients(p *change.Plan, tls *v1alpha1.TLSSpec) {
 	if tls != nil && tls.SecretName != "" {
 		p.Add("clients", "keep getting your certificate from Secret %s", tls.SecretName)
 		return
@@ -103,7 +103,7 @@ func (o *certificateOptions) planClients(p *change.Plan, tls *api.TLSSpec) {
 }
 
 // planEndpoints says in which order the endpoints change, and what writers and failovers notice of that.
-func planEndpoints(p *change.Plan, g *api.SQLServerAvailabilityGroup) {
+func planEndpoints(p *change.Plan, g *v1alpha1.SQLServerAvailabilityGroup) {
 	order, primary := g.ReplicaNames(), g.Status.PrimaryReplica
 	if len(order) == 1 {
 		p.Add("downtime", "none")
@@ -116,7 +116,7 @@ func planEndpoints(p *change.Plan, g *api.SQLServerAvailabilityGroup) {
 	p.Add("order", "%s: one reconnect each", strings.Join(order, ", "))
 	synchronous := 0
 	for _, r := range g.Replicas() {
-		if cmp.Or(r.AvailabilityMode, api.SynchronousCommit) == api.SynchronousCommit {
+		if cmp.Or(r.AvailabilityMode, v1alpha1.SynchronousCommit) == v1alpha1.SynchronousCommit {
 			synchronous++
 		}
 	}
@@ -126,7 +126,7 @@ func planEndpoints(p *change.Plan, g *api.SQLServerAvailabilityGroup) {
 	case g.NeedsEverySecondary():
 		p.Raise(change.Outage)
 		p.Add("downtime", "commits wait or fail during each reconnect, usually for seconds: they need every synchronous secondary")
-	case g.Spec.ClusterType == api.ClusterTypeNone:
+	case g.Spec.ClusterType == v1alpha1.ClusterTypeNone:
 		p.Raise(change.Outage)
 		p.Add("downtime", "commits can wait up to 10s during each reconnect: with clusterType NONE a secondary cannot step aside")
 	default:
@@ -135,25 +135,25 @@ func planEndpoints(p *change.Plan, g *api.SQLServerAvailabilityGroup) {
 			p.Add("failover", "not possible for some seconds while the only synchronous secondary reconnects")
 		}
 	}
-	if g.Status.Phase != api.PhaseHealthy {
-		p.Add("start", "when every replica follows the primary; the group is %s now", cmp.Or(g.Status.Phase, api.PhasePending))
+	if g.Status.Phase != v1alpha1.PhaseHealthy {
+		p.Add("start", "when every replica follows the primary; the group is %s now", cmp.Or(g.Status.Phase, v1alpha1.PhasePending))
 	}
 }
 
-func (o *certificateOptions) follow(ctx context.Context, r *change.Result, q *api.Request) error {
+func (o *certificateOptions) follow(ctx context.Context, r *change.Result, q *v1alpha1.Request) error {
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("request %s sent", q.ID)
-	return o.FollowRequest(ctx, t, q, func(a api.LastRequestStatus) (bool, error) {
+	return o.FollowRequest(ctx, t, q, func(a v1alpha1.LastRequestStatus) (bool, error) {
 		r.Result, r.Reason, r.Message = a.Result, a.Reason, a.Message
 		switch {
-		case a.Result == api.RequestDone:
+		case a.Result == v1alpha1.RequestDone:
 			t.Done("%s", a.Message)
 			return true, nil
-		case a.Result == api.RequestCancelled:
+		case a.Result == v1alpha1.RequestCancelled:
 			return true, exit.Errorf(exit.Conflict, o.Command("status", o.Name, "-v"), "the rotation %s was %s", q.ID, a.Message)
-		case a.Result != api.RequestRunning:
-			return true, exit.Errorf(exit.Unexpected, o.Factory.Name()+" explain "+api.ReasonCertificateRotationFailed, "cannot rotate the certificates of %s: %s", o.Name, a.Message)
+		case a.Result != v1alpha1.RequestRunning:
+			return true, exit.Errorf(exit.Unexpected, o.Factory.Name()+" explain "+v1alpha1.ReasonCertificateRotationFailed, "cannot rotate the certificates of %s: %s", o.Name, a.Message)
 		case !o.Wait:
 			t.Done("accepted; the rotation continues in the background")
 			return true, nil

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
@@ -43,7 +43,7 @@ func (o *options) rotateEncryption(ctx context.Context, r *change.Result) error 
 	if err := o.LoadAny(ctx); err != nil {
 		return err
 	}
-	old, before := cmp.Or(o.Status().Encryption, &api.EncryptionStatus{}).Certificate, backups.Encrypted(o.View).Message
+	old, before := cmp.Or(o.Status().Encryption, &v1alpha1.EncryptionStatus{}).Certificate, backups.Encrypted(o.View).Message
 	if err := cmp.Or(installation.RequireRequestAPI(ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIEncryption), o.Held(), o.whyKept(old)); err != nil {
 		return err
 	}
@@ -54,9 +54,9 @@ func (o *options) rotateEncryption(ctx context.Context, r *change.Result) error 
 	p.Add("downtime", "none; no pod restarts")
 	r.Plan, r.Target = p.Lines, old
 	write := func() error {
-		return o.Annotate(ctx, "rotate the encryption of", api.AnnotationReplaceCertificate, old)
+		return o.Annotate(ctx, "rotate the encryption of", v1alpha1.AnnotationReplaceCertificate, old)
 	}
-	if applied, err := o.Apply(r, p, api.AnnotationReplaceCertificate+": "+old, write); !applied {
+	if applied, err := o.Apply(r, p, v1alpha1.AnnotationReplaceCertificate+": "+old, write); !applied {
 		return err
 	}
 	t := o.Trail(r)
@@ -71,7 +71,7 @@ func (o *options) whyKept(certificate string) error {
 		return exit.Errorf(exit.Refused, hint, "cannot replace the certificate of %s: %s", o.Name, why)
 	}
 	c, watch := backups.Encrypted(o.View), "to watch: "+o.Command("status", o.Name, "-w")
-	switch spec, replaced := o.ServerSpec(), o.Meta().Annotations[api.AnnotationReplaceCertificate]; {
+	switch spec, replaced := o.ServerSpec(), o.Meta().Annotations[v1alpha1.AnnotationReplaceCertificate]; {
 	case !spec.Encrypts():
 		return refuse("turn it on: "+o.Command("backup configure", o.Name, "--encrypt-backups"), "its spec declares no encryption")
 	case spec.EncryptionSecret() != "":
@@ -80,9 +80,9 @@ func (o *options) whyKept(certificate string) error {
 		return backups.CannotEncrypt(o.Factory.Program())
 	case certificate == "":
 		return refuse(watch, "none is in use yet; "+cmp.Or(c.Message, "the operator has not processed the spec"))
-	case c.Reason == api.ReasonRecoveryKeyNotSaved:
+	case c.Reason == v1alpha1.ReasonRecoveryKeyNotSaved:
 		return refuse("save it:"+backups.SaveKey(o.Factory.Program(), o.Name), "the recovery key is not saved outside the cluster")
-	case c.Reason == api.ReasonEncrypting && replaced != "" && replaced != certificate: // the user may only want to watch again
+	case c.Reason == v1alpha1.ReasonEncrypting && replaced != "" && replaced != certificate: // the user may only want to watch again
 		return refuse(watch, "the new certificate 0x"+certificate+" is still being applied; "+c.Message)
 	}
 	return nil

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
@@ -25,7 +25,7 @@ func (o *options) rotateOperator(ctx context.Context, r *change.Result) error {
 	if err := o.Held(); err != nil {
 		return err
 	}
-	q, err := o.Attach(func(p *api.Request) bool { return p.Kind == api.RequestRotatePassword })
+	q, err := o.Attach(func(p *v1alpha1.Request) bool { return p.Kind == v1alpha1.RequestRotatePassword })
 	begun := q != nil || o.Status().PasswordRotation != nil
 	switch {
 	case err != nil:
@@ -52,27 +52,27 @@ func (o *options) rotateOperator(ctx context.Context, r *change.Result) error {
 }
 
 // sendOperator shows the plan and writes the request. It returns nil without an error after a dry run.
-func (o *options) sendOperator(ctx context.Context, r *change.Result) (*api.Request, error) {
+func (o *options) sendOperator(ctx context.Context, r *change.Result) (*v1alpha1.Request, error) {
 	if err := installation.RequireRequestAPI(ctx, o.Client, o.Namespace, o.Factory.Program(), manifests.RequestAPIBackup); err != nil {
 		return nil, err
 	}
 	p := &change.Plan{Title: fmt.Sprintf("New password for the operator's login %s of %s/%s", operatorLogin, o.Namespace, o.Name), Level: change.Reversible}
-	p.Add("effect", "Secret %s gets a new password, and each server within about two minutes", api.OperatorSecretName(o.Name))
+	p.Add("effect", "Secret %s gets a new password, and each server within about two minutes", v1alpha1.OperatorSecretName(o.Name))
 	p.Add("downtime", "none; no data is lost, and the logins of applications stay as they are")
 	p.Add("undo", "not needed: the operator keeps the old password until every server has the new one")
-	return o.Submit(ctx, r, p, "rotate", api.Request{Kind: api.RequestRotatePassword})
+	return o.Submit(ctx, r, p, "rotate", v1alpha1.Request{Kind: v1alpha1.RequestRotatePassword})
 }
 
 // awaitAnswer waits until the operator has written the new password into the Secret.
-func (o *options) awaitAnswer(ctx context.Context, t *change.Trail, r *change.Result, q *api.Request) error {
+func (o *options) awaitAnswer(ctx context.Context, t *change.Trail, r *change.Result, q *v1alpha1.Request) error {
 	r.Request = q
 	t.Done("request %s sent", q.ID)
-	return o.FollowRequest(ctx, t, q, func(a api.LastRequestStatus) (bool, error) {
+	return o.FollowRequest(ctx, t, q, func(a v1alpha1.LastRequestStatus) (bool, error) {
 		r.Result, r.Reason, r.Message = a.Result, a.Reason, a.Message
-		if a.Result != api.RequestDone {
+		if a.Result != v1alpha1.RequestDone {
 			return true, exit.Errorf(exit.Refused, o.Command("status", o.Name), "cannot change the password of %s: %s", operatorLogin, cmp.Or(a.Message, a.Result))
 		}
-		t.Done("Secret %s has the new password", api.OperatorSecretName(o.Name))
+		t.Done("Secret %s has the new password", v1alpha1.OperatorSecretName(o.Name))
 		return true, nil
 	})
 }
@@ -82,11 +82,11 @@ func (o *options) awaitServers(ctx context.Context, t *change.Trail, r *change.R
 	return o.FollowServer(ctx, t, func(s server.View) (bool, error) {
 		p := s.Status().PasswordRotation
 		if p == nil {
-			r.Result, r.Message = api.RequestDone, "every server has the new password of "+operatorLogin
+			r.Result, r.Message = v1alpha1.RequestDone, "every server has the new password of "+operatorLogin
 			t.Done("%s", r.Message)
 			return true, nil
 		}
-		r.Result, r.Message = api.RequestRunning, "waiting for "+strings.Join(p.WaitingFor, ", ")+" to set the new password; a stopped or fenced server sets it when it starts"
+		r.Result, r.Message = v1alpha1.RequestRunning, "waiting for "+strings.Join(p.WaitingFor, ", ")+" to set the new password; a stopped or fenced server sets it when it starts"
 		if !o.Wait {
 			t.Done("accepted; the operator continues in the background")
 			return true, nil

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/declared"
@@ -95,43 +95,43 @@ func (o *options) run(ctx context.Context, r *change.Result) error {
 }
 
 // pending is a request for a new password that has no final answer yet: it is followed instead of sent again.
-func pending(l *api.SQLServerLogin) *api.Request {
-	if q := server.Request(l); q != nil && q.Kind == api.RequestRotate {
+func pending(l *v1alpha1.SQLServerLogin) *v1alpha1.Request {
+	if q := server.Request(l); q != nil && q.Kind == v1alpha1.RequestRotate {
 		return server.Unanswered(q, l.Status.LastRequest)
 	}
 	return nil
 }
 
 // send asks and requests; nil without an error after a dry run.
-func (o *options) send(ctx context.Context, r *change.Result, l *api.SQLServerLogin) (*api.Request, error) {
+func (o *options) send(ctx context.Context, r *change.Result, l *v1alpha1.SQLServerLogin) (*v1alpha1.Request, error) {
 	p := &change.Plan{Title: fmt.Sprintf("New password for login %s of %s/%s", o.login, o.Namespace, o.Name), Level: change.Outage}
 	p.Add("effect", "new connections with the old password fail until the application reads Secret %s again; open ones stay", l.ConnectionSecretName())
 	p.Add("pods", "those that take the Secret as environment variables must restart")
-	return o.Send(r, p, func() api.Request {
-		return api.Request{ID: change.NewID("rotate"), Kind: api.RequestRotate, Reason: o.Reason, At: o.Now(), By: o.WhoAmI(ctx)}
-	}, func(q api.Request) error { return o.Request(ctx, l, q) })
+	return o.Send(r, p, func() v1alpha1.Request {
+		return v1alpha1.Request{ID: change.NewID("rotate"), Kind: v1alpha1.RequestRotate, Reason: o.Reason, At: o.Now(), By: o.WhoAmI(ctx)}
+	}, func(q v1alpha1.Request) error { return o.Request(ctx, l, q) })
 }
 
 // follow waits for the operator's answer.
-func (o *options) follow(ctx context.Context, r *change.Result, l *api.SQLServerLogin, id string) error {
+func (o *options) follow(ctx context.Context, r *change.Result, l *v1alpha1.SQLServerLogin, id string) error {
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("requested %s", id)
-	return change.FollowObject(ctx, &o.Call, t, l, func(now *api.SQLServerLogin) (bool, error) {
+	return change.FollowObject(ctx, &o.Call, t, l, func(now *v1alpha1.SQLServerLogin) (bool, error) {
 		a := now.Status.LastRequest
 		if a == nil || a.ID != id {
 			t.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
 		r.Result, r.Reason, r.Message = a.Result, a.Reason, a.Message
-		if a.Result != api.RequestRunning {
+		if a.Result != v1alpha1.RequestRunning {
 			r.RequestID = id // not earlier: the hint of a watch that ends would name it to cancel, which works for groups only
 		}
 		switch {
-		case a.Result == api.RequestDone:
+		case a.Result == v1alpha1.RequestDone:
 			t.Done("login %s has a new password, and Secret %s too", o.login, now.ConnectionSecretName())
 			return true, nil
-		case a.Result != api.RequestRunning:
+		case a.Result != v1alpha1.RequestRunning:
 			return true, exit.Errorf(exit.Refused, o.Command("login list", o.Name), "cannot change the password of login %s: %s", o.login, a.Message)
 		case !o.Wait:
 			t.Done("accepted; the operator continues in the background")

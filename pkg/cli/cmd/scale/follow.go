@@ -6,16 +6,16 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // pending returns what the scaling is waiting for, or "" if it is complete. A removal does not wait for replicas that stay.
-func pending(g *api.SQLServerAvailabilityGroup, removal bool) string {
-	c := change.Condition(g, api.ConditionRollingChange)
-	scaling := c.Status == metav1.ConditionTrue && (c.Reason == api.ReasonScalingInProgress || c.Reason == api.ReasonScalingWaits)
+func pending(g *v1alpha1.SQLServerAvailabilityGroup, removal bool) string {
+	c := change.Condition(g, v1alpha1.ConditionRollingChange)
+	scaling := c.Status == metav1.ConditionTrue && (c.Reason == v1alpha1.ReasonScalingInProgress || c.Reason == v1alpha1.ReasonScalingWaits)
 	names := g.ReplicaNames()
 	switch {
 	case len(names) > len(g.Spec.Replicas) && !scaling:
@@ -28,8 +28,8 @@ func pending(g *api.SQLServerAvailabilityGroup, removal bool) string {
 	for _, name := range names {
 		switch s := change.StatusOf(g, name); {
 		case caughtUp(s):
-		case change.Condition(g, api.ConditionRecoveryBlocked).Status == metav1.ConditionTrue:
-			return change.Condition(g, api.ConditionRecoveryBlocked).Message
+		case change.Condition(g, v1alpha1.ConditionRecoveryBlocked).Status == metav1.ConditionTrue:
+			return change.Condition(g, v1alpha1.ConditionRecoveryBlocked).Message
 		case s != nil && s.State != "":
 			return change.Joining(s)
 		default:
@@ -40,7 +40,7 @@ func pending(g *api.SQLServerAvailabilityGroup, removal bool) string {
 }
 
 // caughtUp is InStep without the rollout, which can wait for a person.
-func caughtUp(s *api.ReplicaStatus) bool {
+func caughtUp(s *v1alpha1.ReplicaStatus) bool {
 	if s == nil {
 		return false
 	}
@@ -50,12 +50,12 @@ func caughtUp(s *api.ReplicaStatus) bool {
 }
 
 // follow waits until the replicas that leave are gone, or the new ones are synchronized. before is the group as the user saw it.
-func (o *Options) follow(ctx context.Context, r *change.Result, before *api.SQLServerAvailabilityGroup) error {
+func (o *Options) follow(ctx context.Context, r *change.Result, before *v1alpha1.SQLServerAvailabilityGroup) error {
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("%s requested", humanize.Count(o.Replicas, "replica"))
 	removal := o.Replicas < len(before.Replicas())
-	return o.Follow(ctx, t, func(g *api.SQLServerAvailabilityGroup) (bool, error) {
+	return o.Follow(ctx, t, func(g *v1alpha1.SQLServerAvailabilityGroup) (bool, error) {
 		if n := len(g.Spec.Replicas); n != o.Replicas {
 			return false, exit.Errorf(exit.Conflict, "if Git manages the group, change spec.replicas there first",
 				"another change has set spec.replicas of %s to %s", o.Name, humanize.Count(n, "replica"))
@@ -87,7 +87,7 @@ func (o *Options) follow(ctx context.Context, r *change.Result, before *api.SQLS
 }
 
 // progress reports what has happened since the user saw the group.
-func progress(t *change.Trail, before, now *api.SQLServerAvailabilityGroup) {
+func progress(t *change.Trail, before, now *v1alpha1.SQLServerAvailabilityGroup) {
 	if p := now.Status.PrimaryReplica; p != "" && before.Status.PrimaryReplica != "" && p != before.Status.PrimaryReplica {
 		t.Done("%s promoted", p)
 	}

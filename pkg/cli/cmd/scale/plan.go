@@ -7,19 +7,19 @@ import (
 	"strconv"
 	"strings"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
-func synchronous(r api.AGReplicaSpec) bool {
-	return r.AvailabilityMode == api.SynchronousCommit || r.AvailabilityMode == ""
+func synchronous(r v1alpha1.AGReplicaSpec) bool {
+	return r.AvailabilityMode == v1alpha1.SynchronousCommit || r.AvailabilityMode == ""
 }
 
-func witness(r api.AGReplicaSpec) bool { return r.AvailabilityMode == api.ConfigurationOnly }
+func witness(r v1alpha1.AGReplicaSpec) bool { return r.AvailabilityMode == v1alpha1.ConfigurationOnly }
 
-func count(list []api.AGReplicaSpec, match func(api.AGReplicaSpec) bool) int {
-	return len(slices.DeleteFunc(slices.Clone(list), func(r api.AGReplicaSpec) bool { return !match(r) }))
+func count(list []v1alpha1.AGReplicaSpec, match func(v1alpha1.AGReplicaSpec) bool) int {
+	return len(slices.DeleteFunc(slices.Clone(list), func(r v1alpha1.AGReplicaSpec) bool { return !match(r) }))
 }
 
 func (o *Options) newPlan() *change.Plan {
@@ -49,7 +49,7 @@ func (o *Options) planUp() *change.Plan {
 	if mode == "synchronous" {
 		p.Add("commits", "once they have caught up, commits may wait for them")
 	}
-	fenced, _ := api.ParseFenced(g.Annotations[api.AnnotationFenced])
+	fenced, _ := v1alpha1.ParseFenced(g.Annotations[v1alpha1.AnnotationFenced])
 	for _, f := range fenced {
 		if slices.Contains(names, f.Replica) {
 			p.Add("fenced", "%s is still fenced, and joins only after: %s", f.Replica, o.Command("fence off", o.Name, f.Replica))
@@ -85,7 +85,7 @@ func (o *Options) planDown(ctx context.Context) *change.Plan {
 	o.addRedundancy(p)
 	for _, d := range g.Status.OutsideDatabases {
 		on := slices.DeleteFunc(slices.Clone(d.Replicas), func(name string) bool { return !slices.Contains(leaving, name) })
-		if d.Reason == api.ReasonOnPrimaryOnly && slices.Contains(leaving, g.Status.PrimaryReplica) {
+		if d.Reason == v1alpha1.ReasonOnPrimaryOnly && slices.Contains(leaving, g.Status.PrimaryReplica) {
 			on = append(on, g.Status.PrimaryReplica)
 		}
 		if len(on) > 0 {
@@ -102,7 +102,7 @@ func (o *Options) planDown(ctx context.Context) *change.Plan {
 }
 
 // leaver describes a replica that is removed.
-func leaver(g *api.SQLServerAvailabilityGroup, name string) string {
+func leaver(g *v1alpha1.SQLServerAvailabilityGroup, name string) string {
 	s := change.StatusOf(g, name)
 	if s == nil {
 		return name
@@ -124,14 +124,14 @@ func (o *Options) downtime() string {
 		return "none; the removal starts when the group has a primary"
 	case !slices.Contains(o.leaving(), primary):
 		return "none"
-	case g.Spec.ClusterType == api.ClusterTypeNone || count(o.list(g), automatic) == 0:
+	case g.Spec.ClusterType == v1alpha1.ClusterTypeNone || count(o.list(g), automatic) == 0:
 		return "one switchover, which you must request: " + o.Command("failover", o.Name, "--to", g.ReplicaName(0))
 	}
 	return fmt.Sprintf("one switchover: writes stop %s; sessions on %s are closed", change.Expected(g), primary)
 }
 
-func automatic(r api.AGReplicaSpec) bool {
-	return synchronous(r) && r.FailoverMode != api.FailoverManual
+func automatic(r v1alpha1.AGReplicaSpec) bool {
+	return synchronous(r) && r.FailoverMode != v1alpha1.FailoverManual
 }
 
 // addRedundancy says what the remaining replicas can survive. The loss of the last replica that can take over needs the
@@ -153,10 +153,10 @@ func (o *Options) addRedundancy(p *change.Plan) {
 	default:
 		p.Add("failover", "%d secondaries can still take over", n-1)
 	}
-	if n == 2 && count(after, witness) == 0 && count(before, synchronous)+count(before, witness) > 2 && g.Spec.ClusterType != api.ClusterTypeNone {
+	if n == 2 && count(after, witness) == 0 && count(before, synchronous)+count(before, witness) > 2 && g.Spec.ClusterType != v1alpha1.ClusterTypeNone {
 		p.Add("quorum", "2 of 2 voters: configuration changes need both")
 	}
-	required := g.Spec.Durability == api.DurabilityRequired
+	required := g.Spec.Durability == v1alpha1.DurabilityRequired
 	k := g.Spec.RequiredSynchronizedSecondariesToCommit
 	switch {
 	case n == count(before, synchronous):

@@ -11,14 +11,14 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 )
 
 // addQuota says in the plan that a quota has no room for the new replicas. It does not refuse: they wait, and harm nothing.
 func (o *Options) addQuota(ctx context.Context, p *change.Plan) error {
 	var claims corev1.PersistentVolumeClaimList
-	if err := o.Client.List(ctx, &claims, client.InNamespace(o.Namespace), client.MatchingLabels{api.LabelInstance: o.Name}); err != nil && !apierrors.IsForbidden(err) {
+	if err := o.Client.List(ctx, &claims, client.InNamespace(o.Namespace), client.MatchingLabels{v1alpha1.LabelInstance: o.Name}); err != nil && !apierrors.IsForbidden(err) {
 		return fmt.Errorf("list the PVCs of %s: %w", o.Name, err)
 	}
 	s, err := o.Shortage(ctx, p, o.demand(claims.Items))

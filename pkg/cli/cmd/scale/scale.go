@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -142,7 +142,7 @@ func (o *Options) apply(ctx context.Context, r *change.Result, p *change.Plan, r
 	}
 	r.Plan, r.Request = p.Lines, request
 	before := o.Group
-	would := fmt.Sprintf("spec.replicas: the first %d, and the confirmation in annotation %s", o.Replicas, api.AnnotationScaleDown)
+	would := fmt.Sprintf("spec.replicas: the first %d, and the confirmation in annotation %s", o.Replicas, v1alpha1.AnnotationScaleDown)
 	if more := o.Replicas - len(before.Spec.Replicas); more > 0 {
 		would = fmt.Sprintf("spec.replicas: %d more", more)
 	}
@@ -151,7 +151,7 @@ func (o *Options) apply(ctx context.Context, r *change.Result, p *change.Plan, r
 		if o.Replicas < len(before.Replicas()) {
 			by = o.WhoAmI(ctx)
 		}
-		return o.Patch(ctx, "scale", func(g *api.SQLServerAvailabilityGroup) error { return o.edit(g, by) })
+		return o.Patch(ctx, "scale", func(g *v1alpha1.SQLServerAvailabilityGroup) error { return o.edit(g, by) })
 	})
 	if !applied {
 		return err
@@ -161,8 +161,8 @@ func (o *Options) apply(ctx context.Context, r *change.Result, p *change.Plan, r
 
 // edit changes the list, and confirms a removal in the same write. The patch has an optimistic lock, so the generation that it
 // produces is known.
-func (o *Options) edit(g *api.SQLServerAvailabilityGroup, by string) error {
-	consent := api.ScaleDownConsent{Replicas: o.Replicas, UID: g.UID, Generation: g.Generation, By: by}
+func (o *Options) edit(g *v1alpha1.SQLServerAvailabilityGroup, by string) error {
+	consent := v1alpha1.ScaleDownConsent{Replicas: o.Replicas, UID: g.UID, Generation: g.Generation, By: by}
 	consent.AllowDataLoss = o.givesUpFiles
 	removes, preferred := o.Replicas < len(g.Replicas()), o.preferredThatLeave(g)
 	if len(preferred) > 0 || o.Replicas != len(g.Spec.Replicas) {
@@ -174,16 +174,16 @@ func (o *Options) edit(g *api.SQLServerAvailabilityGroup, by string) error {
 	}
 	g.Spec.Replicas = o.list(g)
 	if !removes {
-		delete(g.Annotations, api.AnnotationScaleDown)
+		delete(g.Annotations, v1alpha1.AnnotationScaleDown)
 		return nil
 	}
 	text, err := json.Marshal(consent)
-	metav1.SetMetaDataAnnotation(&g.ObjectMeta, api.AnnotationScaleDown, string(text))
+	metav1.SetMetaDataAnnotation(&g.ObjectMeta, v1alpha1.AnnotationScaleDown, string(text))
 	return err
 }
 
 // preferredThatLeave returns the preferred primaries among the replicas that are removed.
-func (o *Options) preferredThatLeave(g *api.SQLServerAvailabilityGroup) []string {
+func (o *Options) preferredThatLeave(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	preferred, _ := g.Spec.Preference()
 	return slices.DeleteFunc(slices.Clone(preferred), func(name string) bool { return !slices.Contains(o.leaving(), name) })
 }
@@ -202,23 +202,23 @@ func (o *Options) already(ctx context.Context, r *change.Result) error {
 }
 
 // list returns the new spec.replicas. Replicas that the group has keep their settings.
-func (o *Options) list(g *api.SQLServerAvailabilityGroup) []api.AGReplicaSpec {
+func (o *Options) list(g *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.AGReplicaSpec {
 	return slices.Concat(g.Replicas(), o.added(g))[:o.Replicas]
 }
 
 // added are the new ones: like the last one with data.
-func (o *Options) added(g *api.SQLServerAvailabilityGroup) []api.AGReplicaSpec {
-	like := api.AGReplicaSpec{AvailabilityMode: api.SynchronousCommit, FailoverMode: api.FailoverAutomatic}
+func (o *Options) added(g *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.AGReplicaSpec {
+	like := v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}
 	for _, x := range g.Replicas() {
-		if x.AvailabilityMode != api.ConfigurationOnly {
+		if x.AvailabilityMode != v1alpha1.ConfigurationOnly {
 			like = x
 		}
 	}
 	like.Name = ""
 	if o.Async {
-		like.AvailabilityMode, like.FailoverMode = api.AsynchronousCommit, api.FailoverManual
+		like.AvailabilityMode, like.FailoverMode = v1alpha1.AsynchronousCommit, v1alpha1.FailoverManual
 	}
-	return slices.Repeat([]api.AGReplicaSpec{like}, max(o.Replicas-len(g.Replicas()), 0))
+	return slices.Repeat([]v1alpha1.AGReplicaSpec{like}, max(o.Replicas-len(g.Replicas()), 0))
 }
 
 // leaving returns the names of the replicas that are removed.

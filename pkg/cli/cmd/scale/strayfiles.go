@@ -3,7 +3,7 @@ package scale
 import (
 	"slices"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/change"
 )
 
@@ -25,7 +25,7 @@ func (o *Options) needsConsentForFiles() bool {
 		return false
 	}
 
-	configured := change.Condition(o.Group, api.ConditionConfigured)
+	configured := change.Condition(o.Group, v1alpha1.ConditionConfigured)
 
-	return configured.Reason == api.ReasonFilesOutsideVolumes && o.mayRemoveOnlyCopy()
+	return configured.Reason == v1alpha1.ReasonFilesOutsideVolumes && o.mayRemoveOnlyCopy()
 }

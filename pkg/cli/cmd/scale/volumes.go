@@ -5,12 +5,12 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // grownVolumes returns the volumes of a new replica. Each is as large as the largest of its kind, which may have grown beyond the spec.
-func grownVolumes(g *api.SQLServerAvailabilityGroup) []api.Volume {
+func grownVolumes(g *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.Volume {
 	all := g.Spec.Storage.AllVolumes()
 	for at := range all {
 		v := &all[at]
@@ -24,7 +24,7 @@ func grownVolumes(g *api.SQLServerAvailabilityGroup) []api.Volume {
 }
 
 // newVolumes describes the volumes of a new replica.
-func newVolumes(g *api.SQLServerAvailabilityGroup) string {
+func newVolumes(g *v1alpha1.SQLServerAvailabilityGroup) string {
 	var texts []string
 	all := grownVolumes(g)
 	for _, v := range all {
@@ -37,7 +37,7 @@ func newVolumes(g *api.SQLServerAvailabilityGroup) string {
 }
 
 // retainedVolumes describes the volumes of a replica that is removed.
-func retainedVolumes(g *api.SQLServerAvailabilityGroup, s *api.ReplicaStatus) string {
+func retainedVolumes(g *v1alpha1.SQLServerAvailabilityGroup, s *v1alpha1.ReplicaStatus) string {
 	var texts []string
 	all := g.VolumesOf(s.Name)
 	for _, v := range all {
@@ -56,8 +56,8 @@ func retainedVolumes(g *api.SQLServerAvailabilityGroup, s *api.ReplicaStatus) st
 }
 
 // volumeOf returns the status of a replica's volume, which is empty if there is none.
-func volumeOf(s *api.ReplicaStatus, kind api.VolumeKind) api.VolumeStatus {
-	if kind == api.VolumeData && s.Volume != nil {
+func volumeOf(s *v1alpha1.ReplicaStatus, kind v1alpha1.VolumeKind) v1alpha1.VolumeStatus {
+	if kind == v1alpha1.VolumeData && s.Volume != nil {
 		return *s.Volume
 	}
 	for _, v := range s.Volumes {
@@ -65,5 +65,5 @@ func volumeOf(s *api.ReplicaStatus, kind api.VolumeKind) api.VolumeStatus {
 			return v.VolumeStatus
 		}
 	}
-	return api.VolumeStatus{}
+	return v1alpha1.VolumeStatus{}
 }

@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -51,7 +51,7 @@ const msgDisabled = 18470
 func (o *Options) enableInside() string {
 	p := o.Factory.Program()
 	namespace, _, _ := o.Factory.Namespace() // the group was found in it
-	read := p.Kubectl("get secret %s -n %s -o jsonpath='{.data.%s}'", api.MachineKeySecretName(o.Name), namespace, api.MachineKeyLoginEntry)
+	read := p.Kubectl("get secret %s -n %s -o jsonpath='{.data.%s}'", v1alpha1.MachineKeySecretName(o.Name), namespace, v1alpha1.MachineKeyLoginEntry)
 	return fmt.Sprintf(`sa is disabled inside the contained group. Use another --login, or enable the server's sa with --outside and then run: %s="$(%s | base64 -d)" %s`,
 		PasswordVariable, read, p.Command("sql", o.Name, "--login", ag.InsideLogin, "-Q", tsql.EnableSAByHand))
 }

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/arguments"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/complete"
@@ -181,7 +181,7 @@ func (o *Options) Run(ctx context.Context) error {
 
 // target finds the pod and the Secret of sa's password.
 func (o *Options) target(ctx context.Context, c client.Client, ns string) (pod string, port int32, secret, key string, err error) {
-	var g api.SQLServerAvailabilityGroup
+	var g v1alpha1.SQLServerAvailabilityGroup
 	err = c.Get(ctx, client.ObjectKey{Namespace: ns, Name: o.Name}, &g)
 	switch {
 	case err == nil:
@@ -204,7 +204,7 @@ func (o *Options) target(ctx context.Context, c client.Client, ns string) (pod s
 	case !apierrors.IsNotFound(err):
 		return "", 0, "", "", fmt.Errorf("read %s: %w", o.Name, err)
 	}
-	var i api.SQLServerInstance
+	var i v1alpha1.SQLServerInstance
 	if err := c.Get(ctx, client.ObjectKey{Namespace: ns, Name: o.Name}, &i); err != nil {
 		if apierrors.IsNotFound(err) {
 			return "", 0, "", "", exit.Errorf(exit.NotFound, o.Factory.Program().Command("status")+" lists all groups and instances",
@@ -218,7 +218,7 @@ func (o *Options) target(ctx context.Context, c client.Client, ns string) (pod s
 
 func portOr(p int32) int32 {
 	if p == 0 {
-		return api.PortTDS
+		return v1alpha1.PortTDS
 	}
 	return p
 }

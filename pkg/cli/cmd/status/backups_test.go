@@ -8,7 +8,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
@@ -16,8 +16,8 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 )
 
-func managed() *api.BackupSpec {
-	return &api.BackupSpec{Store: &api.StoreSpec{S3: &api.S3StoreSpec{Bucket: "sql", Endpoint: "https://s3.example.com"}}}
+func managed() *v1alpha1.BackupSpec {
+	return &v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql", Endpoint: "https://s3.example.com"}}}
 }
 
 func healthySummary() *backup.Summary {
@@ -62,9 +62,9 @@ func condition(in *status.Input, kind string, is metav1.ConditionStatus, reason,
 	in.Group.Status.Conditions = append(in.Group.Status.Conditions, metav1.Condition{Type: kind, Status: is, Reason: reason, Message: message})
 }
 
-func tested(result api.RestoreTestOutcome) *api.RestoreTestResult {
+func tested(result v1alpha1.RestoreTestOutcome) *v1alpha1.RestoreTestResult {
 	start := before(4 * day)
-	return &api.RestoreTestResult{Result: result, Message: "exceeded quota", StartedAt: metav1.NewTime(start), CompletedAt: metav1.NewTime(start.Add(252 * time.Second))}
+	return &v1alpha1.RestoreTestResult{Result: result, Message: "exceeded quota", StartedAt: metav1.NewTime(start), CompletedAt: metav1.NewTime(start.Add(252 * time.Second))}
 }
 
 func TestBackups_Screens(t *testing.T) {
@@ -109,30 +109,30 @@ func TestBackups_Screens(t *testing.T) {
 		{"an older secondary", status.BackupsHealthy, func(in *status.Input) { older(in, "sales-1") }},
 		{"no manager can be asked", status.BackupsUnknown, func(in *status.Input) {
 			in.Reports = map[string]managerapi.Report{}
-			condition(in, api.ConditionBackupsHealthy, metav1.ConditionTrue, api.ReasonAsExpected, "all is well")
+			condition(in, v1alpha1.ConditionBackupsHealthy, metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "all is well")
 		}},
 		{"only the operator knows of a problem", status.BackupsFailing, func(in *status.Input) {
-			condition(in, api.ConditionBackupsHealthy, metav1.ConditionFalse, api.ReasonRestoreUnproven, "no restore test has succeeded for 14 days")
+			condition(in, v1alpha1.ConditionBackupsHealthy, metav1.ConditionFalse, v1alpha1.ReasonRestoreUnproven, "no restore test has succeeded for 14 days")
 		}},
 		{"proven", status.BackupsHealthy, func(in *status.Input) {
-			in.Group.Status.RestoreTest = &api.RestoreTestStatus{
-				LastSuccess: tested(api.RestoreTestSucceeded), Databases: []api.ProvenDatabase{{Name: "lake", Omitted: "5.1 TiB is above restoreTest.maxSize"}, {Name: "hr"}},
+			in.Group.Status.RestoreTest = &v1alpha1.RestoreTestStatus{
+				LastSuccess: tested(v1alpha1.RestoreTestSucceeded), Databases: []v1alpha1.ProvenDatabase{{Name: "lake", Omitted: "5.1 TiB is above restoreTest.maxSize"}, {Name: "hr"}},
 			}
 		}},
 		{"a restore test runs after a failed one", status.BackupsHealthy, func(in *status.Input) {
-			in.Group.Status.RestoreTest = &api.RestoreTestStatus{
-				LastSuccess: tested(api.RestoreTestSucceeded), LastFailure: tested(api.RestoreTestFailed),
-				Current: &api.RestoreTestRun{StartedAt: metav1.NewTime(before(time.Minute)), Message: "checking orders (1 of 4)"},
+			in.Group.Status.RestoreTest = &v1alpha1.RestoreTestStatus{
+				LastSuccess: tested(v1alpha1.RestoreTestSucceeded), LastFailure: tested(v1alpha1.RestoreTestFailed),
+				Current: &v1alpha1.RestoreTestRun{StartedAt: metav1.NewTime(before(time.Minute)), Message: "checking orders (1 of 4)"},
 			}
 		}},
 		{"a restore test was skipped", status.BackupsHealthy, func(in *status.Input) {
-			in.Group.Status.RestoreTest = &api.RestoreTestStatus{Last: tested(api.RestoreTestSkipped)}
+			in.Group.Status.RestoreTest = &v1alpha1.RestoreTestStatus{Last: tested(v1alpha1.RestoreTestSkipped)}
 		}},
 		{"External", status.BackupsNotManaged, func(in *status.Input) {
 			in.Group.Spec.Backup = nil
-			condition(in, api.ConditionDatabasesBackedUp, metav1.ConditionFalse, api.ReasonFullBackupMissing, "1 of 4 databases without a full backup: hr")
+			condition(in, v1alpha1.ConditionDatabasesBackedUp, metav1.ConditionFalse, v1alpha1.ReasonFullBackupMissing, "1 of 4 databases without a full backup: hr")
 		}},
-		{"DiscardLog", status.BackupsNotManaged, func(in *status.Input) { in.Group.Spec.Backup = &api.BackupSpec{Mode: api.BackupDiscardLog} }},
+		{"DiscardLog", status.BackupsNotManaged, func(in *status.Input) { in.Group.Spec.Backup = &v1alpha1.BackupSpec{Mode: v1alpha1.BackupDiscardLog} }},
 	} {
 		in := backedUp()
 		c.change(&in)
@@ -177,8 +177,8 @@ func TestBackups_TheNextTryIsThatOfTheStore(t *testing.T) {
 func TestBackups_TheRemedyInTheConditionIsSaidOnce(t *testing.T) {
 	t.Parallel()
 	in := backedUp()
-	in.Group.Status.Backup = &api.BackupStatus{Problems: []api.BackupProblem{{Message: "a job", Remedy: "stop it"}}}
-	condition(&in, api.ConditionBackupsHealthy, metav1.ConditionFalse, api.ReasonBackupConflict, "a job; stop it")
+	in.Group.Status.Backup = &v1alpha1.BackupStatus{Problems: []v1alpha1.BackupProblem{{Message: "a job", Remedy: "stop it"}}}
+	condition(&in, v1alpha1.ConditionBackupsHealthy, metav1.ConditionFalse, v1alpha1.ReasonBackupConflict, "a job; stop it")
 	if got := backupsText(in); strings.Count(got, "stop it") != 1 {
 		t.Error(got)
 	}

@@ -7,7 +7,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
@@ -17,7 +17,7 @@ func TestStatus_NamesUndeclaredDatabasesAndLogsWithoutBackups(t *testing.T) {
 	in := healthyScreen()
 	in.Group.Status.UndeclaredDatabases = []string{"audit", "crm", "hr", "web"}
 	in.Group.Status.Conditions = append(in.Group.Status.Conditions, metav1.Condition{
-		Type: api.ConditionLogsBackedUp, Status: metav1.ConditionFalse, Reason: api.ReasonLogBackupMissing, Message: "transaction logs fill the volume of sales-0: orders (30 %)",
+		Type: v1alpha1.ConditionLogsBackedUp, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonLogBackupMissing, Message: "transaction logs fill the volume of sales-0: orders (30 %)",
 	})
 	for verbose, want := range map[int]string{0: "not declared: audit, crm, hr and 1 more", 1: "not declared: audit, crm, hr, web"} {
 		s, _, out, _ := iostreams.Test()
@@ -52,8 +52,8 @@ func TestStatus_SaysWhatAPersonMustDoBeforeAGroupCanBeCreated(t *testing.T) {
 	t.Parallel()
 	in := healthyScreen()
 	in.Group.Status.InitializationComplete = false
-	in.Group.Status.Phase, in.Group.Status.Reason = api.PhasePending, "the availability group cannot be created: sales-0 does not answer. Promote sales-1"
-	in.Group.Status.Conditions = []metav1.Condition{{Type: api.ConditionAvailable, Status: metav1.ConditionFalse, Reason: api.ReasonNoPrimary, Message: in.Group.Status.Reason}}
+	in.Group.Status.Phase, in.Group.Status.Reason = v1alpha1.PhasePending, "the availability group cannot be created: sales-0 does not answer. Promote sales-1"
+	in.Group.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonNoPrimary, Message: in.Group.Status.Reason}}
 	s, _, out, _ := iostreams.Test()
 	if err := writeText(out, s, status.Build(in), textOptions{Now: now, Self: program}); err != nil {
 		t.Fatal(err)
@@ -66,7 +66,7 @@ func TestStatus_SaysWhatAPersonMustDoBeforeAGroupCanBeCreated(t *testing.T) {
 func TestStatus_AsksForTheVolumeOfAReplicaThatIsBlank(t *testing.T) {
 	t.Parallel()
 	in := healthyScreen()
-	in.Group.Status.Phase, in.Group.Status.PrimaryReplica = api.PhaseBlocked, ""
+	in.Group.Status.Phase, in.Group.Status.PrimaryReplica = v1alpha1.PhaseBlocked, ""
 	for i := range in.Group.Status.ReplicaStatuses {
 		r := &in.Group.Status.ReplicaStatuses[i]
 		r.Role, r.FailoverReady, r.FailoverRefusal = "RESOLVING", false, "R13: no quorum"
@@ -85,7 +85,7 @@ func TestStatus_AsksForTheVolumeOfAReplicaThatIsBlank(t *testing.T) {
 func TestStatus_NamesAWayOutWhenNoReplicaCanBeForced(t *testing.T) {
 	t.Parallel()
 	g, in := group()
-	g.Status.Phase, g.Status.PrimaryReplica = api.PhaseBlocked, ""
+	g.Status.Phase, g.Status.PrimaryReplica = v1alpha1.PhaseBlocked, ""
 	for i := range g.Status.ReplicaStatuses {
 		r := &g.Status.ReplicaStatuses[i]
 		r.Role, r.State, r.FailoverReady, r.FailoverRefusal = "", "not joined", false, "R12: its server has no replica of the group"

@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 func TestEncryption_HasOneRow(t *testing.T) {
@@ -15,8 +15,8 @@ func TestEncryption_HasOneRow(t *testing.T) {
 	for want, c := range map[string]metav1.Condition{
 		"Encryption as said": {Status: "True", ObservedGeneration: 99},
 		"Encryption unknown: the reported state may be out of date": {Status: "True", ObservedGeneration: -1},
-		"Encryption in progress: as said":                           {Status: "False", Reason: api.ReasonEncrypting},
-		"Encryption blocked; see Problems":                          {Status: "False", Reason: api.ReasonRecoveryKeyNotSaved},
+		"Encryption in progress: as said":                           {Status: "False", Reason: v1alpha1.ReasonEncrypting},
+		"Encryption blocked; see Problems":                          {Status: "False", Reason: v1alpha1.ReasonRecoveryKeyNotSaved},
 		"Encryption unknown: as said":                               {Status: "Unknown"},
 		"Encryption unknown: the operator has not reported":         {},
 	} {
@@ -24,8 +24,8 @@ func TestEncryption_HasOneRow(t *testing.T) {
 			if screen := shown(t, v)["status"]; strings.Contains(screen, "Encryption") {
 				t.Errorf("without encryption:\n%s", screen)
 			}
-			v.ServerSpec().Encryption = &api.EncryptionSpec{Databases: []string{"*"}}
-			if c.Type, c.Message = api.ConditionEncrypted, "as said"; c.Status != "" {
+			v.ServerSpec().Encryption = &v1alpha1.EncryptionSpec{Databases: []string{"*"}}
+			if c.Type, c.Message = v1alpha1.ConditionEncrypted, "as said"; c.Status != "" {
 				meta.SetStatusCondition(v.StatusFields().Conditions, c)
 			}
 			if screen := shown(t, v)["status"]; !strings.Contains(strings.Join(strings.Fields(screen), " "), want) || strings.Count(screen, "as said") > 1 {

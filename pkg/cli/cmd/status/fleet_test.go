@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 )
 
@@ -19,26 +19,26 @@ func fleet(t testing.TB, n int) *clitest.API {
 	t.Helper()
 	objects := []runtime.Object{operator()}
 	for i := range n {
-		g := &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: fmt.Sprintf("team-%d", i), Name: "sales"}}
+		g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: fmt.Sprintf("team-%d", i), Name: "sales"}}
 		st := &g.Status
-		st.Phase, st.PrimaryReplica, st.InitializationComplete = api.PhaseHealthy, "sales-0", true
+		st.Phase, st.PrimaryReplica, st.InitializationComplete = v1alpha1.PhaseHealthy, "sales-0", true
 		for _, kind := range []string{
-			api.ConditionAvailable, api.ConditionReady, api.ConditionConfigured, api.ConditionFailoverReady, api.ConditionDatabasesReady,
-			api.ConditionDatabasesJoined, api.ConditionBackupsHealthy, api.ConditionServerObjectsInSync, api.ConditionCertificatesCurrent,
+			v1alpha1.ConditionAvailable, v1alpha1.ConditionReady, v1alpha1.ConditionConfigured, v1alpha1.ConditionFailoverReady, v1alpha1.ConditionDatabasesReady,
+			v1alpha1.ConditionDatabasesJoined, v1alpha1.ConditionBackupsHealthy, v1alpha1.ConditionServerObjectsInSync, v1alpha1.ConditionCertificatesCurrent,
 		} {
-			st.Conditions = append(st.Conditions, metav1.Condition{Type: kind, Status: metav1.ConditionTrue, Reason: api.ReasonAsExpected, Message: strings.Repeat("word ", 20)})
+			st.Conditions = append(st.Conditions, metav1.Condition{Type: kind, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAsExpected, Message: strings.Repeat("word ", 20)})
 		}
 		for r, role := range []string{"PRIMARY", "SECONDARY", "SECONDARY"} {
-			g.Spec.Replicas = append(g.Spec.Replicas, api.AGReplicaSpec{AvailabilityMode: api.SynchronousCommit, FailoverMode: api.FailoverAutomatic})
-			st.ReplicaStatuses = append(st.ReplicaStatuses, api.ReplicaStatus{
-				Name: g.ReplicaName(r), Role: role, AvailabilityMode: api.SynchronousCommit, State: "synchronized",
+			g.Spec.Replicas = append(g.Spec.Replicas, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic})
+			st.ReplicaStatuses = append(st.ReplicaStatuses, v1alpha1.ReplicaStatus{
+				Name: g.ReplicaName(r), Role: role, AvailabilityMode: v1alpha1.SynchronousCommit, State: "synchronized",
 				Ready: true, Reachable: true, FailoverReady: r > 0, SynchronizationState: "SYNCHRONIZED",
 			})
 		}
 		if i%3 == 0 {
-			st.Phase, st.Reason = api.PhaseDegraded, "sales-2 is not ready"
-			st.ReplicaStatuses[2] = api.ReplicaStatus{Name: "sales-2", AvailabilityMode: api.SynchronousCommit}
-			st.Conditions[5].Status, st.Conditions[5].Reason = metav1.ConditionFalse, api.ReasonOnPrimaryOnly
+			st.Phase, st.Reason = v1alpha1.PhaseDegraded, "sales-2 is not ready"
+			st.ReplicaStatuses[2] = v1alpha1.ReplicaStatus{Name: "sales-2", AvailabilityMode: v1alpha1.SynchronousCommit}
+			st.Conditions[5].Status, st.Conditions[5].Reason = metav1.ConditionFalse, v1alpha1.ReasonOnPrimaryOnly
 		}
 		objects = append(objects, g)
 	}

@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/adapters/state"
@@ -71,7 +71,7 @@ func TestLook_JudgesTheLeaseAfterItHasWaitedForThePrimary(t *testing.T) {
 				ctx context.Context, c client.WithWatch, key client.ObjectKey, into client.Object, _ ...client.GetOption,
 			) error {
 				lease, isLease := into.(*coordinationv1.Lease)
-				if !isLease || key.Name != api.LeaseName(g.Name) {
+				if !isLease || key.Name != v1alpha1.LeaseName(g.Name) {
 					return c.Get(ctx, key, into)
 				}
 
@@ -87,7 +87,7 @@ func TestLook_JudgesTheLeaseAfterItHasWaitedForThePrimary(t *testing.T) {
 			}
 
 			scheme := runtime.NewScheme()
-			if err := api.AddToScheme(scheme); err != nil {
+			if err := v1alpha1.AddToScheme(scheme); err != nil {
 				t.Fatal(err)
 			}
 

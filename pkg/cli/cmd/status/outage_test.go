@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -12,8 +12,8 @@ import (
 
 func TestRecoveries_ShowProgressAndWhatIsUnknown(t *testing.T) {
 	t.Parallel()
-	g := &api.SQLServerAvailabilityGroup{}
-	g.Name, g.Spec.Replicas = "demo", make([]api.AGReplicaSpec, 3)
+	g := &v1alpha1.SQLServerAvailabilityGroup{}
+	g.Name, g.Spec.Replicas = "demo", make([]v1alpha1.AGReplicaSpec, 3)
 	at := func(percent int) *status.Document {
 		work := []ag.Work{{Database: "orders", Kind: ag.WorkReverting, Percent: &percent, LeftSeconds: new(int64(50))}, {Database: "stock", Kind: ag.WorkRecovering}}
 		return new(status.Build(status.Input{Group: g, Reports: map[string]managerapi.Report{"demo-1": {Backlog: &ag.Backlog{Work: work}}}}))

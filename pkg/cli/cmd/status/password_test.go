@@ -6,7 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 func TestProblems_NameTheMarkedPasswordOfALoginBesideThatOfSA(t *testing.T) {
@@ -17,11 +17,11 @@ func TestProblems_NameTheMarkedPasswordOfALoginBesideThatOfSA(t *testing.T) {
 	}
 
 	for _, v := range bothKinds() {
-		meta.SetStatusCondition(v.StatusFields().Conditions, marked(api.ConditionConfigured, "sa has a mark"))
+		meta.SetStatusCondition(v.StatusFields().Conditions, marked(v1alpha1.ConditionConfigured, "sa has a mark"))
 
-		login := &api.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "web"}}
+		login := &v1alpha1.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "web"}}
 		login.Spec.ServerRef.Name = v.Meta().Name
-		login.Status.Conditions = []metav1.Condition{marked(api.ConditionReady, "web has a mark")}
+		login.Status.Conditions = []metav1.Condition{marked(v1alpha1.ConditionReady, "web has a mark")}
 
 		screens := shown(t, v, login)
 		wantOn(t, screens, "sa has a mark", "status", "check")

@@ -4,37 +4,39 @@ import (
 	"strings"
 	"testing"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
 
 func TestNodesAndManagersOnTheScreen(t *testing.T) {
 	t.Parallel()
-	shared := func(movable, message string) []api.SharedNode {
-		return []api.SharedNode{{Name: "node-a", Replicas: []string{"sales-0", "sales-2"}, Movable: movable, Message: message}}
+	shared := func(movable, message string) []v1alpha1.SharedNode {
+		return []v1alpha1.SharedNode{{Name: "node-a", Replicas: []string{"sales-0", "sales-2"}, Movable: movable, Message: message}}
 	}
 	since := ago(day)
 	for name, c := range map[string]struct {
-		change    func(s *api.SQLServerAvailabilityGroupStatus, in *status.Input)
+		change    func(s *v1alpha1.SQLServerAvailabilityGroupStatus, in *status.Input)
 		want, not string
 	}{
-		"a replica can move": {func(s *api.SQLServerAvailabilityGroupStatus, _ *status.Input) { s.SharedNodes = shared("sales-2", "") },
+		"a replica can move": {func(s *v1alpha1.SQLServerAvailabilityGroupStatus, _ *status.Input) {
+			s.SharedNodes = shared("sales-2", "")
+		},
 			"kubectl mssql restart sales sales-2", "Managers"},
-		"none can": {func(s *api.SQLServerAvailabilityGroupStatus, _ *status.Input) {
+		"none can": {func(s *v1alpha1.SQLServerAvailabilityGroupStatus, _ *status.Input) {
 			s.SharedNodes = shared("", "no other node is free for them")
 		},
 			"sales-0 and sales-2 share node node-a: no other node is free for them", "restart"},
-		"the group is degraded": {func(s *api.SQLServerAvailabilityGroupStatus, _ *status.Input) {
-			s.SharedNodes, s.Phase = shared("sales-2", ""), api.PhaseDegraded
+		"the group is degraded": {func(s *v1alpha1.SQLServerAvailabilityGroupStatus, _ *status.Input) {
+			s.SharedNodes, s.Phase = shared("sales-2", ""), v1alpha1.PhaseDegraded
 		}, "sales-0 and sales-2 share node node-a", "restart"},
-		"a drain": {func(s *api.SQLServerAvailabilityGroupStatus, _ *status.Input) {
-			s.Drain = &api.DrainStatus{Nodes: []string{"node-b"}, Message: "sales-1 is on node node-b"}
+		"a drain": {func(s *v1alpha1.SQLServerAvailabilityGroupStatus, _ *status.Input) {
+			s.Drain = &v1alpha1.DrainStatus{Nodes: []string{"node-b"}, Message: "sales-1 is on node node-b"}
 		}, "sales-1 is on node node-b", "Problems"},
-		"a blocked drain": {func(s *api.SQLServerAvailabilityGroupStatus, _ *status.Input) {
-			s.Drain = &api.DrainStatus{Nodes: []string{"node-b"}, Message: "sales-1 stays", BlockedSince: &since}
+		"a blocked drain": {func(s *v1alpha1.SQLServerAvailabilityGroupStatus, _ *status.Input) {
+			s.Drain = &v1alpha1.DrainStatus{Nodes: []string{"node-b"}, Message: "sales-1 stays", BlockedSince: &since}
 		}, "MSSQL0042  sales-1 stays\n               kubectl uncordon node-b", "  Drain "},
-		"older managers": {func(_ *api.SQLServerAvailabilityGroupStatus, in *status.Input) {
+		"older managers": {func(_ *v1alpha1.SQLServerAvailabilityGroupStatus, in *status.Input) {
 			in.Operator.Version = "1.6.0"
 			r := in.Reports["sales-1"]
 			r.Version = "1.6.0"

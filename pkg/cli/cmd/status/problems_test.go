@@ -21,7 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/check"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
@@ -141,7 +141,7 @@ func shown(t *testing.T, v server.View, more ...client.Object) map[string]string
 func shownThrough(t *testing.T, calls interceptor.Funcs, v server.View, more ...client.Object) map[string]string {
 	t.Helper()
 	scheme := runtime.NewScheme()
-	if err := api.AddToScheme(scheme); err != nil {
+	if err := v1alpha1.AddToScheme(scheme); err != nil {
 		t.Fatal(err)
 	}
 	v.NoteProblems(now)
@@ -173,7 +173,7 @@ func shownThrough(t *testing.T, calls interceptor.Funcs, v server.View, more ...
 			all["check"] += r.Message + "\n"
 		}
 	}
-	if x := meta.FindStatusCondition(v.Status().Conditions, api.ConditionProblemFound); x != nil {
+	if x := meta.FindStatusCondition(v.Status().Conditions, v1alpha1.ConditionProblemFound); x != nil {
 		all["kubectl get"] = x.Message
 	}
 	return all
@@ -194,7 +194,7 @@ func TestProblems_AllScreensNameEachBadReason(t *testing.T) {
 		condition, value, _ := strings.Cut(state, "=")
 		for reason := range strings.FieldsSeq(names) {
 			for _, v := range bothKinds() {
-				if condition == api.ConditionFailoverReady && v.Instance != nil {
+				if condition == v1alpha1.ConditionFailoverReady && v.Instance != nil {
 					continue // a single server never has a successor
 				}
 				t.Run(fmt.Sprint(v.Meta().Name, " ", state, " ", reason), func(t *testing.T) {
@@ -202,12 +202,12 @@ func TestProblems_AllScreensNameEachBadReason(t *testing.T) {
 					meta.SetStatusCondition(v.StatusFields().Conditions, metav1.Condition{Type: condition, Status: metav1.ConditionStatus(value), Reason: reason, Message: message})
 					name, listed := reason, reason
 					switch condition {
-					case api.ConditionFailoverReady:
+					case v1alpha1.ConditionFailoverReady:
 						name, listed = "NotFailoverReady", "NotFailoverReady"
 						for i := range v.Group.Status.ReplicaStatuses {
 							v.Group.Status.ReplicaStatuses[i].FailoverReady, v.Group.Status.ReplicaStatuses[i].FailoverRefusal = false, message
 						}
-					case api.ConditionBackupsHealthy:
+					case v1alpha1.ConditionBackupsHealthy:
 						listed = "backups failing"
 					}
 					all := shown(t, v)
@@ -225,10 +225,10 @@ func TestProblems_NoneWhileAllIsWell(t *testing.T) {
 	t.Parallel()
 	for _, v := range bothKinds() {
 		for _, c := range []metav1.Condition{
-			{Type: api.ConditionProblemFound, Status: metav1.ConditionTrue, Message: "solved by now"},
-			{Type: api.ConditionRollingChange, Status: metav1.ConditionTrue, Reason: api.ReasonRolloutInProgress},
-			{Type: api.ConditionStorageResizing, Status: metav1.ConditionFalse, Reason: api.ReasonResizeComplete},
-			{Type: api.ConditionDatabasesJoined, Status: metav1.ConditionFalse, Reason: api.ReasonJoining},
+			{Type: v1alpha1.ConditionProblemFound, Status: metav1.ConditionTrue, Message: "solved by now"},
+			{Type: v1alpha1.ConditionRollingChange, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonRolloutInProgress},
+			{Type: v1alpha1.ConditionStorageResizing, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonResizeComplete},
+			{Type: v1alpha1.ConditionDatabasesJoined, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonJoining},
 		} {
 			meta.SetStatusCondition(v.StatusFields().Conditions, c)
 		}
@@ -242,7 +242,7 @@ func TestProblems_DifferentBuilds(t *testing.T) {
 	t.Parallel()
 	g, _ := group()
 	g.Status.ReplicaStatuses[1].Version = "16.0.1.1"
-	meta.SetStatusCondition(&g.Status.Conditions, metav1.Condition{Type: api.ConditionRollingChange, Status: metav1.ConditionFalse})
+	meta.SetStatusCondition(&g.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionRollingChange, Status: metav1.ConditionFalse})
 	all := shown(t, server.Of(g))
 	wantOn(t, all, "sales-1 runs 16.0.1.1", "status", "dashboard", "check")
 	wantOn(t, all, "DifferentBuilds", "list", "kubectl get")
@@ -251,20 +251,20 @@ func TestProblems_DifferentBuilds(t *testing.T) {
 func TestProblems_OfADeclaredDatabase(t *testing.T) {
 	t.Parallel()
 	for _, v := range bothKinds() {
-		d := &api.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "shop"}}
+		d := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "shop"}}
 		d.Spec.ServerRef.Name = v.Meta().Name
-		d.Status.Conditions = []metav1.Condition{{Type: api.ConditionDegraded, Status: metav1.ConditionTrue, Reason: api.ReasonInitFailed, Message: "line 3"}}
+		d.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionDegraded, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonInitFailed, Message: "line 3"}}
 		all := shown(t, v, d)
 		wantOn(t, all, "database shop: line 3", "status", "dashboard", "check")
-		wantOn(t, all, api.ReasonInitFailed, "list")
+		wantOn(t, all, v1alpha1.ReasonInitFailed, "list")
 		wantOn(t, all, "1 problem", "status", "dashboard")
 	}
 }
 
 func TestProblems_ADatabaseThatCannotBeOpened(t *testing.T) {
 	t.Parallel()
-	for state, reason := range map[string]string{"SUSPECT": api.ReasonDatabaseUnusable, "RECOVERING": api.ReasonDatabaseRecovering, "OFFLINE": api.ReasonDatabaseOffline} {
-		both, list := bothKinds(), []api.UnavailableDatabase{{Name: "shop", State: state, Reason: reason}}
+	for state, reason := range map[string]string{"SUSPECT": v1alpha1.ReasonDatabaseUnusable, "RECOVERING": v1alpha1.ReasonDatabaseRecovering, "OFFLINE": v1alpha1.ReasonDatabaseOffline} {
+		both, list := bothKinds(), []v1alpha1.UnavailableDatabase{{Name: "shop", State: state, Reason: reason}}
 		both[0].Group.Status.UnavailableDatabases, both[1].Instance.Status.UnavailableDatabases = list, list
 		for _, v := range both {
 			all := shown(t, v)
@@ -285,15 +285,15 @@ func TestReleased_AllClearsThatWereWrong(t *testing.T) {
 	released.Check(t, "problems", func(t *testing.T, r *released.Release) {
 		v := bothKinds()[1]
 		s := &v.Instance.Status
-		s.Conditions = []metav1.Condition{{Type: api.ConditionConfigured, Status: metav1.ConditionFalse, Reason: api.ReasonWeakPassword, Message: "too short"}}
+		s.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionConfigured, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonWeakPassword, Message: "too short"}}
 		if strings.Contains(shown(t, v)["check"], "too short") {
 			r.Broken("check passes beside a problem", "it warns")
 		}
-		s.UnavailableDatabases = []api.UnavailableDatabase{{Reason: api.ReasonDatabaseUnusable}}
+		s.UnavailableDatabases = []v1alpha1.UnavailableDatabase{{Reason: v1alpha1.ReasonDatabaseUnusable}}
 		if status.BuildInstance(status.InstanceInput{Instance: v.Instance}).ExitCode != 0 {
 			r.Broken("status exits with 0 beside a SUSPECT database", "it does not")
 		}
-		s.UnavailableDatabases[0].Reason = api.ReasonDatabaseRecovering
+		s.UnavailableDatabases[0].Reason = v1alpha1.ReasonDatabaseRecovering
 		if status.BuildInstance(status.InstanceInput{Instance: v.Instance}).ExitCode != 0 {
 			r.Broken("status exits with 0 beside a recovering database", "it does not")
 		}
@@ -303,7 +303,7 @@ func TestReleased_AllClearsThatWereWrong(t *testing.T) {
 func TestVerdict_PromisesNoLimitForTheRecoveryOfANewPrimary(t *testing.T) {
 	t.Parallel()
 	for phase, limited := range map[ag.OperationPhase]bool{ag.PhasePromoting: true, ag.PhasePublishing: false} {
-		d := status.Document{Phase: string(api.PhaseSwitchingOver), Operation: &status.Operation{Phase: string(phase), Started: &now, Deadline: &now}}
+		d := status.Document{Phase: string(v1alpha1.PhaseSwitchingOver), Operation: &status.Operation{Phase: string(phase), Started: &now, Deadline: &now}}
 		if got := d.Verdict(now, true).Text(); strings.Contains(got, "at most") != limited {
 			t.Errorf("%s: %s", phase, got)
 		}
@@ -320,7 +320,7 @@ func TestProblems_AllScreensSayThatTheyCouldNotListDatabasesAndLogins(t *testing
 	} {
 		fails := interceptor.Funcs{List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
 			switch list.(type) {
-			case *api.SQLServerDatabaseList, *api.SQLServerLoginList:
+			case *v1alpha1.SQLServerDatabaseList, *v1alpha1.SQLServerLoginList:
 				return err
 			}
 			return c.List(ctx, list, opts...)

@@ -6,7 +6,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -17,23 +17,23 @@ func TestRestore_Screens(t *testing.T) {
 	t.Parallel()
 	var all bytes.Buffer
 	for _, c := range []struct {
-		phase                   api.Phase
+		phase                   v1alpha1.Phase
 		reason, message, orders string
 	}{
-		{api.PhaseRestoring, api.ReasonRestoringServer, "restoring 2 databases from archive sales-k3v9x2", "Restoring"},
-		{api.PhasePending, api.ReasonRestoreIncomplete, "1 of 2 databases restored, but not orders", "Failed"},
+		{v1alpha1.PhaseRestoring, v1alpha1.ReasonRestoringServer, "restoring 2 databases from archive sales-k3v9x2", "Restoring"},
+		{v1alpha1.PhasePending, v1alpha1.ReasonRestoreIncomplete, "1 of 2 databases restored, but not orders", "Failed"},
 	} {
 		g, in := group()
 		g.Spec.Backup, in.Lease = managed(), nil
 		for name := range in.Reports {
 			in.Reports[name] = managerapi.Report{Replica: name, Version: "1.4.0", Server: "running", Level: ag.ManagerLevel}
 		}
-		g.Status = api.SQLServerAvailabilityGroupStatus{ObservedGeneration: g.Generation, Phase: c.phase, Reason: c.message, Restore: &api.ServerRestoreStatus{
-			Phase: api.ServerRestoreRunning, Reason: c.reason, Message: c.message, Archive: "sales-k3v9x2", RestoredTo: "2026-03-01T14:00:00Z",
+		g.Status = v1alpha1.SQLServerAvailabilityGroupStatus{ObservedGeneration: g.Generation, Phase: c.phase, Reason: c.message, Restore: &v1alpha1.ServerRestoreStatus{
+			Phase: v1alpha1.ServerRestoreRunning, Reason: c.reason, Message: c.message, Archive: "sales-k3v9x2", RestoredTo: "2026-03-01T14:00:00Z",
 			Bytes: 3 << 30, TotalBytes: 8 << 30, RestoredDatabases: 1, TotalDatabases: 2, Notes: []string{"these databases had been dropped by then, and are not restored: old"},
-			Databases: []api.RestoredDatabase{{Name: "orders", State: c.orders, Percent: 31, Message: "log 3 of 12"}, {Name: "stock", State: "Restored"}},
+			Databases: []v1alpha1.RestoredDatabase{{Name: "orders", State: c.orders, Percent: 31, Message: "log 3 of 12"}, {Name: "stock", State: "Restored"}},
 		}}
-		condition(&in, api.ConditionAvailable, metav1.ConditionFalse, c.reason, c.message)
+		condition(&in, v1alpha1.ConditionAvailable, metav1.ConditionFalse, c.reason, c.message)
 		s, _, _, _ := iostreams.Test()
 		if err := writeText(&all, s, status.Build(in), textOptions{Now: now, Self: program}); err != nil {
 			t.Fatal(err)

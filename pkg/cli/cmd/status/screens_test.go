@@ -16,7 +16,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
@@ -40,21 +40,21 @@ func ptr(v int64) *int64 { return &v }
 const day = 24 * time.Hour
 
 // group is a healthy group of three; the cases change it.
-func group() (*api.SQLServerAvailabilityGroup, status.Input) {
-	g := &api.SQLServerAvailabilityGroup{}
+func group() (*v1alpha1.SQLServerAvailabilityGroup, status.Input) {
+	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	g.Namespace, g.Name = "prod", "sales"
 	for range 3 {
-		g.Spec.Replicas = append(g.Spec.Replicas, api.AGReplicaSpec{AvailabilityMode: api.SynchronousCommit, FailoverMode: api.FailoverAutomatic, ReadableSecondary: true})
+		g.Spec.Replicas = append(g.Spec.Replicas, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic, ReadableSecondary: true})
 	}
 	for _, n := range []string{"audit", "crm", "hr", "orders"} {
-		g.Spec.Databases = append(g.Spec.Databases, api.DatabaseSpec{Name: n})
+		g.Spec.Databases = append(g.Spec.Databases, v1alpha1.DatabaseSpec{Name: n})
 	}
 	g.Spec.MSSQLConf = map[string]string{"memory.memorylimitmb": "8192"}
 	st := &g.Status
-	st.Phase, st.PrimaryReplica, st.InitializationComplete, st.Version = api.PhaseHealthy, "sales-0", true, "16.0.4195.2"
+	st.Phase, st.PrimaryReplica, st.InitializationComplete, st.Version = v1alpha1.PhaseHealthy, "sales-0", true, "16.0.4195.2"
 	for i, node := range []string{"node-a", "node-b", "node-c"} {
-		r := api.ReplicaStatus{
-			Name: g.ReplicaName(i), Role: "SECONDARY", AvailabilityMode: api.SynchronousCommit, SynchronizationState: "SYNCHRONIZED",
+		r := v1alpha1.ReplicaStatus{
+			Name: g.ReplicaName(i), Role: "SECONDARY", AvailabilityMode: v1alpha1.SynchronousCommit, SynchronizationState: "SYNCHRONIZED",
 			Connected: true, Reachable: true, State: "synchronized", SequenceNumber: 25769803779, FailoverReady: true, Ready: true, Node: node,
 		}
 		if i == 0 {
@@ -62,9 +62,9 @@ func group() (*api.SQLServerAvailabilityGroup, status.Input) {
 		}
 		st.ReplicaStatuses = append(st.ReplicaStatuses, r)
 	}
-	st.CommitRule = &api.CommitRuleStatus{K: 1, Number: 3, Set: g.ReplicaNames()}
-	st.Conditions = []metav1.Condition{{Type: api.ConditionAvailable, Status: metav1.ConditionTrue, Reason: api.ReasonAsExpected, LastTransitionTime: ago(12 * day)}}
-	st.History = []api.RoleChange{{Kind: "planned", From: "sales-1", To: "sales-0", Result: "done", StartedAt: ago(12 * day), CompletedAt: ago(12 * day)}}
+	st.CommitRule = &v1alpha1.CommitRuleStatus{K: 1, Number: 3, Set: g.ReplicaNames()}
+	st.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAsExpected, LastTransitionTime: ago(12 * day)}}
+	st.History = []v1alpha1.RoleChange{{Kind: "planned", From: "sales-1", To: "sales-0", Result: "done", StartedAt: ago(12 * day), CompletedAt: ago(12 * day)}}
 	in := status.Input{
 		Group: g, Now: now, Plugin: "1.4.0", Self: program, Pods: map[string]status.PodFacts{}, Reports: map[string]managerapi.Report{},
 		Operator: &status.Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Ready: 2, Replicas: 2},
@@ -157,7 +157,7 @@ func healthyScreen() status.Input {
 func failingOverScreen() status.Input {
 	g, in := group()
 	st := &g.Status
-	st.Phase, st.TargetPrimary, st.PrimaryReplica = api.PhaseFailingOver, "sales-1", ""
+	st.Phase, st.TargetPrimary, st.PrimaryReplica = v1alpha1.PhaseFailingOver, "sales-1", ""
 	st.Conditions[0].Status, st.Conditions[0].LastTransitionTime = metav1.ConditionFalse, ago(31*time.Second)
 	a := &in.Lease.Authority
 	a.Holder, a.Epoch = ag.Run{Replica: "sales-1", PodUID: "v"}, 8
@@ -170,7 +170,7 @@ func failingOverScreen() status.Input {
 			{At: before(16 * time.Second), What: "old primary fenced: proof of death"},
 		},
 	}
-	st.ReplicaStatuses[0] = api.ReplicaStatus{Name: "sales-0", State: "lost", Node: "node-a", AvailabilityMode: api.SynchronousCommit, FailoverRefusal: "R9: it lost the Lease", ForceRefusal: "R12: it does not respond"}
+	st.ReplicaStatuses[0] = v1alpha1.ReplicaStatus{Name: "sales-0", State: "lost", Node: "node-a", AvailabilityMode: v1alpha1.SynchronousCommit, FailoverRefusal: "R9: it lost the Lease", ForceRefusal: "R12: it does not respond"}
 	st.ReplicaStatuses[1].Role, st.ReplicaStatuses[1].State, st.ReplicaStatuses[1].Ready = "RESOLVING", "promoting", false
 	st.ReplicaStatuses[2].State, st.ReplicaStatuses[2].Connected = "disconnected", false
 	lose(in, "sales-0", 31*time.Second, "container ended: Error, exit code 137")
@@ -191,8 +191,8 @@ func suspectingScreen() status.Input {
 	in := failingOverScreen()
 	st := &in.Group.Status
 	st.Reason = "primary sales-0 does not answer (timeout)"
-	st.Elected, st.Waiting = "sales-1", &api.WaitStatus{For: "the suspicion against sales-0", Until: new(ago(-12 * time.Second))}
-	st.Findings = []api.FindingStatus{{Replica: "sales-0", Message: "it does not respond (timeout) and its Lease is not renewed: suspected since 08:15:27"}}
+	st.Elected, st.Waiting = "sales-1", &v1alpha1.WaitStatus{For: "the suspicion against sales-0", Until: new(ago(-12 * time.Second))}
+	st.Findings = []v1alpha1.FindingStatus{{Replica: "sales-0", Message: "it does not respond (timeout) and its Lease is not renewed: suspected since 08:15:27"}}
 	st.ReplicaStatuses[1].Role, st.ReplicaStatuses[1].State = "SECONDARY", "synchronized"
 	st.ReplicaStatuses[2].FailoverReady, st.ReplicaStatuses[2].FailoverRefusal = false, "R12: sales-1 would win"
 	in.Lease.Authority.Operation = nil
@@ -216,29 +216,29 @@ func fencingScreen() status.Input {
 	in.Lease.Authority.Operation.Phase = ag.PhaseFencing
 	in.Lease.Authority.Operation.Cause = "sales-0: it does not respond (timeout) and its Lease is not renewed"
 	in.Lease.Authority.Operation.Steps = []ag.Step{{At: before(18 * time.Second), What: "sales-1 nominated"}}
-	st.Elected, st.Waiting = "sales-1", &api.WaitStatus{For: "the write lease of sales-0 to end", Until: new(ago(-3 * time.Second))}
-	st.Findings = []api.FindingStatus{{Replica: "sales-0", Message: "R9: sales-0 lost the Lease and is not fenced yet: the full wait of 24s is not over"}}
+	st.Elected, st.Waiting = "sales-1", &v1alpha1.WaitStatus{For: "the write lease of sales-0 to end", Until: new(ago(-3 * time.Second))}
+	st.Findings = []v1alpha1.FindingStatus{{Replica: "sales-0", Message: "R9: sales-0 lost the Lease and is not fenced yet: the full wait of 24s is not over"}}
 	return in
 }
 
 func blockedScreen() status.Input {
 	g, in := group()
 	st := &g.Status
-	st.Phase, st.Reason, st.PrimaryReplica = api.PhaseBlocked, "sales-1: the last primary sales-0 does not answer (R13)", ""
+	st.Phase, st.Reason, st.PrimaryReplica = v1alpha1.PhaseBlocked, "sales-1: the last primary sales-0 does not answer (R13)", ""
 	st.Conditions[0].Status, st.Conditions[0].LastTransitionTime = metav1.ConditionFalse, ago(6*time.Minute+12*time.Second)
 	st.Conditions = append(st.Conditions, metav1.Condition{
-		Type: api.ConditionFailoverBlocked, Status: metav1.ConditionTrue, Reason: api.ReasonNoSafeCandidate,
+		Type: v1alpha1.ConditionFailoverBlocked, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonNoSafeCandidate,
 		Message: "bring sales-0 back", LastTransitionTime: ago(5 * time.Minute),
 	})
 	st.CommitRule.K, in.Lease.Authority.Rule.K = 0, 0
-	st.ReplicaStatuses[0] = api.ReplicaStatus{Name: "sales-0", State: "lost", Node: "node-a", AvailabilityMode: api.SynchronousCommit, FailoverRefusal: "R13: no answer", ForceRefusal: "R12: it does not respond"}
+	st.ReplicaStatuses[0] = v1alpha1.ReplicaStatus{Name: "sales-0", State: "lost", Node: "node-a", AvailabilityMode: v1alpha1.SynchronousCommit, FailoverRefusal: "R13: no answer", ForceRefusal: "R12: it does not respond"}
 	r1 := &st.ReplicaStatuses[1]
 	r1.FailoverReady, r1.FailoverRefusal, r1.State = false, "R13: the last primary does not answer, and commits waited for nobody", "disconnected"
 	r2 := &st.ReplicaStatuses[2]
 	r2.FailoverReady, r2.FailoverRefusal, r2.ForceRefusal, r2.State = false, "R12: 2 of 4 databases are not joined", "R12: database crm is INITIALIZING", "disconnected"
-	st.Memory = &api.MemoryStatus{Blocks: []api.BlockStatus{
-		{Reason: api.ReasonNoSafeCandidate, Rule: "R13", Replica: "sales-1", Message: "the last primary does not answer, and commits waited for nobody"},
-		{Reason: api.ReasonNoSafeCandidate, Rule: "R12", Replica: "sales-2", Message: "2 of 4 databases are not joined"},
+	st.Memory = &v1alpha1.MemoryStatus{Blocks: []v1alpha1.BlockStatus{
+		{Reason: v1alpha1.ReasonNoSafeCandidate, Rule: "R13", Replica: "sales-1", Message: "the last primary does not answer, and commits waited for nobody"},
+		{Reason: v1alpha1.ReasonNoSafeCandidate, Rule: "R12", Replica: "sales-2", Message: "2 of 4 databases are not joined"},
 	}}
 	lose(in, "sales-0", 6*time.Minute+12*time.Second, "pod Pending: volume data-sales-0 still attached to node-a")
 	return in
@@ -247,7 +247,7 @@ func blockedScreen() status.Input {
 func seedingScreen() status.Input {
 	g, in := group()
 	st := &g.Status
-	st.Phase, st.Reason = api.PhaseDegraded, "sales-2 database audit is NOT SYNCHRONIZING"
+	st.Phase, st.Reason = v1alpha1.PhaseDegraded, "sales-2 database audit is NOT SYNCHRONIZING"
 	r := &st.ReplicaStatuses[2]
 	r.State, r.FailoverReady, r.Ready, r.SynchronizationState = "seeding", false, false, "NOT SYNCHRONIZING"
 	r.FailoverRefusal, r.ForceRefusal = "R12: 2 of 4 databases are not joined", "R12: database crm is INITIALIZING"
@@ -279,11 +279,11 @@ func seedingScreen() status.Input {
 func fencedScreen() status.Input {
 	g, in := group()
 	st := &g.Status
-	st.Phase, st.Reason = api.PhaseDegraded, "sales-2 is not ready"
+	st.Phase, st.Reason = v1alpha1.PhaseDegraded, "sales-2 is not ready"
 	since := ago(3 * time.Hour)
 	r := &st.ReplicaStatuses[2]
 	r.Role, r.State, r.Fenced, r.FailoverReady, r.Ready, r.Reachable = "", "fenced", true, false, false, false
-	r.Fence = &api.FenceStatus{By: "alice@example.com", Reason: "disk latency on node-c, ticket 4711", Since: &since}
+	r.Fence = &v1alpha1.FenceStatus{By: "alice@example.com", Reason: "disk latency on node-c, ticket 4711", Since: &since}
 	r.FailoverRefusal, r.ForceRefusal = "R12: it is fenced", "R12: it is fenced"
 	rep := in.Reports["sales-2"]
 	rep.Server, rep.Role, rep.Copies, rep.MeasuredAgoSeconds, rep.Problem = "fenced", ag.RoleUnknown, nil, nil, "this replica is fenced"
@@ -307,16 +307,16 @@ func fencedScreen() status.Input {
 func pausedScreen() status.Input {
 	g, in := group()
 	g.Annotations = map[string]string{
-		api.AnnotationPaused:    "true",
-		api.AnnotationPauseNote: `{"by":"alice@example.com","reason":"storage is moved, ticket 4711","since":"2026-08-22T05:15:35Z"}`,
+		v1alpha1.AnnotationPaused:    "true",
+		v1alpha1.AnnotationPauseNote: `{"by":"alice@example.com","reason":"storage is moved, ticket 4711","since":"2026-08-22T05:15:35Z"}`,
 	}
-	g.Status.Phase, g.Status.Reason = api.PhasePaused, "the annotation stops every change; the servers keep running"
+	g.Status.Phase, g.Status.Reason = v1alpha1.PhasePaused, "the annotation stops every change; the servers keep running"
 	return in
 }
 
 func newScreen() status.Input {
 	g, in := group()
-	g.Status = api.SQLServerAvailabilityGroupStatus{}
+	g.Status = v1alpha1.SQLServerAvailabilityGroupStatus{}
 	in.Pods, in.Reports, in.Lease = nil, nil, nil
 	return in
 }
@@ -324,13 +324,13 @@ func newScreen() status.Input {
 // asyncScreen: one replica far away, and a witness.
 func asyncScreen() status.Input {
 	g, in := group()
-	g.Spec.Replicas[2].AvailabilityMode = api.AsynchronousCommit
-	g.Spec.Replicas = append(g.Spec.Replicas, api.AGReplicaSpec{AvailabilityMode: api.ConfigurationOnly})
-	g.Status.ReplicaStatuses[2].AvailabilityMode = api.AsynchronousCommit
+	g.Spec.Replicas[2].AvailabilityMode = v1alpha1.AsynchronousCommit
+	g.Spec.Replicas = append(g.Spec.Replicas, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.ConfigurationOnly})
+	g.Status.ReplicaStatuses[2].AvailabilityMode = v1alpha1.AsynchronousCommit
 	r := &g.Status.ReplicaStatuses[2]
 	r.FailoverReady, r.FailoverRefusal, r.State, r.SynchronizationState = false, "R12: asynchronous", "synchronizing", "SYNCHRONIZING"
-	g.Status.ReplicaStatuses = append(g.Status.ReplicaStatuses, api.ReplicaStatus{
-		Name: "sales-3", Role: "SECONDARY", AvailabilityMode: api.ConfigurationOnly, State: "witness", Ready: true, Reachable: true, Connected: true,
+	g.Status.ReplicaStatuses = append(g.Status.ReplicaStatuses, v1alpha1.ReplicaStatus{
+		Name: "sales-3", Role: "SECONDARY", AvailabilityMode: v1alpha1.ConfigurationOnly, State: "witness", Ready: true, Reachable: true, Connected: true,
 		Node: "node-with-a-very-long-name.europe-west1-b.internal", SequenceNumber: 25769803779,
 	})
 	in.Pods["sales-3"] = status.PodFacts{Created: before(day), Ready: true}
@@ -427,10 +427,10 @@ func unschedulableScreen(read bool) status.Input {
 	g, in := group()
 	const scheduler = "0/3 nodes are available: 3 node(s) had untolerated taint(s). no new claims to deallocate, preemption: 0/3 nodes are available: 3 Preemption is not helpful for scheduling."
 	cause := "no node fits: " + strings.TrimSuffix(scheduler, ".") + ". Add nodes, or change resources, nodeSelector, tolerations or affinity"
-	st := api.SQLServerAvailabilityGroupStatus{Phase: api.PhasePending, Reason: "sales-0, sales-1 and sales-2: " + cause}
-	st.Conditions = []metav1.Condition{{Type: api.ConditionConfigured, Status: metav1.ConditionFalse, Reason: api.ReasonUnschedulable, Message: st.Reason, LastTransitionTime: ago(time.Minute)}}
+	st := v1alpha1.SQLServerAvailabilityGroupStatus{Phase: v1alpha1.PhasePending, Reason: "sales-0, sales-1 and sales-2: " + cause}
+	st.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionConfigured, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonUnschedulable, Message: st.Reason, LastTransitionTime: ago(time.Minute)}}
 	for _, name := range g.ReplicaNames() {
-		st.ReplicaStatuses = append(st.ReplicaStatuses, api.ReplicaStatus{Name: name, AvailabilityMode: api.SynchronousCommit, State: "pending", Message: cause})
+		st.ReplicaStatuses = append(st.ReplicaStatuses, v1alpha1.ReplicaStatus{Name: name, AvailabilityMode: v1alpha1.SynchronousCommit, State: "pending", Message: cause})
 		in.Pods[name] = status.PodFacts{Created: before(time.Minute), Waiting: "pod Pending: " + scheduler}
 		in.Errors = append(in.Errors, status.Unseen{Code: "MSSQL6001", Message: name + ": the API server cannot reach its instance manager", Source: "manager/" + name})
 	}
@@ -492,8 +492,8 @@ func TestScreens_Golden(t *testing.T) {
 
 // instances are the screens of a standalone server.
 func instances() map[string]status.InstanceInput {
-	one := func(phase api.Phase, reason string) status.InstanceInput {
-		i := &api.SQLServerInstance{}
+	one := func(phase v1alpha1.Phase, reason string) status.InstanceInput {
+		i := &v1alpha1.SQLServerInstance{}
 		i.Namespace, i.Name = "prod", "one"
 		i.Status.Phase, i.Status.Reason, i.Status.Version, i.Status.Endpoint = phase, reason, "16.0.4195.2", "one-client:1433"
 		return status.InstanceInput{
@@ -503,25 +503,25 @@ func instances() map[string]status.InstanceInput {
 			Reports:  map[string]managerapi.Report{"one-0": {Replica: "one-0", Version: "1.4.0", Server: "running"}},
 		}
 	}
-	running := one(api.PhaseRunning, "the server accepts logins")
-	failed := one(api.PhaseFailed, "sqlservr ends by itself: exit code 1")
+	running := one(v1alpha1.PhaseRunning, "the server accepts logins")
+	failed := one(v1alpha1.PhaseFailed, "sqlservr ends by itself: exit code 1")
 	failed.Instance.Status.Conditions = []metav1.Condition{{
-		Type: api.ConditionConfigured, Status: metav1.ConditionFalse, Reason: api.ReasonServerDoesNotStart, Message: "one-0: sqlservr ends by itself: exit code 1",
+		Type: v1alpha1.ConditionConfigured, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonServerDoesNotStart, Message: "one-0: sqlservr ends by itself: exit code 1",
 	}}
 	failed.Pods["one-0"] = status.PodFacts{Created: before(time.Hour), Node: "node-a", Waiting: "CrashLoopBackOff: back-off 40s restarting failed container"}
 	failed.Reports = nil
-	alone := one(api.PhaseRunning, "the server accepts logins")
+	alone := one(v1alpha1.PhaseRunning, "the server accepts logins")
 	alone.Operator = &status.Operator{Namespace: "kubectl-mssql-system", Replicas: 1}
-	fenced := one(api.PhaseStarting, "one-0 is not ready")
-	fenced.Instance.Annotations = map[string]string{api.AnnotationFenced: `[{"replica":"one-0","by":"alice@example.com","reason":"disk"}]`}
+	fenced := one(v1alpha1.PhaseStarting, "one-0 is not ready")
+	fenced.Instance.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"one-0","by":"alice@example.com","reason":"disk"}]`}
 	fenced.Pods["one-0"] = status.PodFacts{Created: before(time.Hour), Node: "node-a"}
 	fenced.Reports = map[string]managerapi.Report{"one-0": {Replica: "one-0", Version: "1.4.0", Server: "fenced"}}
-	paused := one(api.PhasePaused, "the annotation stops every change; the server keeps running")
-	paused.Instance.Annotations = map[string]string{api.AnnotationPaused: "true"}
-	unknown := one(api.PhaseRunning, "the server accepts logins")
+	paused := one(v1alpha1.PhasePaused, "the annotation stops every change; the server keeps running")
+	paused.Instance.Annotations = map[string]string{v1alpha1.AnnotationPaused: "true"}
+	unknown := one(v1alpha1.PhaseRunning, "the server accepts logins")
 	unknown.Operator.Leader = cluster.LeaderLease{Age: 41 * time.Second, Known: true, Limit: 12 * time.Second}
 	unknown.Reports = map[string]managerapi.Report{"one-0": {Replica: "one-0", Version: "1.4.0", Server: "starting", Problem: "the server does not accept logins yet"}}
-	backedUp := one(api.PhaseRunning, "the server accepts logins")
+	backedUp := one(v1alpha1.PhaseRunning, "the server accepts logins")
 	backedUp.Instance.Spec.Backup = managed()
 	backedUp.Reports["one-0"] = managerapi.Report{Replica: "one-0", Version: "1.4.0", Server: "running", Level: ag.LevelBackups, Backups: refused(healthySummary())}
 	return map[string]status.InstanceInput{"instance-backups-failing": backedUp, "instance-unknown": unknown, "instance-paused": paused, "instance-running": running, "instance-failed": failed, "instance-operator-down": alone, "instance-fenced": fenced}

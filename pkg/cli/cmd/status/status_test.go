@@ -18,7 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	command "github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmd/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -63,16 +63,16 @@ func run(t *testing.T, a *clitest.API, args ...string) (string, string, error) {
 // sales is a healthy group of n replicas with their pods, managers and the operator.
 func sales(t testing.TB, a *clitest.API, n int) {
 	t.Helper()
-	g := &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"}}
-	g.Status.Phase, g.Status.PrimaryReplica, g.Status.InitializationComplete = api.PhaseHealthy, "sales-0", true
-	g.Status.Conditions = []metav1.Condition{{Type: api.ConditionAvailable, Status: metav1.ConditionTrue, Reason: api.ReasonAsExpected}}
-	g.Spec.Databases = []api.DatabaseSpec{{Name: "orders"}}
+	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"}}
+	g.Status.Phase, g.Status.PrimaryReplica, g.Status.InitializationComplete = v1alpha1.PhaseHealthy, "sales-0", true
+	g.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAsExpected}}
+	g.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "orders"}}
 	var copies []managerapi.Copy
 	zero, fresh := int64(0), 0.1
 	for i := range n {
 		name := g.ReplicaName(i)
-		g.Spec.Replicas = append(g.Spec.Replicas, api.AGReplicaSpec{AvailabilityMode: api.SynchronousCommit, FailoverMode: api.FailoverAutomatic})
-		r := api.ReplicaStatus{Name: name, Role: "SECONDARY", AvailabilityMode: api.SynchronousCommit, State: "synchronized", Ready: true, Reachable: true, FailoverReady: true, SynchronizationState: "SYNCHRONIZED"}
+		g.Spec.Replicas = append(g.Spec.Replicas, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic})
+		r := v1alpha1.ReplicaStatus{Name: name, Role: "SECONDARY", AvailabilityMode: v1alpha1.SynchronousCommit, State: "synchronized", Ready: true, Reachable: true, FailoverReady: true, SynchronizationState: "SYNCHRONIZED"}
 		c := managerapi.Copy{Replica: name, Database: "orders", Sync: ag.SyncSynchronized, SendQueue: &zero, RedoQueue: &zero, LagSeconds: &zero}
 		if i == 0 {
 			r.Role, r.State, r.FailoverReady = "PRIMARY", "online", false
@@ -81,7 +81,7 @@ func sales(t testing.TB, a *clitest.API, n int) {
 		copies = append(copies, c)
 		g.Status.ReplicaStatuses = append(g.Status.ReplicaStatuses, r)
 		a.Add(t, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: name, Labels: map[string]string{
-			api.LabelInstance: "sales", api.LabelManagedBy: api.ManagedBy, api.LabelAG: "sales",
+			v1alpha1.LabelInstance: "sales", v1alpha1.LabelManagedBy: v1alpha1.ManagedBy, v1alpha1.LabelAG: "sales",
 		}}, Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}}})
 	}
 	for i := range n {
@@ -93,7 +93,7 @@ func sales(t testing.TB, a *clitest.API, n int) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		a.Page(g.ReplicaName(i), api.PortProbes, managerapi.PathReport, string(b))
+		a.Page(g.ReplicaName(i), v1alpha1.PortProbes, managerapi.PathReport, string(b))
 	}
 	a.Add(t, g, operator())
 }
@@ -142,10 +142,10 @@ func TestStatus_CountsNoDatabaseThatTheOperatorHasSeenSuspended(t *testing.T) {
 	a := clitest.Start(t)
 	sales(t, a, 2) // the primary's report still shows every copy as synchronized
 	a.Change("sqlserveravailabilitygroups", "prod", "sales", func(u *unstructured.Unstructured) {
-		var g api.SQLServerAvailabilityGroup
+		var g v1alpha1.SQLServerAvailabilityGroup
 		err := runtime.DefaultUnstructuredConverter.FromUnstructured(u.Object, &g)
 		if err == nil {
-			g.Status.ReplicaStatuses[1].Databases = []api.ReplicaDatabaseStatus{{Name: "orders", Suspended: true}}
+			g.Status.ReplicaStatuses[1].Databases = []v1alpha1.ReplicaDatabaseStatus{{Name: "orders", Suspended: true}}
 			u.Object, err = runtime.DefaultUnstructuredConverter.ToUnstructured(&g)
 		}
 		if err != nil {
@@ -195,8 +195,8 @@ func TestStatus_OfAnOldResourceIsUnknown(t *testing.T) {
 	}{
 		"at rest":                      {time.Second, 2 * time.Second, func(*clitest.API) {}, "✔ prod/sales  Healthy"},
 		"the operator does not look":   {time.Minute, 2 * time.Second, func(*clitest.API) {}, "! prod/sales  Unknown   no heartbeat from the operator for 1m"},
-		"the primary is gone":          {time.Second, 8 * time.Second, func(a *clitest.API) { a.Page("sales-0", api.PortProbes, managerapi.PathReport, "gone") }, "has not renewed its Lease for"},
-		"the primary renews, unasked":  {time.Second, 2 * time.Second, func(a *clitest.API) { a.Page("sales-0", api.PortProbes, managerapi.PathReport, "gone") }, "✔ prod/sales  Healthy"},
+		"the primary is gone":          {time.Second, 8 * time.Second, func(a *clitest.API) { a.Page("sales-0", v1alpha1.PortProbes, managerapi.PathReport, "gone") }, "has not renewed its Lease for"},
+		"the primary renews, unasked":  {time.Second, 2 * time.Second, func(a *clitest.API) { a.Page("sales-0", v1alpha1.PortProbes, managerapi.PathReport, "gone") }, "✔ prod/sales  Healthy"},
 		"the primary answers, cut off": {time.Second, time.Minute, func(*clitest.API) {}, "✔ prod/sales  Healthy"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -204,7 +204,7 @@ func TestStatus_OfAnOldResourceIsUnknown(t *testing.T) {
 			a := clitest.Start(t)
 			sales(t, a, 3)
 			a.Add(t, lease("kubectl-mssql-system", manifests.Name, "x", c.operator))
-			l := lease("prod", api.LeaseName("sales"), "sales-0", c.primary)
+			l := lease("prod", v1alpha1.LeaseName("sales"), "sales-0", c.primary)
 			uid := string(a.Get("sqlserveravailabilitygroups", "prod", "sales").GetUID())
 			if err := state.Encode(l, ag.Authority{Holder: ag.Run{Replica: "sales-0", PodUID: "u"}, Epoch: 7, AGUID: uid}, time.Second); err != nil {
 				t.Fatal(err)
@@ -372,12 +372,12 @@ func TestStatus_WithoutTheOperatorInstalledSaysSo(t *testing.T) {
 func TestStatus_OfAnInstance(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	i := &api.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "one"}}
-	i.Status.Phase, i.Status.Endpoint, i.Status.Version = api.PhaseRunning, "one-client:1433", "16.0.4195.2"
+	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "one"}}
+	i.Status.Phase, i.Status.Endpoint, i.Status.Version = v1alpha1.PhaseRunning, "one-client:1433", "16.0.4195.2"
 	a.Add(t, i, operator(), &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "one-0", Labels: map[string]string{
-		api.LabelInstance: "one", api.LabelManagedBy: api.ManagedBy,
+		v1alpha1.LabelInstance: "one", v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
 	}}, Spec: corev1.PodSpec{NodeName: "node-a"}, Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}}})
-	a.Page("one-0", api.PortProbes, managerapi.PathReport, `{"replica":"one-0","server":"running"}`)
+	a.Page("one-0", v1alpha1.PortProbes, managerapi.PathReport, `{"replica":"one-0","server":"running"}`)
 	out, _, err := run(t, a, "one")
 	if err != nil {
 		t.Fatal(err)
@@ -496,7 +496,7 @@ func TestStatus_SaysWhereKubernetesLeadsClients(t *testing.T) {
 	t.Parallel()
 	slice := func(pods ...string) *discoveryv1.EndpointSlice {
 		s := &discoveryv1.EndpointSlice{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales-rw-x", Labels: map[string]string{
-			discoveryv1.LabelServiceName: "sales-rw", api.LabelInstance: "sales",
+			discoveryv1.LabelServiceName: "sales-rw", v1alpha1.LabelInstance: "sales",
 		}}}
 		for _, p := range pods {
 			s.Endpoints = append(s.Endpoints, discoveryv1.Endpoint{TargetRef: &corev1.ObjectReference{Kind: "Pod", Name: p}})

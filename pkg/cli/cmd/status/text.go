@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
@@ -39,7 +39,7 @@ func writeText(w io.Writer, s *iostreams.IOStreams, d status.Document, o textOpt
 	t.operation()
 	t.seeding()
 	t.recoveries()
-	if d.Operation == nil && api.Phase(d.Phase) != api.PhaseBlocked {
+	if d.Operation == nil && v1alpha1.Phase(d.Phase) != v1alpha1.PhaseBlocked {
 		t.summary()
 	}
 	if d.Operation == nil {
@@ -134,7 +134,7 @@ func (t *text) summary() {
 	case d.Primary == "" && d.LastPrimary != "":
 		primary += " (last: " + d.LastPrimary + ")"
 	}
-	if api.Phase(d.Phase) != api.PhaseStandby { // it has no group yet
+	if v1alpha1.Phase(d.Phase) != v1alpha1.PhaseStandby { // it has no group yet
 		t.row("Primary", "%s", primary)
 		t.row("Automatic failover", "%s", d.AutomaticText(t.o.wide()))
 		t.outage()
@@ -148,7 +148,7 @@ func (t *text) summary() {
 	if d.Contained {
 		t.row("Contained", "logins and jobs are in %s and %s", ag.Contained(d.Group).Master(), ag.Contained(d.Group).MSDB())
 	}
-	if api.Phase(d.Phase) == api.PhaseFailingOver {
+	if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseFailingOver {
 		return // the operation in progress needs the room
 	}
 	t.volumes(d.Volumes, d.Replicas)
@@ -193,7 +193,7 @@ func (t *text) fences() {
 func (t *text) endpoints() {
 	d := t.d
 	write, read := d.WriteEndpoint, d.ReadEndpoint
-	if api.Phase(d.Phase) == api.PhaseClosed || api.Phase(d.Phase) == api.PhaseStandby {
+	if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseClosed || v1alpha1.Phase(d.Phase) == v1alpha1.PhaseStandby {
 		t.row("Applications use", "%s, which routes to no pod now", write)
 		return
 	}
@@ -263,8 +263,8 @@ func (t *text) unseen() {
 }
 
 func (t *text) next() {
-	moving := []api.Phase{api.PhaseFailingOver, api.PhaseSwitchingOver, api.PhaseBootstrapping, api.PhaseStarting, api.PhaseRestoring}
-	if slices.Contains(moving, api.Phase(t.d.Phase)) {
+	moving := []v1alpha1.Phase{v1alpha1.PhaseFailingOver, v1alpha1.PhaseSwitchingOver, v1alpha1.PhaseBootstrapping, v1alpha1.PhaseStarting, v1alpha1.PhaseRestoring}
+	if slices.Contains(moving, v1alpha1.Phase(t.d.Phase)) {
 		t.line("\nNext  Nothing to do. To follow it: %s", t.o.Self.Command("status", t.d.Name, "-w"))
 	}
 }

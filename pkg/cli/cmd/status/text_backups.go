@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
@@ -49,7 +49,7 @@ func (t *text) backupRows(b status.Backups, name string) []string {
 	if rows[0] == "" {
 		return nil
 	}
-	if b.Mode == api.BackupDiscardLog || b.Mode == api.BackupExternal {
+	if b.Mode == v1alpha1.BackupDiscardLog || b.Mode == v1alpha1.BackupExternal {
 		return rows
 	}
 	switch {

@@ -1,7 +1,7 @@
 package status
 
 import (
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/ui"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
@@ -10,7 +10,7 @@ import (
 // rotation prints the progress of a rotation of certificates, if there is one.
 func (t *text) rotation() {
 	for _, c := range t.d.Conditions {
-		if c.Reason == api.ReasonRotatingCertificates {
+		if c.Reason == v1alpha1.ReasonRotatingCertificates {
 			t.row("Rotation", "%s", c.Message)
 		}
 	}
@@ -24,7 +24,7 @@ func (t *text) expiries(list []status.Certificate) {
 		if c.Expires.After(t.o.Now) {
 			left = humanize.Age(c.Expires.Sub(t.o.Now))
 		}
-		if c.Kind != string(api.CertificateEndpoint) {
+		if c.Kind != string(v1alpha1.CertificateEndpoint) {
 			grid.Rows = append(grid.Rows, []string{c.Kind, c.Name, humanize.RFC3339(c.Expires), left})
 		}
 	}

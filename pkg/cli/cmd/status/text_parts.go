@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
@@ -125,7 +125,7 @@ func (t *text) refusals() {
 		return
 	}
 	switch {
-	case api.Phase(d.Phase) == api.PhaseBlocked:
+	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseBlocked:
 		head := "Why failover is blocked   " + d.BlockedReason
 		if d.BlockedSince != nil && t.o.wide() {
 			head += " since " + humanize.RFC3339(*d.BlockedSince)
@@ -143,7 +143,7 @@ func (t *text) refusals() {
 	for _, r := range d.Refusals {
 		t.line("  %-*s  %s", width, cmp.Or(r.Replica, "group"), r.Text())
 	}
-	if k := d.CommitsWaitFor; k != nil && api.Phase(d.Phase) == api.PhaseBlocked {
+	if k := d.CommitsWaitFor; k != nil && v1alpha1.Phase(d.Phase) == v1alpha1.PhaseBlocked {
 		text := fmt.Sprintf("waited for %d %s: every acknowledged commit is on at least that many other replicas", *k, humanize.Plural(*k, "secondary", "secondaries"))
 		if *k == 0 {
 			text = "did not require a secondary: the newest ones may exist only on the old primary"
@@ -242,7 +242,7 @@ const shownUndeclared = 3
 func (t *text) databases() {
 	d := t.d
 	switch {
-	case api.Phase(d.Phase) == api.PhaseStandby:
+	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseStandby:
 		return
 	case d.DatabasesTotal == 0:
 		t.section("Databases  none in the group")

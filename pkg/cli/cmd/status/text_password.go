@@ -3,12 +3,12 @@ package status
 import (
 	"strings"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
 
 // passwordRotation prints the servers that the new password of the operator's login has not reached.
-func (t *text) passwordRotation(p *api.PasswordRotationStatus) {
+func (t *text) passwordRotation(p *v1alpha1.PasswordRotationStatus) {
 	if p == nil {
 		return
 	}

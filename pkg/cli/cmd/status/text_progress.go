@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 )
 
@@ -14,7 +14,7 @@ func (t *text) inProgress() {
 	d := t.d
 	moving := d.Operation != nil
 	findings := d.Findings
-	if api.Phase(d.Phase) == api.PhaseBlocked && !moving {
+	if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseBlocked && !moving {
 		findings = nil // "Why failover is blocked" lists them
 	}
 	if len(findings) == 0 && (d.Waiting == nil || d.Waiting.Until == nil && !moving) {

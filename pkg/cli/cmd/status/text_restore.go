@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
@@ -15,13 +15,13 @@ import (
 const restoreShownFor = 24 * time.Hour
 
 // restore prints the progress or the result of spec.restoreFrom. What is in its way is among the problems.
-func (t *text) restore(r *api.ServerRestoreStatus) {
+func (t *text) restore(r *v1alpha1.ServerRestoreStatus) {
 	if r == nil || r.CompletedAt != nil && t.o.Now.Sub(r.CompletedAt.Time) > restoreShownFor && t.o.Verbose == 0 {
 		return
 	}
 	row := func(label, text string) { t.hanging(fmt.Sprintf("  %-18s  ", label), 22, text) }
 	if r.Archive == "" {
-		if r.Reason == api.ReasonRestoringServer || r.Phase == api.ServerRestoreSkipped {
+		if r.Reason == v1alpha1.ReasonRestoringServer || r.Phase == v1alpha1.ServerRestoreSkipped {
 			t.section("Restore")
 			row("State", r.Message)
 		}
@@ -30,10 +30,10 @@ func (t *text) restore(r *api.ServerRestoreStatus) {
 	t.section("Restore")
 	row("From", "archive "+r.Archive+", as of "+backups.InZone(r.RestoredTo, t.o.Now))
 	progress := backups.RestoreProgress(r)
-	if r.Phase == api.ServerRestoreJoining {
+	if r.Phase == v1alpha1.ServerRestoreJoining {
 		progress += " · joining the group"
 	}
-	if api.Following(nil, r) {
+	if v1alpha1.Following(nil, r) {
 		progress = fmt.Sprintf("%d of %s following %s", r.RestoredDatabases, humanize.Count(int(r.TotalDatabases), "database"), cmp.Or(r.Standby.Source, "the archive"))
 	}
 	row("Progress", progress)

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -14,7 +14,7 @@ import (
 // volumes prints a row for each kind of volume that was measured, and names the replicas that have reported none.
 func (t *text) volumes(all []status.Volume, replicas []status.ReplicaRow) {
 	var rows, unknown []string
-	for _, kind := range api.VolumeKinds() {
+	for _, kind := range v1alpha1.VolumeKinds() {
 		if same := slices.DeleteFunc(slices.Clone(all), func(v status.Volume) bool { return v.Name != string(kind) }); len(same) > 0 {
 			rows = append(rows, volumeRow(same, len(replicas) > 1))
 		}

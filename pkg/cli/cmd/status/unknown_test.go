@@ -6,7 +6,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
@@ -29,7 +29,7 @@ func TestStatus_AsksThePrimaryWhenTheOperatorDoesNotKnow(t *testing.T) {
 		"no server is asked": {func(in *status.Input) { in.Reports = nil }, "writes unknown", 8},
 	} {
 		g, in := group()
-		g.Status.Phase, g.Status.Reason = api.PhaseDegraded, "primary sales-0 did not respond (Timeout)"
+		g.Status.Phase, g.Status.Reason = v1alpha1.PhaseDegraded, "primary sales-0 did not respond (Timeout)"
 		g.Status.Conditions[0].Status, g.Status.Conditions[0].LastTransitionTime = metav1.ConditionUnknown, ago(3600e9)
 		tc.change(&in)
 		s, _, out, _ := iostreams.Test()

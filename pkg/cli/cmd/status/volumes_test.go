@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -16,12 +16,12 @@ import (
 
 func TestVolumes_ShowTheFullestTheForecastAndWhatIsUnknown(t *testing.T) {
 	t.Parallel()
-	g := &api.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "db", Name: "demo"}}
-	g.Spec.Replicas = make([]api.AGReplicaSpec, 3)
+	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "db", Name: "demo"}}
+	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
 	limit := resource.MustParse("60Gi")
-	g.Spec.Storage.Growth = &api.GrowthSpec{MaxSize: &limit}
+	g.Spec.Storage.Growth = &v1alpha1.GrowthSpec{MaxSize: &limit}
 	g.Status.Conditions = []metav1.Condition{{
-		Type: api.ConditionStoragePressure, Status: metav1.ConditionTrue, Reason: api.ReasonGrowthLimitReached,
+		Type: v1alpha1.ConditionStoragePressure, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonGrowthLimitReached,
 		Message: "almost full; hint: kubectl mssql resize demo --max-storage 90Gi -n db",
 	}}
 	report := func(used int64, perHour float64) managerapi.Report {
@@ -57,19 +57,19 @@ func TestVolumes_AFullOneIsNoAllClear(t *testing.T) {
 	const mib = 1 << 20
 	for name, c := range map[string]struct {
 		replica, kind string
-		phase         api.Phase
+		phase         v1alpha1.Phase
 		size, free    int64
 		want          string
 	}{
-		"healthy":                {"sales-0", "log", api.PhaseHealthy, 1000, 14, "writes may fail: log volume 99% full"},
-		"degraded":               {"sales-0", "data", api.PhaseDegraded, 100_000, 0, "writes may fail: data volume 100% full"},
-		"no room for one growth": {"sales-0", "data", api.PhaseHealthy, 1000, 60, "writes may fail: data volume 94% full"},
-		"room is left":           {"sales-0", "data", api.PhaseDegraded, 100_000, 4000, ""},
-		"only backups":           {"sales-0", "backup", api.PhaseDegraded, 1000, 0, ""},
-		"a secondary":            {"sales-1", "data", api.PhaseDegraded, 1000, 0, ""},
+		"healthy":                {"sales-0", "log", v1alpha1.PhaseHealthy, 1000, 14, "writes may fail: log volume 99% full"},
+		"degraded":               {"sales-0", "data", v1alpha1.PhaseDegraded, 100_000, 0, "writes may fail: data volume 100% full"},
+		"no room for one growth": {"sales-0", "data", v1alpha1.PhaseHealthy, 1000, 60, "writes may fail: data volume 94% full"},
+		"room is left":           {"sales-0", "data", v1alpha1.PhaseDegraded, 100_000, 4000, ""},
+		"only backups":           {"sales-0", "backup", v1alpha1.PhaseDegraded, 1000, 0, ""},
+		"a secondary":            {"sales-1", "data", v1alpha1.PhaseDegraded, 1000, 0, ""},
 	} {
 		g, in := group()
-		g.Status.Phase, g.Spec.Storage.Volumes = c.phase, &api.VolumesSpec{Log: &api.VolumeSpec{}, Backup: &api.VolumeSpec{}}
+		g.Status.Phase, g.Spec.Storage.Volumes = c.phase, &v1alpha1.VolumesSpec{Log: &v1alpha1.VolumeSpec{}, Backup: &v1alpha1.VolumeSpec{}}
 		r := in.Reports[c.replica]
 		r.Volumes = []ag.VolumeUse{{Kind: c.kind, UsedBytes: (c.size - c.free) * mib, AvailableBytes: c.free * mib}}
 		in.Reports[c.replica] = r
@@ -82,8 +82,8 @@ func TestVolumes_AFullOneIsNoAllClear(t *testing.T) {
 	}
 
 	// A list asks no instance manager, and so has only the status.
-	in := status.InstanceInput{Instance: &api.SQLServerInstance{}}
-	in.Instance.Status.Phase, in.Instance.Status.Volume = api.PhaseRunning, &api.VolumeStatus{UsedPercent: new(int32(100))}
+	in := status.InstanceInput{Instance: &v1alpha1.SQLServerInstance{}}
+	in.Instance.Status.Phase, in.Instance.Status.Volume = v1alpha1.PhaseRunning, &v1alpha1.VolumeStatus{UsedPercent: new(int32(100))}
 	d, screen := status.BuildInstance(in), &text{}
 	screen.instance(d)
 	const want = "writes may fail: data volume 100% full"

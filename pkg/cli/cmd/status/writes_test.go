@@ -7,7 +7,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/iostreams"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -19,12 +19,12 @@ import (
 func cutOff() status.Input {
 	g, in := group()
 	st := &g.Status
-	st.Phase = api.PhaseBlocked
+	st.Phase = v1alpha1.PhaseBlocked
 	st.Conditions = []metav1.Condition{
-		{Type: api.ConditionAvailable, Status: metav1.ConditionFalse, Reason: api.ReasonCommitsBlocked, LastTransitionTime: ago(13 * time.Second)},
-		{Type: api.ConditionFailoverBlocked, Status: metav1.ConditionTrue, Reason: ag.ReasonCommitPending, LastTransitionTime: ago(13 * time.Second)},
+		{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonCommitsBlocked, LastTransitionTime: ago(13 * time.Second)},
+		{Type: v1alpha1.ConditionFailoverBlocked, Status: metav1.ConditionTrue, Reason: ag.ReasonCommitPending, LastTransitionTime: ago(13 * time.Second)},
 	}
-	st.Outages = []api.Outage{{StartedAt: ago(104 * time.Second)}}
+	st.Outages = []v1alpha1.Outage{{StartedAt: ago(104 * time.Second)}}
 	for i := 1; i < 3; i++ {
 		r := &st.ReplicaStatuses[i]
 		r.State, r.FailoverReady, r.FailoverRefusal = "disconnected", false, "R12: it is not connected to the primary"
@@ -56,8 +56,8 @@ func TestScreens_SayNothingFalse(t *testing.T) {
 		"a Service without endpoints": {changed(healthyScreen(), func(in *status.Input) { in.LeadsKnown, in.WritesLeadTo = true, nil }),
 			"writes down", "writes OK"},
 		"slow commits": {changed(healthyScreen(), func(in *status.Input) {
-			in.Group.Status.Phase = api.PhaseDegraded
-			in.Group.Status.Conditions[0].Status, in.Group.Status.Conditions[0].Reason = metav1.ConditionUnknown, api.ReasonCommitsSlow
+			in.Group.Status.Phase = v1alpha1.PhaseDegraded
+			in.Group.Status.Conditions[0].Status, in.Group.Status.Conditions[0].Reason = metav1.ConditionUnknown, v1alpha1.ReasonCommitsSlow
 		}), "writes unknown", "writes OK"},
 		"an operation past its deadline": {changed(failingOverScreen(), func(in *status.Input) { in.Now = now.Add(time.Hour) }), "past its limit of", "of at most"},
 		"a pending pod that stepped aside": {changed(healthyScreen(), func(in *status.Input) {

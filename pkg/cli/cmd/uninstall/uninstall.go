@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
@@ -250,11 +250,11 @@ type users struct {
 }
 
 // policyOf returns the backup policy of a group or an instance, and nil for any other object.
-func policyOf(o runtime.Object) *api.BackupSpec {
+func policyOf(o runtime.Object) *v1alpha1.BackupSpec {
 	switch x := o.(type) {
-	case *api.SQLServerAvailabilityGroup:
+	case *v1alpha1.SQLServerAvailabilityGroup:
 		return x.Spec.Backup
-	case *api.SQLServerInstance:
+	case *v1alpha1.SQLServerInstance:
 		return x.Spec.Backup
 	}
 	return nil
@@ -266,10 +266,10 @@ func existing(ctx context.Context, c client.Client) (u users, err error) {
 		list        client.ObjectList
 		names       *[]string
 	}{
-		{"sqlag", "availability groups", &api.SQLServerAvailabilityGroupList{}, &u.servers},
-		{"sqli", "instances", &api.SQLServerInstanceList{}, &u.servers},
-		{"sqldb", "databases", &api.SQLServerDatabaseList{}, &u.declared},
-		{"sqllogin", "logins", &api.SQLServerLoginList{}, &u.declared},
+		{"sqlag", "availability groups", &v1alpha1.SQLServerAvailabilityGroupList{}, &u.servers},
+		{"sqli", "instances", &v1alpha1.SQLServerInstanceList{}, &u.servers},
+		{"sqldb", "databases", &v1alpha1.SQLServerDatabaseList{}, &u.declared},
+		{"sqllogin", "logins", &v1alpha1.SQLServerLoginList{}, &u.declared},
 	} {
 		if err := c.List(ctx, x.list); err != nil && !manifests.NoSuchKind(err) {
 			return u, fmt.Errorf("list %s: %w", x.what, err)
@@ -284,7 +284,7 @@ func existing(ctx context.Context, c client.Client) (u users, err error) {
 			if policyOf(item).Managed() {
 				u.backedUp = append(u.backedUp, name)
 			}
-			if slices.ContainsFunc(o.GetFinalizers(), func(f string) bool { return f == api.FinalizerDatabase || f == api.FinalizerLogin }) {
+			if slices.ContainsFunc(o.GetFinalizers(), func(f string) bool { return f == v1alpha1.FinalizerDatabase || f == v1alpha1.FinalizerLogin }) {
 				u.held = append(u.held, name)
 			}
 			return nil

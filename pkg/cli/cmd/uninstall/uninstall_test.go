@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
@@ -48,9 +48,9 @@ func call(t *testing.T, a *clitest.API, args ...string) (err error, text string)
 	return cmd.ExecuteContext(t.Context()), out.String() + errOut.String()
 }
 
-func group() *api.SQLServerAvailabilityGroup {
-	return &api.SQLServerAvailabilityGroup{
-		TypeMeta:   metav1.TypeMeta{APIVersion: api.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
+func group() *v1alpha1.SQLServerAvailabilityGroup {
+	return &v1alpha1.SQLServerAvailabilityGroup{
+		TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"},
 	}
 }
@@ -94,9 +94,9 @@ func TestUninstall_NamesWhatCannotBeDeletedWithoutTheOperator(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	install(t, a, nil, nil)
-	db, l := &api.SQLServerDatabase{}, &api.SQLServerLogin{}
-	db.TypeMeta, l.TypeMeta = metav1.TypeMeta{APIVersion: api.GroupVersion.String(), Kind: "SQLServerDatabase"}, metav1.TypeMeta{APIVersion: api.GroupVersion.String(), Kind: "SQLServerLogin"}
-	db.ObjectMeta = metav1.ObjectMeta{Namespace: "prod", Name: "orders", Finalizers: []string{api.FinalizerDatabase}}
+	db, l := &v1alpha1.SQLServerDatabase{}, &v1alpha1.SQLServerLogin{}
+	db.TypeMeta, l.TypeMeta = metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerDatabase"}, metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerLogin"}
+	db.ObjectMeta = metav1.ObjectMeta{Namespace: "prod", Name: "orders", Finalizers: []string{v1alpha1.FinalizerDatabase}}
 	l.ObjectMeta = metav1.ObjectMeta{Namespace: "prod", Name: "web"}
 	a.Add(t, db)
 	a.Add(t, l)
@@ -178,7 +178,7 @@ func TestUninstall_SaysWhatHappensToBackups(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	g := group()
-	g.Spec.Backup = &api.BackupSpec{}
+	g.Spec.Backup = &v1alpha1.BackupSpec{}
 	a.Add(t, g)
 	if err, text := call(t, a, "--dry-run"); err != nil || !strings.Contains(text, "backup sqlag/prod/sales: the store and the recovery keys stay") {
 		t.Errorf("%v\n%s", err, text)

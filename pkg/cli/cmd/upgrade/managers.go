@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/installation"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -22,7 +22,7 @@ func databasesLine(ctx context.Context, c client.Reader, watched []string, to st
 	var versions []string
 	for _, namespace := range slices.Compact(slices.Sorted(slices.Values(watched))) {
 		var pods corev1.PodList
-		if c.List(ctx, &pods, client.InNamespace(namespace), client.MatchingLabels{api.LabelManagedBy: api.ManagedBy, api.LabelName: api.AppName}) != nil {
+		if c.List(ctx, &pods, client.InNamespace(namespace), client.MatchingLabels{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy, v1alpha1.LabelName: v1alpha1.AppName}) != nil {
 			return line + "; instance managers keep their version until their next restart"
 		}
 		for i := range pods.Items {

@@ -8,15 +8,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 func TestThePlanCountsTheManagersThatKeepTheirVersion(t *testing.T) {
 	t.Parallel()
 	pod := func(namespace, name, version string) client.Object {
 		return &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: map[string]string{api.LabelManagedBy: api.ManagedBy, api.LabelName: api.AppName}},
-			Spec:       corev1.PodSpec{InitContainers: []corev1.Container{{Name: api.InitContainerName, Image: "example.com/operator:" + version}}},
+			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: map[string]string{v1alpha1.LabelManagedBy: v1alpha1.ManagedBy, v1alpha1.LabelName: v1alpha1.AppName}},
+			Spec:       corev1.PodSpec{InitContainers: []corev1.Container{{Name: v1alpha1.InitContainerName, Image: "example.com/operator:" + version}}},
 		}
 	}
 	c := fake.NewClientBuilder().WithObjects(pod("a", "x-0", "1.4.0"), pod("a", "x-1", "1.6.0"), pod("b", "y-0", "1.4.0"), pod("b", "y-1", "1.3.0")).Build()

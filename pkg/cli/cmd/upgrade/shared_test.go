@@ -6,7 +6,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/manifests"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/version"
@@ -47,8 +47,8 @@ func TestUpgrade_RefusesAnOperatorThatKnowsOnlyDataVolumes(t *testing.T) {
 		"--image x/kubectl-mssql:0.3.0-rc.1":                    exit.OK,
 	} {
 		a := cluster(t, nil)
-		for name, volumes := range map[string]*api.VolumesSpec{"plain": {}, "ledger": {Log: &api.VolumeSpec{}}} {
-			i := &api.SQLServerInstance{TypeMeta: metav1.TypeMeta{APIVersion: api.GroupVersion.String(), Kind: "SQLServerInstance"}}
+		for name, volumes := range map[string]*v1alpha1.VolumesSpec{"plain": {}, "ledger": {Log: &v1alpha1.VolumeSpec{}}} {
+			i := &v1alpha1.SQLServerInstance{TypeMeta: metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerInstance"}}
 			i.Namespace, i.Name, i.Spec.Storage.Volumes = "shop", name, volumes
 			a.Add(t, i)
 		}

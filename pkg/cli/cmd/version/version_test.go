@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/check"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
@@ -74,24 +74,24 @@ func TestVersion_TellsEveryPart(t *testing.T) {
 	for _, u := range objects {
 		a.Add(t, u)
 	}
-	g := &api.SQLServerAvailabilityGroup{
-		TypeMeta:   metav1.TypeMeta{APIVersion: api.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
+	g := &v1alpha1.SQLServerAvailabilityGroup{
+		TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"},
-		Status:     api.SQLServerAvailabilityGroupStatus{Version: "16.0.4195.2"},
+		Status:     v1alpha1.SQLServerAvailabilityGroupStatus{Version: "16.0.4195.2"},
 	}
 	a.Add(t, g)
 	for i, tag := range []string{"0.1.0", "0.2.0"} {
 		a.Add(t, &corev1.Pod{
 			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
 			ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: []string{"sales-0", "sales-1"}[i],
-				Labels: map[string]string{api.LabelInstance: "sales", api.LabelManagedBy: api.ManagedBy, api.LabelName: api.AppName}},
-			Spec:   corev1.PodSpec{InitContainers: []corev1.Container{{Name: api.InitContainerName, Image: "x/kubectl-mssql:" + tag}}},
+				Labels: map[string]string{v1alpha1.LabelInstance: "sales", v1alpha1.LabelManagedBy: v1alpha1.ManagedBy, v1alpha1.LabelName: v1alpha1.AppName}},
+			Spec:   corev1.PodSpec{InitContainers: []corev1.Container{{Name: v1alpha1.InitContainerName, Image: "x/kubectl-mssql:" + tag}}},
 			Status: corev1.PodStatus{Phase: corev1.PodRunning},
 		})
 	}
 	// One of 0.1.0 answers without a version; the other one was built under a tag that says something else.
-	a.Page("sales-0", api.PortProbes, managerapi.PathReport, `{"replica":"sales-0"}`)
-	a.Page("sales-1", api.PortProbes, managerapi.PathReport, `{"replica":"sales-1","version":"0.3.1","level":1}`)
+	a.Page("sales-0", v1alpha1.PortProbes, managerapi.PathReport, `{"replica":"sales-0"}`)
+	a.Page("sales-1", v1alpha1.PortProbes, managerapi.PathReport, `{"replica":"sales-1","version":"0.3.1","level":1}`)
 	out, errOut := call(t, a.Kubeconfig(t, t.TempDir(), "prod"))
 	for _, want := range []string{
 		"kubernetes  ", "operator    9.1.0  2/2 ready in namespace mssql-system, watches prod",

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/rolechanges"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
@@ -29,7 +29,7 @@ const mostEvents = 100
 // Facts are what the page shows.
 type Facts struct {
 	// Group is nil for a standalone instance.
-	Group *api.SQLServerAvailabilityGroup
+	Group *v1alpha1.SQLServerAvailabilityGroup
 	// Events are oldest first. EventsErr is why they could not be read.
 	Events    []cluster.Event
 	EventsErr error

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
@@ -22,7 +22,7 @@ type restorable struct {
 func newRestorable(b status.Backups, now time.Time) restorable {
 	r := restorable{Tone: toneUnknown, Answer: cmp.Or(backups.Restorable(b, now), "not taken by the operator")}
 	switch {
-	case b.State == status.BackupsFailing, b.Mode == api.BackupDiscardLog:
+	case b.State == status.BackupsFailing, b.Mode == v1alpha1.BackupDiscardLog:
 		r.Tone = toneWarning
 	case b.State == status.BackupsHealthy:
 		r.Tone = toneOK
@@ -151,7 +151,7 @@ func withText(lists ...[]fact) []fact {
 	return slices.DeleteFunc(slices.Concat(lists...), func(f fact) bool { return f.Text == "" })
 }
 
-func activities(drain *status.Drain, restore *api.ServerRestoreStatus, imports []status.Import) (all []fact) {
+func activities(drain *status.Drain, restore *v1alpha1.ServerRestoreStatus, imports []status.Import) (all []fact) {
 	if drain != nil {
 		all = append(all, fact{"Drain", drain.Message})
 	}

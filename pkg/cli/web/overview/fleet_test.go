@@ -9,7 +9,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/web"
 )
@@ -18,8 +18,8 @@ func fleetOf(t *testing.T, w *world) web.Look {
 	return openFleet(t.Context(), w.collector(), w.watch, target("")).look
 }
 
-func blocked(g *api.SQLServerAvailabilityGroup) {
-	g.Status.Phase, g.Status.Reason, g.Status.PrimaryReplica = api.PhaseBlocked, "no quorum", ""
+func blocked(g *v1alpha1.SQLServerAvailabilityGroup) {
+	g.Status.Phase, g.Status.Reason, g.Status.PrimaryReplica = v1alpha1.PhaseBlocked, "no quorum", ""
 }
 
 func TestFleet_PutsTheWorstFirst(t *testing.T) {
@@ -28,8 +28,8 @@ func TestFleet_PutsTheWorstFirst(t *testing.T) {
 		w := newWorld(4)
 		w.lag = 7
 		w.change(3, blocked)
-		w.change(2, func(g *api.SQLServerAvailabilityGroup) {
-			g.Status.Conditions = append(g.Status.Conditions, metav1.Condition{Type: api.ConditionBackupsHealthy, Status: "False"})
+		w.change(2, func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Status.Conditions = append(g.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionBackupsHealthy, Status: "False"})
 		})
 		expect(t, read(t, fleetOf(t, w)), "1 failing 1 degraded or changing 2 healthy 1 with failing backups",
 			"Restorable until prod/ g003 Failover blocked no quorum none 3/3 2 ? 20% data ? prod/ g002 Healthy",
@@ -103,12 +103,12 @@ func TestFleet_AsksThePrimariesInTurn(t *testing.T) {
 
 func TestFleet_ClaimsNoExternalBackupsThatNobodyDeclared(t *testing.T) {
 	t.Parallel()
-	for want, spec := range map[string]*api.BackupSpec{
-		"not set up": nil, "external backups": {Mode: api.BackupExternal}, "no backups": {Mode: api.BackupDiscardLog},
+	for want, spec := range map[string]*v1alpha1.BackupSpec{
+		"not set up": nil, "external backups": {Mode: v1alpha1.BackupExternal}, "no backups": {Mode: v1alpha1.BackupDiscardLog},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(1)
-			w.change(0, func(g *api.SQLServerAvailabilityGroup) { g.Spec.Backup = spec })
+			w.change(0, func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Backup = spec })
 			expect(t, read(t, fleetOf(t, w)), "20% data "+want)
 		})
 	}
@@ -118,9 +118,9 @@ func TestFleet_NamesTheProblemsOfAHealthyGroup(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1)
-		w.change(0, func(g *api.SQLServerAvailabilityGroup) {
-			g.Status.UnavailableDatabases = []api.UnavailableDatabase{{Name: "old", Reason: api.ReasonDatabaseOffline}}
+		w.change(0, func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Status.UnavailableDatabases = []v1alpha1.UnavailableDatabase{{Name: "old", Reason: v1alpha1.ReasonDatabaseOffline}}
 		})
-		expect(t, read(t, fleetOf(t, w)), api.ReasonDatabaseOffline)
+		expect(t, read(t, fleetOf(t, w)), v1alpha1.ReasonDatabaseOffline)
 	})
 }

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/web"
@@ -32,7 +32,7 @@ type fleetRow struct {
 	source source
 	// alone is true without a secondary, and mode is that of the backup policy, or empty without one.
 	alone bool
-	mode  api.BackupMode
+	mode  v1alpha1.BackupMode
 }
 
 // fullness is the use of a volume. Label is empty if it is unknown.
@@ -58,17 +58,17 @@ func newFleetRow(item status.ListRow, object runtime.Object) fleetRow {
 	if item.Level != status.LevelOK {
 		r.source.head = time.Minute
 	}
-	if item.Level != status.LevelOK || api.Phase(item.Phase) == api.PhaseStandby {
+	if item.Level != status.LevelOK || v1alpha1.Phase(item.Phase) == v1alpha1.PhaseStandby {
 		r.Detail = status.FirstSentence(item.Reason)
 	}
 	switch o := object.(type) {
-	case *api.SQLServerAvailabilityGroup:
+	case *v1alpha1.SQLServerAvailabilityGroup:
 		r.Safe, r.source.pod.Name, r.mode = strconv.Itoa(item.SafeTargets), item.Primary, declaredMode(o.Spec.Backup)
 		r.alone = len(o.Replicas()) == 1
 		for _, s := range o.Status.ReplicaStatuses {
 			r.Volume.consider(s.Volume, s.Volumes)
 		}
-	case *api.SQLServerInstance:
+	case *v1alpha1.SQLServerInstance:
 		r.source.pod.Name, r.mode, r.alone = o.ReplicaName(), declaredMode(o.Spec.Backup), true
 		r.Volume.consider(o.Status.Volume, o.Status.Volumes)
 	}
@@ -77,20 +77,20 @@ func newFleetRow(item status.ListRow, object runtime.Object) fleetRow {
 
 // declaredMode is empty without a policy. The operator then acts as with External, but the spec does not say that other
 // software takes backups.
-func declaredMode(b *api.BackupSpec) api.BackupMode {
+func declaredMode(b *v1alpha1.BackupSpec) v1alpha1.BackupMode {
 	if b == nil {
 		return ""
 	}
 	return b.Effective().Mode
 }
 
-func (f *fullness) consider(data *api.VolumeStatus, others []api.NamedVolumeStatus) {
-	one := func(kind api.VolumeKind, v *api.VolumeStatus) {
+func (f *fullness) consider(data *v1alpha1.VolumeStatus, others []v1alpha1.NamedVolumeStatus) {
+	one := func(kind v1alpha1.VolumeKind, v *v1alpha1.VolumeStatus) {
 		if v != nil && v.UsedPercent != nil && (f.Label == "" || int(*v.UsedPercent) > f.Percent) {
 			f.Label, f.Percent = string(kind), int(*v.UsedPercent)
 		}
 	}
-	one(api.VolumeData, data)
+	one(v1alpha1.VolumeData, data)
 	for i := range others {
 		one(others[i].Name, &others[i].VolumeStatus)
 	}
@@ -109,9 +109,9 @@ func (r *fleetRow) show(s sample, now time.Time) {
 	switch {
 	case r.mode == "":
 		r.Restorable = "not set up"
-	case r.mode == api.BackupDiscardLog:
+	case r.mode == v1alpha1.BackupDiscardLog:
 		r.Restorable = "no backups"
-	case r.mode == api.BackupExternal:
+	case r.mode == v1alpha1.BackupExternal:
 		r.Restorable = "external backups"
 	case s.backups.Until != nil && s.backups.From != nil && s.backups.From.After(*s.backups.Until):
 		r.Restorable = "no common moment yet"

@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/web"
@@ -30,11 +30,11 @@ func TestGroup_AnswersTheThreeQuestions(t *testing.T) {
 func TestGroup_PromisesATakeoverOnlyIfTheOperatorDoes(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		type group = api.SQLServerAvailabilityGroup
+		type group = v1alpha1.SQLServerAvailabilityGroup
 		for want, edit := range map[string]func(*group){
 			"Writes stop":           func(g *group) { g.Status.Conditions[1].Status = "False" },
 			"Unknown":               func(g *group) { g.Status.Conditions[1].Status = "Unknown" },
-			"No automatic failover": func(g *group) { g.Annotations = map[string]string{api.AnnotationPaused: "true"} },
+			"No automatic failover": func(g *group) { g.Annotations = map[string]string{v1alpha1.AnnotationPaused: "true"} },
 			"A secondary takes":     func(g *group) { g.Status.Elected = "" },
 		} {
 			w := newWorld(1)
@@ -50,8 +50,8 @@ func TestGroup_KeepsNamesText(t *testing.T) {
 		const name = `"><img src=x onerror=alert(1)>`
 		w := newWorld(1)
 		w.database = name
-		w.change(0, func(g *api.SQLServerAvailabilityGroup) {
-			g.Status.Phase, g.Status.Reason = api.PhaseDegraded, name
+		w.change(0, func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			g.Status.Phase, g.Status.Reason = v1alpha1.PhaseDegraded, name
 			r := &g.Status.ReplicaStatuses[1]
 			r.Node, r.State, r.Message = name, name, name
 		})

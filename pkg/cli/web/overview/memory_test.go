@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/web"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/long"
 )
@@ -50,7 +50,7 @@ func TestOpenPages_DoNotGrow(t *testing.T) {
 		after := func(seconds int) (heap int64, goroutines int) {
 			for i := range seconds {
 				w.do(func() { w.lag = int64(i % 50) })
-				w.change(0, func(g *api.SQLServerAvailabilityGroup) {
+				w.change(0, func(g *v1alpha1.SQLServerAvailabilityGroup) {
 					g.Status.ReplicaStatuses[2].Node = fmt.Sprint("node", i/60)
 				})
 				time.Sleep(time.Second)

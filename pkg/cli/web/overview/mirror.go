@@ -15,7 +15,7 @@ import (
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 const (
@@ -54,9 +54,9 @@ func newMirrors(ctx context.Context, c client.Client, w watcher, clk clock.Passi
 // List implements client.Reader.
 func (c mirrors) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	switch list.(type) {
-	case *api.SQLServerAvailabilityGroupList:
+	case *v1alpha1.SQLServerAvailabilityGroupList:
 		return c.groups.list(ctx, list, opts)
-	case *api.SQLServerInstanceList:
+	case *v1alpha1.SQLServerInstanceList:
 		return c.instances.list(ctx, list, opts)
 	}
 	return c.Client.List(ctx, list, opts...)

@@ -12,7 +12,7 @@ import (
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cluster"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
@@ -129,9 +129,9 @@ func (s *sampler) ask(x source) {
 
 func (s *sample) measure(object runtime.Object, reports map[string]managerapi.Report) {
 	switch o := object.(type) {
-	case *api.SQLServerInstance:
+	case *v1alpha1.SQLServerInstance:
 		s.backups = status.BuildInstance(status.InstanceInput{Instance: o, Reports: reports, Now: s.at}).Backups
-	case *api.SQLServerAvailabilityGroup:
+	case *v1alpha1.SQLServerAvailabilityGroup:
 		d := status.Build(status.Input{Group: o, Reports: reports, Now: s.at})
 		s.backups, s.lag = d.Backups, greatestLag(d.Replicas)
 	}

@@ -13,7 +13,7 @@ import (
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 )
 
 // refusalHolds is how long a missing permission is taken for granted, so that an open page does not fill the audit log.
@@ -50,7 +50,7 @@ func (c *sparing) List(ctx context.Context, list client.ObjectList, opts ...clie
 	switch list.(type) {
 	case *corev1.NodeList:
 		holds = time.Minute
-	case *api.SQLServerDatabaseList, *api.SQLServerLoginList:
+	case *v1alpha1.SQLServerDatabaseList, *v1alpha1.SQLServerLoginList:
 		holds = 10 * time.Second
 	}
 	return c.recall(fmt.Sprint(opts), list, holds, func() error { return c.Client.List(ctx, list, opts...) })

@@ -6,7 +6,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/web"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
@@ -38,13 +38,13 @@ func instanceTakeover() takeover {
 
 func groupTakeover(d *status.Document, target web.Target) takeover {
 	t := takeover{Title: ifItFails, Operation: d.Operation, Advice: d.Advice, Notes: notes(d)}
-	switch phase := api.Phase(d.Phase); {
+	switch phase := v1alpha1.Phase(d.Phase); {
 	case d.Operation != nil:
 		t.Title, t.Tone, t.Answer, t.Detail = d.Operation.Title()+" in progress", toneBusy, becomes(d.Operation.Target), d.Operation.Cause
-	case phase == api.PhaseBlocked:
+	case phase == v1alpha1.PhaseBlocked:
 		t.Title, t.Tone, t.Answer, t.Detail = "Why failover is blocked", toneError, "No replica is promoted", d.BlockedReason
 		t.Candidates = refused(d)
-	case phase == api.PhaseFailingOver:
+	case phase == v1alpha1.PhaseFailingOver:
 		t.Title, t.Tone, t.Answer, t.Candidates = "Failover candidates", toneBusy, becomes(d.Elected), refused(d)
 	default:
 		t.Tone, t.Answer = prospect(d)
@@ -69,7 +69,7 @@ func becomes(replica string) string {
 func prospect(d *status.Document) (tone, answer string) {
 	ready := metav1.ConditionUnknown
 	for _, c := range d.Conditions {
-		if c.Type == api.ConditionFailoverReady {
+		if c.Type == v1alpha1.ConditionFailoverReady {
 			ready = metav1.ConditionStatus(c.Status)
 		}
 	}
@@ -118,7 +118,7 @@ func refused(d *status.Document) (all []candidate) {
 func notes(d *status.Document) (all []string) {
 	for _, f := range d.Findings {
 		switch {
-		case api.Phase(d.Phase) == api.PhaseBlocked && d.Operation == nil: // the refusals repeat them
+		case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseBlocked && d.Operation == nil: // the refusals repeat them
 		case f.Replica == "" || strings.Contains(f.Message, f.Replica):
 			all = append(all, f.Text())
 		default:

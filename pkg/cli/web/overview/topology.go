@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/util/humanize"
 )
@@ -57,7 +57,7 @@ func groupTopology(d *status.Document) (t topology) {
 		writers = []string{d.Primary}
 	}
 	write := service{d.WriteEndpoint, d.WritesText(true), writesTone(d), writers}
-	if api.Phase(d.Phase) == api.PhaseStandby {
+	if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseStandby {
 		write.Purpose, write.Tone = "closed: a standby", toneUnknown
 	}
 	t.Services = []service{write}
@@ -180,7 +180,7 @@ func instanceTopology(d *status.InstanceDocument) topology {
 	switch {
 	case d.FullVolume != "":
 		s.Purpose, s.to = status.WritesMayFail(d.FullVolume), []string{r.Name}
-	case d.Writable, api.Phase(d.Phase) == api.PhaseRunning && d.Ready:
+	case d.Writable, v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning && d.Ready:
 		s.Purpose, s.Tone, s.to = "writes OK", toneOK, []string{r.Name}
 	case d.Level == status.LevelOK:
 		s.Tone = toneUnknown

@@ -20,7 +20,7 @@ import (
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/cmdline"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
@@ -34,7 +34,7 @@ type world struct {
 	client.Client
 
 	mu       sync.Mutex
-	groups   []api.SQLServerAvailabilityGroup
+	groups   []v1alpha1.SQLServerAvailabilityGroup
 	database string
 	lag      int64
 	backlog  *ag.Backlog
@@ -58,16 +58,16 @@ func newWorld(groups int) *world {
 	return w
 }
 
-func healthy(name string) (g api.SQLServerAvailabilityGroup) {
-	g.Namespace, g.Name, g.Spec.Replicas = "prod", name, make([]api.AGReplicaSpec, 3)
-	g.Spec.Backup = &api.BackupSpec{Mode: api.BackupManaged}
+func healthy(name string) (g v1alpha1.SQLServerAvailabilityGroup) {
+	g.Namespace, g.Name, g.Spec.Replicas = "prod", name, make([]v1alpha1.AGReplicaSpec, 3)
+	g.Spec.Backup = &v1alpha1.BackupSpec{Mode: v1alpha1.BackupManaged}
 	s := &g.Status
-	s.Phase, s.PrimaryReplica, s.Elected, s.InitializationComplete = api.PhaseHealthy, name+"-0", name+"-2", true
-	s.Conditions = []metav1.Condition{{Type: api.ConditionAvailable, Status: "True"}, {Type: api.ConditionFailoverReady, Status: "True"}}
+	s.Phase, s.PrimaryReplica, s.Elected, s.InitializationComplete = v1alpha1.PhaseHealthy, name+"-0", name+"-2", true
+	s.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: "True"}, {Type: v1alpha1.ConditionFailoverReady, Status: "True"}}
 	for i, replica := range g.ReplicaNames() {
-		s.ReplicaStatuses = append(s.ReplicaStatuses, api.ReplicaStatus{
+		s.ReplicaStatuses = append(s.ReplicaStatuses, v1alpha1.ReplicaStatus{
 			Name: replica, Role: "SECONDARY", State: "synchronized", Ready: true, FailoverReady: i > 0, Node: fmt.Sprint("node", i),
-			Volume: &api.VolumeStatus{UsedPercent: new(int32(10 + 5*i))},
+			Volume: &v1alpha1.VolumeStatus{UsedPercent: new(int32(10 + 5*i))},
 		})
 	}
 	s.ReplicaStatuses[0].Role, s.ReplicaStatuses[0].State = "PRIMARY", "online"
@@ -105,7 +105,7 @@ func (w *world) call(request string) (err error) {
 }
 
 // change edits a group, and tells the watch.
-func (w *world) change(i int, edit func(*api.SQLServerAvailabilityGroup)) {
+func (w *world) change(i int, edit func(*v1alpha1.SQLServerAvailabilityGroup)) {
 	w.do(func() {
 		g := w.groups[i].DeepCopy()
 		edit(g)
@@ -116,7 +116,7 @@ func (w *world) change(i int, edit func(*api.SQLServerAvailabilityGroup)) {
 }
 
 func (w *world) Get(_ context.Context, _ client.ObjectKey, obj client.Object, _ ...client.GetOption) error {
-	g, ok := obj.(*api.SQLServerAvailabilityGroup)
+	g, ok := obj.(*v1alpha1.SQLServerAvailabilityGroup)
 	if !ok {
 		return apierrors.NewNotFound(schema.GroupResource{}, "")
 	}
@@ -131,7 +131,7 @@ func (w *world) List(_ context.Context, list client.ObjectList, opts ...client.L
 		name, _ := o.FieldSelector.RequiresExactMatch("metadata.name")
 		l.Items = []corev1.Node{{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{corev1.LabelTopologyZone: "of-" + name}}}}
 		return w.call("nodes")
-	case *api.SQLServerAvailabilityGroupList:
+	case *v1alpha1.SQLServerAvailabilityGroupList:
 		if o.Limit == 1 {
 			return w.call("probe")
 		}
@@ -143,7 +143,7 @@ func (w *world) List(_ context.Context, list client.ObjectList, opts ...client.L
 
 func (w *world) watch(_ context.Context, list client.ObjectList, _ ...client.ListOption) (watch.Interface, error) {
 	opened := watch.NewRaceFreeFake()
-	if _, groups := list.(*api.SQLServerAvailabilityGroupList); !groups {
+	if _, groups := list.(*v1alpha1.SQLServerAvailabilityGroupList); !groups {
 		return opened, nil
 	}
 	w.do(func() { w.watching = opened })

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup/archive"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
@@ -82,7 +82,7 @@ func (r *reader) look(ctx context.Context) (web.View, error) {
 	} else {
 		b = seen.Instance.Backups
 	}
-	if b.Mode == api.BackupManaged {
+	if b.Mode == v1alpha1.BackupManaged {
 		r.refresh(ctx, b, unseen)
 	}
 	l := r.listing

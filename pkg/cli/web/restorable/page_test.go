@@ -10,9 +10,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"k8s.io/utils/clock"
-	clocktest "k8s.io/utils/clock/testing"
+	clocktesting "k8s.io/utils/clock/testing"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/clitest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/factory"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
@@ -21,7 +21,7 @@ import (
 
 type source struct {
 	status.Source
-	clock *clocktest.FakeClock
+	clock *clocktesting.FakeClock
 }
 
 func (s source) Clock() clock.WithTicker { return s.clock }
@@ -30,15 +30,15 @@ func (s source) Clock() clock.WithTicker { return s.clock }
 func open(t *testing.T) (*clitest.API, func(after time.Duration) string) {
 	t.Helper()
 	a := clitest.Start(t)
-	i := &api.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "demo"}}
-	i.Spec.Backup = &api.BackupSpec{Mode: api.BackupManaged, Store: &api.StoreSpec{S3: &api.S3StoreSpec{Bucket: "backups"}}}
-	i.Status.Backup = &api.BackupStatus{Archive: timeline.Archive}
+	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "demo"}}
+	i.Spec.Backup = &v1alpha1.BackupSpec{Mode: v1alpha1.BackupManaged, Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "backups"}}}
+	i.Status.Backup = &v1alpha1.BackupStatus{Archive: timeline.Archive}
 	a.Add(t, i)
 	text, _ := json.Marshal(timeline)
-	a.Page("demo-0", api.PortProbes, managerapi.PathBackups, string(text))
+	a.Page("demo-0", v1alpha1.PortProbes, managerapi.PathBackups, string(text))
 	flags := genericclioptions.NewConfigFlags(true)
 	flags.KubeConfig = new(a.Kubeconfig(t, t.TempDir(), "prod"))
-	s := source{factory.New(flags, "kubectl mssql"), clocktest.NewFakeClock(now)}
+	s := source{factory.New(flags, "kubectl mssql"), clocktesting.NewFakeClock(now)}
 	c, err := status.NewCollector(s)
 	if err != nil {
 		t.Fatal(err)
@@ -64,14 +64,14 @@ func TestLook_ListsTheArchiveSeldomAndKeepsTheLastListing(t *testing.T) {
 	if body := look(0); !strings.Contains(body, "2 holes") || !strings.Contains(body, "abandoned branch") || strings.Contains(body, "msdb") {
 		t.Fatal(body)
 	}
-	a.Page("demo-0", api.PortProbes, managerapi.PathBackups, "damaged")
+	a.Page("demo-0", v1alpha1.PortProbes, managerapi.PathBackups, "damaged")
 	if body := look(listingAge - time.Second); strings.Contains(body, "no-listing") {
 		t.Error("the archive was listed again although nothing has changed")
 	}
 	if body := look(time.Second); !strings.Contains(body, "The bars are from 2026-12-17T20:00:00") || !strings.Contains(body, "2 holes") || !strings.Contains(body, "the newest 2026-12-17T13:00:00.25") {
 		t.Error(body)
 	}
-	a.Page("demo-0", api.PortProbes, managerapi.PathBackups, "{}")
+	a.Page("demo-0", v1alpha1.PortProbes, managerapi.PathBackups, "{}")
 	if body := look(listingPause); !strings.Contains(body, "has no backups") {
 		t.Errorf("a failed listing is not repeated: %s", body)
 	}

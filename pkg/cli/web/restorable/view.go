@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	api "github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
+	"github.com/kubectl-mssql/kubectl-mssql/api/v1alpha1"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/backup"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/backups"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/exit"
@@ -77,7 +77,7 @@ var verdicts = map[status.BackupState]struct{ level, title string }{
 func view(b status.Backups, l listing, t web.Target, clock func() time.Time) (web.View, error) {
 	now := clock()
 	d := data{
-		Backups: b, Managed: b.Mode == api.BackupManaged, Level: verdicts[b.State].level, Title: verdicts[b.State].title, Says: backups.Restorable(b, now),
+		Backups: b, Managed: b.Mode == v1alpha1.BackupManaged, Level: verdicts[b.State].level, Title: verdicts[b.State].title, Says: backups.Restorable(b, now),
 		Zone: humanize.Zone(now), SetUp: backups.SetUp(t.Self, t.Name), ListCommand: t.Self.Command("backup list", t.Name),
 	}
 	for _, p := range b.Problems {
@@ -175,9 +175,9 @@ func newRow(d backup.DatabaseTimeline, axis chart.Axis, now time.Time) row {
 	return r
 }
 
-func (r *row) prove(all []api.ProvenDatabase, axis chart.Axis, now time.Time) {
+func (r *row) prove(all []v1alpha1.ProvenDatabase, axis chart.Axis, now time.Time) {
 	r.ProofText = "never proven"
-	i := slices.IndexFunc(all, func(p api.ProvenDatabase) bool { return p.Name == r.Name })
+	i := slices.IndexFunc(all, func(p v1alpha1.ProvenDatabase) bool { return p.Name == r.Name })
 	if i < 0 {
 		return
 	}

@@ -13,7 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/kubernetes/scheme"
+	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/tools/events"
 	clocktesting "k8s.io/utils/clock/testing"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -55,7 +55,7 @@ func newSite(t *testing.T) *site {
 	s := &site{t: t, clock: clocktesting.NewFakeClock(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)), level: ag.ManagerLevel}
 	s.instance = &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "demo", UID: "uid", Annotations: map[string]string{}}}
 	c := fake.NewClientBuilder().Build()
-	s.keeper = &secrets.Keeper{Client: &kube.Client{Client: c, Live: c, Scheme: scheme.Scheme, Clock: s.clock, Recorder: &events.FakeRecorder{}}, ClusterDomain: "cluster.local"}
+	s.keeper = &secrets.Keeper{Client: &kube.Client{Client: c, Live: c, Scheme: clientgoscheme.Scheme, Clock: s.clock, Recorder: &events.FakeRecorder{}}, ClusterDomain: "cluster.local"}
 	s.pass()
 	return s
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 
 const readAtSeries, shopSeries = "mssql_statistics_timestamp_seconds", `mssql_connections{db="shop"}`
@@ -138,7 +138,7 @@ func TestReader_AStoppedServerHasNoValuesAndIsReadSoonAfterItsStart(t *testing.T
 	})
 }
 
-func dial(t *testing.T, n *server.Node, user, password string) mssql.Conn {
+func dial(t *testing.T, n *simserver.Node, user, password string) mssql.Conn {
 	t.Helper()
 	c, err := (&mssql.Dialer{}).Dial(t.Context(), "127.0.0.1:"+strconv.Itoa(n.Port),
 		mssql.Login{User: user, Password: func(context.Context) (string, error) { return password, nil }})
@@ -159,9 +159,9 @@ func run(t *testing.T, c mssql.Conn, batches ...string) {
 }
 
 // onSimulator returns a function that reads a simulated server as the operator's login, and scrapes.
-func onSimulator(t *testing.T, n *server.Node) func() scraped {
+func onSimulator(t *testing.T, n *simserver.Node) func() scraped {
 	t.Helper()
-	run(t, dial(t, n, "sa", server.SAPassword), tsql.OperatorLogin(local.OperatorLogin, "Secret-1234", "Master-1234")...)
+	run(t, dial(t, n, "sa", simserver.SAPassword), tsql.OperatorLogin(local.OperatorLogin, "Secret-1234", "Master-1234")...)
 	srv, _ := instancetest.NewServer(t, t.TempDir())
 	srv.Dial = func(_ context.Context, user, password string) (mssql.Conn, error) {
 		return dial(t, n, user, password), nil
@@ -181,8 +181,8 @@ func TestReader_ValuesFollowTheLoadOfAServer(t *testing.T) {
 		t.Skip("starts a server")
 	}
 	t.Parallel()
-	n := server.StartCluster(t, 1, server.ClusterOptions{}).Nodes[0]
-	read, app := onSimulator(t, n), dial(t, n, "sa", server.SAPassword)
+	n := simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0]
+	read, app := onSimulator(t, n), dial(t, n, "sa", simserver.SAPassword)
 	run(t, app, "CREATE DATABASE shop", "CREATE DATABASE [it's \"odd\"]", "ALTER DATABASE [it's \"odd\"] SET OFFLINE",
 		tsql.BackupToNull("shop"), "USE shop", "CREATE TABLE t (v nvarchar(2000))")
 	before := read()
@@ -219,11 +219,11 @@ func TestReader_ASecondaryThatCannotBeReadHasItsFigures(t *testing.T) {
 		t.Skip("starts servers")
 	}
 	t.Parallel()
-	c := server.StartCluster(t, 2, server.ClusterOptions{})
-	c.MakeGroup(t, server.Group{Databases: []string{"shop"}})
-	run(t, dial(t, c.Nodes[0], "sa", server.SAPassword), "EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'",
+	c := simserver.StartCluster(t, 2, simserver.ClusterOptions{})
+	c.MakeGroup(t, simserver.Group{Databases: []string{"shop"}})
+	run(t, dial(t, c.Nodes[0], "sa", simserver.SAPassword), "EXEC sp_set_session_context @key = N'external_cluster', @value = N'yes'",
 		tsql.ModifyReplicaReadable("ag1", tsql.Replica{Server: c.Replicas(t)[1].Name}))
-	secondary := dial(t, c.Nodes[1], "sa", server.SAPassword)
+	secondary := dial(t, c.Nodes[1], "sa", simserver.SAPassword)
 	for deadline := time.Now().Add(30 * time.Second); secondary.Exec(t.Context(), "USE shop; USE master") == nil; {
 		if time.Now().After(deadline) {
 			t.Fatal("the secondary can be read")

@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/volume"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
-	logins "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 )
 
 // An availability group replicates databases, but not logins. The primary's instance manager therefore publishes its logins,
@@ -72,9 +72,9 @@ type loginCopies struct {
 	digest  string
 	readAt  time.Duration
 	took    time.Duration // duration of the read in the last round, or 0 if there was none
-	told    logins.List
+	told    objectsync.List
 	started int64
-	source  logins.List
+	source  objectsync.List
 	tried   time.Duration
 	creator loginCreator
 }
@@ -146,7 +146,7 @@ func (cp *Copier) copyOnce(ctx context.Context, s *local.SysadminSession, fresh 
 		}
 		return cp.watchLogins(ctx, s, fresh)
 	}
-	cp.logins.before, cp.jobs.state.known, cp.logins.told = nil, false, logins.List{}
+	cp.logins.before, cp.jobs.state.known, cp.logins.told = nil, false, objectsync.List{}
 	var jobs error
 	if !cp.jobs.state.rested && v.Local.Role != ag.RoleNone {
 		jobs = cp.jobs.restJobs(ctx, s) // an error here does not stop the logins from being copied
@@ -155,7 +155,7 @@ func (cp *Copier) copyOnce(ctx context.Context, s *local.SysadminSession, fresh 
 }
 
 // remember stores the record if it has changed. It must succeed before the record is acted on.
-func (cp *Copier) remember(r logins.Record) error {
+func (cp *Copier) remember(r objectsync.Record) error {
 	if o := cp.Objects.Get(); o.Group == cp.Config.UID && reflect.DeepEqual(o.Logins, r) {
 		return nil
 	}
@@ -166,7 +166,7 @@ func (cp *Copier) remember(r logins.Record) error {
 }
 
 // publish computes the revision of l and stores l as the list that other replicas receive.
-func (cp *Copier) publish(l logins.List) {
+func (cp *Copier) publish(l objectsync.List) {
 	l.AGUID = cp.Config.UID
 	text, err := json.Marshal(l)
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	logins "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -57,12 +57,12 @@ func (cp *Copier) followLogins(ctx context.Context, s *local.SysadminSession, pr
 }
 
 // makeEqual applies the plan and compares again until no action is left, because two logins may have to swap their names.
-func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list logins.List) error {
+func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list objectsync.List) error {
 	c, err := s.Open(ctx)
 	if err != nil {
 		return err
 	}
-	t := tries{done: map[string]logins.Action{}, failed: map[string]ag.LoginDifference{}, happened: map[string][]string{}}
+	t := tries{done: map[string]objectsync.Action{}, failed: map[string]ag.LoginDifference{}, happened: map[string][]string{}}
 	for range 6 {
 		here, err := readLogins(ctx, c)
 		if err != nil {
@@ -71,11 +71,11 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 		record, mode := cp.LoginRecord(), cp.LoginMode()
 		if !record.Begun {
 			cp.sameSA(list.Logins, here.Logins)
-			if v := cp.View.Snapshot(); mode == logins.Sync && v.Local.Role == ag.RoleNone {
-				mode = logins.Overwrite // on a new replica, all existing logins were created by SQL Server
+			if v := cp.View.Snapshot(); mode == objectsync.Sync && v.Local.Role == ag.RoleNone {
+				mode = objectsync.Overwrite // on a new replica, all existing logins were created by SQL Server
 			}
 		}
-		plan := logins.Plan(list, here, record, mode)
+		plan := objectsync.Plan(list, here, record, mode)
 		plan.Record.Complete = record.Complete
 		if len(plan.Lost) > 0 {
 			cp.Log.Warn("LoginChangeLost: changes of the last seconds before the failover are not on the new primary", "logins", plan.Lost)
@@ -88,7 +88,7 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 		if err := cp.remember(plan.Record); err != nil {
 			return err
 		}
-		todo := slices.DeleteFunc(plan.Actions, func(a logins.Action) bool { _, known := t.failed[key(a)]; return known })
+		todo := slices.DeleteFunc(plan.Actions, func(a objectsync.Action) bool { _, known := t.failed[key(a)]; return known })
 		if err := cp.carryOutAll(ctx, c, todo, t); err != nil {
 			return err
 		}
@@ -110,7 +110,7 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 		own := slices.DeleteFunc(here.Logins, func(l ag.Login) bool {
 			return !known[l.SID] && (l.Kind != ag.LoginRole || !known[strings.ToLower(l.Name)])
 		})
-		told := logins.List{Epoch: plan.Record.Epoch, Complete: plan.Record.Complete, Logins: plan.Record.AtHome(own), Dropped: plan.Record.Dropped}
+		told := objectsync.List{Epoch: plan.Record.Epoch, Complete: plan.Record.Complete, Logins: plan.Record.AtHome(own), Dropped: plan.Record.Dropped}
 		messages, jobs, err := cp.jobs.followJobs(ctx, c, list, here.Logins, &told)
 		if err != nil {
 			return err
@@ -126,7 +126,7 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 
 // tries holds the attempted and the failed actions of one comparison, by action key.
 type tries struct {
-	done   map[string]logins.Action
+	done   map[string]objectsync.Action
 	failed map[string]ag.LoginDifference
 	// happened holds the login names to report to the user, by notice reason.
 	happened map[string][]string
@@ -134,14 +134,14 @@ type tries struct {
 
 // carryOutAll applies the actions and records in t those that SQL Server rejects. It returns early, with an error, only if the session fails
 // or the server has become the primary.
-func (cp *Copier) carryOutAll(ctx context.Context, c mssql.Conn, todo []logins.Action, t tries) error {
+func (cp *Copier) carryOutAll(ctx context.Context, c mssql.Conn, todo []objectsync.Action, t tries) error {
 	for _, a := range todo {
 		if v := cp.View.Snapshot(); v.LocalKnown && v.Local.Role == ag.RolePrimary {
 			return errors.New("the server has become the primary")
 		}
 		k, name := key(a), cmp.Or(a.Login.Name, a.Local.Name)
 		if reflect.DeepEqual(t.done[k], a) {
-			t.failed[k] = ag.LoginDifference{Login: name, What: "differs in " + strings.Join(logins.Differences(a.Local, a.Login), ", ") + ": SQL Server accepts the change and does not make it"}
+			t.failed[k] = ag.LoginDifference{Login: name, What: "differs in " + strings.Join(objectsync.Differences(a.Local, a.Login), ", ") + ": SQL Server accepts the change and does not make it"}
 			continue
 		}
 		t.done[k] = a
@@ -159,7 +159,7 @@ func (cp *Copier) carryOutAll(ctx context.Context, c mssql.Conn, todo []logins.A
 	return nil
 }
 
-func key(a logins.Action) string {
+func key(a objectsync.Action) string {
 	return string(a.Do) + a.Login.SID + a.Login.Name + "/" + a.Local.SID + a.Local.Name
 }
 
@@ -192,7 +192,7 @@ func execSecret(ctx context.Context, c mssql.Conn, statement tsql.Secret) error 
 const msgMustChange = 15128
 
 // alterLogin applies an Alter action. If MUST_CHANGE on the local login blocks the change, it clears that option and tries again.
-func alterLogin(ctx context.Context, c mssql.Conn, a logins.Action) error {
+func alterLogin(ctx context.Context, c mssql.Conn, a objectsync.Action) error {
 	err := execSecret(ctx, c, tsql.ChangeLogin(a.Local, a.Login))
 	if !mssql.AsError(err).Has(msgMustChange) {
 		return err
@@ -209,18 +209,18 @@ func alterLogin(ctx context.Context, c mssql.Conn, a logins.Action) error {
 }
 
 // carryOut applies one action. If the user must be notified, it returns the notice reason and the login's name.
-func (cp *Copier) carryOut(ctx context.Context, c mssql.Conn, a logins.Action) (reason, name string, err error) {
+func (cp *Copier) carryOut(ctx context.Context, c mssql.Conn, a objectsync.Action) (reason, name string, err error) {
 	exec := func(batch string) error {
 		ctx, cancel := context.WithTimeout(ctx, loginWork)
 		defer cancel()
 		return c.Exec(ctx, batch)
 	}
 	switch a.Do {
-	case logins.Create:
+	case objectsync.Create:
 		return "", "", cp.logins.creator.create(ctx, c, cp.DialSysadmin, a.Login)
-	case logins.Alter:
+	case objectsync.Alter:
 		return "", "", alterLogin(ctx, c, a)
-	case logins.Drop:
+	case objectsync.Drop:
 		err := exec(tsql.DropLogin(a.Local))
 		if err != nil && !a.Local.Disabled && a.Local.Kind != ag.LoginRole {
 			err = errors.Join(err, exec(tsql.DisableLogin(a.Local.Name)))
@@ -230,11 +230,11 @@ func (cp *Copier) carryOut(ctx context.Context, c mssql.Conn, a logins.Action) (
 		}
 		cp.Log.Info("LoginDropped: a person has dropped it on the primary", "login", a.Local.Name)
 		return ag.NoticeDropped, a.Local.Name, nil
-	case logins.Aside:
+	case objectsync.Aside:
 		if a.MayDrop && exec(tsql.DropLogin(a.Local)) == nil {
 			return "", "", nil
 		}
-		free := logins.AsideName(a.Local)
+		free := objectsync.AsideName(a.Local)
 		if err := exec(tsql.RenameLogin(a.Local, free)); err != nil {
 			return "", "", err
 		}

@@ -12,7 +12,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/local"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	logins "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -26,20 +26,20 @@ var errRoleLost = errors.New("the login " + local.ManagerLogin + " is no longer 
 
 // readLogins reads the logins and server roles that are copied, with their memberships and permissions, and the database names. It returns
 // errRoleLost unless the session is a sysadmin, because other sessions see no password hashes.
-func readLogins(ctx context.Context, c mssql.Conn) (logins.Server, error) {
+func readLogins(ctx context.Context, c mssql.Conn) (objectsync.Server, error) {
 	results, err := c.Query(ctx, tsql.ServerLogins())
 	if err != nil {
-		return logins.Server{}, fmt.Errorf("read the logins: %w", err)
+		return objectsync.Server{}, fmt.Errorf("read the logins: %w", err)
 	}
 	if len(results) != tsql.ServerLoginsSets {
-		return logins.Server{}, fmt.Errorf("read the logins: the server answered %d result sets where %d were asked for", len(results), tsql.ServerLoginsSets)
+		return objectsync.Server{}, fmt.Errorf("read the logins: the server answered %d result sets where %d were asked for", len(results), tsql.ServerLoginsSets)
 	}
-	var s logins.Server
+	var s objectsync.Server
 	sees := false
 	index := map[int64]int{}
 	for _, row := range results[0].All() {
 		name := row.Text("name")
-		if !logins.Copied(name) {
+		if !objectsync.Copied(name) {
 			continue
 		}
 		index[row.Int("principal_id")] = len(s.Logins)
@@ -58,7 +58,7 @@ func readLogins(ctx context.Context, c mssql.Conn) (logins.Server, error) {
 	for _, row := range results[2].All() {
 		i, ok := index[row.Int("grantee_principal_id")]
 		on := row.Text("on_name")
-		if !ok || row.Int("class") == classPrincipal && (on == "" || !logins.Copied(on)) {
+		if !ok || row.Int("class") == classPrincipal && (on == "" || !objectsync.Copied(on)) {
 			continue
 		}
 		s.Logins[i].Permissions = append(s.Logins[i].Permissions, ag.ServerPermission{
@@ -75,7 +75,7 @@ func readLogins(ctx context.Context, c mssql.Conn) (logins.Server, error) {
 		sees = row.Int("sees_all") == 1
 	}
 	if !sees {
-		return logins.Server{}, errRoleLost
+		return objectsync.Server{}, errRoleLost
 	}
 	return s, nil
 }

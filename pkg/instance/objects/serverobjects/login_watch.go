@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/managerapi"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/ag"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
-	logins "github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
+	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/objectsync"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
 )
 
@@ -28,7 +28,7 @@ func (cp *Copier) watchLogins(ctx context.Context, s *local.SysadminSession, fre
 	}
 	began := cp.Clock.Now()
 	a := cp.leaseState()
-	w := logins.Watched{
+	w := objectsync.Watched{
 		Before: cp.logins.before, FirstSinceStart: cp.logins.before == nil, Epoch: a.GrantedEpoch, At: began.Wall,
 		Proven: a.Proof.Valid && a.Proof.Epoch == a.GrantedEpoch && began.Mono-a.Proof.Sent <= cp.Timing().A,
 	}
@@ -45,7 +45,7 @@ func (cp *Copier) watchLogins(ctx context.Context, s *local.SysadminSession, fre
 	cp.sawLogins(len(list.Logins), list.Complete, nil, nil)
 	cp.logins.with(func(l *loginCopies) {
 		l.seen.Running = cp.jobs.state.seen.long[:min(len(cp.jobs.state.seen.long), toldAtMost)]
-		if cp.jobs.jobMode() != logins.Report {
+		if cp.jobs.jobMode() != objectsync.Report {
 			l.seen.Idle = cp.jobs.state.seen.idle[:min(len(cp.jobs.state.seen.idle), toldAtMost)]
 		}
 	})
@@ -54,7 +54,7 @@ func (cp *Copier) watchLogins(ctx context.Context, s *local.SysadminSession, fre
 
 // readChanged reads the logins into list if they may have changed, and at least every comparedAgain. It recovers logins that the primary
 // lacks from the other replicas. The result problem says why that recovery is incomplete.
-func (cp *Copier) readChanged(ctx context.Context, c mssql.Conn, w logins.Watched, list *logins.List, fresh bool) (changed bool, problem, err error) {
+func (cp *Copier) readChanged(ctx context.Context, c mssql.Conn, w objectsync.Watched, list *objectsync.List, fresh bool) (changed bool, problem, err error) {
 	ctx, cancel := context.WithTimeout(ctx, loginWork)
 	defer cancel()
 	digest, err := digestOfLogins(ctx, c)
@@ -76,7 +76,7 @@ func (cp *Copier) readChanged(ctx context.Context, c mssql.Conn, w logins.Watche
 	}
 	cp.logins.took = cp.Clock.Now().Mono - now
 	w.Now = own.Logins
-	begun := record.Begun || cp.LoginMode() != logins.Report
+	begun := record.Begun || cp.LoginMode() != objectsync.Report
 	record, held := record.Watch(w)
 	record.Begun = begun // Report mode does not begin the record, so logins that differ are kept when copying is turned on
 	if len(held) > 0 {
@@ -114,7 +114,7 @@ func (cp *Copier) confirmed(now time.Duration) bool {
 
 // bringHome restores the default databases of logins, if those databases have arrived on this server since it was a
 // secondary.
-func (cp *Copier) bringHome(ctx context.Context, c mssql.Conn, r logins.Record, own logins.Server) {
+func (cp *Copier) bringHome(ctx context.Context, c mssql.Conn, r objectsync.Record, own objectsync.Server) {
 	for i, l := range r.AtHome(own.Logins) {
 		if l.Database == own.Logins[i].Database || own.Fit(l, nil).Database != l.Database {
 			continue
@@ -129,9 +129,9 @@ func (cp *Copier) bringHome(ctx context.Context, c mssql.Conn, r logins.Record, 
 
 // recoverLogins recreates the logins that this primary lacks from the lists of the other replicas. It returns an error if a replica does not
 // respond and no other replica has a complete list.
-func (cp *Copier) recoverLogins(ctx context.Context, c mssql.Conn, r logins.Record, own logins.Server) (logins.Record, logins.Server, error) {
+func (cp *Copier) recoverLogins(ctx context.Context, c mssql.Conn, r objectsync.Record, own objectsync.Server) (objectsync.Record, objectsync.Server, error) {
 	others, silent := cp.askOthers(ctx, r.Epoch)
-	complete := slices.ContainsFunc(others, func(l logins.List) bool { return l.Complete })
+	complete := slices.ContainsFunc(others, func(l objectsync.List) bool { return l.Complete })
 	if lost := r.Recover(own.Logins, others); len(lost) > 0 {
 		cp.bringBack(ctx, c, lost, own)
 		again, err := readLogins(ctx, c)
@@ -147,7 +147,7 @@ func (cp *Copier) recoverLogins(ctx context.Context, c mssql.Conn, r logins.Reco
 }
 
 // bringBack recreates the lost logins and logs any failure. It creates all of them before it grants their rights on each other.
-func (cp *Copier) bringBack(ctx context.Context, c mssql.Conn, lost []ag.Login, own logins.Server) {
+func (cp *Copier) bringBack(ctx context.Context, c mssql.Conn, lost []ag.Login, own objectsync.Server) {
 	coming := own.Coming(lost)
 	slices.SortStableFunc(lost, ag.DirectoryLast)
 	failed := func(l ag.Login, err error) bool {
@@ -161,14 +161,14 @@ func (cp *Copier) bringBack(ctx context.Context, c mssql.Conn, lost []ag.Login, 
 	})
 	for _, l := range lost {
 		first, whole := own.Fit(l, coming), own.Fit(l, nil)
-		if len(logins.Differences(first, whole)) == 0 || !failed(l, execSecret(ctx, c, tsql.ChangeLogin(first, whole))) {
+		if len(objectsync.Differences(first, whole)) == 0 || !failed(l, execSecret(ctx, c, tsql.ChangeLogin(first, whole))) {
 			cp.Log.Info("Login was brought back", "login", l.Name)
 		}
 	}
 }
 
 // askOthers returns the lists of the other replicas, and the names of those that do not respond.
-func (cp *Copier) askOthers(ctx context.Context, epoch int64) (others []logins.List, silent []string) {
+func (cp *Copier) askOthers(ctx context.Context, epoch int64) (others []objectsync.List, silent []string) {
 	for _, replica := range cp.Replicas() {
 		if replica.Name == cp.Identity.Pod || replica.Mode == ag.ModeConfigurationOnly {
 			continue
@@ -185,10 +185,10 @@ func (cp *Copier) askOthers(ctx context.Context, epoch int64) (others []logins.L
 }
 
 // askFor requests the list of another replica. It returns an empty list if r.Revision is still current.
-func (cp *Copier) askFor(ctx context.Context, replica string, r managerapi.ObjectsRequest) (logins.List, error) {
+func (cp *Copier) askFor(ctx context.Context, replica string, r managerapi.ObjectsRequest) (objectsync.List, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	var l logins.List
+	var l objectsync.List
 	text, err := cp.lists.Objects(ctx, cp.Peer(replica), r)
 	if err != nil || text == nil {
 		return l, err
@@ -197,7 +197,7 @@ func (cp *Copier) askFor(ctx context.Context, replica string, r managerapi.Objec
 		return l, fmt.Errorf("the list of %s cannot be read", replica)
 	}
 	if l.AGUID != cp.Config.UID {
-		return logins.List{}, fmt.Errorf("%s belongs to another resource", replica)
+		return objectsync.List{}, fmt.Errorf("%s belongs to another resource", replica)
 	}
 	return l, nil
 }

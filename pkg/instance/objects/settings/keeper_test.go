@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/instance/instancetest"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/mssql"
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/sql/tsql"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 
 const (
@@ -28,7 +28,7 @@ const (
 type rig struct {
 	*Keeper
 	t    *testing.T
-	node *server.Node
+	node *simserver.Node
 	// sent counts the keeper's batches that change something. Its session breaks after the one with the number breaksAfter.
 	sent, breaksAfter int
 }
@@ -52,7 +52,7 @@ func newRig(t *testing.T) *rig {
 		t.Skip("starts a server")
 	}
 	t.Parallel()
-	r := &rig{t: t, node: server.StartCluster(t, 1, server.ClusterOptions{}).Nodes[0]}
+	r := &rig{t: t, node: simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0]}
 	srv, _ := instancetest.NewServer(t, t.TempDir())
 	srv.Options.ConfigFile = filepath.Join(t.TempDir(), config.Key)
 	if err := os.MkdirAll(srv.Options.StateDir(), 0o700); err != nil {
@@ -66,7 +66,7 @@ func newRig(t *testing.T) *rig {
 func (r *rig) dial() mssql.Conn {
 	r.t.Helper()
 	c, err := (&mssql.Dialer{}).Dial(r.t.Context(), "127.0.0.1:"+strconv.Itoa(r.node.Port),
-		mssql.Login{User: "sa", Password: func(context.Context) (string, error) { return server.SAPassword, nil }})
+		mssql.Login{User: "sa", Password: func(context.Context) (string, error) { return simserver.SAPassword, nil }})
 	if err != nil {
 		r.t.Fatal(err)
 	}

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/golang-sql/sqlexp"
-	mssql "github.com/microsoft/go-mssqldb"
+	driver "github.com/microsoft/go-mssqldb"
 	"github.com/microsoft/go-mssqldb/msdsn"
 )
 
@@ -70,7 +70,7 @@ func (c *client) session(ctx context.Context, stdin io.Reader) int {
 	closeAll, err := c.connect(ctx)
 	if err != nil {
 		var e usageError
-		var m mssql.Error
+		var m driver.Error
 		switch {
 		case errors.As(err, &e):
 			fmt.Fprintf(c.err, "Sqlcmd: %v\n", err)
@@ -193,7 +193,7 @@ func (c *client) connect(ctx context.Context) (func(), error) {
 		return nil, err
 	}
 	config.User, config.Password = c.o.user, c.o.password
-	connector := mssql.NewConnectorConfig(config)
+	connector := driver.NewConnectorConfig(config)
 	dialer := &deadlineDialer{}
 	if c.o.loginTimeout > 0 {
 		dialer.until = time.Now().Add(c.o.loginTimeout)
@@ -231,7 +231,7 @@ func (c *client) batch(ctx context.Context, text string) (stop bool) {
 		}
 	}
 	if err != nil {
-		var m mssql.Error
+		var m driver.Error
 		switch {
 		case ctx.Err() != nil:
 			c.say("Query timeout expired.")
@@ -247,7 +247,7 @@ func (c *client) batch(ctx context.Context, text string) (stop bool) {
 }
 
 func isServerMessage(err error) bool {
-	var m mssql.Error
+	var m driver.Error
 	return errors.As(err, &m)
 }
 
@@ -262,14 +262,14 @@ func (c *client) results(ctx context.Context, rows *sql.Rows, queue *sqlexp.Retu
 		case sqlexp.MsgRowsAffected:
 			p.affected(m.Count)
 		case sqlexp.MsgNotice:
-			var e mssql.Error
+			var e driver.Error
 			if errors.As(asError(m.Message), &e) {
 				c.message(e)
 			} else {
 				fmt.Fprintln(c.out, m.Message)
 			}
 		case sqlexp.MsgError:
-			var e mssql.Error
+			var e driver.Error
 			if !errors.As(m.Error, &e) {
 				return failed, m.Error
 			}
@@ -325,7 +325,7 @@ func (c *client) resultSet(rows *sql.Rows, p *printer) error {
 
 // message prints a message of the server and tells whether it is an error that counts
 // for the exit code.
-func (c *client) message(e mssql.Error) bool {
+func (c *client) message(e driver.Error) bool {
 	isError := e.Class > 10
 	w := io.Writer(c.out)
 	if c.o.errorsTo == 1 || c.o.errorsTo == 0 && isError {

@@ -11,15 +11,15 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 
 // refusedWith waits for a login that the server answers with this number.
 func refusedWith(ctx context.Context, t *testing.T, db *sql.DB, number int32) {
 	t.Helper()
-	if err := server.Poll(ctx, "a login is refused with "+strconv.Itoa(int(number)), func(ctx context.Context) (bool, error) {
+	if err := simserver.Poll(ctx, "a login is refused with "+strconv.Itoa(int(number)), func(ctx context.Context) (bool, error) {
 		err := db.PingContext(ctx)
-		if server.Number(err) == number {
+		if simserver.Number(err) == number {
 			return true, nil
 		}
 		return false, err
@@ -109,7 +109,7 @@ func TestCiphers_WithoutECDHELockGoOut(t *testing.T) {
 	}
 	p.start(t)
 	db := p.db(t)
-	if err := server.Poll(ctx, "the handshake fails", func(ctx context.Context) (bool, error) {
+	if err := simserver.Poll(ctx, "the handshake fails", func(ctx context.Context) (bool, error) {
 		err := db.PingContext(ctx)
 		if err != nil && strings.Contains(err.Error(), "handshake failure") {
 			return true, nil
@@ -186,7 +186,7 @@ func TestDump_DelaysTheEndOfTheFirstProcess(t *testing.T) {
 				}
 				return
 			}
-			if err := server.Poll(ctx, "a dump is there", func(context.Context) (bool, error) { return dumps() == 1, nil }); err != nil {
+			if err := simserver.Poll(ctx, "a dump is there", func(context.Context) (bool, error) { return dumps() == 1, nil }); err != nil {
 				t.Fatal(err)
 			}
 			select {

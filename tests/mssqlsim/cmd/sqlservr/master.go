@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/tsql"
 )
 
@@ -47,7 +47,7 @@ func openMaster(s *settings) (m *master, first bool, err error) {
 	}
 	m.Version = productVersion(s)
 	for n := 1; ; n++ {
-		m.Store = server.StoreDir
+		m.Store = simserver.StoreDir
 		if n > 1 {
 			m.Store += "-" + strconv.Itoa(n)
 		}
@@ -140,7 +140,7 @@ func (x *scripts) refuse(user string) *engine.Error {
 func nobodysPassword() string { return "Aa1!" + rand.Text() }
 
 // setSA ends a first start.
-func setSA(ctx context.Context, srv *server.Server, before, password string) error {
+func setSA(ctx context.Context, srv *simserver.Server, before, password string) error {
 	session, err := tsql.NewSession(srv.Host(), engine.LoginRequest{User: "sa", Password: before, AppName: "setup"})
 	if err != nil {
 		return err

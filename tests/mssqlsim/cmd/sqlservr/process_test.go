@@ -20,7 +20,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/support/ports"
 )
 
@@ -127,7 +127,7 @@ func (p *process) db(t *testing.T) *sql.DB {
 
 func ready(ctx context.Context, t *testing.T, db *sql.DB) {
 	t.Helper()
-	if err := server.Poll(ctx, "the server takes logins", func(ctx context.Context) (bool, error) {
+	if err := simserver.Poll(ctx, "the server takes logins", func(ctx context.Context) (bool, error) {
 		err := db.PingContext(ctx)
 		return err == nil, err
 	}); err != nil {
@@ -228,7 +228,7 @@ func TestProcess_TheWatchdogsChildOutlivesIt(t *testing.T) {
 	if err := child.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	if err := server.Poll(ctx, "nobody serves", func(ctx context.Context) (bool, error) {
+	if err := simserver.Poll(ctx, "nobody serves", func(ctx context.Context) (bool, error) {
 		c, err := net.Dial("tcp", "127.0.0.1:"+strconv.Itoa(p.port))
 		if err == nil {
 			_ = c.Close()
@@ -260,7 +260,7 @@ func TestProcess_TheWatchdogPassesSIGTERMOn(t *testing.T) {
 type trio struct {
 	t     *testing.T
 	procs []*process
-	reps  []server.Replica
+	reps  []simserver.Replica
 }
 
 func newTrio(ctx context.Context, t *testing.T) *trio {
@@ -270,14 +270,14 @@ func newTrio(ctx context.Context, t *testing.T) *trio {
 		p := newProcess(t, "node-"+strconv.Itoa(i), "MSSQLSIM_SEED="+strconv.Itoa(i+1))
 		p.start(t)
 		g.procs = append(g.procs, p)
-		g.reps = append(g.reps, server.Replica{
+		g.reps = append(g.reps, simserver.Replica{
 			Name: p.name, EndpointURL: "TCP://127.0.0.1:" + strconv.Itoa(p.endpointPort), EndpointPort: p.endpointPort, DB: p.db(t),
 		})
 	}
 	for _, r := range g.reps {
 		ready(ctx, t, r.DB)
 	}
-	if err := server.MakeGroup(ctx, g.reps, server.Group{Databases: []string{"d"}}); err != nil {
+	if err := simserver.MakeGroup(ctx, g.reps, simserver.Group{Databases: []string{"d"}}); err != nil {
 		t.Fatal(err)
 	}
 	g.run(ctx, 0, "ALTER AVAILABILITY GROUP ag1 SET (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = 1)")
@@ -314,14 +314,14 @@ func (g *trio) promote(ctx context.Context, dead int) int {
 		}
 	}
 	for _, i := range order {
-		err := server.Failover(ctx, g.reps[i].DB, "ag1")
+		err := simserver.Failover(ctx, g.reps[i].DB, "ag1")
 		if err == nil {
-			if err := server.AwaitRole(ctx, g.reps[i].DB, "PRIMARY"); err != nil {
+			if err := simserver.AwaitRole(ctx, g.reps[i].DB, "PRIMARY"); err != nil {
 				g.t.Fatal(err)
 			}
 			return i
 		}
-		if server.Number(err) != 41142 {
+		if simserver.Number(err) != 41142 {
 			g.t.Fatalf("FAILOVER on %s: %v", g.reps[i].Name, err)
 		}
 	}
@@ -336,20 +336,20 @@ func (g *trio) heal(ctx context.Context, primary int) {
 		if i == primary {
 			continue
 		}
-		if err := server.Poll(ctx, g.reps[i].Name+" is SECONDARY", func(ctx context.Context) (bool, error) {
+		if err := simserver.Poll(ctx, g.reps[i].Name+" is SECONDARY", func(ctx context.Context) (bool, error) {
 			_, err := g.reps[i].DB.ExecContext(ctx, "ALTER AVAILABILITY GROUP ag1 SET (ROLE = SECONDARY)")
 			if err != nil {
 				return false, err
 			}
 			short, cancel := context.WithTimeout(ctx, 5*time.Second)
 			defer cancel()
-			err = server.AwaitRole(short, g.reps[i].DB, "SECONDARY")
+			err = simserver.AwaitRole(short, g.reps[i].DB, "SECONDARY")
 			return err == nil, err
 		}); err != nil {
 			g.t.Fatal(err)
 		}
 	}
-	if err := server.AwaitSynchronized(ctx, g.reps[primary].DB, "ag1"); err != nil {
+	if err := simserver.AwaitSynchronized(ctx, g.reps[primary].DB, "ag1"); err != nil {
 		g.t.Fatal(err)
 	}
 }
@@ -358,7 +358,7 @@ func (g *trio) heal(ctx context.Context, primary int) {
 func (g *trio) rows(ctx context.Context, i int) map[int]bool {
 	g.t.Helper()
 	out := map[int]bool{}
-	if err := server.Poll(ctx, "the table of "+g.reps[i].Name+" can be read", func(ctx context.Context) (bool, error) {
+	if err := simserver.Poll(ctx, "the table of "+g.reps[i].Name+" can be read", func(ctx context.Context) (bool, error) {
 		rows, err := g.reps[i].DB.QueryContext(ctx, "SELECT id FROM d.dbo.t")
 		if err != nil {
 			return false, err
@@ -432,7 +432,7 @@ func TestGroup_KillAtRandomPointsLosesNoAcknowledgedRow(t *testing.T) {
 		if victim != primary {
 			// With one secondary left and a commit quorum of 1 the writes go on.
 			before := next.Load()
-			if err := server.Poll(ctx, "writes go on without "+g.reps[victim].Name, func(ctx context.Context) (bool, error) {
+			if err := simserver.Poll(ctx, "writes go on without "+g.reps[victim].Name, func(ctx context.Context) (bool, error) {
 				_, err := g.reps[primary].DB.ExecContext(ctx, "SELECT 1")
 				return next.Load() > before+2, err
 			}); err != nil && !errors.Is(err, context.Canceled) {
@@ -468,25 +468,25 @@ func TestGroup_PlannedFailoverMovesThePrimary(t *testing.T) {
 	g := newTrio(ctx, t)
 	g.run(ctx, 0, "INSERT INTO d.dbo.t VALUES (1)")
 	g.run(ctx, 0, "ALTER AVAILABILITY GROUP ag1 OFFLINE")
-	if err := server.AwaitRole(ctx, g.reps[0].DB, "RESOLVING"); err != nil {
+	if err := simserver.AwaitRole(ctx, g.reps[0].DB, "RESOLVING"); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := g.reps[0].DB.ExecContext(ctx, "INSERT INTO d.dbo.t VALUES (2)"); err == nil {
 		t.Error("a replica that was taken offline takes a write")
 	}
-	if _, err := g.reps[2].DB.ExecContext(ctx, "ALTER AVAILABILITY GROUP ag1 FAILOVER"); server.Number(err) != 47104 {
+	if _, err := g.reps[2].DB.ExecContext(ctx, "ALTER AVAILABILITY GROUP ag1 FAILOVER"); simserver.Number(err) != 47104 {
 		t.Errorf("FAILOVER without the key: %v, want 47104", err)
 	}
-	if err := server.Failover(ctx, g.reps[2].DB, "ag1"); err != nil {
+	if err := simserver.Failover(ctx, g.reps[2].DB, "ag1"); err != nil {
 		t.Fatal(err)
 	}
-	if err := server.AwaitRole(ctx, g.reps[2].DB, "PRIMARY"); err != nil {
+	if err := simserver.AwaitRole(ctx, g.reps[2].DB, "PRIMARY"); err != nil {
 		t.Fatal(err)
 	}
 	g.heal(ctx, 2)
 	g.run(ctx, 2, "INSERT INTO d.dbo.t VALUES (3)")
 	for i := range g.reps {
-		if err := server.Poll(ctx, g.reps[i].Name+" has both rows", func(ctx context.Context) (bool, error) {
+		if err := simserver.Poll(ctx, g.reps[i].Name+" has both rows", func(ctx context.Context) (bool, error) {
 			got := g.rows(ctx, i)
 			return got[1] && got[3] && !got[2], nil
 		}); err != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/engine"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/kerberos"
 	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/readings"
-	"github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
+	simserver "github.com/kubectl-mssql/kubectl-mssql/tests/mssqlsim/server"
 )
 
 // Exit codes. Every refusal to start is 1, as in the image; other ends are MSSQLSIM_FATAL_CODE's.
@@ -110,7 +110,7 @@ func run(ctx context.Context, args, environ []string, stdout, stderr io.Writer) 
 	}
 	scripts := m.runScripts(&s, log)
 	config.Refuse = scripts.refuse
-	srv, err := server.Start(config)
+	srv, err := simserver.Start(config)
 	if err != nil {
 		line(log, "Server", fmt.Sprintf("The instance could not start: %v", err))
 		return exitRefused
@@ -136,7 +136,7 @@ func run(ctx context.Context, args, environ []string, stdout, stderr io.Writer) 
 }
 
 // wait runs until a signal or until the instance ends by itself.
-func wait(ctx context.Context, srv *server.Server, s *settings) int {
+func wait(ctx context.Context, srv *simserver.Server, s *settings) int {
 	select {
 	case <-ctx.Done():
 		time.Sleep(s.stopTime)
@@ -225,12 +225,12 @@ func common(c *x509.Certificate) bool {
 	}
 }
 
-func serverConfig(s *settings, name string, cert tls.Certificate, log io.Writer) server.Config {
+func serverConfig(s *settings, name string, cert tls.Certificate, log io.Writer) simserver.Config {
 	limit := s.memoryMB * 80 / 100 // the default share of the container's memory
 	if s.memoryLimitMB > 0 {
 		limit = s.memoryLimitMB
 	}
-	config := server.Config{
+	config := simserver.Config{
 		Dir:         s.root,
 		Address:     net.JoinHostPort(s.ip, strconv.Itoa(s.port)),
 		TLS:         s.tls,

@@ -11,7 +11,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/util/version"
+	utilversion "k8s.io/apimachinery/pkg/util/version"
 	"sigs.k8s.io/yaml"
 )
 
@@ -80,7 +80,7 @@ func Check(file string, text []byte) (Manifest, error) {
 		bad("the name %q is not allowed", name)
 	}
 	s := m.Spec
-	if _, err := version.ParseSemantic(s.Version); err != nil || !strings.HasPrefix(s.Version, "v") {
+	if _, err := utilversion.ParseSemantic(s.Version); err != nil || !strings.HasPrefix(s.Version, "v") {
 		bad("the version %q is not semantic with a v", s.Version)
 	}
 	if s.ShortDescription == "" || strings.ContainsAny(s.ShortDescription, "\n\r") || len(s.ShortDescription) > 50 {
