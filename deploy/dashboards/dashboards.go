@@ -14,4 +14,6 @@ var (
 type Dashboard struct{ Name, JSON string }
 
 // All returns the dashboards.
-func All() []Dashboard { return []Dashboard{{"groups", groups}, {"server", server}} }
+func All() []Dashboard {
+	return []Dashboard{{Name: "groups", JSON: groups}, {Name: "server", JSON: server}}
+}

@@ -75,30 +75,30 @@ func TestCompletion_OfEachWord(t *testing.T) {
 		words []string
 		want  []string // lines, in order; nothing else but the directive
 	}{
-		{"names of groups and instances", []string{"status", ""}, []string{"demo\tgroup, healthy, primary demo-0", "one\tinstance, running"}},
-		{"names that begin so", []string{"status", "o"}, []string{"one\tinstance, running"}},
-		{"history is of groups only", []string{"history", ""}, []string{"demo\tgroup, healthy, primary demo-0"}},
-		{"a second name is not offered", []string{"status", "demo", ""}, nil},
-		{"any replica for logs", []string{"logs", "demo", ""}, []string{
+		{name: "names of groups and instances", words: []string{"status", ""}, want: []string{"demo\tgroup, healthy, primary demo-0", "one\tinstance, running"}},
+		{name: "names that begin so", words: []string{"status", "o"}, want: []string{"one\tinstance, running"}},
+		{name: "history is of groups only", words: []string{"history", ""}, want: []string{"demo\tgroup, healthy, primary demo-0"}},
+		{name: "a second name is not offered", words: []string{"status", "demo", ""}, want: nil},
+		{name: "any replica for logs", words: []string{"logs", "demo", ""}, want: []string{
 			"demo-0\tprimary, online", "demo-1\tsynchronized, lag 0s", "demo-2\tasync, synchronizing, lag 42s, refused by R12", "demo-3\twitness",
 		}},
-		{"the pod of an instance", []string{"logs", "one", ""}, []string{"one-0"}},
-		{"secondaries with data for a move", []string{"failover", "demo", "--to", ""}, []string{
+		{name: "the pod of an instance", words: []string{"logs", "one", ""}, want: []string{"one-0"}},
+		{name: "secondaries with data for a move", words: []string{"failover", "demo", "--to", ""}, want: []string{
 			"demo-1\tsynchronized, lag 0s", "demo-2\tasync, synchronizing, lag 42s, refused by R12",
 		}},
-		{"databases, declared and found", []string{"sql", "demo", "--database", ""}, []string{"crm", "master", "orders"}},
-		{"logins of a group", []string{"rotate", "password", "demo", ""}, []string{"web"}},
-		{"logins for a string", []string{"connection-string", "demo", "--login", ""}, []string{"web"}},
-		{"clients", []string{"connection-string", "demo", "--for", "o"}, []string{"odbc"}},
-		{"roles", []string{"login", "add", "demo", "web", "--role", "db_data"}, []string{"db_datareader", "db_datawriter"}},
-		{"namespaces", []string{"status", "--namespace", ""}, []string{"prod", "test"}},
-		{"contexts", []string{"status", "--context", ""}, []string{"test"}},
-		{"colours", []string{"status", "--color", "a"}, []string{"auto", "always"}},
-		{"levels", []string{"logs", "demo", "--level", "w"}, []string{"warn"}},
-		{"what a watch waits for", []string{"status", "demo", "--until", ""}, []string{"healthy"}},
-		{"codes", []string{"explain", "MSSQL2001"}, []string{"MSSQL2001\tNo safe failover candidate"}},
-		{"orders that are not answered", []string{"cancel", ""}, []string{"re-9\trestart of one"}},
-		{"a new name is not completed", []string{"create", "ag", ""}, nil},
+		{name: "databases, declared and found", words: []string{"sql", "demo", "--database", ""}, want: []string{"crm", "master", "orders"}},
+		{name: "logins of a group", words: []string{"rotate", "password", "demo", ""}, want: []string{"web"}},
+		{name: "logins for a string", words: []string{"connection-string", "demo", "--login", ""}, want: []string{"web"}},
+		{name: "clients", words: []string{"connection-string", "demo", "--for", "o"}, want: []string{"odbc"}},
+		{name: "roles", words: []string{"login", "add", "demo", "web", "--role", "db_data"}, want: []string{"db_datareader", "db_datawriter"}},
+		{name: "namespaces", words: []string{"status", "--namespace", ""}, want: []string{"prod", "test"}},
+		{name: "contexts", words: []string{"status", "--context", ""}, want: []string{"test"}},
+		{name: "colours", words: []string{"status", "--color", "a"}, want: []string{"auto", "always"}},
+		{name: "levels", words: []string{"logs", "demo", "--level", "w"}, want: []string{"warn"}},
+		{name: "what a watch waits for", words: []string{"status", "demo", "--until", ""}, want: []string{"healthy"}},
+		{name: "codes", words: []string{"explain", "MSSQL2001"}, want: []string{"MSSQL2001\tNo safe failover candidate"}},
+		{name: "orders that are not answered", words: []string{"cancel", ""}, want: []string{"re-9\trestart of one"}},
+		{name: "a new name is not completed", words: []string{"create", "ag", ""}, want: nil},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()

@@ -23,10 +23,10 @@ func TestHintNamesTheAPIServerForABrokenConnection(t *testing.T) {
 		err  error
 		want string
 	}{
-		"reset in the body":       {fmt.Errorf("unexpected error when reading response body. Please retry. Original error: %w", reset), "API server"},
-		"ended in the body":       {fmt.Errorf("read the group: %w", io.ErrUnexpectedEOF), "API server"},
-		"stopped by the person":   {fmt.Errorf("%w: %w", context.Canceled, reset), ""},
-		"something else is amiss": {errors.New("no such replica"), ""},
+		"reset in the body":       {err: fmt.Errorf("unexpected error when reading response body. Please retry. Original error: %w", reset), want: "API server"},
+		"ended in the body":       {err: fmt.Errorf("read the group: %w", io.ErrUnexpectedEOF), want: "API server"},
+		"stopped by the person":   {err: fmt.Errorf("%w: %w", context.Canceled, reset), want: ""},
+		"something else is amiss": {err: errors.New("no such replica"), want: ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -61,14 +61,14 @@ func TestDirectory_OnlyAUsableKeytabReachesThePods(t *testing.T) {
 		status metav1.ConditionStatus
 		says   string
 	}{
-		{func() { a.setKeytab(t, ns, good) }, metav1.ConditionTrue, "key version 3"},
-		{func() { a.setKeytab(t, ns, good[:len(good)-5]) }, metav1.ConditionFalse, "not a whole keytab"},
-		{func() { a.deleteSecret(t, ns, "keytab") }, metav1.ConditionFalse, "there is no Secret keytab"},
-		{func() { a.setKeytab(t, ns, good) }, metav1.ConditionTrue, "key version 3"},
-		{func() { a.patch(t, a.group(t, ns, "shop"), `{"spec":{"activeDirectory":{"account":"other"}}}`) }, metav1.ConditionFalse, "no key of other@CORP.TEST"},
-		{func() {
+		{do: func() { a.setKeytab(t, ns, good) }, status: metav1.ConditionTrue, says: "key version 3"},
+		{do: func() { a.setKeytab(t, ns, good[:len(good)-5]) }, status: metav1.ConditionFalse, says: "not a whole keytab"},
+		{do: func() { a.deleteSecret(t, ns, "keytab") }, status: metav1.ConditionFalse, says: "there is no Secret keytab"},
+		{do: func() { a.setKeytab(t, ns, good) }, status: metav1.ConditionTrue, says: "key version 3"},
+		{do: func() { a.patch(t, a.group(t, ns, "shop"), `{"spec":{"activeDirectory":{"account":"other"}}}`) }, status: metav1.ConditionFalse, says: "no key of other@CORP.TEST"},
+		{do: func() {
 			a.patch(t, a.group(t, ns, "shop"), `{"spec":{"activeDirectory":{"account":"sqluser","keytabSecretRef":{"name":"shop-active-directory","key":"mssql.keytab"}}}}`)
-		}, metav1.ConditionFalse, "name one of your own"},
+		}, status: metav1.ConditionFalse, says: "name one of your own"},
 	} {
 		step.do()
 		pass(t, r, ns, "shop", replaceLimit)

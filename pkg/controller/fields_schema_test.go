@@ -37,7 +37,7 @@ func fieldsOf(schema map[string]any, path []string, immutable bool) []field {
 	case len(choices) == 1: // there is no other value
 		return nil
 	case len(properties) == 0 && items["properties"] == nil, own:
-		return []field{{path, immutable}}
+		return []field{{path: path, immutable: immutable}}
 	case items != nil:
 		item := "0"
 		if path[len(path)-1] == "replicas" {

@@ -24,8 +24,8 @@ func TestAChangeOfTheSpecDoesNotInterruptAFirstStart(t *testing.T) {
 			Reconcile(context.Context, reconcileRequest) (reconcileResult, error)
 		}
 	}{
-		"SQLServerAvailabilityGroup": {`replicas: [{}]`, groups},
-		"SQLServerInstance":          {`edition: Developer`, instances},
+		"SQLServerAvailabilityGroup": {spec: `replicas: [{}]`, r: groups},
+		"SQLServerInstance":          {spec: `edition: Developer`, r: instances},
 	} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()

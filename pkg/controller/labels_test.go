@@ -111,7 +111,7 @@ func TestAnInstanceIsNotAvailableWhileItsServiceDoesNotSelectItsPod(t *testing.T
 	pass(t, r, ns, "shop", 1)
 	a.run(t, ns, "shop-0", a.node(t, "boot-1", true))
 	a.patch(t, a.pod(t, ns, "shop-0"), `{"metadata":{"labels":{"`+v1alpha1.LabelComponent+`":null}}}`)
-	for _, c := range []struct{ paused, reason string }{{"true", v1alpha1.ReasonServiceLeadsElsewhere}, {"false", v1alpha1.ReasonAsExpected}} {
+	for _, c := range []struct{ paused, reason string }{{paused: "true", reason: v1alpha1.ReasonServiceLeadsElsewhere}, {paused: "false", reason: v1alpha1.ReasonAsExpected}} {
 		a.patch(t, i, `{"metadata":{"annotations":{"`+v1alpha1.AnnotationPaused+`":"`+c.paused+`"}}}`)
 		pass(t, r, ns, "shop", 1)
 		got := &v1alpha1.SQLServerInstance{}

@@ -33,7 +33,7 @@ func (l lockWrites) RoundTrip(r *http.Request) (*http.Response, error) {
 func (a apiServer) startLeader(t *testing.T, ns string, engine *fakeEngine, before func(context.Context) error) {
 	t.Helper()
 	cfg := rest.CopyConfig(a.cfg)
-	cfg.Wrap(func(next http.RoundTripper) http.RoundTripper { return lockWrites{next, before} })
+	cfg.Wrap(func(next http.RoundTripper) http.RoundTripper { return lockWrites{RoundTripper: next, before: before} })
 	startController(t, cfg, Options{Namespaces: []string{ns}, LeaderElect: true, LeaderNamespace: a.namespace(t)}, engine)
 }
 

@@ -85,10 +85,10 @@ func TestWithoutTheSecretOfSANoPasswordChangesAndPodsStillStart(t *testing.T) {
 	for name, c := range map[string]struct {
 		spec, secret, reason string
 	}{
-		"the generated Secret is deleted":    {"", "shop-sa", v1alpha1.ReasonSecretMissing},
-		"the generated Secret loses its key": {"", "shop-sa", v1alpha1.ReasonSecretKeyMissing},
-		"the user's Secret is deleted":       {own, "mine", v1alpha1.ReasonSecretMissing},
-		"the user's Secret loses its key":    {own, "mine", v1alpha1.ReasonSecretKeyMissing},
+		"the generated Secret is deleted":    {spec: "", secret: "shop-sa", reason: v1alpha1.ReasonSecretMissing},
+		"the generated Secret loses its key": {spec: "", secret: "shop-sa", reason: v1alpha1.ReasonSecretKeyMissing},
+		"the user's Secret is deleted":       {spec: own, secret: "mine", reason: v1alpha1.ReasonSecretMissing},
+		"the user's Secret loses its key":    {spec: own, secret: "mine", reason: v1alpha1.ReasonSecretKeyMissing},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

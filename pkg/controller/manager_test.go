@@ -332,17 +332,17 @@ func TestAPodMayReadItsOwnGroupRenewItsOwnLeaseAndNothingElse(t *testing.T) {
 		err     error
 		allowed bool
 	}{
-		"read its group":          {pod.Get(t.Context(), key("shop"), &v1alpha1.SQLServerAvailabilityGroup{}), true},
-		"renew its Lease":         {pod.Update(t.Context(), lease("shop-primary")), true},
-		"read another group":      {pod.Get(t.Context(), key("bank"), &v1alpha1.SQLServerAvailabilityGroup{}), false},
-		"renew another Lease":     {pod.Update(t.Context(), lease("bank-primary")), false},
-		"delete its Lease":        {pod.Delete(t.Context(), lease("shop-primary")), false},
-		"change its group":        {pod.Update(t.Context(), g.DeepCopy()), false},
-		"change its status":       {pod.Status().Update(t.Context(), g.DeepCopy()), false},
-		"read its own Secret":     {pod.Get(t.Context(), key("shop-ca"), &corev1.Secret{}), false},
-		"label a pod":             {pod.Patch(t.Context(), a.pod(t, ns, "shop-1"), client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"labels":{"a":"b"}}}`))), false},
-		"list groups":             {pod.List(t.Context(), &v1alpha1.SQLServerAvailabilityGroupList{}, client.InNamespace(ns)), false},
-		"make a Lease of its own": {pod.Create(t.Context(), &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "x"}}), false},
+		"read its group":          {err: pod.Get(t.Context(), key("shop"), &v1alpha1.SQLServerAvailabilityGroup{}), allowed: true},
+		"renew its Lease":         {err: pod.Update(t.Context(), lease("shop-primary")), allowed: true},
+		"read another group":      {err: pod.Get(t.Context(), key("bank"), &v1alpha1.SQLServerAvailabilityGroup{}), allowed: false},
+		"renew another Lease":     {err: pod.Update(t.Context(), lease("bank-primary")), allowed: false},
+		"delete its Lease":        {err: pod.Delete(t.Context(), lease("shop-primary")), allowed: false},
+		"change its group":        {err: pod.Update(t.Context(), g.DeepCopy()), allowed: false},
+		"change its status":       {err: pod.Status().Update(t.Context(), g.DeepCopy()), allowed: false},
+		"read its own Secret":     {err: pod.Get(t.Context(), key("shop-ca"), &corev1.Secret{}), allowed: false},
+		"label a pod":             {err: pod.Patch(t.Context(), a.pod(t, ns, "shop-1"), client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"labels":{"a":"b"}}}`))), allowed: false},
+		"list groups":             {err: pod.List(t.Context(), &v1alpha1.SQLServerAvailabilityGroupList{}, client.InNamespace(ns)), allowed: false},
+		"make a Lease of its own": {err: pod.Create(t.Context(), &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "x"}}), allowed: false},
 	} {
 		if c.allowed && c.err != nil || !c.allowed && !apierrors.IsForbidden(c.err) {
 			t.Errorf("%s: %v", what, c.err)

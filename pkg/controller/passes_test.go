@@ -194,10 +194,10 @@ func TestBadInputStartsNoPodAndSaysWhyOnce(t *testing.T) {
 		secret map[string]string
 		reason string
 	}{
-		"no Secret":     {nil, v1alpha1.ReasonSecretMissing},
-		"another key":   {map[string]string{"password": goodPassword}, v1alpha1.ReasonSecretKeyMissing},
-		"weak password": {map[string]string{"SA_PASSWORD": "simple"}, v1alpha1.ReasonWeakPassword},
-		"empty":         {map[string]string{"SA_PASSWORD": ""}, v1alpha1.ReasonWeakPassword},
+		"no Secret":     {secret: nil, reason: v1alpha1.ReasonSecretMissing},
+		"another key":   {secret: map[string]string{"password": goodPassword}, reason: v1alpha1.ReasonSecretKeyMissing},
+		"weak password": {secret: map[string]string{"SA_PASSWORD": "simple"}, reason: v1alpha1.ReasonWeakPassword},
+		"empty":         {secret: map[string]string{"SA_PASSWORD": ""}, reason: v1alpha1.ReasonWeakPassword},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -384,11 +384,11 @@ func TestAnOldViewOfANodeDoesNotProveTheEndOfAPod(t *testing.T) {
 		old        func(*corev1.Node)
 		whileAlive bool
 	}{
-		"the boot before, after the pod has vanished": {olderBoot, false},
-		"the boot before, while the pod runs":         {olderBoot, true},
-		"a taint that was taken away": {func(n *corev1.Node) {
+		"the boot before, after the pod has vanished": {old: olderBoot, whileAlive: false},
+		"the boot before, while the pod runs":         {old: olderBoot, whileAlive: true},
+		"a taint that was taken away": {old: func(n *corev1.Node) {
 			n.Spec.Taints = append(n.Spec.Taints, corev1.Taint{Key: corev1.TaintNodeOutOfService, Effect: corev1.TaintEffectNoExecute})
-		}, false},
+		}, whileAlive: false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -500,10 +500,10 @@ func TestReadersFollowAChangeOfReadableSecondary(t *testing.T) {
 		wanted, open bool
 		label        string
 	}{
-		{"closed", false, false, ""},
-		{"switched on, the server still refuses readers", true, false, ""},
-		{"switched on, the server lets readers in", true, true, "true"},
-		{"switched off, the server still lets readers in", false, true, ""},
+		{name: "closed", wanted: false, open: false, label: ""},
+		{name: "switched on, the server still refuses readers", wanted: true, open: false, label: ""},
+		{name: "switched on, the server lets readers in", wanted: true, open: true, label: "true"},
+		{name: "switched off, the server still lets readers in", wanted: false, open: true, label: ""},
 	} {
 		wanted, open = c.wanted, c.open
 		pass(t, r, ns, "shop", 1)
@@ -529,8 +529,8 @@ func TestASizeBelowTheVolumesIsReportedAndChangesNothing(t *testing.T) {
 	a.bind(t, ns, "data-db-0")
 	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "db"}}
 	for _, c := range []struct{ size, reason, text string }{
-		{"10Gi", v1alpha1.ReasonResizeComplete, "PVC data-db-0 keeps its size of 100Gi"},
-		{"100Gi", v1alpha1.ReasonResizeComplete, "every volume"},
+		{size: "10Gi", reason: v1alpha1.ReasonResizeComplete, text: "PVC data-db-0 keeps its size of 100Gi"},
+		{size: "100Gi", reason: v1alpha1.ReasonResizeComplete, text: "every volume"},
 	} {
 		patch := fmt.Appendf(nil, `{"spec":{"storage":{"dataVolumeSize":%q}}}`, c.size)
 		if err := a.cli.Patch(t.Context(), i, client.RawPatch(types.MergePatchType, patch)); err != nil {
@@ -726,8 +726,8 @@ func TestVolumesGrowOnlyWhereTheirClassAllowsIt(t *testing.T) {
 		reason string
 		size   string
 	}{
-		"allowed":     {true, metav1.ConditionTrue, v1alpha1.ReasonResizeInProgress, "20Gi"},
-		"not allowed": {false, metav1.ConditionFalse, v1alpha1.ReasonExpansionUnsupported, "10Gi"},
+		"allowed":     {allow: true, status: metav1.ConditionTrue, reason: v1alpha1.ReasonResizeInProgress, size: "20Gi"},
+		"not allowed": {allow: false, status: metav1.ConditionFalse, reason: v1alpha1.ReasonExpansionUnsupported, size: "10Gi"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -73,11 +73,11 @@ func TestPodOptions_APodThatCouldNotStartStopsNoServer(t *testing.T) {
 	x := startInstance(t)
 	x.createSecret(t, x.ns, "license", map[string]string{"pid": "AAAAA-BBBBB-CCCCC-DDDDD-EEEE"})
 	for _, c := range []struct{ field, value, reason, says string }{
-		{"envFrom", `[{"secretRef":{"name":"gone"}}]`, v1alpha1.ReasonSecretMissing, "Secret gone of spec.envFrom does not exist"},
-		{"additionalVolumes", `[{"name":"a","secret":{"secretName":"db-ca"}}]`, v1alpha1.ReasonInvalidSpec, "reserved for the operator"},
-		{"productKeySecretRef", `{"name":"license","key":"pid"}`, v1alpha1.ReasonInvalidSpec, "is not a product key"},
-		{"runtimeClassName", `"gone"`, v1alpha1.ReasonPodRefused, `RuntimeClass "gone" not found`},
-		{"hostAliases", `[{"ip":"nowhere"}]`, v1alpha1.ReasonPodRefused, "hostAliases"},
+		{field: "envFrom", value: `[{"secretRef":{"name":"gone"}}]`, reason: v1alpha1.ReasonSecretMissing, says: "Secret gone of spec.envFrom does not exist"},
+		{field: "additionalVolumes", value: `[{"name":"a","secret":{"secretName":"db-ca"}}]`, reason: v1alpha1.ReasonInvalidSpec, says: "reserved for the operator"},
+		{field: "productKeySecretRef", value: `{"name":"license","key":"pid"}`, reason: v1alpha1.ReasonInvalidSpec, says: "is not a product key"},
+		{field: "runtimeClassName", value: `"gone"`, reason: v1alpha1.ReasonPodRefused, says: `RuntimeClass "gone" not found`},
+		{field: "hostAliases", value: `[{"ip":"nowhere"}]`, reason: v1alpha1.ReasonPodRefused, says: "hostAliases"},
 	} {
 		s := x.patch(`{"spec":{"` + c.field + `":` + c.value + `}}`)
 		got := status.FindCondition(s.Conditions, v1alpha1.ConditionConfigured)

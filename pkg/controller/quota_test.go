@@ -116,11 +116,11 @@ func TestThePolicyOfANamespaceIsAProblemForAPerson(t *testing.T) {
 		err  error
 		want bool
 	}{
-		"nothing":            {nil, false},
-		"a policy":           {fmt.Errorf("apply Service db: %w", denied), true},
-		"a quota":            {fmt.Errorf("create: %w", apierrors.NewForbidden(corev1.Resource("pods"), "db-0", errors.New("exceeded quota"))), true},
-		"a busy API server":  {apierrors.NewTooManyRequests("later", 1), false},
-		"a policy that died": {apierrors.NewInternalError(errors.New(`failed calling webhook "validate.kyverno.svc-fail": connection refused`)), false},
+		"nothing":            {err: nil, want: false},
+		"a policy":           {err: fmt.Errorf("apply Service db: %w", denied), want: true},
+		"a quota":            {err: fmt.Errorf("create: %w", apierrors.NewForbidden(corev1.Resource("pods"), "db-0", errors.New("exceeded quota"))), want: true},
+		"a busy API server":  {err: apierrors.NewTooManyRequests("later", 1), want: false},
+		"a policy that died": {err: apierrors.NewInternalError(errors.New(`failed calling webhook "validate.kyverno.svc-fail": connection refused`)), want: false},
 	} {
 		if got := kube.Rejected(c.err); got != c.want {
 			t.Errorf("%s: %v", name, got)

@@ -117,10 +117,10 @@ func TestTheReadOnlyServiceLeavesOutWhoDoesNotFollowAndIsNeverEmpty(t *testing.T
 		after time.Duration
 		want  string
 	}{
-		{[]string{"shop-1"}, 0, "shop-2"},
-		{[]string{"shop-1", "shop-2"}, 0, "shop-0"},
-		{nil, time.Second, "shop-0"},
-		{nil, readers.ReturnsAfter, "shop-1 shop-2"},
+		{stale: []string{"shop-1"}, after: 0, want: "shop-2"},
+		{stale: []string{"shop-1", "shop-2"}, after: 0, want: "shop-0"},
+		{stale: nil, after: time.Second, want: "shop-0"},
+		{stale: nil, after: readers.ReturnsAfter, want: "shop-1 shop-2"},
 	} {
 		clear(g.stale)
 		for _, s := range c.stale {
@@ -179,7 +179,7 @@ func TestANewOperatorLetsASecondaryWaitBeforeItReturns(t *testing.T) {
 	for _, c := range []struct {
 		after time.Duration
 		want  string
-	}{{time.Second, "shop-2"}, {readers.ReturnsAfter - time.Second, "shop-2"}, {time.Second, "shop-1 shop-2"}} {
+	}{{after: time.Second, want: "shop-2"}, {after: readers.ReturnsAfter - time.Second, want: "shop-2"}, {after: time.Second, want: "shop-1 shop-2"}} {
 		g.clock.Step(c.after)
 		pass(t, g.r, g.ns, "shop", 1)
 		if got := g.readers(t); got != c.want {

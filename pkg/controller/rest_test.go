@@ -138,13 +138,13 @@ func TestChangesToObjectsAreSetBackWithOneRequest(t *testing.T) {
 		patch  string
 		holds  func() bool
 	}{
-		{"one more label in the selector", svc, `{"spec":{"selector":{"a":"b"}}}`, func() bool { return svc.Spec.Selector["a"] == "" }},
-		{"a field is turned off", svc, `{"spec":{"publishNotReadyAddresses":false}}`, func() bool { return svc.Spec.PublishNotReadyAddresses }},
-		{"one more rule", role, `{"rules":[{"apiGroups":["kubectl-mssql.io"],"resources":["sqlserveravailabilitygroups"],"resourceNames":["shop"],"verbs":["get"]},
+		{name: "one more label in the selector", object: svc, patch: `{"spec":{"selector":{"a":"b"}}}`, holds: func() bool { return svc.Spec.Selector["a"] == "" }},
+		{name: "a field is turned off", object: svc, patch: `{"spec":{"publishNotReadyAddresses":false}}`, holds: func() bool { return svc.Spec.PublishNotReadyAddresses }},
+		{name: "one more rule", object: role, patch: `{"rules":[{"apiGroups":["kubectl-mssql.io"],"resources":["sqlserveravailabilitygroups"],"resourceNames":["shop"],"verbs":["get"]},
 			{"apiGroups":["coordination.k8s.io"],"resources":["leases"],"resourceNames":["shop-primary"],"verbs":["get","update","watch"]},
-			{"apiGroups":[""],"resources":["pods"],"verbs":["get"]}]}`, func() bool { return len(role.Rules) == 2 }},
-		{"a field leaves the spec", a.group(t, ns, "shop"), `{"spec":{"listener":{"annotations":null}}}`, func() bool { return svc.Annotations["old"] == "" }},
-		{"a port of the user's own stays", svc, `{"spec":{"ports":[{"name":"tds","port":1433,"targetPort":"tds"},{"name":"mine","port":80}]}}`, func() bool { return len(svc.Spec.Ports) == 2 }},
+			{"apiGroups":[""],"resources":["pods"],"verbs":["get"]}]}`, holds: func() bool { return len(role.Rules) == 2 }},
+		{name: "a field leaves the spec", object: a.group(t, ns, "shop"), patch: `{"spec":{"listener":{"annotations":null}}}`, holds: func() bool { return svc.Annotations["old"] == "" }},
+		{name: "a port of the user's own stays", object: svc, patch: `{"spec":{"ports":[{"name":"tds","port":1433,"targetPort":"tds"},{"name":"mine","port":80}]}}`, holds: func() bool { return len(svc.Spec.Ports) == 2 }},
 	} {
 		a.patch(t, c.object, c.patch)
 		pass(t, r, ns, "shop", 3)
@@ -239,9 +239,9 @@ func TestAKilledPrimaryIsReplacedWhileAWebhookHangs(t *testing.T) {
 		before, after string // changes of the spec before and after the controller starts
 		applies       int32
 	}{
-		"nothing is to be applied":           {`{}`, `{}`, 0},
-		"an apply hangs":                     {`{}`, change, 1},
-		"the controller's first apply hangs": {change, `{}`, 1},
+		"nothing is to be applied":           {before: `{}`, after: `{}`, applies: 0},
+		"an apply hangs":                     {before: `{}`, after: change, applies: 1},
+		"the controller's first apply hangs": {before: change, after: `{}`, applies: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

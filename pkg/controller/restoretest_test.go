@@ -60,8 +60,8 @@ func TestARestoreTestGetsAPodThatNeverPreemptsAndAVolumeThatGoesWithIt(t *testin
 		o     client.Object
 		patch string
 	}{
-		{l.group(t, l.ns, "shop"), `{"status":{"phase":"Healthy","backup":{"lastFullTime":"2026-01-01T00:00:00Z"}}}`},
-		{l.pod(t, l.ns, "shop-0"), `{"status":{"podIP":"10.0.0.1","podIPs":[{"ip":"10.0.0.1"}]}}`},
+		{o: l.group(t, l.ns, "shop"), patch: `{"status":{"phase":"Healthy","backup":{"lastFullTime":"2026-01-01T00:00:00Z"}}}`},
+		{o: l.pod(t, l.ns, "shop-0"), patch: `{"status":{"podIP":"10.0.0.1","podIPs":[{"ip":"10.0.0.1"}]}}`},
 	} {
 		if err := l.cli.Status().Patch(t.Context(), x.o, client.RawPatch(types.MergePatchType, []byte(x.patch))); err != nil {
 			t.Fatal(err)

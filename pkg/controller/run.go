@@ -145,7 +145,7 @@ func Setup(mgr ctrl.Manager, o Options, clk clock.Clock) error {
 	if err := setupObjects(mgr, system.Tasks, clk, pacer.GroupsWait); err != nil {
 		return fmt.Errorf("set up the controllers of databases and logins: %w", err)
 	}
-	return setup(mgr, o, clk, m, system.Engine, pacer, servers{versions(system.Servers), system.Observer.Managers.Status, system.Tasks, system.HasPassword})
+	return setup(mgr, o, clk, m, system.Engine, pacer, servers{version: versions(system.Servers), manager: system.Observer.Managers.Status, tasks: system.Tasks, password: system.HasPassword})
 }
 
 // servers holds the ways in which the reconcilers reach servers and instance managers without the engine.

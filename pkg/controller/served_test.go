@@ -28,7 +28,7 @@ type serving struct {
 
 func serve(t *testing.T, cfg *rest.Config, namespaces ...string) serving {
 	t.Helper()
-	s := serving{make(chan Options, 1), make(chan error, 1)}
+	s := serving{started: make(chan Options, 1), ended: make(chan error, 1)}
 	go func() {
 		s.ended <- whileServed(t.Context(), cfg, Options{Namespaces: namespaces}, logr.Discard(), 50*time.Millisecond, func(ctx context.Context, o Options) error {
 			s.started <- o

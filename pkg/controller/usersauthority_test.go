@@ -134,14 +134,14 @@ func TestSessionAffinityAndTheHealthPortReachTheServices(t *testing.T) {
 		port            int32
 		says            string
 	}{
-		{`{"readOnlyListener":{"sessionAffinity":"None"}}`, "shop-ro", "None", 0, ""},
-		{`{"readOnlyListener":{"sessionAffinity":"ClientIP","serviceType":"LoadBalancer"}}`, "shop-ro", "ClientIP", 0, ""},
-		{`{"listener":{"serviceType":"LoadBalancer","healthCheckNodePort":30041}}`, "shop-rw", "None", 0, "no externalTrafficPolicy Local"},
-		{`{"listener":{"externalTrafficPolicy":"Local"}}`, "shop-rw", "None", 30041, ""},
-		{`{"listener":{"healthCheckNodePort":30042,"sessionAffinity":"ClientIP"}}`, "shop-rw", "ClientIP", 30041, "keeps healthCheckNodePort 30041"},
-		{`{"listener":{"externalTrafficPolicy":"Cluster"}}`, "shop-rw", "ClientIP", 0, "no externalTrafficPolicy Local"},
-		{`{"listener":{"externalTrafficPolicy":"Local"}}`, "shop-rw", "ClientIP", 30042, ""},
-		{`{"listener":{"healthCheckNodePort":null,"sessionAffinity":null}}`, "shop-rw", "None", 30042, ""},
+		{change: `{"readOnlyListener":{"sessionAffinity":"None"}}`, service: "shop-ro", affinity: "None", port: 0, says: ""},
+		{change: `{"readOnlyListener":{"sessionAffinity":"ClientIP","serviceType":"LoadBalancer"}}`, service: "shop-ro", affinity: "ClientIP", port: 0, says: ""},
+		{change: `{"listener":{"serviceType":"LoadBalancer","healthCheckNodePort":30041}}`, service: "shop-rw", affinity: "None", port: 0, says: "no externalTrafficPolicy Local"},
+		{change: `{"listener":{"externalTrafficPolicy":"Local"}}`, service: "shop-rw", affinity: "None", port: 30041, says: ""},
+		{change: `{"listener":{"healthCheckNodePort":30042,"sessionAffinity":"ClientIP"}}`, service: "shop-rw", affinity: "ClientIP", port: 30041, says: "keeps healthCheckNodePort 30041"},
+		{change: `{"listener":{"externalTrafficPolicy":"Cluster"}}`, service: "shop-rw", affinity: "ClientIP", port: 0, says: "no externalTrafficPolicy Local"},
+		{change: `{"listener":{"externalTrafficPolicy":"Local"}}`, service: "shop-rw", affinity: "ClientIP", port: 30042, says: ""},
+		{change: `{"listener":{"healthCheckNodePort":null,"sessionAffinity":null}}`, service: "shop-rw", affinity: "None", port: 30042, says: ""},
 	} {
 		a.change(t, ns, "shop", c.change)
 		pass(t, r, ns, "shop", 1)

@@ -165,8 +165,8 @@ func TestReady_AServerThatRefusesOnlyTheManager(t *testing.T) {
 			err   error
 			ready bool
 		}{
-			{&ag.Error{Kind: ag.ErrTimeout, Message: "no answer"}, false},
-			{&ag.Error{Kind: ag.ErrMsg, Number: local.MsgLogonTrigger, All: []int32{local.MsgLogonTrigger}, Message: "Logon failed due to trigger execution"}, true},
+			{err: &ag.Error{Kind: ag.ErrTimeout, Message: "no answer"}, ready: false},
+			{err: &ag.Error{Kind: ag.ErrMsg, Number: local.MsgLogonTrigger, All: []int32{local.MsgLogonTrigger}, Message: "Logon failed due to trigger execution"}, ready: true},
 		} {
 			b.m.EnterLogin(t.Context(), tt.err)
 			if err := monitor.Ready(b.m.View.Snapshot(), b.clock.Now().Mono); (err == nil) != tt.ready {

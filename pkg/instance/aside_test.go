@@ -40,8 +40,8 @@ func TestStepAside_ThePrimaryGoesOnWithoutTheReplica(t *testing.T) {
 		want ag.TaskState
 		k    int32
 	}{
-		{"another secondary is in step", []string{"ag1-1", "ag1-2"}, ag.TaskDone, 1},
-		{"it is the only one: k is lowered", []string{"ag1-1"}, ag.TaskDone, 0},
+		{name: "another secondary is in step", sync: []string{"ag1-1", "ag1-2"}, want: ag.TaskDone, k: 1},
+		{name: "it is the only one: k is lowered", sync: []string{"ag1-1"}, want: ag.TaskDone, k: 0},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
@@ -209,16 +209,16 @@ func TestStepAside_EndsWhenTheReplicaIsSynchronizedAgain(t *testing.T) {
 		meanwhile func(b *bench)
 		k         int32
 	}{
-		{"it has restarted", func(*bench) {}, 1},
-		{"it is about to stop again", func(b *bench) { b.m.keeper.LetAside(ag.AsideTask{Replica: "ag1-1"}) }, 0},
-		{"a database is joining", func(b *bench) {
+		{name: "it has restarted", meanwhile: func(*bench) {}, k: 1},
+		{name: "it is about to stop again", meanwhile: func(b *bench) { b.m.keeper.LetAside(ag.AsideTask{Replica: "ag1-1"}) }, k: 0},
+		{name: "a database is joining", meanwhile: func(b *bench) {
 			done, err := b.m.keeper.WithoutSecondaries(b.t.Context())
 			if err != nil {
 				b.t.Fatal(err)
 			}
 			b.t.Cleanup(done)
 			b.run(4 * time.Second) // the keeper sees again that the replica is down
-		}, 0},
+		}, k: 0},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()

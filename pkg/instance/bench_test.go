@@ -312,7 +312,7 @@ func (c *benchConn) Query(ctx context.Context, batch string) ([]mssql.Result, er
 		if err != nil {
 			return nil, err
 		}
-		s.altered = append(s.altered, lateAlter{time.Now().Add(s.slow), int32(k)})
+		s.altered = append(s.altered, lateAlter{at: time.Now().Add(s.slow), k: int32(k)})
 		if slow := s.slow; slow > 0 {
 			s.mu.Unlock()
 			answered := local.Sleep(ctx, slow)

@@ -32,10 +32,10 @@ func TestChanges_StatementsOfAnAdministratorAreNews(t *testing.T) {
 			on    int
 			batch string
 		}{
-			{0, "CREATE DATABASE [other]"},
-			{0, "ALTER DATABASE [other] SET RECOVERY SIMPLE"},
-			{1, "ALTER DATABASE [orders] SET HADR SUSPEND"},
-			{0, "ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [orders]"},
+			{on: 0, batch: "CREATE DATABASE [other]"},
+			{on: 0, batch: "ALTER DATABASE [other] SET RECOVERY SIMPLE"},
+			{on: 1, batch: "ALTER DATABASE [orders] SET HADR SUSPEND"},
+			{on: 0, batch: "ALTER AVAILABILITY GROUP [ag1] REMOVE DATABASE [orders]"},
 		} {
 			h := handler{g.managers[c.on]}
 			var before ag.Glance

@@ -35,7 +35,7 @@ func TestCopies_AServerWithManyDatabasesGetsTheTimeToTell(t *testing.T) {
 		usual := b.m.Dial
 		b.m.Dial = func(ctx context.Context, user, password string) (mssql.Conn, error) {
 			c, err := usual(ctx, user, password)
-			return slowCopies{c, tsql.ManagerCopies(b.m.Config.Group)}, err
+			return slowCopies{Conn: c, batch: tsql.ManagerCopies(b.m.Config.Group)}, err
 		}
 	}, func(t *testing.T, b *bench) {
 		b.run(3 * time.Minute)

@@ -101,7 +101,7 @@ func inDatabaseRounds(t *testing.T, s *databaseServer, rounds func(*databases.Ma
 		usual := b.m.Dial
 		b.m.Dial = func(ctx context.Context, user, password string) (mssql.Conn, error) {
 			c, err := usual(ctx, user, password)
-			return databaseConn{c, s}, err
+			return databaseConn{Conn: c, s: s}, err
 		}
 		prepare(b)
 	}, func(t *testing.T, b *bench) {

@@ -65,28 +65,28 @@ func TestFailsafe_AnswersByWhatTheOwnServerFollows(t *testing.T) {
 		want   bool
 		reason string
 	}{
-		{"a secondary of the asker", func(*bench, *local.State, *managerapi.FailsafeRequest) {}, true, ""},
-		{"a secondary that lost its primary", func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) { l.Primary = "" }, true, ""},
-		{"a secondary of another primary", func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) {
+		{name: "a secondary of the asker", change: func(*bench, *local.State, *managerapi.FailsafeRequest) {}, want: true, reason: ""},
+		{name: "a secondary that lost its primary", change: func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) { l.Primary = "" }, want: true, reason: ""},
+		{name: "a secondary of another primary", change: func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) {
 			l.Primary = "AG1-2"
-		}, false, "follows AG1-2"},
-		{"a resolving replica, whatever it says of a primary", func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) {
+		}, want: false, reason: "follows AG1-2"},
+		{name: "a resolving replica, whatever it says of a primary", change: func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) {
 			l.Role, l.Primary = ag.RoleResolving, "AG1-0"
-		}, true, ""},
-		{"a PRIMARY itself", func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) { l.Role = ag.RolePrimary }, false, "PRIMARY itself"},
-		{"another resource", func(_ *bench, _ *local.State, r *managerapi.FailsafeRequest) { r.AGUID = "other" }, false, "another resource"},
-		{"another group", func(_ *bench, _ *local.State, r *managerapi.FailsafeRequest) { r.GroupID = "other" }, false, "another group"},
-		{"an epoch below the seal", func(b *bench, _ *local.State, _ *managerapi.FailsafeRequest) {
+		}, want: true, reason: ""},
+		{name: "a PRIMARY itself", change: func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) { l.Role = ag.RolePrimary }, want: false, reason: "PRIMARY itself"},
+		{name: "another resource", change: func(_ *bench, _ *local.State, r *managerapi.FailsafeRequest) { r.AGUID = "other" }, want: false, reason: "another resource"},
+		{name: "another group", change: func(_ *bench, _ *local.State, r *managerapi.FailsafeRequest) { r.GroupID = "other" }, want: false, reason: "another group"},
+		{name: "an epoch below the seal", change: func(b *bench, _ *local.State, _ *managerapi.FailsafeRequest) {
 			_, err := (handler{b.m}).Seal(context.Background(), managerapi.SealRequest{AGUID: b.m.Config.UID, Epoch: 9, Version: "100"})
 			if err != nil {
 				b.t.Fatal(err)
 			}
-		}, false, "sealed below epoch 9"},
-		{"an epoch below what was heard", func(b *bench, _ *local.State, _ *managerapi.FailsafeRequest) {
+		}, want: false, reason: "sealed below epoch 9"},
+		{name: "an epoch below what was heard", change: func(b *bench, _ *local.State, _ *managerapi.FailsafeRequest) {
 			if err := (handler{b.m}).Seen(context.Background(), managerapi.Seen{AGUID: b.m.Config.UID, Epoch: 8}); err != nil {
 				b.t.Fatal(err)
 			}
-		}, false, "epoch 8 was seen already"},
+		}, want: false, reason: "epoch 8 was seen already"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -386,18 +386,18 @@ func TestRun_TheServersEndIsTheManagersEnd(t *testing.T) {
 		act        func(*managerRun)
 		want       int
 	}{
-		{"a server that exits passes its code on", "exit:9", nil, 9},
-		{"a server that exits with 0 ends the manager with 0", "exit:0", nil, 0},
-		{"a server that crashes gives 128 and the signal", "crash", nil, 128 + int(syscall.SIGKILL)},
-		{"SIGTERM stops it cleanly", "run", func(r *managerRun) { r.signal(syscall.SIGTERM) }, 0},
-		{"SIGINT stops it cleanly", "run", func(r *managerRun) { r.signal(syscall.SIGINT) }, 0},
-		{"a server that ends badly while stopping passes its code on", "stop-exit:5", func(r *managerRun) { r.signal(syscall.SIGTERM) }, 5},
-		{"a server that does not stop is killed", "stubborn", func(r *managerRun) { r.signal(syscall.SIGTERM) }, exit.StopKill},
-		{"a server killed by somebody else gives its signal", "run", func(r *managerRun) {
+		{name: "a server that exits passes its code on", mode: "exit:9", act: nil, want: 9},
+		{name: "a server that exits with 0 ends the manager with 0", mode: "exit:0", act: nil, want: 0},
+		{name: "a server that crashes gives 128 and the signal", mode: "crash", act: nil, want: 128 + int(syscall.SIGKILL)},
+		{name: "SIGTERM stops it cleanly", mode: "run", act: func(r *managerRun) { r.signal(syscall.SIGTERM) }, want: 0},
+		{name: "SIGINT stops it cleanly", mode: "run", act: func(r *managerRun) { r.signal(syscall.SIGINT) }, want: 0},
+		{name: "a server that ends badly while stopping passes its code on", mode: "stop-exit:5", act: func(r *managerRun) { r.signal(syscall.SIGTERM) }, want: 5},
+		{name: "a server that does not stop is killed", mode: "stubborn", act: func(r *managerRun) { r.signal(syscall.SIGTERM) }, want: exit.StopKill},
+		{name: "a server killed by somebody else gives its signal", mode: "run", act: func(r *managerRun) {
 			if err := syscall.Kill(r.started().PID, syscall.SIGKILL); err != nil {
 				r.t.Fatal(err)
 			}
-		}, 128 + int(syscall.SIGKILL)},
+		}, want: 128 + int(syscall.SIGKILL)},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -613,16 +613,16 @@ func TestRun_SaysWhyItCannotStart(t *testing.T) {
 		code  int
 		want  string
 	}{
-		{"no configuration", func(t *testing.T, o config.Options) { remove(t, o.ConfigFile) }, exit.Config, "read the configuration"},
-		{"no volume", func(t *testing.T, o config.Options) { remove(t, o.DataDir) }, exit.Volume, "is the volume mounted?"},
-		{"a password that breaks the policy", func(t *testing.T, o config.Options) { write(t, o.SAPasswordFile, "short") }, exit.Config, "8 to 128"},
-		{"no password", func(t *testing.T, o config.Options) { write(t, o.SAPasswordFile, "") }, exit.Config, "read the password"},
-		{"no server", func(t *testing.T, o config.Options) { remove(t, o.Program) }, exit.Start, "no such file"},
-		{"a memory that cannot be read", func(t *testing.T, o config.Options) {
+		{name: "no configuration", spoil: func(t *testing.T, o config.Options) { remove(t, o.ConfigFile) }, code: exit.Config, want: "read the configuration"},
+		{name: "no volume", spoil: func(t *testing.T, o config.Options) { remove(t, o.DataDir) }, code: exit.Volume, want: "is the volume mounted?"},
+		{name: "a password that breaks the policy", spoil: func(t *testing.T, o config.Options) { write(t, o.SAPasswordFile, "short") }, code: exit.Config, want: "8 to 128"},
+		{name: "no password", spoil: func(t *testing.T, o config.Options) { write(t, o.SAPasswordFile, "") }, code: exit.Config, want: "read the password"},
+		{name: "no server", spoil: func(t *testing.T, o config.Options) { remove(t, o.Program) }, code: exit.Start, want: "no such file"},
+		{name: "a memory that cannot be read", spoil: func(t *testing.T, o config.Options) {
 			if err := os.MkdirAll(filepath.Join(o.StateDir(), volume.StateFileName), 0o770); err != nil {
 				t.Fatal(err)
 			}
-		}, exit.Volume, volume.StateFileName},
+		}, code: exit.Volume, want: volume.StateFileName},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

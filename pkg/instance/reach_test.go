@@ -46,11 +46,11 @@ func TestReach_TheStatusNamesANewPrimaryThatThisPodCannotReach(t *testing.T) {
 			want   string
 			tried  bool
 		}{
-			{"offline", func() { cut.Store(true) }, "ag1-1", true},
-			{"after a failover", func() { b.api.change(func(a *ag.Authority) { a.Stale = []string{"ag1-2"} }) }, "ag1-1", true},
-			{"the network is back", func() { cut.Store(false) }, "", true},
-			{"cut again", func() { cut.Store(true) }, "ag1-1", true},
-			{"it follows", func() { b.sql.with(func(s *benchServer) { s.role = ag.RoleSecondary }) }, "", false},
+			{name: "offline", change: func() { cut.Store(true) }, want: "ag1-1", tried: true},
+			{name: "after a failover", change: func() { b.api.change(func(a *ag.Authority) { a.Stale = []string{"ag1-2"} }) }, want: "ag1-1", tried: true},
+			{name: "the network is back", change: func() { cut.Store(false) }, want: "", tried: true},
+			{name: "cut again", change: func() { cut.Store(true) }, want: "ag1-1", tried: true},
+			{name: "it follows", change: func() { b.sql.with(func(s *benchServer) { s.role = ag.RoleSecondary }) }, want: "", tried: false},
 		} {
 			step.change()
 			b.run(5 * time.Second)

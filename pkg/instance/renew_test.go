@@ -74,16 +74,16 @@ func TestRenewal_SomebodyWhoDoesNotHoldItRenewsNothing(t *testing.T) {
 		name   string
 		change func(b *bench)
 	}{
-		{"another replica holds it", func(b *bench) {
+		{name: "another replica holds it", change: func(b *bench) {
 			b.api.change(func(a *ag.Authority) { a.Holder = ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"} })
 		}},
-		{"an earlier run of this pod holds it (R3)", func(b *bench) {
+		{name: "an earlier run of this pod holds it (R3)", change: func(b *bench) {
 			b.api.change(func(a *ag.Authority) { a.Holder.Nonce = "earlier" })
 		}},
-		{"nobody holds it", func(b *bench) { b.api.change(func(a *ag.Authority) { a.Holder = ag.Run{} }) }},
-		{"there is no Lease", func(b *bench) { b.api.with(func(a *benchAPI) { a.lease = nil }) }},
-		{"it belongs to another resource", func(b *bench) { b.api.change(func(a *ag.Authority) { a.AGUID = "other" }) }},
-		{"the server is not PRIMARY and no operation runs (R3)", func(b *bench) {
+		{name: "nobody holds it", change: func(b *bench) { b.api.change(func(a *ag.Authority) { a.Holder = ag.Run{} }) }},
+		{name: "there is no Lease", change: func(b *bench) { b.api.with(func(a *benchAPI) { a.lease = nil }) }},
+		{name: "it belongs to another resource", change: func(b *bench) { b.api.change(func(a *ag.Authority) { a.AGUID = "other" }) }},
+		{name: "the server is not PRIMARY and no operation runs (R3)", change: func(b *bench) {
 			b.sql.with(func(s *benchServer) { s.role = ag.RoleSecondary })
 		}},
 	}
@@ -116,8 +116,8 @@ func TestRenewal_ATargetOfAnOperationRenewsWhateverItsRole(t *testing.T) {
 		phase       ag.OperationPhase
 		least, most int
 	}{
-		"while the earlier holders are fenced": {ag.PhaseFencing, 0, 0},
-		"while it is promoted":                 {ag.PhasePromoting, 8, 20},
+		"while the earlier holders are fenced": {phase: ag.PhaseFencing, least: 0, most: 0},
+		"while it is promoted":                 {phase: ag.PhasePromoting, least: 8, most: 20},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -264,10 +264,10 @@ func TestRenewal_OtherManagersCarryAPrimaryThroughAnOutage(t *testing.T) {
 		k     int32
 		serve bool
 	}{
-		{"k = 1 and one says yes", []string{"ag1-2"}, 1, true},
-		{"k = 1 and nobody says yes", nil, 1, false},
-		{"k = 0 and only one of two says yes", []string{"ag1-1"}, 0, false},
-		{"k = 0 and all say yes", []string{"ag1-1", "ag1-2"}, 0, true},
+		{name: "k = 1 and one says yes", yes: []string{"ag1-2"}, k: 1, serve: true},
+		{name: "k = 1 and nobody says yes", yes: nil, k: 1, serve: false},
+		{name: "k = 0 and only one of two says yes", yes: []string{"ag1-1"}, k: 0, serve: false},
+		{name: "k = 0 and all say yes", yes: []string{"ag1-1", "ag1-2"}, k: 0, serve: true},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -305,9 +305,9 @@ func TestRenewal_ALostLeaseIsNotTheDatabases(t *testing.T) {
 		name string
 		harm func(b *bench)
 	}{
-		{"deleted", func(b *bench) { b.api.with(func(a *benchAPI) { a.lease = nil }) }},
-		{"restored from a backup", func(b *bench) { b.api.change(func(a *ag.Authority) { a.Epoch = 2 }) }},
-		{"restored with an older rule", func(b *bench) { b.api.change(func(a *ag.Authority) { a.Rule.Number = 1 }) }},
+		{name: "deleted", harm: func(b *bench) { b.api.with(func(a *benchAPI) { a.lease = nil }) }},
+		{name: "restored from a backup", harm: func(b *bench) { b.api.change(func(a *ag.Authority) { a.Epoch = 2 }) }},
+		{name: "restored with an older rule", harm: func(b *bench) { b.api.change(func(a *ag.Authority) { a.Rule.Number = 1 }) }},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -508,8 +508,8 @@ func TestKill_AFrozenPrimary(t *testing.T) {
 		lease    bool
 		code     int
 	}{
-		{"by its diagnostics when there is no write lease", 1, false, exit.HealthKill},
-		{"by its write lease when diagnostics do not count", 0, true, exit.LeaseKill},
+		{name: "by its diagnostics when there is no write lease", failures: 1, lease: false, code: exit.HealthKill},
+		{name: "by its write lease when diagnostics do not count", failures: 0, lease: true, code: exit.LeaseKill},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
@@ -560,8 +560,8 @@ func TestKill_BadDiagnosticsOfAPrimaryOnly(t *testing.T) {
 		role ag.Role
 		kill bool
 	}{
-		{"a primary is killed after the configured number", ag.RolePrimary, true},
-		{"a secondary is left alone", ag.RoleSecondary, false},
+		{name: "a primary is killed after the configured number", role: ag.RolePrimary, kill: true},
+		{name: "a secondary is left alone", role: ag.RoleSecondary, kill: false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
@@ -839,8 +839,8 @@ func TestKeeper_TakesAMinorityPrimaryOffline(t *testing.T) {
 		proof   bool
 		offline bool
 	}{
-		{"with proof of authority it is a condition", true, false},
-		{"without proof it goes offline", false, true},
+		{name: "with proof of authority it is a condition", proof: true, offline: false},
+		{name: "without proof it goes offline", proof: false, offline: true},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()

@@ -95,7 +95,7 @@ func (g *storeGroup) withStore() func(*bench) {
 			if err != nil {
 				return nil, err
 			}
-			return interceptedConn{c, g}, nil
+			return interceptedConn{Conn: c, g: g}, nil
 		}
 	}
 }
@@ -432,16 +432,16 @@ var interruptions = []struct {
 	swapped bool
 	reach   func(*replacement)
 }{
-	{"restoring", false, func(r *replacement) { r.drive(func(a ag.TaskAnswer) bool { return a.Restore != nil }) }},
-	{"restored", false, func(r *replacement) { r.cut("SET RECOVERY FULL") }},
-	{"prepared", false, func(r *replacement) { r.drive(needs(ag.ReplaceSwap)) }},
-	{"swap lost", false, func(r *replacement) { r.cut("MODIFY NAME") }},
-	{"removed", true, func(r *replacement) { r.cut("MODIFY NAME", tsql.RemoveDatabase("ag1", "orders")) }},
-	{"old renamed", true, func(r *replacement) {
+	{name: "restoring", swapped: false, reach: func(r *replacement) { r.drive(func(a ag.TaskAnswer) bool { return a.Restore != nil }) }},
+	{name: "restored", swapped: false, reach: func(r *replacement) { r.cut("SET RECOVERY FULL") }},
+	{name: "prepared", swapped: false, reach: func(r *replacement) { r.drive(needs(ag.ReplaceSwap)) }},
+	{name: "swap lost", swapped: false, reach: func(r *replacement) { r.cut("MODIFY NAME") }},
+	{name: "removed", swapped: true, reach: func(r *replacement) { r.cut("MODIFY NAME", tsql.RemoveDatabase("ag1", "orders")) }},
+	{name: "old renamed", swapped: true, reach: func(r *replacement) {
 		r.cut("MODIFY NAME", tsql.RemoveDatabase("ag1", "orders"),
 			"USE orders; ALTER DATABASE orders SET SINGLE_USER WITH ROLLBACK IMMEDIATE; ALTER DATABASE orders MODIFY NAME = "+r.task.KeptName())
 	}},
-	{"swapped", true, func(r *replacement) { r.drive(needs(ag.ReplaceOpen)) }},
+	{name: "swapped", swapped: true, reach: func(r *replacement) { r.drive(needs(ag.ReplaceOpen)) }},
 }
 
 func TestReplace_ContinuesAfterARestartAtEachStep(t *testing.T) {

@@ -29,28 +29,28 @@ func TestStop_WaitsAsLongAsTheHandOverNeedsTheServer(t *testing.T) {
 		change func(a *ag.Authority, b *bench)
 		want   lease.StopStep
 	}{
-		{"a primary waits for an operation to begin", ag.RolePrimary, func(*ag.Authority, *bench) {}, lease.StopWait},
-		{"its numbers are compared after OFFLINE (R20)", ag.RoleResolving, func(a *ag.Authority, _ *bench) {
+		{name: "a primary waits for an operation to begin", role: ag.RolePrimary, change: func(*ag.Authority, *bench) {}, want: lease.StopWait},
+		{name: "its numbers are compared after OFFLINE (R20)", role: ag.RoleResolving, change: func(a *ag.Authority, _ *bench) {
 			a.Operation = op(ag.PhaseDemoting, "ag1-0", "ag1-1")
-		}, lease.StopWait},
-		{"the target is being promoted", ag.RoleResolving, func(a *ag.Authority, _ *bench) {
+		}, want: lease.StopWait},
+		{name: "the target is being promoted", role: ag.RoleResolving, change: func(a *ag.Authority, _ *bench) {
 			a.Operation, a.Holder, a.Epoch = op(ag.PhasePromoting, "ag1-0", "ag1-1"), other, 6
-		}, lease.StopWait},
-		{"the move was given up and it is promoted again", ag.RoleResolving, func(a *ag.Authority, _ *bench) {
+		}, want: lease.StopWait},
+		{name: "the move was given up and it is promoted again", role: ag.RoleResolving, change: func(a *ag.Authority, _ *bench) {
 			a.Operation = op(ag.PhasePromoting, "ag1-0", "ag1-0")
-		}, lease.StopWait},
-		{"the target is PRIMARY", ag.RoleResolving, func(a *ag.Authority, _ *bench) {
+		}, want: lease.StopWait},
+		{name: "the target is PRIMARY", role: ag.RoleResolving, change: func(a *ag.Authority, _ *bench) {
 			a.Operation, a.Holder, a.Epoch = op(ag.PhasePublishing, "ag1-0", "ag1-1"), other, 6
-		}, lease.StopServer},
-		{"the move is over", ag.RoleSecondary, func(a *ag.Authority, _ *bench) { a.Holder, a.Epoch = other, 6 }, lease.StopAside},
-		{"a secondary does not wait for others' operations", ag.RoleSecondary, func(a *ag.Authority, _ *bench) {
+		}, want: lease.StopServer},
+		{name: "the move is over", role: ag.RoleSecondary, change: func(a *ag.Authority, _ *bench) { a.Holder, a.Epoch = other, 6 }, want: lease.StopAside},
+		{name: "a secondary does not wait for others' operations", role: ag.RoleSecondary, change: func(a *ag.Authority, _ *bench) {
 			a.Operation, a.Holder, a.Epoch = op(ag.PhasePromoting, "ag1-1", "ag1-2"), other, 6
-		}, lease.StopAside},
-		{"hand-over is switched off", ag.RolePrimary, func(_ *ag.Authority, b *bench) { b.m.Config.PreStop.Enabled = false }, lease.StopServer},
-		{"the API server is away", ag.RolePrimary, func(_ *ag.Authority, b *bench) { b.api.down = true }, lease.StopServer},
-		{"there is no other synchronous replica", ag.RolePrimary, func(_ *ag.Authority, b *bench) {
+		}, want: lease.StopAside},
+		{name: "hand-over is switched off", role: ag.RolePrimary, change: func(_ *ag.Authority, b *bench) { b.m.Config.PreStop.Enabled = false }, want: lease.StopServer},
+		{name: "the API server is away", role: ag.RolePrimary, change: func(_ *ag.Authority, b *bench) { b.api.down = true }, want: lease.StopServer},
+		{name: "there is no other synchronous replica", role: ag.RolePrimary, change: func(_ *ag.Authority, b *bench) {
 			b.m.Config.Replicas = b.m.Config.Replicas[:1]
-		}, lease.StopServer},
+		}, want: lease.StopServer},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -104,17 +104,17 @@ func TestStop_APrimaryThatDoesNotEndIsKilledBeforeAnotherMayWrite(t *testing.T) 
 		prepare func(b *bench)
 		killed  bool
 	}{
-		"a primary": {func(*bench) {}, true},
-		"a primary whose last operation was not over": {func(b *bench) {
+		"a primary": {prepare: func(*bench) {}, killed: true},
+		"a primary whose last operation was not over": {prepare: func(b *bench) {
 			b.api.change(func(a *ag.Authority) {
 				a.Operation = &ag.Operation{ID: "1", Kind: ag.OperationHandover, Phase: ag.PhaseDemoting, From: "ag1-0", Target: "ag1-1"}
 			})
-		}, true},
-		"a secondary": {func(b *bench) {
+		}, killed: true},
+		"a secondary": {prepare: func(b *bench) {
 			b.api.change(func(a *ag.Authority) { a.Epoch, a.Holder = 6, ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"} })
 			b.sql.with(func(s *benchServer) { s.role = ag.RoleSecondary })
-		}, false},
-		"the only replica": {func(b *bench) { b.m.Config.Replicas = b.m.Config.Replicas[:1] }, false},
+		}, killed: false},
+		"the only replica": {prepare: func(b *bench) { b.m.Config.Replicas = b.m.Config.Replicas[:1] }, killed: false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -169,23 +169,23 @@ func TestServer_AnswersOnlyThoseWhoMayAsk(t *testing.T) {
 		call func(*managerapi.Client) error
 		want string // part of the error; empty for success
 	}{
-		{"the controller asks for the status", a.material(managerapi.ControllerName), status, ""},
-		{"a replica asks for the status", a.material("ag-1"), status, ""},
-		{"a replica that was added after the manager's start asks for the status", a.material("ag-2"), status, ""},
-		{"a name that is no replica is refused", a.material("ag-x"), status, "neither the controller nor a replica"},
-		{"a replica of another group is refused", a.material("ag-1-0"), status, "neither the controller nor a replica"},
-		{"a certificate of another authority is refused", stranger.material("ag-1"), status, "certificate"},
-		{"the controller seals", a.material(managerapi.ControllerName), seal, ""},
-		{"a replica may not seal", a.material("ag-1"), seal, "only kubectl-mssql-controller can stop the support"},
-		{"a holder asks for itself", a.material("ag-1"), failsafe, ""},
-		{"a replica may not ask for another", a.material("ag-0"), failsafe, "ag-0 is not allowed to ask for ag-1"},
-		{"the handler's error is told", a.material("ag-1"), func(c *managerapi.Client) error {
+		{name: "the controller asks for the status", who: a.material(managerapi.ControllerName), call: status, want: ""},
+		{name: "a replica asks for the status", who: a.material("ag-1"), call: status, want: ""},
+		{name: "a replica that was added after the manager's start asks for the status", who: a.material("ag-2"), call: status, want: ""},
+		{name: "a name that is no replica is refused", who: a.material("ag-x"), call: status, want: "neither the controller nor a replica"},
+		{name: "a replica of another group is refused", who: a.material("ag-1-0"), call: status, want: "neither the controller nor a replica"},
+		{name: "a certificate of another authority is refused", who: stranger.material("ag-1"), call: status, want: "certificate"},
+		{name: "the controller seals", who: a.material(managerapi.ControllerName), call: seal, want: ""},
+		{name: "a replica may not seal", who: a.material("ag-1"), call: seal, want: "only kubectl-mssql-controller can stop the support"},
+		{name: "a holder asks for itself", who: a.material("ag-1"), call: failsafe, want: ""},
+		{name: "a replica may not ask for another", who: a.material("ag-0"), call: failsafe, want: "ag-0 is not allowed to ask for ag-1"},
+		{name: "the handler's error is told", who: a.material("ag-1"), call: func(c *managerapi.Client) error {
 			return c.Tell(ctx, peer, managerapi.Seen{AGUID: "g", Epoch: 1})
-		}, "disk full"},
-		{"a request without an epoch is refused", a.material(managerapi.ControllerName), func(c *managerapi.Client) error {
+		}, want: "disk full"},
+		{name: "a request without an epoch is refused", who: a.material(managerapi.ControllerName), call: func(c *managerapi.Client) error {
 			_, err := c.Seal(ctx, peer, managerapi.SealRequest{AGUID: "g", Version: "1"})
 			return err
-		}, "epoch is 0; it must be above zero"},
+		}, want: "epoch is 0; it must be above zero"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -277,8 +277,8 @@ func TestClient_TellsHowTheAttemptEnded(t *testing.T) {
 		within  time.Duration
 		want    ag.Reach
 	}{
-		{"a closed port is refused", closed.Addr().String(), 10 * time.Second, ag.ReachRefused},
-		{"a frozen manager is a time-out", silent.Addr().String(), 50 * time.Millisecond, ag.ReachTimeout},
+		{name: "a closed port is refused", address: closed.Addr().String(), within: 10 * time.Second, want: ag.ReachRefused},
+		{name: "a frozen manager is a time-out", address: silent.Addr().String(), within: 50 * time.Millisecond, want: ag.ReachTimeout},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

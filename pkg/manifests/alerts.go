@@ -114,59 +114,59 @@ func alerts(o Options) []alert {
 	controllers, managers := `{job="`+o.Namespace+"/"+Name+`"}`, `{job="`+o.Namespace+"/"+Name+`-instances"}`
 	return []alert{
 		{
-			"MSSQLFailoverBlocked", ofGroup("failover_blocked") + " == 1", "1m", "critical",
-			"clients cannot write to " + group + ", and no replica can be promoted", status,
+			name: "MSSQLFailoverBlocked", expr: ofGroup("failover_blocked") + " == 1", wait: "1m", severity: "critical",
+			summary: "clients cannot write to " + group + ", and no replica can be promoted", look: status,
 		},
 		{
-			"MSSQLWritesDown", ofGroup(`condition{condition="Available",reason=~"`+outageReasons+`"}`) + " == 0", "3m", "critical",
-			"clients cannot write to " + group, status,
+			name: "MSSQLWritesDown", expr: ofGroup(`condition{condition="Available",reason=~"`+outageReasons+`"}`) + " == 0", wait: "3m", severity: "critical",
+			summary: "clients cannot write to " + group, look: status,
 		},
 		{
-			"MSSQLInstanceDown", instanceDown, "10m", "critical",
-			"the standalone instance {{ $labels.namespace }}/{{ $labels.name }} is not available", "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.name }}",
+			name: "MSSQLInstanceDown", expr: instanceDown, wait: "10m", severity: "critical",
+			summary: "the standalone instance {{ $labels.namespace }}/{{ $labels.name }} is not available", look: "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.name }}",
 		},
 		{
-			"MSSQLNotRestorable", notRestorable, "10m", "critical",
-			"recent changes in " + named + " are not in the backup store, or that cannot be checked", statusOfNamed,
+			name: "MSSQLNotRestorable", expr: notRestorable, wait: "10m", severity: "critical",
+			summary: "recent changes in " + named + " are not in the backup store, or that cannot be checked", look: statusOfNamed,
 		},
 		{
-			"MSSQLStandbyBehind", standbyBehind(), "10m", "warning",
-			"the standby " + named + " lacks backups of its source, or the source writes none", statusOfNamed,
+			name: "MSSQLStandbyBehind", expr: standbyBehind(), wait: "10m", severity: "warning",
+			summary: "the standby " + named + " lacks backups of its source, or the source writes none", look: statusOfNamed,
 		},
 		{
-			"MSSQLRestoreUnproven", restoreUnproven, "1h", "warning",
-			"no recent restore test of " + named + " has succeeded", statusOfNamed,
+			name: "MSSQLRestoreUnproven", expr: restoreUnproven, wait: "1h", severity: "warning",
+			summary: "no recent restore test of " + named + " has succeeded", look: statusOfNamed,
 		},
 		{
 			// Healthy without a safe target is a group that is not meant to fail over by itself.
-			"MSSQLNoSafeTarget", ofGroup("safe_targets") + " == 0 and " + ofGroup("ready_replicas") + " > 1 unless " + inPhase("Healthy|Paused|Starting|Bootstrapping|Restoring|Standby|Closed"), "10m", "warning",
-			"no replica of " + group + " can take over without data loss", status,
+			name: "MSSQLNoSafeTarget", expr: ofGroup("safe_targets") + " == 0 and " + ofGroup("ready_replicas") + " > 1 unless " + inPhase("Healthy|Paused|Starting|Bootstrapping|Restoring|Standby|Closed"), wait: "10m", severity: "warning",
+			summary: "no replica of " + group + " can take over without data loss", look: status,
 		},
 		{
-			"MSSQLGroupDegraded", ofGroup(`phase{phase="Degraded"}`) + " == 1", "15m", "warning",
-			group + " is degraded", status,
+			name: "MSSQLGroupDegraded", expr: ofGroup(`phase{phase="Degraded"}`) + " == 1", wait: "15m", severity: "warning",
+			summary: group + " is degraded", look: status,
 		},
 		{
-			"MSSQLActionNeeded", "max without (container, endpoint, instance, job, pod) (" + actionNeeded + ")", "15m", "warning",
-			"{{ $labels.namespace }}/{{ $labels.group }}{{ $labels.name }} needs action: {{ $labels.condition }}, {{ $labels.reason }}", "kubectl mssql explain {{ $labels.reason }}",
+			name: "MSSQLActionNeeded", expr: "max without (container, endpoint, instance, job, pod) (" + actionNeeded + ")", wait: "15m", severity: "warning",
+			summary: "{{ $labels.namespace }}/{{ $labels.group }}{{ $labels.name }} needs action: {{ $labels.condition }}, {{ $labels.reason }}", look: "kubectl mssql explain {{ $labels.reason }}",
 		},
 		{
 			// The series of the old leader ends before that of the new one begins.
-			"MSSQLMaintenanceForgotten", "max without (container, endpoint, instance, job, pod) (max_over_time(kubectl_mssql_controller_group_phase{phase=\"Paused\"}[10m])) == 1", "12h", "warning",
-			group + " is paused: there is no failover and no repair", "kubectl mssql resume -n {{ $labels.namespace }} {{ $labels.group }}",
+			name: "MSSQLMaintenanceForgotten", expr: "max without (container, endpoint, instance, job, pod) (max_over_time(kubectl_mssql_controller_group_phase{phase=\"Paused\"}[10m])) == 1", wait: "12h", severity: "warning",
+			summary: group + " is paused: there is no failover and no repair", look: "kubectl mssql resume -n {{ $labels.namespace }} {{ $labels.group }}",
 		},
 		{
 			// A server whose container keeps ending, or whose node is lost, has no mssql_up.
-			"MSSQLServerDown", `mssql_up == 0 unless on (namespace, pod) mssql_instance_phase{phase="fenced"} == 1 or up` + managers + " == 0", "5m", "warning",
-			"the server of " + server + " does not respond", logs,
+			name: "MSSQLServerDown", expr: `mssql_up == 0 unless on (namespace, pod) mssql_instance_phase{phase="fenced"} == 1 or up` + managers + " == 0", wait: "5m", severity: "warning",
+			summary: "the server of " + server + " does not respond", look: logs,
 		},
 		{
-			"MSSQLDatabaseUnusable", "mssql_databases_unusable > 0", "5m", "critical",
-			"{{ $value }} databases of " + server + " cannot be used", logs,
+			name: "MSSQLDatabaseUnusable", expr: "mssql_databases_unusable > 0", wait: "5m", severity: "critical",
+			summary: "{{ $value }} databases of " + server + " cannot be used", look: logs,
 		},
 		{
-			"MSSQLVolumeFills", volumeFills, "5m", "critical",
-			"the volume {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is almost full: SQL Server then stops accepting writes", "kubectl mssql check -n {{ $labels.namespace }}",
+			name: "MSSQLVolumeFills", expr: volumeFills, wait: "5m", severity: "critical",
+			summary: "the volume {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is almost full: SQL Server then stops accepting writes", look: "kubectl mssql check -n {{ $labels.namespace }}",
 		},
 		volumeFull(),
 		volumeFilling(),
@@ -174,24 +174,24 @@ func alerts(o Options) []alert {
 		replicaBehind(1, "warning"),
 		replicaBehind(5, "critical"),
 		{
-			"MSSQLQueueGrows", queueGrows(), "30m", "warning",
-			"{{ $labels.database }} on {{ $labels.namespace }}/{{ $labels.target }} falls behind: {{ $value | humanize1024 }}B of log are not sent or not redone",
-			`kubectl mssql status -n {{ $labels.namespace }} {{ reReplaceAll "-[0-9]+$" "" $labels.target }}`,
+			name: "MSSQLQueueGrows", expr: queueGrows(), wait: "30m", severity: "warning",
+			summary: "{{ $labels.database }} on {{ $labels.namespace }}/{{ $labels.target }} falls behind: {{ $value | humanize1024 }}B of log are not sent or not redone",
+			look:    `kubectl mssql status -n {{ $labels.namespace }} {{ reReplaceAll "-[0-9]+$" "" $labels.target }}`,
 		},
 		{
-			"MSSQLWriteLeaseMissing", "mssql_write_lease_missing == 1", "10m", "warning",
-			"the group of " + server + " has no write lease: if its primary is lost, a failover needs proof that the server stopped", "kubectl mssql explain NoWriteLease",
+			name: "MSSQLWriteLeaseMissing", expr: "mssql_write_lease_missing == 1", wait: "10m", severity: "warning",
+			summary: "the group of " + server + " has no write lease: if its primary is lost, a failover needs proof that the server stopped", look: "kubectl mssql explain NoWriteLease",
 		},
 		{
-			"MSSQLEndpointCertificateExpires", "mssql_endpoint_certificate_expiry_timestamp_seconds - time() < 14 * 24 * 3600", "1h", "warning",
-			"the endpoint certificate of " + server + " expires within 14 days", "kubectl mssql check -n {{ $labels.namespace }}",
+			name: "MSSQLEndpointCertificateExpires", expr: "mssql_endpoint_certificate_expiry_timestamp_seconds - time() < 14 * 24 * 3600", wait: "1h", severity: "warning",
+			summary: "the endpoint certificate of " + server + " expires within 14 days", look: "kubectl mssql check -n {{ $labels.namespace }}",
 		},
 		certificateExpires(30, "warning"),
 		certificateExpires(7, "critical"),
 		{
 			// One that ends again and again leads for moments, and one that waits for the leadership acts on nothing.
-			"MSSQLOperatorGone", "absent(leader_election_master_status" + controllers + " == 1 and on (namespace, pod) time() - process_start_time_seconds" + controllers + " > 120)", "5m", "critical",
-			"no controller responds: there is no automatic failover", "kubectl -n " + o.Namespace + " get pods",
+			name: "MSSQLOperatorGone", expr: "absent(leader_election_master_status" + controllers + " == 1 and on (namespace, pod) time() - process_start_time_seconds" + controllers + " > 120)", wait: "5m", severity: "critical",
+			summary: "no controller responds: there is no automatic failover", look: "kubectl -n " + o.Namespace + " get pods",
 		},
 	}
 }
@@ -199,11 +199,11 @@ func alerts(o Options) []alert {
 // certificateExpires leaves out endpoint certificates, which have an alert of their own. The range bridges a change of the leader.
 func certificateExpires(days int, severity string) alert {
 	return alert{
-		"MSSQLCertificateExpires",
-		fmt.Sprintf(`max without (container, endpoint, instance, job, pod) (last_over_time(kubectl_mssql_controller_certificate_expiry_timestamp_seconds{kind!="Endpoint"}[5m])) - time() < %d * 24 * 3600`, days),
-		"1h", severity,
-		fmt.Sprintf("the {{ $labels.kind }} certificate of {{ $labels.namespace }}/{{ $labels.name }} expires within %d days", days),
-		"kubectl mssql status -n {{ $labels.namespace }} {{ $labels.server }}",
+		name: "MSSQLCertificateExpires",
+		expr: fmt.Sprintf(`max without (container, endpoint, instance, job, pod) (last_over_time(kubectl_mssql_controller_certificate_expiry_timestamp_seconds{kind!="Endpoint"}[5m])) - time() < %d * 24 * 3600`, days),
+		wait: "1h", severity: severity,
+		summary: fmt.Sprintf("the {{ $labels.kind }} certificate of {{ $labels.namespace }}/{{ $labels.name }} expires within %d days", days),
+		look:    "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.server }}",
 	}
 }
 

@@ -14,8 +14,8 @@ func volumeUsed() string { return "(" + volumeBytes("size") + " - " + volumeByte
 // volumeAlert names the PVC in the same label as MSSQLVolumeFills, so that Alertmanager can group them.
 func volumeAlert(name, expr, wait, severity, state string) alert {
 	return alert{
-		name, ofServer(`label_join(` + expr + `, "persistentvolumeclaim", "-", "volume", "pod")`), wait, severity,
-		"the volume {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is {{ $value | humanizePercentage }} full" + state, statusOfNamed,
+		name: name, expr: ofServer(`label_join(` + expr + `, "persistentvolumeclaim", "-", "volume", "pod")`), wait: wait, severity: severity,
+		summary: "the volume {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} is {{ $value | humanizePercentage }} full" + state, look: statusOfNamed,
 	}
 }
 
@@ -37,17 +37,17 @@ func logHeld() alert {
 		` max_over_time(mssql_log_reuse_wait{reason=~"AVAILABILITY_REPLICA|LOG_BACKUP"}[5m]) > 0)`
 	const volume = `(max by (namespace, pod) (mssql_volume_size_bytes{volume="log"}) or max by (namespace, pod) (mssql_volume_size_bytes{volume="data"}))`
 	return alert{
-		"MSSQLLogHeld", "max by (namespace, name) (" + ofServer(held+" / "+volume) + ") > 0.5", "15m", "warning",
-		"transaction logs of " + named + " wait for a replica or a log backup, and take {{ $value | humanizePercentage }} of their volume", statusOfNamed,
+		name: "MSSQLLogHeld", expr: "max by (namespace, name) (" + ofServer(held+" / "+volume) + ") > 0.5", wait: "15m", severity: "warning",
+		summary: "transaction logs of " + named + " wait for a replica or a log backup, and take {{ $value | humanizePercentage }} of their volume", look: statusOfNamed,
 	}
 }
 
 // replicaBehind keeps the last value for two minutes: the lag is unknown during a failover and while a replica reconnects.
 func replicaBehind(minutes int, severity string) alert {
 	return alert{
-		"MSSQLReplicaBehind",
-		fmt.Sprintf("max by (namespace, name, target) (%s) > %d", ofServer("last_over_time(mssql_database_lag_seconds[2m])"), minutes*60),
-		"5m", severity,
-		"the replica {{ $labels.namespace }}/{{ $labels.target }} is {{ $value | humanizeDuration }} behind its primary", statusOfNamed,
+		name: "MSSQLReplicaBehind",
+		expr: fmt.Sprintf("max by (namespace, name, target) (%s) > %d", ofServer("last_over_time(mssql_database_lag_seconds[2m])"), minutes*60),
+		wait: "5m", severity: severity,
+		summary: "the replica {{ $labels.namespace }}/{{ $labels.target }} is {{ $value | humanizeDuration }} behind its primary", look: statusOfNamed,
 	}
 }

@@ -17,9 +17,9 @@ type PermissionSet struct {
 // Permissions lists what the operator may do, for the documentation.
 func Permissions() []PermissionSet {
 	return []PermissionSet{
-		{"In every watched namespace", exported(namespacedRules())},
-		{"In the cluster", exported(clusterRules())},
-		{"In its own namespace", exported(ownRules())},
+		{Where: "In every watched namespace", Rules: exported(namespacedRules())},
+		{Where: "In the cluster", Rules: exported(clusterRules())},
+		{Where: "In its own namespace", Rules: exported(ownRules())},
 	}
 }
 

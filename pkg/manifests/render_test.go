@@ -90,8 +90,8 @@ func TestRender_RolesForPeopleAndForServiceBinding(t *testing.T) {
 		label     string
 		resources []string
 	}{
-		"kubectl-mssql-databases":       {"rbac.authorization.k8s.io/aggregate-to-edit", []string{"sqlserverdatabases", "sqlserverlogins"}},
-		"kubectl-mssql-service-binding": {"servicebinding.io/controller", []string{"sqlserverlogins"}},
+		"kubectl-mssql-databases":       {label: "rbac.authorization.k8s.io/aggregate-to-edit", resources: []string{"sqlserverdatabases", "sqlserverlogins"}},
+		"kubectl-mssql-service-binding": {label: "servicebinding.io/controller", resources: []string{"sqlserverlogins"}},
 	}
 	o := Default()
 	o.WatchNamespaces = []string{"a"}

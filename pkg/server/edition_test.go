@@ -18,14 +18,14 @@ func TestBeyondEdition(t *testing.T) {
 		spec          v1alpha1.ServerSpec
 		version, want string
 	}{
-		"the least that starts": {v1alpha1.ServerSpec{Edition: "Express", Resources: limits("4", "2Gi")}, "16", ""},
-		"room for other caches": {v1alpha1.ServerSpec{Edition: "Standard", Resources: limits("24", "192Gi")}, "16", ""},
-		"by the tag":            {v1alpha1.ServerSpec{Edition: "Standard", Image: "sql:2022-latest", Resources: limits("30", "2Gi")}, "", "Standard uses at most 24 cores, and each server gets 30 CPUs"},
-		"by the server":         {v1alpha1.ServerSpec{Edition: "Standard", Image: "sql:2022-latest", Resources: limits("30", "2Gi")}, "17", ""},
-		"a product key":         {v1alpha1.ServerSpec{Edition: "Enterprise", ProductKeySecretRef: &v1alpha1.SecretKeyRef{}, Resources: limits("64", "2Gi")}, "16", ""},
+		"the least that starts": {spec: v1alpha1.ServerSpec{Edition: "Express", Resources: limits("4", "2Gi")}, version: "16", want: ""},
+		"room for other caches": {spec: v1alpha1.ServerSpec{Edition: "Standard", Resources: limits("24", "192Gi")}, version: "16", want: ""},
+		"by the tag":            {spec: v1alpha1.ServerSpec{Edition: "Standard", Image: "sql:2022-latest", Resources: limits("30", "2Gi")}, version: "", want: "Standard uses at most 24 cores, and each server gets 30 CPUs"},
+		"by the server":         {spec: v1alpha1.ServerSpec{Edition: "Standard", Image: "sql:2022-latest", Resources: limits("30", "2Gi")}, version: "17", want: ""},
+		"a product key":         {spec: v1alpha1.ServerSpec{Edition: "Enterprise", ProductKeySecretRef: &v1alpha1.SecretKeyRef{}, Resources: limits("64", "2Gi")}, version: "16", want: ""},
 		"memory in mssqlConf": {
-			v1alpha1.ServerSpec{Edition: "Web", MSSQLConf: map[string]string{"memory.memorylimitmb": "102400"}}, "16",
-			"Web uses at most 64GB for its buffer pool, and SQL Server gets 100GB of memory",
+			spec: v1alpha1.ServerSpec{Edition: "Web", MSSQLConf: map[string]string{"memory.memorylimitmb": "102400"}}, version: "16",
+			want: "Web uses at most 64GB for its buffer pool, and SQL Server gets 100GB of memory",
 		},
 	} {
 		if got := BeyondEdition(&c.spec, c.version); got != c.want {

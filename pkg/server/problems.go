@@ -31,36 +31,36 @@ var problemRows = []struct {
 	bad             test
 	topic, fallback string
 }{
-	{v1alpha1.ConditionImageReady, isFalse(), "image", v1alpha1.ReasonImagePullFailed},
-	{v1alpha1.ConditionConfigured, isFalse(), "servers", "NotConfigured"},
-	{v1alpha1.ConditionBootstrapFailed, isTrue(), "creation", v1alpha1.ReasonBootstrapAttemptsUsedUp},
-	{v1alpha1.ConditionRestored, isFalse(restoreInOrder...), "restore", v1alpha1.ReasonServerRestoreBlocked},
-	{v1alpha1.ConditionAvailable, unavailable, "writes", ""},
-	{v1alpha1.ConditionFailoverBlocked, isTrue(), "blocked failover", v1alpha1.ReasonNoSafeCandidate},
-	{v1alpha1.ConditionPrimaryCutOff, isTrue(), "primary", v1alpha1.ConditionPrimaryCutOff},
-	{v1alpha1.ConditionConfigurationCommitPending, isTrue(), "quorum", v1alpha1.ConditionConfigurationCommitPending},
-	{v1alpha1.ConditionRecoveryBlocked, isTrue(), "repair", v1alpha1.ReasonAttemptsUsedUp},
-	{v1alpha1.ConditionFailoverReady, noSuccessor, "failover", ""},
-	{v1alpha1.ConditionMoveReady, isFalse(v1alpha1.ReasonPaused), "node loss", v1alpha1.ReasonMoveBlocked},
-	{v1alpha1.ConditionEncrypted, isFalse(v1alpha1.ReasonEncrypting), "encryption", v1alpha1.ReasonEncryptionBlocked},
-	{v1alpha1.ConditionBackupsHealthy, isFalse(), "backup health", v1alpha1.ReasonBackupsFailing},
-	{v1alpha1.ConditionLogsBackedUp, isFalse(), "transaction logs", "LogHeld"},
-	{v1alpha1.ConditionEncryptionKeysInSync, isFalse(), "encryption keys", v1alpha1.ReasonCertificateMissing},
-	{v1alpha1.ConditionCertificatesCurrent, isFalse(), "certificates in use", v1alpha1.ReasonCertificateExpires},
-	{v1alpha1.ConditionStoragePressure, isTrue(), "free space", v1alpha1.ReasonVolumeFilling},
-	{v1alpha1.ConditionUsersHaveLogins, isFalse(), "database users", v1alpha1.ReasonOrphanedUsers},
-	{v1alpha1.ConditionStorageResizing, isFalse(v1alpha1.ReasonResizeComplete), "expansion", v1alpha1.ReasonExpansionUnsupported},
-	{v1alpha1.ConditionDatabasesJoined, isFalse(v1alpha1.ReasonJoining), "databases", v1alpha1.ReasonDatabasesMissing},
-	{v1alpha1.ConditionDatabasesReady, lacksDatabases, "spec.databases", v1alpha1.ReasonDatabasesMissing},
-	{v1alpha1.ConditionServerObjectsInSync, isFalse(), "logins and jobs", v1alpha1.ReasonLoginsDiffer},
-	{v1alpha1.ConditionMonitoringLoginReady, isFalse(), "monitoring login", v1alpha1.ReasonMonitoringLoginBlocked},
-	{v1alpha1.ConditionConfigured, hasFlawedPassword, "password of sa", v1alpha1.ReasonInvisibleCharacter},
-	{v1alpha1.ConditionMonitoringLoginReady, hasFlawedPassword, "monitoring login", v1alpha1.ReasonInvisibleCharacter},
-	{v1alpha1.ConditionDirectoryConfigured, isFalse(), "keytab", v1alpha1.ReasonKeytabUnusable},
-	{v1alpha1.ConditionRollingChange, isTrue(v1alpha1.ReasonRolloutInProgress, v1alpha1.ReasonScalingInProgress, v1alpha1.ReasonRestartScheduled), "rollout", v1alpha1.ReasonRolloutWaits},
-	{v1alpha1.ConditionDefinitionOutdated, isTrue(), "CRD", v1alpha1.ReasonDefinitionOutdated},
-	{v1alpha1.ConditionSettingsIgnored, isTrue(), "settings", v1alpha1.ReasonSettingsIgnored},
-	{v1alpha1.ConditionDegraded, isTrue(), "health", ""}, // last, because it mostly repeats another row
+	{condition: v1alpha1.ConditionImageReady, bad: isFalse(), topic: "image", fallback: v1alpha1.ReasonImagePullFailed},
+	{condition: v1alpha1.ConditionConfigured, bad: isFalse(), topic: "servers", fallback: "NotConfigured"},
+	{condition: v1alpha1.ConditionBootstrapFailed, bad: isTrue(), topic: "creation", fallback: v1alpha1.ReasonBootstrapAttemptsUsedUp},
+	{condition: v1alpha1.ConditionRestored, bad: isFalse(restoreInOrder...), topic: "restore", fallback: v1alpha1.ReasonServerRestoreBlocked},
+	{condition: v1alpha1.ConditionAvailable, bad: unavailable, topic: "writes", fallback: ""},
+	{condition: v1alpha1.ConditionFailoverBlocked, bad: isTrue(), topic: "blocked failover", fallback: v1alpha1.ReasonNoSafeCandidate},
+	{condition: v1alpha1.ConditionPrimaryCutOff, bad: isTrue(), topic: "primary", fallback: v1alpha1.ConditionPrimaryCutOff},
+	{condition: v1alpha1.ConditionConfigurationCommitPending, bad: isTrue(), topic: "quorum", fallback: v1alpha1.ConditionConfigurationCommitPending},
+	{condition: v1alpha1.ConditionRecoveryBlocked, bad: isTrue(), topic: "repair", fallback: v1alpha1.ReasonAttemptsUsedUp},
+	{condition: v1alpha1.ConditionFailoverReady, bad: noSuccessor, topic: "failover", fallback: ""},
+	{condition: v1alpha1.ConditionMoveReady, bad: isFalse(v1alpha1.ReasonPaused), topic: "node loss", fallback: v1alpha1.ReasonMoveBlocked},
+	{condition: v1alpha1.ConditionEncrypted, bad: isFalse(v1alpha1.ReasonEncrypting), topic: "encryption", fallback: v1alpha1.ReasonEncryptionBlocked},
+	{condition: v1alpha1.ConditionBackupsHealthy, bad: isFalse(), topic: "backup health", fallback: v1alpha1.ReasonBackupsFailing},
+	{condition: v1alpha1.ConditionLogsBackedUp, bad: isFalse(), topic: "transaction logs", fallback: "LogHeld"},
+	{condition: v1alpha1.ConditionEncryptionKeysInSync, bad: isFalse(), topic: "encryption keys", fallback: v1alpha1.ReasonCertificateMissing},
+	{condition: v1alpha1.ConditionCertificatesCurrent, bad: isFalse(), topic: "certificates in use", fallback: v1alpha1.ReasonCertificateExpires},
+	{condition: v1alpha1.ConditionStoragePressure, bad: isTrue(), topic: "free space", fallback: v1alpha1.ReasonVolumeFilling},
+	{condition: v1alpha1.ConditionUsersHaveLogins, bad: isFalse(), topic: "database users", fallback: v1alpha1.ReasonOrphanedUsers},
+	{condition: v1alpha1.ConditionStorageResizing, bad: isFalse(v1alpha1.ReasonResizeComplete), topic: "expansion", fallback: v1alpha1.ReasonExpansionUnsupported},
+	{condition: v1alpha1.ConditionDatabasesJoined, bad: isFalse(v1alpha1.ReasonJoining), topic: "databases", fallback: v1alpha1.ReasonDatabasesMissing},
+	{condition: v1alpha1.ConditionDatabasesReady, bad: lacksDatabases, topic: "spec.databases", fallback: v1alpha1.ReasonDatabasesMissing},
+	{condition: v1alpha1.ConditionServerObjectsInSync, bad: isFalse(), topic: "logins and jobs", fallback: v1alpha1.ReasonLoginsDiffer},
+	{condition: v1alpha1.ConditionMonitoringLoginReady, bad: isFalse(), topic: "monitoring login", fallback: v1alpha1.ReasonMonitoringLoginBlocked},
+	{condition: v1alpha1.ConditionConfigured, bad: hasFlawedPassword, topic: "password of sa", fallback: v1alpha1.ReasonInvisibleCharacter},
+	{condition: v1alpha1.ConditionMonitoringLoginReady, bad: hasFlawedPassword, topic: "monitoring login", fallback: v1alpha1.ReasonInvisibleCharacter},
+	{condition: v1alpha1.ConditionDirectoryConfigured, bad: isFalse(), topic: "keytab", fallback: v1alpha1.ReasonKeytabUnusable},
+	{condition: v1alpha1.ConditionRollingChange, bad: isTrue(v1alpha1.ReasonRolloutInProgress, v1alpha1.ReasonScalingInProgress, v1alpha1.ReasonRestartScheduled), topic: "rollout", fallback: v1alpha1.ReasonRolloutWaits},
+	{condition: v1alpha1.ConditionDefinitionOutdated, bad: isTrue(), topic: "CRD", fallback: v1alpha1.ReasonDefinitionOutdated},
+	{condition: v1alpha1.ConditionSettingsIgnored, bad: isTrue(), topic: "settings", fallback: v1alpha1.ReasonSettingsIgnored},
+	{condition: v1alpha1.ConditionDegraded, bad: isTrue(), topic: "health", fallback: ""}, // last, because it mostly repeats another row
 }
 
 // restoreInOrder are the reasons of the condition Restored that need no person.
@@ -105,7 +105,7 @@ func (v View) Problems() []Problem {
 		if c == nil || !row.bad(v, c) || slices.ContainsFunc(all, func(p Problem) bool { return p.covers(c) }) {
 			continue
 		}
-		p := Problem{c.Type, cmp.Or(c.Reason, row.fallback), c.Message, row.topic, row.fallback}
+		p := Problem{Condition: c.Type, Reason: cmp.Or(c.Reason, row.fallback), Message: c.Message, Topic: row.topic, Fallback: row.fallback}
 		if c.Type == v1alpha1.ConditionFailoverReady {
 			p.Reason, p.Message = "NotFailoverReady", "if the primary fails now, writes stop: "+c.Message
 		}

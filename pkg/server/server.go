@@ -100,10 +100,10 @@ type Status struct {
 func (v View) Status() Status {
 	if v.Instance != nil {
 		s := &v.Instance.Status
-		return Status{s.ObservedGeneration, s.Phase, s.Reason, s.Version, s.Image, s.Backup, s.Restore, s.RestoreTest, s.PasswordRotation, s.Certificates, s.LastRequest, s.Conditions, s.Rollout, s.Integrity, s.Encryption}
+		return Status{ObservedGeneration: s.ObservedGeneration, Phase: s.Phase, Reason: s.Reason, Version: s.Version, Image: s.Image, Backup: s.Backup, Restore: s.Restore, RestoreTest: s.RestoreTest, PasswordRotation: s.PasswordRotation, Certificates: s.Certificates, LastRequest: s.LastRequest, Conditions: s.Conditions, Rollout: s.Rollout, Integrity: s.Integrity, Encryption: s.Encryption}
 	}
 	s := &v.Group.Status
-	return Status{s.ObservedGeneration, s.Phase, s.Reason, s.Version, s.Image, s.Backup, s.Restore, s.RestoreTest, s.PasswordRotation, s.Certificates, s.LastRequest, s.Conditions, s.Rollout, s.Integrity, s.Encryption}
+	return Status{ObservedGeneration: s.ObservedGeneration, Phase: s.Phase, Reason: s.Reason, Version: s.Version, Image: s.Image, Backup: s.Backup, Restore: s.Restore, RestoreTest: s.RestoreTest, PasswordRotation: s.PasswordRotation, Certificates: s.Certificates, LastRequest: s.LastRequest, Conditions: s.Conditions, Rollout: s.Rollout, Integrity: s.Integrity, Encryption: s.Encryption}
 }
 
 // StatusFields points to the fields of the status that the same code writes for both kinds.
@@ -122,8 +122,8 @@ type StatusFields struct {
 func (v View) StatusFields() StatusFields {
 	if v.Instance != nil {
 		s := &v.Instance.Status
-		return StatusFields{&s.Restore, &s.RestoreTest, &s.PasswordRotation, &s.Certificates, &s.LastRequest, &s.Conditions, &s.Encryption, &s.ActiveDirectory}
+		return StatusFields{Restore: &s.Restore, RestoreTest: &s.RestoreTest, PasswordRotation: &s.PasswordRotation, Certificates: &s.Certificates, LastRequest: &s.LastRequest, Conditions: &s.Conditions, Encryption: &s.Encryption, ActiveDirectory: &s.ActiveDirectory}
 	}
 	s := &v.Group.Status
-	return StatusFields{&s.Restore, &s.RestoreTest, &s.PasswordRotation, &s.Certificates, &s.LastRequest, &s.Conditions, &s.Encryption, &s.ActiveDirectory}
+	return StatusFields{Restore: &s.Restore, RestoreTest: &s.RestoreTest, PasswordRotation: &s.PasswordRotation, Certificates: &s.Certificates, LastRequest: &s.LastRequest, Conditions: &s.Conditions, Encryption: &s.Encryption, ActiveDirectory: &s.ActiveDirectory}
 }

@@ -54,7 +54,7 @@ func backups() []Claim {
 		},
 		{
 			ID: "copy-only-for-group", Says: "Does ADD DATABASE take a database whose only backup is COPY_ONLY?", Source: "field guide 2, open point 36",
-			Readings: []Choice{{"no", ""}, {"yes", ""}},
+			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				a, d := b.Make(Group{Replicas: 1}), b.blank()
 				b.Do(0, "BACKUP DATABASE "+d+" TO DISK = N'NUL' WITH COPY_ONLY")
@@ -186,7 +186,7 @@ func backups() []Claim {
 		},
 		{
 			ID: "add-needs-owner", Says: "Does ADD DATABASE need a db_owner of the database?", Source: "dry run Q6",
-			Readings: []Choice{{"no", "AddNeedsOwner=false"}, {"yes", "AddNeedsOwner=true"}},
+			Readings: []Choice{{Reading: "no", Setting: "AddNeedsOwner=false"}, {Reading: "yes", Setting: "AddNeedsOwner=true"}},
 			Try: func(b *Bench) Answer {
 				a, d := b.Make(Group{Replicas: 1}), b.NewDatabase(0)
 				if r := b.As(0, productLogin, productPassword, tsql.AddDatabase(a.Name, d)); !r.OK() {
@@ -271,7 +271,7 @@ func logins() []Claim {
 		},
 		{
 			ID: "create-hashed", Says: "Does CREATE LOGIN … HASHED work under CHECK_POLICY = ON?", Source: "field guide 2, open point 37",
-			Readings: []Choice{{"yes", "HashedNeedsNoPolicy=false"}, {"no", "HashedNeedsNoPolicy=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "HashedNeedsNoPolicy=false"}, {Reading: "no", Setting: "HashedNeedsNoPolicy=true"}},
 			Try: func(b *Bench) Answer {
 				r := b.Try(0, "CREATE LOGIN "+b.Unique("copy")+" WITH PASSWORD = "+hash(b, login(b, ""))+" HASHED, CHECK_POLICY = ON")
 				if r.OK() {
@@ -297,7 +297,7 @@ func logins() []Claim {
 		},
 		{
 			ID: "newer-hash-2022", Says: "Does this build of 2022 take password hashes of 2025?", Source: "field guide 2, row 55 and open point 38", From: 16, To: 16,
-			Readings: []Choice{{"yes", "NewHashesRefused=false"}, {"no", "NewHashesRefused=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "NewHashesRefused=false"}, {Reading: "no", Setting: "NewHashesRefused=true"}},
 			Try: func(b *Bench) Answer {
 				r := b.Try(0, createWithNewHash(b))
 				switch {
@@ -318,7 +318,7 @@ func logins() []Claim {
 		},
 		{
 			ID: "password-policy-and-sa", Says: "May sa set a password that history or minimum age forbid?", Source: "dry run Q4", From: 17, Own: true,
-			Readings: []Choice{{"no", "ResetSparesPolicy=false"}, {"yes", "ResetSparesPolicy=true"}},
+			Readings: []Choice{{Reading: "no", Setting: "ResetSparesPolicy=false"}, {Reading: "yes", Setting: "ResetSparesPolicy=true"}},
 			Try: func(b *Bench) Answer {
 				b.Configure(0, "passwordpolicy", "passwordhistorylength = 1", "passwordminimumage = 1")
 				b.Up(0)

@@ -48,7 +48,7 @@ func branches() []Claim {
 	return []Claim{
 		{
 			ID: "failover-forks", Says: "Does a failover without FORCE start a recovery fork?", Source: "design of backups", Servers: 3,
-			Readings: []Choice{{"no", "FailoverForks=false"}, {"yes", "FailoverForks=true"}},
+			Readings: []Choice{{Reading: "no", Setting: "FailoverForks=false"}, {Reading: "yes", Setting: "FailoverForks=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				before := b.recoveryStatus(0, a.Databases[0], "recovery_fork_guid")
@@ -61,7 +61,7 @@ func branches() []Claim {
 		},
 		{
 			ID: "log-across-force", Says: "Does a log backup that crosses a forced failover restore onto an older full backup?", Source: "design of backups", Servers: 2,
-			Readings: []Choice{{"yes", "ForkNeedsDataBackup=false"}, {"no", "ForkNeedsDataBackup=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "ForkNeedsDataBackup=false"}, {Reading: "no", Setting: "ForkNeedsDataBackup=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				d := a.Databases[0]
@@ -81,7 +81,7 @@ func branches() []Claim {
 		},
 		{
 			ID: "recovery-lsn", Says: "Where is the block of a new primary's `recovery_lsn`, beside the log backups before and after the failover?", Source: "design of backups", Servers: 3,
-			Readings: []Choice{{"after both", "RecoveryLSNShown=false"}, {"between their ends", "RecoveryLSNShown=true"}, {"before both", "RecoveryLSNBehind=true"}},
+			Readings: []Choice{{Reading: "after both", Setting: "RecoveryLSNShown=false"}, {Reading: "between their ends", Setting: "RecoveryLSNShown=true"}, {Reading: "before both", Setting: "RecoveryLSNBehind=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				d := a.Databases[0]
@@ -104,7 +104,7 @@ func branches() []Claim {
 		},
 		{
 			ID: "hardened-block", Says: "Which block does `last_hardened_lsn` name on a secondary that was taken OFFLINE, beside the fork point of its promotion?", Source: "design of backups", Servers: 2,
-			Readings: []Choice{{"the next one", "HardenedIsLastBlock=false"}, {"its last one", "HardenedIsLastBlock=true"}},
+			Readings: []Choice{{Reading: "the next one", Setting: "HardenedIsLastBlock=false"}, {Reading: "its last one", Setting: "HardenedIsLastBlock=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				a.Writes(0)
@@ -152,7 +152,7 @@ func branches() []Claim {
 		},
 		{
 			ID: "log-during-full", Says: "What happens to a log backup on a secondary while the primary takes a full backup?", Source: "design of backups", Servers: 2, Own: true,
-			Readings: []Choice{{"it runs", "LogBackupWaitsForFull=false"}, {"it waits", "LogBackupWaitsForFull=true"}, {"it is refused", "LogBackupRefusedDuringFull=true"}},
+			Readings: []Choice{{Reading: "it runs", Setting: "LogBackupWaitsForFull=false"}, {Reading: "it waits", Setting: "LogBackupWaitsForFull=true"}, {Reading: "it is refused", Setting: "LogBackupRefusedDuringFull=true"}},
 			Try: func(b *Bench) Answer {
 				d := b.Make(Group{Replicas: 2, Databases: 1}).Databases[0]
 				full := b.longBackup(d)

@@ -92,7 +92,7 @@ func insideQuestions() []Claim {
 	return []Claim{
 		{
 			ID: "contained-use", Says: "Does a login of the instance get into a database of a contained group with USE, if it has a user there?", Source: "field guide 2, 16.1 and 16.3", From: 16,
-			Readings: []Choice{{"no", "ContainedOpenToUse=false"}, {"yes", "ContainedOpenToUse=true"}},
+			Readings: []Choice{{Reading: "no", Setting: "ContainedOpenToUse=false"}, {Reading: "yes", Setting: "ContainedOpenToUse=true"}},
 			Try: func(b *Bench) Answer {
 				a, u, d := b.contained(1), b.Unique("person"), b.NewDatabase(0)
 				b.Do(0, newLogin(u), tsql.Open(d)+"\nCREATE USER "+u+";\nUSE master;", tsql.AddDatabase(a.Name, d))
@@ -101,7 +101,7 @@ func insideQuestions() []Claim {
 		},
 		{
 			ID: "contained-reuse-administrators", Says: "Does REUSE_SYSTEM_DATABASES copy the members of sysadmin into the group again?", Source: "field guide 2, 16.1 and 16.4", From: 16,
-			Readings: []Choice{{"no", "ReuseCopiesAdministrators=false"}, {"yes", "ReuseCopiesAdministrators=true"}},
+			Readings: []Choice{{Reading: "no", Setting: "ReuseCopiesAdministrators=false"}, {Reading: "yes", Setting: "ReuseCopiesAdministrators=true"}},
 			Try: func(b *Bench) Answer {
 				a, u := b.contained(1), b.Unique("admin")
 				b.Do(0, tsql.DropGroup(a.Name), newLogin(u), "ALTER SERVER ROLE sysadmin ADD MEMBER "+u, a.create("CONTAINED, REUSE_SYSTEM_DATABASES"))
@@ -111,7 +111,7 @@ func insideQuestions() []Claim {
 		},
 		{
 			ID: "contained-join-with-databases", Says: "Can a server that has a user database join a contained group?", Source: "field guide 2, 16.2 (47126)", Servers: 2, From: 16,
-			Readings: []Choice{{"yes", "ContainedJoinsEmpty=false"}, {"no", "ContainedJoinsEmpty=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "ContainedJoinsEmpty=false"}, {Reading: "no", Setting: "ContainedJoinsEmpty=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.contained(1)
 				b.NewDatabase(1)

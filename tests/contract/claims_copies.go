@@ -48,7 +48,7 @@ func copies() []Claim {
 		{
 			ID: "seeding-of-the-dead", Says: "Does a seeding end by itself whose primary has died?", Source: "real servers 1.1 no. 3", Servers: 3,
 			Env:      slowSeeding,
-			Readings: []Choice{{"yes, it begins again", "SeedingHangs=false"}, {"not before SEEDING_MODE changes", "SeedingHangs=true"}},
+			Readings: []Choice{{Reading: "yes, it begins again", Setting: "SeedingHangs=false"}, {Reading: "not before SEEDING_MODE changes", Setting: "SeedingHangs=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2})
 				d := a.Large()
@@ -81,7 +81,7 @@ func copies() []Claim {
 		{
 			ID: "seeding-address", Says: "How does sys.dm_hadr_physical_seeding_stats call the server at the other end?", Source: "columns (a) 9", Servers: 2,
 			Env:      slowSeeding,
-			Readings: []Choice{{"by its endpoint's URL", "SeedingNamesServer=false"}, {"by its name", "SeedingNamesServer=true"}},
+			Readings: []Choice{{Reading: "by its endpoint's URL", Setting: "SeedingNamesServer=false"}, {Reading: "by its name", Setting: "SeedingNamesServer=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2})
 				d := a.Seeding(1)
@@ -98,7 +98,7 @@ func copies() []Claim {
 		{
 			ID: "seeding-times", Says: "In which time zone does sys.dm_hadr_automatic_seeding count?", Source: "columns (a) 11", Servers: 2,
 			Env:      []string{"TZ=Asia/Tokyo"},
-			Readings: []Choice{{"the server's", ""}, {"UTC", ""}},
+			Readings: []Choice{{Reading: "the server's", Setting: ""}, {Reading: "UTC", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				b.Make(Group{Replicas: 2, Databases: 1})
 				if local := b.Number(0, "SELECT DATEDIFF(minute, GETUTCDATE(), GETDATE())"); local < 500 {
@@ -163,7 +163,7 @@ func copies() []Claim {
 		},
 		{
 			ID: "copy-without-log", Says: "What becomes of a copy that joins and lacks log of the primary's, which a backup has freed?", Source: "field guide, row 1412; real servers (a) 13", Servers: 2,
-			Readings: []Choice{{"it belongs to the group, and does not follow", "RefusedStaysOut=false"}, {"it is refused, and stays outside", "RefusedStaysOut=true"}},
+			Readings: []Choice{{Reading: "it belongs to the group, and does not follow", Setting: "RefusedStaysOut=false"}, {Reading: "it is refused, and stays outside", Setting: "RefusedStaysOut=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				d := a.Databases[0]
@@ -187,7 +187,7 @@ func copies() []Claim {
 		},
 		{
 			ID: "seeding-and-log-backups", Says: "Does a seeded copy follow if the primary takes log backups until the seeding ends?", Source: "Microsoft's page on troubleshooting a link, error 1412", Servers: 2,
-			Readings: []Choice{{"no", "SeedingKeepsLog=false"}, {"yes", "SeedingKeepsLog=true"}},
+			Readings: []Choice{{Reading: "no", Setting: "SeedingKeepsLog=false"}, {Reading: "yes", Setting: "SeedingKeepsLog=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2})
 				d := b.Unique("large")

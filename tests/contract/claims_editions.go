@@ -19,7 +19,7 @@ func editions() []Claim {
 	return []Claim{
 		{
 			ID: "express-new-database", Says: "Which options has a new database on Express?", Source: "dbatools 10043, on Windows", Env: express,
-			Readings: []Choice{{"AUTO_CLOSE, SIMPLE", ""}, {"AUTO_CLOSE, FULL", ""}, {"SIMPLE", ""}, {"FULL", ""}},
+			Readings: []Choice{{Reading: "AUTO_CLOSE, SIMPLE", Setting: ""}, {Reading: "AUTO_CLOSE, FULL", Setting: ""}, {Reading: "SIMPLE", Setting: ""}, {Reading: "FULL", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				b.Do(0, "CREATE DATABASE fresh")
 				options := b.Get(0, "SELECT recovery_model_desc FROM sys.databases WHERE name = N'fresh'")
@@ -31,7 +31,7 @@ func editions() []Claim {
 		},
 		{
 			ID: "express-size", Says: "Which size does Express of 2025 allow for a database on Linux?", Source: "Microsoft's tables of editions disagree", From: 17, Env: express,
-			Readings: []Choice{{"51200 MB", ""}, {"10240 MB", ""}}, Unsimulated: "Express has no limit",
+			Readings: []Choice{{Reading: "51200 MB", Setting: ""}, {Reading: "10240 MB", Setting: ""}}, Unsimulated: "Express has no limit",
 			Try: func(b *Bench) Answer {
 				b.Do(0, "CREATE DATABASE fresh")
 				r := b.Try(0, "ALTER DATABASE fresh MODIFY FILE (NAME = fresh, SIZE = 51GB)")
@@ -43,7 +43,7 @@ func editions() []Claim {
 		},
 		{
 			ID: "basic-lease", Says: "Does the write lease work in a basic group: writes while it is renewed, none after its end?", Source: "no public answer", Servers: 2, From: 15,
-			Env: standard, Readings: []Choice{{"yes", ""}, {"no, it is refused", ""}, {"no, writes continue", ""}},
+			Env: standard, Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no, it is refused", Setting: ""}, {Reading: "no, writes continue", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				a, r := b.createBasic(fmt.Sprintf(", WRITE_LEASE_VALIDITY = %d", buildLease/time.Second))
 				if !r.OK() {
@@ -68,7 +68,7 @@ func editions() []Claim {
 		},
 		{
 			ID: "basic-witness", Says: "Does a configuration-only replica on Express join a basic group, and follow its configuration?", Source: "field guide §8", Servers: 3,
-			Env: withWitness, Readings: []Choice{{"yes", ""}, {"no, it is refused", ""}, {"no, it stays behind", ""}},
+			Env: withWitness, Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no, it is refused", Setting: ""}, {Reading: "no, it stays behind", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				a, r := b.createBasic("")
 				if !r.OK() {
@@ -90,7 +90,7 @@ func editions() []Claim {
 			ID: "basic-left-out", Says: "In a basic group with a witness, is FAILOVER refused (41142) on a secondary that was down while the primary committed without it?",
 			Source: "safety fact 8", Servers: 3, Env: withWitness,
 			// The simulator judges by the secondary's own configuration, which still calls it synchronized.
-			Readings: []Choice{{"no", ""}, {"yes", ""}},
+			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				a, r := b.createBasic("")
 				if !r.OK() {

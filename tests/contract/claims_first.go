@@ -15,7 +15,7 @@ func first() []Claim {
 	return []Claim{
 		{
 			ID: "create-rights", Says: "May a login that is no sysadmin, with the product's rights, run CREATE AVAILABILITY GROUP?", Source: "dry run Q1",
-			Readings: []Choice{{"yes", "GroupNeedsSysadmin=false"}, {"only a sysadmin", "GroupNeedsSysadmin=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "GroupNeedsSysadmin=false"}, {Reading: "only a sysadmin", Setting: "GroupNeedsSysadmin=true"}},
 			Try: func(b *Bench) Answer {
 				create := tsql.CreateGroup(tsql.Group{Name: b.Unique("ag"), External: true, Lease: 15 * time.Second, First: b.Replica(0, ag.ModeSynchronous)}, time.Time{})
 				r := b.As(0, productLogin, productPassword, create)
@@ -28,7 +28,7 @@ func first() []Claim {
 		},
 		{
 			ID: "join-rights", Says: "May such a login run JOIN?", Source: "dry run Q1", Servers: 2,
-			Readings: []Choice{{"yes", "GroupNeedsSysadmin=false"}, {"only a sysadmin", "GroupNeedsSysadmin=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "GroupNeedsSysadmin=false"}, {Reading: "only a sysadmin", Setting: "GroupNeedsSysadmin=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1})
 				b.Do(0, tsql.AddReplica(tsql.Guard{Group: a.Name}, true, b.Replica(1, ag.ModeSynchronous)))
@@ -53,7 +53,7 @@ func first() []Claim {
 		},
 		{
 			ID: "lease-unit", Says: "In which unit does write_lease_remaining_ticks count?", Source: "field guide, open point 5",
-			Readings: []Choice{{"milliseconds", "LeaseIn100ns=false"}, {"seconds", ""}, {"100 ns", "LeaseIn100ns=true"}, {"microseconds", ""}},
+			Readings: []Choice{{Reading: "milliseconds", Setting: "LeaseIn100ns=false"}, {Reading: "seconds", Setting: ""}, {Reading: "100 ns", Setting: "LeaseIn100ns=true"}, {Reading: "microseconds", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1, Lease: 10 * time.Second})
 				const lease = 100 * time.Second
@@ -64,7 +64,7 @@ func first() []Claim {
 				for _, u := range []struct {
 					name string
 					unit time.Duration
-				}{{"milliseconds", time.Millisecond}, {"seconds", time.Second}, {"100 ns", 100}, {"microseconds", time.Microsecond}} {
+				}{{name: "milliseconds", unit: time.Millisecond}, {name: "seconds", unit: time.Second}, {name: "100 ns", unit: 100}, {name: "microseconds", unit: time.Microsecond}} {
 					if full := int64(lease / u.unit); left <= full && left > full/2 {
 						return reads(u.name, "up to %d after a renewal of 100 s", full)
 					}
@@ -74,7 +74,7 @@ func first() []Claim {
 		},
 		{
 			ID: "lease-end", Says: "What is a primary whose write lease has run out?", Source: "field guide, row 13 and open point 4; real servers (a) 3", Servers: 3,
-			Readings: []Choice{{"still PRIMARY, its databases are closed", "LapseResolves=false"}, {"RESOLVING", "LapseResolves=true"}},
+			Readings: []Choice{{Reading: "still PRIMARY, its databases are closed", Setting: "LapseResolves=false"}, {Reading: "RESOLVING", Setting: "LapseResolves=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Lease: buildLease, Databases: 1})
 				var r Reply
@@ -90,7 +90,7 @@ func first() []Claim {
 		},
 		{
 			ID: "lease-end-sessions", Says: "May a session that was there before the write lease ran out go on writing?", Source: "real servers (e) 1", Servers: 3,
-			Readings: []Choice{{"no", "LapseSparesSessions=false"}, {"yes", "LapseSparesSessions=true"}},
+			Readings: []Choice{{Reading: "no", Setting: "LapseSparesSessions=false"}, {Reading: "yes", Setting: "LapseSparesSessions=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Lease: buildLease, Databases: 1})
 				s := b.SA(0)
@@ -108,7 +108,7 @@ func first() []Claim {
 		},
 		{
 			ID: "lease-end-transaction", Says: "May a transaction be committed that was open when the write lease ran out?", Source: "real servers (e) 1", Servers: 3,
-			Readings: []Choice{{"no", "LapseSparesSessions=false"}, {"yes", "LapseSparesSessions=true"}},
+			Readings: []Choice{{Reading: "no", Setting: "LapseSparesSessions=false"}, {Reading: "yes", Setting: "LapseSparesSessions=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Lease: buildLease, Databases: 1})
 				s := b.SA(0)
@@ -128,7 +128,7 @@ func first() []Claim {
 		},
 		{
 			ID: "lease-renewed-late", Says: "After a write lease has run out, a renewal opens the databases again, without FAILOVER", Source: "real servers (e) 2", Servers: 3,
-			Readings: []Choice{{"yes", ""}, {"no", "LapseResolves=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: "LapseResolves=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Lease: buildLease, Databases: 1})
 				b.Until("writes are refused", func() bool { return !a.Insert(0).OK() })
@@ -141,7 +141,7 @@ func first() []Claim {
 		},
 		{
 			ID: "lease-late-renewal", Says: "Can a renewal of the write lease wait inside the server and take effect after its client has gone?", Source: "dry run Q2", Servers: 3,
-			Readings: []Choice{{"renewals do not wait", "RenewalsQueue=false"}, {"yes, it takes effect late", "RenewalsQueue=true"}, {"it waits and is dropped with its client", ""}},
+			Readings: []Choice{{Reading: "renewals do not wait", Setting: "RenewalsQueue=false"}, {Reading: "yes, it takes effect late", Setting: "RenewalsQueue=true"}, {Reading: "it waits and is dropped with its client", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				const lease = 25 * time.Second
 				a := b.Make(Group{Lease: lease, Databases: 1})
@@ -169,7 +169,7 @@ func first() []Claim {
 		},
 		{
 			ID: "offline-hardened", Says: "Once a primary without clients is OFFLINE, is a target that lacks nothing behind it in last_hardened_lsn?", Source: "real servers (e) 4", Servers: 3,
-			Readings: []Choice{{"no, equal", "OfflineWrites=false"}, {"yes", "OfflineWrites=true"}},
+			Readings: []Choice{{Reading: "no, equal", Setting: "OfflineWrites=false"}, {Reading: "yes", Setting: "OfflineWrites=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				if r := a.Insert(0); !r.OK() {
@@ -190,7 +190,7 @@ func first() []Claim {
 		},
 		{
 			ID: "failover-not-synchronized", Says: "Is FAILOVER refused on a copy that the configuration does not call synchronized?", Source: "field guide, row 5; safety fact 8", Servers: 3,
-			Readings: []Choice{{"yes", "FailoverIgnoresSyncMark=false"}, {"no", "FailoverIgnoresSyncMark=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "FailoverIgnoresSyncMark=false"}, {Reading: "no", Setting: "FailoverIgnoresSyncMark=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Do(1, tsql.SuspendDatabase(a.Databases[0]))
@@ -224,12 +224,12 @@ func first() []Claim {
 		},
 		{
 			ID: "failover-after-offline", Says: "May a synchronized secondary that was taken OFFLINE become primary?", Source: "real servers (e) 9; safety fact 12", Servers: 3,
-			Readings: []Choice{{"yes", "OfflineClearsSyncMark=false"}, {"no", "OfflineClearsSyncMark=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "OfflineClearsSyncMark=false"}, {Reading: "no", Setting: "OfflineClearsSyncMark=true"}},
 			Try:      func(b *Bench) Answer { return promised(b, func(a *AG) Reply { return a.Offline(1) }) },
 		},
 		{
 			ID: "failover-after-stopped-endpoint", Says: "May one whose endpoint was stopped?", Source: "real servers (e) 9", Servers: 3,
-			Readings: []Choice{{"yes", ""}, {"no", ""}},
+			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				return promised(b, func(*AG) Reply { return b.Try(1, tsql.StopEndpoint("mirroring")) })
 			},

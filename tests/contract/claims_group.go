@@ -92,7 +92,7 @@ func groups() []Claim {
 		},
 		{
 			ID: "restarted-primary", Says: "What is a primary after its server was killed and has started again?", Source: "field guide, row 10; safety fact 10", Servers: 3,
-			Readings: []Choice{{"RESOLVING, its databases are closed", "RestartKeepsPrimary=false"}, {"PRIMARY", "RestartKeepsPrimary=true"}},
+			Readings: []Choice{{Reading: "RESOLVING, its databases are closed", Setting: "RestartKeepsPrimary=false"}, {Reading: "PRIMARY", Setting: "RestartKeepsPrimary=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Restart(0)
@@ -116,7 +116,7 @@ func groups() []Claim {
 		},
 		{
 			ID: "planned-failover-alive", Says: "What does the old primary do when another replica runs FAILOVER while both live?", Source: "field guide, row 12 and open point 1; real servers (e) 7", Servers: 3,
-			Readings: []Choice{{"it steps down by itself", "Planned=inplace"}, {"it keeps calling itself PRIMARY", "Planned=sticky"}},
+			Readings: []Choice{{Reading: "it steps down by itself", Setting: "Planned=inplace"}, {Reading: "it keeps calling itself PRIMARY", Setting: "Planned=sticky"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				if r := a.Failover(1, false); !r.OK() {
@@ -141,7 +141,7 @@ func groups() []Claim {
 		},
 		{
 			ID: "lease-refusal-alone", Says: "Does 47116 come alone or with a second error?", Source: "dry run Q5", Servers: 1,
-			Readings: []Choice{{"alone", "LeaseRefusedTwice=false"}, {"with a second one", "LeaseRefusedTwice=true"}},
+			Readings: []Choice{{Reading: "alone", Setting: "LeaseRefusedTwice=false"}, {Reading: "with a second one", Setting: "LeaseRefusedTwice=true"}},
 			Try: func(b *Bench) Answer {
 				r := b.Make(Group{Replicas: 1}).Renew(0, time.Minute)
 				if !r.Has(47116) {
@@ -172,7 +172,7 @@ func groups() []Claim {
 		},
 		{
 			ID: "too-few-secondaries", Says: "What do clients see while fewer secondaries are synchronized than commits must wait for?", Source: "field guide, row 18 and open point 13", Servers: 3,
-			Readings: []Choice{{"the database is closed", "UnmetWaits=false"}, {"commits wait", "UnmetWaits=true"}},
+			Readings: []Choice{{Reading: "the database is closed", Setting: "UnmetWaits=false"}, {Reading: "commits wait", Setting: "UnmetWaits=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1, K: 1})
 				for _, i := range []int{1, 2} {
@@ -248,7 +248,7 @@ func groups() []Claim {
 		},
 		{
 			ID: "seeding-needs-grant", Says: "Does GRANT CREATE ANY DATABASE alone begin a seeding that was denied for want of it?", Source: "field guide, row 22; dry run F3", Servers: 2,
-			Readings: []Choice{{"yes", "DeniedSeedingStays=false"}, {"no, SEEDING_MODE has to change too", "DeniedSeedingStays=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "DeniedSeedingStays=false"}, {Reading: "no, SEEDING_MODE has to change too", Setting: "DeniedSeedingStays=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1})
 				b.Do(0, tsql.AddReplica(tsql.Guard{Group: a.Name}, true, b.Replica(1, ag.ModeSynchronous)))

@@ -50,7 +50,7 @@ func images() []Claim {
 		{
 			ID: "interrupted-first-start", Says: "Can sa ever log in to a server that was killed in its first start, between master and the password?", Source: "real images (a) 3", Fresh: true,
 			Env:      []string{"MSSQLSIM_SETUP_SECONDS=5"},
-			Readings: []Choice{{"no", ""}, {"yes", ""}},
+			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				s := b.Servers[0]
 				b.Until("master is there", func() bool {
@@ -85,17 +85,17 @@ func images() []Claim {
 		},
 		{
 			ID: "ecdsa-authority", Says: "Does a server take an RSA certificate that an ECDSA authority has signed?", Source: "real images (a) 6", Own: true,
-			Readings: []Choice{{"yes", ""}, {"no, it makes one of its own", ""}, {"no, it does not start", ""}},
+			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no, it makes one of its own", Setting: ""}, {Reading: "no, it does not start", Setting: ""}},
 			Try:      func(b *Bench) Answer { return b.presents("sql-0") },
 		},
 		{
 			ID: "long-common-name", Says: "Does it take one whose common name is longer than 64 characters?", Source: "real images (a) 6", Own: true,
-			Readings: []Choice{{"yes", ""}, {"no, it makes one of its own", ""}, {"no, it does not start", ""}},
+			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no, it makes one of its own", Setting: ""}, {Reading: "no, it does not start", Setting: ""}},
 			Try:      func(b *Bench) Answer { return b.presents(strings.Repeat("long-", 13) + "name") },
 		},
 		{
 			ID: "ciphers-without-ecdhe", Says: "Does a Go client get in where network.tlsciphers has no ECDHE suite, if it does not ask for the old ones?", Source: "real images (a) 8", Own: true,
-			Readings: []Choice{{"no", ""}, {"yes", ""}},
+			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				root, err := rsa.GenerateKey(rand.Reader, 2048)
 				b.Must("make a key", err)
@@ -115,7 +115,7 @@ func images() []Claim {
 		},
 		{
 			ID: "force-strict", Says: "Does network.forcestrict shut out clients that do not speak TDS 8?", Source: "field guide, open point 24", From: 16, Own: true,
-			Readings: []Choice{{"yes", ""}, {"no", ""}},
+			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				b.Configure(0, "network", "forcestrict = 1")
 				strict := func() bool {
@@ -132,7 +132,7 @@ func images() []Claim {
 		},
 		{
 			ID: "early-name", Says: "Is @@SERVERNAME ever NULL right after a start?", Source: "real images (a) 14", Own: true,
-			Readings: []Choice{{"no", ""}, {"yes", ""}},
+			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				for range 3 {
 					b.Must("kill", b.Servers[0].Kill(b.ctx))
@@ -148,7 +148,7 @@ func images() []Claim {
 		},
 		{
 			ID: "restart-time", Says: "How long after a kill does a server take logins again?", Source: "field guide, open point 27", Own: true,
-			Readings: []Choice{{"under 20 s", ""}, {"up to a minute", ""}, {"longer", ""}},
+			Readings: []Choice{{Reading: "under 20 s", Setting: ""}, {Reading: "up to a minute", Setting: ""}, {Reading: "longer", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
 				begin := time.Now()
@@ -166,7 +166,7 @@ func images() []Claim {
 		{
 			ID: "groups-switched-off", Says: "Which error does CREATE AVAILABILITY GROUP give where groups are not enabled?", Source: "field guide, open point 19; field guide 2 §13.2", Fresh: true,
 			Env:      []string{"MSSQL_ENABLE_HADR=0"},
-			Readings: []Choice{{"35221", ""}, {"47105", ""}},
+			Readings: []Choice{{Reading: "35221", Setting: ""}, {Reading: "47105", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				b.Up(0)
 				r := b.Try(0, tsql.CreateGroup(tsql.Group{Name: "ag", External: true, First: b.Replica(0, ag.ModeSynchronous)}, time.Time{}))
@@ -182,7 +182,7 @@ func images() []Claim {
 		{
 			ID: "standard-group", Says: "Does Standard edition make a group that is not BASIC?", Source: "real servers (e) 13; field guide 2 §20.5",
 			Env:      []string{"MSSQL_PID=Standard"},
-			Readings: []Choice{{"no", ""}, {"yes", ""}},
+			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				if r := b.Try(0, basic(b)); !r.OK() {
 					return reads("no", "%v", r)
@@ -209,13 +209,13 @@ func images() []Claim {
 		{
 			ID: "standard-developer", Says: "What does a server of 2025 call its edition with MSSQL_PID=DeveloperStandard?", Source: "field guide, open point 23", From: 17, Fresh: true,
 			Env:      []string{"MSSQL_PID=DeveloperStandard"},
-			Readings: []Choice{{"Standard Developer Edition (64-bit)", ""}, {"Developer Edition (64-bit)", ""}},
+			Readings: []Choice{{Reading: "Standard Developer Edition (64-bit)", Setting: ""}, {Reading: "Developer Edition (64-bit)", Setting: ""}},
 			Try:      func(b *Bench) Answer { b.Up(0); return reads(edition(b), "") },
 		},
 		{
 			ID: "edition-changes", Says: "Does another MSSQL_PID count on a volume that exists?", Source: "field guide 2, open point 46", Fresh: true,
 			Env:      []string{"MSSQL_PID=Express"},
-			Readings: []Choice{{"yes, from the next start", ""}, {"no", ""}},
+			Readings: []Choice{{Reading: "yes, from the next start", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				b.Up(0)
 				before := edition(b)
@@ -320,7 +320,7 @@ func versions() []Claim {
 		{
 			ID: "upgrade-scripts-sa", Says: "Does sa get 18401 too?", Source: "real images (a) 4; field guide 2 §20.4", To: 16, Own: true, Within: upgradeTime,
 			Env:      []string{"MSSQLSIM_SCRIPT_SECONDS=5"},
-			Readings: []Choice{{"yes", ""}, {"no", ""}},
+			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				if upgrade(b, "sa", saPassword) {
 					return reads("yes", "")

@@ -54,7 +54,7 @@ func imports() []Claim {
 		},
 		{
 			ID: "start-has-header", Says: "Does RESTORE HEADERONLY show the header of a backup from its first MiB, or its first half?", Source: "general knowledge",
-			Readings: []Choice{{"no", "StartHasHeader=false"}, {"yes", "StartHasHeader=true"}},
+			Readings: []Choice{{Reading: "no", Setting: "StartHasHeader=false"}, {Reading: "yes", Setting: "StartHasHeader=true"}},
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
 				r.cut(".bak", min(len(r.backupFile(".bak"))/2, 1<<20))

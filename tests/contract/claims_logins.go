@@ -90,7 +90,7 @@ func accounts() []Claim {
 		},
 		{
 			ID: "rename-logged-in", Says: "Can a login be renamed while it has a session?", Source: "data and access §14",
-			Readings: []Choice{{"yes", ""}, {"no", ""}},
+			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				u := b.person(0, "")
 				s, r := b.Login(0, u, productPassword)
@@ -105,7 +105,7 @@ func accounts() []Claim {
 		},
 		{
 			ID: "act-as-disabled", Says: "Does EXECUTE AS LOGIN work for a login that is disabled?", Source: documented + "*ALTER LOGIN*; data and access §14",
-			Readings: []Choice{{"yes", "DisabledNotImpersonated=false"}, {"no", "DisabledNotImpersonated=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "DisabledNotImpersonated=false"}, {Reading: "no", Setting: "DisabledNotImpersonated=true"}},
 			Try: func(b *Bench) Answer {
 				u := b.person(0, "")
 				b.Do(0, "ALTER LOGIN "+u+" DISABLE")
@@ -201,7 +201,7 @@ func owners() []Claim {
 		},
 		{
 			ID: "trust-of-member", Says: "Can TRUSTWORTHY be set on a database of a group, on the primary?", Source: "data and access §14",
-			Readings: []Choice{{"yes", "MembersKeepTrust=false"}, {"no", "MembersKeepTrust=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "MembersKeepTrust=false"}, {Reading: "no", Setting: "MembersKeepTrust=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1, Databases: 1})
 				if r := b.Try(0, "ALTER DATABASE "+a.Databases[0]+" SET TRUSTWORTHY ON"); !r.OK() {

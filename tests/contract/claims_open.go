@@ -27,7 +27,7 @@ func commits() []Claim {
 	return []Claim{
 		{
 			ID: "isolated-primary", Says: "Does a primary that is cut off from both secondaries acknowledge commits?", Source: "safety fact 1", Servers: 3,
-			Readings: []Choice{{"no", "AckBeforeDropCommitted=false"}, {"yes", "AckBeforeDropCommitted=true"}},
+			Readings: []Choice{{Reading: "no", Setting: "AckBeforeDropCommitted=false"}, {Reading: "yes", Setting: "AckBeforeDropCommitted=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("cut", b.site.Cut(b.ctx, 0, 1))
@@ -37,7 +37,7 @@ func commits() []Claim {
 		},
 		{
 			ID: "lonely-primary", Says: "Does one of three replicas whose secondaries are both dead?", Source: "safety fact 7; real servers (e) 10", Servers: 3,
-			Readings: []Choice{{"no", "ThreeReplicasCommitAlone=false"}, {"yes", "ThreeReplicasCommitAlone=true"}},
+			Readings: []Choice{{Reading: "no", Setting: "ThreeReplicasCommitAlone=false"}, {Reading: "yes", Setting: "ThreeReplicasCommitAlone=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[1].Kill(b.ctx))
@@ -47,7 +47,7 @@ func commits() []Claim {
 		},
 		{
 			ID: "last-of-two", Says: "Does one of two replicas whose only secondary is dead?", Source: "field guide, open point 34; safety fact 7", Servers: 2,
-			Readings: []Choice{{"yes", "TwoReplicasNeedMajority=false"}, {"no", "TwoReplicasNeedMajority=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "TwoReplicasNeedMajority=false"}, {Reading: "no", Setting: "TwoReplicasNeedMajority=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				b.Must("kill", b.Servers[1].Kill(b.ctx))
@@ -56,7 +56,7 @@ func commits() []Claim {
 		},
 		{
 			ID: "promoted-alone", Says: "Does a replica acknowledge commits that was promoted while both others are dead?", Source: "safety fact 2", Servers: 3,
-			Readings: []Choice{{"no", "PromotionWithoutQuorum=false"}, {"yes", "PromotionWithoutQuorum=true"}},
+			Readings: []Choice{{Reading: "no", Setting: "PromotionWithoutQuorum=false"}, {Reading: "yes", Setting: "PromotionWithoutQuorum=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
@@ -69,7 +69,7 @@ func commits() []Claim {
 		},
 		{
 			ID: "frozen-last", Says: "Does one of two replicas acknowledge commits whose only secondary is frozen?", Source: "real servers (e) 10", Servers: 2,
-			Readings: []Choice{{"yes", "TwoReplicasNeedMajority=false"}, {"no", "TwoReplicasNeedMajority=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "TwoReplicasNeedMajority=false"}, {Reading: "no", Setting: "TwoReplicasNeedMajority=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				b.Must("freeze", b.Servers[1].Freeze(b.ctx))
@@ -117,7 +117,7 @@ func commits() []Claim {
 		},
 		{
 			ID: "raise-rule", Says: "Does a raised commit rule apply to a commit that waits already?", Source: "safety fact 6", Servers: 3,
-			Readings: []Choice{{"yes", "RaiseSparesWaiting=false"}, {"no", "RaiseSparesWaiting=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "RaiseSparesWaiting=false"}, {Reading: "no", Setting: "RaiseSparesWaiting=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("freeze", b.Servers[1].Freeze(b.ctx))
@@ -134,7 +134,7 @@ func commits() []Claim {
 		},
 		{
 			ID: "lower-rule", Says: "Can the commit rule of two replicas be lowered while the only secondary is dead?", Source: "safety fact 7", Servers: 2,
-			Readings: []Choice{{"yes", "ConfigurationJudgedByOldQuorum=false"}, {"no", "ConfigurationJudgedByOldQuorum=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "ConfigurationJudgedByOldQuorum=false"}, {Reading: "no", Setting: "ConfigurationJudgedByOldQuorum=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1, K: 1})
 				b.Must("kill", b.Servers[1].Kill(b.ctx))
@@ -148,7 +148,7 @@ func commits() []Claim {
 		},
 		{
 			ID: "frozen-past-lease", Says: "Does a primary that was frozen until its write lease was over acknowledge what its secondaries had answered meanwhile?", Source: "safety fact 3", Servers: 3,
-			Readings: []Choice{{"no", "LeaseByTimer=false"}, {"yes", "LeaseByTimer=true"}},
+			Readings: []Choice{{Reading: "no", Setting: "LeaseByTimer=false"}, {Reading: "yes", Setting: "LeaseByTimer=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Lease: buildLease, Databases: 1})
 				for _, i := range []int{1, 2} {
@@ -179,7 +179,7 @@ func roles() []Claim {
 	return []Claim{
 		{
 			ID: "role-after-join", Says: "What is a replica right after JOIN?", Source: "field guide, open point 33", Servers: 2,
-			Readings: []Choice{{"SECONDARY", "JoinRole=secondary"}, {"RESOLVING", "JoinRole=resolving"}},
+			Readings: []Choice{{Reading: "SECONDARY", Setting: "JoinRole=secondary"}, {Reading: "RESOLVING", Setting: "JoinRole=resolving"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1})
 				b.Do(0, tsql.AddReplica(tsql.Guard{Group: a.Name}, true, b.Replica(1, ag.ModeSynchronous)))
@@ -190,7 +190,7 @@ func roles() []Claim {
 		},
 		{
 			ID: "secondary-of-the-dead", Says: "What is a secondary whose primary has died?", Source: "field guide, open point 9", Servers: 3,
-			Readings: []Choice{{"SECONDARY", "SecondaryResolvesOnPrimaryLoss=false"}, {"RESOLVING", "SecondaryResolvesOnPrimaryLoss=true"}},
+			Readings: []Choice{{Reading: "SECONDARY", Setting: "SecondaryResolvesOnPrimaryLoss=false"}, {Reading: "RESOLVING", Setting: "SecondaryResolvesOnPrimaryLoss=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
@@ -200,7 +200,7 @@ func roles() []Claim {
 		},
 		{
 			ID: "bystander", Says: "Does a secondary follow a new primary by itself?", Source: "real servers (a) 5 and (e) 5", Servers: 3,
-			Readings: []Choice{{"yes", "BystandersStay=false"}, {"not before SET (ROLE = SECONDARY)", "BystandersStay=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "BystandersStay=false"}, {Reading: "not before SET (ROLE = SECONDARY)", Setting: "BystandersStay=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.promoted()
 				if b.Soon(10*time.Second, func() bool {
@@ -215,7 +215,7 @@ func roles() []Claim {
 		},
 		{
 			ID: "promotion-time", Says: "How long after FAILOVER does a database take writes, if its old primary was OFFLINE?", Source: "real servers (e) 5", Servers: 3,
-			Readings: []Choice{{"under 5 s", ""}, {"up to 15 s", ""}, {"longer", ""}},
+			Readings: []Choice{{Reading: "under 5 s", Setting: ""}, {Reading: "up to 15 s", Setting: ""}, {Reading: "longer", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				if r := a.Offline(0); !r.OK() {
@@ -238,7 +238,7 @@ func roles() []Claim {
 		},
 		{
 			ID: "re-seat-after-crash", Says: "Is SET (ROLE = SECONDARY) refused with 41104 on a primary that comes back from a crash?", Source: "field guide, row 11 and open point 21; real servers (a) 4 and (e) 8", Servers: 3,
-			Readings: []Choice{{"no", "Latch41104=0s"}, {"yes, until it was repeated", "Latch41104=20s"}, {"yes, until both endpoints were restarted", ""}},
+			Readings: []Choice{{Reading: "no", Setting: "Latch41104=0s"}, {Reading: "yes, until it was repeated", Setting: "Latch41104=20s"}, {Reading: "yes, until both endpoints were restarted", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				a := b.promoted()
 				b.Must("start", b.Servers[0].Start(b.ctx))
@@ -272,7 +272,7 @@ func roles() []Claim {
 		},
 		{
 			ID: "canceled-failover", Says: "Does a FAILOVER that waits for copies to recover go on when its client gives up?", Source: "dry run Q7", Servers: 3,
-			Readings: []Choice{{"no", "CancelSparesFailover=false"}, {"yes", "CancelSparesFailover=true"}, {"it does not wait", ""}},
+			Readings: []Choice{{Reading: "no", Setting: "CancelSparesFailover=false"}, {Reading: "yes", Setting: "CancelSparesFailover=true"}, {Reading: "it does not wait", Setting: ""}},
 			Env:      []string{"MSSQLSIM_TIMINGS=CopyRecovery=5s"},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
@@ -295,7 +295,7 @@ func roles() []Claim {
 		},
 		{
 			ID: "sequence", Says: "How does a promotion change the sequence number of the configuration?", Source: "field guide, open point 8; safety fact 9; real servers (e) 6", Servers: 3,
-			Readings: []Choice{{"its high word rises", "FlatSequence=false"}, {"it rises like with any other change", "FlatSequence=true"}},
+			Readings: []Choice{{Reading: "its high word rises", Setting: "FlatSequence=false"}, {Reading: "it rises like with any other change", Setting: "FlatSequence=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				before := a.Sequence(0)
@@ -316,7 +316,7 @@ func roles() []Claim {
 		},
 		{
 			ID: "fresh-lease", Says: "Does the write lease of a new group run from the start?", Source: "field guide, open point 6",
-			Readings: []Choice{{"yes", "LeaseUnlimitedUntilRenewed=false"}, {"no, from the first renewal", "LeaseUnlimitedUntilRenewed=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "LeaseUnlimitedUntilRenewed=false"}, {Reading: "no, from the first renewal", Setting: "LeaseUnlimitedUntilRenewed=true"}},
 			Try: func(b *Bench) Answer {
 				a := &AG{b: b, Name: b.Unique("ag"), n: 1}
 				b.Do(0, tsql.CreateGroup(tsql.Group{Name: a.Name, External: true, Lease: 3 * time.Second, First: b.Replica(0, ag.ModeSynchronous)}, time.Time{}))
@@ -367,7 +367,7 @@ func roles() []Claim {
 		},
 		{
 			ID: "drop-then-join", Says: "Does DROP AVAILABILITY GROUP on a secondary take effect at once?", Source: "real servers (a) 7; dry run F5", Servers: 3,
-			Readings: []Choice{{"yes", "DropTakes=0s"}, {"later", "DropTakes=3s"}},
+			Readings: []Choice{{Reading: "yes", Setting: "DropTakes=0s"}, {Reading: "later", Setting: "DropTakes=3s"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Do(2, tsql.Leave(tsql.Guard{Group: a.Name}))
@@ -387,7 +387,7 @@ func roles() []Claim {
 		},
 		{
 			ID: "lapsed-role", Says: "Does the role of a primary whose write lease has run out change later?", Source: "real servers (e) 1", Servers: 3,
-			Readings: []Choice{{"no", "LapseResolves=false"}, {"yes", "LapseResolves=true"}},
+			Readings: []Choice{{Reading: "no", Setting: "LapseResolves=false"}, {Reading: "yes", Setting: "LapseResolves=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Lease: buildLease, Databases: 1})
 				b.Until("writes are refused", func() bool { return !a.InsertFor(0, 5*time.Second).OK() })
@@ -399,7 +399,7 @@ func roles() []Claim {
 		},
 		{
 			ID: "lapse-delay", Says: "How long does a primary go on writing when nothing remains of its lease?", Source: "real servers (e) 1", Servers: 3,
-			Readings: []Choice{{"under 3 s", ""}, {"longer", ""}},
+			Readings: []Choice{{Reading: "under 3 s", Setting: ""}, {Reading: "longer", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Lease: buildLease, Databases: 1})
 				b.Until("nothing remains", func() bool { return a.Lease(0) <= 0 })
@@ -413,7 +413,7 @@ func roles() []Claim {
 		},
 		{
 			ID: "endpoint-certificate", Says: "Does another certificate of an endpoint cut the connections that exist?", Source: "field guide 2, open point 44", Servers: 2,
-			Readings: []Choice{{"yes, they are recreated", ""}, {"no", ""}},
+			Readings: []Choice{{Reading: "yes, they are recreated", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				a, other := b.Make(Group{Replicas: 2, Databases: 1}), b.Unique("other")
 				now := time.Now()
@@ -444,7 +444,7 @@ func roles() []Claim {
 		},
 		{
 			ID: "witness-of-none", Says: "May a group with CLUSTER_TYPE = NONE have a configuration-only replica?", Source: "field guide, open point 19; field guide 2 §13.2", Servers: 2,
-			Readings: []Choice{{"yes", ""}, {"no", ""}},
+			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1, None: true})
 				if r := b.Try(0, tsql.AddReplica(tsql.Guard{Group: a.Name}, false, b.Replica(1, ag.ModeConfigurationOnly))); !r.OK() {
@@ -463,7 +463,7 @@ func roles() []Claim {
 		},
 		{
 			ID: "unknown-group", Says: "Which error does ALTER of an unknown group give?", Source: "field guide, open point 18",
-			Readings: []Choice{{"15151", ""}, {"41100 to 41199", ""}},
+			Readings: []Choice{{Reading: "15151", Setting: ""}, {Reading: "41100 to 41199", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				r := b.Try(0, failover("nosuch"))
 				switch {
@@ -508,7 +508,7 @@ func roles() []Claim {
 		},
 		{
 			ID: "expired-handshake", Says: "Does a link come back after a cut when the certificate has expired, and no endpoint was restarted?", Source: "field guide 2, open point 45", Servers: 2,
-			Readings: []Choice{{"no", ""}, {"yes", ""}},
+			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				return b.outdated(func(l outdatedLink) Answer {
 					b.Must("cut", b.site.Cut(b.ctx, 0, 1))
@@ -524,7 +524,7 @@ func roles() []Claim {
 		{
 			ID: "returning-link", Says: "Is a replica that was away for a while linked again soon after its return?", Source: "real servers 1.1 no. 7", Servers: 3,
 			Env:      []string{"MSSQLSIM_TIMINGS=Redial=30s"},
-			Readings: []Choice{{"yes", "PrimariesDial=false"}, {"no, the primary pauses before it dials again", "PrimariesDial=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "PrimariesDial=false"}, {Reading: "no, the primary pauses before it dials again", Setting: "PrimariesDial=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[1].Kill(b.ctx))
@@ -545,7 +545,7 @@ func roles() []Claim {
 		},
 		{
 			ID: "peer-rights", Says: "Whose right to connect does an endpoint look at when a peer comes?", Source: "dry run Q3", Servers: 3,
-			Readings: []Choice{{"that of the owner of its certificate", "PeerIsItsLogin=false"}, {"that of the login made from it", "PeerIsItsLogin=true"}},
+			Readings: []Choice{{Reading: "that of the owner of its certificate", Setting: "PeerIsItsLogin=false"}, {Reading: "that of the login made from it", Setting: "PeerIsItsLogin=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				peers := []int{1, 2}

@@ -49,7 +49,7 @@ func restores() []Claim {
 		},
 		{
 			ID: "stop-at-zone", Says: "In whose local time is STOPAT meant, if the time zone has changed since the backup?", Source: "field guide 2, open point 40", Own: true,
-			Readings: []Choice{{"that of the server that wrote the log", "StopAtInOwnZone=false"}, {"that of the server that restores", "StopAtInOwnZone=true"}},
+			Readings: []Choice{{Reading: "that of the server that wrote the log", Setting: "StopAtInOwnZone=false"}, {Reading: "that of the server that restores", Setting: "StopAtInOwnZone=true"}},
 			Try: func(b *Bench) Answer {
 				b.Replace(0, false, "TZ=Asia/Tokyo")
 				r := b.chain(0)
@@ -75,7 +75,7 @@ func restores() []Claim {
 		},
 		{
 			ID: "restore-broker", Says: "Is Service Broker on in a restored database whose source is gone?", Source: "facts 9.6",
-			Readings: []Choice{{"no", "RestoreKeepsBroker=false"}, {"yes", "RestoreKeepsBroker=true"}},
+			Readings: []Choice{{Reading: "no", Setting: "RestoreKeepsBroker=false"}, {Reading: "yes", Setting: "RestoreKeepsBroker=true"}},
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
 				b.Do(0, tsql.EnableBroker(r.from), tsql.BackupLog(r.from, r.base+"-0.trn"), "DROP DATABASE "+r.from, r.full("NORECOVERY"), r.log(0, "RECOVERY"))
@@ -130,7 +130,7 @@ func restores() []Claim {
 		},
 		{
 			ID: "base-of-2025", Says: "From 2025 on, on which full backup does a differential rest when a secondary took the last one?", Source: "field guide 2, open point 42", Servers: 2, From: 17,
-			Readings: []Choice{{"on that one", ""}, {"on the last one of the same server", ""}},
+			Readings: []Choice{{Reading: "on that one", Setting: ""}, {Reading: "on the last one of the same server", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				d := a.Databases[0]
@@ -157,7 +157,7 @@ func restores() []Claim {
 		},
 		{
 			ID: "tail-of-member", Says: "Does BACKUP LOG WITH NORECOVERY work on a member of a group?", Source: "field guide 2, open point 51", Servers: 2,
-			Readings: []Choice{{"no", ""}, {"yes", ""}},
+			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				d := b.Make(Group{Replicas: 2, Databases: 1}).Databases[0]
 				r := b.Try(0, "BACKUP LOG "+d+" TO DISK = N'NUL' WITH NORECOVERY")
@@ -172,7 +172,7 @@ func restores() []Claim {
 		},
 		{
 			ID: "path-case", Says: "Does case count in the paths of RESTORE WITH MOVE?", Source: "field guide 2, open point 50",
-			Readings: []Choice{{"yes", ""}, {"no", ""}},
+			Readings: []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
 				b.Do(0, r.full("RECOVERY"))

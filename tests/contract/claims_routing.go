@@ -48,7 +48,7 @@ func routing() []Claim {
 }
 
 func routingReadings() []Choice {
-	return []Choice{{"yes", ""}, {"only on the first primary", ""}, {"no", ""}}
+	return []Choice{{Reading: "yes", Setting: ""}, {Reading: "only on the first primary", Setting: ""}, {Reading: "no", Setting: ""}}
 }
 
 // wildcardListener looks where readers of the primary arrive, before and after a switchover to server 1. between runs before that.

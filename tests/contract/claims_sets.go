@@ -162,7 +162,7 @@ func sets() []Claim {
 		},
 		{
 			ID: "restore-adds-set", Says: "Does RESTORE add the set to `backupset` of a server that did not write it?", Source: "field guide 2 §17.5", Servers: 2,
-			Readings: []Choice{{"no", "RestoreAddsBackupSet=false"}, {"yes", "RestoreAddsBackupSet=true"}},
+			Readings: []Choice{{Reading: "no", Setting: "RestoreAddsBackupSet=false"}, {Reading: "yes", Setting: "RestoreAddsBackupSet=true"}},
 			Try: func(b *Bench) Answer {
 				r := b.chain(0)
 				b.Carry(0, 1, r.from+".bak")

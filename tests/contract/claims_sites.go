@@ -79,7 +79,7 @@ func contained() []Claim {
 		},
 		{
 			ID: "contained-neighbor", Says: "May an ordinary group be made on a server that has a contained one?", Source: "field guide 2, open point 39", From: 16,
-			Readings: []Choice{{"yes", "ContainedAlone=false"}, {"no", "ContainedAlone=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "ContainedAlone=false"}, {Reading: "no", Setting: "ContainedAlone=true"}},
 			Try: func(b *Bench) Answer {
 				b.contained(1)
 				r := b.Try(0, tsql.CreateGroup(tsql.Group{Name: b.Unique("ag"), External: true, First: b.Replica(0, ag.ModeSynchronous)}, time.Time{}))
@@ -130,7 +130,7 @@ func distributed() []Claim {
 		{
 			ID: "distributed-address", Says: "Does a distributed group work over groups that have no listener, by the address of each primary's endpoint?", Source: "field guide 2, open point 48", Servers: 2,
 			Unsimulated: lacksDistributed,
-			Readings:    []Choice{{"yes", ""}, {"no", ""}},
+			Readings:    []Choice{{Reading: "yes", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				if b.span(1).linked() {
 					return reads("yes", "")
@@ -172,7 +172,7 @@ func distributed() []Claim {
 		{
 			ID: "distributed-key", Says: "Does FORCE of a distributed group over groups of type EXTERNAL need the session key?", Source: "field guide 2, open point 47", Servers: 2,
 			Unsimulated: lacksDistributed,
-			Readings:    []Choice{{"no", ""}, {"yes", ""}},
+			Readings:    []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				s := b.spanning(1)
 				b.Do(0, "ALTER AVAILABILITY GROUP "+s.name+" SET (ROLE = SECONDARY)")

@@ -41,7 +41,7 @@ func views() []Claim {
 		},
 		{
 			ID: "rows-on-secondary", Says: "Does a secondary show the roles of other replicas?", Source: "field guide, open point 10", Servers: 3,
-			Readings: []Choice{{"no", "AllReplicaRowsOnSecondary=false"}, {"yes", "AllReplicaRowsOnSecondary=true"}},
+			Readings: []Choice{{Reading: "no", Setting: "AllReplicaRowsOnSecondary=false"}, {Reading: "yes", Setting: "AllReplicaRowsOnSecondary=true"}},
 			Try: func(b *Bench) Answer {
 				if v := b.Make(Group{Databases: 1}).Seen(1, 0, "role_desc"); v != "NULL" && v != none {
 					return reads("yes", "%s", v)
@@ -51,7 +51,7 @@ func views() []Claim {
 		},
 		{
 			ID: "own-connection", Says: "What is connected_state in a replica's own row?", Source: "columns (c) 10", Servers: 2,
-			Readings: []Choice{{"1", "OwnConnectionUnknown=false"}, {"NULL", "OwnConnectionUnknown=true"}},
+			Readings: []Choice{{Reading: "1", Setting: "OwnConnectionUnknown=false"}, {Reading: "NULL", Setting: "OwnConnectionUnknown=true"}},
 			Try:      func(b *Bench) Answer { return reads(b.Make(Group{Replicas: 2}).Own(0, "connected_state"), "") },
 		},
 		{
@@ -69,7 +69,7 @@ func views() []Claim {
 		},
 		{
 			ID: "resolving-databases", Says: "How do databases of a replica read that has no role after a restart?", Source: "field guide, open point 20", Servers: 3,
-			Readings: []Choice{{"RECOVERY_PENDING", "ResolvingDatabasesRestoring=false"}, {"RESTORING", "ResolvingDatabasesRestoring=true"}},
+			Readings: []Choice{{Reading: "RECOVERY_PENDING", Setting: "ResolvingDatabasesRestoring=false"}, {Reading: "RESTORING", Setting: "ResolvingDatabasesRestoring=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Restart(0)
@@ -80,7 +80,7 @@ func views() []Claim {
 		{
 			ID: "fresh-primary", Says: "Do databases of a new primary read RECOVERY_PENDING for a moment?", Source: "columns (a) 8", Servers: 3,
 			Env:      []string{"MSSQLSIM_TIMINGS=Recovery=2s"},
-			Readings: []Choice{{"no", "FreshPrimaryPending=false"}, {"yes", "FreshPrimaryPending=true"}},
+			Readings: []Choice{{Reading: "no", Setting: "FreshPrimaryPending=false"}, {Reading: "yes", Setting: "FreshPrimaryPending=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.promoted()
 				pending := false
@@ -97,7 +97,7 @@ func views() []Claim {
 		},
 		{
 			ID: "removed-copy", Says: "How does a copy read on a secondary after REMOVE DATABASE?", Source: "real servers (a) 9", Servers: 2,
-			Readings: []Choice{{"ONLINE", "RemovedRestoring=false"}, {"RESTORING", "RemovedRestoring=true"}},
+			Readings: []Choice{{Reading: "ONLINE", Setting: "RemovedRestoring=false"}, {Reading: "RESTORING", Setting: "RemovedRestoring=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				b.Do(0, tsql.RemoveDatabase(a.Name, a.Databases[0]))
@@ -117,7 +117,7 @@ func views() []Claim {
 		},
 		{
 			ID: "suspended-lag", Says: "What is secondary_lag_seconds of a suspended copy?", Source: "columns (a) 4", Servers: 2,
-			Readings: []Choice{{"0", ""}, {"NULL", ""}, {"it grows", ""}},
+			Readings: []Choice{{Reading: "0", Setting: ""}, {Reading: "NULL", Setting: ""}, {Reading: "it grows", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2, Databases: 1})
 				b.Do(1, tsql.SuspendDatabase(a.Databases[0]))
@@ -141,7 +141,7 @@ func views() []Claim {
 		},
 		{
 			ID: "primary-hardened", Says: "Does last_hardened_lsn of a primary run ahead of a suspended copy?", Source: "real servers (b)", Servers: 3,
-			Readings: []Choice{{"yes", "HardenedIsLeast=false"}, {"no, it is that of the slowest", "HardenedIsLeast=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "HardenedIsLeast=false"}, {Reading: "no, it is that of the slowest", Setting: "HardenedIsLeast=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Do(1, tsql.SuspendDatabase(a.Databases[0]))
@@ -156,7 +156,7 @@ func views() []Claim {
 		},
 		{
 			ID: "seeding-rows", Says: "Does a promotion leave rows without an end in sys.dm_hadr_automatic_seeding?", Source: "columns (a) 6; real servers (a) 2 and (e) 5", Servers: 3,
-			Readings: []Choice{{"yes", "SeedingChecksEnd=false"}, {"no", "SeedingChecksEnd=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "SeedingChecksEnd=false"}, {Reading: "no", Setting: "SeedingChecksEnd=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.promoted()
 				a.Writes(1)
@@ -169,7 +169,7 @@ func views() []Claim {
 		},
 		{
 			ID: "none-copies", Says: "With CLUSTER_TYPE = NONE, does sys.dm_hadr_database_replica_cluster_states show copies?", Source: "columns (a) 2", Servers: 2,
-			Readings: []Choice{{"yes", "HidesCopies=false"}, {"no", "HidesCopies=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "HidesCopies=false"}, {Reading: "no", Setting: "HidesCopies=true"}},
 			Try: func(b *Bench) Answer {
 				b.Make(Group{Replicas: 2, Databases: 1, None: true})
 				if b.Get(0, "SELECT COUNT(*) FROM sys.dm_hadr_database_replica_cluster_states") == "0" {
@@ -180,7 +180,7 @@ func views() []Claim {
 		},
 		{
 			ID: "force-holds", Says: "After FORCE, which server calls the other copies suspended?", Source: "real servers 1.1 no. 12", Servers: 3,
-			Readings: []Choice{{"their own", "HeldAfterForce=false"}, {"only the new primary", "HeldAfterForce=true"}},
+			Readings: []Choice{{Reading: "their own", Setting: "HeldAfterForce=false"}, {Reading: "only the new primary", Setting: "HeldAfterForce=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
@@ -204,7 +204,7 @@ func views() []Claim {
 		},
 		{
 			ID: "force-remembered", Says: "Is a copy that has missed a FORCE suspended, if the primary's last promotion was a FAILOVER?", Source: "field guide 4.9", Servers: 3,
-			Readings: []Choice{{"yes", "OnlyForceSuspends=false"}, {"no, it follows", "OnlyForceSuspends=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "OnlyForceSuspends=false"}, {Reading: "no, it follows", Setting: "OnlyForceSuspends=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Do(2, tsql.StopEndpoint("mirroring"))
@@ -241,7 +241,7 @@ func views() []Claim {
 		},
 		{
 			ID: "offline-hears", Says: "Does a secondary that was taken OFFLINE receive the configuration of the next promotion?", Source: "safety fact 2", Servers: 3,
-			Readings: []Choice{{"no", ""}, {"yes", ""}},
+			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[0].Kill(b.ctx))
@@ -262,7 +262,7 @@ func views() []Claim {
 		},
 		{
 			ID: "idle-copy", Says: "Does the copy of an idle database become SYNCHRONIZED after its server has restarted?", Source: "real servers (a) 6", Servers: 3,
-			Readings: []Choice{{"yes", "IdleStaysSynchronizing=false"}, {"not before something is written", "IdleStaysSynchronizing=true"}},
+			Readings: []Choice{{Reading: "yes", Setting: "IdleStaysSynchronizing=false"}, {Reading: "not before something is written", Setting: "IdleStaysSynchronizing=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
 				b.Restart(1)
@@ -281,7 +281,7 @@ func views() []Claim {
 		},
 		{
 			ID: "add-under-rule", Says: "What does ADD DATABASE say where the commit rule wants a secondary and none has a copy yet?", Source: "real servers 1.1 no. 2", Servers: 3,
-			Readings: []Choice{{"accepted", "AddIs988=false"}, {"error 988", "AddIs988=true"}},
+			Readings: []Choice{{Reading: "accepted", Setting: "AddIs988=false"}, {Reading: "error 988", Setting: "AddIs988=true"}},
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1, K: 1})
 				r := b.Try(0, tsql.AddDatabase(a.Name, b.NewDatabase(0)))

@@ -15,10 +15,10 @@ import (
 )
 
 func questions() []Topic {
-	return []Topic{{"Leases", []Claim{
-		{ID: "a", Says: "Is it | so?", Source: "a page", Readings: []Choice{{"yes", "A=true"}, {"no", "A=false"}}},
-		{ID: "b", Says: "Or so?", Source: "another", Readings: []Choice{{"yes", "A=true"}, {"no", "A=false"}}},
-		{ID: "c", Says: "And this?", Readings: []Choice{{"short", "B=1s"}, {"long", "B=2s"}}},
+	return []Topic{{Name: "Leases", Claims: []Claim{
+		{ID: "a", Says: "Is it | so?", Source: "a page", Readings: []Choice{{Reading: "yes", Setting: "A=true"}, {Reading: "no", Setting: "A=false"}}},
+		{ID: "b", Says: "Or so?", Source: "another", Readings: []Choice{{Reading: "yes", Setting: "A=true"}, {Reading: "no", Setting: "A=false"}}},
+		{ID: "c", Says: "And this?", Readings: []Choice{{Reading: "short", Setting: "B=1s"}, {Reading: "long", Setting: "B=2s"}}},
 		{ID: "d", Says: "That holds", Source: "a page"},
 	}}}
 }
@@ -29,10 +29,10 @@ func TestReadings_ComeOnlyFromRealServers(t *testing.T) {
 	if err := os.MkdirAll(filepath.Join(root, filepath.Dir(factsPage)), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	topics := []Topic{{"Leases", []Claim{
-		{ID: "a", Readings: []Choice{{"no", "LapseResolves=false"}, {"yes", "LapseResolves=true"}}},
-		{ID: "b", Readings: []Choice{{"at once", "DropTakes=0s"}, {"later", "DropTakes=3s"}}},
-		{ID: "c", Readings: []Choice{{"one", ""}, {"two", ""}}},
+	topics := []Topic{{Name: "Leases", Claims: []Claim{
+		{ID: "a", Readings: []Choice{{Reading: "no", Setting: "LapseResolves=false"}, {Reading: "yes", Setting: "LapseResolves=true"}}},
+		{ID: "b", Readings: []Choice{{Reading: "at once", Setting: "DropTakes=0s"}, {Reading: "later", Setting: "DropTakes=3s"}}},
+		{ID: "c", Readings: []Choice{{Reading: "one", Setting: ""}, {Reading: "two", Setting: ""}}},
 	}}}
 	r := &Result{Subject: Subject{Version: "16.0.4215.2", Simulated: true}}
 	r.Note("a", Answer{Verdict: Reading, Reading: "yes"})

@@ -42,12 +42,12 @@ func up(ctx context.Context, s *sandbox.Sandbox) error {
 		title string
 		run   func(context.Context) error
 	}{
-		{"Preparing the cluster", s.Open},
-		{"Starting a small S3 server for the backups", d.startStore},
-		{"Installing the operator with the plugin", func(ctx context.Context) error { return s.InstallOperator(ctx, os.Stdout) }},
-		{"Creating the availability group demo: three replicas, one database, backups", d.create},
-		{"Taking the first backup", d.backUp},
-		{"Dropping a table by mistake, and bringing it back", d.bringBack},
+		{title: "Preparing the cluster", run: s.Open},
+		{title: "Starting a small S3 server for the backups", run: d.startStore},
+		{title: "Installing the operator with the plugin", run: func(ctx context.Context) error { return s.InstallOperator(ctx, os.Stdout) }},
+		{title: "Creating the availability group demo: three replicas, one database, backups", run: d.create},
+		{title: "Taking the first backup", run: d.backUp},
+		{title: "Dropping a table by mistake, and bringing it back", run: d.bringBack},
 	} {
 		fmt.Printf("\n== %s\n", step.title)
 		if err := step.run(ctx); err != nil {

@@ -30,7 +30,7 @@ func TestSeePrometheus(t *testing.T) {
 	e := suite(t, "see", needsPodAddresses)
 	monitoring.Program(t, "prometheus")
 	e.startStore(t)
-	top := topology{scraped, append([]string{"--replicas", "3"}, backupFlags()...), 2}
+	top := topology{group: scraped, flags: append([]string{"--replicas", "3"}, backupFlags()...), secondaries: 2}
 	e.ensureGroup(t, top)
 	defer e.dropGroup(t, top)
 	first := e.waitGroup(t, scraped, "backed up", 2*time.Minute, backedUp).Status.PrimaryReplica

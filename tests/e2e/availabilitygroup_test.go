@@ -133,7 +133,7 @@ func TestAvailabilityGroup(t *testing.T) {
 	t.Run("backups are turned on, and the database is restored to a moment ago", func(t *testing.T) {
 		top := three
 		if !intact { // the failed step may have broken its group
-			top = topology{"fresh", pair.flags, pair.secondaries}
+			top = topology{group: "fresh", flags: pair.flags, secondaries: pair.secondaries}
 			defer e.dropGroup(t, top)
 			e.ensureGroup(t, top)
 		}
@@ -147,16 +147,16 @@ func TestAvailabilityGroup(t *testing.T) {
 			change func(*v1alpha1.SQLServerAvailabilityGroup)
 			want   string
 		}{
-			"longnamelonger": {func(*v1alpha1.SQLServerAvailabilityGroup) {}, "13 characters"},
-			"noeula":         {func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.AcceptEula = "N" }, "acceptEula"},
-			"lowmem":         {func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Resources.Limits = memory("1Gi") }, "2000Mi"},
-			"ownedkey": {func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			"longnamelonger": {change: func(*v1alpha1.SQLServerAvailabilityGroup) {}, want: "13 characters"},
+			"noeula":         {change: func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.AcceptEula = "N" }, want: "acceptEula"},
+			"lowmem":         {change: func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Resources.Limits = memory("1Gi") }, want: "2000Mi"},
+			"ownedkey": {change: func(g *v1alpha1.SQLServerAvailabilityGroup) {
 				g.Spec.MSSQLConf = map[string]string{"network.tcpport": "1"}
-			}, "the operator manages them"},
-			"asyncfirst": {func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			}, want: "the operator manages them"},
+			"asyncfirst": {change: func(g *v1alpha1.SQLServerAvailabilityGroup) {
 				g.Spec.Replicas[0].AvailabilityMode = v1alpha1.AsynchronousCommit
 				g.Spec.Replicas[0].FailoverMode = v1alpha1.FailoverManual
-			}, "first replica"},
+			}, want: "first replica"},
 		} {
 			g := e.bad(name)
 			tc.change(g)
@@ -169,11 +169,11 @@ func TestAvailabilityGroup(t *testing.T) {
 			change func(*v1alpha1.SQLServerAvailabilityGroup)
 			reason string
 		}{
-			"nosecret": {func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.SAPasswordSecretRef = secretKey("missing") }, v1alpha1.ReasonSecretMissing},
-			"weak":     {func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.SAPasswordSecretRef = secretKey("weak") }, v1alpha1.ReasonWeakPassword},
-			"noimage": {func(g *v1alpha1.SQLServerAvailabilityGroup) {
+			"nosecret": {change: func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.SAPasswordSecretRef = secretKey("missing") }, reason: v1alpha1.ReasonSecretMissing},
+			"weak":     {change: func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.SAPasswordSecretRef = secretKey("weak") }, reason: v1alpha1.ReasonWeakPassword},
+			"noimage": {change: func(g *v1alpha1.SQLServerAvailabilityGroup) {
 				g.Spec.Image, g.Spec.ImagePullPolicy = "no-such-image:1", corev1.PullNever
-			}, v1alpha1.ReasonImagePullFailed},
+			}, reason: v1alpha1.ReasonImagePullFailed},
 		} {
 			t.Run(name, func(t *testing.T) {
 				if name == "weak" {

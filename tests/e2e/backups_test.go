@@ -22,7 +22,7 @@ const ledger = "ledger"
 func TestBackups(t *testing.T) {
 	e := suite(t, "backups")
 	e.startStore(t)
-	top := topology{ledger, append([]string{"--replicas", "3"}, backupFlags()...), 2}
+	top := topology{group: ledger, flags: append([]string{"--replicas", "3"}, backupFlags()...), secondaries: 2}
 	e.ensureGroup(t, top)
 	e.waitGroup(t, ledger, "backed up", 2*time.Minute, backedUp)
 
@@ -58,8 +58,8 @@ func (e *env) failOverDuringBackups(t *testing.T, top topology) {
 		name string
 		do   func(primary string)
 	}{
-		{"switchover", func(string) { e.plugin(t, 3*time.Minute, "failover", ledger, "-n", namespace, "--yes").must(t, 0) }},
-		{"crash", func(primary string) { s.signal(t, primary, "KILL") }},
+		{name: "switchover", do: func(string) { e.plugin(t, 3*time.Minute, "failover", ledger, "-n", namespace, "--yes").must(t, 0) }},
+		{name: "crash", do: func(primary string) { s.signal(t, primary, "KILL") }},
 	} {
 		var outage [2]float64
 		for i, during := range []bool{false, true} {

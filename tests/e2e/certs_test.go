@@ -16,7 +16,7 @@ import (
 // primary killed in the middle.
 func TestDayTwoCertificates(t *testing.T) {
 	e := dayTwo(t)
-	top := topology{"keys", three.flags, three.secondaries}
+	top := topology{group: "keys", flags: three.flags, secondaries: three.secondaries}
 	e.ensureGroup(t, top)
 	defer e.dropGroup(t, top)
 

@@ -258,7 +258,7 @@ func (c *changeScene) background(args ...string) func(t *testing.T) result {
 		if err == nil {
 			_ = cmd.Wait() // the exit code says it
 		}
-		ch <- ended{result{out.String(), errOut.String(), cmd.ProcessState.ExitCode()}, err}
+		ch <- ended{r: result{stdout: out.String(), stderr: errOut.String(), code: cmd.ProcessState.ExitCode()}, err: err}
 	}()
 	return func(t *testing.T) result {
 		t.Helper()

@@ -24,7 +24,7 @@ const (
 func TestOptionsContained(t *testing.T) {
 	e := suite(t, "options", needs2022)
 	e.startStore(t)
-	top := topology{containedGroup, append([]string{"--replicas", "2", "--contained"}, backupFlags()...), 1}
+	top := topology{group: containedGroup, flags: append([]string{"--replicas", "2", "--contained"}, backupFlags()...), secondaries: 1}
 	e.ensureGroup(t, top)
 	defer e.showAndDrop(t, containedGroup)
 	e.plugin(t, 2*time.Minute, "login", "add", containedGroup, "teller", "-n", namespace, "--yes", "--database", "orders",

@@ -32,7 +32,7 @@ const (
 func TestSeeDashboard(t *testing.T) {
 	e := suite(t, "see", needsNodeFaults, needsServerFaults)
 	e.startStore(t)
-	e.ensureGroup(t, topology{watched, append([]string{"--replicas", "3", "--database", "billing"}, backupFlags()...), 2})
+	e.ensureGroup(t, topology{group: watched, flags: append([]string{"--replicas", "3", "--database", "billing"}, backupFlags()...), secondaries: 2})
 	t.Cleanup(func() {
 		e.dropWithVolumes(t, &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: watched}})
 	})
@@ -43,10 +43,10 @@ func TestSeeDashboard(t *testing.T) {
 		name string
 		run  func(*testing.T)
 	}{
-		{"strangers are refused", d.strangers}, {"switchover", d.switchover}, {"killed primary", d.killedPrimary}, {"the cost of an open page", d.cost},
-		{"healthy pages", func(t *testing.T) { d.inspectAll(t, "healthy") }},
-		{"the restore command runs as copied", func(t *testing.T) { d.restore(t, w) }},
-		{"seeding a database with an odd name", d.seeding}, {"the API server goes away", d.apiServer}, {"fenced and blocked", d.fencedAndBlocked},
+		{name: "strangers are refused", run: d.strangers}, {name: "switchover", run: d.switchover}, {name: "killed primary", run: d.killedPrimary}, {name: "the cost of an open page", run: d.cost},
+		{name: "healthy pages", run: func(t *testing.T) { d.inspectAll(t, "healthy") }},
+		{name: "the restore command runs as copied", run: func(t *testing.T) { d.restore(t, w) }},
+		{name: "seeding a database with an odd name", run: d.seeding}, {name: "the API server goes away", run: d.apiServer}, {name: "fenced and blocked", run: d.fencedAndBlocked},
 	} {
 		t.Run(step.name, func(t *testing.T) {
 			e.waitGroup(t, watched, "healthy", 3*time.Minute, healthy)
@@ -105,7 +105,7 @@ func hasState(prefix string) func(status.Document) bool {
 
 func (d *dashboard) strangers(t *testing.T) {
 	for name, c := range map[string]struct{ address, host string }{
-		"no token": {d.group, ""}, "a wrong token": {d.group + "?token=wrong", ""}, "a foreign Host": {d.address, "dashboard.example"},
+		"no token": {address: d.group, host: ""}, "a wrong token": {address: d.group + "?token=wrong", host: ""}, "a foreign Host": {address: d.address, host: "dashboard.example"},
 	} {
 		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, c.address, nil)
 		if err != nil {

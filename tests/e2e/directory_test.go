@@ -26,7 +26,7 @@ import (
 	"github.com/kubectl-mssql/kubectl-mssql/pkg/cli/status"
 )
 
-var needsDomain = need{"its domain controller lacks the DNS that a real server needs: use CLUSTER=local without SQLSERVER_IMAGE", func(e *env) bool { return e.local() && e.simulated() }}
+var needsDomain = need{reason: "its domain controller lacks the DNS that a real server needs: use CLUSTER=local without SQLSERVER_IMAGE", met: func(e *env) bool { return e.local() && e.simulated() }}
 
 // member is a group in a domain.
 type member struct {
@@ -40,7 +40,7 @@ type member struct {
 
 // TestDirectory follows a group into a domain of Samba, in which ann has a login, bob is in a group that has one, and eve has none.
 func TestDirectory(t *testing.T) {
-	e, top := suite(t, "directory", needsDomain), topology{"corp", []string{"--replicas", "3"}, 2}
+	e, top := suite(t, "directory", needsDomain), topology{group: "corp", flags: []string{"--replicas", "3"}, secondaries: 2}
 	var machine discoveryv1.EndpointSlice // pods reach this machine at the address of the API server
 	if err := e.client.Get(t.Context(), client.ObjectKey{Namespace: metav1.NamespaceDefault, Name: "kubernetes"}, &machine); err != nil {
 		t.Fatal(err)
@@ -62,13 +62,13 @@ func TestDirectory(t *testing.T) {
 		name string
 		run  func(*testing.T)
 	}{
-		{"a bad keytab restarts nothing", m.badKeytab},
-		{"tickets log in", m.joins},
-		{"after a failover", func(t *testing.T) { usual = m.losePrimary(t); m.admits(t, "ann", "bob") }},
-		{"the keytab before the password", m.rotates},
-		{"the password before the keytab", m.rotatesLate},
-		{"a reused name gains nothing", m.reusesName},
-		{"the directory is down", func(t *testing.T) { m.withoutDirectory(t, usual) }},
+		{name: "a bad keytab restarts nothing", run: m.badKeytab},
+		{name: "tickets log in", run: m.joins},
+		{name: "after a failover", run: func(t *testing.T) { usual = m.losePrimary(t); m.admits(t, "ann", "bob") }},
+		{name: "the keytab before the password", run: m.rotates},
+		{name: "the password before the keytab", run: m.rotatesLate},
+		{name: "a reused name gains nothing", run: m.reusesName},
+		{name: "the directory is down", run: func(t *testing.T) { m.withoutDirectory(t, usual) }},
 	} {
 		if !t.Run(step.name, step.run) && m.connection == nil {
 			return

@@ -33,7 +33,7 @@ func TestDayTwoDisks(t *testing.T) {
 		t.Fatal(err)
 	}
 	flags := []string{"--storage-class", class.Name, "--memory", "6Gi"}
-	top := topology{"disks", append([]string{"--replicas", "3"}, flags...), 2}
+	top := topology{group: "disks", flags: append([]string{"--replicas", "3"}, flags...), secondaries: 2}
 	alone := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "disk"}}
 	e.plugin(t, time.Minute, append([]string{"create", "instance", alone.Name, "-n", namespace, "--accept-eula", "--image", e.image,
 		"--image-pull-policy", "IfNotPresent", "--storage", "1Gi", "--cpu", "10m", "--wait=false"}, flags...)...).must(t, 0)

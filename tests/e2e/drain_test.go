@@ -35,7 +35,7 @@ type drains struct {
 func TestDayTwoDrain(t *testing.T) {
 	e := dayTwo(t, needsVolumeDriver)
 	e.startStore(t)
-	top := topology{drained, append([]string{"--replicas", "3"}, backupFlags()...), 2}
+	top := topology{group: drained, flags: append([]string{"--replicas", "3"}, backupFlags()...), secondaries: 2}
 	e.ensureGroup(t, top)
 	t.Cleanup(func() {
 		e.reportIfFailed(t)

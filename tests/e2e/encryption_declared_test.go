@@ -67,14 +67,14 @@ func TestDayTwoEncryptionDeclared(t *testing.T) {
 		name string
 		run  func(*testing.T)
 	}{
-		{"a standby follows", s.createStandby},
-		{"nothing is encrypted until the recovery key is saved", s.withholdKey},
-		{"backups are encrypted", s.approve},
-		{"the database is encrypted", s.encryptOrders},
-		{"the certificate is rotated", s.rotate},
-		{"every replica is rebuilt", s.rebuild},
-		{"the store has only encrypted backups and every row", s.finish},
-		{"the store and the recovery key are enough", s.recoverAll},
+		{name: "a standby follows", run: s.createStandby},
+		{name: "nothing is encrypted until the recovery key is saved", run: s.withholdKey},
+		{name: "backups are encrypted", run: s.approve},
+		{name: "the database is encrypted", run: s.encryptOrders},
+		{name: "the certificate is rotated", run: s.rotate},
+		{name: "every replica is rebuilt", run: s.rebuild},
+		{name: "the store has only encrypted backups and every row", run: s.finish},
+		{name: "the store and the recovery key are enough", run: s.recoverAll},
 	} {
 		if !t.Run(step.name, step.run) {
 			return

@@ -13,7 +13,7 @@ import (
 // A person encrypts a database with T-SQL under a writer, changes its certificate, and gives it a master key.
 func TestDayTwoEncryption(t *testing.T) {
 	e := dayTwo(t)
-	top := topology{"sealed", []string{"--replicas", "3"}, 2}
+	top := topology{group: "sealed", flags: []string{"--replicas", "3"}, secondaries: 2}
 	e.ensureGroup(t, top)
 	defer e.dropGroup(t, top)
 	s := e.scene(t, top, false, false)

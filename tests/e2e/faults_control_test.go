@@ -55,12 +55,12 @@ func controlFaults() []faultCase {
 		begin func(*testing.T, *scene)
 		told  []string
 	}{
-		{"a planned move, when the old primary is taken offline", inPhase(ag.PhaseDemoting), func(t *testing.T, s *scene) { s.requestMove(t, s.secondaries[0]) }, []string{"switching over"}},
-		{"a planned move, when the target is promoted", inPhase(ag.PhasePromoting), func(t *testing.T, s *scene) { s.requestMove(t, s.secondaries[0]) }, []string{"switching over", "promoting demo-"}},
-		{"an automatic failover, when the primary is fenced", inPhase(ag.PhaseFencing), func(t *testing.T, s *scene) { s.silence(t, s.node[s.primary]) }, silenced()},
-		{"an automatic failover, when the target is promoted", inPhase(ag.PhasePromoting), func(t *testing.T, s *scene) { s.signal(t, s.primary, "KILL") }, []string{"failing over", "promoting demo-"}},
-		{"a planned move, when the target is PRIMARY and not published", arrived(), func(t *testing.T, s *scene) { s.requestMove(t, s.secondaries[0]) }, []string{"degraded|switching over"}},
-		{"an automatic failover, when the target is PRIMARY and not published", arrived(), func(t *testing.T, s *scene) { s.signal(t, s.primary, "KILL") }, []string{"degraded|failing over"}},
+		{name: "a planned move, when the old primary is taken offline", when: inPhase(ag.PhaseDemoting), begin: func(t *testing.T, s *scene) { s.requestMove(t, s.secondaries[0]) }, told: []string{"switching over"}},
+		{name: "a planned move, when the target is promoted", when: inPhase(ag.PhasePromoting), begin: func(t *testing.T, s *scene) { s.requestMove(t, s.secondaries[0]) }, told: []string{"switching over", "promoting demo-"}},
+		{name: "an automatic failover, when the primary is fenced", when: inPhase(ag.PhaseFencing), begin: func(t *testing.T, s *scene) { s.silence(t, s.node[s.primary]) }, told: silenced()},
+		{name: "an automatic failover, when the target is promoted", when: inPhase(ag.PhasePromoting), begin: func(t *testing.T, s *scene) { s.signal(t, s.primary, "KILL") }, told: []string{"failing over", "promoting demo-"}},
+		{name: "a planned move, when the target is PRIMARY and not published", when: arrived(), begin: func(t *testing.T, s *scene) { s.requestMove(t, s.secondaries[0]) }, told: []string{"degraded|switching over"}},
+		{name: "an automatic failover, when the target is PRIMARY and not published", when: arrived(), begin: func(t *testing.T, s *scene) { s.signal(t, s.primary, "KILL") }, told: []string{"degraded|failing over"}},
 	} {
 		cases = append(cases, faultCase{name: "the controller is killed in " + c.name, topology: three, told: c.told, fault: func(t *testing.T, s *scene) func(*v1alpha1.SQLServerAvailabilityGroup) bool {
 			seen := s.catch(t, c.when, s.controllerKiller(t))

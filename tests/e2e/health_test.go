@@ -16,7 +16,7 @@ import (
 
 func TestOptionsHealth(t *testing.T) {
 	e := suite(t, "options")
-	top := topology{"well", []string{"--replicas", "3", "--async", "1", "--preferred-primary", "well-1,well-0"}, 2}
+	top := topology{group: "well", flags: []string{"--replicas", "3", "--async", "1", "--preferred-primary", "well-1,well-0"}, secondaries: 2}
 	e.ensureGroup(t, top)
 	defer e.dropGroup(t, top)
 	s := e.scene(t, top, false, false)

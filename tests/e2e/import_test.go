@@ -40,7 +40,7 @@ type migration struct {
 func TestImportStore(t *testing.T) {
 	e := suite(t, "import", needsFakeBackups, needsPodAddresses, needsProcesses)
 	e.startStore(t)
-	top := topology{arrival, []string{"--replicas", "3", "--profile", "Fast"}, 2}
+	top := topology{group: arrival, flags: []string{"--replicas", "3", "--profile", "Fast"}, secondaries: 2}
 	e.ensureGroup(t, top)
 	defer e.dropGroup(t, top)
 	e.kubectl(t, "-n", namespace, "patch", "sqlag", arrival, "--type", "merge", "-p", fmt.Sprintf(

@@ -27,9 +27,9 @@ type firstDay struct {
 
 func startFirstDay(t *testing.T, name string) firstDay {
 	e := suite(t, "import")
-	e.ensureGroup(t, topology{name, []string{"--replicas", "3", "--profile", "Fast"}, 2})
+	e.ensureGroup(t, topology{group: name, flags: []string{"--replicas", "3", "--profile", "Fast"}, secondaries: 2})
 	e.deleteAtEnd(t, &v1alpha1.SQLServerAvailabilityGroup{}, name)
-	return firstDay{e, name}
+	return firstDay{env: e, name: name}
 }
 
 func (e *env) deleteAtEnd(t *testing.T, o client.Object, name string) {

@@ -20,7 +20,7 @@ import (
 
 func TestDayTwoLostVolume(t *testing.T) {
 	e := dayTwo(t)
-	top := topology{"lost", []string{"--replicas", "3"}, 2}
+	top := topology{group: "lost", flags: []string{"--replicas", "3"}, secondaries: 2}
 	e.ensureGroup(t, top)
 	defer e.dropGroup(t, top)
 
@@ -111,7 +111,7 @@ func TestDayTwoLostVolume(t *testing.T) {
 func TestDayTwoMissingVolumes(t *testing.T) {
 	e := dayTwo(t)
 	e.startStore(t)
-	top := topology{"again", append([]string{"--replicas", "3"}, backupFlags()...), 2}
+	top := topology{group: "again", flags: append([]string{"--replicas", "3"}, backupFlags()...), secondaries: 2}
 	e.ensureGroup(t, top)
 	defer e.dropGroup(t, top)
 	e.query(t, top.group, "orders", "CREATE TABLE dbo.kept (n int); INSERT dbo.kept VALUES (7)")

@@ -41,13 +41,13 @@ var figures = []struct {
 	of          func(costs) float64
 	goal, limit float64
 }{
-	{"both controllers, ms a minute", func(c costs) float64 { return c.acting.processor + c.standby.processor }, 0.5, 1},
-	{"acting controller, ms a minute", func(c costs) float64 { return c.acting.processor }, 0, 0},
-	{"standby controller, ms a minute", func(c costs) float64 { return c.standby.processor }, 0, 0},
-	{"manager of the primary, ms a minute", func(c costs) float64 { return c.primary.processor }, 0.5, 1},
-	{"manager of a secondary, ms a minute", func(c costs) float64 { return c.secondary.processor }, 0.5, 1},
-	{"manager of the primary, MiB", func(c costs) float64 { return c.primary.memory }, 0.7, 1},
-	{"manager of a secondary, MiB", func(c costs) float64 { return c.secondary.memory }, 0.7, 1},
+	{name: "both controllers, ms a minute", of: func(c costs) float64 { return c.acting.processor + c.standby.processor }, goal: 0.5, limit: 1},
+	{name: "acting controller, ms a minute", of: func(c costs) float64 { return c.acting.processor }, goal: 0, limit: 0},
+	{name: "standby controller, ms a minute", of: func(c costs) float64 { return c.standby.processor }, goal: 0, limit: 0},
+	{name: "manager of the primary, ms a minute", of: func(c costs) float64 { return c.primary.processor }, goal: 0.5, limit: 1},
+	{name: "manager of a secondary, ms a minute", of: func(c costs) float64 { return c.secondary.processor }, goal: 0.5, limit: 1},
+	{name: "manager of the primary, MiB", of: func(c costs) float64 { return c.primary.memory }, goal: 0.7, limit: 1},
+	{name: "manager of a secondary, MiB", of: func(c costs) float64 { return c.secondary.memory }, goal: 0.7, limit: 1},
 }
 
 // The controllers and instance managers with one group at rest, which has a declared database and login and backups. Release
@@ -143,7 +143,7 @@ func (e *env) costsAtRest(t *testing.T, group string, d time.Duration) (c costs)
 // groupAtRest creates a group of three with the default log interval, and returns its pods once its setup has ended.
 func (e *env) groupAtRest(t *testing.T, group string) []corev1.Pod {
 	t.Helper()
-	e.ensureGroup(t, topology{group, []string{"--replicas", "3", "--backup-store", storeURL, "--backup-endpoint", storeEndpoint, "--backup-secret", storeSecret}, 2})
+	e.ensureGroup(t, topology{group: group, flags: []string{"--replicas", "3", "--backup-store", storeURL, "--backup-endpoint", storeEndpoint, "--backup-secret", storeSecret}, secondaries: 2})
 	database := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: group}}
 	database.Spec.ServerRef.Name = group
 	if err := client.IgnoreAlreadyExists(e.client.Create(t.Context(), database)); err != nil {

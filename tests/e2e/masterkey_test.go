@@ -16,7 +16,7 @@ import (
 // An init script encrypts a column under a declared master key. It is read after a failover, and on a replica with a new volume.
 func TestDayTwoMasterKey(t *testing.T) {
 	e := dayTwo(t)
-	top := topology{"vault", []string{"--replicas", "3"}, 2}
+	top := topology{group: "vault", flags: []string{"--replicas", "3"}, secondaries: 2}
 	e.ensureGroup(t, top)
 	defer e.dropGroup(t, top)
 	s := e.scene(t, top, false, false)

@@ -129,12 +129,12 @@ type moment struct {
 
 // inPhase is while the role change is in that phase.
 func inPhase(p ag.OperationPhase) moment {
-	return moment{"phase " + string(p), func(_ *scene, a ag.Authority) bool { return a.Operation != nil && a.Operation.Phase == p }}
+	return moment{name: "phase " + string(p), is: func(_ *scene, a ag.Authority) bool { return a.Operation != nil && a.Operation.Phase == p }}
 }
 
 // arrived is when the new primary is PRIMARY, and clients are not led to it yet.
 func arrived() moment {
-	return moment{"arrived", func(s *scene, a ag.Authority) bool {
+	return moment{name: "arrived", is: func(s *scene, a ag.Authority) bool {
 		return a.Epoch > s.epoch && (a.Operation == nil || a.Operation.Phase == ag.PhasePublishing)
 	}}
 }

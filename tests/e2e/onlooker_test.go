@@ -139,7 +139,7 @@ func (o *onlooker) ask(ctx context.Context, args ...string) answer {
 	began := time.Now()
 	args = append(args, "-n", namespace, "--kubeconfig", o.s.e.cluster.Kubeconfig())
 	code := cli.Execute(ctx, cli.NewRoot("kubectl-mssql", streams), streams, args)
-	return answer{out.String(), errOut.String(), code, time.Since(began)}
+	return answer{out: out.String(), err: errOut.String(), code: code, took: time.Since(began)}
 }
 
 // take is one look, from all four sides at once.

@@ -33,21 +33,21 @@ const diagnosticsBudget = 2 * (10 + 15)
 
 func outages() []outage {
 	return []outage{
-		{plannedMove, three, 3, func(t *testing.T, s *scene) { s.requestMove(t, s.secondaries[0]) }},
-		{"pod of the primary deleted", three, 3, func(t *testing.T, s *scene) { s.e.deletePod(t, s.primary, nil) }},
-		{crash, three, 5, func(t *testing.T, s *scene) { s.signal(t, s.primary, "KILL") }},
-		{"sqlservr frozen (SIGSTOP)", three, diagnosticsBudget + 5, func(t *testing.T, s *scene) { s.signal(t, s.primary, "STOP") }},
-		{"secondary stopped on purpose (its pod deleted)", three, 0.5, func(t *testing.T, s *scene) { s.e.deletePod(t, s.secondaries[0], nil) }},
-		{"secondary killed (kill -9)", three, 0.5, func(t *testing.T, s *scene) { s.signal(t, s.secondaries[0], "KILL") }},
-		{"rolling restart of all three replicas, in sum", three, 3, func(t *testing.T, s *scene) {
+		{name: plannedMove, topology: three, limit: 3, lose: func(t *testing.T, s *scene) { s.requestMove(t, s.secondaries[0]) }},
+		{name: "pod of the primary deleted", topology: three, limit: 3, lose: func(t *testing.T, s *scene) { s.e.deletePod(t, s.primary, nil) }},
+		{name: crash, topology: three, limit: 5, lose: func(t *testing.T, s *scene) { s.signal(t, s.primary, "KILL") }},
+		{name: "sqlservr frozen (SIGSTOP)", topology: three, limit: diagnosticsBudget + 5, lose: func(t *testing.T, s *scene) { s.signal(t, s.primary, "STOP") }},
+		{name: "secondary stopped on purpose (its pod deleted)", topology: three, limit: 0.5, lose: func(t *testing.T, s *scene) { s.e.deletePod(t, s.secondaries[0], nil) }},
+		{name: "secondary killed (kill -9)", topology: three, limit: 0.5, lose: func(t *testing.T, s *scene) { s.signal(t, s.secondaries[0], "KILL") }},
+		{name: "rolling restart of all three replicas, in sum", topology: three, limit: 3, lose: func(t *testing.T, s *scene) {
 			s.e.plugin(t, 9*time.Minute, "restart", s.group, "-n", namespace, "--yes", "--timeout", "8m", "--reason", "a measurement").must(t, 0)
 		}},
-		{"pod of the primary deleted by force", three, 10, func(t *testing.T, s *scene) { s.e.deletePod(t, s.primary, ptr.To(int64(0))) }},
-		{"primary cut off from its secondaries (port 5022 dropped)", three, 30, func(t *testing.T, s *scene) { s.dropReplication(t, s.primary) }},
-		{"node silent", three, 28, func(t *testing.T, s *scene) { s.silence(t, s.node[s.primary]) }},
-		{"node silent, and the acting controller on it", three, 28, func(t *testing.T, s *scene) { s.silence(t, s.node[s.primary]) }},
-		{"node silent, profile Fast", fast, 20, func(t *testing.T, s *scene) { s.silence(t, s.node[s.primary]) }},
-		{"node silent, profile Fast, and the acting controller on it", fast, 20, func(t *testing.T, s *scene) { s.silence(t, s.node[s.primary]) }},
+		{name: "pod of the primary deleted by force", topology: three, limit: 10, lose: func(t *testing.T, s *scene) { s.e.deletePod(t, s.primary, ptr.To(int64(0))) }},
+		{name: "primary cut off from its secondaries (port 5022 dropped)", topology: three, limit: 30, lose: func(t *testing.T, s *scene) { s.dropReplication(t, s.primary) }},
+		{name: "node silent", topology: three, limit: 28, lose: func(t *testing.T, s *scene) { s.silence(t, s.node[s.primary]) }},
+		{name: "node silent, and the acting controller on it", topology: three, limit: 28, lose: func(t *testing.T, s *scene) { s.silence(t, s.node[s.primary]) }},
+		{name: "node silent, profile Fast", topology: fast, limit: 20, lose: func(t *testing.T, s *scene) { s.silence(t, s.node[s.primary]) }},
+		{name: "node silent, profile Fast, and the acting controller on it", topology: fast, limit: 20, lose: func(t *testing.T, s *scene) { s.silence(t, s.node[s.primary]) }},
 	}
 }
 

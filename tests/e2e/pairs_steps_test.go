@@ -183,7 +183,7 @@ func (p *pairScene) startScript(name string) *pairScene {
 
 func (p *pairScene) database(name string, says ...string) *pairScene {
 	p.t.Helper()
-	firstDay{p.e, p.group}.says(p.t, name, says...)
+	firstDay{env: p.e, name: p.group}.says(p.t, name, says...)
 	return p
 }
 
@@ -201,7 +201,7 @@ func (p *pairScene) initialized(name string) *pairScene {
 // duringImport holds up the upload of a backup for a change, and checks that the import ends.
 func (p *pairScene) duringImport(name string, change func()) {
 	p.t.Helper()
-	m, link := &mover{p.e, p.group, windows.Start(p.t, windows.Options{})}, p.e.link(p.t, 24<<20)
+	m, link := &mover{env: p.e, server: p.group, old: windows.Start(p.t, windows.Options{})}, p.e.link(p.t, 24<<20)
 	cut := sync.OnceFunc(func() { link.resume(true) })
 	defer cut()
 	run := m.start(p.t, append([]string{"database", "import", p.group, "-n", namespace, m.large(name, 96<<20)}, link.flags...)...)

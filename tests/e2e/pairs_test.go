@@ -33,43 +33,43 @@ const (
 
 // pairCases are in an order in which each finds the group that it needs.
 var pairCases = []pairCase{
-	{"ScaleDownAndFence", v1alpha1.DurabilityPreferred, 3, 2, func(p *pairScene) {
+	{name: "ScaleDownAndFence", durability: v1alpha1.DurabilityPreferred, from: 3, to: 2, play: func(p *pairScene) {
 		p.does(scaleDown).tries(fenceOn).writes().does(fenceOff)
 	}},
-	{"ScaleUpAndSwitchover", v1alpha1.DurabilityPreferred, 2, 3, func(p *pairScene) {
+	{name: "ScaleUpAndSwitchover", durability: v1alpha1.DurabilityPreferred, from: 2, to: 3, play: func(p *pairScene) {
 		p.does(scaleUp).tries("failover {g} --to {s}")
 	}},
-	{"SpecScaleDownAndLogin", v1alpha1.DurabilityPreferred, 3, 2, func(p *pairScene) {
+	{name: "SpecScaleDownAndLogin", durability: v1alpha1.DurabilityPreferred, from: 3, to: 2, play: func(p *pairScene) {
 		p.edits(specScaleDown).does("login add {g} paired --database orders --role db_datareader")
 		p.e.deleteAtEnd(p.t, &v1alpha1.SQLServerLogin{}, "paired")
 	}},
-	{"ScaleUpAndDatabase", v1alpha1.DurabilityPreferred, 2, 3, func(p *pairScene) {
+	{name: "ScaleUpAndDatabase", durability: v1alpha1.DurabilityPreferred, from: 2, to: 3, play: func(p *pairScene) {
 		p.does(scaleUp).does("database add {g} added")
 	}},
-	{"SpecDatabaseAndScript", v1alpha1.DurabilityPreferred, 3, 3, func(p *pairScene) {
+	{name: "SpecDatabaseAndScript", durability: v1alpha1.DurabilityPreferred, from: 3, to: 3, play: func(p *pairScene) {
 		manifest := p.command("database add {g} listed --dry-run=client -o yaml --init", p.script(oneRow)).must(p.t, 0).stdout
 		p.edits(`[{"op":"add","path":"/spec/databases/-","value":{"name":"listed"}}]`)
 		p.e.kubectl(p.t, "-n", namespace, "create", "--validate=false", "-f", scriptFile(p.t, "listed.yaml", manifest)).must(p.t, 0)
 		p.initialized("listed")
 	}},
-	{"ScriptAndSpecRollout", v1alpha1.DurabilityPreferred, 3, 3, func(p *pairScene) {
+	{name: "ScriptAndSpecRollout", durability: v1alpha1.DurabilityPreferred, from: 3, to: 3, play: func(p *pairScene) {
 		p.startScript("slow").edits(specMemory).waits("init scripts of database slow").writes()
 		p.e.query(p.t, p.group, "slow", oneRow)
 		p.initialized("slow").replaced("{p}")
 	}},
-	{"ScriptAndCrash", v1alpha1.DurabilityPreferred, 3, 3, func(p *pairScene) {
+	{name: "ScriptAndCrash", durability: v1alpha1.DurabilityPreferred, from: 3, to: 3, play: func(p *pairScene) {
 		p.startScript("cut").crash().database("cut", v1alpha1.ReasonInitFailed, "interrupted")
 		p.does("database init {g} cut --again --init", p.script(oneRow)).initialized("cut")
 	}},
-	{"ImportAndRestart", v1alpha1.DurabilityPreferred, 3, 3, func(p *pairScene) {
+	{name: "ImportAndRestart", durability: v1alpha1.DurabilityPreferred, from: 3, to: 3, play: func(p *pairScene) {
 		p.duringImport("Moved", func() {
 			p.command("restart {g} {p} --confirm {g}").tells(p.t, exit.OK, "files for an import are being sent")
 		})
 	}},
-	{"RestartAndPassword", v1alpha1.DurabilityPreferred, 3, 3, func(p *pairScene) {
+	{name: "RestartAndPassword", durability: v1alpha1.DurabilityPreferred, from: 3, to: 3, play: func(p *pairScene) {
 		p.does("restart {g} {s} --wait=false").tries("rotate password {g}").replaced("{s}")
 	}},
-	{"CertificatesAndSwitchover", v1alpha1.DurabilityPreferred, 3, 3, func(p *pairScene) {
+	{name: "CertificatesAndSwitchover", durability: v1alpha1.DurabilityPreferred, from: 3, to: 3, play: func(p *pairScene) {
 		const own = "SELECT name FROM sys.certificates WHERE name LIKE 'kubectl_mssql_pairs%'"
 		before := p.e.query(p.t, p.group, "master", own)
 		p.does("rotate certificates {g} --wait=false").tries("failover {g} --to {s}")
@@ -78,38 +78,38 @@ var pairCases = []pairCase{
 			return now.code == 0 && strings.Count(now.stdout, p.group) == len(before)+3
 		})
 	}},
-	{"ResizeAndCrash", v1alpha1.DurabilityPreferred, 3, 3, func(p *pairScene) {
+	{name: "ResizeAndCrash", durability: v1alpha1.DurabilityPreferred, from: 3, to: 3, play: func(p *pairScene) {
 		p.does("resize {g} --memory {m} --wait=false").replaced("{g}-2").crash().replaced("{p}")
 	}},
-	{"PauseAndScaleDown", v1alpha1.DurabilityPreferred, 3, 2, func(p *pairScene) {
+	{name: "PauseAndScaleDown", durability: v1alpha1.DurabilityPreferred, from: 3, to: 2, play: func(p *pairScene) {
 		p.does("pause {g}").refuses(scaleDown, "paused").edits(specScaleDown).writes().does("resume {g}")
 	}},
 
-	{"RequiredFenceAndFence", v1alpha1.DurabilityRequired, 3, 3, func(p *pairScene) {
+	{name: "RequiredFenceAndFence", durability: v1alpha1.DurabilityRequired, from: 3, to: 3, play: func(p *pairScene) {
 		p.does(fenceOn).refuses("fence on {g} {g}-2 --confirm {g}-2", "writes stop").writes().does(fenceOff)
 	}},
-	{"RequiredScaleDownAndFence", v1alpha1.DurabilityRequired, 3, 2, func(p *pairScene) {
+	{name: "RequiredScaleDownAndFence", durability: v1alpha1.DurabilityRequired, from: 3, to: 2, play: func(p *pairScene) {
 		p.does(scaleDown).refuses(fenceOn, "writes stop")
 	}},
-	{"RequiredRestartAndPause", v1alpha1.DurabilityRequired, 2, 2, func(p *pairScene) {
+	{name: "RequiredRestartAndPause", durability: v1alpha1.DurabilityRequired, from: 2, to: 2, play: func(p *pairScene) {
 		p.does("restart {g} --confirm {g} --wait=false").stopping("{s}").does("pause {g}")
 		p.paused().does("resume {g}").replaced("{p}")
 	}},
-	{"RequiredSpecRolloutAndPause", v1alpha1.DurabilityRequired, 2, 2, func(p *pairScene) {
+	{name: "RequiredSpecRolloutAndPause", durability: v1alpha1.DurabilityRequired, from: 2, to: 2, play: func(p *pairScene) {
 		p.does("resize {g} --memory {m} --dry-run") // the plan of the same change
 		p.edits(specMemory).stopping("{s}").annotates(v1alpha1.AnnotationPaused + "=true")
 		p.paused().annotates(v1alpha1.AnnotationPaused + "-").replaced("{p}")
 	}},
-	{"RequiredScaleUpAndPassword", v1alpha1.DurabilityRequired, 2, 3, func(p *pairScene) {
+	{name: "RequiredScaleUpAndPassword", durability: v1alpha1.DurabilityRequired, from: 2, to: 3, play: func(p *pairScene) {
 		p.does(scaleUp).tries("rotate password {g}")
 	}},
-	{"RequiredFenceAndSpecScaleDown", v1alpha1.DurabilityRequired, 3, 2, func(p *pairScene) {
+	{name: "RequiredFenceAndSpecScaleDown", durability: v1alpha1.DurabilityRequired, from: 3, to: 2, play: func(p *pairScene) {
 		p.does(fenceOn).edits(specScaleDown).waits("{s} stays in the group and is fenced").writes().does(fenceOff)
 	}},
-	{"RequiredScaleUpAndOperatorCrash", v1alpha1.DurabilityRequired, 2, 3, func(p *pairScene) {
+	{name: "RequiredScaleUpAndOperatorCrash", durability: v1alpha1.DurabilityRequired, from: 2, to: 3, play: func(p *pairScene) {
 		p.does(scaleUp).killController(p.t)
 	}},
-	{"RequiredSpecScaleDownAndFence", v1alpha1.DurabilityRequired, 3, 2, func(p *pairScene) {
+	{name: "RequiredSpecScaleDownAndFence", durability: v1alpha1.DurabilityRequired, from: 3, to: 2, play: func(p *pairScene) {
 		// A replica that leaves is asynchronous for about two seconds. To hit them each time, the test takes that step itself.
 		p.does("pause {g}").edits(specScaleDown)
 		p.e.query(p.t, p.group, "master", fmt.Sprintf("ALTER AVAILABILITY GROUP [%s] MODIFY REPLICA ON N'%s-2' WITH (AVAILABILITY_MODE = ASYNCHRONOUS_COMMIT)",

@@ -284,11 +284,11 @@ func (s *scene) keepsPods(t *testing.T) {
 	}
 	before := containers()
 	for _, c := range []struct{ change, undo, says string }{
-		{`{"productKeySecretRef":{"name":"gone"}}`, `{"productKeySecretRef":{"name":"fit-license"}}`, "Secret gone of spec.productKeySecretRef does not exist"},
-		{`{"timezone":"UTC"}`, `{"timezone":null}`, "security context constraint"},
+		{change: `{"productKeySecretRef":{"name":"gone"}}`, undo: `{"productKeySecretRef":{"name":"fit-license"}}`, says: "Secret gone of spec.productKeySecretRef does not exist"},
+		{change: `{"timezone":"UTC"}`, undo: `{"timezone":null}`, says: "security context constraint"},
 		{
-			`{"podSecurityContext":null,"resources":{"limits":{"memory":"3Gi"}}}`,
-			fmt.Sprintf(`{"podSecurityContext":{"runAsUser":%d},"resources":{"limits":{"memory":"2Gi"}}}`, ownUser), "exceeded quota",
+			change: `{"podSecurityContext":null,"resources":{"limits":{"memory":"3Gi"}}}`,
+			undo:   fmt.Sprintf(`{"podSecurityContext":{"runAsUser":%d},"resources":{"limits":{"memory":"2Gi"}}}`, ownUser), says: "exceeded quota",
 		},
 	} {
 		s.patchSpec(t, c.change)

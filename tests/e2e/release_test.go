@@ -16,10 +16,10 @@ import (
 type release struct{ version, commit string }
 
 var releases = []release{
-	{"0.1.0", "cc96a91d519e719b808d8bf5eebfb8759f0d67a1"},
-	{"0.2.0", "bf7aa819ccff47447990df068ab8d3b4a7837b9b"},
-	{"0.3.0", programs.Commit030},
-	{"0.4.0", "daf2714c8269835d47bd4cf5b41053154acc0203"},
+	{version: "0.1.0", commit: "cc96a91d519e719b808d8bf5eebfb8759f0d67a1"},
+	{version: "0.2.0", commit: "bf7aa819ccff47447990df068ab8d3b4a7837b9b"},
+	{version: "0.3.0", commit: programs.Commit030},
+	{version: "0.4.0", commit: "daf2714c8269835d47bd4cf5b41053154acc0203"},
 }
 
 // first reports whether this is release 0.1.0, which has no declared databases and logins, and goes back without an uninstall.

@@ -20,7 +20,7 @@ import (
 // local cluster the controller is killed in the middle of each direction.
 func TestDayTwoScale(t *testing.T) {
 	e := dayTwo(t)
-	top := topology{"elastic", []string{"--replicas", "3"}, 2}
+	top := topology{group: "elastic", flags: []string{"--replicas", "3"}, secondaries: 2}
 	e.ensureGroup(t, top)
 	defer func() {
 		if t.Failed() {

@@ -34,10 +34,10 @@ type topology struct {
 }
 
 var (
-	three   = topology{"demo", []string{"--replicas", "3"}, 2}
-	pair    = topology{"pair", []string{"--replicas", "2"}, 1}
-	witness = topology{"voted", []string{"--replicas", "2", "--witness"}, 1}
-	fast    = topology{"fast", []string{"--replicas", "3", "--profile", "Fast"}, 2}
+	three   = topology{group: "demo", flags: []string{"--replicas", "3"}, secondaries: 2}
+	pair    = topology{group: "pair", flags: []string{"--replicas", "2"}, secondaries: 1}
+	witness = topology{group: "voted", flags: []string{"--replicas", "2", "--witness"}, secondaries: 1}
+	fast    = topology{group: "fast", flags: []string{"--replicas", "3", "--profile", "Fast"}, secondaries: 2}
 )
 
 // scene is the group before a fault, with its clients.

@@ -72,7 +72,7 @@ func (e *env) run(t *testing.T, timeout time.Duration, name string, args ...stri
 	if err != nil && !errors.As(err, &exit) {
 		t.Fatalf("%s %s: %v", filepath.Base(name), strings.Join(args, " "), err)
 	}
-	r := result{out.String(), errOut.String(), cmd.ProcessState.ExitCode()}
+	r := result{stdout: out.String(), stderr: errOut.String(), code: cmd.ProcessState.ExitCode()}
 	shown := r.stdout
 	if lines := strings.SplitAfter(shown, "\n"); len(lines) > 60 {
 		shown = strings.Join(lines[:8], "") + fmt.Sprintf("… %d lines …\n", len(lines)-16) + strings.Join(lines[len(lines)-8:], "")

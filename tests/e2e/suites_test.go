@@ -14,14 +14,14 @@ type need struct {
 }
 
 var (
-	needsProcesses    = need{"it signals or inspects the processes of containers: use CLUSTER=local", (*env).local}
-	needsNodeFaults   = need{"it breaks a node: use CLUSTER=local", (*env).local}
-	needsPodAddresses = need{"it connects to the addresses of pods: use CLUSTER=local", (*env).local}
-	needsVolumeDriver = need{"its volumes grow, fill up or move between nodes: use CLUSTER=local", (*env).local}
-	needsServerFaults = need{"it injects a fault into the simulated server: unset SQLSERVER_IMAGE", (*env).simulated}
-	needsFakeBackups  = need{"it imports files that only the simulated server can restore: unset SQLSERVER_IMAGE", (*env).simulated}
-	needsFakeVersions = need{"it upgrades between builds of the simulated server: unset SQLSERVER_IMAGE", (*env).simulated}
-	needs2022         = need{"it needs SQL Server 2022 or later", func(e *env) bool { return !strings.Contains(e.image, ":201") }}
+	needsProcesses    = need{reason: "it signals or inspects the processes of containers: use CLUSTER=local", met: (*env).local}
+	needsNodeFaults   = need{reason: "it breaks a node: use CLUSTER=local", met: (*env).local}
+	needsPodAddresses = need{reason: "it connects to the addresses of pods: use CLUSTER=local", met: (*env).local}
+	needsVolumeDriver = need{reason: "its volumes grow, fill up or move between nodes: use CLUSTER=local", met: (*env).local}
+	needsServerFaults = need{reason: "it injects a fault into the simulated server: unset SQLSERVER_IMAGE", met: (*env).simulated}
+	needsFakeBackups  = need{reason: "it imports files that only the simulated server can restore: unset SQLSERVER_IMAGE", met: (*env).simulated}
+	needsFakeVersions = need{reason: "it upgrades between builds of the simulated server: unset SQLSERVER_IMAGE", met: (*env).simulated}
+	needs2022         = need{reason: "it needs SQL Server 2022 or later", met: func(e *env) bool { return !strings.Contains(e.image, ":201") }}
 )
 
 func (e *env) simulated() bool { return e.image == serverImage }

@@ -38,7 +38,7 @@ func (tl *timeline) note(format string, args ...any) { tl.noteAt(time.Now(), for
 func (tl *timeline) noteAt(at time.Time, format string, args ...any) {
 	tl.mu.Lock()
 	defer tl.mu.Unlock()
-	tl.lines = append(tl.lines, line{at.Sub(tl.begin), fmt.Sprintf(format, args...)})
+	tl.lines = append(tl.lines, line{after: at.Sub(tl.begin), what: fmt.Sprintf(format, args...)})
 }
 
 // watchTimeline samples at 10 Hz until the test ends, and logs it then.

@@ -26,8 +26,8 @@ import (
 
 // older is a group that the release has made; unmade is one that it cannot finish.
 var (
-	older  = topology{"older", []string{"--replicas", "3"}, 2}
-	unmade = topology{"unmade", []string{"--replicas", "1"}, 0}
+	older  = topology{group: "older", flags: []string{"--replicas", "3"}, secondaries: 2}
+	unmade = topology{group: "unmade", flags: []string{"--replicas", "1"}, secondaries: 0}
 )
 
 // A group, an instance, a database and a login of each earlier release are upgraded to the present build and go

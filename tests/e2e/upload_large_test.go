@@ -22,7 +22,7 @@ func TestImportLargeFile(t *testing.T) {
 	const mostMemory, mostAgain, rounds = 150 << 20, 64 << 20, 3 // what is sent again was in the buffers of the sockets
 	e := suite(t, "import", needsFakeBackups, needsProcesses)
 	size := resource.MustParse(cmp.Or(os.Getenv("KUBECTL_MSSQL_IMPORT_SIZE"), "2Gi"))
-	m := &mover{e, "bulk", windows.Start(t, windows.Options{})}
+	m := &mover{env: e, server: "bulk", old: windows.Start(t, windows.Options{})}
 	e.plugin(t, 6*time.Minute, "create", "instance", m.server, "-n", namespace, "--accept-eula", "--image", e.image, "--image-pull-policy", "IfNotPresent",
 		"--storage", "20Gi", "--cpu", "10m", "--timeout", "5m").must(t, 0)
 	t.Cleanup(func() { m.drop(t, &v1alpha1.SQLServerInstance{}) })

@@ -28,9 +28,9 @@ type mover struct {
 // The verbs database import, cutover and cancel, as a user runs them.
 func TestImportUpload(t *testing.T) {
 	e := suite(t, "import", needsFakeBackups)
-	top := topology{"landing", []string{"--replicas", "3", "--profile", "Fast"}, 2}
+	top := topology{group: "landing", flags: []string{"--replicas", "3", "--profile", "Fast"}, secondaries: 2}
 	e.ensureGroup(t, top)
-	m := &mover{e, top.group, windows.Start(t, windows.Options{})}
+	m := &mover{env: e, server: top.group, old: windows.Start(t, windows.Options{})}
 	t.Cleanup(func() { m.drop(t, &v1alpha1.SQLServerAvailabilityGroup{}) })
 	t.Run("one command brings a backup from Windows to every replica", m.firstDay)
 	t.Run("the role data may send files, and the role operate may not", m.roles)

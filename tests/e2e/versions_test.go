@@ -26,12 +26,12 @@ type build struct {
 }
 
 var (
-	sql2017   = build{"mssqlsim:v2017", "14.0.3456.2", nil}
-	sql2019   = build{"mssqlsim:v2019", "15.0.4375.4", nil}
-	sql2019CU = build{"mssqlsim:v2019-cu", "15.0.4430.1", nil}
-	sql2019No = build{"mssqlsim:v2019-fails", "15.0.4435.7", []string{"MSSQLSIM_SCRIPT_FAILS=1"}}
-	sql2022   = build{"mssqlsim:v2022", "16.0.4165.4", nil}
-	sql2025   = build{"mssqlsim:v2025", "17.0.1000.7", []string{"MSSQLSIM_PASSWORD_ROUNDS=100"}}
+	sql2017   = build{image: "mssqlsim:v2017", version: "14.0.3456.2", env: nil}
+	sql2019   = build{image: "mssqlsim:v2019", version: "15.0.4375.4", env: nil}
+	sql2019CU = build{image: "mssqlsim:v2019-cu", version: "15.0.4430.1", env: nil}
+	sql2019No = build{image: "mssqlsim:v2019-fails", version: "15.0.4435.7", env: []string{"MSSQLSIM_SCRIPT_FAILS=1"}}
+	sql2022   = build{image: "mssqlsim:v2022", version: "16.0.4165.4", env: nil}
+	sql2025   = build{image: "mssqlsim:v2025", version: "17.0.1000.7", env: []string{"MSSQLSIM_PASSWORD_ROUNDS=100"}}
 )
 
 // loadBuilds builds the images and loads them into the nodes. Their programs differ in size, as real ones do.
@@ -72,7 +72,7 @@ type upgradeScene struct{ *scene }
 func (e *env) upgradeScene(t *testing.T, name string, from build) upgradeScene {
 	t.Helper()
 	// Never: no node may ask a registry for the tag that does not exist.
-	top := topology{name, []string{"--replicas", "3", "--image", from.image, "--image-pull-policy", "Never"}, 2}
+	top := topology{group: name, flags: []string{"--replicas", "3", "--image", from.image, "--image-pull-policy", "Never"}, secondaries: 2}
 	e.ensureGroup(t, top)
 	t.Cleanup(func() { e.removeAtEnd(t, "sqlag", name) })
 	return upgradeScene{e.scene(t, top, false, false)}

@@ -23,7 +23,7 @@ const apart = "apart"
 func TestDayTwoVolumes(t *testing.T) {
 	e := dayTwo(t)
 	e.startStore(t)
-	top := topology{apart, append([]string{"--replicas", "3", "--log-storage", "1Gi", "--tempdb-storage", "1Gi", "--backup-storage", "1Gi"}, backupFlags()...), 2}
+	top := topology{group: apart, flags: append([]string{"--replicas", "3", "--log-storage", "1Gi", "--tempdb-storage", "1Gi", "--backup-storage", "1Gi"}, backupFlags()...), secondaries: 2}
 	e.ensureGroup(t, top)
 	defer e.dropGroup(t, top)
 	e.waitGroup(t, apart, "backed up", 2*time.Minute, backedUp)

@@ -29,12 +29,12 @@ func TestImports_EndWithTheSameBackup(t *testing.T) {
 			second foreign.File
 			last   string
 		}{
-			"a log of another replica is used":               {file(2, chain.Log, "Sales", "B", "1"), "2"},
-			"a source that was restored is taken":            {file(2, chain.Full, "Sales", "A", "2"), "2"},
-			"a copy under another name is ignored":           {file(2, chain.Full, "Test", "A", "2"), "1"},
-			"a log with another letter case is ignored":      {file(2, chain.Log, "SALES", "A", "1"), "1"},
-			"a log after a rename is ignored":                {file(2, chain.Log, "Shop", "A", "1"), "1"},
-			"the newer of an original and its copy is taken": {file(2, chain.Full, "Sales", "B", "2"), "2"},
+			"a log of another replica is used":               {second: file(2, chain.Log, "Sales", "B", "1"), last: "2"},
+			"a source that was restored is taken":            {second: file(2, chain.Full, "Sales", "A", "2"), last: "2"},
+			"a copy under another name is ignored":           {second: file(2, chain.Full, "Test", "A", "2"), last: "1"},
+			"a log with another letter case is ignored":      {second: file(2, chain.Log, "SALES", "A", "1"), last: "1"},
+			"a log after a rename is ignored":                {second: file(2, chain.Log, "Shop", "A", "1"), last: "1"},
+			"the newer of an original and its copy is taken": {second: file(2, chain.Full, "Sales", "B", "2"), last: "2"},
 		} {
 			d, obstacles := foreign.NewCatalog([]foreign.File{file(1, chain.Full, "Sales", "A", "1"), c.second}).Choose("Sales", "")
 			if d == nil {

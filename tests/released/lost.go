@@ -18,27 +18,27 @@ func lost(out []Loss, at string, then, now any) []Loss {
 	case map[string]any:
 		y, ok := now.(map[string]any)
 		if !ok {
-			return append(out, Loss{at, "it was an object and is " + short(now)})
+			return append(out, Loss{Path: at, How: "it was an object and is " + short(now)})
 		}
 		for _, k := range slices.Sorted(maps.Keys(x)) {
 			v := x[k]
 			if w, ok := y[k]; ok {
 				out = lost(out, at+"."+k, v, w)
 			} else if !empty(v) {
-				out = append(out, Loss{at + "." + k, "it is gone; it was " + short(v)})
+				out = append(out, Loss{Path: at + "." + k, How: "it is gone; it was " + short(v)})
 			}
 		}
 	case []any:
 		y, ok := now.([]any)
 		if !ok || len(x) != len(y) {
-			return append(out, Loss{at, fmt.Sprintf("it was %s and is %s", short(then), short(now))})
+			return append(out, Loss{Path: at, How: fmt.Sprintf("it was %s and is %s", short(then), short(now))})
 		}
 		for i := range x {
 			out = lost(out, at+"[]", x[i], y[i])
 		}
 	default:
 		if fmt.Sprint(then) != fmt.Sprint(now) {
-			return append(out, Loss{at, fmt.Sprintf("it was %s and is %s", short(then), short(now))})
+			return append(out, Loss{Path: at, How: fmt.Sprintf("it was %s and is %s", short(then), short(now))})
 		}
 	}
 	return out

@@ -113,7 +113,7 @@ func corrections(text string) ([]correction, error) {
 		if !slices.Contains(Areas, area) || thing == "" || strings.TrimSpace(why) == "" {
 			return nil, fmt.Errorf("tests/released/corrected.txt:%d: expected \"AREA: THING # WHY\" with one of the areas %s, got %q", i+1, strings.Join(Areas, ", "), line)
 		}
-		out = append(out, correction{area, thing})
+		out = append(out, correction{area: area, thing: thing})
 	}
 	return out, nil
 }

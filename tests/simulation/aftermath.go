@@ -19,14 +19,14 @@ func drawAftermath(r *rand.Rand, p *plan) {
 		shape  func(*plan, *rand.Rand)
 		places []int
 	}{
-		{forcedRestarts, []int{twoSync, twoSyncAndAsync}},
-		{forcedDies, []int{twoSync, twoSyncAndAsync}},
-		{forcedForgotten, []int{twoSync, twoSyncAndAsync}},
-		{livesOnWithPeer, []int{threeSync, threeSyncRequired}},
-		{outvoted, []int{threeSync, fourSync}},
-		{followsFurther, []int{fiveSync}},
-		{stopsInterrupted, []int{twoSync, threeSync, threeSyncRequired, withWitness, fourSync}},
-		{withoutAutomatic, []int{twoSync, threeSync, threeSyncRequired, withWitness, fourSync}},
+		{shape: forcedRestarts, places: []int{twoSync, twoSyncAndAsync}},
+		{shape: forcedDies, places: []int{twoSync, twoSyncAndAsync}},
+		{shape: forcedForgotten, places: []int{twoSync, twoSyncAndAsync}},
+		{shape: livesOnWithPeer, places: []int{threeSync, threeSyncRequired}},
+		{shape: outvoted, places: []int{threeSync, fourSync}},
+		{shape: followsFurther, places: []int{fiveSync}},
+		{shape: stopsInterrupted, places: []int{twoSync, threeSync, threeSyncRequired, withWitness, fourSync}},
+		{shape: withoutAutomatic, places: []int{twoSync, threeSync, threeSyncRequired, withWitness, fourSync}},
 	}
 	aim := aims[r.IntN(len(aims))]
 	p.topology = topologies()[aim.places[r.IntN(len(aim.places))]]

@@ -69,14 +69,14 @@ func (a *apiServer) next() string {
 // disturb draws what happens to one call; mu is held.
 func (a *apiServer) disturb(from *proc) delay {
 	if a.behind > 0 && from.station >= stationControllers && from.station < stationControllers+2 {
-		if h := a.w.draw(counter{from.station, a.station, kindOther}); h%100 < lateAnswers {
+		if h := a.w.draw(counter{from: from.station, to: a.station, what: kindOther}); h%100 < lateAnswers {
 			return delay{back: within(h>>10, 200*time.Millisecond, 5*time.Second)}
 		}
 	}
 	if a.late+a.slow+a.lost == 0 {
 		return delay{}
 	}
-	h := a.w.draw(counter{from.station, a.station, kindOther})
+	h := a.w.draw(counter{from: from.station, to: a.station, what: kindOther})
 	n, d := h%1000, within(h>>10, 500*time.Millisecond, 12*time.Second)
 	switch {
 	case n < a.late:
@@ -254,8 +254,8 @@ func (k *kube) late() *objects {
 		newest, at = k.coming[n-1].version, max(at, k.coming[n-1].at)
 	}
 	if newest != k.a.podsSeen {
-		at = max(at, w.now()+within(w.draw(counter{k.p.station, k.a.station, kindOther}), 0, mostBehind))
-		k.coming = append(k.coming, arrival{k.a.objects(), at})
+		at = max(at, w.now()+within(w.draw(counter{from: k.p.station, to: k.a.station, what: kindOther}), 0, mostBehind))
+		k.coming = append(k.coming, arrival{objects: k.a.objects(), at: at})
 	}
 	for len(k.coming) > 0 && k.coming[0].at <= w.now() {
 		k.seen, k.coming = k.coming[0].objects, k.coming[1:]

@@ -227,7 +227,7 @@ func (b *backups) loseSpool(n *node) {
 		var set chain.Set
 		if filepath.Ext(name) == ".json" && json.Unmarshal(text, &set) == nil && set.Kind == chain.Log &&
 			!slices.ContainsFunc(keys, func(key string) bool { return strings.HasSuffix(key, set.ID+".trn") }) {
-			b.holes = append(b.holes, hole{set.Database, set.Start, lostLog})
+			b.holes = append(b.holes, hole{database: set.Database, at: set.Start, cause: lostLog})
 		}
 		b.c.w.say(n.name, "loses %s", name)
 		files.Remove(name)

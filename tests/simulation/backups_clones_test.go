@@ -70,9 +70,9 @@ func TestCI_TwoClonesInOneArchiveGetNoMixedChain(t *testing.T) {
 		without []string
 		within  time.Duration
 	}{
-		{"at the next promotion", failover, nil, 2 * time.Minute},
-		{"by the periodic search", nil, nil, 10 * time.Minute},
-		{"without B2", failover, []string{"B2"}, 10 * time.Minute},
+		{name: "at the next promotion", faults: failover, without: nil, within: 2 * time.Minute},
+		{name: "by the periodic search", faults: nil, without: nil, within: 10 * time.Minute},
+		{name: "without B2", faults: failover, without: []string{"B2"}, within: 10 * time.Minute},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

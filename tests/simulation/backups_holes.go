@@ -72,11 +72,11 @@ func (b *backups) holesOfTerms() (holes []hole) {
 		switch {
 		case i == 0:
 		case short && (x.FailoverForks || t.forced):
-			holes = append(holes, hole{"", t.since, twoForks})
+			holes = append(holes, hole{database: "", at: t.since, cause: twoForks})
 		case x.ForkNeedsDataBackup && t.forced:
-			holes = append(holes, hole{"", t.since, refusedFork})
+			holes = append(holes, hole{database: "", at: t.since, cause: refusedFork})
 		case t.of030 && (!x.RecoveryLSNShown || short || t.epoch != b.ledger.terms[i-1].epoch+1 || b.ledger.short(i-1)):
-			holes = append(holes, hole{"", t.since, olderManager})
+			holes = append(holes, hole{database: "", at: t.since, cause: olderManager})
 		}
 	}
 	return holes
@@ -92,7 +92,7 @@ func (b *backups) grantsTo030(terms []chain.Term) (holes []hole) {
 			}
 		}
 		if last.of030 && last.epoch != t.Epoch {
-			holes = append(holes, hole{"", t.Since, olderManager}, hole{"", t.Since.Add(promotionTakes), olderManager}) // a term is dated back
+			holes = append(holes, hole{database: "", at: t.Since, cause: olderManager}, hole{database: "", at: t.Since.Add(promotionTakes), cause: olderManager}) // a term is dated back
 		}
 	}
 	return holes
@@ -139,9 +139,9 @@ func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (e
 				w.From = t.Since
 			}
 		}
-		excused = append(excused, excuse{w, h.cause})
+		excused = append(excused, excuse{Window: w, cause: h.cause})
 	}
-	return append(excused, excuse{doubled, doubledHour})
+	return append(excused, excuse{Window: doubled, cause: doubledHour})
 }
 
 // finishOfBackupDuring returns the finish of a data backup that ran while other software took a log backup, or the zero

@@ -44,7 +44,7 @@ type ledgerTerm struct {
 func (b *backups) promoted(n *node) {
 	if b != nil {
 		op := b.c.operation()
-		b.ledger.terms = append(b.ledger.terms, ledgerTerm{time.Now(), b.c.check.healing.record.Epoch, op != nil && op.Kind == ag.OperationForced, n.of030, holds(n.disk)})
+		b.ledger.terms = append(b.ledger.terms, ledgerTerm{since: time.Now(), epoch: b.c.check.healing.record.Epoch, forced: op != nil && op.Kind == ag.OperationForced, of030: n.of030, holds: holds(n.disk)})
 	}
 }
 

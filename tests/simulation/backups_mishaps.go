@@ -91,7 +91,7 @@ func (b *backups) foreignLog(ctx context.Context, n *node, database string) {
 	b.c.w.mu.Lock()
 	defer b.c.w.mu.Unlock()
 	b.c.w.say("person", "%s: backs up the log of %s: %v", n.name, database, err)
-	b.holes = append(b.holes, hole{database, began, foreignLog})
+	b.holes = append(b.holes, hole{database: database, at: began, cause: foreignLog})
 }
 
 // deleteFile takes the file of the newest backup of a kind from the store; mu is held.
@@ -100,7 +100,7 @@ func (b *backups) deleteFile(database string, kind chain.Kind) {
 		if s.Kind == kind {
 			b.c.w.say("store", "loses %s", s.Files[0].Key)
 			b.store.Remove(archiveID + "/" + s.Files[0].Key)
-			b.deleted, b.deletedAt, b.holes = s, time.Now(), append(b.holes, hole{database, s.Start, deletedFile})
+			b.deleted, b.deletedAt, b.holes = s, time.Now(), append(b.holes, hole{database: database, at: s.Start, cause: deletedFile})
 			return
 		}
 	}

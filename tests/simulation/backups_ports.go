@@ -31,7 +31,7 @@ func (b *backups) ports(p *proc, n *node) spool.Ports {
 	if b == nil {
 		return spool.Ports{}
 	}
-	disk := spoolDisk{p, n.disk.Files}
+	disk := spoolDisk{p: p, files: n.disk.Files}
 	if _, capacity := disk.files.Space(); capacity == 0 {
 		disk.files.SetCapacity(b.plan.volume)
 	}
@@ -41,8 +41,8 @@ func (b *backups) ports(p *proc, n *node) spool.Ports {
 			return backup.Credentials{For: b.plan.policy.Store, ManifestKey: manifestKey}, nil
 		},
 		Connect: func(backup.Location, backup.Credentials) (spool.Remote, error) {
-			s := &storeLink{p, b}
-			return spool.Remote{Store: s, Mover: mover{s, disk}}, nil
+			s := &storeLink{p: p, b: b}
+			return spool.Remote{Store: s, Mover: mover{store: s, disk: disk}}, nil
 		},
 	}
 }

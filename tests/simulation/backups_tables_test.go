@@ -25,12 +25,12 @@ func TestRestoreMayLackTheTableOnlyBeforeItsCreation(t *testing.T) {
 		err            error
 		explained      bool
 	}{
-		{"before the creation", "app", earlier, missing, true},
-		{"at the creation", "app", created, missing, false},
-		{"the latest moment", "app", time.Time{}, missing, false},
-		{"another database", "audit", earlier, missing, false},
-		{"a second error", "app", earlier, alsoDamaged, false},
-		{"a refused restore", "app", earlier, refusedRestore{ag.TaskAnswer{Error: missing}}, false},
+		{name: "before the creation", database: "app", at: earlier, err: missing, explained: true},
+		{name: "at the creation", database: "app", at: created, err: missing, explained: false},
+		{name: "the latest moment", database: "app", at: time.Time{}, err: missing, explained: false},
+		{name: "another database", database: "audit", at: earlier, err: missing, explained: false},
+		{name: "a second error", database: "app", at: earlier, err: alsoDamaged, explained: false},
+		{name: "a refused restore", database: "app", at: earlier, err: refusedRestore{ag.TaskAnswer{Error: missing}}, explained: false},
 	} {
 		if got := l.explainsMissingTable(c.database, c.at, c.err); got != c.explained {
 			t.Errorf("%s: explained is %t", c.name, got)

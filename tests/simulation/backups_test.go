@@ -125,11 +125,11 @@ func TestCI_WithoutARuleForBackups(t *testing.T) {
 		plan plan
 		harm func(result) bool
 	}{
-		{"B1", backupsWith(2, away, fault{at: away.at + 45*s, what: "kill", who: "primary"}), violates("gap")},
-		{"B3", backupsWith(2, away, fault{at: away.at + 45*s, what: "lose-spool", who: "primary"}), violates("catching up")},
-		{"B4", duringFullBackup(fault{what: "delete-pod", who: "primary"}, true), func(r result) bool { return r.exam.inTheWay > 0 }},
-		{"B6", backupsWith(2), violates("catching up")},
-		{"B9", withoutStore(4 * time.Minute), func(r result) bool { return r.exam.logPause > 3*time.Minute }},
+		{rule: "B1", plan: backupsWith(2, away, fault{at: away.at + 45*s, what: "kill", who: "primary"}), harm: violates("gap")},
+		{rule: "B3", plan: backupsWith(2, away, fault{at: away.at + 45*s, what: "lose-spool", who: "primary"}), harm: violates("catching up")},
+		{rule: "B4", plan: duringFullBackup(fault{what: "delete-pod", who: "primary"}, true), harm: func(r result) bool { return r.exam.inTheWay > 0 }},
+		{rule: "B6", plan: backupsWith(2), harm: violates("catching up")},
+		{rule: "B9", plan: withoutStore(4 * time.Minute), harm: func(r result) bool { return r.exam.logPause > 3*time.Minute }},
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			t.Parallel()

@@ -58,7 +58,7 @@ func (wr *writer) write(ctx context.Context) {
 		case down || w.now() < wr.busy:
 			pace = busyPace
 		}
-		pace += within(w.draw(counter{p.station, wr.index, kindOther}), 0, pace/4)
+		pace += within(w.draw(counter{from: p.station, to: wr.index, what: kindOther}), 0, pace/4)
 		if wr.unanswered == 0 {
 			wr.unanswered = w.now()
 		}

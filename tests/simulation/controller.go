@@ -73,8 +73,8 @@ func (c *cluster) engine(link *links, identity string, overdue func(ag.Key, stri
 	}
 	return agops.NewEngine(agops.Options{
 		Observer: observe.Observer{Cluster: state.Cluster{Reader: cached}, Servers: pooled{link}, Managers: link, Clock: rc, Slow: &observe.SlowViews{}, Overdue: overdue},
-		Store:    pausingStore{state.Store{Reader: cached, Client: cached, Records: &state.Records{}}, c},
-		Executor: agops.SQLExecutor{Servers: link, Managers: link, Kube: published{labels, c.omit.Has("old label first")}, Clock: calendar{skipped: &c.certificates.skipped}},
+		Store:    pausingStore{Store: state.Store{Reader: cached, Client: cached, Records: &state.Records{}}, c: c},
+		Executor: agops.SQLExecutor{Servers: link, Managers: link, Kube: published{Kube: labels, left: c.omit.Has("old label first")}, Clock: calendar{skipped: &c.certificates.skipped}},
 		Setup: &agops.Setup{Servers: link, Tasks: link, Clock: rc, Omit: c.omit, Random: func(b []byte) error {
 			for i := range b {
 				seed = mix(seed)

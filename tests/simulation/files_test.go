@@ -62,13 +62,13 @@ func TestDeclaredLengthsFillTheVolume(t *testing.T) {
 			ok    bool
 			gib   int64
 		}{
-			{"CREATE DATABASE a; ALTER DATABASE a MODIFY FILE (NAME = a, SIZE = 100 GB); CREATE TABLE a.dbo.t (v int)", true, 100},
-			{"BACKUP DATABASE a TO DISK = '/full' WITH COMPRESSION; RESTORE VERIFYONLY FROM DISK = '/full'", true, 150},
-			{"EXEC mssqlsim.load 'a', 1073741824, 10, @modifies = 2147483648, @every = 5; WAITFOR DELAY '00:00:11'", true, 160},
-			{"BACKUP LOG a TO DISK = '/log' WITH COMPRESSION", true, 165},
-			{"BACKUP DATABASE a TO DISK = '/diff' WITH DIFFERENTIAL", true, 185},
-			{"BACKUP DATABASE a TO DISK = '/more'", false, 199},
-			{"EXEC mssqlsim.load 'a', 1073741824, 12, @modifies = 1; WAITFOR DELAY '00:00:13'", true, 199},
+			{batch: "CREATE DATABASE a; ALTER DATABASE a MODIFY FILE (NAME = a, SIZE = 100 GB); CREATE TABLE a.dbo.t (v int)", ok: true, gib: 100},
+			{batch: "BACKUP DATABASE a TO DISK = '/full' WITH COMPRESSION; RESTORE VERIFYONLY FROM DISK = '/full'", ok: true, gib: 150},
+			{batch: "EXEC mssqlsim.load 'a', 1073741824, 10, @modifies = 2147483648, @every = 5; WAITFOR DELAY '00:00:11'", ok: true, gib: 160},
+			{batch: "BACKUP LOG a TO DISK = '/log' WITH COMPRESSION", ok: true, gib: 165},
+			{batch: "BACKUP DATABASE a TO DISK = '/diff' WITH DIFFERENTIAL", ok: true, gib: 185},
+			{batch: "BACKUP DATABASE a TO DISK = '/more'", ok: false, gib: 199},
+			{batch: "EXEC mssqlsim.load 'a', 1073741824, 12, @modifies = 1; WAITFOR DELAY '00:00:13'", ok: true, gib: 199},
 		} {
 			ok := succeeds(step.batch)
 			if used, _ := files.Space(); ok != step.ok || used>>30 != step.gib {

@@ -37,9 +37,9 @@ func TestTheKnownLimitCoversOnlyWhatAPersonHasPutAtRisk(t *testing.T) {
 		missing []int64
 		want    bool
 	}{
-		"acknowledged by a person's primary without the Lease": {[]int64{1}, true},
-		"and another one after it got the Lease":               {[]int64{1, 2}, false},
-		"acknowledged by a primary that the product promoted":  {[]int64{3}, false},
+		"acknowledged by a person's primary without the Lease": {missing: []int64{1}, want: true},
+		"and another one after it got the Lease":               {missing: []int64{1, 2}, want: false},
+		"acknowledged by a primary that the product promoted":  {missing: []int64{3}, want: false},
 	} {
 		if got := l.covers(other, tt.missing); got != tt.want {
 			t.Errorf("%s: covered %t, want %t", name, got, tt.want)

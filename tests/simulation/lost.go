@@ -18,7 +18,7 @@ import (
 
 // lostVolume is the ingredient of the class ordinary.
 func lostVolume() ingredient {
-	return ingredient{"lost volume", 4, func(d dice) []fault {
+	return ingredient{name: "lost volume", percent: 4, draw: func(d dice) []fault {
 		if len(d.topology.modes) == 1 {
 			return nil
 		}

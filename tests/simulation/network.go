@@ -38,7 +38,7 @@ var errGone = errors.New("the caller's process is dead")
 
 // reaches tells whether a packet gets through now; mu is held.
 func (w *world) reaches(from, to *host, k kind) bool {
-	return !from.off && !to.off && (from == to || w.cuts[path{from.id, to.id, k}] == 0)
+	return !from.off && !to.off && (from == to || w.cuts[path{from: from.id, to: to.id, what: k}] == 0)
 }
 
 // cut adds (or takes away) a cut of one direction; mu is held.
@@ -47,13 +47,13 @@ func (w *world) cut(from, to *host, n int, what ...kind) {
 		what = []kind{kindAPI, kindSQL, kindManager, kindEndpoint}
 	}
 	for _, k := range what {
-		w.cuts[path{from.id, to.id, k}] += n
+		w.cuts[path{from: from.id, to: to.id, what: k}] += n
 	}
 }
 
 // travel is how long a packet takes; mu is held.
 func (w *world) travel(from, to int, k kind) time.Duration {
-	h := w.draw(counter{from, to, k})
+	h := w.draw(counter{from: from, to: to, what: k})
 	switch k {
 	case kindAPI:
 		return within(h, 2*time.Millisecond, 9*time.Millisecond)
@@ -100,7 +100,7 @@ func (p *proc) call(ctx context.Context, to *host, station int, k kind, extra fu
 		w.after(w.travel(station, p.station, k)+more.back, func() {
 			if w.reaches(to, p.host, k) {
 				select {
-				case answers <- answer{value, err}:
+				case answers <- answer{value: value, err: err}:
 				default:
 				}
 			}

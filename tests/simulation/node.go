@@ -111,7 +111,7 @@ func (n *node) startContainer() {
 		return
 	}
 	n.syncPod()
-	up := within(w.draw(counter{n.managerStation(), n.sqlStation(), kindOther}), time.Second, 4*time.Second)
+	up := within(w.draw(counter{from: n.managerStation(), to: n.sqlStation(), what: kindOther}), time.Second, 4*time.Second)
 	if fresh {
 		up += n.firstTakes
 	}
@@ -199,7 +199,7 @@ func (n *node) containerEnded(reason string, code int32) {
 // syncPod is the kubelet telling the API server, again and again until it is told; mu is held.
 func (n *node) syncPod() {
 	w := n.c.w
-	w.after(within(w.draw(counter{n.sqlStation(), n.managerStation(), kindOther}), 20*time.Millisecond, 800*time.Millisecond), n.tellPod)
+	w.after(within(w.draw(counter{from: n.sqlStation(), to: n.managerStation(), what: kindOther}), 20*time.Millisecond, 800*time.Millisecond), n.tellPod)
 }
 
 func (n *node) tellPod() {

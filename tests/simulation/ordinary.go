@@ -30,55 +30,55 @@ type ingredient struct {
 func ordinaryIngredients() []ingredient {
 	const s = time.Second
 	return []ingredient{
-		{"crash", 20, func(d dice) []fault { return []fault{{what: "kill", who: d.replica()}} }},
-		{"crash inside a commit or a promotion", 4, func(d dice) []fault {
+		{name: "crash", percent: 20, draw: func(d dice) []fault { return []fault{{what: "kill", who: d.replica()}} }},
+		{name: "crash inside a commit or a promotion", percent: 4, draw: func(d dice) []fault {
 			return []fault{{what: "crash-at", who: d.replica(), other: d.oneOf("commit", "harden", "propose", "configure", "promote", "promoted")}}
 		}},
-		{"power cut", 10, lasting(15*s, 70*s, "poweroff")},
-		{"machine that never returns", 2, func(d dice) []fault {
+		{name: "power cut", percent: 10, draw: lasting(15*s, 70*s, "poweroff")},
+		{name: "machine that never returns", percent: 2, draw: func(d dice) []fault {
 			if len(d.topology.modes) == 1 {
 				return nil
 			}
 			return []fault{{what: "never", who: d.replica()}}
 		}},
-		{"hanging process", 6, lasting(s, 45*s, "freeze", "freeze-sql", "freeze-manager")},
-		{"isolated machine", 10, lasting(3*s, 60*s, "isolate")},
-		{"machine without the control plane", 7, lasting(5*s, 60*s, "cut-control")},
-		{"broken path between two replicas", 10, func(d dice) []fault {
+		{name: "hanging process", percent: 6, draw: lasting(s, 45*s, "freeze", "freeze-sql", "freeze-manager")},
+		{name: "isolated machine", percent: 10, draw: lasting(3*s, 60*s, "isolate")},
+		{name: "machine without the control plane", percent: 7, draw: lasting(5*s, 60*s, "cut-control")},
+		{name: "broken path between two replicas", percent: 10, draw: func(d dice) []fault {
 			return []fault{{what: d.oneOf("cut-endpoint", "sever", "one-way"), who: d.replica(), other: d.secondary(), length: span(d.Rand, 2*s, 60*s)}}
 		}},
-		{"reset connections", 6, func(d dice) []fault { return []fault{{what: "reset", who: d.replica()}} }},
-		{"primary without replication traffic", 7, func(d dice) []fault {
+		{name: "reset connections", percent: 6, draw: func(d dice) []fault { return []fault{{what: "reset", who: d.replica()}} }},
+		{name: "primary without replication traffic", percent: 7, draw: func(d dice) []fault {
 			return []fault{{what: d.oneOf("cut-endpoints", "cast-off"), who: "primary", length: d.sometimesMinutes()}}
 		}},
-		{"all replicas cut from each other", 4, func(d dice) []fault {
+		{name: "all replicas cut from each other", percent: 4, draw: func(d dice) []fault {
 			return []fault{{what: d.oneOf("cut-all-endpoints", "cut-all-replicas"), length: d.sometimesMinutes()}}
 		}},
-		{"API server in trouble", 16, func(d dice) []fault {
+		{name: "API server in trouble", percent: 16, draw: func(d dice) []fault {
 			return []fault{{what: d.oneOf("api-away", "api-chaos", "stale-reads"), length: span(d.Rand, 2*s, 60*s)}}
 		}},
-		{"controller in trouble", 12, func(d dice) []fault {
+		{name: "controller in trouble", percent: 12, draw: func(d dice) []fault {
 			if d.IntN(3) == 0 {
 				return []fault{{what: "kill-controller"}}
 			}
 			return []fault{{what: d.oneOf("freeze-controller", "cut-controller"), who: "leader", length: span(d.Rand, s, 45*s)}}
 		}},
-		{"deleted pod", 14, func(d dice) []fault { return []fault{{what: "delete-pod", who: d.replica()}} }},
-		{"evicted pod", 8, lasting(5*s, 45*s, "evict")},
-		{"two secondaries evicted ten seconds apart", 6, func(d dice) []fault {
+		{name: "deleted pod", percent: 14, draw: func(d dice) []fault { return []fault{{what: "delete-pod", who: d.replica()}} }},
+		{name: "evicted pod", percent: 8, draw: lasting(5*s, 45*s, "evict")},
+		{name: "two secondaries evicted ten seconds apart", percent: 6, draw: func(d dice) []fault {
 			return []fault{
 				{what: "evict", who: "secondary:0", length: span(d.Rand, s, 20*s)},
 				{what: "evict", who: "secondary:1", length: span(d.Rand, s, 20*s), at: 10 * s},
 			}
 		}},
-		{"switchover", 18, func(d dice) []fault { return []fault{{what: "move", who: d.secondary()}} }},
-		{"machine that reaches only the API server", 4, lasting(5*s, 90*s, "only-api")},
-		{"drained node", 10, drainFaults},
+		{name: "switchover", percent: 18, draw: func(d dice) []fault { return []fault{{what: "move", who: d.secondary()}} }},
+		{name: "machine that reaches only the API server", percent: 4, draw: lasting(5*s, 90*s, "only-api")},
+		{name: "drained node", percent: 10, draw: drainFaults},
 		lostVolume(),
-		{"newer major version", 4, drawUpgrade},
-		{"scaling", 6, scalingDraw},
-		{"longer timing", 12, drawLongerTiming},
-		{"primary that keeps crashing", 8, drawCrashLoop},
+		{name: "newer major version", percent: 4, draw: drawUpgrade},
+		{name: "scaling", percent: 6, draw: scalingDraw},
+		{name: "longer timing", percent: 12, draw: drawLongerTiming},
+		{name: "primary that keeps crashing", percent: 8, draw: drawCrashLoop},
 	}
 }
 
@@ -100,7 +100,7 @@ type dice struct {
 func (p plan) dice(stream string) dice {
 	h := fnv.New64a()
 	_, _ = h.Write([]byte(stream))
-	return dice{rand.New(rand.NewPCG(mix(p.seed), h.Sum64())), p.topology, p.seed} //nolint:gosec // a schedule, no secret
+	return dice{Rand: rand.New(rand.NewPCG(mix(p.seed), h.Sum64())), topology: p.topology, seed: p.seed} //nolint:gosec // a schedule, no secret
 }
 
 func (d dice) oneOf(texts ...string) string { return texts[d.IntN(len(texts))] }

@@ -38,7 +38,7 @@ func (n *node) deletePod() {
 	n.terminating = true
 	a.changePod(n.name, func(p *corev1.Pod) { now := metav1.NewTime(time.Now()); p.DeletionTimestamp = &now })
 	uid, w := n.podUID, n.c.w
-	w.after(within(w.draw(counter{n.sqlStation(), n.managerStation(), kindOther}), 20*time.Millisecond, 800*time.Millisecond), func() { n.hearOfDeletion(uid) })
+	w.after(within(w.draw(counter{from: n.sqlStation(), to: n.managerStation(), what: kindOther}), 20*time.Millisecond, 800*time.Millisecond), func() { n.hearOfDeletion(uid) })
 }
 
 func (n *node) hearOfDeletion(uid string) {

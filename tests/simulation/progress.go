@@ -72,7 +72,7 @@ func (e *workExam) watch() {
 		for _, w := range n.server.in.Work() {
 			left := w.Ends.Sub(n.server.local())
 			busy = busy || left > time.Second
-			if p := (piece{w, n, now + w.Began.Sub(n.server.local()), now + left}); !w.Began.IsZero() && !p.orphaned() {
+			if p := (piece{Work: w, node: n, from: now + w.Began.Sub(n.server.local()), to: now + left}); !w.Began.IsZero() && !p.orphaned() {
 				e.running = append(e.running, p)
 			}
 		}

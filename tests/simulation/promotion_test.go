@@ -114,10 +114,10 @@ func TestCI_Promotion_WithSlowViews(t *testing.T) {
 		delay, within time.Duration
 		events        []fault
 	}{
-		"crash":                  {threeSync, all, 2 * s, 50 * s, kill},
-		"switchover":             {threeSync, all, 2 * s, 30 * s, []fault{{what: "move", who: "node:1"}}},
-		"lost node, very slow":   {threeSync, all, 15 * s, 300 * s, lost},
-		"one that is not needed": {fiveSync, []string{"node:4"}, time.Hour, 8 * s, kill[:1]},
+		"crash":                  {topology: threeSync, slow: all, delay: 2 * s, within: 50 * s, events: kill},
+		"switchover":             {topology: threeSync, slow: all, delay: 2 * s, within: 30 * s, events: []fault{{what: "move", who: "node:1"}}},
+		"lost node, very slow":   {topology: threeSync, slow: all, delay: 15 * s, within: 300 * s, events: lost},
+		"one that is not needed": {topology: fiveSync, slow: []string{"node:4"}, delay: time.Hour, within: 8 * s, events: kill[:1]},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -25,8 +25,8 @@ func TestCI_AManagerOfAnEarlierReleaseForgetsWhatItDoesNotKnow(t *testing.T) {
 		released []int
 		kept     bool
 	}{
-		"all of this release": {nil, true},
-		"all of 0.1.0":        {[]int{0, 1}, false},
+		"all of this release": {released: nil, kept: true},
+		"all of 0.1.0":        {released: []int{0, 1}, kept: false},
 	} {
 		for seed := uint64(1); seed <= 4; seed++ {
 			t.Run(fmt.Sprintf("%s, seed %d", name, seed), func(t *testing.T) {

@@ -51,7 +51,7 @@ func unpause(k *checker, a advice) step {
 	if a.block.Reason != ag.ReasonPaused || !strings.Contains(a.runbook, "kubectl mssql resume NAME") {
 		return step{}
 	}
-	return step{"resumes the group", func() { k.c.api.annotate(v1alpha1.AnnotationPaused, "false") }}
+	return step{what: "resumes the group", do: func() { k.c.api.annotate(v1alpha1.AnnotationPaused, "false") }}
 }
 
 // resumeOrRebuild resumes a suspended copy, on the primary first: what only it holds was given up with the order.
@@ -74,7 +74,7 @@ func resumeOrRebuild(k *checker, a advice) step {
 		}
 		batch += "ALTER DATABASE [" + name + "] SET HADR RESUME; "
 	}
-	return step{"resumes the copies of " + n.name, func() {
+	return step{what: "resumes the copies of " + n.name, do: func() {
 		n.resumed = true
 		k.giveUp(n)
 		k.c.faults.sql(on, batch)
@@ -95,7 +95,7 @@ func (k *checker) reinit(a advice) step {
 	if n == nil {
 		return step{}
 	}
-	return step{"rebuilds " + n.name, func() {
+	return step{what: "rebuilds " + n.name, do: func() {
 		n.blank()
 		n.lost = false // it gets its copies again
 	}}
@@ -120,7 +120,7 @@ func typeStatement(k *checker, a advice) step {
 	if i < 0 || n == nil {
 		return step{}
 	}
-	return step{"runs the statement on " + n.name, func() {
+	return step{what: "runs the statement on " + n.name, do: func() {
 		k.c.faults.handed = true
 		if strings.Contains(text, "what only the missing one has acknowledged is lost") {
 			k.giveUpTheGone()
@@ -155,7 +155,7 @@ func forceFailover(k *checker, a advice) step {
 	if n == nil || strings.Contains(a.message, ": correct that first") {
 		return step{}
 	}
-	return step{"forces a failover to " + n.name, func() {
+	return step{what: "forces a failover to " + n.name, do: func() {
 		if !k.c.faults.plan.people.drawn {
 			k.forcing = nil
 		}
@@ -169,7 +169,7 @@ func failOver(k *checker, a advice) step {
 	if n := k.c.node(a.block.Replica); n != nil && !n.gone && !n.lost && !k.byHand && !k.recordLost || !strings.HasSuffix(a.block.Message, ": kubectl mssql failover "+groupName+" -n "+namespace) {
 		return step{}
 	}
-	return step{"requests a failover", func() { k.order(v1alpha1.Request{}) }}
+	return step{what: "requests a failover", do: func() { k.order(v1alpha1.Request{}) }}
 }
 
 func (k *checker) order(q v1alpha1.Request) {
@@ -182,7 +182,7 @@ func taintNode(k *checker, a advice) step {
 	if n == nil || !n.gone || len(k.c.api.nodes[n.name].Spec.Taints) > 0 || !strings.Contains(a.runbook, "kubectl taint node NODE "+corev1.TaintNodeOutOfService) {
 		return step{}
 	}
-	return step{"taints the node of " + n.name, func() {
+	return step{what: "taints the node of " + n.name, do: func() {
 		k.c.api.tainted.Store(true)
 		k.c.api.changeNode(n.name, func(o *corev1.Node) {
 			o.Spec.Taints = []corev1.Taint{{Key: corev1.TaintNodeOutOfService, Value: "nodeshutdown", Effect: corev1.TaintEffectNoExecute}}
@@ -196,7 +196,7 @@ func startEmpty(k *checker, a advice) step {
 	if n == nil || !n.gone || !strings.Contains(a.message, "start it with an empty one") {
 		return step{}
 	}
-	return step{"starts " + n.name + " with an empty volume", func() {
+	return step{what: "starts " + n.name + " with an empty volume", do: func() {
 		k.giveUpTheGone()
 		n.gone = false
 		n.powerOn()
@@ -211,7 +211,7 @@ func dropCopy(k *checker, a advice) step {
 	if m == nil || n == nil {
 		return step{}
 	}
-	return step{"runs " + m[1] + " on " + n.name, func() {
+	return step{what: "runs " + m[1] + " on " + n.name, do: func() {
 		k.giveUp(n)
 		batch := m[1]
 		if strings.Contains(a.message, "pause your log backups") {
@@ -238,7 +238,7 @@ func openCopy(k *checker, a advice) step {
 	if m == nil {
 		return step{}
 	}
-	return step{"opens the copy on " + found[1], func() {
+	return step{what: "opens the copy on " + found[1], do: func() {
 		k.opened = k.c.node(found[1])
 		k.c.faults.sql(k.opened, strings.Replace(m[1], "[DB]", "["+found[2]+"]", 1))
 	}}
@@ -250,7 +250,7 @@ func allowReseed(k *checker, a advice) step {
 	if n == nil || !n.lost && !k.leftBehind(n) || k.c.api.group.Spec.AutomaticReseed || !strings.Contains(a.message, "set spec.automaticReseed") {
 		return step{}
 	}
-	return step{"sets automaticReseed", func() {
+	return step{what: "sets automaticReseed", do: func() {
 		k.c.changeSpec(func(s *v1alpha1.SQLServerAvailabilityGroupSpec) { s.AutomaticReseed = true })
 	}}
 }
@@ -273,13 +273,13 @@ func lowerDurability(k *checker, a advice) step {
 		return step{}
 	}
 	if k.c.topology.none && strings.Contains(a.runbook, "With clusterType NONE only the second works") {
-		return step{"lowers the number of required secondaries", func() {
+		return step{what: "lowers the number of required secondaries", do: func() {
 			k.c.changeSpec(func(s *v1alpha1.SQLServerAvailabilityGroupSpec) {
 				s.RequiredSynchronizedSecondariesToCommit = new(int32(left))
 			}) //nolint:gosec // a few replicas
 		}}
 	}
-	return step{"lowers the durability", func() {
+	return step{what: "lowers the durability", do: func() {
 		k.c.changeSpec(func(s *v1alpha1.SQLServerAvailabilityGroupSpec) {
 			s.Durability, s.RequiredSynchronizedSecondariesToCommit = v1alpha1.DurabilityPreferred, nil
 		})

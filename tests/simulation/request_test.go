@@ -24,17 +24,17 @@ func TestCI_ConsentToALossLapses(t *testing.T) {
 		plan           plan
 		result, reason string
 	}{
-		"the Lease is lost with the primary": {scripted(threeSync,
+		"the Lease is lost with the primary": {plan: scripted(threeSync,
 			fault{at: at, what: "poweroff", who: "node:0", length: 20 * time.Second},
 			fault{at: at + 2*time.Second, what: "lease-delete"},
-			fault{at: at + 15*time.Second, what: "order-force", who: "node:1"}), v1alpha1.RequestFailed, ag.ReasonStaleView},
-		"the primary returns while the operator stands still": {scripted(twoSync, alone,
+			fault{at: at + 15*time.Second, what: "order-force", who: "node:1"}), result: v1alpha1.RequestFailed, reason: ag.ReasonStaleView},
+		"the primary returns while the operator stands still": {plan: scripted(twoSync, alone,
 			fault{at: at + 40*time.Second, what: "poweroff", who: "node:0", length: 70 * time.Second},
 			fault{at: at + 100*time.Second, what: "api-away", length: time.Minute},
-			fault{at: at + 101*time.Second, what: "order-force", who: "node:1"}), v1alpha1.RequestRefused, ag.ReasonStaleView},
-		"the primary returns during the wait for its write lease": {scripted(twoSync, alone,
+			fault{at: at + 101*time.Second, what: "order-force", who: "node:1"}), result: v1alpha1.RequestRefused, reason: ag.ReasonStaleView},
+		"the primary returns during the wait for its write lease": {plan: scripted(twoSync, alone,
 			fault{at: at + 40*time.Second, what: "isolate", who: "node:0", length: 12 * time.Second},
-			fault{at: at + 42*time.Second, what: "order-force", who: "node:1"}), v1alpha1.RequestFailed, ag.ReasonStaleView},
+			fault{at: at + 42*time.Second, what: "order-force", who: "node:1"}), result: v1alpha1.RequestFailed, reason: ag.ReasonStaleView},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

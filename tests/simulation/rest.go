@@ -169,7 +169,7 @@ func (q *queue) deliverSoon(d time.Duration) {
 		return
 	}
 	q.pending = true
-	h := q.w.draw(counter{q.c.api.station, q.station, kindOther})
+	h := q.w.draw(counter{from: q.c.api.station, to: q.station, what: kindOther})
 	d += within(h, 2*time.Millisecond, 9*time.Millisecond)
 	if q.c.api.behind > 0 {
 		d += within(h>>10, 0, mostBehind)

@@ -111,25 +111,25 @@ func TestARestingGroupNoticesNoFailureLater(t *testing.T) {
 		fault
 		within time.Duration
 	}{
-		{fault{what: "freeze-sql", who: "primary", length: 20 * s}, 3900 * ms},
-		{fault{what: "kill", who: "secondary:0"}, 2 * s},
-		{fault{what: "kill", who: "primary", length: 2 * time.Minute}, 2 * s},
-		{fault{what: "freeze-manager", who: "secondary:0", length: 20 * s}, 3900 * ms},
-		{fault{what: "poweroff", who: "primary", length: 2 * time.Minute}, 3900 * ms},
-		{fault{what: "isolate", who: "primary", length: 2 * time.Minute}, 3900 * ms},
-		{fault{what: "isolate", who: "secondary:0", length: 20 * s}, 3900 * ms},
-		{fault{what: "cut-endpoints", who: "primary", length: 20 * s}, 3*s + idlePace*5/4},
-		{fault{what: "hand-suspend", who: "secondary:0"}, 2 * s},
-		{fault{what: "hand-failover", who: "secondary:0"}, 2 * s},
-		{fault{what: "hand-offline", who: "primary"}, 2 * s},
-		{fault{what: "take-out", who: "secondary:0"}, 3 * s}, // that pass also joins the copy again
-		{fault{what: "stop-endpoint", who: "secondary:0"}, 2 * s},
-		{fault{what: "hand-k", who: "primary"}, 2 * s},
-		{fault{what: "suspect", who: "primary"}, 2 * s},
-		{fault{what: "cut-api", who: "primary", length: 20 * s}, 3 * s},
-		{fault{what: "move", who: "secondary:0"}, 0},
-		{fault{what: "delete-pod", who: "secondary:0"}, 0},
-		{fault{what: "lease-delete"}, 0},
+		{fault: fault{what: "freeze-sql", who: "primary", length: 20 * s}, within: 3900 * ms},
+		{fault: fault{what: "kill", who: "secondary:0"}, within: 2 * s},
+		{fault: fault{what: "kill", who: "primary", length: 2 * time.Minute}, within: 2 * s},
+		{fault: fault{what: "freeze-manager", who: "secondary:0", length: 20 * s}, within: 3900 * ms},
+		{fault: fault{what: "poweroff", who: "primary", length: 2 * time.Minute}, within: 3900 * ms},
+		{fault: fault{what: "isolate", who: "primary", length: 2 * time.Minute}, within: 3900 * ms},
+		{fault: fault{what: "isolate", who: "secondary:0", length: 20 * s}, within: 3900 * ms},
+		{fault: fault{what: "cut-endpoints", who: "primary", length: 20 * s}, within: 3*s + idlePace*5/4},
+		{fault: fault{what: "hand-suspend", who: "secondary:0"}, within: 2 * s},
+		{fault: fault{what: "hand-failover", who: "secondary:0"}, within: 2 * s},
+		{fault: fault{what: "hand-offline", who: "primary"}, within: 2 * s},
+		{fault: fault{what: "take-out", who: "secondary:0"}, within: 3 * s}, // that pass also joins the copy again
+		{fault: fault{what: "stop-endpoint", who: "secondary:0"}, within: 2 * s},
+		{fault: fault{what: "hand-k", who: "primary"}, within: 2 * s},
+		{fault: fault{what: "suspect", who: "primary"}, within: 2 * s},
+		{fault: fault{what: "cut-api", who: "primary", length: 20 * s}, within: 3 * s},
+		{fault: fault{what: "move", who: "secondary:0"}, within: 0},
+		{fault: fault{what: "delete-pod", who: "secondary:0"}, within: 0},
+		{fault: fault{what: "lease-delete"}, within: 0},
 	} {
 		for j, others := range [][]fault{nil, onAll("no-number")} {
 			t.Run(fmt.Sprintf("%s %s, %d without the number", tt.what, tt.who, len(others)), func(t *testing.T) {

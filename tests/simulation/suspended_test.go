@@ -34,20 +34,20 @@ func TestCI_ARestartResumesOnlyWhatWasSuspendedForIt(t *testing.T) {
 		replica   int
 		suspended bool
 	}{
-		"the old primary after a forced failover": {scripted(twoSync,
+		"the old primary after a forced failover": {plan: scripted(twoSync,
 			fault{at: at, what: "cast-off", who: "node:0", length: 50 * time.Second},
 			fault{at: at + 40*time.Second, what: "poweroff", who: "node:0", length: 80 * time.Second},
 			fault{at: at + 45*time.Second, what: "order-force", who: "node:1"},
-			fault{at: at + 200*time.Second, what: "kill", who: "node:0"}), 0, true},
-		"a person's suspension, and a crash": {scripted(threeSync,
-			fault{at: at, what: "hand-suspend", who: "node:1"}, fault{at: at + 20*time.Second, what: "kill", who: "node:1"}), 1, true},
-		"a person's suspension, and a clean stop": {scripted(threeSync,
-			fault{at: at, what: "hand-suspend", who: "node:1"}, fault{at: at + 20*time.Second, what: "delete-pod", who: "node:1"}), 1, true},
-		"a clean stop":                          {scripted(threeSync, fault{at: at, what: "delete-pod", who: "node:1"}), 1, false},
-		"a clean stop under a manager of 0.2.0": {of020, 1, false},
-		"a clean stop, and a failover meanwhile": {scripted(fiveSync,
+			fault{at: at + 200*time.Second, what: "kill", who: "node:0"}), replica: 0, suspended: true},
+		"a person's suspension, and a crash": {plan: scripted(threeSync,
+			fault{at: at, what: "hand-suspend", who: "node:1"}, fault{at: at + 20*time.Second, what: "kill", who: "node:1"}), replica: 1, suspended: true},
+		"a person's suspension, and a clean stop": {plan: scripted(threeSync,
+			fault{at: at, what: "hand-suspend", who: "node:1"}, fault{at: at + 20*time.Second, what: "delete-pod", who: "node:1"}), replica: 1, suspended: true},
+		"a clean stop":                          {plan: scripted(threeSync, fault{at: at, what: "delete-pod", who: "node:1"}), replica: 1, suspended: false},
+		"a clean stop under a manager of 0.2.0": {plan: of020, replica: 1, suspended: false},
+		"a clean stop, and a failover meanwhile": {plan: scripted(fiveSync,
 			fault{at: at, what: "delete-pod", who: "node:1"}, fault{at: at + 2*time.Second, what: "poweroff", who: "node:1", length: time.Minute},
-			fault{at: at + 10*time.Second, what: "kill", who: "primary"}), 1, false},
+			fault{at: at + 10*time.Second, what: "kill", who: "primary"}), replica: 1, suspended: false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

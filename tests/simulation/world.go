@@ -102,7 +102,7 @@ func (w *world) at(t time.Duration, f func()) {
 		t++
 	}
 	w.taken[t] = true
-	w.events.push(event{t, f})
+	w.events.push(event{at: t, run: f})
 	if w.due >= 0 && t < w.due {
 		w.due = t
 		select {

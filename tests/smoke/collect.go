@@ -51,7 +51,7 @@ func (a *attempt) collect() {
 		file := filepath.Join(a.scratch, a.name+"-"+name)
 		_, _ = a.call(a.ctx, nil, "report", server.GetName(), "--errorlog", "--timeout", "2m", "-f", file)
 		if archive, err := os.ReadFile(file); err == nil { // the plugin has removed its secrets
-			a.report.entries = append(a.report.entries, entry{a.name + "/" + name, archive})
+			a.report.entries = append(a.report.entries, entry{name: a.name + "/" + name, content: archive})
 		}
 	}
 }

@@ -48,7 +48,7 @@ type entry struct {
 // add takes a text, without its secrets, in place of an earlier one of that name.
 func (r *report) add(name string, text []byte) {
 	r.entries = slices.DeleteFunc(r.entries, func(e entry) bool { return e.name == name })
-	r.entries = append(r.entries, entry{name, r.redact.Text(text)})
+	r.entries = append(r.entries, entry{name: name, content: r.redact.Text(text)})
 }
 
 func (r *report) count(o outcome) (n int) {
@@ -86,7 +86,7 @@ func (r *report) write() (err error) {
 	var packed bytes.Buffer
 	z := gzip.NewWriter(&packed)
 	w := tar.NewWriter(z)
-	for _, e := range append([]entry{{"report.md", r.summary()}}, r.entries...) {
+	for _, e := range append([]entry{{name: "report.md", content: r.summary()}}, r.entries...) {
 		header := w.WriteHeader(&tar.Header{Name: "smoke-report/" + e.name, Mode: 0o644, Size: int64(len(e.content)), ModTime: time.Now().Truncate(time.Second)})
 		_, body := w.Write(e.content)
 		err = errors.Join(err, header, body)

@@ -70,7 +70,7 @@ func restoreAcrossFailover(a *attempt) {
 	after := a.moment(g)
 	a.insert(g, 4)
 	a.waitRestorable(g)
-	for _, want := range []struct{ name, at, rows string }{{"after_failover", after, "1 2 3"}, {"before_failover", before, "1"}} {
+	for _, want := range []struct{ name, at, rows string }{{name: "after_failover", at: after, rows: "1 2 3"}, {name: "before_failover", at: before, rows: "1"}} {
 		a.change("restore", g, "--database", orders, "--at", want.at, "--new-name", want.name)
 		a.hasRows(g, want.name, want.rows)
 	}

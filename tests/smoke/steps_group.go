@@ -86,7 +86,7 @@ func crash(a *attempt) {
 func scale(a *attempt) {
 	g := a.group()
 	a.begin(g)
-	for i, want := range []struct{ replicas, rows string }{{"4", "1 2"}, {"3", "1 2 3"}} {
+	for i, want := range []struct{ replicas, rows string }{{replicas: "4", rows: "1 2"}, {replicas: "3", rows: "1 2 3"}} {
 		a.change("scale", g, "--replicas", want.replicas)
 		a.healthy(g)
 		a.expect("replicas that SQL Server knows", a.sql(g, "master", "SELECT COUNT(*) AS n FROM sys.availability_replicas"), want.replicas)

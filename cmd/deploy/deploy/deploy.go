@@ -92,7 +92,7 @@ func (o *Options) run(ctx context.Context, report *ui.Progress) error {
 	if err := o.rehearse(ctx, args, report); err != nil {
 		return err
 	}
-	image, err := to.deliver(ctx, builder{o, report})
+	image, err := to.deliver(ctx, builder{Options: o, report: report})
 	if err != nil {
 		return err
 	}

@@ -185,24 +185,24 @@ func TestRun_ReportsMistakesBeforeItCompiles(t *testing.T) {
 		spoil func(*bench)
 		want  string
 	}{
-		"no login": {func(b *bench) { b.Logins = LoginFiles{} }, `without a login: the registry answers 401 Unauthorized, authentication required\nhint: log in first: docker login 127`},
-		"a wrong password": {func(b *bench) { write(t, filepath.Join(b.dir, "config.json"), loginFile(b.host, "ci", "s3cret-old")) },
-			`with the login in .*config.json: the registry answers 401 .*\nhint: .*podman login 127`},
-		"a damaged file of logins": {func(b *bench) { write(t, filepath.Join(b.dir, "config.json"), `{"auths": s3cret`) }, `config.json is not JSON`},
-		"a wrong registry":         {func(b *bench) { b.Registry = strings.TrimPrefix(gone.URL, "http://") }, `cannot reach the registry .*connection refused\nhint: check REGISTRY`},
-		"a URL":                    {func(b *bench) { b.Registry = "https://" + b.host }, `is a URL`},
-		"a login in the name":      {func(b *bench) { b.Registry = "https://ci:s3cret@" + b.host }, `cannot contain a login`},
-		"an account alone":         {func(b *bench) { b.Registry = "team" }, `docker.io/ACCOUNT`},
-		"capitals":                 {func(b *bench) { b.Registry = b.host + "/Team" }, `lower case`},
-		"a tag":                    {func(b *bench) { b.Registry = b.host + "/team:1" }, `a tag`},
-		"another architecture":     {func(b *bench) { b.Architectures = []string{"x86_64"} }, `ARCHS=amd64`},
-		"a password as the Secret": {func(b *bench) { b.PullSecret = password }, `not a password`},
-		"a dry run":                {func(b *bench) { b.Args = append(b.Args, "--dry-run=server") }, `would still push`},
-		"a mistyped flag":          {func(b *bench) { b.PullSecret, b.Args = "registry", append(b.Args, "--typo") }, `unknown flag`},
-		"two slashes":              {func(b *bench) { b.Registry = b.host + "//team" }, `is not the name of a registry`},
-		"an operator elsewhere":    {func(b *bench) { b.installIn(t, "dba", "example.com/kubectl-mssql:0.2.0") }, `ARGS='-n dba'`},
-		"no registry":              {func(b *bench) { b.Registry = "" }, `need a registry .*\nhint: make deploy REGISTRY=`},
-		"a newer operator":         {func(b *bench) { b.install(t, "example.com/kubectl-mssql:0.4.0_0123456789ab") }, `cannot downgrade the operator from version 0.4.0 to 0.3.0`},
+		"no login": {spoil: func(b *bench) { b.Logins = LoginFiles{} }, want: `without a login: the registry answers 401 Unauthorized, authentication required\nhint: log in first: docker login 127`},
+		"a wrong password": {spoil: func(b *bench) { write(t, filepath.Join(b.dir, "config.json"), loginFile(b.host, "ci", "s3cret-old")) },
+			want: `with the login in .*config.json: the registry answers 401 .*\nhint: .*podman login 127`},
+		"a damaged file of logins": {spoil: func(b *bench) { write(t, filepath.Join(b.dir, "config.json"), `{"auths": s3cret`) }, want: `config.json is not JSON`},
+		"a wrong registry":         {spoil: func(b *bench) { b.Registry = strings.TrimPrefix(gone.URL, "http://") }, want: `cannot reach the registry .*connection refused\nhint: check REGISTRY`},
+		"a URL":                    {spoil: func(b *bench) { b.Registry = "https://" + b.host }, want: `is a URL`},
+		"a login in the name":      {spoil: func(b *bench) { b.Registry = "https://ci:s3cret@" + b.host }, want: `cannot contain a login`},
+		"an account alone":         {spoil: func(b *bench) { b.Registry = "team" }, want: `docker.io/ACCOUNT`},
+		"capitals":                 {spoil: func(b *bench) { b.Registry = b.host + "/Team" }, want: `lower case`},
+		"a tag":                    {spoil: func(b *bench) { b.Registry = b.host + "/team:1" }, want: `a tag`},
+		"another architecture":     {spoil: func(b *bench) { b.Architectures = []string{"x86_64"} }, want: `ARCHS=amd64`},
+		"a password as the Secret": {spoil: func(b *bench) { b.PullSecret = password }, want: `not a password`},
+		"a dry run":                {spoil: func(b *bench) { b.Args = append(b.Args, "--dry-run=server") }, want: `would still push`},
+		"a mistyped flag":          {spoil: func(b *bench) { b.PullSecret, b.Args = "registry", append(b.Args, "--typo") }, want: `unknown flag`},
+		"two slashes":              {spoil: func(b *bench) { b.Registry = b.host + "//team" }, want: `is not the name of a registry`},
+		"an operator elsewhere":    {spoil: func(b *bench) { b.installIn(t, "dba", "example.com/kubectl-mssql:0.2.0") }, want: `ARGS='-n dba'`},
+		"no registry":              {spoil: func(b *bench) { b.Registry = "" }, want: `need a registry .*\nhint: make deploy REGISTRY=`},
+		"a newer operator":         {spoil: func(b *bench) { b.install(t, "example.com/kubectl-mssql:0.4.0_0123456789ab") }, want: `cannot downgrade the operator from version 0.4.0 to 0.3.0`},
 	} {
 		b := newBench(t)
 		c.spoil(b)
@@ -234,9 +234,9 @@ func TestRun_LoadsTheImageIntoALocalCluster(t *testing.T) {
 		node corev1.Node
 		want string
 	}{
-		"kind":     {corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n"}, Spec: corev1.NodeSpec{ProviderID: "kind://podman/dev/dev-worker"}}, "load image-archive --name dev"},
-		"minikube": {corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n", Labels: map[string]string{"minikube.k8s.io/name": "dev"}}}, "image load --profile dev"},
-		"k3d":      {corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "k3d-dev-server-0"}}, "image import --cluster dev"},
+		"kind":     {node: corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n"}, Spec: corev1.NodeSpec{ProviderID: "kind://podman/dev/dev-worker"}}, want: "load image-archive --name dev"},
+		"minikube": {node: corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n", Labels: map[string]string{"minikube.k8s.io/name": "dev"}}}, want: "image load --profile dev"},
+		"k3d":      {node: corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "k3d-dev-server-0"}}, want: "image import --cluster dev"},
 	} {
 		b := newBench(t)
 		b.Registry = ""
@@ -266,17 +266,17 @@ func TestLogins_AreFoundWhereDockerAndPodmanStoreThem(t *testing.T) {
 		files            map[string]string
 		repository, user string
 	}{
-		"Docker":                         {map[string]string{docker: loginFile("https://r.example.com", "d", "x")}, "r.example.com/team/x", "d"},
-		"Podman beside Docker":           {map[string]string{docker: other, podman: loginFile("r.example.com", "p", "x")}, "r.example.com/team/x", "p"},
-		"Podman beside a missing helper": {map[string]string{docker: `{"credsStore":"desktop"}`, podman: loginFile("r.example.com", "p", "x")}, "r.example.com/team/x", "p"},
-		"a byte order mark":              {map[string]string{docker: "\uFEFF" + loginFile("r.example.com", "d", "x")}, "r.example.com/team/x", "d"},
-		"Podman on a Mac":                {map[string]string{".config/containers/auth.json": loginFile("r.example.com", "p", "x")}, "r.example.com/x1", "p"},
-		"Podman for a path":              {map[string]string{podman: loginFile("r.example.com/team", "p", "x")}, "r.example.com/team/x", "p"},
-		"Docker Hub in Docker":           {map[string]string{docker: loginFile(authn.DefaultAuthKey, "d", "x")}, "docker.io/team/x", "d"},
-		"Docker Hub in Podman":           {map[string]string{podman: loginFile("docker.io", "p", "x")}, "docker.io/team/x", "p"},
-		"another registry's":             {map[string]string{docker: other}, "r.example.com/team/x", ""},
-		"a credential helper": {map[string]string{docker: `{"credHelpers":{"r.example.com":"test"}}`,
-			"docker-credential-test": "#!/bin/sh\necho '{\"Username\":\"h\",\"Secret\":\"x\"}'\n"}, "r.example.com/team/x", "h"},
+		"Docker":                         {files: map[string]string{docker: loginFile("https://r.example.com", "d", "x")}, repository: "r.example.com/team/x", user: "d"},
+		"Podman beside Docker":           {files: map[string]string{docker: other, podman: loginFile("r.example.com", "p", "x")}, repository: "r.example.com/team/x", user: "p"},
+		"Podman beside a missing helper": {files: map[string]string{docker: `{"credsStore":"desktop"}`, podman: loginFile("r.example.com", "p", "x")}, repository: "r.example.com/team/x", user: "p"},
+		"a byte order mark":              {files: map[string]string{docker: "\uFEFF" + loginFile("r.example.com", "d", "x")}, repository: "r.example.com/team/x", user: "d"},
+		"Podman on a Mac":                {files: map[string]string{".config/containers/auth.json": loginFile("r.example.com", "p", "x")}, repository: "r.example.com/x1", user: "p"},
+		"Podman for a path":              {files: map[string]string{podman: loginFile("r.example.com/team", "p", "x")}, repository: "r.example.com/team/x", user: "p"},
+		"Docker Hub in Docker":           {files: map[string]string{docker: loginFile(authn.DefaultAuthKey, "d", "x")}, repository: "docker.io/team/x", user: "d"},
+		"Docker Hub in Podman":           {files: map[string]string{podman: loginFile("docker.io", "p", "x")}, repository: "docker.io/team/x", user: "p"},
+		"another registry's":             {files: map[string]string{docker: other}, repository: "r.example.com/team/x", user: ""},
+		"a credential helper": {files: map[string]string{docker: `{"credHelpers":{"r.example.com":"test"}}`,
+			"docker-credential-test": "#!/bin/sh\necho '{\"Username\":\"h\",\"Secret\":\"x\"}'\n"}, repository: "r.example.com/team/x", user: "h"},
 	} {
 		home := t.TempDir()
 		t.Setenv("PATH", home)

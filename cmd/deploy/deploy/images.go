@@ -28,7 +28,7 @@ func NewImages(ctx context.Context, o Options, report *ui.Progress) (*Images, er
 	if err != nil {
 		return nil, err
 	}
-	i := &Images{builder: builder{&o, report}, cluster: c}
+	i := &Images{builder: builder{Options: &o, report: report}, cluster: c}
 	i.registry, _ = to.(*registry)
 	i.local, _ = to.(*local)
 	return i, nil

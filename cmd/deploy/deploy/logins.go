@@ -108,7 +108,7 @@ func loginIn(file string, repository name.Repository) (login, error) {
 		}
 		c := authn.AuthConfig{Username: found.Username, Password: found.Password, IdentityToken: found.IdentityToken, RegistryToken: found.RegistryToken}
 		if c != (authn.AuthConfig{}) {
-			return login{c, file}, nil
+			return login{config: c, file: file}, nil
 		}
 	}
 	return login{}, nil

@@ -78,11 +78,11 @@ func filesystem(binary string) ([]byte, error) {
 		content []byte
 	}{
 		{Header: tar.Header{Name: "etc/", Mode: 0o755}},
-		{tar.Header{Name: "etc/group", Mode: 0o644}, fmt.Appendf(nil, "nonroot:x:%d:\n", user)},
-		{tar.Header{Name: "etc/passwd", Mode: 0o644}, fmt.Appendf(nil, "nonroot:x:%[1]d:%[1]d:nonroot:/home/nonroot:/sbin/nologin\n", user)},
+		{Header: tar.Header{Name: "etc/group", Mode: 0o644}, content: fmt.Appendf(nil, "nonroot:x:%d:\n", user)},
+		{Header: tar.Header{Name: "etc/passwd", Mode: 0o644}, content: fmt.Appendf(nil, "nonroot:x:%[1]d:%[1]d:nonroot:/home/nonroot:/sbin/nologin\n", user)},
 		{Header: tar.Header{Name: "home/", Mode: 0o755}},
 		{Header: tar.Header{Name: "home/nonroot/", Mode: 0o700, Uid: user, Gid: user}},
-		{tar.Header{Name: program, Mode: 0o755}, code},
+		{Header: tar.Header{Name: program, Mode: 0o755}, content: code},
 		{Header: tar.Header{Name: "tmp/", Mode: 0o1777}},
 	} {
 		f.Size = int64(len(f.content))

@@ -64,8 +64,8 @@ var cases = map[string]struct {
 	values  string
 	options func(*manifests.Options)
 }{
-	"the defaults": {"{}", func(*manifests.Options) {}},
-	"a mirror, nodes of their own and a network policy": {`
+	"the defaults": {values: "{}", options: func(*manifests.Options) {}},
+	"a mirror, nodes of their own and a network policy": {values: `
 image: {repository: "registry.example.com:5000/mirror/kubectl-mssql", tag: 1.2.3, pullPolicy: Always}
 imagePullSecrets: [{name: mirror}, {name: second}]
 nodeSelector: {pool: infra, "example.com/zone": "1"}
@@ -76,7 +76,7 @@ networkPolicy: true
 monitoring: true
 replicas: 3
 logLevel: debug
-`, func(o *manifests.Options) {
+`, options: func(o *manifests.Options) {
 		o.Image, o.ImagePullPolicy = "registry.example.com:5000/mirror/kubectl-mssql:1.2.3", corev1.PullAlways
 		o.ImagePullSecrets = []string{"mirror", "second"}
 		o.NodeSelector = map[string]string{"pool": "infra", "example.com/zone": "1"}
@@ -86,25 +86,25 @@ logLevel: debug
 		}
 		o.NetworkPolicy, o.Monitoring, o.Replicas, o.LogLevel = true, true, 3, "debug"
 	}},
-	"watched namespaces, one of digits and one given twice, beside another installation": {`
+	"watched namespaces, one of digits and one given twice, beside another installation": {values: `
 watchNamespaces: [sales, "2024", sales, crm]
 replicas: 1
 monitoring: true
-`, func(o *manifests.Options) {
+`, options: func(o *manifests.Options) {
 		o.Namespace, o.Monitoring = "mssql-sales", true
 		o.WatchNamespaces = []string{"sales", "2024", "sales", "crm"}
 		o.Replicas = 1
 	}},
-	"an image by digest in a namespace of digits": {`
+	"an image by digest in a namespace of digits": {values: `
 image: {digest: "sha256:` + digest + `", pullPolicy: Never}
 logLevel: error
-`, func(o *manifests.Options) {
+`, options: func(o *manifests.Options) {
 		o.Namespace, o.LogLevel = "42", "error"
 		o.Image, o.ImagePullPolicy = manifests.Repository+"@sha256:"+digest, corev1.PullNever
 	}},
-	"an image by tag and digest": {`
+	"an image by tag and digest": {values: `
 image: {tag: "0.9.0", digest: "sha256:` + digest + `"}
-`, func(o *manifests.Options) { o.Image = manifests.Repository + ":0.9.0@sha256:" + digest }},
+`, options: func(o *manifests.Options) { o.Image = manifests.Repository + ":0.9.0@sha256:" + digest }},
 }
 
 const digest = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"

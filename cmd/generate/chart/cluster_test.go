@@ -99,7 +99,7 @@ func TestReadme_ShowsTheCommandsOfTheInstallationPage(t *testing.T) {
 func TestCI_Helm_InstallsAndMovesAsDocumented(t *testing.T) {
 	eachHelm(t, func(t *testing.T, h helm) {
 		c := printed.Start(t)
-		a := administrator{c, printed.NewShell(t, c.Kubeconfig)}
+		a := administrator{Cluster: c, Shell: printed.NewShell(t, c.Kubeconfig)}
 		a.Path = append(a.Path, filepath.Dir(h.program))
 		a.Link(t, packed(t), released("kubectl-mssql-VERSION.tgz"))
 		a.Link(t, filepath.Join(printed.Root(t), "deploy"), "deploy")

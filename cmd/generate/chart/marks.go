@@ -46,16 +46,16 @@ type scalar struct{ mark, expression, quoted string }
 // scalars in the order in which they are replaced: the ends of names of cluster-wide
 // objects come before the namespace that they hold.
 var scalars = []scalar{
-	{"-" + markNamespace, `include "kubectl-mssql.suffix" $`, ""},
-	{markNamespace, "$.Release.Namespace", " | quote"},
-	{markWatched, "$namespace", " | quote"},
-	{markImage, `include "kubectl-mssql.image" $`, " | quote"},
-	{markPullPolicy, "$.Values.image.pullPolicy", ""},
-	{markLogLevel, "$.Values.logLevel", ""},
-	{markChart, `include "kubectl-mssql.chart" $`, " | quote"},
-	{markService, "$.Release.Service", ""},
-	{markVersion, "$.Chart.AppVersion", " | quote"},
-	{fmt.Sprint(markReplicas), "$.Values.replicas", ""},
+	{mark: "-" + markNamespace, expression: `include "kubectl-mssql.suffix" $`, quoted: ""},
+	{mark: markNamespace, expression: "$.Release.Namespace", quoted: " | quote"},
+	{mark: markWatched, expression: "$namespace", quoted: " | quote"},
+	{mark: markImage, expression: `include "kubectl-mssql.image" $`, quoted: " | quote"},
+	{mark: markPullPolicy, expression: "$.Values.image.pullPolicy", quoted: ""},
+	{mark: markLogLevel, expression: "$.Values.logLevel", quoted: ""},
+	{mark: markChart, expression: `include "kubectl-mssql.chart" $`, quoted: " | quote"},
+	{mark: markService, expression: "$.Release.Service", quoted: ""},
+	{mark: markVersion, expression: "$.Chart.AppVersion", quoted: " | quote"},
+	{mark: fmt.Sprint(markReplicas), expression: "$.Values.replicas", quoted: ""},
 }
 
 // block is a key with a list, a map or a condition as its value; without the value the
@@ -73,25 +73,25 @@ var blocks = []block{
 	asValue("nodeSelector", map[string]any{markNodeLabel: "true"}),
 	asValue("tolerations", []any{map[string]any{"key": markTaint, "operator": "Exists"}}),
 	asValue("watchNamespaces", []any{markWatched}),
-	{"imagePullSecrets", []any{markPullSecret}, markPrefix + "pull-secret-names", func(indent string) string {
+	{key: "imagePullSecrets", value: []any{markPullSecret}, mark: markPrefix + "pull-secret-names", write: func(indent string) string {
 		return "{{- with $.Values.imagePullSecrets }}\n" + indent + "imagePullSecrets:\n" +
 			"{{- range . }}\n" + indent + "- {{ .name | quote }}\n{{- end }}\n{{- end }}\n"
 	}},
-	{"namespaceSelector", map[string]any{"matchNames": []any{markWatched}}, markPrefix + "namespace-selector", func(indent string) string {
+	{key: "namespaceSelector", value: map[string]any{"matchNames": []any{markWatched}}, mark: markPrefix + "namespace-selector", write: func(indent string) string {
 		return indent + "namespaceSelector:\n{{- with $.Values.watchNamespaces }}\n" + indent + "  matchNames:\n" +
 			"{{- range uniq (sortAlpha .) }}\n" + indent + "  - {{ . | quote }}\n{{- end }}\n{{- else }}\n" + indent + "  any: true\n{{- end }}\n"
 	}},
-	{"networkPolicy", true, markPrefix + "network-policy", func(indent string) string {
+	{key: "networkPolicy", value: true, mark: markPrefix + "network-policy", write: func(indent string) string {
 		return "{{- if $.Values.networkPolicy }}\n" + indent + "networkPolicy: true\n{{- end }}\n"
 	}},
-	{"monitoring", true, markPrefix + "monitoring", func(indent string) string {
+	{key: "monitoring", value: true, mark: markPrefix + "monitoring", write: func(indent string) string {
 		return "{{- if $.Values.monitoring }}\n" + indent + "monitoring: true\n{{- end }}\n"
 	}},
 }
 
 // asValue is a key whose value the chart's value of the same name has the form of.
 func asValue(key string, value any) block {
-	return block{key, value, markPrefix + "value-of-" + key, func(indent string) string {
+	return block{key: key, value: value, mark: markPrefix + "value-of-" + key, write: func(indent string) string {
 		return fmt.Sprintf("{{- with $.Values.%[1]s }}\n%[2]s%[1]s:\n%[2]s  {{- toYaml . | nindent %[3]d }}\n{{- end }}\n", key, indent, len(indent)+2)
 	}}
 }

@@ -30,12 +30,12 @@ func TestObjectTemplate_ReplacesOrRefusesEveryMark(t *testing.T) {
 		value any
 		want  string // empty: an error
 	}{
-		"a whole value is quoted":                  {markNamespace, `key: {{ $.Release.Namespace | quote }}`},
-		"within a value it is not":                 {"--in=" + markNamespace + ".svc", `key: --in={{ $.Release.Namespace }}.svc`},
-		"a number":                                 {int64(markReplicas), `key: {{ $.Values.replicas }}`},
-		"braces of a description stay as they are": {"see {{ x }}", `key: see {{ "{{" }} x }}`},
-		"a list under a key that nobody knows":     {[]any{markPullSecret}, ""},
-		"a node label under another key":           {map[string]any{markNodeLabel: "true"}, ""},
+		"a whole value is quoted":                  {value: markNamespace, want: `key: {{ $.Release.Namespace | quote }}`},
+		"within a value it is not":                 {value: "--in=" + markNamespace + ".svc", want: `key: --in={{ $.Release.Namespace }}.svc`},
+		"a number":                                 {value: int64(markReplicas), want: `key: {{ $.Values.replicas }}`},
+		"braces of a description stay as they are": {value: "see {{ x }}", want: `key: see {{ "{{" }} x }}`},
+		"a list under a key that nobody knows":     {value: []any{markPullSecret}, want: ""},
+		"a node label under another key":           {value: map[string]any{markNodeLabel: "true"}, want: ""},
 	} {
 		got, err := objectTemplate(object(c.value))
 		switch {

@@ -48,7 +48,7 @@ func groups() board {
 			several(variable("namespace", "Namespace", controller+"group_phase", "namespace")),
 			several(variable("group", "Group", controller+`group_phase{namespace=~"$namespace"}`, "group")),
 		},
-		rows: []row{{"Overview", append(groupFigures(), groupList())}, failover(), replication(), limits()},
+		rows: []row{{title: "Overview", panels: append(groupFigures(), groupList())}, failover(), replication(), limits()},
 	}
 }
 
@@ -72,51 +72,51 @@ func groupList() panel {
 	return list("Groups", "Each group now. The name of the primary opens its server. The operator checks a healthy group once a minute.",
 		column{expr: ofGroups("group_phase", ", phase", "")},
 		column{expr: `max by (namespace, group, primary) (label_replace(` + ofGroups("group_primary", ", replica", "") + `, "primary", "$1", "replica", "(.+)"))`},
-		column{"ready replicas", none, ofGroups("group_ready_replicas", "", "")},
-		column{"safe targets", none, ofGroups("group_safe_targets", "", "")},
-		column{"required secondaries", none, ofPrimary("mssql_required_synchronized_secondaries")},
-		column{"lag", units.Seconds, perGroup(ofReplicas("mssql_database_lag_seconds", ""))},
-		column{"fullest volume", units.PercentUnit, perGroup(usedOfVolumes())},
+		column{title: "ready replicas", unit: none, expr: ofGroups("group_ready_replicas", "", "")},
+		column{title: "safe targets", unit: none, expr: ofGroups("group_safe_targets", "", "")},
+		column{title: "required secondaries", unit: none, expr: ofPrimary("mssql_required_synchronized_secondaries")},
+		column{title: "lag", unit: units.Seconds, expr: perGroup(ofReplicas("mssql_database_lag_seconds", ""))},
+		column{title: "fullest volume", unit: units.PercentUnit, expr: perGroup(usedOfVolumes())},
 	).Span(24).SortBy(sortBy("safe targets", false)).
-		OverrideByName("phase", inWords(word{"Healthy", "Healthy", "green"}, word{"Degraded", "Degraded", "orange"}, word{"Paused", "Paused", "orange"},
-			word{"FailingOver", "FailingOver", "red"}, word{"Blocked", "Blocked", "red"}, word{"Failed", "Failed", "red"})).
-		OverrideByName("primary", []dashboard.DynamicConfigValue{{Id: "links", Value: []link{{"Open the server", toServer}}}})
+		OverrideByName("phase", inWords(word{value: "Healthy", text: "Healthy", color: "green"}, word{value: "Degraded", text: "Degraded", color: "orange"}, word{value: "Paused", text: "Paused", color: "orange"},
+			word{value: "FailingOver", text: "FailingOver", color: "red"}, word{value: "Blocked", text: "Blocked", color: "red"}, word{value: "Failed", text: "Failed", color: "red"})).
+		OverrideByName("primary", []dashboard.DynamicConfigValue{{Id: "links", Value: []link{{Title: "Open the server", URL: toServer}}}})
 }
 
 func failover() row {
 	const group = "{{namespace}}/{{group}}"
-	return row{"Failover", []panel{
+	return row{title: "Failover", panels: []panel{
 		states("Roles", "The role that each server reports. A gap is a pod that did not respond.",
-			line{hasRole("primary") + " or 2 * " + hasRole("secondary") + " or 3 * " + hasRole("resolving"), "{{namespace}}/{{pod}}"},
-			words(word{"1", "primary", "green"}, word{"2", "secondary", "blue"}, word{"3", "resolving", "red"})),
+			line{expr: hasRole("primary") + " or 2 * " + hasRole("secondary") + " or 3 * " + hasRole("resolving"), legend: "{{namespace}}/{{pod}}"},
+			words(word{value: "1", text: "primary", color: "green"}, word{value: "2", text: "secondary", color: "blue"}, word{value: "3", text: "resolving", color: "red"})),
 		counts("Safe targets", "Replicas that can be promoted without data loss. At 0, writes stop if the primary fails.",
-			line{ofGroups("group_safe_targets", "", ""), group}).Span(6),
+			line{expr: ofGroups("group_safe_targets", "", ""), legend: group}).Span(6),
 		counts("Required secondaries", "Secondaries that each commit waits for, and those that are synchronized. Commits are blocked while fewer are synchronized than required.",
-			line{ofPrimary("mssql_required_synchronized_secondaries"), group + " required"}, line{ofPrimary("mssql_synchronized_secondaries"), group + " synchronized"}).Span(6),
+			line{expr: ofPrimary("mssql_required_synchronized_secondaries"), legend: group + " required"}, line{expr: ofPrimary("mssql_synchronized_secondaries"), legend: group + " synchronized"}).Span(6),
 		list("Last failovers", "The newest role change of each kind and result. kubectl mssql history has the causes and the steps.",
-			column{"ended", units.DatetimeISO, "1000 * " + ofGroups("role_change_timestamp_seconds", ", kind, result", "")}).SortBy(sortBy("ended", true)),
+			column{title: "ended", unit: units.DatetimeISO, expr: "1000 * " + ofGroups("role_change_timestamp_seconds", ", kind, result", "")}).SortBy(sortBy("ended", true)),
 	}}
 }
 
 func replication() row {
 	const replica = "{{namespace}}/{{target}}"
 	queue := func(metric string) line {
-		return line{"sum by (namespace, target) (max by (namespace, target, database) (" + ofReplicas(metric, "") + "))", replica}
+		return line{expr: "sum by (namespace, target) (max by (namespace, target, database) (" + ofReplicas(metric, "") + "))", legend: replica}
 	}
-	return row{"Replication", []panel{
+	return row{title: "Replication", panels: []panel{
 		graph("Lag", "How far the slowest database of each replica is behind the primary. A replica that is disconnected or suspended has no value.", units.Seconds,
-			line{"max by (namespace, target) (" + ofReplicas("mssql_database_lag_seconds", "") + ")", replica}),
+			line{expr: "max by (namespace, target) (" + ofReplicas("mssql_database_lag_seconds", "") + ")", legend: replica}),
 		graph("Send queue", "Transaction log that the replica has not received. A forced failover to it loses this.", units.BytesIEC, queue("mssql_database_send_queue_bytes")),
 		graph("Redo queue", "Transaction log that the replica has received and not applied. A failover to it waits for this.", units.BytesIEC, queue("mssql_database_redo_queue_bytes")),
 	}}
 }
 
 func limits() row {
-	return row{"Certificates and volumes", []panel{
-		list("Certificates", "Time until the first certificate of each kind expires.", column{"expires in", units.DurationSeconds,
-			`min by (namespace, server, kind) (` + controller + `certificate_expiry_timestamp_seconds{namespace=~"$namespace", server=~"$group"}) - time()`}).
+	return row{title: "Certificates and volumes", panels: []panel{
+		list("Certificates", "Time until the first certificate of each kind expires.", column{title: "expires in", unit: units.DurationSeconds,
+			expr: `min by (namespace, server, kind) (` + controller + `certificate_expiry_timestamp_seconds{namespace=~"$namespace", server=~"$group"}) - time()`}).
 			SortBy(sortBy("expires in", false)),
 		graph("Volumes", "The part in use of the fullest volume of each kind.", units.PercentUnit,
-			line{`max by (namespace, group, volume) (label_replace(` + usedOfVolumes() + `, "group", "$1", "pod", "(.+)-[0-9]+"))`, "{{namespace}}/{{group}} {{volume}}"}).Span(12).Max(1),
+			line{expr: `max by (namespace, group, volume) (label_replace(` + usedOfVolumes() + `, "group", "$1", "pod", "(.+)-[0-9]+"))`, legend: "{{namespace}}/{{group}} {{volume}}"}).Span(12).Max(1),
 	}}
 }

@@ -62,7 +62,7 @@ func states(title, description string, l line, names []dashboard.ValueMapping) *
 
 // figure takes a sixth of a line, and shows the present value. A value that is unknown has no color.
 func figure(title, description, unit, expr string) *stat.PanelBuilder {
-	return labeled(title, description, line{expr, title}).Unit(unit).TextMode(common.BigValueTextModeValue)
+	return labeled(title, description, line{expr: expr, legend: title}).Unit(unit).TextMode(common.BigValueTextModeValue)
 }
 
 // labeled is a figure that shows its legend.

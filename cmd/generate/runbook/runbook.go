@@ -25,13 +25,13 @@ This page is generated from pkg/messages/reasons; ` + "`make golden`" + ` writes
 		area  reasons.Area
 		title string
 	}{
-		{reasons.AreaFailover, "Writes and failover"},
-		{reasons.AreaReplica, "Replicas and their databases"},
-		{reasons.AreaEnvironment, "Spec and environment"},
-		{reasons.AreaCheck, "Checks"},
-		{reasons.AreaPlugin, "The plugin"},
-		{reasons.AreaRule, "Safety rules"},
-		{reasons.AreaCalm, "Nothing to do"},
+		{area: reasons.AreaFailover, title: "Writes and failover"},
+		{area: reasons.AreaReplica, title: "Replicas and their databases"},
+		{area: reasons.AreaEnvironment, title: "Spec and environment"},
+		{area: reasons.AreaCheck, title: "Checks"},
+		{area: reasons.AreaPlugin, title: "The plugin"},
+		{area: reasons.AreaRule, title: "Safety rules"},
+		{area: reasons.AreaCalm, title: "Nothing to do"},
 	}
 	all := reasons.All()
 	for _, t := range titles {

@@ -88,7 +88,7 @@ func load(ctx context.Context, s store.Store, id string) (*Archive, error) {
 	if err := CheckID(id); err != nil {
 		return nil, err
 	}
-	a := &Archive{s, Info{ID: id}}
+	a := &Archive{store: s, info: Info{ID: id}}
 	info, err := getJSON[Info](ctx, a, infoKey, maxInfoBytes)
 	if err == nil {
 		info.ID = id // The folder can have been copied under another name.

@@ -61,14 +61,14 @@ func TestPlan_NamesEachBadObject(t *testing.T) {
 		folder, want string
 		change       func([]byte) []byte
 	}{
-		{"data", "does not exist", nil},
-		{"data", "has 2 bytes", func(b []byte) []byte { return b[:2] }},
-		{"catalog", "damaged", func(b []byte) []byte { return b[:40] }},
-		{"catalog", "larger than", func(b []byte) []byte { return append(b, bytes.Repeat([]byte(" "), 1<<20)...) }},
-		{"catalog", "formatVersion 2", replace(`"formatVersion":1`, `"formatVersion":2,"id":7`)},
-		{"catalog", "not in the place", replace(`"key":"data/`, `"key":"../other/data/`)},
-		{"catalog", "cannot have", replace(`"bytes":`, `"bytes":9000000000000000`)},
-		{"catalog", "does not match", replace(`"lastLSN":"`, `"lastLSN":"1`)},
+		{folder: "data", want: "does not exist", change: nil},
+		{folder: "data", want: "has 2 bytes", change: func(b []byte) []byte { return b[:2] }},
+		{folder: "catalog", want: "damaged", change: func(b []byte) []byte { return b[:40] }},
+		{folder: "catalog", want: "larger than", change: func(b []byte) []byte { return append(b, bytes.Repeat([]byte(" "), 1<<20)...) }},
+		{folder: "catalog", want: "formatVersion 2", change: replace(`"formatVersion":1`, `"formatVersion":2,"id":7`)},
+		{folder: "catalog", want: "not in the place", change: replace(`"key":"data/`, `"key":"../other/data/`)},
+		{folder: "catalog", want: "cannot have", change: replace(`"bytes":`, `"bytes":9000000000000000`)},
+		{folder: "catalog", want: "does not match", change: replace(`"lastLSN":"`, `"lastLSN":"1`)},
 	} {
 		f := filled(t, 2)
 		spoil := func(id string) {
@@ -227,13 +227,13 @@ func TestTail_HolesOpenAndClose(t *testing.T) {
 		hole  chain.Reason
 		until int
 	}{
-		{set("f1", "orders", "a", 1, 1, 1), "", 1},
-		{set("l1", "orders", "a", 2, 1, 2), "", 2},
-		{set("l3", "orders", "a", 4, 3, 4), chain.MissingLog, 2},
-		{set("l2", "orders", "a", 3, 2, 3), "", 4},
-		{set("l5", "orders", "a", 6, 5, 6), chain.MissingLog, 4},
-		{diff, "", 7},
-		{set("l6", "orders", "a", 8, 6, 8), "", 8},
+		{set: set("f1", "orders", "a", 1, 1, 1), hole: "", until: 1},
+		{set: set("l1", "orders", "a", 2, 1, 2), hole: "", until: 2},
+		{set: set("l3", "orders", "a", 4, 3, 4), hole: chain.MissingLog, until: 2},
+		{set: set("l2", "orders", "a", 3, 2, 3), hole: "", until: 4},
+		{set: set("l5", "orders", "a", 6, 5, 6), hole: chain.MissingLog, until: 4},
+		{set: diff, hole: "", until: 7},
+		{set: set("l6", "orders", "a", 8, 6, 8), hole: "", until: 8},
 	} {
 		live.Add(f.put(c.set))
 		for _, tail := range []*archive.Tail{live, must(f.Tail(t.Context(), d))} {

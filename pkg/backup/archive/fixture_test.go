@@ -37,7 +37,7 @@ type fixture struct {
 func empty(t *testing.T) fixture {
 	t.Helper()
 	s := storetest.New()
-	return fixture{must(archive.Create(t.Context(), s, archive.Info{ID: "demo-abc123", Name: "demo"})), t, s}
+	return fixture{Archive: must(archive.Create(t.Context(), s, archive.Info{ID: "demo-abc123", Name: "demo"})), t: t, store: s}
 }
 
 // filled has db0 with four logs a day, l0x1 and so on, and a failover after every ten. d0x0 and d0x28 are full backups, and
@@ -46,7 +46,7 @@ func filled(t *testing.T, days int) fixture {
 	t.Helper()
 	s := storetest.New()
 	shape := archivetest.Shape{ID: "demo-abc123", Start: start, Days: days, Databases: 1, LogInterval: 6 * time.Hour, FailoverEvery: 10}
-	return fixture{must(archivetest.Fill(t.Context(), s, shape, 1)), t, s}
+	return fixture{Archive: must(archivetest.Fill(t.Context(), s, shape, 1)), t: t, store: s}
 }
 
 // key finds the object of a set below catalog or data.

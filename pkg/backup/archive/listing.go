@@ -78,7 +78,7 @@ func (a *Archive) folders(ctx context.Context, parent string) (names []string, e
 // edited returns the archive with other listings. edit can change an object, and returns false to leave it out.
 func (a *Archive) edited(edit func(*store.Object) bool) *Archive {
 	view := *a
-	view.store = editedStore{a.store, edit}
+	view.store = editedStore{Store: a.store, edit: edit}
 	return &view
 }
 

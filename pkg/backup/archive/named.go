@@ -78,7 +78,7 @@ func (a *Archive) PutNamed(ctx context.Context, name, request string, keepUntil 
 	for i := range sets {
 		s := normal(sets[i])
 		e := entryOf(&s)
-		n.Taken, n.Sets = later(n.Taken, s.Finish), append(n.Sets, NamedSet{DatabaseOf(s), e.key, e})
+		n.Taken, n.Sets = later(n.Taken, s.Finish), append(n.Sets, NamedSet{Database: DatabaseOf(s), Manifest: e.key, entry: e})
 	}
 	if err := a.verifyNamed(ctx, n); err != nil {
 		return err

@@ -64,7 +64,9 @@ var systemDatabases = []string{"master", "model", "msdb"}
 func (d Database) System() bool { return slices.Contains(systemDatabases, d.Name) }
 
 // DatabaseOf returns the database of a set.
-func DatabaseOf(s chain.Set) Database { return Database{s.Database, s.Family, s.Server} }
+func DatabaseOf(s chain.Set) Database {
+	return Database{Name: s.Database, Family: s.Family, Server: s.Server}
+}
 
 // Folder is the name of the database's folders below catalog/ and data/.
 func (d Database) Folder() string {

@@ -36,7 +36,7 @@ func (e *NewerFormat) Error() string {
 // Key returns the store's key for one that is relative to the archive, such as that of a set's file.
 func (a *Archive) Key(relative string) string { return a.info.ID + "/" + relative }
 
-func (a *Archive) problem(key string, err error) *Problem { return &Problem{a.Key(key), err} }
+func (a *Archive) problem(key string, err error) *Problem { return &Problem{Key: a.Key(key), Err: err} }
 
 // blame turns a failure that concerns one object into a [*Problem], and leaves those of the store.
 func (a *Archive) blame(key string, err error) error {

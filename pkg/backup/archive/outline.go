@@ -70,7 +70,7 @@ func (r *reader) withData(ctx context.Context, folders ...string) (all []folderD
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, folderData{name, data})
+		all = append(all, folderData{name: name, data: data})
 	}
 	return all, nil
 }
@@ -264,7 +264,7 @@ func (b *builder) check(ctx context.Context, e *entry, objects *files) error {
 }
 
 func (b *builder) add(ctx context.Context, e entry) error {
-	w := writer{e.epoch, e.fork, e.run}
+	w := writer{epoch: e.epoch, fork: e.fork, run: e.run}
 	unusual := e.has(flagUnusual)
 	manifest, read := b.known(e.key)
 	if !read && (unusual || b.models[w] == nil) {

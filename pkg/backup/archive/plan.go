@@ -85,9 +85,9 @@ func (a *Archive) Plan(ctx context.Context, req Request) (Plan, error) {
 		return Plan{}, err
 	}
 	if best.failure != nil {
-		return Plan{}, &PlanError{best.failure, r.found()}
+		return Plan{}, &PlanError{Unreachable: best.failure, Problems: r.found()}
 	}
-	return Plan{best.restore, r.found()}, nil
+	return Plan{Restore: best.restore, Problems: r.found()}, nil
 }
 
 // attempt is the answer of one of the databases that have had a name.

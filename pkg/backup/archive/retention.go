@@ -52,7 +52,7 @@ func (a *Archive) Prune(ctx context.Context, policy Retention) (Pruned, error) {
 	p.reader = a.edited(func(o *store.Object) bool {
 		if o.Cold {
 			o.Cold = false
-			p.report(&Problem{o.Key, errCold})
+			p.report(&Problem{Key: o.Key, Err: errCold})
 		}
 		return true
 	}).reader()

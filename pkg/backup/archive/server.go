@@ -26,7 +26,7 @@ func (a *Archive) PutServer(ctx context.Context, at time.Time, data []byte) (Ser
 		return ServerObject{}, fmt.Errorf("cannot store the server's objects: they have %d bytes, and the limit is %d", len(data), maxServerBytes)
 	}
 	key := serverFolder + formatTime(at) + serverKeyEnding(data)
-	return ServerObject{key, at.UTC().Truncate(time.Millisecond), int64(len(data))}, a.putOnce(ctx, key, data)
+	return ServerObject{Key: key, Time: at.UTC().Truncate(time.Millisecond), Bytes: int64(len(data))}, a.putOnce(ctx, key, data)
 }
 
 func serverKeyEnding(data []byte) string { return "_" + digest(string(data), 8) + ".json" }
@@ -39,7 +39,7 @@ func (a *Archive) ServerObjects(ctx context.Context) (all []ServerObject, err er
 		}
 		stamp, _, _ := strings.Cut(o.Key[len(serverFolder):], "_")
 		if at, err := time.Parse(timeLayout, stamp); err == nil && strings.HasSuffix(o.Key, ".json") {
-			all = append(all, ServerObject{o.Key, at, o.Size})
+			all = append(all, ServerObject{Key: o.Key, Time: at, Bytes: o.Size})
 		}
 	}
 	return all, nil

@@ -97,7 +97,7 @@ func (a *Archive) Intruder(ctx context.Context, w Writer) (*Intruder, error) {
 	}
 	for _, n := range names {
 		if w.Epoch > 0 && foreign(n.run, n.epoch, n.since) {
-			return &Intruder{a.Key(n.key), n.epoch, n.since}, nil
+			return &Intruder{Key: a.Key(n.key), Epoch: n.epoch, Time: n.since}, nil
 		}
 	}
 	for _, d := range w.Databases {
@@ -107,7 +107,7 @@ func (a *Archive) Intruder(ctx context.Context, w Writer) (*Intruder, error) {
 					return nil, err
 				}
 				if foreign(e.run, e.epoch, e.endTime()) {
-					return &Intruder{a.Key(e.key), e.epoch, e.endTime()}, nil
+					return &Intruder{Key: a.Key(e.key), Epoch: e.epoch, Time: e.endTime()}, nil
 				}
 			}
 		}

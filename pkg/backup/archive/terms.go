@@ -52,7 +52,7 @@ func parseTermName(key string) (termName, bool) {
 	}
 	epoch, err := strconv.ParseInt(p[0], 10, 64)
 	since, timeErr := time.Parse(timeLayout, p[1])
-	return termName{key, epoch, since, p[2]}, err == nil && timeErr == nil && epoch > 0
+	return termName{key: key, epoch: epoch, since: since, run: p[2]}, err == nil && timeErr == nil && epoch > 0
 }
 
 // termNames lists the term documents once, in the order of their epochs.

@@ -46,7 +46,7 @@ func generate(t *testing.T, days, copies int, interval time.Duration) (fixture, 
 		}
 	}
 	slices.Sort(g.folders)
-	return fixture{must(archive.Open(t.Context(), g, shape.ID)), t, m}, g
+	return fixture{Archive: must(archive.Open(t.Context(), g, shape.ID)), t: t, store: m}, g
 }
 
 // source returns the key of db0 that a key stands for, and the folder of the copy.
@@ -114,7 +114,7 @@ func TestTimeline_OfALargeArchiveSaysWhatItLeavesOut(t *testing.T) {
 
 	for _, at := range []int{-1, 50, 101, 2001, 90*24 + 1} {
 		got, _, _ := strings.Cut(f.steps("db0", hour(at)), "\n")
-		want, _, _ := strings.Cut(fixture{small, t, f.store}.steps("db0", hour(at)), "\n")
+		want, _, _ := strings.Cut(fixture{Archive: small, t: t, store: f.store}.steps("db0", hour(at)), "\n")
 		expect(t, "the plan", got, want)
 	}
 	f.store.Remove(f.key("data", "d0x1008")) // the base of the first differentials that are listed

@@ -28,7 +28,7 @@ func (h *Hole) String() string {
 // to be restorable are enough, with the terms since the oldest of them.
 func Continues(restorable Archive, next Set) *Hole {
 	n := len(restorable.Sets)
-	h := newHistory(Archive{append(restorable.Sets[:n:n], next), restorable.Terms}, []string{next.ID})
+	h := newHistory(Archive{Sets: append(restorable.Sets[:n:n], next), Terms: restorable.Terms}, []string{next.ID})
 	l := h.line(branchOf(&next))
 	hole := &Hole{Reason: NoFullBackup, Until: next.Reach()}
 	for _, s := range h.sets {

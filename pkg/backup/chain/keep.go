@@ -127,7 +127,7 @@ func (k *Kept) keepEvidence(a Archive) {
 	of := func(s *Set) evidence {
 		e := evidence{branch: branchOf(s), start: s.TermStartLSN}
 		if showsBirth(s) {
-			e.birth = birth{s.FirstFork, s.ForkPointLSN}
+			e.birth = birth{parent: s.FirstFork, point: s.ForkPointLSN}
 		}
 		return e
 	}

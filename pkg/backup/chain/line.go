@@ -54,7 +54,7 @@ type branch struct {
 	fork  string
 }
 
-func branchOf(s *Set) branch { return branch{s.Epoch, s.LastFork} }
+func branchOf(s *Set) branch { return branch{epoch: s.Epoch, fork: s.LastFork} }
 
 func newHistory(a Archive, refused []string) *history {
 	h := &history{
@@ -93,10 +93,10 @@ func (h *history) addDocument(doc Term) {
 	t := h.addTerm(doc.Epoch, doc.PreviousEpoch, doc.Since, doc.Forced)
 	t.replica = cmp.Or(t.replica, doc.Replica)
 	for _, d := range doc.Databases {
-		t.addStart(start{d.Fork, d.StartLSN, d.LastCommit})
+		t.addStart(start{fork: d.Fork, lsn: d.StartLSN, lastCommit: d.LastCommit})
 		// The fork existed at the start of the term. It began there if the failover was forced, or if it is not older.
 		if doc.Forced || !d.StartLSN.IsZero() && !d.ForkPointLSN.Block().Less(d.StartLSN.Block()) {
-			h.addBirth(d.Fork, birth{d.ParentFork, d.ForkPointLSN})
+			h.addBirth(d.Fork, birth{parent: d.ParentFork, point: d.ForkPointLSN})
 		}
 	}
 }
@@ -109,7 +109,7 @@ func (h *history) addEvidence(s *Set) {
 	t.replica = cmp.Or(t.replica, s.Replica)
 	t.addStart(start{fork: s.LastFork, lsn: s.TermStartLSN})
 	if showsBirth(s) {
-		h.addBirth(s.LastFork, birth{s.FirstFork, s.ForkPointLSN})
+		h.addBirth(s.LastFork, birth{parent: s.FirstFork, point: s.ForkPointLSN})
 	}
 }
 
@@ -289,7 +289,7 @@ func Cuts(a Archive) []LSN {
 	}
 	for _, t := range h.terms {
 		for _, s := range t.starts {
-			cuts = append(cuts, LSN{s.lsn.file, s.lsn.Block().offset + slots - 1})
+			cuts = append(cuts, LSN{file: s.lsn.file, offset: s.lsn.Block().offset + slots - 1})
 		}
 	}
 	for _, r := range h.returns {

@@ -34,7 +34,7 @@ func ParseLSN(text string) (LSN, error) {
 
 // NewLSN builds an LSN from the sequence number of the virtual log file, the block and the slot.
 func NewLSN(file, block uint32, slot uint16) LSN {
-	return LSN{uint64(file), uint64(block)*slots + uint64(slot)}
+	return LSN{file: uint64(file), offset: uint64(block)*slots + uint64(slot)}
 }
 
 func (l LSN) String() string {
@@ -59,7 +59,7 @@ func (l LSN) Compare(o LSN) int {
 func (l LSN) Less(o LSN) bool { return l.Compare(o) < 0 }
 
 // Block returns the LSN without its slot.
-func (l LSN) Block() LSN { return LSN{l.file, l.offset - l.offset%slots} }
+func (l LSN) Block() LSN { return LSN{file: l.file, offset: l.offset - l.offset%slots} }
 
 // MarshalText writes the decimal form.
 func (l LSN) MarshalText() ([]byte, error) { return []byte(l.String()), nil }

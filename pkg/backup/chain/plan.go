@@ -129,7 +129,7 @@ func (h *history) lossOfTails(head *Set, at time.Time) (loss *Loss) {
 				}
 				continue
 			}
-			l := h.line(branch{epoch, s.fork})
+			l := h.line(branch{epoch: epoch, fork: s.fork})
 			from := l.survived(epoch, s, head.Database)
 			if point, left := l.forks[head.LastFork]; from.IsZero() && left && point.Less(head.LastLSN) && head.Epoch > 0 && head.Epoch < epoch {
 				from = h.terms[head.Epoch].since // no backup of the surviving line is older, but the fork shows that the head is not on it

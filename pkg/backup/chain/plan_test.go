@@ -56,40 +56,40 @@ func TestPlan(t *testing.T) {
 		refused []string
 		want    string
 	}{
-		{"a log", plain, minute(5), nil, "f1 l1@2026-10-25T00:05:00.000"},
-		{"a differential", plain, minute(25), nil, "f1 d1 l2 l3@2026-10-25T00:25:00.000"},
-		{"a datetime does not round up", plain, minute(5).Add(999 * time.Millisecond), nil, "f1 l1@2026-10-25T00:05:00.997"},
-		{"latest", plain, time.Time{}, nil, "f1 d1 l2 l3"},
-		{"refused", plain, time.Time{}, []string{"d1"}, "f1 l1 l2 l3"},
-		{"latest behind a hole", plain, time.Time{}, []string{"l2"}, "f1 d1|the backups of orders after 2026-10-25T00:15:00Z, until " +
+		{name: "a log", sets: plain, at: minute(5), refused: nil, want: "f1 l1@2026-10-25T00:05:00.000"},
+		{name: "a differential", sets: plain, at: minute(25), refused: nil, want: "f1 d1 l2 l3@2026-10-25T00:25:00.000"},
+		{name: "a datetime does not round up", sets: plain, at: minute(5).Add(999 * time.Millisecond), refused: nil, want: "f1 l1@2026-10-25T00:05:00.997"},
+		{name: "latest", sets: plain, at: time.Time{}, refused: nil, want: "f1 d1 l2 l3"},
+		{name: "refused", sets: plain, at: time.Time{}, refused: []string{"d1"}, want: "f1 l1 l2 l3"},
+		{name: "latest behind a hole", sets: plain, at: time.Time{}, refused: []string{"l2"}, want: "f1 d1|the backups of orders after 2026-10-25T00:15:00Z, until " +
 			"2026-10-25T00:30:00Z, cannot be restored: a backup that they need is missing"},
-		{"too early", plain, minute(-1), nil, "TooEarly: the earliest restorable time is 2026-10-25T00:00:00Z"},
-		{"too late", plain, minute(31), nil, "TooLate: the latest restorable time is 2026-10-25T00:30:00Z"},
-		{"in a hole", holed, minute(20), nil, "MissingLog: the nearest restorable times are 2026-10-25T00:10:00Z and 2026-10-25T00:25:00Z"},
-		{"no full", plain[1:], minute(5), nil, "NoFullBackup: "},
-		{"nothing", nil, minute(5), nil, "NoBackups: "},
-		{"damaged log", []chain.Set{f1, l1, set("l2", 20, 2, 3, func(s *chain.Set) { s.Damaged = true })}, minute(15), nil,
-			"TooLate: the latest restorable time is 2026-10-25T00:10:00Z"},
-		{"damaged full", []chain.Set{f1, set("f2", 5, 2, 2, func(s *chain.Set) { s.Damaged = true }), l1}, time.Time{}, nil, "f1 l1"},
-		{"quiet", []chain.Set{f1, l1, set("l2", 70, 2, 2)}, minute(40), nil, "f1 l1"},
-		{"in a bulk-logged log", bulk, minute(15), nil, "BulkLogged: the nearest restorable times are 2026-10-25T00:10:00Z and 2026-10-25T00:20:00Z"},
-		{"at its end", bulk, minute(20), nil, "f1 l1 l2"},
-		{"SIMPLE", []chain.Set{set("f1", 0, 1, 1, simple), set("d1", 10, 2, 2, simple), set("d2", 20, 3, 3, simple)}, minute(15), nil,
-			"f1 d1|orders is restorable to 2026-10-25T00:10:00Z only (SIMPLE recovery)"},
-		{"a dying primary's log", []chain.Set{f1, l1, set("l2", 20, 2, 3), set("l3", 30, 2, 4, secondTerm)}, time.Time{}, nil, "f1 l1 l3"},
-		{"the abandoned branch", lost, minute(15), nil, "f1 l1 l2@2026-10-25T00:15:00.000|a forced failover may have lost commits between " +
+		{name: "too early", sets: plain, at: minute(-1), refused: nil, want: "TooEarly: the earliest restorable time is 2026-10-25T00:00:00Z"},
+		{name: "too late", sets: plain, at: minute(31), refused: nil, want: "TooLate: the latest restorable time is 2026-10-25T00:30:00Z"},
+		{name: "in a hole", sets: holed, at: minute(20), refused: nil, want: "MissingLog: the nearest restorable times are 2026-10-25T00:10:00Z and 2026-10-25T00:25:00Z"},
+		{name: "no full", sets: plain[1:], at: minute(5), refused: nil, want: "NoFullBackup: "},
+		{name: "nothing", sets: nil, at: minute(5), refused: nil, want: "NoBackups: "},
+		{name: "damaged log", sets: []chain.Set{f1, l1, set("l2", 20, 2, 3, func(s *chain.Set) { s.Damaged = true })}, at: minute(15), refused: nil,
+			want: "TooLate: the latest restorable time is 2026-10-25T00:10:00Z"},
+		{name: "damaged full", sets: []chain.Set{f1, set("f2", 5, 2, 2, func(s *chain.Set) { s.Damaged = true }), l1}, at: time.Time{}, refused: nil, want: "f1 l1"},
+		{name: "quiet", sets: []chain.Set{f1, l1, set("l2", 70, 2, 2)}, at: minute(40), refused: nil, want: "f1 l1"},
+		{name: "in a bulk-logged log", sets: bulk, at: minute(15), refused: nil, want: "BulkLogged: the nearest restorable times are 2026-10-25T00:10:00Z and 2026-10-25T00:20:00Z"},
+		{name: "at its end", sets: bulk, at: minute(20), refused: nil, want: "f1 l1 l2"},
+		{name: "SIMPLE", sets: []chain.Set{set("f1", 0, 1, 1, simple), set("d1", 10, 2, 2, simple), set("d2", 20, 3, 3, simple)}, at: minute(15), refused: nil,
+			want: "f1 d1|orders is restorable to 2026-10-25T00:10:00Z only (SIMPLE recovery)"},
+		{name: "a dying primary's log", sets: []chain.Set{f1, l1, set("l2", 20, 2, 3), set("l3", 30, 2, 4, secondTerm)}, at: time.Time{}, refused: nil, want: "f1 l1 l3"},
+		{name: "the abandoned branch", sets: lost, at: minute(15), refused: nil, want: "f1 l1 l2@2026-10-25T00:15:00.000|a forced failover may have lost commits between " +
 			"2026-10-25T00:10:00Z and 2026-10-25T00:25:00Z (15m); this restore follows the abandoned branch, which has them"},
-		{"an abandoned branch with the only full backup", []chain.Set{set("f2", 15, 3, 3, func(s *chain.Set) { s.TermSince = minute(1) }), set("l2", 20, 2, 4), lost[3]},
-			minute(18), nil, "f2 l2@2026-10-25T00:18:00.000|a forced failover may have lost commits between " +
+		{name: "an abandoned branch with the only full backup", sets: []chain.Set{set("f2", 15, 3, 3, func(s *chain.Set) { s.TermSince = minute(1) }), set("l2", 20, 2, 4), lost[3]},
+			at: minute(18), refused: nil, want: "f2 l2@2026-10-25T00:18:00.000|a forced failover may have lost commits between " +
 				"2026-10-25T00:01:00Z and 2026-10-25T00:25:00Z (24m); this restore follows the abandoned branch, which has them"},
-		{"the surviving branch", lost, minute(22), nil, "f1 l1 l3@2026-10-25T00:22:00.000|a forced failover may have lost commits between " +
+		{name: "the surviving branch", sets: lost, at: minute(22), refused: nil, want: "f1 l1 l3@2026-10-25T00:22:00.000|a forced failover may have lost commits between " +
 			"2026-10-25T00:10:00Z and 2026-10-25T00:25:00Z (15m); this restore follows the database that survived, which may lack them"},
-		{"the first 02:20", doubled, minute(20), nil, "f1 l1@2026-10-25T02:20:00.000"},
-		{"the second 02:20", doubled, minute(80), nil, "f1 l1 l2 l3@2026-10-25T02:20:00.000"},
-		{"the log across the change", doubled, minute(62), nil,
-			"DoubledHour: the nearest restorable times are 2026-10-25T00:55:00Z and 2026-10-25T01:05:00.001Z"},
-		{"unknown zone", []chain.Set{f1, set("l1", 10, 1, 2, func(s *chain.Set) { s.Zone = "Mars" })}, minute(5), nil,
-			"UnknownZone: the latest restorable time is 2026-10-25T00:00:00Z"},
+		{name: "the first 02:20", sets: doubled, at: minute(20), refused: nil, want: "f1 l1@2026-10-25T02:20:00.000"},
+		{name: "the second 02:20", sets: doubled, at: minute(80), refused: nil, want: "f1 l1 l2 l3@2026-10-25T02:20:00.000"},
+		{name: "the log across the change", sets: doubled, at: minute(62), refused: nil,
+			want: "DoubledHour: the nearest restorable times are 2026-10-25T00:55:00Z and 2026-10-25T01:05:00.001Z"},
+		{name: "unknown zone", sets: []chain.Set{f1, set("l1", 10, 1, 2, func(s *chain.Set) { s.Zone = "Mars" })}, at: minute(5), refused: nil,
+			want: "UnknownZone: the latest restorable time is 2026-10-25T00:00:00Z"},
 	} {
 		r, err := chain.Plan(chain.Archive{Sets: c.sets}, "orders", c.at, c.refused)
 		got := strings.Join(append([]string{ids(r)}, r.Notes...), "|")
@@ -113,12 +113,12 @@ func TestKeep(t *testing.T) {
 		from     int
 		want     string
 	}{
-		{"the chain of the oldest moment", weeks, nil, 25, "f2 l2 l3"},
-		{"an old chain of a database that exists", weeks, []string{"orders"}, 99, "f2 l2 l3"},
-		{"a database that is gone", weeks, nil, 99, ""},
-		{"no proof", slices.Delete(slices.Clone(weeks), 3, 4), nil, 25, "f1 l1 f2 l3 held"},
-		{"the base of a differential", append(weeks[:5:5], set("d1", 40, 6, 6)), nil, 25, "f1 f2 l2 l3 d1"},
-		{"only full backups", []chain.Set{weeks[0], weeks[2], set("f3", 40, 6, 6)}, nil, 25, "f2 f3"},
+		{name: "the chain of the oldest moment", sets: weeks, existing: nil, from: 25, want: "f2 l2 l3"},
+		{name: "an old chain of a database that exists", sets: weeks, existing: []string{"orders"}, from: 99, want: "f2 l2 l3"},
+		{name: "a database that is gone", sets: weeks, existing: nil, from: 99, want: ""},
+		{name: "no proof", sets: slices.Delete(slices.Clone(weeks), 3, 4), existing: nil, from: 25, want: "f1 l1 f2 l3 held"},
+		{name: "the base of a differential", sets: append(weeks[:5:5], set("d1", 40, 6, 6)), existing: nil, from: 25, want: "f1 f2 l2 l3 d1"},
+		{name: "only full backups", sets: []chain.Set{weeks[0], weeks[2], set("f3", 40, 6, 6)}, existing: nil, from: 25, want: "f2 f3"},
 	} {
 		kept := chain.Keep(chain.Archive{Sets: c.sets}, c.existing, minute(c.from))
 		var got []string
@@ -143,13 +143,13 @@ func TestContinues(t *testing.T) {
 		next chain.Set
 		want chain.Reason
 	}{
-		"touching":                  {set("l3", 30, 3, 4), ""},
-		"empty":                     {set("l3", 30, 3, 3), ""},
-		"after a foreign backup":    {set("l3", 30, 4, 5), chain.MissingLog},
-		"after a forced failover":   {set("l3", 30, 2, 4, forced), ""},
-		"after the dying log only":  {set("l3", 30, 3, 4, secondTerm), chain.MissingLog},
-		"after an unknown term":     {set("l3", 30, 3, 4, func(s *chain.Set) { s.Epoch, s.PreviousEpoch = 3, 2 }), chain.BrokenLine},
-		"after a restore in itself": {set("l3", 30, 2, 4, func(s *chain.Set) { s.LastFork, s.ForkPointLSN = "b", lsn(3) }), chain.BrokenLine},
+		"touching":                  {next: set("l3", 30, 3, 4), want: ""},
+		"empty":                     {next: set("l3", 30, 3, 3), want: ""},
+		"after a foreign backup":    {next: set("l3", 30, 4, 5), want: chain.MissingLog},
+		"after a forced failover":   {next: set("l3", 30, 2, 4, forced), want: ""},
+		"after the dying log only":  {next: set("l3", 30, 3, 4, secondTerm), want: chain.MissingLog},
+		"after an unknown term":     {next: set("l3", 30, 3, 4, func(s *chain.Set) { s.Epoch, s.PreviousEpoch = 3, 2 }), want: chain.BrokenLine},
+		"after a restore in itself": {next: set("l3", 30, 2, 4, func(s *chain.Set) { s.LastFork, s.ForkPointLSN = "b", lsn(3) }), want: chain.BrokenLine},
 	} {
 		var got chain.Reason
 		if hole := chain.Continues(known, c.next); hole != nil {

@@ -50,7 +50,7 @@ func (h *history) exactly(database string, at time.Time) (route, Reason) {
 	for _, s := range h.sets {
 		if s.Kind != Log && s.Finish.Equal(at) && s.Database == database && s.Epoch >= g.epoch {
 			if sets := h.withBase(s); sets != nil {
-				return route{sets, s}, ""
+				return route{sets: sets, head: s}, ""
 			}
 		}
 	}
@@ -96,9 +96,9 @@ func (h *history) newestExcept(database string, skip func(*Set) bool) (route, bo
 		}
 		if s.Kind != Log {
 			if sets := h.withBase(s); sets != nil {
-				return route{sets, s}, true
+				return route{sets: sets, head: s}, true
 			}
-		} else if r, why := h.walk(h.line(branchOf(s)), goal{database, s.Reach(), s.Epoch, true}); why == "" {
+		} else if r, why := h.walk(h.line(branchOf(s)), goal{database: database, at: s.Reach(), epoch: s.Epoch, whole: true}); why == "" {
 			return r, true
 		}
 	}
@@ -118,7 +118,7 @@ func (h *history) simple(database string, at time.Time) (route, bool) {
 			break
 		}
 		if sets := h.withBase(s); sets != nil {
-			return route{sets, s}, true
+			return route{sets: sets, head: s}, true
 		}
 	}
 	return route{}, false
@@ -163,13 +163,13 @@ func (h *history) rollForward(l *line, g goal, sets []*Set, seen map[*Set]bool) 
 	for {
 		last := sets[len(sets)-1]
 		if g.isHead(last) {
-			return route{sets, last}, ""
+			return route{sets: sets, head: last}, ""
 		}
 		if head := l.headAt(last.LastLSN, g); head != nil {
 			if !g.isHead(head) {
 				return route{}, OtherName
 			}
-			return route{sets, head}, ""
+			return route{sets: sets, head: head}, ""
 		}
 		next := l.after(last.LastLSN, g)
 		if next == nil || seen[next] {

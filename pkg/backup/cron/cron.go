@@ -20,8 +20,8 @@ import (
 type Schedule struct{ spec *robfig.SpecSchedule }
 
 var fields = [...]struct{ name, values string }{
-	{"minute", "0-59"}, {"hour", "0-23"}, {"day of the month", "1-31"}, {"month", "1-12 or JAN-DEC"},
-	{"day of the week", "0-7 or SUN-SAT"},
+	{name: "minute", values: "0-59"}, {name: "hour", values: "0-23"}, {name: "day of the month", values: "1-31"}, {name: "month", values: "1-12 or JAN-DEC"},
+	{name: "day of the week", values: "0-7 or SUN-SAT"},
 }
 
 const fiveFields = `five fields (minute, hour, day of the month, month, day of the week) such as "0 1 * * 0"`

@@ -53,15 +53,15 @@ func TestParse_SevenIsSunday(t *testing.T) {
 func TestNext(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, schedule, zone, after, want string }{
-		{"weekly", "0 1 * * 0", "", "2026-12-17T14:00:00Z", "2026-12-20T01:00:00Z 2026-12-27T01:00:00Z"},
-		{"skipped", "30 2 * * *", "Europe/Berlin", "2026-03-28T12:00:00Z", "2026-03-29T01:00:00Z 2026-03-30T00:30:00Z"},
-		{"several skipped", "*/20 * * * *", "Europe/Berlin", "2026-03-29T00:45:00Z", "2026-03-29T01:00:00Z 2026-03-29T01:20:00Z"},
-		{"repeated", "30 2 * * *", "Europe/Berlin", "2026-10-24T12:00:00Z", "2026-10-25T00:30:00Z 2026-10-26T01:30:00Z"},
-		{"in the second pass", "30 * * * *", "Europe/Berlin", "2026-10-25T01:10:00Z", "2026-10-25T02:30:00Z"},
-		{"skipped midnight", "0 0 * * *", "America/Santiago", "2026-09-05T12:00:00Z", "2026-09-06T04:00:00Z 2026-09-07T03:00:00Z"},
-		{"half an hour", "15 2 * * *", "Australia/Lord_Howe", "2026-10-03T00:00:00Z", "2026-10-03T15:30:00Z"},
-		{"leap days", "0 0 29 2 *", "", "2096-03-01T00:00:00Z", "2104-02-29T00:00:00Z"},
-		{"end of a leap year", "0 12 * * *", "Europe/Berlin", "2040-12-30T12:00:00Z", "2040-12-31T11:00:00Z 2041-01-01T11:00:00Z"},
+		{name: "weekly", schedule: "0 1 * * 0", zone: "", after: "2026-12-17T14:00:00Z", want: "2026-12-20T01:00:00Z 2026-12-27T01:00:00Z"},
+		{name: "skipped", schedule: "30 2 * * *", zone: "Europe/Berlin", after: "2026-03-28T12:00:00Z", want: "2026-03-29T01:00:00Z 2026-03-30T00:30:00Z"},
+		{name: "several skipped", schedule: "*/20 * * * *", zone: "Europe/Berlin", after: "2026-03-29T00:45:00Z", want: "2026-03-29T01:00:00Z 2026-03-29T01:20:00Z"},
+		{name: "repeated", schedule: "30 2 * * *", zone: "Europe/Berlin", after: "2026-10-24T12:00:00Z", want: "2026-10-25T00:30:00Z 2026-10-26T01:30:00Z"},
+		{name: "in the second pass", schedule: "30 * * * *", zone: "Europe/Berlin", after: "2026-10-25T01:10:00Z", want: "2026-10-25T02:30:00Z"},
+		{name: "skipped midnight", schedule: "0 0 * * *", zone: "America/Santiago", after: "2026-09-05T12:00:00Z", want: "2026-09-06T04:00:00Z 2026-09-07T03:00:00Z"},
+		{name: "half an hour", schedule: "15 2 * * *", zone: "Australia/Lord_Howe", after: "2026-10-03T00:00:00Z", want: "2026-10-03T15:30:00Z"},
+		{name: "leap days", schedule: "0 0 29 2 *", zone: "", after: "2096-03-01T00:00:00Z", want: "2104-02-29T00:00:00Z"},
+		{name: "end of a leap year", schedule: "0 12 * * *", zone: "Europe/Berlin", after: "2040-12-30T12:00:00Z", want: "2040-12-31T11:00:00Z 2041-01-01T11:00:00Z"},
 	} {
 		s, zone, last := must(Parse(c.schedule)), must(Zone(c.zone)), must(time.Parse(time.RFC3339, c.after))
 		for text := range strings.FieldsSeq(c.want) {

@@ -30,7 +30,7 @@ func ParseWindows(schedule, zone string, length time.Duration) (w Windows, err e
 // At returns the window that is open at a time, or else the next one.
 func (w Windows) At(now time.Time) Window {
 	start := Next(w.schedule, w.zone, now.Add(-w.length))
-	return Window{start, start.Add(w.length)}
+	return Window{Start: start, End: start.Add(w.length)}
 }
 
 // Open reports whether a time lies in the window.

@@ -16,11 +16,11 @@ func TestWindows_AreOpenFromTheirStartUntilTheirEnd(t *testing.T) {
 		start string
 		open  bool
 	}{
-		"2027-03-21T01:29:59Z": {"2027-03-21T01:30:00Z", false},
-		"2027-03-21T01:30:00Z": {"2027-03-21T01:30:00Z", true},
-		"2027-03-21T02:29:59Z": {"2027-03-21T01:30:00Z", true},
-		"2027-03-21T02:30:00Z": {"2027-03-28T01:00:00Z", false}, // the clock skips 02:30
-		"2027-10-31T01:45:00Z": {"2027-11-07T01:30:00Z", false}, // the second 02:45 of that night
+		"2027-03-21T01:29:59Z": {start: "2027-03-21T01:30:00Z", open: false},
+		"2027-03-21T01:30:00Z": {start: "2027-03-21T01:30:00Z", open: true},
+		"2027-03-21T02:29:59Z": {start: "2027-03-21T01:30:00Z", open: true},
+		"2027-03-21T02:30:00Z": {start: "2027-03-28T01:00:00Z", open: false}, // the clock skips 02:30
+		"2027-10-31T01:45:00Z": {start: "2027-11-07T01:30:00Z", open: false}, // the second 02:45 of that night
 	} {
 		now, err := time.Parse(time.RFC3339, text)
 		if got := w.At(now); err != nil || got.Start.UTC().Format(time.RFC3339) != want.start || got.Open(now) != want.open || got.End.Sub(got.Start) != time.Hour {

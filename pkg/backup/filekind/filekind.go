@@ -39,20 +39,20 @@ var signatures = []struct {
 	bytes string
 	kind  Kind
 }{
-	{0, "TAPE", Backup},
-	{0, "MSSQLBAK", Backup},
-	{0, "PK\x03\x04", Zip},
-	{0, "PK\x05\x06", Zip},
-	{0, "PK\x07\x08", Zip},
-	{0, "\x1f\x8b\x08", Gzip},
-	{0, "7z\xbc\xaf\x27\x1c", SevenZip},
-	{0, "Rar!\x1a\x07", Archive},
-	{0, "\xfd7zXZ\x00", Archive},
-	{0, "\x28\xb5\x2f\xfd", Archive},
-	{4, "1AY&SY", Archive},
-	{257, "ustar", Archive},
-	{0, "\x01\x0f\x00\x00", DataFile},
-	{0, "version https://git-lfs.github.com/spec/", GitLFS},
+	{at: 0, bytes: "TAPE", kind: Backup},
+	{at: 0, bytes: "MSSQLBAK", kind: Backup},
+	{at: 0, bytes: "PK\x03\x04", kind: Zip},
+	{at: 0, bytes: "PK\x05\x06", kind: Zip},
+	{at: 0, bytes: "PK\x07\x08", kind: Zip},
+	{at: 0, bytes: "\x1f\x8b\x08", kind: Gzip},
+	{at: 0, bytes: "7z\xbc\xaf\x27\x1c", kind: SevenZip},
+	{at: 0, bytes: "Rar!\x1a\x07", kind: Archive},
+	{at: 0, bytes: "\xfd7zXZ\x00", kind: Archive},
+	{at: 0, bytes: "\x28\xb5\x2f\xfd", kind: Archive},
+	{at: 4, bytes: "1AY&SY", kind: Archive},
+	{at: 257, bytes: "ustar", kind: Archive},
+	{at: 0, bytes: "\x01\x0f\x00\x00", kind: DataFile},
+	{at: 0, bytes: "version https://git-lfs.github.com/spec/", kind: GitLFS},
 }
 
 // Of returns the kind of the file that begins with head, which is [HeadBytes] long or the whole file.

@@ -38,28 +38,28 @@ func TestOf(t *testing.T) {
 		head string
 		want Kind
 	}{
-		"a backup":                    {"TAPE\x00\x00\x03\x00", Backup},
-		"a compressed backup":         {"MSSQLBAK\x02\x00", Backup},
-		"a backup that holds a zip":   {"TAPE\x00" + zipped("model.xml"), Backup},
-		"another tool's backup":       {"\x00\x01LS\x00 create table", Unknown},
-		"zeros":                       {strings.Repeat("\x00", 1024), Unknown},
-		"nothing":                     {"", Empty},
-		"a bacpac":                    {zipped("model.xml", "Data/dbo.t/TableData-000-00000.BCP"), Bacpac},
-		"a package with a long model": {zipped("model.xml"), Dacpac},
-		"a zip":                       {zipped("Sales.bak"), Zip},
-		"an empty zip":                {zipped(), Zip},
-		"gzip":                        {gz.String(), Gzip},
-		"tar":                         {tarred.String(), Archive},
-		"7z":                          {"7z\xbc\xaf\x27\x1c\x00\x04", SevenZip},
-		"a data file":                 {"\x01\x0f\x00\x00\x08\x02", DataFile},
-		"a pointer":                   {"version https://git-lfs.github.com/spec/v1\r\noid sha256:00\r\n", GitLFS},
-		"a login page":                {"\n\n<!DOCTYPE html>\n<html>", WebPage},
-		"a script":                    {script, Script},
-		"a script with a BOM":         {"\xef\xbb\xbf" + script, Script},
-		"a script of SSMS":            {wide("\xff\xfe", script, binary.LittleEndian), Script},
-		"a script, big-endian":        {wide("\xfe\xff", script, binary.BigEndian), Script},
-		"a script in Windows-1252":    {"-- Gr\xf6\xdfe\r\nCREATE TABLE t (v int)\x1a", Script},
-		"a table":                     {"id;name\n1;a\n", Text},
+		"a backup":                    {head: "TAPE\x00\x00\x03\x00", want: Backup},
+		"a compressed backup":         {head: "MSSQLBAK\x02\x00", want: Backup},
+		"a backup that holds a zip":   {head: "TAPE\x00" + zipped("model.xml"), want: Backup},
+		"another tool's backup":       {head: "\x00\x01LS\x00 create table", want: Unknown},
+		"zeros":                       {head: strings.Repeat("\x00", 1024), want: Unknown},
+		"nothing":                     {head: "", want: Empty},
+		"a bacpac":                    {head: zipped("model.xml", "Data/dbo.t/TableData-000-00000.BCP"), want: Bacpac},
+		"a package with a long model": {head: zipped("model.xml"), want: Dacpac},
+		"a zip":                       {head: zipped("Sales.bak"), want: Zip},
+		"an empty zip":                {head: zipped(), want: Zip},
+		"gzip":                        {head: gz.String(), want: Gzip},
+		"tar":                         {head: tarred.String(), want: Archive},
+		"7z":                          {head: "7z\xbc\xaf\x27\x1c\x00\x04", want: SevenZip},
+		"a data file":                 {head: "\x01\x0f\x00\x00\x08\x02", want: DataFile},
+		"a pointer":                   {head: "version https://git-lfs.github.com/spec/v1\r\noid sha256:00\r\n", want: GitLFS},
+		"a login page":                {head: "\n\n<!DOCTYPE html>\n<html>", want: WebPage},
+		"a script":                    {head: script, want: Script},
+		"a script with a BOM":         {head: "\xef\xbb\xbf" + script, want: Script},
+		"a script of SSMS":            {head: wide("\xff\xfe", script, binary.LittleEndian), want: Script},
+		"a script, big-endian":        {head: wide("\xfe\xff", script, binary.BigEndian), want: Script},
+		"a script in Windows-1252":    {head: "-- Gr\xf6\xdfe\r\nCREATE TABLE t (v int)\x1a", want: Script},
+		"a table":                     {head: "id;name\n1;a\n", want: Text},
 	} {
 		got := Of([]byte(c.head))
 		if got != c.want || (got.Problem() == "") != (got == Backup || got == Unknown) {
@@ -77,12 +77,12 @@ func TestCutShort_OnlyWhereTheFormatProvesIt(t *testing.T) {
 		size       int64
 		want       bool
 	}{
-		"ends within a block":      {string(valid), "rows", 70001, true},
-		"ends with a block":        {string(valid), "rows", 70144, true},
-		"is padded with zeros":     {string(valid), "SFMB" + strings.Repeat("\x00", TailBytes-4), 1 << 20, false},
-		"has a newline at its end": {string(valid), "ESET…SFMB…\n", 70145, false},
-		"has another checksum":     {"TAPE" + strings.Repeat("\x00", 60), "rows", 70001, false},
-		"is compressed":            {"MSSQLBAK" + string(valid), "rows", 70001, false},
+		"ends within a block":      {head: string(valid), tail: "rows", size: 70001, want: true},
+		"ends with a block":        {head: string(valid), tail: "rows", size: 70144, want: true},
+		"is padded with zeros":     {head: string(valid), tail: "SFMB" + strings.Repeat("\x00", TailBytes-4), size: 1 << 20, want: false},
+		"has a newline at its end": {head: string(valid), tail: "ESET…SFMB…\n", size: 70145, want: false},
+		"has another checksum":     {head: "TAPE" + strings.Repeat("\x00", 60), tail: "rows", size: 70001, want: false},
+		"is compressed":            {head: "MSSQLBAK" + string(valid), tail: "rows", size: 70001, want: false},
 	} {
 		if got := CutShort([]byte(c.head), []byte(c.tail), c.size); got != c.want {
 			t.Errorf("a file that %s: %t", name, got)

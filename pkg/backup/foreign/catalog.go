@@ -71,7 +71,7 @@ func NewCatalog(files []File) *Catalog {
 			if parts[id] == nil {
 				order = append(order, id)
 			}
-			parts[id] = append(parts[id], part{f, &f.Headers[j]})
+			parts[id] = append(parts[id], part{file: f, header: &f.Headers[j]})
 		}
 	}
 	for _, id := range order {

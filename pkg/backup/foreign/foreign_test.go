@@ -71,24 +71,24 @@ func TestPlan_Obstacles(t *testing.T) {
 		target Target
 		want   string
 	}{
-		"nothing":                {nil, Target{}, "there are no files"},
-		"only logs":              {[]File{file("l", chain.Log, 1, 1)}, Target{}, "no full backup of Sales"},
-		"only master":            {[]File{full(func(h *Header) { h.Database = "master" })}, Target{}, "only backups of system databases"},
-		"two of one name":        {[]File{whole, file("g", chain.Full, 1, 9, func(f *File) { f.Headers[0].Family = "B" })}, Target{}, "2 histories of Sales"},
-		"an old unreadable file": {[]File{whole, file("x", chain.Log, 1, 1, unreadable)}, Target{}, "x cannot be read"},
-		"a new unreadable file":  {[]File{whole, file("x", chain.Log, 6, 6, unreadable)}, Target{}, "x cannot be read"},
-		"an old gap":             {[]File{whole, file("l", chain.Log, 1, 1)}, Target{}, "[]"},
-		"another base":           {[]File{whole, file("d", chain.Differential, 8, 8, func(f *File) { f.Headers[0].BaseGUID = "lost" })}, Target{}, "not among the files"},
-		"a filegroup":            {[]File{whole, file("p", "", 8, 8)}, Target{}, "[]"},
-		"another history":        {[]File{whole, file("l", chain.Log, 2, 9, func(f *File) { f.Headers[0].FirstFork, f.Headers[0].LastFork = "2", "2" })}, Target{}, "does not continue"},
-		"damaged":                {[]File{full(func(h *Header) { h.Damaged = true })}, Target{}, "CONTINUE_AFTER_ERROR"},
-		"cut short":              {[]File{full(func(h *Header) { h.Stored *= 3 })}, Target{}, "cut short"},
-		"of an uncertain size":   {[]File{full(func(h *Header) { h.Stored, h.Inexact = 3*h.Stored, true })}, Target{}, "[]"},
-		"of 2000":                {[]File{full(func(h *Header) { h.Version = "8.0.1" })}, Target{}, "SQL Server 2000"},
-		"contained":              {[]File{full(func(h *Header) { h.Contained = true })}, Target{}, "contained database authentication"},
-		"contained and allowed":  {[]File{full(func(h *Header) { h.Contained = true })}, Target{ContainedAuthentication: true}, "[]"},
-		"full-text in the image": {[]File{full(func(h *Header) { h.Catalogs = []string{"c"} })}, Target{FullText: true}, "[]"},
-		"SIMPLE with follow":     {[]File{full(func(h *Header) { h.RecoveryModel = chain.Simple })}, Target{Follow: true}, "no log backups to follow"},
+		"nothing":                {files: nil, target: Target{}, want: "there are no files"},
+		"only logs":              {files: []File{file("l", chain.Log, 1, 1)}, target: Target{}, want: "no full backup of Sales"},
+		"only master":            {files: []File{full(func(h *Header) { h.Database = "master" })}, target: Target{}, want: "only backups of system databases"},
+		"two of one name":        {files: []File{whole, file("g", chain.Full, 1, 9, func(f *File) { f.Headers[0].Family = "B" })}, target: Target{}, want: "2 histories of Sales"},
+		"an old unreadable file": {files: []File{whole, file("x", chain.Log, 1, 1, unreadable)}, target: Target{}, want: "x cannot be read"},
+		"a new unreadable file":  {files: []File{whole, file("x", chain.Log, 6, 6, unreadable)}, target: Target{}, want: "x cannot be read"},
+		"an old gap":             {files: []File{whole, file("l", chain.Log, 1, 1)}, target: Target{}, want: "[]"},
+		"another base":           {files: []File{whole, file("d", chain.Differential, 8, 8, func(f *File) { f.Headers[0].BaseGUID = "lost" })}, target: Target{}, want: "not among the files"},
+		"a filegroup":            {files: []File{whole, file("p", "", 8, 8)}, target: Target{}, want: "[]"},
+		"another history":        {files: []File{whole, file("l", chain.Log, 2, 9, func(f *File) { f.Headers[0].FirstFork, f.Headers[0].LastFork = "2", "2" })}, target: Target{}, want: "does not continue"},
+		"damaged":                {files: []File{full(func(h *Header) { h.Damaged = true })}, target: Target{}, want: "CONTINUE_AFTER_ERROR"},
+		"cut short":              {files: []File{full(func(h *Header) { h.Stored *= 3 })}, target: Target{}, want: "cut short"},
+		"of an uncertain size":   {files: []File{full(func(h *Header) { h.Stored, h.Inexact = 3*h.Stored, true })}, target: Target{}, want: "[]"},
+		"of 2000":                {files: []File{full(func(h *Header) { h.Version = "8.0.1" })}, target: Target{}, want: "SQL Server 2000"},
+		"contained":              {files: []File{full(func(h *Header) { h.Contained = true })}, target: Target{}, want: "contained database authentication"},
+		"contained and allowed":  {files: []File{full(func(h *Header) { h.Contained = true })}, target: Target{ContainedAuthentication: true}, want: "[]"},
+		"full-text in the image": {files: []File{full(func(h *Header) { h.Catalogs = []string{"c"} })}, target: Target{FullText: true}, want: "[]"},
+		"SIMPLE with follow":     {files: []File{full(func(h *Header) { h.RecoveryModel = chain.Simple })}, target: Target{Follow: true}, want: "no log backups to follow"},
 	} {
 		if _, got := plan(c.target, c.files...); !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %s, want %q", name, got, c.want)
@@ -104,10 +104,10 @@ func TestAwaits_TheLastBackupMustBeRestoredAndTheNewest(t *testing.T) {
 		at   string
 		more []File
 	}{
-		"":                 {"t", nil},
-		"not restored yet": {"f", nil},
-		"was opened again": {"t", []File{file("x", chain.Log, 2, 0, func(f *File) { f.Bytes = 10 })}},
-		"x is being":       {"t", []File{file("x", chain.Log, 2, 2, func(f *File) { f.Headers, f.Problem, f.Doubtful = nil, "is being written", true })}},
+		"":                 {at: "t", more: nil},
+		"not restored yet": {at: "f", more: nil},
+		"was opened again": {at: "t", more: []File{file("x", chain.Log, 2, 0, func(f *File) { f.Bytes = 10 })}},
+		"x is being":       {at: "t", more: []File{file("x", chain.Log, 2, 2, func(f *File) { f.Headers, f.Problem, f.Doubtful = nil, "is being written", true })}},
 	} {
 		d, _ := NewCatalog(append(c.more, full, tail)).Choose("", "")
 		if got := d.Awaits("cutover 1", d.Backup(c.at).Set); !strings.Contains(got, want) || (got == "") != (want == "") {

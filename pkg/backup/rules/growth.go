@@ -35,7 +35,7 @@ func (g *Growth) observe(before, f Facts, at time.Time) {
 		g.changed = at
 	}
 	g.Busy = at.Sub(g.changed) < quietInterval
-	now := sample{at, f.Log.Used}
+	now := sample{at: at, used: f.Log.Used}
 	switch {
 	case g.newest.at.IsZero(), now.used < g.newest.used:
 		g.older, g.newer = now, now

@@ -123,66 +123,66 @@ func TestChoices(t *testing.T) {
 		change
 		want string
 	}{
-		"nothing is due":                   {all(), ""},
-		"the slot of logs":                 {logDue, "Log"},
-		"an unchanged log":                 {all(logDue, unchanged), ""},
-		"an unchanged log, hourly":         {all(unchanged, func(d *Database, _ *Situation) { d.LastLog.At = now.Add(-10 * time.Minute) }, func(_ *Database, s *Situation) { s.Slots.Quiet = now }), "Log"},
-		"an unknown end of the log":        {all(logDue, func(d *Database, _ *Situation) { d.Log.End, d.LastLog.EndBefore = chain.LSN{}, chain.LSN{} }), "Log"},
-		"the clock went back":              {func(d *Database, _ *Situation) { d.LastLog.At = now.Add(time.Hour) }, "Log"},
-		"B8":                               {filling, "Log"},
-		"without B8":                       {all(filling, without("B8")), ""},
-		"a log that can still grow":        {all(filling, func(d *Database, _ *Situation) { d.Log.Limit = 1 << 40 }), ""},
-		"the slot of differentials":        {diffDue, "Differential"},
-		"another base":                     {all(diffDue, theirBase), "Full"},
-		"both slots":                       {all(diffDue, fullDue), "Full"},
-		"B6":                               {all(empty, logDue), "Full"},
-		"without B6":                       {all(empty, without("B6")), ""},
-		"logs during the first full":       {all(empty, logDue, func(d *Database, _ *Situation) { d.DataUnderway = true }), "Log"},
-		"logs after a rename":              {all(empty, logDue, func(d *Database, _ *Situation) { d.Renamed = true }), "Log Full"},
-		"no log chain":                     {all(noChain, logDue), "Differential"},
-		"no log chain, another base":       {all(noChain, theirBase), "Full"},
-		"a chain that does not start":      {all(noChain, func(d *Database, _ *Situation) { d.Restarted = now.Add(-time.Minute) }), ""},
-		"read-only without a chain":        {all(noChain, func(d *Database, _ *Situation) { d.ReadOnly = true }), ""},
-		"SIMPLE":                           {all(simple, logDue, diffDue), "Differential"},
-		"OFFLINE":                          {all(logDue, fullDue, func(d *Database, _ *Situation) { d.State = StateOffline }), ""},
-		"master":                           {all(logDue, fullDue, func(d *Database, _ *Situation) { d.System = true }), "copy-only Full"},
-		"backups become encrypted":         {encrypts, "Full"},
-		"the full backup is encrypted":     {all(encrypts, func(d *Database, _ *Situation) { d.History.Full.Encrypted = true }), ""},
-		"TDE has ended its scan":           {declaredTDE, "Full"},
-		"the full backup has TDE":          {all(declaredTDE, func(d *Database, _ *Situation) { d.History.Full.TDE = true }), ""},
-		"a held archive":                   {all(held, empty, logDue), ""},
-		"a held log is discarded":          {all(held, empty, filling), "Log"},
-		"an unread archive keeps its log":  {all(held, filling, func(d *Database, _ *Situation) { d.History = nil }), ""},
-		"a young hole":                     {hole(time.Minute), ""},
-		"B3":                               {hole(2 * time.Minute), "Differential"},
-		"without B3":                       {all(hole(time.Hour), without("B3")), ""},
-		"a second hole in an hour":         {all(hole(time.Hour), func(d *Database, _ *Situation) { d.Bridged = now.Add(-59 * time.Minute) }), ""},
-		"an unproven line":                 {all(hole(linePatience), func(d *Database, _ *Situation) { d.History.Hole.Reason = chain.BrokenLine }), "Differential"},
-		"a lost object":                    {func(d *Database, _ *Situation) { d.Lost = now }, "Differential"},
-		"a forced failover":                {forced(time.Second), "Differential"},
-		"one before its first log":         {all(forced(time.Second), func(d *Database, _ *Situation) { d.SeenSince, d.LastLog = now, TakenLog{} }), "Log"},
-		"its second fork":                  {all(forced(time.Minute), bridged, secondFork("first")), "Differential"},
-		"its second fork, bridged":         {all(forced(time.Minute), bridged, secondFork("second")), ""},
-		"the day of one":                   {all(forced(time.Hour), bridged), ""},
-		"the night after one":              {all(forced(20*time.Hour), bridged), "Full"},
-		"B7, differentials":                {all(theirDiffs(13*day), diffDue), ""},
-		"B7, a full backup":                {all(theirDiffs(13*day), fullDue), "copy-only Full"},
-		"B7, a hole":                       {all(theirDiffs(day), hole(time.Hour)), "copy-only Full"},
-		"their old differentials":          {all(theirDiffs(15*day), fullDue), "Full"},
-		"B7, logs":                         {all(theirLogs(3, time.Minute), logDue, filling, hole(time.Hour)), ""},
-		"without B7":                       {all(theirLogs(3, time.Minute), logDue, without("B7")), "Log"},
-		"two of their logs":                {all(theirLogs(2, time.Minute), logDue), "Log"},
-		"their job was stopped":            {all(theirLogs(50, 32*time.Minute), logDue), "Log"},
-		"B9":                               {all(storeAway, logDue, fullDue), "Log"},
-		"without B9":                       {all(storeAway, logDue, without("B9")), ""},
-		"B9, the last tenth":               {all(storeAway, logDue, func(_ *Database, s *Situation) { s.SpoolFree = 104 }), ""},
-		"a slow store, the last tenth":     {all(logDue, func(_ *Database, s *Situation) { s.SpoolFree, s.Backlog = 104, true }), ""},
-		"the last tenth with a store":      {all(logDue, func(_ *Database, s *Situation) { s.SpoolFree = 50 }), "Log"},
-		"B9, only the log volume is tight": {all(storeAway, logDue, func(_ *Database, s *Situation) { s.Free = 104 }), "Log"},
-		"a failure a moment ago":           {all(logDue, func(d *Database, _ *Situation) { d.LogFailure.Record(now, "", "", "") }), ""},
-		"DiscardLog":                       {all(discard, logDue, fullDue), ""},
-		"DiscardLog above half":            {all(discard, filling), "Log"},
-		"DiscardLog beside a tool":         {all(discard, filling, theirLogs(3, time.Minute)), ""},
+		"nothing is due":                   {change: all(), want: ""},
+		"the slot of logs":                 {change: logDue, want: "Log"},
+		"an unchanged log":                 {change: all(logDue, unchanged), want: ""},
+		"an unchanged log, hourly":         {change: all(unchanged, func(d *Database, _ *Situation) { d.LastLog.At = now.Add(-10 * time.Minute) }, func(_ *Database, s *Situation) { s.Slots.Quiet = now }), want: "Log"},
+		"an unknown end of the log":        {change: all(logDue, func(d *Database, _ *Situation) { d.Log.End, d.LastLog.EndBefore = chain.LSN{}, chain.LSN{} }), want: "Log"},
+		"the clock went back":              {change: func(d *Database, _ *Situation) { d.LastLog.At = now.Add(time.Hour) }, want: "Log"},
+		"B8":                               {change: filling, want: "Log"},
+		"without B8":                       {change: all(filling, without("B8")), want: ""},
+		"a log that can still grow":        {change: all(filling, func(d *Database, _ *Situation) { d.Log.Limit = 1 << 40 }), want: ""},
+		"the slot of differentials":        {change: diffDue, want: "Differential"},
+		"another base":                     {change: all(diffDue, theirBase), want: "Full"},
+		"both slots":                       {change: all(diffDue, fullDue), want: "Full"},
+		"B6":                               {change: all(empty, logDue), want: "Full"},
+		"without B6":                       {change: all(empty, without("B6")), want: ""},
+		"logs during the first full":       {change: all(empty, logDue, func(d *Database, _ *Situation) { d.DataUnderway = true }), want: "Log"},
+		"logs after a rename":              {change: all(empty, logDue, func(d *Database, _ *Situation) { d.Renamed = true }), want: "Log Full"},
+		"no log chain":                     {change: all(noChain, logDue), want: "Differential"},
+		"no log chain, another base":       {change: all(noChain, theirBase), want: "Full"},
+		"a chain that does not start":      {change: all(noChain, func(d *Database, _ *Situation) { d.Restarted = now.Add(-time.Minute) }), want: ""},
+		"read-only without a chain":        {change: all(noChain, func(d *Database, _ *Situation) { d.ReadOnly = true }), want: ""},
+		"SIMPLE":                           {change: all(simple, logDue, diffDue), want: "Differential"},
+		"OFFLINE":                          {change: all(logDue, fullDue, func(d *Database, _ *Situation) { d.State = StateOffline }), want: ""},
+		"master":                           {change: all(logDue, fullDue, func(d *Database, _ *Situation) { d.System = true }), want: "copy-only Full"},
+		"backups become encrypted":         {change: encrypts, want: "Full"},
+		"the full backup is encrypted":     {change: all(encrypts, func(d *Database, _ *Situation) { d.History.Full.Encrypted = true }), want: ""},
+		"TDE has ended its scan":           {change: declaredTDE, want: "Full"},
+		"the full backup has TDE":          {change: all(declaredTDE, func(d *Database, _ *Situation) { d.History.Full.TDE = true }), want: ""},
+		"a held archive":                   {change: all(held, empty, logDue), want: ""},
+		"a held log is discarded":          {change: all(held, empty, filling), want: "Log"},
+		"an unread archive keeps its log":  {change: all(held, filling, func(d *Database, _ *Situation) { d.History = nil }), want: ""},
+		"a young hole":                     {change: hole(time.Minute), want: ""},
+		"B3":                               {change: hole(2 * time.Minute), want: "Differential"},
+		"without B3":                       {change: all(hole(time.Hour), without("B3")), want: ""},
+		"a second hole in an hour":         {change: all(hole(time.Hour), func(d *Database, _ *Situation) { d.Bridged = now.Add(-59 * time.Minute) }), want: ""},
+		"an unproven line":                 {change: all(hole(linePatience), func(d *Database, _ *Situation) { d.History.Hole.Reason = chain.BrokenLine }), want: "Differential"},
+		"a lost object":                    {change: func(d *Database, _ *Situation) { d.Lost = now }, want: "Differential"},
+		"a forced failover":                {change: forced(time.Second), want: "Differential"},
+		"one before its first log":         {change: all(forced(time.Second), func(d *Database, _ *Situation) { d.SeenSince, d.LastLog = now, TakenLog{} }), want: "Log"},
+		"its second fork":                  {change: all(forced(time.Minute), bridged, secondFork("first")), want: "Differential"},
+		"its second fork, bridged":         {change: all(forced(time.Minute), bridged, secondFork("second")), want: ""},
+		"the day of one":                   {change: all(forced(time.Hour), bridged), want: ""},
+		"the night after one":              {change: all(forced(20*time.Hour), bridged), want: "Full"},
+		"B7, differentials":                {change: all(theirDiffs(13*day), diffDue), want: ""},
+		"B7, a full backup":                {change: all(theirDiffs(13*day), fullDue), want: "copy-only Full"},
+		"B7, a hole":                       {change: all(theirDiffs(day), hole(time.Hour)), want: "copy-only Full"},
+		"their old differentials":          {change: all(theirDiffs(15*day), fullDue), want: "Full"},
+		"B7, logs":                         {change: all(theirLogs(3, time.Minute), logDue, filling, hole(time.Hour)), want: ""},
+		"without B7":                       {change: all(theirLogs(3, time.Minute), logDue, without("B7")), want: "Log"},
+		"two of their logs":                {change: all(theirLogs(2, time.Minute), logDue), want: "Log"},
+		"their job was stopped":            {change: all(theirLogs(50, 32*time.Minute), logDue), want: "Log"},
+		"B9":                               {change: all(storeAway, logDue, fullDue), want: "Log"},
+		"without B9":                       {change: all(storeAway, logDue, without("B9")), want: ""},
+		"B9, the last tenth":               {change: all(storeAway, logDue, func(_ *Database, s *Situation) { s.SpoolFree = 104 }), want: ""},
+		"a slow store, the last tenth":     {change: all(logDue, func(_ *Database, s *Situation) { s.SpoolFree, s.Backlog = 104, true }), want: ""},
+		"the last tenth with a store":      {change: all(logDue, func(_ *Database, s *Situation) { s.SpoolFree = 50 }), want: "Log"},
+		"B9, only the log volume is tight": {change: all(storeAway, logDue, func(_ *Database, s *Situation) { s.Free = 104 }), want: "Log"},
+		"a failure a moment ago":           {change: all(logDue, func(d *Database, _ *Situation) { d.LogFailure.Record(now, "", "", "") }), want: ""},
+		"DiscardLog":                       {change: all(discard, logDue, fullDue), want: ""},
+		"DiscardLog above half":            {change: all(discard, filling), want: "Log"},
+		"DiscardLog beside a tool":         {change: all(discard, filling, theirLogs(3, time.Minute)), want: ""},
 	} {
 		d, s := healthy(t)
 		c.change(d, &s)
@@ -211,22 +211,22 @@ func TestProblems(t *testing.T) {
 		change
 		want string
 	}{
-		"healthy":              {all(), ""},
-		"late":                 {all(late, storeAway), "Failing Unreachable: orders cannot be restored to any time after 2026-12-16T14:19:00Z: the store is away"},
-		"late at a hole":       {all(late, hole(time.Hour)), "Failing Hole: orders cannot be restored to any time after"},
-		"just promoted":        {all(late, func(d *Database, _ *Situation) { d.SeenSince = now }), ""},
-		"a hole":               {hole(0), "Note Hole"},
-		"overdue":              {fullDue, "Failing FullBackupOverdue"},
-		"no first full":        {empty, "Failing NoFullBackup"},
-		"a long first full":    {all(empty, func(d *Database, _ *Situation) { d.DataUnderway = true }), ""},
-		"SIMPLE":               {all(simple, late), "Note SimpleRecovery"},
-		"their job":            {all(late, theirLogs(3, 0)), "Conflict ForeignLogBackups: other software takes log backups of orders (login agent on demo-0, to /backup/LOG)"},
-		"their one log":        {theirLogs(1, 0), "Conflict ForeignLogBackups: a log backup of orders by other software (login agent on demo-0, to /backup/LOG/1.trn)"},
-		"their log, yesterday": {theirLogs(1, 25*time.Hour), ""},
-		"no software":          {external(1<<30, 25*time.Hour), "Missing LogNotBackedUp"},
-		"a quiet database":     {external(1<<20, 90*day), ""},
-		"other software":       {all(external(1<<40, 23*time.Hour), theirLogs(3, 0)), ""},
-		"never in FULL":        {all(external(1<<30, 90*day), noChain), ""},
+		"healthy":              {change: all(), want: ""},
+		"late":                 {change: all(late, storeAway), want: "Failing Unreachable: orders cannot be restored to any time after 2026-12-16T14:19:00Z: the store is away"},
+		"late at a hole":       {change: all(late, hole(time.Hour)), want: "Failing Hole: orders cannot be restored to any time after"},
+		"just promoted":        {change: all(late, func(d *Database, _ *Situation) { d.SeenSince = now }), want: ""},
+		"a hole":               {change: hole(0), want: "Note Hole"},
+		"overdue":              {change: fullDue, want: "Failing FullBackupOverdue"},
+		"no first full":        {change: empty, want: "Failing NoFullBackup"},
+		"a long first full":    {change: all(empty, func(d *Database, _ *Situation) { d.DataUnderway = true }), want: ""},
+		"SIMPLE":               {change: all(simple, late), want: "Note SimpleRecovery"},
+		"their job":            {change: all(late, theirLogs(3, 0)), want: "Conflict ForeignLogBackups: other software takes log backups of orders (login agent on demo-0, to /backup/LOG)"},
+		"their one log":        {change: theirLogs(1, 0), want: "Conflict ForeignLogBackups: a log backup of orders by other software (login agent on demo-0, to /backup/LOG/1.trn)"},
+		"their log, yesterday": {change: theirLogs(1, 25*time.Hour), want: ""},
+		"no software":          {change: external(1<<30, 25*time.Hour), want: "Missing LogNotBackedUp"},
+		"a quiet database":     {change: external(1<<20, 90*day), want: ""},
+		"other software":       {change: all(external(1<<40, 23*time.Hour), theirLogs(3, 0)), want: ""},
+		"never in FULL":        {change: all(external(1<<30, 90*day), noChain), want: ""},
 	} {
 		d, s := healthy(t)
 		c.change(d, &s)
@@ -247,11 +247,11 @@ func TestSummarize_SpansNoHole(t *testing.T) {
 		span        Span
 		from, until time.Time
 	}{
-		"idle since the last log":  {Span{healed, lastLog, true}, healed, now},
-		"a data backup after that": {Span{healed, lastLog, false}, healed, lastLog},
-		"no log for hours":         {Span{healed, healed.Add(time.Hour), false}, now, now},
-		"beyond its own backups":   {Span{now.Add(time.Second), now.Add(time.Minute), true}, now.Add(time.Second), now.Add(time.Minute)},
-		"not read yet":             {Span{}, now, now},
+		"idle since the last log":  {span: Span{From: healed, Until: lastLog, Current: true}, from: healed, until: now},
+		"a data backup after that": {span: Span{From: healed, Until: lastLog, Current: false}, from: healed, until: lastLog},
+		"no log for hours":         {span: Span{From: healed, Until: healed.Add(time.Hour), Current: false}, from: now, until: now},
+		"beyond its own backups":   {span: Span{From: now.Add(time.Second), Until: now.Add(time.Minute), Current: true}, from: now.Add(time.Second), until: now.Add(time.Minute)},
+		"not read yet":             {span: Span{}, from: now, until: now},
 	} {
 		d, s := healthy(t)
 		d.History.Span, d.History.Until = c.span, now
@@ -284,11 +284,11 @@ func TestObserve_AnUnchangedLogLacksNothing(t *testing.T) {
 		change
 		advances bool
 	}{
-		"unchanged":                    {unchanged, true},
-		"a commit during the backup":   {func(d *Database, _ *Situation) { d.Log.End = lsn(10) }, false},
-		"the backup is in the spool":   {all(unchanged, func(d *Database, _ *Situation) { d.History.Log.Last = lsn(8) }), false},
-		"the backup is behind a hole":  {all(unchanged, hole(0)), false},
-		"other software has backed up": {all(unchanged, theirLogs(1, 0)), false},
+		"unchanged":                    {change: unchanged, advances: true},
+		"a commit during the backup":   {change: func(d *Database, _ *Situation) { d.Log.End = lsn(10) }, advances: false},
+		"the backup is in the spool":   {change: all(unchanged, func(d *Database, _ *Situation) { d.History.Log.Last = lsn(8) }), advances: false},
+		"the backup is behind a hole":  {change: all(unchanged, hole(0)), advances: false},
+		"other software has backed up": {change: all(unchanged, theirLogs(1, 0)), advances: false},
 	} {
 		d, s := healthy(t)
 		c.change(d, &s)
@@ -307,11 +307,11 @@ func TestSlots_DaylightSaving(t *testing.T) {
 		return at
 	}
 	for _, c := range []struct{ at, full, quiet, next string }{
-		{"03-29 00:59:00", "03-28 01:30:00", "03-29 00:00:00", "03-29 00:59:55"},
-		{"03-29 01:00:06", "03-29 01:00:00", "03-29 01:00:05", "03-29 01:05:00"}, // 02:30 is skipped
-		{"10-25 00:59:56", "10-25 00:30:00", "10-25 00:59:55", "10-25 01:00:00"},
-		{"10-25 01:00:01", "10-25 00:30:00", "10-25 01:00:00", "10-25 01:00:05"},
-		{"10-25 01:45:00", "10-25 00:30:00", "10-25 01:00:05", "10-25 01:50:00"}, // 02:30 has come twice
+		{at: "03-29 00:59:00", full: "03-28 01:30:00", quiet: "03-29 00:00:00", next: "03-29 00:59:55"},
+		{at: "03-29 01:00:06", full: "03-29 01:00:00", quiet: "03-29 01:00:05", next: "03-29 01:05:00"}, // 02:30 is skipped
+		{at: "10-25 00:59:56", full: "10-25 00:30:00", quiet: "10-25 00:59:55", next: "10-25 01:00:00"},
+		{at: "10-25 01:00:01", full: "10-25 00:30:00", quiet: "10-25 01:00:00", next: "10-25 01:00:05"},
+		{at: "10-25 01:45:00", full: "10-25 00:30:00", quiet: "10-25 01:00:05", next: "10-25 01:50:00"}, // 02:30 has come twice
 	} {
 		if s := slots(t, p, utc(c.at)); !s.Full.Equal(utc(c.full)) || !s.Quiet.Equal(utc(c.quiet)) || !s.Next.Equal(utc(c.next)) || !s.Differential.IsZero() {
 			t.Errorf("at %s: %+v", c.at, s)
@@ -347,7 +347,7 @@ func TestManyDatabases(t *testing.T) {
 	for _, c := range []struct {
 		databases, busy int
 		interval        time.Duration
-	}{{200, 200, 5 * time.Minute}, {2500, 0, 5 * time.Minute}, {3000, 0, 10 * time.Minute}, {3000, 3000, 75 * time.Minute}} {
+	}{{databases: 200, busy: 200, interval: 5 * time.Minute}, {databases: 2500, busy: 0, interval: 5 * time.Minute}, {databases: 3000, busy: 0, interval: 10 * time.Minute}, {databases: 3000, busy: 3000, interval: 75 * time.Minute}} {
 		databases, s := many(t, c.databases, c.busy)
 		s.Slots = slots(t, policy(), now, databases...)
 		said := slices.ContainsFunc(Summarize(s, databases).Problems, func(p backup.Problem) bool { return p.Reason == ReasonStretched })
@@ -413,13 +413,13 @@ func TestObstacles_AreNamedBeforeBackupsAreLate(t *testing.T) {
 		change change
 		want   string
 	}{
-		"healthy":                 {all(), ""},
-		"offline":                 {func(d *Database, _ *Situation) { d.State = StateOffline }, "Note NotOnline"},
-		"suspect":                 {func(d *Database, _ *Situation) { d.State = "SUSPECT" }, "Failing NotOnline"},
-		"log backups fail":        {func(d *Database, _ *Situation) { d.LogFailure.Record(now, ReasonBackupFailed, "failed", "") }, "Failing BackupFailed"},
-		"the store is away":       {storeAway, "Failing Unreachable"},
-		"a log backup is enough":  {noSpace, ""},
-		"a full backup is needed": {all(simple, noSpace), "Failing NoSpace"},
+		"healthy":                 {change: all(), want: ""},
+		"offline":                 {change: func(d *Database, _ *Situation) { d.State = StateOffline }, want: "Note NotOnline"},
+		"suspect":                 {change: func(d *Database, _ *Situation) { d.State = "SUSPECT" }, want: "Failing NotOnline"},
+		"log backups fail":        {change: func(d *Database, _ *Situation) { d.LogFailure.Record(now, ReasonBackupFailed, "failed", "") }, want: "Failing BackupFailed"},
+		"the store is away":       {change: storeAway, want: "Failing Unreachable"},
+		"a log backup is enough":  {change: noSpace, want: ""},
+		"a full backup is needed": {change: all(simple, noSpace), want: "Failing NoSpace"},
 	} {
 		d, s := healthy(t)
 		c.change(d, &s)

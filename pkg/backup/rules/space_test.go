@@ -36,7 +36,7 @@ func TestCrowds_OnAVolumeForBackups(t *testing.T) {
 	for _, c := range []struct {
 		used, backup int64
 		want         bool
-	}{{60, 500, false}, {70, 500, true}, {70, 49, false}} {
+	}{{used: 60, backup: 500, want: false}, {used: 70, backup: 500, want: true}, {used: 70, backup: 49, want: false}} {
 		if d.Log = (Log{Size: 100, Used: c.used, Unsaved: c.used}); Crowds(c.backup, s, []*Database{d}) != c.want {
 			t.Errorf("%+v", c)
 		}

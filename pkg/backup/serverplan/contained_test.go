@@ -37,10 +37,10 @@ func TestMake_OfAContainedGroup(t *testing.T) {
 		contained ag.Contained
 		want      []string
 	}{
-		"into a contained group": {backup.Recovery{Server: "demo"}, "demo", []string{"demo-aaaaaa: orders;", "nothing else that was in demo_master"}},
-		"into another server":    {backup.Recovery{Server: "demo"}, "", []string{"demo-aaaaaa: orders;", "is that of a contained group, and demo is not one"}},
-		"its master by name":     {backup.Recovery{Server: "demo", Databases: []string{"demo_master"}}, "", []string{"has no backup of a database demo_master"}},
-		"an ordinary archive":    {backup.Recovery{Server: "plain"}, "other", []string{"plain-aaaaaa: demo_master;", "is not that of a contained group"}},
+		"into a contained group": {from: backup.Recovery{Server: "demo"}, contained: "demo", want: []string{"demo-aaaaaa: orders;", "nothing else that was in demo_master"}},
+		"into another server":    {from: backup.Recovery{Server: "demo"}, contained: "", want: []string{"demo-aaaaaa: orders;", "is that of a contained group, and demo is not one"}},
+		"its master by name":     {from: backup.Recovery{Server: "demo", Databases: []string{"demo_master"}}, contained: "", want: []string{"has no backup of a database demo_master"}},
+		"an ordinary archive":    {from: backup.Recovery{Server: "plain"}, contained: "other", want: []string{"plain-aaaaaa: demo_master;", "is not that of a contained group"}},
 	} {
 		p, _, err := Make(t.Context(), s, Request{Recovery: c.from, Namespace: "prod", Name: "demo", Contained: c.contained})
 		got := p.Archive + ":"

@@ -312,9 +312,9 @@ func (p *planner) finish(ctx context.Context, found []*candidate) error {
 		names []string
 		text  string
 	}{
-		{excluded, "these databases " + absent + ", and are not restored"},
-		{earlier, "these databases have no later log backup, as is normal for idle ones"},
-		{encrypted, "these databases are encrypted, and cannot be restored without the recovery key or their certificates"},
+		{names: excluded, text: "these databases " + absent + ", and are not restored"},
+		{names: earlier, text: "these databases have no later log backup, as is normal for idle ones"},
+		{names: encrypted, text: "these databases are encrypted, and cannot be restored without the recovery key or their certificates"},
 	} {
 		if len(list.names) > 0 {
 			p.Notes = slices.Insert(p.Notes, 0, list.text+": "+Some(list.names))

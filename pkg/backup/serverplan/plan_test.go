@@ -129,13 +129,13 @@ func TestMake_ChoosesDatabasesAndTheirMoment(t *testing.T) {
 		from backup.Recovery
 		want []string
 	}{
-		"the latest moment":  {backup.Recovery{}, []string{"14:00:01: ledger idle=13:10:00 shop new x=outside unsaved=failed;", "not restored: old", "not restored: cache", "idle ones: idle"}},
-		"before the drop":    {backup.Recovery{At: at("13:20:00")}, []string{"13:20:00: ledger idle=13:10:00 shop old x=outside;"}},
-		"one database":       {backup.Recovery{Databases: []string{"ledger"}}, []string{"14:00:03: ledger;"}},
-		"a dropped database": {backup.Recovery{Databases: []string{"old"}}, []string{"13:30:00: old;"}},
-		"an unknown name":    {backup.Recovery{Databases: []string{"Ledger"}}, []string{"UnknownDatabase: ", "it has idle, ledger"}},
-		"too early":          {backup.Recovery{At: at("11:00:00")}, []string{"Time: ", "choose a time after 2026-12-17T12:01:00"}},
-		"too late":           {backup.Recovery{At: at("15:00:00")}, []string{"Time: ", "of 2026-12-17T14:00:03"}},
+		"the latest moment":  {from: backup.Recovery{}, want: []string{"14:00:01: ledger idle=13:10:00 shop new x=outside unsaved=failed;", "not restored: old", "not restored: cache", "idle ones: idle"}},
+		"before the drop":    {from: backup.Recovery{At: at("13:20:00")}, want: []string{"13:20:00: ledger idle=13:10:00 shop old x=outside;"}},
+		"one database":       {from: backup.Recovery{Databases: []string{"ledger"}}, want: []string{"14:00:03: ledger;"}},
+		"a dropped database": {from: backup.Recovery{Databases: []string{"old"}}, want: []string{"13:30:00: old;"}},
+		"an unknown name":    {from: backup.Recovery{Databases: []string{"Ledger"}}, want: []string{"UnknownDatabase: ", "it has idle, ledger"}},
+		"too early":          {from: backup.Recovery{At: at("11:00:00")}, want: []string{"Time: ", "choose a time after 2026-12-17T12:01:00"}},
+		"too late":           {from: backup.Recovery{At: at("15:00:00")}, want: []string{"Time: ", "of 2026-12-17T14:00:03"}},
 	} {
 		c.from.Archive = "demo-a"
 		p, _, err := Make(t.Context(), h.store, Request{Recovery: c.from})
@@ -174,18 +174,18 @@ func TestMake_ChoosesTheArchive(t *testing.T) {
 		from   backup.Recovery
 		want   string
 	}{
-		{"data/demo", backup.Recovery{Server: "demo"}, "demo-b 13:00:00"},
-		{"dr/demo", backup.Recovery{Server: "test/demo"}, "demo-c 13:30:00"},
-		{"dr/demo", backup.Recovery{Server: "demo"}, "Archive: several namespaces"},
-		{"data/other", backup.Recovery{Server: "demo", At: at("10:30:00")}, "demo-a 10:30:00"},
-		{"data/twin", backup.Recovery{Server: "twin"}, "Archive: two servers with the name twin"},
-		{"data/demo", backup.Recovery{Server: "typo"}, "name one of these archives: demo-c (test/demo, until"},
-		{"data/demo", backup.Recovery{Archive: "demo-z"}, "Archive: the store has no archive demo-z"},
-		{"data/demo", backup.Recovery{Archive: "demo-a"}, "NewerArchive: demo has a newer archive than demo-a: demo-b"},
-		{"data/demo", backup.Recovery{Server: "demo", At: at("10:30:00")}, "NewerArchive"},
-		{"data/demo", backup.Recovery{Archive: "demo-a", IgnoredArchive: "demo-old"}, "NewerArchive"},
-		{"data/demo", backup.Recovery{Archive: "demo-a", IgnoredArchive: "demo-b"}, "demo-a 11:00:00"},
-		{"data/copy", backup.Recovery{Archive: "demo-b"}, "NewerArchive: copy has a newer archive than demo-b: copy-a"},
+		{target: "data/demo", from: backup.Recovery{Server: "demo"}, want: "demo-b 13:00:00"},
+		{target: "dr/demo", from: backup.Recovery{Server: "test/demo"}, want: "demo-c 13:30:00"},
+		{target: "dr/demo", from: backup.Recovery{Server: "demo"}, want: "Archive: several namespaces"},
+		{target: "data/other", from: backup.Recovery{Server: "demo", At: at("10:30:00")}, want: "demo-a 10:30:00"},
+		{target: "data/twin", from: backup.Recovery{Server: "twin"}, want: "Archive: two servers with the name twin"},
+		{target: "data/demo", from: backup.Recovery{Server: "typo"}, want: "name one of these archives: demo-c (test/demo, until"},
+		{target: "data/demo", from: backup.Recovery{Archive: "demo-z"}, want: "Archive: the store has no archive demo-z"},
+		{target: "data/demo", from: backup.Recovery{Archive: "demo-a"}, want: "NewerArchive: demo has a newer archive than demo-a: demo-b"},
+		{target: "data/demo", from: backup.Recovery{Server: "demo", At: at("10:30:00")}, want: "NewerArchive"},
+		{target: "data/demo", from: backup.Recovery{Archive: "demo-a", IgnoredArchive: "demo-old"}, want: "NewerArchive"},
+		{target: "data/demo", from: backup.Recovery{Archive: "demo-a", IgnoredArchive: "demo-b"}, want: "demo-a 11:00:00"},
+		{target: "data/copy", from: backup.Recovery{Archive: "demo-b"}, want: "NewerArchive: copy has a newer archive than demo-b: copy-a"},
 	} {
 		r := Request{Recovery: c.from, Own: own}
 		r.Namespace, r.Name, _ = strings.Cut(c.target, "/")

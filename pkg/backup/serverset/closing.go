@@ -22,7 +22,9 @@ type End struct {
 }
 
 // EndOf returns the end of a set.
-func EndOf(s chain.Set) End { return End{s.Database, s.Family, s.Epoch, s.LastFork, s.LastLSN} }
+func EndOf(s chain.Set) End {
+	return End{Database: s.Database, Family: s.Family, Epoch: s.Epoch, Fork: s.LastFork, LSN: s.LastLSN}
+}
 
 // Within reports whether a database that was restored up to a set contains the end.
 func (e End) Within(last chain.Set) bool {

@@ -46,12 +46,12 @@ func TestCredentialsFromSecret_SaysWhatIsWrong(t *testing.T) {
 		data     map[string][]byte
 		want     string
 	}{
-		{inS3, data("secretKey", "hunter2", "accessKey", "hunter2"),
-			"Secret s has no key AWS_ACCESS_KEY_ID and no key AWS_SECRET_ACCESS_KEY (it has accessKey, secretKey)"},
-		{inS3, data(backup.KeyAccessKeyID, "hunter2", backup.KeySecretAccessKey, `""`), "AWS_SECRET_ACCESS_KEY in Secret s is empty"},
-		{inS3, data(backup.KeyAccessKeyID, "hunter2\nhunter2", backup.KeySecretAccessKey, "x"), "AWS_ACCESS_KEY_ID in Secret s has a line break"},
-		{inAzure, nil, "Secret s has no key AZURE_STORAGE_SAS_TOKEN (it has no keys)"},
-		{inAzure, data(backup.KeySASToken, "hunter2=="), "AZURE_STORAGE_SAS_TOKEN in Secret s is not a SAS token"},
+		{location: inS3, data: data("secretKey", "hunter2", "accessKey", "hunter2"),
+			want: "Secret s has no key AWS_ACCESS_KEY_ID and no key AWS_SECRET_ACCESS_KEY (it has accessKey, secretKey)"},
+		{location: inS3, data: data(backup.KeyAccessKeyID, "hunter2", backup.KeySecretAccessKey, `""`), want: "AWS_SECRET_ACCESS_KEY in Secret s is empty"},
+		{location: inS3, data: data(backup.KeyAccessKeyID, "hunter2\nhunter2", backup.KeySecretAccessKey, "x"), want: "AWS_ACCESS_KEY_ID in Secret s has a line break"},
+		{location: inAzure, data: nil, want: "Secret s has no key AZURE_STORAGE_SAS_TOKEN (it has no keys)"},
+		{location: inAzure, data: data(backup.KeySASToken, "hunter2=="), want: "AZURE_STORAGE_SAS_TOKEN in Secret s is not a SAS token"},
 	} {
 		_, err := CredentialsFromSecret(c.location, "Secret s", c.data)
 		if err == nil || !strings.HasPrefix(err.Error(), c.want) || strings.Contains(err.Error(), "hunter2") || RemedyOf(err) != "correct Secret s" {

@@ -37,7 +37,7 @@ func NewChild(start Starter) *Child {
 
 // For returns the mover for one store. All movers share the process. Progress is reported once a second.
 func (c *Child) For(location backup.Location, credentials backup.Credentials) Mover {
-	return childMover{c, target{location, credentials}}
+	return childMover{child: c, target: target{Location: location, Credentials: credentials}}
 }
 
 // Close makes the process cancel its transfers and exit, and refuses further ones. It does not wait.

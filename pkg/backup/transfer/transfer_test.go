@@ -107,7 +107,7 @@ func TestMover_BringsAFileBack(t *testing.T) {
 			must(t, err)
 			must(t, mover.Download(t.Context(), "a", file+".back", content, func(n int64) { down = n }))
 			back, _ := os.ReadFile(file + ".back")
-			want := Content{int64(size), fmt.Sprintf("%x", sha256.Sum256(data))}
+			want := Content{Bytes: int64(size), SHA256: fmt.Sprintf("%x", sha256.Sum256(data))}
 			if content != want || up != want.Bytes || down != want.Bytes || !bytes.Equal(back, data) {
 				t.Errorf("got %+v, want %+v; progress %d and %d", content, want, up, down)
 			}
@@ -210,12 +210,12 @@ func TestChild_EndsATransfer(t *testing.T) {
 		want      string
 		processes int32
 	}{
-		{"Canceled", func(_ *Child, _ *fakeProcesses, cancel context.CancelFunc) { cancel() }, "context canceled", 1},
-		{"Killed", func(_ *Child, f *fakeProcesses, _ context.CancelFunc) { (*f.kill.Load())() }, "the transfer process exited with code 137", 2},
-		{"ParentGone", func(c *Child, _ *fakeProcesses, _ context.CancelFunc) { c.Close() }, "context canceled", 0},
+		{name: "Canceled", end: func(_ *Child, _ *fakeProcesses, cancel context.CancelFunc) { cancel() }, want: "context canceled", processes: 1},
+		{name: "Killed", end: func(_ *Child, f *fakeProcesses, _ context.CancelFunc) { (*f.kill.Load())() }, want: "the transfer process exited with code 137", processes: 2},
+		{name: "ParentGone", end: func(c *Child, _ *fakeProcesses, _ context.CancelFunc) { c.Close() }, want: "context canceled", processes: 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s := hanging{storetest.New(), make(chan struct{}), make(chan struct{})}
+			s := hanging{Memory: storetest.New(), began: make(chan struct{}), ended: make(chan struct{})}
 			child, f := newChild(t, s)
 			file := fileOf(t, nil)
 			ctx, cancel := context.WithCancel(t.Context())

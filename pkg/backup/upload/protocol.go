@@ -46,7 +46,7 @@ type Mark struct {
 
 // Extend returns the mark after more bytes.
 func (m Mark) Extend(more []byte) Mark {
-	return Mark{m.Received + int64(len(more)), crc32.Update(m.CRC, crc32.MakeTable(crc32.Castagnoli), more)}
+	return Mark{Received: m.Received + int64(len(more)), CRC: crc32.Update(m.CRC, crc32.MakeTable(crc32.Castagnoli), more)}
 }
 
 // Reply is a message of the receiver. One without members says that it is alive.
@@ -113,5 +113,5 @@ func (h PieceHeader) Put(b []byte) {
 
 // HeaderIn is the reverse of [PieceHeader.Put].
 func HeaderIn(b []byte) PieceHeader {
-	return PieceHeader{binary.BigEndian.Uint32(b), binary.BigEndian.Uint32(b[4:]), binary.BigEndian.Uint32(b[8:])}
+	return PieceHeader{File: binary.BigEndian.Uint32(b), Bytes: binary.BigEndian.Uint32(b[4:]), CRC: binary.BigEndian.Uint32(b[8:])}
 }

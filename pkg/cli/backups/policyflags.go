@@ -152,7 +152,7 @@ func (f *PolicyFlags) applySchedules(p *v1alpha1.BackupSpec) error {
 	for _, x := range []struct {
 		flag, text string
 		field      *string
-	}{{"full-schedule", f.full, &p.FullSchedule}, {"differential-schedule", f.differential, &p.DifferentialSchedule}} {
+	}{{flag: "full-schedule", text: f.full, field: &p.FullSchedule}, {flag: "differential-schedule", text: f.differential, field: &p.DifferentialSchedule}} {
 		if !f.store.given(x.flag) {
 			continue
 		}

@@ -13,7 +13,7 @@ func TestRestoreSeconds_NeedsAMeasurementThatTells(t *testing.T) {
 		rate     *v1alpha1.RestoreRate
 		database string
 		want     int64
-	}{{nil, "", 0}, {large, "", 20580}, {large, "ledger", 20480}, {large, "new", 0}, {tiny, "ledger", 0}, {tiny, "tiny", 2}} {
+	}{{rate: nil, database: "", want: 0}, {rate: large, database: "", want: 20580}, {rate: large, database: "ledger", want: 20480}, {rate: large, database: "new", want: 0}, {rate: tiny, database: "ledger", want: 0}, {rate: tiny, database: "tiny", want: 2}} {
 		got := RestoreSeconds(&v1alpha1.RestoreTestStatus{Rate: c.rate, Databases: []v1alpha1.ProvenDatabase{
 			{Name: "ledger", Bytes: 2 << 40}, {Name: "hr", Bytes: 10 << 30}, {Name: "tiny", Bytes: 16 << 20},
 		}}, c.database)

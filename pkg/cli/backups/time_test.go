@@ -63,7 +63,7 @@ func TestMoment_Elsewhere(t *testing.T) {
 	for _, x := range []struct {
 		text, zone string
 		differs    bool
-	}{{"14:00", "UTC", true}, {"14:00", "Europe/Paris", false}, {"2026-12-17T14:00:00+01:00", "UTC", false}, {"10m ago", "UTC", false}} {
+	}{{text: "14:00", zone: "UTC", differs: true}, {text: "14:00", zone: "Europe/Paris", differs: false}, {text: "2026-12-17T14:00:00+01:00", zone: "UTC", differs: false}, {text: "10m ago", zone: "UTC", differs: false}} {
 		if m, _ := ParseTime("--at", x.text, berlin(t)); m.Elsewhere(x.zone).IsZero() == x.differs {
 			t.Errorf("%+v: got %s", x, m.Elsewhere(x.zone))
 		}

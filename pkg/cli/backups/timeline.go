@@ -73,10 +73,10 @@ func WindowLines(windows []backup.Window, lastLog, now time.Time) []string {
 	newest := -1
 	for i, w := range windows {
 		if w.Abandoned {
-			lines = append(lines, line{w.From, "abandoned   " + WindowText(w, zone) + " (lost in a forced failover)"})
+			lines = append(lines, line{at: w.From, text: "abandoned   " + WindowText(w, zone) + " (lost in a forced failover)"})
 			continue
 		}
-		lines = append(lines, line{w.From, "restorable  " + WindowText(w, zone)})
+		lines = append(lines, line{at: w.From, text: "restorable  " + WindowText(w, zone)})
 		if newest < 0 || w.Until.After(windows[newest].Until) {
 			newest = i
 		}
@@ -98,7 +98,7 @@ func WindowLines(windows []backup.Window, lastLog, now time.Time) []string {
 			}
 		}
 		text := fmt.Sprintf("HOLE        %s to %s (%s)", humanize.ExactIn(from, zone), humanize.ExactIn(until, zone), HoleLength(h))
-		lines = append(lines, line{h.From, text})
+		lines = append(lines, line{at: h.From, text: text})
 	}
 	slices.SortStableFunc(lines, func(a, b line) int { return a.at.Compare(b.at) })
 	out := make([]string, len(lines))

@@ -18,15 +18,15 @@ func TestTheForcedFailoverThatABlockNamesIsSent(t *testing.T) {
 		group          func(*v1alpha1.SQLServerAvailabilityGroup)
 		more, to, says string
 	}{
-		"the Lease is lost": {func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		"the Lease is lost": {group: func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			silent(0)(g)
 			g.Status.PrimaryReplica, g.Status.Authority = "", nil
-		}, "", "sales-1", "the last primary is not known and may be sales-0"},
-		"another failover is stuck": {func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		}, more: "", to: "sales-1", says: "the last primary is not known and may be sales-0"},
+		"another failover is stuck": {group: func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			g.Status.PrimaryReplica, g.Status.TargetPrimary = "", "sales-2"
 			g.Status.Authority.Operation = &v1alpha1.OperationStatus{ID: "op", Kind: "failover", From: "sales-0", Target: "sales-2"}
-		}, "", "sales-1", "an unknown number of acknowledged commits"},
-		"the primary is to be kept": {func(*v1alpha1.SQLServerAvailabilityGroup) {}, ", or --to sales-0", "sales-0", "was promoted manually"},
+		}, more: "", to: "sales-1", says: "an unknown number of acknowledged commits"},
+		"the primary is to be kept": {group: func(*v1alpha1.SQLServerAvailabilityGroup) {}, more: ", or --to sales-0", to: "sales-0", says: "was promoted manually"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -31,16 +31,16 @@ func TestAnOrderIsTakenBackWhereItCanStillBeStopped(t *testing.T) {
 		says  string
 		gone  bool
 	}{
-		"a restart that was not begun":     {[]func(*v1alpha1.SQLServerAvailabilityGroup){restart}, cancelled, "cancel r1", exit.OK, "the operator has not started it", true},
-		"a restart under way":              {[]func(*v1alpha1.SQLServerAvailabilityGroup){restart, answer(v1alpha1.RequestRestart, v1alpha1.RequestRunning)}, cancelled, "cancel r1", exit.OK, "the remaining ones are not restarted", true},
-		"a move that was not begun":        {[]func(*v1alpha1.SQLServerAvailabilityGroup){move}, nil, "cancel r1 --wait=false", exit.OK, "r1 canceled", true},
-		"a move that begins in the moment": {[]func(*v1alpha1.SQLServerAvailabilityGroup){move}, begun, "cancel r1", exit.Conflict, "has just started the failover", true},
-		"a move under way":                 {[]func(*v1alpha1.SQLServerAvailabilityGroup){move, answer(v1alpha1.RequestFailover, v1alpha1.RequestRunning)}, nil, "cancel r1", exit.Refused, "cannot cancel r1: the failover has started", false},
-		"an order that is over":            {[]func(*v1alpha1.SQLServerAvailabilityGroup){restart, answer(v1alpha1.RequestRestart, v1alpha1.RequestDone)}, nil, "cancel r1", exit.OK, "r1 is already finished: Done", false},
-		"another id":                       {[]func(*v1alpha1.SQLServerAvailabilityGroup){restart}, nil, "cancel r2", exit.NotFound, "no group or instance in namespace prod has a request r2", false},
-		"no order at all":                  {nil, nil, "cancel r1", exit.NotFound, "has a request r1", false},
-		"a trial":                          {[]func(*v1alpha1.SQLServerAvailabilityGroup){restart}, nil, "cancel r1 --dry-run=client", exit.OK, "", false},
-		"no id":                            {nil, nil, "cancel", exit.Usage, "expected 1 argument (request ID), got 0", false},
+		"a restart that was not begun":     {group: []func(*v1alpha1.SQLServerAvailabilityGroup){restart}, reply: cancelled, args: "cancel r1", code: exit.OK, says: "the operator has not started it", gone: true},
+		"a restart under way":              {group: []func(*v1alpha1.SQLServerAvailabilityGroup){restart, answer(v1alpha1.RequestRestart, v1alpha1.RequestRunning)}, reply: cancelled, args: "cancel r1", code: exit.OK, says: "the remaining ones are not restarted", gone: true},
+		"a move that was not begun":        {group: []func(*v1alpha1.SQLServerAvailabilityGroup){move}, reply: nil, args: "cancel r1 --wait=false", code: exit.OK, says: "r1 canceled", gone: true},
+		"a move that begins in the moment": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){move}, reply: begun, args: "cancel r1", code: exit.Conflict, says: "has just started the failover", gone: true},
+		"a move under way":                 {group: []func(*v1alpha1.SQLServerAvailabilityGroup){move, answer(v1alpha1.RequestFailover, v1alpha1.RequestRunning)}, reply: nil, args: "cancel r1", code: exit.Refused, says: "cannot cancel r1: the failover has started", gone: false},
+		"an order that is over":            {group: []func(*v1alpha1.SQLServerAvailabilityGroup){restart, answer(v1alpha1.RequestRestart, v1alpha1.RequestDone)}, reply: nil, args: "cancel r1", code: exit.OK, says: "r1 is already finished: Done", gone: false},
+		"another id":                       {group: []func(*v1alpha1.SQLServerAvailabilityGroup){restart}, reply: nil, args: "cancel r2", code: exit.NotFound, says: "no group or instance in namespace prod has a request r2", gone: false},
+		"no order at all":                  {group: nil, reply: nil, args: "cancel r1", code: exit.NotFound, says: "has a request r1", gone: false},
+		"a trial":                          {group: []func(*v1alpha1.SQLServerAvailabilityGroup){restart}, reply: nil, args: "cancel r1 --dry-run=client", code: exit.OK, says: "", gone: false},
+		"no id":                            {group: nil, reply: nil, args: "cancel", code: exit.Usage, says: "expected 1 argument (request ID), got 0", gone: false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

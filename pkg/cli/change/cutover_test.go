@@ -171,13 +171,13 @@ func TestCutover_ClosesNothingUnlessTheLastBackupsCanBeTaken(t *testing.T) {
 		backups, flags, says string
 		code                 exit.Code
 	}{
-		"offline":                     {`"obstacles":` + offline, "", "--source-context test --without idle", exit.Refused},
-		"offline, by release 0.3.0":   {`"problems":` + offline, "", "--without idle", exit.Refused},
-		"offline and given up":        {`"obstacles":` + offline, "--without idle", "", exit.OK},
-		"offline, not on the standby": {`"obstacles":` + strings.ReplaceAll(offline, "idle", "old"), "", "", exit.OK},
-		"suspect and given up":        {`"obstacles":` + suspect, "--without idle", "excludedDatabases", exit.Refused},
-		"the store fails":             {`"obstacles":[{"severity":"Failing","message":"the store is away"}]`, "", "the store is away", exit.Refused},
-		"not known":                   {`"known":false`, "", "not checked", exit.OK},
+		"offline":                     {backups: `"obstacles":` + offline, flags: "", says: "--source-context test --without idle", code: exit.Refused},
+		"offline, by release 0.3.0":   {backups: `"problems":` + offline, flags: "", says: "--without idle", code: exit.Refused},
+		"offline and given up":        {backups: `"obstacles":` + offline, flags: "--without idle", says: "", code: exit.OK},
+		"offline, not on the standby": {backups: `"obstacles":` + strings.ReplaceAll(offline, "idle", "old"), flags: "", says: "", code: exit.OK},
+		"suspect and given up":        {backups: `"obstacles":` + suspect, flags: "--without idle", says: "excludedDatabases", code: exit.Refused},
+		"the store fails":             {backups: `"obstacles":[{"severity":"Failing","message":"the store is away"}]`, flags: "", says: "the store is away", code: exit.Refused},
+		"not known":                   {backups: `"known":false`, flags: "", says: "not checked", code: exit.OK},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

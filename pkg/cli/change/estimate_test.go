@@ -25,13 +25,13 @@ func TestEstimate_InEachPlanThatMovesThePrimary(t *testing.T) {
 		`{"replica":"sales-2","copies":[{"replica":"sales-1","redoQueueBytes":2097152000},{"replica":"sales-0","redoQueueBytes":2097152000}]}`)
 	const now, later = "If you can, wait", "waits for a shorter outage"
 	for args, want := range map[string]struct{ target, when string }{
-		"failover sales":            {"sales-1", now},
-		"restart sales sales-2":     {"sales-1", now},
-		"fence on sales sales-2":    {"sales-1", now},
-		"scale sales --replicas 2":  {"sales-1", now},
-		"scale sales --replicas 1":  {"sales-0", now},
-		"restart sales":             {"sales-1", later},
-		"resize sales --memory 9Gi": {"sales-1", later},
+		"failover sales":            {target: "sales-1", when: now},
+		"restart sales sales-2":     {target: "sales-1", when: now},
+		"fence on sales sales-2":    {target: "sales-1", when: now},
+		"scale sales --replicas 2":  {target: "sales-1", when: now},
+		"scale sales --replicas 1":  {target: "sales-0", when: now},
+		"restart sales":             {target: "sales-1", when: later},
+		"resize sales --memory 9Gi": {target: "sales-1", when: later},
 	} {
 		got := quiet(t, a, strings.Fields(args+" --dry-run")...)
 		says(t, got, exit.OK, "about 40s of redo on "+want.target)

@@ -15,12 +15,12 @@ func TestAddFailoverGap_WarnsUnlessAnotherSecondaryHasEveryCommit(t *testing.T) 
 		restarts []string
 		rows     int
 	}{
-		{nil, all, 0},
-		{&v1alpha1.CommitRuleStatus{Set: all[:1]}, all, 0},
-		{&v1alpha1.CommitRuleStatus{Set: all[:2], K: 1}, all, 1},
-		{&v1alpha1.CommitRuleStatus{Set: all[:3], K: 1}, all, 1},
-		{&v1alpha1.CommitRuleStatus{Set: all[:3], K: 1}, []string{"d"}, 0}, // asynchronous
-		{&v1alpha1.CommitRuleStatus{Set: all, K: 2}, all, 0},
+		{rule: nil, restarts: all, rows: 0},
+		{rule: &v1alpha1.CommitRuleStatus{Set: all[:1]}, restarts: all, rows: 0},
+		{rule: &v1alpha1.CommitRuleStatus{Set: all[:2], K: 1}, restarts: all, rows: 1},
+		{rule: &v1alpha1.CommitRuleStatus{Set: all[:3], K: 1}, restarts: all, rows: 1},
+		{rule: &v1alpha1.CommitRuleStatus{Set: all[:3], K: 1}, restarts: []string{"d"}, rows: 0}, // asynchronous
+		{rule: &v1alpha1.CommitRuleStatus{Set: all, K: 2}, restarts: all, rows: 0},
 	} {
 		var g v1alpha1.SQLServerAvailabilityGroup
 		var p change.Plan

@@ -20,9 +20,9 @@ func TestWriteKeepsWhatLaterReleasesSay(t *testing.T) {
 		list []v1alpha1.FencedReplica
 		want string
 	}{
-		{append(list, v1alpha1.FencedReplica{Replica: "c"}), `[{"replica":"a","until":"noon"},{"replica":"b","until":"night"},{"replica":"c"}]`},
-		{list[1:], `[{"replica":"b","until":"night"}]`},
-		{nil, ""},
+		{list: append(list, v1alpha1.FencedReplica{Replica: "c"}), want: `[{"replica":"a","until":"noon"},{"replica":"b","until":"night"},{"replica":"c"}]`},
+		{list: list[1:], want: `[{"replica":"b","until":"night"}]`},
+		{list: nil, want: ""},
 	} {
 		if err := change.WriteFences(g, step.list); err != nil || g.Annotations[v1alpha1.AnnotationFenced] != step.want || g.Annotations["other"] != "x" {
 			t.Errorf("annotations %v, %v, want %s", g.Annotations, err, step.want)

@@ -55,17 +55,17 @@ func TestVerbsNameTheOwnerAndPrintTheChangeForGit(t *testing.T) {
 		action       gitops.Action
 		yaml         string
 	}{
-		{"resize sales --storage 20Gi", "SQLServerAvailabilityGroup/sales", gitops.Patch, "spec: storage: dataVolumeSize: 20Gi"},
-		{"resize solo --memory 4Gi", "SQLServerInstance/solo", gitops.Patch, "limits: memory: 4Gi"},
-		{"scale sales --replicas 4 --async", "SQLServerAvailabilityGroup/sales", gitops.Patch, "- availabilityMode: AsynchronousCommit"},
-		{"backup configure sales --backup-mode DiscardLog", "SQLServerAvailabilityGroup/sales", gitops.Patch, "mode: DiscardLog"},
-		{"backup configure solo --backup-mode DiscardLog", "SQLServerInstance/solo", gitops.Patch, "mode: DiscardLog"},
-		{"database import sales --source a --source-url s3://sql/a -d crm", "SQLServerAvailabilityGroup/sales", gitops.Patch, "sources: - name: a"},
-		{"database init sales shop --again --init " + script, "SQLServerDatabase/shop", gitops.Patch, "name: shop-init-1"},
-		{"database add sales crm", "SQLServerDatabase/crm", gitops.Create, "serverRef: name: sales"},
-		{"database cancel sales old", "SQLServerDatabase/old", gitops.Delete, "Remove it from Git"},
-		{"login add sales web --database shop --role db_owner", "SQLServerLogin/web", gitops.Patch, "roles: - db_owner"},
-		{"login add sales app", "SQLServerLogin/app", gitops.Create, "kind: SQLServerLogin"},
+		{args: "resize sales --storage 20Gi", object: "SQLServerAvailabilityGroup/sales", action: gitops.Patch, yaml: "spec: storage: dataVolumeSize: 20Gi"},
+		{args: "resize solo --memory 4Gi", object: "SQLServerInstance/solo", action: gitops.Patch, yaml: "limits: memory: 4Gi"},
+		{args: "scale sales --replicas 4 --async", object: "SQLServerAvailabilityGroup/sales", action: gitops.Patch, yaml: "- availabilityMode: AsynchronousCommit"},
+		{args: "backup configure sales --backup-mode DiscardLog", object: "SQLServerAvailabilityGroup/sales", action: gitops.Patch, yaml: "mode: DiscardLog"},
+		{args: "backup configure solo --backup-mode DiscardLog", object: "SQLServerInstance/solo", action: gitops.Patch, yaml: "mode: DiscardLog"},
+		{args: "database import sales --source a --source-url s3://sql/a -d crm", object: "SQLServerAvailabilityGroup/sales", action: gitops.Patch, yaml: "sources: - name: a"},
+		{args: "database init sales shop --again --init " + script, object: "SQLServerDatabase/shop", action: gitops.Patch, yaml: "name: shop-init-1"},
+		{args: "database add sales crm", object: "SQLServerDatabase/crm", action: gitops.Create, yaml: "serverRef: name: sales"},
+		{args: "database cancel sales old", object: "SQLServerDatabase/old", action: gitops.Delete, yaml: "Remove it from Git"},
+		{args: "login add sales web --database shop --role db_owner", object: "SQLServerLogin/web", action: gitops.Patch, yaml: "roles: - db_owner"},
+		{args: "login add sales app", object: "SQLServerLogin/app", action: gitops.Create, yaml: "kind: SQLServerLogin"},
 	} {
 		args := strings.Fields(c.args + " --dry-run=server")
 		got := quiet(t, owned, args...)

@@ -67,20 +67,20 @@ func TestAnInstanceIsResizedAndRestartedToo(t *testing.T) {
 		code exit.Code
 		says string
 	}{
-		"restart, not asked":         {"restart reports", exit.NotConfirmed, "there is no other replica"},
-		"restart":                    {"restart reports --yes", exit.OK, "reports-0 restarted"},
-		"restart, its server named":  {"restart reports reports-0 --yes", exit.OK, "reports-0 restarted"},
-		"restart of another server":  {"restart reports reports-1 --yes", exit.NotFound, "its only server is reports-0"},
-		"larger volume":              {"resize reports --storage 20Gi --yes", exit.OK, "the data volume grows from 10Gi to 20Gi"},
-		"smaller volume":             {"resize reports --storage 2Gi --yes", exit.Refused, "cannot make a volume smaller"},
-		"memory that the spec fixes": {"resize reports --memory 4Gi --yes", exit.OK, "uses up to 1500 MB, as set in spec.mssqlConf"},
-		"so already":                 {"resize reports --storage 10Gi", exit.OK, "already has these resources"},
-		"fence, not asked":           {"fence on reports reports-0", exit.NotConfirmed, "no client can connect"},
-		"fence":                      {"fence on reports reports-0 --yes", exit.OK, "reports-0 fenced: SQL Server is stopped"},
-		"fence of another server":    {"fence on reports reports-1 --yes", exit.NotFound, "its only server is reports-0"},
-		"no fence":                   {"fence off reports reports-0", exit.OK, "not fenced"},
-		"pause":                      {"pause reports --reason disk", exit.OK, "reports paused"},
-		"no such name":               {"resize other --storage 20Gi --yes", exit.NotFound, "no availability group or instance other"},
+		"restart, not asked":         {args: "restart reports", code: exit.NotConfirmed, says: "there is no other replica"},
+		"restart":                    {args: "restart reports --yes", code: exit.OK, says: "reports-0 restarted"},
+		"restart, its server named":  {args: "restart reports reports-0 --yes", code: exit.OK, says: "reports-0 restarted"},
+		"restart of another server":  {args: "restart reports reports-1 --yes", code: exit.NotFound, says: "its only server is reports-0"},
+		"larger volume":              {args: "resize reports --storage 20Gi --yes", code: exit.OK, says: "the data volume grows from 10Gi to 20Gi"},
+		"smaller volume":             {args: "resize reports --storage 2Gi --yes", code: exit.Refused, says: "cannot make a volume smaller"},
+		"memory that the spec fixes": {args: "resize reports --memory 4Gi --yes", code: exit.OK, says: "uses up to 1500 MB, as set in spec.mssqlConf"},
+		"so already":                 {args: "resize reports --storage 10Gi", code: exit.OK, says: "already has these resources"},
+		"fence, not asked":           {args: "fence on reports reports-0", code: exit.NotConfirmed, says: "no client can connect"},
+		"fence":                      {args: "fence on reports reports-0 --yes", code: exit.OK, says: "reports-0 fenced: SQL Server is stopped"},
+		"fence of another server":    {args: "fence on reports reports-1 --yes", code: exit.NotFound, says: "its only server is reports-0"},
+		"no fence":                   {args: "fence off reports reports-0", code: exit.OK, says: "not fenced"},
+		"pause":                      {args: "pause reports --reason disk", code: exit.OK, says: "reports paused"},
+		"no such name":               {args: "resize other --storage 20Gi --yes", code: exit.NotFound, says: "no availability group or instance other"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

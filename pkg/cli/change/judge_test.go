@@ -18,15 +18,15 @@ func TestInStep_NeedsEveryDatabase(t *testing.T) {
 		databases []v1alpha1.ReplicaDatabaseStatus
 		want      bool
 	}{
-		"a group without databases":           {v1alpha1.SynchronousCommit, "", nil, true},
-		"every database":                      {v1alpha1.SynchronousCommit, "SYNCHRONIZED", nil, true},
-		"behind":                              {v1alpha1.SynchronousCommit, "SYNCHRONIZING", behind("SYNCHRONIZING"), false},
-		"its only database is being seeded":   {v1alpha1.SynchronousCommit, "", behind(""), false},
-		"one of its databases is seeded":      {v1alpha1.SynchronousCommit, "SYNCHRONIZED", behind(""), false},
-		"asynchronous":                        {v1alpha1.AsynchronousCommit, "SYNCHRONIZING", nil, true},
-		"asynchronous, and being seeded":      {v1alpha1.AsynchronousCommit, "SYNCHRONIZING", behind(""), false},
-		"asynchronous, and does not go on":    {v1alpha1.AsynchronousCommit, "NOT SYNCHRONIZING", behind("NOT SYNCHRONIZING"), false},
-		"a witness, which never has any data": {v1alpha1.ConfigurationOnly, "", nil, true},
+		"a group without databases":           {mode: v1alpha1.SynchronousCommit, worst: "", databases: nil, want: true},
+		"every database":                      {mode: v1alpha1.SynchronousCommit, worst: "SYNCHRONIZED", databases: nil, want: true},
+		"behind":                              {mode: v1alpha1.SynchronousCommit, worst: "SYNCHRONIZING", databases: behind("SYNCHRONIZING"), want: false},
+		"its only database is being seeded":   {mode: v1alpha1.SynchronousCommit, worst: "", databases: behind(""), want: false},
+		"one of its databases is seeded":      {mode: v1alpha1.SynchronousCommit, worst: "SYNCHRONIZED", databases: behind(""), want: false},
+		"asynchronous":                        {mode: v1alpha1.AsynchronousCommit, worst: "SYNCHRONIZING", databases: nil, want: true},
+		"asynchronous, and being seeded":      {mode: v1alpha1.AsynchronousCommit, worst: "SYNCHRONIZING", databases: behind(""), want: false},
+		"asynchronous, and does not go on":    {mode: v1alpha1.AsynchronousCommit, worst: "NOT SYNCHRONIZING", databases: behind("NOT SYNCHRONIZING"), want: false},
+		"a witness, which never has any data": {mode: v1alpha1.ConfigurationOnly, worst: "", databases: nil, want: true},
 	} {
 		r := v1alpha1.ReplicaStatus{Role: "SECONDARY", Ready: true, Connected: true, AvailabilityMode: c.mode, SynchronizationState: c.worst, Databases: c.databases}
 		if got := change.InStep(&r); got != c.want {

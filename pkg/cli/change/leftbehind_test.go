@@ -85,9 +85,9 @@ func TestADryRunShowsEveryLineOfThePlan(t *testing.T) {
 		args  string
 		state func(*v1alpha1.SQLServerAvailabilityGroup)
 	}{
-		{"failover sales", untidy}, {"failover sales --to sales-1 --allow-data-loss", untidy}, {"restart sales", untidy}, {"resize sales --memory 4Gi", untidy},
-		{"fence on sales sales-0", untidy}, {"fence on sales sales-1", untidy}, {"pause sales", untidy}, {"scale sales --replicas 4", untidy},
-		{"database add sales crm", untidy}, {"reinit sales sales-2", untidy}, {"reinit sales sales-2", begun},
+		{args: "failover sales", state: untidy}, {args: "failover sales --to sales-1 --allow-data-loss", state: untidy}, {args: "restart sales", state: untidy}, {args: "resize sales --memory 4Gi", state: untidy},
+		{args: "fence on sales sales-0", state: untidy}, {args: "fence on sales sales-1", state: untidy}, {args: "pause sales", state: untidy}, {args: "scale sales --replicas 4", state: untidy},
+		{args: "database add sales crm", state: untidy}, {args: "reinit sales sales-2", state: untidy}, {args: "reinit sales sales-2", state: begun},
 	} {
 		t.Run(c.args, func(t *testing.T) {
 			t.Parallel()

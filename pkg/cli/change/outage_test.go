@@ -23,10 +23,10 @@ func TestFailover_WritesAreDownFromTheStartOfTheOutage(t *testing.T) {
 		outage v1alpha1.Outage
 		want   float64
 	}{
-		"it began before":  {v1alpha1.Outage{StartedAt: *at(-38), EndedAt: at(6)}, 44},
-		"it has not ended": {v1alpha1.Outage{StartedAt: *at(-38)}, 42},
-		"an earlier one":   {v1alpha1.Outage{StartedAt: *at(-90), EndedAt: at(-60)}, 4},
-		"a later one":      {v1alpha1.Outage{StartedAt: *at(60), EndedAt: at(90)}, 4},
+		"it began before":  {outage: v1alpha1.Outage{StartedAt: *at(-38), EndedAt: at(6)}, want: 44},
+		"it has not ended": {outage: v1alpha1.Outage{StartedAt: *at(-38)}, want: 42},
+		"an earlier one":   {outage: v1alpha1.Outage{StartedAt: *at(-90), EndedAt: at(-60)}, want: 4},
+		"a later one":      {outage: v1alpha1.Outage{StartedAt: *at(60), EndedAt: at(90)}, want: 4},
 	} {
 		a := clitest.Start(t)
 		a.Add(t, sales(func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.Outages = []v1alpha1.Outage{x.outage} }))

@@ -59,7 +59,7 @@ func (p *Plan) Detail(label, format string, args ...any) { p.DetailIf(true, labe
 
 // DetailIf is Detail if detail is true, and otherwise Add.
 func (p *Plan) DetailIf(detail bool, label, format string, args ...any) {
-	p.Lines = append(p.Lines, Line{label, fmt.Sprintf(format, args...), detail})
+	p.Lines = append(p.Lines, Line{Label: label, Text: fmt.Sprintf(format, args...), detail: detail})
 }
 
 // Raise sets the level to l if that is higher.

@@ -17,9 +17,9 @@ func TestReinit_KeepsTheLastCopyOfACertificate(t *testing.T) {
 		code    exit.Code
 		says    string
 	}{
-		"another replica has it": {"sales-0 sales-2", func(*v1alpha1.ReplicaStatus) {}, exit.OK, "--confirm=sales-2"},
-		"it can be saved":        {"sales-2", func(*v1alpha1.ReplicaStatus) {}, exit.Refused, "last copy of certificate 0xAA"},
-		"its server is down":     {"sales-2", notStarting, exit.OK, "cannot be opened again"},
+		"another replica has it": {holders: "sales-0 sales-2", change: func(*v1alpha1.ReplicaStatus) {}, code: exit.OK, says: "--confirm=sales-2"},
+		"it can be saved":        {holders: "sales-2", change: func(*v1alpha1.ReplicaStatus) {}, code: exit.Refused, says: "last copy of certificate 0xAA"},
+		"its server is down":     {holders: "sales-2", change: notStarting, code: exit.OK, says: "cannot be opened again"},
 	} {
 		a := clitest.Start(t)
 		a.Add(t, claim("old"), podOnNode("p"), sales(replica(2, c.change), func(g *v1alpha1.SQLServerAvailabilityGroup) {

@@ -34,10 +34,10 @@ func TestReinit_DeletesDataAndLogVolumeTogether(t *testing.T) {
 		has  []*corev1.PersistentVolumeClaim
 		want []string
 	}{
-		"all are there":        {[]*corev1.PersistentVolumeClaim{claimOfKind("data", ""), claimOfKind("log", ""), claimOfKind("backup", "")}, []string{"log-sales-2", "data-sales-2", "sales-2"}},
-		"only the log is left": {[]*corev1.PersistentVolumeClaim{claimOfKind("log", "")}, []string{"log-sales-2", "sales-2"}},
-		"the node is gone": {[]*corev1.PersistentVolumeClaim{claimOfKind("data", nodeGone), claimOfKind("tempdb", nodeGone), claimOfKind("backup", "")},
-			[]string{"tempdb-sales-2", "data-sales-2", "sales-2"}},
+		"all are there":        {has: []*corev1.PersistentVolumeClaim{claimOfKind("data", ""), claimOfKind("log", ""), claimOfKind("backup", "")}, want: []string{"log-sales-2", "data-sales-2", "sales-2"}},
+		"only the log is left": {has: []*corev1.PersistentVolumeClaim{claimOfKind("log", "")}, want: []string{"log-sales-2", "sales-2"}},
+		"the node is gone": {has: []*corev1.PersistentVolumeClaim{claimOfKind("data", nodeGone), claimOfKind("tempdb", nodeGone), claimOfKind("backup", "")},
+			want: []string{"tempdb-sales-2", "data-sales-2", "sales-2"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -74,11 +74,11 @@ func TestReinit_OfAReplicaThatIsOutAlready(t *testing.T) {
 		code  exit.Code
 		says  string
 	}{
-		"neither secondary starts":     {changes{replica(1, notStarting), replica(2, notStarting), required}, "", exit.NotConfirmed, "--confirm=sales"},
-		"it is the one that works":     {changes{replica(1, notStarting)}, "", exit.Refused, "only 1 of 3 voting replicas"},
-		"its node is gone":             {changes{replica(2, notStarting)}, nodeGone, exit.NotConfirmed, "continue only if its machine is off"},
-		"its server outlives the node": {nil, nodeGone, exit.Refused, "still connected to the primary"},
-		"a forced failover left it":    {changes{forced}, "", exit.NotConfirmed, "left behind by a forced failover"},
+		"neither secondary starts":     {group: changes{replica(1, notStarting), replica(2, notStarting), required}, lost: "", code: exit.NotConfirmed, says: "--confirm=sales"},
+		"it is the one that works":     {group: changes{replica(1, notStarting)}, lost: "", code: exit.Refused, says: "only 1 of 3 voting replicas"},
+		"its node is gone":             {group: changes{replica(2, notStarting)}, lost: nodeGone, code: exit.NotConfirmed, says: "continue only if its machine is off"},
+		"its server outlives the node": {group: nil, lost: nodeGone, code: exit.Refused, says: "still connected to the primary"},
+		"a forced failover left it":    {group: changes{forced}, lost: "", code: exit.NotConfirmed, says: "left behind by a forced failover"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -53,11 +53,11 @@ func TestAReplicaIsFilledAnewItsVolumeBeforeItsPod(t *testing.T) {
 		group []func(*v1alpha1.SQLServerAvailabilityGroup)
 		args  string
 	}{
-		"from the beginning": {nil, "reinit sales sales-2 --yes --confirm=sales-2 --reason disk"},
-		"where another call was interrupted": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		"from the beginning": {group: nil, args: "reinit sales sales-2 --yes --confirm=sales-2 --reason disk"},
+		"where another call was interrupted": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			g.Annotations = map[string]string{v1alpha1.AnnotationFenced: begun}
 			obey(g)
-		}}, "reinit sales sales-2 --yes --confirm=sales-2"},
+		}}, args: "reinit sales sales-2 --yes --confirm=sales-2"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -100,32 +100,32 @@ func TestACopyIsNotGivenUpWhereItMayBeNeeded(t *testing.T) {
 		code  exit.Code
 		says  string
 	}{
-		"not asked":         {nil, "reinit sales sales-2 --yes", exit.NotConfirmed, "--yes --confirm=sales-2"},
-		"another name":      {nil, "reinit sales sales-2 --yes --confirm=sales", exit.NotConfirmed, "it must be"},
-		"the primary":       {nil, "reinit sales sales-0 --yes --confirm=sales-0", exit.Refused, "the others are seeded from it"},
-		"nobody is primary": {set(func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.PrimaryReplica = "" }), "reinit sales sales-2 --yes --confirm=sales-2", exit.Refused, "it is unknown which replica has all the data"},
-		"a paused group":    {set(paused), "reinit sales sales-2 --yes --confirm=sales-2", exit.Refused, "resume sales"},
-		"fenced by a person": {set(func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		"not asked":         {group: nil, args: "reinit sales sales-2 --yes", code: exit.NotConfirmed, says: "--yes --confirm=sales-2"},
+		"another name":      {group: nil, args: "reinit sales sales-2 --yes --confirm=sales", code: exit.NotConfirmed, says: "it must be"},
+		"the primary":       {group: nil, args: "reinit sales sales-0 --yes --confirm=sales-0", code: exit.Refused, says: "the others are seeded from it"},
+		"nobody is primary": {group: set(func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.PrimaryReplica = "" }), args: "reinit sales sales-2 --yes --confirm=sales-2", code: exit.Refused, says: "it is unknown which replica has all the data"},
+		"a paused group":    {group: set(paused), args: "reinit sales sales-2 --yes --confirm=sales-2", code: exit.Refused, says: "resume sales"},
+		"fenced by a person": {group: set(func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"sales-2","reason":"disk"}]`}
-		}), "reinit sales sales-2 --yes --confirm=sales-2", exit.Refused, "fence off sales sales-2"},
-		"it was primary once": {set(func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.Authority.Stale = []string{"sales-2"} }), "reinit sales sales-2 --yes --confirm=sales-2", exit.NotConfirmed, "--confirm=sales"},
-		"it was primary once, and its commits would be lost": {set(func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.Authority.Stale = []string{"sales-2"} }), "reinit sales sales-2 --yes",
-			exit.NotConfirmed, "sales-2 is a former primary: it may hold acknowledged commits that no other replica has; deleting its volume loses them"},
-		"the last candidate, and the data would hang on one server": {set(replica(1, refused("R12: behind"))), "reinit sales sales-2 --yes",
-			exit.NotConfirmed, "until reseeding finishes, no replica can take over from sales-0; if sales-0 is lost too, the data is lost"},
-		"the primary keeps its log meanwhile": {nil, "reinit sales sales-2 --yes", exit.NotConfirmed, "the primary cannot truncate its transaction log until the replica has caught up"},
-		"the last candidate":                  {set(replica(1, refused("R12: behind"))), "reinit sales sales-2 --yes --confirm=sales-2", exit.NotConfirmed, "no replica can take over"},
-		"begun, and asked again": {set(func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		}), args: "reinit sales sales-2 --yes --confirm=sales-2", code: exit.Refused, says: "fence off sales sales-2"},
+		"it was primary once": {group: set(func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.Authority.Stale = []string{"sales-2"} }), args: "reinit sales sales-2 --yes --confirm=sales-2", code: exit.NotConfirmed, says: "--confirm=sales"},
+		"it was primary once, and its commits would be lost": {group: set(func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.Authority.Stale = []string{"sales-2"} }), args: "reinit sales sales-2 --yes",
+			code: exit.NotConfirmed, says: "sales-2 is a former primary: it may hold acknowledged commits that no other replica has; deleting its volume loses them"},
+		"the last candidate, and the data would hang on one server": {group: set(replica(1, refused("R12: behind"))), args: "reinit sales sales-2 --yes",
+			code: exit.NotConfirmed, says: "until reseeding finishes, no replica can take over from sales-0; if sales-0 is lost too, the data is lost"},
+		"the primary keeps its log meanwhile": {group: nil, args: "reinit sales sales-2 --yes", code: exit.NotConfirmed, says: "the primary cannot truncate its transaction log until the replica has caught up"},
+		"the last candidate":                  {group: set(replica(1, refused("R12: behind"))), args: "reinit sales sales-2 --yes --confirm=sales-2", code: exit.NotConfirmed, says: "no replica can take over"},
+		"begun, and asked again": {group: set(func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"sales-2","reason":"reinit of volume old"}]`}
 			obey(g)
-		}), "reinit sales sales-2 --yes", exit.NotConfirmed, "--yes --confirm=sales-2"},
-		"begun, and the others fell away": {set(func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		}), args: "reinit sales sales-2 --yes", code: exit.NotConfirmed, says: "--yes --confirm=sales-2"},
+		"begun, and the others fell away": {group: set(func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"sales-2","reason":"reinit of volume old"}]`}
 			obey(g)
 			g.Status.ReplicaStatuses[1].SynchronizationState = "SYNCHRONIZING"
-		}), "reinit sales sales-2 --yes --confirm=sales-2", exit.NotConfirmed, "no replica can take over"},
-		"no such replica": {nil, "reinit sales sales-9 --yes --confirm=sales-9", exit.NotFound, "no replica sales-9"},
-		"a trial":         {nil, "reinit sales sales-2 --dry-run=client", exit.OK, ""},
+		}), args: "reinit sales sales-2 --yes --confirm=sales-2", code: exit.NotConfirmed, says: "no replica can take over"},
+		"no such replica": {group: nil, args: "reinit sales sales-9 --yes --confirm=sales-9", code: exit.NotFound, says: "no replica sales-9"},
+		"a trial":         {group: nil, args: "reinit sales sales-2 --dry-run=client", code: exit.OK, says: ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -53,20 +53,20 @@ func TestResizePlansFromTheRealVolumes(t *testing.T) {
 		code  exit.Code
 		says  string
 	}{
-		{"--storage 15Gi", false, exit.Refused, "cannot shrink the volumes from 20Gi to 15Gi"},
-		{"--storage 20Gi", false, exit.OK, "already has 20Gi"},
-		{"--storage 30Gi", false, exit.OK, "grows from 20Gi to 30Gi"},
-		{"--storage 30Gi", true, exit.OK, "Argo CD (Application shop) manages sales"},
-		{"--storage 30Gi --log-storage 6Gi", false, exit.Refused, "need 32Gi more, and ResourceQuota disks allows 100Gi"},
-		{"--log-storage 7Gi", false, exit.OK, `{"spec":{"storage":{"volumes":{"log":{"size":"7Gi"}}}}}`},
-		{"--log-storage 8Gi", false, exit.Refused, "need 6Gi more, and ResourceQuota disks allows 14Gi"},
-		{"--log-storage 7Gi", true, exit.Refused, "StorageClass for-log does not set allowVolumeExpansion"},
-		{"--log-storage 9Gi", false, exit.Refused, "--max-log-storage 9Gi"},
-		{"--max-storage 50Gi", false, exit.OK, `{"spec":{"storage":{"growth":{"maxSize":"50Gi"}}}}`},
-		{"--max-storage 15Gi", false, exit.OK, "already has 20Gi, so it does not grow automatically with a limit of 15Gi"},
-		{"--storage 50", false, exit.Usage, "--storage 50Gi"},
-		{"--storage 20.1Gi", false, exit.OK, "grows from 20Gi to 20583Mi"},
-		{"--tempdb-storage 5Gi", false, exit.Refused, "sales has no tempdb volume"},
+		{flags: "--storage 15Gi", stuck: false, code: exit.Refused, says: "cannot shrink the volumes from 20Gi to 15Gi"},
+		{flags: "--storage 20Gi", stuck: false, code: exit.OK, says: "already has 20Gi"},
+		{flags: "--storage 30Gi", stuck: false, code: exit.OK, says: "grows from 20Gi to 30Gi"},
+		{flags: "--storage 30Gi", stuck: true, code: exit.OK, says: "Argo CD (Application shop) manages sales"},
+		{flags: "--storage 30Gi --log-storage 6Gi", stuck: false, code: exit.Refused, says: "need 32Gi more, and ResourceQuota disks allows 100Gi"},
+		{flags: "--log-storage 7Gi", stuck: false, code: exit.OK, says: `{"spec":{"storage":{"volumes":{"log":{"size":"7Gi"}}}}}`},
+		{flags: "--log-storage 8Gi", stuck: false, code: exit.Refused, says: "need 6Gi more, and ResourceQuota disks allows 14Gi"},
+		{flags: "--log-storage 7Gi", stuck: true, code: exit.Refused, says: "StorageClass for-log does not set allowVolumeExpansion"},
+		{flags: "--log-storage 9Gi", stuck: false, code: exit.Refused, says: "--max-log-storage 9Gi"},
+		{flags: "--max-storage 50Gi", stuck: false, code: exit.OK, says: `{"spec":{"storage":{"growth":{"maxSize":"50Gi"}}}}`},
+		{flags: "--max-storage 15Gi", stuck: false, code: exit.OK, says: "already has 20Gi, so it does not grow automatically with a limit of 15Gi"},
+		{flags: "--storage 50", stuck: false, code: exit.Usage, says: "--storage 50Gi"},
+		{flags: "--storage 20.1Gi", stuck: false, code: exit.OK, says: "grows from 20Gi to 20583Mi"},
+		{flags: "--tempdb-storage 5Gi", stuck: false, code: exit.Refused, says: "sales has no tempdb volume"},
 	} {
 		t.Run(c.flags, func(t *testing.T) {
 			t.Parallel()

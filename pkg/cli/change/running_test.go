@@ -126,10 +126,10 @@ func TestRunning_CancelTakesRestoresAndImports(t *testing.T) {
 		"an import":              {reason: v1alpha1.ReasonImporting},
 		"a restore":              {reason: v1alpha1.ReasonRestoring},
 		"a replacement":          {reason: v1alpha1.ReasonReplacing, left: true},
-		"an object from before":  {v1alpha1.ReasonRestoring, func(d *database) { d.Status.Found = true }, exit.OK, true, false},
-		"an object that drops":   {v1alpha1.ReasonImporting, func(d *database) { d.Spec.DeletionPolicy = v1alpha1.DeletionDelete }, exit.OK, true, false},
-		"a restore that is over": {v1alpha1.ReasonRestoring, func(d *database) { d.Status.Restore.Phase = v1alpha1.RestoreDone }, exit.OK, true, true},
-		"after the swap":         {v1alpha1.ReasonReplacing, func(d *database) { d.Status.Replacement.Stage = "Open" }, exit.Refused, true, true},
+		"an object from before":  {reason: v1alpha1.ReasonRestoring, edit: func(d *database) { d.Status.Found = true }, code: exit.OK, left: true, asks: false},
+		"an object that drops":   {reason: v1alpha1.ReasonImporting, edit: func(d *database) { d.Spec.DeletionPolicy = v1alpha1.DeletionDelete }, code: exit.OK, left: true, asks: false},
+		"a restore that is over": {reason: v1alpha1.ReasonRestoring, edit: func(d *database) { d.Status.Restore.Phase = v1alpha1.RestoreDone }, code: exit.OK, left: true, asks: true},
+		"after the swap":         {reason: v1alpha1.ReasonReplacing, edit: func(d *database) { d.Status.Replacement.Stage = "Open" }, code: exit.Refused, left: true, asks: true},
 	} {
 		a, d := clitest.Start(t), erp("sales", c.reason)
 		if c.edit != nil {

@@ -50,15 +50,15 @@ func TestAGroupGetsMoreReplicas(t *testing.T) {
 		count int
 		last  v1alpha1.AGReplicaSpec
 	}{
-		"not asked":    {nil, "scale sales --replicas 4", exit.NotConfirmed, "scale sales --replicas 3", 3, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
-		"two more":     {nil, "scale sales --replicas 5 --yes", exit.OK, "scaled to 5 replicas, all caught up", 5, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
-		"far away":     {nil, "scale sales --replicas 4 --async --yes", exit.OK, "sales-3: asynchronous", 4, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.AsynchronousCommit, FailoverMode: v1alpha1.FailoverManual}},
-		"no witness":   {[]func(*v1alpha1.SQLServerAvailabilityGroup){witness}, "scale sales --replicas 4 --yes", exit.OK, "scaled to 4 replicas", 4, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic, ReadableSecondary: true}},
-		"so already":   {nil, "scale sales --replicas 3", exit.OK, "already has 3 replicas", 3, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
-		"too many":     {nil, "scale sales --replicas 10 --yes", exit.Usage, "1 to 9", 3, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
-		"none said":    {nil, "scale sales", exit.Usage, "--replicas", 3, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
-		"paused":       {[]func(*v1alpha1.SQLServerAvailabilityGroup){paused}, "scale sales --replicas 4 --yes", exit.Refused, "resume sales", 3, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
-		"a trial only": {nil, "scale sales --replicas 4 --dry-run=server", exit.OK, "", 3, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
+		"not asked":    {group: nil, args: "scale sales --replicas 4", code: exit.NotConfirmed, says: "scale sales --replicas 3", count: 3, last: v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
+		"two more":     {group: nil, args: "scale sales --replicas 5 --yes", code: exit.OK, says: "scaled to 5 replicas, all caught up", count: 5, last: v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
+		"far away":     {group: nil, args: "scale sales --replicas 4 --async --yes", code: exit.OK, says: "sales-3: asynchronous", count: 4, last: v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.AsynchronousCommit, FailoverMode: v1alpha1.FailoverManual}},
+		"no witness":   {group: []func(*v1alpha1.SQLServerAvailabilityGroup){witness}, args: "scale sales --replicas 4 --yes", code: exit.OK, says: "scaled to 4 replicas", count: 4, last: v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic, ReadableSecondary: true}},
+		"so already":   {group: nil, args: "scale sales --replicas 3", code: exit.OK, says: "already has 3 replicas", count: 3, last: v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
+		"too many":     {group: nil, args: "scale sales --replicas 10 --yes", code: exit.Usage, says: "1 to 9", count: 3, last: v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
+		"none said":    {group: nil, args: "scale sales", code: exit.Usage, says: "--replicas", count: 3, last: v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
+		"paused":       {group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused}, args: "scale sales --replicas 4 --yes", code: exit.Refused, says: "resume sales", count: 3, last: v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
+		"a trial only": {group: nil, args: "scale sales --replicas 4 --dry-run=server", code: exit.OK, says: "", count: 3, last: v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -55,29 +55,29 @@ func TestScaleRemovesReplicasAfterItsPlan(t *testing.T) {
 		// spec and has are the numbers of replicas afterwards.
 		spec, has int
 	}{
-		"not asked":               {func(G) {}, "2", exit.NotConfirmed, "sales-2 (synchronized); its volume of 10Gi is retained downtime none", 3, 3},
-		"one fewer":               {func(G) {}, "2 --yes", exit.OK, "sales-2 removed; its volumes are kept", 2, 2},
-		"the last copy":           {func(G) {}, "1 --yes", exit.NotConfirmed, "none: sales-0 is the only copy", 3, 3},
-		"the last copy, typed":    {func(G) {}, "1 --yes --confirm sales", exit.OK, "scaled to 1 replica", 1, 1},
-		"a trial":                 {func(G) {}, "2 --dry-run=server", exit.OK, "2 of 2 voters", 3, 3},
-		"as a document":           {func(G) {}, "2 --yes -o json", exit.OK, `"removed": [ "sales-2" ]`, 2, 2},
-		"the primary":             {func(g G) { g.Status.PrimaryReplica = "sales-2" }, "2", exit.NotConfirmed, "one switchover: writes stop", 3, 3},
-		"the preferred primary":   {func(g G) { g.Spec.PreferredPrimary = "sales-2" }, "2 --yes", exit.OK, "preferredPrimary is sales-2", 2, 2},
-		"a preferred primary":     {func(g G) { g.Spec.PreferredPrimaries = []string{"sales-2", "sales-0"} }, "2 --yes", exit.OK, "preferredPrimaries loses sales-2", 2, 2},
-		"durability Required":     {func(g G) { g.Spec.Durability = v1alpha1.DurabilityRequired }, "2", exit.NotConfirmed, "blocked whenever one replica is down", 3, 3},
-		"too few for the commits": {func(g G) { g.Spec.RequiredSynchronizedSecondariesToCommit = &two }, "2 --yes", exit.Refused, "ToCommit to 1 or less", 3, 3},
-		"an operator 0.2.0":       {func(g G) { g.Status.Memory = nil }, "2 --yes", exit.Incompatible, "0.3.0", 3, 3},
-		"an old manifest":         {oldManifest, "1 --yes --confirm sales", exit.OK, "from 3 to 1 replica", 1, 1},
-		"an old manifest, partly": {oldManifest, "2 --yes", exit.OK, "from 3 to 2 replicas", 2, 2},
-		"an old manifest, undone": {oldManifest, "3", exit.OK, "lists sales-1 and sales-2 again", 3, 3},
-		"a witness beside the primary alone": {func(g G) {
+		"not asked":               {change: func(G) {}, args: "2", code: exit.NotConfirmed, says: "sales-2 (synchronized); its volume of 10Gi is retained downtime none", spec: 3, has: 3},
+		"one fewer":               {change: func(G) {}, args: "2 --yes", code: exit.OK, says: "sales-2 removed; its volumes are kept", spec: 2, has: 2},
+		"the last copy":           {change: func(G) {}, args: "1 --yes", code: exit.NotConfirmed, says: "none: sales-0 is the only copy", spec: 3, has: 3},
+		"the last copy, typed":    {change: func(G) {}, args: "1 --yes --confirm sales", code: exit.OK, says: "scaled to 1 replica", spec: 1, has: 1},
+		"a trial":                 {change: func(G) {}, args: "2 --dry-run=server", code: exit.OK, says: "2 of 2 voters", spec: 3, has: 3},
+		"as a document":           {change: func(G) {}, args: "2 --yes -o json", code: exit.OK, says: `"removed": [ "sales-2" ]`, spec: 2, has: 2},
+		"the primary":             {change: func(g G) { g.Status.PrimaryReplica = "sales-2" }, args: "2", code: exit.NotConfirmed, says: "one switchover: writes stop", spec: 3, has: 3},
+		"the preferred primary":   {change: func(g G) { g.Spec.PreferredPrimary = "sales-2" }, args: "2 --yes", code: exit.OK, says: "preferredPrimary is sales-2", spec: 2, has: 2},
+		"a preferred primary":     {change: func(g G) { g.Spec.PreferredPrimaries = []string{"sales-2", "sales-0"} }, args: "2 --yes", code: exit.OK, says: "preferredPrimaries loses sales-2", spec: 2, has: 2},
+		"durability Required":     {change: func(g G) { g.Spec.Durability = v1alpha1.DurabilityRequired }, args: "2", code: exit.NotConfirmed, says: "blocked whenever one replica is down", spec: 3, has: 3},
+		"too few for the commits": {change: func(g G) { g.Spec.RequiredSynchronizedSecondariesToCommit = &two }, args: "2 --yes", code: exit.Refused, says: "ToCommit to 1 or less", spec: 3, has: 3},
+		"an operator 0.2.0":       {change: func(g G) { g.Status.Memory = nil }, args: "2 --yes", code: exit.Incompatible, says: "0.3.0", spec: 3, has: 3},
+		"an old manifest":         {change: oldManifest, args: "1 --yes --confirm sales", code: exit.OK, says: "from 3 to 1 replica", spec: 1, has: 1},
+		"an old manifest, partly": {change: oldManifest, args: "2 --yes", code: exit.OK, says: "from 3 to 2 replicas", spec: 2, has: 2},
+		"an old manifest, undone": {change: oldManifest, args: "3", code: exit.OK, says: "lists sales-1 and sales-2 again", spec: 3, has: 3},
+		"a witness beside the primary alone": {change: func(g G) {
 			g.Spec.Replicas = g.Spec.Replicas[:2]
 			g.Spec.Replicas[1].AvailabilityMode = v1alpha1.ConfigurationOnly
 			recordReplicas(g)
-		}, "1 --yes --confirm sales", exit.Refused, "needs two synchronous replicas", 2, 2},
-		"reordered": {func(g G) {
+		}, args: "1 --yes --confirm sales", code: exit.Refused, says: "needs two synchronous replicas", spec: 2, has: 2},
+		"reordered": {change: func(g G) {
 			g.Status.Memory.Replicas[2].DisplayName, g.Spec.Replicas[1].Name = "c", "c"
-		}, "2 --yes", exit.Refused, `"c" was replicas[2]`, 3, 3},
+		}, args: "2 --yes", code: exit.Refused, says: `"c" was replicas[2]`, spec: 3, has: 3},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -110,10 +110,10 @@ func TestFence_DoesNotCountOnAReplicaThatLeaves(t *testing.T) {
 		target string
 		code   exit.Code
 	}{
-		"one of two that stay":   {2, "sales-1", exit.Refused},
-		"the other one":          {2, "sales-0", exit.Refused},
-		"one of two that leave":  {1, "sales-2", exit.OK},
-		"one of three that stay": {3, "sales-2", exit.OK},
+		"one of two that stay":   {stay: 2, target: "sales-1", code: exit.Refused},
+		"the other one":          {stay: 2, target: "sales-0", code: exit.Refused},
+		"one of two that leave":  {stay: 1, target: "sales-2", code: exit.OK},
+		"one of three that stay": {stay: 3, target: "sales-2", code: exit.OK},
 	} {
 		g := sales()
 		recordReplicas(g)

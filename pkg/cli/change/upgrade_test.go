@@ -18,14 +18,14 @@ func TestAStepToANewerMajorVersionNeedsTheTypedName(t *testing.T) {
 		code exit.Code
 		says string
 	}{
-		"failover sales --to sales-2 --yes":     {exit.NotConfirmed, noWayBack},
-		"failover sales --dry-run=client":       {exit.OK, `"target":"sales-1"`},
-		"restart sales sales-0 --yes":           {exit.Refused, "a switchover to it cannot be undone"},
-		"restart reports --yes":                 {exit.NotConfirmed, noWayBack},
-		"restart reports --dry-run=client":      {exit.OK, `"upgrade":true`},
-		"status sales":                          {exit.OK, "sales-2 runs 17.0.1000.7 (not readable until the primary is upgraded)"},
-		"restart sales sales-1 --dry-run":       {exit.OK, "no confirmation needed"},
-		"failover sales --to sales-1 --dry-run": {exit.OK, "would promote sales-1"},
+		"failover sales --to sales-2 --yes":     {code: exit.NotConfirmed, says: noWayBack},
+		"failover sales --dry-run=client":       {code: exit.OK, says: `"target":"sales-1"`},
+		"restart sales sales-0 --yes":           {code: exit.Refused, says: "a switchover to it cannot be undone"},
+		"restart reports --yes":                 {code: exit.NotConfirmed, says: noWayBack},
+		"restart reports --dry-run=client":      {code: exit.OK, says: `"upgrade":true`},
+		"status sales":                          {code: exit.OK, says: "sales-2 runs 17.0.1000.7 (not readable until the primary is upgraded)"},
+		"restart sales sales-1 --dry-run":       {code: exit.OK, says: "no confirmation needed"},
+		"failover sales --to sales-1 --dry-run": {code: exit.OK, says: "would promote sales-1"},
 	} {
 		a := clitest.Start(t)
 		i := reports()

@@ -124,7 +124,7 @@ func (x terminal) run(t *testing.T, a *clitest.API, args ...string) outcome {
 	}
 	root := cli.NewRoot("kubectl-mssql", s)
 	args = append([]string{args[0], "--kubeconfig", a.Kubeconfig(t, t.TempDir(), "prod")}, args[1:]...)
-	return outcome{cli.Execute(ctx, root, s, args), out.String(), errOut.String()}
+	return outcome{code: cli.Execute(ctx, root, s, args), out: out.String(), errOut: errOut.String()}
 }
 
 func quiet(t *testing.T, a *clitest.API, args ...string) outcome {
@@ -220,54 +220,54 @@ func TestEachStepOfTheLadderAsksForWhatItRisks(t *testing.T) {
 		// says must stand on standard error.
 		says string
 	}{
-		"a restart without a terminal": {nil, terminal{}, "restart sales", exit.NotConfirmed, "--yes"},
-		"a piped y is never read":      {nil, terminal{in: strings.NewReader("y\n")}, "restart sales", exit.NotConfirmed, "no terminal"},
-		"a restart, declined":          {nil, terminal{in: strings.NewReader("n\n"), tty: true}, "restart sales", exit.NotConfirmed, "nothing was changed"},
-		"a restart, the input ends":    {nil, terminal{in: strings.NewReader(""), tty: true}, "restart sales", exit.NotConfirmed, "nothing was changed"},
-		"a restart, agreed to":         {nil, terminal{in: strings.NewReader("y\n"), tty: true}, "restart sales", exit.OK, "sales-2, then sales-1, then a switchover, then sales-0"},
-		"a restart with --yes":         {nil, terminal{}, "restart sales --yes", exit.OK, "restarted"},
-		"a restart of the primary":     {nil, terminal{}, "restart sales sales-0", exit.NotConfirmed, "one switchover"},
-		"a restart that stops writes": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		"a restart without a terminal": {group: nil, term: terminal{}, args: "restart sales", code: exit.NotConfirmed, says: "--yes"},
+		"a piped y is never read":      {group: nil, term: terminal{in: strings.NewReader("y\n")}, args: "restart sales", code: exit.NotConfirmed, says: "no terminal"},
+		"a restart, declined":          {group: nil, term: terminal{in: strings.NewReader("n\n"), tty: true}, args: "restart sales", code: exit.NotConfirmed, says: "nothing was changed"},
+		"a restart, the input ends":    {group: nil, term: terminal{in: strings.NewReader(""), tty: true}, args: "restart sales", code: exit.NotConfirmed, says: "nothing was changed"},
+		"a restart, agreed to":         {group: nil, term: terminal{in: strings.NewReader("y\n"), tty: true}, args: "restart sales", code: exit.OK, says: "sales-2, then sales-1, then a switchover, then sales-0"},
+		"a restart with --yes":         {group: nil, term: terminal{}, args: "restart sales --yes", code: exit.OK, says: "restarted"},
+		"a restart of the primary":     {group: nil, term: terminal{}, args: "restart sales sales-0", code: exit.NotConfirmed, says: "one switchover"},
+		"a restart that stops writes": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			g.Spec.Replicas[1].FailoverMode, g.Spec.Replicas[2].AvailabilityMode = v1alpha1.FailoverManual, v1alpha1.AsynchronousCommit
 		}, replica(1, refused("R12: its failoverMode is Manual")), replica(2, refused("R12: it is AsynchronousCommit"))},
-			terminal{}, "restart sales sales-0", exit.NotConfirmed, "to avoid that, switch over first: kubectl mssql failover sales --to sales-1"},
-		"a restart of a group that nobody moves": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.ClusterType = v1alpha1.ClusterTypeNone }},
-			terminal{}, "restart sales --yes", exit.OK, "writes stop until SQL Server on sales-0 has restarted"},
-		"a restart of a secondary is not asked for": {nil, terminal{}, "restart sales sales-2", exit.OK, "writes continue"},
-		"a restart of a secondary that writes wait for": {append(lastCandidate, replica(1, func(r *v1alpha1.ReplicaStatus) {
+			term: terminal{}, args: "restart sales sales-0", code: exit.NotConfirmed, says: "to avoid that, switch over first: kubectl mssql failover sales --to sales-1"},
+		"a restart of a group that nobody moves": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.ClusterType = v1alpha1.ClusterTypeNone }},
+			term: terminal{}, args: "restart sales --yes", code: exit.OK, says: "writes stop until SQL Server on sales-0 has restarted"},
+		"a restart of a secondary is not asked for": {group: nil, term: terminal{}, args: "restart sales sales-2", code: exit.OK, says: "writes continue"},
+		"a restart of a secondary that writes wait for": {group: append(lastCandidate, replica(1, func(r *v1alpha1.ReplicaStatus) {
 			r.AvailabilityMode, r.SynchronizationState = v1alpha1.AsynchronousCommit, "SYNCHRONIZING"
-		})), terminal{}, "restart sales sales-2", exit.NotConfirmed, "writes wait up to 15s"},
-		"a fence of a spare secondary": {nil, terminal{}, "fence on sales sales-2", exit.OK, "fence off sales sales-2"},
-		"a fence, and what the primary keeps for it": {nil, terminal{}, "fence on sales sales-2", exit.OK,
-			"until sales-2 is back, the primary cannot truncate its transaction log: watch its disk space"},
-		"a fence of the primary":                    {nil, terminal{}, "fence on sales sales-0", exit.NotConfirmed, "a switchover comes first"},
-		"a fence of the primary with --yes":         {nil, terminal{}, "fence on sales sales-0 --yes", exit.OK, "sales-1 promoted"},
-		"a fence of the last candidate":             {lastCandidate, terminal{}, "fence on sales sales-2 --yes", exit.NotConfirmed, "--yes --confirm=sales-2"},
-		"a fence of the last candidate, wrong name": {lastCandidate, terminal{}, "fence on sales sales-2 --yes --confirm=sales-1", exit.NotConfirmed, "it must be"},
-		"a fence of the last candidate, named":      {lastCandidate, terminal{}, "fence on sales sales-2 --yes --confirm=sales-2", exit.OK, "no replica can take over"},
-		"a fence of the last candidate, only named": {lastCandidate, terminal{}, "fence on sales sales-2 --confirm=sales-2", exit.NotConfirmed, "--yes"},
-		"a fence of the last candidate, typed":      {lastCandidate, terminal{in: strings.NewReader("sales-2\n"), tty: true}, "fence on sales sales-2", exit.OK, "Type sales-2"},
-		"a fence while nobody is primary": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.PrimaryReplica = "" }},
-			terminal{}, "fence on sales sales-2 --yes", exit.NotConfirmed, "failover may stay blocked"},
-		"a planned move": {nil, terminal{}, "failover sales --to sales-1", exit.NotConfirmed, "loss     none"},
-		"a planned move to a replica that only a person promotes": {[]func(*v1alpha1.SQLServerAvailabilityGroup){replica(1, refused("R12: its failoverMode is Manual"))},
-			terminal{}, "failover sales --to sales-1", exit.NotConfirmed, "sales-1 has every commit and can be promoted"},
-		"a planned move with --yes":                  {nil, terminal{}, "failover sales --to sales-1 --yes", exit.OK, "sales-1 promoted in 4s"},
-		"a planned move by its other name":           {nil, terminal{}, "switchover sales --yes", exit.OK, "sales-0 is offline"},
-		"a forced move with --yes alone":             {nil, terminal{}, "failover sales --to sales-1 --allow-data-loss --yes", exit.NotConfirmed, "--confirm=sales"},
-		"a forced move, the name typed":              {nil, terminal{in: strings.NewReader("sales\n"), tty: true}, "failover sales --to sales-1 --allow-data-loss", exit.OK, "unknown number of acknowledged commits"},
-		"a forced move, the replica typed":           {nil, terminal{in: strings.NewReader("sales-1\n"), tty: true}, "failover sales --to sales-1 --allow-data-loss", exit.NotConfirmed, "nothing was changed"},
-		"a forced move with a bound, the name given": {nil, terminal{}, "failover sales --to sales-1 --allow-data-loss=30 --confirm=sales", exit.OK, "up to 30s"},
-		"a forced move beside a primary that may live on": {[]func(*v1alpha1.SQLServerAvailabilityGroup){silent(0), silent(2)}, terminal{in: strings.NewReader("sales\n"), tty: true},
-			"failover sales --to sales-1 --allow-data-loss", exit.OK, "sales-0 and sales-2 do not respond: if only the network is down, sales-0 keeps accepting writes beside sales-1"},
-		"larger volumes":            {nil, terminal{}, "resize sales --storage 20Gi", exit.NotConfirmed, "grows from 10Gi to 20Gi"},
-		"larger volumes with --yes": {nil, terminal{}, "resize sales --storage 20Gi --yes", exit.OK, "sales resized: storage 20Gi"},
-		"more memory with --yes":    {nil, terminal{}, "resize sales --memory 4Gi --yes", exit.OK, "SQL Server itself uses up to 3276 MB"},
-		"maintenance":               {nil, terminal{}, "maintenance on sales --reason disk", exit.OK, "undo kubectl mssql resume sales"},
-		"the end of a maintenance":  {[]func(*v1alpha1.SQLServerAvailabilityGroup){paused}, terminal{}, "maintenance off sales", exit.OK, "was paused by alice (\"disk\")"},
-		"a pause":                   {nil, terminal{}, "pause sales --reason disk", exit.OK, "undo kubectl mssql resume sales"},
-		"the end of a pause":        {[]func(*v1alpha1.SQLServerAvailabilityGroup){paused}, terminal{}, "resume sales", exit.OK, "was paused by alice (\"disk\")"},
-		"cpu and memory, agreed to": {nil, terminal{in: strings.NewReader("yes\n"), tty: true}, "resize sales --memory 4Gi --cpu 2", exit.OK, "one switchover"},
+		})), term: terminal{}, args: "restart sales sales-2", code: exit.NotConfirmed, says: "writes wait up to 15s"},
+		"a fence of a spare secondary": {group: nil, term: terminal{}, args: "fence on sales sales-2", code: exit.OK, says: "fence off sales sales-2"},
+		"a fence, and what the primary keeps for it": {group: nil, term: terminal{}, args: "fence on sales sales-2", code: exit.OK,
+			says: "until sales-2 is back, the primary cannot truncate its transaction log: watch its disk space"},
+		"a fence of the primary":                    {group: nil, term: terminal{}, args: "fence on sales sales-0", code: exit.NotConfirmed, says: "a switchover comes first"},
+		"a fence of the primary with --yes":         {group: nil, term: terminal{}, args: "fence on sales sales-0 --yes", code: exit.OK, says: "sales-1 promoted"},
+		"a fence of the last candidate":             {group: lastCandidate, term: terminal{}, args: "fence on sales sales-2 --yes", code: exit.NotConfirmed, says: "--yes --confirm=sales-2"},
+		"a fence of the last candidate, wrong name": {group: lastCandidate, term: terminal{}, args: "fence on sales sales-2 --yes --confirm=sales-1", code: exit.NotConfirmed, says: "it must be"},
+		"a fence of the last candidate, named":      {group: lastCandidate, term: terminal{}, args: "fence on sales sales-2 --yes --confirm=sales-2", code: exit.OK, says: "no replica can take over"},
+		"a fence of the last candidate, only named": {group: lastCandidate, term: terminal{}, args: "fence on sales sales-2 --confirm=sales-2", code: exit.NotConfirmed, says: "--yes"},
+		"a fence of the last candidate, typed":      {group: lastCandidate, term: terminal{in: strings.NewReader("sales-2\n"), tty: true}, args: "fence on sales sales-2", code: exit.OK, says: "Type sales-2"},
+		"a fence while nobody is primary": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.PrimaryReplica = "" }},
+			term: terminal{}, args: "fence on sales sales-2 --yes", code: exit.NotConfirmed, says: "failover may stay blocked"},
+		"a planned move": {group: nil, term: terminal{}, args: "failover sales --to sales-1", code: exit.NotConfirmed, says: "loss     none"},
+		"a planned move to a replica that only a person promotes": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){replica(1, refused("R12: its failoverMode is Manual"))},
+			term: terminal{}, args: "failover sales --to sales-1", code: exit.NotConfirmed, says: "sales-1 has every commit and can be promoted"},
+		"a planned move with --yes":                  {group: nil, term: terminal{}, args: "failover sales --to sales-1 --yes", code: exit.OK, says: "sales-1 promoted in 4s"},
+		"a planned move by its other name":           {group: nil, term: terminal{}, args: "switchover sales --yes", code: exit.OK, says: "sales-0 is offline"},
+		"a forced move with --yes alone":             {group: nil, term: terminal{}, args: "failover sales --to sales-1 --allow-data-loss --yes", code: exit.NotConfirmed, says: "--confirm=sales"},
+		"a forced move, the name typed":              {group: nil, term: terminal{in: strings.NewReader("sales\n"), tty: true}, args: "failover sales --to sales-1 --allow-data-loss", code: exit.OK, says: "unknown number of acknowledged commits"},
+		"a forced move, the replica typed":           {group: nil, term: terminal{in: strings.NewReader("sales-1\n"), tty: true}, args: "failover sales --to sales-1 --allow-data-loss", code: exit.NotConfirmed, says: "nothing was changed"},
+		"a forced move with a bound, the name given": {group: nil, term: terminal{}, args: "failover sales --to sales-1 --allow-data-loss=30 --confirm=sales", code: exit.OK, says: "up to 30s"},
+		"a forced move beside a primary that may live on": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){silent(0), silent(2)}, term: terminal{in: strings.NewReader("sales\n"), tty: true},
+			args: "failover sales --to sales-1 --allow-data-loss", code: exit.OK, says: "sales-0 and sales-2 do not respond: if only the network is down, sales-0 keeps accepting writes beside sales-1"},
+		"larger volumes":            {group: nil, term: terminal{}, args: "resize sales --storage 20Gi", code: exit.NotConfirmed, says: "grows from 10Gi to 20Gi"},
+		"larger volumes with --yes": {group: nil, term: terminal{}, args: "resize sales --storage 20Gi --yes", code: exit.OK, says: "sales resized: storage 20Gi"},
+		"more memory with --yes":    {group: nil, term: terminal{}, args: "resize sales --memory 4Gi --yes", code: exit.OK, says: "SQL Server itself uses up to 3276 MB"},
+		"maintenance":               {group: nil, term: terminal{}, args: "maintenance on sales --reason disk", code: exit.OK, says: "undo kubectl mssql resume sales"},
+		"the end of a maintenance":  {group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused}, term: terminal{}, args: "maintenance off sales", code: exit.OK, says: "was paused by alice (\"disk\")"},
+		"a pause":                   {group: nil, term: terminal{}, args: "pause sales --reason disk", code: exit.OK, says: "undo kubectl mssql resume sales"},
+		"the end of a pause":        {group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused}, term: terminal{}, args: "resume sales", code: exit.OK, says: "was paused by alice (\"disk\")"},
+		"cpu and memory, agreed to": {group: nil, term: terminal{in: strings.NewReader("yes\n"), tty: true}, args: "resize sales --memory 4Gi --cpu 2", code: exit.OK, says: "one switchover"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -310,68 +310,68 @@ func TestWhatWouldHarmIsRefusedBeforeAnythingIsWritten(t *testing.T) {
 		code  exit.Code
 		says  string
 	}{
-		"no such group":           {nil, nil, "restart other --yes", exit.NotFound, "no availability group or instance other"},
-		"no such replica":         {nil, nil, "fence on sales sales-7", exit.NotFound, "sales-0, sales-1, sales-2"},
-		"no such target":          {nil, nil, "failover sales --to sales-7 --yes", exit.NotFound, "no replica sales-7"},
-		"nobody could take over":  {none, nil, "fence on sales sales-0 --yes", exit.Refused, "no other replica can take over without data loss"},
-		"restart without anybody": {none, nil, "restart sales --yes", exit.Refused, "sales-1: R13: no answer"},
-		"restart while a database joins": {append(slices.Clone(none), func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		"no such group":           {group: nil, more: nil, args: "restart other --yes", code: exit.NotFound, says: "no availability group or instance other"},
+		"no such replica":         {group: nil, more: nil, args: "fence on sales sales-7", code: exit.NotFound, says: "sales-0, sales-1, sales-2"},
+		"no such target":          {group: nil, more: nil, args: "failover sales --to sales-7 --yes", code: exit.NotFound, says: "no replica sales-7"},
+		"nobody could take over":  {group: none, more: nil, args: "fence on sales sales-0 --yes", code: exit.Refused, says: "no other replica can take over without data loss"},
+		"restart without anybody": {group: none, more: nil, args: "restart sales --yes", code: exit.Refused, says: "sales-1: R13: no answer"},
+		"restart while a database joins": {group: append(slices.Clone(none), func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			g.Status.OutsideDatabases = []v1alpha1.OutsideDatabase{{Name: "ledger", Reason: v1alpha1.ReasonJoining}}
-		}), nil, "restart sales --yes", exit.Refused, "database ledger is still joining the group"},
-		"restart while many databases join": {append(slices.Clone(none), func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		}), more: nil, args: "restart sales --yes", code: exit.Refused, says: "database ledger is still joining the group"},
+		"restart while many databases join": {group: append(slices.Clone(none), func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			for _, name := range strings.Fields("a b c d e f") {
 				g.Status.OutsideDatabases = append(g.Status.OutsideDatabases, v1alpha1.OutsideDatabase{Name: name, Reason: v1alpha1.ReasonJoining})
 			}
-		}), nil, "restart sales --yes", exit.Refused, "database c is still joining the group; and 3 more; sales-1"},
-		"writes that must not wait": {[]func(*v1alpha1.SQLServerAvailabilityGroup){away, func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Durability = v1alpha1.DurabilityRequired }}, nil,
-			"fence on sales sales-2 --yes --confirm=sales-2", exit.Refused, "1 of 3 voting replicas"},
-		"durability is Required": {[]func(*v1alpha1.SQLServerAvailabilityGroup){
+		}), more: nil, args: "restart sales --yes", code: exit.Refused, says: "database c is still joining the group; and 3 more; sales-1"},
+		"writes that must not wait": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){away, func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Durability = v1alpha1.DurabilityRequired }}, more: nil,
+			args: "fence on sales sales-2 --yes --confirm=sales-2", code: exit.Refused, says: "1 of 3 voting replicas"},
+		"durability is Required": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){
 			replica(1, func(r *v1alpha1.ReplicaStatus) { r.SynchronizationState = "NOT SYNCHRONIZING" }),
 			func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Durability = v1alpha1.DurabilityRequired },
-		}, nil, "fence on sales sales-2 --yes --confirm=sales-2", exit.Refused, "with durability Required"},
-		"a replica that is being seeded does not count": {[]func(*v1alpha1.SQLServerAvailabilityGroup){
+		}, more: nil, args: "fence on sales sales-2 --yes --confirm=sales-2", code: exit.Refused, says: "with durability Required"},
+		"a replica that is being seeded does not count": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){
 			replica(1, unseeded),
 			func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Durability = v1alpha1.DurabilityRequired },
-		}, nil, "fence on sales sales-2 --yes --confirm=sales-2", exit.Refused, "with durability Required"},
-		"a witness that is needed": {[]func(*v1alpha1.SQLServerAvailabilityGroup){witness, away}, nil, "fence on sales sales-2 --yes", exit.Refused, "only 1 of 3 voting replicas would remain"},
-		"a group that was not made": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.InitializationComplete = false }}, nil,
-			"restart sales --yes", exit.Refused, "is not initialized yet"},
-		"a restart of a fenced one": {[]func(*v1alpha1.SQLServerAvailabilityGroup){replica(2, func(r *v1alpha1.ReplicaStatus) { r.Fenced = true })}, nil,
-			"restart sales sales-2", exit.Refused, "fence off sales sales-2"},
-		"smaller volumes":   {nil, nil, "resize sales --storage 5Gi --yes", exit.Refused, "cannot make a volume smaller"},
-		"too little memory": {nil, nil, "resize sales --memory 1Gi --yes", exit.Refused, "2000 MB"},
-		"no quantity":       {nil, nil, "resize sales --memory lots --yes", exit.Usage, "must be a quantity above zero"},
-		"nothing to resize": {nil, nil, "resize sales --yes", exit.Usage, "--storage, --cpu or --memory"},
-		"a class that cannot grow": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { n := "thick"; g.Spec.Storage.StorageClassName = &n }}, class("thick", false),
-			"resize sales --storage 20Gi --yes", exit.Refused, "allowVolumeExpansion"},
-		"a class that is gone": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { n := "gone"; g.Spec.Storage.StorageClassName = &n }}, nil,
-			"resize sales --storage 20Gi --yes", exit.Refused, "no longer exists"},
-		"a forced move without a target": {nil, nil, "failover sales --allow-data-loss --confirm=sales", exit.Usage, "--to"},
-		"a loss that is no number":       {nil, nil, "failover sales --to sales-1 --allow-data-loss=much", exit.Usage, "not a number of seconds"},
-		"an unknown dry run":             {nil, nil, "restart sales --dry-run=maybe", exit.Usage, "client or"},
-		"an unknown format":              {nil, nil, "restart sales -o xml", exit.Usage, "unknown output format"},
-		"three names":                    {nil, nil, "restart sales a b", exit.Usage, "expected 1 to 2 arguments (group or instance name, replica), got 3"},
-		"another order is pending": {[]func(*v1alpha1.SQLServerAvailabilityGroup){order(v1alpha1.Request{ID: "x", Kind: v1alpha1.RequestRestart, Target: "sales-1", By: "ann"})}, nil,
-			"failover sales --yes", exit.Conflict, "a restart of sales-1 requested by ann is still in progress"},
-		"restart while nobody is primary": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.PrimaryReplica = "" }}, nil,
-			"restart sales --yes", exit.Refused, "there is no primary"},
-		"a move is under way": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		}, more: nil, args: "fence on sales sales-2 --yes --confirm=sales-2", code: exit.Refused, says: "with durability Required"},
+		"a witness that is needed": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){witness, away}, more: nil, args: "fence on sales sales-2 --yes", code: exit.Refused, says: "only 1 of 3 voting replicas would remain"},
+		"a group that was not made": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.InitializationComplete = false }}, more: nil,
+			args: "restart sales --yes", code: exit.Refused, says: "is not initialized yet"},
+		"a restart of a fenced one": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){replica(2, func(r *v1alpha1.ReplicaStatus) { r.Fenced = true })}, more: nil,
+			args: "restart sales sales-2", code: exit.Refused, says: "fence off sales sales-2"},
+		"smaller volumes":   {group: nil, more: nil, args: "resize sales --storage 5Gi --yes", code: exit.Refused, says: "cannot make a volume smaller"},
+		"too little memory": {group: nil, more: nil, args: "resize sales --memory 1Gi --yes", code: exit.Refused, says: "2000 MB"},
+		"no quantity":       {group: nil, more: nil, args: "resize sales --memory lots --yes", code: exit.Usage, says: "must be a quantity above zero"},
+		"nothing to resize": {group: nil, more: nil, args: "resize sales --yes", code: exit.Usage, says: "--storage, --cpu or --memory"},
+		"a class that cannot grow": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { n := "thick"; g.Spec.Storage.StorageClassName = &n }}, more: class("thick", false),
+			args: "resize sales --storage 20Gi --yes", code: exit.Refused, says: "allowVolumeExpansion"},
+		"a class that is gone": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { n := "gone"; g.Spec.Storage.StorageClassName = &n }}, more: nil,
+			args: "resize sales --storage 20Gi --yes", code: exit.Refused, says: "no longer exists"},
+		"a forced move without a target": {group: nil, more: nil, args: "failover sales --allow-data-loss --confirm=sales", code: exit.Usage, says: "--to"},
+		"a loss that is no number":       {group: nil, more: nil, args: "failover sales --to sales-1 --allow-data-loss=much", code: exit.Usage, says: "not a number of seconds"},
+		"an unknown dry run":             {group: nil, more: nil, args: "restart sales --dry-run=maybe", code: exit.Usage, says: "client or"},
+		"an unknown format":              {group: nil, more: nil, args: "restart sales -o xml", code: exit.Usage, says: "unknown output format"},
+		"three names":                    {group: nil, more: nil, args: "restart sales a b", code: exit.Usage, says: "expected 1 to 2 arguments (group or instance name, replica), got 3"},
+		"another order is pending": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){order(v1alpha1.Request{ID: "x", Kind: v1alpha1.RequestRestart, Target: "sales-1", By: "ann"})}, more: nil,
+			args: "failover sales --yes", code: exit.Conflict, says: "a restart of sales-1 requested by ann is still in progress"},
+		"restart while nobody is primary": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.PrimaryReplica = "" }}, more: nil,
+			args: "restart sales --yes", code: exit.Refused, says: "there is no primary"},
+		"a move is under way": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			g.Status.Authority.Operation = &v1alpha1.OperationStatus{ID: "op", Kind: "switchover", From: "sales-0", Target: "sales-2"}
-		}}, nil, "fence on sales sales-1", exit.Conflict, "switchover from sales-0 to sales-2"},
-		"another move is under way": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		}}, more: nil, args: "fence on sales sales-1", code: exit.Conflict, says: "switchover from sales-0 to sales-2"},
+		"another move is under way": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			g.Status.Authority.Operation = &v1alpha1.OperationStatus{ID: "op", Kind: "switchover", From: "sales-0", Target: "sales-2"}
-		}}, nil, "failover sales --to sales-1 --yes", exit.Conflict, "switchover from sales-0 to sales-2"},
-		"a rolling change is under way": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.Conditions[0].Status = metav1.ConditionTrue }}, nil,
-			"restart sales --yes", exit.Conflict, "a rollout is in progress"},
-		"a move of a paused group":         {[]func(*v1alpha1.SQLServerAvailabilityGroup){paused}, nil, "failover sales --yes", exit.Refused, `sales is paused by alice ("disk")`},
-		"a trial of one of a paused group": {[]func(*v1alpha1.SQLServerAvailabilityGroup){paused}, nil, "failover sales --dry-run=client", exit.Refused, "resume sales"},
-		"a restart of a paused group":      {[]func(*v1alpha1.SQLServerAvailabilityGroup){paused}, nil, "restart sales sales-2", exit.Refused, "resume sales"},
-		"a fence in a paused group":        {[]func(*v1alpha1.SQLServerAvailabilityGroup){paused}, nil, "fence on sales sales-2", exit.Refused, "resume sales"},
-		"other sizes of a paused group":    {[]func(*v1alpha1.SQLServerAvailabilityGroup){paused}, nil, "resize sales --memory 4Gi --yes", exit.Refused, "resume sales"},
-		"a pause during a switchover": {[]func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		}}, more: nil, args: "failover sales --to sales-1 --yes", code: exit.Conflict, says: "switchover from sales-0 to sales-2"},
+		"a rolling change is under way": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Status.Conditions[0].Status = metav1.ConditionTrue }}, more: nil,
+			args: "restart sales --yes", code: exit.Conflict, says: "a rollout is in progress"},
+		"a move of a paused group":         {group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused}, more: nil, args: "failover sales --yes", code: exit.Refused, says: `sales is paused by alice ("disk")`},
+		"a trial of one of a paused group": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused}, more: nil, args: "failover sales --dry-run=client", code: exit.Refused, says: "resume sales"},
+		"a restart of a paused group":      {group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused}, more: nil, args: "restart sales sales-2", code: exit.Refused, says: "resume sales"},
+		"a fence in a paused group":        {group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused}, more: nil, args: "fence on sales sales-2", code: exit.Refused, says: "resume sales"},
+		"other sizes of a paused group":    {group: []func(*v1alpha1.SQLServerAvailabilityGroup){paused}, more: nil, args: "resize sales --memory 4Gi --yes", code: exit.Refused, says: "resume sales"},
+		"a pause during a switchover": {group: []func(*v1alpha1.SQLServerAvailabilityGroup){func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			g.Status.Authority.Operation = &v1alpha1.OperationStatus{ID: "op", Kind: "switchover", From: "sales-0", Target: "sales-2"}
-		}}, nil, "pause sales", exit.Conflict, "switchover from sales-0 to sales-2"},
-		"a word that is no verb": {nil, nil, "maintenance maybe sales", exit.Usage, "on or off"},
+		}}, more: nil, args: "pause sales", code: exit.Conflict, says: "switchover from sales-0 to sales-2"},
+		"a word that is no verb": {group: nil, more: nil, args: "maintenance maybe sales", code: exit.Usage, says: "on or off"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -403,13 +403,13 @@ func TestWhatIsSoAlreadyIsDone(t *testing.T) {
 		args  string
 		says  string
 	}{
-		"it is primary":     {func(*v1alpha1.SQLServerAvailabilityGroup) {}, "failover sales --to sales-0", "sales-0 is already the primary"},
-		"it is fenced":      {fenced, "fence on sales sales-2", "fenced by ann at 2026-05-06T07:08:09Z: disk"},
-		"it is not fenced":  {func(*v1alpha1.SQLServerAvailabilityGroup) {}, "fence off sales sales-2", "not fenced"},
-		"it has that size":  {func(*v1alpha1.SQLServerAvailabilityGroup) {}, "resize sales --storage 10Gi", "already has these resources"},
-		"it is paused":      {paused, "pause sales", `paused by alice ("disk")`},
-		"it is not paused":  {func(*v1alpha1.SQLServerAvailabilityGroup) {}, "resume sales", "not paused"},
-		"the same in bytes": {func(*v1alpha1.SQLServerAvailabilityGroup) {}, "resize sales --storage 10240Mi", "already has these resources"},
+		"it is primary":     {group: func(*v1alpha1.SQLServerAvailabilityGroup) {}, args: "failover sales --to sales-0", says: "sales-0 is already the primary"},
+		"it is fenced":      {group: fenced, args: "fence on sales sales-2", says: "fenced by ann at 2026-05-06T07:08:09Z: disk"},
+		"it is not fenced":  {group: func(*v1alpha1.SQLServerAvailabilityGroup) {}, args: "fence off sales sales-2", says: "not fenced"},
+		"it has that size":  {group: func(*v1alpha1.SQLServerAvailabilityGroup) {}, args: "resize sales --storage 10Gi", says: "already has these resources"},
+		"it is paused":      {group: paused, args: "pause sales", says: `paused by alice ("disk")`},
+		"it is not paused":  {group: func(*v1alpha1.SQLServerAvailabilityGroup) {}, args: "resume sales", says: "not paused"},
+		"the same in bytes": {group: func(*v1alpha1.SQLServerAvailabilityGroup) {}, args: "resize sales --storage 10240Mi", says: "already has these resources"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -447,13 +447,13 @@ func TestAnOrderIsRefusedWhenTheGroupIsNotWhatItsAuthorSaw(t *testing.T) {
 		code   exit.Code
 		says   string
 	}{
-		"nothing that was shown has changed": {set("another word", "status", "reason"), exit.OK, "restarted"},
-		"the primary has moved":              {set("sales-1", "status", "primaryReplica"), exit.Refused, "the primary is now sales-1"},
-		"the spec has changed":               {set(int64(5), "metadata", "generation"), exit.Refused, "its spec has changed"},
-		"somebody ordered something else":    {set(`{"id":"y","kind":"failover"}`, "metadata", "annotations", v1alpha1.AnnotationRequest), exit.Refused, "another request was sent"},
-		"somebody fenced a replica":          {set(`[{"replica":"sales-2"}]`, "metadata", "annotations", v1alpha1.AnnotationFenced), exit.Refused, "a replica was fenced or unfenced"},
-		"somebody paused it":                 {set("true", "metadata", "annotations", v1alpha1.AnnotationPaused), exit.Refused, "it was paused"},
-		"it was made anew":                   {set("u2", "metadata", "uid"), exit.Refused, "recreated"},
+		"nothing that was shown has changed": {change: set("another word", "status", "reason"), code: exit.OK, says: "restarted"},
+		"the primary has moved":              {change: set("sales-1", "status", "primaryReplica"), code: exit.Refused, says: "the primary is now sales-1"},
+		"the spec has changed":               {change: set(int64(5), "metadata", "generation"), code: exit.Refused, says: "its spec has changed"},
+		"somebody ordered something else":    {change: set(`{"id":"y","kind":"failover"}`, "metadata", "annotations", v1alpha1.AnnotationRequest), code: exit.Refused, says: "another request was sent"},
+		"somebody fenced a replica":          {change: set(`[{"replica":"sales-2"}]`, "metadata", "annotations", v1alpha1.AnnotationFenced), code: exit.Refused, says: "a replica was fenced or unfenced"},
+		"somebody paused it":                 {change: set("true", "metadata", "annotations", v1alpha1.AnnotationPaused), code: exit.Refused, says: "it was paused"},
+		"it was made anew":                   {change: set("u2", "metadata", "uid"), code: exit.Refused, says: "recreated"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -518,10 +518,10 @@ func TestAnOrderCarriesWhatItsAuthorSaw(t *testing.T) {
 func TestTheSameCommandAgainFollowsWhatIsUnderWay(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ args, kind, target string }{
-		"a restart of all": {"restart sales", "restart", ""},
-		"a restart of one": {"restart sales sales-1", "restart", "sales-1"},
-		"a move":           {"failover sales --to sales-1", "failover", "sales-1"},
-		"a move to any":    {"failover sales", "failover", "sales-2"},
+		"a restart of all": {args: "restart sales", kind: "restart", target: ""},
+		"a restart of one": {args: "restart sales sales-1", kind: "restart", target: "sales-1"},
+		"a move":           {args: "failover sales --to sales-1", kind: "failover", target: "sales-1"},
+		"a move to any":    {args: "failover sales", kind: "failover", target: "sales-2"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -562,11 +562,11 @@ func TestWatchingThatEndsSaysThatTheOperatorGoesOn(t *testing.T) {
 		args string
 		code exit.Code
 	}{
-		"time-out of a restart": {nil, "restart sales --yes --timeout 700ms", exit.Timeout},
-		"time-out of a move":    {nil, "failover sales --yes --timeout 700ms", exit.Timeout},
-		"time-out of a fence":   {nil, "fence on sales sales-2 --timeout 700ms", exit.Timeout},
-		"time-out of a resize":  {nil, "resize sales --cpu 2 --yes --timeout 700ms", exit.Timeout},
-		"Ctrl-C of a restart":   {canceled, "restart sales --yes", exit.Interrupted},
+		"time-out of a restart": {ctx: nil, args: "restart sales --yes --timeout 700ms", code: exit.Timeout},
+		"time-out of a move":    {ctx: nil, args: "failover sales --yes --timeout 700ms", code: exit.Timeout},
+		"time-out of a fence":   {ctx: nil, args: "fence on sales sales-2 --timeout 700ms", code: exit.Timeout},
+		"time-out of a resize":  {ctx: nil, args: "resize sales --cpu 2 --yes --timeout 700ms", code: exit.Timeout},
+		"Ctrl-C of a restart":   {ctx: canceled, args: "restart sales --yes", code: exit.Interrupted},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -599,13 +599,13 @@ func TestWatchingThatEndsSaysThatTheOperatorGoesOn(t *testing.T) {
 func TestAMissingPermissionIsNamed(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ verb, args string }{
-		"reading":           {"get", "restart sales --yes"},
-		"ordering":          {"patch", "restart sales --yes"},
-		"fencing":           {"patch", "fence on sales sales-2"},
-		"taking it back":    {"patch", "fence off sales sales-1"},
-		"resizing":          {"patch", "resize sales --storage 20Gi --yes"},
-		"moving":            {"patch", "failover sales --yes"},
-		"judged by the API": {"patch", "failover sales --dry-run=server"},
+		"reading":           {verb: "get", args: "restart sales --yes"},
+		"ordering":          {verb: "patch", args: "restart sales --yes"},
+		"fencing":           {verb: "patch", args: "fence on sales sales-2"},
+		"taking it back":    {verb: "patch", args: "fence off sales sales-1"},
+		"resizing":          {verb: "patch", args: "resize sales --storage 20Gi --yes"},
+		"moving":            {verb: "patch", args: "failover sales --yes"},
+		"judged by the API": {verb: "patch", args: "failover sales --dry-run=server"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -630,15 +630,15 @@ func TestADryRunShowsThePlanAndWritesNothing(t *testing.T) {
 		says  []string
 		asked bool // the API server was asked for its verdict
 	}{
-		"restart":               {"restart sales --dry-run", exit.OK, []string{"one switchover", "sales-2, then sales-1, then a switchover, then sales-0", `"kind":"restart"`, "nothing was changed"}, false},
-		"restart on the server": {"restart sales --dry-run=server", exit.OK, []string{"one switchover", "nothing was changed"}, true},
-		"resize":                {"resize sales --memory 4Gi --storage 20Gi --dry-run=client", exit.OK, []string{"grows from 10Gi to 20Gi", "3276 MB", "one switchover", `"memory":"4Gi"`}, false},
-		"resize on the server":  {"resize sales --memory 4Gi --dry-run=server", exit.OK, []string{"order", "writes stop"}, true},
-		"fence":                 {"fence on sales sales-0 --dry-run=server", exit.OK, []string{"a switchover comes first", "confirmation needed: y, or --yes"}, true},
-		"fence, client":         {"fence on sales sales-2 --dry-run", exit.OK, []string{"no confirmation needed", `"replica":"sales-2"`}, false},
-		"move":                  {"failover sales --dry-run", exit.OK, []string{"sales-1", "can take over without data loss", "would promote sales-1", `"kind":"failover"`}, false},
-		"move on the server":    {"failover sales --to sales-2 --dry-run=server", exit.OK, []string{"would promote sales-2"}, true},
-		"a shrink":              {"resize sales --storage 1Gi --dry-run", exit.Refused, nil, false},
+		"restart":               {args: "restart sales --dry-run", code: exit.OK, says: []string{"one switchover", "sales-2, then sales-1, then a switchover, then sales-0", `"kind":"restart"`, "nothing was changed"}, asked: false},
+		"restart on the server": {args: "restart sales --dry-run=server", code: exit.OK, says: []string{"one switchover", "nothing was changed"}, asked: true},
+		"resize":                {args: "resize sales --memory 4Gi --storage 20Gi --dry-run=client", code: exit.OK, says: []string{"grows from 10Gi to 20Gi", "3276 MB", "one switchover", `"memory":"4Gi"`}, asked: false},
+		"resize on the server":  {args: "resize sales --memory 4Gi --dry-run=server", code: exit.OK, says: []string{"order", "writes stop"}, asked: true},
+		"fence":                 {args: "fence on sales sales-0 --dry-run=server", code: exit.OK, says: []string{"a switchover comes first", "confirmation needed: y, or --yes"}, asked: true},
+		"fence, client":         {args: "fence on sales sales-2 --dry-run", code: exit.OK, says: []string{"no confirmation needed", `"replica":"sales-2"`}, asked: false},
+		"move":                  {args: "failover sales --dry-run", code: exit.OK, says: []string{"sales-1", "can take over without data loss", "would promote sales-1", `"kind":"failover"`}, asked: false},
+		"move on the server":    {args: "failover sales --to sales-2 --dry-run=server", code: exit.OK, says: []string{"would promote sales-2"}, asked: true},
+		"a shrink":              {args: "resize sales --storage 1Gi --dry-run", code: exit.Refused, says: nil, asked: false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -686,14 +686,14 @@ func TestEveryRunWritesOneDocumentWhateverCameOfIt(t *testing.T) {
 		code   exit.Code
 		result string
 	}{
-		"done":          {"restart sales --yes -o json", exit.OK, "Done"},
-		"not confirmed": {"restart sales -o json", exit.NotConfirmed, "NotConfirmed"},
-		"refused":       {"resize sales --storage 1Gi --yes -o json", exit.Refused, "Refused"},
-		"so already":    {"failover sales --to sales-0 -o json", exit.OK, "AlreadySo"},
-		"moved":         {"failover sales --to sales-1 --yes -o json", exit.OK, "Done"},
-		"fenced":        {"fence on sales sales-2 -o json", exit.OK, "Done"},
-		"dry run":       {"resize sales --memory 4Gi --dry-run -o json", exit.OK, "DryRun"},
-		"not found":     {"restart other --yes -o json", exit.NotFound, "Failed"},
+		"done":          {args: "restart sales --yes -o json", code: exit.OK, result: "Done"},
+		"not confirmed": {args: "restart sales -o json", code: exit.NotConfirmed, result: "NotConfirmed"},
+		"refused":       {args: "resize sales --storage 1Gi --yes -o json", code: exit.Refused, result: "Refused"},
+		"so already":    {args: "failover sales --to sales-0 -o json", code: exit.OK, result: "AlreadySo"},
+		"moved":         {args: "failover sales --to sales-1 --yes -o json", code: exit.OK, result: "Done"},
+		"fenced":        {args: "fence on sales sales-2 -o json", code: exit.OK, result: "Done"},
+		"dry run":       {args: "resize sales --memory 4Gi --dry-run -o json", code: exit.OK, result: "DryRun"},
+		"not found":     {args: "restart other --yes -o json", code: exit.NotFound, result: "Failed"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -796,12 +796,12 @@ func TestADryRunSaysThatItsFactsAreOld(t *testing.T) {
 		operator, holder time.Duration
 		says             string
 	}{
-		"nobody looks":                            {nil, 41 * time.Second, 0, "possibly out of date: no heartbeat from the operator for 4"},
-		"the primary does not renew":              {nil, 0, 41 * time.Second, "possibly out of date: primary sales-0 has not renewed its Lease for 4"},
-		"the operator is about it":                {moving, 0, 41 * time.Second, ""},
-		"all is well":                             {nil, time.Second, 2 * time.Second, ""},
-		"another controller may yet take over":    {nil, 9 * time.Second, 0, ""},
-		"a renewal or two are late, and no cause": {nil, 0, 8 * time.Second, ""},
+		"nobody looks":                            {group: nil, operator: 41 * time.Second, holder: 0, says: "possibly out of date: no heartbeat from the operator for 4"},
+		"the primary does not renew":              {group: nil, operator: 0, holder: 41 * time.Second, says: "possibly out of date: primary sales-0 has not renewed its Lease for 4"},
+		"the operator is about it":                {group: moving, operator: 0, holder: 41 * time.Second, says: ""},
+		"all is well":                             {group: nil, operator: time.Second, holder: 2 * time.Second, says: ""},
+		"another controller may yet take over":    {group: nil, operator: 9 * time.Second, holder: 0, says: ""},
+		"a renewal or two are late, and no cause": {group: nil, operator: 0, holder: 8 * time.Second, says: ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

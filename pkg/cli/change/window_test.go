@@ -24,13 +24,13 @@ func TestResize_SaysThatTheRestartWaitsForTheWindow(t *testing.T) {
 		code      exit.Code
 		says, not []string
 	}{
-		"memory": {closed, "--memory 4Gi", []string{v1alpha1.ConditionRollingChange}, exit.OK,
-			[]string{plan, "restart reports", waits, `"result": "Running"`, `"reason": "RestartScheduled"`}, []string{"resized"}},
-		"a volume that needs a remount": {closed, "--storage 20Gi", []string{v1alpha1.ConditionRollingChange, v1alpha1.ConditionStorageResizing}, exit.OK,
-			[]string{plan, waits, `"result": "Running"`}, []string{"resized"}},
-		"a volume that grows online": {closed, "--storage 20Gi", []string{v1alpha1.ConditionRollingChange}, exit.OK, []string{"resized"}, []string{`"result": "Running"`}},
-		"an open window":             {"* * * * *", "--memory 4Gi", nil, exit.OK, []string{"resized"}, []string{plan}},
-		"an invalid window":          {"0 3 30 2 *", "--memory 4Gi", nil, exit.Refused, []string{"never opens"}, nil},
+		"memory": {schedule: closed, flags: "--memory 4Gi", scheduled: []string{v1alpha1.ConditionRollingChange}, code: exit.OK,
+			says: []string{plan, "restart reports", waits, `"result": "Running"`, `"reason": "RestartScheduled"`}, not: []string{"resized"}},
+		"a volume that needs a remount": {schedule: closed, flags: "--storage 20Gi", scheduled: []string{v1alpha1.ConditionRollingChange, v1alpha1.ConditionStorageResizing}, code: exit.OK,
+			says: []string{plan, waits, `"result": "Running"`}, not: []string{"resized"}},
+		"a volume that grows online": {schedule: closed, flags: "--storage 20Gi", scheduled: []string{v1alpha1.ConditionRollingChange}, code: exit.OK, says: []string{"resized"}, not: []string{`"result": "Running"`}},
+		"an open window":             {schedule: "* * * * *", flags: "--memory 4Gi", scheduled: nil, code: exit.OK, says: []string{"resized"}, not: []string{plan}},
+		"an invalid window":          {schedule: "0 3 30 2 *", flags: "--memory 4Gi", scheduled: nil, code: exit.Refused, says: []string{"never opens"}, not: nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -38,11 +38,11 @@ func TestBackups_OfAServerWithAPolicy(t *testing.T) {
 		saved   string
 		want    []string
 	}{
-		"all is well":  {store(""), metav1.ConditionTrue, "true", []string{"ok backups", "ok restore test", "ok recovery key"}},
-		"not reported": {store(""), "", "true", []string{"note backups", "note restore test m backup test one", "ok recovery key"}},
-		"not known":    {store(""), metav1.ConditionUnknown, "true", []string{"note backups", "note restore test m backup test one", "ok recovery key"}},
-		"all is wrong": {store("http://s3"), metav1.ConditionFalse, "", []string{"note restore test", "warn backup health correct Secret keys", "note backup store", "note recovery key m backup key one"}},
-		"DiscardLog":   {&v1alpha1.BackupSpec{Mode: v1alpha1.BackupDiscardLog}, metav1.ConditionTrue, "", []string{"note backups m backup configure one"}},
+		"all is well":  {policy: store(""), healthy: metav1.ConditionTrue, saved: "true", want: []string{"ok backups", "ok restore test", "ok recovery key"}},
+		"not reported": {policy: store(""), healthy: "", saved: "true", want: []string{"note backups", "note restore test m backup test one", "ok recovery key"}},
+		"not known":    {policy: store(""), healthy: metav1.ConditionUnknown, saved: "true", want: []string{"note backups", "note restore test m backup test one", "ok recovery key"}},
+		"all is wrong": {policy: store("http://s3"), healthy: metav1.ConditionFalse, saved: "", want: []string{"note restore test", "warn backup health correct Secret keys", "note backup store", "note recovery key m backup key one"}},
+		"DiscardLog":   {policy: &v1alpha1.BackupSpec{Mode: v1alpha1.BackupDiscardLog}, healthy: metav1.ConditionTrue, saved: "", want: []string{"note backups m backup configure one"}},
 	} {
 		i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "one"}}
 		i.Spec.Backup, i.Status.Backup = c.policy, &v1alpha1.BackupStatus{Problems: []v1alpha1.BackupProblem{{Remedy: "correct Secret keys"}}}

@@ -56,14 +56,14 @@ func TestNodes_MustBeAbleToRunSQLServer(t *testing.T) {
 		nodes []corev1.Node
 		codes []string
 	}{
-		"two that can":              {[]corev1.Node{node("a", "amd64", "4Gi", true), node("b", "amd64", "4Gi", true)}, []string{""}},
-		"only one":                  {[]corev1.Node{node("a", "amd64", "4Gi", true)}, []string{"", CodeSpread}},
-		"only arm64":                {[]corev1.Node{node("a", "arm64", "4Gi", true)}, []string{CodeNoNode}},
-		"none that is ready":        {[]corev1.Node{node("a", "amd64", "4Gi", false)}, []string{CodeNoNode}},
-		"a cordoned one":            {[]corev1.Node{cordoned}, []string{CodeNoNode}},
-		"too little memory":         {[]corev1.Node{node("a", "amd64", "1999Mi", true)}, []string{CodeLittleMemory}},
-		"just enough memory, twice": {[]corev1.Node{node("a", "amd64", "2000Mi", true), node("b", "amd64", "2000Mi", true)}, []string{""}},
-		"no node":                   {nil, []string{CodeNoNode}},
+		"two that can":              {nodes: []corev1.Node{node("a", "amd64", "4Gi", true), node("b", "amd64", "4Gi", true)}, codes: []string{""}},
+		"only one":                  {nodes: []corev1.Node{node("a", "amd64", "4Gi", true)}, codes: []string{"", CodeSpread}},
+		"only arm64":                {nodes: []corev1.Node{node("a", "arm64", "4Gi", true)}, codes: []string{CodeNoNode}},
+		"none that is ready":        {nodes: []corev1.Node{node("a", "amd64", "4Gi", false)}, codes: []string{CodeNoNode}},
+		"a cordoned one":            {nodes: []corev1.Node{cordoned}, codes: []string{CodeNoNode}},
+		"too little memory":         {nodes: []corev1.Node{node("a", "amd64", "1999Mi", true)}, codes: []string{CodeLittleMemory}},
+		"just enough memory, twice": {nodes: []corev1.Node{node("a", "amd64", "2000Mi", true), node("b", "amd64", "2000Mi", true)}, codes: []string{""}},
+		"no node":                   {nodes: nil, codes: []string{CodeNoNode}},
 	} {
 		s := &section{}
 		judgeNodes(s, tc.nodes)
@@ -134,12 +134,12 @@ func TestClasses_NeedADefaultThatCanGrow(t *testing.T) {
 		classes []storagev1.StorageClass
 		want    []string
 	}{
-		"none":       {nil, []string{"fail MSSQL5007 classes: the cluster has no StorageClass"}},
-		"no default": {[]storagev1.StorageClass{class("a", false, true, 0)}, []string{"warn MSSQL5007 default class: none of a is the default"}},
-		"all well":   {[]storagev1.StorageClass{class("a", true, true, 0)}, []string{"ok  default class: a", "ok  expansion: volumes of class a can be expanded"}},
+		"none":       {classes: nil, want: []string{"fail MSSQL5007 classes: the cluster has no StorageClass"}},
+		"no default": {classes: []storagev1.StorageClass{class("a", false, true, 0)}, want: []string{"warn MSSQL5007 default class: none of a is the default"}},
+		"all well":   {classes: []storagev1.StorageClass{class("a", true, true, 0)}, want: []string{"ok  default class: a", "ok  expansion: volumes of class a can be expanded"}},
 		"of two defaults the newest, which cannot grow": {
-			[]storagev1.StorageClass{class("old", true, true, time.Hour), class("new", true, false, time.Minute)},
-			[]string{"ok  default class: new", "warn MSSQL5008 expansion: volumes of class new cannot be expanded"},
+			classes: []storagev1.StorageClass{class("old", true, true, time.Hour), class("new", true, false, time.Minute)},
+			want:    []string{"ok  default class: new", "warn MSSQL5008 expansion: volumes of class new cannot be expanded"},
 		},
 	} {
 		s := &section{}
@@ -172,9 +172,9 @@ func TestDefinition_StoredVersionsMustBeDefined(t *testing.T) {
 		crd  *apiextensionsv1.CustomResourceDefinition
 		want string
 	}{
-		"all well":       {crd("v1"), "ok  x: served, stored as v1; deprecated: v1beta1"},
-		"a lost version": {crd("v1alpha1", "v1"), "fail MSSQL5104 x: stored as v1alpha1, a version that the CRD no longer has"},
-		"not served":     {&apiextensionsv1.CustomResourceDefinition{}, "fail MSSQL5103 x: the API server does not serve it"},
+		"all well":       {crd: crd("v1"), want: "ok  x: served, stored as v1; deprecated: v1beta1"},
+		"a lost version": {crd: crd("v1alpha1", "v1"), want: "fail MSSQL5104 x: stored as v1alpha1, a version that the CRD no longer has"},
+		"not served":     {crd: &apiextensionsv1.CustomResourceDefinition{}, want: "fail MSSQL5103 x: the API server does not serve it"},
 	} {
 		s := &section{}
 		judgeDefinition(s, "x", tc.crd, program)
@@ -191,13 +191,13 @@ func TestLacking_ReadsWildcardsAndNamedResources(t *testing.T) {
 		have []rbacv1.PolicyRule
 		gaps int
 	}{
-		"the same":              {want, 0},
-		"everything":            {[]rbacv1.PolicyRule{{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"*"}}}, 0},
-		"in two rules":          {[]rbacv1.PolicyRule{{APIGroups: []string{"", "apps"}, Resources: []string{"pods"}, Verbs: []string{"get"}}, {APIGroups: []string{"*"}, Resources: []string{"pods"}, Verbs: []string{"list"}}}, 0},
-		"a verb is missing":     {[]rbacv1.PolicyRule{{APIGroups: []string{"", "apps"}, Resources: []string{"pods"}, Verbs: []string{"get"}}}, 2},
-		"only for one name":     {[]rbacv1.PolicyRule{{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"*"}, ResourceNames: []string{"a"}}}, 4},
-		"nothing":               {nil, 4},
-		"another group's rules": {[]rbacv1.PolicyRule{{APIGroups: []string{"batch"}, Resources: []string{"pods"}, Verbs: []string{"*"}}}, 4},
+		"the same":              {have: want, gaps: 0},
+		"everything":            {have: []rbacv1.PolicyRule{{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"*"}}}, gaps: 0},
+		"in two rules":          {have: []rbacv1.PolicyRule{{APIGroups: []string{"", "apps"}, Resources: []string{"pods"}, Verbs: []string{"get"}}, {APIGroups: []string{"*"}, Resources: []string{"pods"}, Verbs: []string{"list"}}}, gaps: 0},
+		"a verb is missing":     {have: []rbacv1.PolicyRule{{APIGroups: []string{"", "apps"}, Resources: []string{"pods"}, Verbs: []string{"get"}}}, gaps: 2},
+		"only for one name":     {have: []rbacv1.PolicyRule{{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"*"}, ResourceNames: []string{"a"}}}, gaps: 4},
+		"nothing":               {have: nil, gaps: 4},
+		"another group's rules": {have: []rbacv1.PolicyRule{{APIGroups: []string{"batch"}, Resources: []string{"pods"}, Verbs: []string{"*"}}}, gaps: 4},
 	} {
 		if got := lacking(want, tc.have); len(got) != tc.gaps {
 			t.Errorf("%s: %v", name, got)
@@ -235,27 +235,27 @@ func TestGroup_VerdictAndTakeOver(t *testing.T) {
 		g    *v1alpha1.SQLServerAvailabilityGroup
 		want []string
 	}{
-		"healthy": {group(v1alpha1.PhaseHealthy), []string{"ok  verdict: Healthy", "ok  failover: sales-1 can take over without data loss", address}},
-		"blocked, written in an old version": {blocked, []string{
+		"healthy": {g: group(v1alpha1.PhaseHealthy), want: []string{"ok  verdict: Healthy", "ok  failover: sales-1 can take over without data loss", address}},
+		"blocked, written in an old version": {g: blocked, want: []string{
 			"fail MSSQL5201 verdict: Blocked: nobody answers",
 			"warn MSSQL5202 failover: no replica can take over without data loss: sales-1 R13: too few answers; sales-2 R12: behind",
 			address,
 			"warn MSSQL5109 API version: written in a version other than kubectl-mssql.io/v1alpha1 by argocd (kubectl-mssql.io/v1alpha0)",
 		}},
-		"no log backups": {growing, []string{
+		"no log backups": {g: growing, want: []string{
 			"ok  verdict: Healthy", "ok  failover: sales-1 can take over without data loss", "warn MSSQL3021 transaction logs: logs fill the volume: orders (30 %)", address,
 		}},
-		"a database that a failover would leave behind": {outside, []string{
+		"a database that a failover would leave behind": {g: outside, want: []string{
 			"ok  verdict: Healthy", "ok  failover: sales-1 can take over without data loss", "warn MSSQL3013 databases: missing after a failover: 1 of 4 databases is on sales-0 only: web", address,
 		}},
-		"a database that a failover has left behind": {stranded, []string{
+		"a database that a failover has left behind": {g: stranded, want: []string{
 			"ok  verdict: Healthy", "ok  failover: sales-1 can take over without data loss", "warn MSSQL3042 databases: missing now: crm", address,
 		}},
-		"a database that is joining": {joining, []string{"ok  verdict: Healthy", "ok  failover: sales-1 can take over without data loss", address}},
-		"backup jobs that ask for another replica": {idle, []string{
+		"a database that is joining": {g: joining, want: []string{"ok  verdict: Healthy", "ok  failover: sales-1 can take over without data loss", address}},
+		"backup jobs that ask for another replica": {g: idle, want: []string{
 			"ok  verdict: Healthy", "ok  failover: sales-1 can take over without data loss", "warn MSSQL3113 logins and jobs: these jobs make no backup: nightly", address,
 		}},
-		"degraded": {group(v1alpha1.PhaseDegraded), []string{"warn MSSQL5201 verdict: Degraded", "ok  failover: sales-1 can take over without data loss", address}},
+		"degraded": {g: group(v1alpha1.PhaseDegraded), want: []string{"warn MSSQL5201 verdict: Degraded", "ok  failover: sales-1 can take over without data loss", address}},
 	} {
 		s := &section{}
 		judgeGroup(s, tc.g, program, nil, nil)
@@ -286,11 +286,11 @@ func TestLease_RenewalIsMeasuredByTheAPIServersClockAlone(t *testing.T) {
 		age   time.Duration
 		codes []string
 	}{
-		"renewed":                       {held, time.Second, []string{"", ""}},
-		"silent for longer than D":      {held, time.Minute, []string{CodeNotRenewed, ""}},
-		"of another resource":           {foreign, 0, []string{CodeNoLease}},
-		"held by nobody":                {nobody, 0, []string{CodeNotRenewed, ""}},
-		"without a working write lease": {without, 0, []string{"", CodeNoWriteLease}},
+		"renewed":                       {a: held, age: time.Second, codes: []string{"", ""}},
+		"silent for longer than D":      {a: held, age: time.Minute, codes: []string{CodeNotRenewed, ""}},
+		"of another resource":           {a: foreign, age: 0, codes: []string{CodeNoLease}},
+		"held by nobody":                {a: nobody, age: 0, codes: []string{CodeNotRenewed, ""}},
+		"without a working write lease": {a: without, age: 0, codes: []string{"", CodeNoWriteLease}},
 	} {
 		s := &section{}
 		judgeLease(s, lease(t, tc.a, tc.age), group(v1alpha1.PhaseHealthy), now, program)
@@ -310,13 +310,13 @@ func TestCertificates_TheFirstToEndCounts(t *testing.T) {
 		left time.Duration
 		code string
 	}{
-		"a year":  {365 * 24 * time.Hour, ""},
-		"a month": {30*24*time.Hour + time.Second, ""},
-		"a week":  {7 * 24 * time.Hour, CodeCertificate},
-		"over":    {-time.Second, CodeCertificate},
+		"a year":  {left: 365 * 24 * time.Hour, code: ""},
+		"a month": {left: 30*24*time.Hour + time.Second, code: ""},
+		"a week":  {left: 7 * 24 * time.Hour, code: CodeCertificate},
+		"over":    {left: -time.Second, code: CodeCertificate},
 	} {
 		s := &section{}
-		judgeCertificates(s, []ending{{"b/tls.crt", now.Add(10 * 365 * 24 * time.Hour)}, {"a/tls.crt", now.Add(tc.left)}}, now)
+		judgeCertificates(s, []ending{{name: "b/tls.crt", at: now.Add(10 * 365 * 24 * time.Hour)}, {name: "a/tls.crt", at: now.Add(tc.left)}}, now)
 		if len(s.rows) != 1 || s.rows[0].Code != tc.code || !strings.Contains(s.rows[0].Message, "a/tls.crt") {
 			t.Errorf("%s: %v", name, say(s))
 		}
@@ -359,9 +359,9 @@ func TestBudget_ThatAllowsNoEvictionIsAWarningWithItsCause(t *testing.T) {
 		allowed, healthy, desired int32
 		held                      string
 	}{
-		"ok  budget: sales: 1 of 3 pods can be evicted now":                                                {1, 3, 2, ""},
-		"warn MSSQL5216 budget: sales: 0 of 3 pods can be evicted now; sales-2 is behind":                  {0, 3, 3, "sales-2 is behind"},
-		"warn MSSQL5216 budget: sales: 0 of 3 pods can be evicted now; 2 are ready, and 2 must stay ready": {0, 2, 2, ""},
+		"ok  budget: sales: 1 of 3 pods can be evicted now":                                                {allowed: 1, healthy: 3, desired: 2, held: ""},
+		"warn MSSQL5216 budget: sales: 0 of 3 pods can be evicted now; sales-2 is behind":                  {allowed: 0, healthy: 3, desired: 3, held: "sales-2 is behind"},
+		"warn MSSQL5216 budget: sales: 0 of 3 pods can be evicted now; 2 are ready, and 2 must stay ready": {allowed: 0, healthy: 2, desired: 2, held: ""},
 	} {
 		s := &section{}
 		judgeBudget(s, &policyv1.PodDisruptionBudget{

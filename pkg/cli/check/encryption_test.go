@@ -21,12 +21,12 @@ func TestEncryption_IsToldOnceAndWithoutAFalseAllClear(t *testing.T) {
 		status                metav1.ConditionStatus
 		reason, problem, want string
 	}{
-		{"True", v1alpha1.ReasonAsExpected, "", "ok encryption, note recovery key"},
-		{"False", v1alpha1.ReasonEncrypting, "", "warn encryption, note recovery key"},
-		{"Unknown", v1alpha1.ReasonNotChecked, "", "warn encryption, note recovery key"},
-		{"False", v1alpha1.ReasonRecoveryKeyNotSaved, backup.ReasonAwaitsEncryption, "warn encryption"},
-		{"False", v1alpha1.ReasonRecoveryKeyNotSaved, "Denied", "warn encryption, warn backup health"},
-		{"False", v1alpha1.ReasonEncryptionBlocked, backup.ReasonAwaitsEncryption, "warn encryption, note recovery key"},
+		{status: "True", reason: v1alpha1.ReasonAsExpected, problem: "", want: "ok encryption, note recovery key"},
+		{status: "False", reason: v1alpha1.ReasonEncrypting, problem: "", want: "warn encryption, note recovery key"},
+		{status: "Unknown", reason: v1alpha1.ReasonNotChecked, problem: "", want: "warn encryption, note recovery key"},
+		{status: "False", reason: v1alpha1.ReasonRecoveryKeyNotSaved, problem: backup.ReasonAwaitsEncryption, want: "warn encryption"},
+		{status: "False", reason: v1alpha1.ReasonRecoveryKeyNotSaved, problem: "Denied", want: "warn encryption, warn backup health"},
+		{status: "False", reason: v1alpha1.ReasonEncryptionBlocked, problem: backup.ReasonAwaitsEncryption, want: "warn encryption, note recovery key"},
 	} {
 		i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "one"}}
 		i.Spec.Backup = &v1alpha1.BackupSpec{Encryption: true, Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}}

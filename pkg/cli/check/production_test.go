@@ -37,11 +37,11 @@ func TestMemory_AServerWithoutALimitIsNamed(t *testing.T) {
 		pods  []corev1.Pod
 		notes int
 	}{
-		"no limit":                  {v1alpha1.ServerSpec{}, nil, 1},
-		"a limit in the spec":       {v1alpha1.ServerSpec{Resources: limit}, nil, 0},
-		"a limit of the server's":   {v1alpha1.ServerSpec{MSSQLConf: map[string]string{"memory.memorylimitmb": "4096"}}, nil, 0},
-		"a limit from a LimitRange": {v1alpha1.ServerSpec{}, []corev1.Pod{limited}, 0},
-		"one pod without":           {v1alpha1.ServerSpec{}, []corev1.Pod{limited, sidecar}, 1},
+		"no limit":                  {spec: v1alpha1.ServerSpec{}, pods: nil, notes: 1},
+		"a limit in the spec":       {spec: v1alpha1.ServerSpec{Resources: limit}, pods: nil, notes: 0},
+		"a limit of the server's":   {spec: v1alpha1.ServerSpec{MSSQLConf: map[string]string{"memory.memorylimitmb": "4096"}}, pods: nil, notes: 0},
+		"a limit from a LimitRange": {spec: v1alpha1.ServerSpec{}, pods: []corev1.Pod{limited}, notes: 0},
+		"one pod without":           {spec: v1alpha1.ServerSpec{}, pods: []corev1.Pod{limited, sidecar}, notes: 1},
 	} {
 		s := &section{}
 		judgeMemory(s, &c.spec, c.pods, "kubectl mssql resize sales")

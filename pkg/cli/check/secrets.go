@@ -47,7 +47,7 @@ func (ch *Checker) secrets(ctx context.Context, s *section, owner client.Object,
 		present = append(present, name)
 		for _, k := range []string{corev1.TLSCertKey, "manager.crt"} {
 			if at, ok := endOf(secret.Data[k]); ok {
-				ends = append(ends, ending{name + "/" + k, at})
+				ends = append(ends, ending{name: name + "/" + k, at: at})
 			}
 		}
 		return true

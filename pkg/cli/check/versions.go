@@ -181,7 +181,7 @@ func serverVersions(ctx context.Context, c client.Client, asker cluster.Asker, n
 		if v == "" {
 			v = installation.ManagerVersion(p)
 		}
-		managers[owner] = append(managers[owner], ManagerVersion{p.Name, v})
+		managers[owner] = append(managers[owner], ManagerVersion{Replica: p.Name, Version: v})
 	}
 	add := func(kind string, o client.Object, build string) {
 		m := managers[o.GetNamespace()+"/"+o.GetName()]

@@ -20,12 +20,12 @@ func TestVolumes_ThatFillOrCannotGrowAreWarnings(t *testing.T) {
 		name   string
 		warns  bool
 	}{
-		{v1alpha1.ConditionStoragePressure, metav1.ConditionTrue, v1alpha1.ReasonGrowthLimitReached, "free space", true},
-		{v1alpha1.ConditionStoragePressure, metav1.ConditionFalse, v1alpha1.ReasonAsExpected, "free space", false},
-		{v1alpha1.ConditionReady, metav1.ConditionUnknown, v1alpha1.ReasonVolumeFull, "verdict", true},
-		{v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "verdict", false},
-		{v1alpha1.ConditionStorageResizing, metav1.ConditionFalse, v1alpha1.ReasonExpansionUnsupported, "expansion", true},
-		{v1alpha1.ConditionStorageResizing, metav1.ConditionTrue, v1alpha1.ReasonResizeInProgress, "expansion", false},
+		{kind: v1alpha1.ConditionStoragePressure, status: metav1.ConditionTrue, reason: v1alpha1.ReasonGrowthLimitReached, name: "free space", warns: true},
+		{kind: v1alpha1.ConditionStoragePressure, status: metav1.ConditionFalse, reason: v1alpha1.ReasonAsExpected, name: "free space", warns: false},
+		{kind: v1alpha1.ConditionReady, status: metav1.ConditionUnknown, reason: v1alpha1.ReasonVolumeFull, name: "verdict", warns: true},
+		{kind: v1alpha1.ConditionReady, status: metav1.ConditionTrue, reason: v1alpha1.ReasonAsExpected, name: "verdict", warns: false},
+		{kind: v1alpha1.ConditionStorageResizing, status: metav1.ConditionFalse, reason: v1alpha1.ReasonExpansionUnsupported, name: "expansion", warns: true},
+		{kind: v1alpha1.ConditionStorageResizing, status: metav1.ConditionTrue, reason: v1alpha1.ReasonResizeInProgress, name: "expansion", warns: false},
 	} {
 		g, i := group(v1alpha1.PhaseHealthy), &v1alpha1.SQLServerInstance{}
 		g.Status.Conditions = []metav1.Condition{{Type: c.kind, Status: c.status, Reason: c.reason, Message: "why"}}

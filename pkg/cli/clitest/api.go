@@ -232,14 +232,14 @@ func (a *API) Change(resource, namespace, name string, edit func(*unstructured.U
 func (a *API) Refuse(verb, resource string, code int32) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.refusals = append(a.refusals, refusal{verb, resource, code})
+	a.refusals = append(a.refusals, refusal{verb: verb, resource: resource, code: code})
 }
 
 // FailOnceAfterWrite answers with 500 to the first such call that follows a write.
 func (a *API) FailOnceAfterWrite(verb, resource string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.once = refusal{verb, resource, 500}
+	a.once = refusal{verb: verb, resource: resource, code: 500}
 }
 
 // Forbid refuses for want of a permission; a review of one's own rights says so too.
@@ -361,7 +361,7 @@ func (a *API) store(verb string, k kind, u, old *unstructured.Unstructured) {
 			u.SetGeneration(1)
 		}
 	}
-	a.objects[objectKey{k.group, k.resource, u.GetNamespace(), u.GetName()}] = u.DeepCopy()
+	a.objects[objectKey{group: k.group, resource: k.resource, namespace: u.GetNamespace(), name: u.GetName()}] = u.DeepCopy()
 	a.notify(event, k, u)
 }
 

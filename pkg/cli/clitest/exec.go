@@ -47,7 +47,7 @@ func (a *API) serveExec(w http.ResponseWriter, r *http.Request, c call) {
 	const count = 4
 	arrivals, streams := make(chan opened, count), map[string]httpstream.Stream{}
 	conn := spdy.NewResponseUpgrader().UpgradeResponse(w, r, func(s httpstream.Stream, replied <-chan struct{}) error {
-		arrivals <- opened{s, replied}
+		arrivals <- opened{Stream: s, replied: replied}
 		return nil
 	})
 	if conn == nil {

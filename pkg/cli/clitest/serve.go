@@ -164,7 +164,7 @@ func (a *API) serveResource(w http.ResponseWriter, r *http.Request, parts []stri
 		a.serveForward(w, r, c)
 	case c.Verb == "get":
 		a.mu.Lock()
-		u := a.objects[objectKey{c.Group, c.kind.resource, c.Namespace, c.Name}]
+		u := a.objects[objectKey{group: c.Group, resource: c.kind.resource, namespace: c.Namespace, name: c.Name}]
 		a.mu.Unlock()
 		if u == nil {
 			fail(w, apierrors.NewNotFound(gr, c.Name))
@@ -236,7 +236,7 @@ func (a *API) serveList(w http.ResponseWriter, r *http.Request, c call) {
 
 func (a *API) serveDelete(w http.ResponseWriter, c call, gr schema.GroupResource) {
 	a.mu.Lock()
-	key := objectKey{c.Group, c.kind.resource, c.Namespace, c.Name}
+	key := objectKey{group: c.Group, resource: c.kind.resource, namespace: c.Namespace, name: c.Name}
 	u := a.objects[key]
 	if u != nil && !c.DryRun {
 		delete(a.objects, key)
@@ -273,7 +273,7 @@ func (a *API) serveWrite(w http.ResponseWriter, r *http.Request, c call, gr sche
 	sent.SetName(c.Name)
 
 	a.mu.Lock()
-	old := a.objects[objectKey{c.Group, c.kind.resource, c.Namespace, c.Name}]
+	old := a.objects[objectKey{group: c.Group, resource: c.kind.resource, namespace: c.Namespace, name: c.Name}]
 	apply := strings.HasPrefix(r.Header.Get("Content-Type"), "application/apply-patch")
 	refusal := admit(c, gr, sent, old, apply)
 	if refusal != nil {

@@ -29,7 +29,7 @@ const timelinePause = 500 * time.Millisecond
 func (a *Managers) Timeline(ctx context.Context, namespace, pod, database string) (backup.Listing, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Hour+timelineTimeout)
 	defer cancel()
-	p := page{namespace, pod, managerapi.PathBackups, timelineTimeout}
+	p := page{namespace: namespace, pod: pod, path: managerapi.PathBackups, timeout: timelineTimeout}
 	if database != "" {
 		p.path += "?database=" + url.QueryEscape(database)
 	}

@@ -90,7 +90,7 @@ func NewManagers(config *rest.Config) (*Managers, error) {
 
 // Report implements Asker.
 func (a *Managers) Report(ctx context.Context, namespace, pod string) (managerapi.Report, error) {
-	text, err := a.get(ctx, page{namespace, pod, managerapi.PathReport, ManagerTimeout})
+	text, err := a.get(ctx, page{namespace: namespace, pod: pod, path: managerapi.PathReport, timeout: ManagerTimeout})
 	if err != nil {
 		return managerapi.Report{}, err
 	}
@@ -106,7 +106,7 @@ func (a *Managers) Report(ctx context.Context, namespace, pod string) (managerap
 
 // LookUpAccount returns why the server of a pod does not find its own account in Active Directory, or nil.
 func (a *Managers) LookUpAccount(ctx context.Context, namespace, pod string) error {
-	_, err := a.get(ctx, page{namespace, pod, managerapi.PathDirectory, 10 * time.Second})
+	_, err := a.get(ctx, page{namespace: namespace, pod: pod, path: managerapi.PathDirectory, timeout: 10 * time.Second})
 	return err
 }
 

@@ -33,25 +33,25 @@ func TestReport_ComesByTheWayThatTheUserMayUse(t *testing.T) {
 		want    string // part of the error; empty for a report
 		is      error
 	}{
-		{"the proxy answers", func(t *testing.T, a *clitest.API) {
+		{name: "the proxy answers", prepare: func(t *testing.T, a *clitest.API) {
 			a.Page("demo-0", 8080, "/status", page(t, "demo-0"))
-		}, "", nil},
-		{"without pods/proxy the port-forward does", func(t *testing.T, a *clitest.API) {
+		}, want: "", is: nil},
+		{name: "without pods/proxy the port-forward does", prepare: func(t *testing.T, a *clitest.API) {
 			a.Forbid("get", "pods/proxy")
 			forward(t, a)
-		}, "", nil},
-		{"where the proxy cannot reach the pod the port-forward does", forward, "", nil},
-		{"without either permission both are named", func(_ *testing.T, a *clitest.API) {
+		}, want: "", is: nil},
+		{name: "where the proxy cannot reach the pod the port-forward does", prepare: forward, want: "", is: nil},
+		{name: "without either permission both are named", prepare: func(_ *testing.T, a *clitest.API) {
 			a.Forbid("get", "pods/proxy")
 			a.Forbid("create", "pods/portforward")
-		}, "get pods/proxy", cluster.ErrManagersForbidden},
-		{"an older manager is told from one that is gone", func(_ *testing.T, a *clitest.API) {
+		}, want: "get pods/proxy", is: cluster.ErrManagersForbidden},
+		{name: "an older manager is told from one that is gone", prepare: func(_ *testing.T, a *clitest.API) {
 			a.Page("demo-0", 8080, "/metrics", "")
-		}, "older than this plugin", cluster.ErrOldManager},
-		{"another pod's answer is refused", func(t *testing.T, a *clitest.API) {
+		}, want: "older than this plugin", is: cluster.ErrOldManager},
+		{name: "another pod's answer is refused", prepare: func(t *testing.T, a *clitest.API) {
 			a.Page("demo-0", 8080, "/status", page(t, "demo-1"))
-		}, `the instance manager of "demo-1"`, nil},
-		{"no way leads there", func(*testing.T, *clitest.API) {}, "no route to host", nil},
+		}, want: `the instance manager of "demo-1"`, is: nil},
+		{name: "no way leads there", prepare: func(*testing.T, *clitest.API) {}, want: "no route to host", is: nil},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()

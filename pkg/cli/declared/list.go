@@ -77,7 +77,7 @@ func (l List[T]) run(ctx context.Context, o *change.Call, out *ui.Output) error 
 	}
 	switch {
 	case !out.Text():
-		return out.Write(o.Streams.Out, document[T]{cmdline.APIVersion, l.Kind, items}, false, names...)
+		return out.Write(o.Streams.Out, document[T]{APIVersion: cmdline.APIVersion, Kind: l.Kind, Items: items}, false, names...)
 	case len(rows) == 0:
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s\n", o.Name, l.None)
 		return nil

@@ -17,15 +17,15 @@ func TestOf_MapsEachKindOfErrorToItsCode(t *testing.T) {
 		err  error
 		want Code
 	}{
-		"no error":                   {nil, OK},
-		"any other error":            {errors.New("x"), Unexpected},
-		"a refusal":                  {Errorf(Refused, "", "no"), Refused},
-		"a wrapped refusal":          {fmt.Errorf("failover: %w", Errorf(Refused, "", "no")), Refused},
-		"forbidden by the API":       {apierrors.NewForbidden(gr, "a", errors.New("x")), Forbidden},
-		"not found at the API":       {fmt.Errorf("get: %w", apierrors.NewNotFound(gr, "a")), NotFound},
-		"interrupted":                {context.Canceled, Interrupted},
-		"time-out":                   {fmt.Errorf("wait: %w", context.DeadlineExceeded), Timeout},
-		"a code wins over its cause": {With(Refused, "", context.Canceled), Refused},
+		"no error":                   {err: nil, want: OK},
+		"any other error":            {err: errors.New("x"), want: Unexpected},
+		"a refusal":                  {err: Errorf(Refused, "", "no"), want: Refused},
+		"a wrapped refusal":          {err: fmt.Errorf("failover: %w", Errorf(Refused, "", "no")), want: Refused},
+		"forbidden by the API":       {err: apierrors.NewForbidden(gr, "a", errors.New("x")), want: Forbidden},
+		"not found at the API":       {err: fmt.Errorf("get: %w", apierrors.NewNotFound(gr, "a")), want: NotFound},
+		"interrupted":                {err: context.Canceled, want: Interrupted},
+		"time-out":                   {err: fmt.Errorf("wait: %w", context.DeadlineExceeded), want: Timeout},
+		"a code wins over its cause": {err: With(Refused, "", context.Canceled), want: Refused},
 	} {
 		if got := Of(tc.err); got != tc.want {
 			t.Errorf("%s: got %d, want %d", name, got, tc.want)

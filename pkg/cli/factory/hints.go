@@ -14,9 +14,9 @@ func (k *Kube) Program() cmdline.Program {
 		flag  string
 		value *string
 	}{
-		{"--context", f.Context}, {"--kubeconfig", f.KubeConfig}, {"--cluster", f.ClusterName}, {"--user", f.AuthInfoName},
-		{"--server", f.APIServer}, {"--proxy-url", f.ProxyURL}, {"--tls-server-name", f.TLSServerName}, {"--certificate-authority", f.CAFile},
-		{"--client-certificate", f.CertFile}, {"--client-key", f.KeyFile}, {"--as", f.Impersonate}, {"--as-uid", f.ImpersonateUID},
+		{flag: "--context", value: f.Context}, {flag: "--kubeconfig", value: f.KubeConfig}, {flag: "--cluster", value: f.ClusterName}, {flag: "--user", value: f.AuthInfoName},
+		{flag: "--server", value: f.APIServer}, {flag: "--proxy-url", value: f.ProxyURL}, {flag: "--tls-server-name", value: f.TLSServerName}, {flag: "--certificate-authority", value: f.CAFile},
+		{flag: "--client-certificate", value: f.CertFile}, {flag: "--client-key", value: f.KeyFile}, {flag: "--as", value: f.Impersonate}, {flag: "--as-uid", value: f.ImpersonateUID},
 	} {
 		if x.value != nil && *x.value != "" {
 			cluster = append(cluster, x.flag, withoutPassword(*x.value))
@@ -25,7 +25,7 @@ func (k *Kube) Program() cmdline.Program {
 	for _, x := range []struct {
 		flag   string
 		values *[]string
-	}{{"--as-group", f.ImpersonateGroup}, {"--as-user-extra", f.ImpersonateUserExtra}} {
+	}{{flag: "--as-group", values: f.ImpersonateGroup}, {flag: "--as-user-extra", values: f.ImpersonateUserExtra}} {
 		if x.values != nil {
 			for _, v := range *x.values {
 				cluster = append(cluster, x.flag, v)

@@ -27,7 +27,7 @@ func (c *serverClock) ServerTime() (time.Time, bool) {
 // listen takes the time from every answer that is the API server's own. What a proxied pod
 // answers carries the time of the pod's node.
 func (c *serverClock) listen(next http.RoundTripper) http.RoundTripper {
-	return listener{next, c}
+	return listener{next: next, clock: c}
 }
 
 type listener struct {

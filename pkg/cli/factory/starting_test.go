@@ -23,9 +23,9 @@ func TestRESTMapper_AStartingAPIServerIsNotOneWithoutTheOperator(t *testing.T) {
 		ready    int
 		starting bool
 	}{
-		{"it says that it is not ready", http.StatusInternalServerError, true},
-		{"it is ready, and the kinds are not there", http.StatusOK, false},
-		{"it does not let this user ask", http.StatusForbidden, false},
+		{name: "it says that it is not ready", ready: http.StatusInternalServerError, starting: true},
+		{name: "it is ready, and the kinds are not there", ready: http.StatusOK, starting: false},
+		{name: "it does not let this user ask", ready: http.StatusForbidden, starting: false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -64,9 +64,9 @@ func TestStartingClient_TellsAKindThatIsNotServedFromAResourceThatIsNotThere(t *
 		ready    int
 		starting bool
 	}{
-		{"a 404 that speaks of no resource, while it starts", false, http.StatusInternalServerError, true},
-		{"the same of one that is ready", false, http.StatusOK, false},
-		{"a resource that is not there, while it starts", true, http.StatusInternalServerError, false},
+		{name: "a 404 that speaks of no resource, while it starts", json: false, ready: http.StatusInternalServerError, starting: true},
+		{name: "the same of one that is ready", json: false, ready: http.StatusOK, starting: false},
+		{name: "a resource that is not there, while it starts", json: true, ready: http.StatusInternalServerError, starting: false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

@@ -85,13 +85,13 @@ func TestOfPatch_HasOnlyWhatChanges(t *testing.T) {
 		edit       func(*v1alpha1.SQLServerLogin)
 		spec, says string
 	}{
-		"an annotation": {func(l *v1alpha1.SQLServerLogin) { l.Annotations = map[string]string{"a": "b"} }, "", ""},
+		"an annotation": {edit: func(l *v1alpha1.SQLServerLogin) { l.Annotations = map[string]string{"a": "b"} }, spec: "", says: ""},
 		// Drift detection leaves fields that the manifest lacks: fluxcd/helm-controller#803.
-		"a new field":     {func(l *v1alpha1.SQLServerLogin) { l.Spec.Connection.Database = "Y" }, "    connection:\n      database: \"Y\"\n", "keeps the new fields"},
-		"a removed field": {func(l *v1alpha1.SQLServerLogin) { l.Spec.Name = "" }, "    name: null\n", "sets the values from Git again"},
+		"a new field":     {edit: func(l *v1alpha1.SQLServerLogin) { l.Spec.Connection.Database = "Y" }, spec: "    connection:\n      database: \"Y\"\n", says: "keeps the new fields"},
+		"a removed field": {edit: func(l *v1alpha1.SQLServerLogin) { l.Spec.Name = "" }, spec: "    name: null\n", says: "sets the values from Git again"},
 		"both": {
-			func(l *v1alpha1.SQLServerLogin) { l.Spec.Name, l.Spec.Connection.Database = "a", "b" },
-			"    connection:\n      database: b\n    name: a\n", "sets the values from Git again",
+			edit: func(l *v1alpha1.SQLServerLogin) { l.Spec.Name, l.Spec.Connection.Database = "a", "b" },
+			spec: "    connection:\n      database: b\n    name: a\n", says: "sets the values from Git again",
 		},
 	} {
 		seen := marked(kustomization)

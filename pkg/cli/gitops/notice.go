@@ -107,7 +107,7 @@ func OfDeletion(kind string, o client.Object) *Notice {
 func (o *Owner) notice(a Action, kind string, object client.Object, spec json.RawMessage, format string, args ...any) *Notice {
 	return &Notice{
 		Tool: o.Tool, Owner: o.Object(), Action: a, Effect: fmt.Sprintf(format, args...),
-		Manifest: Manifest{v1alpha1.GroupVersion.String(), kind, Metadata{object.GetName(), object.GetNamespace()}, spec},
+		Manifest: Manifest{APIVersion: v1alpha1.GroupVersion.String(), Kind: kind, Metadata: Metadata{Name: object.GetName(), Namespace: object.GetNamespace()}, Spec: spec},
 	}
 }
 

@@ -88,9 +88,9 @@ func MarkedOwner(o metav1.Object) *Owner {
 	app, _, _ := strings.Cut(o.GetAnnotations()[argoTracking], ":")
 	switch app = cmp.Or(app, labels["argocd.argoproj.io/instance"]); {
 	case labels[fluxHelm+"name"] != "":
-		return &Owner{Flux, HelmRelease, labels[fluxHelm+"namespace"], labels[fluxHelm+"name"]}
+		return &Owner{Tool: Flux, Kind: HelmRelease, Namespace: labels[fluxHelm+"namespace"], Name: labels[fluxHelm+"name"]}
 	case labels[fluxKustomize+"name"] != "":
-		return &Owner{Flux, Kustomization, labels[fluxKustomize+"namespace"], labels[fluxKustomize+"name"]}
+		return &Owner{Tool: Flux, Kind: Kustomization, Namespace: labels[fluxKustomize+"namespace"], Name: labels[fluxKustomize+"name"]}
 	case app != "":
 		return application(app)
 	}
@@ -100,7 +100,7 @@ func MarkedOwner(o metav1.Object) *Owner {
 // application reads Argo CD's name for an Application, which is NAMESPACE_NAME for one outside Argo CD's own namespace.
 func application(instance string) *Owner {
 	if namespace, name, ok := strings.Cut(instance, "_"); ok {
-		return &Owner{ArgoCD, Application, namespace, name}
+		return &Owner{Tool: ArgoCD, Kind: Application, Namespace: namespace, Name: name}
 	}
 	return &Owner{Tool: ArgoCD, Kind: Application, Name: instance}
 }
@@ -110,7 +110,7 @@ func helmOwner(o metav1.Object) *Owner {
 	if release == "" && o.GetLabels()["app.kubernetes.io/managed-by"] != "Helm" {
 		return nil
 	}
-	return &Owner{Helm, Release, o.GetAnnotations()["meta.helm.sh/release-namespace"], release}
+	return &Owner{Tool: Helm, Kind: Release, Namespace: o.GetAnnotations()["meta.helm.sh/release-namespace"], Name: release}
 }
 
 func wrote(o metav1.Object, managers ...string) bool {

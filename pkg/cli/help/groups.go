@@ -15,58 +15,58 @@ type section struct{ title, flags string }
 
 // sections lists the verbs that have many flags.
 func sections() map[string][]section {
-	backups := section{"Backups", "backup-store backup-secret backup-retention-days backup-full-schedule backup-differential-schedule backup-log-interval backup-exclude backup-mode"}
-	store := section{"Connection to the backup store", "backup-endpoint backup-region backup-addressing-style backup-ca-configmap"}
-	encryption := section{"Encryption", "encrypt-backups encrypt-databases backup-recovery-public-key"}
-	growth := section{"Automatic volume expansion", "max-storage max-log-storage max-tempdb-storage max-backup-storage"}
+	backups := section{title: "Backups", flags: "backup-store backup-secret backup-retention-days backup-full-schedule backup-differential-schedule backup-log-interval backup-exclude backup-mode"}
+	store := section{title: "Connection to the backup store", flags: "backup-endpoint backup-region backup-addressing-style backup-ca-configmap"}
+	encryption := section{title: "Encryption", flags: "encrypt-backups encrypt-databases backup-recovery-public-key"}
+	growth := section{title: "Automatic volume expansion", flags: "max-storage max-log-storage max-tempdb-storage max-backup-storage"}
 	server := []section{
-		{"Server", "image image-pull-secret image-pull-policy cpu-limit node-selector sa-secret"},
-		{"Separate volumes", "log-storage log-storage-class tempdb-storage tempdb-storage-class backup-storage backup-storage-class"},
+		{title: "Server", flags: "image image-pull-secret image-pull-policy cpu-limit node-selector sa-secret"},
+		{title: "Separate volumes", flags: "log-storage log-storage-class tempdb-storage tempdb-storage-class backup-storage backup-storage-class"},
 		growth, backups, store, encryption,
-		{"Restore from backups", "restore-from restore-secret backup-same-store recovery-key-file recovery-key-secret restore-at restore-backup restore-database restore-jobs restore-follow"},
-		{"Archive to restore from", "restore-server restore-archive restore-ignore-archive"},
-		{"Connection to the store to restore from", "restore-endpoint restore-region restore-addressing-style restore-ca-configmap"},
+		{title: "Restore from backups", flags: "restore-from restore-secret backup-same-store recovery-key-file recovery-key-secret restore-at restore-backup restore-database restore-jobs restore-follow"},
+		{title: "Archive to restore from", flags: "restore-server restore-archive restore-ignore-archive"},
+		{title: "Connection to the store to restore from", flags: "restore-endpoint restore-region restore-addressing-style restore-ca-configmap"},
 	}
 	operator := []section{
-		{"Common flags", "image registry image-pull-secret watch-namespaces monitoring"},
-		{"Controllers", "replicas node-selector tolerations network-policy image-pull-policy log-level"},
+		{title: "Common flags", flags: "image registry image-pull-secret watch-namespaces monitoring"},
+		{title: "Controllers", flags: "replicas node-selector tolerations network-policy image-pull-policy log-level"},
 	}
 	return map[string][]section{
 		"create ag": slices.Concat([]section{
-			{"Common flags", "accept-eula edition replicas async database memory cpu storage storage-class"},
-			{"Availability group", "witness readable contained preferred-primary durability profile"},
+			{title: "Common flags", flags: "accept-eula edition replicas async database memory cpu storage storage-class"},
+			{title: "Availability group", flags: "witness readable contained preferred-primary durability profile"},
 		}, server),
 		"create instance": slices.Concat([]section{
-			{"Common flags", "accept-eula edition memory cpu storage storage-class"},
-			{"Availability", "move-on-node-loss restart-window restart-window-duration"},
+			{title: "Common flags", flags: "accept-eula edition memory cpu storage storage-class"},
+			{title: "Availability", flags: "move-on-node-loss restart-window restart-window-duration"},
 		}, server),
-		"install":          slices.Concat(operator, []section{{"Installation", "patch record force-conflicts preflight"}}),
-		"upgrade":          slices.Concat(operator, []section{{"Installation", "patch record force-conflicts prune"}}),
+		"install":          slices.Concat(operator, []section{{title: "Installation", flags: "patch record force-conflicts preflight"}}),
+		"upgrade":          slices.Concat(operator, []section{{title: "Installation", flags: "patch record force-conflicts prune"}}),
 		"backup configure": {backups, store, encryption},
-		"backup create":    {{"Backup", "database name keep-until"}},
-		"cutover":          {{"Source", "source-context source-namespace source-name"}, {"Data loss", "allow-data-loss without"}},
-		"database add":     {{"Init scripts", "init encoding"}},
-		"database init":    {{"Init scripts", "again init encoding"}},
+		"backup create":    {{title: "Backup", flags: "database name keep-until"}},
+		"cutover":          {{title: "Source", flags: "source-context source-namespace source-name"}, {title: "Data loss", flags: "allow-data-loss without"}},
+		"database add":     {{title: "Init scripts", flags: "init encoding"}},
+		"database init":    {{title: "Init scripts", flags: "again init encoding"}},
 		"database import": {
-			{"Database", "database new-name certificate-secret enable-broker"},
-			{"Import from an object store", "source source-url source-secret path follow read-all"},
-			{"Connection to the object store", "source-endpoint source-region source-addressing-style source-ca-configmap"},
+			{title: "Database", flags: "database new-name certificate-secret enable-broker"},
+			{title: "Import from an object store", flags: "source source-url source-secret path follow read-all"},
+			{title: "Connection to the object store", flags: "source-endpoint source-region source-addressing-style source-ca-configmap"},
 		},
-		"failover":  {{"Failover", "to allow-data-loss"}, {"Without an operator", "direct operator-namespace"}},
-		"login add": {{"Access", "database role"}},
+		"failover":  {{title: "Failover", flags: "to allow-data-loss"}, {title: "Without an operator", flags: "direct operator-namespace"}},
+		"login add": {{title: "Access", flags: "database role"}},
 		"login import": {
-			{"Common flags", "from login password-file all overwrite target-login"},
-			{"TLS of the source", "source-ca-file source-certificate-name trust-source-certificate allow-old-tls"},
+			{title: "Common flags", flags: "from login password-file all overwrite target-login"},
+			{title: "TLS of the source", flags: "source-ca-file source-certificate-name trust-source-certificate allow-old-tls"},
 		},
-		"resize":  {{"Sizes", "memory cpu storage log-storage tempdb-storage backup-storage"}, growth},
-		"restore": {{"What to restore", "database at backup archive"}, {"Where to restore it", "new-name replace"}},
-		"scale":   {{"Replicas", "replicas async"}},
+		"resize":  {{title: "Sizes", flags: "memory cpu storage log-storage tempdb-storage backup-storage"}, growth},
+		"restore": {{title: "What to restore", flags: "database at backup archive"}, {title: "Where to restore it", flags: "new-name replace"}},
+		"scale":   {{title: "Replicas", flags: "replicas async"}},
 	}
 }
 
 // general follows the sections of each listed verb, as far as the verb has these flags.
 func general() []section {
-	return []section{{"Dry run and confirmation", "dry-run yes confirm reason"}, {"Waiting and output", "wait timeout quiet verbose output template"}}
+	return []section{{title: "Dry run and confirmation", flags: "dry-run yes confirm reason"}, {title: "Waiting and output", flags: "wait timeout quiet verbose output template"}}
 }
 
 // Group is a titled list of flags.

@@ -51,7 +51,7 @@ func AddTo(root *cobra.Command, s *iostreams.IOStreams, shared *pflag.FlagSet) {
 		return nil
 	}
 	root.SetHelpFunc(func(cmd *cobra.Command, _ []string) {
-		w := screen{cmd.OutOrStdout(), min(cmp.Or(s.Width, maxWidth), maxWidth)}
+		w := screen{Writer: cmd.OutOrStdout(), width: min(cmp.Or(s.Width, maxWidth), maxWidth)}
 		switch {
 		case cmd == options:
 			w.text(cmd.Long)

@@ -128,11 +128,11 @@ var causes = []struct {
 	cause Cause
 	words *regexp.Regexp
 }{
-	{Unknown, regexp.MustCompile(`(?i)toomanyrequests|too many requests|qps exceeded`)},
-	{Untrusted, regexp.MustCompile(`(?i)x509: |http response to https client`)},
-	{Unreachable, regexp.MustCompile(`(?i)no such host|connection refused|network is unreachable|no route to host|server misbehaving|dial tcp.*i/o timeout`)},
-	{Denied, regexp.MustCompile(`(?i)unauthorized|403 forbidden|denied|authorization failed|authentication required|invalid username/password`)},
-	{NotFound, regexp.MustCompile(`(?i)not found|manifest unknown|name unknown|no match for platform|no image found in`)},
+	{cause: Unknown, words: regexp.MustCompile(`(?i)toomanyrequests|too many requests|qps exceeded`)},
+	{cause: Untrusted, words: regexp.MustCompile(`(?i)x509: |http response to https client`)},
+	{cause: Unreachable, words: regexp.MustCompile(`(?i)no such host|connection refused|network is unreachable|no route to host|server misbehaving|dial tcp.*i/o timeout`)},
+	{cause: Denied, words: regexp.MustCompile(`(?i)unauthorized|403 forbidden|denied|authorization failed|authentication required|invalid username/password`)},
+	{cause: NotFound, words: regexp.MustCompile(`(?i)not found|manifest unknown|name unknown|no match for platform|no image found in`)},
 }
 
 func causeOf(answer string) Cause {

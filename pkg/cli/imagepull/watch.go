@@ -43,7 +43,7 @@ func (w *Watch) See(pods []corev1.Pod, now time.Time) (Failure, Verdict) {
 		if !ok || pods[i].DeletionTimestamp != nil {
 			continue
 		}
-		s := sighting{f, now}
+		s := sighting{Failure: f, since: now}
 		if old, ok := before[pods[i].UID]; ok && old.Image == f.Image {
 			s.since = old.since
 			if f.Answer == "" { // while it backs off, an older kubelet no longer repeats the answer

@@ -79,10 +79,10 @@ func allFlags(o manifests.Options) []Flag {
 		patch = "FILE"
 	}
 	return []Flag{
-		{"image", o.Image}, {"image-pull-policy", string(o.ImagePullPolicy)}, {"image-pull-secret", strings.Join(o.ImagePullSecrets, ",")},
-		{"replicas", strconv.Itoa(int(o.Replicas))}, {"watch-namespaces", strings.Join(o.WatchNamespaces, ",")}, {"log-level", o.LogLevel},
-		{"node-selector", labels.Set(o.NodeSelector).String()}, {"tolerations", strings.Join(tolerations, ",")},
-		{"network-policy", strconv.FormatBool(o.NetworkPolicy)}, {"monitoring", strconv.FormatBool(o.Monitoring)}, {"patch", patch},
+		{Name: "image", Value: o.Image}, {Name: "image-pull-policy", Value: string(o.ImagePullPolicy)}, {Name: "image-pull-secret", Value: strings.Join(o.ImagePullSecrets, ",")},
+		{Name: "replicas", Value: strconv.Itoa(int(o.Replicas))}, {Name: "watch-namespaces", Value: strings.Join(o.WatchNamespaces, ",")}, {Name: "log-level", Value: o.LogLevel},
+		{Name: "node-selector", Value: labels.Set(o.NodeSelector).String()}, {Name: "tolerations", Value: strings.Join(tolerations, ",")},
+		{Name: "network-policy", Value: strconv.FormatBool(o.NetworkPolicy)}, {Name: "monitoring", Value: strconv.FormatBool(o.Monitoring)}, {Name: "patch", Value: patch},
 	}
 }
 

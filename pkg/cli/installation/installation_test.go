@@ -56,15 +56,15 @@ func TestOwnerOf_KnowsTheToolsByTheirMarks(t *testing.T) {
 		labels, annotations map[string]string
 		want                string
 	}{
-		"nobody":            {nil, nil, ""},
-		"install itself":    {map[string]string{"app.kubernetes.io/managed-by": "kubectl-mssql"}, nil, ""},
-		"Helm":              {map[string]string{"app.kubernetes.io/managed-by": "Helm"}, map[string]string{"meta.helm.sh/release-name": "sql", "meta.helm.sh/release-namespace": "ops"}, "Helm (release ops/sql)"},
-		"a HelmRelease":     {map[string]string{"app.kubernetes.io/managed-by": "Helm", "helm.toolkit.fluxcd.io/name": "sql", "helm.toolkit.fluxcd.io/namespace": "flux"}, nil, "Flux (HelmRelease flux/sql)"},
-		"a Kustomization":   {map[string]string{"kustomize.toolkit.fluxcd.io/name": "infra", "kustomize.toolkit.fluxcd.io/namespace": "flux"}, nil, "Flux (Kustomization flux/infra)"},
-		"Argo CD by label":  {map[string]string{"argocd.argoproj.io/instance": "sql"}, nil, "Argo CD (Application sql)"},
-		"Argo CD by ID":     {nil, map[string]string{"argocd.argoproj.io/tracking-id": "sql:apps/Deployment:ns/x"}, "Argo CD (Application sql)"},
-		"OLM":               {map[string]string{"olm.owner": "mssql.v1", "olm.owner.kind": "ClusterServiceVersion"}, nil, "OLM (ClusterServiceVersion mssql.v1)"},
-		"OLM by its prefix": {map[string]string{"operators.coreos.com/mssql.ops": ""}, nil, "OLM"},
+		"nobody":            {labels: nil, annotations: nil, want: ""},
+		"install itself":    {labels: map[string]string{"app.kubernetes.io/managed-by": "kubectl-mssql"}, annotations: nil, want: ""},
+		"Helm":              {labels: map[string]string{"app.kubernetes.io/managed-by": "Helm"}, annotations: map[string]string{"meta.helm.sh/release-name": "sql", "meta.helm.sh/release-namespace": "ops"}, want: "Helm (release ops/sql)"},
+		"a HelmRelease":     {labels: map[string]string{"app.kubernetes.io/managed-by": "Helm", "helm.toolkit.fluxcd.io/name": "sql", "helm.toolkit.fluxcd.io/namespace": "flux"}, annotations: nil, want: "Flux (HelmRelease flux/sql)"},
+		"a Kustomization":   {labels: map[string]string{"kustomize.toolkit.fluxcd.io/name": "infra", "kustomize.toolkit.fluxcd.io/namespace": "flux"}, annotations: nil, want: "Flux (Kustomization flux/infra)"},
+		"Argo CD by label":  {labels: map[string]string{"argocd.argoproj.io/instance": "sql"}, annotations: nil, want: "Argo CD (Application sql)"},
+		"Argo CD by ID":     {labels: nil, annotations: map[string]string{"argocd.argoproj.io/tracking-id": "sql:apps/Deployment:ns/x"}, want: "Argo CD (Application sql)"},
+		"OLM":               {labels: map[string]string{"olm.owner": "mssql.v1", "olm.owner.kind": "ClusterServiceVersion"}, annotations: nil, want: "OLM (ClusterServiceVersion mssql.v1)"},
+		"OLM by its prefix": {labels: map[string]string{"operators.coreos.com/mssql.ops": ""}, annotations: nil, want: "OLM"},
 	} {
 		got := ""
 		if o := OwnerOf(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Labels: tc.labels, Annotations: tc.annotations}}); o != nil {
@@ -105,7 +105,7 @@ func TestFind_TellsVersionNamespacesAndSettings(t *testing.T) {
 	for name, tc := range map[string]struct {
 		watch []string
 		want  bool
-	}{"the same namespace": {[]string{"a"}, true}, "all": {nil, true}, "another one": {[]string{"z"}, false}} {
+	}{"the same namespace": {watch: []string{"a"}, want: true}, "all": {watch: nil, want: true}, "another one": {watch: []string{"z"}, want: false}} {
 		if got := i.Overlaps(tc.watch) != ""; got != tc.want {
 			t.Errorf("%s: overlaps %v", name, got)
 		}
@@ -261,11 +261,11 @@ func TestPodWaits_QuotesTheKubeletAndTheScheduler(t *testing.T) {
 		status corev1.PodStatus
 		want   string
 	}{
-		"it only starts":         {corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{waiting("ContainerCreating", "")}}, ""},
-		"no image":               {corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{waiting("ImagePullBackOff", "no such image")}}, "ImagePullBackOff: no such image"},
-		"an init container":      {corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{waiting("CrashLoopBackOff", "")}}, "CrashLoopBackOff"},
-		"not schedulable":        {corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: "0/3 nodes"}}}, "0/3 nodes"},
-		"nothing is known of it": {corev1.PodStatus{}, ""},
+		"it only starts":         {status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{waiting("ContainerCreating", "")}}, want: ""},
+		"no image":               {status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{waiting("ImagePullBackOff", "no such image")}}, want: "ImagePullBackOff: no such image"},
+		"an init container":      {status: corev1.PodStatus{InitContainerStatuses: []corev1.ContainerStatus{waiting("CrashLoopBackOff", "")}}, want: "CrashLoopBackOff"},
+		"not schedulable":        {status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Message: "0/3 nodes"}}}, want: "0/3 nodes"},
+		"nothing is known of it": {status: corev1.PodStatus{}, want: ""},
 	} {
 		if got := PodWaits(&corev1.Pod{Status: tc.status}); got != tc.want {
 			t.Errorf("%s: %q", name, got)
@@ -286,15 +286,15 @@ func TestRefuseStepBack(t *testing.T) {
 		from, to string
 		good     bool
 	}{
-		"a patch":                       {"1.2.3", "1.2.4", true},
-		"the same":                      {"1.2.3", "1.2.3", true},
-		"minor versions left out":       {"1.2.3", "1.9.0", true},
-		"major versions left out":       {"1.9.0", "3.1.0", true},
-		"back":                          {"0.2.0", "0.1.0", false},
-		"back to a release candidate":   {"1.3.0", "1.3.0-rc.1", false},
-		"from a release candidate":      {"1.3.0-rc.1", "1.3.0", true},
-		"from a tag that is no version": {"dev", "3.0.0", true},
-		"to a tag that is no version":   {"1.3.0", "dev", true},
+		"a patch":                       {from: "1.2.3", to: "1.2.4", good: true},
+		"the same":                      {from: "1.2.3", to: "1.2.3", good: true},
+		"minor versions left out":       {from: "1.2.3", to: "1.9.0", good: true},
+		"major versions left out":       {from: "1.9.0", to: "3.1.0", good: true},
+		"back":                          {from: "0.2.0", to: "0.1.0", good: false},
+		"back to a release candidate":   {from: "1.3.0", to: "1.3.0-rc.1", good: false},
+		"from a release candidate":      {from: "1.3.0-rc.1", to: "1.3.0", good: true},
+		"from a tag that is no version": {from: "dev", to: "3.0.0", good: true},
+		"to a tag that is no version":   {from: "1.3.0", to: "dev", good: true},
 	} {
 		err := RefuseStepBack(&Installation{Version: tc.from}, tc.to, cmdline.Program{Name: "kubectl mssql"})
 		if (err == nil) != tc.good {

@@ -56,11 +56,11 @@ func CompareVersions(plugin, operator, upgrade string) Skew {
 	apart := int(p.Minor()) - int(o.Minor())
 	switch {
 	case p.Major() != o.Major():
-		return Skew{Incompatible, text + ": different major versions", hint}
+		return Skew{Level: Incompatible, Message: text + ": different major versions", Hint: hint}
 	case apart > 1 || apart < -1:
-		return Skew{Apart, fmt.Sprintf("%s: the %s is more than one minor version behind", text, older), hint}
+		return Skew{Level: Apart, Message: fmt.Sprintf("%s: the %s is more than one minor version behind", text, older), Hint: hint}
 	}
-	return Skew{Fits, text, ""}
+	return Skew{Level: Fits, Message: text, Hint: ""}
 }
 
 // SkewOf compares this plugin with one operator.

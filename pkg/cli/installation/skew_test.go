@@ -20,15 +20,15 @@ func TestCompare_OneMinorApartFits(t *testing.T) {
 		plugin, operator string
 		want             SkewLevel
 	}{
-		"the same":                    {"1.4.0", "1.4.2", Fits},
-		"the operator is one behind":  {"1.4.0", "1.3.9", Fits},
-		"the plugin is one behind":    {"1.3.0", "1.4.0", Fits},
-		"the operator is two behind":  {"1.4.0", "1.2.0", Apart},
-		"the plugin is two behind":    {"1.2.0", "1.4.0", Apart},
-		"another major version":       {"2.0.0", "1.9.0", Incompatible},
-		"a tag that is no version":    {"1.4.0", "dev", Fits},
-		"a build that has no version": {"", "1.4.0", Fits},
-		"a pre-release":               {"1.4.0-rc.1", "1.3.0", Fits},
+		"the same":                    {plugin: "1.4.0", operator: "1.4.2", want: Fits},
+		"the operator is one behind":  {plugin: "1.4.0", operator: "1.3.9", want: Fits},
+		"the plugin is one behind":    {plugin: "1.3.0", operator: "1.4.0", want: Fits},
+		"the operator is two behind":  {plugin: "1.4.0", operator: "1.2.0", want: Apart},
+		"the plugin is two behind":    {plugin: "1.2.0", operator: "1.4.0", want: Apart},
+		"another major version":       {plugin: "2.0.0", operator: "1.9.0", want: Incompatible},
+		"a tag that is no version":    {plugin: "1.4.0", operator: "dev", want: Fits},
+		"a build that has no version": {plugin: "", operator: "1.4.0", want: Fits},
+		"a pre-release":               {plugin: "1.4.0-rc.1", operator: "1.3.0", want: Fits},
 	} {
 		v := CompareVersions(tc.plugin, tc.operator, "kubectl mssql upgrade")
 		if v.Level != tc.want {
@@ -48,14 +48,14 @@ func TestGate_LooksAtTheOperatorOfTheNamespaceOnly(t *testing.T) {
 		code             exit.Code
 		warning          string
 	}{
-		"it fits":                        {manifests.Default().Image, "sales", nil, exit.OK, ""},
-		"it is far ahead":                {"x/kubectl-mssql:0.9.0", "sales", nil, exit.OK, "more than one minor"},
-		"it is of another major version": {"x/kubectl-mssql:2.0.0", "sales", nil, exit.Incompatible, ""},
-		"that of another namespace":      {"x/kubectl-mssql:2.0.0", "elsewhere", nil, exit.OK, ""},
-		"it may not be seen": {"x/kubectl-mssql:2.0.0", "sales", func(a *clitest.API) {
+		"it fits":                        {image: manifests.Default().Image, namespace: "sales", prepare: nil, code: exit.OK, warning: ""},
+		"it is far ahead":                {image: "x/kubectl-mssql:0.9.0", namespace: "sales", prepare: nil, code: exit.OK, warning: "more than one minor"},
+		"it is of another major version": {image: "x/kubectl-mssql:2.0.0", namespace: "sales", prepare: nil, code: exit.Incompatible, warning: ""},
+		"that of another namespace":      {image: "x/kubectl-mssql:2.0.0", namespace: "elsewhere", prepare: nil, code: exit.OK, warning: ""},
+		"it may not be seen": {image: "x/kubectl-mssql:2.0.0", namespace: "sales", prepare: func(a *clitest.API) {
 			a.Forbid("list", "deployments")
 			a.Forbid("get", "deployments")
-		}, exit.OK, ""},
+		}, code: exit.OK, warning: ""},
 	} {
 		a := clitest.Start(t)
 		o := manifests.Default()
@@ -97,10 +97,10 @@ func TestOnlyANewKindOfRequestNeedsANewOperator(t *testing.T) {
 		has, need int
 		refused   bool
 	}{
-		{manifests.RequestAPIFirst, manifests.RequestAPIBackup, true},
-		{manifests.RequestAPIFirst, manifests.RequestAPIFirst, false},
-		{manifests.RequestAPI, manifests.RequestAPIBackup, false},
-		{0, manifests.RequestAPIBackup, false},
+		{has: manifests.RequestAPIFirst, need: manifests.RequestAPIBackup, refused: true},
+		{has: manifests.RequestAPIFirst, need: manifests.RequestAPIFirst, refused: false},
+		{has: manifests.RequestAPI, need: manifests.RequestAPIBackup, refused: false},
+		{has: 0, need: manifests.RequestAPIBackup, refused: false},
 	} {
 		found := []Installation{{Namespace: "system", Version: "0.2.0", Settings: &manifests.Settings{RequestAPI: tc.has}}}
 		err := requireRequestAPI(found, "data", cmdline.Program{}, tc.need)

@@ -147,7 +147,7 @@ func Union(scope Scope, levels ...Level) []Rule {
 			if r.Scope != scope || !slices.Contains(levels, cmp.Or(r.At, n.Level)) {
 				continue
 			}
-			k := key{r.Group, r.Resource}
+			k := key{group: r.Group, resource: r.Resource}
 			if found[k] == nil {
 				found[k] = map[string]bool{}
 			}

@@ -93,7 +93,7 @@ func Build(g *v1alpha1.SQLServerAvailabilityGroup) Document {
 			if x.Started != nil {
 				after = max(0, s.At.Sub(*x.Started).Seconds())
 			}
-			x.Steps = append(x.Steps, Step{s.At.UTC(), after, s.What})
+			x.Steps = append(x.Steps, Step{At: s.At.UTC(), AfterSeconds: after, What: s.What})
 		}
 		d.Items = append(d.Items, x)
 	}

@@ -105,10 +105,10 @@ func (b *Backups) merge(replica string, s *backup.Summary, primary bool) {
 	}
 	b.Until, b.LastFull, b.NextTry = earlier(b.Until, s.Until), earlier(b.LastFull, s.LastFull), earlier(b.NextTry, s.NextTry)
 	if r := s.Running; r != nil {
-		b.Running = append(b.Running, BackupProgress{replica, r.Database, r.Step, r.Percent})
+		b.Running = append(b.Running, BackupProgress{Replica: replica, Database: r.Database, Step: r.Step, Percent: r.Percent})
 	}
 	for _, p := range s.Problems {
-		x := BackupProblem{p.Severity, p.Reason, p.Database, p.Message, p.Remedy, humanize.Instant(p.Since), nil, humanize.Instant(p.LogFullAt)}
+		x := BackupProblem{Severity: p.Severity, Reason: p.Reason, Database: p.Database, Message: p.Message, Remedy: p.Remedy, Since: humanize.Instant(p.Since), LogPercent: nil, LogFullAt: humanize.Instant(p.LogFullAt)}
 		if p.LogPercent > 0 {
 			x.LogPercent = &p.LogPercent
 		}
@@ -194,9 +194,9 @@ var conditionReasons = []struct {
 	severity backup.Severity
 	reason   string
 }{
-	{backup.SeverityMissing, v1alpha1.ReasonBackupsMissing},
-	{backup.SeverityFailing, v1alpha1.ReasonBackupsFailing},
-	{backup.SeverityConflict, v1alpha1.ReasonBackupConflict},
+	{severity: backup.SeverityMissing, reason: v1alpha1.ReasonBackupsMissing},
+	{severity: backup.SeverityFailing, reason: v1alpha1.ReasonBackupsFailing},
+	{severity: backup.SeverityConflict, reason: v1alpha1.ReasonBackupConflict},
 }
 
 // rank orders severities, the worst first. One of a later release counts as failing.
@@ -274,7 +274,7 @@ func (b Backups) asProblems(self cmdline.Program) []Problem {
 	if worst.Reason == v1alpha1.ReasonRestoreUnproven {
 		reason = worst.Reason
 	}
-	return []Problem{{reasons.Code(reason), reason, worst.Message, []string{self.Name + " explain " + reason}, ""}}
+	return []Problem{{Code: reasons.Code(reason), Reason: reason, Message: worst.Message, Fix: []string{self.Name + " explain " + reason}, Topic: ""}}
 }
 
 // OfBackups reports whether the problem repeats the worst one of the backups.

@@ -177,7 +177,7 @@ func conditions(list []metav1.Condition) []Condition {
 	out := []Condition{}
 	for _, c := range list {
 		since := humanize.Instant(c.LastTransitionTime.Time)
-		out = append(out, Condition{c.Type, string(c.Status), c.Reason, reasons.Code(c.Reason), c.Message, since})
+		out = append(out, Condition{Type: c.Type, Status: string(c.Status), Reason: c.Reason, Code: reasons.Code(c.Reason), Message: c.Message, Since: since})
 	}
 	return out
 }

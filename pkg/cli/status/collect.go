@@ -155,9 +155,9 @@ func (a *around) note(u Unseen) {
 // notSeen describes a failed read. If a permission is missing, it names the verb and the resource.
 func notSeen(source, verb, resource, namespace string, err error) Unseen {
 	if apierrors.IsForbidden(err) {
-		return Unseen{reasons.Code("Forbidden"), fmt.Sprintf("%s: you are not allowed to %s %s in namespace %s", source, verb, resource, namespace), source}
+		return Unseen{Code: reasons.Code("Forbidden"), Message: fmt.Sprintf("%s: you are not allowed to %s %s in namespace %s", source, verb, resource, namespace), Source: source}
 	}
-	return Unseen{reasons.Code("NotMeasured"), fmt.Sprintf("%s: %s", source, Brief(err)), source}
+	return Unseen{Code: reasons.Code("NotMeasured"), Message: fmt.Sprintf("%s: %s", source, Brief(err)), Source: source}
 }
 
 // Brief returns the first line of an error, or a plain phrase for an exceeded deadline.
@@ -416,17 +416,17 @@ func (c *Collector) reports(pods []string, answers map[string]cluster.Answer, a 
 		case errors.Is(x.Err, cluster.ErrManagersForbidden):
 			forbidden = true
 		case x.Err != nil:
-			a.unseen = append(a.unseen, Unseen{reasons.Code("NotMeasured"), pod + ": " + Brief(x.Err), "manager/" + pod})
+			a.unseen = append(a.unseen, Unseen{Code: reasons.Code("NotMeasured"), Message: pod + ": " + Brief(x.Err), Source: "manager/" + pod})
 		default:
 			out[pod] = x.Report
 			if x.Report.MeasureProblem != "" && x.Report.Role != "" {
-				a.unseen = append(a.unseen, Unseen{reasons.Code("NotMeasured"), pod + ": " + x.Report.MeasureProblem, "manager/" + pod})
+				a.unseen = append(a.unseen, Unseen{Code: reasons.Code("NotMeasured"), Message: pod + ": " + x.Report.MeasureProblem, Source: "manager/" + pod})
 			}
 		}
 	}
 	if forbidden {
 		a.unseen = append(a.unseen, Unseen{
-			reasons.Code("Forbidden"), fmt.Sprintf("queues, lag and seeding: %s in namespace %s", cluster.ErrManagersForbidden, c.Namespace), "managers",
+			Code: reasons.Code("Forbidden"), Message: fmt.Sprintf("queues, lag and seeding: %s in namespace %s", cluster.ErrManagersForbidden, c.Namespace), Source: "managers",
 		})
 	}
 	return out

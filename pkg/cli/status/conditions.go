@@ -30,7 +30,7 @@ func recorded(v server.View, self cmdline.Program, taints *Taints, outdated bool
 		if reasons.Code(known) == "" {
 			known = cmp.Or(x.Fallback, known)
 		}
-		p := Problem{reasons.Code(known), known, x.Message, []string{self.Name + " explain " + known}, x.Topic}
+		p := Problem{Code: reasons.Code(known), Reason: known, Message: x.Message, Fix: []string{self.Name + " explain " + known}, Topic: x.Topic}
 		switch {
 		case x.Condition == v1alpha1.ConditionBackupsHealthy:
 			continue // backupFacts merges it with the reports of the instance managers
@@ -65,7 +65,7 @@ func withDeclared(own []Problem, v server.View, databases []v1alpha1.SQLServerDa
 			// Each login has its own Secret, so the server's problem with that reason is another one.
 			flawedPassword := c.Type == v1alpha1.ConditionReady && c.Reason == v1alpha1.ReasonInvisibleCharacter
 			if topic := d.What + " " + d.Name; flawedPassword || (bad && !hasReason(own, c.Reason)) {
-				all = append(all, Problem{reasons.Code(c.Reason), c.Reason, topic + ": " + c.Message, []string{self.Name + " explain " + c.Reason}, topic})
+				all = append(all, Problem{Code: reasons.Code(c.Reason), Reason: c.Reason, Message: topic + ": " + c.Message, Fix: []string{self.Name + " explain " + c.Reason}, Topic: topic})
 			}
 		}
 	}

@@ -127,7 +127,7 @@ func (d *InstanceDocument) fence(in InstanceInput) {
 }
 
 func (d *InstanceDocument) add(reason, message string, fix ...string) {
-	d.Problems = append(d.Problems, Problem{reasons.Code(reason), reason, message, append([]string{}, fix...), ""})
+	d.Problems = append(d.Problems, Problem{Code: reasons.Code(reason), Reason: reason, Message: message, Fix: append([]string{}, fix...), Topic: ""})
 }
 
 func (d *InstanceDocument) problemsOf(in InstanceInput) {

@@ -89,7 +89,7 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 	for _, x := range []struct {
 		err    error
 		source string
-	}{{gerr, "availability groups"}, {ierr, "instances"}} {
+	}{{err: gerr, source: "availability groups"}, {err: ierr, source: "instances"}} {
 		switch {
 		case x.err == nil:
 		case gerr != nil && ierr != nil:
@@ -114,8 +114,8 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 		key := client.ObjectKeyFromObject(&groups.Items[i])
 		d := Build(Input{Group: &groups.Items[i], Declared: declared[key], Logins: logins[key], Operator: beside.operator, Now: now, Self: c.Self})
 		doc.Items = append(doc.Items, ListRow{
-			d.Namespace, d.Name, "AG", d.Phase, d.Level, d.Primary, fraction(d.ReadyReplicas, len(d.Replicas)), d.SafeTargets, d.Writable, d.Reason, d.ExitCode,
-			d.Backups.State == BackupsFailing, reasonsOf(d.Problems),
+			Namespace: d.Namespace, Name: d.Name, Type: "AG", Phase: d.Phase, Level: d.Level, Primary: d.Primary, Ready: fraction(d.ReadyReplicas, len(d.Replicas)), SafeTargets: d.SafeTargets, Writable: d.Writable, Reason: d.Reason, ExitCode: d.ExitCode,
+			BackupsFailing: d.Backups.State == BackupsFailing, Problems: reasonsOf(d.Problems),
 		})
 	}
 	for i := range instances.Items {
@@ -132,8 +132,8 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 			ready = "?/1"
 		}
 		doc.Items = append(doc.Items, ListRow{
-			d.Namespace, d.Name, "instance", d.Phase, d.Level, "", ready, 0, d.Writable || d.Level == LevelOK, d.Reason, d.ExitCode,
-			d.Backups.State == BackupsFailing, reasonsOf(d.Problems),
+			Namespace: d.Namespace, Name: d.Name, Type: "instance", Phase: d.Phase, Level: d.Level, Primary: "", Ready: ready, SafeTargets: 0, Writable: d.Writable || d.Level == LevelOK, Reason: d.Reason, ExitCode: d.ExitCode,
+			BackupsFailing: d.Backups.State == BackupsFailing, Problems: reasonsOf(d.Problems),
 		})
 	}
 	rank := map[Level]int{LevelBad: 0, LevelWarn: 1, LevelOK: 2}
@@ -162,7 +162,7 @@ func (c *Collector) scope(all bool) []client.ListOption {
 // notListed describes a list that has failed.
 func (c *Collector) notListed(source string, all bool, err error) Unseen {
 	if apierrors.IsForbidden(err) {
-		return Unseen{reasons.Code("Forbidden"), fmt.Sprintf("%s: you are not allowed to list them in %s", source, c.Where(all)), source}
+		return Unseen{Code: reasons.Code("Forbidden"), Message: fmt.Sprintf("%s: you are not allowed to list them in %s", source, c.Where(all)), Source: source}
 	}
-	return Unseen{reasons.Code("NotMeasured"), source + ": " + Brief(err), source}
+	return Unseen{Code: reasons.Code("NotMeasured"), Message: source + ": " + Brief(err), Source: source}
 }

@@ -33,7 +33,7 @@ func (d *Document) operation(in Input) {
 		Started: humanize.Instant(op.StartedAt), Deadline: humanize.Instant(op.Deadline), Steps: []Step{}, Next: []string{},
 	}
 	for _, s := range op.Steps {
-		o.Steps = append(o.Steps, Step{max(0, s.At.Sub(op.StartedAt).Seconds()), s.What})
+		o.Steps = append(o.Steps, Step{After: max(0, s.At.Sub(op.StartedAt).Seconds()), What: s.What})
 	}
 	o.Now, o.Next = under(in, op), following(in, op)
 	d.Operation = o

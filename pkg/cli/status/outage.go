@@ -33,7 +33,7 @@ func (d *Document) outage(in Input) {
 	for _, r := range d.Replicas {
 		if b := in.Reports[r.Name].Backlog; b != nil {
 			for _, w := range b.Work {
-				d.Recoveries = append(d.Recoveries, Recovery{r.Name, w})
+				d.Recoveries = append(d.Recoveries, Recovery{Replica: r.Name, Work: w})
 			}
 		}
 		if r.IfPromoted == ag.IfPromotedNoLoss && (target == "" || r.Name == d.Elected) {
@@ -54,6 +54,6 @@ func (d *Document) stillOutage() {
 		d.Outage = &ag.Outage{Target: outage.Target}
 	}
 	for _, r := range recoveries {
-		d.Recoveries = append(d.Recoveries, Recovery{r.Replica, ag.Work{Database: r.Database, Kind: r.Kind}})
+		d.Recoveries = append(d.Recoveries, Recovery{Replica: r.Replica, Work: ag.Work{Database: r.Database, Kind: r.Kind}})
 	}
 }

@@ -16,7 +16,7 @@ import (
 )
 
 func (d *Document) add(reason, message string, fix ...string) {
-	d.Problems = append(d.Problems, Problem{reasons.Code(reason), reason, message, append([]string{}, fix...), ""})
+	d.Problems = append(d.Problems, Problem{Code: reasons.Code(reason), Reason: reason, Message: message, Fix: append([]string{}, fix...), Topic: ""})
 }
 
 // problems lists what needs attention, each with the commands to run next.
@@ -163,7 +163,7 @@ func (d *Document) refusals(in Input) {
 	if m := in.Group.Status.Memory; m != nil {
 		for _, b := range m.Blocks {
 			named[b.Replica] = true
-			d.Refusals = append(d.Refusals, Refusal{b.Replica, b.Rule, b.Reason, b.Message})
+			d.Refusals = append(d.Refusals, Refusal{Replica: b.Replica, Rule: b.Rule, Reason: b.Reason, Message: b.Message})
 		}
 	}
 	for _, r := range d.Replicas {
@@ -174,7 +174,7 @@ func (d *Document) refusals(in Input) {
 		if r.Refusal == "" && r.IfPromoted != ag.IfPromotedNoLoss {
 			continue
 		}
-		d.Refusals = append(d.Refusals, Refusal{r.Name, rule, reasons.Code(rule), message})
+		d.Refusals = append(d.Refusals, Refusal{Replica: r.Name, Rule: rule, Reason: reasons.Code(rule), Message: message})
 	}
 }
 
@@ -193,7 +193,7 @@ func (d *Document) advice(in Input) {
 		if details == nil {
 			details = []string{}
 		}
-		d.Advice = append(d.Advice, Advice{text, details, append([]string{}, commands...)})
+		d.Advice = append(d.Advice, Advice{Text: text, Details: details, Commands: append([]string{}, commands...)})
 	}
 	if d.BlockedReason == v1alpha1.ReasonVolumeLost {
 		return // no replica has a copy; the condition's message has the way out

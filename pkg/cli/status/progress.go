@@ -16,7 +16,7 @@ func (d *Document) progress(in Input) {
 	d.Elected, d.Waiting = st.Elected, waitOf(in, st.Waiting)
 	for _, f := range st.Findings {
 		rule, message := ruleOf(f.Message)
-		d.Findings = append(d.Findings, Finding{f.Replica, rule, reasons.Code(rule), message})
+		d.Findings = append(d.Findings, Finding{Replica: f.Replica, Rule: rule, Code: reasons.Code(rule), Message: message})
 	}
 }
 

@@ -15,9 +15,9 @@ func TestStandbyText_AnIdleSourceIsNotBehind(t *testing.T) {
 		age    time.Duration
 		want   string
 	}{
-		{v1alpha1.ReasonStandby, 41 * time.Second, "standby of prod-k3v9x2, 41s behind"},
-		{v1alpha1.ReasonStandby, 40 * time.Minute, "standby of prod-k3v9x2, has all backups; the newest is 40m old"},
-		{v1alpha1.ReasonStandbyBehind, 40 * time.Minute, "standby of prod-k3v9x2, 40m behind"},
+		{reason: v1alpha1.ReasonStandby, age: 41 * time.Second, want: "standby of prod-k3v9x2, 41s behind"},
+		{reason: v1alpha1.ReasonStandby, age: 40 * time.Minute, want: "standby of prod-k3v9x2, has all backups; the newest is 40m old"},
+		{reason: v1alpha1.ReasonStandbyBehind, age: 40 * time.Minute, want: "standby of prod-k3v9x2, 40m behind"},
 	} {
 		r := &v1alpha1.ServerRestoreStatus{Reason: c.reason, Archive: "prod-k3v9x2", RestoredTo: at.Format(time.RFC3339), Standby: &v1alpha1.StandbyStatus{LogIntervalSeconds: 300}}
 		if got := StandbyText(r, at.Add(c.age)); got != c.want {

@@ -34,7 +34,7 @@ func (d *Document) versions(in Input) {
 	s := in.Group.Status
 	for _, r := range s.ReplicaStatuses {
 		if r.Version != "" && s.Version != "" && r.Version != s.Version {
-			v := OtherVersion{r.Name, r.Version, ag.NewerMajor(r.Version, s.Version) && r.AvailabilityMode != v1alpha1.ConfigurationOnly}
+			v := OtherVersion{Replica: r.Name, Version: r.Version, Unreadable: ag.NewerMajor(r.Version, s.Version) && r.AvailabilityMode != v1alpha1.ConfigurationOnly}
 			d.OtherVersions = append(d.OtherVersions, v)
 		}
 	}

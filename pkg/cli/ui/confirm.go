@@ -75,7 +75,7 @@ func Prompt(s *iostreams.IOStreams, question string, read func() (string, error)
 	answer := make(chan typed, 1)
 	go func() {
 		text, err := read()
-		answer <- typed{text, err}
+		answer <- typed{text: text, err: err}
 	}()
 	select {
 	case a := <-answer:

@@ -20,7 +20,7 @@ type doc struct {
 
 func TestFormats_AreThoseOfKubectl(t *testing.T) {
 	t.Parallel()
-	d := doc{cmdline.APIVersion, "Test", "a<b", []string{}}
+	d := doc{APIVersion: cmdline.APIVersion, Kind: "Test", Name: "a<b", Errors: []string{}}
 	for format, want := range map[string]string{
 		"json":                      "{\"apiVersion\":\"cli.kubectl-mssql.io/v1\",\"kind\":\"Test\",\"name\":\"a<b\",\"errors\":[]}\n",
 		"yaml":                      "---\napiVersion: cli.kubectl-mssql.io/v1\nerrors: []\nkind: Test\nname: a<b\n",

@@ -83,7 +83,7 @@ func take(ctx context.Context, look Look) (picture, answer, error) {
 		return picture{}, nil, err
 	}
 	html, err := v.HTML()
-	return picture{html, v.Summary}, v.Answer, err
+	return picture{HTML: html, Summary: v.Summary}, v.Answer, err
 }
 
 func (f *feed) publish(p picture, a answer, err error) {

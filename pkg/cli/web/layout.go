@@ -58,7 +58,7 @@ func (s *Server) document(p Page, t Target, f frame) (template.HTML, error) {
 	if t.Name != "" {
 		d.Title = t.Name + " · " + p.Title
 		for _, other := range s.site.Pages {
-			d.Links = append(d.Links, link{t.Path(other.Slug), other.Title, other.Slug == p.Slug})
+			d.Links = append(d.Links, link{Path: t.Path(other.Slug), Title: other.Title, Current: other.Slug == p.Slug})
 		}
 	}
 	return layout.Render(d)

@@ -92,21 +92,21 @@ func TestServer_AdmitsOnlyTheUsersBrowser(t *testing.T) {
 			cookie          *http.Cookie
 			want            int
 		}{
-			"the cookie":              {"GET", origin + page, f.cookie, 200},
-			"localhost":               {"GET", "http://localhost:8080" + page, f.cookie, 200},
-			"no cookie":               {"GET", origin + page, nil, 403},
-			"no cookie for a stream":  {"GET", origin + page + "?stream", nil, 403},
-			"no cookie for an asset":  {"GET", origin + Root + "app.js", nil, 403},
-			"an empty token":          {"GET", origin + page + "?token=", nil, 403},
-			"a wrong token":           {"GET", f.Address(page) + "x", nil, 403},
-			"another run's cookie":    {"GET", origin + page, newFixture(t).cookie, 403},
-			"a foreign host":          {"GET", "http://example.com:8080" + page, f.cookie, 403},
-			"a foreign host, a token": {"GET", strings.Replace(f.Address(page), "127.0.0.1", "example.com", 1), nil, 403},
-			"another port":            {"GET", "http://127.0.0.1:8081" + page, f.cookie, 403},
-			"POST":                    {"POST", origin + page, f.cookie, 405},
-			"another namespace":       {"GET", origin + Root + "test/sales/", f.cookie, 404},
-			"no name of Kubernetes":   {"GET", origin + Root + "prod/a%2Fb/", f.cookie, 404},
-			"no such page":            {"GET", origin + page + "other", f.cookie, 404},
+			"the cookie":              {method: "GET", address: origin + page, cookie: f.cookie, want: 200},
+			"localhost":               {method: "GET", address: "http://localhost:8080" + page, cookie: f.cookie, want: 200},
+			"no cookie":               {method: "GET", address: origin + page, cookie: nil, want: 403},
+			"no cookie for a stream":  {method: "GET", address: origin + page + "?stream", cookie: nil, want: 403},
+			"no cookie for an asset":  {method: "GET", address: origin + Root + "app.js", cookie: nil, want: 403},
+			"an empty token":          {method: "GET", address: origin + page + "?token=", cookie: nil, want: 403},
+			"a wrong token":           {method: "GET", address: f.Address(page) + "x", cookie: nil, want: 403},
+			"another run's cookie":    {method: "GET", address: origin + page, cookie: newFixture(t).cookie, want: 403},
+			"a foreign host":          {method: "GET", address: "http://example.com:8080" + page, cookie: f.cookie, want: 403},
+			"a foreign host, a token": {method: "GET", address: strings.Replace(f.Address(page), "127.0.0.1", "example.com", 1), cookie: nil, want: 403},
+			"another port":            {method: "GET", address: "http://127.0.0.1:8081" + page, cookie: f.cookie, want: 403},
+			"POST":                    {method: "POST", address: origin + page, cookie: f.cookie, want: 405},
+			"another namespace":       {method: "GET", address: origin + Root + "test/sales/", cookie: f.cookie, want: 404},
+			"no name of Kubernetes":   {method: "GET", address: origin + Root + "prod/a%2Fb/", cookie: f.cookie, want: 404},
+			"no such page":            {method: "GET", address: origin + page + "other", cookie: f.cookie, want: 404},
 		} {
 			w := f.do(x.method, x.address, x.cookie)
 			if w.Code != x.want || strings.Contains(w.Body.String(), "first") != (x.want == 200) {
@@ -174,11 +174,11 @@ func TestStream_SendsChangesAndTellsTrouble(t *testing.T) {
 			want  string
 			pages int
 		}{
-			{"first", nil, `{"age":0,"limit":6000,"trouble":""}`, 0},
-			{"second\n\nevent: page", nil, `second\n\nevent: page`, 1},
-			{"lost", &net.OpError{Op: "dial", Err: errors.New("refused")}, `{"age":1000,"limit":6000,"trouble":"The API server is not responding`, 0},
-			{"lost", apierrors.NewUnauthorized("no"), `{"age":2000,"limit":6000,"trouble":"The API server refuses your credentials`, 0},
-			{"third", nil, `{"age":0,"limit":6000,"trouble":""}`, 1},
+			{text: "first", err: nil, want: `{"age":0,"limit":6000,"trouble":""}`, pages: 0},
+			{text: "second\n\nevent: page", err: nil, want: `second\n\nevent: page`, pages: 1},
+			{text: "lost", err: &net.OpError{Op: "dial", Err: errors.New("refused")}, want: `{"age":1000,"limit":6000,"trouble":"The API server is not responding`, pages: 0},
+			{text: "lost", err: apierrors.NewUnauthorized("no"), want: `{"age":2000,"limit":6000,"trouble":"The API server refuses your credentials`, pages: 0},
+			{text: "third", err: nil, want: `{"age":0,"limit":6000,"trouble":""}`, pages: 1},
 		} {
 			f.change(func() { f.text, f.err = step.text, step.err })
 			time.Sleep(time.Second)

@@ -28,5 +28,5 @@ func Static(t Target, at time.Time, sections ...Section) (template.HTML, error) 
 		At       time.Time
 		Style    template.CSS
 		Sections []Section
-	}{t, at, template.CSS(Stylesheet(pages...)), sections})
+	}{Target: t, At: at, Style: template.CSS(Stylesheet(pages...)), Sections: sections})
 }

@@ -202,7 +202,7 @@ func (p pursuit) imported(report *backup.ImportReport) outcome {
 	}
 	return outcome{
 		ready: declared.No(v1alpha1.ReasonJoining, message), restore: p.status, found: true, again: atOnce,
-		event: event{corev1.EventTypeNormal, v1alpha1.EventDatabaseImported, message},
+		event: event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseImported, message: message},
 	}
 }
 

@@ -126,7 +126,7 @@ func (p *initPass) pursue(ctx context.Context) (outcome, error) {
 	case report.State == ag.InitFinished:
 		o := p.end(v1alpha1.InitDone, true, fmt.Sprintf("the init scripts of database %s have ended on %s", p.db.DatabaseName(), p.status.Replica))
 		if current(p.db).Reason == v1alpha1.ReasonInitializing && report.Run == p.status.ID {
-			o.event = event{corev1.EventTypeNormal, v1alpha1.EventDatabaseInitialized, o.ready.Message}
+			o.event = event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseInitialized, message: o.ready.Message}
 		}
 		return o, nil
 	case report.State == ag.InitForeign && report.Empty && declares(p.server, p.db.DatabaseName()):
@@ -202,7 +202,7 @@ func (p *initPass) failed(what string) outcome {
 	p.status.Phase = v1alpha1.InitFailed
 	o := p.outcome(v1alpha1.ReasonInitFailed, what+". "+wayOut(p.db, p.moved()), declared.ForPerson)
 	if p.db.Status.Init.Phase != v1alpha1.InitFailed {
-		o.event = event{corev1.EventTypeWarning, v1alpha1.ReasonInitFailed, o.ready.Message}
+		o.event = event{kind: corev1.EventTypeWarning, reason: v1alpha1.ReasonInitFailed, message: o.ready.Message}
 	}
 	return o
 }
@@ -237,6 +237,6 @@ func (p *initPass) again(ctx context.Context) (outcome, error) {
 	}
 	o := p.begin(q.ID)
 	message += "; the init scripts start again on " + p.server.Primary
-	o.request, o.event = declared.Answer(q, v1alpha1.RequestDone, "", message), event{corev1.EventTypeNormal, v1alpha1.EventDatabaseDropped, message}
+	o.request, o.event = declared.Answer(q, v1alpha1.RequestDone, "", message), event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseDropped, message: message}
 	return o, nil
 }

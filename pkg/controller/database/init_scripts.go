@@ -52,7 +52,7 @@ func (r *Reconciler) scripts(ctx context.Context, db *v1alpha1.SQLServerDatabase
 		if refusal != nil {
 			return nil, fmt.Sprintf("cannot run %s: %v", scriptName(db, i), refusal), nil
 		}
-		all = append(all, script{content, s.Digest})
+		all = append(all, script{content: content, digest: s.Digest})
 	}
 	return all, "", nil
 }

@@ -118,7 +118,7 @@ func TestInit_ARequestMustNameTheRunAndFindItUnfinished(t *testing.T) {
 		found  ag.InitState
 		result string
 		asked  int
-	}{{"earlier", ag.InitAbsent, v1alpha1.RequestRefused, 0}, {"run", ag.InitFinished, v1alpha1.RequestRefused, 1}, {"run", ag.InitAbsent, v1alpha1.RequestDone, 1}} {
+	}{{target: "earlier", found: ag.InitAbsent, result: v1alpha1.RequestRefused, asked: 0}, {target: "run", found: ag.InitFinished, result: v1alpha1.RequestRefused, asked: 1}, {target: "run", found: ag.InitAbsent, result: v1alpha1.RequestDone, asked: 1}} {
 		w := scripted(t, usable, failedRun(&v1alpha1.Request{ID: "q", Kind: v1alpha1.RequestInit, Target: x.target}))
 		d := w.reports(ag.InitReport{State: x.found})
 		if d.Status.LastRequest.Result != x.result || len(w.m.Asked) != x.asked || (d.Status.Init.ID == "q") != (x.result == v1alpha1.RequestDone) {

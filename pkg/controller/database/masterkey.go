@@ -81,7 +81,7 @@ func (r *Reconciler) masterKey(ctx context.Context, db *v1alpha1.SQLServerDataba
 	good := func(key *ag.MasterKeyReport) keyOutcome {
 		sum := sha256.Sum256(fmt.Appendf(nil, "%q %v", state, key))
 		message := "the password opens the master key, and is stored on every server that has the database"
-		return keyOutcome{declared.Yes(message + flawNote(password)), hex.EncodeToString(sum[:8])}
+		return keyOutcome{ready: declared.Yes(message + flawNote(password)), checked: hex.EncodeToString(sum[:8])}
 	}
 	if o := good(seen); seen != nil && o.checked == db.Status.MasterKeyChecked {
 		return o, nil

@@ -116,7 +116,7 @@ func replacementTold(db *v1alpha1.SQLServerDatabase, s declared.Server, t ag.Rep
 		}
 		status.Phase, o.again, o.ready = phase, atOnce, declared.No(v1alpha1.ReasonJoining, message)
 		o.request = declared.Answer(&v1alpha1.Request{ID: status.ID, Kind: v1alpha1.RequestRestore}, result, reason, message)
-		if o.event = (event{corev1.EventTypeWarning, v1alpha1.EventRestoreStopped, message}); phase == v1alpha1.RestoreDone {
+		if o.event = (event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message}); phase == v1alpha1.RestoreDone {
 			o.event.kind, o.event.reason = corev1.EventTypeNormal, v1alpha1.EventDatabaseReplaced
 		}
 		return o

@@ -145,9 +145,9 @@ type words struct{ noun, doing, field, running, blocked, failed string }
 
 func (p pursuit) words() words {
 	if p.status.Import != nil {
-		return words{"import", "importing", "importFrom", v1alpha1.ReasonImporting, v1alpha1.ReasonImportBlocked, v1alpha1.ReasonImportFailed}
+		return words{noun: "import", doing: "importing", field: "importFrom", running: v1alpha1.ReasonImporting, blocked: v1alpha1.ReasonImportBlocked, failed: v1alpha1.ReasonImportFailed}
 	}
-	return words{"restore", "restoring", "restoreFrom", v1alpha1.ReasonRestoring, v1alpha1.ReasonRestoreBlocked, v1alpha1.ReasonRestoreFailed}
+	return words{noun: "restore", doing: "restoring", field: "restoreFrom", running: v1alpha1.ReasonRestoring, blocked: v1alpha1.ReasonRestoreBlocked, failed: v1alpha1.ReasonRestoreFailed}
 }
 
 // withdrawn reports whether the object no longer asks for this restore.
@@ -249,7 +249,7 @@ func (p pursuit) finished(report *backup.RestoreReport) outcome {
 	message := fmt.Sprintf("restored database %s on %s from the backups of %s, to %s", p.db.DatabaseName(), p.status.Replica, p.status.Database, p.status.RestoredTo)
 	return outcome{
 		ready: declared.No(v1alpha1.ReasonJoining, message), restore: p.status, found: true, again: atOnce,
-		event: event{corev1.EventTypeNormal, v1alpha1.EventDatabaseRestored, message},
+		event: event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseRestored, message: message},
 	}
 }
 
@@ -271,7 +271,7 @@ func (p pursuit) stopped(caveat string) outcome {
 		message += "had not finished when the primary changed, and starts again on " + p.server.Primary
 		o.ready = declared.No(p.words().running, message)
 	}
-	o.event = event{corev1.EventTypeWarning, v1alpha1.EventRestoreStopped, message}
+	o.event = event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message}
 	return o
 }
 
@@ -313,6 +313,6 @@ func (p pursuit) failed(reason, message string) outcome {
 	p.end(v1alpha1.RestoreFailed)
 	return outcome{
 		ready: declared.No(reason, message), restore: p.status, again: atOnce,
-		event: event{corev1.EventTypeWarning, v1alpha1.EventRestoreStopped, message},
+		event: event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message},
 	}
 }

@@ -181,10 +181,10 @@ func TestRestore_ThatCannotBeDoneCreatesAndDropsNothing(t *testing.T) {
 		reason, text string
 		final        bool
 	}{
-		{refused(backup.ObstacleSpace), "RestoreBlocked", "why; what next", false},
-		{refused(backup.ObstacleName), "DatabaseExists", "remove spec.restoreFrom", true},
-		{ag.TaskAnswer{State: ag.TaskFailed, Error: &ag.Error{Message: "x.trn (Msg 3183)"}}, "RestoreFailed", "x.trn (Msg 3183)", true},
-		{ag.TaskAnswer{State: ag.TaskRefused, Error: &ag.Error{Message: `the instance manager of demo-0 is too old for the task "restore"`}}, "RestoreBlocked", "restart demo demo-0", false},
+		{answer: refused(backup.ObstacleSpace), reason: "RestoreBlocked", text: "why; what next", final: false},
+		{answer: refused(backup.ObstacleName), reason: "DatabaseExists", text: "remove spec.restoreFrom", final: true},
+		{answer: ag.TaskAnswer{State: ag.TaskFailed, Error: &ag.Error{Message: "x.trn (Msg 3183)"}}, reason: "RestoreFailed", text: "x.trn (Msg 3183)", final: true},
+		{answer: ag.TaskAnswer{State: ag.TaskRefused, Error: &ag.Error{Message: `the instance manager of demo-0 is too old for the task "restore"`}}, reason: "RestoreBlocked", text: "restart demo demo-0", final: false},
 	} {
 		r := newRestoring(t, deletes)
 		r.restores["demo-0"] = x.answer

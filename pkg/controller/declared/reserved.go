@@ -66,7 +66,7 @@ func IsRecoveryKey(value []byte) bool {
 
 func (r *Reserved) add(server, secret string, keys ...string) {
 	if secret != "" {
-		*r = append(*r, reservation{server, secret, keys})
+		*r = append(*r, reservation{server: server, secret: secret, keys: keys})
 	}
 }
 

@@ -23,16 +23,16 @@ func TestConcerns_ADatabaseThatLeavesTheGroup(t *testing.T) {
 		change func(*v1alpha1.SQLServerAvailabilityGroupStatus)
 		want   bool
 	}{
-		"nothing":               {func(*v1alpha1.SQLServerAvailabilityGroupStatus) {}, false},
-		"a secondary is behind": {func(s *v1alpha1.SQLServerAvailabilityGroupStatus) { s.ReplicaStatuses[1].SequenceNumber = 6 }, false},
-		"the configuration":     {func(s *v1alpha1.SQLServerAvailabilityGroupStatus) { s.ReplicaStatuses[0].SequenceNumber = 8 }, true},
-		"another primary":       {func(s *v1alpha1.SQLServerAvailabilityGroupStatus) { s.PrimaryReplica = "demo-1" }, true},
-		"a suspect database": {func(s *v1alpha1.SQLServerAvailabilityGroupStatus) {
+		"nothing":               {change: func(*v1alpha1.SQLServerAvailabilityGroupStatus) {}, want: false},
+		"a secondary is behind": {change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus) { s.ReplicaStatuses[1].SequenceNumber = 6 }, want: false},
+		"the configuration":     {change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus) { s.ReplicaStatuses[0].SequenceNumber = 8 }, want: true},
+		"another primary":       {change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus) { s.PrimaryReplica = "demo-1" }, want: true},
+		"a suspect database": {change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 			s.UnavailableDatabases = []v1alpha1.UnavailableDatabase{{Name: "crm"}}
-		}, true},
-		"a database on it alone": {func(s *v1alpha1.SQLServerAvailabilityGroupStatus) {
+		}, want: true},
+		"a database on it alone": {change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 			s.OutsideDatabases = []v1alpha1.OutsideDatabase{{Name: "crm"}}
-		}, true},
+		}, want: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -181,11 +181,11 @@ func UnusedServiceFields(spec v1alpha1.ServiceSpec) []string {
 		name      string
 		set, used bool
 	}{
-		{"nodePort", spec.NodePort != 0, kind != corev1.ServiceTypeClusterIP},
-		{"externalTrafficPolicy", spec.ExternalTrafficPolicy != "", kind != corev1.ServiceTypeClusterIP},
-		{"loadBalancerSourceRanges", len(spec.LoadBalancerSourceRanges) > 0, kind == corev1.ServiceTypeLoadBalancer},
-		{"loadBalancerClass", spec.LoadBalancerClass != "", kind == corev1.ServiceTypeLoadBalancer},
-		{"healthCheckNodePort", spec.HealthCheckNodePort != 0, hasHealthCheck(spec)},
+		{name: "nodePort", set: spec.NodePort != 0, used: kind != corev1.ServiceTypeClusterIP},
+		{name: "externalTrafficPolicy", set: spec.ExternalTrafficPolicy != "", used: kind != corev1.ServiceTypeClusterIP},
+		{name: "loadBalancerSourceRanges", set: len(spec.LoadBalancerSourceRanges) > 0, used: kind == corev1.ServiceTypeLoadBalancer},
+		{name: "loadBalancerClass", set: spec.LoadBalancerClass != "", used: kind == corev1.ServiceTypeLoadBalancer},
+		{name: "healthCheckNodePort", set: spec.HealthCheckNodePort != 0, used: hasHealthCheck(spec)},
 	} {
 		if f.set && !f.used {
 			names = append(names, f.name)

@@ -30,26 +30,26 @@ func TestPressing_IsTrueIfAPersonOrAClientWaits(t *testing.T) {
 		change func(objects)
 		want   bool
 	}{
-		"healthy":    {func(objects) {}, false},
-		"degraded":   {func(o objects) { o.group.Status.Phase = v1alpha1.PhaseDegraded }, false},
-		"a new spec": {func(o objects) { o.group.Generation++ }, true},
-		"a request":  {request, true},
-		"an answered request": {func(o objects) {
+		"healthy":    {change: func(objects) {}, want: false},
+		"degraded":   {change: func(o objects) { o.group.Status.Phase = v1alpha1.PhaseDegraded }, want: false},
+		"a new spec": {change: func(o objects) { o.group.Generation++ }, want: true},
+		"a request":  {change: request, want: true},
+		"an answered request": {change: func(o objects) {
 			request(o)
 			o.group.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: "r1"}
-		}, false},
-		"a role change":            {func(o objects) { o.record.Operation = &ag.Operation{} }, true},
-		"a standby":                {func(o objects) { o.group.Status.InitializationComplete, o.record.Holder = false, ag.Run{} }, false},
-		"no holder":                {func(o objects) { o.record.Holder = ag.Run{} }, true},
-		"the primary is not ready": {func(o objects) { o.primary.Status.Conditions = nil }, true},
-		"its pod is gone":          {func(o objects) { o.primary.Name = "other" }, true},
-		"its pod is another":       {func(o objects) { o.primary.UID = "p1" }, true},
+		}, want: false},
+		"a role change":            {change: func(o objects) { o.record.Operation = &ag.Operation{} }, want: true},
+		"a standby":                {change: func(o objects) { o.group.Status.InitializationComplete, o.record.Holder = false, ag.Run{} }, want: false},
+		"no holder":                {change: func(o objects) { o.record.Holder = ag.Run{} }, want: true},
+		"the primary is not ready": {change: func(o objects) { o.primary.Status.Conditions = nil }, want: true},
+		"its pod is gone":          {change: func(o objects) { o.primary.Name = "other" }, want: true},
+		"its pod is another":       {change: func(o objects) { o.primary.UID = "p1" }, want: true},
 	} {
 		g, _, report := statustest.HealthyGroup()
 		g.Status.ObservedGeneration, report.Authority.AGUID = g.Generation, string(g.UID)
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: g.Namespace, Name: "shop-0", UID: "p0"}}
 		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
-		c.change(objects{g, &report.Authority, pod})
+		c.change(objects{group: g, record: &report.Authority, primary: pod})
 		lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: g.Namespace, Name: v1alpha1.LeaseName(g.Name)}}
 		if err := state.Encode(lease, report.Authority, time.Second); err != nil {
 			t.Fatal(err)

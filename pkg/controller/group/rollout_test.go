@@ -30,8 +30,8 @@ func TestARolloutWaitsUntilAnOlderPrimaryCountsTheLastSecondaryAgain(t *testing.
 		outdated string
 		waits    bool
 	}{
-		{ag.LevelLogins, 20 * time.Second, "shop-1", true}, {ag.LevelLogins, time.Minute, "shop-1", false},
-		{ag.LevelLogins, 20 * time.Second, "shop-0", false}, {ag.ManagerLevel, 20 * time.Second, "shop-1", false},
+		{level: ag.LevelLogins, age: 20 * time.Second, outdated: "shop-1", waits: true}, {level: ag.LevelLogins, age: time.Minute, outdated: "shop-1", waits: false},
+		{level: ag.LevelLogins, age: 20 * time.Second, outdated: "shop-0", waits: false}, {level: ag.ManagerLevel, age: 20 * time.Second, outdated: "shop-1", waits: false},
 	} {
 		f := threeInStep()
 		f.Report.Now, f.Scope.Outdated, f.Report.Snapshot.Replicas[0].Manager.Level = f.Now, []string{c.outdated}, c.level

@@ -101,7 +101,7 @@ func (r *Monitoring) check(ctx context.Context, s declared.Server, stored metav1
 		t = ag.LoginTask{Name: spec.Name, Password: ag.Password(textfile.SharedPassword(secret.Data[key]))}
 		version = secret.ResourceVersion
 		flaw = passwordflaw.InSecret(s.Key.Namespace, secret.Name, key, secret.Data[key])
-		r.secrets.add(client.ObjectKeyFromObject(s.Object()), seenSecret{secret.Name, version})
+		r.secrets.add(client.ObjectKeyFromObject(s.Object()), seenSecret{name: secret.Name, version: version})
 	}
 	unavailable := func(why string) (metav1.Condition, time.Duration, error) {
 		return declared.Unknown(v1alpha1.ReasonServerUnavailable, "cannot check the monitoring login: "+why), declared.AfterFailure, nil

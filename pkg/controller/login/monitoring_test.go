@@ -33,7 +33,7 @@ type watched struct {
 func newWatched(t *testing.T, name string, objects ...client.Object) *watched {
 	t.Helper()
 	w := newWorld(t, append(objects, secret("tools", map[string]string{"password": toolsPassword + "\n", "dsn": "sqlserver://" + toolsPassword}))...)
-	return &watched{w, &Monitoring{Client: w.Client, Live: w.Live, Tasks: w.m, Clock: w.Clock}, client.ObjectKey{Namespace: "data", Name: name}}
+	return &watched{world: w, r: &Monitoring{Client: w.Client, Live: w.Live, Tasks: w.m, Clock: w.Clock}, key: client.ObjectKey{Namespace: "data", Name: name}}
 }
 
 func (w *watched) view() resource.View {
@@ -150,11 +150,11 @@ func TestMonitoring_NoObjectNamesTheLoginOrItsSecret(t *testing.T) {
 		change func(*object)
 		reason string
 	}{
-		"its name":            {func(l *object) { l.Spec.Name = "watcher" }, v1alpha1.ReasonLoginRefused},
-		"another spelling":    {func(l *object) { l.Spec.Name = "Ｗat\u200bCHER" }, v1alpha1.ReasonLoginRefused},
-		"its password":        {func(l *object) { l.Spec.PasswordSecretRef = ref("tools", "password") }, v1alpha1.ReasonSecretRefused},
-		"another key":         {func(l *object) { l.Spec.PasswordSecretRef = ref("tools", "dsn") }, v1alpha1.ReasonSecretRefused},
-		"a connection Secret": {func(l *object) { l.Spec.Connection.SecretName = "tools" }, v1alpha1.ReasonSecretRefused},
+		"its name":            {change: func(l *object) { l.Spec.Name = "watcher" }, reason: v1alpha1.ReasonLoginRefused},
+		"another spelling":    {change: func(l *object) { l.Spec.Name = "Ｗat\u200bCHER" }, reason: v1alpha1.ReasonLoginRefused},
+		"its password":        {change: func(l *object) { l.Spec.PasswordSecretRef = ref("tools", "password") }, reason: v1alpha1.ReasonSecretRefused},
+		"another key":         {change: func(l *object) { l.Spec.PasswordSecretRef = ref("tools", "dsn") }, reason: v1alpha1.ReasonSecretRefused},
+		"a connection Secret": {change: func(l *object) { l.Spec.Connection.SecretName = "tools" }, reason: v1alpha1.ReasonSecretRefused},
 	} {
 		for _, objectFirst := range []bool{false, true} {
 			w := newWatched(t, "demo", login("web", c.change))

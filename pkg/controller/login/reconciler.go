@@ -123,7 +123,7 @@ func (r *Reconciler) outcome(ctx context.Context, l *v1alpha1.SQLServerLogin, s 
 		return outcome{ready: *problem, refused: true, again: declared.ForPerson}.answers(request, p), nil
 	}
 	if name, _, ours := l.PasswordSecret(); !ours {
-		r.secrets.add(client.ObjectKeyFromObject(l), seenSecret{name, p.version})
+		r.secrets.add(client.ObjectKeyFromObject(l), seenSecret{name: name, version: p.version})
 	}
 	c := current(l)
 	p.late = c.Status == metav1.ConditionFalse && c.Reason == v1alpha1.ReasonLoginInProgress && r.Clock.Since(c.LastTransitionTime.Time) >= copying

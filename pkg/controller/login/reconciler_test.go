@@ -113,10 +113,10 @@ func TestReconcile_TheSecretAppearsWhenApplicationsCanLogIn(t *testing.T) {
 		answer       ag.TaskAnswer
 		reason, text string
 	}{
-		{ag.TaskAnswer{State: ag.TaskRunning, Step: "beginning"}, "LoginInProgress", "demo-0"},
-		{has(ag.LoginResult{Missing: []string{"orders"}}), "WaitingForDatabase", "orders"},
-		{has(ag.LoginResult{Behind: []string{"demo-1"}}), "LoginInProgress", "demo-1"},
-		{person(ag.ReasonRoleRefused), "RoleRefused", "the cause"},
+		{answer: ag.TaskAnswer{State: ag.TaskRunning, Step: "beginning"}, reason: "LoginInProgress", text: "demo-0"},
+		{answer: has(ag.LoginResult{Missing: []string{"orders"}}), reason: "WaitingForDatabase", text: "orders"},
+		{answer: has(ag.LoginResult{Behind: []string{"demo-1"}}), reason: "LoginInProgress", text: "demo-1"},
+		{answer: person(ag.ReasonRoleRefused), reason: "RoleRefused", text: "the cause"},
 	} {
 		w.m.Answer = x.answer
 		l := w.pass("web")

@@ -113,7 +113,7 @@ func TestReconcile_AReplicaThatCannotCopyIsWaitedForALittle(t *testing.T) {
 	for _, x := range []struct {
 		after              time.Duration
 		password, answered string
-	}{{0, "Randomx", v1alpha1.RequestRunning}, {copying - time.Second, "Randomx", v1alpha1.RequestRunning}, {copying, "Randomxx", v1alpha1.RequestDone}} {
+	}{{after: 0, password: "Randomx", answered: v1alpha1.RequestRunning}, {after: copying - time.Second, password: "Randomx", answered: v1alpha1.RequestRunning}, {after: copying, password: "Randomxx", answered: v1alpha1.RequestDone}} {
 		clk.SetTime(now.Add(time.Hour + x.after))
 		l := w.pass("web")
 		if got := w.read("web-connection")["password"]; got != x.password || l.Status.LastRequest.Result != x.answered {

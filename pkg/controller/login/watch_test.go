@@ -38,8 +38,8 @@ func TestRest_CostOfAnHour(t *testing.T) {
 		login *v1alpha1.SQLServerLogin
 		want  declaredtest.Cost
 	}{
-		"a password of the operator": {login("web"), declaredtest.Cost{Checks: 6, Reads: 30}},
-		"a Secret of the user":       {login("web", withOwnSecret), declaredtest.Cost{Checks: 6, Reads: 30, MetadataReads: 72}},
+		"a password of the operator": {login: login("web"), want: declaredtest.Cost{Checks: 6, Reads: 30}},
+		"a Secret of the user":       {login: login("web", withOwnSecret), want: declaredtest.Cost{Checks: 6, Reads: 30, MetadataReads: 72}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			resting(t, c.login, func(w *world, cost *declaredtest.Meter, wait func(time.Duration)) {

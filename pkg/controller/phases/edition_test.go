@@ -25,16 +25,16 @@ func TestANewGroupThatSQLServerCannotHaveIsNotMade(t *testing.T) {
 		there   []client.Object
 		want    string
 	}{
-		"Standard":                   {"Standard", "", false, nil, "Standard supports only basic availability groups: two replicas, one database, no readable secondary, no automatic failover without data loss"},
-		"its edition for developers": {"StandardDeveloper", "", false, nil, "supports only basic availability groups"},
-		"the moving instance":        {"Standard", "", false, nil, "kubectl mssql create instance shop -n sales --accept-eula --edition Standard --image sql:22 --move-on-node-loss\n"},
-		"its standby":                {"Standard", "", false, nil, "create instance shop-dr -n sales --accept-eula --edition Standard --image sql:22 --restore-follow --restore-server shop "},
-		"Express":                    {"Express", "", false, nil, "Express does not support"},
-		"Developer":                  {"Developer", "", false, nil, ""},
-		"a name of 64 characters":    {"Developer", strings.Repeat("g", 64), false, nil, ""},
-		"a name of 65 characters":    {"Developer", strings.Repeat("g", 65), false, nil, "agName has 65 characters, and SQL Server allows 64"},
-		"a group that exists":        {"Standard", "", true, nil, ""},
-		"a group whose resource was created again": {"Standard", "", false, []client.Object{volume}, ""},
+		"Standard":                   {edition: "Standard", agName: "", made: false, there: nil, want: "Standard supports only basic availability groups: two replicas, one database, no readable secondary, no automatic failover without data loss"},
+		"its edition for developers": {edition: "StandardDeveloper", agName: "", made: false, there: nil, want: "supports only basic availability groups"},
+		"the moving instance":        {edition: "Standard", agName: "", made: false, there: nil, want: "kubectl mssql create instance shop -n sales --accept-eula --edition Standard --image sql:22 --move-on-node-loss\n"},
+		"its standby":                {edition: "Standard", agName: "", made: false, there: nil, want: "create instance shop-dr -n sales --accept-eula --edition Standard --image sql:22 --restore-follow --restore-server shop "},
+		"Express":                    {edition: "Express", agName: "", made: false, there: nil, want: "Express does not support"},
+		"Developer":                  {edition: "Developer", agName: "", made: false, there: nil, want: ""},
+		"a name of 64 characters":    {edition: "Developer", agName: strings.Repeat("g", 64), made: false, there: nil, want: ""},
+		"a name of 65 characters":    {edition: "Developer", agName: strings.Repeat("g", 65), made: false, there: nil, want: "agName has 65 characters, and SQL Server allows 64"},
+		"a group that exists":        {edition: "Standard", agName: "", made: true, there: nil, want: ""},
+		"a group whose resource was created again": {edition: "Standard", agName: "", made: false, there: []client.Object{volume}, want: ""},
 	} {
 		g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: "shop", Namespace: "sales"}}
 		g.Spec.Edition, g.Spec.AGName, g.Spec.Replicas, g.Status.InitializationComplete = c.edition, c.agName, make([]v1alpha1.AGReplicaSpec, 2), c.made

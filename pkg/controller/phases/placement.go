@@ -104,7 +104,7 @@ func (p *podVolumes) of(ctx context.Context, c *kube.Client, pod *corev1.Pod) (p
 	if p.read == nil {
 		p.read = map[types.NamespacedName]volumesOfPod{}
 	}
-	p.read[key] = volumesOfPod{pod.UID, volumes}
+	p.read[key] = volumesOfPod{uid: pod.UID, Volumes: volumes}
 	return volumes, nil
 }
 

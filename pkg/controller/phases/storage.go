@@ -43,7 +43,7 @@ func (s *Runner) phaseStorage(ctx context.Context, sc *scope.Scope) error {
 				errs = append(errs, fmt.Errorf("read PVC %s: %w", v.Kind.ClaimName(replica), err))
 				continue
 			}
-			known = append(known, replicaVolume{replica, v})
+			known = append(known, replicaVolume{replica: replica, Volume: v})
 		}
 	}
 	for _, v := range known {

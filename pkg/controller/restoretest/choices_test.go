@@ -39,12 +39,12 @@ func TestChoose(t *testing.T) {
 		limits        limits
 		want, omitted string
 	}{
-		"all fit":                    {nil, limits{maxBytes: 12 * gib, hasKey: true}, "Orders hr orders", ""},
-		"the oldest, and what fits":  {proven, limits{maxBytes: 7 * gib, hasKey: true}, "Orders hr", ""},
-		"never proven before oldest": {proven[1:], limits{maxBytes: 6 * gib, hasKey: true}, "orders", ""},
-		"failed before all":          {failed, limits{maxBytes: 6 * gib, hasKey: true}, "orders", ""},
-		"too large":                  {proven, limits{maxBytes: 5 * gib, hasKey: true}, "Orders", "6.0GB is above restoreTest.maxSize"},
-		"TDE without the key":        {nil, limits{maxBytes: 12 * gib}, "Orders orders", "its backups need a certificate, and the private recovery key is not in the cluster"},
+		"all fit":                    {known: nil, limits: limits{maxBytes: 12 * gib, hasKey: true}, want: "Orders hr orders", omitted: ""},
+		"the oldest, and what fits":  {known: proven, limits: limits{maxBytes: 7 * gib, hasKey: true}, want: "Orders hr", omitted: ""},
+		"never proven before oldest": {known: proven[1:], limits: limits{maxBytes: 6 * gib, hasKey: true}, want: "orders", omitted: ""},
+		"failed before all":          {known: failed, limits: limits{maxBytes: 6 * gib, hasKey: true}, want: "orders", omitted: ""},
+		"too large":                  {known: proven, limits: limits{maxBytes: 5 * gib, hasKey: true}, want: "Orders", omitted: "6.0GB is above restoreTest.maxSize"},
+		"TDE without the key":        {known: nil, limits: limits{maxBytes: 12 * gib}, want: "Orders orders", omitted: "its backups need a certificate, and the private recovery key is not in the cluster"},
 	} {
 		chosen, next := choose(found, c.known, c.limits)
 		if got := strings.Join(names(chosen), " "); got != c.want || len(next) != 3 || next[0].Omitted != c.omitted {
@@ -102,13 +102,13 @@ func TestUnproven(t *testing.T) {
 		status status
 		want   string
 	}{
-		"no schedule":      {status{}, ""},
-		"two periods":      {status{ScheduledSince: daysAgo(14)}, ""},
-		"more":             {status{ScheduledSince: daysAgo(15)}, "no restore test has succeeded since 2026-11-27T04:00:00Z"},
-		"a recent success": {status{ScheduledSince: daysAgo(99), LastSuccess: result(v1alpha1.RestoreTestSucceeded, 13)}, ""},
-		"one was skipped":  {status{ScheduledSince: daysAgo(9), Last: result(v1alpha1.RestoreTestSkipped, 1)}, ""},
-		"all were skipped": {status{ScheduledSince: daysAgo(15), Last: result(v1alpha1.RestoreTestSkipped, 1)}, "; the last one was skipped: why"},
-		"a failure stays":  {status{Last: result(v1alpha1.RestoreTestSkipped, 0), LastFailure: result(v1alpha1.RestoreTestFailed, 1)}, "2026-12-11T04:00:00Z failed: why"},
+		"no schedule":      {status: status{}, want: ""},
+		"two periods":      {status: status{ScheduledSince: daysAgo(14)}, want: ""},
+		"more":             {status: status{ScheduledSince: daysAgo(15)}, want: "no restore test has succeeded since 2026-11-27T04:00:00Z"},
+		"a recent success": {status: status{ScheduledSince: daysAgo(99), LastSuccess: result(v1alpha1.RestoreTestSucceeded, 13)}, want: ""},
+		"one was skipped":  {status: status{ScheduledSince: daysAgo(9), Last: result(v1alpha1.RestoreTestSkipped, 1)}, want: ""},
+		"all were skipped": {status: status{ScheduledSince: daysAgo(15), Last: result(v1alpha1.RestoreTestSkipped, 1)}, want: "; the last one was skipped: why"},
+		"a failure stays":  {status: status{Last: result(v1alpha1.RestoreTestSkipped, 0), LastFailure: result(v1alpha1.RestoreTestFailed, 1)}, want: "2026-12-11T04:00:00Z failed: why"},
 	} {
 		if got := unproven(&c.status, week, saturday); !strings.HasSuffix(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("%s: %q, want %q", name, got, c.want)

@@ -37,7 +37,7 @@ func choose(found []backup.Testable, known []v1alpha1.ProvenDatabase, l limits) 
 	candidates := make([]candidate, len(found))
 	for i, d := range found {
 		lot := sha256.Sum256([]byte(l.seed + d.Name))
-		candidates[i] = candidate{d, entries[d.Name], string(lot[:])}
+		candidates[i] = candidate{Testable: d, entry: entries[d.Name], lot: string(lot[:])}
 		e := &candidates[i].entry
 		if e.Name, e.Bytes, e.Omitted = d.Name, d.Bytes, l.omits(d); e.ProvenAt == nil {
 			e.FoundAt = cmp.Or(e.FoundAt, &l.now)

@@ -31,7 +31,7 @@ func (r *Reconciler) idle(ctx context.Context, name client.ObjectKey, empty clie
 	if again == 0 || !equality.Semantic.DeepEqual(was, p.RestoreTestStatus) {
 		return 0
 	}
-	r.release(sourceKey{p.source.Kind, name})
+	r.release(sourceKey{kind: p.source.Kind, name: name})
 	r.Metrics.ObserveRestoreTests(p.source.Kind, name, was, period)
 	return again
 }

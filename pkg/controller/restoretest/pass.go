@@ -37,7 +37,7 @@ func (r *Reconciler) newPass(s source) (p *pass, was *v1alpha1.RestoreTestStatus
 	was = cmp.Or(*s.status, &v1alpha1.RestoreTestStatus{})
 	return &pass{
 		Reconciler: r, source: s, schedule: newSchedule(s.policy.Schedule, s.Spec.Timezone),
-		state: state{was.DeepCopy(), metav1.NewTime(r.Clock.Now().Truncate(time.Second))},
+		state: state{RestoreTestStatus: was.DeepCopy(), now: metav1.NewTime(r.Clock.Now().Truncate(time.Second))},
 	}, was
 }
 

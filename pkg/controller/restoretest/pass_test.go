@@ -226,21 +226,21 @@ func TestPass_FailsWithTheDatabaseAndTheStep(t *testing.T) {
 		change func(*world)
 		proven bool
 	}{
-		"orders: DBCC CHECKDB: Msg 8928": {checked(backup.Proof{Name: "hr"}, backup.Proof{Name: "orders", Failure: "DBCC CHECKDB: Msg 8928"}), true},
-		"; also failed: orders":          {checked(), false},
-		"orders: restore: Msg 3183": {func(w *world) {
+		"orders: DBCC CHECKDB: Msg 8928": {change: checked(backup.Proof{Name: "hr"}, backup.Proof{Name: "orders", Failure: "DBCC CHECKDB: Msg 8928"}), proven: true},
+		"; also failed: orders":          {change: checked(), proven: false},
+		"orders: restore: Msg 3183": {change: func(w *world) {
 			w.restored(v1alpha1.ServerRestoreStatus{
 				Phase: v1alpha1.ServerRestoreRunning, Reason: v1alpha1.ReasonRestoreIncomplete,
 				Databases: []v1alpha1.RestoredDatabase{{Name: "orders", State: "Failed", Message: "Msg 3183"}},
 			})
-		}, true},
-		"restore: the store refuses": {func(w *world) {
+		}, proven: true},
+		"restore: the store refuses": {change: func(w *world) {
 			w.restored(v1alpha1.ServerRestoreStatus{Phase: v1alpha1.ServerRestorePending, Reason: v1alpha1.ReasonServerRestoreBlocked, Message: "the store refuses"})
-		}, false},
-		"timeoutSeconds (1m0s); last step: restoring 2 databases (30%)": {func(w *world) {
+		}, proven: false},
+		"timeoutSeconds (1m0s); last step: restoring 2 databases (30%)": {change: func(w *world) {
 			w.edit(func(g *sqlGroup) { g.Spec.Backup.RestoreTest = &v1alpha1.RestoreTestSpec{TimeoutSeconds: 60} })
 			w.restored(v1alpha1.ServerRestoreStatus{Phase: v1alpha1.ServerRestoreRunning, Reason: v1alpha1.ReasonRestoringServer, Bytes: 37, TotalBytes: 100})
-		}, false},
+		}, proven: false},
 	} {
 		w := newWorld(t)
 		w.request()
@@ -277,28 +277,28 @@ func TestPass_SkipsWhatCannotRun(t *testing.T) {
 		before, during func(*world)
 		takes          time.Duration
 	}{
-		"after 1h: waiting for a node": {nothing, nothing, time.Hour},
-		"exceeded quota": {nothing, func(w *world) {
+		"after 1h: waiting for a node": {before: nothing, during: nothing, takes: time.Hour},
+		"exceeded quota": {before: nothing, during: func(w *world) {
 			i := w.instance()
 			i.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionConfigured, Reason: v1alpha1.ReasonInvalidSpec, Message: "exceeded quota"}}
 			w.must(w.Status().Update(t.Context(), i))
-		}, 0},
-		"was paused":  {nothing, func(w *world) { w.edit(func(g *sqlGroup) { g.Annotations[v1alpha1.AnnotationPaused] = "true" }) }, 0},
-		"was deleted": {nothing, func(w *world) { w.must(w.Delete(t.Context(), w.instance())) }, 0},
-		"hr: 1.0GB is above restoreTest.maxSize": {func(w *world) {
+		}, takes: 0},
+		"was paused":  {before: nothing, during: func(w *world) { w.edit(func(g *sqlGroup) { g.Annotations[v1alpha1.AnnotationPaused] = "true" }) }, takes: 0},
+		"was deleted": {before: nothing, during: func(w *world) { w.must(w.Delete(t.Context(), w.instance())) }, takes: 0},
+		"hr: 1.0GB is above restoreTest.maxSize": {before: func(w *world) {
 			w.edit(func(g *sqlGroup) {
 				g.Spec.Backup.RestoreTest = &v1alpha1.RestoreTestSpec{MaxSize: new(resource.MustParse("1Mi"))}
 			})
-		}, nothing, 0},
-		"waiting for PVC": {func(w *world) {
+		}, during: nothing, takes: 0},
+		"waiting for PVC": {before: func(w *world) {
 			w.must(w.Create(t.Context(), &corev1.PersistentVolumeClaim{ObjectMeta: named("data-" + instanceName() + "-0")}))
-		}, nothing, time.Hour},
-		"waiting for ServiceAccount": {func(w *world) {
+		}, during: nothing, takes: time.Hour},
+		"waiting for ServiceAccount": {before: func(w *world) {
 			w.must(w.Create(t.Context(), &corev1.ServiceAccount{ObjectMeta: named(instanceName() + "-mssql")}))
-		}, nothing, time.Hour},
-		"waiting for instance": {func(w *world) {
+		}, during: nothing, takes: time.Hour},
+		"waiting for instance": {before: func(w *world) {
 			w.must(w.Create(t.Context(), &v1alpha1.SQLServerInstance{ObjectMeta: named(instanceName())}))
-		}, nothing, time.Hour},
+		}, during: nothing, takes: time.Hour},
 	} {
 		w := newWorld(t)
 		c.before(w)

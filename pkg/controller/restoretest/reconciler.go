@@ -90,7 +90,7 @@ func (r *Reconciler) Pass(ctx context.Context, name client.ObjectKey, o client.O
 	s := sourceOf(o)
 	p, was := r.newPass(s)
 	if was.Current == nil || o.GetDeletionTimestamp() != nil {
-		r.release(sourceKey{s.Kind, name})
+		r.release(sourceKey{kind: s.Kind, name: name})
 	}
 	if apierrors.IsNotFound(err) || o.GetDeletionTimestamp() != nil || !s.managed() && *s.status == nil {
 		r.Metrics.ObserveRestoreTests(s.Kind, name, nil, 0)
@@ -163,7 +163,7 @@ func (r *Reconciler) reserve(ctx context.Context, s source) (bool, error) {
 	if r.begun == nil {
 		r.begun = map[sourceKey]types.UID{}
 	}
-	r.begun[sourceKey{s.Kind, types.NamespacedName{Namespace: s.Namespace, Name: s.Name}}] = s.UID
+	r.begun[sourceKey{kind: s.Kind, name: types.NamespacedName{Namespace: s.Namespace, Name: s.Name}}] = s.UID
 	return true, nil
 }
 

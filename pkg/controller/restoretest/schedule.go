@@ -22,7 +22,7 @@ func newSchedule(text, zoneName string) schedule {
 	if err != nil || zoneErr != nil {
 		return schedule{zone: time.UTC}
 	}
-	return schedule{slots, zone}
+	return schedule{slots: slots, zone: zone}
 }
 
 // next returns the first slot for which no test has begun, which can be in the past. It is zero if there is none.

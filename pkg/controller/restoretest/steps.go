@@ -54,7 +54,7 @@ func (p *pass) inTheWay(ctx context.Context) (string, error) {
 	for _, x := range []struct {
 		kind   string
 		object client.Object
-	}{{"PVC", claim}, {"Secret", secret}, {"ServiceAccount", account}} {
+	}{{kind: "PVC", object: claim}, {kind: "Secret", object: secret}, {kind: "ServiceAccount", object: account}} {
 		switch err := p.Live.Get(ctx, client.ObjectKeyFromObject(x.object), x.object); {
 		case err == nil:
 			return "waiting for " + x.kind + " " + x.object.GetName() + " to be deleted", nil

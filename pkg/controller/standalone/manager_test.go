@@ -20,10 +20,10 @@ func TestAskManager_AsksAgainSoonUntilTheFirstReadings(t *testing.T) {
 		manager ag.Manager
 		want    time.Duration
 	}{
-		"just started":             {ag.Manager{StartedAgo: time.Second}, scope.InputRecheck},
-		"the users are missing":    {ag.Manager{StartedAgo: time.Second, Backups: &ag.BackupHistory{}}, scope.InputRecheck},
-		"both are read":            {ag.Manager{StartedAgo: time.Second, Backups: &ag.BackupHistory{}, Users: &ag.Users{}}, 0},
-		"an older one never reads": {ag.Manager{StartedAgo: time.Hour}, 0},
+		"just started":             {manager: ag.Manager{StartedAgo: time.Second}, want: scope.InputRecheck},
+		"the users are missing":    {manager: ag.Manager{StartedAgo: time.Second, Backups: &ag.BackupHistory{}}, want: scope.InputRecheck},
+		"both are read":            {manager: ag.Manager{StartedAgo: time.Second, Backups: &ag.BackupHistory{}, Users: &ag.Users{}}, want: 0},
+		"an older one never reads": {manager: ag.Manager{StartedAgo: time.Hour}, want: 0},
 	} {
 		instance := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "reports", Namespace: "data"}}
 		sc := scope.New(desired.For(instance), instance)

@@ -31,15 +31,15 @@ type Verdict struct {
 }
 
 func yes(reason, message string) Verdict {
-	return Verdict{metav1.ConditionTrue, reason, message}
+	return Verdict{status: metav1.ConditionTrue, reason: reason, message: message}
 }
 
 func no(reason, message string) Verdict {
-	return Verdict{metav1.ConditionFalse, reason, message}
+	return Verdict{status: metav1.ConditionFalse, reason: reason, message: message}
 }
 
 func unsure(reason, message string) Verdict {
-	return Verdict{metav1.ConditionUnknown, reason, message}
+	return Verdict{status: metav1.ConditionUnknown, reason: reason, message: message}
 }
 
 // groupConditions returns the verdicts for a group, by condition type. A condition without a verdict keeps its previous value,

@@ -63,8 +63,8 @@ func TestASilentPrimaryIsNotCalledCutOff(t *testing.T) {
 		status metav1.ConditionStatus
 		says   string
 	}{
-		"silent":    {nil, metav1.ConditionFalse, "no primary is known to be cut off from the API server"},
-		"it speaks": {[]ag.Block{{Reason: v1alpha1.ConditionPrimaryCutOff, Message: alive}}, metav1.ConditionTrue, alive},
+		"silent":    {blocks: nil, status: metav1.ConditionFalse, says: "no primary is known to be cut off from the API server"},
+		"it speaks": {blocks: []ag.Block{{Reason: v1alpha1.ConditionPrimaryCutOff, Message: alive}}, status: metav1.ConditionTrue, says: alive},
 	} {
 		f := threeInStep()
 		f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}

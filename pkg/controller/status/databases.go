@@ -94,14 +94,14 @@ func databasesJoined(f GroupFacts) (Verdict, bool) {
 		reason, text string
 		absent       bool
 	}{
-		{v1alpha1.ReasonStranded, " not on the primary " + f.Holder() + ": ", true},
-		{v1alpha1.ReasonDropped, " declared, but dropped or left behind: ", true},
-		{v1alpha1.ReasonHistoryUnknown, " declared, but missing on " + f.Holder() + ", which is probably new: ", true},
-		{v1alpha1.ReasonInitFailed, " left unfinished by init scripts: ", true},
-		{v1alpha1.ReasonOnPrimaryOnly, " on " + f.Holder() + " only: ", false},
-		{v1alpha1.ReasonRemoved, " on " + f.Holder() + " only, taken out of the group by a person: ", false},
-		{v1alpha1.ReasonCopyInTheWay, " kept off a replica by another database of that name: ", false},
-		{v1alpha1.ReasonJoining, " joining the group: ", false},
+		{reason: v1alpha1.ReasonStranded, text: " not on the primary " + f.Holder() + ": ", absent: true},
+		{reason: v1alpha1.ReasonDropped, text: " declared, but dropped or left behind: ", absent: true},
+		{reason: v1alpha1.ReasonHistoryUnknown, text: " declared, but missing on " + f.Holder() + ", which is probably new: ", absent: true},
+		{reason: v1alpha1.ReasonInitFailed, text: " left unfinished by init scripts: ", absent: true},
+		{reason: v1alpha1.ReasonOnPrimaryOnly, text: " on " + f.Holder() + " only: ", absent: false},
+		{reason: v1alpha1.ReasonRemoved, text: " on " + f.Holder() + " only, taken out of the group by a person: ", absent: false},
+		{reason: v1alpha1.ReasonCopyInTheWay, text: " kept off a replica by another database of that name: ", absent: false},
+		{reason: v1alpha1.ReasonJoining, text: " joining the group: ", absent: false},
 	} {
 		var names []string
 		for _, d := range outside {

@@ -20,7 +20,7 @@ func strayDatabases(f GroupFacts) strays {
 	var out strays
 	add := func(database, replica string) {
 		if !objectsync.Ignored(f.Report.Policy.IgnoredDatabases, database) {
-			out = append(out, stray{database, replica})
+			out = append(out, stray{database: database, replica: replica})
 		}
 	}
 	for _, r := range f.Report.Snapshot.Replicas {

@@ -42,7 +42,7 @@ func databasesBackedUp(f GroupFacts) (Verdict, bool) {
 // withBackups adds the conditions about backups to the verdicts.
 func withBackups(verdicts map[string]Verdict, r scope.BackupReport) map[string]Verdict {
 	for _, c := range r.Conditions {
-		verdicts[c.Type] = Verdict{c.Status, c.Reason, c.Message}
+		verdicts[c.Type] = Verdict{status: c.Status, reason: c.Reason, message: c.Message}
 	}
 	return verdicts
 }

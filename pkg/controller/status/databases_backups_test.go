@@ -27,25 +27,25 @@ func TestDatabasesBackedUp_RestsOnTheHistoryOfEveryReplica(t *testing.T) {
 		status metav1.ConditionStatus
 		says   string
 	}{
-		"never":                  {func([]ag.Replica) {}, "False", "1 of 1 databases is without a full backup from the last 8d: orders (none recorded)"},
-		"on the primary":         {backup(0, orders, 7), "True", "of every database"},
-		"on a secondary":         {backup(2, orders, 1), "True", "of every database"},
-		"long ago":               {backup(0, orders, 9), "False", "orders (last on 2026-08-13T08:00:00Z)"},
-		"of an earlier database": {backup(0, ag.DatabaseIdentity{Name: "orders", Family: "F0"}, 1), "False", "none recorded"},
-		"of its restored twin":   {backup(0, ag.DatabaseIdentity{Name: "orders_copy", Family: "F1"}, 1), "False", "none recorded"},
-		"an old primary manager": {func(r []ag.Replica) { r[0].Manager.Backups = nil }, "Unknown", "shop-0 has not reported"},
-		"msdb cannot be read":    {func(r []ag.Replica) { r[0].Manager.Backups.Problem = "Msg 229" }, "Unknown", "Msg 229"},
-		"a silent secondary":     {func(r []ag.Replica) { r[1].Manager.Reach = ag.ReachTimeout }, "Unknown", "shop-1 does not respond; the other replicas record no"},
-		"one that is not needed": {func(r []ag.Replica) { backup(0, orders, 1)(r); r[1].Manager.Backups = nil }, "True", "of every database"},
-		"no database":            {func(r []ag.Replica) { r[0].Local.UserDatabases = nil }, "Unknown", "no user database"},
-		"a copy to look at": {func(r []ag.Replica) {
+		"never":                  {change: func([]ag.Replica) {}, status: "False", says: "1 of 1 databases is without a full backup from the last 8d: orders (none recorded)"},
+		"on the primary":         {change: backup(0, orders, 7), status: "True", says: "of every database"},
+		"on a secondary":         {change: backup(2, orders, 1), status: "True", says: "of every database"},
+		"long ago":               {change: backup(0, orders, 9), status: "False", says: "orders (last on 2026-08-13T08:00:00Z)"},
+		"of an earlier database": {change: backup(0, ag.DatabaseIdentity{Name: "orders", Family: "F0"}, 1), status: "False", says: "none recorded"},
+		"of its restored twin":   {change: backup(0, ag.DatabaseIdentity{Name: "orders_copy", Family: "F1"}, 1), status: "False", says: "none recorded"},
+		"an old primary manager": {change: func(r []ag.Replica) { r[0].Manager.Backups = nil }, status: "Unknown", says: "shop-0 has not reported"},
+		"msdb cannot be read":    {change: func(r []ag.Replica) { r[0].Manager.Backups.Problem = "Msg 229" }, status: "Unknown", says: "Msg 229"},
+		"a silent secondary":     {change: func(r []ag.Replica) { r[1].Manager.Reach = ag.ReachTimeout }, status: "Unknown", says: "shop-1 does not respond; the other replicas record no"},
+		"one that is not needed": {change: func(r []ag.Replica) { backup(0, orders, 1)(r); r[1].Manager.Backups = nil }, status: "True", says: "of every database"},
+		"no database":            {change: func(r []ag.Replica) { r[0].Local.UserDatabases = nil }, status: "Unknown", says: "no user database"},
+		"a copy to look at": {change: func(r []ag.Replica) {
 			backup(0, orders, 1)(r)
 			r[0].Local.UserDatabases, r[0].Manager.Restores.Beside = append(r[0].Local.UserDatabases, ag.UserDatabase{Name: "copy"}), []string{"copy"}
-		}, "True", "of every database"},
-		"newer than the history": {func(r []ag.Replica) {
+		}, status: "True", says: "of every database"},
+		"newer than the history": {change: func(r []ag.Replica) {
 			backup(0, orders, 1)(r)
 			r[0].Local.UserDatabases = append(r[0].Local.UserDatabases, ag.UserDatabase{Name: "crm"})
-		}, "False", "1 of 2 databases is without a full backup from the last 8d: crm"},
+		}, status: "False", says: "1 of 2 databases is without a full backup from the last 8d: crm"},
 	} {
 		f := threeInStep()
 		f.Now, f.Report.Policy.IgnoredDatabases = now, []string{"tmp_*"}

@@ -27,14 +27,14 @@ func TestADrainSaysWhyAPodStays(t *testing.T) {
 		change  func(*GroupFacts)
 		stays   string
 	}{
-		"nothing is in the way":   {"shop-1", func(*GroupFacts) {}, ""},
-		"only the primary stays":  {"shop-1", func(f *GroupFacts) { f.Report.Decision.PrimaryStays = "no target" }, ""},
-		"the primary cannot move": {"shop-0", func(f *GroupFacts) { f.Report.Decision.PrimaryStays = "no target" }, "no target"},
-		"the budget":              {"shop-1", func(f *GroupFacts) { f.Scope.EvictionsBlocked = "shop-2 is not ready" }, "shop-2 is not ready"},
-		"a pod that is not ready": {"shop-1", func(f *GroupFacts) {
+		"nothing is in the way":   {replica: "shop-1", change: func(*GroupFacts) {}, stays: ""},
+		"only the primary stays":  {replica: "shop-1", change: func(f *GroupFacts) { f.Report.Decision.PrimaryStays = "no target" }, stays: ""},
+		"the primary cannot move": {replica: "shop-0", change: func(f *GroupFacts) { f.Report.Decision.PrimaryStays = "no target" }, stays: "no target"},
+		"the budget":              {replica: "shop-1", change: func(f *GroupFacts) { f.Scope.EvictionsBlocked = "shop-2 is not ready" }, stays: "shop-2 is not ready"},
+		"a pod that is not ready": {replica: "shop-1", change: func(f *GroupFacts) {
 			f.Scope.EvictionsBlocked, f.Scope.Pods["shop-1"].Status.Conditions = "shop-1 is not ready", nil
-		}, ""},
-		"a pause": {"shop-0", func(f *GroupFacts) { f.Scope.Paused = true }, "the group is paused"},
+		}, stays: ""},
+		"a pause": {replica: "shop-0", change: func(f *GroupFacts) { f.Scope.Paused = true }, stays: "the group is paused"},
 	} {
 		f := onDrainedNode(c.replica)
 		c.change(&f)

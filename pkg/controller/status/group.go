@@ -40,7 +40,7 @@ func groupStatus(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	if !f.Unchecked {
 		s.Drain, s.SharedNodes = drainStatus(f.Scope, s.Drain, f.Now, f.staysOnNode), f.Scope.SharedNodes
 	}
-	restoring := restore{f.Group.Spec.RestoreFrom, s.Restore}
+	restoring := restore{from: f.Group.Spec.RestoreFrom, status: s.Restore}
 	setConditions(&s.Conditions, f.Group.Generation, f.Now, restoring.over(withBackups(withDrain(groupConditions(f), s.Drain), f.Backups)))
 	s.Phase, s.Reason = restoring.phase(groupPhase(f, s.Conditions))
 	if f.Report != nil {

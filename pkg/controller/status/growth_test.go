@@ -37,14 +37,14 @@ func TestAVolumeIsMountedAnewOnceForEachSizeAndOnlyWhenItsNodeHadTime(t *testing
 		want  bool
 		again time.Duration
 	}{
-		"no claim":                         {nil, pod("10Gi"), false, 0},
-		"no pod":                           {growingClaim("10Gi", "20Gi", pending(time.Hour)), nil, false, 0},
-		"grown":                            {growingClaim("20Gi", "20Gi"), pod("10Gi"), false, 0},
-		"the driver has not begun":         {growingClaim("10Gi", "20Gi"), pod("10Gi"), false, 0},
-		"its node has time left":           {growingClaim("10Gi", "20Gi", pending(time.Minute)), pod("10Gi"), false, 2 * time.Minute},
-		"its node had its time":            {growingClaim("10Gi", "20Gi", pending(4*time.Minute)), pod("10Gi"), true, 0},
-		"the pod was made for that size":   {growingClaim("10Gi", "20Gi", pending(time.Hour)), pod("20Gi"), false, 0},
-		"a pod of an operator before this": {growingClaim("10Gi", "20Gi", pending(time.Hour)), &corev1.Pod{}, true, 0},
+		"no claim":                         {claim: nil, pod: pod("10Gi"), want: false, again: 0},
+		"no pod":                           {claim: growingClaim("10Gi", "20Gi", pending(time.Hour)), pod: nil, want: false, again: 0},
+		"grown":                            {claim: growingClaim("20Gi", "20Gi"), pod: pod("10Gi"), want: false, again: 0},
+		"the driver has not begun":         {claim: growingClaim("10Gi", "20Gi"), pod: pod("10Gi"), want: false, again: 0},
+		"its node has time left":           {claim: growingClaim("10Gi", "20Gi", pending(time.Minute)), pod: pod("10Gi"), want: false, again: 2 * time.Minute},
+		"its node had its time":            {claim: growingClaim("10Gi", "20Gi", pending(4*time.Minute)), pod: pod("10Gi"), want: true, again: 0},
+		"the pod was made for that size":   {claim: growingClaim("10Gi", "20Gi", pending(time.Hour)), pod: pod("20Gi"), want: false, again: 0},
+		"a pod of an operator before this": {claim: growingClaim("10Gi", "20Gi", pending(time.Hour)), pod: &corev1.Pod{}, want: true, again: 0},
 	} {
 		if got, again := workload.NeedsRemount(c.claim, c.pod, statustest.Now); got != c.want || again != c.again {
 			t.Errorf("%s: %v, again in %s", name, got, again)
@@ -61,10 +61,10 @@ func TestTheStatusTellsForWhatAGrowingVolumeWaits(t *testing.T) {
 		claim *corev1.PersistentVolumeClaim
 		want  string
 	}{
-		"asked for":               {growingClaim("10Gi", "20Gi"), "from 10Gi to 20Gi: waiting for the CSI driver"},
-		"the driver is at it":     {growingClaim("10Gi", "20Gi", condition(corev1.PersistentVolumeClaimResizing, "")), "from 10Gi to 20Gi: the CSI driver is expanding the volume"},
-		"the node has to grow it": {growingClaim("10Gi", "20Gi", condition(corev1.PersistentVolumeClaimFileSystemResizePending, "")), "from 10Gi to 20Gi: volume expanded; waiting for the node to resize the file system"},
-		"it failed":               {growingClaim("10Gi", "20Gi", condition(corev1.PersistentVolumeClaimControllerResizeError, "quota")), "from 10Gi to 20Gi: the last attempt failed"},
+		"asked for":               {claim: growingClaim("10Gi", "20Gi"), want: "from 10Gi to 20Gi: waiting for the CSI driver"},
+		"the driver is at it":     {claim: growingClaim("10Gi", "20Gi", condition(corev1.PersistentVolumeClaimResizing, "")), want: "from 10Gi to 20Gi: the CSI driver is expanding the volume"},
+		"the node has to grow it": {claim: growingClaim("10Gi", "20Gi", condition(corev1.PersistentVolumeClaimFileSystemResizePending, "")), want: "from 10Gi to 20Gi: volume expanded; waiting for the node to resize the file system"},
+		"it failed":               {claim: growingClaim("10Gi", "20Gi", condition(corev1.PersistentVolumeClaimControllerResizeError, "quota")), want: "from 10Gi to 20Gi: the last attempt failed"},
 	} {
 		if got := workload.GrowthText(c.claim); got != c.want {
 			t.Errorf("%s: %q", name, got)

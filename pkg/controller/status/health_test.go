@@ -29,14 +29,14 @@ func TestPrimaryHealth_IsWrittenOnlyOnAChange(t *testing.T) {
 		failures  int32
 		written   bool
 	}{
-		{nil, v1alpha1.HealthUnknown, "", 0, true},
-		{&ag.Diagnostics{System: 1, Resource: 1, QueryProcessing: 1}, v1alpha1.HealthClean, "", 0, true},
-		{&ag.Diagnostics{Ago: time.Second, System: 1, Resource: 1, QueryProcessing: 1}, v1alpha1.HealthClean, "", 0, false},
-		{&ag.Diagnostics{Ago: time.Hour, System: 1, Resource: 1, QueryProcessing: 1}, v1alpha1.HealthUnknown, "", 0, true},
-		{&ag.Diagnostics{System: 1, Resource: 2, QueryProcessing: 1}, v1alpha1.HealthWarning, "resource", 0, true},
-		{&ag.Diagnostics{System: 3, Resource: 2, QueryProcessing: 1, Failures: 2}, v1alpha1.HealthError, "system", 2, true},
-		{&ag.Diagnostics{System: 3, Resource: 2, QueryProcessing: 1, Failures: 3}, v1alpha1.HealthError, "system", 2, false},
-		{&ag.Diagnostics{Error: "timeout", Failures: 1}, v1alpha1.HealthUnknown, "", 1, true},
+		{d: nil, state: v1alpha1.HealthUnknown, component: "", failures: 0, written: true},
+		{d: &ag.Diagnostics{System: 1, Resource: 1, QueryProcessing: 1}, state: v1alpha1.HealthClean, component: "", failures: 0, written: true},
+		{d: &ag.Diagnostics{Ago: time.Second, System: 1, Resource: 1, QueryProcessing: 1}, state: v1alpha1.HealthClean, component: "", failures: 0, written: false},
+		{d: &ag.Diagnostics{Ago: time.Hour, System: 1, Resource: 1, QueryProcessing: 1}, state: v1alpha1.HealthUnknown, component: "", failures: 0, written: true},
+		{d: &ag.Diagnostics{System: 1, Resource: 2, QueryProcessing: 1}, state: v1alpha1.HealthWarning, component: "resource", failures: 0, written: true},
+		{d: &ag.Diagnostics{System: 3, Resource: 2, QueryProcessing: 1, Failures: 2}, state: v1alpha1.HealthError, component: "system", failures: 2, written: true},
+		{d: &ag.Diagnostics{System: 3, Resource: 2, QueryProcessing: 1, Failures: 3}, state: v1alpha1.HealthError, component: "system", failures: 2, written: false},
+		{d: &ag.Diagnostics{Error: "timeout", Failures: 1}, state: v1alpha1.HealthUnknown, component: "", failures: 1, written: true},
 	} {
 		f.Report.Snapshot.Replicas[0].Manager = ag.Manager{Reach: ag.ReachOK, Diagnostics: tt.d}
 		written := nextStatus(&f)
@@ -71,8 +71,8 @@ func TestALaggingReplicaIsNamedWithoutAWritePerMeasurement(t *testing.T) {
 		serves, written bool
 		says            string
 	}{
-		{5, true, true, ""}, {31, false, true, "30s"}, {65, false, false, "30s"}, {58, false, false, "30s"},
-		{130, false, true, "120s"}, {115, false, true, "60s"}, {125, false, false, "60s"}, {3, false, true, "30s"}, {3, true, true, ""},
+		{lag: 5, serves: true, written: true, says: ""}, {lag: 31, serves: false, written: true, says: "30s"}, {lag: 65, serves: false, written: false, says: "30s"}, {lag: 58, serves: false, written: false, says: "30s"},
+		{lag: 130, serves: false, written: true, says: "120s"}, {lag: 115, serves: false, written: true, says: "60s"}, {lag: 125, serves: false, written: false, says: "60s"}, {lag: 3, serves: false, written: true, says: "30s"}, {lag: 3, serves: true, written: true, says: ""},
 	} {
 		r.Remote.Databases[0].LagSeconds = tt.lag
 		f.Scope.Pods[r.Name].Labels[v1alpha1.LabelServesReads] = map[bool]string{true: "true"}[tt.serves]

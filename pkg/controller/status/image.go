@@ -28,7 +28,7 @@ func addImage(verdicts map[string]Verdict, sc *scope.Scope, before []metav1.Cond
 		was.Reason == image.Reason && was.ObservedGeneration == sc.Resource.GetGeneration() {
 		image.Message = was.Message
 	}
-	verdicts[v1alpha1.ConditionImageReady] = Verdict{image.Status, image.Reason, image.Message}
+	verdicts[v1alpha1.ConditionImageReady] = Verdict{status: image.Status, reason: image.Reason, message: image.Message}
 	switch {
 	case !image.Holds() || len(sc.Outdated) > 0:
 	case image.Status == metav1.ConditionUnknown:

@@ -87,7 +87,7 @@ func (f InstanceFacts) Fill(s *v1alpha1.SQLServerInstanceStatus) {
 	if v, told := settingsIgnored(ignoredsettings.OfInstance(f.Instance, f.Scope.Running())); told {
 		conditions[v1alpha1.ConditionSettingsIgnored] = v
 	}
-	restoring := restore{f.Instance.Spec.RestoreFrom, s.Restore}
+	restoring := restore{from: f.Instance.Spec.RestoreFrom, status: s.Restore}
 	setConditions(&s.Conditions, f.Instance.Generation, f.Now, restoring.over(withBackups(conditions, f.Backups)))
 	s.Backup = f.Backups.Status.DeepCopy()
 	if !f.Instance.IsRestoreTest() {
@@ -163,7 +163,7 @@ func moveReady(sc *scope.Scope) Verdict {
 	case sc.Move.Obstacle != "":
 		return no(v1alpha1.ReasonMoveBlocked, "the instance cannot leave a lost node: "+sc.Move.Obstacle)
 	case !sc.Move.Recorded:
-		return Verdict{metav1.ConditionUnknown, v1alpha1.ReasonStarting, "the volumes are checked when the pod has started"}
+		return Verdict{status: metav1.ConditionUnknown, reason: v1alpha1.ReasonStarting, message: "the volumes are checked when the pod has started"}
 	}
 	return yes(v1alpha1.ReasonAsExpected, "if its node is lost, the instance moves to another with its volumes")
 }

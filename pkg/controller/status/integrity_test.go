@@ -58,11 +58,11 @@ func TestIntegrity_IsUnknownWhileTheHistoryLacksDatabases(t *testing.T) {
 		restore *v1alpha1.ServerRestoreStatus
 		unknown bool
 	}{
-		"no database":            {&ag.BackupHistory{}, nil, nil, true},
-		"all of them":            {checked, []ag.UserDatabase{{Name: "hr"}}, nil, false},
-		"the server has another": {checked, []ag.UserDatabase{{Name: "crm"}, {Name: "hr"}}, nil, true},
-		"one was just restored":  {checked, nil, restored(time.Minute), true},
-		"that one was dropped":   {checked, nil, restored(time.Hour), false},
+		"no database":            {history: &ag.BackupHistory{}, seen: nil, restore: nil, unknown: true},
+		"all of them":            {history: checked, seen: []ag.UserDatabase{{Name: "hr"}}, restore: nil, unknown: false},
+		"the server has another": {history: checked, seen: []ag.UserDatabase{{Name: "crm"}, {Name: "hr"}}, restore: nil, unknown: true},
+		"one was just restored":  {history: checked, seen: nil, restore: restored(time.Minute), unknown: true},
+		"that one was dropped":   {history: checked, seen: nil, restore: restored(time.Hour), unknown: false},
 	} {
 		p.Manager.Reach, p.Manager.Backups, p.Local.UserDatabases = ag.ReachOK, c.history, c.seen
 		s := &v1alpha1.SQLServerAvailabilityGroupStatus{Restore: c.restore}

@@ -30,22 +30,22 @@ func TestEncryptionKeysInSync(t *testing.T) {
 		change       func(facts)
 		reason, says string
 	}{
-		"nothing is encrypted": {func(facts) {}, "", ""},
-		"a certificate":        {certificate, "CertificateMissing", "missing on shop-1, shop-2: certificate 0xAA of database orders; it failed"},
-		"a master key":         {masterKey(0, 1), "MasterKeyPasswordMissing", "on shop-0, shop-2, with the password of that key: EXEC sp_control_dbmasterkey_password @db_name = N'orders'"},
-		"after a failover": {func(f facts) {
+		"nothing is encrypted": {change: func(facts) {}, reason: "", says: ""},
+		"a certificate":        {change: certificate, reason: "CertificateMissing", says: "missing on shop-1, shop-2: certificate 0xAA of database orders; it failed"},
+		"a master key":         {change: masterKey(0, 1), reason: "MasterKeyPasswordMissing", says: "on shop-0, shop-2, with the password of that key: EXEC sp_control_dbmasterkey_password @db_name = N'orders'"},
+		"after a failover": {change: func(f facts) {
 			masterKey(1)(f)
 			f.Report.Memory.History = []ag.RoleChange{{From: "shop-1", To: "shop-0", Result: ag.ChangeDone}}
-		}, "MasterKeyMayNotOpen", "database orders may not open on the primary shop-0"},
-		"that of the last primary":  {masterKey(1), "MasterKeyPasswordMissing", "database orders"},
-		"every replica can open it": {masterKey(0, 0, 1, 2), "AsExpected", ""},
-		"a contained group":         {func(f facts) { masterKey(0)(f); f.Report.Policy.Contained = true }, "", ""},
-		"a replica is silent":       {func(f facts) { masterKey(0, 0, 1)(f); *manager(f, 2) = ag.Manager{} }, "NotChecked", "shop-2"},
-		"a manager of 0.3.0":        {func(f facts) { masterKey(0, 0, 1)(f); manager(f, 2).Keys, manager(f, 2).Level = nil, 3 }, "ManagerOutdated", "restart shop shop-2"},
-		"the one that knew is silent": {func(f facts) {
+		}, reason: "MasterKeyMayNotOpen", says: "database orders may not open on the primary shop-0"},
+		"that of the last primary":  {change: masterKey(1), reason: "MasterKeyPasswordMissing", says: "database orders"},
+		"every replica can open it": {change: masterKey(0, 0, 1, 2), reason: "AsExpected", says: ""},
+		"a contained group":         {change: func(f facts) { masterKey(0)(f); f.Report.Policy.Contained = true }, reason: "", says: ""},
+		"a replica is silent":       {change: func(f facts) { masterKey(0, 0, 1)(f); *manager(f, 2) = ag.Manager{} }, reason: "NotChecked", says: "shop-2"},
+		"a manager of 0.3.0":        {change: func(f facts) { masterKey(0, 0, 1)(f); manager(f, 2).Keys, manager(f, 2).Level = nil, 3 }, reason: "ManagerOutdated", says: "restart shop shop-2"},
+		"the one that knew is silent": {change: func(f facts) {
 			*manager(f, 0) = ag.Manager{}
 			f.Group.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionEncryptionKeysInSync, Status: "False", Reason: "MasterKeyPasswordMissing"}}
-		}, "", ""},
+		}, reason: "", says: ""},
 	} {
 		f := groupAtRest()
 		for i := range f.Report.Snapshot.Replicas {

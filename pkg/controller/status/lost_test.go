@@ -33,22 +33,22 @@ func TestLostAndDamagedVolumesInTheStatus(t *testing.T) {
 		change                  func(*GroupFacts)
 		condition, reason, says string
 	}{
-		"a person must act":    {lost(true), recovery, "VolumeLost", "shop-2: the volume of PVC data-shop-2 was on node c, which is gone"},
-		"the operator is busy": {lost(false), recovery, "NotBlocked", ""},
-		"SUSPECT": {func(f *GroupFacts) {
+		"a person must act":    {change: lost(true), condition: recovery, reason: "VolumeLost", says: "shop-2: the volume of PVC data-shop-2 was on node c, which is gone"},
+		"the operator is busy": {change: lost(false), condition: recovery, reason: "NotBlocked", says: ""},
+		"SUSPECT": {change: func(f *GroupFacts) {
 			f.Report.Snapshot.Replicas[1].Local.Databases = []ag.Database{{Name: "orders", State: ag.DatabaseSuspect}}
-		}, recovery, "VolumeDamaged", "kubectl mssql reinit shop shop-1 -n sales"},
-		"damaged pages": {func(f *GroupFacts) {
+		}, condition: recovery, reason: "VolumeDamaged", says: "kubectl mssql reinit shop shop-1 -n sales"},
+		"damaged pages": {change: func(f *GroupFacts) {
 			r := &f.Report.Snapshot.Replicas[1]
 			r.Local.Databases, r.Manager.Damaged = []ag.Database{{Name: "orders"}}, []ag.DamagedDatabase{{Name: "orders", Pages: 2}}
-		}, recovery, "VolumeDamaged", "orders has damaged pages"},
-		"one volume is missing":       {func(f *GroupFacts) { headless(f, blank) }, failover, "NotEnoughAnswers", "shop-0 is missing and may hold newer commits; no quorum"},
-		"one copy may be left":        {func(f *GroupFacts) { headless(f, gone, blank, away) }, failover, "NotEnoughAnswers", "shop-0 and shop-1"},
-		"no copy is left, nor backup": {func(f *GroupFacts) { headless(f, gone, blank, gone) }, failover, "VolumeLost", "no copy of shop is left"},
-		"no copy is left": {func(f *GroupFacts) {
+		}, condition: recovery, reason: "VolumeDamaged", says: "orders has damaged pages"},
+		"one volume is missing":       {change: func(f *GroupFacts) { headless(f, blank) }, condition: failover, reason: "NotEnoughAnswers", says: "shop-0 is missing and may hold newer commits; no quorum"},
+		"one copy may be left":        {change: func(f *GroupFacts) { headless(f, gone, blank, away) }, condition: failover, reason: "NotEnoughAnswers", says: "shop-0 and shop-1"},
+		"no copy is left, nor backup": {change: func(f *GroupFacts) { headless(f, gone, blank, gone) }, condition: failover, reason: "VolumeLost", says: "no copy of shop is left"},
+		"no copy is left": {change: func(f *GroupFacts) {
 			headless(f, gone, gone, gone)
 			f.Group.Spec.Backup = &v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "b", Prefix: "p"}}}
-		}, failover, "VolumeLost", "kubectl mssql create ag shop-new -n sales --accept-eula --storage 10Gi --restore-from s3://b/p --restore-server shop --recovery-key-secret shop-recovery\n" +
+		}, condition: failover, reason: "VolumeLost", says: "kubectl mssql create ag shop-new -n sales --accept-eula --storage 10Gi --restore-from s3://b/p --restore-server shop --recovery-key-secret shop-recovery\n" +
 			"To back it up to the same store, add --backup-same-store."},
 	} {
 		f := threeInStep()

@@ -24,7 +24,7 @@ func (rs *refusals) add(replica string, rule ag.Rule, why string) {
 			return
 		}
 	}
-	*rs = append(*rs, refusal{why, []string{replica}})
+	*rs = append(*rs, refusal{why: why, replicas: []string{replica}})
 }
 
 func (rs refusals) String() string {

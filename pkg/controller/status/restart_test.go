@@ -15,17 +15,17 @@ func TestARestartIsRefusedWhenItCannotWorkOrItsAuthorSawAnotherPrimary(t *testin
 		change func(*v1alpha1.SQLServerAvailabilityGroup)
 		want   string
 	}{
-		"all is well":                     {v1alpha1.Request{}, func(*v1alpha1.SQLServerAvailabilityGroup) {}, ""},
-		"the primary is the expected one": {v1alpha1.Request{ExpectedPrimary: "shop-0"}, func(*v1alpha1.SQLServerAvailabilityGroup) {}, ""},
-		"the primary has moved":           {v1alpha1.Request{ExpectedPrimary: "shop-1"}, func(*v1alpha1.SQLServerAvailabilityGroup) {}, ag.ReasonStaleView},
-		"the primary has moved since it began": {v1alpha1.Request{ExpectedPrimary: "shop-1"}, func(g *v1alpha1.SQLServerAvailabilityGroup) {
+		"all is well":                     {order: v1alpha1.Request{}, change: func(*v1alpha1.SQLServerAvailabilityGroup) {}, want: ""},
+		"the primary is the expected one": {order: v1alpha1.Request{ExpectedPrimary: "shop-0"}, change: func(*v1alpha1.SQLServerAvailabilityGroup) {}, want: ""},
+		"the primary has moved":           {order: v1alpha1.Request{ExpectedPrimary: "shop-1"}, change: func(*v1alpha1.SQLServerAvailabilityGroup) {}, want: ag.ReasonStaleView},
+		"the primary has moved since it began": {order: v1alpha1.Request{ExpectedPrimary: "shop-1"}, change: func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			g.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: "r1", Result: v1alpha1.RequestRunning}
-		}, ""},
-		"no such replica":                  {v1alpha1.Request{Target: "shop-7"}, func(*v1alpha1.SQLServerAvailabilityGroup) {}, ag.ReasonUnknownReplica},
-		"its target is fenced":             {v1alpha1.Request{Target: "shop-2"}, fence("shop-2"), v1alpha1.ReasonReplicaFenced},
-		"another is fenced":                {v1alpha1.Request{Target: "shop-1"}, fence("shop-2"), ""},
-		"one of all is fenced":             {v1alpha1.Request{}, fence("shop-2"), v1alpha1.ReasonReplicaFenced},
-		"a replica that is gone is fenced": {v1alpha1.Request{}, fence("shop-9"), ""},
+		}, want: ""},
+		"no such replica":                  {order: v1alpha1.Request{Target: "shop-7"}, change: func(*v1alpha1.SQLServerAvailabilityGroup) {}, want: ag.ReasonUnknownReplica},
+		"its target is fenced":             {order: v1alpha1.Request{Target: "shop-2"}, change: fence("shop-2"), want: v1alpha1.ReasonReplicaFenced},
+		"another is fenced":                {order: v1alpha1.Request{Target: "shop-1"}, change: fence("shop-2"), want: ""},
+		"one of all is fenced":             {order: v1alpha1.Request{}, change: fence("shop-2"), want: v1alpha1.ReasonReplicaFenced},
+		"a replica that is gone is fenced": {order: v1alpha1.Request{}, change: fence("shop-9"), want: ""},
 	} {
 		g := threeInStep().Group
 		g.Status.PrimaryReplica = "shop-0"

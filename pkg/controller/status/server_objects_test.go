@@ -23,15 +23,15 @@ func TestServerObjectsInSync_RepeatsWhatTheManagersSay(t *testing.T) {
 		reason string
 		says   string
 	}{
-		"equal":                           {equal, ag.LevelLogins, metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "214 logins are the same on 2 replicas"},
-		"one differs":                     {differs, ag.LevelLogins, metav1.ConditionFalse, v1alpha1.ReasonLoginsDiffer, `1 of 214 logins not in sync: DOM\svc on ag1-1 cannot create`},
-		"a change was too late":           {&ag.ServerObjects{Complete: true, Lost: []string{"web"}}, ag.LevelLogins, metav1.ConditionFalse, v1alpha1.ReasonLoginChangeLost, "web on ag1-1"},
-		"a job":                           {&ag.ServerObjects{Complete: true, Jobs: []string{"nightly is missing"}, JobCount: 1}, ag.LevelLogins, metav1.ConditionFalse, v1alpha1.ReasonJobsDiffer, "ag1-1: nightly is missing"},
-		"a login, and a job behind it":    {&ag.ServerObjects{Complete: true, Count: 1, Differences: differs.Differences, Jobs: []string{"nightly is missing"}, JobCount: 1}, ag.LevelLogins, metav1.ConditionFalse, v1alpha1.ReasonLoginsDiffer, "not in the domain. Also, jobs or other objects differ: ag1-1: nightly is missing"},
-		"no own login":                    {&ag.ServerObjects{Problem: "ManagerLoginFailed: enable sa"}, ag.LevelLogins, metav1.ConditionFalse, v1alpha1.ReasonManagerLoginFailed, "ag1-1: enable sa"},
-		"it has failed for minutes":       {&ag.ServerObjects{Logins: 214, Complete: true, Problem: "read the jobs: permission denied", ProblemFor: 3 * time.Minute}, ag.LevelLogins, metav1.ConditionFalse, v1alpha1.ReasonCopyingFailed, "ag1-1: read the jobs: permission denied"},
-		"it fails after a restart":        {&ag.ServerObjects{Logins: 214, Complete: true, Problem: "SQLServerAgent is starting", ProblemFor: 2 * time.Minute}, ag.LevelLogins, metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "214 logins"},
-		"a manager of an earlier release": {nil, ag.LevelTasks, metav1.ConditionUnknown, v1alpha1.ReasonManagerOutdated, "ag1-1"},
+		"equal":                           {second: equal, level: ag.LevelLogins, status: metav1.ConditionTrue, reason: v1alpha1.ReasonAsExpected, says: "214 logins are the same on 2 replicas"},
+		"one differs":                     {second: differs, level: ag.LevelLogins, status: metav1.ConditionFalse, reason: v1alpha1.ReasonLoginsDiffer, says: `1 of 214 logins not in sync: DOM\svc on ag1-1 cannot create`},
+		"a change was too late":           {second: &ag.ServerObjects{Complete: true, Lost: []string{"web"}}, level: ag.LevelLogins, status: metav1.ConditionFalse, reason: v1alpha1.ReasonLoginChangeLost, says: "web on ag1-1"},
+		"a job":                           {second: &ag.ServerObjects{Complete: true, Jobs: []string{"nightly is missing"}, JobCount: 1}, level: ag.LevelLogins, status: metav1.ConditionFalse, reason: v1alpha1.ReasonJobsDiffer, says: "ag1-1: nightly is missing"},
+		"a login, and a job behind it":    {second: &ag.ServerObjects{Complete: true, Count: 1, Differences: differs.Differences, Jobs: []string{"nightly is missing"}, JobCount: 1}, level: ag.LevelLogins, status: metav1.ConditionFalse, reason: v1alpha1.ReasonLoginsDiffer, says: "not in the domain. Also, jobs or other objects differ: ag1-1: nightly is missing"},
+		"no own login":                    {second: &ag.ServerObjects{Problem: "ManagerLoginFailed: enable sa"}, level: ag.LevelLogins, status: metav1.ConditionFalse, reason: v1alpha1.ReasonManagerLoginFailed, says: "ag1-1: enable sa"},
+		"it has failed for minutes":       {second: &ag.ServerObjects{Logins: 214, Complete: true, Problem: "read the jobs: permission denied", ProblemFor: 3 * time.Minute}, level: ag.LevelLogins, status: metav1.ConditionFalse, reason: v1alpha1.ReasonCopyingFailed, says: "ag1-1: read the jobs: permission denied"},
+		"it fails after a restart":        {second: &ag.ServerObjects{Logins: 214, Complete: true, Problem: "SQLServerAgent is starting", ProblemFor: 2 * time.Minute}, level: ag.LevelLogins, status: metav1.ConditionTrue, reason: v1alpha1.ReasonAsExpected, says: "214 logins"},
+		"a manager of an earlier release": {second: nil, level: ag.LevelTasks, status: metav1.ConditionUnknown, reason: v1alpha1.ReasonManagerOutdated, says: "ag1-1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

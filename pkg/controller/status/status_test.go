@@ -38,99 +38,99 @@ func TestThePhaseIsOneWordForWhatIsSeen(t *testing.T) {
 		phase  v1alpha1.Phase
 		reason string
 	}{
-		"all is well": {func(*GroupFacts) {}, v1alpha1.PhaseHealthy, "shop-0 is the primary, all 3 replicas are synchronized"},
-		"all are in step and nobody could take over": {func(f *GroupFacts) {
+		"all is well": {change: func(*GroupFacts) {}, phase: v1alpha1.PhaseHealthy, reason: "shop-0 is the primary, all 3 replicas are synchronized"},
+		"all are in step and nobody could take over": {change: func(f *GroupFacts) {
 			for i := range f.Group.Spec.Replicas {
 				f.Group.Spec.Replicas[i].AvailabilityMode = v1alpha1.SynchronousCommit
 			}
 			f.Report.Decision.Readiness = nil
-		}, v1alpha1.PhaseDegraded, "all replicas are synchronized, but there is no other replica that can be promoted"},
-		"a secondary is behind": {func(f *GroupFacts) {
+		}, phase: v1alpha1.PhaseDegraded, reason: "all replicas are synchronized, but there is no other replica that can be promoted"},
+		"a secondary is behind": {change: func(f *GroupFacts) {
 			f.Report.Snapshot.Replicas[2].Remote.Databases[0].Sync = ag.SyncNotSynchronizing
-		}, v1alpha1.PhaseDegraded, "shop-2 database orders is NOT SYNCHRONIZING"},
-		"a declared database is not there yet": {func(f *GroupFacts) {
+		}, phase: v1alpha1.PhaseDegraded, reason: "shop-2 database orders is NOT SYNCHRONIZING"},
+		"a declared database is not there yet": {change: func(f *GroupFacts) {
 			f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "orders"}, {Name: "invoices"}}
-		}, v1alpha1.PhaseDegraded, "invoices on shop-0"},
-		"a secondary's pod is gone": {func(f *GroupFacts) {
+		}, phase: v1alpha1.PhaseDegraded, reason: "invoices on shop-0"},
+		"a secondary's pod is gone": {change: func(f *GroupFacts) {
 			delete(f.Scope.Pods, "shop-1")
 			f.Report.Snapshot.Replicas[1].Local = ag.Local{Reach: ag.ReachNoPod}
-		}, v1alpha1.PhaseDegraded, "shop-1 has no pod"},
-		"one look at the primary failed": {func(f *GroupFacts) {
+		}, phase: v1alpha1.PhaseDegraded, reason: "shop-1 has no pod"},
+		"one look at the primary failed": {change: func(f *GroupFacts) {
 			f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
-		}, v1alpha1.PhaseDegraded, "did not respond"},
-		"the primary is suspected": {func(f *GroupFacts) {
+		}, phase: v1alpha1.PhaseDegraded, reason: "did not respond"},
+		"the primary is suspected": {change: func(f *GroupFacts) {
 			f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
 			f.Report.Memory.PrimaryFailure = &ag.Failure{Strikes: 1}
-		}, v1alpha1.PhaseFailingOver, "does not respond"},
-		"only the operator cannot reach the primary": {func(f *GroupFacts) {
+		}, phase: v1alpha1.PhaseFailingOver, reason: "does not respond"},
+		"only the operator cannot reach the primary": {change: func(f *GroupFacts) {
 			f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachTimeout}
 			f.Report.Memory.PrimaryFailure = &ag.Failure{Strikes: 1}
 			f.Report.Decision.Watch.Reads.Counted = 1 // its Lease has just been renewed
-		}, v1alpha1.PhaseDegraded, "did not respond"},
-		"the primary has ended and nobody may be promoted": {func(f *GroupFacts) {
+		}, phase: v1alpha1.PhaseDegraded, reason: "did not respond"},
+		"the primary has ended and nobody may be promoted": {change: func(f *GroupFacts) {
 			f.Report.Snapshot.Replicas[0].Local = ag.Local{Reach: ag.ReachRefused}
 			f.Report.Memory.HeadlessSince = statustest.Now
 			f.Report.Decision.Blocks = []ag.Block{{Reason: v1alpha1.ReasonNotEnoughAnswers, Rule: "R13", Message: "1 of 2 answers"}}
-		}, v1alpha1.PhaseBlocked, "1 of 2 answers (R13)"},
-		"nobody may be promoted": {func(f *GroupFacts) {
+		}, phase: v1alpha1.PhaseBlocked, reason: "1 of 2 answers (R13)"},
+		"nobody may be promoted": {change: func(f *GroupFacts) {
 			f.Report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving
 			f.Report.Decision.Blocks = []ag.Block{{Reason: v1alpha1.ReasonNotEnoughAnswers, Rule: "R13", Message: "1 of 2 answers"}}
-		}, v1alpha1.PhaseBlocked, "1 of 2 answers (R13)"},
-		"the primary is up and its commits wait for ever": {func(f *GroupFacts) {
+		}, phase: v1alpha1.PhaseBlocked, reason: "1 of 2 answers (R13)"},
+		"the primary is up and its commits wait for ever": {change: func(f *GroupFacts) {
 			f.Report.Decision.Blocks = []ag.Block{{Reason: ag.ReasonCommitPending, Replica: "shop-0", Message: "nothing is acknowledged until enough of shop-1 follow it again"}}
-		}, v1alpha1.PhaseBlocked, "nothing is acknowledged until"},
-		"the server refuses its promotion": {func(f *GroupFacts) {
+		}, phase: v1alpha1.PhaseBlocked, reason: "nothing is acknowledged until"},
+		"the server refuses its promotion": {change: func(f *GroupFacts) {
 			f.Report.Snapshot.Replicas[0].Local.Role = ag.RoleSecondary
 			f.Report.Authority.Operation = &ag.Operation{Kind: ag.OperationFailover, Phase: ag.PhasePromoting, Target: "shop-0"}
 			f.Report.Decision.Blocks = []ag.Block{{Reason: ag.ReasonPromotionRefused, Message: "database orders is RECOVERY_PENDING"}}
-		}, v1alpha1.PhaseBlocked, "orders is RECOVERY_PENDING"},
-		"a planned move": {func(f *GroupFacts) {
+		}, phase: v1alpha1.PhaseBlocked, reason: "orders is RECOVERY_PENDING"},
+		"a planned move": {change: func(f *GroupFacts) {
 			f.Report.Authority.Operation = &ag.Operation{Kind: ag.OperationSwitchover, Phase: ag.PhaseDemoting, Target: "shop-1"}
-		}, v1alpha1.PhaseSwitchingOver, "switchover to shop-1: demoting"},
-		"an automatic move": {func(f *GroupFacts) {
+		}, phase: v1alpha1.PhaseSwitchingOver, reason: "switchover to shop-1: demoting"},
+		"an automatic move": {change: func(f *GroupFacts) {
 			f.Report.Authority.Operation = &ag.Operation{Kind: ag.OperationFailover, Phase: ag.PhaseFencing, Target: "shop-1"}
-		}, v1alpha1.PhaseFailingOver, "failover to shop-1: fencing"},
-		"a database of the primary is lost": {func(f *GroupFacts) {
+		}, phase: v1alpha1.PhaseFailingOver, reason: "failover to shop-1: fencing"},
+		"a database of the primary is lost": {change: func(f *GroupFacts) {
 			f.Report.Snapshot.Replicas[0].Local.Databases[0].State = ag.DatabaseSuspect
-		}, v1alpha1.PhaseFailingOver, "orders on primary shop-0 is SUSPECT"},
-		"paused": {func(f *GroupFacts) { f.Scope.Paused = true }, v1alpha1.PhasePaused, "stops all changes"},
-		"no input": {func(f *GroupFacts) {
+		}, phase: v1alpha1.PhaseFailingOver, reason: "orders on primary shop-0 is SUSPECT"},
+		"paused": {change: func(f *GroupFacts) { f.Scope.Paused = true }, phase: v1alpha1.PhasePaused, reason: "stops all changes"},
+		"no input": {change: func(f *GroupFacts) {
 			f.Group.Status.InitializationComplete, f.Report, f.Scope.Pods = false, nil, nil
 			f.Scope.Refuse(v1alpha1.ReasonSecretMissing, "Secret x is not there")
-		}, v1alpha1.PhasePending, "Secret x is not there"},
-		"the server does not start": {func(f *GroupFacts) {
+		}, phase: v1alpha1.PhasePending, reason: "Secret x is not there"},
+		"the server does not start": {change: func(f *GroupFacts) {
 			f.Group.Status.InitializationComplete, f.Report = false, nil
 			f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonServerDoesNotStart, Replica: "shop-0", Message: "it ends"})
-		}, v1alpha1.PhaseFailed, "shop-0: it ends"},
-		"servers are starting": {func(f *GroupFacts) {
+		}, phase: v1alpha1.PhaseFailed, reason: "shop-0: it ends"},
+		"servers are starting": {change: func(f *GroupFacts) {
 			f.Group.Status.InitializationComplete, f.Report = false, nil
 			delete(f.Scope.Pods, "shop-2")
-		}, v1alpha1.PhaseStarting, "2 of 3 servers accept logins"},
-		"one server has not come for long": {func(f *GroupFacts) {
+		}, phase: v1alpha1.PhaseStarting, reason: "2 of 3 servers accept logins"},
+		"one server has not come for long": {change: func(f *GroupFacts) {
 			f.Group.Status.InitializationComplete, f.Report.Memory.Initialized = false, false
 			f.Group.CreationTimestamp = metav1.NewTime(f.Now.Add(-longStart))
 			f.Report.Setup.Waiting = []string{"shop-2 does not answer yet (Timeout)"}
 			delete(f.Scope.Pods, "shop-2")
-		}, v1alpha1.PhaseStarting, "2 of 3 servers accept logins; waiting because shop-2 does not answer yet"},
-		"the group is being made": {func(f *GroupFacts) {
+		}, phase: v1alpha1.PhaseStarting, reason: "2 of 3 servers accept logins; waiting because shop-2 does not answer yet"},
+		"the group is being made": {change: func(f *GroupFacts) {
 			f.Group.Status.InitializationComplete, f.Report.Memory.Initialized = false, false
-		}, v1alpha1.PhaseBootstrapping, "creating the availability group"},
-		"a step of making it waits for a server": {func(f *GroupFacts) {
+		}, phase: v1alpha1.PhaseBootstrapping, reason: "creating the availability group"},
+		"a step of making it waits for a server": {change: func(f *GroupFacts) {
 			f.Group.Status.InitializationComplete, f.Report.Memory.Initialized = false, false
 			f.Report.Memory.Setup = []ag.SetupStep{{Step: "create group on shop-0", LastError: "it is starting"}}
-		}, v1alpha1.PhaseBootstrapping, "creating the availability group: create group on shop-0: it is starting"},
-		"the group cannot be made without a person": {func(f *GroupFacts) {
+		}, phase: v1alpha1.PhaseBootstrapping, reason: "creating the availability group: create group on shop-0: it is starting"},
+		"the group cannot be made without a person": {change: func(f *GroupFacts) {
 			f.Group.Status.InitializationComplete, f.Report.Memory.Initialized = false, false
 			f.Report.Setup.Blocks = []ag.Block{{Replica: "shop-0", Message: "group shop exists on shop-0 with another cluster type"}}
-		}, v1alpha1.PhasePending, "exists on shop-0 with another cluster type"},
-		"a member cannot be made without a person": {func(f *GroupFacts) {
+		}, phase: v1alpha1.PhasePending, reason: "exists on shop-0 with another cluster type"},
+		"a member cannot be made without a person": {change: func(f *GroupFacts) {
 			f.Report.Snapshot.Replicas[2].Local.Role = ag.RoleNone
 			f.Report.Setup.Blocks = []ag.Block{{Replica: "shop-2", Message: "shop-2 holds a replica of another group"}}
-		}, v1alpha1.PhaseDegraded, "shop-2 holds a replica of another group"},
-		"the bootstrap has failed": {func(f *GroupFacts) {
+		}, phase: v1alpha1.PhaseDegraded, reason: "shop-2 holds a replica of another group"},
+		"the bootstrap has failed": {change: func(f *GroupFacts) {
 			f.Group.Status.InitializationComplete, f.Report.Memory.Initialized = false, false
 			f.Report.Memory.Setup = []ag.SetupStep{{Step: "create group", Attempts: bootstrapLimit, LastError: "Msg 35237"}}
-		}, v1alpha1.PhaseFailed, "Msg 35237"},
+		}, phase: v1alpha1.PhaseFailed, reason: "Msg 35237"},
 	} {
 		f := threeInStep()
 		c.change(&f)

@@ -30,10 +30,10 @@ func TestASuspectDatabaseDegradesItsServer(t *testing.T) {
 		report   string
 		degraded bool
 	}{
-		{`{"notOnline":[{"name":"old","state":"OFFLINE"},{"name":"big","state":"RECOVERING"}]}`, false},
-		{`{"notOnline":[{"name":"shop","state":"SUSPECT"}]}`, true},
-		{`{"statesUnread":true}`, true},
-		{`{}`, false},
+		{report: `{"notOnline":[{"name":"old","state":"OFFLINE"},{"name":"big","state":"RECOVERING"}]}`, degraded: false},
+		{report: `{"notOnline":[{"name":"shop","state":"SUSPECT"}]}`, degraded: true},
+		{report: `{"statesUnread":true}`, degraded: true},
+		{report: `{}`, degraded: false},
 	} {
 		f.Manager = managerAtRest()
 		if err := json.Unmarshal([]byte(step.report), &f.Manager); err != nil {

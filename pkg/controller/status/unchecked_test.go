@@ -65,7 +65,7 @@ func TestConditions_AnAllClearThatIsNotCheckedBecomesUnknown(t *testing.T) {
 			p := &f.Report.Snapshot.Replicas[0]
 			p.Local, p.Manager = ag.Local{Reach: ag.ReachTimeout}, ag.Manager{Reach: ag.ReachTimeout}
 		}},
-		"the pass fails": {func(f *GroupFacts) { f.Report, f.Err = nil, errors.New("no Lease") }, []string{v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady}},
+		"the pass fails": {fail: func(f *GroupFacts) { f.Report, f.Err = nil, errors.New("no Lease") }, also: []string{v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady}},
 	} {
 		f := groupAtRest()
 		expect := func(when string, want metav1.ConditionStatus) {

@@ -24,11 +24,11 @@ func TestUsersHaveLogins_NamesEachUserWithItsStatement(t *testing.T) {
 		status metav1.ConditionStatus
 		says   []string
 	}{
-		"none":     {ag.Users{}, "True", nil},
-		"not read": {ag.Users{Problem: "Msg 1222"}, "Unknown", []string{"Msg 1222"}},
-		"ignored":  {ag.Users{Orphans: orphans[1:]}, "True", nil},
-		"some": {ag.Users{Orphans: orphans, Problem: "Msg 1222"}, "False",
-			[]string{"Msg 916", "web of Alt", "ALTER USER [web] WITH LOGIN = [web]", "old of Alt", "DROP USER [old]", "1 more"}},
+		"none":     {users: ag.Users{}, status: "True", says: nil},
+		"not read": {users: ag.Users{Problem: "Msg 1222"}, status: "Unknown", says: []string{"Msg 1222"}},
+		"ignored":  {users: ag.Users{Orphans: orphans[1:]}, status: "True", says: nil},
+		"some": {users: ag.Users{Orphans: orphans, Problem: "Msg 1222"}, status: "False",
+			says: []string{"Msg 916", "web of Alt", "ALTER USER [web] WITH LOGIN = [web]", "old of Alt", "DROP USER [old]", "1 more"}},
 	} {
 		f := groupAtRest()
 		f.Report.Policy.IgnoredDatabases, f.Report.Snapshot.Replicas[0].Manager.Users = []string{"tmp_*"}, &x.users

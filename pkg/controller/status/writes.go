@@ -81,7 +81,7 @@ func MarkDoubtful(s *v1alpha1.SQLServerAvailabilityGroupStatus, w ag.Writes, now
 		verdicts[v1alpha1.ConditionFailoverReady] = withdrawReadiness(s, unready)
 	}
 	if was := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionSettingsIgnored); was != nil {
-		verdicts[was.Type] = Verdict{was.Status, was.Reason, was.Message} // setConditions removes this condition unless it has a verdict
+		verdicts[was.Type] = Verdict{status: was.Status, reason: was.Reason, message: was.Message} // setConditions removes this condition unless it has a verdict
 	}
 	setConditions(&s.Conditions, s.ObservedGeneration, now, verdicts)
 	if p := s.Phase; p == v1alpha1.PhaseHealthy || p == v1alpha1.PhaseDegraded {

@@ -28,18 +28,18 @@ func TestAvailableMeansThatAnApplicationCanCommit(t *testing.T) {
 		status          metav1.ConditionStatus
 		reason, message string
 	}{
-		"a short wait":     {func(f *GroupFacts) { primary(f).Local.CommitWait = 300 * time.Millisecond }, "True", v1alpha1.ReasonAsExpected, "is the primary"},
-		"a long wait":      {func(f *GroupFacts) { primary(f).Local.CommitWait = 2 * time.Second }, "Unknown", v1alpha1.ReasonCommitsSlow, "port 5022"},
-		"a very long wait": {func(f *GroupFacts) { primary(f).Local.CommitWait = 8 * time.Second }, "False", v1alpha1.ReasonCommitsBlocked, "port 5022"},
-		"no secondary":     {cutOffFromSecondaries, "False", v1alpha1.ReasonCommitsBlocked, "shop-1 and shop-2, but has no connection"},
-		"no write lease":   {func(f *GroupFacts) { primary(f).Local.LeaseEnabled = true }, "False", v1alpha1.ReasonCommitsBlocked, "write lease has expired"},
-		"no role label":    {func(f *GroupFacts) { primary(f).Pod.RoleLabel = "" }, "False", v1alpha1.ReasonServiceLeadsElsewhere, "role label"},
-		"no selector label": {func(f *GroupFacts) {
+		"a short wait":     {change: func(f *GroupFacts) { primary(f).Local.CommitWait = 300 * time.Millisecond }, status: "True", reason: v1alpha1.ReasonAsExpected, message: "is the primary"},
+		"a long wait":      {change: func(f *GroupFacts) { primary(f).Local.CommitWait = 2 * time.Second }, status: "Unknown", reason: v1alpha1.ReasonCommitsSlow, message: "port 5022"},
+		"a very long wait": {change: func(f *GroupFacts) { primary(f).Local.CommitWait = 8 * time.Second }, status: "False", reason: v1alpha1.ReasonCommitsBlocked, message: "port 5022"},
+		"no secondary":     {change: cutOffFromSecondaries, status: "False", reason: v1alpha1.ReasonCommitsBlocked, message: "shop-1 and shop-2, but has no connection"},
+		"no write lease":   {change: func(f *GroupFacts) { primary(f).Local.LeaseEnabled = true }, status: "False", reason: v1alpha1.ReasonCommitsBlocked, message: "write lease has expired"},
+		"no role label":    {change: func(f *GroupFacts) { primary(f).Pod.RoleLabel = "" }, status: "False", reason: v1alpha1.ReasonServiceLeadsElsewhere, message: "role label"},
+		"no selector label": {change: func(f *GroupFacts) {
 			f.CutOff = &CutOff{Verdict: *NotRouted("shop-rw", "shop-0", "a label is missing")}
 		},
-			"False", v1alpha1.ReasonServiceLeadsElsewhere, "a label is missing"},
-		"a doubt during the pass": {func(f *GroupFacts) { f.Report.Doubt = &ag.Writes{State: ag.WritesSlow, Why: "later"} }, "Unknown", v1alpha1.ReasonCommitsSlow, "later"},
-		"a pass that failed":      {func(f *GroupFacts) { f.Report, f.Err = nil, errors.New("broken") }, "Unknown", v1alpha1.ReasonNoPrimary, "broken"},
+			status: "False", reason: v1alpha1.ReasonServiceLeadsElsewhere, message: "a label is missing"},
+		"a doubt during the pass": {change: func(f *GroupFacts) { f.Report.Doubt = &ag.Writes{State: ag.WritesSlow, Why: "later"} }, status: "Unknown", reason: v1alpha1.ReasonCommitsSlow, message: "later"},
+		"a pass that failed":      {change: func(f *GroupFacts) { f.Report, f.Err = nil, errors.New("broken") }, status: "Unknown", reason: v1alpha1.ReasonNoPrimary, message: "broken"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -140,7 +140,7 @@ func TestADoubtWithdrawsTheSafeTargets(t *testing.T) {
 	for _, step := range []struct {
 		replica, left string
 		ready         metav1.ConditionStatus
-	}{{"shop-1", "1", metav1.ConditionTrue}, {"shop-2", "0", metav1.ConditionFalse}} {
+	}{{replica: "shop-1", left: "1", ready: metav1.ConditionTrue}, {replica: "shop-2", left: "0", ready: metav1.ConditionFalse}} {
 		MarkDoubtful(&s, ag.Writes{State: ag.WritesSlow, Why: "commits are blocked"}, statustest.Now,
 			ag.Readiness{Replica: step.replica, Rule: "R12", Message: "database new is SYNCHRONIZING"})
 		if c := FindCondition(s.Conditions, v1alpha1.ConditionFailoverReady); s.SafeTargets != step.left || c.Status != step.ready {

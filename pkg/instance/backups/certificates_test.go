@@ -53,7 +53,7 @@ func (w *world) withSaver() (n *node, encrypt func(name string)) {
 	n.prepare = func(k *Scheduler) {
 		k.Dial = func(ctx context.Context, user, password string) (mssql.Conn, error) {
 			c, err := n.dial(ctx, user, password)
-			return tdeConn{c, &certificate}, err
+			return tdeConn{Conn: c, certificate: &certificate}, err
 		}
 		saver := serverbackup.NewSaver(k.Server, serverbackup.Deps{
 			Epoch: func() int64 { return 0 }, ObjectOf: func(string) string { return "" }, Restores: func() (none ag.Restores) { return none },

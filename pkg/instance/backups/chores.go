@@ -53,7 +53,7 @@ type hook struct {
 // full backups, and at each log interval. A failure is shown with the reason as "cannot WHAT: …", and is tried again. Call OnRound before
 // Rounds.
 func (k *Scheduler) OnRound(reason, what string, run func(context.Context, spool.Own) error) {
-	k.hooks = append(k.hooks, hook{reason, what, run})
+	k.hooks = append(k.hooks, hook{reason: reason, what: what, run: run})
 }
 
 func (d *duty) doChores() {

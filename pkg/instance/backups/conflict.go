@@ -67,7 +67,7 @@ func (d *duty) afterCheck(epoch int64, err error) bool {
 	switch {
 	case found:
 		message := fmt.Sprintf("archive %s has backups of another history than this server's: %s", d.policy.Archive, other)
-		d.watch.found, d.watch.epoch, d.conflict = true, epoch, conflict{d.now(), message}
+		d.watch.found, d.watch.epoch, d.conflict = true, epoch, conflict{at: d.now(), message: message}
 		d.storeFailure.Record(d.now(), reasonConflict, message, "wait for the operator to start a new archive")
 		d.Log.Warn("Another server writes to the archive", "archive", d.policy.Archive, "evidence", string(other))
 		d.failRequests(errors.New(message))

@@ -110,7 +110,7 @@ func (d *duty) readEncryption(ctx context.Context, c mssql.Conn, j *job) error {
 		}
 	}
 	return cmp.Or(err, error(&refusal{
-		rules.ReasonBackupFailed, fmt.Sprintf("%s cannot be encrypted: %s lacks the certificate 0x%s", j, d.Identity.Pod, strings.ToUpper(j.set.Encryptor)),
-		"if no other replica has it, create a new one: " + advice.For(d.Config.Namespace, d.Config.Name).RotateEncryption(),
+		reason: rules.ReasonBackupFailed, message: fmt.Sprintf("%s cannot be encrypted: %s lacks the certificate 0x%s", j, d.Identity.Pod, strings.ToUpper(j.set.Encryptor)),
+		remedy: "if no other replica has it, create a new one: " + advice.For(d.Config.Namespace, d.Config.Name).RotateEncryption(),
 	}))
 }

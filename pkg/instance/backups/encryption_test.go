@@ -294,8 +294,8 @@ func TestEncryptedBackups_AnArchiveContinuesAndGetsOneFullBackup(t *testing.T) {
 
 func TestEncryptedBackups_FailWithoutAUsableCertificate(t *testing.T) {
 	for name, x := range map[string]struct{ statement, says string }{
-		"dropped": {"DROP CERTIFICATE own", "lacks the certificate"},
-		"expired": {"SELECT 1", "has expired"},
+		"dropped": {statement: "DROP CERTIFICATE own", says: "lacks the certificate"},
+		"expired": {statement: "SELECT 1", says: "has expired"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inSealedWorld(t, 0, func(w *sealed) {

@@ -333,10 +333,10 @@ func TestFailover_WhosePredecessorIsUnproven(t *testing.T) {
 		forced   bool
 		previous int64
 	}{
-		"a grant in between":    {setup{replicas: 2}, 2, false, 2},
-		"forced":                {setup{replicas: 2, engine: engine.Config{Readings: engine.Readings{ForkNeedsDataBackup: true}}}, 1, true, 1},
-		"logs that only touch":  {setup{replicas: 2, noted: unnoted}, 1, false, 1},
-		"recovery_lsn is stale": {setup{replicas: 2, noted: unnoted, engine: engine.Config{Readings: engine.Readings{RecoveryLSNBehind: true}}}, 1, false, 1},
+		"a grant in between":    {setup: setup{replicas: 2}, epochs: 2, forced: false, previous: 2},
+		"forced":                {setup: setup{replicas: 2, engine: engine.Config{Readings: engine.Readings{ForkNeedsDataBackup: true}}}, epochs: 1, forced: true, previous: 1},
+		"logs that only touch":  {setup: setup{replicas: 2, noted: unnoted}, epochs: 1, forced: false, previous: 1},
+		"recovery_lsn is stale": {setup: setup{replicas: 2, noted: unnoted, engine: engine.Config{Readings: engine.Readings{RecoveryLSNBehind: true}}}, epochs: 1, forced: false, previous: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inWorld(t, c.setup, func(w *world) {

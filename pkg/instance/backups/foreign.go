@@ -68,7 +68,7 @@ func (k *Scheduler) askReplicas(ctx context.Context, all bool) (answers []replic
 	at := k.now()
 	facts, own := k.Facts(ctx)
 	if own == nil {
-		answers = append(answers, replicaFacts{facts, k.Identity.Pod, at})
+		answers = append(answers, replicaFacts{BackupFacts: facts, replica: k.Identity.Pod, at: at})
 	}
 	for _, r := range k.Replicas() {
 		if !all || r.Name == k.Identity.Pod || r.Mode == ag.ModeConfigurationOnly {
@@ -80,7 +80,7 @@ func (k *Scheduler) askReplicas(ctx context.Context, all bool) (answers []replic
 		if err != nil {
 			silent = append(silent, r.Name)
 		} else {
-			answers = append(answers, replicaFacts{facts, r.Name, at})
+			answers = append(answers, replicaFacts{BackupFacts: facts, replica: r.Name, at: at})
 		}
 	}
 	return answers, silent, own

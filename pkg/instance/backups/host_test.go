@@ -100,13 +100,13 @@ func (h *host) apply() {
 	for _, e := range effects {
 		switch e := e.(type) {
 		case engine.Send:
-			if to, ok := h.net.links[linkEnd{h, e.Link}]; ok {
+			if to, ok := h.net.links[linkEnd{h: h, id: e.Link}]; ok {
 				to.h.input(func(now time.Time, in *engine.Instance) { in.Receive(now, to.id, e.Message) })
 			}
 		case engine.Dial:
 			h.dial(e)
 		case engine.CloseLink:
-			h.net.shut(linkEnd{h, e.Link})
+			h.net.shut(linkEnd{h: h, id: e.Link})
 		case engine.Listen:
 			h.listens = e.Open
 		case engine.Complete:
@@ -130,7 +130,7 @@ func (h *host) dial(e engine.Dial) {
 		return
 	}
 	h.net.lastID += 2
-	a, b := linkEnd{h, e.Link}, linkEnd{to, h.net.lastID}
+	a, b := linkEnd{h: h, id: e.Link}, linkEnd{h: to, id: h.net.lastID}
 	h.net.links[a], h.net.links[b] = b, a
 	mine, _ := h.in.EndpointIdentity()
 	theirs, _ := to.in.EndpointIdentity()

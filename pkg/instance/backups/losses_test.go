@@ -64,12 +64,12 @@ func TestLoss_IsFoundWithin15MinutesAndHealed(t *testing.T) {
 		back          int
 		objects, data string
 	}{
-		"the full's file":       {chain.Full, 1, "/data/", "FF"},
-		"the full's manifest":   {chain.Full, 1, "/catalog/", "F"},
-		"a log's file":          {chain.Log, 2, "/data/", "FD"},
-		"all of a log":          {chain.Log, 2, "", "FD"},
-		"the newest log's file": {chain.Log, 1, "/data/", "FD"},
-		"all of the newest log": {chain.Log, 1, "", "FD"},
+		"the full's file":       {kind: chain.Full, back: 1, objects: "/data/", data: "FF"},
+		"the full's manifest":   {kind: chain.Full, back: 1, objects: "/catalog/", data: "F"},
+		"a log's file":          {kind: chain.Log, back: 2, objects: "/data/", data: "FD"},
+		"all of a log":          {kind: chain.Log, back: 2, objects: "", data: "FD"},
+		"the newest log's file": {kind: chain.Log, back: 1, objects: "/data/", data: "FD"},
+		"all of the newest log": {kind: chain.Log, back: 1, objects: "", data: "FD"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inWorld(t, setup{}, func(w *world) {

@@ -175,10 +175,10 @@ func TestRetention_NeedsProof(t *testing.T) {
 		orders, dropped string
 		omit            []string
 	}{
-		"none":             {func(*world) {}, "F", "", nil},
-		"without B10":      {func(w *world) { w.change(func() { w.failsafe, w.nodes[1].Scheduler = true, nil }) }, "F", "", []string{"B10"}},
-		"on failsafe":      {func(w *world) { w.change(func() { w.failsafe = true }) }, "FF", "F", nil},
-		"a silent replica": {func(w *world) { w.change(func() { w.nodes[1].Scheduler = nil }) }, "F", "F", nil},
+		"none":             {doubt: func(*world) {}, orders: "F", dropped: "", omit: nil},
+		"without B10":      {doubt: func(w *world) { w.change(func() { w.failsafe, w.nodes[1].Scheduler = true, nil }) }, orders: "F", dropped: "", omit: []string{"B10"}},
+		"on failsafe":      {doubt: func(w *world) { w.change(func() { w.failsafe = true }) }, orders: "FF", dropped: "F", omit: nil},
+		"a silent replica": {doubt: func(w *world) { w.change(func() { w.nodes[1].Scheduler = nil }) }, orders: "F", dropped: "F", omit: nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			// A group is costly in virtual time, so the test writes the old backups itself.

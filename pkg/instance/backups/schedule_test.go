@@ -59,10 +59,10 @@ func TestGroup_KeepsItsChainThroughFailovers(t *testing.T) {
 		noted    func(*ag.Succession)
 	}{
 		"no fork":                     {epochs: 1},
-		"a fork":                      {engine.Readings{FailoverForks: true}, 1, nil},
-		"a fork after the last block": {engine.Readings{FailoverForks: true, HardenedIsLastBlock: true}, 1, nil},
-		"recovery_lsn is stale":       {engine.Readings{RecoveryLSNBehind: true}, 1, nil},
-		"only recovery_lsn":           {engine.Readings{RecoveryLSNShown: true}, 1, unnoted},
+		"a fork":                      {readings: engine.Readings{FailoverForks: true}, epochs: 1, noted: nil},
+		"a fork after the last block": {readings: engine.Readings{FailoverForks: true, HardenedIsLastBlock: true}, epochs: 1, noted: nil},
+		"recovery_lsn is stale":       {readings: engine.Readings{RecoveryLSNBehind: true}, epochs: 1, noted: nil},
+		"only recovery_lsn":           {readings: engine.Readings{RecoveryLSNShown: true}, epochs: 1, noted: unnoted},
 		"a grant without a primary":   {epochs: 2, noted: func(s *ag.Succession) { s.Starts[0].Previous-- }},
 		"a primary without a document": {epochs: 2, noted: func(s *ag.Succession) {
 			s.Starts = append(s.Starts, s.Starts[0])
@@ -106,7 +106,7 @@ func TestSchedule_IsReadFromTheStore(t *testing.T) {
 		for _, next := range []struct {
 			day  int
 			want string
-		}{{1, "FD"}, {2, "FDF"}, {5, "FDFD"}} {
+		}{{day: 1, want: "FD"}, {day: 2, want: "FDF"}, {day: 5, want: "FDFD"}} {
 			at := w.write("orders")
 			rounds.Store(0)
 			w.skipTo(next.day, 2)

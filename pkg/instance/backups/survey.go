@@ -51,7 +51,7 @@ type viewpoint struct {
 }
 
 func (k *Scheduler) viewpoint() viewpoint {
-	return viewpoint{k.standing.primary, k.standing.office.Epoch}
+	return viewpoint{primary: k.standing.primary, epoch: k.standing.office.Epoch}
 }
 
 // database is a database of this server. One that is renamed, joins the group or is created again is another one.

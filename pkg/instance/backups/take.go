@@ -150,17 +150,17 @@ func (d *duty) explain(j *job, err error) *refusal {
 	case errors.As(err, &r):
 		return r
 	case errors.As(err, &c):
-		return &refusal{rules.ReasonCanceled, what + " was canceled because " + string(c), ""}
+		return &refusal{reason: rules.ReasonCanceled, message: what + " was canceled because " + string(c), remedy: ""}
 	case has(err, msgDamagedPage, msgDamagedLog):
-		return &refusal{rules.ReasonDamagedPages, j.facts.Name + " has damaged pages, so " + what + " fails",
-			"run DBCC CHECKDB, and restore the database from the backups before the damage: " + advice.For(d.Config.Namespace, d.Config.Name).RestoreDatabase(j.facts.Name)}
+		return &refusal{reason: rules.ReasonDamagedPages, message: j.facts.Name + " has damaged pages, so " + what + " fails",
+			remedy: "run DBCC CHECKDB, and restore the database from the backups before the damage: " + advice.For(d.Config.Namespace, d.Config.Name).RestoreDatabase(j.facts.Name)}
 	case has(err, msgExpired):
-		return &refusal{rules.ReasonBackupFailed, what + " cannot be encrypted, because the certificate has expired", "put a valid one into the Secret of spec.encryption.certificateSecretRef"}
+		return &refusal{reason: rules.ReasonBackupFailed, message: what + " cannot be encrypted, because the certificate has expired", remedy: "put a valid one into the Secret of spec.encryption.certificateSecretRef"}
 	case errors.Is(err, syscall.ENOSPC), has(err, msgCannotWrite):
-		return &refusal{rules.ReasonNoSpace, what + " cannot be written: the volume of " + d.Identity.Pod + " is full or fails", d.resize(v1alpha1.VolumeBackup)}
+		return &refusal{reason: rules.ReasonNoSpace, message: what + " cannot be written: the volume of " + d.Identity.Pod + " is full or fails", remedy: d.resize(v1alpha1.VolumeBackup)}
 	}
 	cause, _, _ := strings.Cut(strings.ReplaceAll(err.Error(), j.set.ID, "*"), " | ")
-	return &refusal{rules.ReasonBackupFailed, what + " fails: " + cause, "read the error log: " + advice.For(d.Config.Namespace, d.Config.Name).Logs()}
+	return &refusal{reason: rules.ReasonBackupFailed, message: what + " fails: " + cause, remedy: "read the error log: " + advice.For(d.Config.Namespace, d.Config.Name).Logs()}
 }
 
 func kindLabel(k chain.Kind) string { return strings.ToLower(string(k)) }

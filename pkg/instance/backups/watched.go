@@ -25,7 +25,7 @@ func (k *Scheduler) WatchedSite() *spool.Site {
 				}
 			})
 		}
-		return spool.Remote{Store: watchedStore{remote.Store, recheck}, Mover: watchedMover{remote.Mover, recheck}}, err
+		return spool.Remote{Store: watchedStore{Store: remote.Store, recheck: recheck}, Mover: watchedMover{Mover: remote.Mover, recheck: recheck}}, err
 	}
 	return &spool.Site{Ports: ports, Commands: k.site.Commands}
 }

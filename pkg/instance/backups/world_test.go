@@ -277,7 +277,7 @@ func (n *node) dial(_ context.Context, user, password string) (mssql.Conn, error
 func (n *node) ports() spool.Ports {
 	w := n.w
 	return spool.Ports{
-		Disk: disk{spool.Directory(filepath.Join(n.dir, "spool")), n},
+		Disk: disk{Directory: spool.Directory(filepath.Join(n.dir, "spool")), n: n},
 		Policy: func() (p *backup.Policy) {
 			w.change(func() {
 				if w.policy != nil {

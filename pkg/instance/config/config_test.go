@@ -65,19 +65,19 @@ func TestParse_SaysWhatIsWrong(t *testing.T) {
 		change func(*Config)
 		want   string
 	}{
-		{"an unchanged configuration is fine", func(*Config) {}, ""},
-		{"an unaccepted licence", func(c *Config) { c.AcceptEULA = false }, "acceptEULA is false"},
-		{"a group without a name", func(c *Config) { c.Group = "" }, "group is empty"},
-		{"an external group without a lease", func(c *Config) { c.Lease = "" }, "lease is empty"},
-		{"an unknown kind", func(c *Config) { c.Kind = "Database" }, `kind is "Database"`},
-		{"a diagnostics time-out below ten seconds", func(c *Config) { c.Health.Timeout = metav1.Duration{Duration: 5 * time.Second} }, "at least 10s"},
-		{"an unknown threshold", func(c *Config) { c.Health.Threshold = "none" }, "must be system, resource or query_processing"},
-		{"an owned setting", func(c *Config) { c.MSSQLConf = map[string]string{"hadr.hadrenabled": "0"} }, "managed by the operator"},
-		{"an owned setting in other letters", func(c *Config) { c.MSSQLConf = map[string]string{"EULA.acceptEULA": "N"} }, "managed by the operator"},
-		{"a setting that smuggles a line", func(c *Config) { c.MSSQLConf = map[string]string{"a.b": "1\n[hadr]\nhadrenabled = 0"} }, "line break"},
-		{"a setting without a section", func(c *Config) { c.MSSQLConf = map[string]string{"tcpport": "1"} }, "section.key"},
-		{"a lease that the renewals cannot feed", func(c *Config) { c.Timing.L = metav1.Duration{Duration: 3 * time.Second} }, "leaseSeconds"},
-		{"a port out of range", func(c *Config) { c.Port = 70000 }, "port 70000"},
+		{name: "an unchanged configuration is fine", change: func(*Config) {}, want: ""},
+		{name: "an unaccepted licence", change: func(c *Config) { c.AcceptEULA = false }, want: "acceptEULA is false"},
+		{name: "a group without a name", change: func(c *Config) { c.Group = "" }, want: "group is empty"},
+		{name: "an external group without a lease", change: func(c *Config) { c.Lease = "" }, want: "lease is empty"},
+		{name: "an unknown kind", change: func(c *Config) { c.Kind = "Database" }, want: `kind is "Database"`},
+		{name: "a diagnostics time-out below ten seconds", change: func(c *Config) { c.Health.Timeout = metav1.Duration{Duration: 5 * time.Second} }, want: "at least 10s"},
+		{name: "an unknown threshold", change: func(c *Config) { c.Health.Threshold = "none" }, want: "must be system, resource or query_processing"},
+		{name: "an owned setting", change: func(c *Config) { c.MSSQLConf = map[string]string{"hadr.hadrenabled": "0"} }, want: "managed by the operator"},
+		{name: "an owned setting in other letters", change: func(c *Config) { c.MSSQLConf = map[string]string{"EULA.acceptEULA": "N"} }, want: "managed by the operator"},
+		{name: "a setting that smuggles a line", change: func(c *Config) { c.MSSQLConf = map[string]string{"a.b": "1\n[hadr]\nhadrenabled = 0"} }, want: "line break"},
+		{name: "a setting without a section", change: func(c *Config) { c.MSSQLConf = map[string]string{"tcpport": "1"} }, want: "section.key"},
+		{name: "a lease that the renewals cannot feed", change: func(c *Config) { c.Timing.L = metav1.Duration{Duration: 3 * time.Second} }, want: "leaseSeconds"},
+		{name: "a port out of range", change: func(c *Config) { c.Port = 70000 }, want: "port 70000"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

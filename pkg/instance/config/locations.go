@@ -17,12 +17,12 @@ type Location struct {
 // Locations lists those settings. Dumps and error logs are not data, and can go anywhere.
 func Locations() []Location {
 	return []Location{
-		{"filelocation.defaultdatadir", "MSSQL_DATA_DIR", false},
-		{"filelocation.defaultlogdir", "MSSQL_LOG_DIR", false},
-		{"filelocation.defaultbackupdir", "MSSQL_BACKUP_DIR", false},
-		{"filelocation.masterdatafile", "MSSQL_MASTER_DATA_FILE", true},
-		{"filelocation.masterlogfile", "MSSQL_MASTER_LOG_FILE", true},
-		{"filelocation.machinekeyfile", "", true},
+		{Setting: "filelocation.defaultdatadir", Variable: "MSSQL_DATA_DIR", IsFile: false},
+		{Setting: "filelocation.defaultlogdir", Variable: "MSSQL_LOG_DIR", IsFile: false},
+		{Setting: "filelocation.defaultbackupdir", Variable: "MSSQL_BACKUP_DIR", IsFile: false},
+		{Setting: "filelocation.masterdatafile", Variable: "MSSQL_MASTER_DATA_FILE", IsFile: true},
+		{Setting: "filelocation.masterlogfile", Variable: "MSSQL_MASTER_LOG_FILE", IsFile: true},
+		{Setting: "filelocation.machinekeyfile", Variable: "", IsFile: true},
 	}
 }
 

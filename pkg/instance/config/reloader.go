@@ -29,6 +29,6 @@ func (r *Reloader) Load(path string) (Config, error) {
 	if err != nil {
 		return Config{}, fmt.Errorf("read the configuration %s: %w", path, err)
 	}
-	r.last.Store(&parsed{text, c})
+	r.last.Store(&parsed{text: text, config: c})
 	return c, nil
 }

@@ -12,11 +12,11 @@ func TestUsableOptions_LeavesOutWhatIsOwnedOrHarmful(t *testing.T) {
 		value int32
 		says  string
 	}{
-		"Max Server Memory (MB)": {4096, "resources.limits.memory"}, "min server memory": {0, "resources.limits.memory"},
-		"show advanced options": {1, "instance manager"}, "Agent XPs": {1, "sqlagent.enabled"},
-		"user connections": {2, "lock out"}, "query governor cost limit": {1, "lock out"}, "user options": {514, "IMPLICIT_TRANSACTIONS"},
-		"network packet size (B)": {32767, "encrypted"}, "c2 audit mode": {1, "common criteria"}, "affinity mask": {3, "ALTER SERVER"},
-		"allow updates": {1, "RECONFIGURE"}, "priority boost": {1, "no successor"}, strings.Repeat("x", 999): {1, "long name"},
+		"Max Server Memory (MB)": {value: 4096, says: "resources.limits.memory"}, "min server memory": {value: 0, says: "resources.limits.memory"},
+		"show advanced options": {value: 1, says: "instance manager"}, "Agent XPs": {value: 1, says: "sqlagent.enabled"},
+		"user connections": {value: 2, says: "lock out"}, "query governor cost limit": {value: 1, says: "lock out"}, "user options": {value: 514, says: "IMPLICIT_TRANSACTIONS"},
+		"network packet size (B)": {value: 32767, says: "encrypted"}, "c2 audit mode": {value: 1, says: "common criteria"}, "affinity mask": {value: 3, says: "ALTER SERVER"},
+		"allow updates": {value: 1, says: "RECONFIGURE"}, "priority boost": {value: 1, says: "no successor"}, strings.Repeat("x", 999): {value: 1, says: "long name"},
 	} {
 		usable, leftOut := UsableOptions(map[string]int32{name: c.value})
 		if len(usable) > 0 || len(leftOut) != 1 || !strings.Contains(leftOut[0], c.says) || len(leftOut[0]) > 250 {

@@ -94,7 +94,7 @@ func (r *DatabaseReader) begin(ctx context.Context, local State) {
 		} else {
 			r.s.srv.View.sawDatabases(local)
 		}
-		answer <- databasesAnswer{local, err}
+		answer <- databasesAnswer{local: local, err: err}
 	}()
 }
 

@@ -21,15 +21,15 @@ func TestOperatorLogin_WorksAtEveryStepOfARotation(t *testing.T) {
 		do   func() error
 		has  string
 	}{
-		{"first start", func() error { return m.checkLogin(t.Context(), "t") }, "Op-1-password"},
-		{"the file has changed", func() error { write(t, m.Options.OperatorPasswordFile, "Op-2-password"); return nil }, "Op-1-password"},
-		{"no sysadmin can set it", func() error {
+		{what: "first start", do: func() error { return m.checkLogin(t.Context(), "t") }, has: "Op-1-password"},
+		{what: "the file has changed", do: func() error { write(t, m.Options.OperatorPasswordFile, "Op-2-password"); return nil }, has: "Op-1-password"},
+		{what: "no sysadmin can set it", do: func() error {
 			s.disabled = map[string]bool{SALogin: true, ManagerLogin: true}
 			defer clear(s.disabled)
 			return m.checkLogin(t.Context(), "t")
-		}, "Op-1-password"},
-		{"it is set, but not tested yet", func() error { return m.makeOperatorLogin(t.Context(), false) }, "Op-2-password"},
-		{"it is tested", func() error { return m.checkLogin(t.Context(), "t") }, "Op-2-password"},
+		}, has: "Op-1-password"},
+		{what: "it is set, but not tested yet", do: func() error { return m.makeOperatorLogin(t.Context(), false) }, has: "Op-2-password"},
+		{what: "it is tested", do: func() error { return m.checkLogin(t.Context(), "t") }, has: "Op-2-password"},
 	} {
 		if err := step.do(); err != nil {
 			t.Errorf("%s: the server is not ready: %v", step.what, err)
@@ -72,7 +72,7 @@ func TestOperatorLogin_APasswordPolicyDoesNotKeepItOut(t *testing.T) {
 				return nil, &ag.Error{Kind: ag.ErrLogin, Number: refusal}
 			}
 			c, err := s.dial(ctx, user, password)
-			return strictConn{c, s, &refusal}, err
+			return strictConn{Conn: c, s: s, refusal: &refusal}, err
 		}
 		write(t, m.Options.OperatorPasswordFile, "Op-2-password")
 		if err := m.checkLogin(t.Context(), "t"); err != nil || refusal != 0 {

@@ -61,15 +61,15 @@ func TestOwnLogin_GivesSAThePasswordOfAChangedSecret(t *testing.T) {
 		change func(t *testing.T, s *loginServer, m *Server)
 		want   string
 	}{
-		"renamed and disabled, while the manager was away": {func(t *testing.T, _ *loginServer, m *Server) { write(t, m.Options.SAPasswordFile, "Sa-2-password") }, "Sa-2-password"},
-		"the resource was created again": {func(_ *testing.T, s *loginServer, m *Server) {
+		"renamed and disabled, while the manager was away": {change: func(t *testing.T, _ *loginServer, m *Server) { write(t, m.Options.SAPasswordFile, "Sa-2-password") }, want: "Sa-2-password"},
+		"the resource was created again": {change: func(_ *testing.T, s *loginServer, m *Server) {
 			s.passwords["boss"], m.Config.UID = "other", "uid-2"
-		}, "Sa-1-password"},
-		"set by a person already, with a history": {func(t *testing.T, s *loginServer, m *Server) {
+		}, want: "Sa-1-password"},
+		"set by a person already, with a history": {change: func(t *testing.T, s *loginServer, m *Server) {
 			s.passwords["boss"], s.history = "Sa-2-password", true
 			write(t, m.Options.SAPasswordFile, "Sa-2-password")
-		}, "Sa-2-password"},
-		"the same Secret": {func(_ *testing.T, s *loginServer, _ *Server) { s.passwords["boss"] = "of a person" }, "of a person"},
+		}, want: "Sa-2-password"},
+		"the same Secret": {change: func(_ *testing.T, s *loginServer, _ *Server) { s.passwords["boss"] = "of a person" }, want: "of a person"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -181,7 +181,7 @@ func TestLogin_GivesAdviceOnlyWhenRefusalsLast(t *testing.T) {
 		for _, tt := range []struct {
 			after  time.Duration
 			advice bool
-		}{{0, false}, {50 * time.Second, false}, {11 * time.Second, true}} {
+		}{{after: 0, advice: false}, {after: 50 * time.Second, advice: false}, {after: 11 * time.Second, advice: true}} {
 			time.Sleep(tt.after)
 			err := m.checkLogin(context.Background(), "t")
 			if err == nil || strings.Contains(err.Error(), "ALTER LOGIN") != tt.advice {
@@ -218,9 +218,9 @@ func TestLogin_SaysWhatDoesNotWork(t *testing.T) {
 		change func(s *loginServer)
 		want   string
 	}{
-		{"a server that is not up yet", func(s *loginServer) { s.down = true }, "connection refused"},
-		{"neither password is the server's", func(s *loginServer) { s.passwords = map[string]string{} }, "neither sa nor kubectl_mssql can log in"},
-		{"a volume of another replica", func(s *loginServer) { s.name, s.registered, s.groups = "ag1-2", "ag1-2", 1 }, "belongs to another replica"},
+		{name: "a server that is not up yet", change: func(s *loginServer) { s.down = true }, want: "connection refused"},
+		{name: "neither password is the server's", change: func(s *loginServer) { s.passwords = map[string]string{} }, want: "neither sa nor kubectl_mssql can log in"},
+		{name: "a volume of another replica", change: func(s *loginServer) { s.name, s.registered, s.groups = "ag1-2", "ag1-2", 1 }, want: "belongs to another replica"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -58,23 +58,23 @@ func newViewCollector(m *Monitor) *viewCollector {
 		role:        desc("mssql_replica_role", "1 for the role that the server reports.", "role"),
 		diag:        desc("mssql_diagnostics_state", "State of a component in sp_server_diagnostics: 0 unknown, 1 clean, 2 warning, 3 error.", "component"),
 		gauges: []gauge{
-			{desc("mssql_up", "1 if the last login and query succeeded."), known(func(v local.Facts, m *Monitor) float64 {
+			{desc: desc("mssql_up", "1 if the last login and query succeeded."), value: known(func(v local.Facts, m *Monitor) float64 {
 				return boolean(v.Accepted && m.Clock.Now().Mono-v.CheckedAt() <= local.ReadyAge)
 			})},
-			{desc("mssql_server_starts_total", "Starts of sqlservr in this container."), known(func(_ local.Facts, m *Monitor) float64 {
+			{desc: desc("mssql_server_starts_total", "Starts of sqlservr in this container."), value: known(func(_ local.Facts, m *Monitor) float64 {
 				return float64(m.Starts.Load())
 			})},
-			{desc("mssql_databases", "Databases of the group on this server."), ofDatabases(func(d local.Databases) float64 { return float64(d.Count) })},
-			{desc("mssql_databases_unusable", "Databases on this server that are SUSPECT, RECOVERY_PENDING or EMERGENCY, or OFFLINE in the group."), unusable},
-			{desc("mssql_databases_not_joined", "Databases on this primary that are not in the group, without those in spec.ignoredDatabases: after a failover they are missing."),
-				func(v local.Facts, _ *Monitor) (float64, bool) {
+			{desc: desc("mssql_databases", "Databases of the group on this server."), value: ofDatabases(func(d local.Databases) float64 { return float64(d.Count) })},
+			{desc: desc("mssql_databases_unusable", "Databases on this server that are SUSPECT, RECOVERY_PENDING or EMERGENCY, or OFFLINE in the group."), value: unusable},
+			{desc: desc("mssql_databases_not_joined", "Databases on this primary that are not in the group, without those in spec.ignoredDatabases: after a failover they are missing."),
+				value: func(v local.Facts, _ *Monitor) (float64, bool) {
 					if v.NotJoined == nil {
 						return 0, false
 					}
 					return float64(*v.NotJoined), true
 				}},
-			{desc("mssql_required_synchronized_secondaries", "Secondaries that each commit waits for (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT)."), group(func(s local.State) float64 { return float64(s.K) })},
-			{desc("mssql_synchronized_secondaries", "Synchronous secondaries that this primary reports as SYNCHRONIZED in every database."), func(v local.Facts, m *Monitor) (float64, bool) {
+			{desc: desc("mssql_required_synchronized_secondaries", "Secondaries that each commit waits for (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT)."), value: group(func(s local.State) float64 { return float64(s.K) })},
+			{desc: desc("mssql_synchronized_secondaries", "Synchronous secondaries that this primary reports as SYNCHRONIZED in every database."), value: func(v local.Facts, m *Monitor) (float64, bool) {
 				n := 0
 				for _, name := range v.Local.Synchronized {
 					if !strings.EqualFold(name, m.Identity.Pod) {
@@ -83,28 +83,28 @@ func newViewCollector(m *Monitor) *viewCollector {
 				}
 				return float64(n), v.LocalKnown && v.Local.Role == ag.RolePrimary && v.Local.Fresh(m.Clock.Now().Mono)
 			}},
-			{desc("mssql_sequence_number", "Sequence number of the group's configuration on this server."), group(func(s local.State) float64 { return float64(s.Sequence) })},
-			{desc("mssql_configuration_commit_pending_seconds", "Age of a configuration change that is waiting for a quorum; 0 if there is none."), group(func(s local.State) float64 { return s.Pending.Seconds() })},
-			{desc("mssql_write_lease_remaining_seconds", "Remaining validity of the write lease."), func(v local.Facts, m *Monitor) (float64, bool) {
+			{desc: desc("mssql_sequence_number", "Sequence number of the group's configuration on this server."), value: group(func(s local.State) float64 { return float64(s.Sequence) })},
+			{desc: desc("mssql_configuration_commit_pending_seconds", "Age of a configuration change that is waiting for a quorum; 0 if there is none."), value: group(func(s local.State) float64 { return s.Pending.Seconds() })},
+			{desc: desc("mssql_write_lease_remaining_seconds", "Remaining validity of the write lease."), value: func(v local.Facts, m *Monitor) (float64, bool) {
 				left, known := m.leaseState().WriteLeaseLeft(v.Local.LeaseTicks)
 				return left.Seconds(), known && v.LocalKnown && v.Local.LeaseKnown
 			}},
-			{desc("mssql_write_lease_missing", "1 if the group was created without a write lease, so that a failover needs proof that the old primary stopped."),
-				known(func(v local.Facts, _ *Monitor) float64 { return boolean(v.NoWriteLease) })},
-			{desc("mssql_lease_holder", "1 while this server holds the Lease."), known(func(_ local.Facts, m *Monitor) float64 {
+			{desc: desc("mssql_write_lease_missing", "1 if the group was created without a write lease, so that a failover needs proof that the old primary stopped."),
+				value: known(func(v local.Facts, _ *Monitor) float64 { return boolean(v.NoWriteLease) })},
+			{desc: desc("mssql_lease_holder", "1 while this server holds the Lease."), value: known(func(_ local.Facts, m *Monitor) float64 {
 				return boolean(m.leaseState().GrantedEpoch > 0)
 			})},
-			{desc("mssql_lease_epoch", "Highest number of a Lease grant that this instance manager has seen."), known(func(_ local.Facts, m *Monitor) float64 {
+			{desc: desc("mssql_lease_epoch", "Highest number of a Lease grant that this instance manager has seen."), value: known(func(_ local.Facts, m *Monitor) float64 {
 				return float64(m.leaseState().Persisted.Epoch)
 			})},
-			{desc("mssql_lease_proof_age_seconds", "Time since the holder of the Lease last confirmed it."), func(_ local.Facts, m *Monitor) (float64, bool) {
+			{desc: desc("mssql_lease_proof_age_seconds", "Time since the holder of the Lease last confirmed it."), value: func(_ local.Facts, m *Monitor) (float64, bool) {
 				p := m.leaseState().Proof
 				return (m.Clock.Now().Mono - p.Sent).Seconds(), p.Valid
 			}},
-			{desc("mssql_api_server_silence_seconds", "Time since the API server last responded."), func(v local.Facts, m *Monitor) (float64, bool) {
+			{desc: desc("mssql_api_server_silence_seconds", "Time since the API server last responded."), value: func(v local.Facts, m *Monitor) (float64, bool) {
 				return (m.Clock.Now().Mono - v.APIOK).Seconds(), v.APIKnown
 			}},
-			{desc("mssql_diagnostics_failures", "Consecutive failed health checks (sp_server_diagnostics)."), func(v local.Facts, _ *Monitor) (float64, bool) {
+			{desc: desc("mssql_diagnostics_failures", "Consecutive failed health checks (sp_server_diagnostics)."), value: func(v local.Facts, _ *Monitor) (float64, bool) {
 				return float64(v.Diagnostics.Failures), v.DiagnosticsKnown
 			}},
 		},

@@ -27,41 +27,41 @@ func TestProbes_EachStateOfAServer(t *testing.T) {
 		v                    local.Facts
 		startup, live, ready string // part of the refusal; empty for yes
 	}{
-		{"a running server", running, "", "", ""},
-		{"a server before its first start", local.Facts{Phase: local.PhasePreparing}, "preparing", "", "preparing"},
-		{"a starting server", local.Facts{Phase: local.PhaseStarting, Alive: true, LoginProblem: "still recovering"}, "", "", "starting"},
-		{"a secondary", with(func(v *local.Facts) { v.Local.Role = ag.RoleSecondary }), "", "", ""},
-		{"a resolving replica", with(func(v *local.Facts) { v.Local.Role = ag.RoleResolving }), "", "", ""},
-		{"a primary with a suspect database", with(func(v *local.Facts) {
+		{name: "a running server", v: running, startup: "", live: "", ready: ""},
+		{name: "a server before its first start", v: local.Facts{Phase: local.PhasePreparing}, startup: "preparing", live: "", ready: "preparing"},
+		{name: "a starting server", v: local.Facts{Phase: local.PhaseStarting, Alive: true, LoginProblem: "still recovering"}, startup: "", live: "", ready: "starting"},
+		{name: "a secondary", v: with(func(v *local.Facts) { v.Local.Role = ag.RoleSecondary }), startup: "", live: "", ready: ""},
+		{name: "a resolving replica", v: with(func(v *local.Facts) { v.Local.Role = ag.RoleResolving }), startup: "", live: "", ready: ""},
+		{name: "a primary with a suspect database", v: with(func(v *local.Facts) {
 			v.Local.Role, v.Local.Sick = ag.RolePrimary, []string{"db: SUSPECT"}
-		}), "", "", "db: SUSPECT"},
-		{"a primary with a suspect database and a healthy one", with(func(v *local.Facts) {
+		}), startup: "", live: "", ready: "db: SUSPECT"},
+		{name: "a primary with a suspect database and a healthy one", v: with(func(v *local.Facts) {
 			v.Local.Role, v.Local.Sick, v.Local.Count = ag.RolePrimary, []string{"db: SUSPECT"}, 2
-		}), "", "", ""},
-		{"a primary that still starts its databases", with(func(v *local.Facts) {
+		}), startup: "", live: "", ready: ""},
+		{name: "a primary that still starts its databases", v: with(func(v *local.Facts) {
 			v.Local.Role, v.Local.Starting = ag.RolePrimary, []string{"db: RECOVERY_PENDING"}
 			v.PrimaryKnown, v.PrimaryAt = true, now-time.Minute
-		}), "", "", ""},
-		{"a primary whose databases do not start", with(func(v *local.Facts) {
+		}), startup: "", live: "", ready: ""},
+		{name: "a primary whose databases do not start", v: with(func(v *local.Facts) {
 			v.Local.Role, v.Local.Starting = ag.RolePrimary, []string{"db: RECOVERY_PENDING"}
 			v.PrimaryKnown, v.PrimaryAt = true, now-startPatience
-		}), "", "", "db: RECOVERY_PENDING"},
-		{"a secondary with a suspect database", with(func(v *local.Facts) {
+		}), startup: "", live: "", ready: "db: RECOVERY_PENDING"},
+		{name: "a secondary with a suspect database", v: with(func(v *local.Facts) {
 			v.Local.Role, v.Local.Sick = ag.RoleSecondary, []string{"db: SUSPECT"}
-		}), "", "", ""},
-		{"a primary whose database was suspect long ago", with(func(v *local.Facts) {
+		}), startup: "", live: "", ready: ""},
+		{name: "a primary whose database was suspect long ago", v: with(func(v *local.Facts) {
 			v.Local.Role, v.Local.Sick, v.Local.AskedAt = ag.RolePrimary, []string{"db: SUSPECT"}, now-local.DatabasesAge-1
-		}), "", "", ""},
-		{"one missed login", with(func(v *local.Facts) {
+		}), startup: "", live: "", ready: ""},
+		{name: "one missed login", v: with(func(v *local.Facts) {
 			v.AcceptedAt = now - local.LoginInterval - local.LoginTimeout
 			v.LoginProblem = "time-out"
-		}), "", "", ""},
-		{"a logon trigger that refuses only the manager", with(func(v *local.Facts) { v.AcceptedAt, v.ShutOutAt = now-time.Minute, now-time.Second }), "", "", ""},
-		{"logins that do not work any more", with(func(v *local.Facts) { v.AcceptedAt = now - time.Minute; v.LoginProblem = "time-out" }), "", "", "no login has succeeded for 1m0s: time-out"},
-		{"a primary that hands over", with(func(v *local.Facts) { v.Phase = local.PhaseHandover }), "", "", ""},
-		{"a stopping server", with(func(v *local.Facts) { v.Phase = local.PhaseStopping }), "", "", "stopping"},
-		{"a server that is gone", with(func(v *local.Facts) { v.Phase, v.Alive = local.PhaseStopped, false }), "stopped", "not running", "stopped"},
-		{"a fenced replica", local.Facts{Phase: local.PhaseFenced, LoginProblem: "this replica is fenced"}, "", "", "fenced"},
+		}), startup: "", live: "", ready: ""},
+		{name: "a logon trigger that refuses only the manager", v: with(func(v *local.Facts) { v.AcceptedAt, v.ShutOutAt = now-time.Minute, now-time.Second }), startup: "", live: "", ready: ""},
+		{name: "logins that do not work any more", v: with(func(v *local.Facts) { v.AcceptedAt = now - time.Minute; v.LoginProblem = "time-out" }), startup: "", live: "", ready: "no login has succeeded for 1m0s: time-out"},
+		{name: "a primary that hands over", v: with(func(v *local.Facts) { v.Phase = local.PhaseHandover }), startup: "", live: "", ready: ""},
+		{name: "a stopping server", v: with(func(v *local.Facts) { v.Phase = local.PhaseStopping }), startup: "", live: "", ready: "stopping"},
+		{name: "a server that is gone", v: with(func(v *local.Facts) { v.Phase, v.Alive = local.PhaseStopped, false }), startup: "stopped", live: "not running", ready: "stopped"},
+		{name: "a fenced replica", v: local.Facts{Phase: local.PhaseFenced, LoginProblem: "this replica is fenced"}, startup: "", live: "", ready: "fenced"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -70,9 +70,9 @@ func TestProbes_EachStateOfAServer(t *testing.T) {
 				err  error
 				want string
 			}{
-				"/startup": {startupState(tt.v), tt.startup},
-				"/live":    {liveState(tt.v), tt.live},
-				"/ready":   {Ready(tt.v, now), tt.ready},
+				"/startup": {err: startupState(tt.v), want: tt.startup},
+				"/live":    {err: liveState(tt.v), want: tt.live},
+				"/ready":   {err: Ready(tt.v, now), want: tt.ready},
 			} {
 				switch {
 				case got.want == "" && got.err != nil:

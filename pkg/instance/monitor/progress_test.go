@@ -23,16 +23,16 @@ func TestProgress(t *testing.T) {
 		readings []position
 		want     string
 	}{
-		"first reading":      {[]position{revert(.25)}, "reverting 25 -1 false"},
-		"advances":           {[]position{revert(unknownShare), revert(.25), revert(.5)}, "reverting 50 360 true"},
-		"stands still":       {[]position{revert(.25), revert(.5), revert(.5), revert(.5)}, "reverting 50 -1 false"},
-		"starts over":        {[]position{revert(.25), revert(.5), revert(0), revert(0)}, "reverting 0 -1 false"},
-		"the next phase":     {[]position{revert(.25), revert(.5), revert(0)}, "reverting 0 -1 true"},
-		"the next work":      {[]position{undo("10"), undo("9"), revert(0)}, "reverting 0 -1 true"},
-		"only a redo queue":  {[]position{redo(400), redo(300)}, "recovering -1 540 true"},
-		"only an LSN":        {[]position{undo("10"), undo("9")}, "rolling back -1 -1 true"},
-		"the rollback ended": {[]position{undo("10"), undo("9"), undo("")}, ""},
-		"redo is no undo":    {[]position{undo("9"), undo("10")}, ""},
+		"first reading":      {readings: []position{revert(.25)}, want: "reverting 25 -1 false"},
+		"advances":           {readings: []position{revert(unknownShare), revert(.25), revert(.5)}, want: "reverting 50 360 true"},
+		"stands still":       {readings: []position{revert(.25), revert(.5), revert(.5), revert(.5)}, want: "reverting 50 -1 false"},
+		"starts over":        {readings: []position{revert(.25), revert(.5), revert(0), revert(0)}, want: "reverting 0 -1 false"},
+		"the next phase":     {readings: []position{revert(.25), revert(.5), revert(0)}, want: "reverting 0 -1 true"},
+		"the next work":      {readings: []position{undo("10"), undo("9"), revert(0)}, want: "reverting 0 -1 true"},
+		"only a redo queue":  {readings: []position{redo(400), redo(300)}, want: "recovering -1 540 true"},
+		"only an LSN":        {readings: []position{undo("10"), undo("9")}, want: "rolling back -1 -1 true"},
+		"the rollback ended": {readings: []position{undo("10"), undo("9"), undo("")}, want: ""},
+		"redo is no undo":    {readings: []position{undo("9"), undo("10")}, want: ""},
 	} {
 		var all progress
 		got := ""

@@ -42,7 +42,9 @@ type file struct {
 	logical string
 }
 
-func fileOf(row mssql.Row) file { return file{row.Int(tsql.FileID), row.Text(tsql.FileLogical)} }
+func fileOf(row mssql.Row) file {
+	return file{id: row.Int(tsql.FileID), logical: row.Text(tsql.FileLogical)}
+}
 
 // newLayout reads the server's folders and, if the database is begun, its files.
 func newLayout(ctx context.Context, c mssql.Conn, name, tag string, begun bool) (*layout, error) {

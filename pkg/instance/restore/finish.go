@@ -93,19 +93,19 @@ func (j *job) settle(ctx context.Context, c mssql.Conn, d *database) (remarks []
 		what   string
 		do     func() error
 	}{
-		{j.note.Report.Import != nil, "set MULTI_USER or READ_WRITE", func() error { return exec(ctx, c, tsql.OpenImported(d.name, j.Config.Group != "")) }},
-		{d.trustworthy, "turn TRUSTWORTHY off", func() error { return exec(ctx, c, tsql.SetTrustworthy(d.name, false)) }},
-		{d.chaining, "turn DB_CHAINING off", func() error { return exec(ctx, c, tsql.SetChaining(d.name, false)) }},
-		{facts.autoClose, "turn AUTO_CLOSE off", func() error { return exec(ctx, c, tsql.SetAutoCloseOff(d.name)) }},
-		{beside || j.Config.RestoreTest, "turn Service Broker off", func() error { return exec(ctx, c, tsql.DisableBroker(d.name)) }},
-		{true, "make " + facts.sa + " the owner", func() error { return giveTo(ctx, c, d.name, facts.sa) }},
-		{beside && !d.simple, "set SIMPLE recovery", func() error { return exec(ctx, c, tsql.SetRecoverySimple(d.name)) }},
-		{beside, "set the extended property " + tsql.RestoredMark, func() error {
+		{needed: j.note.Report.Import != nil, what: "set MULTI_USER or READ_WRITE", do: func() error { return exec(ctx, c, tsql.OpenImported(d.name, j.Config.Group != "")) }},
+		{needed: d.trustworthy, what: "turn TRUSTWORTHY off", do: func() error { return exec(ctx, c, tsql.SetTrustworthy(d.name, false)) }},
+		{needed: d.chaining, what: "turn DB_CHAINING off", do: func() error { return exec(ctx, c, tsql.SetChaining(d.name, false)) }},
+		{needed: facts.autoClose, what: "turn AUTO_CLOSE off", do: func() error { return exec(ctx, c, tsql.SetAutoCloseOff(d.name)) }},
+		{needed: beside || j.Config.RestoreTest, what: "turn Service Broker off", do: func() error { return exec(ctx, c, tsql.DisableBroker(d.name)) }},
+		{needed: true, what: "make " + facts.sa + " the owner", do: func() error { return giveTo(ctx, c, d.name, facts.sa) }},
+		{needed: beside && !d.simple, what: "set SIMPLE recovery", do: func() error { return exec(ctx, c, tsql.SetRecoverySimple(d.name)) }},
+		{needed: beside, what: "set the extended property " + tsql.RestoredMark, do: func() error {
 			err := j.inside(ctx, d.name, tsql.MarkRestored(j.note.Source+" as of "+humanize.Exact(j.note.Report.Until)))
 			marked = err == nil
 			return err
 		}},
-		{!beside, "remove the extended property " + tsql.RestoredMark, func() error { return j.unmark(ctx, c, d.name) }},
+		{needed: !beside, what: "remove the extended property " + tsql.RestoredMark, do: func() error { return j.unmark(ctx, c, d.name) }},
 	} {
 		if !s.needed {
 			continue

@@ -154,7 +154,7 @@ type fullAttempt struct {
 func (j *job) backUpFull(ctx context.Context, name string) error {
 	if j.deps.BackUp != nil && j.now().Sub(j.lastFull.ended) >= j.lastFull.pause {
 		_, err := j.deps.BackUp(ctx, name, chain.Full, false)
-		j.lastFull = fullAttempt{j.now(), err, min(max(2*j.lastFull.pause, rules.LongestPause), longestFullPause)}
+		j.lastFull = fullAttempt{ended: j.now(), err: err, pause: min(max(2*j.lastFull.pause, rules.LongestPause), longestFullPause)}
 	}
 	return j.lastFull.err
 }

@@ -33,7 +33,7 @@ func TestProductKey_ReachesTheServerAndNoOutput(t *testing.T) {
 	for _, c := range []struct {
 		file, pid string
 		problems  int
-	}{{"", "Standard", 0}, {key[1:], "Standard", 1}, {key + "\n", key, 0}} {
+	}{{file: "", pid: "Standard", problems: 0}, {file: key[1:], pid: "Standard", problems: 1}, {file: key + "\n", pid: key, problems: 0}} {
 		if c.file != "" {
 			write(t, o.ProductKeyFile, c.file)
 		}

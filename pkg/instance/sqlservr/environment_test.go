@@ -22,11 +22,11 @@ func TestEnvironment_AVariableDoesNotMoveMaster(t *testing.T) {
 		want    string
 		ignored int
 	}{
-		"a new volume":                               {nil, "", other, 0},
-		"a server without the variable so far":       {[]string{usual}, "", usual, 1},
-		"one that was begun with it":                 {[]string{other}, "", other, 0},
-		"one that release 0.1.0 has made anew there": {[]string{usual, other}, "", other, 0},
-		"one that has stayed where it was":           {[]string{usual, other}, usual, usual, 1},
+		"a new volume":                               {files: nil, inForce: "", want: other, ignored: 0},
+		"a server without the variable so far":       {files: []string{usual}, inForce: "", want: usual, ignored: 1},
+		"one that was begun with it":                 {files: []string{other}, inForce: "", want: other, ignored: 0},
+		"one that release 0.1.0 has made anew there": {files: []string{usual, other}, inForce: "", want: other, ignored: 0},
+		"one that has stayed where it was":           {files: []string{usual, other}, inForce: usual, want: usual, ignored: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

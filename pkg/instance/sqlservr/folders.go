@@ -21,8 +21,8 @@ type defaultFolder struct {
 
 func defaultFolders() []defaultFolder {
 	return []defaultFolder{
-		{v1alpha1.VolumeLog, "filelocation.defaultlogdir", "MSSQL_LOG_DIR"},
-		{v1alpha1.VolumeBackup, "filelocation.defaultbackupdir", "MSSQL_BACKUP_DIR"},
+		{kind: v1alpha1.VolumeLog, setting: "filelocation.defaultlogdir", variable: "MSSQL_LOG_DIR"},
+		{kind: v1alpha1.VolumeBackup, setting: "filelocation.defaultbackupdir", variable: "MSSQL_BACKUP_DIR"},
 	}
 }
 

@@ -18,7 +18,7 @@ import (
 type masterFile struct{ setting, name string }
 
 func masterFiles() []masterFile {
-	return []masterFile{{"filelocation.masterdatafile", "master.mdf"}, {"filelocation.masterlogfile", "mastlog.ldf"}}
+	return []masterFile{{setting: "filelocation.masterdatafile", name: "master.mdf"}, {setting: "filelocation.masterlogfile", name: "mastlog.ldf"}}
 }
 
 // path returns the file's path under the settings conf.

@@ -21,12 +21,12 @@ func TestKeepMaster_StaysWhereItLies(t *testing.T) {
 		want    string
 		ignored int
 	}{
-		{"a new volume takes the path of the spec", nil, "", "here/m.mdf", "here/m.mdf", 0},
-		{"a living server keeps the usual path", []string{"data/master.mdf"}, "", "here/m.mdf", "data/master.mdf", 1},
-		{"a living server keeps the path of its first start", []string{"here/m.mdf"}, "here/m.mdf", "", "here/m.mdf", 1},
-		{"the path has not changed", []string{"here/m.mdf"}, "here/m.mdf", "here/m.mdf", "here/m.mdf", 0},
-		{"somebody has moved the file", []string{"there/m.mdf"}, "here/m.mdf", "there/m.mdf", "there/m.mdf", 0},
-		{"both are there: the one in use stays", []string{"here/m.mdf", "there/m.mdf"}, "here/m.mdf", "there/m.mdf", "here/m.mdf", 1},
+		{name: "a new volume takes the path of the spec", there: nil, inForce: "", wanted: "here/m.mdf", want: "here/m.mdf", ignored: 0},
+		{name: "a living server keeps the usual path", there: []string{"data/master.mdf"}, inForce: "", wanted: "here/m.mdf", want: "data/master.mdf", ignored: 1},
+		{name: "a living server keeps the path of its first start", there: []string{"here/m.mdf"}, inForce: "here/m.mdf", wanted: "", want: "here/m.mdf", ignored: 1},
+		{name: "the path has not changed", there: []string{"here/m.mdf"}, inForce: "here/m.mdf", wanted: "here/m.mdf", want: "here/m.mdf", ignored: 0},
+		{name: "somebody has moved the file", there: []string{"there/m.mdf"}, inForce: "here/m.mdf", wanted: "there/m.mdf", want: "there/m.mdf", ignored: 0},
+		{name: "both are there: the one in use stays", there: []string{"here/m.mdf", "there/m.mdf"}, inForce: "here/m.mdf", wanted: "there/m.mdf", want: "here/m.mdf", ignored: 1},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -29,14 +29,14 @@ func TestWhyNode_NamesWhatEndsTheServer(t *testing.T) {
 		text string
 		want string
 	}{
-		"nothing is wrong":                     {1, nr, "10240\n", ""},
-		"asynchronous I/O is used up":          {1, nr, "61440\n", "fs.aio-max-nr"},
-		"no AVX":                               {139, cpu, "flags\t\t: fpu sse2\n", "AVX"},
-		"no AVX, and another end":              {1, cpu, "flags\t\t: fpu sse2\n", ""},
-		"a new kernel":                         {134, kernel, "6.8.0-45-generic\n", "CU12"},
-		"a new kernel, and a clean refusal":    {1, kernel, "6.8.0-45-generic\n", ""},
-		"a kernel that is just old enough":     {134, kernel, "6.6.99\n", ""},
-		"a kernel whose release has no number": {134, kernel, "generic\n", ""},
+		"nothing is wrong":                     {code: 1, file: nr, text: "10240\n", want: ""},
+		"asynchronous I/O is used up":          {code: 1, file: nr, text: "61440\n", want: "fs.aio-max-nr"},
+		"no AVX":                               {code: 139, file: cpu, text: "flags\t\t: fpu sse2\n", want: "AVX"},
+		"no AVX, and another end":              {code: 1, file: cpu, text: "flags\t\t: fpu sse2\n", want: ""},
+		"a new kernel":                         {code: 134, file: kernel, text: "6.8.0-45-generic\n", want: "CU12"},
+		"a new kernel, and a clean refusal":    {code: 1, file: kernel, text: "6.8.0-45-generic\n", want: ""},
+		"a kernel that is just old enough":     {code: 134, file: kernel, text: "6.6.99\n", want: ""},
+		"a kernel whose release has no number": {code: 134, file: kernel, text: "generic\n", want: ""},
 	} {
 		read := func(file string) ([]byte, error) {
 			if file == c.file {

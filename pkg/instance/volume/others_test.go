@@ -48,14 +48,14 @@ func TestCheckOthers_StartsADataVolumeOnlyWithItsOwnLogVolume(t *testing.T) {
 		o    config.Options
 		want string
 	}{
-		"its own":                        {started(true), ""},
-		"never one":                      {config.Options{DataDir: newPair(t).DataDir}, ""},
-		"none":                           {config.Options{DataDir: started(true).DataDir}, "apply it again with spec.storage.volumes.log"},
-		"a new one":                      {mix(started(true), newPair(t)), "PVC log-demo-1 is a new volume"},
-		"swapped":                        {mix(started(true), started(true)), "kubectl mssql reinit demo demo-1"},
-		"new data with another's logs":   {mix(newPair(t), started(true)), "kubectl delete pvc/log-demo-1 pod/demo-1 -n prod"},
-		"interrupted between both marks": {mix(newPair(t), started(false)), ""},
-		"not mounted":                    {mix(newPair(t), config.Options{VolumesDir: t.TempDir(), Volumes: []v1alpha1.VolumeKind{v1alpha1.VolumeBackup}}), "cannot write to its backup volume"},
+		"its own":                        {o: started(true), want: ""},
+		"never one":                      {o: config.Options{DataDir: newPair(t).DataDir}, want: ""},
+		"none":                           {o: config.Options{DataDir: started(true).DataDir}, want: "apply it again with spec.storage.volumes.log"},
+		"a new one":                      {o: mix(started(true), newPair(t)), want: "PVC log-demo-1 is a new volume"},
+		"swapped":                        {o: mix(started(true), started(true)), want: "kubectl mssql reinit demo demo-1"},
+		"new data with another's logs":   {o: mix(newPair(t), started(true)), want: "kubectl delete pvc/log-demo-1 pod/demo-1 -n prod"},
+		"interrupted between both marks": {o: mix(newPair(t), started(false)), want: ""},
+		"not mounted":                    {o: mix(newPair(t), config.Options{VolumesDir: t.TempDir(), Volumes: []v1alpha1.VolumeKind{v1alpha1.VolumeBackup}}), want: "cannot write to its backup volume"},
 	} {
 		for range 2 { // a refusal must change nothing, and a new pair must be recognized
 			err := CheckOthers(c.o, group, "demo-1")

@@ -103,13 +103,13 @@ func TestMemory_KeepsWhatLaterReleasesRemember(t *testing.T) {
 		change func(*State)
 		left   []string
 	}{
-		{"uid-1", func(p *State) { p.Runs++ }, []string{"1", "2", "3", "4", "5"}},
-		{"uid-1", func(p *State) {
+		{uid: "uid-1", change: func(p *State) { p.Runs++ }, left: []string{"1", "2", "3", "4", "5"}},
+		{uid: "uid-1", change: func(p *State) {
 			p.Authority.Swaps, p.Authority.Seal = 5, &lease.Seal{AGUID: "uid-1", Epoch: 8, Version: "101"}
-		}, []string{"1", "2", "3", "4", "5"}},
-		{"uid-1", func(p *State) { p.Authority.Seal, p.Authority.Holder = nil, ag.Run{PodUID: "p", Nonce: "m"} }, []string{"3", "4", "5"}},
-		{"uid-1", func(p *State) { p.Fenced = nil }, []string{"3", "5"}},
-		{"uid-2", func(p *State) { p.Runs++ }, []string{"5"}},
+		}, left: []string{"1", "2", "3", "4", "5"}},
+		{uid: "uid-1", change: func(p *State) { p.Authority.Seal, p.Authority.Holder = nil, ag.Run{PodUID: "p", Nonce: "m"} }, left: []string{"3", "4", "5"}},
+		{uid: "uid-1", change: func(p *State) { p.Fenced = nil }, left: []string{"3", "5"}},
+		{uid: "uid-2", change: func(p *State) { p.Runs++ }, left: []string{"5"}},
 	}
 	for i, step := range steps {
 		m, err := OpenState(dir, step.uid)

@@ -6,7 +6,9 @@ import "strings"
 type Object struct{ namespace, kind, name string }
 
 // On returns the builder for an object, or for several whose names are separated by spaces.
-func On(namespace, kind, name string) Object { return Object{namespace, kind, name} }
+func On(namespace, kind, name string) Object {
+	return Object{namespace: namespace, kind: kind, name: name}
+}
 
 func (o Object) command(verb string, args ...string) string {
 	return kubectl(o.namespace, append([]string{verb, o.kind, o.name}, args...)...)

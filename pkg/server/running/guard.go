@@ -117,11 +117,11 @@ func Guard(w Work, c Change) Verdict {
 		if c.Overrides {
 			return Verdict{Outcome: Interrupts, Reason: loss}
 		}
-		return Verdict{Waits, loss, PauseLimit}
+		return Verdict{Outcome: Waits, Reason: loss, Limit: PauseLimit}
 	case work.loss == "" || !table[c.Kind].stops || !reaches(c, w):
 		return Verdict{}
 	case c.Kind == Rollout && !w.Idle:
-		return Verdict{Waits, work.loss, rolloutLimit}
+		return Verdict{Outcome: Waits, Reason: work.loss, Limit: rolloutLimit}
 	}
 	return Verdict{Outcome: Interrupts, Reason: work.loss}
 }

@@ -10,20 +10,20 @@ import (
 func TestEditionOf(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, version, want string }{ // cores, MB of buffer pool, GB of data files, groups, absent
-		{"Standard", "16.0.1.1", "Standard 24 131072 0 false false"},
-		{"Standard Edition (64-bit)", "17.0.1.1", "Standard 32 262144 0 false false"},
-		{"Standard", "", "Standard 32 262144 0 false false"},
-		{"Standard Developer Edition (64-bit)", "17", "StandardDeveloper 32 262144 0 false false"},
-		{"StandardDeveloper", "16", "StandardDeveloper 32 262144 0 false true"},
-		{"Web", "", "Web 16 65536 0 false false"},
-		{"Web", "17", "Web 16 65536 0 false true"},
-		{"Express Edition (64-bit)", "15", "Express 4 1410 10 false false"},
-		{"Express", "18", "Express 4 1410 50 false false"},
-		{"Enterprise Edition (64-bit)", "16", "Enterprise 20 0 0 true false"},
-		{"Enterprise Edition: Core-based Licensing (64-bit)", "16", "EnterpriseCore 0 0 0 true false"},
-		{"Enterprise Evaluation Edition (64-bit)", "16", "Evaluation 0 0 0 true false"},
-		{"EnterpriseDeveloper", "16", "Developer 0 0 0 true false"},
-		{"", "16", " 0 0 0 true false"},
+		{name: "Standard", version: "16.0.1.1", want: "Standard 24 131072 0 false false"},
+		{name: "Standard Edition (64-bit)", version: "17.0.1.1", want: "Standard 32 262144 0 false false"},
+		{name: "Standard", version: "", want: "Standard 32 262144 0 false false"},
+		{name: "Standard Developer Edition (64-bit)", version: "17", want: "StandardDeveloper 32 262144 0 false false"},
+		{name: "StandardDeveloper", version: "16", want: "StandardDeveloper 32 262144 0 false true"},
+		{name: "Web", version: "", want: "Web 16 65536 0 false false"},
+		{name: "Web", version: "17", want: "Web 16 65536 0 false true"},
+		{name: "Express Edition (64-bit)", version: "15", want: "Express 4 1410 10 false false"},
+		{name: "Express", version: "18", want: "Express 4 1410 50 false false"},
+		{name: "Enterprise Edition (64-bit)", version: "16", want: "Enterprise 20 0 0 true false"},
+		{name: "Enterprise Edition: Core-based Licensing (64-bit)", version: "16", want: "EnterpriseCore 0 0 0 true false"},
+		{name: "Enterprise Evaluation Edition (64-bit)", version: "16", want: "Evaluation 0 0 0 true false"},
+		{name: "EnterpriseDeveloper", version: "16", want: "Developer 0 0 0 true false"},
+		{name: "", version: "16", want: " 0 0 0 true false"},
 	} {
 		e := ag.EditionOf(c.name, c.version)
 		if got := fmt.Sprint(e.Name+" ", e.Cores, e.BufferPool>>20, e.DataFiles>>30, e.HasGroups(), e.Absent); got != c.want {

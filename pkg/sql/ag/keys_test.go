@@ -27,22 +27,22 @@ func TestCertificates_Track(t *testing.T) {
 		want           string
 		unfit, awaited bool
 	}{
-		"nothing needs it":                  {nil, reports("AA"), empty, "", false, false},
-		"a database needs it":               {nil, reports("AA", inUse), empty, "[a] true", true, true},
-		"backups need it":                   {nil, reports("AA", former), empty, "[a] false", false, true},
-		"backups need it, and it is stuck":  {onA, reports("AA", former), empty, "[a] false it failed", false, false},
-		"it has arrived":                    {onA, reports("AA", inUse), reports("AA"), "[a b] true", false, false},
-		"the secondary is behind":           {nil, reports("AA", former), reports("AA", inUse), "[a b] false", false, false},
-		"the primary is down":               {onA, silent, empty, "[a] true it failed", true, true},
-		"a new one is copied":               {nil, reports("AA", unused), empty, "[a] false", false, true},
-		"a new one is lost with its server": {newOnA, silent, empty, "", false, false},
-		"a new one outlives its server":     {newOnA, silent, reports("AA", former), "[b] false", false, false},
-		"a person has dropped it":           {onA, empty, empty, "", false, false},
-		"it is inside a contained group":    {nil, reports("", inUse), empty, "", false, false},
-		"the secondary starts":              {nil, reports("AA", inUse), starting, "[a] true", false, true},
-		"the secondary is of 0.3.0":         {nil, reports("AA", inUse), older, "[a] true", false, false},
-		"the primary is of 0.3.0":           {nil, older, reports("AA", inUse), "[a b] true", false, false},
-		"the secondary has too many":        {nil, reports("AA", inUse), cut, "[a] true", false, false},
+		"nothing needs it":                  {before: nil, primary: reports("AA"), other: empty, want: "", unfit: false, awaited: false},
+		"a database needs it":               {before: nil, primary: reports("AA", inUse), other: empty, want: "[a] true", unfit: true, awaited: true},
+		"backups need it":                   {before: nil, primary: reports("AA", former), other: empty, want: "[a] false", unfit: false, awaited: true},
+		"backups need it, and it is stuck":  {before: onA, primary: reports("AA", former), other: empty, want: "[a] false it failed", unfit: false, awaited: false},
+		"it has arrived":                    {before: onA, primary: reports("AA", inUse), other: reports("AA"), want: "[a b] true", unfit: false, awaited: false},
+		"the secondary is behind":           {before: nil, primary: reports("AA", former), other: reports("AA", inUse), want: "[a b] false", unfit: false, awaited: false},
+		"the primary is down":               {before: onA, primary: silent, other: empty, want: "[a] true it failed", unfit: true, awaited: true},
+		"a new one is copied":               {before: nil, primary: reports("AA", unused), other: empty, want: "[a] false", unfit: false, awaited: true},
+		"a new one is lost with its server": {before: newOnA, primary: silent, other: empty, want: "", unfit: false, awaited: false},
+		"a new one outlives its server":     {before: newOnA, primary: silent, other: reports("AA", former), want: "[b] false", unfit: false, awaited: false},
+		"a person has dropped it":           {before: onA, primary: empty, other: empty, want: "", unfit: false, awaited: false},
+		"it is inside a contained group":    {before: nil, primary: reports("", inUse), other: empty, want: "", unfit: false, awaited: false},
+		"the secondary starts":              {before: nil, primary: reports("AA", inUse), other: starting, want: "[a] true", unfit: false, awaited: true},
+		"the secondary is of 0.3.0":         {before: nil, primary: reports("AA", inUse), other: older, want: "[a] true", unfit: false, awaited: false},
+		"the primary is of 0.3.0":           {before: nil, primary: older, other: reports("AA", inUse), want: "[a b] true", unfit: false, awaited: false},
+		"the secondary has too many":        {before: nil, primary: reports("AA", inUse), other: cut, want: "[a] true", unfit: false, awaited: false},
 	} {
 		s := ag.Snapshot{Replicas: []ag.Replica{{Name: "a", Manager: c.primary}, {Name: "b", Manager: c.other}, {Name: "w", Mode: ag.ModeConfigurationOnly, Manager: empty}}}
 		if c.primary.Reach == ag.ReachOK {

@@ -16,9 +16,9 @@ func TestOnlyWhoHasAnsweredIsRecorded(t *testing.T) {
 		err  *ag.Error
 		want []string
 	}{
-		{"all have answered", nil, []string{"ag1-0", "ag1-1", "ag1-2"}},
-		{"one has not", &ag.Error{Kind: ag.ErrTimeout, Failed: []string{"ag1-1"}}, []string{"ag1-0", "ag1-2"}},
-		{"an error that names nobody is no answer of anybody", &ag.Error{Kind: ag.ErrUnknown}, []string{"ag1-0"}},
+		{name: "all have answered", err: nil, want: []string{"ag1-0", "ag1-1", "ag1-2"}},
+		{name: "one has not", err: &ag.Error{Kind: ag.ErrTimeout, Failed: []string{"ag1-1"}}, want: []string{"ag1-0", "ag1-2"}},
+		{name: "an error that names nobody is no answer of anybody", err: &ag.Error{Kind: ag.ErrUnknown}, want: []string{"ag1-0"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

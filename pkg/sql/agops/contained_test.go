@@ -16,12 +16,12 @@ func TestPlan_AGroupIsCreatedOrAdoptedOnlyIfItCanBeContainedAsTheSpecSays(t *tes
 		local     ag.Local
 		want      string
 	}{
-		"on 2019":                   {true, ag.Local{Role: ag.RoleNone, Version: "15.0.4430.1"}, "needs SQL Server 2022"},
-		"an ordinary group on 2019": {false, ag.Local{Role: ag.RoleNone, Version: "15.0.4430.1"}, ""},
-		"on 2022":                   {true, ag.Local{Role: ag.RoleNone, Version: "16.0.4195.2"}, ""},
-		"the field was forgotten":   {false, ag.Local{Role: ag.RoleResolving, Databases: own}, "again with spec.contained"},
-		"the field was added":       {true, ag.Local{Role: ag.RoleResolving, Databases: own[:2]}, "again without spec.contained"},
-		"the same again":            {true, ag.Local{Role: ag.RoleResolving, Databases: own}, ""},
+		"on 2019":                   {contained: true, local: ag.Local{Role: ag.RoleNone, Version: "15.0.4430.1"}, want: "needs SQL Server 2022"},
+		"an ordinary group on 2019": {contained: false, local: ag.Local{Role: ag.RoleNone, Version: "15.0.4430.1"}, want: ""},
+		"on 2022":                   {contained: true, local: ag.Local{Role: ag.RoleNone, Version: "16.0.4195.2"}, want: ""},
+		"the field was forgotten":   {contained: false, local: ag.Local{Role: ag.RoleResolving, Databases: own}, want: "again with spec.contained"},
+		"the field was added":       {contained: true, local: ag.Local{Role: ag.RoleResolving, Databases: own[:2]}, want: "again without spec.contained"},
+		"the same again":            {contained: true, local: ag.Local{Role: ag.RoleResolving, Databases: own}, want: ""},
 	} {
 		c.local.Reach, c.local.ServerName, c.local.HADR = ag.ReachOK, "shop-0", true
 		snap := ag.Snapshot{Replicas: []ag.Replica{{Name: "shop-0", Local: c.local}}}
@@ -38,7 +38,7 @@ func TestPlan_TheCopyOfTheGroupsMasterJoinsFirst(t *testing.T) {
 	for _, c := range []struct {
 		contained, joined bool
 		want              string
-	}{{true, false, "shop_master"}, {true, true, "app"}, {false, false, "app shop_master"}} {
+	}{{contained: true, joined: false, want: "shop_master"}, {contained: true, joined: true, want: "app"}, {contained: false, joined: false, want: "app shop_master"}} {
 		secondary := ag.Replica{Name: "shop-1", Remote: &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "shop_master", Joined: c.joined}}}}
 		secondary.Local = ag.Local{Role: ag.RoleSecondary, UserDatabases: []ag.UserDatabase{
 			{Name: "app", State: ag.DatabaseRestoring}, {Name: "shop_master", State: ag.DatabaseRestoring, Grouped: c.joined},

@@ -105,29 +105,29 @@ func TestPromotionIsGuarded(t *testing.T) {
 		kind   ag.ErrorKind
 		sent   int
 	}{
-		{"sent within q after its swap", func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {}, nil, "none", 2},
-		{"no swap in this pass", func(p *agops.Pass, _ *ag.Promote, _ *clocktesting.FakeClock) { p.Swapped = time.Time{} }, nil, ag.ErrGuard, 0},
-		{"the swap is older than q", func(_ *agops.Pass, _ *ag.Promote, c *clocktesting.FakeClock) { c.Step(2 * time.Second) }, nil, ag.ErrExpired, 0},
-		{"the record is in another phase", func(p *agops.Pass, _ *ag.Promote, _ *clocktesting.FakeClock) {
+		{name: "sent within q after its swap", change: func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {}, rules: nil, kind: "none", sent: 2},
+		{name: "no swap in this pass", change: func(p *agops.Pass, _ *ag.Promote, _ *clocktesting.FakeClock) { p.Swapped = time.Time{} }, rules: nil, kind: ag.ErrGuard, sent: 0},
+		{name: "the swap is older than q", change: func(_ *agops.Pass, _ *ag.Promote, c *clocktesting.FakeClock) { c.Step(2 * time.Second) }, rules: nil, kind: ag.ErrExpired, sent: 0},
+		{name: "the record is in another phase", change: func(p *agops.Pass, _ *ag.Promote, _ *clocktesting.FakeClock) {
 			p.Authority.Operation.Phase = ag.PhaseFencing
-		}, nil, ag.ErrGuard, 0},
-		{"the record names another target", func(p *agops.Pass, _ *ag.Promote, _ *clocktesting.FakeClock) { p.Authority.Operation.Target = "ag1-0" }, nil, ag.ErrGuard, 0},
-		{"the record has another holder", func(p *agops.Pass, _ *ag.Promote, _ *clocktesting.FakeClock) { p.Authority.Holder.Replica = "ag1-0" }, nil, ag.ErrGuard, 0},
-		{"the record has another epoch", func(p *agops.Pass, _ *ag.Promote, _ *clocktesting.FakeClock) { p.Authority.Epoch = 8 }, nil, ag.ErrGuard, 0},
-		{"the group has no lease", func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
-			[]mssqltest.Rule{{Contains: "WRITE_LEASE", Answer: mssqltest.Answer{Err: mssqltest.Msg(47116, "no lease")}}}, "none", 2},
+		}, rules: nil, kind: ag.ErrGuard, sent: 0},
+		{name: "the record names another target", change: func(p *agops.Pass, _ *ag.Promote, _ *clocktesting.FakeClock) { p.Authority.Operation.Target = "ag1-0" }, rules: nil, kind: ag.ErrGuard, sent: 0},
+		{name: "the record has another holder", change: func(p *agops.Pass, _ *ag.Promote, _ *clocktesting.FakeClock) { p.Authority.Holder.Replica = "ag1-0" }, rules: nil, kind: ag.ErrGuard, sent: 0},
+		{name: "the record has another epoch", change: func(p *agops.Pass, _ *ag.Promote, _ *clocktesting.FakeClock) { p.Authority.Epoch = 8 }, rules: nil, kind: ag.ErrGuard, sent: 0},
+		{name: "the group has no lease", change: func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
+			rules: []mssqltest.Rule{{Contains: "WRITE_LEASE", Answer: mssqltest.Answer{Err: mssqltest.Msg(47116, "no lease")}}}, kind: "none", sent: 2},
 		// The driver returns at the first statement that failed: what follows in the same batch is never seen.
-		{"not synchronized behind a longer lease", func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
-			[]mssqltest.Rule{{Contains: "WRITE_LEASE", Answer: mssqltest.Answer{Err: mssqltest.Msg(47119, "longer")}},
-				{Contains: "FAILOVER", Answer: mssqltest.Answer{Err: mssqltest.Msg(41142, "not synchronized")}}}, ag.ErrMsg, 2},
-		{"no lease can be had", func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
-			[]mssqltest.Rule{{Contains: "WRITE_LEASE", Answer: mssqltest.Answer{Err: mssqltest.Msg(41138, "busy")}}}, ag.ErrMsg, 1},
-		{"no answer to the lease: FAILOVER was never sent", func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
-			[]mssqltest.Rule{{Contains: "WRITE_LEASE", Answer: mssqltest.Answer{Err: &ag.Error{Kind: ag.ErrTimeout}}}}, ag.ErrUnreachable, 1},
-		{"it reached the server too late", func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
-			[]mssqltest.Rule{{Contains: "FAILOVER", Answer: mssqltest.Answer{Results: []mssql.Result{mssqltest.Table([]string{tsql.RefusedColumn}, []any{tsql.RefusedExpired})}}}}, ag.ErrExpired, 2},
-		{"the role has changed", func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
-			[]mssqltest.Rule{{Contains: "FAILOVER", Answer: mssqltest.Answer{Results: []mssql.Result{mssqltest.Table([]string{tsql.RefusedColumn}, []any{tsql.RefusedGuard})}}}}, ag.ErrGuard, 2},
+		{name: "not synchronized behind a longer lease", change: func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
+			rules: []mssqltest.Rule{{Contains: "WRITE_LEASE", Answer: mssqltest.Answer{Err: mssqltest.Msg(47119, "longer")}},
+				{Contains: "FAILOVER", Answer: mssqltest.Answer{Err: mssqltest.Msg(41142, "not synchronized")}}}, kind: ag.ErrMsg, sent: 2},
+		{name: "no lease can be had", change: func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
+			rules: []mssqltest.Rule{{Contains: "WRITE_LEASE", Answer: mssqltest.Answer{Err: mssqltest.Msg(41138, "busy")}}}, kind: ag.ErrMsg, sent: 1},
+		{name: "no answer to the lease: FAILOVER was never sent", change: func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
+			rules: []mssqltest.Rule{{Contains: "WRITE_LEASE", Answer: mssqltest.Answer{Err: &ag.Error{Kind: ag.ErrTimeout}}}}, kind: ag.ErrUnreachable, sent: 1},
+		{name: "it reached the server too late", change: func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
+			rules: []mssqltest.Rule{{Contains: "FAILOVER", Answer: mssqltest.Answer{Results: []mssql.Result{mssqltest.Table([]string{tsql.RefusedColumn}, []any{tsql.RefusedExpired})}}}}, kind: ag.ErrExpired, sent: 2},
+		{name: "the role has changed", change: func(*agops.Pass, *ag.Promote, *clocktesting.FakeClock) {},
+			rules: []mssqltest.Rule{{Contains: "FAILOVER", Answer: mssqltest.Answer{Results: []mssql.Result{mssqltest.Table([]string{tsql.RefusedColumn}, []any{tsql.RefusedGuard})}}}}, kind: ag.ErrGuard, sent: 2},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
@@ -167,11 +167,11 @@ func TestRoleChangesCarryExpiryAndGuard(t *testing.T) {
 		want   []string
 		not    []string
 	}{
-		{"OFFLINE of a primary", ag.TakeOffline{Replica: "ag1-1", Guard: ag.Guard{Role: ag.RolePrimary}}, []string{"OFFLINE", "(N'PRIMARY')"}, nil},
-		{"re-seat", ag.Reseat{Replica: "ag1-1"}, []string{"ROLE = SECONDARY"}, []string{"N'PRIMARY'"}},
-		{"rejoin", ag.Rejoin{Replica: "ag1-1"}, []string{"OFFLINE", "DROP"}, []string{"N'PRIMARY'"}},
-		{"re-seed", ag.Reseed{Replica: "ag1-1", Databases: []string{"app"}}, []string{"OFFLINE", "DROP AVAILABILITY GROUP"}, []string{"N'PRIMARY'", "DROP DATABASE"}},
-		{"promise", ag.Promise{Replicas: []string{"ag1-1"}}, []string{"OFFLINE"}, []string{"N'PRIMARY'"}},
+		{name: "OFFLINE of a primary", action: ag.TakeOffline{Replica: "ag1-1", Guard: ag.Guard{Role: ag.RolePrimary}}, want: []string{"OFFLINE", "(N'PRIMARY')"}, not: nil},
+		{name: "re-seat", action: ag.Reseat{Replica: "ag1-1"}, want: []string{"ROLE = SECONDARY"}, not: []string{"N'PRIMARY'"}},
+		{name: "rejoin", action: ag.Rejoin{Replica: "ag1-1"}, want: []string{"OFFLINE", "DROP"}, not: []string{"N'PRIMARY'"}},
+		{name: "re-seed", action: ag.Reseed{Replica: "ag1-1", Databases: []string{"app"}}, want: []string{"OFFLINE", "DROP AVAILABILITY GROUP"}, not: []string{"N'PRIMARY'", "DROP DATABASE"}},
+		{name: "promise", action: ag.Promise{Replicas: []string{"ag1-1"}}, want: []string{"OFFLINE"}, not: []string{"N'PRIMARY'"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()

@@ -17,13 +17,13 @@ func TestAStatementExpiresWithItsReading(t *testing.T) {
 		at, server time.Time
 		left       time.Duration // what it has at most from now; 0: it is not sent
 	}{
-		"at once":                       {read, read.Add(time.Second), q},
-		"the last seconds":              {read, read.Add(decisionLife + time.Second), time.Second},
-		"an hour later":                 {read, read.Add(time.Hour), 0},
-		"at the very end":               {read, read.Add(decisionLife + q), 0},
-		"the reading did not say when":  {time.Time{}, read.Add(time.Hour), q},
-		"the server's clock went back":  {read, read.Add(-time.Hour), q},
-		"it is not sent after its time": {read, read.Add(decisionLife + q + time.Nanosecond), 0},
+		"at once":                       {at: read, server: read.Add(time.Second), left: q},
+		"the last seconds":              {at: read, server: read.Add(decisionLife + time.Second), left: time.Second},
+		"an hour later":                 {at: read, server: read.Add(time.Hour), left: 0},
+		"at the very end":               {at: read, server: read.Add(decisionLife + q), left: 0},
+		"the reading did not say when":  {at: time.Time{}, server: read.Add(time.Hour), left: q},
+		"the server's clock went back":  {at: read, server: read.Add(-time.Hour), left: q},
+		"it is not sent after its time": {at: read, server: read.Add(decisionLife + q + time.Nanosecond), left: 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

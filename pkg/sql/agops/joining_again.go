@@ -35,7 +35,7 @@ func (j *Joining) again(d *database) error {
 	if j.Window == nil {
 		return nil
 	}
-	last := j.Window.last(attempt{d.name, j.Task.Delete})
+	last := j.Window.last(attempt{database: d.name, deletes: j.Task.Delete})
 	if last.err == nil {
 		return nil
 	}
@@ -67,7 +67,7 @@ func (j *Joining) ended(d *database, err error) {
 	if j.Window == nil || e != nil && (e.Kind == ag.ErrUnreachable || e.Kind == ag.ErrPerson && !noRoom(e)) {
 		return
 	}
-	j.Window.ended(attempt{d.name, j.Task.Delete}, j.Clock.Now(), err)
+	j.Window.ended(attempt{database: d.name, deletes: j.Task.Delete}, j.Clock.Now(), err)
 }
 
 func (w *Window) last(a attempt) failure {

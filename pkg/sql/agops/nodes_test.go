@@ -31,15 +31,15 @@ func TestANodeProvesTheEndOfARunOnlyFromItsSource(t *testing.T) {
 		source apiNodes
 		ended  bool
 	}{
-		"the cache is older than the run":       {ag.Node{Name: "worker", Ready: true, BootID: "first"}, apiNodes{"worker": {Name: "worker", Ready: true, BootID: "second"}}, false},
-		"it was rebooted":                       {ag.Node{Name: "worker", Ready: true, BootID: "third"}, apiNodes{"worker": {Name: "worker", Ready: true, BootID: "third"}}, true},
-		"the API server does not answer":        {ag.Node{Name: "worker", Ready: true, BootID: "third"}, apiNodes{}, false},
-		"it is off, and marked":                 {ag.Node{Name: "worker", OutOfService: true}, apiNodes{"worker": {Name: "worker", OutOfService: true}}, true},
-		"the mark was taken away since":         {ag.Node{Name: "worker", OutOfService: true}, apiNodes{"worker": {Name: "worker", Ready: true, BootID: "second"}}, false},
-		"the wrong node was marked: it is up":   {ag.Node{Name: "worker", Ready: true, OutOfService: true, BootID: "second"}, apiNodes{}, false},
-		"another node was rebooted":             {ag.Node{Name: "other", Ready: true, BootID: "first"}, apiNodes{}, false},
-		"the cache shows nothing that matters":  {ag.Node{Name: "worker", Ready: true, BootID: "second"}, apiNodes{}, false},
-		"the API server shows another boot yet": {ag.Node{Name: "worker", Ready: true, BootID: "first"}, apiNodes{"worker": {Name: "worker", BootID: "third"}}, true},
+		"the cache is older than the run":       {cached: ag.Node{Name: "worker", Ready: true, BootID: "first"}, source: apiNodes{"worker": {Name: "worker", Ready: true, BootID: "second"}}, ended: false},
+		"it was rebooted":                       {cached: ag.Node{Name: "worker", Ready: true, BootID: "third"}, source: apiNodes{"worker": {Name: "worker", Ready: true, BootID: "third"}}, ended: true},
+		"the API server does not answer":        {cached: ag.Node{Name: "worker", Ready: true, BootID: "third"}, source: apiNodes{}, ended: false},
+		"it is off, and marked":                 {cached: ag.Node{Name: "worker", OutOfService: true}, source: apiNodes{"worker": {Name: "worker", OutOfService: true}}, ended: true},
+		"the mark was taken away since":         {cached: ag.Node{Name: "worker", OutOfService: true}, source: apiNodes{"worker": {Name: "worker", Ready: true, BootID: "second"}}, ended: false},
+		"the wrong node was marked: it is up":   {cached: ag.Node{Name: "worker", Ready: true, OutOfService: true, BootID: "second"}, source: apiNodes{}, ended: false},
+		"another node was rebooted":             {cached: ag.Node{Name: "other", Ready: true, BootID: "first"}, source: apiNodes{}, ended: false},
+		"the cache shows nothing that matters":  {cached: ag.Node{Name: "worker", Ready: true, BootID: "second"}, source: apiNodes{}, ended: false},
+		"the API server shows another boot yet": {cached: ag.Node{Name: "worker", Ready: true, BootID: "first"}, source: apiNodes{"worker": {Name: "worker", BootID: "third"}}, ended: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

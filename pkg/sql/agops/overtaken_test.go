@@ -44,10 +44,10 @@ func TestAPassThatWasOvertakenIsNoRestoredLease(t *testing.T) {
 		// conflict: the pass is given up; blocked: the Lease is taken for a restored one.
 		conflict, blocked bool
 	}{
-		{"a manager has seen a swap that was made meanwhile", []int64{19, 20}, 20, true, false},
-		{"a manager has seen more than the Lease has still", []int64{19}, 23, false, true},
-		{"a manager has seen as much", []int64{19}, 19, false, false},
-		{"the Lease is of a release that did not count", []int64{0}, 23, false, false},
+		{name: "a manager has seen a swap that was made meanwhile", counts: []int64{19, 20}, seen: 20, conflict: true, blocked: false},
+		{name: "a manager has seen more than the Lease has still", counts: []int64{19}, seen: 23, conflict: false, blocked: true},
+		{name: "a manager has seen as much", counts: []int64{19}, seen: 19, conflict: false, blocked: false},
+		{name: "the Lease is of a release that did not count", counts: []int64{0}, seen: 23, conflict: false, blocked: false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

@@ -15,12 +15,12 @@ func TestPace_APassBeginsWhenTheWaitEnds(t *testing.T) {
 		wait *ag.Wait
 		want time.Duration
 	}{
-		{"no wait is a short pause", nil, brisk},
-		{"a wait without an exact end is a short pause", &ag.Wait{}, brisk},
-		{"a long wait is looked at briskly", &ag.Wait{Left: 10 * time.Second}, brisk},
-		{"one that ends within the next pass is slept through to its end", &ag.Wait{Left: took + 450*time.Millisecond}, 450 * time.Millisecond},
-		{"one that ends within the pause is not overslept", &ag.Wait{Left: took + 50*time.Millisecond}, 50 * time.Millisecond},
-		{"one that has ended in this pass is a short pause", &ag.Wait{Left: took}, brisk},
+		{name: "no wait is a short pause", wait: nil, want: brisk},
+		{name: "a wait without an exact end is a short pause", wait: &ag.Wait{}, want: brisk},
+		{name: "a long wait is looked at briskly", wait: &ag.Wait{Left: 10 * time.Second}, want: brisk},
+		{name: "one that ends within the next pass is slept through to its end", wait: &ag.Wait{Left: took + 450*time.Millisecond}, want: 450 * time.Millisecond},
+		{name: "one that ends within the pause is not overslept", wait: &ag.Wait{Left: took + 50*time.Millisecond}, want: 50 * time.Millisecond},
+		{name: "one that has ended in this pass is a short pause", wait: &ag.Wait{Left: took}, want: brisk},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

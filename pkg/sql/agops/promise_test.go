@@ -40,9 +40,9 @@ func TestPromisesThatWereGivenAreRecordedAlthoughOthersWereNot(t *testing.T) {
 		deaf deaf
 		want [][]string
 	}{
-		{"both answer", nil, [][]string{{"ag1-1", "ag1-2"}}},
-		{"one does not", deaf{"ag1-1"}, [][]string{{"ag1-2"}}},
-		{"none does, and nothing is recorded", deaf(asked), nil},
+		{name: "both answer", deaf: nil, want: [][]string{{"ag1-1", "ag1-2"}}},
+		{name: "one does not", deaf: deaf{"ag1-1"}, want: [][]string{{"ag1-2"}}},
+		{name: "none does, and nothing is recorded", deaf: deaf(asked), want: nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

@@ -15,7 +15,7 @@ func TestSecondaryConnections_FollowTheSpec(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := startBench(t, 2)
 		e := b.engine()
-		for _, want := range []struct{ readable, intent bool }{{true, true}, {true, false}, {true, true}, {false, true}} {
+		for _, want := range []struct{ readable, intent bool }{{readable: true, intent: true}, {readable: true, intent: false}, {readable: true, intent: true}, {readable: false, intent: true}} {
 			b.mu.Lock()
 			b.policy.Replicas = slices.Clone(b.policy.Replicas)
 			b.policy.IntentOnly, b.policy.Replicas[0].Readable, b.policy.Replicas[1].Readable = want.intent, want.readable, want.readable

@@ -68,11 +68,11 @@ func TestCertificates_TheVolumeWithTheLastCopyIsKept(t *testing.T) {
 		of, failure  string
 		kept, person bool
 	}{
-		"of the primary":           {[]string{"a"}, "a", "", true, false},
-		"of a secondary":           {[]string{"c"}, "c", "", true, false},
-		"that cannot be copied":    {[]string{"c"}, "c", "it is down", true, true},
-		"the primary has it too":   {[]string{"a", "c"}, "c", "", false, false},
-		"the secondary has it too": {[]string{"a", "b"}, "a", "", false, false},
+		"of the primary":           {holders: []string{"a"}, of: "a", failure: "", kept: true, person: false},
+		"of a secondary":           {holders: []string{"c"}, of: "c", failure: "", kept: true, person: false},
+		"that cannot be copied":    {holders: []string{"c"}, of: "c", failure: "it is down", kept: true, person: true},
+		"the primary has it too":   {holders: []string{"a", "c"}, of: "c", failure: "", kept: false, person: false},
+		"the secondary has it too": {holders: []string{"a", "b"}, of: "a", failure: "", kept: false, person: false},
 	} {
 		r := encrypted(c.holders...)
 		r.Memory.Certificates[0].Error = c.failure

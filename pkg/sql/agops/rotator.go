@@ -58,7 +58,7 @@ func (x *Rotator) start(g *rotating, r Report, step rotation.Step, e *Engine) {
 		ctx, cancel := context.WithTimeout(ctx, rotationTimeout)
 		defer cancel()
 		started := e.clock.Now()
-		certificate, err := rotationSteps{x.Setup, &r}.take(ctx, step)
+		certificate, err := rotationSteps{setup: x.Setup, r: &r}.take(ctx, step)
 		o := rotation.Outcome{Step: step, Certificate: certificate, Err: mssql.AsError(err)}
 		if certificate != "" {
 			e.noteTrusted(&r, step.Replica, certificate)

@@ -16,16 +16,16 @@ func TestWithoutARecordTheFullestReplicaIsNamed(t *testing.T) {
 		change func(r []ag.Replica)
 		want   string
 	}{
-		"a suspended copy has the newest configuration, too": {func([]ag.Replica) {}, "ag1-1"},
-		"one was primary, and shows its slowest secondary":   {func(r []ag.Replica) { r[0].Local.PrimaryName = "ag1-0" }, "ag1-0"},
-		"two of them were forced away from a third": {func(r []ag.Replica) {
+		"a suspended copy has the newest configuration, too": {change: func([]ag.Replica) {}, want: "ag1-1"},
+		"one was primary, and shows its slowest secondary":   {change: func(r []ag.Replica) { r[0].Local.PrimaryName = "ag1-0" }, want: "ag1-0"},
+		"two of them were forced away from a third": {change: func(r []ag.Replica) {
 			r[2].Local.Databases[0].RecoveryFork = "other"
 			r[0].Local.Databases[0].RecoveryFork, r[1].Local.Databases[0].RecoveryFork = "new", "new"
 			r[3].Local = r[2].Local
-		}, "ag1-1"},
-		"the witness has the newest configuration": {func(r []ag.Replica) {
+		}, want: "ag1-1"},
+		"the witness has the newest configuration": {change: func(r []ag.Replica) {
 			r[2].Mode, r[2].Local.Databases, r[2].Local.Sequence = ag.ModeConfigurationOnly, nil, 8
-		}, "ag1-1"},
+		}, want: "ag1-1"},
 	} {
 		var snap ag.Snapshot
 		p := ag.Policy{Group: "ag1", External: true}

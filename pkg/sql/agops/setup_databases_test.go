@@ -63,10 +63,10 @@ func TestATaskIsUnderWayUntilItsEndIsKnown(t *testing.T) {
 		answers int
 		want    bool
 	}{
-		{"the second question is lost", "", 1, true},
-		{"the first one is lost, of a task that was begun before", advice.UnderWay + "copying", 0, true},
-		{"the manager was never reached", "", 0, false},
-		{"nor when it was asked before", "connection refused", 0, false},
+		{name: "the second question is lost", before: "", answers: 1, want: true},
+		{name: "the first one is lost, of a task that was begun before", before: advice.UnderWay + "copying", answers: 0, want: true},
+		{name: "the manager was never reached", before: "", answers: 0, want: false},
+		{name: "nor when it was asked before", before: "connection refused", answers: 0, want: false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()

@@ -48,7 +48,7 @@ func TestAReplicaThatCannotJoinHoldsNothingUp(t *testing.T) {
 				e := agops.NewEngine(agops.Options{
 					Observer: w, Store: w, Clock: w.clock, Identity: "controller/test",
 					Executor: agops.SQLExecutor{Servers: w, Managers: w, Kube: w, Clock: w.clock},
-					Setup:    &agops.Setup{Servers: w, Tasks: slowManagers{w, slow}, Clock: clock.RealClock{}, Random: func([]byte) error { return nil }},
+					Setup:    &agops.Setup{Servers: w, Tasks: slowManagers{w: w, slow: slow}, Clock: clock.RealClock{}, Random: func([]byte) error { return nil }},
 				})
 				began, long := w.clock.Now(), 0
 				for w.clock.Since(began) < 4*time.Minute {

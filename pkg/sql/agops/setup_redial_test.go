@@ -21,15 +21,15 @@ func TestThePrimarysEndpointIsRestartedForAJoinOnlyWhileItCostsNothing(t *testin
 		change func([]ag.Replica, *ag.Memory)
 		want   int
 	}{
-		"the databases are closed":  {func([]ag.Replica, *ag.Memory) {}, 1},
-		"clients write":             {func(r []ag.Replica, _ *ag.Memory) { r[0].Local.RequiredToCommit = 1 }, 0},
-		"a seeding runs":            {func(r []ag.Replica, _ *ag.Memory) { r[1].Remote.Seeding = true }, 0},
-		"a copy reverts":            {func(r []ag.Replica, _ *ag.Memory) { r[1].Local.Databases = []ag.Database{{Sync: ag.SyncReverting}} }, 0},
-		"another one is not known":  {func(r []ag.Replica, _ *ag.Memory) { r[1].Remote = nil }, 0},
-		"commits do not need it":    {func(r []ag.Replica, _ *ag.Memory) { r[0].Local.Configured[2].Mode = ag.ModeAsynchronous }, 0},
-		"the join was not tried":    {func(_ []ag.Replica, m *ag.Memory) { m.Setup = nil }, 0},
-		"restarted a minute ago":    {restarted(time.Minute), 0},
-		"restarted two minutes ago": {restarted(2 * time.Minute), 1},
+		"the databases are closed":  {change: func([]ag.Replica, *ag.Memory) {}, want: 1},
+		"clients write":             {change: func(r []ag.Replica, _ *ag.Memory) { r[0].Local.RequiredToCommit = 1 }, want: 0},
+		"a seeding runs":            {change: func(r []ag.Replica, _ *ag.Memory) { r[1].Remote.Seeding = true }, want: 0},
+		"a copy reverts":            {change: func(r []ag.Replica, _ *ag.Memory) { r[1].Local.Databases = []ag.Database{{Sync: ag.SyncReverting}} }, want: 0},
+		"another one is not known":  {change: func(r []ag.Replica, _ *ag.Memory) { r[1].Remote = nil }, want: 0},
+		"commits do not need it":    {change: func(r []ag.Replica, _ *ag.Memory) { r[0].Local.Configured[2].Mode = ag.ModeAsynchronous }, want: 0},
+		"the join was not tried":    {change: func(_ []ag.Replica, m *ag.Memory) { m.Setup = nil }, want: 0},
+		"restarted a minute ago":    {change: restarted(time.Minute), want: 0},
+		"restarted two minutes ago": {change: restarted(2 * time.Minute), want: 1},
 	} {
 		r := []ag.Replica{
 			{Name: "a", Local: ag.Local{Reach: ag.ReachOK, Role: ag.RolePrimary, RequiredToCommit: 2}},

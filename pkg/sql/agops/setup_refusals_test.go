@@ -19,10 +19,10 @@ func TestJoinRefusals_AreCountedUntilTheJoinSucceeds(t *testing.T) {
 		says     string
 		slow     bool
 	}{
-		"an error":                {&ag.Error{Kind: ag.ErrMsg, Number: 15151, Message: "no permission"}, 7, "no permission", true},
-		"no connection":           {unlinked, 3, "cannot download", false},
-		"the manager waits":       {&ag.Error{Kind: ag.ErrUnreachable, Message: advice.NotLinked + unlinked.Error()}, 3, "cannot download", false},
-		"the server is not there": {&ag.Error{Kind: ag.ErrUnreachable, Message: "nothing was sent"}, 0, "", false},
+		"an error":                {err: &ag.Error{Kind: ag.ErrMsg, Number: 15151, Message: "no permission"}, attempts: 7, says: "no permission", slow: true},
+		"no connection":           {err: unlinked, attempts: 3, says: "cannot download", slow: false},
+		"the manager waits":       {err: &ag.Error{Kind: ag.ErrUnreachable, Message: advice.NotLinked + unlinked.Error()}, attempts: 3, says: "cannot download", slow: false},
+		"the server is not there": {err: &ag.Error{Kind: ag.ErrUnreachable, Message: "nothing was sent"}, attempts: 0, says: "", slow: false},
 	} {
 		m, now := ag.Memory{Initialized: true}, time.Date(2026, 8, 22, 8, 0, 0, 0, time.UTC)
 		try := func(err error) {

@@ -14,7 +14,7 @@ func TestNoGroupIsCreatedUntilTheDataIsBack(t *testing.T) {
 		restoring bool
 		role      ag.Role
 		planned   bool
-	}{{false, ag.RoleNone, true}, {true, ag.RoleNone, false}, {true, ag.RoleSecondary, true}} {
+	}{{restoring: false, role: ag.RoleNone, planned: true}, {restoring: true, role: ag.RoleNone, planned: false}, {restoring: true, role: ag.RoleSecondary, planned: true}} {
 		var snap ag.Snapshot
 		snap.Replicas = []ag.Replica{{Name: "ag1-0"}}
 		l := &snap.Replicas[0].Local

@@ -14,10 +14,10 @@ func TestAReplicaWithANewVolumeLeavesOnlyWhenTheOthersCanSpareIt(t *testing.T) {
 		required bool
 		want     stepKind
 	}{
-		"the other is synchronized":    {ag.Remote{Connected: true, Role: ag.RoleSecondary, Databases: copies(ag.SyncSynchronized)}, true, stepMode},
-		"the other is lost too":        {ag.Remote{}, false, stepJoin},
-		"it is behind, and k is fixed": {ag.Remote{Connected: true, Databases: copies(ag.SyncNotSynchronizing)}, true, stepJoin},
-		"it is behind, and k may fall": {ag.Remote{Connected: true, Databases: copies(ag.SyncNotSynchronizing)}, false, stepMode},
+		"the other is synchronized":    {other: ag.Remote{Connected: true, Role: ag.RoleSecondary, Databases: copies(ag.SyncSynchronized)}, required: true, want: stepMode},
+		"the other is lost too":        {other: ag.Remote{}, required: false, want: stepJoin},
+		"it is behind, and k is fixed": {other: ag.Remote{Connected: true, Databases: copies(ag.SyncNotSynchronizing)}, required: true, want: stepJoin},
+		"it is behind, and k may fall": {other: ag.Remote{Connected: true, Databases: copies(ag.SyncNotSynchronizing)}, required: false, want: stepMode},
 	} {
 		r := []ag.Replica{
 			{Name: "a", Local: ag.Local{Role: ag.RolePrimary, RequiredToCommit: 1, Databases: copies(ag.SyncSynchronized)}},

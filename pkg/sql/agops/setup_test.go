@@ -297,8 +297,8 @@ func TestASeedingThatHangsIsBegunAgainInOrderAndGetsItsTime(t *testing.T) {
 		size            int64
 		first, patience time.Duration
 	}{
-		{"the server shows no stream", 0, time.Minute, 5 * time.Minute},
-		{"the files of 12 GB are being made", 12e9, 40 * time.Minute, 40 * time.Minute},
+		{name: "the server shows no stream", size: 0, first: time.Minute, patience: 5 * time.Minute},
+		{name: "the files of 12 GB are being made", size: 12e9, first: 40 * time.Minute, patience: 40 * time.Minute},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()

@@ -16,20 +16,20 @@ func BenchmarkDecide(b *testing.B) {
 		replicas int
 		make     func() *world
 	}{
-		{3, func() *world { return newWorld(3) }},
-		{9, func() *world { return newWorld(5, withAsync, withAsync, withAsync, withAsync) }},
+		{replicas: 3, make: func() *world { return newWorld(3) }},
+		{replicas: 9, make: func() *world { return newWorld(5, withAsync, withAsync, withAsync, withAsync) }},
 	} {
 		for _, at := range []struct {
 			name string
 			play func(*world)
 		}{
-			{"all is well", func(w *world) { w.runQuietly(10 * time.Second) }},
-			{"the primary is dead", func(w *world) {
+			{name: "all is well", play: func(w *world) { w.runQuietly(10 * time.Second) }},
+			{name: "the primary is dead", play: func(w *world) {
 				w.runQuietly(10 * time.Second)
 				w.kill(w.servers[0], -1)
 				w.step()
 			}},
-			{"a replica is down", func(w *world) {
+			{name: "a replica is down", play: func(w *world) {
 				w.runQuietly(10 * time.Second)
 				w.kill(w.servers[2], 15*time.Second)
 				w.runQuietly(20 * time.Second)

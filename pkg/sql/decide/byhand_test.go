@@ -16,14 +16,14 @@ func TestAPromotionThatNoReplicaOwnsUpToIsFollowed(t *testing.T) {
 		change func(other, found *ag.Replica)
 		want   string
 	}{
-		"it has an earlier configuration": {func(_, _ *ag.Replica) {}, "mssql-1"},
-		"it does not answer":              {func(other, _ *ag.Replica) { other.Local.Reach = ag.ReachTimeout }, ""},
-		"it has another volume":           {func(other, _ *ag.Replica) { other.Pod.PVCUID = "new" }, ""},
-		"the primary wrote without one": {func(_, found *ag.Replica) {
+		"it has an earlier configuration": {change: func(_, _ *ag.Replica) {}, want: "mssql-1"},
+		"it does not answer":              {change: func(other, _ *ag.Replica) { other.Local.Reach = ag.ReachTimeout }, want: ""},
+		"it has another volume":           {change: func(other, _ *ag.Replica) { other.Pod.PVCUID = "new" }, want: ""},
+		"the primary wrote without one": {change: func(_, found *ag.Replica) {
 			for i := range found.Remote.Databases {
 				found.Remote.Databases[i].FailoverReady = false
 			}
-		}, ""},
+		}, want: ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -59,12 +59,12 @@ func TestAManualPromotionBesideAnUnconfirmedTargetNeedsProof(t *testing.T) {
 		change   func(old, target *ag.Replica)
 		disputed bool
 	}{
-		"it has no more":  {func(_, _ *ag.Replica) {}, false},
-		"it is silent":    {func(_, target *ag.Replica) { target.Local = ag.Local{Reach: ag.ReachTimeout} }, true},
-		"it has more log": {func(old, _ *ag.Replica) { old.Local.Databases[0].HardenedLSN = "1" }, true},
-		"it was a FORCE": {func(old, target *ag.Replica) {
+		"it has no more":  {change: func(_, _ *ag.Replica) {}, disputed: false},
+		"it is silent":    {change: func(_, target *ag.Replica) { target.Local = ag.Local{Reach: ag.ReachTimeout} }, disputed: true},
+		"it has more log": {change: func(old, _ *ag.Replica) { old.Local.Databases[0].HardenedLSN = "1" }, disputed: true},
+		"it was a FORCE": {change: func(old, target *ag.Replica) {
 			old.Local.Databases[0].RecoveryFork, target.Local.Databases[0].RecoveryFork = "new", "old"
-		}, true},
+		}, disputed: true},
 	} {
 		in := settledInput(t)
 		r := in.Snapshot.Replicas
@@ -161,9 +161,9 @@ func TestTheNoteOfALeftOutReplicaLastsUntilItIsSeenSynchronized(t *testing.T) {
 		change func()
 		noted  bool
 	}{
-		{"it steps aside", func() { r[1].Local.Databases[0].FailoverReady = false }, true},
-		{"it stops", func() { r[1].Local = ag.Local{Reach: ag.ReachTimeout}; r[0].Local.Sequence++ }, true},
-		{"it is back", func() { r[1].Local = local; r[1].Local.Databases[0].FailoverReady = true }, false},
+		{what: "it steps aside", change: func() { r[1].Local.Databases[0].FailoverReady = false }, noted: true},
+		{what: "it stops", change: func() { r[1].Local = ag.Local{Reach: ag.ReachTimeout}; r[0].Local.Sequence++ }, noted: true},
+		{what: "it is back", change: func() { r[1].Local = local; r[1].Local.Databases[0].FailoverReady = true }, noted: false},
 	} {
 		step.change()
 		in.Authority = swapped(t, Decide(in))

@@ -114,7 +114,7 @@ func (b *ballot) complete(v *view, q question, answered []*ag.Replica, last *ag.
 // add enters a refusal, the first one of each replica.
 func (b *ballot) add(name string, x refusal) {
 	if _, ok := b.refusalOf(name); !ok {
-		b.refusals = append(b.refusals, refused{name, x})
+		b.refusals = append(b.refusals, refused{replica: name, refusal: x})
 	}
 }
 

@@ -148,9 +148,9 @@ func TestAnEarlyNomineeIsKeptAmongEquals(t *testing.T) {
 func TestTheBootOfARunIsWhatBothSay(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ manager, node, want string }{
-		{"second", "second", "second"},
-		{"second", "first", ""}, // the node's record is older
-		{"", "first", ""},       // release 0.1.0 does not say
+		{manager: "second", node: "second", want: "second"},
+		{manager: "second", node: "first", want: ""}, // the node's record is older
+		{manager: "", node: "first", want: ""},       // release 0.1.0 does not say
 	} {
 		r := &ag.Replica{Name: "ag1-0", Pod: ag.Pod{UID: "p", Node: "worker", BootID: c.node},
 			Manager: ag.Manager{Reach: ag.ReachOK, PodUID: "p", Nonce: "n", BootID: c.manager}}

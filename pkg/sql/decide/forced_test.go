@@ -16,10 +16,10 @@ func TestAServerThatIsNotTheReplicaIsNotForced(t *testing.T) {
 		spoil func(l *ag.Local)
 		want  string
 	}{
-		"as it is":                                {func(*ag.Local) {}, ""},
-		"on the volume of another replica":        {func(l *ag.Local) { l.ServerName = "mssql-2" }, "called mssql-2"},
-		"on the volume of another group":          {func(l *ag.Local) { l.GroupID = "another" }, "group_id"},
-		"on a volume that has not seen the group": {func(l *ag.Local) { l.Role = ag.RoleNone }, "no replica of the group"},
+		"as it is":                                {spoil: func(*ag.Local) {}, want: ""},
+		"on the volume of another replica":        {spoil: func(l *ag.Local) { l.ServerName = "mssql-2" }, want: "called mssql-2"},
+		"on the volume of another group":          {spoil: func(l *ag.Local) { l.GroupID = "another" }, want: "group_id"},
+		"on a volume that has not seen the group": {spoil: func(l *ag.Local) { l.Role = ag.RoleNone }, want: "no replica of the group"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -49,11 +49,11 @@ func TestTheGracePeriodCountsFromTheLastWordOfThePeers(t *testing.T) {
 		started  time.Duration // ago
 		want     bool
 	}{
-		"no peer was asked":                        {-1, time.Hour, true},
-		"peers answered the primary just now":      {5 * time.Second, time.Hour, false},
-		"they answered before the grace period":    {5 * time.Minute, time.Hour, true},
-		"not even for a whole grace period then":   {59 * time.Second, time.Hour, false},
-		"earlier runs of theirs may have answered": {-1, 30 * time.Second, false},
+		"no peer was asked":                        {answered: -1, started: time.Hour, want: true},
+		"peers answered the primary just now":      {answered: 5 * time.Second, started: time.Hour, want: false},
+		"they answered before the grace period":    {answered: 5 * time.Minute, started: time.Hour, want: true},
+		"not even for a whole grace period then":   {answered: 59 * time.Second, started: time.Hour, want: false},
+		"earlier runs of theirs may have answered": {answered: -1, started: 30 * time.Second, want: false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -16,10 +16,10 @@ func TestWhoeverMayHaveBeenForcedLastMustAnswerWhereNobodyIsKnown(t *testing.T) 
 		alive bool
 		wins  bool
 	}{
-		"all answer":                {"", true, true},
-		"one does not":              {"", false, false},
-		"the record knows who was":  {"mssql-0", true, true},
-		"and that one is not there": {"mssql-1", false, true},
+		"all answer":                {last: "", alive: true, wins: true},
+		"one does not":              {last: "", alive: false, wins: false},
+		"the record knows who was":  {last: "mssql-0", alive: true, wins: true},
+		"and that one is not there": {last: "mssql-1", alive: false, wins: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -16,11 +16,11 @@ func TestCopiesOfTwoRecoveryForksAreForAPersonToChooseFrom(t *testing.T) {
 		last  string
 		named string
 	}{
-		"one was forced":                 {[3]string{"old", "old", "new"}, "", "--to mssql-2 --allow-data-loss=unlimited, or --to mssql-0"},
-		"nobody was":                     {[3]string{"old", "old", "old"}, "", ""},
-		"one does not tell":              {[3]string{"old", "old", ""}, "", ""},
-		"the record knows who was":       {[3]string{"old", "old", "new"}, "mssql-0", ""},
-		"the later configuration is its": {[3]string{"new", "old", "old"}, "", "--to mssql-0 --allow-data-loss=unlimited, or --to mssql-1"},
+		"one was forced":                 {forks: [3]string{"old", "old", "new"}, last: "", named: "--to mssql-2 --allow-data-loss=unlimited, or --to mssql-0"},
+		"nobody was":                     {forks: [3]string{"old", "old", "old"}, last: "", named: ""},
+		"one does not tell":              {forks: [3]string{"old", "old", ""}, last: "", named: ""},
+		"the record knows who was":       {forks: [3]string{"old", "old", "new"}, last: "mssql-0", named: ""},
+		"the later configuration is its": {forks: [3]string{"new", "old", "old"}, last: "", named: "--to mssql-0 --allow-data-loss=unlimited, or --to mssql-1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

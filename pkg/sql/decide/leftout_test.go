@@ -29,13 +29,13 @@ func TestASecondaryThatWasLeftOutDoesNotWinBesideTheLastPrimary(t *testing.T) {
 		change func(in *Input, last, own *ag.Database)
 		winner string
 	}{
-		"the same position":       {func(*Input, *ag.Database, *ag.Database) {}, ""},
-		"another recovery fork":   {func(_ *Input, last, own *ag.Database) { last.RecoveryFork, own.RecoveryFork = "new", "old" }, ""},
-		"no position":             {func(_ *Input, last, _ *ag.Database) { last.HardenedLSN = "" }, ""},
-		"no position, but marked": {func(_ *Input, last, own *ag.Database) { last.HardenedLSN, own.FailoverReady = "", true }, "mssql-1"},
-		"left by a FORCE": {func(in *Input, _, _ *ag.Database) {
+		"the same position":       {change: func(*Input, *ag.Database, *ag.Database) {}, winner: ""},
+		"another recovery fork":   {change: func(_ *Input, last, own *ag.Database) { last.RecoveryFork, own.RecoveryFork = "new", "old" }, winner: ""},
+		"no position":             {change: func(_ *Input, last, _ *ag.Database) { last.HardenedLSN = "" }, winner: ""},
+		"no position, but marked": {change: func(_ *Input, last, own *ag.Database) { last.HardenedLSN, own.FailoverReady = "", true }, winner: "mssql-1"},
+		"left by a FORCE": {change: func(in *Input, _, _ *ag.Database) {
 			in.Authority.Notes = &ag.Notes{MayHoldMore: []string{"mssql-1"}, Term: ag.Term{Epoch: in.Authority.Epoch}}
-		}, ""},
+		}, winner: ""},
 	} {
 		for _, stale := range [][]string{nil, {"mssql-0"}} {
 			in := settledInput(t)

@@ -35,12 +35,12 @@ func TestOnlyMovesThatCanWaitDoWaitForAShortOutage(t *testing.T) {
 		cause func(*Input, *ag.Pod)
 		wait  time.Duration
 	}{
-		"cordon": {func(*Input, *ag.Pod) {}, ag.MoveWaitLimit},
-		"fail-back": {func(in *Input, p *ag.Pod) {
+		"cordon": {cause: func(*Input, *ag.Pod) {}, wait: ag.MoveWaitLimit},
+		"fail-back": {cause: func(in *Input, p *ag.Pod) {
 			p.NodeDraining, in.Policy.Preferred, in.Memory.LastRoleChangeAt = false, []string{"mssql-1"}, time.Time{}
-		}, ag.MoveWaitLimit},
-		"eviction": {func(_ *Input, p *ag.Pod) { p.Terminating = true }, 0},
-		"request":  {func(in *Input, _ *ag.Pod) { in.Request = &ag.Request{ID: "a", Kind: requestFailover} }, 0},
+		}, wait: ag.MoveWaitLimit},
+		"eviction": {cause: func(_ *Input, p *ag.Pod) { p.Terminating = true }, wait: 0},
+		"request":  {cause: func(in *Input, _ *ag.Pod) { in.Request = &ag.Request{ID: "a", Kind: requestFailover} }, wait: 0},
 	} {
 		for _, megabytes := range [][2]int64{{20000, 0}, {0, 20000}, {100, 100}} {
 			in, want := healthy, tt.wait

@@ -21,17 +21,17 @@ func topologies() []topology {
 	k := func(k int32) func(*world) { return func(w *world) { w.policy.K = k } }
 	alone := func(w *world) { w.promoteAlone = true }
 	return []topology{
-		{"three synchronous", func() *world { return newWorld(3) }},
-		{"three synchronous, promotion without majority", func() *world { return newWorld(3, alone) }},
-		{"two synchronous, k=1", func() *world { return newWorld(2) }},
-		{"two synchronous, a change judged by the old value, too", func() *world {
+		{name: "three synchronous", make: func() *world { return newWorld(3) }},
+		{name: "three synchronous, promotion without majority", make: func() *world { return newWorld(3, alone) }},
+		{name: "two synchronous, k=1", make: func() *world { return newWorld(2) }},
+		{name: "two synchronous, a change judged by the old value, too", make: func() *world {
 			return newWorld(2, func(w *world) { w.oldQuorum = true })
 		}},
-		{"two synchronous, k=0", func() *world { return newWorld(2, k(0)) }},
-		{"two synchronous and a witness", func() *world { return newWorld(2, withWitness, k(0)) }},
-		{"five synchronous", func() *world { return newWorld(5) }},
-		{"three synchronous, k=2", func() *world { return newWorld(3, k(2)) }},
-		{"three synchronous and an asynchronous one", func() *world { return newWorld(3, withAsync) }},
+		{name: "two synchronous, k=0", make: func() *world { return newWorld(2, k(0)) }},
+		{name: "two synchronous and a witness", make: func() *world { return newWorld(2, withWitness, k(0)) }},
+		{name: "five synchronous", make: func() *world { return newWorld(5) }},
+		{name: "three synchronous, k=2", make: func() *world { return newWorld(3, k(2)) }},
+		{name: "three synchronous and an asynchronous one", make: func() *world { return newWorld(3, withAsync) }},
 	}
 }
 
@@ -178,7 +178,7 @@ func TestEachLockAlone(t *testing.T) {
 	for _, lock := range []struct {
 		name, off string
 		kAtLeast  int32
-	}{{"time alone", "R11", 0}, {"commit rule alone", "R9", 1}} {
+	}{{name: "time alone", off: "R11", kAtLeast: 0}, {name: "commit rule alone", off: "R9", kAtLeast: 1}} {
 		for _, top := range topologies() {
 			if probe := top.make(); probe.lease.Rule.K < lock.kAtLeast || lock.off == "R9" && probe.promoteAlone {
 				continue

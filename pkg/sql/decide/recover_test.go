@@ -36,11 +36,11 @@ func TestAPromiseLastsWhileTheReplicaMightFollowTheOldPrimary(t *testing.T) {
 		change func(old, p, r *ag.Replica)
 		held   bool
 	}{
-		"cut off":                   {func(_, _, _ *ag.Replica) {}, true},
-		"reached":                   {func(_, p, r *ag.Replica) { r.Manager.CutOffFrom, p.Local.CommitPendingFor = "", time.Second }, false},
-		"cut off from another":      {func(old, _, r *ag.Replica) { r.Manager.CutOffFrom = old.Name }, false},
-		"the servers are connected": {func(_, _, r *ag.Replica) { r.Remote = &ag.Remote{Connected: true} }, false},
-		"the old one is no primary": {func(old, _, _ *ag.Replica) { old.Local = ag.Local{Reach: ag.ReachOK, Role: ag.RoleResolving} }, false},
+		"cut off":                   {change: func(_, _, _ *ag.Replica) {}, held: true},
+		"reached":                   {change: func(_, p, r *ag.Replica) { r.Manager.CutOffFrom, p.Local.CommitPendingFor = "", time.Second }, held: false},
+		"cut off from another":      {change: func(old, _, r *ag.Replica) { r.Manager.CutOffFrom = old.Name }, held: false},
+		"the servers are connected": {change: func(_, _, r *ag.Replica) { r.Remote = &ag.Remote{Connected: true} }, held: false},
+		"the old one is no primary": {change: func(old, _, _ *ag.Replica) { old.Local = ag.Local{Reach: ag.ReachOK, Role: ag.RoleResolving} }, held: false},
 	} {
 		w := newWorld(3, func(w *world) { w.promoteAlone = true })
 		w.runQuietly(5 * time.Second)

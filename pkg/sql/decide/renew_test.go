@@ -20,12 +20,12 @@ func TestAPrimaryThatWaitsAgainAfterItsRenewalIsBlockedAtOnce(t *testing.T) {
 		pending time.Duration
 		want    bool
 	}{
-		"it waits again":                           {[]ag.RoleChange{onto}, 15 * time.Second, 12 * time.Second, true},
-		"it has only just begun to":                {[]ag.RoleChange{onto}, 15 * time.Second, 5 * time.Second, false},
-		"it has worked for a while since":          {[]ag.RoleChange{onto}, 10 * time.Minute, 12 * time.Second, false},
-		"it came back by an ordinary failover":     {[]ag.RoleChange{automatic}, 15 * time.Second, 12 * time.Second, false},
-		"it waits for the first time":              {nil, 15 * time.Second, 12 * time.Second, false},
-		"nothing waits after it was promoted anew": {[]ag.RoleChange{onto}, 15 * time.Second, 0, false},
+		"it waits again":                           {history: []ag.RoleChange{onto}, ago: 15 * time.Second, pending: 12 * time.Second, want: true},
+		"it has only just begun to":                {history: []ag.RoleChange{onto}, ago: 15 * time.Second, pending: 5 * time.Second, want: false},
+		"it has worked for a while since":          {history: []ag.RoleChange{onto}, ago: 10 * time.Minute, pending: 12 * time.Second, want: false},
+		"it came back by an ordinary failover":     {history: []ag.RoleChange{automatic}, ago: 15 * time.Second, pending: 12 * time.Second, want: false},
+		"it waits for the first time":              {history: nil, ago: 15 * time.Second, pending: 12 * time.Second, want: false},
+		"nothing waits after it was promoted anew": {history: []ag.RoleChange{onto}, ago: 15 * time.Second, pending: 0, want: false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -60,10 +60,10 @@ func TestAPrimaryChosenOverLaterChangesIsPromotedOntoItselfAtOnce(t *testing.T) 
 		stale []string
 		want  bool
 	}{
-		"both were passed over":               {1, []string{"mssql-1", "mssql-2"}, true},
-		"they know of a later promotion":      {1 << 32, []string{"mssql-1", "mssql-2"}, false},
-		"nobody has chosen":                   {1, nil, false},
-		"the ladder has its turn with theirs": {0, []string{"mssql-1", "mssql-2"}, false},
+		"both were passed over":               {ahead: 1, stale: []string{"mssql-1", "mssql-2"}, want: true},
+		"they know of a later promotion":      {ahead: 1 << 32, stale: []string{"mssql-1", "mssql-2"}, want: false},
+		"nobody has chosen":                   {ahead: 1, stale: nil, want: false},
+		"the ladder has its turn with theirs": {ahead: 0, stale: []string{"mssql-1", "mssql-2"}, want: false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -170,10 +170,10 @@ func TestAPrimaryThatDoesNotTakeBackWhatWasPromotedManuallyIsPromotedOntoItself(
 		others   int // that follow the primary, beside one
 		want     bool
 	}{
-		"the ladder has had its round":    {true, renewAfterSteps, 0, true},
-		"most of five are in step":        {true, renewAfterSteps, 2, true},
-		"the ladder has its turn":         {true, renewAfterSteps - 1, 0, false},
-		"it has never been promoted here": {false, renewAfterSteps, 0, false},
+		"the ladder has had its round":    {byHand: true, attempts: renewAfterSteps, others: 0, want: true},
+		"most of five are in step":        {byHand: true, attempts: renewAfterSteps, others: 2, want: true},
+		"the ladder has its turn":         {byHand: true, attempts: renewAfterSteps - 1, others: 0, want: false},
+		"it has never been promoted here": {byHand: false, attempts: renewAfterSteps, others: 0, want: false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -10,36 +10,36 @@ type rule struct {
 // chain is the order in which rules are asked (the first that claims wins).
 func chain() []rule {
 	return []rule{
-		{"pending request", rulePending},
-		{"gate", ruleGate},
-		{"authority", ruleAuthority},
-		{"two primaries", ruleTwoPrimaries},
-		{"operation", ruleOperation},
-		{"request", ruleRequest},
-		{"handover", ifLeading(ruleHandover)},
-		{"primary", rulePrimary},
-		{"isolated", ruleIsolated},
-		{"given up", ruleGivenUp},
-		{"renew", ruleRenew},
-		{"drain", ifLeading(ruleDrain)},
-		{"scale down", ifLeading(ruleScaleDown)},
-		{"failback", ifLeading(ruleFailback)},
-		{"recover", ifLeading(ruleRecover)},
+		{name: "pending request", run: rulePending},
+		{name: "gate", run: ruleGate},
+		{name: "authority", run: ruleAuthority},
+		{name: "two primaries", run: ruleTwoPrimaries},
+		{name: "operation", run: ruleOperation},
+		{name: "request", run: ruleRequest},
+		{name: "handover", run: ifLeading(ruleHandover)},
+		{name: "primary", run: rulePrimary},
+		{name: "isolated", run: ruleIsolated},
+		{name: "given up", run: ruleGivenUp},
+		{name: "renew", run: ruleRenew},
+		{name: "drain", run: ifLeading(ruleDrain)},
+		{name: "scale down", run: ifLeading(ruleScaleDown)},
+		{name: "failback", run: ifLeading(ruleFailback)},
+		{name: "recover", run: ifLeading(ruleRecover)},
 	}
 }
 
 // upkeep are the rules that are appended always; none of them is disruptive.
 func upkeep() []rule {
 	return []rule{
-		{"record", ruleRecord},
-		{"labels", ruleLabels},
-		{"endpoints", ifLeading(ruleEndpoints)},
-		{"lag", ruleLag},
-		{"seeding", ruleSeeding},
-		{"readiness", ruleReadiness},
-		{"commits wait", ruleCommitsWait},
-		{"slow commits", ruleSlowCommits},
-		{"memory", ruleMemory},
+		{name: "record", run: ruleRecord},
+		{name: "labels", run: ruleLabels},
+		{name: "endpoints", run: ifLeading(ruleEndpoints)},
+		{name: "lag", run: ruleLag},
+		{name: "seeding", run: ruleSeeding},
+		{name: "readiness", run: ruleReadiness},
+		{name: "commits wait", run: ruleCommitsWait},
+		{name: "slow commits", run: ruleSlowCommits},
+		{name: "memory", run: ruleMemory},
 	}
 }
 

@@ -11,22 +11,22 @@ import (
 func TestACanceledCommitThatStillWaitsEndsWritesOK(t *testing.T) {
 	t.Parallel()
 	type positions struct{ primary, secondary, acknowledged string }
-	stuck := positions{"20", "10", "10"}
+	stuck := positions{primary: "20", secondary: "10", acknowledged: "10"}
 	for name, tt := range map[string]struct {
 		first, second   positions
 		apart, lockWait time.Duration
 		want            ag.WriteState
 	}{
-		"the log does not arrive":               {stuck, stuck, 2 * second, second, ag.WritesSlow},
-		"the primary goes on writing log":       {stuck, positions{"30", "10", "10"}, 2 * second, second, ag.WritesSlow},
-		"the primary shows the least position":  {positions{"10", "20", "10"}, positions{"10", "20", "10"}, 2 * second, second, ag.WritesSlow},
-		"a busy secondary is always behind":     {stuck, positions{"30", "20", "20"}, 2 * second, second, ag.WritesOK},
-		"the first commit after an idle time":   {positions{"10", "10", "10"}, stuck, time.Minute, second, ag.WritesOK},
-		"an open transaction blocks others":     {positions{"20", "20", "20"}, positions{"20", "20", "20"}, 2 * second, time.Minute, ag.WritesOK},
-		"the primary shows no position of them": {positions{"20", "20", ""}, positions{"20", "20", ""}, 2 * second, second, ag.WritesOK},
-		"two passes in a row":                   {stuck, stuck, 50 * time.Millisecond, second, ag.WritesOK},
-		"a short wait for a lock":               {stuck, stuck, 2 * second, 20 * time.Millisecond, ag.WritesOK},
-		"no request waits":                      {stuck, stuck, 2 * second, 0, ag.WritesOK},
+		"the log does not arrive":               {first: stuck, second: stuck, apart: 2 * second, lockWait: second, want: ag.WritesSlow},
+		"the primary goes on writing log":       {first: stuck, second: positions{primary: "30", secondary: "10", acknowledged: "10"}, apart: 2 * second, lockWait: second, want: ag.WritesSlow},
+		"the primary shows the least position":  {first: positions{primary: "10", secondary: "20", acknowledged: "10"}, second: positions{primary: "10", secondary: "20", acknowledged: "10"}, apart: 2 * second, lockWait: second, want: ag.WritesSlow},
+		"a busy secondary is always behind":     {first: stuck, second: positions{primary: "30", secondary: "20", acknowledged: "20"}, apart: 2 * second, lockWait: second, want: ag.WritesOK},
+		"the first commit after an idle time":   {first: positions{primary: "10", secondary: "10", acknowledged: "10"}, second: stuck, apart: time.Minute, lockWait: second, want: ag.WritesOK},
+		"an open transaction blocks others":     {first: positions{primary: "20", secondary: "20", acknowledged: "20"}, second: positions{primary: "20", secondary: "20", acknowledged: "20"}, apart: 2 * second, lockWait: time.Minute, want: ag.WritesOK},
+		"the primary shows no position of them": {first: positions{primary: "20", secondary: "20", acknowledged: ""}, second: positions{primary: "20", secondary: "20", acknowledged: ""}, apart: 2 * second, lockWait: second, want: ag.WritesOK},
+		"two passes in a row":                   {first: stuck, second: stuck, apart: 50 * time.Millisecond, lockWait: second, want: ag.WritesOK},
+		"a short wait for a lock":               {first: stuck, second: stuck, apart: 2 * second, lockWait: 20 * time.Millisecond, want: ag.WritesOK},
+		"no request waits":                      {first: stuck, second: stuck, apart: 2 * second, lockWait: 0, want: ag.WritesOK},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -44,17 +44,17 @@ func TestAStartClaimsOnlyTheLogOfThePreviousPrimary(t *testing.T) {
 		previous int64
 		lsn      string
 	}{
-		"it has followed":           {func(*ag.Authority, *ag.Local) {}, 2, "200"},
-		"a log backup ends above":   {func(_ *ag.Authority, l *ag.Local) { l.Databases[0].BackedUpLSN = "201" }, 2, "201"},
-		"the server shows none":     {func(_ *ag.Authority, l *ag.Local) { l.Databases[0].HardenedLSN = "4294967295429496729500001" }, 2, ""},
-		"it has not heard of it":    {func(_ *ag.Authority, l *ag.Local) { l.Sequence-- }, 2, "100"},
-		"that one is unconfirmed":   {func(a *ag.Authority, _ *ag.Local) { a.LastPrimary, a.MaybePrimary = "mssql-1", []string{"mssql-0"} }, 2, "100"},
-		"an unrecorded promotion":   {func(a *ag.Authority, _ *ag.Local) { a.MaybePrimary = []string{"mssql-2"} }, 0, "200"},
-		"a promotion by hand":       {func(a *ag.Authority, _ *ag.Local) { a.ByHand = []ag.ByHand{{Replica: "mssql-2"}} }, 0, "200"},
-		"forced and stale":          {func(a *ag.Authority, _ *ag.Local) { a.Notes.Term.Forced, a.Stale = true, []string{"mssql-1"} }, 0, "200"},
-		"an older release granted":  {func(a *ag.Authority, _ *ag.Local) { a.Epoch = 5 }, 4, "200"},
-		"an older release promoted": {func(a *ag.Authority, _ *ag.Local) { a.Operation.Phase = ag.PhasePromoting }, 0, ""},
-		"it has written since":      {func(a *ag.Authority, _ *ag.Local) { a.Operation.Phase = ag.PhaseDemoting }, 0, ""},
+		"it has followed":           {change: func(*ag.Authority, *ag.Local) {}, previous: 2, lsn: "200"},
+		"a log backup ends above":   {change: func(_ *ag.Authority, l *ag.Local) { l.Databases[0].BackedUpLSN = "201" }, previous: 2, lsn: "201"},
+		"the server shows none":     {change: func(_ *ag.Authority, l *ag.Local) { l.Databases[0].HardenedLSN = "4294967295429496729500001" }, previous: 2, lsn: ""},
+		"it has not heard of it":    {change: func(_ *ag.Authority, l *ag.Local) { l.Sequence-- }, previous: 2, lsn: "100"},
+		"that one is unconfirmed":   {change: func(a *ag.Authority, _ *ag.Local) { a.LastPrimary, a.MaybePrimary = "mssql-1", []string{"mssql-0"} }, previous: 2, lsn: "100"},
+		"an unrecorded promotion":   {change: func(a *ag.Authority, _ *ag.Local) { a.MaybePrimary = []string{"mssql-2"} }, previous: 0, lsn: "200"},
+		"a promotion by hand":       {change: func(a *ag.Authority, _ *ag.Local) { a.ByHand = []ag.ByHand{{Replica: "mssql-2"}} }, previous: 0, lsn: "200"},
+		"forced and stale":          {change: func(a *ag.Authority, _ *ag.Local) { a.Notes.Term.Forced, a.Stale = true, []string{"mssql-1"} }, previous: 0, lsn: "200"},
+		"an older release granted":  {change: func(a *ag.Authority, _ *ag.Local) { a.Epoch = 5 }, previous: 4, lsn: "200"},
+		"an older release promoted": {change: func(a *ag.Authority, _ *ag.Local) { a.Operation.Phase = ag.PhasePromoting }, previous: 0, lsn: ""},
+		"it has written since":      {change: func(a *ag.Authority, _ *ag.Local) { a.Operation.Phase = ag.PhaseDemoting }, previous: 0, lsn: ""},
 	} {
 		in, to := nominated(t)
 		c.change(&in.Authority, &to.Local)

@@ -13,17 +13,17 @@ func TestLearn(t *testing.T) {
 		change func(*ag.Authority)
 		want   Standing
 	}{
-		"this run holds it":                        {func(*ag.Authority) {}, StandingHolder},
-		"another replica holds it":                 {func(a *ag.Authority) { a.Holder = other() }, StandingOther},
-		"an earlier run of this pod holds it":      {func(a *ag.Authority) { a.Holder.Nonce = "n0" }, StandingOther},
-		"nobody holds it":                          {func(a *ag.Authority) { a.Holder = ag.Run{} }, StandingOther},
-		"it is missing":                            {func(a *ag.Authority) { a.Exists = false }, StandingNoProof},
-		"it is of another custom resource":         {func(a *ag.Authority) { a.AGUID = "cr-0" }, StandingNoProof},
-		"its epoch is older than what was seen":    {func(a *ag.Authority) { a.Epoch = 2 }, StandingNoProof},
-		"its rule is older than what was seen":     {func(a *ag.Authority) { a.Rule.Number = 6 }, StandingNoProof},
-		"it is of an earlier moment of the grant":  {func(a *ag.Authority) { a.Swaps = 19 }, StandingNoProof},
-		"it was written by one who does not count": {func(a *ag.Authority) { a.Swaps = 0 }, StandingHolder},
-		"a later epoch of another replica's run":   {func(a *ag.Authority) { a.Epoch, a.Holder = 4, other() }, StandingOther},
+		"this run holds it":                        {change: func(*ag.Authority) {}, want: StandingHolder},
+		"another replica holds it":                 {change: func(a *ag.Authority) { a.Holder = other() }, want: StandingOther},
+		"an earlier run of this pod holds it":      {change: func(a *ag.Authority) { a.Holder.Nonce = "n0" }, want: StandingOther},
+		"nobody holds it":                          {change: func(a *ag.Authority) { a.Holder = ag.Run{} }, want: StandingOther},
+		"it is missing":                            {change: func(a *ag.Authority) { a.Exists = false }, want: StandingNoProof},
+		"it is of another custom resource":         {change: func(a *ag.Authority) { a.AGUID = "cr-0" }, want: StandingNoProof},
+		"its epoch is older than what was seen":    {change: func(a *ag.Authority) { a.Epoch = 2 }, want: StandingNoProof},
+		"its rule is older than what was seen":     {change: func(a *ag.Authority) { a.Rule.Number = 6 }, want: StandingNoProof},
+		"it is of an earlier moment of the grant":  {change: func(a *ag.Authority) { a.Swaps = 19 }, want: StandingNoProof},
+		"it was written by one who does not count": {change: func(a *ag.Authority) { a.Swaps = 0 }, want: StandingHolder},
+		"a later epoch of another replica's run":   {change: func(a *ag.Authority) { a.Epoch, a.Holder = 4, other() }, want: StandingOther},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -99,12 +99,12 @@ func TestMayRenewLease(t *testing.T) {
 		op     *ag.Operation
 		want   bool
 	}{
-		"a PRIMARY renews":                                      {primary(), nil, true},
-		"a server that is RESOLVING stops renewing":             {Server{Running: true, Role: ag.RoleResolving}, nil, false},
-		"a RESOLVING target of an operation renews":             {Server{Running: true, Role: ag.RoleResolving}, op, true},
-		"a server that does not answer goes on renewing":        {Server{Running: true, LastRole: ag.RolePrimary}, nil, true},
-		"a server that does not run stops renewing":             {Server{}, nil, false},
-		"a SECONDARY stops renewing while no operation is seen": {Server{Running: true, Role: ag.RoleSecondary}, nil, false},
+		"a PRIMARY renews":                                      {server: primary(), op: nil, want: true},
+		"a server that is RESOLVING stops renewing":             {server: Server{Running: true, Role: ag.RoleResolving}, op: nil, want: false},
+		"a RESOLVING target of an operation renews":             {server: Server{Running: true, Role: ag.RoleResolving}, op: op, want: true},
+		"a server that does not answer goes on renewing":        {server: Server{Running: true, LastRole: ag.RolePrimary}, op: nil, want: true},
+		"a server that does not run stops renewing":             {server: Server{}, op: nil, want: false},
+		"a SECONDARY stops renewing while no operation is seen": {server: Server{Running: true, Role: ag.RoleSecondary}, op: nil, want: false},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -128,14 +128,14 @@ func TestMayRenewWriteLease_OfANomineeNotBeforeItsPromotion(t *testing.T) {
 		phase ag.OperationPhase
 		want  bool
 	}{
-		"a RESOLVING nominee while the earlier holders are fenced": {ag.RoleResolving, ag.PhaseFencing, false},
-		"a SECONDARY nominee":                          {ag.RoleSecondary, ag.PhaseFencing, false},
-		"a nominee that does not answer":               {ag.RoleUnknown, ag.PhaseFencing, false},
-		"a nominee that is PRIMARY already":            {ag.RolePrimary, ag.PhaseFencing, true},
-		"a target that is being promoted":              {ag.RoleResolving, ag.PhasePromoting, true},
-		"a target whose databases are not ONLINE yet":  {ag.RolePrimary, ag.PhasePublishing, true},
-		"an old primary that a planned move has taken": {ag.RoleResolving, ag.PhaseDemoting, false},
-		"an old primary that is about to be taken":     {ag.RolePrimary, ag.PhaseDemoting, true},
+		"a RESOLVING nominee while the earlier holders are fenced": {role: ag.RoleResolving, phase: ag.PhaseFencing, want: false},
+		"a SECONDARY nominee":                          {role: ag.RoleSecondary, phase: ag.PhaseFencing, want: false},
+		"a nominee that does not answer":               {role: ag.RoleUnknown, phase: ag.PhaseFencing, want: false},
+		"a nominee that is PRIMARY already":            {role: ag.RolePrimary, phase: ag.PhaseFencing, want: true},
+		"a target that is being promoted":              {role: ag.RoleResolving, phase: ag.PhasePromoting, want: true},
+		"a target whose databases are not ONLINE yet":  {role: ag.RolePrimary, phase: ag.PhasePublishing, want: true},
+		"an old primary that a planned move has taken": {role: ag.RoleResolving, phase: ag.PhaseDemoting, want: false},
+		"an old primary that is about to be taken":     {role: ag.RolePrimary, phase: ag.PhaseDemoting, want: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -159,7 +159,7 @@ func TestMayRenewWriteLease_CountsFromWhenTheProofWasSent(t *testing.T) {
 	for _, tt := range []struct {
 		now  time.Duration
 		want bool
-	}{{10 * time.Second, true}, {15 * time.Second, true}, {15*time.Second + 1, false}, {time.Minute, false}} {
+	}{{now: 10 * time.Second, want: true}, {now: 15 * time.Second, want: true}, {now: 15*time.Second + 1, want: false}, {now: time.Minute, want: false}} {
 		v := s.MayRenewWriteLease(primary(), tt.now)
 		if v.OK != tt.want {
 			t.Errorf("at %s: %+v, want %v", tt.now, v, tt.want)
@@ -186,13 +186,13 @@ func TestClockJump(t *testing.T) {
 		jump time.Duration
 		want bool
 	}{
-		"no jump":                      {0, false},
-		"a tenth back":                 {-100 * time.Millisecond, false},
-		"half a second back":           {-500 * time.Millisecond, false},
-		"more than half a second back": {-501 * time.Millisecond, true},
-		"one second forward":           {time.Second, false},
-		"more than a second forward":   {1001 * time.Millisecond, true},
-		"an hour back":                 {-time.Hour, true},
+		"no jump":                      {jump: 0, want: false},
+		"a tenth back":                 {jump: -100 * time.Millisecond, want: false},
+		"half a second back":           {jump: -500 * time.Millisecond, want: false},
+		"more than half a second back": {jump: -501 * time.Millisecond, want: true},
+		"one second forward":           {jump: time.Second, want: false},
+		"more than a second forward":   {jump: 1001 * time.Millisecond, want: true},
+		"an hour back":                 {jump: -time.Hour, want: true},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -236,17 +236,17 @@ func TestKill(t *testing.T) {
 		in   KillInput
 		want bool
 	}{
-		"PRIMARY within its lease":                      {KillInput{Now: 30 * time.Second, Server: primary()}, false},
-		"PRIMARY at the last moment":                    {KillInput{Now: 31900 * time.Millisecond, Server: primary()}, false},
-		"PRIMARY although OFFLINE was sent":             {KillInput{Now: 32 * time.Second, Server: primary()}, true},
-		"frozen PRIMARY after its last moment":          {KillInput{Now: 32 * time.Second, Server: frozen}, true},
-		"RESOLVING after the lease":                     {KillInput{Now: 39 * time.Second, Server: Server{Running: true, Role: ag.RoleResolving, LastRole: ag.RolePrimary}}, false},
-		"a group without a write lease":                 {KillInput{Now: time.Hour, Server: Server{Running: true, Role: ag.RolePrimary, NoWriteLease: true}}, false},
-		"a server that is gone":                         {KillInput{Now: time.Hour, Server: Server{}}, false},
-		"one bad answer of the diagnostics":             {KillInput{Now: 30 * time.Second, Server: primary(), BadDiagnostics: 1, MaxBadDiagnostics: 2}, false},
-		"two bad answers of the diagnostics":            {KillInput{Now: 30 * time.Second, Server: primary(), BadDiagnostics: 2, MaxBadDiagnostics: 2}, true},
-		"a secondary beyond saving is killed as well":   {KillInput{Now: 30 * time.Second, Server: Server{Running: true, Role: ag.RoleSecondary}, BadDiagnostics: 2, MaxBadDiagnostics: 2}, true},
-		"a long lease without a clock jump is no alarm": {KillInput{Now: 30 * time.Second, Server: primary(), RemainingKnown: true, Remaining: time.Hour}, false},
+		"PRIMARY within its lease":                      {in: KillInput{Now: 30 * time.Second, Server: primary()}, want: false},
+		"PRIMARY at the last moment":                    {in: KillInput{Now: 31900 * time.Millisecond, Server: primary()}, want: false},
+		"PRIMARY although OFFLINE was sent":             {in: KillInput{Now: 32 * time.Second, Server: primary()}, want: true},
+		"frozen PRIMARY after its last moment":          {in: KillInput{Now: 32 * time.Second, Server: frozen}, want: true},
+		"RESOLVING after the lease":                     {in: KillInput{Now: 39 * time.Second, Server: Server{Running: true, Role: ag.RoleResolving, LastRole: ag.RolePrimary}}, want: false},
+		"a group without a write lease":                 {in: KillInput{Now: time.Hour, Server: Server{Running: true, Role: ag.RolePrimary, NoWriteLease: true}}, want: false},
+		"a server that is gone":                         {in: KillInput{Now: time.Hour, Server: Server{}}, want: false},
+		"one bad answer of the diagnostics":             {in: KillInput{Now: 30 * time.Second, Server: primary(), BadDiagnostics: 1, MaxBadDiagnostics: 2}, want: false},
+		"two bad answers of the diagnostics":            {in: KillInput{Now: 30 * time.Second, Server: primary(), BadDiagnostics: 2, MaxBadDiagnostics: 2}, want: true},
+		"a secondary beyond saving is killed as well":   {in: KillInput{Now: 30 * time.Second, Server: Server{Running: true, Role: ag.RoleSecondary}, BadDiagnostics: 2, MaxBadDiagnostics: 2}, want: true},
+		"a long lease without a clock jump is no alarm": {in: KillInput{Now: 30 * time.Second, Server: primary(), RemainingKnown: true, Remaining: time.Hour}, want: false},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -271,12 +271,12 @@ func TestStepDown(t *testing.T) {
 		role ag.Role
 		want bool
 	}{
-		"within the last lease":                        {proven, 29900 * time.Millisecond, ag.RolePrimary, false},
-		"q before nothing may write":                   {proven, 30 * time.Second, ag.RolePrimary, true},
-		"a new proof":                                  {proven.Renewed(*proven.Record, 29*time.Second), 31 * time.Second, ag.RolePrimary, false},
-		"it has stepped down":                          {proven, 31 * time.Second, ag.RoleResolving, false},
-		"before the first proof: its promotion's own":  {before, 24 * time.Second, ag.RolePrimary, false},
-		"before the first proof: that is about to end": {before, 25 * time.Second, ag.RolePrimary, true},
+		"within the last lease":                        {s: proven, now: 29900 * time.Millisecond, role: ag.RolePrimary, want: false},
+		"q before nothing may write":                   {s: proven, now: 30 * time.Second, role: ag.RolePrimary, want: true},
+		"a new proof":                                  {s: proven.Renewed(*proven.Record, 29*time.Second), now: 31 * time.Second, role: ag.RolePrimary, want: false},
+		"it has stepped down":                          {s: proven, now: 31 * time.Second, role: ag.RoleResolving, want: false},
+		"before the first proof: its promotion's own":  {s: before, now: 24 * time.Second, role: ag.RolePrimary, want: false},
+		"before the first proof: that is about to end": {s: before, now: 25 * time.Second, role: ag.RolePrimary, want: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -298,12 +298,12 @@ func TestKill_AfterAClockJump(t *testing.T) {
 		remaining time.Duration
 		want      bool
 	}{
-		"a lease that ends when a renewal can make it end":    {jumped, 7 * time.Second, false},
-		"a lease within L that no renewal makes last so long": {jumped, 7100 * time.Millisecond, true},
-		"a lease above L": {jumped, 15100 * time.Millisecond, true},
-		"a lease within L, of whose renewals nothing is known":     {unknown, 15 * time.Second, false},
-		"a lease above L, of whose renewals nothing is known":      {unknown, 15100 * time.Millisecond, true},
-		"a lease that has ended, as a clock set forward leaves it": {jumped, 0, false},
+		"a lease that ends when a renewal can make it end":    {s: jumped, remaining: 7 * time.Second, want: false},
+		"a lease within L that no renewal makes last so long": {s: jumped, remaining: 7100 * time.Millisecond, want: true},
+		"a lease above L": {s: jumped, remaining: 15100 * time.Millisecond, want: true},
+		"a lease within L, of whose renewals nothing is known":     {s: unknown, remaining: 15 * time.Second, want: false},
+		"a lease above L, of whose renewals nothing is known":      {s: unknown, remaining: 15100 * time.Millisecond, want: true},
+		"a lease that has ended, as a clock set forward leaves it": {s: jumped, remaining: 0, want: false},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -323,16 +323,16 @@ func TestDiagnosticsBad(t *testing.T) {
 		t    Threshold
 		want bool
 	}{
-		"all clean":                                {ag.Diagnostics{System: 1, Resource: 1, QueryProcessing: 1}, ThresholdQueryProcessing, false},
-		"system warning":                           {ag.Diagnostics{System: 2}, ThresholdSystem, false},
-		"system error":                             {ag.Diagnostics{System: 3}, ThresholdSystem, true},
-		"resource error under threshold system":    {ag.Diagnostics{Resource: 3}, ThresholdSystem, false},
-		"resource error under threshold resource":  {ag.Diagnostics{Resource: 3}, ThresholdResource, true},
-		"query error under threshold resource":     {ag.Diagnostics{QueryProcessing: 3}, ThresholdResource, false},
-		"query error under threshold query":        {ag.Diagnostics{QueryProcessing: 3}, ThresholdQueryProcessing, true},
-		"no answer counts under every threshold":   {ag.Diagnostics{Error: "time-out"}, ThresholdSystem, true},
-		"resource error under threshold query":     {ag.Diagnostics{Resource: 3}, ThresholdQueryProcessing, true},
-		"unknown state 0 is no failure by its own": {ag.Diagnostics{}, ThresholdQueryProcessing, false},
+		"all clean":                                {d: ag.Diagnostics{System: 1, Resource: 1, QueryProcessing: 1}, t: ThresholdQueryProcessing, want: false},
+		"system warning":                           {d: ag.Diagnostics{System: 2}, t: ThresholdSystem, want: false},
+		"system error":                             {d: ag.Diagnostics{System: 3}, t: ThresholdSystem, want: true},
+		"resource error under threshold system":    {d: ag.Diagnostics{Resource: 3}, t: ThresholdSystem, want: false},
+		"resource error under threshold resource":  {d: ag.Diagnostics{Resource: 3}, t: ThresholdResource, want: true},
+		"query error under threshold resource":     {d: ag.Diagnostics{QueryProcessing: 3}, t: ThresholdResource, want: false},
+		"query error under threshold query":        {d: ag.Diagnostics{QueryProcessing: 3}, t: ThresholdQueryProcessing, want: true},
+		"no answer counts under every threshold":   {d: ag.Diagnostics{Error: "time-out"}, t: ThresholdSystem, want: true},
+		"resource error under threshold query":     {d: ag.Diagnostics{Resource: 3}, t: ThresholdQueryProcessing, want: true},
+		"unknown state 0 is no failure by its own": {d: ag.Diagnostics{}, t: ThresholdQueryProcessing, want: false},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -351,9 +351,9 @@ func TestPendingCommit(t *testing.T) {
 		pending, now time.Duration
 		want         Pending
 	}{
-		{time.Minute, 11 * time.Second, PendingNothing},
-		{61 * time.Second, 11 * time.Second, PendingCondition},
-		{61 * time.Second, 16 * time.Second, PendingTakeOffline},
+		{pending: time.Minute, now: 11 * time.Second, want: PendingNothing},
+		{pending: 61 * time.Second, now: 11 * time.Second, want: PendingCondition},
+		{pending: 61 * time.Second, now: 16 * time.Second, want: PendingTakeOffline},
 	} {
 		if got := s.PendingCommit(tt.pending, tt.now); got != tt.want {
 			t.Errorf("pending %s at %s: %q, want %q", tt.pending, tt.now, got, tt.want)

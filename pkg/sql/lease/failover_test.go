@@ -16,10 +16,10 @@ func TestStepDown_EndsOnlyAPromotionThatOutlastsItsAuthority(t *testing.T) {
 		now   time.Duration
 		want  bool
 	}{
-		"still proven":                     {own, 119 * s, false},
-		"no longer proven":                 {own, 120 * s, true},
-		"of a grant that is not known yet": {proven, 200 * s, false},
-		"after an earlier one has ended":   {own.SawFailover(false, 110*s), 200 * s, false},
+		"still proven":                     {state: own, now: 119 * s, want: false},
+		"no longer proven":                 {state: own, now: 120 * s, want: true},
+		"of a grant that is not known yet": {state: proven, now: 200 * s, want: false},
+		"after an earlier one has ended":   {state: own.SawFailover(false, 110*s), now: 200 * s, want: false},
 	} {
 		if got := c.state.SawFailover(true, c.now).StepDown(Server{Running: true, Role: ag.RoleResolving}, c.now); got.OK != c.want {
 			t.Errorf("%s: got %+v, want %t", name, got, c.want)

@@ -29,19 +29,19 @@ func TestAnswerFailsafe(t *testing.T) {
 		own   Follows
 		want  bool
 	}{
-		"the holder of the newest epoch":            {peer(), func(*Question) {}, Follows{Role: ag.RoleSecondary, GroupID: "G1"}, true},
-		"a later epoch than this one has seen":      {peer(), func(q *Question) { q.Epoch = 4 }, Follows{}, true},
-		"another custom resource":                   {peer(), func(q *Question) { q.AGUID = "x" }, Follows{}, false},
-		"another group":                             {peer(), func(*Question) {}, Follows{GroupID: "g2"}, false},
-		"an older epoch":                            {peer(), func(q *Question) { q.Epoch = 2 }, Follows{}, false},
-		"not the holder of that epoch":              {peer(), func(q *Question) { q.Holder = ag.Run{Replica: "mssql-2", PodUID: "p", Nonce: "n"} }, Follows{}, false},
-		"an earlier run of the holder's pod":        {peer(), func(q *Question) { q.Holder.Nonce = "n0" }, Follows{}, false},
-		"nobody":                                    {peer(), func(q *Question) { q.Holder = ag.Run{}; q.Epoch = 9 }, Follows{}, false},
-		"its own server follows another primary":    {peer(), func(*Question) {}, Follows{Primary: "mssql-2"}, false},
-		"its own server follows the asking one":     {peer(), func(*Question) {}, Follows{Primary: "MSSQL-0"}, true},
-		"its own server is PRIMARY":                 {peer(), func(*Question) {}, Follows{Role: ag.RolePrimary}, false},
-		"sealed below the epoch that comes":         {sealed, func(*Question) {}, Follows{}, false},
-		"sealed, and the question is of that epoch": {sealed, func(q *Question) { q.Epoch = 4 }, Follows{}, true},
+		"the holder of the newest epoch":            {state: peer(), ask: func(*Question) {}, own: Follows{Role: ag.RoleSecondary, GroupID: "G1"}, want: true},
+		"a later epoch than this one has seen":      {state: peer(), ask: func(q *Question) { q.Epoch = 4 }, own: Follows{}, want: true},
+		"another custom resource":                   {state: peer(), ask: func(q *Question) { q.AGUID = "x" }, own: Follows{}, want: false},
+		"another group":                             {state: peer(), ask: func(*Question) {}, own: Follows{GroupID: "g2"}, want: false},
+		"an older epoch":                            {state: peer(), ask: func(q *Question) { q.Epoch = 2 }, own: Follows{}, want: false},
+		"not the holder of that epoch":              {state: peer(), ask: func(q *Question) { q.Holder = ag.Run{Replica: "mssql-2", PodUID: "p", Nonce: "n"} }, own: Follows{}, want: false},
+		"an earlier run of the holder's pod":        {state: peer(), ask: func(q *Question) { q.Holder.Nonce = "n0" }, own: Follows{}, want: false},
+		"nobody":                                    {state: peer(), ask: func(q *Question) { q.Holder = ag.Run{}; q.Epoch = 9 }, own: Follows{}, want: false},
+		"its own server follows another primary":    {state: peer(), ask: func(*Question) {}, own: Follows{Primary: "mssql-2"}, want: false},
+		"its own server follows the asking one":     {state: peer(), ask: func(*Question) {}, own: Follows{Primary: "MSSQL-0"}, want: true},
+		"its own server is PRIMARY":                 {state: peer(), ask: func(*Question) {}, own: Follows{Role: ag.RolePrimary}, want: false},
+		"sealed below the epoch that comes":         {state: sealed, ask: func(*Question) {}, own: Follows{}, want: false},
+		"sealed, and the question is of that epoch": {state: sealed, ask: func(q *Question) { q.Epoch = 4 }, own: Follows{}, want: true},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -114,13 +114,13 @@ func TestPeers(t *testing.T) {
 		ask        []string
 		need       int
 	}{
-		"three synchronous, k=1: one of two":       {three(), 1, []string{"MSSQL-1", "MSSQL-2"}, 1},
-		"three synchronous, k=2: both":             {three(), 2, []string{"MSSQL-1", "MSSQL-2"}, 2},
-		"three synchronous, k=0: all":              {three(), 0, []string{"MSSQL-1", "MSSQL-2"}, 2},
-		"with a witness, k=0: it too":              {witness, 0, []string{"MSSQL-1", "MSSQL-2"}, 2},
-		"with a witness, k=1: the synchronous one": {witness, 1, []string{"MSSQL-1"}, 1},
-		"an asynchronous one need not be asked":    {async, 0, nil, 0},
-		"a single replica never demotes itself":    {three()[:1], 0, nil, 0},
+		"three synchronous, k=1: one of two":       {configured: three(), k: 1, ask: []string{"MSSQL-1", "MSSQL-2"}, need: 1},
+		"three synchronous, k=2: both":             {configured: three(), k: 2, ask: []string{"MSSQL-1", "MSSQL-2"}, need: 2},
+		"three synchronous, k=0: all":              {configured: three(), k: 0, ask: []string{"MSSQL-1", "MSSQL-2"}, need: 2},
+		"with a witness, k=0: it too":              {configured: witness, k: 0, ask: []string{"MSSQL-1", "MSSQL-2"}, need: 2},
+		"with a witness, k=1: the synchronous one": {configured: witness, k: 1, ask: []string{"MSSQL-1"}, need: 1},
+		"an asynchronous one need not be asked":    {configured: async, k: 0, ask: nil, need: 0},
+		"a single replica never demotes itself":    {configured: three()[:1], k: 0, ask: nil, need: 0},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -170,11 +170,11 @@ func TestFailsafeProven_NotAfterARefusalNamesALaterEpoch(t *testing.T) {
 		refuses State
 		goesOn  bool
 	}{
-		"it has seen the grant":          {sealed.Hear(Tell{AGUID: uid, Epoch: 4, Holder: forced}), false},
-		"it is sealed, and saw no grant": {sealed, true},
-		"the Lease was made anew for it": {peer().Hear(Tell{AGUID: uid, Epoch: 4, Holder: self()}), true},
-		"the new Lease has no holder":    {peer().Hear(Tell{AGUID: uid, Epoch: 4}), true},
-		"it belongs to another resource": {NewState(forced, "x", timing(), at(0), Persisted{AGUID: "x", Epoch: 9, Holder: forced}), true},
+		"it has seen the grant":          {refuses: sealed.Hear(Tell{AGUID: uid, Epoch: 4, Holder: forced}), goesOn: false},
+		"it is sealed, and saw no grant": {refuses: sealed, goesOn: true},
+		"the Lease was made anew for it": {refuses: peer().Hear(Tell{AGUID: uid, Epoch: 4, Holder: self()}), goesOn: true},
+		"the new Lease has no holder":    {refuses: peer().Hear(Tell{AGUID: uid, Epoch: 4}), goesOn: true},
+		"it belongs to another resource": {refuses: NewState(forced, "x", timing(), at(0), Persisted{AGUID: "x", Epoch: 9, Holder: forced}), goesOn: true},
 	} {
 		_, no := tt.refuses.AnswerFailsafe(q, Follows{}, 20*time.Second)
 		if no.OK {
@@ -219,7 +219,7 @@ func TestAnswerFailsafe_NotWhileItsMemoryIsDamaged(t *testing.T) {
 	for _, tt := range []struct {
 		read time.Duration
 		want bool
-	}{{0, false}, {timing().D() - time.Second, false}, {timing().D(), true}} {
+	}{{read: 0, want: false}, {read: timing().D() - time.Second, want: false}, {read: timing().D(), want: true}} {
 		s, _ = s.Learn(held, tt.read)
 		if _, a := s.AnswerFailsafe(q, Follows{}, tt.read); a.OK != tt.want {
 			t.Errorf("%s after the start: %t (%s)", tt.read, a.OK, a.Why)

@@ -59,7 +59,7 @@ func TestLags_OnlyAPrimaryReportsAndThenAlways(t *testing.T) {
 		epoch int64
 		role  ag.Role
 		want  bool
-	}{{0, ag.RolePrimary, false}, {1, ag.RoleSecondary, false}, {1, ag.RolePrimary, true}, {1, ag.RoleUnknown, true}, {2, ag.RoleResolving, false}} {
+	}{{epoch: 0, role: ag.RolePrimary, want: false}, {epoch: 1, role: ag.RoleSecondary, want: false}, {epoch: 1, role: ag.RolePrimary, want: true}, {epoch: 1, role: ag.RoleUnknown, want: true}, {epoch: 2, role: ag.RoleResolving, want: false}} {
 		if got := l.Report(State{GrantedEpoch: tt.epoch}, tt.role, LagReading{}, Instant{}) != nil; got != tt.want {
 			t.Errorf("step %d: a report: %v, want %v", i, got, tt.want)
 		}

@@ -16,14 +16,14 @@ func TestMeasureUnit(t *testing.T) {
 		at    time.Duration
 		want  time.Duration
 	}{
-		"milliseconds":                         {renewed, 13_000, 22 * time.Second, time.Millisecond},
-		"microseconds":                         {renewed, 13_000_000, 22 * time.Second, time.Microsecond},
-		"100 ns":                               {renewed, 130_000_000, 22 * time.Second, 100},
-		"no renewal of our own":                {holder(), 13_000, 22 * time.Second, 0},
-		"a renewal of long ago":                {renewed, 13_000, 30 * time.Second, 0},
-		"a clock that jumped since":            {jumped, 13_000, 22 * time.Second, 0},
-		"a lease that another made longer":     {renewed, 3_600_000, 22 * time.Second, 0},
-		"a lease that has ended, all the same": {renewed, 0, 22 * time.Second, 0},
+		"milliseconds":                         {s: renewed, ticks: 13_000, at: 22 * time.Second, want: time.Millisecond},
+		"microseconds":                         {s: renewed, ticks: 13_000_000, at: 22 * time.Second, want: time.Microsecond},
+		"100 ns":                               {s: renewed, ticks: 130_000_000, at: 22 * time.Second, want: 100},
+		"no renewal of our own":                {s: holder(), ticks: 13_000, at: 22 * time.Second, want: 0},
+		"a renewal of long ago":                {s: renewed, ticks: 13_000, at: 30 * time.Second, want: 0},
+		"a clock that jumped since":            {s: jumped, ticks: 13_000, at: 22 * time.Second, want: 0},
+		"a lease that another made longer":     {s: renewed, ticks: 3_600_000, at: 22 * time.Second, want: 0},
+		"a lease that has ended, all the same": {s: renewed, ticks: 0, at: 22 * time.Second, want: 0},
 	} {
 		if got := tt.s.MeasureUnit(tt.ticks, tt.at).LeaseUnit; got != tt.want {
 			t.Errorf("%s: unit %s, want %s", name, got, tt.want)

@@ -134,12 +134,12 @@ func TestLoginFailuresSayWhatTheyAre(t *testing.T) {
 		reach   ag.Reach
 		number  int32
 	}{
-		{"a wrong password", address, wrongPassword, ag.ErrLogin, ag.ReachLoginFailed, 18456},
-		{"a password that cannot be read", address, noPassword, ag.ErrLogin, ag.ReachLoginFailed, 0},
-		{"another server at the address", address, wrongName, ag.ErrUnreachable, ag.ReachRefused, 0},
-		{"a port that nobody listens on", closed.Addr().String(), login, ag.ErrUnreachable, ag.ReachRefused, 0},
-		{"a server that accepts and says nothing", silent.Addr().String(), login, ag.ErrTimeout, ag.ReachTimeout, 0},
-		{"an address without a port", "127.0.0.1", login, ag.ErrUnreachable, ag.ReachRefused, 0},
+		{name: "a wrong password", address: address, login: wrongPassword, kind: ag.ErrLogin, reach: ag.ReachLoginFailed, number: 18456},
+		{name: "a password that cannot be read", address: address, login: noPassword, kind: ag.ErrLogin, reach: ag.ReachLoginFailed, number: 0},
+		{name: "another server at the address", address: address, login: wrongName, kind: ag.ErrUnreachable, reach: ag.ReachRefused, number: 0},
+		{name: "a port that nobody listens on", address: closed.Addr().String(), login: login, kind: ag.ErrUnreachable, reach: ag.ReachRefused, number: 0},
+		{name: "a server that accepts and says nothing", address: silent.Addr().String(), login: login, kind: ag.ErrTimeout, reach: ag.ReachTimeout, number: 0},
+		{name: "an address without a port", address: "127.0.0.1", login: login, kind: ag.ErrUnreachable, reach: ag.ReachRefused, number: 0},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()

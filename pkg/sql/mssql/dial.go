@@ -99,7 +99,7 @@ func (d *Dialer) Dial(ctx context.Context, address string, login Login) (Conn, e
 	link := &link{net: d.Net, host: host}
 	c := driver.NewConnectorConfig(config)
 	c.Dialer = link
-	db := sql.OpenDB(connector{c, link})
+	db := sql.OpenDB(connector{Connector: c, link: link})
 	db.SetMaxOpenConns(1)
 	// The driver's TLS handshake and login know no context: cut the line when it ends.
 	stop := context.AfterFunc(ctx, link.cut)
@@ -157,7 +157,7 @@ func (c connector) Connect(ctx context.Context) (sqldriver.Conn, error) {
 	if !ok {
 		return conn, nil
 	}
-	return &wire{own, c.link}, nil
+	return &wire{Conn: own, link: c.link}, nil
 }
 
 // wire is one connection of the driver. After a batch that was given up the driver may still read in

@@ -21,8 +21,8 @@ func TestALoginArrivesAsItIsWritten(t *testing.T) {
 	got := make(logins, 1)
 	address, login := serve(t, got)
 	for _, want := range []struct{ user, password, database string }{
-		{"web", " p w ", ""},
-		{"w😀eb😀", strings.Repeat("😀", 64), "order😀s"},
+		{user: "web", password: " p w ", database: ""},
+		{user: "w😀eb😀", password: strings.Repeat("😀", 64), database: "order😀s"},
 	} {
 		login.User, login.Database = want.user, want.database
 		login.Password = func(context.Context) (string, error) { return want.password, nil }

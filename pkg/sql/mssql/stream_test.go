@@ -123,12 +123,12 @@ func TestStream_HandsOverWhatComesInTheServersOrder(t *testing.T) {
 		want   [][]string
 		number int32
 	}{
-		{"SELECT; BACKUP", [][]string{one, percents(1, 20)}, 0},
-		{"STATISTICS", [][]string{{"columns n", "row 1", "row 2", "end"}, percents(1, 40), one}, 0},
-		{"INSERT", [][]string{{"affected 7"}, one, {"affected 8"}}, 0},
-		{"FAILS", [][]string{one, {"no such table"}, percents(1, 1)}, 208},
-		{"NOTHING", nil, 0},
-		{"KILLED", [][]string{one, percents(1, 20), {"killed"}}, 596}, // ends the session
+		{batch: "SELECT; BACKUP", want: [][]string{one, percents(1, 20)}, number: 0},
+		{batch: "STATISTICS", want: [][]string{{"columns n", "row 1", "row 2", "end"}, percents(1, 40), one}, number: 0},
+		{batch: "INSERT", want: [][]string{{"affected 7"}, one, {"affected 8"}}, number: 0},
+		{batch: "FAILS", want: [][]string{one, {"no such table"}, percents(1, 1)}, number: 208},
+		{batch: "NOTHING", want: nil, number: 0},
+		{batch: "KILLED", want: [][]string{one, percents(1, 20), {"killed"}}, number: 596}, // ends the session
 	} {
 		got := &heard{notices: shown}
 		err := stream(t, c, tc.batch+" it", got)

@@ -17,20 +17,20 @@ func TestApplicationLogin(t *testing.T) {
 		f    FoundLogin
 		want LoginStep
 	}{
-		"new":                               {ag.LoginTask{}, FoundLogin{}, LoginCreate},
-		"lost in a crash":                   {known, FoundLogin{}, LoginCreate},
-		"dropped":                           {known, FoundLogin{Dropped: true}, LoginDropped},
-		"dropped, and asked for":            {asked, FoundLogin{Dropped: true}, LoginCreate},
-		"a role of that name":               {ag.LoginTask{}, FoundLogin{Exists: true}, LoginNoLogin},
-		"as it should be":                   {known, FoundLogin{Exists: true, SQL: true, Works: true}, LoginNothing},
-		"the Secret has a new password":     {known, FoundLogin{Exists: true, SQL: true, Earlier: true}, LoginPassword},
-		"a password that nobody told":       {known, FoundLogin{Exists: true, SQL: true, SID: "AA"}, LoginForeign},
-		"the same, and asked for":           {asked, FoundLogin{Exists: true, SQL: true, SID: "AA"}, LoginPassword},
-		"the same, before its first use":    {ag.LoginTask{SID: "AA", Unused: true}, FoundLogin{Exists: true, SQL: true, SID: "AA"}, LoginPassword},
-		"another one, before the first use": {ag.LoginTask{SID: "AA", Unused: true}, FoundLogin{Exists: true, SQL: true, SID: "BB"}, LoginForeign},
-		"dropped before its first use":      {ag.LoginTask{SID: "AA", Unused: true}, FoundLogin{Dropped: true}, LoginDropped},
-		"another one of that name":          {asked, FoundLogin{Exists: true, SQL: true, SID: "BB"}, LoginForeign},
-		"never ours, and asked for":         {ag.LoginTask{Asked: true}, FoundLogin{Exists: true, SQL: true}, LoginForeign},
+		"new":                               {t: ag.LoginTask{}, f: FoundLogin{}, want: LoginCreate},
+		"lost in a crash":                   {t: known, f: FoundLogin{}, want: LoginCreate},
+		"dropped":                           {t: known, f: FoundLogin{Dropped: true}, want: LoginDropped},
+		"dropped, and asked for":            {t: asked, f: FoundLogin{Dropped: true}, want: LoginCreate},
+		"a role of that name":               {t: ag.LoginTask{}, f: FoundLogin{Exists: true}, want: LoginNoLogin},
+		"as it should be":                   {t: known, f: FoundLogin{Exists: true, SQL: true, Works: true}, want: LoginNothing},
+		"the Secret has a new password":     {t: known, f: FoundLogin{Exists: true, SQL: true, Earlier: true}, want: LoginPassword},
+		"a password that nobody told":       {t: known, f: FoundLogin{Exists: true, SQL: true, SID: "AA"}, want: LoginForeign},
+		"the same, and asked for":           {t: asked, f: FoundLogin{Exists: true, SQL: true, SID: "AA"}, want: LoginPassword},
+		"the same, before its first use":    {t: ag.LoginTask{SID: "AA", Unused: true}, f: FoundLogin{Exists: true, SQL: true, SID: "AA"}, want: LoginPassword},
+		"another one, before the first use": {t: ag.LoginTask{SID: "AA", Unused: true}, f: FoundLogin{Exists: true, SQL: true, SID: "BB"}, want: LoginForeign},
+		"dropped before its first use":      {t: ag.LoginTask{SID: "AA", Unused: true}, f: FoundLogin{Dropped: true}, want: LoginDropped},
+		"another one of that name":          {t: asked, f: FoundLogin{Exists: true, SQL: true, SID: "BB"}, want: LoginForeign},
+		"never ours, and asked for":         {t: ag.LoginTask{Asked: true}, f: FoundLogin{Exists: true, SQL: true}, want: LoginForeign},
 	} {
 		if got := ApplicationLogin(x.t, x.f); got != x.want {
 			t.Errorf("%s: %s, want %s", name, got, x.want)
@@ -41,27 +41,27 @@ func TestApplicationLogin(t *testing.T) {
 func TestApplicationUser(t *testing.T) {
 	t.Parallel()
 	want := ag.LoginDatabase{Name: "orders", Roles: []string{"db_datareader", "auditors"}}
-	reader := RoleMember{"db_datareader", "web"}
+	reader := RoleMember{Role: "db_datareader", Member: "web"}
 	for name, x := range map[string]struct {
 		apply bool
 		f     FoundUser
 		want  UserChange
 	}{
-		"no user":     {false, FoundUser{}, UserChange{Create: true, Roles: want.Roles}},
-		"the owner":   {true, FoundUser{Owner: true}, UserChange{}},
-		"as declared": {true, FoundUser{User: "WEB", Members: []RoleMember{reader, {"Auditors", "web"}}}, UserChange{}},
+		"no user":     {apply: false, f: FoundUser{}, want: UserChange{Create: true, Roles: want.Roles}},
+		"the owner":   {apply: true, f: FoundUser{Owner: true}, want: UserChange{}},
+		"as declared": {apply: true, f: FoundUser{User: "WEB", Members: []RoleMember{reader, {Role: "Auditors", Member: "web"}}}, want: UserChange{}},
 		"after a restore": {
-			false, FoundUser{Orphan: true, Members: []RoleMember{reader, {"db_ddladmin", "web"}}},
-			UserChange{Adopt: true, Roles: []string{"auditors"}, Differences: []string{"user web is also in role db_ddladmin of database orders"}},
+			apply: false, f: FoundUser{Orphan: true, Members: []RoleMember{reader, {Role: "db_ddladmin", Member: "web"}}},
+			want: UserChange{Adopt: true, Roles: []string{"auditors"}, Differences: []string{"user web is also in role db_ddladmin of database orders"}},
 		},
-		"a new role in the spec": {true, FoundUser{User: "web", Members: []RoleMember{reader}}, UserChange{Roles: []string{"auditors"}}},
+		"a new role in the spec": {apply: true, f: FoundUser{User: "web", Members: []RoleMember{reader}}, want: UserChange{Roles: []string{"auditors"}}},
 		"a role that was taken away": {
-			false, FoundUser{User: "web", Members: []RoleMember{reader}},
-			UserChange{Differences: []string{"user web is not in role auditors of database orders"}},
+			apply: false, f: FoundUser{User: "web", Members: []RoleMember{reader}},
+			want: UserChange{Differences: []string{"user web is not in role auditors of database orders"}},
 		},
 		"a way to sysadmin": {
-			true, FoundUser{Trusted: true, Members: []RoleMember{{"chiefs", "auditors"}, {"auditors", "chiefs"}, {"db_owner", "chiefs"}}},
-			UserChange{Create: true, Roles: []string{"db_datareader"}, Refused: "auditors"},
+			apply: true, f: FoundUser{Trusted: true, Members: []RoleMember{{Role: "chiefs", Member: "auditors"}, {Role: "auditors", Member: "chiefs"}, {Role: "db_owner", Member: "chiefs"}}},
+			want: UserChange{Create: true, Roles: []string{"db_datareader"}, Refused: "auditors"},
 		},
 	} {
 		if diff := cmp.Diff(x.want, ApplicationUser(want, x.apply, "web", x.f)); diff != "" {

@@ -26,11 +26,11 @@ func TestCapture_CleanupKeepsWhatTheLastPrimaryKept(t *testing.T) {
 		last      objectsync.Capture
 		none, has objectsync.CleanupStep // where the new primary has none, or has one
 	}{
-		"it ran":           {told(cleanup), objectsync.CleanupAdd, objectsync.CleanupRuns},
-		"it was disabled":  {told(disabled), objectsync.CleanupStays, objectsync.CleanupRests},
-		"there was none":   {told(), objectsync.CleanupStays, objectsync.CleanupRests},
-		"it is not known":  {objectsync.Capture{}, objectsync.CleanupUnknown, objectsync.CleanupStays},
-		"another database": {told(ag.CaptureJob{Database: "crm", Kind: "cleanup"}), objectsync.CleanupStays, objectsync.CleanupRests},
+		"it ran":           {last: told(cleanup), none: objectsync.CleanupAdd, has: objectsync.CleanupRuns},
+		"it was disabled":  {last: told(disabled), none: objectsync.CleanupStays, has: objectsync.CleanupRests},
+		"there was none":   {last: told(), none: objectsync.CleanupStays, has: objectsync.CleanupRests},
+		"it is not known":  {last: objectsync.Capture{}, none: objectsync.CleanupUnknown, has: objectsync.CleanupStays},
+		"another database": {last: told(ag.CaptureJob{Database: "crm", Kind: "cleanup"}), none: objectsync.CleanupStays, has: objectsync.CleanupRests},
 	} {
 		none, _ := x.last.Cleanup("orders", false)
 		has, _ := x.last.Cleanup("orders", true)

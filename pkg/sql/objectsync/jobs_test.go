@@ -27,11 +27,11 @@ func TestJobs_Plan(t *testing.T) {
 		mode   objectsync.Mode
 		want   []string
 	}{
-		"only shown":                    {source, begun, objectsync.Report, []string{"hourly has other steps", "weekly is missing", "own is only here", "old is only here"}},
-		"the first comparison":          {source, objectsync.Record{}, objectsync.Sync, []string{"create weekly", "hourly has other steps", "own is only here", "old is only here"}},
-		"to be overwritten":             {source, objectsync.Record{}, objectsync.Overwrite, []string{"change hourly", "create weekly", "own is only here", "old is only here"}},
-		"followed":                      {source, begun, objectsync.Sync, []string{"change hourly", "create weekly", "drop old", "own is only here"}},
-		"the primary may lack what was": {incomplete, begun, objectsync.Sync, []string{"change hourly", "create weekly", "own is only here", "old is only here"}},
+		"only shown":                    {source: source, record: begun, mode: objectsync.Report, want: []string{"hourly has other steps", "weekly is missing", "own is only here", "old is only here"}},
+		"the first comparison":          {source: source, record: objectsync.Record{}, mode: objectsync.Sync, want: []string{"create weekly", "hourly has other steps", "own is only here", "old is only here"}},
+		"to be overwritten":             {source: source, record: objectsync.Record{}, mode: objectsync.Overwrite, want: []string{"change hourly", "create weekly", "own is only here", "old is only here"}},
+		"followed":                      {source: source, record: begun, mode: objectsync.Sync, want: []string{"change hourly", "create weekly", "drop old", "own is only here"}},
+		"the primary may lack what was": {source: incomplete, record: begun, mode: objectsync.Sync, want: []string{"change hourly", "create weekly", "own is only here", "old is only here"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -126,10 +126,10 @@ func TestWatch_BelievesInDropsOnlyAsFarAsAPersonMakesThem(t *testing.T) {
 		dropped, held int
 		complete      bool
 	}{
-		"some":                  {objectsync.Watched{Before: many, Now: many[12:], Proven: true}, 12, 0, true},
-		"too many":              {objectsync.Watched{Before: many, Now: many[13:], Proven: true}, 0, 13, true},
-		"without proof":         {objectsync.Watched{Before: many, Now: many[1:]}, 0, 1, true},
-		"missing after a start": {objectsync.Watched{FirstSinceStart: true, Now: many[1:], Proven: true}, 0, 0, false},
+		"some":                  {w: objectsync.Watched{Before: many, Now: many[12:], Proven: true}, dropped: 12, held: 0, complete: true},
+		"too many":              {w: objectsync.Watched{Before: many, Now: many[13:], Proven: true}, dropped: 0, held: 13, complete: true},
+		"without proof":         {w: objectsync.Watched{Before: many, Now: many[1:]}, dropped: 0, held: 1, complete: true},
+		"missing after a start": {w: objectsync.Watched{FirstSinceStart: true, Now: many[1:], Proven: true}, dropped: 0, held: 0, complete: false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -30,7 +30,7 @@ func TestRecord_KnowsWhatWasInTheGroup(t *testing.T) {
 		name, family string
 		known        bool
 	}{
-		{"orders", "", true}, {"orders", "f1", true}, {"orders", "other", false}, {"scratch", "f2", false}, {"young", "", false},
+		{name: "orders", family: "", known: true}, {name: "orders", family: "f1", known: true}, {name: "orders", family: "other", known: false}, {name: "scratch", family: "f2", known: false}, {name: "young", family: "", known: false},
 	} {
 		if f := Lookup(r, x.name, x.family); f.Known != x.known || f.Joined != x.known || !f.Complete {
 			t.Errorf("%s %s: %+v", x.name, x.family, f)
@@ -111,12 +111,12 @@ func TestFollowAndMerge(t *testing.T) {
 		name      string
 		got, want ag.DatabaseRecord
 	}{
-		{"a complete one is taken over", Follow(own, primary), primary},
-		{"of another resource", Follow(own, ag.DatabaseRecord{AGUID: "v", Epoch: 9, Complete: true}), own},
-		{"of an earlier primary", Follow(primary, own), primary},
-		{"one that is not complete adds", Follow(own, ag.DatabaseRecord{AGUID: "u", Epoch: 5, Databases: primary.Databases}),
-			ag.DatabaseRecord{AGUID: "u", Epoch: 4, Databases: []ag.RecordedDatabase{newer, other}}},
-		{"merged", Merge(primary, own), ag.DatabaseRecord{AGUID: "u", Epoch: 5, Complete: true, Databases: []ag.RecordedDatabase{newer, other}}},
+		{name: "a complete one is taken over", got: Follow(own, primary), want: primary},
+		{name: "of another resource", got: Follow(own, ag.DatabaseRecord{AGUID: "v", Epoch: 9, Complete: true}), want: own},
+		{name: "of an earlier primary", got: Follow(primary, own), want: primary},
+		{name: "one that is not complete adds", got: Follow(own, ag.DatabaseRecord{AGUID: "u", Epoch: 5, Databases: primary.Databases}),
+			want: ag.DatabaseRecord{AGUID: "u", Epoch: 4, Databases: []ag.RecordedDatabase{newer, other}}},
+		{name: "merged", got: Merge(primary, own), want: ag.DatabaseRecord{AGUID: "u", Epoch: 5, Complete: true, Databases: []ag.RecordedDatabase{newer, other}}},
 	} {
 		if diff := cmp.Diff(x.want, x.got); diff != "" {
 			t.Errorf("%s: %s", x.name, diff)

@@ -59,9 +59,9 @@ func (p *pass) again(rec *ag.Recovery) (step, bool) {
 	case rec.Attempts != 1 || p.since(rec.Since) >= latchPatience || p.Omit.Has("caps"):
 	case p.since(rec.Since) >= closedPatience && p.closed():
 	case rec.Rung == ag.RungReseat && refused:
-		return step{ag.RungOffline, latchPause}, true
+		return step{rung: ag.RungOffline, pause: latchPause}, true
 	case rec.Rung == ag.RungOffline, rec.Rung == ag.RungReseatAgain && refused:
-		return step{ag.RungReseatAgain, latchPause}, true
+		return step{rung: ag.RungReseatAgain, pause: latchPause}, true
 	}
 	return step{}, false
 }
@@ -137,18 +137,18 @@ func keptBack(r *Replica) bool {
 // where the policy allows it and nothing is lost by it, reseeding.
 func ladder() []step {
 	steps := []step{
-		{ag.RungReseat, endpointOneAfter},
-		{ag.RungEndpointOne, settleTime},
-		{ag.RungReseat, endpointOneAfter - settleTime},
+		{rung: ag.RungReseat, pause: endpointOneAfter},
+		{rung: ag.RungEndpointOne, pause: settleTime},
+		{rung: ag.RungReseat, pause: endpointOneAfter - settleTime},
 	}
 	pause := bothFirst
 	for range bothRounds {
-		steps = append(steps, step{ag.RungOffline, settleTime}, step{ag.RungBoth, settleTime}, step{ag.RungReseat, pause})
+		steps = append(steps, step{rung: ag.RungOffline, pause: settleTime}, step{rung: ag.RungBoth, pause: settleTime}, step{rung: ag.RungReseat, pause: pause})
 		pause = min(2*pause, bothMost)
 	}
 	return append(steps,
-		step{ag.RungRejoin, settleTime}, step{ag.RungReseat, time.Minute},
-		step{ag.RungReseed, settleTime}, step{ag.RungReseat, time.Minute})
+		step{rung: ag.RungRejoin, pause: settleTime}, step{rung: ag.RungReseat, pause: time.Minute},
+		step{rung: ag.RungReseed, pause: settleTime}, step{rung: ag.RungReseat, pause: time.Minute})
 }
 
 // aheadLadder is that of a replica that is ahead: it is rejoined as soon as a re-seat has not
@@ -157,8 +157,8 @@ func aheadLadder() []step {
 	var steps []step
 	pause := endpointOneAfter
 	for range aheadRounds {
-		steps = append(steps, step{ag.RungReseat, pause}, step{ag.RungRejoin, settleTime})
+		steps = append(steps, step{rung: ag.RungReseat, pause: pause}, step{rung: ag.RungRejoin, pause: settleTime})
 		pause *= 2
 	}
-	return append(steps, step{ag.RungReseat, pause})
+	return append(steps, step{rung: ag.RungReseat, pause: pause})
 }

@@ -41,12 +41,12 @@ func TestTheEndpointOfAPrimaryIsRestartedOnlyWhereThatClosesNothing(t *testing.T
 		sick, other bool
 		want        bool
 	}{
-		{"the other secondary is the one that commits wait for", 1, false, true, false},
-		{"both are synchronized", 1, true, true, false},
-		{"only the sick one is", 1, true, false, false},
-		{"none is, and the databases are closed", 1, false, false, true},
-		{"one of two that commits wait for is, and the databases are closed", 2, false, true, true},
-		{"commits wait for none", 0, true, true, true},
+		{name: "the other secondary is the one that commits wait for", k: 1, sick: false, other: true, want: false},
+		{name: "both are synchronized", k: 1, sick: true, other: true, want: false},
+		{name: "only the sick one is", k: 1, sick: true, other: false, want: false},
+		{name: "none is, and the databases are closed", k: 1, sick: false, other: false, want: true},
+		{name: "one of two that commits wait for is, and the databases are closed", k: 2, sick: false, other: true, want: true},
+		{name: "commits wait for none", k: 0, sick: true, other: true, want: true},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()

@@ -25,7 +25,7 @@ func CutOff(r, primary *ag.Replica) bool {
 // re-seated now and then, because the primary may be able to connect in the other direction.
 func (p *pass) awaitNetwork(r *Replica, rec *ag.Recovery) {
 	if r.Local.Role == ag.RoleResolving && p.since(rec.LastAttemptAt) >= cutReseatPause {
-		p.climb(r, rec, step{ag.RungReseat, cutReseatPause})
+		p.climb(r, rec, step{rung: ag.RungReseat, pause: cutReseatPause})
 	}
 	p.wait(time.Second, "%s to reach %s", r.Name, p.Primary.Name)
 	if p.since(rec.Since) >= networkPatience {

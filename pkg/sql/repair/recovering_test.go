@@ -92,15 +92,15 @@ func TestWorkThatAdvancesIsNeverInterrupted(t *testing.T) {
 		each func(*ag.Replica)
 		want string
 	}{
-		"reverting":  {func(r *ag.Replica) { r.Local.Databases[0].Sync, r.Manager.Backlog = ag.SyncReverting, advancing }, ""},
-		"recovering": {func(r *ag.Replica) { r.Local.Databases[0].State, r.Manager.Backlog = ag.DatabaseRecovering, advancing }, ""},
-		"redo beside an older manager": {func(r *ag.Replica) {
+		"reverting":  {each: func(r *ag.Replica) { r.Local.Databases[0].Sync, r.Manager.Backlog = ag.SyncReverting, advancing }, want: ""},
+		"recovering": {each: func(r *ag.Replica) { r.Local.Databases[0].State, r.Manager.Backlog = ag.DatabaseRecovering, advancing }, want: ""},
+		"redo beside an older manager": {each: func(r *ag.Replica) {
 			r.Local.Databases[0].State = ag.DatabaseRecovering
 			r.Local.Databases[0].RedoQueueKB--
-		}, ""},
-		"a former primary rolls back": {func(r *ag.Replica) {
+		}, want: ""},
+		"a former primary rolls back": {each: func(r *ag.Replica) {
 			r.Local.Role, r.Remote.Connected, r.Manager.Backlog = ag.RoleResolving, false, advancing
-		}, "re-seat mssql-1\n"},
+		}, want: "re-seat mssql-1\n"},
 	} {
 		g := group(func(r *Replica) {
 			r.Remote.Databases[0].Sync, r.Local.Databases[0].RedoQueueKB = ag.SyncNotSynchronizing, 1000

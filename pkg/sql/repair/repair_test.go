@@ -65,20 +65,20 @@ func TestNoStepCostsACopyThatMayBeNeeded(t *testing.T) {
 		with     string
 		reseedNo bool
 	}{
-		"rejoin": {connected, ill(ag.SymptomNotSynchronizing, rejoinStep, 0), func(r *Replica) { r.Needed = "it is needed" },
-			"rejoin mssql-1", "AttemptsUsedUp: it is not synchronizing after 18 steps of the ladder: it is needed", false},
-		"new copies": {connected, ill(ag.SymptomNotSynchronizing, rejoinStep+2, 0), func(r *Replica) { r.Needed = "it is needed" },
-			"re-seed mssql-1 [app]", "it is needed", false},
-		"new copies that nobody has allowed": {connected, ill(ag.SymptomNotSynchronizing, rejoinStep+2, 0), func(*Replica) {},
-			"spec.automaticReseed", "spec.automaticReseed", true},
-		"new copies after RESUME": {broken, ill(ag.SymptomSuspended, 0, resumeRounds), func(r *Replica) { r.Needed = "it is needed" },
-			"re-seed mssql-1 [app]", "CopySuspended: database app is suspended (SUSPEND_FROM_REDO): 5 RESUME have not helped", false},
-		"RESUME": {suspended, ill(ag.SymptomSuspended, 0, 0), func(r *Replica) { r.MayHoldMore = true },
-			"resume app on mssql-1", "CopySuspended: database app is suspended (SUSPEND_FROM_PARTNER): resume it when nothing on it is needed", false},
-		"a re-seat that would undo it": {connected, ill(ag.SymptomNotSynchronizing, 0, 0), func(r *Replica) { r.Overwritten = true },
-			"re-seat mssql-1", "following mssql-0 would undo it", false},
-		"another replica's volume": {connected, ill(ag.SymptomNotSynchronizing, 0, 0), func(r *Replica) { r.Foreign = "the server that answers is called mssql-2" },
-			"re-seat mssql-1", "the server that answers is called mssql-2: it is not helped", false},
+		"rejoin": {sick: connected, memory: ill(ag.SymptomNotSynchronizing, rejoinStep, 0), fact: func(r *Replica) { r.Needed = "it is needed" },
+			without: "rejoin mssql-1", with: "AttemptsUsedUp: it is not synchronizing after 18 steps of the ladder: it is needed", reseedNo: false},
+		"new copies": {sick: connected, memory: ill(ag.SymptomNotSynchronizing, rejoinStep+2, 0), fact: func(r *Replica) { r.Needed = "it is needed" },
+			without: "re-seed mssql-1 [app]", with: "it is needed", reseedNo: false},
+		"new copies that nobody has allowed": {sick: connected, memory: ill(ag.SymptomNotSynchronizing, rejoinStep+2, 0), fact: func(*Replica) {},
+			without: "spec.automaticReseed", with: "spec.automaticReseed", reseedNo: true},
+		"new copies after RESUME": {sick: broken, memory: ill(ag.SymptomSuspended, 0, resumeRounds), fact: func(r *Replica) { r.Needed = "it is needed" },
+			without: "re-seed mssql-1 [app]", with: "CopySuspended: database app is suspended (SUSPEND_FROM_REDO): 5 RESUME have not helped", reseedNo: false},
+		"RESUME": {sick: suspended, memory: ill(ag.SymptomSuspended, 0, 0), fact: func(r *Replica) { r.MayHoldMore = true },
+			without: "resume app on mssql-1", with: "CopySuspended: database app is suspended (SUSPEND_FROM_PARTNER): resume it when nothing on it is needed", reseedNo: false},
+		"a re-seat that would undo it": {sick: connected, memory: ill(ag.SymptomNotSynchronizing, 0, 0), fact: func(r *Replica) { r.Overwritten = true },
+			without: "re-seat mssql-1", with: "following mssql-0 would undo it", reseedNo: false},
+		"another replica's volume": {sick: connected, memory: ill(ag.SymptomNotSynchronizing, 0, 0), fact: func(r *Replica) { r.Foreign = "the server that answers is called mssql-2" },
+			without: "re-seat mssql-1", with: "the server that answers is called mssql-2: it is not helped", reseedNo: false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

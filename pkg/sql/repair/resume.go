@@ -44,7 +44,7 @@ func (p *pass) resume(r *Replica, rec *ag.Recovery) {
 		x := p.notResumed(r, db)
 		if x == "" && rec.Resumes >= resumeRounds {
 			if db.SuspendReason != ag.SuspendedByPartner && due && rec.Rung != ag.RungReseed && p.notReseeded(r) == "" && p.rejoining(r.Name) == "" {
-				p.climb(r, rec, step{ag.RungReseed, settleTime})
+				p.climb(r, rec, step{rung: ag.RungReseed, pause: settleTime})
 				return
 			}
 			if later {

@@ -22,14 +22,14 @@ func TestALargeCopyGetsTheTimeToBeMade(t *testing.T) {
 		copied, size int64
 		stalled      bool
 	}{
-		{"nothing is there", 0, false, 0, 0, false},
-		{"the stream begins", 4 * time.Minute, true, 0, 100e9, false},
-		{"the log file is written", 80 * time.Minute, true, 0, 100e9, false},
-		{"data flows", 100 * time.Minute, true, 1, 100e9, false},
-		{"and stands still", 213 * time.Minute, true, 1, 100e9, false},
-		{"for too long", 214 * time.Minute, true, 1, 100e9, true},
-		{"the stream has ended", 215 * time.Minute, false, 0, 0, false},
-		{"and the copy does not join", 220 * time.Minute, false, 0, 0, true},
+		{name: "nothing is there", after: 0, stream: false, copied: 0, size: 0, stalled: false},
+		{name: "the stream begins", after: 4 * time.Minute, stream: true, copied: 0, size: 100e9, stalled: false},
+		{name: "the log file is written", after: 80 * time.Minute, stream: true, copied: 0, size: 100e9, stalled: false},
+		{name: "data flows", after: 100 * time.Minute, stream: true, copied: 1, size: 100e9, stalled: false},
+		{name: "and stands still", after: 213 * time.Minute, stream: true, copied: 1, size: 100e9, stalled: false},
+		{name: "for too long", after: 214 * time.Minute, stream: true, copied: 1, size: 100e9, stalled: true},
+		{name: "the stream has ended", after: 215 * time.Minute, stream: false, copied: 0, size: 0, stalled: false},
+		{name: "and the copy does not join", after: 220 * time.Minute, stream: false, copied: 0, size: 0, stalled: true},
 	} {
 		remote.Seeding, remote.SeededBytes, remote.SeedingSize = x.stream, x.copied, x.size
 		w.Seedings = Seedings(snap, w, ag.Clock{Began: x.after, Ended: x.after})
@@ -51,12 +51,12 @@ func TestASeedingThatNeverStartsIsRestartedEarlyOnce(t *testing.T) {
 		after           time.Duration
 		queued, stalled bool
 	}{
-		{"nothing is there", 0, false, false},
-		{"not yet", 59 * time.Second, false, false},
-		{"another one is sent", 2 * time.Minute, true, false},
-		{"none is sent", 3 * time.Minute, false, true},
-		{"it was restarted", 7 * time.Minute, false, false},
-		{"in vain", 8 * time.Minute, true, true},
+		{name: "nothing is there", after: 0, queued: false, stalled: false},
+		{name: "not yet", after: 59 * time.Second, queued: false, stalled: false},
+		{name: "another one is sent", after: 2 * time.Minute, queued: true, stalled: false},
+		{name: "none is sent", after: 3 * time.Minute, queued: false, stalled: true},
+		{name: "it was restarted", after: 7 * time.Minute, queued: false, stalled: false},
+		{name: "in vain", after: 8 * time.Minute, queued: true, stalled: true},
 	} {
 		snap.Replicas[1].Remote.Seeding = x.queued
 		w.Seedings = Seedings(snap, w, ag.Clock{Began: x.after, Ended: x.after})
@@ -94,9 +94,9 @@ func TestADroppedCopyThatThePrimaryStillListsIsAwaited(t *testing.T) {
 		has     []ag.UserDatabase
 		stalled bool
 	}{
-		{"it was dropped", ag.ReachOK, nil, true},
-		{"it is there", ag.ReachOK, []ag.UserDatabase{{Name: "app"}}, false},
-		{"the secondary does not respond", ag.ReachUnknown, nil, false},
+		{name: "it was dropped", reach: ag.ReachOK, has: nil, stalled: true},
+		{name: "it is there", reach: ag.ReachOK, has: []ag.UserDatabase{{Name: "app"}}, stalled: false},
+		{name: "the secondary does not respond", reach: ag.ReachUnknown, has: nil, stalled: false},
 	} {
 		r := ag.Replica{Name: "mssql-1", Mode: ag.ModeSynchronous}
 		r.Local.Reach, r.Local.Role, r.Local.UserDatabases = x.reach, ag.RoleSecondary, x.has

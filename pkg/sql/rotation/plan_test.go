@@ -69,28 +69,28 @@ func TestStepsAndWaits(t *testing.T) {
 		change       func(*Input)
 		steps, doing string
 	}{
-		"at rest":            {3, func(*Input) {}, "", ""},
-		"91 days left":       {2, func(in *Input) { left(in, 91) }, "", ""},
-		"89 days left":       {2, func(in *Input) { left(in, 89) }, aside, ""},
-		"a single replica":   {1, request, "prepare demo-0, offer demo-0", ""},
-		"a pair":             {2, request, aside, ""},
-		"a pair, Required":   {2, func(in *Input) { request(in); in.Policy.Required = true }, direct, ""},
-		"clusterType NONE":   {2, func(in *Input) { request(in); in.Policy.External = false }, direct, ""},
-		"paused":             {2, func(in *Input) { request(in); in.Policy.Paused = true }, "", "paused"},
-		"during a failover":  {2, func(in *Input) { left(in, 3); in.Authority.Operation = &ag.Operation{} }, "", "waiting for a primary"},
-		"during other work":  {2, func(in *Input) { request(in); in.Busy = "join demo-2" }, "", "join demo-2"},
-		"a replica behind":   {2, func(in *Input) { request(in); in.Snapshot.Replicas[1].Remote.Databases[0].Sync = ag.SyncSynchronizing }, "", "demo-1 to catch up"},
-		"an older manager":   {2, func(in *Input) { request(in); in.Snapshot.Replicas[0].Manager.Level = 2 }, "", "kubectl mssql restart demo demo-0"},
-		"older, 6 days left": {2, func(in *Input) { left(in, 6); in.Snapshot.Replicas[0].Manager.Level = 0 }, direct, ""},
-		"absent, 8 days left": {3, func(in *Input) { left(in, 8); in.Snapshot.Replicas[2].Local = ag.Local{Reach: ag.ReachTimeout} },
-			"", "waiting for demo-2 to respond"},
-		"absent, 6 days left": {3, func(in *Input) { left(in, 6); in.Snapshot.Replicas[2].Local = ag.Local{Reach: ag.ReachTimeout} },
-			"prepare demo-1, reconnect demo-1 aside, prepare demo-0, offer demo-0", "demo-2 to respond"},
-		"a witness tests the primary": {3, func(in *Input) { request(in); in.Snapshot.Replicas[1].Mode = ag.ModeConfigurationOnly },
-			"prepare demo-2, reconnect demo-2 aside, prepare demo-1, reconnect demo-1, prepare demo-0, offer demo-0, reconnect demo-1", ""},
-		"a person's certificate": {1, func(in *Input) { left(in, 1); in.Snapshot.Replicas[0].Local.EndpointCertificate = "dbm" }, "", ""},
-		"expired, and a failover is stuck": {2, func(in *Input) { left(in, -1); in.Authority.Operation = &ag.Operation{} },
-			"prepare demo-1, offer demo-1, prepare demo-0, offer demo-0", "waiting for a primary"},
+		"at rest":            {replicas: 3, change: func(*Input) {}, steps: "", doing: ""},
+		"91 days left":       {replicas: 2, change: func(in *Input) { left(in, 91) }, steps: "", doing: ""},
+		"89 days left":       {replicas: 2, change: func(in *Input) { left(in, 89) }, steps: aside, doing: ""},
+		"a single replica":   {replicas: 1, change: request, steps: "prepare demo-0, offer demo-0", doing: ""},
+		"a pair":             {replicas: 2, change: request, steps: aside, doing: ""},
+		"a pair, Required":   {replicas: 2, change: func(in *Input) { request(in); in.Policy.Required = true }, steps: direct, doing: ""},
+		"clusterType NONE":   {replicas: 2, change: func(in *Input) { request(in); in.Policy.External = false }, steps: direct, doing: ""},
+		"paused":             {replicas: 2, change: func(in *Input) { request(in); in.Policy.Paused = true }, steps: "", doing: "paused"},
+		"during a failover":  {replicas: 2, change: func(in *Input) { left(in, 3); in.Authority.Operation = &ag.Operation{} }, steps: "", doing: "waiting for a primary"},
+		"during other work":  {replicas: 2, change: func(in *Input) { request(in); in.Busy = "join demo-2" }, steps: "", doing: "join demo-2"},
+		"a replica behind":   {replicas: 2, change: func(in *Input) { request(in); in.Snapshot.Replicas[1].Remote.Databases[0].Sync = ag.SyncSynchronizing }, steps: "", doing: "demo-1 to catch up"},
+		"an older manager":   {replicas: 2, change: func(in *Input) { request(in); in.Snapshot.Replicas[0].Manager.Level = 2 }, steps: "", doing: "kubectl mssql restart demo demo-0"},
+		"older, 6 days left": {replicas: 2, change: func(in *Input) { left(in, 6); in.Snapshot.Replicas[0].Manager.Level = 0 }, steps: direct, doing: ""},
+		"absent, 8 days left": {replicas: 3, change: func(in *Input) { left(in, 8); in.Snapshot.Replicas[2].Local = ag.Local{Reach: ag.ReachTimeout} },
+			steps: "", doing: "waiting for demo-2 to respond"},
+		"absent, 6 days left": {replicas: 3, change: func(in *Input) { left(in, 6); in.Snapshot.Replicas[2].Local = ag.Local{Reach: ag.ReachTimeout} },
+			steps: "prepare demo-1, reconnect demo-1 aside, prepare demo-0, offer demo-0", doing: "demo-2 to respond"},
+		"a witness tests the primary": {replicas: 3, change: func(in *Input) { request(in); in.Snapshot.Replicas[1].Mode = ag.ModeConfigurationOnly },
+			steps: "prepare demo-2, reconnect demo-2 aside, prepare demo-1, reconnect demo-1, prepare demo-0, offer demo-0, reconnect demo-1", doing: ""},
+		"a person's certificate": {replicas: 1, change: func(in *Input) { left(in, 1); in.Snapshot.Replicas[0].Local.EndpointCertificate = "dbm" }, steps: "", doing: ""},
+		"expired, and a failover is stuck": {replicas: 2, change: func(in *Input) { left(in, -1); in.Authority.Operation = &ag.Operation{} },
+			steps: "prepare demo-1, offer demo-1, prepare demo-0, offer demo-0", doing: "waiting for a primary"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -163,7 +163,7 @@ func TestOnlyOldCertificatesOfTheGroupAreObsolete(t *testing.T) {
 func TestTheSuccessorIsOneThatACrashHasLeftIfThatIsFit(t *testing.T) {
 	t.Parallel()
 	in := healthy(1)
-	r, spare := &in.Snapshot.Replicas[0], Stored{Name("demo-0", in.Now.Add(-day)), in.Now.AddDate(10, 0, 0)}
+	r, spare := &in.Snapshot.Replicas[0], Stored{Name: Name("demo-0", in.Now.Add(-day)), Expiry: in.Now.AddDate(10, 0, 0)}
 	if got := Successor(r, []Stored{spare}, in.Policy, in.Now); got != spare.Name {
 		t.Errorf("got %s", got)
 	}

@@ -76,43 +76,43 @@ func TestNext(t *testing.T) {
 		step    scaling.Step
 		blocked string
 	}{
-		"none leaves":       {3, 3, func(G) {}, "", scaling.Wait, ""},
-		"the highest first": {3, 1, func(G) {}, "g-2", scaling.MakeAsynchronous, ""},
-		"a dead one first":  {3, 1, func(g G) { died(g, 1) }, "g-1", scaling.MakeAsynchronous, ""},
-		"the primary first": {3, 1, func(g G) { g.Primary, g.Authority.Holder.Replica = at(g, 1), "g-1" }, "g-1", scaling.SwitchOver, ""},
-		"readers first":     {3, 2, func(g G) { at(g, 2).Pod.RoleLabel = ag.RoleSecondary }, "g-2", scaling.Unlabel, ""},
-		"recorded":          {3, 2, func(g G) { g.Primary.Local.Configured[2].Mode = ag.ModeAsynchronous }, "g-2", scaling.LeaveRule, ""},
-		"not recorded": {3, 2, func(g G) {
+		"none leaves":       {n: 3, stay: 3, change: func(G) {}, replica: "", step: scaling.Wait, blocked: ""},
+		"the highest first": {n: 3, stay: 1, change: func(G) {}, replica: "g-2", step: scaling.MakeAsynchronous, blocked: ""},
+		"a dead one first":  {n: 3, stay: 1, change: func(g G) { died(g, 1) }, replica: "g-1", step: scaling.MakeAsynchronous, blocked: ""},
+		"the primary first": {n: 3, stay: 1, change: func(g G) { g.Primary, g.Authority.Holder.Replica = at(g, 1), "g-1" }, replica: "g-1", step: scaling.SwitchOver, blocked: ""},
+		"readers first":     {n: 3, stay: 2, change: func(g G) { at(g, 2).Pod.RoleLabel = ag.RoleSecondary }, replica: "g-2", step: scaling.Unlabel, blocked: ""},
+		"recorded":          {n: 3, stay: 2, change: func(g G) { g.Primary.Local.Configured[2].Mode = ag.ModeAsynchronous }, replica: "g-2", step: scaling.LeaveRule, blocked: ""},
+		"not recorded": {n: 3, stay: 2, change: func(g G) {
 			g.Primary.Local.Configured[2].Mode, g.Authority.Rule.Set = ag.ModeAsynchronous, g.Authority.Rule.Set[:2]
-		}, "g-2", scaling.Remove, ""},
-		"removed":                  {3, 2, removeLast, "g-2", scaling.DropGroup, ""},
-		"removed and dead":         {3, 2, func(g G) { removeLast(g); died(g, 2) }, "g-2", scaling.Release, ""},
-		"no primary":               {3, 2, func(g G) { g.Primary = nil }, "g-2", scaling.Wait, ""},
-		"paused":                   {3, 2, func(g G) { g.Policy.Paused = true }, "g-2", scaling.Wait, "resume g"},
-		"not fenced":               {3, 2, func(g G) { g.Authority.Unfenced = []ag.Grant{{Run: ag.Run{Replica: "g-2"}}} }, "g-2", scaling.Wait, ""},
-		"may hold more":            {3, 2, func(g G) { g.Authority.Notes.MayHoldMore = []string{"g-2"} }, "g-2", scaling.Wait, "reinit g g-2"},
-		"a database outside":       {3, 2, outside(ag.DatabaseOnline), "g-2", scaling.Wait, "database own"},
-		"an ignored database":      {3, 2, func(g G) { outside(ag.DatabaseOnline)(g); g.Policy.IgnoredDatabases = []string{"o*"} }, "g-2", scaling.MakeAsynchronous, ""},
-		"a last certificate":       {3, 2, certificate("g-2"), "g-2", scaling.Wait, "last copy of certificate"},
-		"its other holder leaves":  {3, 1, certificate("g-1", "g-2"), "g-2", scaling.Wait, "last copy of certificate"},
-		"its other holder stays":   {3, 2, certificate("g-1", "g-2"), "g-2", scaling.MakeAsynchronous, ""},
-		"a leftover copy":          {3, 2, outside(ag.DatabaseRestoring), "g-2", scaling.MakeAsynchronous, ""},
-		"backups in the spool":     {3, 2, spool, "g-2", scaling.Wait, "upload the backups"},
-		"fenced, with backups":     {3, 2, func(g G) { spool(g); died(g, 2); at(g, 2).Fenced = true }, "g-2", scaling.MakeAsynchronous, ""},
-		"one that stays is behind": {3, 2, func(g G) { at(g, 1).Remote.Databases[0].Sync = ag.SyncSynchronizing }, "g-2", scaling.Wait, ""},
-		"one that stays has died":  {3, 2, func(g G) { died(g, 1) }, "g-2", scaling.Wait, "waiting for g-1"},
-		"one that stays is fenced": {3, 2, func(g G) { at(g, 1).Fenced = true }, "g-2", scaling.Wait, "fence off g g-1"},
-		"no quorum":                {3, 1, func(g G) { died(g, 1); died(g, 2) }, "g-2", scaling.Wait, "needs 2 of 3"},
-		"the dead half of a pair":  {2, 1, func(g G) { died(g, 1) }, "g-1", scaling.MakeAsynchronous, ""},
-		"dead beside a witness": {3, 1, func(g G) {
+		}, replica: "g-2", step: scaling.Remove, blocked: ""},
+		"removed":                  {n: 3, stay: 2, change: removeLast, replica: "g-2", step: scaling.DropGroup, blocked: ""},
+		"removed and dead":         {n: 3, stay: 2, change: func(g G) { removeLast(g); died(g, 2) }, replica: "g-2", step: scaling.Release, blocked: ""},
+		"no primary":               {n: 3, stay: 2, change: func(g G) { g.Primary = nil }, replica: "g-2", step: scaling.Wait, blocked: ""},
+		"paused":                   {n: 3, stay: 2, change: func(g G) { g.Policy.Paused = true }, replica: "g-2", step: scaling.Wait, blocked: "resume g"},
+		"not fenced":               {n: 3, stay: 2, change: func(g G) { g.Authority.Unfenced = []ag.Grant{{Run: ag.Run{Replica: "g-2"}}} }, replica: "g-2", step: scaling.Wait, blocked: ""},
+		"may hold more":            {n: 3, stay: 2, change: func(g G) { g.Authority.Notes.MayHoldMore = []string{"g-2"} }, replica: "g-2", step: scaling.Wait, blocked: "reinit g g-2"},
+		"a database outside":       {n: 3, stay: 2, change: outside(ag.DatabaseOnline), replica: "g-2", step: scaling.Wait, blocked: "database own"},
+		"an ignored database":      {n: 3, stay: 2, change: func(g G) { outside(ag.DatabaseOnline)(g); g.Policy.IgnoredDatabases = []string{"o*"} }, replica: "g-2", step: scaling.MakeAsynchronous, blocked: ""},
+		"a last certificate":       {n: 3, stay: 2, change: certificate("g-2"), replica: "g-2", step: scaling.Wait, blocked: "last copy of certificate"},
+		"its other holder leaves":  {n: 3, stay: 1, change: certificate("g-1", "g-2"), replica: "g-2", step: scaling.Wait, blocked: "last copy of certificate"},
+		"its other holder stays":   {n: 3, stay: 2, change: certificate("g-1", "g-2"), replica: "g-2", step: scaling.MakeAsynchronous, blocked: ""},
+		"a leftover copy":          {n: 3, stay: 2, change: outside(ag.DatabaseRestoring), replica: "g-2", step: scaling.MakeAsynchronous, blocked: ""},
+		"backups in the spool":     {n: 3, stay: 2, change: spool, replica: "g-2", step: scaling.Wait, blocked: "upload the backups"},
+		"fenced, with backups":     {n: 3, stay: 2, change: func(g G) { spool(g); died(g, 2); at(g, 2).Fenced = true }, replica: "g-2", step: scaling.MakeAsynchronous, blocked: ""},
+		"one that stays is behind": {n: 3, stay: 2, change: func(g G) { at(g, 1).Remote.Databases[0].Sync = ag.SyncSynchronizing }, replica: "g-2", step: scaling.Wait, blocked: ""},
+		"one that stays has died":  {n: 3, stay: 2, change: func(g G) { died(g, 1) }, replica: "g-2", step: scaling.Wait, blocked: "waiting for g-1"},
+		"one that stays is fenced": {n: 3, stay: 2, change: func(g G) { at(g, 1).Fenced = true }, replica: "g-2", step: scaling.Wait, blocked: "fence off g g-1"},
+		"no quorum":                {n: 3, stay: 1, change: func(g G) { died(g, 1); died(g, 2) }, replica: "g-2", step: scaling.Wait, blocked: "needs 2 of 3"},
+		"the dead half of a pair":  {n: 2, stay: 1, change: func(g G) { died(g, 1) }, replica: "g-1", step: scaling.MakeAsynchronous, blocked: ""},
+		"dead beside a witness": {n: 3, stay: 1, change: func(g G) {
 			g.Primary.Local.Configured[2].Mode, g.Authority.Rule.Set = ag.ModeConfigurationOnly, g.Authority.Rule.Set[:2]
 			died(g, 1)
-		}, "g-1", scaling.Wait, "the witness must be removed first"},
-		"a witness beside the primary alone": {2, 1, witnessSecond, "g-1", scaling.Wait, "add a SynchronousCommit replica"},
-		"a witness before a higher replica":  {3, 1, witnessSecond, "g-1", scaling.Remove, ""},
-		"its removal is not committed":       {3, 2, func(g G) { removeLast(g); g.Primary.Local.CommitPendingFor = time.Second }, "g-2", scaling.Wait, ""},
-		"a pair without a Lease":             {2, 1, func(g G) { g.Policy.External = false }, "g-1", scaling.LowerRequired, ""},
-		"a pair with a manager 0.1.0":        {2, 1, func(g G) { g.Primary.Manager.Level = 0 }, "g-1", scaling.Wait, "restart g g-0"},
+		}, replica: "g-1", step: scaling.Wait, blocked: "the witness must be removed first"},
+		"a witness beside the primary alone": {n: 2, stay: 1, change: witnessSecond, replica: "g-1", step: scaling.Wait, blocked: "add a SynchronousCommit replica"},
+		"a witness before a higher replica":  {n: 3, stay: 1, change: witnessSecond, replica: "g-1", step: scaling.Remove, blocked: ""},
+		"its removal is not committed":       {n: 3, stay: 2, change: func(g G) { removeLast(g); g.Primary.Local.CommitPendingFor = time.Second }, replica: "g-2", step: scaling.Wait, blocked: ""},
+		"a pair without a Lease":             {n: 2, stay: 1, change: func(g G) { g.Policy.External = false }, replica: "g-1", step: scaling.LowerRequired, blocked: ""},
+		"a pair with a manager 0.1.0":        {n: 2, stay: 1, change: func(g G) { g.Primary.Manager.Level = 0 }, replica: "g-1", step: scaling.Wait, blocked: "restart g g-0"},
 	} {
 		g := group(c.n, c.stay)
 		c.change(g)
@@ -133,14 +133,14 @@ func TestKnown_FindsReplicasThatTheStatusHasLost(t *testing.T) {
 		change func(*scaling.Group)
 		want   int
 	}{
-		"by the primary":           {func(*scaling.Group) {}, 4},
-		"by the Lease":             {func(g *scaling.Group) { g.Primary = nil }, 4},
-		"by the newest of all":     {func(g *scaling.Group) { g.Primary, g.Authority = nil, ag.Authority{} }, 4},
-		"not while one is missing": {func(g *scaling.Group) { g.Primary, g.Authority = nil, ag.Authority{}; died(g, 0) }, 2},
-		"not by an outdated volume": {func(g *scaling.Group) {
+		"by the primary":           {change: func(*scaling.Group) {}, want: 4},
+		"by the Lease":             {change: func(g *scaling.Group) { g.Primary = nil }, want: 4},
+		"by the newest of all":     {change: func(g *scaling.Group) { g.Primary, g.Authority = nil, ag.Authority{} }, want: 4},
+		"not while one is missing": {change: func(g *scaling.Group) { g.Primary, g.Authority = nil, ag.Authority{}; died(g, 0) }, want: 2},
+		"not by an outdated volume": {change: func(g *scaling.Group) {
 			g.Primary, g.Authority = nil, ag.Authority{}
 			at(g, 0).Local.Sequence, at(g, 0).Local.Configured = 8, at(g, 0).Local.Configured[:1]
-		}, 2},
+		}, want: 2},
 	} {
 		g := group(4, 4)
 		shorten(g, 2)
@@ -197,17 +197,17 @@ func TestStandsIn(t *testing.T) {
 		change func(G)
 		want   bool
 	}{
-		"the removal goes on":      {func(G) {}, false},
-		"one that stays is fenced": {func(g G) { at(g, 1).Fenced = true }, true},
-		"one that stays has died":  {func(g G) { died(g, 1) }, true},
-		"no quorum":                {func(g G) { died(g, 1); died(g, 2) }, false},
-		"half of a pair has died":  {func(g G) { pair(g); died(g, 1) }, false},
-		"and commits need none":    {func(g G) { pair(g); died(g, 1); g.Primary.Local.RequiredToCommit = 0 }, true},
-		"half of a pair will stop": {func(g G) { pair(g); at(g, 1).Pod.Terminating = true }, true},
-		"a change is pending":      {func(g G) { died(g, 1); g.Primary.Local.CommitPendingFor = time.Second }, false},
-		"it has died too":          {func(g G) { died(g, 1); died(g, 3) }, false},
-		"it was never synchronous": {func(g G) { died(g, 1); at(g, 3).Mode = ag.ModeAsynchronous }, false},
-		"it is out of the group":   {func(g G) { died(g, 1); removeLast(g) }, false},
+		"the removal goes on":      {change: func(G) {}, want: false},
+		"one that stays is fenced": {change: func(g G) { at(g, 1).Fenced = true }, want: true},
+		"one that stays has died":  {change: func(g G) { died(g, 1) }, want: true},
+		"no quorum":                {change: func(g G) { died(g, 1); died(g, 2) }, want: false},
+		"half of a pair has died":  {change: func(g G) { pair(g); died(g, 1) }, want: false},
+		"and commits need none":    {change: func(g G) { pair(g); died(g, 1); g.Primary.Local.RequiredToCommit = 0 }, want: true},
+		"half of a pair will stop": {change: func(g G) { pair(g); at(g, 1).Pod.Terminating = true }, want: true},
+		"a change is pending":      {change: func(g G) { died(g, 1); g.Primary.Local.CommitPendingFor = time.Second }, want: false},
+		"it has died too":          {change: func(g G) { died(g, 1); died(g, 3) }, want: false},
+		"it was never synchronous": {change: func(g G) { died(g, 1); at(g, 3).Mode = ag.ModeAsynchronous }, want: false},
+		"it is out of the group":   {change: func(g G) { died(g, 1); removeLast(g) }, want: false},
 	} {
 		g := group(4, 3)
 		g.Primary.Local.Configured[3].Mode = ag.ModeAsynchronous

@@ -117,7 +117,7 @@ func (s State) step(text string) (State, int) {
 		case two == "--":
 			return State{kind: lineComment}, 2
 		case two == "/*":
-			return State{comment, 1}, 2
+			return State{kind: comment, depth: 1}, 2
 		case text[0] == '\'':
 			return State{kind: single}, 1
 		case text[0] == '"':
@@ -140,11 +140,11 @@ func (s State) step(text string) (State, int) {
 	case comment:
 		switch {
 		case two == "/*":
-			return State{comment, s.depth + 1}, 2
+			return State{kind: comment, depth: s.depth + 1}, 2
 		case two == "*/" && s.depth == 1:
 			return State{}, 2
 		case two == "*/":
-			return State{comment, s.depth - 1}, 2
+			return State{kind: comment, depth: s.depth - 1}, 2
 		}
 	}
 	return s, 1

@@ -31,11 +31,11 @@ type run struct {
 func (p *Places) add(place Place) {
 	p.lines++
 	if n := len(p.runs); n == 0 || p.runs[n-1].at(p.lines) != place {
-		p.runs = append(p.runs, run{p.lines, place})
+		p.runs = append(p.runs, run{from: p.lines, place: place})
 	}
 }
 
-func (r run) at(line int) Place { return Place{r.place.File, r.place.Line + line - r.from} }
+func (r run) at(line int) Place { return Place{File: r.place.File, Line: r.place.Line + line - r.from} }
 
 // First returns the first line of the batch that is not blank.
 func (p Places) First() Place { return p.first }

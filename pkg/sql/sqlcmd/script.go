@@ -47,7 +47,7 @@ type Source struct {
 
 // Text returns a script that is in memory.
 func Text(path, text string) Source {
-	return Source{path, func(yield func(string, error) bool) {
+	return Source{Path: path, Lines: func(yield func(string, error) bool) {
 		for line := range strings.Lines(text) {
 			if !yield(line, nil) {
 				return
@@ -134,7 +134,7 @@ func (r *Reader) collect(batches *[]Batch) func(Batch, Places) error {
 
 func (r *Reader) undefined() error {
 	if err := r.Variables.Undefined(r.unknown); err != nil {
-		return &Error{r.unknownAt, err}
+		return &Error{Place: r.unknownAt, Err: err}
 	}
 	return nil
 }
@@ -161,7 +161,7 @@ func (r *Reader) file(s Source, within []string) error {
 			if _, placed := errors.AsType[*Error](err); placed {
 				return err
 			}
-			return &Error{at, err}
+			return &Error{Place: at, Err: err}
 		}
 		if r.ended {
 			break
@@ -209,7 +209,7 @@ func (r *Reader) add(text string) error {
 	}
 	if r.MostBatch > 0 {
 		if r.size += wideSize(text); r.size > r.MostBatch {
-			return &Error{cmp.Or(r.places.first, r.at), fmt.Errorf("the batch that begins here is larger than SQL Server accepts (%s, at 2 bytes a character): add a GO line before %s", humanize.Size(int64(r.MostBatch)), r.at)}
+			return &Error{Place: cmp.Or(r.places.first, r.at), Err: fmt.Errorf("the batch that begins here is larger than SQL Server accepts (%s, at 2 bytes a character): add a GO line before %s", humanize.Size(int64(r.MostBatch)), r.at)}
 		}
 	}
 	if r.take != nil {

@@ -39,9 +39,9 @@ func TakeBackup(b Backup) string {
 		on   bool
 		text string
 	}{
-		{b.Differential, "DIFFERENTIAL"}, {b.CopyOnly, "COPY_ONLY"}, {b.Tail, "NO_TRUNCATE, CONTINUE_AFTER_ERROR"},
-		{true, "FORMAT, CHECKSUM"}, {b.Compress, "COMPRESSION"},
-		{b.Certificate != "", "ENCRYPTION (ALGORITHM = AES_256, SERVER CERTIFICATE = " + Ident(b.Certificate) + ")"}, {true, "NAME = " + backupName(b.ID)},
+		{on: b.Differential, text: "DIFFERENTIAL"}, {on: b.CopyOnly, text: "COPY_ONLY"}, {on: b.Tail, text: "NO_TRUNCATE, CONTINUE_AFTER_ERROR"},
+		{on: true, text: "FORMAT, CHECKSUM"}, {on: b.Compress, text: "COMPRESSION"},
+		{on: b.Certificate != "", text: "ENCRYPTION (ALGORITHM = AES_256, SERVER CERTIFICATE = " + Ident(b.Certificate) + ")"}, {on: true, text: "NAME = " + backupName(b.ID)},
 	} {
 		if o.on {
 			options = append(options, o.text)

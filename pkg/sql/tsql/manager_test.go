@@ -12,8 +12,8 @@ import (
 func TestServerName_IsRegisteredAnew(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct{ name, registered, want string }{
-		{"with an old name", "it's", "EXEC sp_dropserver N'it''s';\nEXEC sp_addserver N'ag1-0', N'local';"},
-		{"without one", "", "EXEC sp_addserver N'ag1-0', N'local';"},
+		{name: "with an old name", registered: "it's", want: "EXEC sp_dropserver N'it''s';\nEXEC sp_addserver N'ag1-0', N'local';"},
+		{name: "without one", registered: "", want: "EXEC sp_addserver N'ag1-0', N'local';"},
 	} {
 		if diff := cmp.Diff(tt.want, tsql.RenameServer(tt.registered, "ag1-0")); diff != "" {
 			t.Errorf("%s:\n%s", tt.name, diff)
@@ -27,9 +27,9 @@ func TestManagersReadings_AskForTheirSetsOfOneGroup(t *testing.T) {
 		name, text    string
 		sets, ofGroup int
 	}{
-		{"state", tsql.ManagerState("a'g"), tsql.ManagerStateSets, 2},
-		{"databases", tsql.ManagerDatabases("a'g"), tsql.ManagerDatabasesSets, 2},
-		{"copies", tsql.ManagerCopies("a'g"), tsql.ManagerCopiesSets, 2},
+		{name: "state", text: tsql.ManagerState("a'g"), sets: tsql.ManagerStateSets, ofGroup: 2},
+		{name: "databases", text: tsql.ManagerDatabases("a'g"), sets: tsql.ManagerDatabasesSets, ofGroup: 2},
+		{name: "copies", text: tsql.ManagerCopies("a'g"), sets: tsql.ManagerCopiesSets, ofGroup: 2},
 	} {
 		if got := strings.Count(tt.text, "SELECT ") - strings.Count(tt.text, "(SELECT "); got != tt.sets {
 			t.Errorf("%s: %d result sets, want %d", tt.name, got, tt.sets)

@@ -130,11 +130,11 @@ func ReadKeytab(file []byte, realm, account string) (version int64, services []s
 			account, realm, listNames(all))
 	}
 	newest := slices.MaxFunc(own, func(a, b entry) int { return cmp.Compare(a.version, b.version) }).version
-	if !slices.Contains(own, entry{account, realm, newest, true}) {
+	if !slices.Contains(own, entry{name: account, realm: realm, version: newest, aes: true}) {
 		return 0, nil, fmt.Errorf("has no AES key of %s in version %d; create it again with aes256-cts-hmac-sha1-96", account, newest)
 	}
 	for _, e := range all {
-		if strings.HasPrefix(e.name, Service) && e == (entry{e.name, realm, newest, true}) {
+		if strings.HasPrefix(e.name, Service) && e == (entry{name: e.name, realm: realm, version: newest, aes: true}) {
 			services = append(services, strings.ToValidUTF8(e.name, "?"))
 		}
 	}

@@ -49,15 +49,15 @@ func TestReadKeytab_SaysWhatToDo(t *testing.T) {
 		file        []byte
 		realm, says string
 	}{
-		"base64":                {[]byte("BQIAAABHAAEACUNPUlAuVEVTVA=="), "CORP.TEST", "in base64"},
-		"cut short":             {whole[:len(whole)-9], "CORP.TEST", damaged},
-		"a line feed after it":  {append(slices.Clone(whole), '\n'), "CORP.TEST", damaged},
-		"no entries":            {whole[:2], "CORP.TEST", "(it has none)"},
-		"another realm":         {whole, "OTHER.TEST", `"sqluser@CORP.TEST"`},
-		"another case":          {keytabs.File(t, key("SQLUser", 2, aes), key(service, 2, aes)), "CORP.TEST", "spell account"},
-		"RC4 only":              {keytabs.File(t, key("sqluser", 2, aes), key("sqluser", 3, rc4), key(service, 3, aes)), "CORP.TEST", "no AES key of sqluser in version 3"},
-		"RC4 for the service":   {keytabs.File(t, key("sqluser", 2, aes), key(service, 2, rc4)), "CORP.TEST", "MSSQLSvc/HOST:PORT"},
-		"the service is behind": {keytabs.File(t, key("sqluser", 3, aes), key(service, 2, aes)), "CORP.TEST", "MSSQLSvc/HOST:PORT in version 3"},
+		"base64":                {file: []byte("BQIAAABHAAEACUNPUlAuVEVTVA=="), realm: "CORP.TEST", says: "in base64"},
+		"cut short":             {file: whole[:len(whole)-9], realm: "CORP.TEST", says: damaged},
+		"a line feed after it":  {file: append(slices.Clone(whole), '\n'), realm: "CORP.TEST", says: damaged},
+		"no entries":            {file: whole[:2], realm: "CORP.TEST", says: "(it has none)"},
+		"another realm":         {file: whole, realm: "OTHER.TEST", says: `"sqluser@CORP.TEST"`},
+		"another case":          {file: keytabs.File(t, key("SQLUser", 2, aes), key(service, 2, aes)), realm: "CORP.TEST", says: "spell account"},
+		"RC4 only":              {file: keytabs.File(t, key("sqluser", 2, aes), key("sqluser", 3, rc4), key(service, 3, aes)), realm: "CORP.TEST", says: "no AES key of sqluser in version 3"},
+		"RC4 for the service":   {file: keytabs.File(t, key("sqluser", 2, aes), key(service, 2, rc4)), realm: "CORP.TEST", says: "MSSQLSvc/HOST:PORT"},
+		"the service is behind": {file: keytabs.File(t, key("sqluser", 3, aes), key(service, 2, aes)), realm: "CORP.TEST", says: "MSSQLSvc/HOST:PORT in version 3"},
 	} {
 		if _, _, err := ReadKeytab(c.file, c.realm, "sqluser"); err == nil || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%s: %v", name, err)

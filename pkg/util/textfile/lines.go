@@ -89,7 +89,7 @@ func open(name string, r io.Reader, encodingName string) (*file, error) {
 	case enc == unicode.UTF8:
 		f.encoding = utf8Name
 	default:
-		f.text = bufio.NewReader(transform.NewReader(raw, strict{enc.NewDecoder(), enc}))
+		f.text = bufio.NewReader(transform.NewReader(raw, strict{Transformer: enc.NewDecoder(), encoding: enc}))
 	}
 	return f, nil
 }

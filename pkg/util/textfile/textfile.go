@@ -32,9 +32,9 @@ func (e *Error) Error() string {
 
 // marks are what editors put in front of a file to name its encoding.
 var marks = []struct{ bytes, encoding string }{
-	{"\xef\xbb\xbf", utf8Name},
-	{"\xff\xfe", "UTF-16LE"},
-	{"\xfe\xff", "UTF-16BE"},
+	{bytes: "\xef\xbb\xbf", encoding: utf8Name},
+	{bytes: "\xff\xfe", encoding: "UTF-16LE"},
+	{bytes: "\xfe\xff", encoding: "UTF-16BE"},
 }
 
 const utf8Name = "UTF-8"

@@ -53,7 +53,7 @@ func (b bench) restore(t *testing.T) {
 	const perLog = 20 * time.Millisecond
 	r.Run("EXEC mssqlsim.fault @kind = N'slowbackup', @rate = N'%d'", r.Sets[1].RawBytes*int64(time.Second/perLog))
 	restoring := timed(func() { restoreAll(r, dir) })
-	r.Remote.Mover = distant{r.Remote.Mover, restoring * downloadsAtOnce / time.Duration(len(r.Sets))}
+	r.Remote.Mover = distant{Mover: r.Remote.Mover, latency: restoring * downloadsAtOnce / time.Duration(len(r.Sets))}
 	downloading := timed(func() { downloadAll(t, r, dir) })
 
 	both := timed(func() { r.Restored(restores.Task("orders", time.Time{}, "orders", ag.RestoreOrdinary)) })

@@ -187,7 +187,7 @@ func (c *container) start(loops []func(context.Context)) (stop func()) {
 
 func (c *container) serveManager(l net.Listener) {
 	s := &managerapi.Server{Handler: onVolume{c.loops.Handler()}, Credentials: c.options.Credentials(), Replicas: c.config.ReplicaNames(), Log: c.pod.log}
-	if err := s.Serve(c.ctx, countingListener{l, &c.pod.farm.handshakes}); err != nil {
+	if err := s.Serve(c.ctx, countingListener{Listener: l, count: &c.pod.farm.handshakes}); err != nil {
 		c.pod.log.Error("The instance manager no longer answers", "err", err)
 	}
 }

@@ -37,7 +37,7 @@ func (b *bench) failovers(ctx context.Context) error {
 		for i, turn := range []struct {
 			name, program string
 			turns         *[]zoneLoss
-		}{{"This build", present, &is}, {"0.3.0", b.release, &was}} {
+		}{{name: "This build", program: present, turns: &is}, {name: "0.3.0", program: b.release, turns: &was}} {
 			if b.program = turn.program; round+i > 0 {
 				if err := b.restartController(ctx, syscall.SIGTERM); err != nil {
 					return err
@@ -92,7 +92,7 @@ func (b *bench) loseZone(ctx context.Context, build string, groups []*group) (zo
 	}
 	b.report.note("%s: %d primaries killed at once: first %v, median %v, last %v. That took %s. Requests to the API server meanwhile: %v.",
 		build, len(times), times[0], times[len(times)/2], slices.Max(times), used, after.since(before))
-	return zoneLoss{single[len(single)/2].Seconds(), slices.Max(times).Seconds()}, b.restartServers(ctx)
+	return zoneLoss{single: single[len(single)/2].Seconds(), last: slices.Max(times).Seconds()}, b.restartServers(ctx)
 }
 
 // killPrimaries returns, in ascending order, the times from the kill to the first commit on another server. The killed

@@ -73,7 +73,7 @@ func (l *ledger) ack(n int64, now time.Time) {
 			l.waited += d
 		}
 		if d >= longGap {
-			l.gaps = append(l.gaps, Gap{l.lastAck, d.Seconds(), l.failed})
+			l.gaps = append(l.gaps, Gap{From: l.lastAck, Seconds: d.Seconds(), Failed: l.failed})
 		}
 	}
 	l.lastAck, l.failed = now, time.Time{}
@@ -81,7 +81,7 @@ func (l *ledger) ack(n int64, now time.Time) {
 		l.acked[k-1].Last = n
 		return
 	}
-	l.acked = append(l.acked, Range{n, n})
+	l.acked = append(l.acked, Range{First: n, Last: n})
 }
 
 func (l *ledger) fail(n int64, sent bool, err error, now time.Time) {

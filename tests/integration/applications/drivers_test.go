@@ -43,7 +43,7 @@ type answer struct{ Login, DB string }
 // check compares the answer with the target. A login without a database arrives in master.
 func check(t *testing.T, name string, to connstr.Target, got answer) {
 	t.Helper()
-	if want := (answer{to.Login, cmp.Or(to.Database, "master")}); got != want {
+	if want := (answer{Login: to.Login, DB: cmp.Or(to.Database, "master")}); got != want {
 		t.Errorf("%s: logged in as %q, want %q", name, got, want)
 	}
 }
@@ -220,7 +220,7 @@ func TestSqlcmd(t *testing.T) {
 			continue
 		}
 		login, db, _ := strings.Cut(strings.TrimSpace(out), "\n")
-		check(t, name, to, answer{login, db})
+		check(t, name, to, answer{Login: login, DB: db})
 	}
 	to.Host = "127.0.0.1" // a name that the certificate does not have
 	if out, err := sqlcmd(to); err == nil || !strings.Contains(out, "certificate") {

@@ -113,7 +113,7 @@ func TestConnectionString_IsPrintedAfterALogin(t *testing.T) {
 		for flags, want := range map[string]struct {
 			to  connstr.Target
 			pod string
-		}{"": {inside, "demo-0"}, " --read-only": {reading, "demo-1"}, " --external": {outside, "demo-0"}} {
+		}{"": {to: inside, pod: "demo-0"}, " --read-only": {to: reading, pod: "demo-1"}, " --external": {to: outside, pod: "demo-0"}} {
 			code, out, errOut := connect(t, a, strings.Fields("connection-string demo --for "+string(d)+flags)...)
 			text, err := want.to.For(d)
 			if err != nil {

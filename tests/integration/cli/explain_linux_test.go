@@ -13,9 +13,9 @@ func TestSQL_PointsToTheExplanationOfAnError(t *testing.T) {
 		env, args []string
 		hint      string
 	}{
-		{nil, []string{"-Q", "CREATE DATABASE a\nGO\nUSE a\nGO\nDROP DATABASE a"}, " explain Msg 3702\n"},
-		{[]string{"MSSQL_PASSWORD=wrong"}, []string{"-Q", "SELECT 1"}, " explain Msg 18456\n"},
-		{nil, []string{"-Q", "SELECT * FROM nothere"}, ""},
+		{env: nil, args: []string{"-Q", "CREATE DATABASE a\nGO\nUSE a\nGO\nDROP DATABASE a"}, hint: " explain Msg 3702\n"},
+		{env: []string{"MSSQL_PASSWORD=wrong"}, args: []string{"-Q", "SELECT 1"}, hint: " explain Msg 18456\n"},
+		{env: nil, args: []string{"-Q", "SELECT * FROM nothere"}, hint: ""},
 	} {
 		code, _, errOut := runSQL(t, slices.Concat(env, c.env), c.args...)
 		if code == 0 || !strings.HasSuffix(errOut, c.hint) || c.hint == "" && strings.Contains(errOut, "explain") {

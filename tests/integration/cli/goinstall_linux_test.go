@@ -61,7 +61,7 @@ func TestGoInstall_GivesAPluginThatKnowsItsVersion(t *testing.T) {
 		name string
 		env  func(dir string) []string // where the module comes from
 	}{
-		{"a module proxy", func(dir string) []string {
+		{name: "a module proxy", env: func(dir string) []string {
 			at := filepath.Join(dir, "proxy", filepath.FromSlash(module), "@v")
 			if err := os.MkdirAll(at, 0o755); err != nil {
 				t.Fatal(err)
@@ -78,7 +78,7 @@ func TestGoInstall_GivesAPluginThatKnowsItsVersion(t *testing.T) {
 			}
 			return []string{"GOPROXY=" + url(filepath.Join(dir, "proxy")) + "," + others, "GONOPROXY=none"}
 		}},
-		{"the repository", func(dir string) []string {
+		{name: "the repository", env: func(dir string) []string {
 			repository, config := filepath.Join(dir, "repository.git"), filepath.Join(dir, "gitconfig")
 			run(root, "git", nil, "clone", "--quiet", "--bare", "--shared", root, repository)
 			run(repository, "git", nil, "update-ref", "refs/tags/v"+release, strings.TrimSpace(run(root, "git", nil, "rev-parse", "HEAD")))
@@ -101,10 +101,10 @@ func TestGoInstall_GivesAPluginThatKnowsItsVersion(t *testing.T) {
 		})
 		env := []string{"HOME=" + dir, "KUBECONFIG=" + a.Kubeconfig(t, dir, "default")}
 		for _, c := range []struct{ args, want string }{
-			{"version --client", release},
-			{"install --dry-run=client -o yaml", "kubectl-mssql:" + release},
-			{"create ag demo --accept-eula", "demo"},
-			{"status demo", "demo"},
+			{args: "version --client", want: release},
+			{args: "install --dry-run=client -o yaml", want: "kubectl-mssql:" + release},
+			{args: "create ag demo --accept-eula", want: "demo"},
+			{args: "status demo", want: "demo"},
 		} {
 			if got := run(dir, filepath.Join(dir, "bin", "kubectl-mssql"), env, strings.Fields(c.args)...); !strings.Contains(got, c.want) {
 				t.Errorf("installed from %s: %s does not name %s:\n%s", from.name, c.args, c.want, got)

@@ -62,9 +62,9 @@ func TestHints_LeadToTheSamePlace(t *testing.T) {
 		verb string
 		want []string
 	}{
-		{[]string{"fence", "on", "demo", "demo-1", "--dry-run"}, "fence off", []string{"fence", "off", "demo", "demo-1"}},
-		{[]string{"status", "other"}, "list", []string{"list"}},
-		{[]string{"scale", "demo", "--replicas", "1"}, "version", []string{"version"}},
+		{args: []string{"fence", "on", "demo", "demo-1", "--dry-run"}, verb: "fence off", want: []string{"fence", "off", "demo", "demo-1"}},
+		{args: []string{"status", "other"}, verb: "list", want: []string{"list"}},
+		{args: []string{"scale", "demo", "--replicas", "1"}, verb: "version", want: []string{"version"}},
 	} {
 		_, out, errOut := connect(t, a, append(c.args, "-n", "data", "--context", "test")...)
 		got := there(t, pasted(t, out+errOut, c.verb))

@@ -80,8 +80,8 @@ func TestShells_CompleteVerbsNamesAndReplicas(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, line := range []struct{ tab, rest, want string }{
-				{"kubectl-mssql stat\tde\t", "-o name\r", "sqlserveravailabilitygroup.kubectl-mssql.io/demo"},
-				{"kubectl-mssql logs demo de\t", "1 --no-operator\r", "the log of one"},
+				{tab: "kubectl-mssql stat\tde\t", rest: "-o name\r", want: "sqlserveravailabilitygroup.kubectl-mssql.io/demo"},
+				{tab: "kubectl-mssql logs demo de\t", rest: "1 --no-operator\r", want: "the log of one"},
 			} {
 				from := len(term.text())
 				a.Forget()

@@ -230,7 +230,7 @@ func (s *scripts) run(program string, args ...string) scriptResult {
 	code := exitCode(cmd.Run())
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	r := scriptResult{code, s.heard, out.String()}
+	r := scriptResult{code: code, batches: s.heard, output: out.String()}
 	s.heard = nil
 	return r
 }

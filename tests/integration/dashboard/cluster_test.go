@@ -34,7 +34,7 @@ type cluster struct {
 
 func newCluster(t *testing.T) cluster {
 	t.Helper()
-	c := cluster{clitest.Start(t), time.Now().Truncate(time.Second)}
+	c := cluster{API: clitest.Start(t), now: time.Now().Truncate(time.Second)}
 	c.Add(t, &appsv1.Deployment{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "mssql-system", Name: "controller", Labels: map[string]string{manifests.LabelPart: manifests.LabelPartValue}},
 		Status:     appsv1.DeploymentStatus{ReadyReplicas: 1},

@@ -99,16 +99,16 @@ func TestToolsFollowDatabasesAndLogins(t *testing.T) {
 			ready metav1.Condition
 			want  string
 		}{
-			{declared.No(v1alpha1.ReasonServerUnavailable, "no group"), "Progressing:ServerUnavailable | InProgress | Progressing"},
-			{declared.Unknown(v1alpha1.ReasonServerUnavailable, "no primary"), "Progressing:ServerUnavailable | InProgress | Progressing"},
-			{declared.No(v1alpha1.ReasonWaitingForDatabase, "no database"), "Progressing:WaitingForDatabase | InProgress | Progressing"},
-			{declared.No(v1alpha1.ReasonInitializing, "scripts run"), "Progressing:Initializing | InProgress | Progressing"},
-			{declared.No(v1alpha1.ReasonFollowing, "until a cutover"), "Progressing:Following | InProgress | Progressing"},
-			{declared.No(v1alpha1.ReasonImportGap, "a backup is missing"), "Degraded:ImportGap | InProgress | Degraded"},
-			{declared.No(v1alpha1.ReasonImportFailed, "damaged"), "Degraded:ImportFailed | Failed | Degraded"},
-			{declared.No(v1alpha1.ReasonInitFailed, "a script failed"), "Degraded:InitFailed | Failed | Degraded"},
-			{declared.No(v1alpha1.ReasonLoginRefused, "too many rights"), "Degraded:LoginRefused | Failed | Degraded"},
-			{declared.Yes("it is there"), "Ready | Current | Healthy"},
+			{ready: declared.No(v1alpha1.ReasonServerUnavailable, "no group"), want: "Progressing:ServerUnavailable | InProgress | Progressing"},
+			{ready: declared.Unknown(v1alpha1.ReasonServerUnavailable, "no primary"), want: "Progressing:ServerUnavailable | InProgress | Progressing"},
+			{ready: declared.No(v1alpha1.ReasonWaitingForDatabase, "no database"), want: "Progressing:WaitingForDatabase | InProgress | Progressing"},
+			{ready: declared.No(v1alpha1.ReasonInitializing, "scripts run"), want: "Progressing:Initializing | InProgress | Progressing"},
+			{ready: declared.No(v1alpha1.ReasonFollowing, "until a cutover"), want: "Progressing:Following | InProgress | Progressing"},
+			{ready: declared.No(v1alpha1.ReasonImportGap, "a backup is missing"), want: "Degraded:ImportGap | InProgress | Degraded"},
+			{ready: declared.No(v1alpha1.ReasonImportFailed, "damaged"), want: "Degraded:ImportFailed | Failed | Degraded"},
+			{ready: declared.No(v1alpha1.ReasonInitFailed, "a script failed"), want: "Degraded:InitFailed | Failed | Degraded"},
+			{ready: declared.No(v1alpha1.ReasonLoginRefused, "too many rights"), want: "Degraded:LoginRefused | Failed | Degraded"},
+			{ready: declared.Yes("it is there"), want: "Ready | Current | Healthy"},
 		} {
 			declared.Fill(o, step.ready, nil, statustest.Now)
 			if got := toolsSay(t, o.Declaration().Kind, o); got != step.want {

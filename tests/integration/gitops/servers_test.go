@@ -91,56 +91,56 @@ func TestToolsAgreeWithStatusOnAGroup(t *testing.T) {
 		change func(*facts)
 		want   string
 	}{
-		"starting": {func(f *facts) { notCreated(f); f.Report, f.Scope.Pods = nil, nil }, "Starting warning | Progressing:NotInitialized | InProgress | Progressing"},
-		"healthy":  {func(*facts) {}, "Healthy ok | Ready | Current | Healthy"},
-		"degraded": {losePod, "Degraded warning | Ready Degraded:ReplicasMissing | InProgress | Degraded"},
-		"blocked":  {block, "Blocked error | Degraded:NotEnoughAnswers | Failed | Degraded"},
+		"starting": {change: func(f *facts) { notCreated(f); f.Report, f.Scope.Pods = nil, nil }, want: "Starting warning | Progressing:NotInitialized | InProgress | Progressing"},
+		"healthy":  {change: func(*facts) {}, want: "Healthy ok | Ready | Current | Healthy"},
+		"degraded": {change: losePod, want: "Degraded warning | Ready Degraded:ReplicasMissing | InProgress | Degraded"},
+		"blocked":  {change: block, want: "Blocked error | Degraded:NotEnoughAnswers | Failed | Degraded"},
 
-		"being created": {notCreated, "Bootstrapping warning | Progressing:Initializing | InProgress | Progressing"},
-		"its Secret comes later": {func(f *facts) { notCreated(f); f.Scope.Refuse(v1alpha1.ReasonSecretMissing, "no Secret") },
-			"Pending warning | Progressing:SecretMissing | InProgress | Progressing"},
-		"its password is weak": {func(f *facts) { notCreated(f); f.Scope.Refuse(v1alpha1.ReasonWeakPassword, "too short") },
-			"Pending warning | Degraded:WeakPassword | Failed | Degraded"},
-		"its image is not found": {func(f *facts) { notCreated(f); f.Scope.Refuse(v1alpha1.ReasonImagePullFailed, "no such tag") },
-			"Pending warning | Degraded:ImagePullFailed | InProgress | Degraded"},
-		"a secondary is behind": {fallBehind, "Degraded warning | Ready Degraded:ReplicasBehind | InProgress | Degraded"},
-		"a database was declared": {func(f *facts) { f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "invoices"}} },
-			"Degraded warning | Ready Progressing:DatabasesMissing Degraded:DatabasesMissing | InProgress | Progressing"},
-		"a rollout begins": {func(f *facts) { f.Scope.Outdated = []string{"shop-0"} }, "Healthy ok | Ready Progressing:RolloutInProgress | InProgress | Progressing"},
-		"a rollout replaces a pod": {func(f *facts) { losePod(f); f.Scope.Outdated = []string{"shop-0"} },
-			"Degraded warning | Ready Progressing:RolloutInProgress Degraded:ReplicasMissing | InProgress | Progressing"},
-		"a removal is not confirmed": {func(f *facts) {
+		"being created": {change: notCreated, want: "Bootstrapping warning | Progressing:Initializing | InProgress | Progressing"},
+		"its Secret comes later": {change: func(f *facts) { notCreated(f); f.Scope.Refuse(v1alpha1.ReasonSecretMissing, "no Secret") },
+			want: "Pending warning | Progressing:SecretMissing | InProgress | Progressing"},
+		"its password is weak": {change: func(f *facts) { notCreated(f); f.Scope.Refuse(v1alpha1.ReasonWeakPassword, "too short") },
+			want: "Pending warning | Degraded:WeakPassword | Failed | Degraded"},
+		"its image is not found": {change: func(f *facts) { notCreated(f); f.Scope.Refuse(v1alpha1.ReasonImagePullFailed, "no such tag") },
+			want: "Pending warning | Degraded:ImagePullFailed | InProgress | Degraded"},
+		"a secondary is behind": {change: fallBehind, want: "Degraded warning | Ready Degraded:ReplicasBehind | InProgress | Degraded"},
+		"a database was declared": {change: func(f *facts) { f.Group.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "invoices"}} },
+			want: "Degraded warning | Ready Progressing:DatabasesMissing Degraded:DatabasesMissing | InProgress | Progressing"},
+		"a rollout begins": {change: func(f *facts) { f.Scope.Outdated = []string{"shop-0"} }, want: "Healthy ok | Ready Progressing:RolloutInProgress | InProgress | Progressing"},
+		"a rollout replaces a pod": {change: func(f *facts) { losePod(f); f.Scope.Outdated = []string{"shop-0"} },
+			want: "Degraded warning | Ready Progressing:RolloutInProgress Degraded:ReplicasMissing | InProgress | Progressing"},
+		"a removal is not confirmed": {change: func(f *facts) {
 			f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonScaleDownNotConfirmed, Message: "confirm it"})
 		},
-			"Healthy ok | Ready Degraded:ScaleDownNotConfirmed | Failed | Degraded"},
-		"the operator tries again": {func(f *facts) { f.Err = errors.New("conflict") }, "Healthy ok | Ready Progressing:ControllerError | InProgress | Progressing"},
-		"a switchover": {func(f *facts) {
+			want: "Healthy ok | Ready Degraded:ScaleDownNotConfirmed | Failed | Degraded"},
+		"the operator tries again": {change: func(f *facts) { f.Err = errors.New("conflict") }, want: "Healthy ok | Ready Progressing:ControllerError | InProgress | Progressing"},
+		"a switchover": {change: func(f *facts) {
 			f.Report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving
 			f.Report.Authority.Operation = &ag.Operation{Kind: ag.OperationSwitchover, Phase: ag.PhaseDemoting, Target: "shop-1"}
-		}, "SwitchingOver warning | Progressing:SwitchingOver | InProgress | Progressing"},
-		"a failover": {func(f *facts) {
+		}, want: "SwitchingOver warning | Progressing:SwitchingOver | InProgress | Progressing"},
+		"a failover": {change: func(f *facts) {
 			f.Report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving
 			f.Report.Authority.Operation = &ag.Operation{Kind: ag.OperationFailover, Phase: ag.PhaseFencing, Target: "shop-1"}
-		}, "FailingOver warning | Progressing:FailingOver Degraded:NoPrimary | InProgress | Progressing"},
-		"the primary's volume is full": {func(f *facts) { f.Report.Snapshot.Replicas[0].Manager.Volumes = fullVolume(f.Scope, "shop-0") },
-			"Healthy warning | Degraded:VolumeFull | InProgress | Degraded"},
-		"a secondary's volume is full": {func(f *facts) { f.Report.Snapshot.Replicas[2].Manager.Volumes = fullVolume(f.Scope, "shop-2") },
-			"Healthy ok | Ready Degraded:VolumeFull | InProgress | Degraded"},
-		"paused":                {func(f *facts) { f.Scope.Paused, f.Report.Decision.Readiness = true, nil }, "Paused warning | Ready | Current | Suspended"},
-		"paused with a change":  {func(f *facts) { f.Scope.Paused, f.Scope.Outdated = true, []string{"shop-0"} }, "Paused warning | Ready | InProgress | Suspended"},
-		"paused without a pod":  {func(f *facts) { losePod(f); f.Scope.Paused = true }, "Paused warning | Ready Degraded:ReplicasMissing | InProgress | Degraded"},
-		"being restored":        {restoring(v1alpha1.ReasonRestoringServer), "Restoring warning | Progressing:RestoringServer | InProgress | Progressing"},
-		"its store is not read": {restoring(v1alpha1.ReasonServerRestoreBlocked), "Pending warning | Degraded:ServerRestoreBlocked | InProgress | Degraded"},
-		"a standby":             {restoring(v1alpha1.ReasonStandby), "| Ready | Current | Healthy"},
-		"a standby is behind":   {restoring(v1alpha1.ReasonStandbyBehind), "| Degraded:StandbyBehind | InProgress | Degraded"},
-		"a standby lacks a database": {func(f *facts) { restoring(v1alpha1.ReasonStandby)(f); f.Group.Status.Restore.TotalDatabases = 1 },
-			"| Degraded:StandbyBehind | InProgress | Degraded"},
-		"a standby cuts over": {restoring(v1alpha1.ReasonCuttingOver), "| Progressing:CuttingOver | InProgress | Progressing"},
-		"closed for a cutover": {func(f *facts) {
+		}, want: "FailingOver warning | Progressing:FailingOver Degraded:NoPrimary | InProgress | Progressing"},
+		"the primary's volume is full": {change: func(f *facts) { f.Report.Snapshot.Replicas[0].Manager.Volumes = fullVolume(f.Scope, "shop-0") },
+			want: "Healthy warning | Degraded:VolumeFull | InProgress | Degraded"},
+		"a secondary's volume is full": {change: func(f *facts) { f.Report.Snapshot.Replicas[2].Manager.Volumes = fullVolume(f.Scope, "shop-2") },
+			want: "Healthy ok | Ready Degraded:VolumeFull | InProgress | Degraded"},
+		"paused":                {change: func(f *facts) { f.Scope.Paused, f.Report.Decision.Readiness = true, nil }, want: "Paused warning | Ready | Current | Suspended"},
+		"paused with a change":  {change: func(f *facts) { f.Scope.Paused, f.Scope.Outdated = true, []string{"shop-0"} }, want: "Paused warning | Ready | InProgress | Suspended"},
+		"paused without a pod":  {change: func(f *facts) { losePod(f); f.Scope.Paused = true }, want: "Paused warning | Ready Degraded:ReplicasMissing | InProgress | Degraded"},
+		"being restored":        {change: restoring(v1alpha1.ReasonRestoringServer), want: "Restoring warning | Progressing:RestoringServer | InProgress | Progressing"},
+		"its store is not read": {change: restoring(v1alpha1.ReasonServerRestoreBlocked), want: "Pending warning | Degraded:ServerRestoreBlocked | InProgress | Degraded"},
+		"a standby":             {change: restoring(v1alpha1.ReasonStandby), want: "| Ready | Current | Healthy"},
+		"a standby is behind":   {change: restoring(v1alpha1.ReasonStandbyBehind), want: "| Degraded:StandbyBehind | InProgress | Degraded"},
+		"a standby lacks a database": {change: func(f *facts) { restoring(v1alpha1.ReasonStandby)(f); f.Group.Status.Restore.TotalDatabases = 1 },
+			want: "| Degraded:StandbyBehind | InProgress | Degraded"},
+		"a standby cuts over": {change: restoring(v1alpha1.ReasonCuttingOver), want: "| Progressing:CuttingOver | InProgress | Progressing"},
+		"closed for a cutover": {change: func(f *facts) {
 			f.Group.Annotations = map[string]string{v1alpha1.AnnotationClosed: `{"id":"c"}`}
 			f.CutOff = &status.CutOff{Verdict: *status.NotRouted("shop-rw", "shop-0", "it selects no pod")}
-		}, "|  | InProgress | Suspended"},
-		"its archive is old": {restoring(v1alpha1.ReasonNewerArchive), "Pending warning | Degraded:NewerArchive | Failed | Degraded"},
+		}, want: "|  | InProgress | Suspended"},
+		"its archive is old": {change: restoring(v1alpha1.ReasonNewerArchive), want: "Pending warning | Degraded:NewerArchive | Failed | Degraded"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -161,13 +161,13 @@ func TestTheLifeOfAGroup(t *testing.T) {
 		change func(*facts)
 		want   string
 	}{
-		{notCreated, "InProgress | Progressing"},
-		{fallBehind, "Degraded:ReplicasBehind | InProgress | Progressing"}, // the first synchronization is no failure
-		{func(*facts) {}, "Current | Healthy"},
-		{fallBehind, "InProgress | Degraded"},
-		{block, "Failed | Degraded"},
-		{func(f *facts) { f.Report.Snapshot.Replicas[0].Manager.Volumes = fullVolume(f.Scope, "shop-0") }, "InProgress | Degraded"},
-		{func(*facts) {}, "Ready | Current | Healthy"},
+		{change: notCreated, want: "InProgress | Progressing"},
+		{change: fallBehind, want: "Degraded:ReplicasBehind | InProgress | Progressing"}, // the first synchronization is no failure
+		{change: func(*facts) {}, want: "Current | Healthy"},
+		{change: fallBehind, want: "InProgress | Degraded"},
+		{change: block, want: "Failed | Degraded"},
+		{change: func(f *facts) { f.Report.Snapshot.Replicas[0].Manager.Volumes = fullVolume(f.Scope, "shop-0") }, want: "InProgress | Degraded"},
+		{change: func(*facts) {}, want: "Ready | Current | Healthy"},
 	} {
 		f := healthyGroup()
 		f.Group.Status.Conditions = conditions
@@ -201,22 +201,22 @@ func TestToolsAgreeWithStatusOnAnInstance(t *testing.T) {
 		change func(*facts)
 		want   string
 	}{
-		"starting": {func(f *facts) { f.Version, f.Scope.Pods = "", nil }, "Starting | Progressing:Starting | InProgress | Progressing"},
-		"running":  {func(*facts) {}, "Running | Ready | Current | Healthy"},
-		"down":     {func(f *facts) { f.Scope.Pods = nil }, "Starting | Degraded:Starting | InProgress | Degraded"},
-		"being replaced": {func(f *facts) { f.Scope.Pods, f.Scope.Outdated = nil, []string{"solo-0"} },
-			"Starting | Progressing:RolloutInProgress | InProgress | Progressing"},
-		"a restart waits for its window": {func(f *facts) { f.Scope.Outdated, f.Scope.Window.Scheduled = []string{"solo-0"}, "not applied yet" },
-			"Running | Ready | Current | Healthy"},
-		"its PVC is being deleted": {func(f *facts) {
+		"starting": {change: func(f *facts) { f.Version, f.Scope.Pods = "", nil }, want: "Starting | Progressing:Starting | InProgress | Progressing"},
+		"running":  {change: func(*facts) {}, want: "Running | Ready | Current | Healthy"},
+		"down":     {change: func(f *facts) { f.Scope.Pods = nil }, want: "Starting | Degraded:Starting | InProgress | Degraded"},
+		"being replaced": {change: func(f *facts) { f.Scope.Pods, f.Scope.Outdated = nil, []string{"solo-0"} },
+			want: "Starting | Progressing:RolloutInProgress | InProgress | Progressing"},
+		"a restart waits for its window": {change: func(f *facts) { f.Scope.Outdated, f.Scope.Window.Scheduled = []string{"solo-0"}, "not applied yet" },
+			want: "Running | Ready | Current | Healthy"},
+		"its PVC is being deleted": {change: func(f *facts) {
 			f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonVolumeLost, Message: "being deleted"})
 		},
-			"Running | Ready Degraded:VolumeLost | InProgress | Degraded"},
-		"its volume is full": {func(f *facts) { f.Manager.Volumes = fullVolume(f.Scope, "solo-0") }, "Running | Degraded:VolumeFull | InProgress | Degraded"},
-		"it does not start": {func(f *facts) {
+			want: "Running | Ready Degraded:VolumeLost | InProgress | Degraded"},
+		"its volume is full": {change: func(f *facts) { f.Manager.Volumes = fullVolume(f.Scope, "solo-0") }, want: "Running | Degraded:VolumeFull | InProgress | Degraded"},
+		"it does not start": {change: func(f *facts) {
 			f.Scope.Pods = nil
 			f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonServerDoesNotStart, Message: "it ends"})
-		}, "Failed | Degraded:ServerDoesNotStart | Failed | Degraded"},
+		}, want: "Failed | Degraded:ServerDoesNotStart | Failed | Degraded"},
 	} {
 		i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "solo", Namespace: "sales", Generation: 1}}
 		f := facts{Instance: i, Scope: scope.New(desired.For(i), i), Version: "16.0.1", Now: statustest.Now}

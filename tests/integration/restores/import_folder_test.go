@@ -93,7 +93,7 @@ func TestImport_ReadsALargeLastBackupWithAnotherName_UnlessNamesAreTrusted(t *te
 	for i, b := range []struct {
 		database, named string
 		kind            windows.Kind
-	}{{"HR", "HR", windows.Full}, {"Shop", "Shop", windows.Full}, {"Shop", "HR", windows.Log}} {
+	}{{database: "HR", named: "HR", kind: windows.Full}, {database: "Shop", named: "Shop", kind: windows.Full}, {database: "Shop", named: "HR", kind: windows.Log}} {
 		file := b.named + time.Now().UTC().Add(time.Duration(i-1)*time.Hour).Format("_20060102_150405.bak")
 		m.old.Insert("Shop", i)
 		m.old.BackUp(b.database, b.kind, file)

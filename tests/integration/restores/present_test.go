@@ -32,14 +32,14 @@ func TestNow_HasAllCommitsOfTheRunningDatabase(t *testing.T) {
 		event func(*world)
 		last  chain.Kind
 	}{
-		"a whole chain":        {func(*world) {}, chain.Log},
-		"a foreign log backup": {func(w *world) { w.Run("BACKUP LOG orders TO DISK = N'NUL'") }, chain.Full},
-		"a lost log backup":    {func(w *world) { w.play("L"); w.memory.Remove(w.key(1)) }, chain.Full},
-		"SIMPLE":               {func(w *world) { w.Run("ALTER DATABASE orders SET RECOVERY SIMPLE"); w.play("F") }, chain.Full},
-		"SIMPLE and back": {func(w *world) {
+		"a whole chain":        {event: func(*world) {}, last: chain.Log},
+		"a foreign log backup": {event: func(w *world) { w.Run("BACKUP LOG orders TO DISK = N'NUL'") }, last: chain.Full},
+		"a lost log backup":    {event: func(w *world) { w.play("L"); w.memory.Remove(w.key(1)) }, last: chain.Full},
+		"SIMPLE":               {event: func(w *world) { w.Run("ALTER DATABASE orders SET RECOVERY SIMPLE"); w.play("F") }, last: chain.Full},
+		"SIMPLE and back": {event: func(w *world) {
 			w.Run("ALTER DATABASE orders SET RECOVERY SIMPLE; ALTER DATABASE orders SET RECOVERY FULL")
-		}, chain.Full},
-		"another database": {(*world).rename, chain.Full},
+		}, last: chain.Full},
+		"another database": {event: (*world).rename, last: chain.Full},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

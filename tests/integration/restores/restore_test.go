@@ -212,9 +212,9 @@ func TestRestore_NamesEachFileThatIsMissingCutOrDamaged(t *testing.T) {
 			state ag.TaskState
 			text  string
 		}{
-			"missing": {func() { w.memory.Remove(key) }, ag.TaskRefused, "does not exist"},
-			"cut":     {func() { w.memory.Poke(key, whole[:len(whole)-1]) }, ag.TaskRefused, "bytes"},
-			"damaged": {func() { w.memory.Poke(key, damaged) }, ag.TaskFailed, "SHA-256"},
+			"missing": {spoil: func() { w.memory.Remove(key) }, state: ag.TaskRefused, text: "does not exist"},
+			"cut":     {spoil: func() { w.memory.Poke(key, whole[:len(whole)-1]) }, state: ag.TaskRefused, text: "bytes"},
+			"damaged": {spoil: func() { w.memory.Poke(key, damaged) }, state: ag.TaskFailed, text: "SHA-256"},
 		} {
 			x.spoil()
 			w.memory.ResetRequests()

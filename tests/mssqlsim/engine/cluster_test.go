@@ -118,7 +118,7 @@ func newCluster(t testing.TB) *cluster {
 
 func (c *cluster) at(t time.Time, run func()) {
 	c.seq++
-	c.events.push(event{t, c.seq, run})
+	c.events.push(event{at: t, seq: c.seq, run: run})
 }
 
 // add makes a server with an empty volume and starts it.
@@ -451,7 +451,7 @@ func (n *node) sa() *session {
 	if err != nil {
 		n.c.t.Fatalf("log in to %s: %v", n.name, err)
 	}
-	return &session{n, id}
+	return &session{n: n, id: id}
 }
 
 // call runs a statement and, if it waits, lets time pass until it ends, at most a minute.

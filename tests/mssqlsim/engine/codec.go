@@ -20,7 +20,7 @@ func encodeTagged(kind string, v any) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encode %s: %w", kind, err)
 	}
-	return json.Marshal(tagged{kind, body})
+	return json.Marshal(tagged{Kind: kind, Body: body})
 }
 
 func decodeAs[T any](body []byte) (T, error) {

@@ -190,7 +190,7 @@ func (g *group) notSynchronised() {
 		for i, m := range g.members {
 			c := p.copies[i]
 			if r.synchronised(m.id) && (!p.attached || !c.live) {
-				l = append(l, lost{p.id, m.id})
+				l = append(l, lost{replica: p.id, db: m.id})
 				c.marking = false
 			}
 		}

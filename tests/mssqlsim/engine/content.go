@@ -144,7 +144,7 @@ func (t *tableData) get(id RowID) Row {
 
 func (t *tableData) insert(id RowID, r Row) {
 	if n := len(t.rows); n == 0 || t.rows[n-1].id < id {
-		t.rows = append(t.rows, tableRow{id, r})
+		t.rows = append(t.rows, tableRow{id: id, row: r})
 	} else {
 		i := sort.Search(n, func(i int) bool { return t.rows[i].id >= id })
 		if i < n && t.rows[i].id == id {
@@ -153,7 +153,7 @@ func (t *tableData) insert(id RowID, r Row) {
 			}
 			t.rows[i].row = r
 		} else {
-			t.rows = slices.Insert(t.rows, i, tableRow{id, r})
+			t.rows = slices.Insert(t.rows, i, tableRow{id: id, row: r})
 		}
 	}
 	if id >= t.nextRow {
@@ -343,7 +343,7 @@ func contentOf(im *Image) *content {
 	for _, ti := range im.Tables {
 		t := &tableData{def: ti.Def, nextRow: ti.NextRow, identity: ti.Identity, rows: make([]tableRow, len(ti.Rows))}
 		for i := range ti.Rows {
-			t.rows[i] = tableRow{ti.IDs[i], ti.Rows[i]}
+			t.rows[i] = tableRow{id: ti.IDs[i], row: ti.Rows[i]}
 		}
 		t.buildKeys()
 		c.tables = append(c.tables, t)

@@ -60,7 +60,7 @@ func (in *Instance) Counters(now time.Time, id SessionID) ([]CounterRow, error) 
 	}
 	var rows []CounterRow
 	add := func(object, counter, instance string, value int64, kind int) {
-		rows = append(rows, CounterRow{"SQLServer:" + object, counter, Some(instance), value, kind})
+		rows = append(rows, CounterRow{Object: "SQLServer:" + object, Counter: counter, Instance: Some(instance), Value: value, Type: kind})
 	}
 	l, uptime := in.done, int64(in.wall().Sub(in.started).Seconds())
 	add("Buffer Manager", "Buffer cache hit ratio", "", l.batches, counterFraction)

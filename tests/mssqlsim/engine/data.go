@@ -353,7 +353,7 @@ func (in *Instance) AlterTable(now time.Time, id SessionID, db DatabaseID, t Tab
 		if convert != nil {
 			r = convert(r)
 		}
-		rows = append(rows, tableRow{rid, r})
+		rows = append(rows, tableRow{id: rid, row: r})
 	}
 	mark := len(p.changes)
 	before := p.tables[t.ID]

@@ -113,7 +113,7 @@ func TestWritersQueueAndACycleHasAVictim(t *testing.T) {
 	for _, l := range []struct {
 		x *session
 		t engine.ObjectID
-	}{{s, 1}, {o, 2}} {
+	}{{x: s, t: 1}, {x: o, t: 2}} {
 		if w, err := lock(l.x, l.t); w != 0 || err != nil {
 			t.Fatalf("free lock: %v %v", w, err)
 		}

@@ -333,7 +333,7 @@ func (in *Instance) CreateDatabase(now time.Time, s SessionID, c CreateDatabaseS
 	for _, f := range []struct {
 		to *string
 		v  string
-	}{{&st.Collation, c.Collation}, {&st.DataName, c.DataName}, {&st.DataPath, c.DataPath}, {&st.LogName, c.LogName}, {&st.LogPath, c.LogPath}} {
+	}{{to: &st.Collation, v: c.Collation}, {to: &st.DataName, v: c.DataName}, {to: &st.DataPath, v: c.DataPath}, {to: &st.LogName, v: c.LogName}, {to: &st.LogPath, v: c.LogPath}} {
 		if f.v != "" {
 			*f.to = f.v
 		}

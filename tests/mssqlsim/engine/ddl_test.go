@@ -36,29 +36,29 @@ func TestCreateAvailabilityGroupRefuses(t *testing.T) {
 		r    []engine.ReplicaSpec
 		want int32
 	}{
-		{"a list without the local server", a, external(), []engine.ReplicaSpec{good(b)}, 35237},
-		{"a replica twice", a, external(), []engine.ReplicaSpec{good(a), good(a)}, 35234},
-		{"an endpoint twice", a, external(), []engine.ReplicaSpec{good(a), with(b, func(r *engine.ReplicaSpec) { r.EndpointURL = ptr(urlOf("a")) })}, 35235},
-		{"no endpoint", a, external(), []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.EndpointURL = nil })}, 35236},
-		{"a bad endpoint", a, external(), []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.EndpointURL = ptr("http://a:1") })}, 35232},
-		{"no availability mode", a, external(), []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.Availability = nil })}, 41198},
-		{"no failover mode", a, external(), []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.Failover = nil })}, 41197},
-		{"a failover mode of another cluster type", a, external(), []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.Failover = ptr(engine.FailoverManual) })}, 47102},
-		{"EXTERNAL failover under NONE", a, engine.GroupOptions{ClusterType: ptr(engine.ClusterNone)}, []engine.ReplicaSpec{good(a)}, 47101},
-		{"WSFC on Linux", a, engine.GroupOptions{}, []engine.ReplicaSpec{good(a)}, 41199},
-		{"two configuration-only replicas", a, external(), []engine.ReplicaSpec{good(a), witness, spec(d, engine.ConfigurationOnly)}, 47107},
-		{"a witness with three synchronous replicas", a, external(), []engine.ReplicaSpec{good(a), good(b), good(d), witness}, 47108},
-		{"an option on a witness", a, external(), []engine.ReplicaSpec{good(a), {Server: "w", EndpointURL: ptr(urlOf("w")), Availability: ptr(engine.ConfigurationOnly), SeedingAutomatic: ptr(true)}}, 47112},
-		{"a commit quorum above the secondaries", a, opt(func(o *engine.GroupOptions) { o.RequiredSecondaries = ptr(1) }), []engine.ReplicaSpec{good(a)}, 35248},
-		{"a session time-out below 5 s", a, external(), []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.SessionTimeout = ptr(4) })}, 35214},
-		{"a backup priority above 100", a, external(), []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.BackupPriority = ptr(101) })}, 35209},
-		{"a routing list to nowhere", a, external(), []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.ReadOnlyRoutingList = [][]string{{"zz"}} })}, 19403},
-		{"six synchronous replicas", a, external(), []engine.ReplicaSpec{good(a), good(b), good(w), good(d), good(e), good(&node{name: "f"})}, 35212},
-		{"a lease of 0 seconds", a, opt(func(o *engine.GroupOptions) { o.WriteLeaseSeconds = ptr(int64(0)) }), []engine.ReplicaSpec{good(a)}, 47118},
-		{"a lease on 2017", old, opt(func(o *engine.GroupOptions) { o.WriteLeaseSeconds = ptr(int64(60)) }), []engine.ReplicaSpec{good(old)}, 102},
-		{"a group of Standard edition that is not basic", standard, external(), []engine.ReplicaSpec{good(standard)}, 41199},
-		{"a commit quorum in a basic group", standard, opt(func(o *engine.GroupOptions) { o.Basic, o.RequiredSecondaries = true, ptr(1) }), []engine.ReplicaSpec{good(standard), good(b)}, 41199},
-		{"HADR switched off", off, external(), []engine.ReplicaSpec{good(off)}, 35221},
+		{name: "a list without the local server", on: a, o: external(), r: []engine.ReplicaSpec{good(b)}, want: 35237},
+		{name: "a replica twice", on: a, o: external(), r: []engine.ReplicaSpec{good(a), good(a)}, want: 35234},
+		{name: "an endpoint twice", on: a, o: external(), r: []engine.ReplicaSpec{good(a), with(b, func(r *engine.ReplicaSpec) { r.EndpointURL = ptr(urlOf("a")) })}, want: 35235},
+		{name: "no endpoint", on: a, o: external(), r: []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.EndpointURL = nil })}, want: 35236},
+		{name: "a bad endpoint", on: a, o: external(), r: []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.EndpointURL = ptr("http://a:1") })}, want: 35232},
+		{name: "no availability mode", on: a, o: external(), r: []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.Availability = nil })}, want: 41198},
+		{name: "no failover mode", on: a, o: external(), r: []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.Failover = nil })}, want: 41197},
+		{name: "a failover mode of another cluster type", on: a, o: external(), r: []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.Failover = ptr(engine.FailoverManual) })}, want: 47102},
+		{name: "EXTERNAL failover under NONE", on: a, o: engine.GroupOptions{ClusterType: ptr(engine.ClusterNone)}, r: []engine.ReplicaSpec{good(a)}, want: 47101},
+		{name: "WSFC on Linux", on: a, o: engine.GroupOptions{}, r: []engine.ReplicaSpec{good(a)}, want: 41199},
+		{name: "two configuration-only replicas", on: a, o: external(), r: []engine.ReplicaSpec{good(a), witness, spec(d, engine.ConfigurationOnly)}, want: 47107},
+		{name: "a witness with three synchronous replicas", on: a, o: external(), r: []engine.ReplicaSpec{good(a), good(b), good(d), witness}, want: 47108},
+		{name: "an option on a witness", on: a, o: external(), r: []engine.ReplicaSpec{good(a), {Server: "w", EndpointURL: ptr(urlOf("w")), Availability: ptr(engine.ConfigurationOnly), SeedingAutomatic: ptr(true)}}, want: 47112},
+		{name: "a commit quorum above the secondaries", on: a, o: opt(func(o *engine.GroupOptions) { o.RequiredSecondaries = ptr(1) }), r: []engine.ReplicaSpec{good(a)}, want: 35248},
+		{name: "a session time-out below 5 s", on: a, o: external(), r: []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.SessionTimeout = ptr(4) })}, want: 35214},
+		{name: "a backup priority above 100", on: a, o: external(), r: []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.BackupPriority = ptr(101) })}, want: 35209},
+		{name: "a routing list to nowhere", on: a, o: external(), r: []engine.ReplicaSpec{with(a, func(r *engine.ReplicaSpec) { r.ReadOnlyRoutingList = [][]string{{"zz"}} })}, want: 19403},
+		{name: "six synchronous replicas", on: a, o: external(), r: []engine.ReplicaSpec{good(a), good(b), good(w), good(d), good(e), good(&node{name: "f"})}, want: 35212},
+		{name: "a lease of 0 seconds", on: a, o: opt(func(o *engine.GroupOptions) { o.WriteLeaseSeconds = ptr(int64(0)) }), r: []engine.ReplicaSpec{good(a)}, want: 47118},
+		{name: "a lease on 2017", on: old, o: opt(func(o *engine.GroupOptions) { o.WriteLeaseSeconds = ptr(int64(60)) }), r: []engine.ReplicaSpec{good(old)}, want: 102},
+		{name: "a group of Standard edition that is not basic", on: standard, o: external(), r: []engine.ReplicaSpec{good(standard)}, want: 41199},
+		{name: "a commit quorum in a basic group", on: standard, o: opt(func(o *engine.GroupOptions) { o.Basic, o.RequiredSecondaries = true, ptr(1) }), r: []engine.ReplicaSpec{good(standard), good(b)}, want: 41199},
+		{name: "HADR switched off", on: off, o: external(), r: []engine.ReplicaSpec{good(off)}, want: 35221},
 	}
 	for _, tc := range cases {
 		err := tc.on.sa().call(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
@@ -93,49 +93,49 @@ func TestAlterAvailabilityGroupRefuses(t *testing.T) {
 		run  stmt
 		want int32
 	}{
-		{"a secondary sets the commit quorum", b, func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+		{name: "a secondary sets the commit quorum", on: b, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 			return in.SetGroupOptions(now, id, "ag", engine.GroupOptions{RequiredSecondaries: ptr(1)})
-		}, 41140},
-		{"a secondary adds a database", b, func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+		}, want: 41140},
+		{name: "a secondary adds a database", on: b, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 			return in.AddDatabase(now, id, "ag", []string{"db"})
-		}, 41140},
-		{"an unknown group", a, func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+		}, want: 41140},
+		{name: "an unknown group", on: a, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 			return in.Offline(now, id, "nope")
-		}, 15151},
-		{"an existing replica is added", a, func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+		}, want: 15151},
+		{name: "an existing replica is added", on: a, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 			return in.AddReplica(now, id, "ag", []engine.ReplicaSpec{spec(b, engine.SynchronousCommit)})
-		}, 35282},
-		{"an unknown replica is modified", a, func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+		}, want: 35282},
+		{name: "an unknown replica is modified", on: a, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 			return in.ModifyReplica(now, id, "ag", engine.ReplicaSpec{Server: "zz", BackupPriority: ptr(1)})
-		}, 35210},
-		{"an unknown replica is removed", a, func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+		}, want: 35210},
+		{name: "an unknown replica is removed", on: a, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 			return in.RemoveReplica(now, id, "ag", []string{"zz"})
-		}, 35283},
-		{"the local replica is removed", a, func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+		}, want: 35283},
+		{name: "the local replica is removed", on: a, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 			return in.RemoveReplica(now, id, "ag", []string{"a"})
-		}, 35284},
-		{"an unknown database is removed", a, func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+		}, want: 35284},
+		{name: "an unknown database is removed", on: a, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 			return in.RemoveDatabase(now, id, "ag", []string{"zz"})
-		}, 35281},
-		{"a commit quorum of three", a, func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+		}, want: 35281},
+		{name: "a commit quorum of three", on: a, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 			return in.SetGroupOptions(now, id, "ag", engine.GroupOptions{RequiredSecondaries: ptr(3)})
-		}, 35248},
-		{"SIMPLE recovery of a member", a, func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+		}, want: 35248},
+		{name: "SIMPLE recovery of a member", on: a, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 			_, err := in.AlterDatabase(now, id, "db", engine.DatabaseOptions{Recovery: ptr(engine.RecoverySimple)})
 			return none(err)
-		}, 5069},
-		{"a full backup on a secondary", b, func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+		}, want: 5069},
+		{name: "a full backup on a secondary", on: b, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 			return in.Backup(now, id, engine.BackupSpec{Database: "db", Devices: []string{"NUL"}})
-		}, 3013},
-		{"SET HADR OFF on the primary", a, func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+		}, want: 3013},
+		{name: "SET HADR OFF on the primary", on: a, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 			return in.SetDatabaseHADR(now, id, "db", engine.HADROff, "")
-		}, 35240},
-		{"JOIN without a primary in reach", lone, func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+		}, want: 35240},
+		{name: "JOIN without a primary in reach", on: lone, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 			return in.JoinAvailabilityGroup(now, id, "ag", ptr(engine.ClusterExternal))
-		}, 41158},
-		{"DROP of an unknown group", lone, func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
+		}, want: 41158},
+		{name: "DROP of an unknown group", on: lone, run: func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 			return in.DropAvailabilityGroup(now, id, "ag")
-		}, 15151},
+		}, want: 15151},
 	}
 	for _, tc := range cases {
 		if err := tc.on.sa().call(tc.run); number(err) != tc.want {

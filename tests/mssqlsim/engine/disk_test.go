@@ -19,13 +19,13 @@ func TestWhetherTheLogOfAPrimaryReachesBackToACopy(t *testing.T) {
 		primary, copied *engine.Disk
 		want            bool
 	}{
-		"a copy that is merely behind":                           {volume(20, 40, first, second), volume(10, 30, first), true},
-		"a copy that ends before the primary's log begins":       {volume(35, 40, first, second), volume(10, 30, first), false},
-		"a copy on another branch, parted within the log":        {volume(20, 40, first, second), volume(10, 50, first, third), true},
-		"a copy on another branch, parted before the log begins": {volume(28, 40, first, second), volume(10, 50, first, third), false},
-		"a copy on another branch whose own log begins later":    {volume(20, 40, first, second), volume(27, 50, first, third), false},
-		"a copy of another database":                             {volume(20, 40, first), volume(10, 50, third), false},
-		"a blank volume":                                         {volume(20, 40, first), engine.NewDisk(), false},
+		"a copy that is merely behind":                           {primary: volume(20, 40, first, second), copied: volume(10, 30, first), want: true},
+		"a copy that ends before the primary's log begins":       {primary: volume(35, 40, first, second), copied: volume(10, 30, first), want: false},
+		"a copy on another branch, parted within the log":        {primary: volume(20, 40, first, second), copied: volume(10, 50, first, third), want: true},
+		"a copy on another branch, parted before the log begins": {primary: volume(28, 40, first, second), copied: volume(10, 50, first, third), want: false},
+		"a copy on another branch whose own log begins later":    {primary: volume(20, 40, first, second), copied: volume(27, 50, first, third), want: false},
+		"a copy of another database":                             {primary: volume(20, 40, first), copied: volume(10, 50, third), want: false},
+		"a blank volume":                                         {primary: volume(20, 40, first), copied: engine.NewDisk(), want: false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -171,11 +171,11 @@ func (in *Instance) EncryptionKeys(now time.Time, id SessionID) (l []EncryptionK
 	}
 	for _, d := range in.dbs {
 		if k := d.keys(); k.Encryptor != nil && !in.locked(d) {
-			l = append(l, EncryptionKeyRow{d.state.ID, k, in.encryptionProgress(k)})
+			l = append(l, EncryptionKeyRow{DatabaseID: d.state.ID, DatabaseKeys: k, EncryptionProgress: in.encryptionProgress(k)})
 		}
 	}
 	if slices.ContainsFunc(l, func(r EncryptionKeyRow) bool { return r.On }) {
-		l = slices.Insert(l, 0, EncryptionKeyRow{TempDBID, DatabaseKeys{Encryptor: []byte{}, Algorithm: "AES_256", On: true}, EncryptionProgress{State: 3, EncryptorType: "ASYMMETRIC KEY"}})
+		l = slices.Insert(l, 0, EncryptionKeyRow{DatabaseID: TempDBID, DatabaseKeys: DatabaseKeys{Encryptor: []byte{}, Algorithm: "AES_256", On: true}, EncryptionProgress: EncryptionProgress{State: 3, EncryptorType: "ASYMMETRIC KEY"}})
 	}
 	return l, nil
 }

@@ -23,7 +23,7 @@ func (g *group) inner() *ServerState {
 	}
 	master, msdb := read(masterSuffix), read(msdbSuffix)
 	if c := &g.state; c.both == nil || c.master != master || c.msdb != msdb {
-		*c = innerState{master, msdb, joined(master, msdb)}
+		*c = innerState{master: master, msdb: msdb, both: joined(master, msdb)}
 		for _, s := range g.in.sessions {
 			if s.inside == g {
 				s.renew(c.both)

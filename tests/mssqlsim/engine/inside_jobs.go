@@ -18,7 +18,7 @@ func (in *Instance) runnableJobs() []homedJob {
 	add := func(home *group) {
 		a := &in.stateOf(home).Agent
 		for _, j := range a.Jobs {
-			l = append(l, homedJob{j, home, a})
+			l = append(l, homedJob{Job: j, home: home, agent: a})
 		}
 	}
 	add(nil)

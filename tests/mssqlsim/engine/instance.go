@@ -95,10 +95,10 @@ func (c Config) withDefaults() Config {
 	}
 	d := DefaultTimings()
 	for _, f := range []struct{ v, def *time.Duration }{
-		{&c.Timings.PromotionMin, &d.PromotionMin}, {&c.Timings.PromotionMax, &d.PromotionMax}, {&c.Timings.Recovery, &d.Recovery},
-		{&c.Timings.RoleChange, &d.RoleChange}, {&c.Timings.Redial, &d.Redial}, {&c.Timings.AttachWait, &d.AttachWait},
-		{&c.Timings.JoinWait, &d.JoinWait}, {&c.Timings.SeedStep, &d.SeedStep}, {&c.Timings.SeedGigabyte, &d.SeedGigabyte},
-		{&c.Timings.EncryptionScan, &d.EncryptionScan},
+		{v: &c.Timings.PromotionMin, def: &d.PromotionMin}, {v: &c.Timings.PromotionMax, def: &d.PromotionMax}, {v: &c.Timings.Recovery, def: &d.Recovery},
+		{v: &c.Timings.RoleChange, def: &d.RoleChange}, {v: &c.Timings.Redial, def: &d.Redial}, {v: &c.Timings.AttachWait, def: &d.AttachWait},
+		{v: &c.Timings.JoinWait, def: &d.JoinWait}, {v: &c.Timings.SeedStep, def: &d.SeedStep}, {v: &c.Timings.SeedGigabyte, def: &d.SeedGigabyte},
+		{v: &c.Timings.EncryptionScan, def: &d.EncryptionScan},
 	} {
 		if *f.v == 0 {
 			*f.v = *f.def

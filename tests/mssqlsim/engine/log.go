@@ -114,7 +114,7 @@ func (s *runningSum) of(t logTail) int64 {
 	if t[0] != s.first || len(t) < s.count || t[s.count-1] != s.last {
 		*s = runningSum{}
 	}
-	*s = runningSum{t[0], t[len(t)-1], len(t), s.bytes + recordBytes(t[s.count:])}
+	*s = runningSum{first: t[0], last: t[len(t)-1], count: len(t), bytes: s.bytes + recordBytes(t[s.count:])}
 	return s.bytes
 }
 

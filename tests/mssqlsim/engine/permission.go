@@ -195,7 +195,7 @@ func (in *Instance) can(s *session, name string) bool {
 	if st := in.committed(s); in.rightsOf != st {
 		in.rightsOf, in.rights = st, map[right]bool{}
 	}
-	key := right{s.login, name}
+	key := right{login: s.login, name: name}
 	may, known := in.rights[key]
 	if !known {
 		may = in.decideRight(s, name)

@@ -152,7 +152,7 @@ func (m *manager) write() {
 		case w == 0:
 			m.acked = append(m.acked, m.next)
 		default:
-			m.open = append(m.open, openWrite{n, n.run, m.next, w})
+			m.open = append(m.open, openWrite{n: n, run: n.run, k: m.next, w: w})
 		}
 	}
 }

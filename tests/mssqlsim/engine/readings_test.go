@@ -37,14 +37,14 @@ func TestEachReadingIsObservable(t *testing.T) {
 		return c, a, b
 	}
 	observable(t, []reading{
-		{"a lost secondary is waited for until the configuration that drops it is committed", func(r *engine.Readings) { r.AckBeforeDropCommitted = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a lost secondary is waited for until the configuration that drops it is committed", set: func(r *engine.Readings) { r.AckBeforeDropCommitted = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, _, _ := three(t, set)
 				c.isolate(a, true)
 				return a.acked(1, time.Minute)
 			}},
-		{"a promotion acknowledges nothing before its own quorum", func(r *engine.Readings) { r.PromotionWithoutQuorum = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a promotion acknowledges nothing before its own quorum", set: func(r *engine.Readings) { r.PromotionWithoutQuorum = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, d := three(t, set)
 				a.kill()
 				d.kill()
@@ -55,8 +55,8 @@ func TestEachReadingIsObservable(t *testing.T) {
 				b.waitPrimary()
 				return b.acked(1, time.Minute)
 			}},
-		{"a persisted configuration is not a committed one", func(r *engine.Readings) { r.PersistedCountsAsCommitted = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a persisted configuration is not a committed one", set: func(r *engine.Readings) { r.PersistedCountsAsCommitted = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, d := three(t, set)
 				a.kill()
 				d.kill()
@@ -67,8 +67,8 @@ func TestEachReadingIsObservable(t *testing.T) {
 				b.waitPrimary()
 				return b.acked(1, time.Minute)
 			}},
-		{"a thawed primary does not answer after its lease", func(r *engine.Readings) { r.LeaseByTimer = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a thawed primary does not answer after its lease", set: func(r *engine.Readings) { r.LeaseByTimer = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, d := trio(t, leased(20), set)
 				if err := a.renew(20); err != nil {
 					t.Fatal(err)
@@ -86,8 +86,8 @@ func TestEachReadingIsObservable(t *testing.T) {
 				e, done := a.done[w]
 				return done && e == nil
 			}},
-		{"the lease does not follow the wall clock", func(r *engine.Readings) { r.LeaseWallClock = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "the lease does not follow the wall clock", set: func(r *engine.Readings) { r.LeaseWallClock = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, _, _ := trio(t, leased(20), set)
 				if err := a.renew(20); err != nil {
 					t.Fatal(err)
@@ -99,8 +99,8 @@ func TestEachReadingIsObservable(t *testing.T) {
 				_, err := a.sa().rows("db")
 				return err == nil
 			}},
-		{"the remaining lease counts milliseconds", func(r *engine.Readings) { r.LeaseIn100ns = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "the remaining lease counts milliseconds", set: func(r *engine.Readings) { r.LeaseIn100ns = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				_, a, _, _ := trio(t, leased(20), set)
 				if err := a.renew(20); err != nil {
 					t.Fatal(err)
@@ -111,8 +111,8 @@ func TestEachReadingIsObservable(t *testing.T) {
 				}
 				return left > 20_000
 			}},
-		{"a renewal after the expiry does not bring the role back", func(r *engine.Readings) { r.RenewalRevivesPrimary = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a renewal after the expiry does not bring the role back", set: func(r *engine.Readings) { r.RenewalRevivesPrimary = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, _, _ := trio(t, leased(20), func(c *engine.Config) { c.Readings.LapseResolves = true }, set)
 				c.run(30 * time.Second)
 				if a.role("ag") != 0 {
@@ -124,8 +124,8 @@ func TestEachReadingIsObservable(t *testing.T) {
 				c.run(5 * time.Second)
 				return a.role("ag") == 1
 			}},
-		{"an unmet commit quorum closes the database", func(r *engine.Readings) { r.UnmetWaits = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "an unmet commit quorum closes the database", set: func(r *engine.Readings) { r.UnmetWaits = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, d := three(t, set)
 				if err := a.setRequired(1); err != nil {
 					t.Fatal(err)
@@ -139,8 +139,8 @@ func TestEachReadingIsObservable(t *testing.T) {
 				}
 				return err == nil && w != 0
 			}},
-		{"a replica keeps its role when its write lease runs out", func(r *engine.Readings) { r.LapseResolves = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a replica keeps its role when its write lease runs out", set: func(r *engine.Readings) { r.LapseResolves = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, _, _ := trio(t, leased(20), set)
 				c.run(30 * time.Second)
 				_, err := a.sa().rows("db")
@@ -149,8 +149,8 @@ func TestEachReadingIsObservable(t *testing.T) {
 				}
 				return a.role("ag") == 0
 			}},
-		{"a lapsed write lease shuts everybody out", func(r *engine.Readings) { r.LapseSparesSessions = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a lapsed write lease shuts everybody out", set: func(r *engine.Readings) { r.LapseSparesSessions = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, _, _ := trio(t, leased(20), set)
 				s := a.sa()
 				c.run(30 * time.Second)
@@ -160,8 +160,8 @@ func TestEachReadingIsObservable(t *testing.T) {
 				_, err := s.insert("db", 2)
 				return err == nil
 			}},
-		{"a write lease is renewed while the configuration changes", func(r *engine.Readings) { r.RenewalsQueue = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a write lease is renewed while the configuration changes", set: func(r *engine.Readings) { r.RenewalsQueue = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, d := trio(t, leased(20), set)
 				c.run(5 * time.Second)
 				b.freeze(true)
@@ -192,8 +192,8 @@ func TestEachReadingIsObservable(t *testing.T) {
 				}
 				return left > 11_000 // it has begun when the configuration was committed
 			}},
-		{"a raised commit quorum applies to waiting commits", func(r *engine.Readings) { r.RaiseSparesWaiting = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a raised commit quorum applies to waiting commits", set: func(r *engine.Readings) { r.RaiseSparesWaiting = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, _ := three(t, set)
 				b.freeze(true)
 				s := a.sa()
@@ -208,23 +208,23 @@ func TestEachReadingIsObservable(t *testing.T) {
 				err, done := a.done[w]
 				return done && err == nil
 			}},
-		{"two replicas with commit quorum 0 commit their configuration alone", func(r *engine.Readings) { r.TwoReplicasNeedMajority = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "two replicas with commit quorum 0 commit their configuration alone", set: func(r *engine.Readings) { r.TwoReplicasNeedMajority = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b := two(t, set)
 				b.kill()
 				c.run(time.Second)
 				return !a.acked(1, time.Minute)
 			}},
-		{"three replicas with commit quorum 0 need a majority", func(r *engine.Readings) { r.ThreeReplicasCommitAlone = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "three replicas with commit quorum 0 need a majority", set: func(r *engine.Readings) { r.ThreeReplicasCommitAlone = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, d := three(t, set)
 				b.kill()
 				d.kill()
 				c.run(time.Second)
 				return a.acked(1, time.Minute)
 			}},
-		{"lowering the commit quorum of two replicas is judged by the new value", func(r *engine.Readings) { r.ConfigurationJudgedByOldQuorum = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "lowering the commit quorum of two replicas is judged by the new value", set: func(r *engine.Readings) { r.ConfigurationJudgedByOldQuorum = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b := two(t, set)
 				if err := a.setRequired(1); err != nil {
 					t.Fatal(err)
@@ -245,8 +245,8 @@ func TestEachReadingIsObservable(t *testing.T) {
 				}
 				return err != nil
 			}},
-		{"a copy without its mark is refused", func(r *engine.Readings) { r.FailoverIgnoresSyncMark = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a copy without its mark is refused", set: func(r *engine.Readings) { r.FailoverIgnoresSyncMark = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, _ := three(t, set)
 				b.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
 					_, err := in.SetDatabaseHADR(now, id, "db", engine.HADRSuspend, "")
@@ -257,8 +257,8 @@ func TestEachReadingIsObservable(t *testing.T) {
 				c.run(time.Second)
 				return b.failover(false) == nil
 			}},
-		{"a promotion raises the high word of the sequence number", func(r *engine.Readings) { r.FlatSequence = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a promotion raises the high word of the sequence number", set: func(r *engine.Readings) { r.FlatSequence = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, _ := three(t, set)
 				before := a.sequence()
 				a.kill()
@@ -269,21 +269,21 @@ func TestEachReadingIsObservable(t *testing.T) {
 				b.waitPrimary()
 				return b.sequence()>>32 == before>>32
 			}},
-		{"a restarted primary is RESOLVING", func(r *engine.Readings) { r.RestartKeepsPrimary = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a restarted primary is RESOLVING", set: func(r *engine.Readings) { r.RestartKeepsPrimary = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, _, _ := three(t, set)
 				a.kill()
 				a.start()
 				c.run(time.Second)
 				return a.role("ag") == 1
 			}},
-		{"configuration messages travel in the order of the log", func(r *engine.Readings) { r.UnorderedConfiguration = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "configuration messages travel in the order of the log", set: func(r *engine.Readings) { r.UnorderedConfiguration = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, _, _, _ := three(t, set)
 				return c.lanes
 			}},
-		{"OFFLINE on a secondary keeps its mark", func(r *engine.Readings) { r.OfflineClearsSyncMark = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "OFFLINE on a secondary keeps its mark", set: func(r *engine.Readings) { r.OfflineClearsSyncMark = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, _ := three(t, set)
 				a.kill()
 				c.run(time.Second)
@@ -292,27 +292,27 @@ func TestEachReadingIsObservable(t *testing.T) {
 				}
 				return number(b.failover(false)) == 41142
 			}},
-		{"a secondary stays SECONDARY when its primary dies", func(r *engine.Readings) { r.SecondaryResolvesOnPrimaryLoss = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a secondary stays SECONDARY when its primary dies", set: func(r *engine.Readings) { r.SecondaryResolvesOnPrimaryLoss = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, _ := three(t, set)
 				a.kill()
 				c.run(12 * time.Second)
 				return b.role("ag") == 0
 			}},
-		{"a secondary shows its own row only", func(r *engine.Readings) { r.AllReplicaRowsOnSecondary = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a secondary shows its own row only", set: func(r *engine.Readings) { r.AllReplicaRowsOnSecondary = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				_, a, b, _ := three(t, set)
 				return b.state(a).RoleDesc.OK
 			}},
-		{"a fresh lease runs from the start", func(r *engine.Readings) { r.LeaseUnlimitedUntilRenewed = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a fresh lease runs from the start", set: func(r *engine.Readings) { r.LeaseUnlimitedUntilRenewed = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, _, _ := trio(t, leased(30), set)
 				c.run(time.Minute)
 				_, err := a.sa().rows("db")
 				return err == nil
 			}},
-		{"the role after JOIN is SECONDARY", func(r *engine.Readings) { r.JoinRole = engine.JoinResolving },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "the role after JOIN is SECONDARY", set: func(r *engine.Readings) { r.JoinRole = engine.JoinResolving },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c := newCluster(t)
 				a, b := c.add("a", set), c.add("b", set)
 				c.endpoints(a, b)
@@ -324,8 +324,8 @@ func TestEachReadingIsObservable(t *testing.T) {
 				c.run(5 * time.Second)
 				return b.role("ag") == 0
 			}},
-		{"a removed replica drops the group by itself", func(r *engine.Readings) { r.RemovedKeepsGroup = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a removed replica drops the group by itself", set: func(r *engine.Readings) { r.RemovedKeepsGroup = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b := two(t, set)
 				a.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 					return in.RemoveReplica(now, id, "ag", []string{"b"})
@@ -333,8 +333,8 @@ func TestEachReadingIsObservable(t *testing.T) {
 				c.run(5 * time.Second)
 				return len(b.in.AvailabilityGroups(c.now, b.sa().id)) > 0
 			}},
-		{"what REMOVE DATABASE leaves reads ONLINE", func(r *engine.Readings) { r.RemovedRestoring = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "what REMOVE DATABASE leaves reads ONLINE", set: func(r *engine.Readings) { r.RemovedRestoring = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b := two(t, set)
 				a.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 					return in.RemoveDatabase(now, id, "ag", []string{"db"})

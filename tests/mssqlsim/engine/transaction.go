@@ -384,7 +384,7 @@ func (p *part) replay(c Change) {
 	switch c.Op {
 	case OpInsert:
 		o := p.overlay(c.Object)
-		o.inserted = append(o.inserted, tableRow{c.Row, c.Values})
+		o.inserted = append(o.inserted, tableRow{id: c.Row, row: c.Values})
 		o.nextRow = max(o.nextRow, c.Row+1)
 		o.addKeys(c.Row, c.Values)
 	case OpUpdate:

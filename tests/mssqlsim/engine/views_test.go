@@ -146,26 +146,26 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 		return c, a, b, d
 	}
 	observable(t, []reading{
-		{"databases of a new primary read RECOVERING", func(r *engine.Readings) { r.FreshPrimaryPending = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "databases of a new primary read RECOVERING", set: func(r *engine.Readings) { r.FreshPrimaryPending = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				_, _, b, _ := promoted(t, set)
 				return b.databaseState() == "RECOVERY_PENDING"
 			}},
-		{"a promotion leaves checks for seeding without an end", func(r *engine.Readings) { r.SeedingChecksEnd = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a promotion leaves checks for seeding without an end", set: func(r *engine.Readings) { r.SeedingChecksEnd = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				_, _, b, _ := promoted(t, set)
 				return !slices.ContainsFunc(b.seeding(), func(r engine.AutomaticSeedingRow) bool {
 					return r.CurrentState == "CHECK_IF_SEEDING_NEEDED" && !r.CompletionTime.OK
 				})
 			}},
-		{"bystanders find the new primary", func(r *engine.Readings) { r.BystandersStay = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "bystanders find the new primary", set: func(r *engine.Readings) { r.BystandersStay = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, _, b, d := promoted(t, set)
 				c.run(30 * time.Second)
 				return !b.state(d).ConnectedState.OK || b.state(d).ConnectedState.V == 0
 			}},
-		{"a copy without new log is SYNCHRONIZED", func(r *engine.Readings) { r.IdleStaysSynchronizing = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a copy without new log is SYNCHRONIZED", set: func(r *engine.Readings) { r.IdleStaysSynchronizing = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c := newCluster(t)
 				a, b := c.add("a", set), c.add("b", set)
 				c.group(external(), a, b)
@@ -173,8 +173,8 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				c.run(30 * time.Second)
 				return a.sync(b) == "SYNCHRONIZING"
 			}},
-		{"DROP takes effect at once", func(r *engine.Readings) { r.DropTakes = 14 * time.Second },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "DROP takes effect at once", set: func(r *engine.Readings) { r.DropTakes = 14 * time.Second },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, _, b, _ := trio(t, external(), set)
 				b.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 					return in.DropAvailabilityGroup(now, id, "ag")
@@ -185,16 +185,16 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				})
 				return err != nil && engine.Messages(err)[0].Number == 41180
 			}},
-		{"databases of a restarted old primary read RECOVERY_PENDING", func(r *engine.Readings) { r.ResolvingDatabasesRestoring = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "databases of a restarted old primary read RECOVERY_PENDING", set: func(r *engine.Readings) { r.ResolvingDatabasesRestoring = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, _, _ := trio(t, external(), set)
 				a.kill()
 				a.start()
 				c.run(time.Second)
 				return a.databaseState() == "RESTORING"
 			}},
-		{"a seeding begins anew under the next primary", func(r *engine.Readings) { r.SeedingHangs = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a seeding begins anew under the next primary", set: func(r *engine.Readings) { r.SeedingHangs = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c := newCluster(t)
 				slow := func(c *engine.Config) { c.Timings.SeedStep = time.Second }
 				a, b, d := c.add("a", slow, set), c.add("b", slow, set), c.add("c", slow, set)
@@ -224,8 +224,8 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				c.until("the copy on c", time.Minute, func() bool { return b.sync(d) == "SYNCHRONIZED" })
 				return hung
 			}},
-		{"an old primary finds the new one by itself", func(r *engine.Readings) { r.PrimariesDial = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "an old primary finds the new one by itself", set: func(r *engine.Readings) { r.PrimariesDial = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, _ := trio(t, external(), func(c *engine.Config) { c.Timings.Redial = 2 * time.Minute }, set)
 				a.kill()
 				c.run(12 * time.Second)
@@ -239,8 +239,8 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				c.until("a in step", 5*time.Minute, func() bool { return a.setSecondary() == nil && b.sync(a) == "SYNCHRONIZED" })
 				return number(err) == 41104
 			}},
-		{"ADD DATABASE says nothing of missing copies", func(r *engine.Readings) { r.AddIs988 = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "ADD DATABASE says nothing of missing copies", set: func(r *engine.Readings) { r.AddIs988 = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				_, a, _, _ := trio(t, external(), set)
 				if err := a.setRequired(1); err != nil {
 					t.Fatal(err)
@@ -252,8 +252,8 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 					return in.AddDatabase(now, id, "ag", []string{"new"})
 				})) == 988
 			}},
-		{"a FORCE is remembered after the next FAILOVER", func(r *engine.Readings) { r.OnlyForceSuspends = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a FORCE is remembered after the next FAILOVER", set: func(r *engine.Readings) { r.OnlyForceSuspends = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, _ := trio(t, external(), set)
 				a.kill()
 				c.run(12 * time.Second)
@@ -275,8 +275,8 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				c.run(20 * time.Second)
 				return !a.copyOn(a).IsSuspended
 			}},
-		{"what FORCE suspends says so itself", func(r *engine.Readings) { r.HeldAfterForce = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "what FORCE suspends says so itself", set: func(r *engine.Readings) { r.HeldAfterForce = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, d := trio(t, external(), set)
 				a.kill()
 				c.run(12 * time.Second)
@@ -307,8 +307,8 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				}
 				return held
 			}},
-		{"an old primary that is offline has no more log than its secondaries", func(r *engine.Readings) { r.OfflineWrites = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "an old primary that is offline has no more log than its secondaries", set: func(r *engine.Readings) { r.OfflineWrites = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, _ := trio(t, external(), set)
 				if err := a.offline(); err != nil {
 					t.Fatal(err)
@@ -316,8 +316,8 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				c.run(time.Second)
 				return a.copyOn(a).LastHardenedLSN.V > b.copyOn(b).LastHardenedLSN.V
 			}},
-		{"a primary tells the end of its own log", func(r *engine.Readings) { r.HardenedIsLeast = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a primary tells the end of its own log", set: func(r *engine.Readings) { r.HardenedIsLeast = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, d := trio(t, external(), set)
 				b.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
 					_, err := in.SetDatabaseHADR(now, id, "db", engine.HADRSuspend, "")
@@ -335,20 +335,20 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				}
 				return before
 			}},
-		{"a replica knows that it is connected", func(r *engine.Readings) { r.OwnConnectionUnknown = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a replica knows that it is connected", set: func(r *engine.Readings) { r.OwnConnectionUnknown = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				_, a, _, _ := trio(t, external(), set)
 				return !a.state(a).ConnectedState.OK
 			}},
-		{"the cluster type is told in lower case", func(r *engine.Readings) { r.ClusterTypeInCapitals = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "the cluster type is told in lower case", set: func(r *engine.Readings) { r.ClusterTypeInCapitals = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				_, a, _, _ := trio(t, external(), set)
 				return ask(a, func(in *engine.Instance, now time.Time, s engine.SessionID) string {
 					return in.AvailabilityGroups(now, s)[0].ClusterTypeDesc
 				}) == "EXTERNAL"
 			}},
-		{"the view of the cluster's states has the copies", func(r *engine.Readings) { r.HidesCopies = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "the view of the cluster's states has the copies", set: func(r *engine.Readings) { r.HidesCopies = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c := newCluster(t)
 				a := c.add("a", set)
 				c.endpoints(a)
@@ -366,8 +366,8 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 					return len(rows)
 				}) == 0
 			}},
-		{"a stream of seeding names the endpoint at its other end", func(r *engine.Readings) { r.SeedingNamesServer = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a stream of seeding names the endpoint at its other end", set: func(r *engine.Readings) { r.SeedingNamesServer = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c := newCluster(t)
 				slow := func(c *engine.Config) { c.Timings.SeedStep = 2 * time.Second }
 				a, b := c.add("a", slow, set), c.add("b", slow, set)
@@ -388,8 +388,8 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				}
 				return machine == "b"
 			}},
-		{"a renewal that is refused has one error", func(r *engine.Readings) { r.LeaseRefusedTwice = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a renewal that is refused has one error", set: func(r *engine.Readings) { r.LeaseRefusedTwice = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				_, a, _, _ := trio(t, external(), set)
 				l := engine.Messages(a.renew(60))
 				if l[0].Number != 47116 {
@@ -397,8 +397,8 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				}
 				return len(l) == 2
 			}},
-		{"who may change the group may add any database", func(r *engine.Readings) { r.AddNeedsOwner = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "who may change the group may add any database", set: func(r *engine.Readings) { r.AddNeedsOwner = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				_, a, _, _ := trio(t, external(), set)
 				s := a.sa()
 				s.createDatabase("new")
@@ -419,8 +419,8 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				}
 				return err != nil
 			}},
-		{"an endpoint asks who owns the peer's certificate", func(r *engine.Readings) { r.PeerIsItsLogin = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "an endpoint asks who owns the peer's certificate", set: func(r *engine.Readings) { r.PeerIsItsLogin = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c := newCluster(t)
 				a, b := c.add("a", set), c.add("b", set)
 				c.endpoints(a, b) // the owners may connect, and there are no logins from the certificates
@@ -433,8 +433,8 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				})
 				return err != nil && engine.Messages(err)[0].Number == 35250
 			}},
-		{"a FAILOVER that waits for copies ends with its client", func(r *engine.Readings) { r.CancelSparesFailover = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a FAILOVER that waits for copies ends with its client", set: func(r *engine.Readings) { r.CancelSparesFailover = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c, a, b, _ := trio(t, external(), func(c *engine.Config) { c.Timings.CopyRecovery = 30 * time.Second }, set)
 				c.run(time.Minute)
 				if err := errors.Join(b.offline(), b.setSecondary()); err != nil {
@@ -456,8 +456,8 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				c.run(30 * time.Second)
 				return b.role("ag") == 1
 			}},
-		{"a password policy counts for sa too", func(r *engine.Readings) { r.ResetSparesPolicy = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "a password policy counts for sa too", set: func(r *engine.Readings) { r.ResetSparesPolicy = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				s := newCluster(t).add("a", func(c *engine.Config) { c.PasswordHistory = 1 }, set).sa()
 				login := engine.LoginSpec{Name: "k", Password: ptr("Passw0rd!k")}
 				s.exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
@@ -471,8 +471,8 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 				}
 				return err == nil
 			}},
-		{"GRANT begins a seeding that was denied", func(r *engine.Readings) { r.DeniedSeedingStays = true },
-			func(t *testing.T, set func(*engine.Config)) bool {
+		{name: "GRANT begins a seeding that was denied", set: func(r *engine.Readings) { r.DeniedSeedingStays = true },
+			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c := newCluster(t)
 				a, b := c.add("a", set), c.add("b", set)
 				c.endpoints(a, b)

@@ -90,7 +90,7 @@ func (in *Instance) replicaCounters(rows []CounterRow) []CounterRow {
 	var total [3]int64
 	add := func(instance string, bytes [3]int64) {
 		for i, name := range [...]string{"Log remaining for undo", "Total Log requiring undo", "Recovery Queue"} {
-			rows = append(rows, CounterRow{"SQLServer:Database Replica", name, Some(instance), bytes[i] >> 10, counterRaw})
+			rows = append(rows, CounterRow{Object: "SQLServer:Database Replica", Counter: name, Instance: Some(instance), Value: bytes[i] >> 10, Type: counterRaw})
 			total[i] += bytes[i]
 		}
 	}

@@ -115,7 +115,7 @@ func (in *Instance) Work() (l []Work) {
 				if j.running && !in.faults.seedStall {
 					steps, each := j.pace()
 					began := j.started.Add(-in.faults.clockOffset)
-					l = append(l, Work{WorkSeeding, m.name, j.peer.replica().Server, began, began.Add(time.Duration(steps) * each)})
+					l = append(l, Work{Kind: WorkSeeding, Database: m.name, Peer: j.peer.replica().Server, Began: began, Ends: began.Add(time.Duration(steps) * each)})
 				}
 			}
 			for _, p := range g.peers {

@@ -79,7 +79,7 @@ func node(t *testing.T, to target, steps ...step) []answer {
 	request, err := json.Marshal(struct {
 		target
 		Steps []step `json:"steps"`
-	}{to, steps})
+	}{target: to, Steps: steps})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -93,7 +93,7 @@ func Build(w io.Writer, o Options) error {
 	for _, part := range []struct {
 		name    string
 		content []byte
-	}{{"manifest.json", manifest}, {configName, config}} {
+	}{{name: "manifest.json", content: manifest}, {name: configName, content: config}} {
 		if err := tw.WriteHeader(&tar.Header{Name: part.name, Mode: 0o644, Size: int64(len(part.content)), ModTime: epoch, Format: tar.FormatUSTAR}); err != nil {
 			return fmt.Errorf("build image: %w", err)
 		}

@@ -150,11 +150,11 @@ func TestBuild_RefusesWhatCannotBeAnImage(t *testing.T) {
 		name   string
 		change func(*image.Options)
 	}{
-		{"no tag", func(o *image.Options) { o.Tags = nil }},
-		{"a tag without a version", func(o *image.Options) { o.Tags = []string{"a"} }},
-		{"a relative path", func(o *image.Options) { o.Files = []image.File{{Path: "a"}} }},
-		{"a path twice", func(o *image.Options) { o.Files = append(slices.Clone(o.Files), image.File{Path: "/b/../a"}) }},
-		{"a source that is not there", func(o *image.Options) { o.Files = []image.File{{Path: "/a", Source: "/nonexistent/file"}} }},
+		{name: "no tag", change: func(o *image.Options) { o.Tags = nil }},
+		{name: "a tag without a version", change: func(o *image.Options) { o.Tags = []string{"a"} }},
+		{name: "a relative path", change: func(o *image.Options) { o.Files = []image.File{{Path: "a"}} }},
+		{name: "a path twice", change: func(o *image.Options) { o.Files = append(slices.Clone(o.Files), image.File{Path: "/b/../a"}) }},
+		{name: "a source that is not there", change: func(o *image.Options) { o.Files = []image.File{{Path: "/a", Source: "/nonexistent/file"}} }},
 	}
 	if err := image.Build(io.Discard, ok); err != nil {
 		t.Fatal(err)

@@ -34,7 +34,7 @@ func (s *Server) lookUp(ctx context.Context, batch string) {
 	for _, m := range domainNames.FindAllStringSubmatch(batch, -1) {
 		name := m[1] + strings.ReplaceAll(m[2], "''", "'")
 		sid, kind := s.config.Domain.LookUp(ctx, name)
-		s.accounts.Store(name, account{sid, kind})
+		s.accounts.Store(name, account{sid: sid, kind: kind})
 	}
 }
 

@@ -204,7 +204,7 @@ func (s *Server) serve(ctx context.Context) error {
 	for _, l := range []struct {
 		listener net.Listener
 		admin    bool
-	}{{s.listener, false}, {s.admin, true}} {
+	}{{listener: s.listener, admin: false}, {listener: s.admin, admin: true}} {
 		if l.listener == nil {
 			continue
 		}
@@ -213,7 +213,7 @@ func (s *Server) serve(ctx context.Context) error {
 		if !l.admin {
 			gated.gates = append(gated.gates, &s.gates.workers)
 		}
-		s.wait.Go(func() { _ = server.Serve(ctx, mortalListener{gated, s.outOfFiles}) })
+		s.wait.Go(func() { _ = server.Serve(ctx, mortalListener{Listener: gated, died: s.outOfFiles}) })
 	}
 	return nil
 }

@@ -340,9 +340,9 @@ func TestCluster_BehavesAsRealServersHaveAnswered(t *testing.T) {
 		name, want string
 		options    simserver.ClusterOptions
 	}{
-		{"nobody was asked", "external", simserver.ClusterOptions{Seen: fstest.MapFS{}}},
-		{"a file", "EXTERNAL", simserver.ClusterOptions{Seen: seen}},
-		{"the test wins", "external", simserver.ClusterOptions{Seen: seen, Change: func(_ int, c *simserver.Config) { c.Engine.Readings.ClusterTypeInCapitals = false }}},
+		{name: "nobody was asked", want: "external", options: simserver.ClusterOptions{Seen: fstest.MapFS{}}},
+		{name: "a file", want: "EXTERNAL", options: simserver.ClusterOptions{Seen: seen}},
+		{name: "the test wins", want: "external", options: simserver.ClusterOptions{Seen: seen, Change: func(_ int, c *simserver.Config) { c.Engine.Readings.ClusterTypeInCapitals = false }}},
 	} {
 		r := simserver.StartCluster(t, 1, c.options).MakeGroup(t, simserver.Group{})
 		var got string

@@ -84,11 +84,11 @@ func preloginReply(version [4]byte, encryption byte) []byte {
 		token byte
 		data  []byte
 	}{
-		{preVersion, []byte{version[0], version[1], version[2], version[3], 0, 0}},
-		{preEncryption, []byte{encryption}},
-		{preInstance, []byte{0}},
-		{preThread, nil},
-		{preMARS, []byte{0}},
+		{token: preVersion, data: []byte{version[0], version[1], version[2], version[3], 0, 0}},
+		{token: preEncryption, data: []byte{encryption}},
+		{token: preInstance, data: []byte{0}},
+		{token: preThread, data: nil},
+		{token: preMARS, data: []byte{0}},
 	}
 	offset := 5*len(options) + 1
 	var head, body []byte

@@ -110,7 +110,7 @@ func (ex *exec) backup(s *parse.BackupStmt) error {
 	for _, x := range []struct {
 		to   *string
 		from parse.Expr
-	}{{&spec.Database, s.NameVar}, {&spec.Name, s.Name}, {&spec.Description, s.Description}} {
+	}{{to: &spec.Database, from: s.NameVar}, {to: &spec.Name, from: s.Name}, {to: &spec.Description, from: s.Description}} {
 		if err == nil && x.from != nil {
 			*x.to, err = ex.text(x.from)
 		}

@@ -77,8 +77,8 @@ func TestBackup_BadFilesGiveTheirErrors(t *testing.T) {
 		content         []byte
 		verify, restore int32
 	}{
-		"empty": {[]byte{}, 3254, 3254}, "foreign": {[]byte(strings.Repeat("text", 99)), 3241, 3241}, "headless": {whole[:200], 3241, 3241},
-		"short": {whole[:len(whole)-500], 3203, 3203}, "endless": {whole[:len(whole)-1], 3203, 3203}, "flipped": {flipped, 3189, 3183},
+		"empty": {content: []byte{}, verify: 3254, restore: 3254}, "foreign": {content: []byte(strings.Repeat("text", 99)), verify: 3241, restore: 3241}, "headless": {content: whole[:200], verify: 3241, restore: 3241},
+		"short": {content: whole[:len(whole)-500], verify: 3203, restore: 3203}, "endless": {content: whole[:len(whole)-1], verify: 3203, restore: 3203}, "flipped": {content: flipped, verify: 3189, restore: 3183},
 	} {
 		c.files["/"+name] = x.content
 		a.says(t, x.verify, "RESTORE VERIFYONLY FROM DISK = '/"+name+"'")

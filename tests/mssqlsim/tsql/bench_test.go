@@ -71,10 +71,10 @@ func BenchmarkGroup(b *testing.B) {
 	newGroup(b, c, "a", "b", "c")
 	c.nodes["a"].sql(b, "USE shop; CREATE TABLE t (id int PRIMARY KEY, v int); INSERT t VALUES (1, 0)")
 	for _, q := range []struct{ name, text string }{
-		{"manager state", golden("manager state")},
-		{"observe", golden("observe")},
-		{"commit", "UPDATE shop.dbo.t SET v = v + 1 WHERE id = 1"},
-		{"lease", "ALTER AVAILABILITY GROUP ag1 SET (WRITE_LEASE_VALIDITY = 7200)"},
+		{name: "manager state", text: golden("manager state")},
+		{name: "observe", text: golden("observe")},
+		{name: "commit", text: "UPDATE shop.dbo.t SET v = v + 1 WHERE id = 1"},
+		{name: "lease", text: "ALTER AVAILABILITY GROUP ag1 SET (WRITE_LEASE_VALIDITY = 7200)"},
 	} {
 		if q.text == "" {
 			continue

@@ -41,7 +41,7 @@ func (ex *exec) checker(verb string, r *bind.Object, t *engine.Table) (*checker,
 			se.Line = 0
 			return nil, se
 		}
-		c.checks = append(c.checks, boundCheck{k.Name, violated})
+		c.checks = append(c.checks, boundCheck{name: k.Name, violated: violated})
 	}
 	return c, nil
 }

@@ -81,27 +81,27 @@ func TestContained_LoginsRolesAndJobsFailOver(t *testing.T) {
 	c := newContained(t, nil, "a", "b", "c")
 	const ran = "SELECT DISTINCT server FROM shop.dbo.runs ORDER BY server"
 	c.expect(t,
-		exchange{"a", "sa@shop", newApp + "; CREATE USER app; CREATE SERVER ROLE watchers; ALTER SERVER ROLE watchers ADD MEMBER app; USE master; GRANT VIEW SERVER STATE TO watchers", ""},
-		exchange{"a", inside, "BEGIN TRAN; CREATE LOGIN never WITH PASSWORD = 'Passw0rd!'; ROLLBACK; SELECT COUNT(*) FROM sys.server_principals WHERE name = 'never'", "0"},
-		exchange{"a", inside, newJob + "; " + settle + "; " + ran, "a"},
-		exchange{"a", "sa", "SELECT (SELECT COUNT(*) FROM msdb.dbo.sysjobs), (SELECT COUNT(*) FROM sys.server_principals WHERE name = 'app')", "0 0"},
-		exchange{"a", "app", "SELECT 1", "login 18456"},
-		exchange{"b", "app@shop", "SELECT USER_NAME()", "app"},
-		exchange{"b", inside, "CREATE LOGIN other WITH PASSWORD = 'Passw0rd!'", "error 3906"},
-		exchange{"b", inside, "EXEC msdb.dbo.sp_start_job 'tick'", "error 47149"},
+		exchange{node: "a", who: "sa@shop", text: newApp + "; CREATE USER app; CREATE SERVER ROLE watchers; ALTER SERVER ROLE watchers ADD MEMBER app; USE master; GRANT VIEW SERVER STATE TO watchers", want: ""},
+		exchange{node: "a", who: inside, text: "BEGIN TRAN; CREATE LOGIN never WITH PASSWORD = 'Passw0rd!'; ROLLBACK; SELECT COUNT(*) FROM sys.server_principals WHERE name = 'never'", want: "0"},
+		exchange{node: "a", who: inside, text: newJob + "; " + settle + "; " + ran, want: "a"},
+		exchange{node: "a", who: "sa", text: "SELECT (SELECT COUNT(*) FROM msdb.dbo.sysjobs), (SELECT COUNT(*) FROM sys.server_principals WHERE name = 'app')", want: "0 0"},
+		exchange{node: "a", who: "app", text: "SELECT 1", want: "login 18456"},
+		exchange{node: "b", who: "app@shop", text: "SELECT USER_NAME()", want: "app"},
+		exchange{node: "b", who: inside, text: "CREATE LOGIN other WITH PASSWORD = 'Passw0rd!'", want: "error 3906"},
+		exchange{node: "b", who: inside, text: "EXEC msdb.dbo.sp_start_job 'tick'", want: "error 47149"},
 	)
 	c.nodes["a"].kill()
 	c.expect(t,
-		exchange{"b", "sa", settle + "; " + asCluster + "ALTER AVAILABILITY GROUP ag1 FAILOVER; " + settle + "; " + settle, ""},
-		exchange{"b", "app@shop", "SELECT IS_SRVROLEMEMBER('watchers'), HAS_PERMS_BY_NAME(NULL, NULL, 'VIEW SERVER STATE')", "1 1"},
-		exchange{"b", inside, ran, "a b"},
-		exchange{"b", inside, "ALTER LOGIN app DISABLE", ""},
+		exchange{node: "b", who: "sa", text: settle + "; " + asCluster + "ALTER AVAILABILITY GROUP ag1 FAILOVER; " + settle + "; " + settle, want: ""},
+		exchange{node: "b", who: "app@shop", text: "SELECT IS_SRVROLEMEMBER('watchers'), HAS_PERMS_BY_NAME(NULL, NULL, 'VIEW SERVER STATE')", want: "1 1"},
+		exchange{node: "b", who: inside, text: ran, want: "a b"},
+		exchange{node: "b", who: inside, text: "ALTER LOGIN app DISABLE", want: ""},
 	)
 	c.nodes["a"].start()
 	c.expect(t,
-		exchange{"a", "app@shop", "SELECT 1", "login 983 4060 18456"},
-		exchange{"a", "sa", settle + "; " + asCluster + "ALTER AVAILABILITY GROUP ag1 SET (ROLE = SECONDARY); " + settle, ""},
-		exchange{"a", "app@shop", "SELECT 1", "login 18470"},
+		exchange{node: "a", who: "app@shop", text: "SELECT 1", want: "login 983 4060 18456"},
+		exchange{node: "a", who: "sa", text: settle + "; " + asCluster + "ALTER AVAILABILITY GROUP ag1 SET (ROLE = SECONDARY); " + settle, want: ""},
+		exchange{node: "a", who: "app@shop", text: "SELECT 1", want: "login 18470"},
 	)
 }
 
@@ -110,26 +110,26 @@ func TestContained_InsideAndOutside(t *testing.T) {
 	c := newContained(t, nil, "a")
 	const databases = "SELECT name, database_id FROM sys.databases"
 	c.expect(t,
-		exchange{"a", "sa", "CREATE DATABASE other; CREATE TABLE other.dbo.t (v int); " + databases, "master 1 tempdb 2 model 3 msdb 4 ag1_master 5 ag1_msdb 6 shop 7 other 8"},
-		exchange{"a", inside, databases, "master 1 tempdb 2 msdb 4 shop 7"},
-		exchange{"a", inside, "SELECT DB_NAME(), DB_ID(), ORIGINAL_DB_NAME(), (SELECT COUNT(*) FROM other.dbo.t)", "master 1 ag1_master 0"},
-		exchange{"a", "sa@shop", "CREATE TABLE master.dbo.mine (v int)", ""},
-		exchange{"a", "sa", "SELECT COUNT(*) FROM ag1_master.dbo.mine", "0"},
-		exchange{"a", "sa", "SELECT COUNT(*) FROM master.dbo.mine", "error 208"},
-		exchange{"a", "sa", "USE shop; SELECT COUNT(contained_availability_group_id) FROM sys.dm_exec_sessions WHERE session_id = @@SPID", "0"},
-		exchange{"a", "sa", newApp + "; USE shop; CREATE USER app", ""},
-		exchange{"a", "app@shop", "SELECT 1", "login 18456"},
-		exchange{"a", "app", "USE shop", "error 916"},
-		exchange{"a", inside, "ALTER DATABASE shop SET HADR SUSPEND", "error 40515"},
-		exchange{"a", inside, "ALTER ENDPOINT e STATE = STOPPED", "error 40515"},
-		exchange{"a", inside, "EXEC sp_set_session_context 'allow_cag_create_db', 1; CREATE DATABASE x", "error 40515"},
-		exchange{"a", "sa", "ALTER LOGIN sa WITH PASSWORD = 'An0ther-Passw0rd'", ""},
-		exchange{"a", inside, "SELECT 1", "1"},
+		exchange{node: "a", who: "sa", text: "CREATE DATABASE other; CREATE TABLE other.dbo.t (v int); " + databases, want: "master 1 tempdb 2 model 3 msdb 4 ag1_master 5 ag1_msdb 6 shop 7 other 8"},
+		exchange{node: "a", who: inside, text: databases, want: "master 1 tempdb 2 msdb 4 shop 7"},
+		exchange{node: "a", who: inside, text: "SELECT DB_NAME(), DB_ID(), ORIGINAL_DB_NAME(), (SELECT COUNT(*) FROM other.dbo.t)", want: "master 1 ag1_master 0"},
+		exchange{node: "a", who: "sa@shop", text: "CREATE TABLE master.dbo.mine (v int)", want: ""},
+		exchange{node: "a", who: "sa", text: "SELECT COUNT(*) FROM ag1_master.dbo.mine", want: "0"},
+		exchange{node: "a", who: "sa", text: "SELECT COUNT(*) FROM master.dbo.mine", want: "error 208"},
+		exchange{node: "a", who: "sa", text: "USE shop; SELECT COUNT(contained_availability_group_id) FROM sys.dm_exec_sessions WHERE session_id = @@SPID", want: "0"},
+		exchange{node: "a", who: "sa", text: newApp + "; USE shop; CREATE USER app", want: ""},
+		exchange{node: "a", who: "app@shop", text: "SELECT 1", want: "login 18456"},
+		exchange{node: "a", who: "app", text: "USE shop", want: "error 916"},
+		exchange{node: "a", who: inside, text: "ALTER DATABASE shop SET HADR SUSPEND", want: "error 40515"},
+		exchange{node: "a", who: inside, text: "ALTER ENDPOINT e STATE = STOPPED", want: "error 40515"},
+		exchange{node: "a", who: inside, text: "EXEC sp_set_session_context 'allow_cag_create_db', 1; CREATE DATABASE x", want: "error 40515"},
+		exchange{node: "a", who: "sa", text: "ALTER LOGIN sa WITH PASSWORD = 'An0ther-Passw0rd'", want: ""},
+		exchange{node: "a", who: inside, text: "SELECT 1", want: "1"},
 	)
 	newer := newContained(t, func(c *engine.Config) { c.Major, c.Version = 17, "17.0.4006.2" }, "a")
 	newer.expect(t,
-		exchange{"a", inside, "CREATE DATABASE x", "error 40515"},
-		exchange{"a", inside, "EXEC sp_set_session_context 'allow_cag_create_db', 1; CREATE DATABASE x", ""},
+		exchange{node: "a", who: inside, text: "CREATE DATABASE x", want: "error 40515"},
+		exchange{node: "a", who: inside, text: "EXEC sp_set_session_context 'allow_cag_create_db', 1; CREATE DATABASE x", want: ""},
 	)
 }
 
@@ -137,17 +137,17 @@ func TestContained_IsRestoredToAPointOnOtherServers(t *testing.T) {
 	t.Parallel()
 	c := newContained(t, nil, "a")
 	c.expect(t,
-		exchange{"a", inside, "BACKUP DATABASE master TO DISK = '/m'; BACKUP DATABASE msdb TO DISK = '/s'; " + newApp + "; " + newJob, ""},
-		exchange{"a", "sa", "BACKUP LOG ag1_master TO DISK = '/ml'; BACKUP LOG ag1_msdb TO DISK = '/sl'", ""},
+		exchange{node: "a", who: inside, text: "BACKUP DATABASE master TO DISK = '/m'; BACKUP DATABASE msdb TO DISK = '/s'; " + newApp + "; " + newJob, want: ""},
+		exchange{node: "a", who: "sa", text: "BACKUP LOG ag1_master TO DISK = '/ml'; BACKUP LOG ag1_msdb TO DISK = '/sl'", want: ""},
 	)
 	trust(t, c, nil, "x", "y")
 	c.nodes["x"].sql(t, "RESTORE DATABASE ag1_master FROM DISK = '/m' WITH NORECOVERY; RESTORE LOG ag1_master FROM DISK = '/ml'; "+
 		"RESTORE DATABASE ag1_msdb FROM DISK = '/s' WITH NORECOVERY; RESTORE LOG ag1_msdb FROM DISK = '/sl'")
 	makeGroup(t, c, "CONTAINED, REUSE_SYSTEM_DATABASES, ", "x", "y")
 	c.expect(t,
-		exchange{"x", "sa", settle, ""},
-		exchange{"y", "app@ag1_master", "SELECT SUSER_SNAME()", "app"},
-		exchange{"y", inside, "SELECT name FROM msdb.dbo.sysjobs", "tick"},
+		exchange{node: "x", who: "sa", text: settle, want: ""},
+		exchange{node: "y", who: "app@ag1_master", text: "SELECT SUSER_SNAME()", want: "app"},
+		exchange{node: "y", who: inside, text: "SELECT name FROM msdb.dbo.sysjobs", want: "tick"},
 	)
 }
 
@@ -166,8 +166,8 @@ func TestContained_CreateIsRefused(t *testing.T) {
 	} {
 		c := newVCluster()
 		c.add("a", func(c *engine.Config) { c.Edition = tc.edition })
-		c.expect(t, exchange{"a", "sa", fmt.Sprintf("%sCREATE AVAILABILITY GROUP %s WITH (%s, CLUSTER_TYPE = NONE) FOR %s REPLICA ON 'a' "+
-			"WITH (ENDPOINT_URL = 'TCP://a:5022', AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, FAILOVER_MODE = MANUAL)", tc.before, tc.name, tc.options, tc.databases), tc.want})
+		c.expect(t, exchange{node: "a", who: "sa", text: fmt.Sprintf("%sCREATE AVAILABILITY GROUP %s WITH (%s, CLUSTER_TYPE = NONE) FOR %s REPLICA ON 'a' "+
+			"WITH (ENDPOINT_URL = 'TCP://a:5022', AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, FAILOVER_MODE = MANUAL)", tc.before, tc.name, tc.options, tc.databases), want: tc.want})
 	}
 }
 
@@ -178,11 +178,11 @@ func TestContained_ManualSeedingSparesTheSystemDatabasesFrom2025On(t *testing.T)
 		trust(t, c, func(c *engine.Config) { c.Major = major }, "a", "b")
 		makeGroup(t, c, "CONTAINED, ", "a")
 		c.expect(t,
-			exchange{"a", "sa", newShop + "; BACKUP DATABASE shop TO DISK = '/shop'; BACKUP LOG shop TO DISK = '/log'; ALTER AVAILABILITY GROUP ag1 ADD REPLICA ON 'b' " +
-				"WITH (ENDPOINT_URL = 'TCP://b:5022', AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, FAILOVER_MODE = EXTERNAL, SEEDING_MODE = MANUAL)", ""},
-			exchange{"b", "sa", "ALTER AVAILABILITY GROUP ag1 JOIN WITH (CLUSTER_TYPE = EXTERNAL); ALTER AVAILABILITY GROUP ag1 GRANT CREATE ANY DATABASE; " +
-				settle + "; SELECT name FROM sys.databases WHERE database_id > 4 ORDER BY name", want[0]},
-			exchange{"b", "sa", "RESTORE DATABASE shop FROM DISK = '/shop' WITH NORECOVERY; RESTORE LOG shop FROM DISK = '/log' WITH NORECOVERY; ALTER DATABASE shop SET HADR AVAILABILITY GROUP = ag1", want[1]},
+			exchange{node: "a", who: "sa", text: newShop + "; BACKUP DATABASE shop TO DISK = '/shop'; BACKUP LOG shop TO DISK = '/log'; ALTER AVAILABILITY GROUP ag1 ADD REPLICA ON 'b' " +
+				"WITH (ENDPOINT_URL = 'TCP://b:5022', AVAILABILITY_MODE = SYNCHRONOUS_COMMIT, FAILOVER_MODE = EXTERNAL, SEEDING_MODE = MANUAL)", want: ""},
+			exchange{node: "b", who: "sa", text: "ALTER AVAILABILITY GROUP ag1 JOIN WITH (CLUSTER_TYPE = EXTERNAL); ALTER AVAILABILITY GROUP ag1 GRANT CREATE ANY DATABASE; " +
+				settle + "; SELECT name FROM sys.databases WHERE database_id > 4 ORDER BY name", want: want[0]},
+			exchange{node: "b", who: "sa", text: "RESTORE DATABASE shop FROM DISK = '/shop' WITH NORECOVERY; RESTORE LOG shop FROM DISK = '/log' WITH NORECOVERY; ALTER DATABASE shop SET HADR AVAILABILITY GROUP = ag1", want: want[1]},
 		)
 	}
 }
@@ -193,8 +193,8 @@ func TestContained_AnotherMachineKeyOpensNoSecret(t *testing.T) {
 	for key, want := range map[string]string{"a": "", "other": "error 15466"} {
 		c := newContained(t, func(c *engine.Config) { c.MachineKey = map[string]string{"a": "a", "b": key}[c.ServerName] }, "a", "b")
 		c.expect(t,
-			exchange{"b", "sa", asCluster + "ALTER AVAILABILITY GROUP ag1 FAILOVER; " + settle + "; " + secret, ""},
-			exchange{"b", inside, secret, want},
+			exchange{node: "b", who: "sa", text: asCluster + "ALTER AVAILABILITY GROUP ag1 FAILOVER; " + settle + "; " + secret, want: ""},
+			exchange{node: "b", who: inside, text: secret, want: want},
 		)
 	}
 }
@@ -208,6 +208,6 @@ func TestAMachineKeyThatChangesAfterTheFirstStartKeepsPeersOut(t *testing.T) {
 		b.cfg.MachineKey = key
 		b.start()
 		b.answer("sa", settle+"; "+asCluster+"ALTER AVAILABILITY GROUP ag1 SET (ROLE = SECONDARY)")
-		c.expect(t, exchange{"a", "sa", settle + "; SELECT COUNT(*) FROM sys.dm_hadr_availability_replica_states WHERE connected_state = 1", want})
+		c.expect(t, exchange{node: "a", who: "sa", text: settle + "; SELECT COUNT(*) FROM sys.dm_hadr_availability_replica_states WHERE connected_state = 1", want: want})
 	}
 }

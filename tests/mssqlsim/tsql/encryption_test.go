@@ -19,15 +19,15 @@ func TestEncryptionScan_ForbidsWhatMicrosoftLists(t *testing.T) {
 		c := newVCluster()
 		trust(t, c, nil, "a")
 		c.expect(t,
-			exchange{"a", "sa", "CREATE DATABASE vault; " + newTDECertificate, ""},
-			exchange{"a", "sa", encryptVault, ""},
-			exchange{"a", "sa", statement, refusal},
-			exchange{"a", "sa", settle + "; ALTER DATABASE vault SET ENCRYPTION OFF", ""},
-			exchange{"a", "sa", statement, refusal},
-			exchange{"a", "sa", "ALTER DATABASE vault SET ENCRYPTION SUSPEND; " + settle, ""},
-			exchange{"a", "sa", statement, refusal},
-			exchange{"a", "sa", "ALTER DATABASE vault SET ENCRYPTION RESUME; " + settle, ""},
-			exchange{"a", "sa", statement, ""},
+			exchange{node: "a", who: "sa", text: "CREATE DATABASE vault; " + newTDECertificate, want: ""},
+			exchange{node: "a", who: "sa", text: encryptVault, want: ""},
+			exchange{node: "a", who: "sa", text: statement, want: refusal},
+			exchange{node: "a", who: "sa", text: settle + "; ALTER DATABASE vault SET ENCRYPTION OFF", want: ""},
+			exchange{node: "a", who: "sa", text: statement, want: refusal},
+			exchange{node: "a", who: "sa", text: "ALTER DATABASE vault SET ENCRYPTION SUSPEND; " + settle, want: ""},
+			exchange{node: "a", who: "sa", text: statement, want: refusal},
+			exchange{node: "a", who: "sa", text: "ALTER DATABASE vault SET ENCRYPTION RESUME; " + settle, want: ""},
+			exchange{node: "a", who: "sa", text: statement, want: ""},
 		)
 	}
 }

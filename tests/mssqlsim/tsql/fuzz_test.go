@@ -126,12 +126,12 @@ func BenchmarkBatches(b *testing.B) {
 	n.sql(b, "CREATE DATABASE d")
 	n.sql(b, "USE d; CREATE TABLE t (id int PRIMARY KEY, v int); INSERT t VALUES (1, 0), (2, 0), (3, 0)")
 	for _, q := range []struct{ name, text string }{
-		{"select1", "SELECT 1"},
-		{"views", "SELECT r.replica_server_name, s.role_desc FROM sys.dm_hadr_availability_replica_states s JOIN sys.availability_replicas r ON r.replica_id = s.replica_id WHERE s.is_local = 1"},
-		{"databases", "SELECT name, state_desc, recovery_model_desc FROM sys.databases WHERE database_id > 4"},
-		{"update", "UPDATE d.dbo.t SET v = v + 1 WHERE id = 2"},
-		{"read", "SELECT v FROM d.dbo.t WHERE id = 2"},
-		{"guard", "IF EXISTS (SELECT 1 FROM sys.availability_groups WHERE name = 'x') SELECT 1"},
+		{name: "select1", text: "SELECT 1"},
+		{name: "views", text: "SELECT r.replica_server_name, s.role_desc FROM sys.dm_hadr_availability_replica_states s JOIN sys.availability_replicas r ON r.replica_id = s.replica_id WHERE s.is_local = 1"},
+		{name: "databases", text: "SELECT name, state_desc, recovery_model_desc FROM sys.databases WHERE database_id > 4"},
+		{name: "update", text: "UPDATE d.dbo.t SET v = v + 1 WHERE id = 2"},
+		{name: "read", text: "SELECT v FROM d.dbo.t WHERE id = 2"},
+		{name: "guard", text: "IF EXISTS (SELECT 1 FROM sys.availability_groups WHERE name = 'x') SELECT 1"},
 	} {
 		b.Run(q.name, func(b *testing.B) {
 			s, err := n.login(engine.LoginRequest{User: "sa", Password: "Passw0rd!"})

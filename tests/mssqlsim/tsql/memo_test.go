@@ -51,7 +51,7 @@ func TestASessionThatAsksAgainSeesEveryChange(t *testing.T) {
 	}
 	var askers []*asker
 	for _, n := range c.order {
-		askers = append(askers, &asker{n, "sa", "Passw0rd!", logIn(n, "sa", "Passw0rd!")}, &asker{n, "watcher", "Watch-Passw0rd", logIn(n, "watcher", "Watch-Passw0rd")})
+		askers = append(askers, &asker{n: n, user: "sa", password: "Passw0rd!", s: logIn(n, "sa", "Passw0rd!")}, &asker{n: n, user: "watcher", password: "Watch-Passw0rd", s: logIn(n, "watcher", "Watch-Passw0rd")})
 	}
 	ask := func(n *vnode, s *tsql.Session, text string) tsql.Results {
 		q, err := n.exec(s, tsql.Request{SQL: text}, time.Minute)
@@ -94,27 +94,27 @@ func TestASessionThatAsksAgainSeesEveryChange(t *testing.T) {
 		n    *vnode
 		text string
 	}{
-		{a, "USE shop; CREATE TABLE t (id int PRIMARY KEY, v int)"},
-		{a, "INSERT shop.dbo.t VALUES (1, 0)"},
-		{a, "CREATE DATABASE other"},
-		{a, "ALTER DATABASE other SET RECOVERY FULL"},
-		{a, "CREATE LOGIN somebody WITH PASSWORD = 'Some-Passw0rd'"},
-		{a, "GRANT ALTER ANY ENDPOINT TO somebody"},
-		{a, "ALTER AVAILABILITY GROUP ag1 SET (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = 1)"},
-		{b, "ALTER ENDPOINT e STATE = STOPPED"},
-		{a, "WAITFOR DELAY '00:00:30'"},
-		{a, "REVOKE VIEW SERVER STATE FROM watcher"},
-		{a, "GRANT VIEW SERVER STATE TO watcher"},
-		{a, "REVOKE VIEW ANY DEFINITION FROM watcher"},
-		{b, "ALTER ENDPOINT e STATE = STARTED"},
-		{a, "WAITFOR DELAY '00:00:30'"},
-		{a, "DROP DATABASE other"},
-		{a, "ALTER AVAILABILITY GROUP ag1 OFFLINE"},
-		{b, "EXEC sp_set_session_context N'external_cluster', N'yes'; ALTER AVAILABILITY GROUP ag1 FAILOVER"},
-		{a, "WAITFOR DELAY '00:00:10'"},
-		{a, "ALTER AVAILABILITY GROUP ag1 SET (ROLE = SECONDARY)"},
-		{a, "WAITFOR DELAY '00:00:30'"},
-		{a, "DROP AVAILABILITY GROUP ag1"},
+		{n: a, text: "USE shop; CREATE TABLE t (id int PRIMARY KEY, v int)"},
+		{n: a, text: "INSERT shop.dbo.t VALUES (1, 0)"},
+		{n: a, text: "CREATE DATABASE other"},
+		{n: a, text: "ALTER DATABASE other SET RECOVERY FULL"},
+		{n: a, text: "CREATE LOGIN somebody WITH PASSWORD = 'Some-Passw0rd'"},
+		{n: a, text: "GRANT ALTER ANY ENDPOINT TO somebody"},
+		{n: a, text: "ALTER AVAILABILITY GROUP ag1 SET (REQUIRED_SYNCHRONIZED_SECONDARIES_TO_COMMIT = 1)"},
+		{n: b, text: "ALTER ENDPOINT e STATE = STOPPED"},
+		{n: a, text: "WAITFOR DELAY '00:00:30'"},
+		{n: a, text: "REVOKE VIEW SERVER STATE FROM watcher"},
+		{n: a, text: "GRANT VIEW SERVER STATE TO watcher"},
+		{n: a, text: "REVOKE VIEW ANY DEFINITION FROM watcher"},
+		{n: b, text: "ALTER ENDPOINT e STATE = STARTED"},
+		{n: a, text: "WAITFOR DELAY '00:00:30'"},
+		{n: a, text: "DROP DATABASE other"},
+		{n: a, text: "ALTER AVAILABILITY GROUP ag1 OFFLINE"},
+		{n: b, text: "EXEC sp_set_session_context N'external_cluster', N'yes'; ALTER AVAILABILITY GROUP ag1 FAILOVER"},
+		{n: a, text: "WAITFOR DELAY '00:00:10'"},
+		{n: a, text: "ALTER AVAILABILITY GROUP ag1 SET (ROLE = SECONDARY)"},
+		{n: a, text: "WAITFOR DELAY '00:00:30'"},
+		{n: a, text: "DROP AVAILABILITY GROUP ag1"},
 	} {
 		step.n.sql(t, step.text)
 		compare(step.text)

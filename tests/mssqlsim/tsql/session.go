@@ -231,7 +231,7 @@ func (s *Session) parse(text string) (*parse.Batch, *errs.Error) {
 	}
 	b, err := s.cache.Parse(text)
 	if b != nil {
-		s.recent[s.next%len(s.recent)] = recentBatch{text, b}
+		s.recent[s.next%len(s.recent)] = recentBatch{text: text, b: b}
 		s.next++
 	}
 	return b, err

@@ -158,7 +158,7 @@ func (ex *exec) update(s *parse.UpdateStmt) error {
 					}
 				}
 			}
-			changes = append(changes, changed{id, old, row})
+			changes = append(changes, changed{id: id, old: old, new: row})
 			return nil
 		}); err != nil {
 			return err
@@ -213,7 +213,7 @@ func (ex *exec) delete(s *parse.DeleteStmt) error {
 		}
 		var victims []victim
 		if err := p.Each(ex, limit, func(id engine.RowID, old engine.Row) error {
-			victims = append(victims, victim{id, old})
+			victims = append(victims, victim{id: id, old: old})
 			return nil
 		}); err != nil {
 			return err

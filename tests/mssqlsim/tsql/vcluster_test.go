@@ -96,7 +96,7 @@ func newVCluster() *vcluster {
 
 func (c *vcluster) at(t time.Time, f func()) {
 	c.seq++
-	heap.Push(&c.events, vevent{t, c.seq, f})
+	heap.Push(&c.events, vevent{at: t, seq: c.seq, run: f})
 }
 
 func (c *vcluster) add(name string, change func(*engine.Config)) *vnode {

@@ -25,8 +25,8 @@ func TestBackup_NeedsMoveAndEveryByte(t *testing.T) {
 		content     []byte
 		restores    bool
 	}{
-		{"no MOVE", "", whole, false}, {"no MOVE for the container", moves, whole, false}, {"cut", all, whole[:len(whole)-100], false},
-		{"damaged", all, damaged, false}, {"whole", all, whole, true},
+		{name: "no MOVE", moves: "", content: whole, restores: false}, {name: "no MOVE for the container", moves: moves, content: whole, restores: false}, {name: "cut", moves: all, content: whole[:len(whole)-100], restores: false},
+		{name: "damaged", moves: all, content: damaged, restores: false}, {name: "whole", moves: all, content: whole, restores: true},
 	} {
 		if err := os.WriteFile(file, c.content, 0o600); err != nil {
 			t.Fatal(err)

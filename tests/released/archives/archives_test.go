@@ -129,7 +129,7 @@ func checkServerSet(t *testing.T, release string, a *archive.Archive) {
 	data, _ := json.Marshal(struct {
 		Set     serverset.Set
 		Secrets serverset.Secrets
-	}{o.Set, o.Secrets})
+	}{Set: o.Set, Secrets: o.Secrets})
 	members, _ := os.ReadFile(filepath.Join(release, "server-set.txt"))
 	for member := range strings.Lines(string(members)) {
 		if !strings.Contains(string(data), strings.TrimSpace(member)) {

@@ -92,17 +92,17 @@ func TestForbidden_TellsUpFromDown(t *testing.T) {
 		name, imported string
 		forbidden      bool
 	}{
-		{"pkg/sql/adapters/wiring", "pkg/instance", true},
-		{"pkg/sql/adapters/wiring", "pkg/managerapi", false},
-		{"pkg/sql/decide", "pkg/sql/agops", true},
-		{"pkg/sql/decide", "pkg/sql/repair", false},
-		{"pkg/cli/status", "pkg/cli/cmd/status", true},
-		{"pkg/cli/cmd/status", "pkg/cli/status", false},
-		{"pkg/cli/cmd/logs", "pkg/cli/cmd/status", true},
-		{"pkg/cli/cmd/logs", "pkg/cli/cmd/logs/rows", false},
-		{"pkg/cli/cmd/logs", "pkg/cli", true},
-		{"pkg/cli", "pkg/cli/cmd/logs", false},
-		{"pkg/new", "api/v1alpha1", true},
+		{name: "pkg/sql/adapters/wiring", imported: "pkg/instance", forbidden: true},
+		{name: "pkg/sql/adapters/wiring", imported: "pkg/managerapi", forbidden: false},
+		{name: "pkg/sql/decide", imported: "pkg/sql/agops", forbidden: true},
+		{name: "pkg/sql/decide", imported: "pkg/sql/repair", forbidden: false},
+		{name: "pkg/cli/status", imported: "pkg/cli/cmd/status", forbidden: true},
+		{name: "pkg/cli/cmd/status", imported: "pkg/cli/status", forbidden: false},
+		{name: "pkg/cli/cmd/logs", imported: "pkg/cli/cmd/status", forbidden: true},
+		{name: "pkg/cli/cmd/logs", imported: "pkg/cli/cmd/logs/rows", forbidden: false},
+		{name: "pkg/cli/cmd/logs", imported: "pkg/cli", forbidden: true},
+		{name: "pkg/cli", imported: "pkg/cli/cmd/logs", forbidden: false},
+		{name: "pkg/new", imported: "api/v1alpha1", forbidden: true},
 	} {
 		if got := forbidden(c.name, c.imported); (got != "") != c.forbidden {
 			t.Errorf("%s imports %s: %q, want forbidden %v", c.name, c.imported, got, c.forbidden)

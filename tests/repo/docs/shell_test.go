@@ -97,7 +97,7 @@ func calls(page, program string) []call {
 				rest, _, _ = strings.Cut(rest, "\n")
 			}
 			args := words(rest)
-			out = append(out, call{s.line + strings.Count(s.text[:m[0]], "\n"), args, runs && !slices.Contains(args, "…") && !slices.Contains(args, "[flags]")})
+			out = append(out, call{line: s.line + strings.Count(s.text[:m[0]], "\n"), args: args, complete: runs && !slices.Contains(args, "…") && !slices.Contains(args, "[flags]")})
 		}
 	}
 	return out

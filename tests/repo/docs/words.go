@@ -49,7 +49,7 @@ func find(file string, line int, text string) []Finding {
 	var out []Finding
 	for _, at := range phrases.FindAllStringIndex(text, -1) {
 		phrase := strings.Join(strings.Fields(strings.ToLower(text[at[0]:at[1]])), " ")
-		out = append(out, Finding{file, line + strings.Count(text[:at[0]], "\n"), phrase})
+		out = append(out, Finding{File: file, Line: line + strings.Count(text[:at[0]], "\n"), Phrase: phrase})
 	}
 	return out
 }

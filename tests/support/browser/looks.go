@@ -95,7 +95,7 @@ func Screenshots() string { return os.Getenv("KUBECTL_MSSQL_SCREENSHOTS") }
 // widths and both schemes. With Screenshots, it also writes NAME-LOOK.png for all four.
 func (b *Tab) Inspect(t testing.TB, name string) {
 	t.Helper()
-	for _, l := range []Look{{Narrow, true}, {Narrow, false}, {Wide, true}, {Wide, false}} {
+	for _, l := range []Look{{Width: Narrow, Dark: true}, {Width: Narrow, Dark: false}, {Width: Wide, Dark: true}, {Width: Wide, Dark: false}} {
 		checked := l.Dark == (l.Width == Narrow)
 		if !checked && Screenshots() == "" {
 			continue

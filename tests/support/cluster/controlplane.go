@@ -151,11 +151,11 @@ type identity struct {
 // identities are the users with a kubeconfig in etc.
 func identities() []identity {
 	return []identity{
-		{"kube-controller-manager", "system:kube-controller-manager", nil},
-		{"kube-scheduler", "system:kube-scheduler", nil},
-		{"kube-proxy", "system:kube-proxy", nil},
+		{name: "kube-controller-manager", user: "system:kube-controller-manager", groups: nil},
+		{name: "kube-scheduler", user: "system:kube-scheduler", groups: nil},
+		{name: "kube-proxy", user: "system:kube-proxy", groups: nil},
 		// Parts of the cluster itself, whose exact roles nothing here depends on.
-		{"coredns", "kubectl-mssql:coredns", []string{"system:masters"}},
-		{"csi", "kubectl-mssql:csi", []string{"system:masters"}},
+		{name: "coredns", user: "kubectl-mssql:coredns", groups: []string{"system:masters"}},
+		{name: "csi", user: "kubectl-mssql:csi", groups: []string{"system:masters"}},
 	}
 }

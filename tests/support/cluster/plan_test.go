@@ -45,7 +45,7 @@ func TestWithin(t *testing.T) {
 		path, dir string
 		want      bool
 	}{
-		{"/a/b", "/a", true}, {"/a", "/a", true}, {"/ab", "/a", false}, {"/a/..b", "/a", true}, {"/", "/a", false}, {"/a/../c", "/a", false},
+		{path: "/a/b", dir: "/a", want: true}, {path: "/a", dir: "/a", want: true}, {path: "/ab", dir: "/a", want: false}, {path: "/a/..b", dir: "/a", want: true}, {path: "/", dir: "/a", want: false}, {path: "/a/../c", dir: "/a", want: false},
 	} {
 		if got := within(tc.path, tc.dir); got != tc.want {
 			t.Errorf("within(%q, %q) = %t, want %t", tc.path, tc.dir, got, tc.want)
@@ -237,10 +237,10 @@ func TestReadySince_DoesNotTakeAnOldReport(t *testing.T) {
 		node *corev1.Node
 		want bool
 	}{
-		{"no report", &corev1.Node{}, false},
-		{"ready in the report before", node(corev1.ConditionTrue, start.Add(-2*time.Second)), false},
-		{"ready in the second of the start", node(corev1.ConditionTrue, start.Truncate(time.Second)), true},
-		{"unknown since", node(corev1.ConditionUnknown, start.Add(time.Minute)), false},
+		{name: "no report", node: &corev1.Node{}, want: false},
+		{name: "ready in the report before", node: node(corev1.ConditionTrue, start.Add(-2*time.Second)), want: false},
+		{name: "ready in the second of the start", node: node(corev1.ConditionTrue, start.Truncate(time.Second)), want: true},
+		{name: "unknown since", node: node(corev1.ConditionUnknown, start.Add(time.Minute)), want: false},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()

@@ -85,10 +85,10 @@ func TestFaultRules_LoseWhatTheCutsSay(t *testing.T) {
 		name string
 		cuts []Cut
 	}{
-		{"no-cut", nil},
-		{"from-a-node", []Cut{{From: "node3", Direction: Both}}},
-		{"one-way-from-a-node", []Cut{{From: "node3", Direction: In}}},
-		{"from-the-api-and-one-way-to-all", []Cut{{From: PeerAPI, Direction: Both}, {From: PeerAll, Direction: Out}}},
+		{name: "no-cut", cuts: nil},
+		{name: "from-a-node", cuts: []Cut{{From: "node3", Direction: Both}}},
+		{name: "one-way-from-a-node", cuts: []Cut{{From: "node3", Direction: In}}},
+		{name: "from-the-api-and-one-way-to-all", cuts: []Cut{{From: PeerAPI, Direction: Both}, {From: PeerAll, Direction: Out}}},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()

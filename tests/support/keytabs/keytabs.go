@@ -40,5 +40,5 @@ func File(t testing.TB, keys ...Key) []byte {
 // Usable returns a keytab of the account sqluser with one service principal name.
 func Usable(t testing.TB, service string, version uint8) []byte {
 	t.Helper()
-	return File(t, Key{"sqluser", version, AES256}, Key{service, version, AES256})
+	return File(t, Key{Name: "sqluser", Version: version, Type: AES256}, Key{Name: service, Version: version, Type: AES256})
 }

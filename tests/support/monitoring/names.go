@@ -25,17 +25,17 @@ func (i Installation) Queries(t *testing.T) []Query {
 	t.Helper()
 	var all []Query
 	for _, r := range i.Rules(t) {
-		all = append(all, Query{r.Alert, r.Expr, r.Annotations["summary"] + r.Annotations["command"]})
+		all = append(all, Query{Where: r.Alert, Expr: r.Expr, Template: r.Annotations["summary"] + r.Annotations["command"]})
 	}
 	for _, d := range i.Dashboards(t) {
 		for _, v := range d.Templating.List {
 			if series, label := v.Selector(); v.Type == "query" {
-				all = append(all, Query{d.Title + ": $" + v.Name, series, "{{" + label + "}}"})
+				all = append(all, Query{Where: d.Title + ": $" + v.Name, Expr: series, Template: "{{" + label + "}}"})
 			}
 		}
 		for _, p := range d.Panels {
 			for _, q := range p.Targets {
-				all = append(all, Query{d.Title + ": " + p.Title, q.Expr, q.LegendFormat})
+				all = append(all, Query{Where: d.Title + ": " + p.Title, Expr: q.Expr, Template: q.LegendFormat})
 			}
 		}
 	}

@@ -32,7 +32,7 @@ func TestCI_Kubectl(t *testing.T) {
 	long.OnlyCI(t, "it runs the manual's commands with kubectl")
 	t.Parallel()
 	c := printed.Start(t)
-	u := user{c, printed.NewShell(t, c.Kubeconfig)}
+	u := user{Cluster: c, Shell: printed.NewShell(t, c.Kubeconfig)}
 	u.Link(t, filepath.Join(printed.Root(t), "deploy"), "deploy")
 	u.Run(t, "kubectl apply --server-side -f deploy/install.yaml && kubectl wait crd --all --for condition=Established")
 	u.Run(t, "kubectl create namespace demo && kubectl config set-context --current --namespace demo")

@@ -21,15 +21,15 @@ func TestMake_SaysWhichLineCanRun(t *testing.T) {
 		programs   map[string]string
 		line, want string
 	}{
-		"not root":        {nil, "demo", "make demo CLUSTER=kind"},
-		"root on macOS":   {map[string]string{"id": "echo 0", "uname": mac + "x86_64"}, "demo", "make demo CLUSTER=current REGISTRY="},
-		"an ARM machine":  {appleSilicon, "demo CLUSTER=kind " + realServer, "needs amd64 nodes"},
-		"ARM, simulated":  {appleSilicon, "demo CLUSTER=kind", "go was called"},
-		"no Docker":       {nil, "smoke", "make smoke CLUSTER=current REGISTRY="},
-		"a typo":          {nil, "demo CLUSTER=knd", "CLUSTER=knd is no kind"},
-		"no license":      {nil, "demo CLUSTER=current SQLSERVER_IMAGE=example.com/server:1", "add ACCEPT_EULA=Y"},
-		"license refused": {nil, "smoke CLUSTER=current SQLSERVER_IMAGE=example.com/server:1 ACCEPT_EULA=N", "add ACCEPT_EULA=Y"},
-		"all is well":     {nil, "demo CLUSTER=current SQLSERVER_IMAGE=example.com/server:1 ACCEPT_EULA=Y", "go was called"},
+		"not root":        {programs: nil, line: "demo", want: "make demo CLUSTER=kind"},
+		"root on macOS":   {programs: map[string]string{"id": "echo 0", "uname": mac + "x86_64"}, line: "demo", want: "make demo CLUSTER=current REGISTRY="},
+		"an ARM machine":  {programs: appleSilicon, line: "demo CLUSTER=kind " + realServer, want: "needs amd64 nodes"},
+		"ARM, simulated":  {programs: appleSilicon, line: "demo CLUSTER=kind", want: "go was called"},
+		"no Docker":       {programs: nil, line: "smoke", want: "make smoke CLUSTER=current REGISTRY="},
+		"a typo":          {programs: nil, line: "demo CLUSTER=knd", want: "CLUSTER=knd is no kind"},
+		"no license":      {programs: nil, line: "demo CLUSTER=current SQLSERVER_IMAGE=example.com/server:1", want: "add ACCEPT_EULA=Y"},
+		"license refused": {programs: nil, line: "smoke CLUSTER=current SQLSERVER_IMAGE=example.com/server:1 ACCEPT_EULA=N", want: "add ACCEPT_EULA=Y"},
+		"all is well":     {programs: nil, line: "demo CLUSTER=current SQLSERVER_IMAGE=example.com/server:1 ACCEPT_EULA=Y", want: "go was called"},
 	} {
 		sh := printed.NewShell(t, "")
 		sh.Path = []string{sh.Dir}

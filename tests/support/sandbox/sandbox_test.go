@@ -135,10 +135,10 @@ func TestCI_OnTheUsersCluster(t *testing.T) {
 			change func(*Sandbox)
 			code   exit.Code
 		}{
-			"no terminal":             {func(s *Sandbox) { s.Confirm = "" }, exit.NotConfirmed},
-			`CONFIRM is "prod"`:       {func(s *Sandbox) { s.Confirm = "prod" }, exit.NotConfirmed},
-			"no default StorageClass": {func(s *Sandbox) { s.StorageClass = "" }, exit.Usage},
-			"need a registry":         {func(s *Sandbox) { s.Registry = "" }, exit.Usage},
+			"no terminal":             {change: func(s *Sandbox) { s.Confirm = "" }, code: exit.NotConfirmed},
+			`CONFIRM is "prod"`:       {change: func(s *Sandbox) { s.Confirm = "prod" }, code: exit.NotConfirmed},
+			"no default StorageClass": {change: func(s *Sandbox) { s.StorageClass = "" }, code: exit.Usage},
+			"need a registry":         {change: func(s *Sandbox) { s.Registry = "" }, code: exit.Usage},
 		} {
 			s := u.sandbox(t, "demo")
 			c.change(s)

@@ -88,7 +88,7 @@ func (l *line) before(t *testing.T, address *string) *httptest.Server {
 	proxy.Transport, proxy.ErrorLog = &http.Transport{DisableKeepAlives: true, DisableCompression: true}, log.New(io.Discard, "", 0)
 	proxy.ModifyResponse = func(r *http.Response) error {
 		if r.Request.Method == http.MethodGet && r.ContentLength > 1<<20 {
-			r.Body = counted{r.Body, &l.bytes}
+			r.Body = counted{ReadCloser: r.Body, bytes: &l.bytes}
 		}
 		return nil
 	}
@@ -98,7 +98,7 @@ func (l *line) before(t *testing.T, address *string) *httptest.Server {
 			return
 		}
 		if r = r.Clone(r.Context()); r.Method == http.MethodPut && r.ContentLength > 1<<20 {
-			r.Body = counted{r.Body, &l.bytes}
+			r.Body = counted{ReadCloser: r.Body, bytes: &l.bytes}
 		}
 		proxy.ServeHTTP(w, r)
 	}))

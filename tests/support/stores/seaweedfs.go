@@ -135,7 +135,7 @@ func identities(t testing.TB) []byte {
 	}
 	var all []identity
 	for name, allowed := range actions {
-		all = append(all, identity{name, []map[string]string{{"accessKey": string(name), "secretKey": name.SecretKey()}}, allowed})
+		all = append(all, identity{Name: name, Credentials: []map[string]string{{"accessKey": string(name), "secretKey": name.SecretKey()}}, Actions: allowed})
 	}
 	text, err := json.Marshal(map[string][]identity{"identities": all})
 	if err != nil {

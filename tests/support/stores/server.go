@@ -55,7 +55,7 @@ func serve(t testing.TB, dir string, env, argv []string, ready func() error) *pr
 		_ = c.Wait()
 		close(exited)
 	}()
-	p := &process{c.Process, exited}
+	p := &process{os: c.Process, exited: exited}
 	t.Cleanup(func() {
 		p.Kill()
 		if text, _ := os.ReadFile(log.Name()); t.Failed() {

@@ -159,7 +159,7 @@ func TestSeaweedFS(t *testing.T) {
 		for _, step := range []struct {
 			age  time.Duration
 			want int
-		}{{time.Hour, 0}, {-time.Hour, 1}, {-time.Hour, 0}} {
+		}{{age: time.Hour, want: 0}, {age: -time.Hour, want: 1}, {age: -time.Hour, want: 0}} {
 			if n, err := s.AbortUploads(t.Context(), "a/", time.Now().Add(-step.age)); n != step.want || err != nil {
 				t.Errorf("aborted %d uploads older than %s, %v; want %d", n, step.age, err, step.want)
 			}
@@ -183,22 +183,22 @@ func s3Mistakes(t *testing.T, weed *stores.SeaweedFS) []mistake {
 	otherCA, _, _ := stores.Certificate(t)
 	const denied = "HOST does not allow the key in Secret s3-keys to %s bucket sql (403 AccessDenied)"
 	return []mistake{
-		{"KeyID", as("unknown"), store.ReasonKey,
-			"HOST refuses the key in Secret s3-keys (403 InvalidAccessKeyId)", "AWS_ACCESS_KEY_ID in Secret s3-keys"},
-		{"SecretKey", func(c *backup.Credentials) { c.SecretAccessKey += "x" }, store.ReasonKey,
-			"HOST refuses the key in Secret s3-keys (403 SignatureDoesNotMatch)", "AWS_SECRET_ACCESS_KEY in Secret s3-keys"},
-		{"NoList", as(stores.NoList), store.ReasonDenied, fmt.Sprintf(denied, "list"), "s3:ListBucket"},
-		{"NoWrite", as(stores.ReadOnly), store.ReasonDenied, fmt.Sprintf(denied, "write to"), "s3:PutObject"},
-		{"NoRead", as(stores.WriteOnly), store.ReasonDenied, fmt.Sprintf(denied, "read from"), "s3:GetObject"},
-		{"Bucket", func(c *backup.Credentials) { c.For.S3.Bucket = "typo" }, store.ReasonNoBucket, "HOST has no bucket typo", "store.s3.bucket"},
-		{"BucketWithRegion", func(c *backup.Credentials) { c.For.S3.Bucket, c.For.S3.Region = "typo", "us-east-1" },
-			store.ReasonNoBucket, "HOST has no bucket typo", "store.s3.bucket"},
-		{"NoCA", at(weed.TLSEndpoint, ""), store.ReasonCertificate, "the certificate of HOST is signed by an unknown CA", "caConfigMapRef"},
-		{"OtherCA", at(weed.TLSEndpoint, string(otherCA)), store.ReasonCertificate,
-			"the certificate of HOST is signed by another CA than the configured one", "caConfigMapRef"},
-		{"HTTPForHTTPS", at(strings.Replace(weed.TLSEndpoint, "https", "http", 1), ""), store.ReasonProtocol, "HOST requires TLS", "with https://"},
-		{"HTTPSForHTTP", at(strings.Replace(weed.Endpoint, "http", "https", 1), ""), store.ReasonProtocol, "HOST does not use TLS", "with http://"},
-		{"Down", at(closedPort(t), ""), store.ReasonUnreachable, "HOST refuses the connection", "store.s3.endpoint"},
+		{name: "KeyID", change: as("unknown"), reason: store.ReasonKey,
+			message: "HOST refuses the key in Secret s3-keys (403 InvalidAccessKeyId)", remedy: "AWS_ACCESS_KEY_ID in Secret s3-keys"},
+		{name: "SecretKey", change: func(c *backup.Credentials) { c.SecretAccessKey += "x" }, reason: store.ReasonKey,
+			message: "HOST refuses the key in Secret s3-keys (403 SignatureDoesNotMatch)", remedy: "AWS_SECRET_ACCESS_KEY in Secret s3-keys"},
+		{name: "NoList", change: as(stores.NoList), reason: store.ReasonDenied, message: fmt.Sprintf(denied, "list"), remedy: "s3:ListBucket"},
+		{name: "NoWrite", change: as(stores.ReadOnly), reason: store.ReasonDenied, message: fmt.Sprintf(denied, "write to"), remedy: "s3:PutObject"},
+		{name: "NoRead", change: as(stores.WriteOnly), reason: store.ReasonDenied, message: fmt.Sprintf(denied, "read from"), remedy: "s3:GetObject"},
+		{name: "Bucket", change: func(c *backup.Credentials) { c.For.S3.Bucket = "typo" }, reason: store.ReasonNoBucket, message: "HOST has no bucket typo", remedy: "store.s3.bucket"},
+		{name: "BucketWithRegion", change: func(c *backup.Credentials) { c.For.S3.Bucket, c.For.S3.Region = "typo", "us-east-1" },
+			reason: store.ReasonNoBucket, message: "HOST has no bucket typo", remedy: "store.s3.bucket"},
+		{name: "NoCA", change: at(weed.TLSEndpoint, ""), reason: store.ReasonCertificate, message: "the certificate of HOST is signed by an unknown CA", remedy: "caConfigMapRef"},
+		{name: "OtherCA", change: at(weed.TLSEndpoint, string(otherCA)), reason: store.ReasonCertificate,
+			message: "the certificate of HOST is signed by another CA than the configured one", remedy: "caConfigMapRef"},
+		{name: "HTTPForHTTPS", change: at(strings.Replace(weed.TLSEndpoint, "https", "http", 1), ""), reason: store.ReasonProtocol, message: "HOST requires TLS", remedy: "with https://"},
+		{name: "HTTPSForHTTP", change: at(strings.Replace(weed.Endpoint, "http", "https", 1), ""), reason: store.ReasonProtocol, message: "HOST does not use TLS", remedy: "with http://"},
+		{name: "Down", change: at(closedPort(t), ""), reason: store.ReasonUnreachable, message: "HOST refuses the connection", remedy: "store.s3.endpoint"},
 	}
 }
 
@@ -241,18 +241,18 @@ func azureMistakes(t *testing.T, a *stores.Azurite) []mistake {
 	}
 	const denied = "HOST does not allow the SAS token in Secret sas to %s container sql (403 AuthorizationPermissionMismatch)"
 	return []mistake{
-		{"Signature", func(c *backup.Credentials) { c.SASToken = strings.Replace(c.SASToken, "sig=", "sig=A", 1) }, store.ReasonKey,
-			"HOST refuses the SAS token in Secret sas (403 AuthorizationFailure)", "correct Secret sas"},
-		{"Expired", token("sql", "rwdl", 2020, 2021), store.ReasonKey, "the SAS token in Secret sas expired at 2021-01-01T00:00:00Z", "new SAS token"},
-		{"Early", token("sql", "rwdl", 2200, 2201), store.ReasonKey,
-			"the SAS token in Secret sas is not valid before 2200-01-01T00:00:00Z", "new SAS token"},
-		{"NoList", token("sql", "rwd", 2020, 2200), store.ReasonDenied, fmt.Sprintf(denied, "list"), "needs l"},
-		{"NoWrite", token("sql", "rl", 2020, 2200), store.ReasonDenied, fmt.Sprintf(denied, "write to"), "needs w"},
-		{"NoRead", token("sql", "wdl", 2020, 2200), store.ReasonDenied, fmt.Sprintf(denied, "read from"), "needs r"},
-		{"NoDelete", token("sql", "rwl", 2020, 2200), store.ReasonDenied, "old backups cannot be deleted: " + fmt.Sprintf(denied, "delete from"), "needs d"},
-		{"Container", token("typo", "rwdl", 2020, 2200), store.ReasonNoBucket, "HOST has no container typo", "store.azure.containerURL"},
-		{"HTTPSForHTTP", at(strings.Replace(a.AccountURL, "http", "https", 1)), store.ReasonProtocol, "HOST does not use TLS", "with http://"},
-		{"Down", at(closedPort(t)), store.ReasonUnreachable, "HOST refuses the connection", "store.azure.containerURL"},
+		{name: "Signature", change: func(c *backup.Credentials) { c.SASToken = strings.Replace(c.SASToken, "sig=", "sig=A", 1) }, reason: store.ReasonKey,
+			message: "HOST refuses the SAS token in Secret sas (403 AuthorizationFailure)", remedy: "correct Secret sas"},
+		{name: "Expired", change: token("sql", "rwdl", 2020, 2021), reason: store.ReasonKey, message: "the SAS token in Secret sas expired at 2021-01-01T00:00:00Z", remedy: "new SAS token"},
+		{name: "Early", change: token("sql", "rwdl", 2200, 2201), reason: store.ReasonKey,
+			message: "the SAS token in Secret sas is not valid before 2200-01-01T00:00:00Z", remedy: "new SAS token"},
+		{name: "NoList", change: token("sql", "rwd", 2020, 2200), reason: store.ReasonDenied, message: fmt.Sprintf(denied, "list"), remedy: "needs l"},
+		{name: "NoWrite", change: token("sql", "rl", 2020, 2200), reason: store.ReasonDenied, message: fmt.Sprintf(denied, "write to"), remedy: "needs w"},
+		{name: "NoRead", change: token("sql", "wdl", 2020, 2200), reason: store.ReasonDenied, message: fmt.Sprintf(denied, "read from"), remedy: "needs r"},
+		{name: "NoDelete", change: token("sql", "rwl", 2020, 2200), reason: store.ReasonDenied, message: "old backups cannot be deleted: " + fmt.Sprintf(denied, "delete from"), remedy: "needs d"},
+		{name: "Container", change: token("typo", "rwdl", 2020, 2200), reason: store.ReasonNoBucket, message: "HOST has no container typo", remedy: "store.azure.containerURL"},
+		{name: "HTTPSForHTTP", change: at(strings.Replace(a.AccountURL, "http", "https", 1)), reason: store.ReasonProtocol, message: "HOST does not use TLS", remedy: "with http://"},
+		{name: "Down", change: at(closedPort(t)), reason: store.ReasonUnreachable, message: "HOST refuses the connection", remedy: "store.azure.containerURL"},
 	}
 }
 

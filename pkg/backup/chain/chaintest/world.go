@@ -178,7 +178,7 @@ func (w *World) backUp(d *database, kind chain.Kind, t chain.Term) {
 	w.tick()
 	s.SetGUID, s.Finish, s.FirstLSN, s.LastLSN = s.ID, w.Now, lsn(d.end.depth), lsn(d.end.depth)
 	s.FirstFork, s.LastFork = d.end.fork.id, d.end.fork.id
-	w.contents[s.ID] = content{d.number, d.end}
+	w.contents[s.ID] = content{database: d.number, end: d.end}
 	after := *d.end
 	switch kind {
 	case chain.Log:
@@ -207,7 +207,7 @@ func (w *World) backUp(d *database, kind chain.Kind, t chain.Term) {
 }
 
 func (w *World) beginFork(d *database) {
-	f := fork{fmt.Sprint("fork", w.id()), d.end.fork.id, d.end.depth}
+	f := fork{id: fmt.Sprint("fork", w.id()), parent: d.end.fork.id, point: d.end.depth}
 	w.write(d, time.Time{})
 	d.end.fork = f
 }

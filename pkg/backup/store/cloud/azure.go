@@ -64,7 +64,7 @@ func (a *azure) put(ctx context.Context, key string, body *part) error {
 
 func (a *azure) get(ctx context.Context, key string, offset, end int64) (content, error) {
 	r, err := a.client.NewBlobClient(key).DownloadStream(ctx, &blob.DownloadStreamOptions{Range: blob.HTTPRange{Offset: offset, Count: max(end-offset, 0)}})
-	return content{r.Body, value(r.ContentLength), string(value(r.ETag)), value(r.ContentRange)}, err
+	return content{ReadCloser: r.Body, length: value(r.ContentLength), etag: string(value(r.ETag)), span: value(r.ContentRange)}, err
 }
 
 func (a *azure) stat(ctx context.Context, key string) (store.Object, error) {

@@ -21,7 +21,7 @@ func (s *remote) Download(ctx context.Context, key string, to io.Writer, progres
 
 func (s *remote) ResumeDownload(ctx context.Context, key string, to io.WriterAt, size int64, j store.Journal, progress store.Progress) error {
 	var version string
-	err := s.small(ctx, operation{read, key}, func(ctx context.Context) error {
+	err := s.small(ctx, operation{right: read, key: key}, func(ctx context.Context) error {
 		c, err := s.backend.get(ctx, s.prefix+key, 0, 1)
 		if err == nil {
 			_ = c.Close()
@@ -41,7 +41,7 @@ func (s *remote) ResumeDownload(ctx context.Context, key string, to io.WriterAt,
 	}
 	m := &meter{progress: progress}
 	_, err = moveParts(ctx, size, s.limits.partSize, j, m, func(ctx context.Context, p store.Part) (string, error) {
-		return "", s.read(ctx, key, version, &sink{io.NewOffsetWriter(to, p.Offset), p.Offset, m}, p.Offset+p.Bytes)
+		return "", s.read(ctx, key, version, &sink{to: io.NewOffsetWriter(to, p.Offset), at: p.Offset, meter: m}, p.Offset+p.Bytes)
 	})
 	return err
 }
@@ -49,7 +49,7 @@ func (s *remote) ResumeDownload(ctx context.Context, key string, to io.WriterAt,
 // read continues out up to end, or to the end of the object if that is 0. It compares the version of each answer itself, because
 // not all stores heed If-Match.
 func (s *remote) read(ctx context.Context, key, version string, out *sink, end int64) error {
-	op := operation{read, key}
+	op := operation{right: read, key: key}
 	return s.persist(ctx, out.total, func() error {
 		return s.do(ctx, op, s.limits.silence, func(ctx context.Context) error {
 			c, err := s.backend.get(ctx, s.prefix+key, out.at, end)

@@ -20,11 +20,11 @@ import (
 type right struct{ verb, s3, sas string }
 
 var (
-	list   = right{"list", "s3:ListBucket", "l"}
-	write  = right{"write to", "s3:PutObject", "w"}
-	read   = right{"read from", "s3:GetObject", "r"}
-	remove = right{"delete from", "s3:DeleteObject", "d"}
-	abort  = right{"abort uploads in", "s3:ListBucketMultipartUploads and s3:AbortMultipartUpload", "d"}
+	list   = right{verb: "list", s3: "s3:ListBucket", sas: "l"}
+	write  = right{verb: "write to", s3: "s3:PutObject", sas: "w"}
+	read   = right{verb: "read from", s3: "s3:GetObject", sas: "r"}
+	remove = right{verb: "delete from", s3: "s3:DeleteObject", sas: "d"}
+	abort  = right{verb: "abort uploads in", s3: "s3:ListBucketMultipartUploads and s3:AbortMultipartUpload", sas: "d"}
 )
 
 type operation struct {

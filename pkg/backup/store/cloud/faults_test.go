@@ -76,25 +76,25 @@ func TestRefusals(t *testing.T) {
 		reason     store.Reason
 		says       string
 	}{
-		{inS3, 400, "AuthorizationHeaderMalformed", "<Region>eu-west-1</Region>", store.ReasonRegion, "set store.s3.region to eu-west-1"},
-		{inS3, 301, "PermanentRedirect", "", store.ReasonRegion, "store.s3.region"},
-		{inS3, 403, "RequestTimeTooSkewed", "", store.ReasonClock, "differs too much"},
-		{inS3, 403, "QuotaExceeded", "", store.ReasonFull, "has no space left for bucket sql"},
-		{inS3, 507, "XMinioStorageFull", "", store.ReasonFull, "raise the quota"},
-		{inS3, 403, "AccessDenied", "<Message>Bucket is read-only</Message>", store.ReasonReadOnly, "is read-only"},
-		{inS3, 403, "AccessDenied", "<Message>protected by object lock</Message>", store.ReasonLocked, "protected by a lock"},
-		{inS3, 400, "ExpiredToken", "", store.ReasonKey, "correct Secret keys"},
-		{inS3, 503, "SlowDown", "", store.ReasonUnavailable, "(503 SlowDown)"},
-		{inS3, 400, "Novel", "<Message>" + secret + "</Message>", store.ReasonOther, "(400 Novel)"},
-		{inS3, 409, "ObjectLockedByBucketPolicy", "", store.ReasonLocked, "protected by a lock"},
-		{inS3, 403, "AccessDenied", "<Message>not authorized to perform: kms:GenerateDataKey</Message>", store.ReasonDenied, "kms:Decrypt"},
-		{inS3, 400, "KMS.DisabledException", "", store.ReasonDenied, "KMS key"},
-		{inS3, 400, "CloudKmsDisabledKey", "", store.ReasonDenied, "KMS key"},
-		{inAzure, 409, "SnapshotsPresent", "", store.ReasonLocked, "snapshots"},
-		{inAzure, 412, "LeaseIdMissing", "", store.ReasonLocked, "lease"},
-		{inAzure, 403, "AccountIsDisabled", "", store.ReasonReadOnly, "container sql"},
-		{inAzure, 409, "BlobImmutableDueToPolicy", "", store.ReasonLocked, "retentionDays"},
-		{inAzure, 403, "AuthenticationFailed", "<Message>" + secret + "</Message>", store.ReasonKey, "the SAS token in Secret keys"},
+		{in: inS3, status: 400, code: "AuthorizationHeaderMalformed", more: "<Region>eu-west-1</Region>", reason: store.ReasonRegion, says: "set store.s3.region to eu-west-1"},
+		{in: inS3, status: 301, code: "PermanentRedirect", more: "", reason: store.ReasonRegion, says: "store.s3.region"},
+		{in: inS3, status: 403, code: "RequestTimeTooSkewed", more: "", reason: store.ReasonClock, says: "differs too much"},
+		{in: inS3, status: 403, code: "QuotaExceeded", more: "", reason: store.ReasonFull, says: "has no space left for bucket sql"},
+		{in: inS3, status: 507, code: "XMinioStorageFull", more: "", reason: store.ReasonFull, says: "raise the quota"},
+		{in: inS3, status: 403, code: "AccessDenied", more: "<Message>Bucket is read-only</Message>", reason: store.ReasonReadOnly, says: "is read-only"},
+		{in: inS3, status: 403, code: "AccessDenied", more: "<Message>protected by object lock</Message>", reason: store.ReasonLocked, says: "protected by a lock"},
+		{in: inS3, status: 400, code: "ExpiredToken", more: "", reason: store.ReasonKey, says: "correct Secret keys"},
+		{in: inS3, status: 503, code: "SlowDown", more: "", reason: store.ReasonUnavailable, says: "(503 SlowDown)"},
+		{in: inS3, status: 400, code: "Novel", more: "<Message>" + secret + "</Message>", reason: store.ReasonOther, says: "(400 Novel)"},
+		{in: inS3, status: 409, code: "ObjectLockedByBucketPolicy", more: "", reason: store.ReasonLocked, says: "protected by a lock"},
+		{in: inS3, status: 403, code: "AccessDenied", more: "<Message>not authorized to perform: kms:GenerateDataKey</Message>", reason: store.ReasonDenied, says: "kms:Decrypt"},
+		{in: inS3, status: 400, code: "KMS.DisabledException", more: "", reason: store.ReasonDenied, says: "KMS key"},
+		{in: inS3, status: 400, code: "CloudKmsDisabledKey", more: "", reason: store.ReasonDenied, says: "KMS key"},
+		{in: inAzure, status: 409, code: "SnapshotsPresent", more: "", reason: store.ReasonLocked, says: "snapshots"},
+		{in: inAzure, status: 412, code: "LeaseIdMissing", more: "", reason: store.ReasonLocked, says: "lease"},
+		{in: inAzure, status: 403, code: "AccountIsDisabled", more: "", reason: store.ReasonReadOnly, says: "container sql"},
+		{in: inAzure, status: 409, code: "BlobImmutableDueToPolicy", more: "", reason: store.ReasonLocked, says: "retentionDays"},
+		{in: inAzure, status: 403, code: "AuthenticationFailed", more: "<Message>" + secret + "</Message>", reason: store.ReasonKey, says: "the SAS token in Secret keys"},
 	} {
 		t.Run(c.code, func(t *testing.T) {
 			t.Parallel()
@@ -181,7 +181,7 @@ func TestDownload_ContinuesWithTheSameObject(t *testing.T) {
 			if from := r.Header.Get("X-Ms-Range"); from != "" {
 				r.Header.Set("Range", from)
 			}
-			http.ServeContent(&cutOff{w, 1000}, r, "", time.Now(), bytes.NewReader(data))
+			http.ServeContent(&cutOff{ResponseWriter: w, left: 1000}, r, "", time.Now(), bytes.NewReader(data))
 		})
 		s := mustOpen(t, in(url), noEnv)
 		var got bytes.Buffer

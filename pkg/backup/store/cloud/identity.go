@@ -51,7 +51,9 @@ type provider struct {
 	ofNode bool
 }
 
-func (p provider) failed(err error) error { return &identityError{p, err, p.id.silent.Load()} }
+func (p provider) failed(err error) error {
+	return &identityError{provider: p, cause: err, silent: p.id.silent.Load()}
+}
 
 func (e *identityError) Error() string { return "no credentials from " + e.source }
 

@@ -58,19 +58,19 @@ func TestCloudIdentities(t *testing.T) {
 		env     []string
 		refusal string
 	}{
-		{"IRSA", inS3, append(irsa, "AWS_ROLE_ARN=backups"), ""},
-		{"IRSAWithAnotherRole", inS3, append(irsa, "AWS_ROLE_ARN=other"), "from AWS STS for the role other"},
-		{"PodIdentity", inS3, []string{"AWS_CONTAINER_CREDENTIALS_FULL_URI=" + url + "/agent", "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE=" + token}, ""},
-		{"InstanceProfile", inS3, []string{profile}, ""},
-		{"MetadataOff", inS3, []string{profile, EnvNoMetadata + "=true"}, "name a Secret in store.s3.credentialsSecretRef"},
-		{"Workload", inAzure, []string{"AZURE_FEDERATED_TOKEN_FILE=" + token, "AZURE_CLIENT_ID=client", "AZURE_TENANT_ID=tenant", "AZURE_AUTHORITY_HOST=" + url}, ""},
-		{"Managed", inAzure, append(managed, "AZURE_CLIENT_ID=client"), ""},
-		{"ManagedWithAnotherClient", inAzure, append(managed, "AZURE_CLIENT_ID=other"), "from the managed identity"},
-		{"PodIdentityRefuses", inS3, []string{"AWS_CONTAINER_CREDENTIALS_FULL_URI=" + url + "/agent"}, "agent; give the pod's ServiceAccount"},
-		{"UnreachablePodIdentity", inS3, []string{"AWS_CONTAINER_CREDENTIALS_FULL_URI=" + silent.URL}, blocked},
-		{"UnreachableSTS", inS3, append(irsa, "AWS_ENDPOINT_URL_STS="+silent.URL), blocked},
-		{"NoInstanceProfile", inS3, []string{"AWS_EC2_METADATA_SERVICE_ENDPOINT=" + silent.URL}, blocked},
-		{"NoManagedIdentity", inAzure, append(managed, "AZURE_CLIENT_ID=third", "IDENTITY_ENDPOINT="+silent.URL), blocked},
+		{name: "IRSA", in: inS3, env: append(irsa, "AWS_ROLE_ARN=backups"), refusal: ""},
+		{name: "IRSAWithAnotherRole", in: inS3, env: append(irsa, "AWS_ROLE_ARN=other"), refusal: "from AWS STS for the role other"},
+		{name: "PodIdentity", in: inS3, env: []string{"AWS_CONTAINER_CREDENTIALS_FULL_URI=" + url + "/agent", "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE=" + token}, refusal: ""},
+		{name: "InstanceProfile", in: inS3, env: []string{profile}, refusal: ""},
+		{name: "MetadataOff", in: inS3, env: []string{profile, EnvNoMetadata + "=true"}, refusal: "name a Secret in store.s3.credentialsSecretRef"},
+		{name: "Workload", in: inAzure, env: []string{"AZURE_FEDERATED_TOKEN_FILE=" + token, "AZURE_CLIENT_ID=client", "AZURE_TENANT_ID=tenant", "AZURE_AUTHORITY_HOST=" + url}, refusal: ""},
+		{name: "Managed", in: inAzure, env: append(managed, "AZURE_CLIENT_ID=client"), refusal: ""},
+		{name: "ManagedWithAnotherClient", in: inAzure, env: append(managed, "AZURE_CLIENT_ID=other"), refusal: "from the managed identity"},
+		{name: "PodIdentityRefuses", in: inS3, env: []string{"AWS_CONTAINER_CREDENTIALS_FULL_URI=" + url + "/agent"}, refusal: "agent; give the pod's ServiceAccount"},
+		{name: "UnreachablePodIdentity", in: inS3, env: []string{"AWS_CONTAINER_CREDENTIALS_FULL_URI=" + silent.URL}, refusal: blocked},
+		{name: "UnreachableSTS", in: inS3, env: append(irsa, "AWS_ENDPOINT_URL_STS="+silent.URL), refusal: blocked},
+		{name: "NoInstanceProfile", in: inS3, env: []string{"AWS_EC2_METADATA_SERVICE_ENDPOINT=" + silent.URL}, refusal: blocked},
+		{name: "NoManagedIdentity", in: inAzure, env: append(managed, "AZURE_CLIENT_ID=third", "IDENTITY_ENDPOINT="+silent.URL), refusal: blocked},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			for _, v := range os.Environ() {

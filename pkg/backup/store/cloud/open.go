@@ -47,7 +47,7 @@ func open(location backup.Location, credentials backup.Credentials, l limits, ge
 	if err != nil {
 		return nil, err
 	}
-	s := &remote{place: place{location, credentials}, limits: l, connections: base}
+	s := &remote{place: place{location: location, credentials: credentials}, limits: l, connections: base}
 	id := &identity{getenv: getenv, transport: base}
 	var prefix string
 	if location.S3 != nil {

@@ -101,13 +101,13 @@ func (e expired) Error() string   { return e.last.Error() }
 func (e expired) Unwrap() []error { return []error{e.last, context.DeadlineExceeded} }
 
 func (s *remote) Put(ctx context.Context, key string, data []byte) error {
-	return s.small(ctx, operation{write, key}, func(ctx context.Context) error {
+	return s.small(ctx, operation{right: write, key: key}, func(ctx context.Context) error {
 		return send(bytes.NewReader(data), 0, int64(len(data)), &meter{}, func(p *part) error { return s.backend.put(ctx, s.prefix+key, p) })
 	})
 }
 
 func (s *remote) Get(ctx context.Context, key string, limit int64) (data []byte, err error) {
-	err = s.small(ctx, operation{read, key}, func(ctx context.Context) error {
+	err = s.small(ctx, operation{right: read, key: key}, func(ctx context.Context) error {
 		c, err := s.backend.get(ctx, s.prefix+key, 0, 0)
 		if err != nil {
 			return err
@@ -127,7 +127,7 @@ func (s *remote) Get(ctx context.Context, key string, limit int64) (data []byte,
 }
 
 func (s *remote) Stat(ctx context.Context, key string) (o store.Object, err error) {
-	err = s.small(ctx, operation{read, key}, func(ctx context.Context) (err error) {
+	err = s.small(ctx, operation{right: read, key: key}, func(ctx context.Context) (err error) {
 		o, err = s.backend.stat(ctx, s.prefix+key)
 		return err
 	})
@@ -142,7 +142,7 @@ func (s *remote) Stat(ctx context.Context, key string) (o store.Object, err erro
 }
 
 func (s *remote) Delete(ctx context.Context, key string) error {
-	err := s.small(ctx, operation{remove, key}, func(ctx context.Context) error { return s.backend.remove(ctx, s.prefix+key) })
+	err := s.small(ctx, operation{right: remove, key: key}, func(ctx context.Context) error { return s.backend.remove(ctx, s.prefix+key) })
 	if errors.Is(err, store.ErrNotFound) {
 		return nil
 	}
@@ -155,7 +155,7 @@ func (s *remote) List(ctx context.Context, q store.Query) iter.Seq2[store.Object
 		whole.StartAfter = s.prefix + q.StartAfter
 	}
 	return func(yield func(store.Object, error) bool) {
-		err := s.do(ctx, operation{list, q.Prefix}, s.limits.silence, func(ctx context.Context) error {
+		err := s.do(ctx, operation{right: list, key: q.Prefix}, s.limits.silence, func(ctx context.Context) error {
 			for o, err := range s.backend.list(ctx, whole) {
 				if err != nil {
 					return err
@@ -180,7 +180,7 @@ func (s *remote) List(ctx context.Context, q store.Query) iter.Seq2[store.Object
 func (s *remote) AbortUploads(ctx context.Context, prefix string, before time.Time) (n int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, s.limits.assembly)
 	defer cancel()
-	err = s.do(ctx, operation{abort, prefix}, s.limits.silence, func(ctx context.Context) (err error) {
+	err = s.do(ctx, operation{right: abort, key: prefix}, s.limits.silence, func(ctx context.Context) (err error) {
 		n, err = s.backend.abortUploads(ctx, s.prefix+prefix, before)
 		return err
 	})

@@ -120,7 +120,7 @@ func TestResumeDownload(t *testing.T) {
 func TestDownload_DoesNotContinueWithoutAVersion(t *testing.T) {
 	t.Parallel()
 	url := serve(t, func(w http.ResponseWriter, r *http.Request) {
-		http.ServeContent(&cutOff{w, 1000}, r, "", time.Now(), bytes.NewReader(make([]byte, 2000)))
+		http.ServeContent(&cutOff{ResponseWriter: w, left: 1000}, r, "", time.Now(), bytes.NewReader(make([]byte, 2000)))
 	})
 	_, err := mustOpen(t, inS3(url), noEnv).Download(t.Context(), "a", io.Discard, nil)
 	wantFailure(t, err, store.ReasonOther, "cannot continue it")
@@ -134,12 +134,12 @@ func TestResumeUpload(t *testing.T) {
 		refusals, uploads int
 		between           func(file string) error
 	}{
-		"refused for a while": {"AccessDenied", mostRefusals - 1, 1, nil},
-		"refused for good":    {"AccessDenied", mostRefusals, 2, nil},
-		"upload lost":         {"NoSuchUpload", 1, 2, nil},
-		"store full":          {"QuotaExceeded", 1, 2, nil},
-		"file changed":        {"AccessDenied", 1, 2, func(file string) error { return os.Chtimes(file, time.Time{}, time.Unix(1, 0)) }},
-		"no journal possible": {"AccessDenied", 1, 2, func(file string) error {
+		"refused for a while": {code: "AccessDenied", refusals: mostRefusals - 1, uploads: 1, between: nil},
+		"refused for good":    {code: "AccessDenied", refusals: mostRefusals, uploads: 2, between: nil},
+		"upload lost":         {code: "NoSuchUpload", refusals: 1, uploads: 2, between: nil},
+		"store full":          {code: "QuotaExceeded", refusals: 1, uploads: 2, between: nil},
+		"file changed":        {code: "AccessDenied", refusals: 1, uploads: 2, between: func(file string) error { return os.Chtimes(file, time.Time{}, time.Unix(1, 0)) }},
+		"no journal possible": {code: "AccessDenied", refusals: 1, uploads: 2, between: func(file string) error {
 			os.Remove(file + transfer.JournalSuffix)
 			return os.Mkdir(file+transfer.JournalSuffix, 0o700)
 		}},

@@ -80,7 +80,7 @@ func (s *s3) get(ctx context.Context, key string, offset, end int64) (content, e
 		o.Set("Range", fmt.Sprintf("bytes=%d-", offset))
 	}
 	body, info, header, err := s.client.GetObject(ctx, s.bucket, key, o)
-	return content{body, info.Size, info.ETag, header.Get("Content-Range")}, err
+	return content{ReadCloser: body, length: info.Size, etag: info.ETag, span: header.Get("Content-Range")}, err
 }
 
 func (s *s3) stat(ctx context.Context, key string) (store.Object, error) {

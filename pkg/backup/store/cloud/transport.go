@@ -138,7 +138,7 @@ func requireListing(resp *http.Response) *http.Response {
 	resp.Body = struct {
 		io.Reader
 		io.Closer
-	}{body, resp.Body}
+	}{Reader: body, Closer: resp.Body}
 	return resp
 }
 

@@ -69,7 +69,7 @@ func (m *Memory) Poke(key string, data []byte) {
 	} else {
 		m.sorted = nil
 	}
-	m.objects[key] = object{bytes.Clone(data), time.Now()} //nolint:forbidigo // virtual under testing/synctest
+	m.objects[key] = object{data: bytes.Clone(data), modified: time.Now()} //nolint:forbidigo // virtual under testing/synctest
 }
 
 // Remove deletes an object, as a rule of the bucket does.

@@ -51,11 +51,11 @@ func TestCheck_TellsFaultsApart(t *testing.T) {
 		want        store.Reason
 		onlyDeletes bool
 	}{
-		{Faults{Down: true}, store.ReasonUnreachable, false},
-		{Faults{ReadOnly: true}, store.ReasonReadOnly, false},
-		{Faults{RefuseDeletes: true}, store.ReasonDenied, true},
-		{Faults{Before: locked}, store.ReasonLocked, true},
-		{Faults{}, "", false},
+		{faults: Faults{Down: true}, want: store.ReasonUnreachable, onlyDeletes: false},
+		{faults: Faults{ReadOnly: true}, want: store.ReasonReadOnly, onlyDeletes: false},
+		{faults: Faults{RefuseDeletes: true}, want: store.ReasonDenied, onlyDeletes: true},
+		{faults: Faults{Before: locked}, want: store.ReasonLocked, onlyDeletes: true},
+		{faults: Faults{}, want: "", onlyDeletes: false},
 	} {
 		m.SetFaults(c.faults)
 		if _, err := store.Check(t.Context(), m, "probe"); store.ReasonOf(err) != c.want || errors.Is(err, store.ErrCannotDelete) != c.onlyDeletes {

@@ -52,7 +52,7 @@ func run(t *testing.T, a *clitest.API, line string) outcome {
 		kubeconfig = a.Kubeconfig(t, t.TempDir(), "prod")
 	}
 	code := cli.Execute(t.Context(), cli.NewRoot("kubectl-mssql", s), s, append(strings.Fields(line), "--kubeconfig", kubeconfig))
-	return outcome{code, out.String(), errOut.String()}
+	return outcome{code: code, out: out.String(), errOut: errOut.String()}
 }
 
 func named(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: "prod", Name: name} }
@@ -111,12 +111,12 @@ func TestCreate_EndsAsTheOperatorAnswers(t *testing.T) {
 		code         exit.Code
 		says         string
 	}{
-		{"sales", v1alpha1.RequestDone, exit.OK, "answer for all"},
-		{"one --database Orders", v1alpha1.RequestDone, exit.OK, "answer for Orders"},
-		{"sales", v1alpha1.RequestFailed, exit.Unexpected, "the backup failed: answer"},
-		{"sales", v1alpha1.RequestRefused, exit.Refused, "refused the backup: answer"},
-		{"sales --wait=false", v1alpha1.RequestRunning, exit.OK, "continues in the background"},
-		{"sales --timeout 1ns", v1alpha1.RequestRunning, exit.Timeout, "cancel backup-"},
+		{line: "sales", result: v1alpha1.RequestDone, code: exit.OK, says: "answer for all"},
+		{line: "one --database Orders", result: v1alpha1.RequestDone, code: exit.OK, says: "answer for Orders"},
+		{line: "sales", result: v1alpha1.RequestFailed, code: exit.Unexpected, says: "the backup failed: answer"},
+		{line: "sales", result: v1alpha1.RequestRefused, code: exit.Refused, says: "refused the backup: answer"},
+		{line: "sales --wait=false", result: v1alpha1.RequestRunning, code: exit.OK, says: "continues in the background"},
+		{line: "sales --timeout 1ns", result: v1alpha1.RequestRunning, code: exit.Timeout, says: "cancel backup-"},
 	} {
 		a := cluster(t, policy())
 		a.React(func(_ string, u *unstructured.Unstructured) {
@@ -152,8 +152,8 @@ func TestConfigure_ChecksAnotherBucketOfTheSameHost(t *testing.T) {
 		summary backup.Summary
 		code    exit.Code
 	}{
-		"1s": {backup.Summary{Place: place("sql"), Known: true}, exit.Timeout},
-		"1m": {backup.Summary{Place: place("slq"), Problems: []backup.Problem{{Reason: string(store.ReasonNoBucket), Message: "no bucket slq"}}}, exit.Unexpected},
+		"1s": {summary: backup.Summary{Place: place("sql"), Known: true}, code: exit.Timeout},
+		"1m": {summary: backup.Summary{Place: place("slq"), Problems: []backup.Problem{{Reason: string(store.ReasonNoBucket), Message: "no bucket slq"}}}, code: exit.Unexpected},
 	} {
 		a := cluster(t, policy())
 		c.summary.Mode, c.summary.Store = backup.ModeManaged, "s3.example.com"
@@ -175,11 +175,11 @@ func TestConfigure_WaitsForTheFirstBackups(t *testing.T) {
 		code      exit.Code
 		says      string
 	}{
-		{"sales", "sales-1", ag.LevelBackups, summary(0), exit.OK, "2 databases backed up to s3.example.com"},
-		{"one", "one-0", ag.LevelBackups, summary(0), exit.OK, "save the recovery key"},
-		{"sales", "sales-1", ag.LevelBackups, summary(2, backup.Problem{Reason: "KeyRefused", Message: "403", Remedy: "correct it"}), exit.Unexpected, "backups fail: 403 hint: correct it"},
-		{"sales", "sales-1", ag.LevelLogins, nil, exit.Incompatible, "restart sales"},
-		{"sales --timeout 1s", "sales-1", ag.LevelBackups, summary(1), exit.Timeout, "no result after"},
+		{name: "sales", pod: "sales-1", level: ag.LevelBackups, summary: summary(0), code: exit.OK, says: "2 databases backed up to s3.example.com"},
+		{name: "one", pod: "one-0", level: ag.LevelBackups, summary: summary(0), code: exit.OK, says: "save the recovery key"},
+		{name: "sales", pod: "sales-1", level: ag.LevelBackups, summary: summary(2, backup.Problem{Reason: "KeyRefused", Message: "403", Remedy: "correct it"}), code: exit.Unexpected, says: "backups fail: 403 hint: correct it"},
+		{name: "sales", pod: "sales-1", level: ag.LevelLogins, summary: nil, code: exit.Incompatible, says: "restart sales"},
+		{name: "sales --timeout 1s", pod: "sales-1", level: ag.LevelBackups, summary: summary(1), code: exit.Timeout, says: "no result after"},
 	} {
 		a := cluster(t, nil)
 		reports(t, a, c.pod, c.level, c.summary)
@@ -376,12 +376,12 @@ func TestConfigure_WaitsForTheAnswerToAnotherSecret(t *testing.T) {
 		flags, says string
 		code        exit.Code
 	}{
-		{answer("keys", &refused), "--timeout 1s", "no result after", exit.Timeout},
-		{answer("other", &refused), "", "backups fail: 403", exit.Unexpected},
-		{answer("other", nil), "", "accepts the new credentials", exit.OK},
-		{answer("other", nil), "", "lifecycle rule", exit.OK},
-		{answer("other", &backup.Problem{Reason: backup.ReasonDeleteRefused, Message: "no deletes"}), "", "no deletes", exit.OK},
-		{nil, "", "not checked", exit.OK},
+		{access: answer("keys", &refused), flags: "--timeout 1s", says: "no result after", code: exit.Timeout},
+		{access: answer("other", &refused), flags: "", says: "backups fail: 403", code: exit.Unexpected},
+		{access: answer("other", nil), flags: "", says: "accepts the new credentials", code: exit.OK},
+		{access: answer("other", nil), flags: "", says: "lifecycle rule", code: exit.OK},
+		{access: answer("other", &backup.Problem{Reason: backup.ReasonDeleteRefused, Message: "no deletes"}), flags: "", says: "no deletes", code: exit.OK},
+		{access: nil, flags: "", says: "not checked", code: exit.OK},
 	} {
 		a := cluster(t, policy())
 		a.Add(t, &corev1.Secret{ObjectMeta: named("other"), Data: map[string][]byte{backup.KeyAccessKeyID: []byte("id"), backup.KeySecretAccessKey: []byte("hush")}})

@@ -98,9 +98,9 @@ func TestEncryption_ConfigureFollowsTheCondition(t *testing.T) {
 		code exit.Code
 		text string
 	}{
-		v1alpha1.ReasonAsExpected:        {exit.OK, "AsExpected with AA"},
-		v1alpha1.ReasonEncryptionBlocked: {exit.Refused, "encryption is blocked: EncryptionBlocked"},
-		"":                               {exit.Incompatible, "older and encrypts nothing"},
+		v1alpha1.ReasonAsExpected:        {code: exit.OK, text: "AsExpected with AA"},
+		v1alpha1.ReasonEncryptionBlocked: {code: exit.Refused, text: "encryption is blocked: EncryptionBlocked"},
+		"":                               {code: exit.Incompatible, text: "older and encrypts nothing"},
 	} {
 		a := cluster(t, policy())
 		keySaved(t, a, "one")
@@ -169,28 +169,28 @@ func TestEncryption_Rotate(t *testing.T) {
 		code          exit.Code
 		text          string
 	}{
-		"done":           {well, state("BB", v1alpha1.ReasonAsExpected), "", exit.OK, "AsExpected with BB"},
-		"as JSON":        {well, state("BB", v1alpha1.ReasonAsExpected), "-o json", exit.OK, `"result": "Done"`},
-		"begun before":   {state("AA", v1alpha1.ReasonEncrypting, v1alpha1.AnnotationReplaceCertificate, "AA"), well, "--timeout 1s", exit.Timeout, "Encrypting with AA"},
-		"no waiting":     {well, well, "--wait=false", exit.OK, "continues in the background"},
-		"not taken up":   {well, well, "--timeout 1s", exit.Timeout, "waiting for the operator"},
-		"in progress":    {well, state("BB", v1alpha1.ReasonEncrypting), "--timeout 1s", exit.Timeout, "Encrypting with BB"},
-		"an older block": {state("AA", v1alpha1.ReasonEncryptionBlocked), state("AA", v1alpha1.ReasonEncryptionBlocked), "--timeout 1s", exit.Timeout, "last step: EncryptionBlocked"},
-		"blocked":        {well, state("AA", v1alpha1.ReasonEncryptionBlocked), "", exit.Refused, "blocked: EncryptionBlocked with AA"},
-		"done beside":    {usesOld, usesNew, "", exit.OK, "uses the certificate 0xBB"},
-		"runs beside":    {usesOld, usesBoth, "--timeout 1s", exit.Timeout, "with BB"},
-		"waits beside":   {usesOld, usesOld, "--timeout 1s", exit.Timeout, "with AA"},
-		"dry run":        {well, nil, "--dry-run", exit.OK, "0xAA is kept, because older backups need it"},
-		"none yet":       {state("", v1alpha1.ReasonEncrypting), nil, "", exit.Refused, "none is in use yet"},
-		"key not saved":  {state("AA", v1alpha1.ReasonRecoveryKeyNotSaved), nil, "", exit.Refused, "--saved"},
-		"not twice":      {state("BB", v1alpha1.ReasonEncrypting, v1alpha1.AnnotationReplaceCertificate, "AA"), nil, "", exit.Refused, "0xBB is still being applied"},
-		"paused":         {state("AA", v1alpha1.ReasonAsExpected, v1alpha1.AnnotationPaused, "true"), nil, "", exit.Refused, "resume it first"},
-		"old operator":   {state("", ""), nil, "", exit.Incompatible, "older and encrypts nothing"},
-		"not declared":   {func(u *unstructured.Unstructured) { set(t, u, false, "spec", "backup", "encryption") }, nil, "", exit.Refused, "--encrypt-backups"},
+		"done":           {before: well, after: state("BB", v1alpha1.ReasonAsExpected), flags: "", code: exit.OK, text: "AsExpected with BB"},
+		"as JSON":        {before: well, after: state("BB", v1alpha1.ReasonAsExpected), flags: "-o json", code: exit.OK, text: `"result": "Done"`},
+		"begun before":   {before: state("AA", v1alpha1.ReasonEncrypting, v1alpha1.AnnotationReplaceCertificate, "AA"), after: well, flags: "--timeout 1s", code: exit.Timeout, text: "Encrypting with AA"},
+		"no waiting":     {before: well, after: well, flags: "--wait=false", code: exit.OK, text: "continues in the background"},
+		"not taken up":   {before: well, after: well, flags: "--timeout 1s", code: exit.Timeout, text: "waiting for the operator"},
+		"in progress":    {before: well, after: state("BB", v1alpha1.ReasonEncrypting), flags: "--timeout 1s", code: exit.Timeout, text: "Encrypting with BB"},
+		"an older block": {before: state("AA", v1alpha1.ReasonEncryptionBlocked), after: state("AA", v1alpha1.ReasonEncryptionBlocked), flags: "--timeout 1s", code: exit.Timeout, text: "last step: EncryptionBlocked"},
+		"blocked":        {before: well, after: state("AA", v1alpha1.ReasonEncryptionBlocked), flags: "", code: exit.Refused, text: "blocked: EncryptionBlocked with AA"},
+		"done beside":    {before: usesOld, after: usesNew, flags: "", code: exit.OK, text: "uses the certificate 0xBB"},
+		"runs beside":    {before: usesOld, after: usesBoth, flags: "--timeout 1s", code: exit.Timeout, text: "with BB"},
+		"waits beside":   {before: usesOld, after: usesOld, flags: "--timeout 1s", code: exit.Timeout, text: "with AA"},
+		"dry run":        {before: well, after: nil, flags: "--dry-run", code: exit.OK, text: "0xAA is kept, because older backups need it"},
+		"none yet":       {before: state("", v1alpha1.ReasonEncrypting), after: nil, flags: "", code: exit.Refused, text: "none is in use yet"},
+		"key not saved":  {before: state("AA", v1alpha1.ReasonRecoveryKeyNotSaved), after: nil, flags: "", code: exit.Refused, text: "--saved"},
+		"not twice":      {before: state("BB", v1alpha1.ReasonEncrypting, v1alpha1.AnnotationReplaceCertificate, "AA"), after: nil, flags: "", code: exit.Refused, text: "0xBB is still being applied"},
+		"paused":         {before: state("AA", v1alpha1.ReasonAsExpected, v1alpha1.AnnotationPaused, "true"), after: nil, flags: "", code: exit.Refused, text: "resume it first"},
+		"old operator":   {before: state("", ""), after: nil, flags: "", code: exit.Incompatible, text: "older and encrypts nothing"},
+		"not declared":   {before: func(u *unstructured.Unstructured) { set(t, u, false, "spec", "backup", "encryption") }, after: nil, flags: "", code: exit.Refused, text: "--encrypt-backups"},
 		"own certificate": {
-			func(u *unstructured.Unstructured) {
+			before: func(u *unstructured.Unstructured) {
 				set(t, u, "mine", "spec", "encryption", "certificateSecretRef", "name")
-			}, nil, "", exit.Refused, "into Secret mine",
+			}, after: nil, flags: "", code: exit.Refused, text: "into Secret mine",
 		},
 	} {
 		for server, resource := range map[string]string{"sales": "sqlserveravailabilitygroups", "one": "sqlserverinstances"} {

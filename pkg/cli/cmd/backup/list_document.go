@@ -89,7 +89,7 @@ func spans(windows []backup.Window, abandoned bool) []span {
 	out := []span{}
 	for _, w := range windows {
 		if w.Abandoned == abandoned {
-			out = append(out, span{w.From.UTC(), w.Until.UTC()})
+			out = append(out, span{From: w.From.UTC(), Until: w.Until.UTC()})
 		}
 	}
 	return out

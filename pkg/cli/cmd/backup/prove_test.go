@@ -18,11 +18,11 @@ func TestTest_EndsAsTheTestDoes(t *testing.T) {
 		code         exit.Code
 		says         string
 	}{
-		{"sales", "Succeeded", exit.OK, "proven in 4m12s: the answer"},
-		{"one", "Succeeded", exit.OK, "lake: never proven: 5.1 TiB is above restoreTest.maxSize"},
-		{"sales", "Failed", exit.Unexpected, "the restore test failed: the answer"},
-		{"sales", "Skipped", exit.Refused, "was skipped: the answer"},
-		{"sales --wait=false", "", exit.OK, "continues in the background"},
+		{line: "sales", result: "Succeeded", code: exit.OK, says: "proven in 4m12s: the answer"},
+		{line: "one", result: "Succeeded", code: exit.OK, says: "lake: never proven: 5.1 TiB is above restoreTest.maxSize"},
+		{line: "sales", result: "Failed", code: exit.Unexpected, says: "the restore test failed: the answer"},
+		{line: "sales", result: "Skipped", code: exit.Refused, says: "was skipped: the answer"},
+		{line: "sales --wait=false", result: "", code: exit.OK, says: "continues in the background"},
 	} {
 		a := cluster(t, policy())
 		a.React(func(_ string, u *unstructured.Unstructured) {

@@ -57,16 +57,16 @@ func TestScreens(t *testing.T) {
 		rows         []check.Row
 		color, ascii bool
 	}{
-		{"mixed.txt", formatText, rows(), false, false},
-		{"mixed-ascii.txt", formatText, rows(), false, true},
-		{"mixed-color.txt", formatText, rows(), true, false},
-		{"fine.txt", formatText, rows()[:1], false, false},
-		{"notes.txt", formatText, append(rows()[:1], note), false, false},
-		{"notes-ascii.txt", formatText, append(rows(), note), false, true},
-		{"short.txt", formatShort, append(rows(), note), false, false},
-		{"short.txt", formatShort, rows(), false, false},
-		{"mixed.json", formatJSON, rows(), false, false},
-		{"none.json", formatJSON, nil, false, false},
+		{file: "mixed.txt", format: formatText, rows: rows(), color: false, ascii: false},
+		{file: "mixed-ascii.txt", format: formatText, rows: rows(), color: false, ascii: true},
+		{file: "mixed-color.txt", format: formatText, rows: rows(), color: true, ascii: false},
+		{file: "fine.txt", format: formatText, rows: rows()[:1], color: false, ascii: false},
+		{file: "notes.txt", format: formatText, rows: append(rows()[:1], note), color: false, ascii: false},
+		{file: "notes-ascii.txt", format: formatText, rows: append(rows(), note), color: false, ascii: true},
+		{file: "short.txt", format: formatShort, rows: append(rows(), note), color: false, ascii: false},
+		{file: "short.txt", format: formatShort, rows: rows(), color: false, ascii: false},
+		{file: "mixed.json", format: formatJSON, rows: rows(), color: false, ascii: false},
+		{file: "none.json", format: formatJSON, rows: nil, color: false, ascii: false},
 	} {
 		s, _, out, errOut := iostreams.Test()
 		s.ASCII = tc.ascii
@@ -138,31 +138,31 @@ func TestCheck_ExitCodes(t *testing.T) {
 		code    exit.Code
 		want    string
 	}{
-		"before: one node is a warning":            {nil, []string{"--pre"}, exit.OK, check.CodeSpread},
-		"before, strict":                           {nil, []string{"--pre", "--strict"}, exit.Warnings, check.CodeSpread},
-		"before: a missing right fails":            {func(_ *testing.T, a *clitest.API) { a.Forbid("create", "deployments") }, []string{"--pre"}, exit.Unexpected, "create deployments.apps"},
-		"before: what may not be seen is no error": {func(_ *testing.T, a *clitest.API) { a.Forbid("list", "nodes"); a.Forbid("list", "storageclasses") }, []string{"--pre"}, exit.OK, check.CodeUnseen},
-		"nothing is installed":                     {nil, nil, exit.Unexpected, check.CodeNotInstalled},
-		"all well":                                 {installed, []string{"--strict"}, exit.OK, "all "},
-		"a role was cut": {func(t *testing.T, a *clitest.API) {
+		"before: one node is a warning":            {prepare: nil, args: []string{"--pre"}, code: exit.OK, want: check.CodeSpread},
+		"before, strict":                           {prepare: nil, args: []string{"--pre", "--strict"}, code: exit.Warnings, want: check.CodeSpread},
+		"before: a missing right fails":            {prepare: func(_ *testing.T, a *clitest.API) { a.Forbid("create", "deployments") }, args: []string{"--pre"}, code: exit.Unexpected, want: "create deployments.apps"},
+		"before: what may not be seen is no error": {prepare: func(_ *testing.T, a *clitest.API) { a.Forbid("list", "nodes"); a.Forbid("list", "storageclasses") }, args: []string{"--pre"}, code: exit.OK, want: check.CodeUnseen},
+		"nothing is installed":                     {prepare: nil, args: nil, code: exit.Unexpected, want: check.CodeNotInstalled},
+		"all well":                                 {prepare: installed, args: []string{"--strict"}, code: exit.OK, want: "all "},
+		"a role was cut": {prepare: func(t *testing.T, a *clitest.API) {
 			installed(t, a)
 			a.Change("clusterroles", "", manifests.Name, func(u *unstructured.Unstructured) { u.Object["rules"] = []any{} })
-		}, nil, exit.Unexpected, check.CodeOperatorRules},
-		"nobody leads": {func(t *testing.T, a *clitest.API) {
+		}, args: nil, code: exit.Unexpected, want: check.CodeOperatorRules},
+		"nobody leads": {prepare: func(t *testing.T, a *clitest.API) {
 			installed(t, a)
 			a.Change("leases", manifests.DefaultNamespace, manifests.Name, func(u *unstructured.Unstructured) { u.Object["spec"] = map[string]any{} })
-		}, nil, exit.Unexpected, check.CodeLeaderLock},
-		"a definition is older than the operator": {func(t *testing.T, a *clitest.API) {
+		}, args: nil, code: exit.Unexpected, want: check.CodeLeaderLock},
+		"a definition is older than the operator": {prepare: func(t *testing.T, a *clitest.API) {
 			installed(t, a)
 			a.Change("customresourcedefinitions", "", "sqlserverinstances.kubectl-mssql.io", func(u *unstructured.Unstructured) {
 				versions, _, _ := unstructured.NestedSlice(u.Object, "spec", "versions")
 				unstructured.RemoveNestedField(versions[0].(map[string]any), "schema", "openAPIV3Schema", "properties", "spec", "properties", "timezone") //nolint:forcetypeassert // a test
 				_ = unstructured.SetNestedSlice(u.Object, versions, "spec", "versions")
 			})
-		}, []string{"--strict"}, exit.Warnings, "spec.timezone"},
-		"a name that nobody has":   {installed, []string{"other"}, exit.Unexpected, "no availability group or instance of that name"},
-		"--pre with a name":        {nil, []string{"--pre", "x"}, exit.Usage, ""},
-		"an unknown output format": {nil, []string{"-o", "xml"}, exit.Usage, ""},
+		}, args: []string{"--strict"}, code: exit.Warnings, want: "spec.timezone"},
+		"a name that nobody has":   {prepare: installed, args: []string{"other"}, code: exit.Unexpected, want: "no availability group or instance of that name"},
+		"--pre with a name":        {prepare: nil, args: []string{"--pre", "x"}, code: exit.Usage, want: ""},
+		"an unknown output format": {prepare: nil, args: []string{"-o", "xml"}, code: exit.Usage, want: ""},
 	} {
 		a := clitest.Start(t)
 		if err := a.AddYAML(nodeAndClass); err != nil {

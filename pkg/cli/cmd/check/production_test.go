@@ -105,11 +105,11 @@ func TestProduction_AlertsAreOKOnlyWhenTheRuleWasSeen(t *testing.T) {
 		prepare    func(*clitest.API)
 		code, says string
 	}{
-		"installed":            {true, func(*clitest.API) {}, "", "exists"},
-		"not installed":        {false, func(*clitest.API) {}, check.CodeNoAlerts, "there is no PrometheusRule"},
-		"no CRD":               {false, func(a *clitest.API) { a.Remove("prometheusrules") }, check.CodeNoAlerts, "no CRD"},
-		"no right to the rule": {true, func(a *clitest.API) { a.Forbid("get", "prometheusrules") }, check.CodeUnseen, "unknown: cannot read"},
-		"no right to operator": {true, func(a *clitest.API) { a.Forbid("*", "deployments") }, check.CodeUnseen, "unknown: "},
+		"installed":            {monitoring: true, prepare: func(*clitest.API) {}, code: "", says: "exists"},
+		"not installed":        {monitoring: false, prepare: func(*clitest.API) {}, code: check.CodeNoAlerts, says: "there is no PrometheusRule"},
+		"no CRD":               {monitoring: false, prepare: func(a *clitest.API) { a.Remove("prometheusrules") }, code: check.CodeNoAlerts, says: "no CRD"},
+		"no right to the rule": {monitoring: true, prepare: func(a *clitest.API) { a.Forbid("get", "prometheusrules") }, code: check.CodeUnseen, says: "unknown: cannot read"},
+		"no right to operator": {monitoring: true, prepare: func(a *clitest.API) { a.Forbid("*", "deployments") }, code: check.CodeUnseen, says: "unknown: "},
 	} {
 		a := withOperator(t, tc.monitoring)
 		tc.prepare(a)

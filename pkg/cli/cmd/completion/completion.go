@@ -55,22 +55,22 @@ creates it. The Debian, RPM and Homebrew packages include it.`,
 		write func(root *cobra.Command, w io.Writer, descriptions bool) error
 		load  string
 	}{
-		"bash": {func(r *cobra.Command, w io.Writer, d bool) error { return r.GenBashCompletionV2(w, d) },
-			"source <(kubectl-mssql completion bash)"},
-		"zsh": {func(r *cobra.Command, w io.Writer, d bool) error {
+		"bash": {write: func(r *cobra.Command, w io.Writer, d bool) error { return r.GenBashCompletionV2(w, d) },
+			load: "source <(kubectl-mssql completion bash)"},
+		"zsh": {write: func(r *cobra.Command, w io.Writer, d bool) error {
 			if d {
 				return r.GenZshCompletion(w)
 			}
 			return r.GenZshCompletionNoDesc(w)
-		}, "source <(kubectl-mssql completion zsh)"},
-		"fish": {func(r *cobra.Command, w io.Writer, d bool) error { return r.GenFishCompletion(w, d) },
-			"kubectl-mssql completion fish | source"},
-		"powershell": {func(r *cobra.Command, w io.Writer, d bool) error {
+		}, load: "source <(kubectl-mssql completion zsh)"},
+		"fish": {write: func(r *cobra.Command, w io.Writer, d bool) error { return r.GenFishCompletion(w, d) },
+			load: "kubectl-mssql completion fish | source"},
+		"powershell": {write: func(r *cobra.Command, w io.Writer, d bool) error {
 			if d {
 				return r.GenPowerShellCompletionWithDesc(w)
 			}
 			return r.GenPowerShellCompletion(w)
-		}, "kubectl-mssql completion powershell | Out-String | Invoke-Expression"},
+		}, load: "kubectl-mssql completion powershell | Out-String | Invoke-Expression"},
 	} {
 		var bare bool
 		child := &cobra.Command{

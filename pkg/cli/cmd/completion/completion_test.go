@@ -76,11 +76,11 @@ func TestInstall_ReplacesItsOwnAndNothingElse(t *testing.T) {
 		want  string
 		code  exit.Code
 	}{
-		"a link to a plugin that is gone": {func(l string) error { return os.Symlink("/nowhere/kubectl-mssql", l) }, false, "replaced", 0},
-		"the shim":                        {func(l string) error { return os.WriteFile(l, []byte(Shim), 0o755) }, false, "replaced", 0},
-		"somebody's script":               {func(l string) error { return os.WriteFile(l, []byte("mine"), 0o755) }, false, "", exit.Refused},
-		"somebody's link":                 {func(l string) error { return os.Symlink("/bin/true", l) }, false, "", exit.Refused},
-		"somebody's script, with --force": {func(l string) error { return os.WriteFile(l, []byte("mine"), 0o755) }, true, "replaced", 0},
+		"a link to a plugin that is gone": {make: func(l string) error { return os.Symlink("/nowhere/kubectl-mssql", l) }, force: false, want: "replaced", code: 0},
+		"the shim":                        {make: func(l string) error { return os.WriteFile(l, []byte(Shim), 0o755) }, force: false, want: "replaced", code: 0},
+		"somebody's script":               {make: func(l string) error { return os.WriteFile(l, []byte("mine"), 0o755) }, force: false, want: "", code: exit.Refused},
+		"somebody's link":                 {make: func(l string) error { return os.Symlink("/bin/true", l) }, force: false, want: "", code: exit.Refused},
+		"somebody's script, with --force": {make: func(l string) error { return os.WriteFile(l, []byte("mine"), 0o755) }, force: true, want: "replaced", code: 0},
 	} {
 		dir, path := plugin(t)
 		if err := tc.make(filepath.Join(dir, LinkName)); err != nil {

@@ -22,16 +22,16 @@ func TestCreate_SetsACPULimitOnlyWhereTheNamespaceRequiresOne(t *testing.T) {
 		filled = quota + "\n---\n{apiVersion: v1, kind: LimitRange, metadata: {namespace: prod, name: team}, spec: {limits: [{type: Container, default: {cpu: 500m}}]}}"
 	)
 	for name, c := range map[string]struct{ objects, flags, forbidden, want string }{
-		"no quota":                      {"", "", "", ""},
-		"a quota on CPU limits":         {quota, "", "", "2"},
-		"a quota and more CPUs":         {quota, "--cpu 4", "", "4"},
-		"a quota and a limit":           {quota, "--cpu-limit 1500m", "", "1500m"},
-		"a quota on other things":       {other, "", "", ""},
-		"a quota for a priority class":  {class, "", "", ""},
-		"a LimitRange sets the limit":   {filled, "", "", ""},
-		"quotas cannot be read":         {quota, "", "resourcequotas", ""},
-		"no quota, but a limit":         {"", "--cpu 2 --cpu-limit 3", "", "3"},
-		"default limits cannot be read": {quota, "", "limitranges", ""},
+		"no quota":                      {objects: "", flags: "", forbidden: "", want: ""},
+		"a quota on CPU limits":         {objects: quota, flags: "", forbidden: "", want: "2"},
+		"a quota and more CPUs":         {objects: quota, flags: "--cpu 4", forbidden: "", want: "4"},
+		"a quota and a limit":           {objects: quota, flags: "--cpu-limit 1500m", forbidden: "", want: "1500m"},
+		"a quota on other things":       {objects: other, flags: "", forbidden: "", want: ""},
+		"a quota for a priority class":  {objects: class, flags: "", forbidden: "", want: ""},
+		"a LimitRange sets the limit":   {objects: filled, flags: "", forbidden: "", want: ""},
+		"quotas cannot be read":         {objects: quota, flags: "", forbidden: "resourcequotas", want: ""},
+		"no quota, but a limit":         {objects: "", flags: "--cpu 2 --cpu-limit 3", forbidden: "", want: "3"},
+		"default limits cannot be read": {objects: quota, flags: "", forbidden: "limitranges", want: ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -175,7 +175,7 @@ func TestRestore_EncryptsAtOnceOnlyWithTheKeyThatTheUserHas(t *testing.T) {
 
 func TestRestore_WarnsIfEncryptionWouldEnd(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ source, own, warns bool }{{true, false, true}, {true, true, false}, {false, false, false}} {
+	for _, c := range []struct{ source, own, warns bool }{{source: true, own: false, warns: true}, {source: true, own: true, warns: false}, {source: false, own: false, warns: false}} {
 		streams, _, _, errOut := iostreams.Test()
 		o, at := &options{factory: factory.New(genericclioptions.NewConfigFlags(true), "m"), streams: streams}, v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}
 		o.group.Backup, o.group.RestoreFrom = &v1alpha1.BackupSpec{Store: &at, Encryption: c.own}, &v1alpha1.ServerRestoreFrom{Store: at}

@@ -128,19 +128,19 @@ func TestImport_RefusedFilesLeaveNothing(t *testing.T) {
 		code    exit.Code
 		prepare func(*receiving)
 	}{
-		"is a .zip archive": {exit.Refused, func(w *receiving) { _ = os.WriteFile(w.file, []byte("PK\x03\x04"), 0o600) }},
-		"no such file":      {exit.NotFound, func(w *receiving) { _ = os.Remove(w.file) }},
-		"which can spare 40MB hint: enlarge it, with room for the database too: kubectl mssql resize sales --storage": {exit.Refused, func(w *receiving) { _ = os.Truncate(w.file, 41<<20) }},
-		"several databases hint: name one in --database": {exit.Refused, func(w *receiving) {
+		"is a .zip archive": {code: exit.Refused, prepare: func(w *receiving) { _ = os.WriteFile(w.file, []byte("PK\x03\x04"), 0o600) }},
+		"no such file":      {code: exit.NotFound, prepare: func(w *receiving) { _ = os.Remove(w.file) }},
+		"which can spare 40MB hint: enlarge it, with room for the database too: kubectl mssql resize sales --storage": {code: exit.Refused, prepare: func(w *receiving) { _ = os.Truncate(w.file, 41<<20) }},
+		"several databases hint: name one in --database": {code: exit.Refused, prepare: func(w *receiving) {
 			w.plan(backup.RestorePlan{Obstacles: []backup.Obstacle{{Message: "several databases", Remedy: "name one in importFrom.database"}}})
 		}},
-		"cannot import Shop: it is damaged": {exit.Refused, func(w *receiving) {
+		"cannot import Shop: it is damaged": {code: exit.Refused, prepare: func(w *receiving) {
 			w.after = func(d *v1alpha1.SQLServerDatabase) {
 				set(d, v1alpha1.RestoreFailed, "", v1alpha1.ReasonImportFailed, "it is damaged")
 			}
 		}},
-		"get and create on pods/exec in namespace prod": {exit.Forbidden, func(w *receiving) { w.Forbid("create", "pods/exec") }},
-		"sales-0 runs an older instance manager": {exit.Incompatible, func(w *receiving) {
+		"get and create on pods/exec in namespace prod": {code: exit.Forbidden, prepare: func(w *receiving) { w.Forbid("create", "pods/exec") }},
+		"sales-0 runs an older instance manager": {code: exit.Incompatible, prepare: func(w *receiving) {
 			w.Exec("sales-0", func(context.Context, io.Reader, io.Writer) error {
 				return errors.New(`error: unknown command "receive" for "kubectl mssql instance"`)
 			})

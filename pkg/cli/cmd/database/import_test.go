@@ -23,7 +23,7 @@ type world struct {
 // newWorld gives a new object the state first. A cutover is accepted, and one with data loss is done at once.
 func newWorld(t *testing.T, first func(*v1alpha1.SQLServerDatabase)) *world {
 	t.Helper()
-	w, g := &world{clitest.Start(t), t}, sales()
+	w, g := &world{API: clitest.Start(t), t: t}, sales()
 	g.Status.PrimaryReplica = "sales-0"
 	w.Add(t, g)
 	w.React(func(_ string, u *unstructured.Unstructured) {

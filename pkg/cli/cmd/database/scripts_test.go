@@ -30,12 +30,12 @@ func TestInit_ChecksFilesAndPrintsTheirConfigMaps(t *testing.T) {
 		code exit.Code
 		says string
 	}{
-		{[]string{"--init", "é 1.sql"}, 0, "_1.sql: SELECT 1"},
-		{[]string{"--encoding=windows-1252", "--init", "é 1.sql", "old.sql"}, 0, "name: shop-init-2"},
-		{[]string{"--init", "old.sql"}, exit.Usage, "--encoding"},
-		{[]string{"--init", "ssms.sql"}, exit.Usage, "line 2 changes to another database"},
-		{[]string{"--init", "large.sql"}, exit.Usage, "1.0MB"},
-		{[]string{"old.sql"}, exit.Usage, "expected 2 arguments"},
+		{args: []string{"--init", "é 1.sql"}, code: 0, says: "_1.sql: SELECT 1"},
+		{args: []string{"--encoding=windows-1252", "--init", "é 1.sql", "old.sql"}, code: 0, says: "name: shop-init-2"},
+		{args: []string{"--init", "old.sql"}, code: exit.Usage, says: "--encoding"},
+		{args: []string{"--init", "ssms.sql"}, code: exit.Usage, says: "line 2 changes to another database"},
+		{args: []string{"--init", "large.sql"}, code: exit.Usage, says: "1.0MB"},
+		{args: []string{"old.sql"}, code: exit.Usage, says: "expected 2 arguments"},
 	} {
 		args := []string{"database", "add", "sales", "shop", "--dry-run=client", "-o", "yaml"}
 		for _, arg := range c.args {

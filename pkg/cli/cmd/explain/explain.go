@@ -123,7 +123,7 @@ func run(name string, s *iostreams.IOStreams, out *ui.Output, entries []reasons.
 		for _, e := range entries {
 			names = append(names, e.Code)
 		}
-		return out.Write(s.Out, Document{cmdline.APIVersion, "Explanation", entries}, false, names...)
+		return out.Write(s.Out, Document{APIVersion: cmdline.APIVersion, Kind: "Explanation", Items: entries}, false, names...)
 	}
 	var b strings.Builder
 	if list {
@@ -155,7 +155,7 @@ func one(b *strings.Builder, s *iostreams.IOStreams, e reasons.Entry) {
 	for _, part := range []struct {
 		title string
 		lines []string
-	}{{"Look", e.Look}, {"Do", e.Do}} {
+	}{{title: "Look", lines: e.Look}, {title: "Do", lines: e.Do}} {
 		if len(part.lines) == 0 {
 			continue
 		}

@@ -31,9 +31,9 @@ func TestDirectOrdersTheForcedFailoverThatABlockNames(t *testing.T) {
 		before []agops.Report // the passes until the order is placed
 		says   string
 	}{
-		"the Lease is lost":         {lost, nil, "the last primary is not known and may be sales-0"},
-		"another failover is stuck": {foreign, []agops.Report{foreign, taken}, "finishing the failover from sales-0 to sales-2"},
-		"the primary is to be kept": {itself, nil, "sales-1 -> sales-1"},
+		"the Lease is lost":         {look: lost, before: nil, says: "the last primary is not known and may be sales-0"},
+		"another failover is stuck": {look: foreign, before: []agops.Report{foreign, taken}, says: "finishing the failover from sales-0 to sales-2"},
+		"the primary is to be kept": {look: itself, before: nil, says: "sales-1 -> sales-1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

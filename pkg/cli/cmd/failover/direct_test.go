@@ -34,7 +34,7 @@ type fastClock struct {
 	tick func(time.Time)
 }
 
-func (c fastClock) NewTicker(d time.Duration) clock.Ticker { return fastTicker{c, d} }
+func (c fastClock) NewTicker(d time.Duration) clock.Ticker { return fastTicker{clock: c, every: d} }
 
 type fastTicker struct {
 	clock fastClock
@@ -169,7 +169,7 @@ func directOptions(t *testing.T, tick func(a *clitest.API)) directCase {
 	}
 	c.options = &Options{
 		Call: change.Call{Flags: change.Flags{Yes: true, Wait: true, Timeout: time.Minute, Output: ui.NewOutput()},
-			Factory: testFactory{a, clk}, Streams: s, Verb: "failover", Name: "sales"},
+			Factory: testFactory{a: a, clk: clk}, Streams: s, Verb: "failover", Name: "sales"},
 		To: "sales-1", Direct: true, OperatorNamespace: "mssql-system",
 		NewID: func() string { return "fo-1" },
 		Engine: func(_ *rest.Config, _ client.Client, _ clock.Clock, identity string, progress func(agops.Done)) Engine {
@@ -257,10 +257,10 @@ func TestDirectThatEndsInTheMiddleSaysThatNobodyGoesOn(t *testing.T) {
 		code   exit.Code
 		says   string
 	}{
-		"Ctrl-C":                 {true, v1alpha1.RequestRunning, exit.Interrupted, "the group may have no primary"},
-		"the API server is gone": {false, v1alpha1.RequestRunning, exit.Unexpected, "does not answer"},
-		"the rules refuse it":    {false, v1alpha1.RequestRefused, exit.Refused, "R12: behind"},
-		"it was given up":        {false, v1alpha1.RequestFailed, exit.Unexpected, "R12: behind"},
+		"Ctrl-C":                 {cancel: true, result: v1alpha1.RequestRunning, code: exit.Interrupted, says: "the group may have no primary"},
+		"the API server is gone": {cancel: false, result: v1alpha1.RequestRunning, code: exit.Unexpected, says: "does not answer"},
+		"the rules refuse it":    {cancel: false, result: v1alpha1.RequestRefused, code: exit.Refused, says: "R12: behind"},
+		"it was given up":        {cancel: false, result: v1alpha1.RequestFailed, code: exit.Unexpected, says: "R12: behind"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -309,9 +309,9 @@ func TestDirectFinishesWhatSomebodyElseBegan(t *testing.T) {
 		code exit.Code
 		runs int
 	}{
-		"its target":     {"sales-1", exit.OK, 2},
-		"whatever it is": {"", exit.OK, 2},
-		"another target": {"sales-2", exit.Conflict, 0},
+		"its target":     {to: "sales-1", code: exit.OK, runs: 2},
+		"whatever it is": {to: "", code: exit.OK, runs: 2},
+		"another target": {to: "sales-2", code: exit.Conflict, runs: 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -59,17 +59,17 @@ func TestInstall_OverAnInstallation(t *testing.T) {
 		want    manifests.Options
 		says    string
 	}{
-		"another option":         {clusterWith(t, mirror), "--monitoring", monitored, kept},
-		"an older mirror":        {clusterWith(t, limited("mirror/op:0.1.0")), "", mirror, kept},
-		"an older default image": {clusterWith(t, older), "", manifests.Default(), "operator installed"},
-		"one older build":        {clusterWith(t, pinned), "", pinned, "is not upgraded"},
-		"another registry":       {clusterWith(t, pinned), "--registry=r", limited("r/kubectl-mssql:" + v), ": --image-pull-secret=mirror"},
-		"no settings":            {clusterWith(t, mirror, "ConfigMap"), "", mirror, "stored options are unknown"},
-		"unreadable settings":    {spoilSettings(clusterWith(t, mirror)), "", mirror, "stored options are unknown"},
-		"no Deployment":          {clusterWith(t, mirror, "Deployment"), "", mirror, kept},
-		"a dry run":              {clusterWith(t, monitored), "--dry-run=server", monitored, kept},
-		"wider on purpose":       {clusterWith(t, mirror), "--watch-namespaces= --image-pull-secret= --image=" + manifests.Default().Image, manifests.Default(), "operator installed"},
-		"narrower":               {clusterWith(t, older), kept, mirror, "kubectl mssql upgrade"},
+		"another option":         {cluster: clusterWith(t, mirror), args: "--monitoring", want: monitored, says: kept},
+		"an older mirror":        {cluster: clusterWith(t, limited("mirror/op:0.1.0")), args: "", want: mirror, says: kept},
+		"an older default image": {cluster: clusterWith(t, older), args: "", want: manifests.Default(), says: "operator installed"},
+		"one older build":        {cluster: clusterWith(t, pinned), args: "", want: pinned, says: "is not upgraded"},
+		"another registry":       {cluster: clusterWith(t, pinned), args: "--registry=r", want: limited("r/kubectl-mssql:" + v), says: ": --image-pull-secret=mirror"},
+		"no settings":            {cluster: clusterWith(t, mirror, "ConfigMap"), args: "", want: mirror, says: "stored options are unknown"},
+		"unreadable settings":    {cluster: spoilSettings(clusterWith(t, mirror)), args: "", want: mirror, says: "stored options are unknown"},
+		"no Deployment":          {cluster: clusterWith(t, mirror, "Deployment"), args: "", want: mirror, says: kept},
+		"a dry run":              {cluster: clusterWith(t, monitored), args: "--dry-run=server", want: monitored, says: kept},
+		"wider on purpose":       {cluster: clusterWith(t, mirror), args: "--watch-namespaces= --image-pull-secret= --image=" + manifests.Default().Image, want: manifests.Default(), says: "operator installed"},
+		"narrower":               {cluster: clusterWith(t, older), args: kept, want: mirror, says: "kubectl mssql upgrade"},
 	} {
 		r := call(t, c.cluster, strings.Fields(c.args)...)
 		if r.err != nil || !strings.Contains(r.errOut, c.says) {

@@ -39,7 +39,7 @@ func call(t *testing.T, a *clitest.API, args ...string) result {
 	cmd.SilenceErrors, cmd.SilenceUsage = true, true
 	cmd.SetArgs(args)
 	err := cmd.ExecuteContext(t.Context())
-	return result{exit.Of(err), out.String(), errOut.String(), err}
+	return result{code: exit.Of(err), out: out.String(), errOut: errOut.String(), err: err}
 }
 
 func namespace(name string) *corev1.Namespace {
@@ -167,21 +167,21 @@ func TestInstall_RefusalsComeBeforeAnyWrite(t *testing.T) {
 		code    exit.Code
 		want    string
 	}{
-		"Argo CD manages it":                 {installed(argo, manifests.DefaultNamespace), nil, exit.Refused, "Argo CD (Application sql)"},
-		"another operator watches all":       {installed(nil, "other"), nil, exit.Refused, "other"},
-		"a newer one is installed":           {installed(newer, manifests.DefaultNamespace), nil, exit.Refused, "cannot downgrade"},
-		"a newer one, and --force-conflicts": {installed(newer, manifests.DefaultNamespace), []string{"--force-conflicts"}, exit.Refused, "cannot downgrade"},
-		"a newer one shares the CRDs":        {installed(newer, "other"), nil, exit.Refused, "would drop fields that the operator in namespace other, version 9.0.0"},
-		"a right is missing":                 {func(_ *testing.T, a *clitest.API) { a.Forbid("create", "clusterroles") }, nil, exit.Forbidden, "create clusterroles"},
-		"a watched namespace is not there":   {nil, []string{"--watch-namespaces", "nowhere"}, exit.Refused, "nowhere"},
-		"an unknown dry run":                 {nil, []string{"--dry-run=maybe"}, exit.Usage, "--dry-run must be"},
-		"no controller":                      {nil, []string{"--replicas", "0"}, exit.Usage, "--replicas must be 1 to 9, got 0"},
-		"a toleration that is none":          {nil, []string{"--tolerations", "a:Never"}, exit.Usage, "toleration"},
-		"a patch that meets nothing":         {nil, []string{"--patch", "install.go"}, exit.Usage, "patch"},
-		"a namespace that is none":           {nil, []string{"-n", "No_Namespace"}, exit.Usage, "not a valid namespace"},
-		"a record of a dry run":              {nil, []string{"--record", "x", "--dry-run=server"}, exit.Usage, "--record"},
-		"-o without a dry run":               {nil, []string{"-o", "yaml"}, exit.Usage, "--dry-run=client"},
-		"a scheme in the registry":           {nil, []string{"--registry", "https://x"}, exit.Usage, "registry"},
+		"Argo CD manages it":                 {prepare: installed(argo, manifests.DefaultNamespace), args: nil, code: exit.Refused, want: "Argo CD (Application sql)"},
+		"another operator watches all":       {prepare: installed(nil, "other"), args: nil, code: exit.Refused, want: "other"},
+		"a newer one is installed":           {prepare: installed(newer, manifests.DefaultNamespace), args: nil, code: exit.Refused, want: "cannot downgrade"},
+		"a newer one, and --force-conflicts": {prepare: installed(newer, manifests.DefaultNamespace), args: []string{"--force-conflicts"}, code: exit.Refused, want: "cannot downgrade"},
+		"a newer one shares the CRDs":        {prepare: installed(newer, "other"), args: nil, code: exit.Refused, want: "would drop fields that the operator in namespace other, version 9.0.0"},
+		"a right is missing":                 {prepare: func(_ *testing.T, a *clitest.API) { a.Forbid("create", "clusterroles") }, args: nil, code: exit.Forbidden, want: "create clusterroles"},
+		"a watched namespace is not there":   {prepare: nil, args: []string{"--watch-namespaces", "nowhere"}, code: exit.Refused, want: "nowhere"},
+		"an unknown dry run":                 {prepare: nil, args: []string{"--dry-run=maybe"}, code: exit.Usage, want: "--dry-run must be"},
+		"no controller":                      {prepare: nil, args: []string{"--replicas", "0"}, code: exit.Usage, want: "--replicas must be 1 to 9, got 0"},
+		"a toleration that is none":          {prepare: nil, args: []string{"--tolerations", "a:Never"}, code: exit.Usage, want: "toleration"},
+		"a patch that meets nothing":         {prepare: nil, args: []string{"--patch", "install.go"}, code: exit.Usage, want: "patch"},
+		"a namespace that is none":           {prepare: nil, args: []string{"-n", "No_Namespace"}, code: exit.Usage, want: "not a valid namespace"},
+		"a record of a dry run":              {prepare: nil, args: []string{"--record", "x", "--dry-run=server"}, code: exit.Usage, want: "--record"},
+		"-o without a dry run":               {prepare: nil, args: []string{"-o", "yaml"}, code: exit.Usage, want: "--dry-run=client"},
+		"a scheme in the registry":           {prepare: nil, args: []string{"--registry", "https://x"}, code: exit.Usage, want: "registry"},
 	} {
 		a := cluster(t)
 		if tc.prepare != nil {

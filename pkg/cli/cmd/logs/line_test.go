@@ -5,12 +5,12 @@ import "testing"
 func TestParse_ReadsOurJSONAndLeavesTextAlone(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct{ raw, level, text string }{
-		"our JSON":                           {`2026-08-22T08:15:17.5Z {"level":"error","ts":"x","msg":"renew failed","replica":"demo-0","attempt":2}` + "\n", "error", "renew failed attempt=2 replica=demo-0"},
-		"SQL Server text":                    {"2026-08-22T08:15:17.5Z 2026-08-22 08:15:17.50 spid9s Recovery is complete.\n", "", "2026-08-22 08:15:17.50 spid9s Recovery is complete."},
-		"JSON of others":                     {`2026-08-22T08:15:17.5Z {"a":1}`, "", `{"a":1}`},
-		"broken JSON":                        {`2026-08-22T08:15:17.5Z {"msg":`, "", `{"msg":`},
-		"SQL Server's error is text as well": {"2026-08-22T08:15:17.5Z 2026-08-22 08:15:17.50 spid9s Error: 9002, Severity: 17, State: 9.", "", "2026-08-22 08:15:17.50 spid9s Error: 9002, Severity: 17, State: 9."},
-		"no time stamp":                      {"unable to retrieve container logs", "", "unable to retrieve container logs"},
+		"our JSON":                           {raw: `2026-08-22T08:15:17.5Z {"level":"error","ts":"x","msg":"renew failed","replica":"demo-0","attempt":2}` + "\n", level: "error", text: "renew failed attempt=2 replica=demo-0"},
+		"SQL Server text":                    {raw: "2026-08-22T08:15:17.5Z 2026-08-22 08:15:17.50 spid9s Recovery is complete.\n", level: "", text: "2026-08-22 08:15:17.50 spid9s Recovery is complete."},
+		"JSON of others":                     {raw: `2026-08-22T08:15:17.5Z {"a":1}`, level: "", text: `{"a":1}`},
+		"broken JSON":                        {raw: `2026-08-22T08:15:17.5Z {"msg":`, level: "", text: `{"msg":`},
+		"SQL Server's error is text as well": {raw: "2026-08-22T08:15:17.5Z 2026-08-22 08:15:17.50 spid9s Error: 9002, Severity: 17, State: 9.", level: "", text: "2026-08-22 08:15:17.50 spid9s Error: 9002, Severity: 17, State: 9."},
+		"no time stamp":                      {raw: "unable to retrieve container logs", level: "", text: "unable to retrieve container logs"},
 	} {
 		l := Parse("demo-0", tc.raw)
 		if l.Level != tc.level || l.Text != tc.text {
@@ -30,13 +30,13 @@ func TestClassifier_AnErrorIsItsNumberAndItsText(t *testing.T) {
 	t.Parallel()
 	var c classifier
 	for i, tt := range []struct{ text, want string }{
-		{"2026-08-22 08:15:17.50 spid9s Error: 9002, Severity: 17, State: 9.", "error"},
-		{"2026-08-22 08:15:17.50 spid9s The transaction log for database 'crm' is full.", "error"},
-		{"2026-08-22 08:15:17.51 spid9s Recovery is complete.", ""},
-		{"2026-08-22 08:15:17.52 spid9s Error: 1480, Severity: 10, State: 0.", ""},
-		{"2026-08-22 08:15:17.52 spid9s The database role changes.", ""},
-		{"2026-08-22 08:15:17.53 spid7s Error: 9002, Severity: 17, State: 9.", "error"},
-		{"2026-08-22 08:15:17.53 spid9s A line of another session.", ""},
+		{text: "2026-08-22 08:15:17.50 spid9s Error: 9002, Severity: 17, State: 9.", want: "error"},
+		{text: "2026-08-22 08:15:17.50 spid9s The transaction log for database 'crm' is full.", want: "error"},
+		{text: "2026-08-22 08:15:17.51 spid9s Recovery is complete.", want: ""},
+		{text: "2026-08-22 08:15:17.52 spid9s Error: 1480, Severity: 10, State: 0.", want: ""},
+		{text: "2026-08-22 08:15:17.52 spid9s The database role changes.", want: ""},
+		{text: "2026-08-22 08:15:17.53 spid7s Error: 9002, Severity: 17, State: 9.", want: "error"},
+		{text: "2026-08-22 08:15:17.53 spid9s A line of another session.", want: ""},
 	} {
 		if got := c.classify(Line{Text: tt.text, Server: true}, errorPattern()); got.Level != tt.want {
 			t.Errorf("line %d %q: level %q, want %q", i, tt.text, got.Level, tt.want)

@@ -79,7 +79,7 @@ func TestRelay(t *testing.T) {
 		if err := conn.SetDeadline(time.Now().Add(20 * time.Second)); err != nil {
 			t.Fatal(err)
 		}
-		x := session{conn, bufio.NewReader(conn)}
+		x := session{Conn: conn, Reader: bufio.NewReader(conn)}
 		if name, err := x.ReadString('\n'); strings.TrimSpace(name) != pod || (err != nil) != (pod == "") {
 			t.Errorf("connected to %q, %v, want %q", name, err, pod)
 		}

@@ -43,7 +43,7 @@ func (a *Archive) Add(path, about string, text []byte) {
 func (a *Archive) put(path, about string, clean []byte) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.files[safePath(path)] = file{clean, string(a.redact.Text([]byte(about)))}
+	a.files[safePath(path)] = file{text: clean, about: string(a.redact.Text([]byte(about)))}
 }
 
 // Fail notes what could not be gathered, and why. It is never a reason to stop.

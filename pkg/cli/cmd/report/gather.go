@@ -87,8 +87,8 @@ func (g *gatherer) parts(ctx context.Context) {
 		name string
 		run  func(context.Context)
 	}{
-		{"objects", g.objects}, {"cluster", g.cluster}, {"events", g.events}, {"logs", g.logs},
-		{"operator", g.operator}, {"instance managers", g.managers}, {"servers", g.servers}, {"status and checks", g.overview},
+		{name: "objects", run: g.objects}, {name: "cluster", run: g.cluster}, {name: "events", run: g.events}, {name: "logs", run: g.logs},
+		{name: "operator", run: g.operator}, {name: "instance managers", run: g.managers}, {name: "servers", run: g.servers}, {name: "status and checks", run: g.overview},
 	}
 	finished := make(chan int, len(all))
 	running := map[int]string{}

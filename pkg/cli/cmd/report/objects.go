@@ -57,7 +57,7 @@ func (g *gatherer) objects(ctx context.Context) {
 	for _, o := range []struct {
 		object client.Object
 		kind   string
-	}{{g.facts.group, "SQLServerAvailabilityGroup"}, {g.facts.instance, "SQLServerInstance"}} {
+	}{{object: g.facts.group, kind: "SQLServerAvailabilityGroup"}, {object: g.facts.instance, kind: "SQLServerInstance"}} {
 		if g.facts.group == nil && o.kind == "SQLServerAvailabilityGroup" || g.facts.instance == nil && o.kind == "SQLServerInstance" {
 			continue
 		}
@@ -82,16 +82,16 @@ func (g *gatherer) objects(ctx context.Context) {
 		}
 	}
 	for _, k := range []struct{ apiVersion, kind, file, about string }{
-		{"v1", "Pod", "pods", "the pods"},
-		{"v1", "PersistentVolumeClaim", "persistentvolumeclaims", "the PVCs of the volumes"},
-		{"v1", "Service", "services", "the Services"},
-		{"discovery.k8s.io/v1", "EndpointSlice", "endpointslices", "the endpoints of the Services"},
-		{"v1", "ConfigMap", "configmaps", "mssql.conf and the instance managers' settings"},
-		{"v1", "ServiceAccount", "serviceaccounts", "the ServiceAccount of the pods"},
-		{"rbac.authorization.k8s.io/v1", "Role", "roles", "the permissions of the pods"},
-		{"rbac.authorization.k8s.io/v1", "RoleBinding", "rolebindings", ""},
-		{"policy/v1", "PodDisruptionBudget", "poddisruptionbudgets", "the disruption budget"},
-		{"networking.k8s.io/v1", "NetworkPolicy", "networkpolicies", ""},
+		{apiVersion: "v1", kind: "Pod", file: "pods", about: "the pods"},
+		{apiVersion: "v1", kind: "PersistentVolumeClaim", file: "persistentvolumeclaims", about: "the PVCs of the volumes"},
+		{apiVersion: "v1", kind: "Service", file: "services", about: "the Services"},
+		{apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice", file: "endpointslices", about: "the endpoints of the Services"},
+		{apiVersion: "v1", kind: "ConfigMap", file: "configmaps", about: "mssql.conf and the instance managers' settings"},
+		{apiVersion: "v1", kind: "ServiceAccount", file: "serviceaccounts", about: "the ServiceAccount of the pods"},
+		{apiVersion: "rbac.authorization.k8s.io/v1", kind: "Role", file: "roles", about: "the permissions of the pods"},
+		{apiVersion: "rbac.authorization.k8s.io/v1", kind: "RoleBinding", file: "rolebindings", about: ""},
+		{apiVersion: "policy/v1", kind: "PodDisruptionBudget", file: "poddisruptionbudgets", about: "the disruption budget"},
+		{apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", file: "networkpolicies", about: ""},
 	} {
 		opts := []client.ListOption{client.InNamespace(g.namespace), g.labels()}
 		if k.kind == "NetworkPolicy" { // those of other people cut connections, too

@@ -180,8 +180,8 @@ func TestReport_HoldsNoPlantedSecretInAnyForm(t *testing.T) {
 		prepare   func(*clitest.API)
 		forbidden []string
 	}{
-		"with the right to read Secrets": {func(*clitest.API) {}, forbiddenForms()},
-		"without it":                     {func(a *clitest.API) { a.Forbid("list", "secrets"); a.Forbid("get", "secrets") }, looks},
+		"with the right to read Secrets": {prepare: func(*clitest.API) {}, forbidden: forbiddenForms()},
+		"without it":                     {prepare: func(a *clitest.API) { a.Forbid("list", "secrets"); a.Forbid("get", "secrets") }, forbidden: looks},
 	} {
 		a := fakeCluster(t)
 		tc.prepare(a)

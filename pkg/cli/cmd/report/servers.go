@@ -93,7 +93,7 @@ func (g *gatherer) decision(r agops.Report) {
 		NoProof   string       `json:"noProof"`
 		Policy    ag.Policy    `json:"policy"`
 		Memory    ag.Memory    `json:"memory"`
-	}{r.Snapshot, r.Authority, r.NoProof, r.Policy, r.Memory})
+	}{Snapshot: r.Snapshot, Authority: r.Authority, NoProof: r.NoProof, Policy: r.Policy, Memory: r.Memory})
 	if !r.Memory.Initialized {
 		return
 	}
@@ -123,9 +123,9 @@ func (g *gatherer) queries(ctx context.Context, s *wiring.System, key ag.Key, gr
 	defer func() { _ = conn.Close() }()
 	var b strings.Builder
 	for _, q := range []struct{ title, batch string }{
-		{"Group, replicas, copies, databases, endpoint, seeding", tsql.Observe(group)},
-		{"Certificates and logins of the endpoints", tsql.Trust()},
-		{"sp_server_diagnostics", tsql.Diagnostics()},
+		{title: "Group, replicas, copies, databases, endpoint, seeding", batch: tsql.Observe(group)},
+		{title: "Certificates and logins of the endpoints", batch: tsql.Trust()},
+		{title: "sp_server_diagnostics", batch: tsql.Diagnostics()},
 	} {
 		fmt.Fprintf(&b, "== %s\n", q.title)
 		results, err := conn.Query(ctx, q.batch)

@@ -133,7 +133,7 @@ func (o *Options) parse() (err error) {
 	for _, x := range []struct {
 		flag, text string
 		to         **resource.Quantity
-	}{{"cpu", o.CPU, &o.cpu}, {"memory", o.Memory, &o.memory}} {
+	}{{flag: "cpu", text: o.CPU, to: &o.cpu}, {flag: "memory", text: o.Memory, to: &o.memory}} {
 		if x.text == "" {
 			continue
 		}

@@ -31,8 +31,8 @@ func newServers(t *testing.T) servers {
 	}
 	c := simserver.StartCluster(t, 2, simserver.ClusterOptions{})
 	s := servers{
-		newWorld(t, func(p *backup.RestorePlan) { p.Live, p.Leftovers = false, []string{"demo-0"} }),
-		c.MakeGroup(t, simserver.Group{Name: "demo", Databases: []string{"orders"}}),
+		world:    newWorld(t, func(p *backup.RestorePlan) { p.Live, p.Leftovers = false, []string{"demo-0"} }),
+		replicas: c.MakeGroup(t, simserver.Group{Name: "demo", Databases: []string{"orders"}}),
 	}
 	for i, pod := range []string{"demo-1", "demo-0"} {
 		s.Forward(pod, fmt.Sprint("127.0.0.1:", c.Nodes[i].Port))
@@ -69,21 +69,21 @@ func TestLeftovers_AreDroppedOnlyAfterTheRestoreAndTheTypedName(t *testing.T) {
 		code   exit.Code
 		says   string
 	}{
-		"one command": {func(s servers) {
+		"one command": {before: func(s servers) {
 			s.run(exit.NotConfirmed, "", "commits since the last log backup", "RESTORE DATABASE [orders] WITH RECOVERY", "--confirm=orders")
 			s.wrote(0)
-		}, exit.OK, "dropped the old copy on demo-0"},
-		"a second call": {func(s servers) {
+		}, code: exit.OK, says: "dropped the old copy on demo-0"},
+		"a second call": {before: func(s servers) {
 			s.run(exit.Refused, "--yes", "add --confirm=orders")
 			s.plan(nil)
 			s.run(exit.Refused, "")
 			s.run(exit.NotConfirmed, "--confirm=demo")
-		}, exit.OK, "dropped the old copy on demo-0"},
-		"a failed restore":         {func(s servers) { s.operator(v1alpha1.RestoreFailed, v1alpha1.ReasonRestoreFailed, "") }, exit.Unexpected, "has failed"},
-		"no right to the password": {func(s servers) { s.Forbid("get", "secrets") }, exit.Refused, "are not dropped"},
-		"a copy that was opened":   {func(s servers) { s.sql(1, tsql.RecoverManually("orders")) }, exit.Refused, "was opened"},
-		"dropped again":            {func(s servers) { s.sql(0, "DROP DATABASE orders") }, exit.Refused, "no longer online"},
-		"another database":         {func(s servers) { s.sql(0, "DROP DATABASE orders; CREATE DATABASE orders") }, exit.Refused, "another database"},
+		}, code: exit.OK, says: "dropped the old copy on demo-0"},
+		"a failed restore":         {before: func(s servers) { s.operator(v1alpha1.RestoreFailed, v1alpha1.ReasonRestoreFailed, "") }, code: exit.Unexpected, says: "has failed"},
+		"no right to the password": {before: func(s servers) { s.Forbid("get", "secrets") }, code: exit.Refused, says: "are not dropped"},
+		"a copy that was opened":   {before: func(s servers) { s.sql(1, tsql.RecoverManually("orders")) }, code: exit.Refused, says: "was opened"},
+		"dropped again":            {before: func(s servers) { s.sql(0, "DROP DATABASE orders") }, code: exit.Refused, says: "no longer online"},
+		"another database":         {before: func(s servers) { s.sql(0, "DROP DATABASE orders; CREATE DATABASE orders") }, code: exit.Refused, says: "another database"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

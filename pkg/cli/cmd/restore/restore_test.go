@@ -29,7 +29,7 @@ type world struct {
 // newWorld has the group demo, whose primary answers with a plan.
 func newWorld(t *testing.T, change func(*backup.RestorePlan)) world {
 	t.Helper()
-	w := world{clitest.Start(t), t}
+	w := world{API: clitest.Start(t), t: t}
 	g := &v1alpha1.SQLServerAvailabilityGroup{
 		TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "demo"},

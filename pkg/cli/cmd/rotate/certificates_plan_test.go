@@ -18,13 +18,13 @@ func TestCertificates_ThePlanNamesWhatWritersNotice(t *testing.T) {
 		want     string
 		level    change.Level
 	}{
-		"the primary is last": {3, func(g *group) { g.Status.PrimaryReplica = "demo-1" }, "demo-2, demo-0, demo-1", change.Reversible},
-		"a single replica":    {1, func(*group) {}, "[{downtime none false}]", change.Reversible},
-		"a pair":              {2, func(*group) {}, "failover not possible for some seconds", change.Reversible},
-		"a pair, Required":    {2, func(g *group) { g.Spec.Durability = v1alpha1.DurabilityRequired }, "need every synchronous secondary", change.Outage},
-		"three, Required":     {3, func(g *group) { g.Spec.Durability = v1alpha1.DurabilityRequired }, "none for the secondaries", change.Reversible},
-		"clusterType NONE":    {3, func(g *group) { g.Spec.ClusterType = v1alpha1.ClusterTypeNone }, "cannot step aside", change.Outage},
-		"degraded":            {3, func(g *group) { g.Status.Phase = v1alpha1.PhaseDegraded }, "the group is Degraded now", change.Reversible},
+		"the primary is last": {replicas: 3, change: func(g *group) { g.Status.PrimaryReplica = "demo-1" }, want: "demo-2, demo-0, demo-1", level: change.Reversible},
+		"a single replica":    {replicas: 1, change: func(*group) {}, want: "[{downtime none false}]", level: change.Reversible},
+		"a pair":              {replicas: 2, change: func(*group) {}, want: "failover not possible for some seconds", level: change.Reversible},
+		"a pair, Required":    {replicas: 2, change: func(g *group) { g.Spec.Durability = v1alpha1.DurabilityRequired }, want: "need every synchronous secondary", level: change.Outage},
+		"three, Required":     {replicas: 3, change: func(g *group) { g.Spec.Durability = v1alpha1.DurabilityRequired }, want: "none for the secondaries", level: change.Reversible},
+		"clusterType NONE":    {replicas: 3, change: func(g *group) { g.Spec.ClusterType = v1alpha1.ClusterTypeNone }, want: "cannot step aside", level: change.Outage},
+		"degraded":            {replicas: 3, change: func(g *group) { g.Status.Phase = v1alpha1.PhaseDegraded }, want: "the group is Degraded now", level: change.Reversible},
 	} {
 		g := &group{}
 		g.Name, g.Spec.Replicas = "demo", make([]v1alpha1.AGReplicaSpec, c.replicas)

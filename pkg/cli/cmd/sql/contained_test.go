@@ -13,13 +13,13 @@ func TestFirstDatabase_DecidesWhetherTheSessionIsInside(t *testing.T) {
 		o    Options
 		want string
 	}{
-		"an ordinary group":       {Options{Database: "orders"}, ""},
-		"by default":              {Options{contained: "shop"}, "shop_master"},
-		"the group's msdb":        {Options{contained: "shop", Database: "MSDB"}, "shop_master"},
-		"a database":              {Options{contained: "shop", Database: "orders"}, "orders"},
-		"outside":                 {Options{contained: "shop", Database: "orders", Outside: true}, ""},
-		"a replica":               {Options{contained: "shop", Replica: "shop-1"}, ""},
-		"a database on a replica": {Options{contained: "shop", Replica: "shop-1", Database: "orders"}, "orders"},
+		"an ordinary group":       {o: Options{Database: "orders"}, want: ""},
+		"by default":              {o: Options{contained: "shop"}, want: "shop_master"},
+		"the group's msdb":        {o: Options{contained: "shop", Database: "MSDB"}, want: "shop_master"},
+		"a database":              {o: Options{contained: "shop", Database: "orders"}, want: "orders"},
+		"outside":                 {o: Options{contained: "shop", Database: "orders", Outside: true}, want: ""},
+		"a replica":               {o: Options{contained: "shop", Replica: "shop-1"}, want: ""},
+		"a database on a replica": {o: Options{contained: "shop", Replica: "shop-1", Database: "orders"}, want: "orders"},
 	} {
 		if got := c.o.firstDatabase(); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)

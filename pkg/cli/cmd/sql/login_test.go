@@ -21,12 +21,12 @@ func TestOtherLogin_NamesTheWayInWithoutSA(t *testing.T) {
 		variable    string
 		want        []string
 	}{
-		{"disabled", "sa", &ag.Error{Kind: ag.ErrLogin, Number: 18470}, "", []string{"kubectl mssql sql shop --login"}},
-		{"renamed", "sa", &ag.Error{Kind: ag.ErrLogin, Number: 18456}, "", []string{"Secret shop-sa", "kubectl mssql sql shop --login"}},
-		{"another password", "sa", &ag.Error{Kind: ag.ErrLogin, Number: 18456}, "x", []string{"came from MSSQL_PASSWORD: unset it", "Secret shop-sa"}},
-		{"disabled, another password", "sa", &ag.Error{Kind: ag.ErrLogin, Number: 18470}, "x", []string{"kubectl mssql sql shop --login"}},
-		{"another login", "web", &ag.Error{Kind: ag.ErrLogin, Number: 18456}, "", nil},
-		{"no answer", "sa", &ag.Error{Kind: ag.ErrTimeout}, "", nil},
+		{name: "disabled", login: "sa", err: &ag.Error{Kind: ag.ErrLogin, Number: 18470}, variable: "", want: []string{"kubectl mssql sql shop --login"}},
+		{name: "renamed", login: "sa", err: &ag.Error{Kind: ag.ErrLogin, Number: 18456}, variable: "", want: []string{"Secret shop-sa", "kubectl mssql sql shop --login"}},
+		{name: "another password", login: "sa", err: &ag.Error{Kind: ag.ErrLogin, Number: 18456}, variable: "x", want: []string{"came from MSSQL_PASSWORD: unset it", "Secret shop-sa"}},
+		{name: "disabled, another password", login: "sa", err: &ag.Error{Kind: ag.ErrLogin, Number: 18470}, variable: "x", want: []string{"kubectl mssql sql shop --login"}},
+		{name: "another login", login: "web", err: &ag.Error{Kind: ag.ErrLogin, Number: 18456}, variable: "", want: nil},
+		{name: "no answer", login: "sa", err: &ag.Error{Kind: ag.ErrTimeout}, variable: "", want: nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

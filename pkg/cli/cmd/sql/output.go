@@ -170,7 +170,7 @@ func (j *jsonWriter) Columns(cols []mssql.Column) error {
 	}
 	list := make([]column, 0, len(cols))
 	for i, c := range cols {
-		list = append(list, column{j.names[i], strings.ToLower(c.Type)})
+		list = append(list, column{Name: j.names[i], Type: strings.ToLower(c.Type)})
 	}
 	text, err := json.Marshal(list)
 	if err != nil {

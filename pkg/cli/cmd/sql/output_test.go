@@ -23,10 +23,10 @@ func answer(t *testing.T, w writer) {
 		columns []mssql.Column
 		rows    [][]any
 	}{
-		{[]mssql.Column{col("name", "NVARCHAR"), col("name", "NVARCHAR"), col("", "VARBINARY"), col("price", "DECIMAL"), col("on", "BIT")},
-			[][]any{{"NULL", nil, []byte{0x0a, 0xff}, json.Number("1.50"), true}, {"a,\"b\"\nc", "", nil, nil, false}}},
-		{[]mssql.Column{col("d", "DATE"), {Name: "t", Type: "TIME", Scale: 2}, {Name: "dt", Type: "DATETIME2", Scale: 2}, {Name: "dto", Type: "DATETIMEOFFSET", Scale: 2}}, [][]any{{at, at, at, at}}},
-		{[]mssql.Column{col("nothing", "INT")}, nil},
+		{columns: []mssql.Column{col("name", "NVARCHAR"), col("name", "NVARCHAR"), col("", "VARBINARY"), col("price", "DECIMAL"), col("on", "BIT")},
+			rows: [][]any{{"NULL", nil, []byte{0x0a, 0xff}, json.Number("1.50"), true}, {"a,\"b\"\nc", "", nil, nil, false}}},
+		{columns: []mssql.Column{col("d", "DATE"), {Name: "t", Type: "TIME", Scale: 2}, {Name: "dt", Type: "DATETIME2", Scale: 2}, {Name: "dto", Type: "DATETIMEOFFSET", Scale: 2}}, rows: [][]any{{at, at, at, at}}},
+		{columns: []mssql.Column{col("nothing", "INT")}, rows: nil},
 	}
 	check := func(err error) {
 		if err != nil {
@@ -187,9 +187,9 @@ func TestText_ShowsTheRowsOfASetThatIsCutShort(t *testing.T) {
 		then func(writer) error
 		want string
 	}{
-		"at the end":       {func(writer) error { return nil }, rows},
-		"before a message": {func(w writer) error { return w.Notice(mssql.Notice{Text: "bye"}) }, rows + "bye\n"},
-		"before another":   {func(w writer) error { return w.Columns([]mssql.Column{col("m", "INT")}) }, rows},
+		"at the end":       {then: func(writer) error { return nil }, want: rows},
+		"before a message": {then: func(w writer) error { return w.Notice(mssql.Notice{Text: "bye"}) }, want: rows + "bye\n"},
+		"before another":   {then: func(w writer) error { return w.Columns([]mssql.Column{col("m", "INT")}) }, want: rows},
 	} {
 		s, _, out, _ := iostreams.Test()
 		w := newWriter(formatText, s)

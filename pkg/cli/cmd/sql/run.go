@@ -82,7 +82,7 @@ func (o *Options) send(ctx context.Context, conn mssql.Streamer, b sqlcmd.Batch,
 	case err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded):
 		return exit.With(exit.Timeout, "the batch may have been executed; use a longer --timeout", fmt.Errorf("%w%s", err, inBatch(at)))
 	case err != nil && mssql.AsError(err).Kind == ag.ErrTimeout:
-		return exit.With(exit.Unexpected, "check what the batch has changed before you run it again", &lostError{err, at.First()})
+		return exit.With(exit.Unexpected, "check what the batch has changed before you run it again", &lostError{cause: err, at: at.First()})
 	case a.stop != nil:
 		return exit.Errorf(exit.Unexpected, "", "the script stopped itself with Msg %d, State %d%s", a.stop.Number, stopState, a.place(*a.stop))
 	case err != nil && mssql.AsError(err).Kind == ag.ErrMsg:

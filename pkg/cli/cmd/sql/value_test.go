@@ -15,15 +15,15 @@ func TestValue_FloatsAreReadable(t *testing.T) {
 		typ          string
 		text, inJSON string
 	}{
-		{1234567.5, "FLOAT", "1234567.5", "1234567.5"},
-		{-1e20, "FLOAT", "-100000000000000000000", "-100000000000000000000"},
-		{0.1, "FLOAT", "0.1", "0.1"},
-		{0, "FLOAT", "0", "0"},
-		{1.5e-7, "FLOAT", "1.5e-07", "1.5e-7"},
-		{2e21, "FLOAT", "2e+21", "2e+21"},
-		{float64(float32(0.1)), "REAL", "0.1", "0.1"},
-		{float64(float32(16777216)), "REAL", "16777216", "16777216"},
-		{float64(float32(3.4e38)), "REAL", "3.4e+38", "3.4e+38"},
+		{v: 1234567.5, typ: "FLOAT", text: "1234567.5", inJSON: "1234567.5"},
+		{v: -1e20, typ: "FLOAT", text: "-100000000000000000000", inJSON: "-100000000000000000000"},
+		{v: 0.1, typ: "FLOAT", text: "0.1", inJSON: "0.1"},
+		{v: 0, typ: "FLOAT", text: "0", inJSON: "0"},
+		{v: 1.5e-7, typ: "FLOAT", text: "1.5e-07", inJSON: "1.5e-7"},
+		{v: 2e21, typ: "FLOAT", text: "2e+21", inJSON: "2e+21"},
+		{v: float64(float32(0.1)), typ: "REAL", text: "0.1", inJSON: "0.1"},
+		{v: float64(float32(16777216)), typ: "REAL", text: "16777216", inJSON: "16777216"},
+		{v: float64(float32(3.4e38)), typ: "REAL", text: "3.4e+38", inJSON: "3.4e+38"},
 	} {
 		if got := text(tc.v, col("", tc.typ)); got != tc.text {
 			t.Errorf("%s %g as text: %s, want %s", tc.typ, tc.v, got, tc.text)

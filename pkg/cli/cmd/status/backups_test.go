@@ -75,10 +75,10 @@ func TestBackups_Screens(t *testing.T) {
 		state  status.BackupState
 		change func(*status.Input)
 	}{
-		{"healthy", status.BackupsHealthy, func(*status.Input) {}},
-		{"the key is not saved", status.BackupsHealthy, func(in *status.Input) { in.RecoveryKeySaved = new(false) }},
-		{"the store refuses the key", status.BackupsFailing, func(in *status.Input) { refused(primarySummary(in)) }},
-		{"many databases fail for one cause", status.BackupsFailing, func(in *status.Input) {
+		{name: "healthy", state: status.BackupsHealthy, change: func(*status.Input) {}},
+		{name: "the key is not saved", state: status.BackupsHealthy, change: func(in *status.Input) { in.RecoveryKeySaved = new(false) }},
+		{name: "the store refuses the key", state: status.BackupsFailing, change: func(in *status.Input) { refused(primarySummary(in)) }},
+		{name: "many databases fail for one cause", state: status.BackupsFailing, change: func(in *status.Input) {
 			s := refused(primarySummary(in))
 			general := backup.Problem{Severity: backup.SeverityFailing, Message: s.Problems[0].Message, Remedy: s.Problems[0].Remedy}
 			for i, name := range []string{"audit", "crm", "hr"} {
@@ -88,51 +88,51 @@ func TestBackups_Screens(t *testing.T) {
 			}
 			s.Problems, in.Reports["sales-1"].Backups.Problems = append(s.Problems, general), []backup.Problem{general}
 		}},
-		{"a secondary has a database of its own", status.BackupsHealthy, func(in *status.Input) {
+		{name: "a secondary has a database of its own", state: status.BackupsHealthy, change: func(in *status.Input) {
 			s := in.Reports["sales-1"].Backups
 			s.Databases, s.From, s.Until = 1, before(3*day), before(4*time.Minute)
 		}},
-		{"the first full backup", status.BackupsWaiting, func(in *status.Input) {
+		{name: "the first full backup", state: status.BackupsWaiting, change: func(in *status.Input) {
 			*primarySummary(in) = backup.Summary{
 				Mode: backup.ModeManaged, Store: "s3.example.com", Known: true, Databases: 4, Waiting: 4,
 				Running: &backup.Progress{Database: "orders", Step: "full backup", Percent: 42},
 			}
 		}},
-		{"a new database", status.BackupsWaiting, func(in *status.Input) { primarySummary(in).Waiting = 1 }},
-		{"a note", status.BackupsHealthy, func(in *status.Input) {
+		{name: "a new database", state: status.BackupsWaiting, change: func(in *status.Input) { primarySummary(in).Waiting = 1 }},
+		{name: "a note", state: status.BackupsHealthy, change: func(in *status.Input) {
 			primarySummary(in).Problems = []backup.Problem{{Severity: backup.SeverityNote, Message: "old backups cannot be deleted"}}
 		}},
-		{"not compared yet", status.BackupsUnknown, func(in *status.Input) { primarySummary(in).Known = false }},
-		{"the policy has not arrived", status.BackupsUnknown, func(in *status.Input) { *primarySummary(in) = backup.Summary{Mode: backup.ModeExternal, Known: true} }},
-		{"a secondary is silent", status.BackupsHealthy, func(in *status.Input) { delete(in.Reports, "sales-2") }},
-		{"an older primary", status.BackupsFailing, func(in *status.Input) { older(in, "sales-0") }},
-		{"an older secondary", status.BackupsHealthy, func(in *status.Input) { older(in, "sales-1") }},
-		{"no manager can be asked", status.BackupsUnknown, func(in *status.Input) {
+		{name: "not compared yet", state: status.BackupsUnknown, change: func(in *status.Input) { primarySummary(in).Known = false }},
+		{name: "the policy has not arrived", state: status.BackupsUnknown, change: func(in *status.Input) { *primarySummary(in) = backup.Summary{Mode: backup.ModeExternal, Known: true} }},
+		{name: "a secondary is silent", state: status.BackupsHealthy, change: func(in *status.Input) { delete(in.Reports, "sales-2") }},
+		{name: "an older primary", state: status.BackupsFailing, change: func(in *status.Input) { older(in, "sales-0") }},
+		{name: "an older secondary", state: status.BackupsHealthy, change: func(in *status.Input) { older(in, "sales-1") }},
+		{name: "no manager can be asked", state: status.BackupsUnknown, change: func(in *status.Input) {
 			in.Reports = map[string]managerapi.Report{}
 			condition(in, v1alpha1.ConditionBackupsHealthy, metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "all is well")
 		}},
-		{"only the operator knows of a problem", status.BackupsFailing, func(in *status.Input) {
+		{name: "only the operator knows of a problem", state: status.BackupsFailing, change: func(in *status.Input) {
 			condition(in, v1alpha1.ConditionBackupsHealthy, metav1.ConditionFalse, v1alpha1.ReasonRestoreUnproven, "no restore test has succeeded for 14 days")
 		}},
-		{"proven", status.BackupsHealthy, func(in *status.Input) {
+		{name: "proven", state: status.BackupsHealthy, change: func(in *status.Input) {
 			in.Group.Status.RestoreTest = &v1alpha1.RestoreTestStatus{
 				LastSuccess: tested(v1alpha1.RestoreTestSucceeded), Databases: []v1alpha1.ProvenDatabase{{Name: "lake", Omitted: "5.1 TiB is above restoreTest.maxSize"}, {Name: "hr"}},
 			}
 		}},
-		{"a restore test runs after a failed one", status.BackupsHealthy, func(in *status.Input) {
+		{name: "a restore test runs after a failed one", state: status.BackupsHealthy, change: func(in *status.Input) {
 			in.Group.Status.RestoreTest = &v1alpha1.RestoreTestStatus{
 				LastSuccess: tested(v1alpha1.RestoreTestSucceeded), LastFailure: tested(v1alpha1.RestoreTestFailed),
 				Current: &v1alpha1.RestoreTestRun{StartedAt: metav1.NewTime(before(time.Minute)), Message: "checking orders (1 of 4)"},
 			}
 		}},
-		{"a restore test was skipped", status.BackupsHealthy, func(in *status.Input) {
+		{name: "a restore test was skipped", state: status.BackupsHealthy, change: func(in *status.Input) {
 			in.Group.Status.RestoreTest = &v1alpha1.RestoreTestStatus{Last: tested(v1alpha1.RestoreTestSkipped)}
 		}},
-		{"External", status.BackupsNotManaged, func(in *status.Input) {
+		{name: "External", state: status.BackupsNotManaged, change: func(in *status.Input) {
 			in.Group.Spec.Backup = nil
 			condition(in, v1alpha1.ConditionDatabasesBackedUp, metav1.ConditionFalse, v1alpha1.ReasonFullBackupMissing, "1 of 4 databases without a full backup: hr")
 		}},
-		{"DiscardLog", status.BackupsNotManaged, func(in *status.Input) { in.Group.Spec.Backup = &v1alpha1.BackupSpec{Mode: v1alpha1.BackupDiscardLog} }},
+		{name: "DiscardLog", state: status.BackupsNotManaged, change: func(in *status.Input) { in.Group.Spec.Backup = &v1alpha1.BackupSpec{Mode: v1alpha1.BackupDiscardLog} }},
 	} {
 		in := backedUp()
 		c.change(&in)

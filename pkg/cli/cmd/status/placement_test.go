@@ -19,29 +19,29 @@ func TestNodesAndManagersOnTheScreen(t *testing.T) {
 		change    func(s *v1alpha1.SQLServerAvailabilityGroupStatus, in *status.Input)
 		want, not string
 	}{
-		"a replica can move": {func(s *v1alpha1.SQLServerAvailabilityGroupStatus, _ *status.Input) {
+		"a replica can move": {change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus, _ *status.Input) {
 			s.SharedNodes = shared("sales-2", "")
 		},
-			"kubectl mssql restart sales sales-2", "Managers"},
-		"none can": {func(s *v1alpha1.SQLServerAvailabilityGroupStatus, _ *status.Input) {
+			want: "kubectl mssql restart sales sales-2", not: "Managers"},
+		"none can": {change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus, _ *status.Input) {
 			s.SharedNodes = shared("", "no other node is free for them")
 		},
-			"sales-0 and sales-2 share node node-a: no other node is free for them", "restart"},
-		"the group is degraded": {func(s *v1alpha1.SQLServerAvailabilityGroupStatus, _ *status.Input) {
+			want: "sales-0 and sales-2 share node node-a: no other node is free for them", not: "restart"},
+		"the group is degraded": {change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus, _ *status.Input) {
 			s.SharedNodes, s.Phase = shared("sales-2", ""), v1alpha1.PhaseDegraded
-		}, "sales-0 and sales-2 share node node-a", "restart"},
-		"a drain": {func(s *v1alpha1.SQLServerAvailabilityGroupStatus, _ *status.Input) {
+		}, want: "sales-0 and sales-2 share node node-a", not: "restart"},
+		"a drain": {change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus, _ *status.Input) {
 			s.Drain = &v1alpha1.DrainStatus{Nodes: []string{"node-b"}, Message: "sales-1 is on node node-b"}
-		}, "sales-1 is on node node-b", "Problems"},
-		"a blocked drain": {func(s *v1alpha1.SQLServerAvailabilityGroupStatus, _ *status.Input) {
+		}, want: "sales-1 is on node node-b", not: "Problems"},
+		"a blocked drain": {change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus, _ *status.Input) {
 			s.Drain = &v1alpha1.DrainStatus{Nodes: []string{"node-b"}, Message: "sales-1 stays", BlockedSince: &since}
-		}, "MSSQL0042  sales-1 stays\n               kubectl uncordon node-b", "  Drain "},
-		"older managers": {func(_ *v1alpha1.SQLServerAvailabilityGroupStatus, in *status.Input) {
+		}, want: "MSSQL0042  sales-1 stays\n               kubectl uncordon node-b", not: "  Drain "},
+		"older managers": {change: func(_ *v1alpha1.SQLServerAvailabilityGroupStatus, in *status.Input) {
 			in.Operator.Version = "1.6.0"
 			r := in.Reports["sales-1"]
 			r.Version = "1.6.0"
 			in.Reports["sales-1"] = r
-		}, "Managers            2 of 3 run 1.4.0, the operator runs 1.6.0: updated at the next restart", "Problems"},
+		}, want: "Managers            2 of 3 run 1.4.0, the operator runs 1.6.0: updated at the next restart", not: "Problems"},
 	} {
 		g, in := group()
 		c.change(&g.Status, &in)

@@ -20,8 +20,8 @@ func TestRestore_Screens(t *testing.T) {
 		phase                   v1alpha1.Phase
 		reason, message, orders string
 	}{
-		{v1alpha1.PhaseRestoring, v1alpha1.ReasonRestoringServer, "restoring 2 databases from archive sales-k3v9x2", "Restoring"},
-		{v1alpha1.PhasePending, v1alpha1.ReasonRestoreIncomplete, "1 of 2 databases restored, but not orders", "Failed"},
+		{phase: v1alpha1.PhaseRestoring, reason: v1alpha1.ReasonRestoringServer, message: "restoring 2 databases from archive sales-k3v9x2", orders: "Restoring"},
+		{phase: v1alpha1.PhasePending, reason: v1alpha1.ReasonRestoreIncomplete, message: "1 of 2 databases restored, but not orders", orders: "Failed"},
 	} {
 		g, in := group()
 		g.Spec.Backup, in.Lease = managed(), nil

@@ -465,7 +465,7 @@ func TestScreens_Golden(t *testing.T) {
 			width   int
 			color   bool
 			verbose int
-		}{{"0", 0, false, 0}, {"100", 100, false, 0}, {"80", 80, false, 0}, {"60", 60, false, 0}, {"100-color", 100, true, 0}, {"100-vv", 100, false, 2}} {
+		}{{suffix: "0", width: 0, color: false, verbose: 0}, {suffix: "100", width: 100, color: false, verbose: 0}, {suffix: "80", width: 80, color: false, verbose: 0}, {suffix: "60", width: 60, color: false, verbose: 0}, {suffix: "100-color", width: 100, color: true, verbose: 0}, {suffix: "100-vv", width: 100, color: false, verbose: 2}} {
 			if form.verbose > 0 && name != "healthy" && name != "seeding" {
 				continue
 			}
@@ -707,36 +707,36 @@ func TestDoubt_NeedsMoreThanOneSign(t *testing.T) {
 		change func(*status.Input)
 		want   string
 	}{
-		"it renews, and its last reading is from before its promotion": {func(in *status.Input) {
+		"it renews, and its last reading is from before its promotion": {change: func(in *status.Input) {
 			r := in.Reports["sales-0"]
 			r.Role = ag.RoleResolving
 			in.Reports["sales-0"] = r
-		}, ""},
-		"it renews, and no login works": {func(in *status.Input) {
+		}, want: ""},
+		"it renews, and no login works": {change: func(in *status.Input) {
 			r := in.Reports["sales-0"]
 			r.Role, r.Problem = ag.RoleUnknown, "the login timed out"
 			in.Reports["sales-0"] = r
-		}, "sales-0: the login timed out"},
-		"its Lease may not be read, and it says that it is none": {func(in *status.Input) {
+		}, want: "sales-0: the login timed out"},
+		"its Lease may not be read, and it says that it is none": {change: func(in *status.Input) {
 			in.Lease, in.Reports["sales-0"] = nil, report("sales-0", false)
-		}, "sales-0 reports role SECONDARY, not PRIMARY"},
-		"its Lease may not be read, and nobody answers": {func(in *status.Input) {
+		}, want: "sales-0 reports role SECONDARY, not PRIMARY"},
+		"its Lease may not be read, and nobody answers": {change: func(in *status.Input) {
 			in.Lease, in.Reports = nil, map[string]managerapi.Report{}
-		}, ""},
-		"its Lease may not be read, and only it does not respond": {func(in *status.Input) {
+		}, want: ""},
+		"its Lease may not be read, and only it does not respond": {change: func(in *status.Input) {
 			in.Lease = nil
 			delete(in.Reports, "sales-0")
-		}, "sales-0 does not respond, but others do"},
-		"it has not renewed, and nobody can be asked": {func(in *status.Input) {
+		}, want: "sales-0 does not respond, but others do"},
+		"it has not renewed, and nobody can be asked": {change: func(in *status.Input) {
 			in.Lease.Silent, in.Reports = 9*time.Second, map[string]managerapi.Report{}
-		}, ""},
-		"it has not renewed for long, and nobody can be asked": {func(in *status.Input) {
+		}, want: ""},
+		"it has not renewed for long, and nobody can be asked": {change: func(in *status.Input) {
 			in.Lease.Silent, in.Reports = 12*time.Second, map[string]managerapi.Report{}
-		}, "sales-0 has not renewed its Lease for 12s"},
-		"the Lease is on its way to another one": {func(in *status.Input) {
+		}, want: "sales-0 has not renewed its Lease for 12s"},
+		"the Lease is on its way to another one": {change: func(in *status.Input) {
 			in.Lease.Silent = time.Minute
 			in.Lease.Authority.Operation = &ag.Operation{Kind: ag.OperationFailover, Phase: ag.PhaseFencing, From: "sales-0", Target: "sales-1"}
-		}, ""},
+		}, want: ""},
 	} {
 		_, in := group()
 		c.change(&in)

@@ -193,11 +193,11 @@ func TestStatus_OfAnOldResourceIsUnknown(t *testing.T) {
 		change            func(a *clitest.API)
 		want              string
 	}{
-		"at rest":                      {time.Second, 2 * time.Second, func(*clitest.API) {}, "✔ prod/sales  Healthy"},
-		"the operator does not look":   {time.Minute, 2 * time.Second, func(*clitest.API) {}, "! prod/sales  Unknown   no heartbeat from the operator for 1m"},
-		"the primary is gone":          {time.Second, 8 * time.Second, func(a *clitest.API) { a.Page("sales-0", v1alpha1.PortProbes, managerapi.PathReport, "gone") }, "has not renewed its Lease for"},
-		"the primary renews, unasked":  {time.Second, 2 * time.Second, func(a *clitest.API) { a.Page("sales-0", v1alpha1.PortProbes, managerapi.PathReport, "gone") }, "✔ prod/sales  Healthy"},
-		"the primary answers, cut off": {time.Second, time.Minute, func(*clitest.API) {}, "✔ prod/sales  Healthy"},
+		"at rest":                      {operator: time.Second, primary: 2 * time.Second, change: func(*clitest.API) {}, want: "✔ prod/sales  Healthy"},
+		"the operator does not look":   {operator: time.Minute, primary: 2 * time.Second, change: func(*clitest.API) {}, want: "! prod/sales  Unknown   no heartbeat from the operator for 1m"},
+		"the primary is gone":          {operator: time.Second, primary: 8 * time.Second, change: func(a *clitest.API) { a.Page("sales-0", v1alpha1.PortProbes, managerapi.PathReport, "gone") }, want: "has not renewed its Lease for"},
+		"the primary renews, unasked":  {operator: time.Second, primary: 2 * time.Second, change: func(a *clitest.API) { a.Page("sales-0", v1alpha1.PortProbes, managerapi.PathReport, "gone") }, want: "✔ prod/sales  Healthy"},
+		"the primary answers, cut off": {operator: time.Second, primary: time.Minute, change: func(*clitest.API) {}, want: "✔ prod/sales  Healthy"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -227,9 +227,9 @@ func TestList_SaysThatNobodyLooks(t *testing.T) {
 		want  string
 		code  exit.Code
 	}{
-		"one looks":   {time.Second, 1, "Healthy", exit.OK},
-		"none looks":  {time.Minute, 1, "Unknown", exit.Degraded},
-		"none is run": {time.Minute, 0, "Unattended", exit.Degraded},
+		"one looks":   {age: time.Second, ready: 1, want: "Healthy", code: exit.OK},
+		"none looks":  {age: time.Minute, ready: 1, want: "Unknown", code: exit.Degraded},
+		"none is run": {age: time.Minute, ready: 0, want: "Unattended", code: exit.Degraded},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -326,13 +326,13 @@ func TestStatus_ExitCodes(t *testing.T) {
 		args     []string
 		want     exit.Code
 	}{
-		{"healthy is 0", "Healthy", "True", []string{"sales", "--exit-code"}, exit.OK},
-		{"degraded is 8", "Degraded", "True", []string{"sales", "--exit-code"}, exit.Degraded},
-		{"degraded in the list is 8", "Degraded", "True", []string{"--exit-code"}, exit.Degraded},
-		{"blocked is 9", "Blocked", "False", []string{"sales", "--exit-code"}, exit.WritesDown},
-		{"without the flag a status that can be read is 0", "Blocked", "False", []string{"sales"}, exit.OK},
-		{"a name that is not there is 3", "Healthy", "True", []string{"nobody"}, exit.NotFound},
-		{"a watch that runs out of time is 124", "Degraded", "True", []string{"sales", "-w", "--until=healthy", "--interval=500ms", "--timeout=1s"}, exit.Timeout},
+		{name: "healthy is 0", phase: "Healthy", writable: "True", args: []string{"sales", "--exit-code"}, want: exit.OK},
+		{name: "degraded is 8", phase: "Degraded", writable: "True", args: []string{"sales", "--exit-code"}, want: exit.Degraded},
+		{name: "degraded in the list is 8", phase: "Degraded", writable: "True", args: []string{"--exit-code"}, want: exit.Degraded},
+		{name: "blocked is 9", phase: "Blocked", writable: "False", args: []string{"sales", "--exit-code"}, want: exit.WritesDown},
+		{name: "without the flag a status that can be read is 0", phase: "Blocked", writable: "False", args: []string{"sales"}, want: exit.OK},
+		{name: "a name that is not there is 3", phase: "Healthy", writable: "True", args: []string{"nobody"}, want: exit.NotFound},
+		{name: "a watch that runs out of time is 124", phase: "Degraded", writable: "True", args: []string{"sales", "-w", "--until=healthy", "--interval=500ms", "--timeout=1s"}, want: exit.Timeout},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
@@ -508,9 +508,9 @@ func TestStatus_SaysWhereKubernetesLeadsClients(t *testing.T) {
 		pods []string
 		want string
 	}{
-		{"to the primary is well", []string{"sales-0"}, "✔ prod/sales  Healthy"},
-		{"to a secondary is told", []string{"sales-1"}, "Service sales-rw routes to sales-1, but the primary is sales-0"},
-		{"nowhere is told", nil, "MSSQL2018  Service sales-rw has no endpoints, but the primary is sales-0"},
+		{name: "to the primary is well", pods: []string{"sales-0"}, want: "✔ prod/sales  Healthy"},
+		{name: "to a secondary is told", pods: []string{"sales-1"}, want: "Service sales-rw routes to sales-1, but the primary is sales-0"},
+		{name: "nowhere is told", pods: nil, want: "MSSQL2018  Service sales-rw has no endpoints, but the primary is sales-0"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

@@ -19,14 +19,14 @@ func TestStatus_AsksThePrimaryWhenTheOperatorDoesNotKnow(t *testing.T) {
 		want   string
 		exit   int
 	}{
-		"it answers": {func(*status.Input) {}, "writes unknown", 8},
-		"its database is broken": {func(in *status.Input) {
+		"it answers": {change: func(*status.Input) {}, want: "writes unknown", exit: 8},
+		"its database is broken": {change: func(in *status.Input) {
 			r := in.Reports["sales-0"]
 			r.Unusable = []string{"crm: SUSPECT"}
 			in.Reports["sales-0"] = r
-		}, "writes down for 1h", 9},
-		"only others answer": {func(in *status.Input) { delete(in.Reports, "sales-0") }, "writes down for 1h", 9},
-		"no server is asked": {func(in *status.Input) { in.Reports = nil }, "writes unknown", 8},
+		}, want: "writes down for 1h", exit: 9},
+		"only others answer": {change: func(in *status.Input) { delete(in.Reports, "sales-0") }, want: "writes down for 1h", exit: 9},
+		"no server is asked": {change: func(in *status.Input) { in.Reports = nil }, want: "writes unknown", exit: 8},
 	} {
 		g, in := group()
 		g.Status.Phase, g.Status.Reason = v1alpha1.PhaseDegraded, "primary sales-0 did not respond (Timeout)"

@@ -61,12 +61,12 @@ func TestVolumes_AFullOneIsNoAllClear(t *testing.T) {
 		size, free    int64
 		want          string
 	}{
-		"healthy":                {"sales-0", "log", v1alpha1.PhaseHealthy, 1000, 14, "writes may fail: log volume 99% full"},
-		"degraded":               {"sales-0", "data", v1alpha1.PhaseDegraded, 100_000, 0, "writes may fail: data volume 100% full"},
-		"no room for one growth": {"sales-0", "data", v1alpha1.PhaseHealthy, 1000, 60, "writes may fail: data volume 94% full"},
-		"room is left":           {"sales-0", "data", v1alpha1.PhaseDegraded, 100_000, 4000, ""},
-		"only backups":           {"sales-0", "backup", v1alpha1.PhaseDegraded, 1000, 0, ""},
-		"a secondary":            {"sales-1", "data", v1alpha1.PhaseDegraded, 1000, 0, ""},
+		"healthy":                {replica: "sales-0", kind: "log", phase: v1alpha1.PhaseHealthy, size: 1000, free: 14, want: "writes may fail: log volume 99% full"},
+		"degraded":               {replica: "sales-0", kind: "data", phase: v1alpha1.PhaseDegraded, size: 100_000, free: 0, want: "writes may fail: data volume 100% full"},
+		"no room for one growth": {replica: "sales-0", kind: "data", phase: v1alpha1.PhaseHealthy, size: 1000, free: 60, want: "writes may fail: data volume 94% full"},
+		"room is left":           {replica: "sales-0", kind: "data", phase: v1alpha1.PhaseDegraded, size: 100_000, free: 4000, want: ""},
+		"only backups":           {replica: "sales-0", kind: "backup", phase: v1alpha1.PhaseDegraded, size: 1000, free: 0, want: ""},
+		"a secondary":            {replica: "sales-1", kind: "data", phase: v1alpha1.PhaseDegraded, size: 1000, free: 0, want: ""},
 	} {
 		g, in := group()
 		g.Status.Phase, g.Spec.Storage.Volumes = c.phase, &v1alpha1.VolumesSpec{Log: &v1alpha1.VolumeSpec{}, Backup: &v1alpha1.VolumeSpec{}}

@@ -46,27 +46,27 @@ func TestScreens_SayNothingFalse(t *testing.T) {
 		in          status.Input
 		says, never string
 	}{
-		"the outage counts from its start": {cutOff(), "writes down for 1m44s", "writes OK"},
-		"the network, and no data loss":    {cutOff(), "port 5022", "accept data loss"},
-		"no operator, and no secondary":    {changed(cutOff(), func(in *status.Input) { in.Operator.Ready = 0 }), "writes down", "writes OK"},
-		"why a cut-off primary stays": {changed(cutOff(), func(in *status.Input) {
+		"the outage counts from its start": {in: cutOff(), says: "writes down for 1m44s", never: "writes OK"},
+		"the network, and no data loss":    {in: cutOff(), says: "port 5022", never: "accept data loss"},
+		"no operator, and no secondary":    {in: changed(cutOff(), func(in *status.Input) { in.Operator.Ready = 0 }), says: "writes down", never: "writes OK"},
+		"why a cut-off primary stays": {in: changed(cutOff(), func(in *status.Input) {
 			in.Group.Status.Conditions[1].Message = "commits are blocked: " + advice.NotReplaced + " before 06:04:53 UTC"
-		}), "06:04:53", "writes OK"},
-		"no operator": {operatorDownScreen(), "writes unknown", "writes OK"},
-		"a Service without endpoints": {changed(healthyScreen(), func(in *status.Input) { in.LeadsKnown, in.WritesLeadTo = true, nil }),
-			"writes down", "writes OK"},
-		"slow commits": {changed(healthyScreen(), func(in *status.Input) {
+		}), says: "06:04:53", never: "writes OK"},
+		"no operator": {in: operatorDownScreen(), says: "writes unknown", never: "writes OK"},
+		"a Service without endpoints": {in: changed(healthyScreen(), func(in *status.Input) { in.LeadsKnown, in.WritesLeadTo = true, nil }),
+			says: "writes down", never: "writes OK"},
+		"slow commits": {in: changed(healthyScreen(), func(in *status.Input) {
 			in.Group.Status.Phase = v1alpha1.PhaseDegraded
 			in.Group.Status.Conditions[0].Status, in.Group.Status.Conditions[0].Reason = metav1.ConditionUnknown, v1alpha1.ReasonCommitsSlow
-		}), "writes unknown", "writes OK"},
-		"an operation past its deadline": {changed(failingOverScreen(), func(in *status.Input) { in.Now = now.Add(time.Hour) }), "past its limit of", "of at most"},
-		"a pending pod that stepped aside": {changed(healthyScreen(), func(in *status.Input) {
+		}), says: "writes unknown", never: "writes OK"},
+		"an operation past its deadline": {in: changed(failingOverScreen(), func(in *status.Input) { in.Now = now.Add(time.Hour) }), says: "past its limit of", never: "of at most"},
+		"a pending pod that stepped aside": {in: changed(healthyScreen(), func(in *status.Input) {
 			r := &in.Group.Status.ReplicaStatuses[2]
 			r.State, r.Ready = "pending", false
 			lose(*in, r.Name, time.Minute, "")
 			edit(*in, "sales-0", r.Name, func(c *managerapi.Copy) { c.Suspended = true })
 			edit(*in, "sales-0", "sales-0", func(c *managerapi.Copy) { c.LogReuse = "AVAILABILITY_REPLICA" })
-		}), "sales-2 is pending", "has suspended databases"},
+		}), says: "sales-2 is pending", never: "has suspended databases"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

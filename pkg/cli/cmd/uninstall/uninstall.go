@@ -266,10 +266,10 @@ func existing(ctx context.Context, c client.Client) (u users, err error) {
 		list        client.ObjectList
 		names       *[]string
 	}{
-		{"sqlag", "availability groups", &v1alpha1.SQLServerAvailabilityGroupList{}, &u.servers},
-		{"sqli", "instances", &v1alpha1.SQLServerInstanceList{}, &u.servers},
-		{"sqldb", "databases", &v1alpha1.SQLServerDatabaseList{}, &u.declared},
-		{"sqllogin", "logins", &v1alpha1.SQLServerLoginList{}, &u.declared},
+		{short: "sqlag", what: "availability groups", list: &v1alpha1.SQLServerAvailabilityGroupList{}, names: &u.servers},
+		{short: "sqli", what: "instances", list: &v1alpha1.SQLServerInstanceList{}, names: &u.servers},
+		{short: "sqldb", what: "databases", list: &v1alpha1.SQLServerDatabaseList{}, names: &u.declared},
+		{short: "sqllogin", what: "logins", list: &v1alpha1.SQLServerLoginList{}, names: &u.declared},
 	} {
 		if err := c.List(ctx, x.list); err != nil && !manifests.NoSuchKind(err) {
 			return u, fmt.Errorf("list %s: %w", x.what, err)

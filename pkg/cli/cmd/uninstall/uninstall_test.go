@@ -75,10 +75,10 @@ func TestUninstall_LeavesWhatBelongsToTheUser(t *testing.T) {
 		}
 	}
 	for _, gone := range []struct{ resource, ns, name string }{
-		{"deployments", manifests.DefaultNamespace, manifests.Name}, {"roles", "prod", manifests.Name}, {"networkpolicies", manifests.DefaultNamespace, manifests.Name},
-		{"podmonitors", manifests.DefaultNamespace, manifests.Name}, {"prometheusrules", manifests.DefaultNamespace, manifests.Name},
-		{"configmaps", manifests.DefaultNamespace, "kubectl-mssql-dashboard-groups"},
-		{"configmaps", manifests.DefaultNamespace, manifests.SettingsName}, {"clusterroles", "", manifests.Name + "-cluster"},
+		{resource: "deployments", ns: manifests.DefaultNamespace, name: manifests.Name}, {resource: "roles", ns: "prod", name: manifests.Name}, {resource: "networkpolicies", ns: manifests.DefaultNamespace, name: manifests.Name},
+		{resource: "podmonitors", ns: manifests.DefaultNamespace, name: manifests.Name}, {resource: "prometheusrules", ns: manifests.DefaultNamespace, name: manifests.Name},
+		{resource: "configmaps", ns: manifests.DefaultNamespace, name: "kubectl-mssql-dashboard-groups"},
+		{resource: "configmaps", ns: manifests.DefaultNamespace, name: manifests.SettingsName}, {resource: "clusterroles", ns: "", name: manifests.Name + "-cluster"},
 	} {
 		if a.Get(gone.resource, gone.ns, gone.name) != nil {
 			t.Errorf("%s %s/%s is left", gone.resource, gone.ns, gone.name)

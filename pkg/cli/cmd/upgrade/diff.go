@@ -42,11 +42,11 @@ func lines(text string) []string {
 func compare(a, b []string) []op {
 	var head, tail []op
 	for len(a) > 0 && len(b) > 0 && a[0] == b[0] {
-		head = append(head, op{' ', a[0]})
+		head = append(head, op{kind: ' ', text: a[0]})
 		a, b = a[1:], b[1:]
 	}
 	for len(a) > 0 && len(b) > 0 && a[len(a)-1] == b[len(b)-1] {
-		tail = append(tail, op{' ', a[len(a)-1]})
+		tail = append(tail, op{kind: ' ', text: a[len(a)-1]})
 		a, b = a[:len(a)-1], b[:len(b)-1]
 	}
 	ops := append(head, middle(a, b)...)
@@ -60,10 +60,10 @@ func middle(a, b []string) []op {
 	var ops []op
 	if len(a)*len(b) > largestTable {
 		for _, l := range a {
-			ops = append(ops, op{'-', l})
+			ops = append(ops, op{kind: '-', text: l})
 		}
 		for _, l := range b {
-			ops = append(ops, op{'+', l})
+			ops = append(ops, op{kind: '+', text: l})
 		}
 		return ops
 	}
@@ -82,13 +82,13 @@ func middle(a, b []string) []op {
 	for i < len(a) || j < len(b) {
 		switch {
 		case i < len(a) && j < len(b) && a[i] == b[j]:
-			ops = append(ops, op{' ', a[i]})
+			ops = append(ops, op{kind: ' ', text: a[i]})
 			i, j = i+1, j+1
 		case j == len(b) || (i < len(a) && common[(i+1)*width+j] >= common[i*width+j+1]):
-			ops = append(ops, op{'-', a[i]})
+			ops = append(ops, op{kind: '-', text: a[i]})
 			i++
 		default:
-			ops = append(ops, op{'+', b[j]})
+			ops = append(ops, op{kind: '+', text: b[j]})
 			j++
 		}
 	}
@@ -108,7 +108,7 @@ func hunks(ops []op) []hunk {
 		if n := len(out); n > 0 && from <= out[n-1].to {
 			out[n-1].to = to
 		} else {
-			out = append(out, hunk{from, to})
+			out = append(out, hunk{from: from, to: to})
 		}
 	}
 	return out

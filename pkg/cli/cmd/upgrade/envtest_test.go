@@ -61,7 +61,7 @@ func realCluster(t *testing.T) (client.Client, func(args ...string) result) {
 		cmd.SilenceErrors, cmd.SilenceUsage = true, true
 		cmd.SetArgs(args)
 		err := cmd.ExecuteContext(t.Context())
-		return result{exit.Of(err), out.String(), errOut.String(), err}
+		return result{code: exit.Of(err), out: out.String(), errOut: errOut.String(), err: err}
 	}
 }
 

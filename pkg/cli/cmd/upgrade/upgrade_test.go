@@ -75,7 +75,7 @@ func call(t *testing.T, a *clitest.API, args ...string) result {
 	cmd.SilenceErrors, cmd.SilenceUsage = true, true
 	cmd.SetArgs(args)
 	err := cmd.ExecuteContext(t.Context())
-	return result{exit.Of(err), out.String(), errOut.String(), err}
+	return result{code: exit.Of(err), out: out.String(), errOut: errOut.String(), err: err}
 }
 
 func TestUpgrade_FromTheReleasedVersionKeepsItsOptions(t *testing.T) {
@@ -235,20 +235,20 @@ func TestUpgrade_Refusals(t *testing.T) {
 		code   exit.Code
 		want   string
 	}{
-		"nothing is installed there": {nil, []string{"-n", "elsewhere"}, exit.NotFound, "no operator is installed"},
-		"an unknown dry run":         {nil, []string{"--dry-run=maybe"}, exit.Usage, "--dry-run must be"},
-		"it would be a step back":    {image("9.0.0"), nil, exit.Refused, "cannot downgrade"},
-		"Helm manages it": {deployment(func(u *unstructured.Unstructured) {
+		"nothing is installed there": {change: nil, args: []string{"-n", "elsewhere"}, code: exit.NotFound, want: "no operator is installed"},
+		"an unknown dry run":         {change: nil, args: []string{"--dry-run=maybe"}, code: exit.Usage, want: "--dry-run must be"},
+		"it would be a step back":    {change: image("9.0.0"), args: nil, code: exit.Refused, want: "cannot downgrade"},
+		"Helm manages it": {change: deployment(func(u *unstructured.Unstructured) {
 			l := u.GetLabels()
 			l["app.kubernetes.io/managed-by"] = "Helm"
 			u.SetLabels(l)
-		}), nil, exit.Refused, "Helm"},
-		"stored objects would be lost": {func(u *unstructured.Unstructured) {
+		}), args: nil, code: exit.Refused, want: "Helm"},
+		"stored objects would be lost": {change: func(u *unstructured.Unstructured) {
 			if u.GetKind() == "CustomResourceDefinition" {
 				_ = unstructured.SetNestedStringSlice(u.Object, []string{"v1alpha0", "v1alpha1"}, "status", "storedVersions")
 			}
-		}, nil, exit.Refused, "stored as v1alpha0"},
-		"a log level that is none": {nil, []string{"--log-level", "loud"}, exit.Usage, "log level"},
+		}, args: nil, code: exit.Refused, want: "stored as v1alpha0"},
+		"a log level that is none": {change: nil, args: []string{"--log-level", "loud"}, code: exit.Usage, want: "log level"},
 	} {
 		a := cluster(t, tc.change)
 		r := call(t, a, tc.args...)

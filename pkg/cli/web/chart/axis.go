@@ -41,7 +41,7 @@ func (a Axis) Ticks(most int) (ticks []Tick) {
 			break
 		}
 		if share := a.Share(t); share > 0.08 && share < 0.92 {
-			ticks = append(ticks, Tick{Percent(share), label(t, step)})
+			ticks = append(ticks, Tick{X: Percent(share), Label: label(t, step)})
 		}
 	}
 	return ticks

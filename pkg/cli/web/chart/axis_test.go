@@ -22,7 +22,7 @@ func TestTicks_AreRoundInTheZone(t *testing.T) {
 		0:               "",
 	} {
 		var got []string
-		for _, tick := range (Axis{until.Add(-length).UTC(), until}).Ticks(4) {
+		for _, tick := range (Axis{From: until.Add(-length).UTC(), Until: until}).Ticks(4) {
 			got = append(got, tick.Label)
 		}
 		if strings.Join(got, " ") != want {

@@ -73,7 +73,7 @@ func View(f Facts, t web.Target, now time.Time) (web.View, error) {
 		NoEvents: whyNoEvents(f.EventsErr, t.Namespace), EventsCommand: t.Self.Command("events", t.Name),
 	}
 	for _, e := range slices.Backward(f.Events[d.Older:]) {
-		d.Events = append(d.Events, event{e, humanize.Stamp(e.Time, now.Location())})
+		d.Events = append(d.Events, event{Event: e, When: humanize.Stamp(e.Time, now.Location())})
 	}
 	if f.Group != nil {
 		h := rolechanges.Build(f.Group)
@@ -82,7 +82,7 @@ func View(f Facts, t web.Target, now time.Time) (web.View, error) {
 		}
 		for _, o := range h.Outages {
 			length := *cmp.Or(o.Ended, &now)
-			d.Outages = append(d.Outages, outage{humanize.Stamp(o.Started, now.Location()), humanize.Age(length.Sub(o.Started)), o.Cause, o.Ended == nil})
+			d.Outages = append(d.Outages, outage{When: humanize.Stamp(o.Started, now.Location()), Length: humanize.Age(length.Sub(o.Started)), Cause: o.Cause, Ongoing: o.Ended == nil})
 		}
 		d.Lanes = newLanes(f.Group.ReplicaNames(), d.Changes, h.Primary, now)
 	}

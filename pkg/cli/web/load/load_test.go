@@ -28,10 +28,10 @@ func TestRate_FollowsTheReadingsAndBreaksAtAReset(t *testing.T) {
 		readAt, value, starts int
 		want                  string
 	}{
-		{1000, 500, 1, "measuring"}, {1000, 500, 1, "measuring"}, {1030, 800, 1, "10"}, {1030, 800, 1, "10"},
-		{1060, 90, 1, "measuring"}, {1090, 150, 1, "2"}, // a new container
-		{1120, 9000, 2, "measuring"}, {1150, 9000, 2, "0"}, // a restart after which the counter has passed its old value
-		{2000, 9900, 2, "measuring"},
+		{readAt: 1000, value: 500, starts: 1, want: "measuring"}, {readAt: 1000, value: 500, starts: 1, want: "measuring"}, {readAt: 1030, value: 800, starts: 1, want: "10"}, {readAt: 1030, value: 800, starts: 1, want: "10"},
+		{readAt: 1060, value: 90, starts: 1, want: "measuring"}, {readAt: 1090, value: 150, starts: 1, want: "2"}, // a new container
+		{readAt: 1120, value: 9000, starts: 2, want: "measuring"}, {readAt: 1150, value: 9000, starts: 2, want: "0"}, // a restart after which the counter has passed its old value
+		{readAt: 2000, value: 9900, starts: 2, want: "measuring"},
 	} {
 		now := start.Add(time.Duration(i) * every)
 		scrapes := map[string]scrape{"demo-0": scraped(t, "%s %d\n%s %d\n%s %d\n", readAt, c.readAt, batchRequests, c.value, starts, c.starts)}
@@ -58,7 +58,7 @@ func TestPaths_BreakWhereNothingIsKnown(t *testing.T) {
 	t.Parallel()
 	k := key{metric: lag}
 	at := func(seconds int, v float64) point {
-		return point{start.Add(time.Duration(seconds) * time.Second), map[key]float64{k: v}}
+		return point{at: start.Add(time.Duration(seconds) * time.Second), values: map[key]float64{k: v}}
 	}
 	points := []point{at(0, 0), at(10, 5), {at: start.Add(20 * time.Second)}, at(30, 10), at(100, 5)}
 	line, _ := paths(points, k, chart.Axis{From: start, Until: start.Add(100 * time.Second)}, 10)

@@ -42,7 +42,7 @@ func (r *recording) add(now time.Time, scrapes map[string]scrape) []point {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now = now.Round(0) // the monotonic clock stands still while a laptop sleeps
-	p, counters := point{now, map[key]float64{}}, map[string]counter{}
+	p, counters := point{at: now, values: map[key]float64{}}, map[string]counter{}
 	for pod, s := range scrapes {
 		p.addOwn(pod, s)
 		if len(s[batchRequests]) > 0 {
@@ -94,7 +94,7 @@ func (p point) addOwn(pod string, s scrape) {
 	for _, size := range s[volumeSize] {
 		kind := size.label("volume")
 		if free := s[volumeFree].with("volume", kind); len(free) > 0 && size.value > 0 {
-			p.values[key{volumeSize, pod, kind}] = 100 * (1 - free.sum()/size.value)
+			p.values[key{metric: volumeSize, replica: pod, volume: kind}] = 100 * (1 - free.sum()/size.value)
 		}
 	}
 }

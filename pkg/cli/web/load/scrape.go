@@ -61,7 +61,7 @@ func parse(text []byte) (scrape, error) {
 	for name, family := range families {
 		for _, m := range family.GetMetric() {
 			if v := m.GetUntyped().GetValue(); !math.IsNaN(v) && !math.IsInf(v, 0) {
-				s[name] = append(s[name], sample{m.GetLabel(), v})
+				s[name] = append(s[name], sample{labels: m.GetLabel(), value: v})
 			}
 		}
 	}

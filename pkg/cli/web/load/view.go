@@ -52,16 +52,16 @@ func seconds(v float64) string { return humanize.Seconds(int64(v)) }
 func percent(v float64) string { return fmt.Sprintf("%.0f%%", v) }
 
 var kinds = []kind{
-	{"Batch requests per second", batchRequests, "", number, 10, false},
-	{"Connections", connections, "", number, 10, false},
-	{"Transaction log in use", logUsed, "", size, 1 << 20, false},
-	{"Lag", lag, "", seconds, 15, true},
-	{"Send queue", sendQueue, "", size, 1 << 20, true},
-	{"Redo queue", redoQueue, "", size, 1 << 20, true},
-	{"Data volume in use", volumeSize, "data", percent, 100, false},
-	{"Log volume in use", volumeSize, "log", percent, 100, false},
-	{"Tempdb volume in use", volumeSize, "tempdb", percent, 100, false},
-	{"Backup volume in use", volumeSize, "backup", percent, 100, false},
+	{title: "Batch requests per second", metric: batchRequests, volume: "", format: number, least: 10, secondaries: false},
+	{title: "Connections", metric: connections, volume: "", format: number, least: 10, secondaries: false},
+	{title: "Transaction log in use", metric: logUsed, volume: "", format: size, least: 1 << 20, secondaries: false},
+	{title: "Lag", metric: lag, volume: "", format: seconds, least: 15, secondaries: true},
+	{title: "Send queue", metric: sendQueue, volume: "", format: size, least: 1 << 20, secondaries: true},
+	{title: "Redo queue", metric: redoQueue, volume: "", format: size, least: 1 << 20, secondaries: true},
+	{title: "Data volume in use", metric: volumeSize, volume: "data", format: percent, least: 100, secondaries: false},
+	{title: "Log volume in use", metric: volumeSize, volume: "log", format: percent, least: 100, secondaries: false},
+	{title: "Tempdb volume in use", metric: volumeSize, volume: "tempdb", format: percent, least: 100, secondaries: false},
+	{title: "Backup volume in use", metric: volumeSize, volume: "backup", format: percent, least: 100, secondaries: false},
 }
 
 type data struct {
@@ -117,7 +117,7 @@ func (k kind) plot(points []point, axis chart.Axis, pods []string, primary strin
 	top, peaks := k.least, map[string]float64{}
 	for _, pod := range pods {
 		for _, pt := range points {
-			if v, ok := pt.values[key{k.metric, pod, k.volume}]; ok {
+			if v, ok := pt.values[key{metric: k.metric, replica: pod, volume: k.volume}]; ok {
 				peaks[pod] = max(peaks[pod], v)
 			}
 		}
@@ -127,7 +127,7 @@ func (k kind) plot(points []point, axis chart.Axis, pods []string, primary strin
 	}
 	p = plot{ID: k.metric + k.volume, Title: k.title, Top: k.format(top)}
 	for _, pod := range pods {
-		l, of := line{Replica: pod, Primary: pod == primary, Now: "unknown"}, key{k.metric, pod, k.volume}
+		l, of := line{Replica: pod, Primary: pod == primary, Now: "unknown"}, key{metric: k.metric, replica: pod, volume: k.volume}
 		l.Path, l.Area = paths(points, of, axis, top)
 		if peak, ok := peaks[pod]; ok {
 			l.Peak = k.format(peak)
@@ -188,7 +188,7 @@ func largestLogs(s scrape) (all []transactionLog) {
 		for _, w := range s[logWait].with("database", name) {
 			waits = append(waits, w.label("reason"))
 		}
-		all = append(all, transactionLog{name, strings.Join(waits, ", "), int64(use.value), int64(s[logSize].with("database", name).sum())})
+		all = append(all, transactionLog{Database: name, Wait: strings.Join(waits, ", "), Used: int64(use.value), Size: int64(s[logSize].with("database", name).sum())})
 	}
 	return all
 }

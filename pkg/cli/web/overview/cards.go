@@ -68,7 +68,7 @@ type volume struct {
 
 func newVolumes(list []status.Volume) (all []volume) {
 	for _, v := range list {
-		x := volume{fullness{v.Name, v.UsedPercent}, v.Replica, "of " + humanize.Size(v.SizeBytes)}
+		x := volume{fullness: fullness{Label: v.Name, Percent: v.UsedPercent}, Replica: v.Replica, Detail: "of " + humanize.Size(v.SizeBytes)}
 		if v.FullInSeconds != nil && v.UsedPercent < 100 {
 			x.Detail += " · full in ~" + humanize.Seconds(max(int64(*v.FullInSeconds), 1))
 		}
@@ -128,13 +128,13 @@ func newSeedingRow(db status.SeedingStatus) seedingRow {
 type fact struct{ Label, Text string }
 
 func groupFacts(d *status.Document, now time.Time) []fact {
-	all := []fact{{"Availability group", d.Group}}
+	all := []fact{{Label: "Availability group", Text: d.Group}}
 	if d.PrimarySince != nil {
-		all = append(all, fact{"Primary", fmt.Sprintf("%s for %s (%s)", d.Primary, humanize.Age(now.Sub(*d.PrimarySince)), d.PrimaryBy)})
+		all = append(all, fact{Label: "Primary", Text: fmt.Sprintf("%s for %s (%s)", d.Primary, humanize.Age(now.Sub(*d.PrimarySince)), d.PrimaryBy)})
 	}
-	all = append(all, fact{"Health", d.HealthText(now, true)})
+	all = append(all, fact{Label: "Health", Text: d.HealthText(now, true)})
 	for _, s := range d.SharedNodes {
-		all = append(all, fact{"Nodes", s.Message})
+		all = append(all, fact{Label: "Nodes", Text: s.Message})
 	}
 	return withText(all, activities(d.Drain, d.Restore, d.Imports), versions(d.ServerVersion, d.Operator, d.PluginVersion))
 }
@@ -142,7 +142,7 @@ func groupFacts(d *status.Document, now time.Time) []fact {
 func instanceFacts(d *status.InstanceDocument, now time.Time) []fact {
 	var all []fact
 	if d.Since != nil {
-		all = append(all, fact{"Pod", d.Name + "-0 for " + humanize.Age(now.Sub(*d.Since))})
+		all = append(all, fact{Label: "Pod", Text: d.Name + "-0 for " + humanize.Age(now.Sub(*d.Since))})
 	}
 	return withText(all, activities(d.Drain, d.Restore, d.Imports), versions(d.ServerVersion, d.Operator, d.PluginVersion))
 }
@@ -153,21 +153,21 @@ func withText(lists ...[]fact) []fact {
 
 func activities(drain *status.Drain, restore *v1alpha1.ServerRestoreStatus, imports []status.Import) (all []fact) {
 	if drain != nil {
-		all = append(all, fact{"Drain", drain.Message})
+		all = append(all, fact{Label: "Drain", Text: drain.Message})
 	}
 	if restore != nil && restore.Archive != "" && restore.CompletedAt == nil {
-		all = append(all, fact{"Restore", "from archive " + restore.Archive + " · " + backups.RestoreProgress(restore)})
+		all = append(all, fact{Label: "Restore", Text: "from archive " + restore.Archive + " · " + backups.RestoreProgress(restore)})
 	}
 	for _, x := range imports {
-		all = append(all, fact{"Import", x.Database + ": " + x.Text()})
+		all = append(all, fact{Label: "Import", Text: x.Database + ": " + x.Text()})
 	}
 	return all
 }
 
 func versions(server string, operator *status.Operator, plugin string) []fact {
-	all := []fact{{"SQL Server", server}}
+	all := []fact{{Label: "SQL Server", Text: server}}
 	if operator != nil {
-		all = append(all, fact{"Operator", operator.Version})
+		all = append(all, fact{Label: "Operator", Text: operator.Version})
 	}
-	return append(all, fact{"Plugin", plugin})
+	return append(all, fact{Label: "Plugin", Text: plugin})
 }

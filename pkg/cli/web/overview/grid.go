@@ -56,7 +56,7 @@ func newGrid(d *status.Document, t web.Target) *grid {
 	for _, db := range d.Databases { // sorted by name
 		if len(g.Rows) == 0 || g.Rows[len(g.Rows)-1].Name != db.Name {
 			unknown := slices.Repeat([]gridCell{{Tone: toneUnknown, State: "not reported"}}, len(g.Replicas))
-			g.Rows = append(g.Rows, gridRow{db.Name, unknown, len(g.Replicas)})
+			g.Rows = append(g.Rows, gridRow{Name: db.Name, Cells: unknown, behind: len(g.Replicas)})
 		}
 		if row, i := &g.Rows[len(g.Rows)-1], slices.Index(g.Replicas, db.Replica); i >= 0 {
 			if row.Cells[i] = newGridCell(db, seeding[[2]string{db.Replica, db.Name}]); row.Cells[i].Tone == toneOK {
@@ -88,7 +88,7 @@ func newGridCell(db status.Database, seeding bool) gridCell {
 		label string
 		value *int64
 		print func(int64) string
-	}{{"send ", db.SendQueue, humanize.Size}, {"redo ", db.RedoQueue, humanize.Size}, {"lag ", db.Lag, humanize.Seconds}} {
+	}{{label: "send ", value: db.SendQueue, print: humanize.Size}, {label: "redo ", value: db.RedoQueue, print: humanize.Size}, {label: "lag ", value: db.Lag, print: humanize.Seconds}} {
 		if x.value != nil && *x.value > 0 {
 			parts = append(parts, x.label+x.print(*x.value))
 		}

@@ -111,7 +111,7 @@ func (t topology) margins() (top, side int) {
 
 func (d *drawing) frame(kind, name string, r rect) {
 	if name != "" {
-		d.Frames = append(d.Frames, frame{r, kind, name})
+		d.Frames = append(d.Frames, frame{rect: r, Kind: kind, Name: name})
 	}
 }
 
@@ -161,15 +161,15 @@ func (t topology) wide() drawing {
 		zoneX := x
 		x += zoneSide
 		for _, node := range zone {
-			d.frame("node", node[0].Node, rect{x, nodeTop, pad + len(node)*(boxWidth+pad), nodeHeight})
+			d.frame("node", node[0].Node, rect{X: x, Y: nodeTop, W: pad + len(node)*(boxWidth+pad), H: nodeHeight})
 			for _, r := range node {
-				d.Boxes = append(d.Boxes, box{rect{x + pad, nodeTop + caption, boxWidth, boxHeight}, r, x + pad + 46, nodeTop + nodeHeight + zoneSide + 20})
+				d.Boxes = append(d.Boxes, box{rect: rect{X: x + pad, Y: nodeTop + caption, W: boxWidth, H: boxHeight}, replica: r, LabelX: x + pad + 46, LabelY: nodeTop + nodeHeight + zoneSide + 20})
 				x += boxWidth + pad
 			}
 			x += pad + gap
 		}
 		x += zoneSide
-		d.frame("zone", zone[0][0].zone, rect{zoneX, top, x - gap - zoneX, zoneTop + nodeHeight + zoneSide})
+		d.frame("zone", zone[0][0].zone, rect{X: zoneX, Y: top, W: x - gap - zoneX, H: zoneTop + nodeHeight + zoneSide})
 	}
 	slices.Reverse(d.Frames) // zones lie below their nodes
 	floor := nodeTop + nodeHeight + zoneSide
@@ -177,7 +177,7 @@ func (t topology) wide() drawing {
 	d.W, d.H = x-gap+1, floor+2
 	left := (d.W - servicesWidth) / 2
 	for i, s := range t.Services {
-		d.Services = append(d.Services, placedService{rect{left + i*(serviceWidth+4*gap), 1, serviceWidth, serviceHeight}, s})
+		d.Services = append(d.Services, placedService{rect: rect{X: left + i*(serviceWidth+4*gap), Y: 1, W: serviceWidth, H: serviceHeight}, service: s})
 	}
 	d.routes(func(i int, s placedService, b box) arrow {
 		to := b.right() - 32 + 16*i
@@ -208,7 +208,7 @@ func (t topology) tall() drawing {
 	zoneTop, zoneSide := t.margins()
 	y := 1
 	for _, s := range t.Services {
-		d.Services = append(d.Services, placedService{rect{left, y, width - 2*left + 8, serviceHeight}, s})
+		d.Services = append(d.Services, placedService{rect: rect{X: left, Y: y, W: width - 2*left + 8, H: serviceHeight}, service: s})
 		y += serviceHeight + gap
 	}
 	outer := rect{X: left, W: width - 2*left + 8}
@@ -220,16 +220,16 @@ func (t topology) tall() drawing {
 			nodeY := y
 			y += caption
 			for _, r := range node {
-				d.Boxes = append(d.Boxes, box{rect{nodeX + pad, y, nodeWidth - 2*pad, boxHeight}, r, nodeX + pad + 4, y + boxHeight + 17})
+				d.Boxes = append(d.Boxes, box{rect: rect{X: nodeX + pad, Y: y, W: nodeWidth - 2*pad, H: boxHeight}, replica: r, LabelX: nodeX + pad + 4, LabelY: y + boxHeight + 17})
 				if y += boxHeight + pad; len(t.Replicas) > 1 {
 					y += labelHeight - 4
 				}
 			}
-			d.frame("node", node[0].Node, rect{nodeX, nodeY, nodeWidth, y - nodeY})
+			d.frame("node", node[0].Node, rect{X: nodeX, Y: nodeY, W: nodeWidth, H: y - nodeY})
 			y += gap
 		}
 		y += zoneSide
-		d.frame("zone", zone[0][0].zone, rect{outer.X, zoneY, outer.W, y - gap - zoneY})
+		d.frame("zone", zone[0][0].zone, rect{X: outer.X, Y: zoneY, W: outer.W, H: y - gap - zoneY})
 	}
 	slices.Reverse(d.Frames)
 	d.H = y - gap + 1

@@ -45,7 +45,7 @@ func TestOpenPages_DoNotGrow(t *testing.T) {
 		for _, path := range []string{web.Root, target("g000").Path("")} {
 			r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "http://127.0.0.1:1"+path+"?stream", nil)
 			r.AddCookie(login.Result().Cookies()[0])
-			go s.ServeHTTP(pageCounter{httptest.NewRecorder(), &pages}, r)
+			go s.ServeHTTP(pageCounter{ResponseRecorder: httptest.NewRecorder(), pages: &pages}, r)
 		}
 		after := func(seconds int) (heap int64, goroutines int) {
 			for i := range seconds {

@@ -48,7 +48,7 @@ type mirrors struct {
 
 func newMirrors(ctx context.Context, c client.Client, w watcher, clk clock.PassiveClock) mirrors {
 	one := func() *mirror { return &mirror{ctx: ctx, reader: c, watcher: w, clock: clk} }
-	return mirrors{c, one(), one()}
+	return mirrors{Client: c, groups: one(), instances: one()}
 }
 
 // List implements client.Reader.

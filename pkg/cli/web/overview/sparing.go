@@ -81,6 +81,6 @@ func (c *sparing) recall(request string, into runtime.Object, holds time.Duratio
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.kept[request] = answer{into.DeepCopyObject(), err, now.Add(holds)}
+	c.kept[request] = answer{value: into.DeepCopyObject(), err: err, until: now.Add(holds)}
 	return err
 }

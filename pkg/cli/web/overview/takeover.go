@@ -95,7 +95,7 @@ func secondaries(d *status.Document) (all []candidate) {
 		if r.IfPromoted == "-" {
 			continue
 		}
-		c := candidate{r.Name, r.IfPromoted, r.Refusal}
+		c := candidate{Name: r.Name, Loss: r.IfPromoted, Why: r.Refusal}
 		if r.IfPromoted == ag.IfPromotedNoLoss {
 			c.Why = ""
 		}

@@ -56,7 +56,7 @@ func groupTopology(d *status.Document) (t topology) {
 	if writers == nil && d.Writable {
 		writers = []string{d.Primary}
 	}
-	write := service{d.WriteEndpoint, d.WritesText(true), writesTone(d), writers}
+	write := service{Name: d.WriteEndpoint, Purpose: d.WritesText(true), Tone: writesTone(d), to: writers}
 	if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseStandby {
 		write.Purpose, write.Tone = "closed: a standby", toneUnknown
 	}
@@ -64,7 +64,7 @@ func groupTopology(d *status.Document) (t topology) {
 	if d.ReadEndpoint == "" {
 		return t
 	}
-	read := service{d.ReadEndpoint, "reads", toneUnknown, d.ReadsLeadTo}
+	read := service{Name: d.ReadEndpoint, Purpose: "reads", Tone: toneUnknown, to: d.ReadsLeadTo}
 	if read.to == nil && d.Primary != "" && d.Writable {
 		read.to = d.Readers()
 	}
@@ -185,7 +185,7 @@ func instanceTopology(d *status.InstanceDocument) topology {
 	case d.Level == status.LevelOK:
 		s.Tone = toneUnknown
 	}
-	return topology{[]replica{r}, []service{s}}
+	return topology{Replicas: []replica{r}, Services: []service{s}}
 }
 
 // Word is the first word of the state, for selectors.

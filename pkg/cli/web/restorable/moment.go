@@ -38,7 +38,7 @@ func newMoment(t time.Time, zone *time.Location) *moment {
 	if t.IsZero() {
 		return nil
 	}
-	return &moment{humanize.ExactIn(t, zone), t.UnixMilli()}
+	return &moment{Text: humanize.ExactIn(t, zone), Millis: t.UnixMilli()}
 }
 
 // surroundings describes a moment by the windows of all databases that have had a name.

@@ -35,20 +35,20 @@ var timeline = backup.Timeline{Archive: "demo-k3v9x2", Databases: []backup.Datab
 func TestAdvise(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ database, text, level, says, at, before, after string }{
-		{"orders", "2026-12-17T04:00:00.000Z", "ok", "can be restored", "05:00:00", "", ""},
-		{"orders", "1:30", "ok", "can be restored", "01:30:00", "", ""}, // the database that was dropped
-		{"orders", "2h ago", "ok", "can be restored", "18:00:00", "", ""},
-		{"orders", "", "ok", "can be restored", "19:00:00", "", ""},
-		{"orders", "7:00", "error", "hole and cannot be restored: no usable log backup covers the time from 2026-12-17T06:00:00+01:00 to 2026-12-17T08:00:01+01:00", "", "06:00:00", "08:00:01"},
-		{"orders", "8:00", "error", "hole", "", "06:00:00", "08:00:01"},
-		{"orders", "10:30", "warning", "abandoned", "10:30:00", "10:00:00", "12:00:01"},
-		{"orders", "3:00", "error", "no backup in the store covers it", "", "02:00:00", "04:00:01"},
-		{"orders", "0:30", "error", "before the oldest backup", "", "", "01:00:01"},
-		{"orders", "19:30", "warning", "takes a log backup first", "19:30:00", "19:00:00", ""},
-		{"orders", "21:00", "error", "future", "", "19:00:00", ""},
-		{"orders", "soon", "error", "must be a date with a time", "", "", ""},
-		{"simple", "12:00", "warning", "lacks the commits in between", "01:00:00.25", "", "13:00:00.25"},
-		{"Orders", "5:00", "error", "no backup of a database Orders", "", "", ""},
+		{database: "orders", text: "2026-12-17T04:00:00.000Z", level: "ok", says: "can be restored", at: "05:00:00", before: "", after: ""},
+		{database: "orders", text: "1:30", level: "ok", says: "can be restored", at: "01:30:00", before: "", after: ""}, // the database that was dropped
+		{database: "orders", text: "2h ago", level: "ok", says: "can be restored", at: "18:00:00", before: "", after: ""},
+		{database: "orders", text: "", level: "ok", says: "can be restored", at: "19:00:00", before: "", after: ""},
+		{database: "orders", text: "7:00", level: "error", says: "hole and cannot be restored: no usable log backup covers the time from 2026-12-17T06:00:00+01:00 to 2026-12-17T08:00:01+01:00", at: "", before: "06:00:00", after: "08:00:01"},
+		{database: "orders", text: "8:00", level: "error", says: "hole", at: "", before: "06:00:00", after: "08:00:01"},
+		{database: "orders", text: "10:30", level: "warning", says: "abandoned", at: "10:30:00", before: "10:00:00", after: "12:00:01"},
+		{database: "orders", text: "3:00", level: "error", says: "no backup in the store covers it", at: "", before: "02:00:00", after: "04:00:01"},
+		{database: "orders", text: "0:30", level: "error", says: "before the oldest backup", at: "", before: "", after: "01:00:01"},
+		{database: "orders", text: "19:30", level: "warning", says: "takes a log backup first", at: "19:30:00", before: "19:00:00", after: ""},
+		{database: "orders", text: "21:00", level: "error", says: "future", at: "", before: "19:00:00", after: ""},
+		{database: "orders", text: "soon", level: "error", says: "must be a date with a time", at: "", before: "", after: ""},
+		{database: "simple", text: "12:00", level: "warning", says: "lacks the commits in between", at: "01:00:00.25", before: "", after: "13:00:00.25"},
+		{database: "Orders", text: "5:00", level: "error", says: "no backup of a database Orders", at: "", before: "", after: ""},
 	} {
 		a := advise(timeline, target, c.database, c.text, now)
 		command := ""

@@ -38,7 +38,7 @@ func open(t *testing.T) (*clitest.API, func(after time.Duration) string) {
 	a.Page("demo-0", v1alpha1.PortProbes, managerapi.PathBackups, string(text))
 	flags := genericclioptions.NewConfigFlags(true)
 	flags.KubeConfig = new(a.Kubeconfig(t, t.TempDir(), "prod"))
-	s := source{factory.New(flags, "kubectl mssql"), clocktesting.NewFakeClock(now)}
+	s := source{Source: factory.New(flags, "kubectl mssql"), clock: clocktesting.NewFakeClock(now)}
 	c, err := status.NewCollector(s)
 	if err != nil {
 		t.Fatal(err)

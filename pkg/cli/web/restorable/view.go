@@ -66,11 +66,11 @@ type row struct {
 type span struct{ X, Width, Title string }
 
 var verdicts = map[status.BackupState]struct{ level, title string }{
-	status.BackupsHealthy:    {"ok", "Backups are healthy"},
-	status.BackupsWaiting:    {"busy", "Waiting for the first full backup"},
-	status.BackupsFailing:    {"error", "Backups are failing"},
-	status.BackupsUnknown:    {"unknown", "The state of the backups is unknown"},
-	status.BackupsNotManaged: {"unknown", "The operator takes no backups"},
+	status.BackupsHealthy:    {level: "ok", title: "Backups are healthy"},
+	status.BackupsWaiting:    {level: "busy", title: "Waiting for the first full backup"},
+	status.BackupsFailing:    {level: "error", title: "Backups are failing"},
+	status.BackupsUnknown:    {level: "unknown", title: "The state of the backups is unknown"},
+	status.BackupsNotManaged: {level: "unknown", title: "The operator takes no backups"},
 }
 
 // view renders the page, with times in the zone of the clock.
@@ -81,7 +81,7 @@ func view(b status.Backups, l listing, t web.Target, clock func() time.Time) (we
 		Zone: humanize.Zone(now), SetUp: backups.SetUp(t.Self, t.Name), ListCommand: t.Self.Command("backup list", t.Name),
 	}
 	for _, p := range b.Problems {
-		x := problem{"unknown", backups.ProblemText(p, now), backups.Effect(p, false, now), p.Remedy}
+		x := problem{Level: "unknown", Text: backups.ProblemText(p, now), Effect: backups.Effect(p, false, now), Remedy: p.Remedy}
 		if p.Serious() {
 			x.Level = "error"
 		}
@@ -141,7 +141,7 @@ func newRow(d backup.DatabaseTimeline, axis chart.Axis, now time.Time) row {
 	place := func(w backup.Window, title string) span {
 		const thinnest = 0.004 // a hole shows however short it is
 		width := max(axis.Share(w.Until)-axis.Share(w.From), thinnest)
-		return span{chart.Percent(min(axis.Share(w.From), 1-width)), chart.Percent(width), title}
+		return span{X: chart.Percent(min(axis.Share(w.From), 1-width)), Width: chart.Percent(width), Title: title}
 	}
 	for _, w := range d.Windows {
 		switch when := backups.WindowText(w, zone); {

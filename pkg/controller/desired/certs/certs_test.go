@@ -73,15 +73,15 @@ func TestACertificateIsRenewedBeforeItEndsAndWhenItsNamesOrItsAuthorityChange(t 
 		at   time.Time
 		want string
 	}{
-		"fresh":                {a, cert, l, start, ""},
-		"names in other order": {a, cert, reordered, start, ""},
-		"eight months later":   {a, cert, l, start.Add(240 * day), ""},
-		"nine months later":    {a, cert, l, start.Add(260 * day), "the old one expires on"},
-		"after its end":        {a, cert, l, start.Add(400 * day), "the old one expires on"},
-		"other names":          {a, cert, renamed, start, "names"},
-		"other authority":      {other, cert, l, start, "not signed"},
-		"none":                 {a, nil, l, start, "none yet"},
-		"not a certificate":    {a, []byte("x"), l, start, "not PEM"},
+		"fresh":                {a: a, cert: cert, l: l, at: start, want: ""},
+		"names in other order": {a: a, cert: cert, l: reordered, at: start, want: ""},
+		"eight months later":   {a: a, cert: cert, l: l, at: start.Add(240 * day), want: ""},
+		"nine months later":    {a: a, cert: cert, l: l, at: start.Add(260 * day), want: "the old one expires on"},
+		"after its end":        {a: a, cert: cert, l: l, at: start.Add(400 * day), want: "the old one expires on"},
+		"other names":          {a: a, cert: cert, l: renamed, at: start, want: "names"},
+		"other authority":      {a: other, cert: cert, l: l, at: start, want: "not signed"},
+		"none":                 {a: a, cert: nil, l: l, at: start, want: "none yet"},
+		"not a certificate":    {a: a, cert: []byte("x"), l: l, at: start, want: "not PEM"},
 	} {
 		got := c.a.WhyRenew(c.cert, key, c.l, c.at)
 		if c.want == "" && got != "" || !strings.Contains(got, c.want) {

@@ -40,10 +40,10 @@ func TestAnExtendedAuthorityVerifiesTheSameLeaves(t *testing.T) {
 		at         time.Time
 		valid      bool
 	}{
-		"old leaf, new authority":          {longer.PEM(), before, year(8.5), true},
-		"new leaf, old authority":          {old.PEM(), after, year(9.9), true},
-		"new leaf, old authority too late": {old.PEM(), after, year(10.1), false},
-		"new leaf, new authority":          {longer.PEM(), after, year(12), true},
+		"old leaf, new authority":          {root: longer.PEM(), leaf: before, at: year(8.5), valid: true},
+		"new leaf, old authority":          {root: old.PEM(), leaf: after, at: year(9.9), valid: true},
+		"new leaf, old authority too late": {root: old.PEM(), leaf: after, at: year(10.1), valid: false},
+		"new leaf, new authority":          {root: longer.PEM(), leaf: after, at: year(12), valid: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -12,8 +12,8 @@ func TestMemo_KeepsOnlySuccessesOfTheSameTwoTexts(t *testing.T) {
 		a, b     string
 		computes bool
 	}{
-		{"ab", "c", true}, {"ab", "c", false}, {"a", "bc", true}, {"ab", "d", true}, {"a", "bc", false},
-		{"fails", "", true}, {"fails", "", true}, {"full", "", true}, {"ab", "c", true},
+		{a: "ab", b: "c", computes: true}, {a: "ab", b: "c", computes: false}, {a: "a", b: "bc", computes: true}, {a: "ab", b: "d", computes: true}, {a: "a", b: "bc", computes: false},
+		{a: "fails", b: "", computes: true}, {a: "fails", b: "", computes: true}, {a: "full", b: "", computes: true}, {a: "ab", b: "c", computes: true},
 	} {
 		computed := false
 		got, err := m.of([]byte(step.a), []byte(step.b), func() (string, error) {

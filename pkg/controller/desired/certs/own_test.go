@@ -80,19 +80,19 @@ func TestAUsersCertificateIsCheckedBeforeSQLServerGetsIt(t *testing.T) {
 		chain, key, roots []byte
 		want              string
 	}{
-		"complete":                  {text(good, c.intermediate), key, text(c.root), ""},
-		"all in one file":           {text(good, c.intermediate, c.root), key, nil, ""},
-		"no intermediate":           {text(good), key, text(c.root), "intermediate certificates to tls.crt"},
-		"no root":                   {text(good, c.intermediate), key, nil, "the root to ca.crt"},
-		"another key":               {text(good, c.intermediate), otherKey, text(c.root), "tls.key does not fit tls.crt"},
-		"no key":                    {text(good, c.intermediate), nil, text(c.root), "tls.key"},
-		"no certificate":            {nil, key, text(c.root), "tls.crt has no certificate"},
-		"no PEM":                    {[]byte("x"), key, text(c.root), "tls.crt: certificate 1 is not PEM"},
-		"an elliptic curve":         {ecCert, ecKey, a.PEM(), "RSA"},
-		"too short a life":          {text(c.sign("short", c.root, 59*day, false, names...)), key, text(c.root), "valid for 59d"},
-		"expired":                   {text(c.sign("old", c.root, 60*day, false, names...)), key, text(c.root), "not valid"},
-		"a name is missing":         {text(c.sign("few", c.root, 90*day, false, names[1:]...)), key, text(c.root), "lacks the names shop-0.shop.sales.svc."},
-		"self-signed, no authority": {text(c.sign("self", nil, 90*day, false, names...)), key, nil, ""},
+		"complete":                  {chain: text(good, c.intermediate), key: key, roots: text(c.root), want: ""},
+		"all in one file":           {chain: text(good, c.intermediate, c.root), key: key, roots: nil, want: ""},
+		"no intermediate":           {chain: text(good), key: key, roots: text(c.root), want: "intermediate certificates to tls.crt"},
+		"no root":                   {chain: text(good, c.intermediate), key: key, roots: nil, want: "the root to ca.crt"},
+		"another key":               {chain: text(good, c.intermediate), key: otherKey, roots: text(c.root), want: "tls.key does not fit tls.crt"},
+		"no key":                    {chain: text(good, c.intermediate), key: nil, roots: text(c.root), want: "tls.key"},
+		"no certificate":            {chain: nil, key: key, roots: text(c.root), want: "tls.crt has no certificate"},
+		"no PEM":                    {chain: []byte("x"), key: key, roots: text(c.root), want: "tls.crt: certificate 1 is not PEM"},
+		"an elliptic curve":         {chain: ecCert, key: ecKey, roots: a.PEM(), want: "RSA"},
+		"too short a life":          {chain: text(c.sign("short", c.root, 59*day, false, names...)), key: key, roots: text(c.root), want: "valid for 59d"},
+		"expired":                   {chain: text(c.sign("old", c.root, 60*day, false, names...)), key: key, roots: text(c.root), want: "not valid"},
+		"a name is missing":         {chain: text(c.sign("few", c.root, 90*day, false, names[1:]...)), key: key, roots: text(c.root), want: "lacks the names shop-0.shop.sales.svc."},
+		"self-signed, no authority": {chain: text(c.sign("self", nil, 90*day, false, names...)), key: key, roots: nil, want: ""},
 	} {
 		now := start
 		if name == "expired" {

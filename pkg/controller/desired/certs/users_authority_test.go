@@ -34,18 +34,18 @@ func TestReadAuthority_TakesWhatCertManagerWrites(t *testing.T) {
 		data map[string][]byte
 		says string
 	}{
-		"an intermediate, PKCS #8": {below(nil), ""},
-		"RSA, PKCS #1":             {with(authorities.New(t, "sql", root, rsaKey, nil).Data(t), "tls.key", authorities.PEM("RSA PRIVATE KEY", x509.MarshalPKCS1PrivateKey(rsaKey))), ""},
-		"a root, EC, no ca.crt":    {with(with(root.Data(t), "tls.key", authorities.PEM("EC PRIVATE KEY", ec)), "ca.crt", nil), ""},
-		"no root":                  {with(below(nil), "ca.crt", nil), "the root to ca.crt"},
-		"another key":              {with(below(nil), "tls.key", root.Data(t)["tls.key"]), "does not fit"},
-		"empty":                    {nil, "no certificate"},
-		"no CA":                    {below(func(c *x509.Certificate) { c.IsCA = false }), "isCA"},
-		"expired":                  {below(func(c *x509.Certificate) { c.NotAfter = c.NotBefore.Add(time.Minute) }), "expired on"},
-		"short-lived":              {below(func(c *x509.Certificate) { c.NotAfter = c.NotBefore.Add(10 * day) }), "at least 60d"},
-		"only for clients":         {below(func(c *x509.Certificate) { c.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth} }), "key usage"},
-		"below the last CA":        {authorities.New(t, "sql", last, nil, nil).Data(t), "path length"},
-		"Ed25519":                  {authorities.New(t, "sql", root, ed25519.NewKeyFromSeed(make([]byte, 32)), nil).Data(t), "neither RSA nor ECDSA"},
+		"an intermediate, PKCS #8": {data: below(nil), says: ""},
+		"RSA, PKCS #1":             {data: with(authorities.New(t, "sql", root, rsaKey, nil).Data(t), "tls.key", authorities.PEM("RSA PRIVATE KEY", x509.MarshalPKCS1PrivateKey(rsaKey))), says: ""},
+		"a root, EC, no ca.crt":    {data: with(with(root.Data(t), "tls.key", authorities.PEM("EC PRIVATE KEY", ec)), "ca.crt", nil), says: ""},
+		"no root":                  {data: with(below(nil), "ca.crt", nil), says: "the root to ca.crt"},
+		"another key":              {data: with(below(nil), "tls.key", root.Data(t)["tls.key"]), says: "does not fit"},
+		"empty":                    {data: nil, says: "no certificate"},
+		"no CA":                    {data: below(func(c *x509.Certificate) { c.IsCA = false }), says: "isCA"},
+		"expired":                  {data: below(func(c *x509.Certificate) { c.NotAfter = c.NotBefore.Add(time.Minute) }), says: "expired on"},
+		"short-lived":              {data: below(func(c *x509.Certificate) { c.NotAfter = c.NotBefore.Add(10 * day) }), says: "at least 60d"},
+		"only for clients":         {data: below(func(c *x509.Certificate) { c.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth} }), says: "key usage"},
+		"below the last CA":        {data: authorities.New(t, "sql", last, nil, nil).Data(t), says: "path length"},
+		"Ed25519":                  {data: authorities.New(t, "sql", root, ed25519.NewKeyFromSeed(make([]byte, 32)), nil).Data(t), says: "neither RSA nor ECDSA"},
 	} {
 		a, err := ReadAuthority(c.data["tls.crt"], c.data["tls.key"], c.data["ca.crt"], time.Now())
 		if (err != nil) != (c.says != "") || err != nil && !strings.Contains(err.Error(), c.says) {

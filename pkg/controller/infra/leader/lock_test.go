@@ -75,7 +75,7 @@ func TestOnlyRequestsAfterASlowOneGetMoreTime(t *testing.T) {
 		for i, step := range []struct {
 			seconds      int
 			stored, held bool
-		}{{4, false, false}, {4, true, true}, {10, true, false}, {0, true, true}, {60, false, true}} {
+		}{{seconds: 4, stored: false, held: false}, {seconds: 4, stored: true, held: true}, {seconds: 10, stored: true, held: false}, {seconds: 0, stored: true, held: true}, {seconds: 60, stored: false, held: true}} {
 			s.takes = time.Duration(step.seconds) * time.Second
 			if err := renew(); (err == nil) != step.stored || InDoubt(l.Context()) == step.held {
 				t.Errorf("step %d: %v, in doubt %t", i, err, InDoubt(l.Context()))

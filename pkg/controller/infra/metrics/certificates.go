@@ -20,7 +20,7 @@ func (m *Metrics) ObserveCertificates(key types.NamespacedName, s *v1alpha1.Cert
 	var all []series
 	if s != nil {
 		for _, e := range s.Expiries {
-			all = append(all, series{[]string{string(e.Kind), e.Name}, float64(e.Expires.Unix())})
+			all = append(all, series{labels: []string{string(e.Kind), e.Name}, value: float64(e.Expires.Unix())})
 		}
 	}
 	m.expiries.show(key, all...)

@@ -97,11 +97,11 @@ type Pass struct {
 // Observe updates the metrics with the results of one pass.
 func (m *Metrics) Observe(p Pass) {
 	ns, name := p.Group.Namespace, p.Group.Name
-	m.phase.show(p.Group, series{[]string{string(p.Status.Phase)}, 1})
+	m.phase.show(p.Group, series{labels: []string{string(p.Status.Phase)}, value: 1})
 	if p.Status.PrimaryReplica == "" {
 		m.primary.show(p.Group)
 	} else {
-		m.primary.show(p.Group, series{[]string{p.Status.PrimaryReplica}, 1})
+		m.primary.show(p.Group, series{labels: []string{p.Status.PrimaryReplica}, value: 1})
 	}
 	m.ready.WithLabelValues(ns, name).Set(float64(p.Ready))
 	m.safe.WithLabelValues(ns, name).Set(float64(p.SafeTargets))
@@ -133,9 +133,9 @@ func known(conditions []metav1.Condition) []series {
 	for _, c := range conditions {
 		switch c.Status {
 		case metav1.ConditionTrue:
-			all = append(all, series{[]string{c.Type, c.Reason}, 1})
+			all = append(all, series{labels: []string{c.Type, c.Reason}, value: 1})
 		case metav1.ConditionFalse:
-			all = append(all, series{[]string{c.Type, c.Reason}, 0})
+			all = append(all, series{labels: []string{c.Type, c.Reason}, value: 0})
 		case metav1.ConditionUnknown:
 		}
 	}

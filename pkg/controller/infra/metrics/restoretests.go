@@ -39,10 +39,10 @@ func (m *Metrics) ObserveIntegrity(key types.NamespacedName, s *v1alpha1.Integri
 	}
 	var all []series
 	for _, name := range cmp.Or(s, &v1alpha1.IntegrityStatus{}).Unchecked {
-		all = append(all, series{[]string{name}, 1})
+		all = append(all, series{labels: []string{name}, value: 1})
 	}
 	if s != nil && s.Unknown {
-		all = append(all, series{[]string{""}, 1})
+		all = append(all, series{labels: []string{""}, value: 1})
 	}
 	m.unchecked.show(key, all...)
 }

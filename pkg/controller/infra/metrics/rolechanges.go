@@ -21,7 +21,7 @@ func newestChanges(history []ag.RoleChange) []series {
 	for _, c := range history {
 		labels := []string{c.Kind, c.Result}
 		if !c.CompletedAt.IsZero() && !slices.ContainsFunc(all, func(s series) bool { return slices.Equal(s.labels, labels) }) {
-			all = append(all, series{labels, float64(c.CompletedAt.Unix())})
+			all = append(all, series{labels: labels, value: float64(c.CompletedAt.Unix())})
 		}
 	}
 	return all

@@ -25,19 +25,19 @@ func TestDefers_OnlyTheProgressOfManyFailovers(t *testing.T) {
 		others int
 		passes []pass
 	}{
-		"few failovers": {atOnce - 1, []pass{{0, suspected, false}, {0, fencing, false}, {0, promoting, false}, {0, promoting, false}}},
-		"one write during the promotion, and one at the end": {atOnce, []pass{
-			{0, suspected, true}, {0, fencing, true}, {0, promoting, false}, {0, promoting, true}, {0, &agops.Report{}, false},
+		"few failovers": {others: atOnce - 1, passes: []pass{{at: 0, report: suspected, deferred: false}, {at: 0, report: fencing, deferred: false}, {at: 0, report: promoting, deferred: false}, {at: 0, report: promoting, deferred: false}}},
+		"one write during the promotion, and one at the end": {others: atOnce, passes: []pass{
+			{at: 0, report: suspected, deferred: true}, {at: 0, report: fencing, deferred: true}, {at: 0, report: promoting, deferred: false}, {at: 0, report: promoting, deferred: true}, {at: 0, report: &agops.Report{}, deferred: false},
 		}},
-		"a long wait": {atOnce, []pass{
-			{0, fencing, true}, {4 * time.Second, fencing, true}, {5 * time.Second, fencing, false}, {9 * time.Second, fencing, true}, {10 * time.Second, fencing, false},
+		"a long wait": {others: atOnce, passes: []pass{
+			{at: 0, report: fencing, deferred: true}, {at: 4 * time.Second, report: fencing, deferred: true}, {at: 5 * time.Second, report: fencing, deferred: false}, {at: 9 * time.Second, report: fencing, deferred: true}, {at: 10 * time.Second, report: fencing, deferred: false},
 		}},
-		"a block":      {atOnce, []pass{{0, in(ag.OperationFailover, ag.PhaseFencing, ag.Block{}), false}}},
-		"a switchover": {atOnce, []pass{{0, in(ag.OperationSwitchover, ag.PhaseDemoting), false}}},
-		"a silent primary": {atOnce, []pass{{0, &agops.Report{
+		"a block":      {others: atOnce, passes: []pass{{at: 0, report: in(ag.OperationFailover, ag.PhaseFencing, ag.Block{}), deferred: false}}},
+		"a switchover": {others: atOnce, passes: []pass{{at: 0, report: in(ag.OperationSwitchover, ag.PhaseDemoting), deferred: false}}},
+		"a silent primary": {others: atOnce, passes: []pass{{at: 0, report: &agops.Report{
 			Memory: suspected.Memory, Snapshot: ag.Snapshot{Replicas: []ag.Replica{{Local: ag.Local{Reach: ag.ReachTimeout}}}},
-		}, false}}},
-		"a failed step": {atOnce, []pass{{0, nil, false}}},
+		}, deferred: false}}},
+		"a failed step": {others: atOnce, passes: []pass{{at: 0, report: nil, deferred: false}}},
 	} {
 		p, began := &Pacer{}, time.Now()
 		for i := range c.others {

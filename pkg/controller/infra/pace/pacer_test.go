@@ -106,38 +106,38 @@ func TestAfter_AGroupRestsUnlessTheOperatorHasWorkForIt(t *testing.T) {
 		after    time.Duration
 		priority int
 	}{
-		"nothing":               {func(p *Pass) { used(p, 10) }, time.Minute, routine},
-		"a routine check":       {func(p *Pass) { p.Scope.Poll(15 * time.Second) }, time.Minute, routine},
-		"backups fail":          {func(p *Pass) { p.Scope.Poll(15 * time.Second); p.Backups.Failing = new(true) }, 15 * time.Second, routine},
-		"a Secret is missing":   {func(p *Pass) { p.Scope.Requeue(5 * time.Second) }, 5 * time.Second, routine},
-		"a volume is filling":   {func(p *Pass) { used(p, 82) }, 15 * time.Second, routine},
-		"a recent transition":   {func(p *Pass) { p.Group.Status.Conditions[0].LastTransitionTime.Time = p.Now.Add(-8 * time.Second) }, 8 * time.Second, routine},
-		"another clock is fast": {func(p *Pass) { p.Group.Status.Conditions[0].LastTransitionTime.Time = p.Now.Add(time.Hour) }, awakeInterval, routine},
-		"a volume can grow": {func(p *Pass) {
+		"nothing":               {change: func(p *Pass) { used(p, 10) }, after: time.Minute, priority: routine},
+		"a routine check":       {change: func(p *Pass) { p.Scope.Poll(15 * time.Second) }, after: time.Minute, priority: routine},
+		"backups fail":          {change: func(p *Pass) { p.Scope.Poll(15 * time.Second); p.Backups.Failing = new(true) }, after: 15 * time.Second, priority: routine},
+		"a Secret is missing":   {change: func(p *Pass) { p.Scope.Requeue(5 * time.Second) }, after: 5 * time.Second, priority: routine},
+		"a volume is filling":   {change: func(p *Pass) { used(p, 82) }, after: 15 * time.Second, priority: routine},
+		"a recent transition":   {change: func(p *Pass) { p.Group.Status.Conditions[0].LastTransitionTime.Time = p.Now.Add(-8 * time.Second) }, after: 8 * time.Second, priority: routine},
+		"another clock is fast": {change: func(p *Pass) { p.Group.Status.Conditions[0].LastTransitionTime.Time = p.Now.Add(time.Hour) }, after: awakeInterval, priority: routine},
+		"a volume can grow": {change: func(p *Pass) {
 			used(p, 10)
 			p.Group.Spec.Storage.Growth = &v1alpha1.GrowthSpec{MaxSize: new(resource.MustParse("1Ti"))}
 			p.Scope.Server = desired.For(p.Group)
-		}, 15 * time.Second, routine},
+		}, after: 15 * time.Second, priority: routine},
 
-		"no report":           {func(p *Pass) { p.Report = nil }, awake, usual},
-		"a phase has failed":  {func(p *Pass) { p.Err = errors.New("x") }, awake, usual},
-		"the status is old":   {func(p *Pass) { p.Complete = false }, awake, usual},
-		"degraded":            {func(p *Pass) { p.Group.Status.Phase = v1alpha1.PhaseDegraded }, awake, usual},
-		"the Service is late": {func(p *Pass) { p.CutOff = &status.CutOff{Recent: true} }, awake, usual},
-		"a rollout":           {func(p *Pass) { p.Scope.Outdated = []string{"shop-1"} }, awake, usual},
-		"a removal":           {func(p *Pass) { p.Scope.Retiring = []*corev1.Pod{{}} }, awake, usual},
-		"a drain":             {func(p *Pass) { p.Scope.Draining = []string{"node"} }, awake, usual},
-		"a request": {func(p *Pass) {
+		"no report":           {change: func(p *Pass) { p.Report = nil }, after: awake, priority: usual},
+		"a phase has failed":  {change: func(p *Pass) { p.Err = errors.New("x") }, after: awake, priority: usual},
+		"the status is old":   {change: func(p *Pass) { p.Complete = false }, after: awake, priority: usual},
+		"degraded":            {change: func(p *Pass) { p.Group.Status.Phase = v1alpha1.PhaseDegraded }, after: awake, priority: usual},
+		"the Service is late": {change: func(p *Pass) { p.CutOff = &status.CutOff{Recent: true} }, after: awake, priority: usual},
+		"a rollout":           {change: func(p *Pass) { p.Scope.Outdated = []string{"shop-1"} }, after: awake, priority: usual},
+		"a removal":           {change: func(p *Pass) { p.Scope.Retiring = []*corev1.Pod{{}} }, after: awake, priority: usual},
+		"a drain":             {change: func(p *Pass) { p.Scope.Draining = []string{"node"} }, after: awake, priority: usual},
+		"a request": {change: func(p *Pass) {
 			p.Group.Status.LastRequest = &v1alpha1.LastRequestStatus{Result: v1alpha1.RequestRunning}
-		}, awake, usual},
-		"a restore": {func(p *Pass) {
+		}, after: awake, priority: usual},
+		"a restore": {change: func(p *Pass) {
 			p.Group.Status.Restore = &v1alpha1.ServerRestoreStatus{Phase: v1alpha1.ServerRestoreJoining}
-		}, awake, usual},
-		"readers by their lag": {func(p *Pass) { p.Group.Spec.ReadOnlyListener.MaxLagSeconds = new(int32(5)) }, awake, usual},
-		"a write":              {func(p *Pass) { p.Scope.Requeue(time.Second) }, awake, usual},
-		"a failover": {func(p *Pass) {
+		}, after: awake, priority: usual},
+		"readers by their lag": {change: func(p *Pass) { p.Group.Spec.ReadOnlyListener.MaxLagSeconds = new(int32(5)) }, after: awake, priority: usual},
+		"a write":              {change: func(p *Pass) { p.Scope.Requeue(time.Second) }, after: awake, priority: usual},
+		"a failover": {change: func(p *Pass) {
 			p.Group.Status.Phase, p.Report.Authority.Operation = v1alpha1.PhaseFailingOver, &ag.Operation{}
-		}, awake, urgent},
+		}, after: awake, priority: urgent},
 	} {
 		w, p := newWorld(t), healthy()
 		w.pass(t, healthy())

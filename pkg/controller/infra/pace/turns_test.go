@@ -127,24 +127,24 @@ func TestAdmit_AGroupWhoseClientsWaitNeedsNoTurn(t *testing.T) {
 		change func(*Pass)
 		want   bool
 	}{
-		"degraded":            {func(*Pass) {}, false},
-		"the pass has failed": {func(p *Pass) { p.Report = nil }, false},
-		"a role change":       {func(p *Pass) { p.Report.Authority.Operation = &ag.Operation{} }, true},
-		"commits are blocked": {func(p *Pass) {
+		"degraded":            {change: func(*Pass) {}, want: false},
+		"the pass has failed": {change: func(p *Pass) { p.Report = nil }, want: false},
+		"a role change":       {change: func(p *Pass) { p.Report.Authority.Operation = &ag.Operation{} }, want: true},
+		"commits are blocked": {change: func(p *Pass) {
 			p.Report.Decision.Blocks = []ag.Block{{Reason: ag.ReasonCommitsWait, Replica: "shop-0", Message: "no secondary responds"}}
-		}, true},
-		"the Service does not route to the primary": {func(p *Pass) {
+		}, want: true},
+		"the Service does not route to the primary": {change: func(p *Pass) {
 			p.Report.Snapshot.Replicas[0].Pod.RoleLabel = ag.RoleUnknown
-		}, true},
-		"the primary is cut off":    {func(p *Pass) { lost(ag.ReachTimeout, 0)(p); p.Report.Decision.Watch.Isolated = 1 }, true},
-		"its node is being drained": {func(p *Pass) { p.Report.Decision.Watch.Drain.Replica = "shop-0" }, true},
-		"slow, and nothing renews its Lease": {func(p *Pass) {
+		}, want: true},
+		"the primary is cut off":    {change: func(p *Pass) { lost(ag.ReachTimeout, 0)(p); p.Report.Decision.Watch.Isolated = 1 }, want: true},
+		"its node is being drained": {change: func(p *Pass) { p.Report.Decision.Watch.Drain.Replica = "shop-0" }, want: true},
+		"slow, and nothing renews its Lease": {change: func(p *Pass) {
 			lost(ag.ReachTimeout, time.Hour)(p)
 			p.Group.Spec.ClusterType = v1alpha1.ClusterTypeNone
-		}, false},
-		"the primary refuses":           {lost(ag.ReachRefused, 0), true},
-		"the primary is slow":           {lost(ag.ReachTimeout, 5*time.Second), false},
-		"and its Lease is long overdue": {lost(ag.ReachTimeout, 6*time.Second), true},
+		}, want: false},
+		"the primary refuses":           {change: lost(ag.ReachRefused, 0), want: true},
+		"the primary is slow":           {change: lost(ag.ReachTimeout, 5*time.Second), want: false},
+		"and its Lease is long overdue": {change: lost(ag.ReachTimeout, 6*time.Second), want: true},
 	} {
 		w, p := newWorld(t), healthy()
 		p.Group.Status.Phase = v1alpha1.PhaseDegraded

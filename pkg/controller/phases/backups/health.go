@@ -135,7 +135,7 @@ func obstacle(s *backup.Summary) string {
 func (f facts) findings() []finding {
 	var found []finding
 	add := func(reason string, p v1alpha1.BackupProblem) {
-		if x := (finding{reason, p}); !slices.Contains(found, x) {
+		if x := (finding{reason: reason, BackupProblem: p}); !slices.Contains(found, x) {
 			found = append(found, x)
 		}
 	}

@@ -60,48 +60,48 @@ func TestBackupsHealthy(t *testing.T) {
 		// want and full are status and reason of BackupsHealthy and DatabasesBackedUp; "" if there is no verdict.
 		want, says, full string
 	}{
-		"all is well": {func(*facts) {}, "True AsExpected", "is overdue", "True AsExpected"},
-		"a note":      {func(f *facts) { f.complain(0, backup.SeverityNote, "simple") }, "True AsExpected", "", "True AsExpected"},
-		"a failed restore test": {func(f *facts) {
+		"all is well": {change: func(*facts) {}, want: "True AsExpected", says: "is overdue", full: "True AsExpected"},
+		"a note":      {change: func(f *facts) { f.complain(0, backup.SeverityNote, "simple") }, want: "True AsExpected", says: "", full: "True AsExpected"},
+		"a failed restore test": {change: func(f *facts) {
 			f.server.Group.Status.RestoreTest = &v1alpha1.RestoreTestStatus{Unproven: "orders: Msg 8928"}
-		}, "False RestoreUnproven", "orders: Msg 8928", "True AsExpected"},
-		"not compared yet":         {func(f *facts) { f.of(0).Known = false }, "Unknown BackupsUnknown", "shop-0", "Unknown BackupsUnknown"},
-		"the previous archive":     {func(f *facts) { f.of(0).Archive = b }, "Unknown BackupsUnknown", "policy", "Unknown BackupsUnknown"},
-		"the previous store":       {func(f *facts) { f.of(0).Store = "old" }, "Unknown BackupsUnknown", "policy", "Unknown BackupsUnknown"},
-		"a secondary's summary":    {func(f *facts) { f.of(0).Databases = 0 }, "Unknown BackupsUnknown", "", "Unknown BackupsUnknown"},
-		"a silent primary":         {func(f *facts) { f.store(); f.Replicas[0].Manager = ag.Manager{} }, "Unknown BackupsUnknown", "respond", ""},
-		"a failover":               {func(f *facts) { f.Moving = true }, "Unknown BackupsUnknown", "", ""},
-		"a silent secondary":       {func(f *facts) { f.Replicas[2].Manager = ag.Manager{} }, "True AsExpected", "not checked on shop-2", "True AsExpected"},
-		"a first full backup":      {func(f *facts) { f.of(1).Databases, f.of(1).Waiting = 1, 1 }, "Unknown FirstBackupPending", "1 of 2", "False FullBackupMissing"},
-		"a monthly full backup":    {func(f *facts) { f.of(0).LastFull = now.AddDate(0, 0, -20) }, "True AsExpected", "", "True AsExpected"},
-		"an excluded database":     {func(f *facts) { f.Policy.Excluded = []string{"x"} }, "True AsExpected", "", ""},
-		"an older primary":         {func(f *facts) { f.age(0) }, "False BackupsFailing", "kubectl mssql restart shop shop-0 -n sales", ""},
-		"an older secondary":       {func(f *facts) { f.age(1) }, "False ManagerTooOld", "restart shop shop-1", "True AsExpected"},
-		"a spec that never worked": {func(f *facts) { f.Policy, f.Rejected = nil, "no Secret" }, "False BackupsFailing", "no Secret", ""},
-		"a recent clone":           {func(f *facts) { f.ConflictAt = now.Add(-23 * time.Hour) }, "False BackupConflict", a, "True AsExpected"},
-		"an earlier clone":         {func(f *facts) { f.ConflictAt = now.Add(-25 * time.Hour) }, "True AsExpected", "", "True AsExpected"},
-		"other software":           {func(f *facts) { f.external() }, "True AsExpected", "takes no backups", ""},
-		"no policy, older pods":    {func(f *facts) { f.external(); f.age(0) }, "", "", ""},
-		"a filling log":            {func(f *facts) { f.external(); f.complain(0, backup.SeverityMissing, "fills") }, "False BackupsMissing", "fills", ""},
-		"an unknown severity":      {func(f *facts) { f.complain(0, "Later", "new") }, "False BackupsFailing", "new", "True AsExpected"},
-		"a store that was never read": {func(f *facts) {
+		}, want: "False RestoreUnproven", says: "orders: Msg 8928", full: "True AsExpected"},
+		"not compared yet":         {change: func(f *facts) { f.of(0).Known = false }, want: "Unknown BackupsUnknown", says: "shop-0", full: "Unknown BackupsUnknown"},
+		"the previous archive":     {change: func(f *facts) { f.of(0).Archive = b }, want: "Unknown BackupsUnknown", says: "policy", full: "Unknown BackupsUnknown"},
+		"the previous store":       {change: func(f *facts) { f.of(0).Store = "old" }, want: "Unknown BackupsUnknown", says: "policy", full: "Unknown BackupsUnknown"},
+		"a secondary's summary":    {change: func(f *facts) { f.of(0).Databases = 0 }, want: "Unknown BackupsUnknown", says: "", full: "Unknown BackupsUnknown"},
+		"a silent primary":         {change: func(f *facts) { f.store(); f.Replicas[0].Manager = ag.Manager{} }, want: "Unknown BackupsUnknown", says: "respond", full: ""},
+		"a failover":               {change: func(f *facts) { f.Moving = true }, want: "Unknown BackupsUnknown", says: "", full: ""},
+		"a silent secondary":       {change: func(f *facts) { f.Replicas[2].Manager = ag.Manager{} }, want: "True AsExpected", says: "not checked on shop-2", full: "True AsExpected"},
+		"a first full backup":      {change: func(f *facts) { f.of(1).Databases, f.of(1).Waiting = 1, 1 }, want: "Unknown FirstBackupPending", says: "1 of 2", full: "False FullBackupMissing"},
+		"a monthly full backup":    {change: func(f *facts) { f.of(0).LastFull = now.AddDate(0, 0, -20) }, want: "True AsExpected", says: "", full: "True AsExpected"},
+		"an excluded database":     {change: func(f *facts) { f.Policy.Excluded = []string{"x"} }, want: "True AsExpected", says: "", full: ""},
+		"an older primary":         {change: func(f *facts) { f.age(0) }, want: "False BackupsFailing", says: "kubectl mssql restart shop shop-0 -n sales", full: ""},
+		"an older secondary":       {change: func(f *facts) { f.age(1) }, want: "False ManagerTooOld", says: "restart shop shop-1", full: "True AsExpected"},
+		"a spec that never worked": {change: func(f *facts) { f.Policy, f.Rejected = nil, "no Secret" }, want: "False BackupsFailing", says: "no Secret", full: ""},
+		"a recent clone":           {change: func(f *facts) { f.ConflictAt = now.Add(-23 * time.Hour) }, want: "False BackupConflict", says: a, full: "True AsExpected"},
+		"an earlier clone":         {change: func(f *facts) { f.ConflictAt = now.Add(-25 * time.Hour) }, want: "True AsExpected", says: "", full: "True AsExpected"},
+		"other software":           {change: func(f *facts) { f.external() }, want: "True AsExpected", says: "takes no backups", full: ""},
+		"no policy, older pods":    {change: func(f *facts) { f.external(); f.age(0) }, want: "", says: "", full: ""},
+		"a filling log":            {change: func(f *facts) { f.external(); f.complain(0, backup.SeverityMissing, "fills") }, want: "False BackupsMissing", says: "fills", full: ""},
+		"an unknown severity":      {change: func(f *facts) { f.complain(0, "Later", "new") }, want: "False BackupsFailing", says: "new", full: "True AsExpected"},
+		"a store that was never read": {change: func(f *facts) {
 			f.of(0).Known = false
 			f.complain(0, backup.SeverityNote, "403")
-		}, "Unknown BackupsUnknown", "databases yet: 403", "Unknown BackupsUnknown"},
-		"an overdue full backup": {func(f *facts) {
+		}, want: "Unknown BackupsUnknown", says: "databases yet: 403", full: "Unknown BackupsUnknown"},
+		"an overdue full backup": {change: func(f *facts) {
 			f.of(0).LastFull = now.AddDate(0, 0, -9)
 			f.complain(0, backup.SeverityFailing, "overdue")
-		}, "False BackupsFailing", "overdue", "False FullBackupMissing"},
-		"the worst first": {func(f *facts) {
+		}, want: "False BackupsFailing", says: "overdue", full: "False FullBackupMissing"},
+		"the worst first": {change: func(f *facts) {
 			f.complain(0, backup.SeverityConflict, "job")
 			f.complain(1, backup.SeverityFailing, "403")
 			f.complain(2, backup.SeverityFailing, "403")
-		}, "False BackupsFailing", "403\njob", "True AsExpected"},
-		"a problem, then silence": {func(f *facts) {
+		}, want: "False BackupsFailing", says: "403\njob", full: "True AsExpected"},
+		"a problem, then silence": {change: func(f *facts) {
 			f.complain(0, backup.SeverityFailing, "403")
 			f.store()
 			f.Replicas[0].Manager = ag.Manager{}
-		}, "False BackupsFailing", "403", ""},
+		}, want: "False BackupsFailing", says: "403", full: ""},
 	} {
 		f := backedUp()
 		c.change(&f)

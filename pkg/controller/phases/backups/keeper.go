@@ -68,7 +68,7 @@ type inputs struct {
 func (k *Keeper) with(s desired.Server, f func(*memory)) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	key := serverKey{s.Kind, types.NamespacedName{Namespace: s.Namespace, Name: s.Name}}
+	key := serverKey{kind: s.Kind, name: types.NamespacedName{Namespace: s.Namespace, Name: s.Name}}
 	if k.servers == nil {
 		k.servers = map[serverKey]*memory{}
 	}
@@ -82,7 +82,7 @@ func (k *Keeper) with(s desired.Server, f func(*memory)) {
 func (k *Keeper) Forget(kind string, name types.NamespacedName) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	delete(k.servers, serverKey{kind, name})
+	delete(k.servers, serverKey{kind: kind, name: name})
 }
 
 // Ensure puts the policy into the scope's configuration file, after creating what that policy needs. A fault becomes a problem in

@@ -23,11 +23,11 @@ func TestANamedBackupIsNotTakenInDoubt(t *testing.T) {
 		change       func(facts, *v1alpha1.Request)
 		result, says string
 	}{
-		{func(f facts, _ *v1alpha1.Request) { f.Replicas[1].Manager.Level = ag.LevelBackups }, v1alpha1.RequestRefused, "ManagerTooOld shop-1"},
-		{func(f facts, _ *v1alpha1.Request) { f.Replicas[1].Manager = ag.Manager{} }, v1alpha1.RequestRunning, "shop-1 to respond"},
-		{func(_ facts, q *v1alpha1.Request) { q.Backup.KeepUntil.Time = now }, v1alpha1.RequestRefused, "in the future"},
-		{func(_ facts, q *v1alpha1.Request) { q.Backup.Name = "a/b" }, v1alpha1.RequestRefused, "a/b"},
-		{func(_ facts, q *v1alpha1.Request) { q.Kind = v1alpha1.RequestBackup }, v1alpha1.RequestRefused, "named-backup"},
+		{change: func(f facts, _ *v1alpha1.Request) { f.Replicas[1].Manager.Level = ag.LevelBackups }, result: v1alpha1.RequestRefused, says: "ManagerTooOld shop-1"},
+		{change: func(f facts, _ *v1alpha1.Request) { f.Replicas[1].Manager = ag.Manager{} }, result: v1alpha1.RequestRunning, says: "shop-1 to respond"},
+		{change: func(_ facts, q *v1alpha1.Request) { q.Backup.KeepUntil.Time = now }, result: v1alpha1.RequestRefused, says: "in the future"},
+		{change: func(_ facts, q *v1alpha1.Request) { q.Backup.Name = "a/b" }, result: v1alpha1.RequestRefused, says: "a/b"},
+		{change: func(_ facts, q *v1alpha1.Request) { q.Kind = v1alpha1.RequestBackup }, result: v1alpha1.RequestRefused, says: "named-backup"},
 	} {
 		f, p := withName()
 		c.change(f, &p.request)

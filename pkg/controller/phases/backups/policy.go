@@ -11,7 +11,7 @@ import (
 func checkPolicy(p *backup.Policy, restoreTest string) []error {
 	var faults []error
 	for _, s := range []struct{ field, text string }{
-		{"fullSchedule", p.Full}, {"differentialSchedule", p.Differential}, {"restoreTest.schedule", restoreTest},
+		{field: "fullSchedule", text: p.Full}, {field: "differentialSchedule", text: p.Differential}, {field: "restoreTest.schedule", text: restoreTest},
 	} {
 		if _, err := cron.Parse(s.text); err != nil {
 			faults = append(faults, specErrorf("spec.backup.%s: %v", s.field, err))

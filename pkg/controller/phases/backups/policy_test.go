@@ -29,10 +29,10 @@ func TestARecoveryKeyThatAUserPutsBackIsUsed(t *testing.T) {
 	}
 	public := key.Recipient().String()
 	for name, c := range map[string]struct{ private, public, want string }{
-		"as age-keygen prints it":   {"# created: today\n" + key.String() + "\n", "", public},
-		"beside a stale public key": {key.String(), "age1stale", public},
-		"only the public half":      {"", public + "\n", public},
-		"cut short":                 {key.String()[:40], public, ""},
+		"as age-keygen prints it":   {private: "# created: today\n" + key.String() + "\n", public: "", want: public},
+		"beside a stale public key": {private: key.String(), public: "age1stale", want: public},
+		"only the public half":      {private: "", public: public + "\n", want: public},
+		"cut short":                 {private: key.String()[:40], public: public, want: ""},
 	} {
 		secret := &corev1.Secret{Data: map[string][]byte{"publicKey": []byte(c.public)}}
 		if c.private != "" {

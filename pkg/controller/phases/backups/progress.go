@@ -125,7 +125,7 @@ func (p *progress) callFor(f facts, r *ag.Replica) call {
 		id = fmt.Sprintf("%s/%d", id, f.Epoch)
 	}
 	return call{
-		key: partKey{r.Name, r.Manager.Nonce, id}, pod: r.Pod,
+		key: partKey{replica: r.Name, nonce: r.Manager.Nonce, task: id}, pod: r.Pod,
 		task: ag.Task{ID: id, Kind: ag.TaskBackup, AGUID: string(f.server.UID), Epoch: f.Epoch, Backup: &ag.BackupTask{Database: p.request.Target, Named: p.named()}},
 	}
 }

@@ -85,12 +85,12 @@ func TestARequestThatCannotBeCarriedOutSaysWhy(t *testing.T) {
 		change       func(*facts)
 		result, says string
 	}{
-		{func(f *facts) { f.external() }, v1alpha1.RequestRefused, "BackupsNotManaged"},
-		{func(f *facts) { f.Policy, f.Rejected = nil, "no Secret" }, v1alpha1.RequestRefused, "no Secret"},
-		{func(f *facts) { f.age(1) }, v1alpha1.RequestRefused, "ManagerTooOld shop-1"},
-		{func(f *facts) { f.Policy = nil }, v1alpha1.RequestRunning, "policy"},
-		{func(f *facts) { f.of(0).Mode = backup.ModeExternal }, v1alpha1.RequestRunning, "policy"},
-		{func(f *facts) { f.paused = true }, v1alpha1.RequestRunning, "resumed"},
+		{change: func(f *facts) { f.external() }, result: v1alpha1.RequestRefused, says: "BackupsNotManaged"},
+		{change: func(f *facts) { f.Policy, f.Rejected = nil, "no Secret" }, result: v1alpha1.RequestRefused, says: "no Secret"},
+		{change: func(f *facts) { f.age(1) }, result: v1alpha1.RequestRefused, says: "ManagerTooOld shop-1"},
+		{change: func(f *facts) { f.Policy = nil }, result: v1alpha1.RequestRunning, says: "policy"},
+		{change: func(f *facts) { f.of(0).Mode = backup.ModeExternal }, result: v1alpha1.RequestRunning, says: "policy"},
+		{change: func(f *facts) { f.paused = true }, result: v1alpha1.RequestRunning, says: "resumed"},
 	} {
 		f, p := backedUp(), requested("")
 		c.change(&f)

@@ -37,11 +37,11 @@ type facts struct {
 type wait struct{ reason, message string }
 
 func working(format string, args ...any) wait {
-	return wait{v1alpha1.ReasonEncrypting, fmt.Sprintf(format, args...)}
+	return wait{reason: v1alpha1.ReasonEncrypting, message: fmt.Sprintf(format, args...)}
 }
 
 func blocked(format string, args ...any) wait {
-	return wait{v1alpha1.ReasonEncryptionBlocked, fmt.Sprintf(format, args...)}
+	return wait{reason: v1alpha1.ReasonEncryptionBlocked, message: fmt.Sprintf(format, args...)}
 }
 
 func (f facts) commands() advice.Server {
@@ -104,7 +104,7 @@ func (f facts) source(newest ag.NewestCertificate) wait {
 	case managed && (f.backup.Policy == nil || f.backup.Rejected != ""):
 		return blocked("spec.backup is not in force: %s", cmp.Or(f.backup.Rejected, "it has no archive yet"))
 	case managed && f.backup.SavedKey != f.backup.Policy.Recipient:
-		return wait{v1alpha1.ReasonRecoveryKeyNotSaved, fmt.Sprintf("the recovery key exists only in this cluster, and without it nothing encrypted can be restored. "+
+		return wait{reason: v1alpha1.ReasonRecoveryKeyNotSaved, message: fmt.Sprintf("the recovery key exists only in this cluster, and without it nothing encrypted can be restored. "+
 			"Store it elsewhere (%s), then run: %s", f.commands().RecoveryKey(), f.commands().RecoveryKeySaved())}
 	case report.Error != "":
 		return blocked("%s %s", f.primary.Name, report.Error)

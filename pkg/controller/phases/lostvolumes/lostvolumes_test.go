@@ -165,14 +165,14 @@ func TestANodeThatIsGone(t *testing.T) {
 		change func(*world)
 		later  string
 	}{
-		"without automaticReseed": {func(w *world) { w.group.Spec.AutomaticReseed = false }, "kubectl mssql reinit shop shop-2 -n sales"},
-		"it may hold more":        {func(w *world) { w.report.Authority.Notes.MayHoldMore = []string{"shop-2"} }, "forced failover"},
-		"its server is connected": {func(w *world) { w.report.Snapshot.Replicas[2].Remote.Connected = true }, "still connected"},
-		"there is no primary":     {func(w *world) { w.report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving }, "there is no primary"},
-		"without the right":       {func(w *world) { w.right = false }, "kubectl mssql reinit shop shop-2 -n sales"},
-		"it has a database outside the group": {func(w *world) {
+		"without automaticReseed": {change: func(w *world) { w.group.Spec.AutomaticReseed = false }, later: "kubectl mssql reinit shop shop-2 -n sales"},
+		"it may hold more":        {change: func(w *world) { w.report.Authority.Notes.MayHoldMore = []string{"shop-2"} }, later: "forced failover"},
+		"its server is connected": {change: func(w *world) { w.report.Snapshot.Replicas[2].Remote.Connected = true }, later: "still connected"},
+		"there is no primary":     {change: func(w *world) { w.report.Snapshot.Replicas[0].Local.Role = ag.RoleResolving }, later: "there is no primary"},
+		"without the right":       {change: func(w *world) { w.right = false }, later: "kubectl mssql reinit shop shop-2 -n sales"},
+		"it has a database outside the group": {change: func(w *world) {
 			w.group.Status.OutsideDatabases = []v1alpha1.OutsideDatabase{{Name: "own", Replicas: []string{"shop-2"}}}
-		}, "database own"},
+		}, later: "database own"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -231,9 +231,9 @@ func TestDataAndLogVolumeAreOneUnit(t *testing.T) {
 		lose func(*world)
 		left []string
 	}{
-		"the data PVC is deleted": {func(w *world) { w.deleteClaims("data-shop-2") }, []string{"log", "tempdb"}},
-		"the log PVC is deleted":  {func(w *world) { w.deleteClaims("log-shop-2") }, []string{"data", "tempdb"}},
-		"the log PVC is Lost":     {func(w *world) { w.unbind("log-shop-2") }, []string{"data", "log", "tempdb"}},
+		"the data PVC is deleted": {lose: func(w *world) { w.deleteClaims("data-shop-2") }, left: []string{"log", "tempdb"}},
+		"the log PVC is deleted":  {lose: func(w *world) { w.deleteClaims("log-shop-2") }, left: []string{"data", "tempdb"}},
+		"the log PVC is Lost":     {lose: func(w *world) { w.unbind("log-shop-2") }, left: []string{"data", "log", "tempdb"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

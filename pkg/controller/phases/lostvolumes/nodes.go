@@ -32,7 +32,7 @@ func homes(volume *corev1.PersistentVolume) []home {
 			return nil
 		}
 		for _, value := range requirements[i].Values {
-			all = append(all, home{strings.TrimPrefix(requirements[i].Key, metav1.ObjectNameField), value})
+			all = append(all, home{label: strings.TrimPrefix(requirements[i].Key, metav1.ObjectNameField), value: value})
 		}
 	}
 	return all

@@ -52,23 +52,23 @@ func TestDecide_OnlyFitVolumesMove(t *testing.T) {
 		moves    bool
 		change   func(*Facts)
 	}{
-		{"", true, func(*Facts) {}},
-		{"no other node", true, only("zone")},
-		{"no other node", true, func(f *Facts) {
+		{obstacle: "", moves: true, change: func(*Facts) {}},
+		{obstacle: "no other node", moves: true, change: only("zone")},
+		{obstacle: "no other node", moves: true, change: func(f *Facts) {
 			f.Cluster[1].Spec.Taints = []corev1.Taint{{Key: "gpu", Effect: corev1.TaintEffectNoSchedule}}
 		}},
-		{"no other node", true, func(f *Facts) { f.Placement.NodeSelector = map[string]string{"zone": "a"} }},
-		{"local to its node", false, only(corev1.LabelHostname)},
-		{"not a CSI volume", false, func(f *Facts) { f.Volumes[0].PV.Spec.CSI = nil }},
-		{"not that of its StorageClass", false, func(f *Facts) { f.Volumes[0].PV.Spec.CSI.Driver = "other" }},
-		{"several nodes", false, func(f *Facts) {
+		{obstacle: "no other node", moves: true, change: func(f *Facts) { f.Placement.NodeSelector = map[string]string{"zone": "a"} }},
+		{obstacle: "local to its node", moves: false, change: only(corev1.LabelHostname)},
+		{obstacle: "not a CSI volume", moves: false, change: func(f *Facts) { f.Volumes[0].PV.Spec.CSI = nil }},
+		{obstacle: "not that of its StorageClass", moves: false, change: func(f *Facts) { f.Volumes[0].PV.Spec.CSI.Driver = "other" }},
+		{obstacle: "several nodes", moves: false, change: func(f *Facts) {
 			f.Volumes[0].PV.Spec.AccessModes = []corev1.PersistentVolumeAccessMode{corev1.ReadWriteMany}
 		}},
-		{"was deleted", false, func(f *Facts) { f.Classes = nil }},
-		{"has not confirmed", false, func(f *Facts) { f.Classes["disk"].Annotations = nil }},
-		{"not attached", false, func(f *Facts) { f.Attachments = nil }},
-		{"not attached", false, func(f *Facts) { f.Attachments["va"].Finalizers = nil }},
-		{"older instance manager", false, func(f *Facts) { f.Manager.Level-- }},
+		{obstacle: "was deleted", moves: false, change: func(f *Facts) { f.Classes = nil }},
+		{obstacle: "has not confirmed", moves: false, change: func(f *Facts) { f.Classes["disk"].Annotations = nil }},
+		{obstacle: "not attached", moves: false, change: func(f *Facts) { f.Attachments = nil }},
+		{obstacle: "not attached", moves: false, change: func(f *Facts) { f.Attachments["va"].Finalizers = nil }},
+		{obstacle: "older instance manager", moves: false, change: func(f *Facts) { f.Manager.Level-- }},
 	} {
 		f := running()
 		c.change(&f)
@@ -92,11 +92,11 @@ func TestDecide_AMountEndsWithARebootOrAnOrdinaryDetach(t *testing.T) {
 		change func(*corev1.Node)
 		stays  bool
 	}{
-		"Ready throughout": {func(*corev1.Node) {}, false},
-		"rebooted":         {func(n *corev1.Node) { n.Status = corev1.NodeStatus{NodeInfo: corev1.NodeSystemInfo{BootID: "2"}} }, false},
-		"NotReady":         {func(n *corev1.Node) { n.Status.Conditions = nil }, true},
-		"Ready again":      {func(n *corev1.Node) { n.Status.Conditions[0].LastTransitionTime = metav1.Unix(1e9, 0) }, true},
-		"out of service":   {func(n *corev1.Node) { n.Spec.Taints = []corev1.Taint{{Key: corev1.TaintNodeOutOfService}} }, true},
+		"Ready throughout": {change: func(*corev1.Node) {}, stays: false},
+		"rebooted":         {change: func(n *corev1.Node) { n.Status = corev1.NodeStatus{NodeInfo: corev1.NodeSystemInfo{BootID: "2"}} }, stays: false},
+		"NotReady":         {change: func(n *corev1.Node) { n.Status.Conditions = nil }, stays: true},
+		"Ready again":      {change: func(n *corev1.Node) { n.Status.Conditions[0].LastTransitionTime = metav1.Unix(1e9, 0) }, stays: true},
+		"out of service":   {change: func(n *corev1.Node) { n.Spec.Taints = []corev1.Taint{{Key: corev1.TaintNodeOutOfService}} }, stays: true},
 	} {
 		f := running()
 		f.Nodes["a"].Status.NodeInfo.BootID = "1"

@@ -184,7 +184,7 @@ func (m *Mover) saw(node string, ready bool, now time.Time) time.Duration {
 	if m.notReady == nil {
 		m.notReady = map[string]sighting{}
 	}
-	m.notReady[node] = sighting{cmp.Or(m.notReady[node].first, now), now}
+	m.notReady[node] = sighting{first: cmp.Or(m.notReady[node].first, now), last: now}
 	return now.Sub(m.notReady[node].first)
 }
 

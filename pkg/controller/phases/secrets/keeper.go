@@ -54,5 +54,5 @@ type Keeper struct {
 
 // Forget drops the remembered operator password of a resource that was deleted.
 func (s *Keeper) Forget(kind string, name types.NamespacedName) {
-	s.operatorPasswords.Delete(resourceKey{kind, name})
+	s.operatorPasswords.Delete(resourceKey{kind: kind, name: name})
 }

@@ -42,7 +42,7 @@ func (s *Keeper) operatorSecret(ctx context.Context, sc *scope.Scope) error {
 	if err != nil {
 		return err
 	}
-	key := resourceKey{sc.Server.Kind, client.ObjectKeyFromObject(sc.Resource)}
+	key := resourceKey{kind: sc.Server.Kind, name: client.ObjectKeyFromObject(sc.Resource)}
 	if secret != nil && secret.Annotations[v1alpha1.AnnotationLogin] != "" {
 		// The author of that login knows the password, and would get the rights of the operator's login.
 		sc.Refuse(v1alpha1.ReasonNameTaken, fmt.Sprintf("Secret %s belongs to the SQLServerLogin %s, and the operator needs that name for its own password: delete that object and the Secret",
@@ -51,7 +51,7 @@ func (s *Keeper) operatorSecret(ctx context.Context, sc *scope.Scope) error {
 	}
 	if secret != nil {
 		if password := secret.Data[desired.KeyPassword]; len(password) > 0 {
-			s.operatorPasswords.Store(key, seenPassword{sc.Server.UID, string(password)})
+			s.operatorPasswords.Store(key, seenPassword{resource: sc.Server.UID, password: string(password)})
 		} else {
 			sc.Refuse(v1alpha1.ReasonSecretKeyMissing, fmt.Sprintf("Secret %s has no key %s: restore it, or delete the Secret so that the operator creates it again", name, desired.KeyPassword))
 		}

@@ -71,35 +71,35 @@ func TestWanted(t *testing.T) {
 		volumes     []Volume
 		want        string
 	}{
-		"no PVC yet":                         {"100Gi", "1Ti", nil, "100Gi"},
-		"no limit, no growth":                {"100Gi", "", []Volume{volume(100, 99), volume(200, 10)}, "100Gi"},
-		"below 85%":                          {"100Gi", "1Ti", []Volume{volume(100, 84.9)}, "100Gi"},
-		"at 85%":                             {"100Gi", "1Ti", []Volume{volume(100, 85)}, "120Gi"},
-		"the fullest decides":                {"100Gi", "1Ti", []Volume{volume(100, 10), volume(100, 100), volume(100, 86)}, "139Gi"},
-		"whole GiB":                          {"1Gi", "1Ti", []Volume{volume(1, 90)}, "2Gi"},
-		"the last step is short":             {"100Gi", "110G", []Volume{volume(100, 90)}, "110000000000"},
-		"at the limit":                       {"100Gi", "120Gi", []Volume{volume(120, 99)}, "120Gi"},
-		"the spec is below the PVCs":         {"10Gi", "1Ti", []Volume{volume(100, 10)}, "100Gi"},
-		"the spec is above a step":           {"300Gi", "1Ti", []Volume{volume(100, 90)}, "300Gi"},
-		"a smaller one catches up first":     {"100Gi", "1Ti", []Volume{volume(120, 10), volume(100, 100)}, "120Gi"},
-		"but not beyond the limit":           {"100Gi", "150Gi", []Volume{volume(900, 10), volume(100, 10)}, "150Gi"},
-		"a step is pending":                  {"100Gi", "1Ti", []Volume{volume(100, 100).asks("120Gi")}, "120Gi"},
-		"a lower limit ends a failing step":  {"100Gi", "110Gi", []Volume{volume(100, 100).asks("120Gi")}, "110Gi"},
-		"measured before the step ended":     {"100Gi", "1Ti", []Volume{volume(120, 0).measured(100, 99)}, "120Gi"},
-		"a replica that is down delays none": {"100Gi", "1Ti", []Volume{volume(120, 85), volume(100, 0).silent().asks("120Gi")}, "144Gi"},
-		"not measured":                       {"100Gi", "1Ti", []Volume{volume(100, 0).silent()}, "100Gi"},
-		"the node's file system":             {"100Gi", "1Ti", []Volume{volume(100, 0).measured(500, 95)}, "100Gi"},
-		"another kind":                       {"100Gi", "1Ti", []Volume{volume(100, 10), log}, "100Gi"},
-		"a backup does not fit":              {"100Gi", "1Ti", []Volume{volume(100, 75).needs(112)}, "140Gi"},
-		"it has grown for that backup":       {"100Gi", "1Ti", []Volume{volume(140, 54).needs(112)}, "140Gi"},
-		"no backup lifts the limit":          {"100Gi", "110Gi", []Volume{volume(100, 75).needs(112)}, "110Gi"},
-		"a restore gets all at once":         {"100Gi", "1Ti", []Volume{volume(100, 10).awaits(400), volume(100, 10)}, "500Gi"},
-		"it has grown for that restore":      {"100Gi", "1Ti", []Volume{volume(500, 2).awaits(400)}, "500Gi"},
-		"no restore lifts the limit":         {"100Gi", "450Gi", []Volume{volume(100, 10).awaits(400)}, "450Gi"},
-		"fills fast":                         {"100Gi", "1Ti", []Volume{volume(100, 60).fullIn(9 * time.Minute)}, "145Gi"},
-		"very fast: twice at most":           {"100Gi", "1Ti", []Volume{volume(100, 60).fullIn(time.Minute)}, "200Gi"},
-		"fills, but there is time":           {"100Gi", "1Ti", []Volume{volume(100, 80).fullIn(time.Hour)}, "100Gi"},
-		"a first load into an empty volume":  {"100Gi", "1Ti", []Volume{volume(100, 30).fullIn(time.Minute)}, "100Gi"},
+		"no PVC yet":                         {size: "100Gi", limit: "1Ti", volumes: nil, want: "100Gi"},
+		"no limit, no growth":                {size: "100Gi", limit: "", volumes: []Volume{volume(100, 99), volume(200, 10)}, want: "100Gi"},
+		"below 85%":                          {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 84.9)}, want: "100Gi"},
+		"at 85%":                             {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 85)}, want: "120Gi"},
+		"the fullest decides":                {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 10), volume(100, 100), volume(100, 86)}, want: "139Gi"},
+		"whole GiB":                          {size: "1Gi", limit: "1Ti", volumes: []Volume{volume(1, 90)}, want: "2Gi"},
+		"the last step is short":             {size: "100Gi", limit: "110G", volumes: []Volume{volume(100, 90)}, want: "110000000000"},
+		"at the limit":                       {size: "100Gi", limit: "120Gi", volumes: []Volume{volume(120, 99)}, want: "120Gi"},
+		"the spec is below the PVCs":         {size: "10Gi", limit: "1Ti", volumes: []Volume{volume(100, 10)}, want: "100Gi"},
+		"the spec is above a step":           {size: "300Gi", limit: "1Ti", volumes: []Volume{volume(100, 90)}, want: "300Gi"},
+		"a smaller one catches up first":     {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(120, 10), volume(100, 100)}, want: "120Gi"},
+		"but not beyond the limit":           {size: "100Gi", limit: "150Gi", volumes: []Volume{volume(900, 10), volume(100, 10)}, want: "150Gi"},
+		"a step is pending":                  {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 100).asks("120Gi")}, want: "120Gi"},
+		"a lower limit ends a failing step":  {size: "100Gi", limit: "110Gi", volumes: []Volume{volume(100, 100).asks("120Gi")}, want: "110Gi"},
+		"measured before the step ended":     {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(120, 0).measured(100, 99)}, want: "120Gi"},
+		"a replica that is down delays none": {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(120, 85), volume(100, 0).silent().asks("120Gi")}, want: "144Gi"},
+		"not measured":                       {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 0).silent()}, want: "100Gi"},
+		"the node's file system":             {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 0).measured(500, 95)}, want: "100Gi"},
+		"another kind":                       {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 10), log}, want: "100Gi"},
+		"a backup does not fit":              {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 75).needs(112)}, want: "140Gi"},
+		"it has grown for that backup":       {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(140, 54).needs(112)}, want: "140Gi"},
+		"no backup lifts the limit":          {size: "100Gi", limit: "110Gi", volumes: []Volume{volume(100, 75).needs(112)}, want: "110Gi"},
+		"a restore gets all at once":         {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 10).awaits(400), volume(100, 10)}, want: "500Gi"},
+		"it has grown for that restore":      {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(500, 2).awaits(400)}, want: "500Gi"},
+		"no restore lifts the limit":         {size: "100Gi", limit: "450Gi", volumes: []Volume{volume(100, 10).awaits(400)}, want: "450Gi"},
+		"fills fast":                         {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 60).fullIn(9 * time.Minute)}, want: "145Gi"},
+		"very fast: twice at most":           {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 60).fullIn(time.Minute)}, want: "200Gi"},
+		"fills, but there is time":           {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 80).fullIn(time.Hour)}, want: "100Gi"},
+		"a first load into an empty volume":  {size: "100Gi", limit: "1Ti", volumes: []Volume{volume(100, 30).fullIn(time.Minute)}, want: "100Gi"},
 	} {
 		spec := v1alpha1.Volume{Kind: v1alpha1.VolumeData, Size: resource.MustParse(c.size)}
 		if c.limit != "" {
@@ -122,7 +122,7 @@ type watcher struct {
 func (w *watcher) see(v Volume, at time.Time) (metav1.ConditionStatus, string, string) {
 	s := &v1alpha1.VolumeStatus{Requested: v.Claim.Spec.Resources.Requests.Storage().String(), Capacity: v.Claim.Status.Capacity.Storage().String(), Message: w.note}
 	ShowUse(s, w.shown, v.Use, at)
-	w.Namespace, w.Name, w.shown, w.Volumes, w.Unmeasured = "db", "demo", s, []Seen{{v, *s, w.waits}}, nil
+	w.Namespace, w.Name, w.shown, w.Volumes, w.Unmeasured = "db", "demo", s, []Seen{{Volume: v, Status: *s, LogWaitsFor: w.waits}}, nil
 	if v.Use == nil {
 		w.Unmeasured = []string{"demo-0 does not respond"}
 	}
@@ -140,9 +140,9 @@ func TestPressure_HasHysteresis(t *testing.T) {
 		shown   int32
 		status  metav1.ConditionStatus
 	}{
-		{silent, 0, "Unknown"}, {49, 45, "False"}, {50.1, 50, "False"}, {49.9, 50, "False"}, {47, 45, "False"}, {silent, 45, "Unknown"},
-		{84.9, 80, "False"}, {85.1, 85, "True"}, {84.9, 85, "True"}, {silent, 85, "True"}, {80.1, 80, "True"}, {79.9, 80, "False"},
-		{84, 80, "False"}, {99.2, 100, "True"},
+		{percent: silent, shown: 0, status: "Unknown"}, {percent: 49, shown: 45, status: "False"}, {percent: 50.1, shown: 50, status: "False"}, {percent: 49.9, shown: 50, status: "False"}, {percent: 47, shown: 45, status: "False"}, {percent: silent, shown: 45, status: "Unknown"},
+		{percent: 84.9, shown: 80, status: "False"}, {percent: 85.1, shown: 85, status: "True"}, {percent: 84.9, shown: 85, status: "True"}, {percent: silent, shown: 85, status: "True"}, {percent: 80.1, shown: 80, status: "True"}, {percent: 79.9, shown: 80, status: "False"},
+		{percent: 84, shown: 80, status: "False"}, {percent: 99.2, shown: 100, status: "True"},
 	} {
 		v := volume(60, step.percent)
 		if step.percent == silent {
@@ -188,16 +188,16 @@ func TestPressure_SaysWhatHappensNext(t *testing.T) {
 		v            Volume
 		reason, want string
 	}{
-		{watcher{}, volume(60, 87).fullIn(9 * time.Hour), "VolumeFilling", "the data volume of demo-0 (60Gi) is about 85% full: at the current rate it is full at 2027-01-04T18:00:00Z; " +
+		{w: watcher{}, v: volume(60, 87).fullIn(9 * time.Hour), reason: "VolumeFilling", want: "the data volume of demo-0 (60Gi) is about 85% full: at the current rate it is full at 2027-01-04T18:00:00Z; " +
 			"it does not grow automatically, because spec.storage.growth.maxSize is not set; hint: kubectl mssql resize demo --storage 90Gi -n db"},
-		{watcher{}, volume(60, 100).upTo("60Gi"), "GrowthLimitReached", "is full: writes fail as soon as a file must grow; it has reached the 60Gi of spec.storage.growth.maxSize; hint: kubectl mssql resize demo --max-storage 90Gi -n db"},
-		{watcher{note: "exceeded quota"}, volume(60, 90).upTo("1Ti"), "ExpansionUnsupported", "it cannot be expanded: exceeded quota"},
-		{watcher{note: "from 60Gi to 80Gi"}, volume(60, 90).asks("80Gi").upTo("80Gi"), "VolumeFilling", "it is being expanded to 80Gi"},
-		{watcher{}, failing, "VolumeFilling", "failed, and Kubernetes tries again: wait 6 hours"},
-		{watcher{}, volume(60, 0).measured(500, 90), "ExpansionUnsupported", "only free space on that file system helps"},
-		{watcher{}, volume(60, 0).measured(20, 90).upTo("1Ti"), "VolumeFilling", "its file system is smaller than its PVC"},
-		{watcher{Server: Server{Paused: true}}, volume(60, 90).upTo("1Ti"), "VolumeFilling", "hint: kubectl mssql resume demo -n db"},
-		{watcher{waits: []string{"demo-2"}}, held, "VolumeFilling", "cannot be truncated until it reaches demo-2, and takes over 50% of the volume"},
+		{w: watcher{}, v: volume(60, 100).upTo("60Gi"), reason: "GrowthLimitReached", want: "is full: writes fail as soon as a file must grow; it has reached the 60Gi of spec.storage.growth.maxSize; hint: kubectl mssql resize demo --max-storage 90Gi -n db"},
+		{w: watcher{note: "exceeded quota"}, v: volume(60, 90).upTo("1Ti"), reason: "ExpansionUnsupported", want: "it cannot be expanded: exceeded quota"},
+		{w: watcher{note: "from 60Gi to 80Gi"}, v: volume(60, 90).asks("80Gi").upTo("80Gi"), reason: "VolumeFilling", want: "it is being expanded to 80Gi"},
+		{w: watcher{}, v: failing, reason: "VolumeFilling", want: "failed, and Kubernetes tries again: wait 6 hours"},
+		{w: watcher{}, v: volume(60, 0).measured(500, 90), reason: "ExpansionUnsupported", want: "only free space on that file system helps"},
+		{w: watcher{}, v: volume(60, 0).measured(20, 90).upTo("1Ti"), reason: "VolumeFilling", want: "its file system is smaller than its PVC"},
+		{w: watcher{Server: Server{Paused: true}}, v: volume(60, 90).upTo("1Ti"), reason: "VolumeFilling", want: "hint: kubectl mssql resume demo -n db"},
+		{w: watcher{waits: []string{"demo-2"}}, v: held, reason: "VolumeFilling", want: "cannot be truncated until it reaches demo-2, and takes over 50% of the volume"},
 	} {
 		if status, reason, message := c.w.see(c.v, now); status != "True" || reason != c.reason || !strings.Contains(message, c.want) {
 			t.Errorf("%s, %s: %s\nwant %s: %s", status, reason, message, c.reason, c.want)

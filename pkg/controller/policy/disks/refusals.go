@@ -46,5 +46,5 @@ func (r *Refusals) Add(claim types.UID, generation int64, now time.Time, err err
 	}
 	maps.DeleteFunc(r.last, func(_ types.UID, old refusal) bool { return now.Sub(old.until) > longestPause })
 	pause := min(max(2*r.last[claim].pause, firstPause), longestPause)
-	r.last[claim] = refusal{err, generation, now.Add(pause), pause}
+	r.last[claim] = refusal{err: err, generation: generation, until: now.Add(pause), pause: pause}
 }

@@ -17,15 +17,15 @@ func ofBackup(b *v1alpha1.BackupSpec) []string {
 		name string
 		set  bool
 	}{
-		{"fullSchedule", b.FullSchedule != ""},
-		{"differentialSchedule", b.DifferentialSchedule != ""},
-		{"logIntervalSeconds", b.LogIntervalSeconds != 0},
-		{"maxLogBackupsPerDay", b.MaxLogBackupsPerDay != 0},
-		{"retentionDays", b.RetentionDays != 0},
-		{"recoveryPublicKey", b.RecoveryPublicKey != ""},
-		{"restoreTest", b.RestoreTest != nil},
+		{name: "fullSchedule", set: b.FullSchedule != ""},
+		{name: "differentialSchedule", set: b.DifferentialSchedule != ""},
+		{name: "logIntervalSeconds", set: b.LogIntervalSeconds != 0},
+		{name: "maxLogBackupsPerDay", set: b.MaxLogBackupsPerDay != 0},
+		{name: "retentionDays", set: b.RetentionDays != 0},
+		{name: "recoveryPublicKey", set: b.RecoveryPublicKey != ""},
+		{name: "restoreTest", set: b.RestoreTest != nil},
 		// With DiscardLog, the transaction log of an excluded database is kept.
-		{"excludedDatabases", len(b.ExcludedDatabases) > 0 && b.Mode == v1alpha1.BackupExternal},
+		{name: "excludedDatabases", set: len(b.ExcludedDatabases) > 0 && b.Mode == v1alpha1.BackupExternal},
 	} {
 		if f.set {
 			fields = append(fields, "backup."+f.name)

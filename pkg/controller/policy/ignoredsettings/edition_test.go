@@ -14,15 +14,15 @@ func TestOtherEdition(t *testing.T) {
 		runs    string
 		differs bool
 	}{
-		{"Developer", "Enterprise Developer Edition (64-bit)", false},
-		{"EnterpriseDeveloper", "Developer Edition (64-bit)", false},
-		{"StandardDeveloper", "Standard Developer Edition (64-bit)", false},
-		{"EnterpriseCore", "Enterprise Edition: Core-based Licensing (64-bit)", false},
-		{"Evaluation", "Enterprise Evaluation Edition (64-bit)", false},
-		{"Standard", "", false},
-		{"Enterprise", "Enterprise Evaluation Edition (64-bit)", true},
-		{"Enterprise", "Enterprise Developer Edition (64-bit)", true},
-		{"Standard", "Standard Developer Edition (64-bit)", true},
+		{spec: "Developer", runs: "Enterprise Developer Edition (64-bit)", differs: false},
+		{spec: "EnterpriseDeveloper", runs: "Developer Edition (64-bit)", differs: false},
+		{spec: "StandardDeveloper", runs: "Standard Developer Edition (64-bit)", differs: false},
+		{spec: "EnterpriseCore", runs: "Enterprise Edition: Core-based Licensing (64-bit)", differs: false},
+		{spec: "Evaluation", runs: "Enterprise Evaluation Edition (64-bit)", differs: false},
+		{spec: "Standard", runs: "", differs: false},
+		{spec: "Enterprise", runs: "Enterprise Evaluation Edition (64-bit)", differs: true},
+		{spec: "Enterprise", runs: "Enterprise Developer Edition (64-bit)", differs: true},
+		{spec: "Standard", runs: "Standard Developer Edition (64-bit)", differs: true},
 	} {
 		r := Running{Server: desired.Server{Spec: &v1alpha1.ServerSpec{Edition: c.spec}, Replicas: []string{"db-0"}}, Editions: map[string]string{"db-0": c.runs}}
 		if got := otherEdition(r); len(got) > 0 != c.differs {

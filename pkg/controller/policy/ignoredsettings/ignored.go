@@ -79,20 +79,20 @@ func byNone(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 		name string
 		set  bool
 	}{
-		{"automaticFailover.failoverThresholdSeconds", changed(a.FailoverThresholdSeconds, 30)},
-		{"automaticFailover.minTimeBetweenFailoversSeconds", changed(a.MinTimeBetweenFailoversSeconds, 60)},
-		{"automaticFailover.crashLoopDelaySeconds", a.CrashLoopDelaySeconds > 0},
-		{"automaticFailover.failsafeHoldOffSeconds", changed(a.FailsafeHoldOffSeconds, 300)},
-		{"automaticFailover.primaryStabilityWindowSeconds", changed(a.PrimaryStabilityWindowSeconds, 300)},
-		{"automaticFailover.healthCheck", changed(a.HealthCheck, v1alpha1.HealthCheckEnabled)},
-		{"automaticFailover.healthThreshold", changed(a.HealthThreshold, "system")},
-		{"automaticFailover.healthCheckFailures", changed(a.HealthCheckFailures, 2)},
-		{"automaticFailover.allowDataLoss", a.AllowDataLoss},
-		{"preStopFailover.timeoutSeconds", changed(g.Spec.PreStopFailover.TimeoutSeconds, 30)},
-		{"durability", g.Spec.Durability == v1alpha1.DurabilityRequired && !fixed},
-		{"relaxAfterSeconds", changed(g.Spec.RelaxAfterSeconds, 15)},
-		{"preferredPrimary", g.Spec.PreferredPrimary != ""},
-		{"preferredPrimaries", len(g.Spec.PreferredPrimaries) > 0},
+		{name: "automaticFailover.failoverThresholdSeconds", set: changed(a.FailoverThresholdSeconds, 30)},
+		{name: "automaticFailover.minTimeBetweenFailoversSeconds", set: changed(a.MinTimeBetweenFailoversSeconds, 60)},
+		{name: "automaticFailover.crashLoopDelaySeconds", set: a.CrashLoopDelaySeconds > 0},
+		{name: "automaticFailover.failsafeHoldOffSeconds", set: changed(a.FailsafeHoldOffSeconds, 300)},
+		{name: "automaticFailover.primaryStabilityWindowSeconds", set: changed(a.PrimaryStabilityWindowSeconds, 300)},
+		{name: "automaticFailover.healthCheck", set: changed(a.HealthCheck, v1alpha1.HealthCheckEnabled)},
+		{name: "automaticFailover.healthThreshold", set: changed(a.HealthThreshold, "system")},
+		{name: "automaticFailover.healthCheckFailures", set: changed(a.HealthCheckFailures, 2)},
+		{name: "automaticFailover.allowDataLoss", set: a.AllowDataLoss},
+		{name: "preStopFailover.timeoutSeconds", set: changed(g.Spec.PreStopFailover.TimeoutSeconds, 30)},
+		{name: "durability", set: g.Spec.Durability == v1alpha1.DurabilityRequired && !fixed},
+		{name: "relaxAfterSeconds", set: changed(g.Spec.RelaxAfterSeconds, 15)},
+		{name: "preferredPrimary", set: g.Spec.PreferredPrimary != ""},
+		{name: "preferredPrimaries", set: len(g.Spec.PreferredPrimaries) > 0},
 	} {
 		if f.set {
 			fields = append(fields, f.name)
@@ -161,8 +161,8 @@ func cappedThresholds(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 		name             string
 		value, byDefault int32
 	}{
-		{"failoverThresholdSeconds", a.FailoverThresholdSeconds, 30},
-		{"minTimeBetweenFailoversSeconds", a.MinTimeBetweenFailoversSeconds, 60},
+		{name: "failoverThresholdSeconds", value: a.FailoverThresholdSeconds, byDefault: 30},
+		{name: "minTimeBetweenFailoversSeconds", value: a.MinTimeBetweenFailoversSeconds, byDefault: 60},
 	} {
 		if changed(f.value, f.byDefault) && time.Duration(f.value)*time.Second > limit {
 			out = append(out, fmt.Sprintf("automaticFailover.%s is %d, but a primary that does not respond is replaced after about %s, when its write lease has expired",

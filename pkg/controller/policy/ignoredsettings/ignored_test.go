@@ -45,47 +45,47 @@ func TestSettingsWithoutEffectAreNamed(t *testing.T) {
 		change func(*group)
 		want   []string // nothing is ignored without any
 	}{
-		"defaults":            {func(*group) {}, nil},
-		"defaults under NONE": {func(g *group) { g.Spec.ClusterType = v1alpha1.ClusterTypeNone }, nil},
-		"settings under NONE": {func(g *group) {
+		"defaults":            {change: func(*group) {}, want: nil},
+		"defaults under NONE": {change: func(g *group) { g.Spec.ClusterType = v1alpha1.ClusterTypeNone }, want: nil},
+		"settings under NONE": {change: func(g *group) {
 			g.Spec.ClusterType, g.Spec.Durability, g.Spec.PreferredPrimary = v1alpha1.ClusterTypeNone, v1alpha1.DurabilityRequired, "shop-1"
 			g.Spec.RelaxAfterSeconds = 60
-		}, []string{"NONE", "durability, relaxAfterSeconds, preferredPrimary"}},
-		"a fixed number under NONE counts": {func(g *group) {
+		}, want: []string{"NONE", "durability, relaxAfterSeconds, preferredPrimary"}},
+		"a fixed number under NONE counts": {change: func(g *group) {
 			g.Spec.ClusterType, g.Spec.Durability = v1alpha1.ClusterTypeNone, v1alpha1.DurabilityRequired
 			g.Spec.RequiredSynchronizedSecondariesToCommit = ptr.To(int32(1))
-		}, nil},
-		"preferred primary": {func(g *group) { g.Spec.PreferredPrimary = "shop-1" }, nil},
-		"preferred primary, failover off": {func(g *group) {
+		}, want: nil},
+		"preferred primary": {change: func(g *group) { g.Spec.PreferredPrimary = "shop-1" }, want: nil},
+		"preferred primary, failover off": {change: func(g *group) {
 			g.Spec.PreferredPrimary, g.Spec.AutomaticFailover.Enabled = "shop-1", ptr.To(false)
-		}, []string{"preferredPrimary", "automaticFailover.enabled"}},
-		"forced failover, failover off": {func(g *group) {
+		}, want: []string{"preferredPrimary", "automaticFailover.enabled"}},
+		"forced failover, failover off": {change: func(g *group) {
 			g.Spec.AutomaticFailover.AllowDataLoss, g.Spec.AutomaticFailover.Enabled = true, ptr.To(false)
-		}, []string{"allowDataLoss", "automaticFailover.enabled"}},
-		"a documented setting of mssql.conf": {func(g *group) {
+		}, want: []string{"allowDataLoss", "automaticFailover.enabled"}},
+		"a documented setting of mssql.conf": {change: func(g *group) {
 			g.Spec.MSSQLConf = map[string]string{"memory.memorylimitmb": "4096", "traceflag.traceflag0": "3226", "sqlagent.Enabled": "true"}
-		}, nil},
-		"a misspelled setting of mssql.conf": {func(g *group) {
+		}, want: nil},
+		"a misspelled setting of mssql.conf": {change: func(g *group) {
 			g.Spec.MSSQLConf = map[string]string{"memory.memorylimit": "4096", "sqlagent.enabled": "true"}
-		}, []string{"document: memory.memorylimit. "}},
-		"preferred primary, asynchronous": {func(g *group) {
+		}, want: []string{"document: memory.memorylimit. "}},
+		"preferred primary, asynchronous": {change: func(g *group) {
 			g.Spec.PreferredPrimary, g.Spec.Replicas[1].AvailabilityMode = "shop-1", v1alpha1.AsynchronousCommit
-		}, []string{"shop-1 is AsynchronousCommit"}},
-		"threshold below the limit": {func(g *group) { g.Spec.AutomaticFailover.FailoverThresholdSeconds = 12 }, nil},
-		"a long window for the crash loop delay": {func(g *group) {
+		}, want: []string{"shop-1 is AsynchronousCommit"}},
+		"threshold below the limit": {change: func(g *group) { g.Spec.AutomaticFailover.FailoverThresholdSeconds = 12 }, want: nil},
+		"a long window for the crash loop delay": {change: func(g *group) {
 			g.Spec.AutomaticFailover.CrashLoopDelaySeconds, g.Spec.AutomaticFailover.MinTimeBetweenFailoversSeconds = 60, 600
-		}, nil},
-		"no window for the crash loop delay": {func(g *group) {
+		}, want: nil},
+		"no window for the crash loop delay": {change: func(g *group) {
 			g.Spec.AutomaticFailover.CrashLoopDelaySeconds, g.Spec.AutomaticFailover.MinTimeBetweenFailoversSeconds = 60, 0
-		}, []string{"crashLoopDelaySeconds has no effect"}},
-		"thresholds above the limit": {func(g *group) {
+		}, want: []string{"crashLoopDelaySeconds has no effect"}},
+		"thresholds above the limit": {change: func(g *group) {
 			g.Spec.AutomaticFailover.FailoverThresholdSeconds, g.Spec.AutomaticFailover.MinTimeBetweenFailoversSeconds = 90, 600
-		}, []string{"failoverThresholdSeconds is 90", "minTimeBetweenFailoversSeconds is 600"}},
-		"a node port without a port on the nodes": {func(g *group) { g.Spec.Listener.NodePort = 30001 }, []string{"listener has serviceType ClusterIP", "nodePort"}},
-		"settings of a load balancer without one": {func(g *group) {
+		}, want: []string{"failoverThresholdSeconds is 90", "minTimeBetweenFailoversSeconds is 600"}},
+		"a node port without a port on the nodes": {change: func(g *group) { g.Spec.Listener.NodePort = 30001 }, want: []string{"listener has serviceType ClusterIP", "nodePort"}},
+		"settings of a load balancer without one": {change: func(g *group) {
 			g.Spec.ReadOnlyListener.ServiceType, g.Spec.ReadOnlyListener.NodePort = corev1.ServiceTypeNodePort, 30001
 			g.Spec.ReadOnlyListener.LoadBalancerSourceRanges, g.Spec.ReadOnlyListener.LoadBalancerClass = []string{"10.0.0.0/8"}, "x"
-		}, []string{"readOnlyListener has serviceType NodePort", "no effect: loadBalancerSourceRanges, loadBalancerClass"}},
+		}, want: []string{"readOnlyListener has serviceType NodePort", "no effect: loadBalancerSourceRanges, loadBalancerClass"}},
 	} {
 		g, r := threeServers()
 		defaults(g)

@@ -115,13 +115,13 @@ func waitForNewPods(r Running) (fields, replicas []string) {
 			name  string
 			waits bool
 		}{
-			{"podLabels", differ(spec.PodLabels, want.Labels, pod.Labels)},
-			{"podAnnotations", differ(spec.PodAnnotations, want.Annotations, pod.Annotations)},
-			{"imagePullPolicy", spec.ImagePullPolicy != "" && slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool {
+			{name: "podLabels", waits: differ(spec.PodLabels, want.Labels, pod.Labels)},
+			{name: "podAnnotations", waits: differ(spec.PodAnnotations, want.Annotations, pod.Annotations)},
+			{name: "imagePullPolicy", waits: spec.ImagePullPolicy != "" && slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool {
 				return c.Name == v1alpha1.ContainerName && c.ImagePullPolicy != spec.ImagePullPolicy
 			})},
-			{"the cloud identity in serviceAccount", pod.Annotations[v1alpha1.AnnotationAccountDigest] != r.Server.AccountDigest()},
-			{"imagePullSecrets", slices.ContainsFunc(spec.ImagePullSecrets, func(s corev1.LocalObjectReference) bool {
+			{name: "the cloud identity in serviceAccount", waits: pod.Annotations[v1alpha1.AnnotationAccountDigest] != r.Server.AccountDigest()},
+			{name: "imagePullSecrets", waits: slices.ContainsFunc(spec.ImagePullSecrets, func(s corev1.LocalObjectReference) bool {
 				return !slices.Contains(pod.Spec.ImagePullSecrets, s)
 			})},
 		} {

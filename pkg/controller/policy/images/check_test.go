@@ -28,63 +28,63 @@ func TestCheck(t *testing.T) {
 		reason string
 		probes bool
 	}{
-		"at rest":           {func(f *Facts) { f.Wanted = "old" }, old, good, false},
-		"never started":     {func(f *Facts) { f.Started = false }, recorded{Accepted: "new"}, "", false},
-		"being pulled":      {func(*Facts) {}, old, v1alpha1.ReasonCheckingImage, true},
-		"wrong tag":         {func(f *Facts) { f.Probe.PullFailure = "not found" }, old, v1alpha1.ReasonImagePullFailed, true},
-		"an older build":    {func(f *Facts) { f.Probe = Finding{Done: true, Version: "16.0.1000.6"} }, recorded{Accepted: "new", Version: "16.0.1000.6"}, good, true},
-		"a newer major":     {func(f *Facts) { f.Probe = Finding{Done: true, Version: v2025} }, upgrading, good, true},
-		"an older major":    {func(f *Facts) { f.Probe = Finding{Done: true, Version: v2019} }, recorded{Accepted: "old", Refused: "new", RefusedVersion: v2019}, v1alpha1.ReasonDowngrade, true},
-		"another program":   {func(f *Facts) { f.Probe = Finding{Done: true, NoServer: true} }, recorded{Accepted: "old", Refused: "new"}, v1alpha1.ReasonNotSQLServer, true},
-		"without a version": {func(f *Facts) { f.Probe = Finding{Done: true} }, recorded{Accepted: "new"}, good, true},
+		"at rest":           {change: func(f *Facts) { f.Wanted = "old" }, want: old, reason: good, probes: false},
+		"never started":     {change: func(f *Facts) { f.Started = false }, want: recorded{Accepted: "new"}, reason: "", probes: false},
+		"being pulled":      {change: func(*Facts) {}, want: old, reason: v1alpha1.ReasonCheckingImage, probes: true},
+		"wrong tag":         {change: func(f *Facts) { f.Probe.PullFailure = "not found" }, want: old, reason: v1alpha1.ReasonImagePullFailed, probes: true},
+		"an older build":    {change: func(f *Facts) { f.Probe = Finding{Done: true, Version: "16.0.1000.6"} }, want: recorded{Accepted: "new", Version: "16.0.1000.6"}, reason: good, probes: true},
+		"a newer major":     {change: func(f *Facts) { f.Probe = Finding{Done: true, Version: v2025} }, want: upgrading, reason: good, probes: true},
+		"an older major":    {change: func(f *Facts) { f.Probe = Finding{Done: true, Version: v2019} }, want: recorded{Accepted: "old", Refused: "new", RefusedVersion: v2019}, reason: v1alpha1.ReasonDowngrade, probes: true},
+		"another program":   {change: func(f *Facts) { f.Probe = Finding{Done: true, NoServer: true} }, want: recorded{Accepted: "old", Refused: "new"}, reason: v1alpha1.ReasonNotSQLServer, probes: true},
+		"without a version": {change: func(f *Facts) { f.Probe = Finding{Done: true} }, want: recorded{Accepted: "new"}, reason: good, probes: true},
 		"a newer major without the edition": {
-			func(f *Facts) { f.Edition, f.Probe = "Web", Finding{Done: true, Version: v2025} },
-			recorded{Accepted: "old", Refused: "new", RefusedVersion: v2025}, v1alpha1.ReasonEditionNotInVersion, true,
+			change: func(f *Facts) { f.Edition, f.Probe = "Web", Finding{Done: true, Version: v2025} },
+			want:   recorded{Accepted: "old", Refused: "new", RefusedVersion: v2025}, reason: v1alpha1.ReasonEditionNotInVersion, probes: true,
 		},
 		"an older major without the edition": {
-			func(f *Facts) {
+			change: func(f *Facts) {
 				f.Edition, f.Primary.Version, f.Probe = "StandardDeveloper", "", Finding{Done: true, Version: v2022}
 			},
-			recorded{Accepted: "old", Refused: "new", RefusedVersion: v2022}, v1alpha1.ReasonEditionNotInVersion, true,
+			want: recorded{Accepted: "old", Refused: "new", RefusedVersion: v2022}, reason: v1alpha1.ReasonEditionNotInVersion, probes: true,
 		},
 		"an update of a server that runs although its version should lack the edition": {
-			func(f *Facts) {
+			change: func(f *Facts) {
 				f.Edition, f.Primary.Version, f.Probe = "Web", v2025, Finding{Done: true, Version: v2025}
-			}, recorded{Accepted: "new", Version: v2025}, good, true,
+			}, want: recorded{Accepted: "new", Version: v2025}, reason: good, probes: true,
 		},
 		"without a version, but with Microsoft's tag": {
-			func(f *Facts) { f.Wanted, f.Probe = microsofts, Finding{Done: true} }, recorded{Accepted: "old", Refused: microsofts, RefusedVersion: "15"}, v1alpha1.ReasonDowngrade, true,
+			change: func(f *Facts) { f.Wanted, f.Probe = microsofts, Finding{Done: true} }, want: recorded{Accepted: "old", Refused: microsofts, RefusedVersion: "15"}, reason: v1alpha1.ReasonDowngrade, probes: true,
 		},
 		"without a version, but with Microsoft's tag in another repository": {
-			func(f *Facts) { f.Wanted, f.Probe, f.Manual = mirrored, Finding{Done: true}, true }, recorded{Accepted: mirrored, Version: "16"}, good, true,
+			change: func(f *Facts) { f.Wanted, f.Probe, f.Manual = mirrored, Finding{Done: true}, true }, want: recorded{Accepted: mirrored, Version: "16"}, reason: good, probes: true,
 		},
 		"without a version, where a person starts an upgrade": {
-			func(f *Facts) { f.Wanted, f.Probe, f.Manual = dated, Finding{Done: true}, true }, recorded{Accepted: dated, Previous: "old"}, good, true,
+			change: func(f *Facts) { f.Wanted, f.Probe, f.Manual = dated, Finding{Done: true}, true }, want: recorded{Accepted: dated, Previous: "old"}, reason: good, probes: true,
 		},
 		"without a version, after the restart": {
-			func(f *Facts) {
+			change: func(f *Facts) {
 				f.Recorded, f.Primary.Image, f.Manual = recorded{Accepted: "new", Previous: "old"}, "new", true
-			}, recorded{Accepted: "new"}, good, false,
+			}, want: recorded{Accepted: "new"}, reason: good, probes: false,
 		},
 		"a newer major while the primary has no pod": {
-			func(f *Facts) { f.Primary, f.Probe = Server{Version: v2022}, Finding{Done: true, Version: v2025} }, upgrading, good, true,
+			change: func(f *Facts) { f.Primary, f.Probe = Server{Version: v2022}, Finding{Done: true, Version: v2025} }, want: upgrading, reason: good, probes: true,
 		},
-		"a wrong tag during an upgrade": {func(f *Facts) { f.Recorded, f.Wanted, f.Probe.PullFailure = upgrading, "wrong", "no" }, upgrading, v1alpha1.ReasonImagePullFailed, true},
-		"taken back":                    {func(f *Facts) { f.Recorded, f.Wanted = upgrading, "old" }, recorded{Accepted: "old", Version: v2022}, good, false},
-		"switched over":                 {func(f *Facts) { f.Recorded, f.Primary = upgrading, Server{"new", v2025, true} }, recorded{Accepted: "new", Version: v2025}, good, false},
+		"a wrong tag during an upgrade": {change: func(f *Facts) { f.Recorded, f.Wanted, f.Probe.PullFailure = upgrading, "wrong", "no" }, want: upgrading, reason: v1alpha1.ReasonImagePullFailed, probes: true},
+		"taken back":                    {change: func(f *Facts) { f.Recorded, f.Wanted = upgrading, "old" }, want: recorded{Accepted: "old", Version: v2022}, reason: good, probes: false},
+		"switched over":                 {change: func(f *Facts) { f.Recorded, f.Primary = upgrading, Server{Image: "new", Version: v2025, Ready: true} }, want: recorded{Accepted: "new", Version: v2025}, reason: good, probes: false},
 		"taken back, but a failover has upgraded the databases": {
-			func(f *Facts) {
-				f.Recorded, f.Wanted, f.Primary = recorded{Accepted: "old", Version: v2022}, "old", Server{"new", v2025, true}
+			change: func(f *Facts) {
+				f.Recorded, f.Wanted, f.Primary = recorded{Accepted: "old", Version: v2022}, "old", Server{Image: "new", Version: v2025, Ready: true}
 			},
-			recorded{Accepted: "new", Version: v2025, Refused: "old", RefusedVersion: v2022}, v1alpha1.ReasonDowngrade, false,
+			want: recorded{Accepted: "new", Version: v2025, Refused: "old", RefusedVersion: v2022}, reason: v1alpha1.ReasonDowngrade, probes: false,
 		},
 		"after an older operator, with an image that admission rewrites": {
-			func(f *Facts) { f.Recorded, f.RolledOut, f.Primary.Image = recorded{}, true, "mirror/new" }, recorded{Accepted: "new"}, good, false,
+			change: func(f *Facts) { f.Recorded, f.RolledOut, f.Primary.Image = recorded{}, true, "mirror/new" }, want: recorded{Accepted: "new"}, reason: good, probes: false,
 		},
-		"after an older operator, in its rollout":     {func(f *Facts) { f.Recorded, f.Ready = recorded{}, []string{"old", "new"} }, recorded{Accepted: "new"}, good, false},
-		"after an older operator, before its rollout": {func(f *Facts) { f.Recorded = recorded{} }, old, v1alpha1.ReasonCheckingImage, true},
+		"after an older operator, in its rollout":     {change: func(f *Facts) { f.Recorded, f.Ready = recorded{}, []string{"old", "new"} }, want: recorded{Accepted: "new"}, reason: good, probes: false},
+		"after an older operator, before its rollout": {change: func(f *Facts) { f.Recorded = recorded{} }, want: old, reason: v1alpha1.ReasonCheckingImage, probes: true},
 	} {
-		f := Facts{Wanted: "new", Recorded: old, Started: true, Ready: []string{"old"}, Primary: Server{"old", v2022, true}, Probe: Finding{Pod: "db-probe"}}
+		f := Facts{Wanted: "new", Recorded: old, Started: true, Ready: []string{"old"}, Primary: Server{Image: "old", Version: v2022, Ready: true}, Probe: Finding{Pod: "db-probe"}}
 		c.change(&f)
 		got := Check(f)
 		if got.Image != c.want || got.Reason != c.reason || got.NeedsProbe != c.probes {
@@ -114,13 +114,13 @@ func TestRead(t *testing.T) {
 		age   time.Duration
 		want  Finding
 	}{
-		"a version":       {ended(v2022), "n", 0, Finding{Done: true, Version: v2022}},
-		"no server":       {ended(config.NoServer), "n", 0, Finding{Done: true, NoServer: true}},
-		"something else":  {ended("16.0.1.2 and more"), "n", 0, Finding{Done: true, Unchecked: "its version cannot be read"}},
-		"a slow pull":     {waiting("PodInitializing"), "n", time.Hour, Finding{}},
-		"a failing pull":  {waiting("ErrImagePull"), "n", time.Hour, Finding{PullFailure: "cannot be pulled"}},
-		"no node yet":     {corev1.ContainerState{}, "", time.Second, Finding{}},
-		"no node in time": {corev1.ContainerState{}, "", schedulingPatience, Finding{Done: true, Unchecked: "no node has room for pod "}},
+		"a version":       {state: ended(v2022), node: "n", age: 0, want: Finding{Done: true, Version: v2022}},
+		"no server":       {state: ended(config.NoServer), node: "n", age: 0, want: Finding{Done: true, NoServer: true}},
+		"something else":  {state: ended("16.0.1.2 and more"), node: "n", age: 0, want: Finding{Done: true, Unchecked: "its version cannot be read"}},
+		"a slow pull":     {state: waiting("PodInitializing"), node: "n", age: time.Hour, want: Finding{}},
+		"a failing pull":  {state: waiting("ErrImagePull"), node: "n", age: time.Hour, want: Finding{PullFailure: "cannot be pulled"}},
+		"no node yet":     {state: corev1.ContainerState{}, node: "", age: time.Second, want: Finding{}},
+		"no node in time": {state: corev1.ContainerState{}, node: "", age: schedulingPatience, want: Finding{Done: true, Unchecked: "no node has room for pod "}},
 	} {
 		born := time.Unix(1e9, 0)
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(born)}, Spec: corev1.PodSpec{NodeName: c.node}}

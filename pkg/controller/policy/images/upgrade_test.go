@@ -20,32 +20,32 @@ func TestUpgrade_WhichPodIsNext(t *testing.T) {
 		change      func(*Upgrade, *workload.RolloutFacts)
 		next, waits string
 	}{
-		"secondaries first":  {v2025, []string{v2022, v2022, v2022}, manual, "db-2", ""},
-		"asynchronous first": {v2025, []string{v2022, v2022, v2022}, func(u *Upgrade, _ *workload.RolloutFacts) { u.Snapshot.Replicas[1].Mode = ag.ModeAsynchronous }, "db-1", ""},
-		"Automatic":          {v2025, []string{v2022, v2025, v2025}, nil, "db-0", ""},
-		"Manual":             {v2025, []string{v2022, v2025, v2025}, manual, "", "kubectl mssql failover db -n prod"},
-		"Manual, with a restart request": {v2025, []string{v2022, v2025}, func(u *Upgrade, f *workload.RolloutFacts) {
+		"secondaries first":  {image: v2025, runs: []string{v2022, v2022, v2022}, change: manual, next: "db-2", waits: ""},
+		"asynchronous first": {image: v2025, runs: []string{v2022, v2022, v2022}, change: func(u *Upgrade, _ *workload.RolloutFacts) { u.Snapshot.Replicas[1].Mode = ag.ModeAsynchronous }, next: "db-1", waits: ""},
+		"Automatic":          {image: v2025, runs: []string{v2022, v2025, v2025}, change: nil, next: "db-0", waits: ""},
+		"Manual":             {image: v2025, runs: []string{v2022, v2025, v2025}, change: manual, next: "", waits: "kubectl mssql failover db -n prod"},
+		"Manual, with a restart request": {image: v2025, runs: []string{v2022, v2025}, change: func(u *Upgrade, f *workload.RolloutFacts) {
 			manual(u, f)
 			f.Allowed, f.Ordered = true, "db-0"
-		}, "", "kubectl mssql failover db"},
-		"Manual, but not caught up": {v2025, []string{v2022, v2025}, func(u *Upgrade, f *workload.RolloutFacts) { manual(u, f); f.Unhealthy = "behind" }, "", "behind"},
-		"Manual, another build":     {"16.0.9.9", []string{v2022, "16.0.9.9"}, manual, "db-0", ""},
-		"Manual, alone":             {v2025, []string{v2022}, manual, "", "kubectl mssql restart db -n prod"},
-		"Manual, alone, requested":  {v2025, []string{v2022}, func(u *Upgrade, f *workload.RolloutFacts) { manual(u, f); f.Allowed = true }, "db-0", ""},
-		"the old primary at once": {v2025, []string{v2025, v2022, v2025}, func(_ *Upgrade, f *workload.RolloutFacts) {
+		}, next: "", waits: "kubectl mssql failover db"},
+		"Manual, but not caught up": {image: v2025, runs: []string{v2022, v2025}, change: func(u *Upgrade, f *workload.RolloutFacts) { manual(u, f); f.Unhealthy = "behind" }, next: "", waits: "behind"},
+		"Manual, another build":     {image: "16.0.9.9", runs: []string{v2022, "16.0.9.9"}, change: manual, next: "db-0", waits: ""},
+		"Manual, alone":             {image: v2025, runs: []string{v2022}, change: manual, next: "", waits: "kubectl mssql restart db -n prod"},
+		"Manual, alone, requested":  {image: v2025, runs: []string{v2022}, change: func(u *Upgrade, f *workload.RolloutFacts) { manual(u, f); f.Allowed = true }, next: "db-0", waits: ""},
+		"the old primary at once": {image: v2025, runs: []string{v2025, v2022, v2025}, change: func(_ *Upgrade, f *workload.RolloutFacts) {
 			f.Unhealthy, f.Busy = "behind", "db-2 is stopping"
-		}, "db-1", ""},
-		"a new replica is seeded first": {v2025, []string{v2022, v2025, v2022}, func(_ *Upgrade, f *workload.RolloutFacts) {
+		}, next: "db-1", waits: ""},
+		"a new replica is seeded first": {image: v2025, runs: []string{v2022, v2025, v2022}, change: func(_ *Upgrade, f *workload.RolloutFacts) {
 			f.Unhealthy, f.Broken = "seeding", []string{"db-2"}
-		}, "", "seeding"},
-		"unless its pod cannot start": {v2025, []string{v2022, v2025, v2022}, func(u *Upgrade, f *workload.RolloutFacts) {
+		}, next: "", waits: "seeding"},
+		"unless its pod cannot start": {image: v2025, runs: []string{v2022, v2025, v2022}, change: func(u *Upgrade, f *workload.RolloutFacts) {
 			f.Unhealthy, f.Broken, u.Failing = "down", []string{"db-2"}, []string{"db-2"}
-		}, "db-2", ""},
-		"but not during a failover": {v2025, []string{v2025, v2022}, func(u *Upgrade, f *workload.RolloutFacts) { u.Operation, f.Busy = true, "a failover" }, "", "a failover"},
-		"taken back":                {v2022, []string{v2022, v2022, v2025}, nil, "", "kubectl mssql reinit db db-2 -n prod"},
-		"taken back with another change": {v2022, []string{v2022, v2025}, func(_ *Upgrade, f *workload.RolloutFacts) {
+		}, next: "db-2", waits: ""},
+		"but not during a failover": {image: v2025, runs: []string{v2025, v2022}, change: func(u *Upgrade, f *workload.RolloutFacts) { u.Operation, f.Busy = true, "a failover" }, next: "", waits: "a failover"},
+		"taken back":                {image: v2022, runs: []string{v2022, v2022, v2025}, change: nil, next: "", waits: "kubectl mssql reinit db db-2 -n prod"},
+		"taken back with another change": {image: v2022, runs: []string{v2022, v2025}, change: func(_ *Upgrade, f *workload.RolloutFacts) {
 			f.Outdated = f.Replicas
-		}, "", "kubectl mssql reinit db db-1"},
+		}, next: "", waits: "kubectl mssql reinit db db-1"},
 	} {
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
 		g.Namespace, g.Name, g.Status.Version = "prod", "db", c.runs[0]

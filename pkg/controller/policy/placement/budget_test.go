@@ -19,45 +19,45 @@ func TestBudget(t *testing.T) {
 	pending := BudgetFacts{Replicas: 3, Missing: one, Behind: one, Drained: true}
 	idle := BudgetFacts{Replicas: 3, Missing: one, Behind: one}
 	for name, steps := range map[string][]step{
-		"healthy": {{0, BudgetFacts{Replicas: 3, Drained: true}, 2, ""}},
+		"healthy": {{after: 0, facts: BudgetFacts{Replicas: 3, Drained: true}, stay: 2, blocked: ""}},
 		"a switchover": {
-			{0, BudgetFacts{Replicas: 3, Operation: "switchover", Unknown: true}, 3, "during the switchover"},
-			{time.Second, BudgetFacts{Replicas: 3}, 2, ""},
+			{after: 0, facts: BudgetFacts{Replicas: 3, Operation: "switchover", Unknown: true}, stay: 3, blocked: "during the switchover"},
+			{after: time.Second, facts: BudgetFacts{Replicas: 3}, stay: 2, blocked: ""},
 		},
 		"a replica that never catches up": {
-			{0, BudgetFacts{Replicas: 3, Behind: one}, 3, "until a-2 can take over"},
-			{HoldLimit - time.Second, BudgetFacts{Replicas: 3, Behind: one}, 3, "until a-2 can take over"},
-			{time.Second, BudgetFacts{Replicas: 3, Behind: one}, 2, ""},
+			{after: 0, facts: BudgetFacts{Replicas: 3, Behind: one}, stay: 3, blocked: "until a-2 can take over"},
+			{after: HoldLimit - time.Second, facts: BudgetFacts{Replicas: 3, Behind: one}, stay: 3, blocked: "until a-2 can take over"},
+			{after: time.Second, facts: BudgetFacts{Replicas: 3, Behind: one}, stay: 2, blocked: ""},
 		},
 		"a group that stays without a primary": {
-			{0, BudgetFacts{Replicas: 3, Unknown: true}, kept, "no primary"},
-			{HoldLimit, BudgetFacts{Replicas: 3, Unknown: true}, 2, ""},
+			{after: 0, facts: BudgetFacts{Replicas: 3, Unknown: true}, stay: kept, blocked: "no primary"},
+			{after: HoldLimit, facts: BudgetFacts{Replicas: 3, Unknown: true}, stay: 2, blocked: ""},
 		},
 		"a replica that stays pending": {
-			{0, idle, 3, "a-2 is not ready"},
-			{time.Hour, pending, 3, "another eviction after 10m"},
-			{HoldLimit - time.Second, pending, 3, "a-2 is not ready"},
-			{time.Second, pending, 1, ""},
-			{time.Second, idle, 3, "a-2 is not ready"},
-			{time.Second, pending, 3, "a-2 is not ready"},
+			{after: 0, facts: idle, stay: 3, blocked: "a-2 is not ready"},
+			{after: time.Hour, facts: pending, stay: 3, blocked: "another eviction after 10m"},
+			{after: HoldLimit - time.Second, facts: pending, stay: 3, blocked: "a-2 is not ready"},
+			{after: time.Second, facts: pending, stay: 1, blocked: ""},
+			{after: time.Second, facts: idle, stay: 3, blocked: "a-2 is not ready"},
+			{after: time.Second, facts: pending, stay: 3, blocked: "a-2 is not ready"},
 		},
 		"an asynchronous replica that stays pending": {
-			{0, BudgetFacts{Replicas: 3, Missing: one, Drained: true}, 2, "a-2 is not ready"},
-			{HoldLimit, BudgetFacts{Replicas: 3, Missing: one, Drained: true}, 1, ""},
+			{after: 0, facts: BudgetFacts{Replicas: 3, Missing: one, Drained: true}, stay: 2, blocked: "a-2 is not ready"},
+			{after: HoldLimit, facts: BudgetFacts{Replicas: 3, Missing: one, Drained: true}, stay: 1, blocked: ""},
 		},
 		"each further eviction waits again": {
-			{0, BudgetFacts{Replicas: 5, Missing: one, Drained: true}, 4, "a-2 is not ready"},
-			{HoldLimit, BudgetFacts{Replicas: 5, Missing: one, Drained: true}, 3, ""},
-			{time.Second, BudgetFacts{Replicas: 5, Missing: two, Drained: true}, 4, "a-2 and a-3 are not ready"},
-			{HoldLimit, BudgetFacts{Replicas: 5, Missing: two, Drained: true}, 2, ""},
+			{after: 0, facts: BudgetFacts{Replicas: 5, Missing: one, Drained: true}, stay: 4, blocked: "a-2 is not ready"},
+			{after: HoldLimit, facts: BudgetFacts{Replicas: 5, Missing: one, Drained: true}, stay: 3, blocked: ""},
+			{after: time.Second, facts: BudgetFacts{Replicas: 5, Missing: two, Drained: true}, stay: 4, blocked: "a-2 and a-3 are not ready"},
+			{after: HoldLimit, facts: BudgetFacts{Replicas: 5, Missing: two, Drained: true}, stay: 2, blocked: ""},
 		},
 		"the last pod": {
-			{0, BudgetFacts{Replicas: 2, Missing: one, Drained: true}, 1, "never allows"},
-			{time.Hour, BudgetFacts{Replicas: 2, Missing: one, Drained: true}, 1, "never allows"},
+			{after: 0, facts: BudgetFacts{Replicas: 2, Missing: one, Drained: true}, stay: 1, blocked: "never allows"},
+			{after: time.Hour, facts: BudgetFacts{Replicas: 2, Missing: one, Drained: true}, stay: 1, blocked: "never allows"},
 		},
 		"the last replica with data, beside a witness": {
-			{0, BudgetFacts{Replicas: 3, Missing: one, Drained: true, Last: true}, 2, "never allows"},
-			{time.Hour, BudgetFacts{Replicas: 3, Missing: one, Drained: true, Last: true}, 2, "never allows"},
+			{after: 0, facts: BudgetFacts{Replicas: 3, Missing: one, Drained: true, Last: true}, stay: 2, blocked: "never allows"},
+			{after: time.Hour, facts: BudgetFacts{Replicas: 3, Missing: one, Drained: true, Last: true}, stay: 2, blocked: "never allows"},
 		},
 	} {
 		var timers Timers

@@ -51,21 +51,21 @@ func TestARestartIsOfferedOnlyWhereItCanSpreadTheReplicas(t *testing.T) {
 		change func(*Layout)
 		why    string
 	}{
-		"a free node":     {func(*Layout) {}, ""},
-		"too few nodes":   {func(l *Layout) { l.Nodes = l.Nodes[:2] }, noNode},
-		"it is cordoned":  {func(l *Layout) { l.Nodes[2].Spec.Unschedulable = true }, noNode},
-		"it is not ready": {func(l *Layout) { l.Nodes[2].Status.Conditions = nil }, noNode},
-		"it has a taint":  {taint, noNode},
-		"a tolerated taint": {func(l *Layout) {
+		"a free node":     {change: func(*Layout) {}, why: ""},
+		"too few nodes":   {change: func(l *Layout) { l.Nodes = l.Nodes[:2] }, why: noNode},
+		"it is cordoned":  {change: func(l *Layout) { l.Nodes[2].Spec.Unschedulable = true }, why: noNode},
+		"it is not ready": {change: func(l *Layout) { l.Nodes[2].Status.Conditions = nil }, why: noNode},
+		"it has a taint":  {change: taint, why: noNode},
+		"a tolerated taint": {change: func(l *Layout) {
 			taint(l)
 			l.Pods["a-0"].Spec.Tolerations = []corev1.Toleration{{Key: "gpu", Operator: corev1.TolerationOpExists}}
-		}, ""},
-		"a node selector":  {func(l *Layout) { l.Pods["a-0"].Spec.NodeSelector = map[string]string{"pool": "db"} }, noNode},
-		"a node affinity":  {affinity("n0", "n1"), noNode},
-		"no anti-affinity": {affinity("n0", "n2"), "no podAntiAffinity"},
-		"a local volume":   {func(l *Layout) { l.Volumes["a-0"] = volumeOn("n0") }, "volume of a-0 cannot be used"},
-		"a zonal volume":   {func(l *Layout) { l.Volumes["a-0"] = volumeOn("n0", "n2") }, ""},
-		"an unread volume": {func(l *Layout) { delete(l.Volumes, "a-0") }, "cannot tell"},
+		}, why: ""},
+		"a node selector":  {change: func(l *Layout) { l.Pods["a-0"].Spec.NodeSelector = map[string]string{"pool": "db"} }, why: noNode},
+		"a node affinity":  {change: affinity("n0", "n1"), why: noNode},
+		"no anti-affinity": {change: affinity("n0", "n2"), why: "no podAntiAffinity"},
+		"a local volume":   {change: func(l *Layout) { l.Volumes["a-0"] = volumeOn("n0") }, why: "volume of a-0 cannot be used"},
+		"a zonal volume":   {change: func(l *Layout) { l.Volumes["a-0"] = volumeOn("n0", "n2") }, why: ""},
+		"an unread volume": {change: func(l *Layout) { delete(l.Volumes, "a-0") }, why: "cannot tell"},
 	} {
 		l := crowded()
 		c.change(l)
@@ -85,10 +85,10 @@ func TestAPendingPodNamesTheDrainedNodeOfItsVolume(t *testing.T) {
 		volumes Volumes
 		want    string
 	}{
-		{volumeOn("n1"), "its volume is on node n1, which is being drained"},
-		{volumeOn("n1", "n2"), ""},
-		{volumeOn("gone"), ""},
-		{Volumes{Known: true}, ""},
+		{volumes: volumeOn("n1"), want: "its volume is on node n1, which is being drained"},
+		{volumes: volumeOn("n1", "n2"), want: ""},
+		{volumes: volumeOn("gone"), want: ""},
+		{volumes: Volumes{Known: true}, want: ""},
 	} {
 		l.Volumes["a-1"] = c.volumes
 		if got := l.AwaitedNode("a-1"); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {

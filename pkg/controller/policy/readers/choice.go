@@ -57,10 +57,10 @@ func choose(f facts) map[string]bool {
 		allowed bool
 		take    func(replica) bool
 	}{
-		{true, func(r replica) bool { return r.fit() && (r.Serves || f.Now.Sub(r.Unfit) >= ReturnsAfter) }},
-		{f.Fallback, func(r replica) bool { return r.Ready && r.Primary }},
-		{true, fit},
-		{!f.Limited, func(r replica) bool { return r.Ready && r.Readable }},
+		{allowed: true, take: func(r replica) bool { return r.fit() && (r.Serves || f.Now.Sub(r.Unfit) >= ReturnsAfter) }},
+		{allowed: f.Fallback, take: func(r replica) bool { return r.Ready && r.Primary }},
+		{allowed: true, take: fit},
+		{allowed: !f.Limited, take: func(r replica) bool { return r.Ready && r.Readable }},
 	} {
 		chosen := map[string]bool{}
 		for _, r := range f.Replicas {

@@ -36,23 +36,23 @@ func TestReadersAreLedToSecondariesThatFollow(t *testing.T) {
 		fallback, limited bool
 		want              string
 	}{
-		"all follow":                               {[]replica{primary, secondary("a"), secondary("b")}, true, false, "a b"},
-		"a new one joins at once":                  {[]replica{primary, secondary("a"), secondary("b", outside)}, true, false, "a b"},
-		"one is stale":                             {[]replica{primary, secondary("a", stale), secondary("b")}, true, false, "b"},
-		"one is not ready":                         {[]replica{primary, secondary("a", notReady), secondary("b")}, false, false, "b"},
-		"one returns, 9 s":                         {[]replica{primary, secondary("a", unfit(9*time.Second)), secondary("b")}, false, false, "b"},
-		"one returns, 10 s":                        {[]replica{primary, secondary("a", unfit(10*time.Second)), secondary("b")}, false, false, "a b"},
-		"the primary serves while one returns":     {[]replica{primary, secondary("a", unfit(time.Second))}, true, false, "p"},
-		"nobody serves while one returns":          {[]replica{primary, secondary("a", unfit(time.Second))}, false, false, "a"},
-		"none is readable, fallback":               {[]replica{primary, secondary("a", closed)}, true, false, "p"},
-		"none is readable, no fallback":            {[]replica{primary, secondary("a", closed)}, false, false, ""},
-		"all stale, fallback":                      {[]replica{primary, secondary("a", stale)}, true, false, "p"},
-		"all stale, as in 0.1.0":                   {[]replica{primary, secondary("a", stale)}, false, false, "a"},
-		"all stale, with a limit":                  {[]replica{primary, secondary("a", stale)}, false, true, ""},
-		"no primary: who serves goes on":           {[]replica{secondary("a", unknown), secondary("b", unknown, outside)}, true, true, "a"},
-		"no primary, upgraded meanwhile":           {[]replica{secondary("a", unknown, outside), secondary("b", unknown, outside)}, false, false, "a b"},
-		"a promoted secondary serves no more":      {[]replica{{Name: "p", Ready: true, Primary: true, Serves: true}, secondary("a")}, true, false, "a"},
-		"the primary is not ready, copies are old": {[]replica{{Name: "p", Primary: true}, secondary("a", stale)}, true, false, "a"},
+		"all follow":                               {replicas: []replica{primary, secondary("a"), secondary("b")}, fallback: true, limited: false, want: "a b"},
+		"a new one joins at once":                  {replicas: []replica{primary, secondary("a"), secondary("b", outside)}, fallback: true, limited: false, want: "a b"},
+		"one is stale":                             {replicas: []replica{primary, secondary("a", stale), secondary("b")}, fallback: true, limited: false, want: "b"},
+		"one is not ready":                         {replicas: []replica{primary, secondary("a", notReady), secondary("b")}, fallback: false, limited: false, want: "b"},
+		"one returns, 9 s":                         {replicas: []replica{primary, secondary("a", unfit(9*time.Second)), secondary("b")}, fallback: false, limited: false, want: "b"},
+		"one returns, 10 s":                        {replicas: []replica{primary, secondary("a", unfit(10*time.Second)), secondary("b")}, fallback: false, limited: false, want: "a b"},
+		"the primary serves while one returns":     {replicas: []replica{primary, secondary("a", unfit(time.Second))}, fallback: true, limited: false, want: "p"},
+		"nobody serves while one returns":          {replicas: []replica{primary, secondary("a", unfit(time.Second))}, fallback: false, limited: false, want: "a"},
+		"none is readable, fallback":               {replicas: []replica{primary, secondary("a", closed)}, fallback: true, limited: false, want: "p"},
+		"none is readable, no fallback":            {replicas: []replica{primary, secondary("a", closed)}, fallback: false, limited: false, want: ""},
+		"all stale, fallback":                      {replicas: []replica{primary, secondary("a", stale)}, fallback: true, limited: false, want: "p"},
+		"all stale, as in 0.1.0":                   {replicas: []replica{primary, secondary("a", stale)}, fallback: false, limited: false, want: "a"},
+		"all stale, with a limit":                  {replicas: []replica{primary, secondary("a", stale)}, fallback: false, limited: true, want: ""},
+		"no primary: who serves goes on":           {replicas: []replica{secondary("a", unknown), secondary("b", unknown, outside)}, fallback: true, limited: true, want: "a"},
+		"no primary, upgraded meanwhile":           {replicas: []replica{secondary("a", unknown, outside), secondary("b", unknown, outside)}, fallback: false, limited: false, want: "a b"},
+		"a promoted secondary serves no more":      {replicas: []replica{{Name: "p", Ready: true, Primary: true, Serves: true}, secondary("a")}, fallback: true, limited: false, want: "a"},
+		"the primary is not ready, copies are old": {replicas: []replica{{Name: "p", Primary: true}, secondary("a", stale)}, fallback: true, limited: false, want: "a"},
 	} {
 		got := choose(facts{Replicas: c.replicas, Fallback: c.fallback, Limited: c.limited, Now: now})
 		if text := strings.Join(slices.Sorted(maps.Keys(got)), " "); text != c.want {
@@ -74,17 +74,17 @@ func TestCopiesAreJudgedByThePrimary(t *testing.T) {
 		maxLag *int32
 		want   copyState
 	}{
-		"no primary":                 {nil, nil, copiesUnknown},
-		"disconnected":               {&ag.Remote{}, nil, copiesStale},
-		"no databases":               {&ag.Remote{Connected: true}, ptr.To(int32(1)), copiesCurrent},
-		"follows":                    {with(func(*ag.Database) {}), nil, copiesCurrent},
-		"within the limit":           {with(func(*ag.Database) {}), ptr.To(int32(30)), copiesCurrent},
-		"beyond the limit":           {with(func(d *ag.Database) { d.LagSeconds = 31 }), ptr.To(int32(30)), copiesStale},
-		"lag unknown without limit":  {with(func(d *ag.Database) { d.LagUnknown = true }), nil, copiesCurrent},
-		"lag unknown with a limit":   {with(func(d *ag.Database) { d.LagUnknown = true }), ptr.To(int32(30)), copiesStale},
-		"suspended":                  {with(func(d *ag.Database) { d.Suspended = true }), nil, copiesStale},
-		"not synchronizing":          {with(func(d *ag.Database) { d.Sync = ag.SyncNotSynchronizing }), nil, copiesStale},
-		"a database is being seeded": {with(func(d *ag.Database) { d.Joined, d.Sync = false, ag.SyncUnknown }), nil, copiesCurrent},
+		"no primary":                 {remote: nil, maxLag: nil, want: copiesUnknown},
+		"disconnected":               {remote: &ag.Remote{}, maxLag: nil, want: copiesStale},
+		"no databases":               {remote: &ag.Remote{Connected: true}, maxLag: ptr.To(int32(1)), want: copiesCurrent},
+		"follows":                    {remote: with(func(*ag.Database) {}), maxLag: nil, want: copiesCurrent},
+		"within the limit":           {remote: with(func(*ag.Database) {}), maxLag: ptr.To(int32(30)), want: copiesCurrent},
+		"beyond the limit":           {remote: with(func(d *ag.Database) { d.LagSeconds = 31 }), maxLag: ptr.To(int32(30)), want: copiesStale},
+		"lag unknown without limit":  {remote: with(func(d *ag.Database) { d.LagUnknown = true }), maxLag: nil, want: copiesCurrent},
+		"lag unknown with a limit":   {remote: with(func(d *ag.Database) { d.LagUnknown = true }), maxLag: ptr.To(int32(30)), want: copiesStale},
+		"suspended":                  {remote: with(func(d *ag.Database) { d.Suspended = true }), maxLag: nil, want: copiesStale},
+		"not synchronizing":          {remote: with(func(d *ag.Database) { d.Sync = ag.SyncNotSynchronizing }), maxLag: nil, want: copiesStale},
+		"a database is being seeded": {remote: with(func(d *ag.Database) { d.Joined, d.Sync = false, ag.SyncUnknown }), maxLag: nil, want: copiesCurrent},
 	} {
 		if got := copiesOf(c.remote, c.maxLag); got != c.want {
 			t.Errorf("%s: %d, want %d", name, got, c.want)

@@ -65,11 +65,11 @@ func TestNewReadersComeBeforeTheOldOnesGo(t *testing.T) {
 		connect bool
 		want    string
 	}{
-		{0, true, "+shop-1 +shop-2"},
-		{time.Second, true, ""},
-		{2 * time.Second, false, "+shop-0 -shop-1 -shop-2"},
-		{3 * time.Second, true, ""},
-		{2*time.Second + ReturnsAfter, true, "+shop-1 +shop-2 -shop-0"},
+		{at: 0, connect: true, want: "+shop-1 +shop-2"},
+		{at: time.Second, connect: true, want: ""},
+		{at: 2 * time.Second, connect: false, want: "+shop-0 -shop-1 -shop-2"},
+		{at: 3 * time.Second, connect: true, want: ""},
+		{at: 2*time.Second + ReturnsAfter, connect: true, want: "+shop-1 +shop-2 -shop-0"},
 	} {
 		for _, r := range g.snap.Replicas[1:] {
 			r.Remote.Connected = c.connect

@@ -34,29 +34,29 @@ func TestPodsThatDoNotComeUpAreExplained(t *testing.T) {
 		reason string
 		words  []string
 	}{
-		"all is well":          {testPod("a", "n", running), "", nil},
-		"waits for its volume": {testPod("a", ""), "", nil},
-		"no node": {testPod("a", "", func(p *corev1.Pod) {
+		"all is well":          {pod: testPod("a", "n", running), reason: "", words: nil},
+		"waits for its volume": {pod: testPod("a", ""), reason: "", words: nil},
+		"no node": {pod: testPod("a", "", func(p *corev1.Pod) {
 			p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: "Unschedulable", Message: "0/2 nodes are available: 2 Insufficient memory."}}
-		}), v1alpha1.ReasonUnschedulable, []string{"Insufficient memory", "resources"}},
-		"no volume": {testPod("a", "", func(p *corev1.Pod) {
+		}), reason: v1alpha1.ReasonUnschedulable, words: []string{"Insufficient memory", "resources"}},
+		"no volume": {pod: testPod("a", "", func(p *corev1.Pod) {
 			p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: "Unschedulable",
 				Message: "0/2 nodes are available: pod has unbound immediate PersistentVolumeClaims. preemption: 0/2 nodes are available: 2 Preemption is not helpful for scheduling."}}
-		}), v1alpha1.ReasonVolumePending, []string{"PVC data-shop-0 has no volume yet. ", "kubectl get storageclass"}},
-		"one of several volumes is missing": {testPod("a", "", func(p *corev1.Pod) {
+		}), reason: v1alpha1.ReasonVolumePending, words: []string{"PVC data-shop-0 has no volume yet. ", "kubectl get storageclass"}},
+		"one of several volumes is missing": {pod: testPod("a", "", func(p *corev1.Pod) {
 			for _, name := range []string{"data-shop-0", "log-shop-0"} {
 				p.Spec.Volumes = append(p.Spec.Volumes, corev1.Volume{VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: name}}})
 			}
 			p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: "Unschedulable",
 				Message: "0/2 nodes are available: pod has unbound immediate PersistentVolumeClaims."}}
-		}), v1alpha1.ReasonVolumePending, []string{"one of its PVCs has no volume yet. ", "kubectl describe pvc data-shop-0 log-shop-0 -n "}},
-		"image missing":            {testPod("a", "n", waitingFor("mssql", "ImagePullBackOff", "not found")), v1alpha1.ReasonImagePullFailed, []string{"example.com/mssql:nope", "not found. Check spec.image, ", "spec.imagePullSecrets names a Secret in namespace "}},
-		"operator's image missing": {testPod("a", "n", waitingFor("controller", "ErrImagePull", "not found")), v1alpha1.ReasonImagePullFailed, []string{"example.com/operator:nope", "--operator-image"}},
-		"configuration":            {testPod("a", "n", waitingFor("mssql", "CreateContainerConfigError", `secret "x" not found`)), v1alpha1.ReasonContainerConfigError, []string{`secret "x" not found`}},
-		"server ends": {testPod("a", "n", waitingFor("mssql", "CrashLoopBackOff", "back-off"), lastEnd("line 1\nsqlservr: This program requires a machine with at least 2000 megabytes of memory.\n", 1, "Error")),
-			v1alpha1.ReasonServerDoesNotStart, []string{"at least 2000 megabytes", "4 times", "exit code 1"}},
-		"killed for memory": {testPod("a", "n", waitingFor("mssql", "CrashLoopBackOff", "back-off"), lastEnd("", 137, "OOMKilled")),
-			v1alpha1.ReasonServerDoesNotStart, []string{"resources.limits.memory"}},
+		}), reason: v1alpha1.ReasonVolumePending, words: []string{"one of its PVCs has no volume yet. ", "kubectl describe pvc data-shop-0 log-shop-0 -n "}},
+		"image missing":            {pod: testPod("a", "n", waitingFor("mssql", "ImagePullBackOff", "not found")), reason: v1alpha1.ReasonImagePullFailed, words: []string{"example.com/mssql:nope", "not found. Check spec.image, ", "spec.imagePullSecrets names a Secret in namespace "}},
+		"operator's image missing": {pod: testPod("a", "n", waitingFor("controller", "ErrImagePull", "not found")), reason: v1alpha1.ReasonImagePullFailed, words: []string{"example.com/operator:nope", "--operator-image"}},
+		"configuration":            {pod: testPod("a", "n", waitingFor("mssql", "CreateContainerConfigError", `secret "x" not found`)), reason: v1alpha1.ReasonContainerConfigError, words: []string{`secret "x" not found`}},
+		"server ends": {pod: testPod("a", "n", waitingFor("mssql", "CrashLoopBackOff", "back-off"), lastEnd("line 1\nsqlservr: This program requires a machine with at least 2000 megabytes of memory.\n", 1, "Error")),
+			reason: v1alpha1.ReasonServerDoesNotStart, words: []string{"at least 2000 megabytes", "4 times", "exit code 1"}},
+		"killed for memory": {pod: testPod("a", "n", waitingFor("mssql", "CrashLoopBackOff", "back-off"), lastEnd("", 137, "OOMKilled")),
+			reason: v1alpha1.ReasonServerDoesNotStart, words: []string{"resources.limits.memory"}},
 	} {
 		p := Diagnose(c.pod)
 		if c.reason == "" {
@@ -91,14 +91,14 @@ func TestWhyAServerDoesNotStartIsShownInItsOwnWords(t *testing.T) {
 		log         string
 		want, never []string
 	}{
-		"too little memory": {cut + started + memory + strings.Repeat(ended, 5) + "error: sqlservr exited with code 1",
-			[]string{"This one has 512.", "resources.limits.memory"}, []string{"instance-manager", "Server ended", "error:"}},
-		"an unknown reason": {started + "first\nsecond\n" + ended + "error: sqlservr exited with code 1", []string{"exit code 1: first | second"}, []string{"{", "exited with"}},
-		"the node lacks something": {started + "Fatal error 11\n" + ended + "error: sqlservr exited with code 1: the node has no AVX: use another one",
-			[]string{"Fatal error 11. the node has no AVX: use another one"}, []string{"{", "exited with"}},
-		"killed by the manager": {started + "Recovery is complete.\n" + ended + "error: sqlservr was killed: it did not stop within 1m", []string{"sqlservr was killed: it did not stop within 1m"}, []string{"Recovery"}},
-		"never started":         {started + "error: lock /data: it is in use", []string{"lock /data: it is in use"}, []string{"{"}},
-		"only the manager":      {started + ended, []string{"see the log of the pod"}, []string{"{"}},
+		"too little memory": {log: cut + started + memory + strings.Repeat(ended, 5) + "error: sqlservr exited with code 1",
+			want: []string{"This one has 512.", "resources.limits.memory"}, never: []string{"instance-manager", "Server ended", "error:"}},
+		"an unknown reason": {log: started + "first\nsecond\n" + ended + "error: sqlservr exited with code 1", want: []string{"exit code 1: first | second"}, never: []string{"{", "exited with"}},
+		"the node lacks something": {log: started + "Fatal error 11\n" + ended + "error: sqlservr exited with code 1: the node has no AVX: use another one",
+			want: []string{"Fatal error 11. the node has no AVX: use another one"}, never: []string{"{", "exited with"}},
+		"killed by the manager": {log: started + "Recovery is complete.\n" + ended + "error: sqlservr was killed: it did not stop within 1m", want: []string{"sqlservr was killed: it did not stop within 1m"}, never: []string{"Recovery"}},
+		"never started":         {log: started + "error: lock /data: it is in use", want: []string{"lock /data: it is in use"}, never: []string{"{"}},
+		"only the manager":      {log: started + ended, want: []string{"see the log of the pod"}, never: []string{"{"}},
 	} {
 		pod := testPod("a", "n", func(p *corev1.Pod) {
 			p.Status.ContainerStatuses = []corev1.ContainerStatus{{

@@ -9,8 +9,8 @@ import (
 // remedies maps the startup errors of SQL Server to advice. Faults of the node are reported by the instance manager, which can
 // inspect it.
 var remedies = []struct{ text, remedy string }{
-	{"This program requires a machine with at least", "Raise resources.limits.memory to at least 2Gi"},
-	{"evaluation period has expired", "Use a licensed edition, or a newer image if this one is a preview"},
+	{text: "This program requires a machine with at least", remedy: "Raise resources.limits.memory to at least 2Gi"},
+	{text: "evaluation period has expired", remedy: "Use a licensed edition, or a newer image if this one is a preview"},
 }
 
 // lastWords returns why a container exited, from the last lines of its log. If SQL Server exited by itself, its output takes

@@ -60,22 +60,22 @@ func TestAPodHasEndedOnlyWhenItsKubeletSaysSoOfEveryContainer(t *testing.T) {
 		pod  *corev1.Pod
 		want End
 	}{
-		"never given to a node":                              {testPod("a", ""), endCertain},
-		"given to a node that reported nothing":              {testPod("a", "n", deleting), endOpen},
-		"running":                                            {testPod("a", "n", running), endOpen},
-		"running and told to stop":                           {testPod("a", "n", running, deleting), endOpen},
-		"terminated and told to stop, and may start again":   {testPod("a", "n", terminated("Error"), deleting), endOpen},
-		"terminated and told to stop":                        {testPod("a", "n", terminated("Completed"), deleting, inPhase(corev1.PodSucceeded)), endCertain},
-		"terminated, and about to be started again":          {testPod("a", "n", terminated("Error")), endOpen},
-		"terminated, status unknown":                         {testPod("a", "n", terminated(reasonStatusUnknown), deleting), endOpen},
-		"ended, and a container is not known":                {testPod("a", "n", terminated(reasonStatusUnknown), deleting, failed), endUnlessStarted},
-		"evicted":                                            {testPod("a", "n", terminated("Error"), failed), endCertain},
-		"failed, but a container is said to run":             {testPod("a", "n", running, failed), endOpen},
-		"between two starts and told to stop":                {testPod("a", "n", waiting, deleting), endOpen},
-		"between two starts, phase final":                    {testPod("a", "n", waiting, deleting, failed), endCertain},
-		"rejected by its node before anything began":         {testPod("a", "n", failed), endCertain},
-		"its node is gone, and it was between two starts":    {testPod("a", "n", waiting, byGC), endOpen},
-		"its node is gone, and its last container had ended": {testPod("a", "n", terminated("Error"), byGC), endOpen},
+		"never given to a node":                              {pod: testPod("a", ""), want: endCertain},
+		"given to a node that reported nothing":              {pod: testPod("a", "n", deleting), want: endOpen},
+		"running":                                            {pod: testPod("a", "n", running), want: endOpen},
+		"running and told to stop":                           {pod: testPod("a", "n", running, deleting), want: endOpen},
+		"terminated and told to stop, and may start again":   {pod: testPod("a", "n", terminated("Error"), deleting), want: endOpen},
+		"terminated and told to stop":                        {pod: testPod("a", "n", terminated("Completed"), deleting, inPhase(corev1.PodSucceeded)), want: endCertain},
+		"terminated, and about to be started again":          {pod: testPod("a", "n", terminated("Error")), want: endOpen},
+		"terminated, status unknown":                         {pod: testPod("a", "n", terminated(reasonStatusUnknown), deleting), want: endOpen},
+		"ended, and a container is not known":                {pod: testPod("a", "n", terminated(reasonStatusUnknown), deleting, failed), want: endUnlessStarted},
+		"evicted":                                            {pod: testPod("a", "n", terminated("Error"), failed), want: endCertain},
+		"failed, but a container is said to run":             {pod: testPod("a", "n", running, failed), want: endOpen},
+		"between two starts and told to stop":                {pod: testPod("a", "n", waiting, deleting), want: endOpen},
+		"between two starts, phase final":                    {pod: testPod("a", "n", waiting, deleting, failed), want: endCertain},
+		"rejected by its node before anything began":         {pod: testPod("a", "n", failed), want: endCertain},
+		"its node is gone, and it was between two starts":    {pod: testPod("a", "n", waiting, byGC), want: endOpen},
+		"its node is gone, and its last container had ended": {pod: testPod("a", "n", terminated("Error"), byGC), want: endOpen},
 	} {
 		if got := howEnded(c.pod); got != c.want {
 			t.Errorf("%s: %v", name, got)
@@ -141,17 +141,17 @@ func TestTheClaimRemembersThePodThatUsesIt(t *testing.T) {
 		pod  *corev1.Pod
 		want *LastPod
 	}{
-		"a new pod":                               {LastPod{}, testPod("a", ""), &LastPod{UID: "a", Unstarted: true}},
-		"it was given to a node":                  {LastPod{UID: "a", Unstarted: true}, testPod("a", "n"), &LastPod{UID: "a", Node: "n", Unstarted: true}},
-		"it runs there":                           {LastPod{UID: "a", Node: "n"}, testPod("a", "n", running), &LastPod{UID: "a", Node: "n", BootID: "b2"}},
-		"nothing new":                             {LastPod{UID: "a", Node: "n", BootID: "b2"}, testPod("a", "n", running), nil},
-		"it went on after a restart of its node":  {LastPod{UID: "a", Node: "n", BootID: "b1"}, testPod("a", "n", running), &LastPod{UID: "a", Node: "n", BootID: "b2"}},
-		"it runs for the first time":              {LastPod{UID: "a", Node: "n", Unstarted: true}, testPod("a", "n", running), &LastPod{UID: "a", Node: "n", BootID: "b2"}},
-		"its image is not there":                  {LastPod{UID: "a", Node: "n", Unstarted: true}, testPod("a", "n", imageMissing), nil},
-		"it is ending and still runs":             {LastPod{UID: "a", Node: "n", BootID: "b2"}, testPod("a", "n", running, deleting), nil},
-		"a container that only starts again":      {LastPod{UID: "a", Node: "n", BootID: "b2"}, testPod("a", "n", terminated("Error")), nil},
-		"it has ended":                            {LastPod{UID: "a", Node: "n", BootID: "b2"}, testPod("a", "n", terminated("Error"), deleting, inPhase(corev1.PodFailed)), &LastPod{UID: "a", Node: "n", BootID: "b2", Ended: "its node reported the end of its containers"}},
-		"another pod than the one that had ended": {LastPod{UID: "z", Node: "m", BootID: "b0", Ended: "yes"}, testPod("a", "n"), &LastPod{UID: "a", Node: "n", Unstarted: true}},
+		"a new pod":                               {last: LastPod{}, pod: testPod("a", ""), want: &LastPod{UID: "a", Unstarted: true}},
+		"it was given to a node":                  {last: LastPod{UID: "a", Unstarted: true}, pod: testPod("a", "n"), want: &LastPod{UID: "a", Node: "n", Unstarted: true}},
+		"it runs there":                           {last: LastPod{UID: "a", Node: "n"}, pod: testPod("a", "n", running), want: &LastPod{UID: "a", Node: "n", BootID: "b2"}},
+		"nothing new":                             {last: LastPod{UID: "a", Node: "n", BootID: "b2"}, pod: testPod("a", "n", running), want: nil},
+		"it went on after a restart of its node":  {last: LastPod{UID: "a", Node: "n", BootID: "b1"}, pod: testPod("a", "n", running), want: &LastPod{UID: "a", Node: "n", BootID: "b2"}},
+		"it runs for the first time":              {last: LastPod{UID: "a", Node: "n", Unstarted: true}, pod: testPod("a", "n", running), want: &LastPod{UID: "a", Node: "n", BootID: "b2"}},
+		"its image is not there":                  {last: LastPod{UID: "a", Node: "n", Unstarted: true}, pod: testPod("a", "n", imageMissing), want: nil},
+		"it is ending and still runs":             {last: LastPod{UID: "a", Node: "n", BootID: "b2"}, pod: testPod("a", "n", running, deleting), want: nil},
+		"a container that only starts again":      {last: LastPod{UID: "a", Node: "n", BootID: "b2"}, pod: testPod("a", "n", terminated("Error")), want: nil},
+		"it has ended":                            {last: LastPod{UID: "a", Node: "n", BootID: "b2"}, pod: testPod("a", "n", terminated("Error"), deleting, inPhase(corev1.PodFailed)), want: &LastPod{UID: "a", Node: "n", BootID: "b2", Ended: "its node reported the end of its containers"}},
+		"another pod than the one that had ended": {last: LastPod{UID: "z", Node: "m", BootID: "b0", Ended: "yes"}, pod: testPod("a", "n"), want: &LastPod{UID: "a", Node: "n", Unstarted: true}},
 	} {
 		plan := PlanPod(PodFacts{Claim: claim, Last: c.last, Pod: c.pod, Node: node})
 		if diff := cmp.Diff(c.want, plan.Record); diff != "" {
@@ -171,12 +171,12 @@ func TestAPodGoesToTheSchedulerWhenItsClaimRemembersIt(t *testing.T) {
 		facts PodFacts
 		want  bool
 	}{
-		"just made, and written down in this pass": {PodFacts{Claim: claim, Pod: testPod("a", "", held)}, true},
-		"written down before":                      {PodFacts{Claim: claim, Pod: testPod("a", "", held), Last: LastPod{UID: "a"}}, true},
-		"there is no claim to write it down on":    {PodFacts{Pod: testPod("a", "", held)}, false},
-		"told to stop":                             {PodFacts{Claim: claim, Pod: testPod("a", "", held, deleting), Last: LastPod{UID: "a"}}, false},
-		"released already":                         {PodFacts{Claim: claim, Pod: testPod("a", ""), Last: LastPod{UID: "a"}}, false},
-		"held back by somebody else":               {PodFacts{Claim: claim, Pod: testPod("a", "", func(p *corev1.Pod) { p.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: "example.com/x"}} }), Last: LastPod{UID: "a"}}, false},
+		"just made, and written down in this pass": {facts: PodFacts{Claim: claim, Pod: testPod("a", "", held)}, want: true},
+		"written down before":                      {facts: PodFacts{Claim: claim, Pod: testPod("a", "", held), Last: LastPod{UID: "a"}}, want: true},
+		"there is no claim to write it down on":    {facts: PodFacts{Pod: testPod("a", "", held)}, want: false},
+		"told to stop":                             {facts: PodFacts{Claim: claim, Pod: testPod("a", "", held, deleting), Last: LastPod{UID: "a"}}, want: false},
+		"released already":                         {facts: PodFacts{Claim: claim, Pod: testPod("a", ""), Last: LastPod{UID: "a"}}, want: false},
+		"held back by somebody else":               {facts: PodFacts{Claim: claim, Pod: testPod("a", "", func(p *corev1.Pod) { p.Spec.SchedulingGates = []corev1.PodSchedulingGate{{Name: "example.com/x"}} }), Last: LastPod{UID: "a"}}, want: false},
 	} {
 		if got := PlanPod(c.facts).Release; got != c.want {
 			t.Errorf("%s: %v, want %v", name, got, c.want)
@@ -226,12 +226,12 @@ func TestAPodThatCannotStopIsExplained(t *testing.T) {
 		now  time.Time
 		want bool
 	}{
-		"its node is silent":      {pod, silent, due, true},
-		"it has time left":        {pod, silent, due.Add(-time.Second), false},
-		"its node responds":       {pod, NodeView{Exists: true, Ready: true}, due, false},
-		"its node was deleted":    {pod, NodeView{}, due, false},
-		"a person confirmed it":   {pod, NodeView{Exists: true, OutOfService: true}, due, false},
-		"it was not told to stop": {testPod("a", "worker-3", running), silent, due, false},
+		"its node is silent":      {pod: pod, node: silent, now: due, want: true},
+		"it has time left":        {pod: pod, node: silent, now: due.Add(-time.Second), want: false},
+		"its node responds":       {pod: pod, node: NodeView{Exists: true, Ready: true}, now: due, want: false},
+		"its node was deleted":    {pod: pod, node: NodeView{}, now: due, want: false},
+		"a person confirmed it":   {pod: pod, node: NodeView{Exists: true, OutOfService: true}, now: due, want: false},
+		"it was not told to stop": {pod: testPod("a", "worker-3", running), node: silent, now: due, want: false},
 	} {
 		got := CannotStop(c.pod, c.node, c.now)
 		if (got != nil) != c.want || got != nil && !strings.Contains(got.Message, "kubectl taint node worker-3 "+corev1.TaintNodeOutOfService+"=") {
@@ -257,8 +257,8 @@ func TestARecordSurvivesTheClaim(t *testing.T) {
 		l    LastPod
 		want string
 	}{
-		{LastPod{UID: "a", Node: "n"}, `{"later":{"a":1},"node":"n","uid":"a"}`},
-		{LastPod{UID: "b"}, `{"uid":"b"}`}, // what was said of another pod goes with it
+		{l: LastPod{UID: "a", Node: "n"}, want: `{"later":{"a":1},"node":"n","uid":"a"}`},
+		{l: LastPod{UID: "b"}, want: `{"uid":"b"}`}, // what was said of another pod goes with it
 	} {
 		if err := SetLastPod(claim, step.l); err != nil || claim.Annotations[v1alpha1.AnnotationLastPod] != step.want || claim.Annotations["other"] != "x" {
 			t.Errorf("annotations %v, %v, want %s", claim.Annotations, err, step.want)

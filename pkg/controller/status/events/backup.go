@@ -24,12 +24,12 @@ func OfBackupRequest(before, after *v1alpha1.LastRequestStatus, q *v1alpha1.Requ
 		if q.Reason != "" {
 			note += ": " + q.Reason
 		}
-		out = append(out, Event{corev1.EventTypeNormal, v1alpha1.EventBackupRequested, note})
+		out = append(out, Event{Kind: corev1.EventTypeNormal, Reason: v1alpha1.EventBackupRequested, Note: note})
 	}
 	if after.Result == v1alpha1.RequestRunning || !begun && before.Result == after.Result {
 		return out
 	}
-	e := Event{corev1.EventTypeWarning, v1alpha1.EventRefused, "the " + what + ": " + after.Message}
+	e := Event{Kind: corev1.EventTypeWarning, Reason: v1alpha1.EventRefused, Note: "the " + what + ": " + after.Message}
 	if after.Result == v1alpha1.RequestDone && after.Kind == string(v1alpha1.RequestReleaseBackup) {
 		return out // nothing was backed up
 	}

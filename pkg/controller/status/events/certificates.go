@@ -21,10 +21,10 @@ func OfRotation(before, after *v1alpha1.LastRequestStatus, q *v1alpha1.Request) 
 		if q.Reason != "" {
 			note += ": " + q.Reason
 		}
-		out = append(out, Event{corev1.EventTypeNormal, v1alpha1.ReasonRotatingCertificates, note})
+		out = append(out, Event{Kind: corev1.EventTypeNormal, Reason: v1alpha1.ReasonRotatingCertificates, Note: note})
 	}
 	if after.Result == v1alpha1.RequestDone && (begun || before.Result != after.Result) {
-		out = append(out, Event{corev1.EventTypeNormal, v1alpha1.EventCertificateIssued, after.Message})
+		out = append(out, Event{Kind: corev1.EventTypeNormal, Reason: v1alpha1.EventCertificateIssued, Note: after.Message})
 	}
 	return out
 }

@@ -78,13 +78,13 @@ func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.P
 		case old == nil:
 			// The condition is new. Report it only if it shows a fault in the spec, the CRD or the backups.
 			if bad && (aboutInput(c.Type) || c.Type == v1alpha1.ConditionBackupsHealthy) {
-				out = append(out, Event{corev1.EventTypeWarning, c.Reason, c.Message})
+				out = append(out, Event{Kind: corev1.EventTypeWarning, Reason: c.Reason, Note: c.Message})
 			}
 		case c.Type == v1alpha1.ConditionRollingChange:
 			// The reason alternates for each pod of a rollout, so report only the start and the end.
 			windowed := (old.Reason == v1alpha1.ReasonRestartScheduled) != (c.Reason == v1alpha1.ReasonRestartScheduled)
 			if (windowed || v1alpha1.RollingOut(*old) != v1alpha1.RollingOut(c)) && c.Reason != v1alpha1.ReasonDrainWaits {
-				out = append(out, Event{corev1.EventTypeNormal, c.Reason, c.Message})
+				out = append(out, Event{Kind: corev1.EventTypeNormal, Reason: c.Reason, Note: c.Message})
 			}
 		case c.Type == v1alpha1.ConditionStorageResizing:
 			if old.Status != c.Status || old.Reason != c.Reason {
@@ -92,12 +92,12 @@ func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.P
 				if c.Reason == v1alpha1.ReasonExpansionUnsupported {
 					kind = corev1.EventTypeWarning
 				}
-				out = append(out, Event{kind, c.Reason, c.Message})
+				out = append(out, Event{Kind: kind, Reason: c.Reason, Note: c.Message})
 			}
 		case bad && (old.Status != c.Status || old.Reason != c.Reason) && !starting(c.Reason):
-			out = append(out, Event{corev1.EventTypeWarning, c.Reason, c.Type + " is " + string(c.Status) + ": " + c.Message})
+			out = append(out, Event{Kind: corev1.EventTypeWarning, Reason: c.Reason, Note: c.Type + " is " + string(c.Status) + ": " + c.Message})
 		case !bad && old.Status != c.Status && old.Status != metav1.ConditionUnknown:
-			out = append(out, Event{corev1.EventTypeNormal, c.Reason, c.Type + " is " + string(c.Status) + ": " + c.Message})
+			out = append(out, Event{Kind: corev1.EventTypeNormal, Reason: c.Reason, Note: c.Type + " is " + string(c.Status) + ": " + c.Message})
 		}
 	}
 	if oldPhase != newPhase {
@@ -105,7 +105,7 @@ func Transitions(before, after []metav1.Condition, oldPhase, newPhase v1alpha1.P
 		if newPhase == v1alpha1.PhaseBlocked || newPhase == v1alpha1.PhaseFailed || newPhase == v1alpha1.PhaseFailingOver {
 			kind = corev1.EventTypeWarning
 		}
-		out = append(out, Event{kind, v1alpha1.EventPhaseChanged, cmp.Or(string(oldPhase), "unknown") + " → " + string(newPhase) + ": " + reason})
+		out = append(out, Event{Kind: kind, Reason: v1alpha1.EventPhaseChanged, Note: cmp.Or(string(oldPhase), "unknown") + " → " + string(newPhase) + ": " + reason})
 	}
 	return out
 }
@@ -123,9 +123,9 @@ func orders(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1
 		switch {
 		case !known || was == r.Fenced:
 		case r.Fenced:
-			out = append(out, Event{corev1.EventTypeWarning, v1alpha1.EventReplicaFenced, r.Name + " is " + FencedText(r.Fence)})
+			out = append(out, Event{Kind: corev1.EventTypeWarning, Reason: v1alpha1.EventReplicaFenced, Note: r.Name + " is " + FencedText(r.Fence)})
 		default:
-			out = append(out, Event{corev1.EventTypeNormal, v1alpha1.EventReplicaUnfenced, r.Name + " is no longer fenced"})
+			out = append(out, Event{Kind: corev1.EventTypeNormal, Reason: v1alpha1.EventReplicaUnfenced, Note: r.Name + " is no longer fenced"})
 		}
 	}
 	if last := after.LastRequest; last != nil && last.Kind == string(v1alpha1.RequestRestart) && restart != nil && last.ID == restart.ID {
@@ -139,14 +139,14 @@ func orders(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1
 			if restart.Reason != "" {
 				note += ": " + restart.Reason
 			}
-			out = append(out, Event{corev1.EventTypeNormal, v1alpha1.EventRestartRequested, note})
+			out = append(out, Event{Kind: corev1.EventTypeNormal, Reason: v1alpha1.EventRestartRequested, Note: note})
 		}
 		if last.Result != v1alpha1.RequestRunning && (old == nil || old.ID != last.ID || old.Result != last.Result) {
 			kind, reason := corev1.EventTypeNormal, v1alpha1.EventRestarted
 			if last.Result != v1alpha1.RequestDone {
 				kind, reason = corev1.EventTypeWarning, v1alpha1.EventRefused
 			}
-			out = append(out, Event{kind, reason, "The restart of " + what + " (" + last.ID + "): " + last.Message})
+			out = append(out, Event{Kind: kind, Reason: reason, Note: "The restart of " + what + " (" + last.ID + "): " + last.Message})
 		}
 	}
 	return out

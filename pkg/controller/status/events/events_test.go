@@ -22,21 +22,21 @@ func TestWhatPeopleOrderIsToldOnceWithWhoAndWhy(t *testing.T) {
 		s.LastRequest = &v1alpha1.LastRequestStatus{ID: "r1", Kind: "restart", Result: result, Message: message}
 		return s
 	}
-	asked := Event{corev1.EventTypeNormal, v1alpha1.EventRestartRequested, "A restart of all replicas was requested by ann: kernel"}
+	asked := Event{Kind: corev1.EventTypeNormal, Reason: v1alpha1.EventRestartRequested, Note: "A restart of all replicas was requested by ann: kernel"}
 	for name, c := range map[string]struct {
 		before, after v1alpha1.SQLServerAvailabilityGroupStatus
 		want          []Event
 	}{
-		"nothing":               {quiet, quiet, nil},
-		"a fence":               {quiet, fenced, []Event{{corev1.EventTypeWarning, v1alpha1.EventReplicaFenced, "shop-2 is fenced by ann: disk"}}},
-		"it stands":             {fenced, fenced, nil},
-		"it is taken away":      {fenced, quiet, []Event{{corev1.EventTypeNormal, v1alpha1.EventReplicaUnfenced, "shop-2 is no longer fenced"}}},
-		"a new resource":        {v1alpha1.SQLServerAvailabilityGroupStatus{}, fenced, nil},
-		"a restart":             {quiet, answered(v1alpha1.RequestRunning, ""), []Event{asked}},
-		"it goes on":            {answered(v1alpha1.RequestRunning, "a"), answered(v1alpha1.RequestRunning, "b"), nil},
-		"it is done":            {answered(v1alpha1.RequestRunning, ""), answered(v1alpha1.RequestDone, "restarted"), []Event{{corev1.EventTypeNormal, v1alpha1.EventRestarted, "The restart of all replicas (r1): restarted"}}},
-		"it is refused at once": {quiet, answered(v1alpha1.RequestRefused, "no"), []Event{asked, {corev1.EventTypeWarning, v1alpha1.EventRefused, "The restart of all replicas (r1): no"}}},
-		"it was done before":    {answered(v1alpha1.RequestDone, ""), answered(v1alpha1.RequestDone, ""), nil},
+		"nothing":               {before: quiet, after: quiet, want: nil},
+		"a fence":               {before: quiet, after: fenced, want: []Event{{Kind: corev1.EventTypeWarning, Reason: v1alpha1.EventReplicaFenced, Note: "shop-2 is fenced by ann: disk"}}},
+		"it stands":             {before: fenced, after: fenced, want: nil},
+		"it is taken away":      {before: fenced, after: quiet, want: []Event{{Kind: corev1.EventTypeNormal, Reason: v1alpha1.EventReplicaUnfenced, Note: "shop-2 is no longer fenced"}}},
+		"a new resource":        {before: v1alpha1.SQLServerAvailabilityGroupStatus{}, after: fenced, want: nil},
+		"a restart":             {before: quiet, after: answered(v1alpha1.RequestRunning, ""), want: []Event{asked}},
+		"it goes on":            {before: answered(v1alpha1.RequestRunning, "a"), after: answered(v1alpha1.RequestRunning, "b"), want: nil},
+		"it is done":            {before: answered(v1alpha1.RequestRunning, ""), after: answered(v1alpha1.RequestDone, "restarted"), want: []Event{{Kind: corev1.EventTypeNormal, Reason: v1alpha1.EventRestarted, Note: "The restart of all replicas (r1): restarted"}}},
+		"it is refused at once": {before: quiet, after: answered(v1alpha1.RequestRefused, "no"), want: []Event{asked, {Kind: corev1.EventTypeWarning, Reason: v1alpha1.EventRefused, Note: "The restart of all replicas (r1): no"}}},
+		"it was done before":    {before: answered(v1alpha1.RequestDone, ""), after: answered(v1alpha1.RequestDone, ""), want: nil},
 	} {
 		if diff := cmp.Diff(c.want, orders(c.before, c.after, restart)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
@@ -80,9 +80,9 @@ func TestOnlyBeginningAndEndOfARollingChangeAreNews(t *testing.T) {
 		before, after []metav1.Condition
 		want          []Event
 	}{
-		"it begins": {done, begun, []Event{{corev1.EventTypeNormal, v1alpha1.ReasonRolloutInProgress, "m"}}},
-		"it waits":  {begun, waits, nil},
-		"it ends":   {waits, done, []Event{{corev1.EventTypeNormal, v1alpha1.ReasonRolloutComplete, "m"}}},
+		"it begins": {before: done, after: begun, want: []Event{{Kind: corev1.EventTypeNormal, Reason: v1alpha1.ReasonRolloutInProgress, Note: "m"}}},
+		"it waits":  {before: begun, after: waits, want: nil},
+		"it ends":   {before: waits, after: done, want: []Event{{Kind: corev1.EventTypeNormal, Reason: v1alpha1.ReasonRolloutComplete, Note: "m"}}},
 	} {
 		if diff := cmp.Diff(c.want, Transitions(c.before, c.after, "", "", "")); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)

@@ -39,7 +39,7 @@ func repeatedEvictions(before, after []v1alpha1.RoleChange) []Event {
 	if n < oftenCount {
 		return nil
 	}
-	return []Event{{corev1.EventTypeWarning, eventPrimaryMovesOften, fmt.Sprintf("the primary's pod was evicted or deleted %d times within an hour, and each switchover interrupted writes. "+
+	return []Event{{Kind: corev1.EventTypeWarning, Reason: eventPrimaryMovesOften, Note: fmt.Sprintf("the primary's pod was evicted or deleted %d times within an hour, and each switchover interrupted writes. "+
 		`If an autoscaler or a descheduler evicts it, exempt the pods in spec.podAnnotations, for example with cluster-autoscaler.kubernetes.io/safe-to-evict: "false" `+
 		`or karpenter.sh/do-not-disrupt: "true"`, n)}}
 }

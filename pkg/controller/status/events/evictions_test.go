@@ -21,11 +21,11 @@ func TestEvictionsWithoutEndAreNamed(t *testing.T) {
 		apart time.Duration
 		want  []int
 	}{
-		{ended, 45 * time.Second, []int{3, 4}},
-		{"node a is being drained, and " + ended, time.Minute, []int{3, 4}},
-		{ended + " (" + advice.EndedByOperator + ", because its settings changed)", time.Minute, nil},
-		{ended, 31 * time.Minute, nil},
-		{"requested by alice", 45 * time.Second, nil},
+		{cause: ended, apart: 45 * time.Second, want: []int{3, 4}},
+		{cause: "node a is being drained, and " + ended, apart: time.Minute, want: []int{3, 4}},
+		{cause: ended + " (" + advice.EndedByOperator + ", because its settings changed)", apart: time.Minute, want: nil},
+		{cause: ended, apart: 31 * time.Minute, want: nil},
+		{cause: "requested by alice", apart: 45 * time.Second, want: nil},
 	} {
 		var before, after v1alpha1.SQLServerAvailabilityGroupStatus
 		var got []int

@@ -34,6 +34,6 @@ func interruptedJobs(before, after v1alpha1.SQLServerAvailabilityGroupStatus) []
 	if jobs == nil || after.PrimaryReplica == "" || after.PrimaryReplica == jobs.Replica {
 		return nil
 	}
-	return []Event{{corev1.EventTypeWarning, v1alpha1.EventJobInterrupted, "running on " + jobs.Replica + " when " + after.PrimaryReplica +
+	return []Event{{Kind: corev1.EventTypeWarning, Reason: v1alpha1.EventJobInterrupted, Note: "running on " + jobs.Replica + " when " + after.PrimaryReplica +
 		" became the primary: " + strings.Join(jobs.Names, ", ") + ". Check whether they must run again"}}
 }

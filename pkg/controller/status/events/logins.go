@@ -58,9 +58,9 @@ func loginEvents(before, after []v1alpha1.LoginNotice) []Event {
 		names := strings.Join(n.Names, ", ")
 		switch n.Reason {
 		case v1alpha1.EventLoginDropped:
-			out = append(out, Event{corev1.EventTypeNormal, n.Reason, "dropped on " + n.Replica + ", as on the primary: " + names})
+			out = append(out, Event{Kind: corev1.EventTypeNormal, Reason: n.Reason, Note: "dropped on " + n.Replica + ", as on the primary: " + names})
 		case v1alpha1.EventLoginReplaced:
-			out = append(out, Event{corev1.EventTypeWarning, n.Reason, "renamed and disabled on " + n.Replica +
+			out = append(out, Event{Kind: corev1.EventTypeWarning, Reason: n.Reason, Note: "renamed and disabled on " + n.Replica +
 				", because the login of that name on the primary has another SID: " + names + ". Drop them if no application needs them"})
 		}
 	}

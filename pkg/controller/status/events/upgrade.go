@@ -15,12 +15,12 @@ func OfUpgrade(before v1alpha1.SQLServerAvailabilityGroupStatus, g *v1alpha1.SQL
 	var out []Event
 	s := &g.Status
 	if !g.ManualMajorVersion() && s.Image != nil && s.Image.Previous != "" && (before.Image == nil || before.Image.Previous == "") {
-		out = append(out, Event{corev1.EventTypeWarning, v1alpha1.EventMajorUpgrade, fmt.Sprintf(
+		out = append(out, Event{Kind: corev1.EventTypeWarning, Reason: v1alpha1.EventMajorUpgrade, Note: fmt.Sprintf(
 			"Upgrading from %s to %s. The operator upgrades the primary last, and that cannot be undone. To confirm that step yourself, set spec.rollout.majorVersion to Manual",
 			ag.ProductName(before.Version), ag.ProductName(s.Image.Version))})
 	}
 	if from, unasked := unaskedMove(g); unasked && from != s.PrimaryReplica && ag.NewerMajor(s.Version, before.Version) {
-		out = append(out, Event{corev1.EventTypeWarning, v1alpha1.EventUpgradedByFailover, fmt.Sprintf(
+		out = append(out, Event{Kind: corev1.EventTypeWarning, Reason: v1alpha1.EventUpgradedByFailover, Note: fmt.Sprintf(
 			"%s took over from %s and upgraded the databases to %s. That cannot be undone: the replicas with %s are upgraded next",
 			s.PrimaryReplica, from, ag.ProductName(s.Version), ag.ProductName(before.Version))})
 	}

@@ -18,10 +18,10 @@ func TestOfUpgrade_WarnsOfStepsThatNoPersonHasConfirmed(t *testing.T) {
 		after             status
 		automatic, manual string
 	}{
-		"the start":              {begun, v1alpha1.EventMajorUpgrade, ""},
-		"a failover":             {moved(ag.ChangeAutomatic, ""), v1alpha1.EventUpgradedByFailover, v1alpha1.EventUpgradedByFailover},
-		"a deleted pod":          {moved(ag.ChangePlanned, ""), "", v1alpha1.EventUpgradedByFailover},
-		"a requested switchover": {moved(ag.ChangePlanned, "fo-1"), "", ""},
+		"the start":              {after: begun, automatic: v1alpha1.EventMajorUpgrade, manual: ""},
+		"a failover":             {after: moved(ag.ChangeAutomatic, ""), automatic: v1alpha1.EventUpgradedByFailover, manual: v1alpha1.EventUpgradedByFailover},
+		"a deleted pod":          {after: moved(ag.ChangePlanned, ""), automatic: "", manual: v1alpha1.EventUpgradedByFailover},
+		"a requested switchover": {after: moved(ag.ChangePlanned, "fo-1"), automatic: "", manual: ""},
 	} {
 		for mode, want := range map[v1alpha1.MajorVersionRollout]string{v1alpha1.MajorVersionAutomatic: c.automatic, v1alpha1.MajorVersionManual: c.manual} {
 			g := &v1alpha1.SQLServerAvailabilityGroup{Status: c.after}

@@ -47,33 +47,33 @@ func TestTheResultOfARequestAndTheCondition(t *testing.T) {
 		request, condition string
 		dropped            bool
 	}{
-		"done": {func(*expiry.Facts, *group) {}, "Done: certificates rotated; clients get", "AsExpected", false},
-		"the engine has not read the request": {func(f *expiry.Facts, _ *group) { f.Report.Policy.RotateBefore = time.Time{} },
-			"Running: checking", "AsExpected", false},
-		"in progress": {func(f *expiry.Facts, _ *group) { pending(f) }, "Running: reconnecting demo-0 (0 of 1", "RotatingCertificates", false},
-		"failed": {func(f *expiry.Facts, _ *group) {
+		"done": {change: func(*expiry.Facts, *group) {}, request: "Done: certificates rotated; clients get", condition: "AsExpected", dropped: false},
+		"the engine has not read the request": {change: func(f *expiry.Facts, _ *group) { f.Report.Policy.RotateBefore = time.Time{} },
+			request: "Running: checking", condition: "AsExpected", dropped: false},
+		"in progress": {change: func(f *expiry.Facts, _ *group) { pending(f) }, request: "Running: reconnecting demo-0 (0 of 1", condition: "RotatingCertificates", dropped: false},
+		"failed": {change: func(f *expiry.Facts, _ *group) {
 			pending(f)
 			f.Report.Memory.Rotation.FailedAt, f.Report.Memory.Rotation.Error = f.Now, "no handshake"
-		}, "Failed: no handshake. The operator tries again at 2026-01-01T01:01:00Z", "CertificateRotationFailed: no handshake", false},
-		"canceled": {func(_ *expiry.Facts, g *group) { g.Annotations = nil }, "Cancelled: canceled", "AsExpected", true},
-		"replaced by a failover": {func(_ *expiry.Facts, g *group) {
+		}, request: "Failed: no handshake. The operator tries again at 2026-01-01T01:01:00Z", condition: "CertificateRotationFailed: no handshake", dropped: false},
+		"canceled": {change: func(_ *expiry.Facts, g *group) { g.Annotations = nil }, request: "Cancelled: canceled", condition: "AsExpected", dropped: true},
+		"replaced by a failover": {change: func(_ *expiry.Facts, g *group) {
 			g.Annotations[v1alpha1.AnnotationRequest] = v1alpha1.Request{ID: "f1", Kind: v1alpha1.RequestFailover}.String()
-		}, "Cancelled: replaced by another request; the rotation continues", "AsExpected", false},
-		"a certificate of a person": {func(f *expiry.Facts, _ *group) {
+		}, request: "Cancelled: replaced by another request; the rotation continues", condition: "AsExpected", dropped: false},
+		"a certificate of a person": {change: func(f *expiry.Facts, _ *group) {
 			l := &f.Report.Snapshot.Replicas[0].Local
 			l.EndpointCertificate, l.EndpointCertExpiry = "dbm", f.Now.Add(29*day)
-		}, "demo-0 keeps the endpoint certificate dbm", "CertificateExpires: the endpoint certificate of demo-0 expires on 2026-01-30T00:01:00Z: the operator has not created dbm", false},
-		"a user's authority that cannot sign": {func(f *expiry.Facts, _ *group) {
+		}, request: "demo-0 keeps the endpoint certificate dbm", condition: "CertificateExpires: the endpoint certificate of demo-0 expires on 2026-01-30T00:01:00Z: the operator has not created dbm", dropped: false},
+		"a user's authority that cannot sign": {change: func(f *expiry.Facts, _ *group) {
 			f.Scope.Server.Spec.TLS = &v1alpha1.TLSSpec{AuthoritySecretName: "company"}
 			f.Scope.Expiries.AuthorityProblem = "Secret company does not exist"
 			f.Scope.Expiries.Secrets["demo-0"] = scope.SecretDates{TDS: f.Now.Add(day)}
-		}, "Failed: the TDS certificates stay until the CA can sign", "expires on 2026-01-02T00:01:00Z: Secret company does not exist", false},
-		"a user's TDS certificate": {func(f *expiry.Facts, _ *group) {
+		}, request: "Failed: the TDS certificates stay until the CA can sign", condition: "expires on 2026-01-02T00:01:00Z: Secret company does not exist", dropped: false},
+		"a user's TDS certificate": {change: func(f *expiry.Facts, _ *group) {
 			f.Scope.Server.Spec.TLS = &v1alpha1.TLSSpec{SecretName: "company"}
 			d := f.Scope.Expiries.Secrets["demo-0"]
 			d.TDS = f.Now.Add(day)
 			f.Scope.Expiries.Secrets["demo-0"] = d
-		}, "Secret company stays", "expires on 2026-01-02T00:01:00Z: put a renewed one into Secret company", false},
+		}, request: "Secret company stays", condition: "expires on 2026-01-02T00:01:00Z: put a renewed one into Secret company", dropped: false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

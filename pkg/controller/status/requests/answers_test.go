@@ -52,15 +52,15 @@ func TestARestartIsAnsweredWhenEveryPodThatItNamesWasMadeForItAndIsReady(t *test
 		change func(*Facts)
 		want   string
 	}{
-		"nothing done yet":          {"", restarted(), v1alpha1.RequestRunning},
-		"two of three":              {"", restarted(1, 2), v1alpha1.RequestRunning},
-		"all":                       {"", restarted(0, 1, 2), v1alpha1.RequestDone},
-		"the named one":             {"shop-1", restarted(1), v1alpha1.RequestDone},
-		"another than the named":    {"shop-1", restarted(2), v1alpha1.RequestRunning},
-		"no such replica":           {"shop-9", restarted(), v1alpha1.RequestRefused},
-		"made anew, not ready yet":  {"shop-1", func(f *Facts) { restarted(1)(f); f.Scope.Pods["shop-1"].Status = corev1.PodStatus{} }, v1alpha1.RequestRunning},
-		"gone, not yet made anew":   {"shop-1", func(f *Facts) { delete(f.Scope.Pods, "shop-1") }, v1alpha1.RequestRunning},
-		"an order without a target": {"", func(f *Facts) { delete(f.Scope.Pods, "shop-0"); restarted(1, 2)(f) }, v1alpha1.RequestRunning},
+		"nothing done yet":          {target: "", change: restarted(), want: v1alpha1.RequestRunning},
+		"two of three":              {target: "", change: restarted(1, 2), want: v1alpha1.RequestRunning},
+		"all":                       {target: "", change: restarted(0, 1, 2), want: v1alpha1.RequestDone},
+		"the named one":             {target: "shop-1", change: restarted(1), want: v1alpha1.RequestDone},
+		"another than the named":    {target: "shop-1", change: restarted(2), want: v1alpha1.RequestRunning},
+		"no such replica":           {target: "shop-9", change: restarted(), want: v1alpha1.RequestRefused},
+		"made anew, not ready yet":  {target: "shop-1", change: func(f *Facts) { restarted(1)(f); f.Scope.Pods["shop-1"].Status = corev1.PodStatus{} }, want: v1alpha1.RequestRunning},
+		"gone, not yet made anew":   {target: "shop-1", change: func(f *Facts) { delete(f.Scope.Pods, "shop-1") }, want: v1alpha1.RequestRunning},
+		"an order without a target": {target: "", change: func(f *Facts) { delete(f.Scope.Pods, "shop-0"); restarted(1, 2)(f) }, want: v1alpha1.RequestRunning},
 	} {
 		if got := run(c.target, c.change); got.Result != c.want || got.Kind != "restart" {
 			t.Errorf("%s: %+v, want %s", name, got, c.want)

@@ -37,7 +37,7 @@ type write struct {
 
 // Fill updates status.lastRequest, and the other fields that belong to requests.
 func (f Facts) Fill(v server.View) {
-	w := write{f, v}
+	w := write{Facts: f, View: v}
 	// For a group, the condition Configured names an unsupported kind.
 	if q := server.Unanswered(server.Request(f.Scope.Resource), v.Status().LastRequest); q != nil && v.Instance != nil && !Supported(v, q.Kind) {
 		w.store(reply(q, v1alpha1.RequestRefused, v1alpha1.ReasonInvalidAnnotation,

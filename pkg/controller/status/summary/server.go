@@ -45,13 +45,13 @@ func (v server) state() state {
 	s := state{stall: v.stall(), fault: cmp.Or(v.unwell(), v.full, v.failedDatabases(), v.unusable())}
 	switch v.phase {
 	case v1alpha1.PhasePaused:
-		s.idle, s.held = cause{v1alpha1.ReasonPaused, v.why}, v.fromSpec()
+		s.idle, s.held = cause{reason: v1alpha1.ReasonPaused, message: v.why}, v.fromSpec()
 	case v1alpha1.PhaseClosed:
-		s.idle, s.held = cause{v1alpha1.ReasonClosedForCutover, v.why}, v.fromSpec()
+		s.idle, s.held = cause{reason: v1alpha1.ReasonClosedForCutover, message: v.why}, v.fromSpec()
 	case v1alpha1.PhaseSwitchingOver:
-		s.change = cause{v1alpha1.ReasonSwitchingOver, v.why}
+		s.change = cause{reason: v1alpha1.ReasonSwitchingOver, message: v.why}
 	case v1alpha1.PhaseFailingOver:
-		s.change = cause{v1alpha1.ReasonFailingOver, v.why}
+		s.change = cause{reason: v1alpha1.ReasonFailingOver, message: v.why}
 	case v1alpha1.PhasePending, v1alpha1.PhaseStarting, v1alpha1.PhaseBootstrapping, v1alpha1.PhaseRestoring:
 		if !s.fault.holds() {
 			s.change = cmp.Or(v.fromSpec(), v.byPhase(v1alpha1.ReasonStarting, v.isFalse(v1alpha1.ConditionConfigured), v.notTrue(v1alpha1.ConditionAvailable)))
@@ -66,7 +66,7 @@ func (v server) state() state {
 
 // byPhase explains the phase with its own message, and the reason of the first cause that holds.
 func (v server) byPhase(otherwise string, causes ...cause) cause {
-	return cause{cmp.Or(cmp.Or(causes...).reason, otherwise), v.why}
+	return cause{reason: cmp.Or(cmp.Or(causes...).reason, otherwise), message: v.why}
 }
 
 // fromSpec is the change of the spec that is not finished. An image that is not accepted starts none, and a restart that waits
@@ -89,7 +89,7 @@ func (v server) filling() cause {
 	case v.unusable().holds():
 		return cause{}
 	case creation.holds():
-		return cause{v1alpha1.ReasonInitializing, v.why}
+		return cause{reason: v1alpha1.ReasonInitializing, message: v.why}
 	case v.isFalse(v1alpha1.ConditionHealthy).only(v1alpha1.ReasonReplicasMissing).holds():
 		return cause{}
 	}
@@ -129,7 +129,7 @@ func (v server) failedDatabases() cause {
 	if len(texts) == 0 {
 		return cause{}
 	}
-	return cause{v1alpha1.ReasonDatabaseUnusable, strings.Join(texts, "; ")}
+	return cause{reason: v1alpha1.ReasonDatabaseUnusable, message: strings.Join(texts, "; ")}
 }
 
 // unusable is the part of the spec that cannot be carried out.

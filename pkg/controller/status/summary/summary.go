@@ -31,7 +31,7 @@ func (s state) write(list *[]metav1.Condition, generation int64, now time.Time) 
 	reconciling := cmp.Or(s.change, s.fault, s.held)
 	if s.stall.holds() {
 		s.change, reconciling = cause{}, cause{}
-		s.idle = cause{s.stall.reason, "the operator cannot continue: see the condition " + v1alpha1.ConditionDegraded}
+		s.idle = cause{reason: s.stall.reason, message: "the operator cannot continue: see the condition " + v1alpha1.ConditionDegraded}
 	}
 	set := func(kind string, c, otherwise cause) {
 		status := metav1.ConditionTrue
@@ -46,8 +46,8 @@ func (s state) write(list *[]metav1.Condition, generation int64, now time.Time) 
 			Type: kind, Status: status, Reason: c.reason, Message: c.message, ObservedGeneration: generation, LastTransitionTime: metav1.NewTime(now),
 		})
 	}
-	set(v1alpha1.ConditionProgressing, s.change, cmp.Or(s.idle, cause{v1alpha1.ReasonAsExpected, "no change is in progress"}))
-	set(v1alpha1.ConditionDegraded, s.fault, cause{v1alpha1.ReasonAsExpected, "no failure is known"})
+	set(v1alpha1.ConditionProgressing, s.change, cmp.Or(s.idle, cause{reason: v1alpha1.ReasonAsExpected, message: "no change is in progress"}))
+	set(v1alpha1.ConditionDegraded, s.fault, cause{reason: v1alpha1.ReasonAsExpected, message: "no failure is known"})
 	set(v1alpha1.ConditionReconciling, reconciling, cause{})
 	set(v1alpha1.ConditionStalled, s.stall, cause{})
 }
@@ -67,7 +67,7 @@ type conditions []metav1.Condition
 // with returns the reason and the message of a condition if it has that status.
 func (l conditions) with(kind string, status metav1.ConditionStatus) cause {
 	if c := meta.FindStatusCondition(l, kind); c != nil && c.Status == status {
-		return cause{c.Reason, c.Message}
+		return cause{reason: c.Reason, message: c.Message}
 	}
 	return cause{}
 }

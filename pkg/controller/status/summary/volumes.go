@@ -19,7 +19,7 @@ func fullVolume(replica string, data *v1alpha1.VolumeStatus, others []v1alpha1.N
 	}
 	for _, v := range all {
 		if v.UsedPercent != nil && *v.UsedPercent == 100 {
-			return cause{v1alpha1.ReasonVolumeFull, fmt.Sprintf("the %s volume of %s is full", v.Name, replica)}
+			return cause{reason: v1alpha1.ReasonVolumeFull, message: fmt.Sprintf("the %s volume of %s is full", v.Name, replica)}
 		}
 	}
 	return cause{}

@@ -38,7 +38,7 @@ func (s *Saver) readInside(ctx context.Context, session *local.SysadminSession, 
 	}
 	set.Inside = &serverset.Inside{Logins: own.Logins, Messages: own.Messages}
 	secrets.Inside = serverset.InsideSecrets{Hashes: sealed.Hashes, Jobs: sealed.Jobs, MachineKey: key}
-	return inside{c, slices.DeleteFunc(sealed.Certificates, func(x serverset.Certificate) bool {
+	return inside{conn: c, certificates: slices.DeleteFunc(sealed.Certificates, func(x serverset.Certificate) bool {
 		return slices.ContainsFunc(secrets.Certificates, func(has serverset.Certificate) bool { return has.Thumbprint == x.Thumbprint })
 	})}, nil
 }

@@ -139,7 +139,7 @@ func (s *Saver) Save(ctx context.Context, own spool.Own) error {
 		Set     serverset.Set
 		Secrets serverset.Secrets
 		Inside  []serverset.Certificate
-	}{set, secrets, in.certificates})
+	}{Set: set, Secrets: secrets, Inside: in.certificates})
 	if err != nil {
 		return err
 	}

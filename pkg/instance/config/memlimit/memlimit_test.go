@@ -15,17 +15,17 @@ func TestMemoryLimit_StaysWithinWhatTheContainerHas(t *testing.T) {
 		wanted int64
 		want   int64
 	}{
-		"the pod is of the present spec":      {map[string]string{v2: "4294967296\n"}, 3276, 3276},
-		"the pod is older, and has less":      {map[string]string{v2: "2147483648\n"}, 3276, 1638},
-		"the pod is older, and has more":      {map[string]string{v2: "8589934592\n"}, 3276, 3276},
-		"no limit":                            {map[string]string{v2: "max\n"}, 3276, 3276},
-		"a limit that is not of the spec":     {map[string]string{v2: "2147483648\n"}, 0, 1638},
-		"no limit at all":                     {map[string]string{v2: "max\n"}, 0, 0},
-		"cgroup v1":                           {map[string]string{v1: "2147483648\n"}, 3276, 1638},
-		"cgroup v1 without a limit":           {map[string]string{v1: "9223372036854771712\n"}, 3276, 3276},
-		"no cgroup":                           {nil, 3276, 3276},
-		"what cannot be read is no limit":     {map[string]string{v2: "many\n"}, 3276, 3276},
-		"a limit that leaves nothing is none": {map[string]string{v2: "1048576\n"}, 3276, 3276},
+		"the pod is of the present spec":      {files: map[string]string{v2: "4294967296\n"}, wanted: 3276, want: 3276},
+		"the pod is older, and has less":      {files: map[string]string{v2: "2147483648\n"}, wanted: 3276, want: 1638},
+		"the pod is older, and has more":      {files: map[string]string{v2: "8589934592\n"}, wanted: 3276, want: 3276},
+		"no limit":                            {files: map[string]string{v2: "max\n"}, wanted: 3276, want: 3276},
+		"a limit that is not of the spec":     {files: map[string]string{v2: "2147483648\n"}, wanted: 0, want: 1638},
+		"no limit at all":                     {files: map[string]string{v2: "max\n"}, wanted: 0, want: 0},
+		"cgroup v1":                           {files: map[string]string{v1: "2147483648\n"}, wanted: 3276, want: 1638},
+		"cgroup v1 without a limit":           {files: map[string]string{v1: "9223372036854771712\n"}, wanted: 3276, want: 3276},
+		"no cgroup":                           {files: nil, wanted: 3276, want: 3276},
+		"what cannot be read is no limit":     {files: map[string]string{v2: "many\n"}, wanted: 3276, want: 3276},
+		"a limit that leaves nothing is none": {files: map[string]string{v2: "1048576\n"}, wanted: 3276, want: 3276},
 	} {
 		read := func(name string) ([]byte, error) {
 			if text, ok := c.files[name]; ok {
@@ -43,13 +43,13 @@ func TestMaxServerMemory_FollowsTheLimitUnlessAPersonHasSetIt(t *testing.T) {
 	t.Parallel()
 	const none = noMaxMemory
 	for name, c := range map[string]struct{ now, ours, limit, want int64 }{
-		"a new server":                    {none, 0, 3276, 2948},
-		"nothing has changed":             {2948, 2948, 3276, 2948},
-		"the container has more":          {2948, 2948, 6553, 5897},
-		"the container has no limit more": {2948, 2948, 0, none},
-		"no limit at all":                 {none, 0, 0, none},
-		"a person has set it":             {2000, 0, 3276, 2000},
-		"a person has set it since":       {2000, 2948, 6553, 2000},
+		"a new server":                    {now: none, ours: 0, limit: 3276, want: 2948},
+		"nothing has changed":             {now: 2948, ours: 2948, limit: 3276, want: 2948},
+		"the container has more":          {now: 2948, ours: 2948, limit: 6553, want: 5897},
+		"the container has no limit more": {now: 2948, ours: 2948, limit: 0, want: none},
+		"no limit at all":                 {now: none, ours: 0, limit: 0, want: none},
+		"a person has set it":             {now: 2000, ours: 0, limit: 3276, want: 2000},
+		"a person has set it since":       {now: 2000, ours: 2948, limit: 6553, want: 2000},
 	} {
 		if got := MaxServerMemory(c.now, c.ours, c.limit); got != c.want {
 			t.Errorf("%s: %d, want %d", name, got, c.want)
@@ -73,11 +73,11 @@ func TestMemoryLimit_APersonsIsWithinTheContainerToo(t *testing.T) {
 		limit int64
 		told  bool
 	}{
-		"less than the container has":          {read, "7500", 7500, false},
-		"all that it has":                      {read, "8192", 8192, false},
-		"more than it has":                     {read, "16384", 6553, true},
-		"a container without a limit":          {none, "16384", 16384, false},
-		"a value that SQL Server has to judge": {read, "16g", 0, false},
+		"less than the container has":          {read: read, value: "7500", limit: 7500, told: false},
+		"all that it has":                      {read: read, value: "8192", limit: 8192, told: false},
+		"more than it has":                     {read: read, value: "16384", limit: 6553, told: true},
+		"a container without a limit":          {read: none, value: "16384", limit: 16384, told: false},
+		"a value that SQL Server has to judge": {read: read, value: "16g", limit: 0, told: false},
 	} {
 		c := config.Config{MSSQLConf: map[string]string{limitSetting: tt.value, "sqlagent.enabled": "true"}}
 		kept, problems := DropExcessive(c, tt.read)

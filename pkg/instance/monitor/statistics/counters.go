@@ -40,7 +40,7 @@ func countersOf(result mssql.Result) counters {
 		// The prefix is "SQLServer:", or "MSSQL$NAME:" on a named instance.
 		object := row.Text("object_name")
 		object = object[strings.LastIndexByte(object, ':')+1:]
-		c[counterKey{object, row.Text("counter_name"), row.Text("instance_name")}] = float64(row.Int("cntr_value"))
+		c[counterKey{object: object, name: row.Text("counter_name"), instance: row.Text("instance_name")}] = float64(row.Int("cntr_value"))
 	}
 	return c
 }
@@ -49,19 +49,19 @@ func countersOf(result mssql.Result) counters {
 func (c counters) ofServer() []sample {
 	var out []sample
 	for m, key := range map[*metric]counterKey{
-		batchRequests:   {"SQL Statistics", batchCounter, ""},
-		deadlocks:       {"Locks", deadlockCounter, allInstances},
-		userErrors:      {"SQL Errors", errorCounter, "User Errors"},
-		fatalErrors:     {"SQL Errors", errorCounter, "Kill Connection Errors"},
-		pageLife:        {bufferManager, pageLifeCounter, ""},
-		checkpointPages: {bufferManager, checkpointCounter, ""},
+		batchRequests:   {object: "SQL Statistics", name: batchCounter, instance: ""},
+		deadlocks:       {object: "Locks", name: deadlockCounter, instance: allInstances},
+		userErrors:      {object: "SQL Errors", name: errorCounter, instance: "User Errors"},
+		fatalErrors:     {object: "SQL Errors", name: errorCounter, instance: "Kill Connection Errors"},
+		pageLife:        {object: bufferManager, name: pageLifeCounter, instance: ""},
+		checkpointPages: {object: bufferManager, name: checkpointCounter, instance: ""},
 	} {
 		if value, ok := c[key]; ok {
 			out = append(out, m.of(value))
 		}
 	}
-	hits, ok := c[counterKey{bufferManager, hitCounter, ""}]
-	if base := c[counterKey{bufferManager, hitBaseCounter, ""}]; ok && base > 0 {
+	hits, ok := c[counterKey{object: bufferManager, name: hitCounter, instance: ""}]
+	if base := c[counterKey{object: bufferManager, name: hitBaseCounter, instance: ""}]; ok && base > 0 {
 		out = append(out, cacheHits.of(100*min(hits/base, 1))) // the server does not read the two at the same moment
 	}
 	return out
@@ -71,6 +71,6 @@ func (c counters) ofServer() []sample {
 // that is named like the sum cannot be told from the sum.
 func (c counters) ofDatabase(counter, database string) (float64, bool) {
 	instance := strings.TrimRight(database, " ")
-	value, ok := c[counterKey{databasesObject, counter, instance}]
+	value, ok := c[counterKey{object: databasesObject, name: counter, instance: instance}]
 	return value, ok && instance != allInstances
 }

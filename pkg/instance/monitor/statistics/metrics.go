@@ -17,14 +17,16 @@ type sample struct {
 	labels []string
 }
 
-func (m *metric) of(value float64, labels ...string) sample { return sample{m, value, labels} }
+func (m *metric) of(value float64, labels ...string) sample {
+	return sample{metric: m, value: value, labels: labels}
+}
 
 func gauge(name, help string, labels ...string) *metric {
-	return &metric{prometheus.NewDesc(name, help, labels, nil), prometheus.GaugeValue}
+	return &metric{desc: prometheus.NewDesc(name, help, labels, nil), kind: prometheus.GaugeValue}
 }
 
 func counter(name, help string, labels ...string) *metric {
-	return &metric{prometheus.NewDesc(name, help, labels, nil), prometheus.CounterValue}
+	return &metric{desc: prometheus.NewDesc(name, help, labels, nil), kind: prometheus.CounterValue}
 }
 
 var (

@@ -118,7 +118,7 @@ func merged(samples []sample) []sample {
 	var out []sample
 	place := map[series]int{}
 	for _, s := range samples {
-		key := series{s.metric, strings.Join(s.labels, "\xff")}
+		key := series{metric: s.metric, labels: strings.Join(s.labels, "\xff")}
 		switch i, seen := place[key]; {
 		case !seen:
 			place[key], out = len(out), append(out, s)

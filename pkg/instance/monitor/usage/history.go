@@ -29,7 +29,7 @@ type history []sample
 
 // add appends a measurement, and thins out the older ones.
 func (h *history) add(at time.Duration, used int64) {
-	all := slices.Concat(*h, history{{at, used}})
+	all := slices.Concat(*h, history{{at: at, used: used}})
 	for len(all) > 1 && at-all[1].at >= longestHistory {
 		all = all[1:]
 	}

@@ -55,18 +55,18 @@ func TestRate(t *testing.T) {
 		// perHour must be met within 15% at each measurement from begin to end.
 		perHour int64
 	}{
-		"a steady writer":                {steady(gib), 30 * s, h, 3 * h, 9 * gib, gib},
-		"a fast one, soon after a start": {steady(36 * gib), 5 * s, 30 * s, 3 * m, gib, 36 * gib},
-		"autogrowth of 64 MiB":           {steps(64*mib, 4*m).plus(errorLog), 30 * s, h, 3 * h, 9 * gib, 960 * mib},
-		"large steps, few left":          {steps(gib, 20*m).plus(errorLog), 30 * s, 3 * h, 5 * h, 3 * gib, 3 * gib},
-		"a load after a calm hour":       {steady(360*gib).between(h, 2*h).plus(errorLog), 5 * s, h + 40*s, h + 3*m, 20 * gib, 360 * gib},
-		"office hours":                   {officeHours, 20 * m, 72 * h, 120 * h, 900 * gib, gib},
-		"one large file beside a writer": {steady(gib).plus(steps(20*gib, 2*h)), 30 * s, h, 3 * h, 9 * gib, gib},
-		"one large file":                 {steps(20*gib, h).plus(errorLog), 30 * s, 0, 110 * m, 2 * gib, 0},
-		"a load that has ended":          {steady(60*gib).between(0, h).plus(errorLog), 30 * s, h + 3*m, 3 * h, 2 * gib, 0},
-		"a busy minute on a large disk":  {steady(36*gib).between(10*m, 11*m), 5 * s, 0, 20 * m, 500 * gib, 0},
-		"files that are deleted":         {steady(-gib), 30 * s, 0, h, gib, 0},
-		"too short to tell":              {steady(360 * gib), 5 * s, 0, 25 * s, gib, 0},
+		"a steady writer":                {shape: steady(gib), every: 30 * s, begin: h, end: 3 * h, available: 9 * gib, perHour: gib},
+		"a fast one, soon after a start": {shape: steady(36 * gib), every: 5 * s, begin: 30 * s, end: 3 * m, available: gib, perHour: 36 * gib},
+		"autogrowth of 64 MiB":           {shape: steps(64*mib, 4*m).plus(errorLog), every: 30 * s, begin: h, end: 3 * h, available: 9 * gib, perHour: 960 * mib},
+		"large steps, few left":          {shape: steps(gib, 20*m).plus(errorLog), every: 30 * s, begin: 3 * h, end: 5 * h, available: 3 * gib, perHour: 3 * gib},
+		"a load after a calm hour":       {shape: steady(360*gib).between(h, 2*h).plus(errorLog), every: 5 * s, begin: h + 40*s, end: h + 3*m, available: 20 * gib, perHour: 360 * gib},
+		"office hours":                   {shape: officeHours, every: 20 * m, begin: 72 * h, end: 120 * h, available: 900 * gib, perHour: gib},
+		"one large file beside a writer": {shape: steady(gib).plus(steps(20*gib, 2*h)), every: 30 * s, begin: h, end: 3 * h, available: 9 * gib, perHour: gib},
+		"one large file":                 {shape: steps(20*gib, h).plus(errorLog), every: 30 * s, begin: 0, end: 110 * m, available: 2 * gib, perHour: 0},
+		"a load that has ended":          {shape: steady(60*gib).between(0, h).plus(errorLog), every: 30 * s, begin: h + 3*m, end: 3 * h, available: 2 * gib, perHour: 0},
+		"a busy minute on a large disk":  {shape: steady(36*gib).between(10*m, 11*m), every: 5 * s, begin: 0, end: 20 * m, available: 500 * gib, perHour: 0},
+		"files that are deleted":         {shape: steady(-gib), every: 30 * s, begin: 0, end: h, available: gib, perHour: 0},
+		"too short to tell":              {shape: steady(360 * gib), every: 5 * s, begin: 0, end: 25 * s, available: gib, perHour: 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

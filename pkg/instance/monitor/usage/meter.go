@@ -90,7 +90,7 @@ func (m *Meter) record(use ag.VolumeUse, spooled int64) {
 	use.BytesPerSecond = m.histories[kind].rate(use.AvailableBytes)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.last[kind] = measurement{use, now}
+	m.last[kind] = measurement{VolumeUse: use, at: now}
 }
 
 // allocated returns the space that the files below dir take. It skips those that vanish or cannot be read.

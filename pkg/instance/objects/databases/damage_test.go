@@ -30,10 +30,10 @@ func TestSurvey_NamesDatabasesWithDamagedPages(t *testing.T) {
 		batch string
 		want  []ag.DamagedDatabase
 	}{
-		{"CREATE DATABASE [fine]", nil},
-		{"CREATE DATABASE [hit]", nil},
-		{"EXEC mssqlsim.fault @kind = 'damage', @database = 'hit'", []ag.DamagedDatabase{{Name: "hit", Pages: 1}}},
-		{"DROP DATABASE [hit]", nil},
+		{batch: "CREATE DATABASE [fine]", want: nil},
+		{batch: "CREATE DATABASE [hit]", want: nil},
+		{batch: "EXEC mssqlsim.fault @kind = 'damage', @database = 'hit'", want: []ag.DamagedDatabase{{Name: "hit", Pages: 1}}},
+		{batch: "DROP DATABASE [hit]", want: nil},
 	} {
 		if _, err := db.ExecContext(t.Context(), step.batch); err != nil {
 			t.Fatalf("%s: %v", step.batch, err)

@@ -47,12 +47,12 @@ func TestExpress_ANewDatabaseStaysOpenAndCanHaveLogBackups(t *testing.T) {
 		owner  func(context.Context) (string, error)
 		want   string
 	}{
-		"declared": {managed, nil, "FULL false"},
-		"scripted": {managed, func(context.Context) (string, error) { return "init", nil }, "FULL false"},
-		"excluded": {managed, nil, "SIMPLE false"},
-		"external": {&backup.Policy{Mode: backup.ModeExternal}, nil, "SIMPLE false"},
-		"unsaved":  {nil, nil, "SIMPLE false"},
-		"theirs":   {managed, nil, "SIMPLE true"},
+		"declared": {policy: managed, owner: nil, want: "FULL false"},
+		"scripted": {policy: managed, owner: func(context.Context) (string, error) { return "init", nil }, want: "FULL false"},
+		"excluded": {policy: managed, owner: nil, want: "SIMPLE false"},
+		"external": {policy: &backup.Policy{Mode: backup.ModeExternal}, owner: nil, want: "SIMPLE false"},
+		"unsaved":  {policy: nil, owner: nil, want: "SIMPLE false"},
+		"theirs":   {policy: managed, owner: nil, want: "SIMPLE true"},
 	} {
 		m.Config.Backup = c.policy
 		if err := m.Create(t.Context(), ag.DatabaseTask{Name: name}, c.owner, func(string, int) {}); err != nil {

@@ -144,9 +144,9 @@ func (e *Encryptor) round(ctx context.Context, c mssql.Conn, p ag.EncryptionPoli
 		plan.Why = cmp.Or(halted[plan.Name], plan.Why)
 		switch due := !acted && (!failed || e.Clock.Now().Mono-f.at >= failedPause); {
 		case plan.Step != objectsync.NoTDEStep && due:
-			acted, f = true, failure{e.Clock.Now().Mono, e.step(ctx, c, plan, names[p.Certificate])}
+			acted, f = true, failure{at: e.Clock.Now().Mono, err: e.step(ctx, c, plan, names[p.Certificate])}
 		case plan.Why == "" && !e.tidy[plan.Name] && due:
-			f = failure{e.Clock.Now().Mono, e.dismiss(ctx, c, plan.Name)}
+			f = failure{at: e.Clock.Now().Mono, err: e.dismiss(ctx, c, plan.Name)}
 		case plan.Step == objectsync.NoTDEStep && (plan.Why != "" || e.tidy[plan.Name]):
 			f.err = nil
 		}

@@ -72,7 +72,7 @@ func newBench(t *testing.T) *bench {
 		if err != nil {
 			return nil, err
 		}
-		return watched{c, b}, nil
+		return watched{Conn: c, b: b}, nil
 	}
 	b.Runner = New(srv, databases.NewMaintainer(srv, databases.Deps{}).Create)
 	return b
@@ -168,9 +168,9 @@ func TestFailures_HaveALineAndANumber(t *testing.T) {
 			script string
 			want   ag.InitFailure
 		}{
-			{"SELECT 1\nGO\n:setvar a b\nSELECT 2\n:setvar c d\nCREATE LOGIN x WITH PASSWORD = 'Hidden;Passw0rd'", ag.InitFailure{Cause: ag.InitError, Line: 6, Msg: 15247}},
-			{"EXEC ('CREATE DATABASE other')", ag.InitFailure{Cause: ag.InitError, Line: 1, Msg: 262}},
-			{"BEGIN TRAN; INSERT dbo.t VALUES (1)", ag.InitFailure{Cause: ag.InitOpenTransaction}},
+			{script: "SELECT 1\nGO\n:setvar a b\nSELECT 2\n:setvar c d\nCREATE LOGIN x WITH PASSWORD = 'Hidden;Passw0rd'", want: ag.InitFailure{Cause: ag.InitError, Line: 6, Msg: 15247}},
+			{script: "EXEC ('CREATE DATABASE other')", want: ag.InitFailure{Cause: ag.InitError, Line: 1, Msg: 262}},
+			{script: "BEGIN TRAN; INSERT dbo.t VALUES (1)", want: ag.InitFailure{Cause: ag.InitOpenTransaction}},
 		} {
 			name := fmt.Sprint("d", i)
 			b.must(name, first, table, x.script, "INSERT dbo.t VALUES (1)")
@@ -197,7 +197,7 @@ func TestDrop_TakesOnlyTheUnfinishedDatabaseOfItsRun(t *testing.T) {
 		for _, x := range []struct {
 			name, run string
 			want      ag.InitState
-		}{{"theirs", "1", ag.InitForeign}, {"adopted", "1", ag.InitKept}, {"failed", "2", ag.InitUnfinished}, {"failed", "1", ag.InitAbsent}} {
+		}{{name: "theirs", run: "1", want: ag.InitForeign}, {name: "adopted", run: "1", want: ag.InitKept}, {name: "failed", run: "2", want: ag.InitUnfinished}, {name: "failed", run: "1", want: ag.InitAbsent}} {
 			if r := b.must(x.name, ag.InitTask{Run: x.run, Drop: true}); r.State != x.want {
 				t.Errorf("%+v: %+v", x, r)
 			}

@@ -75,7 +75,7 @@ EXEC msdb.dbo.sp_add_jobstep @job_name = @t0, @step_name = @t2, @command = @t3, 
 EXEC msdb.dbo.sp_add_jobschedule @job_name = @t0, @name = @t5, @freq_type = 64;
 EXEC sys.sp_addmessage @msgnum = %d, @severity = 16, @msgtext = @t9`, 50001+seed), job, description, step, command, output, schedule, category, operator, email, message, login))
 			of := func(column, table, key, want string) {
-				places = append(places, place{fmt.Sprintf("SELECT MAX(%s) FROM %s WHERE %s LIKE N't%d%%'", column, table, key, seed), want})
+				places = append(places, place{query: fmt.Sprintf("SELECT MAX(%s) FROM %s WHERE %s LIKE N't%d%%'", column, table, key, seed), want: want})
 			}
 			of("name", "msdb.dbo.sysjobs", "name", job)
 			of("description", "msdb.dbo.sysjobs", "name", description)

@@ -125,7 +125,7 @@ func TestMonitoring_IsOnEveryReplicaUntilItIsDeleted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g, task := startLoginGroup(t), watcher()
 		for _, m := range g.managers {
-			m.lists = askedBy{g, m.Identity.Pod}
+			m.lists = askedBy{loginGroup: g, replica: m.Identity.Pod}
 		}
 		g.round()
 		if r := monitor(t, g.managers[0], task, ""); len(r.Behind) != 2 {

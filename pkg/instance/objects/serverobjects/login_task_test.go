@@ -295,7 +295,7 @@ func TestLoginTask_TellsWhichReplicasHaveTheLogin(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := startLoginGroup(t)
 		for _, m := range g.managers {
-			m.lists = askedBy{g, m.Identity.Pod}
+			m.lists = askedBy{loginGroup: g, replica: m.Identity.Pod}
 		}
 		ctx, cancel := context.WithCancel(t.Context())
 		var wg sync.WaitGroup

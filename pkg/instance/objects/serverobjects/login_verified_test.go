@@ -15,14 +15,14 @@ func TestVerifiedPasswords_HashesAgainOnlyAfterAChange(t *testing.T) {
 		sid, hash, password string
 		matches, hashes     bool
 	}{
-		{"A", "one", "one", true, true},
-		{"A", "one", "one", true, false},
-		{"A", "one", "two", false, true}, // the Secret has changed
-		{"A", "one", "two", false, true},
-		{"A", "two", "one", false, true}, // a person has changed the password on the server
-		{"B", "two", "two", true, true},
-		{"A", "one", "one", true, false},
-		{"A", "on", "eone", false, true},
+		{sid: "A", hash: "one", password: "one", matches: true, hashes: true},
+		{sid: "A", hash: "one", password: "one", matches: true, hashes: false},
+		{sid: "A", hash: "one", password: "two", matches: false, hashes: true}, // the Secret has changed
+		{sid: "A", hash: "one", password: "two", matches: false, hashes: true},
+		{sid: "A", hash: "two", password: "one", matches: false, hashes: true}, // a person has changed the password on the server
+		{sid: "B", hash: "two", password: "two", matches: true, hashes: true},
+		{sid: "A", hash: "one", password: "one", matches: true, hashes: false},
+		{sid: "A", hash: "on", password: "eone", matches: false, hashes: true},
 	} {
 		hashed := false
 		got := v.match(ag.Login{SID: c.sid, Hash: ag.PasswordHash(c.hash)}, ag.Password(c.password), func(password string) bool {

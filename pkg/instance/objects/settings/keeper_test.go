@@ -58,7 +58,7 @@ func newRig(t *testing.T) *rig {
 	if err := os.MkdirAll(srv.Options.StateDir(), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	srv.Dial = func(context.Context, string, string) (mssql.Conn, error) { return counted{r.dial(), r}, nil }
+	srv.Dial = func(context.Context, string, string) (mssql.Conn, error) { return counted{Conn: r.dial(), r: r}, nil }
 	r.Keeper = New(srv)
 	return r
 }

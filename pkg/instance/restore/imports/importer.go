@@ -175,7 +175,7 @@ func (m *Importer) openUpload(e *entry, t ag.RestoreTask) (_ ag.TaskAnswer, wait
 	if len(u.Files) > 0 {
 		m.restorer.LogOnce("files of an upload", uploads.Keep(m.site.Disk, u, m.restorer.Clock.Now().Wall))
 	}
-	e.desk.change(func(s *state) { s.origin = uploaded{u, m.site.Disk} })
+	e.desk.change(func(s *state) { s.origin = uploaded{Upload: u, disk: m.site.Disk} })
 	return ag.TaskAnswer{}, false
 }
 
@@ -230,7 +230,7 @@ func (m *Importer) follow(e *entry, t ag.RestoreTask) ag.TaskAnswer {
 // The certificates of importFrom are not installed yet, so a caller passes over the obstacles of those that it has.
 func (m *Importer) Plan(ctx context.Context, u *uploads.Upload, name, database string) (backup.RestorePlan, error) {
 	b := m.newBackups(ag.RestoreTask{Identity: u.ID, Name: name, Source: backup.Source{Database: database}, Import: &ag.ImportTask{}})
-	b.desk.change(func(s *state) { s.origin = uploaded{u, m.site.Disk} })
+	b.desk.change(func(s *state) { s.origin = uploaded{Upload: u, disk: m.site.Disk} })
 	defer b.Tidy()
 	if err := b.refresh(ctx); err != nil {
 		return backup.RestorePlan{}, err

@@ -20,7 +20,7 @@ import (
 
 // TestRealData is described in docs/contributing/tests.md. F, D and L are full, differential and log backups.
 func TestRealData(t *testing.T) {
-	r := recorded{t, os.Getenv("KUBECTL_MSSQL_REAL_DATA")}
+	r := recorded{T: t, dir: os.Getenv("KUBECTL_MSSQL_REAL_DATA")}
 	if r.dir == "" {
 		t.Skip("needs recorded backups: make test-real-data DIR=FOLDER")
 	}

@@ -152,7 +152,7 @@ func (r *Recoverer) Collector() prometheus.Collector {
 	restored := prometheus.NewDesc("mssql_standby_restored_timestamp_seconds", "Moment whose data the standby has, as a Unix time; 0 if it is unknown.", nil, nil)
 	synced := prometheus.NewDesc("mssql_standby_synced_timestamp_seconds",
 		"When the standby last had all backups of a source that still writes them, as a Unix time; 0 if not since the start.", nil, nil)
-	return collector{[]*prometheus.Desc{restored, synced}, func(ch chan<- prometheus.Metric) {
+	return collector{all: []*prometheus.Desc{restored, synced}, collect: func(ch chan<- prometheus.Metric) {
 		if rec := r.record.Load(); rec == nil || !rec.following() {
 			return
 		}

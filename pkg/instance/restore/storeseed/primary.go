@@ -139,7 +139,7 @@ func (s *Supplier) secondaries(ctx context.Context, name string) (all []secondar
 		d, err := s.Peers.Database(limited, s.Peer(r.Name), managerapi.DatabaseRequest{Name: name})
 		cancel()
 		if older = older || managerapi.Unsupported(err) || err == nil && d.Copy == nil; err == nil && d.Copy != nil {
-			all = append(all, secondary{r.Name, r.Mode == ag.ModeSynchronous, *d.Copy})
+			all = append(all, secondary{name: r.Name, synchronous: r.Mode == ag.ModeSynchronous, CopyState: *d.Copy})
 		}
 	}
 	return all, older

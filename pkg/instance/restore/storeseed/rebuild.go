@@ -91,7 +91,7 @@ func (j *job) rebuildStep(ctx context.Context, f facts, failed string) step {
 			j.Log.Warn("Database cannot be restored from the backup store, and is seeded", "database", j.name, "reason", why)
 			j.mu.Lock()
 			defer j.mu.Unlock()
-			j.failed[j.name] = failure{why, now}
+			j.failed[j.name] = failure{why: why, at: now}
 			return stepDrop
 		}
 	}

@@ -15,20 +15,20 @@ func TestNext(t *testing.T) {
 		change func(*facts)
 		want   step
 	}{
-		"caught up":              {func(*facts) {}, stepWait},
-		"behind":                 {func(f *facts) { f.target = late }, stepExtend},
-		"behind without a way":   {func(f *facts) { f.target, f.stuck = late, true }, stepDrop},
-		"not wanted for a while": {func(f *facts) { f.wanted, f.idle = false, keepFor/2 }, stepWait},
-		"not wanted for long":    {func(f *facts) { f.wanted, f.idle = false, keepFor }, stepDrop},
-		"failed":                 {func(f *facts) { f.restore = ag.TaskFailed }, stepWait},
-		"promoted":               {func(f *facts) { f.role = ag.RolePrimary }, stepDrop},
-		"joined and promoted":    {func(f *facts) { f.role, f.grouped = ag.RolePrimary, true }, stepRelease},
-		"joining":                {func(f *facts) { f.listed, f.grouped = true, true }, stepWait},
-		"joined":                 {func(f *facts) { f.listed, f.grouped, f.flowing = true, true, true }, stepRelease},
-		"added":                  {func(f *facts) { f.listed = true }, stepJoin},
-		"added too early":        {func(f *facts) { f.listed, f.restore = true, ag.TaskRunning }, stepDrop},
-		"lacks log":              {func(f *facts) { f.listed, f.refused = true, true }, stepExtend},
-		"lacks log for good":     {func(f *facts) { f.listed, f.refused, f.stuck = true, true, true }, stepDrop},
+		"caught up":              {change: func(*facts) {}, want: stepWait},
+		"behind":                 {change: func(f *facts) { f.target = late }, want: stepExtend},
+		"behind without a way":   {change: func(f *facts) { f.target, f.stuck = late, true }, want: stepDrop},
+		"not wanted for a while": {change: func(f *facts) { f.wanted, f.idle = false, keepFor/2 }, want: stepWait},
+		"not wanted for long":    {change: func(f *facts) { f.wanted, f.idle = false, keepFor }, want: stepDrop},
+		"failed":                 {change: func(f *facts) { f.restore = ag.TaskFailed }, want: stepWait},
+		"promoted":               {change: func(f *facts) { f.role = ag.RolePrimary }, want: stepDrop},
+		"joined and promoted":    {change: func(f *facts) { f.role, f.grouped = ag.RolePrimary, true }, want: stepRelease},
+		"joining":                {change: func(f *facts) { f.listed, f.grouped = true, true }, want: stepWait},
+		"joined":                 {change: func(f *facts) { f.listed, f.grouped, f.flowing = true, true, true }, want: stepRelease},
+		"added":                  {change: func(f *facts) { f.listed = true }, want: stepJoin},
+		"added too early":        {change: func(f *facts) { f.listed, f.restore = true, ag.TaskRunning }, want: stepDrop},
+		"lacks log":              {change: func(f *facts) { f.listed, f.refused = true, true }, want: stepExtend},
+		"lacks log for good":     {change: func(f *facts) { f.listed, f.refused, f.stuck = true, true, true }, want: stepDrop},
 	} {
 		f := facts{role: ag.RoleSecondary, wanted: true, target: early, restore: ag.TaskDone, exists: true, reached: early}
 		if x.change(&f); next(f) != x.want {
@@ -44,12 +44,12 @@ func TestStanding_NeedsASynchronousSecondary(t *testing.T) {
 		synchronous, other ag.CopyState
 		want               standing
 	}{
-		"both":                 {ready, ready, standing{enough: true}},
-		"the other has failed": {ready, failed, standing{enough: true}},
-		"it has failed":        {failed, ready, standing{failure: "a: no space"}},
-		"it is behind":         {ag.CopyState{Reached: early.String(), Percent: 40}, ready, standing{behind: "a is restoring it (40 %)"}},
+		"both":                 {synchronous: ready, other: ready, want: standing{enough: true}},
+		"the other has failed": {synchronous: ready, other: failed, want: standing{enough: true}},
+		"it has failed":        {synchronous: failed, other: ready, want: standing{failure: "a: no space"}},
+		"it is behind":         {synchronous: ag.CopyState{Reached: early.String(), Percent: 40}, other: ready, want: standing{behind: "a is restoring it (40 %)"}},
 	} {
-		if got := standingOf([]secondary{{"a", true, x.synchronous}, {"b", false, x.other}}, late); got != x.want {
+		if got := standingOf([]secondary{{name: "a", synchronous: true, CopyState: x.synchronous}, {name: "b", synchronous: false, CopyState: x.other}}, late); got != x.want {
 			t.Errorf("%s: got %+v", name, got)
 		}
 	}

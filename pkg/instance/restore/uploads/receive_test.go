@@ -148,9 +148,9 @@ func TestUpload_ContinuesAfterABreakUnlessTheFileHasChanged(t *testing.T) {
 		between func(local, remote string) error
 		sent    int64
 	}{
-		"nothing has changed":      {func(string, string) error { return nil }, piece},
-		"the pod has lost a part":  {func(_, remote string) error { return os.Truncate(remote, 5) }, 3 * piece},
-		"the middle was rewritten": {func(local, _ string) error { return rewrite(local, piece+3) }, 3 * piece},
+		"nothing has changed":      {between: func(string, string) error { return nil }, sent: piece},
+		"the pod has lost a part":  {between: func(_, remote string) error { return os.Truncate(remote, 5) }, sent: 3 * piece},
+		"the middle was rewritten": {between: func(local, _ string) error { return rewrite(local, piece+3) }, sent: 3 * piece},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

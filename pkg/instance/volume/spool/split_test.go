@@ -38,7 +38,7 @@ func TestSplit_KeepsWaitingFilesWhenTheVolumeComesAndGoes(t *testing.T) {
 	}
 
 	for name, want := range map[string]struct{ volume, text string }{
-		"out/a/1.trn": {o.DataDir, "before"}, "out/a/2.trn": {o.VolumesDir, "with"}, "out/a/3.trn": {o.DataDir, "after"}, "term/last": {o.DataDir, "note"},
+		"out/a/1.trn": {volume: o.DataDir, text: "before"}, "out/a/2.trn": {volume: o.VolumesDir, text: "with"}, "out/a/3.trn": {volume: o.DataDir, text: "after"}, "term/last": {volume: o.DataDir, text: "note"},
 	} {
 		if text, err := s.Read(name); err != nil || string(text) != want.text || !strings.HasPrefix(s.Path(name), want.volume) {
 			t.Errorf("%s is at %s with %q, %v; want %+v", name, s.Path(name), text, err, want)

@@ -196,7 +196,7 @@ type query struct {
 	sets  int
 }
 
-func whole(group string) query { return query{tsql.Observe(group), tsql.ObserveSets} }
+func whole(group string) query { return query{batch: tsql.Observe(group), sets: tsql.ObserveSets} }
 
 // server asks one server. A connection that had died since the last pass is
 // replaced once: a read may be repeated.

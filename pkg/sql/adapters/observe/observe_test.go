@@ -186,11 +186,11 @@ func TestTheLagOfACopyThatStandsStillIsUnknown(t *testing.T) {
 		suspended bool
 		unknown   bool
 	}{
-		{"synchronized", 2, false, false},
-		{"synchronizing", 1, false, false},
-		{"suspended", 1, true, true},
-		{"not synchronizing", 0, false, true},
-		{"reverting", 3, false, true},
+		{name: "synchronized", state: 2, suspended: false, unknown: false},
+		{name: "synchronizing", state: 1, suspended: false, unknown: false},
+		{name: "suspended", state: 1, suspended: true, unknown: true},
+		{name: "not synchronizing", state: 0, suspended: false, unknown: true},
+		{name: "reverting", state: 3, suspended: false, unknown: true},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
@@ -282,11 +282,11 @@ func TestOnlyWhatCopiesIsBeingSeeded(t *testing.T) {
 		want        bool
 		bytes, size int64
 	}{
-		{"it copies", []any{"ag1-1", "app", "SEEDING", nil, now, nil, int64(7), int64(9)}, true, 7, 9},
-		{"it catches up", []any{"ag1-1", "app", "CATCHUP", nil, now, nil, nil, nil}, true, 0, 0},
-		{"its primary died while it copied", []any{"ag1-1", "app", "SEEDING", nil, now, nil, nil, nil}, false, 0, 0},
-		{"left behind by a failover", []any{"ag1-1", "app", "CHECK_IF_SEEDING_NEEDED", nil, now, nil, nil, nil}, false, 0, 0},
-		{"failed without an end", []any{"ag1-1", "app", "FAILED", "SQL Error", now, nil, nil, nil}, false, 0, 0},
+		{name: "it copies", row: []any{"ag1-1", "app", "SEEDING", nil, now, nil, int64(7), int64(9)}, want: true, bytes: 7, size: 9},
+		{name: "it catches up", row: []any{"ag1-1", "app", "CATCHUP", nil, now, nil, nil, nil}, want: true, bytes: 0, size: 0},
+		{name: "its primary died while it copied", row: []any{"ag1-1", "app", "SEEDING", nil, now, nil, nil, nil}, want: false, bytes: 0, size: 0},
+		{name: "left behind by a failover", row: []any{"ag1-1", "app", "CHECK_IF_SEEDING_NEEDED", nil, now, nil, nil, nil}, want: false, bytes: 0, size: 0},
+		{name: "failed without an end", row: []any{"ag1-1", "app", "FAILED", "SQL Error", now, nil, nil, nil}, want: false, bytes: 0, size: 0},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()

@@ -194,7 +194,7 @@ func seeding(r mssql.Result, v *remoteView) {
 	type pair struct{ server, database string }
 	var seen []pair
 	for _, row := range r.All() {
-		p := pair{row.Text("replica_server_name"), row.Text("database_name")}
+		p := pair{server: row.Text("replica_server_name"), database: row.Text("database_name")}
 		if p.server == "" || slices.Contains(seen, p) {
 			continue
 		}

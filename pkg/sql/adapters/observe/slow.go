@@ -85,7 +85,7 @@ func (o Observer) read(ctx context.Context, key ag.Key, group string, r ag.Repli
 
 // roleOnly reads the role. The replica still counts as silent, so that no rule takes its unread databases for healthy ones.
 func (o Observer) roleOnly(ctx context.Context, key ag.Key, group string, r ag.Replica) ag.Local {
-	l, _ := o.server(ctx, key, query{tsql.ObserveRole(group), tsql.ObserveRoleSets}, r)
+	l, _ := o.server(ctx, key, query{batch: tsql.ObserveRole(group), sets: tsql.ObserveRoleSets}, r)
 	if l.Reach != ag.ReachOK {
 		return l
 	}
@@ -148,7 +148,7 @@ func (o Observer) readSlowly(ctx context.Context, key ag.Key, group string, s ag
 			ctx, cancel := context.WithTimeout(ctx, wait)
 			defer cancel()
 			local, view := o.server(ctx, key, whole(group), r)
-			readings[i] = slowReading{local, view, o.Clock.Since(began)}
+			readings[i] = slowReading{local: local, view: view, took: o.Clock.Since(began)}
 		})
 	}
 	go func() { all.Wait(); close(done) }()

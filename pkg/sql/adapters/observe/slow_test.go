@@ -57,11 +57,11 @@ func TestSlowViews_CountOnlyWhenWholeAndCurrent(t *testing.T) {
 		roles []ag.Role
 		last  time.Duration
 	}{
-		"heard in the first pass":     {3 * s, never, never, []ag.Role{ag.RoleSecondary, ag.RoleSecondary}, 3 * s},
-		"the wait grows":              {90 * s, never, never, []ag.Role{"", "", ag.RoleSecondary, ag.RoleSecondary}, 90 * s},
-		"read again after a change":   {5 * s, never, 3 * s, []ag.Role{ag.RoleResolving}, 10 * s},
-		"the group keeps changing":    {5 * s, 4 * s, never, []ag.Role{""}, 15 * s},
-		"a hung view is left for now": {never, never, never, []ag.Role{"", "", "", ""}, 2 * s},
+		"heard in the first pass":     {delay: 3 * s, restarts: never, resolves: never, roles: []ag.Role{ag.RoleSecondary, ag.RoleSecondary}, last: 3 * s},
+		"the wait grows":              {delay: 90 * s, restarts: never, resolves: never, roles: []ag.Role{"", "", ag.RoleSecondary, ag.RoleSecondary}, last: 90 * s},
+		"read again after a change":   {delay: 5 * s, restarts: never, resolves: 3 * s, roles: []ag.Role{ag.RoleResolving}, last: 10 * s},
+		"the group keeps changing":    {delay: 5 * s, restarts: 4 * s, resolves: never, roles: []ag.Role{""}, last: 15 * s},
+		"a hung view is left for now": {delay: never, restarts: never, resolves: never, roles: []ag.Role{"", "", "", ""}, last: 2 * s},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

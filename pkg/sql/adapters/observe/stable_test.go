@@ -36,28 +36,28 @@ func TestStableDropsOnlyWhatChangesWhileNothingHappens(t *testing.T) {
 		change  change
 		differs bool
 	}{
-		"time passes": {func(l *ag.Local, m *ag.Manager, _ *ag.Remote) {
+		"time passes": {change: func(l *ag.Local, m *ag.Manager, _ *ag.Remote) {
 			l.At, l.LeaseRemaining, l.UserDatabases[0].AgeMinutes = time.Unix(5, 0), time.Second, 3
 			m.StartedAgo, m.GrantedAgo, m.MeasuredAgo, m.Objects.SyncedAgo, m.Volumes[0].Ago = 2*time.Hour, time.Hour, time.Second, time.Second, time.Second
 			m.Diagnostics = &ag.Diagnostics{Ago: time.Second, System: 1}
-		}, false},
-		"clients write": {func(l *ag.Local, m *ag.Manager, r *ag.Remote) {
+		}, differs: false},
+		"clients write": {change: func(l *ag.Local, m *ag.Manager, r *ag.Remote) {
 			l.Databases[0].HardenedLSN, l.CommitWait, l.LockWait = "2", 20*time.Millisecond, time.Minute
 			r.Databases[0].SendQueueKB, r.Databases[0].RedoQueueKB, r.Databases[0].LagSeconds = 1, 2, 3
 			m.Volumes[0].UsedBytes, m.Volumes[0].AvailableBytes = 44, 56
-		}, false},
-		"a log backup": {func(_ *ag.Local, m *ag.Manager, _ *ag.Remote) {
+		}, differs: false},
+		"a log backup": {change: func(_ *ag.Local, m *ag.Manager, _ *ag.Remote) {
 			m.Archive.Until, m.Archive.SpoolFiles, m.Backups = time.Unix(5, 0), 1, &ag.BackupHistory{}
-		}, false},
-		"a commit waits":           {func(l *ag.Local, _ *ag.Manager, _ *ag.Remote) { l.CommitWait = time.Second }, true},
-		"the write lease runs out": {func(l *ag.Local, _ *ag.Manager, _ *ag.Remote) { l.LeaseRemaining = 0 }, true},
-		"a configuration commit":   {func(l *ag.Local, _ *ag.Manager, _ *ag.Remote) { l.CommitPendingFor = time.Millisecond }, true},
-		"a suspect database":       {func(l *ag.Local, _ *ag.Manager, _ *ag.Remote) { l.Databases[0].State = ag.DatabaseSuspect }, true},
-		"a suspended copy":         {func(_ *ag.Local, _ *ag.Manager, r *ag.Remote) { r.Databases[0].Suspended = true }, true},
-		"a failsafe answer":        {func(_ *ag.Local, m *ag.Manager, _ *ag.Remote) { m.LastFailsafeAgo = time.Second }, true},
-		"a failed health check":    {func(_ *ag.Local, m *ag.Manager, _ *ag.Remote) { m.Diagnostics = &ag.Diagnostics{Failures: 1} }, true},
-		"backups fail":             {func(_ *ag.Local, m *ag.Manager, _ *ag.Remote) { m.Archive.Problems = []backup.Problem{{}} }, true},
-		"a volume fills":           {func(_ *ag.Local, m *ag.Manager, _ *ag.Remote) { m.Volumes[0].AvailableBytes = 40 }, true},
+		}, differs: false},
+		"a commit waits":           {change: func(l *ag.Local, _ *ag.Manager, _ *ag.Remote) { l.CommitWait = time.Second }, differs: true},
+		"the write lease runs out": {change: func(l *ag.Local, _ *ag.Manager, _ *ag.Remote) { l.LeaseRemaining = 0 }, differs: true},
+		"a configuration commit":   {change: func(l *ag.Local, _ *ag.Manager, _ *ag.Remote) { l.CommitPendingFor = time.Millisecond }, differs: true},
+		"a suspect database":       {change: func(l *ag.Local, _ *ag.Manager, _ *ag.Remote) { l.Databases[0].State = ag.DatabaseSuspect }, differs: true},
+		"a suspended copy":         {change: func(_ *ag.Local, _ *ag.Manager, r *ag.Remote) { r.Databases[0].Suspended = true }, differs: true},
+		"a failsafe answer":        {change: func(_ *ag.Local, m *ag.Manager, _ *ag.Remote) { m.LastFailsafeAgo = time.Second }, differs: true},
+		"a failed health check":    {change: func(_ *ag.Local, m *ag.Manager, _ *ag.Remote) { m.Diagnostics = &ag.Diagnostics{Failures: 1} }, differs: true},
+		"backups fail":             {change: func(_ *ag.Local, m *ag.Manager, _ *ag.Remote) { m.Archive.Problems = []backup.Problem{{}} }, differs: true},
+		"a volume fills":           {change: func(_ *ag.Local, m *ag.Manager, _ *ag.Remote) { m.Volumes[0].AvailableBytes = 40 }, differs: true},
 	} {
 		before, after := primaryAndSecondary(), primaryAndSecondary()
 		tt.change(&after.Replicas[0].Local, &after.Replicas[0].Manager, after.Replicas[1].Remote)

@@ -93,15 +93,15 @@ func TestWhatAManagersAnswerWakes(t *testing.T) {
 		// after is when the group is woken, and overdue what the pass then counts against the replica's time.
 		after, overdue time.Duration
 	}{
-		"another number": {func(_ context.Context, g glance) (glance, error) { g.Change++; return g, nil }, resting.Changed, 0, 0},
-		"another run":    {func(_ context.Context, g glance) (glance, error) { g.Nonce = "next"; return g, nil }, resting.Changed, 0, 0},
-		"closed":         {func(context.Context, glance) (glance, error) { return glance{}, errors.New("EOF") }, resting.Failed, 0, 0},
-		"no answer":      {func(ctx context.Context, g glance) (glance, error) { <-ctx.Done(); return g, ctx.Err() }, resting.Silent, 2950 * ms, 950 * ms},
-		"late error": {func(_ context.Context, g glance) (glance, error) {
+		"another number": {answer: func(_ context.Context, g glance) (glance, error) { g.Change++; return g, nil }, cause: resting.Changed, after: 0, overdue: 0},
+		"another run":    {answer: func(_ context.Context, g glance) (glance, error) { g.Nonce = "next"; return g, nil }, cause: resting.Changed, after: 0, overdue: 0},
+		"closed":         {answer: func(context.Context, glance) (glance, error) { return glance{}, errors.New("EOF") }, cause: resting.Failed, after: 0, overdue: 0},
+		"no answer":      {answer: func(ctx context.Context, g glance) (glance, error) { <-ctx.Done(); return g, ctx.Err() }, cause: resting.Silent, after: 2950 * ms, overdue: 950 * ms},
+		"late error": {answer: func(_ context.Context, g glance) (glance, error) {
 			time.Sleep(2900 * ms)
 			return g, errors.New("i/o timeout")
-		}, resting.Failed, 2900 * ms, 900 * ms},
-		"old reading": {func(_ context.Context, g glance) (glance, error) { g.MeasuredAgo = 2950 * ms; return g, nil }, resting.Silent, 0, 950 * ms},
+		}, cause: resting.Failed, after: 2900 * ms, overdue: 900 * ms},
+		"old reading": {answer: func(_ context.Context, g glance) (glance, error) { g.MeasuredAgo = 2950 * ms; return g, nil }, cause: resting.Silent, after: 0, overdue: 950 * ms},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			s, r, began := newScene(t), healthy(), time.Now()

@@ -40,8 +40,8 @@ func TestALabelDoesNotRestOnAnOldCache(t *testing.T) {
 		kube state.Kube
 		ok   bool
 	}{
-		{"with a reader past the cache it is set", state.Kube{Client: writesTo{stale, api}, Reader: api}, true},
-		{"with the cache alone it is refused", state.Kube{Client: writesTo{stale, api}}, false},
+		{name: "with a reader past the cache it is set", kube: state.Kube{Client: writesTo{Client: stale, to: api}, Reader: api}, ok: true},
+		{name: "with the cache alone it is refused", kube: state.Kube{Client: writesTo{Client: stale, to: api}}, ok: false},
 	} {
 		err := c.kube.SetRole(t.Context(), ag.Key{Namespace: "ns", Name: "ag1"}, "ag1-1", "u1", ag.RolePrimary, false)
 		if (err == nil) != c.ok {
@@ -56,7 +56,7 @@ func TestALabelDoesNotRestOnAnOldCache(t *testing.T) {
 		t.Errorf("labels %v", got.Labels)
 	}
 	// The cache does not show the label: it is taken away all the same, before another pod gets it.
-	past := state.Kube{Client: writesTo{stale, api}, Reader: api}
+	past := state.Kube{Client: writesTo{Client: stale, to: api}, Reader: api}
 	if err := past.Unpublish(t.Context(), ag.Key{Namespace: "ns", Name: "ag1"}, "ag1-1"); err != nil {
 		t.Fatal(err)
 	}

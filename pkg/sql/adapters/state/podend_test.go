@@ -17,11 +17,11 @@ func TestPodOf_SaysWhoEndedThePod(t *testing.T) {
 		status     corev1.ConditionStatus
 		note, says string
 	}{
-		{"EvictionByEvictionAPI", corev1.ConditionTrue, "", "evicted it"},
-		{"PreemptionByScheduler", corev1.ConditionTrue, "", "preempted"},
-		{"SomethingNew", corev1.ConditionTrue, "", "SomethingNew"},
-		{"EvictionByEvictionAPI", corev1.ConditionFalse, "", "deleted it without an eviction"},
-		{"", "", "its settings changed", "the operator replaces it, because its settings changed"},
+		{reason: "EvictionByEvictionAPI", status: corev1.ConditionTrue, note: "", says: "evicted it"},
+		{reason: "PreemptionByScheduler", status: corev1.ConditionTrue, note: "", says: "preempted"},
+		{reason: "SomethingNew", status: corev1.ConditionTrue, note: "", says: "SomethingNew"},
+		{reason: "EvictionByEvictionAPI", status: corev1.ConditionFalse, note: "", says: "deleted it without an eviction"},
+		{reason: "", status: "", note: "its settings changed", says: "the operator replaces it, because its settings changed"},
 	} {
 		p := &corev1.Pod{Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.DisruptionTarget, Status: c.status, Reason: c.reason}}}}
 		p.Annotations = map[string]string{v1alpha1.AnnotationReplaced: c.note}

@@ -85,18 +85,18 @@ func TestLeaseThatIsNoProof(t *testing.T) {
 		name string
 		l    *coordinationv1.Lease
 	}{
-		{"missing", nil},
-		{"of another resource", edit(func(l *coordinationv1.Lease) {
+		{name: "missing", l: nil},
+		{name: "of another resource", l: edit(func(l *coordinationv1.Lease) {
 			a := record(4)
 			a.AGUID = "uid-0"
 			if err := state.Encode(l, a, time.Second); err != nil {
 				panic(err)
 			}
 		})},
-		{"without a record", edit(func(l *coordinationv1.Lease) { l.Annotations = nil })},
-		{"with a broken record", edit(func(l *coordinationv1.Lease) { l.Annotations[state.AnnotationAuthority] = "{" })},
-		{"with a holder set by hand", edit(func(l *coordinationv1.Lease) { l.Spec.HolderIdentity = &other })},
-		{"with an epoch set by hand", edit(func(l *coordinationv1.Lease) { l.Spec.LeaseTransitions = &seven })},
+		{name: "without a record", l: edit(func(l *coordinationv1.Lease) { l.Annotations = nil })},
+		{name: "with a broken record", l: edit(func(l *coordinationv1.Lease) { l.Annotations[state.AnnotationAuthority] = "{" })},
+		{name: "with a holder set by hand", l: edit(func(l *coordinationv1.Lease) { l.Spec.HolderIdentity = &other })},
+		{name: "with an epoch set by hand", l: edit(func(l *coordinationv1.Lease) { l.Spec.LeaseTransitions = &seven })},
 	} {
 		a, why := state.Decode(tt.l, "uid-1")
 		if a.Exists || why == "" {
@@ -426,7 +426,7 @@ func TestRecordsOfGroupsAreApart(t *testing.T) {
 	for _, want := range []struct {
 		name  string
 		epoch int64
-	}{{"ag1", 4}, {"ag2", 7}, {"ag1", 4}} {
+	}{{name: "ag1", epoch: 4}, {name: "ag2", epoch: 7}, {name: "ag1", epoch: 4}} {
 		a, why, err := s.Read(context.Background(), state.Owner{Key: ag.Key{Namespace: "ns", Name: want.name}, UID: "uid-1"})
 		if err != nil || why != "" || a.Epoch != want.epoch {
 			t.Errorf("%s: epoch %d, %q, %v, want %d", want.name, a.Epoch, why, err, want.epoch)

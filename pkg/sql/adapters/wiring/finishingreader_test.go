@@ -35,13 +35,13 @@ func TestThePassEndsDuringTheLookoutsReading(t *testing.T) {
 		takes time.Duration
 		kept  bool
 	}{
-		"a server that answers keeps its session": {limit / 2, true},
-		"a server that hangs loses it":            {time.Hour, false},
+		"a server that answers keeps its session": {takes: limit / 2, kept: true},
+		"a server that hangs loses it":            {takes: time.Hour, kept: false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				sessions, conn := newPool(servers{}, clock.RealClock{}), slowConn{mssqltest.New(), c.takes}
+				sessions, conn := newPool(servers{}, clock.RealClock{}), slowConn{Conn: mssqltest.New(), takes: c.takes}
 				sessions.put("ns/a-0/uid/127.0.0.1", conn)
 				reader := finishingReader{observe.Observer{Servers: sessions, Timeout: limit}}
 				snapshot := ag.Snapshot{Replicas: []ag.Replica{{Name: "a-0", Pod: ag.Pod{UID: "uid", IP: "127.0.0.1"}}}}

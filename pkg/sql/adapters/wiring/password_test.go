@@ -25,13 +25,13 @@ func TestLogIn_SucceedsAtEveryStepOfARotation(t *testing.T) {
 		what, password, previous, replica, has string
 		tries                                  []string
 	}{
-		{"at rest", "a", "", "ag1-0", "a", []string{"a"}},
-		{"the server is ahead of the cache", "b", "a", "ag1-0", "b", []string{"a", "b"}},
-		{"that is remembered", "b", "a", "ag1-0", "b", []string{"b"}},
-		{"another server is behind", "b", "a", "ag1-1", "a", []string{"a"}},
-		{"it follows", "b", "a", "ag1-1", "b", []string{"a", "b"}},
-		{"the next rotation", "c", "b", "ag1-1", "c", []string{"b", "a", "c"}},
-		{"neither works", "c", "b", "ag1-2", "other", []string{"b", "c"}},
+		{what: "at rest", password: "a", previous: "", replica: "ag1-0", has: "a", tries: []string{"a"}},
+		{what: "the server is ahead of the cache", password: "b", previous: "a", replica: "ag1-0", has: "b", tries: []string{"a", "b"}},
+		{what: "that is remembered", password: "b", previous: "a", replica: "ag1-0", has: "b", tries: []string{"b"}},
+		{what: "another server is behind", password: "b", previous: "a", replica: "ag1-1", has: "a", tries: []string{"a"}},
+		{what: "it follows", password: "b", previous: "a", replica: "ag1-1", has: "b", tries: []string{"a", "b"}},
+		{what: "the next rotation", password: "c", previous: "b", replica: "ag1-1", has: "c", tries: []string{"b", "a", "c"}},
+		{what: "neither works", password: "c", previous: "b", replica: "ag1-2", has: "other", tries: []string{"b", "c"}},
 	} {
 		operator.Data = map[string][]byte{"password": []byte(step.password), "previous": []byte(step.previous)}
 		if err := api.Update(t.Context(), operator); err != nil {

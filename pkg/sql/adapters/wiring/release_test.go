@@ -22,10 +22,10 @@ func TestOnlyTheOwnOperationIsGivenAway(t *testing.T) {
 		given bool
 		after string
 	}{
-		"its own":          {"direct/ann@laptop", true, ""},
-		"of a controller":  {"controller/mssql-7", false, "controller/mssql-7"},
-		"of nobody":        {"", false, ""},
-		"of somebody else": {"direct/bob@laptop", false, "direct/bob@laptop"},
+		"its own":          {owner: "direct/ann@laptop", given: true, after: ""},
+		"of a controller":  {owner: "controller/mssql-7", given: false, after: "controller/mssql-7"},
+		"of nobody":        {owner: "", given: false, after: ""},
+		"of somebody else": {owner: "direct/bob@laptop", given: false, after: "direct/bob@laptop"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -34,7 +34,7 @@ func TestAUsersAuthorityIsTrustedForSQLServerOnly(t *testing.T) {
 	for name, x := range map[string]struct {
 		authority         []byte
 		servers, managers bool
-	}{"operator's": {certPEM, true, true}, "company's": {company, true, false}} {
+	}{"operator's": {authority: certPEM, servers: true, managers: true}, "company's": {authority: company, servers: true, managers: false}} {
 		block, _ := pem.Decode(x.authority)
 		cert, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {

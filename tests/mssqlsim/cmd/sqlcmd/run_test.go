@@ -105,7 +105,7 @@ func sqlcmd(t *testing.T, stdin string, args ...string) result {
 	var out, errs bytes.Buffer
 	env := func(name string) string { return map[string]string{"SQLCMDPASSWORD": "Pass"}[name] }
 	code := run(t.Context(), args, env, strings.NewReader(stdin), &out, &errs)
-	return result{code, out.String(), errs.String()}
+	return result{code: code, out: out.String(), err: errs.String()}
 }
 
 func TestOutput_LayoutOfTheProduct(t *testing.T) {
@@ -116,28 +116,28 @@ func TestOutput_LayoutOfTheProduct(t *testing.T) {
 		args []string
 		want string
 	}{
-		{"plain", []string{"-Q", "SELECT replicas"}, "" +
+		{name: "plain", args: []string{"-Q", "SELECT replicas"}, want: "" +
 			"name         n           at                        amount  \n" +
 			"------------ ----------- ----------------------- - --------\n" +
 			"mssql-0                7 2026-11-29 23:05:07.123 1     -.50\n" +
 			"mssql-1             NULL 2026-11-29 23:05:07.123 0     -.50\n" +
 			"\n(2 rows affected)\n"},
-		{"trimmed with a separator and no headers", []string{"-h", "-1", "-W", "-s", "|", "-Q", "SELECT replicas"}, "" +
+		{name: "trimmed with a separator and no headers", args: []string{"-h", "-1", "-W", "-s", "|", "-Q", "SELECT replicas"}, want: "" +
 			"mssql-0|7|2026-11-29 23:05:07.123|1|-.50\n" +
 			"mssql-1|NULL|2026-11-29 23:05:07.123|0|-.50\n" +
 			"\n(2 rows affected)\n"},
-		{"trimmed with headers", []string{"-W", "-Q", "SELECT one"}, "\n-\n1\n\n(1 rows affected)\n"},
-		{"a message", []string{"-Q", "PRINT hello"}, "hello\n"},
-		{"a count", []string{"-Q", "DELETE"}, "\n(3 rows affected)\n"},
-		{"attached values", []string{"-h-1", "-W", "-QSELECT one"}, "1\n\n(1 rows affected)\n"},
-		{"an error and what follows it", []string{"-Q", "ALTER AVAILABILITY GROUP ag1 FAILOVER; DELETE"},
-			"Msg 47104, Level 16, State 1, Server mssql-0, Line 3\nExternal cluster key missing.\n\n(3 rows affected)\n"},
+		{name: "trimmed with headers", args: []string{"-W", "-Q", "SELECT one"}, want: "\n-\n1\n\n(1 rows affected)\n"},
+		{name: "a message", args: []string{"-Q", "PRINT hello"}, want: "hello\n"},
+		{name: "a count", args: []string{"-Q", "DELETE"}, want: "\n(3 rows affected)\n"},
+		{name: "attached values", args: []string{"-h-1", "-W", "-QSELECT one"}, want: "1\n\n(1 rows affected)\n"},
+		{name: "an error and what follows it", args: []string{"-Q", "ALTER AVAILABILITY GROUP ag1 FAILOVER; DELETE"},
+			want: "Msg 47104, Level 16, State 1, Server mssql-0, Line 3\nExternal cluster key missing.\n\n(3 rows affected)\n"},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			r := sqlcmd(t, "", append([]string{"-S", addr, "-U", "sa", "-C"}, c.args...)...)
-			if diff := cmp.Diff(result{0, c.want, ""}, r, cmp.AllowUnexported(result{})); diff != "" {
+			if diff := cmp.Diff(result{code: 0, out: c.want, err: ""}, r, cmp.AllowUnexported(result{})); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
 		})
@@ -154,20 +154,20 @@ func TestExitCodes(t *testing.T) {
 		code     int
 		contains string
 	}{
-		{"an error without -b", append(ok, "-Q", "nonsense"), 0, "Msg 102, Level 15"},
-		{"an error with -b", append(ok, "-b", "-Q", "nonsense"), 1, "Msg 102, Level 15"},
-		{"an error below the severity of -V", append(ok, "-V", "16", "-Q", "nonsense"), 0, "Msg 102"},
-		{"an error at the severity of -V", append(ok, "-V", "15", "-Q", "nonsense"), 15, "Msg 102"},
-		{"a wrong password", []string{"-S", addr, "-U", "sa", "-P", "no", "-C", "-Q", "SELECT one"}, 1, "Login failed for user 'sa'."},
-		{"a database that is not there", append(ok, "-d", "nodb", "-Q", "SELECT one"), 1,
-			"Cannot open database \"nodb\" requested by the login. The login failed..\nSqlcmd: Error: " + driverName + " : Login failed for user 'sa'."},
-		{"a certificate that nobody trusts", []string{"-S", addr, "-U", "sa", "-Q", "SELECT one"}, 1, "certificate verify failed"},
-		{"optional encryption needs no trust", []string{"-S", addr, "-U", "sa", "-No", "-Q", "SELECT one"}, 0, "(1 rows affected)"},
-		{"a query over its time", append(ok, "-t", "1", "-Q", "WAIT"), 1, "timeout expired"},
-		{"an unknown option", []string{"-$"}, 1, "Unknown Option"},
-		{"a variable that is not there", append(ok, "-Q", "SELECT $(missing_variable)"), 1, "scripting variable not defined"},
-		{"a query and a file", append(ok, "-Q", "x", "-i", "y"), 1, "mutually exclusive"},
-		{"a file that is not there", append(ok, "-i", "/nonexistent"), 1, "Invalid filename"},
+		{name: "an error without -b", args: append(ok, "-Q", "nonsense"), code: 0, contains: "Msg 102, Level 15"},
+		{name: "an error with -b", args: append(ok, "-b", "-Q", "nonsense"), code: 1, contains: "Msg 102, Level 15"},
+		{name: "an error below the severity of -V", args: append(ok, "-V", "16", "-Q", "nonsense"), code: 0, contains: "Msg 102"},
+		{name: "an error at the severity of -V", args: append(ok, "-V", "15", "-Q", "nonsense"), code: 15, contains: "Msg 102"},
+		{name: "a wrong password", args: []string{"-S", addr, "-U", "sa", "-P", "no", "-C", "-Q", "SELECT one"}, code: 1, contains: "Login failed for user 'sa'."},
+		{name: "a database that is not there", args: append(ok, "-d", "nodb", "-Q", "SELECT one"), code: 1,
+			contains: "Cannot open database \"nodb\" requested by the login. The login failed..\nSqlcmd: Error: " + driverName + " : Login failed for user 'sa'."},
+		{name: "a certificate that nobody trusts", args: []string{"-S", addr, "-U", "sa", "-Q", "SELECT one"}, code: 1, contains: "certificate verify failed"},
+		{name: "optional encryption needs no trust", args: []string{"-S", addr, "-U", "sa", "-No", "-Q", "SELECT one"}, code: 0, contains: "(1 rows affected)"},
+		{name: "a query over its time", args: append(ok, "-t", "1", "-Q", "WAIT"), code: 1, contains: "timeout expired"},
+		{name: "an unknown option", args: []string{"-$"}, code: 1, contains: "Unknown Option"},
+		{name: "a variable that is not there", args: append(ok, "-Q", "SELECT $(missing_variable)"), code: 1, contains: "scripting variable not defined"},
+		{name: "a query and a file", args: append(ok, "-Q", "x", "-i", "y"), code: 1, contains: "mutually exclusive"},
+		{name: "a file that is not there", args: append(ok, "-i", "/nonexistent"), code: 1, contains: "Invalid filename"},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
@@ -211,15 +211,15 @@ func TestScripts(t *testing.T) {
 		args  []string
 		want  []string
 	}{
-		{"stdin runs what ends in GO", "SELECT one\ngo\nDELETE\n", nil, []string{"SELECT one"}},
-		{"GO inside a string or a comment is text", "PRINT hello /*\nGO\n*/ '\nGO\n'\nGO\n", nil, []string{"PRINT hello /*\nGO\n*/ '\nGO\n'"}},
-		{"GO with a count repeats", "DELETE\nGO 3\n", nil, []string{"DELETE", "DELETE", "DELETE"}},
-		{"variables come from -v and :setvar", ":setvar b \"x y\"\n$(A) $(b)\nGO\n", []string{"-v", "a=1"}, []string{"1 x y"}},
-		{"-x leaves variables alone", "$(A)\nGO\n", []string{"-x"}, []string{"$(A)"}},
-		{":r reads another file", ":r " + included + "\nDELETE\nGO\n", nil, []string{"SELECT one", "DELETE"}},
-		{"exit ends the script", "SELECT one\nGO\nexit\nDELETE\nGO\n", nil, []string{"SELECT one"}},
-		{":on error exit ends it at an error", ":on error exit\nnonsense\nGO\nDELETE\nGO\n", nil, []string{"nonsense"}},
-		{"a file runs to its end", "", []string{"-i", file("a.sql", "SELECT one\r\nGO\r\nDELETE")}, []string{"SELECT one", "DELETE"}},
+		{name: "stdin runs what ends in GO", stdin: "SELECT one\ngo\nDELETE\n", args: nil, want: []string{"SELECT one"}},
+		{name: "GO inside a string or a comment is text", stdin: "PRINT hello /*\nGO\n*/ '\nGO\n'\nGO\n", args: nil, want: []string{"PRINT hello /*\nGO\n*/ '\nGO\n'"}},
+		{name: "GO with a count repeats", stdin: "DELETE\nGO 3\n", args: nil, want: []string{"DELETE", "DELETE", "DELETE"}},
+		{name: "variables come from -v and :setvar", stdin: ":setvar b \"x y\"\n$(A) $(b)\nGO\n", args: []string{"-v", "a=1"}, want: []string{"1 x y"}},
+		{name: "-x leaves variables alone", stdin: "$(A)\nGO\n", args: []string{"-x"}, want: []string{"$(A)"}},
+		{name: ":r reads another file", stdin: ":r " + included + "\nDELETE\nGO\n", args: nil, want: []string{"SELECT one", "DELETE"}},
+		{name: "exit ends the script", stdin: "SELECT one\nGO\nexit\nDELETE\nGO\n", args: nil, want: []string{"SELECT one"}},
+		{name: ":on error exit ends it at an error", stdin: ":on error exit\nnonsense\nGO\nDELETE\nGO\n", args: nil, want: []string{"nonsense"}},
+		{name: "a file runs to its end", stdin: "", args: []string{"-i", file("a.sql", "SELECT one\r\nGO\r\nDELETE")}, want: []string{"SELECT one", "DELETE"}},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {

@@ -83,7 +83,7 @@ func TestMasterDataFile_AtANewPathBeginsAnew(t *testing.T) {
 	for _, c := range []struct {
 		path string
 		want int
-	}{{"new/master.mdf", 0}, {"data/master.mdf", 1}} {
+	}{{path: "new/master.mdf", want: 0}, {path: "data/master.mdf", want: 1}} {
 		p.kill()
 		conf := "[filelocation]\nmasterdatafile = " + filepath.Join(p.root, c.path) + "\n"
 		if err := os.WriteFile(filepath.Join(p.root, "mssql.conf"), []byte(conf), 0o600); err != nil {
@@ -236,10 +236,10 @@ func TestMaster_OpensOnlyWithAVersionThatIsNewEnough(t *testing.T) {
 		s     settings
 		opens bool
 	}{
-		{settings{major: 17}, true},
-		{settings{major: 15}, false},
-		{settings{major: 16, version: "16.0.1000.6"}, true},
-		{settings{major: 16, version: "16.0.1000.6", noOlderBuild: true}, false},
+		{s: settings{major: 17}, opens: true},
+		{s: settings{major: 15}, opens: false},
+		{s: settings{major: 16, version: "16.0.1000.6"}, opens: true},
+		{s: settings{major: 16, version: "16.0.1000.6", noOlderBuild: true}, opens: false},
 	} {
 		m := &master{Opened: "16.0.4165.4"}
 		if err := m.open(&c.s, true); (err == nil) != c.opens {

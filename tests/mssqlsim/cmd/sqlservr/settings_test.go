@@ -84,10 +84,10 @@ func TestSettings_AreWhatRealServersHaveAnswered(t *testing.T) {
 		env  []string
 		want engine.Readings
 	}{
-		{"another version", nil, engine.Readings{}},
-		{"the version", []string{"MSSQLSIM_VERSION=2019"}, answered},
-		{"a build of it", []string{"MSSQLSIM_VERSION=15.0.4420.2"}, answered},
-		{"the environment wins", []string{"MSSQLSIM_VERSION=2019", "MSSQLSIM_READINGS=UnmetWaits=false,Planned=sticky"}, corrected},
+		{name: "another version", env: nil, want: engine.Readings{}},
+		{name: "the version", env: []string{"MSSQLSIM_VERSION=2019"}, want: answered},
+		{name: "a build of it", env: []string{"MSSQLSIM_VERSION=15.0.4420.2"}, want: answered},
+		{name: "the environment wins", env: []string{"MSSQLSIM_VERSION=2019", "MSSQLSIM_READINGS=UnmetWaits=false,Planned=sticky"}, want: corrected},
 	} {
 		s, err := readSettings(nil, append(c.env, "MSSQLSIM_ROOT="+volume(t, "")), time.Unix(0, 1), seen)
 		if diff := cmp.Diff(c.want, s.readings); err != nil || diff != "" {
@@ -101,16 +101,16 @@ func TestSettings_WrongValuesAreNamed(t *testing.T) {
 	cases := []struct {
 		name, conf, env, want string
 	}{
-		{"a port that is no number", "", "MSSQL_TCP_PORT=x", "MSSQL_TCP_PORT"},
-		{"a port in the file", "[network]\ntcpport = 70000\n", "A=b", "network.tcpport"},
-		{"an edition that does not exist", "", "MSSQL_PID=Ultimate", "MSSQL_PID"},
-		{"an edition that this version does not have", "", "MSSQL_PID=DeveloperStandard", "MSSQL_PID"},
-		{"the entry script's name for Standard Developer", "", "MSSQLSIM_VERSION=2025 MSSQL_PID=StandardDeveloper", "MSSQL_PID"},
-		{"the entry script's name for Enterprise Developer", "", "MSSQLSIM_VERSION=2025 MSSQL_PID=EnterpriseDeveloper", "MSSQL_PID"},
-		{"an unknown reading", "", "MSSQLSIM_READINGS=Nope=1", "Nope"},
-		{"an unknown timing", "", "MSSQLSIM_TIMINGS=Recovery=fast", "Recovery"},
-		{"an unknown version", "", "MSSQLSIM_VERSION=2008", "MSSQLSIM_VERSION"},
-		{"a file without sections", "tcpport = 1\n", "A=b", "line 1"},
+		{name: "a port that is no number", conf: "", env: "MSSQL_TCP_PORT=x", want: "MSSQL_TCP_PORT"},
+		{name: "a port in the file", conf: "[network]\ntcpport = 70000\n", env: "A=b", want: "network.tcpport"},
+		{name: "an edition that does not exist", conf: "", env: "MSSQL_PID=Ultimate", want: "MSSQL_PID"},
+		{name: "an edition that this version does not have", conf: "", env: "MSSQL_PID=DeveloperStandard", want: "MSSQL_PID"},
+		{name: "the entry script's name for Standard Developer", conf: "", env: "MSSQLSIM_VERSION=2025 MSSQL_PID=StandardDeveloper", want: "MSSQL_PID"},
+		{name: "the entry script's name for Enterprise Developer", conf: "", env: "MSSQLSIM_VERSION=2025 MSSQL_PID=EnterpriseDeveloper", want: "MSSQL_PID"},
+		{name: "an unknown reading", conf: "", env: "MSSQLSIM_READINGS=Nope=1", want: "Nope"},
+		{name: "an unknown timing", conf: "", env: "MSSQLSIM_TIMINGS=Recovery=fast", want: "Recovery"},
+		{name: "an unknown version", conf: "", env: "MSSQLSIM_VERSION=2008", want: "MSSQLSIM_VERSION"},
+		{name: "a file without sections", conf: "tcpport = 1\n", env: "A=b", want: "line 1"},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
@@ -170,7 +170,7 @@ func TestMemory_TheSmallestLimitCounts(t *testing.T) {
 	for _, c := range []struct {
 		major, want int
 		version     string
-	}{{15, 16000, ""}, {16, 16000, "16.0.4195.2"}, {16, 2048, "16.0.4205.1"}, {16, 2048, ""}, {17, 2048, ""}} {
+	}{{major: 15, want: 16000, version: ""}, {major: 16, want: 16000, version: "16.0.4195.2"}, {major: 16, want: 2048, version: "16.0.4205.1"}, {major: 16, want: 2048, version: ""}, {major: 17, want: 2048, version: ""}} {
 		if got := memoryMB(source, seesV2(c.major, c.version)); got != c.want {
 			t.Errorf("cgroup v2 and version %d %s: %d MB, want %d", c.major, c.version, got, c.want)
 		}
@@ -184,10 +184,10 @@ func TestRun_RefusesToStart(t *testing.T) {
 		env  []string
 		want string
 	}{
-		{"without the EULA", nil, "EULA"},
-		{"with too little memory", []string{"ACCEPT_EULA=Y", "MSSQLSIM_MEMORY_MB=1999"}, "2000 megabytes"},
-		{"with a weak password", []string{"ACCEPT_EULA=Y", "MSSQL_SA_PASSWORD=weak"}, "Unable to set system administrator password"},
-		{"with a certificate that is not there", []string{"ACCEPT_EULA=Y", "MSSQL_SA_PASSWORD=Str0ngPassw0rd"}, "network.tlscert"},
+		{name: "without the EULA", env: nil, want: "EULA"},
+		{name: "with too little memory", env: []string{"ACCEPT_EULA=Y", "MSSQLSIM_MEMORY_MB=1999"}, want: "2000 megabytes"},
+		{name: "with a weak password", env: []string{"ACCEPT_EULA=Y", "MSSQL_SA_PASSWORD=weak"}, want: "Unable to set system administrator password"},
+		{name: "with a certificate that is not there", env: []string{"ACCEPT_EULA=Y", "MSSQL_SA_PASSWORD=Str0ngPassw0rd"}, want: "network.tlscert"},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {

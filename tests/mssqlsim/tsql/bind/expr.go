@@ -195,7 +195,7 @@ func (b *binder) caseOf(sc *scope, x *parse.CaseExpr) (bexpr, error) {
 		if err != nil {
 			return e, err
 		}
-		arms[i] = arm{c, e.eval}
+		arms[i] = arm{cond: c, then: e.eval}
 		t = sqltypes.Unify(t, e.typ)
 	}
 	els := func(*frame) (value, error) { return value{}, nil }

@@ -281,7 +281,7 @@ func (b *binder) orderSet(bq *Query, q *parse.Query) (*Query, error) {
 		if !ok {
 			return nil, errs.Bind(q.Line, 104, 16, 1, "ORDER BY items must appear in the select list if the statement contains a UNION, INTERSECT or EXCEPT operator.")
 		}
-		keys[i] = key{at, o.Desc}
+		keys[i] = key{at: at, desc: o.Desc}
 	}
 	off, err := b.offset(q)
 	if err != nil {

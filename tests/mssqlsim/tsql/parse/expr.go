@@ -290,7 +290,7 @@ func (p *parser) function(schema, name string, line int) Expr {
 		p.expect(",")
 		b := p.value()
 		p.expect(")")
-		return &CaseExpr{Whens: []WhenClause{{cond, a}}, Els: b}
+		return &CaseExpr{Whens: []WhenClause{{Cond: cond, Then: a}}, Els: b}
 	case !p.is(")"):
 		if p.accept("DISTINCT") {
 			f.Distinct = true

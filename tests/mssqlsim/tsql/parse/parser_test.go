@@ -67,20 +67,20 @@ func TestSyntaxErrorsHaveTheProductsNumberAndNearText(t *testing.T) {
 		number    int32
 		line      int
 	}{
-		{"SELECT FROM t", "Incorrect syntax near the keyword 'FROM'.", 156, 1},
-		{"SELECT 1\nSELECT * FROM", "Incorrect syntax near 'FROM'.", 102, 2},
-		{"SELECT 1 1", "Incorrect syntax near '1'.", 102, 1},
-		{"SELECT 'abc", "Unclosed quotation mark after the character string 'abc'.", 105, 1},
-		{"SELECT 1 /* x", "Missing end comment mark '*/'.", 113, 1},
-		{"IF 1 SELECT 1", "An expression of non-boolean type specified in a context where a condition is expected, near 'SELECT'.", 4145, 1},
-		{"MERGE t USING u ON 1 = 1", "Incorrect syntax near the keyword 'MERGE'.", 156, 1},
-		{"SELECT 1; frobnicate now", "Incorrect syntax near 'frobnicate'.", 102, 1},
-		{"CREATE AVAILABILITY GROUP a WITH (FOO = 1) FOR REPLICA ON 'a' WITH (ENDPOINT_URL = 'x')", "Incorrect syntax near 'FOO'.", 102, 1},
-		{"ALTER AVAILABILITY GROUP a MODIFY REPLICA ON 's' WITH (SEEDING_MODE = AUTOMATIC, SESSION_TIMEOUT = 10)", "Incorrect syntax near ','.", 102, 1},
-		{"SET FOO ON", "'FOO' is not a recognized SET option.", 195, 1},
-		{"DECLARE @x money2", "Column, parameter, or variable #1: Cannot find data type money2.", 2715, 1},
-		{"BEGIN END", "Incorrect syntax near the keyword 'END'.", 156, 1},
-		{"SELECT [a", "Unclosed quotation mark after the character string 'a'.", 105, 1},
+		{src: "SELECT FROM t", text: "Incorrect syntax near the keyword 'FROM'.", number: 156, line: 1},
+		{src: "SELECT 1\nSELECT * FROM", text: "Incorrect syntax near 'FROM'.", number: 102, line: 2},
+		{src: "SELECT 1 1", text: "Incorrect syntax near '1'.", number: 102, line: 1},
+		{src: "SELECT 'abc", text: "Unclosed quotation mark after the character string 'abc'.", number: 105, line: 1},
+		{src: "SELECT 1 /* x", text: "Missing end comment mark '*/'.", number: 113, line: 1},
+		{src: "IF 1 SELECT 1", text: "An expression of non-boolean type specified in a context where a condition is expected, near 'SELECT'.", number: 4145, line: 1},
+		{src: "MERGE t USING u ON 1 = 1", text: "Incorrect syntax near the keyword 'MERGE'.", number: 156, line: 1},
+		{src: "SELECT 1; frobnicate now", text: "Incorrect syntax near 'frobnicate'.", number: 102, line: 1},
+		{src: "CREATE AVAILABILITY GROUP a WITH (FOO = 1) FOR REPLICA ON 'a' WITH (ENDPOINT_URL = 'x')", text: "Incorrect syntax near 'FOO'.", number: 102, line: 1},
+		{src: "ALTER AVAILABILITY GROUP a MODIFY REPLICA ON 's' WITH (SEEDING_MODE = AUTOMATIC, SESSION_TIMEOUT = 10)", text: "Incorrect syntax near ','.", number: 102, line: 1},
+		{src: "SET FOO ON", text: "'FOO' is not a recognized SET option.", number: 195, line: 1},
+		{src: "DECLARE @x money2", text: "Column, parameter, or variable #1: Cannot find data type money2.", number: 2715, line: 1},
+		{src: "BEGIN END", text: "Incorrect syntax near the keyword 'END'.", number: 156, line: 1},
+		{src: "SELECT [a", text: "Unclosed quotation mark after the character string 'a'.", number: 105, line: 1},
 	} {
 		_, err := parseBatch(c.src)
 		if err == nil || err.Msg.Number != c.number || err.Msg.Message != c.text || err.Line != c.line {

@@ -75,7 +75,7 @@ func agentViews() []viewMaker {
 			}
 			var l []job
 			for _, j := range a.Jobs {
-				l = append(l, job{j, rd.In.NextRun(j.ID)})
+				l = append(l, job{Job: j, next: rd.In.NextRun(j.ID)})
 			}
 			return l, nil
 		},
@@ -108,7 +108,7 @@ func agentViews() []viewMaker {
 			var l []step
 			for _, j := range a.Jobs {
 				for i, s := range j.Steps {
-					l = append(l, step{s, j.ID, i + 1})
+					l = append(l, step{JobStep: s, job: j.ID, id: i + 1})
 				}
 			}
 			return l, nil
@@ -175,7 +175,7 @@ func agentViews() []viewMaker {
 			var l []used
 			for _, j := range a.Jobs {
 				for _, id := range j.Schedules {
-					l = append(l, used{id, j.ID, rd.In.NextRun(j.ID)})
+					l = append(l, used{schedule: id, job: j.ID, next: rd.In.NextRun(j.ID)})
 				}
 			}
 			return l, nil
@@ -220,7 +220,7 @@ func agentViews() []viewMaker {
 			}
 			var l []hist
 			for _, h := range a.History {
-				l = append(l, hist{*h, rd.In.LocalTime(h.Start), rd.In.ServerName()})
+				l = append(l, hist{JobHistory: *h, start: rd.In.LocalTime(h.Start), server: rd.In.ServerName()})
 			}
 			return l, nil
 		},

@@ -149,7 +149,7 @@ func families(rd *Reader, _ engine.DatabaseID) ([]family, error) {
 	sets, seen := rd.In.History().Backups, map[int]bool{}
 	for i := range sets {
 		for n := 0; n < len(sets[i].Devices) && !seen[sets[i].MediaID]; n++ {
-			l = append(l, family{&sets[i], n + 1})
+			l = append(l, family{set: &sets[i], number: n + 1})
 		}
 		seen[sets[i].MediaID] = true
 	}

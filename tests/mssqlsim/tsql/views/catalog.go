@@ -214,7 +214,7 @@ func objectViews() []viewMaker {
 					continue
 				}
 				for n := range x.key.Columns {
-					out = append(out, icol{x, n})
+					out = append(out, icol{index: x, n: n})
 				}
 			}
 			return out, err
@@ -245,9 +245,9 @@ func informationViews() []viewMaker {
 			for _, o := range l {
 				switch strings.TrimSpace(o.typ) {
 				case "U":
-					out = append(out, table{name, o.schema, o.name, "BASE TABLE"})
+					out = append(out, table{db: name, schema: o.schema, name: o.name, kind: "BASE TABLE"})
 				case "V":
-					out = append(out, table{name, o.schema, o.name, "VIEW"})
+					out = append(out, table{db: name, schema: o.schema, name: o.name, kind: "VIEW"})
 				}
 			}
 			return out, err
@@ -262,7 +262,7 @@ func informationViews() []viewMaker {
 			name := rd.DatabaseName(db)
 			var out []column
 			for _, c := range l {
-				out = append(out, column{name, c})
+				out = append(out, column{db: name, columnRow: c})
 			}
 			return out, err
 		},

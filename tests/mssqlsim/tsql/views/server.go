@@ -249,7 +249,7 @@ func serverViews() []viewMaker {
 		view("sys", "configurations", func(rd *Reader, _ engine.DatabaseID) ([]option, error) {
 			var l []option
 			for _, o := range rd.Configuration() {
-				l = append(l, option{o.ID, o.Name, o.Value, o.Min, o.Max, o.Running, o.dynamic, o.Advanced, o.Name})
+				l = append(l, option{id: o.ID, name: o.Name, value: o.Value, min: o.Min, max: o.Max, use: o.Running, dynamic: o.dynamic, advanced: o.Advanced, description: o.Name})
 			}
 			return l, nil
 		},

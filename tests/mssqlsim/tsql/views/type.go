@@ -9,7 +9,7 @@ type SchemaRow struct {
 
 // Schemas are the schemas of every database; others cannot be made.
 func Schemas() []SchemaRow {
-	return []SchemaRow{{1, "dbo"}, {2, "guest"}, {3, "INFORMATION_SCHEMA"}, {4, "sys"}}
+	return []SchemaRow{{ID: 1, Name: "dbo"}, {ID: 2, Name: "guest"}, {ID: 3, Name: "INFORMATION_SCHEMA"}, {ID: 4, Name: "sys"}}
 }
 
 func schemaID(name string) int {
@@ -33,31 +33,31 @@ type TypeRow struct {
 // Types are the rows of sys.types that the simulator knows.
 func Types() []TypeRow {
 	return []TypeRow{
-		{"uniqueidentifier", 36, 36, 16, 0, 0, false, true},
-		{"date", 40, 40, 3, 10, 0, false, true},
-		{"time", 41, 41, 5, 16, 7, false, true},
-		{"datetime2", 42, 42, 8, 27, 7, false, true},
-		{"datetimeoffset", 43, 43, 10, 34, 7, false, true},
-		{"tinyint", 48, 48, 1, 3, 0, false, true},
-		{"smallint", 52, 52, 2, 5, 0, false, true},
-		{"int", 56, 56, 4, 10, 0, false, true},
-		{"smalldatetime", 58, 58, 4, 16, 0, false, true},
-		{"real", 59, 59, 4, 24, 0, false, true},
-		{"datetime", 61, 61, 8, 23, 3, false, true},
-		{"float", 62, 62, 8, 53, 0, false, true},
-		{"sql_variant", 98, 98, 8016, 0, 0, false, true},
-		{"bit", 104, 104, 1, 1, 0, false, true},
-		{"decimal", 106, 106, 17, 38, 38, false, true},
-		{"numeric", 108, 108, 17, 38, 38, false, true},
-		{"bigint", 127, 127, 8, 19, 0, false, true},
-		{"varbinary", 165, 165, 8000, 0, 0, false, true},
-		{"varchar", 167, 167, 8000, 0, 0, true, true},
-		{"binary", 173, 173, 8000, 0, 0, false, true},
-		{"char", 175, 175, 8000, 0, 0, true, true},
-		{"nvarchar", 231, 231, 8000, 0, 0, true, true},
-		{"nchar", 239, 239, 8000, 0, 0, true, true},
-		{"xml", 241, 241, -1, 0, 0, false, true},
-		{"sysname", 231, 256, 256, 0, 0, true, false},
+		{Name: "uniqueidentifier", system: 36, User: 36, length: 16, precision: 0, scale: 0, collation: false, null: true},
+		{Name: "date", system: 40, User: 40, length: 3, precision: 10, scale: 0, collation: false, null: true},
+		{Name: "time", system: 41, User: 41, length: 5, precision: 16, scale: 7, collation: false, null: true},
+		{Name: "datetime2", system: 42, User: 42, length: 8, precision: 27, scale: 7, collation: false, null: true},
+		{Name: "datetimeoffset", system: 43, User: 43, length: 10, precision: 34, scale: 7, collation: false, null: true},
+		{Name: "tinyint", system: 48, User: 48, length: 1, precision: 3, scale: 0, collation: false, null: true},
+		{Name: "smallint", system: 52, User: 52, length: 2, precision: 5, scale: 0, collation: false, null: true},
+		{Name: "int", system: 56, User: 56, length: 4, precision: 10, scale: 0, collation: false, null: true},
+		{Name: "smalldatetime", system: 58, User: 58, length: 4, precision: 16, scale: 0, collation: false, null: true},
+		{Name: "real", system: 59, User: 59, length: 4, precision: 24, scale: 0, collation: false, null: true},
+		{Name: "datetime", system: 61, User: 61, length: 8, precision: 23, scale: 3, collation: false, null: true},
+		{Name: "float", system: 62, User: 62, length: 8, precision: 53, scale: 0, collation: false, null: true},
+		{Name: "sql_variant", system: 98, User: 98, length: 8016, precision: 0, scale: 0, collation: false, null: true},
+		{Name: "bit", system: 104, User: 104, length: 1, precision: 1, scale: 0, collation: false, null: true},
+		{Name: "decimal", system: 106, User: 106, length: 17, precision: 38, scale: 38, collation: false, null: true},
+		{Name: "numeric", system: 108, User: 108, length: 17, precision: 38, scale: 38, collation: false, null: true},
+		{Name: "bigint", system: 127, User: 127, length: 8, precision: 19, scale: 0, collation: false, null: true},
+		{Name: "varbinary", system: 165, User: 165, length: 8000, precision: 0, scale: 0, collation: false, null: true},
+		{Name: "varchar", system: 167, User: 167, length: 8000, precision: 0, scale: 0, collation: true, null: true},
+		{Name: "binary", system: 173, User: 173, length: 8000, precision: 0, scale: 0, collation: false, null: true},
+		{Name: "char", system: 175, User: 175, length: 8000, precision: 0, scale: 0, collation: true, null: true},
+		{Name: "nvarchar", system: 231, User: 231, length: 8000, precision: 0, scale: 0, collation: true, null: true},
+		{Name: "nchar", system: 239, User: 239, length: 8000, precision: 0, scale: 0, collation: true, null: true},
+		{Name: "xml", system: 241, User: 241, length: -1, precision: 0, scale: 0, collation: false, null: true},
+		{Name: "sysname", system: 231, User: 256, length: 256, precision: 0, scale: 0, collation: true, null: false},
 	}
 }
 

@@ -42,21 +42,21 @@ func TestCheck_AcceptsAGoodManifest(t *testing.T) {
 func TestCheck_NamesWhatIsWrong(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct{ file, old, new, want string }{
-		"another file name":          {"other.yaml", "", "", "the file is other.yaml"},
-		"a name with a dot":          {"ms.sql.yaml", "name: mssql", "name: ms.sql", "not allowed"},
-		"a device of Windows":        {"aux.yaml", "name: mssql", "name: aux", "not allowed"},
-		"a name in upper case":       {"MSSQL.yaml", "name: mssql", "name: MSSQL", "not allowed"},
-		"a version without v":        {"mssql.yaml", "v0.1.0", "0.1.0", "not semantic"},
-		"a version that is none":     {"mssql.yaml", "v0.1.0", "vnext", "not semantic"},
-		"a short text of two lines":  {"mssql.yaml", "shortDescription: Run", "shortDescription: |\n    a\n    b\n  caveats: Run", "one line"},
-		"a foreign key":              {"mssql.yaml", "os: linux, arch: amd64", "os: linux, libc: musl", `key "libc"`},
-		"an unsupported pair":        {"mssql.yaml", "arch: amd64", "arch: s390x", "matches no supported pair"},
-		"a pair twice":               {"mssql.yaml", "os: darwin, arch: arm64", "os: darwin", "darwin/amd64 matches 2"},
-		"a bare binary":              {"mssql.yaml", "linux_amd64.tar.gz", "linux_amd64", "neither .tar.gz nor .zip"},
-		"a checksum in upper case":   {"mssql.yaml", "0a0a0a0a0a", "0A0A0A0A0A", "no sha256"},
-		"Windows without exe":        {"mssql.yaml", "kubectl-mssql.exe", "kubectl-mssql", "on windows"},
-		"an empty list of files":     {"mssql.yaml", "bin: kubectl-mssql\n", "bin: kubectl-mssql\n    files: []\n", "files is given and empty"},
-		"a field that krew does not": {"mssql.yaml", "homepage:", "homepages:", "unknown field"},
+		"another file name":          {file: "other.yaml", old: "", new: "", want: "the file is other.yaml"},
+		"a name with a dot":          {file: "ms.sql.yaml", old: "name: mssql", new: "name: ms.sql", want: "not allowed"},
+		"a device of Windows":        {file: "aux.yaml", old: "name: mssql", new: "name: aux", want: "not allowed"},
+		"a name in upper case":       {file: "MSSQL.yaml", old: "name: mssql", new: "name: MSSQL", want: "not allowed"},
+		"a version without v":        {file: "mssql.yaml", old: "v0.1.0", new: "0.1.0", want: "not semantic"},
+		"a version that is none":     {file: "mssql.yaml", old: "v0.1.0", new: "vnext", want: "not semantic"},
+		"a short text of two lines":  {file: "mssql.yaml", old: "shortDescription: Run", new: "shortDescription: |\n    a\n    b\n  caveats: Run", want: "one line"},
+		"a foreign key":              {file: "mssql.yaml", old: "os: linux, arch: amd64", new: "os: linux, libc: musl", want: `key "libc"`},
+		"an unsupported pair":        {file: "mssql.yaml", old: "arch: amd64", new: "arch: s390x", want: "matches no supported pair"},
+		"a pair twice":               {file: "mssql.yaml", old: "os: darwin, arch: arm64", new: "os: darwin", want: "darwin/amd64 matches 2"},
+		"a bare binary":              {file: "mssql.yaml", old: "linux_amd64.tar.gz", new: "linux_amd64", want: "neither .tar.gz nor .zip"},
+		"a checksum in upper case":   {file: "mssql.yaml", old: "0a0a0a0a0a", new: "0A0A0A0A0A", want: "no sha256"},
+		"Windows without exe":        {file: "mssql.yaml", old: "kubectl-mssql.exe", new: "kubectl-mssql", want: "on windows"},
+		"an empty list of files":     {file: "mssql.yaml", old: "bin: kubectl-mssql\n", new: "bin: kubectl-mssql\n    files: []\n", want: "files is given and empty"},
+		"a field that krew does not": {file: "mssql.yaml", old: "homepage:", new: "homepages:", want: "unknown field"},
 	} {
 		text := strings.Replace(manifest(), tc.old, tc.new, 1)
 		if _, err := Check(tc.file, []byte(text)); err == nil || !strings.Contains(err.Error(), tc.want) {

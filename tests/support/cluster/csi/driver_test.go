@@ -188,18 +188,18 @@ func TestController_RefusesWhatItCannotDo(t *testing.T) {
 		req  *csispec.CreateVolumeRequest
 		want codes.Code
 	}{
-		{"a name that leaves the directory", &csispec.CreateVolumeRequest{Name: "../x", VolumeCapabilities: mountCapability()}, codes.InvalidArgument},
-		{"a block device", &csispec.CreateVolumeRequest{Name: "b", VolumeCapabilities: block}, codes.InvalidArgument},
-		{"no capability", &csispec.CreateVolumeRequest{Name: "c"}, codes.InvalidArgument},
-		{"less at most than at least", &csispec.CreateVolumeRequest{
+		{name: "a name that leaves the directory", req: &csispec.CreateVolumeRequest{Name: "../x", VolumeCapabilities: mountCapability()}, want: codes.InvalidArgument},
+		{name: "a block device", req: &csispec.CreateVolumeRequest{Name: "b", VolumeCapabilities: block}, want: codes.InvalidArgument},
+		{name: "no capability", req: &csispec.CreateVolumeRequest{Name: "c"}, want: codes.InvalidArgument},
+		{name: "less at most than at least", req: &csispec.CreateVolumeRequest{
 			Name: "d", VolumeCapabilities: mountCapability(), CapacityRange: &csispec.CapacityRange{RequiredBytes: 2, LimitBytes: 1},
-		}, codes.OutOfRange},
-		{"a name that is taken by a smaller volume", &csispec.CreateVolumeRequest{
+		}, want: codes.OutOfRange},
+		{name: "a name that is taken by a smaller volume", req: &csispec.CreateVolumeRequest{
 			Name: "there", VolumeCapabilities: mountCapability(), CapacityRange: &csispec.CapacityRange{RequiredBytes: 2 * gib},
-		}, codes.AlreadyExists},
-		{"the same volume again", &csispec.CreateVolumeRequest{
+		}, want: codes.AlreadyExists},
+		{name: "the same volume again", req: &csispec.CreateVolumeRequest{
 			Name: "there", VolumeCapabilities: mountCapability(), CapacityRange: &csispec.CapacityRange{RequiredBytes: gib},
-		}, codes.OK},
+		}, want: codes.OK},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			_, err := controller.CreateVolume(ctx, tc.req)

@@ -41,7 +41,7 @@ type document struct {
 }
 
 func toDocument(in decide.Input) document {
-	return document{in.Now, in.Clock, in.Observer, in.Authority, in.Snapshot, in.Policy, in.Memory, in.Watch, in.Request}
+	return document{Now: in.Now, Clock: in.Clock, Observer: in.Observer, Authority: in.Authority, Snapshot: in.Snapshot, Policy: in.Policy, Memory: in.Memory, Watch: in.Watch, Request: in.Request}
 }
 
 func (d document) input() decide.Input {

@@ -159,11 +159,11 @@ func nodeCommand(o *cluster.Options) *cobra.Command {
 		verb, short string
 		do          func(cluster.Faults, context.Context, string) error
 	}{
-		{"kill", "End every process of the node at once, as a power cut does", cluster.Faults.Kill},
-		{"start", "Boot a killed node", cluster.Faults.Start},
-		{"freeze", "Stop every process of the node without ending it", cluster.Faults.Freeze},
-		{"thaw", "Let a frozen node run again", cluster.Faults.Thaw},
-		{"heal", "Give the node its network back", cluster.Faults.Heal},
+		{verb: "kill", short: "End every process of the node at once, as a power cut does", do: cluster.Faults.Kill},
+		{verb: "start", short: "Boot a killed node", do: cluster.Faults.Start},
+		{verb: "freeze", short: "Stop every process of the node without ending it", do: cluster.Faults.Freeze},
+		{verb: "thaw", short: "Let a frozen node run again", do: cluster.Faults.Thaw},
+		{verb: "heal", short: "Give the node its network back", do: cluster.Faults.Heal},
 	} {
 		cmd.AddCommand(with(o, v.verb+" NODE...", v.short, cobra.MinimumNArgs(1), func(cmd *cobra.Command, c cluster.Cluster, nodes []string) error {
 			f, err := faults(c)

@@ -120,7 +120,7 @@ func (d *disk) GetObject(_, key string, wanted *gofakes3.ObjectRangeRequest) (*g
 		o.Contents = struct {
 			io.Reader
 			io.Closer
-		}{io.NewSectionReader(f, o.Range.Start, o.Range.Length), f}
+		}{Reader: io.NewSectionReader(f, o.Range.Start, o.Range.Length), Closer: f}
 	}
 	return o, err
 }

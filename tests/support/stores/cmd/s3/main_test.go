@@ -39,10 +39,10 @@ func TestObjectsSurviveARestartAndNeedTheKey(t *testing.T) {
 		bucket, keyID, secret string
 		want                  store.Reason
 	}{
-		{"backups", "id", "se/cr+et", ""},
-		{"backups", "other", "se/cr+et", store.ReasonKey},
-		{"backups", "id", "other", store.ReasonKey},
-		{"other", "id", "se/cr+et", store.ReasonNoBucket},
+		{bucket: "backups", keyID: "id", secret: "se/cr+et", want: ""},
+		{bucket: "backups", keyID: "other", secret: "se/cr+et", want: store.ReasonKey},
+		{bucket: "backups", keyID: "id", secret: "other", want: store.ReasonKey},
+		{bucket: "other", keyID: "id", secret: "se/cr+et", want: store.ReasonNoBucket},
 	} {
 		data, err := start(t, dir, c.bucket, c.keyID, c.secret).Get(t.Context(), "a/b", 4)
 		if store.ReasonOf(err) != c.want || (err == nil && string(data) != "kept") {
