@@ -26,9 +26,11 @@ func (s *StoreSpec) References() (secret *SecretReference, ca *ConfigMapKeyRefer
 	switch {
 	case s == nil:
 	case s.S3 != nil:
-		secret, ca = s.S3.CredentialsSecretRef, s.S3.CAConfigMapRef
+		secret = s.S3.CredentialsSecretRef
+		ca = s.S3.CAConfigMapRef
 	case s.Azure != nil:
-		secret, ca = s.Azure.CredentialsSecretRef, s.Azure.CAConfigMapRef
+		secret = s.Azure.CredentialsSecretRef
+		ca = s.Azure.CAConfigMapRef
 	}
 	if ca != nil {
 		ca = &ConfigMapKeyReference{Name: ca.Name, Key: cmp.Or(ca.Key, DefaultCAKey)}
@@ -50,9 +52,15 @@ func (b *BackupSpec) Policy(zone string) *backup.Policy {
 	e := b.Effective()
 	p := &backup.Policy{Mode: backup.Mode(e.Mode), Excluded: e.ExcludedDatabases}
 	if b.Managed() {
-		p.Store, p.Zone, p.Recipient = e.Store.Location(), zone, e.RecoveryPublicKey
-		p.Full, p.Differential, p.Encrypt = e.FullSchedule, e.DifferentialSchedule, e.Encryption
-		p.LogIntervalSeconds, p.MaxLogsPerDay, p.RetentionDays = e.LogIntervalSeconds, e.MaxLogBackupsPerDay, e.RetentionDays
+		p.Store = e.Store.Location()
+		p.Zone = zone
+		p.Recipient = e.RecoveryPublicKey
+		p.Full = e.FullSchedule
+		p.Differential = e.DifferentialSchedule
+		p.Encrypt = e.Encryption
+		p.LogIntervalSeconds = e.LogIntervalSeconds
+		p.MaxLogsPerDay = e.MaxLogBackupsPerDay
+		p.RetentionDays = e.RetentionDays
 	}
 	return p
 }

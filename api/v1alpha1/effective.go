@@ -160,10 +160,17 @@ func (s TimingSpec) Effective() Timing {
 		A: 5500 * time.Millisecond, Q: 2 * time.Second, L: 15 * time.Second, M: 1500 * time.Millisecond}
 	switch s.Profile {
 	case TimingFast:
-		t.Renew, t.Call = 1500*time.Millisecond, time.Second
-		t.A, t.Q, t.L, t.M = 4*time.Second, 2*time.Second, 10*time.Second, time.Second
+		t.Renew = 1500 * time.Millisecond
+		t.Call = time.Second
+		t.A = 4 * time.Second
+		t.Q = 2 * time.Second
+		t.L = 10 * time.Second
+		t.M = time.Second
 	case TimingTolerant:
-		t.A, t.Q, t.L, t.M = 6*time.Second, 3*time.Second, 30*time.Second, 2*time.Second
+		t.A = 6 * time.Second
+		t.Q = 3 * time.Second
+		t.L = 30 * time.Second
+		t.M = 2 * time.Second
 	case TimingBalanced, "":
 	}
 	set := func(d *time.Duration, v *int32, unit time.Duration) {

@@ -56,8 +56,12 @@ func TestReplicas_AreThoseThatTheGroupHas(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			g := &v1alpha1.SQLServerAvailabilityGroup{}
-			g.Name, g.UID, g.Generation, g.Annotations = "g", "u", 7, map[string]string{v1alpha1.AnnotationScaleDown: c.consent}
-			g.Spec.Replicas, g.Status.Memory = entries(c.spec), &v1alpha1.MemoryStatus{}
+			g.Name = "g"
+			g.UID = "u"
+			g.Generation = 7
+			g.Annotations = map[string]string{v1alpha1.AnnotationScaleDown: c.consent}
+			g.Spec.Replicas = entries(c.spec)
+			g.Status.Memory = &v1alpha1.MemoryStatus{}
 			if c.allowed {
 				g.Spec.ScaleDown = v1alpha1.ScaleDownAllowed
 			}

@@ -91,7 +91,8 @@ type DatabaseRestoreStatus struct {
 
 // RestoreAsked reports whether spec.restoreFrom asks for a restore that the status does not show yet.
 func (d *SQLServerDatabase) RestoreAsked() bool {
-	want, r := d.Spec.RestoreFrom, d.Status.Restore
+	want := d.Spec.RestoreFrom
+	r := d.Status.Restore
 	return want != nil && (r == nil || r.Request == nil || *r.Request != *want)
 }
 

@@ -97,7 +97,8 @@ func (s *RestoreTestStatus) Proofs() []ProvenDatabase {
 // SetProofs divides the entries. The CRD of 0.3.0 refuses a status with more than 200 in databases, and only drops the other field.
 func (s *RestoreTestStatus) SetProofs(all []ProvenDatabase) {
 	n := min(len(all), MostTestedDatabases)
-	s.Databases, s.MoreDatabases = all[:n:n], all[n:]
+	s.Databases = all[:n:n]
+	s.MoreDatabases = all[n:]
 }
 
 // Measured speed of a restore.

@@ -45,7 +45,8 @@ func demo(t *testing.T) *clitest.API {
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "demo"}}
 	g.Spec.Replicas = []v1alpha1.AGReplicaSpec{{AvailabilityMode: v1alpha1.SynchronousCommit}, {AvailabilityMode: v1alpha1.SynchronousCommit}, {AvailabilityMode: v1alpha1.AsynchronousCommit}, {AvailabilityMode: v1alpha1.ConfigurationOnly}}
 	g.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "orders"}}
-	g.Status.Phase, g.Status.PrimaryReplica = v1alpha1.PhaseHealthy, "demo-0"
+	g.Status.Phase = v1alpha1.PhaseHealthy
+	g.Status.PrimaryReplica = "demo-0"
 	g.Status.ReplicaStatuses = []v1alpha1.ReplicaStatus{
 		{Name: "demo-0", Role: "PRIMARY", State: "online"}, {Name: "demo-1", Role: "SECONDARY", State: "synchronized", FailoverReady: true},
 		{Name: "demo-2", Role: "SECONDARY", State: "synchronizing", FailoverRefusal: "R12: asynchronous"}, {Name: "demo-3", Role: "SECONDARY", State: "witness"},
@@ -56,7 +57,9 @@ func demo(t *testing.T) *clitest.API {
 	l := &v1alpha1.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "web"}}
 	l.Spec.ServerRef.Name = "demo"
 	a.Add(t, g, i, l, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "prod"}}, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "test"}})
-	zero, far, fresh := int64(0), int64(42), 0.1
+	zero := int64(0)
+	far := int64(42)
+	fresh := 0.1
 	b, err := json.Marshal(managerapi.Report{Replica: "demo-0", Server: "running", Role: ag.RolePrimary, MeasuredAgoSeconds: &fresh, Copies: []managerapi.Copy{
 		{Replica: "demo-1", Database: "orders", LagSeconds: &zero}, {Replica: "demo-2", Database: "crm", LagSeconds: &far},
 	}})

@@ -61,7 +61,9 @@ func (l *backupLab) restart() {
 		for i := range report.Snapshot.Replicas {
 			s := &backup.Summary{Mode: backup.ModeExternal, Known: true}
 			if p := l.policy(); p != nil {
-				s.Mode, s.Archive, s.NeedsNewArchive = p.Mode, p.Archive, p.Archive == l.contested
+				s.Mode = p.Mode
+				s.Archive = p.Archive
+				s.NeedsNewArchive = p.Archive == l.contested
 			}
 			if i == 0 {
 				s.Databases, s.Until = 1, l.clock.Now()
@@ -138,7 +140,8 @@ func TestTheBackupPolicyReachesThePodsWithoutARestart(t *testing.T) {
 		t.Fatal("a group without spec.backup has something of it")
 	}
 	l.change(withStore)
-	p, key := l.policy(), l.secret(t, l.ns, "shop-recovery")
+	p := l.policy()
+	key := l.secret(t, l.ns, "shop-recovery")
 	identity, err := age.ParseX25519Identity(string(key.Data[v1alpha1.RecoveryKeyPrivate]))
 	if err != nil || p.Recipient != identity.Recipient().String() || len(key.OwnerReferences) > 0 {
 		t.Errorf("the recovery key: %v, recipient %s, owners %v", err, p.Recipient, key.OwnerReferences)

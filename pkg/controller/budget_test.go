@@ -48,13 +48,16 @@ func TestEvictionsWaitForAReplicaThatIsCatchingUp(t *testing.T) {
 	for i := range 3 {
 		a.run(t, ns, fmt.Sprintf("shop-%d", i), node)
 	}
-	second.Remote.Connected, second.Remote.Databases[0].Sync = true, ag.SyncSynchronizing
+	second.Remote.Connected = true
+	second.Remote.Databases[0].Sync = ag.SyncSynchronizing
 	clock.Step(placement.HoldLimit - time.Second)
 	must(3, "its pod is ready and its copy is behind")
 	remote := []*ag.Remote{report.Snapshot.Replicas[1].Remote, second.Remote}
-	report.Snapshot.Replicas[1].Remote, second.Remote = nil, nil
+	report.Snapshot.Replicas[1].Remote = nil
+	second.Remote = nil
 	must(3, "the primary did not answer")
-	report.Snapshot.Replicas[1].Remote, second.Remote = remote[0], remote[1]
+	report.Snapshot.Replicas[1].Remote = remote[0]
+	second.Remote = remote[1]
 	clock.Step(time.Second)
 	must(2, "it has had its time")
 	second.Remote.Databases[0].Sync = ag.SyncSynchronized

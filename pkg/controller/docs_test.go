@@ -15,7 +15,8 @@ func TestTheReferenceNamesEveryFlag(t *testing.T) {
 		t.Fatal(err)
 	}
 	text := string(b)
-	o, flags := Options{}, pflag.NewFlagSet("", pflag.ContinueOnError)
+	o := Options{}
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	o.AddFlags(flags)
 	flags.VisitAll(func(f *pflag.Flag) {
 		if !f.Hidden && !strings.Contains(text, "`--"+f.Name+"`") {
@@ -28,7 +29,10 @@ func TestOptionsThatCannotWorkAreRefusedTogether(t *testing.T) {
 	t.Parallel()
 	none := func(string) string { return "" }
 	o := DefaultOptions(none)
-	o.LogLevel, o.OperatorPullPolicy, o.LogFormat, o.Namespaces = "loud", "Sometimes", "xml", []string{"a", " "}
+	o.LogLevel = "loud"
+	o.OperatorPullPolicy = "Sometimes"
+	o.LogFormat = "xml"
+	o.Namespaces = []string{"a", " "}
 	o.RestInterval = 0
 	err := o.Validate()
 	if !contains(err, "--rest-interval", "--operator-image", "--operator-image-pull-policy", "--log-level", "--log-format", "--leader-election-namespace", "--watch-namespaces") {

@@ -79,7 +79,8 @@ func TestADrainThatAPendingReplicaBlocksIsExplainedAndEnds(t *testing.T) {
 	if after(placement.HoldLimit-time.Second, 3); strings.Count(strings.Join(rec.all(), "\n"), v1alpha1.ReasonDrainWaits) != 1 {
 		t.Errorf("want one event DrainWaits in %q", rec.all())
 	}
-	if s = after(time.Second, 1); s.Drain.BlockedSince != nil {
+	s = after(time.Second, 1)
+	if s.Drain.BlockedSince != nil {
 		t.Errorf("the drain: %+v", s.Drain)
 	}
 }

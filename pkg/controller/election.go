@@ -37,8 +37,11 @@ func electedManager(cfg *rest.Config, o Options, options ctrl.Options) (ctrl.Man
 		LockConfig: resourcelock.ResourceLockConfig{Identity: host + "_" + string(uuid.NewUUID())},
 	}
 	lock := leader.NewLock(stored, clock.RealClock{}, ctrl.Log.WithName("leaderelection"))
-	options.LeaderElection, options.LeaderElectionID, options.LeaderElectionReleaseOnCancel = true, leaderLock, true
-	options.LeaderElectionResourceLockInterface, options.BaseContext = lock, lock.Context
+	options.LeaderElection = true
+	options.LeaderElectionID = leaderLock
+	options.LeaderElectionReleaseOnCancel = true
+	options.LeaderElectionResourceLockInterface = lock
+	options.BaseContext = lock.Context
 	options.RetryPeriod, options.RenewDeadline = ptr.To(leader.RetryPeriod), ptr.To(leader.GiveUpAfter)
 	options.LeaseDuration = ptr.To(leader.GiveUpAfter + leader.Duration) // the lock stores leader.Duration in its place
 	mgr, err := ctrl.NewManager(cfg, options)

@@ -31,7 +31,9 @@ func newEncryptionLab(t *testing.T) *encryptionLab {
 	t.Helper()
 	l := &encryptionLab{backupLab: newBackupLab(t), expires: time.Now().AddDate(10, 0, 0)}
 	l.adjust = func(r *ag.Replica) {
-		c, m, newest := l.managerConfig(t, l.ns), &r.Manager, l.copied
+		c := l.managerConfig(t, l.ns)
+		m := &r.Manager
+		newest := l.copied
 		if r.Name == "shop-0" && c.Encryption != nil {
 			newest, m.Encryption = l.newest, &ag.Encryption{Policy: c.Encryption.Digest(), Encrypted: 1, Pending: l.pending}
 		}
@@ -46,7 +48,8 @@ func newEncryptionLab(t *testing.T) *encryptionLab {
 		case l.down:
 			*m = ag.Manager{Reach: ag.ReachTimeout}
 		case l.older:
-			m.Level, m.Keys = 3, nil
+			m.Level = 3
+			m.Keys = nil
 		}
 	}
 	return l
@@ -78,25 +81,34 @@ func TestEncryption_BeginsOnlyWhenTheCertificateOutlivesTheCluster(t *testing.T)
 	t.Parallel()
 	l := newEncryptionLab(t)
 	l.change(`{"spec":{"encryption":{"databases":["*"]}}}`)
-	l.newest, l.copied, l.saved = "AA", "AA", "AA"
+	l.newest = "AA"
+	l.copied = "AA"
+	l.saved = "AA"
 	l.is("", v1alpha1.ReasonEncryptionBlocked, "would exist only in this cluster")
 	l.change(withStore)
 	l.is("", v1alpha1.ReasonRecoveryKeyNotSaved, "backups continue as they are")
 	l.change(`{"spec":{"backup":{"encryption":true}}}`)
 	l.is("", v1alpha1.ReasonRecoveryKeyNotSaved, "NO BACKUPS")
 
-	l.copied, l.saved = "", ""
+	l.copied = ""
+	l.saved = ""
 	l.markSaved()
 	l.is("", v1alpha1.ReasonEncrypting, "being copied to shop-")
-	l.copied, l.unsaved = "AA", "the store refuses server/"
+	l.copied = "AA"
+	l.unsaved = "the store refuses server/"
 	l.is("", v1alpha1.ReasonEncryptionBlocked, "the store refuses server/")
-	l.saved, l.unsaved, l.down = "AA", "", "shop-2"
+	l.saved = "AA"
+	l.unsaved = ""
+	l.down = "shop-2"
 	l.is("", v1alpha1.ReasonEncryptionBlocked, "shop-2 does not respond")
-	l.down, l.older = "", "shop-1"
+	l.down = ""
+	l.older = "shop-1"
 	l.is("", v1alpha1.ReasonEncryptionBlocked, "shop-1 runs an older instance manager")
 
 	revision := l.revision()
-	l.older, l.pending, l.plain = "", []ag.PendingDatabase{{Name: "app", Why: "is being encrypted (40%)"}}, 2
+	l.older = ""
+	l.pending = []ag.PendingDatabase{{Name: "app", Why: "is being encrypted (40%)"}}
+	l.plain = 2
 	l.is("AA", v1alpha1.ReasonEncrypting, "database app is being encrypted (40%)")
 	if got := l.managerConfig(t, l.ns).Encryption.Databases; len(got) != 1 || got[0] != "*" {
 		t.Errorf("the pods are to encrypt %q", got)
@@ -120,9 +132,11 @@ func TestEncryption_BeginsOnlyWhenTheCertificateOutlivesTheCluster(t *testing.T)
 	since := l.group(t, l.ns, "shop").Status.Encryption.Since
 	l.change(`{"metadata":{"annotations":{"` + v1alpha1.AnnotationReplaceCertificate + `":"0xaa"}}}`)
 	l.is("AA", v1alpha1.ReasonEncrypting, "the present certificate stays in use")
-	l.newest, l.copied = "BB", "BB"
+	l.newest = "BB"
+	l.copied = "BB"
 	l.is("AA", v1alpha1.ReasonEncrypting, "being saved")
-	l.saved, l.pending = "BB", []ag.PendingDatabase{{Name: "app", Why: "waits for its turn", Rotating: true}}
+	l.saved = "BB"
+	l.pending = []ag.PendingDatabase{{Name: "app", Why: "waits for its turn", Rotating: true}}
 	l.is("BB", v1alpha1.ReasonEncrypting, "its turn")
 	l.pending = nil
 	l.is("BB", v1alpha1.ReasonAsExpected, "0xBB")
@@ -134,7 +148,8 @@ func TestEncryption_BeginsOnlyWhenTheCertificateOutlivesTheCluster(t *testing.T)
 	if now := l.group(t, l.ns, "shop").Status.Encryption.Since; !since.Equal(now) {
 		t.Errorf("its backups are encrypted without TDE too, but the start has moved from %v to %v", since, now)
 	}
-	l.pending, l.plain = nil, 1
+	l.pending = nil
+	l.plain = 1
 	l.is("BB", v1alpha1.ReasonEncrypting, "first encrypted full backup")
 	if now := l.group(t, l.ns, "shop").Status.Encryption.Since; now != nil {
 		t.Errorf("all is said to be encrypted since %v", now)
@@ -163,7 +178,8 @@ func TestEncryption_WithTheUsersCertificate(t *testing.T) {
 			return ag.TaskAnswer{State: ag.TaskFailed, Error: &ag.Error{Message: "the password does not fit"}}, nil
 		}
 		l.newest = task.Certificate.Thumbprint()
-		l.copied, l.saved = l.newest, l.newest
+		l.copied = l.newest
+		l.saved = l.newest
 		return ag.TaskAnswer{State: ag.TaskDone}, nil
 	})
 	put := func(certificate, password string) string {

@@ -278,7 +278,9 @@ func (a apiServer) leadWrites(t *testing.T, ns string, pods ...string) {
 	t.Helper()
 	slice := &discoveryv1.EndpointSlice{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "shop-rw-1"}}
 	_, err := controllerutil.CreateOrUpdate(t.Context(), a.cli, slice, func() error {
-		slice.Labels, slice.AddressType, slice.Endpoints = map[string]string{discoveryv1.LabelServiceName: "shop-rw"}, discoveryv1.AddressTypeIPv4, nil
+		slice.Labels = map[string]string{discoveryv1.LabelServiceName: "shop-rw"}
+		slice.AddressType = discoveryv1.AddressTypeIPv4
+		slice.Endpoints = nil
 		for _, name := range pods {
 			slice.Endpoints = append(slice.Endpoints, discoveryv1.Endpoint{Addresses: []string{"10.0.0.1"}, TargetRef: &corev1.ObjectReference{Kind: "Pod", Name: name}})
 		}

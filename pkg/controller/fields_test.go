@@ -112,7 +112,8 @@ func everyFieldHasAnEffect(t *testing.T, kind string, of made) {
 	schema := schemaOf(t, kind)
 	properties, _, _ := unstructured.NestedMap(schema, "properties")
 	known := func(name string, _ any) bool { return properties[name] == nil }
-	one, two := fieldSample(t, "one"), fieldSample(t, "two")
+	one := fieldSample(t, "one")
+	two := fieldSample(t, "two")
 	maps.DeleteFunc(one, known) // the samples are for both kinds
 	maps.DeleteFunc(two, known)
 	elsewhere := shownElsewhere()
@@ -267,9 +268,12 @@ func madeOfGroup(t *testing.T, spec, before map[string]any, live bool) map[strin
 	startedWith(f.Scope, old)
 	for i, now := range f.Report.Policy.Replicas {
 		r := &f.Report.Snapshot.Replicas[i]
-		r.Mode, r.Auto, r.Readable = now.Mode, now.Auto, now.Readable
+		r.Mode = now.Mode
+		r.Auto = now.Auto
+		r.Readable = now.Readable
 	}
-	primary, holder := &f.Report.Snapshot.Replicas[0], f.Report.Authority.Holder
+	primary := &f.Report.Snapshot.Replicas[0]
+	holder := f.Report.Authority.Holder
 	primary.Pod = ag.Pod{Exists: true, UID: holder.PodUID}
 	primary.Manager = ag.Manager{Reach: ag.ReachOK, Nonce: holder.Nonce, PodUID: holder.PodUID}
 	primary.Local.UserDatabases = []ag.UserDatabase{{Name: "orders", State: ag.DatabaseOnline, Grouped: true},

@@ -57,7 +57,8 @@ func TestLeader_WithoutRenewalsOnlyTheEngineGoesOn(t *testing.T) {
 	t.Parallel()
 	long.Only(t, "the leader election goes by the real clock")
 	a := needAPIServer(t)
-	ns, engine := a.namespace(t), &fakeEngine{}
+	ns := a.namespace(t)
+	engine := &fakeEngine{}
 	var failingSince atomic.Pointer[time.Time]
 	var expired atomic.Bool
 	a.startLeader(t, ns, engine, func(context.Context) error {

@@ -75,7 +75,8 @@ func TestLogins_TheOperatorsRightsAreEnough(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	pod.Status.PodIP, pod.Status.PodIPs = "10.0.0.1", []corev1.PodIP{{IP: "10.0.0.1"}}
+	pod.Status.PodIP = "10.0.0.1"
+	pod.Status.PodIPs = []corev1.PodIP{{IP: "10.0.0.1"}}
 	if err := a.cli.Status().Update(t.Context(), pod); err != nil {
 		t.Fatal(err)
 	}

@@ -25,8 +25,10 @@ func TestAnInstanceThatHasRunNeverGetsAnEmptyVolume(t *testing.T) {
 	r, _ := instanceReconciler(a.cli, a.cli)
 	pass(t, r, ns, "db", 2)
 	a.run(t, ns, "db-0", a.node(t, "boot-1", true))
-	i, claim := &v1alpha1.SQLServerInstance{}, &corev1.PersistentVolumeClaim{}
-	instanceKey, claimKey := client.ObjectKey{Namespace: ns, Name: "db"}, client.ObjectKey{Namespace: ns, Name: "data-db-0"}
+	i := &v1alpha1.SQLServerInstance{}
+	claim := &corev1.PersistentVolumeClaim{}
+	instanceKey := client.ObjectKey{Namespace: ns, Name: "db"}
+	claimKey := client.ObjectKey{Namespace: ns, Name: "data-db-0"}
 	must(a.cli.Get(t.Context(), instanceKey, i))
 	i.Status.Version = "16.0.1"
 	must(a.cli.Status().Update(t.Context(), i))

@@ -38,8 +38,11 @@ func startController(t *testing.T, cfg *rest.Config, o Options, engine group.Eng
 // startControllerThen closes synced when the caches are filled.
 func startControllerThen(t *testing.T, cfg *rest.Config, o Options, engine group.Engine, synced chan struct{}) (stop func()) {
 	t.Helper()
-	o.MetricsAddress, o.HealthAddress, o.severalInProcess = "0", "0", true
-	o.OperatorImage, o.OperatorPullPolicy = "example.com/operator:1", "IfNotPresent"
+	o.MetricsAddress = "0"
+	o.HealthAddress = "0"
+	o.severalInProcess = true
+	o.OperatorImage = "example.com/operator:1"
+	o.OperatorPullPolicy = "IfNotPresent"
 	mgr, err := NewManager(cfg, o)
 	if err != nil {
 		t.Fatal(err)
@@ -199,7 +202,9 @@ func (a apiServer) userWith(t *testing.T, o manifests.Options) *rest.Config {
 		case *rbacv1.ClusterRole:
 			b.Name += suffix
 		case *rbacv1.ClusterRoleBinding:
-			b.Name, b.RoleRef.Name, b.Subjects = b.Name+suffix, b.RoleRef.Name+suffix, subject
+			b.Name = b.Name + suffix
+			b.RoleRef.Name = b.RoleRef.Name + suffix
+			b.Subjects = subject
 		case *rbacv1.RoleBinding:
 			b.Subjects = subject
 		}
@@ -217,7 +222,8 @@ func (a apiServer) userWith(t *testing.T, o manifests.Options) *rest.Config {
 func TestAPodThatEndsWhileTheLeadershipChangesHandsHasEndedAllTheSame(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
-	ns, system := a.namespace(t), a.namespace(t)
+	ns := a.namespace(t)
+	system := a.namespace(t)
 	o := Options{Namespaces: []string{ns}, LeaderElect: true, LeaderNamespace: system}
 	stop := startController(t, a.cfg, o, &fakeEngine{})
 	a.createGroup(t, ns, "shop", goodPassword)
@@ -264,9 +270,12 @@ func TestPodsAreAdmittedWhereTheNamespaceIsRestricted(t *testing.T) {
 func TestTheRightsOfAnInstallationAreEnough(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
-	system, watched, other := a.namespace(t), a.namespace(t), a.namespace(t)
+	system := a.namespace(t)
+	watched := a.namespace(t)
+	other := a.namespace(t)
 	o := manifests.Default()
-	o.Namespace, o.WatchNamespaces = system, []string{watched}
+	o.Namespace = system
+	o.WatchNamespaces = []string{watched}
 	engine := &fakeEngine{}
 	stop := startController(t, a.userWith(t, o), Options{
 		Namespaces: []string{watched}, LeaderElect: true, LeaderNamespace: system, Identity: "one",

@@ -92,7 +92,8 @@ spec: {acceptEula: "Y", tolerations: [{operator: Exists}], nodeLoss: {action: Mo
 		va := &storagev1.VolumeAttachment{Spec: storagev1.VolumeAttachmentSpec{
 			Attacher: "example.com", NodeName: s.nodes[0], Source: storagev1.VolumeAttachmentSource{PersistentVolumeName: &claim.Spec.VolumeName},
 		}}
-		va.Name, va.Finalizers = fmt.Sprintf("csi-%x", sha256.Sum256([]byte(string(claim.UID)+"example.com"+s.nodes[0]))), []string{"external-attacher/example-com"}
+		va.Name = fmt.Sprintf("csi-%x", sha256.Sum256([]byte(string(claim.UID)+"example.com"+s.nodes[0])))
+		va.Finalizers = []string{"external-attacher/example-com"}
 		s.must(s.Create(t.Context(), va))
 		va.Status.Attached = true
 		s.must(s.Status().Update(t.Context(), va))

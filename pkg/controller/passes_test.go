@@ -679,7 +679,10 @@ func TestAnInstanceComesUp(t *testing.T) {
 	}
 	a.run(t, ns, pod.Name, a.node(t, "boot-1", true))
 	running := a.pod(t, ns, pod.Name)
-	a.podStatus(t, running, func(s *corev1.PodStatus) { s.PodIP, s.PodIPs = "10.0.0.1", []corev1.PodIP{{IP: "10.0.0.1"}} })
+	a.podStatus(t, running, func(s *corev1.PodStatus) {
+		s.PodIP = "10.0.0.1"
+		s.PodIPs = []corev1.PodIP{{IP: "10.0.0.1"}}
+	})
 	pass(t, r, ns, "mssql-standalone", 2)
 	if err := a.cli.Get(t.Context(), key, i); err != nil {
 		t.Fatal(err)
@@ -691,7 +694,8 @@ func TestAnInstanceComesUp(t *testing.T) {
 		t.Errorf("%+v", c)
 	}
 	measured(1)
-	before, told := a.versions(t, ns), len(rec.all())
+	before := a.versions(t, ns)
+	told := len(rec.all())
 	pass(t, r, ns, "mssql-standalone", 3)
 	if diff := cmp.Diff(before, a.versions(t, ns)); diff != "" || len(rec.all()) != told {
 		t.Errorf("written at rest:\n%s\n%q", diff, rec.all()[told:])
@@ -797,7 +801,8 @@ func TestAPassThatWasOvertakenLeavesTheStatusAsItIs(t *testing.T) {
 	if got := before.ReplicaStatuses[2].FailoverRefusal; !strings.Contains(got, "it does not respond") {
 		t.Fatalf("the refusal is %q", got)
 	}
-	report.Conflict, report.Decision = true, ag.Decision{}
+	report.Conflict = true
+	report.Decision = ag.Decision{}
 	pass(t, r, ns, "shop", 1)
 	if diff := cmp.Diff(before, a.group(t, ns, "shop").Status); diff != "" {
 		t.Error(diff)

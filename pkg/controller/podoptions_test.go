@@ -98,14 +98,17 @@ func TestPodOptions_APodThatCouldNotStartStopsNoServer(t *testing.T) {
 	}
 	eventually(t, "the quota is full", func(ctx context.Context) (bool, string) {
 		probe := &corev1.Pod{Spec: x.pods(t, x.ns)[0].Spec}
-		probe.Namespace, probe.Name, probe.Spec.NodeName = x.ns, "probe", ""
+		probe.Namespace = x.ns
+		probe.Name = "probe"
+		probe.Spec.NodeName = ""
 		return contains(x.cli.Create(ctx, probe, client.DryRunAll), "exceeded quota"), "a second pod is accepted"
 	})
 	s := x.patch(`{"spec":{"resources":{"limits":{"memory":"3Gi"}}}}`)
 	if got := status.FindCondition(s.Conditions, v1alpha1.ConditionConfigured); got.Reason != v1alpha1.ReasonPodRefused || x.stopped() {
 		t.Fatalf("beyond the quota: stopped %v, %+v", x.stopped(), got)
 	}
-	if s = x.patch(`{"spec":{"resources":{"limits":{"memory":"2Gi"}},"timezone":"UTC"}}`); !x.stopped() {
+	s = x.patch(`{"spec":{"resources":{"limits":{"memory":"2Gi"}},"timezone":"UTC"}}`)
+	if !x.stopped() {
 		t.Errorf("a pod of the same size is not replaced: %+v", s.Conditions)
 	}
 }
@@ -152,7 +155,8 @@ func TestRotatePassword_KeepsTheOldOneUntilTheServerHasTheNew(t *testing.T) {
 		return x.patch(`{"metadata":{"annotations":{"kubectl-mssql.io/request":"{\"id\":\"` + id + `\",\"kind\":\"rotate-password\"}"}}}`)
 	}
 	first, _ := secret()
-	inServer, manager := first, ag.Manager{Reach: ag.ReachOK, Level: ag.LevelLogins}
+	inServer := first
+	manager := ag.Manager{Reach: ag.ReachOK, Level: ag.LevelLogins}
 	x.r.Manager = func(context.Context, ag.Key, string, ag.Pod) (ag.Manager, error) { return manager, nil }
 	x.r.Phases.Password.Has = func(_ context.Context, _ ag.Key, _ string, _ ag.Pod, password string) (bool, error) {
 		return password == inServer, nil
@@ -165,7 +169,8 @@ func TestRotatePassword_KeepsTheOldOneUntilTheServerHasTheNew(t *testing.T) {
 		}
 	}
 	refused("old", "kubectl mssql restart db", first)
-	manager.Level, manager.Problems = ag.LevelDayTwo, []string{v1alpha1.ReasonManagerLoginFailed + ": enable sa"}
+	manager.Level = ag.LevelDayTwo
+	manager.Problems = []string{v1alpha1.ReasonManagerLoginFailed + ": enable sa"}
 	refused("no-sysadmin", "enable sa", first)
 	manager.Problems = nil
 
@@ -179,7 +184,8 @@ func TestRotatePassword_KeepsTheOldOneUntilTheServerHasTheNew(t *testing.T) {
 	// A controller that was killed before it wrote the status finds the request unanswered.
 	i := &v1alpha1.SQLServerInstance{}
 	x.get("db", i)
-	i.Status.LastRequest, i.Status.PasswordRotation = nil, nil
+	i.Status.LastRequest = nil
+	i.Status.PasswordRotation = nil
 	if err := x.cli.Status().Update(t.Context(), i); err != nil {
 		t.Fatal(err)
 	}

@@ -26,7 +26,8 @@ func TestAPodWhoseImageCannotBePulledIsReplacedWhenPullSecretsChange(t *testing.
 		})
 	}
 	noImage()
-	running, failing := a.pod(t, ns, "shop-0"), a.pod(t, ns, "shop-1")
+	running := a.pod(t, ns, "shop-0")
+	failing := a.pod(t, ns, "shop-1")
 	pass(t, r, ns, "shop", 1)
 	if p := a.pod(t, ns, "shop-1"); p == nil || p.UID != failing.UID {
 		t.Fatal("replaced without a change")

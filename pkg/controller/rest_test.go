@@ -90,7 +90,10 @@ func TestAtRestNoRequestWrites(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	a.podStatus(t, a.pod(t, ns, "shop-0"), func(s *corev1.PodStatus) { s.PodIP, s.PodIPs = "127.0.0.1", []corev1.PodIP{{IP: "127.0.0.1"}} })
+	a.podStatus(t, a.pod(t, ns, "shop-0"), func(s *corev1.PodStatus) {
+		s.PodIP = "127.0.0.1"
+		s.PodIPs = []corev1.PodIP{{IP: "127.0.0.1"}}
+	})
 	cli, writes := a.logged(t)
 	// round is a controller that has just started.
 	round := func() []string {
@@ -122,7 +125,8 @@ func TestChangesToObjectsAreSetBackWithOneRequest(t *testing.T) {
 	first, _ := a.running(t, ns, "listener: {annotations: {old: x}}")
 	cli, writes := a.logged(t)
 	r, _ := groupReconciler(cli, cli, first.Engine)
-	svc, role := &corev1.Service{}, &rbacv1.Role{}
+	svc := &corev1.Service{}
+	role := &rbacv1.Role{}
 	read := func() {
 		t.Helper()
 		for name, o := range map[string]client.Object{"shop-rw": svc, "shop-mssql": role} {
@@ -148,7 +152,8 @@ func TestChangesToObjectsAreSetBackWithOneRequest(t *testing.T) {
 	} {
 		a.patch(t, c.object, c.patch)
 		pass(t, r, ns, "shop", 3)
-		svc.Annotations, svc.Spec.Selector = nil, nil
+		svc.Annotations = nil
+		svc.Spec.Selector = nil
 		read()
 		if !c.holds() {
 			t.Errorf("%s: %+v %+v", c.name, svc, role.Rules)
@@ -173,7 +178,8 @@ type hangingWebhook struct {
 
 func (a apiServer) hang(t *testing.T, ns string) *hangingWebhook {
 	t.Helper()
-	h, release := &hangingWebhook{}, make(chan struct{})
+	h := &hangingWebhook{}
+	release := make(chan struct{})
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if body, _ := io.ReadAll(r.Body); strings.Contains(string(body), `"dryRun":true`) {
 			http.Error(w, "the webhook is in force", http.StatusTeapot)
@@ -247,7 +253,8 @@ func TestAKilledPrimaryIsReplacedWhileAWebhookHangs(t *testing.T) {
 			t.Parallel()
 			ns := a.namespace(t)
 			a.running(t, ns, "")
-			webhook, servers := a.hang(t, ns), &failingOver{}
+			webhook := a.hang(t, ns)
+			servers := &failingOver{}
 			engine := &fakeEngine{answer: servers.step}
 			a.patch(t, a.group(t, ns, "shop"), c.before)
 			startController(t, a.cfg, Options{Namespaces: []string{ns}}, engine)

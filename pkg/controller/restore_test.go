@@ -49,9 +49,13 @@ func newRestoreLab(t *testing.T, kind, spec string) *restoreLab {
 	key, _ := age.GenerateX25519Identity()
 	l := &restoreLab{apiServer: a, t: t, ns: a.namespace(t), key: key.String(), reports: map[string]backup.RecoveryReport{}, tasks: map[string]ag.RecoverTask{}}
 	instances, events := instanceReconciler(a.cli, a.cli)
-	l.object, l.server, l.events, l.restore = &v1alpha1.SQLServerInstance{}, instances, events, &serverrestore.Reconciler{Client: instances.Client, Tasks: l}
+	l.object = &v1alpha1.SQLServerInstance{}
+	l.server = instances
+	l.events = events
+	l.restore = &serverrestore.Reconciler{Client: instances.Client, Tasks: l}
 	if kind == desired.KindGroup {
-		l.object, spec = &v1alpha1.SQLServerAvailabilityGroup{}, spec+", replicas: [{}, {}]"
+		l.object = &v1alpha1.SQLServerAvailabilityGroup{}
+		spec = spec + ", replicas: [{}, {}]"
 		l.server, _ = groupReconciler(a.cli, a.cli, &fakeEngine{})
 	}
 	a.createSecret(t, l.ns, "key", map[string]string{"key": l.key})
@@ -62,7 +66,10 @@ func newRestoreLab(t *testing.T, kind, spec string) *restoreLab {
 	node := a.node(t, "boot-1", true)
 	for _, pod := range a.pods(t, l.ns) {
 		a.run(t, l.ns, pod.Name, node)
-		a.podStatus(t, a.pod(t, l.ns, pod.Name), func(s *corev1.PodStatus) { s.PodIP, s.PodIPs = "10.0.0.1", []corev1.PodIP{{IP: "10.0.0.1"}} })
+		a.podStatus(t, a.pod(t, l.ns, pod.Name), func(s *corev1.PodStatus) {
+			s.PodIP = "10.0.0.1"
+			s.PodIPs = []corev1.PodIP{{IP: "10.0.0.1"}}
+		})
 	}
 	return l
 }

@@ -33,7 +33,8 @@ func (provingManagers) Task(context.Context, ag.Key, string, ag.Pod, ag.Task) (a
 // restoreTester returns the reconciler of restore tests with the rights and the PriorityClass of an installation.
 func (l *backupLab) restoreTester() *restoretest.Reconciler {
 	t, o := l.t, manifests.Default()
-	o.Namespace, o.WatchNamespaces = l.namespace(t), []string{l.ns}
+	o.Namespace = l.namespace(t)
+	o.WatchNamespaces = []string{l.ns}
 	objects, err := manifests.Render(o)
 	if err != nil {
 		t.Fatal(err)
@@ -67,7 +68,8 @@ func TestARestoreTestGetsAPodThatNeverPreemptsAndAVolumeThatGoesWithIt(t *testin
 			t.Fatal(err)
 		}
 	}
-	r, i := l.restoreTester(), &v1alpha1.SQLServerInstance{}
+	r := l.restoreTester()
+	i := &v1alpha1.SQLServerInstance{}
 	until := func(what string, holds func() bool) {
 		eventually(t, what, func(ctx context.Context) (bool, string) {
 			g := &v1alpha1.SQLServerAvailabilityGroup{}

@@ -24,7 +24,9 @@ func healthyReport(holder string) agops.Report {
 		x.Local.Role = ag.RoleSecondary
 		x.Remote = &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "orders", State: ag.DatabaseOnline, Sync: ag.SyncSynchronized}}}
 		if x.Name == holder {
-			x.Local.Role, x.Pod.RoleLabel, x.Remote = ag.RolePrimary, ag.RolePrimary, nil
+			x.Local.Role = ag.RolePrimary
+			x.Pod.RoleLabel = ag.RolePrimary
+			x.Remote = nil
 			x.Local.Databases = []ag.Database{{Name: "orders", State: ag.DatabaseOnline, Sync: ag.SyncSynchronized}}
 			continue
 		}

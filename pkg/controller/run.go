@@ -99,7 +99,8 @@ func NewManager(cfg *rest.Config, o Options) (ctrl.Manager, error) {
 		return nil, err
 	}
 	cfg = rest.CopyConfig(cfg)
-	cfg.QPS, cfg.Burst = clientQPS, clientBurst
+	cfg.QPS = clientQPS
+	cfg.Burst = clientBurst
 	cfg.UserAgent = "kubectl-mssql-controller/" + version.Get().Version
 	writer, err := limited(cfg, writeLimit)
 	if err != nil {
@@ -165,7 +166,8 @@ func setup(mgr ctrl.Manager, o Options, clk clock.PassiveClock, m *metrics.Metri
 		return err
 	}
 	runner := phases.New(c, podSettings(o))
-	runner.Backups.Tasks, runner.Encryption.Tasks = reach.tasks, reach.tasks
+	runner.Backups.Tasks = reach.tasks
+	runner.Encryption.Tasks = reach.tasks
 	runner.Password.Has = reach.password
 	groups := &group.Reconciler{Client: c, Phases: runner, Engine: engine, Metrics: m, Pace: pacer}
 	if err := groups.SetupWithManager(mgr); err != nil {

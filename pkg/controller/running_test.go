@@ -92,7 +92,9 @@ func TestRunning_APauseLetsTheReplacedReplicaComeBack(t *testing.T) {
 	for name, then := range map[string]func(*rolling){
 		"it comes back": func(w *rolling) {
 			r := w.report.Snapshot.Find("shop-2")
-			r.Local.Role, r.Remote.Connected = ag.RoleResolving, false // only the engine ends that
+			// only the engine ends that
+			r.Local.Role = ag.RoleResolving
+			r.Remote.Connected = false
 			w.restart("shop-2")
 			w.wantPaused(false)
 			w.report = healthyReport("shop-0")
@@ -207,7 +209,10 @@ func TestRunning_AnInstanceKeepsItsPodForABackupAndForUpgradeScripts(t *testing.
 	r.Version = func(context.Context, ag.Key, string, ag.Pod) (string, error) { return "16.0.4135.4", login }
 	pass(t, r, ns, "db", 1)
 	a.run(t, ns, "db-0", a.node(t, "boot-1", true))
-	a.podStatus(t, a.pod(t, ns, "db-0"), func(s *corev1.PodStatus) { s.PodIP, s.PodIPs = "127.0.0.1", nil })
+	a.podStatus(t, a.pod(t, ns, "db-0"), func(s *corev1.PodStatus) {
+		s.PodIP = "127.0.0.1"
+		s.PodIPs = nil
+	})
 	pass(t, r, ns, "db", 2)
 	if err := a.cli.Patch(t.Context(), a.instance(t, ns, "db"), client.RawPatch(types.MergePatchType, []byte(moreMemory))); err != nil {
 		t.Fatal(err)

@@ -69,7 +69,9 @@ func plainClient(cfg *rest.Config) (client.Client, error) {
 		return nil, err
 	}
 	cfg = rest.CopyConfig(cfg)
-	cfg.QPS, cfg.Burst, cfg.Timeout = clientQPS, clientBurst, writeLimit
+	cfg.QPS = clientQPS
+	cfg.Burst = clientBurst
+	cfg.Timeout = writeLimit
 	cli, err := client.New(cfg, client.Options{Scheme: scheme})
 	if err != nil {
 		return nil, fmt.Errorf("create a client of the API server: %w", err)

@@ -60,10 +60,13 @@ func (s serving) serves(t *testing.T, want ...string) Options {
 func TestADeletedNamespaceGoesAwayAndTheOthersKeepTheirFailover(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
-	stays, deleted, revoked := a.namespace(t), a.namespace(t), a.namespace(t)
+	stays := a.namespace(t)
+	deleted := a.namespace(t)
+	revoked := a.namespace(t)
 	all := []string{stays, deleted, revoked}
 	install := manifests.Default()
-	install.Namespace, install.WatchNamespaces = a.namespace(t), all
+	install.Namespace = a.namespace(t)
+	install.WatchNamespaces = all
 	cfg := a.userWith(t, install)
 	operator, err := plainClient(cfg)
 	if err != nil {
@@ -84,7 +87,8 @@ func TestADeletedNamespaceGoesAwayAndTheOthersKeepTheirFailover(t *testing.T) {
 	first.serves(t, all...)
 
 	// As the namespace controller does, which this API server lacks. In the other namespace only the rights go.
-	held, roles := map[string][]client.Object{}, map[string]*rbacv1.Role{}
+	held := map[string][]client.Object{}
+	roles := map[string]*rbacv1.Role{}
 	for _, ns := range []string{revoked, deleted} {
 		for kind, finalizer := range map[string]string{"SQLServerDatabase": v1alpha1.FinalizerDatabase, "SQLServerLogin": v1alpha1.FinalizerLogin} {
 			o := object(t, "kind: "+kind+"\nmetadata: {name: x, finalizers: ["+finalizer+"]}\nspec: {serverRef: {name: shop}, deletionPolicy: Delete}", ns)
@@ -108,7 +112,8 @@ func TestADeletedNamespaceGoesAwayAndTheOthersKeepTheirFailover(t *testing.T) {
 	}
 	first.restarts(t)
 
-	second, engine := serve(t, cfg, all...), &fakeEngine{}
+	second := serve(t, cfg, all...)
+	engine := &fakeEngine{}
 	startController(t, cfg, second.serves(t, stays), engine)
 	eventually(t, "the group in the other namespace is looked at", func(context.Context) (bool, string) { return engine.count(stays, "shop") > 0, "no step" })
 	for _, o := range held[deleted] {
@@ -125,7 +130,8 @@ func TestADeletedNamespaceGoesAwayAndTheOthersKeepTheirFailover(t *testing.T) {
 	// With none of its namespaces a controller must not watch all. It waits for a Role.
 	none := serve(t, cfg, revoked)
 	eventually(t, "more steps", func(context.Context) (bool, string) { return engine.count(stays, "shop") > 5, "too few" })
-	roles[revoked].ResourceVersion, roles[revoked].UID = "", ""
+	roles[revoked].ResourceVersion = ""
+	roles[revoked].UID = ""
 	if err := a.cli.Create(t.Context(), roles[revoked]); err != nil {
 		t.Fatal(err)
 	}

@@ -168,7 +168,8 @@ func TestAdditionalServicesComeAndGoWithTheirEntries(t *testing.T) {
 		t.Errorf("%+v", c)
 	}
 	for name, like := range map[string]string{"writes": "shop-rw", "reads": "shop-ro"} {
-		got, want := a.service(t, ns, name), a.service(t, ns, like)
+		got := a.service(t, ns, name)
+		want := a.service(t, ns, like)
 		if got == nil || !maps.Equal(got.Spec.Selector, want.Spec.Selector) || got.Spec.SessionAffinity != want.Spec.SessionAffinity {
 			t.Errorf("%s does not lead where %s leads: %+v", name, like, got)
 		}

@@ -22,7 +22,8 @@ const definitionAgain = 15 * time.Second
 
 // setupObjects registers the controllers of databases and logins.
 func setupObjects(mgr ctrl.Manager, tasks agops.Tasks, clk clock.Clock, groupsWait func() bool) error {
-	recorder, start := mgr.GetEventRecorder(eventsFrom), &declared.Start{Clock: clk, GroupsWait: groupsWait}
+	recorder := mgr.GetEventRecorder(eventsFrom)
+	start := &declared.Start{Clock: clk, GroupsWait: groupsWait}
 	for kind, r := range map[string]interface{ SetupWithManager(ctrl.Manager) error }{
 		"SQLServerDatabase": &database.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Tasks: tasks, Clock: clk, Recorder: recorder, Start: start},
 		"SQLServerLogin":    &login.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Tasks: tasks, Clock: clk, Recorder: recorder, Start: start, NewPassword: secrets.NewPassword},

@@ -35,7 +35,9 @@ func (g *growingAPI) RESTMapping(gk schema.GroupKind, _ ...string) (*meta.RESTMa
 func TestAKindWhoseDefinitionComesLaterIsTakenUp(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		api, began, calls := &growingAPI{}, time.Now(), 0
+		api := &growingAPI{}
+		began := time.Now()
+		calls := 0
 		setup := func(ctrl.Manager) error { calls++; return nil }
 		if err := setupLater(t.Context(), api, clock.RealClock{}, "SQLServerLogin", setup); err != nil || calls != 1 || time.Since(began) != 3*definitionAgain {
 			t.Errorf("%v after %s, set up %d times", err, time.Since(began), calls)

@@ -72,7 +72,8 @@ func TestAStandbyOpensOnlyForItsOwnCutover_AndCanThenBeClosed(t *testing.T) {
 	}
 
 	report.Standby.NeedsConsent = false
-	report.Stage, report.Standby.Opened = backup.RecoveryDone, true
+	report.Stage = backup.RecoveryDone
+	report.Standby.Opened = true
 	l.reports["shop-0 restore"] = report
 	l.expect(true, v1alpha1.ReasonServerRestored)
 	if err := remove(); err != nil || shop().Status.LastRequest.Result != v1alpha1.RequestDone {

@@ -55,7 +55,8 @@ func TestAUsersAuthoritySignsTheCertificatesOfServersOnly(t *testing.T) {
 	says(v1alpha1.ConditionConfigured, v1alpha1.ReasonSecretMissing, "company")
 	root := authorities.New(t, "root", nil, nil, nil)
 	ca := authorities.New(t, "sql", root, nil, func(c *x509.Certificate) {
-		c.NotBefore, c.NotAfter = time.Now().AddDate(0, 0, -70), time.Now().AddDate(0, 0, 20)
+		c.NotBefore = time.Now().AddDate(0, 0, -70)
+		c.NotAfter = time.Now().AddDate(0, 0, 20)
 	})
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "company", Labels: map[string]string{v1alpha1.LabelUsable: "true"}}, Data: ca.Data(t)}
 	must(a.cli.Create(t.Context(), secret))
@@ -98,7 +99,8 @@ func TestAUsersAuthoritySignsTheCertificatesOfServersOnly(t *testing.T) {
 	}
 
 	// A new key does, and the old one stays trusted until then.
-	old, next := served("tls.crt"), authorities.New(t, "sql", root, nil, nil)
+	old := served("tls.crt")
+	next := authorities.New(t, "sql", root, nil, nil)
 	secret.Data = next.Data(t)
 	must(a.cli.Update(t.Context(), secret))
 	pass(t, r, ns, "shop", 1)

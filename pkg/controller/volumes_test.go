@@ -21,7 +21,8 @@ import (
 func TestFurtherVolumesGrowAndStayMountedUntilTheyAreReleased(t *testing.T) {
 	t.Parallel()
 	a := needAPIServer(t)
-	ns, class := a.namespace(t), a.storageClass(t, true)
+	ns := a.namespace(t)
+	class := a.storageClass(t, true)
 	text := "kind: SQLServerInstance\nmetadata: {name: db}\nspec: {acceptEula: \"Y\", storage: {storageClassName: " + class +
 		", volumes: {log: {size: 2Gi}, tempdb: {size: 2Gi}, backup: {size: 2Gi}}}}"
 	if err := a.cli.Create(t.Context(), object(t, text, ns)); err != nil {
@@ -38,7 +39,9 @@ func TestFurtherVolumesGrowAndStayMountedUntilTheyAreReleased(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	i, pod, claim := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "db"}}, &corev1.Pod{}, &corev1.PersistentVolumeClaim{}
+	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "db"}}
+	pod := &corev1.Pod{}
+	claim := &corev1.PersistentVolumeClaim{}
 	patch := func(spec string) error {
 		return a.cli.Patch(t.Context(), i, client.RawPatch(types.MergePatchType, []byte(`{"spec":`+spec+`}`)))
 	}

@@ -52,7 +52,10 @@ func newWindowed(t *testing.T) *windowed {
 	w.bind(t, w.ns, "data-db-0")
 	w.run(t, w.ns, "db-0", w.nodeName)
 	pod := w.pod(t, w.ns, "db-0")
-	w.podStatus(t, pod, func(s *corev1.PodStatus) { s.PodIP, s.PodIPs = "127.0.0.1", nil })
+	w.podStatus(t, pod, func(s *corev1.PodStatus) {
+		s.PodIP = "127.0.0.1"
+		s.PodIPs = nil
+	})
 	w.manager = ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel, PodUID: string(pod.UID), StartedAgo: time.Hour}
 	w.wants(v1alpha1.ReasonRolloutComplete)
 	return w
@@ -73,7 +76,8 @@ func (w *windowed) condition(kind string) metav1.Condition {
 func (w *windowed) wants(reason string, texts ...string) {
 	w.t.Helper()
 	pass(w.t, w.r, w.ns, "db", 2)
-	c, stopping := w.condition(v1alpha1.ConditionRollingChange), w.pod(w.t, w.ns, "db-0").DeletionTimestamp != nil
+	c := w.condition(v1alpha1.ConditionRollingChange)
+	stopping := w.pod(w.t, w.ns, "db-0").DeletionTimestamp != nil
 	if c.Reason != reason || stopping != (reason == v1alpha1.ReasonRolloutInProgress) {
 		w.t.Fatalf("want %s; the pod stops: %t, %+v", reason, stopping, c)
 	}
@@ -188,7 +192,8 @@ func TestWindow_AChangeThatCannotWorkIsReportedBeforeIt(t *testing.T) {
 func TestWindow_RunningWorkCostsOneWindowAtMost(t *testing.T) {
 	t.Parallel()
 	w := newWindowed(t)
-	idle, next := w.rests(), w.opens.AddDate(0, 1, 0)
+	idle := w.rests()
+	next := w.opens.AddDate(0, 1, 0)
 	w.manager.Archive = &backup.Summary{Running: &backup.Progress{Database: "erp"}}
 	w.patch(moreMemory)
 	w.clock.SetTime(w.opens)

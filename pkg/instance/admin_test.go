@@ -58,7 +58,10 @@ func TestAdmin_APrimaryWithoutFreeWorkerThreadsKeepsItsRole(t *testing.T) {
 		b.m.EnterLogin(t.Context(), nil) // the login check gets through again
 		b.run(5 * time.Second)
 		used := 0
-		b.sql.with(func(s *benchServer) { used, s.renewals = s.admins, nil })
+		b.sql.with(func(s *benchServer) {
+			used = s.admins
+			s.renewals = nil
+		})
 		b.run(time.Minute)
 		b.sql.with(func(s *benchServer) {
 			if s.admins != used {
@@ -77,10 +80,12 @@ func TestAdmin_APrimaryThatCannotBeKeptIsKilled(t *testing.T) {
 	for name, harm := range map[string]func(s *benchServer){
 		"it answers nowhere": func(s *benchServer) { s.frozen = true },
 		"its write lease cannot be renewed over the administrator connection": func(s *benchServer) {
-			s.busy, s.adminRenewal = true, &ag.Error{Kind: ag.ErrMsg, Number: 3637, All: []int32{3637}, Message: "not over this connection"}
+			s.busy = true
+			s.adminRenewal = &ag.Error{Kind: ag.ErrMsg, Number: 3637, All: []int32{3637}, Message: "not over this connection"}
 		},
 		"the renewal is not answered there": func(s *benchServer) {
-			s.busy, s.adminRenewal = true, &ag.Error{Kind: ag.ErrTimeout, Message: "no answer in time"}
+			s.busy = true
+			s.adminRenewal = &ag.Error{Kind: ag.ErrTimeout, Message: "no answer in time"}
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -101,7 +106,10 @@ func TestAdmin_APrimaryThatCannotBeKeptIsKilled(t *testing.T) {
 func TestAdmin_ASecondaryLeavesTheConnectionToPeople(t *testing.T) {
 	t.Parallel()
 	withOwnLogin(t, func(t *testing.T, b *bench) {
-		b.api.change(func(a *ag.Authority) { a.Epoch, a.Holder = 6, ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"} })
+		b.api.change(func(a *ag.Authority) {
+			a.Epoch = 6
+			a.Holder = ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"}
+		})
 		b.sql.with(func(s *benchServer) { s.role = ag.RoleSecondary })
 		b.run(10 * time.Second)
 		b.sql.with(func(s *benchServer) { s.busy = true })

@@ -90,9 +90,11 @@ func TestStepAside_IsRefusedWhereCommitsNeedTheReplica(t *testing.T) {
 
 // asSecondary makes the bench's replica a secondary of ag1-1.
 func asSecondary(b *bench) {
-	b.sql.role, b.sql.primary = ag.RoleSecondary, "AG1-1"
+	b.sql.role = ag.RoleSecondary
+	b.sql.primary = "AG1-1"
 	b.api.change(func(a *ag.Authority) {
-		a.Holder, a.LastPrimary = ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "nonce-1"}, "ag1-1"
+		a.Holder = ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "nonce-1"}
+		a.LastPrimary = "ag1-1"
 	})
 	b.peers.task = ag.TaskAnswer{State: ag.TaskDone}
 }

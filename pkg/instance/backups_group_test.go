@@ -74,7 +74,8 @@ func TestBackups_FollowTheLeaseThroughAFailover(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		first, last := plan.Steps[0].Set, plan.Steps[len(plan.Steps)-1].Set
+		first := plan.Steps[0].Set
+		last := plan.Steps[len(plan.Steps)-1].Set
 		if first.Epoch != 1 || last.Epoch > 2 || last.PreviousEpoch != last.Epoch-1 || last.Kind != chain.Log {
 			t.Errorf("%+v", plan.Steps)
 		}

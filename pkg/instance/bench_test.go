@@ -124,8 +124,10 @@ func newBenchOf(t testing.TB, dir string) *bench {
 		}
 		taken := false
 		b.sql.with(func(s *benchServer) {
-			if taken = s.admin; !taken {
-				s.admin, s.admins = true, s.admins+1
+			taken = s.admin
+			if !taken {
+				s.admin = true
+				s.admins = s.admins + 1
 			}
 		})
 		if taken {
@@ -368,7 +370,8 @@ func (c *benchConn) Query(ctx context.Context, batch string) ([]mssql.Result, er
 		return []mssql.Result{{Columns: []string{"database_name", "is_suspended", "synchronization_state"}, Rows: [][]any{{"db", s.suspended, sync}}}}, nil
 	case batch == tsql.Checkpoint("db"):
 		if s.idle != "" {
-			s.sync[s.idle], s.idle = true, ""
+			s.sync[s.idle] = true
+			s.idle = ""
 		}
 		s.done = append(s.done, "checkpoint")
 		return nil, nil
@@ -393,7 +396,8 @@ func (s *benchServer) renew(seconds string) error {
 	if !s.fresh && s.leaseUntil.After(until) {
 		return &ag.Error{Kind: ag.ErrMsg, Number: ag.MsgLeaseShorter, All: []int32{ag.MsgLeaseShorter}, Message: "it lasts longer"}
 	}
-	s.leaseUntil, s.fresh = until, false
+	s.leaseUntil = until
+	s.fresh = false
 	s.renewals = append(s.renewals, time.Now())
 	return nil
 }
@@ -412,12 +416,16 @@ func (s *benchServer) stateResults() []mssql.Result {
 	if s.role != ag.RoleNone {
 		group.Rows = [][]any{{"GROUP-1", int64(7), int64(s.k), int64(slices.Index(ag.Roles, s.role)), ticks, int64(s.pending / time.Second), cmp.Or(s.primary, "AG1-0")}}
 		for _, name := range []string{"ag1-0", "ag1-1", "ag1-2"} {
-			state, connected := int64(0), int64(0) // NOT SYNCHRONIZING, DISCONNECTED
+			// NOT SYNCHRONIZING, DISCONNECTED
+			state := int64(0)
+			connected := int64(0)
 			if name == "ag1-0" || s.sync[name] {
-				state, connected = 2, 1
+				state = 2
+				connected = 1
 			}
 			if name == s.idle {
-				state, connected = 1, 1
+				state = 1
+				connected = 1
 			}
 			replicas.Rows = append(replicas.Rows, []any{strings.ToUpper(name), int64(1)})
 			links.Rows = append(links.Rows, []any{strings.ToUpper(name), connected})
@@ -462,7 +470,8 @@ func (a *benchAPI) put(next ag.Authority) {
 	if a.lease != nil {
 		l = a.lease.DeepCopy()
 	}
-	l.Name, l.Namespace = a.cfg.Lease, a.cfg.Namespace
+	l.Name = a.cfg.Lease
+	l.Namespace = a.cfg.Namespace
 	if err := state.Encode(l, next, a.cfg.Timing.L.Duration); err != nil {
 		panic(err)
 	}
@@ -494,7 +503,8 @@ func (a *benchAPI) with(f func(*benchAPI)) {
 // answer waits as long as an answer takes.
 func (a *benchAPI) answer(ctx context.Context) error {
 	a.mu.Lock()
-	down, delay := a.down, a.delay
+	down := a.down
+	delay := a.delay
 	a.mu.Unlock()
 	if down {
 		return errDown

@@ -106,7 +106,8 @@ func newInstallCommand() *cobra.Command {
 }
 
 func newProbeCommand() *cobra.Command {
-	program, file := config.DefaultOptions().Program, "/dev/termination-log"
+	program := config.DefaultOptions().Program
+	file := "/dev/termination-log"
 	cmd := &cobra.Command{
 		Use:     "probe",
 		Short:   "Report the version of SQL Server as the container's termination message",

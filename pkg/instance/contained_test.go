@@ -162,7 +162,8 @@ func TestAContainedGroupFailsOverAndComesBackWithDatabaseLoginsAndJob(t *testing
 		n.reads(0, "web", "New;Passw0rd")
 		n.reads(0, "clerk", "Clerk;Passw0rd")
 		n.expect(map[string]string{jobEnabled: "", "SELECT COUNT(*) FROM sys.server_principals WHERE name IN (N'web', N'stranger')": "1"})
-		job, home := n.inside(0, jobEnabled), n.inside(0, "SELECT default_database_name FROM sys.server_principals WHERE name = N'clerk'")
+		job := n.inside(0, jobEnabled)
+		home := n.inside(0, "SELECT default_database_name FROM sys.server_principals WHERE name = N'clerk'")
 		if job != "1" || home != "orders" || strings.Contains(strings.Join(r.Notes, "\n"), "is not restored") {
 			t.Errorf("the job is %q, the default database %q: %q", job, home, r.Notes)
 		}

@@ -38,7 +38,8 @@ func TestDatabases_UsersWithoutALoginAreNamed(t *testing.T) {
 			t.Fatalf("got %+v", a)
 		}
 		g.run(0, "USE alt; DROP USER [ann]; ALTER USER [bob] WITH LOGIN = [bob]")
-		if a = g.declare(0, ag.DatabaseTask{Name: "alt"}); a.State != ag.TaskDone || a.Differences != nil {
+		a = g.declare(0, ag.DatabaseTask{Name: "alt"})
+		if a.State != ag.TaskDone || a.Differences != nil {
 			t.Errorf("after the repair: %+v", a)
 		}
 	})

@@ -22,7 +22,8 @@ func TestDatabases_NoEmptyOneTakesThePlaceOfOneOnAnotherReplica(t *testing.T) {
 		refused := func(d ag.DatabaseTask, reason string, says ...string) {
 			t.Helper()
 			a := g.declare(1, d)
-			got, text := "", ""
+			got := ""
+			text := ""
 			if a.Error != nil {
 				got, text = ag.PersonNeeded(a.Error.Message)
 			}
@@ -66,7 +67,8 @@ func TestDatabases_OneIsCreatedWhenEveryReplicaHasAnswered(t *testing.T) {
 		if a.Error == nil || !strings.HasPrefix(a.Error.Message, ag.ReasonHistoryUnknown+": ag1-2 does not respond") || !strings.Contains(a.Error.Message, "database add") {
 			t.Fatalf("got %+v", a)
 		}
-		if a = g.declare(0, ag.DatabaseTask{Name: "orders", Agreed: true}); a.State != ag.TaskDone {
+		a = g.declare(0, ag.DatabaseTask{Name: "orders", Agreed: true})
+		if a.State != ag.TaskDone {
 			t.Errorf("a person asks for it: %+v", a.Error)
 		}
 		if err := g.cluster.Nodes[2].Start(); err != nil {

@@ -96,7 +96,8 @@ func startDatabaseGroup(t *testing.T, replicas int, leases bool, prepare ...func
 	for i := range g.cluster.Nodes {
 		m := g.manage(i)
 		if !leases {
-			m.Config.Lease, m.Config.External = "", false
+			m.Config.Lease = ""
+			m.Config.External = false
 		}
 		g.run(i, tsql.HandOver("ag1", local.OperatorLogin), tsql.GrantCreateAnyDatabaseAsSA("ag1"))
 	}
@@ -130,8 +131,12 @@ func (g *databaseGroup) manage(i int) *manager {
 	g.t.Helper()
 	node, b := g.cluster.Nodes[i], newBench(g.t, g.t.TempDir())
 	m := b.m
-	m.Identity.Pod, m.Run.Replica, m.Run.PodUID = node.Name, node.Name, "pod of "+node.Name
-	m.Config.Group, m.Config.Replicas, m.Config.Timing.Renew.Duration = "ag1", m.Config.Replicas[:len(g.cluster.Nodes)], 200*time.Millisecond
+	m.Identity.Pod = node.Name
+	m.Run.Replica = node.Name
+	m.Run.PodUID = "pod of " + node.Name
+	m.Config.Group = "ag1"
+	m.Config.Replicas = m.Config.Replicas[:len(g.cluster.Nodes)]
+	m.Config.Timing.Renew.Duration = 200 * time.Millisecond
 	m.Net = node.Network()
 	m.Dial = m.Loopback(int32(node.Port))                          //nolint:gosec // a port
 	m.DialContained = m.LoopbackTo(int32(node.Port), "ag1_master") //nolint:gosec // a port
@@ -271,7 +276,8 @@ func (g *databaseGroup) failover(from, to int) {
 	g.t.Helper()
 	g.synchronized(from)
 	g.until("the next primary knows the record", func() bool {
-		a, b := g.managers[from].databases.Record(), g.managers[to].databases.Record()
+		a := g.managers[from].databases.Record()
+		b := g.managers[to].databases.Record()
 		return slices.Equal(a.Databases, b.Databases)
 	})
 	if g.managers[0].Config.External {

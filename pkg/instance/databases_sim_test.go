@@ -246,7 +246,10 @@ func TestDatabases_OfAStandaloneInstance(t *testing.T) {
 		}
 		g := &databaseGroup{t: t, cluster: startServers(t, 1)}
 		m := g.manage(0)
-		m.Config.Group, m.Config.Lease, m.Config.External, m.Config.Replicas = "", "", false, nil
+		m.Config.Group = ""
+		m.Config.Lease = ""
+		m.Config.External = false
+		m.Config.Replicas = nil
 		ctx, cancel := context.WithCancel(context.Background())
 		var tasks sync.WaitGroup
 		tasks.Go(func() { m.taskRounds(ctx) })
@@ -285,7 +288,10 @@ func TestDatabases_ASuspectOneOfAnInstanceIsReportedAndCounted(t *testing.T) {
 		}
 		g := &databaseGroup{t: t, cluster: startServers(t, 1)}
 		m := g.manage(0)
-		m.Config.Group, m.Config.Lease, m.Config.External, m.Config.Replicas = "", "", false, nil
+		m.Config.Group = ""
+		m.Config.Lease = ""
+		m.Config.External = false
+		m.Config.Replicas = nil
 		g.run(0, "CREATE DATABASE fine")
 		g.run(0, "CREATE DATABASE shop")
 		g.run(0, "EXEC mssqlsim.fault @kind = N'suspect', @database = N'shop'")

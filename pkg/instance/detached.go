@@ -15,7 +15,8 @@ import (
 // continue to serve stale reads and to run jobs.
 func (m *manager) watchVolume(ctx context.Context) {
 	for pause := time.Duration(0); local.Sleep(ctx, pause); {
-		if pause = time.Minute; !m.CurrentConfig().Moves {
+		pause = time.Minute
+		if !m.CurrentConfig().Moves {
 			continue
 		}
 		pause = 5 * time.Second

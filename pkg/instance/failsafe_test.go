@@ -71,7 +71,8 @@ func TestFailsafe_AnswersByWhatTheOwnServerFollows(t *testing.T) {
 			l.Primary = "AG1-2"
 		}, want: false, reason: "follows AG1-2"},
 		{name: "a resolving replica, whatever it says of a primary", change: func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) {
-			l.Role, l.Primary = ag.RoleResolving, "AG1-0"
+			l.Role = ag.RoleResolving
+			l.Primary = "AG1-0"
 		}, want: true, reason: ""},
 		{name: "a PRIMARY itself", change: func(_ *bench, l *local.State, _ *managerapi.FailsafeRequest) { l.Role = ag.RolePrimary }, want: false, reason: "PRIMARY itself"},
 		{name: "another resource", change: func(_ *bench, _ *local.State, r *managerapi.FailsafeRequest) { r.AGUID = "other" }, want: false, reason: "another resource"},

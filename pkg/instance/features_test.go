@@ -91,7 +91,8 @@ func TestCI_EachPairOfFeaturesWorks(t *testing.T) {
 
 func tryPair(t *testing.T, above, below feature) {
 	for _, order := range [][2]feature{{above, below}, {below, above}} {
-		first, second := order[0], order[1]
+		first := order[0]
+		second := order[1]
 		if second.atCreation {
 			continue
 		}

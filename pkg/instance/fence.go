@@ -100,9 +100,12 @@ func (m *manager) fenceLoop(ctx context.Context) {
 // exits, so the next run begins without authority (R3).
 func (m *manager) stayFenced(ctx context.Context, signals <-chan os.Signal, order *fenceOrder) {
 	m.View.Update(func(v *local.View) {
-		v.Phase, v.Alive = local.PhaseFenced, false
-		v.Accepted, v.LoginProblem = false, "this replica is fenced"
-		v.LocalKnown, v.LocalProblem = false, "this replica is fenced"
+		v.Phase = local.PhaseFenced
+		v.Alive = false
+		v.Accepted = false
+		v.LoginProblem = "this replica is fenced"
+		v.LocalKnown = false
+		v.LocalProblem = "this replica is fenced"
 	})
 	m.Log.Info("Replica stays fenced", "by", order.By, "reason", order.Reason)
 	for {

@@ -28,7 +28,8 @@ type fenceAPI struct {
 func (f *fenceAPI) set(fenced string, down bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.fenced, f.down = fenced, down
+	f.fenced = fenced
+	f.down = down
 }
 
 func (f *fenceAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {

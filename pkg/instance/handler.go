@@ -19,7 +19,8 @@ type handler struct{ m *manager }
 func (h handler) Status(context.Context) ag.Manager {
 	number := h.m.changes.Now() // first, so that the status is not older than its number
 	s := h.m.status()
-	s.Change, s.MeasuredAgo = number.Change, number.MeasuredAgo
+	s.Change = number.Change
+	s.MeasuredAgo = number.MeasuredAgo
 	return s
 }
 
@@ -32,22 +33,34 @@ func (m *manager) status() ag.Manager {
 	now := m.Clock.Now().Mono
 	v := m.View.Snapshot()
 	s := m.guard.State().Manager(now)
-	s.Version, s.Level = version.Get().Version, ag.ManagerLevel
+	s.Version = version.Get().Version
+	s.Level = ag.ManagerLevel
 	s.HasVolumeLock = m.lock != nil
 	s.ServesUntil = m.ServesUntil()
-	s.Server, s.Problems, s.CutOffFrom, s.Reaches = string(v.Phase), v.Problems, v.CutOffFrom, v.Reaches
+	s.Server = string(v.Phase)
+	s.Problems = v.Problems
+	s.CutOffFrom = v.CutOffFrom
+	s.Reaches = v.Reaches
 	if v.OwnLoginProblem != "" && m.Config.Group == "" {
 		s.Problems = append(slices.Clip(s.Problems), v.OwnLoginProblem)
 	}
 	if v.Alive && m.keeper.SteppingAside() {
 		s.Server = ag.ServerStopping
 	}
-	s.Suspended, s.Removed, s.UnsavedLogs = m.Objects.Get().Suspended, v.Removed, v.UnsavedLogs
-	s.Backups, s.Missing, s.Users, s.Collation = v.Backups, v.Missing, v.Users, v.Collation
+	s.Suspended = m.Objects.Get().Suspended
+	s.Removed = v.Removed
+	s.UnsavedLogs = v.UnsavedLogs
+	s.Backups = v.Backups
+	s.Missing = v.Missing
+	s.Users = v.Users
+	s.Collation = v.Collation
 	s.Product, s.Keys, s.Encryption = v.Product, m.keys.Status(), m.encryptor.Status()
 	s.Backlog = monitor.Backlog(&v, now)
-	s.Damaged, s.NotOnline, s.StatesUnread = v.Damaged, v.NotOnline, !v.StatesRead
-	s.Settings, s.StrayFiles = m.settings.Status(), v.StrayFiles
+	s.Damaged = v.Damaged
+	s.NotOnline = v.NotOnline
+	s.StatesUnread = !v.StatesRead
+	s.Settings = m.settings.Status()
+	s.StrayFiles = v.StrayFiles
 	s.HealthCheckOff = v.HealthCheckOff
 	s.Archive, s.Uploading = m.backups.Summary(), m.uploads.Uploading()
 	s.Seeds, s.Rebuilds = m.backups.Seeds(), m.supplier.Rebuilds()
@@ -59,7 +72,8 @@ func (m *manager) status() ag.Manager {
 	s.Problems = append(slices.Clip(s.Problems), v.OwnersHeld...)
 	s.Problems = append(s.Problems, m.copier.InsideProblems()...)
 	released, hindered := m.mounts.Status()
-	s.ReleasedVolumes, s.Problems = released, append(s.Problems, hindered...)
+	s.ReleasedVolumes = released
+	s.Problems = append(s.Problems, hindered...)
 	if m.Config.Group != "" {
 		s.Objects = m.copier.Status(m.Clock.Now(), v.OwnLoginProblem)
 	}

@@ -9,7 +9,8 @@ import (
 func TestCopyProgram_ReplacesAWholeFile(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	source, dest := filepath.Join(dir, "source"), filepath.Join(dir, "dest")
+	source := filepath.Join(dir, "source")
+	dest := filepath.Join(dir, "dest")
 	if err := os.WriteFile(source, []byte("new program"), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -30,7 +30,8 @@ const (
 // loops returns all loops in the order of their start. The simulation's digests depend on that order.
 func (m *manager) loops(grouped bool) []loop {
 	const always, awaited, detached = true, true, false
-	leased, spooled := m.HasLease(), m.takesBackups()
+	leased := m.HasLease()
+	spooled := m.takesBackups()
 	return []loop{
 		{name: "write lease", run: m.guard.WriteLeaseRounds, when: grouped, awaited: awaited, set: simulated},
 		{name: "Lease", run: m.guard.LeaseRounds, when: leased, awaited: awaited, set: simulated},

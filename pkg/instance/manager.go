@@ -138,7 +138,8 @@ func assemble(server *local.Server, file *volume.StateFile, first lease.State, o
 	m.copier = serverobjects.NewCopier(server, m.guard.State, out.lists)
 	m.backups = backups.NewScheduler(server, m.site, backups.Deps{LeaseState: m.guard.State, Busy: m.tasks.Databases})
 	m.encryptor = encryption.New(server, encryption.Deps{Certificates: m.keys.Names, OwesFull: m.backups.OwesFullWithTDE, Joining: m.tasks.Databases})
-	m.backups.DeclaredTDE, m.backups.Keys = m.encryptor.Encrypted, m.keys.Status
+	m.backups.DeclaredTDE = m.encryptor.Encrypted
+	m.backups.Keys = m.keys.Status
 	m.restorer = restore.New(server, restore.Deps{
 		Site: m.backups.WatchedSite(), BackUpLog: m.backups.BackUpLog, Others: m.databases.Others, Restored: m.databases.Restored, RemoveFile: out.removeFile,
 		BackUp: m.backups.BackUp,
@@ -149,9 +150,12 @@ func assemble(server *local.Server, file *volume.StateFile, first lease.State, o
 	m.prover = restoretest.New(server, restoretest.Deps{Testable: m.backups.Testable, Databases: m.backups.Databases, Recheck: m.backups.Recheck, BackUpLog: m.backups.BackUpLog})
 	m.replacer = m.newReplacer()
 	m.supplier = storeseed.New(server, storeseed.Deps{Policy: func() *backup.Policy { return m.CurrentConfig().Backup }, Restorer: m.restorer, BackUpLog: m.backups.BackUpLog, Backups: m.backups.Summary})
-	m.databases.Copies, m.databases.Hear, m.backups.Copying = m.supplier, m.supplier.Hear, m.supplier.Copying
+	m.databases.Copies = m.supplier
+	m.databases.Hear = m.supplier.Hear
+	m.backups.Copying = m.supplier.Copying
 	m.monitor = monitor.New(server, m.guard.State, m.copier, append(m.guard.Collectors(), m.backups.Collectors()...)...)
-	m.monitor.Backups, m.monitor.RestorePlans = m.backups, m.restorer.ServePlan
+	m.monitor.Backups = m.backups
+	m.monitor.RestorePlans = m.restorer.ServePlan
 	m.uploads = uploads.NewWatcher(m.site.Disk)
 	m.monitor.ImportPlans = &uploads.Planner{Disk: m.site.Disk, Plan: m.importer.Plan, Asked: m.uploads.Wake}
 	m.monitor.Uploading = m.uploads.Uploading
@@ -162,7 +166,8 @@ func assemble(server *local.Server, file *volume.StateFile, first lease.State, o
 	m.monitor.Registry.MustRegister(m.recoverer.Collector())
 	m.stats = statistics.New(server)
 	m.monitor.Registry.MustRegister(m.stats)
-	m.monitor.Rebuilds, m.backups.Joining = m.supplier.Rebuilds, m.supplier.Joining
+	m.monitor.Rebuilds = m.supplier.Rebuilds
+	m.backups.Joining = m.supplier.Joining
 	m.monitor.Closing = m.closer.Report
 	if out.glanced {
 		m.changes = changes.New(server, m.status)
@@ -173,8 +178,10 @@ func assemble(server *local.Server, file *volume.StateFile, first lease.State, o
 // assembleRecovery connects the parts that save a whole server and bring one back.
 func (m *manager) assembleRecovery() {
 	m.recoverer = serverrestore.New(m.Server, serverrestore.Deps{Site: m.site, Restore: m.restorer.Ask, Follow: m.restorer.Follow, Lost: m.databases.Lost})
-	m.copier.Restored, m.databases.Recovered = m.recoverer.ObjectOf, m.recoverer.Consents
-	m.copier.Restoring, m.databases.Admit = m.recoverer.AwaitsLogins, m.copier.Admit
+	m.copier.Restored = m.recoverer.ObjectOf
+	m.databases.Recovered = m.recoverer.Consents
+	m.copier.Restoring = m.recoverer.AwaitsLogins
+	m.databases.Admit = m.copier.Admit
 	saver := serverbackup.NewSaver(m.Server, serverbackup.Deps{
 		Epoch:    func() int64 { return m.guard.State().GrantedEpoch },
 		ObjectOf: func(sid string) string { return cmp.Or(m.copier.ObjectOf(sid), m.recoverer.ObjectOf(sid)) },

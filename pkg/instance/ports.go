@@ -74,7 +74,10 @@ func NewLoops(p Ports) (*Loops, error) {
 	}
 	server := local.NewServer(p.Options, p.Config, p.Identity, files, p.Log)
 	server.Run = ag.Run{Replica: p.Identity.Pod, PodUID: p.Identity.UID, Nonce: p.Nonce, Node: p.Identity.Node, BootID: p.BootID}
-	server.Clock, server.Dial, server.Peers, server.Omit = clockFunc(p.Clock), p.Dial, p.Peers, p.Omit
+	server.Clock = clockFunc(p.Clock)
+	server.Dial = p.Dial
+	server.Peers = p.Peers
+	server.Omit = p.Omit
 	server.Delay = p.Delay
 	if _, err := files.State.Update(func(p *volume.State) { p.Runs++ }); err != nil {
 		return nil, err
@@ -83,7 +86,8 @@ func NewLoops(p Ports) (*Loops, error) {
 	first.Omit = p.Omit
 	if p.Before != nil && p.Omit.Has("R3") {
 		old := p.Before.m.guard.State()
-		first.Proof, first.GrantedEpoch = old.Proof, old.GrantedEpoch
+		first.Proof = old.Proof
+		first.GrantedEpoch = old.GrantedEpoch
 	}
 	m := assemble(server, files.State, first, outside{api: authority.ControlPlaneWithClient(p.API, p.Config), reach: p.Reach, lists: p.Lists, spool: p.Spool, glanced: p.CountsChanges})
 	m.View.Reset(nil)

@@ -53,7 +53,8 @@ func TestMain(m *testing.M) {
 		if os.Args[1] == cmd.Name() { // its child for transfers
 			cmd.SetArgs(os.Args[2:])
 		}
-		cmd.SilenceUsage, cmd.SilenceErrors = true, true
+		cmd.SilenceUsage = true
+		cmd.SilenceErrors = true
 		err := cmd.Execute()
 		if err != nil {
 			fmt.Fprintln(os.Stderr, err)
@@ -181,7 +182,8 @@ func prepareRun(t *testing.T, cfg config.Config) (string, config.Options) {
 	o.SAPasswordFile = filepath.Join(dir, "sa")
 	o.OperatorPasswordFile = filepath.Join(dir, "operator")
 	o.TLSDir = filepath.Join(dir, "tls")
-	o.ProbeAddress, o.ManagerAddress = "127.0.0.1:0", "127.0.0.1:0"
+	o.ProbeAddress = "127.0.0.1:0"
+	o.ManagerAddress = "127.0.0.1:0"
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -206,7 +208,9 @@ func prepareRun(t *testing.T, cfg config.Config) (string, config.Options) {
 func standalone(t *testing.T) config.Config {
 	t.Helper()
 	i := &v1alpha1.SQLServerInstance{}
-	i.Namespace, i.Name, i.UID = "prod", "db", "uid-db"
+	i.Namespace = "prod"
+	i.Name = "db"
+	i.UID = "uid-db"
 	i.Spec.AcceptEula, i.Spec.Edition, i.Spec.Port = "Y", "Developer", freePort(t)
 	i.Spec.TerminationGracePeriodSeconds = 30
 	return config.ForInstance(i, 0)

@@ -25,7 +25,8 @@ func TestReach_TheStatusNamesANewPrimaryThatThisPodCannotReach(t *testing.T) {
 		b.api.change(func(a *ag.Authority) { a.Holder = ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "nonce-1"} })
 		b.connect = func(ctx context.Context, address string) error {
 			tries.Add(1)
-			primary, other := "ag1-1.ag1."+b.m.Config.Namespace+".svc:5022", "ag1-2.ag1."+b.m.Config.Namespace+".svc:5022"
+			primary := "ag1-1.ag1." + b.m.Config.Namespace + ".svc:5022"
+			other := "ag1-2.ag1." + b.m.Config.Namespace + ".svc:5022"
 			if address != primary && address != other {
 				t.Errorf("tried %s, want %s or %s", address, primary, other)
 			}

@@ -36,9 +36,11 @@ func Receive(ctx context.Context, o config.Options, streams genericiooptions.IOS
 	r := uploads.Receiver{Disk: spool.OnDataVolume(o), Volume: v1alpha1.VolumeData, Now: time.Now} //nolint:forbidigo // the clock of this process
 	// The directory exists only if the pod mounts the volume.
 	if _, err := os.Stat(o.VolumeDir(v1alpha1.VolumeBackup)); err == nil {
-		split, wanted := spool.NewSplit(o), slices.Contains(cfg.Volumes, v1alpha1.VolumeBackup)
+		split := spool.NewSplit(o)
+		wanted := slices.Contains(cfg.Volumes, v1alpha1.VolumeBackup)
 		split.SetLeaving(!wanted)
-		if r.Disk = split; wanted {
+		r.Disk = split
+		if wanted {
 			r.Volume = v1alpha1.VolumeBackup
 		}
 	}

@@ -49,8 +49,10 @@ func startNewServers(t *testing.T, s *storetest.Memory, replicas int, policy *ba
 	}
 	n := &newServers{store: s, databaseGroup: &databaseGroup{t: t}}
 	n.prepare = []func(*bench){func(b *bench) {
-		if b.m.Config.Backup = policy; replicas == 1 {
-			b.m.Config.Group, b.m.Config.Lease = "", ""
+		b.m.Config.Backup = policy
+		if replicas == 1 {
+			b.m.Config.Group = ""
+			b.m.Config.Lease = ""
 		}
 		b.spool = n.ports(b.m, policy)
 	}}
@@ -265,7 +267,8 @@ func volumeGrows(t *testing.T, lost lostServer) {
 	m := n.managers[0]
 	go m.meter.Rounds(t.Context())
 	n.until("the manager asks for a larger volume", func() bool {
-		r, volumes := n.recover(0, lost.task(), backup.RecoveryPlanning), m.status().Volumes
+		r := n.recover(0, lost.task(), backup.RecoveryPlanning)
+		volumes := m.status().Volumes
 		return strings.Contains(r.Step, "expand the volume") && len(volumes) > 0 && volumes[0].AwaitedBytes > 1<<30
 	})
 	space.Store(&spool.Space{Total: 4 << 30, Free: 3 << 30})
@@ -286,7 +289,8 @@ func namedComesBack(t *testing.T, lost lostServer) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n, task := startNewServers(t, lost.store, 1, nil), lost.task()
+	n := startNewServers(t, lost.store, 1, nil)
+	task := lost.task()
 	task.From.Backup, task.From.At = "old", backup.NoMoment()
 	n.recover(0, task, backup.RecoveryDone)
 	n.expect(map[string]string{"SELECT COUNT(*) FROM stock.dbo.t": "0", "SELECT COUNT(*) FROM sys.databases WHERE database_id > 4": "1"})
@@ -294,7 +298,8 @@ func namedComesBack(t *testing.T, lost lostServer) {
 
 func instanceComesBack(t *testing.T, lost lostServer) {
 	t.Helper()
-	n, task := startNewServers(t, lost.store, 1, nil), lost.task()
+	n := startNewServers(t, lost.store, 1, nil)
+	task := lost.task()
 	other, _ := age.GenerateX25519Identity()
 	task.Key = ag.Password(other.String())
 	if r := n.recover(0, task); r.Obstacles[0].Reason != backup.ObstacleKey || n.ask(0, "SELECT COUNT(*) FROM sys.databases WHERE database_id > 4") != "0" {
@@ -355,7 +360,8 @@ func failedDatabase(t *testing.T, lost lostServer) {
 			lost.store.Poke(key, make([]byte, len(data)))
 		}
 	}
-	n, task := startNewServers(t, lost.store, 1, nil), lost.task()
+	n := startNewServers(t, lost.store, 1, nil)
+	task := lost.task()
 	task.Key = ""
 	r := n.recover(0, task, backup.RecoveryIncomplete)
 	if d := r.Databases[0]; r.Restored != 1 || d.Name != "orders" || d.State != backup.DatabaseFailed || d.Message == "" {
@@ -372,7 +378,8 @@ func failedDatabase(t *testing.T, lost lostServer) {
 		t.Error("a password that was set after the restore is overwritten")
 	}
 	n.restart()
-	if r = n.recover(0, ag.RecoverTask{Step: ag.RecoverFinish}, backup.RecoveryDone); r.Databases[0].State != backup.DatabaseFailed {
+	r = n.recover(0, ag.RecoverTask{Step: ag.RecoverFinish}, backup.RecoveryDone)
+	if r.Databases[0].State != backup.DatabaseFailed {
 		t.Errorf("%+v", r)
 	}
 	for _, name := range []string{"orders", "cache"} {
@@ -387,7 +394,8 @@ func failedDatabase(t *testing.T, lost lostServer) {
 
 func groupComesBack(t *testing.T, lost lostServer) {
 	t.Helper()
-	n, task := startNewServers(t, lost.store, 2, nil), lost.task()
+	n := startNewServers(t, lost.store, 2, nil)
+	task := lost.task()
 	task.EnableJobs = true
 	if r := n.recover(0, task, backup.RecoveryJoining); r.Certificates != 1 || !slices.Equal(n.managers[0].status().Recovered, []string{"orders", "stock"}) {
 		t.Fatalf("%+v; to join: %q", r, n.managers[0].status().Recovered)

@@ -147,7 +147,8 @@ func TestRenewal_EndsWhenTheGrantIsTakenAway(t *testing.T) {
 	inBench(t, func(t *testing.T, b *bench) {
 		b.run(30 * time.Second)
 		b.api.change(func(a *ag.Authority) {
-			a.Epoch, a.Holder = 6, ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"}
+			a.Epoch = 6
+			a.Holder = ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"}
 		})
 		taken := time.Now()
 		b.run(time.Minute)
@@ -176,12 +177,14 @@ func TestRenewal_APrimaryOfLongAgoIsPromotedAgain(t *testing.T) {
 		own := b.m.Run
 		b.run(10 * time.Second)
 		b.api.change(func(a *ag.Authority) {
-			a.Epoch, a.Holder = 6, ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"}
+			a.Epoch = 6
+			a.Holder = ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"}
 		})
 		b.sql.with(func(s *benchServer) { s.role = ag.RoleSecondary })
 		b.run(time.Minute)
 		b.api.change(func(a *ag.Authority) {
-			a.Epoch, a.Holder = 7, own
+			a.Epoch = 7
+			a.Holder = own
 			a.Operation = &ag.Operation{ID: "2", Kind: ag.OperationSwitchover, Phase: ag.PhasePromoting, Target: own.Replica}
 		})
 		granted := time.Now()
@@ -273,7 +276,8 @@ func TestRenewal_OtherManagersCarryAPrimaryThroughAnOutage(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			inBenchWith(t, func(b *bench) {
-				b.m.Config.Commit.K, b.m.Config.Commit.Required = tt.k, true
+				b.m.Config.Commit.K = tt.k
+				b.m.Config.Commit.Required = true
 			}, func(t *testing.T, b *bench) {
 				b.sql.with(func(s *benchServer) { s.k = tt.k })
 				b.api.change(func(a *ag.Authority) { a.Rule.K = tt.k })
@@ -397,7 +401,8 @@ func TestKeeper_JudgesNothingByAnOldPictureOfTheDatabases(t *testing.T) {
 		b := newBench(t, dir)
 		q := b.m.Config.Timing.Q
 		b.m.Config.Timing.Q.Duration = time.Minute // the first time limit of the reader
-		s, r := b.m.NewSession(), b.m.NewDatabaseReader()
+		s := b.m.NewSession()
+		r := b.m.NewDatabaseReader()
 		b.m.Config.Timing.Q = q
 		read := func() (local.State, bool) {
 			t.Helper()
@@ -411,11 +416,18 @@ func TestKeeper_JudgesNothingByAnOldPictureOfTheDatabases(t *testing.T) {
 			}
 			return reading, known
 		}
-		b.sql.with(func(s *benchServer) { s.k, s.telling = 0, 10*time.Second })
+		b.sql.with(func(s *benchServer) {
+			s.k = 0
+			s.telling = 10 * time.Second
+		})
 		if _, known := read(); known {
 			t.Error("an answer is known before it came")
 		}
-		b.sql.with(func(s *benchServer) { s.k, s.sync, s.telling = 1, map[string]bool{}, 0 })
+		b.sql.with(func(s *benchServer) {
+			s.k = 1
+			s.sync = map[string]bool{}
+			s.telling = 0
+		})
 		b.run(time.Minute)
 		if reading, known := read(); known {
 			t.Errorf("with k in force since, an answer of before counts: %q", reading.Synchronized)
@@ -545,7 +557,10 @@ func TestKill_AHolderThatFrozeBeforeItsRoleWasSeen(t *testing.T) {
 			a.Operation = &ag.Operation{ID: "1", Kind: ag.OperationBootstrap, Phase: ag.PhaseCreating, Target: "ag1-0"}
 		})
 		b.run(15 * time.Second)
-		b.sql.with(func(s *benchServer) { s.role, s.frozen = ag.RolePrimary, true })
+		b.sql.with(func(s *benchServer) {
+			s.role = ag.RolePrimary
+			s.frozen = true
+		})
 		b.run(time.Minute)
 		if k := b.killed(); k == nil {
 			t.Error("it was not killed")
@@ -566,7 +581,10 @@ func TestKill_BadDiagnosticsOfAPrimaryOnly(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
 			inBench(t, func(t *testing.T, b *bench) {
-				b.sql.with(func(s *benchServer) { s.role, s.bad = tt.role, true })
+				b.sql.with(func(s *benchServer) {
+					s.role = tt.role
+					s.bad = true
+				})
 				b.run(15 * time.Second) // one answer
 				if k := b.killed(); k != nil {
 					t.Errorf("killed after the first bad answer: %v", k)
@@ -754,7 +772,10 @@ func TestKeeper_AwaitsTheAnswerToALowering(t *testing.T) {
 	t.Parallel()
 	inBench(t, func(t *testing.T, b *bench) {
 		b.run(10 * time.Second)
-		b.sql.with(func(s *benchServer) { s.sync, s.slow = map[string]bool{}, 40*time.Second })
+		b.sql.with(func(s *benchServer) {
+			s.sync = map[string]bool{}
+			s.slow = 40 * time.Second
+		})
 		sent := func() (is bool) {
 			b.sql.with(func(s *benchServer) { is = len(s.altered) > 0 })
 			return is
@@ -765,7 +786,10 @@ func TestKeeper_AwaitsTheAnswerToALowering(t *testing.T) {
 			}
 		}
 		b.run(20 * time.Second)
-		b.sql.with(func(s *benchServer) { s.sync["ag1-1"], s.slow = true, 0 })
+		b.sql.with(func(s *benchServer) {
+			s.sync["ag1-1"] = true
+			s.slow = 0
+		})
 		for end := time.Now().Add(time.Minute); time.Now().Before(end); b.run(50 * time.Millisecond) {
 			recorded := b.api.record().Rule.K
 			b.sql.with(func(s *benchServer) {
@@ -788,7 +812,8 @@ func TestKeeper_WakesADatabaseWithoutWrites(t *testing.T) {
 			if slices.Contains(s.done, "checkpoint") {
 				t.Error("CHECKPOINT although all copies are SYNCHRONIZED")
 			}
-			s.sync["ag1-1"], s.idle = false, "ag1-1"
+			s.sync["ag1-1"] = false
+			s.idle = "ag1-1"
 		})
 		b.run(5 * time.Second)
 		b.sql.with(func(s *benchServer) {
@@ -846,7 +871,10 @@ func TestKeeper_TakesAMinorityPrimaryOffline(t *testing.T) {
 			t.Parallel()
 			inBench(t, func(t *testing.T, b *bench) {
 				b.run(10 * time.Second)
-				b.sql.with(func(s *benchServer) { s.pending, s.lease = 61*time.Second, false })
+				b.sql.with(func(s *benchServer) {
+					s.pending = 61 * time.Second
+					s.lease = false
+				})
 				b.api.with(func(a *benchAPI) { a.down = !tt.proof })
 				b.run(20 * time.Second)
 				b.sql.with(func(s *benchServer) {

@@ -75,7 +75,8 @@ func TestReplace_AFailoverWithoutTheBackupSaysHowToGetTheDatabaseBack(t *testing
 			t.Fatal(err)
 		}
 		r.store.Remove(a.Key(plan.Steps[len(plan.Steps)-1].Set.Files[0].Key))
-		answer, config := r.drive(nil), r.managers[1].Config
+		answer := r.drive(nil)
+		config := r.managers[1].Config
 		for _, want := range []string{"kubectl mssql restore " + config.Name + " --database orders -n " + config.Namespace, r.task.KeptName()} {
 			if answer.State != ag.TaskFailed || !strings.Contains(answer.Error.Message, want) {
 				t.Errorf("%v lacks %q", answer.Error, want)

@@ -67,7 +67,11 @@ func startStoreInstance(t *testing.T) *storeGroup {
 		t.Skip("starts a server")
 	}
 	g := &storeGroup{}
-	alone := func(b *bench) { b.m.Config.Group, b.m.Config.Lease, b.m.Config.External = "", "", false }
+	alone := func(b *bench) {
+		b.m.Config.Group = ""
+		b.m.Config.Lease = ""
+		b.m.Config.External = false
+	}
 	g.databaseGroup = &databaseGroup{t: t, cluster: startServers(t, 1), prepare: []func(*bench){g.withStore(), alone}}
 	m := g.manage(0)
 	var rounds sync.WaitGroup
@@ -225,7 +229,8 @@ func (r *replacement) restart(i int) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var rounds sync.WaitGroup
 	replacer := r.managers[i].newReplacer()
-	r.managers[i].replacer, r.stops[i] = replacer, func() { cancel(); rounds.Wait() }
+	r.managers[i].replacer = replacer
+	r.stops[i] = func() { cancel(); rounds.Wait() }
 	rounds.Go(func() { replacer.Rounds(ctx) })
 }
 
@@ -289,7 +294,8 @@ func (r *replacement) succeeds(stop func() []int) {
 	if a := r.drive(nil); a.State != ag.TaskDone || a.Replace.Canceled {
 		r.t.Fatalf("%+v: %v", a, a.Error)
 	}
-	acknowledged, now := stop(), r.values(r.at(), "orders")
+	acknowledged := stop()
+	now := r.values(r.at(), "orders")
 	if !slices.Contains(now, 1) || slices.Contains(now, 2) {
 		r.t.Errorf("the new database has %v", now)
 	}
@@ -370,7 +376,10 @@ func TestReplace_InAGroupUnderAWriter(t *testing.T) {
 				t.Errorf("restored %v, want %v", got, want)
 			}
 		}
-		r.task.Identity, r.task.At, r.task.Allowed, r.task.Cancel = "the same request again", time.Now().Add(time.Hour), "", false
+		r.task.Identity = "the same request again"
+		r.task.At = time.Now().Add(time.Hour)
+		r.task.Allowed = ""
+		r.task.Cancel = false
 		if a := r.drive(nil); a.State != ag.TaskFailed {
 			t.Errorf("got %+v", a)
 		}
@@ -487,9 +496,11 @@ func TestReplace_TheNextPrimaryContinuesAtEachStep(t *testing.T) {
 				x.reach(r)
 				r.losePrimary()
 				r.succeeds(stop)
-				keeper, want := 1, []string{"orders"}
+				keeper := 1
+				want := []string{"orders"}
 				if x.swapped {
-					keeper, want = 0, []string{r.task.KeptName()}
+					keeper = 0
+					want = []string{r.task.KeptName()}
 				}
 				r.bringBack(0)
 				r.restart(0)

@@ -44,7 +44,10 @@ func TestReport_OfAPrimaryIsFreshAndNeverInventsANumber(t *testing.T) {
 		if _, known := r.Lag("ag1-2"); known {
 			t.Error("a lag that the server did not tell is known")
 		}
-		three, two, seven, none := int64(3<<10), int64(2<<10), int64(7), int64(0)
+		three := int64(3 << 10)
+		two := int64(2 << 10)
+		seven := int64(7)
+		none := int64(0)
 		want := []managerapi.Copy{{
 			Replica: "ag1-1", Database: "db", Sync: ag.SyncSynchronizing, Suspended: true, SuspendReason: "SUSPEND_FROM_USER",
 			SendQueue: &three, RedoQueue: &two, LogReuse: "AVAILABILITY_REPLICA",
@@ -67,7 +70,10 @@ func TestReport_SaysWhyItHasNoNumbers(t *testing.T) {
 	t.Parallel()
 	inBench(t, func(t *testing.T, b *bench) {
 		b.run(10 * time.Second)
-		b.m.View.Update(func(v *local.View) { v.Accepted, v.LoginProblem = false, "still recovering" })
+		b.m.View.Update(func(v *local.View) {
+			v.Accepted = false
+			v.LoginProblem = "still recovering"
+		})
 		r := askReport(t, b)
 		if r.MeasuredAgoSeconds != nil || r.MeasureProblem != "still recovering" || len(r.Copies) != 0 {
 			t.Errorf("got %+v", r)

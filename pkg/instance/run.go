@@ -145,7 +145,10 @@ func newManager(ctx context.Context, o config.Options, cfg config.Config, id con
 	if len(ignored) > 0 {
 		log.Info("Variables of envFrom are ignored, because the operator or additionalEnvVars sets them", "names", ignored)
 	}
-	m.reaper, m.transfers, m.lock, m.environ = reaper, transfers, lock, environ
+	m.reaper = reaper
+	m.transfers = transfers
+	m.lock = lock
+	m.environ = environ
 	return m, nil
 }
 

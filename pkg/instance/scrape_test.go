@@ -104,7 +104,8 @@ func TestScrape_HasEveryMetricAndLabelOfAlertsAndPanels(t *testing.T) {
 		}
 		controller := scrapeController(t)
 		maps.Copy(all, controller)
-		queries, lacks := monitoring.Render(t).Queries(t), []string{}
+		queries := monitoring.Render(t).Queries(t)
+		lacks := []string{}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		if simserver.Poll(ctx, "the scrape is complete", func(context.Context) (bool, error) {

@@ -34,17 +34,26 @@ func TestStop_WaitsAsLongAsTheHandOverNeedsTheServer(t *testing.T) {
 			a.Operation = op(ag.PhaseDemoting, "ag1-0", "ag1-1")
 		}, want: lease.StopWait},
 		{name: "the target is being promoted", role: ag.RoleResolving, change: func(a *ag.Authority, _ *bench) {
-			a.Operation, a.Holder, a.Epoch = op(ag.PhasePromoting, "ag1-0", "ag1-1"), other, 6
+			a.Operation = op(ag.PhasePromoting, "ag1-0", "ag1-1")
+			a.Holder = other
+			a.Epoch = 6
 		}, want: lease.StopWait},
 		{name: "the move was given up and it is promoted again", role: ag.RoleResolving, change: func(a *ag.Authority, _ *bench) {
 			a.Operation = op(ag.PhasePromoting, "ag1-0", "ag1-0")
 		}, want: lease.StopWait},
 		{name: "the target is PRIMARY", role: ag.RoleResolving, change: func(a *ag.Authority, _ *bench) {
-			a.Operation, a.Holder, a.Epoch = op(ag.PhasePublishing, "ag1-0", "ag1-1"), other, 6
+			a.Operation = op(ag.PhasePublishing, "ag1-0", "ag1-1")
+			a.Holder = other
+			a.Epoch = 6
 		}, want: lease.StopServer},
-		{name: "the move is over", role: ag.RoleSecondary, change: func(a *ag.Authority, _ *bench) { a.Holder, a.Epoch = other, 6 }, want: lease.StopAside},
+		{name: "the move is over", role: ag.RoleSecondary, change: func(a *ag.Authority, _ *bench) {
+			a.Holder = other
+			a.Epoch = 6
+		}, want: lease.StopAside},
 		{name: "a secondary does not wait for others' operations", role: ag.RoleSecondary, change: func(a *ag.Authority, _ *bench) {
-			a.Operation, a.Holder, a.Epoch = op(ag.PhasePromoting, "ag1-1", "ag1-2"), other, 6
+			a.Operation = op(ag.PhasePromoting, "ag1-1", "ag1-2")
+			a.Holder = other
+			a.Epoch = 6
 		}, want: lease.StopAside},
 		{name: "hand-over is switched off", role: ag.RolePrimary, change: func(_ *ag.Authority, b *bench) { b.m.Config.PreStop.Enabled = false }, want: lease.StopServer},
 		{name: "the API server is away", role: ag.RolePrimary, change: func(_ *ag.Authority, b *bench) { b.api.down = true }, want: lease.StopServer},
@@ -111,7 +120,10 @@ func TestStop_APrimaryThatDoesNotEndIsKilledBeforeAnotherMayWrite(t *testing.T) 
 			})
 		}, killed: true},
 		"a secondary": {prepare: func(b *bench) {
-			b.api.change(func(a *ag.Authority) { a.Epoch, a.Holder = 6, ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"} })
+			b.api.change(func(a *ag.Authority) {
+				a.Epoch = 6
+				a.Holder = ag.Run{Replica: "ag1-1", PodUID: "pod-1", Nonce: "n"}
+			})
 			b.sql.with(func(s *benchServer) { s.role = ag.RoleSecondary })
 		}, killed: false},
 		"the only replica": {prepare: func(b *bench) { b.m.Config.Replicas = b.m.Config.Replicas[:1] }, killed: false},

@@ -112,10 +112,14 @@ func (m *manager) startServer() (*sqlservr.Process, error) {
 	if err != nil {
 		return nil, err
 	}
-	cfg, kind, problems := start.Config, start.Kind, start.Problems
+	cfg := start.Config
+	kind := start.Kind
+	problems := start.Problems
 	argv := []string{m.Options.Program}
-	if m.resetsSA = kind == sqlservr.StartAfterFailed && !m.hasResetSA; m.resetsSA {
-		argv, m.hasResetSA = append(argv, "--reset-sa-password"), true
+	m.resetsSA = kind == sqlservr.StartAfterFailed && !m.hasResetSA
+	if m.resetsSA {
+		argv = append(argv, "--reset-sa-password")
+		m.hasResetSA = true
 	}
 	password := ""
 	if kind == sqlservr.StartFirst || m.resetsSA {
@@ -153,7 +157,10 @@ func (m *manager) startServer() (*sqlservr.Process, error) {
 	c, err := m.reaper.Start(argv, sqlservr.Environment(start.Environ, cfg, password), m.Options.DataDir,
 		[]*os.File{stdin, m.stdout, m.stderr, m.lock})
 	if err != nil {
-		m.View.Update(func(v *local.View) { v.Phase, v.Alive = local.PhaseStopped, false })
+		m.View.Update(func(v *local.View) {
+			v.Phase = local.PhaseStopped
+			v.Alive = false
+		})
 		return nil, &exit.Error{Code: exit.Start, Err: err}
 	}
 	m.Log.Info("SQL Server was started", "pid", c.PID, "start", string(kind), "tls", paths.Cert != "", "problems", problems)
@@ -251,7 +258,8 @@ func (m *manager) stopInput(began, stopping time.Duration, handover bool) lease.
 		case s.Record == nil:
 		case m.needed(s.Record.Operation):
 			// The switchover still needs this server, so it is treated as the primary.
-			in.Holder, in.Server.Role = true, ag.RolePrimary
+			in.Holder = true
+			in.Server.Role = ag.RolePrimary
 		case in.Holder && v.LostKnown && s.RecordSent <= v.LostAt:
 			// The server has just lost the primary role, and the Lease record is older than that. The next read may show the
 			// operation that caused it.
@@ -284,7 +292,10 @@ func (m *manager) killServer(c *sqlservr.Process, why *exit.Error) error {
 	m.View.Update(func(v *local.View) { v.Phase = local.PhaseStopping })
 	c.Kill()
 	if m.awaitExit(c) {
-		m.View.Update(func(v *local.View) { v.Phase, v.Alive = local.PhaseStopped, false })
+		m.View.Update(func(v *local.View) {
+			v.Phase = local.PhaseStopped
+			v.Alive = false
+		})
 	}
 	return why
 }
@@ -292,7 +303,10 @@ func (m *manager) killServer(c *sqlservr.Process, why *exit.Error) error {
 // sweep kills what is left of sqlservr after its first process has exited, and waits up to killPatience for that.
 func (m *manager) sweep(c *sqlservr.Process) {
 	c.Sweep()
-	m.View.Update(func(v *local.View) { v.Phase, v.Alive = local.PhaseStopped, false })
+	m.View.Update(func(v *local.View) {
+		v.Phase = local.PhaseStopped
+		v.Alive = false
+	})
 	m.awaitExit(c)
 }
 

@@ -161,7 +161,8 @@ func (m *manager) databaseTask(ctx context.Context, t ag.DatabaseTask, progress 
 	if t.Keyed {
 		answer.MasterKey, _ = keys.ReportMasterKey(ctx, m.Server, t.Name) // without a report the operator sends the task that tells the error
 	}
-	answer.Beside, answer.Init = beside, scripts
+	answer.Beside = beside
+	answer.Init = scripts
 	return answer, err
 }
 

@@ -38,7 +38,8 @@ func TestTask_EachKindHasARowAndIsValidated(t *testing.T) {
 		t.Errorf("package ag declares %d kinds, and the table has %d", len(declared), len(taskKinds))
 	}
 	for _, d := range declared {
-		name, kind := d[1], ag.TaskKind(d[2])
+		name := d[1]
+		kind := ag.TaskKind(d[2])
 		if row := taskKinds[kind]; (row.ask == nil) == (row.queued == nil) {
 			t.Errorf("ag.%s needs a row with either ask or queued", name)
 		}

@@ -156,9 +156,12 @@ func TestTask_IsRefusedWhereItDoesNotConcernThisRun(t *testing.T) {
 	t.Parallel()
 	inTasks(t, &newcomer{}, func(b *bench) {
 		for name, change := range map[string]func(*ag.Task){
-			"another kind":         func(x *ag.Task) { x.Kind = "paint" },
-			"an older epoch":       func(x *ag.Task) { x.Epoch = 4 },
-			"a grant not yet seen": func(x *ag.Task) { x.Epoch, x.Member.Create = 6, true },
+			"another kind":   func(x *ag.Task) { x.Kind = "paint" },
+			"an older epoch": func(x *ag.Task) { x.Epoch = 4 },
+			"a grant not yet seen": func(x *ag.Task) {
+				x.Epoch = 6
+				x.Member.Create = true
+			},
 		} {
 			task := joinTask()
 			change(&task)
@@ -355,7 +358,8 @@ func TestTask_ADatabaseIsMadeOnlyWhereTheLeaseIsHeld(t *testing.T) {
 func TestTask_WithoutALeaseNoGrantIsAwaited(t *testing.T) {
 	t.Parallel()
 	b := newBench(t, t.TempDir())
-	create, database := joinTask(), databaseTask("orders")
+	create := joinTask()
+	database := databaseTask("orders")
 	create.Member.Create = true
 	for _, task := range []ag.Task{create, database} {
 		task.AGUID = b.m.Config.UID
@@ -363,7 +367,8 @@ func TestTask_WithoutALeaseNoGrantIsAwaited(t *testing.T) {
 			t.Errorf("%s begins before the grant is known", task.ID)
 		}
 	}
-	b.m.Config.Lease, b.m.Config.External = "", false
+	b.m.Config.Lease = ""
+	b.m.Config.External = false
 	for _, task := range []ag.Task{create, database} {
 		task.AGUID = b.m.Config.UID
 		if why := b.m.refuseTask(task); why != "" {

@@ -56,7 +56,8 @@ func (l *Loops) Admit(version string) error { return l.m.admit(volume.Program{Ve
 func Probe(program, file string) error {
 	version, err := sqlservr.NewReaper().Version(program, os.Environ())
 	if _, absent := os.Stat(program); errors.Is(absent, fs.ErrNotExist) {
-		version, err = config.NoServer, nil
+		version = config.NoServer
+		err = nil
 	}
 	if err != nil {
 		return err

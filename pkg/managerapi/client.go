@@ -51,7 +51,8 @@ func (c *Client) Status(ctx context.Context, peer Peer) (ag.Manager, error) {
 	if err := c.get(ctx, peer, question{target: PathStatus}, &m); err != nil {
 		return ag.Manager{Reach: reachOf(err), Error: err.Error()}, err
 	}
-	m.Reach, m.Error = ag.ReachOK, ""
+	m.Reach = ag.ReachOK
+	m.Error = ""
 	return m, nil
 }
 

@@ -35,7 +35,8 @@ func fewProblems(s *backup.Summary) *backup.Summary {
 	size := 0
 	for i, p := range s.Problems {
 		text, _ := json.Marshal(p) // cannot fail
-		if size += len(text); size > mostBackupProblems && i > 0 {
+		size += len(text)
+		if size > mostBackupProblems && i > 0 {
 			short := *s
 			short.Problems, short.MoreProblems = s.Problems[:i], s.MoreProblems+len(s.Problems)-i
 			return &short

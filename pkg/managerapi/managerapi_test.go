@@ -149,7 +149,8 @@ func serve(t *testing.T, a *authority) managerapi.Peer {
 
 func TestServer_AnswersOnlyThoseWhoMayAsk(t *testing.T) {
 	t.Parallel()
-	a, stranger := newAuthority(t), newAuthority(t)
+	a := newAuthority(t)
+	stranger := newAuthority(t)
 	peer := serve(t, a)
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	t.Cleanup(cancel) // after the parallel subtests
@@ -227,7 +228,8 @@ func TestTask_IsForTheControllerAlone(t *testing.T) {
 func TestTask_ARestoreCanCarryTheCertificatesOfAStore(t *testing.T) {
 	t.Parallel()
 	a := newAuthority(t)
-	peer, c := serve(t, a), &managerapi.Client{Credentials: a.material(managerapi.ControllerName)}
+	peer := serve(t, a)
+	c := &managerapi.Client{Credentials: a.material(managerapi.ControllerName)}
 	restore := &ag.RestoreTask{Identity: "uid", Name: "orders", Outcome: ag.RestoreOrdinary, Source: backup.Source{
 		Store: &backup.Location{}, Credentials: &backup.Credentials{CA: strings.Repeat("x", 1<<20)}, Archive: "prod-k3v9x2", Database: "orders",
 	}}

@@ -111,7 +111,8 @@ func alerts(o Options) []alert {
 	const server = "{{ $labels.namespace }}/{{ $labels.pod }}"
 	status := "kubectl mssql status -n {{ $labels.namespace }} {{ $labels.group }}"
 	logs := "kubectl logs -n {{ $labels.namespace }} {{ $labels.pod }}"
-	controllers, managers := `{job="`+o.Namespace+"/"+Name+`"}`, `{job="`+o.Namespace+"/"+Name+`-instances"}`
+	controllers := `{job="` + o.Namespace + "/" + Name + `"}`
+	managers := `{job="` + o.Namespace + "/" + Name + `-instances"}`
 	return []alert{
 		{
 			name: "MSSQLFailoverBlocked", expr: ofGroup("failover_blocked") + " == 1", wait: "1m", severity: "critical",

@@ -86,7 +86,8 @@ func TestMonitoring_ReachesInstanceManagersByEitherFamilyOfAddresses(t *testing.
 func TestMonitoring_ScrapesOnlyTheWatchedNamespaces(t *testing.T) {
 	t.Parallel()
 	o := Default()
-	o.Monitoring, o.WatchNamespaces = true, []string{"sales", "crm"}
+	o.Monitoring = true
+	o.WatchNamespaces = []string{"sales", "crm"}
 	got, _, _ := unstructured.NestedMap(find(t, mustRender(t, o), "PodMonitor", Name+"-instances").Object, "spec", "namespaceSelector")
 	if fmt.Sprint(got) != "map[matchNames:[crm sales]]" {
 		t.Errorf("the namespaces are %v", got)
@@ -99,7 +100,8 @@ func TestMonitoring_TakesPatches(t *testing.T) {
 	o := Default()
 	o.Monitoring = true
 	o.Patches = []string{"{apiVersion: " + monitoringAPI + ", kind: PrometheusRule, metadata: {name: " + Name + ", labels: {release: main}}}"}
-	got, want := find(t, mustRender(t, o), "PrometheusRule", Name), rules(o)
+	got := find(t, mustRender(t, o), "PrometheusRule", Name)
+	want := rules(o)
 	if l := got.GetLabels(); l["release"] != "main" || l[LabelPart] != LabelPartValue || !reflect.DeepEqual(got.Object["spec"], want.Object["spec"]) {
 		t.Errorf("got %v", got)
 	}

@@ -71,7 +71,8 @@ func TestAlerts_EachHasAFiringAndASilentCase(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		firing, silent := false, false
+		firing := false
+		silent := false
 		for _, test := range file.Tests {
 			for _, e := range test.Expectations {
 				at, _ := time.ParseDuration(e.At)

@@ -24,11 +24,16 @@ func find(t *testing.T, objects []*unstructured.Unstructured, kind, name string)
 func TestSettings_BringEveryOptionBack(t *testing.T) {
 	t.Parallel()
 	o := Default()
-	o.Namespace, o.Image, o.Replicas, o.LogLevel = "ops", "registry.example.com/m/kubectl-mssql:1.2.3", 3, "debug"
-	o.WatchNamespaces, o.ImagePullSecrets = []string{"sales"}, []string{"mirror"}
+	o.Namespace = "ops"
+	o.Image = "registry.example.com/m/kubectl-mssql:1.2.3"
+	o.Replicas = 3
+	o.LogLevel = "debug"
+	o.WatchNamespaces = []string{"sales"}
+	o.ImagePullSecrets = []string{"mirror"}
 	o.NodeSelector = map[string]string{"pool": "infra"}
 	o.Tolerations = []corev1.Toleration{{Key: "dedicated", Operator: corev1.TolerationOpEqual, Value: "infra", Effect: corev1.TaintEffectNoSchedule}}
-	o.NetworkPolicy, o.Monitoring = true, true
+	o.NetworkPolicy = true
+	o.Monitoring = true
 	o.Patches = []string{"apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: " + Name + "\n"}
 	var cm corev1.ConfigMap
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(find(t, mustRender(t, o), "ConfigMap", SettingsName).Object, &cm); err != nil {
@@ -108,8 +113,10 @@ func TestRender_RefusesPatchesThatMeetNothing(t *testing.T) {
 
 func TestRender_TwoInstallationsShareNothingButDefinitions(t *testing.T) {
 	t.Parallel()
-	a, b := Default(), Default()
-	a.WatchNamespaces, b.WatchNamespaces = []string{"x"}, []string{"x"}
+	a := Default()
+	b := Default()
+	a.WatchNamespaces = []string{"x"}
+	b.WatchNamespaces = []string{"x"}
 	b.Namespace = "second"
 	seen := map[string]bool{}
 	for _, u := range mustRender(t, a) {
@@ -125,7 +132,8 @@ func TestRender_TwoInstallationsShareNothingButDefinitions(t *testing.T) {
 func TestRender_EverythingOfOneInstallationCarriesItsLabel(t *testing.T) {
 	t.Parallel()
 	o := Default()
-	o.WatchNamespaces, o.NetworkPolicy = []string{"x"}, true
+	o.WatchNamespaces = []string{"x"}
+	o.NetworkPolicy = true
 	for _, u := range mustRender(t, o) {
 		label := u.GetLabels()[LabelInstallation]
 		switch u.GetKind() {

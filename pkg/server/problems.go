@@ -107,7 +107,8 @@ func (v View) Problems() []Problem {
 		}
 		p := Problem{Condition: c.Type, Reason: cmp.Or(c.Reason, row.fallback), Message: c.Message, Topic: row.topic, Fallback: row.fallback}
 		if c.Type == v1alpha1.ConditionFailoverReady {
-			p.Reason, p.Message = "NotFailoverReady", "if the primary fails now, writes stop: "+c.Message
+			p.Reason = "NotFailoverReady"
+			p.Message = "if the primary fails now, writes stop: " + c.Message
 		}
 		all = append(all, p)
 	}

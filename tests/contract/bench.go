@@ -241,7 +241,8 @@ func (b *Bench) Try(i int, batches ...string) Reply {
 	if !r.OK() {
 		return r
 	}
-	if r = s.Try(batches...); !r.OK() {
+	r = s.Try(batches...)
+	if !r.OK() {
 		s.Close()
 		delete(b.eyes, i)
 	}
@@ -430,7 +431,8 @@ const buildLease = 10 * time.Second
 // renewing keeps the write lease alive until what it returns is called.
 func (a *AG) renewing() (stop func()) {
 	s := a.b.SA(0)
-	end, ended := make(chan struct{}), make(chan struct{})
+	end := make(chan struct{})
+	ended := make(chan struct{})
 	renew := tsql.RenewWriteLease(tsql.Guard{Group: a.Name}, buildLease)
 	a.b.behind.Go(func() {
 		defer close(ended)

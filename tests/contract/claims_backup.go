@@ -48,7 +48,8 @@ func backups() []Claim {
 			Try: func(b *Bench) Answer {
 				d := b.blank()
 				b.Do(0, "BACKUP DATABASE "+d+" TO DISK = N'NUL' WITH COPY_ONLY")
-				log, diff := b.Try(0, tsql.BackupLog(d, b.file(0, d+".trn"))), b.Try(0, tsql.BackupDifferential(d, b.file(0, d+".dif")))
+				log := b.Try(0, tsql.BackupLog(d, b.file(0, d+".trn")))
+				diff := b.Try(0, tsql.BackupDifferential(d, b.file(0, d+".dif")))
 				return either(log.Has(4214) && diff.Has(3035), "log: %v; differential: %v", log, diff)
 			},
 		},
@@ -56,7 +57,8 @@ func backups() []Claim {
 			ID: "copy-only-for-group", Says: "Does ADD DATABASE take a database whose only backup is COPY_ONLY?", Source: "field guide 2, open point 36",
 			Readings: []Choice{{Reading: "no", Setting: ""}, {Reading: "yes", Setting: ""}},
 			Try: func(b *Bench) Answer {
-				a, d := b.Make(Group{Replicas: 1}), b.blank()
+				a := b.Make(Group{Replicas: 1})
+				d := b.blank()
 				b.Do(0, "BACKUP DATABASE "+d+" TO DISK = N'NUL' WITH COPY_ONLY")
 				if r := b.Try(0, tsql.AddDatabase(a.Name, d)); !r.OK() {
 					return reads("no", "%v", r)
@@ -160,7 +162,8 @@ func backups() []Claim {
 				take(0)
 				end := lsn(0, "last_lsn")
 				take(1)
-				begin, next := lsn(1, "first_lsn"), lsn(1, "last_lsn")
+				begin := lsn(1, "first_lsn")
+				next := lsn(1, "last_lsn")
 				take(0)
 				count := b.Get(0, "SELECT COUNT(*) FROM msdb.dbo.backupset WHERE type = 'L' AND database_name = N'"+d+"'")
 				one := begin == end && lsn(0, "first_lsn") == next
@@ -174,7 +177,9 @@ func backups() []Claim {
 				d := a.Databases[0]
 				f := b.file(0, d+".bak")
 				b.Do(0, tsql.BackupFull(d, f))
-				over, drop, simple := b.Try(0, "RESTORE DATABASE "+d+" FROM DISK = "+tsql.Literal(f)+" WITH REPLACE"), b.Try(0, "DROP DATABASE "+d), b.Try(0, "ALTER DATABASE "+d+" SET RECOVERY SIMPLE")
+				over := b.Try(0, "RESTORE DATABASE "+d+" FROM DISK = "+tsql.Literal(f)+" WITH REPLACE")
+				drop := b.Try(0, "DROP DATABASE "+d)
+				simple := b.Try(0, "ALTER DATABASE "+d+" SET RECOVERY SIMPLE")
 				return either(over.Has(3104) && drop.Has(3752) && simple.Has(1468), "RESTORE: %v; DROP: %v; SIMPLE: %v", over, drop, simple)
 			},
 		},
@@ -188,7 +193,8 @@ func backups() []Claim {
 			ID: "add-needs-owner", Says: "Does ADD DATABASE need a db_owner of the database?", Source: "dry run Q6",
 			Readings: []Choice{{Reading: "no", Setting: "AddNeedsOwner=false"}, {Reading: "yes", Setting: "AddNeedsOwner=true"}},
 			Try: func(b *Bench) Answer {
-				a, d := b.Make(Group{Replicas: 1}), b.NewDatabase(0)
+				a := b.Make(Group{Replicas: 1})
+				d := b.NewDatabase(0)
 				if r := b.As(0, productLogin, productPassword, tsql.AddDatabase(a.Name, d)); !r.OK() {
 					b.Do(0, tsql.AddDatabase(a.Name, d))
 					return reads("yes", "%v; sa: accepted", r)
@@ -232,7 +238,8 @@ func logins() []Claim {
 			Try: func(b *Bench) Answer {
 				u := login(b, "")
 				b.Do(0, "ALTER LOGIN "+u+" DISABLE")
-				right, wrong := b.As(0, u, productPassword, "SELECT 1"), b.As(0, u, "wrong", "SELECT 1")
+				right := b.As(0, u, productPassword, "SELECT 1")
+				wrong := b.As(0, u, "wrong", "SELECT 1")
 				return either(right.Has(18470) && wrong.Has(18456), "right: %v; wrong: %v", right, wrong)
 			},
 		},
@@ -265,7 +272,8 @@ func logins() []Claim {
 			Try: func(b *Bench) Answer {
 				u := login(b, ", CHECK_POLICY = ON")
 				set := "ALTER LOGIN " + u + " WITH PASSWORD = " + hash(b, u) + " HASHED"
-				on, off := b.Try(0, set), b.Try(0, set+", CHECK_POLICY = OFF")
+				on := b.Try(0, set)
+				off := b.Try(0, set+", CHECK_POLICY = OFF")
 				return either(on.Has(33020) && off.OK(), "ON: %v; OFF: %v", on, off)
 			},
 		},
@@ -287,7 +295,9 @@ func logins() []Claim {
 				b.Do(1, "CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'")
 				const changed = "An0ther;Passw0rd{}"
 				b.Do(0, "ALTER LOGIN "+u+" WITH PASSWORD = N'"+changed+"'")
-				there, old, other := b.As(0, u, changed, "SELECT 1"), b.As(1, u, productPassword, "SELECT 1"), b.As(1, u, changed, "SELECT 1")
+				there := b.As(0, u, changed, "SELECT 1")
+				old := b.As(1, u, productPassword, "SELECT 1")
+				other := b.As(1, u, changed, "SELECT 1")
 				return either(there.OK() && old.OK() && other.Has(18456), "elsewhere the old one: %v; the new one: %v", old, other)
 			},
 		},

@@ -39,7 +39,8 @@ func confinement() []Claim {
 			Source: documented + "*EXECUTE AS (Transact-SQL)*",
 			Try: func(b *Bench) Answer {
 				d, noted := b.noting()
-				u, other := b.person(0, ""), b.person(0, "")
+				u := b.person(0, "")
+				other := b.person(0, "")
 				r := b.Alone(0, tsql.Open(d), asOwner, "CREATE USER "+u+" FOR LOGIN "+u, "ALTER ROLE db_owner ADD MEMBER "+u, "ALTER USER "+u+" WITH LOGIN = "+other)
 				return either(r.OK() && noted() == "3 runs, 0 as sysadmin", "%v; %s", r, noted())
 			},

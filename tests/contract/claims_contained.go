@@ -30,9 +30,11 @@ func insideFacts() []Claim {
 		{
 			ID: "contained-administrators", Says: "Of the logins of the instance, a new contained group has the members of sysadmin, with their passwords and SIDs", Source: "field guide 2, 16.1", From: 16,
 			Try: func(b *Bench) Answer {
-				admin, other := b.Unique("admin"), b.Unique("person")
+				admin := b.Unique("admin")
+				other := b.Unique("person")
 				b.Do(0, newLogin(admin), newLogin(other), "ALTER SERVER ROLE sysadmin ADD MEMBER "+admin)
-				a, sid := b.contained(1), "SELECT CONVERT(varchar(100), SUSER_SID(N'"+admin+"'), 1)"
+				a := b.contained(1)
+				sid := "SELECT CONVERT(varchar(100), SUSER_SID(N'" + admin + "'), 1)"
 				seen, first := b.Enter(0, a.inside(), admin, productPassword, sid)
 				_, second := b.Enter(0, a.inside(), other, productPassword, "SELECT 1")
 				return either(first.OK() && seen == b.Get(0, sid) && second.Has(18456), "the member: %v; another: %v", first, second)
@@ -61,7 +63,8 @@ func insideFacts() []Claim {
 		{
 			ID: "contained-restored", Says: "A login and a job are back after GROUP_master and GROUP_msdb were restored and the group was made with REUSE_SYSTEM_DATABASES", Source: "field guide 2, 16.4", From: 16,
 			Try: func(b *Bench) Answer {
-				a, u := b.contained(1), b.Unique("person")
+				a := b.contained(1)
+				u := b.Unique("person")
 				both := []string{a.inside(), a.Name + "_msdb"}
 				a.inner(0, newLogin(u)+"; EXEC msdb.dbo.sp_add_job @job_name = N'j'")
 				for _, d := range both {
@@ -94,7 +97,9 @@ func insideQuestions() []Claim {
 			ID: "contained-use", Says: "Does a login of the instance get into a database of a contained group with USE, if it has a user there?", Source: "field guide 2, 16.1 and 16.3", From: 16,
 			Readings: []Choice{{Reading: "no", Setting: "ContainedOpenToUse=false"}, {Reading: "yes", Setting: "ContainedOpenToUse=true"}},
 			Try: func(b *Bench) Answer {
-				a, u, d := b.contained(1), b.Unique("person"), b.NewDatabase(0)
+				a := b.contained(1)
+				u := b.Unique("person")
+				d := b.NewDatabase(0)
 				b.Do(0, newLogin(u), tsql.Open(d)+"\nCREATE USER "+u+";\nUSE master;", tsql.AddDatabase(a.Name, d))
 				return yesIfOK(b.As(0, u, productPassword, "USE "+d))
 			},
@@ -103,7 +108,8 @@ func insideQuestions() []Claim {
 			ID: "contained-reuse-administrators", Says: "Does REUSE_SYSTEM_DATABASES copy the members of sysadmin into the group again?", Source: "field guide 2, 16.1 and 16.4", From: 16,
 			Readings: []Choice{{Reading: "no", Setting: "ReuseCopiesAdministrators=false"}, {Reading: "yes", Setting: "ReuseCopiesAdministrators=true"}},
 			Try: func(b *Bench) Answer {
-				a, u := b.contained(1), b.Unique("admin")
+				a := b.contained(1)
+				u := b.Unique("admin")
 				b.Do(0, tsql.DropGroup(a.Name), newLogin(u), "ALTER SERVER ROLE sysadmin ADD MEMBER "+u, a.create("CONTAINED, REUSE_SYSTEM_DATABASES"))
 				_, r := b.Enter(0, a.inside(), u, productPassword, "SELECT 1")
 				return yesIfOK(r)

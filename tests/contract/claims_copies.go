@@ -122,7 +122,8 @@ func copies() []Claim {
 		{
 			ID: "add-after-bulk", Says: "ADD DATABASE refuses minimally logged changes (1475) until a log backup was taken", Source: "real servers 1.1 no. 5",
 			Try: func(b *Bench) Answer {
-				a, d := b.Make(Group{Replicas: 1}), b.NewDatabase(0)
+				a := b.Make(Group{Replicas: 1})
+				d := b.NewDatabase(0)
 				b.Do(0, "ALTER DATABASE "+d+" SET RECOVERY BULK_LOGGED", "SELECT name INTO "+d+".dbo.copied FROM sys.databases", tsql.SetRecoveryFull(d))
 				before := b.Try(0, tsql.AddDatabase(a.Name, d))
 				b.Do(0, tsql.BackupLog(d, b.file(0, d+".trn")))
@@ -142,7 +143,8 @@ func copies() []Claim {
 		{
 			ID: "strange-owner", Says: "After a failover no login can be dbo of a database whose owner the new primary does not know (15517, 33009)", Source: "dry run F6", Servers: 2,
 			Try: func(b *Bench) Answer {
-				a, u := b.Make(Group{Replicas: 2}), b.Unique("owner")
+				a := b.Make(Group{Replicas: 2})
+				u := b.Unique("owner")
 				d := b.NewDatabase(0)
 				b.Do(0, "CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'", "ALTER AUTHORIZATION ON DATABASE::"+d+" TO "+u)
 				b.Do(0, tsql.AddDatabase(a.Name, d))

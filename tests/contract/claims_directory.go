@@ -29,7 +29,8 @@ func withoutDomain() []Claim {
 		{
 			ID: "owned-by-sid", Says: "sys.databases and msdb.dbo.sysjobs name an owner by its SID, and can be read together", Source: "Microsoft, sys.databases and dbo.sysjobs", Own: true,
 			Try: func(b *Bench) Answer {
-				d, u := b.NewDatabase(0), b.Unique("owner")
+				d := b.NewDatabase(0)
+				u := b.Unique("owner")
 				b.Do(0, newLogin(u), tsql.OwnDatabase(d, u), "EXEC msdb.dbo.sp_add_job @job_name = N'j', @owner_login_name = "+tsql.Literal(u))
 				sid, err := hex.DecodeString(b.Get(0, "SELECT CONVERT(varchar(200), SUSER_SID("+tsql.Literal(u)+"), 2)"))
 				b.Must("reading the SID", err)

@@ -14,7 +14,8 @@ import (
 
 // editions are questions about Express, and those that decide whether basic groups can fail over without data loss.
 func editions() []Claim {
-	express, standard := []string{"MSSQL_PID=Express"}, []string{"MSSQL_PID=Standard"}
+	express := []string{"MSSQL_PID=Express"}
+	standard := []string{"MSSQL_PID=Standard"}
 	withWitness := []string{"MSSQL_PID=Standard", "2:MSSQL_PID=Express"}
 	return []Claim{
 		{
@@ -53,7 +54,8 @@ func editions() []Claim {
 					return reads("no, it is refused", "CREATE: %v", r)
 				}
 				b.Until("the catalog shows the group", func() bool { return a.Role(0) == "PRIMARY" })
-				if r = a.Renew(0, 2*buildLease); !r.OK() {
+				r = a.Renew(0, 2*buildLease)
+				if !r.OK() {
 					return reads("no, it is refused", "renewal: %v", r)
 				}
 				stop := a.renewing()

@@ -61,7 +61,8 @@ func encryption() []Claim {
 			ID: "tde-thumbprint", Says: "sys.dm_database_encryption_keys names the certificate of a database by the thumbprint of sys.certificates, from the creation of its key on",
 			Source: "Microsoft, sys.dm_database_encryption_keys",
 			Try: func(b *Bench) Answer {
-				d, c := b.NewDatabase(0), b.newCertificate()
+				d := b.NewDatabase(0)
+				c := b.newCertificate()
 				b.Do(0, inDatabase(d, "CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 ENCRYPTION BY SERVER CERTIFICATE "+tsql.Ident(c)), tsql.Keys(), tsql.BackupEncryptors())
 				state := b.Get(0, "SELECT MAX(k.encryption_state) FROM sys.dm_database_encryption_keys AS k JOIN sys.certificates AS c ON c.thumbprint = k.encryptor_thumbprint"+
 					" WHERE c.name = "+tsql.Literal(c)+" AND k.database_id = DB_ID("+tsql.Literal(d)+")")
@@ -74,7 +75,9 @@ func encryption() []Claim {
 			Try: func(b *Bench) Answer {
 				c := b.newCertificate()
 				b.Do(1, "CREATE CERTIFICATE "+tsql.Ident(c)+" WITH SUBJECT = 'Another'")
-				taken, free, again := b.copyCertificate(c, c), b.copyCertificate(c, c+"_1"), b.copyCertificate(c, c+"_2")
+				taken := b.copyCertificate(c, c)
+				free := b.copyCertificate(c, c+"_1")
+				again := b.copyCertificate(c, c+"_2")
 				return either(taken.Has(15232) && free.OK() && again.Has(15232), "name taken: %v; free: %v; thumbprint taken: %v", taken, free, again)
 			},
 		},
@@ -86,7 +89,9 @@ func encryption() []Claim {
 				prove := func(password ag.Password) Reply {
 					return b.Try(0, tsql.ProveKeyedCertificate(public, private, password, keyPassword).Text())
 				}
-				first, again, wrong := prove(keyPassword), prove(keyPassword), prove("Wrong;Passw0rd")
+				first := prove(keyPassword)
+				again := prove(keyPassword)
+				wrong := prove("Wrong;Passw0rd")
 				return either(first.OK() && again.OK() && !wrong.OK(), "first: %v; again: %v; wrong password: %v", first, again, wrong)
 			},
 		},
@@ -106,7 +111,9 @@ func encryption() []Claim {
 			ID: "tde-seeding", Says: "An encrypted database is not seeded to a replica without its certificate, and is seeded when the certificate has come and seeding is restarted",
 			Source: tdePage, Servers: 2,
 			Try: func(b *Bench) Answer {
-				a, d, c := b.Make(Group{Replicas: 2}), b.NewDatabase(0), b.newCertificate()
+				a := b.Make(Group{Replicas: 2})
+				d := b.NewDatabase(0)
+				c := b.newCertificate()
 				b.turnOnTDE(d, c)
 				b.Do(0, tsql.BackupToNull(d), tsql.AddDatabase(a.Name, d))
 				a.Databases = []string{d}
@@ -124,7 +131,9 @@ func encryption() []Claim {
 			ID: "tde-rotation", Says: "A change of the certificate suspends a copy whose server lacks the new one, and the copy follows after RESUME once it has come, without a restart",
 			Source: tdePage + "; what the secondary does is assumed", Servers: 2,
 			Try: func(b *Bench) Answer {
-				a, old, next := b.Make(Group{Replicas: 2, Databases: 1}), b.newCertificate(), b.newCertificate()
+				a := b.Make(Group{Replicas: 2, Databases: 1})
+				old := b.newCertificate()
+				next := b.newCertificate()
 				b.copyCertificate(old, old)
 				b.turnOnTDE(a.Databases[0], old)
 				b.Do(0, inDatabase(a.Databases[0], "ALTER DATABASE ENCRYPTION KEY ENCRYPTION BY SERVER CERTIFICATE "+tsql.Ident(next)))

@@ -44,7 +44,8 @@ func declaredEncryption() []Claim {
 				first, _ := b.encryptionCertificate()
 				second, thumbprint := b.encryptionCertificate()
 				unseen := b.asEncryptionLogin(d, second, tsql.CreateEncryptionKey(first))
-				created, on := b.asEncryptionLogin(d, first, tsql.CreateEncryptionKey(first)), b.asEncryptionLogin(d, first, tsql.TurnEncryptionOn(d))
+				created := b.asEncryptionLogin(d, first, tsql.CreateEncryptionKey(first))
+				on := b.asEncryptionLogin(d, first, tsql.TurnEncryptionOn(d))
 				if unseen.OK() || !created.OK() || !on.OK() {
 					return either(false, "with another certificate: %v; the key: %v; encryption: %v", unseen, created, on)
 				}
@@ -59,7 +60,8 @@ func declaredEncryption() []Claim {
 			ID: "tde-trigger", Says: "CREATE DATABASE ENCRYPTION KEY runs a DDL trigger of the database with the rights of its session",
 			Source: "Microsoft, DDL Events",
 			Try: func(b *Bench) Answer {
-				d, c := b.NewDatabase(0), b.newCertificate()
+				d := b.NewDatabase(0)
+				c := b.newCertificate()
 				trigger := b.Alone(0, tsql.Open(d), "CREATE TABLE dbo.noted (sysadmin int)",
 					"CREATE TRIGGER note ON DATABASE FOR CREATE_DATABASE_ENCRYPTION_KEY AS INSERT dbo.noted VALUES (IS_SRVROLEMEMBER(N'sysadmin'))")
 				r := b.asEncryptionLogin(d, c, tsql.CreateEncryptionKey(c))
@@ -88,7 +90,9 @@ func declaredEncryption() []Claim {
 				logBackup := "BACKUP LOG " + tsql.Ident(d) + " TO DISK = N'NUL'"
 				b.Do(0, tsql.SetRecoveryFull(d), tsql.BackupToNull(d), logBackup)
 				change := func() Reply { return b.Alone(0, tsql.Open(d), tsql.ChangeEncryptionCertificate(b.newCertificate())) }
-				first, second, third := change(), change(), change()
+				first := change()
+				second := change()
+				third := change()
 				b.Do(0, logBackup)
 				after := change()
 				return either(first.OK() && second.OK() && (third.OK() || third.Has(33122)) && after.OK(), "second: %v; third: %v; after the log backup: %v", second, third, after)
@@ -97,7 +101,8 @@ func declaredEncryption() []Claim {
 		{
 			ID: "tde-read-only", Says: "A read-only database gets no encryption key", Source: tdePage,
 			Try: func(b *Bench) Answer {
-				d, c := b.NewDatabase(0), b.newCertificate()
+				d := b.NewDatabase(0)
+				c := b.newCertificate()
 				b.Do(0, "ALTER DATABASE "+tsql.Ident(d)+" SET READ_ONLY")
 				r := b.Alone(0, tsql.Open(d), tsql.CreateEncryptionKey(c))
 				return either(r.Has(33118) || r.Has(3906), "%v", r)
@@ -107,13 +112,15 @@ func declaredEncryption() []Claim {
 			ID: "backup-encryptor", Says: "A certificate that is valid until 2999 encrypts a backup, and backupset has its thumbprint; an expired one is refused with 3096",
 			Source: "Microsoft, Backup encryption and CREATE CERTIFICATE; 3096 is a report from a real server",
 			Try: func(b *Bench) Answer {
-				d, expired := b.NewDatabase(0), b.Unique("expired")
+				d := b.NewDatabase(0)
+				expired := b.Unique("expired")
 				valid, thumbprint := b.encryptionCertificate()
 				b.Do(0, "CREATE CERTIFICATE "+tsql.Ident(expired)+" WITH SUBJECT = 'Expired', START_DATE = '19980101', EXPIRY_DATE = '19990101'")
 				take := func(c string) Reply {
 					return b.Try(0, tsql.TakeBackup(tsql.Backup{Database: d, File: b.file(0, c), ID: c, Compress: true, Certificate: c}))
 				}
-				late, taken := take(expired), take(valid)
+				late := take(expired)
+				taken := take(valid)
 				recorded := b.Get(0, "SELECT COUNT(*) FROM msdb.dbo.backupset WHERE encryptor_thumbprint = 0x"+thumbprint)
 				return either(taken.OK() && recorded == "1" && late.Has(3096), "valid: %v, with %s rows; expired: %v", taken, recorded, late)
 			},

@@ -26,7 +26,8 @@ func groups() []Claim {
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 2})
 				b.Until("the secondary is connected", func() bool { return a.Seen(0, 1, "connected_state") == "1" })
-				own, other := a.Seen(0, 0, "synchronization_health_desc"), a.Seen(0, 1, "synchronization_health_desc")
+				own := a.Seen(0, 0, "synchronization_health_desc")
+				other := a.Seen(0, 1, "synchronization_health_desc")
 				return either(own == "NOT_HEALTHY" && other == "NOT_HEALTHY", "%s, %s", own, other)
 			},
 		},
@@ -224,7 +225,8 @@ func groups() []Claim {
 		{
 			ID: "add-simple", Says: "ADD DATABASE refuses the simple recovery model (1465)", Source: "field guide, row 21", Servers: 1,
 			Try: func(b *Bench) Answer {
-				a, d := b.Make(Group{Replicas: 1}), b.Unique("db")
+				a := b.Make(Group{Replicas: 1})
+				d := b.Unique("db")
 				b.Do(0, "CREATE DATABASE "+d, "ALTER DATABASE "+d+" SET RECOVERY SIMPLE")
 				return refused(b.Try(0, tsql.AddDatabase(a.Name, d)), 1465)
 			},
@@ -232,7 +234,8 @@ func groups() []Claim {
 		{
 			ID: "add-without-backup", Says: "ADD DATABASE refuses a database that was never backed up (1475)", Source: "field guide, row 21 and open point 14", Servers: 1,
 			Try: func(b *Bench) Answer {
-				a, d := b.Make(Group{Replicas: 1}), b.Unique("db")
+				a := b.Make(Group{Replicas: 1})
+				d := b.Unique("db")
 				b.Do(0, "CREATE DATABASE "+d, tsql.SetRecoveryFull(d))
 				return refused(b.Try(0, tsql.AddDatabase(a.Name, d)), 1475)
 			},
@@ -240,7 +243,8 @@ func groups() []Claim {
 		{
 			ID: "add-after-nul", Says: "A full backup to NUL is enough for ADD DATABASE", Source: "field guide 2, row 36", Servers: 1,
 			Try: func(b *Bench) Answer {
-				a, d := b.Make(Group{Replicas: 1}), b.Unique("db")
+				a := b.Make(Group{Replicas: 1})
+				d := b.Unique("db")
 				b.Do(0, "CREATE DATABASE "+d, tsql.SetRecoveryFull(d), tsql.BackupToNull(d))
 				r := b.Try(0, tsql.AddDatabase(a.Name, d))
 				return either(r.OK(), "%v", r)

@@ -72,7 +72,8 @@ func imports() []Claim {
 				both := []string{r.base + ".1", r.base + ".2"}
 				backUp := "BACKUP LOG " + r.from + " TO DISK = N'" + strings.Join(both, "', DISK = N'") + "'"
 				b.Do(0, backUp, "INSERT INTO "+r.from+".dbo.t (v) VALUES (1)", backUp)
-				one, two := b.headers(both[0], 2), b.headers(both[1], 2)
+				one := b.headers(both[0], 2)
+				two := b.headers(both[1], 2)
 				guid := func(row mssql.Row) string { return row.Text("BackupSetGUID") }
 				same := guid(one[1]) == guid(two[1]) && guid(one[0]) != guid(one[1]) && two[1].Int("Position") == 2
 				chosen := b.Try(0, tsql.VerifyBackup(both, 2))

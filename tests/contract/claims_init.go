@@ -14,7 +14,8 @@ func temporaryOwners() []Claim {
 		{
 			ID: "creator-owns-database", Says: "A database that is created under EXECUTE AS LOGIN belongs to that login", Source: "Microsoft, CREATE DATABASE and EXECUTE AS",
 			Try: func(b *Bench) Answer {
-				login, db := b.Unique("creator"), b.Unique("db")
+				login := b.Unique("creator")
+				db := b.Unique("db")
 				b.Do(0, tsql.CreateInitLogin(login, productPassword).Text(), tsql.CreateDatabase("", db, tsql.NewDatabase{Owner: login}), tsql.RevokeCreateDatabase(login))
 				owner := b.Get(0, "SELECT SUSER_SNAME(owner_sid) FROM sys.databases WHERE name = N'"+db+"'")
 				b.Do(0, "DROP DATABASE "+db, "DROP LOGIN "+login)

@@ -34,7 +34,8 @@ func accounts() []Claim {
 				u := b.person(0, ", SID = "+sid)
 				defer b.Try(0, "DROP LOGIN "+u)
 				const password = " WITH PASSWORD = N'" + productPassword + "'"
-				name, same := b.Try(0, "CREATE LOGIN "+u+password), b.Try(0, "CREATE LOGIN "+b.Unique("person")+password+", SID = "+sid)
+				name := b.Try(0, "CREATE LOGIN "+u+password)
+				same := b.Try(0, "CREATE LOGIN "+b.Unique("person")+password+", SID = "+sid)
 				return either(name.Has(15025) && same.Has(15433), "name: %v; SID: %v", name, same)
 			},
 		},
@@ -43,7 +44,8 @@ func accounts() []Claim {
 			Try: func(b *Bench) Answer {
 				u := b.person(0, "")
 				b.Do(1, "CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'")
-				one, other := sidOf(b, 0, u), sidOf(b, 1, u)
+				one := sidOf(b, 0, u)
+				other := sidOf(b, 1, u)
 				return either(len(one) == len(sid) && one != other, "16 bytes: %t; differ: %t", len(one) == len(sid), one != other)
 			},
 		},
@@ -83,7 +85,8 @@ func accounts() []Claim {
 		{
 			ID: "drop-owner", Says: "DROP LOGIN is refused with 15174 for the owner of a database", Source: catalog,
 			Try: func(b *Bench) Answer {
-				u, d := b.person(0, ""), b.NewDatabase(0)
+				u := b.person(0, "")
+				d := b.NewDatabase(0)
 				b.Do(0, "ALTER AUTHORIZATION ON DATABASE::"+d+" TO "+u)
 				return refused(b.Try(0, "DROP LOGIN "+u), 15174)
 			},
@@ -97,7 +100,8 @@ func accounts() []Claim {
 				if !r.OK() {
 					b.Stop("log in: %v", r)
 				}
-				if r = b.Try(0, "ALTER LOGIN "+u+" WITH NAME = "+b.Unique("person")); !r.OK() {
+				r = b.Try(0, "ALTER LOGIN "+u+" WITH NAME = "+b.Unique("person"))
+				if !r.OK() {
 					return reads("no", "%v", r)
 				}
 				return reads("yes", "the session: %v", s.Try("SELECT 1"))
@@ -118,7 +122,8 @@ func accounts() []Claim {
 		{
 			ID: "deny-wins", Says: "DENY to a server role wins over GRANT to its member", Source: documented + "*DENY (Transact-SQL)*",
 			Try: func(b *Bench) Answer {
-				u, role := b.person(0, ""), b.Unique("role")
+				u := b.person(0, "")
+				role := b.Unique("role")
 				const look = "SELECT HAS_PERMS_BY_NAME(NULL, NULL, 'VIEW SERVER STATE')"
 				may := func() any {
 					r := b.As(0, u, productPassword, look)
@@ -138,7 +143,8 @@ func accounts() []Claim {
 		{
 			ID: "user-by-sid", Says: "A user whose login has another SID on the server stays out (916) until ALTER USER … WITH LOGIN", Source: "field guide 2 §15.7",
 			Try: func(b *Bench) Answer {
-				u, d := b.person(0, ""), b.NewDatabase(0)
+				u := b.person(0, "")
+				d := b.NewDatabase(0)
 				b.Do(0, "USE "+d+"; CREATE USER "+u+" FOR LOGIN "+u+"; USE master", "DROP LOGIN "+u, "CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'")
 				enter := func() Reply { return b.As(0, u, productPassword, "USE "+d) }
 				orphan := enter()
@@ -151,7 +157,8 @@ func accounts() []Claim {
 			ID: "user-after-failover", Says: "After a failover a user stays out (916) whose login has another SID on the new primary", Source: "field guide 2 §15.1, §15.7", Servers: 3,
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Databases: 1})
-				u, d := b.person(0, ""), a.Databases[0]
+				u := b.person(0, "")
+				d := a.Databases[0]
 				b.Do(1, "CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'")
 				b.Do(0, "USE "+d+"; CREATE USER "+u+" FOR LOGIN "+u+"; USE master")
 				enter := func(i int) Reply { return b.As(i, u, productPassword, "USE "+d) }
@@ -169,7 +176,8 @@ func accounts() []Claim {
 		{
 			ID: "owner-needs-no-user", Says: "CREATE USER for the owner of the database is refused with 15063", Source: "data and access §5",
 			Try: func(b *Bench) Answer {
-				u, d := b.person(0, ""), b.NewDatabase(0)
+				u := b.person(0, "")
+				d := b.NewDatabase(0)
 				b.Do(0, "ALTER AUTHORIZATION ON DATABASE::"+d+" TO "+u)
 				r := b.Alone(0, "USE "+d, "CREATE USER "+u+" FOR LOGIN "+u)
 				b.Do(0, "ALTER AUTHORIZATION ON DATABASE::"+d+" TO sa")
@@ -195,7 +203,8 @@ func owners() []Claim {
 				flags := func(d string) string {
 					return b.Get(0, "SELECT CONVERT(varchar(3), is_trustworthy_on) + ' ' + CONVERT(varchar(3), is_db_chaining_on) FROM sys.databases WHERE name = N'"+d+"'")
 				}
-				before, after := flags(r.from), flags(r.to)
+				before := flags(r.from)
+				after := flags(r.to)
 				return either(before == "1 1" && after == "0 0", "before: %s; the copy: %s", before, after)
 			},
 		},
@@ -214,7 +223,8 @@ func owners() []Claim {
 			ID: "owner-unknown", Says: "A procedure with EXECUTE AS OWNER fails (33009 or 15517) where master names another owner than the database, and works after ALTER AUTHORIZATION",
 			Source: "field guide 2 §14.4; dry run F6",
 			Try: func(b *Bench) Answer {
-				u, r := b.person(0, ""), b.chain(0)
+				u := b.person(0, "")
+				r := b.chain(0)
 				b.Do(0, "ALTER AUTHORIZATION ON DATABASE::"+r.from+" TO "+u, "EXEC "+r.from+".sys.sp_executesql N'CREATE PROCEDURE dbo.p WITH EXECUTE AS OWNER AS SELECT 1'",
 					r.again(), r.full("RECOVERY"))
 				call := func() Reply { return b.Try(0, "EXEC "+r.to+".dbo.p") }
@@ -241,10 +251,13 @@ func owners() []Claim {
 		{
 			ID: "backup-over-file", Says: "BACKUP onto a file that is no backup is refused (3241 or 3242), with INIT too; FORMAT overwrites it", Source: documented + "*BACKUP (Transact-SQL)*",
 			Try: func(b *Bench) Answer {
-				d, file := b.NewDatabase(0), b.file(0, b.Unique("foreign")+".cer")
+				d := b.NewDatabase(0)
+				file := b.file(0, b.Unique("foreign")+".cer")
 				b.Do(0, "BACKUP CERTIFICATE "+tsql.Ident(certificateOf(b.Servers[0]))+" TO FILE = N'"+file+"'")
 				take := func(options string) Reply { return b.Try(0, "BACKUP DATABASE "+d+" TO DISK = N'"+file+"'"+options) }
-				plain, begun, formatted := take(""), take(" WITH INIT"), take(" WITH FORMAT")
+				plain := take("")
+				begun := take(" WITH INIT")
+				formatted := take(" WITH FORMAT")
 				no := func(r Reply) bool { return r.Has(3241) || r.Has(3242) }
 				return either(no(plain) && no(begun) && formatted.OK(), "plain: %v; INIT: %v; FORMAT: %v", plain, begun, formatted)
 			},
@@ -296,7 +309,8 @@ func jobs() []Claim {
 		{
 			ID: "job-owner", Says: "DROP LOGIN is refused with 15170 for the owner of a job", Source: catalog,
 			Try: func(b *Bench) Answer {
-				u, j := b.person(0, ""), add(b, "SELECT 1")
+				u := b.person(0, "")
+				j := add(b, "SELECT 1")
 				b.Do(0, "EXEC msdb.dbo.sp_update_job @job_name = N'"+j+"', @owner_login_name = N'"+u+"'")
 				r := b.Try(0, "DROP LOGIN "+u)
 				b.Do(0, "EXEC msdb.dbo.sp_delete_job @job_name = N'"+j+"'")

@@ -30,7 +30,8 @@ func masterKeys() []Claim {
 			Try: func(b *Bench) Answer {
 				d := b.NewDatabase(0)
 				created := b.asOwnerOf(0, d, create, create)
-				right, wrong := b.Alone(0, tsql.ProveMasterKeyPassword(d, keyPassword).Text()), b.Alone(0, tsql.ProveMasterKeyPassword(d, "Another;Passw0rd").Text())
+				right := b.Alone(0, tsql.ProveMasterKeyPassword(d, keyPassword).Text())
+				wrong := b.Alone(0, tsql.ProveMasterKeyPassword(d, "Another;Passw0rd").Text())
 				return either(created.OK() && right.OK() && wrong.Has(15313), "right: %v; wrong: %v", right, wrong)
 			},
 		},
@@ -66,7 +67,9 @@ func masterKeys() []Claim {
 				d := b.NewDatabase(0)
 				b.asOwnerOf(0, d, create)
 				store := tsql.StoreMasterKeyPassword(d, keyPassword).Text()
-				first, again, other := b.Alone(0, store), b.Alone(0, store), b.Alone(0, tsql.StoreMasterKeyPassword(d, "Another;Passw0rd").Text())
+				first := b.Alone(0, store)
+				again := b.Alone(0, store)
+				other := b.Alone(0, tsql.StoreMasterKeyPassword(d, "Another;Passw0rd").Text())
 				return either(first.OK() && again.Has(15594) && other.OK(), "first: %v; again: %v; another: %v", first, again, other)
 			},
 		},

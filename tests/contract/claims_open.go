@@ -415,7 +415,8 @@ func roles() []Claim {
 			ID: "endpoint-certificate", Says: "Does another certificate of an endpoint cut the connections that exist?", Source: "field guide 2, open point 44", Servers: 2,
 			Readings: []Choice{{Reading: "yes, they are recreated", Setting: ""}, {Reading: "no", Setting: ""}},
 			Try: func(b *Bench) Answer {
-				a, other := b.Make(Group{Replicas: 2, Databases: 1}), b.Unique("other")
+				a := b.Make(Group{Replicas: 2, Databases: 1})
+				other := b.Unique("other")
 				now := time.Now()
 				r := b.As(1, productLogin, productPassword, tsql.CreateCertificate(other, other, now.AddDate(0, 0, -2), now.AddDate(1, 0, 0)), tsql.ExportCertificate(other))
 				if !r.OK() {
@@ -489,7 +490,8 @@ func roles() []Claim {
 				create := func(n int) Reply {
 					return b.Try(0, tsql.CreateGroup(tsql.Group{Name: strings.Repeat("a", n), External: true, First: b.Replica(0, ag.ModeSynchronous)}, time.Time{}))
 				}
-				long, short := create(65), create(64)
+				long := create(65)
+				short := create(64)
 				return either(long.Has(19544) && short.OK(), "65: %v; 64: %v", long, short)
 			},
 		},

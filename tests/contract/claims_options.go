@@ -32,7 +32,8 @@ func options() []Claim {
 		{
 			ID: "options-advanced", Says: "sys.configurations lists an advanced option that sp_configure does not know without show advanced options (15123)", Source: "field guide 2, 15",
 			Try: func(b *Bench) Answer {
-				listed, r := b.option(dop), b.Try(0, tsql.Configure(dop, 1))
+				listed := b.option(dop)
+				r := b.Try(0, tsql.Configure(dop, 1))
 				return either(listed != none && r.Has(15123), "%s", r)
 			},
 		},
@@ -40,7 +41,8 @@ func options() []Claim {
 			ID: "options-range", Says: "sp_configure refuses a value out of range (15129), but takes 0 for max worker threads, whose minimum is 128", Source: "documentation of sp_configure and of the option",
 			Try: func(b *Bench) Answer {
 				defer b.withAdvanced()()
-				low, automatic := b.Try(0, tsql.Configure("max worker threads", 5)), b.Try(0, tsql.Configure("max worker threads", 0))
+				low := b.Try(0, tsql.Configure("max worker threads", 5))
+				automatic := b.Try(0, tsql.Configure("max worker threads", 0))
 				return either(low.Has(15129) && automatic.OK(), "%s; %s", low, automatic)
 			},
 		},

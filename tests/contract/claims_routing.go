@@ -102,6 +102,9 @@ func (a *AG) route(primary, secondary int) {
 
 // reader returns the server on which a login to server i with ApplicationIntent=ReadOnly arrives, or "".
 func (a *AG) reader(i int) string {
-	name, _ := a.b.Knock(i, "SELECT @@SERVERNAME", func(c *msdsn.Config) { c.Database, c.ReadOnlyIntent = a.Databases[0], true })
+	name, _ := a.b.Knock(i, "SELECT @@SERVERNAME", func(c *msdsn.Config) {
+		c.Database = a.Databases[0]
+		c.ReadOnlyIntent = true
+	})
 	return name
 }

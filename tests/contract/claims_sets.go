@@ -85,7 +85,8 @@ func sets() []Claim {
 				content, err := b.Servers[0].Read(b.ctx, name)
 				b.Must("read the backup", err)
 				b.Must("cut it", b.Servers[0].Write(b.ctx, name, content[:len(content)/2]))
-				header, restore := b.Try(0, "RESTORE HEADERONLY FROM DISK = N'"+r.base+".bak'"), b.Try(0, r.full("RECOVERY"))
+				header := b.Try(0, "RESTORE HEADERONLY FROM DISK = N'"+r.base+".bak'")
+				restore := b.Try(0, r.full("RECOVERY"))
 				return either(restore.Has(3203), "header: %v; restore: %v", header, restore)
 			},
 		},
@@ -108,7 +109,9 @@ func sets() []Claim {
 				same := func(column string) bool {
 					return b.recoveryStatus(0, r.from, column) == b.recoveryStatus(0, r.to, column)
 				}
-				family, database, fork := same("family_guid"), same("database_guid"), same("recovery_fork_guid")
+				family := same("family_guid")
+				database := same("database_guid")
+				fork := same("recovery_fork_guid")
 				return either(family && !database && !fork, "same family: %t, database: %t, fork: %t", family, database, fork)
 			},
 		},

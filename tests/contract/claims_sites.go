@@ -28,7 +28,8 @@ func contained() []Claim {
 		{
 			ID: "contained-login", Says: "A login that is made inside is valid inside on the secondary, and unknown outside", Source: "field guide 2, row 60", Servers: 2, From: 16,
 			Try: func(b *Bench) Answer {
-				a, u := b.contained(2), b.Unique("person")
+				a := b.contained(2)
+				u := b.Unique("person")
 				a.inner(0, "CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'")
 				var r Reply
 				b.Soon(10*time.Second, func() bool {
@@ -42,7 +43,9 @@ func contained() []Claim {
 		{
 			ID: "contained-shuts-out", Says: "A database that joins a contained group is closed to the logins of the instance", Source: "field guide 2, row 61", From: 16,
 			Try: func(b *Bench) Answer {
-				a, u, d := b.contained(1), b.Unique("person"), b.NewDatabase(0)
+				a := b.contained(1)
+				u := b.Unique("person")
+				d := b.NewDatabase(0)
 				b.Do(0, "CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'", tsql.Open(d)+"\nCREATE USER "+u+";\nUSE master;")
 				_, before := b.Enter(0, d, u, productPassword, "SELECT 1")
 				b.Do(0, tsql.AddDatabase(a.Name, d))
@@ -55,7 +58,8 @@ func contained() []Claim {
 			Try: func(b *Bench) Answer {
 				a := b.contained(1)
 				b.Do(0, tsql.DropGroup(a.Name))
-				plain, reuse := b.Try(0, a.create("CONTAINED")), b.Try(0, a.create("CONTAINED, REUSE_SYSTEM_DATABASES"))
+				plain := b.Try(0, a.create("CONTAINED"))
+				reuse := b.Try(0, a.create("CONTAINED, REUSE_SYSTEM_DATABASES"))
 				return either(plain.Has(47142) && reuse.OK(), "%v; with it: %v", plain, reuse)
 			},
 		},
@@ -63,7 +67,8 @@ func contained() []Claim {
 			ID: "contained-job", Says: "Who is no administrator cannot start a contained job on a secondary (47149)", Source: "field guide 2, row 63", Servers: 2, From: 16,
 			Env: []string{"MSSQL_AGENT_ENABLED=true"},
 			Try: func(b *Bench) Answer {
-				a, u := b.contained(2), b.Unique("person")
+				a := b.contained(2)
+				u := b.Unique("person")
 				a.inner(0, "CREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"'")
 				a.inner(0, "USE msdb; CREATE USER "+u+"; ALTER ROLE SQLAgentUserRole ADD MEMBER "+u)
 				a.inner(0, "EXEC msdb.dbo.sp_add_job @job_name = N'j', @owner_login_name = N'"+u+"';"+
@@ -191,7 +196,8 @@ func distributed() []Claim {
 			Unsimulated: lacksDistributed,
 			Try: func(b *Bench) Answer {
 				s := b.spanning(1)
-				near, far := b.Get(0, s.behind("1 = 1")), b.Get(s.far, s.behind("1 = 1"))
+				near := b.Get(0, s.behind("1 = 1"))
+				far := b.Get(s.far, s.behind("1 = 1"))
 				return either(near == "1" && far == "0", "rows there: %s; on the other side: %s", near, far)
 			},
 		},

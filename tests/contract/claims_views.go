@@ -18,7 +18,8 @@ func views() []Claim {
 			Try: func(b *Bench) Answer {
 				a := b.Make(Group{Replicas: 1})
 				where := " FROM sys.availability_groups WHERE name = " + tsql.Literal(a.Name)
-				n, text := b.Get(0, "SELECT cluster_type"+where), b.Get(0, "SELECT cluster_type_desc"+where)
+				n := b.Get(0, "SELECT cluster_type"+where)
+				text := b.Get(0, "SELECT cluster_type_desc"+where)
 				return either(n == "2" && text == "external", "%s, %s", n, text)
 			},
 		},
@@ -135,7 +136,8 @@ func views() []Claim {
 				a := b.Make(Group{Databases: 1})
 				b.Must("kill", b.Servers[1].Kill(b.ctx))
 				b.Until("the primary sees it", func() bool { return a.Seen(0, 1, "connected_state") == "0" })
-				send, redo := a.Copy(0, 1, "log_send_queue_size"), a.Copy(0, 1, "redo_queue_size")
+				send := a.Copy(0, 1, "log_send_queue_size")
+				redo := a.Copy(0, 1, "redo_queue_size")
 				return either(send == "NULL" && redo == "NULL", "%s, %s", send, redo)
 			},
 		},
@@ -306,7 +308,8 @@ func views() []Claim {
 		{
 			ID: "batch-goes-on", Says: "A batch continues after a refused change of the write lease", Source: "columns (a) 5; dry run Q5",
 			Try: func(b *Bench) Answer {
-				a, u := b.Make(Group{Replicas: 1}), b.Unique("after")
+				a := b.Make(Group{Replicas: 1})
+				u := b.Unique("after")
 				r := b.Try(0, tsql.RenewWriteLease(tsql.Guard{Group: a.Name}, time.Minute)+"\nCREATE LOGIN "+u+" WITH PASSWORD = N'"+productPassword+"';")
 				went := b.Get(0, "SELECT COUNT(*) FROM sys.server_principals WHERE name = "+tsql.Literal(u)) == "1"
 				return either(r.Has(47116) && went, "%v; the next statement was carried out", r)

@@ -34,7 +34,9 @@ func (c command) give(ctx context.Context, input string, args ...string) (string
 func (c command) pass(ctx context.Context, input []byte, args ...string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, c.name, append(c.args[:len(c.args):len(c.args)], args...)...)
 	var out, errs bytes.Buffer
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = bytes.NewReader(input), &out, &errs
+	cmd.Stdin = bytes.NewReader(input)
+	cmd.Stdout = &out
+	cmd.Stderr = &errs
 	if err := cmd.Run(); err != nil {
 		return nil, fmt.Errorf("%s %s: %w: %s", c.name, args[0], err, strings.TrimSpace(errs.String()))
 	}

@@ -59,7 +59,11 @@ func (b *Bench) Knock(i int, query string, way func(*msdsn.Config)) (string, Rep
 
 // Enter logs in with a database as the first one.
 func (b *Bench) Enter(i int, database, user, password, query string) (string, Reply) {
-	return b.Knock(i, query, func(c *msdsn.Config) { c.Database, c.User, c.Password = database, user, password })
+	return b.Knock(i, query, func(c *msdsn.Config) {
+		c.Database = database
+		c.User = user
+		c.Password = password
+	})
 }
 
 // notices are what a server says beside its results.

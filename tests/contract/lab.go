@@ -83,7 +83,8 @@ func serverEnv(i int, extra []string) []string {
 
 // LabFromEnv chooses the laboratory: LAB is sim, docker or cluster; an image without LAB means docker.
 func LabFromEnv() (Lab, error) {
-	image, lab := os.Getenv("SQLSERVER_IMAGE"), os.Getenv("LAB")
+	image := os.Getenv("SQLSERVER_IMAGE")
+	lab := os.Getenv("LAB")
 	if lab == "" {
 		lab = "sim"
 		if image != "" {

@@ -134,7 +134,8 @@ func (p *pod) EndpointPort() int32 { return endpointPort }
 // forward keeps a way to the pod open: kubectl ends when nobody listens there.
 func (p *pod) forward() {
 	ctx, stop := context.WithCancel(context.Background())
-	p.stop, p.stopped = stop, make(chan struct{})
+	p.stop = stop
+	p.stopped = make(chan struct{})
 	go func() {
 		defer close(p.stopped)
 		tick := time.NewTicker(200 * time.Millisecond)

@@ -114,12 +114,15 @@ func (s *process) Start(context.Context) error {
 	}
 	defer out.Close()
 	cmd := exec.Command(s.program)
-	cmd.Env, cmd.Stdout, cmd.Stderr = s.env, out, out
+	cmd.Env = s.env
+	cmd.Stdout = out
+	cmd.Stderr = out
 	if err := cmd.Start(); err != nil {
 		return err
 	}
 	ended := make(chan struct{})
-	s.cmd, s.ended = cmd, ended
+	s.cmd = cmd
+	s.ended = ended
 	go func() {
 		_ = cmd.Wait()
 		close(ended)
@@ -397,7 +400,8 @@ func (r *relay) dialer(c net.Conn) int {
 	// The list of sockets is read in pieces, and may lack one while others come and go.
 	inode := ""
 	for range 5 {
-		if inode = socketInode(a.Port); inode != "" {
+		inode = socketInode(a.Port)
+		if inode != "" {
 			break
 		}
 	}

@@ -36,7 +36,8 @@ func up(ctx context.Context, s *sandbox.Sandbox) error {
 	if err := s.Agree(ctx); err != nil {
 		return err
 	}
-	d, begin := demo{s}, time.Now()
+	d := demo{s}
+	begin := time.Now()
 	fmt.Printf("Demo with %s; docs/getting-started.md shows the other clusters and servers.\n", s.Describe())
 	for _, step := range []struct {
 		title string

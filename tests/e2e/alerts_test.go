@@ -79,7 +79,8 @@ func (p prometheus) await(t *testing.T, expr string) {
 
 // checkDashboard runs the queries as Grafana does, with the chosen values and with All.
 func (p prometheus) checkDashboard(t *testing.T, d monitoring.Dashboard, chosen map[string]string) {
-	one, all := []string{"$__rate_interval", "2m"}, []string{"$__rate_interval", "2m"}
+	one := []string{"$__rate_interval", "2m"}
+	all := []string{"$__rate_interval", "2m"}
 	for _, v := range d.Templating.List {
 		if v.Type != "query" {
 			continue
@@ -94,7 +95,8 @@ func (p prometheus) checkDashboard(t *testing.T, d monitoring.Dashboard, chosen 
 		if !slices.Contains(offered, chosen[v.Name]) {
 			t.Errorf("$%s offers %q, and not %s", v.Name, offered, chosen[v.Name])
 		}
-		one, all = append(one, "$"+v.Name, chosen[v.Name]), append(all, "$"+v.Name, cmp.Or(v.AllValue, chosen[v.Name]))
+		one = append(one, "$"+v.Name, chosen[v.Name])
+		all = append(all, "$"+v.Name, cmp.Or(v.AllValue, chosen[v.Name]))
 	}
 	for _, panel := range d.Panels {
 		for _, q := range panel.Targets {

@@ -172,7 +172,8 @@ func TestAvailabilityGroup(t *testing.T) {
 			"nosecret": {change: func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.SAPasswordSecretRef = secretKey("missing") }, reason: v1alpha1.ReasonSecretMissing},
 			"weak":     {change: func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.SAPasswordSecretRef = secretKey("weak") }, reason: v1alpha1.ReasonWeakPassword},
 			"noimage": {change: func(g *v1alpha1.SQLServerAvailabilityGroup) {
-				g.Spec.Image, g.Spec.ImagePullPolicy = "no-such-image:1", corev1.PullNever
+				g.Spec.Image = "no-such-image:1"
+				g.Spec.ImagePullPolicy = corev1.PullNever
 			}, reason: v1alpha1.ReasonImagePullFailed},
 		} {
 			t.Run(name, func(t *testing.T) {

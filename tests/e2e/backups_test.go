@@ -189,7 +189,8 @@ func (e *env) loseEverything(t *testing.T) {
 // writer had been told by then.
 func (e *env) destroy(t *testing.T, w *writer) report {
 	t.Helper()
-	g, before := e.group(t, w.ag), e.claims(t)
+	g := e.group(t, w.ag)
+	before := e.claims(t)
 	for _, r := range g.Status.ReplicaStatuses {
 		for _, pid := range processesOf(t, e.containerID(t, r.Name)) {
 			_ = syscall.Kill(pid, syscall.SIGSTOP) // a child that moves files may have exited

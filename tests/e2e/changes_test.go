@@ -59,7 +59,8 @@ func TestChanges(t *testing.T) {
 	for _, c := range changeCases() {
 		t.Run(c.name, func(t *testing.T) {
 			e.skipWithout(t, c.needs...)
-			begin, outcome := time.Now(), "FAILED"
+			begin := time.Now()
+			outcome := "FAILED"
 			defer func() {
 				table = append(table, fmt.Sprintf("%-75s %s (%s)", c.name, outcome, time.Since(begin).Round(time.Second)))
 			}()
@@ -252,7 +253,8 @@ func (c *changeScene) background(args ...string) func(t *testing.T) result {
 	cmd := exec.Command(filepath.Join(c.e.bin, "kubectl-mssql"), args...)
 	cmd.Env = c.e.environ()
 	var out, errOut bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &errOut
+	cmd.Stdout = &out
+	cmd.Stderr = &errOut
 	err := cmd.Start()
 	go func() {
 		if err == nil {

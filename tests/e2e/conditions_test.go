@@ -111,7 +111,8 @@ func (e *env) followToCurrent(t *testing.T, waiting ...*unstructured.Unstructure
 	told := map[string]bool{}
 	eventually(t, "current", 100*time.Millisecond, 5*time.Minute, func() bool {
 		waiting = slices.DeleteFunc(waiting, func(u *unstructured.Unstructured) bool {
-			phase, tools := e.reread(t, u), toolsOn(t, u)
+			phase := e.reread(t, u)
+			tools := toolsOn(t, u)
 			done := tools == "Current | Healthy" && (phase == "" || phase == v1alpha1.PhaseHealthy)
 			if _, message, _ := gitops.Argo(u); !told[tools+message] {
 				told[tools+message] = true

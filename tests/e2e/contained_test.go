@@ -108,7 +108,8 @@ func TestOptionsContained(t *testing.T) {
 // onlyInside checks that the primary has the login and the job inside the group, and neither outside.
 func (e *env) onlyInside(t *testing.T, group string) {
 	t.Helper()
-	in, out := e.query(t, group, "master", loginAndJob), e.query(t, group, "master", loginAndJob, "--outside")
+	in := e.query(t, group, "master", loginAndJob)
+	out := e.query(t, group, "master", loginAndJob, "--outside")
 	if !slices.Equal(in, []string{"2"}) || !slices.Equal(out, []string{"0"}) {
 		t.Errorf("of the login and the job, %s has %v inside and %v outside", group, in, out)
 	}

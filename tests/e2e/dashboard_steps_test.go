@@ -52,7 +52,8 @@ func (e *env) openDashboard(t *testing.T, name string) *dashboard {
 		t.Fatalf("the dashboard has printed no address: %v", err)
 	}
 	printed := time.Since(began)
-	d.pid, d.address = cmd.Process.Pid, strings.TrimSpace(line)
+	d.pid = cmd.Process.Pid
+	d.address = strings.TrimSpace(line)
 	d.group, _, _ = strings.Cut(d.address, "?")
 	d.tab.Open(t, d.address)
 	d.tab.WaitText(t, "#verdict", "Healthy")

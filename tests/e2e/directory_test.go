@@ -40,7 +40,8 @@ type member struct {
 
 // TestDirectory follows a group into a domain of Samba, in which ann has a login, bob is in a group that has one, and eve has none.
 func TestDirectory(t *testing.T) {
-	e, top := suite(t, "directory", needsDomain), topology{group: "corp", flags: []string{"--replicas", "3"}, secondaries: 2}
+	e := suite(t, "directory", needsDomain)
+	top := topology{group: "corp", flags: []string{"--replicas", "3"}, secondaries: 2}
 	var machine discoveryv1.EndpointSlice // pods reach this machine at the address of the API server
 	if err := e.client.Get(t.Context(), client.ObjectKey{Namespace: metav1.NamespaceDefault, Name: "kubernetes"}, &machine); err != nil {
 		t.Fatal(err)
@@ -94,7 +95,9 @@ func (m *member) useClusterDNS(t *testing.T) {
 // routeService sends this machine's connections to the write Service through the primary's node. The replies would bypass any other
 // node, which has translated the address. The route ends with the cluster's bridge.
 func (m *member) routeService(t *testing.T) {
-	g, service, pod := m.e.group(t, m.group), &corev1.Service{}, &corev1.Pod{}
+	g := m.e.group(t, m.group)
+	service := &corev1.Service{}
+	pod := &corev1.Pod{}
 	for name, o := range map[string]client.Object{g.ListenerName(): service, g.Status.PrimaryReplica: pod} {
 		if err := m.e.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: name}, o); err != nil {
 			t.Fatal(err)

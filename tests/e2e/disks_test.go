@@ -115,7 +115,8 @@ func forecastHolds(t *testing.T, s *scene, absent string) {
 	if err != nil {
 		t.Fatal("no write has failed")
 	}
-	forecast, truth := fullAt.Sub(told), time.Since(told)
+	forecast := fullAt.Sub(told)
+	truth := time.Since(told)
 	t.Logf("forecast: full in %s; the first write failed after %s", forecast.Round(100*time.Millisecond), truth.Round(100*time.Millisecond))
 	if (forecast - truth).Abs() > truth/5 {
 		t.Error("the forecast is off by more than a fifth")

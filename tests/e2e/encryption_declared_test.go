@@ -168,7 +168,8 @@ func (s *sealing) withholdKey(t *testing.T) {
 func (s *sealing) approve(t *testing.T) {
 	s.e.kubectl(t, "-n", namespace, "annotate", "secret", v1alpha1.RecoverySecretName(vault), v1alpha1.AnnotationRecoveryKeySaved+"=true", "--overwrite").must(t, 0)
 	s.e.waitGroup(t, vault, "using a certificate", 2*time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
-		s.first, s.approvedAt = certificateInUse(g.Status.Encryption), time.Now()
+		s.first = certificateInUse(g.Status.Encryption)
+		s.approvedAt = time.Now()
 		return s.first != ""
 	})
 	s.killPrimary(t)
@@ -237,7 +238,8 @@ func (s *sealing) finish(t *testing.T) {
 	s.followed(t, s.told.LastAck)
 	used := map[string]bool{}
 	for _, set := range s.sets(t) {
-		if used[strings.ToUpper(set.Encryptor)] = true; set.Encryptor == "" && set.Start.After(s.approvedAt.Add(policyDelay)) {
+		used[strings.ToUpper(set.Encryptor)] = true
+		if set.Encryptor == "" && set.Start.After(s.approvedAt.Add(policyDelay)) {
 			t.Errorf("the %s backup of %s by %s at %s is not encrypted; the approval was at %s", set.Kind, set.Database, set.Replica, set.Start, s.approvedAt)
 		}
 	}

@@ -45,7 +45,8 @@ func (s *scene) beginSlowPromotion(t *testing.T, delay time.Duration) (ag.Author
 	slow(delay)
 	s.breakNode(t, s.node[s.primary], cluster.Faults.Kill, cluster.Faults.Start)
 	s.waitAuthority(t, "promotion", 2*time.Minute, func(a ag.Authority) bool { return a.Operation != nil && a.Operation.Phase == ag.PhasePromoting })
-	first, began := s.authority(t), time.Now()
+	first := s.authority(t)
+	began := time.Now()
 	s.e.waitGroup(t, s.group, "waiting for the promotion", time.Minute, func(g *v1alpha1.SQLServerAvailabilityGroup) bool {
 		return g.Status.Memory != nil && slices.ContainsFunc(g.Status.Memory.Blocks, func(b v1alpha1.BlockStatus) bool { return b.Reason == ag.ReasonPromotionPending })
 	})

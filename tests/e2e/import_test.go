@@ -87,7 +87,10 @@ func (m *migration) ship(t *testing.T, kind windows.Kind) string {
 func (m *migration) declare(t *testing.T, object, name string, join v1alpha1.JoinMode, from v1alpha1.DatabaseImportFrom) {
 	t.Helper()
 	db := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: object}}
-	db.Spec.ServerRef.Name, db.Spec.Name, db.Spec.JoinMode, db.Spec.ImportFrom = arrival, name, join, &from
+	db.Spec.ServerRef.Name = arrival
+	db.Spec.Name = name
+	db.Spec.JoinMode = join
+	db.Spec.ImportFrom = &from
 	if err := m.client.Create(t.Context(), db); err != nil {
 		t.Fatal(err)
 	}
@@ -181,7 +184,8 @@ func (m *migration) underAWriter(t *testing.T) {
 	defer writing.Wait()
 	defer stop()
 	writing.Go(func() {
-		db, tick := m.old.Node.Open(t, map[string][]string{"database": {"Shop"}}), time.NewTicker(50*time.Millisecond)
+		db := m.old.Node.Open(t, map[string][]string{"database": {"Shop"}})
+		tick := time.NewTicker(50 * time.Millisecond)
 		defer tick.Stop()
 		defer db.Close()
 		for ; ; <-tick.C {

@@ -27,7 +27,8 @@ func TestDayTwoLostVolume(t *testing.T) {
 	t.Run("a volume is deleted, and the primary dies during the seeding", func(t *testing.T) {
 		e.skipWithout(t, needsServerFaults, needsProcesses)
 		s := e.scene(t, top, false, false)
-		victim, other := s.secondaries[0], s.secondaries[1]
+		victim := s.secondaries[0]
+		other := s.secondaries[1]
 		e.query(t, s.group, "master", "EXEC mssqlsim.fault @kind = N'seedstall'")
 		old := e.claimOfReplica(t, victim)
 		e.kubectl(t, "delete", "-n", namespace, "--wait=false", "pvc/"+old.Name, "pv/"+old.Spec.VolumeName).must(t, 0)

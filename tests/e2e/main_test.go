@@ -138,7 +138,8 @@ func run(m *testing.M) (code int, err error) {
 		timer := time.AfterFunc(limit-time.Since(began)-reportTime, func() { e.saveReports("timeout") })
 		defer timer.Stop()
 	}
-	if code = m.Run(); code != 0 {
+	code = m.Run()
+	if code != 0 {
 		e.saveReports("end")
 	}
 	return code, nil

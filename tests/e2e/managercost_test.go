@@ -76,7 +76,9 @@ func TestManagerCost(t *testing.T) {
 	}
 	rows := []string{"| At rest | " + base.version + " | This build | Ratio | Goal |", "| --- | --- | --- | --- | --- |"}
 	for _, f := range figures {
-		was, is, goal := mean(before, f.of), mean(now, f.of), ""
+		was := mean(before, f.of)
+		is := mean(now, f.of)
+		goal := ""
 		if f.goal > 0 {
 			goal = fmt.Sprintf("%g, %s", f.goal, met(is/was <= f.goal))
 		}
@@ -104,7 +106,8 @@ func (e *env) costsAtRest(t *testing.T, group string, d time.Duration) (c costs)
 	if acting == nil || len(controllers) != 2 {
 		t.Fatalf("there are %d controllers, want an acting one and a standby", len(controllers))
 	}
-	pids, before := map[string]int{}, map[string]time.Duration{}
+	pids := map[string]int{}
+	before := map[string]time.Duration{}
 	for _, pod := range slices.Concat(controllers, pods) {
 		pids[pod.Name] = productProcess(t, pod)
 		before[pod.Name] = processorTime(t, pids[pod.Name])

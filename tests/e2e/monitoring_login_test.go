@@ -15,7 +15,8 @@ import (
 
 // TestOptionsMonitoringLogin follows the login through a rebuilt replica, a switchover, a new password and its removal.
 func TestOptionsMonitoringLogin(t *testing.T) {
-	e, top := suite(t, "options"), topology{group: "watched", flags: []string{"--replicas", "2"}, secondaries: 1}
+	e := suite(t, "options")
+	top := topology{group: "watched", flags: []string{"--replicas", "2"}, secondaries: 1}
 	e.ensureGroup(t, top)
 	defer e.dropGroup(t, top)
 	e.createForTest(t, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "watched-tools"}, StringData: map[string]string{"password": "First;Passw0rd"}})

@@ -22,7 +22,8 @@ import (
 // Instances leave nodes that are lost in five ways. No node gets a taint, so they share Kubernetes' wait of six minutes.
 func TestNodeLoss(t *testing.T) {
 	e := suite(t, "nodeloss", needsProcesses, needsServerFaults)
-	ctx, c := t.Context(), e.cluster.(*cluster.Local)
+	ctx := t.Context()
+	c := e.cluster.(*cluster.Local)
 	must := func(errs ...error) {
 		t.Helper()
 		if err := errors.Join(errs...); err != nil {
@@ -39,8 +40,13 @@ func TestNodeLoss(t *testing.T) {
 	}
 	spare := addNode() // so that half of the nodes stay Ready
 	start := func(name string) *moving { return e.createMoving(t, name, "fencing", addNode()) }
-	killed, frozen, cut, deleted, kubelet := start("killed"), start("frozen"), start("cut"), start("deleted"), start("kubelet")
-	unvouched, untrue := e.createMoving(t, "unvouched", "unvouched", cut.node), e.createMoving(t, "untrue", "untrue", kubelet.node)
+	killed := start("killed")
+	frozen := start("frozen")
+	cut := start("cut")
+	deleted := start("deleted")
+	kubelet := start("kubelet")
+	unvouched := e.createMoving(t, "unvouched", "unvouched", cut.node)
+	untrue := e.createMoving(t, "untrue", "untrue", kubelet.node)
 	pinned := e.createMoving(t, "pinned", "fencing", cut.node)
 	safe := []*moving{killed, frozen, cut, deleted, kubelet}
 	for _, m := range safe {
@@ -102,7 +108,9 @@ func TestNodeLoss(t *testing.T) {
 		eventually(t, "without the old processes", time.Second, time.Minute, func() bool { return syscall.Kill(kubelet.managerPID, 0) != nil })
 	})
 	must(c.Thaw(ctx, frozen.node), c.Heal(ctx, cut.node), c.Start(ctx, kubelet.node), c.Start(ctx, killed.node))
-	killed.local, deleted.local = nil, nil // they have died with their nodes
+	// they have died with their nodes
+	killed.local = nil
+	deleted.local = nil
 	for _, m := range safe {
 		t.Run(m.name, func(t *testing.T) {
 			m.when(t, "avoiding its old node", func(context.Context) bool {

@@ -36,7 +36,8 @@ func (e *env) measureParts(t *testing.T, o outage) (gap float64, p outageParts) 
 	var watching sync.WaitGroup
 	var began, labeled time.Time
 	var primary string
-	lose, stop := o.lose, func() {}
+	lose := o.lose
+	stop := func() {}
 	o.lose = func(t *testing.T, in *scene) {
 		s = in
 		pods, err := e.quick.Watch(t.Context(), &corev1.PodList{}, client.InNamespace(namespace), client.MatchingLabels{v1alpha1.LabelInstance: s.group},

@@ -90,7 +90,8 @@ func TestOutages(t *testing.T) {
 			e.freshControllers(t)
 			e.ensureGroup(t, o.topology)
 			var seen []float64
-			lose, rested := o.lose, 0
+			lose := o.lose
+			rested := 0
 			o.lose = func(t *testing.T, s *scene) {
 				if e.restsSoon(t) {
 					rested++

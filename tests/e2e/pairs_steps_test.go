@@ -42,7 +42,8 @@ func (e *env) pairScene(t *testing.T, group string, replicas int) *pairScene {
 		e.waitGroup(t, group, "at rest again", pairPatience, settledWith(replicas))
 	}
 	p := &pairScene{t: t, longestGap: switchoverGap}
-	p.scene, p.pods = e.scene(t, topology{group: group, secondaries: replicas - 1}, false, false), map[string]string{}
+	p.scene = e.scene(t, topology{group: group, secondaries: replicas - 1}, false, false)
+	p.pods = map[string]string{}
 	for name := range p.node {
 		p.pods[name] = e.podUID(t, name)
 	}

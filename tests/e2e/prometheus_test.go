@@ -51,7 +51,8 @@ func startPrometheus(t *testing.T, in monitoring.Installation, pods []corev1.Pod
 	cmd := exec.CommandContext(t.Context(), monitoring.Program(t, "prometheus"), "--config.file", filepath.Join(dir, "prometheus.yaml"),
 		"--storage.tsdb.path", filepath.Join(dir, "data"), "--web.listen-address", address, "--log.level", "warn")
 	var log bytes.Buffer
-	cmd.Env, cmd.Stderr = isolate.Environ(), &log
+	cmd.Env = isolate.Environ()
+	cmd.Stderr = &log
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}

@@ -137,7 +137,8 @@ func TestRest_NothingIsWrittenButLeaseRenewals(t *testing.T) {
 // the requests that it holds. The API server of the local cluster is a process of this machine.
 func (e *env) hangOnApplies(t *testing.T) *atomic.Int32 {
 	t.Helper()
-	held, release := &atomic.Int32{}, make(chan struct{})
+	held := &atomic.Int32{}
+	release := make(chan struct{})
 	server := httptest.NewTLSServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body)
 		held.Add(1)
@@ -204,7 +205,8 @@ func TestRest_AWebhookThatHangsDelaysNoFailover(t *testing.T) {
 			}}))
 		})
 	}
-	without, with := slices.Sorted(slices.Values(seen[false])), slices.Sorted(slices.Values(seen[true]))
+	without := slices.Sorted(slices.Values(seen[false]))
+	with := slices.Sorted(slices.Values(seen[true]))
 	t.Logf("client-seen outage in seconds: %.1f without the webhook, %.1f with a webhook that hangs on every apply", without, with)
 	if len(without) == runs && len(with) == runs && with[runs/2] > without[runs/2]+slack {
 		t.Errorf("the median is %.1f s with the webhook and %.1f s without", with[runs/2], without[runs/2])

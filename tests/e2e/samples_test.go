@@ -14,7 +14,9 @@ import (
 // bad is a group of one that would work; the cases spoil it.
 func (e *env) bad(name string) *v1alpha1.SQLServerAvailabilityGroup {
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
-	g.Spec.AcceptEula, g.Spec.Image, g.Spec.ImagePullPolicy = "Y", e.image, corev1.PullIfNotPresent
+	g.Spec.AcceptEula = "Y"
+	g.Spec.Image = e.image
+	g.Spec.ImagePullPolicy = corev1.PullIfNotPresent
 	g.Spec.Replicas = []v1alpha1.AGReplicaSpec{{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic}}
 	g.Spec.Storage.DataVolumeSize = resource.MustParse("1Gi")
 	return g

@@ -29,7 +29,8 @@ func TestDayTwoScale(t *testing.T) {
 		e.dropGroup(t, top)
 	}()
 	c := &changeScene{scene: e.scene(t, top, false, false)}
-	first, volumes := e.podUID(t, "elastic-0"), c.dataVolumes(t)
+	first := e.podUID(t, "elastic-0")
+	volumes := c.dataVolumes(t)
 	gap := func(t *testing.T) float64 {
 		t.Helper()
 		c.client.waitCount(t, 20, time.Minute)

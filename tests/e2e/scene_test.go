@@ -116,7 +116,8 @@ func (e *env) scene(t *testing.T, top topology, local, beside bool) *scene {
 	t.Cleanup(func() { s.mendAll(t) })
 
 	// Rows of an earlier run on the same cluster are still there.
-	id, place := strconv.FormatInt(time.Now().UnixMilli(), 36), s.node[s.secondaries[len(s.secondaries)-1]]
+	id := strconv.FormatInt(time.Now().UnixMilli(), 36)
+	place := s.node[s.secondaries[len(s.secondaries)-1]]
 	if beside {
 		place = s.node[s.primary]
 	}
@@ -318,7 +319,8 @@ func (s *scene) oneAfterTheOther(t *testing.T, awake bool) {
 		}
 		edges[i] = slices.MaxFunc(r.Gaps, func(a, b gap) int { return int(a.Seconds*1000) - int(b.Seconds*1000) })
 	}
-	last, failed := edges[0].From, edges[0].Failed
+	last := edges[0].From
+	failed := edges[0].Failed
 	first := edges[1].From.Add(time.Duration(edges[1].Seconds * float64(time.Second)))
 	if !last.Before(first) {
 		t.Errorf("the old primary acknowledged its last row at %s, after the new one's first at %s", last, first)

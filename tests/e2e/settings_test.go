@@ -53,7 +53,8 @@ func TestOptionsSettings(t *testing.T) {
 	e.createForTest(t, g)
 	e.waitGroup(t, tuned.group, "healthy", 4*time.Minute, healthy)
 	s := e.scene(t, tuned, false, false)
-	changed, stray := s.secondaries[0], s.secondaries[1]
+	changed := s.secondaries[0]
+	stray := s.secondaries[1]
 	containers := func() []string {
 		return []string{e.containerID(t, s.primary), e.containerID(t, changed), e.containerID(t, stray)}
 	}
@@ -148,7 +149,9 @@ func (s *scene) movesFromOutside(t *testing.T) {
 	var log bytes.Buffer
 	run := exec.CommandContext(ctx, "../../cmd/deploy/run.sh", filepath.Join(e.bin, "kubectl-mssql"))
 	run.Env = append(e.environ(), "PATH="+os.Getenv("PATH")+":"+filepath.Dir(kubectlPath(t)))
-	run.Stderr, run.WaitDelay, run.Cancel = &log, 30*time.Second, func() error { return run.Process.Signal(os.Interrupt) }
+	run.Stderr = &log
+	run.WaitDelay = 30 * time.Second
+	run.Cancel = func() error { return run.Process.Signal(os.Interrupt) }
 	if err := run.Start(); err != nil {
 		t.Fatal(err)
 	}

@@ -66,7 +66,8 @@ func (e *env) run(t *testing.T, timeout time.Duration, name string, args ...stri
 	cmd := exec.CommandContext(ctx, name, args...)
 	cmd.Env = e.environ()
 	var out, errOut bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &errOut
+	cmd.Stdout = &out
+	cmd.Stderr = &errOut
 	err := cmd.Run()
 	var exit *exec.ExitError
 	if err != nil && !errors.As(err, &exit) {
@@ -308,7 +309,8 @@ func (w *writer) waitCount(t *testing.T, n int64, timeout time.Duration) report 
 			return false, nil //nolint:nilerr // it is still starting, or its node is cut off
 		}
 		if !seen {
-			first, seen = r, true
+			first = r
+			seen = true
 		}
 		last = r
 		return r.Count >= first.Count+n, nil

@@ -45,7 +45,8 @@ func (tl *timeline) noteAt(at time.Time, format string, args ...any) {
 func (s *scene) watchTimeline(t *testing.T) *timeline {
 	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())
-	service, where := s.e.group(t, s.group).ListenerName(), s.e.podNode(t, s.client.name)
+	service := s.e.group(t, s.group).ListenerName()
+	where := s.e.podNode(t, s.client.name)
 	tl := &timeline{begin: time.Now(), stop: stop}
 	t.Cleanup(func() { tl.log(t) })
 	tl.done.Go(func() {
@@ -146,7 +147,8 @@ func (s *scene) named(addresses []string) string {
 	defer s.naming.Unlock()
 	out := make([]string, len(addresses))
 	for i, a := range addresses {
-		if out[i] = s.addresses[a]; out[i] == "" {
+		out[i] = s.addresses[a]
+		if out[i] == "" {
 			out[i] = a
 		}
 	}

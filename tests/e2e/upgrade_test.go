@@ -139,7 +139,8 @@ func (e *env) upgradeFrom(t *testing.T, r release) {
 	}
 	var renewed string
 	step("one instance manager is new", func(t *testing.T) {
-		replica, logins := s.rested(t), s.logins(t)
+		replica := s.rested(t)
+		logins := s.logins(t)
 		e.plugin(t, 5*time.Minute, "restart", s.group, replica, "-n", namespace, "--timeout", "4m").must(t, 0)
 		if diff := gocmp.Diff(logins, s.logins(t)); diff != "" {
 			t.Errorf("the logins of people (-before +after):\n%s", diff)
@@ -208,7 +209,8 @@ func (e *env) makeDeclared(t *testing.T, top topology) {
 	e.plugin(t, time.Minute, slices.Concat([]string{"create", "instance", top.group + "-i", "--wait=false"}, flags)...).must(t, 0)
 	e.plugin(t, 5*time.Minute, slices.Concat([]string{"create", "ag", top.group, "--database", "orders"}, top.flags, flags)...).must(t, 0)
 	database := &v1alpha1.SQLServerDatabase{Spec: v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: top.group}, Name: "billing"}}
-	database.Namespace, database.Name = namespace, top.group
+	database.Namespace = namespace
+	database.Name = top.group
 	login := &v1alpha1.SQLServerLogin{ObjectMeta: database.ObjectMeta, Spec: v1alpha1.SQLServerLoginSpec{
 		ServerRef: database.Spec.ServerRef, Name: "books", Databases: []v1alpha1.LoginDatabase{{Name: "billing", Roles: []string{"db_datareader"}}},
 	}}
@@ -316,8 +318,10 @@ func (s *upgrade) quietly(t *testing.T, change func()) {
 	for _, w := range s.clients {
 		before = append(before, w.waitCount(t, 1, 20*time.Second))
 	}
-	pods, logins := s.servers(t), s.logins(t)
-	phases, secrets := s.watchPhases(t), s.secrets(t)
+	pods := s.servers(t)
+	logins := s.logins(t)
+	phases := s.watchPhases(t)
+	secrets := s.secrets(t)
 	change()
 	g := s.e.waitGroup(t, s.group, "healthy", time.Minute, healthy)
 	for _, r := range g.Status.ReplicaStatuses {

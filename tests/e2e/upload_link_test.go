@@ -90,7 +90,9 @@ type running struct {
 func (e *env) start(t *testing.T, args ...string) *running {
 	t.Helper()
 	r := &running{Cmd: exec.CommandContext(t.Context(), filepath.Join(e.bin, "kubectl-mssql"), append(args, "--timeout", "10m")...), ended: make(chan struct{})}
-	r.Env, r.Stdout, r.Stderr = e.environ(), &r.stdout, &r.stderr
+	r.Env = e.environ()
+	r.Stdout = &r.stdout
+	r.Stderr = &r.stderr
 	if err := r.Start(); err != nil {
 		t.Fatal(err)
 	}

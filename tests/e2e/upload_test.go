@@ -177,7 +177,8 @@ func (m *mover) badFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	m.large("Bad", 40<<20)
-	whole, future := m.old.Read("Bad.bak"), &mover{old: windows.Start(t, windows.Options{Major: 17})}
+	whole := m.old.Read("Bad.bak")
+	future := &mover{old: windows.Start(t, windows.Options{Major: 17})}
 	huge := saveAs(t, filepath.Join(t.TempDir(), "huge.bak"), whole[:1<<20])
 	if err := os.Truncate(huge, 4<<40); err != nil { // without blocks
 		t.Fatal(err)

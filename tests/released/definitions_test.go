@@ -37,7 +37,8 @@ func definitions(t *testing.T) map[string]definition {
 		version := object(list(object(u.Object["spec"])["versions"])[0])
 		d := definition{schema: object(object(version["schema"])["openAPIV3Schema"])}
 		d.validator = validator(t, d.schema)
-		v1, props := &apiextensionsv1.JSONSchemaProps{}, &apiextensions.JSONSchemaProps{}
+		v1 := &apiextensionsv1.JSONSchemaProps{}
+		props := &apiextensions.JSONSchemaProps{}
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(d.schema, v1); err != nil {
 			t.Fatal(err)
 		}

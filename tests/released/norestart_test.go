@@ -27,7 +27,8 @@ func TestNoRestart(t *testing.T) {
 				resources[u.GetName()] = u
 			}
 		}
-		children, secrets := parse(t, r.Read("objects/children.yaml")), map[string]*corev1.Secret{}
+		children := parse(t, r.Read("objects/children.yaml"))
+		secrets := map[string]*corev1.Secret{}
 		for _, u := range children {
 			if u.GetKind() == "Secret" {
 				secrets[u.GetName()] = &corev1.Secret{}

@@ -16,7 +16,8 @@ func keepSchema(r *Release, at string, then, now map[string]any) {
 		return
 	}
 	for _, word := range []string{"type", "default", "format", "pattern", "x-kubernetes-list-type", "x-kubernetes-list-map-keys", "x-kubernetes-int-or-string"} {
-		a, b := then[word], now[word]
+		a := then[word]
+		b := now[word]
 		loosened := b == nil && (word == "pattern" || word == "format") || word == "pattern" && strings.HasPrefix(fmt.Sprint(b), fmt.Sprint(a)+"|")
 		if !reflect.DeepEqual(a, b) && !loosened {
 			r.Broken(at+" "+word, fmt.Sprintf("it was %s and is %s", short(a), short(b)))
@@ -49,7 +50,8 @@ func keepSchema(r *Release, at string, then, now map[string]any) {
 		}
 	}
 	keepRules(r, at, then, now)
-	old, fresh := object(then["properties"]), object(now["properties"])
+	old := object(then["properties"])
+	fresh := object(now["properties"])
 	for _, name := range slices.Sorted(maps.Keys(old)) {
 		keepSchema(r, at+"."+name, object(old[name]), object(fresh[name]))
 	}

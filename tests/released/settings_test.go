@@ -101,7 +101,8 @@ func upgradeOf(t *testing.T, api *clitest.API) *unstructured.Unstructured {
 	streams, _, _, errOut := iostreams.Test()
 	cmd := upgrade.New(factory.New(flags, "kubectl mssql"), streams)
 	flags.AddFlags(cmd.PersistentFlags())
-	cmd.SilenceErrors, cmd.SilenceUsage = true, true
+	cmd.SilenceErrors = true
+	cmd.SilenceUsage = true
 	cmd.SetArgs(nil)
 	if err := cmd.ExecuteContext(t.Context()); err != nil {
 		t.Fatalf("upgrade to %s: %v\n%s", version.Get().Version, err, errOut)

@@ -103,7 +103,8 @@ func keepRecords(t *testing.T, r *Release) {
 		}
 		n := int32(epoch)
 		lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "demo-primary", Annotations: map[string]string{v1alpha1.Group + "/authority": f[2]}}}
-		lease.Spec.HolderIdentity, lease.Spec.LeaseTransitions = &f[0], &n
+		lease.Spec.HolderIdentity = &f[0]
+		lease.Spec.LeaseTransitions = &n
 		const notes = v1alpha1.Group + "/notes"
 		if len(f) > 3 {
 			lease.Annotations[notes] = f[3]
@@ -149,7 +150,9 @@ func keepResource(t *testing.T, r *Release, u *unstructured.Unstructured) {
 	}
 	// What the operator remembers between two passes, through its own form of it.
 	next := g.Status.DeepCopy()
-	next.Memory, next.History, next.LastRequest = nil, nil, nil
+	next.Memory = nil
+	next.History = nil
+	next.LastRequest = nil
 	state.SetMemory(next, state.Memory(&g.Status))
 	r.KeepMembers(u.GetKind()+".status", encoded(t, g.Status), encoded(t, next))
 }

@@ -82,7 +82,8 @@ func keepDefinitions(t *testing.T, r *Release) {
 			r.Broken(u.GetName(), "the kind is gone")
 			continue
 		}
-		then, spec := object(u.Object["spec"]), object(fresh["spec"])
+		then := object(u.Object["spec"])
+		spec := object(fresh["spec"])
 		r.KeepMembers(u.GetName(), map[string]any{"names": then["names"], "scope": then["scope"]}, spec)
 		served := map[string]map[string]any{}
 		for _, v := range list(spec["versions"]) {
@@ -120,7 +121,8 @@ func columns(name string, version map[string]any) Facts {
 // roles with their rights. The operator's own rights are its own affair.
 func keepInstallation(t *testing.T, r *Release) {
 	options := manifests.Default()
-	options.Monitoring, options.NetworkPolicy = true, true
+	options.Monitoring = true
+	options.NetworkPolicy = true
 	objects, err := manifests.Render(options)
 	if err != nil {
 		t.Fatal(err)
@@ -161,7 +163,8 @@ func keepChart(t *testing.T, r *Release) {
 		}
 		return read(text)
 	}
-	then, values := read(r.Read("surface/chart/values.yaml")), now("values.yaml")
+	then := read(r.Read("surface/chart/values.yaml"))
+	values := now("values.yaml")
 	for name := range then {
 		if _, ok := values[name]; !ok {
 			r.Broken("values "+name, "the value is gone")

@@ -32,14 +32,17 @@ func drawAftermath(r *rand.Rand, p *plan) {
 	p.topology = topologies()[aim.places[r.IntN(len(aim.places))]]
 	p.released = slices.DeleteFunc(p.released, func(i int) bool { return i >= len(p.topology.modes) })
 	p.of020 = slices.DeleteFunc(p.of020, func(i int) bool { return i >= len(p.topology.modes) })
-	p.people, p.faults = people{drawn: true, reseed: p.people.reseed}, nil
+	p.people = people{drawn: true, reseed: p.people.reseed}
+	p.faults = nil
 	aim.shape(p, r)
 }
 
 // losesAlone lets the first primary acknowledge alone and takes it for that long; a person forces the second replica at the time returned.
 func losesAlone(p *plan, r *rand.Rand, away time.Duration) time.Duration {
 	p.recorded = true
-	p.heal, p.end, p.limit = healAt, endAt, limitAt
+	p.heal = healAt
+	p.end = endAt
+	p.limit = limitAt
 	at := settledAt + span(r, 0, 5*time.Second)
 	p.hit(fault{at: at, what: "cast-off", who: "node:0", length: span(r, 50*time.Second, 55*time.Second)})
 	at += span(r, 35*time.Second, 48*time.Second)
@@ -77,8 +80,11 @@ func livesOnWithPeer(p *plan, r *rand.Rand) {
 // outvoted forces a replica beside others that have gone on without it, and restarts it.
 // They have its configuration by then, and suspended copies that lack its commits.
 func outvoted(p *plan, r *rand.Rand) {
-	p.readings.FailoverIgnoresSyncMark, p.people.drawn = true, true
-	p.heal, p.end, p.limit = healAt, endAt, limitAt
+	p.readings.FailoverIgnoresSyncMark = true
+	p.people.drawn = true
+	p.heal = healAt
+	p.end = endAt
+	p.limit = limitAt
 	at := settledAt + span(r, 0, 5*time.Second)
 	p.hit(fault{at: at, what: "cast-off", who: "node:2", length: span(r, 25*time.Second, 50*time.Second)},
 		fault{at: at + span(r, 15*time.Second, 24*time.Second), what: "order-force", who: "node:2"},
@@ -110,7 +116,9 @@ func stopsNeeded(p *plan, r *rand.Rand) {
 
 // nobodyFollows moves the primary of a pair, and loses the old one before it follows.
 func nobodyFollows(p *plan, r *rand.Rand) {
-	p.gap, p.colocated = 10*time.Second, false // the loss of the controller would cost more
+	// the loss of the controller would cost more
+	p.gap = 10 * time.Second
+	p.colocated = false
 	at := settledAt + span(r, 0, 30*time.Second)
 	p.hit(fault{at: at, what: "move", who: "node:1"},
 		fault{at: at, what: "poweroff", who: "node:0", length: span(r, 40*time.Second, 80*time.Second), aim: "role PRIMARY", nth: 1, delay: span(r, 0, 50*time.Millisecond)})
@@ -118,7 +126,8 @@ func nobodyFollows(p *plan, r *rand.Rand) {
 
 // withoutAutomatic leaves a primary without proof until its manager takes it offline, while automatic failover is off.
 func withoutAutomatic(p *plan, r *rand.Rand) {
-	p.people.drawn, p.people.noAutomatic = true, true
+	p.people.drawn = true
+	p.people.noAutomatic = true
 	for at := quiet + span(r, 0, 30*time.Second); at < p.heal-60*time.Second; at += span(r, 60*time.Second, 200*time.Second) {
 		p.hit(fault{at: at, what: []string{"unseen", "isolate"}[r.IntN(2)], who: "node:0", length: span(r, 15*time.Second, 60*time.Second)})
 	}
@@ -134,8 +143,11 @@ func sessionsOutlive(p *plan, r *rand.Rand) {
 // next primary is lost when that follower is back. Numbers do not tell promotions apart.
 func followsFurther(p *plan, r *rand.Rand) {
 	two := int32(2)
-	p.topology.k, p.readings.FlatSequence = &two, true
-	p.heal, p.end, p.limit = healAt, endAt, limitAt
+	p.topology.k = &two
+	p.readings.FlatSequence = true
+	p.heal = healAt
+	p.end = endAt
+	p.limit = limitAt
 	at := quiet + span(r, 0, 10*time.Second)
 	p.hit(fault{at: at, what: "split", who: "node:0", other: "node:1", length: span(r, 150*time.Second, 200*time.Second)},
 		fault{at: at + span(r, 0, 3*time.Millisecond), what: "flood", who: "node:0"})
@@ -150,7 +162,8 @@ func followsFurther(p *plan, r *rand.Rand) {
 // wakesUp pauses the primary's machine with its clocks until after a failover, whose winner no other replica reaches.
 func wakesUp(p *plan, r *rand.Rand) {
 	one := int32(1)
-	p.topology.k, p.readings.PromotionWithoutQuorum = &one, true
+	p.topology.k = &one
+	p.readings.PromotionWithoutQuorum = true
 	at := quiet + span(r, 0, 10*time.Second)
 	p.hit(
 		fault{at: at, what: "stand", who: "primary", length: span(r, 35*time.Second, 60*time.Second)},
@@ -162,7 +175,9 @@ func wakesUp(p *plan, r *rand.Rand) {
 // that. Another one may have its sequence number and be marked as synchronized, and lacks its commits.
 func sameNumber(p *plan, r *rand.Rand) {
 	p.readings.ThreeReplicasCommitAlone, p.readings.FlatSequence, p.people.drawn = true, r.IntN(2) == 0, true
-	p.heal, p.end, p.limit = healAt, endAt, limitAt
+	p.heal = healAt
+	p.end = endAt
+	p.limit = limitAt
 	at := settledAt + span(r, 0, 5*time.Second)
 	p.hit(fault{at: at, what: "cast-off", who: "node:2", length: span(r, 150*time.Second, 180*time.Second)},
 		fault{at: at + span(r, 15*time.Second, 20*time.Second), what: "move", who: "node:1"},
@@ -174,7 +189,9 @@ func sameNumber(p *plan, r *rand.Rand) {
 // one, and it restarts again before that is confirmed.
 func forcedAside(p *plan, r *rand.Rand) {
 	p.people.drawn = true
-	p.heal, p.end, p.limit = healAt, endAt, limitAt
+	p.heal = healAt
+	p.end = endAt
+	p.limit = limitAt
 	at := settledAt + span(r, 0, 5*time.Second)
 	p.hit(fault{at: at, what: "delete-pod", who: "node:1"},
 		fault{at: at + span(r, 1500*time.Millisecond, 4*time.Second), what: "island", who: "node:0", other: "node:2", length: span(r, 80*time.Second, 120*time.Second)})

@@ -15,7 +15,8 @@ import (
 // aimedAt carries out the disturbances that only the schedules of single rules use; it
 // tells whether it knows this one. mu is held.
 func (i *injector) aimedAt(f fault, n *node) bool {
-	c, w := i.c, i.c.w
+	c := i.c
+	w := i.c.w
 	switch f.what {
 	case "unseen": // neither the control plane nor another manager reaches it; clients and servers do
 		var others []*host
@@ -89,7 +90,8 @@ func (i *injector) aimedAt(f fault, n *node) bool {
 		c.api.group = g
 	case "status-delete": // as a restore of the custom resource does
 		g := c.api.group.DeepCopy()
-		g.Status, g.Annotations = v1alpha1.SQLServerAvailabilityGroupStatus{}, nil
+		g.Status = v1alpha1.SQLServerAvailabilityGroupStatus{}
+		g.Annotations = nil
 		g.ResourceVersion = c.api.next()
 		c.api.group = g
 	case "force": // a person accepts the loss

@@ -78,7 +78,8 @@ func (a *answer) Set(cols []tsql.Column, rows []engine.Row) {
 		k.result.Columns = names(cols)
 	}
 	if !asked || len(rows) != len(k.rows) || len(rows) > 0 && &rows[0] != &k.rows[0] {
-		k.rows, k.result.Rows = rows, make([][]any, len(rows))
+		k.rows = rows
+		k.result.Rows = make([][]any, len(rows))
 		for i, r := range rows {
 			k.result.Rows[i] = values(r)
 		}
@@ -114,7 +115,8 @@ func (a *answer) failure() *ag.Error {
 		if e == nil {
 			e = &ag.Error{Kind: ag.ErrMsg}
 		}
-		e.Number, e.State = m.Number, m.State
+		e.Number = m.Number
+		e.State = m.State
 		e.All = append(e.All, m.Number)
 		texts = append(texts, m.Text)
 	}

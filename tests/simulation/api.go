@@ -251,14 +251,16 @@ func (k *kube) late() *objects {
 	w := k.p.w
 	newest, at := k.seen.version, w.now()
 	if n := len(k.coming); n > 0 {
-		newest, at = k.coming[n-1].version, max(at, k.coming[n-1].at)
+		newest = k.coming[n-1].version
+		at = max(at, k.coming[n-1].at)
 	}
 	if newest != k.a.podsSeen {
 		at = max(at, w.now()+within(w.draw(counter{from: k.p.station, to: k.a.station, what: kindOther}), 0, mostBehind))
 		k.coming = append(k.coming, arrival{objects: k.a.objects(), at: at})
 	}
 	for len(k.coming) > 0 && k.coming[0].at <= w.now() {
-		k.seen, k.coming = k.coming[0].objects, k.coming[1:]
+		k.seen = k.coming[0].objects
+		k.coming = k.coming[1:]
 	}
 	return k.seen
 }
@@ -357,7 +359,8 @@ func (a *apiServer) setLease(by *proc, l *coordinationv1.Lease) *coordinationv1.
 // copyLease copies what is ever changed in place: everything else in a Lease is replaced.
 func copyLease(l *coordinationv1.Lease) *coordinationv1.Lease {
 	n := *l
-	n.Annotations, n.Labels = maps.Clone(l.Annotations), maps.Clone(l.Labels)
+	n.Annotations = maps.Clone(l.Annotations)
+	n.Labels = maps.Clone(l.Labels)
 	return &n
 }
 

@@ -30,7 +30,9 @@ func TestADeletedPVCWaitsForTheRecoveryOfItsPrimary(t *testing.T) {
 	p := oneLarge(
 		fault{at: -19 * s, what: "transaction", who: "primary", other: "100", length: 30 * s},
 		fault{what: "kill", who: "primary"}, fault{at: 10 * s, what: "delete-pvc", who: "primary"})
-	p.topology.secondDatabase, p.size.gigabytes, p.readings.UndoBeforeOnline = true, 1, true
+	p.topology.secondDatabase = true
+	p.size.gigabytes = 1
+	p.readings.UndoBeforeOnline = true
 	if r := simulate(t, p, passwords(t), true); r.failed() || r.promotions != 3 || strings.Contains(r.text(), "recovery app is interrupted") {
 		t.Errorf("want a failover, a whole recovery and then a switchover, got %d promotions\n%s", r.promotions, r.text())
 	}

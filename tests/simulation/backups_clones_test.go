@@ -14,23 +14,29 @@ import (
 
 // clone starts a copy of the cluster with its etcd and its volumes. It has the same store and archive, and other clients.
 func (c *cluster) clone(p plan) *cluster {
-	p.seed, p.faults = p.seed+1, nil
+	p.seed = p.seed + 1
+	p.faults = nil
 	o := newCluster(newWorld(p.seed, false), p, c.options)
 	c.w.mu.Lock()
 	defer c.w.mu.Unlock()
 	o.api.lease, o.api.group, o.api.version = c.api.lease.DeepCopy(), c.api.group.DeepCopy(), c.api.version
 	for i, n := range o.nodes {
-		n.disk, n.containers, n.boot = c.nodes[i].disk.Clone(), 100, 100
+		n.disk = c.nodes[i].disk.Clone()
+		n.containers = 100
+		n.boot = 100
 		n.recall(c.nodes[i].remembered())
 		o.api.nodes[n.name] = nodeObject(n.name, n.bootID())
 	}
 	for _, wr := range o.writers {
 		wr.count = 500_000
 	}
-	o.check.tables, o.check.promotions = maps.Clone(c.check.tables), c.check.promotions
+	o.check.tables = maps.Clone(c.check.tables)
+	o.check.promotions = c.check.promotions
 	l := c.backups.ledger
 	o.backups.ledger.tableSince = maps.Clone(l.tableSince)
-	o.backups.store, o.backups.ledger.order, o.backups.ledger.terms = c.backups.store, slices.Clone(l.order), slices.Clone(l.terms)
+	o.backups.store = c.backups.store
+	o.backups.ledger.order = slices.Clone(l.order)
+	o.backups.ledger.terms = slices.Clone(l.terms)
 	for v, w := range l.writes {
 		o.backups.ledger.writes[v] = new(*w)
 	}
@@ -47,7 +53,9 @@ func (c *cluster) leavesArchive(limit time.Duration) bool {
 			next := c.backups.plan.policy
 			next.Archive = "ag1-exam02"
 			c.backups.policy.Store(&next)
-			c.backups.from, c.backups.claimsFrom, c.backups.conflicted = time.Now().Add(time.Minute), time.Now().Add(time.Minute), true
+			c.backups.from = time.Now().Add(time.Minute)
+			c.backups.claimsFrom = time.Now().Add(time.Minute)
+			c.backups.conflicted = true
 		}
 		c.w.mu.Unlock()
 		if asks {
@@ -77,7 +85,8 @@ func TestCI_TwoClonesInOneArchiveGetNoMixedChain(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			sample(t, i, 3)
-			p, o := backupsWith(2, c.faults...), passwords(t)
+			p := backupsWith(2, c.faults...)
+			o := passwords(t)
 			p.without = c.without
 			synctest.Test(t, func(t *testing.T) {
 				original := newCluster(newWorld(p.seed, false), p, o)

@@ -46,9 +46,15 @@ type examResults struct {
 }
 
 func (r *examResults) add(o examResults) {
-	r.restores, r.abandoned, r.refused = r.restores+o.restores, r.abandoned+o.abandoned, r.refused+o.refused
-	r.underWay, r.inTheWay, r.expired = r.underWay+o.underWay, r.inTheWay+o.inTheWay, r.expired+o.expired
-	r.claims, r.present, r.notSynchronized = r.claims+o.claims, r.present+o.present, r.notSynchronized+o.notSynchronized
+	r.restores = r.restores + o.restores
+	r.abandoned = r.abandoned + o.abandoned
+	r.refused = r.refused + o.refused
+	r.underWay = r.underWay + o.underWay
+	r.inTheWay = r.inTheWay + o.inTheWay
+	r.expired = r.expired + o.expired
+	r.claims = r.claims + o.claims
+	r.present = r.present + o.present
+	r.notSynchronized = r.notSynchronized + o.notSynchronized
 	r.unnamed += o.unnamed
 	r.keys.add(o.keys)
 	for cause, n := range o.holes {
@@ -188,7 +194,8 @@ func (e *exam) checkWindows() error {
 
 // restoreAtRandom restores to random seconds, every other one shortly before or after a promotion.
 func (e *exam) restoreAtRandom() error {
-	d, names := e.c.faults.plan.dice("restores"), e.c.topology.databases()
+	d := e.c.faults.plan.dice("restores")
+	names := e.c.topology.databases()
 	for i := range randomRestores {
 		at := e.from.Add(span(d.Rand, 0, e.until.Sub(e.from)))
 		near := e.ledger.terms[d.IntN(len(e.ledger.terms))].since.Add(span(d.Rand, -90*time.Second, 30*time.Second))

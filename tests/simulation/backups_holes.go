@@ -103,7 +103,8 @@ func (b *backups) grantsTo030(terms []chain.Term) (holes []hole) {
 // A restore also cannot stop in the log backup during which the clock goes back.
 func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (excused []excuse) {
 	_, change := b.c.w.start.In(b.plan.zone()).ZoneBounds()
-	doubled, crossing := backup.Window{}, chain.Set{}
+	doubled := backup.Window{}
+	crossing := chain.Set{}
 	for _, s := range sets {
 		switch {
 		case s.Kind != chain.Log || change.IsZero() || b.ledger.abandoned(s.Database, s.Finish):
@@ -114,12 +115,14 @@ func (b *backups) excuses(sets []chain.Set, terms []chain.Term, holes []hole) (e
 		}
 	}
 	for _, h := range slices.Concat(holes, b.grantsTo030(terms)) {
-		w, lastLog := backup.Window{}, chain.Set{}
+		w := backup.Window{}
+		lastLog := chain.Set{}
 		for _, s := range sets {
 			switch {
 			case h.database != "" && h.database != s.Database, b.needsDeleted(s):
 			case s.Kind == chain.Log && s.End.Before(h.at):
-				w.From, lastLog = s.End, s
+				w.From = s.End
+				lastLog = s
 			case s.Kind != chain.Log && !s.Start.Before(h.at) && w.Until.IsZero() && !leftBehind(s, terms):
 				w.Until = s.Finish
 			}

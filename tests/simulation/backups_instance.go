@@ -84,7 +84,8 @@ func (e *instanceExam) exec(batch string) {
 // work writes for a random time.
 func (e *instanceExam) work(least, most time.Duration) {
 	for end := time.Now().Add(span(e.dice.Rand, least, most)); time.Now().Before(end) && e.sleep(span(e.dice.Rand, time.Second, 8*time.Second)); {
-		v, w := int64(len(e.ledger.order)+1), &write{database: firstName, begun: time.Now()}
+		v := int64(len(e.ledger.order) + 1)
+		w := &write{database: firstName, begun: time.Now()}
 		e.exec(fmt.Sprintf("INSERT INTO %s.dbo.t (v) VALUES (%d)", e.names[0], v))
 		w.acknowledged, e.ledger.writes[v], e.ledger.order = time.Now(), w, append(e.ledger.order, v)
 	}
@@ -123,7 +124,8 @@ func (e *instanceExam) checkClaim() {
 	for _, at := range []time.Time{s.From, s.From.Add(span(e.dice.Rand, 0, s.Until.Sub(s.From)+1)), s.Until} {
 		at = at.Truncate(time.Millisecond)
 		if until := e.checkRestore(at); !until.Equal(at) {
-			if until = e.checkRestore(time.Time{}); until.After(at) || e.ledger.toldBetween(firstName, until, at) != 0 {
+			until = e.checkRestore(time.Time{})
+			if until.After(at) || e.ledger.toldBetween(firstName, until, at) != 0 {
 				e.err = cmp.Or(e.err, fmt.Errorf("claim: the instance calls %s to %s restorable, but %s is not", timeOfDay(s.From), timeOfDay(s.Until), timeOfDay(at)))
 			}
 		}

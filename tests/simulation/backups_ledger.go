@@ -136,7 +136,8 @@ func (l *ledger) judge(database string, at time.Time, rows []int64, loss *chain.
 func (l *ledger) judgeBetween(database string, complete, at time.Time, rows []int64, loss *chain.Loss) string {
 	has := map[int64]bool{}
 	for _, v := range rows {
-		if has[v] = true; l.writes[v] == nil || l.writes[v].database != database {
+		has[v] = true
+		if l.writes[v] == nil || l.writes[v].database != database {
 			return fmt.Sprintf("it has %d, which no client wrote there", v)
 		}
 	}

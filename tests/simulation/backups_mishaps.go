@@ -36,11 +36,13 @@ func withMishaps(p plan) plan {
 	if p.seed <= seedsBeforeMishaps {
 		return p
 	}
-	d, last := p.dice("mishaps"), p.faults[len(p.faults)-1].at
+	d := p.dice("mishaps")
+	last := p.faults[len(p.faults)-1].at
 	oneIn := func(n int) bool { return d.IntN(n) == 0 }
 	p.backups.mishaps = mishaps{losesAnswers: oneIn(2), immutable: oneIn(2), unordered: oneIn(3), present: true, foreignFirst: oneIn(2)}
 	for _, f := range []fault{{what: "foreign-log", who: "primary"}, {what: d.oneOf("delete-log", "delete-full")}, {what: "refuse-failover"}} {
-		if f.at, f.nth = span(d.Rand, firstBackups, last), d.IntN(len(p.topology.databases())); oneIn(3) {
+		f.at, f.nth = span(d.Rand, firstBackups, last), d.IntN(len(p.topology.databases()))
+		if oneIn(3) {
 			p.faults = append(p.faults, f)
 		}
 	}
@@ -100,7 +102,9 @@ func (b *backups) deleteFile(database string, kind chain.Kind) {
 		if s.Kind == kind {
 			b.c.w.say("store", "loses %s", s.Files[0].Key)
 			b.store.Remove(archiveID + "/" + s.Files[0].Key)
-			b.deleted, b.deletedAt, b.holes = s, time.Now(), append(b.holes, hole{database: database, at: s.Start, cause: deletedFile})
+			b.deleted = s
+			b.deletedAt = time.Now()
+			b.holes = append(b.holes, hole{database: database, at: s.Start, cause: deletedFile})
 			return
 		}
 	}

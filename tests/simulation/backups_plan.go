@@ -60,11 +60,13 @@ func backupsWith(seed uint64, faults ...fault) plan {
 			Full: backup.Never, Differential: backup.Never, LogIntervalSeconds: 30, RetentionDays: 1,
 		},
 	}
-	p.faults, p.heal = faults, firstBackups
+	p.faults = faults
+	p.heal = firstBackups
 	for _, f := range faults {
 		p.heal = max(p.heal, f.at+f.length+aimedWithin)
 	}
-	p.end, p.limit = p.heal, p.heal+healWithin
+	p.end = p.heal
+	p.limit = p.heal + healWithin
 	return p
 }
 
@@ -73,7 +75,9 @@ func backupsPlan(seed uint64) plan {
 	const s = time.Second
 	d := backupsWith(seed).dice("failovers")
 	var faults []fault
-	at, forced, spoolLost := firstBackups, d.IntN(5), d.IntN(5)
+	at := firstBackups
+	forced := d.IntN(5)
+	spoolLost := d.IntN(5)
 	for i := range 5 {
 		episode, takes := d.failover()
 		if i == forced {
@@ -120,10 +124,13 @@ func (d dice) failover() ([]fault, time.Duration) {
 	switch again := (fault{what: "kill", nth: 1, delay: span(d.Rand, 0, 2*s)}); d.IntN(10) {
 	case 0: // a grant that leads to no promotion
 		again.who, again.aim, again.delay = "holder", "grant", span(d.Rand, 0, 20*time.Millisecond)
-		faults, takes = append(faults, again), takes+30*s
+		faults = append(faults, again)
+		takes = takes + 30*s
 	case 1: // a term of a second
-		again.who, again.aim = "holder", "role PRIMARY"
-		faults, takes = append(faults, again), takes+30*s
+		again.who = "holder"
+		again.aim = "role PRIMARY"
+		faults = append(faults, again)
+		takes = takes + 30*s
 	}
 	return append(faults, f), takes
 }
@@ -167,7 +174,8 @@ func drawPolicy(d dice, p *plan) {
 		b.policy.Full, b.policy.Differential = "*/7 * * * *", d.oneOf("*/3 * * * *", backup.Never)
 	}
 	if d.IntN(4) == 0 { // the clock goes back at 01:00 UTC
-		b.policy.Zone, b.begins = "Europe/Berlin", time.Date(2000, time.October, 29, 0, 52, 0, 0, time.UTC)
+		b.policy.Zone = "Europe/Berlin"
+		b.begins = time.Date(2000, time.October, 29, 0, 52, 0, 0, time.UTC)
 	}
 	b.begins = b.begins.Add(span(d.Rand, 0, time.Minute))
 	if d.IntN(3) == 0 {
@@ -181,9 +189,12 @@ func drawPolicy(d dice, p *plan) {
 func drawBackupReadings(d dice, x *engine.Readings) {
 	x.FailoverForks = d.IntN(2) == 0
 	x.ForkNeedsDataBackup = !x.FailoverForks && d.IntN(2) == 0
-	lsn, during := d.IntN(12), d.IntN(3)
-	x.RecoveryLSNBehind, x.RecoveryLSNShown = lsn == 0, lsn > 8
-	x.LogBackupRefusedDuringFull, x.LogBackupWaitsForFull = during == 0, during == 1
+	lsn := d.IntN(12)
+	during := d.IntN(3)
+	x.RecoveryLSNBehind = lsn == 0
+	x.RecoveryLSNShown = lsn > 8
+	x.LogBackupRefusedDuringFull = during == 0
+	x.LogBackupWaitsForFull = during == 1
 	x.StopAtInOwnZone, x.RestoreAddsBackupSet, x.OfflineWrites = d.IntN(2) == 0, d.IntN(2) == 0, d.IntN(2) == 0
 	x.HardenedIsLastBlock, x.SeedingKeepsLog = d.IntN(2) == 0, d.IntN(2) == 0
 }

@@ -29,7 +29,8 @@ type spare struct {
 
 // startSpare starts one. Without a policy it takes no backups.
 func (b *backups) startSpare(policy *backup.Policy) (*spare, error) {
-	c, w := b.c, b.c.w
+	c := b.c
+	w := b.c.w
 	w.mu.Lock()
 	n := &node{c: c, index: len(c.nodes), name: "spare-0", disk: engine.NewDisk(), host: w.newHost("spare-0")}
 	n.config = engine.Config{ServerName: n.name, Seed: mix(w.seed, 99), SAPassword: saPassword, Readings: c.readings, TimeZone: b.plan.zone()}
@@ -40,7 +41,12 @@ func (b *backups) startSpare(policy *backup.Policy) (*spare, error) {
 		return s, err
 	}
 	own, ports := c.config, b.ports(s.proc, n)
-	own.Kind, own.Name, own.Group, own.Lease, own.External, own.Replicas = config.KindInstance, "spare", "", "", false, nil
+	own.Kind = config.KindInstance
+	own.Name = "spare"
+	own.Group = ""
+	own.Lease = ""
+	own.External = false
+	own.Replicas = nil
 	ports.Policy = func() *backup.Policy { return policy }
 	loops, err := instance.NewLoops(instance.Ports{
 		Options: c.options, Config: own, Identity: n.identity(), Nonce: n.nonce(), Spool: ports, Remember: n.remember,

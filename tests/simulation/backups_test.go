@@ -39,7 +39,8 @@ func TestCI_AFullBackupMakesNoOutageLonger(t *testing.T) {
 		t.Run(f.what, func(t *testing.T) {
 			t.Parallel()
 			sample(t, i, 3)
-			without, with := passes(t, duringFullBackup(f, false)), passes(t, duringFullBackup(f, true))
+			without := passes(t, duringFullBackup(f, false))
+			with := passes(t, duringFullBackup(f, true))
 			t.Logf("no commit for %s with a full backup, and %s without", with.exam.outage, without.exam.outage)
 			// The clients try again at this pace, and each packet shifts the delays of the later ones.
 			if with.exam.outage > without.exam.outage+2*busyPace || with.promotions != 2 || with.exam.underWay == 0 {
@@ -90,7 +91,8 @@ func TestCI_ASwitchoverUnderManagersOf030LeavesAHole(t *testing.T) {
 
 func withoutStore(d time.Duration) plan {
 	p := backupsWith(2, fault{at: firstBackups, what: "store-away", length: d})
-	p.backups.policy.LogIntervalSeconds, p.backups.policy.Differential = 60, "0 * * * *"
+	p.backups.policy.LogIntervalSeconds = 60
+	p.backups.policy.Differential = "0 * * * *"
 	return p
 }
 

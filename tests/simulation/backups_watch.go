@@ -34,7 +34,8 @@ func (b *backups) watchClaims() {
 	if !s.Known || !s.Until.After(b.claimsFrom) || claim == b.claimed || s.Databases < len(b.c.topology.databases()) {
 		return
 	}
-	if b.claimed = claim; n.of030 && claim.From.After(claim.Until) { // no moment is claimed
+	b.claimed = claim
+	if n.of030 && claim.From.After(claim.Until) { // no moment is claimed
 		return
 	}
 	b.results.claims++
@@ -107,7 +108,8 @@ func (b *backups) catchUp() (present time.Time) {
 		case !helped && (b.waitsForNextHour() || b.deleted.ID != "" && b.c.primary() != nil && b.c.primary().of030):
 			w.fact("PERSON", "takes a full backup")
 			b.request(b.c.primary(), false)
-			limit, helped = time.Now().Add(catchUpWithin), true
+			limit = time.Now().Add(catchUpWithin)
+			helped = true
 		default:
 			b.c.violation("catching up: %s after the faults, %s", time.Since(present).Round(time.Second), lacks)
 		}

@@ -79,7 +79,8 @@ func (k *checker) wasSecondPrimary(n *node) bool {
 // leftBehind: the user wants commits to wait for secondaries, and this one's copy cannot go on from the primary's log.
 // Under strict healing every copy counts.
 func (k *checker) leftBehind(n *node) bool {
-	p, t := k.c.primary(), k.c.topology
+	p := k.c.primary()
+	t := k.c.topology
 	return k.beyondLog(n) || p != nil && p != n && t.modes[n.index] == synchronous && (t.k != nil || t.require) && !p.disk.LogReaches(database, n.disk)
 }
 

@@ -28,7 +28,8 @@ func blocked(topology int, heal time.Duration, faults ...fault) plan {
 	p := scripted(topology)
 	p.people.drawn = true
 	p.heal = settledAt + heal
-	p.end, p.limit = p.heal+10*time.Second, p.heal+limitAt-healAt
+	p.end = p.heal + 10*time.Second
+	p.limit = p.heal + limitAt - healAt
 	for _, f := range append(faults, fault{at: heal - time.Second, what: "tell-blocks"}) {
 		f.at += settledAt
 		p.hit(f)
@@ -88,7 +89,10 @@ func blockCases() map[string]blockCase {
 			plan: blocked(threeSync, 60*s, fault{what: "cut-control", who: "node:0", length: time.Hour})},
 		"a refused promotion": {reason: ag.ReasonPromotionRefused, repair: "Remove the cause", plan: refusedPromotion()},
 		"a slow promotion": {reason: ag.ReasonPromotionPending, repair: "Wait: the replica recovers its databases",
-			plan: changed(blocked(threeSync, 70*s, gone(0, "node:0")), func(p *plan) { p.timings.PromotionMin, p.timings.PromotionMax = 50*s, 51*s })},
+			plan: changed(blocked(threeSync, 70*s, gone(0, "node:0")), func(p *plan) {
+				p.timings.PromotionMin = 50 * s
+				p.timings.PromotionMax = 51 * s
+			})},
 		"a secondary does not reach the new primary": {reason: ag.ReasonAttemptsUsedUp, repair: "Check that port 5022 is open between all pods",
 			plan: blocked(threeSync, 80*s, gone(0, "node:0"), fault{what: "cast-off", who: "node:1", length: time.Hour})},
 		"a primary that keeps crashing": {reason: ag.ReasonCrashLoopDelay, repair: "Wait: the primary takes its role again",

@@ -19,7 +19,8 @@ const rotateAt = quiet + 5*time.Second
 // rotating is a plan with a request to rotate, which ends at that time.
 func rotating(topology int, end time.Duration, faults ...fault) plan {
 	p := scripted(topology, append(faults, fault{at: rotateAt, what: "rotate"})...)
-	p.heal, p.end = end-5*time.Second, end
+	p.heal = end - 5*time.Second
+	p.end = end
 	return p
 }
 
@@ -117,7 +118,9 @@ func TestCertificates_SurviveAFaultAfterEachStatement(t *testing.T) {
 			t.Run(fmt.Sprintf("%s after %d", name, n), func(t *testing.T) {
 				t.Parallel()
 				f := f
-				f.at, f.aim, f.nth = rotateAt, "certificate", n
+				f.at = rotateAt
+				f.aim = "certificate"
+				f.nth = n
 				r := rotated(t, rotating(threeSync, rotateAt+260*time.Second, f))
 				refused := 0
 				if f.what == "blank" {
@@ -138,7 +141,8 @@ func TestCertificates_FallBackToTheOldOne(t *testing.T) {
 	distrust := fault{at: rotateAt, what: "distrust", who: "primary", aim: "certificate", nth: 4}
 	const failed = rotateAt + 130*time.Second
 	r := simulate(t, rotating(threeSync, failed, distrust), passwords(t), true)
-	m, x := r.status.Memory.Rotation, r.seen.Replicas[2]
+	m := r.status.Memory.Rotation
+	x := r.seen.Replicas[2]
 	created, _ := rotation.Created(x.Local.EndpointCertificate, x.Name)
 	if r.failed() || m == nil || !strings.Contains(m.Error, "ag1-2 did not connect within 1m0s") || !strings.Contains(m.Error, "handshake failed") ||
 		!created.Before(r.status.Certificates.Since()) || !x.Remote.Connected || r.gap > 2*time.Second || repaired(r) {
@@ -155,7 +159,9 @@ func years(jumps []int, faults ...fault) plan {
 		at += 15 * time.Second
 	}
 	p := scripted(threeSync, faults...)
-	p.heal, p.end, p.limit = at, at+10*time.Second, at+time.Minute
+	p.heal = at
+	p.end = at + 10*time.Second
+	p.limit = at + time.Minute
 	return p
 }
 
@@ -168,7 +174,8 @@ func TestCertificates_TwelveYearsWithoutAFailedHandshake(t *testing.T) {
 		t.Errorf("%+v, memory %+v\n%s", r.certificates, r.status.Memory.Rotation, r.text())
 	}
 	p := years([]int{3640, 20})
-	p.without, p.limit = []string{"rotation"}, p.end
+	p.without = []string{"rotation"}
+	p.limit = p.end
 	if r := simulate(t, p, passwords(t), false); r.certificates.refused == 0 {
 		t.Error("no handshake has failed without the rotation")
 	}
@@ -184,7 +191,9 @@ func TestCertificates_AnAbsentReplicaHoldsUpTheOthersUntilTheLastWeek(t *testing
 		t.Errorf("the rotation has not waited\n%s", early)
 	}
 	p := years([]int{3648, 0, 0, 0, 0, 0, 0, 10}, away, fault{at: away.at + away.length + time.Millisecond, what: "days-pass"}) // it learns the date when it returns
-	p.heal, p.end, p.limit = 400*time.Second, 420*time.Second, 600*time.Second
+	p.heal = 400 * time.Second
+	p.end = 420 * time.Second
+	p.limit = 600 * time.Second
 	r := simulate(t, p, passwords(t), true)
 	for _, x := range r.seen.Replicas {
 		if r.failed() || r.promotions > 1 || x.Local.EndpointCertExpiry.Year() < 2019 || x.Local.Role != ag.RolePrimary && !x.Remote.Connected {
@@ -198,7 +207,9 @@ func TestCertificates_ExpiredOnesAreReplaced(t *testing.T) {
 	t.Parallel()
 	long.Only(t, "simulates minutes")
 	p := years([]int{4000})
-	p.heal, p.end, p.limit = 200*time.Second, 220*time.Second, 400*time.Second
+	p.heal = 200 * time.Second
+	p.end = 220 * time.Second
+	p.limit = 400 * time.Second
 	r := simulate(t, p, passwords(t), true)
 	for _, x := range r.seen.Replicas {
 		if r.failed() || r.certificates.refused == 0 || x.Local.Role != ag.RolePrimary && (x.Remote == nil || !x.Remote.Connected) {

@@ -72,7 +72,8 @@ func (k *checker) acknowledged(n *node, v int64) {
 	k.served(n)
 	if k.watched {
 		if d := w.now() - k.lastAck; d > k.gap {
-			k.gap, k.gapAt = d, k.lastAck
+			k.gap = d
+			k.gapAt = k.lastAck
 		}
 	}
 	k.lastAck = w.now()
@@ -189,7 +190,8 @@ func (k *checker) lookForCopies() {
 	k.c.w.after(copiesEvery, k.lookForCopies)
 	kept := k.onVolumes()
 	k.lookForLost(kept)
-	lost, example := 0, int64(0)
+	lost := 0
+	example := int64(0)
 	for v := range k.acked {
 		if !kept[v] && !k.discards[v] {
 			lost++
@@ -243,7 +245,8 @@ func (k *checker) healed() {
 }
 
 func (k *checker) lookForWritable() {
-	w, p := k.c.w, k.c.faults.plan
+	w := k.c.w
+	p := k.c.faults.plan
 	if w.now() >= p.end && k.working() {
 		if p.gap > 0 && k.gap > p.gap {
 			k.violation("I5: no acknowledgement for %s from %s on, where a single fault may cost %s", k.gap.Round(10*time.Millisecond), k.gapAt.Round(10*time.Millisecond), p.gap)

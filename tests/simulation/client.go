@@ -44,7 +44,8 @@ func (wr *writer) wake() {
 }
 
 func (wr *writer) write(ctx context.Context) {
-	w, p := wr.c.w, wr.c.clients
+	w := wr.c.w
+	p := wr.c.clients
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
@@ -52,7 +53,8 @@ func (wr *writer) write(ctx context.Context) {
 		pace := idlePace
 		switch down := wr.c.check.outages.since[wr.database] > 0; {
 		case strings.HasPrefix(wr.database, tenant): // there are many of them
-			if pace = 2 * idlePace; down {
+			pace = 2 * idlePace
+			if down {
 				pace = 2 * busyPace
 			}
 		case down || w.now() < wr.busy:

@@ -53,7 +53,8 @@ type cluster struct {
 // newCluster makes everything and starts it; mu is not held.
 func newCluster(w *world, p plan, options config.Options) *cluster {
 	c := &cluster{w: w, topology: p.topology, readings: p.readings, timings: p.timings, options: options, byName: map[string]*node{}, stopped: make(chan struct{})}
-	c.check.c, c.check.tables = c, map[string]bool{}
+	c.check.c = c
+	c.check.tables = map[string]bool{}
 	c.check.limit = knownLimit{atRisk: map[int64]bool{}, byHand: map[*node]bool{}}
 	c.check.healing = healing{k: &c.check, writes: map[string]stretch{}}
 	c.check.work = workExam{k: &c.check, wasted: map[string]time.Duration{}}
@@ -73,13 +74,17 @@ func newCluster(w *world, p plan, options config.Options) *cluster {
 	for i := range c.topology.modes {
 		n := &node{c: c, index: i, name: fmt.Sprintf("%s-%d", groupName, i), disk: engine.NewDisk(), boot: 1}
 		n.host = w.newHost(n.name)
-		n.released, n.of020, n.firstTakes = slices.Contains(p.released, i), slices.Contains(p.of020, i), p.firstStart
+		n.released = slices.Contains(p.released, i)
+		n.of020 = slices.Contains(p.of020, i)
+		n.firstTakes = p.firstStart
 		n.of030 = slices.Contains(p.of030, i)
 		n.of040 = slices.Contains(p.of040, i)
-		n.podUID, n.pvc = "pod-"+n.name, "pvc-"+n.name+"-0"
+		n.podUID = "pod-" + n.name
+		n.pvc = "pvc-" + n.name + "-0"
 		n.config = engine.Config{ServerName: n.name, Major: p.major, Seed: mix(w.seed, uint64(i)), SAPassword: saPassword, HADR: true, Readings: c.readings, Timings: c.timings} //nolint:gosec // a seed
 		if b := p.backups; b != nil {
-			n.config.TimeZone, n.config.BackupRatio = b.zone(), b.ratio
+			n.config.TimeZone = b.zone()
+			n.config.BackupRatio = b.ratio
 		}
 		c.nodes = append(c.nodes, n)
 		c.byName[n.name] = n
@@ -137,7 +142,8 @@ func (c *cluster) kill() {
 // roleChanged hears of every change of a server's role; mu is held.
 func (c *cluster) roleChanged(s *server) {
 	if s.role != "PRIMARY" && s.role != "RESOLVING" {
-		s.node.outlaw, s.node.late = false, false
+		s.node.outlaw = false
+		s.node.late = false
 	}
 	if s.role == "PRIMARY" {
 		c.check.promoted(s)

@@ -101,7 +101,8 @@ func (c *conn) serve(login engine.LoginRequest, back reply) {
 			ctx, cancel = context.WithCancel(s.ctx)
 		}
 		s.w.mu.Lock()
-		j.cancel, c.current = cancel, j
+		j.cancel = cancel
+		c.current = j
 		s.w.mu.Unlock()
 		j.answer = &answer{known: c.known}
 		what := s.announce(j.request.SQL)
@@ -168,7 +169,8 @@ func (s *server) announce(sql string) string {
 func loginFailed(err error) error {
 	e := &ag.Error{Kind: ag.ErrLogin, Message: err.Error()}
 	for _, m := range engine.Messages(err) {
-		e.Number, e.All = m.Number, append(e.All, m.Number)
+		e.Number = m.Number
+		e.All = append(e.All, m.Number)
 	}
 	return e
 }

@@ -100,7 +100,8 @@ func (k *controller) start() {
 	k.starts++
 	k.c.w.procs++
 	k.proc = k.c.w.newProc(k.name, k.station, k.host)
-	k.leads, k.known = false, false
+	k.leads = false
+	k.known = false
 	identity := fmt.Sprintf("%s-%d", k.name, k.starts)
 	p := k.proc
 	p.spawn(func(ctx context.Context) { k.elect(ctx, p, identity) })
@@ -130,9 +131,11 @@ func (k *controller) inDoubt() bool {
 
 func (k *controller) elect(ctx context.Context, p *proc, identity string) {
 	api := &kube{p: p, a: k.c.api}
-	seen, since := int64(-1), time.Now()
+	seen := int64(-1)
+	since := time.Now()
 	renewed := time.Now()
-	leads, giveUp := false, lockRenew
+	leads := false
+	giveUp := lockRenew
 	if k.c.w.seed > seedsBeforeTiming {
 		giveUp = 2 * time.Minute
 	}
@@ -205,7 +208,8 @@ func (k *controller) passes(ctx context.Context, p *proc, identity string) {
 				if k.known && !lookedAtSetup(r.Setup) {
 					r.Setup = k.report.Setup // what a person has to solve there has not changed
 				}
-				k.report, k.known = r, true
+				k.report = r
+				k.known = true
 				k.c.releaseVolumes(r)
 				if !k.inDoubt() {
 					k.c.upgrade.passed(r)

@@ -26,7 +26,8 @@ func cutReadings() map[string]engine.Readings {
 func brief(topology int, f fault) plan {
 	p := scripted(topology, f)
 	p.heal = f.at + f.length + time.Second
-	p.end, p.limit = p.heal+30*time.Second, p.heal+200*time.Second
+	p.end = p.heal + 30*time.Second
+	p.limit = p.heal + 200*time.Second
 	return p
 }
 

@@ -50,7 +50,8 @@ func (c encryptionCase) plan() plan {
 		faults = append(faults, f)
 	}
 	p := ordinaryWith(2, faults...)
-	p.keys, p.readings.RemovedKeepsGroup = true, true
+	p.keys = true
+	p.readings.RemovedKeepsGroup = true
 	if c.change != nil {
 		c.change(&p)
 	}
@@ -62,7 +63,8 @@ func TestCI_Encryption(t *testing.T) {
 	long.OnlyCI(t, takesSeconds)
 
 	const s, m = time.Second, time.Minute
-	rotate, both := onServer(0, "primary", rotateApp), []string{"next", "tde"}
+	rotate := onServer(0, "primary", rotateApp)
+	both := []string{"next", "tde"}
 	move := func(at time.Duration, to string) fault { return fault{at: at, what: "move", who: to} }
 	during := func(what string, nth int, length time.Duration) fault {
 		return fault{what: what, who: "node:0", aim: "certificate", nth: nth, length: length}
@@ -103,7 +105,8 @@ func (c encryptionCase) check(t *testing.T, r result) {
 	text := strings.Join(r.trace, "\n")
 	for _, want := range c.traced {
 		var found bool
-		if _, text, found = strings.Cut(text, want); !found {
+		_, text, found = strings.Cut(text, want)
+		if !found {
 			t.Errorf("the trace lacks %q", want)
 		}
 	}
@@ -135,8 +138,14 @@ func TestEncryption_ARebuildFromTheStoreSpansARotation(t *testing.T) {
 	sample(t, 1, 100)
 	p := backupsWith(2, onServer(quiet-20*time.Second, "node:0", newCertificate("tde")+"; "+newCertificate("next")+"; "+encryptApp),
 		onServer(quiet+4*time.Minute, "node:0", rotateApp), fault{at: quiet + 5*time.Minute, what: "lose-volume", who: "node:2", length: 5 * time.Second})
-	p.keys, p.strict, p.limit, p.size = true, true, p.limit+100*time.Minute, &size{gigabytes: 32, rate: 20, modifies: 1, every: 2}
-	p.backups.ratio, p.backups.volume, p.backups.rate, p.timings.BackupGigabyte = 0.4, 1<<40, 256<<20, 4*time.Second
+	p.keys = true
+	p.strict = true
+	p.limit = p.limit + 100*time.Minute
+	p.size = &size{gigabytes: 32, rate: 20, modifies: 1, every: 2}
+	p.backups.ratio = 0.4
+	p.backups.volume = 1 << 40
+	p.backups.rate = 256 << 20
+	p.timings.BackupGigabyte = 4 * time.Second
 	var seen rebuildWatch
 	p.backups.meanwhile = func(b *backups) {
 		b.c.w.mu.Lock()

@@ -179,7 +179,8 @@ func (i *injector) strike(f fault) {
 	if i.healed {
 		return
 	}
-	c, w := i.c, i.c.w
+	c := i.c
+	w := i.c.w
 	n := i.find(f.who)
 	label := f.what
 	if n != nil {
@@ -271,7 +272,15 @@ func (i *injector) strike(f fault) {
 	case "api-away":
 		i.during(f.length, func() { c.api.away++ }, func() { c.api.away-- })
 	case "api-chaos":
-		i.during(f.length, func() { c.api.late, c.api.slow, c.api.lost = 60, 40, 60 }, func() { c.api.late, c.api.slow, c.api.lost = 0, 0, 0 })
+		i.during(f.length, func() {
+			c.api.late = 60
+			c.api.slow = 40
+			c.api.lost = 60
+		}, func() {
+			c.api.late = 0
+			c.api.slow = 0
+			c.api.lost = 0
+		})
 	case "reset":
 		for _, l := range c.allLinks() {
 			if l.ends[0].node == n || l.ends[1].node == n {
@@ -312,7 +321,8 @@ func (i *injector) strike(f fault) {
 	case "direct":
 		i.direct(n, f.length)
 	case "lease-delete":
-		c.api.lease, c.check.recordLost = nil, true
+		c.api.lease = nil
+		c.check.recordLost = true
 		c.resting.changed()
 	case "lease-restore":
 		if i.saved != nil {

@@ -16,7 +16,8 @@ func onOneServer(t *testing.T, c engine.Config, scenario func(t *testing.T, n *n
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, false)
 		n := &node{c: &cluster{w: w}, name: "one", host: w.newHost("one"), disk: engine.NewDisk()}
-		c.ServerName, c.SAPassword = n.name, saPassword
+		c.ServerName = n.name
+		c.SAPassword = saPassword
 		n.config = c
 		w.mu.Lock()
 		s := n.startServer()

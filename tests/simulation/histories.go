@@ -37,7 +37,9 @@ func withTwoHistories(p plan) plan {
 // allowDataLoss waits, while the old one is back.
 func leavesAHistory(p *plan, r *rand.Rand) {
 	p.people.drawn = true
-	p.heal, p.end, p.limit = healAt, endAt, limitAt
+	p.heal = healAt
+	p.end = endAt
+	p.limit = limitAt
 
 	if p.people.lossAfter == 0 {
 		p.people.lossAfter = time.Duration(30+r.IntN(30)) * time.Second

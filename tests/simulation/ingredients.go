@@ -33,7 +33,9 @@ func among(shape func(*plan, *rand.Rand), places ...int) func(*plan, *rand.Rand)
 	return func(p *plan, r *rand.Rand) {
 		p.topology = topologies()[places[r.IntN(len(places))]]
 		p.timings, p.readings, p.faults = engine.DefaultTimings(), drawBenign(p.readings), nil
-		p.heal, p.end, p.limit = 300*time.Second, 330*time.Second, 600*time.Second
+		p.heal = 300 * time.Second
+		p.end = 330 * time.Second
+		p.limit = 600 * time.Second
 		shape(p, r)
 	}
 }
@@ -98,7 +100,9 @@ func slowRecovery(p *plan, r *rand.Rand) {
 // manager reaches the API server.
 func renewsOn(p *plan, r *rand.Rand) {
 	at := quiet + span(r, 0, 20*time.Second)
-	p.heal, p.end, p.limit = 120*time.Second, 150*time.Second, 420*time.Second
+	p.heal = 120 * time.Second
+	p.end = 150 * time.Second
+	p.limit = 420 * time.Second
 	p.hit(fault{at: at, what: "deaf", who: "primary"}, fault{at: at + span(r, time.Millisecond, 20*time.Second), what: "hand-offline", who: "primary"})
 }
 
@@ -126,7 +130,9 @@ func sameGrant(p *plan, r *rand.Rand) {
 // lateFailover freezes the target's machine when FAILOVER is on its way to it, for longer than
 // it takes to give the target up and to promote the old primary again.
 func lateFailover(p *plan, r *rand.Rand) {
-	p.heal, p.end, p.limit = healAt, endAt, limitAt
+	p.heal = healAt
+	p.end = endAt
+	p.limit = limitAt
 	p.readings.PromotionWithoutQuorum = true
 	at, frozen := quiet+span(r, 0, 20*time.Second), span(r, 120*time.Second, 240*time.Second)
 	p.hit(fault{at: at, what: "move", who: someSecondary(r, p)},
@@ -177,9 +183,11 @@ func inherits(p *plan, r *rand.Rand) {
 func clockBack(p *plan, r *rand.Rand) {
 	p.readings.LeaseWallClock = true
 	outOfSight(p, r)
-	at, back := span(r, 2*time.Second, 18*time.Second), span(r, 15*time.Second, 60*time.Second)
+	at := span(r, 2*time.Second, 18*time.Second)
+	back := span(r, 15*time.Second, 60*time.Second)
 	if r.IntN(3) == 0 { // so little that the lease never lasts longer than when it was renewed
-		at, back = span(r, 12*time.Second, 18*time.Second), span(r, 6*time.Second, 11*time.Second)
+		at = span(r, 12*time.Second, 18*time.Second)
+		back = span(r, 6*time.Second, 11*time.Second)
 	}
 	p.hit(fault{at: p.faults[0].at + at, what: "clock-jump", who: "primary", length: -back})
 }
@@ -213,7 +221,9 @@ func longerTail(p *plan, r *rand.Rand) {
 // orphanReturns promotes a replica that nobody follows, twice, and then another one, which
 // acknowledges and is lost, while the first comes back.
 func orphanReturns(p *plan, r *rand.Rand) {
-	p.heal, p.end, p.limit = healAt, endAt, limitAt
+	p.heal = healAt
+	p.end = endAt
+	p.limit = limitAt
 	at := quiet + span(r, 0, 10*time.Second)
 	dies := span(r, time.Second, 3*time.Second)
 	p.hit(fault{at: at, what: "poweroff", who: "primary", length: span(r, 200*time.Second, 300*time.Second)})
@@ -269,13 +279,17 @@ func reseeds(p *plan, r *rand.Rand) {
 	p.hit(fault{at: at, what: "seeding-stalls", who: "primary", length: span(r, 100*time.Second, 120*time.Second)},
 		fault{at: at + time.Millisecond, what: "blank", who: "secondary:0"},
 		fault{at: at + span(r, time.Second, 10*time.Second), what: "cut-endpoint", who: "primary", other: "secondary:1", length: span(r, 90*time.Second, 120*time.Second)})
-	p.heal, p.end, p.limit = 330*time.Second, 360*time.Second, 630*time.Second
+	p.heal = 330 * time.Second
+	p.end = 360 * time.Second
+	p.limit = 630 * time.Second
 }
 
 // cutForLong keeps a secondary from its primary, both of which the control plane reaches.
 func cutForLong(p *plan, r *rand.Rand) {
 	p.closely = true
-	p.heal, p.end, p.limit = 360*time.Second, 390*time.Second, 660*time.Second
+	p.heal = 360 * time.Second
+	p.end = 390 * time.Second
+	p.limit = 660 * time.Second
 	at := quiet + span(r, 0, 20*time.Second)
 	p.hit(fault{at: at, what: "cut-endpoint", who: "primary", other: someSecondary(r, p), length: p.heal - at - 5*time.Second})
 }
@@ -359,7 +373,9 @@ func movesOn(p *plan, r *rand.Rand) {
 
 // slowTarget moves the primary to a replica whose promotion ends just when it is given up.
 func slowTarget(p *plan, r *rand.Rand) {
-	p.heal, p.end, p.limit = healAt, endAt, limitAt
+	p.heal = healAt
+	p.end = endAt
+	p.limit = limitAt
 	p.timings.PromotionMin = span(r, 58*time.Second, 64*time.Second)
 	p.timings.PromotionMax = p.timings.PromotionMin + span(r, 2*time.Second, 10*time.Second)
 	p.hit(fault{at: quiet + 30*time.Second + span(r, 0, 30*time.Second), what: "move", who: "secondary:0"})

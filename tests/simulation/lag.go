@@ -80,7 +80,9 @@ func lagPlan(seed uint64) plan {
 		}
 		p.hit(fault{at: end, what: "poweroff", who: "node:0", length: time.Hour})
 	}, twoSync, withWitness, twoSyncAndAsync)(&p, r)
-	p.heal, p.end, p.limit = 350*time.Second, 380*time.Second, 650*time.Second
+	p.heal = 350 * time.Second
+	p.end = 380 * time.Second
+	p.limit = 650 * time.Second
 	return p
 }
 

@@ -19,7 +19,8 @@ func TestAForcedFailoverLosesNoMoreThanItsLimit(t *testing.T) {
 	if !long.Run() {
 		t.Skip("it takes a minute: KUBECTL_MSSQL_LONG=1")
 	}
-	seeds, lossy := uint64(80), 0
+	seeds := uint64(80)
+	lossy := 0
 	for seed := uint64(1); seed <= seeds; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r := simulate(t, lagPlan(seed), passwords(t), false)
@@ -46,7 +47,8 @@ func aloneFor(d time.Duration, more ...fault) plan {
 		fault{at: settledAt + d + s, what: "kill-controller"})...)
 	p.people = people{drawn: true, lossAfter: 30 * s, maxLag: 70 * s}
 	p.heal = settledAt + d + 110*s
-	p.end, p.limit = p.heal+30*s, p.heal+300*s
+	p.end = p.heal + 30*s
+	p.limit = p.heal + 300*s
 	return p
 }
 

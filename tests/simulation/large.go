@@ -71,7 +71,8 @@ func largePlan(seed uint64) plan {
 func drawSize(d dice, p *plan) {
 	const s = time.Second
 	oneIn := func(n int) bool { return d.IntN(n) == 0 }
-	t, x := &p.timings, &p.readings
+	t := &p.timings
+	x := &p.readings
 	p.size = &size{gigabytes: 1 << d.IntN(12), rate: 1 + d.IntN(20)}
 	t.SeedGigabyte = span(d.Rand, 20*s, 400*s) / time.Duration(p.size.gigabytes)
 	if p.size.gigabytes < 64 { // the load lets such a database grow manyfold
@@ -104,7 +105,8 @@ const setupWithin = 10 * time.Minute
 
 // armWhenWhole moves the schedule to the moment at which the group is complete, and gives the first database its size.
 func (i *injector) armWhenWhole() {
-	c, p := i.c, &i.plan
+	c := i.c
+	p := &i.plan
 	if lacks, _ := c.check.healing.replicas(); lacks != "" || len(c.check.tables) < len(c.topology.written()) {
 		if c.w.now() > setupWithin {
 			c.check.tell()
@@ -116,7 +118,10 @@ func (i *injector) armWhenWhole() {
 		return
 	}
 	shift := c.w.now() + 15*time.Second - quiet
-	p.heal, p.end, p.limit, p.faults = p.heal+shift, p.end+shift, p.limit+shift, slices.Clone(p.faults)
+	p.heal = p.heal + shift
+	p.end = p.end + shift
+	p.limit = p.limit + shift
+	p.faults = slices.Clone(p.faults)
 	for k := range p.faults {
 		p.faults[k].at = max(c.w.now(), p.faults[k].at+shift)
 	}

@@ -56,7 +56,8 @@ func TestCI_APausedPrimaryStillFindsAFollowerUnderManagersOf010(t *testing.T) {
 	const first = 55456
 	for seed := uint64(first); seed < first+replays; seed++ {
 		p := scripted(threeSync)
-		p.seed, p.released = seed, []int{0, 1, 2}
+		p.seed = seed
+		p.released = []int{0, 1, 2}
 		wakesUp(&p, rand.New(rand.NewPCG(seed, 0))) //nolint:gosec // a schedule, no secret
 		r := simulate(t, p, passwords(t), false)
 		if !r.failed() {

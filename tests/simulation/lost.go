@@ -99,8 +99,10 @@ func (n *node) replaceVolume(after time.Duration) {
 
 // putClaim stores the node's PVC; nil removes it.
 func (n *node) putClaim(claim *corev1.PersistentVolumeClaim) {
-	a, name := n.c.api, v1alpha1.VolumeData+"-"+n.name
-	if a.claims[name] = claim; claim == nil {
+	a := n.c.api
+	name := v1alpha1.VolumeData + "-" + n.name
+	a.claims[name] = claim
+	if claim == nil {
 		delete(a.claims, name)
 	}
 	a.next()

@@ -92,7 +92,9 @@ func (p *proc) call(ctx context.Context, to *host, station int, k kind, extra fu
 	}
 	back := func(value any, err error) {
 		if more.lost {
-			value, err = nil, errReset // executed, and nobody tells
+			// executed, and nobody tells
+			value = nil
+			err = errReset
 		}
 		if !w.reaches(to, p.host, k) {
 			return

@@ -14,8 +14,10 @@ func drawNone(r *rand.Rand, p *plan) {
 	if r.IntN(8) > 0 || slices.Contains(p.topology.modes, witness) {
 		return
 	}
-	p.topology.none, p.topology.name = true, p.topology.name+", NONE"
-	p.people, p.released = people{}, nil
+	p.topology.none = true
+	p.topology.name = p.topology.name + ", NONE"
+	p.people = people{}
+	p.released = nil
 	p.faults = slices.DeleteFunc(p.faults, func(f fault) bool { return f.what != "log-backup" })
 	for at := quiet + span(r, 0, 30*time.Second); at < p.heal-20*time.Second; at += span(r, 5*time.Second, 80*time.Second) {
 		f := fault{at: at, who: []string{"primary", "primary", "node:0", "node:1", "secondary:0"}[r.IntN(5)], length: span(r, time.Second, 60*time.Second)}

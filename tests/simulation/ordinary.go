@@ -155,7 +155,8 @@ func ordinaryWith(seed uint64, faults ...fault) plan {
 		}
 		p.heal = max(p.heal, over)
 	}
-	p.end, p.limit = p.heal, p.heal+healWithin
+	p.end = p.heal
+	p.limit = p.heal + healWithin
 	return p
 }
 
@@ -186,7 +187,8 @@ func ordinaryPlan(seed uint64) plan {
 			}
 			for _, f := range drawn {
 				f.at += at
-				faults, begun[i] = append(faults, f), true
+				faults = append(faults, f)
+				begun[i] = true
 			}
 		}
 	}
@@ -208,7 +210,10 @@ func drawServers(r *rand.Rand, p *plan) {
 		func() { drawStatements(r, p) },
 		func() { drawLapses(r, p) },
 		func() { p.readings.OfflineWrites, p.readings.HardenedIsLeast = true, r.IntN(2) == 0 },
-		func() { p.timings.PromotionMin, p.timings.PromotionMax = 3*time.Second, 12*time.Second },
+		func() {
+			p.timings.PromotionMin = 3 * time.Second
+			p.timings.PromotionMax = 12 * time.Second
+		},
 	} {
 		if r.IntN(3) == 0 {
 			draw()

@@ -11,7 +11,9 @@ import (
 func TestOrdinarySchedulesAreWhatTheClassSays(t *testing.T) {
 	t.Parallel()
 	const seeds = 1000
-	three, forMinutes, drawn := 0, 0, map[string]bool{}
+	three := 0
+	forMinutes := 0
+	drawn := map[string]bool{}
 	for seed := uint64(1); seed <= seeds; seed++ {
 		p := ordinaryPlan(seed)
 		if p.topology.k != nil || p.topology.require || p.topology.none || p.people != (people{drawn: true}) || len(p.released)+len(p.of020) > 0 {

@@ -27,7 +27,8 @@ func (i *injector) sendForce(n *node) bool {
 	n.forced = true
 	sent := i.c.w.now()
 	n.forcedAt = sent
-	server, patience := n.server, 20*time.Second+i.plan.timings.CopyRecovery
+	server := n.server
+	patience := 20*time.Second + i.plan.timings.CopyRecovery
 	var forget func()
 	forget = func() { // it was refused, unless it was sent again, or the server is frozen with it
 		if server.frozen {
@@ -74,7 +75,8 @@ func (k *checker) stragglesIn(n *node) bool {
 	if a.Holder.Replica == n.name || !byItself && (sent == 0 || k.c.w.now()-sent <= patienceByHand && k.promotedAt < sent) {
 		return false
 	}
-	n.outlaw, n.late = true, true
+	n.outlaw = true
+	n.late = true
 	return true
 }
 
@@ -87,7 +89,8 @@ func (k *checker) legalized(a ag.Authority) {
 		return
 	}
 	if n.late {
-		n.late, n.forcedRun = false, ""
+		n.late = false
+		n.forcedRun = ""
 		k.enter(n.server, n.disk, false)
 		return
 	}

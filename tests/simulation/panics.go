@@ -33,7 +33,8 @@ func runInBubble(t *testing.T, p plan, tracing bool, f func(*world)) *panicRepor
 	t.Helper()
 
 	// These channels are made outside the bubble, so its time stands still while a goroutine waits for one of them.
-	panics, never := make(chan *panicReport, 1), make(chan struct{})
+	panics := make(chan *panicReport, 1)
+	never := make(chan struct{})
 	ended := make(chan struct{})
 
 	report := func(r *panicReport) {

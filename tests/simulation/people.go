@@ -208,10 +208,12 @@ func (k *checker) acceptLoss(n *node) {
 // forceFailoverGracePeriodSeconds". What was acknowledged later than that is not accepted to be lost.
 func (k *checker) begun(op *ag.Operation) {
 	finishes := k.lastForced == op.Target && op.From != op.Target
-	if k.lastForced = ""; op.Kind != ag.OperationForced {
+	k.lastForced = ""
+	if op.Kind != ag.OperationForced {
 		return
 	}
-	k.lastForced, k.lag.byPolicy = op.Target, op.RequestID == ""
+	k.lastForced = op.Target
+	k.lag.byPolicy = op.RequestID == ""
 	if op.RequestID != "" { // a person's order may begin long after it was given, when other promotions have come between
 		if l := k.c.faults.island; l != nil && l.over == 0 && !l.has(k.c.node(op.Target)) {
 			l.forced = true

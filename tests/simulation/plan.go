@@ -152,7 +152,8 @@ func drawPlan(seed uint64) plan {
 	}
 	p.colocated = r.IntN(3) == 0
 	if r.IntN(2) == 0 {
-		p.hold, p.threshold = 40, 10
+		p.hold = 40
+		p.threshold = 10
 	}
 	p.readings = drawReadings(r)
 	if seed%4 < 2 {
@@ -160,7 +161,8 @@ func drawPlan(seed uint64) plan {
 	}
 	p.timings = engine.DefaultTimings()
 	if r.IntN(4) == 0 { // slow promotions
-		p.timings.PromotionMin, p.timings.PromotionMax = 3*time.Second, 12*time.Second
+		p.timings.PromotionMin = 3 * time.Second
+		p.timings.PromotionMax = 12 * time.Second
 		p.timings.Recovery = time.Duration(r.IntN(13)) * time.Second
 	}
 	p.faults = drawFaults(r, p)
@@ -243,8 +245,10 @@ func drawWaking(r *rand.Rand, p *plan) {
 	if r.IntN(60) > 0 || p.gap > 0 || p.topology.none {
 		return
 	}
-	p.topology, p.released = topologies()[threeSync], nil
-	p.people, p.faults = people{drawn: true, reseed: p.people.reseed}, nil
+	p.topology = topologies()[threeSync]
+	p.released = nil
+	p.people = people{drawn: true, reseed: p.people.reseed}
+	p.faults = nil
 	wakesUp(p, r)
 }
 
@@ -346,19 +350,27 @@ func singleFault(r *rand.Rand, p plan) plan {
 	case 0:
 		f.what = "api-away"
 	case 1:
-		f.what, f.who = "cut-control", "primary"
+		f.what = "cut-control"
+		f.who = "primary"
 	case 2:
-		f.what, f.length = "kill-controller", 0
+		f.what = "kill-controller"
+		f.length = 0
 	case 3:
 		f.what = "freeze-controller"
 	case 4: // the secondary is waited for until its session ends
-		f.what, f.who, f.other, p.gap = "cut-endpoint", "primary", "secondary:0", 14*time.Second
+		f.what = "cut-endpoint"
+		f.who = "primary"
+		f.other = "secondary:0"
+		p.gap = 14 * time.Second
 		if p.topology.k != nil {
-			f.what, f.other = "cut-control", "" // all secondaries must answer there: the user wants it to wait
+			// all secondaries must answer there: the user wants it to wait
+			f.what = "cut-control"
+			f.other = ""
 			p.gap = 6 * time.Second
 		}
 	default:
-		f.what, f.who = "cut-control", "secondary:0"
+		f.what = "cut-control"
+		f.who = "secondary:0"
 	}
 	p.faults = []fault{f}
 	return p
@@ -427,9 +439,11 @@ func drawFaults(r *rand.Rand, p plan) []fault {
 		case k < 93:
 			f.what, f.who, f.length = "direct", secondary(), span(5*time.Second, 90*time.Second)
 		case k < 94:
-			f.what, f.who = "hand-offline", "primary"
+			f.what = "hand-offline"
+			f.who = "primary"
 		case k < 95:
-			f.what, f.who = "hand-failover", "secondary:0"
+			f.what = "hand-failover"
+			f.who = "secondary:0"
 		case k < 96:
 			f.what, f.who, f.length = "clock-jump", anyNode(), span(-20*time.Second, 20*time.Second)
 		case k < 97:

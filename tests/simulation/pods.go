@@ -37,7 +37,8 @@ func (n *node) deletePod() {
 	}
 	n.terminating = true
 	a.changePod(n.name, func(p *corev1.Pod) { now := metav1.NewTime(time.Now()); p.DeletionTimestamp = &now })
-	uid, w := n.podUID, n.c.w
+	uid := n.podUID
+	w := n.c.w
 	w.after(within(w.draw(counter{from: n.sqlStation(), to: n.managerStation(), what: kindOther}), 20*time.Millisecond, 800*time.Millisecond), func() { n.hearOfDeletion(uid) })
 }
 
@@ -99,7 +100,8 @@ func (n *node) nextPod() {
 	n.terminating = false
 	n.pods++
 	n.c.upgrade.newPod(n)
-	n.podUID, n.ended = fmt.Sprintf("pod-%s-%d", n.name, n.pods), nil
+	n.podUID = fmt.Sprintf("pod-%s-%d", n.name, n.pods)
+	n.ended = nil
 	p := n.podObject()
 	p.ResourceVersion = a.next()
 	a.pods[n.name], a.podsSeen = p, a.version

@@ -63,7 +63,8 @@ func (e *workExam) watch() {
 	if e.k.finished {
 		return
 	}
-	before, busy := e.running, false
+	before := e.running
+	busy := false
 	e.running = nil
 	for _, n := range c.nodes {
 		if n.server == nil || n.server.dead {
@@ -83,7 +84,8 @@ func (e *workExam) watch() {
 		}
 	}
 	if p := &c.faults.plan; busy && now > p.heal && e.added < longestWork {
-		p.limit, e.added = p.limit+workPoll, e.added+workPoll
+		p.limit = p.limit + workPoll
+		e.added = e.added + workPoll
 	}
 	c.w.after(workPoll, e.watch)
 }
@@ -123,7 +125,8 @@ func (e *workExam) ended(p piece) {
 	if e.disturbed >= p.from && now <= e.disturbed+answeredWithin || e.exceedsDelay(p) {
 		return
 	}
-	if e.wasted[p.name()] += now - p.from; e.wasted[p.name()] > wasteAllowed {
+	e.wasted[p.name()] += now - p.from
+	if e.wasted[p.name()] > wasteAllowed {
 		e.k.violation("progress: %s was interrupted after %s with %s to go, without a fault or an order", p.name(), (now - p.from).Round(time.Second), (p.to - now).Round(time.Second))
 	}
 }

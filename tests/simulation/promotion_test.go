@@ -41,7 +41,8 @@ func TestPromotion_ASlowOneEndsInOneEpoch(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p.timings.PromotionMin, p.timings.PromotionMax = takes, takes
+			p.timings.PromotionMin = takes
+			p.timings.PromotionMax = takes
 			if r := wantFailover(t, p, 1, takes+5*time.Second); r.status.History[0].Epoch != 2 {
 				t.Errorf("the history lacks the failover: %+v", r.status.History)
 			}
@@ -56,7 +57,8 @@ func TestPromotion_TheNextAttemptGetsTwiceTheTime(t *testing.T) {
 	sample(t, 1, 2)
 	const takes = 330 * time.Second
 	p := crashed(2 * takes)
-	p.timings.PromotionMin, p.timings.PromotionMax = takes, takes
+	p.timings.PromotionMin = takes
+	p.timings.PromotionMax = takes
 	wantFailover(t, p, 3, 5*time.Minute+takes+20*time.Second)
 }
 
@@ -92,7 +94,8 @@ func TestPromotion_OneRecoveringDatabaseHoldsUpNoOther(t *testing.T) {
 	t.Parallel()
 	const s = time.Second
 	p := crashed(70*s, fault{at: -10 * s, what: "statement", who: "node:0", other: "EXEC mssqlsim.load @database = N'audit', @rate = 1073741824, @seconds = 7"})
-	p.topology.secondDatabase, p.timings.RedoGigabyte = true, 10*s
+	p.topology.secondDatabase = true
+	p.timings.RedoGigabyte = 10 * s
 	r := wantFailover(t, p, 1, 10*s)
 	if text := r.text(); !strings.Contains(text, "is PRIMARY; database audit is RECOVERING") || strings.Contains(text, "restart endpoints") {
 		t.Errorf("want the primary published during the recovery, and no repair\n%s", text)

@@ -41,7 +41,10 @@ func TestCI_Rebuild(t *testing.T) {
 	and := func(more ...fault) []fault { return append(more, lose) }
 	for i, c := range []rebuildCase{
 		{name: "lost volume", faults: and(), restores: 1},
-		{name: "denied seeding stays", faults: and(), restores: 1, change: func(p *plan) { p.readings.DeniedSeedingStays, p.readings.RefusedStaysOut = true, true }},
+		{name: "denied seeding stays", faults: and(), restores: 1, change: func(p *plan) {
+			p.readings.DeniedSeedingStays = true
+			p.readings.RefusedStaysOut = true
+		}},
 		{name: "scaling over an outdated volume", faults: []fault{{at: -2 * m, what: "scale", other: "2"}, {what: "scale", other: "3"}}, restores: 1},
 		{name: "scaling", faults: []fault{{at: -2 * m, what: "scale", other: "2"}, {at: -s, what: "empty-removed"}, {what: "scale", other: "3"}}, restores: 1},
 		{name: "volume of the primary", faults: []fault{{at: 10 * s, what: "lose-volume", who: "primary", length: 5 * s}}, restores: 1},
@@ -52,7 +55,9 @@ func TestCI_Rebuild(t *testing.T) {
 		{name: "restart in the restore", faults: and(fault{at: 2 * m, what: "kill", who: "node:2"}), restores: 2},
 		{name: "newer full backup", faults: and(fault{at: -m, what: "backup-create", who: "primary"}), restores: 1, holdsLog: true},
 		{name: "log backups outrun the restores", faults: and(), restores: 1, holdsLog: true, pauses: true, change: func(p *plan) {
-			p.size.rate, p.backups.request, p.backups.policy.LogIntervalSeconds = 120, 2*s, 10
+			p.size.rate = 120
+			p.backups.request = 2 * s
+			p.backups.policy.LogIntervalSeconds = 10
 			p.topology.secondDatabase = false // its log backups would hide the pause
 		}},
 		{name: "store away for a while", faults: and(fault{at: 2 * m, what: "store-away", length: 4 * m}), restores: 1, holdsLog: true},
@@ -62,7 +67,10 @@ func TestCI_Rebuild(t *testing.T) {
 		{name: "older primary", faults: and(), seedings: 1, change: func(p *plan) { p.of030 = []int{0} }},
 		{name: "older replica", faults: and(), seedings: 1, change: func(p *plan) { p.of030 = []int{2} }},
 		{name: "seeding fills the log", faults: and(fault{what: "store-away", length: 2 * m}), restores: 1, seedings: 1, reason: "cannot read the backups", traced: "seeding of database app was stopped",
-			change: func(p *plan) { p.timings.SeedGigabyte, p.backups.volume = 5*m, 70<<30 }},
+			change: func(p *plan) {
+				p.timings.SeedGigabyte = 5 * m
+				p.backups.volume = 70 << 30
+			}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -80,7 +88,8 @@ func TestRebuild_UnderRandomFaults(t *testing.T) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			sample(t, 1, 2)
-			d, faults := backupsWith(seed).dice("rebuild"), []fault{{what: "lose-volume", who: "node:2", length: 5 * s}}
+			d := backupsWith(seed).dice("rebuild")
+			faults := []fault{{what: "lose-volume", who: "node:2", length: 5 * s}}
 			var at time.Duration
 			for range 1 + d.IntN(3) {
 				at += 20*s + time.Duration(d.IntN(100_000))*time.Millisecond
@@ -105,8 +114,13 @@ func (c rebuildCase) run(t *testing.T) {
 		faults = append(faults, f)
 	}
 	p := backupsWith(cmp.Or(c.seed, 2), faults...)
-	p.strict, p.limit, p.size = true, p.limit+100*time.Minute, &size{gigabytes: 32, rate: 20, modifies: 1, every: 2}
-	p.backups.ratio, p.backups.volume, p.backups.rate, p.timings.BackupGigabyte = 0.4, 1<<40, 256<<20, 4*time.Second
+	p.strict = true
+	p.limit = p.limit + 100*time.Minute
+	p.size = &size{gigabytes: 32, rate: 20, modifies: 1, every: 2}
+	p.backups.ratio = 0.4
+	p.backups.volume = 1 << 40
+	p.backups.rate = 256 << 20
+	p.timings.BackupGigabyte = 4 * time.Second
 	if c.change != nil {
 		c.change(&p)
 	}
@@ -151,9 +165,11 @@ func (x *rebuildWatch) watch(b *backups) {
 	if seeding && !x.seeding {
 		x.seedings++
 	}
-	x.seeding, x.restores = seeding, int(b.dataRestores)
+	x.seeding = seeding
+	x.restores = int(b.dataRestores)
 	for _, n := range c.nodes {
-		if x.refused = x.refused || n.disk.Files.Refused() > 0; !n.alive() {
+		x.refused = x.refused || n.disk.Files.Refused() > 0
+		if !n.alive() {
 			continue
 		}
 		status := n.manager.handler.Status(n.manager.ctx)
@@ -166,7 +182,8 @@ func (x *rebuildWatch) watch(b *backups) {
 			if r.Failure != "" {
 				x.reason = r.Failure
 			} else if used, _ := c.nodes[0].disk.Files.Space(); n.index > 0 {
-				if x.took += time.Second; x.before == 0 {
+				x.took += time.Second
+				if x.before == 0 {
 					x.before = used
 				}
 				x.grown = used - x.before

@@ -81,7 +81,8 @@ func taskAmong(ctx context.Context, h managerapi.Handler, t ag.Task, known ...ag
 
 func status020(m ag.Manager) ag.Manager {
 	m = statusAs[manager020](m)
-	m.Version, m.Level = "0.2.0", 2
+	m.Version = "0.2.0"
+	m.Level = 2
 	return m
 }
 

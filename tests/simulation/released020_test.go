@@ -40,7 +40,8 @@ func TestAManagerOf020AnswersAsThatRelease(t *testing.T) {
 		Suspended: []string{"orders"}, UnsavedLogs: []ag.UnsavedLog{{Database: "orders", Percent: 60}},
 	}
 	today := want
-	today.Version, today.Level = "9.0.0", 9
+	today.Version = "9.0.0"
+	today.Level = 9
 	if got := status020(today); !reflect.DeepEqual(got, want) {
 		t.Errorf("status %+v, want %+v", got, want)
 	}

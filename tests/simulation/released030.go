@@ -66,7 +66,8 @@ func (h handler030) Task(ctx context.Context, t ag.Task) (ag.TaskAnswer, error) 
 
 func status030(m ag.Manager) ag.Manager {
 	m = statusAs[manager030](m)
-	m.Version, m.Level = "0.3.0", 3
+	m.Version = "0.3.0"
+	m.Level = 3
 	return m
 }
 
@@ -82,7 +83,8 @@ func with030(p plan) plan {
 	d := p.dice("0.3.0")
 	k := d.IntN(3)
 	if k == 0 {
-		p.released, p.of020 = nil, nil
+		p.released = nil
+		p.of020 = nil
 	}
 	for i := range p.topology.modes {
 		if k == 0 || k == 1 && d.IntN(2) == 0 && !slices.Contains(p.released, i) && !slices.Contains(p.of020, i) {

@@ -41,7 +41,8 @@ func TestAManagerOf030AnswersAsThatRelease(t *testing.T) {
 	t.Parallel()
 	want := ag.Manager{Version: "0.3.0", Level: 3, Nonce: "run", Reaches: []string{"ag-0"}, Change: 7, Diagnostics: &ag.Diagnostics{System: 1}}
 	today := want
-	today.Version, today.Level = "9.0.0", 9
+	today.Version = "9.0.0"
+	today.Level = 9
 	if got := status030(today); !reflect.DeepEqual(got, want) {
 		t.Errorf("status %+v, want %+v", got, want)
 	}

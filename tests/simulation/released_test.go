@@ -110,7 +110,8 @@ func TestCI_APausedPrimaryFindsNoFollower(t *testing.T) {
 		if r := simulate(t, p, passwords(t), false); r.failed() {
 			t.Fatal(r.text())
 		}
-		if p.without = []string{"R11 reach"}; simulate(t, p, passwords(t), false).failed() {
+		p.without = []string{"R11 reach"}
+		if simulate(t, p, passwords(t), false).failed() {
 			return
 		}
 	}

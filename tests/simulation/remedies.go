@@ -57,14 +57,16 @@ func unpause(k *checker, a advice) step {
 // resumeOrRebuild resumes a suspended copy, on the primary first: what only it holds was given up with the order.
 // One that does not follow then is rebuilt.
 func resumeOrRebuild(k *checker, a advice) step {
-	p, n := k.c.primary(), k.c.node(a.block.Replica)
+	p := k.c.primary()
+	n := k.c.node(a.block.Replica)
 	if p == nil || n == nil || a.block.Reason != ag.ReasonCopySuspended || !strings.Contains(a.runbook, "SET HADR RESUME") {
 		return step{}
 	}
 	if s := k.reinit(a); n.resumed && s.do != nil {
 		return s
 	}
-	on, batch := n, ""
+	on := n
+	batch := ""
 	if strings.Contains(a.message, "resume it on "+p.name+" first") {
 		on = p
 	}
@@ -173,7 +175,9 @@ func failOver(k *checker, a advice) step {
 }
 
 func (k *checker) order(q v1alpha1.Request) {
-	q.ID, q.Kind, q.By = k.orderID(), v1alpha1.RequestFailover, "somebody"
+	q.ID = k.orderID()
+	q.Kind = v1alpha1.RequestFailover
+	q.By = "somebody"
 	k.c.api.annotate(v1alpha1.AnnotationRequest, q.String())
 }
 
@@ -207,7 +211,8 @@ func startEmpty(k *checker, a advice) step {
 var dropStatement = regexp.MustCompile(`run there: (DROP DATABASE \[\w+\])`)
 
 func dropCopy(k *checker, a advice) step {
-	m, n := dropStatement.FindStringSubmatch(a.message), k.c.node(a.block.Replica)
+	m := dropStatement.FindStringSubmatch(a.message)
+	n := k.c.node(a.block.Replica)
 	if m == nil || n == nil {
 		return step{}
 	}
@@ -229,7 +234,8 @@ var (
 
 // openCopy saves the data of a group that has no replica left to promote.
 func openCopy(k *checker, a advice) step {
-	found, explain := copyOutside.FindStringSubmatch(a.message), explainCommand.FindStringSubmatch(a.message)
+	found := copyOutside.FindStringSubmatch(a.message)
+	explain := explainCommand.FindStringSubmatch(a.message)
 	if found == nil || explain == nil || k.opened != nil || !k.noneToPromote() {
 		return step{}
 	}
@@ -258,7 +264,8 @@ func allowReseed(k *checker, a advice) step {
 // lowerDurability is for a group of which too few secondaries are left. All that are left have to come back.
 func lowerDurability(k *checker, a advice) step {
 	spec, all := k.c.api.group.Spec, k.c.topology.synchronousReplicas()
-	required, left := 0, all-1
+	required := 0
+	left := all - 1
 	if n := spec.RequiredSynchronizedSecondariesToCommit; n != nil {
 		required = int(*n)
 	} else if spec.Durability == v1alpha1.DurabilityRequired {
@@ -281,7 +288,8 @@ func lowerDurability(k *checker, a advice) step {
 	}
 	return step{what: "lowers the durability", do: func() {
 		k.c.changeSpec(func(s *v1alpha1.SQLServerAvailabilityGroupSpec) {
-			s.Durability, s.RequiredSynchronizedSecondariesToCommit = v1alpha1.DurabilityPreferred, nil
+			s.Durability = v1alpha1.DurabilityPreferred
+			s.RequiredSynchronizedSecondariesToCommit = nil
 		})
 		for _, n := range k.c.nodes {
 			if n.alive() && strings.Contains(a.runbook, "kubectl delete pod REPLICA") {

@@ -115,7 +115,8 @@ func TestRuleSurvey(t *testing.T) {
 		if which != "all" && !strings.Contains(";"+which+";", ";"+m.rule+";") {
 			continue
 		}
-		without, with := 0, ""
+		without := 0
+		with := ""
 		for seed := first; seed < first+tries; seed++ {
 			p := m.shaped(seed)
 			p.without = m.left()
@@ -126,7 +127,8 @@ func TestRuleSurvey(t *testing.T) {
 			if r := simulate(t, p, o, false); r.failed() {
 				with += fmt.Sprintf("\n    with it, seed %d: %s", seed, r.violations[0])
 			}
-			if p.without = nil; len(m.locks) == 0 {
+			p.without = nil
+			if len(m.locks) == 0 {
 				continue
 			}
 			if r := simulate(t, p, o, false); r.failed() {
@@ -139,7 +141,8 @@ func TestRuleSurvey(t *testing.T) {
 
 // TestOneRemoval traces one schedule of a removal: SIM_RULES names the rule, SIM_SEEDS the seed.
 func TestOneRemoval(t *testing.T) {
-	which, seed := os.Getenv("SIM_RULE"), os.Getenv("SIM_SEEDS")
+	which := os.Getenv("SIM_RULE")
+	seed := os.Getenv("SIM_SEEDS")
 	if which == "" {
 		t.Skip("SIM_RULE is not set")
 	}

@@ -135,7 +135,8 @@ func (q *queue) passed(r *agops.Report, err error) time.Duration {
 	q.c.recordPass(r, err)
 	if v.For > 0 {
 		q.w.say(q.name, "rests for %s", v.For.Round(time.Second))
-		q.restsSince, q.renew = q.w.now(), r.Policy.Timing.Renew
+		q.restsSince = q.w.now()
+		q.renew = r.Policy.Timing.Renew
 	} else if v.Why != "" && q.c.faults.plan.rest > 2*time.Second {
 		q.w.say(q.name, "awake: %s", v.Why)
 	}
@@ -198,7 +199,8 @@ func (q *queue) deliver() {
 		}
 		q.renewed = q.w.now()
 	}
-	q.group, q.lease = a.group, a.lease
+	q.group = a.group
+	q.lease = a.lease
 	if a.behind > 0 && q.pods != a.podsSeen {
 		q.deliverSoon(time.Second) // the cache gets the change later, and that is an event too
 		return
@@ -219,7 +221,8 @@ func (q *queue) readOverdue(ctx context.Context) {
 	api := &kube{p: q.proc, a: q.c.api}
 	for pause := time.Second; q.sleep(pause); {
 		q.w.mu.Lock()
-		known, rests := q.lease, q.restsSince > 0 && !q.c.topology.none
+		known := q.lease
+		rests := q.restsSince > 0 && !q.c.topology.none
 		pause = q.renewed + resting.LeaseOverdue(q.renew) - q.w.now()
 		q.w.mu.Unlock()
 		if pause > 0 {

@@ -32,7 +32,9 @@ func (t *restTally) add(o restTally) {
 	if t.woken == nil {
 		t.woken = map[string]int{}
 	}
-	t.passes, t.length, t.compared = t.passes+o.passes, t.length+o.length, t.compared+o.compared
+	t.passes = t.passes + o.passes
+	t.length = t.length + o.length
+	t.compared = t.compared + o.compared
 	for why, n := range o.woken {
 		t.woken[why] += n
 	}
@@ -106,7 +108,8 @@ func (c *cluster) examineNumber(s ag.Snapshot, r *ag.Replica) {
 		c.resting.numbers[r.Name] = e
 	}
 	if !e.now.Equal(state) || s.ObservedAt.Sub(e.seen) > longestUnseen {
-		e.now, e.since = state, s.ObservedAt
+		e.now = state
+		e.since = s.ObservedAt
 	}
 	e.seen = s.ObservedAt
 	if s.ObservedAt.Sub(e.since) < numberWithin || e.settled != nil && e.settled.Equal(state) {

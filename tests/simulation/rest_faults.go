@@ -60,9 +60,11 @@ const stuckNumber = 1
 func (g *glanceFaults) status(m ag.Manager) ag.Manager {
 	switch {
 	case g.uncounted:
-		m.Change, m.MeasuredAgo = 0, 0
+		m.Change = 0
+		m.MeasuredAgo = 0
 	case g.stuck && m.Change > 0:
-		m.Change, m.MeasuredAgo = stuckNumber, 0
+		m.Change = stuckNumber
+		m.MeasuredAgo = 0
 	}
 	return m
 }
@@ -115,9 +117,11 @@ func (k *kept) swallows(ctx context.Context) error {
 
 // Glance implements rest.Managers.
 func (l *links) Glance(ctx context.Context, _ ag.Key, replica string, _ ag.Pod, change int64) (ag.Glance, error) {
-	n, w := l.c.node(replica), l.c.w
+	n := l.c.node(replica)
+	w := l.c.w
 	v, err := l.p.call(ctx, n.host, n.managerStation(), kindManager, nil, n.managerProc, func(back reply) {
-		m, before := n.manager, n.glances
+		m := n.manager
+		before := n.glances
 		stuck := ag.Glance{Nonce: n.nonce(), Change: stuckNumber}
 		m.spawn(func(ctx context.Context) {
 			g := stuck

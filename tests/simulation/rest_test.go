@@ -18,7 +18,8 @@ const neverRests = 2 * time.Second
 // watchedUntil is a plan for three replicas whose controller has watches. It ends at that time, healed or not.
 func watchedUntil(end, interval time.Duration, faults ...fault) plan {
 	p := ordinaryWith(2, slices.Concat(faults, []fault{{at: end, what: "end"}})...)
-	p.rest, p.strict = interval, false
+	p.rest = interval
+	p.strict = false
 	return p
 }
 
@@ -44,7 +45,8 @@ func TestTenMinutesAtRestCostAPassAMinute(t *testing.T) {
 			if r.failed() || len(passes) < minutes || len(passes) > minutes*12/10 {
 				t.Fatalf("%d passes in %d minutes\n%s", len(passes), minutes, r.text())
 			}
-			before, last := r.passes[len(r.passes)-len(passes)-1], passes[len(passes)-1]
+			before := r.passes[len(r.passes)-len(passes)-1]
+			last := passes[len(passes)-1]
 			if before.logins == 0 || before.writes == 0 || last.logins != before.logins || last.writes != before.writes {
 				t.Errorf("logins went from %d to %d, and writes other than renewals from %d to %d", before.logins, last.logins, before.writes, last.writes)
 			}
@@ -65,7 +67,10 @@ func TestEveryKindOfGroupRests(t *testing.T) {
 		add(top.name, func(p *plan) { p.topology = top })
 	}
 	add("clusterType NONE", func(p *plan) { p.topology.none = true })
-	add("managers of three releases", func(p *plan) { p.released, p.of020 = []int{0}, []int{1} })
+	add("managers of three releases", func(p *plan) {
+		p.released = []int{0}
+		p.of020 = []int{1}
+	})
 	for name, p := range plans {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -60,7 +60,8 @@ func passwords(t testing.TB) config.Options {
 	t.Helper()
 	o := config.DefaultOptions()
 	dir := t.TempDir()
-	o.OperatorPasswordFile, o.SAPasswordFile = filepath.Join(dir, "password"), filepath.Join(dir, "sa")
+	o.OperatorPasswordFile = filepath.Join(dir, "password")
+	o.SAPasswordFile = filepath.Join(dir, "sa")
 	for name, text := range map[string]string{o.OperatorPasswordFile: operatorPassword, o.SAPasswordFile: saPassword} {
 		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
@@ -127,16 +128,24 @@ func runPlan(w *world, p plan, o config.Options) result {
 		r.exam = c.backups.results
 	}
 	r.simulated = w.now()
-	r.violations, r.limits = c.check.violations, c.check.limit.met
+	r.violations = c.check.violations
+	r.limits = c.check.limit.met
 	r.forced = c.check.histories.tally
-	r.commits, r.promotions, r.gap, r.digest = c.check.commits, c.check.promotions, c.check.gap, w.digest
-	r.lease, r.status, r.verdicts = c.api.lease, c.api.group.Status, c.check.verdicts
+	r.commits = c.check.commits
+	r.promotions = c.check.promotions
+	r.gap = c.check.gap
+	r.digest = w.digest
+	r.lease = c.api.lease
+	r.status = c.api.group.Status
+	r.verdicts = c.check.verdicts
 	if l := c.faults.leader(); l != nil {
 		r.seen = l.report.Snapshot
 	}
 	r.certificates = c.countCertificates()
-	r.lost, r.kept = c.check.lag.lost, c.faults.kept
-	r.rests, r.passes = c.resting.tally, c.resting.passes
+	r.lost = c.check.lag.lost
+	r.kept = c.faults.kept
+	r.rests = c.resting.tally
+	r.passes = c.resting.passes
 	r.outages = c.check.outages.list()
 	c.kill()
 	w.mu.Unlock()

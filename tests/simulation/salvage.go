@@ -39,7 +39,8 @@ func (k *checker) onVolumes() map[int64]bool {
 
 // lookForLost compares what was lost with what the volumes hold; mu is held.
 func (k *checker) lookForLost(kept map[int64]bool) {
-	gone, example := 0, int64(0)
+	gone := 0
+	example := int64(0)
 	for v := range k.salvage.lost {
 		if !kept[v] && !k.salvage.givenUp[v] {
 			gone++

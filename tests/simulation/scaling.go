@@ -122,7 +122,8 @@ func (c *cluster) crashAfter(from *proc, on *node, sql string) {
 
 // unscaled says which removal has not completed, or "". A machine that never returns can block one.
 func (h *healing) unscaled(v groupView) string {
-	c, g := h.k.c, h.k.c.api.group
+	c := h.k.c
+	g := h.k.c.api.group
 	if !c.scaling.begun {
 		return ""
 	}

@@ -101,7 +101,9 @@ func TestAHungSeedingIsRestartedSoon(t *testing.T) {
 	t.Parallel()
 	sample(t, 1, 2)
 	p := ordinaryWith(2, fault{at: quiet + 2*time.Second, what: "move", who: "node:3"})
-	p.topology.modes, p.timings.SeedStep, p.readings.SeedingHangs = syncs(5), 2*time.Second, true
+	p.topology.modes = syncs(5)
+	p.timings.SeedStep = 2 * time.Second
+	p.readings.SeedingHangs = true
 	r := simulate(t, p, passwords(t), true)
 	if r.failed() || !slices.ContainsFunc(r.trace, func(l string) bool { return strings.Contains(l, "seed again to") }) {
 		t.Error(r.text())
@@ -128,7 +130,8 @@ func TestCI_FaultsDuringTheFirstSeeding(t *testing.T) {
 		t.Run(strconv.Itoa(i), func(t *testing.T) {
 			sample(t, i, 30)
 			p := ordinaryPlan(uint64(103_000 + 16*(i/2) + []int{15, 5}[i%2]))
-			p.timings.SeedStep, p.readings.SeedingHangs = 2*time.Second, i%3 > 0
+			p.timings.SeedStep = 2 * time.Second
+			p.readings.SeedingHangs = i%3 > 0
 			if len(p.topology.modes) < 4 {
 				t.Fatalf("the schedule has the topology %s", p.topology.name)
 			}

@@ -58,7 +58,8 @@ func (s *server) end(polite bool) {
 		return
 	}
 	s.proc.kill()
-	s.listen, s.endedOutlawed = false, s.node.outlaw
+	s.listen = false
+	s.endedOutlawed = s.node.outlaw
 	s.setRole("")
 	for _, c := range s.conns {
 		c.lost()

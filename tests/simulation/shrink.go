@@ -75,7 +75,9 @@ func shrink(t *testing.T, full plan, r result, o config.Options) result {
 			}
 			x := simulateOrRecover(t, full.only(fewer), o, false)
 			if x.failed() && strings.HasPrefix(x.violations[0], kind+":") {
-				keep, r, changed = fewer, x, true
+				keep = fewer
+				r = x
+				changed = true
 			}
 		}
 	}

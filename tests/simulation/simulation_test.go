@@ -225,7 +225,10 @@ func (b batch) run(t *testing.T, seeds []uint64) map[uint64]string {
 	var next atomic.Int64
 	var mu sync.Mutex
 	var simulated time.Duration
-	commits, promotions, failed, limited := 0, 0, 0, 0
+	commits := 0
+	promotions := 0
+	failed := 0
+	limited := 0
 	var exams examResults
 	var rests restTally
 	var forced forcedTally

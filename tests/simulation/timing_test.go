@@ -43,7 +43,8 @@ func TestALongerTimingWithManagersThatDoNotReportTheirs(t *testing.T) {
 	t.Parallel()
 	p := ordinaryWith(2, fault{at: quiet, what: "lengthen", other: "lease"}, fault{at: quiet + 5*time.Second, what: "move", who: "node:1"},
 		fault{at: quiet + 25*time.Second, what: "isolate", who: "node:1", length: 90 * time.Second})
-	p.released, p.without = []int{0, 1, 2}, []string{noPromise}
+	p.released = []int{0, 1, 2}
+	p.without = []string{noPromise}
 	r := simulate(t, p, passwords(t), testing.Verbose())
 	if h := r.status.History; r.failed() || h[0].From != "ag1-1" {
 		t.Errorf("history %+v\n%s", h, r.text())

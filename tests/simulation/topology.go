@@ -87,9 +87,14 @@ func (t topology) written() []string {
 // resource is the custom resource of this topology, with the API server's defaults.
 func (t topology) resource() *v1alpha1.SQLServerAvailabilityGroup {
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
-	g.Namespace, g.Name, g.UID, g.ResourceVersion = namespace, groupName, groupUID, "1"
-	g.Spec.AcceptEula, g.Spec.Edition = "Y", "Developer"
-	g.Spec.Port, g.Spec.EndpointPort = v1alpha1.PortTDS, v1alpha1.PortEndpoint
+	g.Namespace = namespace
+	g.Name = groupName
+	g.UID = groupUID
+	g.ResourceVersion = "1"
+	g.Spec.AcceptEula = "Y"
+	g.Spec.Edition = "Developer"
+	g.Spec.Port = v1alpha1.PortTDS
+	g.Spec.EndpointPort = v1alpha1.PortEndpoint
 	g.Spec.TerminationGracePeriodSeconds = 60
 	g.Spec.ClusterType = v1alpha1.ClusterTypeExternal
 	if t.none {
@@ -111,7 +116,8 @@ func (t topology) resource() *v1alpha1.SQLServerAvailabilityGroup {
 		g.Spec.Durability = v1alpha1.DurabilityRequired
 	}
 	g.Spec.RequiredSynchronizedSecondariesToCommit = t.k
-	g.Spec.RelaxAfterSeconds, g.Spec.MaxSwitchoverDelaySeconds = 15, 60
+	g.Spec.RelaxAfterSeconds = 15
+	g.Spec.MaxSwitchoverDelaySeconds = 60
 	g.Spec.AutomaticFailover = v1alpha1.AutomaticFailoverSpec{
 		FailoverThresholdSeconds: 30, HealthThreshold: "system", HealthCheckIntervalSeconds: 10, HealthCheckTimeoutSeconds: 15, HealthCheckFailures: 2,
 		FailsafeHoldOffSeconds: 300, ForceFailoverGracePeriodSeconds: 300, MinTimeBetweenFailoversSeconds: 60, PrimaryStabilityWindowSeconds: 300,

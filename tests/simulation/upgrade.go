@@ -45,7 +45,8 @@ func (i *injector) upgrading(f fault, n *node) bool {
 		c.upgrade = &upgrade{c: c, old: old, new: old + 1, scripts: f.length, opened: map[*engine.Disk]int{}, image: map[*node]int{}}
 		for _, n := range c.nodes {
 			n.config.Major, c.upgrade.opened[n.disk], c.upgrade.image[n] = old, old, old
-			n.config.Readings.NewerCopyOnline, n.config.Readings.OlderCopySuspends = f.other == "online", f.other == "suspends"
+			n.config.Readings.NewerCopyOnline = f.other == "online"
+			n.config.Readings.OlderCopySuspends = f.other == "suspends"
 		}
 		c.upgrade.record(versionOf(old))
 	case f.what == "rollout" && c.upgrade == nil: // no pod has the new image, which is of the same version
@@ -76,7 +77,8 @@ func (u *upgrade) record(version string) {
 // newPod gives a pod the image of the spec.
 func (u *upgrade) newPod(n *node) {
 	if u != nil {
-		n.config.Major, u.image[n] = u.new, u.new
+		n.config.Major = u.new
+		u.image[n] = u.new
 	}
 }
 

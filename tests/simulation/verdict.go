@@ -45,7 +45,8 @@ func (k *checker) struck(f fault, n *node) {
 	}
 	v := &k.verdicts
 	if v.troubled == nil {
-		v.troubled, v.faultEnds = map[*host]time.Duration{}, map[*host][]time.Duration{}
+		v.troubled = map[*host]time.Duration{}
+		v.faultEnds = map[*host][]time.Duration{}
 	}
 
 	end := min(k.c.w.now()+f.length, k.c.faults.plan.heal)
@@ -93,7 +94,8 @@ func (k *checker) judged(by *controller, w ag.Writes) {
 	}
 	v.by = by.proc
 	if n := len(v.states); n == 0 || v.states[n-1] != w.State || v.reasons[n-1] != w.Why {
-		v.states, v.reasons = append(v.states, w.State), append(v.reasons, w.Why)
+		v.states = append(v.states, w.State)
+		v.reasons = append(v.reasons, w.Why)
 		k.c.w.say(by.name, "verdict %s: %s", w.State, w.Why)
 	}
 }

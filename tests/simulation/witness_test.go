@@ -20,7 +20,10 @@ func TestAWitnessIsNotRemovedFromThePrimaryAlone(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c.topology, c.change, c.promotions, c.gap = withWitness, between, 1, noPause
+			c.topology = withWitness
+			c.change = between
+			c.promotions = 1
+			c.gap = noPause
 			c.run(t)
 		})
 	}

@@ -14,6 +14,7 @@ func TestWorkload_OneLargeDatabaseIsRebuiltFromTheStore(t *testing.T) {
 	sample(t, 1, 2)
 	rebuildCase{faults: []fault{{at: 28 * time.Minute, what: "lose-volume", who: "node:2", length: 5 * time.Second}}, restores: 1, change: func(p *plan) {
 		p.size.gigabytes, p.backups.volume, p.backups.rate, p.timings.BackupGigabyte = 2048, 3640<<30, 2<<30, gigabyteAt(4096)
-		p.backups.firstFull, p.topology.secondDatabase = 9*time.Minute, false
+		p.backups.firstFull = 9 * time.Minute
+		p.topology.secondDatabase = false
 	}}.run(t)
 }

@@ -28,7 +28,9 @@ func oneLarge(faults ...fault) plan {
 		all = append(all, f)
 	}
 	p := ordinaryWith(2, all...)
-	p.class, p.topology.secondDatabase, p.size = "", false, &size{gigabytes: 2048, rate: 20, measured: true, patient: true}
+	p.class = ""
+	p.topology.secondDatabase = false
+	p.size = &size{gigabytes: 2048, rate: 20, measured: true, patient: true}
 	p.timings.SeedGigabyte = gigabyteAt(1200)
 	p.timings.Costs = engine.Costs{ShipGigabyte: gigabyteAt(1200), RedoGigabyte: gigabyteAt(50), UndoGigabyte: gigabyteAt(50)}
 	return p
@@ -37,7 +39,10 @@ func oneLarge(faults ...fault) plan {
 // hundred has a hundred databases with clients. The first has 20 GB, and a burst that leaves it 40 s of redo.
 func hundred(faults ...fault) plan {
 	p := oneLarge(faults...)
-	p.topology.tenants, p.topology.tenantsWrite, p.size.gigabytes, p.size.rate = 99, true, 20, 2
+	p.topology.tenants = 99
+	p.topology.tenantsWrite = true
+	p.size.gigabytes = 20
+	p.size.rate = 2
 	p.faults[0].other = "150"
 	return p
 }
@@ -76,7 +81,8 @@ func TestCI_Workload_OneLargeDatabase(t *testing.T) {
 	long.OnlyCI(t, takesSeconds)
 
 	cases := workloadCases(200 * time.Second) // beside the steady load
-	crash, switchover := cases[0], cases[1]
+	crash := cases[0]
+	switchover := cases[1]
 	rebuild := fault{at: -19 * time.Second, what: "transaction", who: "primary", other: "100", length: 30 * time.Second}
 	for _, c := range []workloadCase{crash, switchover} {
 		cases = append(cases,
@@ -85,7 +91,10 @@ func TestCI_Workload_OneLargeDatabase(t *testing.T) {
 	}
 	cases = append(cases,
 		crash.with("over an hour of reverting", func(p *plan) { p.timings.UndoGigabyte = 35 * time.Minute }, rebuild),
-		switchover.with("rollback before the role", func(p *plan) { p.timings.UndoGigabyte, p.readings.RollbackBeforeRole = 3*time.Minute, true }, rebuild))
+		switchover.with("rollback before the role", func(p *plan) {
+			p.timings.UndoGigabyte = 3 * time.Minute
+			p.readings.RollbackBeforeRole = true
+		}, rebuild))
 	for i, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -126,7 +135,9 @@ func downtimeOf(name string, outages []outage) downtime {
 	d := downtime{database: name}
 	for _, o := range outages {
 		if o.database == name {
-			d.outages, d.own, d.added = d.outages+1, d.own+o.own, d.added+o.to-o.from-o.own
+			d.outages = d.outages + 1
+			d.own = d.own + o.own
+			d.added = d.added + o.to - o.from - o.own
 		}
 	}
 	return d

@@ -65,7 +65,8 @@ func (h *eventHeap) push(e event) {
 
 func (h *eventHeap) pop() event {
 	l := *h
-	first, last := l[0], l[len(l)-1]
+	first := l[0]
+	last := l[len(l)-1]
 	l[len(l)-1] = event{}
 	l = l[:len(l)-1]
 	*h = l
@@ -283,8 +284,10 @@ func (p *proc) thaw() {
 		return
 	}
 	p.frozen = false
-	backlog, waiting := p.backlog, p.waiting
-	p.backlog, p.waiting = nil, nil
+	backlog := p.backlog
+	waiting := p.waiting
+	p.backlog = nil
+	p.waiting = nil
 	d := time.Duration(0)
 	for _, f := range backlog {
 		d += time.Microsecond
@@ -301,13 +304,15 @@ func (p *proc) kill() {
 	if p.dead {
 		return
 	}
-	p.dead, p.frozen = true, false
+	p.dead = true
+	p.frozen = false
 	p.cancel()
 	for _, c := range p.waiting {
 		close(c)
 	}
 	backlog := p.backlog
-	p.waiting, p.backlog = nil, nil
+	p.waiting = nil
+	p.backlog = nil
 	for _, f := range backlog {
 		f() // finds the process dead
 	}

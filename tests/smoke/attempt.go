@@ -38,7 +38,8 @@ func (a *attempt) try(f func(*attempt)) (outcome, string) {
 }
 
 func (a *attempt) end(o outcome, why string) {
-	a.outcome, a.why = o, why
+	a.outcome = o
+	a.why = why
 	runtime.Goexit()
 }
 
@@ -62,7 +63,8 @@ func (a *attempt) call(ctx context.Context, env []string, args ...string) (strin
 	fmt.Fprintf(a.log, "\n%s $ kubectl mssql%s\n", time.Now().UTC().Format(time.TimeOnly), cmdline.QuoteAll(args))
 	var out, said strings.Builder
 	cmd := a.Plugin(ctx, io.MultiWriter(a.log, &said), args...)
-	cmd.Stdout, cmd.Env = io.MultiWriter(a.log, &out), append(cmd.Env, env...)
+	cmd.Stdout = io.MultiWriter(a.log, &out)
+	cmd.Env = append(cmd.Env, env...)
 	if err := cmd.Run(); err != nil {
 		lines := strings.Split(strings.TrimSpace(out.String()+said.String()), "\n")
 		return "", fmt.Errorf("kubectl mssql%s: %w\n%s", cmdline.QuoteAll(args), err, strings.Join(lines[max(0, len(lines)-12):], "\n"))

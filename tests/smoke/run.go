@@ -61,10 +61,13 @@ func (r *run) all(ctx context.Context, steps []step) error {
 func (r *run) one(ctx context.Context, res *result, last bool) {
 	limited, cancel := context.WithTimeout(ctx, stepLimit)
 	defer cancel()
-	a, begin := &attempt{run: r, ctx: limited, name: res.name, log: &transcript{}}, time.Now()
+	a := &attempt{run: r, ctx: limited, name: res.name, log: &transcript{}}
+	begin := time.Now()
 	outcome, why := a.try(res.run)
-	if res.took = time.Since(begin); ctx.Err() == nil {
-		res.outcome, res.why = outcome, why
+	res.took = time.Since(begin)
+	if ctx.Err() == nil {
+		res.outcome = outcome
+		res.why = why
 	}
 	r.suspect = r.suspect || outcome == failed
 

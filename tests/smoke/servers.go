@@ -24,7 +24,8 @@ import (
 // is a new group: the old one can look healthy and still have a request that blocks the next.
 func (a *attempt) group() string {
 	if a.suspect {
-		a.current, a.suspect = "", false
+		a.current = ""
+		a.suspect = false
 	}
 	a.removeServers(a.current)
 	if a.current == "" {

@@ -113,7 +113,8 @@ func TestChoose(t *testing.T) {
 }
 
 func TestSteps_NeedEarlierOnesAndAreDocumented(t *testing.T) {
-	all, page := steps(), printed.Read(t, "docs/contributing/trying.md")
+	all := steps()
+	page := printed.Read(t, "docs/contributing/trying.md")
 	for i, s := range all {
 		for _, name := range s.needs {
 			if !slices.ContainsFunc(all[:i], func(e step) bool { return e.name == name }) {

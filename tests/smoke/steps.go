@@ -50,7 +50,8 @@ func choose(all []step, list string) ([]step, error) {
 	}
 	var names []string
 	for _, s := range slices.Backward(all) {
-		if names = slices.Insert(names, 0, s.name); slices.Contains(wanted, s.name) {
+		names = slices.Insert(names, 0, s.name)
+		if slices.Contains(wanted, s.name) {
 			wanted = append(wanted, s.needs...)
 		}
 	}

@@ -46,7 +46,8 @@ func load(a *attempt) {
 }
 
 func initScript(a *attempt) {
-	g, script := a.group(), filepath.Join(a.scratch, "schema.sql")
+	g := a.group()
+	script := filepath.Join(a.scratch, "schema.sql")
 	a.must(os.WriteFile(script, []byte(a.createTable()+"\nGO\nINSERT INTO "+a.table()+" (id) VALUES (1), (2)\n"), 0o600))
 	a.change("database", "add", g, "scripted", "--init", script)
 	a.replicated(g, "scripted", "1 2")

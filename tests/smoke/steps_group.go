@@ -114,7 +114,8 @@ func rotatePasswords(a *attempt) {
 
 func rotateCertificates(a *attempt) {
 	const inUse = "SELECT c.name FROM sys.database_mirroring_endpoints AS e JOIN sys.certificates AS c ON c.certificate_id = e.certificate_id"
-	g, before := a.group(), map[string]string{}
+	g := a.group()
+	before := map[string]string{}
 	a.begin(g)
 	for _, replica := range a.replicas(g) {
 		before[replica] = a.sql(g, "master", inUse, "--replica", replica)

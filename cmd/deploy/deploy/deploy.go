@@ -66,7 +66,8 @@ func (b builder) compile(ctx context.Context, architecture string) (string, erro
 func Run(ctx context.Context, o Options) error {
 	report := ui.NewProgress(o.Streams, clock.RealClock{}, false)
 	defer report.Stop()
-	o.Registry, o.PullSecret = strings.TrimSpace(o.Registry), strings.TrimSpace(o.PullSecret)
+	o.Registry = strings.TrimSpace(o.Registry)
+	o.PullSecret = strings.TrimSpace(o.PullSecret)
 	err := o.run(ctx, report)
 	if err != nil && ctx.Err() != nil && !exit.IsSilent(err) {
 		return exit.Errorf(exit.Interrupted, "run the same command again to continue", "interrupted before the operator was changed")
@@ -171,7 +172,8 @@ func (o *Options) destination(ctx context.Context, c cluster, report *ui.Progres
 // runPlugin passes the plugin's output and exit code on.
 func (o *Options) runPlugin(ctx context.Context, args []string, out, errOut io.Writer) error {
 	cmd := exec.CommandContext(ctx, o.Plugin, args...)
-	cmd.Stdout, cmd.Stderr = out, errOut
+	cmd.Stdout = out
+	cmd.Stderr = errOut
 	err := cmd.Run()
 	if err != nil && cmd.ProcessState != nil && cmd.ProcessState.ExitCode() > 0 {
 		return exit.Silent(exit.Code(cmd.ProcessState.ExitCode()))

@@ -110,7 +110,8 @@ func (b *bench) install(t *testing.T, image string) {
 func (b *bench) installIn(t *testing.T, namespace, image string) {
 	t.Helper()
 	o := manifests.Default()
-	o.Namespace, o.Image = namespace, image
+	o.Namespace = namespace
+	o.Image = image
 	objects, err := manifests.Render(o)
 	if err != nil {
 		t.Fatal(err)
@@ -124,7 +125,8 @@ func (b *bench) installIn(t *testing.T, namespace, image string) {
 
 func TestRun_PushesBothArchitecturesOnceAndInstallsByDigest(t *testing.T) {
 	b := newBench(t)
-	b.PullSecret, b.Args = "registry ", append(b.Args, "--preflight=false")
+	b.PullSecret = "registry "
+	b.Args = append(b.Args, "--preflight=false")
 	b.api.Add(t, &corev1.Namespace{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Namespace"}, ObjectMeta: metav1.ObjectMeta{Name: "sales"}})
 	plugin, said, err := b.run(t)
 	m := regexp.MustCompile(`^install --image (\S+/team/kubectl-mssql:0\.3\.0_[0-9a-f]{12}@sha256:[0-9a-f]{64}) --image-pull-secret registry --replicas 1 `).FindStringSubmatch(plugin)
@@ -198,11 +200,14 @@ func TestRun_ReportsMistakesBeforeItCompiles(t *testing.T) {
 		"another architecture":     {spoil: func(b *bench) { b.Architectures = []string{"x86_64"} }, want: `ARCHS=amd64`},
 		"a password as the Secret": {spoil: func(b *bench) { b.PullSecret = password }, want: `not a password`},
 		"a dry run":                {spoil: func(b *bench) { b.Args = append(b.Args, "--dry-run=server") }, want: `would still push`},
-		"a mistyped flag":          {spoil: func(b *bench) { b.PullSecret, b.Args = "registry", append(b.Args, "--typo") }, want: `unknown flag`},
-		"two slashes":              {spoil: func(b *bench) { b.Registry = b.host + "//team" }, want: `is not the name of a registry`},
-		"an operator elsewhere":    {spoil: func(b *bench) { b.installIn(t, "dba", "example.com/kubectl-mssql:0.2.0") }, want: `ARGS='-n dba'`},
-		"no registry":              {spoil: func(b *bench) { b.Registry = "" }, want: `need a registry .*\nhint: make deploy REGISTRY=`},
-		"a newer operator":         {spoil: func(b *bench) { b.install(t, "example.com/kubectl-mssql:0.4.0_0123456789ab") }, want: `cannot downgrade the operator from version 0.4.0 to 0.3.0`},
+		"a mistyped flag": {spoil: func(b *bench) {
+			b.PullSecret = "registry"
+			b.Args = append(b.Args, "--typo")
+		}, want: `unknown flag`},
+		"two slashes":           {spoil: func(b *bench) { b.Registry = b.host + "//team" }, want: `is not the name of a registry`},
+		"an operator elsewhere": {spoil: func(b *bench) { b.installIn(t, "dba", "example.com/kubectl-mssql:0.2.0") }, want: `ARGS='-n dba'`},
+		"no registry":           {spoil: func(b *bench) { b.Registry = "" }, want: `need a registry .*\nhint: make deploy REGISTRY=`},
+		"a newer operator":      {spoil: func(b *bench) { b.install(t, "example.com/kubectl-mssql:0.4.0_0123456789ab") }, want: `cannot downgrade the operator from version 0.4.0 to 0.3.0`},
 	} {
 		b := newBench(t)
 		c.spoil(b)
@@ -242,7 +247,8 @@ func TestRun_LoadsTheImageIntoALocalCluster(t *testing.T) {
 		b.Registry = ""
 		b.Args = []string{"--kubeconfig", write(t, filepath.Join(b.dir, "local"), fmt.Sprintf(
 			"{current-context: renamed, contexts: [{name: renamed, context: {cluster: k3d-dev}}], clusters: [{name: k3d-dev, cluster: {server: %q}}]}", b.api.URL()))}
-		c.node.TypeMeta, c.node.Status.NodeInfo.Architecture = metav1.TypeMeta{APIVersion: "v1", Kind: "Node"}, "arm64"
+		c.node.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "Node"}
+		c.node.Status.NodeInfo.Architecture = "arm64"
 		b.api.Add(t, &c.node)
 		t.Setenv("PATH", b.dir)
 		if _, said, err := b.run(t); err == nil || !strings.Contains(said, "install "+tool) {

@@ -49,7 +49,8 @@ func (i *Images) StorePullSecret(ctx context.Context, namespace string) error {
 		return nil
 	}
 	c := i.cluster
-	c.operatorNamespace, c.userNamespace = namespace, namespace
+	c.operatorNamespace = namespace
+	c.userNamespace = namespace
 	secret, err := planPullSecret(ctx, c, i.builder.PullSecret, i.registry)
 	if err != nil {
 		return err

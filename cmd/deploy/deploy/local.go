@@ -60,12 +60,15 @@ func loaderOf(node *corev1.Node, cluster string) *local {
 	k3d, isK3d := strings.CutPrefix(cluster, "k3d-")
 	switch {
 	case isKind && len(parts) == 3:
-		l.tool, l.args = "kind", []string{"load", "image-archive", "--name", parts[1]}
+		l.tool = "kind"
+		l.args = []string{"load", "image-archive", "--name", parts[1]}
 		l.env = []string{"KIND_EXPERIMENTAL_PROVIDER=" + parts[0]} // kind would ask Docker wherever that is installed too
 	case profile != "":
-		l.tool, l.args = "minikube", []string{"image", "load", "--profile", profile}
+		l.tool = "minikube"
+		l.args = []string{"image", "load", "--profile", profile}
 	case isK3d && strings.HasPrefix(node.Name, cluster+"-"):
-		l.tool, l.args = "k3d", []string{"image", "import", "--cluster", k3d}
+		l.tool = "k3d"
+		l.args = []string{"image", "import", "--cluster", k3d}
 	default:
 		return nil
 	}
@@ -106,7 +109,9 @@ func (l *local) load(ctx context.Context, b builder, label string, image v1.Imag
 	cmd := exec.CommandContext(ctx, l.tool, append(l.args, archive.Name())...)
 	// What the tool prints is always shown: k3d and minikube report some failures there and still exit with 0.
 	b.report.Stop()
-	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), l.env...), b.Streams.ErrOut, b.Streams.ErrOut
+	cmd.Env = append(os.Environ(), l.env...)
+	cmd.Stdout = b.Streams.ErrOut
+	cmd.Stderr = b.Streams.ErrOut
 	if err := cmd.Run(); err != nil {
 		return "", exit.Errorf(exit.Unexpected, "its messages above say why; to repeat it: "+cmd.String(), "%s cannot load the image: %w", l.tool, err)
 	}

@@ -125,7 +125,8 @@ func (r *registry) push(ctx context.Context, b builder, label string, m manifest
 		b.report.Done("unchanged: the registry already has %s", image)
 		return image, nil
 	}
-	updates, shown := make(chan v1.Update, 16), make(chan struct{})
+	updates := make(chan v1.Update, 16)
+	shown := make(chan struct{})
 	go func() {
 		defer close(shown)
 		for u := range updates { // the library closes the channel

@@ -124,7 +124,8 @@ func (t *table) field(path string, schema apiextensionsv1.JSONSchemaProps, requi
 		t.rows.WriteString("  |")
 	}
 	fmt.Fprintf(&t.rows, " %s |\n", cell(text(schema.Description)))
-	inner, element := schema, typ
+	inner := schema
+	element := typ
 	for inner.Type == "array" && inner.Items != nil && inner.Items.Schema != nil {
 		t.check(inner)
 		inner, element, path = *inner.Items.Schema, elem(element), path+"[]"

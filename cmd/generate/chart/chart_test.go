@@ -77,21 +77,26 @@ monitoring: true
 replicas: 3
 logLevel: debug
 `, options: func(o *manifests.Options) {
-		o.Image, o.ImagePullPolicy = "registry.example.com:5000/mirror/kubectl-mssql:1.2.3", corev1.PullAlways
+		o.Image = "registry.example.com:5000/mirror/kubectl-mssql:1.2.3"
+		o.ImagePullPolicy = corev1.PullAlways
 		o.ImagePullSecrets = []string{"mirror", "second"}
 		o.NodeSelector = map[string]string{"pool": "infra", "example.com/zone": "1"}
 		o.Tolerations = []corev1.Toleration{
 			{Key: "dedicated", Operator: corev1.TolerationOpEqual, Value: "infra", Effect: corev1.TaintEffectNoSchedule},
 			{Operator: corev1.TolerationOpExists},
 		}
-		o.NetworkPolicy, o.Monitoring, o.Replicas, o.LogLevel = true, true, 3, "debug"
+		o.NetworkPolicy = true
+		o.Monitoring = true
+		o.Replicas = 3
+		o.LogLevel = "debug"
 	}},
 	"watched namespaces, one of digits and one given twice, beside another installation": {values: `
 watchNamespaces: [sales, "2024", sales, crm]
 replicas: 1
 monitoring: true
 `, options: func(o *manifests.Options) {
-		o.Namespace, o.Monitoring = "mssql-sales", true
+		o.Namespace = "mssql-sales"
+		o.Monitoring = true
 		o.WatchNamespaces = []string{"sales", "2024", "sales", "crm"}
 		o.Replicas = 1
 	}},
@@ -99,8 +104,10 @@ monitoring: true
 image: {digest: "sha256:` + digest + `", pullPolicy: Never}
 logLevel: error
 `, options: func(o *manifests.Options) {
-		o.Namespace, o.LogLevel = "42", "error"
-		o.Image, o.ImagePullPolicy = manifests.Repository+"@sha256:"+digest, corev1.PullNever
+		o.Namespace = "42"
+		o.LogLevel = "error"
+		o.Image = manifests.Repository + "@sha256:" + digest
+		o.ImagePullPolicy = corev1.PullNever
 	}},
 	"an image by tag and digest": {values: `
 image: {tag: "0.9.0", digest: "sha256:` + digest + `"}
@@ -175,7 +182,8 @@ func comparable(t *testing.T, u *unstructured.Unstructured) map[string]any {
 func withoutHelm(t *testing.T, u *unstructured.Unstructured) *unstructured.Unstructured {
 	t.Helper()
 	u = u.DeepCopy()
-	labels, annotations := u.GetLabels(), u.GetAnnotations()
+	labels := u.GetLabels()
+	annotations := u.GetAnnotations()
 	if !strings.HasPrefix(labels["helm.sh/chart"], chart.Name+"-") {
 		t.Errorf("%s %s does not name its chart", u.GetKind(), u.GetName())
 	}

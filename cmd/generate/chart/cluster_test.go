@@ -121,7 +121,8 @@ func TestCI_Helm_InstallsAndMovesAsDocumented(t *testing.T) {
 
 		a.plugin(t, "kubectl mssql install --preflight=false")
 		const uid = " -f deploy/samples/availabilitygroup-minimal.yaml -o jsonpath={.metadata.uid}"
-		group, installed := a.Run(t, "kubectl create"+uid), a.operator(t)
+		group := a.Run(t, "kubectl create"+uid)
+		installed := a.operator(t)
 		notes := a.Run(t, documented("helm install .*# Helm "+h.major))
 		managedByHelm(true)
 		upgrades := printed.Commands(released(notes), "helm upgrade ")

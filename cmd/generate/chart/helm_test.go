@@ -65,7 +65,9 @@ func (h helm) run(t *testing.T, values string, args ...string) (stdout, stderr [
 	home := t.TempDir()
 	cmd.Env = []string{"HOME=" + home, "KUBECONFIG=" + filepath.Join(home, "none"), "PATH=" + os.Getenv("PATH")}
 	var out, errOut bytes.Buffer
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(values), &out, &errOut
+	cmd.Stdin = strings.NewReader(values)
+	cmd.Stdout = &out
+	cmd.Stderr = &errOut
 	err = cmd.Run()
 	return out.Bytes(), errOut.Bytes(), err
 }
@@ -108,7 +110,8 @@ func TestCI_Helm_RendersTheReleasedChartAsTheTestsDo(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				want, got := map[string]any{}, map[string]any{}
+				want := map[string]any{}
+				got := map[string]any{}
 				for _, u := range render(t, o.Namespace, c.values) {
 					want[u.GetKind()+" "+u.GetNamespace()+"/"+u.GetName()] = u.Object
 				}

@@ -28,7 +28,8 @@ func objectTemplates() (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	inWide, inFull := identities(wide), identities(full)
+	inWide := identities(wide)
+	inFull := identities(full)
 	// optional objects are there with one value only.
 	optional := map[string]map[string]bool{}
 	for value, without := range map[string]func(*manifests.Options){
@@ -58,20 +59,25 @@ func objectTemplates() (map[string][]byte, error) {
 		return nil
 	}
 	for _, u := range full {
-		before, after := "", ""
+		before := ""
+		after := ""
 		switch {
 		case u.GetKind() == "Namespace":
 			// The release's namespace is Helm's: --create-namespace makes it before the
 			// chart is looked at, and a release cannot own the namespace that keeps it.
 			continue
 		case u.GetKind() == "CustomResourceDefinition":
-			before, after = "{{- if $.Values.crds }}\n", "{{- end }}\n"
+			before = "{{- if $.Values.crds }}\n"
+			after = "{{- end }}\n"
 		case !optional["networkPolicy"][identity(u)]:
-			before, after = "{{- if $.Values.networkPolicy }}\n", "{{- end }}\n"
+			before = "{{- if $.Values.networkPolicy }}\n"
+			after = "{{- end }}\n"
 		case !optional["monitoring"][identity(u)]:
-			before, after = "{{- if $.Values.monitoring }}\n", "{{- end }}\n"
+			before = "{{- if $.Values.monitoring }}\n"
+			after = "{{- end }}\n"
 		case u.GetNamespace() == markWatched:
-			before, after = "{{- range $namespace := uniq (sortAlpha $.Values.watchNamespaces) }}\n", "{{- end }}\n"
+			before = "{{- range $namespace := uniq (sortAlpha $.Values.watchNamespaces) }}\n"
+			after = "{{- end }}\n"
 		case !inWide[identity(u)]:
 			return nil, fmt.Errorf("%s %s depends on the watched namespaces in a way that the chart does not know", u.GetKind(), u.GetName())
 		}

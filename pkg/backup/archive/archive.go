@@ -47,7 +47,8 @@ func (a *Archive) Info() Info { return a.info }
 func Create(ctx context.Context, s store.Store, info Info) (*Archive, error) {
 	a, err := load(ctx, s, info.ID)
 	if errors.Is(err, store.ErrNotFound) {
-		info.FormatVersion, info.Created = FormatVersion, info.Created.UTC()
+		info.FormatVersion = FormatVersion
+		info.Created = info.Created.UTC()
 		a.info = info
 		err = putJSON(ctx, a, infoKey, maxInfoBytes, info)
 	}

@@ -18,7 +18,8 @@ import (
 
 func TestWrites_NeverOverwrite(t *testing.T) {
 	t.Parallel()
-	f, ctx := empty(t), t.Context()
+	f := empty(t)
+	ctx := t.Context()
 	s := f.put(set("f1", "orders", "a", 0, 1, 1))
 	for range 2 {
 		check(f.PutSet(ctx, s))
@@ -198,7 +199,8 @@ func TestPlan_TwoServersWithOneName(t *testing.T) {
 // What the status calls restorable must have a plan, and no plan uses a damaged set.
 func TestTail_ADamagedLogIsAHole(t *testing.T) {
 	t.Parallel()
-	f, d := empty(t), archive.Database{Name: "orders", Family: "A"}
+	f := empty(t)
+	d := archive.Database{Name: "orders", Family: "A"}
 	live := must(f.Tail(t.Context(), d))
 	damaged := set("l2", "orders", "a", 3, 2, 3)
 	damaged.Damaged = true
@@ -218,7 +220,8 @@ func TestTail_ADamagedLogIsAHole(t *testing.T) {
 
 func TestTail_HolesOpenAndClose(t *testing.T) {
 	t.Parallel()
-	f, d := empty(t), archive.Database{Name: "orders", Family: "A"}
+	f := empty(t)
+	d := archive.Database{Name: "orders", Family: "A"}
 	live := must(f.Tail(t.Context(), d))
 	diff := set("d1", "orders", "a", 7, 7, 7)
 	diff.BaseGUID = "f1"
@@ -257,7 +260,8 @@ func TestTail_HolesOpenAndClose(t *testing.T) {
 
 func TestStrays_CanBeAdopted(t *testing.T) {
 	t.Parallel()
-	f, d := filled(t, 2), archivetest.Database(0)
+	f := filled(t, 2)
+	d := archivetest.Database(0)
 	s := must(f.plan("db0", hour(35))).Steps[2].Set
 	f.store.Remove(f.key("catalog", "l0x1"))
 	f.store.Remove(f.key("catalog", s.ID))
@@ -265,7 +269,9 @@ func TestStrays_CanBeAdopted(t *testing.T) {
 	if len(strays) != 1 || strays[0].ID != s.ID || strays[0].Key != s.Files[0].Key || strays[0].Epoch != 1 || !strays[0].End.Equal(s.End) {
 		t.Fatalf("strays: %+v", strays)
 	}
-	s.Run, s.TermSince, s.TermStartLSN = "adopter", time.Time{}, chain.LSN{}
+	s.Run = "adopter"
+	s.TermSince = time.Time{}
+	s.TermStartLSN = chain.LSN{}
 	check(f.PutSet(t.Context(), s))
 	expect(t, "steps", f.steps("db0", hour(35)), "d0x0 d0x4 l0x5 l0x6")
 }
@@ -275,10 +281,12 @@ func TestIntruder(t *testing.T) {
 	f := filled(t, 3)
 	w := archive.Writer{Run: "run1", Epoch: 2, Since: hour(60), Databases: []archive.Database{archivetest.Database(0)}}
 	s := set("l1", "db0", archivetest.Database(0).Family, 70, 1, 2)
-	s.Epoch, s.Run = 1, "run0"
+	s.Epoch = 1
+	s.Run = "run0"
 	f.put(s)
 	expect(t, "the last primary's late set", must(f.Intruder(t.Context(), w)), nil)
-	s.ID, s.Epoch = "l2", 2
+	s.ID = "l2"
+	s.Epoch = 2
 	f.put(s)
 	expect(t, "a clone's set", must(f.Intruder(t.Context(), w)).Key, f.key("catalog", "l2"))
 	check(f.PutTerm(t.Context(), chain.Term{Epoch: 3, Since: hour(71), Run: "clone"}))
@@ -287,7 +295,8 @@ func TestIntruder(t *testing.T) {
 
 func TestListAndDelete(t *testing.T) {
 	t.Parallel()
-	f, ctx := filled(t, 2), t.Context()
+	f := filled(t, 2)
+	ctx := t.Context()
 	f.store.Poke("demo-abc1234/archive.json", []byte(`{"formatVersion":9}`))
 	f.store.Poke("photos/cat.jpg", nil)
 	all := must(archive.List(ctx, f.store))

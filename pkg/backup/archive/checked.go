@@ -116,7 +116,8 @@ func (t *CheckedTail) Add(s chain.Set) {
 	if c := &t.Census; s.Kind != chain.Log {
 		*c = Census{}
 	} else if s.End.After(c.until) {
-		c.until, c.sets = s.End, c.sets+1
+		c.until = s.End
+		c.sets = c.sets + 1
 	}
 }
 

@@ -41,7 +41,8 @@ func (a *Archive) deleter(ctx context.Context, confirm func(context.Context) err
 // delete removes a manifest, unless it is "", and only then the objects. It returns false once more calls are of no use.
 func (d *deleter) delete(manifest string, objects ...store.Object) bool {
 	if d.confirm != nil {
-		d.denied, d.confirm = d.confirm(d.ctx), nil
+		d.denied = d.confirm(d.ctx)
+		d.confirm = nil
 	}
 	d.mu.Lock()
 	refused := d.refusals >= maxRefusals
@@ -73,7 +74,8 @@ func (d *deleter) remove(o store.Object, isManifest bool) (gone bool, err error)
 	defer d.mu.Unlock()
 	switch store.ReasonOf(err) {
 	case "":
-		d.done.Objects, d.done.Bytes = d.done.Objects+1, d.done.Bytes+o.Size
+		d.done.Objects = d.done.Objects + 1
+		d.done.Bytes = d.done.Bytes + o.Size
 		if isManifest {
 			d.done.Sets++
 		}
@@ -82,7 +84,8 @@ func (d *deleter) remove(o store.Object, isManifest bool) (gone bool, err error)
 		if d.ctx.Err() != nil {
 			return false, err
 		}
-		d.refusals, d.refusal = d.refusals+1, err
+		d.refusals = d.refusals + 1
+		d.refusal = err
 		return false, nil
 	default:
 		return false, err
@@ -92,7 +95,9 @@ func (d *deleter) remove(o store.Object, isManifest bool) (gone bool, err error)
 // finish waits for the deletes and adds them to a result.
 func (d *deleter) finish(total *Pruned) error {
 	err := d.group.Wait()
-	total.Sets, total.Objects, total.Bytes = total.Sets+d.done.Sets, total.Objects+d.done.Objects, total.Bytes+d.done.Bytes
+	total.Sets = total.Sets + d.done.Sets
+	total.Objects = total.Objects + d.done.Objects
+	total.Bytes = total.Bytes + d.done.Bytes
 	if d.refusal != nil {
 		if note := "old backups stay because the store refuses to delete them: " + d.refusal.Error(); !slices.Contains(total.Notes, note) {
 			total.Notes = append(total.Notes, note)

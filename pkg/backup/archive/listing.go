@@ -22,10 +22,13 @@ func (a *Archive) list(ctx context.Context, q store.Query) iter.Seq2[store.Objec
 			held = held[:0]
 			return !stopped
 		}
-		n, last, ordered := 0, "", true
+		n := 0
+		last := ""
+		ordered := true
 		for o, err := range a.listAsStored(ctx, q) {
 			if err == nil && ordered && o.Key < last {
-				if ordered = false; n >= firstPage {
+				ordered = false
+				if n >= firstPage {
 					err = &store.Error{
 						Reason: store.ReasonInvalid, Message: "the store does not list " + a.Key(q.Prefix) + " in the order of the keys",
 						Remedy: "use a store or a kind of bucket that sorts its listings",
@@ -36,7 +39,8 @@ func (a *Archive) list(ctx context.Context, q store.Query) iter.Seq2[store.Objec
 				yield(store.Object{}, err)
 				return
 			}
-			if held, n, last = append(held, o), n+1, o.Key; ordered && n >= firstPage && !release() {
+			held, n, last = append(held, o), n+1, o.Key
+			if ordered && n >= firstPage && !release() {
 				return
 			}
 		}

@@ -39,9 +39,12 @@ func TestAuthenticate_NoticesEachChangeThatMatters(t *testing.T) {
 	}
 
 	for name, change := range map[string]func(*chain.Set){
-		"database":       func(s *chain.Set) { s.Database = "hr" },
-		"family":         func(s *chain.Set) { s.Family = "other" },
-		"boundary":       func(s *chain.Set) { s.Database, s.Family = "ordersf", "amily" },
+		"database": func(s *chain.Set) { s.Database = "hr" },
+		"family":   func(s *chain.Set) { s.Family = "other" },
+		"boundary": func(s *chain.Set) {
+			s.Database = "ordersf"
+			s.Family = "amily"
+		},
 		"server":         func(s *chain.Set) { s.Server = "demo-1" },
 		"ID":             func(s *chain.Set) { s.ID = "f2" },
 		"kind":           func(s *chain.Set) { s.Kind = chain.Log },

@@ -43,7 +43,8 @@ func TestModel_ListingsGiveWhatManifestsGive(t *testing.T) {
 				}
 			}
 		}
-		from, moments := w.Moment(), []time.Time{{}}
+		from := w.Moment()
+		moments := []time.Time{{}}
 		for range 8 {
 			moments = append(moments, w.Moment())
 		}

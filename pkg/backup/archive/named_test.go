@@ -31,7 +31,8 @@ func (f fixture) namedSteps() string {
 
 func TestNamed_OutlivesTheRetentionAndItsDatabase(t *testing.T) {
 	t.Parallel()
-	f, ctx := withName(t), t.Context()
+	f := withName(t)
+	ctx := t.Context()
 	for _, at := range []int{-2, -1, 20, 30, 100, 250} {
 		must(f.PutServer(ctx, hour(at), fmt.Append(nil, at)))
 	}
@@ -54,7 +55,8 @@ func TestNamed_OutlivesTheRetentionAndItsDatabase(t *testing.T) {
 
 func TestNamed_ADamagedNameStopsRetentionUntilItIsReleased(t *testing.T) {
 	t.Parallel()
-	f, ctx := withName(t), t.Context()
+	f := withName(t)
+	ctx := t.Context()
 	f.store.Poke(f.Key("named/old.json"), []byte(`{"formatVersion":1}`))
 	if done, err := f.Prune(ctx, twoDays()); err == nil || done.Objects > 0 {
 		t.Errorf("%+v, %v", done, err)

@@ -141,7 +141,12 @@ func normal(s chain.Set) chain.Set {
 		s.Finish = s.End
 	}
 	if s.Server != "" {
-		s.Epoch, s.PreviousEpoch, s.TermSince, s.TermStartLSN, s.TermForced, s.TermFork = 0, 0, time.Time{}, chain.LSN{}, false, ""
+		s.Epoch = 0
+		s.PreviousEpoch = 0
+		s.TermSince = time.Time{}
+		s.TermStartLSN = chain.LSN{}
+		s.TermForced = false
+		s.TermFork = ""
 	}
 	return s
 }

@@ -14,7 +14,8 @@ const clocksApart = 10 * time.Minute
 // Next continues a database from its position. The manifests of the steps were read, and their files found with their sizes. It
 // sends two requests if the archive has nothing new, however long the history is.
 func (a *Archive) Next(ctx context.Context, from chain.Position, refused []string) (chain.Continuation, error) {
-	r, folder := a.reader(), DatabaseOf(from.Last).Folder()
+	r := a.reader()
+	folder := DatabaseOf(from.Last).Folder()
 	since := from.Last.End.Add(-clocksApart)
 	own, err := r.withData(ctx, folder)
 	if err != nil {

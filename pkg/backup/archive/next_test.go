@@ -26,8 +26,11 @@ func TestNext(t *testing.T) {
 		s.BaseGUID = base
 		return s
 	}
-	simple, replaced := of("f2", 2, 25, 25), of("f2", 2, 15, 15)
-	simple.RecoveryModel, replaced.FirstFork, replaced.LastFork = chain.Simple, "B", "B"
+	simple := of("f2", 2, 25, 25)
+	replaced := of("f2", 2, 15, 15)
+	simple.RecoveryModel = chain.Simple
+	replaced.FirstFork = "B"
+	replaced.LastFork = "B"
 	for name, c := range map[string]struct {
 		sets    []chain.Set
 		refused []string
@@ -82,8 +85,10 @@ func TestModel_AFollowerNeverMixesHistories(t *testing.T) {
 	t.Parallel()
 	var applied, left int
 	for seed := range long.Pick(25, 2000) {
-		w, f := chaintest.New(rand.New(rand.NewPCG(uint64(seed), 3)).IntN, 50), empty(t)
-		terms, at := w.Archive.Terms, map[string]*chain.Position{}
+		w := chaintest.New(rand.New(rand.NewPCG(uint64(seed), 3)).IntN, 50)
+		f := empty(t)
+		terms := w.Archive.Terms
+		at := map[string]*chain.Position{}
 		for _, s := range w.Archive.Sets {
 			for ; len(terms) > 0 && terms[0].Epoch <= s.Epoch; terms = terms[1:] {
 				check(f.PutTerm(t.Context(), terms[0]))
@@ -100,7 +105,8 @@ func TestModel_AFollowerNeverMixesHistories(t *testing.T) {
 					}
 					from.Last = step.Set
 				}
-				if applied += len(c.Steps); c.Newer.IsZero() {
+				applied += len(c.Steps)
+				if c.Newer.IsZero() {
 					continue
 				}
 				if c.Reason == chain.BrokenLine {

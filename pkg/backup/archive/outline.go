@@ -206,7 +206,8 @@ type writer struct {
 
 // scan adds a folder's sets, with the logs between two stems.
 func (b *builder) scan(ctx context.Context, f folderData, from, to string) error {
-	b.models, b.run = map[writer]*chain.Set{}, -1
+	b.models = map[writer]*chain.Set{}
+	b.run = -1
 	objects := b.files(ctx, f.name, from, nil)
 	defer objects.stop()
 	late := 0
@@ -303,7 +304,8 @@ func (b *builder) follows(e *entry) bool {
 	if b.run < 0 {
 		return false
 	}
-	l, zone := &b.pieces[b.run].last, b.pieces[b.run].set.Zone
+	l := &b.pieces[b.run].last
+	zone := b.pieces[b.run].set.Zone
 	return l.last == e.first && l.epoch == e.epoch && l.fork == e.fork && l.run == e.run && l.offset == e.offset &&
 		zoneOffset(zone, l.finishTime()) == zoneOffset(zone, e.finishTime())
 }
@@ -314,7 +316,8 @@ func (b *builder) extend(e *entry) bool {
 	if l := &p.last; !p.plain || !strings.HasPrefix(e.stem, l.stem[:len("20060102")]) || cutBetween(b.cuts, l.last, e.last) {
 		return false
 	}
-	p.last, p.bytes = *e, p.bytes+e.bytes
+	p.last = *e
+	p.bytes = p.bytes + e.bytes
 	p.set.LastLSN, p.set.End, p.set.Finish = e.last, e.endTime(), later(p.set.Finish, e.finishTime())
 	return true
 }

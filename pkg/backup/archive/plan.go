@@ -62,7 +62,8 @@ func (e *PlanError) Unwrap() []error {
 // If there is no way, the error is a [*PlanError].
 func (a *Archive) Plan(ctx context.Context, req Request) (Plan, error) {
 	r := a.reader()
-	r.refused, req.At = req.Refused, req.At.Truncate(time.Millisecond)
+	r.refused = req.Refused
+	req.At = req.At.Truncate(time.Millisecond)
 	folders, err := a.folders(ctx, setsFolder)
 	if err != nil {
 		return Plan{}, err
@@ -151,7 +152,8 @@ func (r *reader) attempt(ctx context.Context, folder string, folders []string, r
 // mayFollowReturn reports whether a plan ends in a term that can have returned to an earlier history, which only older
 // backups show. Without a Lease every term is forced and names a previous one, so there it counts until a full backup.
 func mayFollowReturn(r chain.Restore) bool {
-	full, last := &r.Steps[0].Set, &r.Steps[len(r.Steps)-1].Set
+	full := &r.Steps[0].Set
+	last := &r.Steps[len(r.Steps)-1].Set
 	return last.TermForced && (last.PreviousEpoch == 0 || full.Epoch < last.Epoch)
 }
 
@@ -219,7 +221,9 @@ func (r *reader) search(ctx context.Context, folder string, folders []string, re
 			return r.planIn(ctx, family, scope{}, folder, req)
 		}
 		if try.restore.Until.Equal(whole.restore.Until) {
-			try.restore.Newer, try.restore.Loss, try.restore.Notes = whole.restore.Newer, whole.restore.Loss, whole.restore.Notes
+			try.restore.Newer = whole.restore.Newer
+			try.restore.Loss = whole.restore.Loss
+			try.restore.Notes = whole.restore.Notes
 			try.restore.UnprovenAfter = whole.restore.UnprovenAfter
 		}
 		return try, nil
@@ -303,7 +307,8 @@ func (r *reader) verifyPieces(ctx context.Context, o *outline, pieces []*piece, 
 		return err
 	}
 	for i, p := range pieces {
-		if verified[p.set.ID] = manifests[i]; manifests[i] != nil {
+		verified[p.set.ID] = manifests[i]
+		if manifests[i] != nil {
 			p.set = tagged(*manifests[i])
 		}
 	}

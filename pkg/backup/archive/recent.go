@@ -31,7 +31,8 @@ func (r *reader) horizon(ctx context.Context, family []folderData, families int)
 		if err != nil || e.endTime().After(since) {
 			return time.Time{}, err
 		}
-		if ends = append(ends, e.endTime()); len(ends) == firstPage {
+		ends = append(ends, e.endTime())
+		if len(ends) == firstPage {
 			if pages := since.Sub(ends[0]).Seconds() / e.endTime().Sub(ends[0]).Seconds(); pages*firstPage*float64(families) > mostOlderLogs {
 				return since, nil
 			}
@@ -55,7 +56,8 @@ func (r *reader) outlineFrom(ctx context.Context, family []folderData, horizon t
 func (o *outline) windows(database string, horizon time.Time) []backup.Window {
 	all := []backup.Window{}
 	for _, w := range chain.Windows(o.archive(), database) {
-		if w.From = later(w.From, horizon); !w.Until.Before(horizon) {
+		w.From = later(w.From, horizon)
+		if !w.Until.Before(horizon) {
 			all = append(all, backup.Window(w))
 		}
 	}

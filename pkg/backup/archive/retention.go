@@ -153,7 +153,8 @@ func (p *pruner) existing(o *outline) (names []string) {
 	seen := map[string]bool{}
 	for i := range o.pieces {
 		if d := DatabaseOf(o.pieces[i].set); !seen[d.Name] {
-			if seen[d.Name] = true; p.Gone == nil || !p.Gone(d) {
+			seen[d.Name] = true
+			if p.Gone == nil || !p.Gone(d) {
 				names = append(names, d.Name)
 			}
 		}
@@ -185,7 +186,8 @@ func (p *pruner) doubt(ctx context.Context, o *outline, kept chain.Kept, folders
 // pruneFolder deletes the old sets that no kept piece has, and the files without a manifest.
 func (p *pruner) pruneFolder(ctx context.Context, folder string, o *outline, kept chain.Kept) error {
 	var seen, stay []*piece
-	held, known := false, false
+	held := false
+	known := false
 	for i := range o.pieces {
 		c := &o.pieces[i]
 		if c.first.folder != folder {

@@ -21,7 +21,8 @@ func twoDays() archive.Retention { return retention(start.Add(12*day), 2) }
 
 func TestPrune_KeepsTheWindow(t *testing.T) {
 	t.Parallel()
-	f, ctx := filled(t, 12), t.Context()
+	f := filled(t, 12)
+	ctx := t.Context()
 	for _, at := range []int{0, 100, 200, 250} {
 		must(f.PutServer(ctx, hour(at), []byte{byte(at)}))
 	}
@@ -73,7 +74,9 @@ func TestPrune_DeletesNothingWithoutProof(t *testing.T) {
 			t.Errorf("%s: %+v", name, done)
 		}
 	}
-	f, policy, deposed := filled(t, 12), twoDays(), errors.New("no longer the primary")
+	f := filled(t, 12)
+	policy := twoDays()
+	deposed := errors.New("no longer the primary")
 	policy.Confirm = func(context.Context) error { return deposed }
 	if _, err := f.Prune(t.Context(), policy); !errors.Is(err, deposed) || f.store.Requests().Delete > 0 {
 		t.Errorf("without authority: %v, %+v", err, f.store.Requests())
@@ -91,7 +94,8 @@ func TestPrune_KeepsTheOlderChainIfAFullIsCutShort(t *testing.T) {
 
 func TestPrune_OnlyADatabaseThatIsGoneLosesItsLastChain(t *testing.T) {
 	t.Parallel()
-	f, policy := filled(t, 12), retention(start.Add(100*day), 2)
+	f := filled(t, 12)
+	policy := retention(start.Add(100*day), 2)
 	must(f.Prune(t.Context(), policy))
 	expect(t, "it exists", f.steps("db0", time.Time{}), "d0x28 d0x44 l0x45 l0x46 l0x47 l0x48")
 	policy.Gone = func(d archive.Database) bool { return d.Name == "db0" }

@@ -27,11 +27,17 @@ func withReturn(t *testing.T) fixture {
 	put := func(id string, at int, first, last uint32, leavesFirstFork bool) {
 		began := term.Databases[0]
 		s := set(id, "orders", "a", at, first, last)
-		s.Epoch, s.PreviousEpoch, s.Replica = term.Epoch, term.PreviousEpoch, term.Replica
-		s.TermSince, s.TermForced, s.TermStartLSN = term.Since, term.Forced, began.StartLSN
-		s.FirstFork, s.LastFork = began.Fork, began.Fork
+		s.Epoch = term.Epoch
+		s.PreviousEpoch = term.PreviousEpoch
+		s.Replica = term.Replica
+		s.TermSince = term.Since
+		s.TermForced = term.Forced
+		s.TermStartLSN = began.StartLSN
+		s.FirstFork = began.Fork
+		s.LastFork = began.Fork
 		if leavesFirstFork {
-			s.FirstFork, s.ForkPointLSN = "a", began.StartLSN
+			s.FirstFork = "a"
+			s.ForkPointLSN = began.StartLSN
 		}
 		f.put(s)
 	}

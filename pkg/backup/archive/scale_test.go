@@ -35,7 +35,8 @@ func (w *weighing) List(ctx context.Context, q store.Query) iter.Seq2[store.Obje
 			if w.listed++; w.listed%w.every == 0 {
 				w.peak = max(w.peak, liveHeap())
 			}
-			if o.Key = strings.Clone(o.Key); !yield(o, err) {
+			o.Key = strings.Clone(o.Key)
+			if !yield(o, err) {
 				return
 			}
 		}
@@ -44,11 +45,13 @@ func (w *weighing) List(ctx context.Context, q store.Query) iter.Seq2[store.Obje
 
 // It is not parallel, because it weighs the heap.
 func TestScale_RequestsAndMemory(t *testing.T) {
-	ctx, m := t.Context(), storetest.New()
+	ctx := t.Context()
+	m := storetest.New()
 	shape := archivetest.Month(start)
 	shape.Days, shape.Databases = long.Pick(12, 30), long.Pick(1, 10)
 	must(archivetest.Fill(ctx, m, shape, 2))
-	end, sets := shape.Start.Add(time.Duration(shape.Days)*day), shape.Days*shape.Databases*288
+	end := shape.Start.Add(time.Duration(shape.Days) * day)
+	sets := shape.Days * shape.Databases * 288
 	m.Keys()
 	w := &weighing{Store: m, every: sets/8 + 1}
 	a := must(archive.Open(ctx, w, shape.ID))
@@ -57,7 +60,8 @@ func TestScale_RequestsAndMemory(t *testing.T) {
 		before := liveHeap()
 		w.peak = before
 		do()
-		r, grown := m.Requests(), w.peak-before
+		r := m.Requests()
+		grown := w.peak - before
 		t.Logf("%s in %d sets: %+v, the live heap grew by %d KiB", what, sets, r, grown>>10)
 		if r.Total()-r.Delete > reads || grown > 1<<20 {
 			t.Errorf("%s: want at most %d reads and 1 MiB", what, reads)

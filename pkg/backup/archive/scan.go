@@ -139,7 +139,8 @@ func (f *files) listed(stem string) ([]store.Object, error) {
 	if stem == f.currentStem {
 		return f.current, nil
 	}
-	f.current, f.currentStem = f.current[:0], stem
+	f.current = f.current[:0]
+	f.currentStem = stem
 	for !f.ended && f.headStem <= stem {
 		if f.headStem == stem {
 			f.current = append(f.current, f.head)

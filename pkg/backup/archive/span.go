@@ -31,7 +31,8 @@ func (a *Archive) Span(ctx context.Context, d Database, damaged []*Problem) (spa
 		case w.From.Sub(span.Until) <= time.Millisecond:
 			span.Until = w.Until
 		case w.From.Before(w.Until):
-			span.From, span.Until = w.From, w.Until
+			span.From = w.From
+			span.Until = w.Until
 		}
 	}
 	for i := range o.pieces {
@@ -45,10 +46,12 @@ func (a *Archive) Span(ctx context.Context, d Database, damaged []*Problem) (spa
 // Extend adds a log that plainly continues the span. After any other it returns false, and the span must be read again.
 func (s *Span) Extend(log chain.Set) bool {
 	log = normal(log)
-	e, run := entryOf(&log), builder{pieces: []piece{{set: log, last: s.last}}}
+	e := entryOf(&log)
+	run := builder{pieces: []piece{{set: log, last: s.last}}}
 	if e.has(flagUnusual) || e.has(flagDamaged) || !run.follows(&e) {
 		return false
 	}
-	s.Until, s.last = log.End, e
+	s.Until = log.End
+	s.last = e
 	return true
 }

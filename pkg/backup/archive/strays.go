@@ -38,7 +38,9 @@ func (a *Archive) Strays(ctx context.Context, d Database, since time.Time) (stra
 	folder := d.Folder()
 	err = a.reader().pairs(ctx, folder, stemAt(since), func(entry, []store.Object) bool { return true }, func(o store.Object) {
 		s, _ := parseStem(stemOfFile(folder, o.Key))
-		s.Key, s.Bytes, s.Modified = o.Key, o.Size, o.Modified
+		s.Key = o.Key
+		s.Bytes = o.Size
+		s.Modified = o.Modified
 		strays = append(strays, s)
 	})
 	return strays, err

@@ -79,7 +79,8 @@ func (t *Tail) readData(ctx context.Context, r *reader, data []entry) (err error
 		if err != nil {
 			return err
 		}
-		if t.Full = cmp.Or(t.Full, s); s != nil && !s.CopyOnly {
+		t.Full = cmp.Or(t.Full, s)
+		if s != nil && !s.CopyOnly {
 			t.bases[e.guid] = true
 			break
 		}
@@ -143,7 +144,8 @@ func (t *Tail) add(s chain.Set) {
 	for i := 0; i < len(t.loose); i++ {
 		if log := t.loose[i]; t.holeBefore(log) == nil {
 			t.reach(log)
-			t.loose, i = slices.Delete(t.loose, i, i+1), -1
+			t.loose = slices.Delete(t.loose, i, i+1)
+			i = -1
 		}
 	}
 }

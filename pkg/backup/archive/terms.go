@@ -32,7 +32,9 @@ func (a *Archive) PutTerm(ctx context.Context, t chain.Term) error {
 			return err
 		}
 	}
-	t.FormatVersion, t.Since, t.Earlier = FormatVersion, t.Since.UTC().Truncate(time.Millisecond), nil
+	t.FormatVersion = FormatVersion
+	t.Since = t.Since.UTC().Truncate(time.Millisecond)
+	t.Earlier = nil
 	name := fmt.Sprintf("%s%012d_%s_%s_%s.json", termsFolder, t.Epoch, formatTime(t.Since), tag(t.Run), digest(fmt.Sprint(t), 8))
 	return putJSON(ctx, a, name, maxTermBytes, t)
 }
@@ -89,7 +91,8 @@ func (r *reader) term(ctx context.Context, name termName) (chain.Term, error) {
 		err = r.problem(name.key, errors.New("its content does not match its name"))
 	}
 	if err != nil {
-		if t = (chain.Term{Epoch: name.epoch, Since: name.since}); r.note(err) != nil {
+		t = (chain.Term{Epoch: name.epoch, Since: name.since})
+		if r.note(err) != nil {
 			return t, err
 		}
 	}

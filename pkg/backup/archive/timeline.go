@@ -19,7 +19,8 @@ func families(folders []string) (all [][]string) {
 	for _, folder := range folders {
 		i, ok := index[familyOf(folder)]
 		if !ok {
-			i, all = len(all), append(all, nil)
+			i = len(all)
+			all = append(all, nil)
 			index[familyOf(folder)] = i
 		}
 		all[i] = append(all[i], folder)
@@ -114,11 +115,14 @@ func (r *reader) timelineOf(ctx context.Context, o *outline, folder string, hori
 		if p.first.folder != folder {
 			continue
 		}
-		d.Name, d.Family, d.Replica = p.set.Database, p.set.Family, p.set.Server
+		d.Name = p.set.Database
+		d.Family = p.set.Family
+		d.Replica = p.set.Server
 		d.Bytes += p.bytes
 		switch p.set.Kind {
 		case chain.Full:
-			d.LastFull, full = later(d.LastFull, p.set.Finish), &p.first
+			d.LastFull = later(d.LastFull, p.set.Finish)
+			full = &p.first
 			d.Fulls = append(d.Fulls, p.set.Finish)
 		case chain.Differential:
 			d.LastDifferential = later(d.LastDifferential, p.set.Finish)

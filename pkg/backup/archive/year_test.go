@@ -41,7 +41,8 @@ func generate(t *testing.T, days, copies int, interval time.Duration) (fixture, 
 	g := generated{Store: m, copies: map[string]archive.Database{}}
 	for i := range tenants {
 		d := archivetest.Database(i)
-		if g.folders = append(g.folders, d.Folder()); i < copies {
+		g.folders = append(g.folders, d.Folder())
+		if i < copies {
 			g.copies[d.Folder()] = d
 		}
 	}
@@ -81,7 +82,8 @@ func (g generated) List(ctx context.Context, q store.Query) iter.Seq2[store.Obje
 		for o, err := range g.Store.List(ctx, q) {
 			key := o.Key
 			for _, folder := range folders {
-				if o.Key = strings.Replace(key, originalFolder, folder, 1); !yield(o, err) {
+				o.Key = strings.Replace(key, originalFolder, folder, 1)
+				if !yield(o, err) {
 					return
 				}
 			}
@@ -136,7 +138,8 @@ func TestWorkload_RequestsAfterAYear(t *testing.T) {
 	month := map[string]int{}
 	for _, days := range []int{30, 365} {
 		synctest.Test(t, func(t *testing.T) {
-			ctx, end := t.Context(), hour(24*days)
+			ctx := t.Context()
+			end := hour(24 * days)
 			f, g := generate(t, days, tenants, 20*time.Minute)
 			f.store.SetFaults(storetest.Faults{Latency: 100 * time.Millisecond})
 			measure := func(what string, do func()) {
@@ -169,7 +172,8 @@ func TestWorkload_RequestsAfterAYear(t *testing.T) {
 			})
 			measure("a plan for the server", func() {
 				var r serverplan.Request
-				r.Archive, r.At = f.Info().ID, end.Add(-12*time.Hour)
+				r.Archive = f.Info().ID
+				r.At = end.Add(-12 * time.Hour)
 				p, _, err := serverplan.Make(ctx, g, r)
 				check(err)
 				expect(t, "databases", len(p.Databases), tenants)

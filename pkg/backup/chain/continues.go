@@ -42,7 +42,9 @@ func Continues(restorable Archive, next Set) *Hole {
 		case !s.LastLSN.Less(next.FirstLSN):
 			return nil
 		case hole.FromLSN.Less(s.LastLSN):
-			hole.Reason, hole.FromLSN, hole.UntilLSN = MissingLog, s.LastLSN, next.FirstLSN
+			hole.Reason = MissingLog
+			hole.FromLSN = s.LastLSN
+			hole.UntilLSN = next.FirstLSN
 		}
 	}
 	return hole

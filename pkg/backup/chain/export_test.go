@@ -5,6 +5,7 @@ import "time"
 // PlanWithout is Plan without the term rule or the fork rule.
 func PlanWithout(terms, forks bool, a Archive, database string, at time.Time) (Restore, error) {
 	h := newHistory(a, nil)
-	h.without.terms, h.without.forks = terms, forks
+	h.without.terms = terms
+	h.without.forks = forks
 	return h.plan(database, at)
 }

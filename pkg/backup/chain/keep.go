@@ -17,9 +17,11 @@ type Kept struct {
 // Keep chooses the sets that are needed for every restore to a moment since from (B10). The databases named in existing also
 // keep their newest chain, however old it is.
 func Keep(a Archive, existing []string, from time.Time) Kept {
-	h, from := newHistory(a, nil), from.Truncate(tick)
+	h := newHistory(a, nil)
+	from = from.Truncate(tick)
 	k := Kept{IDs: map[string]bool{}}
-	older, newer := map[string]bool{}, map[string]bool{}
+	older := map[string]bool{}
+	newer := map[string]bool{}
 	var names []string
 	for i := range a.Sets {
 		s := &a.Sets[i]
@@ -131,10 +133,12 @@ func (k *Kept) keepEvidence(a Archive) {
 		}
 		return e
 	}
-	oldest, shown := int64(math.MaxInt64), map[evidence]bool{}
+	oldest := int64(math.MaxInt64)
+	shown := map[evidence]bool{}
 	for i := range a.Sets {
 		if s := &a.Sets[i]; k.IDs[s.ID] {
-			oldest, shown[of(s)] = min(oldest, s.Epoch), true
+			oldest = min(oldest, s.Epoch)
+			shown[of(s)] = true
 		}
 	}
 	for i := range a.Sets {

@@ -73,7 +73,8 @@ func newHistory(a Archive, refused []string) *history {
 		}
 		h.sets = append(h.sets, s)
 		if q := s.QuietLog(); q != nil {
-			h.sets, h.quiet[q] = append(h.sets, q), true
+			h.sets = append(h.sets, q)
+			h.quiet[q] = true
 		}
 		if s.Kind == Full && !s.CopyOnly && s.SetGUID != "" {
 			h.fulls[s.SetGUID] = s
@@ -115,7 +116,8 @@ func (h *history) addEvidence(s *Set) {
 
 // showsBirth reports whether a set crosses the fork that its term began with.
 func showsBirth(s *Set) bool {
-	point, began := s.ForkPointLSN.Block(), s.TermStartLSN.Block()
+	point := s.ForkPointLSN.Block()
+	began := s.TermStartLSN.Block()
 	return s.Kind == Log && s.FirstFork != s.LastFork && !s.TermStartLSN.IsZero() &&
 		(s.TermForced || point == began || s.LastFork == s.TermFork && began.Less(point))
 }
@@ -265,7 +267,8 @@ func (h *history) related(fork string, others map[string]LSN) bool {
 		if _, ok := others[fork]; ok {
 			return true
 		}
-		if fork = h.births[fork].parent; fork == "" {
+		fork = h.births[fork].parent
+		if fork == "" {
 			break
 		}
 	}

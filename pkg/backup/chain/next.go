@@ -30,16 +30,20 @@ const NoLogs Reason = "NoLogs"
 // Next continues a database. The archive needs only the sets from the position on, the bases of their differentials, and the terms
 // after the position's. Next avoids the sets whose IDs are in refused.
 func Next(a Archive, from Position, refused []string) Continuation {
-	h, last := newHistory(a, refused), &from.Last
+	h := newHistory(a, refused)
+	last := &from.Last
 	var logs, all []*Set
 	var lost time.Time // the reach of the newest log that cannot be used
-	logged, apart := last.Kind == Log, false
+	logged := last.Kind == Log
+	apart := false
 	for _, s := range h.sets {
 		if s.Database != last.Database || h.deposed(s) || h.quiet[s] || !follows(s, last) {
 			continue
 		}
-		if all = append(all, s); s.Kind == Log {
-			logs, logged = append(logs, s), true
+		all = append(all, s)
+		if s.Kind == Log {
+			logs = append(logs, s)
+			logged = true
 		} else {
 			apart = apart || s.RecoveryModel == Simple || !h.on(h.line(branchOf(s)), last)
 		}
@@ -58,7 +62,8 @@ func Next(a Archive, from Position, refused []string) Continuation {
 		c = h.toNewest(from, all, MissingLog)
 	}
 	if c.Newer.IsZero() && lost.After(c.Head.Reach()) {
-		c.Newer, c.Reason = lost, MissingLog
+		c.Newer = lost
+		c.Reason = MissingLog
 	}
 	return c
 }
@@ -78,7 +83,8 @@ func follows(s, last *Set) bool {
 func (h *history) toNewest(from Position, heads []*Set, gap Reason) Continuation {
 	c := Continuation{Head: from.Last}
 	for _, head := range slices.Backward(heads) {
-		l, why := h.line(branchOf(head)), BrokenLine
+		l := h.line(branchOf(head))
+		why := BrokenLine
 		if h.on(l, &from.Last) {
 			if steps, end := h.stepsTo(l, from, head); end != nil {
 				c.Steps, c.Head = steps, *end
@@ -87,7 +93,8 @@ func (h *history) toNewest(from Position, heads []*Set, gap Reason) Continuation
 			why = gap
 		}
 		if c.Newer.IsZero() {
-			c.Newer, c.Reason = head.Reach(), why
+			c.Newer = head.Reach()
+			c.Reason = why
 		}
 	}
 	return c
@@ -104,7 +111,8 @@ func (h *history) stepsTo(l *line, from Position, head *Set) (steps []Step, end 
 		if next == nil {
 			return nil, nil
 		}
-		steps, end = append(steps, Step{Set: *next}), next
+		steps = append(steps, Step{Set: *next})
+		end = next
 	}
 	if end.LastLSN == head.LastLSN {
 		end = head

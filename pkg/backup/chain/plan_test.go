@@ -43,7 +43,8 @@ func simple(s *chain.Set) { s.RecoveryModel = chain.Simple }
 
 func TestPlan(t *testing.T) {
 	t.Parallel()
-	f1, l1 := set("f1", 0, 1, 1), set("l1", 10, 1, 2)
+	f1 := set("f1", 0, 1, 1)
+	l1 := set("l1", 10, 1, 2)
 	plain := []chain.Set{f1, l1, set("d1", 15, 3, 3), set("l2", 20, 2, 4), set("l3", 30, 4, 5)}
 	holed := []chain.Set{f1, l1, set("d1", 25, 4, 4), set("l3", 30, 3, 5)}
 	bulk := []chain.Set{f1, l1, set("l2", 20, 2, 3, func(s *chain.Set) { s.BulkLogged = true }), set("l3", 30, 3, 4)}
@@ -143,12 +144,15 @@ func TestContinues(t *testing.T) {
 		next chain.Set
 		want chain.Reason
 	}{
-		"touching":                  {next: set("l3", 30, 3, 4), want: ""},
-		"empty":                     {next: set("l3", 30, 3, 3), want: ""},
-		"after a foreign backup":    {next: set("l3", 30, 4, 5), want: chain.MissingLog},
-		"after a forced failover":   {next: set("l3", 30, 2, 4, forced), want: ""},
-		"after the dying log only":  {next: set("l3", 30, 3, 4, secondTerm), want: chain.MissingLog},
-		"after an unknown term":     {next: set("l3", 30, 3, 4, func(s *chain.Set) { s.Epoch, s.PreviousEpoch = 3, 2 }), want: chain.BrokenLine},
+		"touching":                 {next: set("l3", 30, 3, 4), want: ""},
+		"empty":                    {next: set("l3", 30, 3, 3), want: ""},
+		"after a foreign backup":   {next: set("l3", 30, 4, 5), want: chain.MissingLog},
+		"after a forced failover":  {next: set("l3", 30, 2, 4, forced), want: ""},
+		"after the dying log only": {next: set("l3", 30, 3, 4, secondTerm), want: chain.MissingLog},
+		"after an unknown term": {next: set("l3", 30, 3, 4, func(s *chain.Set) {
+			s.Epoch = 3
+			s.PreviousEpoch = 2
+		}), want: chain.BrokenLine},
 		"after a restore in itself": {next: set("l3", 30, 2, 4, func(s *chain.Set) { s.LastFork, s.ForkPointLSN = "b", lsn(3) }), want: chain.BrokenLine},
 	} {
 		var got chain.Reason

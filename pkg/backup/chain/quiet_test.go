@@ -8,7 +8,8 @@ import (
 )
 
 func TestQuiet_ProvesOnlyMomentsAfterALogThatIsThere(t *testing.T) {
-	full, log := set("f1", 0, 1, 1), set("l1", 5, 1, 2)
+	full := set("f1", 0, 1, 1)
+	log := set("l1", 5, 1, 2)
 	behind := set("l3", 30, 3, 4, func(s *chain.Set) { s.Quiet = chain.Quiet{LSN: lsn(2), Fork: "a", Until: minute(20)} })
 	whole := chain.Archive{Sets: []chain.Set{full, log, behind}}
 	if r, err := chain.Plan(whole, "orders", minute(20), nil); err != nil || len(r.Steps) != 2 || !r.Until.Equal(minute(20)) {

@@ -77,7 +77,8 @@ func (h *history) returnShownBy(firstLog *Set, earlier []int64, sets []Set) *his
 		return nil
 	}
 
-	first, returned := h.terms[abandoned[0]], h.terms[firstLog.Epoch]
+	first := h.terms[abandoned[0]]
+	returned := h.terms[firstLog.Epoch]
 	noTermBetween := first.previous == resumed || abandoned[0] == resumed+1
 
 	return &historyReturn{
@@ -151,7 +152,8 @@ func (h *history) suspectedReturn(epoch int64, earlier []int64) *historyReturn {
 }
 
 func (h *history) haveOneReplica(epoch, other int64) bool {
-	a, b := h.terms[epoch], h.terms[other]
+	a := h.terms[epoch]
+	b := h.terms[other]
 	return a != nil && b != nil && a.replica != "" && a.replica == b.replica
 }
 

@@ -26,12 +26,16 @@ type twoFailovers struct {
 
 func inTerm(term chain.Term) func(*chain.Set) {
 	return func(s *chain.Set) {
-		s.Epoch, s.PreviousEpoch, s.Replica = term.Epoch, term.PreviousEpoch, term.Replica
-		s.TermSince, s.TermForced = term.Since, term.Forced
+		s.Epoch = term.Epoch
+		s.PreviousEpoch = term.PreviousEpoch
+		s.Replica = term.Replica
+		s.TermSince = term.Since
+		s.TermForced = term.Forced
 
 		start := term.Databases[0]
 		s.TermStartLSN = start.StartLSN
-		s.FirstFork, s.LastFork = start.Fork, start.Fork
+		s.FirstFork = start.Fork
+		s.LastFork = start.Fork
 	}
 }
 
@@ -52,7 +56,8 @@ func (f twoFailovers) archive() chain.Archive {
 		backedUpOnA = 5
 	}
 
-	first, second := termOf(1, "A", -1, "a", 1), termOf(2, "B", 25, "b", 3)
+	first := termOf(1, "A", -1, "a", 1)
+	second := termOf(2, "B", 25, "b", 3)
 	third := termOf(3, f.returnsTo, 55, "c", backedUpOnA)
 	if !f.withoutLease {
 		third = termOf(3, f.returnsTo, 55, "c", 6)
@@ -110,7 +115,8 @@ func outcome(a chain.Archive, at int) string {
 		if l.Abandoned {
 			verdict = "abandoned"
 		}
-		from, until := l.From.Sub(minute(0)), l.Until.Sub(minute(0))
+		from := l.From.Sub(minute(0))
+		until := l.Until.Sub(minute(0))
 		words = append(words, fmt.Sprintf("(%s %v-%v)", verdict, from.Minutes(), until.Minutes()))
 	}
 

@@ -63,7 +63,8 @@ func (h *history) cannotStop(previous, s *Set, g goal) Reason {
 
 // setBack returns when and by how much the clock goes back within half a day of a time. The shift is zero if it does not.
 func setBack(zone *time.Location, near time.Time) (change time.Time, shift time.Duration) {
-	early, late := near.Add(-12*time.Hour).In(zone), near.Add(12*time.Hour).In(zone)
+	early := near.Add(-12 * time.Hour).In(zone)
+	late := near.Add(12 * time.Hour).In(zone)
 	_, before := early.Zone()
 	_, after := late.Zone()
 	if after >= before {

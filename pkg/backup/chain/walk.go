@@ -216,7 +216,8 @@ func (l *line) headAt(position LSN, g goal) (head *Set) {
 func (l *line) after(position LSN, g goal) (next *Set) {
 	for i := l.above(position); i < len(l.logs) && !position.Less(l.lowest[i]); i++ {
 		if s := l.logs[i]; !position.Less(s.FirstLSN) {
-			if next = s; g.isHead(s) {
+			next = s
+			if g.isHead(s) {
 				break
 			}
 		}

@@ -74,7 +74,8 @@ func withoutSeven(field string) string {
 	for i, part := range parts {
 		span, stepText, stepped := strings.Cut(part, "/")
 		low, high, ranged := strings.Cut(strings.ToLower(span), "-")
-		first, step := weekday(low), 1
+		first := weekday(low)
+		step := 1
 		if stepped {
 			step, _ = strconv.Atoi(stepText)
 		}

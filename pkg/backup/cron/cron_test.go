@@ -63,7 +63,9 @@ func TestNext(t *testing.T) {
 		{name: "leap days", schedule: "0 0 29 2 *", zone: "", after: "2096-03-01T00:00:00Z", want: "2104-02-29T00:00:00Z"},
 		{name: "end of a leap year", schedule: "0 12 * * *", zone: "Europe/Berlin", after: "2040-12-30T12:00:00Z", want: "2040-12-31T11:00:00Z 2041-01-01T11:00:00Z"},
 	} {
-		s, zone, last := must(Parse(c.schedule)), must(Zone(c.zone)), must(time.Parse(time.RFC3339, c.after))
+		s := must(Parse(c.schedule))
+		zone := must(Zone(c.zone))
+		last := must(time.Parse(time.RFC3339, c.after))
 		for text := range strings.FieldsSeq(c.want) {
 			want := must(time.Parse(time.RFC3339, text))
 			if got := Next(s, zone, last); !got.Equal(want) {
@@ -109,7 +111,8 @@ func FuzzParse(f *testing.F) {
 	for _, text := range []string{"0 1 * * 1-6", "Never", "*/5 2 29 FEB 7/9223372036854775807", "TZ= 1 1 1 1", "? ? ? ? ?", "1/9223372036854775807 * * * *"} {
 		f.Add(text)
 	}
-	zone, now := must(Zone("Europe/Berlin")), time.Date(2026, 10, 25, 1, 10, 0, 0, time.UTC)
+	zone := must(Zone("Europe/Berlin"))
+	now := time.Date(2026, 10, 25, 1, 10, 0, 0, time.UTC)
 	f.Fuzz(func(t *testing.T, text string) {
 		if s, err := Parse(text); err == nil && !s.Never() && !Next(s, zone, now).After(now) {
 			t.Errorf("%q is accepted and has no next slot", text)

@@ -95,7 +95,8 @@ func (c *Catalog) add(parts []part) {
 		}
 	}
 	b := &Backup{Header: *chosen[0].header, File: chosen[0].file.Name, Flaw: flaw(chosen), lacksStripes: len(chosen) < chosen[0].file.Stripes}
-	b.ID, b.Finished = b.SetGUID, b.Finish.Format(time.DateTime)
+	b.ID = b.SetGUID
+	b.Finished = b.Finish.Format(time.DateTime)
 	for _, p := range chosen {
 		b.Files = append(b.Files, chain.File{Key: p.file.Key, Bytes: p.file.Bytes})
 		if p.file.Modified.After(b.Modified) {
@@ -106,14 +107,16 @@ func (c *Catalog) add(parts []part) {
 }
 
 func flaw(stripes []part) string {
-	first, h := stripes[0].file, stripes[0].header
+	first := stripes[0].file
+	h := stripes[0].header
 	var names []string
 	var bytes int64
 	for _, p := range stripes {
 		if p.header.Refused != "" {
 			return fmt.Sprintf("%s cannot be restored: %s", p.file.Name, p.header.Refused)
 		}
-		names, bytes = append(names, p.file.Name), bytes+p.file.Bytes
+		names = append(names, p.file.Name)
+		bytes = bytes + p.file.Bytes
 	}
 	stated := first.stated(h.Position) * int64(len(stripes))
 	switch {

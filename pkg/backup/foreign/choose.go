@@ -55,7 +55,8 @@ func (c *Catalog) Choose(wanted, newName string) (*Database, []backup.Obstacle) 
 	if d := c.selected(wanted); d != nil {
 		return d, nil
 	}
-	names, name := c.Databases(), cmp.Or(wanted, newName)
+	names := c.Databases()
+	name := cmp.Or(wanted, newName)
 	switch {
 	case len(c.fitting(name)) > 0:
 	case len(c.Locked()) > 0 && (len(names) == 0 || wanted != ""):

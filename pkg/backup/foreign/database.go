@@ -52,7 +52,8 @@ func (d *Database) order() {
 				b.Finish = reached[fork].Add(time.Millisecond)
 			}
 		}
-		b.End, reached[b.LastFork] = b.Finish, b.Finish
+		b.End = b.Finish
+		reached[b.LastFork] = b.Finish
 	}
 	slices.SortStableFunc(d.backups, func(a, b *Backup) int { return a.Finish.Compare(b.Finish) })
 }

@@ -24,7 +24,8 @@ const oldestMajor = 9
 
 // Features returns what keeps a server from having the database that steps restore, and what will differ there.
 func (d *Database) Features(steps []chain.Step, t Target) (all []backup.Obstacle, notes []string) {
-	first, last := d.Backup(steps[0].Set.ID), d.Backup(steps[len(steps)-1].Set.ID)
+	first := d.Backup(steps[0].Set.ID)
+	last := d.Backup(steps[len(steps)-1].Set.ID)
 	major, _, _ := strings.Cut(first.Version, ".")
 	if n, _ := strconv.Atoi(major); n < oldestMajor {
 		all = obstacle(backup.ObstacleVersion, "restore it on SQL Server 2008 R2, and take a new backup there", "%s is of SQL Server 2000 or older", first.File)

@@ -22,7 +22,8 @@ func namedLikeOthers(files []*File, name string) func(*File) bool {
 	}
 	return func(f *File) bool {
 		return !hasWord(f.Hint.lower, name) && slices.ContainsFunc(patterns, func(pattern string) bool {
-			parts, series := strings.Split(pattern, inSeries), f.Hint.series
+			parts := strings.Split(pattern, inSeries)
+			series := f.Hint.series
 			length := len(inSeries) + (len(series)-len(pattern))/(len(parts)-1)
 			return length > 0 && len(parts[0])+length <= len(series) && strings.Join(parts, series[len(parts[0]):][:length]) == series
 		})
@@ -50,11 +51,13 @@ func ForecastOf(listing []File, name string) (o Forecast) {
 	if s.findOurs(NewCatalog(nil), &Database{}, name); len(s.ours) == 0 {
 		return o
 	}
-	read, ofOther := upToData(s.ours, 0), namedLikeOthers(s.files, name)
+	read := upToData(s.ours, 0)
+	ofOther := namedLikeOthers(s.files, name)
 	o.Unread = len(s.files) - len(read)
 	for _, f := range unread(s.files, s.since(s.latest(s.ours[0]))) {
 		if ofOther(f) {
-			o.Newer, o.NewerBytes = append(o.Newer, f.Name), o.NewerBytes+f.Bytes
+			o.Newer = append(o.Newer, f.Name)
+			o.NewerBytes = o.NewerBytes + f.Bytes
 		} else if !slices.Contains(read, f) {
 			o.Unread--
 		}

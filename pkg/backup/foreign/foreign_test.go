@@ -47,7 +47,8 @@ func TestPlan_TrustsNeitherTheClockNorTheOrderOfFiles(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(1, 2)) //nolint:gosec // seeded
 	for range 200 {
-		files, want := []File{file("f", chain.Full, 0, random.IntN(3))}, []string{"f"}
+		files := []File{file("f", chain.Full, 0, random.IntN(3))}
+		want := []string{"f"}
 		for i := range uint32(6) {
 			want = append(want, fmt.Sprint(i))
 			files = append(files, file(fmt.Sprint(i), chain.Log, i+1, random.IntN(3)))
@@ -65,7 +66,11 @@ func TestPlan_Obstacles(t *testing.T) {
 		return file("f", chain.Full, 5, 5, func(f *File) { change(&f.Headers[0]) })
 	}
 	whole := full(func(*Header) {})
-	unreadable := func(f *File) { f.Headers, f.Problem, f.Doubtful = nil, "cannot be read", true }
+	unreadable := func(f *File) {
+		f.Headers = nil
+		f.Problem = "cannot be read"
+		f.Doubtful = true
+	}
 	for name, c := range map[string]struct {
 		files  []File
 		target Target
@@ -83,7 +88,10 @@ func TestPlan_Obstacles(t *testing.T) {
 		"another history":        {files: []File{whole, file("l", chain.Log, 2, 9, func(f *File) { f.Headers[0].FirstFork, f.Headers[0].LastFork = "2", "2" })}, target: Target{}, want: "does not continue"},
 		"damaged":                {files: []File{full(func(h *Header) { h.Damaged = true })}, target: Target{}, want: "CONTINUE_AFTER_ERROR"},
 		"cut short":              {files: []File{full(func(h *Header) { h.Stored *= 3 })}, target: Target{}, want: "cut short"},
-		"of an uncertain size":   {files: []File{full(func(h *Header) { h.Stored, h.Inexact = 3*h.Stored, true })}, target: Target{}, want: "[]"},
+		"of an uncertain size": {files: []File{full(func(h *Header) {
+			h.Stored = 3 * h.Stored
+			h.Inexact = true
+		})}, target: Target{}, want: "[]"},
 		"of 2000":                {files: []File{full(func(h *Header) { h.Version = "8.0.1" })}, target: Target{}, want: "SQL Server 2000"},
 		"contained":              {files: []File{full(func(h *Header) { h.Contained = true })}, target: Target{}, want: "contained database authentication"},
 		"contained and allowed":  {files: []File{full(func(h *Header) { h.Contained = true })}, target: Target{ContainedAuthentication: true}, want: "[]"},
@@ -107,7 +115,11 @@ func TestAwaits_TheLastBackupMustBeRestoredAndTheNewest(t *testing.T) {
 		"":                 {at: "t", more: nil},
 		"not restored yet": {at: "f", more: nil},
 		"was opened again": {at: "t", more: []File{file("x", chain.Log, 2, 0, func(f *File) { f.Bytes = 10 })}},
-		"x is being":       {at: "t", more: []File{file("x", chain.Log, 2, 2, func(f *File) { f.Headers, f.Problem, f.Doubtful = nil, "is being written", true })}},
+		"x is being": {at: "t", more: []File{file("x", chain.Log, 2, 2, func(f *File) {
+			f.Headers = nil
+			f.Problem = "is being written"
+			f.Doubtful = true
+		})}},
 	} {
 		d, _ := NewCatalog(append(c.more, full, tail)).Choose("", "")
 		if got := d.Awaits("cutover 1", d.Backup(c.at).Set); !strings.Contains(got, want) || (got == "") != (want == "") {

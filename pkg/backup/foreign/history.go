@@ -121,7 +121,8 @@ func (h history) spelling(name string) string {
 func (h history) notes() []string {
 	var renamed, forked string
 	for i := 1; i < len(h); i++ {
-		a, b := h[i-1], h[i]
+		a := h[i-1]
+		b := h[i]
 		if !strings.EqualFold(a.Database, b.Database) {
 			renamed = fmt.Sprintf("%s was renamed to %s before the backup in %s; the backups of both names count", a.Database, b.Database, b.File)
 		}

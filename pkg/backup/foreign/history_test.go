@@ -35,8 +35,10 @@ func keys(steps []chain.Step) (all []string) {
 
 func TestChoose_KnowsADatabaseByItsHistory(t *testing.T) {
 	t.Parallel()
-	shop, otherFamily := called("Shop"), func(f *File) { f.Headers[0].Family = "B" }
-	renamed, forked := file("3", chain.Log, 3, 3, prod, shop), file("x", chain.Log, 2, 9, on("TEST", "2"), crossing)
+	shop := called("Shop")
+	otherFamily := func(f *File) { f.Headers[0].Family = "B" }
+	renamed := file("3", chain.Log, 3, 3, prod, shop)
+	forked := file("x", chain.Log, 2, 9, on("TEST", "2"), crossing)
 	for name, c := range map[string]struct {
 		more         []File
 		wanted, want string
@@ -71,7 +73,8 @@ func TestChoose_KnowsADatabaseByItsHistory(t *testing.T) {
 		got := fmt.Sprint(obstacles)
 		if d != nil {
 			r, obstacles := d.Plan()
-			if got = fmt.Sprint(obstacles); len(obstacles) == 0 {
+			got = fmt.Sprint(obstacles)
+			if len(obstacles) == 0 {
 				_, notes := d.Features(r.Steps, Target{})
 				got = fmt.Sprintln(d.Name, keys(r.Steps), d.Gap(r.Steps[len(r.Steps)-1].Set), notes, d.LeftOut())
 			}
@@ -104,7 +107,8 @@ func TestContinue_StaysWithItsHistory(t *testing.T) {
 	} {
 		d := NewCatalog(c.files).Continue(c.wanted, at.Last)
 		next := chain.Next(d.Archive(), d.Locate(at), nil)
-		gap, awaits := strings.Trim(fmt.Sprint(d.Gap(next.Head)), "[]"), d.Awaits("cutover 1", next.Head)
+		gap := strings.Trim(fmt.Sprint(d.Gap(next.Head)), "[]")
+		awaits := d.Awaits("cutover 1", next.Head)
 		says := func(got, want string) bool { return strings.Contains(got, want) && (got == "") == (want == "") }
 		if fmt.Sprint(keys(next.Steps)) != c.steps || !says(gap, c.gap) || !says(awaits, c.awaits) {
 			t.Errorf("%s: steps %v, gap %q, awaits %q", name, keys(next.Steps), gap, awaits)

@@ -17,7 +17,8 @@ const mostFiles = 100_000
 func List(ctx context.Context, s store.Store, path string) (files []File, _ error) {
 	path = strings.Trim(path, "/")
 	prefix := strings.TrimPrefix(path+"/", "/")
-	query, folders := store.Query{Prefix: prefix}, map[string]bool{}
+	query := store.Query{Prefix: prefix}
+	folders := map[string]bool{}
 	for object, err := range s.List(ctx, query) {
 		if err != nil {
 			return nil, err

@@ -59,7 +59,8 @@ func (q Search) Step(files []File) Reading {
 	s, c := &search{Search: q, byKey: map[string]*File{}}, NewCatalog(files)
 	for i := range files {
 		f := &files[i]
-		s.files, s.byKey[f.Key] = append(s.files, f), f
+		s.files = append(s.files, f)
+		s.byKey[f.Key] = f
 		s.stampsLie = s.stampsLie || !f.Hint.stamp.IsZero() && slices.ContainsFunc(f.Headers, func(h Header) bool { return h.Start.Sub(f.Hint.stamp).Abs() > stampSlack })
 	}
 	s.sort()
@@ -111,7 +112,8 @@ func (s *search) since(at time.Time) func(*File) bool {
 
 // findOurs takes the files that have the database's name, or are named like one with its backups. If no file has the name, it takes all.
 func (s *search) findOurs(c *Catalog, d *Database, name string) (named bool) {
-	name, series := strings.ToLower(withoutPadding(name)), map[string]bool{}
+	name = strings.ToLower(withoutPadding(name))
+	series := map[string]bool{}
 	for _, b := range d.backups {
 		series[s.byKey[b.Files[0].Key].Hint.series] = true
 	}
@@ -120,7 +122,8 @@ func (s *search) findOurs(c *Catalog, d *Database, name string) (named bool) {
 	})
 	for _, f := range s.files {
 		has := func(name string) bool { return hasWord(f.Hint.lower, strings.ToLower(name)) }
-		if named = named || has(name); series[f.Hint.series] || has(name) && !slices.ContainsFunc(longer, has) {
+		named = named || has(name)
+		if series[f.Hint.series] || has(name) && !slices.ContainsFunc(longer, has) {
 			s.ours = append(s.ours, f)
 		}
 	}
@@ -143,7 +146,8 @@ func (s *search) choose(c *Catalog, d *Database) (r Reading) {
 	var base, last chain.Set
 	r.Useful = map[string]bool{}
 	for i, step := range plan.Steps {
-		if last = step.Set; i == 0 || last.Kind != chain.Log {
+		last = step.Set
+		if i == 0 || last.Kind != chain.Log {
 			base = last
 		}
 		r.use(&last)
@@ -165,7 +169,8 @@ func (s *search) choose(c *Catalog, d *Database) (r Reading) {
 	case len(plan.Steps) == 0, guessed:
 		r.Next = upToData(unread(s.files, nil), len(c.backups))
 	default:
-		if r.Next = s.after(s.began(&base), len(d.ownGap(last)) > 0); len(r.Next) == 0 {
+		r.Next = s.after(s.began(&base), len(d.ownGap(last)) > 0)
+		if len(r.Next) == 0 {
 			r.Next, r.Note = s.suspects(plan, &last, s.spared(c, name))
 		}
 	}
@@ -199,7 +204,9 @@ func likelyFull(files []*File) []*File {
 // after returns the files that must be read although there is a plan from a data backup at a time.
 func (s *search) after(base time.Time, gap bool) []*File {
 	// The newest file and the newest log of each series show another server's history, and names in another time zone.
-	seen, seenLog, recent := map[string]bool{}, map[string]bool{}, s.since(base)
+	seen := map[string]bool{}
+	seenLog := map[string]bool{}
+	recent := s.since(base)
 	var next []*File
 	for _, f := range s.ours {
 		h := &f.Hint
@@ -230,7 +237,8 @@ func (s *search) after(base time.Time, gap bool) []*File {
 
 // spared returns the test for the files that can stay unread although they are newer than the last backup.
 func (s *search) spared(c *Catalog, name string) func(*File) bool {
-	ofOther, known := namedLikeOthers(s.files, name), c.Databases()
+	ofOther := namedLikeOthers(s.files, name)
+	known := c.Databases()
 	return func(f *File) bool {
 		has := func(other string) bool {
 			return !sameName(other, name) && hasWord(f.Hint.lower, strings.ToLower(other))
@@ -258,7 +266,8 @@ func (s *search) suspects(plan chain.Restore, last *chain.Set, spared func(*File
 	for _, f := range newer {
 		mayBeLast := later(f) || !copiedAsWhole
 		if f.Bytes <= spare || (mayBeLast && !spared(f)) {
-			next, spare = append(next, f), spare-f.Bytes
+			next = append(next, f)
+			spare = spare - f.Bytes
 		}
 	}
 	if len(newer) > 0 {

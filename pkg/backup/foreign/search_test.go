@@ -29,7 +29,12 @@ func schedule(name layout, hours int) (files []File) {
 			add := func(word string, kind chain.Kind, megabytes int64) {
 				f := file(name(database, word, at), kind, uint32(hour), 0) //nolint:gosec // small
 				h := &f.Headers[0]
-				f.Bytes, f.Modified, h.Database, h.Family, h.Start, h.Finish = megabytes<<20, at, database, database, at, at
+				f.Bytes = megabytes << 20
+				f.Modified = at
+				h.Database = database
+				h.Family = database
+				h.Start = at
+				h.Finish = at
 				if kind == chain.Full {
 					base = h.SetGUID
 				} else if kind == chain.Differential {
@@ -55,7 +60,9 @@ type outcome struct {
 }
 
 func searched(q Search, source []File) (o outcome) {
-	files, truth, held := make([]File, len(source)), map[string]File{}, map[string]bool{}
+	files := make([]File, len(source))
+	truth := map[string]File{}
+	held := map[string]bool{}
 	for i, f := range source {
 		f.Hint = HintOf(f.Name)
 		files[i], truth[f.Key] = File{Key: f.Key, Name: f.Name, Bytes: f.Bytes, Modified: f.Modified, Hint: f.Hint, Unread: true}, f
@@ -69,12 +76,14 @@ func searched(q Search, source []File) (o outcome) {
 		for _, f := range r.Next {
 			*f, held[f.Key], bytes, o.read = truth[f.Key], true, bytes+f.Bytes, o.read+1
 		}
-		more, o.note = len(r.Next) > 0, r.Note
+		more = len(r.Next) > 0
+		o.note = r.Note
 	}
 	if d, _ := NewCatalog(files).Choose(q.Wanted, q.NewName); d != nil {
 		if p, obstacles := d.Plan(); len(obstacles) == 0 && len(d.Incomplete(p.Steps[len(p.Steps)-1].Set)) == 0 {
 			for _, s := range p.Steps {
-				if o.last = s.Set.ID; !held[s.Set.Files[0].Key] {
+				o.last = s.Set.ID
+				if !held[s.Set.Files[0].Key] {
 					bytes += p.Bytes() // a second download fails every bound
 				}
 			}
@@ -118,7 +127,8 @@ func TestSearch_IsNotMisledByNames(t *testing.T) {
 	rename := func(fromEnd int, name func(f *File) string) func([]File) {
 		return func(files []File) {
 			f := &files[len(files)-fromEnd]
-			f.Name, f.Bytes = name(f), 5<<30
+			f.Name = name(f)
+			f.Bytes = 5 << 30
 		}
 	}
 	asHR := func(f *File) string { return strings.ReplaceAll(f.Name, "db1", "HR") }
@@ -167,7 +177,8 @@ func TestSearch_TrustsOnlyNamesThatTellAnotherDatabase(t *testing.T) {
 		files := schedule(byFolders, 9*24)
 		// The series is not new, which alone would have it read.
 		for _, f := range []*File{&files[0], &files[len(files)-1]} {
-			f.Name, f.Bytes = "manual/"+f.Modified.Format("20060102_150405")+".trn", 5<<30
+			f.Name = "manual/" + f.Modified.Format("20060102_150405") + ".trn"
+			f.Bytes = 5 << 30
 		}
 		if o := searched(q, files); o.last != files[len(files)-1].Key {
 			t.Errorf("%+v: %+v", q, o)
@@ -207,7 +218,13 @@ func TestSearch_FindsWhatTheUserMustChooseFrom(t *testing.T) {
 	at := night.AddDate(0, 0, 9)
 	files = append(files, file(strings.ReplaceAll(byFolders("db1", "FULL", at), "SQL01", "SQL02"), chain.Full, 999, 0, func(f *File) {
 		h := &f.Headers[0]
-		h.Database, h.Family, h.Source, h.FirstFork, h.LastFork, h.Start, h.Finish = "db1", "db1", "SQL02", "2", "2", at, at
+		h.Database = "db1"
+		h.Family = "db1"
+		h.Source = "SQL02"
+		h.FirstFork = "2"
+		h.LastFork = "2"
+		h.Start = at
+		h.Finish = at
 	}))
 	if o := searched(Search{Wanted: "db1"}, files); o.last != "" {
 		t.Errorf("a copy was taken for its original: %+v", o)

@@ -199,7 +199,8 @@ func (d *Database) smallest(s Situation, why Why) Choice {
 // needsBridge is B3. Each fork of a forced term counts as a hole, because SQL Server may refuse a log that crosses it. The term has
 // a second one if its primary is promoted again.
 func (d *Database) needsBridge(s Situation) bool {
-	last, log := d.History.lastData(), d.History.Log
+	last := d.History.lastData()
+	log := d.History.Log
 	forked := d.Grouped && s.Forced != nil && log.Epoch == s.Forced.Epoch && log.Start.After(last.Start) && log.Fork != last.Fork
 	if s.omits("B3") || s.Now.Sub(d.Bridged) < bridgeEvery && (!forked || log.Fork == d.BridgedFork) || d.LogsPaused(s) {
 		return false
@@ -230,14 +231,16 @@ func (d *Database) owesFull(s Situation) bool {
 // Took records a backup that has succeeded. endBefore is the end of the log in the facts on which it was chosen.
 func (d *Database) Took(c Choice, set chain.Set, endBefore chain.LSN) {
 	if c.Kind == chain.Log {
-		d.LastLog, d.LogFailure = TakenLog{At: set.Start, Last: set.LastLSN, EndBefore: endBefore}, Failure{}
+		d.LastLog = TakenLog{At: set.Start, Last: set.LastLSN, EndBefore: endBefore}
+		d.LogFailure = Failure{}
 		return
 	}
 	d.DataFailure = Failure{}
 	delete(d.least, c.Kind)
 	delete(d.least, chain.Differential) // after a full backup they start small again
 	if c.Why == Hole {
-		d.Bridged, d.BridgedFork = set.Start, set.LastFork
+		d.Bridged = set.Start
+		d.BridgedFork = set.LastFork
 	}
 	if c.Why == Unproven {
 		d.provenFullAt = set.Start

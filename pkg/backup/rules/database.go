@@ -115,14 +115,16 @@ func (d *Database) Observe(f Facts, at time.Time) {
 	}
 	d.observeRate(f, at)
 	d.Growth.observe(d.Facts, f, at)
-	d.Facts, d.SeenAt = f, at
+	d.Facts = f
+	d.SeenAt = at
 	if !f.NextLog.IsZero() {
 		d.Restarted = time.Time{}
 	}
 	switch h := d.History; {
 	case h == nil:
 	case d.unchanged() && h.reaches(f.NextLog):
-		h.Until, d.quiet = later(h.Until, at), chain.Quiet{LSN: f.NextLog, Fork: h.Log.Fork, Until: at}
+		h.Until = later(h.Until, at)
+		d.quiet = chain.Quiet{LSN: f.NextLog, Fork: h.Log.Fork, Until: at}
 	case h.Hole != nil || h.Log.Damaged || f.NextLog != d.LastLog.Last:
 		d.Quiet = d.quiet
 	}
@@ -168,7 +170,9 @@ func (f Failure) Waits(now time.Time) bool { return now.Before(f.Retry) && f.Ret
 
 // Record enters a failed attempt. Attempts that fail within one pause count once.
 func (f *Failure) Record(now time.Time, reason, message, remedy string) {
-	f.Reason, f.Message, f.Remedy = reason, message, remedy
+	f.Reason = reason
+	f.Message = message
+	f.Remedy = remedy
 	if !f.Failing() {
 		f.Since = now
 	}

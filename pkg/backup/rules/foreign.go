@@ -22,14 +22,16 @@ func (f *Foreign) Add(kind chain.Kind, s Series) {
 	if kind == chain.Differential {
 		into = &f.Differentials
 	}
-	count, oldest := into.Count+s.Count, into.Oldest
+	count := into.Count + s.Count
+	oldest := into.Oldest
 	if into.Count == 0 || s.Oldest.Before(oldest) {
 		oldest = s.Oldest
 	}
 	if into.Count == 0 || s.Newest.After(into.Newest) {
 		*into = s
 	}
-	into.Count, into.Oldest = count, oldest
+	into.Count = count
+	into.Oldest = oldest
 }
 
 // foreignDifferentials reports whether a full backup that is not copy-only would take the base from another tool's differentials.

@@ -38,16 +38,20 @@ func (g *Growth) observe(before, f Facts, at time.Time) {
 	now := sample{at: at, used: f.Log.Used}
 	switch {
 	case g.newest.at.IsZero(), now.used < g.newest.used:
-		g.older, g.newer = now, now
+		g.older = now
+		g.newer = now
 	case at.Sub(g.newer.at) >= time.Hour/2:
-		g.older, g.newer = g.newer, now
+		g.older = g.newer
+		g.newer = now
 	}
 	g.newest = now
 }
 
 // observeRate skips a survey that cannot tell how much was written since the one before.
 func (d *Database) observeRate(f Facts, at time.Time) {
-	g, span, written := &d.Growth, at.Sub(d.SeenAt), f.Log.Unsaved-d.Log.Unsaved
+	g := &d.Growth
+	span := at.Sub(d.SeenAt)
+	written := f.Log.Unsaved - d.Log.Unsaved
 	switch {
 	case d.Log.End.IsZero(), f.Log.End.IsZero(), span <= 0:
 		return
@@ -68,7 +72,8 @@ func (d *Database) observeRate(f Facts, at time.Time) {
 // UntilFull is how long the log lasts at its recent rate. It returns false if the log does not grow.
 func (d *Database) UntilFull(free int64) (time.Duration, bool) {
 	g := d.Growth
-	span, grown := g.newest.at.Sub(g.older.at), g.newest.used-g.older.used
+	span := g.newest.at.Sub(g.older.at)
+	grown := g.newest.used - g.older.used
 	if span < shortestSpan || grown <= 0 {
 		return 0, false
 	}

@@ -62,7 +62,8 @@ func (d *Database) logProblem(s Situation) backup.Problem {
 	cause := d.whyNoLogs(s)
 	switch {
 	case d.late(s) && !d.settles(s):
-		cause.Severity, cause.Since = backup.SeverityFailing, h.Until
+		cause.Severity = backup.SeverityFailing
+		cause.Since = h.Until
 		cause.Message = fmt.Sprintf("%s cannot be restored to any time after %s: %s", d.Name, humanize.RFC3339(h.Until), cause.Message)
 		return d.withLog(s, cause)
 	case h.Hole != nil:
@@ -98,7 +99,8 @@ func (d *Database) whyNoLogs(s Situation) backup.Problem {
 
 // dataProblem is about full and differential backups.
 func (d *Database) dataProblem(s Situation, working bool) backup.Problem {
-	h, p := d.History, backup.Problem{Severity: backup.SeverityFailing}
+	h := d.History
+	p := backup.Problem{Severity: backup.SeverityFailing}
 	cause := d.DataFailure
 	if !cause.Failing() {
 		cause = s.Store
@@ -110,7 +112,9 @@ func (d *Database) dataProblem(s Situation, working bool) backup.Problem {
 		return d.DataFailure.Problem(backup.SeverityFailing)
 	case d.System:
 	case h.Empty() && s.Now.Sub(d.SeenSince) > s.Slots.Tolerance() && (cause.Failing() || !working):
-		p.Reason, p.Message, p.Since = ReasonNoFullBackup, d.Name+" has no full backup in the store and cannot be restored", d.SeenSince
+		p.Reason = ReasonNoFullBackup
+		p.Message = d.Name + " has no full backup in the store and cannot be restored"
+		p.Since = d.SeenSince
 	case !h.Empty() && h.Full.Start.Before(s.Slots.Overdue):
 		p.Reason, p.Message = ReasonOverdue, fmt.Sprintf("the full backup of %s is overdue; the newest is from %s", d.Name, humanize.RFC3339(h.Full.Finish))
 	}
@@ -118,7 +122,9 @@ func (d *Database) dataProblem(s Situation, working bool) backup.Problem {
 	case p.Reason == "" && d.DataFailure.Failing():
 		return d.DataFailure.Problem(backup.SeverityNote)
 	case p.Reason != "" && cause.Failing():
-		p.Reason, p.Message, p.Remedy = cause.Reason, p.Message+": "+cause.Message, cause.Remedy
+		p.Reason = cause.Reason
+		p.Message = p.Message + ": " + cause.Message
+		p.Remedy = cause.Remedy
 	}
 	return p
 }
@@ -126,7 +132,8 @@ func (d *Database) dataProblem(s Situation, working bool) backup.Problem {
 // conflict is B7. The sentence names the newest file only for a single backup: that of a job changes with each of its runs.
 func (d *Database) conflict(s Situation) backup.Problem {
 	p := backup.Problem{Severity: backup.SeverityConflict, Remedy: "stop that job, or make its backups COPY_ONLY"}
-	logs, diffs := d.Foreign.Logs, d.Foreign.Differentials
+	logs := d.Foreign.Logs
+	diffs := d.Foreign.Differentials
 	switch h := d.History; {
 	case s.Mode == backup.ModeExternal:
 	case d.LogsPaused(s):
@@ -163,12 +170,14 @@ func (d *Database) limit(s Situation) backup.Problem {
 	p := backup.Problem{Severity: backup.SeverityNote}
 	switch {
 	case d.State != "" && (d.History == nil || d.State == StateOffline):
-		p.Reason, p.Message = ReasonNotOnline, d.Name+" is "+d.State+" and is not backed up"
+		p.Reason = ReasonNotOnline
+		p.Message = d.Name + " is " + d.State + " and is not backed up"
 		if d.State != StateOffline && s.Now.Sub(d.SeenSince) > s.Slots.Tolerance() {
 			p.Severity, p.Remedy = backup.SeverityFailing, "read the error log: "+s.Commands.Logs()
 		}
 	case d.Simple && !d.System:
-		p.Reason, p.Message = ReasonSimple, d.Name+" can be restored only to its full and differential backups (SIMPLE recovery)"
+		p.Reason = ReasonSimple
+		p.Message = d.Name + " can be restored only to its full and differential backups (SIMPLE recovery)"
 	}
 	return p
 }

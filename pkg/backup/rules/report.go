@@ -47,7 +47,9 @@ func Summarize(s Situation, databases []*Database, more ...backup.Problem) backu
 		}
 	}
 	if out.Waiting > 0 || !out.Known {
-		out.From, out.Until, out.LastFull = time.Time{}, time.Time{}, time.Time{}
+		out.From = time.Time{}
+		out.Until = time.Time{}
+		out.LastFull = time.Time{}
 	}
 	if s.Slots.Stretched {
 		problems = append(problems, backup.Problem{
@@ -74,7 +76,8 @@ func obstacles(s Situation, databases []*Database) (all []backup.Problem) {
 		case d.System:
 			continue
 		case d.State != "":
-			p.Reason, p.Message = ReasonNotOnline, d.Name+" is "+d.State
+			p.Reason = ReasonNotOnline
+			p.Message = d.Name + " is " + d.State
 		case d.HasLogs() && d.LogsPaused(s):
 			p = d.conflict(s)
 		case d.HasLogs() && d.LogFailure.Failing():
@@ -84,7 +87,9 @@ func obstacles(s Situation, databases []*Database) (all []backup.Problem) {
 		default:
 			continue
 		}
-		if p.Database, p.Severity = d.Name, backup.SeverityFailing; d.State == StateOffline {
+		p.Database = d.Name
+		p.Severity = backup.SeverityFailing
+		if d.State == StateOffline {
 			p.Severity = backup.SeverityNote
 		}
 		all = append(all, p)

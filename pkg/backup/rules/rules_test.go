@@ -63,7 +63,10 @@ func diffDue(d *Database, _ *Situation)   { d.History.Differential.Start = now.A
 func fullDue(d *Database, _ *Situation)   { d.History.Full.Start = now.Add(-8 * day) }
 func unchanged(d *Database, _ *Situation) { d.Log.End = lsn(9) }
 func filling(d *Database, _ *Situation)   { d.Log.Used = 70 }
-func simple(d *Database, _ *Situation)    { d.Simple, d.NextLog = true, chain.LSN{} }
+func simple(d *Database, _ *Situation) {
+	d.Simple = true
+	d.NextLog = chain.LSN{}
+}
 func noChain(d *Database, _ *Situation)   { d.NextLog = chain.LSN{} }
 func empty(d *Database, _ *Situation)     { d.History = &History{} }
 func theirBase(d *Database, _ *Situation) { d.Base = "theirs" }
@@ -79,7 +82,8 @@ func declaredTDE(d *Database, _ *Situation) { d.DeclaredTDE = true }
 
 func hole(age time.Duration) change {
 	return func(d *Database, _ *Situation) {
-		d.History.Hole, d.HoleSince = &chain.Hole{Reason: chain.MissingLog}, now.Add(-age)
+		d.History.Hole = &chain.Hole{Reason: chain.MissingLog}
+		d.HoleSince = now.Add(-age)
 	}
 }
 
@@ -92,7 +96,10 @@ func bridged(d *Database, _ *Situation) { d.History.Differential.Epoch = 4 }
 // secondFork is a log backup on another fork than the differential before it.
 func secondFork(bridgedOn string) change {
 	return func(d *Database, _ *Situation) {
-		d.History.Log.Epoch, d.History.Log.Fork, d.Bridged, d.BridgedFork = 4, "second", now, bridgedOn
+		d.History.Log.Epoch = 4
+		d.History.Log.Fork = "second"
+		d.Bridged = now
+		d.BridgedFork = bridgedOn
 	}
 }
 
@@ -123,60 +130,69 @@ func TestChoices(t *testing.T) {
 		change
 		want string
 	}{
-		"nothing is due":                   {change: all(), want: ""},
-		"the slot of logs":                 {change: logDue, want: "Log"},
-		"an unchanged log":                 {change: all(logDue, unchanged), want: ""},
-		"an unchanged log, hourly":         {change: all(unchanged, func(d *Database, _ *Situation) { d.LastLog.At = now.Add(-10 * time.Minute) }, func(_ *Database, s *Situation) { s.Slots.Quiet = now }), want: "Log"},
-		"an unknown end of the log":        {change: all(logDue, func(d *Database, _ *Situation) { d.Log.End, d.LastLog.EndBefore = chain.LSN{}, chain.LSN{} }), want: "Log"},
-		"the clock went back":              {change: func(d *Database, _ *Situation) { d.LastLog.At = now.Add(time.Hour) }, want: "Log"},
-		"B8":                               {change: filling, want: "Log"},
-		"without B8":                       {change: all(filling, without("B8")), want: ""},
-		"a log that can still grow":        {change: all(filling, func(d *Database, _ *Situation) { d.Log.Limit = 1 << 40 }), want: ""},
-		"the slot of differentials":        {change: diffDue, want: "Differential"},
-		"another base":                     {change: all(diffDue, theirBase), want: "Full"},
-		"both slots":                       {change: all(diffDue, fullDue), want: "Full"},
-		"B6":                               {change: all(empty, logDue), want: "Full"},
-		"without B6":                       {change: all(empty, without("B6")), want: ""},
-		"logs during the first full":       {change: all(empty, logDue, func(d *Database, _ *Situation) { d.DataUnderway = true }), want: "Log"},
-		"logs after a rename":              {change: all(empty, logDue, func(d *Database, _ *Situation) { d.Renamed = true }), want: "Log Full"},
-		"no log chain":                     {change: all(noChain, logDue), want: "Differential"},
-		"no log chain, another base":       {change: all(noChain, theirBase), want: "Full"},
-		"a chain that does not start":      {change: all(noChain, func(d *Database, _ *Situation) { d.Restarted = now.Add(-time.Minute) }), want: ""},
-		"read-only without a chain":        {change: all(noChain, func(d *Database, _ *Situation) { d.ReadOnly = true }), want: ""},
-		"SIMPLE":                           {change: all(simple, logDue, diffDue), want: "Differential"},
-		"OFFLINE":                          {change: all(logDue, fullDue, func(d *Database, _ *Situation) { d.State = StateOffline }), want: ""},
-		"master":                           {change: all(logDue, fullDue, func(d *Database, _ *Situation) { d.System = true }), want: "copy-only Full"},
-		"backups become encrypted":         {change: encrypts, want: "Full"},
-		"the full backup is encrypted":     {change: all(encrypts, func(d *Database, _ *Situation) { d.History.Full.Encrypted = true }), want: ""},
-		"TDE has ended its scan":           {change: declaredTDE, want: "Full"},
-		"the full backup has TDE":          {change: all(declaredTDE, func(d *Database, _ *Situation) { d.History.Full.TDE = true }), want: ""},
-		"a held archive":                   {change: all(held, empty, logDue), want: ""},
-		"a held log is discarded":          {change: all(held, empty, filling), want: "Log"},
-		"an unread archive keeps its log":  {change: all(held, filling, func(d *Database, _ *Situation) { d.History = nil }), want: ""},
-		"a young hole":                     {change: hole(time.Minute), want: ""},
-		"B3":                               {change: hole(2 * time.Minute), want: "Differential"},
-		"without B3":                       {change: all(hole(time.Hour), without("B3")), want: ""},
-		"a second hole in an hour":         {change: all(hole(time.Hour), func(d *Database, _ *Situation) { d.Bridged = now.Add(-59 * time.Minute) }), want: ""},
-		"an unproven line":                 {change: all(hole(linePatience), func(d *Database, _ *Situation) { d.History.Hole.Reason = chain.BrokenLine }), want: "Differential"},
-		"a lost object":                    {change: func(d *Database, _ *Situation) { d.Lost = now }, want: "Differential"},
-		"a forced failover":                {change: forced(time.Second), want: "Differential"},
-		"one before its first log":         {change: all(forced(time.Second), func(d *Database, _ *Situation) { d.SeenSince, d.LastLog = now, TakenLog{} }), want: "Log"},
-		"its second fork":                  {change: all(forced(time.Minute), bridged, secondFork("first")), want: "Differential"},
-		"its second fork, bridged":         {change: all(forced(time.Minute), bridged, secondFork("second")), want: ""},
-		"the day of one":                   {change: all(forced(time.Hour), bridged), want: ""},
-		"the night after one":              {change: all(forced(20*time.Hour), bridged), want: "Full"},
-		"B7, differentials":                {change: all(theirDiffs(13*day), diffDue), want: ""},
-		"B7, a full backup":                {change: all(theirDiffs(13*day), fullDue), want: "copy-only Full"},
-		"B7, a hole":                       {change: all(theirDiffs(day), hole(time.Hour)), want: "copy-only Full"},
-		"their old differentials":          {change: all(theirDiffs(15*day), fullDue), want: "Full"},
-		"B7, logs":                         {change: all(theirLogs(3, time.Minute), logDue, filling, hole(time.Hour)), want: ""},
-		"without B7":                       {change: all(theirLogs(3, time.Minute), logDue, without("B7")), want: "Log"},
-		"two of their logs":                {change: all(theirLogs(2, time.Minute), logDue), want: "Log"},
-		"their job was stopped":            {change: all(theirLogs(50, 32*time.Minute), logDue), want: "Log"},
-		"B9":                               {change: all(storeAway, logDue, fullDue), want: "Log"},
-		"without B9":                       {change: all(storeAway, logDue, without("B9")), want: ""},
-		"B9, the last tenth":               {change: all(storeAway, logDue, func(_ *Database, s *Situation) { s.SpoolFree = 104 }), want: ""},
-		"a slow store, the last tenth":     {change: all(logDue, func(_ *Database, s *Situation) { s.SpoolFree, s.Backlog = 104, true }), want: ""},
+		"nothing is due":           {change: all(), want: ""},
+		"the slot of logs":         {change: logDue, want: "Log"},
+		"an unchanged log":         {change: all(logDue, unchanged), want: ""},
+		"an unchanged log, hourly": {change: all(unchanged, func(d *Database, _ *Situation) { d.LastLog.At = now.Add(-10 * time.Minute) }, func(_ *Database, s *Situation) { s.Slots.Quiet = now }), want: "Log"},
+		"an unknown end of the log": {change: all(logDue, func(d *Database, _ *Situation) {
+			d.Log.End = chain.LSN{}
+			d.LastLog.EndBefore = chain.LSN{}
+		}), want: "Log"},
+		"the clock went back":             {change: func(d *Database, _ *Situation) { d.LastLog.At = now.Add(time.Hour) }, want: "Log"},
+		"B8":                              {change: filling, want: "Log"},
+		"without B8":                      {change: all(filling, without("B8")), want: ""},
+		"a log that can still grow":       {change: all(filling, func(d *Database, _ *Situation) { d.Log.Limit = 1 << 40 }), want: ""},
+		"the slot of differentials":       {change: diffDue, want: "Differential"},
+		"another base":                    {change: all(diffDue, theirBase), want: "Full"},
+		"both slots":                      {change: all(diffDue, fullDue), want: "Full"},
+		"B6":                              {change: all(empty, logDue), want: "Full"},
+		"without B6":                      {change: all(empty, without("B6")), want: ""},
+		"logs during the first full":      {change: all(empty, logDue, func(d *Database, _ *Situation) { d.DataUnderway = true }), want: "Log"},
+		"logs after a rename":             {change: all(empty, logDue, func(d *Database, _ *Situation) { d.Renamed = true }), want: "Log Full"},
+		"no log chain":                    {change: all(noChain, logDue), want: "Differential"},
+		"no log chain, another base":      {change: all(noChain, theirBase), want: "Full"},
+		"a chain that does not start":     {change: all(noChain, func(d *Database, _ *Situation) { d.Restarted = now.Add(-time.Minute) }), want: ""},
+		"read-only without a chain":       {change: all(noChain, func(d *Database, _ *Situation) { d.ReadOnly = true }), want: ""},
+		"SIMPLE":                          {change: all(simple, logDue, diffDue), want: "Differential"},
+		"OFFLINE":                         {change: all(logDue, fullDue, func(d *Database, _ *Situation) { d.State = StateOffline }), want: ""},
+		"master":                          {change: all(logDue, fullDue, func(d *Database, _ *Situation) { d.System = true }), want: "copy-only Full"},
+		"backups become encrypted":        {change: encrypts, want: "Full"},
+		"the full backup is encrypted":    {change: all(encrypts, func(d *Database, _ *Situation) { d.History.Full.Encrypted = true }), want: ""},
+		"TDE has ended its scan":          {change: declaredTDE, want: "Full"},
+		"the full backup has TDE":         {change: all(declaredTDE, func(d *Database, _ *Situation) { d.History.Full.TDE = true }), want: ""},
+		"a held archive":                  {change: all(held, empty, logDue), want: ""},
+		"a held log is discarded":         {change: all(held, empty, filling), want: "Log"},
+		"an unread archive keeps its log": {change: all(held, filling, func(d *Database, _ *Situation) { d.History = nil }), want: ""},
+		"a young hole":                    {change: hole(time.Minute), want: ""},
+		"B3":                              {change: hole(2 * time.Minute), want: "Differential"},
+		"without B3":                      {change: all(hole(time.Hour), without("B3")), want: ""},
+		"a second hole in an hour":        {change: all(hole(time.Hour), func(d *Database, _ *Situation) { d.Bridged = now.Add(-59 * time.Minute) }), want: ""},
+		"an unproven line":                {change: all(hole(linePatience), func(d *Database, _ *Situation) { d.History.Hole.Reason = chain.BrokenLine }), want: "Differential"},
+		"a lost object":                   {change: func(d *Database, _ *Situation) { d.Lost = now }, want: "Differential"},
+		"a forced failover":               {change: forced(time.Second), want: "Differential"},
+		"one before its first log": {change: all(forced(time.Second), func(d *Database, _ *Situation) {
+			d.SeenSince = now
+			d.LastLog = TakenLog{}
+		}), want: "Log"},
+		"its second fork":          {change: all(forced(time.Minute), bridged, secondFork("first")), want: "Differential"},
+		"its second fork, bridged": {change: all(forced(time.Minute), bridged, secondFork("second")), want: ""},
+		"the day of one":           {change: all(forced(time.Hour), bridged), want: ""},
+		"the night after one":      {change: all(forced(20*time.Hour), bridged), want: "Full"},
+		"B7, differentials":        {change: all(theirDiffs(13*day), diffDue), want: ""},
+		"B7, a full backup":        {change: all(theirDiffs(13*day), fullDue), want: "copy-only Full"},
+		"B7, a hole":               {change: all(theirDiffs(day), hole(time.Hour)), want: "copy-only Full"},
+		"their old differentials":  {change: all(theirDiffs(15*day), fullDue), want: "Full"},
+		"B7, logs":                 {change: all(theirLogs(3, time.Minute), logDue, filling, hole(time.Hour)), want: ""},
+		"without B7":               {change: all(theirLogs(3, time.Minute), logDue, without("B7")), want: "Log"},
+		"two of their logs":        {change: all(theirLogs(2, time.Minute), logDue), want: "Log"},
+		"their job was stopped":    {change: all(theirLogs(50, 32*time.Minute), logDue), want: "Log"},
+		"B9":                       {change: all(storeAway, logDue, fullDue), want: "Log"},
+		"without B9":               {change: all(storeAway, logDue, without("B9")), want: ""},
+		"B9, the last tenth":       {change: all(storeAway, logDue, func(_ *Database, s *Situation) { s.SpoolFree = 104 }), want: ""},
+		"a slow store, the last tenth": {change: all(logDue, func(_ *Database, s *Situation) {
+			s.SpoolFree = 104
+			s.Backlog = true
+		}), want: ""},
 		"the last tenth with a store":      {change: all(logDue, func(_ *Database, s *Situation) { s.SpoolFree = 50 }), want: "Log"},
 		"B9, only the log volume is tight": {change: all(storeAway, logDue, func(_ *Database, s *Situation) { s.Free = 104 }), want: "Log"},
 		"a failure a moment ago":           {change: all(logDue, func(d *Database, _ *Situation) { d.LogFailure.Record(now, "", "", "") }), want: ""},
@@ -204,7 +220,9 @@ func TestProblems(t *testing.T) {
 	t.Parallel()
 	external := func(unsaved int64, ago time.Duration) change {
 		return func(d *Database, s *Situation) {
-			s.Mode, d.Log.Unsaved, d.Growth.Moved = backup.ModeExternal, unsaved, now.Add(-ago)
+			s.Mode = backup.ModeExternal
+			d.Log.Unsaved = unsaved
+			d.Growth.Moved = now.Add(-ago)
 		}
 	}
 	for name, c := range map[string]struct {
@@ -242,7 +260,8 @@ func TestProblems(t *testing.T) {
 
 func TestSummarize_SpansNoHole(t *testing.T) {
 	t.Parallel()
-	healed, lastLog := now.Add(-day), now.Add(-time.Minute)
+	healed := now.Add(-day)
+	lastLog := now.Add(-time.Minute)
 	for name, c := range map[string]struct {
 		span        Span
 		from, until time.Time
@@ -254,7 +273,8 @@ func TestSummarize_SpansNoHole(t *testing.T) {
 		"not read yet":             {span: Span{}, from: now, until: now},
 	} {
 		d, s := healthy(t)
-		d.History.Span, d.History.Until = c.span, now
+		d.History.Span = c.span
+		d.History.Until = now
 		if got := Summarize(s, []*Database{d}); !got.From.Equal(c.from) || !got.Until.Equal(c.until) {
 			t.Errorf("%s: from %s to %s", name, got.From, got.Until)
 		}
@@ -266,14 +286,16 @@ func TestSummarize_ClaimsOnlyWhatHoldsForAll(t *testing.T) {
 	a, s := healthy(t)
 	b, _ := healthy(t)
 	a.History.Span = Span{From: now.Add(-2 * day), Current: true}
-	b.History.Span, b.History.Until = Span{From: now.Add(-day), Current: true}, now.Add(-5*time.Minute)
+	b.History.Span = Span{From: now.Add(-day), Current: true}
+	b.History.Until = now.Add(-5 * time.Minute)
 	if got := Summarize(s, []*Database{a, b}); !got.Known || got.From != b.History.Span.From || got.Until != b.History.Until || got.Databases != 2 {
 		t.Errorf("%+v", got)
 	}
 	if empty(b, nil); !Summarize(s, []*Database{a, b}).Until.IsZero() {
 		t.Error("a database without a backup is passed over")
 	}
-	if b.History = nil; Summarize(s, []*Database{a, b}).Known {
+	b.History = nil
+	if Summarize(s, []*Database{a, b}).Known {
 		t.Error("an archive that was not read is known")
 	}
 }
@@ -301,7 +323,9 @@ func TestObserve_AnUnchangedLogLacksNothing(t *testing.T) {
 func TestSlots_DaylightSaving(t *testing.T) {
 	t.Parallel()
 	p := policy()
-	p.Zone, p.Full, p.Differential = "Europe/Berlin", "30 2 * * *", backup.Never
+	p.Zone = "Europe/Berlin"
+	p.Full = "30 2 * * *"
+	p.Differential = backup.Never
 	utc := func(text string) time.Time {
 		at, _ := time.Parse(time.DateTime, "2026-"+text)
 		return at
@@ -324,7 +348,9 @@ func many(t testing.TB, n, busy int) (databases []*Database, s Situation) {
 	first, s := healthy(t)
 	for i := range n {
 		d := *first
-		d.Name, d.Growth.Busy, d.LastLog.At = fmt.Sprint("tenant", i), i < busy, now.Add(-time.Duration(i+180)*time.Second)
+		d.Name = fmt.Sprint("tenant", i)
+		d.Growth.Busy = i < busy
+		d.LastLog.At = now.Add(-time.Duration(i+180) * time.Second)
 		databases = append(databases, &d)
 	}
 	return databases, s
@@ -356,7 +382,8 @@ func TestManyDatabases(t *testing.T) {
 		}
 	}
 	databases, s := many(t, 3000, 0)
-	databases[7].Log.Used, databases[8].Log.Used = 75, 80
+	databases[7].Log.Used = 75
+	databases[8].Log.Used = 80
 	var choices []Choice
 	for _, d := range databases {
 		c, _ := d.NextLogBackup(s)
@@ -390,7 +417,8 @@ func TestStarves(t *testing.T) {
 	d, s := healthy(t)
 	d.Log.Used = 90
 	held := *d
-	if held.Log.HeldByBackup = true; d.Starves(s) || !held.Starves(s) {
+	held.Log.HeldByBackup = true
+	if d.Starves(s) || !held.Starves(s) {
 		t.Error("only a backup that holds the log gives way to it")
 	}
 }

@@ -29,7 +29,8 @@ type Schedule struct {
 
 // NewSchedule reads a policy in the mode Managed.
 func NewSchedule(p backup.Policy) (s Schedule, err error) {
-	s.interval, s.logsPerDay = max(p.LogInterval(), time.Second), int(p.MaxLogsPerDay)
+	s.interval = max(p.LogInterval(), time.Second)
+	s.logsPerDay = int(p.MaxLogsPerDay)
 	if s.zone, err = cron.Zone(p.Zone); err != nil {
 		return s, err
 	}
@@ -67,7 +68,8 @@ func (s Schedule) Slots(now time.Time, databases []*Database) Slots {
 		Full: s.last(s.full, now), Differential: s.last(s.differential, now), Overdue: s.last(s.full, now.Add(-day)),
 		Interval: time.Duration(stretch) * s.interval, Stretched: stretch > 1,
 	}
-	out.Log, out.Quiet = now.Truncate(out.Interval), now.Truncate(time.Duration(stretch)*quietInterval)
+	out.Log = now.Truncate(out.Interval)
+	out.Quiet = now.Truncate(time.Duration(stretch) * quietInterval)
 	out.Next = out.Log.Add(out.Interval)
 	if change := cron.NextClockChange(s.zone, now.Add(-quietInterval)); !change.IsZero() {
 		for _, extra := range []time.Time{change.Add(-aroundClockChange), change.Add(aroundClockChange)} {

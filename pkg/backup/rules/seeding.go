@@ -10,7 +10,8 @@ const stoppedFor = 6 * time.Hour
 func (d *Database) StopsSeeding(s Situation) bool {
 	room := d.Log.Capacity(s.Free)
 	if d.Seeded && !d.SeedingEnds && d.Log.Percent(s.Free) >= fullPercent && d.Log.Unsaved < d.Log.Used/2 {
-		d.stoppedAt, d.stoppedRoom = s.Now, room
+		d.stoppedAt = s.Now
+		d.stoppedRoom = room
 	}
 	return s.Now.Sub(d.stoppedAt).Abs() < stoppedFor && room < d.stoppedRoom+d.stoppedRoom/5
 }

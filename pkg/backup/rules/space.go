@@ -50,7 +50,8 @@ func (d *Database) Forecast(kind chain.Kind, ordered bool) Forecast {
 		f.fallback = cmp.Or(h.Differential.Raw, f.fallback/10)
 	}
 	if !ordered {
-		f.Least, f.rate = d.least[kind], d.Growth.rate
+		f.Least = d.least[kind]
+		f.rate = d.Growth.rate
 	}
 	return f
 }
@@ -58,7 +59,9 @@ func (d *Database) Forecast(kind chain.Kind, ordered bool) Forecast {
 // Cost estimates a backup that reads so many bytes of pages, zero if that is unknown. Compression and speed are those of the last
 // full backup.
 func (f Forecast) Cost(pages int64, compressed bool) Cost {
-	raw, ratio, c := float64(cmp.Or(pages, f.fallback)), 1.0, Cost{Takes: f.Least.Takes}
+	raw := float64(cmp.Or(pages, f.fallback))
+	ratio := 1.0
+	c := Cost{Takes: f.Least.Takes}
 	if last := float64(f.full.Raw); last > 0 {
 		ratio = min(float64(f.full.Bytes)/last, 1)
 		// The time of a much smaller backup says little about the speed.

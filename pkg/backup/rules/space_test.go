@@ -11,7 +11,8 @@ func TestCost(t *testing.T) {
 	t.Parallel()
 	d, s := healthy(t)
 	d.History.Full = Mark{Start: s.Now, Finish: s.Now.Add(100 * time.Second), Raw: 10_000, Bytes: 2500}
-	d.Log, d.Growth.rate = Log{Size: 400, Used: 100}, 8
+	d.Log = Log{Size: 400, Used: 100}
+	d.Growth.rate = 8
 	want := func(what string, kind chain.Kind, ordered bool, pages int64, want Cost) {
 		t.Helper()
 		if got := d.Forecast(kind, ordered).Cost(pages, true); got != want {
@@ -32,12 +33,16 @@ func TestCost(t *testing.T) {
 func TestCrowds_OnAVolumeForBackups(t *testing.T) {
 	t.Parallel()
 	d, s := healthy(t)
-	s.Free, s.SpoolTotal, s.SpoolFree, s.Backlog = 0, 1000, 120, true
+	s.Free = 0
+	s.SpoolTotal = 1000
+	s.SpoolFree = 120
+	s.Backlog = true
 	for _, c := range []struct {
 		used, backup int64
 		want         bool
 	}{{used: 60, backup: 500, want: false}, {used: 70, backup: 500, want: true}, {used: 70, backup: 49, want: false}} {
-		if d.Log = (Log{Size: 100, Used: c.used, Unsaved: c.used}); Crowds(c.backup, s, []*Database{d}) != c.want {
+		d.Log = (Log{Size: 100, Used: c.used, Unsaved: c.used})
+		if Crowds(c.backup, s, []*Database{d}) != c.want {
 			t.Errorf("%+v", c)
 		}
 	}

@@ -19,7 +19,8 @@ func (o Objects) Administrators() (names []string) {
 			})
 	}
 	for known := 0; known < len(roles); {
-		known, names = len(roles), nil
+		known = len(roles)
+		names = nil
 		for _, l := range o.AllLogins() {
 			if controls(l) && l.Kind == ag.LoginRole {
 				roles[folded(l.Name)] = true

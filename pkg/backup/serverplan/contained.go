@@ -21,7 +21,8 @@ func (o Objects) For(contained bool) Objects {
 	in := o.Secrets.Inside
 	switch {
 	case contained && o.Inside == nil:
-		o.Inside, o.Secrets.Inside = &serverset.Inside{Logins: o.Logins, Messages: o.Messages}, serverset.InsideSecrets{Hashes: o.Secrets.Hashes, Jobs: o.Secrets.Jobs}
+		o.Inside = &serverset.Inside{Logins: o.Logins, Messages: o.Messages}
+		o.Secrets.Inside = serverset.InsideSecrets{Hashes: o.Secrets.Hashes, Jobs: o.Secrets.Jobs}
 		o.Secrets.Jobs = nil
 	case !contained && o.Inside != nil:
 		o.Logins = before(o.Inside.Logins, o.Logins, sameLogin)
@@ -30,7 +31,9 @@ func (o Objects) For(contained bool) Objects {
 		hashes := map[string]string{}
 		maps.Copy(hashes, o.Secrets.Hashes)
 		maps.Copy(hashes, in.Hashes)
-		o.Inside, o.Secrets.Inside, o.Secrets.Hashes = nil, serverset.InsideSecrets{}, hashes
+		o.Inside = nil
+		o.Secrets.Inside = serverset.InsideSecrets{}
+		o.Secrets.Hashes = hashes
 	}
 	return o
 }

@@ -47,7 +47,8 @@ func TestMake_OfAContainedGroup(t *testing.T) {
 		for _, d := range p.Databases {
 			got += " " + d.Name
 		}
-		if got += "; " + strings.Join(p.Notes, "; "); err != nil {
+		got += "; " + strings.Join(p.Notes, "; ")
+		if err != nil {
 			got = err.Error()
 		}
 		for _, want := range c.want {

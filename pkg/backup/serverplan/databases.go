@@ -41,7 +41,8 @@ func (p *planner) planDatabases(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if listed = slices.DeleteFunc(listed, p.system); len(listed) == 0 {
+	listed = slices.DeleteFunc(listed, p.system)
+	if len(listed) == 0 {
 		return p.nothingThen(ctx)
 	}
 	found, err := p.named(p.existing(listed), listed)
@@ -68,7 +69,8 @@ func (p *planner) nothingThen(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if all = slices.DeleteFunc(all, p.system); len(all) == 0 {
+	all = slices.DeleteFunc(all, p.system)
+	if len(all) == 0 {
 		return refuse(backup.ObstacleArchive, "archive "+p.Archive+" has no backup of any database", "name another archive")
 	}
 	first := slices.MinFunc(all, func(a, b archive.Listed) int { return a.First.Compare(b.First) }).First
@@ -191,7 +193,8 @@ func each(ctx context.Context, found []*candidate, f func(context.Context, *cand
 // try plans a database to a moment. If there is no way, it records that and keeps the rest of c.
 func (p *planner) try(ctx context.Context, c *candidate, at time.Time) error {
 	plan, err := p.archive.Plan(ctx, archive.Request{Database: c.Name, Family: c.Family, Server: c.Server, At: at})
-	if c.unreachable, _ = errors.AsType[*chain.Unreachable](err); c.unreachable != nil {
+	c.unreachable, _ = errors.AsType[*chain.Unreachable](err)
+	if c.unreachable != nil {
 		return nil //nolint:nilerr // it is recorded in c
 	}
 	if err != nil {
@@ -299,7 +302,8 @@ func (p *planner) finish(ctx context.Context, found []*candidate) error {
 		if c.Encrypted && p.request.Key == nil {
 			encrypted = append(encrypted, c.Name)
 		}
-		p.Databases, p.Notes = append(p.Databases, c.Database), append(p.Notes, c.notes...)
+		p.Databases = append(p.Databases, c.Database)
+		p.Notes = append(p.Notes, c.notes...)
 	}
 	for _, d := range p.Excluded {
 		excluded = append(excluded, d.Name)

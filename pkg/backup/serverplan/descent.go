@@ -68,7 +68,8 @@ func (c contents) String() string {
 	var bytes int64
 	for _, l := range slices.Backward(c.users) {
 		if !l.Staged && l.RenamedTo == "" && !slices.Contains(names, l.Name) {
-			names, bytes = append(names, l.Name), bytes+max(l.Newest.DatabaseBytes, l.Newest.RawBytes)
+			names = append(names, l.Name)
+			bytes = bytes + max(l.Newest.DatabaseBytes, l.Newest.RawBytes)
 		}
 	}
 	slices.Sort(names)

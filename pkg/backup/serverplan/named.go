@@ -36,7 +36,8 @@ func (p *planner) readBackup(ctx context.Context) (err error) {
 	if e, ok := errors.AsType[*archive.NamedError](err); ok {
 		return &Refusal{Obstacle: e.Obstacle}
 	}
-	p.request.At, p.Until = p.backup.Taken, p.backup.Taken
+	p.request.At = p.backup.Taken
+	p.Until = p.backup.Taken
 	return err
 }
 
@@ -47,7 +48,8 @@ func (p *planner) planBackup(ctx context.Context) error {
 	for i := range p.backup.Sets {
 		if l := (archive.Listed{Database: p.backup.Sets[i].Database}); !p.system(l) {
 			d, known := p.inSet(l)
-			found, listed = append(found, p.candidateOf(l, d, known)), append(listed, l)
+			found = append(found, p.candidateOf(l, d, known))
+			listed = append(listed, l)
 		}
 	}
 	if len(found) == 0 {
@@ -65,7 +67,8 @@ func (p *planner) planBackup(ctx context.Context) error {
 	err = each(ctx, found, func(ctx context.Context, c *candidate) error {
 		plan, err := p.archive.PlanNamed(ctx, p.backup, c.Name)
 		if e, ok := errors.AsType[*archive.NamedError](err); ok {
-			c.Failure, err = e.Message, nil
+			c.Failure = e.Message
+			err = nil
 		}
 		c.take(plan, backup.NoMoment())
 		return err

@@ -13,7 +13,8 @@ import (
 func TestMake_FindsANamedBackupInAnEarlierArchive(t *testing.T) {
 	t.Parallel()
 	s := storetest.New()
-	first, second := newHistory(t, s, "demo-a", "data/demo", "12:00:00"), newHistory(t, s, "demo-b", "data/demo", "14:00:00")
+	first := newHistory(t, s, "demo-a", "data/demo", "12:00:00")
+	second := newHistory(t, s, "demo-b", "data/demo", "14:00:00")
 	first.database("shop", "", "12:05:00", "13:00:00")
 	second.database("shop", "", "14:05:00")
 	set := first.set("12:02:00", "shop", "other")

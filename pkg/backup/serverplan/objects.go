@@ -61,7 +61,8 @@ func (p *planner) findObjects(ctx context.Context) error {
 			p.note("%s is damaged, so older logins and jobs are restored", o.Key)
 			continue
 		}
-		if p.Set = o.Key; err == nil && p.request.Key == nil {
+		p.Set = o.Key
+		if err == nil && p.request.Key == nil {
 			p.noteMissingKey()
 		}
 		return err

@@ -71,7 +71,8 @@ type Database struct {
 // Bytes returns the size of all backups, and that of all restored files.
 func (p Plan) Bytes() (backups, files int64) {
 	for _, d := range p.Databases {
-		backups, files = backups+d.Bytes, files+d.FileBytes
+		backups = backups + d.Bytes
+		files = files + d.FileBytes
 	}
 	return backups, files
 }

@@ -160,7 +160,8 @@ func TestMake_RefusesAMomentInAHole(t *testing.T) {
 
 func TestMake_ChoosesTheArchive(t *testing.T) {
 	t.Parallel()
-	s, own := storetest.New(), storetest.New()
+	s := storetest.New()
+	own := storetest.New()
 	for _, a := range [][]string{
 		{"demo-a", "data/demo", "10:00:00", "11:00:00"}, {"demo-b", "data/demo", "12:00:00", "13:00:00"}, {"demo-c", "test/demo", "12:30:00", "13:30:00"},
 		{"twin-a", "data/twin", "10:00:00", "13:00:00"}, {"twin-b", "data/twin", "11:00:00", "13:00:00"},

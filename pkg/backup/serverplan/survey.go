@@ -26,7 +26,8 @@ func Survey(ctx context.Context, a *archive.Archive, r Request) (Plan, Objects, 
 		return Plan{}, Objects{}, err
 	}
 	for _, c := range found {
-		p.Databases, p.Notes = append(p.Databases, c.Database), append(p.Notes, c.notes...)
+		p.Databases = append(p.Databases, c.Database)
+		p.Notes = append(p.Notes, c.notes...)
 	}
 	p.noteContainment()
 	var excluded []string
@@ -52,7 +53,8 @@ func (p Plan) Fate(o Objects, was Database) (now Database, gone bool) {
 	case !strings.EqualFold(now.Family, was.Family), now.Failure == "" && now.Server != was.Server:
 		return was, true
 	case now.Failure == "":
-		was.Owner, was.Outside = now.Owner, now.Outside
+		was.Owner = now.Owner
+		was.Outside = now.Outside
 	}
 	return was, false
 }

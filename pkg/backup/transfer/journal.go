@@ -58,7 +58,9 @@ func readJournal(file, subject string, data *os.File, download bool) *journal {
 		if json.Unmarshal(lines.Bytes(), &r) != nil || r.Subject != j.last.Subject || j.last.Session != "" && r.Session != j.last.Session {
 			continue
 		}
-		if j.last, end = r, max(end, r.Hashed, r.Part.Offset+r.Part.Bytes); r.Part.Bytes > 0 {
+		j.last = r
+		end = max(end, r.Hashed, r.Part.Offset+r.Part.Bytes)
+		if r.Part.Bytes > 0 {
 			j.parts[r.Part.Offset] = r.Part
 		}
 	}
@@ -112,8 +114,11 @@ func (j *journal) Add(ctx context.Context, p store.Part) error {
 		}
 	}
 	j.mu.Lock()
-	j.parts[p.Offset], j.last.Part, j.last.Refusals = p, p, 0
-	err, end := j.write(0), j.last.Hashed
+	j.parts[p.Offset] = p
+	j.last.Part = p
+	j.last.Refusals = 0
+	err := j.write(0)
+	end := j.last.Hashed
 	for j.parts[end].Bytes > 0 {
 		end += j.parts[end].Bytes
 	}
@@ -142,7 +147,8 @@ func (j *journal) hash(ctx context.Context, end int64) (string, error) {
 		at += n
 		dropCache(j.data, at)
 		j.mu.Lock()
-		j.sum, j.last.Hashed = sum, at
+		j.sum = sum
+		j.last.Hashed = at
 		j.last.Sum, _ = sum.(encoding.BinaryMarshaler).MarshalBinary() // cannot fail
 		j.mu.Unlock()
 	}

@@ -63,7 +63,8 @@ func (s *server) accept(ctx context.Context, r request) {
 			s.send(reply{ID: r.ID, Finished: true, Failure: toChildError(err)})
 			return
 		}
-		s.store, s.target = opened, r.Target
+		s.store = opened
+		s.target = r.Target
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	s.mu.Lock()

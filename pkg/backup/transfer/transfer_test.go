@@ -58,7 +58,8 @@ func newChild(t *testing.T, s store.Store) (*Child, *fakeProcesses) {
 
 func (f *fakeProcesses) start(stdin, stdout *os.File) (func() string, func(), error) {
 	f.started.Add(1)
-	in, out := inherit(stdin), inherit(stdout)
+	in := inherit(stdin)
+	out := inherit(stdout)
 	ended := make(chan struct{})
 	kill := sync.OnceFunc(func() {
 		out.Close() // first, because a killed process does not answer the end of its input

@@ -44,7 +44,8 @@ func Choose(paths []string) (Choice, error) {
 		found = append(found, below...)
 	}
 	slices.Sort(found)
-	if found = slices.Compact(found); len(found) > MostFiles {
+	found = slices.Compact(found)
+	if len(found) > MostFiles {
 		return Choice{}, fmt.Errorf("expected at most %d files, got %d", MostFiles, len(found))
 	}
 	var c Choice
@@ -96,7 +97,8 @@ func (c *Choice) add(path string) error {
 		return err
 	}
 	size := info.Size()
-	head, tail := make([]byte, min(size, filekind.HeadBytes)), make([]byte, min(size, filekind.TailBytes))
+	head := make([]byte, min(size, filekind.HeadBytes))
+	tail := make([]byte, min(size, filekind.TailBytes))
 	_, headErr := f.ReadAt(head, 0)
 	if _, err = f.ReadAt(tail, size-int64(len(tail))); errors.Join(headErr, err) != nil {
 		return fmt.Errorf("read %s: %w", path, errors.Join(headErr, err))

@@ -83,7 +83,8 @@ func (s *Sender) run(ctx context.Context, exec Exec, owner string, until int64) 
 func (s *Sender) compare(w io.Writer, held map[int]Mark) ([]Mark, error) {
 	s.Comparing.Store(true)
 	defer s.Comparing.Store(false)
-	from, found := make([]Mark, len(s.Files)), int64(0)
+	from := make([]Mark, len(s.Files))
+	found := int64(0)
 	for i := range s.Files {
 		m := s.known[i]
 		if m.Received > held[i].Received {

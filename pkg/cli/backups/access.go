@@ -56,9 +56,12 @@ func (a *Access) Spec() (*v1alpha1.StoreSpec, error) {
 // errors through [Explain].
 func (a *Access) Open(s *v1alpha1.StoreSpec) (store.Store, error) {
 	keys := []string{backup.KeyAccessKeyID, backup.KeySecretAccessKey, backup.KeySessionToken}
-	hint, caFile := "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", cmp.Or(a.caFile, os.Getenv("AWS_CA_BUNDLE"))
+	hint := "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+	caFile := cmp.Or(a.caFile, os.Getenv("AWS_CA_BUNDLE"))
 	if s.Azure != nil {
-		keys, hint, caFile = []string{backup.KeySASToken}, "set "+backup.KeySASToken+"; for an S3 server, write --store s3://BUCKET --endpoint URL", a.caFile
+		keys = []string{backup.KeySASToken}
+		hint = "set " + backup.KeySASToken + "; for an S3 server, write --store s3://BUCKET --endpoint URL"
+		caFile = a.caFile
 	}
 	data := map[string][]byte{}
 	for _, key := range keys {

@@ -22,7 +22,8 @@ import (
 
 // ApplyEncryption changes a spec as the flags --encrypt-… say. The spec must have the result of [PolicyFlags.Apply].
 func (f *PolicyFlags) ApplyEncryption(s *v1alpha1.ServerSpec) error {
-	given, e := f.store.cmd.Flags().Changed, cmp.Or(s.Encryption, &v1alpha1.EncryptionSpec{})
+	given := f.store.cmd.Flags().Changed
+	e := cmp.Or(s.Encryption, &v1alpha1.EncryptionSpec{})
 	if given("encrypt-backups") && s.Backup.Managed() {
 		s.Backup.Encryption = f.encrypt
 	}
@@ -32,7 +33,8 @@ func (f *PolicyFlags) ApplyEncryption(s *v1alpha1.ServerSpec) error {
 		}
 		e.Databases = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(f.encrypted))), func(name string) bool { return name == "" })
 	}
-	if s.Encryption = e; !s.Encrypts() || len(e.Databases) == 0 && e.CertificateSecretRef == nil {
+	s.Encryption = e
+	if !s.Encrypts() || len(e.Databases) == 0 && e.CertificateSecretRef == nil {
 		s.Encryption = nil
 	}
 	switch {
@@ -59,7 +61,8 @@ func KeyWait(ctx context.Context, c client.Reader, key client.ObjectKey, s *v1al
 	}
 	if c != nil {
 		saved, err := cluster.RecoveryKeySaved(ctx, c, key.Namespace, key.Name)
-		if known = client.IgnoreNotFound(err) == nil; saved {
+		known = client.IgnoreNotFound(err) == nil
+		if saved {
 			return "", true
 		}
 	}
@@ -84,7 +87,9 @@ func FollowEncryption(ctx context.Context, c *change.Call, t *change.Trail, r *c
 	r.Result = change.ResultRunning
 	return c.FollowServer(ctx, t, func(s server.View) (bool, error) {
 		now := Encrypted(s)
-		if r.Reason, r.Message = now.Reason, now.Message; !c.Wait {
+		r.Reason = now.Reason
+		r.Message = now.Message
+		if !c.Wait {
 			t.Done("the operator continues in the background; to watch: %s", c.Command("status", c.Name, "-w"))
 			return true, nil
 		}

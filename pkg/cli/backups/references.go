@@ -99,9 +99,11 @@ func (r *references) certificate(ctx context.Context, name, key string) error {
 
 func setReferences(s *v1alpha1.StoreSpec, secret *v1alpha1.SecretReference, ca *v1alpha1.ConfigMapKeyReference) {
 	if s.S3 != nil {
-		s.S3.CredentialsSecretRef, s.S3.CAConfigMapRef = secret, ca
+		s.S3.CredentialsSecretRef = secret
+		s.S3.CAConfigMapRef = ca
 	} else {
-		s.Azure.CredentialsSecretRef, s.Azure.CAConfigMapRef = secret, ca
+		s.Azure.CredentialsSecretRef = secret
+		s.Azure.CAConfigMapRef = ca
 	}
 }
 

@@ -44,7 +44,8 @@ type Server struct {
 // OfServer returns the view of a group or an instance.
 func OfServer(o client.Object) Server {
 	v := server.Of(o)
-	shown, g := v.Status(), v.Group
+	shown := v.Status()
+	g := v.Group
 	s := Server{
 		Object: o, Spec: v.ServerSpec(), Conditions: shown.Conditions, LastRequest: shown.LastRequest,
 		ObservedGeneration: shown.ObservedGeneration, Restore: shown.Restore, Integrity: shown.Integrity,
@@ -125,14 +126,16 @@ func (s Server) Timeline(ctx context.Context, managers *cluster.Managers, self c
 			break
 		}
 	}
-	code, hint := exit.Unexpected, "read the store directly: "+ListCommand(self, s.Spec.Backup.Effective().Store, s.Status.Archive)
+	code := exit.Unexpected
+	hint := "read the store directly: " + ListCommand(self, s.Spec.Backup.Effective().Store, s.Status.Archive)
 	switch {
 	case ctx.Err() != nil:
 		return backup.Listing{}, ctx.Err()
 	case errors.Is(first, cluster.ErrManagersForbidden):
 		code = exit.Forbidden
 	case errors.Is(first, cluster.ErrOldManager):
-		code, hint = exit.Incompatible, "older instance managers take no backups; to update them: "+self.Command("restart", s.GetName())
+		code = exit.Incompatible
+		hint = "older instance managers take no backups; to update them: " + self.Command("restart", s.GetName())
 	}
 	return backup.Listing{}, exit.With(code, hint, fmt.Errorf("cannot list the backups of %s: %w", s.GetName(), first))
 }

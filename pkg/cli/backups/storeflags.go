@@ -55,7 +55,8 @@ func ParseURL(text string) (*v1alpha1.StoreSpec, error) {
 	}
 	account := u.Scheme + "://" + u.Host
 	if name, rest, _ := strings.Cut(path, "/"); name == emulatorAccount || net.ParseIP(u.Hostname()) != nil {
-		account, path = account+"/"+url.PathEscape(name), rest
+		account = account + "/" + url.PathEscape(name)
+		path = rest
 	} else if !strings.Contains(u.Hostname(), ".blob.") {
 		return nil, usage(urlForms, "%s is not a host of Azure Blob Storage", u.Host)
 	}
@@ -81,9 +82,11 @@ func URL(s *v1alpha1.StoreSpec) string {
 	case s == nil:
 		return ""
 	case s.S3 != nil:
-		base, prefix = "s3://"+s.S3.Bucket, s.S3.Prefix
+		base = "s3://" + s.S3.Bucket
+		prefix = s.S3.Prefix
 	case s.Azure != nil:
-		base, prefix = s.Azure.ContainerURL, s.Azure.Prefix
+		base = s.Azure.ContainerURL
+		prefix = s.Azure.Prefix
 	}
 	return strings.TrimRight(strings.TrimRight(base, "/")+"/"+strings.Trim(prefix, "/"), "/")
 }
@@ -122,7 +125,9 @@ type StoreFlags struct {
 
 // AddTo registers --store, --endpoint, --region and --addressing-style, each with the prefix before its name.
 func (f *StoreFlags) AddTo(cmd *cobra.Command, prefix string) {
-	f.cmd, f.prefix, f.urlFlag = cmd, prefix, cmp.Or(f.urlFlag, "store")
+	f.cmd = cmd
+	f.prefix = prefix
+	f.urlFlag = cmp.Or(f.urlFlag, "store")
 	fl := cmd.Flags()
 	fl.StringVar(&f.url, prefix+f.urlFlag, "", "Store of the backups: s3://BUCKET/PREFIX or https://ACCOUNT.blob.core.windows.net/CONTAINER/PREFIX")
 	fl.StringVar(&f.endpoint, prefix+"endpoint", "", "URL of the S3 server, if it is not Amazon S3")
@@ -155,9 +160,11 @@ func (f *StoreFlags) Apply(to *v1alpha1.StoreSpec) (*v1alpha1.StoreSpec, error) 
 		case err != nil:
 			return nil, err
 		case s != nil && s.S3 != nil && named.S3 != nil:
-			s.S3.Bucket, s.S3.Prefix = named.S3.Bucket, named.S3.Prefix
+			s.S3.Bucket = named.S3.Bucket
+			s.S3.Prefix = named.S3.Prefix
 		case s != nil && s.Azure != nil && named.Azure != nil:
-			s.Azure.ContainerURL, s.Azure.Prefix = named.Azure.ContainerURL, named.Azure.Prefix
+			s.Azure.ContainerURL = named.Azure.ContainerURL
+			s.Azure.Prefix = named.Azure.Prefix
 		default:
 			s = named
 		}

@@ -51,7 +51,8 @@ func ProblemText(p status.BackupProblem, now time.Time) string {
 
 // Effect says what a problem means for the applications, or nothing.
 func Effect(p status.BackupProblem, writable bool, now time.Time) string {
-	writes, log := "", ""
+	writes := ""
+	log := ""
 	if writable && p.Severity == backup.SeverityFailing {
 		writes = "writes continue"
 	}

@@ -101,7 +101,11 @@ func parseClock(text string, now time.Time) (at time.Time, zoned bool) {
 	if m == nil {
 		return time.Time{}, false
 	}
-	date, clock, seconds, hours, minutes := m[1], m[2], cmp.Or(m[3], ":00"), m[5], cmp.Or(m[6], "00")
+	date := m[1]
+	clock := m[2]
+	seconds := cmp.Or(m[3], ":00")
+	hours := m[5]
+	minutes := cmp.Or(m[6], "00")
 	zone := time.UTC
 	if hours != "" {
 		offset, err := time.Parse("-0700", hours+minutes)
@@ -111,7 +115,8 @@ func parseClock(text string, now time.Time) (at time.Time, zoned bool) {
 		_, east := offset.Zone()
 		zone = time.FixedZone("", east)
 	}
-	if zoned = m[4] != ""; zoned {
+	zoned = m[4] != ""
+	if zoned {
 		now = now.In(zone)
 	}
 	at, _ = time.ParseInLocation(time.DateTime, cmp.Or(date, now.Format(time.DateOnly))+" "+clock+seconds, zone) // zero if invalid
@@ -127,7 +132,8 @@ func parseAge(text string) (time.Duration, bool) {
 		if err != nil {
 			return 0, false
 		}
-		if whole, text = time.Duration(n)*24*time.Hour, rest; rest == "" { //nolint:gosec // 15 bits
+		whole, text = time.Duration(n)*24*time.Hour, rest
+		if rest == "" { //nolint:gosec // 15 bits
 			return whole, whole > 0
 		}
 	}

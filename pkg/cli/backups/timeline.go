@@ -35,7 +35,8 @@ func single(w backup.Window) bool { return w.From.Equal(w.Until) }
 // WindowText formats a window in a zone so that both printed times can be restored: "2026-12-17T01:04:00Z to 2026-12-17T14:02:31Z".
 // A window without two whole seconds is one time.
 func WindowText(w backup.Window, zone *time.Location) string {
-	if w = printed(w); single(w) {
+	w = printed(w)
+	if single(w) {
 		return humanize.ExactIn(w.From, zone) + " only"
 	}
 	return humanize.ExactIn(w.From, zone) + " to " + humanize.ExactIn(w.Until, zone)
@@ -88,7 +89,8 @@ func WindowLines(windows []backup.Window, lastLog, now time.Time) []string {
 		lines[newest].text += " (" + humanize.Age(now.Sub(windows[newest].Until)) + " ago)"
 	}
 	for _, h := range Holes(windows, lastLog) {
-		from, until := h.From, h.Until
+		from := h.From
+		until := h.Until
 		for _, w := range windows { // as the lines above and below it
 			if w.Until.Equal(h.From) {
 				from = printed(w).Until

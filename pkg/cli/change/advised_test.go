@@ -20,10 +20,12 @@ func TestTheForcedFailoverThatABlockNamesIsSent(t *testing.T) {
 	}{
 		"the Lease is lost": {group: func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			silent(0)(g)
-			g.Status.PrimaryReplica, g.Status.Authority = "", nil
+			g.Status.PrimaryReplica = ""
+			g.Status.Authority = nil
 		}, more: "", to: "sales-1", says: "the last primary is not known and may be sales-0"},
 		"another failover is stuck": {group: func(g *v1alpha1.SQLServerAvailabilityGroup) {
-			g.Status.PrimaryReplica, g.Status.TargetPrimary = "", "sales-2"
+			g.Status.PrimaryReplica = ""
+			g.Status.TargetPrimary = "sales-2"
 			g.Status.Authority.Operation = &v1alpha1.OperationStatus{ID: "op", Kind: "failover", From: "sales-0", Target: "sales-2"}
 		}, more: "", to: "sales-1", says: "an unknown number of acknowledged commits"},
 		"the primary is to be kept": {group: func(*v1alpha1.SQLServerAvailabilityGroup) {}, more: ", or --to sales-0", to: "sales-0", says: "was promoted manually"},

@@ -271,7 +271,8 @@ const maxTries = 10
 
 // changed names the first thing that differs from what the user was shown; empty if nothing does.
 func (c *Call) changed(seen, now server.View) string {
-	was, is := seen.Meta(), now.Meta()
+	was := seen.Meta()
+	is := now.Meta()
 	differs := func(annotation string) bool { return was.Annotations[annotation] != is.Annotations[annotation] }
 	switch {
 	case was.UID != is.UID:

@@ -37,7 +37,9 @@ func newSites(stage v1alpha1.ClosureStage) *sites {
 			{Name: "idle", State: "Restored", RestoredTo: "2026-05-06T07:00:00Z"}, {Name: "orders", State: "Restored", RestoredTo: "2026-05-06T07:08:09Z"},
 		},
 	}
-	s.source.Namespace, s.source.UID, s.source.Status.Backup = "east", "u2", &v1alpha1.BackupStatus{Archive: "sales-k3v9x2"}
+	s.source.Namespace = "east"
+	s.source.UID = "u2"
+	s.source.Status.Backup = &v1alpha1.BackupStatus{Archive: "sales-k3v9x2"}
 	s.source.Spec.Backup = &v1alpha1.BackupSpec{Mode: v1alpha1.BackupManaged, Store: &v1alpha1.StoreSpec{}}
 	if stage != "" {
 		closure := v1alpha1.Closure{ID: "closure-1", Stage: stage, Standby: "prod/sales", StandbyUID: "u1", Since: new(metav1.NewTime(began))}
@@ -60,10 +62,14 @@ func obeySource(g *v1alpha1.SQLServerAvailabilityGroup) (step string) {
 func obeyStandby(g *v1alpha1.SQLServerAvailabilityGroup, waiting string) (step string) {
 	q, _ := v1alpha1.ParseRequest(g.Annotations[v1alpha1.AnnotationRequest])
 	r := g.Status.Restore
-	if r.Standby.Request, r.Standby.Waiting = q.ID, waiting; q.Cutover.Hold {
+	r.Standby.Request = q.ID
+	r.Standby.Waiting = waiting
+	if q.Cutover.Hold {
 		return "hold"
 	}
-	r.Phase, r.Standby.Opened, r.Standby.Closure = v1alpha1.ServerRestoreDone, true, q.Cutover.Closure
+	r.Phase = v1alpha1.ServerRestoreDone
+	r.Standby.Opened = true
+	r.Standby.Closure = q.Cutover.Closure
 	g.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue}}
 	return "open"
 }
@@ -111,7 +117,8 @@ func TestCutover(t *testing.T) {
 		"an excluded database":                {change: excludeHR, args: planned + " --confirm sales", steps: "hold Begun Final HandedOver open"},
 		"a database that is not followed": {
 			change: func(s *sites) {
-				s.source.Spec.Databases, s.standby.Spec.RestoreFrom.Databases = []v1alpha1.DatabaseSpec{{Name: "hr"}, {Name: "orders"}}, []string{"orders"}
+				s.source.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "hr"}, {Name: "orders"}}
+				s.standby.Spec.RestoreFrom.Databases = []string{"orders"}
 			}, args: planned, code: exit.NotConfirmed, says: "loss all of hr:",
 		},
 		"a database that is given up": {args: planned + " --without idle", code: exit.NotConfirmed, says: "loss all of idle"},
@@ -155,7 +162,8 @@ func TestCutover_AsksThePrimaryWhichDatabasesAreInTheGroup(t *testing.T) {
 	for excluded, says := range map[string]string{"HR": "loss all of hr:", "scratch": "loss none"} {
 		s := newSites("")
 		s.source.Spec.Backup.ExcludedDatabases = []string{excluded}
-		a, primary := s.start(t, ""), s.source.Status.PrimaryReplica
+		a := s.start(t, "")
+		primary := s.source.Status.PrimaryReplica
 		a.Page(primary, v1alpha1.PortProbes, managerapi.PathReport, `{"replica":"`+primary+`","copies":[{"database":"hr"},{"database":"orders"}]}`)
 		if got := quiet(t, a, "cutover", "sales", "--source-context", "test", "--dry-run"); !strings.Contains(strings.Join(strings.Fields(got.String()), " "), says) {
 			t.Errorf("want %q\n%s", says, got)
@@ -182,7 +190,8 @@ func TestCutover_ClosesNothingUnlessTheLastBackupsCanBeTaken(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := newSites("")
-			a, primary := s.start(t, ""), s.source.Status.PrimaryReplica
+			a := s.start(t, "")
+			primary := s.source.Status.PrimaryReplica
 			a.Page(primary, v1alpha1.PortProbes, managerapi.PathReport, `{"replica":"`+primary+`","backups":{`+c.backups+`}}`)
 			got := quiet(t, a, strings.Fields("cutover sales --source-context test --yes --confirm sales "+c.flags)...)
 			s.mu.Lock()

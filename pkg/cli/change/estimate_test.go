@@ -15,10 +15,13 @@ import (
 
 func TestEstimate_InEachPlanThatMovesThePrimary(t *testing.T) {
 	t.Parallel()
-	a, g := clitest.Start(t), sales(recordReplicas)
+	a := clitest.Start(t)
+	g := sales(recordReplicas)
 	s := &g.Status
 	s.ReplicaStatuses[0].Name, s.ReplicaStatuses[2].Name = "sales-2", "sales-0"
-	s.PrimaryReplica, s.Authority.Holder, s.Elected = "sales-2", "sales-2", "sales-1"
+	s.PrimaryReplica = "sales-2"
+	s.Authority.Holder = "sales-2"
+	s.Elected = "sales-1"
 	a.Add(t, g)
 	a.Add(t, &corev1.Pod{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"}, ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales-2"}})
 	a.Page("sales-2", v1alpha1.PortProbes, managerapi.PathReport,

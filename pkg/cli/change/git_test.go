@@ -28,13 +28,19 @@ func inGit(t *testing.T, labels map[string]string) *clitest.API {
 	meta := func(kind, name string) (metav1.TypeMeta, metav1.ObjectMeta) {
 		return metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: kind}, metav1.ObjectMeta{Namespace: "prod", Name: name, Labels: labels}
 	}
-	g, i, l, scripted, imported := sales(), &v1alpha1.SQLServerInstance{}, &v1alpha1.SQLServerLogin{}, &v1alpha1.SQLServerDatabase{}, &v1alpha1.SQLServerDatabase{}
+	g := sales()
+	i := &v1alpha1.SQLServerInstance{}
+	l := &v1alpha1.SQLServerLogin{}
+	scripted := &v1alpha1.SQLServerDatabase{}
+	imported := &v1alpha1.SQLServerDatabase{}
 	g.Labels = labels
 	i.TypeMeta, i.ObjectMeta = meta("SQLServerInstance", "solo")
 	l.TypeMeta, l.ObjectMeta = meta("SQLServerLogin", "web")
 	scripted.TypeMeta, scripted.ObjectMeta = meta("SQLServerDatabase", "shop")
 	imported.TypeMeta, imported.ObjectMeta = meta("SQLServerDatabase", "old")
-	l.Spec.ServerRef.Name, scripted.Spec.ServerRef.Name, imported.Spec.ServerRef.Name = "sales", "sales", "sales"
+	l.Spec.ServerRef.Name = "sales"
+	scripted.Spec.ServerRef.Name = "sales"
+	imported.Spec.ServerRef.Name = "sales"
 	scripted.Status.Init = &v1alpha1.DatabaseInitStatus{Phase: v1alpha1.InitFailed}
 	imported.Spec.ImportFrom = &v1alpha1.DatabaseImportFrom{Source: "win"}
 	a := clitest.Start(t)
@@ -49,7 +55,8 @@ func TestVerbsNameTheOwnerAndPrintTheChangeForGit(t *testing.T) {
 	if err := os.WriteFile(script, []byte("SELECT 1"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	owned, free := inGit(t, map[string]string{"argocd.argoproj.io/instance": "shop"}), inGit(t, nil)
+	owned := inGit(t, map[string]string{"argocd.argoproj.io/instance": "shop"})
+	free := inGit(t, nil)
 	for _, c := range []struct {
 		args, object string
 		action       gitops.Action
@@ -107,7 +114,8 @@ func (f inProd) Client() (client.Client, error) { return f.client, nil }
 
 func TestAVerbThatForgetsGitCannotChangeASpec(t *testing.T) {
 	t.Parallel()
-	a, scheme := inGit(t, nil), runtime.NewScheme()
+	a := inGit(t, nil)
+	scheme := runtime.NewScheme()
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
 		t.Fatal(err)
 	}
@@ -115,8 +123,10 @@ func TestAVerbThatForgetsGitCannotChangeASpec(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	group, instance := &change.Call{Factory: inProd{client: direct}, Name: "sales"}, &change.Call{Factory: inProd{client: direct}, Name: "solo"}
-	instance.Client, instance.Instance = direct, &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "solo"}}
+	group := &change.Call{Factory: inProd{client: direct}, Name: "sales"}
+	instance := &change.Call{Factory: inProd{client: direct}, Name: "solo"}
+	instance.Client = direct
+	instance.Instance = &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "solo"}}
 	seen := &v1alpha1.SQLServerLogin{}
 	if err := errors.Join(group.Load(t.Context()), direct.Get(t.Context(), client.ObjectKey{Namespace: "prod", Name: "web"}, seen)); err != nil {
 		t.Fatal(err)
@@ -147,7 +157,8 @@ func TestVerbsPatchOnlyThroughTheCall(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if file = filepath.ToSlash(file); strings.HasSuffix(file, "_test.go") || strings.HasPrefix(file, "../change/") || !direct.Match(text) {
+		file = filepath.ToSlash(file)
+		if strings.HasSuffix(file, "_test.go") || strings.HasPrefix(file, "../change/") || !direct.Match(text) {
 			continue
 		}
 		if found++; others[file] == "" {

@@ -22,7 +22,8 @@ func reports() *v1alpha1.SQLServerInstance {
 	}
 	i.Spec.Storage.DataVolumeSize = resource.MustParse("10Gi")
 	i.Spec.MSSQLConf = map[string]string{"memory.memorylimitmb": "1500"}
-	i.Status.ObservedGeneration, i.Status.Phase = 2, v1alpha1.PhaseRunning
+	i.Status.ObservedGeneration = 2
+	i.Status.Phase = v1alpha1.PhaseRunning
 	i.Status.Volume = &v1alpha1.VolumeStatus{Requested: "10Gi", Capacity: "10Gi"}
 	i.Status.Conditions = []metav1.Condition{
 		{Type: v1alpha1.ConditionRollingChange, Status: metav1.ConditionFalse, ObservedGeneration: 2},

@@ -79,7 +79,8 @@ func Judge(g *v1alpha1.SQLServerAvailabilityGroup, replica string) Without {
 // leaving returns the secondaries that a scale-down can remove at any moment. It returns none if the removal may need the change of
 // this replica to go on: the replica leaves too, is behind, or is the primary while the removal is blocked.
 func leaving(g *v1alpha1.SQLServerAvailabilityGroup, replica string) (names []string) {
-	all, primary := g.ReplicaNames(), g.Status.PrimaryReplica
+	all := g.ReplicaNames()
+	primary := g.Status.PrimaryReplica
 	if s := StatusOf(g, replica); s == nil || !s.Ready || s.Fenced || g.Leaves(slices.Index(all, replica)) ||
 		replica != primary && (!s.Connected || len(s.Databases) > 0) ||
 		replica == primary && Condition(g, v1alpha1.ConditionRollingChange).Reason == v1alpha1.ReasonScalingWaits {

@@ -66,7 +66,9 @@ func TestThePlanOfAReinitNamesDatabasesThatAreNotSeededAgain(t *testing.T) {
 
 func TestThePlanOfAReinitNamesADatabaseThatWasRestoredThere(t *testing.T) {
 	t.Parallel()
-	a, g, d := clitest.Start(t), sales(untidy), &v1alpha1.SQLServerDatabase{}
+	a := clitest.Start(t)
+	g := sales(untidy)
+	d := &v1alpha1.SQLServerDatabase{}
 	d.Namespace, d.Name, d.Spec.ServerRef.Name, d.Spec.JoinMode = g.Namespace, "yesterday", g.Name, v1alpha1.JoinManual
 	d.Status.Restore = &v1alpha1.DatabaseRestoreStatus{Phase: v1alpha1.RestoreDone, Beside: true, Replica: "sales-2"}
 	a.Add(t, g, d, claim("old"), podOnNode("p"))

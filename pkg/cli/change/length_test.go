@@ -76,7 +76,9 @@ func asStandby(s *scene) {
 func latest(s *scene) { s.plan.Binding = true }
 
 func dropped(s *scene) {
-	s.plan.Live, s.plan.LogFirst, s.plan.Leftovers = false, false, []string{"sales-1", "sales-2"}
+	s.plan.Live = false
+	s.plan.LogFirst = false
+	s.plan.Leftovers = []string{"sales-1", "sales-2"}
 }
 
 // dryRun returns the standard output of a dry run on a terminal. The kubeconfig is in the environment, so that the commands in a
@@ -146,7 +148,8 @@ func TestPlans_AreShortAndHideNoLoss(t *testing.T) {
 	} {
 		t.Run(c.args, func(t *testing.T) {
 			a := newScene(c.edit).start(t)
-			short, long := planIn(dryRun(t, a, c.args)), planIn(dryRun(t, a, c.args+" -v"))
+			short := planIn(dryRun(t, a, c.args))
+			long := planIn(dryRun(t, a, c.args+" -v"))
 			t.Log("\n" + short)
 			if n := iostreams.Rows(short, planColumns); n < 2 || n > mostPlanLines {
 				t.Errorf("the plan has %d lines", n)
@@ -165,7 +168,8 @@ func TestPlans_AreShortAndHideNoLoss(t *testing.T) {
 
 func TestPlans_ShowWhatIsUnusualWithoutV(t *testing.T) {
 	a := newScene(func(s *scene) {
-		s.plan.FullFirst, s.plan.Notes = true, []string{"the volumes are expanded first"}
+		s.plan.FullFirst = true
+		s.plan.Notes = []string{"the volumes are expanded first"}
 		s.plan.Windows = []backup.Window{
 			{From: began.AddDate(0, 0, -40), Until: began.AddDate(0, 0, -35)}, s.plan.Windows[0],
 			{From: began.Add(-2 * time.Hour), Until: began.Add(-time.Hour), Abandoned: true},
@@ -195,7 +199,8 @@ func TestPlans_AreCompleteWithVAndInJSON(t *testing.T) {
 	var labels []string
 	long := oneLine(dryRun(t, a, restoreOrders+" -v"))
 	for _, l := range r.Plan {
-		if labels = append(labels, l.Label); !strings.Contains(long, l.Label+" "+l.Text) {
+		labels = append(labels, l.Label)
+		if !strings.Contains(long, l.Label+" "+l.Text) {
 			t.Errorf("-v does not show %v", l)
 		}
 	}

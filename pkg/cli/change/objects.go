@@ -81,7 +81,8 @@ func (c *Call) RestoredOn(ctx context.Context, replica string) (names []string) 
 		return []string{"any that were restored there, which cannot be listed"}
 	}
 	for i := range all.Items {
-		d, r := &all.Items[i], all.Items[i].Status.Restore
+		d := &all.Items[i]
+		r := all.Items[i].Status.Restore
 		if d.Spec.ServerRef.Name == c.Name && r != nil && r.Beside && r.Replica == replica && d.Spec.JoinMode == v1alpha1.JoinManual {
 			names = append(names, d.DatabaseName())
 		}

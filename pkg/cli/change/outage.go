@@ -9,7 +9,8 @@ import (
 // WritesDown is how long writes were down around a role change: an outage may have begun long before it, and may have ended
 // after it. One that has not ended yet counts until the change was completed.
 func WritesDown(outages []v1alpha1.Outage, started, completed time.Time) time.Duration {
-	from, until := started, completed
+	from := started
+	until := completed
 	for _, o := range outages {
 		if o.StartedAt.After(completed) || o.EndedAt != nil && o.EndedAt.Time.Before(started) {
 			continue

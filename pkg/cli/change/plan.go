@@ -113,7 +113,8 @@ func (c *Call) Ask(p *Plan) error {
 // ShowDryRun writes the plan and the request to standard output.
 func (c *Call) ShowDryRun(p *Plan, r *Result, request string) {
 	c.AddRunning(p)
-	r.Plan, r.Result = p.Lines, ResultDryRun
+	r.Plan = p.Lines
+	r.Result = ResultDryRun
 	if !c.Output.Text() {
 		return
 	}

@@ -25,7 +25,12 @@ func claimOfKind(kind, lost string) *corev1.PersistentVolumeClaim {
 const nodeGone = `{"cause":"NodeGone","node":"node-c"}`
 
 func notStarting(r *v1alpha1.ReplicaStatus) {
-	r.Ready, r.Reachable, r.Connected, r.FailoverReady, r.Role, r.State = false, false, false, false, "", "starting"
+	r.Ready = false
+	r.Reachable = false
+	r.Connected = false
+	r.FailoverReady = false
+	r.Role = ""
+	r.State = "starting"
 }
 
 func TestReinit_DeletesDataAndLogVolumeTogether(t *testing.T) {

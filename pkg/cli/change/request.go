@@ -62,7 +62,9 @@ func (c *Call) Place(ctx context.Context, r v1alpha1.Request) error {
 // new ID with the prefix. Submit returns nil without an error after a dry run.
 func (c *Call) Submit(ctx context.Context, r *Result, p *Plan, prefix string, q v1alpha1.Request) (*v1alpha1.Request, error) {
 	q = c.Seen(ctx, q)
-	q.ID, q.ExpectedPrimary, q.ExpectedSequence = NewID(prefix), "", 0
+	q.ID = NewID(prefix)
+	q.ExpectedPrimary = ""
+	q.ExpectedSequence = 0
 	c.anySequence = true
 	return c.Send(r, p, func() v1alpha1.Request { return q }, func(q v1alpha1.Request) error { return c.Place(ctx, q) })
 }

@@ -84,7 +84,11 @@ type UnderWay struct {
 }
 
 func (r *Result) fill(c *Call) {
-	r.APIVersion, r.Kind, r.Verb, r.Name, r.Namespace = cmdline.APIVersion, "OperationResult", c.Verb, c.Name, c.Namespace
+	r.APIVersion = cmdline.APIVersion
+	r.Kind = "OperationResult"
+	r.Verb = c.Verb
+	r.Name = c.Name
+	r.Namespace = c.Namespace
 	r.Git = append([]gitops.Notice{}, c.git...)
 	if r.Plan == nil {
 		r.Plan = []Line{}

@@ -23,7 +23,8 @@ func TestRotatePassword_WithoutALoginIsTheOperators(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			a, i := clitest.Start(t), reports()
+			a := clitest.Start(t)
+			i := reports()
 			if c.rotating {
 				i.Status.PasswordRotation = &v1alpha1.PasswordRotationStatus{WaitingFor: []string{"reports-0"}}
 			}

@@ -46,7 +46,8 @@ func (c *Call) readWork(ctx context.Context) {
 	primary, _ := c.Grant()
 	if on := c.intent.change.Replicas; (on == nil || slices.Contains(on, primary)) && primary != "" {
 		r := c.reportOf(ctx, primary)
-		c.intent.facts.Backups, c.intent.facts.Uploading = map[string]*backup.Summary{primary: r.Backups}, map[string]bool{primary: r.Uploading}
+		c.intent.facts.Backups = map[string]*backup.Summary{primary: r.Backups}
+		c.intent.facts.Uploading = map[string]bool{primary: r.Uploading}
 		if r.Backups == nil && c.ServerSpec().Backup.Managed() {
 			c.intent.unread = append(c.intent.unread, "scheduled backups")
 		}

@@ -25,12 +25,14 @@ func erp(server, reason string) *v1alpha1.SQLServerDatabase {
 	d.Status.Restore = &v1alpha1.DatabaseRestoreStatus{ID: "w1", Phase: v1alpha1.RestoreRunning, Replica: server + "-0"}
 	switch reason {
 	case v1alpha1.ReasonImporting:
-		d.Spec.ImportFrom, d.Status.Restore.Import = &v1alpha1.DatabaseImportFrom{}, &v1alpha1.DatabaseImportStatus{}
+		d.Spec.ImportFrom = &v1alpha1.DatabaseImportFrom{}
+		d.Status.Restore.Import = &v1alpha1.DatabaseImportStatus{}
 	case v1alpha1.ReasonRestoring:
 		d.Spec.RestoreFrom = &v1alpha1.DatabaseRestoreFrom{Database: "erp"}
 	case v1alpha1.ReasonReplacing:
 		d.Annotations = map[string]string{v1alpha1.AnnotationRequest: `{"id":"w1","kind":"restore"}`}
-		d.Status.Restore, d.Status.Replacement = nil, &v1alpha1.DatabaseReplacementStatus{ID: "w1", Phase: v1alpha1.RestoreRunning}
+		d.Status.Restore = nil
+		d.Status.Replacement = &v1alpha1.DatabaseReplacementStatus{ID: "w1", Phase: v1alpha1.RestoreRunning}
 	}
 	return d
 }
@@ -55,7 +57,8 @@ func TestRunning_PlansNameAnImport(t *testing.T) {
 		"resize reports --memory 9Gi": "restart reports reports-0",
 		"restart sales sales-1":       "import of database erp is in progress on sales-0 (w1) ",
 	} {
-		a, words := clitest.Start(t), strings.Fields(args+" --dry-run")
+		a := clitest.Start(t)
+		words := strings.Fields(args + " --dry-run")
 		a.Add(t, sales())
 		a.Add(t, reports())
 		a.Add(t, erp(strings.Replace(words[1], "on", "sales", 1), v1alpha1.ReasonImporting))
@@ -65,7 +68,8 @@ func TestRunning_PlansNameAnImport(t *testing.T) {
 
 func TestRunning_StatusAndPauseKnowTheWork(t *testing.T) {
 	t.Parallel()
-	a, g := clitest.Start(t), sales()
+	a := clitest.Start(t)
+	g := sales()
 	g.Status.Rollout = &v1alpha1.RolloutStatus{Replica: "sales-1"}
 	a.Add(t, g)
 	a.Add(t, reports())
@@ -99,8 +103,11 @@ func TestRunning_AFailoverAsksNoSilentPrimaryForAnEstimate(t *testing.T) {
 func TestRunning_ARestartNamesTheFilesThatItLoses(t *testing.T) {
 	t.Parallel()
 	stray := metav1.Condition{Type: v1alpha1.ConditionConfigured, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonFilesOutsideVolumes, Message: "/tmp/a.mdf"}
-	a, g, i := clitest.Start(t), sales(), reports()
-	g.Status.Conditions, i.Status.Conditions = append(g.Status.Conditions, stray), append(i.Status.Conditions, stray)
+	a := clitest.Start(t)
+	g := sales()
+	i := reports()
+	g.Status.Conditions = append(g.Status.Conditions, stray)
+	i.Status.Conditions = append(i.Status.Conditions, stray)
 	a.Add(t, g)
 	a.Add(t, i)
 	for _, name := range []string{"sales", "reports"} {
@@ -131,14 +138,16 @@ func TestRunning_CancelTakesRestoresAndImports(t *testing.T) {
 		"a restore that is over": {reason: v1alpha1.ReasonRestoring, edit: func(d *database) { d.Status.Restore.Phase = v1alpha1.RestoreDone }, code: exit.OK, left: true, asks: true},
 		"after the swap":         {reason: v1alpha1.ReasonReplacing, edit: func(d *database) { d.Status.Replacement.Stage = "Open" }, code: exit.Refused, left: true, asks: true},
 	} {
-		a, d := clitest.Start(t), erp("sales", c.reason)
+		a := clitest.Start(t)
+		d := erp("sales", c.reason)
 		if c.edit != nil {
 			c.edit(d)
 		}
 		a.Add(t, sales())
 		a.Add(t, d)
 		says(t, quiet(t, a, "cancel", "w1", "--yes", "--wait=false"), c.code, "w1")
-		u, asks := a.Get("sqlserverdatabases", "prod", "erp"), false
+		u := a.Get("sqlserverdatabases", "prod", "erp")
+		asks := false
 		if u != nil {
 			spec := u.Object["spec"].(map[string]any)
 			asks = spec["restoreFrom"] != nil || spec["importFrom"] != nil || len(u.GetAnnotations()) > 0
@@ -151,8 +160,10 @@ func TestRunning_CancelTakesRestoresAndImports(t *testing.T) {
 
 func TestRunning_APauseThatWaitsLeavesFailoverArmed(t *testing.T) {
 	t.Parallel()
-	a, g := clitest.Start(t), sales()
-	g.Annotations, g.Status.Rollout = map[string]string{v1alpha1.AnnotationPaused: "true"}, &v1alpha1.RolloutStatus{Replica: "sales-1"}
+	a := clitest.Start(t)
+	g := sales()
+	g.Annotations = map[string]string{v1alpha1.AnnotationPaused: "true"}
+	g.Status.Rollout = &v1alpha1.RolloutStatus{Replica: "sales-1"}
 	a.Add(t, g)
 	says(t, quiet(t, a, "status", "sales"), exit.OK, "begins when sales-1 is back")
 	says(t, quiet(t, a, "status", "sales"), exit.OK, "Automatic failover armed")
@@ -187,7 +198,8 @@ func TestRunning_PlansNameAnUploadThatHasNoObjectYet(t *testing.T) {
 		"restart reports":           "reports-0; this interrupts it",
 		"resize sales --memory 9Gi": "sales-0; this waits",
 	} {
-		a, words := clitest.Start(t), strings.Fields(args+" --dry-run")
+		a := clitest.Start(t)
+		words := strings.Fields(args + " --dry-run")
 		a.Add(t, sales())
 		a.Add(t, reports())
 		a.Page(words[1]+"-0", v1alpha1.PortProbes, managerapi.PathReport, `{"replica":"`+words[1]+`-0","uploading":true}`)

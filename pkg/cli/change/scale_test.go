@@ -21,7 +21,8 @@ func joins(t *testing.T, a *clitest.API) {
 		}
 		for i := len(g.Status.ReplicaStatuses); i < len(g.Spec.Replicas); i++ {
 			s := g.Status.ReplicaStatuses[1]
-			s.Name, s.AvailabilityMode = g.ReplicaName(i), g.Spec.Replicas[i].AvailabilityMode
+			s.Name = g.ReplicaName(i)
+			s.AvailabilityMode = g.Spec.Replicas[i].AvailabilityMode
 			g.Status.ReplicaStatuses = append(g.Status.ReplicaStatuses, s)
 		}
 		g.Status.ObservedGeneration = g.Generation

@@ -29,10 +29,13 @@ func removes(t *testing.T, a *clitest.API, before v1alpha1.SQLServerAvailability
 			return
 		}
 		if len(g.Spec.Replicas) != len(before.Replicas) || g.Spec.PreferredPrimary != before.PreferredPrimary {
-			g.Generation, before = g.Generation+1, g.Spec // as the API server does
+			// as the API server does
+			g.Generation = g.Generation + 1
+			before = g.Spec
 		}
 		for n := len(g.KnownReplicas()) - 1; g.Leaves(n); n-- {
-			g.Status.Memory.Replicas, g.Status.ReplicaStatuses = g.Status.Memory.Replicas[:n], g.Status.ReplicaStatuses[:n]
+			g.Status.Memory.Replicas = g.Status.Memory.Replicas[:n]
+			g.Status.ReplicaStatuses = g.Status.ReplicaStatuses[:n]
 		}
 		g.Status.ObservedGeneration = g.Generation
 		var err error
@@ -76,7 +79,8 @@ func TestScaleRemovesReplicasAfterItsPlan(t *testing.T) {
 			recordReplicas(g)
 		}, args: "1 --yes --confirm sales", code: exit.Refused, says: "needs two synchronous replicas", spec: 2, has: 2},
 		"reordered": {change: func(g G) {
-			g.Status.Memory.Replicas[2].DisplayName, g.Spec.Replicas[1].Name = "c", "c"
+			g.Status.Memory.Replicas[2].DisplayName = "c"
+			g.Spec.Replicas[1].Name = "c"
 		}, args: "2 --yes", code: exit.Refused, says: `"c" was replicas[2]`, spec: 3, has: 3},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -117,7 +121,9 @@ func TestFence_DoesNotCountOnAReplicaThatLeaves(t *testing.T) {
 	} {
 		g := sales()
 		recordReplicas(g)
-		g.Spec.Replicas, g.Spec.ScaleDown, g.Spec.Durability = g.Spec.Replicas[:c.stay], v1alpha1.ScaleDownAllowed, v1alpha1.DurabilityRequired
+		g.Spec.Replicas = g.Spec.Replicas[:c.stay]
+		g.Spec.ScaleDown = v1alpha1.ScaleDownAllowed
+		g.Spec.Durability = v1alpha1.DurabilityRequired
 		a := clitest.Start(t)
 		a.Add(t, g)
 		got := quiet(t, a, "fence", "on", "sales", c.target, "--dry-run")

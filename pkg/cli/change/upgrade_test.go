@@ -29,7 +29,8 @@ func TestAStepToANewerMajorVersionNeedsTheTypedName(t *testing.T) {
 	} {
 		a := clitest.Start(t)
 		i := reports()
-		i.Status.Version, i.Status.Image = "16.0.4165.4", &v1alpha1.ImageStatus{Accepted: "new", Version: "17.0.1000.7", Previous: "old"}
+		i.Status.Version = "16.0.4165.4"
+		i.Status.Image = &v1alpha1.ImageStatus{Accepted: "new", Version: "17.0.1000.7", Previous: "old"}
 		a.Add(t, i, sales(func(g *v1alpha1.SQLServerAvailabilityGroup) {
 			g.Spec.Rollout = &v1alpha1.RolloutSpec{MajorVersion: v1alpha1.MajorVersionManual}
 			g.Status.Version = "16.0.4165.4"

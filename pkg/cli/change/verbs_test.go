@@ -40,8 +40,10 @@ func sales(change ...func(*v1alpha1.SQLServerAvailabilityGroup)) *v1alpha1.SQLSe
 	}
 	g.Spec.Storage.DataVolumeSize = resource.MustParse("10Gi")
 	g.Spec.RelaxAfterSeconds = 15
-	g.Status.InitializationComplete, g.Status.ObservedGeneration = true, 4
-	g.Status.PrimaryReplica, g.Status.Phase = "sales-0", v1alpha1.PhaseHealthy
+	g.Status.InitializationComplete = true
+	g.Status.ObservedGeneration = 4
+	g.Status.PrimaryReplica = "sales-0"
+	g.Status.Phase = v1alpha1.PhaseHealthy
 	g.Status.CommitRule = &v1alpha1.CommitRuleStatus{K: 1, Set: []string{"sales-0", "sales-1", "sales-2"}}
 	g.Status.Authority = &v1alpha1.AuthorityStatus{Holder: "sales-0", Epoch: 3}
 	g.Status.Conditions = []metav1.Condition{
@@ -54,7 +56,10 @@ func sales(change ...func(*v1alpha1.SQLServerAvailabilityGroup)) *v1alpha1.SQLSe
 			SynchronizationState: "SYNCHRONIZED", Connected: true, Reachable: true, Ready: true, SequenceNumber: 77, FailoverReady: true,
 			Volume: &v1alpha1.VolumeStatus{Requested: "10Gi", Capacity: "10Gi"}}
 		if i == 0 {
-			r.Role, r.State, r.FailoverReady, r.FailoverRefusal = "PRIMARY", "online", false, "it is the primary"
+			r.Role = "PRIMARY"
+			r.State = "online"
+			r.FailoverReady = false
+			r.FailoverRefusal = "it is the primary"
 		}
 		g.Status.ReplicaStatuses = append(g.Status.ReplicaStatuses, r)
 	}
@@ -69,17 +74,25 @@ func replica(i int, change func(*v1alpha1.ReplicaStatus)) func(*v1alpha1.SQLServ
 }
 
 func refused(why string) func(*v1alpha1.ReplicaStatus) {
-	return func(r *v1alpha1.ReplicaStatus) { r.FailoverReady, r.FailoverRefusal = false, why }
+	return func(r *v1alpha1.ReplicaStatus) {
+		r.FailoverReady = false
+		r.FailoverRefusal = why
+	}
 }
 
 // unseeded is connected and has no copy of a database yet.
 func unseeded(r *v1alpha1.ReplicaStatus) {
-	r.State, r.SynchronizationState, r.FailoverReady = "seeding", "", false
+	r.State = "seeding"
+	r.SynchronizationState = ""
+	r.FailoverReady = false
 	r.Databases = []v1alpha1.ReplicaDatabaseStatus{{Name: "orders"}}
 }
 
 func silent(i int) func(*v1alpha1.SQLServerAvailabilityGroup) {
-	return replica(i, func(r *v1alpha1.ReplicaStatus) { r.Reachable, r.Role = false, "" })
+	return replica(i, func(r *v1alpha1.ReplicaStatus) {
+		r.Reachable = false
+		r.Role = ""
+	})
 }
 
 func order(q v1alpha1.Request) func(*v1alpha1.SQLServerAvailabilityGroup) {
@@ -117,7 +130,8 @@ func (x terminal) run(t *testing.T, a *clitest.API, args ...string) outcome {
 	if x.in != nil {
 		s.In = x.in
 	}
-	s.StdinTTY, s.StderrTTY = x.tty, x.tty
+	s.StdinTTY = x.tty
+	s.StderrTTY = x.tty
 	ctx := x.ctx
 	if ctx == nil {
 		ctx = t.Context()
@@ -163,7 +177,8 @@ func obey(g *v1alpha1.SQLServerAvailabilityGroup) {
 			if to == "" {
 				to = "sales-1"
 			}
-			g.Status.LastRequest.Target, g.Status.PrimaryReplica = to, to
+			g.Status.LastRequest.Target = to
+			g.Status.PrimaryReplica = to
 			g.Status.History = []v1alpha1.RoleChange{{Kind: "planned", From: "sales-0", To: to, RequestID: q.ID, Result: "done",
 				StartedAt: metav1.NewTime(began), CompletedAt: metav1.NewTime(began.Add(4 * time.Second)),
 				Timeline: []v1alpha1.TimelineEntry{{At: metav1.NewTime(began), What: "sales-0 is offline"}}}}
@@ -180,20 +195,28 @@ func obey(g *v1alpha1.SQLServerAvailabilityGroup) {
 	for i := range g.Status.ReplicaStatuses {
 		r := &g.Status.ReplicaStatuses[i]
 		was := r.Fenced
-		r.Fenced, r.Fence = false, nil
+		r.Fenced = false
+		r.Fence = nil
 		for _, f := range fenced {
 			if f.Replica == r.Name {
-				r.Fenced, r.Fence = true, &v1alpha1.FenceStatus{By: f.By, Reason: f.Reason, Since: f.Since}
+				r.Fenced = true
+				r.Fence = &v1alpha1.FenceStatus{By: f.By, Reason: f.Reason, Since: f.Since}
 			}
 		}
 		switch {
 		case r.Fenced:
-			r.State, r.Reachable, r.Ready, r.FailoverReady = "fenced", false, false, false
+			r.State = "fenced"
+			r.Reachable = false
+			r.Ready = false
+			r.FailoverReady = false
 			if g.Status.PrimaryReplica == r.Name {
 				g.Status.PrimaryReplica = "sales-1"
 			}
 		case was:
-			r.State, r.Role, r.Reachable, r.Ready = "synchronized", "SECONDARY", true, true
+			r.State = "synchronized"
+			r.Role = "SECONDARY"
+			r.Reachable = true
+			r.Ready = true
 		}
 		r.Volume = &v1alpha1.VolumeStatus{Requested: g.Spec.Storage.DataVolumeSize.String(), Capacity: g.Spec.Storage.DataVolumeSize.String()}
 	}
@@ -235,7 +258,8 @@ func TestEachStepOfTheLadderAsksForWhatItRisks(t *testing.T) {
 			term: terminal{}, args: "restart sales --yes", code: exit.OK, says: "writes stop until SQL Server on sales-0 has restarted"},
 		"a restart of a secondary is not asked for": {group: nil, term: terminal{}, args: "restart sales sales-2", code: exit.OK, says: "writes continue"},
 		"a restart of a secondary that writes wait for": {group: append(lastCandidate, replica(1, func(r *v1alpha1.ReplicaStatus) {
-			r.AvailabilityMode, r.SynchronizationState = v1alpha1.AsynchronousCommit, "SYNCHRONIZING"
+			r.AvailabilityMode = v1alpha1.AsynchronousCommit
+			r.SynchronizationState = "SYNCHRONIZING"
 		})), term: terminal{}, args: "restart sales sales-2", code: exit.NotConfirmed, says: "writes wait up to 15s"},
 		"a fence of a spare secondary": {group: nil, term: terminal{}, args: "fence on sales sales-2", code: exit.OK, says: "fence off sales sales-2"},
 		"a fence, and what the primary keeps for it": {group: nil, term: terminal{}, args: "fence on sales sales-2", code: exit.OK,
@@ -294,10 +318,15 @@ func TestWhatWouldHarmIsRefusedBeforeAnythingIsWritten(t *testing.T) {
 	witness := func(g *v1alpha1.SQLServerAvailabilityGroup) {
 		g.Spec.Replicas[2].AvailabilityMode = v1alpha1.ConfigurationOnly
 		r := &g.Status.ReplicaStatuses[2]
-		r.AvailabilityMode, r.SynchronizationState, r.FailoverReady, r.State = v1alpha1.ConfigurationOnly, "", false, "witness"
+		r.AvailabilityMode = v1alpha1.ConfigurationOnly
+		r.SynchronizationState = ""
+		r.FailoverReady = false
+		r.State = "witness"
 	}
 	away := replica(1, func(r *v1alpha1.ReplicaStatus) {
-		r.Connected, r.SynchronizationState, r.FailoverReady = false, "NOT SYNCHRONIZING", false
+		r.Connected = false
+		r.SynchronizationState = "NOT SYNCHRONIZING"
+		r.FailoverReady = false
 	})
 	class := func(name string, allow bool) *storagev1.StorageClass {
 		return &storagev1.StorageClass{TypeMeta: metav1.TypeMeta{APIVersion: "storage.k8s.io/v1", Kind: "StorageClass"},

@@ -34,7 +34,8 @@ func TestResize_SaysThatTheRestartWaitsForTheWindow(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			a, i := clitest.Start(t), reports()
+			a := clitest.Start(t)
+			i := reports()
 			i.Spec.RestartWindow = &v1alpha1.RestartWindowSpec{Schedule: c.schedule, DurationSeconds: 3600}
 			if c.scheduled != nil {
 				i.Status.Conditions = nil

@@ -20,7 +20,8 @@ import (
 
 // backups checks the backups of a group or an instance, by what the operator reports.
 func (ch *Checker) backups(ctx context.Context, s *section, server backups.Server) {
-	self, policy := ch.of(server), server.Spec.Backup
+	self := ch.of(server)
+	policy := server.Spec.Backup
 	setUp := backups.SetUp(self, server.GetName())
 	switch policy.Effective().Mode {
 	case v1alpha1.BackupManaged:
@@ -32,7 +33,8 @@ func (ch *Checker) backups(ctx context.Context, s *section, server backups.Serve
 		judgeBackups(s, server.Conditions, self, setUp)
 	}
 	// A blocked encryption has one row, which also says what that means for the backups.
-	blocked, problems := judgeEncryption(s, server.Object, self), server.Status.Problems
+	blocked := judgeEncryption(s, server.Object, self)
+	problems := server.Status.Problems
 	if blocked == "" || len(problems) != 1 || problems[0].Reason != backup.ReasonAwaitsEncryption {
 		judgeBackupProblems(s, server, self)
 	}

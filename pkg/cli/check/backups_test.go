@@ -45,7 +45,8 @@ func TestBackups_OfAServerWithAPolicy(t *testing.T) {
 		"DiscardLog":   {policy: &v1alpha1.BackupSpec{Mode: v1alpha1.BackupDiscardLog}, healthy: metav1.ConditionTrue, saved: "", want: []string{"note backups m backup configure one"}},
 	} {
 		i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "one"}}
-		i.Spec.Backup, i.Status.Backup = c.policy, &v1alpha1.BackupStatus{Problems: []v1alpha1.BackupProblem{{Remedy: "correct Secret keys"}}}
+		i.Spec.Backup = c.policy
+		i.Status.Backup = &v1alpha1.BackupStatus{Problems: []v1alpha1.BackupProblem{{Remedy: "correct Secret keys"}}}
 		if c.healthy != "" {
 			i.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionBackupsHealthy, Status: c.healthy}}
 		}
@@ -53,7 +54,8 @@ func TestBackups_OfAServerWithAPolicy(t *testing.T) {
 			i.Status.RestoreTest = &v1alpha1.RestoreTestStatus{LastSuccess: &v1alpha1.RestoreTestResult{}}
 		}
 		key := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "one-recovery", Annotations: map[string]string{v1alpha1.AnnotationRecoveryKeySaved: c.saved}}}
-		ch, s := &Checker{Client: fake.NewClientBuilder().WithObjects(key).Build(), Self: cmdline.Program{Name: "m"}}, &section{}
+		ch := &Checker{Client: fake.NewClientBuilder().WithObjects(key).Build(), Self: cmdline.Program{Name: "m"}}
+		s := &section{}
 		ch.backups(t.Context(), s, backups.OfServer(i))
 		if !slices.EqualFunc(s.rows, c.want, func(r Row, want string) bool {
 			return strings.HasPrefix(string(r.Status)+" "+r.Name+" "+r.Hint, want) && (r.Status == OK) == (r.Code == "")

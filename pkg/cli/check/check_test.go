@@ -79,9 +79,12 @@ func TestNodes_MustBeAbleToRunSQLServer(t *testing.T) {
 
 func TestNodes_ThatCannotRunSQLServerAreNamed(t *testing.T) {
 	t.Parallel()
-	windows, old, newer := node("win", "amd64", "8Gi", true), node("old", "amd64", "8Gi", true), node("new", "amd64", "8Gi", true)
+	windows := node("win", "amd64", "8Gi", true)
+	old := node("old", "amd64", "8Gi", true)
+	newer := node("new", "amd64", "8Gi", true)
 	windows.Status.NodeInfo.OperatingSystem = "windows"
-	old.Status.NodeInfo.KernelVersion, newer.Status.NodeInfo.KernelVersion = "5.14.0-427.13.1.el9_4.x86_64", "6.8.0-45-generic"
+	old.Status.NodeInfo.KernelVersion = "5.14.0-427.13.1.el9_4.x86_64"
+	newer.Status.NodeInfo.KernelVersion = "6.8.0-45-generic"
 	s := &section{}
 	judgeKernels(s, judgeNodes(s, []corev1.Node{windows, old, newer, node("arm", "arm64", "8Gi", true), node("tiny", "amd64", "1Gi", true)}))
 	want := []string{
@@ -279,8 +282,12 @@ func TestLease_RenewalIsMeasuredByTheAPIServersClockAlone(t *testing.T) {
 		return l
 	}
 	held := ag.Authority{Exists: true, AGUID: "u1", Epoch: 7, Holder: ag.Run{Replica: "sales-0", PodUID: "p", Nonce: "n"}}
-	foreign, nobody, without := held, held, held
-	foreign.AGUID, nobody.Holder, without.NoWriteLease = "u2", ag.Run{}, true
+	foreign := held
+	nobody := held
+	without := held
+	foreign.AGUID = "u2"
+	nobody.Holder = ag.Run{}
+	without.NoWriteLease = true
 	for name, tc := range map[string]struct {
 		a     ag.Authority
 		age   time.Duration

@@ -14,7 +14,8 @@ import (
 func TestDirectory_ListsTheNamesAndAsksEachServer(t *testing.T) {
 	t.Parallel()
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
-	g.Name, g.Spec.Replicas = "demo", make([]v1alpha1.AGReplicaSpec, 3)
+	g.Name = "demo"
+	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
 	ch := Checker{LookUpAccount: func(_ context.Context, _, pod string) error {
 		return map[string]error{"demo-1": errors.New("not found"), "demo-2": cluster.ErrManagersForbidden}[pod]
 	}}
@@ -22,7 +23,8 @@ func TestDirectory_ListsTheNamesAndAsksEachServer(t *testing.T) {
 	ch.directory(t.Context(), s, g)
 	g.Status.ActiveDirectory = &v1alpha1.ActiveDirectoryStatus{KeyVersion: 2, ServicePrincipals: []string{"MSSQLSvc/demo-rw.default.svc:1433"}, MissingServicePrincipals: []string{"b", "c"}}
 	ch.directory(t.Context(), s, g)
-	g.Status.ActiveDirectory, ch.LookUpAccount = &v1alpha1.ActiveDirectoryStatus{KeyVersion: 2, ServicePrincipals: []string{"MSSQLSvc/other-rw.default.svc:1433"}}, nil
+	g.Status.ActiveDirectory = &v1alpha1.ActiveDirectoryStatus{KeyVersion: 2, ServicePrincipals: []string{"MSSQLSvc/other-rw.default.svc:1433"}}
+	ch.LookUpAccount = nil
 	ch.directory(t.Context(), s, g)
 	ofProblems := &section{}
 	judgeGroup(ofProblems, g, program, nil, nil)

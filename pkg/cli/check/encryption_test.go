@@ -35,7 +35,8 @@ func TestEncryption_IsToldOnceAndWithoutAFalseAllClear(t *testing.T) {
 			i.Status.Backup = &v1alpha1.BackupStatus{Problems: []v1alpha1.BackupProblem{{Reason: c.problem}}}
 			i.Status.Conditions = append(i.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionBackupsHealthy, Status: "False", Reason: v1alpha1.ReasonBackupsFailing})
 		}
-		ch, s := &Checker{Client: fake.NewClientBuilder().Build()}, &section{}
+		ch := &Checker{Client: fake.NewClientBuilder().Build()}
+		s := &section{}
 		judgeInstance(s, i, ch.Self, nil, nil)
 		ch.backups(t.Context(), s, backups.OfServer(i))
 		var got []string
@@ -55,7 +56,8 @@ func TestSecrets_ListTheOwnCertificate(t *testing.T) {
 	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "one"}}
 	i.Spec.Encryption = &v1alpha1.EncryptionSpec{CertificateSecretRef: &v1alpha1.SecretReference{Name: "mine"}}
 	sa, saKey := i.Spec.SAPasswordSecret("one")
-	data, all := map[string][]byte{}, fake.NewClientBuilder()
+	data := map[string][]byte{}
+	all := fake.NewClientBuilder()
 	for _, key := range []string{saKey, corev1.TLSCertKey, corev1.TLSPrivateKeyKey, v1alpha1.ImportCertificateKey, v1alpha1.ImportPrivateKeyKey, v1alpha1.ImportPasswordKey} {
 		data[key] = []byte("x")
 	}

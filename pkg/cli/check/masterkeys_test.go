@@ -16,7 +16,10 @@ func TestMasterKeys_TheirSecretsMustBeSavedAndAFaultIsAWarning(t *testing.T) {
 	t.Parallel()
 	in := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo"}}
 	database := func(server, name string, status metav1.ConditionStatus) (d v1alpha1.SQLServerDatabase) {
-		d.Namespace, d.Name, d.Spec.ServerRef.Name, d.Spec.MasterKeyPasswordSecretRef = "data", name, server, &v1alpha1.MasterKeySecretRef{Name: server + "-key"}
+		d.Namespace = "data"
+		d.Name = name
+		d.Spec.ServerRef.Name = server
+		d.Spec.MasterKeyPasswordSecretRef = &v1alpha1.MasterKeySecretRef{Name: server + "-key"}
 		d.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionMasterKeyReady, Status: status, Reason: v1alpha1.ReasonMasterKeyBlocked, Message: "it does not open"}}
 		return d
 	}
@@ -28,7 +31,8 @@ func TestMasterKeys_TheirSecretsMustBeSavedAndAFaultIsAWarning(t *testing.T) {
 			corev1.TLSCertKey: {1}, corev1.TLSPrivateKeyKey: {1}, "password": {1}, saKey: {1}, v1alpha1.MasterKeyPasswordKey: {1},
 		}})
 	}
-	ch, s := &Checker{Client: objects.Build(), Self: program}, &section{}
+	ch := &Checker{Client: objects.Build(), Self: program}
+	s := &section{}
 	ch.secrets(t.Context(), s, in, &in.Spec.ServerSpec, nil, ch.masterKeys(s, in, databases), time.Time{})
 	if len(s.rows) != 2 || s.rows[0].Status != Warn || s.rows[0].Message != "crm: it does not open" || !strings.HasSuffix(s.rows[1].Message, sa+", demo-key") {
 		t.Errorf("got %q", say(s))

@@ -13,7 +13,8 @@ import (
 // judgeProblems warns of each problem that status lists.
 func judgeProblems(s *section, problems []status.Problem, self cmdline.Program) {
 	for _, p := range problems {
-		topic, code := cmp.Or(p.Topic, "problem"), cmp.Or(p.Code, CodeVerdict)
+		topic := cmp.Or(p.Topic, "problem")
+		code := cmp.Or(p.Code, CodeVerdict)
 		switch {
 		case p.OfBackups(), p.Reason == "NotFailoverReady" && slices.ContainsFunc(s.rows, func(r Row) bool { return r.Code == CodeNotSafe }):
 			continue // these have rows with more details

@@ -39,7 +39,9 @@ func ForProduction(rows []Row) []Row {
 			rows[i].Status = Warn
 		}
 		if r := &rows[i]; r.Status == OK && r.Name == rowNone {
-			r.Status, r.Code, r.Hint = Warn, CodeUnseen, "name the namespace with -n, or check all of them with -A"
+			r.Status = Warn
+			r.Code = CodeUnseen
+			r.Hint = "name the namespace with -n, or check all of them with -A"
 		}
 	}
 	return rows
@@ -67,7 +69,8 @@ func judgeEdition(s *section, edition v1alpha1.Edition, version string, group bo
 
 // judgeWaste names resources that the edition does not use, and databases with AUTO_CLOSE.
 func judgeWaste(s *section, resource client.Object, self cmdline.Program) {
-	v, explain := server.Of(resource), self.Name+" explain "
+	v := server.Of(resource)
+	explain := self.Name + " explain "
 	if text := server.BeyondEdition(v.ServerSpec(), v.Status().Version); text != "" {
 		s.advise(CodeBeyondEdition, "edition limits", text, explain+CodeBeyondEdition)
 	}

@@ -84,7 +84,9 @@ func TestIntegrity_AnUncheckedDatabaseIsNotForProduction(t *testing.T) {
 
 func TestIntegrity_ANewDatabaseIsNotCoveredYet(t *testing.T) {
 	t.Parallel()
-	added, server, d := time.Unix(1e9, 0), &metav1.ObjectMeta{Name: "sales"}, v1alpha1.SQLServerDatabase{}
+	added := time.Unix(1e9, 0)
+	server := &metav1.ObjectMeta{Name: "sales"}
+	d := v1alpha1.SQLServerDatabase{}
 	d.Name, d.Spec.ServerRef.Name = "hr", server.Name
 	d.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, LastTransitionTime: metav1.NewTime(added)}}
 	for age, rows := range map[time.Duration]int{2 * time.Second: 1, newFor: 0} {
@@ -98,13 +100,15 @@ func TestIntegrity_ANewDatabaseIsNotCoveredYet(t *testing.T) {
 func TestWaste_IsANoteAlsoForProduction(t *testing.T) {
 	t.Parallel()
 	in := &v1alpha1.SQLServerInstance{}
-	in.Spec.Edition, in.Status.Version = "Standard", "17.0.1.1"
+	in.Spec.Edition = "Standard"
+	in.Status.Version = "17.0.1.1"
 	in.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("32")}
 	s := &section{}
 	if judgeWaste(s, in, program); len(s.rows) > 0 {
 		t.Errorf("within the limits: %q", say(s))
 	}
-	in.Status.Version, in.Status.AutoCloseDatabases = "16.0.1.1", []string{"hr", "ledger"}
+	in.Status.Version = "16.0.1.1"
+	in.Status.AutoCloseDatabases = []string{"hr", "ledger"}
 	judgeWaste(s, in, program)
 	r := Summarize(ForProduction(s.rows))
 	if r.Status != OK || len(r.Notes) != 2 || !strings.Contains(r.Notes[0].Message, "at most 24 cores") || !strings.HasSuffix(r.Notes[1].Message, "hr, ledger") {

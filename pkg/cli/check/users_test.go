@@ -13,9 +13,12 @@ import (
 func TestOrphanedUsers_AreAWarning(t *testing.T) {
 	t.Parallel()
 	c := []metav1.Condition{{Type: v1alpha1.ConditionUsersHaveLogins, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonOrphanedUsers, Message: "user web"}}
-	g, i := &v1alpha1.SQLServerAvailabilityGroup{}, &v1alpha1.SQLServerInstance{}
-	g.Status.Conditions, i.Status.Conditions = c, c
-	ofGroup, ofInstance := &section{}, &section{}
+	g := &v1alpha1.SQLServerAvailabilityGroup{}
+	i := &v1alpha1.SQLServerInstance{}
+	g.Status.Conditions = c
+	i.Status.Conditions = c
+	ofGroup := &section{}
+	ofInstance := &section{}
 	judgeGroup(ofGroup, g, cmdline.Program{Name: "m"}, nil, nil)
 	judgeInstance(ofInstance, i, cmdline.Program{Name: "m"}, nil, nil)
 	for _, s := range []*section{ofGroup, ofInstance} {

@@ -27,10 +27,13 @@ func TestVolumes_ThatFillOrCannotGrowAreWarnings(t *testing.T) {
 		{kind: v1alpha1.ConditionStorageResizing, status: metav1.ConditionFalse, reason: v1alpha1.ReasonExpansionUnsupported, name: "expansion", warns: true},
 		{kind: v1alpha1.ConditionStorageResizing, status: metav1.ConditionTrue, reason: v1alpha1.ReasonResizeInProgress, name: "expansion", warns: false},
 	} {
-		g, i := group(v1alpha1.PhaseHealthy), &v1alpha1.SQLServerInstance{}
+		g := group(v1alpha1.PhaseHealthy)
+		i := &v1alpha1.SQLServerInstance{}
 		g.Status.Conditions = []metav1.Condition{{Type: c.kind, Status: c.status, Reason: c.reason, Message: "why"}}
-		i.Status.Phase, i.Status.Conditions = v1alpha1.PhaseRunning, g.Status.Conditions
-		ofGroup, ofInstance := &section{}, &section{}
+		i.Status.Phase = v1alpha1.PhaseRunning
+		i.Status.Conditions = g.Status.Conditions
+		ofGroup := &section{}
+		ofInstance := &section{}
 		judgeGroup(ofGroup, g, program, nil, nil)
 		judgeInstance(ofInstance, i, program, nil, nil)
 		for _, s := range []*section{ofGroup, ofInstance} {

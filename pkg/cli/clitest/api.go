@@ -303,7 +303,8 @@ func (a *API) AwaitAll(within time.Duration, match func([]Request) bool) bool {
 	defer deadline.Stop()
 	for {
 		a.mu.Lock()
-		all, next := slices.Clone(a.requests), a.changed
+		all := slices.Clone(a.requests)
+		next := a.changed
 		a.mu.Unlock()
 		if match(all) {
 			return true

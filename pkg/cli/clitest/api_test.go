@@ -91,7 +91,8 @@ func TestAPI_ApplyCreatesThenChangesNothing(t *testing.T) {
 		return &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "ConfigMap",
 			"metadata": map[string]any{"name": "a", "namespace": "b"}, "data": map[string]any{"k": "v"}}}
 	}
-	first, second := u(), u()
+	first := u()
+	second := u()
 	for _, o := range []*unstructured.Unstructured{first, second} {
 		if err := c.Apply(t.Context(), client.ApplyConfigurationFromUnstructured(o), client.FieldOwner("t")); err != nil {
 			t.Fatal(err)

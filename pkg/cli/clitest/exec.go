@@ -45,7 +45,8 @@ func (a *API) serveExec(w http.ResponseWriter, r *http.Request, c call) {
 		replied <-chan struct{}
 	}
 	const count = 4
-	arrivals, streams := make(chan opened, count), map[string]httpstream.Stream{}
+	arrivals := make(chan opened, count)
+	streams := map[string]httpstream.Stream{}
 	conn := spdy.NewResponseUpgrader().UpgradeResponse(w, r, func(s httpstream.Stream, replied <-chan struct{}) error {
 		arrivals <- opened{Stream: s, replied: replied}
 		return nil

@@ -151,7 +151,8 @@ func settle(u *unstructured.Unstructured) {
 		}
 		n, found, _ := unstructured.NestedInt64(u.Object, "spec", "replicas")
 		if f, isFloat, _ := unstructured.NestedFloat64(u.Object, "spec", "replicas"); isFloat {
-			n, found = int64(f), true
+			n = int64(f)
+			found = true
 		}
 		if !found {
 			n = 1

@@ -70,10 +70,12 @@ func parse(r *http.Request, parts []string) (call, bool) {
 	c := call{Request: Request{UserAgent: r.UserAgent()}}
 	rest := parts[2:]
 	if parts[0] == "apis" {
-		c.Group, rest = parts[1], parts[3:]
+		c.Group = parts[1]
+		rest = parts[3:]
 	}
 	if len(rest) >= 3 && rest[0] == "namespaces" {
-		c.Namespace, rest = rest[1], rest[2:]
+		c.Namespace = rest[1]
+		rest = rest[2:]
 	}
 	if len(rest) == 0 {
 		return c, false
@@ -82,7 +84,8 @@ func parse(r *http.Request, parts []string) (call, bool) {
 	if !ok {
 		return c, false
 	}
-	c.kind, c.Resource = k, rest[0]
+	c.kind = k
+	c.Resource = rest[0]
 	if len(rest) > 1 {
 		c.Name = rest[1]
 	}

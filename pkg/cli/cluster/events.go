@@ -142,7 +142,8 @@ func eventOf(e *corev1.Event, prefix string) Event {
 		out.First = e.EventTime.Time
 	}
 	if s := e.Series; s != nil {
-		out.Count, out.Time = max(s.Count, 1), s.LastObservedTime.Time
+		out.Count = max(s.Count, 1)
+		out.Time = s.LastObservedTime.Time
 	}
 	if out.Time.IsZero() {
 		out.Time = out.First
@@ -153,7 +154,8 @@ func eventOf(e *corev1.Event, prefix string) Event {
 	if out.First.IsZero() {
 		out.First = out.Time
 	}
-	out.First, out.Time = out.First.UTC(), out.Time.UTC()
+	out.First = out.First.UTC()
+	out.Time = out.Time.UTC()
 	return out
 }
 

@@ -41,7 +41,8 @@ func Receiver(config *rest.Config, namespace, pod string) upload.Exec {
 		if err = errors.Join(spdyErr, err); err != nil {
 			return err
 		}
-		in, said := &watchedReader{Reader: stdin}, &firstWrite{}
+		in := &watchedReader{Reader: stdin}
+		said := &firstWrite{}
 		streams := remotecommand.StreamOptions{Stdin: in, Stdout: stdout, Stderr: said}
 		err = overSPDY.StreamWithContext(ctx, streams)
 		if err != nil && !forbidden(err) && !in.used.Load() && said.text.Load() == nil && ctx.Err() == nil {

@@ -58,7 +58,8 @@ func (p Program) Elsewhere(verb string, args ...string) string {
 
 // Install says how to install the operator into the program's namespace. A bare install would not do: no image is published.
 func (p Program) Install() string {
-	deploy, flags := "make deploy REGISTRY=YOUR-REGISTRY", p.Cluster
+	deploy := "make deploy REGISTRY=YOUR-REGISTRY"
+	flags := p.Cluster
 	if p.Namespace != "" {
 		flags += " -n " + p.Namespace
 	}

@@ -72,7 +72,8 @@ func replicas(ctx context.Context, f factory.Factory, name string, may filter) (
 	var out []cobra.Completion
 	for i, spec := range g.Replicas() {
 		r := seen[g.ReplicaName(i)]
-		r.Name, r.AvailabilityMode = g.ReplicaName(i), spec.AvailabilityMode
+		r.Name = g.ReplicaName(i)
+		r.AvailabilityMode = spec.AvailabilityMode
 		if may(r) {
 			out = append(out, cobra.CompletionWithDesc(r.Name, describe(r, report)))
 		}

@@ -65,7 +65,8 @@ func Read(ctx context.Context, c *change.Call, l *v1alpha1.SQLServerLogin, readO
 		Login: string(s.Data["username"]), Password: string(s.Data["password"]),
 		Integrated: l.IsWindows(), ReadOnly: readOnly, Dir: Bindings + out.Secret,
 	}
-	out.ca, out.host = s.Data[connstr.FileCA], out.Host
+	out.ca = s.Data[connstr.FileCA]
+	out.host = out.Host
 	return out, nil
 }
 
@@ -80,7 +81,10 @@ func Find(ctx context.Context, c *change.Call, login string, readOnly bool) (*Co
 
 // Outside changes the address to one outside the cluster, where the certificates lie in the current directory.
 func (c *Connection) Outside(host string, port int32) {
-	c.Host, c.Port, c.CertificateName, c.Dir = host, port, c.host, "."
+	c.Host = host
+	c.Port = port
+	c.CertificateName = c.host
+	c.Dir = "."
 }
 
 // loginTimeout bounds the trial of a connection.

@@ -36,11 +36,14 @@ func RouteOf(c *change.Call, readOnly bool) (Route, error) {
 	case c.Instance != nil && readOnly:
 		return r, exit.Errorf(exit.Usage, "leave out --read-only", "%s is a standalone instance: it has no replicas to read from", c.Name)
 	case c.Instance != nil:
-		r.Service, r.Port = c.Instance.ServiceName(), c.Instance.Spec.Port
+		r.Service = c.Instance.ServiceName()
+		r.Port = c.Instance.Spec.Port
 	case readOnly:
-		r.Service, r.Port = c.Group.ReadOnlyListenerName(), c.Group.Spec.Port
+		r.Service = c.Group.ReadOnlyListenerName()
+		r.Port = c.Group.Spec.Port
 	default:
-		r.Service, r.Port = c.Group.ListenerName(), c.Group.Spec.Port
+		r.Service = c.Group.ListenerName()
+		r.Port = c.Group.Spec.Port
 	}
 	r.Port = cmp.Or(r.Port, v1alpha1.PortTDS)
 	return r, nil
@@ -94,7 +97,8 @@ func (r Route) External(ctx context.Context) (host string, port int32, err error
 		return "", 0, err
 	}
 	for _, in := range s.Status.LoadBalancer.Ingress {
-		if host = cmp.Or(in.Hostname, in.IP); host != "" && len(s.Spec.Ports) > 0 {
+		host = cmp.Or(in.Hostname, in.IP)
+		if host != "" && len(s.Spec.Ports) > 0 {
 			return host, s.Spec.Ports[0].Port, nil
 		}
 	}

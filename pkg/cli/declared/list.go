@@ -70,10 +70,12 @@ func (l List[T]) run(ctx context.Context, o *change.Call, out *ui.Output) error 
 	if err != nil {
 		return err
 	}
-	names, rows := make([]string, 0, len(items)), make([][]string, 0, len(items))
+	names := make([]string, 0, len(items))
+	rows := make([][]string, 0, len(items))
 	for _, x := range items {
 		row := l.Row(x)
-		names, rows = append(names, l.What+"/"+row[0]), append(rows, row)
+		names = append(names, l.What+"/"+row[0])
+		rows = append(rows, row)
 	}
 	switch {
 	case !out.Text():

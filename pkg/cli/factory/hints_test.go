@@ -43,11 +43,14 @@ func TestProgram_LeadsToTheSamePlace(t *testing.T) {
 		text := "--" + f.Name + " '" + value + "'"
 		switch f.Name {
 		case "namespace":
-			value, text = "data", "-n data"
+			value = "data"
+			text = "-n data"
 		case "server", "proxy-url":
-			value, text = "https://ann:secret@10.0.0.1:6443", "--"+f.Name+" https://10.0.0.1:6443"
+			value = "https://ann:secret@10.0.0.1:6443"
+			text = "--" + f.Name + " https://10.0.0.1:6443"
 		case "insecure-skip-tls-verify", "disable-compression":
-			value, text = "true", "--"+f.Name
+			value = "true"
+			text = "--" + f.Name
 		}
 		if err := set.Set(f.Name, value); err != nil {
 			t.Fatal(err)
@@ -60,7 +63,8 @@ func TestProgram_LeadsToTheSamePlace(t *testing.T) {
 	got := p.Command("fence off", "demo", "$(id)")
 	size := len("kubectl mssql fence off demo '$(id)'")
 	for _, x := range want {
-		if size += len(" " + x); !strings.Contains(got, " "+x) {
+		size += len(" " + x)
+		if !strings.Contains(got, " "+x) {
 			t.Errorf("%s is missing in %s", x, got)
 		}
 	}

@@ -6,7 +6,10 @@ import "k8s.io/cli-runtime/pkg/genericclioptions"
 // cluster, so they are left out.
 func (k *Kube) Other(context, namespace string) Factory {
 	flags := genericclioptions.NewConfigFlags(true)
-	flags.KubeConfig, flags.CacheDir, flags.Timeout = k.flags.KubeConfig, k.flags.CacheDir, k.flags.Timeout
-	flags.Context, flags.Namespace = &context, &namespace
+	flags.KubeConfig = k.flags.KubeConfig
+	flags.CacheDir = k.flags.CacheDir
+	flags.Timeout = k.flags.Timeout
+	flags.Context = &context
+	flags.Namespace = &namespace
 	return New(flags, k.name)
 }

@@ -90,7 +90,10 @@ func TestOfPatch_HasOnlyWhatChanges(t *testing.T) {
 		"a new field":     {edit: func(l *v1alpha1.SQLServerLogin) { l.Spec.Connection.Database = "Y" }, spec: "    connection:\n      database: \"Y\"\n", says: "keeps the new fields"},
 		"a removed field": {edit: func(l *v1alpha1.SQLServerLogin) { l.Spec.Name = "" }, spec: "    name: null\n", says: "sets the values from Git again"},
 		"both": {
-			edit: func(l *v1alpha1.SQLServerLogin) { l.Spec.Name, l.Spec.Connection.Database = "a", "b" },
+			edit: func(l *v1alpha1.SQLServerLogin) {
+				l.Spec.Name = "a"
+				l.Spec.Connection.Database = "b"
+			},
 			spec: "    connection:\n      database: b\n    name: a\n", says: "sets the values from Git again",
 		},
 	} {

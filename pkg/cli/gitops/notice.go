@@ -149,7 +149,8 @@ func onlyAdds(was, patch json.RawMessage) bool {
 	if was == nil {
 		return true
 	}
-	old, changes := members(was), members(patch)
+	old := members(was)
+	changes := members(patch)
 	for name, change := range changes {
 		if !onlyAdds(old[name], change) {
 			return false

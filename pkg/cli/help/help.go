@@ -88,7 +88,8 @@ func (w screen) command(cmd *cobra.Command, shared *pflag.FlagSet) {
 			w.text(paragraph)
 		}
 	}
-	use, root := cmd.UseLine(), cmd.Root().CommandPath()
+	use := cmd.UseLine()
+	root := cmd.Root().CommandPath()
 	if cmd.HasAvailableSubCommands() {
 		use = cmd.CommandPath() + " [command]"
 	}

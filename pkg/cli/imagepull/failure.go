@@ -57,7 +57,8 @@ func Of(pod *corev1.Pod) (Failure, bool) {
 			case "ErrImagePull", "ImagePullBackOff", "RegistryUnavailable":
 				f.Cause = causeOf(f.Answer)
 			case "ErrImageNeverPull":
-				f.Cause, f.Answer = NotOnNode, "the pull policy is Never, and the image is not on the node"
+				f.Cause = NotOnNode
+				f.Answer = "the pull policy is Never, and the image is not on the node"
 			case "InvalidImageName":
 				f.Cause = InvalidName
 			default:

@@ -70,10 +70,14 @@ func TestOf_FindsTheAnswerAndItsCause(t *testing.T) {
 
 func TestWatch_GivesUpOnlyOnWhatLasts(t *testing.T) {
 	t.Parallel()
-	denied, limited := pod("ErrImagePull", "401 Unauthorized"), pod("ErrImagePull", "toomanyrequests")
-	backOff, pulled := pod("ImagePullBackOff", `Back-off pulling image "`+image+`"`), pod("ContainerCreating", "")
-	leaving, successor := denied, denied
-	leaving.DeletionTimestamp, successor.UID = &metav1.Time{}, "two"
+	denied := pod("ErrImagePull", "401 Unauthorized")
+	limited := pod("ErrImagePull", "toomanyrequests")
+	backOff := pod("ImagePullBackOff", `Back-off pulling image "`+image+`"`)
+	pulled := pod("ContainerCreating", "")
+	leaving := denied
+	successor := denied
+	leaving.DeletionTimestamp = &metav1.Time{}
+	successor.UID = "two"
 	for name, c := range map[string]struct {
 		pods []corev1.Pod // one every half Patience
 		want Verdict

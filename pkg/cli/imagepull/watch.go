@@ -37,7 +37,8 @@ const (
 func (w *Watch) See(pods []corev1.Pod, now time.Time) (Failure, Verdict) {
 	before := w.failing
 	w.failing = map[types.UID]sighting{}
-	worst, verdict := Failure{}, Fine
+	worst := Failure{}
+	verdict := Fine
 	for i := range pods {
 		f, ok := Of(&pods[i])
 		if !ok || pods[i].DeletionTimestamp != nil {
@@ -56,7 +57,8 @@ func (w *Watch) See(pods []corev1.Pod, now time.Time) (Failure, Verdict) {
 			v = Retrying
 		}
 		if v > verdict {
-			worst, verdict = s.Failure, v
+			worst = s.Failure
+			verdict = v
 		}
 	}
 	return worst, verdict

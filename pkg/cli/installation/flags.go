@@ -188,7 +188,8 @@ func ParseToleration(text string) (corev1.Toleration, error) {
 	key, value, hasValue := strings.Cut(key, "=")
 	t := corev1.Toleration{Key: key, Operator: corev1.TolerationOpExists}
 	if hasValue {
-		t.Operator, t.Value = corev1.TolerationOpEqual, value
+		t.Operator = corev1.TolerationOpEqual
+		t.Value = value
 	}
 	if key == "*" && !hasValue {
 		t.Key = ""

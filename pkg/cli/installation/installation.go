@@ -40,7 +40,8 @@ func Find(ctx context.Context, c client.Reader) ([]Installation, error) {
 	if apierrors.IsForbidden(err) {
 		var d appsv1.Deployment
 		if one := c.Get(ctx, client.ObjectKey{Namespace: manifests.DefaultNamespace, Name: manifests.Name}, &d); one == nil {
-			list.Items, err = []appsv1.Deployment{d}, nil
+			list.Items = []appsv1.Deployment{d}
+			err = nil
 		}
 	}
 	if err != nil {

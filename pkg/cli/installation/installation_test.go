@@ -83,10 +83,13 @@ func TestFind_TellsVersionNamespacesAndSettings(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	o := manifests.Default()
-	o.Image, o.WatchNamespaces = "registry.example.com/kubectl-mssql:v1.4.0", []string{"b", "a"}
+	o.Image = "registry.example.com/kubectl-mssql:v1.4.0"
+	o.WatchNamespaces = []string{"b", "a"}
 	install(t, a, o)
 	second := manifests.Default()
-	second.Namespace, second.Image, second.WatchNamespaces = "second", "mine/kubectl-mssql:dev", []string{"c"}
+	second.Namespace = "second"
+	second.Image = "mine/kubectl-mssql:dev"
+	second.WatchNamespaces = []string{"c"}
 	install(t, a, second)
 	found, err := Find(t.Context(), newClient(t, a))
 	if err != nil {
@@ -129,7 +132,8 @@ func TestFind_LooksInTheUsualNamespaceWhenItMayNotList(t *testing.T) {
 
 func TestLeftovers_AreWhatIsNotRenderedAnyMore(t *testing.T) {
 	t.Parallel()
-	before, after := manifests.Default(), manifests.Default()
+	before := manifests.Default()
+	after := manifests.Default()
 	after.WatchNamespaces = []string{"a"}
 	for name, tc := range map[string]struct {
 		unlabelled bool

@@ -28,7 +28,8 @@ func (i Installation) Options() manifests.Options {
 		o.Replicas = *r
 	}
 	pod := i.Deployment.Spec.Template.Spec
-	o.NodeSelector, o.Tolerations = pod.NodeSelector, pod.Tolerations
+	o.NodeSelector = pod.NodeSelector
+	o.Tolerations = pod.Tolerations
 	for _, s := range pod.ImagePullSecrets {
 		o.ImagePullSecrets = append(o.ImagePullSecrets, s.Name)
 	}

@@ -21,7 +21,8 @@ type Owner struct {
 // OwnerOf recognizes Helm, OLM, Argo CD and Flux by the metadata that they set, or returns nil. Flux and Argo CD take
 // precedence over Helm, because they install Helm charts.
 func OwnerOf(o client.Object) *Owner {
-	labels, tool := o.GetLabels(), gitops.MarkedOwner(o)
+	labels := o.GetLabels()
+	tool := gitops.MarkedOwner(o)
 	if labels["olm.owner"] != "" && (tool == nil || tool.Tool == gitops.Helm) {
 		return &Owner{Tool: "OLM", Object: labels["olm.owner.kind"] + " " + labels["olm.owner"], Upgrade: "approve the install plan of its Subscription, or change the channel"}
 	}

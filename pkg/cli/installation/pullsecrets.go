@@ -30,7 +30,8 @@ func LacksPullSecret(o manifests.Options, resource client.Object, p cmdline.Prog
 	if name == "" || len(o.ImagePullSecrets) == 0 {
 		return "", ""
 	}
-	namespace, secret := resource.GetNamespace(), o.ImagePullSecrets[0]
+	namespace := resource.GetNamespace()
+	secret := o.ImagePullSecrets[0]
 	return fmt.Sprintf("%s in namespace %s names no pull Secret, but the operator's image needs one, so its next pod may not start", name, namespace),
 		fmt.Sprintf("create the Secret %s in namespace %s unless it exists; this then restarts nothing: %s", secret, namespace, imagepull.NameSecret(p, namespace, name, secret))
 }

@@ -49,9 +49,11 @@ func CompareVersions(plugin, operator, upgrade string) Skew {
 		return Skew{}
 	}
 	text := fmt.Sprintf("plugin %s, operator %s", plugin, operator)
-	older, hint := "plugin", "install the plugin of version "+operator
+	older := "plugin"
+	hint := "install the plugin of version " + operator
 	if o.LessThan(p) {
-		older, hint = "operator", "upgrade the operator: "+upgrade
+		older = "operator"
+		hint = "upgrade the operator: " + upgrade
 	}
 	apart := int(p.Minor()) - int(o.Minor())
 	switch {

@@ -59,7 +59,8 @@ func TestGate_LooksAtTheOperatorOfTheNamespaceOnly(t *testing.T) {
 	} {
 		a := clitest.Start(t)
 		o := manifests.Default()
-		o.Image, o.WatchNamespaces = tc.image, []string{"sales"}
+		o.Image = tc.image
+		o.WatchNamespaces = []string{"sales"}
 		objects, err := manifests.Render(o)
 		if err != nil {
 			t.Fatal(err)

@@ -44,7 +44,8 @@ func command(l, flags string) int {
 
 // visible counts runes outside of colour codes.
 func visible(s string) int {
-	n, esc := 0, false
+	n := 0
+	esc := false
 	for _, r := range s {
 		switch {
 		case r == '\x1b':
@@ -60,7 +61,9 @@ func visible(s string) int {
 
 // lastSpace is the byte offset of the last space within the width.
 func lastSpace(s string, width int) int {
-	n, esc, at := 0, false, 0
+	n := 0
+	esc := false
+	at := 0
 	for i, r := range s {
 		switch {
 		case r == '\x1b':

@@ -72,7 +72,8 @@ func Build(g *v1alpha1.SQLServerAvailabilityGroup) Document {
 		x := Outage{Started: o.StartedAt.UTC(), Cause: o.Cause}
 		if o.EndedAt != nil {
 			seconds := max(0, o.EndedAt.Sub(x.Started).Seconds())
-			x.Ended, x.Seconds = humanize.Instant(o.EndedAt.Time), &seconds
+			x.Ended = humanize.Instant(o.EndedAt.Time)
+			x.Seconds = &seconds
 		}
 		d.Outages = append(d.Outages, x)
 	}

@@ -95,10 +95,13 @@ func (f backupFacts) build() Backups {
 // merge adds the summary of one instance manager. The window shrinks to the time that all of them cover.
 func (b *Backups) merge(replica string, s *backup.Summary, primary bool) {
 	if primary {
-		b.Store, b.Archive = s.Store, cmp.Or(s.Archive, b.Archive)
+		b.Store = s.Store
+		b.Archive = cmp.Or(s.Archive, b.Archive)
 	}
-	b.Databases, b.Waiting = b.Databases+s.Databases, b.Waiting+s.Waiting
-	b.SpoolFiles, b.SpoolBytes = b.SpoolFiles+s.SpoolFiles, b.SpoolBytes+s.SpoolBytes
+	b.Databases = b.Databases + s.Databases
+	b.Waiting = b.Waiting + s.Waiting
+	b.SpoolFiles = b.SpoolFiles + s.SpoolFiles
+	b.SpoolBytes = b.SpoolBytes + s.SpoolBytes
 	b.MoreProblems += s.MoreProblems
 	if b.From == nil || s.From.After(*b.From) {
 		b.From = humanize.Instant(s.From)
@@ -160,7 +163,9 @@ func (f backupFacts) confirm(b *Backups) {
 		}
 	}
 	if b.Message != "" || b.Waiting > 0 {
-		b.From, b.Until, b.LastFull = nil, nil, nil
+		b.From = nil
+		b.Until = nil
+		b.LastFull = nil
 	}
 }
 
@@ -170,7 +175,8 @@ func (f backupFacts) olderManager(replica string) BackupProblem {
 		Message: "backups stop after a failover to " + replica + ": it runs an older instance manager",
 	}
 	if replica == f.primary {
-		p.Severity, p.Message = backup.SeverityFailing, "no backups are taken: "+replica+" runs an older instance manager"
+		p.Severity = backup.SeverityFailing
+		p.Message = "no backups are taken: " + replica + " runs an older instance manager"
 	}
 	return p
 }
@@ -284,8 +290,13 @@ func (p Problem) OfBackups() bool {
 
 // still returns a copy without the values that change with every backup.
 func (b Backups) still() Backups {
-	b.From, b.Until, b.NextTry, b.SpoolFiles, b.SpoolBytes = nil, nil, nil, 0, 0
-	b.Running, b.Problems = slices.Clone(b.Running), slices.Clone(b.Problems)
+	b.From = nil
+	b.Until = nil
+	b.NextTry = nil
+	b.SpoolFiles = 0
+	b.SpoolBytes = 0
+	b.Running = slices.Clone(b.Running)
+	b.Problems = slices.Clone(b.Problems)
 	for i := range b.Running {
 		b.Running[i].Percent = 0
 	}

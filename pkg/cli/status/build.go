@@ -85,18 +85,25 @@ func Build(in Input) Document {
 	d := newDocument()
 	d.WritesKnown = true
 	d.Namespace, d.Name, d.Group = g.Namespace, g.Name, g.TSQLName()
-	d.Phase, d.Reason, d.Primary = string(st.Phase), st.Reason, st.PrimaryReplica
+	d.Phase = string(st.Phase)
+	d.Reason = st.Reason
+	d.Primary = st.PrimaryReplica
 	d.WriteEndpoint = fmt.Sprintf("%s:%d", g.ListenerName(), port(g.Spec.Listener.Port))
 	if g.ReadOnlyListenerEnabled() {
 		d.ReadEndpoint = fmt.Sprintf("%s:%d", g.ReadOnlyListenerName(), port(g.Spec.ReadOnlyListener.Port))
 	}
-	d.ServerVersion, d.PluginVersion, d.Operator = st.Version, in.Plugin, in.Operator
-	d.Paused, d.Budget, d.Events = pause(server.Of(g)), in.Budget, append(d.Events, in.Events...)
+	d.ServerVersion = st.Version
+	d.PluginVersion = in.Plugin
+	d.Operator = in.Operator
+	d.Paused = pause(server.Of(g))
+	d.Budget = in.Budget
+	d.Events = append(d.Events, in.Events...)
 	d.ObservedGeneration, d.behind = st.ObservedGeneration, behind(st.ObservedGeneration, g.Generation)
 	d.Errors = append(d.Errors, in.Errors...)
 	maps.Copy(d.Settings, g.Spec.MSSQLConf)
 	if d.Phase == "" {
-		d.Phase, d.Reason = string(v1alpha1.PhasePending), "the operator has not processed it yet"
+		d.Phase = string(v1alpha1.PhasePending)
+		d.Reason = "the operator has not processed it yet"
 	}
 	d.Conditions = conditions(st.Conditions)
 	d.Certificates = certificates(st.Certificates)
@@ -222,7 +229,11 @@ func (d *Document) lease(in Input) {
 	switch a := in.Group.Status.Authority; {
 	case in.Lease != nil:
 		x := in.Lease.Authority
-		l.Holder, l.Epoch, l.K, l.Rule, l.Problem = x.Holder.Replica, x.Epoch, x.Rule.K, x.Rule.Number, in.Lease.Problem
+		l.Holder = x.Holder.Replica
+		l.Epoch = x.Epoch
+		l.K = x.Rule.K
+		l.Rule = x.Rule.Number
+		l.Problem = in.Lease.Problem
 		l.Set = append(l.Set, x.Rule.Names()...)
 		for _, u := range x.Unfenced {
 			l.Unfenced = append(l.Unfenced, u.Run.Replica)
@@ -237,11 +248,15 @@ func (d *Document) lease(in Input) {
 		}
 	case a != nil || in.Group.Status.CommitRule != nil:
 		if a != nil {
-			l.Holder, l.Epoch = a.Holder, a.Epoch
-			l.Unfenced, l.Stale = append(l.Unfenced, a.Unfenced...), append(l.Stale, a.Stale...)
+			l.Holder = a.Holder
+			l.Epoch = a.Epoch
+			l.Unfenced = append(l.Unfenced, a.Unfenced...)
+			l.Stale = append(l.Stale, a.Stale...)
 		}
 		if r := in.Group.Status.CommitRule; r != nil {
-			l.K, l.Rule, l.Set = r.K, r.Number, append(l.Set, r.Set...)
+			l.K = r.K
+			l.Rule = r.Number
+			l.Set = append(l.Set, r.Set...)
 		}
 	default:
 		return
@@ -249,7 +264,8 @@ func (d *Document) lease(in Input) {
 	d.Lease = l
 	if in.Group.Spec.ClusterType == v1alpha1.ClusterTypeNone { // the Lease does not have the server's number
 		if r := in.Group.Status.CommitRule; r != nil {
-			l.K, d.CommitsWaitFor = r.K, &r.K
+			l.K = r.K
+			d.CommitsWaitFor = &r.K
 		}
 		return
 	}
@@ -264,7 +280,8 @@ func (d *Document) live(in Input) {
 	if !in.unattended() {
 		return
 	}
-	d.Phase, d.Reason = PhaseUnattended, "no operator is running, no failover"
+	d.Phase = PhaseUnattended
+	d.Reason = "no operator is running, no failover"
 	d.asServersSay(in)
 }
 
@@ -327,9 +344,11 @@ func (d *Document) verdict(in Input) {
 	case string(v1alpha1.PhaseHealthy), string(v1alpha1.PhaseRunning):
 		d.Level = LevelOK
 	case string(v1alpha1.PhaseBlocked), string(v1alpha1.PhaseFailed):
-		d.Level, d.ExitCode = LevelBad, 9
+		d.Level = LevelBad
+		d.ExitCode = 9
 	default:
-		d.Level, d.ExitCode = LevelWarn, 8
+		d.Level = LevelWarn
+		d.ExitCode = 8
 		if d.Writable || !d.WritesKnown && (d.primaryUp || len(in.Reports) == 0) {
 			return
 		}

@@ -196,9 +196,11 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 	var pods []string
 	var policy *v1alpha1.BackupSpec
 	if group != nil {
-		pods, policy = group.ReplicaNames(), group.Spec.Backup
+		pods = group.ReplicaNames()
+		policy = group.Spec.Backup
 	} else {
-		pods, policy = []string{instance.Name + "-0"}, instance.Spec.Backup
+		pods = []string{instance.Name + "-0"}
+		policy = instance.Spec.Backup
 	}
 	if cluster.HasRecoveryKey(policy) && !c.NoSecrets {
 		wg.Go(func() { c.readRecoveryKey(ctx, name, &a) })
@@ -238,7 +240,8 @@ func (c *Collector) Look(ctx context.Context, name string) (Seen, error) {
 		if t := a.lease.Spec.RenewTime; t != nil {
 			in.Lease.Renewed = t.Time
 		}
-		in.Lease.Silent, in.Lease.SilentKnown = a.silent, a.silentKnown
+		in.Lease.Silent = a.silent
+		in.Lease.SilentKnown = a.silentKnown
 	}
 	d := Build(in)
 	if readers, known := leads(a.slices, group.ReadOnlyListenerName()); known {
@@ -286,7 +289,8 @@ func (c *Collector) readPods(ctx context.Context, name string, a *around) {
 		a.miss("pods", "list", "pods", c.Namespace, err)
 		return
 	}
-	a.pods, a.podsRead = pods.Items, true
+	a.pods = pods.Items
+	a.podsRead = true
 }
 
 // readDeclared starts to list the objects of databases and logins, in the namespace or in all. They show problems, so a
@@ -400,7 +404,8 @@ func (c *Collector) readOperator(ctx context.Context, a *around) {
 	if err != nil {
 		return
 	}
-	if a.operator.Leader = lock; lock.Known {
+	a.operator.Leader = lock
+	if lock.Known {
 		a.operator.Silent = inSeconds(lock.Age)
 	}
 }
@@ -439,7 +444,8 @@ func podFacts(pods []corev1.Pod) map[string]PodFacts {
 		f := PodFacts{Created: p.CreationTimestamp.Time, Node: p.Spec.NodeName, Waiting: waiting(p)}
 		for _, c := range p.Status.Conditions {
 			if c.Type == corev1.PodReady {
-				f.Ready, f.ReadySince = c.Status == corev1.ConditionTrue, c.LastTransitionTime.Time
+				f.Ready = c.Status == corev1.ConditionTrue
+				f.ReadySince = c.LastTransitionTime.Time
 			}
 		}
 		out[p.Name] = f

@@ -90,7 +90,8 @@ func databaseVerdict(v server.View, reason *string, level *Level, exitCode *int)
 	case len(all) > 0 && all[0].Reason != v1alpha1.ReasonDatabaseOffline:
 		words, why = all[0].Name+" is "+all[0].State, all[0].Message()
 	case keys != nil && keys.Reason == v1alpha1.ReasonMasterKeyMayNotOpen:
-		words, why = "a master key may not open", "a master key may not open on the primary"
+		words = "a master key may not open"
+		why = "a master key may not open on the primary"
 	}
 	if words != "" && *level == LevelOK {
 		*reason, *level, *exitCode = why, LevelWarn, 8

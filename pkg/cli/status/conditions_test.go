@@ -13,7 +13,9 @@ import (
 
 func healthyGroup() *v1alpha1.SQLServerAvailabilityGroup {
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
-	g.Name, g.Status.Phase, g.Status.PrimaryReplica = "demo", v1alpha1.PhaseHealthy, "demo-1"
+	g.Name = "demo"
+	g.Status.Phase = v1alpha1.PhaseHealthy
+	g.Status.PrimaryReplica = "demo-1"
 	return g
 }
 
@@ -31,10 +33,13 @@ func TestVerdict_NamesAMasterKeyThatMayNotOpenOnThePrimary(t *testing.T) {
 
 func TestProblems_CoverKeytabsLoginsAndMasterKeys(t *testing.T) {
 	t.Parallel()
-	g, i := healthyGroup(), &v1alpha1.SQLServerInstance{}
+	g := healthyGroup()
+	i := &v1alpha1.SQLServerInstance{}
 	g.Status.ActiveDirectory = &v1alpha1.ActiveDirectoryStatus{ServicePrincipals: []string{"MSSQLSvc/other-rw.default.svc:1433"}}
-	i.Name, i.Status.ActiveDirectory = g.Name, g.Status.ActiveDirectory
-	logins, databases := make([]v1alpha1.SQLServerLogin, 2), make([]v1alpha1.SQLServerDatabase, 1)
+	i.Name = g.Name
+	i.Status.ActiveDirectory = g.Status.ActiveDirectory
+	logins := make([]v1alpha1.SQLServerLogin, 2)
+	databases := make([]v1alpha1.SQLServerDatabase, 1)
 	for n, server := range []string{"demo", "other"} {
 		logins[n].Spec.ServerRef.Name, logins[n].Spec.Name = server, `CORP\ann`
 		logins[n].Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionDegraded, Status: "True", Reason: "AccountNotFound", Message: "not found"}}

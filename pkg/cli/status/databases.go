@@ -170,13 +170,15 @@ func (x *SeedingStatus) rebuilt(all []ag.Rebuild) {
 		case r.Database == x.Database:
 			*x = SeedingStatus{Database: x.Database, State: "copying", FromStore: true}
 			if r.TotalBytes > 0 {
-				x.Transferred, x.Size = &r.Bytes, &r.TotalBytes
+				x.Transferred = &r.Bytes
+				x.Size = &r.TotalBytes
 			}
 			if r.SecondsLeft > 0 {
 				x.LeftSeconds = new(float64(r.SecondsLeft))
 			}
 		case r.Failure == "" && x.State != "copying":
-			x.State, x.Failure = "waiting", ""
+			x.State = "waiting"
+			x.Failure = ""
 		}
 	}
 }
@@ -194,12 +196,17 @@ func seedingOf(p *managerapi.Report, c managerapi.Copy) SeedingStatus {
 	x := SeedingStatus{Database: c.Database}
 	h := historyOf(p, c)
 	if h != nil {
-		x.Attempts, x.Failure = h.Attempts, h.Failure
-		x.Transferred, x.Size, x.Rate = h.TransferredBytes, h.SizeBytes, h.BytesPerSecond
+		x.Attempts = h.Attempts
+		x.Failure = h.Failure
+		x.Transferred = h.TransferredBytes
+		x.Size = h.SizeBytes
+		x.Rate = h.BytesPerSecond
 	}
 	switch {
 	case c.Sync == ag.SyncSynchronized || c.Sync == ag.SyncSynchronizing:
-		x.State, x.Failure, x.Rate = "done", "", nil
+		x.State = "done"
+		x.Failure = ""
+		x.Rate = nil
 	case h == nil:
 		x.State = "behind"
 	case h.CompletedAt != nil && h.State == "FAILED":

@@ -10,7 +10,8 @@ import (
 
 // keyVersions returns the newest key version in the keytab of each pod, or 0 if it has none or has not responded.
 func keyVersions(o server.Object, reports map[string]managerapi.Report) map[string]int64 {
-	v, versions := server.Of(o), map[string]int64{}
+	v := server.Of(o)
+	versions := map[string]int64{}
 	if v.ServerSpec().ActiveDirectory == nil {
 		return nil
 	}

@@ -27,7 +27,10 @@ func (s Seen) Fingerprint() string {
 	d.Replicas = slices.Clone(d.Replicas)
 	for i := range d.Replicas {
 		r := &d.Replicas[i]
-		r.SendQueue, r.RedoQueue, r.Lag, r.MeasuredAgo = nil, nil, nil, nil
+		r.SendQueue = nil
+		r.RedoQueue = nil
+		r.Lag = nil
+		r.MeasuredAgo = nil
 		r.State, _, _ = strings.Cut(r.State, " ")
 		if strings.HasPrefix(r.IfPromoted, ag.IfPromotedLoses) {
 			r.IfPromoted = ag.IfPromotedLoses
@@ -39,7 +42,8 @@ func (s Seen) Fingerprint() string {
 	}
 	if d.Lease != nil {
 		l := *d.Lease
-		l.Renewed, l.Silent = nil, nil
+		l.Renewed = nil
+		l.Silent = nil
 		d.Lease = &l
 	}
 	if d.Waiting != nil {
@@ -52,7 +56,8 @@ func (s Seen) Fingerprint() string {
 		op.Now = withoutNumbers(op.Now)
 		d.Operation = &op
 	}
-	d.Advice, d.Seeding = nil, nil
+	d.Advice = nil
+	d.Seeding = nil
 	for _, x := range s.Group.Seeding {
 		d.Seeding = append(d.Seeding, Seeding{Replica: x.Replica, Done: x.Done, Total: x.Total})
 	}

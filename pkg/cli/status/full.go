@@ -41,9 +41,12 @@ func (d *Document) full(in Input) {
 	if d.FullVolume == "" {
 		return
 	}
-	d.Writable, d.WritesKnown = false, false
+	d.Writable = false
+	d.WritesKnown = false
 	if d.Level == LevelOK {
-		d.Reason, d.Level, d.ExitCode = WritesMayFail(d.FullVolume), LevelWarn, 8
+		d.Reason = WritesMayFail(d.FullVolume)
+		d.Level = LevelWarn
+		d.ExitCode = 8
 	}
 }
 
@@ -57,6 +60,8 @@ func (d *InstanceDocument) full(in InstanceInput) {
 	}
 	d.Writable = false
 	if d.Level == LevelOK {
-		d.Reason, d.Level, d.ExitCode = WritesMayFail(d.FullVolume), LevelWarn, 8
+		d.Reason = WritesMayFail(d.FullVolume)
+		d.Level = LevelWarn
+		d.ExitCode = 8
 	}
 }

@@ -25,7 +25,8 @@ func TestHealthText(t *testing.T) {
 	} {
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
 		tt.health.Replica, tt.health.Since = "demo-0", metav1.NewTime(now.Add(-20*time.Minute))
-		g.Spec.AutomaticFailover.HealthCheck, g.Status.PrimaryHealth = tt.check, &tt.health
+		g.Spec.AutomaticFailover.HealthCheck = tt.check
+		g.Status.PrimaryHealth = &tt.health
 		d := Document{Primary: "demo-0"}
 		if d.health(Input{Group: g}); d.HealthText(now, false) != want {
 			t.Errorf("got %q, want %q", d.HealthText(now, false), want)
@@ -36,7 +37,8 @@ func TestHealthText(t *testing.T) {
 func TestCommitsWaitFor_OfClusterTypeNoneIsNotTheLeases(t *testing.T) {
 	t.Parallel()
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
-	g.Spec.ClusterType, g.Status.CommitRule = v1alpha1.ClusterTypeNone, &v1alpha1.CommitRuleStatus{K: 1}
+	g.Spec.ClusterType = v1alpha1.ClusterTypeNone
+	g.Status.CommitRule = &v1alpha1.CommitRuleStatus{K: 1}
 	var d Document
 	if d.lease(Input{Group: g, Lease: &LeaseFacts{}}); d.CommitsWaitFor == nil || *d.CommitsWaitFor != 1 {
 		t.Errorf("got %v, want the 1 of the status", d.CommitsWaitFor)

@@ -26,7 +26,8 @@ func ImportOf(d *v1alpha1.SQLServerDatabase) *Import {
 	}
 	x := &Import{Database: d.DatabaseName(), Message: "waiting for the operator to start the import"}
 	if ready := meta.FindStatusCondition(d.Status.Conditions, v1alpha1.ConditionReady); ready != nil {
-		x.Reason, x.Message = ready.Reason, ready.Message
+		x.Reason = ready.Reason
+		x.Message = ready.Message
 	}
 	if x.Reason == v1alpha1.ReasonImporting {
 		x.Percent = d.Status.ProgressPercent

@@ -49,7 +49,8 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 	}
 	d.Certificates = certificates(i.Status.Certificates)
 	if d.Phase == "" {
-		d.Phase, d.Reason = string(v1alpha1.PhasePending), "the operator has not processed it yet"
+		d.Phase = string(v1alpha1.PhasePending)
+		d.Reason = "the operator has not processed it yet"
 	}
 	for _, c := range i.Status.Conditions {
 		if c.Type == v1alpha1.ConditionAvailable {
@@ -58,7 +59,10 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 	}
 	pod := i.Name + "-0"
 	if f, ok := in.Pods[pod]; ok {
-		d.Since, d.Node, d.Ready, d.Waiting = humanize.Instant(f.Created), f.Node, f.Ready, f.Waiting
+		d.Since = humanize.Instant(f.Created)
+		d.Node = f.Node
+		d.Ready = f.Ready
+		d.Waiting = f.Waiting
 	} else if in.PodsRead {
 		d.State = "missing"
 	}
@@ -85,19 +89,25 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 	d.KeyVersionZero = podsWithKeyVersionZero(d.KeyVersions, in.Reports)
 	switch {
 	case in.Operator != nil && in.Operator.Ready == 0:
-		d.Phase, d.Reason, d.Level, d.ExitCode = PhaseUnattended, "no operator is running", LevelWarn, 8
+		d.Phase = PhaseUnattended
+		d.Reason = "no operator is running"
+		d.Level = LevelWarn
+		d.ExitCode = 8
 		if r, ok := in.Reports[pod]; ok {
 			d.Writable = r.Problem == "" && len(r.Unusable) == 0
 		}
 		if !d.Writable {
-			d.Level, d.ExitCode = LevelBad, 9
+			d.Level = LevelBad
+			d.ExitCode = 9
 		}
 	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning:
 		d.Level = LevelOK
 	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseFailed:
-		d.Level, d.ExitCode = LevelBad, 9
+		d.Level = LevelBad
+		d.ExitCode = 9
 	default:
-		d.Level, d.ExitCode = LevelWarn, 9
+		d.Level = LevelWarn
+		d.ExitCode = 9
 		if d.Writable {
 			d.ExitCode = 8
 		}

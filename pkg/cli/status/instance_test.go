@@ -14,9 +14,12 @@ import (
 
 func TestInstance_NamesWhatItsConditionsSay(t *testing.T) {
 	t.Parallel()
-	now, program := time.Date(2026, 8, 22, 8, 15, 35, 0, time.UTC), cmdline.Program{Name: "kubectl mssql"}
+	now := time.Date(2026, 8, 22, 8, 15, 35, 0, time.UTC)
+	program := cmdline.Program{Name: "kubectl mssql"}
 	i := &v1alpha1.SQLServerInstance{}
-	i.Namespace, i.Name, i.Status.Phase = "prod", "single", v1alpha1.PhaseRunning
+	i.Namespace = "prod"
+	i.Name = "single"
+	i.Status.Phase = v1alpha1.PhaseRunning
 	i.Status.Conditions = []metav1.Condition{
 		{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAsExpected},
 		{Type: v1alpha1.ConditionSettingsIgnored, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonSettingsIgnored, Message: "spec.mssqlConf: no.such"},

@@ -100,7 +100,8 @@ func (c *Collector) List(ctx context.Context, all bool) (ListDocument, error) {
 	}
 	wg.Wait()
 	doc.Errors = append(doc.Errors, beside.unseen...)
-	declared, logins := map[client.ObjectKey][]v1alpha1.SQLServerDatabase{}, map[client.ObjectKey][]v1alpha1.SQLServerLogin{}
+	declared := map[client.ObjectKey][]v1alpha1.SQLServerDatabase{}
+	logins := map[client.ObjectKey][]v1alpha1.SQLServerLogin{}
 	for _, d := range beside.declared {
 		key := client.ObjectKey{Namespace: d.Namespace, Name: d.Spec.ServerRef.Name}
 		declared[key] = append(declared[key], d)

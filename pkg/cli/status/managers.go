@@ -24,7 +24,8 @@ func otherManagers(operator *Operator, reports map[string]managerapi.Report) *Ot
 	var out OtherManagers
 	for replica, r := range reports {
 		if version := cmp.Or(r.Version, firstRelease); version != operator.Version {
-			out.Replicas, out.Versions = append(out.Replicas, replica), append(out.Versions, version)
+			out.Replicas = append(out.Replicas, replica)
+			out.Versions = append(out.Versions, version)
 		}
 	}
 	if len(out.Replicas) == 0 {

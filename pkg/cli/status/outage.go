@@ -48,8 +48,10 @@ func (d *Document) outage(in Input) {
 
 // stillOutage removes the measured values from a copy of the document.
 func (d *Document) stillOutage() {
-	outage, recoveries := d.Outage, d.Recoveries
-	d.Outage, d.Recoveries = nil, nil
+	outage := d.Outage
+	recoveries := d.Recoveries
+	d.Outage = nil
+	d.Recoveries = nil
 	if outage != nil && outage.Long() {
 		d.Outage = &ag.Outage{Target: outage.Target}
 	}

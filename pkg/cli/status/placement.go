@@ -51,7 +51,8 @@ func (d *Document) placement(in Input) {
 		}
 		d.SharedNodes = append(d.SharedNodes, shared)
 	}
-	if d.Drain = drainOf(in.Group.Status.Drain); d.Drain != nil && d.Drain.BlockedSince != nil {
+	d.Drain = drainOf(in.Group.Status.Drain)
+	if d.Drain != nil && d.Drain.BlockedSince != nil {
 		var fix []string
 		for _, node := range d.Drain.Nodes {
 			fix = append(fix, in.Self.Kubectl("uncordon %s", node))

@@ -38,9 +38,11 @@ func (d *Document) problems(in Input) {
 
 // told returns the message of the problem that reports a pause.
 func (p *Pause) told() string {
-	text, effect := "reconciliation is paused", "no failover, no recovery, and pods that terminate are not recreated"
+	text := "reconciliation is paused"
+	effect := "no failover, no recovery, and pods that terminate are not recreated"
 	if p.waitsFor != "" {
-		text, effect = "a pause was requested", "it begins when "+p.waitsFor+" is back, and the operator keeps working until then"
+		text = "a pause was requested"
+		effect = "it begins when " + p.waitsFor + " is back, and the operator keeps working until then"
 	}
 	if p.By != "" {
 		text += " by " + p.By
@@ -153,7 +155,8 @@ func (d *Document) refusals(in Input) {
 	}
 	for _, c := range d.Conditions {
 		if c.Type == v1alpha1.ConditionFailoverBlocked && c.Status == "True" {
-			d.BlockedReason, d.BlockedSince = c.Reason, c.Since
+			d.BlockedReason = c.Reason
+			d.BlockedSince = c.Since
 		}
 	}
 	if d.BlockedReason == v1alpha1.ReasonVolumeLost {

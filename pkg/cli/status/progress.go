@@ -27,7 +27,8 @@ func waitOf(in Input, w *v1alpha1.WaitStatus) *Waiting {
 	out := &Waiting{For: w.For}
 	if w.Until != nil {
 		left := max(0, w.Until.Sub(in.Now).Seconds())
-		out.Until, out.LeftSeconds = humanize.Instant(w.Until.Time), &left
+		out.Until = humanize.Instant(w.Until.Time)
+		out.LeftSeconds = &left
 	}
 	return out
 }

@@ -17,7 +17,8 @@ func TestSeeding_ShowsCopiesFromTheStore(t *testing.T) {
 	if len(d.Seeding) != 1 || len(d.Seeding[0].Databases) != 2 {
 		t.Fatalf("%+v", d.Seeding)
 	}
-	a, b := d.Seeding[0].Databases[0], d.Seeding[0].Databases[1]
+	a := d.Seeding[0].Databases[0]
+	b := d.Seeding[0].Databases[1]
 	if share, _ := a.Share(); share != 0.25 || !a.FromStore || b.State != "waiting" || b.StoreFailure != "no backups" {
 		t.Errorf("%+v, %+v", a, b)
 	}

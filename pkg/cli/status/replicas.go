@@ -98,9 +98,14 @@ func (row *ReplicaRow) fromResource(in Input, d *Document, r v1alpha1.ReplicaSta
 	if d.Operation != nil && d.Operation.From != "" {
 		last = d.Operation.From
 	}
-	row.Role, row.State = roleWord(r.Role, r.Name, last), r.State
-	row.Ready, row.Node, row.Outdated = r.Ready, r.Node, r.Outdated
-	row.Refusal, row.ForceRefusal, row.Message = r.FailoverRefusal, r.ForceRefusal, r.Message
+	row.Role = roleWord(r.Role, r.Name, last)
+	row.State = r.State
+	row.Ready = r.Ready
+	row.Node = r.Node
+	row.Outdated = r.Outdated
+	row.Refusal = r.FailoverRefusal
+	row.ForceRefusal = r.ForceRefusal
+	row.Message = r.Message
 	row.fence(in, r)
 }
 
@@ -108,7 +113,8 @@ func (row *ReplicaRow) fromResource(in Input, d *Document, r v1alpha1.ReplicaSta
 func (row *ReplicaRow) fence(in Input, r v1alpha1.ReplicaStatus) {
 	row.Fenced = r.Fenced
 	if f := r.Fence; f != nil {
-		row.FencedBy, row.FenceReason = f.By, f.Reason
+		row.FencedBy = f.By
+		row.FenceReason = f.Reason
 		if f.Since != nil {
 			row.FencedSince = humanize.Instant(f.Since.Time)
 		}
@@ -121,7 +127,9 @@ func (row *ReplicaRow) fence(in Input, r v1alpha1.ReplicaStatus) {
 		if f.Replica != row.Name {
 			continue
 		}
-		row.Fenced, row.FencedBy, row.FenceReason = true, f.By, f.Reason
+		row.Fenced = true
+		row.FencedBy = f.By
+		row.FenceReason = f.Reason
 		if f.Since != nil {
 			row.FencedSince = humanize.Instant(f.Since.Time)
 		}
@@ -133,7 +141,8 @@ func (row *ReplicaRow) fromPod(in Input, live bool) {
 	if !ok {
 		return
 	}
-	row.Since, row.Waiting = humanize.Instant(pod.Created), pod.Waiting
+	row.Since = humanize.Instant(pod.Created)
+	row.Waiting = pod.Waiting
 	if row.Node == "" {
 		row.Node = pod.Node
 	}
@@ -150,7 +159,8 @@ func (row *ReplicaRow) fromReport(in Input, p *managerapi.Report, headless bool)
 		row.Role = roleWord(string(own.Role), row.Name, "")
 	}
 	if answered {
-		row.Endpoint, row.CertificateExpiry = own.Endpoint, own.CertificateExpiry
+		row.Endpoint = own.Endpoint
+		row.CertificateExpiry = own.CertificateExpiry
 	}
 	row.idle = headless && p == nil && answered
 	if row.Mode == "config" || row.Role == "PRIMARY" {
@@ -221,17 +231,23 @@ func (d *Document) promoted(row ReplicaRow, r v1alpha1.ReplicaStatus, spec v1alp
 
 // unattended fills the row from the servers' reports, for a status that cannot be trusted.
 func (row *ReplicaRow) unattended(in Input, p *managerapi.Report) {
-	row.IfPromoted, row.Refusal, row.ForceRefusal, row.Message = "?", "", "", ""
+	row.IfPromoted = "?"
+	row.Refusal = ""
+	row.ForceRefusal = ""
+	row.Message = ""
 	own, answered := in.Reports[row.Name]
 	switch {
 	case row.Fenced:
 		row.State = ag.StateFenced
 	case !answered && in.Reports != nil:
-		row.State, row.Role = "unreachable", "?"
+		row.State = "unreachable"
+		row.Role = "?"
 	case !answered:
-		row.State, row.Role = "?", "?"
+		row.State = "?"
+		row.Role = "?"
 	case own.Problem != "":
-		row.State, row.Message = own.Server, own.Problem
+		row.State = own.Server
+		row.Message = own.Problem
 	case own.Role == ag.RolePrimary:
 		row.State = "online"
 	case own.Role == ag.RoleSecondary && p != nil:

@@ -23,9 +23,11 @@ func (d *Document) led(in Input) {
 		where = "routes to " + strings.Join(in.WritesLeadTo, ", ")
 	}
 	text := fmt.Sprintf("Service %s %s, but the primary is %s", in.Group.ListenerName(), where, d.Primary)
-	d.Writable, d.WritesKnown = false, true
+	d.Writable = false
+	d.WritesKnown = true
 	d.add(v1alpha1.ReasonServiceLeadsElsewhere, text, in.Self.Kubectl("get endpointslices -n %s -l kubernetes.io/service-name=%s", d.Namespace, in.Group.ListenerName()))
 	if d.Phase == string(v1alpha1.PhaseHealthy) || d.Phase == string(v1alpha1.PhaseDegraded) {
-		d.Phase, d.Reason = string(v1alpha1.PhaseDegraded), text
+		d.Phase = string(v1alpha1.PhaseDegraded)
+		d.Reason = text
 	}
 }

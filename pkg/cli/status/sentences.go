@@ -11,7 +11,8 @@ import (
 
 // AutomaticText says whether automatic failover is armed, and how many secondaries a commit waits for.
 func (d *Document) AutomaticText(wide bool) string {
-	auto, k := d.AutomaticFailover, d.CommitsWaitFor
+	auto := d.AutomaticFailover
+	k := d.CommitsWaitFor
 	if k == nil {
 		return auto
 	}

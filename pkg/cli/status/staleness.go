@@ -82,7 +82,8 @@ func inSeconds(d time.Duration) *float64 {
 func (in Input) silentPrimary(primary string) *Doubt {
 	proof := in.Group.Spec.AutomaticFailover.Timing.Effective().A
 	r, answered := in.Reports[primary]
-	silent, known := time.Duration(0), false
+	silent := time.Duration(0)
+	known := false
 	if in.Lease != nil && in.Lease.Authority.Holder.Replica == primary {
 		silent, known = in.Lease.Silent, in.Lease.SilentKnown
 	}
@@ -122,9 +123,14 @@ func (d *Document) asServersSay(in Input) {
 	d.WritesDownSeconds = nil
 	switch {
 	case p == nil:
-		d.Primary, d.PrimarySince, d.PrimaryBy = "", nil, ""
+		d.Primary = ""
+		d.PrimarySince = nil
+		d.PrimaryBy = ""
 	case p.Replica != d.Primary:
-		d.Primary, d.LastPrimary, d.PrimarySince, d.PrimaryBy = p.Replica, p.Replica, nil, ""
+		d.Primary = p.Replica
+		d.LastPrimary = p.Replica
+		d.PrimarySince = nil
+		d.PrimaryBy = ""
 	}
 }
 

@@ -30,7 +30,9 @@ func TestAStandbyThatLacksADatabaseIsNotInOrder(t *testing.T) {
 	t.Parallel()
 	r := &v1alpha1.ServerRestoreStatus{Reason: v1alpha1.ReasonStandby, RestoredTo: "2026-12-17T14:02:31Z", Standby: &v1alpha1.StandbyStatus{}, RestoredDatabases: 3, TotalDatabases: 4}
 	r.Archive = "prod"
-	text, level, code := "", LevelOK, 0
+	text := ""
+	level := LevelOK
+	code := 0
 	if standbyVerdict(string(v1alpha1.PhaseStandby), r, time.Date(2026, 12, 17, 14, 3, 12, 0, time.UTC), &text, &level, &code); text != "standby of prod, 41s behind, lacks 1 database" || level != LevelWarn || code != 8 {
 		t.Errorf("%q, level %v, exit code %d", text, level, code)
 	}

@@ -12,8 +12,10 @@ import (
 func TestOrphanedUsers_AreAProblem(t *testing.T) {
 	t.Parallel()
 	c := []metav1.Condition{{Type: v1alpha1.ConditionUsersHaveLogins, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonOrphanedUsers, Message: "user web"}}
-	g, i := &v1alpha1.SQLServerAvailabilityGroup{}, &v1alpha1.SQLServerInstance{}
-	g.Status.Conditions, i.Status.Conditions = c, c
+	g := &v1alpha1.SQLServerAvailabilityGroup{}
+	i := &v1alpha1.SQLServerInstance{}
+	g.Status.Conditions = c
+	i.Status.Conditions = c
 	ofInstance := &InstanceDocument{}
 	ofInstance.problemsOf(InstanceInput{Instance: i})
 	for _, problems := range [][]Problem{Build(Input{Group: g}).Problems, ofInstance.Problems} {

@@ -64,7 +64,8 @@ func (d *Document) Verdict(now time.Time, wide bool) Verdict {
 		v.add("%s", d.WritesText(wide))
 	case v1alpha1.PhaseBlocked:
 		v.add("%s", d.WritesText(wide))
-		v.Reason, v.reasonLast = d.blockedText(wide), true
+		v.Reason = d.blockedText(wide)
+		v.reasonLast = true
 	default:
 		v.Reason = verdictReason(d.Reason, d.Doubt, wide)
 		v.add("%s", d.WritesText(wide))
@@ -82,12 +83,14 @@ func (d *InstanceDocument) Verdict(wide bool) Verdict {
 	v := Verdict{Word: d.Phase, Reason: verdictReason(d.Reason, d.Doubt, wide), parts: []string{"not available"}}
 	switch {
 	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning:
-		v.Reason, v.parts = "", []string{"ready", "endpoint " + cmp.Or(d.Endpoint, "-")}
+		v.Reason = ""
+		v.parts = []string{"ready", "endpoint " + cmp.Or(d.Endpoint, "-")}
 		if !d.Ready {
 			v.parts[0] = "not ready"
 		}
 	case v1alpha1.Phase(d.Phase) == v1alpha1.PhaseStandby:
-		v.Reason, v.parts = "", []string{d.Reason}
+		v.Reason = ""
+		v.parts = []string{d.Reason}
 	case d.Writable:
 		v.parts[0] = "writes OK"
 	}
@@ -101,7 +104,8 @@ func (d *InstanceDocument) Verdict(wide bool) Verdict {
 
 // mark sets the level, and counts the problems that a good phase would hide.
 func (v *Verdict) mark(level Level, problems []Problem, wide bool) {
-	if v.Level = level.shown(len(problems) > 0); v.Level != level && wide && len(reasonsOf(problems)) > 0 {
+	v.Level = level.shown(len(problems) > 0)
+	if v.Level != level && wide && len(reasonsOf(problems)) > 0 {
 		v.add("%s", humanize.Count(len(problems), "problem"))
 	}
 }

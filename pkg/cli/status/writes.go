@@ -37,7 +37,9 @@ func (d *Document) writes(in Input) {
 func (d *Document) unconfirmed(in Input) {
 	p := primaryReport(in.Reports)
 	d.primaryUp = p != nil && p.Problem == "" && len(p.Unusable) == 0 && commitFacts(p).Refusal() == ""
-	d.Writable, d.WritesKnown = false, in.Reports != nil && !d.primaryUp // List does not ask the managers
+	// List does not ask the managers
+	d.Writable = false
+	d.WritesKnown = in.Reports != nil && !d.primaryUp
 }
 
 // commitFacts extracts from a primary's report what decides whether commits succeed. A copy whose state is unknown counts as

@@ -32,7 +32,9 @@ func TestOnlyAYesIsAYes(t *testing.T) {
 		"the answer comes late": {tty: true, typed: "\ny\n", asked: true},
 	} {
 		s, _, out, errOut := iostreams.Test()
-		s.In, s.StdinTTY, s.StderrTTY = strings.NewReader(c.typed), c.tty, c.tty
+		s.In = strings.NewReader(c.typed)
+		s.StdinTTY = c.tty
+		s.StderrTTY = c.tty
 		err := ConfirmYesNo(s, c.yes, "--yes")
 		if (err == nil) != c.ok || err != nil && exit.Of(err) != exit.NotConfirmed {
 			t.Errorf("%s: %v", name, err)
@@ -61,7 +63,9 @@ func TestAWordMustBeTypedAsItIs(t *testing.T) {
 		"another word given, then typed": {tty: true, given: "other", typed: "sales\n"},
 	} {
 		s, _, _, _ := iostreams.Test()
-		s.In, s.StdinTTY, s.StderrTTY = strings.NewReader(c.typed), c.tty, c.tty
+		s.In = strings.NewReader(c.typed)
+		s.StdinTTY = c.tty
+		s.StderrTTY = c.tty
 		err := ConfirmTyped(s, c.yes, c.given, "sales", "Type sales: ", "--yes --confirm=sales")
 		if (err == nil) != c.ok || err != nil && exit.Of(err) != exit.NotConfirmed {
 			t.Errorf("%s: %v", name, err)
@@ -92,7 +96,10 @@ func TestCtrlCEndsAQuestion(t *testing.T) {
 	in, typed := io.Pipe()
 	defer func() { _ = typed.Close() }()
 	s, _, _, _ := iostreams.Test()
-	s.In, s.ErrOut, s.StdinTTY, s.StderrTTY = in, presses{t}, true, true
+	s.In = in
+	s.ErrOut = presses{t}
+	s.StdinTTY = true
+	s.StderrTTY = true
 	if err := ConfirmYesNo(s, false, "--yes"); exit.Of(err) != exit.NotConfirmed {
 		t.Errorf("exit code %d: %v", exit.Of(err), err)
 	}

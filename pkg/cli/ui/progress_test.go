@@ -46,7 +46,9 @@ func TestQuietTellsOnlyWhatNeedsAttention(t *testing.T) {
 func TestOnATerminalNothingIsStamped(t *testing.T) {
 	t.Parallel()
 	s, _, _, errOut := iostreams.Test()
-	s.StderrTTY, s.ASCII, s.NoColor = true, true, true
+	s.StderrTTY = true
+	s.ASCII = true
+	s.NoColor = true
 	r := NewProgress(s, clocktesting.NewFakePassiveClock(time.Time{}), false)
 	r.Step("going on")
 	r.Step("going on further")

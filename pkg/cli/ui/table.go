@@ -31,7 +31,8 @@ type Table struct {
 // Keep returns a copy with only the columns for which the function returns true.
 func (t Table) Keep(columns func(string) bool) Table {
 	out := t
-	out.Header, out.Rows = nil, make([][]string, len(t.Rows))
+	out.Header = nil
+	out.Rows = make([][]string, len(t.Rows))
 	for i, h := range t.Header {
 		if !columns(h) {
 			continue

@@ -51,7 +51,8 @@ func TestProgressShowsOnTheTerminalWhileTheOutputIsPiped(t *testing.T) {
 
 	master, screen := openTerminal(t)
 	s, _, _, _ := iostreams.Test()
-	s.ErrOut, s.StderrTTY = screen, true
+	s.ErrOut = screen
+	s.StderrTTY = true
 	r := NewProgress(s, clocktesting.NewFakePassiveClock(time.Time{}), false)
 	r.Step("waiting for demo-1")
 	defer r.Stop()

@@ -131,7 +131,8 @@ func (fs *feeds) join(ctx context.Context, p Page, t Target) (f *feed, leave fun
 	fs.mu.Lock()
 	defer fs.mu.Unlock()
 	path := t.Path(p.Slug)
-	if f = fs.byPath[path]; f == nil {
+	f = fs.byPath[path]
+	if f == nil {
 		ctx, stop := context.WithCancel(ctx)
 		f = &feed{frame: frame{next: make(chan struct{})}, stop: stop}
 		fs.byPath[path] = f

@@ -61,7 +61,8 @@ func (f *fixture) counts() (looks, open int) {
 }
 
 func (f *fixture) do(method, address string, cookie *http.Cookie) *httptest.ResponseRecorder {
-	w, r := httptest.NewRecorder(), httptest.NewRequest(method, address, nil)
+	w := httptest.NewRecorder()
+	r := httptest.NewRequest(method, address, nil)
 	if cookie != nil {
 		r.AddCookie(cookie)
 	}
@@ -72,7 +73,8 @@ func (f *fixture) do(method, address string, cookie *http.Cookie) *httptest.Resp
 // tab follows the page of a group. read returns what has arrived since its last call.
 func (f *fixture) tab(t *testing.T) (read func() string, leave func()) {
 	ctx, leave := context.WithCancel(t.Context())
-	w, r := httptest.NewRecorder(), httptest.NewRequestWithContext(ctx, http.MethodGet, origin+Root+"prod/sales/?stream", nil)
+	w := httptest.NewRecorder()
+	r := httptest.NewRequestWithContext(ctx, http.MethodGet, origin+Root+"prod/sales/?stream", nil)
 	r.AddCookie(f.cookie)
 	go f.ServeHTTP(w, r)
 	return func() string {
@@ -180,7 +182,10 @@ func TestStream_SendsChangesAndTellsTrouble(t *testing.T) {
 			{text: "lost", err: apierrors.NewUnauthorized("no"), want: `{"age":2000,"limit":6000,"trouble":"The API server refuses your credentials`, pages: 0},
 			{text: "third", err: nil, want: `{"age":0,"limit":6000,"trouble":""}`, pages: 1},
 		} {
-			f.change(func() { f.text, f.err = step.text, step.err })
+			f.change(func() {
+				f.text = step.text
+				f.err = step.err
+			})
 			time.Sleep(time.Second)
 			if got := read(); !strings.Contains(got, step.want) || strings.Count(got, "event: page\n") != step.pages {
 				t.Errorf("with %q and %v: want %s and %d pages, got %s", step.text, step.err, step.want, step.pages, got)

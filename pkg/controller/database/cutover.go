@@ -95,7 +95,8 @@ func (c cutover) answer(o outcome, report *backup.ImportReport) outcome {
 		if report.Following {
 			o.ready = declared.No(v1alpha1.ReasonWaitingForLastBackup, c.waiting(report))
 		}
-		o.request, o.again = declared.Answer(c.request, v1alpha1.RequestRunning, o.ready.Reason, o.ready.Message), min(o.again, whileCuttingOver)
+		o.request = declared.Answer(c.request, v1alpha1.RequestRunning, o.ready.Reason, o.ready.Message)
+		o.again = min(o.again, whileCuttingOver)
 	}
 	return o
 }
@@ -110,12 +111,15 @@ func (c cutover) waiting(report *backup.ImportReport) string {
 
 // settle ends a cutover whose request was removed.
 func (c cutover) settle(o outcome, report *backup.ImportReport) outcome {
-	i, last := c.status.Import, c.db.Status.LastRequest
-	result, message := v1alpha1.RequestCancelled, "the request was removed"
+	i := c.status.Import
+	last := c.db.Status.LastRequest
+	result := v1alpha1.RequestCancelled
+	message := "the request was removed"
 	switch {
 	case i.Cutover == nil:
 	case c.status.Phase == v1alpha1.RestoreDone:
-		result, message = v1alpha1.RequestDone, o.ready.Message
+		result = v1alpha1.RequestDone
+		message = o.ready.Message
 	case !report.Following && c.status.Phase == v1alpha1.RestoreRunning:
 		return o
 	default:

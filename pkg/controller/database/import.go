@@ -27,7 +27,8 @@ const whileFollowing = 10 * time.Second
 
 // beginImport returns the status of an import that is about to start.
 func (r *Reconciler) beginImport(db *v1alpha1.SQLServerDatabase, s declared.Server) outcome {
-	now, from := metav1.NewTime(r.Clock.Now()), db.Spec.ImportFrom
+	now := metav1.NewTime(r.Clock.Now())
+	from := db.Spec.ImportFrom
 	return outcome{
 		ready: declared.No(v1alpha1.ReasonImporting, "the import is starting on "+s.Primary),
 		restore: &v1alpha1.DatabaseRestoreStatus{
@@ -83,7 +84,9 @@ func (r *Reconciler) pursueImport(ctx context.Context, p pursuit, there declared
 // prepareImport completes the task. An error is a [backups.SpecError], unless the API server has failed.
 func (r *Reconciler) prepareImport(ctx context.Context, p pursuit, t *ag.RestoreTask) error {
 	from := p.db.Spec.ImportFrom
-	t.Source.Database, t.Import.Path, t.Import.Follow = from.Database, from.Path, from.Follow
+	t.Source.Database = from.Database
+	t.Import.Path = from.Path
+	t.Import.Follow = from.Follow
 	t.Import.EnableBroker, t.Import.ReadAll, t.Import.TrustNames = from.EnableBroker, from.ReadAll, p.db.TrustsNames()
 	if from.Source != "" {
 		sources := p.server.ServerSpec().Sources
@@ -95,7 +98,8 @@ func (r *Reconciler) prepareImport(ctx context.Context, p pursuit, t *ag.Restore
 		if err != nil {
 			return err
 		}
-		t.Source.Store, t.Source.Credentials = &credentials.For, &credentials
+		t.Source.Store = &credentials.For
+		t.Source.Credentials = &credentials
 	}
 	return nil
 }
@@ -145,9 +149,15 @@ const trustNamesIgnored = "newer files are read in spite of importFrom.trustName
 // recordImport enters what the replica reports about the files. Their times are not in UTC, so restoredTo stays empty.
 func (p pursuit) recordImport(report *backup.ImportReport) {
 	report = cmp.Or(report, &backup.ImportReport{})
-	s, i := p.status, p.status.Import
-	s.Database, s.RestoredTo = cmp.Or(report.Database, s.Database), ""
-	i.Stage, i.Server, i.LeftOut, i.Gap, i.LastBackup = "", report.Server, report.LeftOut[:min(len(report.LeftOut), 20)], report.Gap, nil
+	s := p.status
+	i := p.status.Import
+	s.Database = cmp.Or(report.Database, s.Database)
+	s.RestoredTo = ""
+	i.Stage = ""
+	i.Server = report.Server
+	i.LeftOut = report.LeftOut[:min(len(report.LeftOut), 20)]
+	i.Gap = report.Gap
+	i.LastBackup = nil
 	if last := report.Last; last.File != "" {
 		i.LastBackup = &v1alpha1.ImportedBackup{File: last.File, FinishedAt: last.Finished, LSN: last.LSN}
 	}
@@ -175,8 +185,12 @@ func (p pursuit) importing(o outcome, report *backup.ImportReport) outcome {
 		o.ready = declared.No(v1alpha1.ReasonWaitingForUpload, fmt.Sprintf("%s waits for the backup files of database %s; to send them: %s",
 			p.status.Replica, name, advice.For(p.db.Namespace, p.server.Key.Name).ImportDatabase()))
 	case report.Following:
-		i.Stage, o.step, o.percent, o.again = v1alpha1.ImportFollowing, "", 0, whileFollowing
-		p.status.Bytes, p.status.SecondsLeft = p.status.TotalBytes, 0
+		i.Stage = v1alpha1.ImportFollowing
+		o.step = ""
+		o.percent = 0
+		o.again = whileFollowing
+		p.status.Bytes = p.status.TotalBytes
+		p.status.SecondsLeft = 0
 		has := fmt.Sprintf("database %s on %s has the backups up to %s", name, p.status.Replica, p.reach())
 		o.ready = declared.No(v1alpha1.ReasonFollowing, has+"; to open it: "+advice.For(p.db.Namespace, p.server.Key.Name).CutOverDatabase(name))
 		if why := cmp.Or(report.Problem, report.Gap); why != "" {
@@ -194,7 +208,8 @@ func (p pursuit) importing(o outcome, report *backup.ImportReport) outcome {
 func (p pursuit) imported(report *backup.ImportReport) outcome {
 	message := fmt.Sprintf("imported database %s on %s, up to %s", p.db.DatabaseName(), p.status.Replica, p.reach())
 	if c := p.status.Import.Cutover; c != nil && report != nil {
-		if c.Complete = report.Complete; !c.Complete {
+		c.Complete = report.Complete
+		if !c.Complete {
 			loss := "the database was opened without the last backup of its source, so it lacks what was committed there after " + p.reach()
 			p.status.Notes = append([]string{loss}, p.status.Notes[:min(len(p.status.Notes), 19)]...)
 			message += ", without the last backup of its source"

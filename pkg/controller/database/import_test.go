@@ -17,7 +17,9 @@ import (
 )
 
 func importAnswer(state ag.TaskState, report backup.ImportReport) ag.TaskAnswer {
-	report.Database, report.Server, report.Last = "Sales", "WIN1", backup.ImportedSet{File: "9.trn", Finished: "2026-12-17 15:00:00", LSN: "37"}
+	report.Database = "Sales"
+	report.Server = "WIN1"
+	report.Last = backup.ImportedSet{File: "9.trn", Finished: "2026-12-17 15:00:00", LSN: "37"}
 	a := ag.TaskAnswer{State: state, Restore: &backup.RestoreReport{TotalBytes: 10, Until: restoredTo, Import: &report}}
 	if state == ag.TaskDone {
 		a.Restore.Finished = restoredTo
@@ -43,9 +45,13 @@ func (i *importing) Task(ctx context.Context, key ag.Key, replica string, pod ag
 func newImporting(t *testing.T, from v1alpha1.DatabaseImportFrom) *importing {
 	t.Helper()
 	i := &importing{restoring: newRestoring(t), certified: map[string]ag.CertificateTask{}}
-	i.Tasks, i.Live = i, i.Client
+	i.Tasks = i
+	i.Live = i.Client
 	i.answer(importAnswer(ag.TaskRunning, backup.ImportReport{Following: from.Follow}))
-	i.change(func(d *v1alpha1.SQLServerDatabase) { d.Spec.RestoreFrom, d.Spec.ImportFrom = nil, &from })
+	i.change(func(d *v1alpha1.SQLServerDatabase) {
+		d.Spec.RestoreFrom = nil
+		d.Spec.ImportFrom = &from
+	})
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	i.must(i.Get(t.Context(), client.ObjectKey{Namespace: declaredtest.Namespace, Name: "demo"}, g))
 	g.Spec.Sources = []v1alpha1.SourceSpec{{Name: "old", StoreSpec: v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "windows"}}}}
@@ -65,7 +71,8 @@ func (i *importing) change(f func(*v1alpha1.SQLServerDatabase)) {
 // cutover requests one, or withdraws it for the empty ID.
 func (i *importing) cutover(id string, loss bool) *v1alpha1.SQLServerDatabase {
 	i.change(func(d *v1alpha1.SQLServerDatabase) {
-		if d.Annotations = nil; id != "" {
+		d.Annotations = nil
+		if id != "" {
 			d.Annotations = map[string]string{v1alpha1.AnnotationRequest: v1alpha1.Request{ID: id, Kind: v1alpha1.RequestCutover, AllowDataLoss: loss}.String()}
 		}
 	})
@@ -155,7 +162,8 @@ func TestCutover_HasANameOfItsOwn(t *testing.T) {
 	if i.cutover("b", false); *i.m.Last().Restore.Import.Cutover != (ag.ImportCutover{BackupName: first}) {
 		t.Errorf("a repeated request sends %+v, want the name %s", i.m.Last().Restore.Import.Cutover, first)
 	}
-	if d = i.cutover("", false); d.Import().Cutover != nil || i.m.Last().Restore.Import.Cutover != nil || d.Status.LastRequest.Result != v1alpha1.RequestCancelled {
+	d = i.cutover("", false)
+	if d.Import().Cutover != nil || i.m.Last().Restore.Import.Cutover != nil || d.Status.LastRequest.Result != v1alpha1.RequestCancelled {
 		t.Errorf("after the withdrawal: %+v, %+v", d.Import().Cutover, d.Status.LastRequest)
 	}
 	if i.cutover("c", true).Import().Cutover.BackupName == first || !i.m.Last().Restore.Import.Cutover.AllowDataLoss {
@@ -180,7 +188,8 @@ func TestImport_LeavesASilentPrimaryOnlyIfThatCannotHaveOpenedTheDatabase(t *tes
 		t.Errorf("status %+v", d.Import())
 	}
 	i.restores["demo-0"] = answer
-	if d = i.pass("orders"); d.Import().FormerReplica != "" {
+	d = i.pass("orders")
+	if d.Import().FormerReplica != "" {
 		t.Errorf("status %+v", d.Import())
 	}
 	i.wantsSent("demo-0 restore", "demo-1 restore", "demo-0 cancel", "demo-1 restore")

@@ -103,8 +103,11 @@ func (p *initPass) ask(ctx context.Context, init ag.InitTask) (ag.TaskAnswer, er
 		return ag.TaskAnswer{}, errors.New(there.Why)
 	}
 	t := task(p.db, p.server)
-	t.Collation, t.Outside = p.db.Spec.Collation, p.db.Spec.JoinMode == v1alpha1.JoinManual
-	t.Seen, t.Agreed, init.Run = p.db.Status.Found, p.status.ID != string(p.db.UID), p.status.ID
+	t.Collation = p.db.Spec.Collation
+	t.Outside = p.db.Spec.JoinMode == v1alpha1.JoinManual
+	t.Seen = p.db.Status.Found
+	t.Agreed = p.status.ID != string(p.db.UID)
+	init.Run = p.status.ID
 	kind := ag.TaskInit
 	if init.MasterKey != "" {
 		kind = ag.TaskInitWithKey
@@ -173,13 +176,15 @@ func (p *initPass) waiting(a ag.TaskAnswer, err error) outcome {
 		return outcome{ready: c, step: p.db.Status.Step, again: whileLooking, stale: true}
 	case err == nil && a.State == ag.TaskRunning:
 		o := p.outcome(v1alpha1.ReasonInitializing, "running the init scripts on "+p.status.Replica, whileWorking)
-		o.step, o.percent = a.Step, a.Percent
+		o.step = a.Step
+		o.percent = a.Percent
 		return o
 	case err == nil && a.State == ag.TaskDone: // the next look has the result
 		return p.outcome(v1alpha1.ReasonInitializing, "looking for database "+p.db.DatabaseName()+" on "+p.status.Replica, whileLooking)
 	}
 	o := told(a, err, p.server, task(p.db, p.server))
-	if o.found = false; !needsPerson(o.ready) {
+	o.found = false
+	if !needsPerson(o.ready) {
 		o.again = 3 * whileWorking
 		if o.ready.Status == metav1.ConditionFalse {
 			o.ready.Reason = v1alpha1.ReasonInitializing
@@ -237,6 +242,7 @@ func (p *initPass) again(ctx context.Context) (outcome, error) {
 	}
 	o := p.begin(q.ID)
 	message += "; the init scripts start again on " + p.server.Primary
-	o.request, o.event = declared.Answer(q, v1alpha1.RequestDone, "", message), event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseDropped, message: message}
+	o.request = declared.Answer(q, v1alpha1.RequestDone, "", message)
+	o.event = event{kind: corev1.EventTypeNormal, reason: v1alpha1.EventDatabaseDropped, message: message}
 	return o, nil
 }

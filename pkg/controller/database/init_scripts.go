@@ -31,7 +31,8 @@ func contents(scripts []script) (all []ag.InitScript) {
 // initTask returns the task that runs the scripts. why says what keeps them from running.
 func (r *Reconciler) initTask(ctx context.Context, db *v1alpha1.SQLServerDatabase) (t ag.InitTask, why string, err error) {
 	scripts, why, err := r.scripts(ctx, db)
-	if t.Scripts = contents(scripts); err == nil && why == "" && db.Spec.MasterKeyPasswordSecretRef != nil {
+	t.Scripts = contents(scripts)
+	if err == nil && why == "" && db.Spec.MasterKeyPasswordSecretRef != nil {
 		t.MasterKey, _, why, err = r.masterKeyPassword(ctx, db)
 	}
 	return t, why, err
@@ -45,7 +46,8 @@ func (r *Reconciler) scripts(ctx context.Context, db *v1alpha1.SQLServerDatabase
 		if err != nil || why != "" {
 			return nil, "cannot read " + scriptName(db, i) + ": " + why, err
 		}
-		if size += len(content); size > initscript.MostBytes {
+		size += len(content)
+		if size > initscript.MostBytes {
 			return nil, fmt.Sprintf("the init scripts have more than %s together; import a backup instead", humanize.Size(initscript.MostBytes)), nil
 		}
 		s, refusal := initscript.Read(db.DatabaseName(), content)
@@ -68,7 +70,8 @@ func (r *Reconciler) content(ctx context.Context, namespace string, ref v1alpha1
 		}
 		return content, why, err
 	}
-	key, m := ref.ConfigMapKeyRef, &corev1.ConfigMap{}
+	key := ref.ConfigMapKeyRef
+	m := &corev1.ConfigMap{}
 	if err := r.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: key.Name}, m); err != nil {
 		return nil, "there is no such ConfigMap", client.IgnoreNotFound(err)
 	}
@@ -86,9 +89,11 @@ func scriptName(db *v1alpha1.SQLServerDatabase, i int) string {
 	if i >= len(db.Spec.InitScripts) {
 		return name
 	}
-	kind, key := "ConfigMap", db.Spec.InitScripts[i].ConfigMapKeyRef
+	kind := "ConfigMap"
+	key := db.Spec.InitScripts[i].ConfigMapKeyRef
 	if key == nil {
-		kind, key = "Secret", db.Spec.InitScripts[i].SecretKeyRef
+		kind = "Secret"
+		key = db.Spec.InitScripts[i].SecretKeyRef
 	}
 	return fmt.Sprintf("%s (key %s of %s %s)", name, key.Key, kind, key.Name)
 }
@@ -112,7 +117,8 @@ func failure(db *v1alpha1.SQLServerDatabase, r ag.InitReport, changed bool) stri
 	if r.Failure == nil && r.Started == r.Ended {
 		return "the init scripts were interrupted before " + scriptName(db, r.Started)
 	}
-	name, f := scriptName(db, max(r.Started-1, 0)), r.Failure
+	name := scriptName(db, max(r.Started-1, 0))
+	f := r.Failure
 	if changed {
 		name = fmt.Sprintf("init script %d (as it was before it was changed)", r.Started)
 	}

@@ -31,7 +31,8 @@ var usable = map[string]string{v1alpha1.LabelUsable: "true"}
 // step is exactly one pass.
 func (w *world) step() *v1alpha1.SQLServerDatabase {
 	w.t.Helper()
-	key, d := client.ObjectKey{Namespace: "data", Name: "orders"}, &v1alpha1.SQLServerDatabase{}
+	key := client.ObjectKey{Namespace: "data", Name: "orders"}
+	d := &v1alpha1.SQLServerDatabase{}
 	_, err := w.Reconcile(w.t.Context(), ctrl.Request{NamespacedName: key})
 	if err = errors.Join(err, w.Get(w.t.Context(), key, d)); err != nil {
 		w.t.Fatal(err)
@@ -129,7 +130,8 @@ func TestInit_ARequestMustNameTheRunAndFindItUnfinished(t *testing.T) {
 
 func TestInit_AnEmptyDatabaseOfTheGroupsListIsNotReady(t *testing.T) {
 	t.Parallel()
-	w, g := scripted(t, usable), &v1alpha1.SQLServerAvailabilityGroup{}
+	w := scripted(t, usable)
+	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	err := w.Get(t.Context(), client.ObjectKey{Namespace: "data", Name: "demo"}, g)
 	g.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "orders"}}
 	if err = errors.Join(err, w.Update(t.Context(), g)); err != nil {

@@ -43,7 +43,8 @@ func (r *Reconciler) masterKeyPassword(ctx context.Context, db *v1alpha1.SQLServ
 
 // withMasterKey adds the master key to the outcome of a database task that has ended. seen is that task's report.
 func (r *Reconciler) withMasterKey(ctx context.Context, o outcome, db *v1alpha1.SQLServerDatabase, s declared.Server, seen *ag.MasterKeyReport) outcome {
-	if o.key = (&keyOutcome{}); !o.found {
+	o.key = (&keyOutcome{})
+	if !o.found {
 		return o
 	}
 	key, err := r.masterKey(ctx, db, s, seen)
@@ -52,7 +53,8 @@ func (r *Reconciler) withMasterKey(ctx context.Context, o outcome, db *v1alpha1.
 	}
 	switch o.key = &key; key.ready.Status {
 	case metav1.ConditionFalse:
-		o.differences, o.again = slices.Insert(o.differences, 0, key.ready.Message), min(o.again, declared.ForPerson)
+		o.differences = slices.Insert(o.differences, 0, key.ready.Message)
+		o.again = min(o.again, declared.ForPerson)
 	case metav1.ConditionUnknown:
 		o.again = min(o.again, declared.AfterFailure)
 	case metav1.ConditionTrue:
@@ -75,7 +77,9 @@ func (r *Reconciler) masterKey(ctx context.Context, db *v1alpha1.SQLServerDataba
 			if err != nil {
 				return keyOutcome{}, err
 			}
-			secondaries, state = append(secondaries, there), append(state, there.Pod.UID) // an empty volume comes with a new pod
+			// an empty volume comes with a new pod
+			secondaries = append(secondaries, there)
+			state = append(state, there.Pod.UID)
 		}
 	}
 	good := func(key *ag.MasterKeyReport) keyOutcome {
@@ -88,7 +92,8 @@ func (r *Reconciler) masterKey(ctx context.Context, db *v1alpha1.SQLServerDataba
 	}
 	t := ag.MasterKeyTask{Database: db.DatabaseName(), Password: password}
 	key, fault := r.sendMasterKey(ctx, db, s, t)
-	if t.Copy = true; fault == nil && key != nil && key.Grouped {
+	t.Copy = true
+	if fault == nil && key != nil && key.Grouped {
 		for _, there := range secondaries {
 			_, f := r.sendMasterKey(ctx, db, there, t)
 			fault = cmp.Or(fault, f)
@@ -144,7 +149,10 @@ func fillMasterKey(db *v1alpha1.SQLServerDatabase, key *keyOutcome, now metav1.T
 		meta.RemoveStatusCondition(&s.Conditions, v1alpha1.ConditionMasterKeyReady)
 	case key != nil:
 		c := key.ready
-		c.Type, c.ObservedGeneration, c.LastTransitionTime, s.MasterKeyChecked = v1alpha1.ConditionMasterKeyReady, db.Generation, now, key.checked
+		c.Type = v1alpha1.ConditionMasterKeyReady
+		c.ObservedGeneration = db.Generation
+		c.LastTransitionTime = now
+		s.MasterKeyChecked = key.checked
 		meta.SetStatusCondition(&s.Conditions, c)
 	}
 }

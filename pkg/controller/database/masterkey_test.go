@@ -45,7 +45,8 @@ func newKeyWorld(t *testing.T, change ...func(*v1alpha1.SQLServerDatabase)) *key
 	t.Helper()
 	w := &keyWorld{key: ag.MasterKeyReport{Family: "F", Grouped: true, Modified: "1"}}
 	w.world = newWorld(t, database("orders", append(change, declaresKey)...), keySecret("\ufeff"+keyPassword+"\r\n", usable), replicaPod("demo-1", "1"), replicaPod("demo-2", "2"))
-	w.Live, w.Tasks = w.Client, w
+	w.Live = w.Client
+	w.Tasks = w
 	return w
 }
 
@@ -118,9 +119,11 @@ func TestMasterKey_IsSentAfterEachChangeAndNotAtRest(t *testing.T) {
 		}
 	}
 	d := w.step()
-	d.Spec.MasterKeyPasswordSecretRef, w.got = nil, nil
+	d.Spec.MasterKeyPasswordSecretRef = nil
+	w.got = nil
 	w.must(w.Update(t.Context(), d))
-	if d = w.step(); meta.FindStatusCondition(d.Status.Conditions, v1alpha1.ConditionMasterKeyReady) != nil || d.Status.MasterKeyChecked != "" || len(w.got) > 0 {
+	d = w.step()
+	if meta.FindStatusCondition(d.Status.Conditions, v1alpha1.ConditionMasterKeyReady) != nil || d.Status.MasterKeyChecked != "" || len(w.got) > 0 {
 		t.Errorf("without the field: %+v, sent to %q", d.Status, w.got)
 	}
 }

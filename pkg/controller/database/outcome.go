@@ -99,15 +99,19 @@ func done(s declared.Server, t ag.DatabaseTask) outcome {
 		// Replicas are named only for a database outside the group. After a join, such an entry is out of date.
 		case t.Outside && len(x.Replicas) > 0 && t.Agreed:
 			o.step = "waiting for the group to report the database"
-			o.ready, o.again = declared.No(v1alpha1.ReasonJoining, o.step), whileWorking
+			o.ready = declared.No(v1alpha1.ReasonJoining, o.step)
+			o.again = whileWorking
 		case t.Outside && len(x.Replicas) > 0:
 			o.ready.Message = fmt.Sprintf("database %s is on %s only, as joinMode Manual says", t.Name, s.Primary)
 		case x.Reason == v1alpha1.ReasonCopyInTheWay:
-			o.ready, o.again = declared.No(x.Reason, x.Message), declared.ForPerson
+			o.ready = declared.No(x.Reason, x.Message)
+			o.again = declared.ForPerson
 		case x.Message != "":
-			o.ready, o.again = declared.No(v1alpha1.ReasonJoining, "not on every replica yet: "+x.Message), whileWorking
+			o.ready = declared.No(v1alpha1.ReasonJoining, "not on every replica yet: "+x.Message)
+			o.again = whileWorking
 		default:
-			o.ready, o.again = declared.No(v1alpha1.ReasonJoining, "not on every replica yet"), whileWorking
+			o.ready = declared.No(v1alpha1.ReasonJoining, "not on every replica yet")
+			o.again = whileWorking
 		}
 	}
 	return o
@@ -138,7 +142,8 @@ func (o outcome) fill(db *v1alpha1.SQLServerDatabase, now time.Time) {
 	if o.ended {
 		s.Differences = o.differences
 	}
-	s.Restore, s.Replacement = cmp.Or(o.restore, s.Restore), cmp.Or(o.replacement, s.Replacement)
+	s.Restore = cmp.Or(o.restore, s.Restore)
+	s.Replacement = cmp.Or(o.replacement, s.Replacement)
 	if s.Restore != nil && db.Spec.RestoreFrom == nil {
 		s.Restore.Request = nil // so the same request counts as a new one when it is added again
 	}

@@ -103,13 +103,18 @@ func (r *Reconciler) outcome(ctx context.Context, db *v1alpha1.SQLServerDatabase
 			return outcome{ready: declared.No(d.Reason, d.Message()), found: true, again: declared.AtRest}
 		}
 	}
-	t, suffix := task(db, s), ""
-	t.Collation, t.Outside = db.Spec.Collation, db.Spec.JoinMode == v1alpha1.JoinManual
+	t := task(db, s)
+	suffix := ""
+	t.Collation = db.Spec.Collation
+	t.Outside = db.Spec.JoinMode == v1alpha1.JoinManual
 	t.Seen = db.Status.Found || db.Status.Restore != nil // no empty database takes the place of one that was to be restored
-	t.Imported, t.Object, t.Keyed = wasImported(db), true, db.Spec.MasterKeyPasswordSecretRef != nil
+	t.Imported = wasImported(db)
+	t.Object = true
+	t.Keyed = db.Spec.MasterKeyPasswordSecretRef != nil
 	uncertified := r.spreadCertificate(ctx, db, s)
 	if request != nil {
-		t.Agreed, suffix = true, "/"+request.ID
+		t.Agreed = true
+		suffix = "/" + request.ID
 	}
 	a, err := s.Ask(ctx, r.Tasks, db, suffix, ag.Task{Kind: ag.TaskDatabase, Database: &t})
 	if c := current(db); err == nil && a.State == ag.TaskRunning && request == nil && c.ObservedGeneration == db.Generation &&
@@ -118,10 +123,13 @@ func (r *Reconciler) outcome(ctx context.Context, db *v1alpha1.SQLServerDatabase
 		return outcome{ready: c, again: whileWorking}
 	}
 	o := afterRestore(told(a, err, s, t), db, s, a)
-	o.backup, o.ended, o.differences = a.Backup, a.State == ag.TaskDone || a.State == ag.TaskFailed, a.Differences
+	o.backup = a.Backup
+	o.ended = a.State == ag.TaskDone || a.State == ag.TaskFailed
+	o.differences = a.Differences
 	o.differences = append(r.initDifferences(ctx, db, a.Init), o.differences...)
 	if len(uncertified) > 0 {
-		o.differences, o.again = append(uncertified, o.differences...), min(o.again, declared.ForPerson)
+		o.differences = append(uncertified, o.differences...)
+		o.again = min(o.again, declared.ForPerson)
 	}
 	if t.Keyed && o.ended {
 		o = r.withMasterKey(ctx, o, db, s, a.MasterKey)

@@ -75,7 +75,8 @@ func TestReconcile_TellsWhatTheManagerSays(t *testing.T) {
 		"a failure":          {answer: ag.TaskAnswer{State: ag.TaskFailed, Error: &ag.Error{Kind: ag.ErrMsg, Number: 1101, Message: "no space"}}, status: "False", reason: "DatabasesMissing", text: "no space"},
 	} {
 		w := newWorld(t, database("orders", func(d *v1alpha1.SQLServerDatabase) { d.Spec.Name = "Orders 1" }))
-		w.m.Answer, w.m.Err = x.answer, x.err
+		w.m.Answer = x.answer
+		w.m.Err = x.err
 		d := w.pass("orders")
 		w.wants(d, x.status, x.reason, x.text)
 		if d.Status.Found != x.found || int(d.Status.ProgressPercent) != x.answer.Percent {
@@ -129,7 +130,8 @@ func TestReconcile_OnlyDeletionPolicyDeleteDropsADatabase(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	w.m.Asked, w.m.Answer = nil, inUse
+	w.m.Asked = nil
+	w.m.Answer = inUse
 	if w.pass("kept") != nil || w.pass("shared") != nil || len(w.m.Asked) > 0 {
 		t.Errorf("a database that is retained, or declared by another object, is dropped: %+v", w.m.Asked)
 	}
@@ -171,7 +173,8 @@ func TestReconcile_OnlyAnObjectThatHadTheDatabaseDropsIt(t *testing.T) {
 	w.wants(w.pass("orders-db"), "False", "Conflict", "orders")
 	w.m.Err = errors.New("connection refused")
 	w.wants(w.pass("crm"), "Unknown", "ServerUnavailable", "")
-	w.m.Err, w.m.Answer = nil, ag.TaskAnswer{State: ag.TaskRunning, Step: "creating database young"}
+	w.m.Err = nil
+	w.m.Answer = ag.TaskAnswer{State: ag.TaskRunning, Step: "creating database young"}
 	w.wants(w.pass("young"), "False", "Joining", "")
 	for _, name := range []string{"orders", "orders-db", "crm", "young"} {
 		if err := w.Delete(t.Context(), database(name)); err != nil {
@@ -185,7 +188,8 @@ func TestReconcile_OnlyAnObjectThatHadTheDatabaseDropsIt(t *testing.T) {
 	// One whose database is being created has it, whatever happens before the manager answers.
 	w.m.Err = errors.New("connection refused")
 	w.wants(w.pass("young"), "False", "ServerUnavailable", "connection refused")
-	w.m.Err, w.m.Answer = nil, ag.TaskAnswer{State: ag.TaskDone}
+	w.m.Err = nil
+	w.m.Answer = ag.TaskAnswer{State: ag.TaskDone}
 	if w.pass("young") != nil || !w.last().Delete {
 		t.Errorf("the database stays: asked for %+v", w.last())
 	}
@@ -194,7 +198,8 @@ func TestReconcile_OnlyAnObjectThatHadTheDatabaseDropsIt(t *testing.T) {
 func TestReconcile_ADatabaseDoesNotOutliveItsServersEnd(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, database("orders", func(d *v1alpha1.SQLServerDatabase) {
-		d.Spec.ServerRef.Name, d.Spec.DeletionPolicy = "gone", v1alpha1.DeletionDelete
+		d.Spec.ServerRef.Name = "gone"
+		d.Spec.DeletionPolicy = v1alpha1.DeletionDelete
 	}))
 	w.wants(w.pass("orders"), "Unknown", "ServerUnavailable", "gone")
 	if err := w.Delete(t.Context(), database("orders")); err != nil {
@@ -328,7 +333,8 @@ func TestReconcile_TheBackupOfAJoinIsInTheStatusAndInTheEventsOfTheGroup(t *test
 	t.Parallel()
 	w := newWorld(t, database("orders"))
 	recorder := events.NewFakeRecorder(10)
-	w.Recorder, w.m.Answer = recorder, ag.TaskAnswer{State: ag.TaskDone, Backup: "/data/orders.bak"}
+	w.Recorder = recorder
+	w.m.Answer = ag.TaskAnswer{State: ag.TaskDone, Backup: "/data/orders.bak"}
 	w.pass("orders")
 	w.m.Answer.Backup = ""
 	if d := w.pass("orders"); d.Status.JoinBackup != "/data/orders.bak" || len(recorder.Events) != 2 {
@@ -351,7 +357,8 @@ func TestADatabaseThatCannotBeOpenedIsNotReady(t *testing.T) {
 	t.Parallel()
 	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo"}}
 	i.Status.UnavailableDatabases = []v1alpha1.UnavailableDatabase{{Name: "Orders", State: "SUSPECT", Reason: v1alpha1.ReasonDatabaseUnusable}}
-	w, s := newWorld(t), declared.Server{}
+	w := newWorld(t)
+	s := declared.Server{}
 	s.Instance = i
 	for name, degraded := range map[string]bool{"orders": true, "crm": false} {
 		d := database(name)

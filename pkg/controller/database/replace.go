@@ -98,13 +98,16 @@ func replaceTask(db *v1alpha1.SQLServerDatabase) (ag.ReplaceTask, error) {
 
 // replacementTold converts the primary's answer into an outcome.
 func replacementTold(db *v1alpha1.SQLServerDatabase, s declared.Server, t ag.ReplaceTask, a ag.TaskAnswer, err error) outcome {
-	status, name := db.Status.Replacement.DeepCopy(), db.DatabaseName()
+	status := db.Status.Replacement.DeepCopy()
+	name := db.DatabaseName()
 	report := cmp.Or(a.Replace, &ag.ReplaceReport{})
 	if r := a.Restore; r != nil && !r.Until.IsZero() {
-		status.RestoredTo, status.Notes = r.Until.UTC().Format(time.RFC3339Nano), r.Notes[:min(len(r.Notes), 20)]
+		status.RestoredTo = r.Until.UTC().Format(time.RFC3339Nano)
+		status.Notes = r.Notes[:min(len(r.Notes), 20)]
 	}
 	if report.Kept {
-		status.KeptAs, status.KeptOn = t.KeptName(), s.Primary
+		status.KeptAs = t.KeptName()
+		status.KeptOn = s.Primary
 	}
 	o := outcome{replacement: status, again: whileWorking}
 	if status.Stage != "" {
@@ -116,8 +119,10 @@ func replacementTold(db *v1alpha1.SQLServerDatabase, s declared.Server, t ag.Rep
 		}
 		status.Phase, o.again, o.ready = phase, atOnce, declared.No(v1alpha1.ReasonJoining, message)
 		o.request = declared.Answer(&v1alpha1.Request{ID: status.ID, Kind: v1alpha1.RequestRestore}, result, reason, message)
-		if o.event = (event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message}); phase == v1alpha1.RestoreDone {
-			o.event.kind, o.event.reason = corev1.EventTypeNormal, v1alpha1.EventDatabaseReplaced
+		o.event = (event{kind: corev1.EventTypeWarning, reason: v1alpha1.EventRestoreStopped, message: message})
+		if phase == v1alpha1.RestoreDone {
+			o.event.kind = corev1.EventTypeNormal
+			o.event.reason = v1alpha1.EventDatabaseReplaced
 		}
 		return o
 	}
@@ -136,10 +141,13 @@ func replacementTold(db *v1alpha1.SQLServerDatabase, s declared.Server, t ag.Rep
 	case a.Error != nil:
 		o.ready = declared.No(v1alpha1.ReasonReplacing, a.Error.Message)
 	default:
-		o.ready, o.step, o.percent = declared.No(v1alpha1.ReasonReplacing, "replacing database "+name+" on "+s.Primary), a.Step, a.Percent
+		o.ready = declared.No(v1alpha1.ReasonReplacing, "replacing database "+name+" on "+s.Primary)
+		o.step = a.Step
+		o.percent = a.Percent
 		o.ready = unlessStalled(o.ready, a.Restore)
 		if report.Needs != "" && !t.Allowed.Includes(report.Needs) {
-			status.Stage, o.again = string(report.Needs), atOnce
+			status.Stage = string(report.Needs)
+			o.again = atOnce
 		}
 	}
 	return o

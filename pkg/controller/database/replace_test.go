@@ -27,7 +27,8 @@ func newReplacing(t *testing.T, uid string) *restoring {
 // once runs a single pass.
 func (r *restoring) once() *v1alpha1.SQLServerDatabase {
 	r.t.Helper()
-	key, d := client.ObjectKey{Namespace: "data", Name: "orders"}, &v1alpha1.SQLServerDatabase{}
+	key := client.ObjectKey{Namespace: "data", Name: "orders"}
+	d := &v1alpha1.SQLServerDatabase{}
 	_, err := r.Reconcile(r.t.Context(), ctrl.Request{NamespacedName: key})
 	r.must(errors.Join(err, r.Get(r.t.Context(), key, d)))
 	return d
@@ -46,7 +47,8 @@ func TestReplace_AStageIsStoredBeforeItIsAllowed(t *testing.T) {
 		if task := r.m.Last().Replace; task.Allowed != allowed || task.Cancel || task.Live.GUID != "G" || !task.Source.At.Equal(restoredTo) || !task.Source.NotBefore.Equal(restoredTo) || len(d.Finalizers) == 0 {
 			t.Errorf("sent %+v; finalizers %q", task, d.Finalizers)
 		}
-		if allowed = ag.ReplaceStage(d.Status.Replacement.Stage); !allowed.Includes(stage) {
+		allowed = ag.ReplaceStage(d.Status.Replacement.Stage)
+		if !allowed.Includes(stage) {
 			t.Errorf("stored %q for %q", allowed, stage)
 		}
 	}

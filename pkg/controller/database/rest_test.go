@@ -17,8 +17,13 @@ func TestRest_CostOfAnHour(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		db := &v1alpha1.SQLServerDatabase{}
-		db.Namespace, db.Name, db.UID, db.Generation, db.Spec.ServerRef.Name = declaredtest.Namespace, "orders", "uid-1", 1, "demo"
-		c, cost := declaredtest.Client(t, db), &declaredtest.Meter{}
+		db.Namespace = declaredtest.Namespace
+		db.Name = "orders"
+		db.UID = "uid-1"
+		db.Generation = 1
+		db.Spec.ServerRef.Name = "demo"
+		c := declaredtest.Client(t, db)
+		cost := &declaredtest.Meter{}
 		wait, _ := declaredtest.Queue(t, &Reconciler{
 			Client: cost.Cached(c), Live: cost.Live(c), Clock: clock.RealClock{}, Recorder: events.NewFakeRecorder(100),
 			Tasks: &declaredtest.Checker{Manager: &declaredtest.Manager{Answer: ag.TaskAnswer{State: ag.TaskDone}}, Cost: cost},

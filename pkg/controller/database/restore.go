@@ -163,7 +163,8 @@ func (p pursuit) moved() bool { return p.status.Replica != p.server.Primary }
 func (p pursuit) task() (ag.RestoreTask, error) {
 	t := ag.RestoreTask{Identity: p.status.ID, Name: p.db.DatabaseName(), Outcome: ag.RestoreOrdinary}
 	// A database can join the group only from the primary. A copy to look at is as useful on a secondary.
-	if t.Cancel = p.withdrawn() || p.moved() && !p.status.Beside; t.Cancel {
+	t.Cancel = p.withdrawn() || p.moved() && !p.status.Beside
+	if t.Cancel {
 		return t, nil
 	}
 	if p.status.Beside {
@@ -221,7 +222,10 @@ func (p pursuit) silent(err error) outcome {
 
 func (p pursuit) record(report *backup.RestoreReport) {
 	s := p.status
-	s.Bytes, s.TotalBytes, s.SecondsLeft, s.Notes = report.Bytes, report.TotalBytes, report.SecondsLeft, report.Notes[:min(len(report.Notes), 20)]
+	s.Bytes = report.Bytes
+	s.TotalBytes = report.TotalBytes
+	s.SecondsLeft = report.SecondsLeft
+	s.Notes = report.Notes[:min(len(report.Notes), 20)]
 	if !report.Until.IsZero() {
 		s.RestoredTo = report.Until.UTC().Format(time.RFC3339Nano)
 	}
@@ -231,9 +235,12 @@ func (p pursuit) record(report *backup.RestoreReport) {
 }
 
 func (p pursuit) end(phase v1alpha1.RestorePhase) {
-	p.status.Phase, p.status.CompletedAt, p.status.SecondsLeft = phase, &p.now, 0
+	p.status.Phase = phase
+	p.status.CompletedAt = &p.now
+	p.status.SecondsLeft = 0
 	if phase != v1alpha1.RestoreDone {
-		p.status.RestoredTo, p.status.Beside = "", false
+		p.status.RestoredTo = ""
+		p.status.Beside = false
 	}
 	if p.status.Import != nil {
 		p.status.Import.Stage = ""
@@ -261,13 +268,15 @@ func (p pursuit) stopped(caveat string) outcome {
 	message := fmt.Sprintf("the %s of database %s on %s ", p.words().noun, p.db.DatabaseName(), p.status.Replica)
 	if p.withdrawn() {
 		p.end(v1alpha1.RestoreCanceled)
-		if p.status.Request = nil; p.status.Import != nil {
+		p.status.Request = nil
+		if p.status.Import != nil {
 			p.status.Import.Request = nil
 		}
 		message += "was canceled" + caveat
 		o.ready = declared.No(p.words().failed, message)
 	} else {
-		p.status.Replica, p.status.RestoredTo = p.server.Primary, ""
+		p.status.Replica = p.server.Primary
+		p.status.RestoredTo = ""
 		message += "had not finished when the primary changed, and starts again on " + p.server.Primary
 		o.ready = declared.No(p.words().running, message)
 	}
@@ -304,7 +313,8 @@ func (p pursuit) blocked(message string) outcome {
 	p.status.RestoredTo = ""
 	o := outcome{ready: declared.No(p.words().blocked, message), restore: p.status, again: declared.AfterFailure}
 	if p.status.Import != nil {
-		p.status.Import.Stage, o.again = v1alpha1.ImportBlocked, whileFollowing
+		p.status.Import.Stage = v1alpha1.ImportBlocked
+		o.again = whileFollowing
 	}
 	return o
 }

@@ -40,11 +40,13 @@ func (r *restoring) Task(ctx context.Context, key ag.Key, replica string, pod ag
 	case !responds:
 		return a, errors.New("connection refused")
 	case t.Restore == nil:
-		if a = other; t.Database.Delete {
+		a = other
+		if t.Database.Delete {
 			what = "delete"
 		}
 	case t.Restore.Cancel:
-		if what = "cancel"; a.State != ag.TaskDone {
+		what = "cancel"
+		if a.State != ag.TaskDone {
 			a = ag.TaskAnswer{State: ag.TaskDone}
 		}
 	}
@@ -75,13 +77,15 @@ func (r *restoring) must(err error) {
 func (r *restoring) primary(replica string) {
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
 	r.must(r.Get(r.t.Context(), client.ObjectKey{Namespace: declaredtest.Namespace, Name: "demo"}, g))
-	g.Status.PrimaryReplica, g.Status.Backup = replica, &v1alpha1.BackupStatus{Archive: "demo-aaaaaa", EarlierArchives: []string{"demo-bbbbbb"}}
+	g.Status.PrimaryReplica = replica
+	g.Status.Backup = &v1alpha1.BackupStatus{Archive: "demo-aaaaaa", EarlierArchives: []string{"demo-bbbbbb"}}
 	r.must(r.Status().Update(r.t.Context(), g))
 }
 
 func (r *restoring) restoreFrom(from *v1alpha1.DatabaseRestoreFrom) {
 	d := r.pass("orders")
-	d.Spec.RestoreFrom, d.Generation = from, d.Generation+1
+	d.Spec.RestoreFrom = from
+	d.Generation = d.Generation + 1
 	r.must(r.Update(r.t.Context(), d))
 }
 

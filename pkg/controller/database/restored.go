@@ -35,7 +35,8 @@ func held(db *v1alpha1.SQLServerDatabase, s declared.Server, request *v1alpha1.R
 // leftBehind reports whether the database is a copy to look at on a replica that is not the primary. After a request to add
 // it, it may be in the group, and only the primary can tell.
 func leftBehind(db *v1alpha1.SQLServerDatabase, s declared.Server) bool {
-	r, last := db.Status.Restore, db.Status.LastRequest
+	r := db.Status.Restore
+	last := db.Status.LastRequest
 	return r != nil && r.Beside && s.Primary != "" && r.Replica != s.Primary && db.Spec.JoinMode == v1alpha1.JoinManual &&
 		(last == nil || last.Result != v1alpha1.RequestRunning)
 }
@@ -45,9 +46,11 @@ func afterRestore(o outcome, db *v1alpha1.SQLServerDatabase, s declared.Server, 
 	if db.Status.Restore == nil {
 		return o
 	}
-	r, name := db.Status.Restore.DeepCopy(), db.DatabaseName()
+	r := db.Status.Restore.DeepCopy()
+	name := db.DatabaseName()
 	if a.State == ag.TaskDone || a.State == ag.TaskFailed && o.found {
-		r.Beside, o.restore = a.Beside, r
+		r.Beside = a.Beside
+		o.restore = r
 	}
 	missing := o.ready.Reason == v1alpha1.ReasonDropped || o.ready.Reason == v1alpha1.ReasonHistoryUnknown
 	switch {

@@ -11,7 +11,9 @@ func TestInit_TheLabelDoesNotOpenAKeyThatAServerUses(t *testing.T) {
 	t.Parallel()
 	w := scripted(t, map[string]string{v1alpha1.LabelUsable: "true"})
 	other := &v1alpha1.SQLServerInstance{}
-	other.Namespace, other.Name, other.Spec.ProductKeySecretRef = "data", "other", &v1alpha1.SecretKeyRef{Name: "s", Key: "a.sql"}
+	other.Namespace = "data"
+	other.Name = "other"
+	other.Spec.ProductKeySecretRef = &v1alpha1.SecretKeyRef{Name: "s", Key: "a.sql"}
 	if err := w.Create(t.Context(), other); err != nil {
 		t.Fatal(err)
 	}

@@ -76,7 +76,8 @@ func Over[T interface {
 			s.Older = x.GetName()
 		}
 	}
-	was, changed := o.DeepCopy(), false
+	was := o.DeepCopy()
+	changed := false
 	switch wanted := d.DeletionPolicy == v1alpha1.DeletionDelete; {
 	case o.GetDeletionTimestamp() == nil && (wanted || d.Unfinished):
 		changed = controllerutil.AddFinalizer(o, d.Finalizer)
@@ -148,6 +149,7 @@ func of(server string, all client.ObjectList) []Object {
 // and generation must have different suffixes.
 func (s Server) Ask(ctx context.Context, via tasks.Sender, o Object, suffix string, t ag.Task) (ag.TaskAnswer, error) {
 	t.ID = fmt.Sprintf("%s %s/%s/%d/%d%s", o.Declaration().What, o.GetName(), o.GetUID(), o.GetGeneration(), s.Epoch, suffix)
-	t.AGUID, t.Epoch = s.UID, s.Epoch
+	t.AGUID = s.UID
+	t.Epoch = s.Epoch
 	return tasks.Ask(ctx, via, tasks.Target{Key: s.Key, Replica: s.Primary, Pod: s.Pod}, t)
 }

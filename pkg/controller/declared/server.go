@@ -38,7 +38,8 @@ type Server struct {
 // FindServer reads the group of that name or, if there is none, the instance, and finds the pod of its primary.
 func FindServer(ctx context.Context, c client.Reader, key client.ObjectKey) (Server, error) {
 	s := Server{Key: ag.Key{Namespace: key.Namespace, Name: key.Name}}
-	g, i := &v1alpha1.SQLServerAvailabilityGroup{}, &v1alpha1.SQLServerInstance{}
+	g := &v1alpha1.SQLServerAvailabilityGroup{}
+	i := &v1alpha1.SQLServerInstance{}
 	err := c.Get(ctx, key, g)
 	switch {
 	case err == nil:
@@ -48,7 +49,8 @@ func FindServer(ctx context.Context, c client.Reader, key client.ObjectKey) (Ser
 	default:
 		err = c.Get(ctx, key, i)
 		if apierrors.IsNotFound(err) {
-			s.Gone, s.Why = true, "there is no availability group or instance "+key.Name
+			s.Gone = true
+			s.Why = "there is no availability group or instance " + key.Name
 			return s, nil
 		}
 		if err != nil {
@@ -58,7 +60,8 @@ func FindServer(ctx context.Context, c client.Reader, key client.ObjectKey) (Ser
 	}
 	s.UID, s.Gone = string(s.Meta().UID), s.Meta().DeletionTimestamp != nil
 	s.Primary, s.Epoch = s.Grant()
-	if s.Why = s.hindrance(s.Meta().Annotations); s.Why != "" {
+	s.Why = s.hindrance(s.Meta().Annotations)
+	if s.Why != "" {
 		return s, nil
 	}
 	s.Pod.Port = s.ServerSpec().Port
@@ -80,7 +83,8 @@ func (s Server) at(ctx context.Context, c client.Reader) (Server, error) {
 	if err != nil {
 		return s, fmt.Errorf("read pod %s: %w", s.Primary, err)
 	}
-	if s.Pod = to.Pod; s.Pod.IP == "" {
+	s.Pod = to.Pod
+	if s.Pod.IP == "" {
 		s.Why = s.Primary + " is not running"
 	}
 	return s, nil
@@ -105,11 +109,13 @@ func (s Server) hindrance(annotations map[string]string) string {
 
 // concerns reports whether an update of a group or an instance may affect its databases and logins.
 func concerns(e event.UpdateEvent) bool {
-	before, after := server.Of(e.ObjectOld), server.Of(e.ObjectNew)
+	before := server.Of(e.ObjectOld)
+	after := server.Of(e.ObjectNew)
 	if before.Meta().Generation != after.Meta().Generation || !slices.Equal(before.UnavailableDatabases(), after.UnavailableDatabases()) {
 		return true
 	}
-	was, now := before.Group, after.Group
+	was := before.Group
+	now := after.Group
 	return now != nil && (was.Status.PrimaryReplica != now.Status.PrimaryReplica ||
 		!equality.Semantic.DeepEqual(was.Status.OutsideDatabases, now.Status.OutsideDatabases) ||
 		configuration(was) != configuration(now) || MissingPasswords(was) != MissingPasswords(now))

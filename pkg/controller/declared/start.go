@@ -35,7 +35,8 @@ func (t *Start) Delay(o Object, s Server) time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.seen == nil {
-		t.began, t.seen = t.Clock.Now(), map[types.UID]bool{}
+		t.began = t.Clock.Now()
+		t.seen = map[types.UID]bool{}
 	}
 	left := latestFirstCheck - share(latestFirstCheck/2, o.GetUID()) - t.Clock.Since(t.began)
 	if left <= 0 || t.seen[o.GetUID()] {

@@ -50,7 +50,8 @@ func Answer(q *v1alpha1.Request, result, reason, message string) *v1alpha1.LastR
 
 // Fill sets the status fields that both kinds have: the conditions and, if answer is not nil, the result of the request.
 func Fill(o Object, ready metav1.Condition, answer *v1alpha1.LastRequestStatus, now time.Time) {
-	d, at := o.Declaration(), metav1.NewTime(now)
+	d := o.Declaration()
+	at := metav1.NewTime(now)
 	*d.ObservedGeneration = o.GetGeneration()
 	if answer != nil {
 		if answer.Result != v1alpha1.RequestRunning {
@@ -58,7 +59,8 @@ func Fill(o Object, ready metav1.Condition, answer *v1alpha1.LastRequestStatus, 
 		}
 		*d.LastRequest = answer
 	}
-	ready.ObservedGeneration, ready.LastTransitionTime = o.GetGeneration(), at
+	ready.ObservedGeneration = o.GetGeneration()
+	ready.LastTransitionTime = at
 	meta.SetStatusCondition(d.Conditions, ready)
 	summary.Declared(d, now)
 }

@@ -81,8 +81,10 @@ func startQueues(t *testing.T, m tasks.Sender) (api client.Client, create func(n
 func TestQueue_AServerWakesItsObjects(t *testing.T) {
 	t.Parallel()
 	api, create := startQueues(t, &declaredtest.Manager{})
-	db, l := &v1alpha1.SQLServerDatabase{}, &v1alpha1.SQLServerLogin{}
-	db.Spec.ServerRef.Name, l.Spec.ServerRef.Name = "single", "single"
+	db := &v1alpha1.SQLServerDatabase{}
+	l := &v1alpha1.SQLServerLogin{}
+	db.Spec.ServerRef.Name = "single"
+	l.Spec.ServerRef.Name = "single"
 	db.Spec.DeletionPolicy = v1alpha1.DeletionDelete // it gets a finalizer first
 	says := func(text string, within time.Duration) {
 		t.Helper()

@@ -29,7 +29,8 @@ func (s Server) ServiceAccount() *corev1.ServiceAccount {
 	no := false
 	meta := s.meta(s.accountName())
 	users, _ := s.AccountMetadata()
-	meta.Labels, meta.Annotations = mergeMaps(users.Labels, meta.Labels), users.Annotations
+	meta.Labels = mergeMaps(users.Labels, meta.Labels)
+	meta.Annotations = users.Annotations
 	return &corev1.ServiceAccount{
 		TypeMeta:                     metav1.TypeMeta{APIVersion: "v1", Kind: "ServiceAccount"},
 		ObjectMeta:                   meta,

@@ -16,7 +16,8 @@ func (s Server) AccountMetadata() (valid v1alpha1.ServiceAccountSpec, invalid []
 	if s.Spec.ServiceAccount == nil {
 		return valid, nil
 	}
-	valid.Annotations, valid.Labels = maps.Clone(s.Spec.ServiceAccount.Annotations), maps.Clone(s.Spec.ServiceAccount.Labels)
+	valid.Annotations = maps.Clone(s.Spec.ServiceAccount.Annotations)
+	valid.Labels = maps.Clone(s.Spec.ServiceAccount.Labels)
 	drop := func(from map[string]string, faults func(key, value string) []string) {
 		for _, key := range slices.Sorted(maps.Keys(from)) {
 			if len(faults(key, from[key])) > 0 {

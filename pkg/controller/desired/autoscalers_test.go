@@ -12,7 +12,8 @@ func TestAnnotateForAutoscalers_FollowsTheSizeAndYieldsToTheUser(t *testing.T) {
 	t.Parallel()
 	sized := func(replicas int) Server {
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
-		g.Name, g.Spec.Replicas = "shop", make([]v1alpha1.AGReplicaSpec, replicas)
+		g.Name = "shop"
+		g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, replicas)
 		return For(g)
 	}
 	pod := sized(3).Pod("shop-0", PodOptions{})

@@ -138,9 +138,11 @@ func TestObjectsAreThoseOfTheGoldenFiles(t *testing.T) {
 func TestNamesOfChildrenFitIntoSixtyThreeCharactersForTheLongestResourceName(t *testing.T) {
 	t.Parallel()
 	i := &v1alpha1.SQLServerInstance{}
-	i.Name, i.Namespace = strings.Repeat("a", 50), "default"
+	i.Name = strings.Repeat("a", 50)
+	i.Namespace = "default"
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
-	g.Name, g.Namespace = strings.Repeat("a", 13), "default"
+	g.Name = strings.Repeat("a", 13)
+	g.Namespace = "default"
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 9)
 	for _, s := range []Server{For(i), For(g)} {
 		for _, o := range objects(s) {
@@ -167,7 +169,8 @@ func TestNamesOfChildrenFitIntoSixtyThreeCharactersForTheLongestResourceName(t *
 
 func TestHostNamesOfLongNamesThatShareTheirBeginningDiffer(t *testing.T) {
 	t.Parallel()
-	a, b := v1alpha1.HostName("mssql-standalone-0"), v1alpha1.HostName("mssql-standalones-0")
+	a := v1alpha1.HostName("mssql-standalone-0")
+	b := v1alpha1.HostName("mssql-standalones-0")
 	if a == b {
 		t.Errorf("both are %s", a)
 	}

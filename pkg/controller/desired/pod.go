@@ -51,12 +51,16 @@ type PodOptions struct {
 // pod is recognized.
 func (s Server) Pod(replica string, o PodOptions) *corev1.Pod {
 	spec := s.BasePodSpec(o.PlatformUser)
-	spec.Hostname, spec.Subdomain = v1alpha1.HostName(replica), s.Name
+	spec.Hostname = v1alpha1.HostName(replica)
+	spec.Subdomain = s.Name
 	spec.ServiceAccountName = s.accountName()
 	// The grace period covers a switchover, a clean shutdown of the server, and a small margin.
 	spec.TerminationGracePeriodSeconds = ptr.To(s.GracePeriodSeconds())
-	spec.Affinity, spec.TopologySpreadConstraints = s.affinity(), s.Spec.TopologySpreadConstraints
-	spec.DNSPolicy, spec.DNSConfig, spec.HostAliases = s.Spec.DNSPolicy, s.Spec.DNSConfig, s.Spec.HostAliases
+	spec.Affinity = s.affinity()
+	spec.TopologySpreadConstraints = s.Spec.TopologySpreadConstraints
+	spec.DNSPolicy = s.Spec.DNSPolicy
+	spec.DNSConfig = s.Spec.DNSConfig
+	spec.HostAliases = s.Spec.HostAliases
 	spec.RestartPolicy = corev1.RestartPolicyAlways
 	spec.InitContainers, spec.Containers = []corev1.Container{s.initContainer(o)}, []corev1.Container{s.container()}
 	spec.Volumes = append(s.volumes(replica, o), s.usersVolumes()...)

@@ -50,7 +50,8 @@ func (s Server) Digest(replica, configDigest string) string {
 		Spread: s.Spec.TopologySpreadConstraints, PriorityClass: s.Spec.PriorityClassName,
 		GracePeriod: s.GracePeriodSeconds(), Config: configDigest, DataClaimVolume: DataClaimName(replica),
 	}
-	in.ProductKey, in.PodSettings = s.Spec.ProductKeySecretRef, s.Spec.PodSettings
+	in.ProductKey = s.Spec.ProductKeySecretRef
+	in.PodSettings = s.Spec.PodSettings
 	in.ServiceAccount = nil
 	if d := s.Directory; d != nil {
 		in.Directory = append([]string{d.Realm, d.Account}, d.Controllers...)

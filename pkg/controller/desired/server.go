@@ -31,7 +31,8 @@ type Server struct {
 
 // For returns the Server of an availability group or a standalone instance.
 func For(o server.Object) Server {
-	v, kind := server.Of(o), KindGroup
+	v := server.Of(o)
+	kind := KindGroup
 	if v.Instance != nil {
 		kind = KindInstance
 	}

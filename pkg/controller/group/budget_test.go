@@ -13,23 +13,35 @@ import (
 // No node is cordoned here: a drain evicts before the operator can react to its cordon.
 func TestTheOnlyGoodCopyIsNotEvictedWhileAnotherAdvances(t *testing.T) {
 	t.Parallel()
-	seeds := func(r *ag.Replica) { r.Remote.Seeding, r.Remote.SeededBytes = true, r.Remote.SeededBytes+1 }
+	seeds := func(r *ag.Replica) {
+		r.Remote.Seeding = true
+		r.Remote.SeededBytes = r.Remote.SeededBytes + 1
+	}
 	reverts := func(b *ag.Backlog) func(*ag.Replica) {
-		return func(r *ag.Replica) { r.Local.Databases, r.Manager.Backlog = []ag.Database{{Sync: ag.SyncReverting}}, b }
+		return func(r *ag.Replica) {
+			r.Local.Databases = []ag.Database{{Sync: ag.SyncReverting}}
+			r.Manager.Backlog = b
+		}
 	}
 	for name, tt := range map[string]struct {
 		each        func(*ag.Replica)
 		spare, held bool
 	}{
-		"seeding":                  {each: seeds, held: true},
-		"an asynchronous replica":  {each: func(r *ag.Replica) { seeds(r); r.Mode = ag.ModeAsynchronous }, held: true},
-		"creating files":           {each: func(r *ag.Replica) { r.Remote.Seeding, r.Remote.SeedingSize = true, 2<<40 }, held: true},
+		"seeding":                 {each: seeds, held: true},
+		"an asynchronous replica": {each: func(r *ag.Replica) { seeds(r); r.Mode = ag.ModeAsynchronous }, held: true},
+		"creating files": {each: func(r *ag.Replica) {
+			r.Remote.Seeding = true
+			r.Remote.SeedingSize = 2 << 40
+		}, held: true},
 		"restoring from the store": {each: func(r *ag.Replica) { r.Manager.Rebuilds = []ag.Rebuild{{Database: "orders"}} }, held: true},
 		"catching up":              {each: func(r *ag.Replica) { r.Remote.Databases[0].HardenedLSN += "1" }, held: true},
 		"reverting":                {each: reverts(&ag.Backlog{Work: []ag.Work{{Advancing: true}}}), held: true},
 		"reverting, not measured":  {each: reverts(nil), held: true},
 		"a stalled revert":         {each: reverts(&ag.Backlog{})},
-		"a stalled seeding":        {each: func(r *ag.Replica) { r.Remote.Seeding, r.Remote.SeededBytes = true, 1 }},
+		"a stalled seeding": {each: func(r *ag.Replica) {
+			r.Remote.Seeding = true
+			r.Remote.SeededBytes = 1
+		}},
 		"another database is busy": {each: func(r *ag.Replica) { r.Remote.Databases[1].HardenedLSN += "1" }},
 		"two good copies":          {each: seeds, spare: true},
 	} {

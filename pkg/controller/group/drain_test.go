@@ -11,7 +11,8 @@ func TestARolloutLetsThePrimaryLeaveADrainedNodeFirst(t *testing.T) {
 	t.Parallel()
 	g, sc, report := statustest.HealthyGroup()
 	f := status.GroupFacts{Group: g, Scope: sc, Report: report, Now: statustest.Now}
-	sc.Pods[f.Holder()].Spec.NodeName, sc.Draining = "leaving", []string{"leaving"}
+	sc.Pods[f.Holder()].Spec.NodeName = "leaving"
+	sc.Draining = []string{"leaving"}
 	if why := busy(f); why != "the primary is about to leave a node that is being drained" {
 		t.Errorf("while the primary can leave: %q", why)
 	}

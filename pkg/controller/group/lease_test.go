@@ -12,7 +12,8 @@ import (
 func TestAReportOfLagStartsNoPass(t *testing.T) {
 	t.Parallel()
 	for annotation, want := range map[string]bool{state.AnnotationLag: false, state.AnnotationNotes: true, state.AnnotationAuthority: true} {
-		before, after := &coordinationv1.Lease{}, &coordinationv1.Lease{}
+		before := &coordinationv1.Lease{}
+		after := &coordinationv1.Lease{}
 		after.Annotations = map[string]string{annotation: "{}"}
 		if got := leaseRecord().Update(event.UpdateEvent{ObjectOld: before, ObjectNew: after}); got != want {
 			t.Errorf("a change of %s starts a pass: %v, want %v", annotation, got, want)

@@ -17,7 +17,8 @@ type moveWaits struct {
 
 // holds returns why the pod of next is not replaced yet, or "". Only a primary waits, unless a person has named it.
 func (m *moveWaits) holds(f status.GroupFacts, next, ordered string) string {
-	primary, target := f.Report.Snapshot.Find(f.Holder()), f.Report.Snapshot.Find(f.Report.Decision.Successor)
+	primary := f.Report.Snapshot.Find(f.Holder())
+	target := f.Report.Snapshot.Find(f.Report.Decision.Successor)
 	if primary == nil || target == nil || next != primary.Name || next == ordered {
 		return ""
 	}

@@ -10,8 +10,10 @@ import (
 
 func TestARolloutWaitsForAShortRedoQueue(t *testing.T) {
 	t.Parallel()
-	f, r := threeInStep(), &Reconciler{}
-	f.Scope.Outdated, f.Report.Decision.Successor = []string{"shop-0"}, "shop-1"
+	f := threeInStep()
+	r := &Reconciler{}
+	f.Scope.Outdated = []string{"shop-0"}
+	f.Report.Decision.Successor = "shop-1"
 	f.Report.Snapshot.Replicas[1].Local.Databases = []ag.Database{{Name: "app", State: ag.DatabaseOnline, RedoQueueKB: 20 << 20}}
 	if why := r.moves.holds(f, "shop-0", "shop-0") + r.moves.holds(f, "shop-2", ""); why != "" {
 		t.Errorf("a named primary or a secondary waits: %s", why)

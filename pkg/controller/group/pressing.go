@@ -26,7 +26,8 @@ func (r *Reconciler) pressing(ctx context.Context, g *v1alpha1.SQLServerAvailabi
 	if !g.Status.InitializationComplete { // it has no clients, and a standby stays so
 		return false
 	}
-	lease, pod := &coordinationv1.Lease{}, &corev1.Pod{}
+	lease := &coordinationv1.Lease{}
+	pod := &corev1.Pod{}
 	if r.Get(ctx, client.ObjectKey{Namespace: g.Namespace, Name: v1alpha1.LeaseName(g.Name)}, lease) != nil {
 		return true
 	}

@@ -38,15 +38,19 @@ func TestPressing_IsTrueIfAPersonOrAClientWaits(t *testing.T) {
 			request(o)
 			o.group.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: "r1"}
 		}, want: false},
-		"a role change":            {change: func(o objects) { o.record.Operation = &ag.Operation{} }, want: true},
-		"a standby":                {change: func(o objects) { o.group.Status.InitializationComplete, o.record.Holder = false, ag.Run{} }, want: false},
+		"a role change": {change: func(o objects) { o.record.Operation = &ag.Operation{} }, want: true},
+		"a standby": {change: func(o objects) {
+			o.group.Status.InitializationComplete = false
+			o.record.Holder = ag.Run{}
+		}, want: false},
 		"no holder":                {change: func(o objects) { o.record.Holder = ag.Run{} }, want: true},
 		"the primary is not ready": {change: func(o objects) { o.primary.Status.Conditions = nil }, want: true},
 		"its pod is gone":          {change: func(o objects) { o.primary.Name = "other" }, want: true},
 		"its pod is another":       {change: func(o objects) { o.primary.UID = "p1" }, want: true},
 	} {
 		g, _, report := statustest.HealthyGroup()
-		g.Status.ObservedGeneration, report.Authority.AGUID = g.Generation, string(g.UID)
+		g.Status.ObservedGeneration = g.Generation
+		report.Authority.AGUID = string(g.UID)
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: g.Namespace, Name: "shop-0", UID: "p0"}}
 		pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
 		c.change(objects{group: g, record: &report.Authority, primary: pod})

@@ -237,9 +237,12 @@ func leaseRecord() predicate.Predicate {
 		if !ok1 || !ok2 {
 			return true
 		}
-		b, a := before.Spec.DeepCopy(), after.Spec.DeepCopy()
-		b.RenewTime, a.RenewTime = nil, nil
-		b.AcquireTime, a.AcquireTime = nil, nil
+		b := before.Spec.DeepCopy()
+		a := after.Spec.DeepCopy()
+		b.RenewTime = nil
+		a.RenewTime = nil
+		b.AcquireTime = nil
+		a.AcquireTime = nil
 		return !equality.Semantic.DeepEqual(b, a) || !state.SameAnnotations(before, after)
 	}}
 }

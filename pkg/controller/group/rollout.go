@@ -101,9 +101,11 @@ func (r *Reconciler) replaceNext(ctx context.Context, sc *scope.Scope, facts wor
 		next, _ = workload.NextRollout(facts)
 	}
 	if why := r.moves.holds(f, next, facts.Ordered); why != "" {
-		next, sc.Waits = "", why
+		next = ""
+		sc.Waits = why
 	}
-	if sc.Next = next; sc.Pods[next] == nil {
+	sc.Next = next
+	if sc.Pods[next] == nil {
 		return nil
 	}
 	return r.Phases.Replace(ctx, sc, sc.Pods[next])

@@ -34,7 +34,9 @@ func TestARolloutWaitsUntilAnOlderPrimaryCountsTheLastSecondaryAgain(t *testing.
 		{level: ag.LevelLogins, age: 20 * time.Second, outdated: "shop-0", waits: false}, {level: ag.ManagerLevel, age: 20 * time.Second, outdated: "shop-1", waits: false},
 	} {
 		f := threeInStep()
-		f.Report.Now, f.Scope.Outdated, f.Report.Snapshot.Replicas[0].Manager.Level = f.Now, []string{c.outdated}, c.level
+		f.Report.Now = f.Now
+		f.Scope.Outdated = []string{c.outdated}
+		f.Report.Snapshot.Replicas[0].Manager.Level = c.level
 		f.Scope.Pods["shop-2"].CreationTimestamp.Time = f.Now.Add(-c.age)
 		if why := busy(f); (why != "") != c.waits {
 			t.Errorf("%+v: %q", c, why)

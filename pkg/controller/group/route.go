@@ -53,7 +53,8 @@ func (r *Reconciler) checkRoute(ctx context.Context, f status.GroupFacts) *statu
 }
 
 func (r *Reconciler) followService(ctx context.Context, f status.GroupFacts, known string) (versions string, cut *status.Verdict) {
-	name, pod := f.Group.ListenerName(), f.Scope.Pods[f.Holder()]
+	name := f.Group.ListenerName()
+	pod := f.Scope.Pods[f.Holder()]
 	if pod == nil {
 		return "", status.NotRouted(name, f.Holder(), "the replica has no pod")
 	}
@@ -61,7 +62,8 @@ func (r *Reconciler) followService(ctx context.Context, f status.GroupFacts, kno
 	if cut := status.CheckSelector(name, service, err, pod); cut != nil {
 		return "", cut
 	}
-	if versions = service.ResourceVersion + "/" + pod.ResourceVersion; versions == known {
+	versions = service.ResourceVersion + "/" + pod.ResourceVersion
+	if versions == known {
 		return versions, nil
 	}
 	switch pods, err := r.PodsBehind(ctx, pod.Namespace, name); {

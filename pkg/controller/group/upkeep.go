@@ -108,7 +108,8 @@ func (u *upkeeps) begin(ctx context.Context, group *v1alpha1.SQLServerAvailabili
 		return k, nil
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), kube.PassLimit)
-	k.group, k.cancel = group, cancel
+	k.group = group
+	k.cancel = cancel
 	done := make(chan struct{})
 	u.running.Go(func() {
 		defer close(done)

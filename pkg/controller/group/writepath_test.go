@@ -36,7 +36,8 @@ func newPath(t *testing.T, leads ...string) *path {
 	p := &path{t: t, facts: threeInStep()}
 	g := p.facts.Group
 	pod := p.facts.Scope.Pods["shop-0"]
-	pod.UID, pod.Labels = "p0", map[string]string{v1alpha1.LabelRole: v1alpha1.RolePrimary}
+	pod.UID = "p0"
+	pod.Labels = map[string]string{v1alpha1.LabelRole: v1alpha1.RolePrimary}
 	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: g.Namespace, Name: g.ListenerName(),
 		OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(g, v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup"))}}}
 	slice := &discoveryv1.EndpointSlice{ObjectMeta: metav1.ObjectMeta{Namespace: g.Namespace, Name: "s", Labels: map[string]string{discoveryv1.LabelServiceName: g.ListenerName()}}}

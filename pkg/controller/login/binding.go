@@ -36,7 +36,8 @@ func binding(l *v1alpha1.SQLServerLogin, s declared.Server, password string, ca 
 		data["database"] = []byte(target.Database)
 	}
 	lead := func(prefix, service string, port int32) error {
-		target.Host, target.Port = service+"."+l.Namespace+".svc", cmp.Or(port, v1alpha1.PortTDS)
+		target.Host = service + "." + l.Namespace + ".svc"
+		target.Port = cmp.Or(port, v1alpha1.PortTDS)
 		data[prefix+"host"], data[prefix+"port"] = []byte(target.Host), []byte(strconv.Itoa(int(target.Port)))
 		for key, driver := range map[string]connstr.Driver{
 			"uri": connstr.Go, "dotnet": connstr.DotNet, "jdbc-url": connstr.JDBC, "odbc": connstr.ODBC, "python": connstr.Python,

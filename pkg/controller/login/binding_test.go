@@ -56,12 +56,15 @@ func TestBinding_TheDocumentedPodsHaveTheFilesThatTheStringsName(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	certificate, trustStore := uri.Query().Get("certificate"), regexp.MustCompile(`trustStore=([^;]*)`).FindStringSubmatch(data["jdbc-url"])[1]
+	certificate := uri.Query().Get("certificate")
+	trustStore := regexp.MustCompile(`trustStore=([^;]*)`).FindStringSubmatch(data["jdbc-url"])[1]
 	page, err := os.ReadFile("../../../docs/tasks/connect-applications.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	pods, forJava, bindings := 0, 0, 0
+	pods := 0
+	forJava := 0
+	bindings := 0
 	for _, m := range regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(string(page), -1) {
 		text := m[1]
 		if strings.Contains(text, "kind: ServiceBinding") {
@@ -81,7 +84,8 @@ func TestBinding_TheDocumentedPodsHaveTheFilesThatTheStringsName(t *testing.T) {
 			continue
 		}
 		pods++
-		files, needed := mounted(pod.Spec, name, keys), []string{certificate}
+		files := mounted(pod.Spec, name, keys)
+		needed := []string{certificate}
 		for _, e := range pod.Spec.Containers[0].Env {
 			if e.Name == "SSL_CERT_FILE" {
 				needed = append(needed, e.Value)

@@ -12,9 +12,11 @@ func TestInAContainedGroup_StringsLeadInsideAndSystemDatabasesAreRefused(t *test
 	t.Parallel()
 	var s declared.Server
 	s.Group = &v1alpha1.SQLServerAvailabilityGroup{}
-	s.Group.Name, s.Group.Spec.Contained = "my-shop", true
+	s.Group.Name = "my-shop"
+	s.Group.Spec.Contained = true
 	l := &v1alpha1.SQLServerLogin{}
-	l.Name, l.Namespace = "web", "sales"
+	l.Name = "web"
+	l.Namespace = "sales"
 	for asked, want := range map[string]string{"": "my_shop_master", "Master": "my_shop_master", "msdb": "my_shop_msdb", "orders": "orders"} {
 		l.Spec.Connection.Database = asked
 		data, err := binding(l, s, "Passw0rd", nil)
@@ -26,7 +28,8 @@ func TestInAContainedGroup_StringsLeadInsideAndSystemDatabasesAreRefused(t *test
 	if namesSystemDatabase(l, s) == "" {
 		t.Error("a login gets a user in the group's master")
 	}
-	if s.Group.Spec.Contained = false; namesSystemDatabase(l, s) != "" || wayInside(s, "") != "" {
+	s.Group.Spec.Contained = false
+	if namesSystemDatabase(l, s) != "" || wayInside(s, "") != "" {
 		t.Error("an ordinary group has changed")
 	}
 }

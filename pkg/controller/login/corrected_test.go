@@ -15,7 +15,9 @@ func TestReleased_APasswordComesFromAnyKeyOfAUsersSecret(t *testing.T) {
 		}
 		for thing, key := range map[string]string{"a key that no server uses": "app", "a key that a server uses": "product"} {
 			server := &v1alpha1.SQLServerInstance{}
-			server.Namespace, server.Name, server.Spec.ProductKeySecretRef = "data", "third", &v1alpha1.SecretKeyRef{Name: "keys", Key: "product"}
+			server.Namespace = "data"
+			server.Name = "third"
+			server.Spec.ProductKeySecretRef = &v1alpha1.SecretKeyRef{Name: "keys", Key: "product"}
 			web := login("web")
 			web.Spec.PasswordSecretRef = ref("keys", key)
 			w := newWorld(t, server, web, secret("keys", map[string]string{key: "Y0urs;Only"}))

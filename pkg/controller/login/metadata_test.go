@@ -29,7 +29,8 @@ func TestConnectionMetadata_FollowsTheSpecAndLeavesWhatOthersSet(t *testing.T) {
 		}
 	}
 	w.wants(w.pass("web"), "True", "AsExpected", "")
-	connection, password := secret("web-connection", nil), secret("web-password", nil)
+	connection := secret("web-connection", nil)
+	password := secret("web-password", nil)
 	get(connection)
 	get(password)
 	if connection.Labels["team"] != "shop" || connection.Annotations["example.com/copy-to"] != "shop" || password.Labels["team"] != "" {
@@ -38,7 +39,8 @@ func TestConnectionMetadata_FollowsTheSpecAndLeavesWhatOthersSet(t *testing.T) {
 	connection.Labels["theirs"] = "x"
 	update(connection)
 	get(l)
-	l.Spec.Connection.Labels, l.Spec.Connection.Annotations = map[string]string{"team": "sales"}, nil
+	l.Spec.Connection.Labels = map[string]string{"team": "sales"}
+	l.Spec.Connection.Annotations = nil
 	update(l)
 	w.wants(w.pass("web"), "True", "AsExpected", "")
 	connection = secret("web-connection", nil)

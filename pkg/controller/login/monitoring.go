@@ -55,13 +55,15 @@ func (r *Monitoring) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if stored == nil && s.ServerSpec().MonitoringLogin == nil {
 		return ctrl.Result{}, nil
 	}
-	ready, again := declared.Unknown(v1alpha1.ReasonLoginInProgress, "the operator has not checked the monitoring login yet"), whileWorking
+	ready := declared.Unknown(v1alpha1.ReasonLoginInProgress, "the operator has not checked the monitoring login yet")
+	again := whileWorking
 	if stored != nil && stored.ObservedGeneration == s.Meta().Generation {
 		if ready, again, err = r.check(ctx, s, *stored); err != nil {
 			return ctrl.Result{}, err
 		}
 	}
-	next, now := s.Copy(), r.Clock.Now()
+	next := s.Copy()
+	now := r.Clock.Now()
 	ready.Type, ready.ObservedGeneration, ready.LastTransitionTime = v1alpha1.ConditionMonitoringLoginReady, s.Meta().Generation, metav1.NewTime(now)
 	if list := next.StatusFields().Conditions; ready.Status == "" {
 		meta.RemoveStatusCondition(list, ready.Type)
@@ -86,15 +88,18 @@ func blocked(format string, args ...any) (metav1.Condition, time.Duration, error
 
 // check sends the task, and returns the condition and the delay until the next pass. Both are zero once the login is dropped.
 func (r *Monitoring) check(ctx context.Context, s declared.Server, stored metav1.Condition) (metav1.Condition, time.Duration, error) {
-	spec, version := s.ServerSpec().MonitoringLogin, ""
-	t, failed := ag.LoginTask{Delete: true}, "cannot drop the monitoring login: "
+	spec := s.ServerSpec().MonitoringLogin
+	version := ""
+	t := ag.LoginTask{Delete: true}
+	failed := "cannot drop the monitoring login: "
 	var flaw *passwordflaw.Flaw
 	if spec != nil {
 		secret, why, err := r.secret(ctx, s, spec)
 		if err != nil {
 			return stored, 0, err
 		}
-		if failed = "cannot apply spec.monitoringLogin: "; why != "" {
+		failed = "cannot apply spec.monitoringLogin: "
+		if why != "" {
 			return blocked("%s%s", failed, why)
 		}
 		key := spec.PasswordSecretRef.Key
@@ -129,16 +134,19 @@ func (r *Monitoring) check(ctx context.Context, s declared.Server, stored metav1
 	case spec == nil:
 		return metav1.Condition{}, 0, nil
 	}
-	message, again := "monitoring tools can log in as "+spec.Name, declared.AtRest
+	message := "monitoring tools can log in as " + spec.Name
+	again := declared.AtRest
 	if silent := a.Login.Silent; len(silent) > 0 {
-		message, again = message+"; "+strings.Join(silent, ", ")+" does not respond, and gets the login later", declared.ForPerson
+		message = message + "; " + strings.Join(silent, ", ") + " does not respond, and gets the login later"
+		again = declared.ForPerson
 	}
 	return readyWith(message, flaw), again, nil
 }
 
 // secret returns the Secret with the password, or why the spec cannot be applied.
 func (r *Monitoring) secret(ctx context.Context, s declared.Server, spec *v1alpha1.MonitoringLoginSpec) (secret *corev1.Secret, why string, err error) {
-	ref, secret := spec.PasswordSecretRef, &corev1.Secret{}
+	ref := spec.PasswordSecretRef
+	secret = &corev1.Secret{}
 	if err := r.Live.Get(ctx, client.ObjectKey{Namespace: s.Key.Namespace, Name: ref.Name}, secret); client.IgnoreNotFound(err) != nil {
 		return nil, "", fmt.Errorf("read Secret %s: %w", ref.Name, err)
 	}

@@ -70,7 +70,8 @@ func (w *watched) says(status metav1.ConditionStatus, text string) {
 			w.t.Fatal(err)
 		}
 	}
-	all, c := w.view().Status().Conditions, metav1.Condition{}
+	all := w.view().Status().Conditions
+	c := metav1.Condition{}
 	if found := meta.FindStatusCondition(all, v1alpha1.ConditionMonitoringLoginReady); found != nil {
 		c = *found
 	}
@@ -102,7 +103,8 @@ func TestMonitoring_FollowsTheSpecAndTheSecret(t *testing.T) {
 		w.edit(func(v resource.View) { v.ServerSpec().MonitoringLogin = nil })
 		w.m.Err = context.DeadlineExceeded
 		w.says("Unknown", "does not respond")
-		w.m.Answer, w.m.Err = person(ag.ReasonInUse), nil
+		w.m.Answer = person(ag.ReasonInUse)
+		w.m.Err = nil
 		w.says("False", "cannot drop the monitoring login: the cause")
 		w.m.Answer = has(ag.LoginResult{})
 		if w.says("", ""); !w.last().Delete {
@@ -180,7 +182,8 @@ func TestMonitoring_NoObjectNamesTheLoginOrItsSecret(t *testing.T) {
 func TestMonitoring_WritesNothingAtRestAndNoticesANewPassword(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w, cost := newWatched(t, "demo"), &declaredtest.Meter{}
+		w := newWatched(t, "demo")
+		cost := &declaredtest.Meter{}
 		w.declare("watcher", "tools", "password")
 		w.r.Client, w.r.Live, w.r.Tasks = cost.Cached(w.Client), cost.Live(w.Client), &declaredtest.Checker{Manager: w.m, Cost: cost}
 		wait, wake := declaredtest.Queue(t, w.r, "demo")

@@ -62,7 +62,9 @@ func told(a ag.TaskAnswer, err error, l *v1alpha1.SQLServerLogin, s declared.Ser
 	reason, message := ag.PersonNeeded(a.Error.Message)
 	switch {
 	case reason != "":
-		o.ready, o.refused, o.again = declared.No(reason, message+remedy(reason, l, s)), a.Login == nil, declared.ForPerson
+		o.ready = declared.No(reason, message+remedy(reason, l, s))
+		o.refused = a.Login == nil
+		o.again = declared.ForPerson
 	case a.Error.Kind == ag.ErrMsg:
 		o.ready = declared.No(v1alpha1.ReasonStatementFailed, a.Error.Error())
 	default:
@@ -99,18 +101,21 @@ func done(r ag.LoginResult, l *v1alpha1.SQLServerLogin, s declared.Server, p pas
 	case r.LookedUp:
 		return outcome{result: &r, ready: declared.No(v1alpha1.ReasonLoginInProgress, "in progress on "+s.Primary), again: whileWorking}
 	case len(r.Missing) > 0:
-		o.ready, o.again = declared.No(v1alpha1.ReasonWaitingForDatabase, fmt.Sprintf("waiting for database %s %s", strings.Join(r.Missing, ", "), onServer(s))), forDatabase
+		o.ready = declared.No(v1alpha1.ReasonWaitingForDatabase, fmt.Sprintf("waiting for database %s %s", strings.Join(r.Missing, ", "), onServer(s)))
+		o.again = forDatabase
 		return o
 	case p.waitFor(r.Behind):
-		o.ready, o.again = declared.No(v1alpha1.ReasonLoginInProgress, "waiting for "+strings.Join(r.Behind, ", ")+" to copy the login"), whileWorking
+		o.ready = declared.No(v1alpha1.ReasonLoginInProgress, "waiting for "+strings.Join(r.Behind, ", ")+" to copy the login")
+		o.again = whileWorking
 		return o
 	case len(r.Silent) > 0:
 		o.again = declared.ForPerson
 	}
 	o.usable = true
 	if r.Rights == nil && unrevoked(l) {
-		o.ready, o.again = declared.No(v1alpha1.ReasonManagerOutdated, fmt.Sprintf("login %s keeps roles that are no longer declared, because %s runs an older instance manager, "+
-			"which revokes nothing: %s", l.LoginName(), s.Primary, advice.For(l.Namespace, s.Key.Name).RestartReplica(s.Primary))), declared.ForPerson
+		o.ready = declared.No(v1alpha1.ReasonManagerOutdated, fmt.Sprintf("login %s keeps roles that are no longer declared, because %s runs an older instance manager, "+
+			"which revokes nothing: %s", l.LoginName(), s.Primary, advice.For(l.Namespace, s.Key.Name).RestartReplica(s.Primary)))
+		o.again = declared.ForPerson
 		return o
 	}
 	message := fmt.Sprintf("login %s can be used on %s", l.LoginName(), s.Key.Name)

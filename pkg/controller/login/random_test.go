@@ -29,7 +29,8 @@ type killable struct {
 var errKilled = errors.New("the operator was killed")
 
 func (k *killable) do(what string, f func() error) error {
-	if k.dead = k.dead || k.dies(what); k.dead {
+	k.dead = k.dead || k.dies(what)
+	if k.dead {
 		return errKilled
 	}
 	if err := f(); err != nil {
@@ -38,7 +39,8 @@ func (k *killable) do(what string, f func() error) error {
 	if k.did != nil && what != "" {
 		k.did(what)
 	}
-	if k.dead = k.dies(what); k.dead {
+	k.dead = k.dies(what)
+	if k.dead {
 		return errKilled
 	}
 	return nil
@@ -84,7 +86,8 @@ type server struct {
 func (s *server) Task(_ context.Context, _ ag.Key, _ string, _ ag.Pod, t ag.Task) (ag.TaskAnswer, error) {
 	l := t.Login
 	f := objectsync.FoundLogin{Exists: s.password != "", SQL: true, Name: l.Name, SID: sid, Works: s.password == l.Password, Earlier: slices.Contains(l.Earlier, s.password)}
-	what, r := "", ag.LoginResult{Missing: s.missing}
+	what := ""
+	r := ag.LoginResult{Missing: s.missing}
 	step := objectsync.ApplicationLogin(*l, f)
 	switch {
 	case step == objectsync.LoginCreate, step == objectsync.LoginPassword:
@@ -97,7 +100,8 @@ func (s *server) Task(_ context.Context, _ ag.Key, _ string, _ ag.Pod, t ag.Task
 	err := s.do(what, func() error {
 		switch what {
 		case "ALTER LOGIN":
-			s.password, s.behind = l.Password, true
+			s.password = l.Password
+			s.behind = true
 		case "copies":
 			s.behind = false
 		}
@@ -131,7 +135,8 @@ func TestRotation_SurvivesAKillAtEveryStep(t *testing.T) {
 			for range 20 {
 				s.look(t.Context(), w)
 			}
-			quiet, s.dead = true, false
+			quiet = true
+			s.dead = false
 			l := w.pass("web")
 			w.wants(l, "True", "AsExpected", "")
 			published, own := w.read("web-connection")["password"], w.read("web-password")

@@ -168,10 +168,13 @@ func refuses(l *v1alpha1.SQLServerLogin, q *v1alpha1.Request) string {
 // ask sends or polls a login task. version identifies the password, so that the result for one password is never taken for that
 // of another.
 func (r *Reconciler) ask(ctx context.Context, l *v1alpha1.SQLServerLogin, s declared.Server, version string, t ag.LoginTask) (ag.TaskAnswer, error) {
-	t.Object, t.ObjectName = string(l.UID), l.Name
+	t.Object = string(l.UID)
+	t.ObjectName = l.Name
 	kind := ag.TaskLogin
 	if l.IsWindows() {
-		kind, version, t.Unused = ag.TaskWindowsLogin, version+"/"+t.SID, l.Status.AppliedGeneration == 0
+		kind = ag.TaskWindowsLogin
+		version = version + "/" + t.SID
+		t.Unused = l.Status.AppliedGeneration == 0
 	}
 	return s.Ask(ctx, r.Tasks, l, "/"+version, ag.Task{Kind: kind, Login: &t})
 }

@@ -177,7 +177,10 @@ func TestReconcile_AGroupWithoutReadOnlyListenerHasNoReadOnlyAddress(t *testing.
 
 func TestReconcile_AnInstanceHasNoReadOnlyAddress(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, login("web", func(l *v1alpha1.SQLServerLogin) { l.Spec.ServerRef.Name, l.Spec.Databases = "single", nil }))
+	w := newWorld(t, login("web", func(l *v1alpha1.SQLServerLogin) {
+		l.Spec.ServerRef.Name = "single"
+		l.Spec.Databases = nil
+	}))
 	w.wants(w.pass("web"), "True", "AsExpected", "")
 	got := w.read("web-connection")
 	if _, has := got["database"]; has || got["host"] != "single-client.data.svc" || got["ro-host"] != "" {
@@ -201,7 +204,8 @@ func TestReconcile_TellsWhatKeepsALoginBack(t *testing.T) {
 		"a failed statement": {answer: ag.TaskAnswer{State: ag.TaskFailed, Error: &ag.Error{Kind: ag.ErrMsg, Number: 15151, Message: "no such role"}}, status: "False", reason: "StatementFailed", text: "no such role"},
 	} {
 		w := newWorld(t, login("web"))
-		w.m.Answer, w.m.Err = x.answer, x.err
+		w.m.Answer = x.answer
+		w.m.Err = x.err
 		w.wants(w.pass("web"), x.status, x.reason, x.text)
 		if w.read("web-connection") != nil {
 			t.Errorf("%s: there is a connection Secret", name)

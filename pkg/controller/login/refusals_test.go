@@ -58,7 +58,8 @@ func TestReconcile_RefusesTheSecretsOfServersAndOfTheOperator(t *testing.T) {
 			t.Parallel()
 			const value = "Not;Y0urs"
 			third := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "third"}}
-			third.Spec.SAPasswordSecretRef, third.Spec.TLS = ref("mine", "sa"), &v1alpha1.TLSSpec{SecretName: "cert", AuthoritySecretName: "signer"}
+			third.Spec.SAPasswordSecretRef = ref("mine", "sa")
+			third.Spec.TLS = &v1alpha1.TLSSpec{SecretName: "cert", AuthoritySecretName: "signer"}
 			company := secret("company", map[string]string{"tls.key": value})
 			company.Labels = map[string]string{v1alpha1.LabelUsable: v1alpha1.UsableAsAuthority}
 			gone := secret("gone-sa", map[string]string{"SA_PASSWORD": value})
@@ -72,7 +73,8 @@ func TestReconcile_RefusesTheSecretsOfServersAndOfTheOperator(t *testing.T) {
 				secret("mine", map[string]string{"sa": value, "app": "Y0urs;Only"}), secret("cert", map[string]string{"tls.key": value}))
 			w.pass("other")
 			w.change("web", func(l *v1alpha1.SQLServerLogin) {
-				l.Spec.PasswordSecretRef, l.Spec.Connection.SecretName = x.password, x.connection
+				l.Spec.PasswordSecretRef = x.password
+				l.Spec.Connection.SecretName = x.connection
 			})
 			before := w.read("web-connection")["password"]
 			w.m.Asked = nil
@@ -91,7 +93,10 @@ func TestReconcile_RefusesTheSecretsOfServersAndOfTheOperator(t *testing.T) {
 func TestReconcile_RefusesSaAlsoUnderAnOlderManager(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"ｓａ", "SA\u200b", "sa\u3000", "ｋubectl_mssql", "＃#x"} {
-		w := newWorld(t, login("web", deleting, func(l *v1alpha1.SQLServerLogin) { l.Spec.Name, l.Status.SID = name, sid }))
+		w := newWorld(t, login("web", deleting, func(l *v1alpha1.SQLServerLogin) {
+			l.Spec.Name = name
+			l.Status.SID = sid
+		}))
 		w.wants(w.pass("web"), "False", "LoginRefused", "another name")
 		if err := w.Delete(t.Context(), login("web")); err != nil {
 			t.Fatal(err)

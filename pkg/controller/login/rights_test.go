@@ -17,7 +17,10 @@ func TestReconcile_KeepsTheRecordOfGrantsForTheManager(t *testing.T) {
 	if s := w.pass("web").Status.Rights; !s.Known || len(s.Databases[0].Roles) != 2 || w.last().Exact || w.m.Asked[0].Login.Granted != nil {
 		t.Errorf("status %+v, first task %+v", s, w.m.Asked[0].Login)
 	}
-	w.change("web", func(l *v1alpha1.SQLServerLogin) { l.Spec.Rights, l.Spec.Databases = v1alpha1.RightsExact, nil })
+	w.change("web", func(l *v1alpha1.SQLServerLogin) {
+		l.Spec.Rights = v1alpha1.RightsExact
+		l.Spec.Databases = nil
+	})
 	w.pass("web")
 	if diff := cmp.Diff(record, w.last().Granted); diff != "" || !w.last().Exact {
 		t.Errorf("exact: %t\n%s", w.last().Exact, diff)

@@ -94,7 +94,8 @@ func TestReconcile_ANewPasswordIsPublishedWhenAllHaveIt(t *testing.T) {
 	if err := w.Status().Update(t.Context(), l); err != nil {
 		t.Fatal(err)
 	}
-	if l = w.pass("web"); l.Status.LastRequest.Result != v1alpha1.RequestDone || w.read("web-password")["password"] != "Randomxx" {
+	l = w.pass("web")
+	if l.Status.LastRequest.Result != v1alpha1.RequestDone || w.read("web-password")["password"] != "Randomxx" {
 		t.Errorf("answered again: %+v, %q", l.Status.LastRequest, w.read("web-password"))
 	}
 }
@@ -146,7 +147,8 @@ func TestReconcile_ARequestThatCannotBe(t *testing.T) {
 	w := newWorld(t, secret("mine", map[string]string{"pw": "Mine;Passw0rd\n"}),
 		login("foreign", func(l *v1alpha1.SQLServerLogin) { l.Annotations = rotate }),
 		login("own", func(l *v1alpha1.SQLServerLogin) {
-			l.Annotations, l.Spec.PasswordSecretRef = rotate, &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "mine"}, Key: "pw"}
+			l.Annotations = rotate
+			l.Spec.PasswordSecretRef = &corev1.SecretKeySelector{LocalObjectReference: corev1.LocalObjectReference{Name: "mine"}, Key: "pw"}
 		}),
 		login("join", func(l *v1alpha1.SQLServerLogin) {
 			l.Annotations = map[string]string{v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "j1", Kind: v1alpha1.RequestJoin}.String()}
@@ -163,11 +165,13 @@ func TestReconcile_ARequestThatCannotBe(t *testing.T) {
 		t.Errorf("a login that was never the application's: asked for %+v, answered %+v", got, l.Status.LastRequest)
 	}
 	// The same for one that another login has replaced: nobody meets its new password later.
-	l.Status.SID, l.Status.LastRequest = sid, nil
+	l.Status.SID = sid
+	l.Status.LastRequest = nil
 	if err := w.Status().Update(t.Context(), l); err != nil {
 		t.Fatal(err)
 	}
-	if l = w.pass("foreign"); l.Status.LastRequest.Result != v1alpha1.RequestFailed || len(w.read("foreign-password")) != 1 {
+	l = w.pass("foreign")
+	if l.Status.LastRequest.Result != v1alpha1.RequestFailed || len(w.read("foreign-password")) != 1 {
 		t.Errorf("answered %+v, Secret %q", l.Status.LastRequest, w.read("foreign-password"))
 	}
 }

@@ -97,7 +97,8 @@ func (r *Reconciler) passwords(ctx context.Context, l *v1alpha1.SQLServerLogin, 
 	if connection != nil && !owns(l, connection) {
 		return refuse(v1alpha1.ReasonNameTaken, "Secret %s exists and does not belong to this login: delete it, or create the object again with another connection.secretName", connection.Name)
 	}
-	if p.connection = connection; l.IsWindows() {
+	p.connection = connection
+	if l.IsWindows() {
 		return p, nil, nil
 	}
 	name, key, ours := l.PasswordSecret()
@@ -146,7 +147,8 @@ func (r *Reconciler) passwords(ctx context.Context, l *v1alpha1.SQLServerLogin, 
 		}
 		p.own = secret
 	}
-	p.wanted, p.version = ag.Password(password), secret.ResourceVersion
+	p.wanted = ag.Password(password)
+	p.version = secret.ResourceVersion
 	if next := secret.Data[keyNext]; ours && len(next) > 0 {
 		p.wanted, p.earlier, p.next, p.from = ag.Password(next), []ag.Password{p.wanted}, true, ""
 		p.flaw = nil
@@ -211,7 +213,8 @@ func (r *Reconciler) publish(ctx context.Context, l *v1alpha1.SQLServerLogin, s 
 		return fmt.Errorf("read ConfigMap %s: %w", name, err)
 	}
 	if ca.Data[connstr.FileCA] == "" {
-		o.ready, o.again = declared.Unknown(v1alpha1.ReasonServerUnavailable, "the certificate authority of "+s.Key.Name+" does not exist yet"), declared.AfterFailure
+		o.ready = declared.Unknown(v1alpha1.ReasonServerUnavailable, "the certificate authority of "+s.Key.Name+" does not exist yet")
+		o.again = declared.AfterFailure
 		return nil
 	}
 	data, err := binding(l, s, string(p.wanted), []byte(ca.Data[connstr.FileCA]))

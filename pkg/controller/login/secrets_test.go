@@ -136,7 +136,10 @@ func TestReconcile_AnObjectThatNeverHadTheLoginLeavesItsSecrets(t *testing.T) {
 	if err := w.Delete(t.Context(), login("web")); err != nil {
 		t.Fatal(err)
 	}
-	next := login("web", func(l *v1alpha1.SQLServerLogin) { l.UID, l.Spec.DeletionPolicy = "another", v1alpha1.DeletionDelete })
+	next := login("web", func(l *v1alpha1.SQLServerLogin) {
+		l.UID = "another"
+		l.Spec.DeletionPolicy = v1alpha1.DeletionDelete
+	})
 	if err := w.Create(t.Context(), next); err != nil {
 		t.Fatal(err)
 	}

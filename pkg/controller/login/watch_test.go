@@ -22,7 +22,8 @@ func withOwnSecret(l *v1alpha1.SQLServerLogin) {
 func resting(t *testing.T, l *v1alpha1.SQLServerLogin, test func(w *world, cost *declaredtest.Meter, wait func(time.Duration))) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w, cost := newWorld(t, l, login("other"), secret("mine", map[string]string{"password": "First-1234"})), &declaredtest.Meter{}
+		w := newWorld(t, l, login("other"), secret("mine", map[string]string{"password": "First-1234"}))
+		cost := &declaredtest.Meter{}
 		w.Client, w.Live, w.Tasks = cost.Cached(w.Client), cost.Live(w.Client), &declaredtest.Checker{Manager: w.m, Cost: cost}
 		wait, wake := declaredtest.Queue(t, w, "web")
 		go w.secrets.run(t.Context(), w.Live, wake)
@@ -77,7 +78,8 @@ func TestRest_AUsersSecretIsFollowedWithinAMinute(t *testing.T) {
 
 func TestRest_TheSecretOfADeletedLoginIsNotRead(t *testing.T) {
 	t.Parallel()
-	w, cost := newWorld(t, login("web", withOwnSecret), secret("mine", map[string]string{"password": "First-1234"})), &declaredtest.Meter{}
+	w := newWorld(t, login("web", withOwnSecret), secret("mine", map[string]string{"password": "First-1234"}))
+	cost := &declaredtest.Meter{}
 	poll := func() { w.secrets.poll(t.Context(), cost.Live(w.Client), func(reconcile.Request) { t.Error("woken") }) }
 	l := w.pass("web")
 	poll()

@@ -13,7 +13,8 @@ import (
 )
 
 func windows(l *v1alpha1.SQLServerLogin) {
-	l.Spec.Type, l.Spec.Name = v1alpha1.LoginWindows, `CORP\ann`
+	l.Spec.Type = v1alpha1.LoginWindows
+	l.Spec.Name = `CORP\ann`
 }
 
 func (w *world) joinDomain() {
@@ -37,7 +38,8 @@ func TestWindows_TheSIDIsRecordedBeforeTheLoginIsCreated(t *testing.T) {
 	if l := w.pass("ann"); l.Status.SID != sid || l.Status.AppliedGeneration != 0 || len(l.Status.Rights.Granted) > 0 || w.read("ann-connection") != nil {
 		t.Fatalf("%+v", l.Status)
 	}
-	first, asked := w.m.Asked[0], len(w.m.Asked)
+	first := w.m.Asked[0]
+	asked := len(w.m.Asked)
 	w.m.Answer = has(ag.LoginResult{})
 	w.wants(w.pass("ann"), metav1.ConditionTrue, v1alpha1.ReasonAsExpected, "can be used")
 	if task := w.m.Asked[asked]; task.Kind != ag.TaskWindowsLogin || task.ID == first.ID || task.Login.SID != sid || !task.Login.Unused || task.Login.Password != "" {

@@ -12,7 +12,8 @@ import (
 
 // insteadOfGroup says what survives the loss of a node or a disk in an edition without groups.
 func insteadOfGroup(g *v1alpha1.SQLServerAvailabilityGroup) string {
-	edition, image := string(g.Spec.Edition), g.Spec.Image
+	edition := string(g.Spec.Edition)
+	image := g.Spec.Image
 	return "Create it with edition Enterprise, EnterpriseCore or Developer. Or delete it, and create an instance that moves to another node when its own is lost: " +
 		advice.For(g.Namespace, g.Name).CreateMoving(edition, image) + "\nAgainst the loss of its disk, turn on its backups and add a standby: " +
 		advice.For(g.Namespace, advice.StandbyName(g.Name)).CreateStandby(edition, image, g.Name, v1alpha1.RecoverySecretName(g.Name))

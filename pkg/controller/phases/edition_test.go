@@ -37,7 +37,10 @@ func TestANewGroupThatSQLServerCannotHaveIsNotMade(t *testing.T) {
 		"a group whose resource was created again": {edition: "Standard", agName: "", made: false, there: []client.Object{volume}, want: ""},
 	} {
 		g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: "shop", Namespace: "sales"}}
-		g.Spec.Edition, g.Spec.AGName, g.Spec.Replicas, g.Status.InitializationComplete = c.edition, c.agName, make([]v1alpha1.AGReplicaSpec, 2), c.made
+		g.Spec.Edition = c.edition
+		g.Spec.AGName = c.agName
+		g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
+		g.Status.InitializationComplete = c.made
 		g.Spec.Image = "sql:22"
 		sc := scope.New(desired.For(g), g)
 		s := New(&kube.Client{Live: fake.NewClientBuilder().WithObjects(c.there...).Build()}, Settings{})

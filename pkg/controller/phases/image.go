@@ -79,7 +79,8 @@ func (s *Runner) probe(ctx context.Context, sc *scope.Scope, accepted string) (i
 	want := sc.Server.ProbePod(sc.Server.Spec.Image, desired.PodOptions{
 		OperatorImage: s.Settings.OperatorImage, OperatorPullPolicy: s.Settings.OperatorPullPolicy, PlatformUser: platformUser,
 	})
-	pending, pod := images.Finding{Pod: want.Name}, &corev1.Pod{}
+	pending := images.Finding{Pod: want.Name}
+	pod := &corev1.Pod{}
 	switch err := s.Read(ctx, client.ObjectKeyFromObject(want), pod); {
 	case apierrors.IsNotFound(err):
 	case err != nil:

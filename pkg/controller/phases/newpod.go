@@ -100,6 +100,8 @@ func (s *Runner) Replaceable(ctx context.Context, sc *scope.Scope, old *corev1.P
 
 func refusePods(sc *scope.Scope, reason, message string) {
 	sc.Refuse(reason, message)
-	sc.Next, sc.Waits, sc.Window.Scheduled = "", "a new pod could not start", ""
+	sc.Next = ""
+	sc.Waits = "a new pod could not start"
+	sc.Window.Scheduled = ""
 	sc.Requeue(scope.InputRecheck)
 }

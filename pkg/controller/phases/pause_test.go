@@ -20,7 +20,9 @@ import (
 func TestManagersAreToldThatTheirGroupIsPausedAndNothingElse(t *testing.T) {
 	t.Parallel()
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Name: "shop", Namespace: "sales", UID: "u"}}
-	g.Spec.AcceptEula, g.Spec.Edition, g.Spec.Replicas = "Y", "Developer", make([]v1alpha1.AGReplicaSpec, 3)
+	g.Spec.AcceptEula = "Y"
+	g.Spec.Edition = "Developer"
+	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
 	c := fake.NewClientBuilder().Build()
 	s := New(&kube.Client{Client: c, Live: c, Scheme: c.Scheme()}, Settings{})
 	// pass runs those of the two phases that may run, and returns the managers' file.
@@ -59,7 +61,8 @@ func TestManagersAreToldThatTheirGroupIsPausedAndNothingElse(t *testing.T) {
 			t.Errorf("while paused: %v\n%s", err, text)
 		}
 	}
-	g.Annotations, g.Spec.MSSQLConf = nil, nil
+	g.Annotations = nil
+	g.Spec.MSSQLConf = nil
 	if text := pass(); text != before {
 		t.Errorf("after the pause:\n%s\nwant\n%s", text, before)
 	}
@@ -68,9 +71,12 @@ func TestManagersAreToldThatTheirGroupIsPausedAndNothingElse(t *testing.T) {
 func TestAPausedInstanceIsToldSoThatItEncryptsNothingMore(t *testing.T) {
 	t.Parallel()
 	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "shop", Namespace: "sales", UID: "u"}}
-	i.Spec.AcceptEula, i.Spec.Edition, i.Spec.Encryption = "Y", "Developer", &v1alpha1.EncryptionSpec{Databases: []string{"*"}}
+	i.Spec.AcceptEula = "Y"
+	i.Spec.Edition = "Developer"
+	i.Spec.Encryption = &v1alpha1.EncryptionSpec{Databases: []string{"*"}}
 	c := fake.NewClientBuilder().Build()
-	s, sc := New(&kube.Client{Client: c, Live: c, Scheme: c.Scheme()}, Settings{}), scope.New(desired.For(i), i)
+	s := New(&kube.Client{Client: c, Live: c, Scheme: c.Scheme()}, Settings{})
+	sc := scope.New(desired.For(i), i)
 	err := errors.Join(scope.LoadInstanceConfig(i, sc), s.phaseConfiguration(t.Context(), sc))
 	sc.Paused = true
 	var m corev1.ConfigMap

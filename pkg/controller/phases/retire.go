@@ -21,7 +21,9 @@ import (
 // It never deletes a PVC, and records on it how the pod ended, so that the volume can be used again (safety rule R8). It reads
 // from the cache, because for most names nothing exists.
 func (s *Runner) Retire(ctx context.Context, sc *scope.Scope, replica string, gone bool) error {
-	pod, secret, claim := &corev1.Pod{}, &corev1.Secret{}, &corev1.PersistentVolumeClaim{}
+	pod := &corev1.Pod{}
+	secret := &corev1.Secret{}
+	claim := &corev1.PersistentVolumeClaim{}
 	cached := func(name string, o client.Object) bool {
 		return s.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: name}, o) == nil
 	}

@@ -20,7 +20,8 @@ import (
 
 func TestARolloutWaitsForAnUploadThatHasNoObjectYet(t *testing.T) {
 	t.Parallel()
-	scheme, now := runtime.NewScheme(), time.Unix(1e9, 0)
+	scheme := runtime.NewScheme()
+	now := time.Unix(1e9, 0)
 	if err := v1alpha1.AddToScheme(scheme); err != nil {
 		t.Fatal(err)
 	}

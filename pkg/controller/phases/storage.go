@@ -135,7 +135,8 @@ func (s *Runner) storageClass(ctx context.Context, sc *scope.Scope, replica stri
 
 // grow raises the storage request of a PVC to the size in the spec or that of automatic growth, if its StorageClass allows expansion.
 func (s *Runner) grow(ctx context.Context, sc *scope.Scope, replica string, v v1alpha1.Volume, live *corev1.PersistentVolumeClaim) error {
-	size, name := disks.Wanted(v, sc.Disks(sc.Measured)), scope.VolumeName(replica, v.Kind)
+	size := disks.Wanted(v, sc.Disks(sc.Measured))
+	name := scope.VolumeName(replica, v.Kind)
 	requested := live.Spec.Resources.Requests[corev1.ResourceStorage]
 	capacity, bound := live.Status.Capacity[corev1.ResourceStorage]
 	askForLess := fmt.Sprintf(". To ask for less, set %s to a size above %s", sizeField(v, size), capacity.String())
@@ -179,7 +180,9 @@ func (s *Runner) grow(ctx context.Context, sc *scope.Scope, replica string, v v1
 			return nil
 		}
 		if kube.Rejected(err) { // by a quota, for example
-			allowed, why, err = false, err.Error(), nil
+			allowed = false
+			why = err.Error()
+			err = nil
 			sc.Requeue(scope.InputRecheck)
 		}
 	}

@@ -59,15 +59,18 @@ func TestChoose_ProvesEightHundredDatabasesInFourTests(t *testing.T) {
 	for i := range 800 {
 		found = append(found, backup.Testable{Name: fmt.Sprintf("%0128d", i), Bytes: 1})
 	}
-	s, reached := state{RestoreTestStatus: &v1alpha1.RestoreTestStatus{}}, map[string]bool{}
+	s := state{RestoreTestStatus: &v1alpha1.RestoreTestStatus{}}
+	reached := map[string]bool{}
 	for run := range 4 {
-		s.now, s.Current = metav1.NewTime(saturday.AddDate(0, 0, run)), &v1alpha1.RestoreTestRun{}
+		s.now = metav1.NewTime(saturday.AddDate(0, 0, run))
+		s.Current = &v1alpha1.RestoreTestRun{}
 		chosen, entries := choose(found, s.Proofs(), limits{maxBytes: gib, seed: fmt.Sprint(run)})
 		s.Current.Databases = chosen
 		s.SetProofs(entries)
 		var proofs []backup.Proof
 		for _, name := range names(s.Current.Databases) {
-			proofs, reached[name] = append(proofs, backup.Proof{Name: name}), true
+			proofs = append(proofs, backup.Proof{Name: name})
+			reached[name] = true
 		}
 		if s.conclude(proofs, &v1alpha1.ServerRestoreStatus{}); len(proofs) != v1alpha1.MostTestedDatabases || len(s.Proofs()) != len(found) || len(s.Databases) > 200 {
 			t.Fatalf("%d tested, %d in the status", len(proofs), len(s.Databases))
@@ -119,7 +122,10 @@ func TestUnproven(t *testing.T) {
 func TestInstance_HasWhatARestoreNeedsAndNothingThatLeadsClientsToIt(t *testing.T) {
 	t.Parallel()
 	g := group(strings.Repeat("a", 35) + "-bcdefghijklmn")
-	g.Spec.Image, g.Spec.Edition, g.Spec.PriorityClassName, g.Spec.PodLabels = "sql:22", "Standard", "high", map[string]string{"db": "prod", labelAzureIdentity: "true"}
+	g.Spec.Image = "sql:22"
+	g.Spec.Edition = "Standard"
+	g.Spec.PriorityClassName = "high"
+	g.Spec.PodLabels = map[string]string{"db": "prod", labelAzureIdentity: "true"}
 	g.Spec.MSSQLConf = map[string]string{"sqlagent.enabled": "true", "traceflag.traceflag0": "1"}
 	g.Spec.AdditionalEnvVars = []corev1.EnvVar{{Name: "MSSQL_AGENT_ENABLED"}, {Name: "MSSQL_COLLATION"}}
 	g.Spec.Affinity = &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{}, PodAntiAffinity: &corev1.PodAntiAffinity{}}
@@ -128,7 +134,8 @@ func TestInstance_HasWhatARestoreNeedsAndNothingThatLeadsClientsToIt(t *testing.
 	run := &v1alpha1.RestoreTestRun{Databases: []v1alpha1.TestedDatabase{{Name: "a", Bytes: 4 * gib}, {Name: "b", Bytes: 10 * gib}, {Name: "c", Bytes: 6 * gib}}}
 	i := sourceOf(g).instance(run, "low")
 	i.UID = "temporary"
-	s, spec := desired.For(i), i.Spec
+	s := desired.For(i)
+	spec := i.Spec
 	for what, holds := range map[string]bool{
 		"source unchanged": reflect.DeepEqual(g, before),
 		"name":             len(i.Name) <= 50 && !strings.Contains(i.Name, "--") && i.Name != sourceOf(group(g.Name+"x")).instanceName(),

@@ -39,7 +39,8 @@ func choose(found []backup.Testable, known []v1alpha1.ProvenDatabase, l limits) 
 		lot := sha256.Sum256([]byte(l.seed + d.Name))
 		candidates[i] = candidate{Testable: d, entry: entries[d.Name], lot: string(lot[:])}
 		e := &candidates[i].entry
-		if e.Name, e.Bytes, e.Omitted = d.Name, d.Bytes, l.omits(d); e.ProvenAt == nil {
+		e.Name, e.Bytes, e.Omitted = d.Name, d.Bytes, l.omits(d)
+		if e.ProvenAt == nil {
 			e.FoundAt = cmp.Or(e.FoundAt, &l.now)
 		}
 	}
@@ -52,7 +53,8 @@ func choose(found []backup.Testable, known []v1alpha1.ProvenDatabase, l limits) 
 	for _, c := range candidates {
 		next = append(next, c.entry)
 		if c.entry.Omitted == "" && c.Bytes <= room && len(chosen) < v1alpha1.MostTestedDatabases {
-			chosen, room = append(chosen, v1alpha1.TestedDatabase{Name: c.Name, Bytes: c.Bytes, Encrypted: c.Encrypted}), room-c.Bytes
+			chosen = append(chosen, v1alpha1.TestedDatabase{Name: c.Name, Bytes: c.Bytes, Encrypted: c.Encrypted})
+			room = room - c.Bytes
 		}
 	}
 	slices.SortFunc(chosen, func(a, b v1alpha1.TestedDatabase) int { return strings.Compare(a.Name, b.Name) })

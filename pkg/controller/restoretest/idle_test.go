@@ -15,7 +15,8 @@ func TestIdle_NoCallToTheAPIServerBetweenTests(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			w, cost := newWorld(t), &declaredtest.Meter{}
+			w := newWorld(t)
+			cost := &declaredtest.Meter{}
 			w.edit(edit)
 			w.passes("demo", 1)
 			w.Client.Client, w.Live = cost.Cached(w.Client.Client), cost.Live(w.Client.Client)

@@ -46,7 +46,8 @@ func (p *pass) judge() (period time.Duration) {
 	if !p.schedule.slots.Never() {
 		period = p.period(p.source.policy.Schedule)
 	}
-	if p.Unproven = ""; p.LastFailure != nil || p.source.backups.LastFullTime != nil {
+	p.Unproven = ""
+	if p.LastFailure != nil || p.source.backups.LastFullTime != nil {
 		p.Unproven = unproven(p.RestoreTestStatus, period, p.now.Time)
 	}
 	return period
@@ -116,7 +117,8 @@ func (p *pass) followPolicy() {
 	case p.schedule.slots.Never():
 		p.ScheduledSince = nil
 	case p.ScheduledSince == nil && p.source.backups.LastFullTime != nil:
-		p.ScheduledSince, p.Archive = &p.now, p.source.backups.Archive
+		p.ScheduledSince = &p.now
+		p.Archive = p.source.backups.Archive
 	}
 }
 
@@ -126,7 +128,8 @@ func (p *pass) archiveChanged() bool {
 
 // begin starts a test that is due, or says what it waits for.
 func (p *pass) begin(ctx context.Context) (time.Duration, error) {
-	if p.Waiting = p.source.hindrance(); p.Waiting != "" {
+	p.Waiting = p.source.hindrance()
+	if p.Waiting != "" {
 		return whileWaiting, nil
 	}
 	switch free, err := p.reserve(ctx, p.source); {
@@ -178,11 +181,13 @@ func (p *pass) wait(why string) {
 
 // timedOut fails a test that has taken longer than the spec allows. If that has no limit, only the time without progress counts.
 func (p *pass) timedOut() bool {
-	since, format := cmp.Or(p.Current.ProgressAt, &p.Current.StartedAt), "no progress for %s; last step: %s"
+	since := cmp.Or(p.Current.ProgressAt, &p.Current.StartedAt)
+	format := "no progress for %s; last step: %s"
 	limit := p.timeout() + p.fillTime()
 	if t := p.source.Spec.Backup.RestoreTest; t != nil && t.TimeoutSeconds > 0 {
 		limit = p.timeout()
-		since, format = &p.Current.StartedAt, "no result within restoreTest.timeoutSeconds (%s); last step: %s"
+		since = &p.Current.StartedAt
+		format = "no result within restoreTest.timeoutSeconds (%s); last step: %s"
 	}
 	if p.now.Sub(since.Time) < limit {
 		return false

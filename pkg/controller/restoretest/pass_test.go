@@ -36,7 +36,8 @@ func named(name string) metav1.ObjectMeta {
 func group(name string) *sqlGroup {
 	g := &sqlGroup{ObjectMeta: named(name)}
 	g.Spec.Backup = &v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}}
-	g.Status.Phase, g.Status.PrimaryReplica = v1alpha1.PhaseHealthy, name+"-0"
+	g.Status.Phase = v1alpha1.PhaseHealthy
+	g.Status.PrimaryReplica = name + "-0"
 	g.Status.Backup = &v1alpha1.BackupStatus{Archive: "archive-1", LastFullTime: daysAgo(1)}
 	return g
 }
@@ -195,7 +196,8 @@ func TestPass_RunsOnScheduleAndCleansUp(t *testing.T) {
 	w.restoredAll()
 	s := w.after(4 * time.Minute)
 	w.wantEnd(s, v1alpha1.RestoreTestSucceeded, "2 databases (3.0GB); without a marker: hr")
-	at, period := w.gauge("mssql_restore_test_timestamp_seconds"), w.gauge("mssql_restore_test_period_seconds")
+	at := w.gauge("mssql_restore_test_timestamp_seconds")
+	period := w.gauge("mssql_restore_test_period_seconds")
 	if s.Databases[0].ProvenAt == nil || len(w.events.Events) != 2 || len(at) != 1 || at[0] != float64(w.clock.Now().Unix()) || period[0] != week.Seconds() {
 		t.Errorf("%+v, %d events, metrics %v %v", s.Databases, len(w.events.Events), at, period)
 	}
@@ -410,7 +412,8 @@ func TestPass_TimesOutOnlyWithoutProgress(t *testing.T) {
 	w.request()
 	w.after(0)
 	for n := range int64(6) {
-		if w.answers[ag.ProofCheck] = (ag.TaskAnswer{State: ag.TaskRunning, Step: "checking hr", Advances: n}); n < 3 {
+		w.answers[ag.ProofCheck] = (ag.TaskAnswer{State: ag.TaskRunning, Step: "checking hr", Advances: n})
+		if n < 3 {
 			w.restored(v1alpha1.ServerRestoreStatus{Phase: v1alpha1.ServerRestoreRunning, Reason: v1alpha1.ReasonRestoringServer, Bytes: n + 1, TotalBytes: 100})
 		} else {
 			w.restoredAll()

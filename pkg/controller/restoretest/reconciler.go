@@ -121,7 +121,8 @@ func (r *Reconciler) write(ctx context.Context, o client.Object, was, next *v1al
 	}
 	before, _ := o.DeepCopyObject().(client.Object)
 	status := sourceOf(o).status
-	if *status = next.DeepCopy(); equality.Semantic.DeepEqual(next, &v1alpha1.RestoreTestStatus{}) {
+	*status = next.DeepCopy()
+	if equality.Semantic.DeepEqual(next, &v1alpha1.RestoreTestStatus{}) {
 		*status = nil
 	}
 	if err := r.Status().Patch(ctx, o, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), client.FieldOwner(kube.FieldManager)); err != nil {

@@ -81,7 +81,8 @@ func overdue(s *v1alpha1.RestoreTestStatus, limit time.Duration, now time.Time) 
 	why := ""
 	for _, d := range s.Proofs() {
 		if d.Failure != "" || now.Sub(cmp.Or(d.ProvenAt, d.FoundAt, s.ScheduledSince).Time) > limit {
-			late, why = append(late, d.Name), cmp.Or(why, d.Omitted, d.Failure)
+			late = append(late, d.Name)
+			why = cmp.Or(why, d.Omitted, d.Failure)
 		}
 	}
 	if len(late) == 0 {

@@ -37,8 +37,11 @@ func (s state) say(format string, args ...any) {
 }
 
 func (s state) enter(phase v1alpha1.RestoreTestPhase, message string) {
-	s.Current.Phase, s.Current.Message, s.Current.TroubleSince = phase, message, nil
-	s.Current.Progress, s.Current.ProgressAt = 0, nil
+	s.Current.Phase = phase
+	s.Current.Message = message
+	s.Current.TroubleSince = nil
+	s.Current.Progress = 0
+	s.Current.ProgressAt = nil
 	if phase != v1alpha1.RestoreTestPreparing {
 		s.Current.ProgressAt = &s.now
 	}
@@ -47,7 +50,8 @@ func (s state) enter(phase v1alpha1.RestoreTestPhase, message string) {
 // reach notes how far this phase is. Work that starts again is no progress until it is further than before.
 func (s state) reach(progress int64) {
 	if progress > s.Current.Progress {
-		s.Current.Progress, s.Current.ProgressAt = progress, &s.now
+		s.Current.Progress = progress
+		s.Current.ProgressAt = &s.now
 	}
 }
 
@@ -63,7 +67,8 @@ func (s state) end(outcome v1alpha1.RestoreTestOutcome, message string) {
 	s.Current = nil
 	switch outcome {
 	case v1alpha1.RestoreTestSucceeded:
-		s.LastSuccess, s.LastFailure = s.Last, nil
+		s.LastSuccess = s.Last
+		s.LastFailure = nil
 	case v1alpha1.RestoreTestFailed:
 		s.LastFailure = s.Last
 	case v1alpha1.RestoreTestSkipped:
@@ -94,10 +99,12 @@ func (s state) conclude(proofs []backup.Proof, restore *v1alpha1.ServerRestoreSt
 		if !checked {
 			failure = "check: the temporary instance has not reported on it"
 		}
-		if e.Name, e.Failure = d.Name, humanize.Shorten(failure, mostFailure); failure != "" {
+		e.Name, e.Failure = d.Name, humanize.Shorten(failure, mostFailure)
+		if failure != "" {
 			failed = append(failed, d.Name)
 		} else {
-			e.ProvenAt, e.FoundAt = &s.now, nil
+			e.ProvenAt = &s.now
+			e.FoundAt = nil
 		}
 		if !d.Marked {
 			unmarked = append(unmarked, d.Name)

@@ -27,7 +27,8 @@ func (p *pass) prepare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if why = cmp.Or(p.source.hindrance(), why); why != "" {
+	why = cmp.Or(p.source.hindrance(), why)
+	if why != "" {
 		p.Current.Databases = nil // a failover can lose their markers
 		p.enter(v1alpha1.RestoreTestPreparing, why)
 		p.wait(why)

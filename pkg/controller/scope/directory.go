@@ -37,7 +37,9 @@ func (r *DirectoryReport) Fill(v server.View, now time.Time) {
 		Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAsExpected, Message: fmt.Sprintf("the pods get the keytab with key version %d", r.Status.KeyVersion),
 	}
 	if r.Fault != "" {
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonKeytabUnusable, "the servers stay as they are, because "+r.Fault
+		c.Status = metav1.ConditionFalse
+		c.Reason = v1alpha1.ReasonKeytabUnusable
+		c.Message = "the servers stay as they are, because " + r.Fault
 	}
 	*s.ActiveDirectory = r.Status.DeepCopy()
 	meta.SetStatusCondition(s.Conditions, c)

@@ -51,7 +51,8 @@ func useConfig(c config.Config, sc *Scope) error {
 		// Report it in the resource's status instead of letting the container crash repeatedly.
 		sc.Refuse(v1alpha1.ReasonInvalidSpec, "the settings of the servers contradict each other: "+err.Error())
 	}
-	sc.Config, sc.settings = text, c
+	sc.Config = text
+	sc.settings = c
 	sc.ConfigDigest = desired.DigestOf(restartSettings{Health: c.Health, PreStop: c.PreStop, Commit: c.Commit})
 	return nil
 }
@@ -59,7 +60,8 @@ func useConfig(c config.Config, sc *Scope) error {
 // TimingOutdated reports whether the pod's instance manager must restart to get the timing of the spec. The pod's digest cannot
 // tell: a container that restarts reads the file again, and a new pod may still find the old one.
 func (s *Scope) TimingOutdated(pod *corev1.Pod) bool {
-	r, want := s.Measured.Find(pod.Name), s.settings.Timing.AG()
+	r := s.Measured.Find(pod.Name)
+	want := s.settings.Timing.AG()
 	// A manager with a longer timing knows a later spec than this pass does.
 	return r != nil && r.Manager.PodUID == string(pod.UID) && r.Manager.OtherTiming(want) && want.Longest(r.Manager.Timing) == want
 }

@@ -10,7 +10,9 @@ import (
 // NoteManager records the collation and edition of a server, and the problems with its settings or node that its instance manager reports.
 func (s *Scope) NoteManager(replica string, m ag.Manager) {
 	if s.collations == nil {
-		s.collations, s.editions, s.managers = map[string]string{}, map[string]string{}, map[string]ag.Manager{}
+		s.collations = map[string]string{}
+		s.editions = map[string]string{}
+		s.managers = map[string]ag.Manager{}
 	}
 	s.collations[replica], s.managers[replica] = m.Collation, m
 	if text := s.strayFiles(replica, m); text != "" {

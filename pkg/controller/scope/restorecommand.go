@@ -22,9 +22,12 @@ func RestoreAdvice(s desired.Server) string {
 
 func restoreCommand(s desired.Server) string {
 	// A group's name has at most 13 characters, and an instance's 50.
-	kind, longest, shown := "instance", 50, s.Status().Backup
+	kind := "instance"
+	longest := 50
+	shown := s.Status().Backup
 	if s.Group != nil {
-		kind, longest = "ag", 13
+		kind = "ag"
+		longest = 13
 	}
 	const suffix = "-new"
 	name := strings.TrimRight(s.Name[:min(len(s.Name), longest-len(suffix))], "-") + suffix

@@ -13,7 +13,9 @@ import (
 func TestStrayFiles_AreNamedAndKeepTheirPod(t *testing.T) {
 	t.Parallel()
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
-	g.Name, g.Namespace, g.Spec.Replicas = "demo", "prod", make([]v1alpha1.AGReplicaSpec, 3)
+	g.Name = "demo"
+	g.Namespace = "prod"
+	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
 	g.Spec.MSSQLConf = map[string]string{"filelocation.defaultdatadir": "/var/opt/mssql/d", "filelocation.defaultLogDir": "/tmp/logs"}
 	managers := map[string]ag.Manager{
 		"demo-0": {Reach: ag.ReachOK, Level: ag.LevelDayTwo, StrayFiles: []string{"/tmp/a.mdf"}},

@@ -30,7 +30,8 @@ func (s *Scope) NoteWindow(now time.Time) {
 		return
 	}
 	all, err := cron.ParseWindows(spec.Schedule, s.Server.Spec.Timezone, spec.Duration())
-	if s.Window.Invalid = err != nil; s.Window.Invalid {
+	s.Window.Invalid = err != nil
+	if s.Window.Invalid {
 		s.AddProblem(Problem{Reason: v1alpha1.ReasonInvalidSpec, Message: "spec.restartWindow never opens, so changes that need a restart wait until you correct it: " + err.Error()})
 		return
 	}

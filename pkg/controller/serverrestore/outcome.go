@@ -23,7 +23,8 @@ const (
 )
 
 func working(s *v1alpha1.ServerRestoreStatus, message string) *v1alpha1.ServerRestoreStatus {
-	s.Reason, s.Message = v1alpha1.ReasonRestoringServer, message
+	s.Reason = v1alpha1.ReasonRestoringServer
+	s.Message = message
 	return s
 }
 
@@ -36,7 +37,8 @@ func (p pass) waiting(why error) *v1alpha1.ServerRestoreStatus {
 }
 
 func (p pass) blocked(reason, message string) *v1alpha1.ServerRestoreStatus {
-	p.status.Reason, p.status.Message = reason, message
+	p.status.Reason = reason
+	p.status.Message = message
 	return p.status
 }
 
@@ -110,7 +112,8 @@ func (p pass) record(r backup.RecoveryReport) {
 
 func (p pass) restored(phase v1alpha1.ServerRestorePhase) *v1alpha1.ServerRestoreStatus {
 	s := p.status
-	s.Phase, s.Reason = phase, v1alpha1.ReasonServerRestored
+	s.Phase = phase
+	s.Reason = v1alpha1.ReasonServerRestored
 	s.Message = fmt.Sprintf("restored %s from archive %s to %s", humanize.Count(s.RestoredDatabases, "database"), s.Archive, s.RestoredTo)
 	if s.RestoredDatabases < s.TotalDatabases {
 		s.Message += ", but not " + serverplan.Some(failed(s))

@@ -93,8 +93,11 @@ func (p pass) restore(ctx context.Context) *v1alpha1.ServerRestoreStatus {
 	if t.From.Backup != "" {
 		t.From.At = report.Until
 	}
-	t.Step, t.From, t.Own = ag.RecoverCertificates, backup.Recovery{Archive: report.Archive, At: t.From.At}, nil
-	if t.Cutover = nil; report.Standby != nil {
+	t.Step = ag.RecoverCertificates
+	t.From = backup.Recovery{Archive: report.Archive, At: t.From.At}
+	t.Own = nil
+	t.Cutover = nil
+	if report.Standby != nil {
 		t.Set = report.Standby.Set
 	}
 	notes, err := p.spread(ctx, t)
@@ -161,12 +164,14 @@ func (p pass) task(ctx context.Context) (ag.RecoverTask, error) {
 		}
 	}
 	source, err := backups.ResolveStore(ctx, p.Live, p.server.Namespace, "spec.restoreFrom.store", &from.Store)
-	if t.Store = &source; err != nil {
+	t.Store = &source
+	if err != nil {
 		return t, err
 	}
 	if b := p.server.Spec.Backup; p.status.Phase == v1alpha1.ServerRestorePending && b.Managed() && !reflect.DeepEqual(b.Store.Location(), source.For) {
 		own, err := backups.ResolveStore(ctx, p.Live, p.server.Namespace, "spec.backup.store", b.Store)
-		if t.Own = &own; err != nil {
+		t.Own = &own
+		if err != nil {
 			return t, err
 		}
 	}

@@ -78,7 +78,8 @@ func (r *Reconciler) Pass(ctx context.Context, key client.ObjectKey, o client.Ob
 		p.status.Obstacle = ""
 		*status = p.run(ctx)
 	}
-	next, again := *status, forPerson
+	next := *status
+	again := forPerson
 	if next.Reason == v1alpha1.ReasonRestoringServer || next.Reason == v1alpha1.ReasonCuttingOver || hurried(o, next, r.Clock.Now()) {
 		again = whileWorking
 	}

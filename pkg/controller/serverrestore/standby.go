@@ -37,7 +37,8 @@ func standbyStatus(r *backup.StandbyReport) *v1alpha1.StandbyStatus {
 
 // standing is the status of a standby whose data is not back yet. Its message does not change with each backup.
 func (p pass) standing(r backup.RecoveryReport) *v1alpha1.ServerRestoreStatus {
-	s, of := r.Standby, "standby of "+r.Archive
+	s := r.Standby
+	of := "standby of " + r.Archive
 	switch {
 	case s.Opened:
 		return p.blocked(v1alpha1.ReasonCuttingOver, cmp.Or(r.Step, "opening "+humanize.Count(p.status.TotalDatabases, "database")))

@@ -56,7 +56,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	case err != nil:
 		return ctrl.Result{}, err
 	}
-	sc, now := scope.New(desired.For(instance), instance), r.Clock.Now()
+	sc := scope.New(desired.For(instance), instance)
+	now := r.Clock.Now()
 	sc.Requeue(instanceAgain)
 	if atRest := instance.Status.Phase == v1alpha1.PhaseStandby && instance.Annotations[v1alpha1.AnnotationRequest] == ""; sc.Server.RestoreUnfinished() && !atRest {
 		sc.Requeue(scope.AfterWrite) // a change of status.restore triggers no pass

@@ -16,7 +16,8 @@ func TestSettingsIgnored_NamesACollationThatTheServerDoesNotHave(t *testing.T) {
 	t.Parallel()
 	for has, named := range map[string]bool{"SQL_Latin1_General_CP1_CI_AS": true, "Latin1_General_BIN2": false, "": false} {
 		i := &v1alpha1.SQLServerInstance{}
-		i.Name, i.Spec.AdditionalEnvVars = "one", []corev1.EnvVar{{Name: "MSSQL_COLLATION", Value: "latin1_general_bin2"}}
+		i.Name = "one"
+		i.Spec.AdditionalEnvVars = []corev1.EnvVar{{Name: "MSSQL_COLLATION", Value: "latin1_general_bin2"}}
 		sc := scope.New(desired.For(i), i)
 		sc.NoteManager("one-0", ag.Manager{Reach: ag.ReachOK, Collation: has})
 		InstanceFacts{Instance: i, Scope: sc}.Fill(&i.Status)

@@ -21,7 +21,8 @@ import (
 // sameButForTheType fails unless Ready says all that Available says.
 func sameButForTheType(t *testing.T, name string, conditions []metav1.Condition) {
 	t.Helper()
-	want, got := FindCondition(conditions, v1alpha1.ConditionAvailable), FindCondition(conditions, v1alpha1.ConditionReady)
+	want := FindCondition(conditions, v1alpha1.ConditionAvailable)
+	got := FindCondition(conditions, v1alpha1.ConditionReady)
 	want.Type = v1alpha1.ConditionReady
 	if diff := cmp.Diff(want, got); diff != "" || want.Reason == "" {
 		t.Errorf("%s: Ready is not what Available is\n%s", name, diff)

@@ -15,7 +15,9 @@ import (
 func TestASettingThatLocksTheOperatorOutIsLeftOutAndSaid(t *testing.T) {
 	t.Parallel()
 	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "db", Namespace: "sales", UID: "u"}}
-	i.Spec.AcceptEula, i.Spec.Edition, i.Spec.TerminationGracePeriodSeconds = "Y", "Developer", 60
+	i.Spec.AcceptEula = "Y"
+	i.Spec.Edition = "Developer"
+	i.Spec.TerminationGracePeriodSeconds = 60
 	i.Spec.MSSQLConf = map[string]string{"network.tlsciphers": "AES256-GCM-SHA384", "sqlagent.enabled": "true"}
 	sc := scope.New(desired.For(i), i)
 	if err := scope.LoadInstanceConfig(i, sc); err != nil {
@@ -37,7 +39,9 @@ func TestVariablesWithoutEffectAreNamed(t *testing.T) {
 		"POD_NAME": "additionalEnvVars cannot set POD_NAME: the operator sets",
 	} {
 		i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "db", Namespace: "sales", UID: "u"}}
-		i.Spec.AcceptEula, i.Spec.Edition, i.Spec.TerminationGracePeriodSeconds = "Y", "Developer", 60
+		i.Spec.AcceptEula = "Y"
+		i.Spec.Edition = "Developer"
+		i.Spec.TerminationGracePeriodSeconds = 60
 		i.Spec.AdditionalEnvVars = []corev1.EnvVar{{Name: "TZ", Value: "UTC"}, {Name: variable, Value: "shop"}}
 		sc := scope.New(desired.For(i), i)
 		if err := scope.LoadInstanceConfig(i, sc); err != nil {

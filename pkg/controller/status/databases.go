@@ -42,7 +42,8 @@ func outsideDatabases(f GroupFacts) (outside []v1alpha1.OutsideDatabase, total i
 			x.Reason = v1alpha1.ReasonOnPrimaryOnly
 		case !d.Grouped, lacksCopy(f, d.Name):
 			if replica, reason, why := agops.KeptFrom(f.Report.Memory, d.Name); replica != "" {
-				x.Reason, x.Message = cmp.Or(reason, x.Reason), "on "+replica+", "+why
+				x.Reason = cmp.Or(reason, x.Reason)
+				x.Message = "on " + replica + ", " + why
 			}
 		default:
 			continue
@@ -74,9 +75,11 @@ func noteInit(f GroupFacts, x *v1alpha1.OutsideDatabase) {
 		switch d := &f.Databases[i]; {
 		case !d.InitUnfinished() || !strings.EqualFold(d.DatabaseName(), x.Name) || !slices.Contains(x.Replicas, d.Status.Init.Replica):
 		case d.Status.Init.Phase == v1alpha1.InitFailed, FindCondition(d.Status.Conditions, v1alpha1.ConditionReady).Reason == v1alpha1.ReasonInitFailed:
-			x.Reason, x.Message = v1alpha1.ReasonInitFailed, "on "+d.Status.Init.Replica
+			x.Reason = v1alpha1.ReasonInitFailed
+			x.Message = "on " + d.Status.Init.Replica
 		case x.Reason == v1alpha1.ReasonOnPrimaryOnly:
-			x.Reason, x.Message = v1alpha1.ReasonJoining, "its init scripts are running"
+			x.Reason = v1alpha1.ReasonJoining
+			x.Message = "its init scripts are running"
 		}
 	}
 }

@@ -48,7 +48,8 @@ func TestDatabasesBackedUp_RestsOnTheHistoryOfEveryReplica(t *testing.T) {
 		}, status: "False", says: "1 of 2 databases is without a full backup from the last 8d: crm"},
 	} {
 		f := threeInStep()
-		f.Now, f.Report.Policy.IgnoredDatabases = now, []string{"tmp_*"}
+		f.Now = now
+		f.Report.Policy.IgnoredDatabases = []string{"tmp_*"}
 		replicas := f.Report.Snapshot.Replicas
 		for i := range replicas {
 			replicas[i].Manager.Reach, replicas[i].Manager.Backups = ag.ReachOK, &ag.BackupHistory{Databases: []ag.DatabaseIdentity{orders}}

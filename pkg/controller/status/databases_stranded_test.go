@@ -22,13 +22,16 @@ func TestDatabasesJoined_AStrandedDatabaseStaysAProblemUntilItIsGone(t *testing.
 	t.Parallel()
 	f := threeInStep()
 	f.Report.Policy.IgnoredDatabases = []string{"tmp_*"}
-	old, next := &f.Report.Snapshot.Replicas[0], &f.Report.Snapshot.Replicas[1]
+	old := &f.Report.Snapshot.Replicas[0]
+	next := &f.Report.Snapshot.Replicas[1]
 	old.Local.UserDatabases = []ag.UserDatabase{{Name: "crm", State: ag.DatabaseOnline}, {Name: "tmp_1"}}
 	wantJoined(t, f, "before the failover", v1alpha1.ReasonOnPrimaryOnly, "crm")
 
 	was := old.Local
 	old.Local = ag.Local{Reach: ag.ReachTimeout}
-	f.Report.Authority.Holder.Replica, next.Local.Role, next.Remote = next.Name, ag.RolePrimary, nil
+	f.Report.Authority.Holder.Replica = next.Name
+	next.Local.Role = ag.RolePrimary
+	next.Remote = nil
 	const stranded = "1 of 1 databases is not on the primary shop-1: crm (outside the group on shop-0)"
 	wantJoined(t, f, "after the old primary died", v1alpha1.ReasonStranded, stranded)
 	wantJoined(t, f, "while it stays down", v1alpha1.ReasonStranded, stranded)
@@ -43,7 +46,8 @@ func TestDatabasesJoined_AStrandedDatabaseStaysAProblemUntilItIsGone(t *testing.
 	next.Local.UserDatabases = []ag.UserDatabase{{Name: "web"}}
 	wantJoined(t, f, "beside another problem", v1alpha1.ReasonStranded, "; 1 of 2 databases is on shop-1 only: web")
 
-	old.Local.UserDatabases, next.Local.UserDatabases = nil, nil
+	old.Local.UserDatabases = nil
+	next.Local.UserDatabases = nil
 	wantJoined(t, f, "after it was dropped", v1alpha1.ReasonAsExpected, "")
 }
 
@@ -73,8 +77,10 @@ func TestDatabasesJoined_NamesADeclaredDatabaseThatIsGone(t *testing.T) {
 	wantJoined(t, f, "on a new server", v1alpha1.ReasonHistoryUnknown, "probably new: orders")
 	primary.Manager.Missing = nil
 	wantJoined(t, f, "after a restart of the manager", v1alpha1.ReasonHistoryUnknown, "orders")
-	primary.Manager.Missing, primary.Local.UserDatabases = missing, []ag.UserDatabase{{Name: "orders", Grouped: true}}
+	primary.Manager.Missing = missing
+	primary.Local.UserDatabases = []ag.UserDatabase{{Name: "orders", Grouped: true}}
 	wantJoined(t, f, "after it was restored", v1alpha1.ReasonAsExpected, "")
-	f.Report.Policy.OwnObjects, primary.Local.UserDatabases = nil, nil
+	f.Report.Policy.OwnObjects = nil
+	primary.Local.UserDatabases = nil
 	wantJoined(t, f, "after its object was deleted", v1alpha1.ReasonAsExpected, "")
 }

@@ -72,7 +72,8 @@ func TestDatabasesReady_AnObjectSpeaksForItself(t *testing.T) {
 func TestStatus_NamesDatabasesOfTheGroupThatNobodyDeclares(t *testing.T) {
 	t.Parallel()
 	f := threeInStep()
-	f.Report.Policy.Databases, f.Report.Policy.OwnObjects = []string{"orders"}, []string{"crm"}
+	f.Report.Policy.Databases = []string{"orders"}
+	f.Report.Policy.OwnObjects = []string{"crm"}
 	primary := &f.Report.Snapshot.Replicas[0]
 	for _, name := range []string{"orders", "crm", "old"} {
 		primary.Local.UserDatabases = append(primary.Local.UserDatabases, ag.UserDatabase{Name: name, Grouped: true})

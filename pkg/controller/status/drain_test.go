@@ -16,7 +16,8 @@ import (
 func onDrainedNode(replica string) GroupFacts {
 	f := threeInStep()
 	f.Group.Status = statusOf(f)
-	f.Scope.Pods[replica].Spec.NodeName, f.Scope.Draining = "leaving", []string{"leaving"}
+	f.Scope.Pods[replica].Spec.NodeName = "leaving"
+	f.Scope.Draining = []string{"leaving"}
 	return f
 }
 
@@ -32,7 +33,8 @@ func TestADrainSaysWhyAPodStays(t *testing.T) {
 		"the primary cannot move": {replica: "shop-0", change: func(f *GroupFacts) { f.Report.Decision.PrimaryStays = "no target" }, stays: "no target"},
 		"the budget":              {replica: "shop-1", change: func(f *GroupFacts) { f.Scope.EvictionsBlocked = "shop-2 is not ready" }, stays: "shop-2 is not ready"},
 		"a pod that is not ready": {replica: "shop-1", change: func(f *GroupFacts) {
-			f.Scope.EvictionsBlocked, f.Scope.Pods["shop-1"].Status.Conditions = "shop-1 is not ready", nil
+			f.Scope.EvictionsBlocked = "shop-1 is not ready"
+			f.Scope.Pods["shop-1"].Status.Conditions = nil
 		}, stays: ""},
 		"a pause": {replica: "shop-0", change: func(f *GroupFacts) { f.Scope.Paused = true }, stays: "the group is paused"},
 	} {

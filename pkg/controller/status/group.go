@@ -38,7 +38,8 @@ func groupStatus(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	}
 	s.Integrity = integrity(s.Integrity, primary.Manager, s.RestoreTest, f.Now, expectedDatabases(primary.Local.UserDatabases, s.Restore, f.Now)...)
 	if !f.Unchecked {
-		s.Drain, s.SharedNodes = drainStatus(f.Scope, s.Drain, f.Now, f.staysOnNode), f.Scope.SharedNodes
+		s.Drain = drainStatus(f.Scope, s.Drain, f.Now, f.staysOnNode)
+		s.SharedNodes = f.Scope.SharedNodes
 	}
 	restoring := restore{from: f.Group.Spec.RestoreFrom, status: s.Restore}
 	setConditions(&s.Conditions, f.Group.Generation, f.Now, restoring.over(withBackups(withDrain(groupConditions(f), s.Drain), f.Backups)))
@@ -79,7 +80,8 @@ func fillAuthority(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 		s.AGID = id
 	}
 	ruleBefore := s.CommitRule
-	s.CommitRule, s.Authority = nil, nil
+	s.CommitRule = nil
+	s.Authority = nil
 	if !a.Exists {
 		return
 	}

@@ -76,7 +76,8 @@ func TestALaggingReplicaIsNamedWithoutAWritePerMeasurement(t *testing.T) {
 	} {
 		r.Remote.Databases[0].LagSeconds = tt.lag
 		f.Scope.Pods[r.Name].Labels[v1alpha1.LabelServesReads] = map[bool]string{true: "true"}[tt.serves]
-		written, s := nextStatus(&f), &f.Group.Status
+		written := nextStatus(&f)
+		s := &f.Group.Status
 		named := s.Phase == v1alpha1.PhaseDegraded && strings.HasPrefix(s.Reason, "shop-2 fell more than "+tt.says+" behind")
 		if written != tt.written || tt.says != "" && !named || tt.says == "" && s.Phase != v1alpha1.PhaseHealthy {
 			t.Errorf("%d s: got %s, %q, written: %v", tt.lag, s.Phase, s.Reason, written)

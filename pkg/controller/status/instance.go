@@ -45,7 +45,8 @@ func (f InstanceFacts) Fill(s *v1alpha1.SQLServerInstanceStatus) {
 	available := no(v1alpha1.ReasonStarting, notReadyText(f))
 	switch {
 	case f.Scope.Move.Step != "":
-		up, available = false, no(v1alpha1.ReasonMoving, f.Scope.Move.Step)
+		up = false
+		available = no(v1alpha1.ReasonMoving, f.Scope.Move.Step)
 	case up:
 		available = yes(v1alpha1.ReasonAsExpected, "the server accepts logins; clients connect to "+s.Endpoint)
 	case len(f.Scope.NodesDown) > 0 && configured.reason != v1alpha1.ReasonEndNotProven: // which has the same advice
@@ -101,19 +102,26 @@ func (f InstanceFacts) Fill(s *v1alpha1.SQLServerInstanceStatus) {
 	f.fillStorage(before, s)
 	switch {
 	case f.Scope.Paused:
-		s.Phase, s.Reason = v1alpha1.PhasePaused, "the annotation "+v1alpha1.AnnotationPaused+" stops all changes; the server keeps running"
+		s.Phase = v1alpha1.PhasePaused
+		s.Reason = "the annotation " + v1alpha1.AnnotationPaused + " stops all changes; the server keeps running"
 	case available.reason == v1alpha1.ReasonClosedForCutover:
-		s.Phase, s.Reason = v1alpha1.PhaseClosed, available.message
+		s.Phase = v1alpha1.PhaseClosed
+		s.Reason = available.message
 	case up:
-		s.Phase, s.Reason = v1alpha1.PhaseRunning, available.message
+		s.Phase = v1alpha1.PhaseRunning
+		s.Reason = available.message
 	case available.reason == v1alpha1.ReasonNodeNotReady, available.reason == v1alpha1.ReasonMoving:
-		s.Phase, s.Reason = v1alpha1.PhasePending, available.message
+		s.Phase = v1alpha1.PhasePending
+		s.Reason = available.message
 	case configured.status == "True":
-		s.Phase, s.Reason = v1alpha1.PhaseStarting, available.message
+		s.Phase = v1alpha1.PhaseStarting
+		s.Reason = available.message
 	case configured.reason == v1alpha1.ReasonServerDoesNotStart, configured.reason == v1alpha1.ReasonVolumeLost && len(f.Scope.Lost) > 0:
-		s.Phase, s.Reason = v1alpha1.PhaseFailed, configured.message
+		s.Phase = v1alpha1.PhaseFailed
+		s.Reason = configured.message
 	default:
-		s.Phase, s.Reason = v1alpha1.PhasePending, configured.message
+		s.Phase = v1alpha1.PhasePending
+		s.Reason = configured.message
 	}
 	s.Phase, s.Reason = restoring.phase(s.Phase, s.Reason)
 	s.UnavailableDatabases = unavailableDatabases(f.Scope, f.Instance.ReplicaName(), &f.Manager, s.UnavailableDatabases)
@@ -138,7 +146,8 @@ func notReadyText(f InstanceFacts) string {
 
 // instanceRolling returns the verdict for RollingChange of an instance. It stays True until the new pod is ready.
 func instanceRolling(f InstanceFacts) Verdict {
-	name, was := f.Instance.ReplicaName(), FindCondition(f.Instance.Status.Conditions, v1alpha1.ConditionRollingChange)
+	name := f.Instance.ReplicaName()
+	was := FindCondition(f.Instance.Status.Conditions, v1alpha1.ConditionRollingChange)
 	switch {
 	case len(f.Scope.Outdated) > 0 && f.Scope.Paused:
 		return yes(v1alpha1.ReasonRolloutWaits, name+" must be replaced; the instance is paused")

@@ -22,16 +22,19 @@ func integrity(was *v1alpha1.IntegrityStatus, m ag.Manager, tests *v1alpha1.Rest
 		last.Unknown = true
 		return &last
 	}
-	since, proven := now.Add(-v1alpha1.CheckedWithin), map[string]bool{}
+	since := now.Add(-v1alpha1.CheckedWithin)
+	proven := map[string]bool{}
 	for _, d := range tests.Proofs() {
 		proven[d.Name] = d.Failure == "" && d.ProvenAt != nil && d.ProvenAt.After(since)
 	}
-	s, seen := &v1alpha1.IntegrityStatus{}, map[string]bool{}
+	s := &v1alpha1.IntegrityStatus{}
+	seen := map[string]bool{}
 	for _, d := range m.Backups.Databases {
 		if m.Restores.Has(d.Name) {
 			continue
 		}
-		if seen[strings.ToLower(d.Name)] = true; proven[d.Name] || m.Backups.Checked[d.Name].After(since) {
+		seen[strings.ToLower(d.Name)] = true
+		if proven[d.Name] || m.Backups.Checked[d.Name].After(since) {
 			continue
 		}
 		if s.UncheckedCount++; len(s.Unchecked) < v1alpha1.MostProvenDatabases {

@@ -28,7 +28,8 @@ func TestIntegrity_NamesWhatNeitherCheckCovers(t *testing.T) {
 
 func TestIntegrity_IsUnknownWhileThePrimaryDoesNotReport(t *testing.T) {
 	t.Parallel()
-	now, was := time.Unix(0, 0), &v1alpha1.IntegrityStatus{UncheckedCount: 1, Unchecked: []string{"hr"}}
+	now := time.Unix(0, 0)
+	was := &v1alpha1.IntegrityStatus{UncheckedCount: 1, Unchecked: []string{"hr"}}
 	unreadable := ag.Manager{Reach: ag.ReachOK, Backups: &ag.BackupHistory{Problem: "timeout"}}
 	for _, m := range []ag.Manager{{}, {Reach: ag.ReachOK}, unreadable} {
 		if s := integrity(was, m, nil, now); fmt.Sprint(*s) != "{1 [hr] true}" || was.Unknown {
@@ -64,7 +65,9 @@ func TestIntegrity_IsUnknownWhileTheHistoryLacksDatabases(t *testing.T) {
 		"one was just restored":  {history: checked, seen: nil, restore: restored(time.Minute), unknown: true},
 		"that one was dropped":   {history: checked, seen: nil, restore: restored(time.Hour), unknown: false},
 	} {
-		p.Manager.Reach, p.Manager.Backups, p.Local.UserDatabases = ag.ReachOK, c.history, c.seen
+		p.Manager.Reach = ag.ReachOK
+		p.Manager.Backups = c.history
+		p.Local.UserDatabases = c.seen
 		s := &v1alpha1.SQLServerAvailabilityGroupStatus{Restore: c.restore}
 		if groupStatus(f, s); s.Integrity.Unknown != c.unknown {
 			t.Errorf("%s: got %+v", name, s.Integrity)

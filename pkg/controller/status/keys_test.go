@@ -16,7 +16,8 @@ func TestEncryptionKeysInSync(t *testing.T) {
 	manager := func(f facts, i int) *ag.Manager { return &f.Report.Snapshot.Replicas[i].Manager }
 	certificate := func(f facts) {
 		need := ag.CertificateNeed{Thumbprint: "AA", Database: "orders", Grouped: true}
-		manager(f, 0).Keys.Held, f.Report.Memory.Certificates = []string{"AA"}, ag.Certificates{{CertificateNeed: need, Error: "it failed"}}
+		manager(f, 0).Keys.Held = []string{"AA"}
+		f.Report.Memory.Certificates = ag.Certificates{{CertificateNeed: need, Error: "it failed"}}
 	}
 	masterKey := func(on int, passwords ...int) func(facts) {
 		return func(f facts) {
@@ -50,7 +51,9 @@ func TestEncryptionKeysInSync(t *testing.T) {
 		f := groupAtRest()
 		for i := range f.Report.Snapshot.Replicas {
 			m := manager(&f, i)
-			m.Reach, m.Level, m.Keys = ag.ReachOK, ag.LevelKeys, &ag.Keys{}
+			m.Reach = ag.ReachOK
+			m.Level = ag.LevelKeys
+			m.Keys = &ag.Keys{}
 		}
 		f.Report.Policy.Name = "shop"
 		c.change(&f)

@@ -34,7 +34,8 @@ func withLagging(f GroupFacts, v Verdict) Verdict {
 // lagText says that a replica is out of the read Service for its lag, or is "". The figure is the limit, doubled as often as
 // the lag allows. It stays until it is wrong or far too low, so that a lag that wavers writes no status.
 func lagText(f GroupFacts, r *ag.Replica) string {
-	limit, pod := f.Group.Spec.ReadOnlyListener.MaxLagSeconds, f.Scope.Pods[r.Name]
+	limit := f.Group.Spec.ReadOnlyListener.MaxLagSeconds
+	pod := f.Scope.Pods[r.Name]
 	if limit == nil || *limit <= 0 || !f.Group.ReadOnlyListenerEnabled() || !r.Readable || r.Remote == nil || r.Local.Role != ag.RoleSecondary {
 		return ""
 	}

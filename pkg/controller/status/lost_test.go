@@ -22,12 +22,15 @@ func TestLostAndDamagedVolumesInTheStatus(t *testing.T) {
 		f.Report.Decision.Blocks = []ag.Block{{Reason: v1alpha1.ReasonNotEnoughAnswers, Message: "no quorum"}}
 		for i, l := range local {
 			r := &f.Report.Snapshot.Replicas[i]
-			if r.Local = l; l.Reach == ag.ReachNoPod {
+			r.Local = l
+			if l.Reach == ag.ReachNoPod {
 				r.Pod.VolumeLoss = ag.VolumeDeleted
 			}
 		}
 	}
-	gone, blank, away := ag.Local{Reach: ag.ReachNoPod}, ag.Local{Reach: ag.ReachOK, Role: ag.RoleNone}, ag.Local{Reach: ag.ReachTimeout}
+	gone := ag.Local{Reach: ag.ReachNoPod}
+	blank := ag.Local{Reach: ag.ReachOK, Role: ag.RoleNone}
+	away := ag.Local{Reach: ag.ReachTimeout}
 	const recovery, failover = v1alpha1.ConditionRecoveryBlocked, v1alpha1.ConditionFailoverBlocked
 	for name, c := range map[string]struct {
 		change                  func(*GroupFacts)
@@ -40,7 +43,8 @@ func TestLostAndDamagedVolumesInTheStatus(t *testing.T) {
 		}, condition: recovery, reason: "VolumeDamaged", says: "kubectl mssql reinit shop shop-1 -n sales"},
 		"damaged pages": {change: func(f *GroupFacts) {
 			r := &f.Report.Snapshot.Replicas[1]
-			r.Local.Databases, r.Manager.Damaged = []ag.Database{{Name: "orders"}}, []ag.DamagedDatabase{{Name: "orders", Pages: 2}}
+			r.Local.Databases = []ag.Database{{Name: "orders"}}
+			r.Manager.Damaged = []ag.DamagedDatabase{{Name: "orders", Pages: 2}}
 		}, condition: recovery, reason: "VolumeDamaged", says: "orders has damaged pages"},
 		"one volume is missing":       {change: func(f *GroupFacts) { headless(f, blank) }, condition: failover, reason: "NotEnoughAnswers", says: "shop-0 is missing and may hold newer commits; no quorum"},
 		"one copy may be left":        {change: func(f *GroupFacts) { headless(f, gone, blank, away) }, condition: failover, reason: "NotEnoughAnswers", says: "shop-0 and shop-1"},

@@ -26,7 +26,8 @@ func fillProgress(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	d := f.Report.Decision
 	s.Elected = elected(f)
 	before := s.Waiting
-	s.Waiting, s.Findings = nil, nil
+	s.Waiting = nil
+	s.Findings = nil
 	if s.Phase == v1alpha1.PhaseHealthy || s.Phase == v1alpha1.PhasePaused || !f.Initialized() {
 		return
 	}

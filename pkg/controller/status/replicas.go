@@ -34,7 +34,8 @@ func replicaStatuses(f GroupFacts) []v1alpha1.ReplicaStatus {
 		name := f.Group.ReplicaName(i)
 		s := v1alpha1.ReplicaStatus{Name: name, DisplayName: spec.Name, AvailabilityMode: spec.AvailabilityMode}
 		if pod := f.Scope.Pods[name]; pod != nil {
-			s.Ready, s.Node = workload.Ready(pod), pod.Spec.NodeName
+			s.Ready = workload.Ready(pod)
+			s.Node = pod.Spec.NodeName
 		}
 		s.Message = cmp.Or(problemOf(f.Scope.Problems, name), volumeMessage(f, name))
 		s.Outdated = slices.Contains(f.Scope.Outdated, name)
@@ -78,9 +79,16 @@ func keepSeen(s *v1alpha1.ReplicaStatus, f GroupFacts) {
 		if was.Name != s.Name || !was.Ready || !s.Ready {
 			continue
 		}
-		s.Role, s.State, s.Reachable, s.Connected = was.Role, was.State, was.Reachable, was.Connected
-		s.SynchronizationState, s.SequenceNumber, s.Databases = was.SynchronizationState, was.SequenceNumber, was.Databases
-		s.FailoverReady, s.FailoverRefusal, s.ForceRefusal = was.FailoverReady, was.FailoverRefusal, was.ForceRefusal
+		s.Role = was.Role
+		s.State = was.State
+		s.Reachable = was.Reachable
+		s.Connected = was.Connected
+		s.SynchronizationState = was.SynchronizationState
+		s.SequenceNumber = was.SequenceNumber
+		s.Databases = was.Databases
+		s.FailoverReady = was.FailoverReady
+		s.FailoverRefusal = was.FailoverRefusal
+		s.ForceRefusal = was.ForceRefusal
 		s.Version = was.Version
 		why = "last known state, because " + why
 	}

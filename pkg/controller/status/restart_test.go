@@ -30,7 +30,8 @@ func TestARestartIsRefusedWhenItCannotWorkOrItsAuthorSawAnotherPrimary(t *testin
 		g := threeInStep().Group
 		g.Status.PrimaryReplica = "shop-0"
 		c.change(g)
-		c.order.ID, c.order.Kind = "r1", v1alpha1.RequestRestart
+		c.order.ID = "r1"
+		c.order.Kind = v1alpha1.RequestRestart
 		got := ""
 		if p := scope.RestartRefusal(&c.order, g); p != nil {
 			got = p.Reason
@@ -57,7 +58,8 @@ func TestWhoFencedAReplicaAndWhyStandsInTheStatus(t *testing.T) {
 	if s.State != "fenced" || !s.Fenced || s.Fence == nil || s.Fence.By != "ann" || s.Fence.Reason != "disk" || s.Message != "fenced by ann: disk" {
 		t.Errorf("%+v", s)
 	}
-	f.Group.Annotations, f.Report.Snapshot.Replicas[2].Fenced = nil, false
+	f.Group.Annotations = nil
+	f.Report.Snapshot.Replicas[2].Fenced = false
 	if s := statusOf(f).ReplicaStatuses[2]; s.Fenced || s.Fence != nil || s.State == "fenced" {
 		t.Errorf("not fenced any more: %+v", s)
 	}

@@ -56,9 +56,11 @@ func RouteUnknown(service string, err error) *Verdict {
 // overrule corrects the conditions and the phase for a primary that clients cannot reach. Right after a failover or the
 // creation of a group, the Service needs a moment to route; during that time, the previous reason and phase stay.
 func (c CutOff) overrule(f GroupFacts, before, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
-	reason, phase := c.reason, v1alpha1.PhaseDegraded
+	reason := c.reason
+	phase := v1alpha1.PhaseDegraded
 	if was := FindCondition(before.Conditions, v1alpha1.ConditionAvailable); c.Recent && was.Status == metav1.ConditionFalse {
-		reason, phase = was.Reason, before.Phase
+		reason = was.Reason
+		phase = before.Phase
 	}
 	for _, kind := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionReady, v1alpha1.ConditionHealthy} {
 		restoreCondition(before.Conditions, &s.Conditions, kind)
@@ -74,6 +76,7 @@ func (c CutOff) overrule(f GroupFacts, before, s *v1alpha1.SQLServerAvailability
 		if reason == v1alpha1.ReasonClosedForCutover {
 			phase = v1alpha1.PhaseClosed
 		}
-		s.Phase, s.Reason = phase, c.message
+		s.Phase = phase
+		s.Reason = c.message
 	}
 }

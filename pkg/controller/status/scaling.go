@@ -46,11 +46,13 @@ func scalingChange(f GroupFacts) (Verdict, bool) {
 func removal(f GroupFacts, x scaling.Removal) Verdict {
 	for _, found := range f.Report.Decision.Findings {
 		if x.Step == scaling.SwitchOver && found.NoSuccessor {
-			x.Text, x.Blocked = found.Message, true
+			x.Text = found.Message
+			x.Blocked = true
 		}
 	}
 	if why := agops.RemovalFailure(f.Report.Memory, x.Replica); why != "" && x.Step != scaling.Wait {
-		x.Text, x.Blocked = x.Text+" has failed and is tried again: "+why, true
+		x.Text = x.Text + " has failed and is tried again: " + why
+		x.Blocked = true
 	}
 	if x.Blocked {
 		return yes(v1alpha1.ReasonScalingWaits, "removing "+x.Replica+": "+x.Text)

@@ -24,7 +24,11 @@ const lastingProblem = 3 * time.Minute
 // whether it is known. It is never True unless the primary's instance manager has reported.
 func serverObjectsInSync(f GroupFacts) (Verdict, bool) {
 	var failed, differ, outdated, lost, idle, jobs []string
-	logins, replicas, count, jobCount, source := 0, 0, 0, 0, false
+	logins := 0
+	replicas := 0
+	count := 0
+	jobCount := 0
+	source := false
 	for i := range f.Report.Snapshot.Replicas {
 		r := &f.Report.Snapshot.Replicas[i]
 		if r.Mode == ag.ModeConfigurationOnly || r.Manager.Reach != ag.ReachOK {
@@ -48,7 +52,8 @@ func serverObjectsInSync(f GroupFacts) (Verdict, bool) {
 			lost = append(lost, name+" on "+r.Name)
 		}
 		if r.Name == f.Holder() {
-			source, idle = true, o.Idle
+			source = true
+			idle = o.Idle
 		}
 		replicas++
 		logins = max(logins, o.Logins)

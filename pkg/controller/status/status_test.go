@@ -95,32 +95,40 @@ func TestThePhaseIsOneWordForWhatIsSeen(t *testing.T) {
 		}, phase: v1alpha1.PhaseFailingOver, reason: "orders on primary shop-0 is SUSPECT"},
 		"paused": {change: func(f *GroupFacts) { f.Scope.Paused = true }, phase: v1alpha1.PhasePaused, reason: "stops all changes"},
 		"no input": {change: func(f *GroupFacts) {
-			f.Group.Status.InitializationComplete, f.Report, f.Scope.Pods = false, nil, nil
+			f.Group.Status.InitializationComplete = false
+			f.Report = nil
+			f.Scope.Pods = nil
 			f.Scope.Refuse(v1alpha1.ReasonSecretMissing, "Secret x is not there")
 		}, phase: v1alpha1.PhasePending, reason: "Secret x is not there"},
 		"the server does not start": {change: func(f *GroupFacts) {
-			f.Group.Status.InitializationComplete, f.Report = false, nil
+			f.Group.Status.InitializationComplete = false
+			f.Report = nil
 			f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonServerDoesNotStart, Replica: "shop-0", Message: "it ends"})
 		}, phase: v1alpha1.PhaseFailed, reason: "shop-0: it ends"},
 		"servers are starting": {change: func(f *GroupFacts) {
-			f.Group.Status.InitializationComplete, f.Report = false, nil
+			f.Group.Status.InitializationComplete = false
+			f.Report = nil
 			delete(f.Scope.Pods, "shop-2")
 		}, phase: v1alpha1.PhaseStarting, reason: "2 of 3 servers accept logins"},
 		"one server has not come for long": {change: func(f *GroupFacts) {
-			f.Group.Status.InitializationComplete, f.Report.Memory.Initialized = false, false
+			f.Group.Status.InitializationComplete = false
+			f.Report.Memory.Initialized = false
 			f.Group.CreationTimestamp = metav1.NewTime(f.Now.Add(-longStart))
 			f.Report.Setup.Waiting = []string{"shop-2 does not answer yet (Timeout)"}
 			delete(f.Scope.Pods, "shop-2")
 		}, phase: v1alpha1.PhaseStarting, reason: "2 of 3 servers accept logins; waiting because shop-2 does not answer yet"},
 		"the group is being made": {change: func(f *GroupFacts) {
-			f.Group.Status.InitializationComplete, f.Report.Memory.Initialized = false, false
+			f.Group.Status.InitializationComplete = false
+			f.Report.Memory.Initialized = false
 		}, phase: v1alpha1.PhaseBootstrapping, reason: "creating the availability group"},
 		"a step of making it waits for a server": {change: func(f *GroupFacts) {
-			f.Group.Status.InitializationComplete, f.Report.Memory.Initialized = false, false
+			f.Group.Status.InitializationComplete = false
+			f.Report.Memory.Initialized = false
 			f.Report.Memory.Setup = []ag.SetupStep{{Step: "create group on shop-0", LastError: "it is starting"}}
 		}, phase: v1alpha1.PhaseBootstrapping, reason: "creating the availability group: create group on shop-0: it is starting"},
 		"the group cannot be made without a person": {change: func(f *GroupFacts) {
-			f.Group.Status.InitializationComplete, f.Report.Memory.Initialized = false, false
+			f.Group.Status.InitializationComplete = false
+			f.Report.Memory.Initialized = false
 			f.Report.Setup.Blocks = []ag.Block{{Replica: "shop-0", Message: "group shop exists on shop-0 with another cluster type"}}
 		}, phase: v1alpha1.PhasePending, reason: "exists on shop-0 with another cluster type"},
 		"a member cannot be made without a person": {change: func(f *GroupFacts) {
@@ -128,7 +136,8 @@ func TestThePhaseIsOneWordForWhatIsSeen(t *testing.T) {
 			f.Report.Setup.Blocks = []ag.Block{{Replica: "shop-2", Message: "shop-2 holds a replica of another group"}}
 		}, phase: v1alpha1.PhaseDegraded, reason: "shop-2 holds a replica of another group"},
 		"the bootstrap has failed": {change: func(f *GroupFacts) {
-			f.Group.Status.InitializationComplete, f.Report.Memory.Initialized = false, false
+			f.Group.Status.InitializationComplete = false
+			f.Report.Memory.Initialized = false
 			f.Report.Memory.Setup = []ag.SetupStep{{Step: "create group", Attempts: bootstrapLimit, LastError: "Msg 35237"}}
 		}, phase: v1alpha1.PhaseFailed, reason: "Msg 35237"},
 	} {
@@ -144,7 +153,8 @@ func TestThePhaseIsOneWordForWhatIsSeen(t *testing.T) {
 func TestWhatKeepsAGroupFromBeingCreatedIsACondition(t *testing.T) {
 	t.Parallel()
 	f := threeInStep()
-	f.Group.Status.InitializationComplete, f.Report.Memory.Initialized = false, false
+	f.Group.Status.InitializationComplete = false
+	f.Report.Memory.Initialized = false
 	f.Report.Setup.Blocks = []ag.Block{{Reason: "NoPrimary", Replica: "shop-1", Message: "shop-0 does not answer"}}
 	s := statusOf(f)
 	for _, name := range []string{v1alpha1.ConditionAvailable, v1alpha1.ConditionReady} {
@@ -163,12 +173,14 @@ func TestAStatusWithoutNewsIsTheSameStatus(t *testing.T) {
 	// What changes all the time on a busy server must not show.
 	for i := range f.Report.Snapshot.Replicas {
 		r := &f.Report.Snapshot.Replicas[i]
-		r.Local.LeaseRemaining, r.Manager.StartedAgo = time.Duration(i)*time.Second, time.Minute
+		r.Local.LeaseRemaining = time.Duration(i) * time.Second
+		r.Manager.StartedAgo = time.Minute
 		if r.Remote != nil {
 			r.Remote.Databases[0].HardenedLSN, r.Remote.Databases[0].SendQueueKB = "123", 42
 		}
 	}
-	f.Report.Authority.Renewals, f.Report.Authority.Version = "later", "99"
+	f.Report.Authority.Renewals = "later"
+	f.Report.Authority.Version = "99"
 	second := statusOf(f)
 	if !equality.Semantic.DeepEqual(first, second) {
 		t.Error(cmp.Diff(first, second))
@@ -238,7 +250,8 @@ func TestWhatCouldNotBeCheckedStaysAndSaysWhy(t *testing.T) {
 	f := threeInStep()
 	f.Group.Status = statusOf(f)
 	seen := f.Group.Status.ReplicaStatuses
-	f.Report, f.Err = nil, errors.New("availability: read Lease shop-primary: timeout")
+	f.Report = nil
+	f.Err = errors.New("availability: read Lease shop-primary: timeout")
 	f.Scope.Pods["shop-2"].Status.Conditions = nil
 	for _, look := range []string{"first", "second"} {
 		f.Group.Status = statusOf(f)

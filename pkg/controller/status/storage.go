@@ -114,7 +114,9 @@ func (st storage) fill(conditions *[]metav1.Condition, generation int64) {
 	}
 	status, reason, message := server.Pressure()
 	if status != metav1.ConditionTrue && st.nearLimit != "" { // a full volume stops all databases, so it comes first
-		status, reason, message = metav1.ConditionTrue, v1alpha1.ReasonDatabaseNearLimit, st.nearLimit
+		status = metav1.ConditionTrue
+		reason = v1alpha1.ReasonDatabaseNearLimit
+		message = st.nearLimit
 	}
 	meta.SetStatusCondition(conditions, metav1.Condition{
 		Type: v1alpha1.ConditionStoragePressure, Status: status, Reason: reason, Message: withinCondition(message),

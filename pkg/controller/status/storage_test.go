@@ -20,7 +20,8 @@ func measuredGroup(percent ...int64) GroupFacts {
 		f.Scope.Claims[r.Name] = growingClaim("10Gi", "10Gi")
 		f.Scope.Claims[r.Name].Name = "data-" + r.Name
 		const hundredth = 100 << 20
-		r.Manager.Reach, r.Manager.Level = ag.ReachOK, ag.LevelDayTwo
+		r.Manager.Reach = ag.ReachOK
+		r.Manager.Level = ag.LevelDayTwo
 		r.Manager.Volumes = []ag.VolumeUse{{Kind: "data", TotalBytes: 100 * hundredth, UsedBytes: percent[i] * hundredth, AvailableBytes: (100 - percent[i]) * hundredth}}
 	}
 	return f

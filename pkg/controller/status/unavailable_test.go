@@ -25,7 +25,8 @@ func readyInstance() InstanceFacts {
 
 func TestASuspectDatabaseDegradesItsServer(t *testing.T) {
 	t.Parallel()
-	f, g := readyInstance(), groupAtRest()
+	f := readyInstance()
+	g := groupAtRest()
 	for _, step := range []struct {
 		report   string
 		degraded bool
@@ -55,7 +56,10 @@ func TestAnErrorOfTheOperatingSystemIsNoMessageOfSQLServer(t *testing.T) {
 	t.Parallel()
 	f := groupAtRest()
 	r := &f.Report.Snapshot.Replicas[1]
-	r.Local.Role, r.Remote.Connected, r.Remote.LastConnectError, r.Remote.LastConnectText = ag.RoleSecondary, false, 113, "113(no route to host)"
+	r.Local.Role = ag.RoleSecondary
+	r.Remote.Connected = false
+	r.Remote.LastConnectError = 113
+	r.Remote.LastConnectText = "113(no route to host)"
 	if got := replicaMessage(f, r); strings.Contains(got, "Msg") || !strings.Contains(got, "no route to host") {
 		t.Errorf("got %q", got)
 	}

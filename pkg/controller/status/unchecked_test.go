@@ -63,9 +63,13 @@ func TestConditions_AnAllClearThatIsNotCheckedBecomesUnknown(t *testing.T) {
 	}{
 		"the primary does not respond": {fail: func(f *GroupFacts) {
 			p := &f.Report.Snapshot.Replicas[0]
-			p.Local, p.Manager = ag.Local{Reach: ag.ReachTimeout}, ag.Manager{Reach: ag.ReachTimeout}
+			p.Local = ag.Local{Reach: ag.ReachTimeout}
+			p.Manager = ag.Manager{Reach: ag.ReachTimeout}
 		}},
-		"the pass fails": {fail: func(f *GroupFacts) { f.Report, f.Err = nil, errors.New("no Lease") }, also: []string{v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady}},
+		"the pass fails": {fail: func(f *GroupFacts) {
+			f.Report = nil
+			f.Err = errors.New("no Lease")
+		}, also: []string{v1alpha1.ConditionHealthy, v1alpha1.ConditionFailoverReady}},
 	} {
 		f := groupAtRest()
 		expect := func(when string, want metav1.ConditionStatus) {
@@ -96,7 +100,8 @@ func TestConditions_AnInstanceThatDoesNotRespondHasNoAllClear(t *testing.T) {
 	i.Name = "one"
 	f := InstanceFacts{Instance: i, Scope: scope.New(desired.For(i), i), Manager: managerAtRest(), Now: checkedAt}
 	f.Fill(&i.Status)
-	f.Manager, f.Now = ag.Manager{Reach: ag.ReachTimeout}, checkedAt.Add(time.Hour)
+	f.Manager = ag.Manager{Reach: ag.ReachTimeout}
+	f.Now = checkedAt.Add(time.Hour)
 	f.Fill(&i.Status)
 	for _, kind := range []string{v1alpha1.ConditionDatabasesBackedUp, v1alpha1.ConditionLogsBackedUp} {
 		if c := FindCondition(i.Status.Conditions, kind); c.Status != metav1.ConditionUnknown || !strings.Contains(c.Message, "one-0") {
@@ -133,7 +138,9 @@ func TestStatus_SafeTargetsThatAreNotCheckedAreWithdrawn(t *testing.T) {
 		}
 		passAfter(0)
 		expect("at rest", true)
-		f.Report, f.Err, f.Group.Annotations = nil, errors.New("no policy"), map[string]string{v1alpha1.AnnotationFenced: x.fenced}
+		f.Report = nil
+		f.Err = errors.New("no policy")
+		f.Group.Annotations = map[string]string{v1alpha1.AnnotationFenced: x.fenced}
 		passAfter(time.Second)
 		if x.stays > 0 {
 			passAfter(x.stays)
@@ -156,14 +163,17 @@ func TestStatus_RefusalsThatPromiseNoLossAreWithdrawnToo(t *testing.T) {
 		f := groupAtRest()
 		f.Fill(&f.Group.Status)
 		was := &f.Group.Status.ReplicaStatuses[1]
-		was.FailoverReady, was.FailoverRefusal = false, refusal
-		f.Report, f.Err = nil, errors.New("no Lease")
+		was.FailoverReady = false
+		was.FailoverRefusal = refusal
+		f.Report = nil
+		f.Err = errors.New("no Lease")
 		for _, want := range []string{refusal, ""} {
 			next := f.Group.Status.DeepCopy()
 			if f.Fill(next); next.ReplicaStatuses[1].FailoverRefusal != want {
 				t.Errorf("the refusal is %q, want %q", next.ReplicaStatuses[1].FailoverRefusal, want)
 			}
-			f.Group.Status, f.Now = *next, f.Now.Add(uncheckedFor)
+			f.Group.Status = *next
+			f.Now = f.Now.Add(uncheckedFor)
 		}
 	}
 }

@@ -31,7 +31,8 @@ func TestUsersHaveLogins_NamesEachUserWithItsStatement(t *testing.T) {
 			says: []string{"Msg 916", "web of Alt", "ALTER USER [web] WITH LOGIN = [web]", "old of Alt", "DROP USER [old]", "1 more"}},
 	} {
 		f := groupAtRest()
-		f.Report.Policy.IgnoredDatabases, f.Report.Snapshot.Replicas[0].Manager.Users = []string{"tmp_*"}, &x.users
+		f.Report.Policy.IgnoredDatabases = []string{"tmp_*"}
+		f.Report.Snapshot.Replicas[0].Manager.Users = &x.users
 		v := groupConditions(f)[v1alpha1.ConditionUsersHaveLogins]
 		if v.status != x.status || strings.Contains(v.message, "unseen") {
 			t.Errorf("%s: got %+v", name, v)

@@ -52,7 +52,8 @@ func writesReason(w ag.Writes) string {
 // fillOutages opens an outage when commits are known to fail, and closes it only when they are known to work. Call it while s
 // still has the conditions of the previous pass.
 func fillOutages(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
-	w, ongoing := f.Writes(), s.OngoingOutage()
+	w := f.Writes()
+	ongoing := s.OngoingOutage()
 	before := FindCondition(s.Conditions, v1alpha1.ConditionAvailable)
 	// Available is False as soon as the route is lost, but writes count as down only after RouteGrace.
 	wasUp := before.Reason != "" && before.Status != metav1.ConditionFalse || before.Reason == v1alpha1.ReasonServiceLeadsElsewhere
@@ -85,7 +86,8 @@ func MarkDoubtful(s *v1alpha1.SQLServerAvailabilityGroupStatus, w ag.Writes, now
 	}
 	setConditions(&s.Conditions, s.ObservedGeneration, now, verdicts)
 	if p := s.Phase; p == v1alpha1.PhaseHealthy || p == v1alpha1.PhaseDegraded {
-		s.Phase, s.Reason = v1alpha1.PhaseDegraded, w.Why
+		s.Phase = v1alpha1.PhaseDegraded
+		s.Reason = w.Why
 	}
 	summary.Group(s, s.Conditions, now)
 }

@@ -39,7 +39,10 @@ func TestAvailableMeansThatAnApplicationCanCommit(t *testing.T) {
 		},
 			status: "False", reason: v1alpha1.ReasonServiceLeadsElsewhere, message: "a label is missing"},
 		"a doubt during the pass": {change: func(f *GroupFacts) { f.Report.Doubt = &ag.Writes{State: ag.WritesSlow, Why: "later"} }, status: "Unknown", reason: v1alpha1.ReasonCommitsSlow, message: "later"},
-		"a pass that failed":      {change: func(f *GroupFacts) { f.Report, f.Err = nil, errors.New("broken") }, status: "Unknown", reason: v1alpha1.ReasonNoPrimary, message: "broken"},
+		"a pass that failed": {change: func(f *GroupFacts) {
+			f.Report = nil
+			f.Err = errors.New("broken")
+		}, status: "Unknown", reason: v1alpha1.ReasonNoPrimary, message: "broken"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -63,7 +66,8 @@ func TestAnOutageIsCountedFromItsStart(t *testing.T) {
 	s := statusOf(threeInStep())
 	pass := func(after time.Duration, change func(*GroupFacts)) {
 		f := threeInStep()
-		f.Group.Status, f.Now = s, statustest.Now.Add(after)
+		f.Group.Status = s
+		f.Now = statustest.Now.Add(after)
 		f.Report.Now = f.Now
 		change(&f)
 		s = statusOf(f)
@@ -98,11 +102,14 @@ func TestAnOutageIncludesTheTimeWithoutARoute(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s, now := statusOf(threeInStep()), statustest.Now
+			s := statusOf(threeInStep())
+			now := statustest.Now
 			pass := func(change func(*GroupFacts)) {
 				f := threeInStep()
 				now = now.Add(RouteGrace)
-				f.Group.Status, f.Now, f.Report.Now = s, now, now
+				f.Group.Status = s
+				f.Now = now
+				f.Report.Now = now
 				change(&f)
 				s = statusOf(f)
 			}

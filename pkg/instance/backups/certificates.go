@@ -116,7 +116,8 @@ func (d *duty) saveCertificatesIfDue() {
 	}
 	needed = slices.DeleteFunc(append(needed, d.neededCertificates()...), d.isDropped)
 	slices.Sort(needed)
-	if d.certify.next = d.mono() + time.Minute; len(needed) > 0 {
+	d.certify.next = d.mono() + time.Minute
+	if len(needed) > 0 {
 		d.start(&d.certify, time.Minute, time.Hour, d.saveCertificates(slices.Compact(needed)))
 	}
 }
@@ -131,7 +132,8 @@ func (d *duty) certificateProblems() (problems []backup.Problem) {
 			}
 			switch err := d.unsaved[thumbprint]; {
 			case !d.leads() && !db.Grouped && d.newestCertificate() == "": // with declared encryption the primary has them all
-				p.Severity, p.Message = backup.SeverityNote, p.Message+", which is saved only if the primary has it too"
+				p.Severity = backup.SeverityNote
+				p.Message = p.Message + ", which is saved only if the primary has it too"
 			case d.leads() && err != nil:
 				p.Message += ", which is not saved in the archive: " + withRemedy(err).Error()
 			default:

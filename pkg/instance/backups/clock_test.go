@@ -20,7 +20,8 @@ func TestClock_ThatDisagreesWithItsZone(t *testing.T) {
 	for zone, minutes := range map[string]int{"Asia/Tehran": 270, "America/New_York": -360, "Europe/Berlin": 0, "": 345} {
 		t.Run(zone, func(t *testing.T) {
 			inWorld(t, setup{engine: engine.Config{TimeZone: time.FixedZone("", minutes*60)}}, func(w *world) {
-				w.policy.Zone, w.policy.LogIntervalSeconds = zone, 30
+				w.policy.Zone = zone
+				w.policy.LogIntervalSeconds = 30
 				w.ready("orders").once("BACKUP LOG", func(error) error { return &ag.Error{Kind: ag.ErrTimeout, Message: "connection lost"} })
 				moments := w.writeFor(time.Minute, "orders")
 				w.caughtUp(5 * time.Minute)
@@ -42,7 +43,8 @@ func TestClock_ThatChangesOnOtherDaysThanItsZone(t *testing.T) {
 		for _, month := range []time.Month{time.February, time.July} {
 			t.Run(zone+" after "+month.String(), func(t *testing.T) {
 				inWorld(t, setup{engine: engine.Config{TimeZone: clock}}, func(w *world) {
-					w.policy.Zone, w.policy.LogIntervalSeconds = zone, 23
+					w.policy.Zone = zone
+					w.policy.LogIntervalSeconds = 23
 					change := cron.NextClockChange(berlin, time.Date(2000, month, 1, 0, 0, 0, 0, time.UTC))
 					time.Sleep(time.Until(change.Add(-90 * time.Second)))
 					w.ready("orders")

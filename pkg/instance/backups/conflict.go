@@ -57,7 +57,10 @@ func (d *duty) conflicted() bool { return d.watch.found }
 // endConflict lets a server that is no longer the primary upload what it has.
 func (d *duty) endConflict() {
 	if d.watch.found && d.watch.epoch != d.standing.office.Epoch {
-		d.watch.found, d.storeFailure, d.conflict, d.changed = false, rules.Failure{}, conflict{}, true
+		d.watch.found = false
+		d.storeFailure = rules.Failure{}
+		d.conflict = conflict{}
+		d.changed = true
 	}
 }
 
@@ -152,9 +155,11 @@ func (d *duty) watchIfDue() {
 // confirm waits for a proof of authority in an epoch that was asked for after this call began. A successor's objects look like those of
 // another cluster, and only that proof tells them apart. failsafe says whether the word of the other instance managers is enough.
 func (k *Scheduler) confirm(ctx context.Context, epoch int64, failsafe bool) error {
-	began, grant := k.mono(), backup.LeaseEpoch(epoch)
+	began := k.mono()
+	grant := backup.LeaseEpoch(epoch)
 	for k.Config.Group != "" {
-		state, v := k.deps.LeaseState(), k.View.Snapshot()
+		state := k.deps.LeaseState()
+		v := k.View.Snapshot()
 		p := state.Proof
 		switch {
 		case v.LastRole != ag.RolePrimary, k.HasLease() && state.GrantedEpoch != grant, k.mono()-began > 2*state.Timing.A:

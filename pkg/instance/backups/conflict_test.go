@@ -124,7 +124,11 @@ func TestOtherCluster_GetsNoMixedChain(t *testing.T) {
 
 // cloneWrites adds a set of another run.
 func (w *world) cloneWrites(s chain.Set) {
-	s.ID, s.Run, s.Start, s.End, s.Finish = "clone", "another", time.Now(), time.Now(), time.Now()
+	s.ID = "clone"
+	s.Run = "another"
+	s.Start = time.Now()
+	s.End = time.Now()
+	s.Finish = time.Now()
 	w.put(s)
 }
 
@@ -135,7 +139,10 @@ func TestGroup_CreatedAgainContinuesItsArchive(t *testing.T) {
 		before := w.write("orders")
 		w.writeFor(2*time.Minute, "orders")
 		n.stop()
-		w.change(func() { w.record.Epoch, w.policy.Recreated = 1, 1 })
+		w.change(func() {
+			w.record.Epoch = 1
+			w.policy.Recreated = 1
+		})
 		n.start()
 		w.writeFor(5*time.Minute, "orders")
 		after := w.write("orders")
@@ -221,7 +228,8 @@ func TestOtherSoftware_AReplacementIsNoAllClear(t *testing.T) {
 		w.problem(2*time.Minute, backup.SeverityConflict, rules.ReasonForeignLogs)
 		w.caughtUp(4 * time.Minute)
 		note := volume.ReplaceNote{SwapUntil: time.Now().Add(time.Hour)}
-		note.Task.Live.InGroup, note.Task.Source.Database = true, "orders"
+		note.Task.Live.InGroup = true
+		note.Task.Source.Database = "orders"
 		record := func(notes ...volume.ReplaceNote) {
 			if err := n.Objects.Update(func(o *volume.Objects) { o.Replacements = notes }); err != nil {
 				w.t.Fatal(err)

@@ -69,7 +69,8 @@ func (d *duty) follow(p backup.Policy) {
 		d.trouble("InvalidSchedule", backup.SeverityFailing, "cannot read the schedule of backups", "correct spec.backup", err)
 	}
 	if p.Recipient != d.policy.Recipient { // the certificates must be saved for the new recovery key
-		d.unsaved, d.certify.next = nil, 0
+		d.unsaved = nil
+		d.certify.next = 0
 	}
 	d.policy = p
 	if d.managed() {
@@ -125,7 +126,8 @@ func (d *duty) spawn(limit time.Duration, work func(context.Context) (then func(
 		then := work(ctx)
 		d.post(func() {
 			d.running--
-			if d.changed = true; d.ctx.Err() == nil {
+			d.changed = true
+			if d.ctx.Err() == nil {
 				then()
 			}
 		})

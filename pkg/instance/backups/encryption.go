@@ -28,7 +28,8 @@ func (d *duty) encryptor() (thumbprint string, held bool) {
 	held = true
 	for _, db := range d.databases {
 		if db.tail != nil && db.tail.Full != nil {
-			thumbprint, held = cmp.Or(thumbprint, db.tail.Full.Encryptor), false
+			thumbprint = cmp.Or(thumbprint, db.tail.Full.Encryptor)
+			held = false
 		}
 	}
 	return thumbprint, held
@@ -53,7 +54,8 @@ func (d *duty) newestCertificate() string {
 
 func (d *duty) encryptionReport(s rules.Situation) (e backup.Encryption) {
 	certificate, _ := d.encryptor()
-	e.Certificate, e.Held = strings.ToUpper(certificate), s.Held
+	e.Certificate = strings.ToUpper(certificate)
+	e.Held = s.Held
 	for _, db := range d.active {
 		switch h := db.History; {
 		case !s.Encrypts || db.State != "":
@@ -68,7 +70,8 @@ func (d *duty) encryptionReport(s rules.Situation) (e backup.Encryption) {
 	switch err, tried := d.unsaved[newest]; {
 	case newest == "" || !d.leads():
 	case tried && err == nil:
-		e.Saved, e.Recipient = strings.ToUpper(newest), d.policy.Recipient
+		e.Saved = strings.ToUpper(newest)
+		e.Recipient = d.policy.Recipient
 	case tried:
 		e.Unsaved = withRemedy(err).Error()
 	case s.Store.Failing():

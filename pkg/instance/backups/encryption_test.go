@@ -74,8 +74,11 @@ func (w *sealed) connect(n *node, k *Scheduler) {
 	s := &sealer{keys: keys.New(k.Server)}
 	s.Encryptor = encryption.New(k.Server, encryption.Deps{Certificates: s.keys.Names, OwesFull: k.OwesFullWithTDE, Joining: k.deps.Busy})
 	k.OnRound("NotSaved", "save", saver.Save)
-	k.SaveCertificate, k.DeclaredTDE, k.Keys = saver.SaveCertificate, s.Encrypted, s.keys.Status
-	k.Options.ConfigFile, w.loops[n] = filepath.Join(n.dir, "instance.json"), s
+	k.SaveCertificate = saver.SaveCertificate
+	k.DeclaredTDE = s.Encrypted
+	k.Keys = s.keys.Status
+	k.Options.ConfigFile = filepath.Join(n.dir, "instance.json")
+	w.loops[n] = s
 	w.tell(s)
 	n.beside = []func(context.Context){func(ctx context.Context) {
 		var rounds sync.WaitGroup
@@ -88,8 +91,11 @@ func (w *sealed) connect(n *node, k *Scheduler) {
 
 func (w *sealed) tell(s *sealer) {
 	c := s.Config
-	if c.Encryption, c.Backup = &w.declared, w.policy; w.replicas == 0 {
-		c.Kind, c.External = config.KindInstance, false
+	c.Encryption = &w.declared
+	c.Backup = w.policy
+	if w.replicas == 0 {
+		c.Kind = config.KindInstance
+		c.External = false
 	}
 	text, _ := json.Marshal(c)
 	_, invalid := config.Parse(text)
@@ -131,7 +137,8 @@ func (w *sealed) approve() string {
 		}
 	}
 	w.declare(func(p *ag.EncryptionPolicy) {
-		if p.Certificate = thumbprint; w.policy != nil && w.policy.Encrypt {
+		p.Certificate = thumbprint
+		if w.policy != nil && w.policy.Encrypt {
 			w.policy.Encryptor = thumbprint
 		}
 	})
@@ -302,7 +309,9 @@ func TestEncryptedBackups_FailWithoutAUsableCertificate(t *testing.T) {
 				n := w.primary()
 				n.sql(tsql.CreateMasterKey("Mast3r;Key"), "CREATE CERTIFICATE own WITH SUBJECT = 'own', EXPIRY_DATE = '2000-01-01T00:02:00'")
 				own := n.ask("SELECT CONVERT(varchar(40), thumbprint, 2) FROM sys.certificates WHERE name = 'own'")
-				w.declared, w.policy.Encrypt, w.policy.Encryptor = ag.EncryptionPolicy{FromSecret: true, Brought: own, Certificate: own}, true, own
+				w.declared = ag.EncryptionPolicy{FromSecret: true, Brought: own, Certificate: own}
+				w.policy.Encrypt = true
+				w.policy.Encryptor = own
 				w.ready("orders")
 				n.sql(x.statement)
 				w.writeFor(3*time.Minute, "orders")

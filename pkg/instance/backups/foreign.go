@@ -103,7 +103,8 @@ func (d *duty) readForeign() {
 	if d.foreign.busy {
 		return
 	}
-	seen, as := d.seen, d.seenAs
+	seen := d.seen
+	as := d.seenAs
 	d.start(&d.foreign, foreignEvery, 3*statementTimeout, func(ctx context.Context) func() {
 		answers, _, err := d.askReplicas(ctx, as.primary)
 		return func() {
@@ -128,7 +129,8 @@ func (d *duty) enterForeign() {
 	}
 	for _, r := range d.replicas {
 		for _, f := range r.Foreign {
-			db, kind := d.byName[f.Name], chain.Differential
+			db := d.byName[f.Name]
+			kind := chain.Differential
 			if db == nil || db.Family != f.Family || !db.Grouped && r.replica != d.Identity.Pod {
 				continue
 			}

@@ -55,14 +55,16 @@ type host struct {
 func (n *network) start(c engine.Config) *host {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	c.SAPassword, c.HADR = saPassword, true
+	c.SAPassword = saPassword
+	c.HADR = true
 	h := &host{net: n, waits: map[engine.WaitID]chan error{}, sessions: map[engine.SessionID]*conn{}}
 	h.timer = time.AfterFunc(time.Hour, func() { h.Do(func(now time.Time, in *engine.Instance) { in.Tick(now) }) })
 	disk := engine.NewDisk()
 	if c.BackupRatio > 0 {
 		h.files = disk.Files
 	}
-	h.in, n.hosts[c.ServerName] = engine.Open(c, disk, time.Now()), h
+	h.in = engine.Open(c, disk, time.Now())
+	n.hosts[c.ServerName] = h
 	h.settle()
 	return h
 }
@@ -130,7 +132,8 @@ func (h *host) dial(e engine.Dial) {
 		return
 	}
 	h.net.lastID += 2
-	a, b := linkEnd{h: h, id: e.Link}, linkEnd{h: to, id: h.net.lastID}
+	a := linkEnd{h: h, id: e.Link}
+	b := linkEnd{h: to, id: h.net.lastID}
 	h.net.links[a], h.net.links[b] = b, a
 	mine, _ := h.in.EndpointIdentity()
 	theirs, _ := to.in.EndpointIdentity()
@@ -280,8 +283,11 @@ func (c *conn) Query(ctx context.Context, batch string) (results []mssql.Result,
 	var texts []string
 	for _, m := range answer.Messages {
 		if m.Class > 10 {
-			failure.Number, failure.All, texts = m.Number, append(failure.All, m.Number), append(texts, m.Text)
-			failure.Message, err = strings.Join(texts, " | "), failure
+			failure.Number = m.Number
+			failure.All = append(failure.All, m.Number)
+			texts = append(texts, m.Text)
+			failure.Message = strings.Join(texts, " | ")
+			err = failure
 		}
 	}
 	return results, err

@@ -51,7 +51,9 @@ func (j *job) String() string { return "the " + kindLabel(j.Kind) + " backup of 
 
 // plan chooses the scheduled backups. It passes over a database whose facts are older than its last backup.
 func (d *duty) plan() {
-	d.wantedLogs, d.wantedData, d.foreignPlanned = nil, nil, true
+	d.wantedLogs = nil
+	d.wantedData = nil
+	d.foreignPlanned = true
 	if d.seen == 0 || d.policy.Mode == backup.ModeExternal {
 		return
 	}
@@ -121,7 +123,8 @@ func (d *duty) beginJobs() {
 
 // begin starts a backup, unless it has to wait.
 func (d *duty) begin(c rules.Choice, r *request) bool {
-	db, isLog := d.byName[c.Database.Name], c.Kind == chain.Log
+	db := d.byName[c.Database.Name]
+	isLog := c.Kind == chain.Log
 	certificate, held := d.encryptor()
 	switch {
 	case db == nil || &db.Database != c.Database, !d.mayBegin(c.Kind, db.Grouped), held && (!isLog || r != nil || !db.NeedsNoLog()):
@@ -144,13 +147,15 @@ func (d *duty) begin(c rules.Choice, r *request) bool {
 	if isLog {
 		db.logFrom = running
 	} else {
-		db.dataFrom, limit = running, longestData
+		db.dataFrom = running
+		limit = longestData
 		j.forecast, j.reserve = db.Forecast(c.Kind, r != nil && r.scheduled), rules.Reserve(d.space.Of(v1alpha1.VolumeBackup).Total, d.active)
 		d.Log.Info("Backup was started", "database", db.Name, "kind", string(c.Kind), "copyOnly", c.CopyOnly, "why", c.Why.String())
 	}
 	var statement context.Context
 	statement, j.cancel = context.WithCancelCause(d.ctx)
-	d.jobs, d.changed = append(d.jobs, j), true
+	d.jobs = append(d.jobs, j)
+	d.changed = true
 	managed := d.managed() && !held
 	d.spawn(limit, func(ctx context.Context) func() {
 		defer j.cancel(nil)
@@ -214,9 +219,12 @@ func (d *duty) watchJobs() {
 // ended enters the result of a job. e is what it has left in the spool, or nil.
 func (d *duty) ended(j *job, e *entry, err error) {
 	d.jobs = slices.DeleteFunc(d.jobs, func(x *job) bool { return x == j })
-	from, failure := &j.db.logFrom, &j.db.LogFailure
+	from := &j.db.logFrom
+	failure := &j.db.LogFailure
 	if j.Kind != chain.Log {
-		from, failure, j.db.sizes = &j.db.dataFrom, &j.db.DataFailure, j.sizes
+		from = &j.db.dataFrom
+		failure = &j.db.DataFailure
+		j.db.sizes = j.sizes
 	}
 	*from = d.surveys + 1
 	if e != nil {

@@ -19,7 +19,8 @@ func (d *duty) hasRoom(kind chain.Kind, bytes int64) bool {
 	blocks := func(s *chain.Set) bool {
 		return s.Kind != chain.Log && (bytes > smallDatabase || s.DatabaseBytes-s.LogBytes <= smallDatabase)
 	}
-	logs, free := 0, d.opened && !d.storeFailure.Failing()
+	logs := 0
+	free := d.opened && !d.storeFailure.Failing()
 	for _, j := range d.jobs {
 		if j.Kind == chain.Log {
 			logs++

@@ -29,14 +29,16 @@ type losses struct {
 
 // checkFiles has the tail read again unless the store still has its chain. A failure of the store shows in that reading.
 func (d *duty) checkFiles(db *database) {
-	a, census := d.archive, db.tail.Census
+	a := d.archive
+	census := db.tail.Census
 	d.readings++
 	db.nextCheck = d.mono() + checkEvery
 	d.start(&db.read, 0, storeTimeout, func(ctx context.Context) func() {
 		unchanged := a.Unchanged(ctx, census)
 		return func() {
 			d.readings--
-			db.outdated, db.meanwhile = db.outdated || !unchanged, nil
+			db.outdated = db.outdated || !unchanged
+			db.meanwhile = nil
 		}
 	})
 }
@@ -58,7 +60,8 @@ func (d *duty) recheck(key string, damage error) {
 		return
 	}
 	db := d.databases[i]
-	db.outdated, db.read.next = true, 0
+	db.outdated = true
+	db.read.next = 0
 	if damage != nil && !slices.ContainsFunc(db.damaged, func(p *archive.Problem) bool { return p.Key == key }) {
 		db.damaged = append(db.damaged, &archive.Problem{Key: key, Err: damage})
 	}
@@ -81,7 +84,9 @@ func (d *duty) compare(db *database, tail *archive.CheckedTail) {
 		return
 	}
 	// The last log backup may be the lost one, so it no longer proves that an idle database is in the store.
-	db.Lost, db.Bridged, db.LastLog = d.now(), time.Time{}, rules.TakenLog{}
+	db.Lost = d.now()
+	db.Bridged = time.Time{}
+	db.LastLog = rules.TakenLog{}
 	db.span.Span = archive.Span{}
 	d.noteLost(db.loss)
 }

@@ -189,15 +189,18 @@ func TestLoss_CostOfTheCheck(t *testing.T) {
 	for _, names := range [][]string{{"orders"}, {"orders", "hr", "crm"}} {
 		t.Run(strings.Join(names, ","), func(t *testing.T) {
 			inWorld(t, setup{}, func(w *world) {
-				w.policy.LogIntervalSeconds, w.policy.Differential = 300, backup.Never
+				w.policy.LogIntervalSeconds = 300
+				w.policy.Differential = backup.Never
 				w.ready(names...)
 				time.Sleep(32 * time.Minute)
 				w.store.ResetRequests()
 				w.writeFor(time.Hour, names...)
 				// A log backup takes five requests, and the search for another writer one and two for each database, also the system's.
-				r, n := w.store.Requests(), len(names)
+				r := w.store.Requests()
+				n := len(names)
 				others := 1 + 2*(n+3)
-				all, lists := 24*(r.Total()-5*r.Upload-others)/n, 24*(r.List-others)/n
+				all := 24 * (r.Total() - 5*r.Upload - others) / n
+				lists := 24 * (r.List - others) / n
 				w.t.Logf("a day: %d requests for one database, %d of them listings; %d for 800", all, lists, 800*all)
 				if all != 600 || lists != 360 || r.Put != r.Upload || r.Delete != 0 {
 					w.t.Errorf("in an hour: %+v", r)

@@ -30,7 +30,8 @@ const (
 
 // costlyHistory is a server that searches a million backup sets a second. The figures are assumptions.
 func costlyHistory(deleteOne time.Duration) (s setup) {
-	s.engine.Timings.ScanBackupSet, s.engine.Timings.DeleteBackupSet = time.Microsecond, deleteOne
+	s.engine.Timings.ScanBackupSet = time.Microsecond
+	s.engine.Timings.DeleteBackupSet = deleteOne
 	return s
 }
 
@@ -189,7 +190,8 @@ func TestSmallDatabases_DoNotWaitForALargeOne(t *testing.T) {
 func TestWorkload_ManyBusyDatabases(t *testing.T) {
 	long.Only(t, "it takes 6,000 backups")
 	inWorld(t, costlyHistory(time.Millisecond), func(w *world) {
-		n, names := w.primary(), make([]string, 800)
+		n := w.primary()
+		names := make([]string, 800)
 		for i := range names {
 			names[i] = fmt.Sprint("tenant", i)
 		}
@@ -198,7 +200,8 @@ func TestWorkload_ManyBusyDatabases(t *testing.T) {
 		w.store.SetFaults(storetest.Faults{Latency: 30 * time.Millisecond})
 		w.begin()
 		defer n.readHistory()()
-		before, began := n.historySets(), time.Now()
+		before := n.historySets()
+		began := time.Now()
 		var moments []time.Time
 		var oldest time.Duration
 		for time.Since(began) < 2*time.Hour {
@@ -208,7 +211,8 @@ func TestWorkload_ManyBusyDatabases(t *testing.T) {
 				oldest = max(oldest, time.Since(n.summary().Until))
 			}
 		}
-		after, s := n.historySets(), n.summary()
+		after := n.historySets()
+		s := n.summary()
 		t.Logf("the newest log backup was at most %s old; msdb went from %d to %d sets in %d calls; %d log backups; store: %+v",
 			oldest, before, after, n.sent("sp_delete_backuphistory"), n.sent("BACKUP LOG"), w.store.Requests())
 		if oldest > 22*time.Minute || s.Databases != len(names) || s.Waiting > 0 || len(s.Problems) != 1 {
@@ -225,7 +229,8 @@ func TestWorkload_ManyBusyDatabases(t *testing.T) {
 func TestWorkload_TheHistoryOfAYear(t *testing.T) {
 	long.Only(t, "it takes days of virtual time")
 	inWorld(t, costlyHistory(time.Millisecond), func(w *world) {
-		n, began := w.ready("orders"), time.Now()
+		n := w.ready("orders")
+		began := time.Now()
 		n.Do(func(now time.Time, in *engine.Instance) {
 			in.DeclareHistory(now, now.Add(-365*daily), 375*setsPerDay, daily/setsPerDay)
 		})

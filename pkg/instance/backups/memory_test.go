@@ -29,8 +29,10 @@ func TestMemory_DoesNotGrowWithTheArchive(t *testing.T) {
 			w.t.Fatal(err)
 		}
 		var mu sync.Mutex
-		before, filled := liveHeap(), w.store.Requests()
-		peak, requests := before, 0
+		before := liveHeap()
+		filled := w.store.Requests()
+		peak := before
+		requests := 0
 		w.store.SetFaults(storetest.Faults{Before: func(storetest.Op, string) error {
 			mu.Lock()
 			defer mu.Unlock()

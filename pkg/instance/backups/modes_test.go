@@ -117,7 +117,9 @@ func TestFillingLog_DoesNotWaitForItsSlot(t *testing.T) {
 
 // expire lets a retention of two days run on the 12th, with a full backup of the 1st and one of the 9th.
 func expire(w *world, before func()) {
-	w.policy.RetentionDays, w.policy.Differential, w.policy.LogIntervalSeconds = 2, backup.Never, 3600
+	w.policy.RetentionDays = 2
+	w.policy.Differential = backup.Never
+	w.policy.LogIntervalSeconds = 3600
 	n := w.ready("orders", "dropped", "excluded")
 	n.stop()
 	n.sql("DROP DATABASE dropped")
@@ -175,15 +177,21 @@ func TestRetention_NeedsProof(t *testing.T) {
 		orders, dropped string
 		omit            []string
 	}{
-		"none":             {doubt: func(*world) {}, orders: "F", dropped: "", omit: nil},
-		"without B10":      {doubt: func(w *world) { w.change(func() { w.failsafe, w.nodes[1].Scheduler = true, nil }) }, orders: "F", dropped: "", omit: []string{"B10"}},
+		"none": {doubt: func(*world) {}, orders: "F", dropped: "", omit: nil},
+		"without B10": {doubt: func(w *world) {
+			w.change(func() {
+				w.failsafe = true
+				w.nodes[1].Scheduler = nil
+			})
+		}, orders: "F", dropped: "", omit: []string{"B10"}},
 		"on failsafe":      {doubt: func(w *world) { w.change(func() { w.failsafe = true }) }, orders: "FF", dropped: "F", omit: nil},
 		"a silent replica": {doubt: func(w *world) { w.change(func() { w.nodes[1].Scheduler = nil }) }, orders: "F", dropped: "F", omit: nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			// A group is costly in virtual time, so the test writes the old backups itself.
 			inWorld(t, setup{replicas: 2, omit: c.omit}, func(w *world) {
-				w.policy.RetentionDays, w.policy.LogIntervalSeconds = 2, 3600
+				w.policy.RetentionDays = 2
+				w.policy.LogIntervalSeconds = 3600
 				w.create("orders")
 				family := w.primary().ask("SELECT CONVERT(nvarchar(36), family_guid) FROM sys.database_recovery_status WHERE database_id = DB_ID(N'orders')")
 				w.oldFull("orders", family, 20)

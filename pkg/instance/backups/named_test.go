@@ -40,7 +40,8 @@ func TestNamed_IsTakenOnce(t *testing.T) {
 
 func TestNamed_IsWholeAfterAFailover(t *testing.T) {
 	inWorld(t, setup{replicas: 2}, func(w *world) {
-		n, next := w.ready("orders", "stock"), w.nodes[1]
+		n := w.ready("orders", "stock")
+		next := w.nodes[1]
 		next.createOutside("local")
 		w.ends(next.task(named("r1")), "is not the primary")
 		n.fault("'slowbackup', @rate = '1'")

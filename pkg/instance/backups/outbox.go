@@ -138,7 +138,9 @@ func (d *duty) scanIfDue() {
 			d.trouble(reasonOtherArchive, backup.SeverityNote, d.Identity.Pod+" has backups that never reached the store, and are not for this archive",
 				"copy them elsewhere if you need them, then delete that folder", others)
 			if err == nil && !d.scanned {
-				d.scanned, d.entries, d.terms = true, left.entries, left.terms
+				d.scanned = true
+				d.entries = left.entries
+				d.terms = left.terms
 			}
 		}
 	})
@@ -184,7 +186,8 @@ func (d *duty) readSpool() (left outbox, err error) {
 		sizes[path.Join(d.folder, f.Name)] = f.Bytes
 	}
 	for _, f := range files {
-		name, suffix := path.Join(d.folder, f.Name), path.Ext(f.Name)
+		name := path.Join(d.folder, f.Name)
+		suffix := path.Ext(f.Name)
 		if suffix != manifestSuffix && suffix != termSuffix {
 			continue
 		}
@@ -223,7 +226,8 @@ func (d *duty) recoverEntries() {
 		return
 	}
 	e := d.entries[i]
-	result, isLog := entry{set: e.set}, e.set.Kind == chain.Log
+	result := entry{set: e.set}
+	isLog := e.set.Kind == chain.Log
 	d.start(&d.recovery, 0, longestLog, func(ctx context.Context) func() {
 		err := d.WithSysadmin(ctx, func(c mssql.Conn) error { return d.finish(ctx, c, &result, isLog) })
 		age := now.Sub(result.set.Start)
@@ -234,7 +238,9 @@ func (d *duty) recoverEntries() {
 		return func() {
 			switch {
 			case err == nil:
-				e.set, e.bytes, e.failure = result.set, result.bytes, rules.Failure{}
+				e.set = result.set
+				e.bytes = result.bytes
+				e.failure = rules.Failure{}
 			case lost:
 				d.drop(e)
 			default:

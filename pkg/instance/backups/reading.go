@@ -59,7 +59,9 @@ func (d *duty) readTail(db *database) {
 	var hole *chain.Hole
 	pause := time.Duration(0)
 	if !db.HoleSince.IsZero() {
-		if hole, pause = db.History.Hole, holeEvery; d.now().Sub(db.HoleSince) > rules.HolePatience {
+		hole = db.History.Hole
+		pause = holeEvery
+		if d.now().Sub(db.HoleSince) > rules.HolePatience {
 			pause = rules.LongestPause
 		}
 	}
@@ -85,7 +87,9 @@ func (d *duty) readTail(db *database) {
 			}
 			d.adopt(db, strays)
 			d.compare(db, tail)
-			db.tail, db.meanwhile, db.span.wanted = tail, nil, true
+			db.tail = tail
+			db.meanwhile = nil
+			db.span.wanted = true
 			d.enterTail(db)
 			if db.skipped != "" && !db.History.Empty() {
 				d.survey.next = 0 // it is not new
@@ -137,7 +141,8 @@ func (d *duty) adopt(db *database, strays []archive.Stray) {
 				d.remove(set)
 			}
 			return func() {
-				if e.busy = false; err != nil {
+				e.busy = false
+				if err != nil {
 					d.drop(e)
 				}
 			}

@@ -82,7 +82,8 @@ func (d *duty) publish() {
 	}
 	for _, e := range d.entries {
 		if e.finished() {
-			r.SpoolFiles, r.SpoolBytes = r.SpoolFiles+1, r.SpoolBytes+e.bytes
+			r.SpoolFiles = r.SpoolFiles + 1
+			r.SpoolBytes = r.SpoolBytes + e.bytes
 		}
 	}
 	for _, db := range d.active {
@@ -126,7 +127,11 @@ func (d *duty) reportOn(db *rules.Database, s rules.Situation) databaseReport {
 	case h.Empty():
 		out.known = true
 	default:
-		out.known, out.full, out.differential, out.log, out.until = true, h.Full.Finish, h.Differential.Finish, h.Log.Finish, h.Until
+		out.known = true
+		out.full = h.Full.Finish
+		out.differential = h.Differential.Finish
+		out.log = h.Log.Finish
+		out.until = h.Until
 	}
 	return out
 }

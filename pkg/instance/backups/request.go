@@ -90,7 +90,8 @@ func (k *Scheduler) TaskRounds(ctx context.Context) {
 			return task.Finished(ag.TaskAnswer{}, k.askNamed(ctx, r, *asked.Named))
 		}
 		if asked.Log {
-			r.kind, r.copyOnly = chain.Log, false
+			r.kind = chain.Log
+			r.copyOnly = false
 		}
 		_, err := k.ask(r)
 		return task.Finished(ag.TaskAnswer{}, err)
@@ -153,7 +154,8 @@ func (d *duty) answer(r *request, set chain.Set, err error) {
 	if r.last || r.named {
 		r.sets = append(r.sets, set)
 	}
-	if r.set = set; err != nil {
+	r.set = set
+	if err != nil {
 		r.failures = append(r.failures, err)
 	}
 	if r.ended++; r.ended == r.total {
@@ -222,7 +224,8 @@ func (d *duty) resolve(r *request) {
 			r.waiting = append(r.waiting, db)
 		}
 	}
-	if r.total = len(r.waiting); r.total == 0 && r.database == "" {
+	r.total = len(r.waiting)
+	if r.total == 0 && r.database == "" {
 		d.close(r, nil)
 	} else if r.total == 0 {
 		err := fmt.Errorf("%s does not back up a database named %s%s", d.Identity.Pod, r.database, skipped)

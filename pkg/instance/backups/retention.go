@@ -21,7 +21,9 @@ func (d *duty) expireIfDue() {
 	if !d.isDue(&d.retention) || d.watch.busy {
 		return
 	}
-	a, policy, epoch := d.archive, d.policy, d.term.Epoch
+	a := d.archive
+	policy := d.policy
+	epoch := d.term.Epoch
 	var waiting time.Duration
 	for _, e := range d.entries {
 		waiting = max(waiting, d.now().Sub(e.set.Start))

@@ -30,7 +30,8 @@ func (d *duty) checkRightsIfDue() {
 	d.start(&d.rightsCheck, time.Minute, storeTimeout, func(ctx context.Context) func() {
 		versioned, err := archive.CheckRights(ctx, own.Store, own.Policy.Archive, d.Identity.Pod+"/"+own.Origin)
 		return func() {
-			d.checked, d.access = own.Generation, backup.Access{Checked: true, Origin: own.Origin, Versioned: versioned}
+			d.checked = own.Generation
+			d.access = backup.Access{Checked: true, Origin: own.Origin, Versioned: versioned}
 			reason := store.ReasonOf(err)
 			if err == nil || reason == store.ReasonLocked { // a lock protects every new object, and ends
 				return

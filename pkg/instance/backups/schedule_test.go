@@ -224,7 +224,8 @@ func TestGroup_EachServerBacksUpWhatIsOutside(t *testing.T) {
 func TestClockChange_KeepsTheDoubledHourRestorable(t *testing.T) {
 	zone, _ := cron.Zone("Europe/Berlin")
 	inWorld(t, setup{engine: engine.Config{TimeZone: zone}}, func(w *world) {
-		w.policy.Zone, w.policy.LogIntervalSeconds = "Europe/Berlin", 3500
+		w.policy.Zone = "Europe/Berlin"
+		w.policy.LogIntervalSeconds = 3500
 		change := cron.NextClockChange(zone, time.Date(2000, 7, 1, 0, 0, 0, 0, time.UTC))
 		time.Sleep(time.Until(change.Add(-time.Minute)))
 		w.ready("orders")

@@ -136,7 +136,8 @@ func (k *Scheduler) step(ctx context.Context) time.Duration {
 func (k *Scheduler) followPolicy(ctx context.Context) {
 	read := k.mono() >= k.nextPolicy || k.duty == nil
 	if read {
-		k.nextPolicy, k.policy = k.mono()+policyEvery, backup.Policy{Mode: backup.ModeExternal}
+		k.nextPolicy = k.mono() + policyEvery
+		k.policy = backup.Policy{Mode: backup.ModeExternal}
 		if p := k.site.Policy(); p != nil {
 			k.policy = *p
 		}
@@ -145,7 +146,8 @@ func (k *Scheduler) followPolicy(ctx context.Context) {
 		d.end()
 	}
 	if k.duty == nil || k.duty.ctx.Err() != nil && k.duty.running == 0 {
-		k.duty, read = newDuty(ctx, k), true
+		k.duty = newDuty(ctx, k)
+		read = true
 	}
 	if read && k.duty.ctx.Err() == nil {
 		k.duty.follow(k.policy)

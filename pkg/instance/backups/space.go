@@ -39,18 +39,21 @@ func (d *duty) checkSpace(ctx context.Context, c mssql.Conn, j *job) (refused er
 	}
 	var pages int64
 	if found, _ := rows(ctx, c, tsql.UsedPages(j.facts.Name)); len(found) > 0 { // otherwise the last backup counts
-		if pages = found[0].Int("pages"); j.Kind == chain.Differential {
+		pages = found[0].Int("pages")
+		if j.Kind == chain.Differential {
 			pages = found[0].Int("modified")
 		}
 	}
-	j.expected, j.sizes = j.forecast.Cost(pages*pageBytes, d.willCompress(ctx, c, j)), map[string]int64{}
+	j.expected = j.forecast.Cost(pages*pageBytes, d.willCompress(ctx, c, j))
+	j.sizes = map[string]int64{}
 	log := j.facts.Log
 	growth := min(j.expected.Log, max(0, log.Limit-log.Size))
 	if growth < j.expected.Log && j.forecast.Least.Takes > 0 {
 		refused = &refusal{reason: rules.ReasonLogFull, message: fmt.Sprintf("during %s its transaction log needs about %s, and its files allow %s",
 			j, humanize.Size(log.Size+j.expected.Log), humanize.Size(log.Limit)), remedy: enlargeLog}
 	}
-	need, reserve := spool.Need{v1alpha1.VolumeBackup: j.expected.File, v1alpha1.VolumeLog: growth}, spool.Need{v1alpha1.VolumeBackup: j.reserve}
+	need := spool.Need{v1alpha1.VolumeBackup: j.expected.File, v1alpha1.VolumeLog: growth}
+	reserve := spool.Need{v1alpha1.VolumeBackup: j.reserve}
 	for _, kind := range []v1alpha1.VolumeKind{volumes.For(v1alpha1.VolumeLog), volumes.For(v1alpha1.VolumeBackup)} {
 		if bytes, room := need.On(volumes, kind), volumes[kind].Free-reserve.On(volumes, kind); bytes > room {
 			j.sizes[string(kind)] = volumes[kind].Total + bytes - room
@@ -97,8 +100,10 @@ func (d *duty) watchSpace() {
 		return
 	}
 	space, err := d.site.Disk.Space()
-	s, measured := d.situation(), err == nil && !d.Omit.Has("B5")
-	s.SpoolFree, s.SpoolTotal = space.Free, space.Total
+	s := d.situation()
+	measured := err == nil && !d.Omit.Has("B5")
+	s.SpoolFree = space.Free
+	s.SpoolTotal = space.Total
 	for _, j := range d.jobs {
 		switch {
 		case !j.admitted.Load(), j.took.Takes > 0:
@@ -130,7 +135,8 @@ func (d *duty) giveUp(j *job, why *refusal) {
 
 // evict ends the upload of a data backup, and at a later call deletes it. The log chain does not depend on it.
 func (d *duty) evict(e *entry) {
-	if e.evicted = true; e.stopUpload != nil {
+	e.evicted = true
+	if e.stopUpload != nil {
 		e.stopUpload()
 	}
 	if e.busy {
@@ -157,7 +163,8 @@ func (d *duty) evict(e *entry) {
 
 // neededSizes is [backup.Summary.NeededSizes].
 func (d *duty) neededSizes(s rules.Situation) map[string]int64 {
-	sizes, ofSpool := map[string]int64{}, string(d.space.For(v1alpha1.VolumeBackup))
+	sizes := map[string]int64{}
+	ofSpool := string(d.space.For(v1alpha1.VolumeBackup))
 	for _, db := range d.databases {
 		for kind, size := range db.sizes {
 			sizes[kind] = max(sizes[kind], size)

@@ -136,7 +136,10 @@ func TestFailedHealthChecks_DiscardNoBackup(t *testing.T) {
 		n := w.createLarge(20, 100)
 		w.begin()
 		time.Sleep(time.Minute)
-		n.server.View.Update(func(v *local.View) { v.DiagnosticsKnown, v.Diagnostics.Failures = true, 1 })
+		n.server.View.Update(func(v *local.View) {
+			v.DiagnosticsKnown = true
+			v.Diagnostics.Failures = 1
+		})
 		w.caughtUp(5 * time.Minute)
 		n.wantAttempts(1)
 		if a := n.task(ag.BackupTask{Database: "orders"}); a.State != ag.TaskDone {

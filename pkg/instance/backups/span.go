@@ -43,10 +43,12 @@ func (d *duty) readSpan(db *database) {
 			d.LogOnce("backups: restorable time of "+id.Name, err)
 			switch {
 			case err != nil:
-				s.Span, s.wanted = archive.Span{}, true
+				s.Span = archive.Span{}
+				s.wanted = true
 				s.failure.Record(d.now(), "", "", "")
 			case db.Lost.Equal(lost):
-				s.Span, s.failure = span, rules.Failure{}
+				s.Span = span
+				s.failure = rules.Failure{}
 			}
 			d.enterTail(db)
 		}

@@ -43,14 +43,19 @@ const (
 
 // look updates the standing. It reads only memory, except once when the role changes.
 func (k *Scheduler) look() {
-	v, state, now := k.View.Snapshot(), k.deps.LeaseState(), k.Clock.Now()
+	v := k.View.Snapshot()
+	state := k.deps.LeaseState()
+	now := k.Clock.Now()
 	s := &k.standing
-	s.serving, s.stopping = v.Accepted && v.Serving(), v.Phase != local.PhaseRunning && v.Phase != local.PhaseStarting
+	s.serving = v.Accepted && v.Serving()
+	s.stopping = v.Phase != local.PhaseRunning && v.Phase != local.PhaseStarting
 	s.primary = v.LastRole == ag.RolePrimary
 	if trouble := troubleOf(v, state); trouble != s.trouble {
-		s.trouble, s.troubleAt = trouble, now.Mono
+		s.trouble = trouble
+		s.troubleAt = now.Mono
 	}
-	if s.sick = v.DiagnosticsKnown && v.Diagnostics.Failures > 0; !s.sick {
+	s.sick = v.DiagnosticsKnown && v.Diagnostics.Failures > 0
+	if !s.sick {
 		s.healthyAt = now.Mono
 	}
 	if v.LastRole != s.role && v.LastRole == ag.RoleSecondary && !k.HasLease() {
@@ -63,7 +68,8 @@ func (k *Scheduler) look() {
 	case v.LocalKnown:
 		s.office, s.otherRole = chain.Term{}, now.Wall.Add(v.Local.Received-now.Mono-k.Timing().Q)
 	case s.office.Epoch != 0: // SQL Server starts again
-		s.office, s.otherRole = chain.Term{}, now.Wall.Add(-policyEvery)
+		s.office = chain.Term{}
+		s.otherRole = now.Wall.Add(-policyEvery)
 	}
 	fresh := state.Proof.Valid && k.policy.ArchiveEpoch(state.Proof.Epoch) == s.office.Epoch && now.Mono-state.Proof.Sent <= state.Timing.A
 	s.authority = s.office.Epoch != 0 && v.LocalKnown && (fresh || !k.HasLease())
@@ -111,7 +117,9 @@ func (k *Scheduler) enterOffice(state lease.State, now lease.Instant) {
 		next.Since = state.StartedAt
 	}
 	next.Since = next.Since.UTC().Truncate(time.Millisecond)
-	s.office, s.officeAt, s.otherRole = next, now.Mono, time.Time{}
+	s.office = next
+	s.officeAt = now.Mono
+	s.otherRole = time.Time{}
 }
 
 func forced(state lease.State) bool {

@@ -91,7 +91,8 @@ func (d *duty) surveyIfDue() {
 	as := d.viewpoint()
 	if !d.standing.serving || as != d.seenAs && d.seen != 0 {
 		d.changed = d.changed || d.seen != 0
-		d.seen, d.survey.next = 0, 0
+		d.seen = 0
+		d.survey.next = 0
 	}
 	if !d.mayBegin(chain.Log, false) || !d.isDue(&d.survey) { // also a survey must not delay a promotion
 		return
@@ -107,12 +108,14 @@ func (d *duty) surveyIfDue() {
 		found, err := d.readServer(ctx, ask, ordinary)
 		return func() {
 			d.trouble(reasonSurvey, backup.SeverityNote, "cannot read which databases need backups", "", err)
-			if d.seen = 0; err != nil {
+			d.seen = 0
+			if err != nil {
 				d.survey.next = d.mono() + rules.FirstPause
 				return
 			}
 			d.enter(found, as)
-			d.seen, d.seenAs = number, as
+			d.seen = number
+			d.seenAs = as
 			d.paceSurveys(d.mono() - began)
 		}
 	})
@@ -142,12 +145,16 @@ func (d *duty) ordinaryDatabases() map[string]string {
 
 // enter replaces the inventory.
 func (d *duty) enter(found surveyed, as viewpoint) {
-	before, byID := d.byName, map[int64]*database{}
+	before := d.byName
+	byID := map[int64]*database{}
 	for _, db := range d.databases {
 		byID[db.id] = db
 	}
-	d.databases, d.byName, d.active = nil, map[string]*database{}, nil
-	d.ignoresCase, d.space = found.ignoresCase, found.space
+	d.databases = nil
+	d.byName = map[string]*database{}
+	d.active = nil
+	d.ignoresCase = found.ignoresCase
+	d.space = found.space
 	busy := d.deps.Busy()
 	for _, f := range found.databases {
 		db := before[f.Name]
@@ -166,10 +173,13 @@ func (d *duty) enter(found surveyed, as viewpoint) {
 			d.foreign.next = 0
 		}
 		if f.examined {
-			db.restored, db.examined = f.restored, true
+			db.restored = f.restored
+			db.examined = true
 		}
-		d.databases, d.byName[f.Name] = append(d.databases, db), db
-		if db.skipped = d.whySkipped(db, busy, found.ignored); db.skipped == "" {
+		d.databases = append(d.databases, db)
+		d.byName[f.Name] = db
+		db.skipped = d.whySkipped(db, busy, found.ignored)
+		if db.skipped == "" {
 			d.active = append(d.active, &db.Database)
 		}
 		if j := d.dataJob(); j != nil && j.db == db {

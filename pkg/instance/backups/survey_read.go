@@ -155,7 +155,8 @@ func readFile(db *surveyedDatabase, row mssql.Row) {
 	case most < 0:
 		most = largestLogFile
 	}
-	db.Log.Size, db.Log.Limit = db.Log.Size+size, db.Log.Limit+most
+	db.Log.Size = db.Log.Size + size
+	db.Log.Limit = db.Log.Limit + most
 }
 
 // hexLSN reads the form 00000025:00000120:0001, and returns zero for any other text.

@@ -31,7 +31,8 @@ func TestSurvey_KeepsItsSessionWhereALoginIsCostly(t *testing.T) {
 	for version, want := range map[string][]int{"16.0.4165.4": {1, 2, 3, 4}, "17.0.1000.7": {1, 1, 1, 2, 2}} {
 		s, _ := instancetest.NewServer(t, t.TempDir())
 		s.View.Update(func(v *local.View) { v.Product = &ag.Product{Version: version} })
-		logins, open := 0, 0
+		logins := 0
+		open := 0
 		s.Dial = func(context.Context, string, string) (mssql.Conn, error) {
 			logins, open = logins+1, open+1
 			return numberedConn{number: logins, open: &open}, nil
@@ -40,7 +41,8 @@ func TestSurvey_KeepsItsSessionWhereALoginIsCostly(t *testing.T) {
 		var used []int
 		for range 4 {
 			_ = k.withSurveySession(t.Context(), func(c mssql.Conn) error {
-				if used = append(used, c.(numberedConn).number); len(used) == 3 {
+				used = append(used, c.(numberedConn).number)
+				if len(used) == 3 {
 					return errors.New("connection lost")
 				}
 				return nil

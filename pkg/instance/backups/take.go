@@ -55,7 +55,8 @@ func (d *duty) take(ctx, statement context.Context, j *job) (e *entry, err error
 		}
 		// The draft is durable before the statement, so that a later run knows whose file this is.
 		draft := &entry{set: j.set}
-		draft.set.Start, draft.set.Quiet = d.now(), j.facts.Quiet
+		draft.set.Start = d.now()
+		draft.set.Quiet = j.facts.Quiet
 		if err := d.save(draft.set); err != nil {
 			return err
 		}

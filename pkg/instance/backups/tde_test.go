@@ -243,7 +243,8 @@ func TestTDE_ADatabaseThatCannotBeEncryptedBlocksOnlyItself(t *testing.T) {
 
 func TestTDE_ManyDatabasesThatFailDoNotStarveAnother(t *testing.T) {
 	inSealedWorld(t, 0, func(w *sealed) {
-		w.declared.Databases, w.policy = []string{"*"}, nil
+		w.declared.Databases = []string{"*"}
+		w.policy = nil
 		for i := range 20 { // more than there are rounds in the pause after a failure
 			name := fmt.Sprintf("failing%02d", i)
 			w.create(name)
@@ -282,7 +283,8 @@ func TestTDE_ASuspendedScanNeedsAPersonAndBlocksNoOther(t *testing.T) {
 
 func TestTDE_AThirdRotationWaitsForALogBackup(t *testing.T) {
 	inSealedWorld(t, 0, func(w *sealed) {
-		w.declared.Databases, w.policy.LogIntervalSeconds = []string{"orders"}, 600
+		w.declared.Databases = []string{"orders"}
+		w.policy.LogIntervalSeconds = 600
 		w.ready("orders")
 		w.approve()
 		for range 3 {

@@ -47,7 +47,10 @@ func (d *duty) beginTerm() {
 			if !slices.ContainsFunc(d.terms, func(t chain.Term) bool { return t.Epoch == term.Epoch }) {
 				d.terms = append(d.terms, term)
 			}
-			d.term, d.survey.next, d.round.next, d.retention.next = term, 0, 0, 0
+			d.term = term
+			d.survey.next = 0
+			d.round.next = 0
+			d.retention.next = 0
 			d.noteForced(term)
 			for _, earlier := range term.Earlier {
 				d.noteForced(earlier)
@@ -68,7 +71,8 @@ func (d *duty) readTerm(ctx context.Context, term chain.Term, a *archive.Archive
 				Name: row.Text("name"), Family: setrow.GUID(row, "family"), Fork: setrow.GUID(row, "fork"),
 				Recovery: setrow.LSN(row, "start_lsn"), NextLog: setrow.LSN(row, "next_log"),
 			}
-			if opened = append(opened, db); db.Fork == "" && patient {
+			opened = append(opened, db)
+			if db.Fork == "" && patient {
 				return errNotReady
 			}
 		}
@@ -138,7 +142,8 @@ func (d *duty) fromArchive(ctx context.Context, term chain.Term, a *archive.Arch
 		d.LogOnce("backups: the last term", err)
 		origin.Before = last.Databases
 		if last.Epoch < term.Epoch && slices.ContainsFunc(opened, origin.Forked) {
-			term.PreviousEpoch, term.Forced = last.Epoch, true
+			term.PreviousEpoch = last.Epoch
+			term.Forced = true
 		}
 	}
 	term.Databases = origin.Databases(opened)
@@ -147,10 +152,14 @@ func (d *duty) fromArchive(ctx context.Context, term chain.Term, a *archive.Arch
 
 // inTerm repeats a term in a manifest.
 func inTerm(s *chain.Set, t chain.Term) {
-	s.Epoch, s.PreviousEpoch, s.TermSince, s.TermForced = t.Epoch, t.PreviousEpoch, t.Since, t.Forced
+	s.Epoch = t.Epoch
+	s.PreviousEpoch = t.PreviousEpoch
+	s.TermSince = t.Since
+	s.TermForced = t.Forced
 	for _, db := range t.Databases {
 		if db.Database == s.Database && (db.Family == s.Family || db.Family == "") {
-			s.TermStartLSN, s.TermFork = db.StartLSN, db.Fork
+			s.TermStartLSN = db.StartLSN
+			s.TermFork = db.Fork
 		}
 	}
 }

@@ -48,7 +48,10 @@ type timelineCache struct {
 func (c *timelineCache) use(a *archive.Archive) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.archive, c.text, c.err, c.stale = a, nil, nil, 0
+	c.archive = a
+	c.text = nil
+	c.err = nil
+	c.stale = 0
 }
 
 func (c *timelineCache) outdate() {
@@ -61,14 +64,17 @@ func (c *timelineCache) outdate() {
 func (c *timelineCache) lose() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.text, c.stale, c.losses = nil, 0, c.losses+1
+	c.text = nil
+	c.stale = 0
+	c.losses = c.losses + 1
 }
 
 // discard lets the next caller begin a listing without a pause.
 func (c *timelineCache) discard() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.stale, c.next = 0, 0
+	c.stale = 0
+	c.next = 0
 }
 
 // ServeTimeline answers with the backup.Listing of the archive.
@@ -85,9 +91,12 @@ func (k *Scheduler) ServeTimeline(w http.ResponseWriter, r *http.Request) {
 	}
 	c := &k.timeline
 	c.mu.Lock()
-	text, err, open := c.text, c.err, c.archive != nil
+	text := c.text
+	err := c.err
+	open := c.archive != nil
 	if c.database != database || k.mono() >= c.expires {
-		text, err = nil, nil
+		text = nil
+		err = nil
 	}
 	c.mu.Unlock()
 	w.Header().Set("Cache-Control", "no-store")
@@ -122,8 +131,11 @@ func (k *Scheduler) listTimeline(database string) <-chan struct{} {
 	if c.listing != nil || c.archive == nil || began < c.next || began < c.stale && c.database == database {
 		return c.listing
 	}
-	a, losses, done := c.archive, c.losses, make(chan struct{})
-	c.listing, c.stale = done, began+timelineAge
+	a := c.archive
+	losses := c.losses
+	done := make(chan struct{})
+	c.listing = done
+	c.stale = began + timelineAge
 	k.post(func() {
 		dropped := slices.Collect(maps.Keys(k.duty.droppedAt))
 		k.duty.spawn(time.Hour, func(ctx context.Context) func() {

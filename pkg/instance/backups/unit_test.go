@@ -18,7 +18,8 @@ func TestNames_AreComparedAsTheServerDoes(t *testing.T) {
 	if d.names([]string{"Orders"}, "orders") || !d.names([]string{"Orders"}, "Orders") {
 		t.Error("with a case-sensitive collation, orders and Orders are two databases")
 	}
-	if d.ignoresCase = true; !d.names([]string{"Orders"}, "orders") {
+	d.ignoresCase = true
+	if !d.names([]string{"Orders"}, "orders") {
 		t.Error("with a case-insensitive collation, they are one")
 	}
 }

@@ -21,7 +21,8 @@ func (d *duty) noteUnrestored(c *chore) {
 	if !d.isDue(c) {
 		return
 	}
-	own, s := d.archive.Info(), d.own.Store
+	own := d.archive.Info()
+	s := d.own.Store
 	if d.now().Sub(own.Created) > unrestoredFor || len(d.policy.EarlierArchives) > 0 {
 		delete(d.troubles, reasonUnrestored)
 		return

@@ -69,7 +69,8 @@ func (d *duty) retryNow() {
 }
 
 func (d *duty) storeFailed(kind string, err error) {
-	d.opened, d.changed = false, true
+	d.opened = false
+	d.changed = true
 	if !d.conflicted() {
 		d.recordStore(&d.storeFailure, kind, err)
 	}
@@ -146,7 +147,8 @@ func (d *duty) openArchive() {
 			case err != nil:
 				d.storeFailed("store", err)
 			default:
-				d.archive, d.opened = a, true
+				d.archive = a
+				d.opened = true
 				d.timeline.use(a)
 			}
 		}
@@ -158,7 +160,8 @@ func (d *duty) putTerm() {
 	if !d.isDue(&d.termPut) {
 		return
 	}
-	term, a := d.terms[0], d.archive
+	term := d.terms[0]
+	a := d.archive
 	own := term.Epoch == d.standing.office.Epoch && term.Run == d.Run.Nonce
 	d.start(&d.termPut, 0, storeTimeout, func(ctx context.Context) func() {
 		err := d.checkTerms(ctx, a, term, own)
@@ -193,7 +196,8 @@ func (d *duty) beginUploads() {
 			return
 		}
 		if db := archive.DatabaseOf(e.set); e.isFinishedLog() && !taken[db] {
-			if taken[db] = true; !e.busy && !e.failure.Waits(now) {
+			taken[db] = true
+			if !e.busy && !e.failure.Waits(now) {
 				d.uploads++
 				d.upload(e)
 			}
@@ -203,14 +207,18 @@ func (d *duty) beginUploads() {
 
 func (d *duty) upload(e *entry) {
 	e.busy = true
-	set, a, mover, size := e.set, d.archive, d.own.Mover, e.bytes
+	set := e.set
+	a := d.archive
+	mover := d.own.Mover
+	size := e.bytes
 	manifestKey := d.manifestKey()
 	var progress store.Progress
 	if set.Kind != chain.Log && size > 0 {
 		progress = func(done int64) {
 			d.post(func() {
 				if percent := int(100 * done / size); percent != e.percent {
-					e.percent, d.changed = percent, true
+					e.percent = percent
+					d.changed = true
 				}
 			})
 		}
@@ -221,7 +229,8 @@ func (d *duty) upload(e *entry) {
 	d.spawn(math.MaxInt64, func(ctx context.Context) func() {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
-		stall, reached := time.AfterFunc(longestStall, cancel), int64(0)
+		stall := time.AfterFunc(longestStall, cancel)
+		reached := int64(0)
 		defer stall.Stop()
 		defer context.AfterFunc(wanted, cancel)()
 		certified := certify(ctx) // before the manifest; a failure holds up no backup
@@ -237,7 +246,9 @@ func (d *duty) upload(e *entry) {
 		}
 		return func() {
 			certified()
-			if e.set, e.busy = set, false; set.Kind == chain.Log {
+			e.set = set
+			e.busy = false
+			if set.Kind == chain.Log {
 				d.uploads--
 			}
 			d.uploaded(e, err)

@@ -53,7 +53,8 @@ func TestUpload_LastsAsLongAsItAdvances(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := &crawling{stalls: stalls}
 			inWorld(t, setup{front: c}, func(w *world) {
-				c.Store, w.policy.LogIntervalSeconds = w.store, 3600
+				c.Store = w.store
+				w.policy.LogIntervalSeconds = 3600
 				w.create("orders")
 				w.begin()
 				time.Sleep(73 * time.Hour)

@@ -27,7 +27,9 @@ func (w *world) expand(limit string) (free int64) {
 	for _, n := range w.nodes {
 		used, size := n.files.Space()
 		claim, q := &corev1.PersistentVolumeClaim{}, corev1.ResourceList{corev1.ResourceStorage: *resource.NewQuantity(size, resource.BinarySI)}
-		claim.Spec.Resources.Requests, claim.Status.Capacity, free = q, q, min(free, size-used)
+		claim.Spec.Resources.Requests = q
+		claim.Status.Capacity = q
+		free = min(free, size-used)
 		volumes = append(volumes, disks.Volume{
 			Spec: spec, Claim: claim, Needed: n.summary().NeededSizes["data"], Use: &ag.VolumeUse{TotalBytes: size, UsedBytes: used, AvailableBytes: size - used},
 		})

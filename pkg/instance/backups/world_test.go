@@ -103,8 +103,10 @@ func inWorld(t *testing.T, s setup, scenario func(w *world)) {
 		}
 		w.credentials.For = w.policy.Store
 		for i := range max(1, s.replicas) {
-			n, c := &node{w: w, name: fmt.Sprint("ag1-", i), dir: t.TempDir(), stop: func() {}}, s.engine
-			c.ServerName, c.Seed = n.name, uint64(i+1)
+			n := &node{w: w, name: fmt.Sprint("ag1-", i), dir: t.TempDir(), stop: func() {}}
+			c := s.engine
+			c.ServerName = n.name
+			c.Seed = uint64(i + 1)
 			n.host = w.net.start(c)
 			n.free.Store(50 << 30)
 			w.nodes = append(w.nodes, n)
@@ -136,9 +138,11 @@ func (w *world) end() {
 }
 
 func (w *world) createGroup() {
-	kind, mode := "EXTERNAL", "EXTERNAL"
+	kind := "EXTERNAL"
+	mode := "EXTERNAL"
 	if w.noLease {
-		kind, mode = "NONE", "MANUAL"
+		kind = "NONE"
+		mode = "MANUAL"
 	}
 	var replicas []string
 	for _, n := range w.nodes {
@@ -213,7 +217,8 @@ func (n *node) start() {
 	s, _ := instancetest.NewServer(w.t, n.dir)
 	s.Identity.Pod, s.Run.Nonce, s.Config.Replicas = n.name, fmt.Sprint(n.name, "/", n.runs), s.Config.Replicas[:w.replicas]
 	s.Config.Contained = w.contained
-	s.Omit, s.Peers = ag.OmitRules(w.omit...), peers{w: w}
+	s.Omit = ag.OmitRules(w.omit...)
+	s.Peers = peers{w: w}
 	if w.replicas == 0 {
 		s.Config.Group = ""
 	}
@@ -239,7 +244,10 @@ func (n *node) start() {
 	if n.prepare != nil {
 		n.prepare(k)
 	}
-	w.change(func() { n.server, n.Scheduler = s, k })
+	w.change(func() {
+		n.server = s
+		n.Scheduler = k
+	})
 	n.seeRole()
 	ctx, cancel := context.WithCancel(context.Background())
 	var loops sync.WaitGroup
@@ -259,7 +267,8 @@ func (n *node) start() {
 
 func (n *node) dial(_ context.Context, user, password string) (mssql.Conn, error) {
 	if user == "kubectl_mssql" { // the controller would have created it
-		user, password = "sa", saPassword
+		user = "sa"
+		password = saPassword
 	}
 	c, err := n.login(user, password)
 	if err != nil {
@@ -320,7 +329,9 @@ func (n *node) leaseState(s *local.Server, started lease.Instant) lease.State {
 	}
 	state.Record = new(w.record)
 	if w.record.LastPrimary == n.name {
-		state.GrantedEpoch, state.GrantedAt, state.ProvenUntil = w.record.Epoch, now, now+time.Minute
+		state.GrantedEpoch = w.record.Epoch
+		state.GrantedAt = now
+		state.ProvenUntil = now + time.Minute
 		state.Proof = lease.Proof{Valid: true, Sent: now, Epoch: w.record.Epoch, Failsafe: w.failsafe}
 		if w.unproven {
 			state.Proof.Sent -= time.Minute
@@ -386,7 +397,8 @@ func (w *world) failOver(to *node, epochs int64, forced bool) {
 		epoch := w.record.Epoch + epochs
 		w.record = ag.Authority{Epoch: epoch, LastPrimary: to.name, Notes: &ag.Notes{Term: ag.Term{Epoch: epoch, Forced: forced}}}
 		s := &w.record.Notes.Succession
-		if *s = (ag.Succession{Epoch: epoch, Starts: []ag.TermStart{start}}); w.noted != nil {
+		*s = (ag.Succession{Epoch: epoch, Starts: []ag.TermStart{start}})
+		if w.noted != nil {
 			w.noted(s)
 		}
 	})

@@ -159,8 +159,12 @@ func (t Timing) AG() ag.Timing {
 // ForGroup returns the configuration for the replicas of a group. memoryLimitMB is derived from the pod's memory limit.
 func ForGroup(g *v1alpha1.SQLServerAvailabilityGroup, memoryLimitMB int64) Config {
 	c := configForServer(&g.Spec.ServerSpec, memoryLimitMB)
-	c.Kind, c.Namespace, c.Name, c.UID = KindAvailabilityGroup, g.Namespace, g.Name, string(g.UID)
-	c.Group, c.Contained = g.TSQLName(), g.Spec.Contained
+	c.Kind = KindAvailabilityGroup
+	c.Namespace = g.Namespace
+	c.Name = g.Name
+	c.UID = string(g.UID)
+	c.Group = g.TSQLName()
+	c.Contained = g.Spec.Contained
 	c.External = g.Spec.ClusterType != v1alpha1.ClusterTypeNone
 	if c.External {
 		c.Lease = v1alpha1.LeaseName(g.Name)
@@ -186,7 +190,8 @@ func ForGroup(g *v1alpha1.SQLServerAvailabilityGroup, memoryLimitMB int64) Confi
 		RelaxAfter: seconds(g.Spec.RelaxAfterSeconds),
 	}
 	if k := g.Spec.RequiredSynchronizedSecondariesToCommit; k != nil {
-		c.Commit.K, c.Commit.Required = *k, true
+		c.Commit.K = *k
+		c.Commit.Required = true
 	}
 	c.IgnoredDatabases, c.Encryption = g.Spec.IgnoredDatabases, EncryptionOf(server.Of(g))
 	if o := g.Spec.ServerObjects; o != nil {
@@ -199,7 +204,10 @@ func ForGroup(g *v1alpha1.SQLServerAvailabilityGroup, memoryLimitMB int64) Confi
 // ForInstance returns the configuration for a standalone instance.
 func ForInstance(i *v1alpha1.SQLServerInstance, memoryLimitMB int64) Config {
 	c := configForServer(&i.Spec.ServerSpec, memoryLimitMB)
-	c.Kind, c.Namespace, c.Name, c.UID = KindInstance, i.Namespace, i.Name, string(i.UID)
+	c.Kind = KindInstance
+	c.Namespace = i.Namespace
+	c.Name = i.Name
+	c.UID = string(i.UID)
 	c.Commit.K, c.RestoreTest, c.Moves = -1, i.IsRestoreTest(), i.Spec.NodeLoss.Moves()
 	c.Encryption = EncryptionOf(server.Of(i))
 	c.fill()

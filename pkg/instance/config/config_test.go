@@ -17,9 +17,13 @@ import (
 
 func sampleGroup() *v1alpha1.SQLServerAvailabilityGroup {
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
-	g.Namespace, g.Name, g.UID = "prod", "ag1", "uid-1"
-	g.Spec.AcceptEula, g.Spec.Edition = "Y", "Developer"
-	g.Spec.Port, g.Spec.EndpointPort = 1433, 5022
+	g.Namespace = "prod"
+	g.Name = "ag1"
+	g.UID = "uid-1"
+	g.Spec.AcceptEula = "Y"
+	g.Spec.Edition = "Developer"
+	g.Spec.Port = 1433
+	g.Spec.EndpointPort = 5022
 	g.Spec.TerminationGracePeriodSeconds = 45
 	g.Spec.Replicas = []v1alpha1.AGReplicaSpec{
 		{}, {AvailabilityMode: v1alpha1.AsynchronousCommit, FailoverMode: v1alpha1.FailoverManual},

@@ -12,7 +12,8 @@ import (
 // EncryptionOf returns the policy for encryption, or nil. A server that is being restored has none yet, because its certificates
 // come with the restore.
 func EncryptionOf(v server.View) *ag.EncryptionPolicy {
-	spec, status := v.ServerSpec(), cmp.Or(v.Status().Encryption, &v1alpha1.EncryptionStatus{})
+	spec := v.ServerSpec()
+	status := cmp.Or(v.Status().Encryption, &v1alpha1.EncryptionStatus{})
 	if !spec.Encrypts() || v.Restoring() {
 		return nil
 	}

@@ -11,7 +11,8 @@ import (
 
 func TestReloader_ParsesEachTextOnce(t *testing.T) {
 	t.Parallel()
-	path, r := filepath.Join(t.TempDir(), "instance.json"), &config.Reloader{}
+	path := filepath.Join(t.TempDir(), "instance.json")
+	r := &config.Reloader{}
 	load := func(text string) (config.Config, error) {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
@@ -20,8 +21,12 @@ func TestReloader_ParsesEachTextOnce(t *testing.T) {
 	}
 	for _, replicas := range []int{2, 3} {
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
-		g.Namespace, g.Name, g.UID = "prod", "ag1", "uid-1"
-		g.Spec.AcceptEula, g.Spec.Edition, g.Spec.Replicas = "Y", "Developer", make([]v1alpha1.AGReplicaSpec, replicas)
+		g.Namespace = "prod"
+		g.Name = "ag1"
+		g.UID = "uid-1"
+		g.Spec.AcceptEula = "Y"
+		g.Spec.Edition = "Developer"
+		g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, replicas)
 		text, err := config.ForGroup(g, 0).Encode()
 		if err != nil {
 			t.Fatal(err)

@@ -27,7 +27,8 @@ func OptionKey(name string) string {
 func UsableOptions(settings map[string]int32) (usable map[string]int64, leftOut []string) {
 	usable = map[string]int64{}
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
-		key, value := OptionKey(name), settings[name]
+		key := OptionKey(name)
+		value := settings[name]
 		why := refuseOption(key, value)
 		for other, v := range settings {
 			if v != value && OptionKey(other) == key {

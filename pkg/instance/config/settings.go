@@ -19,7 +19,8 @@ const (
 // It leaves out settings that would stop the server or lock the operator out.
 func UsableSettings(conf map[string]string) (usable map[string]string, leftOut []string) {
 	for _, key := range slices.Sorted(maps.Keys(conf)) {
-		value, lower := conf[key], strings.ToLower(key)
+		value := conf[key]
+		lower := strings.ToLower(key)
 		err := validateSetting(key, value)
 		if _, twice := conf[lower]; err == nil && twice && lower != key {
 			err = fmt.Errorf("mssqlConf: %q is also set in lowercase", key)

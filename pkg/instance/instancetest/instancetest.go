@@ -25,9 +25,13 @@ import (
 func NewServer(t testing.TB, dir string) (*local.Server, volume.Files) {
 	t.Helper()
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
-	g.Namespace, g.Name, g.UID = "prod", "ag1", "uid-1"
-	g.Spec.AcceptEula, g.Spec.Edition = "Y", "Developer"
-	g.Spec.Port, g.Spec.EndpointPort = 1433, 5022
+	g.Namespace = "prod"
+	g.Name = "ag1"
+	g.UID = "uid-1"
+	g.Spec.AcceptEula = "Y"
+	g.Spec.Edition = "Developer"
+	g.Spec.Port = 1433
+	g.Spec.EndpointPort = 5022
 	g.Spec.TerminationGracePeriodSeconds = 45
 	g.Spec.Replicas = slices.Repeat([]v1alpha1.AGReplicaSpec{{AvailabilityMode: v1alpha1.SynchronousCommit}}, 3)
 	g.Spec.MSSQLConf = map[string]string{"sqlagent.enabled": "true"}
@@ -47,7 +51,10 @@ func NewServer(t testing.TB, dir string) (*local.Server, volume.Files) {
 	s := local.NewServer(o, cfg, config.Identity{Pod: "ag1-0", UID: "pod-0"}, files, log)
 	s.Run, s.Clock = ag.Run{Replica: "ag1-0", PodUID: "pod-0", Nonce: "nonce-0", BootID: "boot-0"}, &Clock{start: time.Now()} //nolint:forbidigo // the virtual time of the test
 	s.View.Reset(nil)
-	s.View.Update(func(v *local.View) { v.Phase, v.Accepted = local.PhaseRunning, true })
+	s.View.Update(func(v *local.View) {
+		v.Phase = local.PhaseRunning
+		v.Accepted = true
+	})
 	return s, files
 }
 

@@ -32,7 +32,8 @@ func (s *certificateSeen) give(path string) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.given, s.shown = given, nil
+	s.given = given
+	s.shown = nil
 	s.expiry = time.Time{}
 	if cert, err := x509.ParseCertificate(given); err == nil {
 		s.expiry = cert.NotAfter

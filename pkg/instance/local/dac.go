@@ -102,7 +102,8 @@ func (a *dacConn) dial(ctx context.Context, srv *Server) mssql.Conn {
 	if err != nil {
 		return nil
 	}
-	if a.open = true; a.since == 0 {
+	a.open = true
+	if a.since == 0 {
 		a.since = now
 		srv.Log.Warn("SQL Server takes no login of the instance manager on its port, perhaps because no worker threads are free or a logon trigger refuses it: the write lease is renewed over its administrator connection until it does")
 	}

@@ -120,7 +120,8 @@ func (s *Session) ReadDatabases(ctx context.Context, local *State) error {
 			"the server returned %d result sets instead of %d", len(results), tsql.ManagerDatabasesSets)}
 	}
 	local.enterDatabases(results[0], results[1])
-	local.AskedAt, local.Lag.AskedAt = at, at
+	local.AskedAt = at
+	local.Lag.AskedAt = at
 	if took := s.srv.Clock.Now().Mono - at; took >= slowReading {
 		local.Slow = took
 	}
@@ -189,7 +190,9 @@ func (r *DatabaseReader) Close() {
 // are SYNCHRONIZED.
 func (s *State) enterDatabases(replicas, copies mssql.Result) {
 	s.Databases = Databases{}
-	connected, behind, seen := map[string]bool{}, map[string]bool{}, map[string]bool{}
+	connected := map[string]bool{}
+	behind := map[string]bool{}
+	seen := map[string]bool{}
 	for _, row := range replicas.All() {
 		connected[strings.ToLower(row.Text("replica_server_name"))] = row.Bool("connected_state")
 	}

@@ -98,7 +98,8 @@ func (srv *Server) DialFor(database string) func(context.Context) (mssql.Conn, e
 		if err == nil && (row == nil || !row.Bool(tsql.DatabaseGrouped)) {
 			return c, nil
 		}
-		if _ = c.Close(); err != nil {
+		_ = c.Close()
+		if err != nil {
 			return nil, err
 		}
 		return srv.DialInside(ctx)

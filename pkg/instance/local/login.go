@@ -78,7 +78,9 @@ func (srv *Server) EnterLogin(ctx context.Context, err error) {
 			v.ShutOutAt = now
 		}
 		if err == nil {
-			v.Accepted, v.AcceptedAt, v.refused = true, now, false
+			v.Accepted = true
+			v.AcceptedAt = now
+			v.refused = false
 			if v.Phase == PhaseStarting {
 				v.Phase = PhaseRunning
 			}
@@ -269,7 +271,8 @@ func (srv *Server) checkName(ctx context.Context, c mssql.Conn, mayChange bool) 
 		return errors.New("read the server's name: the server did not report it")
 	}
 	row := results[0].Row(0)
-	name, registered := row.Text("server_name"), row.Text("registered_name")
+	name := row.Text("server_name")
+	registered := row.Text("registered_name")
 	switch {
 	case strings.EqualFold(name, want):
 		return nil

@@ -50,7 +50,10 @@ func withChecks(t *testing.T, version string, test func(*testing.T, *checkedServ
 			s.newest = &cuttable{Conn: c}
 			return s.newest, nil
 		}
-		s.View.Update(func(v *View) { v.Product, v.LocalKnown = &ag.Product{Version: version}, true })
+		s.View.Update(func(v *View) {
+			v.Product = &ag.Product{Version: version}
+			v.LocalKnown = true
+		})
 		s.logins(LoginInterval)
 		test(t, s)
 	})

@@ -63,10 +63,12 @@ func TestOwnLogin_GivesSAThePasswordOfAChangedSecret(t *testing.T) {
 	}{
 		"renamed and disabled, while the manager was away": {change: func(t *testing.T, _ *loginServer, m *Server) { write(t, m.Options.SAPasswordFile, "Sa-2-password") }, want: "Sa-2-password"},
 		"the resource was created again": {change: func(_ *testing.T, s *loginServer, m *Server) {
-			s.passwords["boss"], m.Config.UID = "other", "uid-2"
+			s.passwords["boss"] = "other"
+			m.Config.UID = "uid-2"
 		}, want: "Sa-1-password"},
 		"set by a person already, with a history": {change: func(t *testing.T, s *loginServer, m *Server) {
-			s.passwords["boss"], s.history = "Sa-2-password", true
+			s.passwords["boss"] = "Sa-2-password"
+			s.history = true
 			write(t, m.Options.SAPasswordFile, "Sa-2-password")
 		}, want: "Sa-2-password"},
 		"the same Secret": {change: func(_ *testing.T, s *loginServer, _ *Server) { s.passwords["boss"] = "of a person" }, want: "of a person"},
@@ -102,13 +104,17 @@ func TestOwnLogin_OnlyThePrimaryFollowsTheSecretOfSA(t *testing.T) {
 	mustCheck(t, m)
 	if err := m.Objects.Update(func(o *volume.Objects) {
 		o.BelongTo(m.Config.UID)
-		o.Logins.Begun, o.Logins.Complete = true, true
+		o.Logins.Begun = true
+		o.Logins.Complete = true
 	}); err != nil {
 		t.Fatal(err)
 	}
 	write(t, m.Options.SAPasswordFile, "Sa-2-password")
 	for _, role := range []ag.Role{ag.RoleResolving, ag.RoleSecondary, ag.RolePrimary} {
-		m.View.Update(func(v *View) { v.LocalKnown, v.Local.Role = true, role })
+		m.View.Update(func(v *View) {
+			v.LocalKnown = true
+			v.Local.Role = role
+		})
 		mustCheck(t, m)
 		want := "Sa-1-password"
 		if role == ag.RolePrimary {

@@ -42,7 +42,8 @@ type loginServer struct {
 
 // rename is ALTER LOGIN … WITH NAME, by a person.
 func (s *loginServer) rename(old, name string) {
-	s.passwords[name], s.sa = s.passwords[old], name
+	s.passwords[name] = s.passwords[old]
+	s.sa = name
 	delete(s.passwords, old)
 }
 
@@ -116,7 +117,8 @@ func newLoginBenchIn(t *testing.T, s *loginServer, dir string) *Server {
 	}
 	o := config.Options{DataDir: dir, OperatorPasswordFile: dir + "/operator", SAPasswordFile: dir + "/sa"}
 	m := NewServer(o, cfg, config.Identity{Pod: "ag1-0"}, files, log)
-	m.Clock, m.Dial = testClock{time.Now()}, s.dial
+	m.Clock = testClock{time.Now()}
+	m.Dial = s.dial
 	m.BeginStart(nil, "")
 	write(t, o.OperatorPasswordFile, "Op-1-password")
 	write(t, o.SAPasswordFile, "Sa-1-password")
@@ -165,7 +167,8 @@ func TestLogin_IsMadeAtTheFirstStartAndFollowsItsSecret(t *testing.T) {
 func TestLogin_LeavesAPasswordThatWorks(t *testing.T) {
 	t.Parallel()
 	s := firstStart()
-	s.passwords[OperatorLogin], s.history = "Op-1-password", true
+	s.passwords[OperatorLogin] = "Op-1-password"
+	s.history = true
 	if err := newLoginBench(t, s).checkLogin(context.Background(), "t"); err != nil {
 		t.Error(err)
 	}
@@ -220,7 +223,11 @@ func TestLogin_SaysWhatDoesNotWork(t *testing.T) {
 	}{
 		{name: "a server that is not up yet", change: func(s *loginServer) { s.down = true }, want: "connection refused"},
 		{name: "neither password is the server's", change: func(s *loginServer) { s.passwords = map[string]string{} }, want: "neither sa nor kubectl_mssql can log in"},
-		{name: "a volume of another replica", change: func(s *loginServer) { s.name, s.registered, s.groups = "ag1-2", "ag1-2", 1 }, want: "belongs to another replica"},
+		{name: "a volume of another replica", change: func(s *loginServer) {
+			s.name = "ag1-2"
+			s.registered = "ag1-2"
+			s.groups = 1
+		}, want: "belongs to another replica"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -241,7 +248,8 @@ func TestLogin_SaysWhatDoesNotWork(t *testing.T) {
 func TestServerName_IsCorrectedByOneRestart(t *testing.T) {
 	t.Parallel()
 	s := firstStart()
-	s.name, s.registered = "old-host", "old-host"
+	s.name = "old-host"
+	s.registered = "old-host"
 	m := newLoginBench(t, s)
 	ctx := context.Background()
 	for range 3 { // it asks once, and waits

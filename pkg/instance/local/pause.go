@@ -8,7 +8,10 @@ import (
 )
 
 // AlignPauses lets all pauses from now on end at multiples of their length. Call it before any loop starts.
-func (srv *Server) AlignPauses() { srv.origin, srv.aligned = srv.Clock.Now().Mono, true }
+func (srv *Server) AlignPauses() {
+	srv.origin = srv.Clock.Now().Mono
+	srv.aligned = true
+}
 
 // Until returns the length of a pause of at most d between two rounds of a loop. Waking the process costs more than most
 // rounds, so after [Server.AlignPauses] the loops wake together.

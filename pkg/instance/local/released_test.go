@@ -22,7 +22,8 @@ func TestReleased_MaxServerMemoryStillFollowsTheLimit(t *testing.T) {
 	released.CheckSince(t, "0.3.0", "max-server-memory", func(t *testing.T, r *released.Release) {
 		for _, name := range r.Glob("volume/*/max-server-memory") {
 			srv := &Server{Log: slog.New(slog.DiscardHandler)}
-			srv.Options.DataDir, srv.Config.MSSQLConf = t.TempDir(), map[string]string{"memory.memorylimitmb": "8192"}
+			srv.Options.DataDir = t.TempDir()
+			srv.Config.MSSQLConf = map[string]string{"memory.memorylimitmb": "8192"}
 			file := filepath.Join(srv.Options.StateDir(), filepath.Base(name))
 			set, err := strconv.ParseInt(r.Lines(name)[0], 10, 64)
 			answer := mssqltest.Answer{Results: []mssql.Result{mssqltest.Table([]string{tsql.MaxServerMemoryColumn}, []any{set})}}

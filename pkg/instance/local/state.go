@@ -108,7 +108,8 @@ func (s *State) readGroup(row mssql.Row) {
 		s.LeaseOff = true
 		return
 	}
-	s.LeaseKnown, s.LeaseTicks = true, ticks
+	s.LeaseKnown = true
+	s.LeaseTicks = ticks
 }
 
 func (s *State) readReplicas(r mssql.Result) {

@@ -152,13 +152,15 @@ func (v *View) Saw(s State) {
 	defer v.Read.Signal()
 	v.Update(func(v *View) {
 		if s.Role == ag.RolePrimary && v.LastRole != ag.RolePrimary && v.LastRole != ag.RoleUnknown {
-			v.PrimaryAt, v.PrimaryKnown = s.Received, true
+			v.PrimaryAt = s.Received
+			v.PrimaryKnown = true
 		}
 		switch {
 		case s.Role == ag.RolePrimary:
 			v.LostKnown = false
 		case v.LastRole == ag.RolePrimary:
-			v.LostAt, v.LostKnown = s.Received, true
+			v.LostAt = s.Received
+			v.LostKnown = true
 		}
 		if s.Role != ag.RolePrimary {
 			v.PrimaryKnown = false
@@ -166,7 +168,9 @@ func (v *View) Saw(s State) {
 		if s.Role == v.LastRole {
 			s.Databases = v.Local.Databases // keep the last reading, unless the role has changed
 		}
-		v.Local, v.LocalKnown, v.LocalProblem = s, true, ""
+		v.Local = s
+		v.LocalKnown = true
+		v.LocalProblem = ""
 		v.LastRole = s.Role
 		if !s.LeaseOff {
 			v.NoWriteLease = false // only Msg 47116 proves there is none; on a new primary it may begin with the first renewal
@@ -189,27 +193,45 @@ func (v *View) refusedFor(now time.Duration) time.Duration {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if !v.refused {
-		v.refused, v.refusedAt = true, now
+		v.refused = true
+		v.refusedAt = now
 	}
 	return now - v.refusedAt
 }
 
 // Missed records that the local server did not respond.
 func (v *View) Missed(why string) {
-	v.Update(func(v *View) { v.LocalKnown, v.LocalProblem = false, why })
+	v.Update(func(v *View) {
+		v.LocalKnown = false
+		v.LocalProblem = why
+	})
 }
 
 // Reset discards what the previous sqlservr process reported, and sets the phase to starting.
 func (v *View) Reset(problems []string) {
 	v.Update(func(v *View) {
 		v.Problems = problems
-		v.Phase, v.Alive = PhaseStarting, true
-		v.Accepted, v.LoginProblem, v.refused, v.OwnLoginProblem = false, "the server is starting", false, ""
-		v.LocalKnown, v.LocalProblem, v.LastRole, v.PrimaryKnown = false, "the server is starting", ag.RoleUnknown, false
+		v.Phase = PhaseStarting
+		v.Alive = true
+		v.Accepted = false
+		v.LoginProblem = "the server is starting"
+		v.refused = false
+		v.OwnLoginProblem = ""
+		v.LocalKnown = false
+		v.LocalProblem = "the server is starting"
+		v.LastRole = ag.RoleUnknown
+		v.PrimaryKnown = false
 		v.LostKnown = false
-		v.NoWriteLease, v.DiagnosticsKnown, v.Diagnostics = false, false, ag.Diagnostics{}
+		v.NoWriteLease = false
+		v.DiagnosticsKnown = false
+		v.Diagnostics = ag.Diagnostics{}
 		v.Backlog = nil
-		v.CommitPending, v.Copies, v.CopiesProblem, v.Removed, v.UnsavedLogs, v.NotJoined = false, Copies{}, "", nil, nil, nil
+		v.CommitPending = false
+		v.Copies = Copies{}
+		v.CopiesProblem = ""
+		v.Removed = nil
+		v.UnsavedLogs = nil
+		v.NotJoined = nil
 	})
 }
 

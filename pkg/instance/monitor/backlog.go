@@ -43,7 +43,10 @@ func (m *Monitor) refreshBacklog(ctx context.Context, s *local.Session, copies [
 	if primary {
 		b.Open = read.open()
 	}
-	m.View.Update(func(v *local.View) { v.Backlog, v.BacklogAt = b, now })
+	m.View.Update(func(v *local.View) {
+		v.Backlog = b
+		v.BacklogAt = now
+	})
 }
 
 func recovers(c managerapi.Copy) bool {
@@ -60,9 +63,11 @@ func readBacklog(ctx context.Context, s *local.Session, reverting bool) (out bac
 	if err != nil {
 		return out, err
 	}
-	batch, sets := tsql.Backlog(), tsql.BacklogSets
+	batch := tsql.Backlog()
+	sets := tsql.BacklogSets
 	if reverting {
-		batch, sets = batch+"\n"+tsql.Reverting(), sets+1
+		batch = batch + "\n" + tsql.Reverting()
+		sets = sets + 1
 	}
 	results, err := c.Query(ctx, batch)
 	if err != nil {
@@ -83,7 +88,8 @@ func (b backlogRows) open() *ag.OpenTransactions {
 	for _, row := range b.transactions {
 		o.OldestSeconds = max(o.OldestSeconds, row.Int("oldest_seconds"))
 		if n := row.Int("log_bytes"); n > o.LogBytes {
-			o.Database, o.LogBytes = row.Text("name"), n
+			o.Database = row.Text("name")
+			o.LogBytes = n
 		}
 	}
 	return &o
@@ -115,7 +121,8 @@ func (b backlogRows) positions(copies []managerapi.Copy) (out []position) {
 				p.kind = ag.WorkRollingBack
 			}
 		case recovers(c):
-			p.kind, p.redoQueue = ag.WorkRecovering, c.RedoQueue
+			p.kind = ag.WorkRecovering
+			p.redoQueue = c.RedoQueue
 		}
 		out = append(out, p)
 	}

@@ -33,34 +33,50 @@ func TestProbes_EachStateOfAServer(t *testing.T) {
 		{name: "a secondary", v: with(func(v *local.Facts) { v.Local.Role = ag.RoleSecondary }), startup: "", live: "", ready: ""},
 		{name: "a resolving replica", v: with(func(v *local.Facts) { v.Local.Role = ag.RoleResolving }), startup: "", live: "", ready: ""},
 		{name: "a primary with a suspect database", v: with(func(v *local.Facts) {
-			v.Local.Role, v.Local.Sick = ag.RolePrimary, []string{"db: SUSPECT"}
+			v.Local.Role = ag.RolePrimary
+			v.Local.Sick = []string{"db: SUSPECT"}
 		}), startup: "", live: "", ready: "db: SUSPECT"},
 		{name: "a primary with a suspect database and a healthy one", v: with(func(v *local.Facts) {
-			v.Local.Role, v.Local.Sick, v.Local.Count = ag.RolePrimary, []string{"db: SUSPECT"}, 2
+			v.Local.Role = ag.RolePrimary
+			v.Local.Sick = []string{"db: SUSPECT"}
+			v.Local.Count = 2
 		}), startup: "", live: "", ready: ""},
 		{name: "a primary that still starts its databases", v: with(func(v *local.Facts) {
-			v.Local.Role, v.Local.Starting = ag.RolePrimary, []string{"db: RECOVERY_PENDING"}
-			v.PrimaryKnown, v.PrimaryAt = true, now-time.Minute
+			v.Local.Role = ag.RolePrimary
+			v.Local.Starting = []string{"db: RECOVERY_PENDING"}
+			v.PrimaryKnown = true
+			v.PrimaryAt = now - time.Minute
 		}), startup: "", live: "", ready: ""},
 		{name: "a primary whose databases do not start", v: with(func(v *local.Facts) {
-			v.Local.Role, v.Local.Starting = ag.RolePrimary, []string{"db: RECOVERY_PENDING"}
-			v.PrimaryKnown, v.PrimaryAt = true, now-startPatience
+			v.Local.Role = ag.RolePrimary
+			v.Local.Starting = []string{"db: RECOVERY_PENDING"}
+			v.PrimaryKnown = true
+			v.PrimaryAt = now - startPatience
 		}), startup: "", live: "", ready: "db: RECOVERY_PENDING"},
 		{name: "a secondary with a suspect database", v: with(func(v *local.Facts) {
-			v.Local.Role, v.Local.Sick = ag.RoleSecondary, []string{"db: SUSPECT"}
+			v.Local.Role = ag.RoleSecondary
+			v.Local.Sick = []string{"db: SUSPECT"}
 		}), startup: "", live: "", ready: ""},
 		{name: "a primary whose database was suspect long ago", v: with(func(v *local.Facts) {
-			v.Local.Role, v.Local.Sick, v.Local.AskedAt = ag.RolePrimary, []string{"db: SUSPECT"}, now-local.DatabasesAge-1
+			v.Local.Role = ag.RolePrimary
+			v.Local.Sick = []string{"db: SUSPECT"}
+			v.Local.AskedAt = now - local.DatabasesAge - 1
 		}), startup: "", live: "", ready: ""},
 		{name: "one missed login", v: with(func(v *local.Facts) {
 			v.AcceptedAt = now - local.LoginInterval - local.LoginTimeout
 			v.LoginProblem = "time-out"
 		}), startup: "", live: "", ready: ""},
-		{name: "a logon trigger that refuses only the manager", v: with(func(v *local.Facts) { v.AcceptedAt, v.ShutOutAt = now-time.Minute, now-time.Second }), startup: "", live: "", ready: ""},
+		{name: "a logon trigger that refuses only the manager", v: with(func(v *local.Facts) {
+			v.AcceptedAt = now - time.Minute
+			v.ShutOutAt = now - time.Second
+		}), startup: "", live: "", ready: ""},
 		{name: "logins that do not work any more", v: with(func(v *local.Facts) { v.AcceptedAt = now - time.Minute; v.LoginProblem = "time-out" }), startup: "", live: "", ready: "no login has succeeded for 1m0s: time-out"},
 		{name: "a primary that hands over", v: with(func(v *local.Facts) { v.Phase = local.PhaseHandover }), startup: "", live: "", ready: ""},
 		{name: "a stopping server", v: with(func(v *local.Facts) { v.Phase = local.PhaseStopping }), startup: "", live: "", ready: "stopping"},
-		{name: "a server that is gone", v: with(func(v *local.Facts) { v.Phase, v.Alive = local.PhaseStopped, false }), startup: "stopped", live: "not running", ready: "stopped"},
+		{name: "a server that is gone", v: with(func(v *local.Facts) {
+			v.Phase = local.PhaseStopped
+			v.Alive = false
+		}), startup: "stopped", live: "not running", ready: "stopped"},
 		{name: "a fenced replica", v: local.Facts{Phase: local.PhaseFenced, LoginProblem: "this replica is fenced"}, startup: "", live: "", ready: "fenced"},
 	}
 	for _, tt := range tests {
@@ -89,7 +105,10 @@ func TestReleased_ASuspectDatabase(t *testing.T) {
 	t.Parallel()
 	released.Check(t, "probes", func(_ *testing.T, r *released.Release) {
 		v := local.Facts{Phase: local.PhaseRunning, Alive: true, Accepted: true, AcceptedAt: time.Hour, LocalKnown: true}
-		v.Local.AskedAt, v.Local.Role, v.Local.Sick, v.Local.Count = time.Hour, ag.RolePrimary, []string{"db: SUSPECT"}, 2
+		v.Local.AskedAt = time.Hour
+		v.Local.Role = ag.RolePrimary
+		v.Local.Sick = []string{"db: SUSPECT"}
+		v.Local.Count = 2
 		if Ready(v, time.Hour) == nil {
 			r.Broken("one SUSPECT database makes the primary not ready", "it stays ready")
 		}

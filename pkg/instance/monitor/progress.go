@@ -55,11 +55,13 @@ func (all *progress) next(readings []position, now time.Duration) (out []ag.Work
 			continue
 		}
 		w := ag.Work{Database: p.database, Kind: cmp.Or(p.kind, ag.WorkRollingBack), Advancing: now < c.until}
-		gained, left := p.done-c.first.done, 1-p.done
+		gained := p.done - c.first.done
+		left := 1 - p.done
 		if p.done >= 0 {
 			w.Percent = ptr.To(int(100 * p.done))
 		} else if p.redoQueue != nil && c.first.redoQueue != nil {
-			gained, left = float64(*c.first.redoQueue-*p.redoQueue), float64(*p.redoQueue)
+			gained = float64(*c.first.redoQueue - *p.redoQueue)
+			left = float64(*p.redoQueue)
 		}
 		if w.Advancing && gained > 0 && left > 0 {
 			w.LeftSeconds = ptr.To(max(1, int64(left/gained*(now-c.began).Seconds())))

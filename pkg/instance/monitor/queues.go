@@ -77,7 +77,10 @@ func (m *Monitor) refreshCopies(ctx context.Context, s *local.Session, limit tim
 		}
 		return limit
 	}
-	m.View.Update(func(v *local.View) { v.Copies, v.CopiesProblem = seen, "" })
+	m.View.Update(func(v *local.View) {
+		v.Copies = seen
+		v.CopiesProblem = ""
+	})
 	m.refreshBacklog(ctx, s, seen.Copies, v.Local.Role == ag.RolePrimary)
 	return limit
 }

@@ -59,7 +59,9 @@ func (m *Monitor) report() managerapi.Report {
 		out.APISilenceSeconds = inSeconds(now - v.APIOK)
 	}
 	if v.LocalKnown {
-		out.Role, out.Sequence, out.Follows = v.Local.Role, v.Local.Sequence, v.Local.Primary
+		out.Role = v.Local.Role
+		out.Sequence = v.Local.Sequence
+		out.Follows = v.Local.Primary
 		out.CommitPendingSeconds = v.Local.Pending.Seconds()
 		if v.Local.Fresh(now) {
 			out.Unusable = append(out.Unusable, v.Local.Unusable()...)
@@ -78,7 +80,8 @@ func (m *Monitor) report() managerapi.Report {
 	case !c.Known || now-c.At > CopiesAge:
 		out.MeasureProblem = cmp.Or(v.CopiesProblem, cmp.Or(out.Problem, "the server was not checked yet"))
 	default:
-		out.MeasuredAgoSeconds, out.MeasureProblem = inSeconds(now-c.At), v.CopiesProblem
+		out.MeasuredAgoSeconds = inSeconds(now - c.At)
+		out.MeasureProblem = v.CopiesProblem
 		out.Copies = append(out.Copies, c.Copies...)
 		out.Seeding = append(out.Seeding, c.Seeding...)
 		if c.Endpoint {

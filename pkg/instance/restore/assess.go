@@ -80,7 +80,8 @@ func (r *Restorer) assess(ctx context.Context, c mssql.Conn, t ag.RestoreTask, b
 	case system:
 		return a.ofSystem(), nil
 	}
-	a.backups, a.Archive = backups, backups.source.Archive
+	a.backups = backups
+	a.Archive = backups.source.Archive
 	if backUpFirst && a.Backup == "" && t.Outcome != ag.RestoreCopy && backups.current() {
 		if runs, err := r.runs(ctx, live); err != nil {
 			return nil, err
@@ -181,7 +182,8 @@ func (a *assessment) choose(ctx context.Context, s backup.Source) {
 	if noWay && a.running != nil && a.running.name == s.Database && !a.backups.excluded() {
 		if start, ok := a.planBeforeNextLog(ctx, failure); ok && a.logExtends(start) && start.Until.Before(at) {
 			a.take(start)
-			a.LogFirst, a.Until = true, at
+			a.LogFirst = true
+			a.Until = at
 			return
 		}
 	}
@@ -209,7 +211,8 @@ func (a *assessment) choose(ctx context.Context, s backup.Source) {
 func (a *assessment) noWay(ctx context.Context, e *archive.PlanError) {
 	if e.Reason != chain.NoBackups || len(e.Problems) > 0 {
 		o := backup.Obstacle{Reason: backup.ObstacleTime, Message: e.Unreachable.Error(), Before: e.Before, After: e.After}
-		if o.RenamedTo = a.backups.renamedTo(ctx, e.At); o.RenamedTo != "" {
+		o.RenamedTo = a.backups.renamedTo(ctx, e.At)
+		if o.RenamedTo != "" {
 			o.Message += fmt.Sprintf("; %s was renamed to %s, and the time since its last backup before that is under the new name", a.Database, o.RenamedTo)
 		}
 		a.Obstacles = append(a.Obstacles, o)

@@ -58,7 +58,8 @@ func open(ctx context.Context, site *spool.Site, source backup.Source) (*stored,
 			return nil, err
 		}
 		all := append([]string{own.Policy.Archive}, own.Policy.EarlierArchives...)
-		if s.source.Archive = cmp.Or(source.Archive, all[0]); !slices.Contains(all, s.source.Archive) {
+		s.source.Archive = cmp.Or(source.Archive, all[0])
+		if !slices.Contains(all, s.source.Archive) {
 			return nil, &store.Error{
 				Reason: store.ReasonInvalid, Message: fmt.Sprintf("%.63q is not an archive of this server", source.Archive),
 				Remedy: "choose one of: " + strings.Join(all, ", "),
@@ -129,7 +130,8 @@ func (s *stored) renamedTo(ctx context.Context, at time.Time) (name string) {
 	all, _, _ := s.archive.Databases(ctx) // without them, a refusal only lacks this advice
 	for _, d := range all {
 		if d.Name == s.source.Database && d.First.Before(at) {
-			if name = ""; d.Last.Before(at) {
+			name = ""
+			if d.Last.Before(at) {
 				name = d.RenamedTo
 			}
 		}

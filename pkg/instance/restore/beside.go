@@ -82,7 +82,8 @@ func (r *Restorer) review(ctx context.Context, identity string, t *ag.DatabaseTa
 	}
 	if t != nil && !n.Released {
 		d, err := describe(ctx, c, t.Name) // the server's collation says whether the names are one
-		if beside = d != nil && d.name == n.Name; err != nil {
+		beside = d != nil && d.name == n.Name
+		if err != nil {
 			return true, err
 		}
 	}
@@ -90,7 +91,8 @@ func (r *Restorer) review(ctx context.Context, identity string, t *ag.DatabaseTa
 		if err := r.release(ctx, c, n); err != nil {
 			return true, err
 		}
-		n.Released, beside = true, false
+		n.Released = true
+		beside = false
 	}
 	if n.Name != was.Name || n.Released {
 		err = r.save(n)

@@ -128,7 +128,8 @@ func filesOf(steps []chain.Step) spool.Need {
 	var data, logs int64
 	for i := range steps {
 		s := &steps[i].Set
-		data, logs = max(data, max(s.DatabaseBytes, s.RawBytes)-s.LogBytes), max(logs, s.LogBytes)
+		data = max(data, max(s.DatabaseBytes, s.RawBytes)-s.LogBytes)
+		logs = max(logs, s.LogBytes)
 	}
 	return spool.Need{v1alpha1.VolumeData: data, v1alpha1.VolumeLog: logs}
 }

@@ -16,7 +16,9 @@ import (
 func TestCheck(t *testing.T) {
 	t.Parallel()
 	const gib = 1 << 30
-	version, certificate, space := backup.ObstacleVersion, backup.ObstacleCertificate, backup.ObstacleSpace
+	version := backup.ObstacleVersion
+	certificate := backup.ObstacleCertificate
+	space := backup.ObstacleSpace
 	const data, logs, backups = v1alpha1.VolumeData, v1alpha1.VolumeLog, v1alpha1.VolumeBackup
 	free := func(t *Target, kind v1alpha1.VolumeKind, bytes int64) {
 		t.Volumes[kind] = spool.Space{Total: 100 * gib, Free: bytes}
@@ -25,21 +27,39 @@ func TestCheck(t *testing.T) {
 		change func(*chain.Set, *Target)
 		want   []backup.ObstacleReason
 	}{
-		"all is well":                  {change: func(*chain.Set, *Target) {}, want: nil},
-		"an older backup":              {change: func(s *chain.Set, _ *Target) { s.Version = "15.0.1.1" }, want: nil},
-		"a later update":               {change: func(s *chain.Set, _ *Target) { s.Version = "16.0.9999.1" }, want: nil},
-		"a later version":              {change: func(s *chain.Set, _ *Target) { s.Version = "17.0.1.1" }, want: []backup.ObstacleReason{version}},
-		"a known certificate":          {change: func(s *chain.Set, _ *Target) { s.TDE = "AB" }, want: nil},
-		"TDE on Express":               {change: func(s *chain.Set, t *Target) { s.TDE, t.Edition = "ab", "Express Edition (64-bit)" }, want: []backup.ObstacleReason{version}},
-		"large on Express":             {change: func(s *chain.Set, t *Target) { s.DatabaseBytes, s.RawBytes, t.Edition = 0, 11*gib, "Express" }, want: []backup.ObstacleReason{version}},
-		"large files on Express":       {change: func(s *chain.Set, t *Target) { s.RawBytes, t.Edition = 3*gib, "Express" }, want: []backup.ObstacleReason{version}},
-		"a large log on Express":       {change: func(s *chain.Set, t *Target) { s.LogBytes, s.RawBytes, t.Edition = 10*gib, 11*gib, "Express" }, want: nil},
+		"all is well":         {change: func(*chain.Set, *Target) {}, want: nil},
+		"an older backup":     {change: func(s *chain.Set, _ *Target) { s.Version = "15.0.1.1" }, want: nil},
+		"a later update":      {change: func(s *chain.Set, _ *Target) { s.Version = "16.0.9999.1" }, want: nil},
+		"a later version":     {change: func(s *chain.Set, _ *Target) { s.Version = "17.0.1.1" }, want: []backup.ObstacleReason{version}},
+		"a known certificate": {change: func(s *chain.Set, _ *Target) { s.TDE = "AB" }, want: nil},
+		"TDE on Express": {change: func(s *chain.Set, t *Target) {
+			s.TDE = "ab"
+			t.Edition = "Express Edition (64-bit)"
+		}, want: []backup.ObstacleReason{version}},
+		"large on Express": {change: func(s *chain.Set, t *Target) {
+			s.DatabaseBytes = 0
+			s.RawBytes = 11 * gib
+			t.Edition = "Express"
+		}, want: []backup.ObstacleReason{version}},
+		"large files on Express": {change: func(s *chain.Set, t *Target) {
+			s.RawBytes = 3 * gib
+			t.Edition = "Express"
+		}, want: []backup.ObstacleReason{version}},
+		"a large log on Express": {change: func(s *chain.Set, t *Target) {
+			s.LogBytes = 10 * gib
+			s.RawBytes = 11 * gib
+			t.Edition = "Express"
+		}, want: nil},
 		"just enough space":            {change: func(_ *chain.Set, t *Target) { free(t, data, 33*gib) }, want: nil},
 		"a byte too little":            {change: func(_ *chain.Set, t *Target) { free(t, data, 33*gib-1) }, want: []backup.ObstacleReason{space}},
 		"just enough on three volumes": {change: func(_ *chain.Set, t *Target) { free(t, data, 33*gib/2); free(t, logs, 6*gib); free(t, backups, 11*gib) }, want: nil},
 		"a small log volume":           {change: func(_ *chain.Set, t *Target) { free(t, logs, 6*gib-1) }, want: []backup.ObstacleReason{space}},
 		"a small backup volume":        {change: func(_ *chain.Set, t *Target) { free(t, backups, 11*gib-1) }, want: []backup.ObstacleReason{space}},
-		"everything at once":           {change: func(s *chain.Set, t *Target) { s.Version, s.Encryptor, t.Volumes[data] = "17.0", "cd", spool.Space{} }, want: []backup.ObstacleReason{version, certificate, space}},
+		"everything at once": {change: func(s *chain.Set, t *Target) {
+			s.Version = "17.0"
+			s.Encryptor = "cd"
+			t.Volumes[data] = spool.Space{}
+		}, want: []backup.ObstacleReason{version, certificate, space}},
 	} {
 		set := chain.Set{Kind: chain.Full, Version: "16.0.1.1", DatabaseBytes: 20 * gib, LogBytes: 5 * gib, Files: []chain.File{{Bytes: 10 * gib}}}
 		target := Target{Site: &spool.Site{}, Version: "16.0.4225.2", Edition: "Developer Edition (64-bit)", Certificates: []string{"ab"}, Volumes: spool.Volumes{data: {Total: 100 * gib, Free: 50 * gib}}}

@@ -51,7 +51,8 @@ func (r *Restorer) Reaches(ctx context.Context, source backup.Source) (chain.LSN
 // alongLogs continues a copy past newer full and differential backups. It keeps the newest plan, with which the copy starts
 // again, only if a hole or an unproven backup separates the copy from that plan's log backups.
 func (j *job) alongLogs(ctx context.Context, newest archive.Plan) (plan archive.Plan, err error) {
-	plan, avoided := newest, slices.Clone(j.refused)
+	plan = newest
+	avoided := slices.Clone(j.refused)
 	for err == nil && !j.continues(plan.Steps) {
 		avoided = append(avoided, plan.Steps[dataSteps(plan.Steps)-1].Set.ID)
 		plan, err = j.backups.Plan(ctx, time.Time{}, avoided)
@@ -72,7 +73,10 @@ func (r *Restorer) Reopen(identity string) error {
 	if !noted || n.Outcome != ag.RestoreCopy || n.Failure != nil || r.active(identity) {
 		return nil //nolint:nilerr // the answer to the task has the failure
 	}
-	n.Complete, n.Ended, n.Report.Finished, n.Tries = false, time.Time{}, time.Time{}, 0
+	n.Complete = false
+	n.Ended = time.Time{}
+	n.Report.Finished = time.Time{}
+	n.Tries = 0
 	r.dismiss(identity)
 	return r.save(n)
 }

@@ -71,7 +71,8 @@ func (f *fetcher) prepare(first int) error {
 
 // start downloads from a step on. stop ends the downloads and waits for them.
 func (f *fetcher) start(ctx context.Context, first int) (stop func()) {
-	f.ready, f.released = make([]chan error, len(f.steps)), make(chan struct{}, len(f.steps))
+	f.ready = make([]chan error, len(f.steps))
+	f.released = make(chan struct{}, len(f.steps))
 	for i := range f.ready {
 		f.ready[i] = make(chan error, 1)
 	}
@@ -95,7 +96,8 @@ func (f *fetcher) start(ctx context.Context, first int) (stop func()) {
 }
 
 func (f *fetcher) dispatch(ctx context.Context, first int, all *sync.WaitGroup) {
-	slots, held := make(chan struct{}, downloadsAtOnce), 0
+	slots := make(chan struct{}, downloadsAtOnce)
+	held := 0
 	for i := first; i < len(f.steps); i++ {
 		bytes := f.steps[i].Set.Bytes()
 		// The step that is needed next never waits for room: the checks have counted on it.

@@ -198,7 +198,8 @@ func (j *job) abandon(ctx context.Context, cause error) ag.TaskAnswer {
 		lines = append(lines, "the unfinished database "+j.task.Name+" could not be removed: "+explain(left))
 	}
 	if j.canceled.Err() != nil {
-		if left = errors.Join(left, j.forget(j.task.Identity)); left != nil {
+		left = errors.Join(left, j.forget(j.task.Identity))
+		if left != nil {
 			j.Log.Warn("Canceled restore has left something behind", "database", j.task.Name, "err", left.Error())
 		}
 		return ag.TaskAnswer{State: ag.TaskDone}

@@ -96,7 +96,8 @@ func (r *Restorer) PlanOf(ctx context.Context, name string, plan chain.Restore, 
 		}
 	}
 	target, err := r.target(ctx, c, "")
-	target.Foreign, target.Pending = true, &pending
+	target.Foreign = true
+	target.Pending = &pending
 	a.take(archive.Plan{Restore: plan})
 	a.FreeBytes = target.Volumes[v1alpha1.VolumeData].Free + target.Volumes[v1alpha1.VolumeLog].Free
 	a.Obstacles = append(a.Obstacles, Check(plan.Steps, target)...)

@@ -219,7 +219,8 @@ func (j *job) planAgain(ctx context.Context) ([]chain.Step, error) {
 	j.meter.say("checking the backups")
 	if j.backups == nil {
 		source := j.task.Source
-		source.Archive, source.Database = j.note.Report.Archive, j.note.Source
+		source.Archive = j.note.Report.Archive
+		source.Database = j.note.Source
 		backups, err := j.openFor(ctx, source, j.task.Outcome)
 		if err != nil {
 			return nil, err
@@ -293,7 +294,8 @@ func (j *job) position(ctx context.Context, c mssql.Conn, steps []chain.Step) (f
 	}
 	n := &j.note
 	if n.Position != first {
-		n.Position, n.Tries = first, 0
+		n.Position = first
+		n.Tries = 0
 	}
 	// A statement that makes the server crash must not be repeated forever.
 	if n.Tries++; n.Tries > mostTries {

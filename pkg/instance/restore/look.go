@@ -46,7 +46,8 @@ func (j *job) follow(ctx context.Context) error {
 	l := &look{job: j}
 	for {
 		order, _ := j.follower.read()
-		l.source, j.backups = order.Backups, order.Backups
+		l.source = order.Backups
+		j.backups = order.Backups
 		began := j.now()
 		err := l.pass(ctx)
 		if f := j.foreign(); f != nil && (ctx.Err() == nil || j.canceled.Err() != nil) { // the next run resumes the downloads
@@ -59,11 +60,13 @@ func (j *job) follow(ctx context.Context) error {
 			return err
 		}
 		s := l.standing(err)
-		s.Looked, s.Round = began, order.Round
+		s.Looked = began
+		s.Round = order.Round
 		j.follower.show(s)
 		if s.Usable && order.Ends(s) {
 			next := j.note
-			if next.Complete = true; order.EnableBroker {
+			next.Complete = true
+			if order.EnableBroker {
 				next.Broker = new(true)
 			}
 			if f := j.foreign(); f != nil {
@@ -169,7 +172,8 @@ func (l *look) attempt(ctx context.Context) error {
 	if l.misfit && len(next.Steps) > 0 {
 		next = chain.Continuation{Head: f.Position.Last, Newer: next.Head.Reach(), Reason: chain.BrokenLine}
 	}
-	if l.left = next; len(next.Steps) > 0 {
+	l.left = next
+	if len(next.Steps) > 0 {
 		if err := l.take(ctx, next.Steps); err != nil {
 			return err
 		}
@@ -211,7 +215,8 @@ func (l *look) create(ctx context.Context, plan archive.Plan) error {
 	if err := l.discard(ctx, l.conn); err != nil {
 		return err
 	}
-	l.left, l.misfit = chain.Continuation{Newer: plan.Newer, Reason: chain.MissingLog}, false
+	l.left = chain.Continuation{Newer: plan.Newer, Reason: chain.MissingLog}
+	l.misfit = false
 	if err := l.take(ctx, plan.Steps); err != nil {
 		return err
 	}
@@ -284,7 +289,8 @@ func (l *look) check(ctx context.Context, steps []chain.Step, space bool) error 
 	if err != nil {
 		return err
 	}
-	if target.Foreign = l.foreign() != nil; len(steps) > 0 && l.inSpool(steps[0].Set.Files[0]) != "" {
+	target.Foreign = l.foreign() != nil
+	if len(steps) > 0 && l.inSpool(steps[0].Set.Files[0]) != "" {
 		target.Pending = new(int64)
 	}
 	all := slices.DeleteFunc(Check(steps, target), func(o backup.Obstacle) bool { return !space && o.Reason == backup.ObstacleSpace })
@@ -304,7 +310,8 @@ func (l *look) take(ctx context.Context, steps []chain.Step) error {
 		return err
 	}
 	l.started.Store(true)
-	if l.backups = l.source; creates {
+	l.backups = l.source
+	if creates {
 		l.note.Report.TotalBytes = chain.Restore{Steps: steps}.Bytes()
 		l.reserve.Store(new(filesOf(steps)))
 		// Logs need no slot, so that they do not wait for the full backups of other databases.

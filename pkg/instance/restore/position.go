@@ -40,6 +40,8 @@ func (j *job) moveTo(set *chain.Set) {
 	if was := j.note.Following.Position; was != nil {
 		at.Base = was.Base
 	}
-	j.note.Following.Position, j.note.Following.Applying = &at, nil
-	j.note.Report.Until, j.note.Simple = set.Reach(), set.RecoveryModel == chain.Simple
+	j.note.Following.Position = &at
+	j.note.Following.Applying = nil
+	j.note.Report.Until = set.Reach()
+	j.note.Simple = set.RecoveryModel == chain.Simple
 }

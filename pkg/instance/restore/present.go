@@ -97,7 +97,10 @@ func (a *assessment) takePresent(latest archive.Plan) {
 		a.fallShort(latest.Until, "its present state: it is "+string(a.running.state)+", and its log does not continue its backups")
 	default:
 		a.take(latest)
-		if a.LogFirst, a.FullFirst, a.Until = true, !extends, a.Now; a.FullFirst {
+		a.LogFirst = true
+		a.FullFirst = !extends
+		a.Until = a.Now
+		if a.FullFirst {
 			a.Notes = nil // they are about backups that will not be used
 		}
 	}
@@ -113,8 +116,10 @@ func (a *assessment) fallShort(until time.Time, goal string) {
 
 // catchUp takes the backups that an assessment counts on, and assesses again. Only the present can be reached with a full backup.
 func (j *job) catchUp(ctx context.Context, c mssql.Conn, promised *assessment) (a *assessment, err error) {
-	t, d := j.task, promised.running
-	t.Source.Database, t.Source.Family = d.name, d.family
+	t := j.task
+	d := promised.running
+	t.Source.Database = d.name
+	t.Source.Family = d.family
 	var failure error
 	try := func(what string, limit time.Duration, backUp func(context.Context) error) {
 		j.meter.say("taking a %s backup of %s", what, d.name)

@@ -19,7 +19,8 @@ func TestBackUpFull_DoublesItsPauseUpToADay(t *testing.T) {
 	var pauses []int
 	minutes := 0
 	j := &job{Restorer: New(server, Deps{BackUp: func(context.Context, string, chain.Kind, bool) (chain.Set, error) {
-		pauses, minutes = append(pauses, minutes), 0
+		pauses = append(pauses, minutes)
+		minutes = 0
 		return chain.Set{}, nil
 	}})}
 	want := []int{0, 10, 20, 40, 80, 160, 320, 640, 1280, 1440, 1440}

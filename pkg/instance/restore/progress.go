@@ -74,7 +74,10 @@ func (m *meter) say(format string, args ...any) {
 func (m *meter) start(report backup.RestoreReport, steps []chain.Step, first int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.report, m.activity, m.steps, m.fetched = report, "", steps, make([]int64, len(steps))
+	m.report = report
+	m.activity = ""
+	m.steps = steps
+	m.fetched = make([]int64, len(steps))
 	m.first, m.current, m.since, m.applying, m.applied = first, first, m.now(), false, 0
 }
 
@@ -91,7 +94,9 @@ func (m *meter) fetching(step int, bytes int64) {
 func (m *meter) at(step int, applying bool, percent int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.current, m.applying, m.applied = step, applying, float64(percent)/100
+	m.current = step
+	m.applying = applying
+	m.applied = float64(percent) / 100
 
 	// A data backup can take hours. A log that fails halfway is tried again so soon that it must stay stalled.
 	if percent > 0 && m.steps[step].Set.Kind != chain.Log {
@@ -108,7 +113,8 @@ func (m *meter) answer() ag.TaskAnswer {
 	if len(m.steps) == 0 {
 		return a
 	}
-	done, total := estimate(m.steps[:m.current]), estimate(m.steps)
+	done := estimate(m.steps[:m.current])
+	total := estimate(m.steps)
 	report.Bytes = chain.Restore{Steps: m.steps[:m.current]}.Bytes()
 	if m.current < len(m.steps) {
 		s := &m.steps[m.current].Set

@@ -152,7 +152,8 @@ func (r *Restorer) reserved(except string) spool.Need {
 
 // Rounds runs the restores until ctx ends, and then waits for them to stop.
 func (r *Restorer) Rounds(ctx context.Context) {
-	kept, sweep := r.clearSpool(), time.NewTicker(keepFor)
+	kept := r.clearSpool()
+	sweep := time.NewTicker(keepFor)
 	defer sweep.Stop()
 	var working sync.WaitGroup
 	defer working.Wait()

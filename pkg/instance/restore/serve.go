@@ -40,7 +40,8 @@ func (r *Restorer) ServePlan(w http.ResponseWriter, req *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	locked, began := r.planner.mu.TryLock(), r.Clock.Now().Mono
+	locked := r.planner.mu.TryLock()
+	began := r.Clock.Now().Mono
 	if locked {
 		defer r.planner.mu.Unlock()
 	}
@@ -101,7 +102,8 @@ func (r *Restorer) Plan(ctx context.Context, q managerapi.PlanQuery) (backup.Res
 		_, err = a.backups.archive.CutLostCertificates(ctx, &timeline)
 	}
 	for _, d := range timeline.Databases {
-		a.Windows, a.ListedFrom = append(a.Windows, d.Windows...), cmp.Or(d.ListedFrom, a.ListedFrom)
+		a.Windows = append(a.Windows, d.Windows...)
+		a.ListedFrom = cmp.Or(d.ListedFrom, a.ListedFrom)
 	}
 	slices.SortStableFunc(a.Windows, func(x, y backup.Window) int { return x.From.Compare(y.From) })
 	if err != nil && len(a.Obstacles) == 0 {

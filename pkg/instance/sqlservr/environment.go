@@ -48,7 +48,8 @@ func masterVariables() map[string]string {
 // of master. inForce is the mssql.conf of the last start. Release 0.1.0 did not write these settings, so if one is missing, an
 // existing file at the variable's path counts as the one in use. It returns updated copies of c and inForce.
 func masterFromVariables(environ []string, c config.Config, inForce map[string]string) (config.Config, map[string]string) {
-	wanted, is := maps.Clone(c.MSSQLConf), maps.Clone(inForce)
+	wanted := maps.Clone(c.MSSQLConf)
+	is := maps.Clone(inForce)
 	for _, e := range environ {
 		name, path, _ := strings.Cut(e, "=")
 		setting, ok := masterVariables()[name]

@@ -16,7 +16,8 @@ import (
 // databases keep their files, because master has their paths; so a file of master or a machine key that exists keeps its setting.
 // It returns the configuration and the environment to start with, and a message for each removal.
 func stayOnVolumes(mounts config.Mounts, c config.Config, environ []string) (_ config.Config, _, ignored []string) {
-	c.MSSQLConf, environ = maps.Clone(c.MSSQLConf), slices.Clone(environ)
+	c.MSSQLConf = maps.Clone(c.MSSQLConf)
+	environ = slices.Clone(environ)
 	for _, l := range config.Locations() {
 		drop := func(what, path string) bool {
 			if _, err := os.Stat(path); !mounts.Loses(path) || l.IsFile && err == nil {

@@ -40,7 +40,8 @@ func masterPath(o config.Options, c config.Config) string {
 func keepMaster(o config.Options, c config.Config, inForce map[string]string) (config.Config, []string, error) {
 	var ignored []string
 	for _, f := range masterFiles() {
-		wanted, is := f.path(o, c.MSSQLConf), f.path(o, inForce)
+		wanted := f.path(o, c.MSSQLConf)
+		is := f.path(o, inForce)
 		if wanted == is {
 			continue
 		}
@@ -71,7 +72,8 @@ func readConf(path string) (map[string]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	conf, section := map[string]string{}, ""
+	conf := map[string]string{}
+	section := ""
 	for line := range strings.Lines(string(b)) {
 		line = strings.TrimSpace(line)
 		if strings.HasPrefix(line, "[") {

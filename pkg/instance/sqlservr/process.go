@@ -114,7 +114,8 @@ func (r *Reaper) reap() {
 			continue
 		}
 		delete(r.children, pid)
-		c.status, c.gone = status, true
+		c.status = status
+		c.gone = true
 		close(c.Ended)
 	}
 }
@@ -157,7 +158,8 @@ const exitPoll = 5 * time.Millisecond
 // AwaitExit reports whether every process of sqlservr has exited within the limit. After a kill, the second one keeps its port
 // and its files until the kernel has freed its memory.
 func (c *Process) AwaitExit(limit time.Duration) bool {
-	deadline, poll := time.NewTimer(limit), time.NewTicker(exitPoll)
+	deadline := time.NewTimer(limit)
+	poll := time.NewTicker(exitPoll)
 	defer deadline.Stop()
 	defer poll.Stop()
 	select {

@@ -20,7 +20,8 @@ func TestRelaxTimers_SparesChildren(t *testing.T) {
 		n, _ := unix.PrctlRetInt(unix.PR_GET_TIMERSLACK, 0, 0, 0, 0)
 		return n
 	}
-	r, before := NewReaper(), slack()
+	r := NewReaper()
+	before := slack()
 	if err := r.RelaxTimers(); err != nil {
 		t.Skip(err)
 	}

@@ -12,11 +12,13 @@ import (
 
 func TestMachineKey_IsInstalledOnceAndNeverReplaced(t *testing.T) {
 	t.Parallel()
-	o, c := config.Options{DataDir: t.TempDir(), MachineKeyDir: t.TempDir()}, config.Config{Name: "shop"}
+	o := config.Options{DataDir: t.TempDir(), MachineKeyDir: t.TempDir()}
+	c := config.Config{Name: "shop"}
 	if err := InstallMachineKey(o, c); err != nil {
 		t.Fatalf("an ordinary group: %v", err)
 	}
-	if c.Contained = true; InstallMachineKey(o, c) == nil {
+	c.Contained = true
+	if InstallMachineKey(o, c) == nil {
 		t.Fatal("the server starts without the Secret, and generates a key of its own")
 	}
 	for _, key := range []string{"first", "second"} {
@@ -29,7 +31,8 @@ func TestMachineKey_IsInstalledOnceAndNeverReplaced(t *testing.T) {
 			t.Errorf("with the %s key: %v, the volume has %s: %s", key, err, has, told)
 		}
 	}
-	if o.MachineKeyDir = t.TempDir(); InstallMachineKey(o, c) != nil || OtherMachineKey(o, c, "shop-0") != "" {
+	o.MachineKeyDir = t.TempDir()
+	if InstallMachineKey(o, c) != nil || OtherMachineKey(o, c, "shop-0") != "" {
 		t.Error("a volume that has the key needs the Secret")
 	}
 }

@@ -23,7 +23,8 @@ func ReadMounts(o config.Options, read func(string) ([]byte, error)) (config.Mou
 		if len(fields) < 5 {
 			continue
 		}
-		source, point := fields[3], strings.ReplaceAll(fields[4], `\040`, " ")
+		source := fields[3]
+		point := strings.ReplaceAll(fields[4], `\040`, " ")
 		mounts[point] = !strings.HasPrefix(after, "tmpfs ") && !strings.Contains(source, "/kubernetes.io~empty-dir/")
 	}
 	for _, dir := range o.Ephemeral {

@@ -59,7 +59,11 @@ type Objects struct {
 // BelongTo clears the logins, jobs and messages if they belong to another resource.
 func (r *Objects) BelongTo(uid string) {
 	if r.Group != uid {
-		r.Group, r.Logins, r.Jobs, r.Messages, r.Capture = uid, objectsync.Record{}, objectsync.Record{}, objectsync.Record{}, objectsync.Capture{}
+		r.Group = uid
+		r.Logins = objectsync.Record{}
+		r.Jobs = objectsync.Record{}
+		r.Messages = objectsync.Record{}
+		r.Capture = objectsync.Capture{}
 	}
 }
 

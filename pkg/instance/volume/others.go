@@ -49,7 +49,8 @@ func checkWritable(dir string) error {
 }
 
 func checkPair(o config.Options, c config.Config, replica string) error {
-	data, logs := v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(replica), v1alpha1.VolumeLog.ClaimName(replica)
+	data := v1alpha1.VolumeKind(v1alpha1.VolumeData).ClaimName(replica)
+	logs := v1alpha1.VolumeLog.ClaimName(replica)
 	own, _, err := readMarks(o.StateDir())
 	switch {
 	case err != nil:

@@ -90,7 +90,8 @@ func TestMemory_OnAFullVolumeTakesASeal(t *testing.T) {
 	}
 	m.write = func(path string, text []byte) error { return writeFile(path, text, 0o600, onFullVolume) }
 	if _, err := m.Update(func(p *State) {
-		p.Authority.Epoch, p.Authority.Seal = 6, &lease.Seal{AGUID: "uid", Epoch: 7, Version: "100"}
+		p.Authority.Epoch = 6
+		p.Authority.Seal = &lease.Seal{AGUID: "uid", Epoch: 7, Version: "100"}
 	}); err != nil {
 		t.Fatal(err)
 	}

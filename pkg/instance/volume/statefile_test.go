@@ -24,7 +24,8 @@ func TestMemory_OutlivesARun(t *testing.T) {
 		t.Fatal(err)
 	}
 	want, err := m.Update(func(p *State) {
-		p.Authority.Epoch, p.Authority.Rule = 7, 3
+		p.Authority.Epoch = 7
+		p.Authority.Rule = 3
 		p.Authority.Seal = &lease.Seal{AGUID: "uid-1", Epoch: 8, Version: "100"}
 		p.Fenced = &v1alpha1.FencedReplica{Replica: "ag1-0", By: "dba"}
 		p.Runs = 4
@@ -51,7 +52,8 @@ func TestMemory_OfAnotherResourceIsForgotten(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := m.Update(func(p *State) {
-		p.Authority.Epoch, p.Runs = 7, 4
+		p.Authority.Epoch = 7
+		p.Runs = 4
 		p.Fenced = &v1alpha1.FencedReplica{Replica: "ag1-0"}
 	}); err != nil {
 		t.Fatal(err)
@@ -105,9 +107,13 @@ func TestMemory_KeepsWhatLaterReleasesRemember(t *testing.T) {
 	}{
 		{uid: "uid-1", change: func(p *State) { p.Runs++ }, left: []string{"1", "2", "3", "4", "5"}},
 		{uid: "uid-1", change: func(p *State) {
-			p.Authority.Swaps, p.Authority.Seal = 5, &lease.Seal{AGUID: "uid-1", Epoch: 8, Version: "101"}
+			p.Authority.Swaps = 5
+			p.Authority.Seal = &lease.Seal{AGUID: "uid-1", Epoch: 8, Version: "101"}
 		}, left: []string{"1", "2", "3", "4", "5"}},
-		{uid: "uid-1", change: func(p *State) { p.Authority.Seal, p.Authority.Holder = nil, ag.Run{PodUID: "p", Nonce: "m"} }, left: []string{"3", "4", "5"}},
+		{uid: "uid-1", change: func(p *State) {
+			p.Authority.Seal = nil
+			p.Authority.Holder = ag.Run{PodUID: "p", Nonce: "m"}
+		}, left: []string{"3", "4", "5"}},
 		{uid: "uid-1", change: func(p *State) { p.Fenced = nil }, left: []string{"3", "5"}},
 		{uid: "uid-2", change: func(p *State) { p.Runs++ }, left: []string{"5"}},
 	}

@@ -13,7 +13,9 @@ import (
 func TestEveryEntryIsWholeAndItsCodeUnique(t *testing.T) {
 	t.Parallel()
 	shape := regexp.MustCompile(`^MSSQL[0-9]{4}$`)
-	codes, names, titles := map[string]string{}, map[string]string{}, map[string]string{}
+	codes := map[string]string{}
+	names := map[string]string{}
+	titles := map[string]string{}
 	for _, e := range All() {
 		if !shape.MatchString(e.Code) {
 			t.Errorf("%s is no code", e.Code)

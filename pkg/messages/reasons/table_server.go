@@ -14,7 +14,8 @@ func ServerErrors() []Entry {
 		grant     = "Give the login a user in the database: kubectl mssql login add NAME LOGIN --database DATABASE --role db_datareader"
 		replace   = "To go back to an earlier state of the database: kubectl mssql restore NAME --database DATABASE --replace"
 	)
-	status, list := []string{"kubectl mssql status NAME -v"}, []string{"kubectl mssql database list NAME"}
+	status := []string{"kubectl mssql status NAME -v"}
+	list := []string{"kubectl mssql database list NAME"}
 	none := []string{}
 	return []Entry{
 		{

@@ -102,7 +102,8 @@ var table = map[Kind]row{
 
 // Guard says what happens to a change that meets running work.
 func Guard(w Work, c Change) Verdict {
-	work, bothRequests := table[w.Kind], w.Request && c.Request
+	work := table[w.Kind]
+	bothRequests := w.Request && c.Request
 	switch {
 	case bothRequests && (c.Overrides || c.Kind == Failover && w.Kind != Switchover || c.Kind == Switchover && w.Kind == Backup):
 		return Verdict{Outcome: Interrupts, Reason: "the request is canceled"}
@@ -136,7 +137,8 @@ func reaches(c Change, w Work) bool {
 func Hold(all []Work, c Change) (work Work, limit time.Duration) {
 	for _, w := range all {
 		if v := Guard(w, c); v.Limit > limit {
-			work, limit = w, v.Limit
+			work = w
+			limit = v.Limit
 		}
 	}
 	return work, limit

@@ -47,7 +47,8 @@ func TestGuard_AllOrderedPairs(t *testing.T) {
 	long := []Kind{Seeding, Recovery, Upgrade, Backup, Restore, Import, InitScript, Cutover}
 	stops := []Kind{Failover, Switchover, Rollout, Restart, Scaling, Fence}
 	eachPair(t, func(w Work, c Change, v Verdict) {
-		held, elsewhere := v.Outcome == Waits || v.Outcome == Refused, slices.Contains(c.Replicas, "b")
+		held := v.Outcome == Waits || v.Outcome == Refused
+		elsewhere := slices.Contains(c.Replicas, "b")
 		hit := slices.Contains(long, w.Kind) && slices.Contains(stops, c.Kind) && !elsewhere
 		override := Guard(w, Change{Kind: Restart, Replicas: []string{"a"}})
 		for fault, found := range map[string]bool{

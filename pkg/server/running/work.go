@@ -68,20 +68,25 @@ func ofRequest(v server.View) []Work {
 	if q == nil {
 		return nil
 	}
-	w, target := Work{Kind: OtherRequest, ID: q.ID, Request: true, Idle: v.Answer(q.ID) == nil}, "of "+cmp.Or(q.Target, "all replicas")
+	w := Work{Kind: OtherRequest, ID: q.ID, Request: true, Idle: v.Answer(q.ID) == nil}
+	target := "of " + cmp.Or(q.Target, "all replicas")
 	switch q.Kind {
 	case v1alpha1.RequestFailover:
-		w.Kind, target = Switchover, "to "+cmp.Or(q.Target, "the best candidate")
+		w.Kind = Switchover
+		target = "to " + cmp.Or(q.Target, "the best candidate")
 	case v1alpha1.RequestRestart:
 		w.Kind = Restart
 	case v1alpha1.RequestCutover:
-		w.Kind, w.Idle = Cutover, false
+		w.Kind = Cutover
+		w.Idle = false
 	case v1alpha1.RequestRotatePassword:
 		w.Kind = Rotation
 	case v1alpha1.RequestRotateCertificates: // it continues without its request, and may be waiting for the next one
-		w.Kind, w.Request = Rotation, false
+		w.Kind = Rotation
+		w.Request = false
 	case v1alpha1.RequestBackup, v1alpha1.RequestNamedBackup, v1alpha1.RequestReleaseBackup:
-		w.Kind, target = Backup, "of "+cmp.Or(q.Target, "all databases")
+		w.Kind = Backup
+		target = "of " + cmp.Or(q.Target, "all databases")
 		w.Replica, _ = v.Grant()
 		w.Idle = w.Idle || meta.IsStatusConditionFalse(v.Status().Conditions, v1alpha1.ConditionBackupsHealthy)
 	default:

@@ -219,7 +219,8 @@ func (c CommitRule) Has(replica string) bool {
 // promotion, for Ns synchronous replicas in the set: Ns − min(k, floor(Ns/2)),
 // and one for k = Ns − 1. At least 1.
 func (c CommitRule) AnswersNeeded() int {
-	ns, k := len(c.Set), int(c.K)
+	ns := len(c.Set)
+	k := int(c.K)
 	if k < 0 {
 		k = 0
 	}

@@ -111,7 +111,8 @@ func (all Certificates) Track(s Snapshot, holder string) (now Certificates) {
 
 // after updates one certificate. Only the primary knows what protects a database now, because a secondary can be behind.
 func (c Certificate) after(s Snapshot, primary *Replica) (_ Certificate, needed bool) {
-	was, use := c.Holders, CertificateNeed{Thumbprint: c.Thumbprint, Unused: c.Unused}
+	was := c.Holders
+	use := CertificateNeed{Thumbprint: c.Thumbprint, Unused: c.Unused}
 	older := primary != nil && primary.Manager.tooOldForKeys()
 	c.Holders = nil
 	for i := range s.Replicas {
@@ -119,7 +120,8 @@ func (c Certificate) after(s Snapshot, primary *Replica) (_ Certificate, needed 
 		k := r.Manager.Keys
 		if k == nil {
 			if slices.Contains(was, r.Name) && !c.Unused {
-				c.Holders, needed = append(c.Holders, r.Name), true
+				c.Holders = append(c.Holders, r.Name)
+				needed = true
 			}
 			continue
 		}
@@ -130,7 +132,9 @@ func (c Certificate) after(s Snapshot, primary *Replica) (_ Certificate, needed 
 			if n.Thumbprint != c.Thumbprint {
 				continue
 			}
-			if needed, use.Unused = true, use.Unused && n.Unused; !use.Grouped && n.Database != "" && (r == primary || older || !n.Grouped) {
+			needed = true
+			use.Unused = use.Unused && n.Unused
+			if !use.Grouped && n.Database != "" && (r == primary || older || !n.Grouped) {
 				use = n
 			}
 		}

@@ -10,7 +10,8 @@ import (
 
 func TestCertificates_Track(t *testing.T) {
 	t.Parallel()
-	inUse, former := ag.CertificateNeed{Thumbprint: "AA", Database: "app", Grouped: true}, ag.CertificateNeed{Thumbprint: "AA"}
+	inUse := ag.CertificateNeed{Thumbprint: "AA", Database: "app", Grouped: true}
+	former := ag.CertificateNeed{Thumbprint: "AA"}
 	reports := func(held string, needs ...ag.CertificateNeed) ag.Manager {
 		return ag.Manager{Reach: ag.ReachOK, Level: ag.LevelKeys, Keys: &ag.Keys{Held: strings.Fields(held), Needed: needs}}
 	}
@@ -48,11 +49,13 @@ func TestCertificates_Track(t *testing.T) {
 		if c.primary.Reach == ag.ReachOK {
 			s.Replicas[0].Local.Role = ag.RolePrimary
 		}
-		now, got := c.before.Track(s, "a"), ""
+		now := c.before.Track(s, "a")
+		got := ""
 		for _, x := range now {
 			got += strings.TrimSpace(fmt.Sprint(x.Holders, " ", x.Grouped, " ", x.Error))
 		}
-		b, w := s.Find("b"), s.Find("w")
+		b := s.Find("b")
+		w := s.Find("w")
 		if got != c.want || (now.Unfit(b) != "") != c.unfit || (now.Awaited(b) != "") != c.awaited || now.Unfit(w)+now.Awaited(w) != "" {
 			t.Errorf("%s: got %q, want %q; unfit: %q; awaited: %q", name, got, c.want, now.Unfit(b), now.Awaited(b))
 		}

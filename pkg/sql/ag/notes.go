@@ -43,7 +43,9 @@ func (n *Notes) Clone() *Notes {
 		return nil
 	}
 	c := *n
-	c.MayHoldMore, c.Unchecked, c.LeftOut = slices.Clone(n.MayHoldMore), slices.Clone(n.Unchecked), slices.Clone(n.LeftOut)
+	c.MayHoldMore = slices.Clone(n.MayHoldMore)
+	c.Unchecked = slices.Clone(n.Unchecked)
+	c.LeftOut = slices.Clone(n.LeftOut)
 	c.Succession.Starts = slices.Clone(n.Succession.Starts)
 	return &c
 }

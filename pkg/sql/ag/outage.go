@@ -46,11 +46,13 @@ func EstimateOutage(target string, copies []Database, primary *Backlog) Outage {
 		bytes, known = bytes+d.RedoQueueKB<<10, known && !d.RedoUnknown
 	}
 	if known {
-		o.RedoBytes, o.RedoSeconds = &bytes, &slowest
+		o.RedoBytes = &bytes
+		o.RedoSeconds = &slowest
 	}
 	if primary != nil && primary.Open != nil {
 		seconds := primary.Open.LogBytes / assumedRate
-		o.Open, o.RollbackSeconds = primary.Open, &seconds
+		o.Open = primary.Open
+		o.RollbackSeconds = &seconds
 	}
 	return o
 }
@@ -110,9 +112,11 @@ func (w *MoveWait) Holds(epoch int64, primary, target *Replica, now time.Time) s
 		return ""
 	}
 	if w.Epoch != epoch || now.Sub(w.Last) > moveForgotten || now.Before(w.Since) {
-		w.Epoch, w.Since = epoch, now
+		w.Epoch = epoch
+		w.Since = now
 	}
-	if w.Last = now; now.Sub(w.Since) >= MoveWaitLimit {
+	w.Last = now
+	if now.Sub(w.Since) >= MoveWaitLimit {
 		return ""
 	}
 	cause := "the redo queue of " + target.Name + " is short"

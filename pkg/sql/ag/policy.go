@@ -107,7 +107,10 @@ func (t Timing) D() time.Duration { return t.A + t.Q + t.L + t.M }
 
 // Longest takes the longer of both for every part of D. Renew and Call stay.
 func (t Timing) Longest(o Timing) Timing {
-	t.A, t.Q, t.L, t.M = max(t.A, o.A), max(t.Q, o.Q), max(t.L, o.L), max(t.M, o.M)
+	t.A = max(t.A, o.A)
+	t.Q = max(t.Q, o.Q)
+	t.L = max(t.L, o.L)
+	t.M = max(t.M, o.M)
 	return t
 }
 

@@ -55,7 +55,8 @@ func (t ReplaceTask) KeptName() string { return t.nameWith("_before_") }
 
 // nameWith shortens the database's name so that the result has at most 128 UTF-16 units.
 func (t ReplaceTask) nameWith(word string) string {
-	suffix, name := word+t.At.UTC().Format("20060102_150405"), []rune(t.Source.Database)
+	suffix := word + t.At.UTC().Format("20060102_150405")
+	name := []rune(t.Source.Database)
 	for len(utf16.Encode(name))+len(suffix) > 128 {
 		name = name[:len(name)-1]
 	}

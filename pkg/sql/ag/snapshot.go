@@ -418,7 +418,8 @@ func CompareLSN(a, b string) int {
 		}
 		return s
 	}
-	a, b = trim(a), trim(b)
+	a = trim(a)
+	b = trim(b)
 	switch {
 	case len(a) != len(b):
 		if len(a) < len(b) {

@@ -14,7 +14,9 @@ import (
 func (b *bench) forgotten() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.auth, b.memory, b.request = ag.Authority{}, ag.Memory{}, nil
+	b.auth = ag.Authority{}
+	b.memory = ag.Memory{}
+	b.request = nil
 }
 
 func TestOnServersAGroupMadeAgainWithABlankVolumeWaitsForAPersonsWord(t *testing.T) {
@@ -39,7 +41,8 @@ func TestOnServersAGroupMadeAgainWithABlankVolumeWaitsForAPersonsWord(t *testing
 		b.request = &ag.Request{ID: "go-on", Kind: "failover", Target: "ag1-1", AllowDataLoss: true}
 		b.mu.Unlock()
 		b.until("the group again, with a copy on the blank volume", e, 90*time.Second, func(r agops.Report) bool {
-			p, x := r.Snapshot.Primaries(), r.Snapshot.Find("ag1-0")
+			p := r.Snapshot.Primaries()
+			x := r.Snapshot.Find("ag1-0")
 			return len(p) == 1 && p[0] == "ag1-1" && x.Remote != nil && len(x.Remote.Databases) == 1 && x.Remote.Databases[0].Sync == ag.SyncSynchronized
 		})
 	})

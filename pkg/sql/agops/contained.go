@@ -27,7 +27,9 @@ func canContain(d *draftPlan, p ag.Policy, r *ag.Replica) bool {
 // otherContainment returns why a group that was on the volumes before does not fit spec.contained, or "". A group that has its own
 // master and msdb counts as contained, because servers before 2022 have no column that tells.
 func otherContainment(p ag.Policy, members []*ag.Replica) string {
-	own, known, contained := ag.Contained(p.Group), false, false
+	own := ag.Contained(p.Group)
+	known := false
+	contained := false
 	for _, r := range members {
 		system := 0
 		for _, d := range r.Local.Databases {
@@ -35,7 +37,8 @@ func otherContainment(p ag.Policy, members []*ag.Replica) string {
 				system++
 			}
 		}
-		known, contained = known || len(r.Local.Databases) > 0 || r.Local.Role == ag.RolePrimary, contained || system == 2
+		known = known || len(r.Local.Databases) > 0 || r.Local.Role == ag.RolePrimary
+		contained = contained || system == 2
 	}
 	switch {
 	case !known || contained == p.Contained:
@@ -68,7 +71,8 @@ func reusable(ctx context.Context, c mssql.Conn, group ag.Contained, server stri
 		if row == nil || row.Bool(tsql.DatabaseGrouped) {
 			continue
 		}
-		if left = append(left, name); mssql.Word(*row, tsql.DatabaseState, ag.DatabaseStates) == ag.DatabaseOnline {
+		left = append(left, name)
+		if mssql.Word(*row, tsql.DatabaseState, ag.DatabaseStates) == ag.DatabaseOnline {
 			online = append(online, name)
 		}
 	}

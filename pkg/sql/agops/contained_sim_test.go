@@ -110,7 +110,8 @@ func TestOnServersTheSystemDatabasesOfAContainedGroupAreRestoredManually(t *test
 		b.policy.Contained = true
 		b.until("the group", b.engine(), 120*time.Second, inStep("ag1-0"))
 		b.inside(0, "CREATE LOGIN web WITH PASSWORD = N'Web;Passw0rd'")
-		dir, system := t.TempDir(), []string{"ag1_master", "ag1_msdb"}
+		dir := t.TempDir()
+		system := []string{"ag1_master", "ag1_msdb"}
 		for _, name := range system {
 			b.asSA(0, "BACKUP DATABASE "+name+" TO DISK = N'"+dir+"/"+name+".bak'")
 		}

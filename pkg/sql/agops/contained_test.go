@@ -23,7 +23,9 @@ func TestPlan_AGroupIsCreatedOrAdoptedOnlyIfItCanBeContainedAsTheSpecSays(t *tes
 		"the field was added":       {contained: true, local: ag.Local{Role: ag.RoleResolving, Databases: own[:2]}, want: "again without spec.contained"},
 		"the same again":            {contained: true, local: ag.Local{Role: ag.RoleResolving, Databases: own}, want: ""},
 	} {
-		c.local.Reach, c.local.ServerName, c.local.HADR = ag.ReachOK, "shop-0", true
+		c.local.Reach = ag.ReachOK
+		c.local.ServerName = "shop-0"
+		c.local.HADR = true
 		snap := ag.Snapshot{Replicas: []ag.Replica{{Name: "shop-0", Local: c.local}}}
 		plan := (&Setup{}).Plan(ag.Policy{Group: "shop", Contained: c.contained}, ag.Memory{}, snap, ag.Authority{}, nil, time.Time{})
 		blocks := plan.Report.Blocks

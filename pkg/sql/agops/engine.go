@@ -158,7 +158,8 @@ func (e *Engine) steer(ctx context.Context, key ag.Key) (Report, error) {
 	r.Now = e.clock.Now().UTC().Truncate(time.Second)
 
 	if changed, err := e.overtaken(ctx, key, loaded.Authority, snapshot); outdated || changed || err != nil {
-		r.Conflict, r.Next = outdated || changed, afterConflict
+		r.Conflict = outdated || changed
+		r.Next = afterConflict
 		return r, err
 	}
 	if rearmed(&loaded, r.Now) {
@@ -167,7 +168,8 @@ func (e *Engine) steer(ctx context.Context, key ag.Key) (Report, error) {
 		}
 	}
 	if again, err := e.rememberReplicas(ctx, &r); again || err != nil {
-		r.Conflict, r.Next = again, afterConflict
+		r.Conflict = again
+		r.Next = afterConflict
 		return r, conflict(&r, err)
 	}
 	loaded.Memory = r.Memory
@@ -283,7 +285,8 @@ func (e *Engine) stepSetup(ctx context.Context, r *Report, order *ag.Request) er
 	e.tell(Done{Key: r.Key, What: plan.Step.String(), Err: r.Setup.Err, Took: e.clock.Since(started)})
 	r.Next = soon
 	if errors.Is(err, ErrChanged) {
-		r.Conflict, r.Next = true, afterConflict
+		r.Conflict = true
+		r.Next = afterConflict
 	}
 	if err == nil {
 		if plan.Step.kind == stepSeed {
@@ -312,8 +315,10 @@ func (e *Engine) run(ctx context.Context, r *Report, actions []ag.Action) {
 				swap.Timing = r.Policy.Timing
 			}
 			next, err := swapAbove(ctx, e.store, r, pass.Authority, swap)
-			if failed = asSwapError(err); failed == nil {
-				pass.Authority, r.Authority = next, next
+			failed = asSwapError(err)
+			if failed == nil {
+				pass.Authority = next
+				r.Authority = next
 				pass.Swapped = started
 			}
 		} else {
@@ -323,7 +328,8 @@ func (e *Engine) run(ctx context.Context, r *Report, actions []ag.Action) {
 		r.Outcomes = append(r.Outcomes, o)
 		e.tell(Done{Key: r.Key, What: action.String(), Err: failed, Took: o.Took})
 		if p, ok := action.(ag.Promise); ok {
-			if asked, answered = p.Replicas, p.Answered(failed); len(answered) > 0 {
+			asked, answered = p.Replicas, p.Answered(failed)
+			if len(answered) > 0 {
 				continue
 			}
 		}
@@ -382,7 +388,8 @@ func (e *Engine) saveLast(ctx context.Context, r *Report, after ag.Memory) error
 // conflict turns a lost race into data.
 func conflict(r *Report, err error) error {
 	if err != nil && errors.Is(err, ErrChanged) {
-		r.Conflict, r.Next = true, afterConflict
+		r.Conflict = true
+		r.Next = afterConflict
 		return nil
 	}
 	return err
@@ -433,7 +440,8 @@ func (e *Engine) Sighted(a ag.Authority) {
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	now, old := e.clock.Since(e.started), e.watches[a.AGUID]
+	now := e.clock.Since(e.started)
+	old := e.watches[a.AGUID]
 	if a.Epoch < old.Epoch {
 		return // of a grant that is known to be over
 	}
@@ -454,7 +462,9 @@ func (e *Engine) keepWatch(uid string, before ag.Watch, read ag.Authority, w ag.
 	defer e.mu.Unlock()
 	now := e.watches[uid]
 	if event := now.Renewals != before.Renewals; event && now.Epoch == read.Epoch && now.Renewals != read.Renewals && now.Renewals != "" {
-		w.Renewals, w.Seen, w.Reads = now.Renewals, now.Seen, now.Reads
+		w.Renewals = now.Renewals
+		w.Seen = now.Seen
+		w.Reads = now.Reads
 	}
 	e.watches[uid] = w
 }

@@ -107,7 +107,8 @@ func (x SQLExecutor) promote(ctx context.Context, pass Pass, a ag.Promote) *ag.E
 	if a.Guard.Role != ag.RoleUnknown {
 		roles = []ag.Role{a.Guard.Role}
 	}
-	q, lease := pass.Policy.Timing.Q, a.Lease
+	q := pass.Policy.Timing.Q
+	lease := a.Lease
 	if !pass.Policy.External {
 		lease = 0 // the group has none (FG 1.1)
 	}
@@ -337,7 +338,8 @@ func (x SQLExecutor) seal(ctx context.Context, pass Pass, a ag.Seal) *ag.Error {
 		wait.Go(func() { failed[i] = x.Managers.Seal(ctx, pass.Key, replica, r.Pod, order) })
 	}
 	wait.Wait()
-	sealed, why := 0, ""
+	sealed := 0
+	why := ""
 	for i, err := range failed {
 		if err == nil {
 			sealed++

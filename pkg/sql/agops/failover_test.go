@@ -17,7 +17,8 @@ func settled(t *testing.T) *world {
 	w := newWorld(3, "app")
 	settle(t, w, w.engine(), 60)
 	w.auth.Rule.K = 1
-	w.log, w.effects = nil, 0
+	w.log = nil
+	w.effects = 0
 	return w
 }
 
@@ -86,7 +87,8 @@ func TestPlannedFailoverMovesThePrimary(t *testing.T) {
 	if w.auth.Holder.Replica != "ag1-1" || w.memory.LastResult.Result != "Done" {
 		t.Errorf("holder %q, %+v", w.auth.Holder.Replica, w.memory.LastResult)
 	}
-	offline, failover := index(w, "ag1-0: OFFLINE"), index(w, "ag1-1: FAILOVER")
+	offline := index(w, "ag1-0: OFFLINE")
+	failover := index(w, "ag1-1: FAILOVER")
 	if offline < 0 || failover < offline {
 		t.Errorf("OFFLINE at %d, FAILOVER at %d", offline, failover)
 	}

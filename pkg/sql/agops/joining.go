@@ -267,16 +267,19 @@ func (j *Joining) removed(name string) error {
 func (j *Joining) found(d *database) objectsync.Found {
 	f := objectsync.Found{Complete: true}
 	if j.Record != nil {
-		name, family := j.Task.Name, ""
+		name := j.Task.Name
+		family := ""
 		if d != nil {
-			name, family = d.name, d.family
+			name = d.name
+			family = d.family
 		}
 		f = j.Record.Lookup(name, family)
 	}
 	if d != nil {
 		f.AgeMinutes = d.ageMinutes
 	}
-	f.Exists, f.Grouped = d != nil, d != nil && d.grouped
+	f.Exists = d != nil
+	f.Grouped = d != nil && d.grouped
 	f.Seen = j.Task.Seen
 	return f
 }

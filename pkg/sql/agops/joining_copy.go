@@ -96,7 +96,8 @@ func (j *Joining) firstCopy(ctx context.Context, d *database, began time.Time) e
 				return nil
 			}
 			if queue := r.Int(tsql.CopyQueue); d.bytes > JoinsAtOnce && queue > 0 && (shortest == 0 || queue < shortest) {
-				shortest, began = queue, j.Clock.Now()
+				shortest = queue
+				began = j.Clock.Now()
 			}
 			j.Say(p.saw(d.name, r.Int(tsql.CopyCopied), r.Int(tsql.CopyTotal), j.Clock.Now()), p.percent)
 		}
@@ -139,7 +140,9 @@ func (p *seedingProgress) saw(name string, copied, total int64, now time.Time) s
 		p.percent = int(100 * copied / total)
 	}
 	if copied != p.copied || total != p.total {
-		p.copied, p.total, p.at = copied, total, now
+		p.copied = copied
+		p.total = total
+		p.at = now
 	}
 	if now.Sub(p.at) >= repair.SeedingPatience(total > 0, total) {
 		return "seeding of database " + name + " has stalled, and is begun again"

@@ -107,7 +107,8 @@ func (restoringCopies) CatchUp(context.Context, string, string) error { return C
 
 func TestLarge_ARecoveredDatabaseJoinsAtOnce(t *testing.T) {
 	t.Parallel()
-	j, d := Joining{Recovered: true, Copies: restoringCopies{}, Say: func(string, int) {}}, &database{full: true, chain: true}
+	j := Joining{Recovered: true, Copies: restoringCopies{}, Say: func(string, int) {}}
+	d := &database{full: true, chain: true}
 	j.Task.Agreed = true
 	if err := j.large(t.Context(), d); err != nil {
 		t.Errorf("it stays outside the group, where a failover leaves it behind: %v", err)

@@ -24,7 +24,8 @@ func (j *Joining) orphans(ctx context.Context) []string {
 	}
 	var out []string
 	for _, u := range users[:min(len(users), mostOrphans)] {
-		name, login := u.Text(tsql.OrphanUser), u.Text(tsql.LoginColumn)
+		name := u.Text(tsql.OrphanUser)
+		login := u.Text(tsql.LoginColumn)
 		if login == "" && j.Task.Imported {
 			out = append(out, "user "+name+" has no login on this server; to copy its login with the password from the source: "+j.commands().ImportLogin(name))
 			continue
@@ -50,7 +51,8 @@ func (j *Joining) orphanedUsers(ctx context.Context) (users []mssql.Row, err err
 		if err != nil {
 			return nil, err
 		}
-		if dials = append(dials, j.DialInside); d != nil && d.grouped {
+		dials = append(dials, j.DialInside)
+		if d != nil && d.grouped {
 			dials = dials[1:]
 		}
 	}

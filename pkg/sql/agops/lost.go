@@ -94,7 +94,8 @@ func complete(primary, r *ag.Replica) bool {
 // VolumeHold returns why the operator may neither stop the pod nor delete a PVC of a replica whose volume is lost or being
 // deleted. Either step gives up what is left of its copy.
 func (r *Report) VolumeHold(replica string) Hold {
-	x, primary := r.Snapshot.Find(replica), undisputed(r.Snapshot, r.Authority)
+	x := r.Snapshot.Find(replica)
+	primary := undisputed(r.Snapshot, r.Authority)
 	switch {
 	case x == nil || x.Pod.VolumeLoss == ag.VolumePresent:
 		return Hold{Why: "the replica was not checked yet"}

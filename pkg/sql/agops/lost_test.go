@@ -32,7 +32,12 @@ func wholeGroup(n int) *Report {
 		r.Authority.Sequences = append(r.Authority.Sequences, ag.ReplicaSequence{Replica: name, Sequence: 1})
 	}
 	a := &r.Snapshot.Replicas[0]
-	a.Remote, a.Pod.RoleLabel, a.Local.Role, a.Local.Configured, a.Local.RequiredToCommit, r.Authority.Rule.K = nil, ag.RolePrimary, ag.RolePrimary, configured, 1, 1
+	a.Remote = nil
+	a.Pod.RoleLabel = ag.RolePrimary
+	a.Local.Role = ag.RolePrimary
+	a.Local.Configured = configured
+	a.Local.RequiredToCommit = 1
+	r.Authority.Rule.K = 1
 	return r
 }
 
@@ -45,11 +50,14 @@ func TestLostVolume_WhoLeavesTheCommitRuleAndWhoseCopyIsGivenUp(t *testing.T) {
 	}
 	dead := func(name string) change {
 		return on(name, func(x *ag.Replica) {
-			x.Pod, x.Local, x.Remote = ag.Pod{PVCUID: "first", VolumeLoss: ag.VolumeNodeGone}, ag.Local{Reach: ag.ReachNoPod}, &ag.Remote{}
+			x.Pod = ag.Pod{PVCUID: "first", VolumeLoss: ag.VolumeNodeGone}
+			x.Local = ag.Local{Reach: ag.ReachNoPod}
+			x.Remote = &ag.Remote{}
 		})
 	}
 	left := func(r *Report) {
-		r.Snapshot.Replicas[0].Local.Configured[2].Mode, r.Authority.Rule.Set = ag.ModeAsynchronous, r.Authority.Rule.Set[:2]
+		r.Snapshot.Replicas[0].Local.Configured[2].Mode = ag.ModeAsynchronous
+		r.Authority.Rule.Set = r.Authority.Rule.Set[:2]
 	}
 	behind := on("b", func(x *ag.Replica) { x.Remote.Databases[0].Sync = ag.SyncNotSynchronizing })
 	required := func(r *Report) { r.Policy.Required = true }
@@ -67,7 +75,10 @@ func TestLostVolume_WhoLeavesTheCommitRuleAndWhoseCopyIsGivenUp(t *testing.T) {
 		"its node is gone, under Required": {replicas: 3, of: "c", changes: []change{dead("c"), required}, becomes: ag.ModeAsynchronous, hold: "", person: false},
 		"two nodes are gone":               {replicas: 3, of: "c", changes: []change{dead("b"), dead("c")}, becomes: stays, hold: "", person: false},
 		"a primary of 0.1.0":               {replicas: 3, of: "c", changes: []change{dead("c"), on("a", func(x *ag.Replica) { x.Manager.Level = 0 })}, becomes: stays, hold: "", person: false},
-		"wiped under its PVC": {replicas: 3, of: "c", changes: []change{on("c", func(x *ag.Replica) { x.Local.Role, x.Local.Databases = ag.RoleNone, nil })},
+		"wiped under its PVC": {replicas: 3, of: "c", changes: []change{on("c", func(x *ag.Replica) {
+			x.Local.Role = ag.RoleNone
+			x.Local.Databases = nil
+		})},
 			becomes: ag.ModeAsynchronous, hold: "not checked", person: false},
 		"its server lives on without a pod": {replicas: 3, of: "c", changes: []change{dead("c"), on("c", func(x *ag.Replica) { x.Remote.Connected = true })},
 			becomes: ag.ModeAsynchronous, hold: "still connected", person: false},
@@ -77,15 +88,18 @@ func TestLostVolume_WhoLeavesTheCommitRuleAndWhoseCopyIsGivenUp(t *testing.T) {
 			becomes: ag.ModeAsynchronous, hold: "has not followed", person: true},
 		"the primary is damaged": {replicas: 3, of: "c", changes: []change{dead("c"), on("a", func(x *ag.Replica) { x.Manager.Damaged = []ag.DamagedDatabase{{Name: "app"}} })},
 			becomes: ag.ModeAsynchronous, hold: "damaged pages", person: true},
-		"an operation runs":              {replicas: 3, of: "c", changes: []change{deleting("c"), left, func(r *Report) { r.Authority.Operation = &ag.Operation{} }}, becomes: stays, hold: "no primary", person: false},
-		"deleted under its pod":          {replicas: 3, of: "c", changes: []change{deleting("c")}, becomes: ag.ModeAsynchronous, hold: "leaves the commit rule first", person: false},
-		"it has left":                    {replicas: 3, of: "c", changes: []change{deleting("c"), left}, becomes: stays, hold: "", person: false},
-		"the other is behind":            {replicas: 3, of: "c", changes: []change{deleting("c"), behind}, becomes: stays, hold: "b has not caught up", person: false},
-		"it has left, and is needed":     {replicas: 3, of: "c", changes: []change{deleting("c"), left, behind}, becomes: ag.ModeSynchronous, hold: "b has not caught up", person: false},
-		"the highest goes first":         {replicas: 3, of: "b", changes: []change{deleting("b"), deleting("c")}, becomes: stays, hold: "c is replaced first", person: false},
-		"the primary goes last":          {replicas: 3, of: "a", changes: []change{deleting("a"), deleting("b")}, becomes: stays, hold: "b is replaced first", person: false},
-		"the primary has a successor":    {replicas: 3, of: "a", changes: []change{deleting("a")}, becomes: stays, hold: "", person: false},
-		"the primary has none":           {replicas: 3, of: "a", changes: []change{deleting("a"), func(r *Report) { r.Decision.Successor, r.Policy.AutoFailover = "", false }}, becomes: stays, hold: "no replica takes over", person: true},
+		"an operation runs":           {replicas: 3, of: "c", changes: []change{deleting("c"), left, func(r *Report) { r.Authority.Operation = &ag.Operation{} }}, becomes: stays, hold: "no primary", person: false},
+		"deleted under its pod":       {replicas: 3, of: "c", changes: []change{deleting("c")}, becomes: ag.ModeAsynchronous, hold: "leaves the commit rule first", person: false},
+		"it has left":                 {replicas: 3, of: "c", changes: []change{deleting("c"), left}, becomes: stays, hold: "", person: false},
+		"the other is behind":         {replicas: 3, of: "c", changes: []change{deleting("c"), behind}, becomes: stays, hold: "b has not caught up", person: false},
+		"it has left, and is needed":  {replicas: 3, of: "c", changes: []change{deleting("c"), left, behind}, becomes: ag.ModeSynchronous, hold: "b has not caught up", person: false},
+		"the highest goes first":      {replicas: 3, of: "b", changes: []change{deleting("b"), deleting("c")}, becomes: stays, hold: "c is replaced first", person: false},
+		"the primary goes last":       {replicas: 3, of: "a", changes: []change{deleting("a"), deleting("b")}, becomes: stays, hold: "b is replaced first", person: false},
+		"the primary has a successor": {replicas: 3, of: "a", changes: []change{deleting("a")}, becomes: stays, hold: "", person: false},
+		"the primary has none": {replicas: 3, of: "a", changes: []change{deleting("a"), func(r *Report) {
+			r.Decision.Successor = ""
+			r.Policy.AutoFailover = false
+		}}, becomes: stays, hold: "no replica takes over", person: true},
 		"the only replica":               {replicas: 1, of: "a", changes: []change{deleting("a")}, becomes: stays, hold: "no other replica", person: true},
 		"with a database of its own":     {replicas: 1, of: "a", changes: []change{deleting("a"), own}, becomes: stays, hold: "no other replica", person: true},
 		"and a second that is behind":    {replicas: 2, of: "a", changes: []change{deleting("a"), own, behind}, becomes: stays, hold: "b has not caught up", person: false},
@@ -102,7 +116,8 @@ func TestLostVolume_WhoLeavesTheCommitRuleAndWhoseCopyIsGivenUp(t *testing.T) {
 		if h := r.VolumeHold(c.of); h.Person != c.person || !strings.Contains(h.Why, c.hold) || (h.Why == "") != (c.hold == "") {
 			t.Errorf("%s: the hold is %+v, want %q (person: %t)", name, h, c.hold, c.person)
 		}
-		d, becomes := &draftPlan{}, stays
+		d := &draftPlan{}
+		becomes := stays
 		if c.of != "a" {
 			planMember(d, r.Policy, r.Snapshot, r.Authority, r.Snapshot.Find("a"), r.Snapshot.Find(c.of))
 		}

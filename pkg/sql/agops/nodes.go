@@ -36,7 +36,9 @@ func (e *Engine) source(ctx context.Context, a ag.Authority, s *ag.Snapshot) {
 		s.Nodes[i] = n
 		for j := range s.Replicas {
 			if p := &s.Replicas[j].Pod; p.Node == n.Name {
-				p.NodeReady, p.BootID, p.OutOfService = n.Ready, n.BootID, n.OutOfService
+				p.NodeReady = n.Ready
+				p.BootID = n.BootID
+				p.OutOfService = n.OutOfService
 			}
 		}
 	}

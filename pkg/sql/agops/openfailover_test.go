@@ -44,7 +44,9 @@ func TestAFailoverStaysOpenOnlyWhileItsGrantIsSeen(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				var o openFailovers
-				conn, began, answers := lateRefusal{closed: make(chan time.Time, 1)}, time.Now(), 0
+				conn := lateRefusal{closed: make(chan time.Time, 1)}
+				began := time.Now()
+				answers := 0
 				ctx, cancel := context.WithTimeout(t.Context(), statementTimeout)
 				defer cancel()
 				if err := o.send(ctx, "uid", ag.Promote{Epoch: 2}, conn, ""); err == nil {

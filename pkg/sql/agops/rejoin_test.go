@@ -64,7 +64,9 @@ func TestOnServersAPrimaryWhoseConfigurationCannotBeCommittedIsPromotedOntoItsel
 		b.kill(1)
 		b.mu.Lock()
 		b.version++
-		b.auth.Rule.K, b.auth.Rule.Number = 0, b.auth.Rule.Number+1 // what the manager records before it alters
+		// what the manager records before it alters
+		b.auth.Rule.K = 0
+		b.auth.Rule.Number = b.auth.Rule.Number + 1
 		b.mu.Unlock()
 		ctx, cancel := context.WithCancel(context.Background())
 		var hanging sync.WaitGroup
@@ -152,7 +154,8 @@ func TestOnServersACopyIsSeededAnew(t *testing.T) {
 		if r, err = e.Step(context.Background(), key); err != nil { // a decision expires after ten seconds
 			t.Fatal(err)
 		}
-		pass.Snapshot, pass.Authority = r.Snapshot, r.Authority
+		pass.Snapshot = r.Snapshot
+		pass.Authority = r.Authority
 		if e := x.Execute(context.Background(), pass, ag.Reseed{Replica: "ag1-0", Databases: []string{"app"}}); e == nil || e.Kind != ag.ErrGuard {
 			t.Errorf("on the primary: %v, want the guard's refusal", e)
 		}

@@ -63,7 +63,8 @@ func (e *Engine) relay(r *Report, began time.Time) {
 	e.mu.Lock()
 	g := cmp.Or(e.relays[r.Policy.UID], &relaying{ended: map[string]relayed{}})
 	e.relays[r.Policy.UID] = g
-	r.Events, g.events = append(r.Events, g.events...), nil
+	r.Events = append(r.Events, g.events...)
+	g.events = nil
 	var next *ag.Certificate
 	for _, c := range r.Memory.Certificates {
 		last := g.ended[c.Thumbprint]
@@ -129,7 +130,9 @@ func (s *Setup) askOnce(ctx context.Context, r *Report, replica string, t ag.Tas
 	if to.Manager.Reach != ag.ReachOK {
 		return nil, errors.New("its instance manager does not respond. Bring that replica back, or create the certificate from your backup of it")
 	}
-	t.ID, t.AGUID, t.Epoch = string(t.Kind), r.Policy.UID, r.Authority.Epoch
+	t.ID = string(t.Kind)
+	t.AGUID = r.Policy.UID
+	t.Epoch = r.Authority.Epoch
 	a, err := s.task(ctx, r, to, relayRequest, t)
 	return a.Certificate, err
 }

@@ -17,7 +17,8 @@ func encrypted(holders ...string) *Report {
 	for i := range r.Snapshot.Replicas {
 		x := &r.Snapshot.Replicas[i]
 		r.Policy.Replicas = append(r.Policy.Replicas, ag.ReplicaPolicy{Name: x.Name, Mode: x.Mode, Auto: true})
-		if x.Manager.Keys = (&ag.Keys{}); slices.Contains(holders, x.Name) {
+		x.Manager.Keys = (&ag.Keys{})
+		if slices.Contains(holders, x.Name) {
 			x.Manager.Keys = &ag.Keys{Held: []string{"AA"}, Needed: []ag.CertificateNeed{need}}
 		}
 	}
@@ -43,9 +44,15 @@ func TestCertificates_AReplicaWithoutOneIsNoSafeTarget(t *testing.T) {
 func TestCertificates_JoiningAndSeedingWait(t *testing.T) {
 	t.Parallel()
 	for step, change := range map[stepKind]func(*ag.Replica){
-		stepJoin: func(c *ag.Replica) { c.Local.Role, c.Local.Databases, c.Remote = ag.RoleNone, nil, nil },
+		stepJoin: func(c *ag.Replica) {
+			c.Local.Role = ag.RoleNone
+			c.Local.Databases = nil
+			c.Remote = nil
+		},
 		stepSeed: func(c *ag.Replica) {
-			c.Local.Databases, c.Remote.Databases, c.Remote.SeedingFailed = nil, nil, []string{"app"}
+			c.Local.Databases = nil
+			c.Remote.Databases = nil
+			c.Remote.SeedingFailed = []string{"app"}
 		},
 	} {
 		for _, holders := range [][]string{{"a", "b"}, {"a", "b", "c"}} {

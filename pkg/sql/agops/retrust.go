@@ -112,7 +112,8 @@ func trustPairs(snap ag.Snapshot) map[[2]string][2]string {
 		if !strings.HasPrefix(strings.ToLower(r.Local.EndpointCertificate), certificatePrefix) {
 			return nil
 		}
-		names, what = append(names, r.Name), append(what, r.Local.EndpointCertificate+"/"+r.Manager.Nonce)
+		names = append(names, r.Name)
+		what = append(what, r.Local.EndpointCertificate+"/"+r.Manager.Nonce)
 	}
 	pairs := map[[2]string][2]string{}
 	for i := range names {

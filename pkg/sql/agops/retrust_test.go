@@ -18,7 +18,8 @@ func TestAServerThatWasAwayIsToldOfANewCertificate(t *testing.T) {
 	w := newWorld(3, "app")
 	e := w.engine()
 	settle(t, w, e, 60)
-	away, fresh := w.server("ag1-1"), w.server("ag1-2")
+	away := w.server("ag1-1")
+	fresh := w.server("ag1-2")
 	away.down = true
 	*fresh = server{w: w, name: fresh.name, role: ag.RoleNone, run: 2,
 		certificates: map[string]bool{}, logins: map[string]bool{}, granted: map[string]bool{}, databases: map[string]*database{}}
@@ -36,7 +37,8 @@ func TestAServerThatWasAwayIsToldOfANewCertificate(t *testing.T) {
 	if fresh.certificate == "" || away.granted[fresh.certificate] {
 		t.Fatalf("certificate %q; trusted by a server that was away: %v", fresh.certificate, away.granted[fresh.certificate])
 	}
-	away.down, away.run = false, 2
+	away.down = false
+	away.run = 2
 	passes(20)
 	got := map[string]bool{"away trusts fresh": away.granted[fresh.certificate], "fresh trusts away": fresh.granted[away.certificate]}
 	if diff := cmp.Diff(map[string]bool{"away trusts fresh": true, "fresh trusts away": true}, got); diff != "" {

@@ -45,7 +45,9 @@ func (x *Rotator) collect(uid string, began time.Time) (g *rotating, running *ro
 	}
 	g = x.groups[uid]
 	if g.ended != nil && !g.endedAt.After(began) {
-		ended, g.ended, g.running = g.ended, nil, nil
+		ended = g.ended
+		g.ended = nil
+		g.running = nil
 	}
 	return g, g.running, ended
 }
@@ -89,7 +91,8 @@ func (e *Engine) rotate(ctx context.Context, r *Report, began time.Time) error {
 		Now: r.Now, Policy: r.Policy, Memory: r.Memory, Authority: r.Authority, Snapshot: r.Snapshot,
 		Busy: busyWith(r), Running: running, Ended: ended, Seen: g.seen,
 	})
-	g.seen, r.Rotation = plan.Seen, plan.Progress
+	g.seen = plan.Seen
+	r.Rotation = plan.Progress
 	after := r.Memory
 	after.Rotation = plan.Rotation
 	if err := e.save(ctx, r, after); err != nil {

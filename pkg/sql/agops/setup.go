@@ -172,7 +172,8 @@ func (s *Setup) Plan(p ag.Policy, m ag.Memory, snap ag.Snapshot, auth ag.Authori
 			continue
 		}
 		if at := lastTried(plan.Memory.Setup, step); plan.Step == nil || at.Before(tried) {
-			plan.Step, tried = &step, at
+			plan.Step = &step
+			tried = at
 		}
 		if !m.Initialized {
 			break

@@ -34,7 +34,8 @@ func TestWithoutARecordTheFullestReplicaIsNamed(t *testing.T) {
 			if position != "" {
 				r.Local = ag.Local{Reach: ag.ReachOK, Role: ag.RoleResolving, Sequence: 7, Databases: []ag.Database{{Name: "app", HardenedLSN: position}}}
 			}
-			snap.Replicas, p.Replicas = append(snap.Replicas, r), append(p.Replicas, ag.ReplicaPolicy{Name: r.Name, Mode: r.Mode})
+			snap.Replicas = append(snap.Replicas, r)
+			p.Replicas = append(p.Replicas, ag.ReplicaPolicy{Name: r.Name, Mode: r.Mode})
 		}
 		tt.change(snap.Replicas)
 		var d draftPlan

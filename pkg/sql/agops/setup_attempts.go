@@ -163,7 +163,8 @@ func (s *Setup) Record(m ag.Memory, step SetupStep, result SetupResult, err erro
 		m.Initialized = true
 		if result.Change != nil {
 			c := *result.Change
-			c.StartedAt, c.CompletedAt = now, now
+			c.StartedAt = now
+			c.CompletedAt = now
 			m.History = append([]ag.RoleChange{c}, m.History...)
 		}
 	}

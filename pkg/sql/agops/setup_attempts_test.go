@@ -10,7 +10,8 @@ import (
 // A primary whose write lease has lapsed refuses every change of the group, whatever the change is.
 func TestRecord_ALapsedWriteLeaseUsesUpNoAttempt(t *testing.T) {
 	t.Parallel()
-	step, start := SetupStep{kind: stepMode, replica: "g-1"}, time.Unix(0, 0)
+	step := SetupStep{kind: stepMode, replica: "g-1"}
+	start := time.Unix(0, 0)
 	for number, again := range map[int32]bool{msgLeaseExpired: true, ag.MsgNotPrimary: false} {
 		m := ag.Memory{Initialized: true}
 		for range maxAttempts {

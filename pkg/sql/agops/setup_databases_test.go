@@ -35,7 +35,8 @@ func TestMakeWay_IsNotForgottenBeforeTheCopyBeginsAgain(t *testing.T) {
 				now := s.Clock.Now()
 				m := ag.Memory{Setup: count(nil, step, now)}
 				result, err := s.Run(t.Context(), nil, r, step)
-				if m = s.Record(m, step, result, err, now); !underWay(m, step) {
+				m = s.Record(m, step, result, err, now)
+				if !underWay(m, step) {
 					t.Errorf("after %v the next pass knows of %+v", err, m.Setup)
 				}
 			})

@@ -29,7 +29,9 @@ func (s *Setup) recreateEndpoint(ctx context.Context, r *Report, step SetupStep)
 	replica := after.Snapshot.Find(step.replica)
 	err := s.with(ctx, r, step.replica, createTimeout, func(ctx context.Context, c mssql.Conn) error {
 		certificate, err := s.makeEndpoint(ctx, r, replica, c)
-		replica.Local.Endpoint, replica.Local.EndpointName, replica.Local.EndpointCertificate = ag.EndpointStarted, endpointName, certificate
+		replica.Local.Endpoint = ag.EndpointStarted
+		replica.Local.EndpointName = endpointName
+		replica.Local.EndpointCertificate = certificate
 		return err
 	})
 	if err != nil {

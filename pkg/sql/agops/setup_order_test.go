@@ -50,7 +50,8 @@ func TestAReplicaThatCannotJoinHoldsNothingUp(t *testing.T) {
 					Executor: agops.SQLExecutor{Servers: w, Managers: w, Kube: w, Clock: w.clock},
 					Setup:    &agops.Setup{Servers: w, Tasks: slowManagers{w: w, slow: slow}, Clock: clock.RealClock{}, Random: func([]byte) error { return nil }},
 				})
-				began, long := w.clock.Now(), 0
+				began := w.clock.Now()
+				long := 0
 				for w.clock.Since(began) < 4*time.Minute {
 					pass := time.Now()
 					r, err := e.Step(t.Context(), key)

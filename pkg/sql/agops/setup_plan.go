@@ -57,9 +57,11 @@ func planGroup(d *draftPlan, p ag.Policy, m ag.Memory, snap ag.Snapshot, auth ag
 		d.wait("%s is coming up as the primary of the new group", auth.Holder.Replica)
 	default:
 		if missing := notAMember(p, snap, members); missing != "" {
-			newest, why := slices.MaxFunc(members, fitter), "which has the newest configuration"
+			newest := slices.MaxFunc(members, fitter)
+			why := "which has the newest configuration"
 			if database, sides := snap.Forked(); database != "" {
-				newest, why = snap.Find(sides[0][0]), "which was forced to primary last, or "+sides[1][0]+", which that has left behind"
+				newest = snap.Find(sides[0][0])
+				why = "which was forced to primary last, or " + sides[1][0] + ", which that has left behind"
 			}
 			d.block(reasonNoPrimary, newest.Name, "group %s exists on %s, no replica is PRIMARY, and there is no record of which one was; it is adopted when all answer, but %s. "+
 				"If it cannot come back, make sure that it is stopped and promote %s, %s: what only the missing one has acknowledged is lost. "+
@@ -223,9 +225,11 @@ func firstGrant(p ag.Policy, snap ag.Snapshot, auth ag.Authority, run ag.Run) ag
 
 // aboveAll is an epoch and a rule number above all that any manager or the record has seen (R4).
 func aboveAll(snap ag.Snapshot, auth ag.Authority) (epoch, rule int64) {
-	epoch, rule = auth.Epoch, auth.Rule.Number
+	epoch = auth.Epoch
+	rule = auth.Rule.Number
 	for _, r := range snap.Replicas {
-		epoch, rule = max(epoch, r.Manager.HighestEpoch), max(rule, r.Manager.HighestRule)
+		epoch = max(epoch, r.Manager.HighestEpoch)
+		rule = max(rule, r.Manager.HighestRule)
 	}
 	return epoch + 1, rule + 1
 }
@@ -437,7 +441,8 @@ func canSpare(p ag.Policy, snap ag.Snapshot, primary, r *ag.Replica) bool {
 
 // hasMajority reports whether the primary and the connected voters, without one of them, can commit a change of the configuration.
 func hasMajority(snap ag.Snapshot, primary *ag.Replica, without string) bool {
-	voters, votes := 1, 1
+	voters := 1
+	votes := 1
 	for i := range snap.Replicas {
 		o := &snap.Replicas[i]
 		if c := configuredAs(primary, o.Name); o.Name == primary.Name || c == nil || c.Mode == ag.ModeAsynchronous {

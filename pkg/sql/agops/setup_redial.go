@@ -15,7 +15,8 @@ const redialEvery = 2 * time.Minute
 // cannot join for want of a connection. The restart disconnects every secondary: it is made only while too few
 // are connected, so that the databases are closed as it is, and not during a seeding or a revert.
 func planRedial(d *draftPlan, m ag.Memory, snap ag.Snapshot, primary *ag.Replica, now time.Time) {
-	connected, waits := int32(0), false
+	connected := int32(0)
+	waits := false
 	for i := range snap.Replicas {
 		r := &snap.Replicas[i]
 		c := configuredAs(primary, r.Name)

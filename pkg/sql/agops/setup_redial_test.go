@@ -12,7 +12,8 @@ func TestThePrimarysEndpointIsRestartedForAJoinOnlyWhileItCostsNothing(t *testin
 	now := time.Date(2026, 8, 22, 8, 0, 0, 0, time.UTC)
 	restarted := func(ago time.Duration) func([]ag.Replica, *ag.Memory) {
 		return func(_ []ag.Replica, m *ag.Memory) {
-			step, at := SetupStep{kind: stepRedial, replica: "a"}, now.Add(-ago)
+			step := SetupStep{kind: stepRedial, replica: "a"}
+			at := now.Add(-ago)
 			m.Setup = count(m.Setup, step, at)
 			m.Setup = wanted((&Setup{}).Record(*m, step, SetupResult{}, nil, at).Setup, []SetupStep{{kind: stepJoin, replica: "c"}}, now)
 		}

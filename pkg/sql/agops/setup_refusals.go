@@ -29,9 +29,11 @@ func countRefusal(tried []ag.SetupStep, step SetupStep, e *ag.Error, now time.Ti
 	if e == nil {
 		return slices.DeleteFunc(tried, named)
 	}
-	text, waits := e.Error(), e.NotReadyYet()
+	text := e.Error()
+	waits := e.NotReadyYet()
 	if _, cause, found := strings.Cut(text, advice.NotLinked); found {
-		text, waits = cause, true
+		text = cause
+		waits = true
 	}
 	if !waits && (e.Kind == ag.ErrUnreachable || e.Kind == ag.ErrConflict || e.Kind == ag.ErrPerson) {
 		return tried // no server has refused anything
@@ -41,7 +43,9 @@ func countRefusal(tried []ag.SetupStep, step SetupStep, e *ag.Error, now time.Ti
 		return append(tried, ag.SetupStep{Step: name, Attempts: 1, LastAttemptAt: now, LastError: text})
 	}
 	if t := &tried[i]; !waits || now.Sub(t.LastAttemptAt) >= refusalLasts {
-		t.Attempts, t.LastAttemptAt, t.LastError = t.Attempts+1, now, text
+		t.Attempts = t.Attempts + 1
+		t.LastAttemptAt = now
+		t.LastError = text
 	}
 	return tried
 }

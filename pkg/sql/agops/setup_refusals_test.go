@@ -24,7 +24,8 @@ func TestJoinRefusals_AreCountedUntilTheJoinSucceeds(t *testing.T) {
 		"the manager waits":       {err: &ag.Error{Kind: ag.ErrUnreachable, Message: advice.NotLinked + unlinked.Error()}, attempts: 3, says: "cannot download", slow: false},
 		"the server is not there": {err: &ag.Error{Kind: ag.ErrUnreachable, Message: "nothing was sent"}, attempts: 0, says: "", slow: false},
 	} {
-		m, now := ag.Memory{Initialized: true}, time.Date(2026, 8, 22, 8, 0, 0, 0, time.UTC)
+		m := ag.Memory{Initialized: true}
+		now := time.Date(2026, 8, 22, 8, 0, 0, 0, time.UTC)
 		try := func(err error) {
 			m.Setup = count(wanted(m.Setup, []SetupStep{step}, now), step, now)
 			m = (&Setup{}).Record(m, step, SetupResult{}, err, now)

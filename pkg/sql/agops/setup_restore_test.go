@@ -18,7 +18,11 @@ func TestNoGroupIsCreatedUntilTheDataIsBack(t *testing.T) {
 		var snap ag.Snapshot
 		snap.Replicas = []ag.Replica{{Name: "ag1-0"}}
 		l := &snap.Replicas[0].Local
-		l.Reach, l.Role, l.ServerName, l.HADR, l.Endpoint = ag.ReachOK, c.role, "ag1-0", true, ag.EndpointMissing
+		l.Reach = ag.ReachOK
+		l.Role = c.role
+		l.ServerName = "ag1-0"
+		l.HADR = true
+		l.Endpoint = ag.EndpointMissing
 		plan := new(Setup).Plan(ag.Policy{Group: "ag1", Restoring: c.restoring}, ag.Memory{}, snap, ag.Authority{}, nil, time.Now())
 		if (plan.Step != nil) != c.planned {
 			t.Errorf("%+v: got the step %v", c, plan.Step)
@@ -43,10 +47,12 @@ func TestANewNameInTheSpecWaitsForAnObjectOfTheSameManifest(t *testing.T) {
 	run := ag.Run{Replica: "ag1-0", PodUID: "p", Nonce: "n"}
 	primary.Manager = ag.Manager{Reach: ag.ReachOK, PodUID: "p", Nonce: "n"}
 	for generation, want := range map[int64]int64{1: 0, 2: 5} {
-		p, m := ag.Policy{External: true, Generation: generation, Databases: []string{"both"}}, ag.Memory{Initialized: true}
+		p := ag.Policy{External: true, Generation: generation, Databases: []string{"both"}}
+		m := ag.Memory{Initialized: true}
 		for second := range want + 1 {
 			plan := new(Setup).Plan(p, m, ag.Snapshot{Replicas: []ag.Replica{primary}}, ag.Authority{Exists: true, Holder: run}, nil, time.Unix(second, 0))
-			if m = plan.Memory; (plan.Report.Step == "add database both") != (second == want) || plan.Report.Done {
+			m = plan.Memory
+			if (plan.Report.Step == "add database both") != (second == want) || plan.Report.Done {
 				t.Errorf("generation %d, after %d s: %+v", generation, second, plan.Report)
 			}
 		}

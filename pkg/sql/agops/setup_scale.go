@@ -69,7 +69,8 @@ func planRemoval(d *draftPlan, g scaling.Group) {
 	case scaling.LowerRequired:
 		step = SetupStep{kind: stepCommitRule, replica: g.Primary.Name, k: x.Required}
 	case scaling.MakeAsynchronous:
-		step.kind, step.mode = stepMode, ag.ModeAsynchronous
+		step.kind = stepMode
+		step.mode = ag.ModeAsynchronous
 	case scaling.Remove:
 		step.kind = stepRemove
 	case scaling.DropGroup:

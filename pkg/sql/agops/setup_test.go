@@ -34,7 +34,8 @@ func settle(t *testing.T, w *world, e *agops.Engine, limit int) agops.Report {
 // check is what must be true of every group that is set up.
 func check(t *testing.T, w *world) {
 	t.Helper()
-	created, primaries := 0, 0
+	created := 0
+	primaries := 0
 	for _, s := range w.servers {
 		created += s.created
 		switch s.role {
@@ -196,7 +197,8 @@ func TestAnExistingGroupIsAdoptedAndNotMadeAgain(t *testing.T) {
 	t.Parallel()
 	w := newWorld(3, "app")
 	settle(t, w, w.engine(), 60)
-	w.auth, w.memory = ag.Authority{}, ag.Memory{}
+	w.auth = ag.Authority{}
+	w.memory = ag.Memory{}
 	w.log = nil
 	settle(t, w, w.engine(), 60)
 	check(t, w)
@@ -214,11 +216,13 @@ func TestAGroupWithoutPrimaryAndWithoutRecordIsAdoptedWhenAllAnswer(t *testing.T
 	t.Parallel()
 	w := newWorld(2)
 	settle(t, w, w.engine(), 60)
-	w.auth, w.memory = ag.Authority{}, ag.Memory{}
+	w.auth = ag.Authority{}
+	w.memory = ag.Memory{}
 	for _, s := range w.servers {
 		s.role = ag.RoleResolving
 	}
-	w.effects, w.log = 0, nil
+	w.effects = 0
+	w.log = nil
 	w.servers[1].down = true
 	r, err := w.engine().Step(context.Background(), key)
 	if err != nil || len(r.Setup.Blocks) != 1 || !strings.Contains(r.Setup.Blocks[0].Message, "ag1-1") || w.effects != 0 {
@@ -281,10 +285,12 @@ func TestAReplicaThatIsAddedLaterEntersTheRecordBeforeTheGroup(t *testing.T) {
 	e := w.engine()
 	settle(t, w, e, 60)
 	w.policy.Replicas = append(w.policy.Replicas, ag.ReplicaPolicy{Name: "ag1-2", Ordinal: 2, Mode: ag.ModeSynchronous, Auto: true, URL: "TCP://ag1-2:5022"})
-	w.servers, w.log = all, nil
+	w.servers = all
+	w.log = nil
 	settle(t, w, e, 60)
 	check(t, w)
-	record, add := index(w, "swap: add replica ag1-2"), index(w, "ADD REPLICA")
+	record := index(w, "swap: add replica ag1-2")
+	add := index(w, "ADD REPLICA")
 	if record < 0 || add < record {
 		t.Errorf("recorded at %d, added at %d: %q", record, add, w.log)
 	}
@@ -305,7 +311,9 @@ func TestASeedingThatHangsIsBegunAgainInOrderAndGetsItsTime(t *testing.T) {
 			w := newWorld(3, "app")
 			e := w.engine()
 			settle(t, w, e, 60)
-			w.hung, w.size, w.log = "ag1-2", tt.size, nil
+			w.hung = "ag1-2"
+			w.size = tt.size
+			w.log = nil
 			began := w.clock.Now()
 			var at []time.Duration
 			for w.clock.Since(began) < tt.first+tt.patience+2*time.Minute {
@@ -335,7 +343,9 @@ func TestASeedingThatFailsAgainAndAgainIsBegunAgainWithPauses(t *testing.T) {
 	w := newWorld(3, "app")
 	e := w.engine()
 	settle(t, w, e, 60)
-	w.hung, w.fails, w.log = "ag1-2", true, nil
+	w.hung = "ag1-2"
+	w.fails = true
+	w.log = nil
 	began := w.clock.Now()
 	var at []time.Duration
 	for w.clock.Since(began) < 10*time.Minute {

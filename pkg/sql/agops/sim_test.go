@@ -224,7 +224,10 @@ func (b *bench) Swap(_ context.Context, _ ag.Key, before ag.Authority, swap ag.S
 	}
 	b.version++
 	b.auth = swap.Next.Clone()
-	b.auth.Exists, b.auth.AGUID, b.auth.Version, b.auth.Renewals = true, b.policy.UID, strconv.Itoa(b.version), renewals
+	b.auth.Exists = true
+	b.auth.AGUID = b.policy.UID
+	b.auth.Version = strconv.Itoa(b.version)
+	b.auth.Renewals = renewals
 	return b.auth.Clone(), nil
 }
 
@@ -425,7 +428,9 @@ func (b *bench) raise(primary int, k int32) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.version++
-	b.auth.Rule.K, b.auth.Rule.Number, b.auth.Version = k, b.auth.Rule.Number+1, strconv.Itoa(b.version)
+	b.auth.Rule.K = k
+	b.auth.Rule.Number = b.auth.Rule.Number + 1
+	b.auth.Version = strconv.Itoa(b.version)
 }
 
 func TestOnServersAGroupIsMadeMovedAndSurvivesItsPrimary(t *testing.T) {

@@ -17,7 +17,8 @@ func silence(t *testing.T, w *world, standby func(*agops.Engine), actsAfter time
 	w.auth.Renewals = "the last one"
 	lost := w.primary()
 	lost.down = true
-	e, last := w.engine(), w.clock.Now()
+	e := w.engine()
+	last := w.clock.Now()
 	if standby != nil {
 		e.Sighted(w.auth.Clone())
 	}
@@ -95,7 +96,8 @@ func TestAnEventNeverMakesAnElapsedTimeLonger(t *testing.T) {
 func TestTheWaitCountsFromTheLastRenewalThatPassesHaveSeen(t *testing.T) {
 	t.Parallel()
 	w := settled(t)
-	e, d := w.engine(), w.policy.Timing.D()
+	e := w.engine()
+	d := w.policy.Timing.D()
 	pass := func() time.Duration {
 		r, err := e.Step(context.Background(), key)
 		if err != nil {

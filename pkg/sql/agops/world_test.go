@@ -176,7 +176,8 @@ func (w *world) Observe(_ context.Context, _ ag.Key, p ag.Policy, _ string) (ag.
 				remote.Databases = append(remote.Databases, ag.Database{Name: db, Joined: srv.role == ag.RoleSecondary, Sync: ag.SyncSynchronized, FailoverReady: true})
 			}
 			if srv.name == w.hung {
-				remote.Seeding, remote.SeedingSize = w.size > 0, w.size
+				remote.Seeding = w.size > 0
+				remote.SeedingSize = w.size
 				for j := range remote.Databases {
 					if w.fails {
 						remote.SeedingFailed = append(remote.SeedingFailed, remote.Databases[j].Name)
@@ -187,7 +188,8 @@ func (w *world) Observe(_ context.Context, _ ag.Key, p ag.Policy, _ string) (ag.
 			r.Remote = remote
 		}
 		if srv.down {
-			r.Local, r.Manager = ag.Local{Reach: ag.ReachTimeout, Err: &ag.Error{Kind: ag.ErrTimeout}}, ag.Manager{Reach: ag.ReachTimeout}
+			r.Local = ag.Local{Reach: ag.ReachTimeout, Err: &ag.Error{Kind: ag.ErrTimeout}}
+			r.Manager = ag.Manager{Reach: ag.ReachTimeout}
 		}
 		s.Replicas = append(s.Replicas, r)
 	}
@@ -212,12 +214,18 @@ func (s *server) group() []string {
 func (s *server) local() ag.Local {
 	l := ag.Local{Reach: ag.ReachOK, ServerName: strings.ToUpper(s.name), HADR: true, Role: s.role, Endpoint: ag.EndpointMissing}
 	if s.endpoint != "" {
-		l.Endpoint, l.EndpointName, l.EndpointCertificate = ag.EndpointStarted, s.endpoint, s.certificate
+		l.Endpoint = ag.EndpointStarted
+		l.EndpointName = s.endpoint
+		l.EndpointCertificate = s.certificate
 	}
 	if s.role == ag.RoleNone {
 		return l
 	}
-	l.GroupID, l.ReplicaID, l.External, l.Sequence, l.LeaseEnabled = "group-1", "replica-"+s.name, s.w.policy.External, 10, s.w.policy.External
+	l.GroupID = "group-1"
+	l.ReplicaID = "replica-" + s.name
+	l.External = s.w.policy.External
+	l.Sequence = 10
+	l.LeaseEnabled = s.w.policy.External
 	l.LeaseRemaining = 14 * time.Second
 	l.Configured = s.configured
 	names := s.group()

@@ -40,7 +40,8 @@ func (v *view) wayOut(q question) string {
 	if len(away) > 0 && !forced {
 		return "; bring back " + strings.Join(away, " and ") + ": that unblocks this without data loss" + v.lastResort()
 	}
-	lead, only := "; ", "; only a forced failover can unblock this"
+	lead := "; "
+	only := "; only a forced failover can unblock this"
 	if others := v.silentMembers(); len(others) > 0 {
 		lead = "; first bring back " + strings.Join(others, " or ") + "; if that does not help, "
 		only = lead + "force a failover"

@@ -27,7 +27,10 @@ func TestWhatOnlyAManualReplicaHoldsIsNotPassedOver(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			in := settledInput(t)
-			in.Authority.Holder, in.Authority.LastPrimary, in.Authority.MaybePrimary, in.Authority.Rule.K = ag.Run{}, tt.last, nil, 0
+			in.Authority.Holder = ag.Run{}
+			in.Authority.LastPrimary = tt.last
+			in.Authority.MaybePrimary = nil
+			in.Authority.Rule.K = 0
 			if tt.nominated {
 				in.Authority.Operation = &ag.Operation{Kind: ag.OperationFailover, Phase: ag.PhaseFencing, Target: "mssql-0"}
 			}
@@ -36,7 +39,8 @@ func TestWhatOnlyAManualReplicaHoldsIsNotPassedOver(t *testing.T) {
 			}
 			for i := range in.Snapshot.Replicas {
 				l := &in.Snapshot.Replicas[i].Local
-				l.Role, l.PrimaryName = ag.RoleResolving, ""
+				l.Role = ag.RoleResolving
+				l.PrimaryName = ""
 				for j := range l.Databases {
 					l.Databases[j].HardenedLSN = "5"
 					if i == 0 {

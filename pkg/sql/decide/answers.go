@@ -93,7 +93,8 @@ func (v *view) itself(r *ag.Replica) refusal {
 func (v *view) byVolume(r ag.Replica) ag.Replica {
 	for i := range v.snap.Replicas {
 		if o := &v.snap.Replicas[i]; sameServer(r.Local.ServerName, o.Name) {
-			r.Name, r.Mode = o.Name, o.Mode
+			r.Name = o.Name
+			r.Mode = o.Mode
 		}
 	}
 	return r
@@ -134,7 +135,8 @@ func (v *view) mayWin(r *ag.Replica, planned bool) refusal {
 // returns: this replica was, or may have been, primary last. Where no record tells that any more, its
 // own server says so, until it is told to let go of its role: then its nomination does.
 func (v *view) returns(r *ag.Replica) bool {
-	last, op := v.mayHaveWritten(), v.auth.Operation
+	last := v.mayHaveWritten()
+	op := v.auth.Operation
 	return contains(last, r.Name) || len(last) == 0 && (r.NamesItself() || op != nil && op.Target == r.Name)
 }
 

@@ -141,7 +141,9 @@ func (v *view) recreated(holder *ag.Replica) ag.Authority {
 	next.Rule.Number++
 	next.Notes = v.list(next.Epoch, func(r *ag.Replica) bool { return v.hasLost() && (holder == nil || r.Name != holder.Name) })
 	if holder != nil {
-		next.Holder, next.LastPrimary, next.GroupID = runOf(holder), holder.Name, holder.Local.GroupID
+		next.Holder = runOf(holder)
+		next.LastPrimary = holder.Name
+		next.GroupID = holder.Local.GroupID
 		next.Notes.Unchecked = less(next.Notes.Unchecked, holder.Name)
 		return next
 	}

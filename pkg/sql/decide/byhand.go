@@ -115,7 +115,8 @@ func (v *view) enterByHand(d *draft, x *ag.Replica, why string) {
 	e := v.choice(x)
 	switch {
 	case v.marked(x):
-		e, next.Stale = choiceAfter(x, v.primary().Local.Sequence), less(next.Stale, x.Name)
+		e = choiceAfter(x, v.primary().Local.Sequence)
+		next.Stale = less(next.Stale, x.Name)
 	case contains(v.auth.Stale, x.Name):
 		e = choiceAfter(x, 0)
 	}
@@ -300,7 +301,8 @@ func (v *view) notOvertaken(x *ag.Replica, e ag.ByHand) string {
 		return fmt.Sprintf("%s has continued without it (sequence number %d, that of %s was %d)", p.Name, p.Local.Sequence, x.Name, e.Before)
 	}
 	ns := len(v.auth.Rule.Set)
-	need, have := max(min(ns-int(v.auth.Rule.K), ns-1), 1), 0
+	need := max(min(ns-int(v.auth.Rule.K), ns-1), 1)
+	have := 0
 	for _, name := range v.auth.Rule.Names() {
 		if r := v.snap.Find(name); name != p.Name && reached(r) && v.withChoice(r, x, p) {
 			have++
@@ -328,7 +330,8 @@ func (v *view) withChoice(r, x, p *ag.Replica) bool {
 // acknowledge anything without the other, or has become its secondary since.
 func (v *view) disputed() refusal {
 	for _, e := range v.auth.ByHand {
-		x, last := v.snap.Find(e.Replica), v.snap.Find(v.auth.LastPrimary)
+		x := v.snap.Find(e.Replica)
+		last := v.snap.Find(v.auth.LastPrimary)
 		if target := v.besideTarget(x, e); target != "" {
 			return v.refuseUntilChosen(e.Replica, target, "%s was promoted manually while %s was being promoted, which may have acknowledged commits that it lacks",
 				e.Replica, target)

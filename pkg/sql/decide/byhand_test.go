@@ -35,7 +35,8 @@ func TestAPromotionThatNoReplicaOwnsUpToIsFollowed(t *testing.T) {
 			}
 			for i := range in.Snapshot.Replicas[1:] {
 				l := &in.Snapshot.Replicas[i+1].Local
-				l.Role, l.PrimaryName = ag.RoleResolving, ""
+				l.Role = ag.RoleResolving
+				l.PrimaryName = ""
 				if i < 2 {
 					l.Sequence += 1 << 32
 				}
@@ -100,7 +101,8 @@ func TestWithoutARecordAPersonChoosesBetweenTwoLastPrimaries(t *testing.T) {
 	for named, blocked := range map[string]bool{"mssql-1": false, "mssql-2": true} {
 		in := settledInput(t)
 		r := in.Snapshot.Replicas
-		in.Authority.LastPrimary, r[0].Local.Role = "", ag.RoleResolving
+		in.Authority.LastPrimary = ""
+		r[0].Local.Role = ag.RoleResolving
 		r[1].Local.PrimaryName, r[2].Local.PrimaryName = "mssql-1", named
 		if b := newView(in).elect(question{}); b.reason == ag.ReasonTwoPrimaries != blocked {
 			t.Errorf("mssql-2 names %s: elected %q: %s", named, b.winner, b.why)

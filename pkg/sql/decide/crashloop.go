@@ -26,7 +26,8 @@ func (v *view) crashLoopDelay(m *ag.Memory) time.Duration {
 
 // restartsInPlace: only the holder's container has ended. Its pod, volume and node are there, and it may be primary again.
 func (v *view) restartsInPlace() bool {
-	h, run := v.holder(), v.auth.Holder
+	h := v.holder()
+	run := v.auth.Holder
 	if h == nil || v.standing() != holderDead || h.Pod.UID != run.PodUID || h.Pod.Terminating || h.Pod.NodeDraining || h.Pod.VolumeLoss != "" {
 		return false
 	}

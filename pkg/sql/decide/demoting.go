@@ -37,7 +37,8 @@ func (v *view) demote(d *draft, p *ag.Replica, why string) {
 
 // demoting: the old primary is being taken offline; it still holds the Lease.
 func (v *view) demoting(d *draft, op *ag.Operation) bool {
-	p, t := v.holder(), v.snap.Find(op.Target)
+	p := v.holder()
+	t := v.snap.Find(op.Target)
 	switch st := v.standing(); {
 	case st == holderDead:
 		return v.cancel(d, op, "the primary's run has ended: "+v.dead(v.auth.Holder))
@@ -67,7 +68,8 @@ func (v *view) demoting(d *draft, op *ag.Operation) bool {
 func (v *view) handOver(d *draft, op *ag.Operation, p, t *ag.Replica) bool {
 	why := v.unfit(t)
 	if why == "" {
-		if why = v.incomplete(t, p); why != "" && !v.readOffline() {
+		why = v.incomplete(t, p)
+		if why != "" && !v.readOffline() {
 			if d.d.Watch.Offline == 0 {
 				d.d.Watch.Offline = v.in.Clock.Ended
 			}
@@ -93,7 +95,8 @@ func (v *view) handOver(d *draft, op *ag.Operation, p, t *ag.Replica) bool {
 		next.Unfenced = nil
 		next.Operation = v.step(op, ag.PhasePromoting, "%s; %s is promoted again", why, p.Name)
 		next.Operation.Before = 0
-		next.Operation.Aborted, next.Operation.Target = why, p.Name
+		next.Operation.Aborted = why
+		next.Operation.Target = p.Name
 		next.Operation.Deadline = next.Operation.StartedAt.Add(elapsed(op.StartedAt, v.now) + recoverySlack*second)
 		f := v.statement(op, &next, p)
 		d.do(ag.Swap{Next: next, Why: why + "; " + p.Name + " is promoted again"})

@@ -42,7 +42,8 @@ func (v *view) wroteNothing(r, p *ag.Replica) bool {
 	if before > p.Local.Sequence {
 		before = 0 // not from before
 	}
-	followers, cleared := 0, 0
+	followers := 0
+	cleared := 0
 	for _, name := range v.auth.Rule.Names() {
 		z := v.snap.Find(name)
 		if name == p.Name && p.Local.Sequence>>32 > 0 && p.Local.Sequence < r.Local.Sequence && v.answersOwnVolume(z).none() {
@@ -66,7 +67,8 @@ func (v *view) wroteNothing(r, p *ag.Replica) bool {
 // among them, which is on its own volume. What was acknowledged there is on p too: it was
 // before p was promoted, and p has followed no other since.
 func (v *view) neededBy(r, p *ag.Replica) bool {
-	others, member := 0, false
+	others := 0
+	member := false
 	for _, c := range r.Local.Configured {
 		if c.Mode == ag.ModeSynchronous {
 			others++

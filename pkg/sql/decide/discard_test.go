@@ -45,9 +45,12 @@ func TestACopyThatMayHoldMoreIsNotGivenUp(t *testing.T) {
 			if !ok {
 				t.Fatal("the controller cannot read the Lease")
 			}
-			in.Memory.History, in.Authority.Stale, in.Authority.Notes = tt.history, tt.stale, tt.notes
+			in.Memory.History = tt.history
+			in.Authority.Stale = tt.stale
+			in.Authority.Notes = tt.notes
 			v := newView(in)
-			r, p := v.snap.Find("mssql-0"), v.snap.Find("mssql-1")
+			r := v.snap.Find("mssql-0")
+			p := v.snap.Find("mssql-1")
 			r.Remote = &ag.Remote{Connected: true}
 			if why := v.needed(r, p); (why == "") != tt.want {
 				t.Errorf("its copies may be given up: %v (%s), want %v", why == "", why, tt.want)
@@ -83,8 +86,12 @@ func TestAConfigurationAheadIsGivenUpWhenNothingWasAcknowledgedInIt(t *testing.T
 			in := settledInput(t)
 			in.Authority.Sequences = nil
 			v := newView(in)
-			r, other, p := v.snap.Find("mssql-0"), v.snap.Find("mssql-1"), v.snap.Find("mssql-2")
-			r.Local.Sequence, other.Local.Sequence, p.Local.Sequence = tt.ahead, tt.other, tt.primary
+			r := v.snap.Find("mssql-0")
+			other := v.snap.Find("mssql-1")
+			p := v.snap.Find("mssql-2")
+			r.Local.Sequence = tt.ahead
+			other.Local.Sequence = tt.other
+			p.Local.Sequence = tt.primary
 			r.Local.RequiredToCommit = tt.k
 			if got := v.wroteNothing(r, p); got != tt.want {
 				t.Errorf("nothing was acknowledged: %v, want %v", got, tt.want)
@@ -123,7 +130,8 @@ func TestAWitnessAheadIsRejoinedWhenNobodyCanHaveFollowedItsPrimary(t *testing.T
 			for _, name := range tt.away {
 				v.snap.Find(name).Local = ag.Local{Reach: ag.ReachTimeout}
 			}
-			r, p := v.witness(), v.snap.Find(v.auth.Rule.Names()[tt.sync-1])
+			r := v.witness()
+			p := v.snap.Find(v.auth.Rule.Names()[tt.sync-1])
 			for i := range v.snap.Replicas {
 				if x := &v.snap.Replicas[i]; reached(x) {
 					x.Local.Sequence = number(3, 9)
@@ -145,11 +153,17 @@ func TestAPersonsChoiceIsOpenAsLongAsItMayBeAhead(t *testing.T) {
 		change func(x *ag.Replica)
 		want   bool
 	}{
-		"it has the primary's configuration":  {change: func(x *ag.Replica) { x.Local.Role = ag.RoleResolving }, want: false},
-		"it does not respond":                 {change: func(x *ag.Replica) { x.Local = ag.Local{Reach: ag.ReachTimeout} }, want: true},
-		"it says PRIMARY":                     {change: func(x *ag.Replica) { x.Local.Role = ag.RolePrimary }, want: true},
-		"its configuration is later":          {change: func(x *ag.Replica) { x.Local.Role, x.Local.Sequence = ag.RoleResolving, x.Local.Sequence+1 }, want: true},
-		"its configuration is an earlier one": {change: func(x *ag.Replica) { x.Local.Role, x.Local.Sequence = ag.RoleResolving, x.Local.Sequence-1 }, want: false},
+		"it has the primary's configuration": {change: func(x *ag.Replica) { x.Local.Role = ag.RoleResolving }, want: false},
+		"it does not respond":                {change: func(x *ag.Replica) { x.Local = ag.Local{Reach: ag.ReachTimeout} }, want: true},
+		"it says PRIMARY":                    {change: func(x *ag.Replica) { x.Local.Role = ag.RolePrimary }, want: true},
+		"its configuration is later": {change: func(x *ag.Replica) {
+			x.Local.Role = ag.RoleResolving
+			x.Local.Sequence = x.Local.Sequence + 1
+		}, want: true},
+		"its configuration is an earlier one": {change: func(x *ag.Replica) {
+			x.Local.Role = ag.RoleResolving
+			x.Local.Sequence = x.Local.Sequence - 1
+		}, want: false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -219,9 +233,14 @@ func TestAWitnessThatAForceHasGoneBackBehindFollowsAgain(t *testing.T) {
 			in := settledInput(t)
 			in.Authority.Sequences = []ag.ReplicaSequence{{Replica: "mssql-2", Sequence: tt.recorded}}
 			v := newView(in)
-			p, w := v.snap.Find("mssql-0"), v.snap.Find("mssql-2")
-			w.Mode, w.Remote, w.Local.Role, w.Local.RequiredToCommit = ag.ModeConfigurationOnly, &ag.Remote{}, ag.RoleResolving, 0
-			p.Local.Sequence, w.Local.Sequence = tt.primary, tt.witness
+			p := v.snap.Find("mssql-0")
+			w := v.snap.Find("mssql-2")
+			w.Mode = ag.ModeConfigurationOnly
+			w.Remote = &ag.Remote{}
+			w.Local.Role = ag.RoleResolving
+			w.Local.RequiredToCommit = 0
+			p.Local.Sequence = tt.primary
+			w.Local.Sequence = tt.witness
 			if why := v.needed(w, p); (why == "") != tt.rejoined {
 				t.Errorf("may be rejoined: %v (%s), want %v", why == "", why, tt.rejoined)
 			}

@@ -27,7 +27,8 @@ const (
 // ruleDrain switches over to a replica on a node that stays, when the node of the primary is being drained. Nothing forces
 // this switchover, so it waits for a calm moment. If the pod is evicted first, ruleHandover takes over.
 func ruleDrain(v *view, d *draft) bool {
-	p, seen := v.primary(), &d.d.Watch.Drain
+	p := v.primary()
+	seen := &d.d.Watch.Drain
 	switch {
 	case p == nil:
 		return false
@@ -36,7 +37,8 @@ func ruleDrain(v *view, d *draft) bool {
 		return false
 	case seen.Replica != p.Name:
 		// The attempts still count: an aborted switchover may end on another node that is being drained.
-		seen.Replica, seen.Since = p.Name, v.in.Clock.Ended
+		seen.Replica = p.Name
+		seen.Since = v.in.Clock.Ended
 	}
 	if p.Pod.Terminating || p.Fenced {
 		return false
@@ -58,10 +60,12 @@ func ruleDrain(v *view, d *draft) bool {
 		d.wait(min(pause-v.since(seen.Since), drainSettles), "the switchover away from node %s", p.Pod.Node)
 		return false
 	}
-	if d.d.PrimaryStays = d.d.Watch.Move.Holds(v.auth.Epoch, p, v.snap.Find(target), v.now); d.d.PrimaryStays != "" {
+	d.d.PrimaryStays = d.d.Watch.Move.Holds(v.auth.Epoch, p, v.snap.Find(target), v.now)
+	if d.d.PrimaryStays != "" {
 		return false
 	}
-	seen.Since, seen.Attempts = v.in.Clock.Ended, seen.Attempts+1
+	seen.Since = v.in.Clock.Ended
+	seen.Attempts = seen.Attempts + 1
 	return v.startSwitchover(d, ag.OperationSwitchover, target, drainCause(p), v.pol.SwitchoverMax, nil)
 }
 

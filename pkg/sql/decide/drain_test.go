@@ -42,7 +42,10 @@ func TestWhatKeepsThePrimaryOnADrainedNode(t *testing.T) {
 		"not confirmed stopped": func(in *Input, _ *ag.Replica) {
 			in.Authority.Unfenced = []ag.Grant{{Run: ag.Run{Replica: "gone", PodUID: "p", Nonce: "n"}}}
 		},
-		"only on request": func(in *Input, _ *ag.Replica) { in.Policy.Handover, in.Policy.AutoFailover = false, false },
+		"only on request": func(in *Input, _ *ag.Replica) {
+			in.Policy.Handover = false
+			in.Policy.AutoFailover = false
+		},
 		"mssql-1: it runs a newer major version": func(in *Input, p *ag.Replica) {
 			for i := range in.Snapshot.Replicas {
 				in.Snapshot.Replicas[i].Local.Version = "17.0.1000.7"
@@ -95,7 +98,8 @@ func TestADrainStopsTryingAfterThreeAbortedSwitchovers(t *testing.T) {
 	if why := Decide(in).PrimaryStays; !strings.HasPrefix(why, "3 switchovers") || w.servers[0].role != ag.RolePrimary || len(w.violations) > 0 {
 		t.Errorf("mssql-0 is %s, and stays because %q; %v", w.servers[0].role, why, w.violations)
 	}
-	w.beforeOffline, w.servers[0].draining = nil, false
+	w.beforeOffline = nil
+	w.servers[0].draining = false
 	w.runQuietly(5 * time.Second)
 	w.servers[0].draining = true
 	w.runQuietly(20 * time.Second)

@@ -39,7 +39,8 @@ func (w *world) pass() []string {
 	}
 	d := Decide(in)
 	w.invariants(in, d)
-	w.memory, w.watch = d.Memory, d.Watch
+	w.memory = d.Memory
+	w.watch = d.Watch
 	var outcomes []ag.Outcome
 	var lines []string
 	var asked, answered []string
@@ -55,7 +56,8 @@ func (w *world) pass() []string {
 		lines = append(lines, line)
 		outcomes = append(outcomes, ag.Outcome{Action: a, Err: err, StartedAt: in.Now})
 		if p, ok := a.(ag.Promise); ok {
-			if asked, answered = p.Replicas, p.Answered(err); len(answered) > 0 {
+			asked, answered = p.Replicas, p.Answered(err)
+			if len(answered) > 0 {
 				continue
 			}
 		}
@@ -138,7 +140,8 @@ func (w *world) execute(a ag.Action) *ag.Error {
 		if s.role == ag.RolePrimary {
 			w.violation("a PRIMARY was re-seated: %s", s.name)
 		}
-		s.role, s.calls = ag.RoleSecondary, ""
+		s.role = ag.RoleSecondary
+		s.calls = ""
 		w.takeBack(s)
 	case ag.RestartEndpoints:
 		if len(a.Replicas) == 2 {
@@ -154,7 +157,9 @@ func (w *world) execute(a ag.Action) *ag.Error {
 		}
 	case ag.Reseed:
 		if s := w.find(a.Replica); s != nil && len(a.Databases) > 0 {
-			s.broken, s.log, s.suspend = false, nil, false
+			s.broken = false
+			s.log = nil
+			s.suspend = false
 		}
 		return w.execute(ag.Rejoin{Replica: a.Replica, Guard: a.Guard})
 	case ag.Rejoin:
@@ -166,7 +171,9 @@ func (w *world) execute(a ag.Action) *ag.Error {
 			return err
 		}
 		w.offline(s)
-		s.latched, s.role, s.cfg = false, ag.RoleNone, config{}
+		s.latched = false
+		s.role = ag.RoleNone
+		s.cfg = config{}
 		if !w.join(s) {
 			return &ag.Error{Kind: ag.ErrMsg, Number: 47106, Message: "the configuration did not arrive"}
 		}
@@ -192,7 +199,11 @@ func (w *world) offline(s *server) {
 		return
 	}
 	s.tail = w.tail && (s.role == ag.RolePrimary || s.tail && s.role == ag.RoleResolving)
-	s.role, s.becoming, s.waiting, s.pending, s.deaf = ag.RoleResolving, 0, nil, 0, false
+	s.role = ag.RoleResolving
+	s.becoming = 0
+	s.waiting = nil
+	s.pending = 0
+	s.deaf = false
 	s.lostOne = false
 }
 
@@ -213,7 +224,8 @@ func (w *world) setLabel(a ag.SetRoleLabel) {
 }
 
 func (w *world) seal(a ag.Seal) *ag.Error {
-	n, candidate := 0, false
+	n := 0
+	candidate := false
 	for i, name := range a.Replicas {
 		s := w.find(name)
 		if s == nil || !w.alive(s) || !w.linked("controller", name) {
@@ -255,7 +267,9 @@ func (w *world) failover(a ag.Promote, reach func(string) (*server, *ag.Error), 
 		return &ag.Error{Kind: ag.ErrMsg, Number: ag.MsgNotSynchronized, Message: "not synchronized"}
 	}
 	s.leaseEnd = max(s.leaseEnd, w.now+a.Lease)
-	s.becoming, s.forced = w.now+w.slow, a.Force // one that is sent again begins anew
+	// one that is sent again begins anew
+	s.becoming = w.now + w.slow
+	s.forced = a.Force
 	if a.Force && (w.policy.External || w.held) {
 		for _, o := range w.servers {
 			if o != s {
@@ -322,7 +336,8 @@ func (w *world) invariants(in Input, d ag.Decision) {
 		w.violation("the input was changed")
 	}
 	forgetful := in
-	forgetful.Memory, forgetful.Watch = ag.Memory{}, ag.Watch{}
+	forgetful.Memory = ag.Memory{}
+	forgetful.Watch = ag.Watch{}
 	w.promoteIsCovered(forgetful, Decide(forgetful))
 }
 

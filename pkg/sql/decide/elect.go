@@ -76,7 +76,8 @@ func (v *view) elect(q question) ballot {
 		b.winner = v.best(q, candidates, nil)
 	}
 	if b.winner == "" && last != nil {
-		b.enough, b.lastPrimary = true, true
+		b.enough = true
+		b.lastPrimary = true
 		candidates = b.complete(v, q, answered, last)
 		if q.again {
 			candidates = slices.DeleteFunc(candidates, func(r *ag.Replica) bool { return r.Name != last.Name })
@@ -87,7 +88,10 @@ func (v *view) elect(q question) ballot {
 		if len(x.offers) == 0 && !q.live {
 			x.why += "; bring back the replica that is missing" + v.lastResort()
 		}
-		b.winner, b.reason, b.rule, b.why = "", ag.ReasonTwoPrimaries, x.rule, x.why
+		b.winner = ""
+		b.reason = ag.ReasonTwoPrimaries
+		b.rule = x.rule
+		b.why = x.why
 		return b
 	}
 	b.explain(v, q, len(candidates), highest, w, wx)
@@ -153,7 +157,8 @@ func (v *view) lastOnOwnVolume(q question) *ag.Replica {
 		if contains(q.without, name) || !v.answersOwnVolume(r).none() {
 			return nil
 		}
-		newest, highest = r, max(highest, r.Local.Sequence)
+		newest = r
+		highest = max(highest, r.Local.Sequence)
 	}
 	if newest == nil || v.auth.LastPrimary == "" && !v.promotedHere(newest.Name) || v.overtaken(highest) {
 		return nil
@@ -253,7 +258,8 @@ func (v *view) best(q question, candidates []*ag.Replica, last *ag.Replica) stri
 // overlapping: every acknowledged commit is on every replica of the newest set (k at
 // most half, or all others).
 func (v *view) overlapping() bool {
-	ns, k := len(v.auth.Rule.Set), int(v.auth.Rule.K)
+	ns := len(v.auth.Rule.Set)
+	k := int(v.auth.Rule.K)
 	return k <= ns/2 || k >= ns-1
 }
 
@@ -309,19 +315,24 @@ func (b *ballot) explain(v *view, q question, candidates int, highest int64, w *
 		b.reason = ag.ReasonAutomaticFailoverOff
 		b.why = fmt.Sprintf("automatic failover is off, and the last primary %s cannot be promoted again now%s", v.auth.LastPrimary, b.missing(w, wx))
 	case len(v.auth.Rule.Set) == 0:
-		b.reason, b.rule, b.why = ag.ReasonNotEnoughAnswers, "R13", "no commit rule is recorded: it is not known who may have answered commits"
+		b.reason = ag.ReasonNotEnoughAnswers
+		b.rule = "R13"
+		b.why = "no commit rule is recorded: it is not known who may have answered commits"
 	case !b.enough:
-		b.reason, b.rule = ag.ReasonNotEnoughAnswers, "R13"
+		b.reason = ag.ReasonNotEnoughAnswers
+		b.rule = "R13"
 		b.why = fmt.Sprintf("no quorum: %d of %d required synchronous replicas available%s%s",
 			len(b.answers), b.needed, b.missing(w, wx), v.wayOut(q))
 	case candidates > 0:
 		b.reason, b.rule, b.why = ag.ReasonNoSafeCandidate, "R12", "each candidate is behind another one in some database"+v.wayOut(q)
 	case b.onlyRefused():
-		b.reason, b.rule = ag.ReasonAllCandidatesRefused, "R12"
+		b.reason = ag.ReasonAllCandidatesRefused
+		b.rule = "R12"
 		b.why = fmt.Sprintf("every candidate with the highest sequence number %d answered FAILOVER with Msg %d%s",
 			highest, ag.MsgNotSynchronized, v.wayOut(q))
 	default:
-		b.reason, b.rule = ag.ReasonNoSafeCandidate, "R12"
+		b.reason = ag.ReasonNoSafeCandidate
+		b.rule = "R12"
 		b.why = fmt.Sprintf("no replica with the newest configuration (%d) can be promoted%s%s", highest, b.missing(nil, refusal{}), v.wayOut(q))
 	}
 }

@@ -13,7 +13,10 @@ func TestAGrantNamesTheContainerOnlyWhenItIsTheManagers(t *testing.T) {
 	t.Parallel()
 	began := time.Date(2026, 3, 1, 12, 0, 5, 0, time.UTC) // whole seconds, as the kubelet gives them
 	ready := func(since time.Time) func(*ag.Replica) {
-		return func(r *ag.Replica) { r.Pod.Ready, r.Pod.ReadySince = true, since }
+		return func(r *ag.Replica) {
+			r.Pod.Ready = true
+			r.Pod.ReadySince = since
+		}
 	}
 	for name, tt := range map[string]struct {
 		manager time.Time
@@ -90,9 +93,13 @@ func TestOnlyWhoWasPromotedUnderTheRecordIsItsLastPrimary(t *testing.T) {
 		"it is being fenced after a promotion": {change: func(x *ag.Authority) { x.Unfenced = []ag.Grant{{Run: run, Promoted: true}} }, want: true},
 		"it was nominated only":                {change: func(x *ag.Authority) { x.Unfenced = []ag.Grant{{Run: run}} }},
 		"it is being promoted": {change: func(x *ag.Authority) {
-			x.Holder, x.Operation = run, &ag.Operation{Phase: ag.PhasePromoting}
+			x.Holder = run
+			x.Operation = &ag.Operation{Phase: ag.PhasePromoting}
 		}, want: true},
-		"it is the last primary of the record": {change: func(x *ag.Authority) { x.LastPrimary, x.MaybePrimary = "a", nil }, want: true},
+		"it is the last primary of the record": {change: func(x *ag.Authority) {
+			x.LastPrimary = "a"
+			x.MaybePrimary = nil
+		}, want: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -126,7 +133,8 @@ func TestAnEarlyNomineeIsKeptAmongEquals(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			in := settledInput(t)
-			in.Authority.LastPrimary, in.Authority.MaybePrimary = tt.last, tt.maybe
+			in.Authority.LastPrimary = tt.last
+			in.Authority.MaybePrimary = tt.maybe
 			in.Authority.Holder = ag.Run{Replica: "mssql-1", PodUID: "p", Nonce: "n"}
 			v := newView(in)
 			for i := range v.snap.Replicas {

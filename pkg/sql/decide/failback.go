@@ -36,7 +36,8 @@ func (v *view) preferredTo(p *ag.Replica) string {
 		if name == p.Name {
 			break
 		}
-		t, pol := v.snap.Find(name), v.policyOf(name)
+		t := v.snap.Find(name)
+		pol := v.policyOf(name)
 		if t != nil && pol != nil && !pol.Fenced && !t.Upgrades(p) && v.plannedRefusal(t).none() && staying(t) {
 			return name
 		}

@@ -173,7 +173,8 @@ func (v *view) openFences(fences []fence) (fence, bool) {
 	open := false
 	for _, f := range fences {
 		if f.proof == ag.ProofNone && (!open || f.left > worst.left || f.left == 0) {
-			worst, open = f, true
+			worst = f
+			open = true
 		}
 	}
 	return worst, open
@@ -303,7 +304,8 @@ func (v *view) promote(d *draft, op *ag.Operation, to *ag.Replica, lastPrimary b
 		return true
 	}
 	next := v.auth.Clone()
-	next.Unfenced, next.ByHand = nil, nil
+	next.Unfenced = nil
+	next.ByHand = nil
 	next.Rule = v.weaker(to)
 	if op.Kind == ag.OperationForced {
 		// What the others hold beyond it is discarded, and what it lacks is lost: none of

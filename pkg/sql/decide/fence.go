@@ -80,19 +80,22 @@ func (v *view) fences() []fence {
 func (v *view) fence(g ag.Grant) fence {
 	f := fence{grant: g, proof: g.Proven, why: "proven before"}
 	if why := v.dead(g.Run); why != "" {
-		f.proof, f.why = ag.ProofDeath, why
+		f.proof = ag.ProofDeath
+		f.why = why
 		return f
 	}
 	if f.proof != ag.ProofNone {
 		return f
 	}
 	if v.without("R9") {
-		f.proof, f.why = ag.ProofTime, "not asked"
+		f.proof = ag.ProofTime
+		f.why = "not asked"
 		return f
 	}
 	seen := v.sighting(g.Epoch)
 	if why := v.demoted(g, seen); why != "" {
-		f.proof, f.why = ag.ProofDemoted, why
+		f.proof = ag.ProofDemoted
+		f.why = why
 		return f
 	}
 	if v.abandonedFailoverWaits(g) {
@@ -110,7 +113,8 @@ func (v *view) fence(g ag.Grant) fence {
 	d := v.tm.D()
 	answered := v.answeredLast(seen)
 	if h := v.holder(); h != nil && certainlyRun(h, v.auth.Holder) && h.Manager.GrantedAgo >= d && v.since(answered) >= d {
-		f.proof, f.why = ag.ProofTime, "its successor has been granted the Lease for longer than the full wait"
+		f.proof = ag.ProofTime
+		f.why = "its successor has been granted the Lease for longer than the full wait"
 		return f
 	}
 	f.left = d - v.since(max(seen.From, answered))
@@ -232,7 +236,8 @@ func (v *view) mayGoOn(g ag.Grant) string {
 // together says with whom a primary may go on writing while it is cut off, when these do not
 // refuse it.
 func (v *view) together(holder string, open []string) string {
-	others, k := len(less(v.auth.Rule.Names(), holder)), int(v.auth.Rule.K)
+	others := len(less(v.auth.Rule.Names(), holder))
+	k := int(v.auth.Rule.K)
 	if k <= 0 {
 		k = others // with k = 0 it asks them all
 	}

@@ -163,7 +163,8 @@ func (v *view) wasNewest(r *ag.Replica) bool {
 // have come through unseen after the group was found blocked, and its target have died since.
 func (v *view) writtenUntil(d *draft) time.Time {
 	m := &d.d.Memory
-	until, op := latest(v.in.Memory.BlockedSince, v.vouchedUntil()), v.auth.Operation
+	until := latest(v.in.Memory.BlockedSince, v.vouchedUntil())
+	op := v.auth.Operation
 	switch {
 	case !m.HeadlessSince.IsZero():
 		return latest(until, m.HeadlessSince)

@@ -61,7 +61,8 @@ func TestTheGracePeriodCountsFromTheLastWordOfThePeers(t *testing.T) {
 			in.Memory.BlockedSince = in.Now.Add(-2 * time.Minute)
 			for i := range in.Snapshot.Replicas {
 				if m := &in.Snapshot.Replicas[i].Manager; m.Reach == ag.ReachOK {
-					m.StartedAgo, m.LastFailsafeAgo = tt.started, tt.answered
+					m.StartedAgo = tt.started
+					m.LastFailsafeAgo = tt.answered
 				}
 			}
 			v := newView(in)
@@ -95,13 +96,17 @@ func TestThePolicyForcesOneThatFollowedTheLastPrimary(t *testing.T) {
 func orphanedInput(t *testing.T) Input {
 	t.Helper()
 	in := settledInput(t)
-	in.Policy.AllowDataLoss, in.Policy.ForceAfter = true, time.Minute
-	in.Authority.LastPrimary, in.Authority.Holder = "mssql-0", ag.Run{}
+	in.Policy.AllowDataLoss = true
+	in.Policy.ForceAfter = time.Minute
+	in.Authority.LastPrimary = "mssql-0"
+	in.Authority.Holder = ag.Run{}
 	gone := in.Snapshot.Find("mssql-0")
-	gone.Local, gone.Manager = ag.Local{Reach: ag.ReachTimeout}, ag.Manager{Reach: ag.ReachTimeout}
+	gone.Local = ag.Local{Reach: ag.ReachTimeout}
+	gone.Manager = ag.Manager{Reach: ag.ReachTimeout}
 	for _, n := range []string{"mssql-1", "mssql-2"} {
 		r := in.Snapshot.Find(n)
-		r.Local.Role, r.Manager.StartedAgo = ag.RoleResolving, time.Hour
+		r.Local.Role = ag.RoleResolving
+		r.Manager.StartedAgo = time.Hour
 	}
 	return in
 }
@@ -112,11 +117,13 @@ func TestTheGracePeriodBeginsAgainAfterAPrimaryWithoutTheLease(t *testing.T) {
 	for role, want := range map[ag.Role]bool{ag.RoleResolving: true, ag.RolePrimary: false} {
 		in := orphanedInput(t)
 		in.Authority.Rule.K = 0
-		in.Memory.BlockedSince, in.Memory.HeadlessSince = in.Now.Add(-50*time.Second), in.Now.Add(-50*time.Second)
+		in.Memory.BlockedSince = in.Now.Add(-50 * time.Second)
+		in.Memory.HeadlessSince = in.Now.Add(-50 * time.Second)
 		in.Snapshot.Find("mssql-1").Local.Role = role
 		in.Memory = Decide(in).Memory
 
-		in.Snapshot.Find("mssql-1").Local.Role, in.Now = ag.RoleResolving, in.Now.Add(20*time.Second)
+		in.Snapshot.Find("mssql-1").Local.Role = ag.RoleResolving
+		in.Now = in.Now.Add(20 * time.Second)
 		forced := slices.ContainsFunc(Decide(in).Actions, func(a ag.Action) bool {
 			s, ok := a.(ag.Swap)
 			return ok && s.Next.Operation != nil && s.Next.Operation.Kind == ag.OperationForced

@@ -24,13 +24,16 @@ func TestWhoeverMayHaveBeenForcedLastMustAnswerWhereNobodyIsKnown(t *testing.T) 
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			in := settledInput(t)
-			in.Authority.Holder, in.Authority.LastPrimary, in.Authority.Rule.K = ag.Run{}, tt.last, 1
+			in.Authority.Holder = ag.Run{}
+			in.Authority.LastPrimary = tt.last
+			in.Authority.Rule.K = 1
 			in.Authority.Rule.Set = in.Authority.Rule.Set[:2]
 			for i := range in.Snapshot.Replicas {
 				r := &in.Snapshot.Replicas[i]
 				r.Local.Role = ag.RoleResolving
 				if r.Name == "mssql-2" {
-					r.Mode, r.Local.Databases = ag.ModeConfigurationOnly, nil
+					r.Mode = ag.ModeConfigurationOnly
+					r.Local.Databases = nil
 				}
 				if r.Name == "mssql-1" && !tt.alive {
 					r.Local = ag.Local{Reach: ag.ReachTimeout}

@@ -25,7 +25,9 @@ func TestCopiesOfTwoRecoveryForksAreForAPersonToChooseFrom(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			in := settledInput(t)
-			in.Authority.Holder, in.Authority.LastPrimary, in.Authority.Rule.K = ag.Run{}, tt.last, 0
+			in.Authority.Holder = ag.Run{}
+			in.Authority.LastPrimary = tt.last
+			in.Authority.Rule.K = 0
 			for i := range in.Snapshot.Replicas {
 				l := &in.Snapshot.Replicas[i].Local
 				l.Role = ag.RoleResolving
@@ -74,7 +76,9 @@ func TestCopiesTellOfAForceThatNoNoteKnows(t *testing.T) {
 			in := settledInput(t)
 			r := &in.Snapshot.Replicas[1]
 			db := &r.Local.Databases[0]
-			db.Suspended, db.SuspendReason, db.RecoveryFork = tt.suspended != "", tt.suspended, tt.fork
+			db.Suspended = tt.suspended != ""
+			db.SuspendReason = tt.suspended
+			db.RecoveryFork = tt.fork
 			in.Snapshot.Replicas[0].Local.Databases[0].Suspended = tt.onPrimary
 			if tt.forStop {
 				r.Manager.Suspended = []string{db.Name}

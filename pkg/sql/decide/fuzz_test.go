@@ -179,7 +179,8 @@ func (r *reader) memory(in *Input) {
 		}
 	}
 	if r.pick(2) == 1 {
-		in.Watch.Epoch, in.Watch.Renewals = in.Authority.Epoch, in.Authority.Renewals
+		in.Watch.Epoch = in.Authority.Epoch
+		in.Watch.Renewals = in.Authority.Renewals
 		in.Watch.Seen = time.Duration(r.pick(60)) * time.Second
 		in.Watch.Reads = ag.Reads{From: time.Duration(r.pick(60)) * time.Second, Last: time.Duration(r.pick(60)) * time.Second,
 			Counted: int32(r.pick(5)), CountedAt: time.Duration(r.pick(60)) * time.Second}

@@ -63,7 +63,9 @@ func (v *view) settleGivenUp(p *ag.Replica, list []ag.GivenUp) (next []ag.GivenU
 			continue
 		}
 		if g.After == 0 && v.givenUpEnded(g) && reached(r) && r.Local.Sequence > 0 {
-			g.Ended, g.After, changed = true, r.Local.Sequence, true
+			g.Ended = true
+			g.After = r.Local.Sequence
+			changed = true
 		}
 		next = append(next, g)
 	}

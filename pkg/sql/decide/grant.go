@@ -54,7 +54,8 @@ func (v *view) grant(g grant) ag.Authority {
 			}
 		}
 	}
-	next.Holder, next.Epoch = runOf(g.to), v.auth.Epoch+1
+	next.Holder = runOf(g.to)
+	next.Epoch = v.auth.Epoch + 1
 	next.Sequences = v.sequences()
 	return next
 }
@@ -67,7 +68,8 @@ func (v *view) weaker(r *ag.Replica) ag.CommitRule {
 	rule := ag.CommitRule{Number: v.auth.Rule.Number, K: v.auth.Rule.K, Set: append([]ag.Member(nil), v.auth.Rule.Set...)}
 	changed := false
 	if r.Local.RequiredToCommit < rule.K && !v.without("weaker") {
-		rule.K, changed = r.Local.RequiredToCommit, true
+		rule.K = r.Local.RequiredToCommit
+		changed = true
 	}
 	for _, c := range r.Local.Configured {
 		if c.Mode != ag.ModeSynchronous {
@@ -76,7 +78,8 @@ func (v *view) weaker(r *ag.Replica) ag.CommitRule {
 		for i := range v.snap.Replicas {
 			o := &v.snap.Replicas[i]
 			if sameServer(o.Name, c.Server) && !rule.Has(o.Name) {
-				rule.Set, changed = append(rule.Set, ag.Member{Replica: o.Name, PVCUID: o.Pod.PVCUID}), true
+				rule.Set = append(rule.Set, ag.Member{Replica: o.Name, PVCUID: o.Pod.PVCUID})
+				changed = true
 			}
 		}
 	}
@@ -103,7 +106,8 @@ func (v *view) seal(to *ag.Replica, epoch int64, lastPrimary bool) ag.Seal {
 }
 
 func (v *view) sealsNeeded(lastPrimary bool) int {
-	ns, k := len(v.auth.Rule.Set), int(v.auth.Rule.K)
+	ns := len(v.auth.Rule.Set)
+	k := int(v.auth.Rule.K)
 	if lastPrimary || k <= 0 || v.without("R22") {
 		return 1
 	}
@@ -112,7 +116,9 @@ func (v *view) sealsNeeded(lastPrimary bool) int {
 
 // unsealed is why a promotion cannot have its seals on this snapshot, or nothing.
 func (v *view) unsealed(to *ag.Replica, epoch int64, lastPrimary bool) string {
-	need, have, missing := v.sealsNeeded(lastPrimary), 0, ""
+	need := v.sealsNeeded(lastPrimary)
+	have := 0
+	missing := ""
 	if v.without("R22") {
 		return ""
 	}
@@ -154,7 +160,8 @@ func (v *view) newOperation(kind ag.OperationKind, phase ag.OperationPhase, from
 // step is a copy of an operation in its next phase, with a line in its timeline.
 func (v *view) step(op *ag.Operation, phase ag.OperationPhase, format string, args ...any) *ag.Operation {
 	c := *op
-	c.Phase, c.Owner = phase, v.in.Observer
+	c.Phase = phase
+	c.Owner = v.in.Observer
 	c.Steps = append(append([]ag.Step(nil), op.Steps...), ag.Step{At: v.now, What: fmt.Sprintf(format, args...)})
 	if len(c.Steps) > maxSteps {
 		c.Steps = append(c.Steps[:1:1], c.Steps[len(c.Steps)-maxSteps+1:]...)

@@ -69,7 +69,9 @@ func (v *view) staysIsolated(d *draft, p *ag.Replica, why string) bool {
 // isolated tells whether the holder is cut off from a majority of the voters. A primary that answers says so itself,
 // and that it waits for a quorum. For one that only renews its Lease, the instance managers of the others say so.
 func (v *view) isolated(p *ag.Replica) bool {
-	voters, disconnected, cutOff := v.voters(), 0, 0
+	voters := v.voters()
+	disconnected := 0
+	cutOff := 0
 	for _, r := range voters {
 		if r.Name != p.Name && r.Remote != nil && !r.Remote.Connected {
 			disconnected++
@@ -90,7 +92,8 @@ func (v *view) othersTogether(p *ag.Replica, successors []string) (patience time
 	voters := v.voters()
 	patience = cutPatience
 	for _, name := range successors {
-		m, votes := v.snap.Find(name).Manager, 1
+		m := v.snap.Find(name).Manager
+		votes := 1
 		for _, r := range voters {
 			if r.Name != p.Name && notPrimary(r) && slices.Contains(m.Reaches, r.Name) {
 				votes++

@@ -21,7 +21,9 @@ func ruleLag(v *view, d *draft) bool {
 		w.NotWriting, w.Died = v.lastAuthority()
 		return false
 	}
-	w.NotWriting, w.Died, w.Lags = 0, false, nil
+	w.NotWriting = 0
+	w.Died = false
+	w.Lags = nil
 	if v.pol.MaxLag <= 0 {
 		return false
 	}
@@ -51,7 +53,8 @@ func (v *view) lagNow(r *ag.Replica) (int64, bool) {
 // of authority, and whether it was dead by then. Out of sight, a primary keeps writing for as long as it renews the Lease
 // or its peers confirm it.
 func (v *view) lastAuthority() (until time.Duration, died bool) {
-	now, w := v.in.Clock.Ended, v.watch
+	now := v.in.Clock.Ended
+	w := v.watch
 	dead, wrote := v.dead(v.auth.Holder) != "", contains(v.mayHaveWritten(), v.auth.Holder.Replica)
 	if w.NotWriting == 0 {
 		return now, dead && wrote
@@ -79,7 +82,8 @@ func (v *view) tooFarBehind(r *ag.Replica) string {
 	}
 	most, unknown := v.reportedLoss(r.Name)
 	if seen, known := v.seenLoss(r.Name); known && (unknown != "" || seen < most) {
-		most, unknown = seen, ""
+		most = seen
+		unknown = ""
 	}
 	switch {
 	case unknown != "":

@@ -52,7 +52,8 @@ func (v *view) leftOutAt(numbers []ag.ReplicaSequence) []string {
 
 // noteLeftOut keeps that list beside the numbers of the next record.
 func (v *view) noteLeftOut(next *ag.Authority) {
-	if next.Notes = next.Notes.Clone(); next.Notes != nil {
+	next.Notes = next.Notes.Clone()
+	if next.Notes != nil {
 		next.Notes.LeftOut = v.leftOutAt(next.Sequences)
 	}
 }

@@ -14,7 +14,8 @@ func TestASecondaryThatWasLeftOutDoesNotWinBesideAManualOne(t *testing.T) {
 		in := settledInput(t)
 		in.Policy.Replicas[1].Auto = false
 		db := &in.Snapshot.Replicas[2].Local.Databases[0]
-		db.HardenedLSN, db.FailoverReady = "1", marked
+		db.HardenedLSN = "1"
+		db.FailoverReady = marked
 		if b := newView(in).elect(question{without: []string{"mssql-0"}}); b.winner != winner {
 			t.Errorf("marked as synchronized: %t; elected %q, want %q: %s", marked, b.winner, winner, b.why)
 		}
@@ -29,10 +30,16 @@ func TestASecondaryThatWasLeftOutDoesNotWinBesideTheLastPrimary(t *testing.T) {
 		change func(in *Input, last, own *ag.Database)
 		winner string
 	}{
-		"the same position":       {change: func(*Input, *ag.Database, *ag.Database) {}, winner: ""},
-		"another recovery fork":   {change: func(_ *Input, last, own *ag.Database) { last.RecoveryFork, own.RecoveryFork = "new", "old" }, winner: ""},
-		"no position":             {change: func(_ *Input, last, _ *ag.Database) { last.HardenedLSN = "" }, winner: ""},
-		"no position, but marked": {change: func(_ *Input, last, own *ag.Database) { last.HardenedLSN, own.FailoverReady = "", true }, winner: "mssql-1"},
+		"the same position": {change: func(*Input, *ag.Database, *ag.Database) {}, winner: ""},
+		"another recovery fork": {change: func(_ *Input, last, own *ag.Database) {
+			last.RecoveryFork = "new"
+			own.RecoveryFork = "old"
+		}, winner: ""},
+		"no position": {change: func(_ *Input, last, _ *ag.Database) { last.HardenedLSN = "" }, winner: ""},
+		"no position, but marked": {change: func(_ *Input, last, own *ag.Database) {
+			last.HardenedLSN = ""
+			own.FailoverReady = true
+		}, winner: "mssql-1"},
 		"left by a FORCE": {change: func(in *Input, _, _ *ag.Database) {
 			in.Authority.Notes = &ag.Notes{MayHoldMore: []string{"mssql-1"}, Term: ag.Term{Epoch: in.Authority.Epoch}}
 		}, winner: ""},
@@ -40,7 +47,8 @@ func TestASecondaryThatWasLeftOutDoesNotWinBesideTheLastPrimary(t *testing.T) {
 		for _, stale := range [][]string{nil, {"mssql-0"}} {
 			in := settledInput(t)
 			r := in.Snapshot.Replicas
-			in.Authority.Rule.K, in.Authority.Stale = 0, stale
+			in.Authority.Rule.K = 0
+			in.Authority.Stale = stale
 			r[0].Local.Role, r[0].Pod.Terminating, r[2].Pod.Terminating = ag.RoleResolving, true, true
 			r[1].Local.Databases[0].FailoverReady = false
 			tt.change(&in, &r[0].Local.Databases[0], &r[1].Local.Databases[0])

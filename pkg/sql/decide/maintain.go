@@ -64,7 +64,8 @@ func ruleRecord(v *view, d *draft) bool {
 		}
 	}
 	var settled bool
-	if next.GivenUp, settled = v.settleGivenUp(p, next.GivenUp); settled {
+	next.GivenUp, settled = v.settleGivenUp(p, next.GivenUp)
+	if settled {
 		note("promotions that were given up")
 	}
 	next.Unfenced = nil

@@ -35,7 +35,8 @@ func (v *view) sequences() []ag.ReplicaSequence {
 		found := false
 		for j := range out {
 			if out[j].Replica == r.Name {
-				out[j].Sequence, found = max(out[j].Sequence, r.Local.Sequence), true
+				out[j].Sequence = max(out[j].Sequence, r.Local.Sequence)
+				found = true
 			}
 		}
 		if !found {

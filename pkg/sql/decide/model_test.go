@@ -216,8 +216,10 @@ func (w *world) newServer(i int, mode ag.Mode) *server {
 func (w *world) newPod(s *server) {
 	s.pods++
 	s.podUID = fmt.Sprintf("%s-pod-%d", s.name, s.pods)
-	s.gone, s.terminating = false, false
-	s.terminated, s.reason = "", ""
+	s.gone = false
+	s.terminating = false
+	s.terminated = ""
+	s.reason = ""
 	w.newContainer(s)
 }
 
@@ -225,9 +227,16 @@ func (w *world) newPod(s *server) {
 func (w *world) newContainer(s *server) {
 	s.containers++
 	s.containerID = fmt.Sprintf("%s-c%d", s.name, s.containers)
-	s.started, s.up, s.frozen = w.now, true, false
-	s.role, s.becoming, s.leaseEnd, s.pending, s.waiting = ag.RoleResolving, 0, 0, 0, nil
-	s.suspend, s.lostOne = false, false
+	s.started = w.now
+	s.up = true
+	s.frozen = false
+	s.role = ag.RoleResolving
+	s.becoming = 0
+	s.leaseEnd = 0
+	s.pending = 0
+	s.waiting = nil
+	s.suspend = false
+	s.lostOne = false
 	s.proposed = nil
 	if s.selfPrimary {
 		s.role = ag.RolePrimary // CLUSTER_TYPE = NONE: it comes back by itself (FG 4.1)
@@ -260,7 +269,9 @@ func (w *world) bootstrap() {
 		s.role = ag.RoleSecondary
 		s.mgr = lease.NewState(s.mgr.Self, crUID, w.policy.Timing, w.instant(), s.disk)
 	}
-	p.role, p.leaseEnd, p.order = ag.RolePrimary, w.policy.Timing.L, 1
+	p.role = ag.RolePrimary
+	p.leaseEnd = w.policy.Timing.L
+	p.order = 1
 	p.label = ag.RolePrimary
 	w.promotions = 1
 	w.lease = ag.Authority{Exists: true, AGUID: crUID, Holder: w.run(p), Epoch: 1, LastPrimary: p.name, GroupID: groupID, Renewals: "0",
@@ -348,7 +359,8 @@ func (w *world) attach(f *server) {
 		w.resolveAlone(f)
 	}
 	if f.role != ag.RoleSecondary {
-		f.primary, f.calls = "", ""
+		f.primary = ""
+		f.calls = ""
 		return
 	}
 	if p := w.find(f.primary); p != nil && p.role == ag.RolePrimary && w.follows(p, f) {
@@ -362,7 +374,8 @@ func (w *world) attach(f *server) {
 		}
 	}
 	if newest != nil {
-		f.primary, f.calls = newest.name, newest.name
+		f.primary = newest.name
+		f.calls = newest.name
 	}
 }
 
@@ -372,10 +385,12 @@ func (w *world) resolveAlone(f *server) {
 	case !w.alive(f) || f.frozen:
 	case f.role == ag.RoleSecondary && f.primary != "":
 		if p := w.find(f.primary); p.role != ag.RolePrimary || !w.follows(p, f) {
-			f.role, f.lostOne = ag.RoleResolving, true
+			f.role = ag.RoleResolving
+			f.lostOne = true
 		}
 	case f.role == ag.RoleResolving && f.lostOne:
-		f.role, f.primary = ag.RoleSecondary, ""
+		f.role = ag.RoleSecondary
+		f.primary = ""
 		for _, p := range w.servers {
 			if p.role == ag.RolePrimary && w.follows(p, f) {
 				f.lostOne = false
@@ -440,7 +455,8 @@ func (w *world) commitConfig(p *server, change func(*config), promotion bool) bo
 		}
 		return false
 	}
-	p.pending, p.proposed = 0, nil
+	p.pending = 0
+	p.proposed = nil
 	p.cfg = next
 	for _, f := range votes {
 		f.cfg = next.clone()
@@ -498,8 +514,11 @@ func (w *world) restart(s *server) {
 
 func (w *world) kill(s *server, down time.Duration) {
 	s.selfPrimary = !w.policy.External && s.role == ag.RolePrimary
-	s.up, s.role, s.becoming = false, ag.RoleUnknown, 0
-	s.terminated, s.reason = s.containerID, "Error"
+	s.up = false
+	s.role = ag.RoleUnknown
+	s.becoming = 0
+	s.terminated = s.containerID
+	s.reason = "Error"
 	s.downUntil = w.now + down
 	if down < 0 {
 		s.downUntil = -1
@@ -587,7 +606,8 @@ func (w *world) primaryBeat(p *server) {
 		if f == p || f.mode != ag.ModeSynchronous {
 			continue
 		}
-		in, there := p.cfg.has(f.name), contains(following, f.name)
+		in := p.cfg.has(f.name)
+		there := contains(following, f.name)
 		lost := w.now-p.lastSeen[f.name] >= sessionTimeout || !w.alive(f)
 		switch {
 		case in && !there && lost:
@@ -742,7 +762,8 @@ func (w *world) keep(s *server) {
 			seen.Disconnected = append(seen.Disconnected, f.name)
 		}
 	}
-	seen.Stale, seen.Pending = w.lease.Stale, s.pending > 0
+	seen.Stale = w.lease.Stale
+	seen.Pending = s.pending > 0
 	var steps []lease.RuleStep
 	s.keeper, steps = s.keeper.Plan(want, seen, w.now)
 	for _, st := range steps {

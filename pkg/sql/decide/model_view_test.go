@@ -37,7 +37,8 @@ func (w *world) replica(s, primary *server) ag.Replica {
 		TerminatedID: s.terminated, TerminatedReason: s.reason, Restarts: int32(s.containers - 1)}
 	if !w.linked(s.name, "api") {
 		// The kubelet is on the same node: what it last said is all there is.
-		r.Pod.Container.Running, r.Pod.Container.TerminatedID = true, ""
+		r.Pod.Container.Running = true
+		r.Pod.Container.TerminatedID = ""
 	}
 	switch {
 	case reach:
@@ -146,7 +147,8 @@ func (w *world) local(s *server) ag.Local {
 			db.State = s.dbState
 		}
 		if s.suspend && !w.held {
-			db.Suspended, db.SuspendReason = true, ag.SuspendedByPartner
+			db.Suspended = true
+			db.SuspendReason = ag.SuspendedByPartner
 		}
 		if w.showsRedo {
 			db.RedoQueueKB = max(s.becoming-w.now, 0).Milliseconds()

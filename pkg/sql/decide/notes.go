@@ -146,7 +146,8 @@ func (v *view) noted(next *ag.Authority) {
 	if !v.kept() || next.Notes == nil || forcing(next.Operation) {
 		return
 	}
-	if next.Notes = next.Notes.Clone(); next.Notes.Term.Epoch != next.Epoch {
+	next.Notes = next.Notes.Clone()
+	if next.Notes.Term.Epoch != next.Epoch {
 		next.Notes.Term = ag.Term{Epoch: next.Epoch}
 	}
 }

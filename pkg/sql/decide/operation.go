@@ -86,7 +86,8 @@ func (v *view) cancelWith(d *draft, op *ag.Operation, next ag.Authority, reason,
 // finish ends an operation whose target is PRIMARY.
 func (v *view) finish(d *draft, op *ag.Operation, t *ag.Replica) bool {
 	next := v.confirmed(t)
-	done, result := ag.ChangeDone, v.doneResult(op, t.Name)
+	done := ag.ChangeDone
+	result := v.doneResult(op, t.Name)
 	if op.Aborted != "" {
 		if t.Name == op.From {
 			done = ag.ChangeAborted
@@ -96,7 +97,8 @@ func (v *view) finish(d *draft, op *ag.Operation, t *ag.Replica) bool {
 		}
 	}
 	next.Operation = nil
-	why, rest := t.Name+" is PRIMARY and ONLINE", ""
+	why := t.Name + " is PRIMARY and ONLINE"
+	rest := ""
 	if !online(t) {
 		rest = "; " + notOnlineText(t)
 		why = t.Name + " is PRIMARY" + rest

@@ -10,7 +10,8 @@ import (
 func redoQueue(in *Input, megabytes int64, ordinals ...int) {
 	for _, i := range ordinals {
 		d := &in.Snapshot.Replicas[i].Local.Databases[0]
-		d.RedoQueueKB, d.RedoRateKB = megabytes<<10, 50<<10
+		d.RedoQueueKB = megabytes << 10
+		d.RedoRateKB = 50 << 10
 	}
 }
 
@@ -23,7 +24,8 @@ func firstMove(in Input) (after time.Duration, target string) {
 				return after, s.Next.Operation.Target
 			}
 		}
-		in.Now, in.Watch = in.Now.Add(time.Minute), d.Watch
+		in.Now = in.Now.Add(time.Minute)
+		in.Watch = d.Watch
 	}
 	return after, ""
 }
@@ -37,13 +39,16 @@ func TestOnlyMovesThatCanWaitDoWaitForAShortOutage(t *testing.T) {
 	}{
 		"cordon": {cause: func(*Input, *ag.Pod) {}, wait: ag.MoveWaitLimit},
 		"fail-back": {cause: func(in *Input, p *ag.Pod) {
-			p.NodeDraining, in.Policy.Preferred, in.Memory.LastRoleChangeAt = false, []string{"mssql-1"}, time.Time{}
+			p.NodeDraining = false
+			in.Policy.Preferred = []string{"mssql-1"}
+			in.Memory.LastRoleChangeAt = time.Time{}
 		}, wait: ag.MoveWaitLimit},
 		"eviction": {cause: func(_ *Input, p *ag.Pod) { p.Terminating = true }, wait: 0},
 		"request":  {cause: func(in *Input, _ *ag.Pod) { in.Request = &ag.Request{ID: "a", Kind: requestFailover} }, wait: 0},
 	} {
 		for _, megabytes := range [][2]int64{{20000, 0}, {0, 20000}, {100, 100}} {
-			in, want := healthy, tt.wait
+			in := healthy
+			want := tt.wait
 			in.Snapshot = newView(healthy).snap // a copy
 			tt.cause(&in, &in.Snapshot.Replicas[0].Pod)
 			redoQueue(&in, megabytes[0], 1, 2)

@@ -22,7 +22,9 @@ const (
 // rulePending watches a failover request until its operation runs, and refuses one that has waited too long
 // or whose situation has changed. The rules after it do not see a request that it has answered.
 func rulePending(v *view, d *draft) bool {
-	q, m, op := v.in.Request, v.in.Memory, v.auth.Operation
+	q := v.in.Request
+	m := v.in.Memory
+	op := v.auth.Operation
 	if q == nil || q.Kind != requestFailover || q.ID == m.HandledRequest {
 		d.d.Watch.Request = ag.RequestSighting{}
 		return false
@@ -71,7 +73,8 @@ func lookAgain(v *view) string {
 
 // obstacle is why a request could not be begun.
 func (v *view) obstacle() (reason, why string) {
-	op, blocks := v.auth.Operation, v.in.Memory.Blocks
+	op := v.auth.Operation
+	blocks := v.in.Memory.Blocks
 	switch {
 	case v.pol.Paused:
 		return ag.ReasonPaused, "the group is paused; resume it and send the request again"

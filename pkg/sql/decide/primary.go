@@ -79,7 +79,8 @@ func (v *view) other() string {
 // headless: there is certainly no primary. The first moment at which that is seen is kept, unless another replica was
 // promoted since: it may have written until now, unseen.
 func (v *view) headless(d *draft) {
-	m, op := &d.d.Memory, v.auth.Operation
+	m := &d.d.Memory
+	op := v.auth.Operation
 	promoted := op != nil && op.Phase == ag.PhasePromoting && len(op.Steps) > 0 && !m.HeadlessSince.After(op.Steps[len(op.Steps)-1].At)
 	if m.HeadlessSince.IsZero() || promoted {
 		m.HeadlessSince = v.now
@@ -104,7 +105,8 @@ func (v *view) suspect(d *draft, st standing) (cause string, act bool) {
 // silent counts the time in which this observer's own reads succeed and the primary
 // neither answers nor renews.
 func (v *view) silent(d *draft) (string, bool) {
-	m, name := &d.d.Memory, v.auth.Holder.Replica
+	m := &d.d.Memory
+	name := v.auth.Holder.Replica
 	f := m.PrimaryFailure
 	if f != nil && f.Renewals != v.auth.Renewals {
 		// Its manager still renews the Lease: whatever hides it from here is not its death.
@@ -114,7 +116,8 @@ func (v *view) silent(d *draft) (string, bool) {
 		d.wait(strikeRenewals*v.tm.Renew, "the next reading of %s", name)
 		return "", false
 	}
-	gap, fresh := max(strikeGap*v.tm.Renew, 10*second), false
+	gap := max(strikeGap*v.tm.Renew, 10*second)
+	fresh := false
 	if slices.ContainsFunc(v.snap.Replicas, func(r ag.Replica) bool { return r.Local.Slow != nil }) {
 		gap += v.in.Clock.Ended - v.in.Clock.Began // the pass has kept looking at the primary while it waited
 	}
@@ -124,7 +127,8 @@ func (v *view) silent(d *draft) (string, bool) {
 		f = &ag.Failure{Since: v.now, LastStrikeAt: v.now, Strikes: 1, Renewals: v.auth.Renewals}
 	case elapsed(f.LastStrikeAt, v.now) >= strikeRenewals*v.tm.Renew:
 		c := *f
-		c.Strikes, c.LastStrikeAt = min(f.Strikes+1, 1000), v.now
+		c.Strikes = min(f.Strikes+1, 1000)
+		c.LastStrikeAt = v.now
 		f = &c
 	}
 	f.Evidence = reachText(v.holder())
@@ -209,7 +213,8 @@ func (v *view) storageLost(d *draft) bool {
 	}
 	c := *f
 	if c.Strikes == 0 || elapsed(c.LastStrikeAt, v.now) >= strikeRenewals*v.tm.Renew {
-		c.Strikes, c.LastStrikeAt = min(c.Strikes+1, 1000), v.now
+		c.Strikes = min(c.Strikes+1, 1000)
+		c.LastStrikeAt = v.now
 	}
 	c.Evidence = evidence
 	m.PrimaryFailure = &c

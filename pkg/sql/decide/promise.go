@@ -52,7 +52,8 @@ func (v *view) promise(to *ag.Replica, fences []fence) promise {
 		return promise{kept: true}
 	}
 	p := promise{old: old}
-	have, broken := 0, false
+	have := 0
+	broken := false
 	var resolving []string
 	for _, r := range v.followers() {
 		switch {

@@ -21,7 +21,8 @@ func (v *view) promoting(d *draft, op *ag.Operation) bool {
 	if isPrimary(t) && sameRun(t, v.auth.Holder) {
 		return v.arrived(d, op, t)
 	}
-	answer, refused := v.answerOf(t), v.refusedPromotion(t)
+	answer := v.answerOf(t)
+	refused := v.refusedPromotion(t)
 	if refused != "" {
 		d.block(ag.ReasonPromotionRefused, "", t.Name, "%s. Remove the cause, and the operator tries again. The server's log has details: %s", refused, v.commands().Logs())
 	}
@@ -203,7 +204,8 @@ func (v *view) giveBack(d *draft, op *ag.Operation, t *ag.Replica) bool {
 	why := t.Name + " answered FAILOVER with Msg 41142: it is not synchronized"
 	if b.winner == "" || b.winner == t.Name {
 		next := w.auth.Clone()
-		next.Holder, next.Operation = ag.Run{}, nil
+		next.Holder = ag.Run{}
+		next.Operation = nil
 		next.Epoch++
 		d.do(ag.Swap{Next: next, Why: why, Result: v.failedResult(op, why)})
 		v.blockBallot(d, b)
@@ -264,10 +266,12 @@ func (v *view) nominateAfter(d *draft, op *ag.Operation, b ballot, why string, p
 	to := v.snap.Find(b.winner)
 	next := v.grant(grant{to: to, previous: proof, planned: proof == ag.ProofRefused})
 	if v.without("R21") {
-		next.Unfenced, next.GivenUp = nil, nil
+		next.Unfenced = nil
+		next.GivenUp = nil
 	}
 	next.Operation = v.step(op, ag.PhaseFencing, "%s; %s nominated", why, to.Name)
-	next.Operation.Aborted, next.Operation.Target = why, to.Name
+	next.Operation.Aborted = why
+	next.Operation.Target = to.Name
 	v.extend(op, next.Operation)
 	d.do(v.seal(to, next.Epoch, b.lastPrimary))
 	d.do(ag.Swap{Next: next, Why: why + "; " + to.Name + " nominated"})

@@ -106,12 +106,15 @@ func (w *world) silence(s *server, on bool) {
 
 // healAll ends every fault.
 func (w *world) healAll() {
-	w.cuts, w.apiOff, w.slow = map[string]bool{}, false, recoveryTime
+	w.cuts = map[string]bool{}
+	w.apiOff = false
+	w.slow = recoveryTime
 	for _, s := range w.servers {
 		if !s.up {
 			s.downUntil = w.now
 		}
-		s.frozen, s.latched = false, false
+		s.frozen = false
+		s.latched = false
 	}
 }
 

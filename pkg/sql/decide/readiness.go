@@ -46,7 +46,8 @@ func (v *view) successor(p *ag.Replica, ready []ag.Readiness) string {
 func (v *view) readiness(r, p *ag.Replica, b ballot) ag.Readiness {
 	out := ag.Readiness{Replica: r.Name}
 	if x := v.forcible(r); !x.none() {
-		out.ForceRule, out.ForceMessage = x.rule, x.why
+		out.ForceRule = x.rule
+		out.ForceMessage = x.why
 	}
 	if p != nil && r.Name == p.Name {
 		out.Message = "it is the primary"
@@ -69,7 +70,8 @@ func (v *view) readiness(r, p *ag.Replica, b ballot) ag.Readiness {
 	}
 	var manual refusal // the last word: only a replica that lacks nothing can be named by a person
 	if x.none() {
-		if x = v.mayWin(r, true); x.none() {
+		x = v.mayWin(r, true)
+		if x.none() {
 			manual = v.mayWin(r, false)
 		}
 	}
@@ -97,7 +99,9 @@ func (v *view) readiness(r, p *ag.Replica, b ballot) ag.Readiness {
 	if x.none() && !(v.pol.External && v.pol.AutoFailover) {
 		x = refuse("", "%s", advice.AutomaticFailoverOff)
 	}
-	out.Ready, out.Rule, out.Message = x.none(), x.rule, x.why
+	out.Ready = x.none()
+	out.Rule = x.rule
+	out.Message = x.why
 	return out
 }
 
@@ -115,7 +119,9 @@ func (p Pass) NoLongerReady() []ag.Readiness {
 			continue
 		}
 		if x := notSynchronizedWith(primary, r); !x.none() {
-			was.Ready, was.Rule, was.Message = false, x.rule, x.why
+			was.Ready = false
+			was.Rule = x.rule
+			was.Message = x.why
 			out = append(out, was)
 		}
 	}

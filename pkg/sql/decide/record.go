@@ -52,7 +52,8 @@ func recordSwap(m *ag.Memory, a ag.Swap, now time.Time) {
 			m.History = m.History[:maxHistory]
 		}
 		m.LastRoleChangeAt = c.CompletedAt
-		m.Promotion, m.Refusals = nil, nil
+		m.Promotion = nil
+		m.Refusals = nil
 	}
 	if a.Result != nil {
 		r := *a.Result
@@ -66,7 +67,9 @@ func recordSwap(m *ag.Memory, a ag.Swap, now time.Time) {
 func recordPromote(m *ag.Memory, a ag.Promote, err *ag.Error, now time.Time) {
 	p := &ag.Promotion{Replica: a.Replica, Epoch: a.Epoch, At: now, Accepted: err == nil}
 	if err != nil {
-		p.Kind, p.Msg, p.Message = err.Kind, err.Number, err.Message
+		p.Kind = err.Kind
+		p.Msg = err.Number
+		p.Message = err.Message
 		if err.Has(ag.MsgNotSynchronized) {
 			p.Msg = ag.MsgNotSynchronized
 			m.Refusals = append(withoutRefusal(m.Refusals, a.Replica),

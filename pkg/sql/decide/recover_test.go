@@ -36,8 +36,11 @@ func TestAPromiseLastsWhileTheReplicaMightFollowTheOldPrimary(t *testing.T) {
 		change func(old, p, r *ag.Replica)
 		held   bool
 	}{
-		"cut off":                   {change: func(_, _, _ *ag.Replica) {}, held: true},
-		"reached":                   {change: func(_, p, r *ag.Replica) { r.Manager.CutOffFrom, p.Local.CommitPendingFor = "", time.Second }, held: false},
+		"cut off": {change: func(_, _, _ *ag.Replica) {}, held: true},
+		"reached": {change: func(_, p, r *ag.Replica) {
+			r.Manager.CutOffFrom = ""
+			p.Local.CommitPendingFor = time.Second
+		}, held: false},
 		"cut off from another":      {change: func(old, _, r *ag.Replica) { r.Manager.CutOffFrom = old.Name }, held: false},
 		"the servers are connected": {change: func(_, _, r *ag.Replica) { r.Remote = &ag.Remote{Connected: true} }, held: false},
 		"the old one is no primary": {change: func(old, _, _ *ag.Replica) { old.Local = ag.Local{Reach: ag.ReachOK, Role: ag.RoleResolving} }, held: false},
@@ -70,9 +73,11 @@ func TestARebuiltReplicaFollowsAlthoughItIsListedAsHoldingMore(t *testing.T) {
 		r := &in.Snapshot.Replicas[1]
 		in.Authority.Notes = &ag.Notes{MayHoldMore: []string{r.Name}, Term: ag.Term{Epoch: in.Authority.Epoch}}
 		in.Memory.Recoveries = []ag.Recovery{{Replica: r.Name, Symptom: ag.SymptomResolving, Rung: ag.RungBlocked, Since: in.Now.Add(-2 * time.Minute)}}
-		r.Local.Role, r.Remote.Connected = ag.RoleResolving, false
+		r.Local.Role = ag.RoleResolving
+		r.Remote.Connected = false
 		if rebuilt {
-			r.Local.Databases, r.Local.UserDatabases = []ag.Database{{Name: "orders", Joined: true}}, nil
+			r.Local.Databases = []ag.Database{{Name: "orders", Joined: true}}
+			r.Local.UserDatabases = nil
 		}
 		d := Decide(in)
 		if told := slices.ContainsFunc(d.Actions, func(a ag.Action) bool { return a.String() == "re-seat mssql-1" }); told != rebuilt {

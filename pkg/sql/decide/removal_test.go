@@ -46,7 +46,8 @@ func resolvesAlone(w *world) { w.resolvesAlone = true }
 // comesBack: the old primary is silent until another one is about to be PRIMARY, and then finds
 // its followers again, who were RESOLVING meanwhile.
 func comesBack(w *world) {
-	w.policy.Threshold, w.slow = 10*time.Second, 5*time.Second
+	w.policy.Threshold = 10 * time.Second
+	w.slow = 5 * time.Second
 	w.runQuietly(10 * time.Second)
 	w.silence(w.find("mssql-0"), true)
 	for range 30 {
@@ -196,10 +197,12 @@ func TestRuleRemoval(t *testing.T) {
 	for name, r := range removals() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			on, off := r.make(), r.make()
+			on := r.make()
+			off := r.make()
 			on.omit = ag.OmitRules(r.off...)
 			off.omit = on.omit.And(r.rule)
-			on.sparse, off.sparse = 10, 10
+			on.sparse = 10
+			off.sparse = 10
 			r.play(on)
 			r.play(off)
 			if len(on.violations) > 0 {

@@ -160,7 +160,8 @@ func (v *view) renewable(p *ag.Replica) string {
 // majority says how many others answer that would take part in another promotion of the primary and that count, if
 // that makes a majority with the primary itself. One that was passed over always counts.
 func (v *view) majority(p *ag.Replica, text string, counts func(*ag.Replica) bool) string {
-	voters, here := 1, 1
+	voters := 1
+	here := 1
 	for i := range v.snap.Replicas {
 		r := &v.snap.Replicas[i]
 		if r.Name == p.Name || r.Mode == ag.ModeAsynchronous {

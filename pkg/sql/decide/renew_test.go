@@ -33,7 +33,8 @@ func TestAPrimaryThatWaitsAgainAfterItsRenewalIsBlockedAtOnce(t *testing.T) {
 			for i := range tt.history {
 				tt.history[i].CompletedAt = in.Now.Add(-tt.ago)
 			}
-			in.Memory.History, in.Memory.LastRoleChangeAt = tt.history, in.Now.Add(-tt.ago)
+			in.Memory.History = tt.history
+			in.Memory.LastRoleChangeAt = in.Now.Add(-tt.ago)
 			for i := range in.Snapshot.Replicas {
 				if r := &in.Snapshot.Replicas[i]; r.Name == "mssql-0" {
 					r.Local.CommitPendingFor = tt.pending
@@ -76,7 +77,8 @@ func TestAPrimaryChosenOverLaterChangesIsPromotedOntoItselfAtOnce(t *testing.T) 
 			p.Local.RequiredToCommit = 1
 			for _, n := range []string{"mssql-1", "mssql-2"} {
 				r := in.Snapshot.Find(n)
-				r.Local.Sequence, r.Remote = p.Local.Sequence+tt.ahead, &ag.Remote{}
+				r.Local.Sequence = p.Local.Sequence + tt.ahead
+				r.Remote = &ag.Remote{}
 			}
 			v := newView(in)
 			d := newDraft(v)
@@ -114,7 +116,8 @@ func TestTheOrderThatABlockedPrimaryNamesIsCarriedOut(t *testing.T) {
 				p.Local.RequiredToCommit = 1
 				for _, n := range in.Authority.Stale {
 					r := in.Snapshot.Find(n)
-					r.Local.Sequence, r.Remote = p.Local.Sequence+tt.ahead, &ag.Remote{}
+					r.Local.Sequence = p.Local.Sequence + tt.ahead
+					r.Remote = &ag.Remote{}
 				}
 			}
 			v := newView(in)
@@ -147,7 +150,9 @@ func TestAPrimaryThatWasToldOfALaterPromotionIsPromotedOntoItself(t *testing.T) 
 			in.Authority.Sequences = nil
 			for _, n := range []string{"mssql-1", "mssql-2"} {
 				r := in.Snapshot.Find(n)
-				r.Local.Role, r.Local.Sequence, r.Remote = ag.RoleResolving, p.Local.Sequence, &ag.Remote{}
+				r.Local.Role = ag.RoleResolving
+				r.Local.Sequence = p.Local.Sequence
+				r.Remote = &ag.Remote{}
 				if told {
 					in.Authority.Sequences = append(in.Authority.Sequences, ag.ReplicaSequence{Replica: n, Sequence: p.Local.Sequence + 1<<32})
 				}
@@ -183,9 +188,12 @@ func TestAPrimaryThatDoesNotTakeBackWhatWasPromotedManuallyIsPromotedOntoItself(
 				more.Name = fmt.Sprintf("mssql-%d", 3+i)
 				in.Snapshot.Replicas = append(in.Snapshot.Replicas, more)
 			}
-			p, x := in.Snapshot.Find("mssql-0"), in.Snapshot.Find("mssql-1")
+			p := in.Snapshot.Find("mssql-0")
+			x := in.Snapshot.Find("mssql-1")
 			p.Local.RequiredToCommit = 1
-			x.Local.Role, x.Local.Sequence, x.Remote = ag.RoleResolving, p.Local.Sequence, &ag.Remote{}
+			x.Local.Role = ag.RoleResolving
+			x.Local.Sequence = p.Local.Sequence
+			x.Remote = &ag.Remote{}
 			if tt.byHand {
 				in.Authority.ByHand = []ag.ByHand{{Replica: x.Name, Before: p.Local.Sequence}}
 			}

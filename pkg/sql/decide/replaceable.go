@@ -11,7 +11,8 @@ import (
 // everything that the group's databases hold there. It also answers for a replica that does not respond.
 func (p Pass) Irreplaceable(replica string) string {
 	v := newView(Input{Now: p.Now, Authority: p.Authority, Snapshot: p.Snapshot, Policy: p.Policy, Memory: p.Memory})
-	r, primary := v.snap.Find(replica), v.primary()
+	r := v.snap.Find(replica)
+	primary := v.primary()
 	_, byHand := v.byHand(replica)
 	switch {
 	case r == nil || primary == nil || len(v.auth.Unfenced) > 0:

@@ -19,7 +19,8 @@ func TestWithoutAutomaticFailoverNothingMoves(t *testing.T) {
 			t.Parallel()
 			rapid.Check(t, func(t *rapid.T) {
 				w := top.make()
-				w.sparse, w.policy.AutoFailover = 10, false
+				w.sparse = 10
+				w.policy.AutoFailover = false
 				story := w.schedule(func(n int, what string) int { return rapid.IntRange(0, n-1).Draw(t, what) })
 				for _, v := range w.violations {
 					// A primary that is neither writing nor proven dead waits for a person.
@@ -47,9 +48,11 @@ func TestALostPrimaryIsNotAwaitedForTheWholeOperation(t *testing.T) {
 			StartedAt: in.Now.Add(-5 * time.Minute), Deadline: in.Now.Add(5 * time.Minute)}
 		in.Authority.Operation = op
 		lost := in.Snapshot.Find("mssql-0")
-		lost.Local, lost.Manager = ag.Local{Reach: ag.ReachTimeout}, ag.Manager{Reach: ag.ReachTimeout}
+		lost.Local = ag.Local{Reach: ag.ReachTimeout}
+		lost.Manager = ag.Manager{Reach: ag.ReachTimeout}
 		v := newView(in)
-		v.watch.OperationSeen, v.watch.OperationPhase = v.in.Clock.Ended-ago, v.in.Clock.Ended-ago
+		v.watch.OperationSeen = v.in.Clock.Ended - ago
+		v.watch.OperationPhase = v.in.Clock.Ended - ago
 		d := newDraft(v)
 		v.publishing(d, op)
 		if got := len(d.d.Actions) > 0; got != want {

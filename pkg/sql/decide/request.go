@@ -55,7 +55,8 @@ func ruleRequest(v *view, d *draft) bool {
 
 // orderedForce is a person's order that accepts data loss and has not been begun, or nil.
 func (v *view) orderedForce() *ag.Request {
-	q, m := v.in.Request, v.in.Memory
+	q := v.in.Request
+	m := v.in.Memory
 	if q == nil || q.Kind != requestFailover || !q.AllowDataLoss || q.ID == m.HandledRequest || m.LastResult != nil && m.LastResult.ID == q.ID {
 		return nil
 	}

@@ -125,7 +125,10 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 		w.kill(s, down)
 	case "delete":
 		w.kill(s, 20*time.Second)
-		s.gone, s.terminated, s.terminating, s.label = true, "", false, ag.RoleUnknown
+		s.gone = true
+		s.terminated = ""
+		s.terminating = false
+		s.label = ag.RoleUnknown
 		if has(d, "forever") {
 			s.downUntil = -1
 		}
@@ -134,7 +137,8 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 	case "terminate":
 		s.terminating = true
 	case "evict":
-		s.terminating, s.endedBy = true, "a descheduler evicted it"
+		s.terminating = true
+		s.endedBy = "a descheduler evicted it"
 	case "cordon", "uncordon":
 		s.draining = d.Cmd == "cordon"
 	case "stays":
@@ -169,15 +173,19 @@ func (w *world) command(t *testing.T, d *datadriven.TestData) string {
 		}
 	case "pvc":
 		s.pvc += "-blank"
-		s.cfg, s.log = config{}, nil
+		s.cfg = config{}
+		s.log = nil
 		s.disk = s.mgr.Persisted
-		s.disk.Epoch, s.disk.Rule, s.disk.Seal = 0, 0, nil
+		s.disk.Epoch = 0
+		s.disk.Rule = 0
+		s.disk.Seal = nil
 	case "fence", "unfence":
 		s.fenced = d.Cmd == "fence"
 	case "timing":
 		s.mgr.Timing.L = duration(t, word(d, 1))
 	case "latch":
-		s.latched, s.latchedTill = true, 0
+		s.latched = true
+		s.latchedTill = 0
 		if v := word(d, 1); v != "" {
 			s.latchedTill = w.now + duration(t, v)
 		}
@@ -297,9 +305,11 @@ func (w *world) byHand(t *testing.T, s *server, d *datadriven.TestData) {
 			}
 		}
 		s.leaseEnd = w.now + w.policy.Timing.L
-		s.role, s.becoming = ag.RoleResolving, w.now+beat
+		s.role = ag.RoleResolving
+		s.becoming = w.now + beat
 	case "primary":
-		s.role, s.leaseEnd = ag.RolePrimary, w.now+w.policy.Timing.L
+		s.role = ag.RolePrimary
+		s.leaseEnd = w.now + w.policy.Timing.L
 	case "broken":
 		s.broken = true
 	case "left":
@@ -316,7 +326,8 @@ func (w *world) byHand(t *testing.T, s *server, d *datadriven.TestData) {
 		s.cfg.k = int32(k)
 	}
 	if v, ok := value(d, "db"); ok {
-		s.dbState, s.damaged = ag.DatabaseState(v), s.role != ag.RolePrimary
+		s.dbState = ag.DatabaseState(v)
+		s.damaged = s.role != ag.RolePrimary
 	}
 	if v, ok := value(d, "drop"); ok {
 		s.cfg.synced = less(s.cfg.synced, v)
@@ -406,23 +417,30 @@ func (w *world) change(t *testing.T, d *datadriven.TestData) {
 func (w *world) controller(what string) {
 	switch what {
 	case "restart":
-		w.watch, w.ctlSince = ag.Watch{}, w.now
+		w.watch = ag.Watch{}
+		w.ctlSince = w.now
 	case "forget":
-		w.watch, w.ctlSince, w.memory = ag.Watch{}, w.now, ag.Memory{}
+		w.watch = ag.Watch{}
+		w.ctlSince = w.now
+		w.memory = ag.Memory{}
 	case "down", "up":
 		w.ctlUp = what == "up"
-		w.watch, w.ctlSince = ag.Watch{}, w.now
+		w.watch = ag.Watch{}
+		w.ctlSince = w.now
 	case "standby", "acts":
 		// The acting one is gone; another one has read the Lease since it was last renewed.
-		w.standby, w.observer = what == "standby", "controller/2"
+		w.standby = what == "standby"
+		w.observer = "controller/2"
 	case "doubts", "leads":
 		w.inDoubt = what == "doubts"
 	case "direct":
 		w.observer = "direct/laptop"
-		w.watch, w.ctlSince = ag.Watch{}, w.now
+		w.watch = ag.Watch{}
+		w.ctlSince = w.now
 	case "incluster":
 		w.observer = "controller/1"
-		w.watch, w.ctlSince = ag.Watch{}, w.now
+		w.watch = ag.Watch{}
+		w.ctlSince = w.now
 	}
 }
 

@@ -42,7 +42,8 @@ func inServedDatabases(r, p *ag.Replica) *ag.Replica {
 	if p == nil || r.Remote == nil || online(p) || !someOnline(p) {
 		return r
 	}
-	c, remote := *r, *r.Remote
+	c := *r
+	remote := *r.Remote
 	remote.Databases = slices.DeleteFunc(slices.Clone(remote.Databases), func(db ag.Database) bool {
 		own := database(p.Local.Databases, db.Name)
 		return own != nil && own.NotOnline()

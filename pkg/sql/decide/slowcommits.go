@@ -10,9 +10,11 @@ import (
 // ruleSlowCommits remembers a slow commit for one more pass. A client that gives up and tries again begins a
 // new wait, which one pass may find young.
 func ruleSlowCommits(v *view, d *draft) bool {
-	p, w := v.primary(), &d.d.Watch
+	p := v.primary()
+	w := &d.d.Watch
 	if p == nil {
-		w.SlowCommits, w.Unacknowledged = 0, nil
+		w.SlowCommits = 0
+		w.Unacknowledged = nil
 		return false
 	}
 	w.Unacknowledged = v.unacknowledged(p)

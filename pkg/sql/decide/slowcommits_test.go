@@ -35,14 +35,16 @@ func TestACanceledCommitThatStillWaitsEndsWritesOK(t *testing.T) {
 			for _, at := range []positions{tt.first, tt.second} {
 				for i := range in.Snapshot.Replicas {
 					if r := &in.Snapshot.Replicas[i]; r.Name == in.Authority.Holder.Replica {
-						r.Local.Databases[0].HardenedLSN, r.Local.LockWait = at.primary, tt.lockWait
+						r.Local.Databases[0].HardenedLSN = at.primary
+						r.Local.LockWait = tt.lockWait
 					} else {
 						r.Local.Databases[0].HardenedLSN, r.Remote.Databases[0].HardenedLSN = at.secondary, at.acknowledged
 					}
 				}
 				d := Decide(in)
 				got = Pass{Policy: in.Policy, Snapshot: in.Snapshot, Authority: in.Authority, Decision: d}.Writes()
-				in.Watch, in.Clock = d.Watch, ag.Clock{Began: in.Clock.Ended + tt.apart, Ended: in.Clock.Ended + tt.apart}
+				in.Watch = d.Watch
+				in.Clock = ag.Clock{Began: in.Clock.Ended + tt.apart, Ended: in.Clock.Ended + tt.apart}
 			}
 			if got.State != tt.want {
 				t.Errorf("got %s (%s), want %s", got.State, got.Why, tt.want)
@@ -64,7 +66,8 @@ func TestWritesStayInDoubtWhileAClientTriesAgain(t *testing.T) {
 		if got := (Pass{Policy: in.Policy, Snapshot: in.Snapshot, Authority: in.Authority, Decision: d}).Writes(); i > 0 && got.State != ag.WritesSlow {
 			t.Errorf("pass %d: %s", i, got.State)
 		}
-		in.Watch, in.Clock = d.Watch, ag.Clock{Began: in.Clock.Ended + 2*second, Ended: in.Clock.Ended + 2*second}
+		in.Watch = d.Watch
+		in.Clock = ag.Clock{Began: in.Clock.Ended + 2*second, Ended: in.Clock.Ended + 2*second}
 	}
 }
 

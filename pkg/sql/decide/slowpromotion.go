@@ -42,7 +42,8 @@ func (v *view) lookAtPromotion() {
 	}
 	lower := func(least *int64, now int64) {
 		if now > 0 && now < *least {
-			w.Progressed, w.Active = v.in.Clock.Ended, v.in.Clock.Ended
+			w.Progressed = v.in.Clock.Ended
+			w.Active = v.in.Clock.Ended
 		}
 		if now > 0 && (*least == 0 || now < *least) { // a server that does not know shows 0
 			*least = now
@@ -68,7 +69,8 @@ func (v *view) doubled(first time.Duration) time.Duration {
 // countTimeout counts this attempt as one for which more time might have been enough.
 func (v *view) countTimeout(d *draft) {
 	if w := &d.d.Watch.Timeouts; w.Epoch != v.auth.Epoch && v.mayBeWorking() {
-		w.Count, w.Epoch = w.Count+1, v.auth.Epoch
+		w.Count = w.Count + 1
+		w.Epoch = v.auth.Epoch
 	}
 }
 

@@ -89,11 +89,13 @@ func (v *view) loser(strays []*ag.Replica) *ag.Replica {
 	if v.standing() == holderWriting {
 		return strays[0]
 	}
-	lowest, tie := strays[0], false
+	lowest := strays[0]
+	tie := false
 	for _, r := range strays[1:] {
 		switch {
 		case r.Local.Sequence < lowest.Local.Sequence:
-			lowest, tie = r, false
+			lowest = r
+			tie = false
 		case r.Local.Sequence == lowest.Local.Sequence:
 			tie = true
 		}
@@ -152,7 +154,8 @@ func (v *view) follow(d *draft, x *ag.Replica) bool {
 	c.Kind = ag.ChangeManual
 	var res *ag.Result
 	if confirmed {
-		c.Kind, c.RequestID = ag.ChangeForced, v.in.Request.ID
+		c.Kind = ag.ChangeForced
+		c.RequestID = v.in.Request.ID
 		v.staleButFor(&next, x)
 		v.forces(&next, x)
 		res = &ag.Result{ID: v.in.Request.ID, Kind: requestFailover, Target: x.Name, Result: ResultDone, Message: x.Name + " is primary", CompletedAt: v.now}

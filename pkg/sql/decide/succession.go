@@ -78,7 +78,8 @@ func (v *view) termStart(s ag.Succession, next *ag.Authority, t *ag.Replica) ag.
 		start.Sequence = t.Local.Sequence
 	}
 	before, recorded := s.Start(s.Previous)
-	writers, unconfirmed := v.mayHaveWritten(), len(v.auth.MaybePrimary) > 0
+	writers := v.mayHaveWritten()
+	unconfirmed := len(v.auth.MaybePrimary) > 0
 	followed := true
 	switch newest := len(writers) - 1; {
 	case v.auth.LastPrimary == "", len(v.auth.ByHand) > 0, unconfirmed && writers[newest] != before.Replica:
@@ -123,7 +124,8 @@ func (v *view) keptStarts(starts []ag.TermStart) []ag.TermStart {
 		room = restingPositions
 	}
 	for i := range slices.Backward(starts) {
-		if room -= len(starts[i].Positions); room < 0 {
+		room -= len(starts[i].Positions)
+		if room < 0 {
 			starts[i].Positions = ""
 		}
 	}

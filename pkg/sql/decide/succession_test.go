@@ -21,7 +21,8 @@ func (w *world) succession() (out string) {
 // nominated is a pass in which mssql-1 is about to be promoted in epoch 3. mssql-0 began epoch 2 at LSN 100.
 func nominated(t *testing.T) (Input, *ag.Replica) {
 	in := settledInput(t)
-	to, a := in.Snapshot.Find("mssql-1"), &in.Authority
+	to := in.Snapshot.Find("mssql-1")
+	a := &in.Authority
 	to.Local.Databases[0].HardenedLSN = "200"
 	a.Epoch, a.Holder, a.Operation = 3, runOf(to), &ag.Operation{Phase: ag.PhaseFencing}
 	a.Notes = &ag.Notes{Term: ag.Term{Epoch: 3}, Succession: ag.Succession{Epoch: 3, Holder: a.Holder.Identity(), Previous: 2, Starts: []ag.TermStart{
@@ -44,14 +45,20 @@ func TestAStartClaimsOnlyTheLogOfThePreviousPrimary(t *testing.T) {
 		previous int64
 		lsn      string
 	}{
-		"it has followed":           {change: func(*ag.Authority, *ag.Local) {}, previous: 2, lsn: "200"},
-		"a log backup ends above":   {change: func(_ *ag.Authority, l *ag.Local) { l.Databases[0].BackedUpLSN = "201" }, previous: 2, lsn: "201"},
-		"the server shows none":     {change: func(_ *ag.Authority, l *ag.Local) { l.Databases[0].HardenedLSN = "4294967295429496729500001" }, previous: 2, lsn: ""},
-		"it has not heard of it":    {change: func(_ *ag.Authority, l *ag.Local) { l.Sequence-- }, previous: 2, lsn: "100"},
-		"that one is unconfirmed":   {change: func(a *ag.Authority, _ *ag.Local) { a.LastPrimary, a.MaybePrimary = "mssql-1", []string{"mssql-0"} }, previous: 2, lsn: "100"},
-		"an unrecorded promotion":   {change: func(a *ag.Authority, _ *ag.Local) { a.MaybePrimary = []string{"mssql-2"} }, previous: 0, lsn: "200"},
-		"a promotion by hand":       {change: func(a *ag.Authority, _ *ag.Local) { a.ByHand = []ag.ByHand{{Replica: "mssql-2"}} }, previous: 0, lsn: "200"},
-		"forced and stale":          {change: func(a *ag.Authority, _ *ag.Local) { a.Notes.Term.Forced, a.Stale = true, []string{"mssql-1"} }, previous: 0, lsn: "200"},
+		"it has followed":         {change: func(*ag.Authority, *ag.Local) {}, previous: 2, lsn: "200"},
+		"a log backup ends above": {change: func(_ *ag.Authority, l *ag.Local) { l.Databases[0].BackedUpLSN = "201" }, previous: 2, lsn: "201"},
+		"the server shows none":   {change: func(_ *ag.Authority, l *ag.Local) { l.Databases[0].HardenedLSN = "4294967295429496729500001" }, previous: 2, lsn: ""},
+		"it has not heard of it":  {change: func(_ *ag.Authority, l *ag.Local) { l.Sequence-- }, previous: 2, lsn: "100"},
+		"that one is unconfirmed": {change: func(a *ag.Authority, _ *ag.Local) {
+			a.LastPrimary = "mssql-1"
+			a.MaybePrimary = []string{"mssql-0"}
+		}, previous: 2, lsn: "100"},
+		"an unrecorded promotion": {change: func(a *ag.Authority, _ *ag.Local) { a.MaybePrimary = []string{"mssql-2"} }, previous: 0, lsn: "200"},
+		"a promotion by hand":     {change: func(a *ag.Authority, _ *ag.Local) { a.ByHand = []ag.ByHand{{Replica: "mssql-2"}} }, previous: 0, lsn: "200"},
+		"forced and stale": {change: func(a *ag.Authority, _ *ag.Local) {
+			a.Notes.Term.Forced = true
+			a.Stale = []string{"mssql-1"}
+		}, previous: 0, lsn: "200"},
 		"an older release granted":  {change: func(a *ag.Authority, _ *ag.Local) { a.Epoch = 5 }, previous: 4, lsn: "200"},
 		"an older release promoted": {change: func(a *ag.Authority, _ *ag.Local) { a.Operation.Phase = ag.PhasePromoting }, previous: 0, lsn: ""},
 		"it has written since":      {change: func(a *ag.Authority, _ *ag.Local) { a.Operation.Phase = ag.PhaseDemoting }, previous: 0, lsn: ""},
@@ -69,7 +76,8 @@ func TestMsg41142SkipsAnEpochOnlyIfNoEarlierFailoverTookEffect(t *testing.T) {
 	t.Parallel()
 	for raised, want := range []bool{true, false} {
 		in, to := nominated(t)
-		in.Authority, in.Memory.Promotion = promotedRecord(in), &ag.Promotion{Replica: to.Name, Epoch: 3, Msg: ag.MsgNotSynchronized}
+		in.Authority = promotedRecord(in)
+		in.Memory.Promotion = &ag.Promotion{Replica: to.Name, Epoch: 3, Msg: ag.MsgNotSynchronized}
 		to.Local.Sequence += int64(raised)
 		if got := newView(in).hadNoPrimary(); got != want {
 			t.Errorf("sequence number raised by %d: skipped is %t", raised, got)

@@ -26,7 +26,10 @@ func TestTheSuccessorIsWhoTakesOverWhenThePodOfThePrimaryIsDeleted(t *testing.T)
 		"no commit waits for a copy":     {make: func() *world { return newWorld(2, explicit(0)) }, moves: true},
 		"the primary hands nothing over": {make: func() *world { return newWorld(3, func(w *world) { w.policy.Handover = false }) }, moves: true},
 		"neither the one nor the other": {make: func() *world {
-			return newWorld(3, func(w *world) { w.policy.Handover, w.policy.AutoFailover = false, false })
+			return newWorld(3, func(w *world) {
+				w.policy.Handover = false
+				w.policy.AutoFailover = false
+			})
 		}, moves: false},
 		"the others move on request":    {make: func() *world { return newWorld(2, manual) }, moves: false},
 		"the other one is asynchronous": {make: func() *world { return newWorld(1, withAsync) }, moves: false},
@@ -40,7 +43,8 @@ func TestTheSuccessorIsWhoTakesOverWhenThePodOfThePrimaryIsDeleted(t *testing.T)
 			if !ok {
 				t.Fatal("the controller cannot read the Lease")
 			}
-			said, was := Decide(in).Successor, in.Authority.Holder.Replica
+			said := Decide(in).Successor
+			was := in.Authority.Holder.Replica
 			if (said != "") != c.moves {
 				t.Fatalf("successor %q", said)
 			}

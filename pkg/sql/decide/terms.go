@@ -98,7 +98,8 @@ func (v *view) byHand(name string) (ag.ByHand, bool) {
 // confirmed is the record once this replica was seen PRIMARY as holder.
 func (v *view) confirmed(t *ag.Replica) ag.Authority {
 	next := v.auth.Clone()
-	next.LastPrimary, next.MaybePrimary = t.Name, nil
+	next.LastPrimary = t.Name
+	next.MaybePrimary = nil
 	next.Stale = less(next.Stale, t.Name)
 	next.GivenUp = withoutGivenUp(next.GivenUp, t.Name)
 	next.Sequences = v.sequences()
@@ -160,7 +161,8 @@ func withoutGivenUp(list []ag.GivenUp, replica string) []ag.GivenUp {
 func (v *view) stillByHand(p *ag.Replica) (entries []ag.ByHand, names []string) {
 	for _, e := range v.auth.ByHand {
 		if r := v.snap.Find(e.Replica); e.Replica != p.Name && (r == nil || !v.caughtUp(r)) {
-			entries, names = append(entries, e), append(names, e.Replica)
+			entries = append(entries, e)
+			names = append(names, e.Replica)
 		}
 	}
 	return entries, names

@@ -28,7 +28,8 @@ func newView(in Input) *view {
 	v.snap = in.Snapshot
 	v.snap.Replicas = append([]ag.Replica(nil), in.Snapshot.Replicas...)
 	sort.SliceStable(v.snap.Replicas, func(i, j int) bool {
-		a, b := v.snap.Replicas[i], v.snap.Replicas[j]
+		a := v.snap.Replicas[i]
+		b := v.snap.Replicas[j]
 		if a.Ordinal != b.Ordinal {
 			return a.Ordinal < b.Ordinal
 		}

@@ -25,7 +25,8 @@ const (
 // guess it. It changes nothing: what brings the secondaries back is the ladder's.
 func ruleCommitsWait(v *view, d *draft) bool {
 	w := &d.d.Watch
-	p, why := v.primary(), ""
+	p := v.primary()
+	why := ""
 	if p != nil && v.auth.Operation == nil {
 		why = cmp.Or(v.withoutCopy(p), v.tooFew(p))
 	}
@@ -76,7 +77,8 @@ func (v *view) withoutCopy(p *ag.Replica) string {
 
 // tooFew is why commits wait on this primary, or nothing.
 func (v *view) tooFew(p *ag.Replica) string {
-	k, have := int(p.Local.RequiredToCommit), 0
+	k := int(p.Local.RequiredToCommit)
+	have := 0
 	if k < 1 || len(p.Local.Databases) == 0 {
 		return ""
 	}

@@ -24,7 +24,8 @@ func (v *view) look() ag.Watch { return Look(v.in.Watch, v.auth, v.in.Clock, v.t
 func Look(old ag.Watch, a ag.Authority, c ag.Clock, renew time.Duration) ag.Watch {
 	end := c.Ended
 	w := ag.Watch{Renewals: a.Renewals, Epoch: a.Epoch, Seen: end, Lags: old.Lags, Seedings: old.Seedings, Recoveries: old.Recoveries, NotWriting: old.NotWriting, Died: old.Died, CommitsWait: old.CommitsWait, Isolated: old.Isolated, SlowCommits: old.SlowCommits, SlowLog: old.SlowLog, Request: old.Request, Drain: old.Drain, Reads: ag.Reads{From: end, Last: end, Counted: 1, CountedAt: end}}
-	w.Move, w.Unacknowledged = old.Move, old.Unacknowledged
+	w.Move = old.Move
+	w.Unacknowledged = old.Unacknowledged
 	if old.Epoch == w.Epoch && old.Renewals == w.Renewals && old.Seen <= end {
 		w.Seen = old.Seen
 		w.Reads = again(old.Reads, w.Reads, c, renew)
@@ -34,7 +35,8 @@ func Look(old ag.Watch, a ag.Authority, c ag.Clock, renew time.Duration) ag.Watc
 		known := false
 		for _, o := range old.Unfenced {
 			if o.Epoch == g.Epoch && o.Seen <= end {
-				s, known = o, true
+				s = o
+				known = true
 			}
 		}
 		// The holder's last renewal is the text on which it was taken away: when this
@@ -47,11 +49,15 @@ func Look(old ag.Watch, a ag.Authority, c ag.Clock, renew time.Duration) ag.Watc
 	w.Timeouts = old.Timeouts
 	if op := a.Operation; op != nil {
 		phase := fmt.Sprintf("%s/%s/%d", op.ID, op.Phase, a.Epoch)
-		w.Operation, w.OperationSeen, w.OperationPhase = phase, end, end
+		w.Operation = phase
+		w.OperationSeen = end
+		w.OperationPhase = end
 		if operationID(old.Operation) == op.ID && old.OperationSeen <= end {
 			w.OperationSeen = old.OperationSeen
 			if old.Operation == phase {
-				w.OperationPhase, w.Offline, w.Promotion = old.OperationPhase, old.Offline, old.Promotion
+				w.OperationPhase = old.OperationPhase
+				w.Offline = old.Offline
+				w.Promotion = old.Promotion
 			}
 		}
 	}
@@ -64,7 +70,8 @@ func again(row, first ag.Reads, c ag.Clock, renew time.Duration) ag.Reads {
 	case row.Counted == 0 || row.Last > c.Ended || c.Began-row.Last > max(longestPause*renew, shortestPause):
 		return first
 	case renew > 0 && c.Began-row.CountedAt >= strikeRenewals*renew:
-		row.Counted, row.CountedAt = min(row.Counted+1, 1000), c.Ended
+		row.Counted = min(row.Counted+1, 1000)
+		row.CountedAt = c.Ended
 	}
 	row.Last = c.Ended
 	return row

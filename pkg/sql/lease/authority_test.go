@@ -263,7 +263,8 @@ func TestStepDown(t *testing.T) {
 	t.Parallel()
 	proven := holder() // at 10 s
 	before := holder()
-	before.Proof, before.ProvenUntil = Proof{}, 0
+	before.Proof = Proof{}
+	before.ProvenUntil = 0
 	before = before.WriteLeaseSeen(15*time.Second, 12*time.Second) // by the batch that promoted it
 	for name, tt := range map[string]struct {
 		s    State

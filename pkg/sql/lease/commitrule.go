@@ -160,13 +160,17 @@ func (k Keeper) Plan(want RuleWant, seen RuleSeen, now time.Duration) (Keeper, [
 
 func (k Keeper) count(seen RuleSeen, short bool, now time.Duration) Keeper {
 	if seen.PromotedKnown && k.PromotedAt != seen.PromotedAt {
-		k.Met, k.PromotedAt = false, seen.PromotedAt
+		k.Met = false
+		k.PromotedAt = seen.PromotedAt
 	}
 	switch {
 	case !short:
-		k.Counting, k.Short, k.Met = false, 0, true
+		k.Counting = false
+		k.Short = 0
+		k.Met = true
 	case !k.Counting:
-		k.Counting, k.Short = true, now
+		k.Counting = true
+		k.Short = now
 	}
 	return k
 }
@@ -174,7 +178,8 @@ func (k Keeper) count(seen RuleSeen, short bool, now time.Duration) Keeper {
 // leave notes since when just these recorded members are missing on the server.
 func (k Keeper) leave(left []string, now time.Duration) Keeper {
 	if names := strings.Join(left, " "); names != k.Leaving {
-		k.Leaving, k.LeavingSince = names, now
+		k.Leaving = names
+		k.LeavingSince = now
 	}
 	return k
 }
@@ -202,7 +207,9 @@ func record(old ag.CommitRule, k int32, set []ag.Member, why string) RuleStep {
 // inMinority tells whether the server waits for a quorum with fewer than a majority of the voters connected, while
 // the others are enough to elect a new primary. After a forced failover neither holds, and k is lowered without them.
 func (s RuleSeen) inMinority() bool {
-	voters, connected, electors := 0, 1, 0
+	voters := 0
+	connected := 1
+	electors := 0
 	for _, c := range s.Configured {
 		if c.Mode == ag.ModeAsynchronous {
 			continue

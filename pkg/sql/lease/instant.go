@@ -29,7 +29,8 @@ func Jumped(last, now Instant) bool {
 func (s State) Tick(now Instant) (next State, jumped bool) {
 	if !s.Last.Wall.IsZero() && Jumped(s.Last, now) && !s.Omit.Has("R6") {
 		s.Proof = Proof{}
-		s.JumpedAt, s.JumpUnchecked = now.Mono, true
+		s.JumpedAt = now.Mono
+		s.JumpUnchecked = true
 		jumped = true
 	}
 	s.Last = now

@@ -83,9 +83,11 @@ func (s State) Kill(in KillInput) Verdict {
 // writesEnd is when nothing may write any more on the authority of this run. Before its first
 // proof, and while an operation may promote it, what its server reports of the write lease counts.
 func (s State) writesEnd() (time.Duration, bool) {
-	end, known := s.ProvenUntil, s.ProvenUntil > 0
+	end := s.ProvenUntil
+	known := s.ProvenUntil > 0
 	if s.WriteLease.Known && (!known || s.Record != nil && s.Record.Operation != nil) {
-		end, known = max(end, s.WriteLease.MayLastUntil), true
+		end = max(end, s.WriteLease.MayLastUntil)
+		known = true
 	}
 	return end, known
 }

@@ -56,7 +56,8 @@ const (
 func (l *Lags) Report(s State, role ag.Role, reading LagReading, now Instant) *ag.LagReport {
 	l.watchClock(now)
 	if role == ag.RolePrimary && s.GrantedEpoch != l.epoch {
-		l.epoch, l.until = s.GrantedEpoch, map[string]time.Duration{}
+		l.epoch = s.GrantedEpoch
+		l.until = map[string]time.Duration{}
 	}
 	if s.GrantedEpoch == 0 || s.GrantedEpoch != l.epoch {
 		return nil
@@ -76,7 +77,8 @@ func (l *Lags) enter(reading LagReading) {
 	if slices.ContainsFunc(reading.Databases, func(name string) bool { return !slices.Contains(l.databases, name) }) {
 		clear(l.until) // a new database brings commits of any age
 	}
-	l.askedAt, l.databases = reading.AskedAt, reading.Databases
+	l.askedAt = reading.AskedAt
+	l.databases = reading.Databases
 	for _, name := range slices.Sorted(maps.Keys(reading.Replicas)) {
 		switch r := reading.Replicas[name]; {
 		case r.Lacks:

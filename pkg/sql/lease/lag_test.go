@@ -70,7 +70,8 @@ func TestHeard_IsCompleteAfterThreeReportsInOrder(t *testing.T) {
 	t.Parallel()
 	var h Heard
 	for i, r := range []*ag.LagReport{nil, {Epoch: 1, At: 5}, {Epoch: 1, At: 5}, {Epoch: 1, At: 3}, {Epoch: 1, At: 7}, nil} {
-		if h = h.Hear(r); h.Told().Complete {
+		h = h.Hear(r)
+		if h.Told().Complete {
 			t.Fatalf("complete after report %d", i)
 		}
 	}

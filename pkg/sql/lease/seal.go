@@ -39,7 +39,8 @@ func (s State) TakeSeal(q Seal, now time.Duration) (State, SealAnswer) {
 		return s, SealAnswer{Why: fmt.Sprintf("a seal for epoch %d is in force", s.Persisted.Seal.Epoch), SealedEpoch: s.Persisted.Seal.Epoch}
 	}
 	seal := q
-	s.Persisted.Seal, s.SealedAt = &seal, now
+	s.Persisted.Seal = &seal
+	s.SealedAt = now
 	return s, SealAnswer{OK: true, SealedEpoch: q.Epoch}
 }
 

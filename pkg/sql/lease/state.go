@@ -24,11 +24,13 @@ type Persisted struct {
 
 // Equal tells whether two managers must remember the same.
 func (p Persisted) Equal(o Persisted) bool {
-	seal, other := p.Seal, o.Seal
+	seal := p.Seal
+	other := o.Seal
 	if (seal == nil) != (other == nil) || seal != nil && *seal != *other {
 		return false
 	}
-	p.Seal, o.Seal = nil, nil
+	p.Seal = nil
+	o.Seal = nil
 	return p == o
 }
 
@@ -126,7 +128,8 @@ func (s State) Learn(a ag.Authority, sent time.Duration) (State, Standing) {
 	}
 	s.Incredible, s.Heard = false, s.Heard.Hear(a.Lag)
 	rec := a.Clone()
-	s.Record, s.RecordSent = &rec, sent
+	s.Record = &rec
+	s.RecordSent = sent
 	s.Persisted.Epoch = a.Epoch
 	s.Persisted.Rule = a.Rule.Number
 	s.Persisted.Holder = a.Holder
@@ -138,14 +141,17 @@ func (s State) Learn(a ag.Authority, sent time.Duration) (State, Standing) {
 	st := s.standing(a)
 	if st != StandingHolder {
 		s.Proof = Proof{}
-		s.GrantedEpoch, s.GrantedAt = 0, 0
+		s.GrantedEpoch = 0
+		s.GrantedAt = 0
 		return s, st
 	}
 	s = s.notePromotion(a, sent)
 	if s.GrantedEpoch != a.Epoch {
 		// What was proven in another epoch is no proof in this one.
-		s.GrantedEpoch, s.GrantedAt = a.Epoch, sent
-		s.Proof, s.ProvenUntil = Proof{}, 0
+		s.GrantedEpoch = a.Epoch
+		s.GrantedAt = sent
+		s.Proof = Proof{}
+		s.ProvenUntil = 0
 	}
 	return s, st
 }
@@ -177,7 +183,8 @@ func (s State) Hear(t Tell) State {
 		return s
 	}
 	if t.Epoch > s.Persisted.Epoch {
-		s.Persisted.Epoch, s.Persisted.Holder = t.Epoch, t.Holder
+		s.Persisted.Epoch = t.Epoch
+		s.Persisted.Holder = t.Holder
 	}
 	s.Persisted.Rule = max(s.Persisted.Rule, t.Rule)
 	s.Persisted.Swaps = max(s.Persisted.Swaps, t.Swaps)

@@ -183,7 +183,8 @@ func (a *answer) result() error {
 	if err := a.into.Columns(columns); err != nil {
 		return ofSink(err)
 	}
-	values, refs := make([]any, len(columns)), make([]any, len(columns))
+	values := make([]any, len(columns))
+	refs := make([]any, len(columns))
 	for i := range values {
 		refs[i] = &values[i]
 	}
@@ -193,7 +194,8 @@ func (a *answer) result() error {
 		}
 		row := make([]any, len(columns))
 		for i, v := range values {
-			if row[i] = v; !a.raw {
+			row[i] = v
+			if !a.raw {
 				row[i] = plain(v, columns[i].Type)
 			}
 		}

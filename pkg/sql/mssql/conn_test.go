@@ -120,7 +120,9 @@ func TestLoginFailuresSayWhatTheyAre(t *testing.T) {
 	}
 	_ = closed.Close()
 
-	wrongPassword, wrongName, noPassword := login, login, login
+	wrongPassword := login
+	wrongName := login
+	noPassword := login
 	wrongPassword.Password = func(context.Context) (string, error) { return "other", nil }
 	wrongName.TLS = login.TLS.Clone()
 	wrongName.TLS.ServerName = "ag1-1.ag1.ns.svc"

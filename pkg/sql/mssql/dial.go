@@ -270,7 +270,8 @@ type collector struct {
 }
 
 func (c *collector) Columns(columns []Column) error {
-	if c.keeping = !c.failed; c.keeping {
+	c.keeping = !c.failed
+	if c.keeping {
 		r := Result{Columns: make([]string, len(columns))}
 		for i, column := range columns {
 			r.Columns[i] = column.Name

@@ -24,7 +24,8 @@ func TestALoginArrivesAsItIsWritten(t *testing.T) {
 		{user: "web", password: " p w ", database: ""},
 		{user: "w😀eb😀", password: strings.Repeat("😀", 64), database: "order😀s"},
 	} {
-		login.User, login.Database = want.user, want.database
+		login.User = want.user
+		login.Database = want.database
 		login.Password = func(context.Context) (string, error) { return want.password, nil }
 		dial(t, address, login)
 		if want.database == "" {

@@ -136,7 +136,8 @@ func ApplicationUser(want ag.LoginDatabase, apply bool, login string, f FoundUse
 		return c
 	}
 	user := f.User
-	c.Create, c.Adopt = user == "" && !f.Orphan, user == "" && f.Orphan
+	c.Create = user == "" && !f.Orphan
+	c.Adopt = user == "" && f.Orphan
 	if user == "" {
 		user = login
 	}

@@ -41,7 +41,8 @@ func Admitted(outside, inside []ag.Login, sids []string) (needed []ag.Login) {
 // InsideSA returns what the sa of a contained group becomes: it has the password of the server's sa, and is disabled or renamed if that
 // one is. It is never enabled, and never gets the name sa back.
 func InsideSA(inside, outside ag.Login) ag.Login {
-	inside.Hash, inside.Disabled = outside.Hash, inside.Disabled || outside.Disabled
+	inside.Hash = outside.Hash
+	inside.Disabled = inside.Disabled || outside.Disabled
 	if outside.Name != "sa" {
 		inside.Name = outside.Name
 	}

@@ -34,7 +34,8 @@ func TestAdmitted(t *testing.T) {
 
 func TestInsideSA_FollowsThePasswordAndIsNeverOpened(t *testing.T) {
 	t.Parallel()
-	open, closed := ag.Login{Name: "sa", Hash: ag.PasswordHash("old")}, ag.Login{Name: "root", Hash: ag.PasswordHash("new"), Disabled: true}
+	open := ag.Login{Name: "sa", Hash: ag.PasswordHash("old")}
+	closed := ag.Login{Name: "root", Hash: ag.PasswordHash("new"), Disabled: true}
 	if got := InsideSA(open, closed); !reflect.DeepEqual(got, closed) {
 		t.Errorf("%+v", got)
 	}

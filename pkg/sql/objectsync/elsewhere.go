@@ -44,7 +44,8 @@ func WasDeleted(r ag.DatabaseRecord, d ag.PeerDatabase) bool {
 func LastLogBackup(others []Elsewhere) (replica string, last ag.LogBackup) {
 	for _, x := range others {
 		if b := x.LogBackup; b != nil && b.At.After(last.At) {
-			replica, last = x.Replica, *b
+			replica = x.Replica
+			last = *b
 		}
 	}
 	return replica, last

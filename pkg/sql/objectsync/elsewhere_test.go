@@ -13,7 +13,8 @@ func TestTaken_ByADatabaseThatAPersonMayMiss(t *testing.T) {
 	has := func(replica string, empty bool) Elsewhere {
 		return Elsewhere{Replica: replica, PeerDatabase: ag.PeerDatabase{Name: "crm", Empty: empty}}
 	}
-	none, away := Elsewhere{Replica: "shop-1"}, Elsewhere{Replica: "shop-2", Silent: "does not respond"}
+	none := Elsewhere{Replica: "shop-1"}
+	away := Elsewhere{Replica: "shop-2", Silent: "does not respond"}
 	for name, x := range map[string]struct {
 		others []Elsewhere
 		taken  string

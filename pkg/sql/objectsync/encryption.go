@@ -79,22 +79,27 @@ func PlanTDE(p ag.EncryptionPolicy, databases []TDE, group bool, ignored []strin
 		plan.WithoutKey = d.Online && d.State == NoEncryptionKey
 		switch step := d.step(p.Certificate); {
 		case outside && !d.Busy:
-			plan.Why, plan.Blocked = "is a restored copy or is outside the group, so the operator leaves it alone", true
+			plan.Why = "is a restored copy or is outside the group, so the operator leaves it alone"
+			plan.Blocked = true
 		case d.changing():
 			plan.Why = fmt.Sprintf("is being encrypted (%d%%)", d.Percent/10*10)
 		case step == NoTDEStep:
 		case !d.Online:
-			plan.Why, plan.Blocked = "is not online", true
+			plan.Why = "is not online"
+			plan.Blocked = true
 		case d.ReadOnly:
-			plan.Why, plan.Blocked = "is read-only, and can be encrypted only while it is not", true
+			plan.Why = "is read-only, and can be encrypted only while it is not"
+			plan.Blocked = true
 		case d.Busy:
 			plan.Why = "waits for other work on it: init scripts, a restore, or joining the group"
 		case group && !d.Grouped:
-			plan.Why, plan.Blocked = "is not in the group: add it, or list it in spec.ignoredDatabases", true
+			plan.Why = "is not in the group: add it, or list it in spec.ignoredDatabases"
+			plan.Blocked = true
 		case changing || p.Certificate == "":
 			plan.Why = "waits for its turn"
 		default:
-			plan.Why, plan.Step = "waits for its turn", step
+			plan.Why = "waits for its turn"
+			plan.Step = step
 		}
 		plans = append(plans, plan)
 	}

@@ -19,7 +19,8 @@ func TestNewestCertificate(t *testing.T) {
 	for i := range 12 { // the random parts fall, and the generation gains a digit
 		thumbprint := fmt.Sprint("0", i)
 		names[thumbprint] = objectsync.CertificateName(names[newest], string(rune('Z'-i)))
-		if newest = objectsync.NewestCertificate(ag.EncryptionPolicy{}, names); newest != thumbprint || !objectsync.Copied(names[newest]) {
+		newest = objectsync.NewestCertificate(ag.EncryptionPolicy{}, names)
+		if newest != thumbprint || !objectsync.Copied(names[newest]) {
 			t.Fatalf("after %s the newest is %s", names[thumbprint], names[newest])
 		}
 	}

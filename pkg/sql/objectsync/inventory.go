@@ -23,9 +23,11 @@ type Uncopied struct {
 // Differences says how a secondary differs from the primary. It looks both ways: what a replica lacked before it was promoted
 // is afterwards what only the former primary has. told are objects in master that are named elsewhere.
 func (here Uncopied) Differences(primary Uncopied, told []string) []string {
-	ours, theirs := here.Names, primary.Names
+	ours := here.Names
+	theirs := primary.Names
 	if primary.Known {
-		ours, theirs = slices.Concat(ours, here.Inventory.Names), slices.Concat(theirs, primary.Inventory.Names)
+		ours = slices.Concat(ours, here.Inventory.Names)
+		theirs = slices.Concat(theirs, primary.Inventory.Names)
 	}
 	var out []string
 	lacks := slices.DeleteFunc(Lacking(theirs, ours), func(name string) bool {

@@ -8,7 +8,8 @@ import (
 // A value that a person sets with sp_configure is on one replica only, and overrides the spec there.
 func TestDifferences_OfOptionsLeadToTheSpec(t *testing.T) {
 	t.Parallel()
-	option, other := []string{"sp_configure setting clr enabled"}, []string{"credential mail"}
+	option := []string{"sp_configure setting clr enabled"}
+	other := []string{"credential mail"}
 	known := Inventory{Known: true}
 	for name, c := range map[string]struct {
 		here, primary Uncopied

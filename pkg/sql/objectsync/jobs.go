@@ -56,7 +56,8 @@ func CopiedJob(name string) bool {
 // Rest tells which jobs are to be disabled here because another server is the primary, and remembers which of them run
 // there. What the primary has is nil while it does not answer: then those that were enabled here run again.
 func Rest(here []ag.Job, r Record, primary []ag.Job) (next Record, disable []string) {
-	known, there := ids(r.Known), byRef(primary, Jobs.ref)
+	known := ids(r.Known)
+	there := byRef(primary, Jobs.ref)
 	next = r
 	next.Waiting = nil
 	for _, j := range here {

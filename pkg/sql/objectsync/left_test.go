@@ -12,7 +12,8 @@ import (
 // People who had a group before it copied logins have created them on each server: one password has another hash on each.
 func TestLogins_ThatWereLeftFollowTheNextChange(t *testing.T) {
 	t.Parallel()
-	web, app := login("web", "A1"), login("app", "B2")
+	web := login("web", "A1")
+	app := login("app", "B2")
 	here := objectsync.Server{Logins: []ag.Login{login("web", "A1", password("their own")), login("app", "B2", password("their own"))}, Databases: []string{"master"}}
 	var primary, secondary objectsync.Record
 	compare := func(epoch int64, now ...ag.Login) []string {
@@ -41,7 +42,9 @@ func TestLogins_ThatWereLeftFollowTheNextChange(t *testing.T) {
 
 func TestJobs_ThatWereLeftFollowTheNextChange(t *testing.T) {
 	t.Parallel()
-	was, now, here := job("nightly", "a", true), job("nightly", "b", true), []ag.Job{job("nightly", "old", true)}
+	was := job("nightly", "a", true)
+	now := job("nightly", "b", true)
+	here := []ag.Job{job("nightly", "old", true)}
 	primary, _ := objectsync.Jobs.Watch(objectsync.Record{}, objectsync.Watched{FirstSinceStart: true, Epoch: 1}, nil, []ag.Job{was})
 	changes, differences, secondary := objectsync.Jobs.Plan(objectsync.Jobs.Tell(primary, []ag.Job{was}), 1, here, objectsync.Record{}, objectsync.Sync)
 	if len(changes) != 0 || len(differences) != 1 {

@@ -32,7 +32,8 @@ type Ref struct {
 func newRef(l ag.Login, epoch int64) Ref {
 	r := Ref{Name: l.Name, SID: l.SID, Epoch: epoch}
 	if l.Kind == ag.LoginRole {
-		r.SID, r.Role = "", strings.ToLower(l.Name)
+		r.SID = ""
+		r.Role = strings.ToLower(l.Name)
 	}
 	return r
 }
@@ -136,7 +137,8 @@ func (r Record) Watch(w Watched) (next Record, held []string) {
 
 func watch[T any](r Record, w Watched, then, present []T, ref func(T, int64) Ref, equal func(a, b T) bool) (next Record, held []string) {
 	next = r
-	now, before := byRef(present, ref), byRef(then, ref)
+	now := byRef(present, ref)
+	before := byRef(then, ref)
 	missing := func(id string) bool { _, ok := now[id]; return !ok }
 	if w.FirstSinceStart {
 		next.Complete = r.Complete && !slices.ContainsFunc(r.Known, func(k Ref) bool { return missing(k.id()) })
@@ -173,7 +175,8 @@ func watch[T any](r Record, w Watched, then, present []T, ref func(T, int64) Ref
 		next.Changed = append(without(next.Changed, altered), altered...)
 		next.Unsent = append(without(next.Unsent, changed), changed...)
 	}
-	next.Begun, next.Epoch = true, max(r.Epoch, w.Epoch)
+	next.Begun = true
+	next.Epoch = max(r.Epoch, w.Epoch)
 	next.Known = know(next.Known, present, w.Epoch, ref)
 	next.Dropped = slices.DeleteFunc(slices.Clone(next.Dropped), func(d Ref) bool {
 		return !missing(d.id()) || w.At.Sub(d.At) > droppedFor
@@ -201,7 +204,8 @@ func know[T any](known []Ref, l []T, epoch int64, ref func(T, int64) Ref) []Ref 
 func (r Record) Recover(own []ag.Login, others []List) []ag.Login {
 	others = slices.Clone(others)
 	slices.SortStableFunc(others, func(a, b List) int { return int(b.Epoch - a.Epoch) })
-	have, names := byID(own), map[string]bool{}
+	have := byID(own)
+	names := map[string]bool{}
 	for _, l := range own {
 		names[strings.ToLower(l.Name)] = true
 	}
@@ -211,7 +215,8 @@ func (r Record) Recover(own []ag.Login, others []List) []ag.Login {
 			continue
 		}
 		for _, l := range o.Logins {
-			id, name := idOf(l), strings.ToLower(l.Name)
+			id := idOf(l)
+			name := strings.ToLower(l.Name)
 			if _, ok := have[id]; ok || names[name] || has(r.Dropped, id) || has(o.Dropped, id) {
 				continue
 			}
@@ -224,6 +229,7 @@ func (r Record) Recover(own []ag.Login, others []List) []ag.Login {
 
 // Recovered enters that the others were asked: what no server has is not waited for.
 func (r Record) Recovered(now []ag.Login) Record {
-	r.Known, r.Complete = know(nil, now, r.Epoch, newRef), true
+	r.Known = know(nil, now, r.Epoch, newRef)
+	r.Complete = true
 	return r
 }

@@ -72,8 +72,12 @@ type Change[T any] struct{ Old, New *T }
 
 // Plan makes what is here like what the primary has. Differences are for people.
 func (s Sort[T]) Plan(source Named[T], epoch int64, here []T, r Record, mode Mode) (changes []Change[T], differences []ag.LoginDifference, next Record) {
-	have, wanted := byRef(here, s.ref), byRef(source.Objects, s.ref)
-	left, known, dropped, changed := ids(slices.Concat(r.Left, source.Left)), ids(r.Known), ids(source.Dropped), ids(source.Changed)
+	have := byRef(here, s.ref)
+	wanted := byRef(source.Objects, s.ref)
+	left := ids(slices.Concat(r.Left, source.Left))
+	known := ids(r.Known)
+	dropped := ids(source.Dropped)
+	changed := ids(source.Changed)
 	if mode != Report && source.IsZero() {
 		return nil, nil, r // the primary has not read them yet
 	}
@@ -118,13 +122,15 @@ func (s Sort[T]) Plan(source Named[T], epoch int64, here []T, r Record, mode Mod
 	if mode == Report { // the record begins when something is copied
 		return nil, differences, Record{Waiting: r.Waiting, Follows: r.Follows}
 	}
-	next.Begun, next.Epoch = true, max(r.Epoch, epoch)
+	next.Begun = true
+	next.Epoch = max(r.Epoch, epoch)
 	next.Known = slices.DeleteFunc(slices.Clone(r.Known), func(k Ref) bool {
 		_, ok := have[k.id()]
 		_, there := wanted[k.id()]
 		return !ok && !there
 	})
 	next.Known = know(next.Known, followed, epoch, s.ref)
-	next.Dropped, next.Changed = slices.Clone(source.Dropped), slices.Clone(source.Changed)
+	next.Dropped = slices.Clone(source.Dropped)
+	next.Changed = slices.Clone(source.Changed)
 	return changes, differences, next
 }

@@ -240,7 +240,9 @@ func (p *planner) surplus(l ag.Login) {
 func (p *planner) fit(want, local ag.Login) ag.Login {
 	if want.SID == ag.SIDOfSA {
 		// What sa may do is the same everywhere.
-		local.Name, local.Disabled, local.Hash = want.Name, want.Disabled, want.Hash
+		local.Name = want.Name
+		local.Disabled = want.Disabled
+		local.Hash = want.Hash
 		return local
 	}
 	return p.here.Fit(want, p.coming)
@@ -253,7 +255,8 @@ func (p *planner) record() Record {
 	if p.mode == Report {
 		return r // it begins when something is copied
 	}
-	r.Begun, r.Left = true, p.left
+	r.Begun = true
+	r.Left = p.left
 	left := func(l ag.Login) bool { return has(p.left, idOf(l)) }
 	r.Known = slices.DeleteFunc(slices.Clone(r.Known), func(k Ref) bool {
 		_, here := p.local[k.id()]
@@ -261,7 +264,9 @@ func (p *planner) record() Record {
 		return !here && !wanted
 	})
 	r.Known = know(r.Known, slices.DeleteFunc(slices.Clone(p.source.Logins), left), p.source.Epoch, newRef)
-	r.Dropped, r.Changed, r.Homes = slices.Clone(p.source.Dropped), slices.Clone(p.source.Changed), p.homes
+	r.Dropped = slices.Clone(p.source.Dropped)
+	r.Changed = slices.Clone(p.source.Changed)
+	r.Homes = p.homes
 	return r
 }
 

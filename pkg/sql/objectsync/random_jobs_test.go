@@ -53,7 +53,8 @@ func (g *agents) watch() {
 	p.record, _ = objectsync.Jobs.Watch(p.record, objectsync.Watched{FirstSinceStart: p.fresh, Epoch: g.epoch, At: g.at, Proven: true}, p.before, p.jobs)
 	if !p.record.Complete {
 		var others []objectsync.Named[ag.Job]
-		silent, complete := false, false
+		silent := false
+		complete := false
 		for i, a := range g.servers {
 			if i != g.primary && (a.cut || p.cut) {
 				silent = true
@@ -70,9 +71,11 @@ func (g *agents) watch() {
 	}
 	if p.record.Follows {
 		p.enable(p.record.Waiting, true)
-		p.record.Follows, p.record.Waiting = false, nil
+		p.record.Follows = false
+		p.record.Waiting = nil
 	}
-	p.before, p.fresh = slices.Clone(p.jobs), false
+	p.before = slices.Clone(p.jobs)
+	p.fresh = false
 }
 
 func (g *agents) follow(i int) (differences []ag.LoginDifference) {
@@ -90,7 +93,8 @@ func (g *agents) follow(i int) (differences []ag.LoginDifference) {
 			a.jobs[a.find(c.Old.Name)].Steps = c.New.Steps
 		}
 	}
-	next.Complete, next.Follows = source.Complete, true
+	next.Complete = source.Complete
+	next.Follows = true
 	var off []string
 	a.record, off = objectsync.Rest(a.jobs, next, source.Objects)
 	a.enable(off, false)
@@ -141,7 +145,8 @@ func (g *agents) act(t *rapid.T, n int) {
 			p.record, off = objectsync.Rest(p.jobs, p.record, nil)
 			p.record.Follows = true
 			p.enable(off, false)
-			g.primary, g.servers[other].fresh = other, true
+			g.primary = other
+			g.servers[other].fresh = true
 			g.epoch++
 			g.watch()
 		}
@@ -151,7 +156,8 @@ func (g *agents) act(t *rapid.T, n int) {
 		g.servers[other].backup = slices.Clone(g.servers[other].jobs)
 	case "restore": // of msdb, which needs no other volume
 		if a := g.servers[other]; a.backup != nil {
-			a.jobs, a.fresh = slices.Clone(a.backup), true
+			a.jobs = slices.Clone(a.backup)
+			a.fresh = true
 			for name := range g.safe {
 				if !slices.ContainsFunc(g.servers, func(a *agent) bool { return a.find(name) >= 0 }) {
 					delete(g.safe, name)

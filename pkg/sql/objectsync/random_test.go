@@ -85,12 +85,14 @@ func (g *group) watch() {
 	p := g.servers[g.primary]
 	w := objectsync.Watched{Before: p.before, FirstSinceStart: p.fresh, Now: p.list(), Epoch: g.epoch, At: g.at, Proven: true}
 	p.record, _ = p.record.Watch(w)
-	p.before, p.fresh = w.Now, false
+	p.before = w.Now
+	p.fresh = false
 	if p.record.Complete {
 		return
 	}
 	var others []objectsync.List
-	silent, complete := false, false
+	silent := false
+	complete := false
 	for i, s := range g.servers {
 		switch {
 		case i == g.primary:
@@ -203,7 +205,8 @@ func (g *group) act() {
 	case "restore":
 		s := g.servers[any]
 		if s.backup != nil {
-			s.logins, s.fresh = maps.Clone(s.backup), true
+			s.logins = maps.Clone(s.backup)
+			s.fresh = true
 			g.givenUp()
 		}
 	case "blank":

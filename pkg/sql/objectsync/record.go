@@ -19,7 +19,9 @@ func Lookup(r ag.DatabaseRecord, name, family string) Found {
 		switch {
 		case !strings.EqualFold(d.Name, name) || d.Deleted:
 		case family == "" || d.Family == family:
-			f.Known, f.Joined, f.Restored = true, f.Joined || d.Joined, f.Restored || d.Restored
+			f.Known = true
+			f.Joined = f.Joined || d.Joined
+			f.Restored = f.Restored || d.Restored
 		case d.Joined:
 			f.Replaces = true
 		}
@@ -34,7 +36,8 @@ func Enter(r ag.DatabaseRecord, d ag.RecordedDatabase) ag.DatabaseRecord {
 		was := r.Databases[i]
 		d.Joined = d.Joined || was.Joined
 		if d.Epoch == 0 {
-			d.Epoch, d.DatabaseSettings = was.Epoch, was.DatabaseSettings
+			d.Epoch = was.Epoch
+			d.DatabaseSettings = was.DatabaseSettings
 		}
 		r.Databases[i] = d
 		return r

@@ -61,15 +61,18 @@ func TestLook_TheNewPrimaryGetsTheSettingsOfTheLastOne(t *testing.T) {
 	if len(restore) != 1 || restore[0].Was != ofAnn || r.Databases[0].DatabaseSettings != ofAnn {
 		t.Fatalf("restore %+v, record %+v", restore, r)
 	}
-	if r, restore = Look(r, 6, []ag.SeenDatabase{seen("orders", "f1", true, ofAnn)}, nil); len(restore) > 0 || r.Databases[0].Epoch != 6 {
+	r, restore = Look(r, 6, []ag.SeenDatabase{seen("orders", "f1", true, ofAnn)}, nil)
+	if len(restore) > 0 || r.Databases[0].Epoch != 6 {
 		t.Fatalf("they are in force: %+v, %+v", restore, r)
 	}
-	if r, restore = Look(r, 6, []ag.SeenDatabase{seen("orders", "f1", true, ofSA)}, nil); len(restore) > 0 || r.Databases[0].DatabaseSettings != ofSA {
+	r, restore = Look(r, 6, []ag.SeenDatabase{seen("orders", "f1", true, ofSA)}, nil)
+	if len(restore) > 0 || r.Databases[0].DatabaseSettings != ofSA {
 		t.Errorf("what a person changes later stays: %+v, %+v", restore, r)
 	}
 	// A task has entered it, and nobody has read its settings yet.
 	r = Enter(ag.DatabaseRecord{AGUID: "u"}, ag.RecordedDatabase{Name: "new", Family: "f2", Joined: true})
-	if _, restore = Look(r, 6, []ag.SeenDatabase{seen("new", "f2", true, ofAnn)}, nil); len(restore) > 0 {
+	_, restore = Look(r, 6, []ag.SeenDatabase{seen("new", "f2", true, ofAnn)}, nil)
+	if len(restore) > 0 {
 		t.Errorf("settings that nobody has read are restored: %+v", restore)
 	}
 }
@@ -103,7 +106,8 @@ func TestFollowAndMerge(t *testing.T) {
 	t.Parallel()
 	old := ag.RecordedDatabase{Name: "a", Family: "f1", Joined: true, Epoch: 4, DatabaseSettings: ofSA}
 	newer := old
-	newer.Epoch, newer.DatabaseSettings = 5, ofAnn
+	newer.Epoch = 5
+	newer.DatabaseSettings = ofAnn
 	other := ag.RecordedDatabase{Name: "b", Family: "f2", Joined: true, Epoch: 4}
 	own := ag.DatabaseRecord{AGUID: "u", Epoch: 4, Databases: []ag.RecordedDatabase{old, other}}
 	primary := ag.DatabaseRecord{AGUID: "u", Epoch: 5, Complete: true, Databases: []ag.RecordedDatabase{newer}}
@@ -139,7 +143,8 @@ func TestRecord_ForgetsOnlyDatabasesThatAreGone(t *testing.T) {
 		all.Databases[i].Deleted = true
 	}
 	for _, r := range []ag.DatabaseRecord{dropped, all} {
-		if r = Enter(r, ag.RecordedDatabase{Name: "new"}); len(r.Databases) != mostGone+2 || r.Databases[0].Name != "0" || r.Databases[1].Name != "3" {
+		r = Enter(r, ag.RecordedDatabase{Name: "new"})
+		if len(r.Databases) != mostGone+2 || r.Databases[0].Name != "0" || r.Databases[1].Name != "3" {
 			t.Errorf("%d databases, the first are %v", len(r.Databases), r.Databases[:2])
 		}
 	}

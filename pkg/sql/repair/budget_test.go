@@ -12,9 +12,11 @@ func TestTheLadderStartsOverAfterARestart(t *testing.T) {
 	t.Parallel()
 	for startedAgo, want := range map[time.Duration]string{time.Minute: "re-seat mssql-1\n", 2 * time.Hour: "AttemptsUsedUp"} {
 		g := group(func(r *Replica) {
-			r.Local.Role, r.Manager = ag.RoleResolving, ag.Manager{Reach: ag.ReachOK, StartedAgo: startedAgo}
+			r.Local.Role = ag.RoleResolving
+			r.Manager = ag.Manager{Reach: ag.ReachOK, StartedAgo: startedAgo}
 		})
-		g.Memory, g.Policy.AllowReseed = ill(ag.SymptomResolving, rejoinStep+2, 0), false
+		g.Memory = ill(ag.SymptomResolving, rejoinStep+2, 0)
+		g.Policy.AllowReseed = false
 		if got := text(Next(g)); !strings.HasPrefix(got, want) {
 			t.Errorf("started %s ago: got %q, want %q", startedAgo, got, want)
 		}
@@ -27,7 +29,8 @@ func TestResumeIsRepeatedAfterItsAttemptsAreUsedUp(t *testing.T) {
 	g := group(func(r *Replica) {
 		r.Local.Databases[0].Suspended, r.Local.Databases[0].SuspendReason = true, "SUSPEND_FROM_REDO"
 	})
-	g.Memory, g.Policy.AllowReseed = ill(ag.SymptomSuspended, 0, resumeRounds), false
+	g.Memory = ill(ag.SymptomSuspended, 0, resumeRounds)
+	g.Policy.AllowReseed = false
 	sent := 0
 	for range 60 {
 		p := Next(g)
@@ -35,7 +38,8 @@ func TestResumeIsRepeatedAfterItsAttemptsAreUsedUp(t *testing.T) {
 			t.Fatalf("the problem is not reported: %q", got)
 		}
 		sent += len(p.Actions)
-		g.Memory.Recoveries, g.Now = p.Recoveries, g.Now.Add(time.Minute)
+		g.Memory.Recoveries = p.Recoveries
+		g.Now = g.Now.Add(time.Minute)
 	}
 	if sent != 6 {
 		t.Errorf("%d statements in an hour, want 6", sent)

@@ -98,7 +98,8 @@ func (p *pass) help(rec *ag.Recovery) bool {
 	if rec.Attempts == 0 {
 		rec.Since = p.Now // from now on its ladder counts
 	}
-	if rec.Attempts = n + 1; rec.Attempts > 1 {
+	rec.Attempts = n + 1
+	if rec.Attempts > 1 {
 		p.event(ag.EventRecoveryStep, "%s: %s; repair attempt %d: %s", r.Name, symptomText(rec.Symptom), rec.Attempts, rec.Rung.Text())
 	}
 	return true
@@ -172,7 +173,8 @@ func (p *pass) climb(r *Replica, rec *ag.Recovery, s step) bool {
 	if !p.do(a) {
 		return false
 	}
-	rec.Rung, rec.LastAttemptAt = s.rung, p.Now
+	rec.Rung = s.rung
+	rec.LastAttemptAt = p.Now
 	p.wait(s.pause, "%s to rejoin as a secondary", r.Name)
 	return true
 }

@@ -64,7 +64,10 @@ func TestTheEndpointOfAPrimaryIsRestartedOnlyWhereThatClosesNothing(t *testing.T
 func TestAReplicaThatIsRefusedIsRejoinedSoonerWhereThePrimarysEndpointStays(t *testing.T) {
 	t.Parallel()
 	for _, healthy := range []bool{true, false} {
-		g := group(func(sick *Replica) { sick.Local.Role, sick.Synchronized = ag.RoleResolving, false })
+		g := group(func(sick *Replica) {
+			sick.Local.Role = ag.RoleResolving
+			sick.Synchronized = false
+		})
 		g.Replicas[2].Synchronized = healthy
 		g.Memory = ill(ag.SymptomResolving, OneRound, 0)
 		g.Memory.Recoveries[0].LastMsg = ag.MsgResourcePreviousError
@@ -78,7 +81,10 @@ func TestAReplicaThatIsRefusedIsRejoinedSoonerWhereThePrimarysEndpointStays(t *t
 func TestAPersonIsAskedSoonWhereOnlyTheRejoinIsLeft(t *testing.T) {
 	t.Parallel()
 	g := group(func(sick *Replica) {
-		sick.Local.Role, sick.Synchronized, sick.MayHoldMore, sick.Needed = ag.RoleResolving, false, true, "it is needed"
+		sick.Local.Role = ag.RoleResolving
+		sick.Synchronized = false
+		sick.MayHoldMore = true
+		sick.Needed = "it is needed"
 	})
 	g.Memory = ill(ag.SymptomResolving, OneRound, 0)
 	g.Memory.Recoveries[0].LastMsg = ag.MsgResourcePreviousError

@@ -25,7 +25,8 @@ func TestAReplicaThatRecoversIsNotInterrupted(t *testing.T) {
 			var w ag.Watch
 			// at looks again after so long, as the engine does.
 			at := func(after time.Duration) Plan {
-				g.Now, g.Clock = now.Add(after), ag.Clock{Began: after, Ended: after}
+				g.Now = now.Add(after)
+				g.Clock = ag.Clock{Began: after, Ended: after}
 				g.Recovering = Recovering(snap, w, g.Clock)
 				w.Recoveries = g.Recovering
 				p := Next(g)
@@ -66,7 +67,10 @@ func TestAReplicaThatHasRecoveredGetsTimeToFollow(t *testing.T) {
 // A network that is cut keeps a copy from ever recovering.
 func TestAReplicaThatRecoversWithoutThePrimaryIsHelped(t *testing.T) {
 	t.Parallel()
-	g := group(func(r *Replica) { r.Remote.Connected, r.Local.Databases[0].State = false, ag.DatabaseRecovering })
+	g := group(func(r *Replica) {
+		r.Remote.Connected = false
+		r.Local.Databases[0].State = ag.DatabaseRecovering
+	})
 	g.Memory = ill(ag.SymptomNotSynchronizing, 0, 0)
 	if got := text(Next(g)); got != "re-seat mssql-1\n" {
 		t.Errorf("got %q", got)
@@ -77,7 +81,8 @@ func TestAReplicaThatRecoversWithoutThePrimaryIsHelped(t *testing.T) {
 func threeHours(g Group, each func(*ag.Replica)) (all string) {
 	for after := time.Duration(0); after < 3*time.Hour; after += time.Minute {
 		each(g.Replicas[1].Replica)
-		g.Now, g.Clock = now.Add(after), ag.Clock{Began: after, Ended: after}
+		g.Now = now.Add(after)
+		g.Clock = ag.Clock{Began: after, Ended: after}
 		g.Recovering = Recovering(ag.Snapshot{Replicas: []ag.Replica{*g.Replicas[1].Replica}}, ag.Watch{Recoveries: g.Recovering}, g.Clock)
 		p := Next(g)
 		g.Memory.Recoveries, all = p.Recoveries, all+text(p)
@@ -92,14 +97,22 @@ func TestWorkThatAdvancesIsNeverInterrupted(t *testing.T) {
 		each func(*ag.Replica)
 		want string
 	}{
-		"reverting":  {each: func(r *ag.Replica) { r.Local.Databases[0].Sync, r.Manager.Backlog = ag.SyncReverting, advancing }, want: ""},
-		"recovering": {each: func(r *ag.Replica) { r.Local.Databases[0].State, r.Manager.Backlog = ag.DatabaseRecovering, advancing }, want: ""},
+		"reverting": {each: func(r *ag.Replica) {
+			r.Local.Databases[0].Sync = ag.SyncReverting
+			r.Manager.Backlog = advancing
+		}, want: ""},
+		"recovering": {each: func(r *ag.Replica) {
+			r.Local.Databases[0].State = ag.DatabaseRecovering
+			r.Manager.Backlog = advancing
+		}, want: ""},
 		"redo beside an older manager": {each: func(r *ag.Replica) {
 			r.Local.Databases[0].State = ag.DatabaseRecovering
 			r.Local.Databases[0].RedoQueueKB--
 		}, want: ""},
 		"a former primary rolls back": {each: func(r *ag.Replica) {
-			r.Local.Role, r.Remote.Connected, r.Manager.Backlog = ag.RoleResolving, false, advancing
+			r.Local.Role = ag.RoleResolving
+			r.Remote.Connected = false
+			r.Manager.Backlog = advancing
 		}, want: "re-seat mssql-1\n"},
 	} {
 		g := group(func(r *Replica) {
@@ -125,7 +138,8 @@ func TestARevertThatStandsStillIsLeftToAPerson(t *testing.T) {
 func TestTheRepairOfAnotherReplicaSparesARevert(t *testing.T) {
 	t.Parallel()
 	g := group(func(r *Replica) { r.Remote.Connected = false })
-	g.Primary.Local.RequiredToCommit, g.Replicas[2].Local.Databases[0].Sync = 0, ag.SyncReverting
+	g.Primary.Local.RequiredToCommit = 0
+	g.Replicas[2].Local.Databases[0].Sync = ag.SyncReverting
 	g.Memory = ill(ag.SymptomNotSynchronizing, 4, 0)
 	if got := text(Next(g)); got != "restart endpoints [mssql-1]\n" {
 		t.Errorf("got %q", got)

@@ -83,7 +83,8 @@ func TestNoStepCostsACopyThatMayBeNeeded(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			g := group(tt.sick)
-			g.Memory, g.Policy.AllowReseed = tt.memory, !tt.reseedNo
+			g.Memory = tt.memory
+			g.Policy.AllowReseed = !tt.reseedNo
 			if got := text(Next(g)); !strings.Contains(got, tt.without) {
 				t.Errorf("a copy that nobody needs: got %q, want %q", got, tt.without)
 			}
@@ -121,7 +122,8 @@ func TestReplicasAreLookedAtWhenNobodyMayBeHelped(t *testing.T) {
 	if len(p.Recoveries) != 1 || p.Recoveries[0].Symptom != ag.SymptomResolving || len(p.Findings) != 1 || len(p.Actions) > 0 {
 		t.Errorf("got %+v", p)
 	}
-	if g.Primary = nil; len(Next(g).Recoveries) > 0 {
+	g.Primary = nil
+	if len(Next(g).Recoveries) > 0 {
 		t.Error("without a primary nobody can tell who is ill")
 	}
 }
@@ -130,13 +132,18 @@ func TestReplicasAreLookedAtWhenNobodyMayBeHelped(t *testing.T) {
 func TestAReplicaWithARivalIsNotToldToFollow(t *testing.T) {
 	t.Parallel()
 	for attempts, action := range map[int32]string{0: "re-seat", 2: "re-seat", rejoinStep: "rejoin", rejoinStep + 2: "re-seed"} {
-		g := group(func(r *Replica) { r.Local.Role, r.Remote.Connected, r.Rival = ag.RoleResolving, false, "mssql-2" })
+		g := group(func(r *Replica) {
+			r.Local.Role = ag.RoleResolving
+			r.Remote.Connected = false
+			r.Rival = "mssql-2"
+		})
 		g.Memory = ill(ag.SymptomResolving, attempts, 0)
 		p := Next(g)
 		if got := text(p); len(p.Actions) > 0 || !strings.Contains(got, "does not follow mssql-2") {
 			t.Errorf("after %d steps: got %q", attempts, got)
 		}
-		g.Replicas[1].Rival, g.Memory.Recoveries = "", p.Recoveries
+		g.Replicas[1].Rival = ""
+		g.Memory.Recoveries = p.Recoveries
 		if got := text(Next(g)); !strings.HasPrefix(got, action+" mssql-1") {
 			t.Errorf("after %d steps and without the rival: got %q, want %s", attempts, got, action)
 		}
@@ -149,11 +156,14 @@ func TestTheLadderIsShorterWhileTheDatabasesAreClosed(t *testing.T) {
 		latched := group(func(r *Replica) { r.Local.Role = ag.RoleResolving })
 		latched.Memory = ill(ag.SymptomResolving, 1, 0)
 		rec := &latched.Memory.Recoveries[0]
-		rec.Since, rec.Rung, rec.LastMsg = now.Add(-time.Minute), ag.RungReseatAgain, ag.MsgResourcePreviousError
+		rec.Since = now.Add(-time.Minute)
+		rec.Rung = ag.RungReseatAgain
+		rec.LastMsg = ag.MsgResourcePreviousError
 		behind := group(func(r *Replica) { r.Remote.Databases[0].Sync = ag.SyncNotSynchronizing })
 		behind.Memory = ill(ag.SymptomNotSynchronizing, OneRound, 0)
 		for i, g := range []Group{latched, behind} {
-			g.Primary.Local.RequiredToCommit, g.Replicas[1].Synchronized = k, false
+			g.Primary.Local.RequiredToCommit = k
+			g.Replicas[1].Synchronized = false
 			if got := text(Next(g)); !strings.HasPrefix(got, want[i]) {
 				t.Errorf("k = %d: got %q, want %s", k, got, want[i])
 			}

@@ -29,7 +29,8 @@ func heldBack(r *Replica, db ag.Database) bool {
 func (p *pass) resume(r *Replica, rec *ag.Recovery) {
 	due := rec.Resumes == 0 || p.since(rec.LastAttemptAt) >= resumePause<<(min(rec.Resumes, resumeRounds)-1)
 	later := r.Needed == "" && p.since(rec.LastAttemptAt) >= resumeLater
-	sent, why := false, ""
+	sent := false
+	why := ""
 	for _, db := range r.Local.Databases {
 		if r.SuspendedForStop(db) || rec.LastMsg == MsgOlderVersion && db.SuspendReason == ag.SuspendedBeforeRestart {
 			db.SuspendReason = ag.SuspendedByPartner // no person did it, and it is no error of the copy
@@ -67,7 +68,8 @@ func (p *pass) resume(r *Replica, rec *ag.Recovery) {
 	}
 	if sent {
 		rec.Resumes++
-		rec.Rung, rec.LastAttemptAt = ag.RungResume, p.Now
+		rec.Rung = ag.RungResume
+		rec.LastAttemptAt = p.Now
 		p.wait(resumePause, "data movement of %s to resume", r.Name)
 	}
 	if !sent && p.Memory.Certificates.Unfit(r.Replica) != "" {

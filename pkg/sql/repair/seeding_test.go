@@ -31,7 +31,9 @@ func TestALargeCopyGetsTheTimeToBeMade(t *testing.T) {
 		{name: "the stream has ended", after: 215 * time.Minute, stream: false, copied: 0, size: 0, stalled: false},
 		{name: "and the copy does not join", after: 220 * time.Minute, stream: false, copied: 0, size: 0, stalled: true},
 	} {
-		remote.Seeding, remote.SeededBytes, remote.SeedingSize = x.stream, x.copied, x.size
+		remote.Seeding = x.stream
+		remote.SeededBytes = x.copied
+		remote.SeedingSize = x.size
 		w.Seedings = Seedings(snap, w, ag.Clock{Began: x.after, Ended: x.after})
 		if got := slices.Contains(Stalled(w, x.after), "mssql-1"); got != x.stalled {
 			t.Errorf("%s: stalled %t after %s", x.name, got, x.after)
@@ -99,7 +101,9 @@ func TestADroppedCopyThatThePrimaryStillListsIsAwaited(t *testing.T) {
 		{name: "the secondary does not respond", reach: ag.ReachUnknown, has: nil, stalled: false},
 	} {
 		r := ag.Replica{Name: "mssql-1", Mode: ag.ModeSynchronous}
-		r.Local.Reach, r.Local.Role, r.Local.UserDatabases = x.reach, ag.RoleSecondary, x.has
+		r.Local.Reach = x.reach
+		r.Local.Role = ag.RoleSecondary
+		r.Local.UserDatabases = x.has
 		r.Remote = &ag.Remote{Connected: true, Databases: []ag.Database{{Name: "app", Joined: true}}}
 		w := ag.Watch{Seedings: Seedings(ag.Snapshot{Replicas: []ag.Replica{r}}, ag.Watch{}, ag.Clock{})}
 

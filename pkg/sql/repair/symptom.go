@@ -23,13 +23,23 @@ func (p *pass) diagnose() {
 		case s == ag.SymptomNone || !known:
 		case old != nil:
 			if s == ag.SymptomAhead && old.Symptom != s {
-				old.Attempts, old.Resumes, old.Rung = 0, 0, ag.RungWait // another illness, another ladder
+				// another illness, another ladder
+				old.Attempts = 0
+				old.Resumes = 0
+				old.Rung = ag.RungWait
 			}
 			if at := p.Memory.LastRoleChangeAt; old.Attempts+old.Resumes > 0 && old.LastAttemptAt.Before(at) && !p.ontoItself() {
-				old.Attempts, old.Resumes, old.Rung, old.Since = 0, 0, ag.RungWait, p.Now // another primary, too
+				// another primary, too
+				old.Attempts = 0
+				old.Resumes = 0
+				old.Rung = ag.RungWait
+				old.Since = p.Now
 			}
 			if up := r.Manager.StartedAgo; old.Attempts > 0 && up > 0 && up < p.since(old.LastAttemptAt) {
-				old.Attempts, old.Rung, old.Since = 0, ag.RungWait, p.Now // a restart undoes the steps, and may end what made them fail
+				// a restart undoes the steps, and may end what made them fail
+				old.Attempts = 0
+				old.Rung = ag.RungWait
+				old.Since = p.Now
 			}
 			if old.Symptom == ag.SymptomRecovering && s != old.Symptom {
 				old.Since = p.Now // it gets the time to follow by itself

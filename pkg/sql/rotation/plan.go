@@ -114,7 +114,8 @@ func (p *planner) renew() {
 		p.finish()
 		return
 	}
-	p.out.Rotation.Leftovers, p.out.Rotation.ConnectedAt = true, time.Time{}
+	p.out.Rotation.Leftovers = true
+	p.out.Rotation.ConnectedAt = time.Time{}
 	r := due[0]
 	if i := slices.IndexFunc(due, p.expired); i >= 0 {
 		r = due[i]
@@ -159,7 +160,8 @@ func (p *planner) change(r *ag.Replica, certificate string) {
 		p.do(Step{Kind: Offer, Replica: r.Name, Certificate: certificate})
 		return
 	}
-	p.out.Rotation.FailedAt, p.out.Rotation.Error = time.Time{}, ""
+	p.out.Rotation.FailedAt = time.Time{}
+	p.out.Rotation.Error = ""
 	p.out.Rotation.Trial = ag.Trial{Replica: r.Name, Certificate: certificate, Previous: r.Local.EndpointCertificate}
 	if r == primary {
 		p.interrupt("", Step{Kind: Offer, Replica: r.Name, Certificate: certificate})

@@ -14,14 +14,16 @@ var created = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 // healthy is a group of synchronous replicas, a year after its creation. demo-0 is the primary.
 func healthy(n int) Input {
 	in := Input{Now: created.AddDate(1, 0, 0), Policy: ag.Policy{Name: "demo", External: true}}
-	in.Authority.Holder.Replica, in.Authority.Epoch = "demo-0", 1
+	in.Authority.Holder.Replica = "demo-0"
+	in.Authority.Epoch = 1
 	for i := range n {
 		name := fmt.Sprintf("demo-%d", i)
 		r := ag.Replica{Name: name, Mode: ag.ModeSynchronous, Manager: ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel, Nonce: "run"},
 			Local:  ag.Local{Reach: ag.ReachOK, Role: ag.RoleSecondary, RequiredToCommit: 1, EndpointCertificate: Name(name, created), EndpointCertExpiry: created.AddDate(10, 0, 0)},
 			Remote: &ag.Remote{Connected: true, Databases: []ag.Database{{Sync: ag.SyncSynchronized}}}}
 		if i == 0 {
-			r.Local.Role, r.Remote = ag.RolePrimary, nil
+			r.Local.Role = ag.RolePrimary
+			r.Remote = nil
 		}
 		in.Snapshot.Replicas = append(in.Snapshot.Replicas, r)
 	}
@@ -32,7 +34,10 @@ func healthy(n int) Input {
 func play(in *Input, passes int, result func(Step) *ag.Error) (steps []string, last Plan) {
 	for range passes {
 		last = Next(*in)
-		in.Memory.Rotation, in.Seen, in.Ended, in.Now = last.Rotation, last.Seen, nil, in.Now.Add(time.Second)
+		in.Memory.Rotation = last.Rotation
+		in.Seen = last.Seen
+		in.Ended = nil
+		in.Now = in.Now.Add(time.Second)
 		s := last.Step
 		if s == nil {
 			continue
@@ -48,7 +53,8 @@ func play(in *Input, passes int, result func(Step) *ag.Error) (steps []string, l
 			in.Ended.Certificate = Successor(r, nil, in.Policy, in.Now)
 		case s.Certificate != "":
 			at, _ := Created(s.Certificate, r.Name)
-			r.Local.EndpointCertificate, r.Local.EndpointCertExpiry = s.Certificate, at.AddDate(10, 0, 0)
+			r.Local.EndpointCertificate = s.Certificate
+			r.Local.EndpointCertExpiry = at.AddDate(10, 0, 0)
 		}
 	}
 	return steps, last
@@ -123,7 +129,8 @@ func TestAStepThatKeepsFailingIsTriedAgainAfterAnHourOrOnRequest(t *testing.T) {
 	if Next(again).Step == nil {
 		t.Error("a new request waits for the hour")
 	}
-	if _, last = play(&in, 1000, succeed); len(last.Progress.Pending) > 0 || last.Rotation.Error != "" {
+	_, last = play(&in, 1000, succeed)
+	if len(last.Progress.Pending) > 0 || last.Rotation.Error != "" {
 		t.Errorf("%+v", last)
 	}
 }

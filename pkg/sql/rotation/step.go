@@ -115,6 +115,7 @@ func (p *planner) recordError(o Outcome) {
 	if seen.errors < mostErrors || o.Step.Kind == FallBack {
 		return
 	}
-	p.out.Rotation.FailedAt, p.out.Rotation.Error = p.Now, seen.lastError
+	p.out.Rotation.FailedAt = p.Now
+	p.out.Rotation.Error = seen.lastError
 	*seen = Seen{}
 }

@@ -47,7 +47,8 @@ func (p *planner) trial() bool {
 
 func (p *planner) endTrial() bool {
 	p.out.Rotation.Trial = ag.Trial{}
-	p.out.Seen.reconnectedAt, p.out.Seen.downSince = time.Time{}, time.Time{}
+	p.out.Seen.reconnectedAt = time.Time{}
+	p.out.Seen.downSince = time.Time{}
 	return false
 }
 
@@ -84,7 +85,8 @@ func (p *planner) judge(primary, r *ag.Replica) bool {
 
 // disconnected returns a secondary that should be connected by the certificate of r and is not, or nil.
 func (p *planner) disconnected(primary, r *ag.Replica) *ag.Replica {
-	others, t := p.secondaries(), p.out.Rotation.Trial
+	others := p.secondaries()
+	t := p.out.Rotation.Trial
 	for _, x := range others {
 		if !connected(x) && (x == r || r == primary && x.Name == t.Via && t.Epoch == p.Authority.Epoch) {
 			return x
@@ -128,6 +130,8 @@ func (p *planner) reconnect(primary, r *ag.Replica, certificate string) {
 // interrupt takes a step that can cut connections, and records that, so that no repair begins.
 func (p *planner) interrupt(via string, s Step) {
 	t := &p.out.Rotation.Trial
-	t.Via, t.Epoch, t.StartedAt = via, p.Authority.Epoch, p.Now
+	t.Via = via
+	t.Epoch = p.Authority.Epoch
+	t.StartedAt = p.Now
 	p.do(s)
 }

@@ -51,7 +51,8 @@ func (g Group) forgotten(from int) []ag.KnownReplica {
 		case source != nil && source.Lists(k.Name) != nil:
 			k.Mode, k.Readable, found = source.Lists(k.Name).Mode, source.Lists(k.Name).Readable, len(list)+1
 		case source == nil && g.Authority.Rule.Has(k.Name):
-			k.Mode, found = ag.ModeSynchronous, len(list)+1
+			k.Mode = ag.ModeSynchronous
+			found = len(list) + 1
 		}
 		list = append(list, k)
 	}

@@ -236,7 +236,9 @@ func (g Group) awaited() (x Removal) {
 }
 
 func (g Group) noQuorum() Removal {
-	p, voters, votes := g.Primary, 0, 0
+	p := g.Primary
+	voters := 0
+	votes := 0
 	for i := range g.Snapshot.Replicas {
 		r := &g.Snapshot.Replicas[i]
 		if c := p.Lists(r.Name); c != nil && c.Mode != ag.ModeAsynchronous {

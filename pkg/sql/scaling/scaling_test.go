@@ -24,7 +24,8 @@ func group(n, stay int) *scaling.Group {
 		configured = append(configured, ag.ConfiguredReplica{Server: fmt.Sprintf("G-%d", i), Mode: ag.ModeSynchronous})
 	}
 	for i := range n {
-		name, copies := fmt.Sprintf("g-%d", i), []ag.Database{{Name: "app", Joined: true, Sync: ag.SyncSynchronized}}
+		name := fmt.Sprintf("g-%d", i)
+		copies := []ag.Database{{Name: "app", Joined: true, Sync: ag.SyncSynchronized}}
 		g.Policy.Replicas = append(g.Policy.Replicas, ag.ReplicaPolicy{Name: name, Leaves: i >= stay})
 		g.Policy.Known = append(g.Policy.Known, ag.KnownReplica{Name: name, Mode: ag.ModeSynchronous})
 		g.Authority.Rule.Set = append(g.Authority.Rule.Set, ag.Member{Replica: name})
@@ -34,7 +35,8 @@ func group(n, stay int) *scaling.Group {
 			Remote: &ag.Remote{Connected: true, Databases: slices.Clone(copies)},
 		})
 	}
-	g.Memory.Replicas, g.Primary = slices.Clone(g.Policy.Known), &g.Snapshot.Replicas[0]
+	g.Memory.Replicas = slices.Clone(g.Policy.Known)
+	g.Primary = &g.Snapshot.Replicas[0]
 	g.Primary.Local.Role = ag.RolePrimary
 	return g
 }
@@ -79,11 +81,15 @@ func TestNext(t *testing.T) {
 		"none leaves":       {n: 3, stay: 3, change: func(G) {}, replica: "", step: scaling.Wait, blocked: ""},
 		"the highest first": {n: 3, stay: 1, change: func(G) {}, replica: "g-2", step: scaling.MakeAsynchronous, blocked: ""},
 		"a dead one first":  {n: 3, stay: 1, change: func(g G) { died(g, 1) }, replica: "g-1", step: scaling.MakeAsynchronous, blocked: ""},
-		"the primary first": {n: 3, stay: 1, change: func(g G) { g.Primary, g.Authority.Holder.Replica = at(g, 1), "g-1" }, replica: "g-1", step: scaling.SwitchOver, blocked: ""},
-		"readers first":     {n: 3, stay: 2, change: func(g G) { at(g, 2).Pod.RoleLabel = ag.RoleSecondary }, replica: "g-2", step: scaling.Unlabel, blocked: ""},
-		"recorded":          {n: 3, stay: 2, change: func(g G) { g.Primary.Local.Configured[2].Mode = ag.ModeAsynchronous }, replica: "g-2", step: scaling.LeaveRule, blocked: ""},
+		"the primary first": {n: 3, stay: 1, change: func(g G) {
+			g.Primary = at(g, 1)
+			g.Authority.Holder.Replica = "g-1"
+		}, replica: "g-1", step: scaling.SwitchOver, blocked: ""},
+		"readers first": {n: 3, stay: 2, change: func(g G) { at(g, 2).Pod.RoleLabel = ag.RoleSecondary }, replica: "g-2", step: scaling.Unlabel, blocked: ""},
+		"recorded":      {n: 3, stay: 2, change: func(g G) { g.Primary.Local.Configured[2].Mode = ag.ModeAsynchronous }, replica: "g-2", step: scaling.LeaveRule, blocked: ""},
 		"not recorded": {n: 3, stay: 2, change: func(g G) {
-			g.Primary.Local.Configured[2].Mode, g.Authority.Rule.Set = ag.ModeAsynchronous, g.Authority.Rule.Set[:2]
+			g.Primary.Local.Configured[2].Mode = ag.ModeAsynchronous
+			g.Authority.Rule.Set = g.Authority.Rule.Set[:2]
 		}, replica: "g-2", step: scaling.Remove, blocked: ""},
 		"removed":                  {n: 3, stay: 2, change: removeLast, replica: "g-2", step: scaling.DropGroup, blocked: ""},
 		"removed and dead":         {n: 3, stay: 2, change: func(g G) { removeLast(g); died(g, 2) }, replica: "g-2", step: scaling.Release, blocked: ""},
@@ -105,7 +111,8 @@ func TestNext(t *testing.T) {
 		"no quorum":                {n: 3, stay: 1, change: func(g G) { died(g, 1); died(g, 2) }, replica: "g-2", step: scaling.Wait, blocked: "needs 2 of 3"},
 		"the dead half of a pair":  {n: 2, stay: 1, change: func(g G) { died(g, 1) }, replica: "g-1", step: scaling.MakeAsynchronous, blocked: ""},
 		"dead beside a witness": {n: 3, stay: 1, change: func(g G) {
-			g.Primary.Local.Configured[2].Mode, g.Authority.Rule.Set = ag.ModeConfigurationOnly, g.Authority.Rule.Set[:2]
+			g.Primary.Local.Configured[2].Mode = ag.ModeConfigurationOnly
+			g.Authority.Rule.Set = g.Authority.Rule.Set[:2]
 			died(g, 1)
 		}, replica: "g-1", step: scaling.Wait, blocked: "the witness must be removed first"},
 		"a witness beside the primary alone": {n: 2, stay: 1, change: witnessSecond, replica: "g-1", step: scaling.Wait, blocked: "add a SynchronousCommit replica"},
@@ -124,7 +131,10 @@ func TestNext(t *testing.T) {
 
 // shorten leaves policy, memory and snapshot with the first replicas, as after the loss of the status.
 func shorten(g *scaling.Group, n int) {
-	g.Policy.Replicas, g.Policy.Known, g.Memory.Replicas, g.Snapshot.Replicas = g.Policy.Replicas[:n], g.Policy.Known[:n], nil, g.Snapshot.Replicas[:n]
+	g.Policy.Replicas = g.Policy.Replicas[:n]
+	g.Policy.Known = g.Policy.Known[:n]
+	g.Memory.Replicas = nil
+	g.Snapshot.Replicas = g.Snapshot.Replicas[:n]
 }
 
 func TestKnown_FindsReplicasThatTheStatusHasLost(t *testing.T) {
@@ -133,12 +143,20 @@ func TestKnown_FindsReplicasThatTheStatusHasLost(t *testing.T) {
 		change func(*scaling.Group)
 		want   int
 	}{
-		"by the primary":           {change: func(*scaling.Group) {}, want: 4},
-		"by the Lease":             {change: func(g *scaling.Group) { g.Primary = nil }, want: 4},
-		"by the newest of all":     {change: func(g *scaling.Group) { g.Primary, g.Authority = nil, ag.Authority{} }, want: 4},
-		"not while one is missing": {change: func(g *scaling.Group) { g.Primary, g.Authority = nil, ag.Authority{}; died(g, 0) }, want: 2},
+		"by the primary": {change: func(*scaling.Group) {}, want: 4},
+		"by the Lease":   {change: func(g *scaling.Group) { g.Primary = nil }, want: 4},
+		"by the newest of all": {change: func(g *scaling.Group) {
+			g.Primary = nil
+			g.Authority = ag.Authority{}
+		}, want: 4},
+		"not while one is missing": {change: func(g *scaling.Group) {
+			g.Primary = nil
+			g.Authority = ag.Authority{}
+			died(g, 0)
+		}, want: 2},
 		"not by an outdated volume": {change: func(g *scaling.Group) {
-			g.Primary, g.Authority = nil, ag.Authority{}
+			g.Primary = nil
+			g.Authority = ag.Authority{}
 			at(g, 0).Local.Sequence, at(g, 0).Local.Configured = 8, at(g, 0).Local.Configured[:1]
 		}, want: 2},
 	} {
@@ -167,7 +185,8 @@ func TestGone_NeedsThePrimaryAndTheLease(t *testing.T) {
 	if !g.Gone("g-2") {
 		t.Error("not gone")
 	}
-	if g.Primary = nil; g.Gone("g-2") {
+	g.Primary = nil
+	if g.Gone("g-2") {
 		t.Error("gone without a primary")
 	}
 }

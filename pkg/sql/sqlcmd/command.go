@@ -35,12 +35,14 @@ func withoutRemark(line string) string {
 	words := map[string]int{":setvar": 2, ":r": 1}[strings.ToLower(word)]
 	quoted := false
 	for i := 1; i < len(text); i++ {
-		blank, wasBlank := text[i] == ' ' || text[i] == '\t', text[i-1] == ' ' || text[i-1] == '\t'
+		blank := text[i] == ' ' || text[i] == '\t'
+		wasBlank := text[i-1] == ' ' || text[i-1] == '\t'
 		switch {
 		case quoted:
 			quoted = text[i] != '"'
 		case wasBlank && !blank && words > 0:
-			words, quoted = words-1, text[i] == '"'
+			words = words - 1
+			quoted = text[i] == '"'
 		case text[i] == '"':
 			quoted = true
 		case words == 0 && !blank && (wasBlank || text[i-1] == '"') && onlyComments(text[i:]):

@@ -43,7 +43,8 @@ func (s State) Go(line string) (comments string, count int, err error) {
 			count, err = GoLine(line[i:])
 			return strings.TrimRight(line[:i], " \t"), count, err
 		}
-		s, i = next, i+n
+		s = next
+		i = i + n
 	}
 	return "", 0, nil
 }
@@ -60,7 +61,8 @@ func withoutComments(text string) (string, State) {
 		case !s.inComment():
 			b.WriteByte(' ')
 		}
-		s, i = next, i+n
+		s = next
+		i = i + n
 	}
 	return b.String(), s
 }

@@ -180,7 +180,8 @@ func (r *Reader) line(line string, within []string) error {
 		return ErrTooLarge
 	}
 	if unknown != "" && r.unknown == "" {
-		r.unknown, r.unknownAt = unknown, r.at
+		r.unknown = unknown
+		r.unknownAt = r.at
 	}
 	switch comments, count, err := r.state.Go(expanded); {
 	case err != nil:
@@ -208,7 +209,8 @@ func (r *Reader) add(text string) error {
 		r.places.first = r.at
 	}
 	if r.MostBatch > 0 {
-		if r.size += wideSize(text); r.size > r.MostBatch {
+		r.size += wideSize(text)
+		if r.size > r.MostBatch {
 			return &Error{Place: cmp.Or(r.places.first, r.at), Err: fmt.Errorf("the batch that begins here is larger than SQL Server accepts (%s, at 2 bytes a character): add a GO line before %s", humanize.Size(int64(r.MostBatch)), r.at)}
 		}
 	}
@@ -224,7 +226,8 @@ func (r *Reader) add(text string) error {
 // wideSize returns the bytes of a text in UTF-16.
 func wideSize(text string) (size int) {
 	for _, c := range text {
-		if size += 2; c > 0xffff {
+		size += 2
+		if c > 0xffff {
 			size += 2
 		}
 	}
@@ -233,9 +236,11 @@ func wideSize(text string) (size int) {
 
 // end closes a batch.
 func (r *Reader) end(b Batch) {
-	b.Text, b.GoOn = strings.TrimRight(r.batch.String(), "\r\n"), r.goOn
+	b.Text = strings.TrimRight(r.batch.String(), "\r\n")
+	b.GoOn = r.goOn
 	if r.stopped == nil && strings.TrimSpace(b.Text) != "" {
-		if r.stopped = r.take(b, r.places); r.stopped != nil {
+		r.stopped = r.take(b, r.places)
+		if r.stopped != nil {
 			r.ended = true
 		}
 	}
@@ -244,5 +249,6 @@ func (r *Reader) end(b Batch) {
 
 func (r *Reader) reset() {
 	r.batch.Reset()
-	r.places, r.size = Places{}, 0
+	r.places = Places{}
+	r.size = 0
 }

@@ -44,7 +44,8 @@ func words(text string) []string {
 		} else {
 			b.WriteByte(' ')
 		}
-		s, i = next, i+n
+		s = next
+		i = i + n
 	}
 	return strings.FieldsFunc(strings.ToUpper(b.String()), func(r rune) bool {
 		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("_@#$", r)

@@ -48,7 +48,8 @@ func (v *Variables) Set(n, value string) error {
 	if v.values == nil {
 		v.values = map[string]string{}
 	}
-	v.values[strings.ToLower(n)], v.used = value, true
+	v.values[strings.ToLower(n)] = value
+	v.used = true
 	return nil
 }
 
@@ -147,11 +148,13 @@ func (v *Variables) Expand(text string, s State) (expanded, unknown string) {
 				value = m[0]
 			}
 			if !ok && !s.inComment() {
-				if unknown = cmp.Or(unknown, m[1]); v.Kept != nil {
+				unknown = cmp.Or(unknown, m[1])
+				if v.Kept != nil {
 					v.Kept(m[1])
 				}
 			}
-			if v.inserted += len(value); v.exceeded() {
+			v.inserted += len(value)
+			if v.exceeded() {
 				break
 			}
 			b.WriteString(value)
@@ -160,7 +163,8 @@ func (v *Variables) Expand(text string, s State) (expanded, unknown string) {
 		}
 		next, n := s.step(text[i:])
 		b.WriteString(text[i : i+n])
-		s, i = next, i+n
+		s = next
+		i = i + n
 	}
 	return b.String(), unknown
 }

@@ -25,14 +25,17 @@ func Words(text string) iter.Seq[Word] {
 			next, n := s.step(text[i:])
 			if s.InCode() {
 				if w, size := wordAt(text[i:], next); size > 0 {
-					if w.Line = line; !yield(w) {
+					w.Line = line
+					if !yield(w) {
 						return
 					}
-					next, n = s, size
+					next = s
+					n = size
 				}
 			}
 			line += strings.Count(text[i:i+n], "\n")
-			s, i = next, i+n
+			s = next
+			i = i + n
 		}
 	}
 }

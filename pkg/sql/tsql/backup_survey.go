@@ -23,7 +23,8 @@ func SurveyForBackups(s BackupSurvey) string {
 	if !s.Closed {
 		which += " AND " + notAutoClose
 	}
-	seedings, progress := "", ""
+	seedings := ""
+	progress := ""
 	if s.Grouped {
 		seedings = unjoinedSeedings()
 	}

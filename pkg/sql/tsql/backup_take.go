@@ -31,7 +31,8 @@ func backupName(id string) string { return Literal(OwnBackupPrefix + " " + id) }
 
 // TakeBackup writes a backup to a file, in the place of what the file holds.
 func TakeBackup(b Backup) string {
-	what, options := "DATABASE", []string(nil)
+	what := "DATABASE"
+	options := []string(nil)
 	if b.Log {
 		what = "LOG"
 	}

@@ -11,9 +11,11 @@ func EnableBroker(name string) string { return batch(switchBroker(name, true)) }
 func DisableBroker(name string) string { return batch(switchBroker(name, false)) }
 
 func switchBroker(name string, on bool) string {
-	was, option := "1", "DISABLE_BROKER"
+	was := "1"
+	option := "DISABLE_BROKER"
 	if on {
-		was, option = "0", "ENABLE_BROKER"
+		was = "0"
+		option = "ENABLE_BROKER"
 	}
 	return when("EXISTS (SELECT 1 FROM sys.databases AS d WHERE d.database_id = DB_ID("+Literal(name)+") AND d.is_broker_enabled = "+was+")",
 		set(name, option+endingSessions))

@@ -87,7 +87,8 @@ func CreateLogin(l ag.Login) Secret {
 	var create string
 	switch l.Kind {
 	case ag.LoginRole:
-		create, made.Permissions = "CREATE SERVER ROLE "+name, nil
+		create = "CREATE SERVER ROLE " + name
+		made.Permissions = nil
 	case ag.LoginWindows, ag.LoginWindowsGroup:
 		create = "CREATE LOGIN " + name + " FROM WINDOWS WITH " + with
 	case ag.LoginEntra, ag.LoginEntraGroup:
@@ -139,11 +140,13 @@ func changes(from, to ag.Login) (whole, memberships []string) {
 	if from.Name != to.Name {
 		l = append(l, rename(from, to.Name))
 	}
-	policy, expiration := from.CheckPolicy, from.CheckExpiration
+	policy := from.CheckPolicy
+	expiration := from.CheckExpiration
 	if !slices.Equal(from.Hash, to.Hash) {
 		// A hash is refused as long as a policy wants to look at the password (33020).
 		l = append(l, alter+" WITH PASSWORD = "+Binary(to.Hash)+" HASHED, CHECK_POLICY = OFF")
-		policy, expiration = false, false
+		policy = false
+		expiration = false
 	}
 	if policy != to.CheckPolicy || expiration != to.CheckExpiration {
 		if to.CheckPolicy {

@@ -69,7 +69,8 @@ func (r Replacement) Prepare() string {
 // was interrupted. The old database is read-only afterwards, and so is a new one that belongs in the group.
 // It is refused during an encryption scan of either, which would make it fail halfway.
 func (r Replacement) Swap(until time.Time) string {
-	allowed, statements := outside(r.Staged, r.New)+" AND "+hasNoScan(r.Staged), []string{}
+	allowed := outside(r.Staged, r.New) + " AND " + hasNoScan(r.Staged)
+	statements := []string{}
 	if r.Old != "" {
 		allowed += " AND " + hasNoScan(r.Name)
 		allowed += " AND (" + outside(r.Kept, r.Old) + " OR " + named(r.Name, r.Old, "") + " AND " + free(r.Kept) + ")"

@@ -31,7 +31,8 @@ type RestoreStep struct {
 
 // Restore applies one backup. A refusal has the form of a [Guard]'s.
 func Restore(s RestoreStep) string {
-	what, options := "DATABASE", []string{"NORECOVERY"}
+	what := "DATABASE"
+	options := []string{"NORECOVERY"}
 	if s.Log {
 		what = "LOG"
 	} else {

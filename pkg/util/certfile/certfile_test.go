@@ -50,7 +50,8 @@ func TestNewCertificateTask_ReadsFilesAsPeopleSaveThem(t *testing.T) {
 	t.Parallel()
 
 	sample := samples(t)
-	text, binary := sample("first.pem"), sample("first.cer")
+	text := sample("first.pem")
+	binary := sample("first.cer")
 
 	for name, secret := range map[string]changed{
 		"clean files":              {},
@@ -91,7 +92,9 @@ func TestNewCertificateTask_NamesTheCause(t *testing.T) {
 	t.Parallel()
 
 	sample := samples(t)
-	certificate, key, pfx := sample("first.cer"), sample("first.pvk"), sample("first.pfx")
+	certificate := sample("first.cer")
+	key := sample("first.pvk")
+	pfx := sample("first.pfx")
 	textPKCS7 := pem.EncodeToMemory(&pem.Block{Type: "PKCS7", Bytes: []byte(sample("first.p7b"))})
 
 	for name, c := range map[string]struct {
@@ -163,7 +166,8 @@ func TestNewCertificateTask_KeepsWhatSQLServerMayAccept(t *testing.T) {
 // Whatever stands around the files, an accepted Secret gives a task that is clean, and that has the key's certificate.
 func FuzzNewCertificateTask_GivesOnlyCleanFiles(f *testing.F) {
 	sample := samples(f)
-	certificate, key := certfiles.Read(f, "first.cer"), certfiles.Read(f, "first.pvk")
+	certificate := certfiles.Read(f, "first.cer")
+	key := certfiles.Read(f, "first.pvk")
 
 	for _, name := range []string{"first.cer", "first.pem", "first-trusted.pem", "first.pfx", "ca.pem"} {
 		f.Add([]byte(sample(name)), key, []byte(certfiles.Password+"\r\n"))

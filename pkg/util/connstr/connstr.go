@@ -71,7 +71,8 @@ type Target struct {
 // the environment variable SQLCMDPASSWORD: theirs have no secret.
 func (t Target) For(d Driver) (string, error) {
 	if t.Integrated {
-		t.Login, t.Password = "", ""
+		t.Login = ""
+		t.Password = ""
 	}
 	switch d {
 	case Go:

@@ -71,7 +71,8 @@ func mergeObject(t reflect.Type, old, next json.RawMessage) json.RawMessage {
 			if !ok {
 				continue
 			}
-			name, value = known, merge(field, value, written)
+			name = known
+			value = merge(field, value, written)
 		}
 		kept = kept || !bytes.Equal(now[name], value)
 		now[name] = value

@@ -37,14 +37,16 @@ func Lines(name string, r io.Reader, encodingName string) iter.Seq2[string, erro
 		}
 		for number, more := 1, true; more; {
 			text, err := readLine(f.text)
-			if more = err == nil; !more && number == 1 { // only in a file without a line feed does a carriage return end a line
+			more = err == nil
+			if !more && number == 1 { // only in a file without a line feed does a carriage return end a line
 				text = strings.ReplaceAll(text, "\r", "\n")
 			}
 			for more || text != "" || !errors.Is(err, io.EOF) {
 				end := strings.IndexByte(text, '\n') + 1
 				var failed error
 				if end == 0 {
-					end, failed = len(text), err
+					end = len(text)
+					failed = err
 				}
 				if err := f.check(text[:end], number, failed); err != nil {
 					yield("", err)
@@ -53,7 +55,9 @@ func Lines(name string, r io.Reader, encodingName string) iter.Seq2[string, erro
 				if !yield(text[:end], nil) {
 					return
 				}
-				if text, number = text[end:], number+1; more {
+				text = text[end:]
+				number = number + 1
+				if more {
 					break
 				}
 			}

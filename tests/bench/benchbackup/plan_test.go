@@ -45,14 +45,18 @@ func (b bench) plan(t *testing.T) {
 	end := time.Now().Truncate(time.Hour)
 	shape := func(id string, days, databases int) archivetest.Shape {
 		s := archivetest.Month(end)
-		s.ID, s.Start, s.Days, s.Databases = id, end.Add(-time.Duration(days)*24*time.Hour), days, databases
+		s.ID = id
+		s.Start = end.Add(-time.Duration(days) * 24 * time.Hour)
+		s.Days = days
+		s.Databases = databases
 		begin := time.Now()
 		_, err := archivetest.Fill(t.Context(), b.open(t, b.weed.Endpoint), s, 16)
 		must(t, err)
 		t.Logf("wrote %d days of %d databases in %s", days, databases, time.Since(begin).Round(time.Second))
 		return s
 	}
-	small, large := shape("demo-small1", 2, 1), shape("demo-large1", setting(t, "BENCH_DAYS", 30), setting(t, "BENCH_DATABASES", 10))
+	small := shape("demo-small1", 2, 1)
+	large := shape("demo-large1", setting(t, "BENCH_DAYS", 30), setting(t, "BENCH_DATABASES", 10))
 	var requests atomic.Int64
 	endpoint := b.counting(t, &requests)
 	measure := func(s archivetest.Shape, at time.Time) int64 {

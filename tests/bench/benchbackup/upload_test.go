@@ -85,7 +85,9 @@ func (b bench) inChild(t *testing.T, work func(transfer.Mover)) cost {
 	c := exec.Command(b.program, "instance", "transfer")
 	exited := make(chan struct{})
 	child := transfer.NewChild(func(stdin, stdout *os.File) (func() string, func(), error) {
-		c.Stdin, c.Stdout, c.Stderr = stdin, stdout, os.Stderr
+		c.Stdin = stdin
+		c.Stdout = stdout
+		c.Stderr = os.Stderr
 		wait := func() string {
 			defer close(exited)
 			return fmt.Sprint("ended: ", c.Wait())
@@ -160,7 +162,8 @@ func cached(t *testing.T, f *os.File, size int) int {
 
 // transfers compares the medians of five rounds. Each program downloads its own upload, and they take turns at going first.
 func (b bench) transfers(t *testing.T) {
-	smallSize, size := setting(t, "BENCH_SMALL_MIB", 200), setting(t, "BENCH_UPLOAD_MIB", 2048)
+	smallSize := setting(t, "BENCH_SMALL_MIB", 200)
+	size := setting(t, "BENCH_UPLOAD_MIB", 2048)
 	var content transfer.Content
 	upload := func(f *os.File, size int) cost {
 		var cache int

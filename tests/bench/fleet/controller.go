@@ -68,7 +68,9 @@ func startController(ctx context.Context, cp *controlPlane, o options, flags ...
 		return nil, err
 	}
 	defer log.Close()
-	c.cmd.Stdout, c.cmd.Stderr, c.cmd.SysProcAttr = log, log, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	c.cmd.Stdout = log
+	c.cmd.Stderr = log
+	c.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := c.cmd.Start(); err != nil {
 		return nil, fmt.Errorf("start the controller: %w", err)
 	}

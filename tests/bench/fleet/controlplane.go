@@ -65,7 +65,8 @@ func startControlPlane(ctx context.Context, dir string) (_ *controlPlane, err er
 	if c.config, err = c.env.Start(); err != nil {
 		return nil, err
 	}
-	c.config.QPS, c.config.Proxy = -1, isolate.NoProxy
+	c.config.QPS = -1
+	c.config.Proxy = isolate.NoProxy
 	if c.client, err = client.New(c.config, client.Options{Scheme: scheme}); err != nil {
 		return nil, err
 	}

@@ -38,7 +38,8 @@ func (b *bench) failovers(ctx context.Context) error {
 			name, program string
 			turns         *[]zoneLoss
 		}{{name: "This build", program: present, turns: &is}, {name: "0.3.0", program: b.release, turns: &was}} {
-			if b.program = turn.program; round+i > 0 {
+			b.program = turn.program
+			if round+i > 0 {
 				if err := b.restartController(ctx, syscall.SIGTERM); err != nil {
 					return err
 				}
@@ -51,7 +52,8 @@ func (b *bench) failovers(ctx context.Context) error {
 		}
 	}
 	last := fmt.Sprintf("last of %d failovers at once among %d groups, mean of %d turns, compared with ", len(groups), len(b.groups), b.rounds)
-	before, now := mean(was), mean(is)
+	before := mean(was)
+	now := mean(is)
 	b.report.goal(last+"the median of single ones", now.last/now.single, 3, "")
 	b.report.atMost(last+"0.3.0", now.last/before.last, mostSlower, "")
 	b.report.atMost("a single failover, compared with 0.3.0", now.single/before.single, mostSlower, "")
@@ -73,7 +75,8 @@ func (b *bench) loseZone(ctx context.Context, build string, groups []*group) (zo
 	errs := []error{b.controller.await(ctx, metricResting, len(b.groups), restLimit)}
 	for i := range min(singleFailovers, len(groups)) {
 		times, _, err := b.killPrimaries(ctx, groups[i:i+1])
-		single, errs = append(single, times...), append(errs, err)
+		single = append(single, times...)
+		errs = append(errs, err)
 	}
 	if err := errors.Join(append(errs, b.restartServers(ctx))...); err != nil {
 		return zoneLoss{}, err
@@ -107,7 +110,8 @@ func (b *bench) killPrimaries(ctx context.Context, groups []*group) (times []tim
 		primaries[g] = c
 	}
 	var mu sync.Mutex
-	loadSince, began := b.startLoad(), time.Now()
+	loadSince := b.startLoad()
+	began := time.Now()
 	err := each(groups, func(g *group) error {
 		c := primaries[g]
 		c.pod.held.Store(true)

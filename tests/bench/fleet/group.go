@@ -54,9 +54,11 @@ func (f *farm) createGroup(ctx context.Context, n int) (*group, error) {
 		return nil, err
 	}
 	database := &v1alpha1.SQLServerDatabase{ObjectMeta: name}
-	database.Spec.ServerRef.Name, database.Spec.Name = g.Name, databaseName
+	database.Spec.ServerRef.Name = g.Name
+	database.Spec.Name = databaseName
 	login := &v1alpha1.SQLServerLogin{ObjectMeta: name}
-	login.Spec.ServerRef.Name, login.Spec.Name = g.Name, loginName
+	login.Spec.ServerRef.Name = g.Name
+	login.Spec.Name = loginName
 	login.Spec.Databases = []v1alpha1.LoginDatabase{{Name: databaseName, Roles: []string{"db_datareader", "db_datawriter"}}}
 
 	secrets, err := certificates(desired.For(g))
@@ -179,7 +181,8 @@ func (g *group) age(ctx context.Context) error {
 		young := false
 		for i := range object.Status.Conditions {
 			if at := &object.Status.Conditions[i].LastTransitionTime; time.Since(at.Time) < time.Hour {
-				*at, young = metav1.NewTime(at.Add(-time.Hour)), true
+				*at = metav1.NewTime(at.Add(-time.Hour))
+				young = true
 			}
 		}
 		if !young {

@@ -72,8 +72,10 @@ func (b *bench) park(n int) {
 
 // settle creates groups up to that number, and waits until all are ready.
 func (b *bench) settle(ctx context.Context, size int) error {
-	began, told := time.Now(), time.Now()
-	limit, unreadySince := time.Now().Add(settleLimit), map[*group]time.Time{}
+	began := time.Now()
+	told := time.Now()
+	limit := time.Now().Add(settleLimit)
+	unreadySince := map[*group]time.Time{}
 	for {
 		if b.setUp+time.Since(began) > b.setupLimit && len(b.groups) < size {
 			b.full = min(b.full, len(b.groups)+b.real)
@@ -89,7 +91,8 @@ func (b *bench) settle(ctx context.Context, size int) error {
 			if err != nil {
 				return err
 			}
-			b.groups, limit = append(b.groups, g), time.Now().Add(settleLimit)
+			b.groups = append(b.groups, g)
+			limit = time.Now().Add(settleLimit)
 		}
 		if time.Since(told) > 30*time.Second && len(unready) > 0 {
 			told = time.Now()

@@ -74,7 +74,8 @@ func (p *pod) run(ctx context.Context) {
 			continue
 		}
 		s.ContainerID, s.Started = "farm://"+c.run.Nonce, ptr.To(true)
-		s.LastTerminationState, s.State = s.State, corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: started}}
+		s.LastTerminationState = s.State
+		s.State = corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: started}}
 		p.current.Store(c)
 		p.probe(c, s)
 		p.current.Store(nil)
@@ -178,11 +179,15 @@ func (p *pod) filesOf(ctx context.Context, v corev1.VolumeSource) (version strin
 		if err = p.farm.cached.Get(ctx, client.ObjectKey{Namespace: p.Namespace, Name: v.Secret.SecretName}, &s); ptr.Deref(v.Secret.Optional, false) {
 			err = client.IgnoreNotFound(err)
 		}
-		version, files, items = s.ResourceVersion, s.Data, v.Secret.Items
+		version = s.ResourceVersion
+		files = s.Data
+		items = v.Secret.Items
 	case v.ConfigMap != nil:
 		var m corev1.ConfigMap
 		err = p.farm.cached.Get(ctx, client.ObjectKey{Namespace: p.Namespace, Name: v.ConfigMap.Name}, &m)
-		version, files, items = m.ResourceVersion, map[string][]byte{}, v.ConfigMap.Items
+		version = m.ResourceVersion
+		files = map[string][]byte{}
+		items = v.ConfigMap.Items
 		for key, text := range m.Data {
 			files[key] = []byte(text)
 		}

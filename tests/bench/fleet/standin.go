@@ -61,7 +61,8 @@ func (c *container) keepLeases(ctx context.Context, g *group) error {
 		return err
 	}
 	defer conn.Close()
-	every, l := c.config.Timing.AG().Renew, &coordinationv1.Lease{}
+	every := c.config.Timing.AG().Renew
+	l := &coordinationv1.Lease{}
 	// Groups that become stand-ins together must not renew together, so the second renewal comes early by chance.
 	for wait := rand.N(every); ; wait = every {
 		next := time.Now().Add(wait)

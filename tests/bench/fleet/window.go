@@ -131,7 +131,9 @@ func (b *bench) measure(ctx context.Context, name string, d time.Duration) (wind
 		return window{}, err
 	}
 	w := between(before, after, len(b.groups))
-	w.Name, w.load, w.PeakMiB = name, used, peak
+	w.Name = name
+	w.load = used
+	w.PeakMiB = peak
 	b.report.add(w)
 	return w, b.saveProfiles(ctx, name)
 }

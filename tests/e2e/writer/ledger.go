@@ -76,7 +76,8 @@ func (l *ledger) ack(n int64, now time.Time) {
 			l.gaps = append(l.gaps, Gap{From: l.lastAck, Seconds: d.Seconds(), Failed: l.failed})
 		}
 	}
-	l.lastAck, l.failed = now, time.Time{}
+	l.lastAck = now
+	l.failed = time.Time{}
 	if k := len(l.acked); k > 0 && l.acked[k-1].Last == n-1 {
 		l.acked[k-1].Last = n
 		return
@@ -111,14 +112,17 @@ func (l *ledger) report(now time.Time) Report {
 	r := Report{Client: l.client, Acknowledged: append([]Range{}, l.acked...), Count: l.count,
 		Unknown: append([]int64{}, l.unknown...), Gaps: append([]Gap{}, l.gaps...), LastAck: l.lastAck, LastError: l.lastErr,
 		Readings: maps.Clone(l.reads)}
-	longest, waited := l.longest, l.waited
+	longest := l.longest
+	waited := l.waited
 	if !l.lastAck.IsZero() {
 		present := now.Sub(l.lastAck)
-		if longest = max(longest, present); present >= noticed {
+		longest = max(longest, present)
+		if present >= noticed {
 			waited += present
 		}
 	}
-	r.LongestGap, r.Waited = longest.Seconds(), waited.Seconds()
+	r.LongestGap = longest.Seconds()
+	r.Waited = waited.Seconds()
 	return r
 }
 
@@ -126,7 +130,10 @@ func (l *ledger) report(now time.Time) Report {
 func (l *ledger) reset(now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.gaps, l.longest, l.waited, l.reads = nil, 0, 0, nil
+	l.gaps = nil
+	l.longest = 0
+	l.waited = 0
+	l.reads = nil
 	if !l.lastAck.IsZero() {
 		l.lastAck = now
 	}

@@ -53,7 +53,8 @@ func variants(to connstr.Target) map[string]connstr.Target {
 	out := map[string]connstr.Target{}
 	for _, database := range []string{to.Database, ""} {
 		for _, readOnly := range []bool{false, true} {
-			to.Database, to.ReadOnly = database, readOnly
+			to.Database = database
+			to.ReadOnly = readOnly
 			out[fmt.Sprintf("database=%t,read-only=%t", database != "", readOnly)] = to
 		}
 	}
@@ -62,7 +63,8 @@ func variants(to connstr.Target) map[string]connstr.Target {
 
 // outside is the target at an address that the server's certificate does not have.
 func outside(to connstr.Target) connstr.Target {
-	to.Host, to.CertificateName = "127.0.0.1", applications.Host
+	to.Host = "127.0.0.1"
+	to.CertificateName = applications.Host
 	return to
 }
 
@@ -123,7 +125,8 @@ func run(t *testing.T, env []string, input, program string, args ...string) answ
 	c.Env = append(os.Environ(), env...)
 	c.Stdin = strings.NewReader(input)
 	var out, errs bytes.Buffer
-	c.Stdout, c.Stderr = &out, &errs
+	c.Stdout = &out
+	c.Stderr = &errs
 	if err := c.Run(); err != nil {
 		t.Fatalf("%s: %v\n%s%s", filepath.Base(program), err, out.String(), errs.String())
 	}

@@ -37,7 +37,8 @@ func group(t *testing.T) (*clitest.API, []connstr.Target) {
 	}
 	a := clitest.Start(t)
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo"}}
-	g.Spec.Replicas, g.Status.PrimaryReplica = make([]v1alpha1.AGReplicaSpec, 2), "demo-0"
+	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
+	g.Status.PrimaryReplica = "demo-0"
 	l := &v1alpha1.SQLServerLogin{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "web"}}
 	l.Spec = v1alpha1.SQLServerLoginSpec{ServerRef: v1alpha1.ServerReference{Name: "demo"}, Name: web.Name}
 	a.Add(t, g, l, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "web-connection"}, Data: map[string][]byte{
@@ -54,7 +55,8 @@ func group(t *testing.T) (*clitest.API, []connstr.Target) {
 	}
 	for name, role := range map[string]string{"demo-rw": v1alpha1.RolePrimary, "demo-ro": v1alpha1.RoleSecondary} {
 		s := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: name}}
-		s.Spec.Selector, s.Spec.Ports = map[string]string{v1alpha1.LabelRole: role}, []corev1.ServicePort{{Port: 1433}}
+		s.Spec.Selector = map[string]string{v1alpha1.LabelRole: role}
+		s.Spec.Ports = []corev1.ServicePort{{Port: 1433}}
 		a.Add(t, s)
 	}
 	return a, servers
@@ -101,9 +103,13 @@ func TestConnectionString_IsPrintedAfterALogin(t *testing.T) {
 	a, _ := group(t)
 	inside := connstr.Target{Host: applications.Host, Port: 1433, Database: web.Database, Login: web.Name, Password: web.Password, Dir: "/bindings/web-connection"}
 	reading := inside
-	reading.Host, reading.ReadOnly = applications.ReadOnlyHost, true
+	reading.Host = applications.ReadOnlyHost
+	reading.ReadOnly = true
 	outside := inside
-	outside.Host, outside.Port, outside.CertificateName, outside.Dir = "sql.example.com", 1433, applications.Host, "."
+	outside.Host = "sql.example.com"
+	outside.Port = 1433
+	outside.CertificateName = applications.Host
+	outside.Dir = "."
 	a.Change("services", "data", "demo-rw", func(u *unstructured.Unstructured) {
 		if err := unstructured.SetNestedSlice(u.Object, []any{map[string]any{"hostname": "sql.example.com"}}, "status", "loadBalancer", "ingress"); err != nil {
 			t.Error(err)
@@ -174,7 +180,8 @@ func TestPortForward_FollowsThePrimary(t *testing.T) {
 	a, servers := group(t)
 	root, s, _, _ := newRoot()
 	var out, errOut clitest.Buffer
-	s.Out, s.ErrOut = &out, &errOut
+	s.Out = &out
+	s.ErrOut = &errOut
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan int, 1)
 	go func() {

@@ -27,7 +27,8 @@ func linked(t *testing.T, from, to string, real ...string) {
 		t.Fatal(err)
 	}
 	for _, e := range entries {
-		a, b := filepath.Join(from, e.Name()), filepath.Join(to, e.Name())
+		a := filepath.Join(from, e.Name())
+		b := filepath.Join(to, e.Name())
 		if slices.Contains(real, e.Name()) && e.IsDir() {
 			linked(t, a, b, real...)
 		} else if err := os.Symlink(a, b); err != nil {
@@ -79,7 +80,8 @@ func TestGoInstall_GivesAPluginThatKnowsItsVersion(t *testing.T) {
 			return []string{"GOPROXY=" + url(filepath.Join(dir, "proxy")) + "," + others, "GONOPROXY=none"}
 		}},
 		{name: "the repository", env: func(dir string) []string {
-			repository, config := filepath.Join(dir, "repository.git"), filepath.Join(dir, "gitconfig")
+			repository := filepath.Join(dir, "repository.git")
+			config := filepath.Join(dir, "gitconfig")
 			run(root, "git", nil, "clone", "--quiet", "--bare", "--shared", root, repository)
 			run(repository, "git", nil, "update-ref", "refs/tags/v"+release, strings.TrimSpace(run(root, "git", nil, "rev-parse", "HEAD")))
 			run(dir, "git", nil, "config", "--file", config, "url."+url(repository)+".insteadOf", "https://"+module)

@@ -191,7 +191,8 @@ func TestHelp_ShowsPermissionsOnlyOnRequest(t *testing.T) {
 	t.Parallel()
 	for path, cmd := range verbs(t) {
 		request := "help " + path + " --permissions"
-		text, permissions := oneLine(helpAt(t, 0, path+" --help")), oneLine(helpAt(t, 0, request))
+		text := oneLine(helpAt(t, 0, path+" --help"))
+		permissions := oneLine(helpAt(t, 0, request))
 		need, _ := rights.Of(cmd)
 		if strings.Contains(text, `"kubectl mssql `+request+`"`) != (len(need.Rules) > 0) {
 			t.Errorf("%s needs %d permissions; its help must name the request only if there are any", path, len(need.Rules))

@@ -55,7 +55,8 @@ func TestHints_LeadToTheSamePlace(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "data", Name: "demo"}}
-	g.Spec.Replicas, g.Status.InitializationComplete = make([]v1alpha1.AGReplicaSpec, 2), true
+	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
+	g.Status.InitializationComplete = true
 	a.Add(t, g)
 	for _, c := range []struct {
 		args []string

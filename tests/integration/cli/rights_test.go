@@ -18,7 +18,8 @@ import (
 func newRoot() (*cobra.Command, *iostreams.IOStreams, *strings.Builder, *strings.Builder) {
 	s, _, _, _ := iostreams.Test()
 	var out, errOut strings.Builder
-	s.Out, s.ErrOut = &out, &errOut
+	s.Out = &out
+	s.ErrOut = &errOut
 	return cli.NewRoot("kubectl-mssql", s), s, &out, &errOut
 }
 

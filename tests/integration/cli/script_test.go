@@ -172,13 +172,16 @@ func cmdInterrupt(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 4 {
 		ts.Fatalf("usage: interrupt CODE VERBS RESOURCE program [args…]")
 	}
-	want, verbs, resource := number(ts, args[0]), strings.Split(args[1], ","), args[2]
+	want := number(ts, args[0])
+	verbs := strings.Split(args[1], ",")
+	resource := args[2]
 	path, err := lookPath(ts, args[3])
 	ts.Check(err)
 	cmd := exec.Command(path, args[4:]...)
 	cmd.Dir, cmd.Env = ts.MkAbs("."), environment(ts)
 	var out, errOut bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &errOut
+	cmd.Stdout = &out
+	cmd.Stderr = &errOut
 	a := server(ts)
 	a.Forget()
 	ts.Check(cmd.Start())

@@ -33,7 +33,8 @@ func TestSQL_ALargeScriptNeedsLittleMemoryAndIsNoSlowerThanSqlcmd(t *testing.T) 
 	env := append(behindPod(t, port), "SQLCMDPASSWORD=unchecked")
 	measure := func(name, stdin, program string, args ...string) scriptCost {
 		cmd := exec.CommandContext(t.Context(), program, args...)
-		cmd.Env, cmd.Stderr = env, os.Stderr
+		cmd.Env = env
+		cmd.Stderr = os.Stderr
 		if stdin != "" {
 			f, err := os.Open(stdin)
 			if err != nil {
@@ -68,7 +69,9 @@ func writeInserts(t *testing.T, path string, size int) (rows int64) {
 	w := bufio.NewWriter(f)
 	for size > 0 {
 		n, _ := fmt.Fprintf(w, "INSERT [dbo].[orders] ([id], [customer], [note], [price]) VALUES (%d, N'Müller %d', N'it''s a note of ordinary length', 19.90)\n", rows, rows%977)
-		if size, rows = size-n, rows+1; rows%1000 == 0 {
+		size = size - n
+		rows = rows + 1
+		if rows%1000 == 0 {
 			fmt.Fprintln(w, "GO")
 		}
 	}

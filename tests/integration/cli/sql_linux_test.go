@@ -46,7 +46,8 @@ func runSQL(t *testing.T, env []string, args ...string) (code int, out, errOut s
 	cmd := exec.CommandContext(ctx, binary, append([]string{"sql", "demo"}, args...)...)
 	cmd.Env = env
 	var o, e bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &o, &e
+	cmd.Stdout = &o
+	cmd.Stderr = &e
 	code = exitCode(cmd.Run())
 	return code, o.String(), e.String()
 }

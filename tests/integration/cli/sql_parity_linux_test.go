@@ -156,7 +156,8 @@ func TestSQL_TheManualListsTheDifferencesFromSqlcmd(t *testing.T) {
 			tested = append(tested, c.differs)
 		}
 	}
-	if tested = slices.Compact(tested); !slices.Equal(listed, tested) {
+	tested = slices.Compact(tested)
+	if !slices.Equal(listed, tested) {
 		t.Errorf("the manual lists\n%q\nand the cases show\n%q", listed, tested)
 	}
 }
@@ -226,7 +227,10 @@ func (s *scripts) run(program string, args ...string) scriptResult {
 	defer cancel()
 	cmd := exec.CommandContext(ctx, program, args...)
 	var out bytes.Buffer
-	cmd.Env, cmd.Dir, cmd.Stdout, cmd.Stderr = s.env, s.dir, &out, &out
+	cmd.Env = s.env
+	cmd.Dir = s.dir
+	cmd.Stdout = &out
+	cmd.Stderr = &out
 	code := exitCode(cmd.Run())
 	s.mu.Lock()
 	defer s.mu.Unlock()

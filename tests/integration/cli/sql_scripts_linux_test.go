@@ -60,7 +60,8 @@ func TestSQL_CtrlCNamesWhereTheScriptStopped(t *testing.T) {
 	defer cancel()
 	cmd := exec.CommandContext(ctx, binary, "sql", "demo")
 	var errOut strings.Builder
-	cmd.Env, cmd.Stderr = sqlServer(t), &errOut
+	cmd.Env = sqlServer(t)
+	cmd.Stderr = &errOut
 	cmd.Stdin = strings.NewReader("BEGIN TRANSACTION\nGO\n\nRAISERROR('waits', 0, 1) WITH NOWAIT\nWAITFOR DELAY '00:01:00'\nGO\nPRINT 3")
 	out, err := cmd.StdoutPipe()
 	if err != nil {

@@ -53,8 +53,11 @@ func startTerminal(ctx context.Context, columns int, dir string, env []string, n
 	defer slave.Close()
 	t := &terminal{master: master, changed: make(chan struct{}), done: make(chan struct{})}
 	t.cmd = exec.CommandContext(ctx, name, args...)
-	t.cmd.Dir, t.cmd.Env = dir, env
-	t.cmd.Stdin, t.cmd.Stdout, t.cmd.Stderr = slave, slave, slave
+	t.cmd.Dir = dir
+	t.cmd.Env = env
+	t.cmd.Stdin = slave
+	t.cmd.Stdout = slave
+	t.cmd.Stderr = slave
 	t.cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}
 	if err := t.cmd.Start(); err != nil {
 		return nil, err
@@ -108,7 +111,8 @@ func (t *terminal) until(what string, from int, match func(string) bool) error {
 	defer deadline.Stop()
 	for {
 		t.mu.Lock()
-		s, next := t.seen.String(), t.changed
+		s := t.seen.String()
+		next := t.changed
 		t.mu.Unlock()
 		s = s[min(from, len(s)):]
 		if match(ansi.ReplaceAllString(s, "")) {
@@ -139,10 +143,15 @@ func cmdTerminal(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 3 {
 		ts.Fatalf("usage: terminal COLUMNS CODE [answer TEXT] program [args…]")
 	}
-	columns, want, args := number(ts, args[0]), number(ts, args[1]), args[2:]
-	typed, asks := "", false
+	columns := number(ts, args[0])
+	want := number(ts, args[1])
+	args = args[2:]
+	typed := ""
+	asks := false
 	if args[0] == "answer" {
-		typed, asks, args = args[1], true, args[2:]
+		typed = args[1]
+		asks = true
+		args = args[2:]
 	}
 	path, err := lookPath(ts, args[0])
 	ts.Check(err)

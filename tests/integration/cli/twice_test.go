@@ -57,7 +57,8 @@ func TestFlags_GivenTwiceDropNoInput(t *testing.T) {
 			seen++
 			values, class := [2]string{"first=1", "second=2"}, classOf(path, f.Name)
 			if v, ok := plain[f.Value.Type()]; ok {
-				values, class = v, settings
+				values = v
+				class = settings
 			}
 			err := cmd.ParseFlags([]string{"--" + f.Name + "=" + values[0], "--" + f.Name + "=" + values[1]})
 			switch got := f.Value.String(); {

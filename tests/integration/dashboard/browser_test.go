@@ -44,7 +44,8 @@ func (c cluster) start(t *testing.T, args ...string) string {
 // The steps share one browser, because its start is most of the cost.
 func TestInChromium(t *testing.T) {
 	log.SetLogger(logr.Discard())
-	tab, c := browser.Start(t), newCluster(t)
+	tab := browser.Start(t)
+	c := newCluster(t)
 	address := c.start(t, "dashboard", "sales", "--open=false", "--port", "0")
 	group, _, _ := strings.Cut(address, "?")
 	open := func(t *testing.T, address string) {

@@ -82,7 +82,9 @@ func (c cluster) group(primary string) *v1alpha1.SQLServerAvailabilityGroup {
 			Ready: true, Reachable: true, Connected: true, FailoverReady: true, Node: fmt.Sprint("node-", i),
 		}
 		if r.Name == primary {
-			r.Role, r.State, r.FailoverReady = "PRIMARY", "online", false
+			r.Role = "PRIMARY"
+			r.State = "online"
+			r.FailoverReady = false
 		}
 		s.ReplicaStatuses = append(s.ReplicaStatuses, r)
 	}
@@ -118,7 +120,8 @@ func (c cluster) manager(t *testing.T, pod, primary string) {
 	var metrics strings.Builder
 	metrics.WriteString("mssql_batch_requests 100\nmssql_connections{db=\"orders\"} 7\nmssql_volume_size_bytes{volume=\"data\"} 100\nmssql_volume_available_bytes{volume=\"data\"} 58\n")
 	if pod == primary {
-		r.Role, r.Holder = ag.RolePrimary, true
+		r.Role = ag.RolePrimary
+		r.Holder = true
 		r.Backups = &backup.Summary{
 			Mode: backup.ModeManaged, Store: "s3.example.com", Archive: "sales-k3v9x2", Known: true, Databases: len(databases), From: c.now.Add(-6 * day), Until: c.now.Add(-time.Minute),
 		}

@@ -133,7 +133,8 @@ func TestThePatchWorksWithKustomize(t *testing.T) {
 	}
 	built, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(fs, "/")
 	must(t, err)
-	data, scripts := built.Resources()[0].GetDataMap(), 0
+	data := built.Resources()[0].GetDataMap()
+	scripts := 0
 	for _, value := range data {
 		if strings.Contains(value, "obj.status") {
 			scripts++

@@ -51,7 +51,8 @@ func groupSays(t *testing.T, f *facts) string {
 }
 
 func notCreated(f *facts) {
-	f.Group.Status.InitializationComplete, f.Report.Memory.Initialized = false, false
+	f.Group.Status.InitializationComplete = false
+	f.Report.Memory.Initialized = false
 }
 
 func losePod(f *facts) {
@@ -72,7 +73,8 @@ func block(f *facts) {
 func fullVolume(sc *scope.Scope, replica string) []ag.VolumeUse {
 	size := corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")}
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "data-" + replica}}
-	claim.Spec.Resources.Requests, claim.Status.Capacity = size, size
+	claim.Spec.Resources.Requests = size
+	claim.Status.Capacity = size
 	sc.Claims[replica] = claim
 	return []ag.VolumeUse{{Kind: "data", TotalBytes: 1 << 30, UsedBytes: 1 << 30}}
 }
@@ -91,7 +93,11 @@ func TestToolsAgreeWithStatusOnAGroup(t *testing.T) {
 		change func(*facts)
 		want   string
 	}{
-		"starting": {change: func(f *facts) { notCreated(f); f.Report, f.Scope.Pods = nil, nil }, want: "Starting warning | Progressing:NotInitialized | InProgress | Progressing"},
+		"starting": {change: func(f *facts) {
+			notCreated(f)
+			f.Report = nil
+			f.Scope.Pods = nil
+		}, want: "Starting warning | Progressing:NotInitialized | InProgress | Progressing"},
 		"healthy":  {change: func(*facts) {}, want: "Healthy ok | Ready | Current | Healthy"},
 		"degraded": {change: losePod, want: "Degraded warning | Ready Degraded:ReplicasMissing | InProgress | Degraded"},
 		"blocked":  {change: block, want: "Blocked error | Degraded:NotEnoughAnswers | Failed | Degraded"},
@@ -126,8 +132,14 @@ func TestToolsAgreeWithStatusOnAGroup(t *testing.T) {
 			want: "Healthy warning | Degraded:VolumeFull | InProgress | Degraded"},
 		"a secondary's volume is full": {change: func(f *facts) { f.Report.Snapshot.Replicas[2].Manager.Volumes = fullVolume(f.Scope, "shop-2") },
 			want: "Healthy ok | Ready Degraded:VolumeFull | InProgress | Degraded"},
-		"paused":                {change: func(f *facts) { f.Scope.Paused, f.Report.Decision.Readiness = true, nil }, want: "Paused warning | Ready | Current | Suspended"},
-		"paused with a change":  {change: func(f *facts) { f.Scope.Paused, f.Scope.Outdated = true, []string{"shop-0"} }, want: "Paused warning | Ready | InProgress | Suspended"},
+		"paused": {change: func(f *facts) {
+			f.Scope.Paused = true
+			f.Report.Decision.Readiness = nil
+		}, want: "Paused warning | Ready | Current | Suspended"},
+		"paused with a change": {change: func(f *facts) {
+			f.Scope.Paused = true
+			f.Scope.Outdated = []string{"shop-0"}
+		}, want: "Paused warning | Ready | InProgress | Suspended"},
 		"paused without a pod":  {change: func(f *facts) { losePod(f); f.Scope.Paused = true }, want: "Paused warning | Ready Degraded:ReplicasMissing | InProgress | Degraded"},
 		"being restored":        {change: restoring(v1alpha1.ReasonRestoringServer), want: "Restoring warning | Progressing:RestoringServer | InProgress | Progressing"},
 		"its store is not read": {change: restoring(v1alpha1.ReasonServerRestoreBlocked), want: "Pending warning | Degraded:ServerRestoreBlocked | InProgress | Degraded"},
@@ -201,12 +213,21 @@ func TestToolsAgreeWithStatusOnAnInstance(t *testing.T) {
 		change func(*facts)
 		want   string
 	}{
-		"starting": {change: func(f *facts) { f.Version, f.Scope.Pods = "", nil }, want: "Starting | Progressing:Starting | InProgress | Progressing"},
-		"running":  {change: func(*facts) {}, want: "Running | Ready | Current | Healthy"},
-		"down":     {change: func(f *facts) { f.Scope.Pods = nil }, want: "Starting | Degraded:Starting | InProgress | Degraded"},
-		"being replaced": {change: func(f *facts) { f.Scope.Pods, f.Scope.Outdated = nil, []string{"solo-0"} },
+		"starting": {change: func(f *facts) {
+			f.Version = ""
+			f.Scope.Pods = nil
+		}, want: "Starting | Progressing:Starting | InProgress | Progressing"},
+		"running": {change: func(*facts) {}, want: "Running | Ready | Current | Healthy"},
+		"down":    {change: func(f *facts) { f.Scope.Pods = nil }, want: "Starting | Degraded:Starting | InProgress | Degraded"},
+		"being replaced": {change: func(f *facts) {
+			f.Scope.Pods = nil
+			f.Scope.Outdated = []string{"solo-0"}
+		},
 			want: "Starting | Progressing:RolloutInProgress | InProgress | Progressing"},
-		"a restart waits for its window": {change: func(f *facts) { f.Scope.Outdated, f.Scope.Window.Scheduled = []string{"solo-0"}, "not applied yet" },
+		"a restart waits for its window": {change: func(f *facts) {
+			f.Scope.Outdated = []string{"solo-0"}
+			f.Scope.Window.Scheduled = "not applied yet"
+		},
 			want: "Running | Ready | Current | Healthy"},
 		"its PVC is being deleted": {change: func(f *facts) {
 			f.Scope.AddProblem(scope.Problem{Reason: v1alpha1.ReasonVolumeLost, Message: "being deleted"})

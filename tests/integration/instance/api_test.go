@@ -52,7 +52,8 @@ func (s *apiServer) put(t *testing.T, a ag.Authority) {
 	if s.lease != nil {
 		l = s.lease.DeepCopy()
 	}
-	l.Namespace, l.Name = namespace, group+"-primary"
+	l.Namespace = namespace
+	l.Name = group + "-primary"
 	if err := state.Encode(l, a, 15*time.Second); err != nil {
 		t.Fatal(err)
 	}

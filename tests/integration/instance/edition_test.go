@@ -62,8 +62,12 @@ func TestManager_StartsTheDeveloperEditionsOf2025(t *testing.T) {
 func startEdition(t *testing.T, c *container, edition v1alpha1.Edition, uid types.UID) {
 	t.Helper()
 	i := &v1alpha1.SQLServerInstance{}
-	i.Namespace, i.Name, i.UID = namespace, "demo", uid
-	i.Spec.AcceptEula, i.Spec.Edition, i.Spec.Port = "Y", edition, c.port
+	i.Namespace = namespace
+	i.Name = "demo"
+	i.UID = uid
+	i.Spec.AcceptEula = "Y"
+	i.Spec.Edition = edition
+	i.Spec.Port = c.port
 	i.Spec.MSSQLConf = map[string]string{"memory.memorylimitmb": "2000"}
 	text, err := config.ForInstance(i, 0).Encode()
 	if err != nil {

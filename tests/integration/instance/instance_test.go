@@ -95,7 +95,9 @@ func newContainer(t *testing.T, replicas int) *container {
 	c := &container{t: t, dir: t.TempDir(), port: freePort(t)}
 	c.api = newAPIServer(t, ag.Authority{AGUID: agUID})
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
-	g.Namespace, g.Name, g.UID = namespace, group, agUID
+	g.Namespace = namespace
+	g.Name = group
+	g.UID = agUID
 	g.Spec.AcceptEula, g.Spec.Edition, g.Spec.Port, g.Spec.EndpointPort = "Y", "Developer", c.port, freePort(t)
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, replicas)
 	g.Spec.AutomaticFailover.Timing.Profile = v1alpha1.TimingFast
@@ -155,12 +157,15 @@ func (c *container) start() {
 	c.cmd.Env = append(os.Environ(), "POD_NAME="+replica, "POD_NAMESPACE="+namespace, "POD_UID="+podUID,
 		"MSSQLSIM_ROOT="+in("mssql"), "MSSQLSIM_SERVER_NAME="+replica, "MSSQLSIM_DAC_PORT=0", "MSSQLSIM_WATCHDOG=Y")
 	c.cmd.Env = append(c.cmd.Env, c.env...)
-	c.done, c.probes, c.nonce = make(chan struct{}), "", ""
+	c.done = make(chan struct{})
+	c.probes = ""
+	c.nonce = ""
 	c.mu.Lock()
 	c.log = nil
 	c.mu.Unlock()
 	r, w := io.Pipe()
-	c.cmd.Stdout, c.cmd.Stderr = w, w
+	c.cmd.Stdout = w
+	c.cmd.Stderr = w
 	if err := c.cmd.Start(); err != nil {
 		c.t.Fatal(err)
 	}
@@ -331,7 +336,8 @@ func (c *container) primary() mssql.Conn {
 		}, time.Time{}))
 	c.eventually("the server is PRIMARY", func() bool { r, _ := c.role(conn); return r == ag.RolePrimary })
 	now := c.api.record()
-	now.Operation, now.LastPrimary = nil, replica
+	now.Operation = nil
+	now.LastPrimary = replica
 	now.Rule = ag.CommitRule{Number: 1, Set: []ag.Member{{Replica: replica}}}
 	c.api.put(c.t, now)
 	before := c.api.renewed()
@@ -370,7 +376,8 @@ func TestManager_HoldsBothLeasesOfARealServer(t *testing.T) {
 	}
 	// The operator takes the grant away: the server fences itself, and nobody is killed.
 	next := c.api.record()
-	next.Epoch, next.Holder = 2, ag.Run{}
+	next.Epoch = 2
+	next.Holder = ag.Run{}
 	c.api.put(t, next)
 	c.eventually("the write lease ends", func() bool { r, _ := c.role(conn); return r == ag.RoleResolving })
 	if code, body := c.probe("/ready"); code != http.StatusOK {
@@ -383,7 +390,8 @@ func TestManager_HoldsBothLeasesOfARealServer(t *testing.T) {
 		t.Errorf("exit code %d", code)
 	}
 	// The next run has no authority, whatever the Lease says of the last one.
-	next.Epoch, next.Holder = 3, ag.Run{Replica: replica, PodUID: podUID, Nonce: c.nonce}
+	next.Epoch = 3
+	next.Holder = ag.Run{Replica: replica, PodUID: podUID, Nonce: c.nonce}
 	c.api.put(t, next)
 	renewed := c.api.renewed()
 	c.start()
@@ -495,7 +503,9 @@ func TestManager_HandsOverBeforeItStops(t *testing.T) {
 		t.Errorf("the server is %s", role)
 	}
 	now = c.api.record()
-	now.Operation.Phase, now.Epoch, now.Holder = ag.PhasePublishing, 2, ag.Run{Replica: "ag1-1", PodUID: "other", Nonce: "n"}
+	now.Operation.Phase = ag.PhasePublishing
+	now.Epoch = 2
+	now.Holder = ag.Run{Replica: "ag1-1", PodUID: "other", Nonce: "n"}
 	c.api.put(t, now)
 	if code := c.ended(); code != exit.Clean {
 		t.Errorf("exit code %d", code)

@@ -83,7 +83,8 @@ func (r reader) restore(name string, at time.Time) {
 		return regexp.MustCompile(`<\w+ backup>`).ReplaceAllStringFunc(text, func(string) string { return r.copy(m) })
 	}
 	// Steps 1 and 2. All backups have one epoch and one fork, so step 3 sets none aside.
-	logs, data := r.manifests("l"), r.manifests("d")
+	logs := r.manifests("l")
+	data := r.manifests("d")
 	last := logs[slices.IndexFunc(logs, func(m manifest) bool { return !m.End.Before(at) })]
 
 	// Step 4.
@@ -143,7 +144,8 @@ func TestGuide_GetsTheCertificatesOutWithAgeJqAndOpenSSL(t *testing.T) {
 	}
 	key, _ := age.GenerateX25519Identity()
 	files := storetest.New()
-	source, other := New(t, files), New(t, storetest.New())
+	source := New(t, files)
+	other := New(t, storetest.New())
 	source.Create("orders")
 	source.Run("%s", tsql.CreateMasterKey("Fir5t-Passw0rd"))
 	for row, kind := range []chain.Kind{chain.Full, chain.Log} { // with a rotation in between

@@ -170,7 +170,8 @@ func TestInstallCertificate_HintsAtQuotesAroundARefusedPassword(t *testing.T) {
 	for _, name := range []string{"first", "second"} {
 		for password, wantsHint := range map[ag.Password]bool{`"wrong"`: true, "wrong ": true, "wrong": false} {
 			task := m.certificate(name)
-			task.Password, task.Prove = password, true
+			task.Password = password
+			task.Prove = true
 
 			if err := m.install(task); err == nil || strings.Contains(err.Error(), "a blank or a quote") != wantsHint {
 				t.Errorf("certificate %s: %v; want a hint: %t", name, err, wantsHint)

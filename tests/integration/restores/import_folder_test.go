@@ -37,11 +37,17 @@ func (m *move) month(folder string, logsADay int) {
 		offset := time.Duration(m.rows) * 24 * time.Hour / time.Duration(logsADay+1)
 		m.old.Exec(fmt.Sprintf("EXEC mssqlsim.fault @kind = N'clock', @offset = N'%s'", offset))
 		m.old.Insert("Shop", m.rows)
-		kind, word, bytes := windows.Log, "LOG", int64(8<<10)
+		kind := windows.Log
+		word := "LOG"
+		bytes := int64(8 << 10)
 		if m.rows%(7*(logsADay+1)) == 0 {
-			kind, word, bytes = windows.Full, "FULL", 1100<<10
+			kind = windows.Full
+			word = "FULL"
+			bytes = 1100 << 10
 		} else if m.rows%(logsADay+1) == 0 {
-			kind, word, bytes = windows.Differential, "DIFF", 100<<10
+			kind = windows.Differential
+			word = "DIFF"
+			bytes = 100 << 10
 		}
 		for _, name := range names {
 			file := fmt.Sprintf("%[1]s/%[2]s/SQL01_%[1]s_%[2]s_%[3]s.bak", name, word, time.Now().UTC().Add(offset+time.Hour).Format("20060102_150405"))
@@ -58,7 +64,9 @@ func TestImport_OfAMonthOfFiveDatabases_DownloadsLittleAndNothingTwice(t *testin
 	m.month("all", long.Pick(1, 5))
 	for _, readAll := range long.Pick([]bool{false}, []bool{false, true}) {
 		var mu sync.Mutex
-		requests, files, bytes := 0, map[string]bool{}, 0
+		requests := 0
+		files := map[string]bool{}
+		bytes := 0
 		m.memory.SetFaults(storetest.Faults{Before: func(op storetest.Op, key string) error {
 			mu.Lock()
 			defer mu.Unlock()
@@ -68,10 +76,13 @@ func TestImport_OfAMonthOfFiveDatabases_DownloadsLittleAndNothingTwice(t *testin
 			return nil
 		}})
 		task := importOf(fmt.Sprint("all", readAll))
-		task.Source.Database, task.Import.Path, task.Import.ReadAll = "Shop", "all", readAll
+		task.Source.Database = "Shop"
+		task.Import.Path = "all"
+		task.Import.ReadAll = readAll
 		a := m.await(task, done)
 		m.has(task.Name, m.rows-1)
-		total, ratio := 5*m.rows, float64(bytes)/float64(a.Restore.TotalBytes)
+		total := 5 * m.rows
+		ratio := float64(bytes) / float64(a.Restore.TotalBytes)
 		t.Logf("%d downloads of %d of %d files, %.2f times the restored bytes", requests, len(files), total, ratio)
 		if requests != len(files) || readAll && requests != total || !readAll && ratio > 1.2 {
 			t.Errorf("with readAll %t, the downloads are wrong", readAll)
@@ -102,7 +113,9 @@ func TestImport_ReadsALargeLastBackupWithAnotherName_UnlessNamesAreTrusted(t *te
 	}
 	for trust, rows := range map[bool]int{false: 2, true: 1} {
 		task := importOf(fmt.Sprint("all", trust))
-		task.Source.Database, task.Import.Path, task.Import.TrustNames = "Shop", "all", trust
+		task.Source.Database = "Shop"
+		task.Import.Path = "all"
+		task.Import.TrustNames = trust
 		m.await(task, done)
 		m.has(task.Name, rows)
 	}

@@ -230,7 +230,8 @@ func TestImport_ChoosesAmongDatabases_AndFindsSetsBehindLargeOnes(t *testing.T) 
 	m.ship("two", "both")
 	task := importOf("two")
 	m.says(m.await(task, refused), "several databases: Sales, Ventes")
-	task.Identity, task.Source.Database = "again", "sales"
+	task.Identity = "again"
+	task.Source.Database = "sales"
 	m.await(task, done)
 	if got := m.Rows("two"); !slices.Equal(got, []int{1, 2, 3}) {
 		t.Errorf("rows %v", got)
@@ -264,7 +265,8 @@ func TestImport_SQLServerDecidesAboutAFileThatSeemsShort(t *testing.T) {
 func TestImport_AFileThatCannotBeVerifiedWithoutItsCertificateIsNotCalledShort(t *testing.T) {
 	long.Only(t, "it makes an RSA key")
 	t.Parallel()
-	m, other := newMove(t, windows.Options{}), newMove(t, windows.Options{})
+	m := newMove(t, windows.Options{})
+	other := newMove(t, windows.Options{})
 	other.Create("own")
 	other.Run("CREATE MASTER KEY ENCRYPTION BY PASSWORD = N'Master;Passw0rd'; CREATE CERTIFICATE c WITH SUBJECT = N'tde'")
 	other.Run("USE own; CREATE DATABASE ENCRYPTION KEY WITH ALGORITHM = AES_256 ENCRYPTION BY SERVER CERTIFICATE c; USE master")
@@ -369,13 +371,15 @@ func TestImport_FollowsUntilTheNamedLastBackup(t *testing.T) {
 	m.backUp(windows.Log, "1")
 	m.ship("s", "f", "1")
 	task := importOf("s")
-	task.Import.Follow, task.Import.EnableBroker = true, true
+	task.Import.Follow = true
+	task.Import.EnableBroker = true
 	m.await(task, `"following":true`)
 
 	// A waiting cutover makes the import look at once, so the test needs no clock.
 	task.Import.Cutover = &ag.ImportCutover{BackupName: "cutover 1"}
 	m.await(task, "no log backup named 'cutover 1' yet")
-	before, lists := m.downloads.Load(), m.memory.Requests().List
+	before := m.downloads.Load()
+	lists := m.memory.Requests().List
 	m.Until("it has looked again", func() bool { m.Importer.Ask(task); return m.memory.Requests().List > lists+3 })
 	if n := m.downloads.Load() - before; n > 0 {
 		t.Errorf("%d downloads without a new file", n)
@@ -437,7 +441,8 @@ func TestImport_CutoverWithDataLoss_AndCancel(t *testing.T) {
 		task.Import.Follow = true
 		m.await(task, `"following":true`)
 		m.ship(name, "1")
-		if task.Cancel = name == "gone"; task.Cancel {
+		task.Cancel = name == "gone"
+		if task.Cancel {
 			m.await(task, done)
 			m.clean(name)
 			continue
@@ -457,19 +462,22 @@ func TestImport_FollowsARenamedSource_AndNotItsCopy(t *testing.T) {
 	m.backUp(windows.Log, "1")
 	m.ship("s", "f", "1")
 	task := importOf("s")
-	task.Import.Follow, task.Import.Cutover = true, &ag.ImportCutover{BackupName: "cutover 1"}
+	task.Import.Follow = true
+	task.Import.Cutover = &ag.ImportCutover{BackupName: "cutover 1"}
 	m.await(task, `"following":true`)
 
 	// Another server gets a copy, and backs it up into the same folder.
 	staging := importOf("s")
-	staging.Identity, staging.Name = "staging", sales
+	staging.Identity = "staging"
+	staging.Name = sales
 	m.await(staging, done)
 	m.Insert(sales, 99)
 	m.Run("BACKUP DATABASE %s TO DISK = N'%s'", windows.Ident(sales), m.old.Path("copy"))
 	m.ship("s", "copy")
 
 	plain := importOf("s")
-	plain.Identity, plain.Name = "plain", "plain"
+	plain.Identity = "plain"
+	plain.Name = "plain"
 	choice := regexp.MustCompile(`(@\w+) from ` + regexp.QuoteMeta(windows.Name)).FindStringSubmatch(m.await(plain, refused).Restore.Obstacles[0].Message)
 	if choice == nil {
 		t.Fatal("the refusal does not offer the original")
@@ -477,7 +485,8 @@ func TestImport_FollowsARenamedSource_AndNotItsCopy(t *testing.T) {
 	if len(m.Run("%s", tsql.DatabaseFacts("plain"))) > 0 {
 		t.Error("the refused import has left a database")
 	}
-	plain.Identity, plain.Source.Database = "chosen", sales+choice[1]
+	plain.Identity = "chosen"
+	plain.Source.Database = sales + choice[1]
 	m.await(plain, done)
 	m.has("plain", m.rows-1)
 

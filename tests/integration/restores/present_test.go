@@ -121,7 +121,8 @@ func TestLatest_OfADroppedDatabaseIsNotEarlierThanItsPlan(t *testing.T) {
 	w.Restored(task)
 	w.has("copy", 1)
 	w.memory.Remove(w.key(2))
-	task.Identity, task.Name = "second", "second"
+	task.Identity = "second"
+	task.Name = "second"
 	wants(t, w.Restore(task), ag.TaskRefused, "the planned moment", "--at ")
 	w.clean("second")
 }

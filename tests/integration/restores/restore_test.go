@@ -220,7 +220,9 @@ func TestRestore_NamesEachFileThatIsMissingCutOrDamaged(t *testing.T) {
 			w.memory.ResetRequests()
 			name := fmt.Sprint(how, set)
 			task := w.task(2, name)
-			task.Source.Store, task.Source.Archive = &backup.Location{}, ArchiveID // so no new log backup closes the gap
+			// so no new log backup closes the gap
+			task.Source.Store = &backup.Location{}
+			task.Source.Archive = ArchiveID
 			wants(t, w.Restore(task), x.state, key, x.text)
 			if n := w.memory.Requests().Download; x.state == ag.TaskRefused && n > 0 {
 				t.Errorf("%s: %d downloads before the refusal", name, n)
@@ -275,7 +277,8 @@ func TestRestore_NeverSettlesForLessThanThePlan(t *testing.T) {
 func TestRestore_ContinuesAfterARestart(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, ".L.L.L..L")
-	task, release := w.task(3, "copy"), w.hold(3)
+	task := w.task(3, "copy")
+	release := w.hold(3)
 	w.reach(task, 3)
 	if _, err := w.BeforeTask(t.Context(), ag.DatabaseTask{Name: "copy"}); err == nil || !strings.Contains(err.Error(), "is being restored") {
 		t.Errorf("a task that joins it gets %v", err)
@@ -353,7 +356,8 @@ func TestRestore_NeverTouchesADatabaseThatItDidNotCreate(t *testing.T) {
 			name, file, logical[0].Text(tsql.FileLogical), logical[1].Text(tsql.FileLogical))
 	}
 	for name, set := range map[string]int{"before": 0, "midway": 2} {
-		task, release := w.task(1, name), w.hold(set)
+		task := w.task(1, name)
+		release := w.hold(set)
 		w.reach(task, set)
 		w.Drop(name)
 		ownRestore(name)
@@ -363,7 +367,8 @@ func TestRestore_NeverTouchesADatabaseThatItDidNotCreate(t *testing.T) {
 		w.has(name, 1)
 	}
 
-	task, release := w.task(1, "opened"), w.hold(2)
+	task := w.task(1, "opened")
+	release := w.hold(2)
 	w.reach(task, 2)
 	w.Run("RESTORE DATABASE opened WITH RECOVERY")
 	release()

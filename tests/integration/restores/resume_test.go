@@ -25,7 +25,8 @@ type halfway struct {
 }
 
 func (h *halfway) Download(ctx context.Context, object chain.File, path string, progress store.Progress) error {
-	partial, journal := path+transfer.PartialSuffix, path+transfer.JournalSuffix
+	partial := path + transfer.PartialSuffix
+	journal := path + transfer.JournalSuffix
 	if object.Key == h.key && !h.begun.Load() {
 		err := errors.Join(os.WriteFile(journal, nil, 0o600), os.WriteFile(partial, nil, 0o600), os.Truncate(partial, 4<<30))
 		h.begun.Store(err == nil)

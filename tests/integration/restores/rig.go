@@ -123,7 +123,8 @@ func (r *Rig) Start() {
 		Connect:     func(backup.Location, backup.Credentials) (spool.Remote, error) { return r.Remote, nil },
 	})
 	site.Commands = advice.For(server.Config.Namespace, server.Config.Name)
-	r.Site, site.MaxSize = site, func(v1alpha1.VolumeKind) int64 { return r.Disk.MaxSize.Load() }
+	r.Site = site
+	site.MaxSize = func(v1alpha1.VolumeKind) int64 { return r.Disk.MaxSize.Load() }
 	r.Restorer = restore.New(server, restore.Deps{
 		Site:      site,
 		BackUpLog: func(_ context.Context, name string, _ bool) (chain.Set, error) { return r.take(name, chain.Log) },
@@ -228,7 +229,8 @@ func (r *Rig) take(name string, kind chain.Kind) (chain.Set, error) {
 		return s, err
 	}
 	row := rows[0]
-	s.End, s.Finish = s.Start, time.Now().Add(time.Millisecond)
+	s.End = s.Start
+	s.Finish = time.Now().Add(time.Millisecond)
 	s.Family, s.SetGUID, s.BaseGUID = row.Text("FamilyGUID"), row.Text("BackupSetGUID"), row.Text("DifferentialBaseGUID")
 	s.FirstFork, s.LastFork, s.RecoveryModel = row.Text("FirstRecoveryForkID"), row.Text("RecoveryForkID"), row.Text("RecoveryModel")
 	s.FirstLSN, _ = chain.ParseLSN(row.Text("FirstLSN"))

@@ -15,7 +15,9 @@ import (
 func TestRow01FreshGroupWithoutDatabaseIsNotHealthy(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
-	a, b, d := c.add("a"), c.add("b"), c.add("c")
+	a := c.add("a")
+	b := c.add("b")
+	d := c.add("c")
 	c.group(external(), a, b, d)
 	for _, n := range []*node{a, b, d} {
 		r := a.state(n)
@@ -124,7 +126,10 @@ func TestRow10ARestartedPrimaryIsResolving(t *testing.T) {
 
 func TestRow11TheLatchNeedsOfflineAndBothEndpoints(t *testing.T) {
 	t.Parallel()
-	c, a, b, _ := trio(t, external(), func(c *engine.Config) { c.Readings.Latch41104, c.Readings.LatchSticks = 20*time.Second, true })
+	c, a, b, _ := trio(t, external(), func(c *engine.Config) {
+		c.Readings.Latch41104 = 20 * time.Second
+		c.Readings.LatchSticks = true
+	})
 	a.kill()
 	c.run(12 * time.Second)
 	if err := b.failover(false); err != nil {
@@ -436,7 +441,8 @@ func TestRow21AddDatabaseChecksRecoveryModelAndBackup(t *testing.T) {
 func TestRow22SeedingNeedsTheGrant(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
-	a, b := c.add("a"), c.add("b")
+	a := c.add("a")
+	b := c.add("b")
 	c.endpoints(a, b)
 	a.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 		return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{Name: "ag", Options: external(),
@@ -482,7 +488,8 @@ func TestRow23SetSecondaryCancelsASeeding(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
 	slow := func(c *engine.Config) { c.Timings.SeedStep = 2 * time.Second }
-	a, b := c.add("a", slow), c.add("b", slow)
+	a := c.add("a", slow)
+	b := c.add("b", slow)
 	c.group(external(), a, b)
 	s := a.sa()
 	s.createDatabase("db")
@@ -656,7 +663,8 @@ func TestForceGivesEachDatabaseItsOwnRecoveryFork(t *testing.T) {
 		t.Fatal(err)
 	}
 	b.waitPrimary()
-	forks, id := map[engine.GUID]bool{}, b.sa().id
+	forks := map[engine.GUID]bool{}
+	id := b.sa().id
 	b.do(b.run, func(in *engine.Instance) {
 		for _, r := range in.RecoveryStatus(c.now, id) {
 			if r.RecoveryForkGUID != r.FirstForkGUID {

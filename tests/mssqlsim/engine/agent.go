@@ -98,8 +98,12 @@ type JobHistory struct {
 const keptHistory = 1000
 
 func (a Agent) clone() Agent {
-	a.Jobs, a.Schedules, a.Categories, a.Operators = slices.Clone(a.Jobs), slices.Clone(a.Schedules), slices.Clone(a.Categories), slices.Clone(a.Operators)
-	a.Activity, a.History = slices.Clone(a.Activity), slices.Clone(a.History)
+	a.Jobs = slices.Clone(a.Jobs)
+	a.Schedules = slices.Clone(a.Schedules)
+	a.Categories = slices.Clone(a.Categories)
+	a.Operators = slices.Clone(a.Operators)
+	a.Activity = slices.Clone(a.Activity)
+	a.History = slices.Clone(a.History)
 	return a
 }
 

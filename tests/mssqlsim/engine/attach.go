@@ -35,7 +35,8 @@ func (g *group) follow(p *peer) {
 		}
 		g.primaryGone()
 	}
-	g.upstream, g.attached = p, false
+	g.upstream = p
+	g.attached = false
 	a := Attach{Group: g.id(), Replica: g.st.Replica, Sequence: g.st.Config.Sequence, Explicit: g.want}
 	for _, m := range g.members {
 		if m.db != nil && m.db.content != nil {
@@ -75,7 +76,8 @@ func (g *group) attach(p *peer, a Attach) {
 		g.proposeConfig(g.st.Config.clone(), g.nextSequence(false, a.Sequence), nil)
 	}
 	first := !p.attached
-	p.attached, p.acked = true, 0
+	p.attached = true
+	p.acked = 0
 	p.missing = g.in.now.Add(-1)
 	plans := make([]Plan, 0, len(a.Copies))
 	for _, c := range p.copies {
@@ -86,9 +88,11 @@ func (g *group) attach(p *peer, a Attach) {
 			// whether a copy is suspended is what it says itself: its RESUME may have been lost with the link
 			p.copyOf(m).suspended = false
 			if !c.Suspended && g.forcedBetween(m, c.Forks) {
-				c.Suspended, c.Reason = true, suspendPartner
+				c.Suspended = true
+				c.Reason = suspendPartner
 				pl := g.plan(p, m, c)
-				pl.Suspend, pl.Held = true, g.in.cfg.Readings.HeldAfterForce
+				pl.Suspend = true
+				pl.Held = g.in.cfg.Readings.HeldAfterForce
 				plans = append(plans, pl)
 				continue
 			}
@@ -136,7 +140,8 @@ func (g *group) enrol(p *peer) {
 	}
 	g.propose(func(c *Configuration) {
 		n := c.replica(p.id)
-		n.Joined, n.Voter = true, true
+		n.Joined = true
+		n.Voter = true
 		n.JoinedDBs = append(n.JoinedDBs, joined...)
 	}, nil)
 	g.judge()
@@ -150,24 +155,29 @@ func (g *group) plan(p *peer, m *member, c CopyState) Plan {
 	}
 	userHere := m.db.state.Suspended && m.db.state.Suspend == suspendUser
 	if c.Suspended || cs.suspended || userHere {
-		cs.live, cs.suspended, cs.reason = false, true, c.Reason
+		cs.live = false
+		cs.suspended = true
+		cs.reason = c.Reason
 		return Plan{DB: m.id, Common: c.End}
 	}
 	if p.tooOld() {
 		cs.live = false
 		if g.in.cfg.Readings.OlderCopySuspends {
-			cs.suspended, cs.reason = true, suspendPartner
+			cs.suspended = true
+			cs.reason = suspendPartner
 		}
 		return Plan{DB: m.id, Common: c.End, TooOld: true, Suspend: cs.suspended}
 	}
 	common, ok := commonPoint(m.db.forks(), m.db.end, c.Forks, c.End)
 	if !ok || common < m.db.image.LSN || common < c.Start {
-		cs.live, cs.broken = false, true
+		cs.live = false
+		cs.broken = true
 		g.in.log(1412, "Server", "The remote copy of database \"%s\" on '%s' has not been rolled forward to a point in time that is encompassed in the local copy of the database log.", m.name, p.replica().Server)
 		return Plan{DB: m.id, Broken: true}
 	}
 	if c.Reach > m.db.state.LogBackup {
-		cs.live, cs.broken = false, true
+		cs.live = false
+		cs.broken = true
 		return Plan{DB: m.id, Broken: true, BreaksChain: true}
 	}
 	if m.backingUp == p.link { // that was in another role, or before its copy stopped
@@ -182,7 +192,8 @@ func (g *group) plan(p *peer, m *member, c CopyState) Plan {
 	if c.End > common && m.db.end > common {
 		// Undo puts back the primary's pages, which hold what its log holds by now: that log is the
 		// one that must come (FG 4.8). The primary's log may never reach the old end of the copy.
-		pl.UndoTo, cs.undoTo = m.db.end, m.db.end
+		pl.UndoTo = m.db.end
+		cs.undoTo = m.db.end
 	}
 	g.in.log(35266, "Server", "Always On Availability Groups connection with secondary database established for primary database '%s' on the availability replica '%s' with Replica ID: {%s}. This is an informational message only. No user action is required.", m.name, p.replica().Server, p.id)
 	return pl
@@ -204,7 +215,8 @@ func (g *group) accepted(p *peer, a Attached) {
 	g.in.log(35202, "Server", "A connection for availability group '%s' from availability replica '%s' with id  [%s] to '%s' with id [%s] has been successfully established.  This is an informational message only. No user action is required.",
 		g.st.Config.Name, g.in.srv.ServerName, g.st.Replica, p.replica().Server, p.id)
 	for _, m := range g.members {
-		m.live, m.asked = false, m.db != nil
+		m.live = false
+		m.asked = m.db != nil
 	}
 	for _, pl := range a.Plans {
 		g.planned(pl)
@@ -231,7 +243,10 @@ func (g *group) planned(pl Plan) {
 			return
 		}
 		m.db.suspendedAtStart = false
-		g.in.setState(m.db, func(st *DatabaseState) { st.Suspended, st.Suspend = true, suspendPartner })
+		g.in.setState(m.db, func(st *DatabaseState) {
+			st.Suspended = true
+			st.Suspend = suspendPartner
+		})
 		g.in.log(35264, "Server", "Always On Availability Groups data movement for database '%s' has been suspended for the following reason: \"%s\" (Source ID %d; Source string: '%s'). To resume data movement on the database, you will need to resume the database manually.", m.name, suspendText(suspendPartner), suspendPartner, suspendReasons[suspendPartner])
 		return
 	}
@@ -251,7 +266,10 @@ func (g *group) planned(pl Plan) {
 	}
 	m.stopReverting()
 	if m.db.state.Reverting || m.db.state.Uncommitted > 0 {
-		g.in.setState(m.db, func(st *DatabaseState) { st.Reverting, st.Uncommitted = false, 0 })
+		g.in.setState(m.db, func(st *DatabaseState) {
+			st.Reverting = false
+			st.Uncommitted = 0
+		})
 	}
 	if pl.UndoTo != 0 {
 		g.in.log(35278, "Server", "Availability database '%s', which is in the secondary role, is being restarted to resynchronize with the current primary database. This is an informational message only. No user action is required.", m.name)
@@ -266,7 +284,10 @@ func (g *group) planned(pl Plan) {
 	m.live, m.undoTo, m.received = true, pl.UndoTo, g.in.wall()
 	m.db.recovering = false
 	if m.db.state.Restoring {
-		g.in.setState(m.db, func(st *DatabaseState) { st.Restoring, st.Restored = false, false })
+		g.in.setState(m.db, func(st *DatabaseState) {
+			st.Restoring = false
+			st.Restored = false
+		})
 	}
 	g.in.log(35267, "Server", "Always On Availability Groups connection with primary database established for secondary database '%s' on the availability replica '%s'. This is an informational message only. No user action is required.", m.name, g.known)
 	m.report()
@@ -277,12 +298,14 @@ func (g *group) followerLost(p *peer) {
 	if !p.attached {
 		return
 	}
-	p.attached, p.acked = false, 0
+	p.attached = false
+	p.acked = 0
 	for i, c := range p.copies {
 		if c.live {
 			g.in.log(35267, "Server", "Always On Availability Groups connection with secondary database terminated for primary database '%s' on the availability replica '%s' with Replica ID: {%s}. This is an informational message only. No user action is required.", g.members[i].name, p.replica().Server, p.id)
 		}
-		c.live, c.marking = false, false
+		c.live = false
+		c.marking = false
 	}
 	g.in.log(35206, "Server", "The connection to availability replica '%s' with id [%s] was lost: %s", p.replica().Server, p.id, p.lostBy("the replica left the session"))
 	for _, m := range g.members {
@@ -304,11 +327,13 @@ func (g *group) primaryGone() {
 		if m.live {
 			g.in.log(35267, "Server", "Always On Availability Groups connection with primary database terminated for secondary database '%s' on the availability replica '%s'. This is an informational message only. No user action is required.", m.name, g.known)
 		}
-		m.live, m.asked = false, false
+		m.live = false
+		m.asked = false
 		m.stopReverting()
 		m.loseSeeding()
 	}
-	g.upstream, g.attached = nil, false
+	g.upstream = nil
+	g.attached = false
 }
 
 // primaryLost is the loss of the primary as a secondary sees it (FG 4.4).

@@ -55,7 +55,8 @@ func (in *Instance) Backup(now time.Time, id SessionID, b BackupSpec) (WaitID, e
 // its commits were acknowledged or not; other backups hold the database as of their end.
 func (in *Instance) BeginBackup(now time.Time, id SessionID, b BackupSpec) (*Transfer, error) {
 	in.begin(now)
-	s, d := in.session(id), in.databaseNamed(in.session(id), b.Database)
+	s := in.session(id)
+	d := in.databaseNamed(in.session(id), b.Database)
 	b.CopyOnly = b.CopyOnly && b.Kind != BackupDifferential || b.NoTruncate
 	if err := in.mayBackUp(s, d, b); err != nil {
 		return nil, terminated(b.Kind.Command("BACKUP"), err)
@@ -68,7 +69,8 @@ func (in *Instance) BeginBackup(now time.Time, id SessionID, b BackupSpec) (*Tra
 		run.set.Bytes = setOverhead + recordBytes(d.logBetween(run.from, run.to))
 	case BackupDifferential:
 		run.set.Bytes = in.changedBytes(d)
-		run.set.BaseLSN, run.set.BaseGUID = beyond(d.state.Base), d.state.BaseGUID
+		run.set.BaseLSN = beyond(d.state.Base)
+		run.set.BaseGUID = d.state.BaseGUID
 	case BackupFull:
 		run.set.Bytes = in.dataBytes(d)
 	}
@@ -141,7 +143,8 @@ func (in *Instance) offset(t time.Time) int { return int(in.LocalTime(t).Sub(t) 
 // SealBackup returns what the devices are to hold in the end, nothing for NUL: 3202 (disk full), 3043 and 3049 (damage).
 func (in *Instance) SealBackup(now time.Time, t *Transfer) ([][]byte, error) {
 	in.begin(now)
-	run, d := t.backup, t.db
+	run := t.backup
+	d := t.db
 	set := &run.set
 	if err := in.stillBackingUp(t); err != nil {
 		return nil, err
@@ -162,7 +165,8 @@ func (in *Instance) SealBackup(now time.Time, t *Transfer) ([][]byte, error) {
 	if in.sized() {
 		set.Bytes += t.logMeanwhile()
 	}
-	set.Finish, set.CompressedBytes = in.LocalTime(in.wall()), set.Bytes
+	set.Finish = in.LocalTime(in.wall())
+	set.CompressedBytes = set.Bytes
 	run.place(d)
 	state := *d.state
 	state.BackupMarks = run.marks(&state)
@@ -224,7 +228,8 @@ func (in *Instance) packLog(d *database, run *backupRun, body *backupBody) {
 		body.Offsets = append(body.Offsets, in.offset(r.Time))
 	}
 	if n := len(body.Log); n > 0 {
-		run.set.LastValidTime, run.set.HasBulkLogged = in.LocalTime(body.Log[n-1].Time), d.state.Bulk
+		run.set.LastValidTime = in.LocalTime(body.Log[n-1].Time)
+		run.set.HasBulkLogged = d.state.Bulk
 	}
 	run.set.BeginsLogChain = run.from == d.state.FullBackup && d.state.LogTime.IsZero()
 }
@@ -237,14 +242,20 @@ func (run *backupRun) marks(st *DatabaseState) BackupMarks {
 	}
 	switch run.spec.Kind {
 	case BackupLog:
-		m.LogBackup, m.LogTime = max(m.LogBackup, run.to), run.set.Start
+		m.LogBackup = max(m.LogBackup, run.to)
+		m.LogTime = run.set.Start
 		return m
 	case BackupFull:
-		m.Base, m.BaseGUID, m.BaseTime, m.BaseBytes = run.from, run.set.UUID, run.set.Start, run.bytes
+		m.Base = run.from
+		m.BaseGUID = run.set.UUID
+		m.BaseTime = run.set.Start
+		m.BaseBytes = run.bytes
 	case BackupDifferential:
 	}
 	if m.FullBackup == 0 && st.Recovery != RecoverySimple {
-		m.FullBackup, m.LogBackup, m.LogTime = run.from, run.from, time.Time{}
+		m.FullBackup = run.from
+		m.LogBackup = run.from
+		m.LogTime = time.Time{}
 	}
 	return m
 }
@@ -253,7 +264,8 @@ func (run *backupRun) marks(st *DatabaseState) BackupMarks {
 // the messages of the success, or with them 3009 if the history cannot be written.
 func (in *Instance) FinishBackup(now time.Time, t *Transfer) error {
 	in.begin(now)
-	run, d := t.backup, t.db
+	run := t.backup
+	d := t.db
 	if err := in.stillBackingUp(t); err != nil {
 		return err
 	}
@@ -270,7 +282,8 @@ func (in *Instance) FinishBackup(now time.Time, t *Transfer) error {
 			st.Bulk = st.Recovery == RecoveryBulkLogged
 		}
 		if run.spec.NoRecovery {
-			st.Restoring, st.Restored = true, true
+			st.Restoring = true
+			st.Restored = true
 		}
 	})
 	if truncates {
@@ -286,12 +299,15 @@ func (in *Instance) logBackup(set *BackupSetRow) {
 	if slices.Contains(in.traceFlags, quietBackups) {
 		return
 	}
-	number, what := int32(18264), "Database backed up"
+	number := int32(18264)
+	what := "Database backed up"
 	switch set.Type {
 	case typeDifferential:
-		number, what = 18270, "Database differential changes were backed up"
+		number = 18270
+		what = "Database differential changes were backed up"
 	case typeLog:
-		number, what = 18265, "Log was backed up"
+		number = 18265
+		what = "Log was backed up"
 	}
 	in.log(number, "Backup", "%s. Database: %s, creation date(time): %s, pages dumped: %d, first LSN: %d, last LSN: %d, number of dump devices: %d, device information: (FILE=%d, TYPE=DISK: {'%s'}). This is an informational message only. No user action is required.",
 		what, set.Database, set.Created.Format("2006/01/02(15:04:05)"), set.Bytes/pageBytes, set.FirstLSN, set.LastLSN, len(set.Devices), set.Position, strings.Join(set.Devices, "', '"))

@@ -16,7 +16,9 @@ func BenchmarkTenMinutesOfThreeReplicas(b *testing.B) {
 	for b.Loop() {
 		b.StopTimer()
 		c := newCluster(b)
-		x, y, z := c.add("a"), c.add("b"), c.add("c")
+		x := c.add("a")
+		y := c.add("b")
+		z := c.add("c")
 		c.group(external(), x, y, z)
 		c.addDatabase(x, y, z)
 		s := x.sa()

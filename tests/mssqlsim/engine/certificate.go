@@ -152,7 +152,8 @@ func (in *Instance) CreateCertificate(now time.Time, id SessionID, c Certificate
 			if err != nil {
 				return msg(15465, 16, 1, "The private key password is invalid.")
 			}
-			pair.PKCS8, keyType = p8, "MK"
+			pair.PKCS8 = p8
+			keyType = "MK"
 		}
 	}
 	if keyType == "MK" {

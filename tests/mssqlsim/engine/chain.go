@@ -68,7 +68,8 @@ func (d *database) logBetween(from, to LSN) []*LogRecord {
 
 // imageAt is the content as of the last record up to a position that is not before the copy's image.
 func (d *database) imageAt(l LSN) *Image {
-	records, last := d.log[:d.log.after(l)], d.image.LSN
+	records := d.log[:d.log.after(l)]
+	last := d.image.LSN
 	if len(records) > 0 {
 		last = records[len(records)-1].LSN
 	}
@@ -85,7 +86,8 @@ func (d *database) imageAt(l LSN) *Image {
 // imageWithLog is imageAt with the log since an earlier position.
 func (d *database) imageWithLog(from, l LSN) *Image {
 	im := d.imageAt(l)
-	if from = max(from, d.reach()); from < im.LSN {
+	from = max(from, d.reach())
+	if from < im.LSN {
 		im.KeptAfter, im.Kept = from, d.logBetween(from, im.LSN)
 	}
 	return im
@@ -114,10 +116,15 @@ func (in *Instance) freeLog(d *database, l LSN) {
 func (in *Instance) learn(d *database, o BackupMarks) bool {
 	m := d.state.BackupMarks
 	if o.LogBackup <= d.end && (o.LogBackup > m.LogBackup || o.LogBackup == m.LogBackup && o.LogTime.After(m.LogTime)) {
-		m.FullBackup, m.LogBackup, m.LogTime = o.FullBackup, o.LogBackup, o.LogTime
+		m.FullBackup = o.FullBackup
+		m.LogBackup = o.LogBackup
+		m.LogTime = o.LogTime
 	}
 	if o.Base <= d.end && (o.Base > m.Base || o.Base == m.Base && o.BaseTime.After(m.BaseTime)) {
-		m.Base, m.BaseGUID, m.BaseTime, m.BaseBytes = o.Base, o.BaseGUID, o.BaseTime, o.BaseBytes
+		m.Base = o.Base
+		m.BaseGUID = o.BaseGUID
+		m.BaseTime = o.BaseTime
+		m.BaseBytes = o.BaseBytes
 	}
 	if m == d.state.BackupMarks {
 		return false
@@ -134,7 +141,10 @@ func (in *Instance) unlearn(d *database) {
 	in.setState(d, func(st *DatabaseState) {
 		st.LogBackup = min(st.LogBackup, d.end)
 		if st.Base > d.end {
-			st.Base, st.BaseGUID, st.BaseTime, st.BaseBytes = 0, GUID{}, time.Time{}, 0
+			st.Base = 0
+			st.BaseGUID = GUID{}
+			st.BaseTime = time.Time{}
+			st.BaseBytes = 0
 		}
 	})
 }

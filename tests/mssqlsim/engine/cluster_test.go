@@ -135,8 +135,10 @@ func (c *cluster) add(name string, change ...func(*engine.Config)) *node {
 
 func (n *node) start() {
 	n.run++
-	n.dead, n.listen = false, false
-	n.done, n.killed = map[engine.WaitID]error{}, map[engine.SessionID]bool{}
+	n.dead = false
+	n.listen = false
+	n.done = map[engine.WaitID]error{}
+	n.killed = map[engine.SessionID]bool{}
 	n.wakeAt = time.Time{}
 	n.in = engine.Open(n.cfg, n.disk, n.c.now)
 	n.apply()
@@ -145,7 +147,8 @@ func (n *node) start() {
 // kill is kill -9: everything but the disk is gone, its connections are reset.
 func (n *node) kill() {
 	n.run++
-	n.dead, n.listen = true, false
+	n.dead = true
+	n.listen = false
 	for _, w := range n.c.links {
 		if w.open && (w.a == n || w.b == n) {
 			n.c.shut(w, n)
@@ -156,7 +159,9 @@ func (n *node) kill() {
 // shut ends a wire; the other end learns of it.
 func (c *cluster) shut(w *wire, by *node) {
 	w.open = false
-	other, id, run := w.b, w.ib, w.rb
+	other := w.b
+	id := w.ib
+	run := w.rb
 	if by == w.b {
 		other, id, run = w.a, w.ia, w.ra
 	}
@@ -328,7 +333,10 @@ func (c *cluster) send(n *node, e engine.Send) {
 		if !w.open {
 			continue
 		}
-		to, id, run, dir := w.b, w.ib, w.rb, 0
+		to := w.b
+		id := w.ib
+		run := w.rb
+		dir := 0
 		switch {
 		case w.a == n && w.ia == e.Link:
 		case w.b == n && w.ib == e.Link:

@@ -35,7 +35,8 @@ func (in *Instance) CryptByCertificate(id SessionID, certificate int, text []byt
 	if d == nil {
 		return nil, nil
 	}
-	k, i := d.keys(), certificate-firstDatabaseCertificate
+	k := d.keys()
+	i := certificate - firstDatabaseCertificate
 	if i < 0 || i >= len(k.Certificates) {
 		return nil, nil
 	}

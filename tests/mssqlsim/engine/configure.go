@@ -23,7 +23,8 @@ func (g *group) propose(change func(*Configuration), w *wait) *proposal {
 }
 
 func (g *group) proposeConfig(cfg *Configuration, sequence int64, w *wait) *proposal {
-	cfg.Sequence, cfg.Primary = sequence, g.st.Replica
+	cfg.Sequence = sequence
+	cfg.Primary = g.st.Replica
 	p := &proposal{config: cfg}
 	if w != nil {
 		p.waits = append(p.waits, w)

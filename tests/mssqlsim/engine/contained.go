@@ -112,7 +112,8 @@ func (in *Instance) systemDatabases(c *Configuration) []*database {
 	if !c.Contained {
 		return nil
 	}
-	master, msdb := in.databaseByName(c.Name+masterSuffix), in.databaseByName(c.Name+msdbSuffix)
+	master := in.databaseByName(c.Name + masterSuffix)
+	msdb := in.databaseByName(c.Name + msdbSuffix)
 	switch {
 	case master == nil:
 		st := &ServerState{NextPrincipal: in.srv.NextPrincipal, MachineKey: in.cfg.MachineKey}

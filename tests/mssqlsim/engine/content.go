@@ -221,7 +221,8 @@ func (c *content) table(id ObjectID) *tableData {
 
 // apply redoes one record.
 func (c *content) apply(r *LogRecord) {
-	c.bytes, c.rewritten = c.bytes+cmp.Or(r.Modifies, int64(r.Bytes)), c.rewritten+r.Modifies
+	c.bytes = c.bytes + cmp.Or(r.Modifies, int64(r.Bytes))
+	c.rewritten = c.rewritten + r.Modifies
 	for i := range r.Changes {
 		c.change(&r.Changes[i])
 	}
@@ -258,7 +259,8 @@ func (c *content) change(ch *Change) {
 	case OpAlterTable: // the rows follow as inserts, in their new shape
 		if i, t := c.find(ch.Table.ID); t != nil {
 			n := newTableData(ch.Table)
-			n.nextRow, n.identity = t.nextRow, t.identity
+			n.nextRow = t.nextRow
+			n.identity = t.identity
 			c.tables[i] = n
 		}
 	case OpDropTable:

@@ -126,10 +126,13 @@ func (in *Instance) FileStats(now time.Time, id SessionID) ([]FileStatsRow, erro
 		data := FileStatsRow{DatabaseID: s.idOf(d), FileID: 1, Reads: 1, ReadBytes: pageBytes, ReadStall: ioTime, Size: d.firstFileBytes()}
 		log := data
 		log.FileID, log.Size = 2, in.logBytes(d)
-		log.Writes, log.WrittenBytes, log.WriteStall = d.load.writes, d.load.writtenBytes, d.load.writeStall
+		log.Writes = d.load.writes
+		log.WrittenBytes = d.load.writtenBytes
+		log.WriteStall = d.load.writeStall
 		rows = append(rows, data, log)
 		for i, f := range d.state.MoreFiles {
-			data.FileID, data.Size = 3+i, f.Size
+			data.FileID = 3 + i
+			data.Size = f.Size
 			rows = append(rows, data)
 		}
 	}

@@ -84,7 +84,8 @@ func (in *Instance) CreateAvailabilityGroup(now time.Time, id SessionID, c Creat
 			return 0, err
 		}
 	}
-	local.Joined, local.Voter = true, true
+	local.Joined = true
+	local.Voter = true
 	var dbs []*database
 	for _, n := range c.Databases {
 		d, err := in.joinable(s, n)
@@ -169,7 +170,8 @@ func (in *Instance) applyOptions(cfg *Configuration, o GroupOptions) error {
 
 // checkRequired is 35248: the commit quorum exceeds the synchronous secondaries.
 func (in *Instance) checkRequired(cfg *Configuration, n int) error {
-	sync, witness := 0, false
+	sync := 0
+	witness := false
 	for i := range cfg.Replicas {
 		switch cfg.Replicas[i].Availability {
 		case SynchronousCommit:
@@ -193,7 +195,9 @@ func (in *Instance) witnessRule(cfg *Configuration) error {
 
 // checkLimits are the numbers of replicas (FG 1.2, 8).
 func (in *Instance) checkLimits(cfg *Configuration) error {
-	data, sync, witness := 0, 0, 0
+	data := 0
+	sync := 0
+	witness := 0
 	for i := range cfg.Replicas {
 		switch cfg.Replicas[i].Availability {
 		case ConfigurationOnly:
@@ -356,7 +360,11 @@ func (g *group) enlist(dbs []*database, w *wait) {
 	for _, d := range dbs {
 		gd := GroupDatabase{ID: in.rnd.guid(), Name: d.state.Name}
 		add = append(add, gd)
-		in.setState(d, func(st *DatabaseState) { st.Group, st.GroupDB, st.Joined = g.id(), gd.ID, true })
+		in.setState(d, func(st *DatabaseState) {
+			st.Group = g.id()
+			st.GroupDB = gd.ID
+			st.Joined = true
+		})
 	}
 	g.propose(func(c *Configuration) {
 		c.Databases = append(c.Databases, add...)
@@ -560,7 +568,9 @@ func (in *Instance) ModifyReplica(now time.Time, id SessionID, name string, spec
 		if spec.Availability == nil || *spec.Availability != AsynchronousCommit {
 			n.SyncDBs = to.SyncDBs
 		}
-		n.JoinedDBs, n.Joined, n.Voter = to.JoinedDBs, to.Joined, to.Voter
+		n.JoinedDBs = to.JoinedDBs
+		n.Joined = to.Joined
+		n.Voter = to.Voter
 		*to = n
 	})
 	if n.EndpointURL != url {
@@ -727,7 +737,10 @@ func (in *Instance) GrantCreateAnyDatabase(now time.Time, id SessionID, name str
 	if g.local().Availability == ConfigurationOnly {
 		return msg(47111, 16, 1, "Configuration-only replicas of availability group '%s' cannot be granted the permission to create databases.", name)
 	}
-	g.put(func(st *GroupState) { st.CreateAny, st.Grantor = grant, s.login })
+	g.put(func(st *GroupState) {
+		st.CreateAny = grant
+		st.Grantor = s.login
+	})
 	for _, m := range g.members {
 		m.granted = false
 	}

@@ -360,7 +360,8 @@ func (in *Instance) AlterTable(now time.Time, id SessionID, db DatabaseID, t Tab
 	p.replay(Change{Op: OpAlterTable, Table: &t})
 	for _, r := range rows {
 		if err := p.overlay(t.ID).conflict(0, r.row); err != nil {
-			p.changes, p.tables[t.ID] = p.changes[:mark], before
+			p.changes = p.changes[:mark]
+			p.tables[t.ID] = before
 			return err
 		}
 		c := Change{Op: OpInsert, Object: t.ID, Row: r.id, Values: r.row}

@@ -132,7 +132,8 @@ func TestWritersQueueAndACycleHasAVictim(t *testing.T) {
 func TestIdentityContinuesOnTheNewPrimary(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
-	a, b := c.add("a"), c.add("b")
+	a := c.add("a")
+	b := c.add("b")
 	c.group(external(), a, b)
 	s := a.sa()
 	s.createDatabase("db")
@@ -262,7 +263,8 @@ func FuzzDecodePVK(f *testing.F) {
 func TestASharedCertificateTravelsAsBytes(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
-	a, b := c.add("a"), c.add("b")
+	a := c.add("a")
+	b := c.add("b")
 	var der, pvk []byte
 	a.sa().exec(func(in *engine.Instance, now time.Time, id engine.SessionID) error {
 		if err := in.CreateCertificate(now, id, engine.CertificateSpec{Name: "c", Subject: "CN=c"}); number(err) != 15581 {

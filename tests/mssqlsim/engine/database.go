@@ -152,7 +152,8 @@ func (in *Instance) appendRecord(d *database, changes []Change) *LogRecord {
 func (in *Instance) harden(d *database, rs ...*LogRecord) {
 	d.log = append(d.log, rs...)
 	last := rs[len(rs)-1]
-	d.end, d.endTime = last.LSN, last.Time
+	d.end = last.LSN
+	d.endTime = last.Time
 	d.next = nextLSN(last.LSN, last.Bytes)
 	d.note(rs)
 	in.countWrite(d, rs)
@@ -166,7 +167,8 @@ func (d *database) redo(l LSN) {
 	}
 	for _, r := range d.log[d.log.after(d.applied):d.log.after(l)] {
 		d.content.apply(r)
-		d.applied, d.appliedTime = r.LSN, r.Time
+		d.applied = r.LSN
+		d.appliedTime = r.Time
 	}
 }
 
@@ -189,13 +191,17 @@ func (in *Instance) revert(d *database, l LSN) bool {
 
 // recount derives end and next from image and log.
 func (d *database) recount() {
-	d.end, d.next = d.image.LSN, d.image.LSN
+	d.end = d.image.LSN
+	d.next = d.image.LSN
 	d.next = nextLSN(d.end, 1)
-	d.open, d.declared, d.forking = 0, 0, nil
+	d.open = 0
+	d.declared = 0
+	d.forking = nil
 	d.note(d.log)
 	if n := len(d.log); n > 0 {
 		r := d.log[n-1]
-		d.end, d.endTime = r.LSN, r.Time
+		d.end = r.LSN
+		d.endTime = r.Time
 		d.next = nextLSN(r.LSN, r.Bytes)
 	}
 }
@@ -266,14 +272,17 @@ func (in *Instance) checkpoint(d *database, force bool) {
 func newContent(owner []byte, now time.Time) *content {
 	c := &content{nextObject: 901578250, nextPrincipal: 5}
 	for i, n := range []string{"public", "dbo", "guest", "INFORMATION_SCHEMA", "sys"} {
-		typ, desc := "S", "SQL_USER"
+		typ := "S"
+		desc := "SQL_USER"
 		if i == 0 {
-			typ, desc = "R", "DATABASE_ROLE"
+			typ = "R"
+			desc = "DATABASE_ROLE"
 		}
 		p := &Principal{PrincipalRow: PrincipalRow{ID: PrincipalID(i), Name: n, Type: typ, TypeDesc: desc,
 			CreateDate: now, ModifyDate: now, OwnerID: 1}}
 		if n == "dbo" {
-			p.SID, p.DefaultSchema = owner, "dbo"
+			p.SID = owner
+			p.DefaultSchema = "dbo"
 		}
 		c.principals = append(c.principals, p)
 	}
@@ -339,7 +348,8 @@ func (in *Instance) CreateDatabase(now time.Time, s SessionID, c CreateDatabaseS
 		}
 	}
 	if in.cfg.Edition == editionExpress {
-		st.Recovery, st.AutoClose = RecoverySimple, true
+		st.Recovery = RecoverySimple
+		st.AutoClose = true
 	}
 	ct := newContent(st.Owner, in.wall())
 	ct.forks = []Fork{{ID: in.rnd.guid(), Start: firstLSN, Forced: true}}
@@ -419,7 +429,8 @@ func (in *Instance) AlterDatabase(now time.Time, s SessionID, name string, o Dat
 	in.setState(d, func(st *DatabaseState) {
 		if o.Recovery != nil {
 			if st.Recovery == RecoverySimple && *o.Recovery != RecoverySimple || *o.Recovery == RecoverySimple {
-				st.FullBackup, st.LogBackup = 0, 0
+				st.FullBackup = 0
+				st.LogBackup = 0
 			}
 			st.Recovery = *o.Recovery
 			st.Bulk = st.Bulk && st.Recovery != RecoverySimple || st.Recovery == RecoveryBulkLogged
@@ -435,9 +446,11 @@ func (in *Instance) AlterDatabase(now time.Time, s SessionID, name string, o Dat
 		switch {
 		case o.File == "":
 		case equalName(o.File, st.LogName):
-			st.LogSize, st.LogPath = cmp.Or(o.FileSize, st.LogSize), cmp.Or(o.FilePath, st.LogPath)
+			st.LogSize = cmp.Or(o.FileSize, st.LogSize)
+			st.LogPath = cmp.Or(o.FilePath, st.LogPath)
 		default:
-			st.DataSize, st.DataPath = cmp.Or(o.FileSize, st.DataSize), cmp.Or(o.FilePath, st.DataPath)
+			st.DataSize = cmp.Or(o.FileSize, st.DataSize)
+			st.DataPath = cmp.Or(o.FilePath, st.DataPath)
 		}
 		if o.State != nil {
 			st.Offline = *o.State == dbOffline
@@ -445,7 +458,8 @@ func (in *Instance) AlterDatabase(now time.Time, s SessionID, name string, o Dat
 		}
 	})
 	if o.State != nil && *o.State == dbOnline {
-		d.suspect, d.pending = false, false
+		d.suspect = false
+		d.pending = false
 	}
 	return 0, nil
 }
@@ -471,7 +485,8 @@ func (in *Instance) mayTrust(s *session, d *database, o DatabaseOptions) error {
 func (in *Instance) SetDatabaseOwner(now time.Time, id SessionID, name, login string) error {
 	in.begin(now)
 	s := in.session(id)
-	d, l := in.databaseByName(name), in.server(s).login(login)
+	d := in.databaseByName(name)
+	l := in.server(s).login(login)
 	switch {
 	case d == nil || !in.mayAlter(s, d):
 		return cannot("find", "database", name)

@@ -15,7 +15,10 @@ func TestCreateAvailabilityGroupRefuses(t *testing.T) {
 	old := c.add("old", func(c *engine.Config) { c.Major = 14 })
 	off := c.add("off", func(c *engine.Config) { c.HADR = false })
 	standard := c.add("standard", func(c *engine.Config) { c.Edition = "Standard Edition (64-bit)" })
-	b, w, d, e := &node{name: "b"}, &node{name: "w"}, &node{name: "d"}, &node{name: "e"}
+	b := &node{name: "b"}
+	w := &node{name: "w"}
+	d := &node{name: "d"}
+	e := &node{name: "e"}
 	sync := engine.SynchronousCommit
 	good := func(n *node) engine.ReplicaSpec { return spec(n, sync) }
 	with := func(n *node, f func(*engine.ReplicaSpec)) engine.ReplicaSpec {
@@ -147,7 +150,8 @@ func TestAlterAvailabilityGroupRefuses(t *testing.T) {
 func TestJoinWithTheWrongClusterType(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
-	a, b := c.add("a"), c.add("b")
+	a := c.add("a")
+	b := c.add("b")
 	c.endpoints(a, b)
 	a.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 		return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{Name: "ag", Options: external(),
@@ -237,7 +241,8 @@ func TestRemoveDatabaseKeepsThePrimarysCopy(t *testing.T) {
 func TestAnAsynchronousReplicaIsNeverWaitedFor(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
-	a, b := c.add("a"), c.add("b")
+	a := c.add("a")
+	b := c.add("b")
 	nodes := []*node{a, b}
 	c.groupOf(external(), nodes, []engine.ReplicaSpec{spec(a, engine.SynchronousCommit), spec(b, engine.AsynchronousCommit)})
 	c.addDatabase(a)

@@ -42,7 +42,8 @@ func (d *Disk) Clone() *Disk {
 // LogReaches tells whether the log on this volume still goes back to the point up to which a copy
 // of the database on another volume agrees with it, and that copy's own log as well: else it cannot go on from there, 1412.
 func (d *Disk) LogReaches(database string, other *Disk) bool {
-	mine, theirs := d.named(database), other.named(database)
+	mine := d.named(database)
+	theirs := other.named(database)
 	if mine == nil || theirs == nil {
 		return false
 	}

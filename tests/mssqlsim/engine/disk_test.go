@@ -10,7 +10,9 @@ import (
 // where their branches part.
 func TestWhetherTheLogOfAPrimaryReachesBackToACopy(t *testing.T) {
 	t.Parallel()
-	first, second, third := engine.Fork{ID: engine.GUID{1}}, engine.Fork{ID: engine.GUID{2}, Start: 31, Before: 30}, engine.Fork{ID: engine.GUID{3}, Start: 26, Before: 25}
+	first := engine.Fork{ID: engine.GUID{1}}
+	second := engine.Fork{ID: engine.GUID{2}, Start: 31, Before: 30}
+	third := engine.Fork{ID: engine.GUID{3}, Start: 26, Before: 25}
 	volume := func(image engine.LSN, end engine.LSN, forks ...engine.Fork) *engine.Disk {
 		return &engine.Disk{Databases: []*engine.DiskDatabase{{State: &engine.DatabaseState{ID: 5, Name: "db"},
 			Image: &engine.Image{LSN: image, Forks: forks}, Log: []*engine.LogRecord{{LSN: end}}}}}

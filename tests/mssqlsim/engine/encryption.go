@@ -83,7 +83,8 @@ func (in *Instance) ChangeEncryptionKey(now time.Time, id SessionID, spec Encryp
 		case spec.Verb != "CREATE" && d.secondaryLacksScan(k.Scan):
 			return keyInUseOnSecondary()
 		case spec.Verb == "DROP":
-			k.Encryptor, k.Algorithm = nil, ""
+			k.Encryptor = nil
+			k.Algorithm = ""
 		}
 		if spec.Algorithm != "" {
 			k.Algorithm = spec.Algorithm
@@ -98,7 +99,8 @@ func (in *Instance) ChangeEncryptionKey(now time.Time, id SessionID, spec Encryp
 		case c.KeyType != "MK":
 			return msg(33101, 16, 1, "Cannot use certificate '%s', because its private key is not present or it is not protected by the database master key.", c.Name)
 		}
-		if k.Encryptor = c.Thumbprint; spec.Verb == "ALTER" {
+		k.Encryptor = c.Thumbprint
+		if spec.Verb == "ALTER" {
 			return in.alterEncryptionKey(d, k)
 		}
 		return nil
@@ -108,7 +110,8 @@ func (in *Instance) ChangeEncryptionKey(now time.Time, id SessionID, spec Encryp
 // SetEncryption is ALTER DATABASE … SET ENCRYPTION with ON, OFF, SUSPEND or RESUME.
 func (in *Instance) SetEncryption(now time.Time, id SessionID, name, verb string) error {
 	in.begin(now)
-	s, d := in.session(id), in.databaseByName(name)
+	s := in.session(id)
+	d := in.databaseByName(name)
 	if d == nil {
 		return msg(5011, 14, 5, "User does not have permission to alter database '%s', the database does not exist, or the database is not in a state that allows access checks.", name)
 	}
@@ -220,7 +223,8 @@ func (in *Instance) ChangeMasterKey(now time.Time, id SessionID, verb, password 
 			k.Password, k.ServiceKey, k.KeyCreated, k.KeyModified = passwordDigest(password), in.serviceKey(d), in.wall(), in.wall()
 			return weakPassword(password)
 		case verb == "DROP" && k.Password != nil:
-			k.Password, k.ServiceKey = nil, ""
+			k.Password = nil
+			k.ServiceKey = ""
 			return nil
 		}
 		err := in.openMasterKey(s, d, k)
@@ -284,7 +288,8 @@ func (in *Instance) ControlMasterKeyPassword(now time.Time, id SessionID, databa
 		return msg(15595, 16, 1, "The password cannot be dropped because it is not provisioned for the database '%s'", database)
 	}
 	in.changeServer(func(st *ServerState) {
-		if st.Credentials = slices.Clone(st.Credentials); !add {
+		st.Credentials = slices.Clone(st.Credentials)
+		if !add {
 			st.Credentials = slices.Delete(st.Credentials, i, i+1)
 			return
 		}
@@ -304,7 +309,8 @@ func (in *Instance) ProtectPrivateKey(now time.Time, id SessionID, name string, 
 		return cannotFind("certificate", name)
 	}
 	n := *c
-	if n.KeyType = "MK"; byPassword {
+	n.KeyType = "MK"
+	if byPassword {
 		n.KeyType = "PW"
 	}
 	in.changeServer(func(st *ServerState) {

@@ -56,7 +56,8 @@ func (in *Instance) switchTDE(d *database, k *DatabaseKeys, verb string) error {
 		k.Scan.Left = left
 		return nil
 	case verb == "RESUME":
-		k.Scan.Ends, k.Scan.Left = now.Add(left), 0
+		k.Scan.Ends = now.Add(left)
+		k.Scan.Left = 0
 		return nil
 	case verb == "ON" && k.On:
 		return msg(33107, 16, 1, "Cannot enable database encryption because it is already enabled.")
@@ -67,7 +68,8 @@ func (in *Instance) switchTDE(d *database, k *DatabaseKeys, verb string) error {
 		return err
 	}
 	takes := in.cfg.Timings.EncryptionScan
-	k.On, k.Scan = verb == "ON", EncryptionScan{Ends: now.Add(takes), Takes: takes, After: d.end}
+	k.On = verb == "ON"
+	k.Scan = EncryptionScan{Ends: now.Add(takes), Takes: takes, After: d.end}
 	return nil
 }
 
@@ -85,11 +87,14 @@ func (in *Instance) encryptionProgress(k DatabaseKeys) EncryptionProgress {
 	}
 	switch {
 	case left > 0 && k.On:
-		p.State, p.ScanState = 2, 1
+		p.State = 2
+		p.ScanState = 1
 	case left > 0:
-		p.State, p.ScanState = 5, 1
+		p.State = 5
+		p.ScanState = 1
 	case k.On:
-		p.State, p.ScanState = 3, 4
+		p.State = 3
+		p.ScanState = 4
 	}
 	if left > 0 {
 		p.Percent = max(100-100*float64(left)/float64(k.Scan.Takes), 0)

@@ -60,7 +60,8 @@ func (in *Instance) Failover(now time.Time, id SessionID, name string, force boo
 			}
 		})
 		begin = in.after(left, func() { in.complete(w, g.failover(force)) })
-		g.awaited, g.awaitedBy = task{began: in.now, timer: begin}, w
+		g.awaited = task{began: in.now, timer: begin}
+		g.awaitedBy = w
 		return w.id, nil
 	}
 	return 0, g.failover(force)
@@ -117,12 +118,14 @@ func (g *group) failoverReady() bool {
 func (g *group) beginFailover(force bool) {
 	in := g.in
 	from := g.stateName()
-	up, attached := g.upstream, g.attached
+	up := g.upstream
+	attached := g.attached
 	g.stopRole()
 	for _, m := range g.members {
 		m.stopSeeding(5)
 	}
-	g.failingOver, g.forced = true, force
+	g.failingOver = true
+	g.forced = force
 	g.cutOff()
 	g.setRole(RoleResolving, from, "RESOLVING_PENDING_FAILOVER")
 	if !force && attached && up.link != nil {
@@ -192,7 +195,10 @@ func (in *Instance) Offline(now time.Time, id SessionID, name string) (WaitID, e
 		}
 	}
 	g.resolve(g.stateName())
-	g.leaseEnd, g.leaseExpired, g.leaseOver, g.offlined = time.Time{}, false, false, true
+	g.leaseEnd = time.Time{}
+	g.leaseExpired = false
+	g.leaseOver = false
+	g.offlined = true
 	if was == RolePrimary && in.cfg.Readings.OfflineWrites {
 		for _, m := range g.members {
 			if m.db != nil && m.db.content != nil {

@@ -51,10 +51,12 @@ func TestCrashPointsLeaveAGroupThatRecovers(t *testing.T) {
 				t.Fatal(err)
 			}
 			a.sa().mustInsert("db", 1)
-			victim, heir := b, d
+			victim := b
+			heir := d
 			switch at {
 			case "commit", "propose":
-				victim, heir = a, b
+				victim = a
+				heir = b
 			}
 			victim.fault("crash", map[string]string{"at": at})
 			switch at {
@@ -184,7 +186,8 @@ func TestSeedingFailuresEndInTheHistory(t *testing.T) {
 		t.Run(fmt.Sprint(code), func(t *testing.T) {
 			t.Parallel()
 			c := newCluster(t)
-			a, b := c.add("a"), c.add("b")
+			a := c.add("a")
+			b := c.add("b")
 			c.group(external(), a, b)
 			a.fault("seedfail", map[string]string{"code": fmt.Sprint(code)})
 			s := a.sa()
@@ -225,7 +228,8 @@ func TestSeedingFailuresEndInTheHistory(t *testing.T) {
 func TestRestoreAndManualSeeding(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
-	a, b := c.add("a"), c.add("b")
+	a := c.add("a")
+	b := c.add("b")
 	c.endpoints(a, b)
 	manual := spec(b, engine.SynchronousCommit)
 	manual.SeedingAutomatic = ptr(false)

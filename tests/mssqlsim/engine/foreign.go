@@ -39,10 +39,12 @@ const oldestCompatibility = 100
 
 func (f *Foreign) describe(set *BackupSetRow, content []byte) {
 	if f != nil {
-		if set.Containers = f.Containers; f.TDE != nil {
+		set.Containers = f.Containers
+		if f.TDE != nil {
 			set.TDE = f.TDE
 		}
-		set.Bytes, set.CompressedBytes = int64(len(content)), int64(len(content))
+		set.Bytes = int64(len(content))
+		set.CompressedBytes = int64(len(content))
 	}
 }
 
@@ -99,11 +101,13 @@ func Inflate(w io.WriterAt, content []byte, filler io.Reader, n int64) error {
 			b = appendFrame(b, frameEnd, nil)
 		}
 		if i == len(m.Sets)-1 {
-			set.Header.Bytes, set.Header.CompressedBytes = set.Header.Bytes+n, set.Header.CompressedBytes+n
+			set.Header.Bytes = set.Header.Bytes + n
+			set.Header.CompressedBytes = set.Header.CompressedBytes + n
 		}
 		b = appendFrame(appendJSON(b, frameSet, set.Header), frameBody, set.body)
 	}
-	sum, out := crc32.NewIEEE(), io.NewOffsetWriter(w, int64(len(b)+frameHead))
+	sum := crc32.NewIEEE()
+	out := io.NewOffsetWriter(w, int64(len(b)+frameHead))
 	if _, err := io.CopyBuffer(io.MultiWriter(out, sum), io.LimitReader(filler, n), make([]byte, 1<<20)); err != nil {
 		return err
 	}

@@ -210,7 +210,8 @@ func (g *group) rewire() {
 		peers = append(peers, p)
 	}
 	same := slices.Equal(g.peers, peers) && slices.EqualFunc(g.wired, cfg.Databases, func(id GUID, d GroupDatabase) bool { return id == d.ID })
-	if g.peers = peers; same {
+	g.peers = peers
+	if same {
 		return
 	}
 	var members []*member
@@ -220,7 +221,8 @@ func (g *group) rewire() {
 			m = &member{group: g, id: d.ID, name: d.Name}
 			for _, db := range g.in.dbs {
 				if db.state.GroupDB == d.ID && db.state.Joined {
-					m.db, db.member = db, m
+					m.db = db
+					db.member = m
 				}
 			}
 		}
@@ -297,7 +299,8 @@ func (g *group) put(change func(*GroupState)) {
 // setRole changes the local role and tells the world.
 func (g *group) setRole(r Role, from, to string) {
 	old := g.role
-	g.role, g.roleSince = r, g.in.now
+	g.role = r
+	g.roleSince = g.in.now
 	g.offlined = false
 	g.in.log(19406, "Server", "The state of the local availability replica in availability group '%s' has changed from '%s' to '%s'.  The state changed because the local replica changed its role. For more information, see the SQL Server error log, cluster manager logs, or the AlwaysOn_health session.", g.st.Config.Name, from, to)
 	if old != r {
@@ -419,7 +422,9 @@ func (g *group) peerStatus(l *link, st GroupStatus) {
 		}
 		return
 	}
-	p.status, p.statusAt, p.known = st, g.in.now, true
+	p.status = st
+	p.statusAt = g.in.now
+	p.known = true
 	if p.attached && st.Role == RoleResolving {
 		g.followerLost(p)
 	}

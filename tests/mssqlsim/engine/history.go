@@ -79,7 +79,8 @@ func (h *History) forget(before time.Time) {
 	for i := range h.Backups {
 		b := &h.Backups[i]
 		n := min(b.setsBefore(before), b.Followers)
-		b.Finish, b.Followers = b.Finish.Add(time.Duration(n)*b.Every), b.Followers-n
+		b.Finish = b.Finish.Add(time.Duration(n) * b.Every)
+		b.Followers = b.Followers - n
 	}
 	h.Backups = slices.DeleteFunc(h.Backups, func(b BackupSetRow) bool { return b.Finish.Before(before) })
 	h.Restores = slices.DeleteFunc(h.Restores, func(r RestoreRow) bool { return r.Date.Before(before) })
@@ -112,7 +113,8 @@ func (in *Instance) HistoryDelay(before time.Time) time.Duration {
 }
 
 func (in *Instance) addBackup(set BackupSetRow) int {
-	set.ID, set.MediaID = in.srv.NextBackup, in.srv.NextBackup
+	set.ID = in.srv.NextBackup
+	set.MediaID = in.srv.NextBackup
 	if set.Position > 1 {
 		if i := slices.IndexFunc(in.history.Backups, func(b BackupSetRow) bool { return b.MediaGUID == set.MediaGUID }); i >= 0 {
 			set.MediaID = in.history.Backups[i].MediaID

@@ -18,7 +18,8 @@ type identity struct {
 // become puts the present identity aside.
 func (s *session) become(p *Principal, fixed bool) {
 	s.before = append(s.before, identity{login: s.login, principal: s.principal, db: s.db, fixed: fixed, confined: s.confined, user: s.user})
-	s.login, s.principal = p.ID, p
+	s.login = p.ID
+	s.principal = p
 }
 
 // original is the login that has connected.
@@ -89,7 +90,10 @@ func (in *Instance) Revert(now time.Time, id SessionID) error {
 func (s *session) revert() {
 	b := s.before[len(s.before)-1]
 	s.before = s.before[:len(s.before)-1]
-	s.login, s.principal, s.confined, s.user = b.login, b.principal, b.confined, b.user
+	s.login = b.login
+	s.principal = b.principal
+	s.confined = b.confined
+	s.user = b.user
 }
 
 // ExecuteModuleAs begins a module with EXECUTE AS: user "" is the owner, which is dbo. It fails where the owner is
@@ -144,7 +148,8 @@ func (in *Instance) actAs(s *session, v view, user string, fixed bool) error {
 		return notImpersonated(user)
 	}
 	s.become(l, fixed)
-	s.confined, s.user = v.db.state.ID, u.ID
+	s.confined = v.db.state.ID
+	s.user = u.ID
 	if v.db.state.Trustworthy && !withoutLogin {
 		s.confined = 0
 	}
@@ -154,7 +159,8 @@ func (in *Instance) actAs(s *session, v view, user string, fixed bool) error {
 // Chained tells whether a module of one database reaches an object of another without rights of its own: both have
 // DB_CHAINING on and one owner.
 func (in *Instance) Chained(from, to DatabaseID) bool {
-	a, b := in.database(from), in.database(to)
+	a := in.database(from)
+	b := in.database(to)
 	return from == to || a != nil && b != nil && a.state.Chaining && b.state.Chaining && slices.Equal(a.state.Owner, b.state.Owner)
 }
 

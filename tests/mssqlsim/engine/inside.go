@@ -21,7 +21,8 @@ func (g *group) inner() *ServerState {
 		d.redo(d.acknowledged())
 		return d.content.server
 	}
-	master, msdb := read(masterSuffix), read(msdbSuffix)
+	master := read(masterSuffix)
+	msdb := read(msdbSuffix)
 	if c := &g.state; c.both == nil || c.master != master || c.msdb != msdb {
 		*c = innerState{master: master, msdb: msdb, both: joined(master, msdb)}
 		for _, s := range g.in.sessions {
@@ -69,7 +70,8 @@ func (in *Instance) committed(s *session) *ServerState { return in.stateOf(s.ins
 
 // record runs a change on the group's state, and gives put the log record of each database that it has changed.
 func (g *group) record(change func(*ServerState), put func(*database, Change)) error {
-	master, msdb := g.own(masterSuffix), g.own(msdbSuffix)
+	master := g.own(masterSuffix)
+	msdb := g.own(msdbSuffix)
 	if master == nil || msdb == nil {
 		return notInRole(g.st.Config.Name + msdbSuffix)
 	}

@@ -128,7 +128,8 @@ func Open(cfg Config, disk *Disk, now time.Time) *Instance {
 				st.Agent = newAgent()
 			}
 			if st.PendingName != "" {
-				st.ServerName, st.PendingName = st.PendingName, ""
+				st.ServerName = st.PendingName
+				st.PendingName = ""
 			}
 			if cfg.ResetSA {
 				in.resetSA(st)
@@ -172,7 +173,10 @@ func (in *Instance) initialise() {
 	st.Principals = append(st.Principals, &Principal{PrincipalRow: public})
 	for i, r := range fixedServerRoles(in.cfg.Major) {
 		row := public
-		row.ID, row.Name, row.SID, row.IsFixedRole = sysadminRole+PrincipalID(i), r.name, []byte{3, byte(i)}, true
+		row.ID = sysadminRole + PrincipalID(i)
+		row.Name = r.name
+		row.SID = []byte{3, byte(i)}
+		row.IsFixedRole = true
 		st.Principals = append(st.Principals, &Principal{PrincipalRow: row})
 	}
 	st.Permissions = []*Permission{{Class: ClassServer, Name: "CONNECT SQL", Grantee: 1, Grantor: 1}, {Class: ClassServer, Name: "VIEW ANY DATABASE", Grantee: publicRole, Grantor: 1}}
@@ -186,7 +190,8 @@ func (in *Instance) initialise() {
 		if n == "model" {
 			d.Recovery = RecoveryFull
 		}
-		d.Trustworthy, d.Chaining = n == "msdb", n != "model"
+		d.Trustworthy = n == "msdb"
+		d.Chaining = n != "model"
 		c := newContent(sa.SID, in.started)
 		c.forks = []Fork{{ID: in.rnd.guid(), Start: firstLSN, Forced: true}}
 		in.install(d, c.image(firstLSN))
@@ -223,7 +228,8 @@ func (in *Instance) load(disk *Disk) {
 	if t := in.database(TempDBID); t != nil { // tempdb starts empty
 		c := newContent(t.state.Owner, in.started)
 		c.forks = t.image.Forks
-		t.image, t.log = c.image(t.end), nil
+		t.image = c.image(t.end)
+		t.log = nil
 		t.content = contentOf(t.image)
 		t.applied = t.image.LSN
 		t.recount()
@@ -234,7 +240,8 @@ func (in *Instance) load(disk *Disk) {
 // TakeEffects returns the effects since the last call, in order.
 func (in *Instance) TakeEffects() []Effect {
 	e := in.effects
-	if in.effects = nil; len(e) > 0 {
+	in.effects = nil
+	if len(e) > 0 {
 		in.account()
 	}
 	return e

@@ -129,7 +129,8 @@ func (in *Instance) joinRequested(l *link, r JoinRequest) {
 	case given != g.st.Config.ClusterType:
 		reply.Err = msg(47100, 16, 1, "The cluster type of availability group '%s' doesn't match its primary configuration. Verify that the specified availability group cluster type is correct, then retry the operation.", r.Group)
 	default:
-		reply.Config, reply.Committed = g.st.Config, g.committed.Sequence
+		reply.Config = g.st.Config
+		reply.Committed = g.committed.Sequence
 	}
 	in.send(l, reply)
 }
@@ -162,7 +163,9 @@ func (in *Instance) joinReplied(l *link, r JoinReply) {
 		for _, p := range g.peers {
 			if p.link != nil {
 				if ps, ok := p.link.status(g.id()); ok {
-					p.status, p.statusAt, p.known = ps, in.now, true
+					p.status = ps
+					p.statusAt = in.now
+					p.known = true
 				}
 			}
 		}

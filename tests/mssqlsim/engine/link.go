@@ -140,7 +140,9 @@ func (in *Instance) LinkUp(now time.Time, id LinkID, peer []byte) {
 		in.linkFailed(l, int(why.Number), why.Message)
 		return
 	}
-	l.up, l.since, l.received = true, in.now, in.now
+	l.up = true
+	l.since = in.now
+	l.received = in.now
 	in.send(l, in.hello())
 	in.watch(l)
 }
@@ -187,10 +189,13 @@ func (in *Instance) refusePeer(der []byte) *Error {
 		if p.ID == 1 || in.memberOf(p.ID, sysadminRole) || p.ID == e.Owner && c.Owner != 1 {
 			return nil
 		}
-		granted, denied := false, false // each by a grantor of its own; DENY wins
+		// each by a grantor of its own; DENY wins
+		granted := false
+		denied := false
 		for _, x := range in.srv.Permissions {
 			if x.Class == ClassEndpoint && x.Object == foldName(e.Name) && (x.Name == "CONNECT" || x.Name == "CONTROL") && in.srv.appliesTo(x, p.ID) {
-				granted, denied = granted || x.Verb == Grant, denied || x.Verb == Deny
+				granted = granted || x.Verb == Grant
+				denied = denied || x.Verb == Deny
 			}
 		}
 		if granted && !denied {
@@ -415,7 +420,9 @@ func (in *Instance) introduced(l *link, h Hello) {
 		}
 		in.closeLink(old, 10054, "replaced by a new connection")
 	}
-	l.server, l.groups, l.restarts = h.Server, slices.Clone(h.Groups), h.Restarts
+	l.server = h.Server
+	l.groups = slices.Clone(h.Groups)
+	l.restarts = h.Restarts
 	if in.stale(l) {
 		l.groups = nil
 	}

@@ -33,7 +33,8 @@ type stream struct {
 // ends the one before. A load waits while commits would, and ends with the role or the process.
 func (in *Instance) Load(now time.Time, id SessionID, l LoadSpec) error {
 	in.begin(now)
-	s, d := in.session(id), in.databaseByName(l.Database)
+	s := in.session(id)
+	d := in.databaseByName(l.Database)
 	switch {
 	case !in.isSysadmin(s):
 		return msg(229, 14, 5, "The EXECUTE permission was denied on the object 'load', database 'mssqlsim', schema 'dbo'.")
@@ -119,9 +120,11 @@ func (d *database) note(records []*LogRecord) {
 	for _, r := range records {
 		switch {
 		case r.Declared:
-			d.open, d.declared = r.Open, r.LSN
+			d.open = r.Open
+			d.declared = r.LSN
 		case slices.ContainsFunc(r.Changes, func(c Change) bool { return c.Op == OpFork }):
-			d.open, d.forking = 0, append(d.forking, r)
+			d.open = 0
+			d.forking = append(d.forking, r)
 		}
 	}
 }

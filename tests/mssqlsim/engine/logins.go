@@ -68,7 +68,10 @@ func (in *Instance) CreateLogin(now time.Time, id SessionID, l LoginSpec) error 
 		if c == nil {
 			return cannotFind("certificate", *l.Certificate)
 		}
-		p.Type, p.TypeDesc, p.Certificate, p.CertificateName = "C", "CERTIFICATE_MAPPED_LOGIN", c.ID, c.Name
+		p.Type = "C"
+		p.TypeDesc = "CERTIFICATE_MAPPED_LOGIN"
+		p.Certificate = c.ID
+		p.CertificateName = c.Name
 		p.SID = append([]byte{1, 6, 0, 0, 0, 0, 0, 9, 1, 0, 0, 0}, c.Thumbprint...)
 	case l.Windows || l.Entra:
 		if err := in.lookUp(p, l.Entra); err != nil {
@@ -85,7 +88,8 @@ func (in *Instance) CreateLogin(now time.Time, id SessionID, l LoginSpec) error 
 		if err := in.setPassword(p, nil, l, in.cfg.Readings.HashedNeedsNoPolicy); err != nil {
 			return err
 		}
-		if p.SID = l.SID; p.SID == nil {
+		p.SID = l.SID
+		if p.SID == nil {
 			p.SID = in.rnd.bytes(16)
 		}
 	}
@@ -193,7 +197,8 @@ func (in *Instance) setPassword(p, old *Principal, l LoginSpec, hashedNeedsNoPol
 	default:
 		return nil
 	}
-	p.PasswordSet, p.MustChange = in.wall(), l.MustChange
+	p.PasswordSet = in.wall()
+	p.MustChange = l.MustChange
 	return nil
 }
 

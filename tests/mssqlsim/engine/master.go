@@ -25,9 +25,14 @@ func (in *Instance) restoreMaster(d *database, f *backupBody, r RestoreSpec) err
 		old := *st
 		*st = *f.Server.clone()
 		// What a start needs, the ids that were given since, and msdb.
-		st.Seed, st.Starts, st.NextBackup, st.Agent = old.Seed, old.Starts, old.NextBackup, old.Agent
+		st.Seed = old.Seed
+		st.Starts = old.Starts
+		st.NextBackup = old.NextBackup
+		st.Agent = old.Agent
 		st.MachineKey = old.MachineKey
-		st.NextDatabase, st.NextPrincipal, st.NextCert = max(st.NextDatabase, old.NextDatabase), max(st.NextPrincipal, old.NextPrincipal), max(st.NextCert, old.NextCert)
+		st.NextDatabase = max(st.NextDatabase, old.NextDatabase)
+		st.NextPrincipal = max(st.NextPrincipal, old.NextPrincipal)
+		st.NextCert = max(st.NextCert, old.NextCert)
 	})
 	in.log(3150, "Backup", "The master database has been successfully restored. Shutting down SQL Server.")
 	in.stopServer(true)

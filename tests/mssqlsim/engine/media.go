@@ -86,7 +86,8 @@ func cutFrame(b []byte, kind string) (content, rest []byte, err error) {
 	if n > int64(len(b)-frameHead) {
 		return nil, nil, io.ErrUnexpectedEOF
 	}
-	content, rest = b[frameHead:frameHead+n], b[frameHead+n:]
+	content = b[frameHead : frameHead+n]
+	rest = b[frameHead+n:]
 	if crc32.ChecksumIEEE(content) != binary.LittleEndian.Uint32(b[8:]) {
 		return nil, rest, errChecksum
 	}
@@ -218,7 +219,8 @@ func (t *Transfer) Open(devices []Device) ([][]byte, error) {
 		if err != nil {
 			return nil, t.failed(err)
 		}
-		b.set.MediaGUID, b.set.Compression = m.Label.ID, m.Label.Compression
+		b.set.MediaGUID = m.Label.ID
+		b.set.Compression = m.Label.Compression
 		b.kept[i] = appendJSON(nil, frameLabel, m.Label)
 		if !b.spec.Init && m.whole > 0 {
 			b.kept[i], b.set.Position = dev.Content[:m.whole:m.whole], len(m.Sets)+1

@@ -32,7 +32,8 @@ func (m *member) leave() {
 	if d == nil {
 		return
 	}
-	m.db, m.live = nil, false
+	m.db = nil
+	m.live = false
 	d.member = nil
 	pending := d.commits
 	d.commits = nil
@@ -41,7 +42,11 @@ func (m *member) leave() {
 	}
 	primary := g.role == RolePrimary
 	g.in.setState(d, func(st *DatabaseState) {
-		st.Group, st.GroupDB, st.Joined, st.Suspended, st.Suspend = GUID{}, GUID{}, false, false, 0
+		st.Group = GUID{}
+		st.GroupDB = GUID{}
+		st.Joined = false
+		st.Suspended = false
+		st.Suspend = 0
 		st.Restoring = st.Restoring || !primary
 	})
 	if primary {
@@ -58,7 +63,9 @@ func (m *member) detach() {
 	if m.db != nil {
 		m.db.member = nil
 	}
-	m.db, m.live, m.broken = nil, false, false
+	m.db = nil
+	m.live = false
+	m.broken = false
 }
 
 // SetDatabaseHADR is ALTER DATABASE … SET HADR (FG 4.8).
@@ -157,7 +164,8 @@ func lacksLog(name string) *Error {
 func (m *member) judged(pl Plan) {
 	in := m.group.in
 	var err error
-	if m.refused = pl.Broken && m.joining && (in.cfg.Readings.RefusedStaysOut || m.db.state.Restored); m.refused {
+	m.refused = pl.Broken && m.joining && (in.cfg.Readings.RefusedStaysOut || m.db.state.Restored)
+	if m.refused {
 		m.leave()
 		m.broken, err = false, lacksLog(m.name)
 		if pl.BreaksChain {
@@ -172,10 +180,16 @@ func (m *member) judged(pl Plan) {
 func (m *member) take(d *database) {
 	g := m.group
 	g.in.setState(d, func(st *DatabaseState) {
-		st.Group, st.GroupDB, st.Joined, st.Suspended, st.Removed = g.id(), m.id, true, false, false
+		st.Group = g.id()
+		st.GroupDB = m.id
+		st.Joined = true
+		st.Suspended = false
+		st.Removed = false
 	})
-	m.db, d.member = d, m
-	m.asked, m.joining = true, true
+	m.db = d
+	d.member = m
+	m.asked = true
+	m.joining = true
 	if g.upstream != nil && g.attached {
 		g.in.send(g.upstream.link, CopyReady{Group: g.id(), Copy: m.offer()})
 	}
@@ -186,7 +200,10 @@ func (m *member) suspend(reason uint8) {
 	g := m.group
 	in := g.in
 	m.db.suspendedAtStart = false
-	in.setState(m.db, func(st *DatabaseState) { st.Suspended, st.Suspend = true, reason })
+	in.setState(m.db, func(st *DatabaseState) {
+		st.Suspended = true
+		st.Suspend = reason
+	})
 	in.log(35264, "Server", "Always On Availability Groups data movement for database '%s' has been suspended for the following reason: \"%s\" (Source ID %d; Source string: '%s'). To resume data movement on the database, you will need to resume the database manually.", m.name, suspendText(reason), reason, suspendReasons[reason])
 	if g.role != RolePrimary {
 		m.live = false
@@ -201,7 +218,10 @@ func (m *member) suspend(reason uint8) {
 		c := p.copies[i]
 		if p.attached {
 			in.send(p.link, SuspendCopy{Group: g.id(), DB: m.id, Reason: suspendPartner})
-			c.live, c.marking, c.suspended, c.reason = false, false, true, suspendPartner
+			c.live = false
+			c.marking = false
+			c.suspended = true
+			c.reason = suspendPartner
 		}
 	}
 	g.notSynchronised()
@@ -227,7 +247,10 @@ func (m *member) resume() {
 	}
 	was := m.db.state.Suspended
 	if was {
-		in.setState(m.db, func(st *DatabaseState) { st.Suspended, st.Suspend = false, 0 })
+		in.setState(m.db, func(st *DatabaseState) {
+			st.Suspended = false
+			st.Suspend = 0
+		})
 		in.log(35265, "Server", "Always On Availability Groups data movement for database '%s' has been resumed. This is an informational message only. No user action is required.", m.name)
 	}
 	if g.role == RolePrimary {
@@ -252,7 +275,10 @@ func (g *group) copySuspended(p *peer, s CopySuspended) {
 		return
 	}
 	c := p.copyOf(m)
-	c.live, c.marking, c.suspended, c.reason = false, false, true, s.Reason
+	c.live = false
+	c.marking = false
+	c.suspended = true
+	c.reason = s.Reason
 	g.notSynchronised()
 	m.acknowledge()
 }
@@ -355,7 +381,8 @@ func (m *member) seek() {
 		return
 	}
 	if r.SeedGeneration != m.seedGen {
-		m.seedGen, m.failed = r.SeedGeneration, false
+		m.seedGen = r.SeedGeneration
+		m.failed = false
 	}
 	if m.failed || g.role == RoleResolving {
 		return
@@ -383,7 +410,8 @@ func (m *member) seek() {
 		}
 		return
 	}
-	m.conflict, m.refused = false, false
+	m.conflict = false
+	m.refused = false
 	m.seed = &seedJob{member: m, op: in.rnd.guid(), peer: g.upstream}
 	m.seed.row = in.seedRow(m, g.upstream.id, false, m.seed.op)
 	m.seed.row.CurrentState = "PENDING" // until the primary begins

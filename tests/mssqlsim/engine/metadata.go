@@ -25,7 +25,9 @@ func (in *Instance) Metadata(now time.Time, id SessionID) (m Metadata, ok bool) 
 	}
 	m = Metadata{server: in.srv, login: s.login}
 	for _, g := range in.groups {
-		m.group, m.config, m.role = g, g.st.Config, g.role
+		m.group = g
+		m.config = g.st.Config
+		m.role = g.role
 	}
 	return m, true
 }

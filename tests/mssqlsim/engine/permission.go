@@ -193,7 +193,8 @@ func (in *Instance) can(s *session, name string) bool {
 	}
 	// Views ask again and again; the answer stays while the server's metadata does.
 	if st := in.committed(s); in.rightsOf != st {
-		in.rightsOf, in.rights = st, map[right]bool{}
+		in.rightsOf = st
+		in.rights = map[right]bool{}
 	}
 	key := right{login: s.login, name: name}
 	may, known := in.rights[key]
@@ -582,7 +583,8 @@ func (in *Instance) grantDatabase(now time.Time, s *session, class SecurableClas
 		case ClassObject:
 			schema, name, ok := strings.Cut(g.Object, ".")
 			if !ok {
-				schema, name = "dbo", g.Object
+				schema = "dbo"
+				name = g.Object
 			}
 			if t := v.lookup(schema, name); t != nil {
 				object = objectKey(t.ID)

@@ -146,7 +146,9 @@ func TestTheSameSeedGivesTheSameTrace(t *testing.T) {
 	trace := func() []string {
 		c := newCluster(t)
 		c.traced = true
-		a, b, d := c.add("a"), c.add("b"), c.add("c")
+		a := c.add("a")
+		b := c.add("b")
+		d := c.add("c")
 		c.group(external(), a, b, d)
 		c.addDatabase(a, b, d)
 		for i := range 10 {
@@ -169,7 +171,9 @@ func TestADiskReadFromItsWriteAheadFileIsTheSame(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
 	var wal bytes.Buffer
-	a, b, d := c.add("a"), c.add("b"), c.add("c")
+	a := c.add("a")
+	b := c.add("b")
+	d := c.add("c")
 	base, err := a.disk.Snapshot()
 	if err != nil {
 		t.Fatal(err)

@@ -85,9 +85,11 @@ func (in *Instance) CreateUser(now time.Time, id SessionID, c UserSpec) error {
 			if v.userOf(l.SID) != nil {
 				return msg(15063, 16, 1, "The login already has an account under a different user name.")
 			}
-			u.SID, u.Certificate = l.SID, l.Certificate
+			u.SID = l.SID
+			u.Certificate = l.Certificate
 			if desc := map[string]string{"C": "CERTIFICATE_MAPPED_USER", "U": "WINDOWS_USER", "G": "WINDOWS_GROUP"}[l.Type]; desc != "" {
-				u.Type, u.TypeDesc = l.Type, desc
+				u.Type = l.Type
+				u.TypeDesc = desc
 			}
 		}
 		p.changes = append(p.changes, Change{Op: OpPutPrincipal, Principal: u},
@@ -220,7 +222,8 @@ func (in *Instance) AlterRole(now time.Time, id SessionID, role, member string, 
 	in.begin(now)
 	s := in.session(id)
 	return in.buffered(now, s, s.db, func(p *part, v view) error {
-		r, m := v.principal(role), v.principal(member)
+		r := v.principal(role)
+		m := v.principal(member)
 		if r == nil || r.Type != "R" || !in.dbCan(s, p.db, "", "ALTER ANY ROLE") {
 			return cannot("alter", "role", role)
 		}
@@ -365,12 +368,14 @@ func permissionRow(p *Permission) PermissionRow {
 	case ClassEndpoint:
 		r.Class = 105
 	case ClassLogin, ClassServerRole:
-		r.Class, r.ClassDesc = 101, "SERVER_PRINCIPAL"
+		r.Class = 101
+		r.ClassDesc = "SERVER_PRINCIPAL"
 		r.MajorID, _ = strconv.Atoi(p.Object)
 	case ClassGroup:
 		r.Class = 108
 	case ClassObject:
-		r.Class, r.ClassDesc = 1, "OBJECT_OR_COLUMN"
+		r.Class = 1
+		r.ClassDesc = "OBJECT_OR_COLUMN"
 		r.MajorID, _ = strconv.Atoi(p.Object)
 	case ClassSchema:
 		r.Class = 3
@@ -379,9 +384,11 @@ func permissionRow(p *Permission) PermissionRow {
 	}
 	switch {
 	case p.Verb == Deny:
-		r.State, r.StateDesc = "D", "DENY"
+		r.State = "D"
+		r.StateDesc = "DENY"
 	case p.Option:
-		r.State, r.StateDesc = "W", "GRANT_WITH_GRANT_OPTION"
+		r.State = "W"
+		r.StateDesc = "GRANT_WITH_GRANT_OPTION"
 	}
 	r.Type = permissionType(p.Name)
 	return r

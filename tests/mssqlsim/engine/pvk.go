@@ -117,7 +117,8 @@ func DecodePVK(pvk []byte, password string) ([]byte, error) {
 		return new(big.Int).SetBytes(p)
 	}
 	k := &rsa.PrivateKey{PublicKey: rsa.PublicKey{N: next(n), E: e}}
-	p, q := next(n/2), next(n/2)
+	p := next(n / 2)
+	q := next(n / 2)
 	next(n / 2)
 	next(n / 2)
 	next(n / 2)

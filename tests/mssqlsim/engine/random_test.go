@@ -120,7 +120,8 @@ func (m *manager) fault() {
 func (m *manager) mend(n *node) {
 	if n.dead {
 		m.say("start %s", n.name)
-		n.frozen, n.thawed = false, nil
+		n.frozen = false
+		n.thawed = nil
 		n.start()
 	} else if n.frozen {
 		m.say("thaw %s", n.name)
@@ -211,9 +212,11 @@ func (m *manager) manage() {
 			continue
 		}
 		answers++
-		seq, lsn := n.sequence(), n.hardened()
+		seq := n.sequence()
+		lsn := n.hardened()
 		if best == nil || seq > best.sequence() || seq == best.sequence() && lsn > bestLSN {
-			best, bestLSN = n, lsn
+			best = n
+			bestLSN = lsn
 		}
 	}
 	if answers < 2 {
@@ -232,11 +235,13 @@ func (m *manager) manage() {
 		m.c.run(100 * time.Millisecond)
 	}
 	if !best.answers() || best.role("ag") != 1 {
-		m.primary, m.lost = best, time.Time{}
+		m.primary = best
+		m.lost = time.Time{}
 		return
 	}
 	m.collect()
-	m.primary, m.lost = best, time.Time{}
+	m.primary = best
+	m.lost = time.Time{}
 	m.complete(best)
 }
 

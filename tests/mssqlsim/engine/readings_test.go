@@ -31,7 +31,8 @@ func TestEachReadingIsObservable(t *testing.T) {
 	}
 	two := func(t *testing.T, set func(*engine.Config)) (c *cluster, a, b *node) {
 		c = newCluster(t)
-		a, b = c.add("a", set), c.add("b", set)
+		a = c.add("a", set)
+		b = c.add("b", set)
 		c.group(external(), a, b)
 		c.addDatabase(a, b)
 		return c, a, b
@@ -314,7 +315,8 @@ func TestEachReadingIsObservable(t *testing.T) {
 		{name: "the role after JOIN is SECONDARY", set: func(r *engine.Readings) { r.JoinRole = engine.JoinResolving },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c := newCluster(t)
-				a, b := c.add("a", set), c.add("b", set)
+				a := c.add("a", set)
+				b := c.add("b", set)
 				c.endpoints(a, b)
 				a.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 					return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{Name: "ag", Options: external(),
@@ -372,7 +374,9 @@ func observable(t *testing.T, cases []reading) {
 func TestTwoSynchronousReplicasAndAWitness(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
-	a, b, w := c.add("a"), c.add("b"), c.add("w")
+	a := c.add("a")
+	b := c.add("b")
+	w := c.add("w")
 	nodes := []*node{a, b, w}
 	c.groupOf(external(), nodes, []engine.ReplicaSpec{spec(a, engine.SynchronousCommit), spec(b, engine.SynchronousCommit), spec(w, engine.ConfigurationOnly)})
 	c.addDatabase(a, b)

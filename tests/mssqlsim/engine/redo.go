@@ -35,13 +35,15 @@ func (in *Instance) redone(d *database) LSN {
 // resumeRedo lets redo run, with so many bytes more.
 func (in *Instance) resumeRedo(d *database, more int64) {
 	if in.cfg.Timings.RedoGigabyte > 0 {
-		d.backlog.bytes, d.backlog.since = in.redoQueue(d)+more, in.now
+		d.backlog.bytes = in.redoQueue(d) + more
+		d.backlog.since = in.now
 	}
 }
 
 // haltRedo stops redo. A recovery loses what it has done.
 func (in *Instance) haltRedo(d *database) {
-	d.backlog.bytes, d.backlog.since = in.redoQueue(d), time.Time{}
+	d.backlog.bytes = in.redoQueue(d)
+	d.backlog.since = time.Time{}
 	if d.recovery.runs() {
 		d.backlog.bytes = d.recovery.bytes
 		in.stop(d.recovery.timer)
@@ -69,7 +71,8 @@ func (in *Instance) markRedoStart(d *database) {
 
 // report tells the primary how far the copy is, and again each second until all is redone.
 func (m *member) report() {
-	g, d := m.group, m.db
+	g := m.group
+	d := m.db
 	queue := g.in.redoQueue(d)
 	g.in.send(g.upstream.link, LogAck{Group: g.id(), DB: m.id, Hardened: d.end, Redone: g.in.redone(d), RedoQueue: queue})
 	if queue > 0 && !d.backlog.report.runs() {
@@ -100,7 +103,8 @@ func (in *Instance) startRecovery(d *database, open int64, base time.Duration) {
 	}
 	takes := in.redoTime(d) + d.rollback.left(in.now)
 	if in.cfg.Readings.UndoBeforeOnline {
-		takes, open = takes+timeFor(open, in.cfg.Timings.UndoGigabyte), 0
+		takes = takes + timeFor(open, in.cfg.Timings.UndoGigabyte)
+		open = 0
 	}
 	if takes == 0 {
 		in.rollBackLoad(d, open)

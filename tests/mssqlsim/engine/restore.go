@@ -113,7 +113,9 @@ func (in *Instance) openSet(run *restoreRun) (err error) {
 }
 
 func (in *Instance) prepareRestore(t *Transfer) error {
-	d, r, set := t.db, t.restore.spec, t.restore.set
+	d := t.db
+	r := t.restore.spec
+	set := t.restore.set
 	switch {
 	case d != nil && d.state.ID == MasterID:
 		return nil
@@ -222,7 +224,9 @@ func pathsOf(files []FileRow) (paths []string) {
 
 // prepareFull makes the empty files into which a full backup is read.
 func (in *Instance) prepareFull(t *Transfer) error {
-	d, r, set := t.db, t.restore.spec, t.restore.set
+	d := t.db
+	r := t.restore.spec
+	set := t.restore.set
 	paths, misplaced := in.placeFiles(d, r, set)
 	if err := cmp.Or(mayOverwrite(d, r, set), in.stopsAfter(r, set), misplaced); err != nil {
 		return err
@@ -234,13 +238,17 @@ func (in *Instance) prepareFull(t *Transfer) error {
 		Recovery: RecoveryFull, Collation: set.Collation, Compatibility: set.Compatibility, Containers: set.Containers, Restoring: true, Restored: true, Interrupted: true,
 		DataName: set.Files[0].Name, DataPath: paths[0], LogName: set.Files[1].Name, LogPath: paths[1]}
 	if in.sized() {
-		st.DataSize, st.LogSize = set.Files[0].Pages*pageBytes, set.Files[1].Pages*pageBytes
+		st.DataSize = set.Files[0].Pages * pageBytes
+		st.LogSize = set.Files[1].Pages * pageBytes
 	}
 	for i, f := range set.Files[2:] {
 		st.MoreFiles = append(st.MoreFiles, DataFile{Name: f.Name, Path: paths[2+i], Size: f.Pages * pageBytes})
 	}
 	if d != nil {
-		st.ID, st.Name, st.Owner, st.Created = d.state.ID, d.state.Name, d.state.Owner, d.state.Created
+		st.ID = d.state.ID
+		st.Name = d.state.Name
+		st.Owner = d.state.Owner
+		st.Created = d.state.Created
 		in.uninstall(d)
 	} else {
 		st.ID = in.srv.NextDatabase
@@ -256,7 +264,8 @@ func (in *Instance) FinishRestore(now time.Time, t *Transfer) error {
 	if t.session.dead {
 		return killedError()
 	}
-	r, set := t.restore.spec, t.restore.set
+	r := t.restore.spec
+	set := t.restore.set
 	var early bool // the set ends before STOPAT
 	if set != nil {
 		body, err := t.restore.body()
@@ -306,7 +315,8 @@ func (run *restoreRun) body() (*backupBody, error) {
 }
 
 func (in *Instance) noteRestore(t *Transfer, recovery bool) {
-	r, set := t.restore.spec, t.restore.set
+	r := t.restore.spec
+	set := t.restore.set
 	row := RestoreRow{Date: in.LocalTime(in.wall()), Database: t.db.state.Name, User: t.session.principal.Name, Type: set.Type, Replace: r.Replace, Recovery: recovery}
 	if r.StopAt != nil {
 		row.StopAt = *r.StopAt
@@ -315,9 +325,11 @@ func (in *Instance) noteRestore(t *Transfer, recovery bool) {
 	if slices.Contains(in.traceFlags, quietBackups) {
 		return
 	}
-	number, what := int32(18267), "Database was restored"
+	number := int32(18267)
+	what := "Database was restored"
 	if set.Type == typeLog {
-		number, what = 18268, "Log was restored"
+		number = 18268
+		what = "Log was restored"
 	}
 	in.log(number, "Backup", "%s: Database: %s, creation date(time): %s, first LSN: %d, last LSN: %d. Informational message. No user action required.",
 		what, row.Database, set.Created.Format("2006/01/02(15:04:05)"), set.FirstLSN, set.LastLSN)

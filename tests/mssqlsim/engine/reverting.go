@@ -15,7 +15,8 @@ func (m *member) revertsAfter() LSN {
 
 // startReverting undoes the log after the common point, once the rollback here has ended, and offers the copy again.
 func (m *member) startReverting(common LSN) {
-	g, d := m.group, m.db
+	g := m.group
+	d := m.db
 	in := g.in
 	m.stopReverting()
 	if d.rollback.runs() {
@@ -25,7 +26,8 @@ func (m *member) startReverting(common LSN) {
 	in.setState(d, func(st *DatabaseState) { st.Reverting = true })
 	bytes := max(d.state.Uncommitted, declaredBytes(d.log[d.log.after(common):]))
 	m.reverting = in.startTask(bytes, timeFor(bytes, in.cfg.Timings.UndoGigabyte), func() {
-		m.reverted, m.asked = true, true
+		m.reverted = true
+		m.asked = true
 		in.send(g.upstream.link, CopyReady{Group: g.id(), Copy: m.offer()})
 	})
 }

@@ -95,7 +95,8 @@ func (g *group) resolve(from string) {
 			if p.attached {
 				p.attached = false
 				for _, c := range p.copies {
-					c.live, c.marking = false, false
+					c.live = false
+					c.marking = false
 				}
 				for _, m := range g.members {
 					m.dropJobs(p)
@@ -107,7 +108,9 @@ func (g *group) resolve(from string) {
 				g.in.complete(w, g.notProcessed())
 			}
 		}
-		g.proposals, g.commitStart, g.promoting = nil, time.Time{}, 0
+		g.proposals = nil
+		g.commitStart = time.Time{}
+		g.promoting = 0
 	}
 	up := g.upstream
 	g.primaryGone()
@@ -132,7 +135,9 @@ func (g *group) stopRole() {
 	in.stop(g.change)
 	in.stop(g.handover)
 	in.stop(g.leaseTimer)
-	g.change, g.handover, g.leaseTimer = nil, nil, nil
+	g.change = nil
+	g.handover = nil
+	g.leaseTimer = nil
 	g.failingOver = false
 	g.stopWanting(true)
 	in.stop(g.redial)
@@ -195,7 +200,8 @@ func (g *group) secondary() {
 	g.recovered = g.in.now.Add(g.in.cfg.Timings.CopyRecovery)
 	for _, m := range g.members {
 		if m.db != nil {
-			m.db.offlined, m.db.recovering = false, false
+			m.db.offlined = false
+			m.db.recovering = false
 			g.in.resumeRedo(m.db, 0)
 		}
 	}
@@ -237,17 +243,23 @@ func (g *group) become(forced, restarted bool) {
 		d.recovering = true
 		if keeps := d.state.Suspended && d.state.Suspend == suspendUser; d.state.Restoring || d.state.Suspended && !keeps {
 			in.setState(d, func(st *DatabaseState) {
-				st.Restoring, st.Restored = false, false
+				st.Restoring = false
+				st.Restored = false
 				if !keeps { // what a person has suspended stays so under FORCE
-					st.Suspended, st.Suspend = false, 0
+					st.Suspended = false
+					st.Suspend = 0
 				}
 			})
 		}
-		m.broken, m.undoTo = false, 0
+		m.broken = false
+		m.undoTo = 0
 	}
 	g.committed = g.st.Config
-	g.proposals, g.commitStart = nil, time.Time{}
-	g.superseded, g.leaseExpired, g.leaseOver = false, false, false
+	g.proposals = nil
+	g.commitStart = time.Time{}
+	g.superseded = false
+	g.leaseExpired = false
+	g.leaseOver = false
 	g.setRole(RolePrimary, "PRIMARY_PENDING", "PRIMARY_NORMAL")
 	g.known = in.srv.ServerName
 	if g.st.Latch != nil {
@@ -265,7 +277,8 @@ func (g *group) become(forced, restarted bool) {
 					r.JoinedDBs = append(r.JoinedDBs, m.id)
 				}
 			}
-			r.Joined, r.Voter = true, true
+			r.Joined = true
+			r.Voter = true
 			continue
 		}
 		r.SyncDBs = nil
@@ -274,7 +287,8 @@ func (g *group) become(forced, restarted bool) {
 		}
 	}
 	p := g.proposeConfig(cfg, g.nextSequence(true, 0), nil)
-	p.promotion, p.forced = true, forced || restarted && g.st.Config.ClusterType == ClusterNone
+	p.promotion = true
+	p.forced = forced || restarted && g.st.Config.ClusterType == ClusterNone
 	g.promoting = cfg.Sequence
 	g.checkSeeding()
 	in.crashPoint("promoted")
@@ -423,7 +437,8 @@ func (g *group) renewLate() {
 }
 
 func (g *group) renewWriteLease(seconds int64) error {
-	in, name := g.in, g.st.Config.Name
+	in := g.in
+	name := g.st.Config.Name
 	refused := func(e *Error) error {
 		if in.cfg.Readings.LeaseRefusedTwice {
 			return Errors{e, g.notProcessed()}
@@ -450,7 +465,8 @@ func (g *group) renewWriteLease(seconds int64) error {
 		g.become(false, false)
 		return nil
 	}
-	g.leaseEnd, g.leaseOver = end, false
+	g.leaseEnd = end
+	g.leaseOver = false
 	g.armLease()
 	if g.role == RolePrimary {
 		for _, m := range g.members {

@@ -4,15 +4,25 @@ import "time"
 
 // restoreData replaces the content by that of a full or differential backup.
 func (in *Instance) restoreData(d *database, set *BackupSetRow, body *backupBody) {
-	src, st := body.State, *d.state
-	st.Recovery, st.ReadOnly, st.Snapshot, st.UserAccess, st.AutoClose = src.Recovery, src.ReadOnly, src.Snapshot, src.UserAccess, src.AutoClose
+	src := body.State
+	st := *d.state
+	st.Recovery = src.Recovery
+	st.ReadOnly = src.ReadOnly
+	st.Snapshot = src.Snapshot
+	st.UserAccess = src.UserAccess
+	st.AutoClose = src.AutoClose
 	st.Broker = src.Broker
-	st.DataSize, st.LogSize, st.DamagedPages, st.Mixed = src.DataSize, src.LogSize, src.DamagedPages, src.Mixed
+	st.DataSize = src.DataSize
+	st.LogSize = src.LogSize
+	st.DamagedPages = src.DamagedPages
+	st.Mixed = src.Mixed
 	if in.sized() {
 		st.LogSize = set.Files[1].Pages * pageBytes
 	}
 	st.BackupMarks, st.Interrupted, st.Point = src.BackupMarks, false, in.stopClock(set.Finish, set.Offset)
-	d.state, d.image, d.log = &st, body.Image, nil
+	d.state = &st
+	d.image = body.Image
+	d.log = nil
 	d.recount()
 	d.rebuild()
 	in.persist(PutImage{DB: st.ID, Image: d.image, Reset: true}, PutDatabase{State: d.state})
@@ -53,7 +63,8 @@ func (in *Instance) restoreLog(d *database, set *BackupSetRow, body *backupBody,
 	case set.HasBulkLogged:
 		return false, msg(4341, 16, 1, "This log backup contains bulk-logged changes. It cannot be used to stop at an arbitrary point in time.")
 	}
-	first, point := logTail(body.Log).after(d.end), d.state.Point
+	first := logTail(body.Log).after(d.end)
+	point := d.state.Point
 	last := first
 	for ; last < len(body.Log); last++ {
 		offset := body.Offsets[last]
@@ -73,7 +84,8 @@ func (in *Instance) restoreLog(d *database, set *BackupSetRow, body *backupBody,
 	in.harden(d, body.Log[first:last]...)
 	d.redo(d.end)
 	in.setState(d, func(st *DatabaseState) {
-		st.Point, st.Mixed = point, st.Mixed || mixed
+		st.Point = point
+		st.Mixed = st.Mixed || mixed
 		if st.FullBackup == 0 { // a copy-only backup from before the chain
 			st.FullBackup = body.State.FullBackup
 		}
@@ -88,7 +100,9 @@ func (in *Instance) restoreLog(d *database, set *BackupSetRow, body *backupBody,
 // recover ends a restore: the database gets a recovery fork of its own and comes online. Its log chain continues there.
 func (in *Instance) recover(d *database, restricted bool) {
 	in.setState(d, func(st *DatabaseState) {
-		st.Restoring, st.Restored, st.Point = false, false, time.Time{}
+		st.Restoring = false
+		st.Restored = false
+		st.Point = time.Time{}
 		st.Broker = st.Broker && in.cfg.Readings.RestoreKeepsBroker && !in.brokerTaken(d)
 		st.Compatibility = max(st.Compatibility, oldestCompatibility)
 		if st.FullBackup != 0 {

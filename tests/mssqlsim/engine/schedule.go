@@ -45,7 +45,8 @@ func (s *Schedule) Next(t time.Time) time.Time {
 	if s.FreqType == FreqAgentStart || s.FreqType == FreqIdle || s.FreqType == 0 {
 		return time.Time{}
 	}
-	first, last := dateOf(s.StartDate), dateOf(s.EndDate)
+	first := dateOf(s.StartDate)
+	last := dateOf(s.EndDate)
 	day := t.Truncate(24 * time.Hour)
 	if day.Before(first) {
 		day = first
@@ -123,7 +124,8 @@ func (s *Schedule) relative(day time.Time) bool {
 
 // within is the first start after t in the day's window; zero if there is none.
 func (s *Schedule) within(day, t time.Time) time.Time {
-	start, end := day.Add(clockOf(s.StartTime)), day.Add(clockOf(s.EndTime))
+	start := day.Add(clockOf(s.StartTime))
+	end := day.Add(clockOf(s.EndTime))
 	if end.Before(start) {
 		end = end.AddDate(0, 0, 1)
 	}

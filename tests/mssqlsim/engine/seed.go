@@ -69,7 +69,8 @@ func (g *group) checkSeeding() {
 // loseSeeding ends the seeding of a secondary whose primary is gone, or leaves it as it is.
 func (m *member) loseSeeding() {
 	if j := m.seed; j != nil && j.running && m.group.in.cfg.Readings.SeedingHangs {
-		j.running, j.hung = false, true
+		j.running = false
+		j.hung = true
 	}
 	if m.seed == nil || !m.seed.hung {
 		m.stopSeeding(6)
@@ -161,7 +162,8 @@ func (j *seedJob) step() {
 			j.finish(100 + code)
 			return
 		}
-		j.row.CurrentState, j.row.PerformedSeeding = "SEEDING", true
+		j.row.CurrentState = "SEEDING"
+		j.row.PerformedSeeding = true
 		j.done = min(j.total, j.done+(j.total+steps-1)/steps)
 		in.send(j.peer.link, SeedProgress{Group: g.id(), DB: j.member.id, Operation: j.op, Transferred: j.done, Total: j.total,
 			Encryptor: j.member.db.keys().Encryptor})
@@ -277,9 +279,11 @@ func (g *group) seedProgress(p *peer, s SeedProgress) {
 	}
 	if !j.running {
 		j.running, j.started = true, g.in.wall()
-		j.row.CurrentState, j.row.PerformedSeeding = "SEEDING", true
+		j.row.CurrentState = "SEEDING"
+		j.row.PerformedSeeding = true
 	}
-	j.done, j.total = s.Transferred, s.Total
+	j.done = s.Transferred
+	j.total = s.Total
 }
 
 // seedImage installs the copy and lets it catch up.
@@ -304,8 +308,15 @@ func (g *group) seedImage(p *peer, s SeedImage) {
 	st := in.newDatabaseState(m.name)
 	src := s.State
 	st.GUID, st.Family, st.Recovery, st.Collation, st.Compatibility, st.Created = src.GUID, src.Family, src.Recovery, src.Collation, src.Compatibility, in.wall()
-	st.BackupMarks, st.Snapshot, st.Broker, st.MoreFiles = src.BackupMarks, src.Snapshot, src.Broker, src.MoreFiles
-	st.DataName, st.LogName, st.DataPath, st.LogPath, st.DataSize = src.DataName, src.LogName, src.DataPath, src.LogPath, src.DataSize
+	st.BackupMarks = src.BackupMarks
+	st.Snapshot = src.Snapshot
+	st.Broker = src.Broker
+	st.MoreFiles = src.MoreFiles
+	st.DataName = src.DataName
+	st.LogName = src.LogName
+	st.DataPath = src.DataPath
+	st.LogPath = src.LogPath
+	st.DataSize = src.DataSize
 	for _, o := range in.srv.Principals {
 		if o.ID == g.st.Grantor {
 			st.Owner = o.SID

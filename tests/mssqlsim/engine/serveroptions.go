@@ -27,7 +27,10 @@ func (in *Instance) DropServer(now time.Time, id SessionID, name string) error {
 	if r := in.RegisteredName(); r == "" || !strings.EqualFold(r, name) {
 		return msg(15015, 16, 1, "The server '%s' does not exist. Use sp_helpserver to show available servers.", name)
 	}
-	in.changeServer(func(st *ServerState) { st.PendingName, st.Unregistered = "", true })
+	in.changeServer(func(st *ServerState) {
+		st.PendingName = ""
+		st.Unregistered = true
+	})
 	return nil
 }
 
@@ -40,7 +43,10 @@ func (in *Instance) AddServer(now time.Time, id SessionID, name string) error {
 	if r := in.RegisteredName(); r != "" {
 		return msg(15028, 16, 1, "The server '%s' already exists.", r)
 	}
-	in.changeServer(func(st *ServerState) { st.PendingName, st.Unregistered = name, false })
+	in.changeServer(func(st *ServerState) {
+		st.PendingName = name
+		st.Unregistered = false
+	})
 	return nil
 }
 

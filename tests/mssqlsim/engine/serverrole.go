@@ -148,7 +148,8 @@ func (in *Instance) AlterServerRole(now time.Time, id SessionID, role, member st
 	in.begin(now)
 	s := in.session(id)
 	st := in.server(s)
-	r, m := in.serverRole(s, role), st.principal(member)
+	r := in.serverRole(s, role)
+	m := st.principal(member)
 	verb := "add"
 	if !add {
 		verb = "drop"

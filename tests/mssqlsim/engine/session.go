@@ -124,10 +124,14 @@ func (in *Instance) Login(now time.Time, r LoginRequest) (SessionID, error) {
 	if r.Admin && slices.ContainsFunc(in.sessions, func(x *session) bool { return x.req.Admin }) {
 		return 0, msg(17810, 20, 2, "Could not connect because the maximum number of '1' dedicated administrator connections already exists.")
 	}
-	name, state, why := r.Database, 38, "Failed to open the explicitly specified database '%s'."
+	name := r.Database
+	state := 38
+	why := "Failed to open the explicitly specified database '%s'."
 	unopened := msg(4060, 11, 1, "Cannot open database \"%s\" requested by the login. The login failed.", name)
 	if name == "" {
-		name, state, why = p.DefaultDatabase, 40, "Failed to open the database '%s' specified in the login properties."
+		name = p.DefaultDatabase
+		state = 40
+		why = "Failed to open the database '%s' specified in the login properties."
 		unopened = msg(4064, 11, 1, "Cannot open user default database. Login failed.")
 	}
 	if name != "" {

@@ -38,11 +38,13 @@ func (m *member) shipAt(p *peer, c *copyState, gigabyte time.Duration) {
 	l := m.db.log
 	records := l[l.after(c.sent):len(l):len(l)]
 	if gigabyte > 0 {
-		n, takes := 0, time.Duration(0)
+		n := 0
+		takes := time.Duration(0)
 		for ; n < len(records) && takes < time.Second; n++ {
 			takes += timeFor(declaredBytes(records[n:n+1]), gigabyte)
 		}
-		if records = records[:n:n]; takes > 0 {
+		records = records[:n:n]
+		if takes > 0 {
 			c.sending = m.group.in.startTask(0, takes, func() { m.shipTo(p, c) })
 		}
 	}
@@ -100,7 +102,8 @@ func (g *group) logAcked(p *peer, a LogAck) {
 	if a.Hardened > c.hardened {
 		c.hardened, c.hardenedAt = a.Hardened, g.in.wall()
 	}
-	c.redone, c.redoQueue = max(c.redone, a.Redone), a.RedoQueue
+	c.redone = max(c.redone, a.Redone)
+	c.redoQueue = a.RedoQueue
 	if c.undoTo != 0 && c.hardened >= c.undoTo {
 		c.undoTo = 0
 	}
@@ -207,7 +210,8 @@ func (m *member) acknowledge() {
 			return
 		}
 	}
-	limit, counted := d.end, 0
+	limit := d.end
+	counted := 0
 	required := m.required()
 	if g.local().Availability == SynchronousCommit {
 		limit, counted = m.acknowledged()

@@ -346,7 +346,9 @@ func (n *node) waitPrimary() {
 func trio(t *testing.T, o engine.GroupOptions, change ...func(*engine.Config)) (c *cluster, a, b, d *node) {
 	t.Helper()
 	c = newCluster(t)
-	a, b, d = c.add("a", change...), c.add("b", change...), c.add("c", change...)
+	a = c.add("a", change...)
+	b = c.add("b", change...)
+	d = c.add("c", change...)
 	c.group(o, a, b, d)
 	c.addDatabase(a, b, d)
 	return c, a, b, d

@@ -24,7 +24,8 @@ func (h timerHeap) Less(i, j int) bool {
 }
 func (h timerHeap) Swap(i, j int) {
 	h[i], h[j] = h[j], h[i]
-	h[i].pos, h[j].pos = i, j
+	h[i].pos = i
+	h[j].pos = j
 }
 func (h *timerHeap) Push(x any) {
 	t := x.(*timer)

@@ -252,7 +252,8 @@ func (in *Instance) RollbackTo(id SessionID, name string) bool {
 				n = keep[k]
 			}
 			old := p.changes[:n]
-			p.changes, p.tables = nil, map[ObjectID]*overlay{}
+			p.changes = nil
+			p.tables = map[ObjectID]*overlay{}
 			for c := range old {
 				p.replay(old[c])
 			}

@@ -25,7 +25,8 @@ type Transfer struct {
 const pageBytes = 8192
 
 func (in *Instance) beginTransfer(t *Transfer) *Transfer {
-	t.began, t.total = in.now, max(t.total, 1)
+	t.began = in.now
+	t.total = max(t.total, 1)
 	t.session.transfer = t
 	if t.db != nil {
 		t.db.transfers = append(t.db.transfers, t)
@@ -69,12 +70,16 @@ func (in *Instance) deviceRate() float64 {
 func (in *Instance) Advance(now time.Time, t *Transfer) (wait WaitID, percent int) {
 	in.begin(now)
 	rate := in.deviceRate()
-	piece, took, kind := t.total-t.done, time.Duration(0), "BACKUPIO"
+	piece := t.total - t.done
+	took := time.Duration(0)
+	kind := "BACKUPIO"
 	switch {
 	case t.session.dead:
 		return 0, 100
 	case logBackup(t) && in.cfg.Readings.LogBackupWaitsForFull && t.db.backedUpElsewhere():
-		piece, took, kind = 0, 100*time.Millisecond, "HADR_BACKUP_QUEUE"
+		piece = 0
+		took = 100 * time.Millisecond
+		kind = "HADR_BACKUP_QUEUE"
 	case t.filling > 0:
 		piece, took, kind = 0, t.filling, "ASYNC_IO_COMPLETION"
 		t.filling = 0
@@ -116,7 +121,8 @@ func (in *Instance) EndTransfer(now time.Time, t *Transfer) {
 
 // progress fills the row of sys.dm_exec_requests.
 func (in *Instance) progress(t *Transfer, r *RequestRow) {
-	r.Command, r.PercentComplete = t.command, float64(t.done)*100/float64(t.total)
+	r.Command = t.command
+	r.PercentComplete = float64(t.done) * 100 / float64(t.total)
 	if t.backup != nil { // a restore runs in the session's database
 		r.DatabaseID = t.db.state.ID
 	}

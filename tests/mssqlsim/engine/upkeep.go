@@ -34,7 +34,8 @@ func beingRestored() error {
 // RenameDatabase is ALTER DATABASE … MODIFY NAME: 1468 in a group, 5030 while others use it, 1801. Its files keep their names.
 func (in *Instance) RenameDatabase(now time.Time, id SessionID, name, to string) error {
 	in.begin(now)
-	s, d := in.session(id), in.databaseByName(name)
+	s := in.session(id)
+	d := in.databaseByName(name)
 	switch other := in.databaseByName(to); {
 	case d == nil || !in.mayAlter(s, d):
 		return msg(911, 16, 1, "Database '%s' does not exist. Make sure that the name is entered correctly.", name)

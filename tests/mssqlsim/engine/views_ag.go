@@ -79,7 +79,8 @@ func (in *Instance) AvailabilityReplicas(now time.Time, id SessionID) []Availabi
 				SecondaryConnections: r.SecondaryConnections, SecondaryConnectionsDesc: [...]string{"NO", "READ_ONLY", "ALL"}[r.SecondaryConnections%3],
 				BackupPriority: r.BackupPriority, ReadOnlyRoutingURL: url(r.ReadOnlyRoutingURL), ReadWriteRoutingURL: url(r.ReadWriteRoutingURL), SeedingMode: 1, SeedingModeDesc: "MANUAL"}
 			if r.SeedingAutomatic {
-				row.SeedingMode, row.SeedingModeDesc = 0, "AUTOMATIC"
+				row.SeedingMode = 0
+				row.SeedingModeDesc = "AUTOMATIC"
 			}
 			if local || g.role == RolePrimary {
 				row.CreateDate, row.ModifyDate, row.OwnerSID = Some(r.Created), Some(r.Modified), []byte{1}
@@ -186,7 +187,8 @@ func (g *group) health(r *Replica, p *peer) (health uint8, recovery Opt[uint8]) 
 	case joined == 0:
 		return 0, recovery
 	case len(g.members) > joined:
-		health, online = 0, false
+		health = 0
+		online = false
 	}
 	if p == nil {
 		recovery = Some(uint8(0))
@@ -248,7 +250,8 @@ func (g *group) localState(r *Replica) ReplicaStateRow {
 		row.WriteLeaseRemainingTicks = Opt[int64]{} // after a restart
 	}
 	if g.in.cfg.Readings.OwnConnectionUnknown {
-		row.ConnectedState, row.ConnectedStateDesc = Opt[uint8]{}, Opt[string]{}
+		row.ConnectedState = Opt[uint8]{}
+		row.ConnectedStateDesc = Opt[string]{}
 	}
 	if g.role == RoleSecondary && !g.attached {
 		row.ConnectedState, row.ConnectedStateDesc = Some(uint8(0)), Some("DISCONNECTED")
@@ -312,11 +315,13 @@ func (in *Instance) GroupStates(now time.Time, id SessionID) ([]GroupStateRow, e
 		switch g.role {
 		case RolePrimary:
 			row.PrimaryRecoveryHealth, row.PrimaryRecoveryHealthDesc = rec, recoveryName(rec)
-			all, some := lh == 2, lh == 2
+			all := lh == 2
+			some := lh == 2
 			for i := range g.st.Config.Replicas {
 				if r := &g.st.Config.Replicas[i]; r.ID != g.st.Replica {
 					rh, _ := g.health(r, g.peer(r.ID))
-					all, some = all && rh == 2, some || rh == 2
+					all = all && rh == 2
+					some = some || rh == 2
 				}
 			}
 			h = 0
@@ -444,7 +449,9 @@ func (m *member) remoteRow(p *peer) DatabaseReplicaStateRow {
 	none := Opt[int64]{}
 	switch {
 	case !p.attached:
-		row.LogSendQueueSize, row.RedoQueueSize, row.SecondaryLagSeconds = none, none, none
+		row.LogSendQueueSize = none
+		row.RedoQueueSize = none
+		row.SecondaryLagSeconds = none
 	case c.suspended:
 		row.LogSendQueueSize, row.SecondaryLagSeconds = none, Some(int64(0))
 	}
@@ -496,7 +503,8 @@ func (in *Instance) ReplicaClusterStates(now time.Time, id SessionID) ([]Replica
 			r := &g.st.Config.Replicas[i]
 			row := ReplicaClusterStateRow{ReplicaID: r.ID, ReplicaServerName: r.Server, GroupID: g.id(), JoinStateDesc: "NOT_JOINED"}
 			if r.Joined {
-				row.JoinState, row.JoinStateDesc = 1, "JOINED_STANDALONE_INSTANCE"
+				row.JoinState = 1
+				row.JoinStateDesc = "JOINED_STANDALONE_INSTANCE"
 			}
 			l = append(l, row)
 		}
@@ -557,11 +565,13 @@ func (in *Instance) Diagnostics(now time.Time, id SessionID) ([]DiagnosticsRow, 
 	for _, n := range []string{"system", "resource", "query_processing", "io_subsystem", "events"} {
 		r := DiagnosticsRow{CreateTime: t, ComponentType: "instance", ComponentName: n, State: 1, StateDesc: "clean", Data: data[n]}
 		if n == "events" {
-			r.State, r.StateDesc = 0, "unknown"
+			r.State = 0
+			r.StateDesc = "unknown"
 		}
 		for _, c := range in.faults.components {
 			if c.ComponentName == n {
-				r.State, r.StateDesc = c.State, c.StateDesc
+				r.State = c.State
+				r.StateDesc = c.StateDesc
 			}
 		}
 		l = append(l, r)

@@ -43,13 +43,17 @@ func (in *Instance) databaseRow(d *database) DatabaseRow {
 	}
 	switch {
 	case m != nil && m.pinned():
-		r.LogReuseWait, r.LogReuseWaitDesc = 9, "AVAILABILITY_REPLICA"
+		r.LogReuseWait = 9
+		r.LogReuseWaitDesc = "AVAILABILITY_REPLICA"
 	case d.open > 0:
-		r.LogReuseWait, r.LogReuseWaitDesc = 4, "ACTIVE_TRANSACTION"
+		r.LogReuseWait = 4
+		r.LogReuseWaitDesc = "ACTIVE_TRANSACTION"
 	case d.busy(dataBackup):
-		r.LogReuseWait, r.LogReuseWaitDesc = 3, "ACTIVE_BACKUP_OR_RESTORE"
+		r.LogReuseWait = 3
+		r.LogReuseWaitDesc = "ACTIVE_BACKUP_OR_RESTORE"
 	case d.state.Recovery != RecoverySimple && len(d.log) > 0:
-		r.LogReuseWait, r.LogReuseWaitDesc = 2, "LOG_BACKUP"
+		r.LogReuseWait = 2
+		r.LogReuseWaitDesc = "LOG_BACKUP"
 	}
 	return r
 }
@@ -130,7 +134,10 @@ func (in *Instance) files(d *database) []FileRow {
 	l := []FileRow{data,
 		{DatabaseID: d.state.ID, FileID: 2, Type: 1, TypeDesc: "LOG", Name: d.state.LogName, PhysicalName: d.state.LogPath, State: st, StateDesc: databaseStateNames[st], Pages: in.logBytes(d) / pageBytes}}
 	for i, f := range d.state.MoreFiles {
-		data.FileID, data.Name, data.PhysicalName, data.Pages = 3+i, f.Name, f.Path, f.Size/pageBytes
+		data.FileID = 3 + i
+		data.Name = f.Name
+		data.PhysicalName = f.Path
+		data.Pages = f.Size / pageBytes
 		l = append(l, data)
 	}
 	return l

@@ -99,7 +99,8 @@ func TestSeedingsWaitForTheirTurn(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t)
 	slow := func(c *engine.Config) { c.Timings.SeedStep = 2 * time.Second }
-	a, b := c.add("a", slow), c.add("b", slow)
+	a := c.add("a", slow)
+	b := c.add("b", slow)
 	c.group(external(), a, b)
 	s := a.sa()
 	for i := range 6 {
@@ -167,7 +168,8 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 		{name: "a copy without new log is SYNCHRONIZED", set: func(r *engine.Readings) { r.IdleStaysSynchronizing = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c := newCluster(t)
-				a, b := c.add("a", set), c.add("b", set)
+				a := c.add("a", set)
+				b := c.add("b", set)
 				c.group(external(), a, b)
 				c.addDatabase(a)
 				c.run(30 * time.Second)
@@ -197,7 +199,9 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c := newCluster(t)
 				slow := func(c *engine.Config) { c.Timings.SeedStep = time.Second }
-				a, b, d := c.add("a", slow, set), c.add("b", slow, set), c.add("c", slow, set)
+				a := c.add("a", slow, set)
+				b := c.add("b", slow, set)
+				d := c.add("c", slow, set)
 				c.group(external(), a, b, d)
 				d.kill()
 				c.addDatabase(a, b)
@@ -370,7 +374,8 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c := newCluster(t)
 				slow := func(c *engine.Config) { c.Timings.SeedStep = 2 * time.Second }
-				a, b := c.add("a", slow, set), c.add("b", slow, set)
+				a := c.add("a", slow, set)
+				b := c.add("b", slow, set)
 				c.group(external(), a, b)
 				s := a.sa()
 				s.createDatabase("db")
@@ -422,7 +427,8 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 		{name: "an endpoint asks who owns the peer's certificate", set: func(r *engine.Readings) { r.PeerIsItsLogin = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c := newCluster(t)
-				a, b := c.add("a", set), c.add("b", set)
+				a := c.add("a", set)
+				b := c.add("b", set)
 				c.endpoints(a, b) // the owners may connect, and there are no logins from the certificates
 				a.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 					return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{Name: "ag", Options: external(),
@@ -474,7 +480,8 @@ func TestEachReadingOfWhatIsShownAndJoinedIsObservable(t *testing.T) {
 		{name: "GRANT begins a seeding that was denied", set: func(r *engine.Readings) { r.DeniedSeedingStays = true },
 			seen: func(t *testing.T, set func(*engine.Config)) bool {
 				c := newCluster(t)
-				a, b := c.add("a", set), c.add("b", set)
+				a := c.add("a", set)
+				b := c.add("b", set)
 				c.endpoints(a, b)
 				a.sa().must(func(in *engine.Instance, now time.Time, id engine.SessionID) (engine.WaitID, error) {
 					return in.CreateAvailabilityGroup(now, id, engine.CreateGroup{Name: "ag", Options: external(),

@@ -56,7 +56,8 @@ func (in *Instance) account() {
 	m := in.volume
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.databases = 0; m.capacity > 0 {
+	m.databases = 0
+	if m.capacity > 0 {
 		for _, d := range in.dbs {
 			m.databases += in.dataBytes(d) + in.logBytes(d)
 		}

@@ -93,7 +93,8 @@ func node(t *testing.T, to target, steps ...step) []answer {
 	c.Env = append(os.Environ(), "NODE_PATH="+modules)
 	c.Stdin = bytes.NewReader(request)
 	var out, errs bytes.Buffer
-	c.Stdout, c.Stderr = &out, &errs
+	c.Stdout = &out
+	c.Stderr = &errs
 	if err := c.Run(); err != nil {
 		t.Fatalf("node: %v\n%s", err, errs.String())
 	}

@@ -71,7 +71,8 @@ func Build(w io.Writer, o Options) error {
 	if err != nil {
 		return fmt.Errorf("build image: %w", err)
 	}
-	digest, size := sha256.New(), &counter{}
+	digest := sha256.New()
+	size := &counter{}
 	if err := writeLayer(io.MultiWriter(digest, size), files); err != nil {
 		return fmt.Errorf("build image: %w", err)
 	}
@@ -81,7 +82,8 @@ func Build(w io.Writer, o Options) error {
 		return fmt.Errorf("build image: %w", err)
 	}
 	sum := sha256.Sum256(config)
-	configName, layerName := hex.EncodeToString(sum[:])+".json", layer+"/layer.tar"
+	configName := hex.EncodeToString(sum[:]) + ".json"
+	layerName := layer + "/layer.tar"
 	manifest, err := json.Marshal([]map[string]any{{
 		"Config": configName, "RepoTags": o.Tags, "Layers": []string{layerName},
 	}})
@@ -194,9 +196,12 @@ func writeEntry(tw *tar.Writer, f File) error {
 	var content io.Reader = bytes.NewReader(f.Content)
 	switch {
 	case f.Dir:
-		h.Typeflag, h.Name = tar.TypeDir, h.Name+"/"
+		h.Typeflag = tar.TypeDir
+		h.Name = h.Name + "/"
 	case f.Link != "":
-		h.Typeflag, h.Linkname, h.Mode = tar.TypeSymlink, f.Link, 0o777
+		h.Typeflag = tar.TypeSymlink
+		h.Linkname = f.Link
+		h.Mode = 0o777
 	case f.Source != "":
 		src, err := os.Open(f.Source)
 		if err != nil {
@@ -207,7 +212,8 @@ func writeEntry(tw *tar.Writer, f File) error {
 		if err != nil {
 			return err
 		}
-		h.Size, content = info.Size(), src
+		h.Size = info.Size()
+		content = src
 	default:
 		h.Size = int64(len(f.Content))
 	}

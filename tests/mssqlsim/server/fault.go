@@ -88,7 +88,8 @@ func (g *gate) release() {
 	g.close(false)
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.gone, g.delay = true, 0
+	g.gone = true
+	g.delay = 0
 }
 
 func (g *gate) pass() {
@@ -157,7 +158,8 @@ type crashPoint struct {
 func (c *crashPoint) set(point string, after int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.point, c.left = point, after
+	c.point = point
+	c.left = after
 }
 
 // due counts a write and tells the point if it is this one's turn.

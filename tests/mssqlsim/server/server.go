@@ -134,13 +134,14 @@ func Start(config Config) (*Server, error) {
 	if config.RotateBytes > 0 {
 		s.host.rotate = config.RotateBytes
 	}
-	s.host.carry, s.host.failed = func(e engine.Effect) {
+	s.host.carry = func(e engine.Effect) {
 		if job, ok := e.(engine.RunJob); ok {
 			s.runJob(ctx, job)
 			return
 		}
 		s.carry(e)
-	}, s.diskFailed
+	}
+	s.host.failed = s.diskFailed
 	dial := config.Dial
 	if dial == nil {
 		dial = (&net.Dialer{KeepAlive: 30 * time.Second}).DialContext

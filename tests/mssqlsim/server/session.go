@@ -169,7 +169,8 @@ type session struct {
 func (s *session) kill(err *engine.Error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.isKill, s.killed = true, err
+	s.isKill = true
+	s.killed = err
 	s.t.Kill()
 	if s.running {
 		s.cancel(errKilled)
@@ -202,7 +203,8 @@ func (s *session) Execute(ctx context.Context, r tds.Request, out *tds.Response)
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	s.mu.Lock()
-	s.cancel, s.running = cancel, true
+	s.cancel = cancel
+	s.running = true
 	killed := s.isKill
 	s.mu.Unlock()
 	defer func() {
@@ -235,7 +237,8 @@ func (s *session) Execute(ctx context.Context, r tds.Request, out *tds.Response)
 	}
 
 	s.mu.Lock()
-	isKill, why := s.isKill, s.killed
+	isKill := s.isKill
+	why := s.killed
 	s.mu.Unlock()
 	switch {
 	case isKill:

@@ -108,7 +108,8 @@ func (s *store) openLog(replay func([]byte) error) error {
 		}
 		rest = after
 	}
-	s.f, s.size = f, int64(len(b)-len(rest))
+	s.f = f
+	s.size = int64(len(b) - len(rest))
 	if err := f.Truncate(s.size); err != nil {
 		return fmt.Errorf("open store: %w", err)
 	}
@@ -140,7 +141,8 @@ func readFrame(b []byte) (payload, rest []byte, err error) {
 	if n > maxFrame || int64(n) > int64(len(b)-frameHeader) {
 		return nil, nil, errTorn
 	}
-	payload, rest = b[frameHeader:frameHeader+n], b[frameHeader+n:]
+	payload = b[frameHeader : frameHeader+n]
+	rest = b[frameHeader+n:]
 	if crc32.Checksum(payload, castagnoli) != binary.LittleEndian.Uint32(b[4:]) {
 		return nil, nil, errTorn
 	}
@@ -193,7 +195,9 @@ func (s *store) rotate(snapshot []byte) error {
 	}
 	old := s.gen
 	_ = s.f.Close()
-	s.f, s.gen, s.size = f, next, 0
+	s.f = f
+	s.gen = next
+	s.size = 0
 	_ = os.Remove(s.name(logPrefix, old))
 	_ = os.Remove(s.name(snapshotPrefix, old))
 	return nil

@@ -90,12 +90,17 @@ func ArithType(op byte, a, b Type) (Type, error) {
 	if a.ID == Decimal || b.ID == Decimal {
 		id = Decimal
 	}
-	x, y := asDecimalType(a), asDecimalType(b)
-	p1, s1, p2, s2 := int(x.Prec), int(x.Scale), int(y.Prec), int(y.Scale)
+	x := asDecimalType(a)
+	y := asDecimalType(b)
+	p1 := int(x.Prec)
+	s1 := int(x.Scale)
+	p2 := int(y.Prec)
+	s2 := int(y.Scale)
 	var p, s int
 	switch op {
 	case '*':
-		p, s = p1+p2+1, s1+s2
+		p = p1 + p2 + 1
+		s = s1 + s2
 	case '/':
 		s = max(6, s1+p2+1)
 		p = p1 - s1 + s2 + s
@@ -232,7 +237,8 @@ func arithFloat(op byte, a, b Value) (Value, error) {
 	if err != nil {
 		return Value{}, err
 	}
-	f, g := x.Float64(), y.Float64()
+	f := x.Float64()
+	g := y.Float64()
 	switch op {
 	case '+':
 		f += g
@@ -290,7 +296,8 @@ func arithDecimal(op byte, a, b Value, t Type) (Value, error) {
 	}
 	x, sx := decimalParts(a)
 	y, sy := decimalParts(b)
-	n, s := new(big.Int), max(sx, sy)
+	n := new(big.Int)
+	s := max(sx, sy)
 	switch op {
 	case '*':
 		n.Mul(x, y)

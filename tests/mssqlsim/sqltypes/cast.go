@@ -301,7 +301,8 @@ func parseDecimal(s string) (n *big.Int, scale int, ok bool) {
 	if body != "" && (body[0] == '+' || body[0] == '-') {
 		body = body[1:]
 	}
-	dot, digits := -1, 0
+	dot := -1
+	digits := 0
 	for i := range len(body) {
 		switch c := body[i]; {
 		case c == '.' && dot < 0:
@@ -479,7 +480,8 @@ func castTemporal(v Value, t Type, style int) (Value, error) {
 	var ticks, off int64
 	switch {
 	case v.typ.IsTemporal():
-		ticks, off = int64(v.lo), v.hi
+		ticks = int64(v.lo)
+		off = v.hi
 		switch {
 		case v.typ.ID == Time && t.ID == Date, v.typ.ID == Date && t.ID == Time:
 			return Value{}, errExplicit(v.typ, t)
@@ -499,7 +501,8 @@ func castTemporal(v Value, t Type, style int) (Value, error) {
 			}
 			return Value{}, Errf(241, 16, 1, "Conversion failed when converting date and/or time from character string.")
 		}
-		ticks, off = n, int64(o)
+		ticks = n
+		off = int64(o)
 		if t.ID == Time {
 			ticks %= tickDay
 		}

@@ -104,7 +104,8 @@ func compareSame(a, b Value) int {
 	case a.typ.IsString():
 		return Collate(a.s, b.s)
 	case a.typ.IsFloat():
-		x, y := a.Float64(), b.Float64()
+		x := a.Float64()
+		y := b.Float64()
 		switch {
 		case x < y:
 			return -1
@@ -173,12 +174,15 @@ func Collate(a, b string) int {
 	if a == b {
 		return 0
 	}
-	a, b = trimSpaces(a), trimSpaces(b)
-	i, j := 0, 0
+	a = trimSpaces(a)
+	b = trimSpaces(b)
+	i := 0
+	j := 0
 	accent := 0
 	for i < len(a) && j < len(b) {
 		var ra, rb rune
-		wa, wb := 1, 1
+		wa := 1
+		wb := 1
 		if c := a[i]; c < utf8.RuneSelf {
 			ra = rune(c)
 		} else {
@@ -194,7 +198,8 @@ func Collate(a, b string) int {
 		if ra == rb {
 			continue
 		}
-		ca, cb := weight(ra), weight(rb)
+		ca := weight(ra)
+		cb := weight(rb)
 		if ca.primary != cb.primary {
 			return cmpInt(int64(ca.primary), int64(cb.primary))
 		}

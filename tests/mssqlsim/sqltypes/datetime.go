@@ -54,7 +54,8 @@ func (v *Value) roundTicks() {
 		n = up
 	case DateTime:
 		// 1/300 s, shown as .000, .003 and .007
-		day, in := n/tickDay*tickDay, n%tickDay
+		day := n / tickDay * tickDay
+		in := n % tickDay
 		t300 := (in*3 + 50_000) / 100_000
 		ms := (t300*10 + 1) / 3
 		n = day + ms*10_000
@@ -173,7 +174,8 @@ func (p *timeParser) month() int {
 
 func (p *timeParser) date() (int64, bool) {
 	var y, m, d, w int
-	if m = p.month(); m > 0 {
+	m = p.month()
+	if m > 0 {
 		// Mon dd[,] yyyy
 		p.spaces()
 		d, w = p.digits(2)
@@ -183,7 +185,8 @@ func (p *timeParser) date() (int64, bool) {
 		p.spaces()
 		p.eat(',')
 		p.spaces()
-		if y, w = p.digits(4); w != 4 {
+		y, w = p.digits(4)
+		if w != 4 {
 			return 0, false
 		}
 		return ymd(y, m, d)
@@ -201,11 +204,13 @@ func (p *timeParser) date() (int64, bool) {
 	if c == ' ' {
 		// dd Mon yyyy
 		p.spaces()
-		if m = p.month(); m == 0 {
+		m = p.month()
+		if m == 0 {
 			return 0, false
 		}
 		p.spaces()
-		if y, w = p.digits(4); w != 4 {
+		y, w = p.digits(4)
+		if w != 4 {
 			return 0, false
 		}
 		return ymd(y, m, a)
@@ -263,11 +268,13 @@ func (p *timeParser) clock() (int64, bool) {
 	colons := 0
 	if p.eat(':') {
 		colons++
-		if m, w = p.digits(2); w == 0 {
+		m, w = p.digits(2)
+		if w == 0 {
 			return 0, false
 		}
 		if p.eat(':') {
-			if s, w = p.digits(2); w == 0 {
+			s, w = p.digits(2)
+			if w == 0 {
 				return 0, false
 			}
 			if p.eat('.') || p.eat(':') {
@@ -283,7 +290,8 @@ func (p *timeParser) clock() (int64, bool) {
 		}
 	}
 	p.spaces()
-	pm, am := p.word("pm"), false
+	pm := p.word("pm")
+	am := false
 	if !pm {
 		am = p.word("am")
 	}

@@ -65,8 +65,11 @@ func DecodeValue(b []byte) (v Value, rest []byte, err error) {
 		return v, b, errValueData
 	}
 	flags := b[0]
-	v.typ.ID, v.typ.Prec, v.typ.Scale = ID(b[1]), b[2], b[3]
-	v.ok, v.vari = flags&1 != 0, flags&2 != 0
+	v.typ.ID = ID(b[1])
+	v.typ.Prec = b[2]
+	v.typ.Scale = b[3]
+	v.ok = flags&1 != 0
+	v.vari = flags&2 != 0
 	b = b[4:]
 	n, w := binary.Varint(b)
 	if w <= 0 || n < -1 || n > 8000 || v.typ.Prec > 38 || v.typ.Scale > 38 {
@@ -75,13 +78,15 @@ func DecodeValue(b []byte) (v Value, rest []byte, err error) {
 	v.typ.Len = int32(n)
 	b = b[w:]
 	if flags&4 != 0 {
-		if v.hi, w = binary.Varint(b); w <= 0 {
+		v.hi, w = binary.Varint(b)
+		if w <= 0 {
 			return v, b, errValueData
 		}
 		b = b[w:]
 	}
 	if flags&8 != 0 {
-		if v.lo, w = binary.Uvarint(b); w <= 0 {
+		v.lo, w = binary.Uvarint(b)
+		if w <= 0 {
 			return v, b, errValueData
 		}
 		b = b[w:]

@@ -85,7 +85,8 @@ func formatISO(v Value, sep string) string {
 func zoneText(min int64) string {
 	sign := '+'
 	if min < 0 {
-		sign, min = '-', -min
+		sign = '-'
+		min = -min
 	}
 	return fmt.Sprintf("%c%02d:%02d", sign, min/60, min%60)
 }
@@ -173,9 +174,11 @@ func errStyle(style int, from Type) *Error {
 // formatStyle renders a temporal value in one of CONVERT's styles.
 func formatStyle(v Value, style int) (string, error) {
 	t := timeOfTicks(int64(v.lo))
-	hasDate, hasTime := v.typ.ID != Time, v.typ.ID != Date
+	hasDate := v.typ.ID != Time
+	hasTime := v.typ.ID != Date
 	mon := t.Month().String()[:3]
-	h12, ap := t.Hour()%12, "AM"
+	h12 := t.Hour() % 12
+	ap := "AM"
 	if h12 == 0 {
 		h12 = 12
 	}
@@ -193,7 +196,9 @@ func formatStyle(v Value, style int) (string, error) {
 		}
 		return tod
 	}
-	y, m, d := t.Year(), int(t.Month()), t.Day()
+	y := t.Year()
+	m := int(t.Month())
+	d := t.Day()
 	newTypes := v.typ.ID == Date || v.typ.ID == Time || v.typ.ID == DateTime2 || v.typ.ID == DateTimeOffset
 	zone := ""
 	if v.typ.ID == DateTimeOffset {

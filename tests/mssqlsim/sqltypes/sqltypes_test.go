@@ -318,7 +318,8 @@ func FuzzCollateIsAnOrderAndAgreesWithFold(f *testing.F) {
 	f.Add("AG", "ag ", "É")
 	f.Add("mssql-0", "MSSQL_0", "mssql0")
 	f.Fuzz(func(t *testing.T, a, b, c string) {
-		ab, ba := Collate(a, b), Collate(b, a)
+		ab := Collate(a, b)
+		ba := Collate(b, a)
 		if ab != -ba {
 			t.Fatalf("Collate(%q,%q)=%d but reversed %d", a, b, ab, ba)
 		}

@@ -239,14 +239,16 @@ func NewType(id ID, args []int, defLen int) (Type, error) {
 		}
 		t.Len = Max
 	case Decimal, Numeric:
-		p, s := arg(0, 18), arg(1, 0)
+		p := arg(0, 18)
+		s := arg(1, 0)
 		if len(args) > 2 || p < 1 || p > 38 {
 			return Type{}, Errf(2750, 16, 1, "Column or parameter #1: Specified column precision %d is greater than the maximum precision of 38.", p)
 		}
 		if s < 0 || s > p {
 			return Type{}, Errf(183, 15, 1, "The scale (%d) for column '' must be within the range 0 to %d.", s, p)
 		}
-		t.Prec, t.Scale = uint8(p), uint8(s)
+		t.Prec = uint8(p)
+		t.Scale = uint8(s)
 	case Float:
 		if n := arg(0, 53); n < 1 || n > 53 || len(args) > 1 {
 			return bad()
@@ -329,9 +331,11 @@ func Unify(a, b Type) Type {
 	if b.ID == Unknown || a == b {
 		return a
 	}
-	hi, lo := a, b
+	hi := a
+	lo := b
 	if b.ID.precedence() > a.ID.precedence() {
-		hi, lo = b, a
+		hi = b
+		lo = a
 	}
 	switch {
 	case hi.IsString() && lo.IsString(), hi.IsBinary() && lo.IsBinary():

@@ -91,7 +91,9 @@ func (c *Conn) handshake(ctx context.Context) error {
 		if err := t.HandshakeContext(ctx); err != nil {
 			return fmt.Errorf("TLS handshake: %w", err)
 		}
-		c.stream, c.encrypted, c.strict = t, true, true
+		c.stream = t
+		c.encrypted = true
+		c.strict = true
 	} else if c.server.ForceStrict {
 		return errors.New("the client does not speak TDS 8.0, which network.forcestrict demands")
 	}
@@ -126,7 +128,8 @@ func (c *Conn) handshake(ctx context.Context) error {
 		return fmt.Errorf("TLS handshake: %w", err)
 	}
 	wrapped.done = true
-	c.stream, c.encrypted = t, true
+	c.stream = t
+	c.encrypted = true
 	return nil
 }
 

@@ -103,7 +103,8 @@ func readVariant(r *reader) sqltypes.Value {
 	props := reader{b: inner.take(int(inner.u8()))}
 	switch w.token {
 	case tTime, tDateTime2, tDateTimeOffset:
-		if w.scale = props.u8(); w.scale > 7 {
+		w.scale = props.u8()
+		if w.scale > 7 {
 			props.fail("sql_variant has scale %d", w.scale)
 		}
 	case tDecimalN, tNumericN:
@@ -238,7 +239,8 @@ func decodeTemporal(t sqltypes.Type, raw []byte, bad func() sqltypes.Value) sqlt
 		origin := time.Date(1900, 1, 1, 0, 0, 0, 0, time.UTC)
 		switch len(raw) {
 		case 4:
-			days, minutes := binary.LittleEndian.Uint16(raw), binary.LittleEndian.Uint16(raw[2:])
+			days := binary.LittleEndian.Uint16(raw)
+			minutes := binary.LittleEndian.Uint16(raw[2:])
 			return sqltypes.NewTime(t, origin.AddDate(0, 0, int(days)).Add(time.Duration(minutes)*time.Minute))
 		case 8:
 			days, ticks := int32(binary.LittleEndian.Uint32(raw)), binary.LittleEndian.Uint32(raw[4:])

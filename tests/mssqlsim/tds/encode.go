@@ -114,7 +114,8 @@ func rawDecimal(t sqltypes.Type, v sqltypes.Value) []byte {
 	n := big.NewInt(v.Int64())
 	scale := uint8(0)
 	if v.Type().IsDecimal() {
-		n, scale = v.Unscaled(), v.Type().Scale
+		n = v.Unscaled()
+		scale = v.Type().Scale
 	}
 	for ; scale < t.Scale; scale++ {
 		n.Mul(n, big.NewInt(10))
@@ -196,33 +197,41 @@ func appendVariant(b []byte, v sqltypes.Value) ([]byte, error) {
 	case sqltypes.BigInt:
 		token = tInt8
 	case sqltypes.Decimal:
-		token, props = tDecimalN, []byte{t.Prec, t.Scale}
+		token = tDecimalN
+		props = []byte{t.Prec, t.Scale}
 	case sqltypes.Numeric:
-		token, props = tNumericN, []byte{t.Prec, t.Scale}
+		token = tNumericN
+		props = []byte{t.Prec, t.Scale}
 	case sqltypes.Real:
 		token = tFloat4
 	case sqltypes.Float:
 		token = tFloat8
 	case sqltypes.Char, sqltypes.VarChar:
-		token, props = tBigVarChar, append(collation[:], size...)
+		token = tBigVarChar
+		props = append(collation[:], size...)
 	case sqltypes.NChar, sqltypes.NVarChar, sqltypes.SysName:
-		token, props = tNVarChar, append(collation[:], size...)
+		token = tNVarChar
+		props = append(collation[:], size...)
 	case sqltypes.Binary, sqltypes.VarBinary:
-		token, props = tBigVarBinary, size
+		token = tBigVarBinary
+		props = size
 	case sqltypes.UniqueIdentifier:
 		token = tGUID
 	case sqltypes.Date:
 		token = tDate
 	case sqltypes.Time:
-		token, props = tTime, []byte{t.Scale}
+		token = tTime
+		props = []byte{t.Scale}
 	case sqltypes.SmallDateTime:
 		token = tDateTime4
 	case sqltypes.DateTime:
 		token = tDateTime
 	case sqltypes.DateTime2:
-		token, props = tDateTime2, []byte{t.Scale}
+		token = tDateTime2
+		props = []byte{t.Scale}
 	case sqltypes.DateTimeOffset:
-		token, props = tDateTimeOffset, []byte{t.Scale}
+		token = tDateTimeOffset
+		props = []byte{t.Scale}
 	default:
 		return b, fmt.Errorf("tds: a sql_variant cannot hold %s", t)
 	}

@@ -110,9 +110,11 @@ func (s *fakeSession) Execute(ctx context.Context, r tds.Request, out *tds.Respo
 		s.tran++
 		s.state.Transaction = s.tran
 	case strings.HasPrefix(r.SQL, "COMMIT"):
-		s.state.Transaction, s.state.RolledBack = 0, false
+		s.state.Transaction = 0
+		s.state.RolledBack = false
 	case strings.HasPrefix(r.SQL, "ROLLBACK"):
-		s.state.Transaction, s.state.RolledBack = 0, true
+		s.state.Transaction = 0
+		s.state.RolledBack = true
 	case strings.HasPrefix(r.SQL, "USE "):
 		s.state.Database = strings.TrimPrefix(r.SQL, "USE ")
 	case r.SQL == "SELECT DB":

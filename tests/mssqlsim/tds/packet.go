@@ -67,7 +67,8 @@ func readMessage(r io.Reader, limit int) (message, error) {
 			return m, fmt.Errorf("read packet header: length %d is not between %d and %d", size, headerSize, maxWirePacket)
 		}
 		if first {
-			m.kind, m.status = header[0], header[1]
+			m.kind = header[0]
+			m.status = header[1]
 		} else if header[0] != m.kind {
 			return m, fmt.Errorf("read packet header: type 0x%02x inside a message of type 0x%02x", header[0], m.kind)
 		}

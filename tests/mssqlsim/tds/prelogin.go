@@ -63,7 +63,8 @@ func parsePrelogin(b []byte) (prelogin, error) {
 			if length < 1 {
 				return p, fmt.Errorf("parse PRELOGIN: empty ENCRYPTION option")
 			}
-			p.encryption, p.hasEncryption = data[0], true
+			p.encryption = data[0]
+			p.hasEncryption = true
 		case preInstance:
 			for j, c := range data {
 				if c == 0 {

@@ -180,7 +180,8 @@ func (a *arguments) report(r *Response, proc string) bool {
 // parentheses belong to a type.
 func declaredNames(declaration string) []string {
 	var names []string
-	depth, start := 0, true
+	depth := 0
+	start := true
 	for i := 0; i < len(declaration); i++ {
 		switch ch := declaration[i]; {
 		case ch == '(':
@@ -195,7 +196,8 @@ func declaredNames(declaration string) []string {
 				j++
 			}
 			names = append(names, declaration[i:j])
-			i, start = j-1, false
+			i = j - 1
+			start = false
 		}
 	}
 	return names

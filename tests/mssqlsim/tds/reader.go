@@ -86,7 +86,8 @@ func decodeUCS2(b []byte) string {
 		r := rune(binary.LittleEndian.Uint16(b))
 		if utf16.IsSurrogate(r) && len(b) >= 4 {
 			if pair := utf16.DecodeRune(r, rune(binary.LittleEndian.Uint16(b[2:]))); pair != unicode.ReplacementChar {
-				r, b = pair, b[2:]
+				r = pair
+				b = b[2:]
 			}
 		}
 		text.WriteRune(r) // half of a pair becomes the replacement character

@@ -118,7 +118,8 @@ func readCall(r *reader) rpcCall {
 		var p Param
 		p.Name = r.bVarChar()
 		status := r.u8()
-		p.Output, p.Default = status&0x01 != 0, status&0x02 != 0
+		p.Output = status&0x01 != 0
+		p.Default = status&0x02 != 0
 		w := readTypeInfo(r)
 		if r.err != nil {
 			return c

@@ -95,7 +95,8 @@ func (r *Response) Row(values []sqltypes.Value) error {
 	}
 	r.buf = append(r.buf, tokRow)
 	for i, v := range values {
-		if r.buf, r.err = appendValue(r.buf, r.columns[i].Type, v); r.err != nil {
+		r.buf, r.err = appendValue(r.buf, r.columns[i].Type, v)
+		if r.err != nil {
 			return r.err
 		}
 	}

@@ -18,7 +18,8 @@ type JobSessions func(ctx context.Context, s *Session) (context.Context, func())
 func RunJob(ctx context.Context, host engine.Host, run engine.RunJob, sessions JobSessions) {
 	r := &jobRunner{ctx: ctx, host: host, job: run.Job, sessions: sessions}
 	began := wallOf(host)
-	step, ok := run.Step, false
+	step := run.Step
+	ok := false
 	for step >= 1 && step <= len(r.job.Steps) {
 		r.last = step
 		failed, canceled := r.step(step)
@@ -56,9 +57,11 @@ type jobRunner struct {
 
 // follow is the step after one that has ended, 0 to quit; ok is the outcome of the job then.
 func follow(s *engine.JobStep, step int, failed bool) (next int, ok bool) {
-	action, to := s.OnSuccess, s.OnSuccessStep
+	action := s.OnSuccess
+	to := s.OnSuccessStep
 	if failed {
-		action, to = s.OnFail, s.OnFailStep
+		action = s.OnFail
+		to = s.OnFailStep
 	}
 	switch action {
 	case 1:
@@ -121,7 +124,8 @@ func (r *jobRunner) attempt(n int, h *engine.JobHistory) {
 			return
 		}
 	}
-	h.Status, h.Message = 1, "The step succeeded."
+	h.Status = 1
+	h.Message = "The step succeeded."
 }
 
 // failStep notes why a step could not run, or not to its end.
@@ -129,7 +133,9 @@ func failStep(h *engine.JobHistory, err error) {
 	h.Message = err.Error()
 	if l := engine.Messages(err); len(l) > 0 {
 		last := l[len(l)-1]
-		h.Message, h.Number, h.Severity = fmt.Sprintf("%s (Error %d).", last.Message, last.Number), last.Number, int32(last.Class)
+		h.Message = fmt.Sprintf("%s (Error %d).", last.Message, last.Number)
+		h.Number = last.Number
+		h.Severity = int32(last.Class)
 	}
 	h.Message += "  The step failed."
 }

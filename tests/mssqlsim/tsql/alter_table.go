@@ -324,7 +324,8 @@ func alterColumn(t *engine.Table, d *parse.ColumnDef, rows rowReader) (func(engi
 		return nil, errs.New(4924, 16, 1, "ALTER TABLE ALTER COLUMN failed because column '%s' does not exist in table '%s'.", d.Name, t.Name)
 	}
 	c := &t.Columns[at]
-	c.Type, c.Nullable = d.Typ, !d.NotNull
+	c.Type = d.Typ
+	c.Nullable = !d.NotNull
 	l, err := rows()
 	if err != nil {
 		return nil, err

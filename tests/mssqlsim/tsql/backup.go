@@ -90,7 +90,8 @@ func errFile(device string, err error, missing string) error {
 
 // terminated adds 3013 to the error of a BACKUP or RESTORE.
 func terminated(command string, err error) *errs.Error {
-	cause, e := errs.Of(err), errs.New(3013, 16, 1, "%s is terminating abnormally.", command)
+	cause := errs.Of(err)
+	e := errs.New(3013, 16, 1, "%s is terminating abnormally.", command)
 	e.Before = append(slices.Clone(cause.Before), cause.Msg)
 	return e
 }

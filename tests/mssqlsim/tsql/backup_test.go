@@ -224,9 +224,11 @@ func TestBackup_OfLogThatAFailoverLoses(t *testing.T) {
 	t.Parallel()
 	for _, forks := range []bool{false, true} {
 		c := newVCluster()
-		c.readings.FailoverForks, c.readings.RecoveryLSNShown = forks, true
+		c.readings.FailoverForks = forks
+		c.readings.RecoveryLSNShown = true
 		newGroup(t, c, "a", "b", "c")
-		a, b := c.nodes["a"], c.nodes["b"]
+		a := c.nodes["a"]
+		b := c.nodes["b"]
 		a.sql(t, "CREATE TABLE shop.dbo.t (v int); BACKUP DATABASE shop TO DISK = '/full'; INSERT shop.dbo.t VALUES (1); BACKUP LOG shop TO DISK = '/1'; WAITFOR DELAY '00:00:01'")
 		c.cut["a"] = true
 		a.begin(a.sa(t), tsql.Request{SQL: "INSERT shop.dbo.t VALUES (2)"})
@@ -254,7 +256,8 @@ func TestBackup_ASeededCopyContinuesTheChain(t *testing.T) {
 	t.Parallel()
 	c := newVCluster()
 	newGroup(t, c, "a", "b", "c")
-	a, b := c.nodes["a"], c.nodes["b"]
+	a := c.nodes["a"]
+	b := c.nodes["b"]
 	a.sql(t, "CREATE DATABASE late; BACKUP DATABASE late TO DISK = '/full'")
 	a.sql(t, "CREATE TABLE late.dbo.t (v int); INSERT late.dbo.t VALUES (1); ALTER AVAILABILITY GROUP ag1 ADD DATABASE late; WAITFOR DELAY '00:00:20'")
 	a.sql(t, "EXEC mssqlsim.fault @kind = 'slowbackup', @rate = '1000'")

@@ -110,7 +110,8 @@ func (ex *exec) backupCertificate(s *parse.BackupCertStmt) error {
 		if s.KeyFile == "" {
 			return nil
 		}
-		if key = ex.in.CertificatePrivateKey(ex.hst, ex.s.id, id, s.Password); key == nil {
+		key = ex.in.CertificatePrivateKey(ex.hst, ex.s.id, id, s.Password)
+		if key == nil {
 			return errs.New(15466, 16, 1, "An error occurred during decryption.")
 		}
 		return nil

@@ -126,7 +126,10 @@ func TestContained_InsideAndOutside(t *testing.T) {
 		exchange{node: "a", who: "sa", text: "ALTER LOGIN sa WITH PASSWORD = 'An0ther-Passw0rd'", want: ""},
 		exchange{node: "a", who: inside, text: "SELECT 1", want: "1"},
 	)
-	newer := newContained(t, func(c *engine.Config) { c.Major, c.Version = 17, "17.0.4006.2" }, "a")
+	newer := newContained(t, func(c *engine.Config) {
+		c.Major = 17
+		c.Version = "17.0.4006.2"
+	}, "a")
 	newer.expect(t,
 		exchange{node: "a", who: inside, text: "CREATE DATABASE x", want: "error 40515"},
 		exchange{node: "a", who: inside, text: "EXEC sp_set_session_context 'allow_cag_create_db', 1; CREATE DATABASE x", want: ""},

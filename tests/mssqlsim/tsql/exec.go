@@ -87,7 +87,8 @@ type held struct {
 
 func (h *held) run(now time.Time, in *engine.Instance) {
 	ex := h.ex
-	ex.in, ex.hst = in, now
+	ex.in = in
+	ex.hst = now
 	ex.rd = views.Reader{In: in, Now: now, ID: ex.s.id}
 	ex.now = in.WallClock(now)
 	defer func() { ex.in = nil }()

@@ -66,7 +66,8 @@ func (ex *exec) alterGroup(s *parse.AlterGroupStmt) error {
 	}
 	id := ex.s.id
 	return ex.blocking(func() (engine.WaitID, error) {
-		in, now := ex.in, ex.hst
+		in := ex.in
+		now := ex.hst
 		switch s.Verb {
 		case "LEASE", "ROLE", "FAILOVER", "FORCE", "OFFLINE", "JOIN":
 		default:

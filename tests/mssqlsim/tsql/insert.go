@@ -111,7 +111,8 @@ func (ex *exec) insert(s *parse.InsertStmt) error {
 				return errWidth(s, width, len(cols))
 			}
 		} else if s.Deflt {
-			rows, cols = []engine.Row{{}}, nil
+			rows = []engine.Row{{}}
+			cols = nil
 		}
 		deflts, err := ex.defaults(t, cols)
 		if err != nil {

@@ -52,7 +52,8 @@ func (ex *exec) answer(p *plan) ([]engine.Row, int64, error) {
 	} else {
 		m.count = 0
 	}
-	m.known, m.timed = false, false
+	m.known = false
+	m.timed = false
 	var rows []engine.Row
 	n := int64(0)
 	if err := p.Query.Each(ex, func(r engine.Row) error {
@@ -65,7 +66,9 @@ func (ex *exec) answer(p *plan) ([]engine.Row, int64, error) {
 		return nil, 0, err
 	}
 	if pure && !m.timed {
-		m.rows, m.n, m.known = rows, n, true
+		m.rows = rows
+		m.n = n
+		m.known = true
 	}
 	return rows, n, nil
 }
@@ -141,7 +144,8 @@ func (ex *exec) viewRows(v *views.View, db engine.DatabaseID, used []bool) ([]en
 	*r, m.reads[at] = m.reads[at], *r
 	if !m.current(r) {
 		cells, width, count, err := v.Read(&ex.rd, db, used, r.cells[:0])
-		r.cells, r.metadata = cells, engine.Metadata{}
+		r.cells = cells
+		r.metadata = engine.Metadata{}
 		if err != nil {
 			return nil, err
 		}

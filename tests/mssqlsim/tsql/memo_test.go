@@ -89,7 +89,8 @@ func TestASessionThatAsksAgainSeesEveryChange(t *testing.T) {
 	}
 	compare("the start")
 	compare("nothing")
-	a, b := c.nodes["a"], c.nodes["b"]
+	a := c.nodes["a"]
+	b := c.nodes["b"]
 	for _, step := range []struct {
 		n    *vnode
 		text string

@@ -105,7 +105,8 @@ func (ex *exec) dynamic(text string, vars varScope, proc string) (signal, error)
 	if perr != nil {
 		// to the caller a syntax error of the text is an ordinary error
 		e := *perr
-		e.Abort, e.Uncatchable = false, false
+		e.Abort = false
+		e.Uncatchable = false
 		return sigNone, &e
 	}
 	return in.body(b.Body)
@@ -113,15 +114,18 @@ func (ex *exec) dynamic(text string, vars varScope, proc string) (signal, error)
 
 // body runs the statements of a nested level and translates how it ended for its caller.
 func (ex *exec) body(l []parse.Node) (signal, error) {
-	db, acting := "", 0
+	db := ""
+	acting := 0
 	_ = ex.do(func() error {
 		_, db = ex.in.CurrentDatabase(ex.s.id)
 		acting = ex.in.Impersonations(ex.s.id)
 		return nil
 	})
-	nocount, xact := ex.s.opts.nocount, ex.s.opts.xactAbort
+	nocount := ex.s.opts.nocount
+	xact := ex.s.opts.xactAbort
 	sig, err := ex.list(l)
-	ex.s.opts.nocount, ex.s.opts.xactAbort = nocount, xact
+	ex.s.opts.nocount = nocount
+	ex.s.opts.xactAbort = xact
 	// USE and EXECUTE AS inside dynamic text end with it
 	_ = ex.do(func() error {
 		ex.in.RevertTo(ex.s.id, acting)
@@ -134,7 +138,8 @@ func (ex *exec) body(l []parse.Node) (signal, error) {
 		// crossing the level makes a binding error catchable
 		e := *se
 		if e.Uncatchable {
-			e.Uncatchable, e.Abort = false, false
+			e.Uncatchable = false
+			e.Abort = false
 		}
 		return sigAbort, &e
 	}
@@ -152,7 +157,8 @@ func (ex *exec) body(l []parse.Node) (signal, error) {
 
 // call runs a procedure: a system procedure or a stored one.
 func (ex *exec) call(o parse.ObjName, args []param.Arg) (callEnd, signal, error) {
-	name, schema := strings.ToLower(o.Name), strings.ToLower(o.Schema)
+	name := strings.ToLower(o.Name)
+	schema := strings.ToLower(o.Schema)
 	if schema == "" || schema == "sys" || schema == "dbo" || schema == "mssqlsim" {
 		fn := systemProcedure(schema, name)
 		if fn == nil && ex.inDatabase(o, engine.MSDBID) {
@@ -171,7 +177,8 @@ func (ex *exec) call(o parse.ObjName, args []param.Arg) (callEnd, signal, error)
 				// errors name the procedure that raised them
 				se := *errs.Of(err)
 				if se.Proc == "" {
-					se.Proc, se.Line = name, 1
+					se.Proc = name
+					se.Line = 1
 				}
 				err = &se
 			}
@@ -179,13 +186,15 @@ func (ex *exec) call(o parse.ObjName, args []param.Arg) (callEnd, signal, error)
 		}
 	}
 	var m *engine.Module
-	dbName, home := "", engine.DatabaseID(0)
+	dbName := ""
+	home := engine.DatabaseID(0)
 	if err := ex.do(func() error {
 		db, n, err := ex.database(o)
 		if err != nil {
 			return errs.New(2812, 16, 62, "Could not find stored procedure '%s'.", o.String())
 		}
-		dbName, home = n, db
+		dbName = n
+		home = db
 		if err := ex.in.CheckAccess(ex.hst, ex.s.id, db, false); engine.Failed(err) {
 			return err
 		}
@@ -256,7 +265,8 @@ func (ex *exec) enterNamed(o parse.ObjName) (leave func(), err error) {
 
 // enterModule goes to the database of a procedure and takes on whom it is executed as; leave comes back.
 func (ex *exec) enterModule(home engine.DatabaseID, name, as string) (leave func(), err error) {
-	from, acting := "", 0
+	from := ""
+	acting := 0
 	leave = func() {
 		_ = ex.do(func() error {
 			ex.in.RevertTo(ex.s.id, acting)

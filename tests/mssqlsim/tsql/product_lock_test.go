@@ -21,7 +21,8 @@ func TestTheProductDoesNotWaitForAForgottenTransaction(t *testing.T) {
 			t.Parallel()
 			n := newVCluster().add("a", nil)
 			n.sql(t, "CREATE LOGIN web WITH PASSWORD = 'Passw0rd!'; EXEC msdb.dbo.sp_add_job @job_name = N'nightly'")
-			person, manager := n.sa(t), n.sa(t)
+			person := n.sa(t)
+			manager := n.sa(t)
 			if q, err := n.exec(person, tsql.Request{SQL: "BEGIN TRANSACTION; " + change}, time.Minute); err != nil || q.res.Err() != nil {
 				t.Fatal(err, q.res.Err())
 			}

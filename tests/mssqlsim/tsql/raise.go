@@ -14,7 +14,9 @@ func (ex *exec) throw(s *parse.ThrowStmt) error {
 			return &errs.Error{Msg: *sqltypes.Errf(10704, 15, 1, "To rethrow an error, a THROW statement must be used inside a CATCH block. Insert the THROW statement inside a CATCH block, or add error parameters to the THROW statement."), Abort: true}
 		}
 		e := *ex.s.caught[len(ex.s.caught)-1]
-		e.Abort, e.Uncatchable, e.Raised = true, false, false
+		e.Abort = true
+		e.Uncatchable = false
+		e.Raised = false
 		return &e
 	}
 	n, err := ex.scalar(s.Number)
@@ -67,7 +69,8 @@ func (ex *exec) raiserror(s *parse.RaiseStmt) error {
 			return err
 		}
 	}
-	number, text := int32(50000), ""
+	number := int32(50000)
+	text := ""
 	if v.Type().IsString() {
 		if text, err = funcs.FormatMessage(v.Text(), args); err != nil {
 			return err
@@ -82,7 +85,8 @@ func (ex *exec) raiserror(s *parse.RaiseStmt) error {
 			if text, err = funcs.FormatMessage(m.Text, args); err != nil {
 				return err
 			}
-			if number = m.ID; sev.Int64() < 0 {
+			number = m.ID
+			if sev.Int64() < 0 {
 				sev = sqltypes.NewInt(int32(m.Severity))
 			}
 			s = &parse.RaiseStmt{Log: s.Log || m.Logged, Nowait: s.Nowait, Seterr: s.Seterr}

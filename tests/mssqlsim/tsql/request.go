@@ -127,7 +127,8 @@ func (ex *exec) declareParams(params []parse.ProcParam, vals []Param) error {
 		found := len(params) == 0
 		for _, p := range params {
 			if p.Name == name {
-				typ, found = p.Typ, true
+				typ = p.Typ
+				found = true
 			}
 		}
 		if !found {

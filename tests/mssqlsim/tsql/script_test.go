@@ -107,7 +107,8 @@ func TestScripts(t *testing.T) {
 			return false
 		}
 		session := func(d *datadriven.TestData, n *vnode) (string, *tsql.Session, error) {
-			user, password := arg(d, "u", "sa"), arg(d, "p", "Passw0rd!")
+			user := arg(d, "u", "sa")
+			password := arg(d, "p", "Passw0rd!")
 			key := n.name + "/" + arg(d, "s", "") + "/" + user
 			if s := sessions[key]; s != nil {
 				return key, s, nil

@@ -157,7 +157,8 @@ func (s *Session) Run(ctx context.Context, r Request, out ResultSink) error {
 	if s.broken.Load() {
 		return ErrBroken
 	}
-	s.spent, s.steps = 0, 0
+	s.spent = 0
+	s.steps = 0
 	ex := &exec{s: s, ctx: ctx, out: out, vars: varScope{}}
 	command := commandOf(r)
 	s.host.Do(func(now time.Time, in *engine.Instance) {
@@ -175,7 +176,8 @@ func (s *Session) Run(ctx context.Context, r Request, out ResultSink) error {
 			return
 		}
 		in.CountErrors(s.errors.user, s.errors.fatal)
-		s.errors.user, s.errors.fatal = 0, 0
+		s.errors.user = 0
+		s.errors.fatal = 0
 		in.EndRequest(now, s.id)
 	})
 	var q *errQuit
@@ -271,7 +273,8 @@ func (s *Session) Reset(ctx context.Context, keepTransaction bool) error {
 	}
 	s.opts = defaultOptions(s.user)
 	s.temp = map[string]*memtable.Table{}
-	s.lastError, s.rowCount = 0, 0
+	s.lastError = 0
+	s.rowCount = 0
 	var err error
 	if s.tranCount == 0 {
 		s.host.Do(func(now time.Time, in *engine.Instance) { err = in.ResetSession(now, s.id) })

@@ -117,7 +117,8 @@ func TestADeadlockKillsOneOfTwo(t *testing.T) {
 	n := c.add("a", nil)
 	n.sql(t, "CREATE DATABASE d")
 	n.sql(t, "USE d; CREATE TABLE x (id int); CREATE TABLE y (id int)")
-	s1, s2 := n.sa(t), n.sa(t)
+	s1 := n.sa(t)
+	s2 := n.sa(t)
 	run := func(s *tsql.Session, text string) *request {
 		q, err := n.exec(s, tsql.Request{SQL: text}, time.Minute)
 		if err != nil || q.err != nil {
@@ -152,7 +153,8 @@ func TestLockTimeoutIs1222(t *testing.T) {
 	n := c.add("a", nil)
 	n.sql(t, "CREATE DATABASE d")
 	n.sql(t, "USE d; CREATE TABLE x (id int)")
-	s1, s2 := n.sa(t), n.sa(t)
+	s1 := n.sa(t)
+	s2 := n.sa(t)
 	if q, err := n.exec(s1, tsql.Request{SQL: "BEGIN TRAN; INSERT d.dbo.x VALUES (1)"}, time.Minute); err != nil || q.res.Err() != nil {
 		t.Fatal(err, q.res.Err())
 	}
@@ -239,8 +241,10 @@ func TestAFailoverEndsTheConnectionsInsideTheDatabase(t *testing.T) {
 	t.Parallel()
 	c := newVCluster()
 	newGroup(t, c, "a", "b", "c")
-	a, b := c.nodes["a"], c.nodes["b"]
-	inside, outside := a.sa(t), a.sa(t)
+	a := c.nodes["a"]
+	b := c.nodes["b"]
+	inside := a.sa(t)
+	outside := a.sa(t)
 	if q, err := a.exec(inside, tsql.Request{SQL: "USE shop"}, time.Minute); err != nil || q.res.Err() != nil {
 		t.Fatal(err, q.res.Err())
 	}

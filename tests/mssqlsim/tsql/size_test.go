@@ -117,7 +117,8 @@ func TestSize_OfflineCanWaitForTheRollback(t *testing.T) {
 func TestSize_CrashRecoveryOfAnInstance(t *testing.T) {
 	t.Parallel()
 	c, a := shop(t, func(cfg *engine.Config) {
-		cfg.Timings.Costs, cfg.Readings.UndoBeforeOnline = engine.Costs{RedoGigabyte: 4 * time.Second, UndoGigabyte: 6 * time.Second}, true
+		cfg.Timings.Costs = engine.Costs{RedoGigabyte: 4 * time.Second, UndoGigabyte: 6 * time.Second}
+		cfg.Readings.UndoBeforeOnline = true
 	})
 	a.says(t, 50000, "EXEC mssqlsim.load @database = 'shop', @seconds = 1")
 	a.sql(t, stillOpen)

@@ -170,13 +170,16 @@ func (ex *exec) selectStatement(s *parse.SelectStmt) error {
 			return err
 		}
 	}
-	bq, rows, n := sel.q, sel.rows, sel.n
+	bq := sel.q
+	rows := sel.rows
+	n := sel.n
 	if bq.Into != nil {
 		return ex.selectInto(bq, rows)
 	}
 	if !bq.Assigns {
 		if limit := ex.s.opts.rowCount; limit > 0 && int64(len(rows)) > limit {
-			rows, n = rows[:limit], limit
+			rows = rows[:limit]
+			n = limit
 		}
 		ex.rowsOut(bq.Columns, rows)
 	}

@@ -104,7 +104,8 @@ func (ex *exec) spExecuteSQL(args []param.Arg) (callEnd, signal, error) {
 	if len(args) == 0 {
 		return end, sigNone, errs.New(201, 16, 10, "Procedure or function 'sp_executesql' expects parameter '@statement', which was not supplied.")
 	}
-	stmt, rest := args[0], args[1:]
+	stmt := args[0]
+	rest := args[1:]
 	if !stmt.Value.Type().IsUnicode() && !stmt.Value.IsNull() {
 		return end, sigNone, errs.New(214, 16, 2, "Procedure expects parameter '@statement' of type 'ntext/nchar/nvarchar'.")
 	}
@@ -263,7 +264,8 @@ func (ex *exec) spReadErrorLog(args []param.Arg) error {
 		ex.done(cmdSelect, 0, true)
 		return nil
 	}
-	from, to := a[4].Value, a[5].Value
+	from := a[4].Value
+	to := a[5].Value
 	desc := strings.EqualFold(a.Text(6), "desc")
 	var rows []engine.Row
 	if err := ex.do(func() error {

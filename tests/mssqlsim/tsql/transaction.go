@@ -18,7 +18,9 @@ func (s *Session) started() {
 }
 
 func (s *Session) ended(rolledBack bool) {
-	s.tranCount, s.rolled, s.doomed = 0, rolledBack, false
+	s.tranCount = 0
+	s.rolled = rolledBack
+	s.doomed = false
 }
 
 func (ex *exec) rollbackAll() {

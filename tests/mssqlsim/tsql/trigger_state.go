@@ -13,11 +13,13 @@ func (ex *exec) switchTrigger(s *parse.SwitchTriggerStmt) error {
 		if err != nil {
 			return err
 		}
-		permitted, found := ex.in.DatabasePermitted(ex.s.id, db, 0, "ALTER"), s.Name == ""
+		permitted := ex.in.DatabasePermitted(ex.s.id, db, 0, "ALTER")
+		found := s.Name == ""
 		for _, m := range all {
 			if permitted && (s.Name == "" || equalName(m.Name, s.Name)) {
 				next := *m
-				next.Disabled, found = !s.Enable, true
+				next.Disabled = !s.Enable
+				found = true
 				if _, err := ex.in.PutModule(ex.hst, ex.s.id, db, next); err != nil {
 					return err
 				}

@@ -13,7 +13,8 @@ func (ex *exec) userMessage(number int32) (found engine.UserMessage, ok bool) {
 	_ = ex.do(func() error {
 		for _, m := range ex.in.UserMessages(ex.hst, ex.s.id) {
 			if m.ID == number {
-				found, ok = m, true
+				found = m
+				ok = true
 			}
 		}
 		return nil

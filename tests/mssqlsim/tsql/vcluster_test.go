@@ -113,9 +113,13 @@ func (c *vcluster) add(name string, change func(*engine.Config)) *vnode {
 
 func (n *vnode) start() {
 	n.run++
-	n.dead, n.listen, n.wake = false, false, time.Time{}
-	n.done, n.waiting = map[engine.WaitID]error{}, map[engine.WaitID]*vtask{}
-	n.sessions, n.tasks = map[engine.SessionID]*tsql.Session{}, map[engine.SessionID]*vtask{}
+	n.dead = false
+	n.listen = false
+	n.wake = time.Time{}
+	n.done = map[engine.WaitID]error{}
+	n.waiting = map[engine.WaitID]*vtask{}
+	n.sessions = map[engine.SessionID]*tsql.Session{}
+	n.tasks = map[engine.SessionID]*vtask{}
 	n.in = engine.Open(n.cfg, n.disk, n.c.now)
 	n.apply()
 }
@@ -125,7 +129,8 @@ func (n *vnode) kill() {
 		return
 	}
 	n.run++
-	n.dead, n.listen = true, false
+	n.dead = true
+	n.listen = false
 	for _, s := range n.sessions {
 		s.Kill()
 	}
@@ -141,7 +146,9 @@ func (n *vnode) kill() {
 
 func (c *vcluster) shut(l *vlink, by *vnode) {
 	l.open = false
-	other, id, run := l.b, l.ib, l.rb
+	other := l.b
+	id := l.ib
+	run := l.rb
 	if by == l.b {
 		other, id, run = l.a, l.ia, l.ra
 	}
@@ -225,7 +232,9 @@ func (c *vcluster) send(n *vnode, e engine.Send) {
 		if !l.open {
 			continue
 		}
-		to, id, run := l.b, l.ib, l.rb
+		to := l.b
+		id := l.ib
+		run := l.rb
 		switch {
 		case l.a == n && l.ia == e.Link:
 		case l.b == n && l.ib == e.Link:

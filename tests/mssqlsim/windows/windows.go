@@ -46,7 +46,9 @@ func Start(t testing.TB, o Options) *Server {
 	s.Node = simserver.StartCluster(t, 1, simserver.ClusterOptions{Change: func(_ int, c *simserver.Config) {
 		e := &c.Engine
 		e.ServerName, e.Major, e.Version, e.Foreign = Name, o.Major, fmt.Sprintf("%d.0.6300.2", o.Major), &o.Foreign
-		e.Collation, e.TimeZone, e.BackupPath = "Latin1_General_CI_AS", time.FixedZone("CET", 3600), s.Dir
+		e.Collation = "Latin1_General_CI_AS"
+		e.TimeZone = time.FixedZone("CET", 3600)
+		e.BackupPath = s.Dir
 		e.Seed = rand.Uint64() //nolint:gosec // two servers must not draw the same GUIDs
 	}}).Nodes[0]
 	s.DB = s.Node.Open(t, nil)

@@ -47,7 +47,8 @@ func TestArchives_GiveTheSameSteps(t *testing.T) {
 // open loads the store in a folder that has the name of its release.
 func open(t *testing.T, release string) (*storetest.Memory, *archive.Archive) {
 	t.Helper()
-	s, files := storetest.New(), os.DirFS(filepath.Join(release, "store"))
+	s := storetest.New()
+	files := os.DirFS(filepath.Join(release, "store"))
 	err := fs.WalkDir(files, ".", func(key string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err

@@ -95,12 +95,14 @@ func TestUsersDatabases_AreEnteredThroughTheConfinementOnly(t *testing.T) {
 		for _, decl := range parsed.Decls {
 			name := pkg + " " + path.Base(file)
 			if f, ok := decl.(*ast.FuncDecl); ok {
-				if name = pkg + " " + f.Name.Name; confinedBatch(f) {
+				name = pkg + " " + f.Name.Name
+				if confinedBatch(f) {
 					continue
 				}
 			}
 			if ways := waysIn(pkg, decl); len(ways) > 0 {
-				if used[name] = true; unconfined[name] == "" {
+				used[name] = true
+				if unconfined[name] == "" {
 					t.Errorf("%s gets into a user's database with %s. Code of that database can then run as sysadmin: return a tsql.InDatabase, and send it with confined.Exec", name, ways)
 				}
 			}

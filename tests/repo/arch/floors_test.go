@@ -28,11 +28,13 @@ func floorOf(name string) int {
 	if name == "pkg/backup" {
 		name = "pkg/backup/vocabulary" // the package, not the folder
 	}
-	floor, longest := -1, 0
+	floor := -1
+	longest := 0
 	for i, packages := range floors {
 		for _, p := range packages {
 			if (name == p || strings.HasPrefix(name, p+"/")) && len(p) > longest {
-				floor, longest = i, len(p)
+				floor = i
+				longest = len(p)
 			}
 		}
 	}

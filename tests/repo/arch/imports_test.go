@@ -192,7 +192,8 @@ func TestRepair_CannotGrantFenceOrPromote(t *testing.T) {
 	t.Parallel()
 	helps := []string{"Reseat", "TakeOffline", "RestartEndpoints", "Rejoin", "Reseed", "ResumeDatabase"}
 	var not []string
-	actions, used := regexp.MustCompile(`(?m)^func \((\w+)\) action\(\)`), regexp.MustCompile(`\bag\.(\w+)`)
+	actions := regexp.MustCompile(`(?m)^func \((\w+)\) action\(\)`)
+	used := regexp.MustCompile(`\bag\.(\w+)`)
 	goFiles(t, func(path, text string) {
 		if path != "pkg/sql/ag/action.go" {
 			return

@@ -23,7 +23,8 @@ func checkPromises(t *testing.T, name string) int {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cannot, comment := regexp.MustCompile(`(?i)\b(cannot|can't|can not|never)\b`), regexp.MustCompile(`<!-- (.+) -->$`)
+	cannot := regexp.MustCompile(`(?i)\b(cannot|can't|can not|never)\b`)
+	comment := regexp.MustCompile(`<!-- (.+) -->$`)
 	promises := 0
 	for i, line := range strings.Split(string(page), "\n") {
 		words, tests := len(cannot.FindAllString(line, -1)), comment.FindStringSubmatch(line)

@@ -14,7 +14,8 @@ func TestPkg_HoldsOnlyTheProductAndTestHelpers(t *testing.T) {
 		t.Fatal("cmd/kubectl-mssql was not found")
 	}
 	for _, p := range all {
-		name, linked := strings.TrimPrefix(p.ImportPath, module), slices.Contains(all[binary].Deps, p.ImportPath)
+		name := strings.TrimPrefix(p.ImportPath, module)
+		linked := slices.Contains(all[binary].Deps, p.ImportPath)
 		if strings.HasPrefix(name, "pkg/") && !linked && !strings.HasSuffix(name, "test") {
 			t.Errorf("%s is not in the binary: a tool belongs in cmd/, and the name of a test helper ends in test", name)
 		}

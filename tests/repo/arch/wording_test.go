@@ -49,7 +49,8 @@ func readsWording(n ast.Node) bool {
 	case *ast.CallExpr:
 		name := types.ExprString(n.Fun)
 		if stringSearch.MatchString(name) {
-			text, sought := types.ExprString(n.Args[0]), types.ExprString(n.Args[1])
+			text := types.ExprString(n.Args[0])
+			sought := types.ExprString(n.Args[1])
 			return !strings.Contains(sought, "advice.") && !separator.MatchString(sought) && (messageName.MatchString(text) || hasProse(n.Args[1]))
 		}
 		return patternSearch.MatchString(name) && len(n.Args) > 0 && messageName.MatchString(types.ExprString(n.Args[0]))

@@ -24,7 +24,8 @@ const anyValue = "0"
 // hints visits the plugin's calls of these methods that begin with a literal. whole is false if more arguments or flags are computed.
 func hints(t *testing.T, methods []string, visit func(at token.Position, args []string, whole bool)) {
 	t.Helper()
-	set, found := token.NewFileSet(), 0
+	set := token.NewFileSet()
+	found := 0
 	err := filepath.WalkDir("../../../pkg/cli", func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
 			return err
@@ -60,7 +61,8 @@ func literals(call *ast.CallExpr) (args []string, whole bool) {
 		source := types.ExprString(e)
 		text, err := strconv.Unquote(source)
 		if err != nil {
-			text, whole = anyValue, whole && !strings.HasPrefix(source, `"--`)
+			text = anyValue
+			whole = whole && !strings.HasPrefix(source, `"--`)
 		}
 		args = append(args, text)
 	}

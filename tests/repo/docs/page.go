@@ -64,7 +64,8 @@ func Parse(name, text string) *Page {
 		mark := strings.TrimLeft(l, " ")
 		switch {
 		case fence == "" && (strings.HasPrefix(mark, "```") || strings.HasPrefix(mark, "~~~")):
-			fence, l = mark[:3], ""
+			fence = mark[:3]
+			l = ""
 		case fence != "":
 			if strings.HasPrefix(mark, fence) {
 				fence = ""

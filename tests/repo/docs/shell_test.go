@@ -83,7 +83,8 @@ func calls(page, program string) []call {
 	for _, s := range snippets(page) {
 		joined := strings.ReplaceAll(s.text, "\\\n", "  ") // of the same length
 		for _, m := range name.FindAllStringIndex(joined, -1) {
-			before, rest := joined[strings.LastIndex(joined[:m[0]], "\n")+1:m[0]], joined[m[1]:]
+			before := joined[strings.LastIndex(joined[:m[0]], "\n")+1 : m[0]]
+			rest := joined[m[1]:]
 			starts := commandStart.MatchString(before)
 			shell := slices.Contains([]string{"sh", "bash", "shell"}, s.language) || prompt.MatchString(before)
 			runs := !s.inline && !comment.MatchString(before) && (shell || starts)
@@ -123,7 +124,8 @@ func words(text string) []string {
 		if word == "" || word[0] == '#' {
 			return out
 		}
-		if text = text[len(operator)+len(word):]; operator == "" {
+		text = text[len(operator)+len(word):]
+		if operator == "" {
 			out = append(out, quoted.ReplaceAllString(word, "$1$2$3"))
 		}
 	}

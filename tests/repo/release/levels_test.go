@@ -164,7 +164,8 @@ func TestLink_ReusesATestProgramOnlyWhileItsCodeIsTheSame(t *testing.T) {
 		t.Skip("links programs")
 	}
 
-	module, kept := t.TempDir(), t.TempDir()
+	module := t.TempDir()
+	kept := t.TempDir()
 
 	// testWith runs a test that prints a word, and returns the one program that is kept afterwards.
 	testWith := func(word string) os.FileInfo {

@@ -39,7 +39,8 @@ func New(t testing.TB, name string, parent *Authority, key crypto.Signer, change
 	if change != nil {
 		change(template)
 	}
-	a, signer := &Authority{Key: key}, parent
+	a := &Authority{Key: key}
+	signer := parent
 	if parent == nil {
 		signer = &Authority{Cert: template, Key: key}
 	}
@@ -50,7 +51,8 @@ func New(t testing.TB, name string, parent *Authority, key crypto.Signer, change
 	if err != nil {
 		t.Fatal(err)
 	}
-	if a.Root = signer.Root; parent == nil {
+	a.Root = signer.Root
+	if parent == nil {
 		a.Root = a.Cert
 	}
 	return a

@@ -28,7 +28,8 @@ func TestConda_WithoutMicromambaSkipsButFailsInCI(t *testing.T) {
 
 	for ci, want := range map[string]string{"": "skipped: ", "true": "failed: "} {
 		t.Setenv("CI", ci)
-		e, done := &ending{TB: t}, make(chan struct{})
+		e := &ending{TB: t}
+		done := make(chan struct{})
 		go func() {
 			defer close(done)
 			clients.Conda(e, "go-sqlcmd=1.10.0")

@@ -25,7 +25,8 @@ func (l *Local) AttachVolumes(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		drivers, driver := client.StorageV1().CSIDrivers(), s.plan.objects().driver
+		drivers := client.StorageV1().CSIDrivers()
+		driver := s.plan.objects().driver
 		driver.Spec.AttachRequired = new(true) // the field is immutable
 		if err := drivers.Delete(ctx, driver.Name, metav1.DeleteOptions{}); err != nil {
 			return err

@@ -275,7 +275,8 @@ func generatedModule(t toolset, own []byte, pins ...[]byte) (string, error) {
 		if err := json.Unmarshal(text, &p); err != nil {
 			return "", fmt.Errorf("read the versions for %s: %w", t.module, err)
 		}
-		k.Require, k.Replace = append(k.Require, p.Require...), append(k.Replace, p.Replace...)
+		k.Require = append(k.Require, p.Require...)
+		k.Replace = append(k.Replace, p.Replace...)
 	}
 	const stagingDir = "./staging/"
 	staging := strings.Replace(kubernetesVersion, "v1.", "v0.", 1)

@@ -40,7 +40,8 @@ func openPKI(dir string, now time.Time) (*pki, error) {
 	}
 	cert, key, err := p.read("ca")
 	if err == nil {
-		p.cert, p.key = cert, key
+		p.cert = cert
+		p.key = key
 		return p, nil
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
@@ -108,10 +109,13 @@ func (p *pki) make(name string, template *x509.Certificate) (*x509.Certificate, 
 	}
 	template.SerialNumber = serial
 	// An hour back, for a machine whose clock is set while the cluster runs.
-	template.NotBefore, template.NotAfter = p.now.Add(-time.Hour), p.now.Add(certValidity)
-	parent, signer := p.cert, p.key
+	template.NotBefore = p.now.Add(-time.Hour)
+	template.NotAfter = p.now.Add(certValidity)
+	parent := p.cert
+	signer := p.key
 	if parent == nil {
-		parent, signer = template, key
+		parent = template
+		signer = key
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, parent, key.Public(), signer)
 	if err != nil {

@@ -42,7 +42,8 @@ func parseCgroups(r io.Reader) (cgroups, error) {
 	lines := bufio.NewScanner(r)
 	for lines.Scan() {
 		left, right, ok := strings.Cut(lines.Text(), " - ")
-		l, rest := strings.Fields(left), strings.Fields(right)
+		l := strings.Fields(left)
+		rest := strings.Fields(right)
 		if !ok || len(l) < 5 || len(rest) < 3 {
 			continue
 		}
@@ -134,10 +135,13 @@ func (g cgroups) create(path string) ([]string, error) {
 // prefer gives the cgroup the processor before other work on the machine, such as compilers. A whole
 // cluster that shares equally with each of those misses its own deadlines.
 func (g cgroups) prefer(path string) error {
-	root, file := g.v1["cpu"], "cpu.shares"
+	root := g.v1["cpu"]
+	file := "cpu.shares"
 	weight := "32768" // 32 times the default, as below
 	if len(g.v1) == 0 {
-		root, file, weight = g.v2, "cpu.weight", "3200"
+		root = g.v2
+		file = "cpu.weight"
+		weight = "3200"
 	}
 	err := os.WriteFile(filepath.Join(root, path, file), []byte(weight), 0)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrPermission) { // no such controller here
@@ -267,15 +271,18 @@ func (g cgroups) kill(ctx context.Context, path string) error {
 
 // freeze stops or continues every process of the cgroup at once.
 func (g cgroups) freeze(path string, frozen bool) error {
-	file, word := "", ""
+	file := ""
+	word := ""
 	switch {
 	case g.v1["freezer"] != "":
-		file, word = filepath.Join(g.v1["freezer"], path, "freezer.state"), "THAWED"
+		file = filepath.Join(g.v1["freezer"], path, "freezer.state")
+		word = "THAWED"
 		if frozen {
 			word = "FROZEN"
 		}
 	case g.v2 != "":
-		file, word = filepath.Join(g.v2, path, "cgroup.freeze"), "0"
+		file = filepath.Join(g.v2, path, "cgroup.freeze")
+		word = "0"
 		if frozen {
 			word = "1"
 		}

@@ -69,7 +69,8 @@ func (c *current) LoadImage(ctx context.Context, archive string) error {
 		return nil
 	}
 	cmd := exec.CommandContext(ctx, "/bin/sh", "-c", command+` "$1"`, "sh", archive)
-	cmd.Stdout, cmd.Stderr = c.options.Out, c.options.Out
+	cmd.Stdout = c.options.Out
+	cmd.Stderr = c.options.Out
 	if err := cmd.Run(); err != nil {
 		return fmt.Errorf("load %s with %s: %w", archive, EnvLoadImage, err)
 	}

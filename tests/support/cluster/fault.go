@@ -74,9 +74,11 @@ func (p plan) faultRules(cuts []Cut) string {
 		var matchIn, matchOut []string
 		switch c.From {
 		case PeerAll:
-			matchIn, matchOut = []string{""}, []string{""}
+			matchIn = []string{""}
+			matchOut = []string{""}
 		case PeerAPI:
-			gw, api := p.network.gateway(), p.ports.API
+			gw := p.network.gateway()
+			api := p.ports.API
 			matchIn = []string{fmt.Sprintf("ip saddr %s tcp sport %d ", gw, api), fmt.Sprintf("ip saddr %s tcp dport 10250 ", gw)}
 			matchOut = []string{fmt.Sprintf("ip daddr %s tcp dport %d ", gw, api), fmt.Sprintf("ip daddr %s tcp sport 10250 ", gw)}
 		default:
@@ -85,10 +87,12 @@ func (p plan) faultRules(cuts []Cut) string {
 				continue
 			}
 			set := fmt.Sprintf("{ %s, %s } ", p.network.nodeIP(i), p.network.podCIDR(i))
-			matchIn, matchOut = []string{"ip saddr " + set}, []string{"ip daddr " + set}
+			matchIn = []string{"ip saddr " + set}
+			matchOut = []string{"ip daddr " + set}
 		}
 		if c.Port != 0 {
-			matchIn, matchOut = ofPort(matchIn, c.Port), ofPort(matchOut, c.Port)
+			matchIn = ofPort(matchIn, c.Port)
+			matchOut = ofPort(matchOut, c.Port)
 		}
 		if c.Direction != Out {
 			in = append(in, matchIn...)
@@ -132,7 +136,8 @@ func linkDown(cuts []Cut) bool {
 // Kill implements Faults.
 func (l *Local) Kill(ctx context.Context, node string) error {
 	return l.change(ctx, node, func(s *session, n *nodeState) error {
-		n.Killed, n.Frozen = true, false
+		n.Killed = true
+		n.Frozen = false
 		if err := s.save(); err != nil {
 			return err
 		}

@@ -20,7 +20,8 @@ func (l *leftOver) Up(_ context.Context, nodes int) error {
 
 func (l *leftOver) Down(context.Context) error {
 	if l.stuck == nil {
-		l.objects, l.nodes = 0, 0
+		l.objects = 0
+		l.nodes = 0
 	}
 	return l.stuck
 }

@@ -72,7 +72,10 @@ func TestLive(t *testing.T) {
 		t.Skip("set KUBECTL_MSSQL_E2E=1 to make a cluster on this machine")
 	}
 	o := cluster.OptionsFromEnv()
-	o.Mode, o.Name, o.Root, o.Out = cluster.ModeLocal, liveName, "", os.Stderr
+	o.Mode = cluster.ModeLocal
+	o.Name = liveName
+	o.Root = ""
+	o.Out = os.Stderr
 	c, err := cluster.New(o)
 	if err != nil {
 		t.Fatal(err)
@@ -94,7 +97,8 @@ func TestLive(t *testing.T) {
 	if _, err := l.try(ctx, "wait", "--for=condition=Ready", "pod/web", "pod/peer", "--timeout=120s"); err != nil {
 		t.Fatal(err, "\n", l.kubectl(ctx, "describe", "pods"))
 	}
-	web, peer := l.podIP(ctx, "web"), l.podIP(ctx, "peer")
+	web := l.podIP(ctx, "web")
+	peer := l.podIP(ctx, "peer")
 
 	t.Run("a pod as 10001 may write its volume", func(t *testing.T) {
 		l.within(t, "POST file", func() error { _, err := fetch(ctx, http.MethodPost, web, "/file", "kept"); return err })

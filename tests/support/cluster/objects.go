@@ -43,7 +43,8 @@ func clientThrough(kubeconfig string, proxy proxyFunc) (*kubernetes.Clientset, e
 		config.Proxy = proxy
 	}
 	config.Timeout = 30 * time.Second
-	config.QPS, config.Burst = 50, 100
+	config.QPS = 50
+	config.Burst = 100
 	config.WarningHandler = rest.NoWarnings{}
 	client, err := kubernetes.NewForConfig(config)
 	if err != nil {
@@ -63,11 +64,17 @@ type objects struct {
 }
 
 func (p plan) objects() objects {
-	attach, podInfo, grow := false, false, true
+	attach := false
+	podInfo := false
+	grow := true
 	fsGroup := storagev1.FileFSGroupPolicy
-	reclaim, binding := corev1.PersistentVolumeReclaimDelete, storagev1.VolumeBindingWaitForFirstConsumer
+	reclaim := corev1.PersistentVolumeReclaimDelete
+	binding := storagev1.VolumeBindingWaitForFirstConsumer
 	dnsPort := int32(p.ports.DNS)
-	udp, tcp, nameUDP, nameTCP := corev1.ProtocolUDP, corev1.ProtocolTCP, "dns", "dns-tcp"
+	udp := corev1.ProtocolUDP
+	tcp := corev1.ProtocolTCP
+	nameUDP := "dns"
+	nameTCP := "dns-tcp"
 	return objects{
 		driver: &storagev1.CSIDriver{
 			ObjectMeta: metav1.ObjectMeta{Name: csi.DriverName},
@@ -115,7 +122,8 @@ func (s *session) applyObjects(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	o, opts := s.plan.objects(), metav1.CreateOptions{}
+	o := s.plan.objects()
+	opts := metav1.CreateOptions{}
 	for _, create := range []func() error{
 		func() error { _, err := client.StorageV1().CSIDrivers().Create(ctx, o.driver, opts); return err },
 		func() error { _, err := client.StorageV1().StorageClasses().Create(ctx, o.class, opts); return err },

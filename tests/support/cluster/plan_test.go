@@ -191,7 +191,8 @@ func TestMergeSums_HasEachLineOnce(t *testing.T) {
 
 func TestPKI_IssuesOnceAndIsReadBack(t *testing.T) {
 	t.Parallel()
-	dir, now := t.TempDir(), time.Now()
+	dir := t.TempDir()
+	now := time.Now()
 	for range 2 {
 		p, err := openPKI(dir, now)
 		if err != nil {

@@ -63,7 +63,8 @@ func spawn(c command) (process, error) {
 	// The process has to outlive this program: no context ends it, Down does.
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Dir, cmd.Env = "/", isolate.Environ()
-	cmd.Stdout, cmd.Stderr = log, log
+	cmd.Stdout = log
+	cmd.Stderr = log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := cmd.Start(); err != nil {
 		return process{}, fmt.Errorf("start %s: %w", c.name, err)

@@ -173,7 +173,8 @@ func TestLock_HoldsOutASecondRun(t *testing.T) {
 func TestAllocate_GivesTwoClustersDifferentNetworksAndPorts(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	octets, taken := map[int]bool{}, map[int]bool{}
+	octets := map[int]bool{}
+	taken := map[int]bool{}
 	for _, name := range []string{"a", "b", "c"} {
 		st, err := newLocal(Options{Name: name, Root: filepath.Join(dir, name)}).allocate(t.Context(), "boot")
 		if err != nil {
@@ -205,7 +206,8 @@ func TestSpawn_PassesNoKubeconfigProxyOrCloudCredentialsOn(t *testing.T) {
 	defer func() { _ = p.kill() }()
 	var seen []byte
 	err = waitFor(t.Context(), 30*time.Second, "the environment", nil, func(context.Context) error {
-		if seen, _ = os.ReadFile(log); !strings.HasSuffix(string(seen), "end\n") {
+		seen, _ = os.ReadFile(log)
+		if !strings.HasSuffix(string(seen), "end\n") {
 			return errors.New("not printed yet")
 		}
 		return nil

@@ -95,7 +95,8 @@ func (l *Local) openOrCreate(ctx context.Context) (*session, error) {
 		}
 	case st.BootID != boot:
 		// After a reboot everything but the files has gone: start the same cluster again.
-		st.BootID, st.Processes = boot, nil
+		st.BootID = boot
+		st.Processes = nil
 		for i := range st.Nodes {
 			st.Nodes[i].Frozen, st.Nodes[i].Killed, st.Nodes[i].Cuts = false, false, nil
 		}

@@ -61,9 +61,11 @@ var (
 
 // Lacks returns the metrics and labels that a query names and m does not have. It knows the PromQL of this repository, not all of it.
 func (m Metrics) Lacks(q Query) []string {
-	known, used := slices.Clone(targetLabels), []string{}
+	known := slices.Clone(targetLabels)
+	used := []string{}
 	for _, r := range relabeled.FindAllStringSubmatch(q.Expr, -1) {
-		known, used = append(known, r[1]), append(used, r[2:]...)
+		known = append(known, r[1])
+		used = append(used, r[2:]...)
 	}
 	for _, r := range templated.FindAllStringSubmatch(q.Template, -1) {
 		used = append(used, r[1:]...)
@@ -74,7 +76,8 @@ func (m Metrics) Lacks(q Query) []string {
 	}
 	var lacks []string
 	for _, s := range selector.FindAllStringSubmatch(grouping.ReplaceAllString(bare, "()"), -1) {
-		name, matchers := s[1], s[2]
+		name := s[1]
+		matchers := s[2]
 		if strings.HasSuffix(matchers, "(") || slices.Contains([]string{"and", "or", "unless"}, name) {
 			continue
 		}

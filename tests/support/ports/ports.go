@@ -49,7 +49,8 @@ func Free(n int) ([]int, error) {
 			continue
 		}
 		_ = l.Close()
-		if free = append(free, port); len(free) == n {
+		free = append(free, port)
+		if len(free) == n {
 			return free, nil
 		}
 	}

@@ -149,7 +149,8 @@ func (u user) commands(t *testing.T) {
 func (u user) files(t *testing.T) {
 	u.fresh(t)
 	c := connection.Connection{Server: "demo", Namespace: "demo", Secret: "demo"}
-	c.CertificateName, c.Dir = "demo-rw.demo.svc", "."
+	c.CertificateName = "demo-rw.demo.svc"
+	c.Dir = "."
 	for d, want := range map[connstr.Driver]string{connstr.Go: "the certificate", connstr.ODBC: "the certificate", connstr.JDBC: "the trust store"} {
 		file, line, _ := strings.Cut(c.Needs(d)[0], ": ")
 		u.Run(t, line)

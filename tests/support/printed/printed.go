@@ -93,7 +93,8 @@ func (s *Shell) Try(t testing.TB, line string) (string, error) {
 	defer cancel()
 	c := exec.CommandContext(ctx, "bash", "-o", "pipefail", "-c", line)
 	path := append(append([]string{}, s.Path...), os.Getenv("PATH"))
-	c.Dir, c.WaitDelay = s.Dir, 5*time.Second
+	c.Dir = s.Dir
+	c.WaitDelay = 5 * time.Second
 	c.Env = append([]string{"HOME=" + s.Dir, "PATH=" + strings.Join(path, string(os.PathListSeparator))}, s.Env...)
 	begin := time.Now()
 	out, err := c.CombinedOutput()

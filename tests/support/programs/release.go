@@ -31,7 +31,9 @@ func Release(ctx context.Context, commit, cache string) (string, error) {
 		return "", err
 	}
 	defer os.RemoveAll(dir)
-	source, archive, made := filepath.Join(dir, "source"), filepath.Join(dir, "source.tar"), filepath.Join(dir, "kubectl-mssql")
+	source := filepath.Join(dir, "source")
+	archive := filepath.Join(dir, "source.tar")
+	made := filepath.Join(dir, "kubectl-mssql")
 	for _, args := range [][]string{
 		{"mkdir", "-p", source, filepath.Dir(binary)},
 		{"git", "-C", "./" + strings.TrimSpace(string(root)), "archive", "--format=tar", "-o", archive, commit},

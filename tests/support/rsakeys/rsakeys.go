@@ -58,9 +58,11 @@ func next(bits int) (p, q *big.Int, err error) {
 		}
 		s.primes = append(s.primes, key.Primes...)
 	}
-	p, q = s.primes[s.larger], s.primes[s.less]
+	p = s.primes[s.larger]
+	q = s.primes[s.less]
 	if s.less++; s.less == s.larger {
-		s.larger, s.less = s.larger+1, 0
+		s.larger = s.larger + 1
+		s.less = 0
 	}
 	return p, q, nil
 }

@@ -24,7 +24,8 @@ func (s *Sandbox) Agree(ctx context.Context) (err error) {
 		if s.Registry != "" || s.PullSecret != "" {
 			fmt.Fprintf(s.Streams.ErrOut, "REGISTRY and PULL_SECRET are not used: with CLUSTER=%s the images are loaded into the nodes.\n", s.Mode)
 		}
-		s.Registry, s.PullSecret = "", ""
+		s.Registry = ""
+		s.PullSecret = ""
 		s.checkDocker(ctx)
 		return nil
 	}
@@ -93,7 +94,8 @@ func (s *Sandbox) checkStorage(ctx context.Context) error {
 		}
 		names = append(names, c.Name)
 	}
-	hint, missing := fmt.Sprintf("set STORAGE_CLASS to one of %q", names), "default StorageClass"
+	hint := fmt.Sprintf("set STORAGE_CLASS to one of %q", names)
+	missing := "default StorageClass"
 	if len(names) == 0 {
 		hint = "install a provisioner of volumes first"
 	}

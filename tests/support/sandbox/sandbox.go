@@ -84,12 +84,17 @@ func New(o Options) (*Sandbox, error) {
 	s := &Sandbox{Options: o, architecture: amd64, progress: ui.NewProgress(o.Streams, clock.RealClock{}, false)}
 	if o.Mode == cluster.ModeCurrent {
 		s.Namespace = "mssql-" + o.Name
-		s.StoreNamespace, s.OperatorNamespace = s.Namespace, s.Namespace+"-system"
+		s.StoreNamespace = s.Namespace
+		s.OperatorNamespace = s.Namespace + "-system"
 		return s, s.connect()
 	}
-	s.Namespace, s.StoreNamespace, s.OperatorNamespace = "default", "demo-store", manifests.DefaultNamespace
+	s.Namespace = "default"
+	s.StoreNamespace = "demo-store"
+	s.OperatorNamespace = manifests.DefaultNamespace
 	c := cluster.OptionsFromEnv()
-	c.Mode, c.Name, c.Out = o.Mode, cmp.Or(o.ClusterName, c.Name), o.Streams.ErrOut
+	c.Mode = o.Mode
+	c.Name = cmp.Or(o.ClusterName, c.Name)
+	c.Out = o.Streams.ErrOut
 	c.NoSidecars = true
 	var err error
 	s.Cluster, err = cluster.New(c)
@@ -109,7 +114,8 @@ func (s *Sandbox) connect() (err error) {
 	if s.Config, err = f.RESTConfig(); err != nil {
 		return err
 	}
-	if s.Context, _ = f.Pinned(); s.Context == "" {
+	s.Context, _ = f.Pinned()
+	if s.Context == "" {
 		return exit.Errorf(exit.Usage, "choose one: kubectl config use-context NAME", "the kubeconfig has no current context")
 	}
 	s.Client, err = f.Client()
@@ -179,7 +185,10 @@ func (s *Sandbox) Plugin(ctx context.Context, out io.Writer, args ...string) *ex
 	}
 	// The user's own password would take the place of that of sa.
 	cmd.Env = slices.DeleteFunc(cmd.Env, func(entry string) bool { return entry == "MSSQL_PASSWORD="+os.Getenv("MSSQL_PASSWORD") })
-	cmd.Args, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = append(cmd.Args, args...), out, out, 5*time.Second
+	cmd.Args = append(cmd.Args, args...)
+	cmd.Stdout = out
+	cmd.Stderr = out
+	cmd.WaitDelay = 5 * time.Second
 	return cmd
 }
 

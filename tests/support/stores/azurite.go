@@ -41,7 +41,8 @@ func StartAzurite(t testing.TB) *Azurite {
 		t.Fatal(err)
 	}
 	options := &container.ClientOptions{}
-	options.Retry.MaxRetries, options.Transport = -1, &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+	options.Retry.MaxRetries = -1
+	options.Transport = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 	client, err := container.NewClientWithSharedKeyCredential(a.AccountURL+"/"+Bucket, a.key, options)
 	if err != nil {
 		t.Fatal(err)

@@ -30,7 +30,8 @@ func Certificate(t testing.TB) (ca, certificate, key []byte) {
 			t.Fatal(err)
 		}
 	}
-	from, to := time.Now().Add(-time.Hour), time.Now().Add(24*time.Hour)
+	from := time.Now().Add(-time.Hour)
+	to := time.Now().Add(24 * time.Hour)
 	root := &x509.Certificate{
 		Subject: pkix.Name{CommonName: "test CA"}, NotBefore: from, NotAfter: to,
 		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,

@@ -70,7 +70,8 @@ func (l *line) admits(part string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if part != "" && !l.down && !l.seen[part] {
-		if l.down = l.passed[part] == 0 && len(l.passed) == l.cutAt; l.down {
+		l.down = l.passed[part] == 0 && len(l.passed) == l.cutAt
+		if l.down {
 			l.onCut()
 		} else {
 			l.passed[part]++
@@ -97,7 +98,8 @@ func (l *line) before(t *testing.T, address *string) *httptest.Server {
 			http.NotFound(w, r)
 			return
 		}
-		if r = r.Clone(r.Context()); r.Method == http.MethodPut && r.ContentLength > 1<<20 {
+		r = r.Clone(r.Context())
+		if r.Method == http.MethodPut && r.ContentLength > 1<<20 {
 			r.Body = counted{ReadCloser: r.Body, bytes: &l.bytes}
 		}
 		proxy.ServeHTTP(w, r)
@@ -127,11 +129,16 @@ func resumes(t *testing.T, c backup.Credentials, address *string) {
 
 	interrupted := func(way string, move func() error) {
 		l.bytes.Store(0)
-		passed, repeated := map[string]int{}, 0
+		passed := map[string]int{}
+		repeated := 0
 		for i := 1; i <= interruptions+1; i++ {
 			l.mu.Lock()
-			l.passed, l.cutAt, l.down, l.onCut = passed, 1+i*parts/(interruptions+1), false, server.CloseClientConnections
-			if l.seen = make(map[string]bool); i == interruptions {
+			l.passed = passed
+			l.cutAt = 1 + i*parts/(interruptions+1)
+			l.down = false
+			l.onCut = server.CloseClientConnections
+			l.seen = make(map[string]bool)
+			if i == interruptions {
 				l.onCut = func() { _ = process.Load().Kill() }
 			}
 			l.mu.Unlock()

@@ -119,7 +119,9 @@ func (s *SeaweedFS) Shell(t testing.TB, commands ...string) string {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	c := exec.CommandContext(ctx, s.program, "shell", "-master="+s.master)
-	c.Dir, c.Env, c.Stdin = s.dir, []string{"HOME=" + s.dir, "TMPDIR=" + s.dir}, strings.NewReader(strings.Join(commands, "\n")+"\n")
+	c.Dir = s.dir
+	c.Env = []string{"HOME=" + s.dir, "TMPDIR=" + s.dir}
+	c.Stdin = strings.NewReader(strings.Join(commands, "\n") + "\n")
 	out, err := c.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%q: %v\n%s", commands, err, out)

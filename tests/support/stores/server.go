@@ -45,7 +45,10 @@ func serve(t testing.TB, dir string, env, argv []string, ready func() error) *pr
 	}
 	defer log.Close()
 	c := exec.Command(argv[0], argv[1:]...)
-	c.Dir, c.Env, c.Stdout, c.Stderr = dir, append(env, "HOME="+dir, "TMPDIR="+dir), log, log
+	c.Dir = dir
+	c.Env = append(env, "HOME="+dir, "TMPDIR="+dir)
+	c.Stdout = log
+	c.Stderr = log
 	dieWithParent(c)
 	if err := c.Start(); err != nil {
 		t.Fatal(err)

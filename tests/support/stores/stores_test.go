@@ -107,7 +107,8 @@ func TestSeaweedFS(t *testing.T) {
 	t.Run("Conformance", func(t *testing.T) {
 		storetest.Conformance(t, twoParts, func(t *testing.T) store.Store {
 			c := good("/prod//" + rand.Text() + "/")
-			c.For.S3.Endpoint, c.CA = weed.TLSEndpoint+"/", weed.CA
+			c.For.S3.Endpoint = weed.TLSEndpoint + "/"
+			c.CA = weed.CA
 			return open(t, c)
 		})
 	})
@@ -178,7 +179,10 @@ func s3Mistakes(t *testing.T, weed *stores.SeaweedFS) []mistake {
 		return func(c *backup.Credentials) { *c = i.For(c.For) }
 	}
 	at := func(endpoint, ca string) func(*backup.Credentials) {
-		return func(c *backup.Credentials) { c.For.S3.Endpoint, c.CA = endpoint, ca }
+		return func(c *backup.Credentials) {
+			c.For.S3.Endpoint = endpoint
+			c.CA = ca
+		}
 	}
 	otherCA, _, _ := stores.Certificate(t)
 	const denied = "HOST does not allow the key in Secret s3-keys to %s bucket sql (403 AccessDenied)"
@@ -191,7 +195,10 @@ func s3Mistakes(t *testing.T, weed *stores.SeaweedFS) []mistake {
 		{name: "NoWrite", change: as(stores.ReadOnly), reason: store.ReasonDenied, message: fmt.Sprintf(denied, "write to"), remedy: "s3:PutObject"},
 		{name: "NoRead", change: as(stores.WriteOnly), reason: store.ReasonDenied, message: fmt.Sprintf(denied, "read from"), remedy: "s3:GetObject"},
 		{name: "Bucket", change: func(c *backup.Credentials) { c.For.S3.Bucket = "typo" }, reason: store.ReasonNoBucket, message: "HOST has no bucket typo", remedy: "store.s3.bucket"},
-		{name: "BucketWithRegion", change: func(c *backup.Credentials) { c.For.S3.Bucket, c.For.S3.Region = "typo", "us-east-1" },
+		{name: "BucketWithRegion", change: func(c *backup.Credentials) {
+			c.For.S3.Bucket = "typo"
+			c.For.S3.Region = "us-east-1"
+		},
 			reason: store.ReasonNoBucket, message: "HOST has no bucket typo", remedy: "store.s3.bucket"},
 		{name: "NoCA", change: at(weed.TLSEndpoint, ""), reason: store.ReasonCertificate, message: "the certificate of HOST is signed by an unknown CA", remedy: "caConfigMapRef"},
 		{name: "OtherCA", change: at(weed.TLSEndpoint, string(otherCA)), reason: store.ReasonCertificate,
@@ -234,7 +241,10 @@ func azureMistakes(t *testing.T, a *stores.Azurite) []mistake {
 	year := func(y int) time.Time { return time.Date(y, 1, 1, 0, 0, 0, 0, time.UTC) }
 	token := func(container, permissions string, from, to int) func(*backup.Credentials) {
 		sas := a.SAS(t, container, permissions, year(from), year(to))
-		return func(c *backup.Credentials) { c.SASToken, c.For.Azure.ContainerURL = sas, a.AccountURL+"/"+container }
+		return func(c *backup.Credentials) {
+			c.SASToken = sas
+			c.For.Azure.ContainerURL = a.AccountURL + "/" + container
+		}
 	}
 	at := func(url string) func(*backup.Credentials) {
 		return func(c *backup.Credentials) { c.For.Azure.ContainerURL = url + "/sql" }

@@ -65,7 +65,8 @@ func (s Shape) term(n int) (t chain.Term, start chain.LSN) {
 
 // Sets yields the sets of the nth database in the order of time, without their files.
 func (s Shape) Sets(database int) iter.Seq[chain.Set] {
-	d, perDay := Database(database), s.logs()/s.Days
+	d := Database(database)
+	perDay := s.logs() / s.Days
 	return func(yield func(chain.Set) bool) {
 		var base string
 		for n := 0; n <= s.logs(); n++ {
@@ -83,10 +84,15 @@ func (s Shape) Sets(database int) iter.Seq[chain.Set] {
 			if n%perDay != 0 || n == s.logs() {
 				continue
 			}
-			set.ID, set.Kind, set.BaseGUID = fmt.Sprintf("d%dx%d", database, n), chain.Differential, base
-			set.SetGUID, set.FirstLSN = set.ID, set.LastLSN
+			set.ID = fmt.Sprintf("d%dx%d", database, n)
+			set.Kind = chain.Differential
+			set.BaseGUID = base
+			set.SetGUID = set.ID
+			set.FirstLSN = set.LastLSN
 			if n/perDay%7 == 0 {
-				set.Kind, set.BaseGUID, base = chain.Full, "", set.SetGUID
+				set.Kind = chain.Full
+				set.BaseGUID = ""
+				base = set.SetGUID
 			}
 			if !yield(set) {
 				return

@@ -67,7 +67,8 @@ func (w *World) run(steps []chain.Step) (*block, error) {
 	}
 	var end *block
 	for i, step := range steps {
-		s, next := step.Set, w.contents[step.Set.ID].end
+		s := step.Set
+		next := w.contents[step.Set.ID].end
 		switch {
 		case (s.Kind == chain.Full) != (i == 0), s.Kind == chain.Differential && (i != 1 || s.BaseGUID != steps[0].Set.SetGUID):
 			return nil, fmt.Errorf("%w: %s is out of place", ErrWrong, s.ID)
@@ -130,7 +131,8 @@ func (w *World) Judge(name string, at time.Time, r chain.Restore) ([]int, error)
 // right reports whether a log, up to a time, has what clients had been told by then. It can have more only if the primary
 // that wrote them was still the primary.
 func (w *World) right(number int, end *block, at time.Time) bool {
-	want, got := commits(w.told(at)[number].end, at), commits(end, at)
+	want := commits(w.told(at)[number].end, at)
+	got := commits(end, at)
 	if len(got) < len(want) || !slices.Equal(got[:len(want)], want) {
 		return false
 	}
@@ -156,7 +158,8 @@ func (w *World) Possible(name string, at time.Time) bool {
 }
 
 func (w *World) reaches(head content, at time.Time) bool {
-	end, depth := head.end, 0
+	end := head.end
+	depth := 0
 	// Sets are in the order of time, and so those of one history are in the order of their LSNs.
 	for _, kindIsLog := range []bool{false, true} {
 		for _, s := range w.Archive.Sets {
@@ -176,6 +179,7 @@ func (w *World) reaches(head content, at time.Time) bool {
 
 // Continues reports whether a set has all the log that a database has which was restored up to another one.
 func (w *World) Continues(from, to chain.Set) bool {
-	end, next := w.contents[from.ID].end, w.contents[to.ID].end
+	end := w.contents[from.ID].end
+	next := w.contents[to.ID].end
 	return end.depth <= next.depth && end.leadsTo(next)
 }

@@ -92,8 +92,10 @@ func New(draw func(n int) int, events int) *World {
 	w.instance, w.failoverForks, w.loses = w.chance(6), w.chance(2), w.chance(2)
 	w.startingFork = w.chance(2)
 	// Berlin's clock goes back at 01:00 UTC on this day.
-	w.Begin, w.pace = time.Date(2026, 10, 24, 21, 0, 0, 0, time.UTC), 7*time.Minute
-	if w.Now = w.Begin; w.chance(4) {
+	w.Begin = time.Date(2026, 10, 24, 21, 0, 0, 0, time.UTC)
+	w.pace = 7 * time.Minute
+	w.Now = w.Begin
+	if w.chance(4) {
 		w.zone = "Europe/Berlin"
 	} else if w.chance(2) {
 		w.pace = 97 * time.Minute
@@ -177,7 +179,8 @@ func (w *World) backUp(d *database, kind chain.Kind, t chain.Term) {
 	}
 	w.tick()
 	s.SetGUID, s.Finish, s.FirstLSN, s.LastLSN = s.ID, w.Now, lsn(d.end.depth), lsn(d.end.depth)
-	s.FirstFork, s.LastFork = d.end.fork.id, d.end.fork.id
+	s.FirstFork = d.end.fork.id
+	s.LastFork = d.end.fork.id
 	w.contents[s.ID] = content{database: d.number, end: d.end}
 	after := *d.end
 	switch kind {
@@ -190,7 +193,8 @@ func (w *World) backUp(d *database, kind chain.Kind, t chain.Term) {
 	case chain.Differential:
 		s.BaseGUID = d.end.base
 	case chain.Full:
-		if s.CopyOnly = d.end.base != "" && w.chance(5); !s.CopyOnly {
+		s.CopyOnly = d.end.base != "" && w.chance(5)
+		if !s.CopyOnly {
 			after.base = s.ID
 		}
 	}
@@ -199,7 +203,8 @@ func (w *World) backUp(d *database, kind chain.Kind, t chain.Term) {
 		d.end = &after
 	} else {
 		w.write(d, time.Time{})
-		d.end.backedUp, d.end.base = after.backedUp, after.base
+		d.end.backedUp = after.backedUp
+		d.end.base = after.base
 	}
 	if !w.lost(15) {
 		w.Archive.Sets = append(w.Archive.Sets, s)
@@ -264,7 +269,8 @@ func (w *World) beginTerm(forced bool) (recorded bool) {
 	}
 	w.term = t
 	w.record()
-	if recorded = !w.lost(5); recorded {
+	recorded = !w.lost(5)
+	if recorded {
 		w.Archive.Terms = append(w.Archive.Terms, t)
 	}
 	return recorded
@@ -272,7 +278,8 @@ func (w *World) beginTerm(forced bool) (recorded bool) {
 
 func (w *World) rename(d *database, name string) {
 	w.tick()
-	if d.name = name; !slices.Contains(w.Names, name) {
+	d.name = name
+	if !slices.Contains(w.Names, name) {
 		w.Names = append(w.Names, name)
 	}
 	w.record()

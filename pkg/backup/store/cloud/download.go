@@ -28,7 +28,8 @@ func (s *remote) ResumeDownload(ctx context.Context, key string, to io.WriterAt,
 		} else if a := ctx.Value(callKey{}).(*call).refusal; a == nil || a.status != http.StatusNotImplemented && a.status != http.StatusRequestedRangeNotSatisfiable {
 			return err
 		}
-		if version = c.version(); version == "" || c.span != fmt.Sprint("bytes 0-0/", size) {
+		version = c.version()
+		if version == "" || c.span != fmt.Sprint("bytes 0-0/", size) {
 			return ownError{store.ErrNoRanges}
 		}
 		return nil

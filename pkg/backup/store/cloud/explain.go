@@ -63,9 +63,11 @@ func (p place) withoutIdentity(e *identityError) *store.Error {
 	if e.silent == nil {
 		return failure(store.ReasonKey, give, "%s%s", what, identityCode(e.cause))
 	}
-	reason, remedy := store.ReasonUnreachable, "check that the network policies and any proxy let the pod reach "+*e.silent
+	reason := store.ReasonUnreachable
+	remedy := "check that the network policies and any proxy let the pod reach " + *e.silent
 	if e.ofNode {
-		reason, remedy = store.ReasonKey, give+"; to use the node's identity, "+remedy
+		reason = store.ReasonKey
+		remedy = give + "; to use the node's identity, " + remedy
 	}
 	return failure(reason, remedy, "%s: %s does not answer", what, *e.silent)
 }
@@ -89,7 +91,8 @@ func (p place) disconnected(err error) *store.Error {
 		record      tls.RecordHeaderError
 		timeout     net.Error
 	)
-	host, field := p.host(), p.addressField()
+	host := p.host()
+	field := p.addressField()
 	reach := "check that the store runs, and that " + field + " and the network policies lead to it"
 	switch {
 	case errors.As(err, &certificate):

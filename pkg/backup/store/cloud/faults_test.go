@@ -46,7 +46,8 @@ func serve(t *testing.T, h http.HandlerFunc) string {
 func mustOpen(t *testing.T, c backup.Credentials, getenv func(string) string) *remote {
 	t.Helper()
 	l := defaultLimits
-	l.pause, l.partSize = time.Millisecond, 1000
+	l.pause = time.Millisecond
+	l.partSize = 1000
 	s, err := open(c.For, c, l, getenv)
 	if err != nil {
 		t.Fatal(err)
@@ -161,7 +162,8 @@ func TestASilentStoreEndsEachCall(t *testing.T) {
 		s := mustOpen(t, in(url), noEnv)
 		s.limits.silence = 20 * time.Millisecond
 		wantFailure(t, s.Upload(t.Context(), "a", strings.NewReader("a"), 1, nil), store.ReasonTimeout, "does not respond in time")
-		s.limits.silence, s.limits.call = time.Hour, 20*time.Millisecond
+		s.limits.silence = time.Hour
+		s.limits.call = 20 * time.Millisecond
 		_, err := s.Stat(t.Context(), "a")
 		wantFailure(t, err, store.ReasonTimeout, "does not respond in time")
 	})
@@ -307,7 +309,8 @@ func TestOpen_RefusesWhatCannotWork(t *testing.T) {
 func TestTiersAndVersionsShow(t *testing.T) {
 	eachKind(t, func(t *testing.T, in func(string) backup.Credentials) {
 		s := mustOpen(t, in(serve(t, func(w http.ResponseWriter, r *http.Request) {
-			h, cold := w.Header(), strings.HasSuffix(r.URL.Path, "/cold")
+			h := w.Header()
+			cold := strings.HasSuffix(r.URL.Path, "/cold")
 			h.Set("Last-Modified", "Sun, 01 Nov 2026 01:00:00 GMT")
 			h.Set("X-Amz-Version-Id", "1")
 			h.Set("X-Ms-Version-Id", "1")

@@ -150,7 +150,8 @@ func (id *identity) azure() (azcore.TokenCredential, error) {
 		if clientID != "" {
 			o.ID = azidentity.ClientID(clientID)
 		}
-		c.source, c.ofNode = "the managed identity of the node", true
+		c.source = "the managed identity of the node"
+		c.ofNode = true
 		c.next, err = azidentity.NewManagedIdentityCredential(o)
 	}
 	if err != nil {

@@ -45,7 +45,8 @@ func (s *remote) persist(ctx context.Context, moved func() int64, step func() er
 		err := step()
 		now := moved()
 		if now > before {
-			failures, before = 0, now
+			failures = 0
+			before = now
 		}
 		if !isTransient(err) || now == 0 || failures == mostFailures-1 || ctx.Err() != nil {
 			return err

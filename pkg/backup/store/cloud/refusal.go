@@ -108,7 +108,8 @@ func (p place) reason(op operation, a *answer) store.Reason {
 
 // refused explains the answer of a store.
 func (p place) refused(op operation, a *answer) *store.Error {
-	host, bucket := p.host(), p.bucket()
+	host := p.host()
+	bucket := p.bucket()
 	switch r := p.reason(op, a); r {
 	case store.ReasonNotFound:
 		if op.right != list {

@@ -165,7 +165,8 @@ func (s *remote) List(ctx context.Context, q store.Query) iter.Seq2[store.Object
 				if !ok || strings.HasSuffix(o.Key, "/") != q.Folders || (q.Folders && rest == "") {
 					continue
 				}
-				if o.Key = o.Key[len(s.prefix):]; o.Key > q.StartAfter && !yield(o, nil) {
+				o.Key = o.Key[len(s.prefix):]
+				if o.Key > q.StartAfter && !yield(o, nil) {
 					return nil
 				}
 			}

@@ -166,7 +166,8 @@ func TestResumeUpload(t *testing.T) {
 					fmt.Fprint(w, "<CompleteMultipartUploadResult><Bucket>sql</Bucket></CompleteMultipartUploadResult>")
 				}
 			})), noEnv)}
-			file, data := filepath.Join(t.TempDir(), "a"), storetest.Bytes(2500)
+			file := filepath.Join(t.TempDir(), "a")
+			data := storetest.Bytes(2500)
 			must(t, os.WriteFile(file, data, 0o600))
 			for range c.refusals {
 				if _, err := mover.Upload(t.Context(), file, "a", nil); !strings.Contains(fmt.Sprint(err), c.code) {

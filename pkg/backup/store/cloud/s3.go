@@ -118,7 +118,8 @@ func (s *s3) list(ctx context.Context, q store.Query) iter.Seq2[store.Object, er
 			for info := range s.client.ListObjectsIter(ctx, s.bucket, o) {
 				if !o.UseV1 && lacksListV2(info.Err) {
 					s.listV1.Store(true)
-					o.UseV1, again = true, true
+					o.UseV1 = true
+					again = true
 					break
 				}
 				if !yield(store.Object{Key: info.Key, Size: info.Size, Modified: info.LastModified, Cold: cold(info.StorageClass)}, info.Err) {
@@ -164,7 +165,8 @@ func (s *s3) abortUploads(ctx context.Context, prefix string, before time.Time) 
 		if !page.IsTruncated || (page.NextKeyMarker == key && page.NextUploadIDMarker == id) {
 			return aborted, nil
 		}
-		key, id = page.NextKeyMarker, page.NextUploadIDMarker
+		key = page.NextKeyMarker
+		id = page.NextUploadIDMarker
 	}
 }
 

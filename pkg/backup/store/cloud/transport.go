@@ -111,12 +111,14 @@ func (w watched) RoundTrip(r *http.Request) (*http.Response, error) {
 			err = errStalled
 		}
 		if caller.Err() == nil {
-			c.refusal, c.failure = nil, err
+			c.refusal = nil
+			c.failure = err
 		}
 		cancel(nil)
 		return nil, err
 	}
-	c.refusal, c.failure = nil, nil
+	c.refusal = nil
+	c.failure = nil
 	resp.Body = &responseBody{ReadCloser: resp.Body, ctx: ctx, cancel: cancel, watchdog: watchdog, call: c}
 	if resp.StatusCode >= 300 {
 		c.refusal = readAnswer(resp, time.Now()) //nolint:forbidigo // compared with the clock that the clients sign with
@@ -154,7 +156,8 @@ func readAnswer(resp *http.Response, now time.Time) *answer {
 	a.Code = cmp.Or(a.Code, resp.Header.Get("X-Ms-Error-Code"), resp.Header.Get("X-Minio-Error-Code"))
 	a.Region = cmp.Or(a.Region, resp.Header.Get("X-Amz-Bucket-Region"))
 	if date, err := http.ParseTime(resp.Header.Get("Date")); err == nil {
-		a.date, a.ahead = date, date.Sub(now)
+		a.date = date
+		a.ahead = date.Sub(now)
 	}
 	return a
 }
@@ -181,7 +184,8 @@ func (b *requestBody) Read(p []byte) (int, error) {
 func (b *requestBody) detach(failed bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.moved, b.failed = func() {}, failed
+	b.moved = func() {}
+	b.failed = failed
 }
 
 // responseBody runs the watchdog only during a read, so a slow consumer is no stall.

@@ -39,7 +39,8 @@ func (s *remote) ResumeUpload(ctx context.Context, key string, from io.ReaderAt,
 	if err := store.CheckKey(key); err != nil {
 		return err
 	}
-	op, m := operation{right: write, key: key}, &meter{progress: progress}
+	op := operation{right: write, key: key}
+	m := &meter{progress: progress}
 	each := partSize(size, s.limits.partSize)
 	if size <= each {
 		return s.do(ctx, op, s.limits.silence, func(ctx context.Context) error {

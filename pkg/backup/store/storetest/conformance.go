@@ -149,7 +149,8 @@ func canceled(t *testing.T, s store.Store) {
 
 func transfers(t *testing.T, s store.Store, large int) {
 	for _, size := range []int{0, 1000, large} {
-		data, key := Bytes(size), fmt.Sprint("data/", size)
+		data := Bytes(size)
+		key := fmt.Sprint("data/", size)
 		var seen int64
 		progress := func(done int64) {
 			if done < seen {

@@ -176,7 +176,8 @@ func (m *Memory) List(ctx context.Context, q store.Query) iter.Seq2[store.Object
 				return
 			}
 			var page []store.Object
-			if page, more = m.page(q); more {
+			page, more = m.page(q)
+			if more {
 				q.StartAfter = page[len(page)-1].Key
 			}
 			for _, o := range m.currentFaults().listed(page) {
@@ -212,7 +213,8 @@ func (m *Memory) page(q store.Query) (page []store.Object, more bool) {
 		if len(page) == pageSize {
 			return page, true
 		}
-		page, q.StartAfter = append(page, o), o.Key
+		page = append(page, o)
+		q.StartAfter = o.Key
 	}
 	return page, false
 }

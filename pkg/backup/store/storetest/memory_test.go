@@ -29,7 +29,8 @@ func TestMemory_CountsEachPageOfAListing(t *testing.T) {
 
 func TestMemory_IsSlowInVirtualTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		m, begin := New(), time.Now()
+		m := New()
+		begin := time.Now()
 		m.SetFaults(Faults{Latency: time.Minute, BytesPerSecond: 1})
 		must(t, m.Put(t.Context(), "a", Bytes(60)))
 		if took := time.Since(begin); took != 2*time.Minute {

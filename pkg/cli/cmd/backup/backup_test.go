@@ -67,8 +67,10 @@ func policy() *v1alpha1.BackupSpec {
 func cluster(t *testing.T, p *v1alpha1.BackupSpec) *clitest.API {
 	t.Helper()
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: named("sales")}
-	g.Spec.Replicas, g.Spec.Backup = make([]v1alpha1.AGReplicaSpec, 2), p
-	g.Status.PrimaryReplica, g.Status.Backup = "sales-1", &v1alpha1.BackupStatus{Archive: "sales-k3v9x2"}
+	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
+	g.Spec.Backup = p
+	g.Status.PrimaryReplica = "sales-1"
+	g.Status.Backup = &v1alpha1.BackupStatus{Archive: "sales-k3v9x2"}
 	i := &v1alpha1.SQLServerInstance{ObjectMeta: named("one")}
 	i.Spec.Backup = p
 	a := clitest.Start(t)
@@ -156,7 +158,8 @@ func TestConfigure_ChecksAnotherBucketOfTheSameHost(t *testing.T) {
 		"1m": {summary: backup.Summary{Place: place("slq"), Problems: []backup.Problem{{Reason: string(store.ReasonNoBucket), Message: "no bucket slq"}}}, code: exit.Unexpected},
 	} {
 		a := cluster(t, policy())
-		c.summary.Mode, c.summary.Store = backup.ModeManaged, "s3.example.com"
+		c.summary.Mode = backup.ModeManaged
+		c.summary.Store = "s3.example.com"
 		reports(t, a, "sales-1", ag.LevelBackups, &c.summary)
 		run(t, a, command+timeout).want(t, c.code)
 	}

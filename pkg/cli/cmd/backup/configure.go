@@ -83,7 +83,8 @@ func (o *configureOptions) run(ctx context.Context, r *change.Result) error {
 	}
 	sameTDE := equality.Semantic.DeepEqual(server.Spec.Encryption, spec.Encryption)
 	if sameTDE && equality.Semantic.DeepEqual(was.Effective(), next.Effective()) {
-		r.Result, r.Message = change.ResultAlreadySo, o.Name+" already has this backup policy"
+		r.Result = change.ResultAlreadySo
+		r.Message = o.Name + " already has this backup policy"
 		done(o.Streams, r.Message)
 		return nil
 	}
@@ -101,10 +102,14 @@ func (o *configureOptions) run(ctx context.Context, r *change.Result) error {
 	newStore := store != nil && (was.Effective().Store == nil || was.Store.Location().Digest() != store.Location().Digest())
 	p := plan(server, next, warnings, o.needsRestart(ctx, server, next))
 	o.planEncryption(ctx, p, server.Spec, spec, newStore)
-	if err := o.PlanServerSpec(p, func(s *v1alpha1.ServerSpec) { s.Backup, s.Encryption = next, spec.Encryption }); err != nil {
+	if err := o.PlanServerSpec(p, func(s *v1alpha1.ServerSpec) {
+		s.Backup = next
+		s.Encryption = spec.Encryption
+	}); err != nil {
 		return err
 	}
-	r.Plan, r.Request = p.Lines, next
+	r.Plan = p.Lines
+	r.Request = next
 	text, err := json.Marshal(next)
 	if err != nil {
 		return fmt.Errorf("write the policy: %w", err)

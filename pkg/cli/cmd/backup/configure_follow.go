@@ -30,7 +30,8 @@ var mistakes = []store.Reason{
 
 // follow waits for the effects of the change. encrypts is true if it gives the operator something new to encrypt.
 func (o *configureOptions) follow(ctx context.Context, r *change.Result, newStore, newSecret, encrypts bool) error {
-	t, policy := o.Trail(r), o.ServerSpec().Backup
+	t := o.Trail(r)
+	policy := o.ServerSpec().Backup
 	defer t.Stop()
 	t.Done("spec.backup changed")
 	held := newStore && policy.Encrypts() // the first backups wait for the certificate, so only the access can be checked now

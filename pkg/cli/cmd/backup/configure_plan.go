@@ -18,9 +18,11 @@ import (
 
 // plan lists the settings that change, and their consequences.
 func plan(server backups.Server, policy *v1alpha1.BackupSpec, warnings []string, restart string) *change.Plan {
-	was, next := server.Spec.Backup.Effective(), policy.Effective()
+	was := server.Spec.Backup.Effective()
+	next := policy.Effective()
 	p := &change.Plan{Title: fmt.Sprintf("Configure the backups of %s/%s", server.GetNamespace(), server.GetName()), Level: change.Reversible}
-	before, defaults := settings(was), settings((&v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{}}}).Effective())
+	before := settings(was)
+	defaults := settings((&v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{}}}).Effective())
 	for _, l := range settings(next) {
 		switch i := slices.IndexFunc(before, func(b change.Line) bool { return b.Label == l.Label }); {
 		case i < 0 && l.Text != none:
@@ -105,7 +107,8 @@ func settings(b v1alpha1.BackupSpec) []change.Line {
 	p.Add("mode", "%s", b.Mode)
 	if b.Store != nil {
 		secret, ca := b.Store.References()
-		keys, authority := "the pods' cloud identity", none
+		keys := "the pods' cloud identity"
+		authority := none
 		if secret != nil {
 			keys = "Secret " + secret.Name
 		}

@@ -77,7 +77,8 @@ func (o *createOptions) readName() error {
 	if err := backup.CheckName(o.named.Name); err != nil || o.kind == v1alpha1.RequestReleaseBackup {
 		return exit.With(exit.Usage, "set it with --name", err)
 	}
-	now, text := o.Factory.Clock().Now(), o.keepUntil
+	now := o.Factory.Clock().Now()
+	text := o.keepUntil
 	if day, err := time.Parse(time.DateOnly, text); err == nil {
 		text = backups.Exact(time.Date(day.Year(), day.Month(), day.Day(), 23, 59, 59, 0, now.Location()))
 	}
@@ -113,7 +114,8 @@ func (o *createOptions) run(ctx context.Context, r *change.Result) error {
 	case err != nil:
 		return err
 	case q != nil && o.Dry():
-		r.Result, r.Message = change.ResultAlreadySo, "already in progress: "+q.ID
+		r.Result = change.ResultAlreadySo
+		r.Message = "already in progress: " + q.ID
 		done(o.Streams, r.Message)
 		return nil
 	case q == nil:
@@ -121,7 +123,8 @@ func (o *createOptions) run(ctx context.Context, r *change.Result) error {
 			return err
 		}
 	}
-	r.Request, r.RequestID = q, q.ID
+	r.Request = q
+	r.RequestID = q.ID
 	return o.follow(ctx, r, q)
 }
 
@@ -143,7 +146,9 @@ func (o *createOptions) send(ctx context.Context, r *change.Result) (*v1alpha1.R
 	}
 	p := &change.Plan{Title: fmt.Sprintf("Back up %s/%s", o.Namespace, o.Name), Level: change.Reversible}
 	if o.kind == v1alpha1.RequestReleaseBackup {
-		p.Title, p.Level, p.Word = fmt.Sprintf("Release backup %s of %s/%s", o.named.Name, o.Namespace, o.Name), change.Loss, o.named.Name
+		p.Title = fmt.Sprintf("Release backup %s of %s/%s", o.named.Name, o.Namespace, o.Name)
+		p.Level = change.Loss
+		p.Word = o.named.Name
 		p.Add("effect", "it can no longer be restored by its name, and its files are deleted once they are older than the retention")
 	} else {
 		p.Add("effect", "a copy-only full backup of %s; clients keep writing", o.what())
@@ -160,7 +165,9 @@ func (o *createOptions) follow(ctx context.Context, r *change.Result, q *v1alpha
 	defer t.Stop()
 	t.Done("request %s sent", q.ID)
 	return o.FollowRequest(ctx, t, q, func(a v1alpha1.LastRequestStatus) (bool, error) {
-		r.Result, r.Reason, r.Message = a.Result, a.Reason, a.Message
+		r.Result = a.Result
+		r.Reason = a.Reason
+		r.Message = a.Message
 		hint := o.Command("status", o.Name)
 		if a.Reason != "" {
 			hint += "; " + o.Factory.Name() + " explain " + a.Reason

@@ -54,7 +54,9 @@ to, and one that has changed in the last 25 hours. If it is interrupted, run it 
 		Args:              arguments.OneName("archive"),
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.Name, o.Yes, o.Confirm = args[0], o.yes, o.confirm
+			o.Name = args[0]
+			o.Yes = o.yes
+			o.Confirm = o.confirm
 			return backups.Explain(o.run(cmd.Context()))
 		},
 	}
@@ -115,7 +117,8 @@ func survey(ctx context.Context, s store.Store, a *archive.Archive) (contents, e
 		if err != nil {
 			return c, err
 		}
-		c.objects, c.bytes = c.objects+1, c.bytes+x.Size
+		c.objects = c.objects + 1
+		c.bytes = c.bytes + x.Size
 		if x.Modified.After(c.newest) {
 			c.newest = x.Modified
 		}

@@ -38,7 +38,8 @@ func (a listedArchive) write(b *strings.Builder, now time.Time, bar int) {
 	if a.Name != "" {
 		title += " of " + backups.Printable(a.Namespace+"/"+a.Name)
 	}
-	start, bytes := now, int64(0)
+	start := now
+	bytes := int64(0)
 	for _, d := range a.Databases {
 		bytes += d.Bytes
 		if len(d.Windows) > 0 && d.Windows[0].From.Before(start) {

@@ -51,7 +51,8 @@ func (o *testOptions) run(ctx context.Context, r *change.Result) error {
 	if err := cmp.Or(backups.Managed(&o.Call), o.Held()); err != nil {
 		return err
 	}
-	server, dry := backups.Of(&o.Call), o.Dry()
+	server := backups.Of(&o.Call)
+	dry := o.Dry()
 	switch asked := server.GetAnnotations()[v1alpha1.AnnotationRestoreTest]; {
 	case server.Tests.Current != nil:
 		r.RequestID = server.Tests.Request
@@ -63,7 +64,8 @@ func (o *testOptions) run(ctx context.Context, r *change.Result) error {
 		}
 	}
 	if dry {
-		r.Result, r.Message = change.ResultAlreadySo, "a restore test is already requested or in progress"
+		r.Result = change.ResultAlreadySo
+		r.Message = "a restore test is already requested or in progress"
 		done(o.Streams, r.Message)
 		return nil
 	}
@@ -119,11 +121,13 @@ func (o *testOptions) report(t *change.Trail, r *change.Result, tests v1alpha1.R
 	r.Message = last.Message
 	message := backups.Printable(last.Message)
 	if last.Result == v1alpha1.RestoreTestSkipped {
-		r.Result, r.Reason = v1alpha1.RequestRefused, v1alpha1.ReasonRestoreUnproven
+		r.Result = v1alpha1.RequestRefused
+		r.Reason = v1alpha1.ReasonRestoreUnproven
 		return exit.Errorf(exit.Refused, "remove the cause, and run the command again", "the restore test was skipped: %s", message)
 	}
 	if last.Result != v1alpha1.RestoreTestSucceeded {
-		r.Result, r.Reason = v1alpha1.RequestFailed, v1alpha1.ReasonRestoreUnproven
+		r.Result = v1alpha1.RequestFailed
+		r.Reason = v1alpha1.ReasonRestoreUnproven
 		return exit.Errorf(exit.Unexpected, o.Factory.Name()+" explain "+r.Reason, "the restore test failed: %s", message)
 	}
 	r.Result = v1alpha1.RequestDone

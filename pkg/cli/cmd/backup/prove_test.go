@@ -50,7 +50,8 @@ func TestTest_EndsAsTheTestDoes(t *testing.T) {
 
 func TestTest_ItsInstanceIsNotListedOrChecked(t *testing.T) {
 	t.Parallel()
-	a, i := cluster(t, policy()), &v1alpha1.SQLServerInstance{ObjectMeta: named("sales-test-1")}
+	a := cluster(t, policy())
+	i := &v1alpha1.SQLServerInstance{ObjectMeta: named("sales-test-1")}
 	i.Labels = map[string]string{v1alpha1.LabelRestoreTestOf: "sales"}
 	i.OwnerReferences = []metav1.OwnerReference{{APIVersion: v1alpha1.GroupVersion.String(), Name: "sales", Controller: new(true)}}
 	a.Add(t, i)

@@ -58,7 +58,8 @@ func newBucket(t *testing.T, age time.Duration) *bucket {
 	server.Config.ErrorLog = log.New(io.Discard, "", 0)
 	server.StartTLS()
 	t.Cleanup(server.Close)
-	ca, file := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}), filepath.Join(t.TempDir(), "ca.crt")
+	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
+	file := filepath.Join(t.TempDir(), "ca.crt")
 	check(t, os.WriteFile(file, ca, 0o600))
 	b.ca = " --ca-file " + file
 	b.flags = " --store s3://sql/prod --endpoint " + server.URL + b.ca

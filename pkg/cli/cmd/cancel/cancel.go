@@ -95,7 +95,8 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 		return exit.Errorf(exit.Refused, "follow it: "+status+" -w", "cannot cancel %s: the failover has started; it succeeds in time or is aborted", o.ID)
 	}
 	p := o.plan(g)
-	r.Plan, r.Request = p.Lines, g.request
+	r.Plan = p.Lines
+	r.Request = g.request
 	if applied, err := o.Apply(r, p, v1alpha1.AnnotationRequest+"-", func() error { return o.takeBack(ctx) }); !applied {
 		return err
 	}
@@ -219,7 +220,9 @@ func (o *Options) follow(ctx context.Context, r *change.Result) error {
 			t.Step("waiting for the operator to stop")
 			return false, nil
 		case a != nil:
-			r.Result, r.Reason, r.Message = change.ResultDone, a.Reason, a.Message
+			r.Result = change.ResultDone
+			r.Reason = a.Reason
+			r.Message = a.Message
 			t.Done("the operator answered: %s", answerText(a))
 			return true, nil
 		case !o.Wait || o.Factory.Clock().Since(began) >= settled:

@@ -37,7 +37,8 @@ func (o *Options) database(ctx context.Context, r *change.Result, d *v1alpha1.SQ
 	switch {
 	case phase != "" && phase != v1alpha1.RestoreRunning:
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is already finished: %s\n", o.Streams.Mark(iostreams.MarkOK), o.ID, phase)
-		r.Result, r.Message = change.ResultAlreadySo, string(phase)
+		r.Result = change.ResultAlreadySo
+		r.Message = string(phase)
 		return nil
 	case noun == replacement && phase != "" && d.Status.Replacement.Stage != "":
 		return exit.Errorf(exit.Refused, "follow it: "+o.Command("status", o.Name, "-w"), "cannot cancel %s: the swap of the databases has begun", o.ID)
@@ -55,7 +56,8 @@ func (o *Options) database(ctx context.Context, r *change.Result, d *v1alpha1.SQ
 			delete(next.Annotations, v1alpha1.AnnotationRequest)
 		}
 	case d.Status.Found || d.Spec.DeletionPolicy == v1alpha1.DeletionDelete: // deleting this object could drop a complete database
-		next.Spec.RestoreFrom, next.Spec.ImportFrom = nil, nil
+		next.Spec.RestoreFrom = nil
+		next.Spec.ImportFrom = nil
 		if err := o.PlanSpec(p, d, next); err != nil {
 			return err
 		}
@@ -85,7 +87,8 @@ func (o *Options) database(ctx context.Context, r *change.Result, d *v1alpha1.SQ
 	if !applied {
 		return err
 	}
-	if r.Result = change.ResultRunning; !o.Wait {
+	r.Result = change.ResultRunning
+	if !o.Wait {
 		return nil
 	}
 	return o.followDatabase(ctx, r, d)

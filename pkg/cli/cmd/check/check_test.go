@@ -32,7 +32,8 @@ func call(t *testing.T, a *clitest.API, args ...string) (string, error) {
 	s, _, out, _ := iostreams.Test()
 	cmd := New(factory.New(flags, "kubectl mssql"), s)
 	flags.AddFlags(cmd.PersistentFlags())
-	cmd.SilenceErrors, cmd.SilenceUsage = true, true
+	cmd.SilenceErrors = true
+	cmd.SilenceUsage = true
 	cmd.SetArgs(append([]string{}, args...)) // without any, cobra would take those of the test
 	err := cmd.ExecuteContext(t.Context())
 	return out.String(), err

@@ -54,7 +54,8 @@ func screen(s *iostreams.IOStreams, rows []check.Row) string {
 	for _, row := range rows {
 		width = max(width, len([]rune(row.Name)))
 	}
-	color, group := s.ColorOut(), ""
+	color := s.ColorOut()
+	group := ""
 	for _, row := range rows {
 		if row.Group != group {
 			if group != "" {
@@ -63,14 +64,18 @@ func screen(s *iostreams.IOStreams, rows []check.Row) string {
 			group = row.Group
 			b.WriteString(iostreams.Paint(color, iostreams.StyleBold, group) + "\n")
 		}
-		mark, style := s.Mark(iostreams.MarkOK), iostreams.StyleGreen
+		mark := s.Mark(iostreams.MarkOK)
+		style := iostreams.StyleGreen
 		switch row.Status {
 		case check.Note:
-			mark, style = noteMark(s), iostreams.StyleNone
+			mark = noteMark(s)
+			style = iostreams.StyleNone
 		case check.Warn:
-			mark, style = s.Mark(iostreams.MarkWarn), iostreams.StyleYellow
+			mark = s.Mark(iostreams.MarkWarn)
+			style = iostreams.StyleYellow
 		case check.Fail:
-			mark, style = s.Mark(iostreams.MarkBad), iostreams.StyleRed
+			mark = s.Mark(iostreams.MarkBad)
+			style = iostreams.StyleRed
 		case check.OK:
 		}
 		pad := strings.Repeat(" ", width-len([]rune(row.Name)))
@@ -99,7 +104,8 @@ func summary(s *iostreams.IOStreams, r check.Report, checks int, self string) st
 	line := func(style iostreams.Style, mark, text string) string {
 		return "\n" + iostreams.Paint(s.ColorOut(), style, mark) + " " + text + "\n"
 	}
-	notes, details := "", "; details: "+self+" explain CODE"
+	notes := ""
+	details := "; details: " + self + " explain CODE"
 	switch n := len(r.Notes); {
 	case n == 1:
 		notes = "; 1 note to resolve before production"

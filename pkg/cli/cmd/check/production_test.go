@@ -67,7 +67,8 @@ func TestProduction_TurnsEachNoteIntoAWarning(t *testing.T) {
 		"demo": {check.CodeNoMemoryLimit, check.CodeMovingTag, check.CodeSingleReplica, check.CodeEdition, "MSSQL3040", check.CodeNoAlerts},
 		"one":  {check.CodeNoMemoryLimit, check.CodeEdition, "MSSQL3041", check.CodeNoAlerts},
 	} {
-		plain, production := report(t, a, name), report(t, a, name, "--production")
+		plain := report(t, a, name)
+		production := report(t, a, name, "--production")
 		var codes []string
 		for _, n := range plain.Notes {
 			codes = append(codes, n.Code)

@@ -125,7 +125,8 @@ func TestKubectl_RefusesFlagsWithoutInstall(t *testing.T) {
 	s, _, out, _ := iostreams.Test()
 	cmd := New("kubectl-mssql", nil, "kubectl mssql", s)
 	cmd.SetArgs([]string{"kubectl", "--force"})
-	cmd.SilenceErrors, cmd.SilenceUsage = true, true
+	cmd.SilenceErrors = true
+	cmd.SilenceUsage = true
 	if err := cmd.ExecuteContext(t.Context()); exit.Of(err) != exit.Usage || out.Len() != 0 {
 		t.Errorf("%v, output %q", err, out)
 	}

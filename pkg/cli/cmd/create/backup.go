@@ -50,7 +50,9 @@ func (o *options) checkEncryption(ctx context.Context, c client.Reader, obj clie
 
 // hintBackup names the next step toward backups that can be restored.
 func (o *options) hintBackup() {
-	self, name, policy := o.factory.Program(), o.group.Name, o.group.Backup
+	self := o.factory.Program()
+	name := o.group.Name
+	policy := o.group.Backup
 	hint := func(text string) {
 		fmt.Fprintf(o.streams.ErrOut, "%s %s\n", o.streams.Mark(iostreams.MarkPending), text)
 	}

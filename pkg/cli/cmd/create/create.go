@@ -249,7 +249,8 @@ func (o *options) run(ctx context.Context, name string) error {
 	if err := o.policy.ApplyEncryption(spec); err != nil {
 		return err
 	}
-	o.group.Backup, o.group.Encryption = policy, spec.Encryption
+	o.group.Backup = policy
+	o.group.Encryption = spec.Encryption
 	ns, _, err := o.factory.Namespace()
 	if err != nil && o.dryRun != "client" {
 		return err
@@ -344,7 +345,8 @@ func send(ctx context.Context, c client.Client, obj client.Object, opts ...clien
 	}
 	switch {
 	case unknown("spec.readOnlyListener.fallback"):
-		g.Spec.ReadOnlyListener.Fallback, g.Spec.Rollout = "", nil
+		g.Spec.ReadOnlyListener.Fallback = ""
+		g.Spec.Rollout = nil
 	case unknown("spec.rollout"):
 		g.Spec.Rollout = nil
 	default:
@@ -406,7 +408,10 @@ func (o *options) waitUp(ctx context.Context, c client.Client, obj client.Object
 			report.Step("cannot read the status: %v", err)
 		}
 		shown := server.Of(obj).Status()
-		phase, reason, conditions, restore := shown.Phase, shown.Reason, shown.Conditions, shown.Restore
+		phase := shown.Phase
+		reason := shown.Reason
+		conditions := shown.Conditions
+		restore := shown.Restore
 		if c := meta.FindStatusCondition(conditions, v1alpha1.ConditionConfigured); c != nil && c.Reason == v1alpha1.ReasonInvalidSpec && phase == v1alpha1.PhasePending {
 			remove := o.factory.Program().Kubectl("-n %s delete %s/%s", obj.GetNamespace(), kindWord(o.instance), obj.GetName())
 			return exit.Errorf(exit.Unexpected, "remove it before you create it again: "+remove, "%s cannot start: %s", obj.GetName(), c.Message)

@@ -24,13 +24,16 @@ func TestValidate_RefusesWhatCannotWork(t *testing.T) {
 		change func(*options)
 		want   string
 	}{
-		"a name of 14 characters":       {change: func(o *options) { o.group.Name = "abcdefghijklmn" }, want: "at most 15 characters"},
-		"a name with a capital":         {change: func(o *options) { o.group.Name = "Demo" }, want: "not a valid name"},
-		"no license":                    {change: func(o *options) { o.group.AcceptEULA = false }, want: "license terms"},
-		"too little memory":             {change: func(o *options) { o.group.Memory = "1Gi" }, want: "2000 MB"},
-		"a size that is no quantity":    {change: func(o *options) { o.group.Storage = "ten" }, want: "must be a quantity"},
-		"a CPU limit that is none":      {change: func(o *options) { o.group.CPULimit = "two" }, want: "--cpu-limit \"two\" is not a quantity"},
-		"a CPU limit below the request": {change: func(o *options) { o.group.CPU, o.group.CPULimit = "2", "1" }, want: "--cpu-limit 1 is less than --cpu 2"},
+		"a name of 14 characters":    {change: func(o *options) { o.group.Name = "abcdefghijklmn" }, want: "at most 15 characters"},
+		"a name with a capital":      {change: func(o *options) { o.group.Name = "Demo" }, want: "not a valid name"},
+		"no license":                 {change: func(o *options) { o.group.AcceptEULA = false }, want: "license terms"},
+		"too little memory":          {change: func(o *options) { o.group.Memory = "1Gi" }, want: "2000 MB"},
+		"a size that is no quantity": {change: func(o *options) { o.group.Storage = "ten" }, want: "must be a quantity"},
+		"a CPU limit that is none":   {change: func(o *options) { o.group.CPULimit = "two" }, want: "--cpu-limit \"two\" is not a quantity"},
+		"a CPU limit below the request": {change: func(o *options) {
+			o.group.CPU = "2"
+			o.group.CPULimit = "1"
+		}, want: "--cpu-limit 1 is less than --cpu 2"},
 		"no replica":                    {change: func(o *options) { o.group.Replicas = 0 }, want: "1 to 9"},
 		"ten replicas":                  {change: func(o *options) { o.group.Replicas = 10 }, want: "1 to 9"},
 		"six synchronous replicas":      {change: func(o *options) { o.group.Replicas = 6 }, want: "five synchronous"},
@@ -43,7 +46,11 @@ func TestValidate_RefusesWhatCannotWork(t *testing.T) {
 		"json, which is not supported":  {change: func(o *options) { o.output = "json" }, want: "unknown output"},
 		"an unknown kind of durability": {change: func(o *options) { o.group.Required = "Best" }, want: "durability"},
 		"a negative number of async":    {change: func(o *options) { o.group.Async = -1 }, want: "no synchronous"},
-		"nine replicas and a witness":   {change: func(o *options) { o.group.Replicas, o.group.Async, o.group.Witness = 9, 7, true }, want: "tenth"},
+		"nine replicas and a witness": {change: func(o *options) {
+			o.group.Replicas = 9
+			o.group.Async = 7
+			o.group.Witness = true
+		}, want: "tenth"},
 	} {
 		o := valid()
 		tc.change(o)
@@ -70,7 +77,9 @@ func hint(err error) string {
 func TestManifest_IsWhatWillBeApplied(t *testing.T) {
 	t.Parallel()
 	o := valid()
-	o.group.Replicas, o.group.Async, o.group.Witness = 3, 1, true
+	o.group.Replicas = 3
+	o.group.Async = 1
+	o.group.Witness = true
 	o.group.Databases = []string{"orders", `odd "name]: #`}
 	o.group.SASecret = "mine/PASSWORD"
 	o.group.PullSecrets = []string{"mirror", "other"}
@@ -112,7 +121,8 @@ func FuzzManifest_NoValueBreaksOut(f *testing.F) {
 			t.Skip()
 		}
 		o := valid()
-		o.group.Databases, o.group.Image = []string{database}, image
+		o.group.Databases = []string{database}
+		o.group.Image = image
 		text, g, err := o.group.manifest()
 		if err != nil {
 			return // a text that YAML cannot carry is refused, not misread

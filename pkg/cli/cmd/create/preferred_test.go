@@ -12,7 +12,8 @@ import (
 func TestPreferredPrimaries_AreSynchronousReplicasAndKeepTheirOrder(t *testing.T) {
 	t.Parallel()
 	o := valid()
-	o.group.Async, o.group.Preferred = 1, []string{"demo-2"}
+	o.group.Async = 1
+	o.group.Preferred = []string{"demo-2"}
 	if o.validate() == nil {
 		t.Error("an asynchronous replica is accepted")
 	}

@@ -38,7 +38,8 @@ func (o *options) readRestoreFlags() (err error) {
 	if g.RestoreFrom, err = o.restore.Spec(g.Name, o.factory.Clock().Now()); err != nil || g.RestoreFrom == nil {
 		return err
 	}
-	if g.IgnoredArchive = o.restore.IgnoredArchive; o.restore.KeyFile == "" {
+	g.IgnoredArchive = o.restore.IgnoredArchive
+	if o.restore.KeyFile == "" {
 		return nil
 	}
 	if o.key, err = readKey(o.restore.KeyFile); err != nil {

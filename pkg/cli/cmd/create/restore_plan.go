@@ -140,7 +140,8 @@ func (o *options) printDatabases(plan serverplan.Plan) error {
 		if d.Failure != "" {
 			continue
 		}
-		name, until := backups.Printable(d.Name), humanize.Stamp(d.Until, zone)
+		name := backups.Printable(d.Name)
+		until := humanize.Stamp(d.Until, zone)
 		rows = append(rows, []string{name, until, humanize.Size(d.Bytes), humanize.Size(d.FileBytes)})
 		if d.Until.Unix() < plan.Until.Unix() {
 			earlier = append(earlier, name+" ("+until+")")

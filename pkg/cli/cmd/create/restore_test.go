@@ -94,7 +94,8 @@ func (r ruin) create(args string, code exit.Code, says ...string) string {
 	flags.KubeConfig = new(r.Kubeconfig(r.t, r.t.TempDir(), "data"))
 	streams, _, out, errOut := iostreams.Test()
 	cmd := New(factory.New(flags, "kubectl mssql"), streams)
-	cmd.SilenceErrors, cmd.SilenceUsage = true, true
+	cmd.SilenceErrors = true
+	cmd.SilenceUsage = true
 	cmd.SetArgs(strings.Fields("ag demo --accept-eula" + r.flags + " " + args))
 	err := cmd.ExecuteContext(r.t.Context())
 	text := errOut.String() + out.String()
@@ -177,8 +178,10 @@ func TestRestore_WarnsIfEncryptionWouldEnd(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ source, own, warns bool }{{source: true, own: false, warns: true}, {source: true, own: true, warns: false}, {source: false, own: false, warns: false}} {
 		streams, _, _, errOut := iostreams.Test()
-		o, at := &options{factory: factory.New(genericclioptions.NewConfigFlags(true), "m"), streams: streams}, v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}
-		o.group.Backup, o.group.RestoreFrom = &v1alpha1.BackupSpec{Store: &at, Encryption: c.own}, &v1alpha1.ServerRestoreFrom{Store: at}
+		o := &options{factory: factory.New(genericclioptions.NewConfigFlags(true), "m"), streams: streams}
+		at := v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}
+		o.group.Backup = &v1alpha1.BackupSpec{Store: &at, Encryption: c.own}
+		o.group.RestoreFrom = &v1alpha1.ServerRestoreFrom{Store: at}
 		must(t, o.printPlan(serverplan.Plan{Databases: []serverplan.Database{{Name: "a", Encrypted: c.source}}}, serverplan.Objects{}))
 		if strings.Contains(errOut.String(), "--encrypt-backups") != c.warns {
 			t.Errorf("%+v: %s", c, errOut)
@@ -219,7 +222,8 @@ func TestRestore_BacksUpToTheSameStore(t *testing.T) {
 	if !s.Backup.Managed() || !reflect.DeepEqual(*s.Backup.Store, s.RestoreFrom.Store) || s.Backup.RetentionDays != 9 {
 		t.Errorf("got %+v from %+v", s.Backup, s.RestoreFrom)
 	}
-	if s = spec("--backup-secret writer"); s.Backup.Store.S3.CredentialsSecretRef.Name != "writer" || s.RestoreFrom.Store.S3.CredentialsSecretRef.Name != "keys" {
+	s = spec("--backup-secret writer")
+	if s.Backup.Store.S3.CredentialsSecretRef.Name != "writer" || s.RestoreFrom.Store.S3.CredentialsSecretRef.Name != "keys" {
 		t.Errorf("got %+v from %+v", s.Backup.Store.S3, s.RestoreFrom.Store.S3)
 	}
 	r.create("--backup-same-store --dry-run=server --encrypt-backups --recovery-key-file "+r.keyFile+" -o yaml", exit.OK,
@@ -232,7 +236,8 @@ func TestRestore_BacksUpToTheSameStore(t *testing.T) {
 	r.create("--backup-same-store --restore-secret demo-recovery", exit.Usage, "the operator writes Secret demo-recovery itself")
 	r.create("--backup-same-store=false --dry-run=server", exit.OK, "Backups    none; to back up to this store, add --backup-same-store")
 	r.flags = " --restore-from https://acme.blob.core.windows.net/sql/prod"
-	if s = spec(""); !reflect.DeepEqual(*s.Backup.Store, s.RestoreFrom.Store) {
+	s = spec("")
+	if !reflect.DeepEqual(*s.Backup.Store, s.RestoreFrom.Store) {
 		t.Errorf("got %+v", s.Backup.Store)
 	}
 	if text := r.create("--backup-same-store --edition Standard --dry-run=client", exit.Unexpected, "--backup-store=https://acme"); strings.Contains(text, "--backup-same-store") {

@@ -46,7 +46,9 @@ func TestSend_WorksWithTheCRDOfAnEarlierRelease(t *testing.T) {
 	if _, g, err = valid().group.manifest(); err != nil || !g.ManualMajorVersion() {
 		t.Fatalf("the manifest has rollout %v: %v", g.Spec.Rollout, err)
 	}
-	g.Name, g.Spec.ReadOnlyListener.Fallback = "other", "" // as with the CRD of 0.2.0
+	// as with the CRD of 0.2.0
+	g.Name = "other"
+	g.Spec.ReadOnlyListener.Fallback = ""
 	if err := send(t.Context(), c, g); err != nil {
 		t.Error(err)
 	}

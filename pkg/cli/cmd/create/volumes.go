@@ -27,7 +27,8 @@ func (o *options) parseVolumes() error {
 	if len(wishes) == 0 || wishes[0].Kind != v1alpha1.VolumeData {
 		wishes = slices.Insert(wishes, 0, volumeflags.Wish{Kind: v1alpha1.VolumeData})
 	}
-	wishes[0].Size, g.Volumes = size, nil
+	wishes[0].Size = size
+	g.Volumes = nil
 	for _, w := range wishes {
 		switch {
 		case w.Size == nil:
@@ -35,7 +36,8 @@ func (o *options) parseVolumes() error {
 		case w.Size.Cmp(resource.MustParse("1Gi")) < 0:
 			return exit.Errorf(exit.Usage, "use at least --"+w.Kind.SizeFlag()+" 1Gi", "the %s volume cannot be as small as %s", w.Kind, w.Size)
 		case w.Kind == v1alpha1.VolumeData:
-			g.Storage, g.MaxStorage = w.Size.String(), w.MaxSize
+			g.Storage = w.Size.String()
+			g.MaxStorage = w.MaxSize
 		default:
 			g.Volumes = append(g.Volumes, w)
 		}

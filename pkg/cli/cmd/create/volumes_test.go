@@ -40,7 +40,8 @@ func TestCreate_TheFlagsForVolumes(t *testing.T) {
 			flags.KubeConfig = &kubeconfig
 			streams, _, out, _ := iostreams.Test()
 			cmd := New(factory.New(flags, "kubectl mssql"), streams)
-			cmd.SilenceErrors, cmd.SilenceUsage = true, true
+			cmd.SilenceErrors = true
+			cmd.SilenceUsage = true
 			cmd.SetArgs(strings.Fields(kind + " demo --accept-eula --dry-run=client -o yaml " + c.flags))
 			err := cmd.ExecuteContext(t.Context())
 			text := strings.Join(strings.Fields(strings.ReplaceAll(out.String(), `"`, "")), " ")

@@ -22,7 +22,8 @@ func TestWait_EndsWhenWaitingCannotHelp(t *testing.T) {
 	group := func(conditions ...metav1.Condition) *v1alpha1.SQLServerAvailabilityGroup {
 		g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "sales", Name: "demo", UID: "uid"}}
 		g.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("SQLServerAvailabilityGroup"))
-		g.Status.Phase, g.Status.Conditions = v1alpha1.PhasePending, conditions
+		g.Status.Phase = v1alpha1.PhasePending
+		g.Status.Conditions = conditions
 		return g
 	}
 	pod := &corev1.Pod{

@@ -24,7 +24,9 @@ func TestRestartWindow_IsCheckedAndWritten(t *testing.T) {
 		{length: time.Hour, refusal: "needs --restart-window"},
 	} {
 		o := valid()
-		o.instance, o.group.Window, o.group.WindowLength = true, c.schedule, c.length
+		o.instance = true
+		o.group.Window = c.schedule
+		o.group.WindowLength = c.length
 		if err := o.validate(); c.refusal != "" {
 			if exit.Of(err) != exit.Usage || !strings.Contains(err.Error(), c.refusal) {
 				t.Errorf("%+v: %v", c, err)

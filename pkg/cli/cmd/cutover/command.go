@@ -129,7 +129,8 @@ func (o *options) forced(ctx context.Context, r *change.Result) error {
 	if err != nil || q == nil {
 		return err
 	}
-	r.Request, r.RequestID = q, q.ID
+	r.Request = q
+	r.RequestID = q.ID
 	t := o.Trail(r)
 	defer t.Stop()
 	t.Done("request %s sent", q.ID)
@@ -141,7 +142,8 @@ func (o *options) opened(ctx context.Context, r *change.Result) error {
 	t := o.Trail(r)
 	defer t.Stop()
 	if o.Dry() || backups.Of(&o.Call).Restore.Phase == v1alpha1.ServerRestoreDone {
-		r.Result, r.Message = change.ResultAlreadySo, "the cutover of "+o.Name+" has already happened"
+		r.Result = change.ResultAlreadySo
+		r.Message = "the cutover of " + o.Name + " has already happened"
 		t.Done("%s", r.Message)
 		return nil
 	}

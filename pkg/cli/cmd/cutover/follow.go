@@ -69,7 +69,8 @@ func (o *options) follow(ctx context.Context, r *change.Result, t *change.Trail,
 		for _, note := range restore.Notes {
 			t.Warn("%s", backups.Printable(note))
 		}
-		r.Result, r.Message = change.ResultDone, o.Name+" is open; point the applications to it"
+		r.Result = change.ResultDone
+		r.Message = o.Name + " is open; point the applications to it"
 		t.Done("%s", r.Message)
 		return true, nil
 	})

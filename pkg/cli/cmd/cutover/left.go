@@ -29,12 +29,14 @@ func (l loss) describe() []string {
 
 // leftBehind returns the databases that are given up, and those of the source's group that the standby does not get.
 func (h *handover) leftBehind(ctx context.Context) loss {
-	standby, excluded := backups.Of(&h.Call), backups.Of(h.source).Spec.Backup.ExcludedDatabases
+	standby := backups.Of(&h.Call)
+	excluded := backups.Of(h.source).Spec.Backup.ExcludedDatabases
 	names, known := h.groupDatabases(ctx)
 	if !known {
 		names = append(names, excluded...)
 	}
-	left, chosen := slices.Clone(h.without), standby.Spec.RestoreFrom.Databases
+	left := slices.Clone(h.without)
+	chosen := standby.Spec.RestoreFrom.Databases
 	for _, name := range names {
 		followed := len(chosen) == 0 || slices.Contains(chosen, name) ||
 			slices.ContainsFunc(standby.Restore.Databases, func(d v1alpha1.RestoredDatabase) bool { return d.Name == name })

@@ -33,7 +33,8 @@ func (h *handover) canFinish(ctx context.Context) (unsure bool, err error) {
 	}
 	primary := backups.Of(h.source).Pods[:1]
 	report := cluster.AskManagers(ctx, managers, h.source.Namespace, primary)[primary[0]].Report
-	s, older := cmp.Or(report.Backups, &backup.Summary{}), report.Level < ag.LevelNamedBackups
+	s := cmp.Or(report.Backups, &backup.Summary{})
+	older := report.Level < ag.LevelNamedBackups
 	for _, p := range s.Problems {
 		if older && p.Reason == rules.ReasonNotOnline {
 			s.Obstacles = append(s.Obstacles, p)

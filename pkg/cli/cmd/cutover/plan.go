@@ -49,12 +49,14 @@ func (o *options) forcedPlan() *change.Plan {
 }
 
 func (o *options) plannedPlan(source *change.Call, left []string) *change.Plan {
-	s, name := backups.Of(&o.Call), source.Namespace+"/"+source.Name
+	s := backups.Of(&o.Call)
+	name := source.Namespace + "/" + source.Name
 	p := &change.Plan{Title: fmt.Sprintf("Cut over from %s in context %s to %s/%s", name, o.sourceContext, o.Namespace, o.Name), Level: change.Outage}
 	p.Add("effect", "writes stop until %s is open, usually for under a minute. A database in SIMPLE recovery adds the time of a full backup and its restore", o.Name)
 	p.Add("source", "%s stays closed: its Services route to no pod, and the sessions of clients and jobs are ended, also those of sysadmins", name)
 	if len(left) > 0 {
-		p.Level, p.Word = change.Loss, o.Name
+		p.Level = change.Loss
+		p.Word = o.Name
 		p.Add("loss", "all of %s: left behind on the closed source", backups.Printable(serverplan.Some(left)))
 		p.Add("kept", "what was committed through those Services in the databases of %s, which opens only when it has their last backups", o.Name)
 	} else {
@@ -74,7 +76,8 @@ func (o *options) addCommon(p *change.Plan, s backups.Server) {
 	dropped := slices.DeleteFunc(slices.Clone(o.without), func(name string) bool { return lacks(s, name) })
 	if len(dropped) > 0 {
 		p.Add("given up", "%s: dropped from the standby", backups.Printable(serverplan.Some(dropped)))
-		p.Level, p.Word = change.Loss, o.Name
+		p.Level = change.Loss
+		p.Word = o.Name
 	}
 	for _, note := range s.Restore.Notes {
 		p.Add("note", "%s", backups.Printable(note))

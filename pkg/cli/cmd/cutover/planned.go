@@ -96,7 +96,8 @@ func (o *options) loadSource(ctx context.Context) (*change.Call, error) {
 
 // check refuses a source that cannot hand over to this standby. It returns the source's closure, or a new one without a stage.
 func (h *handover) check(ctx context.Context) (v1alpha1.Closure, error) {
-	s, source := backups.Of(&h.Call), backups.Of(h.source)
+	s := backups.Of(&h.Call)
+	source := backups.Of(h.source)
 	name, status := h.source.Namespace+"/"+h.source.Name, "see "+h.source.Command("status", h.source.Name)
 	if err := cmp.Or(backups.Managed(h.source), h.source.Held()); err != nil {
 		return v1alpha1.Closure{}, err
@@ -156,7 +157,8 @@ func (h *handover) send(ctx context.Context, hold bool) error {
 	q.ID = change.NewID("cutover")
 	q.Cutover.Without = h.loss.databases
 	q.Cutover.WithoutUnlisted = h.loss.unlisted
-	h.result.Request, h.result.RequestID = q, q.ID
+	h.result.Request = q
+	h.result.RequestID = q.ID
 	return h.Place(ctx, q)
 }
 

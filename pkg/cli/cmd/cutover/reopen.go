@@ -49,7 +49,8 @@ func (o *reopenOptions) run(ctx context.Context, r *change.Result) error {
 	seen := backups.Of(&o.Call).GetAnnotations()
 	closure := v1alpha1.Closed(seen)
 	if closure == nil {
-		r.Result, r.Message = change.ResultAlreadySo, o.Name+" is not closed"
+		r.Result = change.ResultAlreadySo
+		r.Message = o.Name + " is not closed"
 		t := o.Trail(r)
 		defer t.Stop()
 		t.Done("%s", r.Message)
@@ -83,7 +84,8 @@ func (o *reopenOptions) plan(c *v1alpha1.Closure) *change.Plan {
 		p.Add("standby", "%s has not opened, and keeps following", standby)
 		return p
 	}
-	p.Level, p.Word = change.Loss, o.Name
+	p.Level = change.Loss
+	p.Word = o.Name
 	p.Add("danger", "%s has taken over, so there would be two writers. %s lacks all that was committed there, and nothing merges the two", standby, o.Name)
 	p.Add("instead", "to move back without data loss, create a standby of %s here, and cut over to that", standby)
 	return p
@@ -97,7 +99,8 @@ func (o *reopenOptions) follow(ctx context.Context, r *change.Result) error {
 			t.Step("waiting for the operator to open the Services")
 			return false, nil
 		}
-		r.Result, r.Message = change.ResultDone, o.Name+" is no longer closed"
+		r.Result = change.ResultDone
+		r.Message = o.Name + " is no longer closed"
 		t.Done("%s", r.Message)
 		return true, nil
 	})

@@ -26,7 +26,8 @@ import (
 
 func cluster(t *testing.T) *clitest.API {
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales", Annotations: map[string]string{v1alpha1.AnnotationPaused: "true"}}}
-	g.Spec.Replicas, g.Spec.Backup = make([]v1alpha1.AGReplicaSpec, 2), &v1alpha1.BackupSpec{Mode: v1alpha1.BackupManaged}
+	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
+	g.Spec.Backup = &v1alpha1.BackupSpec{Mode: v1alpha1.BackupManaged}
 	g.Status.ReplicaStatuses = []v1alpha1.ReplicaStatus{{Name: "sales-0", Node: "node1"}}
 	a := clitest.Start(t)
 	a.Add(t, g, &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "test", Name: "single"}})
@@ -41,7 +42,8 @@ func start(t *testing.T, a *clitest.API, args ...string) (address string, stop f
 	printed, out := io.Pipe()
 	s.Out = out
 	cmd := New(factory.New(flags, "kubectl mssql"), s)
-	cmd.SilenceErrors, cmd.SilenceUsage = true, true
+	cmd.SilenceErrors = true
+	cmd.SilenceUsage = true
 	cmd.SetArgs(append([]string{"--open=false", "--port=0"}, args...))
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)

@@ -31,7 +31,8 @@ type addOptions struct {
 func (o *addOptions) Run(ctx context.Context) error {
 	add := declared.Add[*v1alpha1.SQLServerDatabase]{Object: o.object, Plan: o.plan, Follow: o.follow}
 	if len(o.scripts.paths) > 0 {
-		add.Object, add.Beside = o.objectWithScripts, o.scripts.configMaps
+		add.Object = o.objectWithScripts
+		add.Beside = o.scripts.configMaps
 		add.Before = func(ctx context.Context, d *v1alpha1.SQLServerDatabase) error {
 			return o.scripts.write(ctx, &o.Call, d)
 		}
@@ -164,7 +165,8 @@ func (o *addOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.S
 				t.Warn("%s", x)
 			}
 			t.Done("%s", ready.Message)
-			r.Result, r.Message = change.ResultDone, ready.Message
+			r.Result = change.ResultDone
+			r.Message = ready.Message
 			return true, nil
 		case id == "" && (asksFor(ready.Reason) || ready.Status == metav1.ConditionTrue):
 			t.Stop()
@@ -212,6 +214,7 @@ func (o *addOptions) request(ctx context.Context, r *change.Result, d *v1alpha1.
 		return "", err
 	}
 	fmt.Fprintf(o.Streams.ErrOut, "%s requested %s\n", o.Streams.Mark(iostreams.MarkOK), id)
-	r.RequestID, r.Request = id, q
+	r.RequestID = id
+	r.Request = q
 	return id, nil
 }

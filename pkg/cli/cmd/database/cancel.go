@@ -37,7 +37,8 @@ A database whose import has finished is never dropped.`,
 		Args:              arguments.Between(2, 2, "group or instance, database"),
 		ValidArgsFunction: complete.Imports(f),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.Name, o.database = args[0], args[1]
+			o.Name = args[0]
+			o.database = args[1]
 			return o.Do(cmd.Context(), &change.Result{Target: o.database}, o.run)
 		},
 	}
@@ -50,7 +51,8 @@ func (o *cancelOptions) run(ctx context.Context, r *change.Result) error {
 	if err != nil {
 		return err
 	}
-	w, name := newImportWatch(&o.Call, r), backups.Printable(d.DatabaseName())
+	w := newImportWatch(&o.Call, r)
+	name := backups.Printable(d.DatabaseName())
 	defer w.trail.Stop()
 	switch w.note(d); {
 	case phaseOf(d) == v1alpha1.RestoreDone:

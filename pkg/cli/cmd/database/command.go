@@ -39,7 +39,8 @@ The scripts of --init are checked, and written to ConfigMaps. They run once, and
   %[1]s database add demo orders --dry-run=client -o yaml`, f.Name()),
 		Args: withScripts,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.Name, o.database = args[0], args[1]
+			o.Name = args[0]
+			o.database = args[1]
 			if err := o.scripts.read(o.database, args[2:]); err != nil {
 				return err
 			}

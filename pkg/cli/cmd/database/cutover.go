@@ -51,7 +51,8 @@ Ctrl-C leaves the cutover waiting; the same command shows the same statement aga
 		Args:              arguments.Between(2, 2, "group or instance, database"),
 		ValidArgsFunction: complete.Imports(f),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.Name, o.database = args[0], args[1]
+			o.Name = args[0]
+			o.database = args[1]
 			return o.Do(cmd.Context(), &change.Result{Target: o.database}, o.run)
 		},
 	}
@@ -90,12 +91,14 @@ func (o *cutoverOptions) run(ctx context.Context, r *change.Result) error {
 	o.importWatch = newImportWatch(&o.Call, r)
 	defer o.trail.Stop()
 	o.note(d)
-	name, finished := backups.Printable(d.DatabaseName()), phaseOf(d) == v1alpha1.RestoreDone
+	name := backups.Printable(d.DatabaseName())
+	finished := phaseOf(d) == v1alpha1.RestoreDone
 	switch {
 	case !d.Spec.ImportFrom.Follow:
 		return exit.Errorf(exit.Refused, o.Command("database list", o.Name), "cannot cut over %s: it was not imported with --follow, and opens by itself", name)
 	case finished && o.Dry():
-		r.Result, r.Message = change.ResultAlreadySo, "the cutover of "+name+" has happened"
+		r.Result = change.ResultAlreadySo
+		r.Message = "the cutover of " + name + " has happened"
 		o.trail.Done("%s", r.Message)
 		return nil
 	case !finished:
@@ -156,7 +159,8 @@ func (o *cutoverOptions) send(ctx context.Context, d *v1alpha1.SQLServerDatabase
 }
 
 func (o *cutoverOptions) plan(d *v1alpha1.SQLServerDatabase) *change.Plan {
-	i, name := d.Import(), backups.Printable(d.DatabaseName())
+	i := d.Import()
+	name := backups.Printable(d.DatabaseName())
 	server := backups.Printable(i.Server)
 	p := &change.Plan{Title: fmt.Sprintf("Cut over database %s from %s to %s/%s", name, server, o.Namespace, o.Name), Level: change.Reversible}
 	p.Add("copy", "reaches the backup in %s, finished at %s by the clock of %s", backups.Printable(i.LastBackup.File), i.LastBackup.FinishedAt, server)

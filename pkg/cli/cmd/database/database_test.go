@@ -121,7 +121,8 @@ func TestAdd_SaysWhoTakesTheBackups(t *testing.T) {
 		"it is excluded from the backups": {Store: store, ExcludedDatabases: []string{"crm"}},
 		"nothing can be restored":         {Mode: v1alpha1.BackupDiscardLog},
 	} {
-		a, g := clitest.Start(t), sales()
+		a := clitest.Start(t)
+		g := sales()
 		g.Spec.Backup = spec
 		operator(a, "")
 		a.Add(t, g)
@@ -159,8 +160,10 @@ func TestList_NamesWhatAFailoverWouldLeaveBehind(t *testing.T) {
 
 func TestList_NamesASuspectDatabaseOfAnInstance(t *testing.T) {
 	t.Parallel()
-	a, i := clitest.Start(t), &v1alpha1.SQLServerInstance{}
-	i.Namespace, i.Name = sales().Namespace, "one"
+	a := clitest.Start(t)
+	i := &v1alpha1.SQLServerInstance{}
+	i.Namespace = sales().Namespace
+	i.Name = "one"
 	i.Status.UnavailableDatabases = []v1alpha1.UnavailableDatabase{{Name: "shop", State: "SUSPECT", Reason: v1alpha1.ReasonDatabaseUnusable}}
 	a.Add(t, i)
 	if _, out, errOut := run(t, a, "database", "list", "one"); !strings.Contains(oneLine(out), "shop - - DatabaseUnusable") || !strings.Contains(errOut, "SUSPECT") {
@@ -195,7 +198,8 @@ func TestAdd_NamesWhatJoiningChangesAndWhatItFound(t *testing.T) {
 			t.Errorf("exit %d, want %q\n%s", code, want, errOut)
 		}
 	}
-	if _, _, errOut = run(t, a, "database", "add", "sales", "crm"); strings.Contains(errOut, "crm.bak") {
+	_, _, errOut = run(t, a, "database", "add", "sales", "crm")
+	if strings.Contains(errOut, "crm.bak") {
 		t.Errorf("a second call names the backup of the first\n%s", errOut)
 	}
 	if _, out, errOut := run(t, a, "database", "list", "sales"); !strings.Contains(errOut, "crm: user ann has no login") {
@@ -247,7 +251,8 @@ func TestAdd_ShowsTheConditionUntilATaskHasAStep(t *testing.T) {
 
 func TestCancel_NamesTheCommandForARestore(t *testing.T) {
 	t.Parallel()
-	a, d := clitest.Start(t), declared("copy")
+	a := clitest.Start(t)
+	d := declared("copy")
 	d.Spec.RestoreFrom = &v1alpha1.DatabaseRestoreFrom{Database: "orders"}
 	a.Add(t, sales(), d)
 	if code, _, said := run(t, a, "database", "cancel", "sales", "copy"); code != exit.NotFound || !strings.Contains(said, "delete sqldb copy -n prod") {

@@ -39,7 +39,8 @@ Any other database is refused, also a copy that was kept with database add. The 
 		Example: fmt.Sprintf(`  %[1]s database drop demo orders_1400`, f.Name()),
 		Args:    arguments.Between(2, 2, "group or instance, database"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.Name, o.database = args[0], args[1]
+			o.Name = args[0]
+			o.database = args[1]
 			return o.Do(cmd.Context(), &change.Result{Target: o.database}, o.run)
 		},
 	}

@@ -75,7 +75,8 @@ With --follow the database stays RESTORING and takes each new backup in the sour
 			return complete.Names(f, complete.Any)(cmd, args, prefix)
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.Name, o.paths = args[0], args[1:]
+			o.Name = args[0]
+			o.paths = args[1:]
 			return o.Do(cmd.Context(), &change.Result{}, o.run)
 		},
 	}

@@ -117,7 +117,8 @@ func (im *importer) checkCertificates(ctx context.Context) error {
 }
 
 func (im *importer) checkCertificate(ctx context.Context, name string) error {
-	self, quoted := im.Factory.Program(), advice.Quote(name)
+	self := im.Factory.Program()
+	quoted := advice.Quote(name)
 	label := self.Kubectl("label secret %s -n %s %s=true", quoted, im.Namespace, v1alpha1.LabelUsable)
 	create := self.Kubectl("create secret generic %s -n %s --from-file=%s=FILE --from-file=%s=FILE --from-file=%s=FILE",
 		quoted, im.Namespace, v1alpha1.ImportCertificateKey, v1alpha1.ImportPrivateKeyKey, v1alpha1.ImportPasswordKey)

@@ -84,7 +84,8 @@ func (c *courier) sendAll(ctx context.Context) (moved bool, _ error) {
 			return
 		}
 		c.show()
-		if pod = c.primary(ctx); pod != c.pod {
+		pod = c.primary(ctx)
+		if pod != c.pod {
 			c.cancel()
 		}
 	})
@@ -125,7 +126,8 @@ func (c *courier) start(ctx context.Context, session func(context.Context, uploa
 	ctx, c.cancel = context.WithCancel(ctx)
 	c.result, c.began, c.arrived, c.sentBefore, c.tenth = make(chan error, 1), c.call.Factory.Clock().Now(), time.Time{}, c.sender.Sent.Load(), 0
 	c.trouble.Store(nil)
-	exec, result := c.exec(), c.result
+	exec := c.exec()
+	result := c.result
 	go func() { result <- c.insist(ctx, func() error { return session(ctx, exec) }) }()
 }
 
@@ -138,7 +140,8 @@ func (c *courier) insist(ctx context.Context, session func() error) error {
 		c.busy.Add(int64(clock.Since(began)))
 		// What the pod had at the start is certain. A long session counts too, because it may be the first.
 		if now := c.sender.Found.Load(); now > found || clock.Since(began) > patience {
-			progressed, found = clock.Now(), now
+			progressed = clock.Now()
+			found = now
 		}
 		refusal, refused := errors.AsType[*upload.Refusal](err)
 		if refused && (refusal.Reason == upload.ReasonFailed || refusal.Reason == upload.ReasonDamaged) {
@@ -180,7 +183,8 @@ func (c *courier) wait(show func()) error {
 
 func (c *courier) ended(err error) error {
 	c.cancel()
-	c.result, c.cancel = nil, nil
+	c.result = nil
+	c.cancel = nil
 	c.showTrouble()
 	return c.explain(err)
 }
@@ -253,7 +257,9 @@ func (c *courier) show() {
 		c.trail.Step("comparing the files with what %s has of them", c.pod)
 		return
 	}
-	total, reached, sent := s.Bytes(), s.Reached.Load(), s.Sent.Load()-c.sentBefore
+	total := s.Bytes()
+	reached := s.Reached.Load()
+	sent := s.Sent.Load() - c.sentBefore
 	if sent == 0 {
 		return
 	}

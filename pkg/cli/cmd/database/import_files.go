@@ -100,7 +100,8 @@ func (im *importer) again(ctx context.Context, d *v1alpha1.SQLServerDatabase) er
 func (im *importer) check(ctx context.Context) (backup.RestorePlan, error) {
 	im.trail.Step("checking the files on %s", im.files.pod)
 	err := im.files.sendHeads(ctx)
-	if im.resumed = im.files.sender.Found.Load() > 0; err != nil {
+	im.resumed = im.files.sender.Found.Load() > 0
+	if err != nil {
 		return backup.RestorePlan{}, err
 	}
 	plan, err := im.ask(ctx)
@@ -124,7 +125,8 @@ func (im *importer) start(ctx context.Context) (*v1alpha1.SQLServerDatabase, err
 		return nil, err
 	}
 	name := cmp.Or(im.newName, plan.Database, foreign.NameIn(im.from.Database))
-	im.request.Plan, im.result.Target = &plan, name
+	im.request.Plan = &plan
+	im.result.Target = name
 	if err := im.refusal(plan, named(im.objects, name)); err != nil {
 		return nil, err
 	}
@@ -185,7 +187,9 @@ func asFlags(message string) string {
 
 // describe returns the plan for people.
 func (im *importer) describe(plan backup.RestorePlan, name string) *change.Plan {
-	p, s, report := im.newPlan(name), im.files.sender, cmp.Or(plan.Import, &backup.ImportReport{})
+	p := im.newPlan(name)
+	s := im.files.sender
+	report := cmp.Or(plan.Import, &backup.ImportReport{})
 	p.Add("files", "%s with %s, sent to %s and deleted there afterwards", humanize.Count(len(s.Files), "file"), humanize.Size(s.Bytes()), plan.Replica)
 	if plan.Import == nil && len(plan.Obstacles) == 0 {
 		p.Add("checks", "SQL Server reads the headers once the whole files are sent")

@@ -112,7 +112,9 @@ func TestImport_OfAnEncryptedBackup_NeedsTheCertificateAndAName(t *testing.T) {
 	locked := backup.RestorePlan{Replica: "sales-0", Obstacles: []backup.Obstacle{{Reason: backup.ObstacleCertificate, Message: "export 1.bak is encrypted"}}}
 	w := newReceiving(t, locked)
 	secret := &corev1.Secret{Data: certfiles.SecretData(t, "first")}
-	secret.Namespace, secret.Name, secret.Labels = "prod", "keys", map[string]string{v1alpha1.LabelUsable: "true"}
+	secret.Namespace = "prod"
+	secret.Name = "keys"
+	secret.Labels = map[string]string{v1alpha1.LabelUsable: "true"}
 	w.Add(t, secret)
 	w.wants(exit.Refused, []string{"import", w.file}, "is encrypted", "--certificate-secret")
 	w.wants(exit.Usage, []string{"import", w.file, "--certificate-secret", "keys"}, "add --database")
@@ -225,8 +227,10 @@ func TestImport_LeavesNoFilesOnAPrimaryThatChangedAfterThePlan(t *testing.T) {
 
 func TestImport_FillsAnObjectFromGit_ButNotOneThatHasOtherFiles(t *testing.T) {
 	t.Parallel()
-	w, d := newReceiving(t, goodPlan), declared("shop")
-	d.Spec.ImportFrom, d.Annotations = &v1alpha1.DatabaseImportFrom{Upload: &v1alpha1.ImportUpload{}}, map[string]string{v1alpha1.Group + "/import-upload": "other"}
+	w := newReceiving(t, goodPlan)
+	d := declared("shop")
+	d.Spec.ImportFrom = &v1alpha1.DatabaseImportFrom{Upload: &v1alpha1.ImportUpload{}}
+	d.Annotations = map[string]string{v1alpha1.Group + "/import-upload": "other"}
 	w.Add(t, d)
 	w.wants(exit.Conflict, []string{"import", w.file}, "of other files", "database cancel sales Shop")
 	w.change(func(d *v1alpha1.SQLServerDatabase) { d.Annotations = nil })

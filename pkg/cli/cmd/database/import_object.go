@@ -123,7 +123,8 @@ func (im *importer) object(ctx context.Context, seen *v1alpha1.SQLServerDatabase
 	case seen.DeletionTimestamp != nil:
 		err = exit.Errorf(exit.Conflict, "run the command again when it is gone", "cannot import %s: its object %s is being deleted", printed, seen.Name)
 	case phaseOf(seen) == v1alpha1.RestoreFailed && disposable(seen):
-		d.Name, d.Spec.Name = seen.Name, name
+		d.Name = seen.Name
+		d.Spec.Name = name
 	case im.continues(seen):
 		d = seen.DeepCopy()
 	case phaseOf(seen) == v1alpha1.RestoreRunning, phaseOf(seen) == v1alpha1.RestoreFailed:

@@ -167,7 +167,8 @@ func TestImport_ABlockedOneIsRemoved_UnlessAPersonHasWrittenIt(t *testing.T) {
 		t.Fatal("the object is left")
 	}
 	d := declared("shop")
-	d.Spec.ImportFrom, d.Spec.DeletionPolicy = &v1alpha1.DatabaseImportFrom{Source: "old", Path: "WIN1/Shop/", Database: "Shop"}, v1alpha1.DeletionDelete
+	d.Spec.ImportFrom = &v1alpha1.DatabaseImportFrom{Source: "old", Path: "WIN1/Shop/", Database: "Shop"}
+	d.Spec.DeletionPolicy = v1alpha1.DeletionDelete
 	w.Add(t, d)
 	w.wants(exit.Refused, fromSource(), "the operator keeps trying")
 	w.wants(exit.Refused, []string{"cutover", "Shop"}, "not imported with --follow")

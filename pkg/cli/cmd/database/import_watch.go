@@ -40,7 +40,9 @@ func newImportWatch(c *change.Call, r *change.Result) *importWatch {
 
 // note enters an object into the result.
 func (w *importWatch) note(d *v1alpha1.SQLServerDatabase) {
-	w.result.Target, w.request.Object, w.request.Spec = d.DatabaseName(), d.Name, d.Spec
+	w.result.Target = d.DatabaseName()
+	w.request.Object = d.Name
+	w.request.Spec = d.Spec
 	if !d.ImportAsked() {
 		w.request.Status = d.Status.Restore
 	}
@@ -60,7 +62,8 @@ var errCanceled = errors.New("was canceled")
 func (w *importWatch) poll(ctx context.Context, d *v1alpha1.SQLServerDatabase, look func(*v1alpha1.SQLServerDatabase) (bool, error)) (*v1alpha1.SQLServerDatabase, error) {
 	w.note(d)
 	err := change.FollowObject(ctx, w.call, w.trail, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) {
-		if d = now; d.DeletionTimestamp != nil || d.Spec.ImportFrom == nil {
+		d = now
+		if d.DeletionTimestamp != nil || d.Spec.ImportFrom == nil {
 			return false, errCanceled
 		}
 		w.note(d)
@@ -78,7 +81,8 @@ func (w *importWatch) watch(ctx context.Context, d *v1alpha1.SQLServerDatabase) 
 	d, err := w.poll(ctx, d, func(now *v1alpha1.SQLServerDatabase) (bool, error) { return w.look(ctx, now) })
 	if w.files != nil {
 		w.files.stop()
-		if w.request.Upload = w.files.report(); w.hopeless || errors.Is(err, errCanceled) {
+		w.request.Upload = w.files.report()
+		if w.hopeless || errors.Is(err, errCanceled) {
 			w.files.remove(ctx)
 		}
 	}
@@ -116,11 +120,13 @@ func (w *importWatch) tidy(ctx context.Context, d *v1alpha1.SQLServerDatabase) s
 }
 
 func (w *importWatch) look(ctx context.Context, d *v1alpha1.SQLServerDatabase) (done bool, err error) {
-	ready, name := change.ReadyOf(d), backups.Printable(d.DatabaseName())
+	ready := change.ReadyOf(d)
+	name := backups.Printable(d.DatabaseName())
 	blocked := ready != nil && (ready.Reason == v1alpha1.ReasonImportBlocked || ready.Reason == v1alpha1.ReasonConflict)
 	if w.files != nil && awaitsFiles(d) && !blocked {
 		there, err := w.files.tend(ctx, d)
-		if w.hopeless = exit.Of(err) == exit.Refused && w.created; !there {
+		w.hopeless = exit.Of(err) == exit.Refused && w.created
+		if !there {
 			return false, err
 		}
 	} else if w.files != nil && phaseOf(d) != v1alpha1.RestoreFailed && !blocked {
@@ -137,7 +143,8 @@ func (w *importWatch) look(ctx context.Context, d *v1alpha1.SQLServerDatabase) (
 		return false, exit.Errorf(exit.Refused, "", "cannot import %s: %s", name, lines(asFlags(ready.Message)))
 	case blocked:
 		hint := "the operator keeps trying; to cancel the import: " + w.cancelCommand(d)
-		if w.hopeless = w.created && (d.ImportAsked() || d.Status.Restore.Bytes == 0); w.hopeless {
+		w.hopeless = w.created && (d.ImportAsked() || d.Status.Restore.Bytes == 0)
+		if w.hopeless {
 			hint = ""
 		}
 		return false, exit.Errorf(exit.Refused, hint, "cannot import %s: %s", name, lines(asFlags(ready.Message)))
@@ -158,7 +165,8 @@ func (w *importWatch) look(ctx context.Context, d *v1alpha1.SQLServerDatabase) (
 
 // progress draws a bar on a terminal. Elsewhere it prints a line for each tenth, and for what keeps the import waiting.
 func (w *importWatch) progress(d *v1alpha1.SQLServerDatabase, ready *metav1.Condition) {
-	s, percent := d.Status.Restore, d.Status.ProgressPercent
+	s := d.Status.Restore
+	percent := d.Status.ProgressPercent
 	switch {
 	case ready.Reason == v1alpha1.ReasonWaitingForUpload && w.files != nil:
 		w.trail.Step("waiting for %s to read the files", w.files.pod)
@@ -189,7 +197,9 @@ func (w *importWatch) remarks(d *v1alpha1.SQLServerDatabase) {
 
 func (w *importWatch) following(d *v1alpha1.SQLServerDatabase, ready *metav1.Condition) {
 	w.remarks(d)
-	if w.result.Result, w.result.Message = change.ResultDone, ready.Message; ready.Reason == v1alpha1.ReasonFollowing {
+	w.result.Result = change.ResultDone
+	w.result.Message = ready.Message
+	if ready.Reason == v1alpha1.ReasonFollowing {
 		w.trail.Done("%s", lines(ready.Message))
 	} else {
 		w.trail.Warn("%s", lines(ready.Message))
@@ -229,7 +239,8 @@ func (w *importWatch) imported(ctx context.Context, d *v1alpha1.SQLServerDatabas
 		w.trail.Step("waiting for %s to be ready", name)
 		return false, nil
 	}
-	w.result.Result, w.request.Differences = change.ResultDone, append(w.request.Differences, d.Status.Differences...)
+	w.result.Result = change.ResultDone
+	w.request.Differences = append(w.request.Differences, d.Status.Differences...)
 	w.closing(d)
 	return true, nil
 }

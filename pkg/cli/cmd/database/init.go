@@ -41,7 +41,8 @@ With --init, corrected files take the place of spec.initScripts.`,
   %[1]s database init demo orders --again --init schema.sql data.sql`, f.Name()),
 		Args: withScripts,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.Name, o.database = args[0], args[1]
+			o.Name = args[0]
+			o.database = args[1]
 			if !o.again {
 				return exit.Errorf(exit.Usage, "for the first run: "+f.Program().Command("database add", o.Name, o.database, "--init", "FILE"), "expected --again")
 			}
@@ -106,7 +107,9 @@ func (o *initOptions) run(ctx context.Context, r *change.Result) error {
 	if err := o.PatchObject(ctx, want, d); err != nil {
 		return err
 	}
-	r.Plan, r.RequestID, r.Request = p.Lines, id, q
+	r.Plan = p.Lines
+	r.RequestID = id
+	r.Request = q
 	return o.follow(ctx, r, want)
 }
 
@@ -127,7 +130,8 @@ func (o *initOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.
 			t.Step("%s", last.Message)
 		case ready.Status == metav1.ConditionTrue:
 			t.Done("%s", ready.Message)
-			r.Result, r.Message = change.ResultDone, ready.Message
+			r.Result = change.ResultDone
+			r.Message = ready.Message
 			return true, nil
 		case blocked(ready.Reason) || asksFor(ready.Reason):
 			return false, exit.Errorf(exit.Refused, o.Factory.Name()+" explain "+ready.Reason, "database %s is not ready: %s", o.database, ready.Message)

@@ -113,7 +113,8 @@ func items(v server.View, copies []managerapi.Copy, objects []v1alpha1.SQLServer
 	if g := v.Group; g != nil {
 		for _, d := range g.Status.OutsideDatabases {
 			x := at(d.Name)
-			x.Reason, x.Message = d.Reason, d.Message
+			x.Reason = d.Reason
+			x.Message = d.Message
 		}
 		for _, d := range g.Spec.Databases {
 			at(d.Name).DeclaredBy = "spec.databases"
@@ -125,10 +126,12 @@ func items(v server.View, copies []managerapi.Copy, objects []v1alpha1.SQLServer
 	}
 	for i := range objects {
 		x := at(objects[i].DatabaseName())
-		x.DeclaredBy, x.Differences = objects[i].Name, objects[i].Status.Differences
+		x.DeclaredBy = objects[i].Name
+		x.Differences = objects[i].Status.Differences
 		x.Import = status.ImportOf(&objects[i])
 		if c := meta.FindStatusCondition(objects[i].Status.Conditions, v1alpha1.ConditionReady); c != nil && c.Status != "True" && x.Reason != v1alpha1.ReasonStranded {
-			x.Reason, x.Message = c.Reason, c.Message
+			x.Reason = c.Reason
+			x.Message = c.Message
 		}
 	}
 	for _, d := range v.UnavailableDatabases() {

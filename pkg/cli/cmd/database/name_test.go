@@ -17,7 +17,8 @@ func TestAdd_PrintsNoObjectThatWouldReplaceAnother(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	other := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "old-orders"}}
-	other.Spec.ServerRef.Name, other.Spec.Name = "sales", "old_orders"
+	other.Spec.ServerRef.Name = "sales"
+	other.Spec.Name = "old_orders"
 	a.Add(t, &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"}}, other)
 	s, _, out, errOut := iostreams.Test()
 	args := []string{"database", "add", "sales", "old-orders", "--dry-run=client", "-o", "yaml", "--kubeconfig", a.Kubeconfig(t, t.TempDir(), "prod")}

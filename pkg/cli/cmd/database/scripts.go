@@ -59,7 +59,8 @@ func (f *scriptFiles) read(database string, more []string) error {
 	case f.encoding != "" && len(f.paths) == 0:
 		return exit.Errorf(exit.Usage, "", "--encoding needs --init")
 	}
-	if f.paths = append(f.paths, more...); len(f.paths) > initscript.MostScripts {
+	f.paths = append(f.paths, more...)
+	if len(f.paths) > initscript.MostScripts {
 		return exit.Errorf(exit.Usage, "join some of them", "expected at most %d scripts, got %d", initscript.MostScripts, len(f.paths))
 	}
 	size := 0
@@ -68,7 +69,8 @@ func (f *scriptFiles) read(database string, more []string) error {
 		if err != nil {
 			return err
 		}
-		if size += len(text); len(text) > corev1.MaxSecretSize || size > initscript.MostBytes {
+		size += len(text)
+		if len(text) > corev1.MaxSecretSize || size > initscript.MostBytes {
 			return tooLarge(path)
 		}
 		s, err := initscript.Read(database, []byte(text))
@@ -78,7 +80,8 @@ func (f *scriptFiles) read(database string, more []string) error {
 		if err != nil {
 			return exit.With(exit.Usage, "nothing was changed", fmt.Errorf("cannot run %s: %w", path, err))
 		}
-		if f.texts = append(f.texts, text); slices.ContainsFunc(s.Batches, setsPassword) {
+		f.texts = append(f.texts, text)
+		if slices.ContainsFunc(s.Batches, setsPassword) {
 			f.passwords = append(f.passwords, path)
 		}
 	}

@@ -15,7 +15,8 @@ import (
 
 func TestInit_ChecksFilesAndPrintsTheirConfigMaps(t *testing.T) {
 	t.Parallel()
-	a, dir := clitest.Start(t), t.TempDir()
+	a := clitest.Start(t)
+	dir := t.TempDir()
 	a.Add(t, sales())
 	for name, text := range map[string]string{
 		"é 1.sql": "\xff\xfeS\x00E\x00L\x00E\x00C\x00T\x00 \x001\x00", "old.sql": "SELECT 'caf\xe9'", "ssms.sql": "\nUSE [master]\nGO\nCREATE DATABASE shop",
@@ -55,12 +56,14 @@ func TestInit_ChecksFilesAndPrintsTheirConfigMaps(t *testing.T) {
 
 func TestAdd_RefusesOtherScriptsAfterAFailure(t *testing.T) {
 	t.Parallel()
-	a, file := clitest.Start(t), filepath.Join(t.TempDir(), "good.sql")
+	a := clitest.Start(t)
+	file := filepath.Join(t.TempDir(), "good.sql")
 	if err := os.WriteFile(file, []byte("SELECT 1"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	d := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: sales().Namespace, Name: "shop"}}
-	d.Spec.ServerRef.Name, d.Status.Init = "sales", &v1alpha1.DatabaseInitStatus{Phase: v1alpha1.InitFailed}
+	d.Spec.ServerRef.Name = "sales"
+	d.Status.Init = &v1alpha1.DatabaseInitStatus{Phase: v1alpha1.InitFailed}
 	d.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonInitFailed, Message: "bad.sql failed"}}
 	a.Add(t, sales(), d)
 	code, _, said := run(t, a, "database", "add", "sales", "shop", "--init", file, "--yes", "--timeout=2s")

@@ -150,7 +150,8 @@ func (o *Options) follow(ctx context.Context, c client.Client, ns string, last D
 		}
 		failed = ""
 		d.Errors = []string{}
-		if d.Items = remember(d); len(d.Items) == 0 {
+		d.Items = remember(d)
+		if len(d.Items) == 0 {
 			continue
 		}
 		if err := o.write(d); err != nil {
@@ -174,7 +175,8 @@ func (o *Options) look(ctx context.Context, c client.Client, ns string) (Documen
 	d.Items = append(d.Items, about...)
 	if !o.NoOperator {
 		own, unseen := cluster.OperatorEvents(ctx, c, ns)
-		d.Items, d.Errors = append(d.Items, own...), append(d.Errors, unseen...)
+		d.Items = append(d.Items, own...)
+		d.Errors = append(d.Errors, unseen...)
 	}
 	now := o.Factory.Clock().Now()
 	d.Items = slices.DeleteFunc(d.Items, func(e cluster.Event) bool {

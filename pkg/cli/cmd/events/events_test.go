@@ -29,7 +29,8 @@ func start(ctx context.Context, t *testing.T, a *clitest.API, args ...string) (o
 	flags.KubeConfig = &path
 	out, errOut = &clitest.Buffer{}, &clitest.Buffer{}
 	cmd := events.New(factory.New(flags, "kubectl mssql"), &iostreams.IOStreams{In: &bytes.Buffer{}, Out: out, ErrOut: errOut, Color: iostreams.ColorAuto})
-	cmd.SilenceErrors, cmd.SilenceUsage = true, true
+	cmd.SilenceErrors = true
+	cmd.SilenceUsage = true
 	cmd.SetArgs(args)
 	done = make(chan error, 1)
 	go func() { done <- cmd.ExecuteContext(ctx) }()

@@ -127,9 +127,11 @@ func run(name string, s *iostreams.IOStreams, out *ui.Output, entries []reasons.
 	}
 	var b strings.Builder
 	if list {
-		codes, width := 0, 0
+		codes := 0
+		width := 0
 		for _, e := range entries {
-			codes, width = max(codes, len(e.Code)), max(width, len(e.Name))
+			codes = max(codes, len(e.Code))
+			width = max(width, len(e.Name))
 		}
 		for _, e := range entries {
 			fmt.Fprintf(&b, "%-*s  %-*s  %s\n", codes, e.Code, width, e.Name, e.Title)

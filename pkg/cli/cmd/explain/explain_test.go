@@ -15,7 +15,8 @@ func explain(t *testing.T, args ...string) (string, error) {
 	t.Helper()
 	s, _, out, _ := iostreams.Test()
 	cmd := New("kubectl-mssql", s)
-	cmd.SilenceErrors, cmd.SilenceUsage = true, true
+	cmd.SilenceErrors = true
+	cmd.SilenceUsage = true
 	cmd.SetArgs(args)
 	err := cmd.Execute()
 	return out.String(), err

@@ -18,7 +18,8 @@ func TestDirectOrdersTheForcedFailoverThatABlockNames(t *testing.T) {
 	t.Parallel()
 	blocks := []ag.Block{{Message: "force a failover: " + advice.For("prod", "sales").ForceFailover("sales-1")}}
 	lost := seen("", ag.RoleUnknown, ag.RoleSecondary, ag.RoleSecondary)
-	lost.Authority, lost.Decision.Blocks = ag.Authority{}, blocks
+	lost.Authority = ag.Authority{}
+	lost.Decision.Blocks = blocks
 	lost.Snapshot.Replicas[0].Mode, lost.Snapshot.Replicas[0].Local.Reach = ag.ModeSynchronous, ag.ReachUnknown
 	foreign := seen("sales-2", ag.RoleUnknown, ag.RoleSecondary, ag.RoleUnknown)
 	foreign.Authority.Operation = &ag.Operation{ID: "o", Kind: ag.OperationFailover, Phase: ag.PhaseFencing, From: "sales-0", Target: "sales-2"}
@@ -43,7 +44,9 @@ func TestDirectOrdersTheForcedFailoverThatABlockNames(t *testing.T) {
 			g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
 			g.Status.Memory = &v1alpha1.MemoryStatus{Blocks: []v1alpha1.BlockStatus{{Message: blocks[0].Message}}}
 			c.api.Add(t, g)
-			c.options.DataLoss, c.options.Confirm, c.engine.look = "unlimited", "sales", tt.look
+			c.options.DataLoss = "unlimited"
+			c.options.Confirm = "sales"
+			c.engine.look = tt.look
 			var order *v1alpha1.Request
 			c.engine.request = func() string {
 				order, _ = v1alpha1.ParseRequest(c.api.Get("sqlserveravailabilitygroups", "prod", "sales").GetAnnotations()[v1alpha1.AnnotationRequest])

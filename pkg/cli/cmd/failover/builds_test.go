@@ -12,7 +12,8 @@ import (
 func TestPlan_NamesATargetWithAnotherBuild(t *testing.T) {
 	t.Parallel()
 	for to, named := range map[string]bool{"": true, "a-1": true, "a-2": false} {
-		o, p := &Options{To: to}, &change.Plan{}
+		o := &Options{To: to}
+		p := &change.Plan{}
 		o.Group = &v1alpha1.SQLServerAvailabilityGroup{}
 		o.Group.Status.Version = "16.0.4200.1"
 		o.Group.Status.ReplicaStatuses = []v1alpha1.ReplicaStatus{{Name: "a-1", Version: "16.0.4100.1"}, {Name: "a-2", Version: "16.0.4200.1"}}

@@ -97,17 +97,20 @@ func (o *Options) lookMyself(ctx context.Context) error {
 // overlay writes what was seen over the copy of the status that this call decides by.
 func overlay(g *v1alpha1.SQLServerAvailabilityGroup, r agops.Report) {
 	s := &g.Status
-	s.PrimaryReplica, s.TargetPrimary = "", ""
+	s.PrimaryReplica = ""
+	s.TargetPrimary = ""
 	if s.Authority == nil {
 		s.Authority = &v1alpha1.AuthorityStatus{}
 	}
-	s.Authority.Holder, s.Authority.Operation = r.Authority.Holder.Replica, nil
+	s.Authority.Holder = r.Authority.Holder.Replica
+	s.Authority.Operation = nil
 	if op := r.Authority.Operation; op != nil {
 		s.TargetPrimary = op.Target
 		s.Authority.Operation = &v1alpha1.OperationStatus{ID: op.ID, Kind: string(op.Kind), Phase: string(op.Phase), From: op.From, Target: op.Target}
 	}
 	s.Memory = cmp.Or(s.Memory, &v1alpha1.MemoryStatus{})
-	s.Memory.Certificates, s.ReplicaStatuses = state.CertificateStatuses(r.Memory.Certificates), nil
+	s.Memory.Certificates = state.CertificateStatuses(r.Memory.Certificates)
+	s.ReplicaStatuses = nil
 	for _, x := range r.Snapshot.Replicas {
 		out := v1alpha1.ReplicaStatus{Name: x.Name, Role: string(x.Local.Role), SequenceNumber: x.Local.Sequence, Fenced: x.Fenced, Reachable: x.Local.Answered()}
 		if x.Mode == ag.ModeSynchronous {
@@ -118,7 +121,8 @@ func overlay(g *v1alpha1.SQLServerAvailabilityGroup, r agops.Report) {
 		}
 		for _, d := range r.Decision.Readiness {
 			if d.Replica == x.Name {
-				out.FailoverReady, out.FailoverRefusal = d.Ready, d.Message
+				out.FailoverReady = d.Ready
+				out.FailoverRefusal = d.Message
 				if d.Rule != "" && !d.Ready {
 					out.FailoverRefusal = string(d.Rule) + ": " + d.Message
 				}
@@ -160,7 +164,8 @@ func (o *Options) direct(ctx context.Context, r *change.Result, pending *v1alpha
 			return err
 		}
 	}
-	r.RequestID, r.Request = pending.ID, pending
+	r.RequestID = pending.ID
+	r.Request = pending
 	o.trail.Done("request %s sent; performing it from here", pending.ID)
 	drive, cancel := o.limited(ctx)
 	defer cancel()
@@ -189,7 +194,8 @@ func (o *Options) direct(ctx context.Context, r *change.Result, pending *v1alpha
 	g.Status.History = nil
 	for _, h := range report.Memory.History {
 		if h.RequestID == pending.ID {
-			r.From, r.To = h.From, h.To
+			r.From = h.From
+			r.To = h.To
 			r.WritesDown = change.WritesDown(g.Status.Outages, h.StartedAt, h.CompletedAt).Seconds()
 		}
 	}
@@ -216,7 +222,8 @@ func (o *Options) finishOperation(ctx context.Context, r *change.Result) (blocke
 	if report.Authority.Operation != nil || err != nil {
 		return false, o.abandoned(drive, r, err)
 	}
-	r.To, r.Result = report.Authority.Holder.Replica, change.ResultDone
+	r.To = report.Authority.Holder.Replica
+	r.Result = change.ResultDone
 	o.trail.Done("%s is the primary", cmp.Or(r.To, "-"))
 	if o.To != "" && r.To != o.To {
 		return false, exit.Errorf(exit.Unexpected, o.Command("failover", o.Name, "--direct", "--to", o.To), "the primary is %s, not %s", cmp.Or(r.To, "-"), o.To)

@@ -118,7 +118,9 @@ func seen(primary string, roles ...ag.Role) agops.Report {
 	r := agops.Report{Memory: ag.Memory{Initialized: true}, Authority: ag.Authority{Exists: true, Holder: ag.Run{Replica: primary}}}
 	for i, role := range roles {
 		x := ag.Replica{Name: fmt.Sprintf("sales-%d", i)}
-		x.Local.Reach, x.Local.Role, x.Local.Sequence = ag.ReachOK, role, 9
+		x.Local.Reach = ag.ReachOK
+		x.Local.Role = role
+		x.Local.Sequence = 9
 		r.Snapshot.Replicas = append(r.Snapshot.Replicas, x)
 		if x.Name != primary {
 			r.Decision.Readiness = append(r.Decision.Readiness, ag.Readiness{Replica: x.Name, Ready: true})

@@ -125,7 +125,9 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	}
 	if o.alreadyPrimary() && g.Status.TargetPrimary == "" {
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is already the primary\n", o.Streams.Mark(iostreams.MarkOK), o.To)
-		r.To, r.Result, r.Message = o.To, change.ResultAlreadySo, "already the primary"
+		r.To = o.To
+		r.Result = change.ResultAlreadySo
+		r.Message = "already the primary"
 		return nil
 	}
 	pending, err := o.Attach(o.same)
@@ -143,7 +145,8 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 			return err
 		}
 	}
-	r.RequestID, r.Request = pending.ID, pending
+	r.RequestID = pending.ID
+	r.Request = pending
 	return o.follow(ctx, r, pending.ID)
 }
 
@@ -233,7 +236,8 @@ func (o *Options) follow(ctx context.Context, r *change.Result, id string) error
 			return true, o.finish(g, *a, r, t)
 		case !o.Wait:
 			t.Done("accepted; the operator continues in the background")
-			r.To, r.Result = a.Target, a.Result
+			r.To = a.Target
+			r.Result = a.Result
 			return true, nil
 		}
 		return false, nil
@@ -242,11 +246,15 @@ func (o *Options) follow(ctx context.Context, r *change.Result, id string) error
 
 // finish tells the answer.
 func (o *Options) finish(g *v1alpha1.SQLServerAvailabilityGroup, a v1alpha1.LastRequestStatus, r *change.Result, t *change.Trail) error {
-	r.To, r.Result, r.Reason, r.Message = a.Target, a.Result, a.Reason, a.Message
+	r.To = a.Target
+	r.Result = a.Result
+	r.Reason = a.Reason
+	r.Message = a.Message
 	took := ""
 	if i := slices.IndexFunc(g.Status.History, func(h v1alpha1.RoleChange) bool { return h.RequestID == a.ID }); i >= 0 {
 		h := g.Status.History[i]
-		r.From, r.To = h.From, h.To
+		r.From = h.From
+		r.To = h.To
 		for _, s := range h.Timeline {
 			t.Done("%s", s.What)
 		}

@@ -22,7 +22,8 @@ import (
 // plan is what will happen.
 func (o *Options) plan(ctx context.Context) *change.Plan {
 	g := o.Group
-	to, verb := o.target(), "Switch over"
+	to := o.target()
+	verb := "Switch over"
 	if to == "" {
 		to = "the best candidate"
 	}
@@ -165,7 +166,8 @@ func candidates(g *v1alpha1.SQLServerAvailabilityGroup, to string) []change.Cand
 			row.Refusal = r.FailoverRefusal
 		}
 		if r.Name == g.Status.PrimaryReplica {
-			row.Ready, row.Refusal = false, "already the primary"
+			row.Ready = false
+			row.Refusal = "already the primary"
 		} else if !row.Ready && row.Refusal == "" {
 			row.Refusal = "no status yet"
 		}
@@ -178,7 +180,8 @@ func candidates(g *v1alpha1.SQLServerAvailabilityGroup, to string) []change.Cand
 // the real call.
 func (o *Options) dryRun(ctx context.Context, r *change.Result) error {
 	g := o.Group
-	r.Replicas, r.Result = candidates(g, o.To), change.ResultDryRun
+	r.Replicas = candidates(g, o.To)
+	r.Result = change.ResultDryRun
 	r.To, r.UnderWay = o.choice(r.Replicas), underWay(g)
 	if !o.Direct { // else everything was looked at just now
 		r.Outdated = o.outdated(ctx)
@@ -186,7 +189,8 @@ func (o *Options) dryRun(ctx context.Context, r *change.Result) error {
 	q := o.request(ctx)
 	p := o.plan(ctx)
 	o.AddRunning(p)
-	r.Request, r.Plan = q, p.Lines
+	r.Request = q
+	r.Plan = p.Lines
 	if o.Output.Text() {
 		fmt.Fprintf(o.Streams.Out, "%s/%s: primary %s\n", g.Namespace, g.Name, cmp.Or(g.Status.PrimaryReplica, "-"))
 		if r.Outdated != "" {

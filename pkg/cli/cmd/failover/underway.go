@@ -14,13 +14,17 @@ import (
 // underWay is what the operator does or waits for, in its own words; nil while the group
 // is at rest.
 func underWay(g *v1alpha1.SQLServerAvailabilityGroup) *change.UnderWay {
-	op, w := change.Operation(g), g.Status.Waiting
+	op := change.Operation(g)
+	w := g.Status.Waiting
 	if op == nil && w == nil && len(g.Status.Findings) == 0 {
 		return nil
 	}
 	out := &change.UnderWay{Findings: []string{}}
 	if op != nil {
-		out.Kind, out.Phase, out.From, out.Target = op.Kind, op.Phase, op.From, op.Target
+		out.Kind = op.Kind
+		out.Phase = op.Phase
+		out.From = op.From
+		out.Target = op.Target
 	}
 	if w != nil {
 		out.WaitsFor = w.For

@@ -49,7 +49,8 @@ has one server, NAME-0: it is stopped until you unfence it.`,
 		Example: fmt.Sprintf(`  %[1]s fence on demo demo-2 --reason "disk is failing"`, f.Name()),
 		Args:    arguments.Between(2, 2, "group or instance name, replica"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.Name, o.Target = args[0], args[1]
+			o.Name = args[0]
+			o.Target = args[1]
 			return o.Run(cmd.Context(), o.on, o.instanceOn)
 		},
 	}
@@ -67,7 +68,8 @@ func newOff(f factory.Factory, s *iostreams.IOStreams) *cobra.Command {
 		Example: fmt.Sprintf(`  %[1]s fence off demo demo-2`, f.Name()),
 		Args:    arguments.Between(2, 2, "group or instance name, replica"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.Name, o.Target = args[0], args[1]
+			o.Name = args[0]
+			o.Target = args[1]
 			return o.Run(cmd.Context(), o.off, o.instanceOff)
 		},
 	}

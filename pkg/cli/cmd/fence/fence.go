@@ -105,7 +105,8 @@ func (o *Options) on(ctx context.Context, r *change.Result) error {
 // fence applies the plan, and adds the target to the fenced replicas. what is the action, for error messages.
 func (o *Options) fence(ctx context.Context, r *change.Result, p *change.Plan, what string) (applied bool, err error) {
 	entry := v1alpha1.FencedReplica{Replica: o.Target, Reason: o.Reason, Since: o.Now(), By: o.WhoAmI(ctx)}
-	r.Plan, r.Request = p.Lines, entry
+	r.Plan = p.Lines
+	r.Request = entry
 	text, err := json.Marshal([]v1alpha1.FencedReplica{entry})
 	if err != nil {
 		return false, fmt.Errorf("write the fence: %w", err)
@@ -234,7 +235,8 @@ func (o *Options) off(ctx context.Context, r *change.Result) error {
 	}
 	if change.FindFence(list, o.Target) == nil {
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is not fenced\n", o.Streams.Mark(iostreams.MarkOK), o.Target)
-		r.Result, r.Message = change.ResultAlreadySo, "not fenced"
+		r.Result = change.ResultAlreadySo
+		r.Message = "not fenced"
 		return nil
 	}
 	p := &change.Plan{Title: fmt.Sprintf("Unfence %s/%s: %s", o.Namespace, o.Name, o.Target), Level: change.Reversible}

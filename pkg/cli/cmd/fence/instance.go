@@ -55,7 +55,8 @@ func (o *Options) instanceOff(ctx context.Context, r *change.Result) error {
 	f := change.FindFence(list, o.Target)
 	if f == nil {
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is not fenced\n", o.Streams.Mark(iostreams.MarkOK), o.Target)
-		r.Result, r.Message = change.ResultAlreadySo, "not fenced"
+		r.Result = change.ResultAlreadySo
+		r.Message = "not fenced"
 		return nil
 	}
 	p := &change.Plan{Title: fmt.Sprintf("Unfence %s/%s: %s", o.Namespace, o.Name, o.Target), Level: change.Reversible}
@@ -73,9 +74,11 @@ func (o *Options) instanceOff(ctx context.Context, r *change.Result) error {
 func (o *Options) instanceFollow(ctx context.Context, r *change.Result, wantUp bool) error {
 	t := o.Trail(r)
 	defer t.Stop()
-	word, doing := "%s fenced: SQL Server is stopped", "stopping"
+	word := "%s fenced: SQL Server is stopped"
+	doing := "stopping"
 	if wantUp {
-		word, doing = "%s is back: it accepts logins", "starting"
+		word = "%s is back: it accepts logins"
+		doing = "starting"
 	}
 	t.Done("change of %s requested", o.Target)
 	return o.FollowInstance(ctx, t, func(i *v1alpha1.SQLServerInstance) (bool, error) {

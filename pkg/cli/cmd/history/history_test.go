@@ -26,7 +26,8 @@ func run(t *testing.T, a *clitest.API, width int, args ...string) (string, strin
 	s, _, out, errOut := iostreams.Test()
 	s.Width = width
 	cmd := history.New(factory.New(flags, "kubectl mssql"), s)
-	cmd.SilenceErrors, cmd.SilenceUsage = true, true
+	cmd.SilenceErrors = true
+	cmd.SilenceUsage = true
 	cmd.SetArgs(args)
 	err := cmd.ExecuteContext(t.Context())
 	return out.String(), errOut.String(), err

@@ -19,7 +19,9 @@ import (
 // limited is an installation for one namespace, from a private registry.
 func limited(image string) manifests.Options {
 	o := manifests.Default()
-	o.Image, o.ImagePullSecrets, o.WatchNamespaces = image, []string{"mirror"}, []string{"default"}
+	o.Image = image
+	o.ImagePullSecrets = []string{"mirror"}
+	o.WatchNamespaces = []string{"default"}
 	return o
 }
 
@@ -49,9 +51,12 @@ func spoilSettings(a *clitest.API) *clitest.API {
 func TestInstall_OverAnInstallation(t *testing.T) {
 	t.Parallel()
 	v := version.Get().Version
-	mirror, pinned := limited("mirror/op:"+v), limited("mirror/op:0.1.0@sha256:00")
-	monitored, older := mirror, manifests.Default()
-	monitored.Monitoring, older.Image = true, manifests.Repository+":0.1.0"
+	mirror := limited("mirror/op:" + v)
+	pinned := limited("mirror/op:0.1.0@sha256:00")
+	monitored := mirror
+	older := manifests.Default()
+	monitored.Monitoring = true
+	older.Image = manifests.Repository + ":0.1.0"
 	kept := "--image=" + mirror.Image + " --image-pull-secret=mirror --watch-namespaces=default"
 	for name, c := range map[string]struct {
 		cluster *clitest.API
@@ -89,8 +94,13 @@ func TestInstall_OverAnInstallation(t *testing.T) {
 func TestInstall_ListsEachOptionThatItDrops(t *testing.T) {
 	t.Parallel()
 	o := limited("mirror/op:dev")
-	o.ImagePullPolicy, o.Replicas, o.LogLevel, o.NetworkPolicy, o.Monitoring = corev1.PullNever, 3, "debug", true, true
-	o.NodeSelector, o.Tolerations = map[string]string{"b": "2", "a": "1"}, []corev1.Toleration{{Key: "k", Value: "v", Effect: corev1.TaintEffectNoSchedule}}
+	o.ImagePullPolicy = corev1.PullNever
+	o.Replicas = 3
+	o.LogLevel = "debug"
+	o.NetworkPolicy = true
+	o.Monitoring = true
+	o.NodeSelector = map[string]string{"b": "2", "a": "1"}
+	o.Tolerations = []corev1.Toleration{{Key: "k", Value: "v", Effect: corev1.TaintEffectNoSchedule}}
 	o.Patches = []string{"{apiVersion: v1, kind: ServiceAccount, metadata: {name: " + manifests.Name + ", labels: {a: b}}}"}
 	for field, value := range reflect.ValueOf(o).Fields() {
 		if value.IsZero() {

@@ -39,7 +39,8 @@ func (o *addOptions) object(ctx context.Context) (seen, want *v1alpha1.SQLServer
 	if err != nil {
 		return nil, nil, err
 	}
-	if seen = declared.LoginNamed(all, o.login); seen != nil {
+	seen = declared.LoginNamed(all, o.login)
+	if seen != nil {
 		want = seen.DeepCopy()
 	} else {
 		name, own, err := declared.NewName(ctx, &o.Call, &v1alpha1.SQLServerLoginList{}, o.login)
@@ -115,7 +116,8 @@ func (o *addOptions) follow(ctx context.Context, r *change.Result, l *v1alpha1.S
 		case ready == nil:
 			t.Step("waiting for the operator to check the login")
 		case ready.Status == metav1.ConditionTrue:
-			r.Result, r.Message = change.ResultDone, ready.Message
+			r.Result = change.ResultDone
+			r.Message = ready.Message
 			t.Done("%s", ready.Message)
 			for _, difference := range now.Status.Differences {
 				t.Warn("%s", difference)

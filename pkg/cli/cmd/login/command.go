@@ -38,7 +38,8 @@ A new object has rights: Exact, so that the operator revokes a role that you lat
   %[1]s login add demo web --database orders --role db_owner --dry-run=client -o yaml`, f.Name()),
 		Args: arguments.Between(2, 2, "group or instance, login"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.Name, o.login = args[0], args[1]
+			o.Name = args[0]
+			o.login = args[1]
 			return o.Run(cmd.Context())
 		},
 	}

@@ -56,7 +56,8 @@ as with the verb sql: as sa with the password in its Secret, or with MSSQL_PASSW
   %[1]s login import demo --from old-server --source-ca-file ca.pem --all`, f.Name()),
 		Args: arguments.Between(1, mostNames, "group or instance, logins"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.Name, o.names = args[0], args[1:]
+			o.Name = args[0]
+			o.names = args[1:]
 			return o.Do(cmd.Context(), &change.Result{Target: o.source.from}, o.run)
 		},
 	}
@@ -91,7 +92,8 @@ func (o *importOptions) run(ctx context.Context, r *change.Result) error {
 		return err
 	}
 	if o.all {
-		if o.names = from.SQLLogins(); len(o.names) == 0 {
+		o.names = from.SQLLogins()
+		if len(o.names) == 0 {
 			return exit.Errorf(exit.NotFound, "", "%s shows %s no SQL login but sa", o.source.from, o.source.login)
 		}
 	}

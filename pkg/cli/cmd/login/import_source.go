@@ -50,7 +50,8 @@ func (s *source) addTo(fl *pflag.FlagSet) {
 func (s *source) check() error {
 	host, port, _ := strings.Cut(strings.TrimPrefix(s.from, "tcp:"), ",")
 	if h, p, err := net.SplitHostPort(host); err == nil && port == "" {
-		host, port = h, p
+		host = h
+		port = p
 	}
 	host, instance, named := strings.Cut(strings.Trim(host, " []"), `\`)
 	if named && port == "" {
@@ -142,9 +143,11 @@ func (s *source) read(ctx context.Context, streams *iostreams.IOStreams) (logini
 	d := &mssql.Dialer{AppName: appName}
 	c, err := d.Dial(ctx, s.address, mssql.Login{User: s.login, Password: given(password), TLS: s.tls})
 	if err != nil {
-		code, hint := exit.Of(err), tlsHint(err)
+		code := exit.Of(err)
+		hint := tlsHint(err)
 		if hint == "" && mssql.AsError(err).Kind == ag.ErrUnreachable {
-			code, hint = exit.NotFound, "check the host and the port in --from, and that this machine can reach them"
+			code = exit.NotFound
+			hint = "check the host and the port in --from, and that this machine can reach them"
 		}
 		return loginimport.Server{}, exit.With(code, hint, fmt.Errorf("cannot log in to %s as %s: %w", s.from, s.login, err))
 	}

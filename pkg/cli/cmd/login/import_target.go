@@ -47,7 +47,8 @@ func (t *target) prepare(ctx context.Context) (err error) {
 		t.primary, t.port, t.contained = g.Status.PrimaryReplica, g.Spec.Port, ag.Contained(g.Contained())
 		secret, key = g.Spec.SAPasswordSecret(g.Name)
 	} else {
-		t.primary, t.port = t.Instance.ReplicaName(), t.Instance.Spec.Port
+		t.primary = t.Instance.ReplicaName()
+		t.port = t.Instance.Spec.Port
 		secret, key = t.Instance.Spec.SAPasswordSecret(t.Name)
 	}
 	switch t.password = os.Getenv(targetPasswordVariable); {

@@ -59,11 +59,13 @@ func item(l *v1alpha1.SQLServerLogin) Item {
 	}
 	switch r := change.ReadyOf(l); {
 	case r == nil:
-		x.Reason, x.Message = "NotChecked", "the operator has not checked the login yet"
+		x.Reason = "NotChecked"
+		x.Message = "the operator has not checked the login yet"
 	case r.Status == "True":
 		x.Ready = true
 	default:
-		x.Reason, x.Message = r.Reason, r.Message
+		x.Reason = r.Reason
+		x.Message = r.Message
 	}
 	return x
 }

@@ -154,13 +154,17 @@ spec:
 func TestList(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	ready, other := web(), web()
+	ready := web()
+	other := web()
 	ready.Status.Binding = &v1alpha1.LoginBinding{Name: "web-connection"}
 	ready.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: "True", Reason: "AsExpected", ObservedGeneration: 1}}
-	other.Name, other.Spec.Name, other.Spec.Databases = "app", "App", nil
+	other.Name = "app"
+	other.Spec.Name = "App"
+	other.Spec.Databases = nil
 	other.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: "False", Reason: v1alpha1.ReasonConflict, ObservedGeneration: 1}}
 	elsewhere := web()
-	elsewhere.Name, elsewhere.Spec.ServerRef.Name = "far", "other"
+	elsewhere.Name = "far"
+	elsewhere.Spec.ServerRef.Name = "other"
 	a.Add(t, sales(), ready, other, elsewhere)
 	code, out, errOut := run(t, a, "login", "list", "sales")
 	var got []string
@@ -222,8 +226,11 @@ func ownSecret() *corev1.SecretKeySelector {
 func TestAdd_NeverTakesTheObjectOfAnotherLogin(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
-	first, elsewhere := web(), web()
-	first.Name, first.Spec.Name, elsewhere.Spec.ServerRef.Name = "app-user", "app_user", "other"
+	first := web()
+	elsewhere := web()
+	first.Name = "app-user"
+	first.Spec.Name = "app_user"
+	elsewhere.Spec.ServerRef.Name = "other"
 	a.Add(t, sales(), first, elsewhere)
 	operator(a, "", "it can be used")
 	objects := map[string]bool{"app-user": true, "web": true}
@@ -277,7 +284,8 @@ func TestAdd_WarnsOfANameWithAt(t *testing.T) {
 	for args, warns := range map[string]bool{
 		"bob@corp": true, "bob@corp.example.com -q": true, "bob@corp --dry-run=client -o yaml": true, "bob": false, `CORP\bob@home`: false, "known@corp": false,
 	} {
-		a, known := clitest.Start(t), web()
+		a := clitest.Start(t)
+		known := web()
 		known.Spec.Name = "known@corp"
 		a.Add(t, sales(), known)
 		code, out, errOut := run(t, a, strings.Fields("login add sales --wait=false "+args)...)

@@ -26,7 +26,8 @@ func Parse(source, raw string) Line {
 	l := Line{Source: source, Text: strings.TrimRight(raw, "\r\n")}
 	if stamp, rest, ok := strings.Cut(l.Text, " "); ok {
 		if at, err := time.Parse(time.RFC3339Nano, stamp); err == nil {
-			l.At, l.Text = at, rest
+			l.At = at
+			l.Text = rest
 		}
 	}
 	m, msg := document(l.Text)
@@ -64,7 +65,8 @@ func document(text string) (m map[string]any, msg string) {
 	if !strings.HasPrefix(text, "{") || json.Unmarshal([]byte(text), &m) != nil {
 		return nil, ""
 	}
-	if msg, _ = m["msg"].(string); msg == "" {
+	msg, _ = m["msg"].(string)
+	if msg == "" {
 		return nil, ""
 	}
 	return m, msg
@@ -101,7 +103,8 @@ func (c *classifier) classify(l Line, pattern *regexp.Regexp) Line {
 	if m := pattern.FindStringSubmatch(l.Text); m != nil {
 		c.session = ""
 		if n, err := strconv.Atoi(m[1]); err == nil && n >= leastErrorSeverity {
-			l.Level, c.session = "error", session
+			l.Level = "error"
+			c.session = session
 		}
 		return l
 	}

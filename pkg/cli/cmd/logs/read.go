@@ -234,7 +234,8 @@ func (p *printer) print(l Line) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	on := p.o.Streams.ColorOut()
-	stamp, text := "", iostreams.EscapeLine(l.Text)
+	stamp := ""
+	text := iostreams.EscapeLine(l.Text)
 	if p.o.Timestamps && !l.At.IsZero() {
 		stamp = iostreams.Paint(on, iostreams.StyleDim, l.At.UTC().Format("2006-01-02T15:04:05.000Z")) + "  "
 		if l.Server {

@@ -83,7 +83,8 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	r.Plan = p.Lines
 	would := v1alpha1.AnnotationPaused + "-"
 	if o.on {
-		r.Request, would = entry, v1alpha1.AnnotationPaused+"=true"
+		r.Request = entry
+		would = v1alpha1.AnnotationPaused + "=true"
 	}
 	if applied, err := o.Apply(r, p, would, func() error { return o.write(ctx, string(text)) }); !applied {
 		return err

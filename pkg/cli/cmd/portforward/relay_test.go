@@ -30,7 +30,8 @@ type fakeCluster struct {
 func (c *fakeCluster) lead(err error, pods ...string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.pods, c.err = pods, err
+	c.pods = pods
+	c.err = err
 }
 
 func (c *fakeCluster) now(context.Context) ([]string, error) {
@@ -62,7 +63,8 @@ func TestRelay(t *testing.T) {
 	c, clk := &fakeCluster{pods: []string{"demo-0"}}, clocktesting.NewFakeClock(time.Unix(0, 0))
 	s, _, _, _ := iostreams.Test()
 	var said clitest.Buffer
-	s.ErrOut, s.ASCII = &said, true
+	s.ErrOut = &said
+	s.ASCII = true
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -94,7 +96,8 @@ func TestRelay(t *testing.T) {
 		_, err := x.ReadString('\n')
 		return err != nil && !errors.Is(err, os.ErrDeadlineExceeded)
 	}
-	first, second := connect("demo-0"), connect("demo-0")
+	first := connect("demo-0")
+	second := connect("demo-0")
 
 	// What is not known ends nothing.
 	c.lead(errors.New("the API server does not respond"))

@@ -80,7 +80,8 @@ until it has confirmed the fence.`,
 		Example: fmt.Sprintf(`  %[1]s reinit demo demo-2 --reason "its disk lost pages"`, f.Name()),
 		Args:    arguments.Between(2, 2, "group name, replica"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.Name, o.Target = args[0], args[1]
+			o.Name = args[0]
+			o.Target = args[1]
 			return o.Run(cmd.Context())
 		},
 	}
@@ -261,18 +262,22 @@ func (o *Options) plan(w change.Without, fenced bool) *change.Plan {
 	}
 	if w.Synchronized <= 0 || !fenced && len(w.Successors) == 0 {
 		p.Add("risk", "until reseeding finishes, no replica can take over from %[1]s; if %[1]s is lost too, the data is lost", g.Status.PrimaryReplica)
-		p.Level, p.Word = change.Loss, g.Name
+		p.Level = change.Loss
+		p.Word = g.Name
 	}
 	if node := o.old.goneNode(); node != "" {
 		p.Add("risk", "node %s is gone, and never reported that SQL Server stopped: continue only if its machine is off", node)
 	}
 	if why := o.mayHoldMore(); why != "" {
 		p.Add("risk", "%s %s: it may hold acknowledged commits that no other replica has; deleting its volume loses them", o.Target, why)
-		p.Level, p.Word = change.Loss, g.Name
+		p.Level = change.Loss
+		p.Word = g.Name
 	}
-	if o.certificate = o.lastCertificate(); o.certificate != "" {
+	o.certificate = o.lastCertificate()
+	if o.certificate != "" {
 		p.Add("risk", "%s: %s; unless you have a backup of it, what it protects cannot be opened again", o.Target, o.certificate)
-		p.Level, p.Word = change.Loss, g.Name
+		p.Level = change.Loss
+		p.Word = g.Name
 	}
 	p.Add("after", "the primary cannot truncate its transaction log until the replica has caught up")
 	o.loss = p.Level == change.Loss
@@ -303,7 +308,8 @@ func (o *Options) begin(ctx context.Context, r *change.Result, w change.Without)
 	if len(o.old) == 0 {
 		return true, exit.Errorf(exit.Refused, o.Command("events", o.Name), "%s has no volume: the operator creates one without this command", o.Target)
 	}
-	claim, dry := o.old[0], o.DryRun
+	claim := o.old[0]
+	dry := o.DryRun
 	if dry != change.DryRunClient {
 		if err := o.mayDelete(ctx, claim); err != nil {
 			return true, err
@@ -373,7 +379,8 @@ func (o *Options) follow(ctx context.Context, r *change.Result) error {
 		t.Done("new volume of %s created", o.Target)
 		return false, o.unfence(ctx)
 	})
-	code, missing := exit.Of(err), apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err)
+	code := exit.Of(err)
+	missing := apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err)
 	if !o.holding || code != exit.Timeout && code != exit.Interrupted && !missing {
 		return err
 	}

@@ -106,7 +106,8 @@ func (g *gatherer) parts(ctx context.Context) {
 		case i := <-finished:
 			delete(running, i)
 		case <-ended:
-			ended, late = nil, g.o.Factory.Clock().After(grace)
+			ended = nil
+			late = g.o.Factory.Clock().After(grace)
 		case <-late:
 			for _, name := range running {
 				g.archive.Fail(name, errors.New("not finished when the time was up"))

@@ -71,9 +71,11 @@ func containers(p *corev1.Pod) []string {
 }
 
 func (g *gatherer) podLog(ctx context.Context, folder, namespace, pod, container string, previous bool) {
-	path, what := fmt.Sprintf("%s/%s/%s.log", folder, pod, container), "log of "+pod+"/"+container
+	path := fmt.Sprintf("%s/%s/%s.log", folder, pod, container)
+	what := "log of " + pod + "/" + container
 	if previous {
-		path, what = fmt.Sprintf("%s/%s/%s.previous.log", folder, pod, container), "previous "+what
+		path = fmt.Sprintf("%s/%s/%s.previous.log", folder, pod, container)
+		what = "previous " + what
 	}
 	opts := &corev1.PodLogOptions{Container: container, Previous: previous, Timestamps: true, LimitBytes: ptr.To(int64(largestLog))}
 	if g.o.Since > 0 {

@@ -48,7 +48,8 @@ func (r *Redactor) learnText(text string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	add := func(s string) {
-		if s = strings.TrimSpace(s); len(s) >= shortest && !slices.Contains(r.known, s) {
+		s = strings.TrimSpace(s)
+		if len(s) >= shortest && !slices.Contains(r.known, s) {
 			r.known = append(r.known, s)
 			r.by = nil
 		}

@@ -129,7 +129,8 @@ func call(t *testing.T, a *clitest.API, args ...string) (string, error) {
 	s, _, out, errOut := iostreams.Test()
 	cmd := New(factory.New(flags, "kubectl mssql"), s)
 	flags.AddFlags(cmd.PersistentFlags())
-	cmd.SilenceErrors, cmd.SilenceUsage = true, true
+	cmd.SilenceErrors = true
+	cmd.SilenceUsage = true
 	cmd.SetArgs(args)
 	err := cmd.ExecuteContext(t.Context())
 	for _, bad := range forbiddenForms() {

@@ -38,7 +38,8 @@ func (o *Options) claims(ctx context.Context, v v1alpha1.Volume) (all []claim, _
 		return nil, fmt.Errorf("list the PVCs of %s: %w", o.Name, err)
 	}
 	for _, s := range shown(o.Group, o.Instance, v.Kind) {
-		c, capacity := claim{requested: v.Size, class: v.StorageClassName}, resource.Quantity{}
+		c := claim{requested: v.Size, class: v.StorageClassName}
+		capacity := resource.Quantity{}
 		if i := slices.IndexFunc(list.Items, func(c corev1.PersistentVolumeClaim) bool { return c.Name == v.Kind.ClaimName(s.replica) }); i >= 0 {
 			pvc := &list.Items[i]
 			c.requested, capacity, c.class = *pvc.Spec.Resources.Requests.Storage(), *pvc.Status.Capacity.Storage(), pvc.Spec.StorageClassName
@@ -46,7 +47,8 @@ func (o *Options) claims(ctx context.Context, v v1alpha1.Volume) (all []claim, _
 			c.requested, capacity = q, s.capacity()
 		}
 		// An expansion that has not finished can be lowered.
-		if c.has = c.requested; !capacity.IsZero() && capacity.Cmp(c.has) < 0 {
+		c.has = c.requested
+		if !capacity.IsZero() && capacity.Cmp(c.has) < 0 {
 			c.has = capacity
 		}
 		all = append(all, c)
@@ -106,7 +108,8 @@ func (o *Options) expansions(g *v1alpha1.SQLServerAvailabilityGroup, i *v1alpha1
 			continue
 		}
 		for _, s := range shown(g, i, w.Kind) {
-			volume, name := "volume of "+s.replica, s.replica
+			volume := "volume of " + s.replica
+			name := s.replica
 			if w.Kind != v1alpha1.VolumeData {
 				volume, name = string(w.Kind)+" "+volume, w.Kind.ClaimName(s.replica)
 			}

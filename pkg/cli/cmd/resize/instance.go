@@ -25,14 +25,16 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 	}
 	want := i.DeepCopy()
 	o.apply(&want.Spec.ServerSpec)
-	rolls, grows := resourcesDiffer(&i.Spec.ServerSpec, &want.Spec.ServerSpec), o.storageDiffers(&i.Spec.ServerSpec)
+	rolls := resourcesDiffer(&i.Spec.ServerSpec, &want.Spec.ServerSpec)
+	grows := o.storageDiffers(&i.Spec.ServerSpec)
 	if !rolls && !grows {
 		if !o.Dry() && !o.instanceReached(i) {
 			fmt.Fprintf(o.Streams.ErrOut, "%s already in the spec; following the change\n", o.Streams.Mark(iostreams.MarkOK))
 			return o.followInstance(ctx, r)
 		}
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s already has these resources\n", o.Streams.Mark(iostreams.MarkOK), o.Name)
-		r.Result, r.Message = change.ResultAlreadySo, "no change needed"
+		r.Result = change.ResultAlreadySo
+		r.Message = "no change needed"
 		return nil
 	}
 	p := &change.Plan{Title: fmt.Sprintf("Resize %s/%s: %s", i.Namespace, i.Name, o.wish()), Level: change.Outage, Word: i.Name}
@@ -91,7 +93,9 @@ func (o *Options) followInstance(ctx context.Context, r *change.Result) error {
 		switch c := scheduled(i, pending != ""); {
 		case c != nil && !o.instanceReached(i):
 			t.Warn("%s", c.Message)
-			r.Result, r.Reason, r.Message = change.ResultRunning, c.Reason, c.Message
+			r.Result = change.ResultRunning
+			r.Reason = c.Reason
+			r.Message = c.Message
 			return true, nil
 		case !o.Wait:
 			t.Done("accepted; the operator continues in the background")

@@ -161,7 +161,8 @@ func (o *Options) patch(was *v1alpha1.ServerSpec) map[string]any {
 	if len(o.volumes) > 0 {
 		spec["storage"] = o.storagePatch()
 	}
-	requests, limits := map[string]any{}, map[string]any{}
+	requests := map[string]any{}
+	limits := map[string]any{}
 	if o.memory != nil {
 		requests["memory"], limits["memory"] = o.memory.String(), o.memory.String()
 	}

@@ -89,14 +89,16 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 	r.From, r.Order = o.Group.Status.PrimaryReplica, change.Order(o.Group)
 	want := o.Group.DeepCopy()
 	o.apply(&want.Spec.ServerSpec)
-	rolls, grows := resourcesDiffer(&o.Group.Spec.ServerSpec, &want.Spec.ServerSpec), o.storageDiffers(&o.Group.Spec.ServerSpec)
+	rolls := resourcesDiffer(&o.Group.Spec.ServerSpec, &want.Spec.ServerSpec)
+	grows := o.storageDiffers(&o.Group.Spec.ServerSpec)
 	if !rolls && !grows {
 		if !o.Dry() && !o.reached(o.Group) {
 			fmt.Fprintf(o.Streams.ErrOut, "%s already in the spec; following the change\n", o.Streams.Mark(iostreams.MarkOK))
 			return o.follow(ctx, r)
 		}
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s already has these resources\n", o.Streams.Mark(iostreams.MarkOK), o.Name)
-		r.Result, r.Message = change.ResultAlreadySo, "no change needed"
+		r.Result = change.ResultAlreadySo
+		r.Message = "no change needed"
 		return nil
 	}
 	p, err := o.judge(ctx, want, rolls, grows)

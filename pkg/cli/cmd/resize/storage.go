@@ -28,7 +28,8 @@ func applyVolume(spec *v1alpha1.StorageSpec, w volumeflags.Wish) {
 	size, other := &spec.DataVolumeSize, spec.Volumes.Of(w.Kind)
 	switch {
 	case other != nil:
-		if size = &other.Size; w.MaxSize != nil {
+		size = &other.Size
+		if w.MaxSize != nil {
 			other.MaxSize = w.MaxSize
 		}
 	case w.Kind != v1alpha1.VolumeData:
@@ -43,7 +44,8 @@ func applyVolume(spec *v1alpha1.StorageSpec, w volumeflags.Wish) {
 
 // storagePatch is the part of the merge patch below spec.storage.
 func (o *Options) storagePatch() map[string]any {
-	storage, others := map[string]any{}, map[string]any{}
+	storage := map[string]any{}
+	others := map[string]any{}
 	for _, w := range o.volumes {
 		fields := map[string]any{}
 		if w.MaxSize != nil {

@@ -47,7 +47,9 @@ func (o *Options) instance(ctx context.Context, r *change.Result) error {
 			t.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
-		r.Result, r.Reason, r.Message = a.Result, a.Reason, a.Message
+		r.Result = a.Result
+		r.Reason = a.Reason
+		r.Message = a.Message
 		switch {
 		case a.Result == v1alpha1.RequestRefused:
 			return true, exit.Errorf(exit.Refused, "", "the operator refused the request: %s", a.Message)

@@ -52,7 +52,8 @@ continues if this command, or the operator itself, is interrupted.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.Name = args[0]
 			if len(args) == 2 {
-				if o.Target = args[1]; o.Target == "" { // it would mean all of them
+				o.Target = args[1]
+				if o.Target == "" { // it would mean all of them
 					return exit.Errorf(exit.Usage, "check the variable that it comes from, or leave it out to restart all replicas", "the name of the replica is empty")
 				}
 			}
@@ -97,7 +98,8 @@ func (o *Options) run(ctx context.Context, r *change.Result) error {
 			return err
 		}
 	}
-	r.RequestID, r.Request = pending.ID, pending
+	r.RequestID = pending.ID
+	r.Request = pending
 	return o.follow(ctx, r, pending.ID)
 }
 
@@ -127,7 +129,8 @@ func (o *Options) judge(ctx context.Context) (*change.Plan, error) {
 	if err := o.refuse(ctx); err != nil {
 		return nil, err
 	}
-	what, level := o.Target, change.Reversible
+	what := o.Target
+	level := change.Reversible
 	if what == "" {
 		what = "all replicas, one at a time"
 	}
@@ -223,7 +226,9 @@ func (o *Options) follow(ctx context.Context, r *change.Result, id string) error
 			t.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
-		r.Result, r.Reason, r.Message = a.Result, a.Reason, a.Message
+		r.Result = a.Result
+		r.Reason = a.Reason
+		r.Message = a.Message
 		if a.Result == v1alpha1.RequestRefused || a.Result == v1alpha1.RequestFailed {
 			return true, exit.Errorf(exit.Refused, o.Command("status", o.Name), "the operator refused the request: %s", a.Message)
 		}

@@ -10,7 +10,8 @@ import (
 
 // addUpgrade adds to the plan that the server comes back with a newer major version, if it does.
 func (o *Options) addUpgrade(p *change.Plan, running string, image *v1alpha1.ImageStatus, backup *v1alpha1.BackupStatus) {
-	if o.upgrade = image != nil && image.Previous != ""; o.upgrade {
+	o.upgrade = image != nil && image.Previous != ""
+	if o.upgrade {
 		p.AddUpgrade(running, image.Version, backup)
 		p.Raise(change.Copy)
 	}

@@ -31,7 +31,10 @@ func newServers(t *testing.T) servers {
 	}
 	c := simserver.StartCluster(t, 2, simserver.ClusterOptions{})
 	s := servers{
-		world:    newWorld(t, func(p *backup.RestorePlan) { p.Live, p.Leftovers = false, []string{"demo-0"} }),
+		world: newWorld(t, func(p *backup.RestorePlan) {
+			p.Live = false
+			p.Leftovers = []string{"demo-0"}
+		}),
 		replicas: c.MakeGroup(t, simserver.Group{Name: "demo", Databases: []string{"orders"}}),
 	}
 	for i, pod := range []string{"demo-1", "demo-0"} {

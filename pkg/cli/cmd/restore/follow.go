@@ -47,7 +47,8 @@ func (r *restore) follow(ctx context.Context, d *v1alpha1.SQLServerDatabase) err
 }
 
 func (f *follower) look(ctx context.Context, d *v1alpha1.SQLServerDatabase) (done bool, err error) {
-	ready, name := change.ReadyOf(d), backups.Printable(d.DatabaseName())
+	ready := change.ReadyOf(d)
+	name := backups.Printable(d.DatabaseName())
 	if ready == nil {
 		f.trail.Step("waiting for the operator to start the restore")
 		return false, nil
@@ -81,7 +82,8 @@ func indented(text string) string { return hints(strings.Split(text, "\n")...) }
 
 // progress draws a bar on a terminal. Elsewhere it prints a line for each quarter, and for what keeps the restore waiting.
 func (f *follower) progress(d *v1alpha1.SQLServerDatabase) {
-	s, percent := d.Status.Restore, min(max(d.Status.ProgressPercent, 0), 100)
+	s := d.Status.Restore
+	percent := min(max(d.Status.ProgressPercent, 0), 100)
 	if s.SecondsLeft == 0 {
 		f.trail.Step("%s", d.Status.Step)
 		return

@@ -11,7 +11,8 @@ import (
 func TestDue_ALogGetsEachQuarterAndEachOtherStep(t *testing.T) {
 	t.Parallel()
 	for terminal, want := range map[bool]int{false: 4, true: 100} {
-		r, lines := &restore{options: &options{Call: change.Call{Streams: &iostreams.IOStreams{StderrTTY: terminal}}}}, 0
+		r := &restore{options: &options{Call: change.Call{Streams: &iostreams.IOStreams{StderrTTY: terminal}}}}
+		lines := 0
 		for i := range int32(100) {
 			if r.due(fmt.Sprintf("%s log backup %d of 100", []string{"downloading", "restoring"}[i%2], i), i) {
 				lines++

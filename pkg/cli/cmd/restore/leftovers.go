@@ -58,7 +58,9 @@ func (r *restore) planLeftovers(ctx context.Context, p *change.Plan, name string
 	p.Add("lost", "these copies are dropped once the database is restored; if the restore fails, they stay")
 	p.Add("instead", "to open such a copy with all its commits, answer no and run: %s", r.Command("sql", r.Name, "--replica", replicas[0], "-Q", tsql.RecoverManually(name)))
 	p.Detail("then", "to bring the opened copy back into the group, follow: %s explain Stranded", r.Factory.Name())
-	p.Level, p.Word, r.left.replicas = change.Loss, name, replicas
+	p.Level = change.Loss
+	p.Word = name
+	r.left.replicas = replicas
 }
 
 // clearWay drops the copies that keep a restored database out of the group. It reports whether the database can be expected to join.

@@ -101,7 +101,8 @@ func (r *restore) describeSource(p *change.Plan, plan backup.RestorePlan) {
 // describeTDE warns if the database has TDE or is to get it, and may have had none at the restored moment. apart is true if the
 // result is a copy or is outside the group, so that the operator does not encrypt it.
 func (r *restore) describeTDE(p *change.Plan, plan backup.RestorePlan, apart bool) {
-	spec, status := r.ServerSpec(), r.Status().Encryption
+	spec := r.ServerSpec()
+	status := r.Status().Encryption
 	declared := objectsync.Ignored(spec.EncryptedDatabases(), r.database)
 	known := r.Group != nil && slices.ContainsFunc(cmp.Or(r.Group.Status.Memory, &v1alpha1.MemoryStatus{}).Certificates,
 		func(c v1alpha1.EncryptionCertificate) bool { return strings.EqualFold(c.Database, r.database) })
@@ -183,13 +184,15 @@ func (r *restore) refusal(plan backup.RestorePlan) error {
 	if len(plan.Obstacles) == 0 {
 		return nil
 	}
-	code, zone := exit.Refused, r.Factory.Clock().Now().Location()
+	code := exit.Refused
+	zone := r.Factory.Clock().Now().Location()
 	var lines, remedies []string
 	for _, o := range plan.Obstacles {
 		lines = append(lines, backups.Printable(o.Message))
 		switch o.Reason {
 		case backup.ObstacleDatabase:
-			code, remedies = exit.NotFound, append(remedies, backups.Printable(o.Remedy))
+			code = exit.NotFound
+			remedies = append(remedies, backups.Printable(o.Remedy))
 		case backup.ObstacleName:
 			remedies = append(remedies, r.here(strings.Replace(o.Remedy, advice.OtherName, advice.OtherName+" with --new-name", 1)))
 		case backup.ObstacleTime:

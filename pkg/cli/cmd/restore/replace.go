@@ -199,7 +199,8 @@ func (r *restore) followReplacement(ctx context.Context, d *v1alpha1.SQLServerDa
 
 // replaced reports the end of a replacement.
 func (r *restore) replaced(t *change.Trail, d *v1alpha1.SQLServerDatabase, last *v1alpha1.LastRequestStatus) error {
-	r.result.Reason, r.result.Message = last.Reason, last.Message
+	r.result.Reason = last.Reason
+	r.result.Message = last.Message
 	s := d.Status.Replacement
 	switch {
 	case last.Result == v1alpha1.RequestFailed:
@@ -209,7 +210,8 @@ func (r *restore) replaced(t *change.Trail, d *v1alpha1.SQLServerDatabase, last 
 		r.result.Result = change.ResultRefused
 		return exit.Errorf(exit.Refused, "", "cannot replace %s: %s", r.database, indented(last.Message))
 	}
-	r.result.Result, r.request.Replacement = change.ResultDone, s
+	r.result.Result = change.ResultDone
+	r.request.Replacement = s
 	t.Done("%s", backups.Printable(last.Message))
 	for _, text := range s.Notes {
 		t.Warn("%s", backups.Printable(text))

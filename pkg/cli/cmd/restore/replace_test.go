@@ -73,7 +73,11 @@ func TestANamedBackupIsRestoredByItsName(t *testing.T) {
 	w.run(exit.Usage, "--backup= --yes")
 	w.run(exit.Usage, "--backup pre-2 --at "+at)
 	w.wrote(0)
-	named := func(p *backup.RestorePlan) { inGroup(p); p.Backup, p.Binding = "pre-2", true }
+	named := func(p *backup.RestorePlan) {
+		inGroup(p)
+		p.Backup = "pre-2"
+		p.Binding = true
+	}
 	w.plan(named)
 	w.operator(v1alpha1.RestoreDone, v1alpha1.ReasonAsExpected, "")
 	w.run(exit.OK, "--backup pre-2 --yes")

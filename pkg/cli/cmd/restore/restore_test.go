@@ -34,7 +34,8 @@ func newWorld(t *testing.T, change func(*backup.RestorePlan)) world {
 		TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerAvailabilityGroup"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "demo"},
 	}
-	g.Spec.Replicas, g.Status.PrimaryReplica = make([]v1alpha1.AGReplicaSpec, 2), "demo-1"
+	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
+	g.Status.PrimaryReplica = "demo-1"
 	g.Spec.Backup = &v1alpha1.BackupSpec{Store: &v1alpha1.StoreSpec{S3: &v1alpha1.S3StoreSpec{Bucket: "sql"}}}
 	w.Add(t, g)
 	w.plan(change)
@@ -64,9 +65,12 @@ func (w world) operator(phase v1alpha1.RestorePhase, reason, message string) {
 		}
 		ready := metav1.Condition{Type: v1alpha1.ConditionReady, Status: "False", Reason: reason, Message: message, ObservedGeneration: max(d.Generation, 1)}
 		if reason == v1alpha1.ReasonAsExpected || d.Annotations[v1alpha1.Group+"/copies-dropped-at"] != "" {
-			ready.Status, ready.Reason = "True", v1alpha1.ReasonAsExpected
+			ready.Status = "True"
+			ready.Reason = v1alpha1.ReasonAsExpected
 		}
-		d.Status.Conditions, d.Status.Step, d.Status.ProgressPercent = []metav1.Condition{ready}, "restoring the full backup", 42
+		d.Status.Conditions = []metav1.Condition{ready}
+		d.Status.Step = "restoring the full backup"
+		d.Status.ProgressPercent = 42
 		d.Status.Restore = &v1alpha1.DatabaseRestoreStatus{
 			Phase: phase, Request: d.Spec.RestoreFrom, Replica: "demo-1", RestoredTo: at, Beside: d.Spec.JoinMode == v1alpha1.JoinManual, SecondsLeft: 75,
 			StartedAt: &metav1.Time{Time: time.Now().Add(time.Second)},
@@ -148,7 +152,10 @@ func TestRestore_TheSameCommandFollowsIt(t *testing.T) {
 
 func TestRestore_ADroppedOneComesBackThroughItsObject(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, func(p *backup.RestorePlan) { p.Live, p.Leftovers = false, []string{"demo-0"} })
+	w := newWorld(t, func(p *backup.RestorePlan) {
+		p.Live = false
+		p.Leftovers = []string{"demo-0"}
+	})
 	d := &v1alpha1.SQLServerDatabase{
 		TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerDatabase"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "mine"}, Spec: v1alpha1.SQLServerDatabaseSpec{ServerRef: v1alpha1.ServerReference{Name: "demo"}, Name: "orders"},
@@ -172,7 +179,8 @@ func TestRestore_ADroppedOneComesBackThroughItsObject(t *testing.T) {
 func TestRestore_TheWindowIncludesTheLogBackupThatIsTakenFirst(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, func(p *backup.RestorePlan) {
-		p.LogFirst, p.Windows = true, []backup.Window{{From: p.Full, Until: p.Full}}
+		p.LogFirst = true
+		p.Windows = []backup.Window{{From: p.Full, Until: p.Full}}
 	})
 	w.run(exit.OK, "--dry-run -v --at "+at, "only (2h ago) window and from then until now, with the log backup that is taken first")
 }
@@ -214,7 +222,12 @@ func TestRestore_ThePlannedMomentBinds(t *testing.T) {
 	t.Parallel()
 	const now = "2026-12-17T15:00:00Z"
 	for binding, want := range map[bool][2]string{true: {"", now}, false: {now, ""}} {
-		w := newWorld(t, func(p *backup.RestorePlan) { inGroup(p); p.LogFirst, p.Until, p.Binding = true, p.Now, binding })
+		w := newWorld(t, func(p *backup.RestorePlan) {
+			inGroup(p)
+			p.LogFirst = true
+			p.Until = p.Now
+			p.Binding = binding
+		})
 		w.operator(v1alpha1.RestoreRunning, v1alpha1.ReasonRestoring, "")
 		w.run(exit.OK, "--new-name copy --wait=false --yes")
 		w.run(exit.OK, "--new-name copy --wait=false", "42%")
@@ -229,7 +242,11 @@ func TestRestore_ThePlannedMomentBinds(t *testing.T) {
 
 func TestRestore_UsesTheNamesOfTheServer(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, func(p *backup.RestorePlan) { p.Database, p.Binding, p.Live = "Orders", true, false })
+	w := newWorld(t, func(p *backup.RestorePlan) {
+		p.Database = "Orders"
+		p.Binding = true
+		p.Live = false
+	})
 	w.run(exit.OK, "--dry-run", "database Orders is on demo-1 again")
 	w.plan(func(p *backup.RestorePlan) {
 		p.Obstacles = []backup.Obstacle{{Reason: backup.ObstacleTime, RenamedTo: "old"}}

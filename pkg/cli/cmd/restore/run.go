@@ -69,7 +69,8 @@ func (o *options) run(ctx context.Context, result *change.Result) error {
 	if err != nil {
 		return err
 	}
-	if at.Backup = o.backup; at.Backup != "" {
+	at.Backup = o.backup
+	if at.Backup != "" {
 		o.at = at.PointInTime() // for annotationAt
 	}
 	r := &restore{options: o, result: result, moment: at}
@@ -176,7 +177,8 @@ func (r *restore) ask(ctx context.Context, name string) (backup.RestorePlan, err
 	switch r.notBefore = ""; {
 	case err != nil:
 	case plan.Database != r.database && plan.Binding:
-		r.database, err = plan.Database, errRespelled
+		r.database = plan.Database
+		err = errRespelled
 	case plan.Until.IsZero() || plan.Until.Equal(r.moment.At):
 	case plan.Binding:
 		r.notBefore = backups.Exact(plan.Until.UTC())
@@ -206,14 +208,17 @@ func (r *restore) askManager(ctx context.Context, name string) (backup.RestorePl
 	if err == nil && plan.Backup != r.backup {
 		err = cluster.ErrOldManager
 	}
-	code, hint := exit.Unexpected, r.Command("status", r.Name)
+	code := exit.Unexpected
+	hint := r.Command("status", r.Name)
 	switch {
 	case err == nil || ctx.Err() != nil:
 		return plan, ctx.Err()
 	case errors.Is(err, cluster.ErrManagersForbidden):
-		code, hint = exit.Forbidden, "ask an administrator for get on pods/proxy in namespace "+r.Namespace
+		code = exit.Forbidden
+		hint = "ask an administrator for get on pods/proxy in namespace " + r.Namespace
 	case errors.Is(err, cluster.ErrOldManager):
-		code, hint = exit.Incompatible, "to update it: "+r.Command("restart", r.Name)
+		code = exit.Incompatible
+		hint = "to update it: " + r.Command("restart", r.Name)
 	}
 	return plan, exit.With(code, hint, fmt.Errorf("cannot plan the restore on %s: %w", pod, err))
 }
@@ -231,7 +236,8 @@ func (r *restore) start(ctx context.Context, name string, plan backup.RestorePla
 	if err != nil {
 		return err
 	}
-	r.request.Object, r.request.Spec = want.Name, want.Spec
+	r.request.Object = want.Name
+	r.request.Spec = want.Spec
 	p := r.describe(plan, want, seen != nil)
 	if len(plan.Leftovers) > 0 && want.Spec.JoinMode != v1alpha1.JoinManual {
 		r.planLeftovers(ctx, p, name, plan.Leftovers)

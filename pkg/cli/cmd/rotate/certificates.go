@@ -58,7 +58,8 @@ func (o *certificateOptions) run(ctx context.Context, r *change.Result) error {
 	case err != nil:
 		return err
 	case q != nil && o.Dry():
-		r.Result, r.Message = change.ResultAlreadySo, "already in progress: "+q.ID
+		r.Result = change.ResultAlreadySo
+		r.Message = "already in progress: " + q.ID
 		t := o.Trail(r)
 		defer t.Stop()
 		t.Done("%s", r.Message)
@@ -68,7 +69,8 @@ func (o *certificateOptions) run(ctx context.Context, r *change.Result) error {
 			return err
 		}
 	}
-	r.Request, r.RequestID = q, q.ID
+	r.Request = q
+	r.RequestID = q.ID
 	return o.follow(ctx, r, q)
 }
 
@@ -104,7 +106,8 @@ func (o *certificateOptions) planClients(p *change.Plan, tls *v1alpha1.TLSSpec) 
 
 // planEndpoints says in which order the endpoints change, and what writers and failovers notice of that.
 func planEndpoints(p *change.Plan, g *v1alpha1.SQLServerAvailabilityGroup) {
-	order, primary := g.ReplicaNames(), g.Status.PrimaryReplica
+	order := g.ReplicaNames()
+	primary := g.Status.PrimaryReplica
 	if len(order) == 1 {
 		p.Add("downtime", "none")
 		return
@@ -145,7 +148,9 @@ func (o *certificateOptions) follow(ctx context.Context, r *change.Result, q *v1
 	defer t.Stop()
 	t.Done("request %s sent", q.ID)
 	return o.FollowRequest(ctx, t, q, func(a v1alpha1.LastRequestStatus) (bool, error) {
-		r.Result, r.Reason, r.Message = a.Result, a.Reason, a.Message
+		r.Result = a.Result
+		r.Reason = a.Reason
+		r.Message = a.Message
 		switch {
 		case a.Result == v1alpha1.RequestDone:
 			t.Done("%s", a.Message)

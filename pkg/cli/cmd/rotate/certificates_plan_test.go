@@ -27,7 +27,8 @@ func TestCertificates_ThePlanNamesWhatWritersNotice(t *testing.T) {
 		"degraded":            {replicas: 3, change: func(g *group) { g.Status.Phase = v1alpha1.PhaseDegraded }, want: "the group is Degraded now", level: change.Reversible},
 	} {
 		g := &group{}
-		g.Name, g.Spec.Replicas = "demo", make([]v1alpha1.AGReplicaSpec, c.replicas)
+		g.Name = "demo"
+		g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, c.replicas)
 		g.Status.Phase, g.Status.PrimaryReplica, g.Status.CommitRule = v1alpha1.PhaseHealthy, "demo-0", &v1alpha1.CommitRuleStatus{K: 1, Set: g.ReplicaNames()}
 		c.change(g)
 		p := &change.Plan{Level: change.Reversible}

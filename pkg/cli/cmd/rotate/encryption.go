@@ -52,7 +52,8 @@ func (o *options) rotateEncryption(ctx context.Context, r *change.Result) error 
 	p.Add("old", "0x%s is kept, because older backups need it: do not drop it. A leaked copy of it still opens those", old)
 	p.Add("backups", "with a backup store, each database that used the old certificate gets a full backup")
 	p.Add("downtime", "none; no pod restarts")
-	r.Plan, r.Target = p.Lines, old
+	r.Plan = p.Lines
+	r.Target = old
 	write := func() error {
 		return o.Annotate(ctx, "rotate the encryption of", v1alpha1.AnnotationReplaceCertificate, old)
 	}
@@ -70,7 +71,8 @@ func (o *options) whyKept(certificate string) error {
 	refuse := func(hint, why string) error {
 		return exit.Errorf(exit.Refused, hint, "cannot replace the certificate of %s: %s", o.Name, why)
 	}
-	c, watch := backups.Encrypted(o.View), "to watch: "+o.Command("status", o.Name, "-w")
+	c := backups.Encrypted(o.View)
+	watch := "to watch: " + o.Command("status", o.Name, "-w")
 	switch spec, replaced := o.ServerSpec(), o.Meta().Annotations[v1alpha1.AnnotationReplaceCertificate]; {
 	case !spec.Encrypts():
 		return refuse("turn it on: "+o.Command("backup configure", o.Name, "--encrypt-backups"), "its spec declares no encryption")

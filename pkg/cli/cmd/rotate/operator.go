@@ -31,7 +31,8 @@ func (o *options) rotateOperator(ctx context.Context, r *change.Result) error {
 	case err != nil:
 		return err
 	case begun && o.Dry():
-		r.Result, r.Message = change.ResultAlreadySo, "a rotation is already in progress"
+		r.Result = change.ResultAlreadySo
+		r.Message = "a rotation is already in progress"
 		t := o.Trail(r)
 		defer t.Stop()
 		t.Done("%s", r.Message)
@@ -68,7 +69,9 @@ func (o *options) awaitAnswer(ctx context.Context, t *change.Trail, r *change.Re
 	r.Request = q
 	t.Done("request %s sent", q.ID)
 	return o.FollowRequest(ctx, t, q, func(a v1alpha1.LastRequestStatus) (bool, error) {
-		r.Result, r.Reason, r.Message = a.Result, a.Reason, a.Message
+		r.Result = a.Result
+		r.Reason = a.Reason
+		r.Message = a.Message
 		if a.Result != v1alpha1.RequestDone {
 			return true, exit.Errorf(exit.Refused, o.Command("status", o.Name), "cannot change the password of %s: %s", operatorLogin, cmp.Or(a.Message, a.Result))
 		}
@@ -82,11 +85,13 @@ func (o *options) awaitServers(ctx context.Context, t *change.Trail, r *change.R
 	return o.FollowServer(ctx, t, func(s server.View) (bool, error) {
 		p := s.Status().PasswordRotation
 		if p == nil {
-			r.Result, r.Message = v1alpha1.RequestDone, "every server has the new password of "+operatorLogin
+			r.Result = v1alpha1.RequestDone
+			r.Message = "every server has the new password of " + operatorLogin
 			t.Done("%s", r.Message)
 			return true, nil
 		}
-		r.Result, r.Message = v1alpha1.RequestRunning, "waiting for "+strings.Join(p.WaitingFor, ", ")+" to set the new password; a stopped or fenced server sets it when it starts"
+		r.Result = v1alpha1.RequestRunning
+		r.Message = "waiting for " + strings.Join(p.WaitingFor, ", ") + " to set the new password; a stopped or fenced server sets it when it starts"
 		if !o.Wait {
 			t.Done("accepted; the operator continues in the background")
 			return true, nil

@@ -123,7 +123,9 @@ func (o *options) follow(ctx context.Context, r *change.Result, l *v1alpha1.SQLS
 			t.Step("waiting for the operator to accept the request")
 			return false, nil
 		}
-		r.Result, r.Reason, r.Message = a.Result, a.Reason, a.Message
+		r.Result = a.Result
+		r.Reason = a.Reason
+		r.Message = a.Message
 		if a.Result != v1alpha1.RequestRunning {
 			r.RequestID = id // not earlier: the hint of a watch that ends would name it to cancel, which works for groups only
 		}

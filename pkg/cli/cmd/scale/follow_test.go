@@ -15,7 +15,9 @@ func TestPending_IsAboutTheNewReplica(t *testing.T) {
 		"db-1 is seeding":             {State: "seeding", Reachable: true, Message: "12%"},
 	} {
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
-		g.Name, g.Spec.Replicas, added.Name = "db", make([]v1alpha1.AGReplicaSpec, 2), "db-1"
+		g.Name = "db"
+		g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
+		added.Name = "db-1"
 		// The rollout of the primary can wait for a person.
 		g.Status.ReplicaStatuses = []v1alpha1.ReplicaStatus{{Name: "db-0", Ready: true, Role: "PRIMARY", State: "online", Outdated: true}, added}
 		if got := pending(g, false); got != want {

@@ -118,7 +118,8 @@ func leaver(g *v1alpha1.SQLServerAvailabilityGroup, name string) string {
 }
 
 func (o *Options) downtime() string {
-	g, primary := o.Group, o.Group.Status.PrimaryReplica
+	g := o.Group
+	primary := o.Group.Status.PrimaryReplica
 	switch {
 	case primary == "":
 		return "none; the removal starts when the group has a primary"
@@ -138,8 +139,10 @@ func automatic(r v1alpha1.AGReplicaSpec) bool {
 // typed name.
 func (o *Options) addRedundancy(p *change.Plan) {
 	g := o.Group
-	before, after := g.Replicas(), o.list(g)
-	n, first := count(after, synchronous), g.ReplicaName(0)
+	before := g.Replicas()
+	after := o.list(g)
+	n := count(after, synchronous)
+	first := g.ReplicaName(0)
 	switch {
 	case len(after) == count(after, witness)+1 && len(before) > count(before, witness)+1:
 		p.Add("failover", "none: %s is the only copy", first)

@@ -140,7 +140,8 @@ func (o *Options) apply(ctx context.Context, r *change.Result, p *change.Plan, r
 	if err := o.PlanSpec(p, o.Group, want); err != nil {
 		return err
 	}
-	r.Plan, r.Request = p.Lines, request
+	r.Plan = p.Lines
+	r.Request = request
 	before := o.Group
 	would := fmt.Sprintf("spec.replicas: the first %d, and the confirmation in annotation %s", o.Replicas, v1alpha1.AnnotationScaleDown)
 	if more := o.Replicas - len(before.Spec.Replicas); more > 0 {
@@ -216,7 +217,8 @@ func (o *Options) added(g *v1alpha1.SQLServerAvailabilityGroup) []v1alpha1.AGRep
 	}
 	like.Name = ""
 	if o.Async {
-		like.AvailabilityMode, like.FailoverMode = v1alpha1.AsynchronousCommit, v1alpha1.FailoverManual
+		like.AvailabilityMode = v1alpha1.AsynchronousCommit
+		like.FailoverMode = v1alpha1.FailoverManual
 	}
 	return slices.Repeat([]v1alpha1.AGReplicaSpec{like}, max(o.Replicas-len(g.Replicas()), 0))
 }

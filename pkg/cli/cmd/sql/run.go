@@ -22,14 +22,17 @@ func (o *Options) run(ctx context.Context, conn mssql.Streamer, s *script) error
 		return o.refused(err)
 	}
 	w := newWriter(o.format(), o.Streams)
-	failed, sendErr := 0, error(nil)
+	failed := 0
+	sendErr := error(nil)
 	err := reader(s.files, &o.variables).Each(func(b sqlcmd.Batch, at sqlcmd.Places) error {
 		for n := range b.Count {
 			if n == 0 && ctx.Err() != nil {
 				return ctx.Err()
 			}
-			if sendErr = o.send(ctx, conn, b, at, w); b.GoOn && !b.Exit && reported(sendErr) {
-				failed, sendErr = failed+1, nil
+			sendErr = o.send(ctx, conn, b, at, w)
+			if b.GoOn && !b.Exit && reported(sendErr) {
+				failed = failed + 1
+				sendErr = nil
 			}
 			if sendErr != nil {
 				return sendErr

@@ -20,7 +20,9 @@ func call(t *testing.T, o *Options, stdin string) (sent, errOut string, err erro
 	t.Helper()
 	s, in, _, messages := iostreams.Test()
 	in.WriteString(stdin)
-	o.Streams, o.Output, o.Variables = s, "text", cmp.Or(o.Variables, variablesAuto)
+	o.Streams = s
+	o.Output = "text"
+	o.Variables = cmp.Or(o.Variables, variablesAuto)
 	o.LookupEnv = func(name string) (string, bool) { return "outside", name == "Outer" }
 	if err := o.defineVariables(); err != nil {
 		return "", "", err

@@ -27,14 +27,16 @@ func (o *Options) ownDatabase() bool { return o.Database == "" && o.contained ==
 func (o *Options) enter(ctx context.Context, conn mssql.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
 	defer cancel()
-	database, hint := o.Database, ""
+	database := o.Database
+	hint := ""
 	if database == "" && o.firstDatabase() != "" {
 		row, err := mssql.FirstRow(conn.Query(ctx, tsql.DefaultDatabase))
 		if err != nil {
 			return fmt.Errorf("read the default database of %s: %w", o.Login, err)
 		}
 		if row != nil && row.Text("name") != "master" {
-			database, hint = row.Text("name"), "it is the default database of the login: name another one with -d"
+			database = row.Text("name")
+			hint = "it is the default database of the login: name another one with -d"
 		}
 	}
 	if database == "" || database == o.firstDatabase() {

@@ -32,7 +32,10 @@ func (t *textWriter) Columns(c []mssql.Column) error {
 	if err := t.received(); err != nil {
 		return err
 	}
-	t.columns, t.rows, t.widths, t.count = c, nil, nil, 0
+	t.columns = c
+	t.rows = nil
+	t.widths = nil
+	t.count = 0
 	return nil
 }
 
@@ -51,7 +54,8 @@ func (t *textWriter) Row(row []any) error {
 // begin decides the widths and writes the head and the rows seen so far.
 func (t *textWriter) begin() error {
 	t.widths = make([]int, len(t.columns))
-	head, rule := make([]any, len(t.columns)), make([]any, len(t.columns))
+	head := make([]any, len(t.columns))
+	rule := make([]any, len(t.columns))
 	for i, c := range t.columns {
 		t.widths[i] = utf8.RuneCountInString(oneLine(c.Name, c))
 		head[i] = c.Name

@@ -39,7 +39,8 @@ func text(v any, c mssql.Column) string {
 
 // float writes a number without an exponent where encoding/json does, with the digits that its type has.
 func float(v float64, typ string) string {
-	bits, format := 64, byte('f')
+	bits := 64
+	format := byte('f')
 	if typ == typeReal {
 		bits = 32
 	}

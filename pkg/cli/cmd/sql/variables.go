@@ -22,7 +22,8 @@ func (o *Options) defineVariables() error {
 	case variablesOn:
 		o.variables.Environment = o.environment
 	case variablesOff:
-		if o.variables.Off = true; len(o.Define) > 0 {
+		o.variables.Off = true
+		if len(o.Define) > 0 {
 			return exit.Errorf(exit.Usage, "use only one of them", "-v and --variables=off cannot be combined")
 		}
 	default:

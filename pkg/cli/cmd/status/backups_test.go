@@ -28,7 +28,10 @@ func healthySummary() *backup.Summary {
 }
 
 func refused(s *backup.Summary) *backup.Summary {
-	s.Until, s.NextTry, s.SpoolFiles, s.SpoolBytes = before(57*time.Minute), now.Add(20*time.Second), 11, 3<<20
+	s.Until = before(57 * time.Minute)
+	s.NextTry = now.Add(20 * time.Second)
+	s.SpoolFiles = 11
+	s.SpoolBytes = 3 << 20
 	s.Problems = []backup.Problem{{
 		Severity: backup.SeverityFailing, Reason: "KeyRefused", Database: "orders", Message: "s3.example.com refuses the key (403)",
 		Remedy: "correct Secret s3-keys", Since: before(55 * time.Minute), LogPercent: 61, LogFullAt: now.Add(5 * time.Hour),
@@ -41,7 +44,8 @@ func backedUp() status.Input {
 	g, in := group()
 	g.Spec.Backup = managed()
 	for name, r := range in.Reports {
-		r.Level, r.Backups = ag.LevelBackups, &backup.Summary{Mode: backup.ModeManaged, Known: true}
+		r.Level = ag.LevelBackups
+		r.Backups = &backup.Summary{Mode: backup.ModeManaged, Known: true}
 		if r.Holder {
 			r.Backups = healthySummary()
 		}
@@ -54,7 +58,8 @@ func primarySummary(in *status.Input) *backup.Summary { return in.Reports["sales
 
 func older(in *status.Input, name string) {
 	r := in.Reports[name]
-	r.Level, r.Backups = ag.LevelLogins, nil
+	r.Level = ag.LevelLogins
+	r.Backups = nil
 	in.Reports[name] = r
 }
 
@@ -83,10 +88,13 @@ func TestBackups_Screens(t *testing.T) {
 			general := backup.Problem{Severity: backup.SeverityFailing, Message: s.Problems[0].Message, Remedy: s.Problems[0].Remedy}
 			for i, name := range []string{"audit", "crm", "hr"} {
 				p := general
-				p.Database, p.Message, p.LogPercent = name, name+" cannot be restored to any time after 07:18", 10+30*i
+				p.Database = name
+				p.Message = name + " cannot be restored to any time after 07:18"
+				p.LogPercent = 10 + 30*i
 				s.Problems = append(s.Problems, p)
 			}
-			s.Problems, in.Reports["sales-1"].Backups.Problems = append(s.Problems, general), []backup.Problem{general}
+			s.Problems = append(s.Problems, general)
+			in.Reports["sales-1"].Backups.Problems = []backup.Problem{general}
 		}},
 		{name: "a secondary has a database of its own", state: status.BackupsHealthy, change: func(in *status.Input) {
 			s := in.Reports["sales-1"].Backups

@@ -52,7 +52,8 @@ func TestStatus_SaysWhatAPersonMustDoBeforeAGroupCanBeCreated(t *testing.T) {
 	t.Parallel()
 	in := healthyScreen()
 	in.Group.Status.InitializationComplete = false
-	in.Group.Status.Phase, in.Group.Status.Reason = v1alpha1.PhasePending, "the availability group cannot be created: sales-0 does not answer. Promote sales-1"
+	in.Group.Status.Phase = v1alpha1.PhasePending
+	in.Group.Status.Reason = "the availability group cannot be created: sales-0 does not answer. Promote sales-1"
 	in.Group.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonNoPrimary, Message: in.Group.Status.Reason}}
 	s, _, out, _ := iostreams.Test()
 	if err := writeText(out, s, status.Build(in), textOptions{Now: now, Self: program}); err != nil {
@@ -66,13 +67,19 @@ func TestStatus_SaysWhatAPersonMustDoBeforeAGroupCanBeCreated(t *testing.T) {
 func TestStatus_AsksForTheVolumeOfAReplicaThatIsBlank(t *testing.T) {
 	t.Parallel()
 	in := healthyScreen()
-	in.Group.Status.Phase, in.Group.Status.PrimaryReplica = v1alpha1.PhaseBlocked, ""
+	in.Group.Status.Phase = v1alpha1.PhaseBlocked
+	in.Group.Status.PrimaryReplica = ""
 	for i := range in.Group.Status.ReplicaStatuses {
 		r := &in.Group.Status.ReplicaStatuses[i]
-		r.Role, r.FailoverReady, r.FailoverRefusal = "RESOLVING", false, "R13: no quorum"
+		r.Role = "RESOLVING"
+		r.FailoverReady = false
+		r.FailoverRefusal = "R13: no quorum"
 	}
 	r := &in.Group.Status.ReplicaStatuses[0]
-	r.Role, r.State, r.FailoverRefusal, r.ForceRefusal = "", "not joined", "R12: its server has no replica of the group", "R12: its server has no replica of the group"
+	r.Role = ""
+	r.State = "not joined"
+	r.FailoverRefusal = "R12: its server has no replica of the group"
+	r.ForceRefusal = "R12: its server has no replica of the group"
 	var advice []string
 	for _, a := range status.Build(in).Advice {
 		advice = append(advice, a.Text)
@@ -85,10 +92,14 @@ func TestStatus_AsksForTheVolumeOfAReplicaThatIsBlank(t *testing.T) {
 func TestStatus_NamesAWayOutWhenNoReplicaCanBeForced(t *testing.T) {
 	t.Parallel()
 	g, in := group()
-	g.Status.Phase, g.Status.PrimaryReplica = v1alpha1.PhaseBlocked, ""
+	g.Status.Phase = v1alpha1.PhaseBlocked
+	g.Status.PrimaryReplica = ""
 	for i := range g.Status.ReplicaStatuses {
 		r := &g.Status.ReplicaStatuses[i]
-		r.Role, r.State, r.FailoverReady, r.FailoverRefusal = "", "not joined", false, "R12: its server has no replica of the group"
+		r.Role = ""
+		r.State = "not joined"
+		r.FailoverReady = false
+		r.FailoverRefusal = "R12: its server has no replica of the group"
 		r.ForceRefusal = r.FailoverRefusal
 	}
 	text := fmt.Sprint(status.Build(in).Advice)

@@ -25,7 +25,9 @@ func TestEncryption_HasOneRow(t *testing.T) {
 				t.Errorf("without encryption:\n%s", screen)
 			}
 			v.ServerSpec().Encryption = &v1alpha1.EncryptionSpec{Databases: []string{"*"}}
-			if c.Type, c.Message = v1alpha1.ConditionEncrypted, "as said"; c.Status != "" {
+			c.Type = v1alpha1.ConditionEncrypted
+			c.Message = "as said"
+			if c.Status != "" {
 				meta.SetStatusCondition(v.StatusFields().Conditions, c)
 			}
 			if screen := shown(t, v)["status"]; !strings.Contains(strings.Join(strings.Fields(screen), " "), want) || strings.Count(screen, "as said") > 1 {

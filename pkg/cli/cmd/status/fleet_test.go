@@ -21,7 +21,9 @@ func fleet(t testing.TB, n int) *clitest.API {
 	for i := range n {
 		g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: fmt.Sprintf("team-%d", i), Name: "sales"}}
 		st := &g.Status
-		st.Phase, st.PrimaryReplica, st.InitializationComplete = v1alpha1.PhaseHealthy, "sales-0", true
+		st.Phase = v1alpha1.PhaseHealthy
+		st.PrimaryReplica = "sales-0"
+		st.InitializationComplete = true
 		for _, kind := range []string{
 			v1alpha1.ConditionAvailable, v1alpha1.ConditionReady, v1alpha1.ConditionConfigured, v1alpha1.ConditionFailoverReady, v1alpha1.ConditionDatabasesReady,
 			v1alpha1.ConditionDatabasesJoined, v1alpha1.ConditionBackupsHealthy, v1alpha1.ConditionServerObjectsInSync, v1alpha1.ConditionCertificatesCurrent,
@@ -36,7 +38,8 @@ func fleet(t testing.TB, n int) *clitest.API {
 			})
 		}
 		if i%3 == 0 {
-			st.Phase, st.Reason = v1alpha1.PhaseDegraded, "sales-2 is not ready"
+			st.Phase = v1alpha1.PhaseDegraded
+			st.Reason = "sales-2 is not ready"
 			st.ReplicaStatuses[2] = v1alpha1.ReplicaStatus{Name: "sales-2", AvailabilityMode: v1alpha1.SynchronousCommit}
 			st.Conditions[5].Status, st.Conditions[5].Reason = metav1.ConditionFalse, v1alpha1.ReasonOnPrimaryOnly
 		}

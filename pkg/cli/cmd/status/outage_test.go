@@ -13,7 +13,8 @@ import (
 func TestRecoveries_ShowProgressAndWhatIsUnknown(t *testing.T) {
 	t.Parallel()
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
-	g.Name, g.Spec.Replicas = "demo", make([]v1alpha1.AGReplicaSpec, 3)
+	g.Name = "demo"
+	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
 	at := func(percent int) *status.Document {
 		work := []ag.Work{{Database: "orders", Kind: ag.WorkReverting, Percent: &percent, LeftSeconds: new(int64(50))}, {Database: "stock", Kind: ag.WorkRecovering}}
 		return new(status.Build(status.Input{Group: g, Reports: map[string]managerapi.Report{"demo-1": {Backlog: &ag.Backlog{Work: work}}}}))

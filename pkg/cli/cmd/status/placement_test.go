@@ -28,7 +28,8 @@ func TestNodesAndManagersOnTheScreen(t *testing.T) {
 		},
 			want: "sales-0 and sales-2 share node node-a: no other node is free for them", not: "restart"},
 		"the group is degraded": {change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus, _ *status.Input) {
-			s.SharedNodes, s.Phase = shared("sales-2", ""), v1alpha1.PhaseDegraded
+			s.SharedNodes = shared("sales-2", "")
+			s.Phase = v1alpha1.PhaseDegraded
 		}, want: "sales-0 and sales-2 share node node-a", not: "restart"},
 		"a drain": {change: func(s *v1alpha1.SQLServerAvailabilityGroupStatus, _ *status.Input) {
 			s.Drain = &v1alpha1.DrainStatus{Nodes: []string{"node-b"}, Message: "sales-1 is on node node-b"}

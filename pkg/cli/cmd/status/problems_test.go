@@ -97,7 +97,8 @@ func TestProblems_EachConditionAndReasonIsClassed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	constant, found := regexp.MustCompile(`(?m)^(?:const |\t)(?:Condition|Reason)\w+\s*= "(\w+)"`), 0
+	constant := regexp.MustCompile(`(?m)^(?:const |\t)(?:Condition|Reason)\w+\s*= "(\w+)"`)
+	found := 0
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil {
@@ -200,10 +201,12 @@ func TestProblems_AllScreensNameEachBadReason(t *testing.T) {
 				t.Run(fmt.Sprint(v.Meta().Name, " ", state, " ", reason), func(t *testing.T) {
 					const message = "what the operator has found"
 					meta.SetStatusCondition(v.StatusFields().Conditions, metav1.Condition{Type: condition, Status: metav1.ConditionStatus(value), Reason: reason, Message: message})
-					name, listed := reason, reason
+					name := reason
+					listed := reason
 					switch condition {
 					case v1alpha1.ConditionFailoverReady:
-						name, listed = "NotFailoverReady", "NotFailoverReady"
+						name = "NotFailoverReady"
+						listed = "NotFailoverReady"
 						for i := range v.Group.Status.ReplicaStatuses {
 							v.Group.Status.ReplicaStatuses[i].FailoverReady, v.Group.Status.ReplicaStatuses[i].FailoverRefusal = false, message
 						}
@@ -264,8 +267,10 @@ func TestProblems_OfADeclaredDatabase(t *testing.T) {
 func TestProblems_ADatabaseThatCannotBeOpened(t *testing.T) {
 	t.Parallel()
 	for state, reason := range map[string]string{"SUSPECT": v1alpha1.ReasonDatabaseUnusable, "RECOVERING": v1alpha1.ReasonDatabaseRecovering, "OFFLINE": v1alpha1.ReasonDatabaseOffline} {
-		both, list := bothKinds(), []v1alpha1.UnavailableDatabase{{Name: "shop", State: state, Reason: reason}}
-		both[0].Group.Status.UnavailableDatabases, both[1].Instance.Status.UnavailableDatabases = list, list
+		both := bothKinds()
+		list := []v1alpha1.UnavailableDatabase{{Name: "shop", State: state, Reason: reason}}
+		both[0].Group.Status.UnavailableDatabases = list
+		both[1].Instance.Status.UnavailableDatabases = list
 		for _, v := range both {
 			all := shown(t, v)
 			wantOn(t, all, "database shop is "+state, "status", "dashboard", "check")

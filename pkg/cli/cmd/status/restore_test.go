@@ -24,7 +24,8 @@ func TestRestore_Screens(t *testing.T) {
 		{phase: v1alpha1.PhasePending, reason: v1alpha1.ReasonRestoreIncomplete, message: "1 of 2 databases restored, but not orders", orders: "Failed"},
 	} {
 		g, in := group()
-		g.Spec.Backup, in.Lease = managed(), nil
+		g.Spec.Backup = managed()
+		in.Lease = nil
 		for name := range in.Reports {
 			in.Reports[name] = managerapi.Report{Replica: name, Version: "1.4.0", Server: "running", Level: ag.ManagerLevel}
 		}

@@ -42,7 +42,8 @@ const day = 24 * time.Hour
 // group is a healthy group of three; the cases change it.
 func group() (*v1alpha1.SQLServerAvailabilityGroup, status.Input) {
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
-	g.Namespace, g.Name = "prod", "sales"
+	g.Namespace = "prod"
+	g.Name = "sales"
 	for range 3 {
 		g.Spec.Replicas = append(g.Spec.Replicas, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic, ReadableSecondary: true})
 	}
@@ -51,14 +52,20 @@ func group() (*v1alpha1.SQLServerAvailabilityGroup, status.Input) {
 	}
 	g.Spec.MSSQLConf = map[string]string{"memory.memorylimitmb": "8192"}
 	st := &g.Status
-	st.Phase, st.PrimaryReplica, st.InitializationComplete, st.Version = v1alpha1.PhaseHealthy, "sales-0", true, "16.0.4195.2"
+	st.Phase = v1alpha1.PhaseHealthy
+	st.PrimaryReplica = "sales-0"
+	st.InitializationComplete = true
+	st.Version = "16.0.4195.2"
 	for i, node := range []string{"node-a", "node-b", "node-c"} {
 		r := v1alpha1.ReplicaStatus{
 			Name: g.ReplicaName(i), Role: "SECONDARY", AvailabilityMode: v1alpha1.SynchronousCommit, SynchronizationState: "SYNCHRONIZED",
 			Connected: true, Reachable: true, State: "synchronized", SequenceNumber: 25769803779, FailoverReady: true, Ready: true, Node: node,
 		}
 		if i == 0 {
-			r.Role, r.State, r.FailoverReady, r.FailoverRefusal = "PRIMARY", "online", false, "it is the primary"
+			r.Role = "PRIMARY"
+			r.State = "online"
+			r.FailoverReady = false
+			r.FailoverRefusal = "it is the primary"
 		}
 		st.ReplicaStatuses = append(st.ReplicaStatuses, r)
 	}
@@ -89,14 +96,16 @@ func report(name string, primary bool) managerapi.Report {
 		Endpoint: "STARTED", CertificateExpiry: &expiry,
 	}
 	if primary {
-		r.Role, r.Holder = ag.RolePrimary, true
+		r.Role = ag.RolePrimary
+		r.Holder = true
 	}
 	for _, db := range []string{"audit", "crm", "hr", "orders"} {
 		for _, replica := range []string{"sales-0", "sales-1", "sales-2"} {
 			c := managerapi.Copy{Replica: replica, Database: db, Sync: ag.SyncSynchronized}
 			switch {
 			case primary && replica == name:
-				c.State, c.LogReuse = "ONLINE", "LOG_BACKUP"
+				c.State = "ONLINE"
+				c.LogReuse = "LOG_BACKUP"
 			case primary:
 				c.SendQueue, c.RedoQueue, c.LagSeconds = ptr(0), ptr(0), ptr(0)
 				if replica == "sales-2" && db == "crm" {
@@ -157,10 +166,13 @@ func healthyScreen() status.Input {
 func failingOverScreen() status.Input {
 	g, in := group()
 	st := &g.Status
-	st.Phase, st.TargetPrimary, st.PrimaryReplica = v1alpha1.PhaseFailingOver, "sales-1", ""
+	st.Phase = v1alpha1.PhaseFailingOver
+	st.TargetPrimary = "sales-1"
+	st.PrimaryReplica = ""
 	st.Conditions[0].Status, st.Conditions[0].LastTransitionTime = metav1.ConditionFalse, ago(31*time.Second)
 	a := &in.Lease.Authority
-	a.Holder, a.Epoch = ag.Run{Replica: "sales-1", PodUID: "v"}, 8
+	a.Holder = ag.Run{Replica: "sales-1", PodUID: "v"}
+	a.Epoch = 8
 	a.Operation = &ag.Operation{
 		ID: "fo-7c1d", Kind: ag.OperationFailover, Phase: ag.PhasePromoting, From: "sales-0", Target: "sales-1", Owner: "the operator",
 		Cause: "sales-0 lost (its container ended, exit code 137)", StartedAt: before(18 * time.Second), Deadline: before(18*time.Second - 2*time.Minute),
@@ -205,7 +217,8 @@ func suspectingScreen() status.Input {
 // ledElsewhereScreen is a healthy group whose write Service routes to a secondary.
 func ledElsewhereScreen() status.Input {
 	_, in := group()
-	in.WritesLeadTo, in.LeadsKnown = []string{"sales-1"}, true
+	in.WritesLeadTo = []string{"sales-1"}
+	in.LeadsKnown = true
 	return in
 }
 
@@ -224,18 +237,26 @@ func fencingScreen() status.Input {
 func blockedScreen() status.Input {
 	g, in := group()
 	st := &g.Status
-	st.Phase, st.Reason, st.PrimaryReplica = v1alpha1.PhaseBlocked, "sales-1: the last primary sales-0 does not answer (R13)", ""
+	st.Phase = v1alpha1.PhaseBlocked
+	st.Reason = "sales-1: the last primary sales-0 does not answer (R13)"
+	st.PrimaryReplica = ""
 	st.Conditions[0].Status, st.Conditions[0].LastTransitionTime = metav1.ConditionFalse, ago(6*time.Minute+12*time.Second)
 	st.Conditions = append(st.Conditions, metav1.Condition{
 		Type: v1alpha1.ConditionFailoverBlocked, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonNoSafeCandidate,
 		Message: "bring sales-0 back", LastTransitionTime: ago(5 * time.Minute),
 	})
-	st.CommitRule.K, in.Lease.Authority.Rule.K = 0, 0
+	st.CommitRule.K = 0
+	in.Lease.Authority.Rule.K = 0
 	st.ReplicaStatuses[0] = v1alpha1.ReplicaStatus{Name: "sales-0", State: "lost", Node: "node-a", AvailabilityMode: v1alpha1.SynchronousCommit, FailoverRefusal: "R13: no answer", ForceRefusal: "R12: it does not respond"}
 	r1 := &st.ReplicaStatuses[1]
-	r1.FailoverReady, r1.FailoverRefusal, r1.State = false, "R13: the last primary does not answer, and commits waited for nobody", "disconnected"
+	r1.FailoverReady = false
+	r1.FailoverRefusal = "R13: the last primary does not answer, and commits waited for nobody"
+	r1.State = "disconnected"
 	r2 := &st.ReplicaStatuses[2]
-	r2.FailoverReady, r2.FailoverRefusal, r2.ForceRefusal, r2.State = false, "R12: 2 of 4 databases are not joined", "R12: database crm is INITIALIZING", "disconnected"
+	r2.FailoverReady = false
+	r2.FailoverRefusal = "R12: 2 of 4 databases are not joined"
+	r2.ForceRefusal = "R12: database crm is INITIALIZING"
+	r2.State = "disconnected"
 	st.Memory = &v1alpha1.MemoryStatus{Blocks: []v1alpha1.BlockStatus{
 		{Reason: v1alpha1.ReasonNoSafeCandidate, Rule: "R13", Replica: "sales-1", Message: "the last primary does not answer, and commits waited for nobody"},
 		{Reason: v1alpha1.ReasonNoSafeCandidate, Rule: "R12", Replica: "sales-2", Message: "2 of 4 databases are not joined"},
@@ -247,16 +268,25 @@ func blockedScreen() status.Input {
 func seedingScreen() status.Input {
 	g, in := group()
 	st := &g.Status
-	st.Phase, st.Reason = v1alpha1.PhaseDegraded, "sales-2 database audit is NOT SYNCHRONIZING"
+	st.Phase = v1alpha1.PhaseDegraded
+	st.Reason = "sales-2 database audit is NOT SYNCHRONIZING"
 	r := &st.ReplicaStatuses[2]
-	r.State, r.FailoverReady, r.Ready, r.SynchronizationState = "seeding", false, false, "NOT SYNCHRONIZING"
-	r.FailoverRefusal, r.ForceRefusal = "R12: 2 of 4 databases are not joined", "R12: database crm is INITIALIZING"
+	r.State = "seeding"
+	r.FailoverReady = false
+	r.Ready = false
+	r.SynchronizationState = "NOT SYNCHRONIZING"
+	r.FailoverRefusal = "R12: 2 of 4 databases are not joined"
+	r.ForceRefusal = "R12: database crm is INITIALIZING"
 	p := in.Pods["sales-2"]
-	p.Created, p.Ready = before(35*time.Minute), false
+	p.Created = before(35 * time.Minute)
+	p.Ready = false
 	in.Pods["sales-2"] = p
 	edit(in, "sales-0", "sales-2", func(c *managerapi.Copy) {
 		if c.Database == "crm" || c.Database == "audit" {
-			c.Sync, c.SendQueue, c.RedoQueue, c.LagSeconds = ag.SyncNotSynchronizing, nil, nil, nil
+			c.Sync = ag.SyncNotSynchronizing
+			c.SendQueue = nil
+			c.RedoQueue = nil
+			c.LagSeconds = nil
 		}
 	})
 	edit(in, "sales-0", "sales-0", func(c *managerapi.Copy) {
@@ -279,14 +309,25 @@ func seedingScreen() status.Input {
 func fencedScreen() status.Input {
 	g, in := group()
 	st := &g.Status
-	st.Phase, st.Reason = v1alpha1.PhaseDegraded, "sales-2 is not ready"
+	st.Phase = v1alpha1.PhaseDegraded
+	st.Reason = "sales-2 is not ready"
 	since := ago(3 * time.Hour)
 	r := &st.ReplicaStatuses[2]
-	r.Role, r.State, r.Fenced, r.FailoverReady, r.Ready, r.Reachable = "", "fenced", true, false, false, false
+	r.Role = ""
+	r.State = "fenced"
+	r.Fenced = true
+	r.FailoverReady = false
+	r.Ready = false
+	r.Reachable = false
 	r.Fence = &v1alpha1.FenceStatus{By: "alice@example.com", Reason: "disk latency on node-c, ticket 4711", Since: &since}
-	r.FailoverRefusal, r.ForceRefusal = "R12: it is fenced", "R12: it is fenced"
+	r.FailoverRefusal = "R12: it is fenced"
+	r.ForceRefusal = "R12: it is fenced"
 	rep := in.Reports["sales-2"]
-	rep.Server, rep.Role, rep.Copies, rep.MeasuredAgoSeconds, rep.Problem = "fenced", ag.RoleUnknown, nil, nil, "this replica is fenced"
+	rep.Server = "fenced"
+	rep.Role = ag.RoleUnknown
+	rep.Copies = nil
+	rep.MeasuredAgoSeconds = nil
+	rep.Problem = "this replica is fenced"
 	in.Reports["sales-2"] = rep
 	edit(in, "sales-0", "sales-2", func(c *managerapi.Copy) {
 		c.Sync, c.RedoQueue, c.LagSeconds = ag.SyncNotSynchronizing, nil, ptr(3*3600)
@@ -310,14 +351,17 @@ func pausedScreen() status.Input {
 		v1alpha1.AnnotationPaused:    "true",
 		v1alpha1.AnnotationPauseNote: `{"by":"alice@example.com","reason":"storage is moved, ticket 4711","since":"2026-08-22T05:15:35Z"}`,
 	}
-	g.Status.Phase, g.Status.Reason = v1alpha1.PhasePaused, "the annotation stops every change; the servers keep running"
+	g.Status.Phase = v1alpha1.PhasePaused
+	g.Status.Reason = "the annotation stops every change; the servers keep running"
 	return in
 }
 
 func newScreen() status.Input {
 	g, in := group()
 	g.Status = v1alpha1.SQLServerAvailabilityGroupStatus{}
-	in.Pods, in.Reports, in.Lease = nil, nil, nil
+	in.Pods = nil
+	in.Reports = nil
+	in.Lease = nil
 	return in
 }
 
@@ -328,7 +372,10 @@ func asyncScreen() status.Input {
 	g.Spec.Replicas = append(g.Spec.Replicas, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.ConfigurationOnly})
 	g.Status.ReplicaStatuses[2].AvailabilityMode = v1alpha1.AsynchronousCommit
 	r := &g.Status.ReplicaStatuses[2]
-	r.FailoverReady, r.FailoverRefusal, r.State, r.SynchronizationState = false, "R12: asynchronous", "synchronizing", "SYNCHRONIZING"
+	r.FailoverReady = false
+	r.FailoverRefusal = "R12: asynchronous"
+	r.State = "synchronizing"
+	r.SynchronizationState = "SYNCHRONIZING"
 	g.Status.ReplicaStatuses = append(g.Status.ReplicaStatuses, v1alpha1.ReplicaStatus{
 		Name: "sales-3", Role: "SECONDARY", AvailabilityMode: v1alpha1.ConfigurationOnly, State: "witness", Ready: true, Reachable: true, Connected: true,
 		Node: "node-with-a-very-long-name.europe-west1-b.internal", SequenceNumber: 25769803779,
@@ -363,7 +410,10 @@ func allDownScreen() status.Input {
 // fewRightsScreen: the user may get the resource and nothing else.
 func fewRightsScreen() status.Input {
 	_, in := group()
-	in.Pods, in.Reports, in.Lease, in.Operator = nil, nil, nil, nil
+	in.Pods = nil
+	in.Reports = nil
+	in.Lease = nil
+	in.Operator = nil
 	in.Errors = []status.Unseen{
 		{Code: "MSSQL6002", Message: "pods: you are not allowed to list pods in namespace prod", Source: "pods"},
 		{Code: "MSSQL6002", Message: "queues, lag and seeding: you are not allowed to get pods/proxy or create pods/portforward in namespace prod", Source: "managers"},
@@ -434,7 +484,9 @@ func unschedulableScreen(read bool) status.Input {
 		in.Pods[name] = status.PodFacts{Created: before(time.Minute), Waiting: "pod Pending: " + scheduler}
 		in.Errors = append(in.Errors, status.Unseen{Code: "MSSQL6001", Message: name + ": the API server cannot reach its instance manager", Source: "manager/" + name})
 	}
-	g.Status, in.Reports, in.Lease = st, map[string]managerapi.Report{}, nil
+	g.Status = st
+	in.Reports = map[string]managerapi.Report{}
+	in.Lease = nil
 	in.Taints = &status.Taints{}
 	if read {
 		db := corev1.Taint{Key: "dedicated", Value: "db", Effect: corev1.TaintEffectNoSchedule}
@@ -494,8 +546,12 @@ func TestScreens_Golden(t *testing.T) {
 func instances() map[string]status.InstanceInput {
 	one := func(phase v1alpha1.Phase, reason string) status.InstanceInput {
 		i := &v1alpha1.SQLServerInstance{}
-		i.Namespace, i.Name = "prod", "one"
-		i.Status.Phase, i.Status.Reason, i.Status.Version, i.Status.Endpoint = phase, reason, "16.0.4195.2", "one-client:1433"
+		i.Namespace = "prod"
+		i.Name = "one"
+		i.Status.Phase = phase
+		i.Status.Reason = reason
+		i.Status.Version = "16.0.4195.2"
+		i.Status.Endpoint = "one-client:1433"
 		return status.InstanceInput{
 			Instance: i, PodsRead: true, Now: now, Plugin: "1.4.0", Self: cmdline.Program{Name: "kubectl mssql", Namespace: "prod"},
 			Operator: &status.Operator{Namespace: "kubectl-mssql-system", Version: "1.4.0", Ready: 1, Replicas: 1},
@@ -588,7 +644,8 @@ func TestASCII_HasNothingElse(t *testing.T) {
 func TestColour_IsNeverAloneWithTheNews(t *testing.T) {
 	t.Parallel()
 	for name, in := range screens() {
-		plain, colored := &bytes.Buffer{}, &bytes.Buffer{}
+		plain := &bytes.Buffer{}
+		colored := &bytes.Buffer{}
 		s, _, _, _ := iostreams.Test()
 		for w, on := range map[*bytes.Buffer]bool{plain: false, colored: true} {
 			if err := writeText(w, s, status.Build(in), textOptions{Now: now, Self: program, Width: 100, Color: on}); err != nil {
@@ -714,24 +771,28 @@ func TestDoubt_NeedsMoreThanOneSign(t *testing.T) {
 		}, want: ""},
 		"it renews, and no login works": {change: func(in *status.Input) {
 			r := in.Reports["sales-0"]
-			r.Role, r.Problem = ag.RoleUnknown, "the login timed out"
+			r.Role = ag.RoleUnknown
+			r.Problem = "the login timed out"
 			in.Reports["sales-0"] = r
 		}, want: "sales-0: the login timed out"},
 		"its Lease may not be read, and it says that it is none": {change: func(in *status.Input) {
 			in.Lease, in.Reports["sales-0"] = nil, report("sales-0", false)
 		}, want: "sales-0 reports role SECONDARY, not PRIMARY"},
 		"its Lease may not be read, and nobody answers": {change: func(in *status.Input) {
-			in.Lease, in.Reports = nil, map[string]managerapi.Report{}
+			in.Lease = nil
+			in.Reports = map[string]managerapi.Report{}
 		}, want: ""},
 		"its Lease may not be read, and only it does not respond": {change: func(in *status.Input) {
 			in.Lease = nil
 			delete(in.Reports, "sales-0")
 		}, want: "sales-0 does not respond, but others do"},
 		"it has not renewed, and nobody can be asked": {change: func(in *status.Input) {
-			in.Lease.Silent, in.Reports = 9*time.Second, map[string]managerapi.Report{}
+			in.Lease.Silent = 9 * time.Second
+			in.Reports = map[string]managerapi.Report{}
 		}, want: ""},
 		"it has not renewed for long, and nobody can be asked": {change: func(in *status.Input) {
-			in.Lease.Silent, in.Reports = 12*time.Second, map[string]managerapi.Report{}
+			in.Lease.Silent = 12 * time.Second
+			in.Reports = map[string]managerapi.Report{}
 		}, want: "sales-0 has not renewed its Lease for 12s"},
 		"the Lease is on its way to another one": {change: func(in *status.Input) {
 			in.Lease.Silent = time.Minute

@@ -48,7 +48,8 @@ func (c call) run(ctx context.Context, t testing.TB, a *clitest.API, args ...str
 	flags := genericclioptions.NewConfigFlags(true)
 	flags.KubeConfig = &path
 	cmd := command.New(factory.New(flags, "kubectl mssql"), c.streams)
-	cmd.SilenceErrors, cmd.SilenceUsage = true, true
+	cmd.SilenceErrors = true
+	cmd.SilenceUsage = true
 	cmd.SetArgs(args)
 	return cmd.ExecuteContext(ctx)
 }
@@ -64,19 +65,27 @@ func run(t *testing.T, a *clitest.API, args ...string) (string, string, error) {
 func sales(t testing.TB, a *clitest.API, n int) {
 	t.Helper()
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "sales"}}
-	g.Status.Phase, g.Status.PrimaryReplica, g.Status.InitializationComplete = v1alpha1.PhaseHealthy, "sales-0", true
+	g.Status.Phase = v1alpha1.PhaseHealthy
+	g.Status.PrimaryReplica = "sales-0"
+	g.Status.InitializationComplete = true
 	g.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAsExpected}}
 	g.Spec.Databases = []v1alpha1.DatabaseSpec{{Name: "orders"}}
 	var copies []managerapi.Copy
-	zero, fresh := int64(0), 0.1
+	zero := int64(0)
+	fresh := 0.1
 	for i := range n {
 		name := g.ReplicaName(i)
 		g.Spec.Replicas = append(g.Spec.Replicas, v1alpha1.AGReplicaSpec{AvailabilityMode: v1alpha1.SynchronousCommit, FailoverMode: v1alpha1.FailoverAutomatic})
 		r := v1alpha1.ReplicaStatus{Name: name, Role: "SECONDARY", AvailabilityMode: v1alpha1.SynchronousCommit, State: "synchronized", Ready: true, Reachable: true, FailoverReady: true, SynchronizationState: "SYNCHRONIZED"}
 		c := managerapi.Copy{Replica: name, Database: "orders", Sync: ag.SyncSynchronized, SendQueue: &zero, RedoQueue: &zero, LagSeconds: &zero}
 		if i == 0 {
-			r.Role, r.State, r.FailoverReady = "PRIMARY", "online", false
-			c.SendQueue, c.RedoQueue, c.LagSeconds, c.State = nil, nil, nil, "ONLINE"
+			r.Role = "PRIMARY"
+			r.State = "online"
+			r.FailoverReady = false
+			c.SendQueue = nil
+			c.RedoQueue = nil
+			c.LagSeconds = nil
+			c.State = "ONLINE"
 		}
 		copies = append(copies, c)
 		g.Status.ReplicaStatuses = append(g.Status.ReplicaStatuses, r)
@@ -87,7 +96,9 @@ func sales(t testing.TB, a *clitest.API, n int) {
 	for i := range n {
 		r := managerapi.Report{Replica: g.ReplicaName(i), Server: "running", Role: ag.RoleSecondary, Sequence: 7, MeasuredAgoSeconds: &fresh}
 		if i == 0 {
-			r.Role, r.Holder, r.Copies = ag.RolePrimary, true, copies
+			r.Role = ag.RolePrimary
+			r.Holder = true
+			r.Copies = copies
 		}
 		b, err := json.Marshal(r)
 		if err != nil {
@@ -373,7 +384,9 @@ func TestStatus_OfAnInstance(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "one"}}
-	i.Status.Phase, i.Status.Endpoint, i.Status.Version = v1alpha1.PhaseRunning, "one-client:1433", "16.0.4195.2"
+	i.Status.Phase = v1alpha1.PhaseRunning
+	i.Status.Endpoint = "one-client:1433"
+	i.Status.Version = "16.0.4195.2"
 	a.Add(t, i, operator(), &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "one-0", Labels: map[string]string{
 		v1alpha1.LabelInstance: "one", v1alpha1.LabelManagedBy: v1alpha1.ManagedBy,
 	}}, Spec: corev1.PodSpec{NodeName: "node-a"}, Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}}})
@@ -477,7 +490,9 @@ func TestWatch_OnATerminalRedrawsInPlaceAndCtrlCIsNoError(t *testing.T) {
 	a := clitest.Start(t)
 	sales(t, a, 3)
 	c := newCall()
-	c.streams.StdoutTTY, c.streams.Width, c.streams.Color = true, 80, iostreams.ColorNever
+	c.streams.StdoutTTY = true
+	c.streams.Width = 80
+	c.streams.Color = iostreams.ColorNever
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() { done <- c.run(ctx, t, a, "sales", "-w", "--interval=500ms") }()

@@ -192,7 +192,8 @@ func (t *text) fences() {
 // replica.
 func (t *text) endpoints() {
 	d := t.d
-	write, read := d.WriteEndpoint, d.ReadEndpoint
+	write := d.WriteEndpoint
+	read := d.ReadEndpoint
 	if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseClosed || v1alpha1.Phase(d.Phase) == v1alpha1.PhaseStandby {
 		t.row("Applications use", "%s, which routes to no pod now", write)
 		return

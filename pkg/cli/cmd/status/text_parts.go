@@ -174,7 +174,8 @@ func (t *text) replicas() {
 		Paint: t.replicaStyle,
 	}
 	for _, r := range t.d.Replicas {
-		since, name := "?", r.Name
+		since := "?"
+		name := r.Name
 		if r.Since != nil {
 			since = humanize.Age(t.o.Now.Sub(*r.Since))
 		}
@@ -251,7 +252,8 @@ func (t *text) databases() {
 		t.section(fmt.Sprintf("Databases  %d, not compared without a primary", d.DatabasesTotal))
 		return
 	}
-	where, hint := "", ""
+	where := ""
+	hint := ""
 	if d.DatabasesInStep == d.DatabasesTotal {
 		if t.o.wide() {
 			where = " on every replica"
@@ -282,21 +284,24 @@ func (t *text) behind() {
 	for _, s := range d.Seeding {
 		told[s.Replica] = true // the seeding table names them
 	}
-	all, bad := map[string]int{}, map[string]int{}
+	all := map[string]int{}
+	bad := map[string]int{}
 	for _, db := range d.Databases {
 		all[db.Replica]++
 		if !db.InStep {
 			bad[db.Replica]++
 		}
 	}
-	lines, more := 0, 0
+	lines := 0
+	more := 0
 	for _, db := range d.Databases {
 		if db.InStep || told[db.Replica] {
 			continue
 		}
 		what := db.Name
 		if all[db.Replica] == bad[db.Replica] && all[db.Replica] > 1 {
-			what, told[db.Replica] = "every database", true
+			what = "every database"
+			told[db.Replica] = true
 		}
 		if lines++; lines > 20 {
 			more++
@@ -424,9 +429,11 @@ func (t *text) certificates() {
 		return cell
 	}}
 	for _, r := range t.d.Replicas {
-		expires, remains := "?", "?"
+		expires := "?"
+		remains := "?"
 		if r.CertificateExpiry != nil {
-			expires, remains = humanize.RFC3339(*r.CertificateExpiry), humanize.Age(r.CertificateExpiry.Sub(t.o.Now))
+			expires = humanize.RFC3339(*r.CertificateExpiry)
+			remains = humanize.Age(r.CertificateExpiry.Sub(t.o.Now))
 		}
 		grid.Rows = append(grid.Rows, []string{r.Name, cmp.Or(r.Endpoint, "?"), expires, remains})
 	}

@@ -29,7 +29,8 @@ func TestStatus_AsksThePrimaryWhenTheOperatorDoesNotKnow(t *testing.T) {
 		"no server is asked": {change: func(in *status.Input) { in.Reports = nil }, want: "writes unknown", exit: 8},
 	} {
 		g, in := group()
-		g.Status.Phase, g.Status.Reason = v1alpha1.PhaseDegraded, "primary sales-0 did not respond (Timeout)"
+		g.Status.Phase = v1alpha1.PhaseDegraded
+		g.Status.Reason = "primary sales-0 did not respond (Timeout)"
 		g.Status.Conditions[0].Status, g.Status.Conditions[0].LastTransitionTime = metav1.ConditionUnknown, ago(3600e9)
 		tc.change(&in)
 		s, _, out, _ := iostreams.Test()

@@ -69,7 +69,8 @@ func TestVolumes_AFullOneIsNoAllClear(t *testing.T) {
 		"a secondary":            {replica: "sales-1", kind: "data", phase: v1alpha1.PhaseDegraded, size: 1000, free: 0, want: ""},
 	} {
 		g, in := group()
-		g.Status.Phase, g.Spec.Storage.Volumes = c.phase, &v1alpha1.VolumesSpec{Log: &v1alpha1.VolumeSpec{}, Backup: &v1alpha1.VolumeSpec{}}
+		g.Status.Phase = c.phase
+		g.Spec.Storage.Volumes = &v1alpha1.VolumesSpec{Log: &v1alpha1.VolumeSpec{}, Backup: &v1alpha1.VolumeSpec{}}
 		r := in.Reports[c.replica]
 		r.Volumes = []ag.VolumeUse{{Kind: c.kind, UsedBytes: (c.size - c.free) * mib, AvailableBytes: c.free * mib}}
 		in.Reports[c.replica] = r
@@ -83,8 +84,10 @@ func TestVolumes_AFullOneIsNoAllClear(t *testing.T) {
 
 	// A list asks no instance manager, and so has only the status.
 	in := status.InstanceInput{Instance: &v1alpha1.SQLServerInstance{}}
-	in.Instance.Status.Phase, in.Instance.Status.Volume = v1alpha1.PhaseRunning, &v1alpha1.VolumeStatus{UsedPercent: new(int32(100))}
-	d, screen := status.BuildInstance(in), &text{}
+	in.Instance.Status.Phase = v1alpha1.PhaseRunning
+	in.Instance.Status.Volume = &v1alpha1.VolumeStatus{UsedPercent: new(int32(100))}
+	d := status.BuildInstance(in)
+	screen := &text{}
 	screen.instance(d)
 	const want = "writes may fail: data volume 100% full"
 	if line, _, _ := strings.Cut(screen.b.String(), "\n"); !strings.Contains(line, want) || d.Reason != want || d.Level != status.LevelWarn || d.ExitCode != 8 {

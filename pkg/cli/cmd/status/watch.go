@@ -104,7 +104,8 @@ type watcher struct {
 func (w *watcher) next(s screen) error {
 	key := s.fingerprint()
 	changed := w.last == nil || key != w.key
-	w.last, w.key = s, key
+	w.last = s
+	w.key = key
 	out := w.o.Streams.Out
 	if !w.o.Output.Text() {
 		if !changed {

@@ -27,10 +27,13 @@ func cutOff() status.Input {
 	st.Outages = []v1alpha1.Outage{{StartedAt: ago(104 * time.Second)}}
 	for i := 1; i < 3; i++ {
 		r := &st.ReplicaStatuses[i]
-		r.State, r.FailoverReady, r.FailoverRefusal = "disconnected", false, "R12: it is not connected to the primary"
+		r.State = "disconnected"
+		r.FailoverReady = false
+		r.FailoverRefusal = "R12: it is not connected to the primary"
 		edit(in, "sales-0", r.Name, func(c *managerapi.Copy) { c.Sync = ag.SyncNotSynchronizing })
 	}
-	p, k := in.Reports["sales-0"], int32(1)
+	p := in.Reports["sales-0"]
+	k := int32(1)
 	p.RequiredToCommit = &k
 	in.Reports["sales-0"] = p
 	return in
@@ -53,7 +56,10 @@ func TestScreens_SayNothingFalse(t *testing.T) {
 			in.Group.Status.Conditions[1].Message = "commits are blocked: " + advice.NotReplaced + " before 06:04:53 UTC"
 		}), says: "06:04:53", never: "writes OK"},
 		"no operator": {in: operatorDownScreen(), says: "writes unknown", never: "writes OK"},
-		"a Service without endpoints": {in: changed(healthyScreen(), func(in *status.Input) { in.LeadsKnown, in.WritesLeadTo = true, nil }),
+		"a Service without endpoints": {in: changed(healthyScreen(), func(in *status.Input) {
+			in.LeadsKnown = true
+			in.WritesLeadTo = nil
+		}),
 			says: "writes down", never: "writes OK"},
 		"slow commits": {in: changed(healthyScreen(), func(in *status.Input) {
 			in.Group.Status.Phase = v1alpha1.PhaseDegraded
@@ -62,7 +68,8 @@ func TestScreens_SayNothingFalse(t *testing.T) {
 		"an operation past its deadline": {in: changed(failingOverScreen(), func(in *status.Input) { in.Now = now.Add(time.Hour) }), says: "past its limit of", never: "of at most"},
 		"a pending pod that stepped aside": {in: changed(healthyScreen(), func(in *status.Input) {
 			r := &in.Group.Status.ReplicaStatuses[2]
-			r.State, r.Ready = "pending", false
+			r.State = "pending"
+			r.Ready = false
 			lose(*in, r.Name, time.Minute, "")
 			edit(*in, "sales-0", r.Name, func(c *managerapi.Copy) { c.Suspended = true })
 			edit(*in, "sales-0", "sales-0", func(c *managerapi.Copy) { c.LogReuse = "AVAILABILITY_REPLICA" })

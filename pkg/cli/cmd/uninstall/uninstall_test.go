@@ -43,7 +43,8 @@ func call(t *testing.T, a *clitest.API, args ...string) (err error, text string)
 	s, _, out, errOut := iostreams.Test()
 	cmd := New(factory.New(flags, "kubectl mssql"), s)
 	flags.AddFlags(cmd.PersistentFlags())
-	cmd.SilenceErrors, cmd.SilenceUsage = true, true
+	cmd.SilenceErrors = true
+	cmd.SilenceUsage = true
 	cmd.SetArgs(args)
 	return cmd.ExecuteContext(t.Context()), out.String() + errOut.String()
 }
@@ -59,7 +60,9 @@ func TestUninstall_LeavesWhatBelongsToTheUser(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	install(t, a, func(o *manifests.Options) {
-		o.WatchNamespaces, o.NetworkPolicy, o.Monitoring = []string{"prod"}, true, true
+		o.WatchNamespaces = []string{"prod"}
+		o.NetworkPolicy = true
+		o.Monitoring = true
 	}, nil)
 	a.Add(t, group())
 	err, text := call(t, a, "--yes")
@@ -94,7 +97,8 @@ func TestUninstall_NamesWhatCannotBeDeletedWithoutTheOperator(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	install(t, a, nil, nil)
-	db, l := &v1alpha1.SQLServerDatabase{}, &v1alpha1.SQLServerLogin{}
+	db := &v1alpha1.SQLServerDatabase{}
+	l := &v1alpha1.SQLServerLogin{}
 	db.TypeMeta, l.TypeMeta = metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerDatabase"}, metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerLogin"}
 	db.ObjectMeta = metav1.ObjectMeta{Namespace: "prod", Name: "orders", Finalizers: []string{v1alpha1.FinalizerDatabase}}
 	l.ObjectMeta = metav1.ObjectMeta{Namespace: "prod", Name: "web"}
@@ -133,7 +137,10 @@ func TestUninstall_Refusals(t *testing.T) {
 			}
 		})
 		if tc.second {
-			install(t, a, func(o *manifests.Options) { o.Namespace, o.WatchNamespaces = "second", []string{"dev"} }, nil)
+			install(t, a, func(o *manifests.Options) {
+				o.Namespace = "second"
+				o.WatchNamespaces = []string{"dev"}
+			}, nil)
 		}
 		if tc.group {
 			a.Add(t, group())

@@ -43,11 +43,13 @@ func compare(a, b []string) []op {
 	var head, tail []op
 	for len(a) > 0 && len(b) > 0 && a[0] == b[0] {
 		head = append(head, op{kind: ' ', text: a[0]})
-		a, b = a[1:], b[1:]
+		a = a[1:]
+		b = b[1:]
 	}
 	for len(a) > 0 && len(b) > 0 && a[len(a)-1] == b[len(b)-1] {
 		tail = append(tail, op{kind: ' ', text: a[len(a)-1]})
-		a, b = a[:len(a)-1], b[:len(b)-1]
+		a = a[:len(a)-1]
+		b = b[:len(b)-1]
 	}
 	ops := append(head, middle(a, b)...)
 	for i := len(tail) - 1; i >= 0; i-- {
@@ -78,12 +80,14 @@ func middle(a, b []string) []op {
 			}
 		}
 	}
-	i, j := 0, 0
+	i := 0
+	j := 0
 	for i < len(a) || j < len(b) {
 		switch {
 		case i < len(a) && j < len(b) && a[i] == b[j]:
 			ops = append(ops, op{kind: ' ', text: a[i]})
-			i, j = i+1, j+1
+			i = i + 1
+			j = j + 1
 		case j == len(b) || (i < len(a) && common[(i+1)*width+j] >= common[i*width+j+1]):
 			ops = append(ops, op{kind: '-', text: a[i]})
 			i++
@@ -104,7 +108,8 @@ func hunks(ops []op) []hunk {
 		if o.kind == ' ' {
 			continue
 		}
-		from, to := max(0, i-contextLines), min(len(ops), i+contextLines+1)
+		from := max(0, i-contextLines)
+		to := min(len(ops), i+contextLines+1)
 		if n := len(out); n > 0 && from <= out[n-1].to {
 			out[n-1].to = to
 		} else {
@@ -115,7 +120,8 @@ func hunks(ops []op) []hunk {
 }
 
 func (h hunk) write(b *strings.Builder, ops []op) {
-	oldLine, newLine := 1, 1
+	oldLine := 1
+	newLine := 1
 	for _, o := range ops[:h.from] {
 		if o.kind != '+' {
 			oldLine++
@@ -124,7 +130,8 @@ func (h hunk) write(b *strings.Builder, ops []op) {
 			newLine++
 		}
 	}
-	oldCount, newCount := 0, 0
+	oldCount := 0
+	newCount := 0
 	for _, o := range ops[h.from:h.to] {
 		if o.kind != '+' {
 			oldCount++

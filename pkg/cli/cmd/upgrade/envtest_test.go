@@ -58,7 +58,8 @@ func realCluster(t *testing.T) (client.Client, func(args ...string) result) {
 	return c, func(args ...string) result {
 		s, _, out, errOut := iostreams.Test()
 		cmd := New(f, s)
-		cmd.SilenceErrors, cmd.SilenceUsage = true, true
+		cmd.SilenceErrors = true
+		cmd.SilenceUsage = true
 		cmd.SetArgs(args)
 		err := cmd.ExecuteContext(t.Context())
 		return result{code: exit.Of(err), out: out.String(), errOut: errOut.String(), err: err}

@@ -34,7 +34,8 @@ func TestUpgrade_OfAPinnedImageSaysThatTheVersionStays(t *testing.T) {
 	if r.err != nil || !strings.Contains(r.errOut, "0.1.0 -> "+version.Get().Version) {
 		t.Errorf("with another image: %v\n%s", r.err, r.errOut)
 	}
-	if r = call(t, a, "--image", manifests.Repository+":"+version.Get().Version+digest); r.err != nil || strings.Contains(r.errOut, "it is kept") {
+	r = call(t, a, "--image", manifests.Repository+":"+version.Get().Version+digest)
+	if r.err != nil || strings.Contains(r.errOut, "it is kept") {
 		t.Errorf("with the same image again: %v\n%s", r.err, r.errOut)
 	}
 }

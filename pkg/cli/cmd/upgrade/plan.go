@@ -75,7 +75,8 @@ func compareObjects(u, live, after *unstructured.Unstructured) (change, error) {
 	if text, err = yaml.Marshal(manifests.Bare(live).Object); err != nil {
 		return ch, fmt.Errorf("write %s: %w", manifests.Describe(u), err)
 	}
-	ch.before, ch.result = string(text), manifests.Configured
+	ch.before = string(text)
+	ch.result = manifests.Configured
 	if ch.before == ch.after {
 		ch.result = manifests.Unchanged
 	}

@@ -18,7 +18,9 @@ func TestUpgrade_LeavesTheCRDsOfANewerOperatorElsewhere(t *testing.T) {
 	for tag, code := range map[string]exit.Code{"9.0.0": exit.Refused, version.Get().Version: exit.OK, "mine": exit.OK} {
 		a := cluster(t, nil)
 		o := manifests.Default()
-		o.Namespace, o.Image, o.WatchNamespaces = "other", "x/kubectl-mssql:"+tag, []string{"sales"}
+		o.Namespace = "other"
+		o.Image = "x/kubectl-mssql:" + tag
+		o.WatchNamespaces = []string{"sales"}
 		objects, err := manifests.Render(o)
 		if err != nil {
 			t.Fatal(err)
@@ -49,7 +51,9 @@ func TestUpgrade_RefusesAnOperatorThatKnowsOnlyDataVolumes(t *testing.T) {
 		a := cluster(t, nil)
 		for name, volumes := range map[string]*v1alpha1.VolumesSpec{"plain": {}, "ledger": {Log: &v1alpha1.VolumeSpec{}}} {
 			i := &v1alpha1.SQLServerInstance{TypeMeta: metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "SQLServerInstance"}}
-			i.Namespace, i.Name, i.Spec.Storage.Volumes = "shop", name, volumes
+			i.Namespace = "shop"
+			i.Name = name
+			i.Spec.Storage.Volumes = volumes
 			a.Add(t, i)
 		}
 		r := call(t, a, strings.Fields(args)...)

@@ -72,7 +72,8 @@ func call(t *testing.T, a *clitest.API, args ...string) result {
 	s, _, out, errOut := iostreams.Test()
 	cmd := New(factory.New(flags, "kubectl mssql"), s)
 	flags.AddFlags(cmd.PersistentFlags())
-	cmd.SilenceErrors, cmd.SilenceUsage = true, true
+	cmd.SilenceErrors = true
+	cmd.SilenceUsage = true
 	cmd.SetArgs(args)
 	err := cmd.ExecuteContext(t.Context())
 	return result{code: exit.Of(err), out: out.String(), errOut: errOut.String(), err: err}

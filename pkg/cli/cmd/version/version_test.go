@@ -66,7 +66,8 @@ func TestVersion_TellsEveryPart(t *testing.T) {
 	t.Parallel()
 	a := clitest.Start(t)
 	o := manifests.Default()
-	o.Image, o.WatchNamespaces = "x/kubectl-mssql:9.1.0", []string{"prod"}
+	o.Image = "x/kubectl-mssql:9.1.0"
+	o.WatchNamespaces = []string{"prod"}
 	objects, err := manifests.Render(o)
 	if err != nil {
 		t.Fatal(err)

@@ -65,7 +65,8 @@ func newLanes(replicas []string, changes []change, primary string, now time.Time
 		if t.since == nil {
 			continue
 		}
-		if t.When = humanize.Stamp(*cmp.Or(t.Change.Started, t.since), now.Location()); until != nil {
+		t.When = humanize.Stamp(*cmp.Or(t.Change.Started, t.since), now.Location())
+		if until != nil {
 			t.Length = humanize.Age(until.Sub(*t.since))
 		}
 	}
@@ -76,7 +77,8 @@ func newLanes(replicas []string, changes []change, primary string, now time.Time
 
 // place sets the position of a term. A replica that has left the group gets a row too.
 func (l *lanes) place(i int) {
-	t, width := &l.Terms[i], 1/float64(len(l.Terms))
+	t := &l.Terms[i]
+	width := 1 / float64(len(l.Terms))
 	if !slices.Contains(l.Replicas, t.replica) {
 		l.Replicas = append(l.Replicas, t.replica)
 	}

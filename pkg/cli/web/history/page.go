@@ -60,7 +60,8 @@ func (r *reader) look(ctx context.Context) (web.View, error) {
 	now := r.collector.Source.Clock().Now()
 	if version != r.version || now.Sub(r.eventsAt) >= eventsAge {
 		r.events, r.eventsErr = cluster.EventsOf(ctx, r.collector.Client, r.target.Namespace, r.target.Name)
-		r.eventsAt, r.version = now, version
+		r.eventsAt = now
+		r.version = version
 	}
 	return View(Facts{Group: group, Events: r.events, EventsErr: r.eventsErr}, r.target, now)
 }

@@ -94,7 +94,8 @@ func newChange(c rolechanges.Change, zone *time.Location) change {
 	x := change{Change: c, When: "unknown time", Title: cmp.Or(status.Kind(c.Kind), "role change"), Level: "ok", Phases: phases(c)}
 	x.Title = strings.ToUpper(x.Title[:1]) + x.Title[1:]
 	at := cmp.Or(c.Started, c.Completed, &time.Time{})
-	if x.ID = fmt.Sprintf("change-%d-%d", c.Epoch, max(at.Unix(), 0)); !at.IsZero() {
+	x.ID = fmt.Sprintf("change-%d-%d", c.Epoch, max(at.Unix(), 0))
+	if !at.IsZero() {
 		x.When = humanize.Stamp(*at, zone)
 	}
 	switch {
@@ -115,9 +116,11 @@ func phases(c rolechanges.Change) (all []phase) {
 	c.Steps = slices.CompactFunc(slices.Clone(c.Steps), func(a, b rolechanges.Step) bool { return a.What == b.What })
 	end := max(*cmp.Or(c.TookSeconds, new(0.0)), c.Steps[len(c.Steps)-1].AfterSeconds)
 	for i, s := range c.Steps {
-		until, known := end, c.TookSeconds != nil
+		until := end
+		known := c.TookSeconds != nil
 		if i+1 < len(c.Steps) {
-			until, known = max(c.Steps[i+1].AfterSeconds, s.AfterSeconds), true
+			until = max(c.Steps[i+1].AfterSeconds, s.AfterSeconds)
+			known = true
 		}
 		const thinnest = 0.015
 		width := max((until-s.AfterSeconds)/max(end, 1), thinnest)

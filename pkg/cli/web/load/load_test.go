@@ -47,7 +47,8 @@ func TestRecording_IsBounded(t *testing.T) {
 	now := start
 	for _, pause := range []time.Duration{every, time.Second, -time.Minute} {
 		for range 2 * span / every {
-			if now = now.Add(pause); len(r.add(now, nil)) > int(span/minPause)+1 {
+			now = now.Add(pause)
+			if len(r.add(now, nil)) > int(span/minPause)+1 {
 				t.Fatalf("%d points with a scrape every %s", len(r.points), pause)
 			}
 		}

@@ -54,12 +54,14 @@ func Page(c *status.Collector) web.Page {
 
 // scrapeAll asks the instance managers in parallel. unseen says what is missing, and why.
 func scrapeAll(ctx context.Context, managers *cluster.Managers, namespace string, pods []string) (scrapes map[string]scrape, unseen []string) {
-	got, errs := make([]scrape, len(pods)), make([]error, len(pods))
+	got := make([]scrape, len(pods))
+	errs := make([]error, len(pods))
 	var wg sync.WaitGroup
 	for i, pod := range pods {
 		wg.Go(func() {
 			var text []byte
-			if text, errs[i] = managers.Metrics(ctx, namespace, pod); errs[i] == nil {
+			text, errs[i] = managers.Metrics(ctx, namespace, pod)
+			if errs[i] == nil {
 				got[i], errs[i] = parse(text)
 			}
 		})
@@ -73,7 +75,8 @@ func scrapeAll(ctx context.Context, managers *cluster.Managers, namespace string
 		case err != nil:
 			unseen = append(unseen, pod+": "+status.Brief(err))
 		default:
-			if scrapes[pod] = got[i]; len(got[i][batchRequests]) == 0 {
+			scrapes[pod] = got[i]
+			if len(got[i][batchRequests]) == 0 {
 				unseen = append(unseen, pod+": no statistics of SQL Server; "+got[i].whyNoStatistics())
 			}
 		}

@@ -42,11 +42,13 @@ func (r *recording) add(now time.Time, scrapes map[string]scrape) []point {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now = now.Round(0) // the monotonic clock stands still while a laptop sleeps
-	p, counters := point{at: now, values: map[key]float64{}}, map[string]counter{}
+	p := point{at: now, values: map[key]float64{}}
+	counters := map[string]counter{}
 	for pod, s := range scrapes {
 		p.addOwn(pod, s)
 		if len(s[batchRequests]) > 0 {
-			if counters[pod] = r.counters[pod].next(s); counters[pod].rateKnown {
+			counters[pod] = r.counters[pod].next(s)
+			if counters[pod].rateKnown {
 				p.values[key{metric: batchRequests, replica: pod}] = counters[pod].rate
 			}
 		}
@@ -55,7 +57,8 @@ func (r *recording) add(now time.Time, scrapes map[string]scrape) []point {
 		p.addCopies(primary, scrapes[primary])
 	}
 	r.points = slices.DeleteFunc(r.points, func(old point) bool { return now.Sub(old.at) > span || now.Sub(old.at) < minPause })
-	r.points, r.counters = append(r.points, p), counters
+	r.points = append(r.points, p)
+	r.counters = counters
 	return slices.Clone(r.points)
 }
 
@@ -79,7 +82,8 @@ func (c counter) next(s scrape) counter {
 	case elapsed == 0:
 		return c
 	case elapsed > 0 && elapsed <= longestRate && n.value >= c.value && n.starts == c.starts:
-		n.rate, n.rateKnown = (n.value-c.value)/elapsed, true
+		n.rate = (n.value - c.value) / elapsed
+		n.rateKnown = true
 	}
 	return n
 }

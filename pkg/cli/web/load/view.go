@@ -105,7 +105,8 @@ func newData(points []point, pods []string, scrapes map[string]scrape, unseen []
 			d.Plots = append(d.Plots, p)
 		}
 	}
-	if d.LogsOf = primary; len(pods) == 1 {
+	d.LogsOf = primary
+	if len(pods) == 1 {
 		d.LogsOf = pods[0]
 	}
 	d.Logs = largestLogs(scrapes[d.LogsOf])
@@ -114,7 +115,8 @@ func newData(points []point, pods []string, scrapes map[string]scrape, unseen []
 
 // plot draws a line for each replica, all to the same scale. measured is false if none has a point.
 func (k kind) plot(points []point, axis chart.Axis, pods []string, primary string) (p plot, measured bool) {
-	top, peaks := k.least, map[string]float64{}
+	top := k.least
+	peaks := map[string]float64{}
 	for _, pod := range pods {
 		for _, pt := range points {
 			if v, ok := pt.values[key{metric: k.metric, replica: pod, volume: k.volume}]; ok {
@@ -127,7 +129,8 @@ func (k kind) plot(points []point, axis chart.Axis, pods []string, primary strin
 	}
 	p = plot{ID: k.metric + k.volume, Title: k.title, Top: k.format(top)}
 	for _, pod := range pods {
-		l, of := line{Replica: pod, Primary: pod == primary, Now: "unknown"}, key{metric: k.metric, replica: pod, volume: k.volume}
+		l := line{Replica: pod, Primary: pod == primary, Now: "unknown"}
+		of := key{metric: k.metric, replica: pod, volume: k.volume}
 		l.Path, l.Area = paths(points, of, axis, top)
 		if peak, ok := peaks[pod]; ok {
 			l.Peak = k.format(peak)
@@ -136,7 +139,8 @@ func (k kind) plot(points []point, axis chart.Axis, pods []string, primary strin
 		_, read := newest[0].values[key{metric: connections, replica: pod}]
 		switch v, ok := newest[0].values[of]; {
 		case ok:
-			l.Now, l.Known = k.format(v), true
+			l.Now = k.format(v)
+			l.Known = true
 			l.Dot, _ = paths(newest, of, axis, top)
 		case k.secondaries && l.Primary:
 			l.Now = "–"
@@ -166,10 +170,12 @@ func paths(points []point, of key, axis chart.Axis, top float64) (line, area str
 		if !ok || p.at.Sub(previous) > gap {
 			end()
 		}
-		if previous = p.at; !ok {
+		previous = p.at
+		if !ok {
 			continue
 		}
-		if x = int(math.Round(width * axis.Share(p.at))); run.Len() == 0 {
+		x = int(math.Round(width * axis.Share(p.at)))
+		if run.Len() == 0 {
 			first = x
 		}
 		fmt.Fprintf(&run, "%d %.0f ", x, height*(1-max(v, 0)/top))

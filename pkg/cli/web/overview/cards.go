@@ -50,7 +50,8 @@ func newProblems(list []status.Problem, b status.Backups, now time.Time) (all []
 		x := problem{Problem: p}
 		if p.OfBackups() && len(b.Problems) > 0 {
 			worst := b.Problems[0]
-			x.Message, x.Remedy = backups.Clauses(backups.ProblemText(worst, now), backups.Effect(worst, false, now)), worst.Remedy
+			x.Message = backups.Clauses(backups.ProblemText(worst, now), backups.Effect(worst, false, now))
+			x.Remedy = worst.Remedy
 			if more := len(b.Problems) - 1 + b.MoreProblems; more > 0 {
 				x.Message += fmt.Sprintf(" (and %d more)", more)
 			}

@@ -61,7 +61,8 @@ type fleet struct {
 }
 
 func openFleet(ctx context.Context, base *status.Collector, w watcher, t web.Target) *fleet {
-	c, clk := t.Collector(base), base.Source.Clock()
+	c := t.Collector(base)
+	clk := base.Source.Clock()
 	m := newMirrors(ctx, newSparing(c.Client, clk), w, clk)
 	c.Client = m
 	return &fleet{collector: c, target: t, mirrors: m, sampler: newSampler(ctx, c.Asker, clk)}
@@ -111,7 +112,8 @@ func (f *fleet) render(rows []fleetRow) (err error) {
 	for i := range rows {
 		r := &rows[i]
 		key := fmt.Sprintf("%+v", r.cells)
-		if r.HTML = f.rendered[key]; r.HTML == "" {
+		r.HTML = f.rendered[key]
+		if r.HTML == "" {
 			if r.HTML, err = rowPage.Render(r.cells); err != nil {
 				return err
 			}
@@ -185,7 +187,8 @@ func (f *fleet) unseen(errs []status.Unseen, samples map[client.ObjectKey]sample
 	if m := f.mirrors.groups; m.unwatched != nil && m.current != nil {
 		all = append(all, "changes appear late in a large fleet, because groups cannot be watched: "+status.Brief(m.unwatched))
 	}
-	refused, silent := map[string]bool{}, map[string]bool{}
+	refused := map[string]bool{}
+	silent := map[string]bool{}
 	for pod, s := range samples {
 		if errors.Is(s.err, cluster.ErrManagersForbidden) {
 			refused[pod.Namespace] = true

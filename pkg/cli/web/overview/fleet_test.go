@@ -19,7 +19,9 @@ func fleetOf(t *testing.T, w *world) web.Look {
 }
 
 func blocked(g *v1alpha1.SQLServerAvailabilityGroup) {
-	g.Status.Phase, g.Status.Reason, g.Status.PrimaryReplica = v1alpha1.PhaseBlocked, "no quorum", ""
+	g.Status.Phase = v1alpha1.PhaseBlocked
+	g.Status.Reason = "no quorum"
+	g.Status.PrimaryReplica = ""
 }
 
 func TestFleet_PutsTheWorstFirst(t *testing.T) {

@@ -59,7 +59,8 @@ func newGrid(d *status.Document, t web.Target) *grid {
 			g.Rows = append(g.Rows, gridRow{Name: db.Name, Cells: unknown, behind: len(g.Replicas)})
 		}
 		if row, i := &g.Rows[len(g.Rows)-1], slices.Index(g.Replicas, db.Replica); i >= 0 {
-			if row.Cells[i] = newGridCell(db, seeding[[2]string{db.Replica, db.Name}]); row.Cells[i].Tone == toneOK {
+			row.Cells[i] = newGridCell(db, seeding[[2]string{db.Replica, db.Name}])
+			if row.Cells[i].Tone == toneOK {
 				row.behind--
 			}
 		}

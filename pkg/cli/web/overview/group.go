@@ -35,7 +35,8 @@ var (
 // Group is the first page of a group or an instance.
 func Group(base *status.Collector) web.Page {
 	return web.Page{Title: "Overview", Every: time.Second, Style: Style, Open: func(ctx context.Context, t web.Target) web.Look {
-		c, clk := t.Collector(base), base.Source.Clock()
+		c := t.Collector(base)
+		clk := base.Source.Clock()
 		c.Client, c.Asker = newSparing(c.Client, clk), newImpatient(ctx, c.Asker, clk)
 		return func(ctx context.Context) (web.View, error) {
 			seen, err := c.Look(ctx, t.Name)

@@ -51,9 +51,12 @@ func TestGroup_KeepsNamesText(t *testing.T) {
 		w := newWorld(1)
 		w.database = name
 		w.change(0, func(g *v1alpha1.SQLServerAvailabilityGroup) {
-			g.Status.Phase, g.Status.Reason = v1alpha1.PhaseDegraded, name
+			g.Status.Phase = v1alpha1.PhaseDegraded
+			g.Status.Reason = name
 			r := &g.Status.ReplicaStatuses[1]
-			r.Node, r.State, r.Message = name, name, name
+			r.Node = name
+			r.State = name
+			r.Message = name
 		})
 		look := openGroup(t, w)
 		if v, _ := look(t.Context()); strings.Contains(string(v.Body), "<img") {

@@ -143,7 +143,8 @@ func (d *drawing) links(draw func(primary, b box) arrow) {
 		for _, b := range d.Boxes {
 			if l := b.Link; ok && l != nil && (l.Tone == toneOK) == inOrder {
 				a := draw(p, b)
-				a.Class, a.Broken = "link "+l.Mode+" "+l.Tone, l.Broken
+				a.Class = "link " + l.Mode + " " + l.Tone
+				a.Broken = l.Broken
 				d.Arrows = append(d.Arrows, a)
 			}
 		}
@@ -155,7 +156,8 @@ func (t topology) wide() drawing {
 	const top = serviceHeight + 56
 	d := drawing{Class: "wide", Text: t.Text()}
 	zoneTop, zoneSide := t.margins()
-	nodeTop, nodeHeight := top+zoneTop, caption+boxHeight+pad
+	nodeTop := top + zoneTop
+	nodeHeight := caption + boxHeight + pad
 	x := 1
 	for _, zone := range t.zones() {
 		zoneX := x
@@ -174,7 +176,8 @@ func (t topology) wide() drawing {
 	slices.Reverse(d.Frames) // zones lie below their nodes
 	floor := nodeTop + nodeHeight + zoneSide
 	servicesWidth := len(t.Services)*(serviceWidth+4*gap) - 4*gap
-	d.W, d.H = x-gap+1, floor+2
+	d.W = x - gap + 1
+	d.H = floor + 2
 	left := (d.W - servicesWidth) / 2
 	for i, s := range t.Services {
 		d.Services = append(d.Services, placedService{rect: rect{X: left + i*(serviceWidth+4*gap), Y: 1, W: serviceWidth, H: serviceHeight}, service: s})
@@ -197,7 +200,8 @@ func (t topology) wide() drawing {
 // widen makes room on both sides for Services that are wider than the replicas.
 func (d *drawing) widen(width int) {
 	if width > d.W {
-		d.X, d.W = (d.W-width)/2, width
+		d.X = (d.W - width) / 2
+		d.W = width
 	}
 }
 
@@ -212,7 +216,8 @@ func (t topology) tall() drawing {
 		y += serviceHeight + gap
 	}
 	outer := rect{X: left, W: width - 2*left + 8}
-	nodeX, nodeWidth := outer.X+zoneSide, outer.W-2*zoneSide
+	nodeX := outer.X + zoneSide
+	nodeWidth := outer.W - 2*zoneSide
 	for _, zone := range t.zones() {
 		zoneY := y
 		y += zoneTop
@@ -221,7 +226,8 @@ func (t topology) tall() drawing {
 			y += caption
 			for _, r := range node {
 				d.Boxes = append(d.Boxes, box{rect: rect{X: nodeX + pad, Y: y, W: nodeWidth - 2*pad, H: boxHeight}, replica: r, LabelX: nodeX + pad + 4, LabelY: y + boxHeight + 17})
-				if y += boxHeight + pad; len(t.Replicas) > 1 {
+				y += boxHeight + pad
+				if len(t.Replicas) > 1 {
 					y += labelHeight - 4
 				}
 			}
@@ -258,6 +264,7 @@ func detourDown(x1, y1, low, x2, y2 int) string {
 
 // detourAside leads sideways to a rail, along it, and back.
 func detourAside(x1, y1, rail, x2, y2 int) string {
-	out, along := bend*cmp.Compare(rail, x1), bend*cmp.Compare(y2, y1)
+	out := bend * cmp.Compare(rail, x1)
+	along := bend * cmp.Compare(y2, y1)
 	return fmt.Sprintf("M%d %dH%dq%d 0 %d %dV%dq0 %d %d %dH%d", x1, y1, rail-out, out, out, along, y2-along, along, -out, along, x2)
 }

@@ -86,7 +86,8 @@ func (s *sampler) turn(ctx context.Context, sources []source) map[client.ObjectK
 func (s *sampler) due(sources []source) (due []source) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	now, kept := s.clock.Now(), map[client.ObjectKey]sample{}
+	now := s.clock.Now()
+	kept := map[client.ObjectKey]sample{}
 	maps.DeleteFunc(s.refused, func(_ string, at time.Time) bool { return now.Sub(at) >= refusalHolds })
 	for _, x := range sources {
 		last, sampled := s.samples[x.pod]

@@ -42,7 +42,10 @@ func groupTakeover(d *status.Document, target web.Target) takeover {
 	case d.Operation != nil:
 		t.Title, t.Tone, t.Answer, t.Detail = d.Operation.Title()+" in progress", toneBusy, becomes(d.Operation.Target), d.Operation.Cause
 	case phase == v1alpha1.PhaseBlocked:
-		t.Title, t.Tone, t.Answer, t.Detail = "Why failover is blocked", toneError, "No replica is promoted", d.BlockedReason
+		t.Title = "Why failover is blocked"
+		t.Tone = toneError
+		t.Answer = "No replica is promoted"
+		t.Detail = d.BlockedReason
 		t.Candidates = refused(d)
 	case phase == v1alpha1.PhaseFailingOver:
 		t.Title, t.Tone, t.Answer, t.Candidates = "Failover candidates", toneBusy, becomes(d.Elected), refused(d)

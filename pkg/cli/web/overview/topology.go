@@ -58,7 +58,8 @@ func groupTopology(d *status.Document) (t topology) {
 	}
 	write := service{Name: d.WriteEndpoint, Purpose: d.WritesText(true), Tone: writesTone(d), to: writers}
 	if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseStandby {
-		write.Purpose, write.Tone = "closed: a standby", toneUnknown
+		write.Purpose = "closed: a standby"
+		write.Tone = toneUnknown
 	}
 	t.Services = []service{write}
 	if d.ReadEndpoint == "" {
@@ -140,7 +141,8 @@ func seeded(s status.Seeding) int {
 	var done, all float64
 	for _, db := range s.Databases {
 		if share, _ := db.Share(); db.State != "done" && db.Size != nil {
-			done, all = done+share*float64(*db.Size), all+float64(*db.Size)
+			done = done + share*float64(*db.Size)
+			all = all + float64(*db.Size)
 		}
 	}
 	return int(100 * done / max(all, 1))
@@ -174,14 +176,19 @@ func instanceTopology(d *status.InstanceDocument) topology {
 	r := replica{Name: d.Name + "-0", Node: d.Node, Role: "instance", State: d.State, Version: d.ServerVersion}
 	r.Tone, r.Look = appearance(d.State, "")
 	if d.State == "?" && d.Waiting != "" { // its instance manager is down, and the pod says why
-		r.State, r.Tone, r.Look = "not running", toneError, "down"
+		r.State = "not running"
+		r.Tone = toneError
+		r.Look = "down"
 	}
 	s := service{Name: cmp.Or(d.Endpoint, "no Service yet"), Purpose: "not available", Tone: string(d.Level)}
 	switch {
 	case d.FullVolume != "":
-		s.Purpose, s.to = status.WritesMayFail(d.FullVolume), []string{r.Name}
+		s.Purpose = status.WritesMayFail(d.FullVolume)
+		s.to = []string{r.Name}
 	case d.Writable, v1alpha1.Phase(d.Phase) == v1alpha1.PhaseRunning && d.Ready:
-		s.Purpose, s.Tone, s.to = "writes OK", toneOK, []string{r.Name}
+		s.Purpose = "writes OK"
+		s.Tone = toneOK
+		s.to = []string{r.Name}
 	case d.Level == status.LevelOK:
 		s.Tone = toneUnknown
 	}

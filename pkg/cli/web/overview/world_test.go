@@ -59,10 +59,15 @@ func newWorld(groups int) *world {
 }
 
 func healthy(name string) (g v1alpha1.SQLServerAvailabilityGroup) {
-	g.Namespace, g.Name, g.Spec.Replicas = "prod", name, make([]v1alpha1.AGReplicaSpec, 3)
+	g.Namespace = "prod"
+	g.Name = name
+	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
 	g.Spec.Backup = &v1alpha1.BackupSpec{Mode: v1alpha1.BackupManaged}
 	s := &g.Status
-	s.Phase, s.PrimaryReplica, s.Elected, s.InitializationComplete = v1alpha1.PhaseHealthy, name+"-0", name+"-2", true
+	s.Phase = v1alpha1.PhaseHealthy
+	s.PrimaryReplica = name + "-0"
+	s.Elected = name + "-2"
+	s.InitializationComplete = true
 	s.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: "True"}, {Type: v1alpha1.ConditionFailoverReady, Status: "True"}}
 	for i, replica := range g.ReplicaNames() {
 		s.ReplicaStatuses = append(s.ReplicaStatuses, v1alpha1.ReplicaStatus{
@@ -109,7 +114,8 @@ func (w *world) change(i int, edit func(*v1alpha1.SQLServerAvailabilityGroup)) {
 	w.do(func() {
 		g := w.groups[i].DeepCopy()
 		edit(g)
-		if w.groups[i] = *g; w.watching != nil {
+		w.groups[i] = *g
+		if w.watching != nil {
 			w.watching.Modify(g.DeepCopy())
 		}
 	})

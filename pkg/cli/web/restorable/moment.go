@@ -105,10 +105,12 @@ func advise(t backup.Timeline, target web.Target, database, text string, now tim
 		}
 		return a
 	}
-	at, zone := typed.At, now.Location()
+	at := typed.At
+	zone := now.Location()
 	if at.IsZero() {
 		s := survey(all, now)
-		if at = now.Truncate(time.Second); s.in == nil && s.before != nil {
+		at = now.Truncate(time.Second)
+		if s.in == nil && s.before != nil {
 			at = last(s.before)
 		}
 	}
@@ -118,11 +120,13 @@ func advise(t backup.Timeline, target web.Target, database, text string, now tim
 	case at.After(now):
 		a.Says = "This moment is in the future."
 	case s.in != nil && s.in.Abandoned:
-		a.Level, a.Says = "warning", "This moment is on a branch that a forced failover has abandoned. The restored database has commits that the live one has lost."
+		a.Level = "warning"
+		a.Says = "This moment is on a branch that a forced failover has abandoned. The restored database has commits that the live one has lost."
 	case s.in != nil:
 		a = advice{Level: "ok", Says: "This moment can be restored."}
 	case slices.ContainsFunc(all, func(d backup.DatabaseTimeline) bool { return at.Before(d.ListedFrom) }):
-		a.Level, a.Says = "warning", "The backups of this moment are not listed here. The command checks them before it restores."
+		a.Level = "warning"
+		a.Says = "The backups of this moment are not listed here. The command checks them before it restores."
 	case s.hole != nil:
 		a.Says = fmt.Sprintf("This moment is in a hole and cannot be restored: no usable log backup covers the time from %s to %s.",
 			humanize.Stamp(s.hole.From, zone), humanize.Stamp(backups.RoundUp(s.hole.Until, time.Second), zone))
@@ -130,14 +134,17 @@ func advise(t backup.Timeline, target web.Target, database, text string, now tim
 		a.Says = "This moment cannot be restored: it is before the oldest backup of this database."
 	case s.before.From.Equal(s.before.Until):
 		at = s.before.Until
-		a.Level, a.Before = "warning", nil
+		a.Level = "warning"
+		a.Before = nil
 		a.Says = "No log backup covers this moment. The command restores the last backup before it, and lacks the commits in between."
 	case s.after == nil:
-		a.Level, a.Says = "warning", "This moment is after the newest backup. The command takes a log backup first, which needs the live database and a working store."
+		a.Level = "warning"
+		a.Says = "This moment is after the newest backup. The command takes a log backup first, which needs the live database and a working store."
 	default:
 		a.Says = "This moment cannot be restored: no backup in the store covers it."
 	}
-	if a.At = newMoment(at, zone); a.Level != "error" {
+	a.At = newMoment(at, zone)
+	if a.Level != "error" {
 		a.Command = backups.RestoreCommand(target.Self, target.Name, database, at.In(zone))
 	}
 	return a

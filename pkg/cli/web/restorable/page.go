@@ -95,10 +95,13 @@ func (r *reader) look(ctx context.Context) (web.View, error) {
 func (r *reader) refresh(ctx context.Context, b status.Backups, unseen []status.Unseen) {
 	clock := r.collector.Source.Clock()
 	state := fmt.Sprint(b.Archive, b.State, b.Databases, b.Waiting, b.From, b.Until, b.LastFull)
-	age, took := clock.Since(r.askedAt), max(0, r.listing.at.Sub(r.askedAt))
+	age := clock.Since(r.askedAt)
+	took := max(0, r.listing.at.Sub(r.askedAt))
 	if r.answer == nil && age >= listingShare*took && (age >= listingAge || age >= listingPause && (state != r.askedFor || r.listing.err != nil)) {
 		answer := make(chan listing, 1)
-		r.askedAt, r.askedFor, r.answer = clock.Now(), state, answer
+		r.askedAt = clock.Now()
+		r.askedFor = state
+		r.answer = answer
 		go func() { answer <- r.list(unseen) }()
 	}
 	if r.answer == nil {
@@ -109,9 +112,11 @@ func (r *reader) refresh(ctx context.Context, b status.Backups, unseen []status.
 	select {
 	case l := <-r.answer:
 		if l.err != nil && r.listing.Archive == b.Archive {
-			l.Timeline, l.at = r.listing.Timeline, r.listing.at
+			l.Timeline = r.listing.Timeline
+			l.at = r.listing.at
 		}
-		r.listing, r.answer = l, nil
+		r.listing = l
+		r.answer = nil
 	case <-ctx.Done():
 	}
 }
@@ -128,7 +133,8 @@ func (r *reader) list(unseen []status.Unseen) (l listing) {
 		l.earlierCommand = backups.ListCommand(r.target.Self, store, l.earlier[0])
 	}
 	server.Pods = respondingFirst(server.Pods, unseen)
-	if l.Listing, l.err = server.Timeline(ctx, r.collector.Managers, r.target.Self, ""); l.err == nil {
+	l.Listing, l.err = server.Timeline(ctx, r.collector.Managers, r.target.Self, "")
+	if l.err == nil {
 		l.at = r.collector.Source.Clock().Now()
 	}
 	return l

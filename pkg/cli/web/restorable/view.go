@@ -98,7 +98,8 @@ func view(b status.Backups, l listing, t web.Target, clock func() time.Time) (we
 }
 
 func (d *data) draw(l listing, now time.Time) {
-	d.Earlier, d.EarlierCommand = l.earlier, l.earlierCommand
+	d.Earlier = l.earlier
+	d.EarlierCommand = l.earlierCommand
 	if l.err != nil {
 		d.NoListing = status.Brief(l.err)
 		if coded, ok := errors.AsType[*exit.Error](l.err); ok {
@@ -112,7 +113,8 @@ func (d *data) draw(l listing, now time.Time) {
 	axis := axisOf(l.Databases, now)
 	d.From, d.Until, d.Ticks = axis.From.UnixMilli(), axis.Until.UnixMilli(), axis.Ticks(10)
 	for i, db := range l.Databases {
-		if d.Names = append(d.Names, db.Name); i < mostRows {
+		d.Names = append(d.Names, db.Name)
+		if i < mostRows {
 			r := newRow(db, axis, now)
 			// Tests name a database, so their result belongs to the newest one of that name.
 			if d.RestoreTest != nil && (i+1 == len(l.Databases) || l.Databases[i+1].Name != db.Name) {
@@ -121,7 +123,8 @@ func (d *data) draw(l listing, now time.Time) {
 			d.Rows = append(d.Rows, r)
 		}
 	}
-	d.Names, d.Hidden = slices.Compact(d.Names), len(l.Databases)-len(d.Rows)
+	d.Names = slices.Compact(d.Names)
+	d.Hidden = len(l.Databases) - len(d.Rows)
 }
 
 // axisOf spans from shortly before the oldest window until now.
@@ -182,11 +185,13 @@ func (r *row) prove(all []v1alpha1.ProvenDatabase, axis chart.Axis, now time.Tim
 		return
 	}
 	if at := all[i].ProvenAt; at != nil {
-		if r.ProofText = "proven " + humanize.Stamp(at.Time, now.Location()); at.After(axis.From) {
+		r.ProofText = "proven " + humanize.Stamp(at.Time, now.Location())
+		if at.After(axis.From) {
 			r.Proof = &span{X: axis.X(at.Time), Title: r.ProofText}
 		}
 	}
-	if r.ProofFailed = all[i].Failure != ""; r.ProofFailed {
+	r.ProofFailed = all[i].Failure != ""
+	if r.ProofFailed {
 		r.ProofText = "the restore test failed: " + all[i].Failure
 	}
 }

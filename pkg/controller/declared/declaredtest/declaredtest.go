@@ -59,7 +59,8 @@ func Client(t *testing.T, objects ...client.Object) client.Client {
 	t.Helper()
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: "demo", UID: "g"}}
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 3)
-	g.Status.PrimaryReplica, g.Status.Authority = "demo-0", &v1alpha1.AuthorityStatus{Epoch: 4}
+	g.Status.PrimaryReplica = "demo-0"
+	g.Status.Authority = &v1alpha1.AuthorityStatus{Epoch: 4}
 	objects = append(objects, g, &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: "single", UID: "i"}})
 	for _, server := range []string{"demo", "single"} {
 		objects = append(objects,

@@ -105,7 +105,8 @@ func (c *Checker) Task(ctx context.Context, key ag.Key, replica string, pod ag.P
 // of wait, which lets that much time pass.
 func Queue(t *testing.T, r reconcile.Reconciler, name string) (wait func(time.Duration), wake func(reconcile.Request)) {
 	request := reconcile.Request{NamespacedName: client.ObjectKey{Namespace: Namespace, Name: name}}
-	woken, due := make(chan struct{}, 1), time.NewTimer(0)
+	woken := make(chan struct{}, 1)
+	due := time.NewTimer(0)
 	wait = func(d time.Duration) {
 		for end := time.NewTimer(d); ; {
 			select {

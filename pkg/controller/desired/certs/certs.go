@@ -215,7 +215,8 @@ func (a *Authority) WhyRenew(certPEM, keyPEM []byte, l Leaf, now time.Time) stri
 	if cert.Subject.CommonName != l.CommonName {
 		return "the old one has another name"
 	}
-	have, want := slices.Clone(cert.DNSNames), slices.Clone(l.DNSNames)
+	have := slices.Clone(cert.DNSNames)
+	want := slices.Clone(l.DNSNames)
 	slices.Sort(have)
 	slices.Sort(want)
 	if !slices.Equal(have, want) {

@@ -56,7 +56,8 @@ func TestAnIssuedCertificateIsAcceptedForItsNamesByWhoTrustsTheAuthority(t *test
 
 func TestACertificateIsRenewedBeforeItEndsAndWhenItsNamesOrItsAuthorityChange(t *testing.T) {
 	t.Parallel()
-	a, other := authority(t), authority(t)
+	a := authority(t)
+	other := authority(t)
 	l := Leaf{CommonName: "shop-0", DNSNames: []string{"b", "a"}, Server: true, Validity: ManagerValidity}
 	cert, key, err := a.Issue(l, start)
 	if err != nil {

@@ -28,7 +28,8 @@ func (a *Authority) Extend(now time.Time) (*Authority, error) {
 		return nil, err
 	}
 	template := authorityTemplate(serial, a.cert.NotBefore, now)
-	template.RawSubject, template.SubjectKeyId = a.cert.RawSubject, a.cert.SubjectKeyId
+	template.RawSubject = a.cert.RawSubject
+	template.SubjectKeyId = a.cert.SubjectKeyId
 	der, err := x509.CreateCertificate(rand.Reader, template, template, a.key.Public(), a.key)
 	if err != nil {
 		return nil, fmt.Errorf("sign the authority: %w", err)

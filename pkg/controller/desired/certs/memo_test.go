@@ -17,7 +17,8 @@ func TestMemo_KeepsOnlySuccessesOfTheSameTwoTexts(t *testing.T) {
 	} {
 		computed := false
 		got, err := m.of([]byte(step.a), []byte(step.b), func() (string, error) {
-			if computed = true; step.a == "fails" {
+			computed = true
+			if step.a == "fails" {
 				return "", errors.New("no")
 			}
 			return step.a + "/" + step.b, nil

@@ -58,7 +58,8 @@ func ReadOwn(chain, key, roots []byte, names []string, now time.Time) (*Own, err
 	for _, c := range slices.Concat(all, above) {
 		bundle = append(bundle, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: c.Raw})...)
 	}
-	if own.Anchors = Without(bundle, own.Cert); len(own.Anchors) == 0 {
+	own.Anchors = Without(bundle, own.Cert)
+	if len(own.Anchors) == 0 {
 		own.Anchors = own.Cert // the certificate is self-signed
 	}
 	return own, nil

@@ -66,7 +66,8 @@ func TestDefinitions_AnOlderOneIsSaidOnTheResourceAndTakenBack(t *testing.T) {
 	if c := now(); c != nil {
 		t.Errorf("nothing could be read, and yet: %+v", c)
 	}
-	text, failure = published(t), nil
+	text = published(t)
+	failure = nil
 	if c := now(); c != nil {
 		t.Errorf("a resource whose definition is as new as the operator got a condition: %+v", c)
 	}
@@ -79,7 +80,8 @@ func TestDefinitions_AnOlderOneIsSaidOnTheResourceAndTakenBack(t *testing.T) {
 	if c := now(); c == nil || c.Status != metav1.ConditionTrue {
 		t.Errorf("a reading that failed has changed what is known: %+v", c)
 	}
-	text, failure = published(t), nil
+	text = published(t)
+	failure = nil
 	if c := now(); c == nil || c.Status != metav1.ConditionFalse {
 		t.Errorf("the new definition is not told: %+v", c)
 	}

@@ -92,7 +92,8 @@ func (l *Lock) write(ctx context.Context, r resourcelock.LeaderElectionRecord, s
 }
 
 func (l *Lock) limited(ctx context.Context, slow *bool, request func(context.Context)) {
-	limit, began := shortLimit, l.clock.Now()
+	limit := shortLimit
+	began := l.clock.Now()
 	if *slow {
 		limit = longLimit
 	}

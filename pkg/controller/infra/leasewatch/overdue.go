@@ -36,7 +36,8 @@ func (w *Watcher) wakeOverdue(ctx context.Context) {
 		case <-w.clock.After(pause):
 		}
 		var due []ag.Key
-		if due, pause = w.overdue(w.alarm.Unattended()); len(due) > 0 {
+		due, pause = w.overdue(w.alarm.Unattended())
+		if len(due) > 0 {
 			readAll(ctx, due, w.confirm)
 		}
 	}
@@ -46,15 +47,18 @@ func (w *Watcher) wakeOverdue(ctx context.Context) {
 func (w *Watcher) overdue(limits map[ag.Key]time.Duration) (out []ag.Key, pause time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	now, pause := w.clock.Now(), longestPause
+	now := w.clock.Now()
+	pause = longestPause
 	for key, limit := range limits {
 		l := w.leases[key]
 		if l == nil {
 			continue
 		}
 		left := limit - now.Sub(l.changed)
-		if pause = min(pause, left); left <= 0 && now.Sub(l.read) >= lookEvery {
-			l.overdue, l.read = l.last, now
+		pause = min(pause, left)
+		if left <= 0 && now.Sub(l.read) >= lookEvery {
+			l.overdue = l.last
+			l.read = now
 			out = append(out, key)
 		}
 	}

@@ -58,7 +58,8 @@ func TestWakeOverdue_WakesOnlyWhenAReadShowsMoreThanRenewals(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				var wakes []time.Duration
-				began, reads := time.Now(), 0
+				began := time.Now()
+				reads := 0
 				w := New(nil, &fakeWitness{}, clock.RealClock{}, nil, Alarm{
 					Unattended: func() map[ag.Key]time.Duration {
 						if !c.resting || len(wakes) > 0 {
@@ -71,7 +72,8 @@ func TestWakeOverdue_WakesOnlyWhenAReadShowsMoreThanRenewals(t *testing.T) {
 						return c.get(t, began)
 					}},
 					Wake: func(_ ag.Key, since time.Duration) {
-						if wakes = append(wakes, time.Since(began)); since != time.Since(began) {
+						wakes = append(wakes, time.Since(began))
+						if since != time.Since(began) {
 							t.Errorf("after %s, the Lease is said to be unchanged for %s", time.Since(began), since)
 						}
 					},

@@ -64,7 +64,8 @@ func groupLease(t *testing.T, group, uid string, renewed time.Time) *coordinatio
 func TestOnlyLeasesThatAreNotRenewedAreReadByAControllerThatWaits(t *testing.T) {
 	t.Parallel()
 	clk := clocktesting.NewFakeClock(time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC))
-	f, elected := &fakeWitness{}, make(chan struct{})
+	f := &fakeWitness{}
+	elected := make(chan struct{})
 	w := New(nil, f, clk, elected, Alarm{})
 	w.saw(groupLease(t, "quiet", "u1", clk.Now()))
 	w.saw(groupLease(t, "busy", "u2", clk.Now()))
@@ -81,7 +82,8 @@ func TestOnlyLeasesThatAreNotRenewedAreReadByAControllerThatWaits(t *testing.T) 
 	}()
 	waitFor := func(what string, ok func() bool) {
 		t.Helper()
-		deadline, tick := time.After(time.Minute), time.NewTicker(time.Millisecond)
+		deadline := time.After(time.Minute)
+		tick := time.NewTicker(time.Millisecond)
 		defer tick.Stop()
 		for !ok() {
 			select {

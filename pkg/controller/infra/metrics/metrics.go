@@ -96,7 +96,8 @@ type Pass struct {
 
 // Observe updates the metrics with the results of one pass.
 func (m *Metrics) Observe(p Pass) {
-	ns, name := p.Group.Namespace, p.Group.Name
+	ns := p.Group.Namespace
+	name := p.Group.Name
 	m.phase.show(p.Group, series{labels: []string{string(p.Status.Phase)}, value: 1})
 	if p.Status.PrimaryReplica == "" {
 		m.primary.show(p.Group)

@@ -40,7 +40,8 @@ func (g *ownedGauge) show(owner types.NamespacedName, all ...series) {
 	for _, s := range all {
 		g.WithLabelValues(labels(s)...).Set(s.value)
 	}
-	if g.shown[owner] = all; len(all) == 0 {
+	g.shown[owner] = all
+	if len(all) == 0 {
 		delete(g.shown, owner)
 	}
 }

@@ -38,12 +38,14 @@ func (p *Pacer) Defers(key ag.Key, r *agops.Report, now time.Time) bool {
 	if p.outages[key] == nil {
 		p.outages[key] = &outage{since: now}
 	}
-	o, op := p.outages[key], r.Authority.Operation
+	o := p.outages[key]
+	op := r.Authority.Operation
 	promoting := op != nil && op.Phase == ag.PhasePromoting
 	if len(p.outages) > atOnce && now.Sub(o.since) < longestDeferral && (o.reported || !promoting) {
 		return true
 	}
-	o.since, o.reported = now, o.reported || promoting
+	o.since = now
+	o.reported = o.reported || promoting
 	return false
 }
 

@@ -15,7 +15,8 @@ func TestDefers_OnlyTheProgressOfManyFailovers(t *testing.T) {
 		return &agops.Report{Authority: ag.Authority{Operation: &ag.Operation{Kind: kind, Phase: phase}}, Decision: ag.Decision{Blocks: blocks}}
 	}
 	suspected := &agops.Report{Memory: ag.Memory{PrimaryFailure: &ag.Failure{}}}
-	fencing, promoting := in(ag.OperationFailover, ag.PhaseFencing), in(ag.OperationFailover, ag.PhasePromoting)
+	fencing := in(ag.OperationFailover, ag.PhaseFencing)
+	promoting := in(ag.OperationFailover, ag.PhasePromoting)
 	type pass struct {
 		at       time.Duration
 		report   *agops.Report
@@ -39,7 +40,8 @@ func TestDefers_OnlyTheProgressOfManyFailovers(t *testing.T) {
 		}, deferred: false}}},
 		"a failed step": {others: atOnce, passes: []pass{{at: 0, report: nil, deferred: false}}},
 	} {
-		p, began := &Pacer{}, time.Now()
+		p := &Pacer{}
+		began := time.Now()
 		for i := range c.others {
 			p.Defers(ag.Key{Name: strconv.Itoa(i)}, suspected, began)
 		}
@@ -53,7 +55,8 @@ func TestDefers_OnlyTheProgressOfManyFailovers(t *testing.T) {
 
 func TestDefers_CountsOnlyFailoversInProgress(t *testing.T) {
 	t.Parallel()
-	w, suspected := newWorld(t), &agops.Report{Memory: ag.Memory{PrimaryFailure: &ag.Failure{}}}
+	w := newWorld(t)
+	suspected := &agops.Report{Memory: ag.Memory{PrimaryFailure: &ag.Failure{}}}
 	for i := range atOnce + 1 {
 		w.Defers(ag.Key{Name: strconv.Itoa(i)}, suspected, time.Now())
 	}

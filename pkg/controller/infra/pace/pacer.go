@@ -151,7 +151,8 @@ func (p *Pacer) After(ctx context.Context, pass Pass, awake time.Duration) ctrl.
 	defer p.mu.Unlock()
 	verdict := resting.Verdict{Why: pass.whyAwake()}
 	g := p.group(key)
-	if g.calm = verdict.Why == ""; g.calm {
+	g.calm = verdict.Why == ""
+	if g.calm {
 		verdict = p.Rest.Passed(pass.Report)
 	} else {
 		p.Rest.Stop(key)
@@ -159,7 +160,8 @@ func (p *Pacer) After(ctx context.Context, pass Pass, awake time.Duration) ctrl.
 	if g.edited(pass.Group) {
 		g.changed = pass.Now
 	}
-	g.generation, g.annotations = pass.Group.Generation, pass.Group.Annotations
+	g.generation = pass.Group.Generation
+	g.annotations = pass.Group.Annotations
 	p.mark(g, pass.Report != nil, verdict.For > 0)
 	p.Metrics.CountPass()
 	switch {
@@ -209,7 +211,8 @@ func (p *Pacer) mark(g *group, watched, resting bool) {
 	}
 	p.watched += count(watched) - count(g.watched)
 	p.resting += count(resting) - count(g.resting)
-	g.watched, g.resting = watched, resting
+	g.watched = watched
+	g.resting = resting
 	p.Metrics.ShowGroups(p.watched, p.resting)
 }
 

@@ -136,10 +136,12 @@ func TestAfter_AGroupRestsUnlessTheOperatorHasWorkForIt(t *testing.T) {
 		"readers by their lag": {change: func(p *Pass) { p.Group.Spec.ReadOnlyListener.MaxLagSeconds = new(int32(5)) }, after: awake, priority: usual},
 		"a write":              {change: func(p *Pass) { p.Scope.Requeue(time.Second) }, after: awake, priority: usual},
 		"a failover": {change: func(p *Pass) {
-			p.Group.Status.Phase, p.Report.Authority.Operation = v1alpha1.PhaseFailingOver, &ag.Operation{}
+			p.Group.Status.Phase = v1alpha1.PhaseFailingOver
+			p.Report.Authority.Operation = &ag.Operation{}
 		}, after: awake, priority: urgent},
 	} {
-		w, p := newWorld(t), healthy()
+		w := newWorld(t)
+		p := healthy()
 		w.pass(t, healthy())
 		c.change(&p)
 		got := w.After(t.Context(), p, awake)
@@ -151,13 +153,15 @@ func TestAfter_AGroupRestsUnlessTheOperatorHasWorkForIt(t *testing.T) {
 
 func TestAfter_RestsGrowAfterAChangeOfTheSpec(t *testing.T) {
 	t.Parallel()
-	w, p := newWorld(t), healthy()
+	w := newWorld(t)
+	p := healthy()
 	w.After(t.Context(), p, time.Second)
 	p.Group.Generation++
 	var rests []int
 	for range 8 {
 		after := w.After(t.Context(), p, time.Second).RequeueAfter
-		rests, p.Now = append(rests, int(after.Seconds())), p.Now.Add(after)
+		rests = append(rests, int(after.Seconds()))
+		p.Now = p.Now.Add(after)
 	}
 	if want := []int{2, 2, 4, 8, 16, 32, 60, 60}; !slices.Equal(rests, want) {
 		t.Errorf("rests of %v seconds, want %v", rests, want)

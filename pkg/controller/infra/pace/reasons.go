@@ -27,7 +27,8 @@ type Pass struct {
 
 // whyAwake returns the operator's own reason to keep a group awake, or "". The engine's reasons are in package resting.
 func (p Pass) whyAwake() string {
-	g, sc := p.Group, p.Scope
+	g := p.Group
+	sc := p.Scope
 	switch last := g.Status.LastRequest; {
 	case p.Report == nil || p.Err != nil:
 		return "the last pass has failed"
@@ -96,7 +97,8 @@ func (p Pass) pressing() bool {
 // onlySlow reports whether the primary has missed the deadline of the pass, and its Lease is not long overdue. On an overloaded
 // machine, that is true of many healthy groups.
 func (p Pass) onlySlow() bool {
-	primary, w := p.Report.Snapshot.Find(p.Report.Authority.Holder.Replica), &p.Report.Decision.Watch
+	primary := p.Report.Snapshot.Find(p.Report.Authority.Holder.Replica)
+	w := &p.Report.Decision.Watch
 	overdue := leaseOverdue(p.Group)
 	return primary != nil && primary.Local.Reach == ag.ReachTimeout && (overdue == 0 || w.Reads.Last-w.Seen < longFactor*overdue)
 }

@@ -86,13 +86,15 @@ func (p *Pacer) Admit(group *v1alpha1.SQLServerAvailabilityGroup, pressing bool,
 	key := keyOf(group)
 	g := p.group(key)
 	g.overdue = leaseOverdue(group)
-	if pressing = pressing || g.pressing || g.edited(group); pressing {
+	pressing = pressing || g.pressing || g.edited(group)
+	if pressing {
 		p.line.leave(key)
 	} else {
 		p.line.join(key)
 	}
 	p.advance(now, key)
-	if g.waiting = !pressing && !p.line.hasTurn(key); g.waiting {
+	g.waiting = !pressing && !p.line.hasTurn(key)
+	if g.waiting {
 		// Done queues the group when its turn comes. Nothing else notices that a turn has ended by time.
 		return &ctrl.Result{RequeueAfter: p.line.longestWait(key), Priority: new(usual)}
 	}

@@ -34,7 +34,8 @@ func (w *world) fill(t *testing.T) {
 
 func TestAdmit_GroupsTakeTurnsInTheOrderInWhichTheyCame(t *testing.T) {
 	t.Parallel()
-	w, now := newWorld(t), statustest.Now
+	w := newWorld(t)
+	now := statustest.Now
 	if w.fill(t); w.GroupsWait() {
 		t.Error("groups that have a turn count as waiting")
 	}
@@ -146,7 +147,8 @@ func TestAdmit_AGroupWhoseClientsWaitNeedsNoTurn(t *testing.T) {
 		"the primary is slow":           {change: lost(ag.ReachTimeout, 5*time.Second), want: false},
 		"and its Lease is long overdue": {change: lost(ag.ReachTimeout, 6*time.Second), want: true},
 	} {
-		w, p := newWorld(t), healthy()
+		w := newWorld(t)
+		p := healthy()
 		p.Group.Status.Phase = v1alpha1.PhaseDegraded
 		c.change(&p)
 		w.pass(t, p)
@@ -159,7 +161,8 @@ func TestAdmit_AGroupWhoseClientsWaitNeedsNoTurn(t *testing.T) {
 
 func TestAdmit_AChangedAnnotationNeedsNoTurn(t *testing.T) {
 	t.Parallel()
-	w, p := newWorld(t), healthy()
+	w := newWorld(t)
+	p := healthy()
 	p.Group.Annotations = map[string]string{v1alpha1.AnnotationPaused: "true"}
 	w.fill(t)
 	if w.admits(p.Group) {
@@ -172,7 +175,8 @@ func TestAdmit_AChangedAnnotationNeedsNoTurn(t *testing.T) {
 
 func TestAdmit_SlowPassesLeaveWorkersToThePressingGroups(t *testing.T) {
 	t.Parallel()
-	w, admitted := newWorld(t), 0
+	w := newWorld(t)
+	admitted := 0
 	for i := range 2 * mostTurns { // no pass ever ends
 		if w.Admit(numbered(i), false, statustest.Now.Add(time.Duration(i)*longestTurn)) == nil {
 			admitted++
@@ -185,7 +189,8 @@ func TestAdmit_SlowPassesLeaveWorkersToThePressingGroups(t *testing.T) {
 
 func TestAdmit_ALeaseThatNothingRenewsIsNeverOverdue(t *testing.T) {
 	t.Parallel()
-	w, g := newWorld(t), healthy().Group
+	w := newWorld(t)
+	g := healthy().Group
 	g.Spec.ClusterType = v1alpha1.ClusterTypeNone
 	if w.fill(t); w.admits(g) || len(w.Unattended()) > 0 {
 		t.Errorf("the Leases of %v are watched", w.Unattended())

@@ -64,7 +64,8 @@ type history struct {
 
 // withClaims returns h with the records of the PVCs.
 func (h history) withClaims(claims []*corev1.PersistentVolumeClaim) history {
-	h.own, h.copied = nil, ""
+	h.own = nil
+	h.copied = ""
 	for _, claim := range claims {
 		switch r, ok := recordOf(claim); {
 		case !ok:
@@ -99,9 +100,11 @@ func (h history) choose(fresh string, now time.Time) choice {
 	case h.copied != "" && !h.continuesTold(heads[0]):
 		c.why = "a data volume is a copy of one of archive " + h.copied
 	case heads[0].Archive == h.contested:
-		c.why, c.ConflictAt = "another cluster writes to archive "+h.contested, now.UTC().Truncate(time.Second)
+		c.why = "another cluster writes to archive " + h.contested
+		c.ConflictAt = now.UTC().Truncate(time.Second)
 	default:
-		c.Archive, c.ConflictAt = heads[0].Archive, heads[0].ConflictAt
+		c.Archive = heads[0].Archive
+		c.ConflictAt = heads[0].ConflictAt
 		c.Earlier, c.Recreated = h.earlier(c.Archive, heads[0].Earlier), h.recreated(c.Archive)
 		return c
 	}

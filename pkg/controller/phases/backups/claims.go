@@ -22,7 +22,8 @@ import (
 // ensureArchive returns the server's archive once a data PVC has it in its annotation, and writes it to the others. The record
 // is empty while no PVC has one. With an error, it is the archive that the instance managers already have, if that can continue.
 func (k *Keeper) ensureArchive(ctx context.Context, sc *scope.Scope, h history) (record, error) {
-	fresh, now := archive.NewID(sc.Server.Name), k.Clock.Now()
+	fresh := archive.NewID(sc.Server.Name)
+	now := k.Clock.Now()
 	claims, err := readClaims(ctx, k.Client, sc.Server)
 	if err == nil && len(claims) == len(sc.Server.Replicas) {
 		c := h.withClaims(claims).choose(fresh, now)

@@ -47,7 +47,8 @@ func (k *Keeper) Deliver(ctx context.Context, sc *scope.Scope) error {
 	if err != nil {
 		return client.IgnoreNotFound(err)
 	}
-	policy, encryption := told.Backup, ""
+	policy := told.Backup
+	encryption := ""
 	if told.Encryption != nil {
 		encryption = told.Encryption.Digest()
 	}

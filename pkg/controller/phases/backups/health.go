@@ -52,7 +52,9 @@ type totals struct {
 
 // health returns the conditions and status.backup. No text has an age or a time that moves with log backups.
 func (f facts) health() scope.BackupReport {
-	before, t, found := f.server.Status(), f.totals(), f.findings()
+	before := f.server.Status()
+	t := f.totals()
+	found := f.findings()
 	was := meta.FindStatusCondition(before.Conditions, v1alpha1.ConditionBackupsHealthy)
 	healthy := f.healthy(t, found)
 	report := scope.BackupReport{Status: f.status(t, found, before.Backup)}
@@ -91,7 +93,8 @@ func (f facts) totals() totals {
 			t.unchecked = append(t.unchecked, r.Name)
 			continue
 		}
-		t.databases, t.waiting = t.databases+s.Databases, t.waiting+s.Waiting
+		t.databases = t.databases + s.Databases
+		t.waiting = t.waiting + s.Waiting
 		if !s.LastFull.IsZero() && (t.lastFull.IsZero() || s.LastFull.Before(t.lastFull)) {
 			t.lastFull = s.LastFull
 		}
@@ -298,10 +301,12 @@ func (f facts) status(t totals, found []finding, before *v1alpha1.BackupStatus) 
 	}
 	switch {
 	case managed(f.Policy):
-		s.Archive, s.EarlierArchives = f.Policy.Archive, f.Earlier
+		s.Archive = f.Policy.Archive
+		s.EarlierArchives = f.Earlier
 	case f.wanted():
 		// No PVC may be left that records these archives.
-		s.Archive, s.EarlierArchives = before.Archive, before.EarlierArchives
+		s.Archive = before.Archive
+		s.EarlierArchives = before.EarlierArchives
 	case len(s.Problems) == 0:
 		return nil
 	}

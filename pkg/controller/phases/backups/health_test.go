@@ -42,7 +42,8 @@ func (f *facts) age(replica int) {
 }
 
 func (f *facts) external() {
-	f.Policy, f.server.Spec.Backup = nil, nil
+	f.Policy = nil
+	f.server.Spec.Backup = nil
 	for i := range f.Replicas {
 		*f.of(i) = backup.Summary{Mode: backup.ModeExternal, Known: true}
 	}
@@ -50,7 +51,8 @@ func (f *facts) external() {
 
 func (f *facts) store() {
 	r := f.health()
-	f.server.Group.Status.Conditions, f.server.Group.Status.Backup = r.Conditions, r.Status
+	f.server.Group.Status.Conditions = r.Conditions
+	f.server.Group.Status.Backup = r.Status
 }
 
 func TestBackupsHealthy(t *testing.T) {
@@ -65,25 +67,28 @@ func TestBackupsHealthy(t *testing.T) {
 		"a failed restore test": {change: func(f *facts) {
 			f.server.Group.Status.RestoreTest = &v1alpha1.RestoreTestStatus{Unproven: "orders: Msg 8928"}
 		}, want: "False RestoreUnproven", says: "orders: Msg 8928", full: "True AsExpected"},
-		"not compared yet":         {change: func(f *facts) { f.of(0).Known = false }, want: "Unknown BackupsUnknown", says: "shop-0", full: "Unknown BackupsUnknown"},
-		"the previous archive":     {change: func(f *facts) { f.of(0).Archive = b }, want: "Unknown BackupsUnknown", says: "policy", full: "Unknown BackupsUnknown"},
-		"the previous store":       {change: func(f *facts) { f.of(0).Store = "old" }, want: "Unknown BackupsUnknown", says: "policy", full: "Unknown BackupsUnknown"},
-		"a secondary's summary":    {change: func(f *facts) { f.of(0).Databases = 0 }, want: "Unknown BackupsUnknown", says: "", full: "Unknown BackupsUnknown"},
-		"a silent primary":         {change: func(f *facts) { f.store(); f.Replicas[0].Manager = ag.Manager{} }, want: "Unknown BackupsUnknown", says: "respond", full: ""},
-		"a failover":               {change: func(f *facts) { f.Moving = true }, want: "Unknown BackupsUnknown", says: "", full: ""},
-		"a silent secondary":       {change: func(f *facts) { f.Replicas[2].Manager = ag.Manager{} }, want: "True AsExpected", says: "not checked on shop-2", full: "True AsExpected"},
-		"a first full backup":      {change: func(f *facts) { f.of(1).Databases, f.of(1).Waiting = 1, 1 }, want: "Unknown FirstBackupPending", says: "1 of 2", full: "False FullBackupMissing"},
-		"a monthly full backup":    {change: func(f *facts) { f.of(0).LastFull = now.AddDate(0, 0, -20) }, want: "True AsExpected", says: "", full: "True AsExpected"},
-		"an excluded database":     {change: func(f *facts) { f.Policy.Excluded = []string{"x"} }, want: "True AsExpected", says: "", full: ""},
-		"an older primary":         {change: func(f *facts) { f.age(0) }, want: "False BackupsFailing", says: "kubectl mssql restart shop shop-0 -n sales", full: ""},
-		"an older secondary":       {change: func(f *facts) { f.age(1) }, want: "False ManagerTooOld", says: "restart shop shop-1", full: "True AsExpected"},
-		"a spec that never worked": {change: func(f *facts) { f.Policy, f.Rejected = nil, "no Secret" }, want: "False BackupsFailing", says: "no Secret", full: ""},
-		"a recent clone":           {change: func(f *facts) { f.ConflictAt = now.Add(-23 * time.Hour) }, want: "False BackupConflict", says: a, full: "True AsExpected"},
-		"an earlier clone":         {change: func(f *facts) { f.ConflictAt = now.Add(-25 * time.Hour) }, want: "True AsExpected", says: "", full: "True AsExpected"},
-		"other software":           {change: func(f *facts) { f.external() }, want: "True AsExpected", says: "takes no backups", full: ""},
-		"no policy, older pods":    {change: func(f *facts) { f.external(); f.age(0) }, want: "", says: "", full: ""},
-		"a filling log":            {change: func(f *facts) { f.external(); f.complain(0, backup.SeverityMissing, "fills") }, want: "False BackupsMissing", says: "fills", full: ""},
-		"an unknown severity":      {change: func(f *facts) { f.complain(0, "Later", "new") }, want: "False BackupsFailing", says: "new", full: "True AsExpected"},
+		"not compared yet":      {change: func(f *facts) { f.of(0).Known = false }, want: "Unknown BackupsUnknown", says: "shop-0", full: "Unknown BackupsUnknown"},
+		"the previous archive":  {change: func(f *facts) { f.of(0).Archive = b }, want: "Unknown BackupsUnknown", says: "policy", full: "Unknown BackupsUnknown"},
+		"the previous store":    {change: func(f *facts) { f.of(0).Store = "old" }, want: "Unknown BackupsUnknown", says: "policy", full: "Unknown BackupsUnknown"},
+		"a secondary's summary": {change: func(f *facts) { f.of(0).Databases = 0 }, want: "Unknown BackupsUnknown", says: "", full: "Unknown BackupsUnknown"},
+		"a silent primary":      {change: func(f *facts) { f.store(); f.Replicas[0].Manager = ag.Manager{} }, want: "Unknown BackupsUnknown", says: "respond", full: ""},
+		"a failover":            {change: func(f *facts) { f.Moving = true }, want: "Unknown BackupsUnknown", says: "", full: ""},
+		"a silent secondary":    {change: func(f *facts) { f.Replicas[2].Manager = ag.Manager{} }, want: "True AsExpected", says: "not checked on shop-2", full: "True AsExpected"},
+		"a first full backup":   {change: func(f *facts) { f.of(1).Databases, f.of(1).Waiting = 1, 1 }, want: "Unknown FirstBackupPending", says: "1 of 2", full: "False FullBackupMissing"},
+		"a monthly full backup": {change: func(f *facts) { f.of(0).LastFull = now.AddDate(0, 0, -20) }, want: "True AsExpected", says: "", full: "True AsExpected"},
+		"an excluded database":  {change: func(f *facts) { f.Policy.Excluded = []string{"x"} }, want: "True AsExpected", says: "", full: ""},
+		"an older primary":      {change: func(f *facts) { f.age(0) }, want: "False BackupsFailing", says: "kubectl mssql restart shop shop-0 -n sales", full: ""},
+		"an older secondary":    {change: func(f *facts) { f.age(1) }, want: "False ManagerTooOld", says: "restart shop shop-1", full: "True AsExpected"},
+		"a spec that never worked": {change: func(f *facts) {
+			f.Policy = nil
+			f.Rejected = "no Secret"
+		}, want: "False BackupsFailing", says: "no Secret", full: ""},
+		"a recent clone":        {change: func(f *facts) { f.ConflictAt = now.Add(-23 * time.Hour) }, want: "False BackupConflict", says: a, full: "True AsExpected"},
+		"an earlier clone":      {change: func(f *facts) { f.ConflictAt = now.Add(-25 * time.Hour) }, want: "True AsExpected", says: "", full: "True AsExpected"},
+		"other software":        {change: func(f *facts) { f.external() }, want: "True AsExpected", says: "takes no backups", full: ""},
+		"no policy, older pods": {change: func(f *facts) { f.external(); f.age(0) }, want: "", says: "", full: ""},
+		"a filling log":         {change: func(f *facts) { f.external(); f.complain(0, backup.SeverityMissing, "fills") }, want: "False BackupsMissing", says: "fills", full: ""},
+		"an unknown severity":   {change: func(f *facts) { f.complain(0, "Later", "new") }, want: "False BackupsFailing", says: "new", full: "True AsExpected"},
 		"a store that was never read": {change: func(f *facts) {
 			f.of(0).Known = false
 			f.complain(0, backup.SeverityNote, "403")
@@ -127,7 +132,11 @@ func TestALogBackupChangesNothingInTheStatus(t *testing.T) {
 	f.store()
 	f.now = now.Add(time.Hour)
 	s := f.of(0)
-	s.Until, s.NextTry, s.SpoolFiles, s.Problems[0].LogPercent, s.Running = f.now, f.now, 7, 61, &backup.Progress{Percent: 5}
+	s.Until = f.now
+	s.NextTry = f.now
+	s.SpoolFiles = 7
+	s.Problems[0].LogPercent = 61
+	s.Running = &backup.Progress{Percent: 5}
 	if after := f.health(); !reflect.DeepEqual(before, after) || after.Status.LastFullTime == nil || !*after.Failing {
 		t.Errorf("before %+v\nafter %+v", before, after)
 	}

@@ -91,7 +91,8 @@ func (k *Keeper) Ensure(ctx context.Context, sc *scope.Scope) error {
 	if sc.Server.Restoring() {
 		return sc.UseBackup(scope.Backup{}) // an archive begins with all of the data
 	}
-	spec, hold := sc.Server.Spec.Backup, sc.Paused || sc.Fatal
+	spec := sc.Server.Spec.Backup
+	hold := sc.Paused || sc.Fatal
 	if !spec.Managed() && !sc.Paused {
 		return sc.UseBackup(scope.Backup{Policy: spec.Policy("")})
 	}
@@ -116,7 +117,8 @@ func (k *Keeper) Ensure(ctx context.Context, sc *scope.Scope) error {
 		if live, err := policyIn(ctx, k.Live, sc.Server); err == nil {
 			told = live
 		}
-		policy, found.Rejected = told, report(sc, faults, told)
+		policy = told
+		found.Rejected = report(sc, faults, told)
 	}
 	found.Policy = policy
 	if managed(policy) {
@@ -178,7 +180,8 @@ func (k *Keeper) validPolicy(ctx context.Context, sc *scope.Scope, told *backup.
 func (k *Keeper) read(ctx context.Context, sc *scope.Scope, told *backup.Policy) inputs {
 	var in inputs
 	k.with(sc.Server, func(s *memory) { in = s.inputs })
-	now, spec := k.Clock.Now(), sc.Server.Spec.Backup
+	now := k.Clock.Now()
+	spec := sc.Server.Spec.Backup
 	if in.generation == sc.Resource.GetGeneration() && now.Before(in.until) {
 		sc.Poll(in.until.Sub(now))
 		return in
@@ -205,7 +208,8 @@ func (k *Keeper) read(ctx context.Context, sc *scope.Scope, told *backup.Policy)
 func (k *Keeper) withArchive(ctx context.Context, sc *scope.Scope, found scope.Backup, told *backup.Policy) scope.Backup {
 	h := history{owner: sc.Server.UID, shown: shownArchives(sc.Server)}
 	if told != nil {
-		h.told, h.toldRecreated = told.Archive, told.Recreated
+		h.told = told.Archive
+		h.toldRecreated = told.Recreated
 	}
 	k.with(sc.Server, func(s *memory) { h.contested = s.contested })
 	r, err := k.ensureArchive(ctx, sc, h)
@@ -220,8 +224,12 @@ func (k *Keeper) withArchive(ctx context.Context, sc *scope.Scope, found scope.B
 		return scope.Backup{Rejected: found.Rejected}
 	}
 	policy := *found.Policy
-	policy.Archive, policy.EarlierArchives, policy.Recreated = r.Archive, r.Earlier, r.Recreated
-	found.Policy, found.Earlier, found.ConflictAt = &policy, r.Earlier, r.ConflictAt
+	policy.Archive = r.Archive
+	policy.EarlierArchives = r.Earlier
+	policy.Recreated = r.Recreated
+	found.Policy = &policy
+	found.Earlier = r.Earlier
+	found.ConflictAt = r.ConflictAt
 	if source := restoredFrom(sc.Server, policy); source != "" && !slices.Contains(r.Earlier, source) && len(r.Earlier) < mostEarlier {
 		found.Earlier = append(slices.Clip(r.Earlier), source)
 	}

@@ -9,11 +9,14 @@ import (
 )
 
 func withName() (facts, *progress) {
-	f, p := backedUp(), requested("")
+	f := backedUp()
+	p := requested("")
 	for i := range f.Replicas {
 		f.Replicas[i].Manager.Level, f.Replicas[i].Pod.Exists = ag.LevelNamedBackups, true
 	}
-	p.request.Kind, p.request.Backup.Name, p.request.Backup.KeepUntil.Time = v1alpha1.RequestNamedBackup, "old", now.Add(time.Hour)
+	p.request.Kind = v1alpha1.RequestNamedBackup
+	p.request.Backup.Name = "old"
+	p.request.Backup.KeepUntil.Time = now.Add(time.Hour)
 	return f, p
 }
 

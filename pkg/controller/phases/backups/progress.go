@@ -76,7 +76,8 @@ func (p *progress) step(f facts) (v1alpha1.LastRequestStatus, []call) {
 	}
 	var calls []call
 	var steps, failures []string
-	replicas, named := f.responsible(p.request.Target), p.named()
+	replicas := f.responsible(p.request.Target)
+	named := p.named()
 	if named != nil {
 		replicas = replicas[:1] // one instance manager writes the name, when it has all backups
 	}

@@ -36,7 +36,8 @@ func expect(t *testing.T, p *progress, f facts, result, says string) {
 func TestARequestGoesToTheManagersThatHaveItsDatabases(t *testing.T) {
 	t.Parallel()
 	for database, want := range map[string][]string{"": {"shop-0", "shop-2"}, "orders": {"shop-0"}, "local": {"shop-2"}, "Local": {"shop-0"}} {
-		f, p := backedUp(), requested(database)
+		f := backedUp()
+		p := requested(database)
 		f.of(2).Databases, f.Replicas[2].Local.UserDatabases = 1, []ag.UserDatabase{{Name: "orders", Grouped: true}, {Name: "local"}}
 		if got := p.round(f, ag.TaskRunning); !slices.Equal(got, want) {
 			t.Errorf("%q: asked %v", database, got)
@@ -52,10 +53,12 @@ func TestARequestGoesToTheManagersThatHaveItsDatabases(t *testing.T) {
 
 func TestARequestContinuesOnTheNextPrimary(t *testing.T) {
 	t.Parallel()
-	f, p := backedUp(), requested("")
+	f := backedUp()
+	p := requested("")
 	p.round(f, ag.TaskFailed) // canceled, before the operator sees why
 	expect(t, p, f, v1alpha1.RequestRunning, "403")
-	f.Moving, f.now = true, now.Add(time.Minute)
+	f.Moving = true
+	f.now = now.Add(time.Minute)
 	expect(t, p, f, v1alpha1.RequestRunning, "waiting for a primary")
 	f.Moving, f.Primary, f.Epoch, f.of(0).Databases = false, "shop-1", 5, 0
 	if got := p.round(f, ag.TaskDone); !slices.Equal(got, []string{"shop-1"}) {
@@ -67,7 +70,8 @@ func TestARequestContinuesOnTheNextPrimary(t *testing.T) {
 func TestAFailureIsFinalOnceTheServersStayAsTheyAre(t *testing.T) {
 	t.Parallel()
 	for state, after := range map[ag.TaskState]time.Duration{ag.TaskFailed: failureSettles, ag.TaskRefused: refusalLasts} {
-		f, p := backedUp(), requested("")
+		f := backedUp()
+		p := requested("")
 		p.round(f, state)
 		f.now = now.Add(after - time.Second)
 		if again := p.round(f, state); (again != nil) != (state == ag.TaskRefused) {
@@ -86,13 +90,17 @@ func TestARequestThatCannotBeCarriedOutSaysWhy(t *testing.T) {
 		result, says string
 	}{
 		{change: func(f *facts) { f.external() }, result: v1alpha1.RequestRefused, says: "BackupsNotManaged"},
-		{change: func(f *facts) { f.Policy, f.Rejected = nil, "no Secret" }, result: v1alpha1.RequestRefused, says: "no Secret"},
+		{change: func(f *facts) {
+			f.Policy = nil
+			f.Rejected = "no Secret"
+		}, result: v1alpha1.RequestRefused, says: "no Secret"},
 		{change: func(f *facts) { f.age(1) }, result: v1alpha1.RequestRefused, says: "ManagerTooOld shop-1"},
 		{change: func(f *facts) { f.Policy = nil }, result: v1alpha1.RequestRunning, says: "policy"},
 		{change: func(f *facts) { f.of(0).Mode = backup.ModeExternal }, result: v1alpha1.RequestRunning, says: "policy"},
 		{change: func(f *facts) { f.paused = true }, result: v1alpha1.RequestRunning, says: "resumed"},
 	} {
-		f, p := backedUp(), requested("")
+		f := backedUp()
+		p := requested("")
 		c.change(&f)
 		if asked := p.round(f, ag.TaskDone); asked != nil {
 			t.Errorf("%s: asked %v", c.says, asked)
@@ -103,7 +111,8 @@ func TestARequestThatCannotBeCarriedOutSaysWhy(t *testing.T) {
 
 func TestAWrongRequestIsRefusedAtOnce(t *testing.T) {
 	t.Parallel()
-	f, p := backedUp(), requested("")
+	f := backedUp()
+	p := requested("")
 	p.note(p.callFor(f, f.primary()).key, ag.TaskAnswer{State: ag.TaskFailed, Error: &ag.Error{Kind: ag.ErrGuard, Message: "taken"}}, f.now)
 	expect(t, p, f, v1alpha1.RequestRefused, "taken")
 }

@@ -37,7 +37,8 @@ func (k *Keeper) advance(ctx context.Context, sc *scope.Scope, f facts) *v1alpha
 		}
 		var calls []call
 		p := x.request
-		if answer, calls = p.step(f); len(calls) > 0 && !p.asking && !leader.InDoubt(ctx) {
+		answer, calls = p.step(f)
+		if len(calls) > 0 && !p.asking && !leader.InDoubt(ctx) {
 			p.asking = true
 			k.asking.Go(func() {
 				k.ask(context.WithoutCancel(ctx), ag.Key{Namespace: f.server.Namespace, Name: f.server.Name}, p, calls)

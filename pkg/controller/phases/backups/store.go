@@ -78,7 +78,8 @@ func readCA(ctx context.Context, live client.Reader, namespace string, ref v1alp
 	}
 	pem, ok := m.Data[ref.Key]
 	if binary, has := m.BinaryData[ref.Key]; has {
-		pem, ok = string(binary), true
+		pem = string(binary)
+		ok = true
 	}
 	if !ok {
 		return "", specErrorf("ConfigMap %s has no key %s; add it, or name another key in caConfigMapRef", ref.Name, ref.Key)

@@ -50,7 +50,8 @@ func (f facts) commands() advice.Server {
 
 // archive returns what the primary says about the archive in force.
 func (f facts) archive() (_ backup.Encryption, known bool) {
-	s, p := f.primary.Manager.Archive, f.backup.Policy
+	s := f.primary.Manager.Archive
+	p := f.backup.Policy
 	if s == nil || p == nil || s.Archive != p.Archive || s.Place != p.Store.Digest() {
 		return backup.Encryption{}, false
 	}
@@ -61,7 +62,9 @@ func (f facts) judge() scope.Encryption {
 	found := scope.Encryption{Brought: f.brought.thumbprint, Condition: metav1.Condition{Type: v1alpha1.ConditionEncrypted, Status: metav1.ConditionFalse}}
 	c := &found.Condition
 	if f.primary == nil {
-		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, v1alpha1.ReasonNotChecked, "encryption cannot be checked until the primary responds"
+		c.Status = metav1.ConditionUnknown
+		c.Reason = v1alpha1.ReasonNotChecked
+		c.Message = "encryption cannot be checked until the primary responds"
 		return found
 	}
 	if a, known := f.archive(); known && f.server.ServerSpec().Backup.Encrypts() {
@@ -72,14 +75,16 @@ func (f facts) judge() scope.Encryption {
 	newest := cmp.Or(f.primary.Manager.Keys, &ag.Keys{}).Newest
 	w := f.source(newest)
 	if isNew := newest.Thumbprint != f.policy.Certificate; w.reason == "" && isNew {
-		if w = cmp.Or(f.everywhere(newest), f.saved(newest)); w.reason == "" {
+		w = cmp.Or(f.everywhere(newest), f.saved(newest))
+		if w.reason == "" {
 			found.Approved, w = newest, working("the servers are about to use the certificate 0x%s", newest.Thumbprint)
 		}
 	}
 	if w.reason != "" {
 		c.Reason, c.Message = w.reason, w.message+f.meanwhile()
 	} else if w = f.progress(); w.reason != "" {
-		c.Reason, c.Message = w.reason, w.message
+		c.Reason = w.reason
+		c.Message = w.message
 		found.CertificateUse = f.certificateUse()
 	} else {
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonAsExpected, f.done()
@@ -89,7 +94,8 @@ func (f facts) judge() scope.Encryption {
 
 // source checks the primary's newest certificate, and that it can outlive the cluster. That is needed also after its first use.
 func (f facts) source(newest ag.NewestCertificate) wait {
-	spec, report := f.server.ServerSpec(), cmp.Or(f.primary.Manager.Encryption, &ag.Encryption{})
+	spec := f.server.ServerSpec()
+	report := cmp.Or(f.primary.Manager.Encryption, &ag.Encryption{})
 	for _, r := range f.replicas {
 		if why, command := ag.OlderManager(r, ag.LevelKeys, f.commands()); why != "" {
 			return blocked("%s, which cannot encrypt. To update it: %s", why, command)

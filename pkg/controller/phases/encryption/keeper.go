@@ -56,7 +56,8 @@ func (k *Keeper) Advance(ctx context.Context, sc *scope.Scope, replicas []ag.Rep
 	f := facts{server: sc.Server.View, policy: *policy, backup: *sc.Backup, now: k.Clock.Now()}
 	for i := range replicas {
 		if r := &replicas[i]; r.Mode != ag.ModeConfigurationOnly {
-			if f.replicas = append(f.replicas, r); r.Name == primary && r.Manager.Reach == ag.ReachOK {
+			f.replicas = append(f.replicas, r)
+			if r.Name == primary && r.Manager.Reach == ag.ReachOK {
 				f.primary = r
 			}
 		}
@@ -82,19 +83,25 @@ func (k *Keeper) bring(ctx context.Context, sc *scope.Scope, f facts, epoch int6
 	}
 	b := brought{secret: name, until: f.now.Add(scope.InputRecheck)}
 	key, version, err := k.certificateIn(ctx, sc.Server.Namespace, name)
-	if b.fault = err; err == nil {
-		b.thumbprint, key.Prove = key.Thumbprint(), true
+	b.fault = err
+	if err == nil {
+		b.thumbprint = key.Thumbprint()
+		key.Prove = true
 	}
 	has := func(r *ag.Replica) bool { return r.Manager.Keys != nil && !r.Manager.Keys.Lacks(b.thumbprint) }
 	switch {
 	case err != nil:
 	case version == before.proven && slices.ContainsFunc(f.replicas, has):
-		b.proven, b.until = version, f.now.Add(recheck)
+		b.proven = version
+		b.until = f.now.Add(recheck)
 	case f.primary == nil || f.primary.Manager.Keys == nil:
-		b.proven, b.until = before.proven, f.now // as soon as it reports
+		// as soon as it reports
+		b.proven = before.proven
+		b.until = f.now
 	default:
 		task := ag.Task{ID: "encryption", Kind: ag.TaskCertificate, AGUID: string(sc.Server.UID), Epoch: epoch, Certificate: &key}
-		if b.fault = k.install(ctx, sc, f.primary, task); b.fault == nil {
+		b.fault = k.install(ctx, sc, f.primary, task)
+		if b.fault == nil {
 			b.proven = version
 		}
 	}

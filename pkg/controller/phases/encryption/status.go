@@ -17,17 +17,20 @@ import (
 // Fill writes status.encryption and the condition. A certificate stays approved until another one is: a new primary must go on
 // using it while the old one is down.
 func Fill(found scope.Encryption, v server.View, now time.Time) {
-	fields, spec := v.StatusFields(), v.ServerSpec()
+	fields := v.StatusFields()
+	spec := v.ServerSpec()
 	if !spec.Encrypts() {
 		*fields.Encryption = nil
 		meta.RemoveStatusCondition(fields.Conditions, v1alpha1.ConditionEncrypted)
 		return
 	}
-	s, c := *cmp.Or(*fields.Encryption, &v1alpha1.EncryptionStatus{}), found.Condition
+	s := *cmp.Or(*fields.Encryption, &v1alpha1.EncryptionStatus{})
+	c := found.Condition
 	if a := found.Approved; a.Thumbprint != "" {
 		s.Certificate, s.Expires = a.Thumbprint, new(metav1.NewTime(a.Expires).Rfc3339Copy())
 	}
-	if s.SecretCertificate = cmp.Or(found.Brought, s.SecretCertificate); spec.EncryptionSecret() == "" {
+	s.SecretCertificate = cmp.Or(found.Brought, s.SecretCertificate)
+	if spec.EncryptionSecret() == "" {
 		s.SecretCertificate = ""
 	}
 	if c.Status != metav1.ConditionUnknown && c.Type != "" {
@@ -44,12 +47,14 @@ func Fill(found scope.Encryption, v server.View, now time.Time) {
 	case c.Type == "":
 		c = metav1.Condition{Status: metav1.ConditionUnknown, Reason: v1alpha1.ReasonNotChecked, Message: "encryption is not checked while the server starts, changes its primary or is paused"}
 	case c.Status == metav1.ConditionTrue:
-		if s.Since = cmp.Or(s.Since, new(metav1.NewTime(now).Rfc3339Copy())); spec.Backup.Managed() {
+		s.Since = cmp.Or(s.Since, new(metav1.NewTime(now).Rfc3339Copy()))
+		if spec.Backup.Managed() {
 			c.Message += fmt.Sprintf("; backups from before %s can be unencrypted until the retention of %s deletes them, and named ones until their date",
 				humanize.RFC3339(s.Since.Time), humanize.Count(spec.Backup.Effective().RetentionDays, "day"))
 		}
 	}
-	if *fields.Encryption = &s; s == (v1alpha1.EncryptionStatus{}) {
+	*fields.Encryption = &s
+	if s == (v1alpha1.EncryptionStatus{}) {
 		*fields.Encryption = nil
 	}
 	if c.Status == metav1.ConditionUnknown && meta.IsStatusConditionFalse(*fields.Conditions, v1alpha1.ConditionEncrypted) {

@@ -121,8 +121,10 @@ func (k *Keeper) read(ctx context.Context, sc *scope.Scope, name string) (replic
 		case err != nil:
 			return r, fmt.Errorf("read PVC %s: %w", v.name, err)
 		}
-		if v.loss = state.ClaimLoss(v.claim); v.loss == ag.VolumePresent && !placed {
-			if v.node = k.goneNode(ctx, v.claim); v.node != "" {
+		v.loss = state.ClaimLoss(v.claim)
+		if v.loss == ag.VolumePresent && !placed {
+			v.node = k.goneNode(ctx, v.claim)
+			if v.node != "" {
 				v.loss = ag.VolumeNodeGone
 			}
 		}

@@ -53,15 +53,20 @@ func newWorld(t *testing.T) *world {
 	size := &v1alpha1.VolumeSpec{Size: resource.MustParse("1Gi")}
 	w.group.Spec.Storage.Volumes = &v1alpha1.VolumesSpec{Log: size, TempDB: size}
 	w.report.Authority.Notes = &ag.Notes{Term: ag.Term{Epoch: w.report.Authority.Epoch}}
-	a, c := &w.report.Snapshot.Replicas[0], &w.report.Snapshot.Replicas[2]
-	a.Pod.Exists, a.Pod.UID, a.Manager = true, "p0", ag.Manager{Reach: ag.ReachOK, PodUID: "p0", Nonce: "n"}
-	c.Local, c.Remote = ag.Local{Reach: ag.ReachNoPod}, &ag.Remote{}
+	a := &w.report.Snapshot.Replicas[0]
+	c := &w.report.Snapshot.Replicas[2]
+	a.Pod.Exists = true
+	a.Pod.UID = "p0"
+	a.Manager = ag.Manager{Reach: ag.ReachOK, PodUID: "p0", Nonce: "n"}
+	c.Local = ag.Local{Reach: ag.ReachNoPod}
+	c.Remote = &ag.Remote{}
 	for _, name := range w.group.ReplicaNames() {
 		w.must(w.Create(t.Context(), &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-" + name}}))
 		for _, v := range w.group.VolumesOf(name) {
 			claim := &corev1.PersistentVolumeClaim{ObjectMeta: w.meta(v.Kind.ClaimName(name))}
 			claim.Annotations = map[string]string{v1alpha1.AnnotationLastPod: `{"uid":"p"}`}
-			claim.Spec.VolumeName, claim.Status.Phase = claim.Name, corev1.ClaimBound
+			claim.Spec.VolumeName = claim.Name
+			claim.Status.Phase = corev1.ClaimBound
 			w.must(errors.Join(w.Create(t.Context(), claim), w.Create(t.Context(), local(claim.Name, corev1.LabelHostname, "node-"+name))))
 		}
 	}
@@ -276,7 +281,8 @@ func TestAnEmptyVolumeIsWithheld(t *testing.T) {
 		"while the last copy is in a pod that stops": func(w *world) {
 			w.deleteClaims("data-shop-0", "data-shop-1")
 			pod := &corev1.Pod{ObjectMeta: w.meta("shop-0"), Spec: corev1.PodSpec{NodeName: "node-shop-0"}}
-			pod.Finalizers, pod.OwnerReferences = []string{"example.com/slow"}, []metav1.OwnerReference{{UID: w.group.UID, Controller: new(true)}}
+			pod.Finalizers = []string{"example.com/slow"}
+			pod.OwnerReferences = []metav1.OwnerReference{{UID: w.group.UID, Controller: new(true)}}
 			w.must(errors.Join(w.Create(w.t.Context(), pod), w.Delete(w.t.Context(), pod)))
 		},
 		"while its old server is connected": func(w *world) {

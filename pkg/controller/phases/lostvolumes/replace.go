@@ -58,7 +58,8 @@ func (k *Keeper) Replace(ctx context.Context, sc *scope.Scope, report *agops.Rep
 			err = k.deleteClaims(ctx, sc, lost.Remains, name+" has lost its volume")
 			acted = err == nil
 		case next == stepDeletePod && may:
-			acted, err = true, removePod(ctx, sc, lost.Pod, "its volume is being deleted")
+			acted = true
+			err = removePod(ctx, sc, lost.Pod, "its volume is being deleted")
 		}
 		if errors.Is(err, errNoRight) {
 			lost.Blocked, lost.Next, err = true, "To rebuild the replica on a new volume: "+reinit(g, name), nil
@@ -75,8 +76,10 @@ func plan(g *v1alpha1.SQLServerAvailabilityGroup, name string, lost *scope.LostV
 	if hold.Why == "" {
 		hold = outsideDatabase(g, name)
 	}
-	claims, pod := len(lost.Remains) > 0, lost.Pod != nil && lost.Pod.DeletionTimestamp == nil
-	nodeGone, due := lost.Loss() == ag.VolumeNodeGone, lost.Since.Add(NodePatience)
+	claims := len(lost.Remains) > 0
+	pod := lost.Pod != nil && lost.Pod.DeletionTimestamp == nil
+	nodeGone := lost.Loss() == ag.VolumeNodeGone
+	due := lost.Since.Add(NodePatience)
 	lost.Blocked = hold.Person && (claims || pod) || nodeGone
 	switch {
 	case !claims && !pod:
@@ -101,7 +104,8 @@ func plan(g *v1alpha1.SQLServerAvailabilityGroup, name string, lost *scope.LostV
 	case hold.Why != "":
 		lost.Next = "The operator waits with its replacement, because " + hold.Why
 	default:
-		lost.Blocked, lost.Next = false, "The operator is replacing the volume"
+		lost.Blocked = false
+		lost.Next = "The operator is replacing the volume"
 		if claims {
 			return stepDeleteClaims
 		}

@@ -42,7 +42,8 @@ func Decide(f Facts) Decision {
 	d := Decision{Record: f.Last, Mounts: slices.DeleteFunc(slices.Clone(f.Mounts), f.unmounted), Again: atRest}
 	unscheduled := f.Pod != nil && f.Pod.Spec.NodeName == ""
 	if unscheduled {
-		d.Reschedule, d.Again = f.Pod.Annotations[v1alpha1.AnnotationAvoids] != strings.Join(f.stale(), ","), scope.InputRecheck
+		d.Reschedule = f.Pod.Annotations[v1alpha1.AnnotationAvoids] != strings.Join(f.stale(), ",")
+		d.Again = scope.InputRecheck
 		d.NeedsNode = len(f.stale()) > 0 && !d.Reschedule && fitsNoNode(f.Pod)
 	}
 	if !f.Spec.Moves() {
@@ -147,7 +148,8 @@ func (d *Decision) begin(f Facts) {
 		d.Step = "node " + f.Last.Node + " is not Ready, but the instance manager there responds; the instance moves when that ends, " +
 			"or when Kubernetes has evicted the pod, by default after five minutes"
 	default:
-		d.Force, d.Step = true, "node "+f.Last.Node+" is lost; deleting the pod, so that Kubernetes detaches its volumes"
+		d.Force = true
+		d.Step = "node " + f.Last.Node + " is lost; deleting the pod, so that Kubernetes detaches its volumes"
 		if len(f.Pod.Finalizers) > 0 {
 			d.Step += ". The pod waits for its finalizers: " + humanize.Names(f.Pod.Finalizers)
 		}
@@ -180,5 +182,6 @@ func (d *Decision) awaitDetach(f Facts) {
 		}
 		return
 	}
-	d.Record.Ended, d.Step = "its volumes were detached from its node", "the volumes are detached from node "+f.Last.Node+"; creating the new pod"
+	d.Record.Ended = "its volumes were detached from its node"
+	d.Step = "the volumes are detached from node " + f.Last.Node + "; creating the new pod"
 }

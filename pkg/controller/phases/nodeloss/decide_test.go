@@ -76,11 +76,14 @@ func TestDecide_OnlyFitVolumesMove(t *testing.T) {
 		if !strings.Contains(d.Obstacle, c.obstacle) || c.obstacle == "" && d.Obstacle != "" || d.Force {
 			t.Errorf("want %q, got %+v", c.obstacle, d)
 		}
-		f.Last, f.Nodes, f.Manager = d.Record, nil, ag.Manager{}
+		f.Last = d.Record
+		f.Nodes = nil
+		f.Manager = ag.Manager{}
 		if d := Decide(f); d.Force != c.moves {
 			t.Errorf("%q, after the deletion of the node: %+v", c.obstacle, d)
 		}
-		f.Pod, f.Attachments = nil, nil
+		f.Pod = nil
+		f.Attachments = nil
 		if d := Decide(f); (d.Record.Ended != "") != c.moves {
 			t.Errorf("%q, without pod and attachment: %+v", c.obstacle, d)
 		}
@@ -101,7 +104,8 @@ func TestDecide_AMountEndsWithARebootOrAnOrdinaryDetach(t *testing.T) {
 		f := running()
 		f.Nodes["a"].Status.NodeInfo.BootID = "1"
 		f.Mounts = Decide(f).Mounts
-		f.Pod, f.Attachments = nil, nil
+		f.Pod = nil
+		f.Attachments = nil
 		c.change(f.Nodes["a"])
 		if got := Decide(f).Mounts; (len(got) > 0) != c.stays {
 			t.Errorf("%s: %+v", name, got)
@@ -112,7 +116,10 @@ func TestDecide_AMountEndsWithARebootOrAnOrdinaryDetach(t *testing.T) {
 func TestDecide_APodThatHasEndedOnALostNodeIsDeleted(t *testing.T) {
 	f := running()
 	f.Last = Decide(f).Record
-	f.Last.Ended, f.Nodes["a"].Status.Conditions, f.Manager, f.NotReadyFor = "reported", nil, ag.Manager{}, time.Minute
+	f.Last.Ended = "reported"
+	f.Nodes["a"].Status.Conditions = nil
+	f.Manager = ag.Manager{}
+	f.NotReadyFor = time.Minute
 	if d := Decide(f); !d.Force {
 		t.Errorf("%+v", d)
 	}

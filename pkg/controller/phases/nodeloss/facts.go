@@ -60,7 +60,8 @@ func (f Facts) unvouched(name string) string {
 
 // unfit returns why a bound volume cannot move safely, or "".
 func (f Facts) unfit(v Volume) string {
-	spec, subject := v.PV.Spec, "the volume of PVC "+v.Claim
+	spec := v.PV.Spec
+	subject := "the volume of PVC " + v.Claim
 	switch class := f.Classes[spec.StorageClassName]; {
 	case lostvolumes.OnOneNode(v.PV):
 		return subject + " is local to its node"

@@ -120,7 +120,8 @@ func (m *Mover) recordMounts(ctx context.Context, claim *corev1.PersistentVolume
 		return err
 	}
 	patch := client.MergeFromWithOptions(claim.DeepCopy(), client.MergeFromWithOptimisticLock{})
-	if claim.Annotations[v1alpha1.AnnotationMounts] = string(text); len(mounts) == 0 {
+	claim.Annotations[v1alpha1.AnnotationMounts] = string(text)
+	if len(mounts) == 0 {
 		delete(claim.Annotations, v1alpha1.AnnotationMounts)
 	}
 	return m.Patch(ctx, claim, patch, client.FieldOwner(kube.FieldManager))
@@ -133,12 +134,14 @@ func (m *Mover) read(ctx context.Context, sc *scope.Scope, f *Facts) (err error)
 		return err
 	}
 	var classes, attachments []string
-	nodes, recorded := []string{f.Last.Node}, f.Last.Attachments
+	nodes := []string{f.Last.Node}
+	recorded := f.Last.Attachments
 	for _, mount := range f.Mounts {
 		nodes, recorded = append(nodes, mount.Node), slices.Concat(recorded, mount.Attachments)
 	}
 	for _, a := range recorded {
-		classes, attachments = append(classes, a.Class), append(attachments, a.Name)
+		classes = append(classes, a.Class)
+		attachments = append(attachments, a.Name)
 	}
 	for _, kind := range v1alpha1.VolumeKinds() {
 		v := Volume{Claim: kind.ClaimName(replica)}
@@ -156,12 +159,14 @@ func (m *Mover) read(ctx context.Context, sc *scope.Scope, f *Facts) (err error)
 		}
 		if v.PV != nil && v.PV.Spec.CSI != nil {
 			v.Attachment = attachmentName(v.PV.Spec.CSI, f.Last.Node)
-			classes, attachments = append(classes, v.PV.Spec.StorageClassName), append(attachments, v.Attachment)
+			classes = append(classes, v.PV.Spec.StorageClassName)
+			attachments = append(attachments, v.Attachment)
 		}
 		f.Volumes = append(f.Volumes, v)
 	}
 	if !f.Spec.Moves() { // such an instance must start without the right to read them
-		classes, attachments = nil, nil
+		classes = nil
+		attachments = nil
 	}
 	var all corev1.NodeList
 	if err := errors.Join(getEach(ctx, m.Live, classes, &f.Classes), getEach(ctx, m.Live, attachments, &f.Attachments),

@@ -54,7 +54,8 @@ func fitsWithout(old *corev1.Pod, refusal string) bool {
 	if m == nil {
 		return false
 	}
-	used, limited := amounts(m[2]), amounts(m[3])
+	used := amounts(m[2])
+	limited := amounts(m[3])
 	for name, total := range amounts(m[1]) {
 		total.Add(used[name])
 		total.Sub(usage(old, name))

@@ -59,9 +59,11 @@ func problem(reason, format string, args ...any) *scope.Problem {
 // judge returns what is wrong with the object that the reference names, or nil. o is nil if it does not exist.
 func (r reference) judge(s desired.Server, o client.Object) *scope.Problem {
 	what := fmt.Sprintf("%s %s of %s", r.kind, r.name, r.field)
-	missing, keyMissing := v1alpha1.ReasonObjectMissing, v1alpha1.ReasonObjectMissing
+	missing := v1alpha1.ReasonObjectMissing
+	keyMissing := v1alpha1.ReasonObjectMissing
 	if r.kind == kindSecret {
-		missing, keyMissing = v1alpha1.ReasonSecretMissing, v1alpha1.ReasonSecretKeyMissing
+		missing = v1alpha1.ReasonSecretMissing
+		keyMissing = v1alpha1.ReasonSecretKeyMissing
 	}
 	switch {
 	case r.reserved(s, o):
@@ -121,7 +123,8 @@ func valueOf(o client.Object, key string) (value []byte, found bool) {
 	case *corev1.Secret:
 		value, found = o.Data[key]
 	case *corev1.ConfigMap:
-		if _, found = o.Data[key]; !found {
+		_, found = o.Data[key]
+		if !found {
 			_, found = o.BinaryData[key]
 		}
 	}

@@ -106,7 +106,8 @@ func (s *Keeper) replicaCertificates(ctx context.Context, sc *scope.Scope, autho
 	if secret != nil {
 		data = secret.Data
 	}
-	now, requested := s.Clock.Now(), sc.Server.Status().Certificates.Since()
+	now := s.Clock.Now()
+	requested := sc.Server.Status().Certificates.Since()
 	if now.Before(requested) { // the clock of the controller that accepted the request was ahead
 		now = requested
 	}
@@ -135,7 +136,8 @@ func (s *Keeper) replicaCertificates(ctx context.Context, sc *scope.Scope, autho
 	}
 	switch {
 	case whyServer != "" && own != nil:
-		tls.ServerCert, tls.ServerKey = own.Cert, own.Key
+		tls.ServerCert = own.Cert
+		tls.ServerKey = own.Key
 	case whyServer != "":
 		if tls.ServerCert, tls.ServerKey, err = issuer.Issue(server, now); err != nil {
 			return err

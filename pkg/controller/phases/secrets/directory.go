@@ -56,7 +56,8 @@ func (s *Keeper) EnsureDirectory(ctx context.Context, sc *scope.Scope) error {
 
 // copyKeytab returns the Secret that it has applied.
 func (s *Keeper) copyKeytab(ctx context.Context, sc *scope.Scope) (*corev1.Secret, error) {
-	spec, users := sc.Server.Spec.ActiveDirectory, &corev1.Secret{}
+	spec := sc.Server.Spec.ActiveDirectory
+	users := &corev1.Secret{}
 	ref := spec.KeytabSecretRef
 	switch err := s.Live.Get(ctx, client.ObjectKey{Namespace: sc.Server.Namespace, Name: ref.Name}, users); {
 	case client.IgnoreNotFound(err) != nil:

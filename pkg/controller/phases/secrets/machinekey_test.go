@@ -35,11 +35,13 @@ func TestEnsureMachineKey(t *testing.T) {
 		"the Secret of a login":      {key: saved, login: "web", fatal: true, reason: v1alpha1.ReasonNameTaken},
 	} {
 		g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "sales", Name: "shop"}}
-		g.Spec.Contained, g.Spec.Replicas = !c.ordinary, make([]v1alpha1.AGReplicaSpec, 2)
+		g.Spec.Contained = !c.ordinary
+		g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 2)
 		secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "sales", Name: "shop-machine-key"}}
 		b := fake.NewClientBuilder().WithReturnManagedFields()
 		if c.key != nil {
-			secret.Annotations, secret.Data = map[string]string{v1alpha1.AnnotationLogin: c.login}, map[string][]byte{"key": c.key}
+			secret.Annotations = map[string]string{v1alpha1.AnnotationLogin: c.login}
+			secret.Data = map[string][]byte{"key": c.key}
 			b.WithObjects(secret)
 		}
 		api := b.Build()

@@ -59,7 +59,8 @@ func (s *Keeper) operatorSecret(ctx context.Context, sc *scope.Scope) error {
 	}
 	stored, _ := s.operatorPasswords.Load(key)
 	seen, _ := stored.(seenPassword)
-	password, how := seen.password, "its previous password. To change the password, edit the Secret"
+	password := seen.password
+	how := "its previous password. To change the password, edit the Secret"
 	if seen.resource != sc.Server.UID {
 		if password, err = NewPassword(); err != nil {
 			return err

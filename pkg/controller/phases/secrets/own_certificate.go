@@ -66,7 +66,8 @@ func (s *Keeper) trustOwn(ctx context.Context, sc *scope.Scope, users []byte, au
 	if err != nil || secret == nil {
 		return nil, err
 	}
-	have, want := secret.Data[v1alpha1.TrustedKey], users
+	have := secret.Data[v1alpha1.TrustedKey]
+	want := users
 	if rest := certs.Without(have, want); len(rest) > 0 {
 		older, err := s.olderServers(ctx, sc, authority.Since())
 		if err != nil {

@@ -41,7 +41,8 @@ type PasswordRotator struct {
 // Advance starts a requested rotation or continues one, and records the result in the scope. servers is what is known of the
 // replicas. At rest it reads only the cache.
 func (r *PasswordRotator) Advance(ctx context.Context, sc *scope.Scope, servers []ag.Replica) error {
-	request, shown := pendingRotation(sc), sc.Server.Status().PasswordRotation
+	request := pendingRotation(sc)
+	shown := sc.Server.Status().PasswordRotation
 	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: v1alpha1.OperatorSecretName(sc.Server.Name)}
 	secret := &corev1.Secret{}
 	begun := r.Get(ctx, key, secret) == nil && isRotatingPassword(secret)
@@ -66,7 +67,8 @@ func (r *PasswordRotator) Advance(ctx context.Context, sc *scope.Scope, servers 
 	rotation := rotationProgress(secret, shown, sc.Server.Replicas)
 	current := textfile.SharedPassword(secret.Data[desired.KeyPassword])
 	rotation.WaitingFor = r.without(ctx, sc, rotation.WaitingFor, servers, current)
-	sc.Password.Known, sc.Password.Rotation = true, rotation
+	sc.Password.Known = true
+	sc.Password.Rotation = rotation
 	if len(rotation.WaitingFor) > 0 {
 		return nil
 	}
@@ -89,7 +91,9 @@ func (r *PasswordRotator) begin(ctx context.Context, sc *scope.Scope, q *v1alpha
 		return answer, nil
 	}
 	if why := rotationRefusal(sc.Server, q, secret, servers); why != "" {
-		answer.Result, answer.Reason, answer.Message = v1alpha1.RequestRefused, v1alpha1.ReasonRotationRefused, why
+		answer.Result = v1alpha1.RequestRefused
+		answer.Reason = v1alpha1.ReasonRotationRefused
+		answer.Message = why
 		return answer, nil
 	}
 	password, err := NewPassword()

@@ -84,9 +84,11 @@ func TestAWeakPasswordIsRefusedWithCauseAndRemedyAndWithoutBeingTold(t *testing.
 func TestAPasswordThatBecomesWeakKeepsNoServerAway(t *testing.T) {
 	t.Parallel()
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "sa"}, Data: map[string][]byte{"password": []byte("simple")}}
-	group, instance := &v1alpha1.SQLServerAvailabilityGroup{}, &v1alpha1.SQLServerInstance{}
+	group := &v1alpha1.SQLServerAvailabilityGroup{}
+	instance := &v1alpha1.SQLServerInstance{}
 	for _, worked := range []bool{false, true} {
-		if group.Status.InitializationComplete = worked; worked {
+		group.Status.InitializationComplete = worked
+		if worked {
 			instance.Status.Version = "16.0.1"
 		}
 		for _, sc := range []*scope.Scope{scope.New(desired.For(group), group), scope.New(desired.For(instance), instance)} {

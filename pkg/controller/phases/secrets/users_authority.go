@@ -40,7 +40,8 @@ func (a *signer) lacks(names []string) []string {
 // usersAuthority reads the authority of spec.tls.authoritySecretName. It returns nil if the spec names none, or if it is unusable; in
 // that case it records a problem.
 func (s *Keeper) usersAuthority(ctx context.Context, sc *scope.Scope) (*signer, error) {
-	name, namespace := sc.Server.Spec.AuthoritySecretName(), sc.Server.Namespace
+	name := sc.Server.Spec.AuthoritySecretName()
+	namespace := sc.Server.Namespace
 	if name == "" {
 		return nil, nil
 	}

@@ -207,8 +207,10 @@ func TestPressure_SaysWhatHappensNext(t *testing.T) {
 
 func TestPressure_PrefersTheVolumeThatNeedsAPerson(t *testing.T) {
 	t.Parallel()
-	growing, stuck := volume(60, 97).asks("90Gi"), volume(10, 86).upTo("10Gi")
-	stuck.Spec.Kind, stuck.Claim.Name = v1alpha1.VolumeLog, "log-demo-0"
+	growing := volume(60, 97).asks("90Gi")
+	stuck := volume(10, 86).upTo("10Gi")
+	stuck.Spec.Kind = v1alpha1.VolumeLog
+	stuck.Claim.Name = "log-demo-0"
 	s := Server{Name: "demo", Volumes: []Seen{
 		{Volume: growing, Status: v1alpha1.VolumeStatus{UsedPercent: ptr.To[int32](95)}}, {Volume: stuck, Status: v1alpha1.VolumeStatus{UsedPercent: ptr.To[int32](85)}},
 	}}
@@ -220,7 +222,8 @@ func TestPressure_PrefersTheVolumeThatNeedsAPerson(t *testing.T) {
 func TestRefusals_PauseLongerEachTime(t *testing.T) {
 	t.Parallel()
 	var r Refusals
-	at, quota := now, errors.New("exceeded quota")
+	at := now
+	quota := errors.New("exceeded quota")
 	for _, pause := range []int{30, 60, 120, 240, 300, 300} {
 		r.Add("a", 1, at, quota)
 		at = at.Add(time.Duration(pause) * time.Second)

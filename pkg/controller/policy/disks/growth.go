@@ -44,7 +44,8 @@ func Wanted(spec v1alpha1.Volume, volumes []Volume) resource.Quantity {
 			size = max(size, v.step())
 		}
 	}
-	if size = min(size, spec.MaxSize.Value()); size <= spec.Size.Value() {
+	size = min(size, spec.MaxSize.Value())
+	if size <= spec.Size.Value() {
 		return spec.Size
 	}
 	return *resource.NewQuantity(size, resource.BinarySI)
@@ -61,7 +62,8 @@ func (v Volume) due() bool {
 // step returns the size after one expansion. It leaves room beside a backup, whose file would otherwise start the next one. A restore
 // knows its size, so it gets all of it at once.
 func (v Volume) step() int64 {
-	size, need := float64(v.size()), float64(v.Use.UsedBytes)+v.Use.BytesPerSecond*lead.Seconds()
+	size := float64(v.size())
+	need := float64(v.Use.UsedBytes) + v.Use.BytesPerSecond*lead.Seconds()
 	step := min(max(need/usedAfter, float64(v.Needed)*100/lowPercent, size*leastFactor), size*mostFactor)
 	return wholeGiB(max(step, float64(v.Use.AwaitedBytes)*100/lowPercent))
 }

@@ -124,7 +124,8 @@ type outlook struct {
 
 func (s Server) outlook(v Seen) outlook {
 	const filling, unsupported = v1alpha1.ReasonVolumeFilling, v1alpha1.ReasonExpansionUnsupported
-	kind, limit := v.Spec.Kind, v.Spec.MaxSize
+	kind := v.Spec.Kind
+	limit := v.Spec.MaxSize
 	resize := func(flag string) string {
 		size := resource.NewQuantity(wholeGiB(1.5*float64(v.size())), resource.BinarySI)
 		return advice.For(s.Namespace, s.Name).Resize(flag, size.String())

@@ -73,7 +73,8 @@ func byNone(g *v1alpha1.SQLServerAvailabilityGroup) []string {
 	if g.Spec.ClusterType != v1alpha1.ClusterTypeNone {
 		return nil
 	}
-	a, fixed := g.Spec.AutomaticFailover, g.Spec.RequiredSynchronizedSecondariesToCommit != nil
+	a := g.Spec.AutomaticFailover
+	fixed := g.Spec.RequiredSynchronizedSecondariesToCommit != nil
 	var fields []string
 	for _, f := range []struct {
 		name string

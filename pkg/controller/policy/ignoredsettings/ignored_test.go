@@ -38,8 +38,13 @@ func TestSettingsWithoutEffectAreNamed(t *testing.T) {
 	type group = v1alpha1.SQLServerAvailabilityGroup
 	defaults := func(g *group) {
 		a := &g.Spec.AutomaticFailover
-		a.FailoverThresholdSeconds, a.MinTimeBetweenFailoversSeconds, a.HealthThreshold, a.HealthCheckFailures = 30, 60, "system", 2
-		g.Spec.Durability, g.Spec.RelaxAfterSeconds, g.Spec.PreStopFailover.TimeoutSeconds = v1alpha1.DurabilityPreferred, 15, 30
+		a.FailoverThresholdSeconds = 30
+		a.MinTimeBetweenFailoversSeconds = 60
+		a.HealthThreshold = "system"
+		a.HealthCheckFailures = 2
+		g.Spec.Durability = v1alpha1.DurabilityPreferred
+		g.Spec.RelaxAfterSeconds = 15
+		g.Spec.PreStopFailover.TimeoutSeconds = 30
 	}
 	for name, c := range map[string]struct {
 		change func(*group)
@@ -48,11 +53,14 @@ func TestSettingsWithoutEffectAreNamed(t *testing.T) {
 		"defaults":            {change: func(*group) {}, want: nil},
 		"defaults under NONE": {change: func(g *group) { g.Spec.ClusterType = v1alpha1.ClusterTypeNone }, want: nil},
 		"settings under NONE": {change: func(g *group) {
-			g.Spec.ClusterType, g.Spec.Durability, g.Spec.PreferredPrimary = v1alpha1.ClusterTypeNone, v1alpha1.DurabilityRequired, "shop-1"
+			g.Spec.ClusterType = v1alpha1.ClusterTypeNone
+			g.Spec.Durability = v1alpha1.DurabilityRequired
+			g.Spec.PreferredPrimary = "shop-1"
 			g.Spec.RelaxAfterSeconds = 60
 		}, want: []string{"NONE", "durability, relaxAfterSeconds, preferredPrimary"}},
 		"a fixed number under NONE counts": {change: func(g *group) {
-			g.Spec.ClusterType, g.Spec.Durability = v1alpha1.ClusterTypeNone, v1alpha1.DurabilityRequired
+			g.Spec.ClusterType = v1alpha1.ClusterTypeNone
+			g.Spec.Durability = v1alpha1.DurabilityRequired
 			g.Spec.RequiredSynchronizedSecondariesToCommit = ptr.To(int32(1))
 		}, want: nil},
 		"preferred primary": {change: func(g *group) { g.Spec.PreferredPrimary = "shop-1" }, want: nil},
@@ -69,22 +77,28 @@ func TestSettingsWithoutEffectAreNamed(t *testing.T) {
 			g.Spec.MSSQLConf = map[string]string{"memory.memorylimit": "4096", "sqlagent.enabled": "true"}
 		}, want: []string{"document: memory.memorylimit. "}},
 		"preferred primary, asynchronous": {change: func(g *group) {
-			g.Spec.PreferredPrimary, g.Spec.Replicas[1].AvailabilityMode = "shop-1", v1alpha1.AsynchronousCommit
+			g.Spec.PreferredPrimary = "shop-1"
+			g.Spec.Replicas[1].AvailabilityMode = v1alpha1.AsynchronousCommit
 		}, want: []string{"shop-1 is AsynchronousCommit"}},
 		"threshold below the limit": {change: func(g *group) { g.Spec.AutomaticFailover.FailoverThresholdSeconds = 12 }, want: nil},
 		"a long window for the crash loop delay": {change: func(g *group) {
-			g.Spec.AutomaticFailover.CrashLoopDelaySeconds, g.Spec.AutomaticFailover.MinTimeBetweenFailoversSeconds = 60, 600
+			g.Spec.AutomaticFailover.CrashLoopDelaySeconds = 60
+			g.Spec.AutomaticFailover.MinTimeBetweenFailoversSeconds = 600
 		}, want: nil},
 		"no window for the crash loop delay": {change: func(g *group) {
-			g.Spec.AutomaticFailover.CrashLoopDelaySeconds, g.Spec.AutomaticFailover.MinTimeBetweenFailoversSeconds = 60, 0
+			g.Spec.AutomaticFailover.CrashLoopDelaySeconds = 60
+			g.Spec.AutomaticFailover.MinTimeBetweenFailoversSeconds = 0
 		}, want: []string{"crashLoopDelaySeconds has no effect"}},
 		"thresholds above the limit": {change: func(g *group) {
-			g.Spec.AutomaticFailover.FailoverThresholdSeconds, g.Spec.AutomaticFailover.MinTimeBetweenFailoversSeconds = 90, 600
+			g.Spec.AutomaticFailover.FailoverThresholdSeconds = 90
+			g.Spec.AutomaticFailover.MinTimeBetweenFailoversSeconds = 600
 		}, want: []string{"failoverThresholdSeconds is 90", "minTimeBetweenFailoversSeconds is 600"}},
 		"a node port without a port on the nodes": {change: func(g *group) { g.Spec.Listener.NodePort = 30001 }, want: []string{"listener has serviceType ClusterIP", "nodePort"}},
 		"settings of a load balancer without one": {change: func(g *group) {
-			g.Spec.ReadOnlyListener.ServiceType, g.Spec.ReadOnlyListener.NodePort = corev1.ServiceTypeNodePort, 30001
-			g.Spec.ReadOnlyListener.LoadBalancerSourceRanges, g.Spec.ReadOnlyListener.LoadBalancerClass = []string{"10.0.0.0/8"}, "x"
+			g.Spec.ReadOnlyListener.ServiceType = corev1.ServiceTypeNodePort
+			g.Spec.ReadOnlyListener.NodePort = 30001
+			g.Spec.ReadOnlyListener.LoadBalancerSourceRanges = []string{"10.0.0.0/8"}
+			g.Spec.ReadOnlyListener.LoadBalancerClass = "x"
 		}, want: []string{"readOnlyListener has serviceType NodePort", "no effect: loadBalancerSourceRanges, loadBalancerClass"}},
 	} {
 		g, r := threeServers()
@@ -139,7 +153,8 @@ func TestChangesThatWaitForNewPodsAreNamedUntilThePodsAreReplaced(t *testing.T) 
 	g.Spec.PodLabels = map[string]string{"team": "sales"}
 	g.Spec.ImagePullSecrets = []corev1.LocalObjectReference{{Name: "registry"}}
 	have := func(pod *corev1.Pod) {
-		pod.Labels, pod.Spec.ImagePullSecrets = g.Spec.PodLabels, g.Spec.ImagePullSecrets
+		pod.Labels = g.Spec.PodLabels
+		pod.Spec.ImagePullSecrets = g.Spec.ImagePullSecrets
 	}
 	have(r.Pods["shop-2"])
 	got := of(g, r)
@@ -148,7 +163,8 @@ func TestChangesThatWaitForNewPodsAreNamedUntilThePodsAreReplaced(t *testing.T) 
 		t.Errorf("%q, want %q", got, want)
 	}
 	// A group that is not initialized cannot be restarted, and what is replaced anyway waits for no person.
-	g.Status.InitializationComplete, r.Outdated = false, []string{"shop-1"}
+	g.Status.InitializationComplete = false
+	r.Outdated = []string{"shop-1"}
 	if got, want := of(g, r), "the pods of shop-0 are older. To replace them: kubectl delete pod shop-0 -n sales"; !strings.HasSuffix(got, want) {
 		t.Errorf("%q, want %q", got, want)
 	}

@@ -72,7 +72,8 @@ func unknownToServers(r Running) (services, replicas []string) {
 		if pod == nil || pod.DeletionTimestamp != nil || slices.Contains(r.Outdated, replica) {
 			continue
 		}
-		started, older := startOf(pod), false
+		started := startOf(pod)
+		older := false
 		if !r.Issued[replica].After(started) {
 			continue
 		}
@@ -110,7 +111,8 @@ func waitForNewPods(r Running) (fields, replicas []string) {
 		if pod == nil || pod.DeletionTimestamp != nil || slices.Contains(r.Outdated, replica) {
 			continue
 		}
-		want, older := r.Server.Pod(replica, desired.PodOptions{}), false
+		want := r.Server.Pod(replica, desired.PodOptions{})
+		older := false
 		for _, f := range []struct {
 			name  string
 			waits bool

@@ -29,7 +29,8 @@ func ofServerSettings(r Running) []string {
 			behind = append(behind, name)
 		default:
 			for _, s := range m.Settings.Ignored {
-				if replicas[s] = append(replicas[s], name); !slices.Contains(findings, s) {
+				replicas[s] = append(replicas[s], name)
+				if !slices.Contains(findings, s) {
 					findings = append(findings, s)
 				}
 			}

@@ -13,7 +13,9 @@ import (
 func TestServerSettings_NameTheReplicasAndTheNextStep(t *testing.T) {
 	t.Parallel()
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
-	g.Name, g.Namespace, g.Status.InitializationComplete = "demo", "prod", true
+	g.Name = "demo"
+	g.Namespace = "prod"
+	g.Status.InitializationComplete = true
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 5)
 	g.Spec.ServerSettings = map[string]int32{"max server memory": 1, "fill factor": 80}
 	g.Spec.MSSQLConf = map[string]string{"sqlagent.errorfile": "/x"}

@@ -65,12 +65,15 @@ func Check(f Facts) Verdict {
 	if p := f.Primary; p.Ready && p.Image != s.Accepted && (p.Image == f.Wanted || ag.NewerMajor(p.Version, s.Version)) {
 		// The change was taken back, or a failover has upgraded the databases beyond the accepted image.
 		if p.Image != f.Wanted {
-			s.Refused, s.RefusedVersion = s.Accepted, s.Version
+			s.Refused = s.Accepted
+			s.RefusedVersion = s.Version
 		}
-		s.Accepted, s.Version = p.Image, p.Version
+		s.Accepted = p.Image
+		s.Version = p.Version
 	}
 	if s.Refused != f.Wanted || s.Accepted == f.Wanted {
-		s.Refused, s.RefusedVersion = "", ""
+		s.Refused = ""
+		s.RefusedVersion = ""
 	}
 	switch {
 	case s.Accepted == f.Wanted:
@@ -107,29 +110,36 @@ func (f Facts) inUse() string {
 func (v *Verdict) judge(f Facts, found Finding) {
 	s := &v.Image
 	version := cmp.Or(found.Version, ag.VersionOfTag(f.Wanted))
-	s.Refused, s.RefusedVersion = "", ""
+	s.Refused = ""
+	s.RefusedVersion = ""
 	switch {
 	case found.PullFailure != "":
 		v.refuse(v1alpha1.ReasonImagePullFailed, found.PullFailure)
 	case !found.Done && found.Pod == "":
-		v.Status, v.Reason, v.Message = metav1.ConditionUnknown, v1alpha1.ReasonCheckingImage, "image "+f.Wanted+" is not checked yet"
+		v.Status = metav1.ConditionUnknown
+		v.Reason = v1alpha1.ReasonCheckingImage
+		v.Message = "image " + f.Wanted + " is not checked yet"
 	case !found.Done:
-		v.Status, v.Reason = metav1.ConditionUnknown, v1alpha1.ReasonCheckingImage
+		v.Status = metav1.ConditionUnknown
+		v.Reason = v1alpha1.ReasonCheckingImage
 		v.Message = fmt.Sprintf("pod %s is pulling and checking image %s", found.Pod, f.Wanted)
 	case found.NoServer:
 		s.Refused = f.Wanted
 		v.refuse(v1alpha1.ReasonNotSQLServer, fmt.Sprintf("image %s does not contain SQL Server. Correct spec.image", f.Wanted))
 	case ag.NewerMajor(f.Primary.Version, version):
-		s.Refused, s.RefusedVersion = f.Wanted, version
+		s.Refused = f.Wanted
+		s.RefusedVersion = version
 		v.refuse(v1alpha1.ReasonDowngrade, fmt.Sprintf("image %s has %s, which cannot open the databases of %s. Set spec.image to %s or a newer one",
 			f.Wanted, ag.ProductName(version), ag.ProductName(f.Primary.Version), s.Accepted))
 	case ag.EditionOf(string(f.Edition), version).Absent && ag.Major(version) != ag.Major(f.Primary.Version): // what runs still gets updates
-		s.Refused, s.RefusedVersion = f.Wanted, version
+		s.Refused = f.Wanted
+		s.RefusedVersion = version
 		v.refuse(v1alpha1.ReasonEditionNotInVersion, fmt.Sprintf("image %s has %s, which has no edition %s. Set spec.image back, or change the edition first",
 			f.Wanted, ag.ProductName(version), f.Edition))
 	default:
 		s.Previous = cmp.Or(s.Previous, s.Accepted)
-		s.Accepted, s.Version = f.Wanted, version
+		s.Accepted = f.Wanted
+		s.Version = version
 		v.accepted(f)
 		if found.Version == "" {
 			v.Message = fmt.Sprintf("image %s is accepted without a check: %s", f.Wanted, found.Unchecked)
@@ -138,12 +148,14 @@ func (v *Verdict) judge(f Facts, found Finding) {
 }
 
 func (v *Verdict) refuse(reason, why string) {
-	v.Status, v.Reason = metav1.ConditionFalse, reason
+	v.Status = metav1.ConditionFalse
+	v.Reason = reason
 	v.Message = why + "; the servers keep " + v.Image.Accepted
 }
 
 func (v *Verdict) accepted(f Facts) {
-	v.Status, v.Reason = metav1.ConditionTrue, v1alpha1.ReasonAsExpected
+	v.Status = metav1.ConditionTrue
+	v.Reason = v1alpha1.ReasonAsExpected
 	v.Message = "new pods get image " + f.Wanted
 	if version := v.Image.Version; version != "" {
 		v.Message += " with " + ag.ProductName(version)

@@ -18,7 +18,8 @@ type recorded = v1alpha1.ImageStatus
 
 func TestCheck(t *testing.T) {
 	t.Parallel()
-	old, good := recorded{Accepted: "old"}, v1alpha1.ReasonAsExpected
+	old := recorded{Accepted: "old"}
+	good := v1alpha1.ReasonAsExpected
 	upgrading := recorded{Accepted: "new", Version: v2025, Previous: "old"}
 	const microsofts = "mcr.microsoft.com/mssql/server:2019-CU32-ubuntu-20.04"
 	const mirrored, dated = "registry.example/sql:2022-CU16-fts", "registry.example/sql:2022-03-01"
@@ -38,50 +39,92 @@ func TestCheck(t *testing.T) {
 		"another program":   {change: func(f *Facts) { f.Probe = Finding{Done: true, NoServer: true} }, want: recorded{Accepted: "old", Refused: "new"}, reason: v1alpha1.ReasonNotSQLServer, probes: true},
 		"without a version": {change: func(f *Facts) { f.Probe = Finding{Done: true} }, want: recorded{Accepted: "new"}, reason: good, probes: true},
 		"a newer major without the edition": {
-			change: func(f *Facts) { f.Edition, f.Probe = "Web", Finding{Done: true, Version: v2025} },
-			want:   recorded{Accepted: "old", Refused: "new", RefusedVersion: v2025}, reason: v1alpha1.ReasonEditionNotInVersion, probes: true,
+			change: func(f *Facts) {
+				f.Edition = "Web"
+				f.Probe = Finding{Done: true, Version: v2025}
+			},
+			want: recorded{Accepted: "old", Refused: "new", RefusedVersion: v2025}, reason: v1alpha1.ReasonEditionNotInVersion, probes: true,
 		},
 		"an older major without the edition": {
 			change: func(f *Facts) {
-				f.Edition, f.Primary.Version, f.Probe = "StandardDeveloper", "", Finding{Done: true, Version: v2022}
+				f.Edition = "StandardDeveloper"
+				f.Primary.Version = ""
+				f.Probe = Finding{Done: true, Version: v2022}
 			},
 			want: recorded{Accepted: "old", Refused: "new", RefusedVersion: v2022}, reason: v1alpha1.ReasonEditionNotInVersion, probes: true,
 		},
 		"an update of a server that runs although its version should lack the edition": {
 			change: func(f *Facts) {
-				f.Edition, f.Primary.Version, f.Probe = "Web", v2025, Finding{Done: true, Version: v2025}
+				f.Edition = "Web"
+				f.Primary.Version = v2025
+				f.Probe = Finding{Done: true, Version: v2025}
 			}, want: recorded{Accepted: "new", Version: v2025}, reason: good, probes: true,
 		},
 		"without a version, but with Microsoft's tag": {
-			change: func(f *Facts) { f.Wanted, f.Probe = microsofts, Finding{Done: true} }, want: recorded{Accepted: "old", Refused: microsofts, RefusedVersion: "15"}, reason: v1alpha1.ReasonDowngrade, probes: true,
+			change: func(f *Facts) {
+				f.Wanted = microsofts
+				f.Probe = Finding{Done: true}
+			}, want: recorded{Accepted: "old", Refused: microsofts, RefusedVersion: "15"}, reason: v1alpha1.ReasonDowngrade, probes: true,
 		},
 		"without a version, but with Microsoft's tag in another repository": {
-			change: func(f *Facts) { f.Wanted, f.Probe, f.Manual = mirrored, Finding{Done: true}, true }, want: recorded{Accepted: mirrored, Version: "16"}, reason: good, probes: true,
+			change: func(f *Facts) {
+				f.Wanted = mirrored
+				f.Probe = Finding{Done: true}
+				f.Manual = true
+			}, want: recorded{Accepted: mirrored, Version: "16"}, reason: good, probes: true,
 		},
 		"without a version, where a person starts an upgrade": {
-			change: func(f *Facts) { f.Wanted, f.Probe, f.Manual = dated, Finding{Done: true}, true }, want: recorded{Accepted: dated, Previous: "old"}, reason: good, probes: true,
+			change: func(f *Facts) {
+				f.Wanted = dated
+				f.Probe = Finding{Done: true}
+				f.Manual = true
+			}, want: recorded{Accepted: dated, Previous: "old"}, reason: good, probes: true,
 		},
 		"without a version, after the restart": {
 			change: func(f *Facts) {
-				f.Recorded, f.Primary.Image, f.Manual = recorded{Accepted: "new", Previous: "old"}, "new", true
+				f.Recorded = recorded{Accepted: "new", Previous: "old"}
+				f.Primary.Image = "new"
+				f.Manual = true
 			}, want: recorded{Accepted: "new"}, reason: good, probes: false,
 		},
 		"a newer major while the primary has no pod": {
-			change: func(f *Facts) { f.Primary, f.Probe = Server{Version: v2022}, Finding{Done: true, Version: v2025} }, want: upgrading, reason: good, probes: true,
+			change: func(f *Facts) {
+				f.Primary = Server{Version: v2022}
+				f.Probe = Finding{Done: true, Version: v2025}
+			}, want: upgrading, reason: good, probes: true,
 		},
-		"a wrong tag during an upgrade": {change: func(f *Facts) { f.Recorded, f.Wanted, f.Probe.PullFailure = upgrading, "wrong", "no" }, want: upgrading, reason: v1alpha1.ReasonImagePullFailed, probes: true},
-		"taken back":                    {change: func(f *Facts) { f.Recorded, f.Wanted = upgrading, "old" }, want: recorded{Accepted: "old", Version: v2022}, reason: good, probes: false},
-		"switched over":                 {change: func(f *Facts) { f.Recorded, f.Primary = upgrading, Server{Image: "new", Version: v2025, Ready: true} }, want: recorded{Accepted: "new", Version: v2025}, reason: good, probes: false},
+		"a wrong tag during an upgrade": {change: func(f *Facts) {
+			f.Recorded = upgrading
+			f.Wanted = "wrong"
+			f.Probe.PullFailure = "no"
+		}, want: upgrading, reason: v1alpha1.ReasonImagePullFailed, probes: true},
+		"taken back": {change: func(f *Facts) {
+			f.Recorded = upgrading
+			f.Wanted = "old"
+		}, want: recorded{Accepted: "old", Version: v2022}, reason: good, probes: false},
+		"switched over": {change: func(f *Facts) {
+			f.Recorded = upgrading
+			f.Primary = Server{Image: "new", Version: v2025, Ready: true}
+		}, want: recorded{Accepted: "new", Version: v2025}, reason: good, probes: false},
 		"taken back, but a failover has upgraded the databases": {
 			change: func(f *Facts) {
-				f.Recorded, f.Wanted, f.Primary = recorded{Accepted: "old", Version: v2022}, "old", Server{Image: "new", Version: v2025, Ready: true}
+				f.Recorded = recorded{Accepted: "old", Version: v2022}
+				f.Wanted = "old"
+				f.Primary = Server{Image: "new", Version: v2025, Ready: true}
 			},
 			want: recorded{Accepted: "new", Version: v2025, Refused: "old", RefusedVersion: v2022}, reason: v1alpha1.ReasonDowngrade, probes: false,
 		},
 		"after an older operator, with an image that admission rewrites": {
-			change: func(f *Facts) { f.Recorded, f.RolledOut, f.Primary.Image = recorded{}, true, "mirror/new" }, want: recorded{Accepted: "new"}, reason: good, probes: false,
+			change: func(f *Facts) {
+				f.Recorded = recorded{}
+				f.RolledOut = true
+				f.Primary.Image = "mirror/new"
+			}, want: recorded{Accepted: "new"}, reason: good, probes: false,
 		},
-		"after an older operator, in its rollout":     {change: func(f *Facts) { f.Recorded, f.Ready = recorded{}, []string{"old", "new"} }, want: recorded{Accepted: "new"}, reason: good, probes: false},
+		"after an older operator, in its rollout": {change: func(f *Facts) {
+			f.Recorded = recorded{}
+			f.Ready = []string{"old", "new"}
+		}, want: recorded{Accepted: "new"}, reason: good, probes: false},
 		"after an older operator, before its rollout": {change: func(f *Facts) { f.Recorded = recorded{} }, want: old, reason: v1alpha1.ReasonCheckingImage, probes: true},
 	} {
 		f := Facts{Wanted: "new", Recorded: old, Started: true, Ready: []string{"old"}, Primary: Server{Image: "old", Version: v2022, Ready: true}, Probe: Finding{Pod: "db-probe"}}
@@ -92,7 +135,8 @@ func TestCheck(t *testing.T) {
 		}
 		// Once the status has a final verdict, the probe pod goes and the verdict stays.
 		if final := f.Probe.Done; final {
-			f.Recorded, f.Probe = got.Image, Finding{}
+			f.Recorded = got.Image
+			f.Probe = Finding{}
 			if again := Check(f); again.Image != got.Image || again.Reason != got.Reason || again.NeedsProbe {
 				t.Errorf("%s: then %+v", name, again)
 			}

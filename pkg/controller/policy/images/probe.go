@@ -37,7 +37,8 @@ func Read(pod *corev1.Pod, now time.Time) Finding {
 	said := ""
 	for _, c := range pod.Status.ContainerStatuses {
 		if t := c.State.Terminated; t != nil && c.Name == v1alpha1.ContainerName {
-			f.Done, said = true, strings.TrimSpace(t.Message)
+			f.Done = true
+			said = strings.TrimSpace(t.Message)
 		}
 	}
 	trouble := workload.Diagnose(pod)
@@ -47,14 +48,17 @@ func Read(pod *corev1.Pod, now time.Time) Finding {
 	case said == config.NoServer:
 		f.NoServer = true
 	case f.Done || pod.Status.Phase == corev1.PodFailed:
-		f.Done, f.Unchecked = true, "its version cannot be read"
+		f.Done = true
+		f.Unchecked = "its version cannot be read"
 	case trouble != nil && trouble.Reason == v1alpha1.ReasonImagePullFailed:
 		f.PullFailure = trouble.Message
 	case now.Sub(pod.CreationTimestamp.Time) < schedulingPatience:
 	case pod.Spec.NodeName == "":
-		f.Done, f.Unchecked = true, "no node has room for pod "+pod.Name
+		f.Done = true
+		f.Unchecked = "no node has room for pod " + pod.Name
 	case trouble != nil:
-		f.Done, f.Unchecked = true, trouble.Message
+		f.Done = true
+		f.Unchecked = trouble.Message
 	}
 	return f
 }

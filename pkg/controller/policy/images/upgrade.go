@@ -92,7 +92,8 @@ func (u Upgrade) stranded(outdated []string) []string {
 
 // kept returns the outdated replicas whose pods wait for a person, each with the reason and the command.
 func (u Upgrade) kept(f workload.RolloutFacts) map[string]string {
-	g, kept := u.Group, map[string]string{}
+	g := u.Group
+	kept := map[string]string{}
 	for _, name := range f.Outdated {
 		if r := u.Snapshot.Find(name); r != nil && name != f.Holder && u.Images[name] != u.Image.Accepted && ag.NewerMajor(VersionOf(r), u.Image.Version) {
 			kept[name] = fmt.Sprintf("the volume of %s was upgraded to %s, and %s cannot open it. To rebuild the replica: %s",

@@ -26,29 +26,39 @@ func TestUpgrade_WhichPodIsNext(t *testing.T) {
 		"Manual":             {image: v2025, runs: []string{v2022, v2025, v2025}, change: manual, next: "", waits: "kubectl mssql failover db -n prod"},
 		"Manual, with a restart request": {image: v2025, runs: []string{v2022, v2025}, change: func(u *Upgrade, f *workload.RolloutFacts) {
 			manual(u, f)
-			f.Allowed, f.Ordered = true, "db-0"
+			f.Allowed = true
+			f.Ordered = "db-0"
 		}, next: "", waits: "kubectl mssql failover db"},
 		"Manual, but not caught up": {image: v2025, runs: []string{v2022, v2025}, change: func(u *Upgrade, f *workload.RolloutFacts) { manual(u, f); f.Unhealthy = "behind" }, next: "", waits: "behind"},
 		"Manual, another build":     {image: "16.0.9.9", runs: []string{v2022, "16.0.9.9"}, change: manual, next: "db-0", waits: ""},
 		"Manual, alone":             {image: v2025, runs: []string{v2022}, change: manual, next: "", waits: "kubectl mssql restart db -n prod"},
 		"Manual, alone, requested":  {image: v2025, runs: []string{v2022}, change: func(u *Upgrade, f *workload.RolloutFacts) { manual(u, f); f.Allowed = true }, next: "db-0", waits: ""},
 		"the old primary at once": {image: v2025, runs: []string{v2025, v2022, v2025}, change: func(_ *Upgrade, f *workload.RolloutFacts) {
-			f.Unhealthy, f.Busy = "behind", "db-2 is stopping"
+			f.Unhealthy = "behind"
+			f.Busy = "db-2 is stopping"
 		}, next: "db-1", waits: ""},
 		"a new replica is seeded first": {image: v2025, runs: []string{v2022, v2025, v2022}, change: func(_ *Upgrade, f *workload.RolloutFacts) {
-			f.Unhealthy, f.Broken = "seeding", []string{"db-2"}
+			f.Unhealthy = "seeding"
+			f.Broken = []string{"db-2"}
 		}, next: "", waits: "seeding"},
 		"unless its pod cannot start": {image: v2025, runs: []string{v2022, v2025, v2022}, change: func(u *Upgrade, f *workload.RolloutFacts) {
-			f.Unhealthy, f.Broken, u.Failing = "down", []string{"db-2"}, []string{"db-2"}
+			f.Unhealthy = "down"
+			f.Broken = []string{"db-2"}
+			u.Failing = []string{"db-2"}
 		}, next: "db-2", waits: ""},
-		"but not during a failover": {image: v2025, runs: []string{v2025, v2022}, change: func(u *Upgrade, f *workload.RolloutFacts) { u.Operation, f.Busy = true, "a failover" }, next: "", waits: "a failover"},
-		"taken back":                {image: v2022, runs: []string{v2022, v2022, v2025}, change: nil, next: "", waits: "kubectl mssql reinit db db-2 -n prod"},
+		"but not during a failover": {image: v2025, runs: []string{v2025, v2022}, change: func(u *Upgrade, f *workload.RolloutFacts) {
+			u.Operation = true
+			f.Busy = "a failover"
+		}, next: "", waits: "a failover"},
+		"taken back": {image: v2022, runs: []string{v2022, v2022, v2025}, change: nil, next: "", waits: "kubectl mssql reinit db db-2 -n prod"},
 		"taken back with another change": {image: v2022, runs: []string{v2022, v2025}, change: func(_ *Upgrade, f *workload.RolloutFacts) {
 			f.Outdated = f.Replicas
 		}, next: "", waits: "kubectl mssql reinit db db-1"},
 	} {
 		g := &v1alpha1.SQLServerAvailabilityGroup{}
-		g.Namespace, g.Name, g.Status.Version = "prod", "db", c.runs[0]
+		g.Namespace = "prod"
+		g.Name = "db"
+		g.Status.Version = c.runs[0]
 		u := Upgrade{Group: g, Image: recorded{Accepted: c.image, Version: c.image}, Images: map[string]string{}}
 		if ag.NewerMajor(c.image, c.runs[0]) {
 			u.Image.Previous = c.runs[0]

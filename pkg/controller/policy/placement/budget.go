@@ -52,16 +52,19 @@ type Timers struct {
 // alone is not enough: a pod is ready as soon as SQL Server accepts logins, so a node upgrade would evict the primary before any
 // replica can take over. A drain that a missing replica has blocked for HoldLimit gets one more eviction.
 func (t *Timers) Budget(f BudgetFacts, now time.Time) Budget {
-	holding, relaxing := t.holding(f, now), t.relaxing(f, now)
+	holding := t.holding(f, now)
+	relaxing := t.relaxing(f, now)
 	b := Budget{MinAvailable: f.Replicas - 1}
 	switch {
 	case relaxing:
 		return Budget{MinAvailable: f.Replicas - len(f.Missing) - 1}
 	case !holding:
 	case f.Operation != "":
-		b.MinAvailable, b.Held = f.Replicas, "the operator holds evictions during the "+f.Operation
+		b.MinAvailable = f.Replicas
+		b.Held = "the operator holds evictions during the " + f.Operation
 	case f.Unknown:
-		b.Keep, b.Blocked = true, "no primary reports the state of the replicas, so the disruption budget stays as it is"
+		b.Keep = true
+		b.Blocked = "no primary reports the state of the replicas, so the disruption budget stays as it is"
 	case len(f.Rebuild.Replicas) > 0:
 		b.MinAvailable, b.Held = f.Replicas, fmt.Sprintf("only one replica is synchronized: the operator holds evictions for the copies on %s, "+
 			"until they catch up or make no progress for %s", humanize.Names(f.Rebuild.Replicas), humanize.Duration(HoldLimit))
@@ -85,7 +88,8 @@ func (t *Timers) holding(f BudgetFacts, now time.Time) bool {
 		return false
 	}
 	if p := f.Rebuild.Position; p != "" && p != t.position {
-		t.held, t.position = now, p
+		t.held = now
+		t.position = p
 	}
 	if len(f.Missing) > 0 || t.held.IsZero() || f.Rebuild.Busy {
 		t.held = now

@@ -15,7 +15,8 @@ func TestBudget(t *testing.T) {
 		stay    int
 		blocked string
 	}
-	one, two := []string{"a-2"}, []string{"a-2", "a-3"}
+	one := []string{"a-2"}
+	two := []string{"a-2", "a-3"}
 	pending := BudgetFacts{Replicas: 3, Missing: one, Behind: one, Drained: true}
 	idle := BudgetFacts{Replicas: 3, Missing: one, Behind: one}
 	for name, steps := range map[string][]step{

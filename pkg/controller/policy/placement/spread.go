@@ -47,7 +47,8 @@ func (l Layout) SharedNodes() []v1alpha1.SharedNode {
 			if l.Pods[name].Labels[v1alpha1.LabelRole] == v1alpha1.RolePrimary {
 				continue // its restart would interrupt writes
 			}
-			if s.Message = l.whyStays(name); s.Message == "" {
+			s.Message = l.whyStays(name)
+			if s.Message == "" {
 				s.Movable = name
 				break
 			}
@@ -67,7 +68,8 @@ func (l Layout) whyStays(replica string) string {
 			free = append(free, n)
 		}
 	}
-	volumes, affinity := l.Volumes[replica], l.Spec.Affinity
+	volumes := l.Volumes[replica]
+	affinity := l.Spec.Affinity
 	switch {
 	case len(free) == 0:
 		return "no other node is free for them"

@@ -29,7 +29,10 @@ func TestReadersAreLedToSecondariesThatFollow(t *testing.T) {
 	notReady := func(r *replica) { r.Ready = false }
 	closed := func(r *replica) { r.Readable = false }
 	unfit := func(ago time.Duration) func(*replica) {
-		return func(r *replica) { r.Serves, r.Unfit = false, now.Add(-ago) }
+		return func(r *replica) {
+			r.Serves = false
+			r.Unfit = now.Add(-ago)
+		}
 	}
 	for name, c := range map[string]struct {
 		replicas          []replica
@@ -74,17 +77,20 @@ func TestCopiesAreJudgedByThePrimary(t *testing.T) {
 		maxLag *int32
 		want   copyState
 	}{
-		"no primary":                 {remote: nil, maxLag: nil, want: copiesUnknown},
-		"disconnected":               {remote: &ag.Remote{}, maxLag: nil, want: copiesStale},
-		"no databases":               {remote: &ag.Remote{Connected: true}, maxLag: ptr.To(int32(1)), want: copiesCurrent},
-		"follows":                    {remote: with(func(*ag.Database) {}), maxLag: nil, want: copiesCurrent},
-		"within the limit":           {remote: with(func(*ag.Database) {}), maxLag: ptr.To(int32(30)), want: copiesCurrent},
-		"beyond the limit":           {remote: with(func(d *ag.Database) { d.LagSeconds = 31 }), maxLag: ptr.To(int32(30)), want: copiesStale},
-		"lag unknown without limit":  {remote: with(func(d *ag.Database) { d.LagUnknown = true }), maxLag: nil, want: copiesCurrent},
-		"lag unknown with a limit":   {remote: with(func(d *ag.Database) { d.LagUnknown = true }), maxLag: ptr.To(int32(30)), want: copiesStale},
-		"suspended":                  {remote: with(func(d *ag.Database) { d.Suspended = true }), maxLag: nil, want: copiesStale},
-		"not synchronizing":          {remote: with(func(d *ag.Database) { d.Sync = ag.SyncNotSynchronizing }), maxLag: nil, want: copiesStale},
-		"a database is being seeded": {remote: with(func(d *ag.Database) { d.Joined, d.Sync = false, ag.SyncUnknown }), maxLag: nil, want: copiesCurrent},
+		"no primary":                {remote: nil, maxLag: nil, want: copiesUnknown},
+		"disconnected":              {remote: &ag.Remote{}, maxLag: nil, want: copiesStale},
+		"no databases":              {remote: &ag.Remote{Connected: true}, maxLag: ptr.To(int32(1)), want: copiesCurrent},
+		"follows":                   {remote: with(func(*ag.Database) {}), maxLag: nil, want: copiesCurrent},
+		"within the limit":          {remote: with(func(*ag.Database) {}), maxLag: ptr.To(int32(30)), want: copiesCurrent},
+		"beyond the limit":          {remote: with(func(d *ag.Database) { d.LagSeconds = 31 }), maxLag: ptr.To(int32(30)), want: copiesStale},
+		"lag unknown without limit": {remote: with(func(d *ag.Database) { d.LagUnknown = true }), maxLag: nil, want: copiesCurrent},
+		"lag unknown with a limit":  {remote: with(func(d *ag.Database) { d.LagUnknown = true }), maxLag: ptr.To(int32(30)), want: copiesStale},
+		"suspended":                 {remote: with(func(d *ag.Database) { d.Suspended = true }), maxLag: nil, want: copiesStale},
+		"not synchronizing":         {remote: with(func(d *ag.Database) { d.Sync = ag.SyncNotSynchronizing }), maxLag: nil, want: copiesStale},
+		"a database is being seeded": {remote: with(func(d *ag.Database) {
+			d.Joined = false
+			d.Sync = ag.SyncUnknown
+		}), maxLag: nil, want: copiesCurrent},
 	} {
 		if got := copiesOf(c.remote, c.maxLag); got != c.want {
 			t.Errorf("%s: %d, want %d", name, got, c.want)

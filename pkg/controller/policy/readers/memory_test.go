@@ -57,7 +57,8 @@ func (g *readingGroup) lead(m *Memory, now time.Time) string {
 
 func TestNewReadersComeBeforeTheOldOnesGo(t *testing.T) {
 	t.Parallel()
-	g, m := newReadingGroup(), &Memory{}
+	g := newReadingGroup()
+	m := &Memory{}
 	g.group.Spec.ReadOnlyListener.Fallback = v1alpha1.ReadFallbackPrimary
 	begin := time.Date(2026, 4, 5, 6, 7, 8, 0, time.UTC)
 	for _, c := range []struct {
@@ -82,7 +83,8 @@ func TestNewReadersComeBeforeTheOldOnesGo(t *testing.T) {
 
 func TestServicesSelectByTheLabelOnceThePodsHaveHadItForAWhile(t *testing.T) {
 	t.Parallel()
-	g, m := newReadingGroup(), &Memory{}
+	g := newReadingGroup()
+	m := &Memory{}
 	now := time.Date(2026, 4, 5, 6, 7, 8, 0, time.UTC)
 	m.Lead(&g.group, g.pods, g.snap, now)
 	if m.Settled("g", now.Add(time.Hour)) {

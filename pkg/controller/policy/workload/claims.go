@@ -15,7 +15,8 @@ const RemountAfter = 3 * time.Minute
 
 // GrowthText describes what the expansion of a PVC is waiting for. The PVC's capacity must be below its request.
 func GrowthText(claim *corev1.PersistentVolumeClaim) string {
-	capacity, requested := claim.Status.Capacity[corev1.ResourceStorage], claim.Spec.Resources.Requests[corev1.ResourceStorage]
+	capacity := claim.Status.Capacity[corev1.ResourceStorage]
+	requested := claim.Spec.Resources.Requests[corev1.ResourceStorage]
 	text := fmt.Sprintf("from %s to %s", capacity.String(), requested.String())
 	switch {
 	case ResizeError(claim) != "":
@@ -57,7 +58,8 @@ func NeedsRemount(claim *corev1.PersistentVolumeClaim, pod *corev1.Pod, now time
 		return false, 0
 	}
 	pending := claimCondition(claim, corev1.PersistentVolumeClaimFileSystemResizePending)
-	requested, capacity := claim.Spec.Resources.Requests[corev1.ResourceStorage], claim.Status.Capacity[corev1.ResourceStorage]
+	requested := claim.Spec.Resources.Requests[corev1.ResourceStorage]
+	capacity := claim.Status.Capacity[corev1.ResourceStorage]
 	if pending == nil || capacity.Cmp(requested) >= 0 || pod.Annotations[sizeAnnotation(claim)] == requested.String() {
 		return false, 0
 	}

@@ -132,7 +132,8 @@ func ViewNode(n *corev1.Node) NodeView {
 	v := NodeView{Exists: true, BootID: n.Status.NodeInfo.BootID}
 	for _, c := range n.Status.Conditions {
 		if c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue {
-			v.Ready, v.ReadySince = true, max(0, c.LastTransitionTime.Unix())
+			v.Ready = true
+			v.ReadySince = max(0, c.LastTransitionTime.Unix())
 		}
 	}
 	for _, t := range n.Spec.Taints {

@@ -71,7 +71,8 @@ func PlanPod(f PodFacts) PodPlan {
 	case proof != "":
 		plan.Create = true
 	case f.Node.Ready && len(f.Last.Attachments) == 0 && !slices.Contains(f.Avoid, f.Last.Node): // else the detach is awaited
-		plan.Create, plan.Node = true, f.Last.Node
+		plan.Create = true
+		plan.Node = f.Last.Node
 	default:
 		plan.Trouble = &Trouble{Reason: v1alpha1.ReasonEndNotProven, Message: endNotProven(f)}
 	}
@@ -100,7 +101,8 @@ func planPresent(f PodFacts) PodPlan {
 	}
 	next.Unstarted = next.Unstarted && !everStarted(pod)
 	if next.Node != pod.Spec.NodeName {
-		next.Node, next.BootID = pod.Spec.NodeName, ""
+		next.Node = pod.Spec.NodeName
+		next.BootID = ""
 	}
 	// A pod survives a reboot of its node. Record the latest boot ID under which it was seen running, because only a later
 	// reboot proves that it has stopped.

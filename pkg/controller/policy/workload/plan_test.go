@@ -219,7 +219,8 @@ func TestTheProblemTellsWhatToDoWhenAMachineIsOff(t *testing.T) {
 func TestAPodThatCannotStopIsExplained(t *testing.T) {
 	t.Parallel()
 	pod := testPod("a", "worker-3", running, deleting)
-	due, silent := pod.DeletionTimestamp.Time, NodeView{Exists: true}
+	due := pod.DeletionTimestamp.Time
+	silent := NodeView{Exists: true}
 	for name, c := range map[string]struct {
 		pod  *corev1.Pod
 		node NodeView

@@ -35,7 +35,8 @@ func OfBackupRequest(before, after *v1alpha1.LastRequestStatus, q *v1alpha1.Requ
 	}
 	switch after.Result {
 	case v1alpha1.RequestDone:
-		e.Kind, e.Reason = corev1.EventTypeNormal, v1alpha1.EventBackedUp
+		e.Kind = corev1.EventTypeNormal
+		e.Reason = v1alpha1.EventBackedUp
 	case v1alpha1.RequestFailed:
 		e.Reason = v1alpha1.ReasonBackupFailed
 	}

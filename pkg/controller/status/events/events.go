@@ -142,9 +142,11 @@ func orders(before, after v1alpha1.SQLServerAvailabilityGroupStatus, restart *v1
 			out = append(out, Event{Kind: corev1.EventTypeNormal, Reason: v1alpha1.EventRestartRequested, Note: note})
 		}
 		if last.Result != v1alpha1.RequestRunning && (old == nil || old.ID != last.ID || old.Result != last.Result) {
-			kind, reason := corev1.EventTypeNormal, v1alpha1.EventRestarted
+			kind := corev1.EventTypeNormal
+			reason := v1alpha1.EventRestarted
 			if last.Result != v1alpha1.RequestDone {
-				kind, reason = corev1.EventTypeWarning, v1alpha1.EventRefused
+				kind = corev1.EventTypeWarning
+				reason = v1alpha1.EventRefused
 			}
 			out = append(out, Event{Kind: kind, Reason: reason, Note: "The restart of " + what + " (" + last.ID + "): " + last.Message})
 		}

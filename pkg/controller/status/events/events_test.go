@@ -75,7 +75,9 @@ func TestOnlyBeginningAndEndOfARollingChangeAreNews(t *testing.T) {
 	of := func(status metav1.ConditionStatus, reason string) []metav1.Condition {
 		return []metav1.Condition{{Type: v1alpha1.ConditionRollingChange, Status: status, Reason: reason, Message: "m"}}
 	}
-	done, begun, waits := of(metav1.ConditionFalse, v1alpha1.ReasonRolloutComplete), of(metav1.ConditionTrue, v1alpha1.ReasonRolloutInProgress), of(metav1.ConditionTrue, v1alpha1.ReasonRolloutWaits)
+	done := of(metav1.ConditionFalse, v1alpha1.ReasonRolloutComplete)
+	begun := of(metav1.ConditionTrue, v1alpha1.ReasonRolloutInProgress)
+	waits := of(metav1.ConditionTrue, v1alpha1.ReasonRolloutWaits)
 	for name, c := range map[string]struct {
 		before, after []metav1.Condition
 		want          []Event

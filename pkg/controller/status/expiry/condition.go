@@ -53,7 +53,8 @@ func (f Facts) progress() string {
 
 // warning names the certificate that expires first, and what to do.
 func (f Facts) warning(soon []v1alpha1.CertificateExpiry) string {
-	e, verb := soon[0], "expires"
+	e := soon[0]
+	verb := "expires"
 	if !e.Expires.After(f.Now) {
 		verb = "expired"
 	}

@@ -63,7 +63,8 @@ func (f Facts) expiries(stored *v1alpha1.CertificatesStatus) []v1alpha1.Certific
 	}
 	var authority time.Time
 	for _, name := range f.Scope.Server.Replicas {
-		r, secret := f.replica(name), f.Scope.Expiries.Secrets[name]
+		r := f.replica(name)
+		secret := f.Scope.Expiries.Secrets[name]
 		add(v1alpha1.CertificateEndpoint, name, r.Local.EndpointCertExpiry, time.Time{})
 		// An older instance manager does not report what its server serves. That is the first date that was seen in the Secret.
 		add(v1alpha1.CertificateTDS, name, r.Manager.ServesUntil, secret.TDS)
@@ -106,7 +107,8 @@ func expiryOf(s *v1alpha1.CertificatesStatus, kind v1alpha1.CertificateKind, nam
 // MarkRestarts adds to the outdated pods those whose server presents a certificate that is about to expire, if their Secret has
 // a better one. It reports whether it has added any.
 func (f Facts) MarkRestarts() bool {
-	sc, limit := f.Scope, f.Now.Add(scope.RestartAhead)
+	sc := f.Scope
+	limit := f.Now.Add(scope.RestartAhead)
 	if w := sc.Window; w.This.Open(f.Now) && w.Following.End.After(limit) { // this may be the last window before the expiry
 		limit = w.Following.End
 	}
@@ -120,7 +122,8 @@ func (f Facts) MarkRestarts() bool {
 			served = expiryOf(sc.Server.Status().Certificates, v1alpha1.CertificateTDS, name)
 		}
 		if !served.IsZero() && served.Before(limit) && sc.Expiries.Secrets[name].TDS.After(limit) {
-			sc.Outdated, sc.Expiries.Restarts = append(sc.Outdated, name), append(sc.Expiries.Restarts, name)
+			sc.Outdated = append(sc.Outdated, name)
+			sc.Expiries.Restarts = append(sc.Expiries.Restarts, name)
 		}
 	}
 	return len(sc.Expiries.Restarts) > 0

@@ -22,7 +22,8 @@ import (
 // accepted is a group of one replica whose request r1 was accepted a minute ago, and whose Secret is renewed.
 func accepted() (expiry.Facts, *v1alpha1.SQLServerAvailabilityGroup) {
 	now := time.Date(2026, 1, 1, 0, 1, 0, 0, time.UTC)
-	since, far := now.Add(-time.Minute), now.Add(300*day)
+	since := now.Add(-time.Minute)
+	far := now.Add(300 * day)
 	g := &v1alpha1.SQLServerAvailabilityGroup{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "demo"}}
 	g.Spec.Replicas = make([]v1alpha1.AGReplicaSpec, 1)
 	g.Annotations = map[string]string{v1alpha1.AnnotationRequest: v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestRotateCertificates}.String()}
@@ -40,7 +41,9 @@ func TestTheResultOfARequestAndTheCondition(t *testing.T) {
 	t.Parallel()
 	type group = v1alpha1.SQLServerAvailabilityGroup
 	pending := func(f *expiry.Facts) {
-		f.Report.Rotation.Pending, f.Report.Rotation.Doing, f.Report.Memory.Rotation.Leftovers = []string{"demo-0"}, "reconnecting demo-0", true
+		f.Report.Rotation.Pending = []string{"demo-0"}
+		f.Report.Rotation.Doing = "reconnecting demo-0"
+		f.Report.Memory.Rotation.Leftovers = true
 	}
 	for name, c := range map[string]struct {
 		change             func(*expiry.Facts, *group)
@@ -53,7 +56,8 @@ func TestTheResultOfARequestAndTheCondition(t *testing.T) {
 		"in progress": {change: func(f *expiry.Facts, _ *group) { pending(f) }, request: "Running: reconnecting demo-0 (0 of 1", condition: "RotatingCertificates", dropped: false},
 		"failed": {change: func(f *expiry.Facts, _ *group) {
 			pending(f)
-			f.Report.Memory.Rotation.FailedAt, f.Report.Memory.Rotation.Error = f.Now, "no handshake"
+			f.Report.Memory.Rotation.FailedAt = f.Now
+			f.Report.Memory.Rotation.Error = "no handshake"
 		}, request: "Failed: no handshake. The operator tries again at 2026-01-01T01:01:00Z", condition: "CertificateRotationFailed: no handshake", dropped: false},
 		"canceled": {change: func(_ *expiry.Facts, g *group) { g.Annotations = nil }, request: "Cancelled: canceled", condition: "AsExpected", dropped: true},
 		"replaced by a failover": {change: func(_ *expiry.Facts, g *group) {
@@ -61,7 +65,8 @@ func TestTheResultOfARequestAndTheCondition(t *testing.T) {
 		}, request: "Cancelled: replaced by another request; the rotation continues", condition: "AsExpected", dropped: false},
 		"a certificate of a person": {change: func(f *expiry.Facts, _ *group) {
 			l := &f.Report.Snapshot.Replicas[0].Local
-			l.EndpointCertificate, l.EndpointCertExpiry = "dbm", f.Now.Add(29*day)
+			l.EndpointCertificate = "dbm"
+			l.EndpointCertExpiry = f.Now.Add(29 * day)
 		}, request: "demo-0 keeps the endpoint certificate dbm", condition: "CertificateExpires: the endpoint certificate of demo-0 expires on 2026-01-30T00:01:00Z: the operator has not created dbm", dropped: false},
 		"a user's authority that cannot sign": {change: func(f *expiry.Facts, _ *group) {
 			f.Scope.Server.Spec.TLS = &v1alpha1.TLSSpec{AuthoritySecretName: "company"}
@@ -81,7 +86,8 @@ func TestTheResultOfARequestAndTheCondition(t *testing.T) {
 			c.change(&f, g)
 			s := &g.Status
 			requests.Facts{Scope: f.Scope, Report: f.Report, Now: f.Now}.Fill(server.Of(g))
-			request, condition := s.LastRequest.Result+": "+s.LastRequest.Message, s.Conditions[0].Reason+": "+s.Conditions[0].Message
+			request := s.LastRequest.Result + ": " + s.LastRequest.Message
+			condition := s.Conditions[0].Reason + ": " + s.Conditions[0].Message
 			if !strings.Contains(request, c.request) || !strings.Contains(condition, c.condition) || (s.Certificates.RequestedAt == nil) != c.dropped {
 				t.Errorf("request %q, condition %q, requested at %v", request, condition, s.Certificates.RequestedAt)
 			}

@@ -98,7 +98,8 @@ func (s *site) pass() {
 		f.Manager.ServesUntil = s.served.NotAfter
 	}
 	if f.MarkRestarts() && !sc.Paused {
-		s.served, s.level = s.certificate(desired.KeyTLSCert), ag.ManagerLevel
+		s.served = s.certificate(desired.KeyTLSCert)
+		s.level = ag.ManagerLevel
 		s.restarts++
 	}
 	requests.Facts{Scope: sc, Manager: f.Manager, Now: f.Now}.Fill(sc.Server.View)
@@ -151,7 +152,8 @@ func TestTwelveYearsWithoutAFailedHandshake(t *testing.T) {
 			}
 			s := newSite(t)
 			s.level = level
-			copied, warned := s.published(), 0
+			copied := s.published()
+			warned := 0
 			for end := s.clock.Now().AddDate(12, 0, 0); s.clock.Now().Before(end); s.pass() {
 				c := s.condition()
 				if strings.Contains(c.Message, "old copy of ca.crt") {
@@ -197,7 +199,8 @@ func TestAPauseLetsCertificatesExpireWithAWarning(t *testing.T) {
 func TestARequestRenewsBothCertificatesOnceAndRestartsNothing(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
-	before, authority := s.secret("demo-0-tls"), s.secret("demo-ca")
+	before := s.secret("demo-0-tls")
+	authority := s.secret("demo-ca")
 	s.clock.Step(time.Hour)
 	s.instance.Annotations[v1alpha1.AnnotationRequest] = v1alpha1.Request{ID: "r1", Kind: v1alpha1.RequestRotateCertificates}.String()
 	if s.pass(); s.instance.Status.LastRequest.Result != v1alpha1.RequestRunning {

@@ -73,7 +73,9 @@ func cutover(w write, q *v1alpha1.Request) *answer {
 	case restore == nil || restore.Standby == nil:
 		a.Message = s.Name + " is not a standby"
 	default:
-		a.Result, a.Reason, a.Message = v1alpha1.RequestDone, "", "the databases are no longer following"
+		a.Result = v1alpha1.RequestDone
+		a.Reason = ""
+		a.Message = "the databases are no longer following"
 	}
 	return a
 }

@@ -68,7 +68,8 @@ func result(resource, old, next, circumstance string) string {
 	}
 	if resource == "instance" {
 		i := &v1alpha1.SQLServerInstance{ObjectMeta: metav1.ObjectMeta{Name: "solo"}}
-		sc, report = scope.New(desired.For(i), i), nil
+		sc = scope.New(desired.For(i), i)
+		report = nil
 	}
 	read := sc.Server.View
 	last := &v1alpha1.LastRequestStatus{ID: "old", Kind: old, Result: v1alpha1.RequestRunning, Message: "begun"}
@@ -92,7 +93,8 @@ func result(resource, old, next, circumstance string) string {
 	before := written.Copy()
 	requests.Facts{Scope: sc, Report: report, Backup: work(sc), Now: statustest.Now}.Fill(written)
 
-	s, text := written.Status(), "unchanged"
+	s := written.Status()
+	text := "unchanged"
 	if a := s.LastRequest; a != nil && *a != *last {
 		text = fmt.Sprintf("%s %s %s %q", a.ID, a.Kind, strings.TrimSpace(a.Result+" "+a.Reason), a.Message)
 		if a.CompletedAt != nil {
@@ -111,7 +113,8 @@ func result(resource, old, next, circumstance string) string {
 // work records the findings of a pass that has worked on the request, and returns the answer to a backup.
 func work(sc *scope.Scope) *v1alpha1.LastRequestStatus {
 	if g := sc.Server.Group; g != nil {
-		sc.Restart, sc.Restarts = scope.GroupRestart(g), []string{"shop-1"}
+		sc.Restart = scope.GroupRestart(g)
+		sc.Restarts = []string{"shop-1"}
 	} else {
 		sc.Restart = scope.InstanceRestart(sc.Server.Instance)
 	}

@@ -37,7 +37,8 @@ func HealthyGroup() (*v1alpha1.SQLServerAvailabilityGroup, *scope.Scope, *agops.
 		r.Local = ag.Local{Reach: ag.ReachOK, Role: ag.RoleSecondary, Version: "16.0.1", GroupID: "gid", Sequence: 7}
 		db := ag.Database{Name: "orders", State: ag.DatabaseOnline, Sync: ag.SyncSynchronized, Joined: true}
 		if i == 0 {
-			r.Local.Role, r.Pod.RoleLabel = ag.RolePrimary, ag.RolePrimary
+			r.Local.Role = ag.RolePrimary
+			r.Pod.RoleLabel = ag.RolePrimary
 			r.Local.Databases = []ag.Database{db}
 		} else {
 			r.Remote = &ag.Remote{Connected: true, Role: ag.RoleSecondary, Databases: []ag.Database{db}}

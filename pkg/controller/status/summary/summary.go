@@ -30,13 +30,15 @@ func (s state) write(list *[]metav1.Condition, generation int64, now time.Time) 
 	s.fault = cmp.Or(s.stall, s.fault)
 	reconciling := cmp.Or(s.change, s.fault, s.held)
 	if s.stall.holds() {
-		s.change, reconciling = cause{}, cause{}
+		s.change = cause{}
+		reconciling = cause{}
 		s.idle = cause{reason: s.stall.reason, message: "the operator cannot continue: see the condition " + v1alpha1.ConditionDegraded}
 	}
 	set := func(kind string, c, otherwise cause) {
 		status := metav1.ConditionTrue
 		if !c.holds() {
-			status, c = metav1.ConditionFalse, otherwise
+			status = metav1.ConditionFalse
+			c = otherwise
 		}
 		if !c.holds() {
 			meta.RemoveStatusCondition(list, kind)

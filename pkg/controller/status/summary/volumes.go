@@ -37,7 +37,9 @@ func doubtReady(list, before conditions, full cause, now time.Time) {
 	if !full.holds() || ready == nil || ready.Status != metav1.ConditionTrue {
 		return
 	}
-	ready.Status, ready.Reason, ready.Message = metav1.ConditionUnknown, full.reason, "writes may fail: "+full.message
+	ready.Status = metav1.ConditionUnknown
+	ready.Reason = full.reason
+	ready.Message = "writes may fail: " + full.message
 	ready.LastTransitionTime = metav1.NewTime(now)
 	if was := meta.FindStatusCondition(before, v1alpha1.ConditionReady); was != nil && was.Status == ready.Status {
 		ready.LastTransitionTime = was.LastTransitionTime

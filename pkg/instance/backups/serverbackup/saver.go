@@ -160,8 +160,13 @@ func (s *Saver) Save(ctx context.Context, own spool.Own) error {
 	if err != nil {
 		return err
 	}
-	t.digest, t.objects, t.lacking, t.recipient = digest, set.Objects, lacking, set.Recipient
-	t.key, t.seenAt, t.thumbprints = t.archive.Key(stored.Key), t.checkedAt, nil
+	t.digest = digest
+	t.objects = set.Objects
+	t.lacking = lacking
+	t.recipient = set.Recipient
+	t.key = t.archive.Key(stored.Key)
+	t.seenAt = t.checkedAt
+	t.thumbprints = nil
 	for _, x := range secrets.Certificates {
 		t.thumbprints = append(t.thumbprints, strings.ToLower(x.Thumbprint))
 	}
@@ -176,7 +181,9 @@ func (t *turn) checkSet(ctx context.Context, in store.Store) {
 	if _, err := in.Stat(ctx, t.key); err == nil {
 		t.seenAt = t.checkedAt
 	} else if unusable(err) {
-		t.key, t.digest, t.thumbprints = "", [sha256.Size]byte{}, nil
+		t.key = ""
+		t.digest = [sha256.Size]byte{}
+		t.thumbprints = nil
 	}
 }
 
@@ -215,7 +222,10 @@ func (s *Saver) currentTurn(ctx context.Context, own spool.Own) (*turn, error) {
 
 // describe adds what SQL Server does not know.
 func (s *Saver) describe(set *serverset.Set, policy backup.Policy, before map[string]string) {
-	set.Group, set.Replica, set.Recipient, set.LogIntervalSeconds = s.Config.Group, s.Identity.Pod, policy.Recipient, policy.LogIntervalSeconds
+	set.Group = s.Config.Group
+	set.Replica = s.Identity.Pod
+	set.Recipient = policy.Recipient
+	set.LogIntervalSeconds = policy.LogIntervalSeconds
 	if s.Closing != nil {
 		set.Closing = s.Closing()
 	}

@@ -54,7 +54,9 @@ func apiServer(kubeconfig string) (*rest.Config, error) {
 		return nil, fmt.Errorf("reach the API server: %w", err)
 	}
 	rc.UserAgent = "kubectl-mssql-instance"
-	rc.QPS, rc.Burst = -1, 0 // a renewal must never wait for a client-side budget
+	// a renewal must never wait for a client-side budget
+	rc.QPS = -1
+	rc.Burst = 0
 	if rc.Proxy == nil {
 		// Ignore the pod's HTTPS_PROXY, which is meant for the internet. A slow proxy can let the write lease expire.
 		rc.Proxy = func(*http.Request) (*url.URL, error) { return nil, nil }

@@ -40,7 +40,8 @@ func (g *Guard) askPeers(ctx context.Context) bool {
 		s, proven = s.FailsafeProven(q, sent, ask, need, answers)
 		return s
 	})
-	result, problem := "ok", error(nil)
+	result := "ok"
+	problem := error(nil)
 	if !proven {
 		result = "error"
 		problem = fmt.Errorf("%d of %d required instance managers confirmed this primary%s", lease.Counted(ask, answers), need, refusals(answers))

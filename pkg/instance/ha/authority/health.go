@@ -30,7 +30,8 @@ func (g *Guard) HealthLoop(ctx context.Context) {
 			continue
 		}
 		if n := g.Starts.Load(); n != start {
-			start, failures = n, 0
+			start = n
+			failures = 0
 			s.Close()
 		}
 		asked := g.Clock.Now().Mono
@@ -96,11 +97,14 @@ func parseDiagnostics(results []mssql.Result) (ag.Diagnostics, error) {
 			state := number(row[diagnosticsState])
 			switch strings.ToLower(text(row[diagnosticsComponent])) {
 			case "system":
-				d.System, found = state, found+1
+				d.System = state
+				found = found + 1
 			case "resource":
-				d.Resource, found = state, found+1
+				d.Resource = state
+				found = found + 1
 			case "query_processing":
-				d.QueryProcessing, found = state, found+1
+				d.QueryProcessing = state
+				found = found + 1
 			}
 		}
 	}
@@ -138,7 +142,10 @@ func (g *Guard) enterDiagnostics(d ag.Diagnostics, failures int) {
 	current := g.CurrentConfig()
 	now := g.Clock.Now().Mono
 	g.View.Update(func(v *local.View) {
-		v.Diagnostics, v.DiagnosticsAt, v.DiagnosticsKnown, v.HealthCheckOff = d, now, true, current.HealthCheckOff
+		v.Diagnostics = d
+		v.DiagnosticsAt = now
+		v.DiagnosticsKnown = true
+		v.HealthCheckOff = current.HealthCheckOff
 	})
 	if failures > 0 {
 		g.Log.Warn("Health check failed", "failures", failures, "system", d.System, "resource", d.Resource,

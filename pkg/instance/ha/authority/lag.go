@@ -15,7 +15,8 @@ func (g *Guard) lagReport(sent lease.Instant) *ag.LagReport {
 	if g.Omit.Has("lag") {
 		return nil
 	}
-	v, s := g.View.Snapshot(), g.State()
+	v := g.View.Snapshot()
+	s := g.State()
 	r := g.lags.Report(s, v.ForLease().Role, v.Local.Lag, sent)
 	if r == nil {
 		return nil

@@ -96,7 +96,10 @@ func (g *Guard) apiAnswered(verb string) {
 	g.counters.leaseCalls.WithLabelValues(verb, "ok").Inc()
 	g.LogOnce("API server", nil)
 	now := g.Clock.Now().Mono
-	g.View.Update(func(v *local.View) { v.APIOK, v.APIKnown = now, true })
+	g.View.Update(func(v *local.View) {
+		v.APIOK = now
+		v.APIKnown = true
+	})
 }
 
 func (g *Guard) apiFailed(verb string, err error) {

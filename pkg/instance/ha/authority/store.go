@@ -60,7 +60,8 @@ func (a *store) enter(change func(lease.State) lease.State) (next lease.State, d
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	next = change(a.state)
-	if done = next.Persisted.Equal(a.stored); done {
+	done = next.Persisted.Equal(a.stored)
+	if done {
 		a.state = next
 	}
 	return next, done

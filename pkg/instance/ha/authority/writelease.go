@@ -122,7 +122,8 @@ func (g *Guard) stepDown(ctx context.Context, s *local.Session, reading local.St
 
 // compareClocks detects a jump of the wall clock (R6).
 func (g *Guard) compareClocks() {
-	now, jumped := g.Clock.Now(), false
+	now := g.Clock.Now()
+	jumped := false
 	g.change(func(st lease.State) lease.State {
 		st, jumped = st.Tick(now)
 		return st

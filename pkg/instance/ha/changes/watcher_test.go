@@ -140,13 +140,17 @@ func TestWatcher_KeepsItsSessionAfterAnErrorOfTheServer(t *testing.T) {
 
 func TestWatcher_AServerThatHangsIsNewsAndIsSpared(t *testing.T) {
 	watch(t, func(t *testing.T, r *replica, w *changes.Watcher) {
-		r.with(func(r *replica) { r.hangs, r.readings = true, 0 })
+		r.with(func(r *replica) {
+			r.hangs = true
+			r.readings = 0
+		})
 		if got, want := woken(t.Context(), w, time.Minute), ag.GlanceStale-500*time.Millisecond; got != want {
 			t.Errorf("news came after %s, want %s", got, want)
 		}
 		time.Sleep(90 * time.Second)
 		r.with(func(r *replica) {
-			if r.hangs = false; r.readings != 2 {
+			r.hangs = false
+			if r.readings != 2 {
 				t.Errorf("%d readings in 90 s, want 2", r.readings)
 			}
 		})

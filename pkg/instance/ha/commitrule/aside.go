@@ -87,7 +87,8 @@ func (a *asides) ask(t ag.AsideTask, now time.Duration) ag.TaskAnswer {
 		r = asideRequest{leaves: t.Leaves, answer: ag.TaskAnswer{State: ag.TaskRunning, Step: "detaching " + replica}}
 		a.asked.Signal()
 	}
-	r.until, r.away = now+AsideFor, false
+	r.until = now + AsideFor
+	r.away = false
 	a.by[replica] = r
 	return r.answer
 }

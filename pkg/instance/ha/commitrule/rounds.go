@@ -47,7 +47,8 @@ func (keeper *Keeper) KeepRounds(ctx context.Context) {
 	defer k.databases.Close()
 	for k.wait(ctx) {
 		if !keeper.mayKeep() {
-			k.state, k.refusals = lease.Keeper{}, 0
+			k.state = lease.Keeper{}
+			k.refusals = 0
 			k.s.Close()
 			k.databases.Rest()
 			keeper.asides.forget()
@@ -130,7 +131,8 @@ func (k *ruleLoop) tick(ctx context.Context) error {
 	// A secondary that this reading shows to be back counts in this round, which the request of the next one may have started.
 	still, _, _ := keeper.asides.names(keeper.Clock.Now().Mono)
 	back := func(name string) bool { return !slices.Contains(still, name) }
-	aside, leaving = slices.DeleteFunc(aside, back), slices.DeleteFunc(leaving, back)
+	aside = slices.DeleteFunc(aside, back)
+	leaving = slices.DeleteFunc(leaving, back)
 	keeper.LogOnce("idle databases", keeper.wakeIdle(ctx, local.Idle))
 	if answered, err := k.answered(); !answered || err != nil {
 		return err

@@ -126,13 +126,19 @@ func TestReader_ARefusedBatchCostsNoLogin(t *testing.T) {
 
 func TestReader_AStoppedServerHasNoValuesAndIsReadSoonAfterItsStart(t *testing.T) {
 	inVirtualTime(t, func(t *testing.T, r *Reader, s *scripted) {
-		r.srv.View.Update(func(v *local.View) { v.Phase, v.Alive = local.PhaseFenced, false })
+		r.srv.View.Update(func(v *local.View) {
+			v.Phase = local.PhaseFenced
+			v.Alive = false
+		})
 		if got := scrape(t, r); len(got) != 1 {
 			t.Errorf("a fenced server has %v", got)
 		}
 		time.Sleep(10 * readEvery)
 		s.want(t, 1, 1)
-		r.srv.View.Update(func(v *local.View) { v.Phase, v.Alive = local.PhaseRunning, true })
+		r.srv.View.Update(func(v *local.View) {
+			v.Phase = local.PhaseRunning
+			v.Alive = true
+		})
 		time.Sleep(startCheck)
 		scrape(t, r).has(t, scraped{shopSeries: 1})
 	})
@@ -166,7 +172,8 @@ func onSimulator(t *testing.T, n *simserver.Node) func() scraped {
 	srv.Dial = func(_ context.Context, user, password string) (mssql.Conn, error) {
 		return dial(t, n, user, password), nil
 	}
-	r, s := New(srv), srv.NewSession()
+	r := New(srv)
+	s := srv.NewSession()
 	return func() scraped {
 		t.Helper()
 		if err := r.read(t.Context(), s, tsql.Statistics(counterNames())); err != nil {
@@ -182,7 +189,8 @@ func TestReader_ValuesFollowTheLoadOfAServer(t *testing.T) {
 	}
 	t.Parallel()
 	n := simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0]
-	read, app := onSimulator(t, n), dial(t, n, "sa", simserver.SAPassword)
+	read := onSimulator(t, n)
+	app := dial(t, n, "sa", simserver.SAPassword)
 	run(t, app, "CREATE DATABASE shop", "CREATE DATABASE [it's \"odd\"]", "ALTER DATABASE [it's \"odd\"] SET OFFLINE",
 		tsql.BackupToNull("shop"), "USE shop", "CREATE TABLE t (v nvarchar(2000))")
 	before := read()

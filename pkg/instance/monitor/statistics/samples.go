@@ -53,11 +53,13 @@ func ofMemory(results []mssql.Result) []sample {
 }
 
 func ofDatabases(results []mssql.Result, c counters) []sample {
-	sessions, files := byDatabase(results[tsql.StatisticsSessions]), byDatabase(results[tsql.StatisticsFiles])
+	sessions := byDatabase(results[tsql.StatisticsSessions])
+	files := byDatabase(results[tsql.StatisticsFiles])
 	var out []sample
 	users := 0
 	for _, row := range results[tsql.StatisticsDatabases].All() {
-		id, name := row.Int("database_id"), row.Text("name")
+		id := row.Int("database_id")
+		name := row.Text("name")
 		label := strings.ToValidUTF8(name, "\uFFFD")
 		if id > lastSystemDatabase {
 			users++
@@ -101,7 +103,8 @@ func ofLog(c counters, name, label string) []sample {
 }
 
 func ofFiles(row mssql.Row, label string) []sample {
-	read, write := number(row, "io_stall_read_ms"), number(row, "io_stall_write_ms")
+	read := number(row, "io_stall_read_ms")
+	write := number(row, "io_stall_write_ms")
 	return []sample{
 		ioStall.of(read/1000, label, "read"), ioStall.of(write/1000, label, "write"), ioStallTotal.of((read+write)/1000, label),
 		ioOperations.of(number(row, "num_of_reads"), label, "read"), ioOperations.of(number(row, "num_of_writes"), label, "write"),

@@ -48,7 +48,8 @@ func (h history) usedAt(t time.Duration) float64 {
 	if i == 0 || i == len(h) {
 		return float64(h[min(i, len(h)-1)].used)
 	}
-	a, b := h[i-1], h[i]
+	a := h[i-1]
+	b := h[i]
 	return float64(a.used) + float64(b.used-a.used)*float64(t-a.at)/float64(b.at-a.at)
 }
 

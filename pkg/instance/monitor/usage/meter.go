@@ -118,7 +118,8 @@ func (m *Meter) Volumes() []ag.VolumeUse {
 	var all []ag.VolumeUse
 	for _, kind := range m.Options.Mounted() {
 		last, measured := m.last[kind]
-		if last.Ago = now - last.at; !measured || last.Ago >= validFor {
+		last.Ago = now - last.at
+		if !measured || last.Ago >= validFor {
 			continue
 		}
 		if kind == m.logVolume() {

@@ -23,8 +23,13 @@ func TestSurvey_NamesDatabasesWithDamagedPages(t *testing.T) {
 	m := NewMaintainer(server, Deps{})
 	m.Dial = m.Loopback(int32(node.Port)) //nolint:gosec // a port
 	write(t, m.Options.SAPasswordFile, simserver.SAPassword)
-	m.View.Update(func(v *local.View) { v.Accepted, v.Alive, v.Phase = true, true, local.PhaseRunning })
-	db, survey := node.Open(t, nil), newSurvey(m)
+	m.View.Update(func(v *local.View) {
+		v.Accepted = true
+		v.Alive = true
+		v.Phase = local.PhaseRunning
+	})
+	db := node.Open(t, nil)
+	survey := newSurvey(m)
 	defer survey.session.Close()
 	for _, step := range []struct {
 		batch string

@@ -26,7 +26,8 @@ func onExpress(t *testing.T, batches ...string) (*Maintainer, *sql.DB) {
 	}}).Nodes[0]
 	server, _ := instancetest.NewServer(t, t.TempDir())
 	m := NewMaintainer(server, Deps{})
-	m.Config.Group, m.Config.Replicas = "", nil
+	m.Config.Group = ""
+	m.Config.Replicas = nil
 	m.Dial = m.Loopback(int32(node.Port)) //nolint:gosec // a port
 	write(t, m.Options.SAPasswordFile, simserver.SAPassword)
 	db := node.Open(t, nil)
@@ -70,7 +71,11 @@ func TestExpress_TheSurveyNamesLargeAndClosingDatabases(t *testing.T) {
 	t.Parallel()
 	m, _ := onExpress(t, "CREATE DATABASE [large]", "ALTER DATABASE [large] MODIFY FILE (NAME = large, SIZE = 8192MB)", "ALTER DATABASE [large] SET AUTO_CLOSE OFF",
 		"CREATE DATABASE [less]", "ALTER DATABASE [less] MODIFY FILE (NAME = less, SIZE = 8191MB)", "ALTER DATABASE [less] MODIFY FILE (NAME = less_log, SIZE = 4096MB)")
-	m.View.Update(func(v *local.View) { v.Accepted, v.Alive, v.Phase = true, true, local.PhaseRunning })
+	m.View.Update(func(v *local.View) {
+		v.Accepted = true
+		v.Alive = true
+		v.Phase = local.PhaseRunning
+	})
 	survey := newSurvey(m)
 	defer survey.session.Close()
 	survey.round(t.Context())

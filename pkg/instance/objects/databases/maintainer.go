@@ -78,10 +78,13 @@ func (m *Maintainer) join(ctx context.Context, t ag.DatabaseTask, creator func(c
 		Clock: clock.RealClock{}, Task: t, Sysadmin: owner != "", Say: progress, Restorable: policy != nil && policy.Mode == backup.ModeManaged,
 		Record: record{m}, Others: m.Others, Alone: m.deps.WithoutSecondaries, Free: m.freeSpace, Window: &m.joining, Copies: m.Copies,
 	}
-	j.Owner, j.Certified = creator, m.Certified
+	j.Owner = creator
+	j.Certified = m.Certified
 	j.LogBackups = j.Restorable && !slices.ContainsFunc(policy.Excluded, func(name string) bool { return strings.EqualFold(name, t.Name) })
 	j.SizeFlag = m.Options.VolumeFor(v1alpha1.VolumeBackup).SizeFlag()
-	j.Contained, j.Admit, j.DialInside = m.Config.Containment(), m.Admit, m.DialInside
+	j.Contained = m.Config.Containment()
+	j.Admit = m.Admit
+	j.DialInside = m.DialInside
 	j.Recovered = m.Recovered != nil && m.Recovered(t)
 	found.Backup, err = j.Run(ctx)
 	found.Differences = j.Differences

@@ -147,9 +147,15 @@ func (k *recordKeeper) round(ctx context.Context, ask bool) error {
 		return nil
 	}
 	if v.Local.Role != ag.RolePrimary {
-		k.own, k.logsAt, k.ownerless = 0, 0, nil
+		k.own = 0
+		k.logsAt = 0
+		k.ownerless = nil
 		clear(k.held)
-		k.m.View.Update(func(v *local.View) { v.UnsavedLogs, v.NotJoined, v.OwnersHeld = nil, nil, nil })
+		k.m.View.Update(func(v *local.View) {
+			v.UnsavedLogs = nil
+			v.NotJoined = nil
+			v.OwnersHeld = nil
+		})
 	}
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
@@ -198,7 +204,10 @@ func (k *recordKeeper) look(ctx context.Context) error {
 	})
 	removed := objectsync.Removed(k.record.get(), seen)
 	notJoined := objectsync.NotJoined(seen, k.m.CurrentConfig().IgnoredDatabases)
-	k.m.View.Update(func(v *local.View) { v.Removed, v.NotJoined = removed, &notJoined })
+	k.m.View.Update(func(v *local.View) {
+		v.Removed = removed
+		v.NotJoined = &notJoined
+	})
 	restore = k.held.due(restore, k.m.Clock.Now().Mono)
 	defer k.m.View.Update(func(v *local.View) { v.OwnersHeld = k.held.problems() })
 	if err != nil || len(restore) == 0 || k.m.Clock.Now().Mono < k.restoreAt {

@@ -27,7 +27,9 @@ func (m *Maintainer) Holding(ctx context.Context, name string) (replicas []strin
 	for _, r := range m.Replicas() {
 		if r.Name != m.Identity.Pod && r.Mode != ag.ModeConfigurationOnly {
 			d, err := m.askPeer(ctx, r.Name, name)
-			if others, known = others+1, known || err == nil; d.Name != "" {
+			others = others + 1
+			known = known || err == nil
+			if d.Name != "" {
 				replicas = append(replicas, r.Name)
 			}
 		}

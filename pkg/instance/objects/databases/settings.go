@@ -53,12 +53,14 @@ func (k *recordKeeper) restoreSettings(ctx context.Context, list []objectsync.Re
 			if err == nil {
 				held, err = k.held.check(ctx, c, d, owner, now)
 			}
-			if missing = errors.Is(err, local.ErrNoLogin); err != nil {
+			missing = errors.Is(err, local.ErrNoLogin)
+			if err != nil {
 				errs = append(errs, fmt.Errorf("give database %s back to its owner: %w", d.Name, err))
 			}
 			if held || err != nil {
 				// Do not turn these options on under the current owner: they can give the database's code more rights than it had.
-				d.Was.Trustworthy, d.Was.Chaining = d.Was.Trustworthy && d.Now.Trustworthy, d.Was.Chaining && d.Now.Chaining
+				d.Was.Trustworthy = d.Was.Trustworthy && d.Now.Trustworthy
+				d.Was.Chaining = d.Was.Chaining && d.Now.Chaining
 			} else {
 				batches = append(batches, tsql.OwnDatabase(d.Name, owner))
 				ownerless = false // the login now exists, so apply the settings that were postponed

@@ -39,5 +39,8 @@ func (s *survey) readStates(ctx context.Context) {
 			}
 		}
 	}
-	s.m.View.Update(func(v *local.View) { v.NotOnline, v.StatesRead = all, true })
+	s.m.View.Update(func(v *local.View) {
+		v.NotOnline = all
+		v.StatesRead = true
+	})
 }

@@ -43,17 +43,26 @@ func (m *Maintainer) SurveyRounds(ctx context.Context) {
 }
 
 func (s *survey) round(ctx context.Context) {
-	v, now := s.m.View.Snapshot(), s.m.Clock.Now().Mono
+	v := s.m.View.Snapshot()
+	now := s.m.Clock.Now().Mono
 	if !v.Accepted || !v.Serving() {
 		s.session.Close()
 		s.next = 0
-		s.m.View.Update(func(v *local.View) { v.Users, v.NotOnline, v.StatesRead = nil, nil, false })
+		s.m.View.Update(func(v *local.View) {
+			v.Users = nil
+			v.NotOnline = nil
+			v.StatesRead = false
+		})
 		return
 	}
 	// Skip the users on a new primary until its databases have had time to come online.
 	writable := s.m.Config.Group == "" || v.LastRole == ag.RolePrimary && (!v.PrimaryKnown || now-v.PrimaryAt >= local.NewPrimaryFor)
 	if !writable {
-		s.m.View.Update(func(v *local.View) { v.Users, v.NotOnline, v.StatesRead = nil, nil, false })
+		s.m.View.Update(func(v *local.View) {
+			v.Users = nil
+			v.NotOnline = nil
+			v.StatesRead = false
+		})
 	}
 	due := now >= s.next || writable && v.Users == nil
 	if writable && (due || len(v.NotOnline) > 0 && now >= s.nextStates) {
@@ -100,7 +109,8 @@ func (s *survey) readCollation(ctx context.Context, c mssql.Conn) error {
 // readUsers returns the users without a login. In a contained group, only the logins inside count for its databases, and those of both
 // sides for the others.
 func (s *survey) readUsers(ctx context.Context, c mssql.Conn) (users ag.Users, err error) {
-	group, read := s.m.Config.Containment(), map[string]bool{}
+	group := s.m.Config.Containment()
+	read := map[string]bool{}
 	if group == "" {
 		return addUsers(ctx, users, read, c)
 	}

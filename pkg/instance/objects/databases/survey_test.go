@@ -23,7 +23,8 @@ func TestSurvey_NamesUsersWithoutALoginUntilThePrintedStatementsHaveRun(t *testi
 	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{}).Nodes[0]
 	server, _ := instancetest.NewServer(t, t.TempDir())
 	m := NewMaintainer(server, Deps{})
-	m.Config.Group, m.Config.Replicas = "", nil
+	m.Config.Group = ""
+	m.Config.Replicas = nil
 	m.Dial = m.Loopback(int32(node.Port)) //nolint:gosec // a port
 	write(t, m.Options.SAPasswordFile, simserver.SAPassword)
 	db := node.Open(t, nil)
@@ -39,7 +40,11 @@ func TestSurvey_NamesUsersWithoutALoginUntilThePrintedStatementsHaveRun(t *testi
 		"CREATE LOGIN [web]"+create, "CREATE LOGIN [old]"+create, "CREATE LOGIN [fine]"+create,
 		"USE [Alt]; CREATE USER [web]; CREATE USER [old]; CREATE USER [fine]; CREATE USER [inner] WITHOUT LOGIN; USE master",
 		"DROP LOGIN [web]", "DROP LOGIN [old]", "CREATE LOGIN [web]"+create)
-	m.View.Update(func(v *local.View) { v.Accepted, v.Alive, v.Phase = true, true, local.PhaseRunning })
+	m.View.Update(func(v *local.View) {
+		v.Accepted = true
+		v.Alive = true
+		v.Phase = local.PhaseRunning
+	})
 	survey := newSurvey(m)
 	defer survey.session.Close()
 	expect := func(when string, want *ag.Users) {

@@ -89,18 +89,21 @@ func (e *Encryptor) Rounds(ctx context.Context) {
 	defer s.Close()
 	var next time.Duration
 	for pause := restEvery / 4; e.Pause(ctx, pause); {
-		v, config := e.View.Snapshot(), e.CurrentConfig()
+		v := e.View.Snapshot()
+		config := e.CurrentConfig()
 		p, last := config.Encryption, e.last.Load()
 		if p != nil && v.Accepted && v.Serving() && !config.Paused && !e.loginGone {
 			e.dropLeftLogin(ctx)
 		}
-		if pause = restEvery / 4; p == nil || !v.Accepted || !v.Serving() || config.Group != "" && v.LastRole != ag.RolePrimary {
+		pause = restEvery / 4
+		if p == nil || !v.Accepted || !v.Serving() || config.Group != "" && v.LastRole != ag.RolePrimary {
 			e.last.Store(nil)
 			s.Close()
 			continue
 		}
 		if last == nil {
-			e.failed, e.tidy = map[string]failure{}, map[string]bool{}
+			e.failed = map[string]failure{}
+			e.tidy = map[string]bool{}
 		} else if last.Policy == p.Digest() && e.Clock.Now().Mono < next {
 			continue
 		}
@@ -114,8 +117,10 @@ func (e *Encryptor) Rounds(ctx context.Context) {
 			s.Close()
 		}
 		e.last.Store(r)
-		if next = e.Clock.Now().Mono + restEvery; err != nil || slices.ContainsFunc(r.Pending, func(d ag.PendingDatabase) bool { return !d.Blocked }) {
-			next, pause = 0, busyEvery
+		next = e.Clock.Now().Mono + restEvery
+		if err != nil || slices.ContainsFunc(r.Pending, func(d ag.PendingDatabase) bool { return !d.Blocked }) {
+			next = 0
+			pause = busyEvery
 		}
 	}
 }
@@ -135,7 +140,8 @@ func (e *Encryptor) round(ctx context.Context, c mssql.Conn, p ag.EncryptionPoli
 	if err != nil {
 		return fmt.Errorf("cannot read which databases are encrypted: %w", err)
 	}
-	acted, backedUp := paused, cmp.Or(e.CurrentConfig().Backup, &backup.Policy{}).Mode == backup.ModeManaged
+	acted := paused
+	backedUp := cmp.Or(e.CurrentConfig().Backup, &backup.Policy{}).Mode == backup.ModeManaged
 	plans := objectsync.PlanTDE(p, databases, e.Config.Group != "", ignored)
 	// Databases that have not failed go first, then the oldest failure: many that fail would otherwise take every round.
 	slices.SortStableFunc(plans, func(a, b objectsync.TDEPlan) int { return cmp.Compare(e.failed[a.Name].at, e.failed[b.Name].at) })
@@ -144,7 +150,8 @@ func (e *Encryptor) round(ctx context.Context, c mssql.Conn, p ag.EncryptionPoli
 		plan.Why = cmp.Or(halted[plan.Name], plan.Why)
 		switch due := !acted && (!failed || e.Clock.Now().Mono-f.at >= failedPause); {
 		case plan.Step != objectsync.NoTDEStep && due:
-			acted, f = true, failure{at: e.Clock.Now().Mono, err: e.step(ctx, c, plan, names[p.Certificate])}
+			acted = true
+			f = failure{at: e.Clock.Now().Mono, err: e.step(ctx, c, plan, names[p.Certificate])}
 		case plan.Why == "" && !e.tidy[plan.Name] && due:
 			f = failure{at: e.Clock.Now().Mono, err: e.dismiss(ctx, c, plan.Name)}
 		case plan.Step == objectsync.NoTDEStep && (plan.Why != "" || e.tidy[plan.Name]):
@@ -198,11 +205,13 @@ func (r *reading) add(d ag.PendingDatabase, failed error, owesFull, backedUp boo
 	case refused(msgNoLock, msgNoLockOnIt):
 		d.Why = "waits for a lock that another session holds"
 	case refused(msgNeedsLogBackup):
-		d.Why, d.Blocked = "waits for a log backup, which SQL Server demands after two changes of its key", !backedUp
+		d.Why = "waits for a log backup, which SQL Server demands after two changes of its key"
+		d.Blocked = !backedUp
 	case refused(msgInUseOnSecondary):
 		d.Why = "waits until its last encryption scan has reached the secondaries"
 	case failed != nil:
-		d.Why, d.Blocked = "cannot be changed: "+humanize.Shorten(failed.Error(), mostText), true
+		d.Why = "cannot be changed: " + humanize.Shorten(failed.Error(), mostText)
+		d.Blocked = true
 	case d.Why == "" && owesFull:
 		d.Why = "is encrypted, and waits for a full backup"
 	case d.Why == "":
@@ -234,7 +243,9 @@ func (e *Encryptor) createCertificate(ctx context.Context, c mssql.Conn, name st
 func (e *Encryptor) databases(ctx context.Context, c mssql.Conn) (all []objectsync.TDE, halted map[string]string, _ error) {
 	rows, err := mssql.Rows(c.Query(ctx, tsql.EncryptionStates()))
 	objects := e.Objects.Get()
-	apart, joining, halted := objects.Apart(), e.deps.Joining(), map[string]string{}
+	apart := objects.Apart()
+	joining := e.deps.Joining()
+	halted = map[string]string{}
 	for _, row := range rows {
 		if name := row.Text(tsql.DatabaseName); !e.Config.Containment().System(name) {
 			runsInitScripts := strings.HasPrefix(row.Text(tsql.InitOwner), tsql.InitLoginPrefix)

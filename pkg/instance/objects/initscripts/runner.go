@@ -69,7 +69,8 @@ func (r *Runner) Rounds(ctx context.Context) {
 		})
 	})
 	for swept := int64(-1); r.Pause(ctx, sweepEvery); {
-		v, start := r.View.Snapshot(), r.Starts.Load()
+		v := r.View.Snapshot()
+		start := r.Starts.Load()
 		if v.Accepted && v.Serving() && (r.untidy.Swap(false) || swept != start) {
 			err := r.Sweep(ctx)
 			if r.LogOnce("temporary logins of init scripts", err); err != nil {

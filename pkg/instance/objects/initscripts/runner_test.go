@@ -59,7 +59,8 @@ func newBench(t *testing.T) *bench {
 	t.Helper()
 	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{Network: &memnet.Network{}}).Nodes[0]
 	srv, _ := instancetest.NewServer(t, t.TempDir())
-	srv.Config.Group, srv.Config.Replicas = "", nil
+	srv.Config.Group = ""
+	srv.Config.Replicas = nil
 	if err := os.WriteFile(srv.Options.SAPasswordFile, []byte(simserver.SAPassword), 0o600); err != nil {
 		t.Fatal(err)
 	}

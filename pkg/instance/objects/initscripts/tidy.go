@@ -65,6 +65,7 @@ func (j *job) handOver(ctx context.Context, d *database) error {
 	for _, name := range r.Triggers {
 		batches = append(batches, tsql.EnableTrigger(name))
 	}
-	r.Open, r.Triggers = false, nil
+	r.Open = false
+	r.Triggers = nil
 	return j.inside(ctx, append(batches, tsql.SetInitRecord(r.String()))...)
 }

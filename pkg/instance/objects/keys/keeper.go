@@ -53,7 +53,8 @@ func (k *Keeper) Rounds(ctx context.Context) {
 			s.Close()
 			continue
 		}
-		if pause = readEvery; k.Config.Group == "" && k.CurrentConfig().Encryption == nil {
+		pause = readEvery
+		if k.Config.Group == "" && k.CurrentConfig().Encryption == nil {
 			k.last.Store(nil)
 			s.Close()
 			continue

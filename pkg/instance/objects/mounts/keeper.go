@@ -120,7 +120,8 @@ func (k *Keeper) tryTempDB(ctx context.Context, c mssql.Conn) (files, moved []te
 	defer cancel()
 	a := &attempt{onVolume: k.wants(v1alpha1.VolumeTempDB), at: k.Clock.Now().Mono}
 	files, moved, a.err = k.placeTempDB(ctx, c, a.onVolume)
-	if k.tried = a; len(moved) > 0 {
+	k.tried = a
+	if len(moved) > 0 {
 		k.Log.Info("Files of tempdb were moved, from the next start on", "files", len(moved), "onItsVolume", a.onVolume)
 	}
 	return files, moved
@@ -150,7 +151,8 @@ func (k *Keeper) round(ctx context.Context) {
 }
 
 func (k *Keeper) followTempDB(ctx context.Context, r *report) {
-	mounted, onVolume := k.Options.Mounts(v1alpha1.VolumeTempDB), k.wants(v1alpha1.VolumeTempDB)
+	mounted := k.Options.Mounts(v1alpha1.VolumeTempDB)
+	onVolume := k.wants(v1alpha1.VolumeTempDB)
 	if !mounted && k.tried == nil {
 		return
 	}

@@ -62,9 +62,11 @@ func readTempFiles(ctx context.Context, c mssql.Conn) (files []tempFile, _ error
 // the files as they were before, and those of them that it has moved.
 func (k *Keeper) placeTempDB(ctx context.Context, c mssql.Conn, onVolume bool) (files, moved []tempFile, err error) {
 	own := k.Options.VolumeDir(v1alpha1.VolumeTempDB)
-	kind, folder := v1alpha1.VolumeTempDB, own
+	kind := v1alpha1.VolumeTempDB
+	folder := own
 	if !onVolume {
-		kind, folder = v1alpha1.VolumeData, filepath.Join(k.Options.DataDir, "data")
+		kind = v1alpha1.VolumeData
+		folder = filepath.Join(k.Options.DataDir, "data")
 	}
 	if files, err = readTempFiles(ctx, c); err != nil {
 		return nil, nil, err

@@ -33,7 +33,8 @@ func (cp *Copier) dialInside(ctx context.Context) (mssql.Conn, error) {
 // Admit copies the server's logins that have a user in a database into the contained group. Call it before the database joins, when
 // they lose access to it. It changes no login that the group has, and returns one sentence for each that it could not copy.
 func (cp *Copier) Admit(ctx context.Context, database string) (refused []string, err error) {
-	outside, inside := cp.NewSysadminSession(), local.SessionOf(cp.dialInside)
+	outside := cp.NewSysadminSession()
+	inside := local.SessionOf(cp.dialInside)
 	defer outside.Close()
 	defer inside.Close()
 	out, theirs, err := openLogins(ctx, outside)
@@ -52,7 +53,8 @@ func (cp *Copier) Admit(ctx context.Context, database string) (refused []string,
 	for _, u := range users {
 		sids = append(sids, hexOf(u.Bytes("sid")))
 	}
-	needed, hashes := objectsync.Admitted(theirs, ours, sids), map[string]string{}
+	needed := objectsync.Admitted(theirs, ours, sids)
+	hashes := map[string]string{}
 	if len(needed) == 0 {
 		return nil, nil
 	}
@@ -86,7 +88,8 @@ func (cp *Copier) InsideRounds(ctx context.Context) {
 		v, now, sa := cp.View.Snapshot(), cp.Clock.Now().Mono, cp.publishedSA()
 		cp.otherKey.Store(new(volume.OtherMachineKey(cp.Options, cp.Config, cp.Identity.Pod)))
 		if !v.Accepted || !v.Serving() || !v.LocalKnown || v.Local.Role != ag.RolePrimary {
-			next, failing = 0, 0
+			next = 0
+			failing = 0
 			cp.insideProblem.Store(nil)
 			continue
 		}
@@ -97,12 +100,16 @@ func (cp *Copier) InsideRounds(ctx context.Context) {
 		cp.LogOnce("logins inside the contained group", err)
 		switch {
 		case err == nil:
-			applied, next, failing = sa, now+comparedAgain, 0
+			applied = sa
+			next = now + comparedAgain
+			failing = 0
 			cp.insideProblem.Store(nil)
 		case failing == 0:
 			failing = now
 		case now-failing >= insidePatience:
-			applied, next = sa, now+comparedAgain // each try can leave failed logins in the error log
+			// each try can leave failed logins in the error log
+			applied = sa
+			next = now + comparedAgain
 			cp.insideProblem.Store(new("cannot manage the logins inside the contained group: " + err.Error()))
 		}
 	}

@@ -114,7 +114,8 @@ func (jc *jobCopier) runCleanup(ctx context.Context, c mssql.Conn, seen serverJo
 // changeCapture gives an existing job the settings that it had on the previous primary.
 func changeCapture(ctx context.Context, c mssql.Conn, seen serverJobs, want ag.CaptureJob) error {
 	here, _ := objectsync.Capture{Jobs: seen.capture}.Job(want.Database, want.Kind)
-	here.Database, here.Disabled = want.Database, want.Disabled
+	here.Database = want.Database
+	here.Disabled = want.Disabled
 	if here == want {
 		return nil
 	}

@@ -72,14 +72,16 @@ func (jc *jobCopier) rememberJobs(jobs, messages objectsync.Record) error {
 	}
 	return jc.Objects.Update(func(o *volume.Objects) {
 		o.BelongTo(jc.Config.UID)
-		o.Jobs, o.Messages = jobs, messages
+		o.Jobs = jobs
+		o.Messages = messages
 	})
 }
 
 // watchJobs reads the jobs and messages on the primary and adds them to list. After a promotion it also enables the jobs.
 func (jc *jobCopier) watchJobs(ctx context.Context, c mssql.Conn, w objectsync.Watched, list *objectsync.List, fresh bool) error {
 	k := &jc.state
-	k.rested, k.theirs = false, nil
+	k.rested = false
+	k.theirs = nil
 	ctx, cancel := context.WithTimeout(ctx, jobsWork)
 	defer cancel()
 	jobs, messages := jc.jobRecords()
@@ -106,7 +108,10 @@ func (jc *jobCopier) watchJobs(ctx context.Context, c mssql.Conn, w objectsync.W
 		if err := jc.rememberJobs(jobs, messages); err != nil {
 			return err
 		}
-		k.seen, k.known, k.at, k.problem = seen, true, now, problem
+		k.seen = seen
+		k.known = true
+		k.at = now
+		k.problem = problem
 		uncopied, err := readUncopied(ctx, c, seen.master)
 		if jc.LogOnce("objects that are not copied", err); err == nil {
 			k.uncopied = uncopied
@@ -114,7 +119,8 @@ func (jc *jobCopier) watchJobs(ctx context.Context, c mssql.Conn, w objectsync.W
 	}
 	list.Jobs, list.Messages = objectsync.Jobs.Tell(jobs, objectsync.Due(k.seen.jobs, jobs)), objectsync.Messages.Tell(messages, k.seen.messages)
 	list.Capture, list.Master = jc.lastCapture(), objectsync.Used(k.seen.jobs, k.seen.master)
-	list.Uncopied, list.Inventory = k.uncopied.Names, k.uncopied.Inventory
+	list.Uncopied = k.uncopied.Names
+	list.Inventory = k.uncopied.Inventory
 	return k.problem
 }
 
@@ -140,7 +146,8 @@ func (jc *jobCopier) recoverJobs(ctx context.Context, c mssql.Conn, seen serverJ
 	var theirJobs []objectsync.Named[ag.Job]
 	var theirMessages []objectsync.Named[ag.UserMessage]
 	for _, o := range others {
-		theirJobs, theirMessages = append(theirJobs, o.Jobs), append(theirMessages, o.Messages)
+		theirJobs = append(theirJobs, o.Jobs)
+		theirMessages = append(theirMessages, o.Messages)
 	}
 	var lostJobs []ag.Job
 	var lostMessages []ag.UserMessage
@@ -209,7 +216,8 @@ func (jc *jobCopier) followJobs(ctx context.Context, c mssql.Conn, list objectsy
 			return nil, nil, err
 		}
 	}
-	jobs.Complete, messages.Complete = jobs.Begun && list.Jobs.Complete, messages.Begun && list.Messages.Complete
+	jobs.Complete = jobs.Begun && list.Jobs.Complete
+	messages.Complete = messages.Begun && list.Messages.Complete
 	if jc.jobMode() == objectsync.Report {
 		err = jc.rememberJobs(jobs, messages)
 	} else { // restJobs retries a failure in each round and reports the error

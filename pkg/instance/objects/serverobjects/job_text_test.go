@@ -59,8 +59,18 @@ func TestUsersText_IsCopiedByteForByte(t *testing.T) {
 		for seed := range uint64(6) {
 			r := rand.New(rand.NewPCG(seed, 0)) //nolint:gosec // repeatable on purpose
 			text := func(units int) string { return anyText(r, fmt.Sprint("t", seed), units) }
-			job, description, step, command, output, schedule := text(100), text(500), text(100), text(2000), text(150), text(100)
-			category, operator, email, message, login, role := text(100), text(100), text(90), text(250), text(100), text(100)
+			job := text(100)
+			description := text(500)
+			step := text(100)
+			command := text(2000)
+			output := text(150)
+			schedule := text(100)
+			category := text(100)
+			operator := text(100)
+			email := text(90)
+			message := text(250)
+			login := text(100)
+			role := text(100)
 			if seed == 0 {
 				command = text(long.Pick(10_000, 100_000))
 			}
@@ -118,7 +128,9 @@ func TestUsersText_OfAnApplicationsLoginArrivesByteForByte(t *testing.T) {
 		for seed := range uint64(8) {
 			r := rand.New(rand.NewPCG(seed, 1)) //nolint:gosec // repeatable on purpose
 			text := func() string { return anyText(r, fmt.Sprint("T", seed, "!"), 100) }
-			login, database, role := strings.ReplaceAll(text(), `\`, "/"), text(), text()
+			login := strings.ReplaceAll(text(), `\`, "/")
+			database := text()
+			role := text()
 			s.run(tsql.CreateDatabase("", database, tsql.NewDatabase{}), "USE "+tsql.Ident(database)+"; CREATE ROLE "+tsql.Ident(role)+"; USE [master]")
 			want := ag.LoginTask{Name: login, Databases: []ag.LoginDatabase{{Name: database, Roles: []string{role}}}}
 			for range 2 { // created, then changed

@@ -23,7 +23,8 @@ func enableJobs(ctx context.Context, c mssql.Conn, seen *serverJobs, waiting []s
 			continue
 		}
 		if one := runJob(ctx, c, *j); one != nil {
-			rest, err = append(rest, j.Name), cmp.Or(err, one)
+			rest = append(rest, j.Name)
+			err = cmp.Or(err, one)
 			continue
 		}
 		j.Enabled = true
@@ -56,7 +57,8 @@ func startJob(ctx context.Context, c mssql.Conn, name string) error {
 func (jc *jobCopier) restJobs(ctx context.Context, s *local.SysadminSession) error {
 	jobs, messages := jc.jobRecords()
 	if !jobs.Begun || jc.jobMode() == objectsync.Report {
-		jobs.Follows, jc.state.rested = true, true
+		jobs.Follows = true
+		jc.state.rested = true
 		return jc.rememberJobs(jobs, messages)
 	}
 	c, err := s.Open(ctx)
@@ -82,7 +84,8 @@ func (jc *jobCopier) disableJobs(ctx context.Context, c mssql.Conn, seen serverJ
 	var why error
 	for _, name := range disable {
 		if err := c.Exec(ctx, tsql.EnableJob(name, false)); err != nil {
-			refused, why = append(refused, name), cmp.Or(why, err)
+			refused = append(refused, name)
+			why = cmp.Or(why, err)
 		}
 	}
 	if why != nil {

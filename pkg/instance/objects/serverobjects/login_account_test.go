@@ -67,11 +67,13 @@ func TestWindowsTask_CreatesTheLoginWhoseSIDIsRecorded(t *testing.T) {
 		g, d := startInDomain(t)
 		task := ag.LoginTask{Name: `CORP\ann`, Unused: true, Apply: true, Databases: []ag.LoginDatabase{{Name: "orders", Roles: []string{"db_datareader"}}}}
 		r := g.windows(task, "")
-		if task.SID = r.SID; !r.LookedUp || g.ask(0, windowsLogins) != "0" {
+		task.SID = r.SID
+		if !r.LookedUp || g.ask(0, windowsLogins) != "0" {
 			t.Fatalf("%+v", r)
 		}
 		for range 2 { // the first answer is lost
-			if r = g.windows(task, ""); r.LookedUp || r.SID != task.SID || fmt.Sprint(r.Rights.Databases) != "[{orders [db_datareader]}]" {
+			r = g.windows(task, "")
+			if r.LookedUp || r.SID != task.SID || fmt.Sprint(r.Rights.Databases) != "[{orders [db_datareader]}]" {
 				t.Fatalf("%+v", r)
 			}
 		}
@@ -88,7 +90,8 @@ func TestWindowsTask_CreatesTheLoginWhoseSIDIsRecorded(t *testing.T) {
 
 		// A new object for a new account of that name does not get the old one's user.
 		d.reused.Store(true)
-		task.SID, task.Unused = "", true
+		task.SID = ""
+		task.Unused = true
 		task.SID = g.windows(task, "").SID
 		g.windows(task, "does not belong to the login")
 		task.Delete = true
@@ -121,7 +124,8 @@ func TestWindowsTask_AdoptsNoLoginAndWakesNoRight(t *testing.T) {
 		// The login has come between the two tasks.
 		late := ag.LoginTask{Name: `CORP\dba`, Unused: true, SID: g.ask(0, `SELECT CONVERT(varchar(200), SUSER_SID('CORP\dba'), 2)`)}
 		g.windows(late, "has a server role")
-		if late.Delete = true; g.windows(late, "").Kept == "" || g.ask(0, windowsLogins) != "1" {
+		late.Delete = true
+		if g.windows(late, "").Kept == "" || g.ask(0, windowsLogins) != "1" {
 			t.Error("it was dropped")
 		}
 
@@ -158,7 +162,8 @@ func TestLogins_ASilentDirectoryHoldsUpNoOtherLogin(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		w, restored := SetWriter{Dial: g.managers[2].DialSysadmin}, make(chan error)
+		w := SetWriter{Dial: g.managers[2].DialSysadmin}
+		restored := make(chan error)
 		if w.Conn, err = g.sessions[2].Open(t.Context()); err != nil {
 			t.Fatal(err)
 		}

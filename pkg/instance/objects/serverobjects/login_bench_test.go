@@ -116,7 +116,9 @@ func newBigGroup(b *testing.B) *bigGroup {
 		m.Dial = func(context.Context, string, string) (mssql.Conn, error) { return g.servers[i], nil }
 		g.sessions[i] = m.NewSysadminSession()
 		m.View.Update(func(v *local.View) {
-			v.LocalKnown, v.Local.Role, v.Local.Primary = true, ag.RoleSecondary, "ag1-0"
+			v.LocalKnown = true
+			v.Local.Role = ag.RoleSecondary
+			v.Local.Primary = "ag1-0"
 			if i == 0 {
 				v.Local.Role = ag.RolePrimary
 			}
@@ -142,7 +144,8 @@ func (g *bigGroup) round(b *testing.B) {
 func BenchmarkLogins_AtRest(b *testing.B) {
 	g := newBigGroup(b)
 	for _, s := range g.servers {
-		s.rows, s.bytes = 0, 0
+		s.rows = 0
+		s.bytes = 0
 	}
 	g.sent = 0
 	b.ReportAllocs()
@@ -171,7 +174,8 @@ func processorTime(b *testing.B) time.Duration {
 func BenchmarkLogins_ChangeReachesTheOthers(b *testing.B) {
 	g := newBigGroup(b)
 	b.ReportAllocs()
-	n, began := 0, processorTime(b)
+	n := 0
+	began := processorTime(b)
 	defer func() { b.ReportMetric(float64((processorTime(b)-began).Milliseconds())/float64(n), "cpu-ms/op") }()
 	for b.Loop() {
 		n++

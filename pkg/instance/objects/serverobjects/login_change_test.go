@@ -16,9 +16,11 @@ import (
 func TestLogins_APasswordThatHadToBeChangedIsTakenOver(t *testing.T) {
 	t.Parallel()
 	here := ag.Login{Name: "ann", SID: "A1", Kind: ag.LoginSQL, Hash: ag.PasswordHash{2, 0, 1}, CheckPolicy: true, CheckExpiration: true, Database: "master"}
-	newPassword, noPolicy := here, here
+	newPassword := here
+	noPolicy := here
 	newPassword.Hash = ag.PasswordHash{2, 0, 2}
-	noPolicy.CheckPolicy, noPolicy.CheckExpiration = false, false
+	noPolicy.CheckPolicy = false
+	noPolicy.CheckExpiration = false
 	for name, want := range map[string]ag.Login{"another password": newPassword, "no policy any more": noPolicy} {
 		refusal := &ag.Error{Kind: ag.ErrMsg, Number: 15128, Message: "The CHECK_POLICY and CHECK_EXPIRATION options cannot be turned OFF when MUST_CHANGE is ON."}
 		c := mssqltest.New(mssqltest.Rule{Contains: "CHECK_POLICY = OFF", Once: true, Answer: mssqltest.Answer{Err: refusal}})

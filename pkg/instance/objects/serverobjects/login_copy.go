@@ -137,7 +137,9 @@ func (cp *Copier) copyOnce(ctx context.Context, s *local.SysadminSession, fresh 
 		return askInterval, nil
 	}
 	if cp.logins.started != cp.Starts.Load() {
-		cp.logins.started, cp.logins.before, cp.jobs.state = cp.Starts.Load(), nil, jobCopies{}
+		cp.logins.started = cp.Starts.Load()
+		cp.logins.before = nil
+		cp.jobs.state = jobCopies{}
 		cp.logins.with(func(l *loginCopies) { l.passed = false })
 	}
 	if v.Local.Role == ag.RolePrimary {
@@ -146,7 +148,9 @@ func (cp *Copier) copyOnce(ctx context.Context, s *local.SysadminSession, fresh 
 		}
 		return cp.watchLogins(ctx, s, fresh)
 	}
-	cp.logins.before, cp.jobs.state.known, cp.logins.told = nil, false, objectsync.List{}
+	cp.logins.before = nil
+	cp.jobs.state.known = false
+	cp.logins.told = objectsync.List{}
 	var jobs error
 	if !cp.jobs.state.rested && v.Local.Role != ag.RoleNone {
 		jobs = cp.jobs.restJobs(ctx, s) // an error here does not stop the logins from being copied
@@ -182,7 +186,10 @@ func (cp *Copier) publish(l objectsync.List) {
 		if !c.primary {
 			c.since = now
 		}
-		c.list, c.revision, c.primary, c.logins = text, l.Revision, l.Primary, l.Logins
+		c.list = text
+		c.revision = l.Revision
+		c.primary = l.Primary
+		c.logins = l.Logins
 	})
 }
 

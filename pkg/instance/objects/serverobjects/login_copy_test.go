@@ -93,7 +93,9 @@ func startLoginGroup(t *testing.T, change ...func(*simserver.Config)) *loginGrou
 	g.replicas = g.cluster.MakeGroup(t, simserver.Group{Databases: []string{"orders"}})
 	for _, node := range g.cluster.Nodes {
 		m := newTestReplica(t)
-		m.Identity.Pod, m.Run.Replica, m.Run.PodUID = node.Name, node.Name, "pod of "+node.Name
+		m.Identity.Pod = node.Name
+		m.Run.Replica = node.Name
+		m.Run.PodUID = "pod of " + node.Name
 		m.beginRun()
 		m.Config.Group = "ag1"
 		m.Net = node.Network()
@@ -175,9 +177,15 @@ func (g *loginGroup) restart(i int) {
 	g.sessions[i].Close()
 	m.Objects = known
 	m.logins.with(func(l *loginCopies) {
-		l.list, l.revision, l.primary, l.carried, l.seen, l.passed = nil, "", false, nil, ag.ServerObjects{}, false
+		l.list = nil
+		l.revision = ""
+		l.primary = false
+		l.carried = nil
+		l.seen = ag.ServerObjects{}
+		l.passed = false
 	})
-	m.logins.source, m.logins.before = objectsync.List{}, nil
+	m.logins.source = objectsync.List{}
+	m.logins.before = nil
 	m.Starts.Add(1)
 }
 

@@ -30,7 +30,8 @@ type loginCreator struct {
 // retry ends the pause after a timeout, if that is over.
 func (lc *loginCreator) retry(now time.Duration) {
 	if !lc.silent || now-lc.since >= directoryPause {
-		lc.silent, lc.since = false, now
+		lc.silent = false
+		lc.since = now
 	}
 }
 
@@ -49,7 +50,8 @@ func (lc *loginCreator) create(ctx context.Context, c mssql.Conn, dial func(cont
 	limited, cancel := context.WithTimeout(ctx, directoryWork)
 	defer cancel()
 	err = execSecret(limited, own, tsql.CreateLogin(l))
-	if lc.silent = err != nil && limited.Err() != nil && ctx.Err() == nil; lc.silent {
+	lc.silent = err != nil && limited.Err() != nil && ctx.Err() == nil
+	if lc.silent {
 		return errDirectorySilent
 	}
 	return err

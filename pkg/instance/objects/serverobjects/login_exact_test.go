@@ -24,7 +24,8 @@ func TestLoginTask_ExactRevokesOnlyWhatTheOperatorGranted(t *testing.T) {
 		pass := func() ag.LoginResult {
 			t.Helper()
 			r := s.done(want)
-			want.SID, want.Granted = r.SID, r.Rights.Granted
+			want.SID = r.SID
+			want.Granted = r.Rights.Granted
 			return r
 		}
 		pass()
@@ -61,7 +62,8 @@ func TestLoginTask_ALostAnswerLosesNoGrant(t *testing.T) {
 		s := startApplicationServer(t, "CREATE DATABASE [orders]")
 		s.done(inOrders("web", "db_owner"))
 		want := inOrders("web")
-		want.Exact, want.Databases = true, append(want.Databases, ag.LoginDatabase{Name: "ORDERS", Roles: []string{"ｄb_datareader"}})
+		want.Exact = true
+		want.Databases = append(want.Databases, ag.LoginDatabase{Name: "ORDERS", Roles: []string{"ｄb_datareader"}})
 		for range 2 {
 			if r := s.done(want); len(r.Differences) > 0 {
 				t.Errorf("one database in two spellings: %q", r.Differences)
@@ -76,8 +78,11 @@ func TestLoginTask_ANewObjectRevokesNothingOfAnEarlierOne(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s := startApplicationServer(t, "CREATE DATABASE [orders]")
-		earlier, later := inOrders("web", "db_datawriter"), inOrders("web")
-		earlier.Object, later.Object, later.Exact = "earlier", "later", true
+		earlier := inOrders("web", "db_datawriter")
+		later := inOrders("web")
+		earlier.Object = "earlier"
+		later.Object = "later"
+		later.Exact = true
 		s.done(earlier)
 		s.done(later)
 		s.has("db_datawriter", rolesIn("orders", "web"))

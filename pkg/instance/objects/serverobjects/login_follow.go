@@ -52,7 +52,8 @@ func (cp *Copier) followLogins(ctx context.Context, s *local.SysadminSession, pr
 	if err := cp.makeEqual(ctx, s, list); err != nil {
 		return err
 	}
-	cp.logins.source, cp.logins.tried = list, now
+	cp.logins.source = list
+	cp.logins.tried = now
 	return nil
 }
 
@@ -68,7 +69,8 @@ func (cp *Copier) makeEqual(ctx context.Context, s *local.SysadminSession, list 
 		if err != nil {
 			return err
 		}
-		record, mode := cp.LoginRecord(), cp.LoginMode()
+		record := cp.LoginRecord()
+		mode := cp.LoginMode()
 		if !record.Begun {
 			cp.sameSA(list.Logins, here.Logins)
 			if v := cp.View.Snapshot(); mode == objectsync.Sync && v.Local.Role == ag.RoleNone {
@@ -139,7 +141,8 @@ func (cp *Copier) carryOutAll(ctx context.Context, c mssql.Conn, todo []objectsy
 		if v := cp.View.Snapshot(); v.LocalKnown && v.Local.Role == ag.RolePrimary {
 			return errors.New("the server has become the primary")
 		}
-		k, name := key(a), cmp.Or(a.Login.Name, a.Local.Name)
+		k := key(a)
+		name := cmp.Or(a.Login.Name, a.Local.Name)
 		if reflect.DeepEqual(t.done[k], a) {
 			t.failed[k] = ag.LoginDifference{Login: name, What: "differs in " + strings.Join(objectsync.Differences(a.Local, a.Login), ", ") + ": SQL Server accepts the change and does not make it"}
 			continue
@@ -167,7 +170,8 @@ func key(a objectsync.Action) string {
 // hash, so the first comparison otherwise finds a false difference.
 func (cp *Copier) sameSA(theirs, ours []ag.Login) {
 	ofSA := func(l ag.Login) bool { return l.SID == ag.SIDOfSA }
-	i, j := slices.IndexFunc(theirs, ofSA), slices.IndexFunc(ours, ofSA)
+	i := slices.IndexFunc(theirs, ofSA)
+	j := slices.IndexFunc(ours, ofSA)
 	if i < 0 || j < 0 || slices.Equal(theirs[i].Hash, ours[j].Hash) {
 		return
 	}

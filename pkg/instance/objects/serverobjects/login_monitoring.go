@@ -87,7 +87,8 @@ func (a applicationLogin) keepMonitoring(ctx context.Context, have ag.Login) (ag
 	if err != nil {
 		return have, err
 	}
-	taken, current := named.Name != "" && named.SID != ag.SIDOfMonitoring, false
+	taken := named.Name != "" && named.SID != ag.SIDOfMonitoring
+	current := false
 	statement := tsql.CreateApplicationLogin(a.task.Name, string(a.task.Password), ag.SIDOfMonitoring)
 	if have.SID != "" {
 		statement = tsql.SetLoginPassword(have.Name, string(a.task.Password))

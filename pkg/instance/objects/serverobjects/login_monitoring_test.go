@@ -46,7 +46,8 @@ func (s *applicationServer) may(login string, password ag.Password, want map[str
 func TestMonitoring_SeesTheServerAndNoData(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s, task := startApplicationServer(t, "CREATE DATABASE orders", "CREATE TABLE orders.dbo.t (v int)"), watcher()
+		s := startApplicationServer(t, "CREATE DATABASE orders", "CREATE TABLE orders.dbo.t (v int)")
+		task := watcher()
 		rights := map[string]bool{
 			seeState: true, "SELECT name FROM sys.master_files": true,
 			"USE orders": false, "SELECT v FROM orders.dbo.t": false, "CREATE DATABASE mine": false, "CREATE LOGIN x WITH PASSWORD = N'Other;Passw0rd'": false,
@@ -85,7 +86,8 @@ func TestMonitoring_SeesTheServerAndNoData(t *testing.T) {
 func TestMonitoring_KeepsWhatAPersonHasForbidden(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s, task := startApplicationServer(t), watcher()
+		s := startApplicationServer(t)
+		task := watcher()
 		monitor(t, s.m, task, "")
 		for forbid, allow := range map[string]string{"DENY VIEW SERVER STATE TO watcher": "REVOKE VIEW SERVER STATE FROM watcher", "ALTER LOGIN watcher DISABLE": "ALTER LOGIN watcher ENABLE"} {
 			s.run(forbid)
@@ -101,7 +103,8 @@ func TestMonitoring_KeepsWhatAPersonHasForbidden(t *testing.T) {
 func TestMonitoring_AndOtherLoginsStayApart(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s, task := startApplicationServer(t, "CREATE LOGIN [WATCHER] WITH PASSWORD = N'First;Passw0rd'"), watcher()
+		s := startApplicationServer(t, "CREATE LOGIN [WATCHER] WITH PASSWORD = N'First;Passw0rd'")
+		task := watcher()
 		foreign := map[string]bool{"SELECT 1": true, seeState: false}
 		monitor(t, s.m, task, ag.ReasonNameTaken)
 		monitor(t, s.m, ag.LoginTask{Delete: true}, "")
@@ -123,7 +126,8 @@ func TestMonitoring_AndOtherLoginsStayApart(t *testing.T) {
 func TestMonitoring_IsOnEveryReplicaUntilItIsDeleted(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		g, task := startLoginGroup(t), watcher()
+		g := startLoginGroup(t)
+		task := watcher()
 		for _, m := range g.managers {
 			m.lists = askedBy{loginGroup: g, replica: m.Identity.Pod}
 		}

@@ -124,7 +124,8 @@ func TestLogins_ANewReplicaTakesOverTheStateOfSA(t *testing.T) {
 		g := startLoginGroup(t)
 		g.run(0, "ALTER LOGIN [sa] WITH NAME = [boss]", "ALTER LOGIN [boss] DISABLE")
 		g.until("the first comparison", g.carried)
-		node, m := g.cluster.Nodes[2], g.managers[2]
+		node := g.cluster.Nodes[2]
+		m := g.managers[2]
 		node.Kill()
 		if err := os.RemoveAll(node.Dir); err != nil {
 			t.Fatal(err)

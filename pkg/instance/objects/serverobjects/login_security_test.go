@@ -179,7 +179,8 @@ func TestLoginTask_ANewLoginInheritsNothingOfADeletedOne(t *testing.T) {
 		s := startApplicationServer(t, "CREATE DATABASE [orders]")
 		remove := func(task ag.LoginTask) ag.LoginResult {
 			t.Helper()
-			task.SID, task.Delete = s.done(task).SID, true
+			task.SID = s.done(task).SID
+			task.Delete = true
 			s.done(task)
 			return s.done(task) // the first answer got lost
 		}

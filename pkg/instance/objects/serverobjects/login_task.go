@@ -99,7 +99,8 @@ func (cp *Copier) workOn(ctx context.Context, t ag.LoginTask, windows bool) (*ag
 		l, lookedUp, err = a.keepWindows(ctx, l)
 	case t.SID == "" && t.ObjectName != "" && cp.Restored(l.SID) == t.ObjectName || t.SID == l.SID && lacksPassword(l.Login):
 		// The login came back from a backup, and this object had it then. The object's Secret or the login's password is lost.
-		a.task.SID, a.task.Asked = l.SID, true
+		a.task.SID = l.SID
+		a.task.Asked = true
 		fallthrough
 	default:
 		l, err = a.keep(ctx, l)
@@ -150,7 +151,8 @@ func (a applicationLogin) keep(ctx context.Context, l serverLogin) (serverLogin,
 	if err != nil {
 		return l, err
 	}
-	name, password := a.task.Name, string(a.task.Password)
+	name := a.task.Name
+	password := string(a.task.Password)
 	var statement tsql.Secret
 	switch objectsync.ApplicationLogin(a.task, found) {
 	case objectsync.LoginNothing:
@@ -184,7 +186,8 @@ func (a applicationLogin) keep(ctx context.Context, l serverLogin) (serverLogin,
 // compare collects the facts that decide whether the operator may manage the login: which known password it has or, if it is missing,
 // whether a user dropped it.
 func (a applicationLogin) compare(ctx context.Context, l serverLogin) (f objectsync.FoundLogin, err error) {
-	if f = l.found(); f.Refusal(a.task) != "" {
+	f = l.found()
+	if f.Refusal(a.task) != "" {
 		return f, nil // do not test a password: the result reveals whether it is correct
 	}
 	if !f.Exists && a.task.SID != "" {
@@ -225,7 +228,8 @@ func (cp *Copier) droppedByPerson(sid string) (bool, error) {
 		return true, nil
 	}
 	cp.logins.mu.Lock()
-	primary, logins := cp.logins.primary, cp.logins.logins
+	primary := cp.logins.primary
+	logins := cp.logins.logins
 	cp.logins.mu.Unlock()
 	if !primary || slices.ContainsFunc(logins, func(l ag.Login) bool { return l.SID == sid }) {
 		return false, &ag.Error{Kind: ag.ErrUnreachable, Message: "a login is gone, and the instance manager does not know yet whether a person has dropped it"}

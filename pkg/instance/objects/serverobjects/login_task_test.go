@@ -38,7 +38,8 @@ func startApplicationServer(t *testing.T, batches ...string) *applicationServer 
 	}
 	node := simserver.StartCluster(t, 1, simserver.ClusterOptions{Network: &memnet.Network{}}).Nodes[0]
 	m := newTestReplica(t)
-	m.Config.Group, m.Config.Replicas = "", nil
+	m.Config.Group = ""
+	m.Config.Replicas = nil
 	m.Net = node.Network()
 	m.Dial = m.Loopback(int32(node.Port)) //nolint:gosec // a port
 	write(t, m.Options.SAPasswordFile, simserver.SAPassword)
@@ -162,7 +163,9 @@ func TestLoginTask_TakesOverNoLoginOfOthers(t *testing.T) {
 		s.waits(ag.LoginTask{Name: "web", Password: "short"}, ag.ReasonWeakPassword)
 
 		// Whoever knows its password has it anyway.
-		want.SID, want.Asked, want.Earlier = "", false, []ag.Password{"Wrong;Passw0rd", "Chief;Passw0rd"}
+		want.SID = ""
+		want.Asked = false
+		want.Earlier = []ag.Password{"Wrong;Passw0rd", "Chief;Passw0rd"}
 		if r := s.done(want); r.SID == "" {
 			t.Errorf("adopted: %+v", r)
 		}
@@ -181,7 +184,8 @@ func TestLoginTask_WhatAPersonChangedStays(t *testing.T) {
 		if !slices.Equal(r.Missing, []string{"crm"}) {
 			t.Errorf("a database that is not there yet: %+v", r)
 		}
-		want.SID, want.Apply = r.SID, false
+		want.SID = r.SID
+		want.Apply = false
 		s.run("USE [orders]; ALTER ROLE [db_datawriter] DROP MEMBER [web]; ALTER ROLE [db_ddladmin] ADD MEMBER [web]", "ALTER LOGIN [web] DISABLE")
 		r = s.done(want)
 		if diff := cmp.Diff([]string{"user web is not in role db_datawriter of database Orders", "user web is also in role db_ddladmin of database Orders"}, r.Differences); diff != "" {
@@ -192,7 +196,8 @@ func TestLoginTask_WhatAPersonChangedStays(t *testing.T) {
 		}
 		s.run("ALTER LOGIN [web] ENABLE")
 		want.Apply = true
-		if r = s.done(want); len(r.Differences) != 1 {
+		r = s.done(want)
+		if len(r.Differences) != 1 {
 			t.Errorf("after the spec has changed: %+v", r)
 		}
 
@@ -200,7 +205,8 @@ func TestLoginTask_WhatAPersonChangedStays(t *testing.T) {
 		s.waits(want, ag.ReasonRenamed)
 		s.run("DROP LOGIN [shop]")
 		s.waits(want, ag.ReasonDropped)
-		want.Asked, want.Password = true, "Second;Passw0rd"
+		want.Asked = true
+		want.Password = "Second;Passw0rd"
 		if again := s.done(want); again.SID != r.SID {
 			t.Errorf("created again with the SID %s, want %s", again.SID, r.SID)
 		}
@@ -237,7 +243,8 @@ func TestLoginTask_UsersOfEachKind(t *testing.T) {
 
 		// Another login of that name, as on a server to which the database was restored.
 		s.run("ALTER AUTHORIZATION ON DATABASE::[owned] TO [sa]", "DROP LOGIN [web]", "CREATE LOGIN [web] WITH PASSWORD = N'First;Passw0rd'")
-		want.Apply, want.Databases = false, []ag.LoginDatabase{{Name: "restored", Roles: writer}}
+		want.Apply = false
+		want.Databases = []ag.LoginDatabase{{Name: "restored", Roles: writer}}
 		if _, err := s.asks("web", want.Password, "USE [restored]"); err == nil {
 			t.Fatal("the user is no orphan")
 		}
@@ -325,7 +332,9 @@ func TestLoginTask_TellsWhichReplicasHaveTheLogin(t *testing.T) {
 				t.Errorf("on %s: %v", m.Identity.Pod, err)
 			}
 		}
-		want.Earlier, want.Password, want.SID = []ag.Password{want.Password}, "Second;Passw0rd", last.Login.SID
+		want.Earlier = []ag.Password{want.Password}
+		want.Password = "Second;Passw0rd"
+		want.SID = last.Login.SID
 		g.until("the new password is set", func() bool { return ask(0).State == ag.TaskDone })
 		g.until("all have the new password", everywhere)
 		for _, m := range g.managers {
@@ -349,7 +358,8 @@ func TestLoginTask_DoesNotWaitForARemovedReplica(t *testing.T) {
 	m := newTestReplica(t)
 	all, _ := m.copiesOf(ag.Login{})
 	m.View.Update(func(v *local.View) {
-		v.LocalKnown, v.Local.Role = true, ag.RolePrimary
+		v.LocalKnown = true
+		v.Local.Role = ag.RolePrimary
 		v.Local.Configured = []ag.ConfiguredReplica{{Server: m.Identity.Pod}, {Server: strings.ToUpper(all[0])}}
 	})
 	if behind, silent := m.copiesOf(ag.Login{}); len(all) != 2 || !slices.Equal(behind, all[:1]) || len(silent) > 0 {

@@ -77,7 +77,8 @@ func (cp *Copier) Status(now lease.Instant, problem string) *ag.ServerObjects {
 	defer cp.logins.mu.Unlock()
 	seen := cp.logins.seen
 	if cp.logins.problem != "" {
-		seen.Problem, seen.ProblemFor = cp.logins.problem, now.Mono-cp.logins.failing
+		seen.Problem = cp.logins.problem
+		seen.ProblemFor = now.Mono - cp.logins.failing
 	}
 	if problem != "" {
 		seen.Problem = problem

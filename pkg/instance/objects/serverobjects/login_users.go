@@ -79,7 +79,8 @@ func (a applicationLogin) users(ctx context.Context, l ag.Login, r *ag.LoginResu
 	if err != nil {
 		return err
 	}
-	r.Missing, r.Rights = missing, &ag.LoginRights{Complete: true}
+	r.Missing = missing
+	r.Rights = &ag.LoginRights{Complete: true}
 	for _, d := range all {
 		switch {
 		case d.online:
@@ -133,7 +134,8 @@ func (a applicationLogin) user(ctx context.Context, d *loginDatabase, l ag.Login
 		if err == nil && drop {
 			_, err = a.dropUser(ctx, d, f.User)
 		}
-		if f, unread = a.findUser(ctx, d, l); unread != nil {
+		f, unread = a.findUser(ctx, d, l)
+		if unread != nil {
 			r.Rights.Complete = false
 			return errors.Join(err, unread)
 		}
@@ -151,9 +153,11 @@ func userSteps(login string, f objectsync.FoundUser, change objectsync.UserChang
 	user := f.User
 	switch {
 	case change.Create:
-		user, steps = login, append(steps, tsql.CreateUser(login))
+		user = login
+		steps = append(steps, tsql.CreateUser(login))
 	case change.Adopt:
-		user, steps = login, append(steps, tsql.AdoptUser(login))
+		user = login
+		steps = append(steps, tsql.AdoptUser(login))
 	}
 	for _, role := range change.Roles {
 		steps = append(steps, tsql.AddToRole(role, user))

@@ -26,7 +26,8 @@ func (v *verifiedPasswords) match(l ag.Login, p ag.Password, verify func(passwor
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.digests == nil {
-		v.key, v.digests = rand.Text(), map[string][]byte{}
+		v.key = rand.Text()
+		v.digests = map[string][]byte{}
 	}
 	mac := hmac.New(sha256.New, []byte(v.key))
 	hash := sha256.Sum256(l.Hash)

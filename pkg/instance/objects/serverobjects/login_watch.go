@@ -89,9 +89,16 @@ func (cp *Copier) readChanged(ctx context.Context, c mssql.Conn, w objectsync.Wa
 	if err := cp.remember(record); err != nil {
 		return false, nil, err
 	}
-	cp.logins.before, cp.logins.digest, cp.logins.readAt = append([]ag.Login{}, own.Logins...), digest, now
-	list.Epoch, list.Primary, list.Complete = w.Epoch, true, record.Complete
-	list.Logins, list.Dropped, list.Left, list.Changed = record.AtHome(own.Logins), record.Dropped, record.Left, record.Changed
+	cp.logins.before = append([]ag.Login{}, own.Logins...)
+	cp.logins.digest = digest
+	cp.logins.readAt = now
+	list.Epoch = w.Epoch
+	list.Primary = true
+	list.Complete = record.Complete
+	list.Logins = record.AtHome(own.Logins)
+	list.Dropped = record.Dropped
+	list.Left = record.Left
+	list.Changed = record.Changed
 	return true, problem, nil
 }
 
@@ -160,7 +167,8 @@ func (cp *Copier) bringBack(ctx context.Context, c mssql.Conn, lost []ag.Login, 
 		return failed(l, cp.logins.creator.create(ctx, c, cp.DialSysadmin, own.Fit(l, coming)))
 	})
 	for _, l := range lost {
-		first, whole := own.Fit(l, coming), own.Fit(l, nil)
+		first := own.Fit(l, coming)
+		whole := own.Fit(l, nil)
 		if len(objectsync.Differences(first, whole)) == 0 || !failed(l, execSecret(ctx, c, tsql.ChangeLogin(first, whole))) {
 			cp.Log.Info("Login was brought back", "login", l.Name)
 		}

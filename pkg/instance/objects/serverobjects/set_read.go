@@ -29,7 +29,8 @@ func ReadSet(ctx context.Context, c mssql.Conn) (set serverset.Set, secrets serv
 			continue
 		}
 		if len(l.Hash) > 0 {
-			secrets.Hashes[l.SID], l.Hash = hexOf(l.Hash), nil
+			secrets.Hashes[l.SID] = hexOf(l.Hash)
+			l.Hash = nil
 		}
 		set.Logins = append(set.Logins, l)
 	}
@@ -37,7 +38,8 @@ func ReadSet(ctx context.Context, c mssql.Conn) (set serverset.Set, secrets serv
 	if err != nil {
 		return set, secrets, err
 	}
-	secrets.Jobs, set.Messages = jobs.jobs, jobs.messages
+	secrets.Jobs = jobs.jobs
+	set.Messages = jobs.messages
 	if set.Databases, err = ReadDatabases(ctx, c); err != nil {
 		return set, secrets, err
 	}

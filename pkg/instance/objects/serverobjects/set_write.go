@@ -112,7 +112,8 @@ func (w *SetWriter) Logins(ctx context.Context, all []ag.Login, hashes map[strin
 	slices.SortStableFunc(all, ag.DirectoryLast)
 	for i := range all {
 		l := &all[i]
-		if l.Hash, _ = hex.DecodeString(hashes[l.SID]); l.Kind != ag.LoginRole && !slices.Contains(here.Databases, l.Database) {
+		l.Hash, _ = hex.DecodeString(hashes[l.SID])
+		if l.Kind != ag.LoginRole && !slices.Contains(here.Databases, l.Database) {
 			l.Database = "master"
 		}
 		if _, exists := counterpart(here.Logins, *l); !exists {
@@ -129,7 +130,8 @@ func (w *SetWriter) Logins(ctx context.Context, all []ag.Login, hashes map[strin
 		if len(l.Hash) == 0 {
 			l.Hash = has.Hash
 		}
-		if l = possible(l, here.Logins, all); !exists || len(objectsync.Differences(has, l)) == 0 {
+		l = possible(l, here.Logins, all)
+		if !exists || len(objectsync.Differences(has, l)) == 0 {
 			continue
 		}
 		if err := w.check("a right or a setting of login "+l.Name, alterLogin(ctx, w.Conn, objectsync.Action{Local: has, Login: l})); err != nil {
@@ -157,7 +159,8 @@ func lacksPassword(l ag.Login) bool { return bytes.HasPrefix(l.Hash, []byte(noPa
 
 // bare is a login without its rights. It cannot connect until it has them, because they can include a DENY.
 func bare(l ag.Login) ag.Login {
-	l.Roles, l.Permissions = nil, nil
+	l.Roles = nil
+	l.Permissions = nil
 	if l.Kind == ag.LoginSQL && len(l.Hash) == 0 {
 		l.Hash = append(ag.PasswordHash(noPassword), make([]byte, sha512.Size)...)
 		_, _ = rand.Read(l.Hash[len(noPassword):]) // never fails

@@ -72,7 +72,8 @@ func (cp *Copier) SyncNow(id string) ag.TaskAnswer {
 	if b.id == id {
 		return b.answer
 	}
-	b.id, b.answer = id, ag.TaskAnswer{State: ag.TaskRunning, Step: "the logins and jobs of the primary are being compared"}
+	b.id = id
+	b.answer = ag.TaskAnswer{State: ag.TaskRunning, Step: "the logins and jobs of the primary are being compared"}
 	go func() {
 		done := cp.askRound(context.Background(), bringTimeout)
 		answer := cp.syncResult(done)

@@ -52,7 +52,8 @@ func (s *pass) run(ctx context.Context, spec map[string]int32) ([]ag.IgnoredSett
 		switch {
 		case left.Detail != "":
 		case len(foreign) > 0:
-			left.Cause, left.Detail = ag.SettingBlocked, strings.Join(foreign[:min(len(foreign), 3)], ", ")
+			left.Cause = ag.SettingBlocked
+			left.Detail = strings.Join(foreign[:min(len(foreign), 3)], ", ")
 		default:
 			left.Detail = "the server has accepted the value, but does not use it"
 			s.refused[c] = left.Detail

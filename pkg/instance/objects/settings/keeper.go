@@ -62,7 +62,8 @@ func (k *Keeper) round(ctx context.Context) {
 	if v := k.View.Snapshot(); !v.Accepted || !v.Serving() {
 		k.session.Close()
 		k.report.Store(nil)
-		k.compareAt, k.forgiveAt = 0, 0
+		k.compareAt = 0
+		k.forgiveAt = 0
 		return
 	}
 	// An operator that does not know the settings writes none, which does not mean that they were removed.
@@ -75,9 +76,11 @@ func (k *Keeper) round(ctx context.Context) {
 		return
 	}
 	if digest != k.digest || now >= k.forgiveAt {
-		k.refused, k.forgiveAt = map[change]string{}, now+retryEvery
+		k.refused = map[change]string{}
+		k.forgiveAt = now + retryEvery
 	}
-	k.digest, k.compareAt = digest, now+compareEvery
+	k.digest = digest
+	k.compareAt = now + compareEvery
 	ignored, err := k.compare(ctx, c.ServerSettings)
 	k.LogOnce("serverSettings", err)
 	if err != nil {

@@ -181,7 +181,8 @@ func TestKeeper_ContinuesAfterEachStatement(t *testing.T) {
 	r := newRig(t)
 	for n := 1; ; n++ {
 		spec := map[string]int32{dop: int32(n), interval: 61}
-		r.sent, r.breaksAfter = 0, n
+		r.sent = 0
+		r.breaksAfter = n
 		if r.follow(spec); r.sent < n {
 			return
 		}

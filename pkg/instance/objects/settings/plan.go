@@ -87,7 +87,8 @@ func (e entry) settled(o option) entry {
 	case *e.Trying != o.value:
 		e.Trying = nil
 	case !o.pending():
-		e.Set, e.Trying = o.value, nil
+		e.Set = o.value
+		e.Trying = nil
 	}
 	return e
 }

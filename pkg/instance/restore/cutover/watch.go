@@ -79,14 +79,19 @@ func (w *watch) startOver() {
 		w.cancel()
 	}
 	w.working.Wait()
-	w.ended, w.cancel, w.ends, w.state.Finished = nil, nil, nil, time.Time{}
+	w.ended = nil
+	w.cancel = nil
+	w.ends = nil
+	w.state.Finished = time.Time{}
 	w.closing.Store(nil)
 }
 
 func (w *watch) background(ctx context.Context, step string, work func(context.Context) error) {
 	ctx, cancel := context.WithCancel(ctx)
 	ended := make(chan error, 1)
-	w.ended, w.cancel, w.state.Step = ended, cancel, step
+	w.ended = ended
+	w.cancel = cancel
+	w.state.Step = step
 	w.working.Go(func() {
 		defer cancel()
 		ended <- work(ctx)

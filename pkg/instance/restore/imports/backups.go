@@ -106,7 +106,8 @@ func (b *backups) Plan(ctx context.Context, _ time.Time, _ []string) (archive.Pl
 func (b *backups) makeRoom(ctx context.Context, plan chain.Restore) error {
 	var pending, largest int64
 	for _, step := range plan.Steps {
-		if largest = max(largest, step.Set.Bytes()); slices.ContainsFunc(step.Set.Files, func(f chain.File) bool { return b.InSpool(f) == "" }) {
+		largest = max(largest, step.Set.Bytes())
+		if slices.ContainsFunc(step.Set.Files, func(f chain.File) bool { return b.InSpool(f) == "" }) {
 			pending = max(pending, step.Set.Bytes())
 		}
 	}
@@ -143,7 +144,8 @@ func (b *backups) assess(ctx context.Context) (plan chain.Restore, obstacles []b
 	if d == nil {
 		return plan, obstacles, nil
 	}
-	if plan, obstacles = d.Plan(); len(obstacles) > 0 {
+	plan, obstacles = d.Plan()
+	if len(obstacles) > 0 {
 		b.show(d, chain.Set{})
 		return plan, obstacles, nil
 	}
@@ -174,7 +176,8 @@ func (b *backups) assess(ctx context.Context) (plan chain.Restore, obstacles []b
 func (b *backups) show(d *foreign.Database, last chain.Set) {
 	report := backup.ImportReport{Database: d.SourceName(), LeftOut: d.LeftOut(), Last: b.desk.read().report.Last, Server: b.desk.read().report.Server}
 	if x := d.Backup(last.ID); x != nil {
-		report.Last, report.Server = x.Named(), x.Source
+		report.Last = x.Named()
+		report.Server = x.Source
 	}
 	const most = 20
 	if more := len(report.LeftOut) - most; more > 0 {
@@ -266,13 +269,16 @@ func (b *backups) judge(s restore.Standing) (d *foreign.Database, gap []backup.O
 		b.at = &chain.Position{}
 	}
 	b.at.Last = s.Last
-	if d, _ = b.database(); d == nil {
+	d, _ = b.database()
+	if d == nil {
 		return nil, nil, false
 	}
 	at := d.Locate(*b.at)
 	b.show(d, at.Last)
-	if behind = len(chain.Next(d.Archive(), at, nil).Steps) > 0; !behind {
-		if gap = d.Gap(at.Last); !b.task.Import.Follow {
+	behind = len(chain.Next(d.Archive(), at, nil).Steps) > 0
+	if !behind {
+		gap = d.Gap(at.Last)
+		if !b.task.Import.Follow {
 			gap = d.Incomplete(at.Last)
 		}
 	}
@@ -302,8 +308,11 @@ func (b *backups) ends(s restore.Standing) bool {
 		} else {
 			ends = d != nil && s.Problem == "" && len(gap) == 0 && !behind
 		}
-		now.report.Gap, now.report.Waits, now.report.Complete = restore.Refusal(gap).Error(), waits, ends && asked && waits == ""
-		now.ending, now.behind = ends, behind && s.Problem == ""
+		now.report.Gap = restore.Refusal(gap).Error()
+		now.report.Waits = waits
+		now.report.Complete = ends && asked && waits == ""
+		now.ending = ends
+		now.behind = behind && s.Problem == ""
 	})
 	return ends
 }

@@ -62,7 +62,10 @@ func query(ctx context.Context, c mssql.Conn, batch string) ([]mssql.Row, error)
 func readHeaders(ctx context.Context, c mssql.Conn, f *foreign.File, file opened) error {
 	ctx, cancel := context.WithTimeout(ctx, headerTimeout(f.Bytes))
 	defer cancel()
-	f.Headers, f.Problem, f.Doubtful, f.Locked = nil, "", false, ""
+	f.Headers = nil
+	f.Problem = ""
+	f.Doubtful = false
+	f.Locked = ""
 	position := 1
 	if file.whole {
 		position = 0
@@ -76,7 +79,8 @@ func readHeaders(ctx context.Context, c mssql.Conn, f *foreign.File, file opened
 	for i, row := range rows {
 		h, finished := header(row)
 		if !finished {
-			f.Problem, f.Doubtful = "has a backup without a readable header: it is cut short, still being written, of a newer SQL Server, or protected by a password", true
+			f.Problem = "has a backup without a readable header: it is cut short, still being written, of a newer SQL Server, or protected by a password"
+			f.Doubtful = true
 			continue
 		}
 		// A file can have thousands of logs, and SQL Server may read through it for each. The last shows a rotation.
@@ -98,9 +102,11 @@ func readHeaders(ctx context.Context, c mssql.Conn, f *foreign.File, file opened
 		f.Headers, f.Doubtful, f.Locked = nil, true, lacked(err)
 		f.Problem = "is encrypted, and the server lacks the certificate with the thumbprint 0x" + f.Locked
 	case file.kind == filekind.Unknown && len(label) == 0:
-		f.Headers, f.Problem = nil, "is not a SQL Server backup"
+		f.Headers = nil
+		f.Problem = "is not a SQL Server backup"
 	default:
-		f.Headers, f.Doubtful = nil, true
+		f.Headers = nil
+		f.Doubtful = true
 		f.Problem = fmt.Sprintf("cannot be read (Msg %d): it is cut short, damaged, or of a newer SQL Server", number(err))
 	}
 	return nil
@@ -112,7 +118,8 @@ func verifyShort(ctx context.Context, c mssql.Conn, f *foreign.File, path string
 	for i := range f.Headers {
 		if h := &f.Headers[i]; !h.Inexact && f.Short(h.Position) {
 			_, err := query(ctx, c, tsql.VerifyBackup([]string{path}, h.Position))
-			if h.Inexact = err == nil || lacked(err) != ""; err != nil && !aboutFile(err) {
+			h.Inexact = err == nil || lacked(err) != ""
+			if err != nil && !aboutFile(err) {
 				return err
 			}
 		}
@@ -168,7 +175,8 @@ func readFiles(ctx context.Context, c mssql.Conn, h *foreign.Header, path string
 		return nil
 	}
 	for _, row := range rows {
-		name, bytes := row.Text(tsql.FileLogical), setrow.Number(row, tsql.FileBytes)
+		name := row.Text(tsql.FileLogical)
+		bytes := setrow.Number(row, tsql.FileBytes)
 		h.DatabaseBytes, h.TDE = h.DatabaseBytes+bytes, cmp.Or(h.TDE, thumbprint(row.Bytes("TDEThumbprint")))
 		switch row.Text(tsql.FileType) {
 		case "L":

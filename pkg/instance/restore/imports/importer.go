@@ -122,7 +122,8 @@ func (m *Importer) Ask(t ag.RestoreTask) ag.TaskAnswer {
 		e = &entry{backups: m.newBackups(t)}
 		m.entries[t.Identity] = e
 	}
-	if e.asked = now; e.final != nil {
+	e.asked = now
+	if e.final != nil {
 		return *e.final
 	}
 	if answer, waits := m.open(e, t); waits {
@@ -190,7 +191,9 @@ func round(c *ag.ImportCutover) string {
 // follow hands the task to the restorer. While a cutover waits, each task causes a look, because the source is closed by then.
 func (m *Importer) follow(e *entry, t ag.RestoreTask) ag.TaskAnswer {
 	e.desk.change(func(s *state) {
-		s.cutover, s.readAll, s.trustNames = t.Import.Cutover, t.Import.ReadAll, t.Import.TrustNames
+		s.cutover = t.Import.Cutover
+		s.readAll = t.Import.ReadAll
+		s.trustNames = t.Import.TrustNames
 	})
 	certificates := fmt.Sprint(t.Import.Certificates)
 	a, standing := m.restorer.Follow(restore.Follow{
@@ -198,7 +201,8 @@ func (m *Importer) follow(e *entry, t ag.RestoreTask) ag.TaskAnswer {
 		Round: fmt.Sprint(round(t.Import.Cutover), e.hurried, certificates),
 		Ends:  e.ends, EnableBroker: t.Import.EnableBroker,
 	})
-	s, report := e.desk.read(), *cmp.Or(a.Restore, &backup.RestoreReport{})
+	s := e.desk.read()
+	report := *cmp.Or(a.Restore, &backup.RestoreReport{})
 	if standing.Usable && standing.Problem == "" && (s.cutover != nil || s.behind) {
 		e.hurried++
 	}
@@ -215,10 +219,12 @@ func (m *Importer) follow(e *entry, t ag.RestoreTask) ag.TaskAnswer {
 		s.report.Following = t.Import.Follow && standing.Usable && hasLooked && !s.ending
 		report.Import, report.Notes = &s.report, slices.Concat(report.Notes, s.remarks())
 	}
-	if a.Restore = &report; a.State != ag.TaskRunning {
+	a.Restore = &report
+	if a.State != ag.TaskRunning {
 		return a
 	}
-	if a.Step = cmp.Or(s.activity, a.Step); report.Import.Following {
+	a.Step = cmp.Or(s.activity, a.Step)
+	if report.Import.Following {
 		report.Import.Problem = standing.Problem
 	}
 	return a
@@ -260,7 +266,9 @@ func (m *Importer) Plan(ctx context.Context, u *uploads.Upload, name, database s
 	received, total := u.Bytes()
 	p, err := m.restorer.PlanOf(ctx, cmp.Or(name, chosen), plan, total-received)
 	p.Database, p.Databases, p.Import = chosen, b.library.catalog().Databases(), &s.report
-	p.Bytes, p.Notes, p.Obstacles = total, s.notes, append(obstacles, p.Obstacles...)
+	p.Bytes = total
+	p.Notes = s.notes
+	p.Obstacles = append(obstacles, p.Obstacles...)
 	restore.CountOnGrowth(&p)
 	return p, err
 }

@@ -75,7 +75,8 @@ func (l *library) refresh(ctx context.Context, c mssql.Conn, o origin, q foreign
 		}
 		for i, bytes := 0, int64(0); i < len(r.Next) && bytes < batchBytes; i++ {
 			f := r.Next[i]
-			if bytes += f.Bytes; q.Last == nil {
+			bytes += f.Bytes
+			if q.Last == nil {
 				l.say(fmt.Sprintf("reading the headers of %s (%s)", f.Name, humanize.Size(f.Bytes)))
 			}
 			if err := l.readPatiently(ctx, c, o, f, q.Last != nil); err != nil {
@@ -121,10 +122,14 @@ func (l *library) merge(listed []foreign.File, opens []string) {
 		if old := l.file(f.Key); old != nil && !l.again[f.Key] && old.Bytes == f.Bytes && old.Modified.Equal(f.Modified) && !unlocked(old, opens) {
 			*f = *old
 		} else {
-			f.Hint, f.Unread, f.Late = foreign.HintOf(f.Name), true, len(l.files) > 0
+			f.Hint = foreign.HintOf(f.Name)
+			f.Unread = true
+			f.Late = len(l.files) > 0
 		}
 	}
-	l.files, l.index, l.again = listed, index, map[string]bool{}
+	l.files = listed
+	l.index = index
+	l.again = map[string]bool{}
 }
 
 func (l *library) file(key string) *foreign.File {
@@ -208,17 +213,22 @@ func (l *library) read(ctx context.Context, c mssql.Conn, o origin, f *foreign.F
 		lacks, full = errors.AsType[noRoom](err)
 	}
 	if problem := file.kind.Problem(); err == nil && problem != "" {
-		v.Problem, v.Doubtful, file.whole = problem, file.kind == filekind.Empty, true
+		v.Problem = problem
+		v.Doubtful = file.kind == filekind.Empty
+		file.whole = true
 	} else if err == nil {
 		err = readHeaders(ctx, c, &v, file)
 	}
 	switch reason := store.ReasonOf(err); {
 	case full:
-		v.Problem, v.Doubtful = "cannot be read: "+err.Error(), true
+		v.Problem = "cannot be read: " + err.Error()
+		v.Doubtful = true
 	case reason == store.ReasonNotFound, reason == store.ReasonDamaged:
-		v.Problem, v.Doubtful = "changed while it was read", true
+		v.Problem = "changed while it was read"
+		v.Doubtful = true
 	case reason == store.ReasonArchived, reason == store.ReasonInvalid:
-		v.Problem, v.Doubtful = "cannot be downloaded: "+err.Error(), true
+		v.Problem = "cannot be downloaded: " + err.Error()
+		v.Doubtful = true
 	case err != nil:
 		return err
 	}

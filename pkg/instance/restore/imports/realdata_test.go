@@ -111,7 +111,8 @@ func (r recorded) checkHistories() {
 
 func (r recorded) checkHeaders() {
 	const ofOriginal, ofCopy = "F + D + 3 L, to 25000000022000001", "F + D + 3 L, to 39000000064200001"
-	original, copied := r.headers("RestoreTimeClean/"), r.headers("restoretimeclean2016/")
+	original := r.headers("RestoreTimeClean/")
+	copied := r.headers("restoretimeclean2016/")
 	r.expect("RestoreTimeClean", imported(original, ""), ofOriginal)
 	r.expect("restoretimeclean2016", imported(copied, ""), ofCopy)
 	r.expect("restoretimeclean2016 without *2_2.trn", imported(r.without(copied, "2_2.trn"), ""), "refused: a log backup is missing")
@@ -150,10 +151,12 @@ func (r recorded) checkBackupFile() {
 		return fmt.Sprintf("%d to send, %d cut short", len(backups), len(c.Damaged))
 	}
 	r.expect("pubs.bak, the file", chosen(filepath.Join(r.dir, name)), "1 to send, 0 cut short")
-	content, part := r.content(name), filepath.Join(r.TempDir(), "part.bak")
+	content := r.content(name)
+	part := filepath.Join(r.TempDir(), "part.bak")
 	r.must(os.WriteFile(part, content[:2<<20], 0o600))
 	r.expect("pubs.bak, its first 2 MiB", chosen(part), "0 to send, 1 cut short")
-	missed, end := 0, bytes.Index(content, []byte("ESET"))
+	missed := 0
+	end := bytes.Index(content, []byte("ESET"))
 	for n := 4096; n <= end; n += 4096 {
 		if !filekind.CutShort(content[:min(n, filekind.HeadBytes)], content[max(n-filekind.TailBytes, 0):n], int64(n)) {
 			missed++

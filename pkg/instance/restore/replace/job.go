@@ -113,7 +113,9 @@ func (j *job) look(ctx context.Context, t ag.ReplaceTask) (facts, error) {
 	if err != nil {
 		return f, err
 	}
-	f.live, f.staged, f.kept = found[0], found[1], found[2]
+	f.live = found[0]
+	f.staged = found[1]
+	f.kept = found[2]
 	if t.Live.InGroup && f.live.exists() && !f.live.grouped && !f.live.is(j.note.New) {
 		f.live.leftover, err = j.isLeftover(ctx, f.live.name)
 	}
@@ -125,22 +127,26 @@ func (j *job) look(ctx context.Context, t ag.ReplaceTask) (facts, error) {
 
 // begin writes the note of a replacement that this server does not know.
 func (j *job) begin(t ag.ReplaceTask, f facts) error {
-	from, name := originOf(t, f.live), t.Source.Database
+	from := originOf(t, f.live)
+	name := t.Source.Database
 	if f.office != leads || from == originUnknown {
 		return j.pending("waiting for %s to be the primary, with database %s online", j.Identity.Pod, name)
 	}
 	n := volume.ReplaceNote{Identity: t.Identity, Task: t, Restore: fmt.Sprintf("%s/%d", t.Identity, j.now().UnixNano())}
-	n.Task.Allowed, n.Task.Cancel = "", false
+	n.Task.Allowed = ""
+	n.Task.Cancel = false
 	if earlier, noted := j.noteOf(t.Identity); noted {
 		n.Keeps = earlier.Keeps
 	}
 	switch from {
 	case originOld:
-		n.Old, n.Broker = f.live.guid, f.live.broker
+		n.Old = f.live.guid
+		n.Broker = f.live.broker
 	case originSwapped:
 		n.Report.Notes = []string{"the primary changed during the swap, so " + j.Identity.Pod + " has restored the database again"}
 	case originJoined:
-		n.New, n.Opened = f.live.guid, true
+		n.New = f.live.guid
+		n.Opened = true
 	case originMayBeOpen:
 		n.Ended, n.Failure = j.now(), fmt.Sprintf("the primary changed while the restored database %[1]s was joining the group, and %[2]s has no copy of it. "+
 			"The former primary may have it, with new commits, so it is not restored again. If that replica has it, switch over to it, make the database "+
@@ -167,7 +173,8 @@ func (j *job) tell(a ag.TaskAnswer, needs ag.ReplaceStage) {
 	if a.Restore == nil {
 		a.Restore = &backup.RestoreReport{Until: report.Until, Notes: report.Notes}
 	}
-	a.State, a.Replace = ag.TaskRunning, &ag.ReplaceReport{Needs: needs, Kept: j.note.Keeps}
+	a.State = ag.TaskRunning
+	a.Replace = &ag.ReplaceReport{Needs: needs, Kept: j.note.Keeps}
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.answer = a

@@ -170,7 +170,8 @@ func (r *Replacer) store(n volume.ReplaceNote) error {
 func result(n volume.ReplaceNote) ag.TaskAnswer {
 	a := ag.TaskAnswer{State: ag.TaskDone, Restore: &n.Report, Replace: &ag.ReplaceReport{Kept: n.Keeps, Canceled: n.Canceled}}
 	if n.Failure != "" {
-		a.State, a.Error = ag.TaskFailed, &ag.Error{Kind: ag.ErrConflict, Message: n.Failure}
+		a.State = ag.TaskFailed
+		a.Error = &ag.Error{Kind: ag.ErrConflict, Message: n.Failure}
 	}
 	return a
 }

@@ -86,7 +86,8 @@ func (f facts) oldInPlace() bool {
 // next chooses the step for a replacement that has not ended. The text is the cause of stepAbort and stepLeave, and is empty
 // for a cancellation.
 func next(f facts) (step, string) {
-	n, inGroup := f.note, f.note.Task.Live.InGroup
+	n := f.note
+	inGroup := f.note.Task.Live.InGroup
 	switch {
 	case n.Failure != "" || n.Canceled || n.Moved:
 		return stepDiscard, ""
@@ -129,7 +130,8 @@ func beforeSwap(f facts) (step, string) {
 
 // afterSwap only goes forward: the old database has left the group, so a cancellation cannot bring back what was.
 func afterSwap(f facts) (step, string) {
-	n, inGroup := f.note, f.note.Task.Live.InGroup
+	n := f.note
+	inGroup := f.note.Task.Live.InGroup
 	oldIsUnsettled := f.kept.is(n.Old) && !(f.kept.readOnly && f.kept.multiUser) && !n.Keeps
 	nameCanBeTaken := !f.live.exists() || f.live.is(n.Old) || (f.live.leftover && n.Old == "")
 	swapIsUnfinished := f.staged.is(n.New) && nameCanBeTaken

@@ -37,7 +37,8 @@ func anyFacts(r *rand.Rand) facts {
 
 func TestNext_KeepsItsPromisesInAnyState(t *testing.T) {
 	t.Parallel()
-	r, seen := rand.New(rand.NewPCG(1, 2)), map[step]bool{}
+	r := rand.New(rand.NewPCG(1, 2))
+	seen := map[step]bool{}
 	for range 50_000 {
 		f := anyFacts(r)
 		s, why := next(f)

@@ -107,7 +107,8 @@ func (j *job) prepare(ctx context.Context, f facts) error {
 		if !n.Prepared {
 			n.Report.Notes = slices.Concat(n.Report.Notes, remarks)
 		}
-		n.Prepared, n.Epoch = true, f.epoch
+		n.Prepared = true
+		n.Epoch = f.epoch
 	})
 }
 
@@ -221,7 +222,8 @@ func (j *job) join(ctx context.Context, f facts) error {
 		if _, err := j.deps.Retire(f.live.name, cmp.Or(f.kept.family, f.live.family)); err != nil {
 			return err
 		}
-		if j.heldSince = cmp.Or(j.heldSince, f.now); f.now.Sub(j.heldSince) < time.Minute {
+		j.heldSince = cmp.Or(j.heldSince, f.now)
+		if f.now.Sub(j.heldSince) < time.Minute {
 			return j.pending("%s is read-only until its old copy on %s is dropped", f.live.name, strings.Join(holding, " and "))
 		}
 		return j.pending("%s is read-only until its old copy on %s is dropped; that has taken more than a minute, so check the copy and run: %s", f.live.name,
@@ -271,7 +273,8 @@ func (j *job) finish(ctx context.Context, f facts) error {
 			n.Report.Notes = append(slices.Clip(n.Report.Notes), "SQL Server has refused to turn Service Broker on in "+f.live.name+
 				"; turn it off in other copies on this server, and set ENABLE_BROKER while the database is in no group")
 		}
-		if n.Ended = j.now(); err != nil {
+		n.Ended = j.now()
+		if err != nil {
 			n.Report.Notes = append(slices.Clip(n.Report.Notes), err.Error())
 		}
 	})
@@ -296,7 +299,8 @@ func (j *job) abort(f facts, why string) error {
 
 // wayBack says how the group gets a database again that an earlier primary has swapped out.
 func (j *job) wayBack(t ag.ReplaceTask, f facts) string {
-	c, name := j.Config, t.Source.Database
+	c := j.Config
+	name := t.Source.Database
 	text := "to restore its latest state in the store, or another with --at, run: " + advice.For(c.Namespace, c.Name).RestoreDatabase(name)
 	if f.live.leftover {
 		text += "\nits old copy on " + j.Identity.Pod + " has that name, and can have newer commits than the store; if you do not need them, first run: " +
@@ -335,7 +339,9 @@ func (j *job) discard(ctx context.Context, f facts) error {
 // leave ends a replacement and changes no database. Without a cause, another primary finishes it.
 func (j *job) leave(why string) error {
 	return j.save(func(n *volume.ReplaceNote) {
-		if n.Ended, n.Moved = j.now(), why == ""; why != "" {
+		n.Ended = j.now()
+		n.Moved = why == ""
+		if why != "" {
 			n.Failure = fmt.Sprintf("%s, so the replacement has stopped and nothing was dropped; check the databases %s, %s and %s on %s",
 				why, j.name(), n.Task.StagedName(), n.Task.KeptName(), j.Identity.Pod)
 		}

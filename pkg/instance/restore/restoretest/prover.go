@@ -60,8 +60,10 @@ func (p *Prover) Ask(t ag.Task) ag.TaskAnswer {
 		return p.done
 	}
 	answer := p.tasks.Ask(t)
-	if answer.Advances = p.advances.Load(); answer.State == ag.TaskDone {
-		p.doneID, p.done = t.ID, answer
+	answer.Advances = p.advances.Load()
+	if answer.State == ag.TaskDone {
+		p.doneID = t.ID
+		p.done = answer
 	}
 	return answer
 }

@@ -83,7 +83,8 @@ func (r *Recoverer) begin(ctx context.Context, t ag.RecoverTask) (backup.Recover
 func (r *Recoverer) plan(ctx context.Context, t ag.RecoverTask) (serverplan.Plan, serverplan.Objects, error) {
 	request := serverplan.Request{Recovery: t.From, Namespace: r.Config.Namespace, Name: r.Config.Name, Contained: r.Config.Containment()}
 	from, key, err := r.open(t)
-	if request.Key = key; err == nil && t.Own != nil {
+	request.Key = key
+	if err == nil && t.Own != nil {
 		request.Own, err = r.connect(*t.Own)
 	}
 	if err == nil && key != nil {

@@ -37,9 +37,11 @@ func (c *cutover) update(request *backup.Cutover, now time.Time) {
 		return
 	}
 	if c.request == nil || c.request.ID != request.ID {
-		c.since, c.waiting = now, "reading the backups"
+		c.since = now
+		c.waiting = "reading the backups"
 	}
-	c.request, c.round = request, request.ID
+	c.request = request
+	c.round = request.ID
 	if age := now.Sub(c.since); !request.AllowDataLoss && age < hurryFor {
 		c.round = fmt.Sprint(request.ID, "-", int64(age/hurriedPause))
 	}
@@ -55,12 +57,15 @@ func (r *Recoverer) cutOver() error {
 	if len(r.follower.leftBehind(rec)) > 0 {
 		return nil
 	}
-	if c.waiting = r.follower.awaited(rec); c.waiting != "" || c.request.Hold {
+	c.waiting = r.follower.awaited(rec)
+	if c.waiting != "" || c.request.Hold {
 		return nil
 	}
 	until := r.follower.until(rec)
 	err := r.change(func(next *record) {
-		if next.Standby.Opened, next.Plan.Until = true, until; !c.request.AllowDataLoss {
+		next.Standby.Opened = true
+		next.Plan.Until = until
+		if !c.request.AllowDataLoss {
 			next.Standby.Closure = c.request.Closure
 		}
 		for i, d := range next.Plan.Databases {

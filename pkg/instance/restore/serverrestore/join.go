@@ -60,7 +60,8 @@ func (r *Recoverer) notePlaced(ctx context.Context) error {
 	r.mu.Lock()
 	apart := slices.Clone(r.apart)
 	r.mu.Unlock()
-	rec, ignored := r.record.Load(), r.CurrentConfig().IgnoredDatabases
+	rec := r.record.Load()
+	ignored := r.CurrentConfig().IgnoredDatabases
 	placed := slices.DeleteFunc(rec.toJoin(), func(i int) bool {
 		name := rec.Plan.Databases[i].Name
 		return slices.ContainsFunc(here, func(d serverset.Database) bool { return d.Name == name && !d.Grouped }) &&
@@ -94,5 +95,8 @@ func (r *Recoverer) leftBehind() (notes []string) {
 }
 
 func (r *Recoverer) end(notes []string) error {
-	return r.change(func(next *record) { next.Stage, next.Notes = backup.RecoveryDone, append(notes, next.Notes...) })
+	return r.change(func(next *record) {
+		next.Stage = backup.RecoveryDone
+		next.Notes = append(notes, next.Notes...)
+	})
 }

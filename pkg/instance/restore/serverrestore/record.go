@@ -81,7 +81,9 @@ func (r *record) identity(i int) string {
 // copy returns a record whose databases, results and notes can be changed.
 func (r *record) copy() *record {
 	next := *r
-	next.Plan.Databases, next.Results, next.Notes = slices.Clone(r.Plan.Databases), slices.Clone(r.Results), slices.Clone(r.Notes)
+	next.Plan.Databases = slices.Clone(r.Plan.Databases)
+	next.Results = slices.Clone(r.Results)
+	next.Notes = slices.Clone(r.Notes)
 	return &next
 }
 

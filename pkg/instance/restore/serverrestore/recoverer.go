@@ -112,7 +112,9 @@ func (r *Recoverer) Rounds(ctx context.Context) {
 		report, pause := r.step(limited, t)
 		cancel()
 		r.mu.Lock()
-		r.answered, r.answeredSet, r.report = t.Step, t.Set, report
+		r.answered = t.Step
+		r.answeredSet = t.Set
+		r.report = report
 		if t.Step == ag.RecoverCertificates && r.task.Step == t.Step && r.task.Set == t.Set && report.Stage == backup.RecoveryDone {
 			r.task = ag.RecoverTask{} // the key is no longer needed
 		}
@@ -144,7 +146,8 @@ func (r *Recoverer) step(ctx context.Context, t ag.RecoverTask) (backup.Recovery
 	if refusal, ok := errors.AsType[*serverplan.Refusal](err); ok {
 		// With a newer archive, the report names that one.
 		report = r.describe()
-		report.Obstacles, report.Archive = []backup.Obstacle{refusal.Obstacle}, cmp.Or(report.Archive, refusal.Newer)
+		report.Obstacles = []backup.Obstacle{refusal.Obstacle}
+		report.Archive = cmp.Or(report.Archive, refusal.Newer)
 		return report, afterObstacle
 	}
 	if err != nil {
@@ -152,7 +155,8 @@ func (r *Recoverer) step(ctx context.Context, t ag.RecoverTask) (backup.Recovery
 		report.Step = "trying again after an error: " + err.Error()
 		return report, whileWaiting
 	}
-	if rec = r.record.Load(); rec != nil && rec.UID != r.Config.UID && !rec.open() && t.Step == ag.RecoverRestore {
+	rec = r.record.Load()
+	if rec != nil && rec.UID != r.Config.UID && !rec.open() && t.Step == ag.RecoverRestore {
 		report = backup.RecoveryReport{Stage: backup.RecoveryHasData}
 	}
 	switch {

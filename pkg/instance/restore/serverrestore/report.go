@@ -37,14 +37,16 @@ func (r *Recoverer) describe() backup.RecoveryReport {
 	failed := 0
 	for i, d := range rec.Plan.Databases {
 		one := r.database(rec, i)
-		report.TotalBytes, report.Bytes = report.TotalBytes+d.Bytes, report.Bytes+d.Bytes*int64(one.Percent)/100
+		report.TotalBytes = report.TotalBytes + d.Bytes
+		report.Bytes = report.Bytes + d.Bytes*int64(one.Percent)/100
 		if one.State == backup.DatabaseRestored {
 			report.Restored++
 		}
 		if one.State == backup.DatabaseFailed {
 			failed++
 		}
-		report.Databases, report.Notes = append(report.Databases, one), append(report.Notes, rec.Results[i].Notes...)
+		report.Databases = append(report.Databases, one)
+		report.Notes = append(report.Notes, rec.Results[i].Notes...)
 		if p := r.progress[i]; rec.following() && p != nil && p.Restore != nil {
 			report.Notes = append(report.Notes, p.Restore.Notes...)
 		}
@@ -82,17 +84,23 @@ func (r *Recoverer) database(rec *record, i int) backup.RecoveredDatabase {
 	if rec.following() {
 		return r.standbyDatabase(rec, i)
 	}
-	planned, x, p := rec.Plan.Databases[i], rec.Results[i], r.progress[i]
+	planned := rec.Plan.Databases[i]
+	x := rec.Results[i]
+	p := r.progress[i]
 	d := backup.RecoveredDatabase{Name: planned.Name, State: backup.DatabaseFailed}
 	switch {
 	case x.restored():
-		d.State, d.Percent, d.Until = backup.DatabaseRestored, 100, x.Until
+		d.State = backup.DatabaseRestored
+		d.Percent = 100
+		d.Until = x.Until
 	case planned.Failure != "" || !rec.open():
 		d.Message = cmp.Or(planned.Failure, x.Failure, "its restore was canceled")
 	case p == nil:
 		d.State = backup.DatabaseWaiting
 	case p.State == ag.TaskRunning:
-		d.State, d.Percent, d.Message = backup.DatabaseRestoring, p.Percent, p.Step
+		d.State = backup.DatabaseRestoring
+		d.Percent = p.Percent
+		d.Message = p.Step
 	default:
 		d.Message = p.Error.Error()
 	}

@@ -89,7 +89,9 @@ func (r *Recoverer) prepare(ctx context.Context, t ag.RecoverTask) error {
 		return err
 	}
 	err = r.change(func(next *record) {
-		next.UID, next.Notes, next.Jobs = r.Config.UID, refused, nil
+		next.UID = r.Config.UID
+		next.Notes = refused
+		next.Jobs = nil
 		for _, j := range o.Secrets.Jobs {
 			if j.Enabled && t.EnableJobs {
 				next.Jobs = append(next.Jobs, j.Name)
@@ -160,7 +162,8 @@ func (r *Recoverer) settle(ctx context.Context) error {
 	if r.settled {
 		return nil
 	}
-	rec, o := r.record.Load(), cmp.Or(r.objects, &serverplan.Objects{}).For(r.Config.Contained)
+	rec := r.record.Load()
+	o := cmp.Or(r.objects, &serverplan.Objects{}).For(r.Config.Contained)
 	refused, err := r.write(ctx, func(w *serverobjects.SetWriter) error {
 		err := errors.Join(w.Settings(ctx, o.Set), w.Certificates(ctx, o.Secrets.Certificates), w.Logins(ctx, o.Logins, o.Secrets.Hashes))
 		for i, d := range rec.Plan.Databases {
@@ -179,7 +182,8 @@ func (r *Recoverer) settle(ctx context.Context) error {
 	err = r.change(func(next *record) {
 		switch {
 		case r.objects != nil:
-			next.Settled, next.Notes = true, refused
+			next.Settled = true
+			next.Notes = refused
 			if o.ContainedAuthentication && r.Config.Group != "" {
 				next.Notes = append(next.Notes, "a contained database joins the group only after you run this on the other replicas: "+
 					strings.Join(strings.Fields(tsql.EnableContainedAuthentication()), " "))
@@ -197,7 +201,8 @@ func (r *Recoverer) withdraw(ctx context.Context) error {
 	if done, err := r.openAll(); err != nil || !done {
 		return err
 	}
-	rec, stopping := r.record.Load(), false
+	rec := r.record.Load()
+	stopping := false
 	for i, x := range rec.Results {
 		if x.restored() {
 			continue
@@ -236,7 +241,8 @@ func (r *Recoverer) close(ctx context.Context) error {
 		return err
 	}
 	err = r.change(func(next *record) {
-		next.UID, next.Stage = r.Config.UID, backup.RecoveryJoining
+		next.UID = r.Config.UID
+		next.Stage = backup.RecoveryJoining
 		for i, p := range r.progress {
 			if p.State == ag.TaskRefused {
 				next.Results[i].Failure = p.Error.Error()

@@ -93,7 +93,8 @@ func (r *Recoverer) connectSource(t ag.RecoverTask) error {
 	if err != nil {
 		return ofStore(err)
 	}
-	f.source, f.listed = &source{credentials: *t.Store, remote: remote, id: r.record.Load().Plan.Archive}, time.Time{}
+	f.source = &source{credentials: *t.Store, remote: remote, id: r.record.Load().Plan.Archive}
+	f.listed = time.Time{}
 	return nil
 }
 
@@ -107,7 +108,10 @@ func (r *Recoverer) watchSource(ctx context.Context, t ag.RecoverTask) {
 	defer cancel()
 	err := r.survey(ctx, t)
 	r.LogOnce("source of the standby", err)
-	if f.listed, f.problem, f.cutover.listedIn = r.now(), "", f.cutover.round; err != nil {
+	f.listed = r.now()
+	f.problem = ""
+	f.cutover.listedIn = f.cutover.round
+	if err != nil {
 		f.problem = backup.Obstacle{Message: err.Error(), Remedy: store.RemedyOf(err)}.String()
 	}
 }
@@ -180,11 +184,16 @@ func (r *record) merged(found serverplan.Plan, o serverplan.Objects) *record {
 	for _, d := range found.Databases {
 		if next.index(d.Name) < 0 {
 			next.Standby.Slots++
-			next.Plan.Databases, next.Results = append(next.Plan.Databases, d), append(next.Results, result{Slot: next.Standby.Slots})
+			next.Plan.Databases = append(next.Plan.Databases, d)
+			next.Results = append(next.Results, result{Slot: next.Standby.Slots})
 		}
 	}
-	next.Plan.Set, next.Plan.Excluded, next.Plan.Notes = found.Set, found.Excluded, found.Notes
-	next.Objects, next.Certificates, next.Standby.LogIntervalSeconds = o.Set.Objects, len(o.Secrets.Certificates), o.LogIntervalSeconds
+	next.Plan.Set = found.Set
+	next.Plan.Excluded = found.Excluded
+	next.Plan.Notes = found.Notes
+	next.Objects = o.Set.Objects
+	next.Certificates = len(o.Secrets.Certificates)
+	next.Standby.LogIntervalSeconds = o.LogIntervalSeconds
 	return next
 }
 

@@ -46,8 +46,10 @@ func remedy(source, database string, s restore.Standing) string {
 
 // standbyDatabase describes a database before the cutover.
 func (r *Recoverer) standbyDatabase(rec *record, i int) backup.RecoveredDatabase {
-	planned, p := rec.Plan.Databases[i], r.progress[i]
-	s, d := r.follower.standings[planned.Name], backup.RecoveredDatabase{Name: planned.Name, State: backup.DatabaseWaiting, Message: planned.Failure}
+	planned := rec.Plan.Databases[i]
+	p := r.progress[i]
+	s := r.follower.standings[planned.Name]
+	d := backup.RecoveredDatabase{Name: planned.Name, State: backup.DatabaseWaiting, Message: planned.Failure}
 	switch {
 	case p == nil:
 	case p.State != ag.TaskRunning:
@@ -55,7 +57,9 @@ func (r *Recoverer) standbyDatabase(rec *record, i int) backup.RecoveredDatabase
 	case s.Usable:
 		d.State, d.Percent, d.Until, d.Message = backup.DatabaseRestored, 100, s.Last.Reach(), lacks(s)
 	default:
-		d.State, d.Percent, d.Message = backup.DatabaseRestoring, p.Percent, p.Step
+		d.State = backup.DatabaseRestoring
+		d.Percent = p.Percent
+		d.Message = p.Step
 	}
 	return d
 }
@@ -87,14 +91,16 @@ func (r *Recoverer) describeStandby(rec *record, report *backup.RecoveryReport) 
 		Source: rec.Standby.Source, LogIntervalSeconds: rec.Standby.LogIntervalSeconds, State: backup.StandbyFollowing,
 		Opened: rec.Standby.Opened, Closure: rec.Standby.Closure, Set: rec.Plan.Set,
 	}
-	if report.Standby = s; s.Opened {
+	report.Standby = s
+	if s.Opened {
 		return
 	}
 	if left := f.leftBehind(rec); len(left) > 0 {
 		s.NeedsConsent = true
 		s.Waiting = r.askForConsent(left)
 	} else if q := f.cutover.request; q != nil {
-		s.Request, s.Waiting = q.ID, f.cutover.waiting
+		s.Request = q.ID
+		s.Waiting = f.cutover.waiting
 	}
 	report.Until = f.until(rec)
 	var oldestLook time.Time
@@ -113,10 +119,13 @@ func (r *Recoverer) describeStandby(rec *record, report *backup.RecoveryReport) 
 func (r *Recoverer) standbyState(rec *record) (state backup.StandbyState, problem string, oldestLook time.Time) {
 	f := &r.follower
 	patience := idleLogEvery + backup.Policy{LogIntervalSeconds: rec.Standby.LogIntervalSeconds}.Tolerance()
-	behind, silent, loading := prefixed("cannot read the backups: ", f.problem), "", f.listed.IsZero()
+	behind := prefixed("cannot read the backups: ", f.problem)
+	silent := ""
+	loading := f.listed.IsZero()
 	oldestLook = f.listed
 	for i, planned := range rec.Plan.Databases {
-		d, s := r.standbyDatabase(rec, i), f.standings[planned.Name]
+		d := r.standbyDatabase(rec, i)
+		s := f.standings[planned.Name]
 		switch {
 		case planned.Failure != "":
 			continue

@@ -71,7 +71,8 @@ func TestStandby_CountsAsSyncedWhileItsSourceMayBeIdle(t *testing.T) {
 		if err != nil || len(metrics) != 2 {
 			t.Fatal(metrics, err)
 		}
-		restored, synced := metrics[0].GetMetric()[0].GetGauge().GetValue(), metrics[1].GetMetric()[0].GetGauge().GetValue()
+		restored := metrics[0].GetMetric()[0].GetGauge().GetValue()
+		synced := metrics[1].GetMetric()[0].GetGauge().GetValue()
 		if state != c.want || restored != float64(last.End.Unix()) || (synced == float64(now.Unix())) != (c.want == backup.StandbyFollowing && !c.lacks) {
 			t.Errorf("%s: %s, restored to %.0f, synced at %.0f", name, state, restored, synced)
 		}

@@ -46,16 +46,23 @@ type pace struct {
 // saw takes a reading, and reports whether it shows progress.
 func (p *pace) saw(now time.Duration, f facts, a ag.TaskAnswer) (moved bool) {
 	if p.began == 0 {
-		p.began, p.listedAt, p.passAt, moved = now, now, now, true
+		p.began = now
+		p.listedAt = now
+		p.passAt = now
+		moved = true
 	}
 	if f.listed || f.role != ag.RoleSecondary {
 		p.listedAt = now
 	}
 	if a.Percent > 0 && a.Percent < 99 && a.Percent != p.percent || f.reached != p.reached {
-		p.percent, p.reached, moved = a.Percent, f.reached, true
+		p.percent = a.Percent
+		p.reached = f.reached
+		moved = true
 	}
 	if f.restore == ag.TaskDone && f.reached != p.end {
-		p.end, p.last, p.lastAt = f.reached, now-p.passAt, now
+		p.end = f.reached
+		p.last = now - p.passAt
+		p.lastAt = now
 		if gains(p.last, p.shortest) {
 			p.shortest = p.last
 		} else if p.last > closeWithin {

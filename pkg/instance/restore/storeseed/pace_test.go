@@ -16,10 +16,12 @@ func TestPace_GivesUpOnlyWithoutGain(t *testing.T) {
 		hopeless, closing bool
 	}{{minutes: []int{360, 200, 100, 50}, hopeless: false, closing: false}, {minutes: []int{360, 3, 3, 3, 3}, hopeless: false, closing: true}, {minutes: []int{60, 60, 70, 80}, hopeless: true, closing: false}} {
 		var p pace
-		now, f := time.Second, facts{role: ag.RoleSecondary, listed: true, exists: true, refused: true}
+		now := time.Second
+		f := facts{role: ag.RoleSecondary, listed: true, exists: true, refused: true}
 		p.saw(now, f, ag.TaskAnswer{})
 		for i, m := range c.minutes {
-			now, f.restore = now+time.Duration(m)*time.Minute, ag.TaskDone
+			now = now + time.Duration(m)*time.Minute
+			f.restore = ag.TaskDone
 			f.reached, _ = chain.ParseLSN(strconv.Itoa(i + 1))
 			if !p.saw(now, f, ag.TaskAnswer{}) || p.next(now, f) != stepExtend {
 				t.Fatalf("%+v", p)
@@ -31,7 +33,8 @@ func TestPace_GivesUpOnlyWithoutGain(t *testing.T) {
 		if why := p.hopeless(now+time.Hour, time.Hour, 0, ag.TaskAnswer{}); (why != "") != c.hopeless {
 			t.Errorf("%d: after an hour without the store: %q", c.minutes, why)
 		}
-		if f.role = ag.RolePrimary; p.next(now, f) != stepRelease {
+		f.role = ag.RolePrimary
+		if p.next(now, f) != stepRelease {
 			t.Error("a replica that was forced to primary does not keep its copy")
 		}
 	}

@@ -115,7 +115,8 @@ func (s *Supplier) Joins(name string) {
 func (s *Supplier) Joining(name string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	now, w := s.Clock.Now().Mono, s.wishes[name]
+	now := s.Clock.Now().Mono
+	w := s.wishes[name]
 	return now < s.joining[name] || now < w.until && w.pass > 0 && w.pass <= closeWithin
 }
 
@@ -138,7 +139,8 @@ func (s *Supplier) secondaries(ctx context.Context, name string) (all []secondar
 		limited, cancel := context.WithTimeout(ctx, peerTimeout)
 		d, err := s.Peers.Database(limited, s.Peer(r.Name), managerapi.DatabaseRequest{Name: name})
 		cancel()
-		if older = older || managerapi.Unsupported(err) || err == nil && d.Copy == nil; err == nil && d.Copy != nil {
+		older = older || managerapi.Unsupported(err) || err == nil && d.Copy == nil
+		if err == nil && d.Copy != nil {
 			all = append(all, secondary{name: r.Name, synchronous: r.Mode == ag.ModeSynchronous, CopyState: *d.Copy})
 		}
 	}
@@ -170,7 +172,8 @@ func (s *Supplier) CatchUp(ctx context.Context, name, family string) error {
 		return err
 	}
 	for deadline := s.Clock.Now().Mono + lastLogWithin; ; {
-		now, late := s.standing(ctx, name, w), s.Clock.Now().Mono >= deadline
+		now := s.standing(ctx, name, w)
+		late := s.Clock.Now().Mono >= deadline
 		switch {
 		case now.enough && (now.behind == "" || late):
 			return nil

@@ -128,7 +128,8 @@ func (j *job) allRestored() bool {
 func (j *job) endRebuild(ctx context.Context, c mssql.Conn) error {
 	var last bool
 	err := j.Objects.Update(func(o *volume.Objects) {
-		if last = len(o.Rebuilds) == 1; !last {
+		last = len(o.Rebuilds) == 1
+		if !last {
 			o.Rebuilds = without(o.Rebuilds, j.name)
 		}
 	})

@@ -147,7 +147,8 @@ func (j *job) round(ctx context.Context, c mssql.Conn) (done bool, err error) {
 	if j.rebuilds() {
 		s = j.rebuildStep(ctx, f, state.Failure)
 	}
-	if j.dropping = j.dropping && !f.grouped || s == stepDrop; j.dropping {
+	j.dropping = j.dropping && !f.grouped || s == stepDrop
+	if j.dropping {
 		s = stepDrop
 	}
 	if s != stepWait && s != stepJoin {
@@ -179,11 +180,14 @@ func (j *job) round(ctx context.Context, c mssql.Conn) (done bool, err error) {
 		if err := j.deps.Restorer.Reopen(j.identity()); err != nil {
 			return false, err
 		}
-		j.extendedFrom, j.refused = f.reached, false
+		j.extendedFrom = f.reached
+		j.refused = false
 		fallthrough
 	case stepRestore:
 		a := j.deps.Restorer.Ask(ag.RestoreTask{Identity: j.identity(), Name: j.name, Outcome: ag.RestoreCopy, Source: backup.Source{Database: j.name, Family: j.family}})
-		if j.answer, state.Percent = a, a.Percent; a.Error != nil {
+		j.answer = a
+		state.Percent = a.Percent
+		if a.Error != nil {
 			state.Failure = a.Error.Message
 		}
 	case stepWait:
@@ -196,11 +200,13 @@ func (j *job) look(ctx context.Context, c mssql.Conn) (f facts, state ag.CopySta
 		switch {
 		case n.Identity != j.identity():
 		case n.Failure != nil:
-			f.restore, state.Failure = ag.TaskFailed, n.Failure.Message
+			f.restore = ag.TaskFailed
+			state.Failure = n.Failure.Message
 		case n.Ended.IsZero():
 			f.restore = ag.TaskRunning
 		default:
-			f.restore, j.finishedOnce = ag.TaskDone, true
+			f.restore = ag.TaskDone
+			j.finishedOnce = true
 		}
 	}
 	own, err := j.deps.Restorer.Copy(ctx, c, j.identity())
@@ -211,14 +217,19 @@ func (j *job) look(ctx context.Context, c mssql.Conn) (f facts, state ag.CopySta
 	if err != nil {
 		return f, state, err
 	}
-	f.listed, f.exists, f.grouped, f.reached = listed != nil, own.Exists, own.Grouped, own.Reached
+	f.listed = listed != nil
+	f.exists = own.Exists
+	f.grouped = own.Grouped
+	f.reached = own.Reached
 	f.flowing = f.listed && listed.Int(tsql.FlowingColumn) > 0
 	f.finishedOnce, f.refused, f.stuck = j.finishedOnce, j.refused, !own.Reached.IsZero() && own.Reached == j.extendedFrom
 	if f.restore == ag.TaskDone && own.Exists {
-		state.Reached, state.Percent = own.Reached.String(), 100
+		state.Reached = own.Reached.String()
+		state.Percent = 100
 	}
 	if v := j.View.Snapshot(); v.LocalKnown {
-		if f.role, f.wanted = v.Local.Role, j.rebuilds(); !f.wanted {
+		f.role, f.wanted = v.Local.Role, j.rebuilds()
+		if !f.wanted {
 			f.target, f.wanted = j.targetOf(ctx, v.Local.Primary)
 		}
 	}

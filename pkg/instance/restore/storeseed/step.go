@@ -118,7 +118,8 @@ func standingOf(all []secondary, target chain.LSN) standing {
 		}
 		hope = hope || x.synchronous
 	}
-	if s.failure = cmp.Or(s.failure, "no synchronous secondary responds"); hope {
+	s.failure = cmp.Or(s.failure, "no synchronous secondary responds")
+	if hope {
 		s.failure = ""
 	}
 	return s

@@ -15,20 +15,49 @@ func TestNext(t *testing.T) {
 		change func(*facts)
 		want   step
 	}{
-		"caught up":              {change: func(*facts) {}, want: stepWait},
-		"behind":                 {change: func(f *facts) { f.target = late }, want: stepExtend},
-		"behind without a way":   {change: func(f *facts) { f.target, f.stuck = late, true }, want: stepDrop},
-		"not wanted for a while": {change: func(f *facts) { f.wanted, f.idle = false, keepFor/2 }, want: stepWait},
-		"not wanted for long":    {change: func(f *facts) { f.wanted, f.idle = false, keepFor }, want: stepDrop},
-		"failed":                 {change: func(f *facts) { f.restore = ag.TaskFailed }, want: stepWait},
-		"promoted":               {change: func(f *facts) { f.role = ag.RolePrimary }, want: stepDrop},
-		"joined and promoted":    {change: func(f *facts) { f.role, f.grouped = ag.RolePrimary, true }, want: stepRelease},
-		"joining":                {change: func(f *facts) { f.listed, f.grouped = true, true }, want: stepWait},
-		"joined":                 {change: func(f *facts) { f.listed, f.grouped, f.flowing = true, true, true }, want: stepRelease},
-		"added":                  {change: func(f *facts) { f.listed = true }, want: stepJoin},
-		"added too early":        {change: func(f *facts) { f.listed, f.restore = true, ag.TaskRunning }, want: stepDrop},
-		"lacks log":              {change: func(f *facts) { f.listed, f.refused = true, true }, want: stepExtend},
-		"lacks log for good":     {change: func(f *facts) { f.listed, f.refused, f.stuck = true, true, true }, want: stepDrop},
+		"caught up": {change: func(*facts) {}, want: stepWait},
+		"behind":    {change: func(f *facts) { f.target = late }, want: stepExtend},
+		"behind without a way": {change: func(f *facts) {
+			f.target = late
+			f.stuck = true
+		}, want: stepDrop},
+		"not wanted for a while": {change: func(f *facts) {
+			f.wanted = false
+			f.idle = keepFor / 2
+		}, want: stepWait},
+		"not wanted for long": {change: func(f *facts) {
+			f.wanted = false
+			f.idle = keepFor
+		}, want: stepDrop},
+		"failed":   {change: func(f *facts) { f.restore = ag.TaskFailed }, want: stepWait},
+		"promoted": {change: func(f *facts) { f.role = ag.RolePrimary }, want: stepDrop},
+		"joined and promoted": {change: func(f *facts) {
+			f.role = ag.RolePrimary
+			f.grouped = true
+		}, want: stepRelease},
+		"joining": {change: func(f *facts) {
+			f.listed = true
+			f.grouped = true
+		}, want: stepWait},
+		"joined": {change: func(f *facts) {
+			f.listed = true
+			f.grouped = true
+			f.flowing = true
+		}, want: stepRelease},
+		"added": {change: func(f *facts) { f.listed = true }, want: stepJoin},
+		"added too early": {change: func(f *facts) {
+			f.listed = true
+			f.restore = ag.TaskRunning
+		}, want: stepDrop},
+		"lacks log": {change: func(f *facts) {
+			f.listed = true
+			f.refused = true
+		}, want: stepExtend},
+		"lacks log for good": {change: func(f *facts) {
+			f.listed = true
+			f.refused = true
+			f.stuck = true
+		}, want: stepDrop},
 	} {
 		f := facts{role: ag.RoleSecondary, wanted: true, target: early, restore: ag.TaskDone, exists: true, reached: early}
 		if x.change(&f); next(f) != x.want {
@@ -39,7 +68,8 @@ func TestNext(t *testing.T) {
 
 func TestStanding_NeedsASynchronousSecondary(t *testing.T) {
 	t.Parallel()
-	ready, failed := ag.CopyState{Reached: late.String()}, ag.CopyState{Failure: "no space"}
+	ready := ag.CopyState{Reached: late.String()}
+	failed := ag.CopyState{Failure: "no space"}
 	for name, x := range map[string]struct {
 		synchronous, other ag.CopyState
 		want               standing

@@ -46,7 +46,8 @@ func (u *Upload) Complete() bool {
 // Bytes returns how much has arrived, and the size of all files.
 func (u *Upload) Bytes() (received, total int64) {
 	for _, f := range u.Files {
-		received, total = received+f.Received, total+f.Bytes
+		received = received + f.Received
+		total = total + f.Bytes
 	}
 	return received, total
 }

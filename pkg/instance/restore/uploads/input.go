@@ -64,7 +64,8 @@ func (in *input) Read(p []byte) (int, error) {
 		case <-silence.C:
 		case <-in.done:
 		}
-		if in.rest = in.last; in.last == nil {
+		in.rest = in.last
+		if in.last == nil {
 			return 0, errGone
 		}
 	}

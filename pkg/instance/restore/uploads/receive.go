@@ -161,7 +161,9 @@ func readLine[T upload.Request | upload.Start](in *bufio.Reader, into *T) error 
 		if err != nil {
 			return errGone
 		}
-		if line, more = append(line, part...), prefix; len(line) > mostLine {
+		line = append(line, part...)
+		more = prefix
+		if len(line) > mostLine {
 			return errors.New("the request is too long")
 		}
 	}

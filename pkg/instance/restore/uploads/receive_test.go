@@ -125,7 +125,8 @@ func wantRefusal(t *testing.T, err error, reason upload.Reason) {
 
 func TestUpload_HeadsFirstAndEachByteOnce(t *testing.T) {
 	t.Parallel()
-	p, s := newPod(t), command(t, local(t, 2*piece+7, 9))
+	p := newPod(t)
+	s := command(t, local(t, 2*piece+7, 9))
 	if err := s.SendHeads(t.Context(), p.exec); err != nil {
 		t.Fatal(err)
 	}
@@ -154,7 +155,8 @@ func TestUpload_ContinuesAfterABreakUnlessTheFileHasChanged(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p, dir := newPod(t), local(t, 3*piece)
+			p := newPod(t)
+			dir := local(t, 3*piece)
 			s := command(t, dir)
 			if s.Send(t.Context(), p.at(2*piece+piece/2, broken), "uid") == nil {
 				t.Fatal("a broken connection counts as success")
@@ -181,7 +183,8 @@ func rewrite(path string, offset int64) error {
 
 func TestUpload_StopsWhenTheFileChangesUnderIt(t *testing.T) {
 	t.Parallel()
-	p, s := newPod(t), command(t, local(t, 3*piece))
+	p := newPod(t)
+	s := command(t, local(t, 3*piece))
 	if err := s.Send(t.Context(), p.at(piece/2, func() error { return rewrite(s.Files[0].Path, 9) }), "uid"); !errors.Is(err, upload.ErrChanged) {
 		t.Errorf("got %v", err)
 	}
@@ -192,7 +195,8 @@ func TestUpload_StopsWhenTheFileChangesUnderIt(t *testing.T) {
 
 func TestUpload_RefusesAPieceThatChangedOnTheWay(t *testing.T) {
 	t.Parallel()
-	p, s := newPod(t), command(t, local(t, 2*piece))
+	p := newPod(t)
+	s := command(t, local(t, 2*piece))
 	wantRefusal(t, s.Send(t.Context(), func(ctx context.Context, in io.Reader, out io.Writer) error {
 		return p.exec(ctx, io.MultiReader(io.LimitReader(in, piece+piece/2), strings.NewReader("x"), in), out)
 	}, "uid"), upload.ReasonDamaged)
@@ -201,7 +205,8 @@ func TestUpload_RefusesAPieceThatChangedOnTheWay(t *testing.T) {
 
 func TestUpload_NeverTakesTheLastTenthOfTheVolume(t *testing.T) {
 	t.Parallel()
-	p, s := newPod(t), command(t, local(t, 2*piece))
+	p := newPod(t)
+	s := command(t, local(t, 2*piece))
 	p.free.Store(total/10 + 2*piece - 1)
 	if wantRefusal(t, s.SendHeads(t.Context(), p.exec), upload.ReasonNoRoom); s.Sent.Load() > 0 {
 		t.Error("bytes were sent before the check")
@@ -222,7 +227,9 @@ func TestUpload_NeverTakesTheLastTenthOfTheVolume(t *testing.T) {
 
 func TestUpload_TwoAtOnce(t *testing.T) {
 	t.Parallel()
-	p, dir, other := newPod(t), local(t, piece), command(t, local(t, piece-1))
+	p := newPod(t)
+	dir := local(t, piece)
+	other := command(t, local(t, piece-1))
 	s := command(t, dir)
 	p.wantComplete(s, s.Send(t.Context(), p.at(piece/2, func() error {
 		// The receiver reads ahead, so it may not have recorded the owner yet.
@@ -245,7 +252,8 @@ func TestUpload_TwoAtOnce(t *testing.T) {
 
 func TestUpload_OtherFilesReplaceAnUnfinishedOne(t *testing.T) {
 	t.Parallel()
-	p, s := newPod(t), command(t, local(t, 99))
+	p := newPod(t)
+	s := command(t, local(t, 99))
 	_ = command(t, local(t, piece)).Send(t.Context(), p.at(piece/2, broken), "uid")
 	p.wantComplete(s, s.Send(t.Context(), p.exec, "uid"))
 	p.wantFolders(1)
@@ -253,7 +261,8 @@ func TestUpload_OtherFilesReplaceAnUnfinishedOne(t *testing.T) {
 
 func TestUpload_BothSidesGiveUpASilentConnection(t *testing.T) {
 	t.Parallel()
-	p, s := newPod(t), command(t, local(t, piece))
+	p := newPod(t)
+	s := command(t, local(t, piece))
 	synctest.Test(t, func(t *testing.T) {
 		end := make(chan struct{})
 		defer close(end)
@@ -272,8 +281,10 @@ func TestUpload_BothSidesGiveUpASilentConnection(t *testing.T) {
 
 func TestSweep(t *testing.T) {
 	t.Parallel()
-	p, log := newPod(t), slog.New(slog.DiscardHandler)
-	done, half := command(t, local(t, 99)), command(t, local(t, piece))
+	p := newPod(t)
+	log := slog.New(slog.DiscardHandler)
+	done := command(t, local(t, 99))
+	half := command(t, local(t, piece))
 	p.wantComplete(done, done.Send(t.Context(), p.exec, "uid"))
 	_ = half.Send(t.Context(), p.at(piece/2, func() error {
 		p.free.Store(0)
@@ -298,7 +309,8 @@ func TestSweep(t *testing.T) {
 
 func TestPlanner_AnswersOnlyForAnUpload(t *testing.T) {
 	t.Parallel()
-	p, s := newPod(t), command(t, local(t, 99))
+	p := newPod(t)
+	s := command(t, local(t, 99))
 	p.wantComplete(s, s.Send(t.Context(), p.exec, "uid"))
 	asked := 0
 	planner := &Planner{Disk: p, Asked: func() { asked++ }, Plan: func(_ context.Context, u *Upload, name, database string) (backup.RestorePlan, error) {

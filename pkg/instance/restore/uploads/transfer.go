@@ -118,13 +118,15 @@ func (t *transfer) receive(in io.Reader, files []File) error {
 		if err := t.write(i, piece, after); err != nil {
 			return err
 		}
-		files[i].Mark, received = after, received+int64(h.Bytes)
+		files[i].Mark = after
+		received = received + int64(h.Bytes)
 	}
 }
 
 // write opens the file for each piece, so that it fails as soon as the instance manager has deleted the upload.
 func (t *transfer) write(i int, piece []byte, after upload.Mark) error {
-	offset, flags := after.Received-int64(len(piece)), os.O_WRONLY
+	offset := after.Received - int64(len(piece))
+	flags := os.O_WRONLY
 	if offset == 0 {
 		flags |= os.O_CREATE | os.O_TRUNC
 	}
@@ -147,7 +149,8 @@ func (t *transfer) write(i int, piece []byte, after upload.Mark) error {
 // reports a lost write only once.
 func (t *transfer) checkpoint() map[int]upload.Mark {
 	t.mu.Lock()
-	marks, err := t.written, t.failure
+	marks := t.written
+	err := t.failure
 	t.written = map[int]upload.Mark{}
 	t.mu.Unlock()
 	if len(marks) == 0 || err != nil {
@@ -159,7 +162,8 @@ func (t *transfer) checkpoint() map[int]upload.Mark {
 		err = errors.Join(err, flush(t.Disk.Path(t.upload.Name(i))))
 		t.upload.Files[i].Mark = m
 	}
-	if t.upload.Used = t.Now(); err == nil {
+	t.upload.Used = t.Now()
+	if err == nil {
 		err = save(t.Disk, t.upload)
 	}
 	if err == nil {

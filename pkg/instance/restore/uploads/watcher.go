@@ -42,7 +42,8 @@ func (w *Watcher) Wake() {
 
 // Rounds runs until ctx ends.
 func (w *Watcher) Rounds(ctx context.Context, now func() time.Time, log *slog.Logger) {
-	tick, again := time.NewTicker(sweepEvery), time.NewTimer(activeEvery)
+	tick := time.NewTicker(sweepEvery)
+	again := time.NewTimer(activeEvery)
 	defer tick.Stop()
 	defer again.Stop()
 	for {

@@ -24,7 +24,8 @@ func (s *Site) NoSpace(kind v1alpha1.VolumeKind, size int64, message string) bac
 	gib := (size+size/10)>>30 + 1
 	o := backup.Obstacle{Reason: backup.ObstacleSpace, Message: message, Remedy: "enlarge the volumes: " + s.Commands.Resize(kind.SizeFlag(), fmt.Sprint(gib, "Gi"))}
 	if limit >= gib<<30 {
-		o.Volume, o.GrowsTo = string(kind), size
+		o.Volume = string(kind)
+		o.GrowsTo = size
 	} else if limit > 0 {
 		o.Remedy = "let the volumes grow further: " + s.Commands.Resize(kind.MaxSizeFlag(), fmt.Sprint(gib, "Gi"))
 	}

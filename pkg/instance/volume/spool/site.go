@@ -121,7 +121,8 @@ func (s *Site) Of(policy *backup.Policy) (Own, error) {
 		if err != nil {
 			return Own{}, err
 		}
-		s.own, s.credentials = Own{Remote: remote, Generation: s.own.Generation + 1, Origin: c.Origin}, c
+		s.own = Own{Remote: remote, Generation: s.own.Generation + 1, Origin: c.Origin}
+		s.credentials = c
 	}
 	s.own.Policy = *policy
 	s.own.ManifestKey = manifestKey

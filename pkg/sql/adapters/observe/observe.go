@@ -84,7 +84,8 @@ func (o Observer) observe(ctx context.Context, key ag.Key, p ag.Policy, holder s
 		if pods[i].IP == "" {
 			continue
 		}
-		replica, asked := &snapshot.Replicas[i], snapshot.Replicas[i]
+		replica := &snapshot.Replicas[i]
+		asked := snapshot.Replicas[i]
 		who, full := key.Namespace+"/"+r.Name+"/"+pods[i].UID, o.timeout(p)
 		left := o.left(key, r.Name, full)
 		var alive atomic.Bool
@@ -236,7 +237,8 @@ var errResultSets = &ag.Error{Kind: ag.ErrUnknown, Message: "the server answered
 // addRemote gives each replica what the primary says about it: the primary that the
 // Lease names, else the only one. Two that the Lease does not name are no view.
 func addRemote(s *ag.Snapshot, views []remoteView, holder string) {
-	primary, primaries := -1, 0
+	primary := -1
+	primaries := 0
 	for i, r := range s.Replicas {
 		s.Replicas[i].Remote = nil
 		if r.Local.Reach != ag.ReachOK || r.Local.Role != ag.RolePrimary {

@@ -91,7 +91,8 @@ func parse(results []mssql.Result, self string) (ag.Local, remoteView) {
 			continue
 		}
 		l.UserDatabases[at].Name = d.Name // as the group spells it, on every replica
-		d.RecoveryFork, d.BackedUpLSN = forks[at].fork, forks[at].backedUp
+		d.RecoveryFork = forks[at].fork
+		d.BackedUpLSN = forks[at].backedUp
 		if d.State == ag.DatabaseUnknown {
 			d.State = forks[at].state
 		}

@@ -116,10 +116,12 @@ func (o Observer) Complete(ctx context.Context, key ag.Key, p ag.Policy, holder 
 		for same := true; same; {
 			finished := await(done, o.timeout(p))
 			next, views, err := o.observe(ctx, key, p, holder)
-			if s = next; err != nil || !wanted(s) {
+			s = next
+			if err != nil || !wanted(s) {
 				return s, err
 			}
-			if same = slices.EqualFunc(before.Replicas, s.Replicas, unchanged) && slices.Equal(before.Nodes, s.Nodes); same && finished {
+			same = slices.EqualFunc(before.Replicas, s.Replicas, unchanged) && slices.Equal(before.Nodes, s.Nodes)
+			if same && finished {
 				for i, x := range readings {
 					o.enter(&s.Replicas[i], &views[i], x, o.timeout(p))
 					s.Replicas[i].Manager.GrantedAgo = before.Replicas[i].Manager.GrantedAgo // a fence precedes the reading (R10)
@@ -178,7 +180,9 @@ func (o Observer) enter(r *ag.Replica, view *remoteView, x slowReading, timeout 
 	o.Slow.set(r.Pod.UID, next)
 	if now := r.Local.Slow; x.local.Reach == ag.ReachOK && x.local.Role == now.Role && x.local.Sequence == now.Sequence {
 		r.Local, *view = x.local, x.view
-		r.Local.Slow, r.Local.At, r.Local.CommitWait = now, now.At, now.CommitWait
+		r.Local.Slow = now
+		r.Local.At = now.At
+		r.Local.CommitWait = now.CommitWait
 	}
 }
 

@@ -68,7 +68,8 @@ func flag(set bool) time.Duration {
 }
 
 func stableLocal(l ag.Local) ag.Local {
-	l.At, l.LockWait = time.Time{}, 0
+	l.At = time.Time{}
+	l.LockWait = 0
 	l.LeaseRemaining, l.CommitPendingFor, l.CommitWait = flag(l.LeaseRemaining > 0), flag(l.CommitPendingFor > 0), flag(l.CommitWait >= slowCommit)
 	l.Databases = stableCopies(l.Databases)
 	l.UserDatabases = slices.Clone(l.UserDatabases)
@@ -79,7 +80,10 @@ func stableLocal(l ag.Local) ag.Local {
 }
 
 func stableRemote(r ag.Remote) ag.Remote {
-	r.LastConnectError, r.LastConnectText, r.SeededBytes, r.SeedingSize = 0, "", 0, 0
+	r.LastConnectError = 0
+	r.LastConnectText = ""
+	r.SeededBytes = 0
+	r.SeedingSize = 0
 	r.Databases = stableCopies(r.Databases)
 	return r
 }
@@ -88,8 +92,14 @@ func stableCopies(copies []ag.Database) []ag.Database {
 	copies = slices.Clone(copies)
 	for i := range copies {
 		d := &copies[i]
-		d.RedoRateKB, d.RedoUnknown = 0, false
-		d.HardenedLSN, d.BackedUpLSN, d.SendQueueKB, d.RedoQueueKB, d.LagSeconds, d.LagUnknown = "", "", 0, 0, 0, false
+		d.RedoRateKB = 0
+		d.RedoUnknown = false
+		d.HardenedLSN = ""
+		d.BackedUpLSN = ""
+		d.SendQueueKB = 0
+		d.RedoQueueKB = 0
+		d.LagSeconds = 0
+		d.LagUnknown = false
 	}
 	return copies
 }
@@ -99,8 +109,13 @@ const volumeStep = 5
 
 func stableManager(m ag.Manager) ag.Manager {
 	m.LastFailsafeAgo = flag(m.Answered() && m.LastFailsafeAgo <= failsafeRecent)
-	m.StartedAgo, m.GrantedAgo, m.Change, m.MeasuredAgo = 0, 0, 0, 0
-	m.Backups, m.Backlog, m.Lag = nil, nil, ag.HeardLag{}
+	m.StartedAgo = 0
+	m.GrantedAgo = 0
+	m.Change = 0
+	m.MeasuredAgo = 0
+	m.Backups = nil
+	m.Backlog = nil
+	m.Lag = ag.HeardLag{}
 	if d := m.Diagnostics; d != nil && d.Failures > 0 {
 		m.Diagnostics = &ag.Diagnostics{Failures: d.Failures}
 	} else {
@@ -108,13 +123,20 @@ func stableManager(m ag.Manager) ag.Manager {
 	}
 	if m.Objects != nil {
 		o := *m.Objects
-		o.SyncedAgo, o.ProblemFor = 0, 0
+		o.SyncedAgo = 0
+		o.ProblemFor = 0
 		m.Objects = &o
 	}
 	if m.Archive != nil {
 		a := *m.Archive
-		a.From, a.Until, a.NextTry, a.SpoolFiles, a.SpoolBytes, a.Running = time.Time{}, time.Time{}, time.Time{}, 0, 0, nil
-		a.Problems, a.NeededSizes = slices.Clone(a.Problems), nil
+		a.From = time.Time{}
+		a.Until = time.Time{}
+		a.NextTry = time.Time{}
+		a.SpoolFiles = 0
+		a.SpoolBytes = 0
+		a.Running = nil
+		a.Problems = slices.Clone(a.Problems)
+		a.NeededSizes = nil
 		for i, p := range a.Problems {
 			a.Problems[i].LogPercent, a.Problems[i].LogFullAt = p.LogPercent/volumeStep, time.Time{}
 		}

@@ -37,17 +37,27 @@ func TestStableDropsOnlyWhatChangesWhileNothingHappens(t *testing.T) {
 		differs bool
 	}{
 		"time passes": {change: func(l *ag.Local, m *ag.Manager, _ *ag.Remote) {
-			l.At, l.LeaseRemaining, l.UserDatabases[0].AgeMinutes = time.Unix(5, 0), time.Second, 3
-			m.StartedAgo, m.GrantedAgo, m.MeasuredAgo, m.Objects.SyncedAgo, m.Volumes[0].Ago = 2*time.Hour, time.Hour, time.Second, time.Second, time.Second
+			l.At = time.Unix(5, 0)
+			l.LeaseRemaining = time.Second
+			l.UserDatabases[0].AgeMinutes = 3
+			m.StartedAgo = 2 * time.Hour
+			m.GrantedAgo = time.Hour
+			m.MeasuredAgo = time.Second
+			m.Objects.SyncedAgo = time.Second
+			m.Volumes[0].Ago = time.Second
 			m.Diagnostics = &ag.Diagnostics{Ago: time.Second, System: 1}
 		}, differs: false},
 		"clients write": {change: func(l *ag.Local, m *ag.Manager, r *ag.Remote) {
-			l.Databases[0].HardenedLSN, l.CommitWait, l.LockWait = "2", 20*time.Millisecond, time.Minute
+			l.Databases[0].HardenedLSN = "2"
+			l.CommitWait = 20 * time.Millisecond
+			l.LockWait = time.Minute
 			r.Databases[0].SendQueueKB, r.Databases[0].RedoQueueKB, r.Databases[0].LagSeconds = 1, 2, 3
 			m.Volumes[0].UsedBytes, m.Volumes[0].AvailableBytes = 44, 56
 		}, differs: false},
 		"a log backup": {change: func(_ *ag.Local, m *ag.Manager, _ *ag.Remote) {
-			m.Archive.Until, m.Archive.SpoolFiles, m.Backups = time.Unix(5, 0), 1, &ag.BackupHistory{}
+			m.Archive.Until = time.Unix(5, 0)
+			m.Archive.SpoolFiles = 1
+			m.Backups = &ag.BackupHistory{}
 		}, differs: false},
 		"a commit waits":           {change: func(l *ag.Local, _ *ag.Manager, _ *ag.Remote) { l.CommitWait = time.Second }, differs: true},
 		"the write lease runs out": {change: func(l *ag.Local, _ *ag.Manager, _ *ag.Remote) { l.LeaseRemaining = 0 }, differs: true},
@@ -59,7 +69,8 @@ func TestStableDropsOnlyWhatChangesWhileNothingHappens(t *testing.T) {
 		"backups fail":             {change: func(_ *ag.Local, m *ag.Manager, _ *ag.Remote) { m.Archive.Problems = []backup.Problem{{}} }, differs: true},
 		"a volume fills":           {change: func(_ *ag.Local, m *ag.Manager, _ *ag.Remote) { m.Volumes[0].AvailableBytes = 40 }, differs: true},
 	} {
-		before, after := primaryAndSecondary(), primaryAndSecondary()
+		before := primaryAndSecondary()
+		after := primaryAndSecondary()
 		tt.change(&after.Replicas[0].Local, &after.Replicas[0].Manager, after.Replicas[1].Remote)
 		if differs := !observe.StableOf(before, "ag1-0").Equal(observe.StableOf(after, "ag1-0")); differs != tt.differs {
 			t.Errorf("%s: differs = %t", name, differs)

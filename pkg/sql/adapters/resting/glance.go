@@ -11,7 +11,9 @@ import (
 // watch glances at one replica until it has a cause to wake the group, or the next pass has ended.
 func (w *Watcher) watch(ctx context.Context, g *group, r *ag.Replica) {
 	// The least time from one glance to the next keeps a manager that does not hold its answer from being asked without pause.
-	glance, least, pause := w.await, ag.GlanceHold/2, time.Duration(0)
+	glance := w.await
+	least := ag.GlanceHold / 2
+	pause := time.Duration(0)
 	bySQL := w.o.BySQL || !r.Manager.CountsChanges()
 	if bySQL {
 		glance, least, pause = w.read, awakeInterval, spread(awakeInterval, g.policy.UID+r.Name)

@@ -40,7 +40,8 @@ func Judge(r *agops.Report, interval time.Duration) Verdict {
 	}
 	length := max(interval-spread(interval/10, r.Policy.UID), awakeInterval)
 	if w := r.Decision.Wait; w != nil {
-		if length = min(length, w.Until.Sub(r.Now)); length <= awakeInterval {
+		length = min(length, w.Until.Sub(r.Now))
+		if length <= awakeInterval {
 			return Verdict{Why: "waiting for " + w.For}
 		}
 	}
@@ -89,7 +90,8 @@ func inPass(r *agops.Report) string {
 }
 
 func inRecord(r *agops.Report) string {
-	a, w := &r.Authority, &r.Decision.Watch
+	a := &r.Authority
+	w := &r.Decision.Watch
 	switch {
 	case a.Operation != nil:
 		return "a role change is in progress"
@@ -105,7 +107,8 @@ func inRecord(r *agops.Report) string {
 
 // inMemory covers the rules that count passes or time.
 func inMemory(r *agops.Report) string {
-	m, w := &r.Memory, &r.Decision.Watch
+	m := &r.Memory
+	w := &r.Decision.Watch
 	switch {
 	case m.PrimaryFailure != nil || w.CommitsWait != 0 || w.Isolated != 0:
 		return "the primary is suspected"

@@ -102,7 +102,8 @@ func TestAnAsynchronousReplicaNeedNotBeSynchronized(t *testing.T) {
 	t.Parallel()
 	r := healthy()
 	x := &r.Snapshot.Replicas[1]
-	x.Mode, x.Remote.Databases[0].Sync = ag.ModeAsynchronous, ag.SyncSynchronizing
+	x.Mode = ag.ModeAsynchronous
+	x.Remote.Databases[0].Sync = ag.SyncSynchronizing
 	if v := resting.Judge(r, time.Minute); v.For == 0 {
 		t.Error(v.Why)
 	}
@@ -111,7 +112,8 @@ func TestAnAsynchronousReplicaNeedNotBeSynchronized(t *testing.T) {
 func TestARestEndsWithTheDecisionsWait(t *testing.T) {
 	t.Parallel()
 	r := healthy()
-	r.Policy.Preferred, r.Decision.Wait = []string{"ag1-1"}, &ag.Wait{Until: r.Now.Add(20 * time.Second)}
+	r.Policy.Preferred = []string{"ag1-1"}
+	r.Decision.Wait = &ag.Wait{Until: r.Now.Add(20 * time.Second)}
 	if v := resting.Judge(r, time.Minute); v.For != 20*time.Second {
 		t.Errorf("got %+v", v)
 	}

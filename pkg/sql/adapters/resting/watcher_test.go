@@ -41,7 +41,8 @@ func newScene(t *testing.T) *scene {
 		Wake: func(_ ag.Key, c resting.Cause) {
 			s.mu.Lock()
 			defer s.mu.Unlock()
-			s.causes, s.wokenAt = append(s.causes, c), time.Now()
+			s.causes = append(s.causes, c)
+			s.wokenAt = time.Now()
 		},
 		Glanced: func(bool) {
 			s.mu.Lock()
@@ -104,7 +105,9 @@ func TestWhatAManagersAnswerWakes(t *testing.T) {
 		"old reading": {answer: func(_ context.Context, g glance) (glance, error) { g.MeasuredAgo = 2950 * ms; return g, nil }, cause: resting.Silent, after: 0, overdue: 950 * ms},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			s, r, began := newScene(t), healthy(), time.Now()
+			s := newScene(t)
+			r := healthy()
+			began := time.Now()
 			s.glance = tt.answer
 			s.rests(t, r)
 			time.Sleep(tt.after)
@@ -130,8 +133,10 @@ func TestAReplicaWithoutTheNumberIsRead(t *testing.T) {
 		resting.Silent:  func(ctx context.Context, s *observe.Stable) { <-ctx.Done(); s.Local.Reach = ag.ReachTimeout },
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			s, r := newScene(t), healthy()
-			s.read, r.Snapshot.Replicas[1].Manager.Change = read, 0
+			s := newScene(t)
+			r := healthy()
+			s.read = read
+			r.Snapshot.Replicas[1].Manager.Change = 0
 			s.rests(t, r)
 			time.Sleep(2950 * ms)
 			if _, causes, _ := s.seen(); s.Resting(r.Key) != (cause == "") || cause != "" && !slices.Equal(causes, []resting.Cause{cause}) {
@@ -144,7 +149,8 @@ func TestAReplicaWithoutTheNumberIsRead(t *testing.T) {
 func TestGlancesKeepTheirPaceAndEndWithTheRest(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s, r := newScene(t), healthy()
+		s := newScene(t)
+		r := healthy()
 		s.glance = func(_ context.Context, g ag.Glance) (ag.Glance, error) { return g, nil } // it does not hold its answer
 		s.rests(t, r)
 		time.Sleep(9500 * ms)
@@ -163,7 +169,8 @@ func TestGlancesKeepTheirPaceAndEndWithTheRest(t *testing.T) {
 func TestANumberThatRoseKeepsTheGroupAwakeForOneMorePass(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s, next := newScene(t), healthy()
+		s := newScene(t)
+		next := healthy()
 		s.rests(t, healthy())
 		next.Snapshot.Replicas[1].Manager.Change++
 		s.rests(t, next)
@@ -173,7 +180,8 @@ func TestANumberThatRoseKeepsTheGroupAwakeForOneMorePass(t *testing.T) {
 func TestAGlanceThatAlwaysFailsAddsFewPasses(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s, passes := newScene(t), 0
+		s := newScene(t)
+		passes := 0
 		s.glance = func(context.Context, ag.Glance) (ag.Glance, error) { return ag.Glance{}, errors.New("refused") }
 		for began := time.Now(); time.Since(began) < time.Minute && passes < 100; passes++ {
 			if s.Passed(healthy()).For == 0 {

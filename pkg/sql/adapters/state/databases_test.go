@@ -16,7 +16,8 @@ func TestDatabaseObjects_AreThoseOfTheGroup(t *testing.T) {
 	t.Parallel()
 	of := func(namespace, name, server, database string) *v1alpha1.SQLServerDatabase {
 		d := &v1alpha1.SQLServerDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
-		d.Spec.ServerRef.Name, d.Spec.Name = server, database
+		d.Spec.ServerRef.Name = server
+		d.Spec.Name = database
 		return d
 	}
 	c := fake.NewClientBuilder().WithScheme(scheme(t)).WithObjects(

@@ -135,7 +135,12 @@ func TestASwapKeepsWhatLaterReleasesHaveRecorded(t *testing.T) {
 		func(a *ag.Authority) { a.Unfenced[0], a.Unfenced[1] = a.Unfenced[1], a.Unfenced[0] },
 		func(a *ag.Authority) { a.GivenUp[1].Ended = false },
 		func(a *ag.Authority) { a.Sequences[0].Sequence++ },
-		func(a *ag.Authority) { a.Stale, a.MaybePrimary, a.NoWriteLease, a.LastPrimary = nil, nil, false, "" },
+		func(a *ag.Authority) {
+			a.Stale = nil
+			a.MaybePrimary = nil
+			a.NoWriteLease = false
+			a.LastPrimary = ""
+		},
 	}
 	rapid.Check(t, func(rt *rapid.T) {
 		l, all := newerLease(t)
@@ -151,7 +156,10 @@ func TestASwapKeepsWhatLaterReleasesHaveRecorded(t *testing.T) {
 			if a, err = s.Swap(context.Background(), owner, a, next, false); err != nil {
 				rt.Fatal(err)
 			}
-			next.Version, next.Swaps, next.Stored, next.Renewals = a.Version, a.Swaps, a.Stored, a.Renewals
+			next.Version = a.Version
+			next.Swaps = a.Swaps
+			next.Stored = a.Stored
+			next.Renewals = a.Renewals
 			if x, y := fmt.Sprintf("%+v", next), fmt.Sprintf("%+v", a); len(x) != len(y) {
 				rt.Fatalf("written %s\nread %s", x, y)
 			}
@@ -179,8 +187,13 @@ func TestASwapForgetsWhatIsGone(t *testing.T) {
 	if why != "" {
 		t.Fatal(why)
 	}
-	a.Operation, a.Holder, a.Unfenced, a.Rule.Set = nil, ag.Run{Replica: "ag1-1", PodUID: "p", Nonce: "n"}, a.Unfenced[1:], nil
-	a.GivenUp, a.ByHand, a.Sequences = nil, nil, nil
+	a.Operation = nil
+	a.Holder = ag.Run{Replica: "ag1-1", PodUID: "p", Nonce: "n"}
+	a.Unfenced = a.Unfenced[1:]
+	a.Rule.Set = nil
+	a.GivenUp = nil
+	a.ByHand = nil
+	a.Sequences = nil
 	if err := state.Encode(l, a, time.Second); err != nil {
 		t.Fatal(err)
 	}

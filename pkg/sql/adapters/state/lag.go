@@ -40,7 +40,8 @@ func lagOf(l *coordinationv1.Lease) *ag.LagReport {
 
 // SameAnnotations tells whether two Leases have the same annotations, apart from the one that a renewal changes.
 func SameAnnotations(a, b *coordinationv1.Lease) bool {
-	x, y := maps.Clone(a.Annotations), maps.Clone(b.Annotations)
+	x := maps.Clone(a.Annotations)
+	y := maps.Clone(b.Annotations)
 	delete(x, AnnotationLag)
 	delete(y, AnnotationLag)
 	return maps.Equal(x, y)

@@ -64,7 +64,8 @@ func (d *Decoder) Decode(l *coordinationv1.Lease, agUID string) (ag.Authority, s
 		if err := json.Unmarshal([]byte(text), &record); err != nil {
 			return none, fmt.Sprintf("Lease %s: annotation %s is unreadable: %v", l.Name, AnnotationAuthority, err)
 		}
-		d.text, d.record = text, record
+		d.text = text
+		d.record = record
 	}
 	a := d.record.Clone()
 	if agUID != "" && a.AGUID != agUID {
@@ -81,7 +82,8 @@ func (d *Decoder) Decode(l *coordinationv1.Lease, agUID string) (ag.Authority, s
 	}
 	a.Exists = true
 	a.Version = l.ResourceVersion
-	a.Stored, a.Notes = text, nil
+	a.Stored = text
+	a.Notes = nil
 	if text := l.Annotations[AnnotationNotes]; text != "" {
 		a.Stored += "\n" + text
 		var notes ag.Notes
@@ -130,7 +132,10 @@ func (r *Records) decode(key ag.Key, l *coordinationv1.Lease, agUID string) (ag.
 // its holder may renew it. duration is for people: the write lease's length.
 func Encode(l *coordinationv1.Lease, a ag.Authority, duration time.Duration) error {
 	record := a.Clone()
-	record.Exists, record.Version, record.Renewals, record.Notes = false, "", "", nil
+	record.Exists = false
+	record.Version = ""
+	record.Renewals = ""
+	record.Notes = nil
 	text, err := jsonmerge.Marshal(l.Annotations[AnnotationAuthority], record)
 	if err != nil {
 		return fmt.Errorf("encode the authority: %w", err)
@@ -147,7 +152,9 @@ func Encode(l *coordinationv1.Lease, a ag.Authority, duration time.Duration) err
 		}
 		l.Annotations[AnnotationNotes] = string(notes)
 	}
-	identity, epoch, seconds := a.Holder.Identity(), transitions(a.Epoch), int32(max(1, duration/time.Second))
+	identity := a.Holder.Identity()
+	epoch := transitions(a.Epoch)
+	seconds := int32(max(1, duration/time.Second))
 	l.Spec.HolderIdentity = &identity
 	l.Spec.LeaseTransitions = &epoch
 	l.Spec.LeaseDurationSeconds = &seconds

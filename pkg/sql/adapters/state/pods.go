@@ -131,7 +131,8 @@ func podOf(p *corev1.Pod) ag.Pod {
 	}
 	for _, c := range p.Status.Conditions {
 		if c.Type == corev1.PodReady {
-			if out.Ready = c.Status == corev1.ConditionTrue; out.Ready {
+			out.Ready = c.Status == corev1.ConditionTrue
+			if out.Ready {
 				out.ReadySince = c.LastTransitionTime.UTC()
 			}
 		}
@@ -154,17 +155,21 @@ func podOf(p *corev1.Pod) ag.Pod {
 func containerOf(s *corev1.ContainerStatus) ag.Container {
 	c := ag.Container{ID: s.ContainerID, Restarts: s.RestartCount}
 	if s.State.Running != nil {
-		c.Running, c.StartedAt = true, s.State.Running.StartedAt.UTC()
+		c.Running = true
+		c.StartedAt = s.State.Running.StartedAt.UTC()
 	}
 	if s.State.Waiting != nil {
-		c.WaitingReason, c.WaitingMessage = s.State.Waiting.Reason, s.State.Waiting.Message
+		c.WaitingReason = s.State.Waiting.Reason
+		c.WaitingMessage = s.State.Waiting.Message
 	}
 	ended := s.State.Terminated
 	if ended == nil {
 		ended = s.LastTerminationState.Terminated
 	}
 	if ended != nil {
-		c.TerminatedID, c.TerminatedReason, c.ExitCode = ended.ContainerID, ended.Reason, ended.ExitCode
+		c.TerminatedID = ended.ContainerID
+		c.TerminatedReason = ended.Reason
+		c.ExitCode = ended.ExitCode
 	}
 	return c
 }

@@ -18,7 +18,8 @@ import (
 // What a grant and a proof of death rest on (R8): which container runs, since when, and since when the pod is ready.
 func TestAPodAsTheKubeletReportsIt(t *testing.T) {
 	t.Parallel()
-	began, since := metav1.NewTime(start.Truncate(time.Second)), metav1.NewTime(start.Truncate(time.Second).Add(4*time.Second))
+	began := metav1.NewTime(start.Truncate(time.Second))
+	since := metav1.NewTime(start.Truncate(time.Second).Add(4 * time.Second))
 	pod := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "ag1-0", UID: "u1", Labels: map[string]string{v1alpha1.LabelAG: "ag1", v1alpha1.LabelRole: v1alpha1.RolePrimary}},
 		Spec:       corev1.PodSpec{NodeName: "n1"},
@@ -51,7 +52,8 @@ func TestAPodAsTheKubeletReportsIt(t *testing.T) {
 		t.Errorf("(-want +got)\n%s", diff)
 	}
 	pod.Status.Conditions[0].Status = corev1.ConditionFalse
-	want.Ready, want.ReadySince = false, ag.Pod{}.ReadySince
+	want.Ready = false
+	want.ReadySince = ag.Pod{}.ReadySince
 	if diff := cmp.Diff(want, look()); diff != "" {
 		t.Errorf("not ready: (-want +got)\n%s", diff)
 	}

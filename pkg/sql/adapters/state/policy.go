@@ -19,7 +19,8 @@ func Policy(g *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, error) {
 	if err != nil {
 		return ag.Policy{}, err
 	}
-	isFenced, why := map[string]bool{}, map[string]string{}
+	isFenced := map[string]bool{}
+	why := map[string]string{}
 	for _, f := range fenced {
 		isFenced[f.Replica], why[f.Replica] = true, fencedWhy(f)
 	}
@@ -56,7 +57,8 @@ func Policy(g *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, error) {
 	p.Contained = g.Spec.Contained
 	p.IntentOnly = g.Spec.SecondaryConnections == v1alpha1.SecondaryConnectionsReadOnlyIntent
 	if k := g.Spec.RequiredSynchronizedSecondariesToCommit; k != nil {
-		p.K, p.Required = *k, true
+		p.K = *k
+		p.Required = true
 	}
 	if n := f.MaxReplicationLagSeconds; n != nil {
 		p.MaxLag = seconds(*n)
@@ -70,7 +72,8 @@ func Policy(g *v1alpha1.SQLServerAvailabilityGroup) (ag.Policy, error) {
 			URL: EndpointURL(g, name), Leaves: g.Leaves(i), MayLoseFiles: g.MayLoseFiles(i),
 		})
 	}
-	p.Known, p.Generation = known(g), g.Generation
+	p.Known = known(g)
+	p.Generation = g.Generation
 	preferred, _ := g.Spec.Preference()
 	for _, name := range preferred {
 		if !p.Leaves(name) {

@@ -8,7 +8,8 @@ import (
 // known returns what the memory must keep of the group's replicas. A replica that the spec lists takes the spec's generation
 // only when it is new or a confirmation is newer, so that other changes of the spec cost no write.
 func known(g *v1alpha1.SQLServerAvailabilityGroup) []ag.KnownReplica {
-	recorded, consent := g.KnownReplicas(), g.ScaleDownConsent()
+	recorded := g.KnownReplicas()
+	consent := g.ScaleDownConsent()
 	var list []ag.KnownReplica
 	for i, r := range g.Replicas() {
 		k := ag.KnownReplica{

@@ -64,7 +64,9 @@ func TestRecordSurvivesTheLease(t *testing.T) {
 	if !got.Exists || why != "" {
 		t.Fatalf("no proof: %s", why)
 	}
-	want.Exists, want.Version, want.Stored = true, "7", l.Annotations[state.AnnotationAuthority]
+	want.Exists = true
+	want.Version = "7"
+	want.Stored = l.Annotations[state.AnnotationAuthority]
 	if d := cmp.Diff(want, got); d != "" {
 		t.Errorf("record (-written +read)\n%s", d)
 	}
@@ -80,7 +82,8 @@ func TestLeaseThatIsNoProof(t *testing.T) {
 		change(l)
 		return l
 	}
-	other, seven := "ag1-1/p1/n1", int32(7)
+	other := "ag1-1/p1/n1"
+	seven := int32(7)
 	for _, tt := range []struct {
 		name string
 		l    *coordinationv1.Lease
@@ -351,7 +354,9 @@ func TestPolicyOfASpec(t *testing.T) {
 	t.Parallel()
 	two := int32(2)
 	g := &v1alpha1.SQLServerAvailabilityGroup{}
-	g.Namespace, g.Name, g.UID = "ns", "ag-1", "u"
+	g.Namespace = "ns"
+	g.Name = "ag-1"
+	g.UID = "u"
 	g.Annotations = map[string]string{v1alpha1.AnnotationFenced: `[{"replica":"ag-1-1","by":"ann","reason":"disk"}]`}
 	g.Spec.EndpointPort = 5022
 	g.Spec.RequiredSynchronizedSecondariesToCommit = &two
@@ -459,7 +464,8 @@ func FuzzLeaseThatSomebodyEdited(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text, holder string, epoch int32) {
 		l := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{ResourceVersion: "7"}}
 		l.Annotations = map[string]string{state.AnnotationAuthority: text}
-		l.Spec.HolderIdentity, l.Spec.LeaseTransitions = &holder, &epoch
+		l.Spec.HolderIdentity = &holder
+		l.Spec.LeaseTransitions = &epoch
 		a, why := state.Decode(l, "uid-1")
 		if a.Exists != (why == "") || a.Version != "7" {
 			t.Fatalf("exists %v, why %q, version %q", a.Exists, why, a.Version)
@@ -472,7 +478,8 @@ func FuzzLeaseThatSomebodyEdited(f *testing.F) {
 			t.Fatal(err)
 		}
 		b, why := state.Decode(again, "uid-1")
-		a.Stored, b.Stored = "", ""
+		a.Stored = ""
+		b.Stored = ""
 		if why != "" || !cmp.Equal(a, b) {
 			t.Fatalf("%q: written as %+v, read as %+v", why, a, b)
 		}

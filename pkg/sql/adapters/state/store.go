@@ -97,7 +97,8 @@ func (s Store) Save(ctx context.Context, key ag.Key, before, after ag.Memory) er
 	if !equality.Semantic.DeepEqual(expected, present) {
 		return fmt.Errorf("save the memory: %w", agops.ErrChanged)
 	}
-	base, next := groupObject(key), groupObject(key)
+	base := groupObject(key)
+	next := groupObject(key)
 	base.SetResourceVersion(stored.GetResourceVersion())
 	next.SetResourceVersion(stored.GetResourceVersion())
 	if err := setStatus(base, text, status); err != nil {

@@ -84,7 +84,8 @@ func (c *credentials) get(ctx context.Context, key ag.Key) (material, error) {
 	case <-ctx.Done():
 		return material{}, fmt.Errorf("read the Secrets of %s/%s: %w", key.Namespace, key.Name, ctx.Err())
 	}
-	if m, current = c.lookUp(key); current {
+	m, current = c.lookUp(key)
+	if current {
 		return m.material, nil
 	}
 	fresh, err := c.read(ctx, key, m.material)
@@ -153,7 +154,9 @@ func (c *credentials) read(ctx context.Context, key ag.Key, m material) (materia
 	if age := now.Round(0).Sub(m.signed); authority == m.authority && age >= 0 && age < certValidity/2 {
 		return m, nil
 	}
-	m.roots, m.authority, m.signed = x509.NewCertPool(), authority, now
+	m.roots = x509.NewCertPool()
+	m.authority = authority
+	m.signed = now
 	if !m.roots.AppendCertsFromPEM(ca.Data[corev1.TLSCertKey]) {
 		return material{}, fmt.Errorf("secret %s/%s holds no certificate", key.Namespace, ca.Name)
 	}

@@ -32,7 +32,8 @@ func TestCredentials_OneReadServesAPassAndTheCertificateLasts(t *testing.T) {
 		}
 		return c.Get(ctx, key, o)
 	}}).Build()
-	clk, key := clocktesting.NewFakeClock(now), ag.Key{Namespace: "ns", Name: "ag1"}
+	clk := clocktesting.NewFakeClock(now)
+	key := ag.Key{Namespace: "ns", Name: "ag1"}
 	c := &credentials{reader: api, clock: clk, cached: map[ag.Key]cachedMaterial{}}
 	var last []byte
 	pass := func(what string, wantNew bool) {

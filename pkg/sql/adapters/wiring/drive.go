@@ -18,7 +18,10 @@ func (s *System) Look(ctx context.Context, key ag.Key, clk clock.Clock) (agops.R
 	if err != nil {
 		return r, err
 	}
-	r.Policy, r.Authority, r.NoProof, r.Memory = loaded.Policy, loaded.Authority, loaded.NoProof, loaded.Memory
+	r.Policy = loaded.Policy
+	r.Authority = loaded.Authority
+	r.NoProof = loaded.NoProof
+	r.Memory = loaded.Memory
 	if r.Snapshot, err = s.Observer.Observe(ctx, key, loaded.Policy, loaded.Authority.Holder.Replica); err != nil {
 		return r, err
 	}

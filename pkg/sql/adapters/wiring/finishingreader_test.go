@@ -41,7 +41,8 @@ func TestThePassEndsDuringTheLookoutsReading(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				sessions, conn := newPool(servers{}, clock.RealClock{}), slowConn{Conn: mssqltest.New(), takes: c.takes}
+				sessions := newPool(servers{}, clock.RealClock{})
+				conn := slowConn{Conn: mssqltest.New(), takes: c.takes}
 				sessions.put("ns/a-0/uid/127.0.0.1", conn)
 				reader := finishingReader{observe.Observer{Servers: sessions, Timeout: limit}}
 				snapshot := ag.Snapshot{Replicas: []ag.Replica{{Name: "a-0", Pod: ag.Pod{UID: "uid", IP: "127.0.0.1"}}}}

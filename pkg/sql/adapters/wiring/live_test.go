@@ -114,7 +114,8 @@ func TestPoolKeepsOneGoodConnectionAPod(t *testing.T) {
 	t.Parallel()
 	clk := clocktesting.NewFakeClock(now)
 	p := newPool(servers{}, clk)
-	good, spare := mssqltest.New(), mssqltest.New()
+	good := mssqltest.New()
+	spare := mssqltest.New()
 	bad := mssqltest.New(mssqltest.Rule{Contains: "x", Answer: mssqltest.Answer{Err: errors.New("lost")}})
 	use := func(c mssql.Conn, name string) {
 		wrapped := &pooled{Conn: c, pool: p, name: name}

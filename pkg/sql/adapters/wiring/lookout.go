@@ -164,7 +164,8 @@ func (e *Lookout) watch(ctx context.Context, key ag.Key, g writable) sighting {
 
 	pause := g.usual + patience
 	for e.sleep(ctx, pause) {
-		asked, p := e.clock.Now(), g.pass
+		asked := e.clock.Now()
+		p := g.pass
 		p.Snapshot = e.reader.Again(ctx, key, p.Policy, p.Snapshot, p.Holder())
 		if ctx.Err() != nil {
 			return sighting{late: e.clock.Since(asked) >= pause, confirmedAt: confirmedAt}

@@ -39,7 +39,8 @@ func (c *credentials) logIn(ctx context.Context, key ag.Key, replica string, ope
 			}
 			conn, err := open(m, password)
 			if e := (*ag.Error)(nil); errors.As(err, &e) && e.Kind == ag.ErrLogin {
-				tried, refusal = append(tried, password), err
+				tried = append(tried, password)
+				refusal = err
 				continue
 			}
 			if err == nil && m.previous != "" {

@@ -39,7 +39,8 @@ func TestLogIn_SucceedsAtEveryStepOfARotation(t *testing.T) {
 		}
 		var tries []string
 		_, used, err := c.logIn(t.Context(), ag.Key{Namespace: "ns", Name: "ag1"}, step.replica, func(_ material, password string) (mssql.Conn, error) {
-			if tries = append(tries, password); password != step.has {
+			tries = append(tries, password)
+			if password != step.has {
 				return nil, &ag.Error{Kind: ag.ErrLogin}
 			}
 			return nil, nil

@@ -114,7 +114,8 @@ func obstacle(l *ag.Login, target Server) string {
 
 func step(l ag.Login, target Server, overwrite bool) Step {
 	s := Step{Name: l.Name, Action: Create, Want: l}
-	s.Want.Roles, s.Want.Permissions = nil, nil
+	s.Want.Roles = nil
+	s.Want.Permissions = nil
 	var left []string
 	for _, role := range l.Roles {
 		left = append(left, "role "+role)
@@ -151,7 +152,9 @@ func step(l ag.Login, target Server, overwrite bool) Step {
 // again plans for a login that the target has with this SID. Its rights there stay as they are.
 func (s *Step) again(was ag.Login, overwrite bool) {
 	source := s.Want
-	s.was, s.Want, s.Action = was, was, Keep
+	s.was = was
+	s.Want = was
+	s.Action = Keep
 	if was.Database == "master" || overwrite && source.Database != "master" {
 		s.Want.Database = source.Database
 	}
@@ -160,8 +163,12 @@ func (s *Step) again(was ag.Login, overwrite bool) {
 		was.CheckPolicy != source.CheckPolicy || was.CheckExpiration != source.CheckExpiration
 	switch {
 	case differs && overwrite:
-		s.Want.Hash, s.Want.Disabled, s.Want.Language = source.Hash, source.Disabled, language
-		s.Want.CheckPolicy, s.Want.CheckExpiration, s.Action = source.CheckPolicy, source.CheckExpiration, Change
+		s.Want.Hash = source.Hash
+		s.Want.Disabled = source.Disabled
+		s.Want.Language = language
+		s.Want.CheckPolicy = source.CheckPolicy
+		s.Want.CheckExpiration = source.CheckExpiration
+		s.Action = Change
 	case differs:
 		s.Notes = append(s.Notes, "keeps its password hash and settings, which differ from the source's; --overwrite replaces them")
 	}

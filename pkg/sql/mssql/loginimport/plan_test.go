@@ -14,10 +14,14 @@ func login(name, sid string, hash ...byte) ag.Login {
 
 func TestPlan_HasAResultOrASentence(t *testing.T) {
 	t.Parallel()
-	strong, moved, windows := login("strong", "0A", 2, 0), login("moved", "0B", 2, 0), login(`DOM\ann`, "0C")
-	strong.Roles, strong.Database = []string{"sysadmin"}, "missing"
+	strong := login("strong", "0A", 2, 0)
+	moved := login("moved", "0B", 2, 0)
+	windows := login(`DOM\ann`, "0C")
+	strong.Roles = []string{"sysadmin"}
+	strong.Database = "missing"
 	strong.Permissions = []ag.ServerPermission{{State: "GRANT", Name: "CONTROL SERVER"}, {State: "DENY", Name: "VIEW ANY DATABASE"}}
-	moved.Database, windows.Kind = "SHOP", ag.LoginWindows
+	moved.Database = "SHOP"
+	windows.Kind = ag.LoginWindows
 	source := Server{Logins: []ag.Login{
 		login("watcher", ag.SIDOfMonitoring, 2, 0),
 		strong, moved, windows, login("dba", "01", 2, 0), login("kubectl_mssql", "02", 2, 0), login("hidden", "03"), login("new", "04", 3, 0), login("old", "05", 1, 0),

@@ -77,13 +77,16 @@ func Read(database string, content []byte) (Script, error) {
 func unreadable(err error) *Refusal {
 	r := &Refusal{Line: 1, Detail: err, Why: "has a sqlcmd command that cannot run, or a variable that is not defined; init scripts can use GO, :setvar, :on error, :reset and :quit"}
 	if e, ok := errors.AsType[*sqlcmd.Error](err); ok {
-		r.Line, r.Detail = e.Line, e.Err
+		r.Line = e.Line
+		r.Detail = e.Err
 	}
 	switch {
 	case errors.Is(err, errInclude):
-		r.Why, r.Detail = "includes a file with :r; list that file as a script of its own", nil
+		r.Why = "includes a file with :r; list that file as a script of its own"
+		r.Detail = nil
 	case errors.Is(err, sqlcmd.ErrTooLarge):
-		r.Why, r.Detail = fmt.Sprintf("makes the variables insert more than %s", humanize.Size(MostBytes)), nil
+		r.Why = fmt.Sprintf("makes the variables insert more than %s", humanize.Size(MostBytes))
+		r.Detail = nil
 	}
 	return r
 }

@@ -31,24 +31,33 @@ func columnsOf(types []*sql.ColumnType, o *options) []column {
 		length, variable := t.Length()
 		switch c.typ {
 		case "BIT":
-			c.width, c.right = 1, true
+			c.width = 1
+			c.right = true
 		case "TINYINT":
-			c.width, c.right = 3, true
+			c.width = 3
+			c.right = true
 		case "SMALLINT":
-			c.width, c.right = 6, true
+			c.width = 6
+			c.right = true
 		case "INT":
-			c.width, c.right = 11, true
+			c.width = 11
+			c.right = true
 		case "BIGINT":
-			c.width, c.right = 20, true
+			c.width = 20
+			c.right = true
 		case "REAL":
-			c.width, c.right = 14, true
+			c.width = 14
+			c.right = true
 		case "FLOAT":
-			c.width, c.right = 24, true
+			c.width = 24
+			c.right = true
 		case "DECIMAL", "NUMERIC":
 			precision, _, _ := t.DecimalSize()
-			c.width, c.right = int(precision)+2, true
+			c.width = int(precision) + 2
+			c.right = true
 		case "MONEY":
-			c.width, c.right = 21, true
+			c.width = 21
+			c.right = true
 		case "DATE":
 			c.width = 16
 		case "DATETIME":
@@ -94,12 +103,14 @@ func (c *column) bound(length int64, o *options) {
 	}
 	switch {
 	case set > 0:
-		c.width, c.limit = min(c.width, set), set
+		c.width = min(c.width, set)
+		c.limit = set
 		if long {
 			c.width = set
 		}
 	case set == 0 && long: // -y 0: all of it, without padding
-		c.width, c.limit = 0, 0
+		c.width = 0
+		c.limit = 0
 	case o.trim:
 		c.limit = 0
 	}
@@ -114,7 +125,8 @@ type printer struct {
 }
 
 func (p *printer) begin(columns []column) {
-	p.columns, p.rows = columns, 0
+	p.columns = columns
+	p.rows = 0
 	if p.o.headers >= 0 {
 		p.header()
 	}

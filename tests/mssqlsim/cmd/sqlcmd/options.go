@@ -55,7 +55,8 @@ func parseOptions(args []string, env func(string) string) (options, error) {
 		if len(arg) < 2 || arg[0] != '-' && arg[0] != '/' {
 			return o, usageError(fmt.Sprintf("'%s': Unexpected argument. Enter '-?' for help.", arg))
 		}
-		letter, attached := arg[1], arg[2:]
+		letter := arg[1]
+		attached := arg[2:]
 		value := func() (string, error) {
 			if attached != "" {
 				return attached, nil
@@ -212,7 +213,8 @@ func (o *options) address() (host string, port int, err error) {
 	s := o.server
 	port = 1433
 	if rest, ok := cutPrefixFold(s, "admin:"); ok {
-		s, port = rest, 1434
+		s = rest
+		port = 1434
 	}
 	if rest, ok := cutPrefixFold(s, "tcp:"); ok {
 		s = rest
@@ -224,7 +226,8 @@ func (o *options) address() (host string, port int, err error) {
 		}
 	}
 	s, _, _ = strings.Cut(s, `\`)
-	if s = strings.TrimSpace(s); s == "." || s == "" || strings.EqualFold(s, "(local)") {
+	s = strings.TrimSpace(s)
+	if s == "." || s == "" || strings.EqualFold(s, "(local)") {
 		s = "localhost"
 	}
 	return s, port, nil

@@ -192,7 +192,8 @@ func (c *client) connect(ctx context.Context) (func(), error) {
 	if err != nil {
 		return nil, err
 	}
-	config.User, config.Password = c.o.user, c.o.password
+	config.User = c.o.user
+	config.Password = c.o.password
 	connector := driver.NewConnectorConfig(config)
 	dialer := &deadlineDialer{}
 	if c.o.loginTimeout > 0 {

@@ -89,7 +89,8 @@ func (s *script) consume(r io.Reader) (stop bool, err error) {
 
 func (s *script) flush(times int) (stop bool, err error) {
 	text := strings.Join(s.lines, "\n")
-	s.lines, s.state = nil, scanState{}
+	s.lines = nil
+	s.state = scanState{}
 	if strings.TrimSpace(text) == "" {
 		return false, nil
 	}
@@ -194,7 +195,8 @@ func (s *scanState) inside() bool { return s.quote != 0 || s.comments > 0 }
 
 func (s *scanState) scan(line string) {
 	for i := 0; i < len(line); i++ {
-		c, next := line[i], byte(0)
+		c := line[i]
+		next := byte(0)
 		if i+1 < len(line) {
 			next = line[i+1]
 		}

@@ -85,7 +85,8 @@ func (p *process) start(t *testing.T) {
 		"MSSQL_IP_ADDRESS=127.0.0.1", "MSSQL_TCP_PORT="+strconv.Itoa(p.port), "MSSQLSIM_DAC_PORT=0", "MSSQLSIM_ROOT="+p.root,
 		"MSSQLSIM_SERVER_NAME="+p.name, "MSSQLSIM_START_SECONDS=0.1", "MSSQLSIM_MEMORY_MB=4096", "TZ=UTC")
 	p.cmd.Env = append(p.cmd.Env, p.env...)
-	p.cmd.Stdout, p.cmd.Stderr = p.out, p.out
+	p.cmd.Stdout = p.out
+	p.cmd.Stderr = p.out
 	if err := p.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -296,7 +297,8 @@ func (g *trio) run(ctx context.Context, i int, statement string) {
 // number of a majority, then the engine's own check.
 func (g *trio) promote(ctx context.Context, dead int) int {
 	g.t.Helper()
-	best, bestSequence := -1, int64(-1)
+	best := -1
+	bestSequence := int64(-1)
 	var order []int
 	for i := range g.reps {
 		if i == dead {
@@ -308,7 +310,9 @@ func (g *trio) promote(ctx context.Context, dead int) int {
 		}
 		switch {
 		case n > bestSequence:
-			best, bestSequence, order = i, n, []int{i}
+			best = i
+			bestSequence = n
+			order = []int{i}
 		case n == bestSequence:
 			order = append(order, i)
 		}

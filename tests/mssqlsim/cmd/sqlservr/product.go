@@ -32,7 +32,8 @@ func version(s string) (major int, full string) {
 			return 0, ""
 		}
 	}
-	if major, _ = strconv.Atoi(parts[0]); major < 14 || major > 17 {
+	major, _ = strconv.Atoi(parts[0])
+	if major < 14 || major > 17 {
 		return 0, ""
 	}
 	return major, s
@@ -133,7 +134,8 @@ func assign(what, list string, target interface {
 	Set(name, value string) error
 }) error {
 	for item := range strings.SplitSeq(list, ",") {
-		if item = strings.TrimSpace(item); item == "" {
+		item = strings.TrimSpace(item)
+		if item == "" {
 			continue
 		}
 		name, value, ok := strings.Cut(item, "=")

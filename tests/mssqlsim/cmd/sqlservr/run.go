@@ -51,7 +51,8 @@ func run(ctx context.Context, args, environ []string, stdout, stderr io.Writer) 
 	}
 	defer func() { _ = log.Close() }()
 
-	name, cut := s.serverName, false
+	name := s.serverName
+	cut := false
 	if name == "" {
 		host, err := os.Hostname()
 		if err != nil {
@@ -103,7 +104,8 @@ func run(ctx context.Context, args, environ []string, stdout, stderr io.Writer) 
 		}
 	}
 	config := serverConfig(&s, name, cert, log)
-	config.Store, config.TempDBFiles = m.Store, true
+	config.Store = m.Store
+	config.TempDBFiles = true
 	password := s.saPassword
 	if first {
 		config.Engine.SAPassword = nobodysPassword()

@@ -149,7 +149,9 @@ func readSettings(args, environ []string, now time.Time, seen fs.FS) (settings, 
 		r.err = err
 	}
 	s.serverName = env["MSSQLSIM_SERVER_NAME"]
-	s.printInfo, s.scriptFails, s.noOlderBuild = env["PAL_PROGRAM_INFO"] == "1", env["MSSQLSIM_SCRIPT_FAILS"] == "1", env["MSSQLSIM_NO_OLDER_BUILD"] == "1"
+	s.printInfo = env["PAL_PROGRAM_INFO"] == "1"
+	s.scriptFails = env["MSSQLSIM_SCRIPT_FAILS"] == "1"
+	s.noOlderBuild = env["MSSQLSIM_NO_OLDER_BUILD"] == "1"
 	s.startTime = r.seconds("MSSQLSIM_START_SECONDS", time.Second)
 	s.stopTime = r.seconds("MSSQLSIM_STOP_SECONDS", 0)
 	s.setupTime = r.seconds("MSSQLSIM_SETUP_SECONDS", 300*time.Millisecond)

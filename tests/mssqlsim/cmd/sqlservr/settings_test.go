@@ -78,7 +78,8 @@ func TestSettings_AreWhatRealServersHaveAnswered(t *testing.T) {
 	seen := fstest.MapFS{"2019.json": {Data: []byte(`{"version": "2019", "readings": {"UnmetWaits": "true", "HidesCopies": "true", "Latch41104": "20s"}}`)}}
 	answered := engine.Readings{UnmetWaits: true, HidesCopies: true, Latch41104: 20 * time.Second}
 	corrected := answered
-	corrected.UnmetWaits, corrected.Planned = false, engine.PlannedSticky
+	corrected.UnmetWaits = false
+	corrected.Planned = engine.PlannedSticky
 	for _, c := range []struct {
 		name string
 		env  []string

@@ -38,7 +38,8 @@ func (m *master) open(s *settings, first bool) error {
 	if m.Opened == s.build() {
 		return nil
 	}
-	own, was := numbers(s.build()), numbers(m.Opened)
+	own := numbers(s.build())
+	was := numbers(m.Opened)
 	if own[0] < was[0] || s.noOlderBuild && slices.Compare(own, was) < 0 {
 		return fmt.Errorf("Error: 948, Severity: 20, State: 1. The database 'master' cannot be opened because it is version %d. This server supports version %d and earlier. A downgrade path is not supported",
 			engine.DatabaseVersion(was[0]), engine.DatabaseVersion(own[0]))

@@ -35,7 +35,8 @@ func watch(args, environ []string, stdout, stderr io.Writer) int {
 	}
 	child := exec.Command(self, args...)
 	child.Env = append(environ, childVariable+"=1")
-	child.Stdout, child.Stderr = stdout, stderr
+	child.Stdout = stdout
+	child.Stderr = stderr
 	signals := make(chan os.Signal, 4)
 	signal.Notify(signals, syscall.SIGTERM, os.Interrupt)
 	defer signal.Stop(signals)

@@ -107,7 +107,8 @@ func equalName(a, b string) bool { return sqltypes.EqualText(a, b) }
 func (b *binder) column(sc *scope, c *parse.ColExpr) (bexpr, error) {
 	depth := 0
 	for s := sc; s != nil; s = s.parent {
-		found, at := -1, -1
+		found := -1
+		at := -1
 		qualified := false
 		for i, src := range s.srcs {
 			if len(c.Qual) > 0 {
@@ -123,7 +124,8 @@ func (b *binder) column(sc *scope, c *parse.ColExpr) (bexpr, error) {
 				if found >= 0 {
 					return bexpr{}, errs.Bind(c.Line, 209, 16, 1, "Ambiguous column name '%s'.", c.Name)
 				}
-				found, at = i, j
+				found = i
+				at = j
 				break
 			}
 		}

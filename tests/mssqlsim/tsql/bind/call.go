@@ -79,7 +79,8 @@ func (b *binder) call(sc *scope, x *parse.FuncExpr) (bexpr, error) {
 	if typ != nil {
 		t = typ(typesOf(args))
 	}
-	eval, strict := fn.Eval, fn.Strict
+	eval := fn.Eval
+	strict := fn.Strict
 	return bexpr{typ: t, coll: coll, eval: func(f *frame) (value, error) {
 		vals := make([]value, len(args))
 		for i := range args {

@@ -199,7 +199,8 @@ func (b *binder) compare(sc *scope, x *parse.CmpExpr) (condFunc, error) {
 	if _, err := oneCollation(0, "equal to", l, r); err != nil {
 		return nil, err
 	}
-	le, re := l.eval, r.eval
+	le := l.eval
+	re := r.eval
 	if x.Op == "=" && l.typ.IsString() && r.typ.IsString() && !cs {
 		return func(f *frame) (tri, error) {
 			a, err := le(f)

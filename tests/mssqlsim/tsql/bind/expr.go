@@ -110,7 +110,9 @@ func (b *binder) binary(sc *scope, x *parse.BinExpr) (bexpr, error) {
 	if err != nil {
 		return bexpr{}, bindError(err)
 	}
-	op, le, re := x.Op, l.eval, r.eval
+	op := x.Op
+	le := l.eval
+	re := r.eval
 	e := bexpr{typ: t, eval: func(f *frame) (value, error) {
 		a, err := le(f)
 		if err != nil {
@@ -128,7 +130,8 @@ func (b *binder) binary(sc *scope, x *parse.BinExpr) (bexpr, error) {
 // bindError is an error of typing: it ends the batch.
 func bindError(err error) error {
 	e := errs.Of(err)
-	e.Abort, e.Uncatchable = true, true
+	e.Abort = true
+	e.Uncatchable = true
 	return e
 }
 
@@ -137,7 +140,8 @@ func (b *binder) cast(sc *scope, x *parse.CastExpr) (bexpr, error) {
 	if err != nil {
 		return e, err
 	}
-	to, inner := x.To, e.eval
+	to := x.To
+	inner := e.eval
 	style := func(*frame) (value, error) { return sqltypes.NewInt(0), nil }
 	if x.Style != nil {
 		s, err := b.expr(sc, x.Style)

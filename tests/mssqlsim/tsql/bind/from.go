@@ -150,7 +150,8 @@ func (n *fromNode) full(f *frame, emit func() error) error {
 			if ok != isTrue {
 				continue
 			}
-			hit[i], matched = true, true
+			hit[i] = true
+			matched = true
 			if err := emit(); err != nil {
 				return err
 			}
@@ -271,15 +272,19 @@ func (b *binder) join(sc *scope, j *parse.JoinRef) (*fromNode, error) {
 	}
 	n := &fromNode{kind: j.Kind, l: l, r: r, hashOrd: -1}
 	if j.On != nil {
-		sc.noAgg, sc.noWin = true, true
+		sc.noAgg = true
+		sc.noWin = true
 		n.on, err = b.cond(sc, j.On)
-		sc.noAgg, sc.noWin = false, false
+		sc.noAgg = false
+		sc.noWin = false
 		if err != nil {
 			return nil, err
 		}
 	}
 	if j.Kind == parse.JoinRight {
-		n.kind, n.l, n.r = parse.JoinLeft, r, l
+		n.kind = parse.JoinLeft
+		n.l = r
+		n.r = l
 		return n, nil
 	}
 	if r.l == nil && !r.lateral && (j.Kind == parse.JoinInner || j.Kind == parse.JoinLeft) {
@@ -314,7 +319,8 @@ func (b *binder) hashable(sc *scope, n *fromNode, on parse.Expr, first int) {
 				continue
 			}
 			if sameKeys(l.typ, r.typ) {
-				n.hashOrd, n.hashKey = r.col-1, l.eval
+				n.hashOrd = r.col - 1
+				n.hashKey = l.eval
 				return
 			}
 		}

@@ -30,7 +30,8 @@ func (b *binder) plan(p Plan, err error) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.deps, p.Pure = b.deps, !b.impure
+	p.deps = b.deps
+	p.Pure = !b.impure
 	return &p, nil
 }
 

@@ -84,7 +84,8 @@ func (b *binder) scalarQuery(sc *scope, q *parse.Query) (bexpr, error) {
 	}
 	t := bq.Columns[0].Type
 	return bexpr{typ: t, eval: func(f *frame) (value, error) {
-		v, n := sqltypes.Null(t), 0
+		v := sqltypes.Null(t)
+		n := 0
 		err := bq.each(f, func(r engine.Row) error {
 			if n++; n > 1 {
 				return errs.New(512, 16, 1, "Subquery returned more than 1 value. This is not permitted when the subquery follows =, !=, <, <= , >, >= or when the subquery is used as an expression.")

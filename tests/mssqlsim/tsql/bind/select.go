@@ -89,11 +89,13 @@ func (b *binder) selectQuery(parent *scope, q *parse.Query, s *parse.SelectBody,
 	bs.nsrc = len(sc.srcs)
 	var err error
 	if s.Where != nil {
-		sc.noAgg, sc.noWin = true, true
+		sc.noAgg = true
+		sc.noWin = true
 		if bs.where, err = b.cond(sc, s.Where); err != nil {
 			return nil, err
 		}
-		sc.noAgg, sc.noWin = false, false
+		sc.noAgg = false
+		sc.noWin = false
 	}
 	grouped := len(s.Group) > 0 || s.Having != nil
 	for _, it := range s.Items {
@@ -156,7 +158,8 @@ func (b *binder) loose(a *aggContext, number int32, where string) error {
 
 func (b *binder) grouping(sc *scope, s *parse.SelectBody, bs *boundSelect) error {
 	a := &aggContext{keys: map[string]bool{}}
-	sc.noAgg, sc.noWin = true, true
+	sc.noAgg = true
+	sc.noWin = true
 	for _, g := range s.Group {
 		if l, ok := g.(*parse.LitExpr); ok {
 			_ = l
@@ -173,13 +176,16 @@ func (b *binder) grouping(sc *scope, s *parse.SelectBody, bs *boundSelect) error
 			a.keys[parse.Key(g)] = true
 		}
 	}
-	sc.noAgg, sc.noWin = false, false
-	sc.agg, bs.agg = a, a
+	sc.noAgg = false
+	sc.noWin = false
+	sc.agg = a
+	bs.agg = a
 	return nil
 }
 
 func (b *binder) items(sc *scope, s *parse.SelectBody, bs *boundSelect) error {
-	assigns, plain := 0, 0
+	assigns := 0
+	plain := 0
 	for _, it := range s.Items {
 		if st, ok := it.X.(*parse.StarExpr); ok {
 			plain++

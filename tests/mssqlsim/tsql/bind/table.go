@@ -155,7 +155,8 @@ func (b *binder) recursive(sc *scope, c *boundCTE, set *parse.SetOp, alias strin
 		return nil, errs.Bind(line, 205, 16, 1, "All queries combined using a UNION, INTERSECT or EXCEPT operator must have an equal number of expressions in their target lists.")
 	}
 	for i := range cols {
-		a, s := cols[i].Type, step.Columns[i].Type
+		a := cols[i].Type
+		s := step.Columns[i].Type
 		if a.ID != s.ID && !(a.IsInteger() && s.IsInteger() && a.ID >= s.ID) {
 			return nil, errs.Bind(line, 240, 16, 1, "Types don't match between the anchor and the recursive part in column \"%s\" of recursive query \"%s\".", cols[i].Name, c.def.Name)
 		}

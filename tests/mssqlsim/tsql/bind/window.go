@@ -56,12 +56,15 @@ func (b *binder) window(sc *scope, x *parse.FuncExpr, agg *aggSpec) (bexpr, erro
 		if err != nil {
 			return bexpr{}, err
 		}
-		want, most := 0, 0
+		want := 0
+		most := 0
 		switch x.Name {
 		case "ntile", "first_value", "last_value":
-			want, most = 1, 1
+			want = 1
+			most = 1
 		case "lag", "lead":
-			want, most = 1, 3
+			want = 1
+			most = 3
 		}
 		if len(args) < want || len(args) > most {
 			return bexpr{}, errs.Bind(x.Line, 174, 15, 1, "The %s function requires %d argument(s).", x.Name, want)
@@ -81,7 +84,8 @@ func (b *binder) window(sc *scope, x *parse.FuncExpr, agg *aggSpec) (bexpr, erro
 	}
 	w.slot = len(*sc.wins)
 	*sc.wins = append(*sc.wins, w)
-	slot, typ := w.slot, w.typ
+	slot := w.slot
+	typ := w.typ
 	return bexpr{typ: typ, notNull: agg == nil && w.arg == nil, eval: func(f *frame) (value, error) {
 		if slot < len(f.wins) {
 			return f.wins[slot], nil
@@ -176,7 +180,8 @@ func (w *winSpec) fill(rows []winRow) error {
 		}
 		return nil
 	}
-	rank, dense := int64(0), int64(0)
+	rank := int64(0)
+	dense := int64(0)
 	for i, r := range rows {
 		if i == 0 || w.compare(rows[i-1], r) != 0 {
 			rank = int64(i) + 1
@@ -196,7 +201,8 @@ func (w *winSpec) fill(rows []winRow) error {
 			if n <= 0 {
 				return errs.New(4116, 16, 1, "The function 'ntile' takes only a positive int or bigint expression as its input.")
 			}
-			size, extra := int64(len(rows))/n, int64(len(rows))%n
+			size := int64(len(rows)) / n
+			extra := int64(len(rows)) % n
 			at := int64(i)
 			if at < extra*(size+1) {
 				v = sqltypes.NewBigInt(at/(size+1) + 1)
@@ -215,7 +221,8 @@ func (w *winSpec) fill(rows []winRow) error {
 }
 
 func (w *winSpec) neighbour(rows []winRow, i int) (value, error) {
-	at, step := i, int64(1)
+	at := i
+	step := int64(1)
 	switch w.name {
 	case "first_value":
 		return w.arg(rows[0].f)

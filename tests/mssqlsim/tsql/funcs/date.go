@@ -187,20 +187,35 @@ func truncate(part string, t time.Time) time.Time {
 	h, mi, s := t.Clock()
 	switch part {
 	case "year":
-		m, d, h, mi, s = 1, 1, 0, 0, 0
+		m = 1
+		d = 1
+		h = 0
+		mi = 0
+		s = 0
 	case "quarter":
 		m = (m-1)/3*3 + 1
-		d, h, mi, s = 1, 0, 0, 0
+		d = 1
+		h = 0
+		mi = 0
+		s = 0
 	case "month":
-		d, h, mi, s = 1, 0, 0, 0
+		d = 1
+		h = 0
+		mi = 0
+		s = 0
 	case "week":
 		d -= int(t.Weekday())
-		h, mi, s = 0, 0, 0
+		h = 0
+		mi = 0
+		s = 0
 	case "iso_week":
 		d -= (int(t.Weekday()) + 6) % 7
-		h, mi, s = 0, 0, 0
+		h = 0
+		mi = 0
+		s = 0
 	case "hour":
-		mi, s = 0, 0
+		mi = 0
+		s = 0
 	case "minute":
 		s = 0
 	case "second":
@@ -209,7 +224,9 @@ func truncate(part string, t time.Time) time.Time {
 	case "microsecond":
 		return time.Date(y, m, d, h, mi, s, t.Nanosecond()/1e3*1e3, time.UTC)
 	default:
-		h, mi, s = 0, 0, 0
+		h = 0
+		mi = 0
+		s = 0
 	}
 	return time.Date(y, m, d, h, mi, s, 0, time.UTC)
 }
@@ -258,7 +275,8 @@ func dateAdd(part string, n, d value, t sqltypes.Type) (value, error) {
 		}
 		at = at.AddDate(0, 0, int(days))
 	default:
-		sec, ns := int64(0), int64(0)
+		sec := int64(0)
+		ns := int64(0)
 		switch part {
 		case "hour":
 			sec = k * 3600
@@ -267,11 +285,14 @@ func dateAdd(part string, n, d value, t sqltypes.Type) (value, error) {
 		case "second":
 			sec = k
 		case "millisecond":
-			sec, ns = k/1000, k%1000*1e6
+			sec = k / 1000
+			ns = k % 1000 * 1e6
 		case "microsecond":
-			sec, ns = k/1e6, k%1e6*1e3
+			sec = k / 1e6
+			ns = k % 1e6 * 1e3
 		case "nanosecond":
-			sec, ns = k/1e9, k%1e9
+			sec = k / 1e9
+			ns = k % 1e9
 		default:
 			return value{}, errs.New(9810, 16, 1, "The datepart %s is not supported by date function dateadd for data type %s.", part, t.ID.Name())
 		}
@@ -304,7 +325,8 @@ func dateDiff(part string, a, c value, wide bool) (value, error) {
 	if err != nil {
 		return y, err
 	}
-	s, e := x.Time().UTC(), y.Time().UTC()
+	s := x.Time().UTC()
+	e := y.Time().UTC()
 	unit := func(d time.Duration) *big.Int {
 		// boundaries crossed: difference of the floors since the year one
 		count := func(t time.Time) *big.Int {

@@ -20,18 +20,23 @@ func LikeMatch(s, pattern string, escape rune) bool {
 		return false
 	}
 	rs := []rune(s)
-	i, j, star, mark := 0, 0, -1, 0
+	i := 0
+	j := 0
+	star := -1
+	mark := 0
 	for i < len(rs) {
 		switch {
 		case j < len(toks) && toks[j].kind == '%':
-			star, mark = j, i
+			star = j
+			mark = i
 			j++
 		case j < len(toks) && toks[j].matches(rs[i]):
 			i++
 			j++
 		case star >= 0:
 			mark++
-			i, j = mark, star+1
+			i = mark
+			j = star + 1
 		default:
 			// trailing spaces of the value do not matter when the pattern is used up
 			return j == len(toks) && strings.Trim(string(rs[i:]), " ") == ""

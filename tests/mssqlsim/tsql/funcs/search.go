@@ -7,7 +7,8 @@ func charIndex(sub, s string, start int64) int {
 	if sub == "" {
 		return 0
 	}
-	a, b := []rune(strings.ToLower(s)), []rune(strings.ToLower(sub))
+	a := []rune(strings.ToLower(s))
+	b := []rune(strings.ToLower(sub))
 	for i := int(max(start, 1)) - 1; i >= 0 && i+len(b) <= len(a); i++ {
 		if string(a[i:i+len(b)]) == string(b) {
 			return i + 1
@@ -36,7 +37,8 @@ func replaceFold(s, old, repl string) string {
 	if old == "" {
 		return s
 	}
-	ls, lo := strings.ToLower(s), strings.ToLower(old)
+	ls := strings.ToLower(s)
+	lo := strings.ToLower(old)
 	if len(ls) != len(s) {
 		return strings.ReplaceAll(s, old, repl)
 	}
@@ -49,6 +51,7 @@ func replaceFold(s, old, repl string) string {
 		}
 		b.WriteString(s[:i])
 		b.WriteString(repl)
-		s, ls = s[i+len(lo):], ls[i+len(lo):]
+		s = s[i+len(lo):]
+		ls = ls[i+len(lo):]
 	}
 }

@@ -32,10 +32,13 @@ func stringFuncs(m map[string]Func) {
 	})
 	trim := func(left, right bool) Func {
 		return text(1, 2, textType, func(a []value) (value, error) {
-			set, s := " ", Text(a[0])
+			set := " "
+			s := Text(a[0])
 			v := a[0]
 			if len(a) == 2 {
-				set, s, v = Text(a[0]), Text(a[1]), a[1]
+				set = Text(a[0])
+				s = Text(a[1])
+				v = a[1]
 			}
 			if left {
 				s = strings.TrimLeft(s, set)
@@ -187,16 +190,21 @@ func stringFuncs(m map[string]Func) {
 		if sqltypes.TextLen(s) > 128 {
 			return sqltypes.Null(fixedNV(258)), nil
 		}
-		open, closing := q, q
+		open := q
+		closing := q
 		switch q {
 		case "[", "]", "[]":
-			open, closing = "[", "]"
+			open = "["
+			closing = "]"
 		case "(", ")":
-			open, closing = "(", ")"
+			open = "("
+			closing = ")"
 		case "<", ">":
-			open, closing = "<", ">"
+			open = "<"
+			closing = ">"
 		case "{", "}":
-			open, closing = "{", "}"
+			open = "{"
+			closing = "}"
 		case "'", "\"", "`":
 		default:
 			return sqltypes.Null(fixedNV(258)), nil
@@ -218,7 +226,8 @@ func stringFuncs(m map[string]Func) {
 		if err != nil {
 			return f, err
 		}
-		length, dec := int64(10), int64(0)
+		length := int64(10)
+		dec := int64(0)
 		if len(a) > 1 {
 			if length, err = Int(a[1]); err != nil {
 				return value{}, err
@@ -229,7 +238,8 @@ func stringFuncs(m map[string]Func) {
 				return value{}, err
 			}
 		}
-		length, dec = max(min(length, 8000), 1), max(min(dec, 16), 0)
+		length = max(min(length, 8000), 1)
+		dec = max(min(dec, 16), 0)
 		s := strconv.FormatFloat(f.Float64(), 'f', int(dec), 64)
 		if int64(len(s)) > length {
 			s = strings.Repeat("*", int(length))
@@ -339,7 +349,8 @@ func dataLength(v value) int {
 }
 
 func concatType(args []sqltypes.Type) sqltypes.Type {
-	unicode, long := false, false
+	unicode := false
+	long := false
 	for _, a := range args {
 		unicode = unicode || a.IsUnicode()
 		long = long || a.Len == sqltypes.Max

@@ -23,7 +23,8 @@ func AddCapture(now time.Time, in *engine.Instance, id engine.SessionID, databas
 	step := engine.JobStep{Name: "Change Data Capture Collection Agent", Subsystem: "TSQL", Database: database, Command: "WHILE 1 = 1 WAITFOR DELAY '00:00:05'", OnSuccess: 1, OnFail: 2}
 	schedule := &engine.Schedule{Name: "CDC capture agent schedule.", Enabled: true, FreqType: engine.FreqAgentStart, EndDate: 99991231, EndTime: 235959}
 	if kind == "cleanup" {
-		step.Name, step.Command = "Change Data Capture Cleanup Agent", "SELECT 1"
+		step.Name = "Change Data Capture Cleanup Agent"
+		step.Command = "SELECT 1"
 		schedule = &engine.Schedule{Name: "CDC cleanup agent schedule.", Enabled: true, FreqType: engine.FreqDaily, Interval: 1, SubdayType: 1, StartDate: 20000101, EndDate: 99991231, StartTime: 20000, EndTime: 235959}
 	}
 	step.UID, schedule.UID, schedule.ID, schedule.Owner = in.NewGUID(), in.NewGUID(), in.NewID(id), in.LoginSID(id)
@@ -46,7 +47,8 @@ func ChangeCapture(now time.Time, in *engine.Instance, id engine.SessionID, data
 		if j.Capture == nil || j.Capture.Database != database || j.Capture.Kind != kind {
 			continue
 		}
-		next, settings := copyJob(j), *j.Capture
+		next := copyJob(j)
+		settings := *j.Capture
 		change(&settings)
 		next.Capture = &settings
 		in.ChangeAgent(id, func(a *engine.Agent) { a.PutJob(next) })

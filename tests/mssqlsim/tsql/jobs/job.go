@@ -52,7 +52,8 @@ func (c *Call) jobNamed(name string) *engine.Job {
 
 func copyJob(j *engine.Job) *engine.Job {
 	n := *j
-	n.Steps, n.Schedules = slices.Clone(j.Steps), slices.Clone(j.Schedules)
+	n.Steps = slices.Clone(j.Steps)
+	n.Schedules = slices.Clone(j.Schedules)
 	return &n
 }
 
@@ -193,7 +194,8 @@ func (c *Call) startJob() error {
 	step := 0
 	if c.has("@step_name") {
 		name := c.string("@step_name")
-		if step = 1 + slices.IndexFunc(j.Steps, func(s engine.JobStep) bool { return sqltypes.EqualText(s.Name, name) }); step == 0 {
+		step = 1 + slices.IndexFunc(j.Steps, func(s engine.JobStep) bool { return sqltypes.EqualText(s.Name, name) })
+		if step == 0 {
 			return noSuch("@step_name", name)
 		}
 	}

@@ -107,7 +107,10 @@ func New(name string, args []param.Arg) (*Call, error) {
 
 // Run carries out the call for a session; tell gets what it has to say.
 func (c *Call) Run(now time.Time, in *engine.Instance, id engine.SessionID, tell func(*sqltypes.Error)) (err error) {
-	c.now, c.in, c.id, c.tell = now, in, id, tell
+	c.now = now
+	c.in = in
+	c.id = id
+	c.tell = tell
 	if c.a, err = in.ReadAgent(now, id, c.proc); err != nil {
 		return err
 	}

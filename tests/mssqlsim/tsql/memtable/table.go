@@ -149,7 +149,8 @@ func (m *Table) NextIdentity() int64 {
 		return 0
 	}
 	if !m.used {
-		m.used, m.last = true, m.def.Columns[c].Seed
+		m.used = true
+		m.last = m.def.Columns[c].Seed
 	} else {
 		m.last += m.def.Columns[c].Step
 	}
@@ -157,11 +158,17 @@ func (m *Table) NextIdentity() int64 {
 }
 
 // SetIdentity moves the identity so that the next value follows v.
-func (m *Table) SetIdentity(v int64) { m.last, m.used = v, true }
+func (m *Table) SetIdentity(v int64) {
+	m.last = v
+	m.used = true
+}
 
 // Truncate drops all rows and starts the identity again.
 func (m *Table) Truncate() {
-	m.ids, m.data, m.used, m.last = nil, nil, false, 0
+	m.ids = nil
+	m.data = nil
+	m.used = false
+	m.last = 0
 	m.reindex()
 }
 
@@ -178,7 +185,9 @@ func (m *Table) Alter(def *engine.Table, conv func(engine.Row) engine.Row) {
 
 // CopyFrom restores a state saved by Clone.
 func (m *Table) CopyFrom(o *Table) {
-	m.ids, m.data, m.next = o.ids, o.data, o.next
+	m.ids = o.ids
+	m.data = o.data
+	m.next = o.next
 	m.reindex()
 }
 

@@ -133,7 +133,9 @@ func (p *parser) dropStatement() Stmt {
 			s.Table = p.object()
 		} else {
 			s.Table = s.Objs[0]
-			s.Table.Name, s.Table.Schema, s.Table.DB = s.Objs[0].Schema, s.Objs[0].DB, ""
+			s.Table.Name = s.Objs[0].Schema
+			s.Table.Schema = s.Objs[0].DB
+			s.Table.DB = ""
 		}
 		return s
 	case p.accept("SCHEMA"):

@@ -78,7 +78,8 @@ func (p *parser) literal() (*LitExpr, bool) {
 		v, err := sqltypes.ParseNumber(t.text)
 		if err != nil {
 			e := errs.Of(err)
-			e.Line, e.Abort = t.line, true
+			e.Line = t.line
+			e.Abort = true
 			p.fail(e)
 		}
 		p.i++

@@ -9,7 +9,8 @@ func SplitName(s string) (ObjName, bool) {
 		return ObjName{}, false
 	}
 	p := &parser{src: s, toks: toks}
-	o, ok := ObjName{}, false
+	o := ObjName{}
+	ok := false
 	func() {
 		defer func() {
 			if r := recover(); r != nil {

@@ -38,7 +38,8 @@ type token struct {
 // lex splits a batch into tokens; the last one is tokEOF.
 func lex(src string) ([]token, *errs.Error) {
 	toks := make([]token, 0, len(src)/5+8)
-	line, i := 1, 0
+	line := 1
+	i := 0
 	for {
 		// white space and comments
 		for i < len(src) {
@@ -57,7 +58,8 @@ func lex(src string) ([]token, *errs.Error) {
 					i += n
 				}
 			case c == '/' && strings.HasPrefix(src[i:], "/*"):
-				depth, j := 1, i+2
+				depth := 1
+				j := i + 2
 				for j < len(src) && depth > 0 {
 					switch {
 					case strings.HasPrefix(src[j:], "*/"):
@@ -125,7 +127,8 @@ func lex(src string) ([]token, *errs.Error) {
 			if sqltypes.TextLen(val) > 128 {
 				return nil, errs.Syntax(103, 15, 4, line, "The identifier that starts with '%s' is too long. Maximum length is 128.", sqltypes.CutText(val, 128))
 			}
-			t.kind, t.val = tokQuoted, val
+			t.kind = tokQuoted
+			t.val = val
 			i += n
 			line += nl
 		case c == '@':
@@ -185,7 +188,8 @@ func continued(text string) string {
 
 // quoted reads a quoted run that starts at s[0]; the closing character is doubled inside it.
 func quoted(s string, closing byte) (val string, n, newlines int, ok bool) {
-	start, i := 1, 1
+	start := 1
+	i := 1
 	var b strings.Builder
 	for i < len(s) {
 		c := s[i]

@@ -276,7 +276,8 @@ func (p *parser) typeName(defLen int) sqltypes.Type {
 	}
 	id, ok := sqltypes.LookupID(t.val)
 	if t.kw == "DOUBLE" && p.accept("PRECISION") {
-		id, ok = sqltypes.Float, true
+		id = sqltypes.Float
+		ok = true
 	}
 	if !ok {
 		p.failAt(t, 2715, 16, 6, "Column, parameter, or variable #1: Cannot find data type %s.", t.val)
@@ -298,7 +299,8 @@ func (p *parser) typeName(defLen int) sqltypes.Type {
 	ty, err := sqltypes.NewType(id, args, defLen)
 	if err != nil {
 		e := errs.Of(err)
-		e.Line, e.Abort = t.line, true
+		e.Line = t.line
+		e.Abort = true
 		p.fail(e)
 	}
 	return ty

@@ -36,7 +36,9 @@ func (p *parser) columnDefinition(cons *[]ConstraintDef) ColumnDef {
 		case p.acceptSeq("NOT", "NULL"):
 			c.NotNull = true
 		case p.accept("IDENTITY"):
-			c.Identity, c.Seed, c.Step = true, 1, 1
+			c.Identity = true
+			c.Seed = 1
+			c.Step = 1
 			if p.accept("(") {
 				c.Seed = p.signedInteger()
 				p.expect(",")
@@ -57,7 +59,8 @@ func (p *parser) columnDefinition(cons *[]ConstraintDef) ColumnDef {
 			k := ConstraintDef{Name: name, Kind: "UNIQUE", Cols: []string{c.Name}}
 			if p.accept("PRIMARY") {
 				p.expect("KEY")
-				k.Kind, k.Clustered = "PRIMARY KEY", true
+				k.Kind = "PRIMARY KEY"
+				k.Clustered = true
 				c.NotNull = true
 			} else {
 				p.i++
@@ -148,7 +151,8 @@ func (p *parser) tableConstraint() ConstraintDef {
 	}
 	switch {
 	case p.acceptSeq("PRIMARY", "KEY"):
-		k.Kind, k.Clustered = "PRIMARY KEY", true
+		k.Kind = "PRIMARY KEY"
+		k.Clustered = true
 		p.clustering(&k)
 		k.Cols = p.indexColumns()
 		p.indexOptions()

@@ -146,7 +146,8 @@ type family struct {
 
 func families(rd *Reader, _ engine.DatabaseID) ([]family, error) {
 	var l []family
-	sets, seen := rd.In.History().Backups, map[int]bool{}
+	sets := rd.In.History().Backups
+	seen := map[int]bool{}
 	for i := range sets {
 		for n := 0; n < len(sets[i].Devices) && !seen[sets[i].MediaID]; n++ {
 			l = append(l, family{set: &sets[i], number: n + 1})

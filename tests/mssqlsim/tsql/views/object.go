@@ -207,7 +207,8 @@ func (rd *Reader) indexes(db engine.DatabaseID) ([]indexRow, error) {
 		for i := range t.Keys {
 			r := indexRow{object: int(t.ID), table: t.Name, name: t.Keys[i].Name, key: &t.Keys[i], columns: t.Columns}
 			if t.Keys[i].Clustered && !seen {
-				r.id, seen = 1, true
+				r.id = 1
+				seen = true
 			} else {
 				r.id = next
 				next++

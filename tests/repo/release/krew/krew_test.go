@@ -20,9 +20,11 @@ spec:
 `)
 	for _, os := range []string{"linux", "darwin", "windows"} {
 		for _, arch := range []string{"amd64", "arm64"} {
-			end, bin := "tar.gz", "kubectl-mssql"
+			end := "tar.gz"
+			bin := "kubectl-mssql"
 			if os == "windows" {
-				end, bin = "zip", "kubectl-mssql.exe"
+				end = "zip"
+				bin = "kubectl-mssql.exe"
 			}
 			fmt.Fprintf(&b, "  - selector: {matchLabels: {os: %s, arch: %s}}\n    uri: https://example.com/%s_%s.%s\n    sha256: %s\n    bin: %s\n",
 				os, arch, os, arch, end, strings.Repeat("0a", 32), bin)

@@ -74,7 +74,8 @@ func (s *controllerServer) CreateVolume(_ context.Context, r *csispec.CreateVolu
 	if r.GetVolumeContentSource() != nil {
 		return nil, status.Error(codes.InvalidArgument, errContentSource.Error())
 	}
-	required, limit := r.GetCapacityRange().GetRequiredBytes(), r.GetCapacityRange().GetLimitBytes()
+	required := r.GetCapacityRange().GetRequiredBytes()
+	limit := r.GetCapacityRange().GetLimitBytes()
 	size := required
 	if size == 0 {
 		size = defaultCapacity
@@ -124,7 +125,8 @@ func (s *controllerServer) ValidateVolumeCapabilities(_ context.Context, r *csis
 }
 
 func (s *controllerServer) ControllerExpandVolume(_ context.Context, r *csispec.ControllerExpandVolumeRequest) (*csispec.ControllerExpandVolumeResponse, error) {
-	required, limit := r.GetCapacityRange().GetRequiredBytes(), r.GetCapacityRange().GetLimitBytes()
+	required := r.GetCapacityRange().GetRequiredBytes()
+	limit := r.GetCapacityRange().GetLimitBytes()
 	if required <= 0 {
 		return nil, status.Error(codes.InvalidArgument, "the capacity to grow to is missing")
 	}

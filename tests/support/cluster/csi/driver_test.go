@@ -104,7 +104,8 @@ func mountCapability() []*csispec.VolumeCapability {
 func TestDriver_GrowsAMountedVolumeInTheStepsOfARealOne(t *testing.T) {
 	t.Parallel()
 	ctx := testContext(t)
-	volumes, m := t.TempDir(), &fakeMounter{mounts: map[string]string{}}
+	volumes := t.TempDir()
+	m := &fakeMounter{mounts: map[string]string{}}
 	controller := csispec.NewControllerClient(startDriver(t, Config{Volumes: volumes}, m))
 	node := csispec.NewNodeClient(startDriver(t, Config{Volumes: volumes, Node: "node1", RegistrationDir: t.TempDir()}, m))
 	target := filepath.Join(t.TempDir(), "pod", "mount")

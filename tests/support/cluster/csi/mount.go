@@ -35,9 +35,11 @@ func (kernelMounter) limit(dir string, bytes int64) error {
 	if err := errors.Join(unix.Stat(dir, &own), unix.Stat(filepath.Dir(dir), &parent)); err != nil {
 		return fmt.Errorf("look at %s: %w", dir, err)
 	}
-	flags, options := uintptr(0), size+",mode=755"
+	flags := uintptr(0)
+	options := size + ",mode=755"
 	if own.Dev != parent.Dev {
-		flags, options = unix.MS_REMOUNT, size
+		flags = unix.MS_REMOUNT
+		options = size
 	}
 	if err := unix.Mount("tmpfs", dir, "tmpfs", flags, options); err != nil {
 		return fmt.Errorf("give %s a file system with %s: %w", dir, size, err)

@@ -67,7 +67,8 @@ func samples() map[string]Captured {
 			r.Pod.Ready = false
 			r.Pod.Container = ag.Container{Restarts: 1, TerminatedID: "containerd://sales-0", TerminatedReason: "Error\n\n----\nmore", ExitCode: 137}
 			in.Snapshot.Replicas[1].Remote, in.Snapshot.Replicas[2].Remote = nil, nil
-			r.Manager, r.Local = ag.Manager{Reach: ag.ReachRefused, Error: "connection refused"}, ag.Local{Reach: ag.ReachRefused}
+			r.Manager = ag.Manager{Reach: ag.ReachRefused, Error: "connection refused"}
+			r.Local = ag.Local{Reach: ag.ReachRefused}
 		})},
 	}
 }

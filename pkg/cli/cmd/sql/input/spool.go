@@ -71,7 +71,8 @@ func (s *spool) writeFile(p []byte) (err error) {
 			return err
 		}
 		s.named = os.Remove(s.file.Name()) != nil
-		p, s.memory = append(s.memory, p...), nil
+		p = append(s.memory, p...)
+		s.memory = nil
 	}
 	_, err = s.file.Write(p)
 	return err
@@ -87,7 +88,8 @@ func (s *spool) open() (io.ReadCloser, error) {
 func (s *spool) remove() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.removed = true; s.file != nil {
+	s.removed = true
+	if s.file != nil {
 		_ = s.file.Close() // its content is not needed any more
 	}
 	if s.named {

@@ -39,7 +39,9 @@ func run(dist string, out io.Writer) error {
 		return err
 	}
 	var problems []error
-	archives, debs, rpms := 0, 0, 0
+	archives := 0
+	debs := 0
+	rpms := 0
 	for _, name := range slices.Sorted(keys(sums)) {
 		info, err := os.Stat(filepath.Join(dist, name))
 		if err != nil {

@@ -64,7 +64,8 @@ func with(o *cluster.Options, use, short string, args cobra.PositionalArgs, f fu
 }
 
 func upCommand(o *cluster.Options) *cobra.Command {
-	nodes, fresh := cluster.DefaultNodes, false
+	nodes := cluster.DefaultNodes
+	fresh := false
 	cmd := with(o, "up", "Make the cluster, or what is missing of it", cobra.NoArgs, func(cmd *cobra.Command, c cluster.Cluster, _ []string) error {
 		if fresh {
 			return cluster.Fresh(cmd.Context(), c, nodes)

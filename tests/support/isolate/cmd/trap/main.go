@@ -49,7 +49,9 @@ func run(args []string, out, errOut io.Writer) error {
 		return err
 	}
 	cmd := exec.Command(args[0], args[1:]...)
-	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), env...), out, errOut
+	cmd.Env = append(os.Environ(), env...)
+	cmd.Stdout = out
+	cmd.Stderr = errOut
 	err = cmd.Run()
 	mu.Lock()
 	defer mu.Unlock()
