@@ -70,5 +70,5 @@ func (d *SQLServerDatabase) InitUnfinished() bool {
 
 // InitPending reports whether the database must not be used yet, because its init scripts may still have to run.
 func (d *SQLServerDatabase) InitPending() bool {
-	return d.InitUnfinished() || len(d.Spec.InitScripts) > 0 && d.Status.Init == nil && !d.Status.Found
+	return d.InitUnfinished() || (len(d.Spec.InitScripts) > 0 && d.Status.Init == nil && !d.Status.Found)
 }

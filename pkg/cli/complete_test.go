@@ -28,7 +28,7 @@ func tab(t *testing.T, a *clitest.API, words ...string) (string, time.Duration) 
 	path := a.Kubeconfig(t, t.TempDir(), "prod")
 	last := len(words) - 1
 	args := append(append(append([]string{}, words[:last]...), "--kubeconfig", path), words[last])
-	if strings.HasSuffix(strings.Join(words[:last], " "), "--context") || last > 0 && strings.HasPrefix(words[last-1], "-") {
+	if strings.HasSuffix(strings.Join(words[:last], " "), "--context") || (last > 0 && strings.HasPrefix(words[last-1], "-")) {
 		args = append(append(append([]string{}, words[:last-1]...), "--kubeconfig", path), words[last-1:]...)
 	}
 	root.SetArgs(cli.Args(append([]string{"kubectl_complete-mssql"}, args...)))

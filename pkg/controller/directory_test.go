@@ -149,7 +149,7 @@ func TestDirectory_AdmissionOfLogins(t *testing.T) {
 		`type: Windows`: form, `type: Windows, name: ann@corp.test`: form, `type: Windows, name: 'a\b\c'`: form, `name: 'CORP\ann'`: form, `type: SQL, name: 'CORP\ann'`: form,
 		`type: Windows, name: 'CORP\ann', passwordSecretRef: {name: a, key: b}`: "has no password",
 	} {
-		if err := a.cli.Create(t.Context(), login(spec), client.DryRunAll); refusal == "" && err != nil || refusal != "" && !contains(err, refusal) {
+		if err := a.cli.Create(t.Context(), login(spec), client.DryRunAll); (refusal == "" && err != nil) || (refusal != "" && !contains(err, refusal)) {
 			t.Errorf("%s: got %v, want %q", spec, err, refusal)
 		}
 	}

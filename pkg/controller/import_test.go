@@ -23,7 +23,7 @@ func TestImportFrom_IsCheckedAtAdmission(t *testing.T) {
 		instance + `[{name: old, s3: {bucket: abc}}]}`:          "",
 		instance + `[{name: old}]}`:                             "exactly one of s3 and azure",
 	} {
-		if err := a.cli.Create(t.Context(), object(t, text, ns), client.DryRunAll); want == "" && err != nil || want != "" && !contains(err, want) {
+		if err := a.cli.Create(t.Context(), object(t, text, ns), client.DryRunAll); (want == "" && err != nil) || (want != "" && !contains(err, want)) {
 			t.Errorf("%s: %v\nwant %q", text, err, want)
 		}
 	}
@@ -36,7 +36,7 @@ func TestImportFrom_IsCheckedAtAdmission(t *testing.T) {
 		`{"source":null,"upload":{}}`: false, `{"certificateSecretRef":{"name":"a"}}`: false,
 	} {
 		err := a.cli.Patch(t.Context(), d.DeepCopy(), client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"importFrom":`+change+`}}`)), client.DryRunAll)
-		if allowed && err != nil || !allowed && !contains(err, "importFrom is immutable") {
+		if (allowed && err != nil) || (!allowed && !contains(err, "importFrom is immutable")) {
 			t.Errorf("%s: %v", change, err)
 		}
 	}

@@ -353,7 +353,7 @@ func TestAPodMayReadItsOwnGroupRenewItsOwnLeaseAndNothingElse(t *testing.T) {
 		"list groups":             {err: pod.List(t.Context(), &v1alpha1.SQLServerAvailabilityGroupList{}, client.InNamespace(ns)), allowed: false},
 		"make a Lease of its own": {err: pod.Create(t.Context(), &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "x"}}), allowed: false},
 	} {
-		if c.allowed && c.err != nil || !c.allowed && !apierrors.IsForbidden(c.err) {
+		if (c.allowed && c.err != nil) || (!c.allowed && !apierrors.IsForbidden(c.err)) {
 			t.Errorf("%s: %v", what, c.err)
 		}
 	}

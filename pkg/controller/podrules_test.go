@@ -111,7 +111,7 @@ func podRulesHold(t *testing.T, a apiServer) {
 	ns := a.namespace(t)
 	for spec, refusal := range refusals {
 		g := object(t, "kind: SQLServerAvailabilityGroup\nmetadata: {name: shop}\nspec: {acceptEula: \"Y\", replicas: [{}, {}, {}], "+spec+"}", ns)
-		if err := a.cli.Create(t.Context(), g, client.DryRunAll); refusal == "" && err != nil || refusal != "" && !contains(err, refusal) {
+		if err := a.cli.Create(t.Context(), g, client.DryRunAll); (refusal == "" && err != nil) || (refusal != "" && !contains(err, refusal)) {
 			t.Errorf("%s: got %v, want %q", spec, err, refusal)
 		}
 	}

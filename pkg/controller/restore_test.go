@@ -125,7 +125,7 @@ func (l *restoreLab) expect(open bool, reason string, says ...string) {
 		l.t.Fatal(err)
 	}
 	ready := status.FindCondition(conditions, v1alpha1.ConditionReady)
-	if (service.Spec.Selector[v1alpha1.LabelRestored] == "") != open || (l.backupPolicy(l.t, l.ns) != nil) != open || !open && ready.Reason != reason {
+	if (service.Spec.Selector[v1alpha1.LabelRestored] == "") != open || (l.backupPolicy(l.t, l.ns) != nil) != open || (!open && ready.Reason != reason) {
 		l.t.Errorf("%s: selector %v, policy %+v, Ready %+v", reason, service.Spec.Selector, l.backupPolicy(l.t, l.ns), ready)
 	}
 	if strings.Contains(string(text)+strings.Join(l.events.all(), ""), l.key) {
@@ -225,7 +225,7 @@ func TestEveryFieldOfRestoreFromReachesTheInstanceManager(t *testing.T) {
 		{`{"server":"other"}`, "restoreFrom is immutable"}, {`null`, ""}, {`{"store":{"s3":{"bucket":"sql"}},"server":"shop"}`, "cannot be added later"},
 	} {
 		err := l.cli.Patch(t.Context(), l.instance(t, l.ns, "shop"), client.RawPatch(types.MergePatchType, []byte(`{"spec":{"restoreFrom":`+c[0]+`}}`)))
-		if (err != nil) != (c[1] != "") || err != nil && !contains(err, c[1]) {
+		if (err != nil) != (c[1] != "") || (err != nil && !contains(err, c[1])) {
 			t.Errorf("%s: got %v, want %q", c[0], err, c[1])
 		}
 	}

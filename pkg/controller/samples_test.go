@@ -53,7 +53,7 @@ func TestSamplesOfServersGetTheirPods(t *testing.T) {
 			t.Errorf("%s has %d pods, want %d", file, got, pods)
 		}
 		for _, c := range conditions {
-			if c.Type == v1alpha1.ConditionConfigured && c.Status != metav1.ConditionTrue || c.Type == v1alpha1.ConditionSettingsIgnored && c.Status == metav1.ConditionTrue {
+			if (c.Type == v1alpha1.ConditionConfigured && c.Status != metav1.ConditionTrue) || (c.Type == v1alpha1.ConditionSettingsIgnored && c.Status == metav1.ConditionTrue) {
 				t.Errorf("%s: %s: %s", file, c.Type, c.Message)
 			}
 		}

@@ -55,10 +55,10 @@ func TestTiming_CanOnlyBeLengthened(t *testing.T) {
 		old, stored := parse(start)
 		try := func(change, patch string) {
 			next, value := parse(change)
-			want := value == stored || next.A >= old.A && next.Q >= old.Q && next.L >= old.L && next.M >= old.M && next.Validate() == nil &&
-				next.M <= 10*time.Second
+			want := value == stored || (next.A >= old.A && next.Q >= old.Q && next.L >= old.L && next.M >= old.M && next.Validate() == nil &&
+				next.M <= 10*time.Second)
 			err := quick.Patch(t.Context(), g.DeepCopy(), client.RawPatch("application/json-patch+json", []byte(patch)), client.DryRunAll)
-			if want && err != nil || !want && !contains(err, "spec.automaticFailover.timing") {
+			if (want && err != nil) || (!want && !contains(err, "spec.automaticFailover.timing")) {
 				t.Errorf("from {%s} to {%s}: want accepted %t, got %v", start, change, want, err)
 			}
 		}

@@ -156,7 +156,7 @@ func TestSessionAffinityAndTheHealthPortReachTheServices(t *testing.T) {
 		if configured := status.FindCondition(conditions, v1alpha1.ConditionConfigured); configured.Status != metav1.ConditionTrue {
 			told += configured.Message
 		}
-		if svc.Spec.SessionAffinity != c.affinity || svc.Spec.HealthCheckNodePort != c.port || !strings.Contains(told, c.says) || c.says == "" && told != "" {
+		if svc.Spec.SessionAffinity != c.affinity || svc.Spec.HealthCheckNodePort != c.port || !strings.Contains(told, c.says) || (c.says == "" && told != "") {
 			t.Errorf("%s: %s, port %d, and %q", c.change, svc.Spec.SessionAffinity, svc.Spec.HealthCheckNodePort, told)
 		}
 	}

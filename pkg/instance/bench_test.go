@@ -240,7 +240,7 @@ func (s *benchServer) with(f func(*benchServer)) {
 func (s *benchServer) wait(ctx context.Context, admin bool) error {
 	for {
 		s.mu.Lock()
-		frozen := s.frozen || s.busy && !admin
+		frozen := s.frozen || (s.busy && !admin)
 		s.mu.Unlock()
 		if !frozen {
 			return nil

@@ -38,7 +38,7 @@ func (g *storeGroup) join(stop func() bool) {
 	g.t.Helper()
 	g.works("joining", func() error {
 		switch a := g.declare(g.at(), ag.DatabaseTask{Name: "orders"}); {
-		case a.State == ag.TaskDone || stop != nil && stop():
+		case a.State == ag.TaskDone || (stop != nil && stop()):
 			return nil
 		case a.Error.Kind != ag.ErrUnreachable:
 			g.t.Fatal(a.Error)

@@ -122,7 +122,7 @@ func (n *newServers) recover(i int, t ag.RecoverTask, stages ...backup.RecoveryS
 	n.until(fmt.Sprint("the recovery is ", stages), func() bool {
 		a, _ := handler{n.managers[i]}.Task(n.t.Context(), ag.Task{ID: "recover", Kind: ag.TaskRecover, AGUID: n.managers[i].Config.UID, Recover: &t})
 		r = *a.Recovery
-		return slices.Contains(stages, r.Stage) || len(stages) == 0 && len(r.Obstacles) > 0
+		return slices.Contains(stages, r.Stage) || (len(stages) == 0 && len(r.Obstacles) > 0)
 	})
 	return r
 }

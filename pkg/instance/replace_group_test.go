@@ -245,7 +245,7 @@ func (r *replacement) drive(stop func(ag.TaskAnswer) bool) (a ag.TaskAnswer) {
 			step = a.Step
 			r.t.Log(m.Identity.Pod, step)
 		}
-		if a.State != ag.TaskRunning || stop != nil && stop(a) {
+		if a.State != ag.TaskRunning || (stop != nil && stop(a)) {
 			return true
 		}
 		if a.Replace != nil && a.Replace.Needs != "" && !r.task.Allowed.Includes(a.Replace.Needs) {

@@ -113,7 +113,7 @@ func (h handler) Task(ctx context.Context, t ag.Task) (ag.TaskAnswer, error) {
 func (m *manager) refuseTask(t ag.Task) string {
 	s := m.guard.State()
 	switch kind, known := taskKinds[t.Kind]; {
-	case !known || kind.needsSpool && !m.takesBackups():
+	case !known || (kind.needsSpool && !m.takesBackups()):
 		return fmt.Sprintf("the instance manager of %s "+advice.TooOldForTask+" %q; restart the replica to update it", m.Identity.Pod, t.Kind)
 	case t.AGUID != m.Config.UID:
 		return "the task belongs to another resource"

@@ -172,7 +172,7 @@ func (s *Server) isReplica(name string) bool {
 	resource, ordinal := splitOrdinal(name)
 	return slices.ContainsFunc(s.Replicas, func(known string) bool {
 		of, _ := splitOrdinal(known)
-		return name == known || ordinal && of == resource
+		return name == known || (ordinal && of == resource)
 	})
 }
 

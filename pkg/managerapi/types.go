@@ -172,7 +172,7 @@ func (t taskRequest) Validate() error {
 	if (t.Kind == ag.TaskLogin || t.Kind == ag.TaskWindowsLogin) && (t.Login == nil || t.Login.Name == "") {
 		return fmt.Errorf("task: login.name is required")
 	}
-	if l := t.Login; t.Kind == ag.TaskMonitoringLogin && (l == nil || !l.Delete && (l.Name == "" || l.Password == "")) {
+	if l := t.Login; t.Kind == ag.TaskMonitoringLogin && (l == nil || (!l.Delete && (l.Name == "" || l.Password == ""))) {
 		return fmt.Errorf("task: login.delete, or login.name and login.password are required")
 	}
 	if c := t.Certificate; t.Kind == ag.TaskCertificate && (c == nil || len(c.Certificate) == 0 || len(c.PrivateKey) == 0) {
@@ -190,7 +190,7 @@ func (t taskRequest) Validate() error {
 	if t.Kind == ag.TaskRecover {
 		return validateRecover(t.Recover)
 	}
-	if t.Kind == ag.TaskProof && (t.Proof == nil || t.Proof.Step != ag.ProofList && t.Proof.Marker == "") {
+	if t.Kind == ag.TaskProof && (t.Proof == nil || (t.Proof.Step != ag.ProofList && t.Proof.Marker == "")) {
 		return fmt.Errorf("task: proof.step and proof.marker are required")
 	}
 	if t.Kind == ag.TaskReconnect && (t.Reconnect == nil || t.Reconnect.Endpoint == "") {

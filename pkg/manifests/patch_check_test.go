@@ -29,7 +29,7 @@ func TestPatch_AMistakeIsNamed(t *testing.T) {
 		if o.Patches, err = manifests.SplitPatches([]byte(object + spec)); err == nil {
 			_, err = manifests.Render(o)
 		}
-		if (err == nil) != (says == "") || err != nil && !strings.Contains(err.Error(), says) {
+		if (err == nil) != (says == "") || (err != nil && !strings.Contains(err.Error(), says)) {
 			t.Errorf("%q: got %v, want %q", spec, err, says)
 		}
 	}

@@ -77,9 +77,9 @@ func TestAlerts_EachHasAFiringAndASilentCase(t *testing.T) {
 			for _, e := range test.Expectations {
 				at, _ := time.ParseDuration(e.At)
 				// Every rule is silent before its waiting time has passed.
-				silent = silent || e.Name == r.Alert && len(e.Alerts) == 0 && at > wait
+				silent = silent || (e.Name == r.Alert && len(e.Alerts) == 0 && at > wait)
 				for _, a := range e.Alerts {
-					firing = firing || e.Name == r.Alert && a.Labels["severity"] == r.Labels["severity"]
+					firing = firing || (e.Name == r.Alert && a.Labels["severity"] == r.Labels["severity"])
 				}
 			}
 		}

@@ -132,7 +132,7 @@ func (v View) ForeignKeytab() bool {
 
 // covers reports whether a condition only repeats the problem.
 func (p Problem) covers(c *metav1.Condition) bool {
-	if c.Type == v1alpha1.ConditionDegraded && (p.Reason == c.Reason || p.Condition == v1alpha1.ConditionFailoverReady && c.Reason == v1alpha1.ReasonNoSafeCandidate) {
+	if c.Type == v1alpha1.ConditionDegraded && (p.Reason == c.Reason || (p.Condition == v1alpha1.ConditionFailoverReady && c.Reason == v1alpha1.ReasonNoSafeCandidate)) {
 		return true
 	}
 	return p.Message == c.Message

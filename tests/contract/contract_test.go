@@ -128,7 +128,7 @@ func TestContract(t *testing.T) {
 					}
 					return
 				}
-				if a.Verdict == Differs || a.Verdict == Undecided && (subject.Simulated || !c.question()) {
+				if a.Verdict == Differs || (a.Verdict == Undecided && (subject.Simulated || !c.question())) {
 					t.Fail()
 				}
 				if subject.Simulated && c.question() && os.Getenv("LAB") == "" {

@@ -103,7 +103,7 @@ func (p prometheus) checkDashboard(t *testing.T, d monitoring.Dashboard, chosen 
 			for i, values := range [][]string{one, all} {
 				expr := strings.NewReplacer(values...).Replace(q.Expr)
 				result := p.now(t, expr)
-				if !slices.ContainsFunc(result, func(s promSeries) bool { return s.Value[1] != "NaN" }) || !q.Instant && len(p.sinceStart(t, expr)) == 0 {
+				if !slices.ContainsFunc(result, func(s promSeries) bool { return s.Value[1] != "NaN" }) || (!q.Instant && len(p.sinceStart(t, expr)) == 0) {
 					t.Errorf("%s has no data: %s", panel.Title, expr)
 				} else if i == 0 {
 					t.Logf("%s: %d series, such as %v %v", panel.Title, len(result), result[0].Metric, result[0].Value[1])

@@ -92,7 +92,7 @@ func (d *drains) oneSwitchover(t *testing.T) {
 		t.Errorf("writes paused for %.1f s", gap)
 	}
 	for _, h := range d.e.group(t, drained).Status.History {
-		if h.Kind != "planned" && h.Kind != "bootstrap" || h.Result != "done" {
+		if (h.Kind != "planned" && h.Kind != "bootstrap") || h.Result != "done" {
 			t.Errorf("a role change was no completed switchover: %+v", h)
 		}
 	}

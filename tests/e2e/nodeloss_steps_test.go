@@ -111,7 +111,7 @@ func (m *moving) nodeNotReady(ctx context.Context) bool {
 func (m *moving) podGone(ctx context.Context) bool {
 	var p corev1.Pod
 	err := m.get(ctx, m.first.Name, &p)
-	return apierrors.IsNotFound(err) || err == nil && p.UID != m.first.UID
+	return apierrors.IsNotFound(err) || (err == nil && p.UID != m.first.UID)
 }
 
 func (m *moving) moved(ctx context.Context) bool {

@@ -317,7 +317,7 @@ var codes = regexp.MustCompile(`MSSQL[0-9]{4}`)
 
 func (l *look) judgeStatus(complain func(string, ...any)) {
 	d := l.document
-	if d.Phase == "" || d.Phase != string(v1alpha1.PhaseHealthy) && d.Reason == "" && d.Operation == nil {
+	if d.Phase == "" || (d.Phase != string(v1alpha1.PhaseHealthy) && d.Reason == "" && d.Operation == nil) {
 		complain("phase %q without a reason", d.Phase)
 	}
 	if d.Operation != nil && (d.Operation.Now == "" || d.Operation.Target == "") {

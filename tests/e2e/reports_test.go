@@ -47,7 +47,7 @@ func (e *env) saveReports(folder string) {
 		}
 		for _, s := range servers.Items {
 			file := filepath.Join(dir, s.Namespace+"-"+s.Name+".tar.gz")
-			if _, err := os.Stat(file); err == nil || e.users && s.Namespace != namespace {
+			if _, err := os.Stat(file); err == nil || (e.users && s.Namespace != namespace) {
 				continue
 			}
 			running.Go(func() {

@@ -257,7 +257,7 @@ func (s *upgrade) secrets(t *testing.T) map[string][sha256.Size]byte {
 	}
 	all := map[string][sha256.Size]byte{}
 	for _, secret := range list.Items {
-		if strings.HasPrefix(secret.Name, s.group+"-") || strings.HasPrefix(secret.Name, "alone-") && s.group == older.group {
+		if strings.HasPrefix(secret.Name, s.group+"-") || (strings.HasPrefix(secret.Name, "alone-") && s.group == older.group) {
 			for key, value := range secret.Data {
 				if key == backup.CredentialsFile {
 					value = withoutManifestKey(t, value)

@@ -38,7 +38,7 @@ func addKeys(f Facts, at string, t reflect.Type, above []reflect.Type) {
 			field := t.Field(i)
 			tag, options, _ := strings.Cut(field.Tag.Get("json"), ",")
 			switch {
-			case tag == "-" || !field.IsExported() && !field.Anonymous:
+			case tag == "-" || (!field.IsExported() && !field.Anonymous):
 				continue
 			case field.Anonymous && tag == "":
 				addKeys(f, at, field.Type, above)

@@ -18,7 +18,7 @@ func keepSchema(r *Release, at string, then, now map[string]any) {
 	for _, word := range []string{"type", "default", "format", "pattern", "x-kubernetes-list-type", "x-kubernetes-list-map-keys", "x-kubernetes-int-or-string"} {
 		a := then[word]
 		b := now[word]
-		loosened := b == nil && (word == "pattern" || word == "format") || word == "pattern" && strings.HasPrefix(fmt.Sprint(b), fmt.Sprint(a)+"|")
+		loosened := (b == nil && (word == "pattern" || word == "format")) || (word == "pattern" && strings.HasPrefix(fmt.Sprint(b), fmt.Sprint(a)+"|"))
 		if !reflect.DeepEqual(a, b) && !loosened {
 			r.Broken(at+" "+word, fmt.Sprintf("it was %s and is %s", short(a), short(b)))
 		}

@@ -77,7 +77,7 @@ func (a *answer) Set(cols []tsql.Column, rows []engine.Row) {
 	if !asked {
 		k.result.Columns = names(cols)
 	}
-	if !asked || len(rows) != len(k.rows) || len(rows) > 0 && &rows[0] != &k.rows[0] {
+	if !asked || len(rows) != len(k.rows) || (len(rows) > 0 && &rows[0] != &k.rows[0]) {
 		k.rows = rows
 		k.result.Rows = make([][]any, len(rows))
 		for i, r := range rows {

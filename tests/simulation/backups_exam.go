@@ -238,14 +238,14 @@ func (e *exam) restore(database string, at time.Time) error {
 	id := e.archive.Info().ID
 	rows, report, err := e.spare.restore(id, database, at)
 	if _, refused := errors.AsType[refusedRestore](err); refused &&
-		(!covers(e.windows[database], at) || e.c.readings.ForkNeedsDataBackup && strings.Contains(err.Error(), msgOtherFork)) && e.inHole(database, at) {
+		(!covers(e.windows[database], at) || (e.c.readings.ForkNeedsDataBackup && strings.Contains(err.Error(), msgOtherFork))) && e.inHole(database, at) {
 		e.results.refused++
 		return nil
 	}
 	if err != nil && !e.ledger.explainsMissingTable(database, at, err) {
 		return fmt.Errorf("refusal: %s to %s: %w", database, timeOfDay(at), err)
 	}
-	if at.IsZero() && report.Until.Before(e.until) || !at.IsZero() && !report.Until.Equal(at) {
+	if (at.IsZero() && report.Until.Before(e.until)) || (!at.IsZero() && !report.Until.Equal(at)) {
 		return fmt.Errorf("restore: %s to %s ends at %s", database, timeOfDay(at), timeOfDay(report.Until))
 	}
 	plan, err := e.planOf(id, database, at)

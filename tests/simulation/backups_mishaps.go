@@ -112,7 +112,7 @@ func (b *backups) deleteFile(database string, kind chain.Kind) {
 
 // needsDeleted reports whether a set is the deleted full backup, or a differential on it.
 func (b *backups) needsDeleted(s chain.Set) bool {
-	return b.deleted.Kind == chain.Full && (s.ID == b.deleted.ID || s.Kind == chain.Differential && s.BaseGUID == b.deleted.SetGUID)
+	return b.deleted.Kind == chain.Full && (s.ID == b.deleted.ID || (s.Kind == chain.Differential && s.BaseGUID == b.deleted.SetGUID))
 }
 
 // mayMissDeletion reports whether the primary need not know of the deleted file yet. One that was promoted since must.
@@ -124,8 +124,8 @@ func (b *backups) mayMissDeletion() bool {
 func (b *backups) expects(p backup.Problem) bool {
 	foreign := slices.ContainsFunc(b.holes, func(h hole) bool { return h.cause == foreignLog })
 	return p.Severity != backup.SeverityFailing &&
-		(b.conflicted || b.keys.expects(p) || b.plan.clock != nil && p.Reason == "ClockDiffers" ||
-			foreign && p.Reason == rules.ReasonForeignLogs || b.deleted.ID != "" && p.Reason == "ObjectsLost")
+		(b.conflicted || b.keys.expects(p) || (b.plan.clock != nil && p.Reason == "ClockDiffers") ||
+			(foreign && p.Reason == rules.ReasonForeignLogs) || (b.deleted.ID != "" && p.Reason == "ObjectsLost"))
 }
 
 // restorePresent restores a database of the running group to "now". An instance manager of 0.3.0 promises nothing there. It takes mu.

@@ -81,7 +81,7 @@ func (b *backups) checkClaim(id, name string, claim backup.Window) error {
 			at = w.Until.Add(time.Millisecond)
 		}
 	}
-	if !at.After(claim.Until) && (at.Equal(claim.From) && !at.After(latest.Until) || b.ledger.toldBetween(name, at, claim.Until) != 0) {
+	if !at.After(claim.Until) && ((at.Equal(claim.From) && !at.After(latest.Until)) || b.ledger.toldBetween(name, at, claim.Until) != 0) {
 		return fmt.Errorf("%s is in a hole", timeOfDay(at))
 	}
 	return nil
@@ -105,7 +105,7 @@ func (b *backups) catchUp() (present time.Time) {
 		lacks := b.lacks(present)
 		switch {
 		case lacks == "" || time.Now().Before(limit):
-		case !helped && (b.waitsForNextHour() || b.deleted.ID != "" && b.c.primary() != nil && b.c.primary().of030):
+		case !helped && (b.waitsForNextHour() || (b.deleted.ID != "" && b.c.primary() != nil && b.c.primary().of030)):
 			w.fact("PERSON", "takes a full backup")
 			b.request(b.c.primary(), false)
 			limit = time.Now().Add(catchUpWithin)

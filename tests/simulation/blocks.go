@@ -57,7 +57,7 @@ func (k *checker) currentBlocks() []ag.Block {
 // names nothing that is really missing, the group has to heal by itself.
 func (k *checker) needsPerson(b ag.Block) bool {
 	f := k.c.faults
-	if k.obeyed > 0 || k.byHand || f.handed || k.recordLost || f.plan.people.drawn && !f.plan.strict {
+	if k.obeyed > 0 || k.byHand || f.handed || k.recordLost || (f.plan.people.drawn && !f.plan.strict) {
 		return true
 	}
 	return slices.ContainsFunc(k.c.nodes, func(n *node) bool {
@@ -81,7 +81,7 @@ func (k *checker) wasSecondPrimary(n *node) bool {
 func (k *checker) leftBehind(n *node) bool {
 	p := k.c.primary()
 	t := k.c.topology
-	return k.beyondLog(n) || p != nil && p != n && t.modes[n.index] == synchronous && (t.k != nil || t.require) && !p.disk.LogReaches(database, n.disk)
+	return k.beyondLog(n) || (p != nil && p != n && t.modes[n.index] == synchronous && (t.k != nil || t.require) && !p.disk.LogReaches(database, n.disk))
 }
 
 // beyondLog tells, under strict healing, whether the replica has a copy that ends before the primary's log begins, as
@@ -148,7 +148,7 @@ func (k *checker) awaitsPerson() bool {
 // applyRemedy applies the first remedy that any block names. What it loses was stated; that it helps is what
 // the end of the run shows. mu is held.
 func (k *checker) applyRemedy() {
-	if k.obeyed >= maxOrders || k.working() && (!k.c.faults.plan.strict || !k.helped()) { // strict healing wants the secondaries back, too
+	if k.obeyed >= maxOrders || (k.working() && (!k.c.faults.plan.strict || !k.helped())) { // strict healing wants the secondaries back, too
 		return
 	}
 	var read []advice
@@ -162,7 +162,7 @@ func (k *checker) applyRemedy() {
 		for _, a := range read {
 			s := r.read(k, a)
 			repeated := slices.ContainsFunc(steps, func(o step) bool { return o.what == s.what })
-			if s.do == nil || len(steps) > 0 && !repeated && !r.each {
+			if s.do == nil || (len(steps) > 0 && !repeated && !r.each) {
 				continue
 			}
 			k.c.w.say("PERSON", "%s%s: %s", follows, a.block.Reason, a.block.Message)
@@ -208,7 +208,7 @@ func (k *checker) stuck() string {
 // noCopyLeft: no replica that is left has data in the group, and the status says that it is blocked, or waits.
 func (k *checker) noCopyLeft() bool {
 	l := k.c.faults.leader()
-	said := len(k.blocks()) > 0 || l != nil && l.known && len(l.report.Setup.Waiting) > 0
+	said := len(k.blocks()) > 0 || (l != nil && l.known && len(l.report.Setup.Waiting) > 0)
 	left := slices.ContainsFunc(k.c.nodes, func(n *node) bool { return !n.gone && len(n.disk.Groups) > 0 && len(holds(n.disk)) > 0 })
 	destroyed := slices.ContainsFunc(k.c.nodes, func(n *node) bool { return n.gone || n.lost })
 	return said && destroyed && !left

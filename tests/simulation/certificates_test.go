@@ -34,7 +34,7 @@ func rotated(t *testing.T, p plan) result {
 			lacks = append(lacks, fmt.Sprintf("%s offers %q", x.Name, x.Local.EndpointCertificate))
 		}
 		suspended := slices.ContainsFunc(x.Local.Databases, func(d ag.Database) bool { return d.Suspended })
-		if suspended || x.Local.Role != ag.RolePrimary && (x.Remote == nil || !x.Remote.Connected) {
+		if suspended || (x.Local.Role != ag.RolePrimary && (x.Remote == nil || !x.Remote.Connected)) {
 			lacks = append(lacks, x.Name+" does not follow")
 		}
 	}
@@ -196,7 +196,7 @@ func TestCertificates_AnAbsentReplicaHoldsUpTheOthersUntilTheLastWeek(t *testing
 	p.limit = 600 * time.Second
 	r := simulate(t, p, passwords(t), true)
 	for _, x := range r.seen.Replicas {
-		if r.failed() || r.promotions > 1 || x.Local.EndpointCertExpiry.Year() < 2019 || x.Local.Role != ag.RolePrimary && !x.Remote.Connected {
+		if r.failed() || r.promotions > 1 || x.Local.EndpointCertExpiry.Year() < 2019 || (x.Local.Role != ag.RolePrimary && !x.Remote.Connected) {
 			t.Fatalf("%s offers a certificate until %s\n%s", x.Name, x.Local.EndpointCertExpiry, r.text())
 		}
 	}
@@ -212,7 +212,7 @@ func TestCertificates_ExpiredOnesAreReplaced(t *testing.T) {
 	p.limit = 400 * time.Second
 	r := simulate(t, p, passwords(t), true)
 	for _, x := range r.seen.Replicas {
-		if r.failed() || r.certificates.refused == 0 || x.Local.Role != ag.RolePrimary && (x.Remote == nil || !x.Remote.Connected) {
+		if r.failed() || r.certificates.refused == 0 || (x.Local.Role != ag.RolePrimary && (x.Remote == nil || !x.Remote.Connected)) {
 			t.Fatalf("%s does not follow\n%s", x.Name, r.text())
 		}
 	}

@@ -59,7 +59,7 @@ func (k *checker) violation(format string, args ...any) {
 // acknowledged enters a commit that a client was told of; mu is held.
 func (k *checker) acknowledged(n *node, v int64) {
 	w := k.c.w
-	if n.outlawed() || (n.outlaw || n.server.endedOutlawed) && k.c.faults.plan.people.drawn { // the answer may come just after its end
+	if n.outlawed() || ((n.outlaw || n.server.endedOutlawed) && k.c.faults.plan.people.drawn) { // the answer may come just after its end
 		return
 	}
 	if k.acked == nil {
@@ -98,7 +98,7 @@ func (k *checker) promoted(s *server) {
 		k.histories.choose(s.node)
 		a, _ := state.Decode(k.c.api.lease, "")
 		// An earlier run may be the holder that the record names: this one has no authority (R3).
-		if a.Holder.Replica != s.node.name || k.c.faults.plan.people.drawn && a.Holder.Nonce != s.node.nonce() {
+		if a.Holder.Replica != s.node.name || (k.c.faults.plan.people.drawn && a.Holder.Nonce != s.node.nonce()) {
 			s.node.outlaw, s.node.forcedRun, s.node.forcedDisk = true, s.node.nonce(), s.node.disk
 			return
 		}
@@ -112,7 +112,7 @@ func (k *checker) promoted(s *server) {
 	}
 	// What a person has forced by hand is promoted again: what its copy lacks was the person's loss.
 	chosen := k.c.faults.plan.people.drawn && s.node.forcedRun != "" && s.node.forcedRun == s.node.nonce()
-	k.enter(s, s.node.disk, k.lossAccepted(s.node) && k.lossRecorded() || chosen)
+	k.enter(s, s.node.disk, (k.lossAccepted(s.node) && k.lossRecorded()) || chosen)
 }
 
 // enter makes the server the newest primary, with what its volume has; mu is held.

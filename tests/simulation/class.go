@@ -33,7 +33,7 @@ func classes() []class {
 func classNamed(name string) (class, error) {
 	var names []string
 	for _, c := range classes() {
-		if c.name == name || name == "" && c.name == classMixed {
+		if c.name == name || (name == "" && c.name == classMixed) {
 			return c, nil
 		}
 		names = append(names, c.name)

@@ -118,7 +118,7 @@ func (k *checker) onlyOn(n *node) int {
 // lossRecorded: a promotion that loses commits is a forced one by the record, and so will be by the history (I2).
 func (k *checker) lossRecorded() bool {
 	op := k.c.operation()
-	return !k.c.faults.plan.recorded || op != nil && op.Kind == ag.OperationForced
+	return !k.c.faults.plan.recorded || (op != nil && op.Kind == ag.OperationForced)
 }
 
 // published looks at who has just got the primary's label; mu is held.

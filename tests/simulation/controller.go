@@ -144,7 +144,7 @@ func (k *controller) elect(ctx context.Context, p *proc, identity string) {
 		call, cancel := context.WithTimeout(ctx, 5*time.Second)
 		sent := time.Now()
 		r, err := ask(call, api, func(a *apiServer) (leaderRecord, error) {
-			if a.leader.holder == "" || a.leader.holder == identity || steal && a.leader.version == seen {
+			if a.leader.holder == "" || a.leader.holder == identity || (steal && a.leader.version == seen) {
 				a.leader.holder = identity
 				a.leader.version++
 			}

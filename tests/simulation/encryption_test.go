@@ -114,7 +114,7 @@ func (c encryptionCase) check(t *testing.T, r result) {
 		c.has = []string{"tde"}
 	}
 	for name, stored := range r.certificates.stored {
-		if slices.ContainsFunc(c.has, func(want string) bool { return !slices.Contains(stored, want) }) || !strings.HasSuffix(name, "-0") && slices.Contains(stored, "unused") {
+		if slices.ContainsFunc(c.has, func(want string) bool { return !slices.Contains(stored, want) }) || (!strings.HasSuffix(name, "-0") && slices.Contains(stored, "unused")) {
 			t.Errorf("%s has the certificates %q, want %q of people", name, stored, c.has)
 		}
 	}

@@ -190,7 +190,7 @@ func (i *injector) strike(f fault) {
 		label += " for " + f.length.Round(10*time.Millisecond).String()
 	}
 	w.fact("FAULT", "%s", label)
-	if n == nil && f.who != "" && f.who != "leader" || i.loads(f, n) {
+	if (n == nil && f.who != "" && f.who != "leader") || i.loads(f, n) {
 		return
 	}
 	c.check.struck(f, n)
@@ -235,7 +235,7 @@ func (i *injector) strike(f fault) {
 	case "sever": // at once, and not to be dialled again
 		if o := i.find(f.other); o != nil && o != n {
 			for _, l := range c.allLinks() {
-				if l.ends[0].node == n && l.ends[1].node == o || l.ends[0].node == o && l.ends[1].node == n {
+				if (l.ends[0].node == n && l.ends[1].node == o) || (l.ends[0].node == o && l.ends[1].node == n) {
 					l.reset()
 				}
 			}

@@ -160,7 +160,7 @@ func (h *healing) replicas() (lacks string, required int) {
 			return fmt.Sprintf("%s is not connected to the primary %s", n.name, p.name), 0
 		}
 		behind := func(state string) bool {
-			return state != "SYNCHRONIZED" && (mode == synchronous && !h.asynchronousPrimary() || state != "SYNCHRONIZING")
+			return state != "SYNCHRONIZED" && ((mode == synchronous && !h.asynchronousPrimary()) || state != "SYNCHRONIZING")
 		}
 		if mode != witness && (len(states) != len(c.topology.databases()) || slices.ContainsFunc(states, behind)) {
 			return fmt.Sprintf("the copies on %s are [%s]", n.name, strings.Join(states, ", ")), 0
@@ -191,7 +191,7 @@ func (s *server) groupView() (groupView, bool) {
 		names := map[engine.GUID]string{}
 		for _, r := range s.in.AvailabilityReplicas(s.local(), id) {
 			names[r.ReplicaID] = strings.ToLower(r.ReplicaServerName)
-			v.asynchronous = v.asynchronous || names[r.ReplicaID] == s.node.name && r.AvailabilityModeDesc == "ASYNCHRONOUS_COMMIT"
+			v.asynchronous = v.asynchronous || (names[r.ReplicaID] == s.node.name && r.AvailabilityModeDesc == "ASYNCHRONOUS_COMMIT")
 		}
 		for _, r := range replicas {
 			if r.ConnectedStateDesc.V == "CONNECTED" {

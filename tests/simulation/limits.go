@@ -25,7 +25,7 @@ const handLasts = 30 * time.Second
 
 // promoted hears of a server that has become PRIMARY.
 func (l *knownLimit) promoted(n *node) {
-	l.byHand[n] = n.forced || n.failedOver > 0 && n.c.w.now()-n.failedOver < handLasts
+	l.byHand[n] = n.forced || (n.failedOver > 0 && n.c.w.now()-n.failedOver < handLasts)
 }
 
 // acknowledged hears of a commit, and of who holds the Lease.

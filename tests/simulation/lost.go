@@ -68,7 +68,7 @@ func (n *node) mayLoseVolume() bool {
 	lacks, required := k.healing.replicas()
 	witnessed := slices.Contains(n.c.topology.modes, witness)
 	whole := lacks == "" && len(record.Stale) == 0 && len(record.Rule.Set) == n.c.topology.synchronousReplicas()
-	return whole && (witnessed || required > 0 && record.Rule.K > 0) && k.onlyOn(n) == 0
+	return whole && (witnessed || (required > 0 && record.Rule.K > 0)) && k.onlyOn(n) == 0
 }
 
 // awaitPodEnd is Kubernetes, which keeps a deleted PVC until its pod has ended. The volume survives an end at which its loss

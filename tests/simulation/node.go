@@ -207,7 +207,7 @@ func (n *node) tellPod() {
 	switch {
 	case n.host.off:
 		return
-	case a.away > 0 || !n.c.w.reaches(n.host, a.host, kindAPI) || n.manager != nil && n.manager.frozen:
+	case a.away > 0 || !n.c.w.reaches(n.host, a.host, kindAPI) || (n.manager != nil && n.manager.frozen):
 		n.c.w.after(2*time.Second, n.tellPod)
 		return
 	}

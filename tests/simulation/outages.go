@@ -61,7 +61,7 @@ func (o *outages) list() []outage {
 		x := &o.ended[i]
 		counted := x.from
 		for _, p := range work {
-			if p.node == x.by && (p.Kind == engine.WorkPromotion || p.Kind == engine.WorkRecovery && p.Database == x.database) {
+			if p.node == x.by && (p.Kind == engine.WorkPromotion || (p.Kind == engine.WorkRecovery && p.Database == x.database)) {
 				x.own += max(0, min(p.to, x.to)-max(p.from, counted))
 				counted = max(counted, p.to)
 			}

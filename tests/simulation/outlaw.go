@@ -72,7 +72,7 @@ func (k *checker) stragglesIn(n *node) bool {
 	n.failedOver = 0
 	a, _ := state.Decode(k.c.api.lease, "")
 	byItself := k.c.topology.none && a.Holder.Replica != ""
-	if a.Holder.Replica == n.name || !byItself && (sent == 0 || k.c.w.now()-sent <= patienceByHand && k.promotedAt < sent) {
+	if a.Holder.Replica == n.name || (!byItself && (sent == 0 || (k.c.w.now()-sent <= patienceByHand && k.promotedAt < sent))) {
 		return false
 	}
 	n.outlaw = true
@@ -85,7 +85,7 @@ func (k *checker) stragglesIn(n *node) bool {
 // only if the person has confirmed it. mu is held.
 func (k *checker) legalized(a ag.Authority) {
 	n := k.c.node(a.Holder.Replica)
-	if n == nil || !n.outlawed() && (n.forcedRun == "" || n.forcedRun != a.Holder.Nonce) {
+	if n == nil || (!n.outlawed() && (n.forcedRun == "" || n.forcedRun != a.Holder.Nonce)) {
 		return
 	}
 	if n.late {

@@ -28,7 +28,7 @@ func TestCI_APrimaryWhosePodIsDeletedHandsOver(t *testing.T) {
 				heal: 300 * time.Second, end: 320 * time.Second, limit: 600 * time.Second,
 				faults: []fault{{at: 87 * time.Second, what: "delete-pod", who: "primary"}},
 			}
-			if topology.k != nil && int(*topology.k) == topology.synchronousReplicas()-1 || topology.require && topology.synchronousReplicas() == 2 {
+			if (topology.k != nil && int(*topology.k) == topology.synchronousReplicas()-1) || (topology.require && topology.synchronousReplicas() == 2) {
 				p.gap = 0 // every secondary must answer, and one is away until its pod is back
 			}
 			r := simulate(t, p, o, testing.Verbose())

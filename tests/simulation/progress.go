@@ -122,7 +122,7 @@ func (e *workExam) ended(p piece) {
 		return
 	}
 	w.fact("WORK", "%s is interrupted", p.name())
-	if e.disturbed >= p.from && now <= e.disturbed+answeredWithin || e.exceedsDelay(p) {
+	if (e.disturbed >= p.from && now <= e.disturbed+answeredWithin) || e.exceedsDelay(p) {
 		return
 	}
 	e.wasted[p.name()] += now - p.from

@@ -140,8 +140,8 @@ func (c rebuildCase) run(t *testing.T) {
 		}
 		return
 	}
-	if r.failed() || !traced || seen.restores != c.restores || seen.seedings != c.seedings || seen.refused || c.pauses && r.exam.logPause < 15*time.Second ||
-		!strings.Contains(seen.reason, c.reason) || c.reason == "" && seen.reason != "" || c.seedings == 0 && !c.holdsLog && seen.grown > 1<<30 {
+	if r.failed() || !traced || seen.restores != c.restores || seen.seedings != c.seedings || seen.refused || (c.pauses && r.exam.logPause < 15*time.Second) ||
+		!strings.Contains(seen.reason, c.reason) || (c.reason == "" && seen.reason != "") || (c.seedings == 0 && !c.holdsLog && seen.grown > 1<<30) {
 		t.Error(r.text())
 	}
 }

@@ -87,7 +87,7 @@ func with030(p plan) plan {
 		p.of020 = nil
 	}
 	for i := range p.topology.modes {
-		if k == 0 || k == 1 && d.IntN(2) == 0 && !slices.Contains(p.released, i) && !slices.Contains(p.of020, i) {
+		if k == 0 || (k == 1 && d.IntN(2) == 0 && !slices.Contains(p.released, i) && !slices.Contains(p.of020, i)) {
 			p.of030 = append(p.of030, i)
 		}
 	}

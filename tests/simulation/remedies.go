@@ -168,7 +168,7 @@ func forceFailover(k *checker, a advice) step {
 
 // failOver is for a primary that cannot come back. One that is back has to be promoted again without a person.
 func failOver(k *checker, a advice) step {
-	if n := k.c.node(a.block.Replica); n != nil && !n.gone && !n.lost && !k.byHand && !k.recordLost || !strings.HasSuffix(a.block.Message, ": kubectl mssql failover "+groupName+" -n "+namespace) {
+	if n := k.c.node(a.block.Replica); (n != nil && !n.gone && !n.lost && !k.byHand && !k.recordLost) || !strings.HasSuffix(a.block.Message, ": kubectl mssql failover "+groupName+" -n "+namespace) {
 		return step{}
 	}
 	return step{what: "requests a failover", do: func() { k.order(v1alpha1.Request{}) }}
@@ -253,7 +253,7 @@ func openCopy(k *checker, a advice) step {
 // allowReseed is for a copy that is beyond repair. All others have to come back without it.
 func allowReseed(k *checker, a advice) step {
 	n := k.c.node(a.block.Replica)
-	if n == nil || !n.lost && !k.leftBehind(n) || k.c.api.group.Spec.AutomaticReseed || !strings.Contains(a.message, "set spec.automaticReseed") {
+	if n == nil || (!n.lost && !k.leftBehind(n)) || k.c.api.group.Spec.AutomaticReseed || !strings.Contains(a.message, "set spec.automaticReseed") {
 		return step{}
 	}
 	return step{what: "sets automaticReseed", do: func() {

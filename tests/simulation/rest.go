@@ -209,11 +209,11 @@ func (q *queue) deliver() {
 }
 
 func sameInput(a, b *v1alpha1.SQLServerAvailabilityGroup) bool {
-	return a == b || a.UID == b.UID && maps.Equal(a.Annotations, b.Annotations) && equality.Semantic.DeepEqual(a.Spec, b.Spec)
+	return a == b || (a.UID == b.UID && maps.Equal(a.Annotations, b.Annotations) && equality.Semantic.DeepEqual(a.Spec, b.Spec))
 }
 
 func sameRecord(a, b *coordinationv1.Lease) bool {
-	return a == b || a != nil && b != nil && state.SameAnnotations(a, b)
+	return a == b || (a != nil && b != nil && state.SameAnnotations(a, b))
 }
 
 // readOverdue reads the Lease of a resting group when a renewal is overdue, and wakes the group if there was none.

@@ -112,7 +112,7 @@ func (c *cluster) examineNumber(s ag.Snapshot, r *ag.Replica) {
 		e.since = s.ObservedAt
 	}
 	e.seen = s.ObservedAt
-	if s.ObservedAt.Sub(e.since) < numberWithin || e.settled != nil && e.settled.Equal(state) {
+	if s.ObservedAt.Sub(e.since) < numberWithin || (e.settled != nil && e.settled.Equal(state)) {
 		return
 	}
 	if e.settled != nil {

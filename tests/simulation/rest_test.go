@@ -96,7 +96,7 @@ func noticed(t *testing.T, f fault, interval time.Duration, others []fault) (not
 		t.Fatalf("the run has failed, or no pass has noticed the fault\n%s", r.text())
 	}
 	before := r.passes[len(r.passes)-len(passes)-1]
-	if !before.calm || interval > neverRests && f.at-before.ended < 2*neverRests {
+	if !before.calm || (interval > neverRests && f.at-before.ended < 2*neverRests) {
 		t.Fatalf("the group was not at rest\n%s", r.text())
 	}
 	if i := slices.IndexFunc(passes, func(p passRecord) bool { return p.primary != "" && p.primary != before.primary }); i >= 0 {

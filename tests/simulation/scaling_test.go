@@ -39,7 +39,7 @@ func (c scalingCase) run(t *testing.T) {
 		t.Fatal(r.text())
 	}
 	record, _ := state.Decode(r.lease, "")
-	if n := len(r.status.Memory.Replicas); n != c.replicas || len(record.Rule.Set) > n || c.promotions > 0 && r.promotions != c.promotions || c.gap > 0 && r.gap > c.gap {
+	if n := len(r.status.Memory.Replicas); n != c.replicas || len(record.Rule.Set) > n || (c.promotions > 0 && r.promotions != c.promotions) || (c.gap > 0 && r.gap > c.gap) {
 		t.Fatalf("%d replicas, recorded %v, %d promotions, longest gap %s\n%s", n, record.Rule.Names(), r.promotions, r.gap, r.text())
 	}
 	for _, want := range c.traced {

@@ -142,7 +142,7 @@ func (s *server) apply() {
 // arm sets the timer for the engine's next wake; mu is held.
 func (s *server) arm() {
 	next := s.in.NextWake()
-	if s.dead || next.IsZero() || !s.wake.IsZero() && !next.Before(s.wake) {
+	if s.dead || next.IsZero() || (!s.wake.IsZero() && !next.Before(s.wake)) {
 		return
 	}
 	s.wake = next

@@ -128,7 +128,7 @@ func TestSeeds(t *testing.T) {
 	}
 	b := batch{
 		keep: keep, tracing: os.Getenv("SIM_TRACE") != "", twice: os.Getenv("SIM_TWICE") != "",
-		shrinking: os.Getenv("SIM_SHRINK") != "0" && keep == nil && os.Getenv("SIM_TRACE") == "" || os.Getenv("SIM_SHRINK") == "1",
+		shrinking: (os.Getenv("SIM_SHRINK") != "0" && keep == nil && os.Getenv("SIM_TRACE") == "") || os.Getenv("SIM_SHRINK") == "1",
 	}
 	if text := os.Getenv("SIM_SEEDS"); text != "" {
 		if b.class, err = classNamed(os.Getenv("SIM_CLASS")); err != nil {

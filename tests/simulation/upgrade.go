@@ -165,7 +165,7 @@ func (c *cluster) rolloutFacts(r agops.Report, outdated []string) workload.Rollo
 		if !seen.Pod.Ready {
 			facts.Broken = append(facts.Broken, n.name)
 		}
-		if r.Writes().State != ag.WritesOK || n.name != holder && !caughtUp(seen) {
+		if r.Writes().State != ag.WritesOK || (n.name != holder && !caughtUp(seen)) {
 			facts.Unhealthy = n.name + " is not synchronized"
 		}
 	}

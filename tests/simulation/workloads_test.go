@@ -191,7 +191,7 @@ func TestProgress_OnlyAFaultExcusesAnInterruption(t *testing.T) {
 			p := oneLarge(first, fault{at: 80 * time.Second, what: what, who: "node:1"})
 			p.size.gigabytes = 200
 			r := simulate(t, p, passwords(t), false)
-			if r.failed() != want || want && !strings.HasPrefix(r.violations[0], "progress: "+work+" was interrupted") {
+			if r.failed() != want || (want && !strings.HasPrefix(r.violations[0], "progress: "+work+" was interrupted")) {
 				t.Error(r.text())
 			}
 		}

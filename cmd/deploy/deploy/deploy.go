@@ -137,7 +137,7 @@ func (o *Options) rehearse(ctx context.Context, args []string, report *ui.Progre
 	const wouldChange = 1 // the exit code of upgrade --dry-run
 	var said bytes.Buffer
 	err := o.runPlugin(ctx, append(slices.Clone(args), "--dry-run=server", "--record="), io.Discard, &said)
-	if err == nil || args[0] == "upgrade" && exit.IsSilent(err) && exit.Of(err) == wouldChange {
+	if err == nil || (args[0] == "upgrade" && exit.IsSilent(err) && exit.Of(err) == wouldChange) {
 		return nil
 	}
 	report.Stop()

@@ -258,7 +258,7 @@ func TestRun_LoadsTheImageIntoALocalCluster(t *testing.T) {
 		plugin, said, err := b.run(t)
 		called, _ := os.ReadFile(filepath.Join(b.dir, tool+".called"))
 		if err != nil || string(called) != c.want+" "+filepath.Join(b.dir, "arm64", "image.tar")+"\n" || b.compiled != 1 ||
-			!strings.Contains(said, "engine=") || tool == "kind" && !strings.Contains(said, "engine=podman") ||
+			!strings.Contains(said, "engine=") || (tool == "kind" && !strings.Contains(said, "engine=podman")) ||
 			!regexp.MustCompile(`^install --image local.invalid/kubectl-mssql:0.3.0_[0-9a-f]{12} --image-pull-policy IfNotPresent `).MatchString(plugin) {
 			t.Errorf("%s %s: %v\n%s\n%s", tool, called, err, plugin, said)
 		}

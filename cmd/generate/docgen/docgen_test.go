@@ -94,7 +94,7 @@ func TestMan_HasAPageForEachCommandAndEscapesText(t *testing.T) {
 			}
 		}
 		for i, l := range strings.Split(text, "\n") {
-			if strings.HasPrefix(l, ".") && !request.MatchString(l) || strings.HasPrefix(l, "'") {
+			if (strings.HasPrefix(l, ".") && !request.MatchString(l)) || strings.HasPrefix(l, "'") {
 				t.Errorf("%s:%d: %q would be read as a request", name, i+1, l)
 			}
 		}

@@ -47,7 +47,7 @@ func writes(verbs []string) bool {
 func TestRoles_ViewChangesNothingAndReadsNoSecret(t *testing.T) {
 	t.Parallel()
 	eachRule(t, func(role string) bool { return strings.HasPrefix(role, "kubectl-mssql-view") }, func(role, resource string, verbs []string) {
-		if writes(verbs) && resource != "selfsubjectaccessreviews" || slices.Contains([]string{"*", "secrets", "pods/exec", "pods/attach", "pods/portforward"}, resource) {
+		if (writes(verbs) && resource != "selfsubjectaccessreviews") || slices.Contains([]string{"*", "secrets", "pods/exec", "pods/attach", "pods/portforward"}, resource) {
 			t.Errorf("%s may %v %s", role, verbs, resource)
 		}
 	})
@@ -56,7 +56,7 @@ func TestRoles_ViewChangesNothingAndReadsNoSecret(t *testing.T) {
 func TestRoles_ForTheClusterReadNoDataOfOtherApplications(t *testing.T) {
 	t.Parallel()
 	eachRule(t, func(role string) bool { return strings.HasSuffix(role, "-cluster") }, func(role, resource string, verbs []string) {
-		if writes(verbs) && resource != "selfsubjectaccessreviews" || slices.Contains([]string{"*", "secrets", "configmaps", "events"}, resource) || strings.HasPrefix(resource, "pods") {
+		if (writes(verbs) && resource != "selfsubjectaccessreviews") || slices.Contains([]string{"*", "secrets", "configmaps", "events"}, resource) || strings.HasPrefix(resource, "pods") {
 			t.Errorf("%s may %v %s", role, verbs, resource)
 		}
 	})

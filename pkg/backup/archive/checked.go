@@ -92,7 +92,7 @@ func (r *reader) oldestFull(ctx context.Context, folder string) (time.Time, erro
 	data, err := r.dataEntries(ctx, folder)
 	for _, e := range data {
 		if e.kind() == chain.Full && !e.has(flagDamaged) {
-			if s, err := r.verified(ctx, &e); s != nil || err != nil && store.ReasonOf(err) != store.ReasonDenied {
+			if s, err := r.verified(ctx, &e); s != nil || (err != nil && store.ReasonOf(err) != store.ReasonDenied) {
 				return e.finishTime(), err
 			}
 		}

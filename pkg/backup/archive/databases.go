@@ -144,10 +144,10 @@ func (a *Archive) DatabasesAt(ctx context.Context, at time.Time) ([]Listed, []*P
 	}
 	var then []Listed
 	for _, l := range all {
-		if !at.After(l.named) || l.RenamedTo != "" && at.After(l.Last) {
+		if !at.After(l.named) || (l.RenamedTo != "" && at.After(l.Last)) {
 			continue
 		}
-		l.Stale = at.Sub(l.Last) > staleWithoutLogs || l.Newest.RecoveryModel != chain.Simple && at.Sub(l.Last) > staleWithLogs
+		l.Stale = at.Sub(l.Last) > staleWithoutLogs || (l.Newest.RecoveryModel != chain.Simple && at.Sub(l.Last) > staleWithLogs)
 		i := slices.IndexFunc(then, func(o Listed) bool {
 			return o.Name == l.Name && (o.Server == l.Server || o.Server == "" || l.Server == "")
 		})

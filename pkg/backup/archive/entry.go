@@ -72,7 +72,7 @@ func entryOf(s *chain.Set) entry {
 	flag(flagCopyOnly, s.CopyOnly)
 	flag(flagDamaged, s.Damaged)
 	flag(flagSimple, s.RecoveryModel == chain.Simple)
-	flag(flagUnusual, s.BulkLogged || tag(s.FirstFork) != f.fork || s.Epoch != 0 && s.TermSince.IsZero() || !s.Quiet.Until.IsZero())
+	flag(flagUnusual, s.BulkLogged || tag(s.FirstFork) != f.fork || (s.Epoch != 0 && s.TermSince.IsZero()) || !s.Quiet.Until.IsZero())
 	e := entry{folder: DatabaseOf(*s).Folder(), stem: stemOf(s), facts: f}
 	e.key = fmt.Sprintf("%s%s_%s_%s_%s_%s_%s_%d_%d_%d_%s_%s.json", kindFolder(e.folder, s.Kind), e.stem, f.flags, f.first, f.last,
 		f.fork, f.run, f.finish-f.end, f.offset, f.bytes, f.guid, f.base)
@@ -133,7 +133,7 @@ func parseEntry(key string) (entry, error) {
 		end: end.UnixMilli(), finish: end.UnixMilli() + number(p[8]), id: p[1], epoch: number(p[2]), flags: p[3], first: lsn(p[4]),
 		last: lsn(p[5]), fork: p[6], run: p[7], offset: number(p[9]), bytes: number(p[10]), guid: p[11], base: p[12],
 	}
-	inPlace := sub == "l" && e.kind() == chain.Log || sub == "d" && e.kind() != chain.Log && e.kind() != ""
+	inPlace := (sub == "l" && e.kind() == chain.Log) || (sub == "d" && e.kind() != chain.Log && e.kind() != "")
 	if err != nil || !ok || !inPlace || !setID.MatchString(e.id) || e.finish < e.end || e.epoch < 0 || e.bytes < 0 ||
 		e.bytes > maxSetBytes || e.last.Less(e.first) {
 		return entry{}, errName

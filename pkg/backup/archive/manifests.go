@@ -58,7 +58,7 @@ func checkSet(s *chain.Set) error {
 		return errors.New("its kind must be Full, Differential or Log")
 	case s.Database == "" || s.Family == "" || s.FirstFork == "" || s.LastFork == "":
 		return errors.New("its database, family or recovery fork is missing")
-	case s.Kind == chain.Full && s.SetGUID == "" || s.Kind == chain.Differential && s.BaseGUID == "":
+	case (s.Kind == chain.Full && s.SetGUID == "") || (s.Kind == chain.Differential && s.BaseGUID == ""):
 		return errors.New("the GUID of the full backup is missing")
 	case s.LastLSN.IsZero() || s.LastLSN.Less(s.FirstLSN):
 		return errors.New("its last LSN is missing or below the first")

@@ -80,7 +80,7 @@ func namePrefix(name string) string {
 		if 'A' <= c && c <= 'Z' {
 			c += 'a' - 'A'
 		}
-		if len(slug) < 16 && ('a' <= c && c <= 'z' || '0' <= c && c <= '9') {
+		if len(slug) < 16 && (('a' <= c && c <= 'z') || ('0' <= c && c <= '9')) {
 			slug = append(slug, c)
 		}
 	}

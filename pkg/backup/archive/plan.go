@@ -142,8 +142,8 @@ func (r *reader) attempt(ctx context.Context, folder string, folders []string, r
 	if err == nil && whole {
 		try, err = r.search(ctx, folder, folders, req)
 	}
-	if try == nil || req.Family != "" && !strings.EqualFold(req.Family, try.database.Family) ||
-		req.Server != "" && req.Server != try.database.Server {
+	if try == nil || (req.Family != "" && !strings.EqualFold(req.Family, try.database.Family)) ||
+		(req.Server != "" && req.Server != try.database.Server) {
 		return nil, err
 	}
 	return try, err

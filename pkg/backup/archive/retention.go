@@ -215,7 +215,7 @@ func (p *pruner) pruneFolder(ctx context.Context, folder string, o *outline, kep
 	})
 	d := p.deleter(ctx, p.Confirm)
 	err := p.pairs(ctx, folder, "", func(e entry, objects []store.Object) bool {
-		stays := !p.expired(&e, stay) || !known && len(objects) > 0 || !covers(seen, &e) && !p.broken(ctx, &e)
+		stays := !p.expired(&e, stay) || (!known && len(objects) > 0) || (!covers(seen, &e) && !p.broken(ctx, &e))
 		return stays || p.spared[dataPrefix(folder, e.stem)] || d.delete(e.key, objects...)
 	}, func(o store.Object) {
 		spared := p.spared[dataPrefix(folder, stemOfFile(folder, o.Key))]

@@ -72,7 +72,7 @@ func (a *Archive) Tail(ctx context.Context, d Database) (*Tail, error) {
 func (t *Tail) readData(ctx context.Context, r *reader, data []entry) (err error) {
 	// Only the newest base is verified, so only that one counts: SQL Server has no use for an older one.
 	for _, e := range slices.Backward(data) {
-		if e.kind() != chain.Full || e.has(flagDamaged) || t.Full != nil && e.has(flagCopyOnly) {
+		if e.kind() != chain.Full || e.has(flagDamaged) || (t.Full != nil && e.has(flagCopyOnly)) {
 			continue
 		}
 		s, err := r.verified(ctx, &e)
@@ -109,7 +109,7 @@ func (t *Tail) Until() time.Time { return t.until }
 func (t *Tail) Add(s chain.Set) {
 	s = normal(s)
 	newest := map[chain.Kind]**chain.Set{chain.Full: &t.Full, chain.Differential: &t.Differential, chain.Log: &t.Log}[s.Kind]
-	if newest == nil || s.Damaged && s.Kind != chain.Log {
+	if newest == nil || (s.Damaged && s.Kind != chain.Log) {
 		return
 	}
 	if *newest == nil || byAge(s, **newest) > 0 {

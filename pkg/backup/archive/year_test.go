@@ -102,7 +102,7 @@ func TestTimeline_OfALargeArchiveSaysWhatItLeavesOut(t *testing.T) {
 		l, _, err := a.Listing(ctx, database)
 		check(err)
 		d := l.Databases[databases-1]
-		if len(l.Databases) != databases || !d.ListedFrom.Equal(from) || len(d.Windows) != len(ends) || !from.IsZero() && !d.Windows[0].From.Equal(from) {
+		if len(l.Databases) != databases || !d.ListedFrom.Equal(from) || len(d.Windows) != len(ends) || (!from.IsZero() && !d.Windows[0].From.Equal(from)) {
 			t.Fatalf("%+v", l)
 		}
 		for i, end := range ends {

@@ -96,7 +96,7 @@ func (h *history) addDocument(doc Term) {
 	for _, d := range doc.Databases {
 		t.addStart(start{fork: d.Fork, lsn: d.StartLSN, lastCommit: d.LastCommit})
 		// The fork existed at the start of the term. It began there if the failover was forced, or if it is not older.
-		if doc.Forced || !d.StartLSN.IsZero() && !d.ForkPointLSN.Block().Less(d.StartLSN.Block()) {
+		if doc.Forced || (!d.StartLSN.IsZero() && !d.ForkPointLSN.Block().Less(d.StartLSN.Block())) {
 			h.addBirth(d.Fork, birth{parent: d.ParentFork, point: d.ForkPointLSN})
 		}
 	}
@@ -119,7 +119,7 @@ func showsBirth(s *Set) bool {
 	point := s.ForkPointLSN.Block()
 	began := s.TermStartLSN.Block()
 	return s.Kind == Log && s.FirstFork != s.LastFork && !s.TermStartLSN.IsZero() &&
-		(s.TermForced || point == began || s.LastFork == s.TermFork && began.Less(point))
+		(s.TermForced || point == began || (s.LastFork == s.TermFork && began.Less(point)))
 }
 
 // contradicted is the previous epoch of a term whose witnesses disagree.
@@ -278,8 +278,8 @@ func (h *history) related(fork string, others map[string]LSN) bool {
 func (h *history) on(l *line, s *Set) bool {
 	point, forkReached := l.forks[s.LastFork]
 	block, termReached := l.blocks[s.Epoch]
-	return (h.without.forks || forkReached && !point.Less(s.LastLSN)) &&
-		(h.without.terms || termReached && !block.Less(s.LastLSN.Block()))
+	return (h.without.forks || (forkReached && !point.Less(s.LastLSN))) &&
+		(h.without.terms || (termReached && !block.Less(s.LastLSN.Block())))
 }
 
 // Cuts returns the LSNs at which a line can leave another. Logs that follow each other without a gap, in one term and fork,

@@ -76,7 +76,7 @@ func follows(s, last *Set) bool {
 	case s.LastLSN != last.LastLSN:
 		return last.LastLSN.Less(s.LastLSN)
 	}
-	return s.Kind == Log && last.Kind != Log || byAge(s, last) > 0
+	return (s.Kind == Log && last.Kind != Log) || byAge(s, last) > 0
 }
 
 // toNewest goes to the last of the heads that can be reached. gap is the reason for one on the position's line that cannot.
@@ -126,7 +126,7 @@ func (h *history) bridge(l *line, position LSN, base string) *Set {
 		if s.Kind != Differential || !position.Less(s.LastLSN) {
 			continue
 		}
-		if full := h.fulls[s.BaseGUID]; s.BaseGUID == base || full != nil && h.on(l, full) && !position.Less(full.LastLSN) {
+		if full := h.fulls[s.BaseGUID]; s.BaseGUID == base || (full != nil && h.on(l, full) && !position.Less(full.LastLSN)) {
 			return s
 		}
 	}

@@ -165,7 +165,7 @@ func (h *history) leftAt(head *Set, epoch int64, began start) (at time.Time) {
 // The receiver can be nil.
 func (l *Loss) with(next Loss) *Loss {
 	switch {
-	case l == nil || l.Abandoned && !next.Abandoned:
+	case l == nil || (l.Abandoned && !next.Abandoned):
 	case l.Abandoned != next.Abandoned:
 		return l
 	case l.From.Before(next.From):

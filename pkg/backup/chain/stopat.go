@@ -17,7 +17,7 @@ func (h *history) zone(name string) *time.Location {
 
 // clock returns the local time of the server that wrote a set, or nil if it is unknown.
 func (h *history) clock(s *Set) *time.Location {
-	if zone := h.zone(s.Zone); s.UTCOffset == nil || zone != nil && s.fits(zone) {
+	if zone := h.zone(s.Zone); s.UTCOffset == nil || (zone != nil && s.fits(zone)) {
 		return zone
 	}
 	return time.FixedZone("", *s.UTCOffset*60)

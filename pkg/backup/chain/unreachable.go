@@ -73,7 +73,7 @@ func (e *Unreachable) Error() string {
 // Nearer takes over the moments of another database of that name where they are nearer.
 func (e *Unreachable) Nearer(other *Unreachable) {
 	e.Before = later(e.Before, other.Before)
-	if e.After.IsZero() || !other.After.IsZero() && other.After.Before(e.After) {
+	if e.After.IsZero() || (!other.After.IsZero() && other.After.Before(e.After)) {
 		e.After = other.After
 	}
 }

@@ -79,7 +79,7 @@ func withoutSeven(field string) string {
 		if stepped {
 			step, _ = strconv.Atoi(stepText)
 		}
-		toSunday := high == "7" || high == "sun" && first > 0 || !ranged && (first == 7 || stepped)
+		toSunday := high == "7" || (high == "sun" && first > 0) || (!ranged && (first == 7 || stepped))
 		if !toSunday || first < 0 || step < 1 {
 			continue
 		}

@@ -142,7 +142,7 @@ func (c *Catalog) fitting(name string) (fit []history) {
 		}
 	}
 	for _, h := range c.histories {
-		if h.spelling(name) != "" && (len(exact) == 0 || exact[h[0].Family]) || slices.ContainsFunc(fit, h.mayContinue) {
+		if (h.spelling(name) != "" && (len(exact) == 0 || exact[h[0].Family])) || slices.ContainsFunc(fit, h.mayContinue) {
 			fit = append(fit, h)
 		}
 	}

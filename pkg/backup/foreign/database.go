@@ -219,7 +219,7 @@ func (d *Database) Awaits(name string, last chain.Set) string {
 		return NoTail(name)
 	}
 	after := slices.IndexFunc(d.backups, func(b *Backup) bool {
-		return tail.LastLSN.Less(b.LastLSN) && b.LastFork == tail.LastFork || b.LastFork != tail.LastFork && b.Finish.After(tail.Finish)
+		return (tail.LastLSN.Less(b.LastLSN) && b.LastFork == tail.LastFork) || (b.LastFork != tail.LastFork && b.Finish.After(tail.Finish))
 	})
 	switch gap := d.ownGap(last); {
 	case !tail.Offline:

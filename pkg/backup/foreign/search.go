@@ -61,7 +61,7 @@ func (q Search) Step(files []File) Reading {
 		f := &files[i]
 		s.files = append(s.files, f)
 		s.byKey[f.Key] = f
-		s.stampsLie = s.stampsLie || !f.Hint.stamp.IsZero() && slices.ContainsFunc(f.Headers, func(h Header) bool { return h.Start.Sub(f.Hint.stamp).Abs() > stampSlack })
+		s.stampsLie = s.stampsLie || (!f.Hint.stamp.IsZero() && slices.ContainsFunc(f.Headers, func(h Header) bool { return h.Start.Sub(f.Hint.stamp).Abs() > stampSlack }))
 	}
 	s.sort()
 	d, _ := c.Choose(q.Wanted, q.NewName)
@@ -103,7 +103,7 @@ func (s *search) began(set *chain.Set) time.Time {
 
 // unread returns the files that are not read yet and match. A nil function matches all.
 func unread(files []*File, match func(*File) bool) []*File {
-	return slices.DeleteFunc(slices.Clone(files), func(f *File) bool { return !f.Unread || match != nil && !match(f) })
+	return slices.DeleteFunc(slices.Clone(files), func(f *File) bool { return !f.Unread || (match != nil && !match(f)) })
 }
 
 func (s *search) since(at time.Time) func(*File) bool {
@@ -123,7 +123,7 @@ func (s *search) findOurs(c *Catalog, d *Database, name string) (named bool) {
 	for _, f := range s.files {
 		has := func(name string) bool { return hasWord(f.Hint.lower, strings.ToLower(name)) }
 		named = named || has(name)
-		if series[f.Hint.series] || has(name) && !slices.ContainsFunc(longer, has) {
+		if series[f.Hint.series] || (has(name) && !slices.ContainsFunc(longer, has)) {
 			s.ours = append(s.ours, f)
 		}
 	}
@@ -156,7 +156,7 @@ func (s *search) choose(c *Catalog, d *Database) (r Reading) {
 	for _, b := range d.backups {
 		if last.LastLSN.Less(b.LastLSN) {
 			r.use(&b.Set)
-			lacksBase = lacksBase || s.Last == nil && b.Kind == chain.Differential && (d.Backup(b.BaseGUID) == nil || d.Backup(b.BaseGUID).lacksStripes)
+			lacksBase = lacksBase || (s.Last == nil && b.Kind == chain.Differential && (d.Backup(b.BaseGUID) == nil || d.Backup(b.BaseGUID).lacksStripes))
 		}
 	}
 	switch rest := unread(s.ours, nil); {
@@ -210,7 +210,7 @@ func (s *search) after(base time.Time, gap bool) []*File {
 	var next []*File
 	for _, f := range s.ours {
 		h := &f.Hint
-		if f.Unread && (recent(f) || f.Late || !seen[h.series] || h.log && !seenLog[h.series]) {
+		if f.Unread && (recent(f) || f.Late || !seen[h.series] || (h.log && !seenLog[h.series])) {
 			next = append(next, f)
 		}
 		seen[h.series], seenLog[h.series] = true, seenLog[h.series] || h.log
@@ -243,7 +243,7 @@ func (s *search) spared(c *Catalog, name string) func(*File) bool {
 		has := func(other string) bool {
 			return !sameName(other, name) && hasWord(f.Hint.lower, strings.ToLower(other))
 		}
-		return (s.TrustNames || s.Follow) && ofOther(f) || s.Follow && slices.ContainsFunc(known, has)
+		return ((s.TrustNames || s.Follow) && ofOther(f)) || (s.Follow && slices.ContainsFunc(known, has))
 	}
 }
 

@@ -106,7 +106,7 @@ func (d *Database) NextLogBackup(s Situation) (Choice, bool) {
 	case s.Conflict, d.NeedsNoLog():
 		return c, false
 	}
-	return c, due(d.LastLog.At, s.Slots.Quiet, s.Now) || due(d.LastLog.At, s.Slots.Log, s.Now) && !d.unchanged()
+	return c, due(d.LastLog.At, s.Slots.Quiet, s.Now) || (due(d.LastLog.At, s.Slots.Log, s.Now) && !d.unchanged())
 }
 
 // NeedsNoLog reports whether no restore could use the transaction log, because there is no full backup.
@@ -117,7 +117,7 @@ func (d *Database) NeedsNoLog() bool {
 // OwesEncrypted reports whether the newest full backup is not encrypted as new ones are.
 func (d *Database) OwesEncrypted(s Situation) bool {
 	h := d.History
-	return h != nil && !h.Empty() && d.State == "" && (s.Encrypts && !h.Full.Encrypted || d.DeclaredTDE && !h.Full.TDE)
+	return h != nil && !h.Empty() && d.State == "" && ((s.Encrypts && !h.Full.Encrypted) || (d.DeclaredTDE && !h.Full.TDE))
 }
 
 // SeedingEnds reports whether a seeding with so many bytes left, at a rate in bytes a second, is about to end.
@@ -202,12 +202,12 @@ func (d *Database) needsBridge(s Situation) bool {
 	last := d.History.lastData()
 	log := d.History.Log
 	forked := d.Grouped && s.Forced != nil && log.Epoch == s.Forced.Epoch && log.Start.After(last.Start) && log.Fork != last.Fork
-	if s.omits("B3") || s.Now.Sub(d.Bridged) < bridgeEvery && (!forked || log.Fork == d.BridgedFork) || d.LogsPaused(s) {
+	if s.omits("B3") || (s.Now.Sub(d.Bridged) < bridgeEvery && (!forked || log.Fork == d.BridgedFork)) || d.LogsPaused(s) {
 		return false
 	}
 	// The log comes first: one that crosses two forks does not show the first, so it cannot follow a backup on that.
 	logged := !d.HasLogs() || !d.LastLog.At.IsZero() || d.LogFailure.Failing() || s.Now.Sub(d.SeenSince) >= HolePatience
-	return forked || d.forcedSince(s, last) && logged || last.Start.Before(d.Lost) || !d.HoleSince.IsZero() && s.Now.Sub(d.HoleSince) >= d.patience()
+	return forked || (d.forcedSince(s, last) && logged) || last.Start.Before(d.Lost) || (!d.HoleSince.IsZero() && s.Now.Sub(d.HoleSince) >= d.patience())
 }
 
 // patience is how long the hole may close by itself. No moment of that time can be restored if it does not, and an unproven line

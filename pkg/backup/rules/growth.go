@@ -87,5 +87,5 @@ func (d *Database) unattended(s Situation) bool {
 		return false
 	}
 	lasts, grows := d.UntilFull(s.Free)
-	return d.Log.Unsaved >= 1<<30 || grows && lasts < day
+	return d.Log.Unsaved >= 1<<30 || (grows && lasts < day)
 }

@@ -252,7 +252,7 @@ func TestProblems(t *testing.T) {
 		for _, p := range Summarize(s, []*Database{d}).Problems {
 			got = append(got, fmt.Sprintf("%s %s: %s", p.Severity, p.Reason, p.Message))
 		}
-		if len(got) != min(1, len(c.want)) || len(got) > 0 && !strings.HasPrefix(got[0], c.want) {
+		if len(got) != min(1, len(c.want)) || (len(got) > 0 && !strings.HasPrefix(got[0], c.want)) {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}

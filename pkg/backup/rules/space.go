@@ -88,7 +88,7 @@ func (d *Database) GaveWay(kind chain.Kind, expected, took Cost) {
 
 // LogLacks returns how many bytes the spool lacks for a log backup that waits for space, or has failed for it.
 func (d *Database) LogLacks(s Situation) int64 {
-	if !d.HasLogs() || !d.spoolIsFull(s) && d.LogFailure.Reason != ReasonNoSpace {
+	if !d.HasLogs() || (!d.spoolIsFull(s) && d.LogFailure.Reason != ReasonNoSpace) {
 		return 0
 	}
 	return max(0, d.Log.Unsaved+s.SpoolTotal/10-s.SpoolFree)

@@ -39,7 +39,7 @@ func (o Objects) For(contained bool) Objects {
 }
 
 func sameLogin(a, b ag.Login) bool {
-	return strings.EqualFold(a.Name, b.Name) || a.Kind != ag.LoginRole && b.Kind != ag.LoginRole && a.SID == b.SID
+	return strings.EqualFold(a.Name, b.Name) || (a.Kind != ag.LoginRole && b.Kind != ag.LoginRole && a.SID == b.SID)
 }
 
 // before returns first, followed by the others that are not the same as one of those.

@@ -93,7 +93,7 @@ func (p *planner) existing(listed []archive.Listed) []*candidate {
 		case l.Staged && !known && p.Set != "":
 		case slices.ContainsFunc(found, func(c *candidate) bool { return c.Name == l.Name }):
 			p.note("%s had another database %s outside the group, which is not restored", l.Server, l.Name)
-		case !known && (l.Stale || p.Set != "" && p.remoteness(l) < 2 && l.Last.Before(o.Time) && !p.setIsLater()):
+		case !known && (l.Stale || (p.Set != "" && p.remoteness(l) < 2 && l.Last.Before(o.Time) && !p.setIsLater())):
 			gone = append(gone, l.Name)
 		default:
 			found = append(found, p.candidateOf(l, d, known))

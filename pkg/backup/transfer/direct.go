@@ -108,7 +108,7 @@ func (d Direct) Download(ctx context.Context, key, file string, want Content, pr
 	}
 	// The parts stay after a cancellation or an outage. A bad object makes them useless, and a full volume needs their space.
 	failure, ofStore := errors.AsType[*store.Error](err)
-	if len(j.parts) == 0 || ctx.Err() == nil && (!ofStore || failure.Reason == store.ReasonDamaged || failure.Reason == store.ReasonNotFound) {
+	if len(j.parts) == 0 || (ctx.Err() == nil && (!ofStore || failure.Reason == store.ReasonDamaged || failure.Reason == store.ReasonNotFound)) {
 		_, _ = os.Remove(j.path), os.Remove(f.Name()) // the next download replaces them
 	}
 	return err

@@ -55,7 +55,7 @@ func readJournal(file, subject string, data *os.File, download bool) *journal {
 	var end int64
 	for lines := bufio.NewScanner(f); lines.Scan(); {
 		var r record
-		if json.Unmarshal(lines.Bytes(), &r) != nil || r.Subject != j.last.Subject || j.last.Session != "" && r.Session != j.last.Session {
+		if json.Unmarshal(lines.Bytes(), &r) != nil || r.Subject != j.last.Subject || (j.last.Session != "" && r.Session != j.last.Session) {
 			continue
 		}
 		j.last = r
@@ -64,7 +64,7 @@ func readJournal(file, subject string, data *os.File, download bool) *journal {
 			j.parts[r.Part.Offset] = r.Part
 		}
 	}
-	if info, err := data.Stat(); err != nil || info.Size() < end || j.last.Hashed != 0 && j.sum.(encoding.BinaryUnmarshaler).UnmarshalBinary(j.last.Sum) != nil {
+	if info, err := data.Stat(); err != nil || info.Size() < end || (j.last.Hashed != 0 && j.sum.(encoding.BinaryUnmarshaler).UnmarshalBinary(j.last.Sum) != nil) {
 		j.reset("")
 	}
 	return j

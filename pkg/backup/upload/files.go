@@ -136,7 +136,7 @@ var ErrChanged = errors.New("it has changed since the command started")
 // read fills b from an offset, and fails if the file has changed by then.
 func (l *Local) read(f *os.File, b []byte, offset int64) error {
 	_, err := f.ReadAt(b, offset)
-	if now, failure := f.Stat(); errors.Is(err, io.EOF) || failure == nil && (now.Size() != l.Bytes || !now.ModTime().Equal(l.info.ModTime())) {
+	if now, failure := f.Stat(); errors.Is(err, io.EOF) || (failure == nil && (now.Size() != l.Bytes || !now.ModTime().Equal(l.info.ModTime()))) {
 		err = ErrChanged
 	}
 	if err != nil {

@@ -34,7 +34,7 @@ func (f *PolicyFlags) ApplyEncryption(s *v1alpha1.ServerSpec) error {
 		e.Databases = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(f.encrypted))), func(name string) bool { return name == "" })
 	}
 	s.Encryption = e
-	if !s.Encrypts() || len(e.Databases) == 0 && e.CertificateSecretRef == nil {
+	if !s.Encrypts() || (len(e.Databases) == 0 && e.CertificateSecretRef == nil) {
 		s.Encryption = nil
 	}
 	switch {
@@ -100,7 +100,7 @@ func FollowEncryption(ctx context.Context, c *change.Call, t *change.Trail, r *c
 		switch {
 		case now.Type == "" && s.Status().ObservedGeneration >= s.Meta().Generation:
 			return true, CannotEncrypt(c.Factory.Program())
-		case kept && now.Status == metav1.ConditionTrue || now.Type == "" || now.ObservedGeneration < s.Meta().Generation:
+		case (kept && now.Status == metav1.ConditionTrue) || now.Type == "" || now.ObservedGeneration < s.Meta().Generation:
 			t.Step("waiting for the operator to check the encryption")
 		case now.Status == metav1.ConditionTrue:
 			r.Result = change.ResultDone

@@ -21,7 +21,7 @@ import (
 
 // Unencrypted reports whether backups travel to a store over plain HTTP.
 func Unencrypted(s *v1alpha1.StoreSpec) bool {
-	return s != nil && (s.S3 != nil && strings.HasPrefix(s.S3.Endpoint, "http://") || s.Azure != nil && strings.HasPrefix(s.Azure.ContainerURL, "http://"))
+	return s != nil && ((s.S3 != nil && strings.HasPrefix(s.S3.Endpoint, "http://")) || (s.Azure != nil && strings.HasPrefix(s.Azure.ContainerURL, "http://")))
 }
 
 // CheckReferences refuses a store whose Secret or ConfigMap is missing from the namespace, or lacks what the operator needs.

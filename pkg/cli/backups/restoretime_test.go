@@ -18,7 +18,7 @@ func TestRestoreSeconds_NeedsAMeasurementThatTells(t *testing.T) {
 		got := RestoreSeconds(&v1alpha1.RestoreTestStatus{Rate: c.rate, Databases: []v1alpha1.ProvenDatabase{
 			{Name: "ledger", Bytes: 2 << 40}, {Name: "hr", Bytes: 10 << 30}, {Name: "tiny", Bytes: 16 << 20},
 		}}, c.database)
-		if (got == nil) != (c.want == 0) || got != nil && *got != c.want {
+		if (got == nil) != (c.want == 0) || (got != nil && *got != c.want) {
 			t.Errorf("%+v: %s", c, RestoreTime(got))
 		}
 	}

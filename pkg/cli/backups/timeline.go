@@ -20,7 +20,7 @@ func Holes(windows []backup.Window, lastLog time.Time) []backup.Window {
 		if w.Abandoned {
 			continue
 		}
-		if !last.Until.IsZero() && w.From.After(last.Until) && (!single(w) || !single(last) && lastLog.After(last.Until)) {
+		if !last.Until.IsZero() && w.From.After(last.Until) && (!single(w) || (!single(last) && lastLog.After(last.Until))) {
 			holes = append(holes, backup.Window{From: last.Until, Until: w.From})
 		}
 		if w.Until.After(last.Until) {

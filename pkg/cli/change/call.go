@@ -345,7 +345,7 @@ func (c *Call) Do(ctx context.Context, r *Result, run func(context.Context, *Res
 func (c *Call) Finish(r *Result, err error) error {
 	r.ExitCode = int(exit.Of(err))
 	if err != nil {
-		if r.Result == "" || r.Result == ResultRunning && !detached(err) {
+		if r.Result == "" || (r.Result == ResultRunning && !detached(err)) {
 			r.Result = resultOf(exit.Of(err))
 		}
 		if r.Message == "" {

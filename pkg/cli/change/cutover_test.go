@@ -196,7 +196,7 @@ func TestCutover_ClosesNothingUnlessTheLastBackupsCanBeTaken(t *testing.T) {
 			got := quiet(t, a, strings.Fields("cutover sales --source-context test --yes --confirm sales "+c.flags)...)
 			s.mu.Lock()
 			defer s.mu.Unlock()
-			if got.code != c.code || !strings.Contains(strings.Join(strings.Fields(got.String()), " "), c.says) || c.code != exit.OK && len(s.steps) > 0 {
+			if got.code != c.code || !strings.Contains(strings.Join(strings.Fields(got.String()), " "), c.says) || (c.code != exit.OK && len(s.steps) > 0) {
 				t.Errorf("want exit %d and %q; the steps were %q\n%s", c.code, c.says, s.steps, got)
 			}
 		})

@@ -82,8 +82,8 @@ func leaving(g *v1alpha1.SQLServerAvailabilityGroup, replica string) (names []st
 	all := g.ReplicaNames()
 	primary := g.Status.PrimaryReplica
 	if s := StatusOf(g, replica); s == nil || !s.Ready || s.Fenced || g.Leaves(slices.Index(all, replica)) ||
-		replica != primary && (!s.Connected || len(s.Databases) > 0) ||
-		replica == primary && Condition(g, v1alpha1.ConditionRollingChange).Reason == v1alpha1.ReasonScalingWaits {
+		(replica != primary && (!s.Connected || len(s.Databases) > 0)) ||
+		(replica == primary && Condition(g, v1alpha1.ConditionRollingChange).Reason == v1alpha1.ReasonScalingWaits) {
 		return nil
 	}
 	for i, name := range all {

@@ -12,7 +12,7 @@ func WritesDown(outages []v1alpha1.Outage, started, completed time.Time) time.Du
 	from := started
 	until := completed
 	for _, o := range outages {
-		if o.StartedAt.After(completed) || o.EndedAt != nil && o.EndedAt.Time.Before(started) {
+		if o.StartedAt.After(completed) || (o.EndedAt != nil && o.EndedAt.Time.Before(started)) {
 			continue
 		}
 		if o.StartedAt.Time.Before(from) {

@@ -26,7 +26,7 @@ func TestReinit_KeepsTheLastCopyOfACertificate(t *testing.T) {
 			g.Status.Memory = &v1alpha1.MemoryStatus{Certificates: []v1alpha1.EncryptionCertificate{{Thumbprint: "AA", Holders: strings.Fields(c.holders)}}}
 		}))
 		got := quiet(t, a, "reinit", "sales", "sales-2", "--dry-run")
-		if text := oneLine(got.String()); got.code != c.code || !strings.Contains(text, c.says) || c.holders == "sales-2" && strings.Contains(text, "--confirm=sales-2") {
+		if text := oneLine(got.String()); got.code != c.code || !strings.Contains(text, c.says) || (c.holders == "sales-2" && strings.Contains(text, "--confirm=sales-2")) {
 			t.Errorf("%s: %s", name, got)
 		}
 	}

@@ -229,7 +229,7 @@ func TestReinit_NamesTheBackupsThatAreLostWithTheVolume(t *testing.T) {
 		a.Add(t, sales(func(g *v1alpha1.SQLServerAvailabilityGroup) { g.Spec.Backup = &v1alpha1.BackupSpec{} }), claim("old"))
 		a.Page("sales-2", v1alpha1.PortProbes, "/status", `{"replica":"sales-2","backups":`+summary+`}`)
 		got := quiet(t, a, "reinit", "sales", "sales-2", "--dry-run").String()
-		if !strings.Contains(got, "Reinitialize") || !strings.Contains(got, want) || want == "" && strings.Contains(got, "backups") {
+		if !strings.Contains(got, "Reinitialize") || !strings.Contains(got, want) || (want == "" && strings.Contains(got, "backups")) {
 			t.Errorf("want %q in %s", want, got)
 		}
 	}

@@ -104,7 +104,7 @@ func (c *Call) Attach(same func(*v1alpha1.Request) bool) (*v1alpha1.Request, err
 
 // AddRunning names the running work in the first plan of a call. Ask and ShowDryRun call it.
 func (c *Call) AddRunning(p *Plan) {
-	if c.intent.plan != nil || c.Group == nil && c.Instance == nil {
+	if c.intent.plan != nil || (c.Group == nil && c.Instance == nil) {
 		return
 	}
 	before := len(p.Lines)

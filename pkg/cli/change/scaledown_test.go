@@ -100,7 +100,7 @@ func TestScaleRemovesReplicasAfterItsPlan(t *testing.T) {
 			if len(before.Spec.PreferredPrimaries) > 0 && strings.Join(g.Spec.PreferredPrimaries, " ") != "sales-0" {
 				t.Errorf("preferred are %v, want the one that stays", g.Spec.PreferredPrimaries)
 			}
-			if len(g.Spec.Replicas) != c.spec || len(g.Replicas()) != c.has || c.has < 3 && g.Spec.PreferredPrimary != "" {
+			if len(g.Spec.Replicas) != c.spec || len(g.Replicas()) != c.has || (c.has < 3 && g.Spec.PreferredPrimary != "") {
 				t.Errorf("the spec has %d replicas, and the group %d; preferred %q", len(g.Spec.Replicas), len(g.Replicas()), g.Spec.PreferredPrimary)
 			}
 		})
@@ -127,7 +127,7 @@ func TestFence_DoesNotCountOnAReplicaThatLeaves(t *testing.T) {
 		a := clitest.Start(t)
 		a.Add(t, g)
 		got := quiet(t, a, "fence", "on", "sales", c.target, "--dry-run")
-		if got.code != c.code || c.code == exit.Refused && !strings.Contains(strings.Join(strings.Fields(got.String()), " "), "the removal of sales-2") {
+		if got.code != c.code || (c.code == exit.Refused && !strings.Contains(strings.Join(strings.Fields(got.String()), " "), "the removal of sales-2")) {
 			t.Errorf("%s: want exit %d\n%s", name, c.code, got)
 		}
 	}

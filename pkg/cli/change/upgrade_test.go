@@ -41,8 +41,8 @@ func TestAStepToANewerMajorVersionNeedsTheTypedName(t *testing.T) {
 		if _, readers, _ := strings.Cut(got.out, "to read "); args == "status sales" && !strings.Contains(readers, "-> sales-1\n") {
 			t.Errorf("status names an upgraded secondary as a reader\n%s", got)
 		}
-		if got.code != c.code && args != "status sales" || !strings.Contains(text, c.says) || len(a.Writes()) > 0 ||
-			strings.Contains(args, "sales-1") && strings.Contains(text, noWayBack) {
+		if (got.code != c.code && args != "status sales") || !strings.Contains(text, c.says) || len(a.Writes()) > 0 ||
+			(strings.Contains(args, "sales-1") && strings.Contains(text, noWayBack)) {
 			t.Errorf("%s: want exit %d and %q\n%s", args, c.code, c.says, got)
 		}
 	}

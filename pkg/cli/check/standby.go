@@ -12,7 +12,7 @@ import (
 // failover and addresses do not matter.
 func judgeStandby(s *section, phase v1alpha1.Phase, conditions []metav1.Condition, restore *v1alpha1.ServerRestoreStatus, look string) bool {
 	c := meta.FindStatusCondition(conditions, v1alpha1.ConditionAvailable)
-	if c == nil || phase != v1alpha1.PhaseStandby && phase != v1alpha1.PhaseClosed {
+	if c == nil || (phase != v1alpha1.PhaseStandby && phase != v1alpha1.PhaseClosed) {
 		return false
 	}
 	if verdict := string(phase) + ": " + c.Message; c.Reason == v1alpha1.ReasonStandby && restore.Lacking() == 0 {

@@ -196,7 +196,7 @@ func (a *API) selected(r *http.Request, c call) func(*unstructured.Unstructured)
 		fs = fields.Nothing()
 	}
 	return func(u *unstructured.Unstructured) bool {
-		if c.Namespace != "" && u.GetNamespace() != c.Namespace || !ls.Matches(labels.Set(u.GetLabels())) {
+		if (c.Namespace != "" && u.GetNamespace() != c.Namespace) || !ls.Matches(labels.Set(u.GetLabels())) {
 			return false
 		}
 		for _, req := range fs.Requirements() {
@@ -315,7 +315,7 @@ func admit(c call, gr schema.GroupResource, sent, old *unstructured.Unstructured
 	switch {
 	case c.Verb == "create" && c.sub == "" && old != nil:
 		return apierrors.NewAlreadyExists(gr, c.Name)
-	case old == nil && (c.Verb == "update" || c.Verb == "patch" && !apply):
+	case old == nil && (c.Verb == "update" || (c.Verb == "patch" && !apply)):
 		return apierrors.NewNotFound(gr, c.Name)
 	case old != nil && sent.GetResourceVersion() != "" && sent.GetResourceVersion() != old.GetResourceVersion():
 		return apierrors.NewConflict(gr, c.Name, fmt.Errorf("the object has been modified"))

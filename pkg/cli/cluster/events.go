@@ -125,7 +125,7 @@ func OperatorEvents(ctx context.Context, c client.Client, ns string) (list []Eve
 		}
 		for i := range found.Items {
 			e := &found.Items[i]
-			if e.InvolvedObject.Kind == "Lease" && dep.Namespace != ns || strings.HasPrefix(e.InvolvedObject.Name, dep.Name) {
+			if (e.InvolvedObject.Kind == "Lease" && dep.Namespace != ns) || strings.HasPrefix(e.InvolvedObject.Name, dep.Name) {
 				list = append(list, eventOf(e, "operator: "))
 			}
 		}

@@ -23,7 +23,7 @@ func NewName(ctx context.Context, c *change.Call, all client.ObjectList, name st
 	taken := false
 	err = meta.EachListItem(all, func(x runtime.Object) error {
 		o, ok := x.(client.Object)
-		taken = taken || ok && o.GetName() == object
+		taken = taken || (ok && o.GetName() == object)
 		return nil
 	})
 	if !taken {

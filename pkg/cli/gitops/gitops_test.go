@@ -62,7 +62,7 @@ func TestOfPatch_NamesTheToolAndWhatItDoes(t *testing.T) {
 		want := seen.DeepCopy()
 		want.Spec.Name = "Other"
 		n, err := gitops.OfPatch("SQLServerLogin", seen, want)
-		if err != nil || (n == nil) != (says == "") || n != nil && !strings.Contains(n.Effect, says) {
+		if err != nil || (n == nil) != (says == "") || (n != nil && !strings.Contains(n.Effect, says)) {
 			t.Errorf("%s: got %+v, %v; want %q", marks, n, err, says)
 		}
 	}

@@ -100,7 +100,7 @@ func (f Failure) Retrying() string {
 // Registry is the host that the node asks for the image.
 func (f Failure) Registry() string {
 	host, _, hasPath := strings.Cut(f.Image, "/")
-	if !hasPath || !strings.ContainsAny(host, ".:") && host != "localhost" {
+	if !hasPath || (!strings.ContainsAny(host, ".:") && host != "localhost") {
 		return "docker.io"
 	}
 	return host

@@ -99,7 +99,7 @@ func TestWatch_GivesUpOnlyOnWhatLasts(t *testing.T) {
 		for i, p := range c.pods {
 			f, got = w.See([]corev1.Pod{p}, time.Unix(0, 0).Add(time.Duration(i)*Patience/2))
 		}
-		if got != c.want || got == Hopeless && f.Answer == "" {
+		if got != c.want || (got == Hopeless && f.Answer == "") {
 			t.Errorf("%s: verdict %d with answer %q, want %d", name, got, f.Answer, c.want)
 		}
 	}

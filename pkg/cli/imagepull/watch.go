@@ -53,7 +53,7 @@ func (w *Watch) See(pods []corev1.Pod, now time.Time) (Failure, Verdict) {
 		}
 		w.failing[pods[i].UID] = s
 		v := Hopeless
-		if s.Cause == Unknown || (s.Cause == Denied || s.Cause == Unreachable) && now.Sub(s.since) < Patience {
+		if s.Cause == Unknown || ((s.Cause == Denied || s.Cause == Unreachable) && now.Sub(s.since) < Patience) {
 			v = Retrying
 		}
 		if v > verdict {

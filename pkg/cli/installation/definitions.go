@@ -27,7 +27,7 @@ func KeepDefinitions(ctx context.Context, c client.Reader, namespace string) err
 		if err != nil || i.Namespace == namespace {
 			continue
 		}
-		if other.Major() > own.Major() || other.Major() == own.Major() && other.Minor() > own.Minor() {
+		if other.Major() > own.Major() || (other.Major() == own.Major() && other.Minor() > own.Minor()) {
 			return exit.Errorf(exit.Refused, fmt.Sprintf("use a plugin of version %s or newer; its flag --image can keep an older operator here", i.Version),
 				"the CRDs of version %s would drop fields that the operator in namespace %s, version %s, has stored", own, i.Namespace, i.Version)
 		}

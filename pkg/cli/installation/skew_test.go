@@ -105,7 +105,7 @@ func TestOnlyANewKindOfRequestNeedsANewOperator(t *testing.T) {
 	} {
 		found := []Installation{{Namespace: "system", Version: "0.2.0", Settings: &manifests.Settings{RequestAPI: tc.has}}}
 		err := requireRequestAPI(found, "data", cmdline.Program{}, tc.need)
-		if (err != nil) != tc.refused || tc.refused && exit.Of(err) != exit.Incompatible {
+		if (err != nil) != tc.refused || (tc.refused && exit.Of(err) != exit.Incompatible) {
 			t.Errorf("%+v: %v", tc, err)
 		}
 	}

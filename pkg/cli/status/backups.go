@@ -58,7 +58,7 @@ func (d *InstanceDocument) backups(in InstanceInput) {
 	i := in.Instance
 	d.Backups = backupFacts{
 		name: i.Name, policy: i.Spec.Backup, recorded: i.Status.Backup, tests: i.Status.RestoreTest, conditions: i.Status.Conditions,
-		outdated: d.Doubt != nil || in.Operator != nil && in.Operator.Ready == 0,
+		outdated: d.Doubt != nil || (in.Operator != nil && in.Operator.Ready == 0),
 		replicas: []string{i.ReplicaName()}, primary: i.ReplicaName(), reports: in.Reports, keySaved: in.RecoveryKeySaved, self: in.Self,
 	}.build()
 	d.Problems = append(d.Problems, d.Backups.asProblems(in.Self)...)
@@ -130,7 +130,7 @@ func (b *Backups) add(p BackupProblem) {
 }
 
 func earlier(have *time.Time, t time.Time) *time.Time {
-	if have == nil || !t.IsZero() && t.Before(*have) {
+	if have == nil || (!t.IsZero() && t.Before(*have)) {
 		return humanize.Instant(t)
 	}
 	return have

@@ -269,7 +269,7 @@ func (d *Document) lease(in Input) {
 		}
 		return
 	}
-	if in.Lease != nil && in.Lease.Authority.Exists || in.Group.Status.CommitRule != nil {
+	if (in.Lease != nil && in.Lease.Authority.Exists) || in.Group.Status.CommitRule != nil {
 		k := l.K
 		d.CommitsWaitFor = &k
 	}
@@ -349,11 +349,11 @@ func (d *Document) verdict(in Input) {
 	default:
 		d.Level = LevelWarn
 		d.ExitCode = 8
-		if d.Writable || !d.WritesKnown && (d.primaryUp || len(in.Reports) == 0) {
+		if d.Writable || (!d.WritesKnown && (d.primaryUp || len(in.Reports) == 0)) {
 			return
 		}
 		d.ExitCode = 9
-		if d.Phase == PhaseUnattended || d.Phase == PhaseUnknown || d.Phase == string(v1alpha1.PhaseDegraded) && d.WritesKnown {
+		if d.Phase == PhaseUnattended || d.Phase == PhaseUnknown || (d.Phase == string(v1alpha1.PhaseDegraded) && d.WritesKnown) {
 			d.Level = LevelBad
 		}
 	}

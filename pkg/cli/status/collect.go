@@ -393,7 +393,7 @@ func (c *Collector) readOperator(ctx context.Context, a *around) {
 		if cs := d.Spec.Template.Spec.Containers; len(cs) > 0 {
 			o.Version = manifests.ImageVersion(cs[0].Image)
 		}
-		if a.operator == nil || a.operator.Ready == 0 && o.Ready > 0 {
+		if a.operator == nil || (a.operator.Ready == 0 && o.Ready > 0) {
 			a.operator = &o
 		}
 	}

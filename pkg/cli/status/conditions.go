@@ -61,7 +61,7 @@ func withDeclared(own []Problem, v server.View, databases []v1alpha1.SQLServerDa
 			return
 		}
 		for _, c := range *d.Conditions {
-			bad := c.Type == v1alpha1.ConditionDegraded && c.Status == metav1.ConditionTrue || c.Type == v1alpha1.ConditionMasterKeyReady && c.Status == metav1.ConditionFalse
+			bad := (c.Type == v1alpha1.ConditionDegraded && c.Status == metav1.ConditionTrue) || (c.Type == v1alpha1.ConditionMasterKeyReady && c.Status == metav1.ConditionFalse)
 			// Each login has its own Secret, so the server's problem with that reason is another one.
 			flawedPassword := c.Type == v1alpha1.ConditionReady && c.Reason == v1alpha1.ReasonInvisibleCharacter
 			if topic := d.What + " " + d.Name; flawedPassword || (bad && !hasReason(own, c.Reason)) {

@@ -90,7 +90,7 @@ func (o *Operator) still() *Operator {
 
 func withoutNumbers(s string) string {
 	return strings.Map(func(r rune) rune {
-		if r >= '0' && r <= '9' || r == '.' {
+		if (r >= '0' && r <= '9') || r == '.' {
 			return -1
 		}
 		return r

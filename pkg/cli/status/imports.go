@@ -21,7 +21,7 @@ type Import struct {
 
 // ImportOf returns nil unless an object asks for an import that has not succeeded.
 func ImportOf(d *v1alpha1.SQLServerDatabase) *Import {
-	if d.Spec.ImportFrom == nil || !d.ImportAsked() && d.Status.Restore.Phase == v1alpha1.RestoreDone {
+	if d.Spec.ImportFrom == nil || (!d.ImportAsked() && d.Status.Restore.Phase == v1alpha1.RestoreDone) {
 		return nil
 	}
 	x := &Import{Database: d.DatabaseName(), Message: "waiting for the operator to start the import"}

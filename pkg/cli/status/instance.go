@@ -82,7 +82,7 @@ func BuildInstance(in InstanceInput) InstanceDocument {
 	d.Volumes, d.OldLevels = volumes(&i.Spec.Storage, in.Reports), oldLevels(in.Reports[pod])
 	d.Drain, d.OtherManagers = drainOf(i.Status.Drain), otherManagers(in.Operator, in.Reports)
 	d.backups(in)
-	d.Encryption = EncryptionOf(server.Of(i), d.Doubt != nil || in.Operator != nil && in.Operator.Ready == 0)
+	d.Encryption = EncryptionOf(server.Of(i), d.Doubt != nil || (in.Operator != nil && in.Operator.Ready == 0))
 	d.Restore = i.Status.Restore
 	d.PasswordRotation = i.Status.PasswordRotation
 	d.KeyVersions = keyVersions(i, in.Reports)

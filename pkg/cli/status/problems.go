@@ -94,7 +94,7 @@ func (d *Document) replicaProblems(in Input) {
 func (d *Document) together(in Input, text, fix string) {
 	var names []string
 	for _, r := range d.Replicas {
-		if r.Message == text || r.Message == "" && r.Waiting == text && !r.Ready {
+		if r.Message == text || (r.Message == "" && r.Waiting == text && !r.Ready) {
 			names = append(names, r.Name)
 		}
 	}
@@ -297,7 +297,7 @@ func (d *Document) leastLoss() *ReplicaRow {
 		if r.ForceRefusal != "" || r.Refusal == "" || r.Role == "(primary)" || r.Mode == "config" || r.Fenced {
 			continue
 		}
-		if best == nil || best.Mode == "async" && r.Mode == "sync" {
+		if best == nil || (best.Mode == "async" && r.Mode == "sync") {
 			best = r
 		}
 	}

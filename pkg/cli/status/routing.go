@@ -15,7 +15,7 @@ func (d *Document) led(in Input) {
 		return
 	}
 	d.WritesLeadTo = append([]string{}, in.WritesLeadTo...)
-	if !d.Writable && !d.primaryUp || d.Primary == "" || d.Phase == string(v1alpha1.PhaseClosed) || slices.Equal(in.WritesLeadTo, []string{d.Primary}) {
+	if (!d.Writable && !d.primaryUp) || d.Primary == "" || d.Phase == string(v1alpha1.PhaseClosed) || slices.Equal(in.WritesLeadTo, []string{d.Primary}) {
 		return
 	}
 	where := "has no endpoints"

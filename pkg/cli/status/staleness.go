@@ -150,7 +150,7 @@ func (d *Document) outdated(in Input) {
 // doubt sets the phase of an instance to Unknown if the operator has no heartbeat, or if the pod or its manager contradicts
 // the phase Running.
 func (d *InstanceDocument) doubt(in InstanceInput) {
-	if in.Operator != nil && in.Operator.Ready == 0 || d.Phase == string(v1alpha1.PhasePending) && in.Instance.Status.Phase == "" {
+	if (in.Operator != nil && in.Operator.Ready == 0) || (d.Phase == string(v1alpha1.PhasePending) && in.Instance.Status.Phase == "") {
 		return
 	}
 	pod := d.Name + "-0"

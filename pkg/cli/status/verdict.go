@@ -207,7 +207,7 @@ func (d *Document) WritesText(wide bool) string {
 		return "writes down " + humanize.Age(time.Duration(*d.WritesDownSeconds*float64(time.Second)))
 	case !d.WritesKnown:
 		return "writes unknown"
-	case d.Phase == string(v1alpha1.PhaseDegraded) || d.Operation != nil && d.Operation.From != "":
+	case d.Phase == string(v1alpha1.PhaseDegraded) || (d.Operation != nil && d.Operation.From != ""):
 		return "writes down"
 	case d.Phase != PhaseUnattended && d.Phase != PhaseUnknown:
 		return "no writes yet"

@@ -36,7 +36,7 @@ func TestOnlyAYesIsAYes(t *testing.T) {
 		s.StdinTTY = c.tty
 		s.StderrTTY = c.tty
 		err := ConfirmYesNo(s, c.yes, "--yes")
-		if (err == nil) != c.ok || err != nil && exit.Of(err) != exit.NotConfirmed {
+		if (err == nil) != c.ok || (err != nil && exit.Of(err) != exit.NotConfirmed) {
 			t.Errorf("%s: %v", name, err)
 		}
 		if asked := strings.Contains(errOut.String(), "[y/N]"); asked != c.asked || out.Len() > 0 {
@@ -67,7 +67,7 @@ func TestAWordMustBeTypedAsItIs(t *testing.T) {
 		s.StdinTTY = c.tty
 		s.StderrTTY = c.tty
 		err := ConfirmTyped(s, c.yes, c.given, "sales", "Type sales: ", "--yes --confirm=sales")
-		if (err == nil) != c.ok || err != nil && exit.Of(err) != exit.NotConfirmed {
+		if (err == nil) != c.ok || (err != nil && exit.Of(err) != exit.NotConfirmed) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

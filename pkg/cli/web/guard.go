@@ -55,7 +55,7 @@ func (g *guard) admit(w http.ResponseWriter, r *http.Request) bool {
 }
 
 func (g *guard) redeem(token string) bool {
-	return same(token, g.token) || same(token, g.ticket) && g.ticketUsed.CompareAndSwap(false, true)
+	return same(token, g.token) || (same(token, g.ticket) && g.ticketUsed.CompareAndSwap(false, true))
 }
 
 func (g *guard) known(r *http.Request) bool {

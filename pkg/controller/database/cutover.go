@@ -53,7 +53,7 @@ func (c cutover) impossible() bool {
 func (c cutover) begin() (_ outcome, begins bool) {
 	i := c.status.Import
 	if c.request == nil || !c.follows() || i.Cutover != nil || i.Stage != v1alpha1.ImportFollowing ||
-		current(c.db).Reason != v1alpha1.ReasonFollowing && !c.request.AllowDataLoss {
+		(current(c.db).Reason != v1alpha1.ReasonFollowing && !c.request.AllowDataLoss) {
 		return outcome{}, false
 	}
 	tag := fmt.Sprintf("%.5x", sha256.Sum256([]byte(c.status.ID+"\x00"+c.request.ID)))

@@ -33,8 +33,8 @@ func initDue(db *v1alpha1.SQLServerDatabase, s declared.Server, q *v1alpha1.Requ
 		return false
 	}
 	status := db.Status.Init
-	return db.InitUnfinished() || q != nil && q.Kind == v1alpha1.RequestInit ||
-		len(db.Spec.InitScripts) > 0 && (status == nil && !db.Status.Found && db.Status.Restore == nil || joinAsked(q) && (status == nil || status.ID != q.ID))
+	return db.InitUnfinished() || (q != nil && q.Kind == v1alpha1.RequestInit) ||
+		(len(db.Spec.InitScripts) > 0 && ((status == nil && !db.Status.Found && db.Status.Restore == nil) || (joinAsked(q) && (status == nil || status.ID != q.ID))))
 }
 
 func joinAsked(q *v1alpha1.Request) bool { return q != nil && q.Kind == v1alpha1.RequestJoin }
@@ -124,7 +124,7 @@ func (p *initPass) pursue(ctx context.Context) (outcome, error) {
 	a, err := p.ask(ctx, ag.InitTask{Stop: withdrawn})
 	report := cmp.Or(a.Init, &ag.InitReport{})
 	switch {
-	case withdrawn && (report.State != "" || tasks.TooOld(a, err) || err != nil && p.moved()):
+	case withdrawn && (report.State != "" || tasks.TooOld(a, err) || (err != nil && p.moved())):
 		return p.end(v1alpha1.InitSkipped, false, "spec.initScripts was removed"), nil
 	case report.State == ag.InitFinished:
 		o := p.end(v1alpha1.InitDone, true, fmt.Sprintf("the init scripts of database %s have ended on %s", p.db.DatabaseName(), p.status.Replica))
@@ -237,7 +237,7 @@ func (p *initPass) again(ctx context.Context) (outcome, error) {
 	case a.Error != nil:
 		_, why := ag.PersonNeeded(a.Error.Error())
 		return answer(v1alpha1.RequestFailed, why), nil //nolint:nilerr // the answer tells it
-	case a.Init == nil || a.Init.State != ag.InitAbsent && a.Init.Run != q.ID: // the run of this request: the cache was behind
+	case a.Init == nil || (a.Init.State != ag.InitAbsent && a.Init.Run != q.ID): // the run of this request: the cache was behind
 		return answer(v1alpha1.RequestRefused, "database "+name+" is not the unfinished one any more, so it was not dropped"), nil
 	}
 	o := p.begin(q.ID)

@@ -118,7 +118,7 @@ func (r *Reconciler) outcome(ctx context.Context, db *v1alpha1.SQLServerDatabase
 	}
 	a, err := s.Ask(ctx, r.Tasks, db, suffix, ag.Task{Kind: ag.TaskDatabase, Database: &t})
 	if c := current(db); err == nil && a.State == ag.TaskRunning && request == nil && c.ObservedGeneration == db.Generation &&
-		(c.Status == metav1.ConditionTrue && !lacks(s, t.Name) || needsPerson(c) && a.Step == ag.StepBeginning) {
+		((c.Status == metav1.ConditionTrue && !lacks(s, t.Name)) || (needsPerson(c) && a.Step == ag.StepBeginning)) {
 		// Every check starts as a running task, even if nothing has changed, so keep the condition until there is a result.
 		return outcome{ready: c, again: whileWorking}
 	}
@@ -173,7 +173,7 @@ func (r *Reconciler) drop(ctx context.Context, db *v1alpha1.SQLServerDatabase, s
 // with an older one has not.
 func had(db *v1alpha1.SQLServerDatabase) bool {
 	c := current(db)
-	return db.Status.Found || c.Status == metav1.ConditionFalse && c.Reason != v1alpha1.ReasonConflict && c.Reason != v1alpha1.ReasonInvalidAnnotation
+	return db.Status.Found || (c.Status == metav1.ConditionFalse && c.Reason != v1alpha1.ReasonConflict && c.Reason != v1alpha1.ReasonInvalidAnnotation)
 }
 
 func (r *Reconciler) write(ctx context.Context, db *v1alpha1.SQLServerDatabase, s declared.Server, o outcome) (time.Duration, error) {

@@ -163,7 +163,7 @@ func (p pursuit) moved() bool { return p.status.Replica != p.server.Primary }
 func (p pursuit) task() (ag.RestoreTask, error) {
 	t := ag.RestoreTask{Identity: p.status.ID, Name: p.db.DatabaseName(), Outcome: ag.RestoreOrdinary}
 	// A database can join the group only from the primary. A copy to look at is as useful on a secondary.
-	t.Cancel = p.withdrawn() || p.moved() && !p.status.Beside
+	t.Cancel = p.withdrawn() || (p.moved() && !p.status.Beside)
 	if t.Cancel {
 		return t, nil
 	}

@@ -48,7 +48,7 @@ func afterRestore(o outcome, db *v1alpha1.SQLServerDatabase, s declared.Server, 
 	}
 	r := db.Status.Restore.DeepCopy()
 	name := db.DatabaseName()
-	if a.State == ag.TaskDone || a.State == ag.TaskFailed && o.found {
+	if a.State == ag.TaskDone || (a.State == ag.TaskFailed && o.found) {
 		r.Beside = a.Beside
 		o.restore = r
 	}
@@ -72,7 +72,7 @@ func afterRestore(o outcome, db *v1alpha1.SQLServerDatabase, s declared.Server, 
 func notOurs(db *v1alpha1.SQLServerDatabase, s declared.Server) bool {
 	r := db.Status.Restore
 	return db.RestoreAsked() || db.ImportAsked() || leftBehind(db, s) ||
-		r != nil && r.Phase != v1alpha1.RestoreDone && (fromBackups(db) || !db.Status.Found)
+		(r != nil && r.Phase != v1alpha1.RestoreDone && (fromBackups(db) || !db.Status.Found))
 }
 
 func fromBackups(db *v1alpha1.SQLServerDatabase) bool {

@@ -72,7 +72,7 @@ func Over[T interface {
 	}
 	others := same(o, all)
 	for _, x := range others {
-		if c := x.GetCreationTimestamp().Compare(o.GetCreationTimestamp().Time); s.Older == "" && (c < 0 || c == 0 && x.GetName() < o.GetName()) {
+		if c := x.GetCreationTimestamp().Compare(o.GetCreationTimestamp().Time); s.Older == "" && (c < 0 || (c == 0 && x.GetName() < o.GetName())) {
 			s.Older = x.GetName()
 		}
 	}
@@ -86,7 +86,7 @@ func Over[T interface {
 	case !controllerutil.ContainsFinalizer(o, d.Finalizer):
 		return ctrl.Result{}, nil
 	default:
-		if wanted && len(others) == 0 || d.Unfinished {
+		if (wanted && len(others) == 0) || d.Unfinished {
 			if again, err := drop(ctx, o, s); again > 0 || err != nil {
 				return ctrl.Result{RequeueAfter: again}, err
 			}

@@ -147,5 +147,5 @@ func (s Server) Closed() bool { return v1alpha1.Closed(s.Meta().Annotations) != 
 
 // RestoreUnfinished reports whether status.restore will still change.
 func (s Server) RestoreUnfinished() bool {
-	return s.Restoring() || s.Status().Restore != nil && s.Status().Restore.Phase == v1alpha1.ServerRestoreJoining
+	return s.Restoring() || (s.Status().Restore != nil && s.Status().Restore.Phase == v1alpha1.ServerRestoreJoining)
 }

@@ -85,7 +85,7 @@ func (s Server) toReaders(name string, spec v1alpha1.ServiceSpec) *corev1.Servic
 	selector := s.Selector()
 	selector[v1alpha1.LabelServesReads] = "true"
 	svc := s.clientService(name, spec, selector)
-	if spec.SessionAffinity == corev1.ServiceAffinityNone || spec.SessionAffinity == "" && svc.Spec.Type == corev1.ServiceTypeLoadBalancer {
+	if spec.SessionAffinity == corev1.ServiceAffinityNone || (spec.SessionAffinity == "" && svc.Spec.Type == corev1.ServiceTypeLoadBalancer) {
 		return svc
 	}
 	svc.Spec.SessionAffinity = corev1.ServiceAffinityClientIP

@@ -25,7 +25,7 @@ func (s Server) HasVolume(replica string, kind v1alpha1.VolumeKind) bool {
 // Mounted returns the kinds of volumes, besides the data volume, that a new pod of a replica mounts.
 func (s Server) Mounted(replica string) []v1alpha1.VolumeKind {
 	return slices.DeleteFunc(v1alpha1.VolumeKinds(), func(kind v1alpha1.VolumeKind) bool {
-		return kind == v1alpha1.VolumeData || !s.HasVolume(replica, kind) && !slices.Contains(s.Leaving[replica], kind)
+		return kind == v1alpha1.VolumeData || (!s.HasVolume(replica, kind) && !slices.Contains(s.Leaving[replica], kind))
 	})
 }
 

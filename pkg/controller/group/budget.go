@@ -73,7 +73,7 @@ func budgetFacts(f status.GroupFacts) placement.BudgetFacts {
 		if !ready {
 			out.Missing = append(out.Missing, name)
 		}
-		out.Drained = out.Drained || ready && f.Scope.Drained(name)
+		out.Drained = out.Drained || (ready && f.Scope.Drained(name))
 	}
 	out.Last = lastIsDrained(f.Scope, replicas)
 	if !f.Initialized() {

@@ -59,7 +59,7 @@ type Reconciler struct {
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	group := &v1alpha1.SQLServerAvailabilityGroup{}
 	err := r.Get(ctx, req.NamespacedName, group)
-	if apierrors.IsNotFound(err) || err == nil && group.DeletionTimestamp != nil {
+	if apierrors.IsNotFound(err) || (err == nil && group.DeletionTimestamp != nil) {
 		// Garbage collection deletes the objects that the group owns. Its volumes are kept.
 		r.forget(req.NamespacedName)
 		return ctrl.Result{}, nil
@@ -87,7 +87,7 @@ func (r *Reconciler) pass(ctx context.Context, group *v1alpha1.SQLServerAvailabi
 	}
 	var current bool
 	var writeErr error
-	if !facts.Unchecked || report != nil && facts.Initialized() {
+	if !facts.Unchecked || (report != nil && facts.Initialized()) {
 		if !r.Pace.Defers(ag.Key(client.ObjectKeyFromObject(group)), report, stepped) {
 			current, writeErr = r.writeStatus(ctx, facts)
 		}

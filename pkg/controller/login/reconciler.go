@@ -188,7 +188,7 @@ func (r *Reconciler) drop(ctx context.Context, l *v1alpha1.SQLServerLogin, s dec
 	case l.Status.SID == "":
 		// This object never had a login. If its connection Secret exists, applications use the login of an earlier object, so
 		// keep the Secrets.
-		if connection, err := r.secret(ctx, l, l.ConnectionSecretName()); err != nil || connection != nil && owns(l, connection) {
+		if connection, err := r.secret(ctx, l, l.ConnectionSecretName()); err != nil || (connection != nil && owns(l, connection)) {
 			return 0, err
 		}
 		return 0, r.forget(ctx, l)

@@ -62,7 +62,7 @@ func (p passwords) published() bool {
 // sid returns the SID of the login that applications use, or "" if it is unknown. A Windows login has the same SID on every server,
 // so its Secret must be for this one.
 func (p passwords) sid(l *v1alpha1.SQLServerLogin, s declared.Server) string {
-	if p.connection == nil || l.IsWindows() && p.connection.Annotations[v1alpha1.AnnotationLoginServer] != s.Key.Name {
+	if p.connection == nil || (l.IsWindows() && p.connection.Annotations[v1alpha1.AnnotationLoginServer] != s.Key.Name) {
 		return ""
 	}
 	return p.connection.Annotations[v1alpha1.AnnotationLoginSID]

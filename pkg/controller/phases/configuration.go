@@ -27,7 +27,7 @@ func (s *Runner) phaseConfiguration(ctx context.Context, sc *scope.Scope) error 
 // phasePause marks a paused group as paused in the instance managers' configuration file. All other settings stay unchanged
 // until the group is resumed and phaseConfiguration writes the whole file.
 func (s *Runner) phasePause(ctx context.Context, sc *scope.Scope) error {
-	if !sc.Paused || !sc.Server.External() && !sc.Server.Spec.Encrypts() {
+	if !sc.Paused || (!sc.Server.External() && !sc.Server.Spec.Encrypts()) {
 		return nil
 	}
 	var live corev1.ConfigMap

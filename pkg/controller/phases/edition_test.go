@@ -48,7 +48,7 @@ func TestANewGroupThatSQLServerCannotHaveIsNotMade(t *testing.T) {
 			t.Fatal(err)
 		}
 		message := scope.ProblemText(sc.Problems)
-		if sc.Fatal != (c.want != "") || c.want != "" && !strings.HasPrefix(message, c.want) && !strings.Contains(message, c.want) {
+		if sc.Fatal != (c.want != "") || (c.want != "" && !strings.HasPrefix(message, c.want) && !strings.Contains(message, c.want)) {
 			t.Errorf("%s: refused %v, %s", name, sc.Fatal, message)
 		}
 	}

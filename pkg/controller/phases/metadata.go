@@ -37,7 +37,7 @@ func (s *Runner) markClaim(ctx context.Context, sc *scope.Scope, replica string,
 func (s *Runner) labelPod(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) {
 	before := pod.DeepCopy()
 	for key, value := range sc.Server.ReplicaLabels(pod.Name) {
-		if !metav1.HasLabel(pod.ObjectMeta, key) || key != v1alpha1.LabelApp && key != v1alpha1.LabelName {
+		if !metav1.HasLabel(pod.ObjectMeta, key) || (key != v1alpha1.LabelApp && key != v1alpha1.LabelName) {
 			metav1.SetMetaDataLabel(&pod.ObjectMeta, key, value)
 		}
 	}

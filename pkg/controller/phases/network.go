@@ -101,7 +101,7 @@ func (s *Runner) removeOldServices(ctx context.Context, sc *scope.Scope) error {
 // operator has no right to read EndpointSlices.
 func (s *Runner) stillNeeded(ctx context.Context, old *corev1.Service, wanted []*corev1.Service) (bool, error) {
 	pods, err := s.PodsBehind(ctx, old.Namespace, old.Name)
-	if apierrors.IsForbidden(err) || err == nil && len(pods) == 0 {
+	if apierrors.IsForbidden(err) || (err == nil && len(pods) == 0) {
 		return false, nil
 	}
 	if err != nil {

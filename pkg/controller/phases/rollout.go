@@ -101,12 +101,12 @@ func (s *Runner) Replace(ctx context.Context, sc *scope.Scope, pod *corev1.Pod) 
 // EndStep removes status.rollout when its replica is back or overdue, or when no pod waits any more. back judges the new pod.
 func (s *Runner) EndStep(ctx context.Context, sc *scope.Scope, back func(*corev1.Pod) bool) error {
 	step := sc.Server.Status().Rollout
-	if step == nil || step.DeletedAt == nil && sc.Window.Scheduled != "" { // waitingSince stays for the next window
+	if step == nil || (step.DeletedAt == nil && sc.Window.Scheduled != "") { // waitingSince stays for the next window
 		return nil
 	}
-	ended := sc.PauseAsked || len(sc.Outdated) == 0 && !sc.Fatal
+	ended := sc.PauseAsked || (len(sc.Outdated) == 0 && !sc.Fatal)
 	if pod := sc.Pods[step.Replica]; step.DeletedAt != nil {
-		ended = pod != nil && string(pod.UID) != step.PodUID && back(pod) || s.Clock.Since(step.DeletedAt.Time) >= running.PauseLimit
+		ended = (pod != nil && string(pod.UID) != step.PodUID && back(pod)) || s.Clock.Since(step.DeletedAt.Time) >= running.PauseLimit
 	}
 	if sc.Requeue(scope.InputRecheck); !ended {
 		return nil

@@ -24,7 +24,7 @@ func TestIdle_NoCallToTheAPIServerBetweenTests(t *testing.T) {
 				t.Errorf("five passes cost %+v", cost.Cost)
 			}
 			w.request()
-			if s := w.passes("demo", 1); cost.Reads == 0 || s.Current == nil && s.Waiting == "" {
+			if s := w.passes("demo", 1); cost.Reads == 0 || (s.Current == nil && s.Waiting == "") {
 				t.Errorf("a request has led to %+v after %d reads", s, cost.Reads)
 			}
 		})

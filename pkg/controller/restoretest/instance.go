@@ -82,8 +82,8 @@ func podSettings(p v1alpha1.PodSettings, ad *v1alpha1.ActiveDirectorySpec) v1alp
 	keytab := func(name string) bool { return ad != nil && name == ad.KeytabSecretRef.Name }
 	p.EnvFrom = slices.DeleteFunc(p.EnvFrom, func(e corev1.EnvFromSource) bool { return e.SecretRef != nil && keytab(e.SecretRef.Name) })
 	p.AdditionalVolumes = slices.DeleteFunc(p.AdditionalVolumes, func(v v1alpha1.AdditionalVolume) bool {
-		return v.PersistentVolumeClaim != nil || v.CSI != nil && (v.CSI.ReadOnly == nil || !*v.CSI.ReadOnly) || v.Secret != nil && keytab(v.Secret.SecretName) ||
-			v.Projected != nil && slices.ContainsFunc(v.Projected.Sources, func(s corev1.VolumeProjection) bool { return s.Secret != nil && keytab(s.Secret.Name) })
+		return v.PersistentVolumeClaim != nil || (v.CSI != nil && (v.CSI.ReadOnly == nil || !*v.CSI.ReadOnly)) || (v.Secret != nil && keytab(v.Secret.SecretName)) ||
+			(v.Projected != nil && slices.ContainsFunc(v.Projected.Sources, func(s corev1.VolumeProjection) bool { return s.Secret != nil && keytab(s.Secret.Name) }))
 	})
 	p.AdditionalVolumeMounts = slices.DeleteFunc(p.AdditionalVolumeMounts, func(m v1alpha1.AdditionalVolumeMount) bool {
 		return !slices.ContainsFunc(p.AdditionalVolumes, func(v v1alpha1.AdditionalVolume) bool { return v.Name == m.Name })

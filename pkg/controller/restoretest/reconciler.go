@@ -92,7 +92,7 @@ func (r *Reconciler) Pass(ctx context.Context, name client.ObjectKey, o client.O
 	if was.Current == nil || o.GetDeletionTimestamp() != nil {
 		r.release(sourceKey{kind: s.Kind, name: name})
 	}
-	if apierrors.IsNotFound(err) || o.GetDeletionTimestamp() != nil || !s.managed() && *s.status == nil {
+	if apierrors.IsNotFound(err) || o.GetDeletionTimestamp() != nil || (!s.managed() && *s.status == nil) {
 		r.Metrics.ObserveRestoreTests(s.Kind, name, nil, 0)
 		return 0, nil
 	}

@@ -156,7 +156,7 @@ func (p *pass) watch(ctx context.Context) error {
 func (p *pass) followRestore(ctx context.Context, i *v1alpha1.SQLServerInstance) {
 	const checking = "checking the restored databases"
 	switch r := i.Status.Restore; {
-	case r == nil || r.Phase == v1alpha1.ServerRestorePending && r.Reason == v1alpha1.ReasonRestoringServer:
+	case r == nil || (r.Phase == v1alpha1.ServerRestorePending && r.Reason == v1alpha1.ReasonRestoringServer):
 		p.say("starting instance %s: %s", i.Name, cmp.Or(i.Status.Reason, "waiting for the server"))
 	case r.Phase == v1alpha1.ServerRestoreDone:
 		p.enter(v1alpha1.RestoreTestChecking, checking)

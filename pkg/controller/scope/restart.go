@@ -53,7 +53,7 @@ func RestartRefusal(order *v1alpha1.Request, g *v1alpha1.SQLServerAvailabilityGr
 
 // RestartDue reports whether the restart request applies to this pod and the pod has not yet been recreated for it.
 func RestartDue(order *v1alpha1.Request, pod *corev1.Pod) bool {
-	if order == nil || order.Target != "" && order.Target != pod.Name {
+	if order == nil || (order.Target != "" && order.Target != pod.Name) {
 		return false
 	}
 	return pod.Annotations[v1alpha1.AnnotationRestart] != order.ID
@@ -71,7 +71,7 @@ func RestartID(order *v1alpha1.Request) string {
 // that every later pod carries its ID and is not restarted again. The inputs phase reports an annotation that cannot be parsed.
 func InstanceRestart(i *v1alpha1.SQLServerInstance) *v1alpha1.Request {
 	r := server.Request(i)
-	if r == nil || r.Kind != v1alpha1.RequestRestart || r.Target != "" && r.Target != i.ReplicaName() {
+	if r == nil || r.Kind != v1alpha1.RequestRestart || (r.Target != "" && r.Target != i.ReplicaName()) {
 		return nil
 	}
 

@@ -238,5 +238,5 @@ func (s *Scope) NoteLostPassword(reason, secret, what, remedy string) {
 
 // Started reports whether a server of the resource has ever run successfully.
 func Started(s desired.Server) bool {
-	return s.Group != nil && s.Group.Status.InitializationComplete || s.Instance != nil && s.Instance.Status.Version != ""
+	return (s.Group != nil && s.Group.Status.InitializationComplete) || (s.Instance != nil && s.Instance.Status.Version != "")
 }

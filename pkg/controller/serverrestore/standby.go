@@ -17,7 +17,7 @@ import (
 func (p pass) cutover() *backup.Cutover {
 	q := server.Request(p.server.Object())
 	if q == nil || q.Kind != v1alpha1.RequestCutover || q.Cutover == nil || q.Cutover.UID != string(p.server.UID) ||
-		q.Cutover.Closure == "" && !q.AllowDataLoss {
+		(q.Cutover.Closure == "" && !q.AllowDataLoss) {
 		return nil
 	}
 	return &backup.Cutover{

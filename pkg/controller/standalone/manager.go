@@ -50,7 +50,7 @@ func (r *Reconciler) askManager(ctx context.Context, sc *scope.Scope, i *v1alpha
 	if len(m.NotOnline) > 0 {
 		sc.Requeue(statesRecheck)
 	}
-	if (m.Backups == nil || m.Users == nil || m.Archive != nil && !m.Archive.Known) && m.StartedAgo < firstReadingsWithin {
+	if (m.Backups == nil || m.Users == nil || (m.Archive != nil && !m.Archive.Known)) && m.StartedAgo < firstReadingsWithin {
 		sc.Requeue(scope.InputRecheck)
 	}
 	return m

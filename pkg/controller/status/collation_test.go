@@ -22,7 +22,7 @@ func TestSettingsIgnored_NamesACollationThatTheServerDoesNotHave(t *testing.T) {
 		sc.NoteManager("one-0", ag.Manager{Reach: ag.ReachOK, Collation: has})
 		InstanceFacts{Instance: i, Scope: sc}.Fill(&i.Status)
 		c := FindCondition(i.Status.Conditions, v1alpha1.ConditionSettingsIgnored)
-		if (c.Status == "True") != named || named && !strings.Contains(c.Message, "one-0 has "+has) {
+		if (c.Status == "True") != named || (named && !strings.Contains(c.Message, "one-0 has "+has)) {
 			t.Errorf("%q: got %+v", has, c)
 		}
 	}

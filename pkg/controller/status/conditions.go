@@ -305,7 +305,7 @@ func failoverReady(f GroupFacts) Verdict {
 }
 
 func failoverBlocked(f GroupFacts) Verdict {
-	if !f.Initialized() || f.Writes().State != ag.WritesNoPrimary && !f.commitsBlocked() || len(f.Report.Decision.Blocks) == 0 {
+	if !f.Initialized() || (f.Writes().State != ag.WritesNoPrimary && !f.commitsBlocked()) || len(f.Report.Decision.Blocks) == 0 {
 		return no(v1alpha1.ReasonNotBlocked, "no failover is blocked")
 	}
 	b := f.Report.Decision.Blocks

@@ -23,7 +23,7 @@ func databasesBackedUp(f GroupFacts) (Verdict, bool) {
 	}
 	b := backupFacts{primary: *primary.Manager.Backups}
 	for _, d := range primary.Local.UserDatabases {
-		if d.Grouped || !objectsync.Ignored(f.Report.Policy.IgnoredDatabases, d.Name) && !primary.Manager.Restores.Has(d.Name) {
+		if d.Grouped || (!objectsync.Ignored(f.Report.Policy.IgnoredDatabases, d.Name) && !primary.Manager.Restores.Has(d.Name)) {
 			b.databases = append(b.databases, d.Name)
 		}
 	}

@@ -111,7 +111,7 @@ func (f GroupFacts) Back(pod *corev1.Pod) bool {
 		return false
 	}
 	r := f.Report.Snapshot.Find(pod.Name)
-	if r == nil || r.Pod.Exists && r.Pod.UID != string(pod.UID) {
+	if r == nil || (r.Pod.Exists && r.Pod.UID != string(pod.UID)) {
 		return false
 	}
 	inStep, _ := replicaInStep(f, r)

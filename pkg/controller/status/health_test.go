@@ -79,7 +79,7 @@ func TestALaggingReplicaIsNamedWithoutAWritePerMeasurement(t *testing.T) {
 		written := nextStatus(&f)
 		s := &f.Group.Status
 		named := s.Phase == v1alpha1.PhaseDegraded && strings.HasPrefix(s.Reason, "shop-2 fell more than "+tt.says+" behind")
-		if written != tt.written || tt.says != "" && !named || tt.says == "" && s.Phase != v1alpha1.PhaseHealthy {
+		if written != tt.written || (tt.says != "" && !named) || (tt.says == "" && s.Phase != v1alpha1.PhaseHealthy) {
 			t.Errorf("%d s: got %s, %q, written: %v", tt.lag, s.Phase, s.Reason, written)
 		}
 		if why := f.Unhealthy(); why != "" {
@@ -96,7 +96,7 @@ func TestBootstrapFailed_NamesASecondaryThatDoesNotJoin(t *testing.T) {
 		f.Report.Memory.Setup = []ag.SetupStep{{Step: "refused: join shop-2", Attempts: attempts, LastError: "Msg 47106"}}
 		s := statusOf(f)
 		c := FindCondition(s.Conditions, v1alpha1.ConditionBootstrapFailed)
-		if c.Reason != want || s.Phase != v1alpha1.PhaseDegraded || attempts == 3 && !strings.Contains(c.Message, "join shop-2 failed at least 3 times, the last time with: Msg 47106") {
+		if c.Reason != want || s.Phase != v1alpha1.PhaseDegraded || (attempts == 3 && !strings.Contains(c.Message, "join shop-2 failed at least 3 times, the last time with: Msg 47106")) {
 			t.Errorf("%d attempts: got %s and %+v", attempts, s.Phase, c)
 		}
 	}

@@ -104,7 +104,7 @@ func withMissingCopies(f GroupFacts, v Verdict) Verdict {
 // server responds.
 func withoutCopy(r *ag.Replica) bool {
 	held := r.Pod.VolumeLoss == ag.VolumeDeleting && r.Pod.Node != "" && !r.Pod.Terminating
-	return agops.Blank(r) || r.Pod.VolumeLoss != ag.VolumePresent && r.Local.Reach != ag.ReachOK && !held
+	return agops.Blank(r) || (r.Pod.VolumeLoss != ag.VolumePresent && r.Local.Reach != ag.ReachOK && !held)
 }
 
 // lossText is the predicate of a sentence about a replica with a lost volume.

@@ -37,7 +37,7 @@ func scalingChange(f GroupFacts) (Verdict, bool) {
 	if len(f.Scope.Outdated) > 0 {
 		return Verdict{}, false
 	}
-	if name := g.Adding(); name != "" || scaled && strings.HasPrefix(was.Message, advice.Adding) {
+	if name := g.Adding(); name != "" || (scaled && strings.HasPrefix(was.Message, advice.Adding)) {
 		return addition(f)
 	}
 	return no(v1alpha1.ReasonRolloutComplete, "every pod is up to date with the spec"), scaled

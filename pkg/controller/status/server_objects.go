@@ -101,7 +101,7 @@ const comparedWithin = 15 * time.Second
 func differenceStands(f GroupFacts, v Verdict, verdicts map[string]Verdict) bool {
 	before := f.Group.Status.Conditions
 	was := FindCondition(before, v1alpha1.ConditionServerObjectsInSync).Reason
-	if v.reason != v1alpha1.ReasonAsExpected || was != v1alpha1.ReasonLoginsDiffer && was != v1alpha1.ReasonJobsDiffer {
+	if v.reason != v1alpha1.ReasonAsExpected || (was != v1alpha1.ReasonLoginsDiffer && was != v1alpha1.ReasonJobsDiffer) {
 		return false
 	}
 	return availableChanged(verdicts, before, f.Now, comparedWithin) || slices.ContainsFunc(f.Report.Snapshot.Replicas, func(r ag.Replica) bool {

@@ -139,7 +139,7 @@ func logWaitsFor(s ag.Snapshot, primary string) []string {
 		return nil
 	}
 	stalled := func(d ag.Database) bool {
-		return d.Suspended || d.Sync != ag.SyncSynchronized && d.Sync != ag.SyncSynchronizing
+		return d.Suspended || (d.Sync != ag.SyncSynchronized && d.Sync != ag.SyncSynchronizing)
 	}
 	var names []string
 	for i := range s.Replicas {

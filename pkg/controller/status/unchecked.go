@@ -33,7 +33,7 @@ func withdrawUnchecked(verdicts map[string]Verdict, before []metav1.Condition, n
 // withdrawSafeTargets stops showing replicas as able to take over when a group cannot be checked, at the time when
 // withdrawUnchecked withdraws the conditions. s must have the conditions of this pass.
 func withdrawSafeTargets(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
-	if !f.Initialized() || !f.fencesUnreadable() && availableChanged(nil, s.Conditions, f.Now, uncheckedFor) {
+	if !f.Initialized() || (!f.fencesUnreadable() && availableChanged(nil, s.Conditions, f.Now, uncheckedFor)) {
 		return
 	}
 	s.SafeTargets = "0"
@@ -54,7 +54,7 @@ func (f GroupFacts) fencesUnreadable() bool {
 func availableChanged(verdicts map[string]Verdict, before []metav1.Condition, now time.Time, within time.Duration) bool {
 	was := FindCondition(before, v1alpha1.ConditionAvailable)
 	is, judged := verdicts[v1alpha1.ConditionAvailable]
-	return judged && is.status != was.Status || now.Sub(was.LastTransitionTime.Time) < within
+	return (judged && is.status != was.Status) || now.Sub(was.LastTransitionTime.Time) < within
 }
 
 // primaryConditions returns the condition types that only a responding primary or standalone server can confirm.

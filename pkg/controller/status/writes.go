@@ -56,7 +56,7 @@ func fillOutages(f GroupFacts, s *v1alpha1.SQLServerAvailabilityGroupStatus) {
 	ongoing := s.OngoingOutage()
 	before := FindCondition(s.Conditions, v1alpha1.ConditionAvailable)
 	// Available is False as soon as the route is lost, but writes count as down only after RouteGrace.
-	wasUp := before.Reason != "" && before.Status != metav1.ConditionFalse || before.Reason == v1alpha1.ReasonServiceLeadsElsewhere
+	wasUp := (before.Reason != "" && before.Status != metav1.ConditionFalse) || before.Reason == v1alpha1.ReasonServiceLeadsElsewhere
 	begins := w.Down() && wasUp && f.Initialized()
 	switch {
 	case ongoing != nil && w.State == ag.WritesOK && f.CutOff == nil:

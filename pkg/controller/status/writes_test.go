@@ -53,7 +53,7 @@ func TestAvailableMeansThatAnApplicationCanCommit(t *testing.T) {
 			if got := FindCondition(s.Conditions, v1alpha1.ConditionAvailable); got.Status != c.status || got.Reason != c.reason || !strings.Contains(got.Message, c.message) {
 				t.Errorf("Available is %s, %s: %s", got.Status, got.Reason, got.Message)
 			}
-			if s.PrimaryReplica != "shop-0" || f.Report != nil && c.status != "True" && s.Phase != v1alpha1.PhaseDegraded {
+			if s.PrimaryReplica != "shop-0" || (f.Report != nil && c.status != "True" && s.Phase != v1alpha1.PhaseDegraded) {
 				t.Errorf("primary %q, phase %s", s.PrimaryReplica, s.Phase)
 			}
 		})

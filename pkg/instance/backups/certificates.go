@@ -111,7 +111,7 @@ func (d *duty) saveCertificatesIfDue() {
 	if newest := d.newestCertificate(); newest != "" {
 		needed = append(needed, newest)
 	}
-	if d.certify.busy || !d.isDue(&d.certify) && len(d.untried(slices.Clone(needed))) == 0 {
+	if d.certify.busy || (!d.isDue(&d.certify) && len(d.untried(slices.Clone(needed))) == 0) {
 		return
 	}
 	needed = slices.DeleteFunc(append(needed, d.neededCertificates()...), d.isDropped)

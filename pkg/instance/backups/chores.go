@@ -88,7 +88,7 @@ func (d *duty) doChores() {
 
 func (d *duty) runHooks() {
 	roundEnded := d.fullTaken && len(d.wantedData) == 0 && d.dataJob() == nil && d.dataEntry() == nil
-	if len(d.hooks) == 0 || d.round.busy || !roundEnded && !d.isDue(&d.round) {
+	if len(d.hooks) == 0 || d.round.busy || (!roundEnded && !d.isDue(&d.round)) {
 		return
 	}
 	d.fullTaken = false

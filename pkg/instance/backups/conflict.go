@@ -42,7 +42,7 @@ func (c conflict) problem(now time.Time, active bool) (backup.Problem, bool) {
 	return backup.Problem{
 		Severity: backup.SeverityConflict, Reason: reasonConflict, Since: c.at, Message: c.message,
 		Remedy: "if a copy of this cluster uses the same store, give it another prefix; the operator starts a new archive",
-	}, active || !c.at.IsZero() && now.Sub(c.at) < daily
+	}, active || (!c.at.IsZero() && now.Sub(c.at) < daily)
 }
 
 // intruder is the error that names an object of another writer.

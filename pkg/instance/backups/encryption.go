@@ -38,7 +38,7 @@ func (d *duty) encryptor() (thumbprint string, held bool) {
 // heldProblem is zero unless the archive is known to be held. One that was not read yet may turn out to have backups.
 func (d *duty) heldProblem(s rules.Situation) backup.Problem {
 	unread := slices.ContainsFunc(d.active, func(db *rules.Database) bool { return db.History == nil && db.State == "" })
-	if !s.Held || unread && !s.Store.Failing() {
+	if !s.Held || (unread && !s.Store.Failing()) {
 		return backup.Problem{}
 	}
 	return backup.Problem{
@@ -92,7 +92,7 @@ func (k *Scheduler) OwesFullWithTDE(database string) bool {
 
 // readEncryption adds the certificate of TDE to the draft, and finds the name of the one for the backup itself.
 func (d *duty) readEncryption(ctx context.Context, c mssql.Conn, j *job) error {
-	if j.facts.Encrypted || j.keyed && !j.facts.System {
+	if j.facts.Encrypted || (j.keyed && !j.facts.System) {
 		keys, err := rows(ctx, c, tsql.EncryptorOf(j.facts.Name))
 		if d.LogOnce("backups: certificates of TDE", err); err != nil && j.Why == rules.Encryption {
 			return err // the backup would not count, and be taken again at once

@@ -88,7 +88,7 @@ func (k *Scheduler) askReplicas(ctx context.Context, all bool) (answers []replic
 
 // knowsForeign reports whether the knowledge about other software's backups is new enough for a backup (B7), and asks if it is not.
 func (d *duty) knowsForeign(db *database, kind chain.Kind) bool {
-	known := d.foreignSeen >= d.seen || !db.Surprised() && d.foreignSeen > 0
+	known := d.foreignSeen >= d.seen || (!db.Surprised() && d.foreignSeen > 0)
 	if kind != chain.Log {
 		known = d.foreignSeen > 0 && d.foreignAs == d.seenAs && d.mono()-d.foreignAt < rules.ForeignAge
 	}
@@ -131,7 +131,7 @@ func (d *duty) enterForeign() {
 		for _, f := range r.Foreign {
 			db := d.byName[f.Name]
 			kind := chain.Differential
-			if db == nil || db.Family != f.Family || !db.Grouped && r.replica != d.Identity.Pod {
+			if db == nil || db.Family != f.Family || (!db.Grouped && r.replica != d.Identity.Pod) {
 				continue
 			}
 			if f.Log {

@@ -245,10 +245,10 @@ func (d *duty) ended(j *job, e *entry, err error) {
 	default:
 		r := d.explain(j, err)
 		// Msg 3202 can also mean a failing disk, so it raises the estimate only up to the size of the database.
-		if j.took.Takes > 0 || j.Kind != chain.Log && has(err, msgCannotWrite) && j.expected.File < j.facts.DataBytes {
+		if j.took.Takes > 0 || (j.Kind != chain.Log && has(err, msgCannotWrite) && j.expected.File < j.facts.DataBytes) {
 			j.db.GaveWay(j.Kind, j.expected, j.took)
 		}
-		if r.reason != rules.ReasonCanceled || j.Kind != chain.Log && j.request == nil && failure.Reason != rules.ReasonDamagedPages {
+		if r.reason != rules.ReasonCanceled || (j.Kind != chain.Log && j.request == nil && failure.Reason != rules.ReasonDamagedPages) {
 			failure.Record(d.now(), r.reason, r.message, r.remedy)
 		}
 		d.failures.WithLabelValues(kindLabel(j.Kind), r.reason).Inc()

@@ -18,7 +18,7 @@ func named(request string) ag.BackupTask {
 
 func (w *world) ends(a ag.TaskAnswer, failure string) {
 	w.t.Helper()
-	if (a.State == ag.TaskDone) != (failure == "") || failure != "" && !strings.Contains(a.Error.Error(), failure) {
+	if (a.State == ag.TaskDone) != (failure == "") || (failure != "" && !strings.Contains(a.Error.Error(), failure)) {
 		w.t.Fatalf("got %s, %v; want the failure %q", a.State, a.Error, failure)
 	}
 }

@@ -123,7 +123,7 @@ func (d *duty) backlog() time.Duration {
 
 // scanIfDue reads what earlier runs have left in the spool, and later looks for the folders of other archives again.
 func (d *duty) scanIfDue() {
-	if _, others := d.troubles[reasonOtherArchive]; d.scanned && !others || !d.isDue(&d.scan) {
+	if _, others := d.troubles[reasonOtherArchive]; (d.scanned && !others) || !d.isDue(&d.scan) {
 		return
 	}
 	own := d.managed() && !d.scanned
@@ -231,7 +231,7 @@ func (d *duty) recoverEntries() {
 	d.start(&d.recovery, 0, longestLog, func(ctx context.Context) func() {
 		err := d.WithSysadmin(ctx, func(c mssql.Conn) error { return d.finish(ctx, c, &result, isLog) })
 		age := now.Sub(result.set.Start)
-		lost := errors.Is(err, errUnfinished) && (!isLog || age > unfinishedLogFor || age > rules.HolePatience && has(err, msgCannotOpen))
+		lost := errors.Is(err, errUnfinished) && (!isLog || age > unfinishedLogFor || (age > rules.HolePatience && has(err, msgCannotOpen)))
 		if lost {
 			d.remove(result.set)
 		}

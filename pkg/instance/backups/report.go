@@ -115,7 +115,7 @@ func (d *duty) reportOn(db *rules.Database, s rules.Situation) databaseReport {
 		Name: db.Name, Bytes: db.DataBytes + db.Log.Size, Encrypted: db.Encrypted || s.Encrypts || len(d.byName[db.Name].thumbprints()) > 0, ReadOnly: db.ReadOnly,
 		Logged: db.HasLogs() && !db.NextLog.IsZero() && !db.LogsPaused(s),
 	}}
-	out.fullHasTDE = db.History != nil && (db.History.Full.TDE || db.History.Empty() && !db.DataUnderway)
+	out.fullHasTDE = db.History != nil && (db.History.Full.TDE || (db.History.Empty() && !db.DataUnderway))
 	if lasts, grows := db.UntilFull(s.Free); grows {
 		out.untilFull = max(lasts, time.Second)
 	}

@@ -36,7 +36,7 @@ func (d *duty) expireIfDue() {
 			}
 			return d.confirm(ctx, epoch, false)
 		}}
-		if own == nil && len(silent) == 0 || d.Omit.Has("B10") {
+		if (own == nil && len(silent) == 0) || d.Omit.Has("B10") {
 			r.Gone = goneFrom(answers, policy.Excluded)
 		}
 		pruned, err := a.Prune(ctx, r)

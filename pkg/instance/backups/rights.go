@@ -24,7 +24,7 @@ type rights struct {
 func (d *duty) checkRightsIfDue() {
 	own := d.own
 	again := d.access.Problem != nil && d.storeIsOurs() && d.isDue(&d.rightsCheck)
-	if own.Store == nil || !d.leads() || d.rightsCheck.busy || own.Generation == d.checked && !again {
+	if own.Store == nil || !d.leads() || d.rightsCheck.busy || (own.Generation == d.checked && !again) {
 		return
 	}
 	d.start(&d.rightsCheck, time.Minute, storeTimeout, func(ctx context.Context) func() {

@@ -145,7 +145,7 @@ func (k *Scheduler) followPolicy(ctx context.Context) {
 	if d := k.duty; d != nil && (d.policy.Mode != k.policy.Mode || d.policy.Archive != k.policy.Archive || !reflect.DeepEqual(d.policy.Store, k.policy.Store)) {
 		d.end()
 	}
-	if k.duty == nil || k.duty.ctx.Err() != nil && k.duty.running == 0 {
+	if k.duty == nil || (k.duty.ctx.Err() != nil && k.duty.running == 0) {
 		k.duty = newDuty(ctx, k)
 		read = true
 	}

@@ -114,7 +114,7 @@ func (d *duty) watchSpace() {
 		}
 	}
 	for _, e := range d.entries {
-		if e.set.Kind != chain.Log && e.finished() && (e.evicted || measured && rules.Crowds(e.bytes, s, d.active)) {
+		if e.set.Kind != chain.Log && e.finished() && (e.evicted || (measured && rules.Crowds(e.bytes, s, d.active))) {
 			d.evict(e)
 		}
 	}

@@ -124,7 +124,7 @@ func (k *Scheduler) enterOffice(state lease.State, now lease.Instant) {
 
 func forced(state lease.State) bool {
 	r := state.Record
-	return r.Epoch == state.GrantedEpoch && (r.Noted() && r.Notes.Term.Forced || r.Operation != nil && r.Operation.Kind == ag.OperationForced)
+	return r.Epoch == state.GrantedEpoch && ((r.Noted() && r.Notes.Term.Forced) || (r.Operation != nil && r.Operation.Kind == ag.OperationForced))
 }
 
 // lastTermFile holds, in a group without a Lease, the epoch in which this server was last the primary. It is removed when the server
@@ -143,7 +143,7 @@ func (k *Scheduler) leads() bool { return k.Config.Group == "" || k.standing.off
 // mayBegin reports whether a backup can begin now.
 func (k *Scheduler) mayBegin(kind chain.Kind, grouped bool) bool {
 	s := k.standing
-	calm := s.trouble == "" || k.Omit.Has("B4") || kind == chain.Log && !s.stopping && k.mono()-s.troubleAt >= troublePatience
+	calm := s.trouble == "" || k.Omit.Has("B4") || (kind == chain.Log && !s.stopping && k.mono()-s.troubleAt >= troublePatience)
 	// A failover may follow a failed health check. If none does, backups matter all the more.
 	settled := !s.sick || k.mono()-s.healthyAt >= troublePatience
 	return s.serving && calm && settled && (!grouped || s.authority)
@@ -155,9 +155,9 @@ func (k *Scheduler) mustEnd(j *job) string {
 	switch {
 	case k.Omit.Has("B4"):
 		return ""
-	case s.trouble != "" && (j.Kind != chain.Log || s.troubleAt >= j.began && now-s.troubleAt >= logGrace):
+	case s.trouble != "" && (j.Kind != chain.Log || (s.troubleAt >= j.began && now-s.troubleAt >= logGrace)):
 		return s.trouble
-	case j.facts.Grouped && (j.epoch != s.office.Epoch || k.HasLease() && now > k.deps.LeaseState().ProvenUntil):
+	case j.facts.Grouped && (j.epoch != s.office.Epoch || (k.HasLease() && now > k.deps.LeaseState().ProvenUntil)):
 		return "the server is no longer the primary"
 	}
 	return ""

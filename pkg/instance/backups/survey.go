@@ -89,7 +89,7 @@ type surveyedDatabase struct {
 
 func (d *duty) surveyIfDue() {
 	as := d.viewpoint()
-	if !d.standing.serving || as != d.seenAs && d.seen != 0 {
+	if !d.standing.serving || (as != d.seenAs && d.seen != 0) {
 		d.changed = d.changed || d.seen != 0
 		d.seen = 0
 		d.survey.next = 0
@@ -161,12 +161,12 @@ func (d *duty) enter(found surveyed, as viewpoint) {
 		if db != nil && f.Family == "" {
 			f.Family = db.Family // a database that is not open does not show it
 		}
-		if db == nil || db.Family != f.Family || db.Grouped != f.Grouped || f.Grouped && as != d.seenAs {
+		if db == nil || db.Family != f.Family || db.Grouped != f.Grouped || (f.Grouped && as != d.seenAs) {
 			old := byID[f.id]
 			db = &database{}
 			db.Renamed = old != nil && old.Family == f.Family && old.History != nil && (old.Renamed || !old.History.Empty())
 		}
-		f.SeedingEnds = f.SeedingEnds || d.Joining != nil && d.Joining(f.Name)
+		f.SeedingEnds = f.SeedingEnds || (d.Joining != nil && d.Joining(f.Name))
 		moved := db.NextLog != f.NextLog
 		db.id, db.Restored = f.id, d.Objects.Get().Restores.Recovered(f.Name)
 		if db.Observe(f.Facts, found.at); moved && db.Surprised() && db.logFrom <= d.surveys {
@@ -238,5 +238,5 @@ const (
 
 // names reports whether a list has a name, compared as the server does.
 func (d *duty) names(list []string, name string) bool {
-	return slices.ContainsFunc(list, func(n string) bool { return n == name || d.ignoresCase && strings.EqualFold(n, name) })
+	return slices.ContainsFunc(list, func(n string) bool { return n == name || (d.ignoresCase && strings.EqualFold(n, name)) })
 }

@@ -33,7 +33,7 @@ func (d *duty) readServer(ctx context.Context, ask tsql.BackupSurvey, ordinary m
 	found.ignored, found.at = d.CurrentConfig().IgnoredDatabases, d.now()
 	err = d.withSurveySession(ctx, func(c mssql.Conn) error {
 		results, err := c.Query(ctx, tsql.SurveyForBackups(ask))
-		if len(results) < 2 || err != nil && mssql.AsError(err).Kind != ag.ErrMsg {
+		if len(results) < 2 || (err != nil && mssql.AsError(err).Kind != ag.ErrMsg) {
 			return cmp.Or(err, errors.New("the server returned too few result sets"))
 		}
 		d.LogOnce("backups: use of transaction logs", err)

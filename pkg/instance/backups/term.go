@@ -83,7 +83,7 @@ func (d *duty) readTerm(ctx context.Context, term chain.Term, a *archive.Archive
 	}
 	if d.HasLease() {
 		record := d.deps.LeaseState().Record
-		if record == nil || record.Epoch != backup.LeaseEpoch(term.Epoch) || patient && record.Operation != nil && record.Operation.Phase == ag.PhaseFencing {
+		if record == nil || record.Epoch != backup.LeaseEpoch(term.Epoch) || (patient && record.Operation != nil && record.Operation.Phase == ag.PhaseFencing) {
 			return term, errNotReady
 		}
 		if d.Omit.Has("succession") {

@@ -128,7 +128,7 @@ func (k *Scheduler) listTimeline(database string) <-chan struct{} {
 	c, began := &k.timeline, k.mono()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.listing != nil || c.archive == nil || began < c.next || began < c.stale && c.database == database {
+	if c.listing != nil || c.archive == nil || began < c.next || (began < c.stale && c.database == database) {
 		return c.listing
 	}
 	a := c.archive

@@ -305,7 +305,7 @@ func (d *duty) uploaded(e *entry, err error) {
 		// The failure is this file's. A store can refuse a large one and still take logs.
 		d.recordStore(&e.failure, kindLabel(e.set.Kind), err)
 		for _, r := range slices.Clone(d.requests) {
-			if r == e.request || r.kind != chain.Log && e.set.Kind != chain.Log {
+			if r == e.request || (r.kind != chain.Log && e.set.Kind != chain.Log) {
 				d.close(r, withRemedy(err))
 			}
 		}
@@ -329,7 +329,7 @@ func (d *duty) stored(set chain.Set) {
 	if db.tail != nil {
 		db.tail.Add(set)
 		db.uses.Add(set)
-		if s := &db.span; set.Kind == chain.Log && (!s.Extend(set) || s.read.busy) || db.tail.Log != nil && s.Until.Before(db.tail.Log.End) {
+		if s := &db.span; (set.Kind == chain.Log && (!s.Extend(set) || s.read.busy)) || (db.tail.Log != nil && s.Until.Before(db.tail.Log.End)) {
 			s.wanted = true
 		}
 		d.enterTail(db)

@@ -58,7 +58,7 @@ func TestUpload_LastsAsLongAsItAdvances(t *testing.T) {
 				w.create("orders")
 				w.begin()
 				time.Sleep(73 * time.Hour)
-				if c.canceled.Load() != stalls || !stalls && (c.aborted.Load() || !c.kept.Load()) {
+				if c.canceled.Load() != stalls || (!stalls && (c.aborted.Load() || !c.kept.Load())) {
 					w.t.Errorf("canceled: %t; aborted by the retention: %t, spared: %t", c.canceled.Load(), c.aborted.Load(), c.kept.Load())
 				}
 			})

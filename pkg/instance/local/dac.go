@@ -139,5 +139,5 @@ func (s *Session) Rest() {
 
 // MaybePrimary reports whether the server is PRIMARY, or was at its last response and does not respond now.
 func MaybePrimary(s lease.Server) bool {
-	return s.Role == ag.RolePrimary || s.Role == ag.RoleUnknown && s.LastRole == ag.RolePrimary
+	return s.Role == ag.RolePrimary || (s.Role == ag.RoleUnknown && s.LastRole == ag.RolePrimary)
 }

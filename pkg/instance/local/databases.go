@@ -228,7 +228,7 @@ func (s *State) enterDatabases(replicas, copies mssql.Result) {
 			s.Disconnected = append(s.Disconnected, c.Server)
 		}
 		// In a group without databases, a connected replica counts as synchronized.
-		ok := seen[name] && !behind[name] || len(seen) == 0 && connected[name]
+		ok := (seen[name] && !behind[name]) || (len(seen) == 0 && connected[name])
 		if c.Mode == ag.ModeSynchronous && ok {
 			s.Synchronized = append(s.Synchronized, c.Server)
 		}

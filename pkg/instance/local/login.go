@@ -65,7 +65,7 @@ func (srv *Server) EnterLogin(ctx context.Context, err error) {
 	now := srv.Clock.Now().Mono
 	before := srv.View.Snapshot()
 	var refusal *ag.Error
-	if responded := srv.Responded.Load(); responded != nil && (err == nil || errors.As(err, &refusal) && refusal.Has(ag.MsgUpgradeScripts)) {
+	if responded := srv.Responded.Load(); responded != nil && (err == nil || (errors.As(err, &refusal) && refusal.Has(ag.MsgUpgradeScripts))) {
 		(*responded)()
 	}
 	problem := ""

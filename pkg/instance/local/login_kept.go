@@ -60,7 +60,7 @@ func (srv *Server) checkKept(ctx context.Context, token string) bool {
 func (srv *Server) loginDue() bool {
 	v := srv.View.Snapshot()
 	password, err := ReadPassword(srv.Options.OperatorPasswordFile)
-	trouble := v.Diagnostics.Failures > 0 || v.Diagnostics.Error != "" || v.AdminAt > v.AcceptedAt || srv.Config.Group != "" && !v.LocalKnown
+	trouble := v.Diagnostics.Failures > 0 || v.Diagnostics.Error != "" || v.AdminAt > v.AcceptedAt || (srv.Config.Group != "" && !v.LocalKnown)
 	return trouble || err != nil || password != srv.kept.password || !v.Accepted || srv.Clock.Now().Mono-v.AcceptedAt >= costlyLoginInterval
 }
 

@@ -55,7 +55,7 @@ func setOperatorPassword(ctx context.Context, c mssql.Conn, password string, loc
 	if !locked {
 		err = c.Exec(ctx, tsql.SetLoginPassword(OperatorLogin, password).Text())
 	}
-	if e := (*ag.Error)(nil); locked || errors.As(err, &e) && (e.Has(15114) || e.Has(15115)) {
+	if e := (*ag.Error)(nil); locked || (errors.As(err, &e) && (e.Has(15114) || e.Has(15115))) {
 		err = c.Exec(ctx, tsql.ResetLoginPassword(OperatorLogin, password).Text())
 	}
 	if err != nil {

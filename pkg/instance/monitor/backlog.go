@@ -19,7 +19,7 @@ import (
 // refreshBacklog follows a reading of the copies. A secondary whose copies all follow is asked nothing.
 func (m *Monitor) refreshBacklog(ctx context.Context, s *local.Session, copies []managerapi.Copy, primary bool) {
 	busy := slices.DeleteFunc(slices.Clone(copies), func(c managerapi.Copy) bool {
-		return c.Replica != m.Identity.Pod || !recovers(c) && (c.Suspended || c.Sync == ag.SyncSynchronized || c.Sync == ag.SyncSynchronizing)
+		return c.Replica != m.Identity.Pod || (!recovers(c) && (c.Suspended || c.Sync == ag.SyncSynchronized || c.Sync == ag.SyncSynchronizing))
 	})
 	var read backlogRows
 	if primary || len(busy) > 0 {

@@ -25,8 +25,8 @@ type position struct {
 }
 
 func (p position) after(o position) bool {
-	return p.done > o.done || p.undoLSN != "" && ag.CompareLSN(p.undoLSN, o.undoLSN) < 0 ||
-		p.redoQueue != nil && o.redoQueue != nil && *p.redoQueue < *o.redoQueue
+	return p.done > o.done || (p.undoLSN != "" && ag.CompareLSN(p.undoLSN, o.undoLSN) < 0) ||
+		(p.redoQueue != nil && o.redoQueue != nil && *p.redoQueue < *o.redoQueue)
 }
 
 // course is the first and the last reading of one piece of work. It counts as advancing before until.
@@ -44,7 +44,7 @@ func (all *progress) next(readings []position, now time.Duration) (out []ag.Work
 	for _, p := range readings {
 		c, seen := before[p.database]
 		switch {
-		case !seen || p.kind != c.last.kind || p.done < c.last.done || p.done >= 0 && c.first.done < 0:
+		case !seen || p.kind != c.last.kind || p.done < c.last.done || (p.done >= 0 && c.first.done < 0):
 			c = course{first: p, began: now, until: c.until} // the next phase counts from 0 again
 		case p.after(c.last):
 			c.until = now + ag.WorkPatience

@@ -140,7 +140,7 @@ func newCopy(row mssql.Row) managerapi.Copy {
 		LogReuse:   row.Text("log_reuse"),
 	}
 	// SQL Server reports a lag of 0 for a suspended copy, however far behind it is.
-	if c.Suspended || c.Sync != ag.SyncSynchronized && c.Sync != ag.SyncSynchronizing {
+	if c.Suspended || (c.Sync != ag.SyncSynchronized && c.Sync != ag.SyncSynchronizing) {
 		c.LagSeconds = nil
 	}
 	return c

@@ -119,7 +119,7 @@ func (a *assessment) spelling(s backup.Source, live *database) string {
 	alike := slices.DeleteFunc(slices.Clone(a.Databases), func(name string) bool { return !strings.EqualFold(name, s.Database) })
 	switch {
 	case s.Family != "":
-	case live != nil && (a.running != nil && s.At.IsZero() || slices.Contains(alike, live.name)):
+	case live != nil && ((a.running != nil && s.At.IsZero()) || slices.Contains(alike, live.name)):
 		return live.name
 	case live == nil && len(alike) == 1:
 		return alike[0]

@@ -61,7 +61,7 @@ func (j *job) alongLogs(ctx context.Context, newest archive.Plan) (plan archive.
 		return newest, nil
 	}
 	last := newest.Steps[len(newest.Steps)-1].Set
-	if _, noWay := errors.AsType[*archive.PlanError](err); noWay || err == nil && last.Kind == chain.Log && plan.Until.Before(last.Start) {
+	if _, noWay := errors.AsType[*archive.PlanError](err); noWay || (err == nil && last.Kind == chain.Log && plan.Until.Before(last.Start)) {
 		return newest, nil
 	}
 	return plan, err

@@ -101,7 +101,7 @@ func (f *fetcher) dispatch(ctx context.Context, first int, all *sync.WaitGroup) 
 	for i := first; i < len(f.steps); i++ {
 		bytes := f.steps[i].Set.Bytes()
 		// The step that is needed next never waits for room: the checks have counted on it.
-		for ; held >= mostAhead || held > 0 && !f.fits(bytes); held-- {
+		for ; held >= mostAhead || (held > 0 && !f.fits(bytes)); held-- {
 			select {
 			case <-f.released:
 			case <-ctx.Done():

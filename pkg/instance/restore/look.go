@@ -92,7 +92,7 @@ func (j *job) follow(ctx context.Context) error {
 func (l *look) fatal(err error) bool {
 	begun := l.note.Following.Position != nil || l.note.Following.Restarts > 0
 	_, refused := errors.AsType[refusal](err)
-	return errors.Is(err, errTaken) || err != nil && !begun && (refused && !l.started.Load() || !refused && !serverAway(err) && !storeAway(err))
+	return errors.Is(err, errTaken) || (err != nil && !begun && ((refused && !l.started.Load()) || (!refused && !serverAway(err) && !storeAway(err))))
 }
 
 func (l *look) standing(err error) Standing {
@@ -247,7 +247,7 @@ func (l *look) restartIfFurther(ctx context.Context) error {
 		return nil //nolint:nilerr // no full backup leads further
 	}
 	// The set that was missing can have arrived just before the plan.
-	if again, err := l.source.Next(ctx, at, l.refused); err != nil || !l.misfit && len(again.Steps) > 0 {
+	if again, err := l.source.Next(ctx, at, l.refused); err != nil || (!l.misfit && len(again.Steps) > 0) {
 		return err
 	}
 	if err := l.check(ctx, plan.Steps, false); err != nil {

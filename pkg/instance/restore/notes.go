@@ -41,7 +41,7 @@ func (r *Restorer) replace(identity string, with ...volume.RestoreNote) error {
 	now := r.now()
 	return r.Objects.Update(func(o *volume.Objects) {
 		o.Restores = append(slices.DeleteFunc(slices.Clone(o.Restores), func(n volume.RestoreNote) bool {
-			return n.Identity == identity || !n.Ended.IsZero() && !n.Beside() && now.Sub(n.Ended) > rememberFor
+			return n.Identity == identity || (!n.Ended.IsZero() && !n.Beside() && now.Sub(n.Ended) > rememberFor)
 		}), with...)
 	})
 }

@@ -138,7 +138,7 @@ func (j *job) catchUp(ctx context.Context, c mssql.Conn, promised *assessment) (
 			return a, err
 		}
 	}
-	if !d.hasLog() || t.Source.At.IsZero() && d.state == ag.DatabaseOnline && !storeAway(failure) && !errors.Is(failure, context.DeadlineExceeded) {
+	if !d.hasLog() || (t.Source.At.IsZero() && d.state == ag.DatabaseOnline && !storeAway(failure) && !errors.Is(failure, context.DeadlineExceeded)) {
 		try("full", fullBackupTimeout, func(ctx context.Context) error { return j.backUpFull(ctx, d.name) })
 	}
 	if err == nil && len(a.steps) == 0 && failure != nil {

@@ -161,7 +161,7 @@ func (l *listener) run(ctx context.Context, c mssql.Conn, batch string) (err err
 }
 
 func (l *listener) Columns(columns []mssql.Column) error {
-	l.refused = l.refused || len(columns) == 1 && columns[0].Name == tsql.RefusedColumn
+	l.refused = l.refused || (len(columns) == 1 && columns[0].Name == tsql.RefusedColumn)
 	return nil
 }
 

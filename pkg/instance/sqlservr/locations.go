@@ -20,7 +20,7 @@ func stayOnVolumes(mounts config.Mounts, c config.Config, environ []string) (_ c
 	environ = slices.Clone(environ)
 	for _, l := range config.Locations() {
 		drop := func(what, path string) bool {
-			if _, err := os.Stat(path); !mounts.Loses(path) || l.IsFile && err == nil {
+			if _, err := os.Stat(path); !mounts.Loses(path) || (l.IsFile && err == nil) {
 				return false
 			}
 			ignored = append(ignored, fmt.Sprintf("%s is ignored: %s is on no persistent volume, so its files are lost with the pod. Remove it, or name a place on a volume", what, path))

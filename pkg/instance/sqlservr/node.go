@@ -60,7 +60,7 @@ func kernelAtLeast(release string, major, minor int) bool {
 	if n, err := fmt.Sscanf(release, "%d.%d", &a, &b); n != 2 || err != nil {
 		return false
 	}
-	return a > major || a == major && b >= minor
+	return a > major || (a == major && b >= minor)
 }
 
 // ExitText describes an unexpected exit of sqlservr, with the likely cause if the node has a known problem.

@@ -47,7 +47,7 @@ func TestWhyNode_NamesWhatEndsTheServer(t *testing.T) {
 			}
 			return nil, os.ErrNotExist
 		}
-		if got := whyNode(c.code, read); c.want == "" && got != "" || !strings.Contains(got, c.want) {
+		if got := whyNode(c.code, read); (c.want == "" && got != "") || !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}

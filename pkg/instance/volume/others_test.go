@@ -59,7 +59,7 @@ func TestCheckOthers_StartsADataVolumeOnlyWithItsOwnLogVolume(t *testing.T) {
 	} {
 		for range 2 { // a refusal must change nothing, and a new pair must be recognized
 			err := CheckOthers(c.o, group, "demo-1")
-			if c.want == "" && err != nil || c.want != "" && (exit.CodeOf(err) != exit.Volume || !strings.Contains(err.Error(), c.want)) {
+			if (c.want == "" && err != nil) || (c.want != "" && (exit.CodeOf(err) != exit.Volume || !strings.Contains(err.Error(), c.want))) {
 				t.Errorf("%s: got %v, want %q", name, err, c.want)
 			}
 		}

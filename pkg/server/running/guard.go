@@ -105,7 +105,7 @@ func Guard(w Work, c Change) Verdict {
 	work := table[w.Kind]
 	bothRequests := w.Request && c.Request
 	switch {
-	case bothRequests && (c.Overrides || c.Kind == Failover && w.Kind != Switchover || c.Kind == Switchover && w.Kind == Backup):
+	case bothRequests && (c.Overrides || (c.Kind == Failover && w.Kind != Switchover) || (c.Kind == Switchover && w.Kind == Backup)):
 		return Verdict{Outcome: Interrupts, Reason: "the request is canceled"}
 	case bothRequests:
 		return Verdict{Outcome: Refused, Reason: "a server takes one request at a time"}
@@ -130,7 +130,7 @@ func Guard(w Work, c Change) Verdict {
 // reaches reports whether a change stops or demotes a server that the work needs. Seeding needs the primary too.
 func reaches(c Change, w Work) bool {
 	return c.Replicas == nil || w.Replica == "" || slices.Contains(c.Replicas, w.Replica) ||
-		w.Kind == Seeding && (c.Kind == Failover || c.Kind == Switchover)
+		(w.Kind == Seeding && (c.Kind == Failover || c.Kind == Switchover))
 }
 
 // Hold returns the work for which a change waits longest, and that limit. The limit is 0 if it waits for none.

@@ -52,7 +52,7 @@ func (b *Backlog) Advancing() bool {
 // Recovering reports whether a restart of the server would throw away recovery work.
 func (r *Replica) Recovering() bool {
 	return r.Manager.Backlog.Advancing() || slices.ContainsFunc(r.Manager.NotOnline, func(d NotOnline) bool { return d.State == DatabaseRecovering }) ||
-		r.Local.Role == RolePrimary && slices.ContainsFunc(r.Local.Databases, func(d Database) bool { return d.State == DatabaseRecovering })
+		(r.Local.Role == RolePrimary && slices.ContainsFunc(r.Local.Databases, func(d Database) bool { return d.State == DatabaseRecovering }))
 }
 
 // Reverting reports whether the replica undoes log with pages from the primary. An interruption can damage the copy.

@@ -32,7 +32,7 @@ func (r *Replica) Behind(o *Replica) bool {
 			return false
 		}
 		i := slices.IndexFunc(r.Local.Databases, func(db Database) bool { return db.Name == theirs.Name })
-		return i < 0 || !OtherFork(&r.Local.Databases[i], &theirs) && CompareLSN(r.Local.Databases[i].HardenedLSN, theirs.HardenedLSN) < 0
+		return i < 0 || (!OtherFork(&r.Local.Databases[i], &theirs) && CompareLSN(r.Local.Databases[i].HardenedLSN, theirs.HardenedLSN) < 0)
 	})
 }
 

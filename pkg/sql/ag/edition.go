@@ -44,7 +44,7 @@ func EditionOf(name, version string) Edition {
 		return Edition{}
 	}
 	for _, e := range editions {
-		if e.Name == editions[first].Name && (major == 0 || major >= e.from && (e.to == 0 || major <= e.to)) {
+		if e.Name == editions[first].Name && (major == 0 || (major >= e.from && (e.to == 0 || major <= e.to))) {
 			return e
 		}
 	}

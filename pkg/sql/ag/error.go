@@ -53,7 +53,7 @@ func (e *Error) NotReadyYet() bool {
 	if e == nil {
 		return false
 	}
-	return e.Number == MsgJoinFailed && len(e.All) < 2 ||
+	return (e.Number == MsgJoinFailed && len(e.All) < 2) ||
 		slices.ContainsFunc([]int32{MsgNotConnected, MsgNoConfiguration, MsgJoinTimeout, MsgManagerStarting,
 			MsgManagerNotReady, MsgBusy, MsgGroupUninitialized}, e.Has)
 }

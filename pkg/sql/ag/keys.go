@@ -139,7 +139,7 @@ func (c Certificate) after(s Snapshot, primary *Replica) (_ Certificate, needed 
 			}
 		}
 	}
-	if older || primary != nil && primary.Manager.Keys != nil || !c.Grouped {
+	if older || (primary != nil && primary.Manager.Keys != nil) || !c.Grouped {
 		c.CertificateNeed = use
 	}
 	if older && c.Grouped && !slices.Contains(c.Holders, primary.Name) { // its database is open there
@@ -183,7 +183,7 @@ func (all Certificates) Unfit(r *Replica) string {
 func (all Certificates) Awaited(r *Replica) string {
 	for _, c := range all {
 		switch {
-		case !c.Grouped && c.Error != "" || r.Mode == ModeConfigurationOnly:
+		case (!c.Grouped && c.Error != "") || r.Mode == ModeConfigurationOnly:
 		case r.lacks(c):
 			return r.Name + " lacks " + c.String() + "; " + c.Progress()
 		case r.Manager.Keys == nil && r.Manager.Reach == ReachOK && !r.Manager.tooOldForKeys() && c.Grouped:

@@ -25,7 +25,7 @@ func (r *LagReport) Newer(o *LagReport) bool {
 	if r == nil || o == nil {
 		return r != nil
 	}
-	return r.Epoch > o.Epoch || r.Epoch == o.Epoch && r.At > o.At
+	return r.Epoch > o.Epoch || (r.Epoch == o.Epoch && r.At > o.At)
 }
 
 // HeardLag is the newest [LagReport] that an instance manager has got, from the Lease or with a failsafe question.

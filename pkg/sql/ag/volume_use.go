@@ -33,7 +33,7 @@ func (u VolumeUse) Percent() float64 {
 // rarely used.
 func (u VolumeUse) Full() bool {
 	const step = 64 << 20
-	return u.Percent() >= 99 || u.Percent() >= 90 && u.AvailableBytes < step
+	return u.Percent() >= 99 || (u.Percent() >= 90 && u.AvailableBytes < step)
 }
 
 // FullIn returns the time from now until the volume is full at its current rate. It returns false if there is no forecast, or

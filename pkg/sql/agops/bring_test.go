@@ -62,7 +62,7 @@ func TestBringObjects_TheNextPrimaryComparesFirst(t *testing.T) {
 				if took := time.Since(began); took > x.took || took < x.took-taskLook {
 					t.Errorf("took %s, want %s", took, x.took)
 				}
-				if got := len(r.Events); (got > 0) != (x.event != "") || got > 0 && !strings.Contains(r.Events[0].Message, x.event) {
+				if got := len(r.Events); (got > 0) != (x.event != "") || (got > 0 && !strings.Contains(r.Events[0].Message, x.event)) {
 					t.Errorf("events %+v, want %q", r.Events, x.event)
 				}
 			})

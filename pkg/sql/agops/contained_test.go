@@ -29,7 +29,7 @@ func TestPlan_AGroupIsCreatedOrAdoptedOnlyIfItCanBeContainedAsTheSpecSays(t *tes
 		snap := ag.Snapshot{Replicas: []ag.Replica{{Name: "shop-0", Local: c.local}}}
 		plan := (&Setup{}).Plan(ag.Policy{Group: "shop", Contained: c.contained}, ag.Memory{}, snap, ag.Authority{}, nil, time.Time{})
 		blocks := plan.Report.Blocks
-		if c.want == "" && len(blocks) > 0 || c.want != "" && (plan.Step != nil || len(blocks) != 1 || !strings.Contains(blocks[0].Message, c.want)) {
+		if (c.want == "" && len(blocks) > 0) || (c.want != "" && (plan.Step != nil || len(blocks) != 1 || !strings.Contains(blocks[0].Message, c.want))) {
 			t.Errorf("%s: %+v", name, plan.Report)
 		}
 	}

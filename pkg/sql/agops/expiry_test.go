@@ -30,7 +30,7 @@ func TestAStatementExpiresWithItsReading(t *testing.T) {
 			pass := Pass{Snapshot: ag.Snapshot{Replicas: []ag.Replica{{Name: "ag1-0", Local: ag.Local{At: c.at}}}}}
 			pass.Policy.Timing.Q = q
 			until, err := expiry(pass, "ag1-0", c.server, q)
-			if (err != nil) != (c.left == 0) || err == nil && until.Sub(c.server) != c.left {
+			if (err != nil) != (c.left == 0) || (err == nil && until.Sub(c.server) != c.left) {
 				t.Errorf("%s from now, %v; want %s", until.Sub(c.server), err, c.left)
 			}
 		})

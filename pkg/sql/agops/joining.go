@@ -155,7 +155,7 @@ func (j *Joining) wayBack() string {
 // in time is taken out again.
 func (j *Joining) add(ctx context.Context, careful bool) (backup string, err error) {
 	d, err := j.look(ctx)
-	if err != nil || d != nil && j.Owner != nil {
+	if err != nil || (d != nil && j.Owner != nil) {
 		return "", err
 	}
 	if want := j.Task.Collation; d != nil && want != "" && d.collation != "" && !strings.EqualFold(d.collation, want) {
@@ -163,7 +163,7 @@ func (j *Joining) add(ctx context.Context, careful bool) (backup string, err err
 	}
 	outside := j.Task.Outside || j.Task.Group == ""
 	found := j.found(d)
-	j.Task.Agreed = j.Task.Agreed || j.Recovered && found.Exists && !found.Joined
+	j.Task.Agreed = j.Task.Agreed || (j.Recovered && found.Exists && !found.Joined)
 	switch objectsync.Declared(objectsync.Wish{Outside: outside, Agreed: j.Task.Agreed}, found) {
 	case objectsync.StepNothing:
 		return "", j.remember(d, found)
@@ -287,7 +287,7 @@ func (j *Joining) found(d *database) objectsync.Found {
 // remember records that the database exists. If the primary moves before the database is in the group,
 // the next primary then does not create an empty one.
 func (j *Joining) remember(d *database, f objectsync.Found) error {
-	if j.Record == nil || f.Known && (f.Joined || !d.grouped) || d.family == "" {
+	if j.Record == nil || (f.Known && (f.Joined || !d.grouped)) || d.family == "" {
 		return nil
 	}
 	return j.Record.Enter(ag.RecordedDatabase{Name: d.name, Family: d.family, Joined: d.grouped})

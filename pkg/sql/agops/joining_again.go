@@ -64,7 +64,7 @@ func noRoom(err error) bool {
 // ended remembers how a try has ended. None has failed where nothing could be sent, or where a person has ended it.
 func (j *Joining) ended(d *database, err error) {
 	e := mssql.AsError(err)
-	if j.Window == nil || e != nil && (e.Kind == ag.ErrUnreachable || e.Kind == ag.ErrPerson && !noRoom(e)) {
+	if j.Window == nil || (e != nil && (e.Kind == ag.ErrUnreachable || (e.Kind == ag.ErrPerson && !noRoom(e)))) {
 		return
 	}
 	j.Window.ended(attempt{database: d.name, deletes: j.Task.Delete}, j.Clock.Now(), err)

@@ -83,7 +83,7 @@ func TestOnServersADatabaseOfSomebodyElseJoinsWithItsBackups(t *testing.T) {
 					t.Errorf("there are %s full backups, want %s", n, x.full)
 				}
 				kept := agops.KeptBackups(b.memory)
-				if x.files == "" && len(kept) != 0 || x.files != "" && (len(kept) != 1 || !strings.Contains(kept[0], x.files+" on ag1-0")) {
+				if (x.files == "" && len(kept) != 0) || (x.files != "" && (len(kept) != 1 || !strings.Contains(kept[0], x.files+" on ag1-0"))) {
 					t.Errorf("people are told to keep %q", kept)
 				}
 			})

@@ -60,7 +60,7 @@ func inUse(snap ag.Snapshot, primary, r *ag.Replica) Hold {
 			continue
 		case !complete(primary, o):
 			return Hold{Why: o.Name + " has not caught up"}
-		case o.Pod.VolumeLoss != ag.VolumePresent && (r.Name == primary.Name || o.Ordinal > r.Ordinal && complete(primary, r)):
+		case o.Pod.VolumeLoss != ag.VolumePresent && (r.Name == primary.Name || (o.Ordinal > r.Ordinal && complete(primary, r))):
 			return Hold{Why: "the volume of " + o.Name + " is replaced first"}
 		}
 		if o.Mode != ag.ModeConfigurationOnly {
@@ -132,7 +132,7 @@ func (r *Report) primaryHold(primary *ag.Replica) Hold {
 		return h
 	}
 	for _, db := range primary.Local.Databases {
-		if db.State == ag.DatabaseRecovering || db.NotOnline() && primary.Manager.Backlog.Advancing() {
+		if db.State == ag.DatabaseRecovering || (db.NotOnline() && primary.Manager.Backlog.Advancing()) {
 			return Hold{Why: "it is recovering database " + db.Name + ", and a switchover would start that again"}
 		}
 	}

@@ -60,7 +60,7 @@ func (o *openFailovers) attend(uid string, a ag.Authority, s ag.Snapshot) []ag.O
 		return nil
 	}
 	promoting, t := a.Operation != nil && a.Operation.Phase == ag.PhasePromoting, s.Find(f.action.Replica)
-	if a.Epoch != f.action.Epoch || !promoting && (t == nil || t.Local.Role != ag.RolePrimary) {
+	if a.Epoch != f.action.Epoch || (!promoting && (t == nil || t.Local.Role != ag.RolePrimary)) {
 		o.end(uid)
 		return nil
 	}

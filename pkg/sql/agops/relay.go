@@ -71,7 +71,7 @@ func (e *Engine) relay(r *Report, began time.Time) {
 		switch {
 		case len(c.Lacking(r.Snapshot)) == 0:
 			continue
-		case g.running || last.at.After(began) || last.failure != "" && began.Sub(last.at) < relayAgain: // the snapshot may be older
+		case g.running || last.at.After(began) || (last.failure != "" && began.Sub(last.at) < relayAgain): // the snapshot may be older
 		case next == nil || last.at.Before(g.ended[next.Thumbprint].at):
 			next = &c
 		}

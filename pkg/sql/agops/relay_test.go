@@ -32,7 +32,7 @@ func TestCertificates_AReplicaWithoutOneIsNoSafeTarget(t *testing.T) {
 	r := encrypted("a", "b")
 	all := decide.Decide(decide.Input{Policy: r.Policy, Authority: r.Authority, Snapshot: r.Snapshot, Memory: r.Memory}).Readiness
 	for _, x := range all {
-		if lacks := strings.Contains(x.Message, "lacks certificate 0xAA of database app"); lacks != (x.Replica == "c") || lacks && x.Ready {
+		if lacks := strings.Contains(x.Message, "lacks certificate 0xAA of database app"); lacks != (x.Replica == "c") || (lacks && x.Ready) {
 			t.Errorf("%+v", x)
 		}
 	}

@@ -31,7 +31,7 @@ type trusted struct {
 // follow the other. Each run of a server is asked once: its volume may be an older copy.
 func (e *Engine) renewTrust(ctx context.Context, r *Report) {
 	op := r.Authority.Operation
-	if !r.Memory.Initialized || r.Policy.Paused || op != nil && len(r.Decision.Blocks) == 0 {
+	if !r.Memory.Initialized || r.Policy.Paused || (op != nil && len(r.Decision.Blocks) == 0) {
 		return
 	}
 	e.mu.Lock()

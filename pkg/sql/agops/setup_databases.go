@@ -134,7 +134,7 @@ func planCopies(d *draftPlan, snap ag.Snapshot, primary *ag.Replica, name string
 		case joined && !overdue:
 		case !r.Remote.Seeding && d.awaitsCertificate(r):
 		case starved(snap, primary, r) == name && (r.Remote.Seeding || !r.Rebuilding()),
-			!r.Rebuilding() && starved(snap, primary, r) == "" && (slices.Contains(r.Remote.SeedingFailed, name) && !r.Remote.Seeding || slices.Contains(stalled, r.Name)):
+			!r.Rebuilding() && starved(snap, primary, r) == "" && ((slices.Contains(r.Remote.SeedingFailed, name) && !r.Remote.Seeding) || slices.Contains(stalled, r.Name)):
 			d.steps = append(d.steps, SetupStep{kind: stepSeed, replica: r.Name, database: name})
 		default:
 			if !slices.Contains(d.report.Seeding, r.Name) {
@@ -155,7 +155,7 @@ func free(r *ag.Replica) bool {
 // can only be joined to a database that is grouped.
 func inTheWay(r *ag.Replica, name string, grouped bool) bool {
 	return slices.ContainsFunc(r.Local.UserDatabases, func(x ag.UserDatabase) bool {
-		return x.Name == name && !x.Grouped && (x.State == ag.DatabaseOnline || x.State == ag.DatabaseRestoring && grouped)
+		return x.Name == name && !x.Grouped && (x.State == ag.DatabaseOnline || (x.State == ag.DatabaseRestoring && grouped))
 	})
 }
 
@@ -274,7 +274,7 @@ func (s *Setup) databaseTask(ctx context.Context, r *Report, step SetupStep, t a
 	answer, err := s.task(ctx, r, seen, databasePatience,
 		ag.Task{ID: taskID(r, step), Kind: ag.TaskDatabase, AGUID: r.Policy.UID, Epoch: r.Authority.Epoch, Database: &t})
 	// A manager that has not answered in this pass is assumed to continue the task that it had started.
-	if err != nil && (answer.State == ag.TaskRunning || answer.State == "" && underWay(r.Memory, step)) {
+	if err != nil && (answer.State == ag.TaskRunning || (answer.State == "" && underWay(r.Memory, step))) {
 		err = &ag.Error{Kind: ag.ErrUnreachable, Message: advice.UnderWay + err.Error()}
 	}
 	return answer.Backup, err
@@ -295,7 +295,7 @@ func (s *Setup) makeWay(ctx context.Context, r *Report, step SetupStep) error {
 		return s.reseedOutdated(ctx, r, step)
 	}
 	seen := r.Snapshot.Find(step.replica)
-	if i := databaseOf(seen, step.database); err != nil || i >= 0 && (seen.Local.UserDatabases[i].Grouped || seen.Local.UserDatabases[i].State == ag.DatabaseRestoring) {
+	if i := databaseOf(seen, step.database); err != nil || (i >= 0 && (seen.Local.UserDatabases[i].Grouped || seen.Local.UserDatabases[i].State == ag.DatabaseRestoring)) {
 		return err
 	}
 	return s.copyAfter(ctx, r, step)
@@ -327,7 +327,7 @@ func (s *Setup) seedAgain(ctx context.Context, r *Report, step SetupStep) error 
 	primary := r.Snapshot.Find(s.primary(r))
 	stopped := starved(r.Snapshot, primary, seen)
 	for _, batch := range tsql.RetrySeeding(r.Policy.Group, step.replica) {
-		if err == nil && (stopped == "" || seen.Remote != nil && seen.Remote.Seeding) {
+		if err == nil && (stopped == "" || (seen.Remote != nil && seen.Remote.Seeding)) {
 			err = s.onPrimary(ctx, r, batch)
 		}
 	}

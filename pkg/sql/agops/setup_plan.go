@@ -378,7 +378,7 @@ func planMember(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority, 
 		d.steps = append(d.steps, SetupStep{kind: stepAddReplica, replica: r.Name, mode: joinsAs(p, primary, r)})
 	case configured.Mode != r.Mode && (configured.Mode == ag.ModeConfigurationOnly || r.Mode == ag.ModeConfigurationOnly):
 		d.block(reasonNotInitialized, r.Name, "%s is %s and cannot become %s in place (Msg 47112)", r.Name, configured.Mode, r.Mode)
-	case configured.Mode == ag.ModeSynchronous && (r.Mode == ag.ModeAsynchronous || lostCopies(p, snap, auth, primary, r) && canSpare(p, snap, primary, r)):
+	case configured.Mode == ag.ModeSynchronous && (r.Mode == ag.ModeAsynchronous || (lostCopies(p, snap, auth, primary, r) && canSpare(p, snap, primary, r))):
 		d.steps = append(d.steps, SetupStep{kind: stepMode, replica: r.Name, mode: ag.ModeAsynchronous})
 	case r.Local.Reach == ag.ReachOK && r.Local.Role == ag.RoleNone:
 		if !serverReady(d, p, r) {
@@ -430,13 +430,13 @@ func lostCopies(p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary, r *ag
 		}
 	}
 	want := lease.RuleWant{K: p.K}
-	return stay >= 2 && (!p.Required && p.K < 0 || lease.TargetK(want, stay) == lease.TargetK(want, stay+1))
+	return stay >= 2 && ((!p.Required && p.K < 0) || lease.TargetK(want, stay) == lease.TargetK(want, stay+1))
 }
 
 // canSpare: the others are a majority that can commit r's change of mode now, and as many as a fixed k wants.
 // Else r joins as it is: several that have lost their volumes would wait for one another.
 func canSpare(p ag.Policy, snap ag.Snapshot, primary, r *ag.Replica) bool {
-	return hasMajority(snap, primary, r.Name) && (!p.Required && p.K < 0 || synchronized(snap, primary.Name) >= int(primary.Local.RequiredToCommit))
+	return hasMajority(snap, primary, r.Name) && ((!p.Required && p.K < 0) || synchronized(snap, primary.Name) >= int(primary.Local.RequiredToCommit))
 }
 
 // hasMajority reports whether the primary and the connected voters, without one of them, can commit a change of the configuration.
@@ -467,8 +467,8 @@ func almostInStep(primary, r *ag.Replica) bool {
 			return false
 		}
 		c := r.Remote.Databases[i]
-		if !c.Joined || c.Suspended || c.Sync != ag.SyncSynchronizing && c.Sync != ag.SyncSynchronized ||
-			c.SendQueueKB > 0 && (c.LagUnknown || c.LagSeconds >= joinLag) {
+		if !c.Joined || c.Suspended || (c.Sync != ag.SyncSynchronizing && c.Sync != ag.SyncSynchronized) ||
+			(c.SendQueueKB > 0 && (c.LagUnknown || c.LagSeconds >= joinLag)) {
 			return false
 		}
 	}
@@ -479,7 +479,7 @@ func almostInStep(primary, r *ag.Replica) bool {
 // once at least k of those that remain are SYNCHRONIZED (R17).
 func planLeave(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority, primary, r *ag.Replica) {
 	c := configuredAs(primary, r.Name)
-	if c == nil && !p.Leaves(r.Name) || c != nil && c.Mode == ag.ModeSynchronous || !auth.Rule.Has(r.Name) {
+	if (c == nil && !p.Leaves(r.Name)) || (c != nil && c.Mode == ag.ModeSynchronous) || !auth.Rule.Has(r.Name) {
 		return
 	}
 	inStep := 0
@@ -501,7 +501,7 @@ func planLeave(d *draftPlan, p ag.Policy, snap ag.Snapshot, auth ag.Authority, p
 // countsForCommits: every copy there is SYNCHRONIZED. In a group without databases, a connection is enough.
 func countsForCommits(primary, r *ag.Replica) bool {
 	empty := len(primary.Local.Databases) == 0 && !slices.ContainsFunc(primary.Local.UserDatabases, func(d ag.UserDatabase) bool { return d.Grouped })
-	return inStepWithPrimary(r) || empty && r.Remote != nil && r.Remote.Connected
+	return inStepWithPrimary(r) || (empty && r.Remote != nil && r.Remote.Connected)
 }
 
 func configuredAs(primary *ag.Replica, server string) *ag.ConfiguredReplica {

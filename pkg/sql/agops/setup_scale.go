@@ -114,7 +114,7 @@ func planScaling(d *draftPlan, g scaling.Group, r *ag.Replica) bool {
 		return false // it enters the commit rule as a new replica does (R16)
 	case g.Policy.Leaves(r.Name):
 		// One that lost its volume joins again while it has a vote: the removal of another can need it for the quorum.
-		return c == nil || c.Mode == ag.ModeAsynchronous || r.Local.Role != ag.RoleNone || g.Next().Replica == r.Name && !g.Next().Blocked
+		return c == nil || c.Mode == ag.ModeAsynchronous || r.Local.Role != ag.RoleNone || (g.Next().Replica == r.Name && !g.Next().Blocked)
 	case c != nil && c.Mode == ag.ModeAsynchronous && holdsLog(r) && len(fromStore(g.Policy, g.Snapshot, g.Primary, r)) > 0 && g.Before(r) == "":
 		step := SetupStep{kind: stepRemove, replica: r.Name} // it is then added like a new one
 		d.steps = append(d.steps, step)

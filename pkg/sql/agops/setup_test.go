@@ -205,7 +205,7 @@ func TestAnExistingGroupIsAdoptedAndNotMadeAgain(t *testing.T) {
 	if i := index(w, "CREATE AVAILABILITY"); i >= 0 {
 		t.Errorf("the group was made again: %q", w.log)
 	}
-	if w.auth.Rule.K != 0 || !slices.Contains(w.auth.Stale, "ag1-1") && index(w, "has caught up") < 0 {
+	if w.auth.Rule.K != 0 || (!slices.Contains(w.auth.Stale, "ag1-1") && index(w, "has caught up") < 0) {
 		t.Errorf("adopted record: %+v", w.auth)
 	}
 }

@@ -110,14 +110,14 @@ func (v *view) fullest() *ag.Replica {
 	var best *ag.Replica
 	for i := range v.snap.Replicas {
 		r := &v.snap.Replicas[i]
-		if !v.forcible(r).none() || v.outdated(r) || silent(r) == 1 && len(r.Local.Databases) == 0 {
+		if !v.forcible(r).none() || v.outdated(r) || (silent(r) == 1 && len(r.Local.Databases) == 0) {
 			continue
 		}
 		order := -1
 		if best != nil {
 			order = cmp.Or(cmp.Compare(silent(r), silent(best)), cmp.Compare(best.Local.Sequence, r.Local.Sequence), cmp.Compare(suspended(r), suspended(best)))
 		}
-		if order < 0 || order == 0 && best.Behind(r) {
+		if order < 0 || (order == 0 && best.Behind(r)) {
 			best = r
 		}
 	}

@@ -137,7 +137,7 @@ func (v *view) mayWin(r *ag.Replica, planned bool) refusal {
 func (v *view) returns(r *ag.Replica) bool {
 	last := v.mayHaveWritten()
 	op := v.auth.Operation
-	return contains(last, r.Name) || len(last) == 0 && (r.NamesItself() || op != nil && op.Target == r.Name)
+	return contains(last, r.Name) || (len(last) == 0 && (r.NamesItself() || (op != nil && op.Target == r.Name)))
 }
 
 // refusalHolds is how long a 41142 keeps a replica from being asked again while its

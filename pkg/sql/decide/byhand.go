@@ -42,11 +42,11 @@ func (v *view) laterPromotion(x *ag.Replica) bool {
 		if v.givenUp(x.Name) {
 			return false
 		}
-		return isPrimary(x) && later || v.marked(x) && (isPrimary(x) || later)
+		return (isPrimary(x) && later) || (v.marked(x) && (isPrimary(x) || later))
 	}
 	before := v.recordedSequence(x.Name)
-	return later || x.Local.Sequence>>32 == number>>32 && before > 0 && x.Local.Sequence > before &&
-		(isPrimary(x) || x.NamesItself())
+	return later || (x.Local.Sequence>>32 == number>>32 && before > 0 && x.Local.Sequence > before &&
+		(isPrimary(x) || x.NamesItself()))
 }
 
 // marked: in the configuration of the primary, which writes, every copy of this replica is
@@ -222,7 +222,7 @@ func (v *view) settleByHand(d *draft) bool {
 	}
 	for _, e := range v.auth.ByHand {
 		x := v.snap.Find(e.Replica)
-		if !notPrimary(x) || !v.beyond(x) && !v.contested(x) {
+		if !notPrimary(x) || (!v.beyond(x) && !v.contested(x)) {
 			continue
 		}
 		why := v.notOvertaken(x, e)

@@ -51,7 +51,7 @@ func (v *view) wroteNothing(r, p *ag.Replica) bool {
 		}
 		switch {
 		case name == r.Name:
-		case !v.answersOwnVolume(z).none() || z.Local.Sequence>>32 >= r.Local.Sequence>>32 && z.Local.Sequence > before:
+		case !v.answersOwnVolume(z).none() || (z.Local.Sequence>>32 >= r.Local.Sequence>>32 && z.Local.Sequence > before):
 			followers++
 		default:
 			cleared++

@@ -198,7 +198,7 @@ func (w *world) offline(s *server) {
 	if s.role == ag.RoleNone {
 		return
 	}
-	s.tail = w.tail && (s.role == ag.RolePrimary || s.tail && s.role == ag.RoleResolving)
+	s.tail = w.tail && (s.role == ag.RolePrimary || (s.tail && s.role == ag.RoleResolving))
 	s.role = ag.RoleResolving
 	s.becoming = 0
 	s.waiting = nil

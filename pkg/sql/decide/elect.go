@@ -108,7 +108,7 @@ func (b *ballot) complete(v *view, q question, answered []*ag.Replica, last *ag.
 			b.add(r.Name, x)
 		case !q.live && v.leftOut(r, []*ag.Replica{last}):
 			b.add(r.Name, refuseUnmarked(r))
-		case r.Name == last.Name || r.Local.Sequence == last.Local.Sequence && !r.Behind(last):
+		case r.Name == last.Name || (r.Local.Sequence == last.Local.Sequence && !r.Behind(last)):
 			out = append(out, r)
 		}
 	}
@@ -160,7 +160,7 @@ func (v *view) lastOnOwnVolume(q question) *ag.Replica {
 		newest = r
 		highest = max(highest, r.Local.Sequence)
 	}
-	if newest == nil || v.auth.LastPrimary == "" && !v.promotedHere(newest.Name) || v.overtaken(highest) {
+	if newest == nil || (v.auth.LastPrimary == "" && !v.promotedHere(newest.Name)) || v.overtaken(highest) {
 		return nil
 	}
 	return newest
@@ -189,7 +189,7 @@ func (b *ballot) candidates(v *view, q question, pool []*ag.Replica, highest int
 			b.add(r.Name, refuse("R12", "its sequence number %d is below %d: it lacks a change of the group", r.Local.Sequence, highest))
 			continue
 		}
-		if unmarked(r) != "" && b.enough && (len(pool) < v.auth.Rule.AnswersNeeded() || !q.live && v.leftOut(r, pool)) {
+		if unmarked(r) != "" && b.enough && (len(pool) < v.auth.Rule.AnswersNeeded() || (!q.live && v.leftOut(r, pool))) {
 			b.add(r.Name, refuseUnmarked(r))
 			continue
 		}
@@ -224,7 +224,7 @@ func (v *view) best(q question, candidates []*ag.Replica, last *ag.Replica) stri
 	if !q.live {
 		var ahead []*ag.Replica
 		for _, r := range candidates {
-			if last != nil && r.Name == last.Name || !behindAny(r, candidates) {
+			if (last != nil && r.Name == last.Name) || !behindAny(r, candidates) {
 				ahead = append(ahead, r)
 			}
 		}

@@ -55,7 +55,7 @@ func recovering(r *ag.Replica) string {
 // why a replica does not answer, for people.
 func reachText(r *ag.Replica) string {
 	switch {
-	case r == nil || !r.Pod.Exists && r.Local.Reach != ag.ReachOK:
+	case r == nil || (!r.Pod.Exists && r.Local.Reach != ag.ReachOK):
 		return "there is no pod"
 	case r.Local.Reach == ag.ReachOK && r.Local.Role == ag.RoleUnknown:
 		return "it answers but does not say its role"
@@ -72,7 +72,7 @@ func reachText(r *ag.Replica) string {
 // runOf is the run that a grant to this replica would name; zero when its manager did not answer.
 func runOf(r *ag.Replica) ag.Run {
 	if r.Manager.Reach != ag.ReachOK || r.Manager.Nonce == "" || r.Pod.UID == "" ||
-		r.Manager.PodUID != "" && r.Manager.PodUID != r.Pod.UID {
+		(r.Manager.PodUID != "" && r.Manager.PodUID != r.Pod.UID) {
 		return ag.Run{}
 	}
 	run := ag.Run{Replica: r.Name, PodUID: r.Pod.UID, Nonce: r.Manager.Nonce, Node: r.Pod.Node}
@@ -105,7 +105,7 @@ func containerOfManager(r *ag.Replica) bool {
 	if d < -second {
 		return false
 	}
-	return d <= 0 || d <= startGap && r.Pod.Ready && r.Pod.ReadySince.After(began)
+	return d <= 0 || (d <= startGap && r.Pod.Ready && r.Pod.ReadySince.After(began))
 }
 
 // sameRun tells whether the replica, as seen now, may be the run: nothing known about it contradicts.

@@ -122,7 +122,7 @@ func (v *view) orderedMeanwhile(op *ag.Operation) *ag.Request {
 // does not know who held the lost one, any.
 func (v *view) early() *ag.Replica {
 	for _, r := range v.primaries() {
-		if certainlyRun(r, v.auth.Holder) || v.unknownHolder() && !v.unfenced(r.Name) {
+		if certainlyRun(r, v.auth.Holder) || (v.unknownHolder() && !v.unfenced(r.Name)) {
 			return r
 		}
 	}
@@ -231,7 +231,7 @@ const offlinePatience = 60 * second
 func (v *view) offlineTried(d *draft, op *ag.Operation, fences []fence) bool {
 	for i, f := range fences {
 		r := v.snap.Find(f.grant.Run.Replica)
-		if f.proof != ag.ProofNone && (f.proof != ag.ProofTime || v.inPhase() > offlinePatience) || !f.grant.Promoted || f.grant.Offline ||
+		if (f.proof != ag.ProofNone && (f.proof != ag.ProofTime || v.inPhase() > offlinePatience)) || !f.grant.Promoted || f.grant.Offline ||
 			!certainlyRun(r, f.grant.Run) || !notPrimary(r) || v.since(v.sighting(f.grant.Epoch).Seen) < v.statementsExpired() {
 			continue
 		}

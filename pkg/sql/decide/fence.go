@@ -143,7 +143,7 @@ func (v *view) neverPrimary(g ag.Grant) bool {
 	if !g.Promoted || g.Before <= 0 || !notPrimary(r) || r.Local.FailoverWaits || r.Local.Sequence != g.Before {
 		return false
 	}
-	return g.Offline && certainlyRun(r, g.Run) || g.Proven == ag.ProofDeath && v.answersOwnVolume(r).none()
+	return (g.Offline && certainlyRun(r, g.Run)) || (g.Proven == ag.ProofDeath && v.answersOwnVolume(r).none())
 }
 
 // demoted: its server says another role, after every statement that could have made it
@@ -219,7 +219,7 @@ func (v *view) lookAtSeals() {
 // with managers that still tell it to go on. A person's FORCE is exempt: its
 // plan says so.
 func (v *view) mayGoOn(g ag.Grant) string {
-	if op := v.auth.Operation; op != nil && op.Kind == ag.OperationForced && (op.RequestID != "" || v.without("R22 force")) ||
+	if op := v.auth.Operation; (op != nil && op.Kind == ag.OperationForced && (op.RequestID != "" || v.without("R22 force"))) ||
 		!v.wasPrimary(g) || g.Run.Same(v.auth.Holder) || v.without("R22") {
 		return ""
 	}

@@ -108,7 +108,7 @@ func (v *view) fencingForced(d *draft, op *ag.Operation) bool {
 // forcedByPolicy is the only automatic road to FORCE: allowDataLoss, after no client could
 // write and no replica could be promoted for forceFailoverGracePeriodSeconds.
 func (v *view) forcedByPolicy(d *draft) bool {
-	if !v.pol.AllowDataLoss || v.in.Memory.BlockedSince.IsZero() || v.auth.Operation != nil && v.onlyAgain(v.auth.Operation) {
+	if !v.pol.AllowDataLoss || v.in.Memory.BlockedSince.IsZero() || (v.auth.Operation != nil && v.onlyAgain(v.auth.Operation)) {
 		return false
 	}
 	if v.awaitChoiceOfHistory(d) {

@@ -33,7 +33,7 @@ func TestAServerThatIsNotTheReplicaIsNotForced(t *testing.T) {
 			r := v.snap.Find("mssql-1")
 			tt.spoil(&r.Local)
 			got := v.forcible(r)
-			if tt.want == "" && !got.none() || tt.want != "" && !strings.Contains(got.why, tt.want) {
+			if (tt.want == "" && !got.none()) || (tt.want != "" && !strings.Contains(got.why, tt.want)) {
 				t.Errorf("refused with %q, want %q", got.why, tt.want)
 			}
 		})

@@ -37,7 +37,7 @@ func TestCopiesOfTwoRecoveryForksAreForAPersonToChooseFrom(t *testing.T) {
 			}
 			in.Snapshot.Replicas[0].Local.Sequence++
 			b := newView(in).elect(question{})
-			if tt.named == "" && b.winner == "" || tt.named != "" && (b.winner != "" || !strings.Contains(b.why, tt.named)) {
+			if (tt.named == "" && b.winner == "") || (tt.named != "" && (b.winner != "" || !strings.Contains(b.why, tt.named))) {
 				t.Errorf("elected %q: %s", b.winner, b.why)
 			}
 		})

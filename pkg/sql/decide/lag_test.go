@@ -56,7 +56,7 @@ func TestANewControllerBoundsTheLossByTheReports(t *testing.T) {
 		in.Snapshot.Find("mssql-1").Manager.Lag.Complete, peer(&in).Lag.Complete = true, true
 		tt.change(&in)
 		v := newView(in)
-		if got := v.tooFarBehind(v.snap.Find("mssql-1")); !strings.Contains(got, tt.want) || tt.want == "" && got != "" {
+		if got := v.tooFarBehind(v.snap.Find("mssql-1")); !strings.Contains(got, tt.want) || (tt.want == "" && got != "") {
 			t.Errorf("%s: got %q, want %q", name, got, tt.want)
 		}
 	}

@@ -29,8 +29,8 @@ func (v *view) leftOut(r *ag.Replica, others []*ag.Replica) bool {
 	wrote := v.mayHaveWritten()
 	newest := len(wrote) > 0 && wrote[len(wrote)-1] == r.Name
 	return unmarked(r) != "" && slices.ContainsFunc(others, func(o *ag.Replica) bool {
-		complete := o.Name != r.Name && (contains(wrote, o.Name) || unmarked(o) == "" && o.Local.Sequence >= r.Local.Sequence)
-		return onlyBehind(r, o) || complete && !newest
+		complete := o.Name != r.Name && (contains(wrote, o.Name) || (unmarked(o) == "" && o.Local.Sequence >= r.Local.Sequence))
+		return onlyBehind(r, o) || (complete && !newest)
 	})
 }
 

@@ -84,7 +84,7 @@ func (v *view) staleButFor(next *ag.Authority, p *ag.Replica) {
 // the winner. Its number and its log would win the next election, without the winner's commits. No replica is
 // ahead of a primary that succeeds itself.
 func (v *view) staleAbsent(next *ag.Authority, to *ag.Replica) {
-	if to.Name == v.auth.LastPrimary && len(v.auth.MaybePrimary) == 0 || v.without("absent") {
+	if (to.Name == v.auth.LastPrimary && len(v.auth.MaybePrimary) == 0) || v.without("absent") {
 		return
 	}
 	for _, name := range v.auth.Rule.Names() {

@@ -343,7 +343,7 @@ func (w *world) connected(p, f *server) bool {
 // follows: f takes log and configuration from p: it is a SECONDARY whose newest known
 // configuration is not of a later primary.
 func (w *world) follows(p, f *server) bool {
-	if !w.connected(p, f) || p.deaf || f.role != ag.RoleSecondary || f.suspend || f.cfg.seq>>32 > p.cfg.seq>>32 || w.flat && f.cfg.seq > p.cfg.seq {
+	if !w.connected(p, f) || p.deaf || f.role != ag.RoleSecondary || f.suspend || f.cfg.seq>>32 > p.cfg.seq>>32 || (w.flat && f.cfg.seq > p.cfg.seq) {
 		return false
 	}
 	if w.stays && f.calls != "" && f.calls != p.name {
@@ -440,7 +440,7 @@ func (w *world) commitConfig(p *server, change func(*config), promotion bool) bo
 	if w.oldQuorum {
 		required = max(required, p.cfg.k) // a change is judged by the value that it changes, too
 	}
-	if w.voters() == 2 && (required == 0 || promotion) || promotion && (p.forced || w.promoteAlone) {
+	if (w.voters() == 2 && (required == 0 || promotion)) || (promotion && (p.forced || w.promoteAlone)) {
 		need = 1
 	}
 	if promotion && w.promoteAlone {

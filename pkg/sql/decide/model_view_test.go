@@ -102,8 +102,8 @@ func (w *world) probe(s *server, m *ag.Manager) {
 		return
 	}
 	resolving := s.role == ag.RoleResolving
-	adrift := resolving || s.role == ag.RoleSecondary && s.primary == ""
-	if !adrift || w.oldManagers && (!resolving || len(a.Stale) == 0) {
+	adrift := resolving || (s.role == ag.RoleSecondary && s.primary == "")
+	if !adrift || (w.oldManagers && (!resolving || len(a.Stale) == 0)) {
 		return
 	}
 	if !w.linked(s.name, a.Holder.Replica) && !w.proxied {

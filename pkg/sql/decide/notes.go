@@ -10,7 +10,7 @@ import (
 // a process that does not know them may carry it out, and only then would they say too little.
 func (v *view) kept() bool {
 	a := v.auth
-	return a.Noted() || a.Notes != nil && forcing(a.Operation) && a.Notes.Term.Epoch == a.Epoch-1
+	return a.Noted() || (a.Notes != nil && forcing(a.Operation) && a.Notes.Term.Epoch == a.Epoch-1)
 }
 
 // forcing: a FORCE was ordered, and not sent yet.
@@ -45,7 +45,7 @@ func (v *view) unchecked(r *ag.Replica) bool {
 	if v.without("unchecked") {
 		return false
 	}
-	return v.lost() != "" || v.auth.Notes != nil && contains(v.auth.Notes.Unchecked, r.Name) || !v.kept() && v.notSeenFollowing(r)
+	return v.lost() != "" || (v.auth.Notes != nil && contains(v.auth.Notes.Unchecked, r.Name)) || (!v.kept() && v.notSeenFollowing(r))
 }
 
 // leftByForce: a copy of this replica is suspended by a FORCE, or is of another recovery fork than the primary's
@@ -68,7 +68,7 @@ func (v *view) forcedUnseen(r *ag.Replica) bool {
 		if own == nil || own.Suspended {
 			return false
 		}
-		return suspendedByForce(r, db) && (own.RecoveryFork == "" || own.RecoveryFork != db.RecoveryFork) || reasonHidden(r, db) && ag.OtherFork(own, &db)
+		return (suspendedByForce(r, db) && (own.RecoveryFork == "" || own.RecoveryFork != db.RecoveryFork)) || (reasonHidden(r, db) && ag.OtherFork(own, &db))
 	})
 }
 
@@ -116,7 +116,7 @@ func (v *view) keepsMore(but string) bool {
 
 // mustForce: this promotion is sent as FORCE.
 func (v *view) mustForce(op *ag.Operation, to *ag.Replica) bool {
-	return op.Kind == ag.OperationForced || v.pol.External && to.Name == v.auth.LastPrimary && v.keepsMore(to.Name)
+	return op.Kind == ag.OperationForced || (v.pol.External && to.Name == v.auth.LastPrimary && v.keepsMore(to.Name))
 }
 
 // forceUnfinished: FORCE was sent to this replica in the present grant, and it has not been seen PRIMARY.
@@ -159,7 +159,7 @@ func (v *view) forces(next *ag.Authority, to *ag.Replica) {
 	last := to.Name == v.auth.LastPrimary && len(v.auth.MaybePrimary) <= len(v.auth.ByHand)
 	next.Notes = v.list(next.Epoch, func(r *ag.Replica) bool {
 		_, chosen := v.byHand(r.Name)
-		return r.Name != to.Name && (!last || chosen || v.mayHoldMore(r) || v.pol.External && contains(v.auth.Stale, r.Name))
+		return r.Name != to.Name && (!last || chosen || v.mayHoldMore(r) || (v.pol.External && contains(v.auth.Stale, r.Name)))
 	})
 	next.Notes.Term.Forced = true
 }
@@ -197,7 +197,7 @@ func (v *view) follows(r *ag.Replica) bool {
 		return false
 	}
 	for _, db := range r.Remote.Databases {
-		if db.Sync != ag.SyncSynchronizing && db.Sync != ag.SyncSynchronized || db.Suspended || !db.Joined {
+		if (db.Sync != ag.SyncSynchronizing && db.Sync != ag.SyncSynchronized) || db.Suspended || !db.Joined {
 			return false
 		}
 	}

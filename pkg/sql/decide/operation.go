@@ -37,7 +37,7 @@ func ruleOperation(v *view, d *draft) bool {
 // mine: this process, or one like it that it succeeds, started the operation. A
 // controller takes over from another controller at once: leader election has replaced it.
 func (v *view) mine(op *ag.Operation) bool {
-	return op.Owner == "" || op.Owner == v.in.Observer || strings.HasPrefix(op.Owner, "controller/") && strings.HasPrefix(v.in.Observer, "controller/")
+	return op.Owner == "" || op.Owner == v.in.Observer || (strings.HasPrefix(op.Owner, "controller/") && strings.HasPrefix(v.in.Observer, "controller/"))
 }
 
 // overdue: this process has seen the operation for longer than it was given (R2).

@@ -44,7 +44,7 @@ func rulePending(v *view, d *draft) bool {
 	overdue := w.Passes >= requestPasses && v.since(w.Seen) >= requestPatience
 	w.Passes++
 	switch {
-	case begun || running && op != nil:
+	case begun || (running && op != nil):
 		w.Passes = 0
 	case running:
 		if overdue {
@@ -138,7 +138,7 @@ func (v *view) wasBlocked() bool {
 func (v *view) outdatedConsent(p *ag.Replica) string {
 	m := v.in.Memory
 	if p != nil {
-		if !m.HeadlessSince.IsZero() || m.PrimaryFailure != nil && m.PrimaryFailure.Renewals != storageMark || v.wasBlocked() {
+		if !m.HeadlessSince.IsZero() || (m.PrimaryFailure != nil && m.PrimaryFailure.Renewals != storageMark) || v.wasBlocked() {
 			return "the loss was accepted while no primary responded, and " + p.Name + " is the primary now"
 		}
 		return ""

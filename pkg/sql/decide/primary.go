@@ -41,7 +41,7 @@ func rulePrimary(v *view, d *draft) bool {
 	}
 	// With automatic failover off a primary that has restarted, or was taken offline (R7), becomes primary again: that moves nothing.
 	again := !v.pol.AutoFailover
-	if !v.pol.External || again && (st == holderSilent || v.without("again") || v.elect(question{again: true}).winner == "") {
+	if !v.pol.External || (again && (st == holderSilent || v.without("again") || v.elect(question{again: true}).winner == "")) {
 		d.block(ag.ReasonAutomaticFailoverOff, "", v.auth.Holder.Replica, "there is no primary (%s) and automatic failover is off: bring %s back, or promote another replica%s", cause, cmp.Or(v.auth.Holder.Replica, "the last primary"), v.other())
 		return false
 	}

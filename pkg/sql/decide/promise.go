@@ -107,7 +107,7 @@ func (v *view) followers() []*ag.Replica {
 	var out []*ag.Replica
 	for i := range v.snap.Replicas {
 		r := &v.snap.Replicas[i]
-		if r.Mode == ag.ModeSynchronous && v.auth.Rule.Has(r.Name) || r.Mode == ag.ModeConfigurationOnly {
+		if (r.Mode == ag.ModeSynchronous && v.auth.Rule.Has(r.Name)) || r.Mode == ag.ModeConfigurationOnly {
 			out = append(out, r)
 		}
 	}

@@ -46,7 +46,7 @@ func (v *view) promoting(d *draft, op *ag.Operation) bool {
 		return v.requestForced(d, v.orderedMeanwhile(op), nil)
 	case answer != nil && answer.Accepted && v.cameAndWent(t):
 		return v.failAway(d, op, "it was promoted and has gone offline again", ag.ProofNone)
-	case v.failoverPending() || answer != nil && (answer.Accepted || v.inDoubt(answer)) || t == nil || !notPrimary(t):
+	case v.failoverPending() || (answer != nil && (answer.Accepted || v.inDoubt(answer))) || t == nil || !notPrimary(t):
 		text := "FAILOVER was sent and it is not PRIMARY yet: it recovers, or waits for a majority to take its configuration" + v.silentOnes()
 		if v.inPhase() < promotionPatience {
 			d.find(v.auth.Holder.Replica, ag.SymptomNone, "%s", text)

@@ -183,7 +183,7 @@ func TestEachLockAlone(t *testing.T) {
 		kAtLeast  int32
 	}{{name: "time alone", off: "R11", kAtLeast: 0}, {name: "commit rule alone", off: "R9", kAtLeast: 1}} {
 		for _, top := range topologies() {
-			if probe := top.make(); probe.lease.Rule.K < lock.kAtLeast || lock.off == "R9" && probe.promoteAlone {
+			if probe := top.make(); probe.lease.Rule.K < lock.kAtLeast || (lock.off == "R9" && probe.promoteAlone) {
 				continue
 			}
 			t.Run(lock.name+"/"+top.name, func(t *testing.T) {

@@ -115,7 +115,7 @@ func (p Pass) NoLongerReady() []ag.Readiness {
 	var out []ag.Readiness
 	for _, was := range p.Decision.Readiness {
 		r := p.Snapshot.Find(was.Replica)
-		if r == nil || !was.Ready && was.Message != advice.AutomaticFailoverOff {
+		if r == nil || (!was.Ready && was.Message != advice.AutomaticFailoverOff) {
 			continue
 		}
 		if x := notSynchronizedWith(primary, r); !x.none() {

@@ -168,7 +168,7 @@ func (v *view) majority(p *ag.Replica, text string, counts func(*ag.Replica) boo
 			continue
 		}
 		voters++
-		if notPrimary(r) && r.Local.Role != ag.RoleNone && (r.Local.Sequence <= p.Local.Sequence && counts(r) || v.passedOver(r, p)) {
+		if notPrimary(r) && r.Local.Role != ag.RoleNone && ((r.Local.Sequence <= p.Local.Sequence && counts(r)) || v.passedOver(r, p)) {
 			here++
 		}
 	}
@@ -201,7 +201,7 @@ func (v *view) spurned(p *ag.Replica) bool {
 			return false
 		}
 		_, promoted := v.byHand(r.Name)
-		return v.passedOver(&r, p) && rec.Attempts > 0 || promoted && notPrimary(&r) && rec.Attempts >= renewAfterSteps
+		return (v.passedOver(&r, p) && rec.Attempts > 0) || (promoted && notPrimary(&r) && rec.Attempts >= renewAfterSteps)
 	})
 }
 

@@ -24,8 +24,8 @@ func ruleRequest(v *view, d *draft) bool {
 		return v.settle(d, q)
 	}
 	p := v.primary()
-	if p == nil && v.auth.Holder.Replica != "" && q.ExpectedPrimary != "" && q.ExpectedPrimary != v.auth.Holder.Replica ||
-		p != nil && q.ExpectedPrimary != "" && q.ExpectedPrimary != p.Name {
+	if (p == nil && v.auth.Holder.Replica != "" && q.ExpectedPrimary != "" && q.ExpectedPrimary != v.auth.Holder.Replica) ||
+		(p != nil && q.ExpectedPrimary != "" && q.ExpectedPrimary != p.Name) {
 		return d.answer(q, ResultRefused, ag.ReasonStaleView, "the primary is %s, not %s", cmp.Or(v.auth.Holder.Replica, "unknown"), q.ExpectedPrimary)
 	}
 	if p != nil && q.ExpectedSequence > 0 && p.Local.Sequence > 0 && q.ExpectedSequence != p.Local.Sequence {
@@ -57,7 +57,7 @@ func ruleRequest(v *view, d *draft) bool {
 func (v *view) orderedForce() *ag.Request {
 	q := v.in.Request
 	m := v.in.Memory
-	if q == nil || q.Kind != requestFailover || !q.AllowDataLoss || q.ID == m.HandledRequest || m.LastResult != nil && m.LastResult.ID == q.ID {
+	if q == nil || q.Kind != requestFailover || !q.AllowDataLoss || q.ID == m.HandledRequest || (m.LastResult != nil && m.LastResult.ID == q.ID) {
 		return nil
 	}
 	return q
@@ -123,7 +123,7 @@ func (v *view) targetAmong(fits func(*ag.Replica) bool) string {
 		if r.Name == b.winner && !r.Upgrades(p) {
 			return r.Name
 		}
-		if was := v.snap.Find(best); was == nil || was.Upgrades(r) || (r.Name == b.winner || was.RedoesLonger(r)) && !r.Upgrades(was) {
+		if was := v.snap.Find(best); was == nil || was.Upgrades(r) || ((r.Name == b.winner || was.RedoesLonger(r)) && !r.Upgrades(was)) {
 			best = r.Name
 		}
 	}

@@ -15,8 +15,8 @@ const publishPatience = 2 * second
 // database: whatever discards a copy needs [online].
 func (v *view) serving(p *ag.Replica) bool {
 	op := v.auth.Operation
-	waited := op == nil || op.Phase == ag.PhasePublishing && (v.inPhase() >= publishPatience || p.Local.Slow != nil) // a slow reading was that wait
-	return online(p) || waited && someOnline(p) && len(v.auth.Unfenced) == 0 && v.withoutCopy(p) == ""
+	waited := op == nil || (op.Phase == ag.PhasePublishing && (v.inPhase() >= publishPatience || p.Local.Slow != nil)) // a slow reading was that wait
+	return online(p) || (waited && someOnline(p) && len(v.auth.Unfenced) == 0 && v.withoutCopy(p) == "")
 }
 
 func someOnline(r *ag.Replica) bool {

@@ -23,7 +23,7 @@ func ruleSlowCommits(v *view, d *draft) bool {
 	switch {
 	case stalled(p, v.watch.SlowLog):
 		w.SlowCommits, w.SlowLog = 2, logEnds(p)
-	case overdue && (p.Local.LockWait >= slowCommit || p.Local.LockWait > 0 && v.watch.SlowCommits > 0):
+	case overdue && (p.Local.LockWait >= slowCommit || (p.Local.LockWait > 0 && v.watch.SlowCommits > 0)):
 		w.SlowCommits = 2
 	default:
 		w.SlowCommits = max(v.watch.SlowCommits-1, 0)
@@ -41,7 +41,7 @@ func (v *view) unacknowledged(p *ag.Replica) []ag.Unacknowledged {
 		}
 		for _, c := range r.Remote.Databases {
 			// A primary may show the least position of its secondaries as its own, so the secondary's counts too.
-			if c.Sync != ag.SyncSynchronized || c.HardenedLSN == "" || !hardenedBeyond(p, c) && !hardenedBeyond(r, c) {
+			if c.Sync != ag.SyncSynchronized || c.HardenedLSN == "" || (!hardenedBeyond(p, c) && !hardenedBeyond(r, c)) {
 				continue
 			}
 			u := ag.Unacknowledged{Replica: r.Name, Database: c.Name, After: c.HardenedLSN, Since: v.in.Clock.Ended}
@@ -66,7 +66,7 @@ func hardenedBeyond(r *ag.Replica, c ag.Database) bool {
 // others wait for those, and nothing has been written to the log since.
 func stalled(primary *ag.Replica, slowLog string) bool {
 	l := primary.Local
-	return l.CommitWait >= slowCommit || l.LockWait > 0 && slowLog != "" && slowLog == logEnds(primary)
+	return l.CommitWait >= slowCommit || (l.LockWait > 0 && slowLog != "" && slowLog == logEnds(primary))
 }
 
 func logEnds(r *ag.Replica) string {

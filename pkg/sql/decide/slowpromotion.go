@@ -77,7 +77,7 @@ func (v *view) countTimeout(d *draft) {
 // mayBeWorking: the target responds, and nothing shows that its FAILOVER has ended.
 func (v *view) mayBeWorking() bool {
 	t := v.holder()
-	return v.failoverPending() || notPrimary(t) && t.Local.OperationalState != ag.OperationalOffline && v.refusedPromotion(t) == ""
+	return v.failoverPending() || (notPrimary(t) && t.Local.OperationalState != ag.OperationalOffline && v.refusedPromotion(t) == "")
 }
 
 // outOfTime tells whether the promotion is to be given up. One that is pending, or was so a moment ago, outlasts the deadline
@@ -89,7 +89,7 @@ func (v *view) outOfTime(op *ag.Operation) bool {
 		return false
 	case abortsAtDeadline(op) && v.overdue(op):
 		return true
-	case v.failoverPending() || w.Active > 0 && v.since(w.Active) < promotionPatience:
+	case v.failoverPending() || (w.Active > 0 && v.since(w.Active) < promotionPatience):
 		return v.since(w.Progressed) >= v.doubled(stallPatience)
 	}
 	first := v.tm.D() + recoverySlack*second

@@ -217,7 +217,7 @@ func (v *view) forcedEvidence(x *ag.Replica) string {
 		for _, db := range r.Local.Databases {
 			own := database(x.Local.Databases, db.Name)
 			sameFork := own != nil && own.RecoveryFork != "" && own.RecoveryFork == db.RecoveryFork
-			if db.Suspended && leftBehind(db) || reasonHidden(r, db) && !sameFork {
+			if (db.Suspended && leftBehind(db)) || (reasonHidden(r, db) && !sameFork) {
 				return fmt.Sprintf("database %s on %s is suspended: %s", db.Name, r.Name, db.SuspendReason)
 			}
 		}

@@ -33,10 +33,10 @@ func (v *view) noteSuccession(next *ag.Authority) {
 	// A second promotion within a grant has no start: the replica may have written since the first.
 	t := v.snap.Find(next.Holder.Replica)
 	promotes := phaseOf(*next) == ag.PhasePromoting && (granted || phaseOf(v.auth) == ag.PhaseFencing)
-	if next.Notes == nil || !v.pol.External || v.lost() != "" || !noted && !granted && !promotes {
+	if next.Notes == nil || !v.pol.External || v.lost() != "" || (!noted && !granted && !promotes) {
 		return
 	}
-	if t != nil && (promotes || granted && next.Operation == nil && isPrimary(t) && v.lacksNothing(t)) {
+	if t != nil && (promotes || (granted && next.Operation == nil && isPrimary(t) && v.lacksNothing(t))) {
 		s.Starts = append(s.Starts, v.termStart(s, next, t))
 	}
 	s.Starts = v.keptStarts(s.Starts)
@@ -89,7 +89,7 @@ func (v *view) termStart(s ag.Succession, next *ag.Authority, t *ag.Replica) ag.
 	case start.Forced && (contains(v.auth.Stale, t.Name) || v.auth.Notes.Names(t.Name)):
 		start.Previous = 0
 	default:
-		followed = !recorded || !unconfirmed && t.Local.Sequence > before.Sequence
+		followed = !recorded || (!unconfirmed && t.Local.Sequence > before.Sequence)
 	}
 	var positions []byte
 	for _, db := range t.Local.Databases {

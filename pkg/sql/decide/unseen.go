@@ -47,8 +47,8 @@ func (v *view) unseen(seen *ag.Replica) refusal {
 		r := &v.snap.Replicas[i]
 		before := v.recordedSequence(r.Name)
 		// One that had missed the last promotion gets no later number by its own: it names itself, though.
-		promoted := r.Local.Sequence>>32 > highest>>32 || r.Local.Sequence >= ended && r.NamesItself() && !contains(v.mayHaveWritten(), r.Name)
-		lacked := before < ended || before == ended && r.Local.Sequence > before && v.wasLeftOut(r.Name)
+		promoted := r.Local.Sequence>>32 > highest>>32 || (r.Local.Sequence >= ended && r.NamesItself() && !contains(v.mayHaveWritten(), r.Name))
+		lacked := before < ended || (before == ended && r.Local.Sequence > before && v.wasLeftOut(r.Name))
 		if r.Mode == ag.ModeSynchronous && reached(r) && v.identity(r).none() && !v.explained(r) && !contains(v.auth.Stale, r.Name) &&
 			promoted && before > 0 && lacked && (seen == nil || seen.Name == r.Name) {
 			doubt := "a replica was promoted manually, and the operator did not see which one; if it was " + r.Name
@@ -76,7 +76,7 @@ func (v *view) forcedLast() refusal {
 	}
 	for i := range v.snap.Replicas {
 		r := &v.snap.Replicas[i]
-		if newest != nil && !reached(r) && (r.Mode == ag.ModeAsynchronous || r.Mode == ag.ModeSynchronous && v.witness() != nil) {
+		if newest != nil && !reached(r) && (r.Mode == ag.ModeAsynchronous || (r.Mode == ag.ModeSynchronous && v.witness() != nil)) {
 			x := refuse("R12", "%s does not answer, and may have been forced to primary last: its return ends this; without it, %s has the newest configuration%s",
 				r.Name, newest.Name, v.force(newest.Name))
 			x.offers = []string{newest.Name}

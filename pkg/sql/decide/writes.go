@@ -100,7 +100,7 @@ func (p Pass) noPrimary(why string) ag.Writes {
 // unreached is the verdict when the holder does not respond. One failed check is no outage, unless the holder is suspected or has exited.
 func (p Pass) unreached(r *ag.Replica) ag.Writes {
 	renewed := p.Decision.Watch.Reads.Counted == 1 // a moment ago: it may be only the operator that cannot reach it
-	if p.Authority.Operation != nil || p.Memory.PrimaryFailure != nil && !renewed || !p.Memory.HeadlessSince.IsZero() {
+	if p.Authority.Operation != nil || (p.Memory.PrimaryFailure != nil && !renewed) || !p.Memory.HeadlessSince.IsZero() {
 		return p.noPrimary("primary " + r.Name + " does not respond (" + string(r.Local.Reach) + ")")
 	}
 	return ag.Writes{State: ag.WritesUnknown, Why: "primary " + r.Name + " did not respond (" + string(r.Local.Reach) + ")"}
@@ -193,7 +193,7 @@ func (p Pass) synchronized(name string) int {
 		if r.Mode != ag.ModeSynchronous || r.Remote == nil || !r.Remote.Connected {
 			continue
 		}
-		if c := database(r.Remote.Databases, name); c == nil || c.Sync == ag.SyncSynchronized || c.Sync == ag.SyncUnknown && c.Joined {
+		if c := database(r.Remote.Databases, name); c == nil || c.Sync == ag.SyncSynchronized || (c.Sync == ag.SyncUnknown && c.Joined) {
 			n++
 		}
 	}

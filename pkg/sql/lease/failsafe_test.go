@@ -52,7 +52,7 @@ func TestAnswerFailsafe(t *testing.T) {
 			if got.OK != tt.want {
 				t.Fatalf("%+v, want %v", got, tt.want)
 			}
-			if m := next.Manager(11 * time.Second); tt.want && m.LastFailsafeAgo != 2*time.Second || !tt.want && m.LastFailsafeAgo != -1 {
+			if m := next.Manager(11 * time.Second); (tt.want && m.LastFailsafeAgo != 2*time.Second) || (!tt.want && m.LastFailsafeAgo != -1) {
 				t.Errorf("last answer %s ago", m.LastFailsafeAgo)
 			}
 		})

@@ -85,7 +85,7 @@ func (s State) Kill(in KillInput) Verdict {
 func (s State) writesEnd() (time.Duration, bool) {
 	end := s.ProvenUntil
 	known := s.ProvenUntil > 0
-	if s.WriteLease.Known && (!known || s.Record != nil && s.Record.Operation != nil) {
+	if s.WriteLease.Known && (!known || (s.Record != nil && s.Record.Operation != nil)) {
 		end = max(end, s.WriteLease.MayLastUntil)
 		known = true
 	}
@@ -94,7 +94,7 @@ func (s State) writesEnd() (time.Duration, bool) {
 
 // SawFailover enters whether a FAILOVER is pending on the server.
 func (s State) SawFailover(pending bool, now time.Duration) State {
-	s.OwnFailover = pending && (s.OwnFailover || s.Proof.Valid && now-s.Proof.Sent <= s.Timing.A)
+	s.OwnFailover = pending && (s.OwnFailover || (s.Proof.Valid && now-s.Proof.Sent <= s.Timing.A))
 	return s
 }
 
@@ -104,7 +104,7 @@ func (s State) SawFailover(pending bool, now time.Duration) State {
 // that outlasts its authority, which could otherwise finish beside the next primary.
 func (s State) StepDown(server Server, now time.Duration) Verdict {
 	end, known := s.writesEnd()
-	promoted := server.Role == ag.RolePrimary || s.OwnFailover && s.ProvenUntil > 0
+	promoted := server.Role == ag.RolePrimary || (s.OwnFailover && s.ProvenUntil > 0)
 	switch {
 	case !server.Running || server.NoWriteLease || !promoted || s.Omit.Has("R7"):
 		return Verdict{}

@@ -26,7 +26,7 @@ type Persisted struct {
 func (p Persisted) Equal(o Persisted) bool {
 	seal := p.Seal
 	other := o.Seal
-	if (seal == nil) != (other == nil) || seal != nil && *seal != *other {
+	if (seal == nil) != (other == nil) || (seal != nil && *seal != *other) {
 		return false
 	}
 	p.Seal = nil

@@ -154,7 +154,7 @@ func TestLoginFailuresSayWhatTheyAre(t *testing.T) {
 			if e.Kind != tt.kind || e.Number != tt.number || mssql.Reach(err) != tt.reach {
 				t.Errorf("kind %s, number %d, reach %s: %v", e.Kind, e.Number, mssql.Reach(err), err)
 			}
-			if strings.Contains(err.Error(), secret) || strings.Contains(err.Error(), "other") && tt.kind == ag.ErrLogin {
+			if strings.Contains(err.Error(), secret) || (strings.Contains(err.Error(), "other") && tt.kind == ag.ErrLogin) {
 				t.Errorf("the error tells the password: %v", err)
 			}
 			if took := time.Since(started); took > 5*time.Second {

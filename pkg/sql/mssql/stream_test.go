@@ -132,7 +132,7 @@ func TestStream_HandsOverWhatComesInTheServersOrder(t *testing.T) {
 	} {
 		got := &heard{notices: shown}
 		err := stream(t, c, tc.batch+" it", got)
-		if e := mssql.AsError(err); (e == nil) != (tc.number == 0) || e != nil && e.Number != tc.number {
+		if e := mssql.AsError(err); (e == nil) != (tc.number == 0) || (e != nil && e.Number != tc.number) {
 			t.Errorf("%s: %v", tc.batch, err)
 		}
 		var want []string

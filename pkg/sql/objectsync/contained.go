@@ -11,7 +11,7 @@ import (
 func Admitted(outside, inside []ag.Login, sids []string) (needed []ag.Login) {
 	lacks := func(l ag.Login) bool {
 		same := func(x ag.Login) bool {
-			return x.Kind == l.Kind && (l.Kind == ag.LoginRole && x.Name == l.Name || l.Kind != ag.LoginRole && x.SID == l.SID)
+			return x.Kind == l.Kind && ((l.Kind == ag.LoginRole && x.Name == l.Name) || (l.Kind != ag.LoginRole && x.SID == l.SID))
 		}
 		return !slices.ContainsFunc(inside, same) && !slices.ContainsFunc(needed, same)
 	}

@@ -25,7 +25,7 @@ func NewestCertificate(p ag.EncryptionPolicy, names map[string]string) (newest s
 	for thumbprint, name := range names {
 		generation, _, _ := strings.Cut(strings.TrimPrefix(name, certificatePrefix), "_")
 		own := strings.HasPrefix(name, certificatePrefix) && len(generation) == 6 && strings.Trim(generation, "0123456789") == ""
-		if p.FromSecret && thumbprint == p.Brought || !p.FromSecret && own && name > names[newest] {
+		if (p.FromSecret && thumbprint == p.Brought) || (!p.FromSecret && own && name > names[newest]) {
 			newest = thumbprint
 		}
 	}
@@ -71,8 +71,8 @@ type TDEPlan struct {
 func PlanTDE(p ag.EncryptionPolicy, databases []TDE, group bool, ignored []string) (plans []TDEPlan) {
 	changing := slices.ContainsFunc(databases, TDE.changing)
 	for _, d := range databases {
-		outside := d.Apart || group && !d.Grouped && Ignored(ignored, d.Name)
-		if !Ignored(p.Databases, d.Name) || outside && !slices.ContainsFunc(p.Databases, func(n string) bool { return strings.EqualFold(n, d.Name) }) {
+		outside := d.Apart || (group && !d.Grouped && Ignored(ignored, d.Name))
+		if !Ignored(p.Databases, d.Name) || (outside && !slices.ContainsFunc(p.Databases, func(n string) bool { return strings.EqualFold(n, d.Name) })) {
 			continue
 		}
 		plan := TDEPlan{PendingDatabase: ag.PendingDatabase{Name: d.Name, Rotating: d.State == Encrypted && d.step(p.Certificate) == ChangeCertificate}}

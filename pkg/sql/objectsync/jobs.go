@@ -66,7 +66,7 @@ func Rest(here []ag.Job, r Record, primary []ag.Job) (next Record, disable []str
 			continue // it belongs to this server
 		}
 		p, ok := there[id]
-		if ok && p.Enabled || !ok && (j.Enabled || slices.Contains(r.Waiting, j.Name)) {
+		if (ok && p.Enabled) || (!ok && (j.Enabled || slices.Contains(r.Waiting, j.Name))) {
 			next.Waiting = append(next.Waiting, j.Name)
 		}
 		if j.Enabled {

@@ -63,7 +63,7 @@ func CaptureJobs(jobs []string, database string) (capture, cleanup string) {
 		name := capturePrefix + database + "_" + kind
 		for _, j := range jobs {
 			// A period and an identifier follow where the name was taken.
-			if strings.EqualFold(j, name) || len(j) > len(name) && strings.EqualFold(j[:len(name)+1], name+".") {
+			if strings.EqualFold(j, name) || (len(j) > len(name) && strings.EqualFold(j[:len(name)+1], name+".")) {
 				return j
 			}
 		}

@@ -97,7 +97,7 @@ func TestRest_JobsStayAsTheUserLeftThem(t *testing.T) {
 					runs = append(runs, j.Name)
 				}
 			}
-			if i == other && !slices.Equal(runs, want) || i != other && len(runs) > 0 {
+			if (i == other && !slices.Equal(runs, want)) || (i != other && len(runs) > 0) {
 				t.Fatalf("turn %d: on server %d, with the primary %d, these run: %q", turn, i, other, runs)
 			}
 		}

@@ -95,7 +95,7 @@ func (s Sort[T]) Plan(source Named[T], epoch int64, here []T, r Record, mode Mod
 			what = s.Differences(old, want)
 		}
 		switch {
-		case ok && len(what) > 0 && (mode == Report || mode == Sync && !changed[one.id()] && (!r.Begun || left[one.id()])):
+		case ok && len(what) > 0 && (mode == Report || (mode == Sync && !changed[one.id()] && (!r.Begun || left[one.id()]))):
 			next.Left = append(next.Left, one)
 			differs(one.Name, "has other "+strings.Join(what, ", "))
 			continue

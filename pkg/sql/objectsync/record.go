@@ -62,7 +62,7 @@ func forget(r ag.DatabaseRecord, gone func(ag.RecordedDatabase) bool) ag.Databas
 // new one was not taken out of the group by a person, and must not get the owner and the settings of the old one.
 func Restored(r ag.DatabaseRecord, name, family string) ag.DatabaseRecord {
 	r.Databases = slices.DeleteFunc(slices.Clone(r.Databases), func(d ag.RecordedDatabase) bool {
-		return d.Name == name || d.Family == family && strings.EqualFold(d.Name, name)
+		return d.Name == name || (d.Family == family && strings.EqualFold(d.Name, name))
 	})
 	return Enter(r, ag.RecordedDatabase{Name: name, Family: family, Restored: true})
 }

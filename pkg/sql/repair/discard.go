@@ -31,7 +31,7 @@ func (p *pass) notReseeded(r *Replica) string {
 // network between the two is, JOIN would fail as well, and leave a replica that no longer
 // counts as an answer.
 func (p *pass) rejoinHelps(r *Replica) bool {
-	return r.Local.Role == ag.RoleResolving || Ahead(r.Replica, p.Primary) || r.Remote != nil && r.Remote.Connected
+	return r.Local.Role == ag.RoleResolving || Ahead(r.Replica, p.Primary) || (r.Remote != nil && r.Remote.Connected)
 }
 
 // rejoining names another replica that was rejoined a moment ago and is not back: one at a time.

@@ -88,9 +88,9 @@ func (p *pass) way(r *Replica, rec *ag.Recovery) (steps []step, next int32) {
 	}
 	steps = ladder()
 	latched := r.Local.Role == ag.RoleResolving && rec.LastMsg == ag.MsgResourcePreviousError && !p.mayInterrupt()
-	lacksLog := keptBack(r) && (n >= twoRounds || n >= OneRound && r.Mode == ag.ModeSynchronous && p.closed())
+	lacksLog := keptBack(r) && (n >= twoRounds || (n >= OneRound && r.Mode == ag.ModeSynchronous && p.closed()))
 	lacksCopy := dropped(r.Replica) && n >= 1
-	if (latched && n >= OneRound || lacksLog || lacksCopy) && n < rejoinStep && p.notRejoined(r) == "" {
+	if ((latched && n >= OneRound) || lacksLog || lacksCopy) && n < rejoinStep && p.notRejoined(r) == "" {
 		n = rejoinStep
 	}
 	if latched && r.MayHoldMore && n >= OneRound {

@@ -19,7 +19,7 @@ func (p *pass) recovers(r *Replica) bool {
 		return r.Reverting() || !p.standsStill(r)
 	}
 	rec := p.Memory.Recovery(r.Name)
-	return r.Manager.Backlog.Advancing() && (keptBack(r) || rec != nil && rec.Attempts > 0)
+	return r.Manager.Backlog.Advancing() && (keptBack(r) || (rec != nil && rec.Attempts > 0))
 }
 
 // awaitRecovery asks for a person if a revert stands still.
@@ -63,7 +63,7 @@ func Recovering(s ag.Snapshot, w ag.Watch, c ag.Clock) []ag.RecoverySighting {
 		r := &s.Replicas[i]
 		x := ag.RecoverySighting{Replica: r.Name, Copies: recovering(r), Seen: c.Ended}
 		for _, old := range w.Recoveries {
-			if old.Replica == x.Replica && old.Seen <= x.Seen && (old.Copies == x.Copies || x.Copies == "" && r.Local.Answered() && !follows(r)) {
+			if old.Replica == x.Replica && old.Seen <= x.Seen && (old.Copies == x.Copies || (x.Copies == "" && r.Local.Answered() && !follows(r))) {
 				x = old
 			}
 		}

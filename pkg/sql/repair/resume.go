@@ -32,7 +32,7 @@ func (p *pass) resume(r *Replica, rec *ag.Recovery) {
 	sent := false
 	why := ""
 	for _, db := range r.Local.Databases {
-		if r.SuspendedForStop(db) || rec.LastMsg == MsgOlderVersion && db.SuspendReason == ag.SuspendedBeforeRestart {
+		if r.SuspendedForStop(db) || (rec.LastMsg == MsgOlderVersion && db.SuspendReason == ag.SuspendedBeforeRestart) {
 			db.SuspendReason = ag.SuspendedByPartner // no person did it, and it is no error of the copy
 		}
 		held := heldBack(r, db)

@@ -44,7 +44,7 @@ func Seedings(s ag.Snapshot, w ag.Watch, c ag.Clock) []ag.SeedingSighting {
 	var out []ag.SeedingSighting
 	for i := range s.Replicas {
 		r := &s.Replicas[i]
-		if r.Remote == nil || !r.Remote.Seeding && (!lacks(r) || r.Rebuilding()) {
+		if r.Remote == nil || (!r.Remote.Seeding && (!lacks(r) || r.Rebuilding())) {
 			continue
 		}
 		x := ag.SeedingSighting{Replica: r.Name, Bytes: r.Remote.SeededBytes, Copies: arriving(r), Seen: c.Ended,
@@ -53,7 +53,7 @@ func Seedings(s ag.Snapshot, w ag.Watch, c ag.Clock) []ag.SeedingSighting {
 		if i := slices.IndexFunc(w.Seedings, func(s ag.SeedingSighting) bool { return s.Replica == r.Name }); i >= 0 {
 			old = w.Seedings[i]
 		}
-		if !r.Remote.Seeding && (old.Patience <= startPatience || old.Patience >= streamPatience && hasNothing(r)) {
+		if !r.Remote.Seeding && (old.Patience <= startPatience || (old.Patience >= streamPatience && hasNothing(r))) {
 			x.Patience = startPatience // it has neither started nor been restarted; a stream that has ended was another one
 		}
 		if old.Bytes == x.Bytes && (old.Copies == x.Copies || old.Copies == "") && old.Patience == x.Patience && old.Seen <= x.Seen {
@@ -78,7 +78,7 @@ func arriving(r *ag.Replica) string {
 // lacks: the primary is connected to the replica and shows no joined copy of some database, or one that was dropped.
 // An asynchronous copy that has everything waits for new log, however long.
 func lacks(r *ag.Replica) bool {
-	if r.Mode == ag.ModeConfigurationOnly || !r.Remote.Connected || r.Mode == ag.ModeAsynchronous && r.Remote.Seeding && r.Remote.SeededBytes == 0 {
+	if r.Mode == ag.ModeConfigurationOnly || !r.Remote.Connected || (r.Mode == ag.ModeAsynchronous && r.Remote.Seeding && r.Remote.SeededBytes == 0) {
 		return false
 	}
 	return dropped(r) || slices.ContainsFunc(r.Remote.Databases, func(x ag.Database) bool { return !x.Joined })

@@ -21,7 +21,7 @@ func (p *pass) older(r *Replica) bool {
 // awaitsUpgrade keeps the entry of a replica that is older than the primary, or is stopping for that reason.
 func (p *pass) awaitsUpgrade(r *Replica, old *ag.Recovery) bool {
 	marked := old != nil && old.LastMsg == MsgOlderVersion
-	if !p.older(r) && (!marked || !r.Pod.Terminating && r.Manager.Server != ag.ServerStopping) {
+	if !p.older(r) && (!marked || (!r.Pod.Terminating && r.Manager.Server != ag.ServerStopping)) {
 		return false
 	}
 	rec := ag.Recovery{Replica: r.Name, Symptom: ag.SymptomNotSynchronizing, Since: p.Now, Rung: ag.RungWait, LastMsg: MsgOlderVersion}
@@ -29,7 +29,7 @@ func (p *pass) awaitsUpgrade(r *Replica, old *ag.Recovery) bool {
 		rec.Since = old.Since
 	}
 	if slices.ContainsFunc(r.Local.Databases, func(db ag.Database) bool {
-		return db.Suspended && !r.SuspendedForStop(db) && (db.SuspendReason == ag.SuspendedByUser || db.SuspendReason == ag.SuspendedBeforeRestart && !marked)
+		return db.Suspended && !r.SuspendedForStop(db) && (db.SuspendReason == ag.SuspendedByUser || (db.SuspendReason == ag.SuspendedBeforeRestart && !marked))
 	}) {
 		rec.LastMsg = 0 // what a person may have suspended stays so
 	}

@@ -34,7 +34,7 @@ func synchronized(r *ag.Replica) bool {
 // primary returns the only primary, or nil during a role change or a suspicion.
 func (in Input) primary() *ag.Replica {
 	names := in.Snapshot.Primaries()
-	if len(names) != 1 || in.Authority.Operation != nil || in.Memory.PrimaryFailure != nil || in.Policy.External && names[0] != in.Authority.Holder.Replica {
+	if len(names) != 1 || in.Authority.Operation != nil || in.Memory.PrimaryFailure != nil || (in.Policy.External && names[0] != in.Authority.Holder.Replica) {
 		return nil
 	}
 	return in.Snapshot.Find(names[0])
@@ -87,7 +87,7 @@ func (in Input) unready() string {
 		case r.Local.Role == ag.RolePrimary:
 		case !connected(r) || in.Memory.Recovery(r.Name) != nil:
 			return "waiting for " + r.Name + " to follow the primary"
-		case r.Remote.Seeding || r.Mode == ag.ModeSynchronous && (!synchronized(r) || slices.Contains(in.Authority.Stale, r.Name)):
+		case r.Remote.Seeding || (r.Mode == ag.ModeSynchronous && (!synchronized(r) || slices.Contains(in.Authority.Stale, r.Name))):
 			return "waiting for " + r.Name + " to catch up"
 		}
 	}
@@ -129,7 +129,7 @@ func (in Input) canStepAside(primary, r *ag.Replica) bool {
 func (in Input) tester(primary, r *ag.Replica) *ag.Replica {
 	var best *ag.Replica
 	for _, x := range in.secondaries() {
-		if connected(x) && (r == primary || r == x) && (best == nil || best.Mode == ag.ModeSynchronous && x.Mode != ag.ModeSynchronous) {
+		if connected(x) && (r == primary || r == x) && (best == nil || (best.Mode == ag.ModeSynchronous && x.Mode != ag.ModeSynchronous)) {
 			best = x
 		}
 	}

@@ -39,7 +39,7 @@ func Created(name, server string) (time.Time, bool) {
 // Due reports whether a certificate of the server must be replaced. One that the operator has not created never is.
 func Due(name, server string, expiry time.Time, p ag.Policy, now time.Time) bool {
 	created, ours := Created(name, server)
-	return ours && (created.Before(p.RotateBefore) || !expiry.IsZero() && expiry.Sub(now) < RenewAhead)
+	return ours && (created.Before(p.RotateBefore) || (!expiry.IsZero() && expiry.Sub(now) < RenewAhead))
 }
 
 // Stored is a certificate with its private key on a server.

@@ -103,7 +103,7 @@ func TestStepsAndWaits(t *testing.T) {
 			in := healthy(c.replicas)
 			c.change(&in)
 			steps, last := play(&in, 100, succeed)
-			if got := strings.Join(steps, ", "); got != c.steps || !strings.Contains(last.Progress.Doing, c.doing) || c.doing == "" && last.Rotation.Trial != (ag.Trial{}) {
+			if got := strings.Join(steps, ", "); got != c.steps || !strings.Contains(last.Progress.Doing, c.doing) || (c.doing == "" && last.Rotation.Trial != (ag.Trial{})) {
 				t.Errorf("steps %q, then %q with %+v", got, last.Progress.Doing, last.Rotation)
 			}
 		})

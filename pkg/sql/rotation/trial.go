@@ -88,7 +88,7 @@ func (p *planner) disconnected(primary, r *ag.Replica) *ag.Replica {
 	others := p.secondaries()
 	t := p.out.Rotation.Trial
 	for _, x := range others {
-		if !connected(x) && (x == r || r == primary && x.Name == t.Via && t.Epoch == p.Authority.Epoch) {
+		if !connected(x) && (x == r || (r == primary && x.Name == t.Via && t.Epoch == p.Authority.Epoch)) {
 			return x
 		}
 	}

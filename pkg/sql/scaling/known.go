@@ -33,7 +33,7 @@ func (g Group) returning(k ag.KnownReplica, ordinal int) bool {
 		return HasGroup(r) || slices.ContainsFunc(r.Local.UserDatabases, func(d ag.UserDatabase) bool { return d.State == ag.DatabaseRestoring })
 	}
 	recorded := len(g.Memory.Replicas)
-	return k.Returning || g.Memory.Initialized && recorded > 0 && ordinal >= recorded
+	return k.Returning || (g.Memory.Initialized && recorded > 0 && ordinal >= recorded)
 }
 
 // forgotten returns the replicas from this ordinal on that are in the group. Their failoverMode is not known, so they are
@@ -75,7 +75,7 @@ func (g Group) Before(r *ag.Replica) string {
 			continue
 		}
 		lacks := connected(o) && slices.ContainsFunc(o.Remote.Databases, func(d ag.Database) bool { return !d.Joined })
-		if o.Local.Role == ag.RoleNone || lacks || g.Memory.Returning(o.Name) || c.Mode == ag.ModeAsynchronous && o.Mode == ag.ModeSynchronous {
+		if o.Local.Role == ag.RoleNone || lacks || g.Memory.Returning(o.Name) || (c.Mode == ag.ModeAsynchronous && o.Mode == ag.ModeSynchronous) {
 			return o.Name
 		}
 	}

@@ -164,7 +164,7 @@ func TestKnown_FindsReplicasThatTheStatusHasLost(t *testing.T) {
 		shorten(g, 2)
 		c.change(g)
 		known := g.Known()
-		if last := known[len(known)-1]; len(known) != c.want || c.want > 2 && last != (ag.KnownReplica{Name: "g-3", Mode: ag.ModeSynchronous, Generation: 8}) {
+		if last := known[len(known)-1]; len(known) != c.want || (c.want > 2 && last != (ag.KnownReplica{Name: "g-3", Mode: ag.ModeSynchronous, Generation: 8})) {
 			t.Errorf("%s: %+v", name, known)
 		}
 	}

@@ -164,7 +164,7 @@ func TestEach_RefusesABatchAboveTheLimitInUTF16(t *testing.T) {
 		":setvar a 1234\n$(a)": "a.sql, line 2: the batch that begins here is larger",
 	} {
 		err := (&Reader{Variables: &Variables{}, MostBatch: 8}).Each(nil, Text("a.sql", script))
-		if (err == nil) != (want == "") || err != nil && !strings.HasPrefix(err.Error(), want) {
+		if (err == nil) != (want == "") || (err != nil && !strings.HasPrefix(err.Error(), want)) {
 			t.Errorf("%q: %v", script, err)
 		}
 	}

@@ -112,7 +112,7 @@ func (e *UndefinedError) Error() string {
 
 // Undefined is the error for a name that Expand returned.
 func (v *Variables) Undefined(n string) error {
-	if n == "" || !v.used && v.Environment == nil {
+	if n == "" || (!v.used && v.Environment == nil) {
 		return nil
 	}
 	return &UndefinedError{n}

@@ -60,5 +60,5 @@ func wordAt(text string, next State) (w Word, size int) {
 }
 
 func inWord(c byte) bool {
-	return c >= 0x80 || 'a' <= c|0x20 && c|0x20 <= 'z' || '0' <= c && c <= '9' || strings.IndexByte("_@#$", c) >= 0
+	return c >= 0x80 || ('a' <= c|0x20 && c|0x20 <= 'z') || ('0' <= c && c <= '9') || strings.IndexByte("_@#$", c) >= 0
 }

@@ -199,7 +199,7 @@ func WriteJob(j ag.Job, owner string, old *ag.Job) Secret {
 	if j.Category != "" {
 		options = append(options, "category_name", Literal(j.Category))
 	}
-	if j.Operator.Name != "" || old != nil && old.Operator.Name != "" {
+	if j.Operator.Name != "" || (old != nil && old.Operator.Name != "") {
 		options = append(options, "notify_email_operator_name", Literal(j.Operator.Name))
 	}
 	if j.StartStep > 0 && len(j.Steps) > 0 {

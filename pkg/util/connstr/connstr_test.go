@@ -74,7 +74,7 @@ func TestWithoutADatabase_MasterIsNamedOnlyWhereADriverNeedsOne(t *testing.T) {
 	for _, d := range connstr.Drivers() {
 		for _, readOnly := range []bool{false, true} {
 			s, err := connstr.Target{Host: "demo-rw.data.svc", Port: 1433, Login: "web", ReadOnly: readOnly}.For(d)
-			want := d == connstr.Python || readOnly && (d == connstr.Go || d == connstr.Sqlcmd)
+			want := d == connstr.Python || (readOnly && (d == connstr.Go || d == connstr.Sqlcmd))
 			if err != nil || strings.Contains(s, "master") != want {
 				t.Errorf("%s, %v; want master in it: %t", s, err, want)
 			}

@@ -25,7 +25,7 @@ func (e exposition) sumBy(metric string, key func(labels map[string]string) stri
 	sums := counts{}
 	for line := range strings.Lines(string(e)) {
 		rest, ok := strings.CutPrefix(line, metric)
-		if !ok || !strings.HasPrefix(rest, "{") && !strings.HasPrefix(rest, " ") {
+		if !ok || (!strings.HasPrefix(rest, "{") && !strings.HasPrefix(rest, " ")) {
 			continue
 		}
 		labels := map[string]string{}

@@ -168,7 +168,7 @@ func (b *bench) smallerSizes(ctx context.Context) (first window) {
 			b.report.fail(fmt.Sprintf("%d groups", size), fmt.Errorf("this machine set up %d groups in %s", len(b.groups), b.setUp.Round(time.Second)))
 			break
 		}
-		if b.has(partSizes) && i < len(b.sizes)-1 || b.has(partModes) && i == 0 {
+		if (b.has(partSizes) && i < len(b.sizes)-1) || (b.has(partModes) && i == 0) {
 			w, err := b.measureRest(ctx, "at rest", b.window)
 			if b.report.fail("measure the rest", err); err == nil && i == 0 {
 				first = w

@@ -18,7 +18,7 @@ func TestSQL_PointsToTheExplanationOfAnError(t *testing.T) {
 		{env: nil, args: []string{"-Q", "SELECT * FROM nothere"}, hint: ""},
 	} {
 		code, _, errOut := runSQL(t, slices.Concat(env, c.env), c.args...)
-		if code == 0 || !strings.HasSuffix(errOut, c.hint) || c.hint == "" && strings.Contains(errOut, "explain") {
+		if code == 0 || !strings.HasSuffix(errOut, c.hint) || (c.hint == "" && strings.Contains(errOut, "explain")) {
 			t.Errorf("%q: exit %d, %s", c.args, code, errOut)
 		}
 	}

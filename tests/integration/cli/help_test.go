@@ -177,7 +177,7 @@ func TestHelp_FitsTheTerminal(t *testing.T) {
 		for _, line := range lines {
 			for l := range strings.SplitSeq(helpAt(t, terminal, line), "\n") {
 				// A narrow terminal wraps what must not be broken: one word, or one flag of an example.
-				whole := terminal == 80 && (len(strings.Fields(l)) == 1 || strings.HasPrefix(l, "    -") && strings.Count(l, " -") == 1)
+				whole := terminal == 80 && (len(strings.Fields(l)) == 1 || (strings.HasPrefix(l, "    -") && strings.Count(l, " -") == 1))
 				if utf8.RuneCountInString(l) > most && !whole {
 					t.Errorf("%s on %d columns: %q", line, terminal, l)
 				}

@@ -43,7 +43,7 @@ func TestRestore_TurnsServiceBrokerOnWhereItWasOn(t *testing.T) {
 					task.Outcome = ag.RestoreOrdinary
 				}
 				notes := strings.Join(w.Restored(task).Notes, "\n")
-				if on := w.hasBroker(task.Name); on != c.want || !strings.Contains(notes, c.note) || c.note == "" && notes != "" {
+				if on := w.hasBroker(task.Name); on != c.want || !strings.Contains(notes, c.note) || (c.note == "" && notes != "") {
 					t.Errorf("on: %t, notes: %s", on, notes)
 				}
 			})

@@ -84,7 +84,7 @@ func TestImport_OfAMonthOfFiveDatabases_DownloadsLittleAndNothingTwice(t *testin
 		total := 5 * m.rows
 		ratio := float64(bytes) / float64(a.Restore.TotalBytes)
 		t.Logf("%d downloads of %d of %d files, %.2f times the restored bytes", requests, len(files), total, ratio)
-		if requests != len(files) || readAll && requests != total || !readAll && ratio > 1.2 {
+		if requests != len(files) || (readAll && requests != total) || (!readAll && ratio > 1.2) {
 			t.Errorf("with readAll %t, the downloads are wrong", readAll)
 		}
 		if !readAll {

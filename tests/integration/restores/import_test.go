@@ -139,7 +139,7 @@ func eachFileChanged(t *testing.T, m *move, startHasHeader bool) {
 			case !startHasHeader && (what == "cut" || what == "mended"):
 				m.says(m.await(importOf(name), refused), "cut short")
 				m.clean(name)
-			case what == "doubled" || what == "mended" || i == 2 && what != "stump":
+			case what == "doubled" || what == "mended" || (i == 2 && what != "stump"):
 				m.says(m.await(importOf(name), done), "read me.txt is a text file", windows.Name)
 				m.has(name, m.rows-1)
 			case what == "missing" && i == 4:

@@ -572,7 +572,7 @@ func TestRow26Diagnostics(t *testing.T) {
 		var names []string
 		for _, r := range rows {
 			names = append(names, r.ComponentName)
-			if r.ComponentName == "resource" && r.State != 3 || r.ComponentName == "system" && r.State != 1 {
+			if (r.ComponentName == "resource" && r.State != 3) || (r.ComponentName == "system" && r.State != 1) {
 				t.Errorf("%s: state %d", r.ComponentName, r.State)
 			}
 		}

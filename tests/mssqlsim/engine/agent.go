@@ -232,7 +232,7 @@ func (in *Instance) startAgent() {
 // planJobs sets the timer for the job that is due next.
 func (in *Instance) planJobs() {
 	g := in.agent
-	if g == nil || g.timer != nil && g.timer.pos >= 0 && !g.timer.at.After(in.now) {
+	if g == nil || (g.timer != nil && g.timer.pos >= 0 && !g.timer.at.After(in.now)) {
 		return // off, or what is due now is about to start and plans anew
 	}
 	g.next = map[GUID]time.Time{}
@@ -293,7 +293,7 @@ func (in *Instance) launch(home *group, j *Job, step int) {
 func (in *Instance) putActivity(home *group, a *JobActivity) {
 	in.changeState(home, func(st *ServerState) {
 		st.Agent.Activity = slices.DeleteFunc(st.Agent.Activity, func(o *JobActivity) bool {
-			return o.Job == a.Job && o.Session == a.Session || o.Session < a.Session-1
+			return (o.Job == a.Job && o.Session == a.Session) || o.Session < a.Session-1
 		})
 		st.Agent.Activity = append(st.Agent.Activity, a)
 	})
@@ -341,7 +341,7 @@ func (in *Instance) StopJob(now time.Time, id SessionID, job GUID) error {
 func (in *Instance) JobSession(now time.Time, job *Job, step int) (SessionID, error) {
 	in.begin(now)
 	r := in.agent.running[job.ID]
-	if r == nil || r.canceled || r.home != nil && !r.home.runsJobs() {
+	if r == nil || r.canceled || (r.home != nil && !r.home.runsJobs()) {
 		return 0, killedError()
 	}
 	owner := in.stateOf(r.home).principalBySID(job.Owner)
@@ -401,7 +401,7 @@ func (in *Instance) EndJob(now time.Time, h JobHistory) {
 		return
 	}
 	met := func(level int) bool {
-		return level == 3 || level == 1 && h.Status == 1 || level == 2 && h.Status != 1
+		return level == 3 || (level == 1 && h.Status == 1) || (level == 2 && h.Status != 1)
 	}
 	if met(j.NotifyEventLog) {
 		in.log(0, "SQLAgent", "Job '%s' : %s", j.Name, h.Message)

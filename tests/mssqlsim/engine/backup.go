@@ -57,7 +57,7 @@ func (in *Instance) BeginBackup(now time.Time, id SessionID, b BackupSpec) (*Tra
 	in.begin(now)
 	s := in.session(id)
 	d := in.databaseNamed(in.session(id), b.Database)
-	b.CopyOnly = b.CopyOnly && b.Kind != BackupDifferential || b.NoTruncate
+	b.CopyOnly = (b.CopyOnly && b.Kind != BackupDifferential) || b.NoTruncate
 	if err := in.mayBackUp(s, d, b); err != nil {
 		return nil, terminated(b.Kind.Command("BACKUP"), err)
 	}
@@ -92,7 +92,7 @@ func (in *Instance) BeginBackup(now time.Time, id SessionID, b BackupSpec) (*Tra
 // mark writes the log record with which a full or differential backup to a file begins or ends, where log is written.
 func (in *Instance) mark(d *database, b BackupSpec) bool {
 	m := d.member
-	if b.Discards() || d.state.ReadOnly || m != nil && m.group.role != RolePrimary {
+	if b.Discards() || d.state.ReadOnly || (m != nil && m.group.role != RolePrimary) {
 		return false
 	}
 	in.appendRecord(d, nil)
@@ -124,7 +124,7 @@ func (in *Instance) describe(s *session, d *database, b BackupSpec) BackupSetRow
 	if b.Checksum != nil {
 		set.HasChecksums = *b.Checksum
 	}
-	if c := b.Compression; c != nil && *c || c == nil && in.srv.Running[optionCompression] != 0 && in.compresses() {
+	if c := b.Compression; (c != nil && *c) || (c == nil && in.srv.Running[optionCompression] != 0 && in.compresses()) {
 		set.Compression = cmp.Or(b.Algorithm, "MS_XPRESS")
 	}
 	set.TDE = d.keys().Encryptor

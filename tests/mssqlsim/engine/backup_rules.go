@@ -32,7 +32,7 @@ func (in *Instance) mayBackUp(s *session, d *database, b BackupSpec) error {
 		return msg(4214, 16, 1, "BACKUP LOG cannot be performed because there is no current database backup.")
 	case b.Kind == BackupDifferential && d.state.Base == 0:
 		return msg(3035, 16, 1, "Cannot perform a differential backup for database \"%s\", because a current database backup does not exist. Perform a full database backup by reissuing BACKUP DATABASE, omitting the WITH DIFFERENTIAL option.", d.state.Name)
-	case log && (d.busy(logBackup) || in.cfg.Readings.LogBackupRefusedDuringFull && d.backedUpElsewhere()),
+	case log && (d.busy(logBackup) || (in.cfg.Readings.LogBackupRefusedDuringFull && d.backedUpElsewhere())),
 		!log && (d.busy(dataBackup) || d.backedUpElsewhere()):
 		return serialized()
 	case b.NoRecovery:
@@ -99,9 +99,9 @@ func (m *member) backupAllowed(b BackupSpec) error {
 	case g.role == RolePrimary:
 		return nil
 	}
-	movesBase := b.Kind == BackupFull && !b.CopyOnly || b.Kind == BackupDifferential
+	movesBase := (b.Kind == BackupFull && !b.CopyOnly) || b.Kind == BackupDifferential
 	enterprise := g.in.Property("EngineEdition") == 3
-	if g.st.Config.Basic || movesBase && (g.in.cfg.Major < 17 || !enterprise) || b.Kind == BackupLog && b.CopyOnly {
+	if g.st.Config.Basic || (movesBase && (g.in.cfg.Major < 17 || !enterprise)) || (b.Kind == BackupLog && b.CopyOnly) {
 		return msg(3059, 16, 1, "This BACKUP or RESTORE command is not supported on a database mirror or secondary replica.")
 	}
 	if !g.attached || !m.live {

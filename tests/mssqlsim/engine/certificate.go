@@ -329,7 +329,7 @@ func (in *Instance) Certificates(now time.Time, id SessionID) []CertificateRow {
 func (in *Instance) SymmetricKeys(now time.Time, id SessionID) []SymmetricKeyRow {
 	in.begin(now)
 	k := in.committed(in.session(id)).MasterKey
-	if k == nil || !in.can(in.session(id), "VIEW ANY DEFINITION") && !in.masterControl(id) {
+	if k == nil || (!in.can(in.session(id), "VIEW ANY DEFINITION") && !in.masterControl(id)) {
 		return nil
 	}
 	return []SymmetricKeyRow{{Name: "##MS_DatabaseMasterKey##", ID: 101, PrincipalID: 1, KeyLength: 256, Algorithm: "A3", AlgoDesc: "AES_256",

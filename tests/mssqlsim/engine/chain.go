@@ -95,7 +95,7 @@ func (d *database) imageWithLog(from, l LSN) *Image {
 
 // truncateLog frees the log up to a position, unless a replica or a running backup needs it.
 func (in *Instance) truncateLog(d *database, l LSN) {
-	if d.member != nil && !d.member.truncatable() || d.busy(anyTransfer) || d.open > 0 {
+	if (d.member != nil && !d.member.truncatable()) || d.busy(anyTransfer) || d.open > 0 {
 		return
 	}
 	in.freeLog(d, l)
@@ -115,12 +115,12 @@ func (in *Instance) freeLog(d *database, l LSN) {
 // learn takes over the marks of another replica where they are newer and this copy has the log that they speak of.
 func (in *Instance) learn(d *database, o BackupMarks) bool {
 	m := d.state.BackupMarks
-	if o.LogBackup <= d.end && (o.LogBackup > m.LogBackup || o.LogBackup == m.LogBackup && o.LogTime.After(m.LogTime)) {
+	if o.LogBackup <= d.end && (o.LogBackup > m.LogBackup || (o.LogBackup == m.LogBackup && o.LogTime.After(m.LogTime))) {
 		m.FullBackup = o.FullBackup
 		m.LogBackup = o.LogBackup
 		m.LogTime = o.LogTime
 	}
-	if o.Base <= d.end && (o.Base > m.Base || o.Base == m.Base && o.BaseTime.After(m.BaseTime)) {
+	if o.Base <= d.end && (o.Base > m.Base || (o.Base == m.Base && o.BaseTime.After(m.BaseTime))) {
 		m.Base = o.Base
 		m.BaseGUID = o.BaseGUID
 		m.BaseTime = o.BaseTime

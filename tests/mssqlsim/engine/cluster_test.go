@@ -282,7 +282,7 @@ func (n *node) apply() {
 				c.dial(n, e)
 			case engine.CloseLink:
 				for _, w := range c.links {
-					if w.open && (w.a == n && w.ia == e.Link || w.b == n && w.ib == e.Link) {
+					if w.open && ((w.a == n && w.ia == e.Link) || (w.b == n && w.ib == e.Link)) {
 						c.shut(w, n)
 					}
 				}
@@ -364,7 +364,7 @@ func (c *cluster) send(n *node, e engine.Send) {
 		var deliver func()
 		deliver = func() {
 			switch {
-			case !w.open && !last || to.dead || to.run != run:
+			case (!w.open && !last) || to.dead || to.run != run:
 			case len(c.cut) > 0 && c.isCut(w.a, w.b):
 				w.held = append(w.held, deliver)
 			case to.frozen: // in its socket by now, whatever happens to the link

@@ -88,7 +88,7 @@ func (g *group) quorum(c *Configuration, p *proposal, required int) bool {
 	}
 	need := n/2 + 1
 	rd := &g.in.cfg.Readings
-	if required == 0 && !witness && (sync == 2 && n == 2 && !rd.TwoReplicasNeedMajority || sync == 3 && n == 3 && rd.ThreeReplicasCommitAlone) {
+	if required == 0 && !witness && ((sync == 2 && n == 2 && !rd.TwoReplicasNeedMajority) || (sync == 3 && n == 3 && rd.ThreeReplicasCommitAlone)) {
 		need = 1
 	}
 	return votes >= need
@@ -97,7 +97,7 @@ func (g *group) quorum(c *Configuration, p *proposal, required int) bool {
 // decided tells whether a proposal is committed: a majority of the voters of the last committed
 // version and of its own.
 func (g *group) decided(p *proposal) bool {
-	if p.forced || p.promotion && (g.in.cfg.Readings.PromotionWithoutQuorum || g.in.cfg.Readings.PersistedCountsAsCommitted) {
+	if p.forced || (p.promotion && (g.in.cfg.Readings.PromotionWithoutQuorum || g.in.cfg.Readings.PersistedCountsAsCommitted)) {
 		return true
 	}
 	required := p.config.Required

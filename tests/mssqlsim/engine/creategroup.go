@@ -333,7 +333,7 @@ func (in *Instance) joinable(s *session, name string) (*database, error) {
 		return nil, msg(35249, 16, 1, "An attempt to add or join a system database, '%s', to an availability group failed. Specify only user databases for this operation.", name)
 	case !in.mayAlter(s, d):
 		return nil, msg(15247, 16, 1, "User does not have permission to perform this action.")
-	case d.member != nil || !d.state.Group.IsZero() && d.state.Joined:
+	case d.member != nil || (!d.state.Group.IsZero() && d.state.Joined):
 		return nil, msg(35244, 16, 1, "Database '%s' cannot be added to availability group. The database is currently joined to an availability group.", name)
 	case d.member == nil && d.state.Restoring: // also what REMOVE DATABASE has left, which may read ONLINE
 		return nil, Errors{msg(927, 14, 2, "Database '%s' cannot be opened. It is in the middle of a restore.", name)}

@@ -258,7 +258,7 @@ func (in *Instance) checkpoint(d *database, force bool) {
 	if d.state.Recovery != RecoverySimple && d.state.FullBackup != 0 && len(d.log) < keptRecords {
 		return // a log backup will want it
 	}
-	if !force && len(d.log) < checkpointRecords || d.busy(anyTransfer) {
+	if (!force && len(d.log) < checkpointRecords) || d.busy(anyTransfer) {
 		return
 	}
 	in.done.checkpointPages += recordBytes(d.log)/pageBytes + 1
@@ -399,8 +399,8 @@ func (in *Instance) AlterDatabase(now time.Time, s SessionID, name string, o Dat
 	if d.isSystem() && (o.State != nil || o.ReadOnly != nil || o.UserAccess != nil) {
 		return 0, Errors{msg(5058, 16, 1, "Option cannot be set in database '%s'.", name), failed}
 	}
-	if d.member != nil && (o.Broker != nil || o.Recovery != nil && *o.Recovery != RecoveryFull || o.State != nil && *o.State != dbOnline ||
-		o.ReadOnly != nil && *o.ReadOnly || o.AutoClose != nil && *o.AutoClose || o.UserAccess != nil && *o.UserAccess == 1) {
+	if d.member != nil && (o.Broker != nil || (o.Recovery != nil && *o.Recovery != RecoveryFull) || (o.State != nil && *o.State != dbOnline) ||
+		(o.ReadOnly != nil && *o.ReadOnly) || (o.AutoClose != nil && *o.AutoClose) || (o.UserAccess != nil && *o.UserAccess == 1)) {
 		return 0, Errors{inGroup(name), failed}
 	}
 	if d.state.Restored {
@@ -423,17 +423,17 @@ func (in *Instance) AlterDatabase(now time.Time, s SessionID, name string, o Dat
 	if err := in.maySetBroker(d, o.Broker); err != nil {
 		return 0, Errors{err, failed}
 	}
-	if o.RollbackImmediate || o.State != nil && *o.State == dbOffline {
+	if o.RollbackImmediate || (o.State != nil && *o.State == dbOffline) {
 		in.kill(func(x *session) bool { return x.id != s && x.uses(d) }, killedError())
 	}
 	in.setState(d, func(st *DatabaseState) {
 		if o.Recovery != nil {
-			if st.Recovery == RecoverySimple && *o.Recovery != RecoverySimple || *o.Recovery == RecoverySimple {
+			if (st.Recovery == RecoverySimple && *o.Recovery != RecoverySimple) || *o.Recovery == RecoverySimple {
 				st.FullBackup = 0
 				st.LogBackup = 0
 			}
 			st.Recovery = *o.Recovery
-			st.Bulk = st.Bulk && st.Recovery != RecoverySimple || st.Recovery == RecoveryBulkLogged
+			st.Bulk = (st.Bulk && st.Recovery != RecoverySimple) || st.Recovery == RecoveryBulkLogged
 		}
 		set(&st.ReadOnly, o.ReadOnly)
 		set(&st.AutoClose, o.AutoClose)
@@ -490,7 +490,7 @@ func (in *Instance) SetDatabaseOwner(now time.Time, id SessionID, name, login st
 	switch {
 	case d == nil || !in.mayAlter(s, d):
 		return cannot("find", "database", name)
-	case l == nil || !in.can(s, "CONTROL SERVER") && !slices.Equal(l.SID, s.sid()):
+	case l == nil || (!in.can(s, "CONTROL SERVER") && !slices.Equal(l.SID, s.sid())):
 		return cannot("find", "principal", login)
 	case d.isSystem() && d.state.ID != MSDBID:
 		return msg(15109, 16, 1, "Cannot change the owner of the master, model, tempdb or distribution database.")

@@ -71,7 +71,7 @@ func (in *Instance) AlterEndpoint(now time.Time, id SessionID, e EndpointSpec) e
 	if n.State == EndpointStarted && o.State != EndpointStarted {
 		n.Restarts++
 	}
-	moved := n.Certificate != o.Certificate && !in.cfg.Readings.CertificateKeepsLinks || n.Port != o.Port || n.IP != o.IP || n.State != EndpointStarted
+	moved := (n.Certificate != o.Certificate && !in.cfg.Readings.CertificateKeepsLinks) || n.Port != o.Port || n.IP != o.IP || n.State != EndpointStarted
 	if moved && o.State == EndpointStarted {
 		in.emit(Listen{Port: o.Port, IP: o.IP})
 		in.closeAllLinks("the endpoint was stopped")
@@ -152,7 +152,7 @@ func (in *Instance) Endpoints(now time.Time, id SessionID) []EndpointRow {
 		row(5, "TSQL Default VIA", 5, "VIA", false, 0),
 	}
 	e := in.srv.Endpoint
-	if e == nil || !in.can(s, "VIEW ANY DEFINITION") && !in.mayAlterEndpoint(s, e) && !in.canOn(s, ClassEndpoint, foldName(e.Name), "CONNECT", "VIEW DEFINITION") {
+	if e == nil || (!in.can(s, "VIEW ANY DEFINITION") && !in.mayAlterEndpoint(s, e) && !in.canOn(s, ClassEndpoint, foldName(e.Name), "CONNECT", "VIEW DEFINITION")) {
 		return l
 	}
 	return append(l, EndpointRow{Name: e.Name, ID: e.ID, PrincipalID: e.Owner, Protocol: 2, ProtocolDesc: "TCP", Type: 4, TypeDesc: "DATABASE_MIRRORING",

@@ -344,11 +344,11 @@ func (g *group) latchFree() bool {
 	l := g.st.Latch
 	free := !in.cfg.Readings.LatchSticks && l.Offlined && in.now.Sub(l.Since) >= latchLasts
 	if p := g.peerOn(l.Primary); p != nil && p.link != nil && in.srv.Endpoint != nil {
-		free = free || l.Offlined && in.srv.Endpoint.Restarts > l.Own && p.link.restarts > l.Peer
+		free = free || (l.Offlined && in.srv.Endpoint.Restarts > l.Own && p.link.restarts > l.Peer)
 	}
 	for _, p := range g.peers {
 		if p.link != nil && p.known && p.status.Role == RolePrimary && p.replica().Server != l.Primary && in.srv.Endpoint != nil {
-			free = free || l.Offlined && in.srv.Endpoint.Restarts > l.Own
+			free = free || (l.Offlined && in.srv.Endpoint.Restarts > l.Own)
 		}
 	}
 	if free {

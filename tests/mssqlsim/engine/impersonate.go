@@ -48,7 +48,7 @@ func (in *Instance) ExecuteAsLogin(now time.Time, id SessionID, login string, no
 	in.begin(now)
 	s := in.session(id)
 	p := in.committed(s).login(login)
-	if p == nil || p.Type != "S" || p.IsDisabled && in.cfg.Readings.DisabledNotImpersonated || !in.mayImpersonate(s, p) {
+	if p == nil || p.Type != "S" || (p.IsDisabled && in.cfg.Readings.DisabledNotImpersonated) || !in.mayImpersonate(s, p) {
 		return msg(15406, 16, 1, "Cannot execute as the server principal because the principal \"%s\" does not exist, this type of principal cannot be impersonated, or you do not have permission.", login)
 	}
 	s.become(p, noRevert)
@@ -161,7 +161,7 @@ func (in *Instance) actAs(s *session, v view, user string, fixed bool) error {
 func (in *Instance) Chained(from, to DatabaseID) bool {
 	a := in.database(from)
 	b := in.database(to)
-	return from == to || a != nil && b != nil && a.state.Chaining && b.state.Chaining && slices.Equal(a.state.Owner, b.state.Owner)
+	return from == to || (a != nil && b != nil && a.state.Chaining && b.state.Chaining && slices.Equal(a.state.Owner, b.state.Owner))
 }
 
 // Impersonations counts the EXECUTE AS that are not reverted. At its end a module or dynamic text goes back to

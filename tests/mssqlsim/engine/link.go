@@ -180,13 +180,13 @@ func (in *Instance) refusePeer(der []byte) *Error {
 		return fail(85, "The certificate used by the peer is invalid due to the following reason: it is not in its period of validity.")
 	}
 	for _, p := range in.srv.Principals {
-		if p.Type == "R" || p.IsDisabled && p.Type != "C" {
+		if p.Type == "R" || (p.IsDisabled && p.Type != "C") {
 			continue
 		}
-		if in.cfg.Readings.PeerIsItsLogin && p.Certificate != c.ID || !in.cfg.Readings.PeerIsItsLogin && !in.ownsCertificate(p, c) {
+		if (in.cfg.Readings.PeerIsItsLogin && p.Certificate != c.ID) || (!in.cfg.Readings.PeerIsItsLogin && !in.ownsCertificate(p, c)) {
 			continue
 		}
-		if p.ID == 1 || in.memberOf(p.ID, sysadminRole) || p.ID == e.Owner && c.Owner != 1 {
+		if p.ID == 1 || in.memberOf(p.ID, sysadminRole) || (p.ID == e.Owner && c.Owner != 1) {
 			return nil
 		}
 		// each by a grantor of its own; DENY wins

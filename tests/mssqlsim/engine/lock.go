@@ -119,7 +119,7 @@ func (in *Instance) wouldDeadlock(x *transaction, t *tableLock, m LockMode) bool
 	var blocked func(t *tableLock, by *transaction, m LockMode) bool
 	blocked = func(t *tableLock, by *transaction, m LockMode) bool {
 		for _, h := range t.holders {
-			if h.txn == by || m != LockExclusive && h.mode != LockExclusive {
+			if h.txn == by || (m != LockExclusive && h.mode != LockExclusive) {
 				continue
 			}
 			if h.txn == x {

@@ -171,7 +171,7 @@ func (in *Instance) setPassword(p, old *Principal, l LoginSpec, hashedNeedsNoPol
 		if !in.takesHash(l.PasswordHash) {
 			return msg(15021, 16, 2, "Invalid value given for parameter PASSWORD. Specify a valid parameter value.")
 		}
-		if p.PolicyChecked && hashedNeedsNoPolicy || l.MustChange {
+		if (p.PolicyChecked && hashedNeedsNoPolicy) || l.MustChange {
 			return msg(33020, 16, 1, "A HASHED password cannot be set for a login that has CHECK_POLICY turned on.")
 		}
 		p.PasswordHash = l.PasswordHash
@@ -214,7 +214,7 @@ func (in *Instance) AlterLogin(now time.Time, id SessionID, l LoginSpec) error {
 	// Everybody may give his own login another password, language and database.
 	own := old.ID == s.login && l.Disabled == nil && l.NewName == nil && l.CheckPolicy == nil && l.CheckExpiration == nil && !l.MustChange && l.PasswordHash == nil &&
 		(l.Password == nil || l.OldPassword != nil)
-	if !own && !in.mayAlterLogin(s, old) || l.OldPassword != nil && !in.passwordIs(old, *l.OldPassword) {
+	if (!own && !in.mayAlterLogin(s, old)) || (l.OldPassword != nil && !in.passwordIs(old, *l.OldPassword)) {
 		return cannot("alter", "login", l.Name)
 	}
 	n := *old

@@ -76,7 +76,7 @@ func (in *Instance) SetDatabaseHADR(now time.Time, id SessionID, name string, a 
 		return 0, in.groupStatement(&session{db: MasterID})
 	}
 	d := in.databaseByName(name)
-	if d == nil || !in.mayAlter(s, d) && !in.can(s, "ALTER ANY DATABASE") {
+	if d == nil || (!in.mayAlter(s, d) && !in.can(s, "ALTER ANY DATABASE")) {
 		return 0, msg(5011, 14, 5, "User does not have permission to alter database '%s', the database does not exist, or the database is not in a state that allows access checks.", name)
 	}
 	if a == HADRJoin {
@@ -117,7 +117,7 @@ func (in *Instance) joinDatabase(s *session, d *database, name, group string) (W
 	if g.role == RolePrimary {
 		return 0, msg(35240, 16, 14, "Database '%s' cannot be joined to or unjoined from availability group '%s'. This operation is not supported on the primary replica of the availability group.", name, group)
 	}
-	if d.member != nil && d.member.group == g || in.faults.membership {
+	if (d.member != nil && d.member.group == g) || in.faults.membership {
 		return 0, msg(41145, 10, 1, "Cannot join database '%s' to availability group '%s'.  The database has already joined the availability group.  This is an informational message.  No user action is required.", name, group)
 	}
 	var m *member
@@ -352,7 +352,7 @@ func (in *Instance) IsPreferredBackupReplica(database string) bool {
 				continue
 			}
 		}
-		if best == nil || r.BackupPriority > best.BackupPriority || r.BackupPriority == best.BackupPriority && foldName(r.Server) < foldName(best.Server) {
+		if best == nil || r.BackupPriority > best.BackupPriority || (r.BackupPriority == best.BackupPriority && foldName(r.Server) < foldName(best.Server)) {
 			best = r
 		}
 	}
@@ -377,7 +377,7 @@ func (m *member) seek() {
 	g := m.group
 	in := g.in
 	r := g.local()
-	if !r.SeedingAutomatic && !m.alwaysSeeded() || m.awaitsMaster() {
+	if (!r.SeedingAutomatic && !m.alwaysSeeded()) || m.awaitsMaster() {
 		return
 	}
 	if r.SeedGeneration != m.seedGen {

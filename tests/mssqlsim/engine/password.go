@@ -77,7 +77,7 @@ func (in *Instance) takesHash(hash []byte) bool {
 	case hashSHA1:
 		return len(hash) == hashHead+saltLength+sha1.Size
 	case hashPBKDF2:
-		if in.cfg.Major < 16 || in.cfg.Major == 16 && in.cfg.Readings.NewHashesRefused {
+		if in.cfg.Major < 16 || (in.cfg.Major == 16 && in.cfg.Readings.NewHashesRefused) {
 			return false
 		}
 		fallthrough

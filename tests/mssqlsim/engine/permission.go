@@ -373,7 +373,7 @@ func roleAllows(role, perm string) bool {
 	case "db_datawriter":
 		return perm == "INSERT" || perm == "UPDATE" || perm == "DELETE"
 	case "db_ddladmin":
-		return strings.HasPrefix(perm, "CREATE ") && perm != "CREATE CERTIFICATE" || perm == "ALTER"
+		return (strings.HasPrefix(perm, "CREATE ") && perm != "CREATE CERTIFICATE") || perm == "ALTER"
 	case "db_accessadmin":
 		return perm == "ALTER ANY USER"
 	case "db_securityadmin":
@@ -406,15 +406,15 @@ func (in *Instance) dbCan(s *session, d *database, object, perm string) bool {
 			continue
 		}
 		hit := p.Name == perm || p.Name == "CONTROL" ||
-			perm == "VIEW DEFINITION" && p.Name == "ALTER" || perm == "ALTER" && object != "" && p.Name == "ALTER"
+			(perm == "VIEW DEFINITION" && p.Name == "ALTER") || (perm == "ALTER" && object != "" && p.Name == "ALTER")
 		if p.Verb == Deny && p.Name == perm {
 			return false
 		}
-		ok = ok || hit && p.Verb == Grant
+		ok = ok || (hit && p.Verb == Grant)
 	}
 	for _, p := range c.principals {
 		if p.IsFixedRole && c.inRole(id, p.ID) {
-			if p.Name == "db_denydatareader" && perm == "SELECT" || p.Name == "db_denydatawriter" && roleAllows("db_datawriter", perm) {
+			if (p.Name == "db_denydatareader" && perm == "SELECT") || (p.Name == "db_denydatawriter" && roleAllows("db_datawriter", perm)) {
 				return false
 			}
 			ok = ok || roleAllows(p.Name, perm)
@@ -465,7 +465,7 @@ func (in *Instance) HasPermission(id SessionID, class SecurableClass, object, pe
 		return in.can(s, "ALTER ANY ENDPOINT") || in.canOn(s, class, foldName(object), permission)
 	case ClassLogin, ClassServerRole:
 		p := in.committed(s).principal(object)
-		return p != nil && (in.can(s, "CONTROL SERVER") || permission != "IMPERSONATE" && in.mayAlterLogin(s, p) || in.canOn(s, class, principalKey(p.ID), permission))
+		return p != nil && (in.can(s, "CONTROL SERVER") || (permission != "IMPERSONATE" && in.mayAlterLogin(s, p)) || in.canOn(s, class, principalKey(p.ID), permission))
 	case ClassCertificate:
 		return in.dbCan(s, in.database(MasterID), "CERTIFICATE::"+foldName(object), permission)
 	}
@@ -515,15 +515,15 @@ func (in *Instance) grantServer(s *session, class SecurableClass, perm string, g
 	switch class {
 	case ClassServer:
 		object = ""
-		if _, ok := serverPermission(perm); !ok || in.cfg.Major < 16 && since2022(perm) {
+		if _, ok := serverPermission(perm); !ok || (in.cfg.Major < 16 && since2022(perm)) {
 			return msg(102, 15, 1, "Incorrect syntax near '%s'.", perm)
 		}
 		if s.db != MasterID {
 			return msg(4621, 16, 10, "Permissions at the server scope can only be granted when the current database is master")
 		}
-		allowed = allowed || in.committed(s).memberOf(s.login, securityadminRole) && perm != "CONTROL SERVER"
+		allowed = allowed || (in.committed(s).memberOf(s.login, securityadminRole) && perm != "CONTROL SERVER")
 		for _, p := range in.committed(s).Permissions {
-			allowed = allowed || p.Class == class && p.Name == perm && p.Option && p.Verb == Grant && in.committed(s).appliesTo(p, s.login)
+			allowed = allowed || (p.Class == class && p.Name == perm && p.Option && p.Verb == Grant && in.committed(s).appliesTo(p, s.login))
 		}
 	case ClassGroup:
 		ag := in.groupByName(g.Object)
@@ -557,7 +557,7 @@ func (in *Instance) grantServer(s *session, class SecurableClass, perm string, g
 		if p == nil {
 			return cannotFind("login", to)
 		}
-		if p.ID == 1 || p.ID == s.login && g.Verb != Revoke {
+		if p.ID == 1 || (p.ID == s.login && g.Verb != Revoke) {
 			return msg(4624, 16, 1, "Cannot grant, deny, or revoke permissions to sa, dbo, entity owner, information_schema, sys, or yourself.")
 		}
 		if p.IsFixedRole {

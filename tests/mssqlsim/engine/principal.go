@@ -240,7 +240,7 @@ func (in *Instance) AlterRole(now time.Time, id SessionID, role, member string, 
 		if m.ID == 1 {
 			return msg(15405, 11, 1, "Cannot use the special principal '%s'.", member)
 		}
-		if add && (m.ID == r.ID || m.Type == "R" && v.security().inRole(r.ID, m.ID)) {
+		if add && (m.ID == r.ID || (m.Type == "R" && v.security().inRole(r.ID, m.ID))) {
 			return msg(15413, 11, 1, "Cannot make a role a member of itself.")
 		}
 		c := Change{Op: OpAddMember, Member: &RoleMemberRow{RoleID: r.ID, MemberID: m.ID}}
@@ -289,7 +289,7 @@ func (in *Instance) IsDatabaseRoleMember(id SessionID, role string) (member, ok 
 		return false, false
 	}
 	u, _ := in.user(s, d)
-	return u == 1 && strings.EqualFold(role, "db_owner") || d.content.inRole(u, r.ID), true
+	return (u == 1 && strings.EqualFold(role, "db_owner")) || d.content.inRole(u, r.ID), true
 }
 
 // LoginName is SUSER_SNAME(), UserName is USER_NAME(), LoginSID is SUSER_SID().

@@ -200,7 +200,7 @@ func (m *manager) manage() {
 		m.lost = m.c.now
 	}
 	// Fence: a dead process, one that says RESOLVING, or one whose lease has run out on its own.
-	fenced := p.dead || p.answers() && p.role("ag") == 0 || m.c.now.Sub(m.lost) > 25*time.Second
+	fenced := p.dead || (p.answers() && p.role("ag") == 0) || m.c.now.Sub(m.lost) > 25*time.Second
 	if !fenced {
 		return
 	}
@@ -214,7 +214,7 @@ func (m *manager) manage() {
 		answers++
 		seq := n.sequence()
 		lsn := n.hardened()
-		if best == nil || seq > best.sequence() || seq == best.sequence() && lsn > bestLSN {
+		if best == nil || seq > best.sequence() || (seq == best.sequence() && lsn > bestLSN) {
 			best = n
 			bestLSN = lsn
 		}

@@ -241,7 +241,7 @@ func (g *group) become(forced, restarted bool) {
 		d.redo(r.LSN)
 		d.offlined = false
 		d.recovering = true
-		if keeps := d.state.Suspended && d.state.Suspend == suspendUser; d.state.Restoring || d.state.Suspended && !keeps {
+		if keeps := d.state.Suspended && d.state.Suspend == suspendUser; d.state.Restoring || (d.state.Suspended && !keeps) {
 			in.setState(d, func(st *DatabaseState) {
 				st.Restoring = false
 				st.Restored = false
@@ -288,7 +288,7 @@ func (g *group) become(forced, restarted bool) {
 	}
 	p := g.proposeConfig(cfg, g.nextSequence(true, 0), nil)
 	p.promotion = true
-	p.forced = forced || restarted && g.st.Config.ClusterType == ClusterNone
+	p.forced = forced || (restarted && g.st.Config.ClusterType == ClusterNone)
 	g.promoting = cfg.Sequence
 	g.checkSeeding()
 	in.crashPoint("promoted")
@@ -384,7 +384,7 @@ func (g *group) lapsed(s *session) bool {
 }
 
 func (g *group) overdue() bool {
-	return g.role == RolePrimary && (g.leaseOver || !g.in.cfg.Readings.LeaseByTimer && !g.leaseValid())
+	return g.role == RolePrimary && (g.leaseOver || (!g.in.cfg.Readings.LeaseByTimer && !g.leaseValid()))
 }
 
 // leaseRanOut fences the primary: its databases answer 988 and it keeps its role, or it loses that (FG 5.5).
@@ -486,7 +486,7 @@ func (in *Instance) MayChangeGroup(now time.Time, id SessionID, name string) err
 }
 
 func (g *group) leaseRemaining() int64 {
-	if !g.leaseOn() || g.leaseEnd.IsZero() && g.role == RolePrimary {
+	if !g.leaseOn() || (g.leaseEnd.IsZero() && g.role == RolePrimary) {
 		return noLease
 	}
 	left := max(0, g.leaseEnd.Sub(g.leaseClock()))

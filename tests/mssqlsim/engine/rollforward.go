@@ -52,7 +52,7 @@ func (in *Instance) stopClock(local time.Time, offset int) time.Time {
 func (in *Instance) restoreLog(d *database, set *BackupSetRow, body *backupBody, stop *time.Time) (early bool, err error) {
 	own := d.forks()
 	crosses := set.FirstForkGUID != set.LastForkGUID && forkAt(own, d.end, Fork.recovers).ID != set.LastForkGUID
-	if forkAt(own, d.end, Fork.recovers).ID != forkAt(body.Forks, d.end, Fork.recovers).ID || crosses && in.cfg.Readings.ForkNeedsDataBackup {
+	if forkAt(own, d.end, Fork.recovers).ID != forkAt(body.Forks, d.end, Fork.recovers).ID || (crosses && in.cfg.Readings.ForkNeedsDataBackup) {
 		return false, msg(4330, 16, 4, "This backup set cannot be applied because it is on a recovery path that is inconsistent with the database. The recovery path is the sequence of data and log backups that have brought the database to a particular recovery point. Find a compatible backup to restore, or restore the rest of the database to match a recovery point within this backup set, which will restore the database to a different point in time. For more information about recovery paths, see SQL Server Books Online.")
 	}
 	early = stop != nil && !stop.Before(in.stopClock(set.Start, set.Offset))

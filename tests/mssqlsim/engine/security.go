@@ -133,7 +133,7 @@ func (st *ServerState) putPrincipal(p *Principal) {
 func (st *ServerState) dropPrincipal(id PrincipalID) {
 	st.Principals = slices.DeleteFunc(st.Principals, func(p *Principal) bool { return p.ID == id })
 	st.Permissions = slices.DeleteFunc(st.Permissions, func(p *Permission) bool {
-		return p.Grantee == id || (p.Class == ClassLogin || p.Class == ClassServerRole) && p.Object == principalKey(id)
+		return p.Grantee == id || ((p.Class == ClassLogin || p.Class == ClassServerRole) && p.Object == principalKey(id))
 	})
 	st.Members = slices.DeleteFunc(st.Members, func(m RoleMemberRow) bool { return m.MemberID == id || m.RoleID == id })
 }

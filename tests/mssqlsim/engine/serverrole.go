@@ -155,7 +155,7 @@ func (in *Instance) AlterServerRole(now time.Time, id SessionID, role, member st
 		verb = "drop"
 	}
 	// Members of a fixed role may add others to it.
-	if r == nil || !in.isSysadmin(s) && (r.ID == sysadminRole || !in.mayAlterServerRole(s, r) && !(r.IsFixedRole && st.memberOf(s.login, r.ID))) {
+	if r == nil || (!in.isSysadmin(s) && (r.ID == sysadminRole || (!in.mayAlterServerRole(s, r) && !(r.IsFixedRole && st.memberOf(s.login, r.ID))))) {
 		return cannot("alter", "server role", role)
 	}
 	switch {
@@ -167,7 +167,7 @@ func (in *Instance) AlterServerRole(now time.Time, id SessionID, role, member st
 		return msg(15405, 11, 1, "Cannot use the special principal '%s'.", member)
 	case m.IsFixedRole || m.ID == publicRole:
 		return msg(15150, 16, 1, "Cannot %s the server role '%s'.", verb, member)
-	case add && (m.ID == r.ID || m.Type == "R" && st.memberOf(r.ID, m.ID)):
+	case add && (m.ID == r.ID || (m.Type == "R" && st.memberOf(r.ID, m.ID))):
 		return msg(15413, 11, 1, "Cannot make a role a member of itself.")
 	case add && in.cfg.Major < 16 && equalName(r.Name, "bulkadmin"):
 		return msg(16202, 15, 1, "Keyword or statement option 'bulkadmin' is not supported on the 'Linux' platform.")

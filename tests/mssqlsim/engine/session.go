@@ -47,8 +47,8 @@ func (s *session) sid() []byte { return s.principal.SID }
 
 // uses tells whether the session is inside the database: its context, its open transaction or its backup.
 func (s *session) uses(d *database) bool {
-	return s.db == s.idOf(d) || s.inside != nil && s.inside.own(masterSuffix) == d ||
-		s.txn != nil && s.txn.find(d) != nil || s.transfers(d)
+	return s.db == s.idOf(d) || (s.inside != nil && s.inside.own(masterSuffix) == d) ||
+		(s.txn != nil && s.txn.find(d) != nil) || s.transfers(d)
 }
 
 func (s *session) transfers(d *database) bool { return s.transfer != nil && s.transfer.db == d }

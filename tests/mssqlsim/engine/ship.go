@@ -204,7 +204,7 @@ func (m *member) acknowledge() {
 	if d == nil || len(d.commits) == 0 || g.role != RolePrimary || g.superseded || g.promoting != 0 {
 		return
 	}
-	if g.leaseOver || !g.in.cfg.Readings.LeaseByTimer && !g.leaseValid() {
+	if g.leaseOver || (!g.in.cfg.Readings.LeaseByTimer && !g.leaseValid()) {
 		g.leaseRanOut()
 		if g.role != RolePrimary || !g.in.cfg.Readings.LapseSparesSessions {
 			return

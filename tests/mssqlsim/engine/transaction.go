@@ -365,7 +365,7 @@ func (o *overlay) conflict(id RowID, r Row) error {
 			}
 		}
 		table := o.def.Schema + "." + o.def.Name
-		if k.Primary || k.Unique && k.Name != "" && !k.isIndex() {
+		if k.Primary || (k.Unique && k.Name != "" && !k.isIndex()) {
 			kind := "UNIQUE KEY"
 			if k.Primary {
 				kind = "PRIMARY KEY"

@@ -382,7 +382,7 @@ func (m *member) localRow() DatabaseReplicaStateRow {
 	if d.state.Suspended {
 		row.SuspendReason, row.SuspendReasonDesc = Some(d.shownReason()), Some(suspendReasons[d.shownReason()])
 	}
-	if g.in.cfg.Readings.HardenedIsLeast && (primary || g.offlined && g.st.LastRole == RolePrimary) {
+	if g.in.cfg.Readings.HardenedIsLeast && (primary || (g.offlined && g.st.LastRole == RolePrimary)) {
 		row.LastHardenedLSN = optLSN(g.in.hardenedLSN(m.leastHardened()))
 	}
 	if primary {

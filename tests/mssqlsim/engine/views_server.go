@@ -150,7 +150,7 @@ func (in *Instance) Sessions(now time.Time, id SessionID) ([]SessionRow, error) 
 	all := in.viewState(s) == nil
 	var l []SessionRow
 	for _, o := range in.sessions {
-		if o.dead || !all && o != s {
+		if o.dead || (!all && o != s) {
 			continue
 		}
 		r := SessionRow{ID: o.id, LoginTime: o.since, HostName: o.req.HostName, ProgramName: o.req.AppName, Login: o.principal.Name, OriginalLogin: in.OriginalLogin(o.id),
@@ -179,7 +179,7 @@ func (in *Instance) Requests(now time.Time, id SessionID) ([]RequestRow, error) 
 	all := in.viewState(s) == nil
 	var l []RequestRow
 	for _, o := range in.sessions {
-		if o.dead || !o.running || !all && o != s {
+		if o.dead || !o.running || (!all && o != s) {
 			continue
 		}
 		r := RequestRow{SessionID: o.id, StartTime: o.began, Status: "running", Command: o.command, DatabaseID: in.databaseSeen(s, o), Elapsed: in.wall().Sub(o.began), Text: o.text}

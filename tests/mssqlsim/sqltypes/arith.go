@@ -17,7 +17,7 @@ func ArithType(op byte, a, b Type) (Type, error) {
 	} else if b.ID == Unknown {
 		b = a
 	}
-	if op == '+' && (a.IsString() && b.IsString() || a.IsBinary() && b.IsBinary()) {
+	if op == '+' && ((a.IsString() && b.IsString()) || (a.IsBinary() && b.IsBinary())) {
 		t := Unify(a, b)
 		if t.Len != Max && a.Len != Max && b.Len != Max {
 			limit := int32(8000)
@@ -42,7 +42,7 @@ func ArithType(op byte, a, b Type) (Type, error) {
 			}
 			return Type{}, errClash(a, b)
 		}
-		if a.ID == SmallDateTime && b.ID != DateTime || b.ID == SmallDateTime && a.ID != DateTime {
+		if (a.ID == SmallDateTime && b.ID != DateTime) || (b.ID == SmallDateTime && a.ID != DateTime) {
 			return TSmallDateTime, nil
 		}
 		return TDateTime, nil
@@ -67,7 +67,7 @@ func ArithType(op byte, a, b Type) (Type, error) {
 	}
 	switch op {
 	case '&', '|', '^', '%':
-		if a.IsFloat() || b.IsFloat() || op != '%' && (a.IsDecimal() || b.IsDecimal()) {
+		if a.IsFloat() || b.IsFloat() || (op != '%' && (a.IsDecimal() || b.IsDecimal())) {
 			return Type{}, Errf(402, 16, 1, "The data types %s and %s are incompatible in the '%s' operator.", a.ID.Name(), b.ID.Name(), string(op))
 		}
 	}

@@ -10,7 +10,7 @@ func Assign(v Value, t Type) (Value, error) {
 	}
 	if !v.IsNull() && !ImplicitOK(v.Type(), t) {
 		from := v.Type()
-		if from.IsTemporal() && t.IsNumber() || from.IsString() && t.IsBinary() {
+		if (from.IsTemporal() && t.IsNumber()) || (from.IsString() && t.IsBinary()) {
 			return v, Errf(257, 16, 3, "Implicit conversion from data type %s to %s is not allowed. Use the CONVERT function to run this query.", from.ID.Name(), t.ID.Name())
 		}
 		return v, Errf(206, 16, 2, "Operand type clash: %s is incompatible with %s", from.ID.Name(), t.ID.Name())
@@ -21,7 +21,7 @@ func Assign(v Value, t Type) (Value, error) {
 // Coerce converts as a query does where the parts of a result differ in type: text is not cut.
 func Coerce(v Value, t Type) (Value, error) {
 	vt := v.Type()
-	if vt == t || v.IsVariant() && t.ID == SQLVariant {
+	if vt == t || (v.IsVariant() && t.ID == SQLVariant) {
 		return v, nil
 	}
 	if v.IsNull() {

@@ -11,7 +11,7 @@ import (
 
 // ImplicitOK reports whether SQL Server converts from one type to the other without CAST.
 func ImplicitOK(from, to Type) bool {
-	if from.ID == to.ID || from.ID == Unknown || to.ID == SQLVariant || from.IsNumber() && to.IsNumber() {
+	if from.ID == to.ID || from.ID == Unknown || to.ID == SQLVariant || (from.IsNumber() && to.IsNumber()) {
 		return true
 	}
 	switch {
@@ -31,7 +31,7 @@ func ImplicitOK(from, to Type) bool {
 		if !to.IsTemporal() {
 			return false
 		}
-		return !(from.ID == Date && to.ID == Time || from.ID == Time && to.ID == Date)
+		return !((from.ID == Date && to.ID == Time) || (from.ID == Time && to.ID == Date))
 	}
 	return false
 }
@@ -107,7 +107,7 @@ func latin1(s string) string {
 	for i := range len(s) {
 		if s[i] >= 0x80 {
 			return strings.Map(func(r rune) rune {
-				if r < 0x80 || r >= 0xA0 && r <= 0xFF || strings.ContainsRune("€‚ƒ„…†‡ˆ‰Š‹ŒŽ‘’“”•–—˜™š›œžŸ", r) {
+				if r < 0x80 || (r >= 0xA0 && r <= 0xFF) || strings.ContainsRune("€‚ƒ„…†‡ˆ‰Š‹ŒŽ‘’“”•–—˜™š›œžŸ", r) {
 					return r
 				}
 				return '?'

@@ -10,8 +10,8 @@ import (
 // Compare orders two values that are not NULL, after converting the one of lower type precedence
 // to the other's type, as SQL Server does. A conversion that fails is the error of Cast.
 func Compare(a, b Value) (int, error) {
-	if a.typ.ID == b.typ.ID || a.typ.IsInteger() && b.typ.IsInteger() || a.typ.IsString() && b.typ.IsString() ||
-		a.typ.IsBinary() && b.typ.IsBinary() || a.typ.IsDecimal() && b.typ.IsDecimal() {
+	if a.typ.ID == b.typ.ID || (a.typ.IsInteger() && b.typ.IsInteger()) || (a.typ.IsString() && b.typ.IsString()) ||
+		(a.typ.IsBinary() && b.typ.IsBinary()) || (a.typ.IsDecimal() && b.typ.IsDecimal()) {
 		return compareSame(a, b), nil
 	}
 	if a.vari && b.vari && family(a.typ) != family(b.typ) {
@@ -289,7 +289,7 @@ func Fold(s string) string {
 	s = trimSpaces(s)
 	for i := range len(s) {
 		c := s[i]
-		if c >= utf8.RuneSelf || c >= 'A' && c <= 'Z' {
+		if c >= utf8.RuneSelf || (c >= 'A' && c <= 'Z') {
 			return strings.Map(foldRune, s)
 		}
 	}

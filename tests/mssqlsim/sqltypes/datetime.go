@@ -48,7 +48,7 @@ func (v *Value) roundTicks() {
 			unit *= 10
 		}
 		up := (n + unit/2) / unit * unit
-		if up >= maxTicks || v.typ.ID == Time && up >= tickDay {
+		if up >= maxTicks || (v.typ.ID == Time && up >= tickDay) {
 			up -= unit
 		}
 		n = up

@@ -99,8 +99,8 @@ func DecodeValue(b []byte) (v Value, rest []byte, err error) {
 		v.s = string(b[w : w+int(k)])
 		b = b[w+int(k):]
 	}
-	if v.typ.IsTemporal() && (v.lo >= maxTicks || v.typ.Scale > 7 || v.hi < -14*60 || v.hi > 14*60) ||
-		v.typ.IsDecimal() && (v.typ.Prec == 0 || v.typ.Scale > v.typ.Prec) {
+	if (v.typ.IsTemporal() && (v.lo >= maxTicks || v.typ.Scale > 7 || v.hi < -14*60 || v.hi > 14*60)) ||
+		(v.typ.IsDecimal() && (v.typ.Prec == 0 || v.typ.Scale > v.typ.Prec)) {
 		return v, b, errValueData
 	}
 	return v, b, nil

@@ -288,7 +288,7 @@ func encode1252(s string) string {
 	b := make([]byte, 0, len(s))
 	for _, r := range s {
 		switch {
-		case r < 0x80 || r >= 0xA0 && r <= 0xFF:
+		case r < 0x80 || (r >= 0xA0 && r <= 0xFF):
 			b = append(b, byte(r))
 		default:
 			c := byte('?')

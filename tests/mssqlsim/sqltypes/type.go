@@ -346,7 +346,7 @@ func Unify(a, b Type) Type {
 		case id == SysName, id == NChar && lo.ID == VarChar:
 			id = NVarChar
 		}
-		if hi.ID == Char && lo.ID == Char || hi.ID == NChar && lo.ID == NChar || hi.ID == Binary && lo.ID == Binary {
+		if (hi.ID == Char && lo.ID == Char) || (hi.ID == NChar && lo.ID == NChar) || (hi.ID == Binary && lo.ID == Binary) {
 			return Type{ID: id, Len: max(hi.Len, lo.Len)}
 		}
 		if hi.Len == Max || lo.Len == Max {

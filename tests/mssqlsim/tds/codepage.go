@@ -20,11 +20,11 @@ func encode1252(s string) []byte {
 }
 
 func byte1252(r rune) byte {
-	if r < 0x80 || r >= 0xA0 && r <= 0xFF {
+	if r < 0x80 || (r >= 0xA0 && r <= 0xFF) {
 		return byte(r)
 	}
 	for i, h := range high1252 {
-		if h == r || h == 0 && rune(0x80+i) == r {
+		if h == r || (h == 0 && rune(0x80+i) == r) {
 			return byte(0x80 + i)
 		}
 	}

@@ -88,7 +88,7 @@ func TestReadMessage(t *testing.T) {
 	})
 	t.Run("reports a message cut short", func(t *testing.T) {
 		t.Parallel()
-		if _, err := readMessage(bytes.NewReader(whole[:len(whole)-1]), 1<<20); err == nil || errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
+		if _, err := readMessage(bytes.NewReader(whole[:len(whole)-1]), 1<<20); err == nil || (errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF)) {
 			t.Errorf("error = %v", err)
 		}
 	})

@@ -205,5 +205,5 @@ func declaredNames(declaration string) []string {
 
 func isNameByte(c byte) bool {
 	return c == '_' || c == '@' || c == '#' || c == '$' || c >= 0x80 ||
-		c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
+		(c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
 }

@@ -56,7 +56,7 @@ func (ex *exec) devicePaths(command string, devices []parse.Expr, urls bool) ([]
 // checkURL is what the server can tell about an object storage URL without reaching it (FG 9.1).
 func (ex *exec) checkURL(u string) error {
 	l := strings.ToLower(u)
-	if !strings.HasPrefix(l, "s3://") && !strings.HasPrefix(l, "https://") || len(u) > 259 {
+	if (!strings.HasPrefix(l, "s3://") && !strings.HasPrefix(l, "https://")) || len(u) > 259 {
 		return errDevice(u, "0x80070057(The parameter is incorrect.)")
 	}
 	if !ex.in.HasCredentialFor(u) {

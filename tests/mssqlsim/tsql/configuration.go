@@ -21,7 +21,7 @@ func (ex *exec) spConfigure(args []param.Arg) error {
 	}
 	advanced := false
 	for _, o := range options {
-		advanced = advanced || o.ID == 518 && o.Running == 1
+		advanced = advanced || (o.ID == 518 && o.Running == 1)
 	}
 	if !a[1].Default {
 		return ex.configure(options, advanced, name, a)
@@ -32,7 +32,7 @@ func (ex *exec) spConfigure(args []param.Arg) error {
 	}
 	var rows []engine.Row
 	for _, o := range options {
-		if name != "" && !equalName(o.Name, name) || o.Advanced && !advanced {
+		if (name != "" && !equalName(o.Name, name)) || (o.Advanced && !advanced) {
 			continue
 		}
 		rows = append(rows, engine.Row{
@@ -53,7 +53,7 @@ func errNoOption(name string) error {
 
 func (ex *exec) configure(options []views.Option, advanced bool, name string, a param.List) error {
 	for _, o := range options {
-		if !equalName(o.Name, name) || o.Advanced && !advanced {
+		if !equalName(o.Name, name) || (o.Advanced && !advanced) {
 			continue
 		}
 		v, err := a.Int(1, 0)

@@ -209,7 +209,7 @@ func (ex *exec) addForeignKey(db engine.DatabaseID, t *engine.Table, d *parse.Co
 		if d.RefCols == nil && k.Primary {
 			fk.RefColumns = k.Columns
 		}
-		key = key || (k.Primary || k.Unique) && len(k.Columns) == len(fk.RefColumns) && sameSet(k.Columns, fk.RefColumns)
+		key = key || ((k.Primary || k.Unique) && len(k.Columns) == len(fk.RefColumns) && sameSet(k.Columns, fk.RefColumns))
 	}
 	if !key {
 		return errs.New(1776, 16, 0, "There are no primary or candidate keys in the referenced table '%s' that match the referencing column list in the foreign key '%s'.", parent.Name, fk.Name)

@@ -30,7 +30,7 @@ func (ex *exec) refuseInside(n *parse.Node) error {
 	}
 	_, creates := n.S.(*parse.CreateDatabaseStmt)
 	return ex.do(func() error {
-		if !ex.in.Inside(ex.s.id) || creates && ex.in.MayCreateInside(ex.s.id) {
+		if !ex.in.Inside(ex.s.id) || (creates && ex.in.MayCreateInside(ex.s.id)) {
 			return nil
 		}
 		return engine.RefusedInside(what)

@@ -71,9 +71,9 @@ func (ex *exec) foreignKeys(db engine.DatabaseID, t *engine.Table, l []parse.Con
 
 // columnOf makes a column.
 func columnOf(t *engine.Table, d *parse.ColumnDef) (engine.Column, error) {
-	c := engine.Column{Name: d.Name, Type: d.Typ, Nullable: !d.NotNull && d.Typ.ID != sqltypes.SysName || d.Nullable, Identity: d.Identity, Seed: d.Seed, Step: d.Step, Default: d.DfltText, DefaultName: d.DfltName}
+	c := engine.Column{Name: d.Name, Type: d.Typ, Nullable: (!d.NotNull && d.Typ.ID != sqltypes.SysName) || d.Nullable, Identity: d.Identity, Seed: d.Seed, Step: d.Step, Default: d.DfltText, DefaultName: d.DfltName}
 	if c.Identity {
-		if !(d.Typ.IsInteger() && d.Typ.ID != sqltypes.Bit || d.Typ.IsDecimal() && d.Typ.Scale == 0) {
+		if !((d.Typ.IsInteger() && d.Typ.ID != sqltypes.Bit) || (d.Typ.IsDecimal() && d.Typ.Scale == 0)) {
 			return c, errs.Bind(d.Line, 2749, 16, 2, "Identity column '%s' must be of data type int, bigint, smallint, tinyint, or decimal or numeric with a scale of 0, unencrypted, and constrained to be nonnullable.", d.Name)
 		}
 		if c.Step == 0 {

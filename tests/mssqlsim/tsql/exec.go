@@ -201,14 +201,14 @@ func (ex *exec) failed(se *errs.Error) (signal, error) {
 		return sigAbort, &errQuit{ErrBroken}
 	}
 	inTxn := ex.s.tranCount > 0
-	if ex.trying > 0 && !se.Uncatchable || ex.outerTry() {
-		if inTxn && (ex.s.opts.xactAbort && !se.Raised || se.Abort && !se.Uncatchable && !se.Raised) {
+	if (ex.trying > 0 && !se.Uncatchable) || ex.outerTry() {
+		if inTxn && ((ex.s.opts.xactAbort && !se.Raised) || (se.Abort && !se.Uncatchable && !se.Raised)) {
 			ex.s.doomed = true
 		}
 		return sigAbort, se
 	}
 	ex.report(se)
-	if ex.s.opts.xactAbort && !se.Raised || se.Abort && !se.Uncatchable && !se.Raised {
+	if (ex.s.opts.xactAbort && !se.Raised) || (se.Abort && !se.Uncatchable && !se.Raised) {
 		if inTxn {
 			ex.rollbackAll()
 		}

@@ -44,8 +44,8 @@ func storeValue(t *engine.Table, c *engine.Column, v value) (value, error) {
 		}
 		return sqltypes.Null(c.Type), nil
 	}
-	if c.Type.Len != sqltypes.Max && (c.Type.IsString() && v.Type().IsString() && sqltypes.TextLen(v.Text()) > int(c.Type.Len) ||
-		c.Type.IsBinary() && v.Type().IsBinary() && len(v.Bytes()) > int(c.Type.Len)) {
+	if c.Type.Len != sqltypes.Max && ((c.Type.IsString() && v.Type().IsString() && sqltypes.TextLen(v.Text()) > int(c.Type.Len)) ||
+		(c.Type.IsBinary() && v.Type().IsBinary() && len(v.Bytes()) > int(c.Type.Len))) {
 		text := v.Text()
 		if c.Type.IsString() {
 			// trailing spaces beyond the length are dropped silently

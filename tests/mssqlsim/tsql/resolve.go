@@ -125,7 +125,7 @@ func (ex *exec) allowed(r *bind.Object, permission string) error {
 	default:
 		return nil
 	}
-	if ex.chain != 0 && ex.in.Chained(ex.chain, r.DB) || ex.in.DatabasePermitted(ex.s.id, r.DB, id, permission) {
+	if (ex.chain != 0 && ex.in.Chained(ex.chain, r.DB)) || ex.in.DatabasePermitted(ex.s.id, r.DB, id, permission) {
 		return nil
 	}
 	return errs.New(229, 14, 5, "The %s permission was denied on the object '%s', database '%s', schema '%s'.", permission, r.Name, r.Database, r.Schema)

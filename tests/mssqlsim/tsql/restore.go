@@ -128,7 +128,7 @@ func (ex *exec) describeMedia(kind string, spec engine.RestoreSpec) error {
 		return err
 	}
 	sets := media.Sets
-	if kind == "FILELISTONLY" || kind == "HEADERONLY" && spec.Position > 0 {
+	if kind == "FILELISTONLY" || (kind == "HEADERONLY" && spec.Position > 0) {
 		set, err := media.Set(max(spec.Position, 1))
 		if err != nil {
 			return err

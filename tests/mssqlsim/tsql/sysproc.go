@@ -202,7 +202,7 @@ func (ex *exec) spServerDiagnostics(args []param.Arg) error {
 	if err != nil {
 		return err
 	}
-	if interval < 0 || interval > 0 && interval < 5 {
+	if interval < 0 || (interval > 0 && interval < 5) {
 		return errs.New(15600, 15, 1, "An invalid parameter or option was specified for procedure 'sp_server_diagnostics'.")
 	}
 	cols := []Column{
@@ -272,7 +272,7 @@ func (ex *exec) spReadErrorLog(args []param.Arg) error {
 		l, err := ex.in.ReadErrorLog(ex.hst, ex.s.id, int(log), a.Text(2), a.Text(3))
 		for _, r := range l {
 			d := sqltypes.NewDateTime(r.Date)
-			if !from.IsNull() && sqltypes.Order(d, from) < 0 || !to.IsNull() && sqltypes.Order(d, to) > 0 {
+			if (!from.IsNull() && sqltypes.Order(d, from) < 0) || (!to.IsNull() && sqltypes.Order(d, to) > 0) {
 				continue
 			}
 			rows = append(rows, engine.Row{d, sqltypes.NewNVarChar(r.Process), sqltypes.NewNVarChar(r.Text)})
@@ -305,7 +305,7 @@ func (ex *exec) fault(args []param.Arg) error {
 			text = v.Text()
 		}
 		switch {
-		case a.Name == "@kind" || a.Name == "" && i == 0:
+		case a.Name == "@kind" || (a.Name == "" && i == 0):
 			kind = text
 		case a.Name == "":
 			return errs.New(119, 15, 1, "Must pass parameter number %d and subsequent parameters as '@name = value'. After the form '@name = value' has been used, all subsequent parameters must be passed in the form '@name = value'.", i+1)

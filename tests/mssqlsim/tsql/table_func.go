@@ -85,7 +85,7 @@ func fileStats(s bind.Session, a []value) ([]engine.Row, error) {
 	}
 	stats, err := ex.in.FileStats(ex.hst, ex.s.id)
 	_, rows := views.FileStats(slices.DeleteFunc(stats, func(r engine.FileStatsRow) bool {
-		return !db.IsNull() && db.Int64() != int64(r.DatabaseID) || !file.IsNull() && file.Int64() != int64(r.FileID)
+		return (!db.IsNull() && db.Int64() != int64(r.DatabaseID)) || (!file.IsNull() && file.Int64() != int64(r.FileID))
 	}))
 	return rows, err
 }

@@ -159,7 +159,7 @@ func (ex *exec) setIdentityInsert(s *parse.SetOptStmt) error {
 		if err != nil {
 			return errs.New(1088, 16, 11, "Cannot find the object \"%s\" because it does not exist or you do not have permissions.", s.Names[3])
 		}
-		if r.Table == nil && r.Mem == nil || r.Table != nil && memtable.IdentityColumn(r.Table) < 0 {
+		if (r.Table == nil && r.Mem == nil) || (r.Table != nil && memtable.IdentityColumn(r.Table) < 0) {
 			return errs.New(8106, 16, 1, "Table '%s' does not have the identity property. Cannot perform SET operation.", s.Names[3])
 		}
 		if s.Value != "ON" {

@@ -184,7 +184,7 @@ func (n *vnode) apply() {
 				c.dial(n, e)
 			case engine.CloseLink:
 				for _, l := range c.links {
-					if l.open && (l.a == n && l.ia == e.Link || l.b == n && l.ib == e.Link) {
+					if l.open && ((l.a == n && l.ia == e.Link) || (l.b == n && l.ib == e.Link)) {
 						c.shut(l, n)
 					}
 				}

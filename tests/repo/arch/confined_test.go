@@ -55,7 +55,7 @@ func waysIn(pkg string, decl ast.Decl) (ways []string) {
 			}
 		case *ast.SelectorExpr:
 			from, _ := n.X.(*ast.Ident)
-			if n.Sel.Name == "ConfinedText" && pkg != "pkg/sql/mssql/confined" || n.Sel.Name == "Open" && from != nil && from.Name == "tsql" && !slices.Contains(triesOpen, pkg) {
+			if (n.Sel.Name == "ConfinedText" && pkg != "pkg/sql/mssql/confined") || (n.Sel.Name == "Open" && from != nil && from.Name == "tsql" && !slices.Contains(triesOpen, pkg)) {
 				ways = append(ways, n.Sel.Name)
 			}
 		case *ast.CallExpr:

@@ -80,7 +80,7 @@ func (o *ownTypes) formats(n ast.Node) bool {
 	case *ast.BasicLit:
 		return numberWithUnit.MatchString(n.Value)
 	case *ast.CallExpr:
-		if f, ok := n.Fun.(*ast.SelectorExpr); ok && (f.Sel.Name == "Format" && len(n.Args) == 1 || f.Sel.Name == "String" && o.isTime(f.X)) {
+		if f, ok := n.Fun.(*ast.SelectorExpr); ok && ((f.Sel.Name == "Format" && len(n.Args) == 1) || (f.Sel.Name == "String" && o.isTime(f.X))) {
 			return true
 		}
 		i := slices.IndexFunc(n.Args, func(e ast.Expr) bool {

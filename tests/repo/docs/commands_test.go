@@ -237,7 +237,7 @@ func TestCommands_MistakesAreFound(t *testing.T) {
 		found := calls(page, "kubectl mssql")
 		if len(found) != 1 {
 			t.Errorf("%s: found %v", page, found)
-		} else if why := refused(found[0].args, found[0].complete); !strings.Contains(why, want) || want == "" && why != "" {
+		} else if why := refused(found[0].args, found[0].complete); !strings.Contains(why, want) || (want == "" && why != "") {
 			t.Errorf("%s: got %q, want %q", page, why, want)
 		}
 	}
@@ -247,7 +247,7 @@ func TestCommands_MistakesAreFound(t *testing.T) {
 func unknownTargets(page, makefile string) (unknown []string, seen int) {
 	for _, c := range calls(page, "make") {
 		for i, word := range c.args {
-			if placeholder.MatchString(word) || strings.ContainsAny(word, "=*ABCDEFGHIJKLMNOPQRSTUVWXYZ") || strings.HasPrefix(word, "-") || i > 0 && c.args[i-1] == "-C" {
+			if placeholder.MatchString(word) || strings.ContainsAny(word, "=*ABCDEFGHIJKLMNOPQRSTUVWXYZ") || strings.HasPrefix(word, "-") || (i > 0 && c.args[i-1] == "-C") {
 				continue
 			}
 			if seen++; !regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(word) + `:`).MatchString(makefile) {

@@ -88,7 +88,7 @@ func calls(page, program string) []call {
 			starts := commandStart.MatchString(before)
 			shell := slices.Contains([]string{"sh", "bash", "shell"}, s.language) || prompt.MatchString(before)
 			runs := !s.inline && !comment.MatchString(before) && (shell || starts)
-			if !strings.Contains(program, " ") && (!starts || !runs && !s.inline) {
+			if !strings.Contains(program, " ") && (!starts || (!runs && !s.inline)) {
 				continue
 			}
 			if strings.HasSuffix(before, `'`) || strings.HasSuffix(before, `"`) {

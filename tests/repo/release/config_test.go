@@ -78,7 +78,7 @@ func TestRelease_ArchivesHoldTheLicenceAndWindowsGetsAZip(t *testing.T) {
 	a := load(t).Archives[0]
 	licence := false
 	for _, f := range a.Files {
-		licence = licence || f.Src == "LICENSE" && f.Dst == ""
+		licence = licence || (f.Src == "LICENSE" && f.Dst == "")
 	}
 	if !licence {
 		t.Error("no LICENSE at the root: krew refuses the archive")
@@ -98,7 +98,7 @@ func TestRelease_PackagesBringTheCompletionLinkPagesAndScripts(t *testing.T) {
 		"/usr/share/zsh/vendor-completions/_kubectl-mssql", "/usr/share/fish/vendor_completions.d/kubectl-mssql.fish"} {
 		found := false
 		for _, c := range p.Contents {
-			found = found || c.Dst == want && (c.Type == "symlink") == strings.HasPrefix(want, "/usr/bin/")
+			found = found || (c.Dst == want && (c.Type == "symlink") == strings.HasPrefix(want, "/usr/bin/"))
 		}
 		if !found {
 			t.Errorf("the packages lack %s", want)

@@ -89,7 +89,7 @@ func (s *Sandbox) checkStorage(ctx context.Context) error {
 	var names []string
 	for _, c := range classes.Items {
 		isDefault := c.Annotations["storageclass.kubernetes.io/is-default-class"] == "true" || c.Annotations["storageclass.beta.kubernetes.io/is-default-class"] == "true"
-		if c.Name == s.StorageClass || s.StorageClass == "" && isDefault {
+		if c.Name == s.StorageClass || (s.StorageClass == "" && isDefault) {
 			return nil
 		}
 		names = append(names, c.Name)

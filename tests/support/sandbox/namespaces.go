@@ -44,7 +44,7 @@ func (s *Sandbox) survey(ctx context.Context) (survey, error) {
 			"cannot read the cluster of context %s: %w", s.Context, err)
 	}
 	for i, n := range namespaces.Items {
-		found.sandboxed = found.sandboxed || n.Labels[labelSandbox] != "" && n.Annotations[annotationDefinitions] == "true"
+		found.sandboxed = found.sandboxed || (n.Labels[labelSandbox] != "" && n.Annotations[annotationDefinitions] == "true")
 		switch {
 		case n.Name != s.Namespace && n.Name != s.OperatorNamespace:
 		case n.Labels[labelSandbox] == s.Name:

@@ -26,7 +26,7 @@ func (s *Sandbox) checkOperator(ctx context.Context) error {
 		}
 		return nil
 	}
-	if !s.found.definitions || s.found.sandboxed && s.found.others == 0 {
+	if !s.found.definitions || (s.found.sandboxed && s.found.others == 0) {
 		return nil
 	}
 	definitions, err := manifests.CRDs()

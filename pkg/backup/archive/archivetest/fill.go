@@ -120,7 +120,7 @@ func Fill(ctx context.Context, to store.Store, s Shape, parallel int) (*archive.
 	g, fillCtx := errgroup.WithContext(ctx)
 	g.SetLimit(parallel)
 	for n := 1; n <= s.logs(); n++ {
-		if n == 1 || s.FailoverEvery > 0 && (n-1)%s.FailoverEvery == 0 {
+		if n == 1 || (s.FailoverEvery > 0 && (n-1)%s.FailoverEvery == 0) {
 			t, start := s.term(n)
 			for d := range s.Databases {
 				t.Databases = append(t.Databases, chain.TermDatabase{

@@ -75,7 +75,7 @@ func (w *World) run(steps []chain.Step) (*block, error) {
 		case s.Kind != chain.Log:
 			end = next
 			continue
-		case lsn(end.depth).Less(s.FirstLSN) || next.depth <= end.depth || s.BulkLogged && step.StopAt != "":
+		case lsn(end.depth).Less(s.FirstLSN) || next.depth <= end.depth || (s.BulkLogged && step.StopAt != ""):
 			return nil, fmt.Errorf("%w: SQL Server refuses %s", ErrWrong, s.ID)
 		case end.fork.id != next.at(end.depth).fork.id:
 			return nil, fmt.Errorf("%w: %s", ErrRefused, s.ID)

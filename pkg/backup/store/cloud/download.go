@@ -25,7 +25,7 @@ func (s *remote) ResumeDownload(ctx context.Context, key string, to io.WriterAt,
 		c, err := s.backend.get(ctx, s.prefix+key, 0, 1)
 		if err == nil {
 			_ = c.Close()
-		} else if a := ctx.Value(callKey{}).(*call).refusal; a == nil || a.status != http.StatusNotImplemented && a.status != http.StatusRequestedRangeNotSatisfiable {
+		} else if a := ctx.Value(callKey{}).(*call).refusal; a == nil || (a.status != http.StatusNotImplemented && a.status != http.StatusRequestedRangeNotSatisfiable) {
 			return err
 		}
 		version = c.version()

@@ -53,8 +53,8 @@ func (a *answer) says(words ...string) bool {
 
 // ofKMS reports whether the refusal is that of the key with which AWS or Google Cloud encrypts the bucket.
 func (a *answer) ofKMS() bool {
-	return strings.HasPrefix(a.Code, "KMS.") && !strings.Contains(a.Code, "Throttling") || strings.HasPrefix(a.Code, "CloudKms") ||
-		a.status == http.StatusForbidden && a.says("kms:")
+	return (strings.HasPrefix(a.Code, "KMS.") && !strings.Contains(a.Code, "Throttling")) || strings.HasPrefix(a.Code, "CloudKms") ||
+		(a.status == http.StatusForbidden && a.says("kms:"))
 }
 
 // brief is the status and the code. The store's message is left out: it can hold a request id or a signature.

@@ -85,7 +85,7 @@ func (s *s3) get(ctx context.Context, key string, offset, end int64) (content, e
 
 func (s *s3) stat(ctx context.Context, key string) (store.Object, error) {
 	info, err := s.client.StatObject(ctx, s.bucket, key, minio.StatObjectOptions{})
-	if status := minio.ToErrorResponse(err).StatusCode; status >= 300 && status < 500 || cold(info.Metadata.Get("X-Amz-Storage-Class")) {
+	if status := minio.ToErrorResponse(err).StatusCode; (status >= 300 && status < 500) || cold(info.Metadata.Get("X-Amz-Storage-Class")) {
 		// The answer to HEAD has no body, so a missing bucket looks like a missing object, and a wrong key like a missing right.
 		// It also succeeds for an object that cannot be read.
 		body, found, _, err := s.client.GetObject(ctx, s.bucket, key, minio.GetObjectOptions{})

@@ -68,7 +68,7 @@ func (o *configureOptions) awaitPolicy(ctx context.Context, t *change.Trail, r *
 			return true, exit.Errorf(exit.Refused, "correct that, and check: "+o.Command("status", o.Name), "the operator cannot use the policy: %s", c.Message)
 		}
 		switch {
-		case !newStore && !newSecret || !s.Spec.Backup.Managed():
+		case (!newStore && !newSecret) || !s.Spec.Backup.Managed():
 			r.Result = change.ResultDone
 		case o.Wait:
 			return o.hear(t, r, s, cluster.AskManagers(ctx, managers, o.Namespace, s.Pods[:1])[s.Pods[0]], newSecret)
@@ -79,7 +79,7 @@ func (o *configureOptions) awaitPolicy(ctx context.Context, t *change.Trail, r *
 }
 
 func takesNoBackups(a cluster.Answer) bool {
-	return errors.Is(a.Err, cluster.ErrOldManager) || a.Err == nil && a.Report.Level < ag.LevelBackups
+	return errors.Is(a.Err, cluster.ErrOldManager) || (a.Err == nil && a.Report.Level < ag.LevelBackups)
 }
 
 // hear judges the answer of the instance manager that takes the backups.

@@ -97,7 +97,7 @@ func (o *testOptions) follow(ctx context.Context, r *change.Result) error {
 		switch {
 		case !s.Spec.Backup.Managed():
 			return true, exit.Errorf(exit.Conflict, "", "the operator no longer takes the backups of %s", o.Name)
-		case begun && (tests.Current == nil || run != "" && tests.Current.ID != run):
+		case begun && (tests.Current == nil || (run != "" && tests.Current.ID != run)):
 			return true, o.report(t, r, tests)
 		case !begun && s.GetAnnotations()[v1alpha1.AnnotationRestoreTest] != r.RequestID:
 			return true, exit.Errorf(exit.Conflict, "run the command again", "the request %s was removed or replaced", r.RequestID)

@@ -98,7 +98,7 @@ func (o *options) checkRestore(ctx context.Context, c client.Reader) error {
 func sameSecret(a, b *v1alpha1.StoreSpec) bool {
 	one, _ := a.References()
 	two, _ := b.References()
-	return one == two || one != nil && two != nil && *one == *two
+	return one == two || (one != nil && two != nil && *one == *two)
 }
 
 // findKeySecret reads the Secret that a user has named, or chooses one for the key of a file. No Secret is ever overwritten.

@@ -203,7 +203,7 @@ func TestRestore_ThePlanIsShortAndHidesNoLoss(t *testing.T) {
 		must(t, o.printPlan(plan, serverplan.Objects{}))
 		text := errOut.String()
 		for part, want := range map[string]bool{"db25": true, "db26 cannot be restored": true, "hr is not restored": true, "db29": verbose, "-v lists": !verbose} {
-			if strings.Contains(text, part) != want || !verbose && iostreams.Rows(text, 120) > 10 {
+			if strings.Contains(text, part) != want || (!verbose && iostreams.Rows(text, 120) > 10) {
 				t.Errorf("-v is %v; want %q: %v, in\n%s", verbose, part, want, text)
 			}
 		}

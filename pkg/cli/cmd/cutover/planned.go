@@ -167,7 +167,7 @@ var errReopened = errors.New("the source was reopened or closed by another comma
 // stillOurs fails unless the source has the closure that this run knows.
 func (h *handover) stillOurs(source client.Object) error {
 	now := v1alpha1.Closed(source.GetAnnotations())
-	if now == nil && h.closure.Stage == "" || now != nil && now.ID == h.closure.ID && now.Stage == h.closure.Stage {
+	if (now == nil && h.closure.Stage == "") || (now != nil && now.ID == h.closure.ID && now.Stage == h.closure.Stage) {
 		return nil
 	}
 	return exit.With(exit.Conflict, "see "+h.source.Command("status", h.source.Name), errReopened)
@@ -187,7 +187,7 @@ func (h *handover) mark(ctx context.Context, stage v1alpha1.ClosureStage) error 
 		}
 		return h.stillOurs(o)
 	})
-	if err == nil || exit.Of(err) == exit.Interrupted && h.closure.Stage == "" {
+	if err == nil || (exit.Of(err) == exit.Interrupted && h.closure.Stage == "") {
 		h.closure = next
 	}
 	return err

@@ -127,7 +127,7 @@ func asksFor(reason string) bool {
 func blocked(reason string) bool {
 	final := []string{v1alpha1.ReasonRestoreBlocked, v1alpha1.ReasonRestoreFailed, v1alpha1.ReasonDatabaseExists, v1alpha1.ReasonInitBlocked, v1alpha1.ReasonInitFailed,
 		v1alpha1.ReasonDatabaseUnusable, v1alpha1.ReasonDatabaseOffline}
-	return reason == v1alpha1.ReasonConflict || slices.Contains(final, reason) || ag.NeedsPerson(reason) && !asksFor(reason)
+	return reason == v1alpha1.ReasonConflict || slices.Contains(final, reason) || (ag.NeedsPerson(reason) && !asksFor(reason))
 }
 
 // checkedAgain is how long a condition from before this call may still name what the user has just solved.
@@ -151,7 +151,7 @@ func (o *addOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.S
 		last := now.Status.LastRequest
 		heard := last != nil && last.ID == id
 		answered := heard && last.Result != v1alpha1.RequestRunning
-		fresh := heard || id == "" && (!existed || o.Factory.Clock().Since(began) >= checkedAgain)
+		fresh := heard || (id == "" && (!existed || o.Factory.Clock().Since(began) >= checkedAgain))
 		if b := now.Status.JoinBackup; b != "" && b != before {
 			t.Warn("keep %s on the server until there is a newer full backup of database %s", b, o.database)
 		}
@@ -160,7 +160,7 @@ func (o *addOptions) follow(ctx context.Context, r *change.Result, d *v1alpha1.S
 			t.Step("waiting for the operator to look for the database")
 		case id != "" && answered && last.Result != v1alpha1.RequestDone:
 			return true, exit.Errorf(exit.Refused, "", "cannot add database %s: %s", o.database, last.Message)
-		case ready.Status == metav1.ConditionTrue && (answered || id == "" && !o.outside(now)):
+		case ready.Status == metav1.ConditionTrue && (answered || (id == "" && !o.outside(now))):
 			for _, x := range now.Status.Differences {
 				t.Warn("%s", x)
 			}

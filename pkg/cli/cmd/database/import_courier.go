@@ -165,7 +165,7 @@ func final(err error) bool {
 	_, local := errors.AsType[*upload.FileError](err)
 	refusal, refused := errors.AsType[*upload.Refusal](err)
 	return local || errors.Is(err, cluster.ErrExecForbidden) || errors.Is(err, cluster.ErrOldManager) ||
-		refused && (refusal.Reason == upload.ReasonNoRoom || refusal.Reason == upload.ReasonTaken)
+		(refused && (refusal.Reason == upload.ReasonNoRoom || refusal.Reason == upload.ReasonTaken))
 }
 
 func (c *courier) wait(show func()) error {

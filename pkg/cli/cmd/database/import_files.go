@@ -105,7 +105,7 @@ func (im *importer) check(ctx context.Context) (backup.RestorePlan, error) {
 		return backup.RestorePlan{}, err
 	}
 	plan, err := im.ask(ctx)
-	if err != nil || plan.Database != "" || len(plan.Obstacles) > 0 || !im.Dry() && im.newName+im.from.Database != "" {
+	if err != nil || plan.Database != "" || len(plan.Obstacles) > 0 || (!im.Dry() && im.newName+im.from.Database != "") {
 		return plan, err
 	}
 	im.trail.Warn("SQL Server needs the whole files to read their headers, so they are sent before the plan")

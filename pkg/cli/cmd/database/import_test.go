@@ -32,7 +32,7 @@ func newWorld(t *testing.T, first func(*v1alpha1.SQLServerDatabase)) *world {
 				first(d)
 			}
 			q, _ := v1alpha1.ParseRequest(d.Annotations[v1alpha1.AnnotationRequest])
-			if q == nil || d.Status.LastRequest != nil && d.Status.LastRequest.ID == q.ID {
+			if q == nil || (d.Status.LastRequest != nil && d.Status.LastRequest.ID == q.ID) {
 				return
 			}
 			d.Status.LastRequest = &v1alpha1.LastRequestStatus{ID: q.ID, Result: v1alpha1.RequestRunning}

@@ -53,7 +53,7 @@ func (w *importWatch) note(d *v1alpha1.SQLServerDatabase) {
 
 // awaitsFiles reports whether an upload is wanted, or is about to be.
 func awaitsFiles(d *v1alpha1.SQLServerDatabase) bool {
-	return d.ImportAsked() || phaseOf(d) == v1alpha1.RestoreRunning && (d.Import().Stage == v1alpha1.ImportWaitingForFiles || d.Import().Stage == "")
+	return d.ImportAsked() || (phaseOf(d) == v1alpha1.RestoreRunning && (d.Import().Stage == v1alpha1.ImportWaitingForFiles || d.Import().Stage == ""))
 }
 
 var errCanceled = errors.New("was canceled")

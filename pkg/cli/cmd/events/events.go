@@ -92,7 +92,7 @@ func (o *Options) Run(ctx context.Context) error {
 	switch {
 	case o.Watch && o.Interval < 500*time.Millisecond:
 		return exit.Errorf(exit.Usage, "use at least 500ms", "--interval %s is too short", o.Interval)
-	case o.Timeout < 0 || o.Timeout > 0 && !o.Watch:
+	case o.Timeout < 0 || (o.Timeout > 0 && !o.Watch):
 		return exit.Errorf(exit.Usage, "use -w --timeout 5m", "--timeout %s needs -w and must not be negative", o.Timeout)
 	}
 	c, err := o.Factory.Client()
@@ -180,7 +180,7 @@ func (o *Options) look(ctx context.Context, c client.Client, ns string) (Documen
 	}
 	now := o.Factory.Clock().Now()
 	d.Items = slices.DeleteFunc(d.Items, func(e cluster.Event) bool {
-		return o.Warnings && e.Type != corev1.EventTypeWarning || o.Since > 0 && now.Sub(e.Time) > o.Since
+		return (o.Warnings && e.Type != corev1.EventTypeWarning) || (o.Since > 0 && now.Sub(e.Time) > o.Since)
 	})
 	cluster.SortEvents(d.Items)
 	return d, nil

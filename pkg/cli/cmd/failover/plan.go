@@ -32,7 +32,7 @@ func (o *Options) plan(ctx context.Context) *change.Plan {
 	}
 	p := &change.Plan{Title: fmt.Sprintf("%s %s/%s: %s -> %s", verb, g.Namespace, g.Name, cmp.Or(g.Status.PrimaryReplica, "-"), to), Level: change.Outage, Word: g.Name}
 	for _, r := range candidates(g, o.To) {
-		if r.Name == g.Status.PrimaryReplica || o.To != "" && r.Name != o.To {
+		if r.Name == g.Status.PrimaryReplica || (o.To != "" && r.Name != o.To) {
 			continue
 		}
 		switch {
@@ -161,7 +161,7 @@ func candidates(g *v1alpha1.SQLServerAvailabilityGroup, to string) []change.Cand
 	var rows []change.Candidate
 	for _, r := range g.Status.ReplicaStatuses {
 		_, why := ag.SplitRefusal(r.FailoverRefusal)
-		row := change.Candidate{Name: r.Name, Role: r.Role, Ready: cluster.CouldTakeOver(&r) || r.Name == to && why == advice.FailoverModeManual}
+		row := change.Candidate{Name: r.Name, Role: r.Role, Ready: cluster.CouldTakeOver(&r) || (r.Name == to && why == advice.FailoverModeManual)}
 		if !row.Ready {
 			row.Refusal = r.FailoverRefusal
 		}

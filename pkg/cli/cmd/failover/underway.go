@@ -75,7 +75,7 @@ func (o *Options) choice(rows []change.Candidate) string {
 	first := ""
 	for _, c := range rows {
 		switch {
-		case !c.Ready || o.To != "" && o.To != c.Name:
+		case !c.Ready || (o.To != "" && o.To != c.Name):
 		case c.Name == g.Status.Elected:
 			return c.Name
 		case first == "":

@@ -83,7 +83,7 @@ func (o *Options) on(ctx context.Context, r *change.Result) error {
 	if f := change.FindFence(list, o.Target); f != nil {
 		fmt.Fprintf(o.Streams.ErrOut, "%s %s is %s\n", o.Streams.Mark(iostreams.MarkOK), o.Target, change.FenceText(*f))
 		r.Result, r.Message = change.ResultAlreadySo, change.FenceText(*f)
-		if s := change.StatusOf(o.Group, o.Target); s != nil && s.State == ag.StateFenced || o.Dry() {
+		if s := change.StatusOf(o.Group, o.Target); (s != nil && s.State == ag.StateFenced) || o.Dry() {
 			return nil
 		}
 		return o.untilFenced(ctx, r)

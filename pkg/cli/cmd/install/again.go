@@ -27,7 +27,7 @@ func (o *Options) keep(ctx context.Context, c client.Reader, present *installati
 	last.Image, _ = installation.NextImage(last.Image)
 	var kept, dropped []string
 	for _, option := range installation.AsFlags(*last) {
-		if o.flags.Given(option.Name) || option.Name == "image" && o.flags.Given("registry") {
+		if o.flags.Given(option.Name) || (option.Name == "image" && o.flags.Given("registry")) {
 			continue
 		}
 		switch option.Name {

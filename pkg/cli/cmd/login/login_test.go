@@ -289,7 +289,7 @@ func TestAdd_WarnsOfANameWithAt(t *testing.T) {
 		known.Spec.Name = "known@corp"
 		a.Add(t, sales(), known)
 		code, out, errOut := run(t, a, strings.Fields("login add sales --wait=false "+args)...)
-		if code != exit.OK || strings.Contains(errOut, `SQL login with a password; for a Windows account, write DOMAIN\name, such as 'CORP\bob'`) != warns || strings.Contains(out, "Windows") && warns {
+		if code != exit.OK || strings.Contains(errOut, `SQL login with a password; for a Windows account, write DOMAIN\name, such as 'CORP\bob'`) != warns || (strings.Contains(out, "Windows") && warns) {
 			t.Errorf("%s: exit %d\n%s%s", args, code, out, errOut)
 		}
 	}

@@ -260,7 +260,7 @@ func (o *Options) plan(w change.Without, fenced bool) *change.Plan {
 	if text := w.Describe(); text != "" {
 		p.Add("writes", "%s", text)
 	}
-	if w.Synchronized <= 0 || !fenced && len(w.Successors) == 0 {
+	if w.Synchronized <= 0 || (!fenced && len(w.Successors) == 0) {
 		p.Add("risk", "until reseeding finishes, no replica can take over from %[1]s; if %[1]s is lost too, the data is lost", g.Status.PrimaryReplica)
 		p.Level = change.Loss
 		p.Word = g.Name
@@ -381,7 +381,7 @@ func (o *Options) follow(ctx context.Context, r *change.Result) error {
 	})
 	code := exit.Of(err)
 	missing := apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err)
-	if !o.holding || code != exit.Timeout && code != exit.Interrupted && !missing {
+	if !o.holding || (code != exit.Timeout && code != exit.Interrupted && !missing) {
 		return err
 	}
 	hint := "run the same command again to continue"

@@ -28,7 +28,7 @@ func (o *Options) volumes(ctx context.Context) (volumes, error) {
 	var v volumes
 	for _, kind := range v1alpha1.VolumeKinds() {
 		i := slices.IndexFunc(claims.Items, func(c corev1.PersistentVolumeClaim) bool { return c.Name == kind.ClaimName(o.Target) })
-		if i >= 0 && (kind == v1alpha1.VolumeData || kind == v1alpha1.VolumeLog || len(v) > 0 && v1alpha1.ParseLostVolume(claims.Items[i].Annotations) != nil) {
+		if i >= 0 && (kind == v1alpha1.VolumeData || kind == v1alpha1.VolumeLog || (len(v) > 0 && v1alpha1.ParseLostVolume(claims.Items[i].Annotations) != nil)) {
 			v = append(v, &claims.Items[i])
 		}
 	}

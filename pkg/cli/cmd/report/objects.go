@@ -58,7 +58,7 @@ func (g *gatherer) objects(ctx context.Context) {
 		object client.Object
 		kind   string
 	}{{object: g.facts.group, kind: "SQLServerAvailabilityGroup"}, {object: g.facts.instance, kind: "SQLServerInstance"}} {
-		if g.facts.group == nil && o.kind == "SQLServerAvailabilityGroup" || g.facts.instance == nil && o.kind == "SQLServerInstance" {
+		if (g.facts.group == nil && o.kind == "SQLServerAvailabilityGroup") || (g.facts.instance == nil && o.kind == "SQLServerInstance") {
 			continue
 		}
 		m, err := runtime.DefaultUnstructuredConverter.ToUnstructured(o.object)

@@ -124,7 +124,7 @@ func (f *follower) restored(ctx context.Context, d *v1alpha1.SQLServerDatabase, 
 		}
 	}
 	switch {
-	case ready.Status == metav1.ConditionTrue || s.Beside && ready.Reason == v1alpha1.ReasonOnAnotherReplica:
+	case ready.Status == metav1.ConditionTrue || (s.Beside && ready.Reason == v1alpha1.ReasonOnAnotherReplica):
 	case ag.NeedsPerson(ready.Reason):
 		return false, exit.Errorf(exit.Refused, "then: "+f.Command("database add", f.Name, d.DatabaseName()), "%s is not in the group yet: %s", name, f.here(ready.Message))
 	case !f.Wait:

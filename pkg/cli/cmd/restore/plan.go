@@ -172,7 +172,7 @@ func (r *restore) chain(plan backup.RestorePlan) string {
 // needsOffset refuses a time that means another moment in the server's zone, unless a person reads the plan first.
 func (r *restore) needsOffset(plan backup.RestorePlan) error {
 	other := r.moment.Elsewhere(plan.Zone)
-	if other.IsZero() || r.Dry() || !r.Yes && r.Confirm == "" && r.Streams.CanPrompt() {
+	if other.IsZero() || r.Dry() || (!r.Yes && r.Confirm == "" && r.Streams.CanPrompt()) {
 		return nil
 	}
 	return exit.Errorf(exit.NotConfirmed, hints("in your zone: "+r.commandAt(r.moment.At), "in the server's zone: "+r.commandAt(other)),

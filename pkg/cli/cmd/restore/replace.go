@@ -65,7 +65,7 @@ func pendingReplacement(d *v1alpha1.SQLServerDatabase) (id string, pending bool)
 		return d.Status.Replacement.ID, true
 	}
 	q := server.Request(d) // the operator reports an invalid one
-	if last := d.Status.LastRequest; q == nil || q.Kind != v1alpha1.RequestRestore || last != nil && last.ID == q.ID {
+	if last := d.Status.LastRequest; q == nil || q.Kind != v1alpha1.RequestRestore || (last != nil && last.ID == q.ID) {
 		return "", false
 	}
 	return q.ID, true

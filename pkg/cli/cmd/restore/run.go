@@ -141,8 +141,8 @@ func underWay(d *v1alpha1.SQLServerDatabase) bool {
 func (r *restore) asked(d *v1alpha1.SQLServerDatabase) bool {
 	from := d.Spec.RestoreFrom
 	return from != nil && from.Database == r.database && from.Archive == r.archive && (r.newName == "" || r.newName == d.DatabaseName()) &&
-		(from.PointInTime == r.moment.PointInTime() || strings.HasSuffix(r.at, " ago") && d.Annotations[annotationAt] == r.at ||
-			slices.Contains([]string{"", "latest", "now"}, r.at) && d.Annotations[annotationAt] == cmp.Or(r.at, "latest"))
+		(from.PointInTime == r.moment.PointInTime() || (strings.HasSuffix(r.at, " ago") && d.Annotations[annotationAt] == r.at) ||
+			(slices.Contains([]string{"", "latest", "now"}, r.at) && d.Annotations[annotationAt] == cmp.Or(r.at, "latest")))
 }
 
 // done reports whether an earlier run of this command has restored a database that still exists: the one that this run

@@ -46,7 +46,7 @@ func (o *Options) onlyOutside(batch string) string {
 	}
 	var before sqlcmd.Word
 	for w := range sqlcmd.Words(batch) {
-		if w.Is("sp_configure") || w.Is("database") && slices.ContainsFunc([]string{"create", "alter", "drop", "restore"}, before.Is) {
+		if w.Is("sp_configure") || (w.Is("database") && slices.ContainsFunc([]string{"create", "alter", "drop", "restore"}, before.Is)) {
 			return "a contained group refuses most changes of databases and of the server's options; for those, add --outside"
 		}
 		before = w

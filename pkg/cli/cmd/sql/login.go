@@ -29,7 +29,7 @@ func (o *Options) otherLogin(secret string, err error) string {
 	if e.Has(msgDisabled) && o.Login == "sa" && o.firstDatabase() != "" {
 		return o.enableInside()
 	}
-	if hint := o.otherSide(e); hint != "" && (o.Login != "sa" || o.firstDatabase() != "" && o.Getenv(PasswordVariable) == "") {
+	if hint := o.otherSide(e); hint != "" && (o.Login != "sa" || (o.firstDatabase() != "" && o.Getenv(PasswordVariable) == "")) {
 		return hint
 	}
 	if o.Login != "sa" || e.Kind != ag.ErrLogin {

@@ -62,7 +62,7 @@ func (o *Options) Run(ctx context.Context) error {
 		return exit.Errorf(exit.Usage, "use only one of them", "a name and --all-namespaces cannot be combined")
 	case o.Until != "" && (o.Until != "healthy" || !o.Watch):
 		return exit.Errorf(exit.Usage, "use -w --until=healthy", "--until needs -w and the value healthy, got %q", o.Until)
-	case o.Timeout < 0 || o.Timeout > 0 && !o.Watch:
+	case o.Timeout < 0 || (o.Timeout > 0 && !o.Watch):
 		return exit.Errorf(exit.Usage, "use -w --timeout 5m", "--timeout %s needs -w and must not be negative", o.Timeout)
 	case o.Watch && o.Interval < 500*time.Millisecond:
 		return exit.Errorf(exit.Usage, "use at least 500ms", "--interval %s is too short", o.Interval)
@@ -133,7 +133,7 @@ func (x *oneScreen) behind() bool { return x.seen.Behind() }
 
 func (x *oneScreen) verdict() (status.Level, exit.Code, string) {
 	what := fmt.Sprintf("%s is %s", x.o.Name, strings.ToLower(status.PhaseWord(x.seen.Phase())))
-	if g, i := x.seen.Group, x.seen.Instance; g != nil && g.FullVolume != "" || i != nil && i.FullVolume != "" {
+	if g, i := x.seen.Group, x.seen.Instance; (g != nil && g.FullVolume != "") || (i != nil && i.FullVolume != "") {
 		what = x.o.Name + " has a full volume, so writes may fail"
 	}
 	return x.seen.Level(), exit.Code(x.seen.ExitCode()), what

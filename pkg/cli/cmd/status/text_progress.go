@@ -17,7 +17,7 @@ func (t *text) inProgress() {
 	if v1alpha1.Phase(d.Phase) == v1alpha1.PhaseBlocked && !moving {
 		findings = nil // "Why failover is blocked" lists them
 	}
-	if len(findings) == 0 && (d.Waiting == nil || d.Waiting.Until == nil && !moving) {
+	if len(findings) == 0 && (d.Waiting == nil || (d.Waiting.Until == nil && !moving)) {
 		return
 	}
 	width := len("waiting")

@@ -16,7 +16,7 @@ const restoreShownFor = 24 * time.Hour
 
 // restore prints the progress or the result of spec.restoreFrom. What is in its way is among the problems.
 func (t *text) restore(r *v1alpha1.ServerRestoreStatus) {
-	if r == nil || r.CompletedAt != nil && t.o.Now.Sub(r.CompletedAt.Time) > restoreShownFor && t.o.Verbose == 0 {
+	if r == nil || (r.CompletedAt != nil && t.o.Now.Sub(r.CompletedAt.Time) > restoreShownFor && t.o.Verbose == 0) {
 		return
 	}
 	row := func(label, text string) { t.hanging(fmt.Sprintf("  %-18s  ", label), 22, text) }

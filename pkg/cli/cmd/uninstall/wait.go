@@ -24,7 +24,7 @@ func waitGone(ctx context.Context, c client.Reader, deleted []*unstructured.Unst
 			// One that the user may not read is not waited for, nor one that another tool has created again.
 			err := c.Get(ctx, client.ObjectKeyFromObject(u), live)
 			over := apierrors.IsNotFound(err) || meta.IsNoMatchError(err) || apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err)
-			return ctx.Err() == nil && (over || err == nil && live.GetDeletionTimestamp() == nil), nil
+			return ctx.Err() == nil && (over || (err == nil && live.GetDeletionTimestamp() == nil)), nil
 		})
 		if err != nil {
 			return u

@@ -57,7 +57,7 @@ func TestUpgrade_RefusesAnOperatorThatKnowsOnlyDataVolumes(t *testing.T) {
 			a.Add(t, i)
 		}
 		r := call(t, a, strings.Fields(args)...)
-		if r.code != code || code == exit.Refused && (!strings.HasSuffix(r.err.Error(), ": shop/ledger") || len(a.Writes()) > 0) {
+		if r.code != code || (code == exit.Refused && (!strings.HasSuffix(r.err.Error(), ": shop/ledger") || len(a.Writes()) > 0)) {
 			t.Errorf("%s: exit code %d, %v", args, r.code, r.err)
 		}
 	}

@@ -112,7 +112,7 @@ func (m *mirror) usable() bool {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.watching || m.unwatched != nil && m.clock.Since(l.listed) < time.Duration(len(l.objects))*listHolds
+	return l.watching || (m.unwatched != nil && m.clock.Since(l.listed) < time.Duration(len(l.objects))*listHolds)
 }
 
 func (m *mirror) forget() {

@@ -97,7 +97,7 @@ func (r *reader) refresh(ctx context.Context, b status.Backups, unseen []status.
 	state := fmt.Sprint(b.Archive, b.State, b.Databases, b.Waiting, b.From, b.Until, b.LastFull)
 	age := clock.Since(r.askedAt)
 	took := max(0, r.listing.at.Sub(r.askedAt))
-	if r.answer == nil && age >= listingShare*took && (age >= listingAge || age >= listingPause && (state != r.askedFor || r.listing.err != nil)) {
+	if r.answer == nil && age >= listingShare*took && (age >= listingAge || (age >= listingPause && (state != r.askedFor || r.listing.err != nil))) {
 		answer := make(chan listing, 1)
 		r.askedAt = clock.Now()
 		r.askedFor = state

@@ -85,7 +85,7 @@ func TestACertificateIsRenewedBeforeItEndsAndWhenItsNamesOrItsAuthorityChange(t 
 		"not a certificate":    {a: a, cert: []byte("x"), l: l, at: start, want: "not PEM"},
 	} {
 		got := c.a.WhyRenew(c.cert, key, c.l, c.at)
-		if c.want == "" && got != "" || !strings.Contains(got, c.want) {
+		if (c.want == "" && got != "") || !strings.Contains(got, c.want) {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}

@@ -23,7 +23,7 @@ func TestMemo_KeepsOnlySuccessesOfTheSameTwoTexts(t *testing.T) {
 			}
 			return step.a + "/" + step.b, nil
 		})
-		if computed != step.computes || (err != nil) != (step.a == "fails") || err == nil && got != step.a+"/"+step.b {
+		if computed != step.computes || (err != nil) != (step.a == "fails") || (err == nil && got != step.a+"/"+step.b) {
 			t.Errorf("step %d: %q, %v, computed %v", i, got, err, computed)
 		}
 	}

@@ -46,7 +46,7 @@ func ReadAuthority(chain, key, roots []byte, now time.Time) (*UsersAuthority, er
 		return nil, errors.New("the key is neither RSA nor ECDSA, so clients of SQL Server cannot verify its signatures")
 	}
 	switch {
-	case !cert.IsCA || cert.KeyUsage != 0 && cert.KeyUsage&x509.KeyUsageCertSign == 0:
+	case !cert.IsCA || (cert.KeyUsage != 0 && cert.KeyUsage&x509.KeyUsageCertSign == 0):
 		return nil, errors.New("the certificate is not that of a CA. With cert-manager, set isCA: true; for a server's certificate, use spec.tls.secretName")
 	case now.After(cert.NotAfter):
 		return nil, fmt.Errorf("the certificate expired on %s. Put a renewed one into the Secret", humanize.RFC3339(cert.NotAfter))
@@ -123,7 +123,7 @@ func (a *UsersAuthority) Permits(name string) bool {
 		return domain == "" || name == domain || strings.HasSuffix(name, "."+strings.TrimPrefix(domain, "."))
 	}
 	return !slices.ContainsFunc(a.chain, func(c *x509.Certificate) bool {
-		return len(c.PermittedDNSDomains) > 0 && !slices.ContainsFunc(c.PermittedDNSDomains, within) || slices.ContainsFunc(c.ExcludedDNSDomains, within)
+		return (len(c.PermittedDNSDomains) > 0 && !slices.ContainsFunc(c.PermittedDNSDomains, within)) || slices.ContainsFunc(c.ExcludedDNSDomains, within)
 	})
 }
 

@@ -48,7 +48,7 @@ func TestReadAuthority_TakesWhatCertManagerWrites(t *testing.T) {
 		"Ed25519":                  {data: authorities.New(t, "sql", root, ed25519.NewKeyFromSeed(make([]byte, 32)), nil).Data(t), says: "neither RSA nor ECDSA"},
 	} {
 		a, err := ReadAuthority(c.data["tls.crt"], c.data["tls.key"], c.data["ca.crt"], time.Now())
-		if (err != nil) != (c.says != "") || err != nil && !strings.Contains(err.Error(), c.says) {
+		if (err != nil) != (c.says != "") || (err != nil && !strings.Contains(err.Error(), c.says)) {
 			t.Errorf("%s: %v", name, err)
 		}
 		if err != nil {

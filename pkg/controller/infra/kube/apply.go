@@ -130,7 +130,7 @@ func subset(want, have any) bool {
 	case map[string]any:
 		h, _ := have.(map[string]any)
 		for name, value := range w {
-			if !subset(value, h[name]) || name == "selector" && !subset(h[name], value) {
+			if !subset(value, h[name]) || (name == "selector" && !subset(h[name], value)) {
 				return false
 			}
 		}
@@ -195,5 +195,5 @@ func (s *Client) ApplyIfOwned(ctx context.Context, obj client.Object) (bool, err
 // a retry does not help. Admission webhooks use various status codes, so their message is matched too.
 func Rejected(err error) bool {
 	return apierrors.IsInvalid(err) || apierrors.IsForbidden(err) ||
-		err != nil && strings.Contains(err.Error(), "admission webhook") && strings.Contains(err.Error(), "denied the request")
+		(err != nil && strings.Contains(err.Error(), "admission webhook") && strings.Contains(err.Error(), "denied the request"))
 }

@@ -68,7 +68,7 @@ func (w Watch) Changes(ctx context.Context, served []string) bool {
 func (w Watch) look(ctx context.Context, was []string) []string {
 	return slices.DeleteFunc(slices.Clone(w.Names), func(name string) bool {
 		err := w.Client.List(ctx, list("SQLServerAvailabilityGroup"), client.InNamespace(name), client.Limit(1))
-		return apierrors.IsForbidden(err) || err != nil && !slices.Contains(was, name)
+		return apierrors.IsForbidden(err) || (err != nil && !slices.Contains(was, name))
 	})
 }
 

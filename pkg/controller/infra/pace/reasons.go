@@ -91,7 +91,7 @@ func (p Pass) pressing() bool {
 	if w := &p.Report.Decision.Watch; p.Operation() != nil || w.Isolated != 0 || w.Drain.Replica != "" {
 		return true
 	}
-	return (p.Report.Memory.PrimaryFailure != nil || p.Initialized() && p.Writes().State != ag.WritesOK) && !p.onlySlow()
+	return (p.Report.Memory.PrimaryFailure != nil || (p.Initialized() && p.Writes().State != ag.WritesOK)) && !p.onlySlow()
 }
 
 // onlySlow reports whether the primary has missed the deadline of the pass, and its Lease is not long overdue. On an overloaded

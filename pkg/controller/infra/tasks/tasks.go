@@ -53,5 +53,5 @@ func Ask(ctx context.Context, via Sender, to Target, t ag.Task) (ag.TaskAnswer, 
 // TooOld recognizes how older instance managers answer a task that they do not know.
 func TooOld(a ag.TaskAnswer, err error) bool {
 	return managerapi.Unsupported(err) ||
-		a.State == ag.TaskRefused && a.Error != nil && strings.Contains(a.Error.Message, advice.TooOldForTask)
+		(a.State == ag.TaskRefused && a.Error != nil && strings.Contains(a.Error.Message, advice.TooOldForTask))
 }

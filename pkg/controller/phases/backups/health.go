@@ -118,9 +118,9 @@ func (f facts) whyUnknown() string {
 		return p.Name + " has not reported on the current backup policy yet"
 	}
 	// Right after a promotion, the summary can still be that of a secondary.
-	if !s.Known || managed(f.Policy) && s.Databases == 0 && slices.ContainsFunc(p.Local.UserDatabases, func(d ag.UserDatabase) bool {
+	if !s.Known || (managed(f.Policy) && s.Databases == 0 && slices.ContainsFunc(p.Local.UserDatabases, func(d ag.UserDatabase) bool {
 		return d.Grouped && !slices.ContainsFunc(f.Policy.Excluded, func(name string) bool { return strings.EqualFold(name, d.Name) })
-	}) {
+	})) {
 		return p.Name + " has not checked the backups of its databases yet" + obstacle(s)
 	}
 	return ""
@@ -146,7 +146,7 @@ func (f facts) findings() []finding {
 		add(v1alpha1.ReasonBackupsFailing, v1alpha1.BackupProblem{Reason: v1alpha1.ReasonInvalidSpec, Message: "no backups are taken", Remedy: f.Rejected})
 	}
 	for _, r := range f.withData() {
-		if message, restart := f.older(r); message != "" && (f.wanted() || f.Policy != nil && f.Policy.Mode == backup.ModeDiscardLog) {
+		if message, restart := f.older(r); message != "" && (f.wanted() || (f.Policy != nil && f.Policy.Mode == backup.ModeDiscardLog)) {
 			reason := v1alpha1.ReasonManagerTooOld
 			if r.Name == f.Primary && f.wanted() {
 				reason = v1alpha1.ReasonBackupsFailing

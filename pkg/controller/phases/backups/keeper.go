@@ -168,7 +168,7 @@ func (k *Keeper) validPolicy(ctx context.Context, sc *scope.Scope, told *backup.
 		return nil, append(faults, in.storeErr)
 	}
 	// A fault elsewhere must not keep a renewed key from the store that stays in force.
-	if len(faults) == 0 || managed(told) && reflect.DeepEqual(told.Store, policy.Store) {
+	if len(faults) == 0 || (managed(told) && reflect.DeepEqual(told.Store, policy.Store)) {
 		if err := k.applyCredentials(ctx, sc, in.credentials); err != nil {
 			faults = append(faults, err)
 		}
@@ -195,7 +195,7 @@ func (k *Keeper) read(ctx context.Context, sc *scope.Scope, told *backup.Policy)
 		}
 		in.recipient, in.saved, in.keyErr = k.ensureRecoveryKey(ctx, sc, before)
 	}
-	if in.storeErr != nil || in.keyErr != nil || sc.Server.Spec.Encrypts() && in.recipient != "" && !in.saved {
+	if in.storeErr != nil || in.keyErr != nil || (sc.Server.Spec.Encrypts() && in.recipient != "" && !in.saved) {
 		in.until = now.Add(scope.InputRecheck)
 	}
 	if ctx.Err() == nil {

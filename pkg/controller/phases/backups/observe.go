@@ -61,7 +61,7 @@ func (f facts) summary(r *ag.Replica) *backup.Summary {
 	switch {
 	case r.Manager.Reach != ag.ReachOK || s == nil || managed(f.Policy) != (s.Mode == backup.ModeManaged):
 		return nil
-	case managed(f.Policy) && (s.Archive != f.Policy.Archive || s.Store != "" && s.Store != f.Policy.Store.Host()):
+	case managed(f.Policy) && (s.Archive != f.Policy.Archive || (s.Store != "" && s.Store != f.Policy.Store.Host())):
 		return nil
 	}
 	return s

@@ -39,7 +39,7 @@ func TestARecoveryKeyThatAUserPutsBackIsUsed(t *testing.T) {
 			secret.Data["key"] = []byte(c.private)
 		}
 		got, err := publicKeyOf(secret)
-		if got != c.want || (err != nil) != (c.want == "") || err != nil && strings.Contains(err.Error(), "AGE-SECRET") {
+		if got != c.want || (err != nil) != (c.want == "") || (err != nil && strings.Contains(err.Error(), "AGE-SECRET")) {
 			t.Errorf("%s: %q, %v", name, got, err)
 		}
 	}

@@ -114,7 +114,7 @@ func (f facts) source(newest ag.NewestCertificate) wait {
 			"Store it elsewhere (%s), then run: %s", f.commands().RecoveryKey(), f.commands().RecoveryKeySaved())}
 	case report.Error != "":
 		return blocked("%s %s", f.primary.Name, report.Error)
-	case newest.Thumbprint == "" || newest.Thumbprint == f.policy.Replace || f.policy.FromSecret && newest.Thumbprint != f.brought.thumbprint:
+	case newest.Thumbprint == "" || newest.Thumbprint == f.policy.Replace || (f.policy.FromSecret && newest.Thumbprint != f.brought.thumbprint):
 		return working("waiting for a new certificate on %s", f.primary.Name)
 	case spec.Backup.Encrypts() && newest.Expires.Before(f.now.Add(leastValidity)):
 		return blocked("the certificate 0x%s is valid only until %s, and SQL Server encrypts no backup with an expired one. Put another into the Secret of spec.encryption.certificateSecretRef",

@@ -85,7 +85,7 @@ func (k *Keeper) startsEmpty(sc *scope.Scope, r replica, lost *scope.LostVolume,
 	case sc.Server.Instance != nil:
 		tellInstance(sc, lost)
 		return false
-	case !r.cleared() || !copyLeft && !r.witness:
+	case !r.cleared() || (!copyLeft && !r.witness):
 		return false
 	case was.Connected:
 		lost.Next = "It gets a new volume when its previous server has stopped: the primary is still connected to it"
@@ -179,7 +179,7 @@ func (r replica) cleared() bool {
 // mayHaveCopy reports whether other replicas could be seeded from this one, now or when its node is back.
 func (r replica) mayHaveCopy() bool {
 	gone := slices.ContainsFunc(r.copy, func(v volume) bool { return v.loss != ag.VolumePresent && v.loss != ag.VolumeNodeGone })
-	return !r.witness && (!gone || r.pod != nil && r.pod.DeletionTimestamp == nil)
+	return !r.witness && (!gone || (r.pod != nil && r.pod.DeletionTimestamp == nil))
 }
 
 // note keeps the annotation of a PVC equal to lost, which may be nil. The engine and the plugin read it, and it lets the time of

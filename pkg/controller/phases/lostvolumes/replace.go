@@ -80,7 +80,7 @@ func plan(g *v1alpha1.SQLServerAvailabilityGroup, name string, lost *scope.LostV
 	pod := lost.Pod != nil && lost.Pod.DeletionTimestamp == nil
 	nodeGone := lost.Loss() == ag.VolumeNodeGone
 	due := lost.Since.Add(NodePatience)
-	lost.Blocked = hold.Person && (claims || pod) || nodeGone
+	lost.Blocked = (hold.Person && (claims || pod)) || nodeGone
 	switch {
 	case !claims && !pod:
 		if lost.Next == "" && primaryUp {

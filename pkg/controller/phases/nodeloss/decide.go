@@ -101,7 +101,7 @@ func (d *Decision) noteAttachments(f Facts) {
 	node := workload.ViewNode(f.Nodes[f.Last.Node])
 	mount := workload.Mount{Node: f.Last.Node, BootID: node.BootID, ReadySince: node.ReadySince}
 	for _, v := range f.Volumes {
-		if !node.Exists || !attached(f.Attachments[v.Attachment]) || workload.Runs(f.Pod) && !responds && len(f.Last.Attachments) == 0 {
+		if !node.Exists || !attached(f.Attachments[v.Attachment]) || (workload.Runs(f.Pod) && !responds && len(f.Last.Attachments) == 0) {
 			d.Again = scope.InputRecheck
 			return
 		}

@@ -73,7 +73,7 @@ func TestDecide_OnlyFitVolumesMove(t *testing.T) {
 		f := running()
 		c.change(&f)
 		d := Decide(f)
-		if !strings.Contains(d.Obstacle, c.obstacle) || c.obstacle == "" && d.Obstacle != "" || d.Force {
+		if !strings.Contains(d.Obstacle, c.obstacle) || (c.obstacle == "" && d.Obstacle != "") || d.Force {
 			t.Errorf("want %q, got %+v", c.obstacle, d)
 		}
 		f.Last = d.Record

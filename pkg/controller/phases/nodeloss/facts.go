@@ -97,7 +97,7 @@ func (f Facts) stale() (nodes []string) {
 // forced detach leaves the volume out while it is still mounted.
 func (f Facts) unmounted(m workload.Mount) bool {
 	node := workload.ViewNode(f.Nodes[m.Node])
-	return m.Rebooted(node) || !m.Stale(node) && !slices.ContainsFunc(m.Attachments, func(a workload.Attachment) bool { return f.Attachments[a.Name] != nil })
+	return m.Rebooted(node) || (!m.Stale(node) && !slices.ContainsFunc(m.Attachments, func(a workload.Attachment) bool { return f.Attachments[a.Name] != nil }))
 }
 
 // couldTakeOver reports whether another node could run the instance, leaving aside its free resources and its other pods.

@@ -51,7 +51,7 @@ func (m *Mover) Run(ctx context.Context, sc *scope.Scope, manager ag.Manager) er
 		return nil
 	}
 	last, err := workload.ParseLastPod(claim)
-	if err != nil || !instance.Spec.NodeLoss.Moves() && len(last.Attachments) == 0 && claim.Annotations[v1alpha1.AnnotationMounts] == "" {
+	if err != nil || (!instance.Spec.NodeLoss.Moves() && len(last.Attachments) == 0 && claim.Annotations[v1alpha1.AnnotationMounts] == "") {
 		return nil //nolint:nilerr // the phases have reported it
 	}
 	f := Facts{Spec: instance.Spec.NodeLoss, Last: last, Manager: manager, Placement: sc.Server.BasePodSpec(false)}
@@ -104,7 +104,7 @@ func (m *Mover) apply(ctx context.Context, sc *scope.Scope, claim *corev1.Persis
 			return err
 		}
 	}
-	if !d.Force || f.Pod.DeletionGracePeriodSeconds != nil && *f.Pod.DeletionGracePeriodSeconds == 0 && len(f.Pod.Finalizers) > 0 {
+	if !d.Force || (f.Pod.DeletionGracePeriodSeconds != nil && *f.Pod.DeletionGracePeriodSeconds == 0 && len(f.Pod.Finalizers) > 0) {
 		return nil
 	}
 	if err := m.Delete(ctx, f.Pod, client.Preconditions{UID: &f.Pod.UID}, client.GracePeriodSeconds(0)); err != nil {
@@ -145,7 +145,7 @@ func (m *Mover) read(ctx context.Context, sc *scope.Scope, f *Facts) (err error)
 	}
 	for _, kind := range v1alpha1.VolumeKinds() {
 		v := Volume{Claim: kind.ClaimName(replica)}
-		if f.Pod != nil && !mounts(f.Pod, v.Claim) || f.Pod == nil && sc.Claim(replica, kind) == nil {
+		if (f.Pod != nil && !mounts(f.Pod, v.Claim)) || (f.Pod == nil && sc.Claim(replica, kind) == nil) {
 			continue
 		}
 		claim, err := get[corev1.PersistentVolumeClaim](ctx, m.Live, sc.Server.Namespace, v.Claim)
@@ -182,7 +182,7 @@ func (m *Mover) read(ctx context.Context, sc *scope.Scope, f *Facts) (err error)
 func (m *Mover) saw(node string, ready bool, now time.Time) time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	maps.DeleteFunc(m.notReady, func(name string, s sighting) bool { return now.Sub(s.last) > longestBreak || ready && name == node })
+	maps.DeleteFunc(m.notReady, func(name string, s sighting) bool { return now.Sub(s.last) > longestBreak || (ready && name == node) })
 	if ready {
 		return 0
 	}

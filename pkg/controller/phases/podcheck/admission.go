@@ -40,7 +40,7 @@ func PlatformChoosesUser(ctx context.Context, c *kube.Client, namespace string) 
 func Replacement(ctx context.Context, c client.Writer, old, next *corev1.Pod) error {
 	err := c.Create(ctx, next, client.DryRunAll, client.FieldOwner(kube.FieldManager))
 	// The API server checks the name last, after validation and admission.
-	if err == nil || apierrors.IsAlreadyExists(err) || apierrors.IsForbidden(err) && fitsWithout(old, err.Error()) {
+	if err == nil || apierrors.IsAlreadyExists(err) || (apierrors.IsForbidden(err) && fitsWithout(old, err.Error())) {
 		return nil
 	}
 	return err

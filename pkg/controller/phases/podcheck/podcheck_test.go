@@ -65,7 +65,7 @@ func TestSpec_RefusesWhatIsMissingOrReserved(t *testing.T) {
 			t.Fatal(err)
 		}
 		p, err := Spec(t.Context(), api, desired.For(g))
-		if err != nil || (p == nil) != (says == "") || p != nil && (!strings.Contains(p.Message, says) || strings.Contains(strings.ToLower(p.Message), "bbbbb")) {
+		if err != nil || (p == nil) != (says == "") || (p != nil && (!strings.Contains(p.Message, says) || strings.Contains(strings.ToLower(p.Message), "bbbbb"))) {
 			t.Errorf("%s: got %+v, %v; want %q", spec, p, err, says)
 		}
 	}

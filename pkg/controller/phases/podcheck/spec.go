@@ -70,7 +70,7 @@ func (r reference) judge(s desired.Server, o client.Object) *scope.Problem {
 		return problem(v1alpha1.ReasonInvalidSpec, "%s is reserved for the operator. Name a %s of your own", what, r.kind)
 	case r.optional:
 		return nil
-	case o == nil || o.GetDeletionTimestamp() != nil && r.kind == kindClaim:
+	case o == nil || (o.GetDeletionTimestamp() != nil && r.kind == kindClaim):
 		return problem(missing, "%s does not exist. Create it, or remove it from the spec", what)
 	}
 	for _, key := range r.keys {
@@ -104,7 +104,7 @@ func (r reference) reserved(s desired.Server, o client.Object) bool {
 	if r.kind == kindClaim {
 		return slices.ContainsFunc(s.Replicas, func(replica string) bool { return r.name == desired.DataClaimName(replica) })
 	}
-	if r.name == s.Spec.AuthoritySecretName() || o != nil && o.GetLabels()[v1alpha1.LabelUsable] == v1alpha1.UsableAsAuthority {
+	if r.name == s.Spec.AuthoritySecretName() || (o != nil && o.GetLabels()[v1alpha1.LabelUsable] == v1alpha1.UsableAsAuthority) {
 		return true
 	}
 	// A person may have restored these without their labels.

@@ -29,7 +29,7 @@ func (s *Keeper) EnsureCertificates(ctx context.Context, sc *scope.Scope) error 
 		return err
 	}
 	users, err := s.usersAuthority(ctx, sc)
-	if err != nil || sc.Expiries.AuthorityProblem != "" && !scope.Started(sc.Server) {
+	if err != nil || (sc.Expiries.AuthorityProblem != "" && !scope.Started(sc.Server)) {
 		return err
 	}
 	var anchors []byte

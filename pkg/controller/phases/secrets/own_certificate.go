@@ -73,7 +73,7 @@ func (s *Keeper) trustOwn(ctx context.Context, sc *scope.Scope, users []byte, au
 		if err != nil {
 			return nil, err
 		}
-		if older || len(users) == 0 && usersCertificates(sc) {
+		if older || (len(users) == 0 && usersCertificates(sc)) {
 			want = slices.Concat(want, rest)
 		}
 	}

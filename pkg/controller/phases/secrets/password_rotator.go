@@ -46,7 +46,7 @@ func (r *PasswordRotator) Advance(ctx context.Context, sc *scope.Scope, servers 
 	key := client.ObjectKey{Namespace: sc.Server.Namespace, Name: v1alpha1.OperatorSecretName(sc.Server.Name)}
 	secret := &corev1.Secret{}
 	begun := r.Get(ctx, key, secret) == nil && isRotatingPassword(secret)
-	if sc.Paused || request == nil && shown == nil && !begun {
+	if sc.Paused || (request == nil && shown == nil && !begun) {
 		return nil
 	}
 	sc.Requeue(scope.InputRecheck)

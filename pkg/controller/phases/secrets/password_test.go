@@ -24,7 +24,7 @@ func TestPasswordsAreMeasuredAgainstTheServersPolicy(t *testing.T) {
 		"Пароль123": "",
 	} {
 		got := passwordWeakness(password)
-		if want == "" && got != "" || !strings.Contains(got, want) {
+		if (want == "" && got != "") || !strings.Contains(got, want) {
 			t.Errorf("%q: %q, want %q", password, got, want)
 		}
 	}

@@ -26,7 +26,7 @@ type signer struct {
 func (a *signer) signs(names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 		return !a.Permits(name) || !slices.ContainsFunc(a.allowed, func(pattern string) bool {
-			return pattern == name || pattern == "*" || strings.HasPrefix(pattern, "*.") && strings.HasSuffix(name, pattern[1:])
+			return pattern == name || pattern == "*" || (strings.HasPrefix(pattern, "*.") && strings.HasSuffix(name, pattern[1:]))
 		})
 	})
 }

@@ -56,7 +56,7 @@ func (v Volume) due() bool {
 	if v.Use == nil || v.expanding() || v.shared() || v.undersized() {
 		return false
 	}
-	return max(v.Needed, v.Use.AwaitedBytes) > v.Use.TotalBytes || v.Use.Percent() >= highPercent || v.Use.Percent() >= earlyPercent && fullWithin(*v.Use, lead)
+	return max(v.Needed, v.Use.AwaitedBytes) > v.Use.TotalBytes || v.Use.Percent() >= highPercent || (v.Use.Percent() >= earlyPercent && fullWithin(*v.Use, lead))
 }
 
 // step returns the size after one expansion. It leaves room beside a backup, whose file would otherwise start the next one. A restore

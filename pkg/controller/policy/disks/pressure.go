@@ -40,7 +40,7 @@ type Server struct {
 func (s Server) Pressure() (status metav1.ConditionStatus, reason, message string) {
 	var high []Seen
 	for _, v := range s.Volumes {
-		if v.percent() >= highPercent || s.Pressed && v.percent() >= lowPercent {
+		if v.percent() >= highPercent || (s.Pressed && v.percent() >= lowPercent) {
 			high = append(high, v)
 		}
 	}

@@ -86,7 +86,7 @@ func Check(f Facts) Verdict {
 	}
 	unknown := f.Manual && s.Version == "" && s.Previous != "" // it may be a newer major version
 	switch p := f.Primary; {
-	case p.Image == s.Accepted || !unknown && !ag.NewerMajor(s.Version, p.Version):
+	case p.Image == s.Accepted || (!unknown && !ag.NewerMajor(s.Version, p.Version)):
 		s.Previous = ""
 	case p.Image != "":
 		s.Previous = p.Image

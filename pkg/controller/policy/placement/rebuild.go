@@ -19,7 +19,7 @@ type Rebuild struct {
 func (b *Rebuild) Add(r *ag.Replica, behind []ag.Database) {
 	backlog := r.Manager.Backlog
 	works := backlog.Advancing() || r.Rebuilding()
-	if !works && (!r.Remote.Connected || !r.Remote.Seeding && len(behind) == 0) {
+	if !works && (!r.Remote.Connected || (!r.Remote.Seeding && len(behind) == 0)) {
 		return
 	}
 	b.Replicas = append(b.Replicas, r.Name)
@@ -30,5 +30,5 @@ func (b *Rebuild) Add(r *ag.Replica, behind []ag.Database) {
 	b.Position += string(position)
 	// No data flows until the files have their full size, and an older instance manager does not measure a revert.
 	createsFiles := r.Remote.SeedingSize > 0 && r.Remote.SeededBytes == 0
-	b.Busy = b.Busy || works || createsFiles || backlog == nil && r.Reverting()
+	b.Busy = b.Busy || works || createsFiles || (backlog == nil && r.Reverting())
 }

@@ -45,7 +45,7 @@ const (
 // fit reports whether the replica is a secondary that can serve reads. Without a primary, a replica that already serves
 // continues, because no writes occur that it could miss.
 func (r replica) fit() bool {
-	return r.Ready && r.Readable && (r.Copies == copiesCurrent || r.Copies == copiesUnknown && r.Serves)
+	return r.Ready && r.Readable && (r.Copies == copiesCurrent || (r.Copies == copiesUnknown && r.Serves))
 }
 
 // choose returns the replicas that the read-only Service must route to. A secondary that becomes unfit is removed at once. It

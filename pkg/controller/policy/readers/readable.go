@@ -23,7 +23,7 @@ func Readable(pods map[string]*corev1.Pod, snap ag.Snapshot) []Mark {
 		labelled := pod.Labels[v1alpha1.LabelReadable] == "true"
 		// Add the label only once the server accepts readers, but remove it before the server refuses them.
 		readable := r.Readable && !awaitsUpgrade(snap, r, labelled)
-		if labelled == readable || !labelled && !letsReadersIn(snap, r.Name) {
+		if labelled == readable || (!labelled && !letsReadersIn(snap, r.Name)) {
 			continue
 		}
 		marks = append(marks, Mark{Replica: r.Name, On: readable})
@@ -36,7 +36,7 @@ func Readable(pods map[string]*corev1.Pod, snap ag.Snapshot) []Mark {
 func awaitsUpgrade(snap ag.Snapshot, r *ag.Replica, labelled bool) bool {
 	return slices.ContainsFunc(snap.Primaries(), func(name string) bool {
 		p := snap.Find(name)
-		return r.Upgrades(p) || !labelled && r.Local.Version == "" && p.Local.Version != ""
+		return r.Upgrades(p) || (!labelled && r.Local.Version == "" && p.Local.Version != "")
 	})
 }
 

@@ -112,7 +112,7 @@ func collected(pod *corev1.Pod) bool {
 func everStarted(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
 		return c.State.Running != nil || c.RestartCount > 0 || c.ContainerID != "" || c.LastTerminationState.Terminated != nil ||
-			c.State.Terminated != nil && c.State.Terminated.Reason != reasonStatusUnknown
+			(c.State.Terminated != nil && c.State.Terminated.Reason != reasonStatusUnknown)
 	})
 }
 
@@ -151,7 +151,7 @@ func (n NodeView) CouldProve(f PodFacts) bool {
 	if f.Pod != nil && (f.Pod.UID != f.Last.UID || f.Pod.Spec.NodeName != f.Last.Node) {
 		recorded = ""
 	}
-	return n.OutOfService || n.BootID != recorded && (recorded != "" || f.Pod != nil && Runs(f.Pod))
+	return n.OutOfService || (n.BootID != recorded && (recorded != "" || (f.Pod != nil && Runs(f.Pod))))
 }
 
 // endProof returns the proof that the recorded pod has stopped, or "" if there is none (safety rule R8).
@@ -163,7 +163,7 @@ func endProof(l LastPod, node NodeView, end End) string {
 		return l.Ended
 	case l.Node == "":
 		return "it was never given to a node"
-	case end == endCertain || end == endUnlessStarted && l.Unstarted:
+	case end == endCertain || (end == endUnlessStarted && l.Unstarted):
 		return "its node reported the end of its containers"
 	case node.OutOfService && !node.Ready:
 		return "its node is marked out of service"

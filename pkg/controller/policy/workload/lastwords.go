@@ -47,7 +47,7 @@ func speakers(message string) (server []string, manager string) {
 			return server, strings.Join(append([]string{text}, lines[i+1:]...), " ")
 		}
 		// The first line may be the rest of a longer one.
-		if line == "" || strings.HasPrefix(line, `{"time":`) || i == 0 && strings.HasSuffix(line, "}") {
+		if line == "" || strings.HasPrefix(line, `{"time":`) || (i == 0 && strings.HasSuffix(line, "}")) {
 			continue
 		}
 		server = append(server, line)

@@ -21,8 +21,8 @@ func CannotMount(pod *corev1.Pod, secret string, now time.Time) bool {
 	mounted := false
 	long := false
 	for _, c := range pod.Status.Conditions {
-		mounted = mounted || c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionTrue
-		long = long || c.Type == corev1.PodReady && c.Status != corev1.ConditionTrue && now.Sub(c.LastTransitionTime.Time) >= restartTime
+		mounted = mounted || (c.Type == corev1.PodReadyToStartContainers && c.Status == corev1.ConditionTrue)
+		long = long || (c.Type == corev1.PodReady && c.Status != corev1.ConditionTrue && now.Sub(c.LastTransitionTime.Time) >= restartTime)
 	}
 	return !mounted || long
 }

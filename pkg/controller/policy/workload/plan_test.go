@@ -235,7 +235,7 @@ func TestAPodThatCannotStopIsExplained(t *testing.T) {
 		"it was not told to stop": {pod: testPod("a", "worker-3", running), node: silent, now: due, want: false},
 	} {
 		got := CannotStop(c.pod, c.node, c.now)
-		if (got != nil) != c.want || got != nil && !strings.Contains(got.Message, "kubectl taint node worker-3 "+corev1.TaintNodeOutOfService+"=") {
+		if (got != nil) != c.want || (got != nil && !strings.Contains(got.Message, "kubectl taint node worker-3 "+corev1.TaintNodeOutOfService+"=")) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}

@@ -26,7 +26,7 @@ func OfBackupRequest(before, after *v1alpha1.LastRequestStatus, q *v1alpha1.Requ
 		}
 		out = append(out, Event{Kind: corev1.EventTypeNormal, Reason: v1alpha1.EventBackupRequested, Note: note})
 	}
-	if after.Result == v1alpha1.RequestRunning || !begun && before.Result == after.Result {
+	if after.Result == v1alpha1.RequestRunning || (!begun && before.Result == after.Result) {
 		return out
 	}
 	e := Event{Kind: corev1.EventTypeWarning, Reason: v1alpha1.EventRefused, Note: "the " + what + ": " + after.Message}

@@ -32,11 +32,11 @@ func OfUpgrade(before v1alpha1.SQLServerAvailabilityGroupStatus, g *v1alpha1.SQL
 func unaskedMove(g *v1alpha1.SQLServerAvailabilityGroup) (from string, unasked bool) {
 	if a := g.Status.Authority; a != nil && a.Operation != nil {
 		kind := ag.OperationKind(a.Operation.Kind)
-		return a.Operation.From, kind == ag.OperationFailover || kind == ag.OperationForced || kind == ag.OperationHandover && g.ManualMajorVersion()
+		return a.Operation.From, kind == ag.OperationFailover || kind == ag.OperationForced || (kind == ag.OperationHandover && g.ManualMajorVersion())
 	}
 	if len(g.Status.History) == 0 {
 		return "", false
 	}
 	h := g.Status.History[0]
-	return h.From, h.Kind != ag.ChangePlanned || h.RequestID == "" && g.ManualMajorVersion()
+	return h.From, h.Kind != ag.ChangePlanned || (h.RequestID == "" && g.ManualMajorVersion())
 }

@@ -17,7 +17,7 @@ import (
 // pass has not checked a rotation that it reports.
 func (f Facts) condition(list []v1alpha1.CertificateExpiry, stored *metav1.Condition) (metav1.Condition, bool) {
 	unchecked := f.Scope.Server.Group != nil && (f.Report == nil || !f.Report.Rotation.Known)
-	if len(list) == 0 || unchecked && stored != nil && stored.Reason != v1alpha1.ReasonAsExpected {
+	if len(list) == 0 || (unchecked && stored != nil && stored.Reason != v1alpha1.ReasonAsExpected) {
 		return metav1.Condition{}, false
 	}
 	soon := slices.DeleteFunc(slices.Clone(list), func(e v1alpha1.CertificateExpiry) bool { return e.Expires.Sub(f.Now) >= v1alpha1.CertificateWarning })

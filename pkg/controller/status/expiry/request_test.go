@@ -102,7 +102,7 @@ func TestOnlyThePodThatServesTheOldCertificateRestarts(t *testing.T) {
 		f, _ := accepted()
 		f.Scope.Pods["demo-0"] = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{UID: "this"}}
 		f.Report.Snapshot.Replicas[0].Manager = ag.Manager{Reach: ag.ReachOK, Level: ag.ManagerLevel, PodUID: uid, ServesUntil: f.Now.Add(6 * day)}
-		if f.MarkRestarts() != want || want && !strings.Contains(f.Scope.ReplaceReason("demo-0"), "TDS certificate") {
+		if f.MarkRestarts() != want || (want && !strings.Contains(f.Scope.ReplaceReason("demo-0"), "TDS certificate")) {
 			t.Errorf("answer of %s pod: outdated %v", uid, f.Scope.Outdated)
 		}
 	}

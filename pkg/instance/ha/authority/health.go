@@ -24,7 +24,7 @@ func (g *Guard) HealthLoop(ctx context.Context) {
 	failures := 0
 	for local.Sleep(ctx, g.Config.Health.Interval.Duration) {
 		v := g.View.Snapshot()
-		if !v.Accepted || v.Phase != local.PhaseRunning && v.Phase != local.PhaseHandover {
+		if !v.Accepted || (v.Phase != local.PhaseRunning && v.Phase != local.PhaseHandover) {
 			failures = 0
 			s.Close()
 			continue

@@ -85,7 +85,7 @@ func (w *Watcher) Rounds(ctx context.Context) {
 
 // compare counts a difference from the last reading. The first failure is one, and so is the first success after it.
 func (w *Watcher) compare(seen *observe.Stable) {
-	if (seen == nil) != (w.last == nil) || seen != nil && !seen.Equal(*w.last) {
+	if (seen == nil) != (w.last == nil) || (seen != nil && !seen.Equal(*w.last)) {
 		w.counter.Raise()
 	}
 	w.last = seen

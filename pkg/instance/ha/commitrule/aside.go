@@ -83,7 +83,7 @@ func (a *asides) ask(t ag.AsideTask, now time.Duration) ag.TaskAnswer {
 		delete(a.by, replica) // a new request may get another answer
 		return r.answer
 	}
-	if !ok || now >= r.until || t.Leaves && !r.leaves {
+	if !ok || now >= r.until || (t.Leaves && !r.leaves) {
 		r = asideRequest{leaves: t.Leaves, answer: ag.TaskAnswer{State: ag.TaskRunning, Step: "detaching " + replica}}
 		a.asked.Signal()
 	}

@@ -84,7 +84,7 @@ func (k *ruleLoop) pause() time.Duration {
 	fresh := v.PrimaryKnown && !k.state.Met && k.keeper.Clock.Now().Mono-v.PrimaryAt < local.NewPrimaryFor
 	_, _, waiting := k.keeper.asides.names(k.keeper.Clock.Now().Mono)
 	midway := v.Local.Slow > 0 && k.keeper.mayKeep() && (k.databases.Busy() || k.altering != nil)
-	if k.keeper.authority.Promoting() || waiting || midway || fresh && k.keeper.mayKeep() {
+	if k.keeper.authority.Promoting() || waiting || midway || (fresh && k.keeper.mayKeep()) {
 		return briskKeeping
 	}
 	if k.state.Met { // only at rest: an aligned round could always come just before the loop of the Lease learns of a promotion
@@ -96,7 +96,7 @@ func (k *ruleLoop) pause() time.Duration {
 // mayKeep reports whether this run holds the Lease and its server is PRIMARY or being promoted.
 func (keeper *Keeper) mayKeep() bool {
 	v := keeper.View.Snapshot()
-	return v.Serving() && keeper.authority.Holds() && (v.LocalKnown && v.Local.Role == ag.RolePrimary || keeper.authority.Promoting())
+	return v.Serving() && keeper.authority.Holds() && ((v.LocalKnown && v.Local.Role == ag.RolePrimary) || keeper.authority.Promoting())
 }
 
 // tick runs one round: it reads the server's state, plans the changes to the commit rule, and applies them until one fails.

@@ -102,7 +102,7 @@ func (p *Prober) toFollow() (primary string, afterFailover bool) {
 	}
 	resolving, disconnected := astray(v)
 	afterFailover = resolving && len(r.Stale) > 0
-	if afterFailover || (resolving || disconnected) && !p.Omit.Has("reaches") {
+	if afterFailover || ((resolving || disconnected) && !p.Omit.Has("reaches")) {
 		return r.Holder.Replica, afterFailover
 	}
 	return "", false

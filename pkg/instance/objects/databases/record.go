@@ -232,7 +232,7 @@ func (k *recordKeeper) see(ctx context.Context) ([]ag.SeenDatabase, error) {
 	var seen []ag.SeenDatabase
 	restores := k.m.Objects.Get().Apart()
 	for _, row := range rows {
-		if !row.Bool(tsql.DatabaseGrouped) && restores.Has(row.Text(tsql.DatabaseName)) || k.m.Config.Containment().System(row.Text(tsql.DatabaseName)) {
+		if (!row.Bool(tsql.DatabaseGrouped) && restores.Has(row.Text(tsql.DatabaseName))) || k.m.Config.Containment().System(row.Text(tsql.DatabaseName)) {
 			continue
 		}
 		seen = append(seen, ag.SeenDatabase{

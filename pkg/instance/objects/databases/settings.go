@@ -33,7 +33,7 @@ func (k *recordKeeper) restoreSettings(ctx context.Context, list []objectsync.Re
 	for _, d := range list {
 		now := k.m.Clock.Now().Mono
 		since, ownerless := k.ownerless[d.Name]
-		if ownerless && now-since >= OwnerPatience || k.held.overruled(d) {
+		if (ownerless && now-since >= OwnerPatience) || k.held.overruled(d) {
 			errs = append(errs, k.record.Enter(ag.RecordedDatabase{Name: d.Name, Family: d.Family, Joined: true, Epoch: epoch, DatabaseSettings: d.Now}))
 			continue
 		}

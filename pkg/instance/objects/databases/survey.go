@@ -56,7 +56,7 @@ func (s *survey) round(ctx context.Context) {
 		return
 	}
 	// Skip the users on a new primary until its databases have had time to come online.
-	writable := s.m.Config.Group == "" || v.LastRole == ag.RolePrimary && (!v.PrimaryKnown || now-v.PrimaryAt >= local.NewPrimaryFor)
+	writable := s.m.Config.Group == "" || (v.LastRole == ag.RolePrimary && (!v.PrimaryKnown || now-v.PrimaryAt >= local.NewPrimaryFor))
 	if !writable {
 		s.m.View.Update(func(v *local.View) {
 			v.Users = nil
@@ -64,8 +64,8 @@ func (s *survey) round(ctx context.Context) {
 			v.StatesRead = false
 		})
 	}
-	due := now >= s.next || writable && v.Users == nil
-	if writable && (due || len(v.NotOnline) > 0 && now >= s.nextStates) {
+	due := now >= s.next || (writable && v.Users == nil)
+	if writable && (due || (len(v.NotOnline) > 0 && now >= s.nextStates)) {
 		s.readStates(ctx)
 	}
 	if due {

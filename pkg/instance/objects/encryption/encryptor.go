@@ -96,7 +96,7 @@ func (e *Encryptor) Rounds(ctx context.Context) {
 			e.dropLeftLogin(ctx)
 		}
 		pause = restEvery / 4
-		if p == nil || !v.Accepted || !v.Serving() || config.Group != "" && v.LastRole != ag.RolePrimary {
+		if p == nil || !v.Accepted || !v.Serving() || (config.Group != "" && v.LastRole != ag.RolePrimary) {
 			e.last.Store(nil)
 			s.Close()
 			continue

@@ -174,7 +174,7 @@ func jobOf(r *Runner, login string, databases []mssql.Row) *job {
 	j := &job{r: r, login: login}
 	for _, d := range databases {
 		name := d.Text(tsql.DatabaseName)
-		if d.Text(tsql.InitOwner) == login || j.name == "" && loginOf(name) == login {
+		if d.Text(tsql.InitOwner) == login || (j.name == "" && loginOf(name) == login) {
 			j.name = name
 		}
 	}

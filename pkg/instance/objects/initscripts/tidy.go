@@ -23,7 +23,7 @@ func (j *job) tidy(ctx context.Context) error {
 		return err
 	}
 	d, err := j.look(ctx)
-	if err == nil && d != nil && (d.borrowed || d.record != nil && d.record.Open && d.record.Created == d.created) {
+	if err == nil && d != nil && (d.borrowed || (d.record != nil && d.record.Open && d.record.Created == d.created)) {
 		err = j.handOver(ctx, d)
 	}
 	if err != nil {

@@ -108,7 +108,7 @@ func (k *Keeper) AtStart(ctx context.Context, c mssql.Conn) (restart bool) {
 		k.removeOld(files)
 	}
 	// With a volume that is leaving, the operator restarts the pod.
-	if len(moved) == 0 || k.restartedIn > 0 || mounted && !k.wants(v1alpha1.VolumeTempDB) {
+	if len(moved) == 0 || k.restartedIn > 0 || (mounted && !k.wants(v1alpha1.VolumeTempDB)) {
 		return false
 	}
 	k.old, k.restartedIn = moved, k.Starts.Load()
@@ -157,7 +157,7 @@ func (k *Keeper) followTempDB(ctx context.Context, r *report) {
 		return
 	}
 	now := k.Clock.Now().Mono
-	due := k.tried == nil || k.tried.onVolume != onVolume || k.tried.err != nil && now-k.tried.at >= retryEvery
+	due := k.tried == nil || k.tried.onVolume != onVolume || (k.tried.err != nil && now-k.tried.at >= retryEvery)
 	if v := k.View.Snapshot(); due && v.Accepted && v.Serving() {
 		if c, err := k.DialSysadmin(ctx); err != nil {
 			k.tried = &attempt{onVolume: onVolume, at: now, err: err}

@@ -85,7 +85,7 @@ func (jc *jobCopier) watchJobs(ctx context.Context, c mssql.Conn, w objectsync.W
 	ctx, cancel := context.WithTimeout(ctx, jobsWork)
 	defer cancel()
 	jobs, messages := jc.jobRecords()
-	if now := jc.Clock.Now().Mono; !k.known || fresh || jobs.Follows && len(jobs.Waiting) > 0 || now-k.at >= jobsInterval {
+	if now := jc.Clock.Now().Mono; !k.known || fresh || (jobs.Follows && len(jobs.Waiting) > 0) || now-k.at >= jobsInterval {
 		seen, err := readJobs(ctx, c)
 		if err != nil {
 			return err
@@ -94,7 +94,7 @@ func (jc *jobCopier) watchJobs(ctx context.Context, c mssql.Conn, w objectsync.W
 		w.FirstSinceStart = !k.known
 		jobs = watchNamed(jc, objectsync.Jobs, jc.jobMode(), jobs, w, k.seen.jobs, seen.jobs)
 		messages = watchNamed(jc, objectsync.Messages, jc.LoginMode(), messages, w, k.seen.messages, seen.messages)
-		if jobs.Begun && !jobs.Complete || messages.Begun && !messages.Complete {
+		if (jobs.Begun && !jobs.Complete) || (messages.Begun && !messages.Complete) {
 			seen, jobs, messages, problem = jc.recoverJobs(ctx, c, seen, jobs, messages)
 		}
 		if jobs.Follows {

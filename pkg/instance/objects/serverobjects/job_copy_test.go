@@ -80,7 +80,7 @@ EXEC msdb.dbo.sp_add_jobserver @job_name = N'boot'`)
 					names := strings.Split(g.ask(i, enabledJobs), ",")
 					names = slices.DeleteFunc(names, func(n string) bool { return n == "own" || n == "" })
 					slices.Sort(names)
-					if i == primary && !slices.Equal(names, []string{"boot", want}) || i != primary && len(names) > 0 {
+					if (i == primary && !slices.Equal(names, []string{"boot", want})) || (i != primary && len(names) > 0) {
 						return false
 					}
 				}

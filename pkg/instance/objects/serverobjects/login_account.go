@@ -38,7 +38,7 @@ func (a applicationLogin) keepWindows(ctx context.Context, l serverLogin) (_ ser
 		}
 	}
 	sid, err := a.lookUp(ctx)
-	if err != nil || t.Unused && sid != t.SID {
+	if err != nil || (t.Unused && sid != t.SID) {
 		return l, sid, err
 	}
 	a.cp.Log.Info("Windows login is created", "login", t.Name)

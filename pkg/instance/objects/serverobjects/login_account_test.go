@@ -53,7 +53,7 @@ func (g *loginGroup) windows(task ag.LoginTask, want string) *ag.LoginResult {
 	g.t.Helper()
 	g.renew()
 	r, err := g.managers[0].workOnWindows(g.t.Context(), task)
-	if (err == nil) != (want == "") || err != nil && !strings.Contains(mssql.AsError(err).Message, want) {
+	if (err == nil) != (want == "") || (err != nil && !strings.Contains(mssql.AsError(err).Message, want)) {
 		g.t.Fatalf("%s: got %v, want %q", task.Name, err, want)
 	}
 	return r

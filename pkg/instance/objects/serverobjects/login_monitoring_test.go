@@ -28,7 +28,7 @@ func monitor(t *testing.T, m *testReplica, task ag.LoginTask, want string) *ag.L
 	if err != nil {
 		reason, _ = ag.PersonNeeded(mssql.AsError(err).Message)
 	}
-	if reason != want || want == "" && err != nil {
+	if reason != want || (want == "" && err != nil) {
 		t.Fatalf("got %v, want %q", err, want)
 	}
 	return r

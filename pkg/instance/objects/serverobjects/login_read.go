@@ -58,7 +58,7 @@ func readLogins(ctx context.Context, c mssql.Conn) (objectsync.Server, error) {
 	for _, row := range results[2].All() {
 		i, ok := index[row.Int("grantee_principal_id")]
 		on := row.Text("on_name")
-		if !ok || row.Int("class") == classPrincipal && (on == "" || !objectsync.Copied(on)) {
+		if !ok || (row.Int("class") == classPrincipal && (on == "" || !objectsync.Copied(on))) {
 			continue
 		}
 		s.Logins[i].Permissions = append(s.Logins[i].Permissions, ag.ServerPermission{

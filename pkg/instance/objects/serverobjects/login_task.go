@@ -97,7 +97,7 @@ func (cp *Copier) workOn(ctx context.Context, t ag.LoginTask, windows bool) (*ag
 		return a.drop(ctx, l)
 	case windows:
 		l, lookedUp, err = a.keepWindows(ctx, l)
-	case t.SID == "" && t.ObjectName != "" && cp.Restored(l.SID) == t.ObjectName || t.SID == l.SID && lacksPassword(l.Login):
+	case (t.SID == "" && t.ObjectName != "" && cp.Restored(l.SID) == t.ObjectName) || (t.SID == l.SID && lacksPassword(l.Login)):
 		// The login came back from a backup, and this object had it then. The object's Secret or the login's password is lost.
 		a.task.SID = l.SID
 		a.task.Asked = true

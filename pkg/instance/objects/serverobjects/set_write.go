@@ -144,7 +144,7 @@ func (w *SetWriter) Logins(ctx context.Context, all []ag.Login, hashes map[strin
 // counterpart finds a login by its SID, and a role by its name.
 func counterpart(here []ag.Login, l ag.Login) (ag.Login, bool) {
 	for _, h := range here {
-		if h.Kind == l.Kind && (l.Kind == ag.LoginRole && h.Name == l.Name || l.Kind != ag.LoginRole && h.SID == l.SID) {
+		if h.Kind == l.Kind && ((l.Kind == ag.LoginRole && h.Name == l.Name) || (l.Kind != ag.LoginRole && h.SID == l.SID)) {
 			return h, true
 		}
 	}

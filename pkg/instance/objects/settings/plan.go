@@ -120,7 +120,7 @@ func (p *plan) keep(key string, want int64, o option) {
 // remove plans for an option that the spec named before. It returns to its earlier value, unless a person has changed it.
 func (p *plan) remove(key string, o option) {
 	e := p.entries[key]
-	if e.Trying != nil || o.value == e.Set && o.value != e.Before {
+	if e.Trying != nil || (o.value == e.Set && o.value != e.Before) {
 		p.changes = append(p.changes, change{key: key, value: e.Before, removes: true})
 		return
 	}
@@ -136,7 +136,7 @@ func (p *plan) foreign(options map[string]option) []string {
 	var names []string
 	for key, o := range options {
 		// These show another value in use without being pending, and the last one harms nothing.
-		usual := key == "min server memory" && o.value < o.inUse && o.inUse <= 16 || key == "max server memory" && o.value == 0 ||
+		usual := (key == "min server memory" && o.value < o.inUse && o.inUse <= 16) || (key == "max server memory" && o.value == 0) ||
 			key == "filestream access level" || key == showAdvanced
 		ours := p.entries[key].Trying != nil || slices.ContainsFunc(p.changes, func(c change) bool { return c.key == key && c.value == o.value })
 		if o.pending() && !usual && !ours {

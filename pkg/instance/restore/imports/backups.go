@@ -304,7 +304,7 @@ func (b *backups) ends(s restore.Standing) bool {
 		// Only a look that began after the request has seen all backups that the person knew of.
 		asked := cutover != nil && now.cutover != nil && *now.cutover == *cutover && strings.HasPrefix(s.Round, round(cutover))
 		if b.task.Import.Follow {
-			ends = asked && (waits == "" || cutover.AllowDataLoss && (!behind || s.Problem != ""))
+			ends = asked && (waits == "" || (cutover.AllowDataLoss && (!behind || s.Problem != "")))
 		} else {
 			ends = d != nil && s.Problem == "" && len(gap) == 0 && !behind
 		}

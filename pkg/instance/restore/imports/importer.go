@@ -259,7 +259,7 @@ func (m *Importer) Plan(ctx context.Context, u *uploads.Upload, name, database s
 	if b.library.unfinished() {
 		// What seems to be missing can be among the sets that have not arrived.
 		obstacles = slices.DeleteFunc(obstacles, func(o backup.Obstacle) bool {
-			return o.Reason == backup.ObstacleTime || o.Reason == backup.ObstacleDatabase && database != ""
+			return o.Reason == backup.ObstacleTime || (o.Reason == backup.ObstacleDatabase && database != "")
 		})
 	}
 	s := b.desk.read()

@@ -193,7 +193,7 @@ func certificates(ctx context.Context, c mssql.Conn) (all []string, _ error) {
 
 // unlocked reports whether the headers or the list of a set's files could not be read, and can be now.
 func unlocked(v *foreign.File, opens []string) bool {
-	return v.Locked != "" && slices.Contains(opens, v.Locked) || slices.ContainsFunc(v.Headers, func(h foreign.Header) bool {
+	return (v.Locked != "" && slices.Contains(opens, v.Locked)) || slices.ContainsFunc(v.Headers, func(h foreign.Header) bool {
 		has := func(thumbprint string) bool { return thumbprint == "" || slices.Contains(opens, thumbprint) }
 		return h.Kind != chain.Log && h.DatabaseBytes == 0 && h.TDE+h.Encryptor != "" && has(h.TDE) && has(h.Encryptor)
 	})
@@ -232,7 +232,7 @@ func (l *library) read(ctx context.Context, c mssql.Conn, o origin, f *foreign.F
 	case err != nil:
 		return err
 	}
-	if !file.whole && v.Locked == "" && (v.Doubtful || len(v.Headers) > 0 && !v.Explained()) {
+	if !file.whole && v.Locked == "" && (v.Doubtful || (len(v.Headers) > 0 && !v.Explained())) {
 		l.again[v.Key] = true
 	}
 	v.Unread = false

@@ -100,7 +100,7 @@ func (o uploaded) list(context.Context) (files []foreign.File, _ error) {
 func (o uploaded) open(_ context.Context, f foreign.File, _ string) (opened, error) {
 	file := opened{path: o.disk.Path(f.Key)}
 	for i := range o.Files {
-		file.whole = file.whole || o.Name(i) == f.Key && o.Files[i].Complete()
+		file.whole = file.whole || (o.Name(i) == f.Key && o.Files[i].Complete())
 	}
 	return withKind(file)
 }

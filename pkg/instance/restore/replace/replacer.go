@@ -161,7 +161,7 @@ func (r *Replacer) store(n volume.ReplaceNote) error {
 	now := r.now()
 	return r.change(func(all []volume.ReplaceNote) []volume.ReplaceNote {
 		return append(slices.DeleteFunc(all, func(x volume.ReplaceNote) bool {
-			return x.Identity == n.Identity || !x.Ended.IsZero() && !x.Keeps && now.Sub(x.Ended) > rememberFor
+			return x.Identity == n.Identity || (!x.Ended.IsZero() && !x.Keeps && now.Sub(x.Ended) > rememberFor)
 		}), n)
 	})
 }

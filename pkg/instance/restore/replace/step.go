@@ -76,7 +76,7 @@ const (
 // untouched reports whether the old database is where it was, and no batch that changes it can still arrive.
 func (f facts) untouched() bool {
 	n := f.note
-	return n.SwapUntil.IsZero() || f.now.After(n.SwapUntil) && f.oldInPlace()
+	return n.SwapUntil.IsZero() || (f.now.After(n.SwapUntil) && f.oldInPlace())
 }
 
 func (f facts) oldInPlace() bool {
@@ -97,7 +97,7 @@ func next(f facts) (step, string) {
 		return stepAbort, ""
 	case f.office == undecided, f.office == follows && f.oldInPlace():
 		return stepWait, ""
-	case n.SwapUntil.IsZero() && !n.Opened || f.oldInPlace():
+	case (n.SwapUntil.IsZero() && !n.Opened) || f.oldInPlace():
 		return beforeSwap(f)
 	}
 	return afterSwap(f)
@@ -157,7 +157,7 @@ func afterSwap(f facts) (step, string) {
 		return finish, ""
 	case n.Joined:
 		return stepLeave, "the restored database was taken out of the group again"
-	case !f.live.multiUser || inGroup && !f.live.readOnly:
+	case !f.live.multiUser || (inGroup && !f.live.readOnly):
 		return stepSettleNew, ""
 	case inGroup:
 		return stepJoin, ""

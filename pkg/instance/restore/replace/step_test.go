@@ -54,7 +54,7 @@ func TestNext_KeepsItsPromisesInAnyState(t *testing.T) {
 			"a database that was open is not given up":                s == stepAbort && n.Opened,
 			"a cancellation changes nothing":                          s == stepAbort && why == "" && f.office == leads && !f.untouched(),
 			"only the new database joins, from the primary":           s == stepJoin && (!f.live.is(n.New) || f.office != leads),
-			"success needs the group":                                 s == stepFinish && (!f.live.is(n.New) || n.Task.Live.InGroup && !f.live.grouped),
+			"success needs the group":                                 s == stepFinish && (!f.live.is(n.New) || (n.Task.Live.InGroup && !f.live.grouped)),
 		} {
 			if broken {
 				t.Fatalf("%s: got %q for %+v", promise, s, f)

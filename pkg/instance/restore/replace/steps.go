@@ -154,7 +154,7 @@ func (j *job) backUp(ctx context.Context, name string, kind chain.Kind) error {
 		defer stop()
 		for local.Sleep(waiting, j.Timing().Renew) {
 			t, _ := j.order()
-			if now, _ := j.office(); now == follows || t.Cancel && cancelable {
+			if now, _ := j.office(); now == follows || (t.Cancel && cancelable) {
 				return
 			}
 		}

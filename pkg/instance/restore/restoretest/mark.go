@@ -62,7 +62,7 @@ func (p *Prover) setMarker(ctx context.Context, database, marker string) (bool, 
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
 	err := confined.Exec(ctx, p.DialFor(database), database, tsql.SetMarker(marker))
-	if refusedByServer(err) || err != nil && mssql.AsError(err).Kind == ag.ErrPerson {
+	if refusedByServer(err) || (err != nil && mssql.AsError(err).Kind == ag.ErrPerson) {
 		p.Log.Warn("Database is tested without a marker", "database", database, "err", err.Error())
 		return false, nil
 	}

@@ -44,7 +44,7 @@ func (r *Recoverer) check(ctx context.Context) (backup.RecoveryReport, error) {
 		databases, err = serverobjects.ReadDatabases(ctx, w.Conn)
 		return err
 	})
-	if len(databases) > 0 || r.Config.Group != "" && r.View.Snapshot().Local.Role != ag.RoleNone {
+	if len(databases) > 0 || (r.Config.Group != "" && r.View.Snapshot().Local.Role != ag.RoleNone) {
 		return backup.RecoveryReport{Stage: backup.RecoveryHasData}, nil
 	}
 	return backup.RecoveryReport{Stage: backup.RecoveryEmpty}, err

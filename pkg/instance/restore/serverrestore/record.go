@@ -69,7 +69,7 @@ func (r *record) open() bool { return r.Stage == backup.RecoveryRestoring }
 // serves reports whether the record is that of a request.
 func (r *record) serves(from backup.Recovery) bool {
 	was := r.From
-	return (from.Archive == r.Plan.Archive || from.Archive == "" && from.Server == was.Server) && from.At.Equal(was.At) &&
+	return (from.Archive == r.Plan.Archive || (from.Archive == "" && from.Server == was.Server)) && from.At.Equal(was.At) &&
 		slices.Equal(from.Databases, was.Databases) && from.Follow == was.Follow
 }
 

@@ -91,7 +91,7 @@ func (r *Recoverer) Ask(t ag.RecoverTask) ag.TaskAnswer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	installed := t.Step == ag.RecoverCertificates && r.answered == t.Step && r.answeredSet == t.Set && r.report.Stage == backup.RecoveryDone
-	if t.Step == ag.RecoverCheck || !installed && !reflect.DeepEqual(t, r.task) {
+	if t.Step == ag.RecoverCheck || (!installed && !reflect.DeepEqual(t, r.task)) {
 		r.task = t
 		r.wake.Signal()
 	}
@@ -138,7 +138,7 @@ func (r *Recoverer) step(ctx context.Context, t ag.RecoverTask) (backup.Recovery
 	if t.Step == "" && (rec == nil || rec.Stage != backup.RecoveryJoining) {
 		return backup.RecoveryReport{}, 0
 	}
-	if v := r.View.Snapshot(); !v.Accepted || !v.Serving() || r.Config.Group != "" && !v.LocalKnown {
+	if v := r.View.Snapshot(); !v.Accepted || !v.Serving() || (r.Config.Group != "" && !v.LocalKnown) {
 		return waiting("waiting for SQL Server on " + r.Identity.Pod), whileWaiting
 	}
 	report, err := r.dispatch(ctx, t, rec)

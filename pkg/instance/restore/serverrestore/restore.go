@@ -109,7 +109,7 @@ func (r *Recoverer) askAll(t ag.RecoverTask) (running int, err error) {
 	for _, started := range []bool{true, false} {
 		for i, d := range rec.Plan.Databases {
 			p := r.progress[i]
-			if rec.Results[i].restored() || d.Failure != "" || (p != nil) != started || started && p.State == ag.TaskFailed || !started && running >= atOnce && !rec.From.Follow {
+			if rec.Results[i].restored() || d.Failure != "" || (p != nil) != started || (started && p.State == ag.TaskFailed) || (!started && running >= atOnce && !rec.From.Follow) {
 				continue
 			}
 			answer := r.askFor(t, rec, i)

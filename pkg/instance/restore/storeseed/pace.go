@@ -54,7 +54,7 @@ func (p *pace) saw(now time.Duration, f facts, a ag.TaskAnswer) (moved bool) {
 	if f.listed || f.role != ag.RoleSecondary {
 		p.listedAt = now
 	}
-	if a.Percent > 0 && a.Percent < 99 && a.Percent != p.percent || f.reached != p.reached {
+	if (a.Percent > 0 && a.Percent < 99 && a.Percent != p.percent) || f.reached != p.reached {
 		p.percent = a.Percent
 		p.reached = f.reached
 		moved = true

@@ -117,7 +117,7 @@ func (s *Supplier) Joining(name string) bool {
 	defer s.mu.Unlock()
 	now := s.Clock.Now().Mono
 	w := s.wishes[name]
-	return now < s.joining[name] || now < w.until && w.pass > 0 && w.pass <= closeWithin
+	return now < s.joining[name] || (now < w.until && w.pass > 0 && w.pass <= closeWithin)
 }
 
 // Usable implements [agops.StoreCopies].
@@ -139,7 +139,7 @@ func (s *Supplier) secondaries(ctx context.Context, name string) (all []secondar
 		limited, cancel := context.WithTimeout(ctx, peerTimeout)
 		d, err := s.Peers.Database(limited, s.Peer(r.Name), managerapi.DatabaseRequest{Name: name})
 		cancel()
-		older = older || managerapi.Unsupported(err) || err == nil && d.Copy == nil
+		older = older || managerapi.Unsupported(err) || (err == nil && d.Copy == nil)
 		if err == nil && d.Copy != nil {
 			all = append(all, secondary{name: r.Name, synchronous: r.Mode == ag.ModeSynchronous, CopyState: *d.Copy})
 		}
@@ -235,7 +235,7 @@ func (s *Supplier) reaches(ctx context.Context, name, family string) (chain.LSN,
 	if _, noWay := errors.AsType[*archive.PlanError](err); noWay || store.ReasonOf(err) == store.ReasonNotFound {
 		err = agops.Copying("waiting for its first full backup")
 		for _, p := range cmp.Or(s.deps.Backups(), &backup.Summary{}).Problems {
-			if p.Database == name && p.Severity == backup.SeverityFailing || p.Reason == backup.ReasonAwaitsEncryption {
+			if (p.Database == name && p.Severity == backup.SeverityFailing) || p.Reason == backup.ReasonAwaitsEncryption {
 				err = errors.New(p.Message)
 			}
 		}

@@ -31,7 +31,7 @@ func (s *Supplier) Rebuild(ctx context.Context, c mssql.Conn, large []ag.WantedC
 		failed, known := s.failed[w.Name]
 		busy := s.jobs[identityOf(w.Name, w.Family)] != nil
 		s.mu.Unlock()
-		if own != nil || busy || known && s.Clock.Now().Mono-failed.at < keepFor {
+		if own != nil || busy || (known && s.Clock.Now().Mono-failed.at < keepFor) {
 			continue
 		}
 		if err = s.Objects.Update(func(o *volume.Objects) { o.Rebuilds = append(without(o.Rebuilds, w.Name), w) }); err != nil {

@@ -82,7 +82,7 @@ func (s *Supplier) State(name string) *ag.CopyState {
 		}
 	}
 	for _, n := range s.Objects.Get().Restores {
-		state.Begun = state.Begun || n.Name == name && strings.HasPrefix(n.Identity, identityPrefix) && n.Failure == nil
+		state.Begun = state.Begun || (n.Name == name && strings.HasPrefix(n.Identity, identityPrefix) && n.Failure == nil)
 	}
 	return &state
 }
@@ -147,7 +147,7 @@ func (j *job) round(ctx context.Context, c mssql.Conn) (done bool, err error) {
 	if j.rebuilds() {
 		s = j.rebuildStep(ctx, f, state.Failure)
 	}
-	j.dropping = j.dropping && !f.grouped || s == stepDrop
+	j.dropping = (j.dropping && !f.grouped) || s == stepDrop
 	if j.dropping {
 		s = stepDrop
 	}

@@ -77,7 +77,7 @@ func nextInGroup(f facts) step {
 	switch {
 	case f.restore == ag.TaskRunning && f.finishedOnce:
 		return stepRestore
-	case f.restore != ag.TaskDone || !f.exists || f.refused && f.stuck:
+	case f.restore != ag.TaskDone || !f.exists || (f.refused && f.stuck):
 		return stepDrop
 	case f.refused:
 		return stepExtend

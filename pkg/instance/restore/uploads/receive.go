@@ -57,11 +57,11 @@ func (r Receiver) serve(in *bufio.Reader, replies *json.Encoder) error {
 	if err := readLine(in, &q); err != nil {
 		return err
 	}
-	if !upload.ValidID(q.ID) || !q.Remove && !valid(q.Files) {
+	if !upload.ValidID(q.ID) || (!q.Remove && !valid(q.Files)) {
 		return errors.New("expected the ID of an upload, and files that are not empty")
 	}
 	if q.Remove {
-		if u, err := ByID(r.Disk, q.ID); err != nil || u != nil && u.Owner != "" && u.Owner != q.Owner {
+		if u, err := ByID(r.Disk, q.ID); err != nil || (u != nil && u.Owner != "" && u.Owner != q.Owner) {
 			return err
 		}
 		return removeIdle(r.Disk, q.ID)

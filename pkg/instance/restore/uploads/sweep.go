@@ -56,7 +56,7 @@ func sweep(disk spool.Disk, now time.Time, log *slog.Logger) {
 		}
 		why := "it was not used for a day"
 		if u != nil && now.Sub(u.Used) < keptFor {
-			if space, err := disk.Space(); err != nil || space.Free >= space.Total/20 || u.Complete() && u.Owner != "" {
+			if space, err := disk.Space(); err != nil || space.Free >= space.Total/20 || (u.Complete() && u.Owner != "") {
 				continue
 			}
 			why = "the volume is nearly full"

@@ -49,7 +49,7 @@ func Measure(o config.Options, split *Split) func() (Volumes, error) {
 	return func() (v Volumes, err error) {
 		v = Volumes{}
 		for _, kind := range o.Mounted() {
-			if kind == v1alpha1.VolumeTempDB || kind == v1alpha1.VolumeBackup && split.leaving.Load() {
+			if kind == v1alpha1.VolumeTempDB || (kind == v1alpha1.VolumeBackup && split.leaving.Load()) {
 				continue
 			}
 			if v[kind], err = Directory(o.VolumeDir(kind)).Space(); err != nil {

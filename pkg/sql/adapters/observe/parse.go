@@ -136,7 +136,7 @@ func copies(r mssql.Result, self string, l *ag.Local, v *remoteView) {
 			Name:          row.Text("database_name"),
 			State:         mssql.Word(row, "database_state", ag.DatabaseStates),
 			Sync:          mssql.Word(row, "synchronization_state", ag.SyncStates),
-			Joined:        row.Bool("is_database_joined") || row.Null("is_database_joined") && !row.Null("synchronization_state"),
+			Joined:        row.Bool("is_database_joined") || (row.Null("is_database_joined") && !row.Null("synchronization_state")),
 			FailoverReady: row.Bool("is_failover_ready"),
 			Suspended:     row.Bool("is_suspended"),
 			SuspendReason: mssql.Word(row, "suspend_reason", ag.SuspendReasons),
@@ -208,7 +208,7 @@ func seeding(r mssql.Result, v *remoteView) {
 			switch {
 			case state == "FAILED" && p.database != "":
 				v.remotes[i].SeedingFailed = append(v.remotes[i].SeedingFailed, p.database)
-			case row.Null("completion_time") && (!row.Null("copied_bytes") && !follows(v.remotes[i], p.database) || state == "CATCHUP"):
+			case row.Null("completion_time") && ((!row.Null("copied_bytes") && !follows(v.remotes[i], p.database)) || state == "CATCHUP"):
 				v.remotes[i].Seeding = true
 				v.remotes[i].SeededBytes += row.Int("copied_bytes")
 				v.remotes[i].SeedingSize += row.Int("total_bytes")

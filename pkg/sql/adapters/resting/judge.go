@@ -97,7 +97,7 @@ func inRecord(r *agops.Report) string {
 		return "a role change is in progress"
 	case len(a.Unfenced)+len(a.GivenUp)+len(a.ByHand)+len(a.MaybePrimary) > 0:
 		return "an earlier role change is not settled"
-	case len(a.Stale) > 0 || a.Notes != nil && len(a.Notes.MayHoldMore)+len(a.Notes.Unchecked) > 0:
+	case len(a.Stale) > 0 || (a.Notes != nil && len(a.Notes.MayHoldMore)+len(a.Notes.Unchecked) > 0):
 		return "a replica has not caught up since a role change"
 	case r.Policy.External && w.Reads.Last-w.Seen >= LeaseOverdue(r.Policy.Timing.Renew):
 		return "the Lease is not renewed"
@@ -195,7 +195,7 @@ func inSecondary(x, primary *ag.Replica) string {
 	synchronous := x.Mode == ag.ModeSynchronous && primary.Mode == ag.ModeSynchronous
 	for _, d := range x.Remote.Databases {
 		// Some versions of SQL Server show no state of a copy.
-		if d.Suspended || d.Sync != ag.SyncSynchronized && d.Sync != ag.SyncUnknown && (synchronous || d.Sync != ag.SyncSynchronizing) {
+		if d.Suspended || (d.Sync != ag.SyncSynchronized && d.Sync != ag.SyncUnknown && (synchronous || d.Sync != ag.SyncSynchronizing)) {
 			return "has not caught up with database " + d.Name
 		}
 	}

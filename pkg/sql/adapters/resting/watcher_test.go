@@ -139,7 +139,7 @@ func TestAReplicaWithoutTheNumberIsRead(t *testing.T) {
 			r.Snapshot.Replicas[1].Manager.Change = 0
 			s.rests(t, r)
 			time.Sleep(2950 * ms)
-			if _, causes, _ := s.seen(); s.Resting(r.Key) != (cause == "") || cause != "" && !slices.Equal(causes, []resting.Cause{cause}) {
+			if _, causes, _ := s.seen(); s.Resting(r.Key) != (cause == "") || (cause != "" && !slices.Equal(causes, []resting.Cause{cause})) {
 				t.Errorf("woken by %v, want %q", causes, cause)
 			}
 		})

@@ -66,7 +66,7 @@ func (a Cluster) Pods(ctx context.Context, key ag.Key, replicas []string) ([]ag.
 // ofGroup tells whether a pod is the group's. Its owner says so too, so that a primary is not lost with a label.
 func ofGroup(pod *corev1.Pod, group string) bool {
 	owner := metav1.GetControllerOf(pod)
-	return pod.Labels[v1alpha1.LabelAG] == group || owner != nil && owner.Kind == "SQLServerAvailabilityGroup" && owner.Name == group
+	return pod.Labels[v1alpha1.LabelAG] == group || (owner != nil && owner.Kind == "SQLServerAvailabilityGroup" && owner.Name == group)
 }
 
 // nodes reads all nodes: those of recorded holders outlive their pods. A namespaced

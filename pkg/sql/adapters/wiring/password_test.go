@@ -45,7 +45,7 @@ func TestLogIn_SucceedsAtEveryStepOfARotation(t *testing.T) {
 			}
 			return nil, nil
 		})
-		if works := slices.Contains(step.tries, step.has); (err == nil) != works || works && used != step.has || !slices.Equal(tries, step.tries) {
+		if works := slices.Contains(step.tries, step.has); (err == nil) != works || (works && used != step.has) || !slices.Equal(tries, step.tries) {
 			t.Errorf("%s: tried %q, used %q, %v", step.what, tries, used, err)
 		}
 	}

@@ -122,7 +122,7 @@ func step(l ag.Login, target Server, overwrite bool) Step {
 	}
 	for _, p := range l.Permissions {
 		// Only what lets the login connect, and what restricts it, comes along: rights on this server reach the operator's files.
-		if p.On == "" && (p.State == "DENY" || p.State == "GRANT" && p.Name == "CONNECT SQL") {
+		if p.On == "" && (p.State == "DENY" || (p.State == "GRANT" && p.Name == "CONNECT SQL")) {
 			s.Want.Permissions = append(s.Want.Permissions, p)
 		} else {
 			left = append(left, strings.TrimSpace(p.State+" "+p.Name+" "+p.On))
@@ -155,7 +155,7 @@ func (s *Step) again(was ag.Login, overwrite bool) {
 	s.was = was
 	s.Want = was
 	s.Action = Keep
-	if was.Database == "master" || overwrite && source.Database != "master" {
+	if was.Database == "master" || (overwrite && source.Database != "master") {
 		s.Want.Database = source.Database
 	}
 	language := cmp.Or(source.Language, was.Language)

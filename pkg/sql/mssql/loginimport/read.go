@@ -59,7 +59,9 @@ func Read(ctx context.Context, c mssql.Conn) (Server, error) {
 	return s, nil
 }
 
-func (s Server) same(a, b string) bool { return a == b || !s.CaseSensitive && strings.EqualFold(a, b) }
+func (s Server) same(a, b string) bool {
+	return a == b || (!s.CaseSensitive && strings.EqualFold(a, b))
+}
 
 func (s Server) find(is func(ag.Login) bool) *ag.Login {
 	if i := slices.IndexFunc(s.Logins, is); i >= 0 {

@@ -52,7 +52,7 @@ func parseOptions(args []string, env func(string) string) (options, error) {
 	}
 	for i := 0; i < len(args); i++ {
 		arg := args[i]
-		if len(arg) < 2 || arg[0] != '-' && arg[0] != '/' {
+		if len(arg) < 2 || (arg[0] != '-' && arg[0] != '/') {
 			return o, usageError(fmt.Sprintf("'%s': Unexpected argument. Enter '-?' for help.", arg))
 		}
 		letter := arg[1]

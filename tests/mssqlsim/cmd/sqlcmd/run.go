@@ -329,7 +329,7 @@ func (c *client) resultSet(rows *sql.Rows, p *printer) error {
 func (c *client) message(e driver.Error) bool {
 	isError := e.Class > 10
 	w := io.Writer(c.out)
-	if c.o.errorsTo == 1 || c.o.errorsTo == 0 && isError {
+	if c.o.errorsTo == 1 || (c.o.errorsTo == 0 && isError) {
 		_ = c.out.Flush()
 		w = c.err
 	}

@@ -40,7 +40,7 @@ func (m *master) open(s *settings, first bool) error {
 	}
 	own := numbers(s.build())
 	was := numbers(m.Opened)
-	if own[0] < was[0] || s.noOlderBuild && slices.Compare(own, was) < 0 {
+	if own[0] < was[0] || (s.noOlderBuild && slices.Compare(own, was) < 0) {
 		return fmt.Errorf("Error: 948, Severity: 20, State: 1. The database 'master' cannot be opened because it is version %d. This server supports version %d and earlier. A downgrade path is not supported",
 			engine.DatabaseVersion(was[0]), engine.DatabaseVersion(own[0]))
 	}

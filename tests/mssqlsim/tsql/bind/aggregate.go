@@ -88,7 +88,7 @@ func (s *aggSpec) add(st aggState, f *frame) error {
 			return nil
 		}
 		c := sqltypes.Order(v, a.v)
-		if s.name == "min" && c < 0 || s.name == "max" && c > 0 {
+		if (s.name == "min" && c < 0) || (s.name == "max" && c > 0) {
 			a.v = v
 		}
 	case "stdev", "stdevp", "var", "varp":

@@ -148,7 +148,7 @@ func (s *source) matches(qual []string) bool {
 	if n == 1 {
 		return equalName(s.alias, qual[0])
 	}
-	if s.name == "" || !equalName(s.name, qual[n-1]) || !equalName(s.schema, qual[n-2]) && !(qual[n-2] == "" && equalName(s.schema, "dbo")) {
+	if s.name == "" || !equalName(s.name, qual[n-1]) || (!equalName(s.schema, qual[n-2]) && !(qual[n-2] == "" && equalName(s.schema, "dbo"))) {
 		return false
 	}
 	return n < 3 || equalName(s.db, qual[n-3])

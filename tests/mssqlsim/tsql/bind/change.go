@@ -50,7 +50,7 @@ func NewChange(s Session, st ChangeStmt, r *Object, ids []engine.RowID, rows []e
 		p.add(n)
 	}
 	for i, s := range p.sc.srcs {
-		if equalName(s.alias, name) || s.name != "" && equalName(s.name, r.Name) && equalName(s.schema, r.Schema) {
+		if equalName(s.alias, name) || (s.name != "" && equalName(s.name, r.Name) && equalName(s.schema, r.Schema)) {
 			p.src = i
 			break
 		}

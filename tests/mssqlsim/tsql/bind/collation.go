@@ -28,7 +28,7 @@ func oneCollation(line int, operation string, l ...bexpr) (collation, error) {
 	var c collation
 	conflict := false
 	for _, e := range l {
-		conflict = conflict || c != collAny && e.coll != collAny && c != e.coll
+		conflict = conflict || (c != collAny && e.coll != collAny && c != e.coll)
 		c = max(c, e.coll)
 	}
 	if conflict && c != collStated {

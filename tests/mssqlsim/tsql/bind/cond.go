@@ -177,7 +177,7 @@ func (b *binder) compare(sc *scope, x *parse.CmpExpr) (condFunc, error) {
 				if err != nil {
 					return err
 				}
-				if all && t == isFalse || !all && t == isTrue {
+				if (all && t == isFalse) || (!all && t == isTrue) {
 					res = t
 					return errStop
 				}

@@ -199,7 +199,7 @@ func combine(op string, l, r *Query, line int) (*Query, error) {
 				}
 				if distinct {
 					k := keyOf(r)
-					if seen[k] || keep != nil && !keep(k) {
+					if seen[k] || (keep != nil && !keep(k)) {
 						return nil
 					}
 					seen[k] = true

@@ -369,7 +369,7 @@ func dateDiff(part string, a, c value, wide bool) (value, error) {
 	default:
 		return value{}, errs.New(9806, 16, 11, "The datepart %s is not supported by date function datediff.", part)
 	}
-	if !n.IsInt64() || !wide && (n.Int64() > math.MaxInt32 || n.Int64() < math.MinInt32) {
+	if !n.IsInt64() || (!wide && (n.Int64() > math.MaxInt32 || n.Int64() < math.MinInt32)) {
 		name := "datediff"
 		if wide {
 			name = "datediff_big"

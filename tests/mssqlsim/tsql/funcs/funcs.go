@@ -76,7 +76,7 @@ func longText(args []sqltypes.Type) sqltypes.Type {
 
 // like gives text of the family of v.
 func like(v value, s string) value {
-	if t := v.Type(); t.IsString() && !t.IsUnicode() || !t.IsString() {
+	if t := v.Type(); (t.IsString() && !t.IsUnicode()) || !t.IsString() {
 		return sqltypes.NewVarChar(s)
 	}
 	return sqltypes.NewNVarChar(s)

@@ -52,7 +52,7 @@ func (p *parser) execStatement(t token) Stmt {
 			if p.accept("OUTPUT") || p.accept("OUT") {
 				a.Output = true
 			}
-		case v.kind == tokIdent && v.kw != "NULL" || v.kind == tokQuoted:
+		case (v.kind == tokIdent && v.kw != "NULL") || v.kind == tokQuoted:
 			// a bare word is a string; words such as ON are allowed
 			p.i++
 			a.X = &LitExpr{sqltypes.NewNVarChar(v.val)}

@@ -125,7 +125,7 @@ func (p *parser) primary() Expr {
 			break
 		}
 		p.i++
-		if p.is("SELECT") || p.is("(") && p.startsQuery() && p.parenQuery() {
+		if p.is("SELECT") || (p.is("(") && p.startsQuery() && p.parenQuery()) {
 			q := p.query()
 			p.expect(")")
 			return &SubExpr{Q: q}

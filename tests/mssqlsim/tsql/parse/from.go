@@ -103,7 +103,7 @@ func (p *parser) tablePrimary() TableRef {
 			p.derivedAlias(d)
 			return d
 		}
-		if p.is("SELECT") || p.is("(") && p.startsQuery() && p.parenQuery() {
+		if p.is("SELECT") || (p.is("(") && p.startsQuery() && p.parenQuery()) {
 			q := p.query()
 			p.expect(")")
 			d := &DerivedTable{Q: q, Line: t.line}

@@ -146,7 +146,7 @@ func lex(src string) ([]token, *errs.Error) {
 			}
 			t.kind = tokBinary
 			i = j
-		case c >= '0' && c <= '9' || c == '.' && i+1 < len(src) && src[i+1] >= '0' && src[i+1] <= '9':
+		case (c >= '0' && c <= '9') || (c == '.' && i+1 < len(src) && src[i+1] >= '0' && src[i+1] <= '9'):
 			t.kind = tokNumber
 			i = numberEnd(src, i)
 		case isIdentStart(src[i:]):
@@ -217,13 +217,13 @@ func quoted(s string, closing byte) (val string, n, newlines int, ok bool) {
 }
 
 func isHex(c byte) bool {
-	return c >= '0' && c <= '9' || c >= 'a' && c <= 'f' || c >= 'A' && c <= 'F'
+	return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F')
 }
 
 func isIdentStart(s string) bool {
 	c := s[0]
 	if c < utf8.RuneSelf {
-		return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c == '_' || c == '#'
+		return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || c == '#'
 	}
 	r, _ := utf8.DecodeRuneInString(s)
 	return unicode.IsLetter(r)
@@ -233,7 +233,7 @@ func identEnd(s string, i int) int {
 	for i < len(s) {
 		c := s[i]
 		if c < utf8.RuneSelf {
-			if c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '_' || c == '#' || c == '$' || c == '@' {
+			if (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '#' || c == '$' || c == '@' {
 				i++
 				continue
 			}
@@ -264,7 +264,7 @@ func numberEnd(s string, i int) int {
 		if j < len(s) && (s[j] == '+' || s[j] == '-') {
 			j++
 		}
-		if j < len(s) && s[j] >= '0' && s[j] <= '9' || j >= len(s) || !isIdentStart(s[j:]) {
+		if (j < len(s) && s[j] >= '0' && s[j] <= '9') || j >= len(s) || !isIdentStart(s[j:]) {
 			i = j
 			digits()
 		}

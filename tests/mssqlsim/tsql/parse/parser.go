@@ -188,7 +188,7 @@ func (p *parser) leave() { p.depth-- }
 // isName tells whether the next token can be a name.
 func (p *parser) isName() bool {
 	t := p.peek()
-	return t.kind == tokQuoted || t.kind == tokIdent && !Reserved(t.kw)
+	return t.kind == tokQuoted || (t.kind == tokIdent && !Reserved(t.kw))
 }
 
 func (p *parser) name() string {
@@ -267,7 +267,7 @@ func (p *parser) onOff() bool { return p.expectOneOf("ON", "OFF") == "ON" }
 // typeName reads a data type; defLen as in sqltypes.NewType.
 func (p *parser) typeName(defLen int) sqltypes.Type {
 	t := p.peek()
-	if t.kind != tokIdent && t.kind != tokQuoted || t.kind == tokIdent && Reserved(t.kw) && t.kw != "NATIONAL" && t.kw != "DOUBLE" {
+	if (t.kind != tokIdent && t.kind != tokQuoted) || (t.kind == tokIdent && Reserved(t.kw) && t.kw != "NATIONAL" && t.kw != "DOUBLE") {
 		p.failHere()
 	}
 	p.i++

@@ -191,7 +191,7 @@ func (p *parser) selectItem() SelectItem {
 		}
 	}
 	// alias = expression
-	if (t.kind == tokIdent && !Reserved(t.kw) || t.kind == tokQuoted || t.kind == tokString || t.kind == tokNString) && p.peekAt(1).kw == "=" && p.peekAt(1).kind == tokOp {
+	if ((t.kind == tokIdent && !Reserved(t.kw)) || t.kind == tokQuoted || t.kind == tokString || t.kind == tokNString) && p.peekAt(1).kw == "=" && p.peekAt(1).kind == tokOp {
 		p.i += 2
 		return SelectItem{X: p.value(), Alias: t.val}
 	}

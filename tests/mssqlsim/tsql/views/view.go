@@ -135,7 +135,7 @@ func view[T any](schema, name string, fetch func(rd *Reader, db engine.DatabaseI
 // groups nobody has said so, and a query should work either way.
 func keyword(name string, t sqltypes.Type) bool {
 	return t.ID == sqltypes.Char || strings.HasSuffix(name, "_desc") || name == "permission_name" ||
-		t.IsString() && strings.HasSuffix(name, "database_name") && name != "default_database_name"
+		(t.IsString() && strings.HasSuffix(name, "database_name") && name != "default_database_name")
 }
 
 // ofCatalog marks a view of metadata alone.
@@ -341,7 +341,7 @@ func (c Catalog) Find(db engine.DatabaseID, schema, name string) *View {
 		schema = "dbo"
 	}
 	v := c[schema+"."+name]
-	if v == nil || v.home != 0 && v.home != db {
+	if v == nil || (v.home != 0 && v.home != db) {
 		return nil
 	}
 	return v
